@@ -60,3 +60,10 @@ function renderScalar(value: unknown): string {
   if (text === undefined) throw new TypeError(`JSON has no ${typeof value}`);
   return text;
 }
+
+/** FNV-1a, 32 bits; http://www.isthe.com/chongo/tech/comp/fnv/ */
+export function fnv1a(text: string): number {
+  let sum = 0x811c9dc5;
+  for (let index = 0; index < text.length; index++) sum = Math.imul(sum ^ text.charCodeAt(index), 0x01000193);
+  return sum >>> 0;
+}

@@ -85,7 +85,7 @@ export {
   loginsOf,
   UNSTATED_WAY,
 } from "./device.js";
-export { canonicalJson, sha256Of, sha256OfJson } from "./digest.js";
+export { canonicalJson, fnv1a, sha256Of, sha256OfJson } from "./digest.js";
 export { distributionOfService, k3sUnitOf, serviceOfRole } from "./distribution.js";
 export {
   type Failure,
@@ -153,6 +153,7 @@ export { FLANNEL_BACKENDS } from "./fleet.js";
 export type { Demand, Exits, Flow, KeptMtus, MovingHost } from "./flow.js";
 export {
   type Address,
+  type AnnouncedAddress,
   DEFAULT_RULES,
   DEFAULT_TABLE,
   type EtcdMove,
@@ -215,7 +216,7 @@ export {
 } from "./k3s-start.js";
 export { networkOf } from "./kernel/address-network.js";
 export { localRoutes } from "./kernel/address-routes.js";
-export { applyOperation } from "./kernel/apply.js";
+export { applyOperation, tryOperation } from "./kernel/apply.js";
 export { asCreated } from "./kernel/attributes.js";
 export { type BootResult, bootHost } from "./kernel/boot.js";
 export { isLeasedDefault, isMereDoubt } from "./kernel/boot-leases.js";
@@ -223,6 +224,7 @@ export { sayWay } from "./kernel/boot-messages.js";
 export { areDefaultVlans, DEFAULT_PORT_VLANS, vlansUnder } from "./kernel/bridge-vlans.js";
 export { isOfEtcd, isRestart } from "./kernel/etcd-member.js";
 export { lookUpGateway } from "./kernel/fib-check.js";
+export { scopeNumber } from "./kernel/fib-lookup.js";
 export type { Refusal } from "./kernel/refusal.js";
 export { isOfIpv4, type Lease, type LeasedRoute, leasesOf, type ReservedLease } from "./lease.js";
 export {
@@ -281,7 +283,7 @@ export {
   mayHaveRole,
   roleOfLink,
 } from "./owners/link-role.js";
-export { ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
+export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
 export { ownerOfAddress, ownerOfLink } from "./owners/owner.js";
 export { type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
@@ -290,7 +292,7 @@ export type { Recollection, RememberedEntry } from "./recollection.js";
 export { readCellTarget, sizedCell } from "./released-cell-target.js";
 export { err, ok, type Result } from "./result.js";
 export { routeOptions, withoutRouteOptions } from "./route-options.js";
-export { compareRoutes } from "./route-order.js";
+export { compareRoutes, isSameDestination } from "./route-order.js";
 export { defaultRouteScope, destinationText, isDefaultRoute, routeText } from "./route-text.js";
 export { joinRouterosNames, type RouterosNames } from "./routeros-names.js";
 export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
@@ -299,10 +301,10 @@ export { withCardsOf } from "./same-hardware.js";
 export { parseServerUrl, type ServerUrl } from "./server-url.js";
 export { addedSans, movedHolder } from "./settings/endpoint.js";
 export { needsFiles, needsRestart, settingKind, settingProbe, settingsBetween } from "./settings/kinds.js";
-export type { Port, Segment, Snapshot } from "./snapshot.js";
+export { mapHosts, type Port, type Segment, type Snapshot } from "./snapshot.js";
 export { findSshPorts, type SshPorts } from "./ssh-ports.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
-export { linkSysctl, readSysctl, type Sysctls } from "./sysctl.js";
+export { isSysctlOn, linkSysctl, linkSysctlKey, readSysctl, type Sysctls } from "./sysctl.js";
 export { TOPICS, type Topic } from "./topic.js";
 export { isUnread } from "./unread.js";
 export { isVrf, VRF_MTU, vrfOf, vrfTableOf } from "./vrf.js";

@@ -1,4 +1,5 @@
 import { formatIPv4, formatIPv6, parseIPv4, parseIPv6 } from "#model/ip/index.js";
+import { fnv1a } from "./digest.js";
 import type { Source } from "./issue.js";
 
 /** What a unit, an environment file or the module of NixOS says about how k3s is started. */
@@ -63,18 +64,11 @@ export function opaqueSetting(name: string, value: string, source: Source): K3sO
     if (address !== null) addresses.push(address);
     return address === null ? text : "\0";
   });
-  return { name, addresses, checksum: checksumOf(rest), source };
+  return { name, addresses, checksum: fnv1a(rest), source };
 }
 
 function canonical(text: string): string | null {
   const [four, six] = [parseIPv4(text), parseIPv6(text)];
   if (four !== null) return formatIPv4(four);
   return six === null ? null : formatIPv6(six);
-}
-
-/** FNV-1a. */
-function checksumOf(text: string): number {
-  let sum = 0x811c9dc5;
-  for (let index = 0; index < text.length; index++) sum = Math.imul(sum ^ text.charCodeAt(index), 0x01000193);
-  return sum >>> 0;
 }

@@ -5,11 +5,17 @@ export function isSameList<T>(some: readonly T[], others: readonly T[]): boolean
 
 /** How many items of a list, sorted by a number, have a lower one than this. */
 export function countBelow<T>(sorted: readonly T[], numberOf: (item: T) => number, bound: number): number {
-  let [low, high] = [0, sorted.length];
+  return firstPlace(sorted, (item) => numberOf(item) >= bound);
+}
+
+/** Where the items begin of which `isBehind` holds, in a list that has them at its end; by halving. */
+export function firstPlace<T>(sorted: readonly T[], isBehind: (item: T) => boolean): number {
+  let low = 0;
+  let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     const item = sorted[middle];
-    if (item !== undefined && numberOf(item) < bound) low = middle + 1;
+    if (item !== undefined && !isBehind(item)) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -1,4 +1,4 @@
-import { compareIps } from "#model/ip/index.js";
+import { compareIps, samePrefix } from "#model/ip/index.js";
 import type { Route } from "./host.js";
 import { optionsKey } from "./route-options.js";
 
@@ -20,11 +20,7 @@ export function isSameDestination(
   a: Pick<Route, "table" | "destination">,
   b: Pick<Route, "table" | "destination">,
 ): boolean {
-  return (
-    a.table === b.table &&
-    a.destination.address === b.destination.address &&
-    a.destination.length === b.destination.length
-  );
+  return a.table === b.table && samePrefix(a.destination, b.destination);
 }
 
 /** Whether the two are the same route in all that the kernel compares (fib_find_info and nh_comp in net/ipv4/fib_semantics.c). */

@@ -18,3 +18,10 @@ export interface Snapshot {
   readonly hosts: ReadonlyMap<HostId, Host>;
   readonly segments: readonly Segment[];
 }
+
+/** The snapshot with each host changed; the same value where all stay the same. */
+export function mapHosts(snapshot: Snapshot, change: (host: Host) => Host): Snapshot {
+  const hosts = [...snapshot.hosts].map(([id, host]) => [id, change(host)] as const);
+  const isSame = hosts.every(([id, host]) => host === snapshot.hosts.get(id));
+  return isSame ? snapshot : { ...snapshot, hosts: new Map(hosts) };
+}

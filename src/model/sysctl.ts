@@ -20,6 +20,16 @@ export function readSysctl(sysctls: Sysctls, key: string): number {
 
 /** One value of `net.ipv4.conf.LINK.KEY` for a link, falling back to `conf.default` as a new link would. */
 export function linkSysctl(sysctls: Sysctls, link: LinkName, key: string): number {
-  const value = sysctls.get(`conf.${link.replaceAll(".", "/")}.${key}`);
+  const value = sysctls.get(linkSysctlKey(link, key));
   return value ?? readSysctl(sysctls, `conf.default.${key}`);
+}
+
+/** The key of a link's own value. */
+export function linkSysctlKey(link: string, key: string): string {
+  return `conf.${link.replaceAll(".", "/")}.${key}`;
+}
+
+/** Whether `conf.all` or the link's own value is set; include/linux/inetdevice.h, IN_DEV_ORCONF. */
+export function isSysctlOn(sysctls: Sysctls, link: LinkName, key: string): boolean {
+  return readSysctl(sysctls, `conf.all.${key}`) !== 0 || linkSysctl(sysctls, link, key) !== 0;
 }

@@ -46,8 +46,8 @@ function isConfigured({ link, ip, mac, state, isProxy }: Neighbour): boolean {
 }
 
 /** Entries that were set, not learnt. */
-function staticFdb({ fdb = [] }: Pick<HostLists, "fdb">): readonly FdbEntry[] {
-  return fdb.filter((entry) => entry.remote !== null);
+function isStatic({ remote }: FdbEntry): boolean {
+  return remote !== null;
 }
 
 /** Whether both were started with the same node address, as far as it is noted. */
@@ -78,40 +78,16 @@ function mayWriteOutAlike(one: OwnedPart, other: OwnedPart): boolean {
 }
 
 function* eachOfLists(before: HostLists, after: HostLists, ignored: Ignored): Generator<HostDifference> {
-  const both = <T>(listOf: (host: HostLists) => readonly T[] | undefined): Sides<T> => [
-    listOf(before) ?? [],
-    listOf(after) ?? [],
-  ];
-  const { learnt = false } = ignored;
-  yield* diffList(
-    "link",
-    both(({ links }) => links),
-    ignored,
-  );
-  yield* diffList(
-    "address",
-    both(({ addresses }) => addresses),
-    ignored,
-  );
-  yield* diffRoutes(
-    both(({ routes }) => routes),
-    ignored,
-  );
-  yield* diffList(
-    "rule",
-    both(({ rules }) => rules),
-    ignored,
-  );
-  yield* diffList(
-    "neighbour",
-    both(({ neighbours }) => (learnt ? neighbours?.filter(isConfigured) : neighbours)),
-    ignored,
-  );
-  yield* diffList(
-    "fdb",
-    both((host) => (learnt ? staticFdb(host) : host.fdb)),
-    ignored,
-  );
+  const neighboursOf = ({ neighbours = [] }: HostLists): readonly Neighbour[] =>
+    ignored.learnt ? neighbours.filter(isConfigured) : neighbours;
+  const fdbOf = ({ fdb = [] }: HostLists): readonly FdbEntry[] =>
+    ignored.learnt ? fdb.filter(isStatic) : fdb;
+  yield* diffList("link", [before.links ?? [], after.links ?? []], ignored);
+  yield* diffList("address", [before.addresses ?? [], after.addresses ?? []], ignored);
+  yield* diffRoutes([before.routes ?? [], after.routes ?? []], ignored);
+  yield* diffList("rule", [before.rules ?? [], after.rules ?? []], ignored);
+  yield* diffList("neighbour", [neighboursOf(before), neighboursOf(after)], ignored);
+  yield* diffList("fdb", [fdbOf(before), fdbOf(after)], ignored);
 }
 
 function diffRoutes([before, after]: Sides<Listed["route"]>, ignored: Ignored): readonly HostDifference[] {

@@ -4,7 +4,7 @@ import { ownedPart } from "../owners/owned-part.js";
 import { linkSysctl, readSysctl } from "../sysctl.js";
 
 /** Keys of one link: `conf.LINK.KEY`, dots of the link's name as slashes. */
-const LINK_KEY = /^conf\.(.+)\.([a-z0-9_]+)$/;
+export const LINK_KEY = /^conf\.(.+)\.([a-z0-9_]+)$/;
 
 /** The value that holds for a key on a host: what was set, else what the kernel takes in its place. */
 export function sysctlValue({ sysctls }: Host, key: string): number {
@@ -21,7 +21,7 @@ export function sysctlValue({ sysctls }: Host, key: string): number {
 }
 
 /** The link that a key is of, or null for keys of the whole host. */
-function linkOfSysctl(key: string): LinkName | null {
+export function linkOfSysctl(key: string): LinkName | null {
   const [, owner] = LINK_KEY.exec(key) ?? [];
   if (owner === undefined || owner === "all" || owner === "default") return null;
   return linkName(owner.replaceAll("/", "."));

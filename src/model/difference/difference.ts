@@ -92,26 +92,18 @@ interface Made {
 function applyInAnyOrder(start: Host, wanted: readonly Operation[]): Made {
   const operations: Operation[] = [];
   const stages: Host[] = [];
-  let waiting = wanted;
+  const waiting = [...wanted];
   let refusal: string | null = null;
-  for (let state = start; waiting.length > 0; ) {
-    const later: Operation[] = [];
-    let taken: Host | null = null;
-    for (const [index, candidate] of waiting.entries()) {
-      const result = applyOperation(state, candidate);
-      if (result.ok) {
-        taken = result.value;
-        operations.push(candidate);
-        later.push(...waiting.slice(index + 1));
-        break;
-      }
-      refusal = result.error.kernelMessage;
-      later.push(candidate);
-    }
-    if (taken === null) return { operations, stages, refusal, waiting };
-    stages.push(taken);
-    state = taken;
-    waiting = later;
+  const take = (candidate: Operation): boolean => {
+    const result = applyOperation(stages.at(-1) ?? start, candidate);
+    if (result.ok) stages.push(result.value);
+    else refusal = result.error.kernelMessage;
+    return result.ok;
+  };
+  while (waiting.length > 0) {
+    const taken = waiting.findIndex(take);
+    if (taken < 0) return { operations, stages, refusal, waiting };
+    operations.push(...waiting.splice(taken, 1));
   }
   return { operations, stages, refusal: null, waiting: [] };
 }

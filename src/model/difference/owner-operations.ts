@@ -1,8 +1,11 @@
 import {
   type Address,
+  type AnnouncedAddress,
   addressKey,
+  EMPTY_PART,
   type Host,
   isSameNode,
+  isSameValue,
   type NodeMove,
   needsRestart,
   networkOf,
@@ -16,8 +19,6 @@ import {
 import { contains } from "#model/ip/index.js";
 import { moveBehind } from "./move-behind.js";
 import { isSamePart } from "./sameness.js";
-
-type Announced = NonNullable<NonNullable<Host["owners"]>["announced"]>;
 
 /** Whether it is known of both what software keeps parts of them: else everything counts as the host's own. */
 export function areOwnersTold(host: Host, after: Host): boolean {
@@ -68,16 +69,9 @@ function podNetworkOperations(
   { have, expected }: { readonly have: OwnedPart; readonly expected: OwnedPart },
 ): readonly Operation[] {
   const announced = after.owners?.announced ?? null;
-  const isTold = isSameAnnounced(host, after) && isSameNode(host, after);
+  const isTold = isSameValue(host.owners?.announced ?? null, announced) && isSameNode(host, after);
   if (isTold && isSamePart(host, have, expected)) return [];
-  const ends = ({ links, addresses }: OwnedPart): OwnedPart => ({
-    links,
-    addresses,
-    routes: [],
-    rules: [],
-    neighbours: [],
-    fdb: [],
-  });
+  const ends = ({ links, addresses }: OwnedPart): OwnedPart => ({ ...EMPTY_PART, links, addresses });
   const isRestart = !isTold || !isSamePart(host, ends(have), ends(expected));
   const acts = {
     kind: "owner-acts",
@@ -99,18 +93,12 @@ function podNetworkOperations(
 export function putNodeFirst(
   host: Host,
   { oldIp, newIp }: NodeMove,
-  announced: Announced | null,
+  announced: AnnouncedAddress | null,
 ): readonly Operation[] {
   const link = host.addresses.find(({ ip }) => ip === newIp)?.link;
   if (link === undefined || link === announced?.link) return [];
   const first = host.addresses.find((address) => address.link === link && address.scope === "global");
   return first?.ip === oldIp ? putFirst(host, { link, ip: newIp }) : [];
-}
-
-/** Whether both tell the other nodes the same address of theirs. */
-function isSameAnnounced(host: Host, after: Host): boolean {
-  const [old, next] = [host.owners?.announced ?? null, after.owners?.announced ?? null];
-  return old?.ip === next?.ip && old?.link === next?.link;
 }
 
 /**
@@ -119,7 +107,7 @@ function isSameAnnounced(host: Host, after: Host): boolean {
  */
 function putFirst(
   host: Host,
-  { link, ip }: Announced,
+  { link, ip }: AnnouncedAddress,
   wanted: readonly Address[] = [],
 ): readonly Operation[] {
   const onLink = host.addresses.filter((address) => address.link === link && address.scope === "global");

@@ -1,12 +1,5 @@
-import {
-  type Host,
-  type LinkName,
-  linkSysctl,
-  type Operation,
-  readSysctl,
-  sysctlKeys,
-  sysctlValue,
-} from "#model/index.js";
+import { type Host, type LinkName, type Operation, sysctlKeys, sysctlValue } from "#model/index.js";
+import { isSysctlOn, linkSysctlKey } from "../sysctl.js";
 
 /** Sysctls whose larger value drops or refuses more: they are raised last and lowered first. */
 const RESTRICTIVE = /\.(?:rp_filter|arp_ignore|arp_announce|arp_filter)$/;
@@ -29,6 +22,6 @@ function strictness(key: string, value: number): number {
 /** What has the secondary addresses of a link outlive its primary one; nothing where they do already. */
 export function keepSecondaries({ sysctls }: Host, link: LinkName): readonly Operation[] {
   const name = "promote_secondaries";
-  if (readSysctl(sysctls, `conf.all.${name}`) !== 0 || linkSysctl(sysctls, link, name) !== 0) return [];
-  return [{ kind: "sysctl", key: `conf.${link.replaceAll(".", "/")}.${name}`, value: 1 }];
+  if (isSysctlOn(sysctls, link, name)) return [];
+  return [{ kind: "sysctl", key: linkSysctlKey(link, name), value: 1 }];
 }

@@ -2,14 +2,12 @@ import type { Host, OwnedPart } from "../host.js";
 import type { HostId } from "../identifiers.js";
 import type { OverlayNode } from "../overlay.js";
 import { compareRoutes } from "../route-order.js";
-import type { Snapshot } from "../snapshot.js";
+import { mapHosts, type Snapshot } from "../snapshot.js";
 import { fdbEntryOfPeer, neighbourOfPeer, peersOf, routeToPeer } from "./entries.js";
 
 /** A snapshot as `ip` would print it, with entries for each pair of nodes: it grows with the square of their number. */
 export function writeOutSnapshot(snapshot: Snapshot): Snapshot {
-  const hosts = [...snapshot.hosts.values()];
-  if (hosts.every(({ overlay }) => overlay === undefined)) return snapshot;
-  return { ...snapshot, hosts: new Map(hosts.map((host) => [host.id, writeOut(host, snapshot.hosts)])) };
+  return mapHosts(snapshot, (host) => writeOut(host, snapshot.hosts));
 }
 
 /**

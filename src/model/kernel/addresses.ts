@@ -1,8 +1,8 @@
-import { type IPv4, prefix, UNSPECIFIED } from "#model/ip/index.js";
+import { prefix, UNSPECIFIED } from "#model/ip/index.js";
 import type { Address } from "../host.js";
-import type { LinkName } from "../identifiers.js";
 import type { Link } from "../link.js";
-import { linkSysctl, readSysctl } from "../sysctl.js";
+import type { Operation } from "../operation.js";
+import { isSysctlOn } from "../sysctl.js";
 import { isSameNetwork, networkOf } from "./address-network.js";
 import { routesOfAddress } from "./address-routes.js";
 import { disableIp } from "./disable-ip.js";
@@ -52,13 +52,7 @@ export function addAddressRoutes(draft: Draft, link: Link, address: Address): vo
 }
 
 /** Which address `ip addr del` means. */
-interface AddressKey {
-  readonly link: LinkName;
-  readonly ip: IPv4;
-  readonly length: number;
-  /** The other end, for an address that was added with one. */
-  readonly peer?: IPv4 | null;
-}
+type AddressKey = Omit<Extract<Operation, { readonly kind: "address-delete" }>, "kind">;
 
 /** `ip addr del IP/LENGTH` (net/ipv4/devinet.c, inet_rtm_deladdr and __inet_del_ifa). */
 export function deleteAddress(draft: Draft, key: AddressKey): Refusal | null {
@@ -78,7 +72,7 @@ function removeAddress(draft: Draft, link: Link, address: Address): void {
   const secondaries = address.isSecondary
     ? []
     : addressesOn(draft, link.name).filter((other) => other.isSecondary && isSameNetwork(other, address));
-  const [heir] = isPromoting(draft, link) ? secondaries : [];
+  const [heir] = isSysctlOn(draft.sysctls, link.name, "promote_secondaries") ? secondaries : [];
   if (heir === undefined) {
     for (const secondary of secondaries) unlinkAddress(draft, link, secondary);
     unlinkAddress(draft, link, address);
@@ -98,14 +92,6 @@ function placeOfHeir(onLink: readonly Address[], address: Address, heir: Address
     .slice(0, onLink.indexOf(heir))
     .findLastIndex((other, index) => index > first && !other.isSecondary && isBefore(other, address));
   return Math.max(last, first);
-}
-
-/** conf.all or the link's own (IN_DEV_ORCONF). */
-function isPromoting(draft: Draft, link: Link): boolean {
-  return (
-    readSysctl(draft.sysctls, "conf.all.promote_secondaries") !== 0 ||
-    linkSysctl(draft.sysctls, link.name, "promote_secondaries") !== 0
-  );
 }
 
 /** The address is gone from the list when its routes are looked at; with the link's last one IP is switched off there. */

@@ -35,6 +35,12 @@ export function applyOperation(host: Host, operation: Operation): Result<Host, R
   return refusal === null ? ok(dropFlushedOverlay(hostOf(draft))) : err(refusal);
 }
 
+/** The host after an operation, or as it was if the kernel refuses. */
+export function tryOperation(host: Host, operation: Operation): Host {
+  const applied = applyOperation(host, operation);
+  return applied.ok ? applied.value : host;
+}
+
 /** Changes a draft by one operation of the kernel, or gives its refusal. */
 export function carryOut(
   draft: Draft,

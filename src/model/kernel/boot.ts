@@ -21,6 +21,14 @@ export interface BootResult {
   readonly issues: readonly Issue[];
 }
 
+interface BootInput {
+  readonly id: HostId;
+  readonly configuration: HostConfiguration;
+  /** Physical links before any configuration: down, with their Ethernet addresses. */
+  readonly hardware: readonly Link[];
+  readonly sysctls: ReadonlyMap<string, number>;
+}
+
 /** A boot on its way. `stopped` maps each unit that has ended early to the step that ended it. */
 interface Boot {
   draft: Draft;
@@ -39,13 +47,7 @@ interface Boot {
  * cannot know (addresses given at run time, input that was not understood) stands in `unmodelled` of the host. The issues of the
  * configuration itself are the caller's and do not come back.
  */
-export function bootHost(given: {
-  readonly id: HostId;
-  readonly configuration: HostConfiguration;
-  /** Physical links before any configuration: down, with their Ethernet addresses. */
-  readonly hardware: readonly Link[];
-  readonly sysctls: ReadonlyMap<string, number>;
-}): BootResult {
+export function bootHost(given: BootInput): BootResult {
   const booted: Boot = {
     draft: bareHost(given),
     issues: [],
@@ -76,11 +78,7 @@ export function bootHost(given: {
   return { host, issues: [...booted.issues.filter((issue) => !uplinks.has(issue)), ...dynamic] };
 }
 
-function bareHost(given: {
-  readonly id: HostId;
-  readonly hardware: readonly Link[];
-  readonly sysctls: ReadonlyMap<string, number>;
-}): Draft {
+function bareHost(given: BootInput): Draft {
   const hasLoopback = given.hardware.some((link) => link.type.kind === "loopback");
   const draft = draftOf({
     id: given.id,

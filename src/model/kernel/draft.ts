@@ -1,17 +1,8 @@
 import type { Address, FdbEntry, Host, Neighbour, Route, Rule } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import type { Link } from "../link.js";
-import {
-  canHalve,
-  firstPlace,
-  insertRow,
-  placeBy,
-  type Rows,
-  replaceRows,
-  rowsBy,
-  rowsOf,
-  setRow,
-} from "./rows.js";
+import { firstPlace } from "../lists.js";
+import { canHalve, insertRow, placeBy, type Rows, replaceRows, rowsBy, rowsOf, setRow } from "./rows.js";
 
 /**
  * A host while one operation or one boot changes it. It lives inside one call and nobody else sees it, so its lists may be replaced and

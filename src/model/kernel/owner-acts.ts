@@ -1,6 +1,7 @@
-import { contains, formatPrefix, type IPv4, samePrefix } from "#model/ip/index.js";
+import { contains, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import { routeSlot } from "../compare/keys.js";
 import { isSameValue } from "../compare/same-value.js";
-import type { Host, OwnedPart, Route } from "../host.js";
+import type { AnnouncedAddress, Host, OwnedPart, Route } from "../host.js";
 import type { SettingsStep } from "../host-setting.js";
 import type { Operation } from "../operation.js";
 import { ownedPart, withOwnedPart } from "../owners/owned-part.js";
@@ -53,10 +54,7 @@ export function startNode(host: Host, nodeIp: IPv4 | undefined): Result<Host, Re
     : err(refuse.notItsAddress());
 }
 
-function refuseFirst(
-  { addresses }: Host,
-  announced: Extract<Operation, { readonly kind: "owner-acts" }>["announced"],
-): Refusal | null {
+function refuseFirst({ addresses }: Host, announced: AnnouncedAddress | null): Refusal | null {
   if (announced === null) return null;
   const first = addresses.find(({ link, scope }) => link === announced.link && scope === "global");
   return first?.ip === announced.ip ? null : refuse.notFirst(announced.link);
@@ -99,12 +97,10 @@ function refuseLeases(host: Host, expected: OwnedPart): Refusal | null {
     (route) =>
       ownerOfRoute(route, host) === "DHCP" &&
       !expected.routes.some(
-        ({ destination, gateway, link, table, metric }) =>
-          samePrefix(destination, route.destination) &&
-          gateway === route.gateway &&
-          link === route.link &&
-          table === route.table &&
-          metric === route.metric,
+        (other) =>
+          routeSlot(other) === routeSlot(route) &&
+          other.gateway === route.gateway &&
+          other.link === route.link,
       ),
   );
   return lost === undefined ? null : refuse.leaseHolds(formatPrefix(lost.destination));

@@ -1,8 +1,9 @@
 import { compareIps, type IPv4, networkPart } from "#model/ip/index.js";
 import type { Route } from "../host.js";
+import { firstPlace } from "../lists.js";
 import { compareRoutes, isSameDestination } from "../route-order.js";
 import type { Draft } from "./draft.js";
-import { canHalve, firstPlace, insertRow } from "./rows.js";
+import { canHalve, insertRow } from "./rows.js";
 
 /** The routes of one table and prefix, in their order. */
 export function routesTo({ routes }: Draft, key: Pick<Route, "table" | "destination">): readonly Route[] {

@@ -1,4 +1,5 @@
 import type { IPv4 } from "#model/ip/index.js";
+import { firstPlace } from "../lists.js";
 
 import { addTo, cached } from "../maps.js";
 
@@ -61,19 +62,6 @@ export function canHalve<T>(rows: Rows<T>, compare: (a: T, b: T) => number): boo
   if (!isAskedOften(rows)) return false;
   rows.isOrdered ??= rows.list.every((row, place) => compare(rows.list[place - 1] ?? row, row) <= 0);
   return rows.isOrdered;
-}
-
-/** Where the rows begin of which `isBehind` holds, in a list that has them at its end; by halving. */
-export function firstPlace<T>(list: readonly T[], isBehind: (row: T) => boolean): number {
-  let low = 0;
-  let high = list.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const row = list[middle];
-    if (row === undefined || isBehind(row)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }
 
 /** Puts a row before the one at that place, or at the end. */

@@ -1,19 +1,15 @@
-import { linkName } from "../identifiers.js";
+import { LINK_KEY, linkOfSysctl } from "../compare/sysctl-value.js";
 import type { Link } from "../link.js";
-import { readSysctl } from "../sysctl.js";
+import { linkSysctlKey, readSysctl } from "../sysctl.js";
 import { addressesOn, type Draft, findLink, setSysctl } from "./draft.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
 
-/** Keys of one link: `conf.LINK.KEY`, dots of the link's name as slashes. */
-const LINK_KEY = /^conf\.(.+)\.([a-z0-9_]+)$/;
-
 /** `sysctl -w net.ipv4.KEY=VALUE` (net/ipv4/devinet.c, devinet_conf_proc and devinet_sysctl_forward). */
 export function writeSysctl(draft: Draft, key: string, value: number): Refusal | null {
   const [, owner, name = ""] = LINK_KEY.exec(key) ?? [];
-  const isOfLink = owner !== undefined && owner !== "all" && owner !== "default";
-  if (isOfLink && findLink(draft, linkName(owner.replaceAll("/", "."))) === null)
-    return refuse.noSuchSysctl(key);
+  const link = linkOfSysctl(key);
+  if (link !== null && findLink(draft, link) === null) return refuse.noSuchSysctl(key);
   if (key === "ip_forward" || key === "conf.all.forwarding") setForwarding(draft, value);
   else if (owner === "default") setDefault(draft, name, value);
   else setSysctl(draft, key, value);
@@ -28,8 +24,7 @@ function setForwarding(draft: Draft, value: number): void {
   if (!isChange) return;
   setSysctl(draft, "conf.all.accept_redirects", value === 0 ? 1 : 0);
   setSysctl(draft, "conf.default.forwarding", value);
-  for (const link of draft.links.list)
-    setSysctl(draft, `conf.${link.name.replaceAll(".", "/")}.forwarding`, value);
+  for (const link of draft.links.list) setSysctl(draft, linkSysctlKey(link.name, "forwarding"), value);
 }
 
 function forwardingOf(sysctls: ReadonlyMap<string, number>): number {
@@ -53,7 +48,7 @@ const FOR_NEW_LINKS_ONLY: ReadonlySet<string> = new Set([
 function setDefault(draft: Draft, name: string, value: number): void {
   const before = readSysctl(draft.sysctls, `conf.default.${name}`);
   for (const link of draft.links.list) {
-    const key = `conf.${link.name.replaceAll(".", "/")}.${name}`;
+    const key = linkSysctlKey(link.name, name);
     const own = draft.sysctls.get(key) ?? before;
     const isPinned = FOR_NEW_LINKS_ONLY.has(name) || own !== before || isAddressed(draft, link);
     setSysctl(draft, key, isPinned ? own : value);

@@ -61,10 +61,18 @@ function split(host: Host): Split {
   return cached(SPLITS, host, findSplit);
 }
 
-const NOTHING: OwnedPart = { links: [], addresses: [], routes: [], rules: [], neighbours: [], fdb: [] };
+/** A part that holds nothing. */
+export const EMPTY_PART: OwnedPart = {
+  links: [],
+  addresses: [],
+  routes: [],
+  rules: [],
+  neighbours: [],
+  fdb: [],
+};
 
 function findSplit(host: Host): Split {
-  if (host.owners === undefined) return { own: host, owned: NOTHING };
+  if (host.owners === undefined) return { own: host, owned: EMPTY_PART };
   const links = ownedLinks(host);
   const isOn = (link: LinkName | null): boolean => link !== null && links.has(link);
   const addresses = new Set(

@@ -3,10 +3,10 @@ import { roleOf } from "../cluster-role.js";
 import { serviceOfRole } from "../distribution.js";
 import { rowOf } from "../flannel/entries.js";
 import type { Cluster } from "../fleet.js";
-import type { AnnouncedAddress, Host, HostOwners } from "../host.js";
+import type { AnnouncedAddress, Host, HostOwners, Route } from "../host.js";
 import type { HostId, LinkName } from "../identifiers.js";
 import { findLeftOvers, findSlices, type Slices } from "../left-overs.js";
-import type { Snapshot } from "../snapshot.js";
+import { mapHosts, type Snapshot } from "../snapshot.js";
 import { isFlannelLink } from "./link-role.js";
 import { ownerOfLink } from "./owner.js";
 
@@ -20,11 +20,9 @@ export function tellOwners(
   serviceOf: ServiceOf = usualService,
 ): Snapshot {
   const slices = findSlices(snapshot.hosts.values());
-  const hosts = [...snapshot.hosts].map(([id, host]): readonly [HostId, Host] => [
-    id,
+  return mapHosts(snapshot, (host) =>
     host.owners === undefined ? { ...host, owners: ownersOf(host, clusters, serviceOf, slices) } : host,
-  ]);
-  return { ...snapshot, hosts: new Map(hosts) };
+  );
 }
 
 function usualService(cluster: Cluster, host: HostId): string | null {
@@ -77,9 +75,6 @@ function announcedBy(
   return first === undefined ? null : { link: first.link, ip: first.ip };
 }
 
-function leadsToPods(
-  { destination, gateway }: Host["routes"][number],
-  podNetworks: HostOwners["podNetworks"],
-): boolean {
+function leadsToPods({ destination, gateway }: Route, podNetworks: HostOwners["podNetworks"]): boolean {
   return gateway !== null && podNetworks.some((network) => covers(network, destination));
 }

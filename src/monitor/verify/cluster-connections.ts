@@ -2,7 +2,7 @@ import {
   API_PORT,
   CLUSTER_PORTS,
   type Cluster,
-  type ClusterMember,
+  type ClusterPort,
   type HostId,
   RKE2_SUPERVISOR,
 } from "#model/index.js";
@@ -17,41 +17,21 @@ export interface Connection {
   readonly isNeeded: boolean;
 }
 
-/** A TCP port of a cluster, with who has to reach it and where. */
-interface ClusterPort {
-  readonly port: number;
-  readonly from: readonly ClusterMember[];
-  readonly to: readonly ClusterMember[];
-  /** Whether etcd listens there, at the address of the member and not at that of the node. */
-  readonly isEtcd: boolean;
-}
-
-/** Other distributions than k3s and RKE2 have the same as a rule, and may have been told otherwise. RKE2's supervisor is asked where it listens. */
-function portsOf({ servers, agents }: Cluster, { snapshot }: VerifyScope): readonly ClusterPort[] {
-  const members = { all: [...servers, ...agents], servers };
-  return CLUSTER_PORTS.map(({ number, from, to }) => ({
-    port: number,
-    from: members[from],
-    to: members[to].filter(
-      ({ host }) => number !== RKE2_SUPERVISOR || snapshot.hosts.get(host)?.listening?.includes(number),
-    ),
-    isEtcd: from === "servers",
-  }));
-}
-
 /** The connections that a host opens to other nodes of its clusters. */
 export function connectionsFrom(scope: VerifyScope, from: HostId): readonly Connection[] {
   if (!scope.hasPorts) return [];
   return scope.clusters.flatMap((cluster) => {
     const isNeeded = cluster.distribution === "k3s" || cluster.distribution === "rke2";
-    const ports = portsOf(cluster, scope).filter((port) => port.from.some(({ host }) => host === from));
+    const members = { all: [...cluster.servers, ...cluster.agents], servers: cluster.servers };
+    // Other distributions than k3s and RKE2 have the same ports as a rule, and may have been told otherwise.
+    const ports = CLUSTER_PORTS.filter((port) => members[port.from].some(({ host }) => host === from));
     const virtual = ports.length === 0 ? null : virtualAddressOf(cluster, scope);
     return [
-      ...ports.flatMap(({ port, to, isEtcd }) =>
-        to
+      ...ports.flatMap((port) =>
+        members[port.to]
           .filter(({ host }) => host !== from && scope.targets.includes(host))
-          .flatMap(({ host }) => placeOf(scope, host, isEtcd) ?? [])
-          .map((place) => ({ to: place, port, isNeeded })),
+          .flatMap(({ host }) => placeOf(scope, host, port) ?? [])
+          .map((place) => ({ to: place, port: port.number, isNeeded })),
       ),
       ...(virtual === null ? [] : [{ to: virtual, port: API_PORT, isNeeded }]),
     ];
@@ -64,6 +44,9 @@ export function virtualAddressOf({ vip, servers }: Cluster, { targets }: VerifyS
 }
 
 /** Where a port of a member is dialled. A server without a known member of etcd keeps its state elsewhere, or nobody knows where it is. */
-function placeOf({ snapshot, nodeAddressOf }: VerifyScope, host: HostId, isEtcd: boolean): IPv4 | null {
-  return isEtcd ? (snapshot.hosts.get(host)?.etcdPeer ?? null) : nodeAddressOf(host);
+function placeOf({ snapshot, nodeAddressOf }: VerifyScope, host: HostId, port: ClusterPort): IPv4 | null {
+  const { etcdPeer = null, listening = [] } = snapshot.hosts.get(host) ?? {};
+  if (port.number === RKE2_SUPERVISOR && !listening.includes(port.number)) return null;
+  // Only etcd is for servers alone. It listens at the address of the member, not at that of the node.
+  return port.from === "servers" ? etcdPeer : nodeAddressOf(host);
 }

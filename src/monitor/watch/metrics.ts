@@ -54,6 +54,10 @@ function gauge(name: string, help: string, samples: readonly Sample[]): Family {
   return { name, type: "gauge", help, samples };
 }
 
+function counter(name: string, help: string, samples: readonly Sample[]): Family {
+  return { name, type: "counter", help, samples };
+}
+
 function alarmMetrics({ standing, findings, question }: WatchView): readonly Family[] {
   const { open } = standing.alarms;
   const loud = open.filter(({ isSilenced }) => !isSilenced);
@@ -171,12 +175,6 @@ function stateOf(sight: Sight | undefined): string {
 }
 
 function ownMetrics({ counts, question, outbox, intervalMs }: WatchView): readonly Family[] {
-  const counter = (name: string, help: string, samples: readonly Sample[]): Family => ({
-    name,
-    type: "counter",
-    help,
-    samples,
-  });
   const by = (label: string, values: Readonly<Record<string, number>>): readonly Sample[] =>
     Object.entries(values).map(([name, count]) => [{ [label]: name }, count]);
   const lengths: readonly Sample[] = [

@@ -1,4 +1,4 @@
-import type { Fleet, HostId } from "#model/index.js";
+import type { HostId } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import type { Lease } from "./pod-leases.js";
@@ -45,8 +45,17 @@ export const assume = {
     `The hosts are as \`${directory}\` has them; \`apply\` looks again before it changes anything.`,
   nobodyBesideFiles: (hosts: readonly HostId[]): string =>
     `No DHCP client or routing daemon runs on ${list(hosts)} for a route that the files state: one has signed it there, and would put its own back.`,
-  stated: (fleet: Fleet): readonly string[] => fleet.assumptions,
+  devices: (hosts: readonly HostId[]): string =>
+    `Nobody logs in to ${list(hosts)}: the fleet file describes them. What it does not state (packet filters, address translation, other routes) stays as it is, and what they do while they take a new setting over is not part of the proof.`,
 } as const;
+
+/** An assumption about these hosts; none where there are none. */
+export function assumeOf(
+  hosts: readonly { readonly id: HostId }[],
+  say: (hosts: readonly HostId[]) => string,
+): readonly string[] {
+  return hosts.length === 0 ? [] : [say(hosts.map(({ id }) => id))];
+}
 
 const MAX_LISTED = 6;
 

@@ -1,4 +1,4 @@
-import type { Host, LinkName, Port, SegmentId } from "#model/index.js";
+import type { Host, LinkName, Segment, SegmentId } from "#model/index.js";
 
 /** Where the frames of a link go: a segment, and the VLAN there, or null for those without a tag. */
 export interface Plug {
@@ -11,16 +11,11 @@ export function plugText({ segment, vlan }: Plug): string {
   return `${segment} ${vlan}`;
 }
 
-interface Wired {
-  readonly id: SegmentId;
-  readonly ports: readonly Port[];
-}
-
 /** The segment of each link that is plugged in itself, by `HOST LINK`. */
 export type Sockets = ReadonlyMap<string, SegmentId>;
 
 /** Finds what is plugged in where, once for all links. */
-export function indexSockets(segments: readonly Wired[]): Sockets {
+export function indexSockets(segments: readonly Segment[]): Sockets {
   return new Map(
     segments.flatMap(({ id, ports }) => ports.map((port) => [`${port.host} ${port.link}`, id] as const)),
   );

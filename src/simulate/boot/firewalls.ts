@@ -14,6 +14,7 @@ import {
   type HostId,
   type Issue,
   type RuleCommand,
+  roleOf,
 } from "#model/index.js";
 import { formatPrefix, prefix } from "#model/ip/index.js";
 import { deriveClusterRules } from "./cluster-rules.js";
@@ -29,9 +30,7 @@ export function deriveFirewalls(
   const cache = newRuleCache();
   const issues: Issue[] = [];
   const withRules = (host: Host): Host => {
-    const cluster = clusters.find(({ servers, agents }) =>
-      [...servers, ...agents].some((each) => each.host === host.id),
-    );
+    const cluster = clusters.find((each) => roleOf(each, host.id) !== null);
     const own = (configurations.get(host.id)?.rules ?? []).flatMap((rule) => fillIn(rule, host));
     const loaded = loadRules([...own, ...(cluster === undefined ? [] : deriveClusterRules(cluster, host))]);
     const [issue] = loaded.issues;

@@ -1,4 +1,4 @@
-import { type Host, linkOf, type Neighbour, type Snapshot } from "#model/index.js";
+import { type Host, linkOf, mapHosts, type Neighbour, type Snapshot } from "#model/index.js";
 import type { Network } from "./network.js";
 
 type Ends = Readonly<Record<"before" | "after", Network>>;
@@ -17,9 +17,8 @@ export function forgetLeaving(ends: Ends): Ends {
   const forget = (host: Host): Host =>
     host.neighbours.every(isKept) ? host : { ...host, neighbours: host.neighbours.filter(isKept) };
   const within = (network: Network): Network => {
-    const hosts = new Map([...network.snapshot.hosts].map(([id, host]) => [id, forget(host)]));
-    const isSame = [...hosts].every(([id, host]) => host === network.snapshot.hosts.get(id));
-    return isSame ? network : { ...network, snapshot: { ...network.snapshot, hosts } };
+    const snapshot = mapHosts(network.snapshot, forget);
+    return snapshot === network.snapshot ? network : { ...network, snapshot };
   };
   return { before: within(ends.before), after: within(ends.after) };
 }

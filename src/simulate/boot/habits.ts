@@ -1,5 +1,5 @@
 import type { Fleet, FleetHost, HabitOwner, HostConfiguration, HostId } from "#model/index.js";
-import { assume } from "./assumptions.js";
+import { assume, assumeOf } from "./assumptions.js";
 
 type Configurations = ReadonlyMap<HostId, HostConfiguration>;
 
@@ -11,11 +11,10 @@ export function assumedHabits(fleet: Fleet, configurations: Configurations): rea
   const classic = fleet.hosts.filter(
     (host) => !routed.includes(host) && hasClassicBridge(host, configurations.get(host.id)),
   );
-  const promoting = having("systemd-networkd");
   return [
-    ...(routed.length > 0 ? [assume.bridgesOfIfupdown2(routed.map(({ id }) => id))] : []),
-    ...(classic.length > 0 ? [assume.bridgesOfIfupdown(classic.map(({ id }) => id))] : []),
-    ...(promoting.length > 0 ? [assume.promotingLinks(promoting.map(({ id }) => id))] : []),
+    ...assumeOf(routed, assume.bridgesOfIfupdown2),
+    ...assumeOf(classic, assume.bridgesOfIfupdown),
+    ...assumeOf(having("systemd-networkd"), assume.promotingLinks),
   ];
 }
 

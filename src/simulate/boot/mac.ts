@@ -1,9 +1,5 @@
-import { type HostId, type LinkName, makeUpMac } from "#model/index.js";
+import { fnv1a, type HostId, type LinkName, makeUpMac } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
-
-/** FNV-1a, 32 bits; http://www.isthe.com/chongo/tech/comp/fnv/ */
-const OFFSET_BASIS = 0x811c9dc5;
-const PRIME = 0x01000193;
 
 /** Gives a link that no file gives an Ethernet address one of its own, always the same for the same names. */
 export type MacSource = (host: HostId, link: LinkName) => Mac;
@@ -24,12 +20,4 @@ export function buildMacSource(known: Iterable<Mac>): MacSource {
       return derived;
     }
   };
-}
-
-function fnv1a(text: string): number {
-  let hash = OFFSET_BASIS;
-  for (let index = 0; index < text.length; index++) {
-    hash = Math.imul(hash ^ text.charCodeAt(index), PRIME) >>> 0;
-  }
-  return hash;
 }

@@ -3,6 +3,7 @@ import {
   type Fleet,
   type Host,
   type HostId,
+  mapHosts,
   type NodeMove,
   nodeAddressOf,
   type Snapshot,
@@ -32,25 +33,20 @@ export function noteMoves(ends: Ends<Network>): Ends<Network> {
     ...fleet.clusters.flatMap((cluster) => noteCluster(cluster, findMoves(cluster, told, ends))),
   ];
   if (noted.length === 0) return ends;
-  return {
-    before: withHosts(
-      ends.before,
-      noted.map(({ before }) => before),
-    ),
-    after: withHosts(
-      ends.after,
-      noted.map(({ after }) => after),
-    ),
-  };
+  const note = (end: "before" | "after"): Network =>
+    withHosts(
+      ends[end],
+      noted.map((host) => host[end]),
+    );
+  return { before: note("before"), after: note("after") };
 }
 
 function withConfigFiles(snapshot: Snapshot, { configurations }: Network): Snapshot {
-  const hosts = [...snapshot.hosts].map(([id, host]): readonly [HostId, Host] => {
-    const configFile = configurations.get(id)?.k3s?.start?.configFile?.path;
-    if (host.owners === undefined || !configFile?.startsWith("/")) return [id, host];
-    return [id, { ...host, owners: { ...host.owners, configFile } }];
+  return mapHosts(snapshot, (host) => {
+    const configFile = configurations.get(host.id)?.k3s?.start?.configFile?.path;
+    if (host.owners === undefined || !configFile?.startsWith("/")) return host;
+    return { ...host, owners: { ...host.owners, configFile } };
   });
-  return { ...snapshot, hosts: new Map(hosts) };
 }
 
 /** Members whose unit or configuration file is not the usual one: the planner, which knows no files, could not tell them from live state. */

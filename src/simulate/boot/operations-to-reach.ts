@@ -12,10 +12,10 @@ import {
   ok,
   type Result,
   type Route,
+  routeSlot,
   withAttributes,
   writeOut,
 } from "#model/index.js";
-import { samePrefix } from "#model/ip/index.js";
 import { withoutUnstatedWay } from "./without-unstated-way.js";
 
 /**
@@ -91,20 +91,10 @@ function withoutBorrowedProtocol(host: Host): Host {
 }
 
 function withBorrowedProtocol(operation: Operation, to: Host): Operation {
-  if (
-    operation.kind !== "route-add" &&
-    operation.kind !== "route-append" &&
-    operation.kind !== "route-replace"
-  )
-    return operation;
+  if (!("route" in operation) || operation.kind === "route-delete") return operation;
   const { route } = operation;
   const isBorrowed = to.routes.some(
-    (other) =>
-      isBorrowing(other) &&
-      samePrefix(other.destination, route.destination) &&
-      other.gateway === route.gateway &&
-      other.table === route.table &&
-      other.metric === route.metric,
+    (other) => isBorrowing(other) && other.gateway === route.gateway && routeSlot(other) === routeSlot(route),
   );
   return isBorrowed ? { ...operation, route: { ...route, protocol: "kernel" } } : operation;
 }
@@ -124,13 +114,9 @@ export function isHardware({ type }: Link): boolean {
 
 /** What the host has in its cache in this state; such entries are no difference between two configurations. */
 function rememberedNeighbours(host: Host): readonly Operation[] {
-  return cachedNeighbours(host).map((neighbour) => ({ kind: "neighbour-replace", neighbour }));
-}
-
-/** Entries of the neighbour cache that answer for an address until the kernel looks again. */
-function cachedNeighbours(host: Host): Host["neighbours"] {
+  // These answer for an address until the kernel looks again.
   const usable = new Set(["reachable", "stale", "delay", "probe"]);
   return host.neighbours
     .filter(({ mac, state, isProxy }) => mac !== null && !isProxy && usable.has(state))
-    .map((neighbour) => ({ ...neighbour, state: "stale" }));
+    .map((neighbour) => ({ kind: "neighbour-replace", neighbour: { ...neighbour, state: "stale" } }));
 }

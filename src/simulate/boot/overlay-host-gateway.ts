@@ -1,4 +1,5 @@
 import {
+  type BootResult,
   cached,
   countBelow,
   findPeer,
@@ -10,24 +11,17 @@ import {
   peersOf,
 } from "#model/index.js";
 import { bitsOf, compareIps, type Prefix, spanOf } from "#model/ip/index.js";
-import {
-  carryOut,
-  type LaidHost,
-  type Laying,
-  podBridge,
-  routeOf,
-  withOverlay,
-} from "./overlay-operations.js";
+import { carryOut, type Laying, podBridge, routeOf, withOverlay } from "./overlay-operations.js";
 
 /**
  * Lays one node's end of flannel's host-gw: `cni0`, and for each other node a route by its address; the kernel refuses it where that
  * address is not on-link; flannel, pkg/backend/hostgw/hostgw.go.
  */
-export function layHostGateway(host: Host, { node, table, macOf }: Laying): LaidHost {
+export function layHostGateway(host: Host, { node, table, macOf }: Laying): BootResult {
   const bridge = podBridge(node, { mtu: node.mtu, mac: macOf(node.host, linkName("cni0")) });
   const bridged = carryOut(host, node, bridge);
   const overlay: Overlay = { table, link: node.link, apart: [], source: node.source };
-  const lay = (peers: readonly OverlayNode[]): LaidHost =>
+  const lay = (peers: readonly OverlayNode[]): BootResult =>
     carryOut(
       bridged.host,
       node,

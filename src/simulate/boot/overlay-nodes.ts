@@ -4,15 +4,15 @@ import {
   type HostConfiguration,
   type HostId,
   type Issue,
+  isDefaultRoute,
   isLeasedDefault,
   type K3sConfiguration,
   type LinkName,
   leasesOf,
-  MAIN_TABLE,
   type Route,
   type Source,
 } from "#model/index.js";
-import { DEFAULT_PREFIX, type IPv4, type Prefix, samePrefix } from "#model/ip/index.js";
+import type { IPv4, Prefix } from "#model/ip/index.js";
 import { hasLeaseSteps } from "#simulate/live/index.js";
 import { overlayIssue } from "./overlay-issues.js";
 import type { Lease } from "./pod-leases.js";
@@ -53,16 +53,7 @@ export function findOverlayNodes(
     const host = members.hosts.get(lease.host);
     if (host === undefined) continue;
     const configuration = members.configurations.get(lease.host);
-    const k3s = configuration?.k3s ?? null;
-    const isLive = (link: LinkName): boolean =>
-      configuration !== undefined && hasLeaseSteps(configuration, link);
-    const found = findNode(host, {
-      lease,
-      k3s,
-      podCidr,
-      isLive,
-      source: k3s?.source ?? members.cluster.source,
-    });
+    const found = findNode(members, host, lease, podCidr);
     if ("node" in found) nodes.push(found.node);
     if (found.issues.some((issue) => issue.lease !== undefined))
       leased.push({ ...host, unmodelled: [...host.unmodelled, ...found.issues] });
@@ -77,21 +68,16 @@ type Found =
   | { readonly node: StartedNode; readonly issues: readonly Issue[] }
   | { readonly issues: readonly Issue[] };
 
-function findNode(
-  host: Host,
-  given: {
-    readonly lease: Lease;
-    readonly k3s: K3sConfiguration | null;
-    readonly source: Source;
-    readonly podCidr: Prefix;
-    readonly isLive: (link: LinkName) => boolean;
-  },
-): Found {
-  const { lease, k3s, source } = given;
+function findNode({ cluster, configurations }: Members, host: Host, lease: Lease, podCidr: Prefix): Found {
+  const configuration = configurations.get(host.id);
+  const k3s = configuration?.k3s ?? null;
+  const source = k3s?.source ?? cluster.source;
+  const isLive = (link: LinkName): boolean =>
+    configuration !== undefined && hasLeaseSteps(configuration, link);
   const placeOf = (flag: string): Source => k3s?.flagSources?.[flag] ?? source;
   const name = k3s?.flannelLink ?? defaultLink(host);
-  const leased = findLeasedLink(host, k3s, given.isLive);
-  if (leased !== null) return { issues: [overlayIssue.leasedNodeLink(host.id, leased, given)] };
+  const leased = findLeasedLink(host, k3s, isLive);
+  if (leased !== null) return { issues: [overlayIssue.leasedNodeLink(host.id, leased, { source, podCidr })] };
   const link = host.links.find((each) => each.name === name);
   // That a link is named which is not there `flannel-link-ambiguous` says; a default route has no part in it.
   if (link === undefined)
@@ -140,14 +126,6 @@ function defaultLink(host: Host): LinkName | null {
 
 /** The default route that the kernel prefers. */
 function defaultRoute(host: Host): Route | undefined {
-  const defaults = host.routes
-    .filter(
-      (route) =>
-        route.table === MAIN_TABLE &&
-        route.type === "unicast" &&
-        route.link !== null &&
-        samePrefix(route.destination, DEFAULT_PREFIX),
-    )
-    .sort((a, b) => a.metric - b.metric);
-  return defaults[0];
+  const defaults = host.routes.filter((route) => isDefaultRoute(route) && route.link !== null);
+  return defaults.sort((a, b) => a.metric - b.metric)[0];
 }

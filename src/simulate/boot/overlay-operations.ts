@@ -1,5 +1,6 @@
 import {
   applyOperation,
+  type BootResult,
   findPeer,
   type Host,
   type Issue,
@@ -10,7 +11,6 @@ import {
   type OverlayNode,
   type OverlayTable,
   operation,
-  type Refusal,
   type Route,
   routeToPeer,
 } from "#model/index.js";
@@ -18,12 +18,6 @@ import { formatPrefix, type Mac, offsetIp } from "#model/ip/index.js";
 import type { MacSource } from "./mac.js";
 import { overlayIssue } from "./overlay-issues.js";
 import type { StartedNode } from "./overlay-nodes.js";
-
-/** One host with what flannel added, and what the kernel refused. */
-export interface LaidHost {
-  readonly host: Host;
-  readonly issues: readonly Issue[];
-}
 
 /** One node, and the table of all nodes of its cluster. */
 export interface Laying {
@@ -84,19 +78,15 @@ export function withOverlay(host: Host, overlay: Overlay): Host {
 }
 
 /** Carries out operations one after the other; a refusal is an issue, and the rest goes on, as flannel does. */
-export function carryOut(host: Host, node: StartedNode, operations: readonly Operation[]): LaidHost {
+export function carryOut(host: Host, node: StartedNode, operations: readonly Operation[]): BootResult {
   const issues: Issue[] = [];
   let current = host;
   for (const each of operations) {
     const applied = applyOperation(current, each);
     if (applied.ok) current = applied.value;
-    else issues.push(refused(node, each, applied.error));
+    else issues.push(overlayIssue.refused(node.source, node.host, describe(each), applied.error));
   }
   return { host: current, issues };
-}
-
-function refused(node: StartedNode, refusedOne: Operation, refusal: Refusal): Issue {
-  return overlayIssue.refused(node.source, node.host, describe(refusedOne), refusal);
 }
 
 function describe(refusedOne: Operation): string {

@@ -1,4 +1,5 @@
 import {
+  type BootResult,
   type Host,
   type Link,
   type LinkName,
@@ -10,14 +11,7 @@ import {
 } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { StartedNode } from "./overlay-nodes.js";
-import {
-  carryOut,
-  type LaidHost,
-  type Laying,
-  podBridge,
-  routeOf,
-  withOverlay,
-} from "./overlay-operations.js";
+import { carryOut, type Laying, podBridge, routeOf, withOverlay } from "./overlay-operations.js";
 
 /** flannel's own defaults on Linux; flannel, Documentation/backends.md. */
 export const VXLAN: LinkName = linkName("flannel.1");
@@ -30,7 +24,7 @@ const OVERHEAD = 50;
  * Lays one node's end of flannel's VXLAN: `flannel.1` with the first address of the node's slice, `cni0`, and the table of the other nodes;
  * flannel, pkg/backend/vxlan (vxlan_network.go).
  */
-export function layVxlan(host: Host, { node, table, macOf }: Laying): LaidHost {
+export function layVxlan(host: Host, { node, table, macOf }: Laying): BootResult {
   const ends: readonly Operation[] = [
     { kind: "link-add", link: vxlanLink(node, macOf(node.host, VXLAN)) },
     {

@@ -1,10 +1,10 @@
 import {
+  type BootResult,
   buildOverlayTable,
   type FlannelBackend,
   type Host,
   type HostId,
   type Issue,
-  type K3sConfiguration,
 } from "#model/index.js";
 import type { Prefix } from "#model/ip/index.js";
 import { assume } from "./assumptions.js";
@@ -12,7 +12,6 @@ import type { MacSource } from "./mac.js";
 import { layHostGateway } from "./overlay-host-gateway.js";
 import { overlayIssue } from "./overlay-issues.js";
 import { findOverlayNodes, type Members, type StartedNode } from "./overlay-nodes.js";
-import type { LaidHost } from "./overlay-operations.js";
 import { layVxlan, VXLAN } from "./overlay-vxlan.js";
 import { assignLeases } from "./pod-leases.js";
 
@@ -64,7 +63,7 @@ interface Laying {
   readonly macOf: MacSource;
 }
 
-function layAll({ hosts }: Members, { backend, nodes, macOf }: Laying): readonly LaidHost[] {
+function layAll({ hosts }: Members, { backend, nodes, macOf }: Laying): readonly BootResult[] {
   const rows = nodes.map(({ host, subnet, address }) => {
     return { host, subnet, mac: backend === "vxlan" ? macOf(host, VXLAN) : null, address };
   });
@@ -78,16 +77,12 @@ function layAll({ hosts }: Members, { backend, nodes, macOf }: Laying): readonly
 
 /** The network of a cluster's pods, as its servers or else the fleet file have it. */
 export function podNetworkOf({ cluster, configurations }: Omit<Members, "hosts">): Prefix {
-  const servers = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s ?? []);
-  return firstPodCidr(servers) ?? cluster.podCidr;
+  const [first] = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s?.podCidr ?? []);
+  return first ?? cluster.podCidr;
 }
 
 /** The same of flannel's back end, which agents take from the servers. Servers that differ are a finding of the checks. */
 export function backendOf({ cluster, configurations }: Omit<Members, "hosts">): FlannelBackend {
   const [first] = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s?.flannelBackend ?? []);
   return first ?? cluster.backend;
-}
-
-function firstPodCidr(servers: readonly K3sConfiguration[]): Prefix | null {
-  return servers.find((k3s) => k3s.podCidr !== null)?.podCidr ?? null;
 }

@@ -26,24 +26,15 @@ export function assignLeases(cluster: Cluster, podCidr: Prefix): Leases {
   const taken = new Set(stated.map((subnet) => subnet.address));
   const free = freeSubnets(podCidr, taken);
   const leases: Lease[] = [];
-  let isGuessed = false;
   for (const member of members) {
-    if (member.podCidr !== null) {
-      leases.push({ host: member.host, subnet: member.podCidr });
-      continue;
-    }
-    const next = free.next();
-    if (next.done === true) {
-      issues.push(overlayIssue.noSubnetLeft(member, podCidr));
-      continue;
-    }
-    isGuessed = true;
-    leases.push({ host: member.host, subnet: next.value });
+    const subnet = member.podCidr ?? free.next().value;
+    if (subnet === undefined) issues.push(overlayIssue.noSubnetLeft(member, podCidr));
+    else leases.push({ host: member.host, subnet });
   }
-  return { leases, isGuessed, issues };
+  return { leases, isGuessed: leases.length > stated.length, issues };
 }
 
-function* freeSubnets(podCidr: Prefix, taken: ReadonlySet<IPv4>): Generator<Prefix, void> {
+function* freeSubnets(podCidr: Prefix, taken: ReadonlySet<IPv4>): Generator<Prefix, undefined> {
   const length = Math.max(NODE_LENGTH, podCidr.length);
   const size = addressCount(length);
   for (let place = 0; place < addressCount(podCidr.length); place += size) {

@@ -1,9 +1,9 @@
 import {
   type Address,
+  addTo,
   cached,
   type DhcpReservation,
   type DynamicLink,
-  groupBy,
   type Host,
   type HostConfiguration,
   type HostId,
@@ -55,13 +55,10 @@ export function buildReserve(
     const index = cached(indexes, server.host, (id) => indexReservations(configurations.get(id)));
     const mac = host.links.find(({ name }) => name === link)?.mac ?? "";
     const kept = [mac, host.id.toLowerCase()].flatMap((key) => index.get(key) ?? []);
-    const [first, ...rest] = kept.filter(
-      ({ reservation }) => ownAddressFor(server, reservation) !== undefined,
-    );
+    const [first, ...rest] = kept.filter((reservation) => ownAddressFor(server, reservation) !== undefined);
     // Which of several entries a server takes differs from one to the next.
-    const isOne =
-      first !== undefined && rest.every(({ reservation }) => reservation.ip === first.reservation.ip);
-    return isOne ? offerOf(server, first.reservation) : null;
+    const isOne = first !== undefined && rest.every(({ ip }) => ip === first.ip);
+    return isOne ? offerOf(server, first) : null;
   };
   return (host) => {
     const configuration = configurations.get(host.id);
@@ -89,13 +86,14 @@ export function buildReserve(
 /** By Ethernet address; by name only those that have none. */
 function indexReservations(
   configuration: HostConfiguration | undefined,
-): ReadonlyMap<string, readonly { readonly reservation: DhcpReservation }[]> {
-  const keyed = (configuration?.dhcpReservations ?? []).flatMap((reservation) => {
+): ReadonlyMap<string, readonly DhcpReservation[]> {
+  const index = new Map<string, DhcpReservation[]>();
+  for (const reservation of configuration?.dhcpReservations ?? []) {
     const { macs, name } = reservation;
     const keys: readonly string[] = macs.length > 0 || name === null ? macs : [name.toLowerCase()];
-    return keys.map((key) => ({ key, reservation }));
-  });
-  return groupBy(keyed, ({ key }) => key);
+    for (const key of keys) addTo(index, key, reservation);
+  }
+  return index;
 }
 
 function ownAddressFor({ addresses }: Hearer, reservation: DhcpReservation): Address | undefined {

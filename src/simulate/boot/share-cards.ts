@@ -1,4 +1,4 @@
-import { withCardsOf } from "#model/index.js";
+import { mapHosts, withCardsOf } from "#model/index.js";
 import type { Network } from "./network.js";
 
 type Ends = Readonly<Record<"before" | "after", Network>>;
@@ -9,10 +9,8 @@ export function shareCards({ before, after }: Ends): Ends {
 }
 
 function withCards(network: Network, other: Network): Network {
-  const { snapshot } = network;
-  const hosts = new Map(
-    [...snapshot.hosts].map(([id, host]) => [id, withCardsOf(host, other.snapshot.hosts.get(id) ?? host)]),
+  const snapshot = mapHosts(network.snapshot, (host) =>
+    withCardsOf(host, other.snapshot.hosts.get(host.id) ?? host),
   );
-  const isSame = [...hosts].every(([id, host]) => host === snapshot.hosts.get(id));
-  return isSame ? network : { ...network, snapshot: { ...snapshot, hosts } };
+  return snapshot === network.snapshot ? network : { ...network, snapshot };
 }

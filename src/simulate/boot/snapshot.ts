@@ -1,5 +1,5 @@
 import {
-  applyOperation,
+  type BootResult,
   bootHost,
   type Distribution,
   type Fleet,
@@ -12,9 +12,9 @@ import {
   roleOf,
   type Snapshot,
   tellOwners,
+  tryOperation,
 } from "#model/index.js";
-import { assume } from "./assumptions.js";
-import { assumedDevices } from "./device-assumptions.js";
+import { assume, assumeOf } from "./assumptions.js";
 import { deriveEtcdMembers } from "./etcd-members.js";
 import { deriveFirewalls } from "./firewalls.js";
 import { assumedHabits } from "./habits.js";
@@ -47,9 +47,10 @@ export function deriveSnapshot(
   const booted = bootAll(fleet, segments, { configurations, macOf });
   let hosts: ReadonlyMap<HostId, Host> = new Map(booted.map(({ host }) => [host.id, host]));
   const issues = booted.flatMap((each) => [...each.issues]);
+  const devices = fleet.hosts.filter(({ device }) => device !== undefined && !device.isStatedByChange);
   const assumptions = [
-    ...assume.stated(fleet),
-    ...assumedDevices(fleet),
+    ...fleet.assumptions,
+    ...assumeOf(devices, assume.devices),
     ...assumedPlatforms(fleet),
     ...assumedHabits(fleet, configurations),
     assume.kernelDefaults(),
@@ -74,18 +75,13 @@ export function deriveSnapshot(
   return { snapshot, configurations, issues, assumptions };
 }
 
-interface BootedHost {
-  readonly host: Host;
-  readonly issues: readonly Issue[];
-}
-
 interface Booting {
   readonly configurations: ReadonlyMap<HostId, HostConfiguration>;
   readonly macOf: MacSource;
 }
 
 /** Hosts that ask by DHCP boot again once it is known who hears them, and what is reserved for them there. */
-function bootAll(fleet: Fleet, segments: Snapshot["segments"], given: Booting): readonly BootedHost[] {
+function bootAll(fleet: Fleet, segments: Snapshot["segments"], given: Booting): readonly BootResult[] {
   const first = fleet.hosts.map((stated) => ({ stated, ...boot(fleet, stated, given) }));
   if (first.every(({ host }) => leasesOf(host).length === 0)) return first;
   const wires = buildWires({ hosts: new Map(first.map(({ host }) => [host.id, host])), segments });
@@ -99,7 +95,7 @@ function bootAll(fleet: Fleet, segments: Snapshot["segments"], given: Booting): 
   });
 }
 
-function boot(fleet: Fleet, host: FleetHost, given: Booting): BootedHost {
+function boot(fleet: Fleet, host: FleetHost, given: Booting): BootResult {
   const configuration = given.configurations.get(host.id);
   if (configuration === undefined) throw new RangeError(`no configuration of \`${host.id}\``);
   const hardware = deriveHardware(fleet, host, { configuration, macOf: given.macOf });
@@ -127,17 +123,16 @@ function boot(fleet: Fleet, host: FleetHost, given: Booting): BootedHost {
 
 /** A sysctl of a link that is not there is nobody's. */
 function writeSysctl(host: Host, [key, value]: readonly [string, number]): Host {
-  const written = applyOperation(host, { kind: "sysctl", key, value });
-  return written.ok ? written.value : host;
+  return tryOperation(host, { kind: "sysctl", key, value });
 }
 
 function assumedPlatforms(fleet: Fleet): readonly string[] {
-  const routers = fleet.hosts.filter((host) => host.os === "openwrt").map((host) => host.id);
+  const routers = fleet.hosts.filter((host) => host.os === "openwrt");
   const forwarding = (["k3s", "rke2", "kubeadm"] as const).flatMap((distribution) => {
-    const nodes = fleet.hosts.map(({ id }) => id).filter((id) => distributionOf(fleet, id) === distribution);
-    return nodes.length > 0 ? [assume.forwardingNodes(nodes, distribution)] : [];
+    const nodes = fleet.hosts.filter(({ id }) => distributionOf(fleet, id) === distribution);
+    return assumeOf(nodes, (ids) => assume.forwardingNodes(ids, distribution));
   });
-  return [...(routers.length > 0 ? [assume.forwardingRouters(routers)] : []), ...forwarding];
+  return [...assumeOf(routers, assume.forwardingRouters), ...forwarding];
 }
 
 function assumedFilters(
@@ -164,12 +159,9 @@ function assumedMacs(fleet: Fleet): readonly string[] {
 }
 
 function assumedLeases(hosts: readonly Host[]): readonly string[] {
-  const open = hosts.flatMap((host) => (leasesOf(host).length > 0 ? host.id : []));
-  const reserved = hosts.flatMap((host) => (host.reserved === undefined ? [] : host.id));
-  return [
-    ...(open.length > 0 ? [assume.leases(open)] : []),
-    ...(reserved.length > 0 ? [assume.reservations(reserved)] : []),
-  ];
+  const open = hosts.filter((host) => leasesOf(host).length > 0);
+  const reserved = hosts.filter((host) => host.reserved !== undefined);
+  return [...assumeOf(open, assume.leases), ...assumeOf(reserved, assume.reservations)];
 }
 
 function distributionOf({ clusters }: Fleet, id: HostId): Distribution {

@@ -52,7 +52,12 @@ export type { Domain, Layer2 } from "./layer2/layer2.js";
 export type { Leg } from "./layer2/leg.js";
 export { describeWay, narrow } from "./memory/ages.js";
 export { answerArp } from "./routing/arp-answer.js";
-export { type CompiledHost, type CompiledLink, compileHost } from "./routing/compiled-host.js";
+export {
+  type CompiledHost,
+  type CompiledLink,
+  compileHost,
+  type WorldHost,
+} from "./routing/compiled-host.js";
 export { describeRoute } from "./routing/describe-route.js";
 export { routeOutput } from "./routing/output-route.js";
 export { lookupRoute } from "./routing/route-lookup.js";
@@ -63,4 +68,4 @@ export type { Hop } from "./walk/explanation.js";
 export { MAX_HOPS, type Packet, type Place } from "./walk/packet.js";
 export { type Member, type Topology, topologyOf } from "./walk/topology.js";
 export { startWalk, type Walk } from "./walk/walk.js";
-export { buildSnapshotWorld, buildWorld, type World, type WorldHost } from "./walk/world.js";
+export { buildSnapshotWorld, buildWorld, type World } from "./walk/world.js";

@@ -6,9 +6,11 @@ import {
   fitsMode,
   type Host,
   isOfPort,
+  isSameList,
   type Link,
   type LinkName,
   linkOf,
+  mapHosts,
   type Operation,
   ownedPart,
   portsOfLink,
@@ -26,15 +28,11 @@ export interface BootedEnds {
 
 /** Live state with what its files say of the attributes that `ip` did not print, or whose value does not show that it was set. */
 export function fillAttributes(live: Snapshot, booted: Snapshot): Snapshot {
-  const hosts = [...live.hosts].map(([id, host]) => {
-    const files = booted.hosts.get(id);
+  return mapHosts(live, (host) => {
+    const files = booted.hosts.get(host.id);
     const links = host.links.map((link) => fillLink(link, files ? linkOf(files, link.name) : null));
-    return [
-      id,
-      links.every((link, place) => link === host.links[place]) ? host : { ...host, links },
-    ] as const;
+    return isSameList(links, host.links) ? host : { ...host, links };
   });
-  return hosts.every(([id, host]) => host === live.hosts.get(id)) ? live : { ...live, hosts: new Map(hosts) };
 }
 
 function fillLink(link: Link, stated: Link | null): Link {

@@ -23,7 +23,7 @@ import {
   withCardsOf,
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
-import { findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
+import { type BootedEnds, findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
 import { keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
 import { findDrift, isSet } from "./drift.js";
 import { followOwners } from "./follow-owners.js";
@@ -81,9 +81,7 @@ export function carryOver(live: Snapshot, change: FileChange): CarriedChange {
   return { hosts, conflicts, cutOff };
 }
 
-interface HostChange {
-  readonly was: Host;
-  readonly is: Host;
+interface HostChange extends BootedEnds {
   readonly describe: (operation: Operation) => string;
   readonly isOverlayLost: boolean;
   readonly leased: readonly Route[];
@@ -195,7 +193,7 @@ function isSettled(host: Host, { operation, refusal }: Refused): boolean {
  * With a primary address the kernel deletes the others of its network, and with an address the routes that prefer it as their source: what is
  * not of the old files alone comes again.
  */
-function bringBack(host: Host, live: Host, { was, is }: Pick<HostChange, "was" | "is">): Host {
+function bringBack(host: Host, live: Host, { was, is }: BootedEnds): Host {
   const [known, held] = [was, host].map(({ addresses }) => new Set(addresses.map(addressText)));
   const isNew = (address: Address): boolean =>
     known?.has(addressText(address)) === false && held?.has(addressText(address)) === false;

@@ -1,10 +1,10 @@
 import {
   addressText,
+  EMPTY_PART,
   type Host,
   isOneWay,
   isUnread,
   MAIN_TABLE,
-  type OwnedPart,
   routeText,
   type Snapshot,
   withOwnedPart,
@@ -21,7 +21,7 @@ export function findUnheld(live: Snapshot, booted: Snapshot): readonly Conflict[
   return [...live.hosts.values()].flatMap((host) => {
     const whole = booted.hosts.get(host.id);
     if (whole === undefined || isUnread(host)) return [];
-    const files = withOwnedPart(whole, NOTHING);
+    const files = withOwnedPart(whole, EMPTY_PART);
     const reasons = [
       ...unheldAddresses(host, files),
       ...unheldRoutes(host, files),
@@ -30,8 +30,6 @@ export function findUnheld(live: Snapshot, booted: Snapshot): readonly Conflict[
     return reasons.length === 0 ? [] : [{ host: host.id, reasons }];
   });
 }
-
-const NOTHING: OwnedPart = { links: [], addresses: [], routes: [], rules: [], neighbours: [], fdb: [] };
 
 function unheldAddresses(host: Host, files: Host): readonly string[] {
   const links = new Set(host.links.map(({ name }) => name));

@@ -5,6 +5,7 @@ import {
   type HostConfiguration,
   type HostId,
   isOfIpv4,
+  isSameDestination,
   type LinkName,
   MAIN_TABLE,
   type Operation,
@@ -141,13 +142,9 @@ const LEARNT: ReadonlySet<string> = new Set(["dhcp", "ra"]);
  */
 function findUnsigned(near: readonly Route[], stated: readonly Operation[]): readonly Route[] {
   const own = stated.flatMap((each) => ("route" in each && each.kind !== "route-delete" ? each.route : []));
-  const isStated = ({ table, destination, gateway, metric }: Route): boolean =>
+  const isStated = (route: Route): boolean =>
     own.some(
-      (one) =>
-        one.table === table &&
-        one.gateway === gateway &&
-        one.metric === metric &&
-        samePrefix(one.destination, destination),
+      (one) => one.gateway === route.gateway && one.metric === route.metric && isSameDestination(one, route),
     );
   const routers = new Set(
     near.flatMap(({ destination, gateway }) => (destination.length === 0 ? gateway : [])),

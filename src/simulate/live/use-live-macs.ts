@@ -6,6 +6,7 @@ import {
   type HostId,
   isMadeUp,
   type Link,
+  mapHosts,
   type OverlayTable,
   type Snapshot,
 } from "#model/index.js";
@@ -37,8 +38,7 @@ export function useLiveMacs(
     }
   }
   const tables = new Map<OverlayTable, OverlayTable>();
-  const hosts = [...derived.hosts.values()].map((host) => translate(host, { real, stated, tables }));
-  return { ...derived, hosts: new Map(hosts.map((host) => [host.id, host])) };
+  return mapHosts(derived, (host) => translate(host, { real, stated, tables }));
 }
 
 /** By the name of the link. */

@@ -7,6 +7,7 @@ import {
   hasRole,
   type LinkName,
   linkName,
+  mapHosts,
   type Snapshot,
 } from "#model/index.js";
 import { covers, type Prefix } from "#model/ip/index.js";
@@ -32,13 +33,12 @@ export function withoutPods({ hosts, segments }: Snapshot, podNetworks: readonly
 
 /** Notes on each node of a snapshot without pods the MTU that they have in the whole one. */
 export function notePodMtus(bare: Snapshot, whole: Snapshot): Snapshot {
-  const note = (host: Host): Host => {
+  return mapHosts(bare, (host) => {
     const podMtu = findPodLinkMtu(whole.hosts.get(host.id) ?? host);
     return podMtu === null || !host.owners?.podNetworks.length
       ? host
       : { ...host, owners: { ...host.owners, podMtu } };
-  };
-  return { ...bare, hosts: new Map([...bare.hosts].map(([id, host]) => [id, note(host)])) };
+  });
 }
 
 /** A veth on a bridge with another kind of port is a guest's, such as a container of Proxmox VE. The bridges of pods have no uplink. */

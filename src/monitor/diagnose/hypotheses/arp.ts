@@ -7,6 +7,7 @@ import {
   isMadeUp,
   type LinkName,
   linkSysctl,
+  linkSysctlKey,
   type Neighbour,
   type Operation,
   readSysctl,
@@ -164,7 +165,7 @@ function findProxies(lan: readonly Placed[]): readonly Proxy[] {
 function proxySettings({ sysctls }: Host, link: LinkName): readonly string[] {
   return ["proxy_arp", "proxy_arp_pvlan"].flatMap((key) => [
     ...(readSysctl(sysctls, `conf.all.${key}`) === 0 ? [] : [`conf.all.${key}`]),
-    ...(linkSysctl(sysctls, link, key) === 0 ? [] : [`conf.${link.replaceAll(".", "/")}.${key}`]),
+    ...(linkSysctl(sysctls, link, key) === 0 ? [] : [linkSysctlKey(link, key)]),
   ]);
 }
 

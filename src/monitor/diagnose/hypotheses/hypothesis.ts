@@ -1,4 +1,4 @@
-import { applyOperation, type Host, type HostId, type Operation, type Snapshot } from "#model/index.js";
+import { type Host, type HostId, type Operation, type Snapshot, tryOperation } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import { quoted, quotedAnd, shellQuote } from "#model/text/index.js";
 import { FAULTS, type Fault, type FaultClass } from "../catalog/faults.js";
@@ -70,14 +70,10 @@ export function mended(
   snapshot: Snapshot,
   { mend = [], takeOut }: Pick<Hypothesis, "mend" | "takeOut">,
 ): Snapshot {
-  const carryOut = (host: Host, operation: Operation): Host => {
-    const done = applyOperation(host, operation);
-    return done.ok ? done.value : host;
-  };
   const hosts = new Map(snapshot.hosts);
   for (const { host: id, operations } of mend) {
     const host = hosts.get(id);
-    if (host !== undefined) hosts.set(id, operations.reduce(carryOut, host));
+    if (host !== undefined) hosts.set(id, operations.reduce(tryOperation, host));
   }
   const state = mend.length === 0 ? snapshot : { ...snapshot, hosts };
   return takeOut?.(state) ?? state;

@@ -3,6 +3,7 @@ import {
   type Host,
   isClusterLink,
   isDefaultRoute,
+  isSameDestination,
   isSameWay,
   LOCAL_TABLE,
   MAIN_TABLE,
@@ -12,7 +13,7 @@ import {
   type Rule,
   routeText,
 } from "#model/index.js";
-import { contains, formatIPv4, formatPrefix, type IPv4, samePrefix } from "#model/ip/index.js";
+import { contains, formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
 import { isSet } from "#simulate/live/index.js";
 import { FAULTS } from "../catalog/faults.js";
 import { sample, walk } from "../scene/flows.js";
@@ -117,9 +118,7 @@ function overlapping({ id }: Host, route: Route, end: IPv4): Hypothesis {
 }
 
 function gone({ id, routes }: Host, route: Route): Hypothesis {
-  const instead = routes.find(
-    ({ table, destination }) => table === route.table && samePrefix(destination, route.destination),
-  );
+  const instead = routes.find((other) => isSameDestination(other, route));
   const ofDefault = instead === undefined ? "no-default-route" : "wrong-gateway";
   return {
     class: isDefaultRoute(route) ? ofDefault : "route-missing",

@@ -1,11 +1,9 @@
-import { applyOperation, type Host, MAIN_TABLE, mayHaveRole, type Snapshot } from "#model/index.js";
+import { type Host, MAIN_TABLE, mapHosts, mayHaveRole, type Snapshot, tryOperation } from "#model/index.js";
 import type { Scene } from "./scene.js";
 
 /** The hosts as their files have them. One without files forwards if it is a gateway, and its containers hide no network. */
 export function asMeant(scene: Scene): Snapshot {
-  const { snapshot, files } = scene;
-  const hosts = [...snapshot.hosts].map(([id, host]) => [id, files.get(id) ?? presume(scene, host)] as const);
-  return { ...snapshot, hosts: new Map(hosts) };
+  return mapHosts(scene.snapshot, (host) => scene.files.get(host.id) ?? presume(scene, host));
 }
 
 function presume({ gateways }: Scene, host: Host): Host {
@@ -14,6 +12,5 @@ function presume({ gateways }: Scene, host: Host): Host {
   );
   const bare = routes.length === host.routes.length ? host : { ...host, routes };
   if (!gateways.has(host.id)) return bare;
-  const forwarding = applyOperation(bare, { kind: "sysctl", key: "ip_forward", value: 1 });
-  return forwarding.ok ? forwarding.value : bare;
+  return tryOperation(bare, { kind: "sysctl", key: "ip_forward", value: 1 });
 }

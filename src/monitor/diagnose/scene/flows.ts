@@ -1,5 +1,12 @@
 import type { Placed } from "#checks/index.js";
-import { cached, type HostId, nodeAddressOf, type ProbedPair, type Snapshot } from "#model/index.js";
+import {
+  cached,
+  formatProbe,
+  type HostId,
+  nodeAddressOf,
+  type ProbedPair,
+  type Snapshot,
+} from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import {
   buildSnapshotWorld,
@@ -64,9 +71,7 @@ export function touches({ from, owners }: Flow, host: HostId): boolean {
 
 /** `ping`, `full-size ping` or `TCP 2380`. */
 export function probeText({ probe, pod, isMeasured }: Flow): string {
-  const words = { echo: "ping", "full-size": "full-size ping", tcp: "TCP" }[probe.kind];
-  const port = probe.kind === "tcp" ? ` ${probe.port}` : "";
-  return `${isMeasured ? "" : "simulated "}${words}${port}${pod === undefined ? "" : " of a pod"}`;
+  return `${isMeasured ? "" : "simulated "}${formatProbe(probe)}${pod === undefined ? "" : " of a pod"}`;
 }
 
 /** "ping from `a` to 10.0.0.2". */

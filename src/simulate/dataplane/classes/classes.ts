@@ -1,4 +1,4 @@
-import { everyStage, type HostId, type Segment, type StagedHost } from "#model/index.js";
+import { everyStage, grouped, type HostId, type Segment, type StagedHost } from "#model/index.js";
 import { buildNumbers, type FactsContext } from "./fact-words.js";
 import { findFixedNetworks } from "./fixed-networks.js";
 import { findHomes, type Homes } from "./homes.js";
@@ -72,13 +72,8 @@ function readFleet(
 
 /** Hosts that nobody else is like, even before it is asked whom they mention: naming them ties nobody else. */
 function findSingles(facts: readonly HostFacts[]): ReadonlySet<number> {
-  const first = new Map<string, number>();
-  const several = new Set<string>();
-  facts.forEach(({ key }, host) => {
-    if (first.has(key)) several.add(key);
-    else first.set(key, host);
-  });
-  return new Set([...first].flatMap(([key, host]) => (several.has(key) ? [] : [host])));
+  const alike = grouped(facts.keys(), (host) => facts[host]?.key);
+  return new Set(alike.filter((hosts) => hosts.length === 1).flat());
 }
 
 function indexWiring(segments: readonly Segment[]): ReadonlyMap<HostId, string> {

@@ -1,4 +1,4 @@
-import type { Flow, HostId, KeptMtus } from "#model/index.js";
+import { type Flow, groupBy, type HostId, type KeptMtus } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import type { World } from "../walk/world.js";
 import type { FleetClasses } from "./classes.js";
@@ -53,20 +53,15 @@ function foldServices<D>(
   servicesOf: ClusterFlows["servicesOf"],
   demandOf: (flow: Flow) => D | null,
 ): ReadonlyMap<string, FlowKind<D>> {
-  const firsts = new Map<string, { readonly from: HostId; readonly host: number; count: number }>();
-  world.hosts.forEach(({ id }, host) => {
-    const name = classes.names[host] ?? "";
-    const first = firsts.get(name);
-    if (first === undefined) firsts.set(name, { from: id, host, count: 1 });
-    else first.count += 1;
-  });
+  const groups = groupBy(world.hosts.entries(), ([host]) => classes.names[host] ?? "");
   const kinds = new Map<string, FlowKind<D>>();
-  for (const [name, { from, host, count }] of firsts) {
+  for (const [name, members] of groups) {
+    const [[host, { id: from }]] = members;
     for (const to of servicesOf(from)) {
       const flow = { from, to, ...TO_SERVICE };
       const demand = demandOf(flow);
       if (demand !== null)
-        kinds.set(`${name} ${to}`, { flow, key: { host, to, ...TO_SERVICE }, demand, count });
+        kinds.set(`${name} ${to}`, { flow, key: { host, to, ...TO_SERVICE }, demand, count: members.length });
     }
   }
   return kinds;

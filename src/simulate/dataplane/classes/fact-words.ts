@@ -1,8 +1,7 @@
-import type { Firewall, HostId, OverlayTable } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import { cached, type Firewall, type HostId, type OverlayTable } from "#model/index.js";
 import type { FixedNetworks } from "./fixed-networks.js";
 import type { Homes } from "./homes.js";
-import { addressName, type Name } from "./names.js";
+import type { Name } from "./names.js";
 import type { RuleFacts } from "./rule-facts.js";
 
 /** The tables of a fleet's overlays in all stages, each with a number, and the indexes of the hosts that they name. */
@@ -28,12 +27,8 @@ export interface FactsContext {
 /** Numbers texts in the order in which they come. */
 export function buildNumbers(): FactsContext["numberOf"] {
   const numbers = new Map<string, number>();
-  return (text) => {
-    const known = numbers.get(text);
-    if (known !== undefined) return known;
-    numbers.set(text, numbers.size);
-    return numbers.size - 1;
-  };
+  const next = (): number => numbers.size;
+  return (text) => cached(numbers, text, next);
 }
 
 /** Something that a host says of others, by a number for its text without their names, and the others of whom it says it. */
@@ -73,10 +68,6 @@ export class FactWords {
     if (home.host === this.#self) return `@${home.place}`;
     this.#other = this.#other === NOBODY || this.#other === home.host ? home.host : SEVERAL;
     return `?${home.place}`;
-  }
-
-  address(ip: IPv4 | null): string {
-    return ip === null ? "-" : this.name(addressName(ip));
   }
 
   /** Ends a fact of names and says whom of the others it named. */

@@ -1,9 +1,9 @@
-import { addTo, type Flow, type HostId } from "#model/index.js";
+import { cached, type Flow, groupBy, grouped, type HostId } from "#model/index.js";
 import { type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
 import type { FlowKey } from "../flows/flow.js";
 import type { World } from "../walk/world.js";
 import type { FleetClasses } from "./classes.js";
-import { addressName } from "./names.js";
+import { buildNumbers } from "./fact-words.js";
 
 /** One flow that stands for all that differ from it by an exchange of interchangeable hosts. */
 export interface FlowKind<D> {
@@ -36,9 +36,10 @@ export interface FoldInput<D> {
  * costs the same however many hosts are in them.
  */
 export function foldFlows<D>({ world, classes, outside = [], demandOf }: FoldInput<D>): FoldedFlows<D> {
-  const groups = groupHosts(classes.names);
+  const groups = groupBy(classes.names.keys(), (host) => classes.names[host] ?? "");
   const targetOf = nameTargets(world, classes, new Set(outside));
-  const targets = collectTargets([...world.owners.keys(), ...outside], targetOf);
+  const all = [...world.owners.keys(), ...outside].flatMap((to) => targetOf(to) ?? []);
+  const targets = grouped(all, ({ group }) => group).map(([first]) => first);
   const kinds: FlowKind<D>[] = [];
   const byGroup = new Map(targets.map(({ group }) => [group, new Map<string, FlowKind<D>>()]));
   const add = (name: string, target: Target, { from, count }: Sender): void => {
@@ -76,27 +77,6 @@ interface Target {
   readonly class: string | null;
 }
 
-function groupHosts(classes: readonly string[]): ReadonlyMap<string, readonly number[]> {
-  const groups = new Map<string, number[]>();
-  classes.forEach((name, index) => {
-    addTo(groups, name, index);
-  });
-  return groups;
-}
-
-/** The first target of each group. */
-function collectTargets(
-  addresses: readonly IPv4[],
-  targetOf: (to: IPv4) => Target | null,
-): readonly Target[] {
-  const targets = new Map<string, Target>();
-  for (const to of addresses) {
-    const target = targetOf(to);
-    if (target !== null && !targets.has(target.group)) targets.set(target.group, target);
-  }
-  return [...targets.values()];
-}
-
 /** A group is a class and the place of the address among the names of its home; an address without a home is a group of its own. */
 function nameTargets(
   world: World,
@@ -105,17 +85,13 @@ function nameTargets(
 ): (to: IPv4) => Target | null {
   const name = (to: IPv4): Target | null => {
     if ((!world.owners.has(to) && !outside.has(to)) || isLoopbackIPv4(to)) return null;
-    const home = homes.homeOf(addressName(to));
+    const home = homes.homeOf(to);
     if (home === null) return { to, group: `address ${to}`, owner: null, class: null };
     const own = names[home.host] ?? "";
     return { to, group: `${home.place} of ${own}`, owner: home.host, class: own };
   };
   const known = new Map<IPv4, Target | null>();
-  return (to) => {
-    const target = known.get(to) ?? name(to);
-    known.set(to, target);
-    return target;
-  };
+  return (to) => cached(known, to, name);
 }
 
 interface Sender {
@@ -147,12 +123,7 @@ export function labelClasses(
   hosts: readonly { readonly id: HostId }[],
   labels: ReadonlyMap<HostId, string>,
 ): FleetClasses {
-  const numbers = new Map<string, string>();
-  const labelled = hosts.map(({ id }, index) => {
-    const text = `${labels.get(id) ?? ""} ${names[index]}`;
-    const known = numbers.get(text) ?? `c${numbers.size}`;
-    numbers.set(text, known);
-    return known;
-  });
-  return { names: labelled, homes };
+  const numberOf = buildNumbers();
+  const labelled = hosts.map(({ id }, index) => numberOf(`${labels.get(id) ?? ""} ${names[index]}`));
+  return { names: labelled.map((number) => `c${number}`), homes };
 }

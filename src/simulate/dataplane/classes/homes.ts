@@ -1,9 +1,8 @@
-import { countBelow, everyStage, type Host, rowOf, type StagedHost } from "#model/index.js";
+import { cached, countBelow, everyStage, type Host, rowOf, type StagedHost } from "#model/index.js";
 import {
   bitsOf,
   broadcastOf,
   buildLongestPrefixMatch,
-  type IPv4,
   ipDistance,
   isLoopbackIPv4,
   isUnicastIPv4,
@@ -14,7 +13,7 @@ import {
   spanOf,
   UNSPECIFIED,
 } from "#model/ip/index.js";
-import { addressName, type Name, networkName, networkOfName, prefixOfName } from "./names.js";
+import { type Name, networkName, networkOfName, prefixOfName } from "./names.js";
 
 /** The host that a name belongs to, by index, and which of that host's names it is. */
 export interface Home {
@@ -42,12 +41,7 @@ export function findHomes(hosts: readonly StagedHost[]): Homes {
     const claim = claims.get(name);
     if (claim !== undefined) return claim.host === SEVERAL ? null : claim;
     if (networks === null || typeof name === "string") return null;
-    const known = inside.get(name);
-    if (known !== undefined) return known;
-    const found = lieIn(networks, name);
-    const home = found && { host: found.home.host, place: found.place };
-    inside.set(name, home);
-    return home;
+    return cached(inside, name, () => lieIn(networks, name));
   };
   return {
     homeOf,
@@ -106,19 +100,19 @@ export function eachClaim(host: StagedHost, claim: (name: Name) => void): void {
 function claimLinks({ links }: Host, claim: (name: Name) => void): void {
   for (const { mac, type } of links) {
     if (mac !== null) claim(mac);
-    if (type.kind === "vxlan" && type.local !== null) claim(addressName(type.local));
+    if (type.kind === "vxlan" && type.local !== null) claim(type.local);
   }
 }
 
 function claimAddresses({ addresses }: Host, claim: (name: Name) => void): void {
   for (const { ip, length, broadcast } of addresses) {
     if (isLoopbackIPv4(ip) || ip === UNSPECIFIED) continue;
-    claim(addressName(ip));
-    if (broadcast !== null && broadcast !== LIMITED_BROADCAST) claim(addressName(broadcast));
+    claim(ip);
+    if (broadcast !== null && broadcast !== LIMITED_BROADCAST) claim(broadcast);
     if (length >= 32) continue;
     const network = prefix(ip, length);
     claim(networkName(network));
-    if (length < 31) claim(addressName(lastOf(network)));
+    if (length < 31) claim(broadcastOf(ip, length));
   }
 }
 
@@ -126,10 +120,6 @@ function claimAddresses({ addresses }: Host, claim: (name: Name) => void): void 
 function claimSubnet({ id, overlay }: Host, claim: (name: Name) => void): void {
   const row = overlay === undefined ? null : rowOf(overlay.table, id);
   if (row !== null) claim(networkName(row.subnet));
-}
-
-function lastOf({ address, length }: Prefix): IPv4 {
-  return broadcastOf(address, length);
 }
 
 /** A homed network, by the claim of its only host. */
@@ -150,9 +140,9 @@ function keepOwnNetworks(claims: ReadonlyMap<Name, Claim>): OwnNetworks | null {
     else home.host = SEVERAL;
   }
   if (candidates.length === 0) return null;
-  const others = indexAddresses(claims);
+  const areAllOf = indexAddresses(claims);
   const own = candidates.filter(({ network, home }) => {
-    const isOwn = others.areAllOf(home.host, network);
+    const isOwn = areAllOf(home.host, network);
     if (!isOwn) home.host = SEVERAL;
     return isOwn;
   });
@@ -165,12 +155,8 @@ function isOrdinary({ address, length }: Prefix): boolean {
   return length >= 8 && isUnicastIPv4(address);
 }
 
-interface AddressIndex {
-  /** Whether every claimed address of the network is claimed by this host alone. */
-  readonly areAllOf: (host: number, network: Prefix) => boolean;
-}
-
-function indexAddresses(claims: ReadonlyMap<Name, Claim>): AddressIndex {
+/** Tells whether every claimed address of a network is claimed by one host alone. */
+function indexAddresses(claims: ReadonlyMap<Name, Claim>): (host: number, network: Prefix) => boolean {
   const sorted = [...claims]
     .flatMap(([name, { host }]) =>
       typeof name === "number" && networkOfName(name) === null ? [{ name, host }] : [],
@@ -180,35 +166,26 @@ function indexAddresses(claims: ReadonlyMap<Name, Claim>): AddressIndex {
   for (let at = sorted.length - 1; at >= 0; at -= 1) {
     stretchEnds[at] = sorted[at]?.host === sorted[at + 1]?.host ? (stretchEnds[at + 1] ?? 0) : at;
   }
-  return {
-    areAllOf: (host, network) => {
-      const at = countBelow(sorted, ({ name }) => name, bitsOf(network.address));
-      const first = sorted[at];
-      const last = spanOf(network).to;
-      if (first === undefined || first.name > last) return true;
-      const next = sorted[(stretchEnds[at] ?? 0) + 1];
-      return first.host === host && (next === undefined || next.name > last);
-    },
+  return (host, network) => {
+    const at = countBelow(sorted, ({ name }) => name, bitsOf(network.address));
+    const first = sorted[at];
+    const last = spanOf(network).to;
+    if (first === undefined || first.name > last) return true;
+    const next = sorted[(stretchEnds[at] ?? 0) + 1];
+    return first.host === host && (next === undefined || next.name > last);
   };
 }
 
 /** The widest homed network that holds the name, and the name's place in it: the same distance in the network of another host is the same place. */
-function lieIn(networks: OwnNetworks, name: Name): { readonly home: Claim; readonly place: string } | null {
+function lieIn(networks: OwnNetworks, name: Name): Home | null {
   if (typeof name === "string") return null;
   const { address, length } = prefixOfName(name);
-  let widest: OwnNetwork | null = null;
+  let widest: Home | null = null;
   networks.search(address, ([own], ownLength) => {
-    if (own !== undefined && ownLength <= length) widest = own;
+    if (own === undefined || ownLength > length) return false;
+    const { home, network } = own;
+    widest = { host: home.host, place: `${home.place}+${ipDistance(network.address, address)}/${length}` };
     return false;
   });
-  const found: OwnNetwork | null = widest;
-  return found && inNetwork(found, address, length);
-}
-
-function inNetwork(
-  { home, network }: OwnNetwork,
-  address: IPv4,
-  length: number,
-): { readonly home: Claim; readonly place: string } {
-  return { home, place: `${home.place}+${ipDistance(network.address, address)}/${length}` };
+  return widest;
 }

@@ -8,6 +8,7 @@ import {
   type LinkType,
   type Neighbour,
   type Operation,
+  type OwnedPart,
   type Rule,
   type StagedHost,
   type WireguardLink,
@@ -23,7 +24,7 @@ import {
   type ListFacts,
   restFields,
 } from "./list-facts.js";
-import { addressName, networkName } from "./names.js";
+import { networkName } from "./names.js";
 import { readOverlay, rowsText } from "./overlay-facts.js";
 
 /** What a host is in all its stages. Two hosts of one key differ at most in the names that have their home there, and in whom they mention. */
@@ -66,17 +67,14 @@ function operationText(words: FactWords, operation: Operation): string {
     case "neighbour-delete":
       return `${kind} ${entryText(words, operation)} ${operation.isProxy}`;
     default: {
-      const places = [
-        "link" in operation ? operation.link : null,
-        "bridge" in operation ? operation.bridge : null,
-      ];
-      return [kind, ...places.map((name) => (typeof name === "string" ? word(name) : "-"))].join(" ");
+      const link = "link" in operation ? operation.link : null;
+      return `${kind} ${typeof link === "string" ? word(link) : "-"}`;
     }
   }
 }
 
 function entryText(words: FactWords, entry: Pick<Neighbour, "link" | "ip">): string {
-  return `${word(entry.link)} ${words.ordered(addressName(entry.ip))}`;
+  return `${word(entry.link)} ${words.ordered(entry.ip)}`;
 }
 
 /** The host's own names: those of several hosts as they are, the others by what holds them. */
@@ -178,32 +176,17 @@ class HostLists {
 /** What a host has besides its lists, so that nothing is left out but who owns them: packets see only what it announces. */
 function restText(
   words: FactWords,
-  { etcdPeer, etcdMove, etcdHealth: _, filter, owners, ...rest }: Omit<Host, keyof HostListsOf>,
+  { etcdPeer, etcdMove, etcdHealth: _, filter, owners, ...rest }: Omit<Host, ReadApart>,
 ): string {
   // What nobody knows is the same of every host: exchanging two exchanges what they are asked.
   const asked = filter === undefined ? "" : `filter ${filter.seesBridged}`;
   const announced = owners?.announced?.ip;
-  const told = announced === undefined ? "" : words.ordered(addressName(announced));
-  const member =
-    etcdPeer === undefined ? "" : `${words.ordered(addressName(etcdPeer))} ${etcdMove?.isListed}`;
+  const told = announced === undefined ? "" : words.ordered(announced);
+  const member = etcdPeer === undefined ? "" : `${words.ordered(etcdPeer)} ${etcdMove?.isListed}`;
   return `${asked} ${told} ${member} ${JSON.stringify(rest)}`;
 }
 
-type HostListsOf = Pick<
-  Host,
-  | "id"
-  | "links"
-  | "addresses"
-  | "routes"
-  | "rules"
-  | "neighbours"
-  | "fdb"
-  | "sysctls"
-  | "unmodelled"
-  | "firewall"
-  | "wireguard"
-  | "overlay"
->;
+type ReadApart = keyof OwnedPart | "id" | "sysctls" | "unmodelled" | "firewall" | "wireguard";
 
 function linkText(words: FactWords, { type, mac, source: _, ...rest }: Link): string {
   const ends = `${typeText(words, type)} ${mac === null ? "-" : words.ordered(mac)}`;
@@ -213,7 +196,7 @@ function linkText(words: FactWords, { type, mac, source: _, ...rest }: Link): st
 function typeText(words: FactWords, type: LinkType): string {
   if (type.kind === "ethernet" || type.kind === "loopback") return type.kind;
   if (type.kind !== "vxlan" || type.local === null) return JSON.stringify(type);
-  return `${JSON.stringify({ ...type, local: null })} ${words.ordered(addressName(type.local))}`;
+  return `${JSON.stringify({ ...type, local: null })} ${words.ordered(type.local)}`;
 }
 
 const ADDRESS_FIELDS: FieldKinds<Address> = {
@@ -241,7 +224,7 @@ function buildAddressesWriter(): (words: FactWords, addresses: readonly Address[
   };
   const addressText = (words: FactWords, address: Address, place: number): string => {
     const ends = [address.ip, address.peer, address.broadcast];
-    const names = ends.map((end) => (end === null ? "-" : words.ordered(addressName(end))));
+    const names = ends.map((end) => (end === null ? "-" : words.ordered(end)));
     return `${names.join(" ")} ${restOf(address, place)}`;
   };
   return (words, addresses) =>

@@ -1,4 +1,11 @@
-import { addTo, compareRoutes, type FdbEntry, type Neighbour, type Route } from "#model/index.js";
+import {
+  addTo,
+  compareRoutes,
+  type FdbEntry,
+  isSameDestination,
+  type Neighbour,
+  type Route,
+} from "#model/index.js";
 import { type FactWords, NOBODY, SEVERAL } from "./fact-words.js";
 import { type Name, networkName } from "./names.js";
 
@@ -57,10 +64,7 @@ export function buildRouteReader(): ListReader<Route> {
       ...(nextHops?.map((hop) => hop.gateway) ?? []),
     ],
     compare: compareRoutes,
-    areOneSlot: (a, b) =>
-      a.table === b.table &&
-      a.destination.address === b.destination.address &&
-      a.destination.length === b.destination.length,
+    areOneSlot: isSameDestination,
     slot: ({ table, destination }) => `${table} ${networkName(destination)}`,
   });
 }

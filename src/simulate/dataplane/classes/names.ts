@@ -17,11 +17,6 @@ export type Name = IPv4 | number | Mac;
 /** Addresses are below, networks from here on: by `prefixKey`. */
 const NETWORKS = 2 ** 40;
 
-/** The name of an address. */
-export function addressName(address: IPv4): Name {
-  return address;
-}
-
 /** The name of a network. */
 export function networkName(network: Prefix): Name {
   return network.length === 32 ? network.address : NETWORKS + prefixKey(network);

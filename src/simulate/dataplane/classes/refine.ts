@@ -1,4 +1,4 @@
-import type { Mention } from "./fact-words.js";
+import { buildNumbers, type Mention } from "./fact-words.js";
 
 /**
  * The coarsest classes, from those of equal texts, in which each host mentions all hosts of a class or none of them in each of its
@@ -50,12 +50,10 @@ class Partition {
 
   /** Hosts of one text are of one class from now on, the others of another one; the text has to hold the class before. */
   regroup(textOf: (host: number) => string): void {
-    const numbers = new Map<string, number>();
+    const numberOf = buildNumbers();
     const sizes: number[] = [];
     const next = this.classes.map((_, host) => {
-      const text = textOf(host);
-      const number = numbers.get(text) ?? numbers.size;
-      numbers.set(text, number);
+      const number = numberOf(textOf(host));
       sizes[number] = (sizes[number] ?? 0) + 1;
       return number;
     });

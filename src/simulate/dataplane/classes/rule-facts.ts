@@ -1,14 +1,15 @@
-import type {
-  Element,
-  Expression,
-  FilterTable,
-  Firewall,
-  Host,
-  Pattern,
-  RuleVerdict,
-  Statement,
-  Test,
-  Translate,
+import {
+  cached,
+  type Element,
+  type Expression,
+  type FilterTable,
+  type Firewall,
+  type Host,
+  type Pattern,
+  type RuleVerdict,
+  type Statement,
+  type Test,
+  type Translate,
 } from "#model/index.js";
 import { findElement } from "../netfilter/elements.js";
 import type { Name } from "./names.js";
@@ -84,9 +85,7 @@ function describeTable(table: FilterTable, writing: Writing): unknown {
 }
 
 function numberOf({ chains }: Writing, name: string): number {
-  const number = chains.get(name) ?? chains.size;
-  chains.set(name, number);
-  return number;
+  return cached(chains, name, () => chains.size);
 }
 
 function describeStatement(statement: Statement, writing: Writing): unknown {
@@ -156,16 +155,14 @@ function describeSet(
     reach,
   } = writing;
   if (elements.length < LONG || roles.join() !== "address") return describeElements(roles, elements, writing);
-  let parts = parted.get(elements);
-  if (parts === undefined) {
+  const parts = cached(parted, elements, () => {
     const near = new Set([...reach.addresses].map((address) => findElement(elements, [address])));
     const text = JSON.stringify(
       elements.filter((element) => !near.has(element) && canFit(roles, element, reach)),
     );
-    parts = { near: elements.filter((element) => near.has(element)), far: numbers.get(text) ?? numbers.size };
-    numbers.set(text, parts.far);
-    parted.set(elements, parts);
-  }
+    const far = cached(numbers, text, () => numbers.size);
+    return { near: elements.filter((element) => near.has(element)), far };
+  });
   return [parts.far, describeElements(roles, parts.near, writing)];
 }
 

@@ -1,3 +1,4 @@
+import { cached } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { isBroadcastAddress, isLocalAddress, lookupRoute, preferLink } from "../routing/route-lookup.js";
@@ -14,19 +15,15 @@ export function describeQuestion(question: Question): string {
   const { host, state, hook, carrying, source, destination, incoming, outgoing, nextHop, ports } = question;
   const links = [incoming?.name ?? "-", outgoing?.name ?? "-", ...ports];
   const packet = `${host} ${hook} ${carrying} ${source} ${destination} ${links.join(" ")} ${question.seen ?? ""}`;
-  const texts = known.get(state) ?? new Map<string, string>();
-  known.set(state, texts);
-  const key = `${packet} ${nextHop}`;
-  const found = texts.get(key);
-  if (found !== undefined) return found;
-  const own = outgoing === null ? "" : selectAddress(state, outgoing, nextHop, "global");
-  const facts = [
-    factsOf(state, { address: source, other: destination, incoming, outgoing }),
-    factsOf(state, { address: destination, other: source, incoming, outgoing }),
-  ];
-  const text = `${packet} ${own} ${facts.join(" ")}`;
-  texts.set(key, text);
-  return text;
+  const texts = cached(known, state, () => new Map());
+  return cached(texts, `${packet} ${nextHop}`, () => {
+    const own = outgoing === null ? "" : selectAddress(state, outgoing, nextHop, "global");
+    const facts = [
+      factsOf(state, { address: source, other: destination, incoming, outgoing }),
+      factsOf(state, { address: destination, other: source, incoming, outgoing }),
+    ];
+    return `${packet} ${own} ${facts.join(" ")}`;
+  });
 }
 
 interface Asked {

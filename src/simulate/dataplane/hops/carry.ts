@@ -73,7 +73,7 @@ function deliverFrame(walk: Walk, egress: Egress, mac: Mac): Carried {
   const link = stateOf(walk, receiver.host).linkByName.get(receiver.link);
   const unsure = link === undefined ? null : unsureOfSize(walk, link);
   if (unsure !== null) return unsure;
-  if (own !== null && dropsTooLong(walk, domain, { from: own, to: receiver })) return { kind: "lost" };
+  if (own !== null && dropsTooLong(walk, domain, own, receiver)) return { kind: "lost" };
   return { kind: "arrived", host: receiver.host, link: receiver.link };
 }
 

@@ -38,18 +38,12 @@ function longestFragment(mtu: number): number {
   return IP_HEADER_BYTES + Math.floor((mtu - IP_HEADER_BYTES) / 8) * 8;
 }
 
-/** From one leg of a domain to another. */
-interface Crossing {
-  readonly from: Leg;
-  readonly to: Leg;
-}
-
 /**
  * Whether a frame with the packet in hand is dropped on its way for its length, without a word: by a bridge's port, coming in or
  * going out, or by the link that it is for. What a bridge takes for itself is measured by its port alone, what comes out of a
  * tunnel or with a VLAN tag by the link below.
  */
-export function dropsTooLong(walk: Walk, domain: Domain, { from, to }: Crossing): boolean {
+export function dropsTooLong(walk: Walk, domain: Domain, from: Leg, to: Leg): boolean {
   if (walk.measured === null) return false;
   const last = receivingLink(stateOf(walk, to.host), to.link);
   const places: readonly Place[] = [...domain.portsBetween(from, to), { host: to.host, link: last }];

@@ -54,10 +54,7 @@ export function receivePacket(walk: Walk, place: Arrived, arrived: Packet): Rece
 function routePacket(walk: Walk, place: Arrived, incoming: CompiledLink, arrived: Packet): Received {
   const { host } = place;
   const state = stateOf(walk, host);
-  let packet =
-    walk.translations.length === 0
-      ? arrived
-      : { ...arrived, destination: undoMasquerade(walk, host, arrived) };
+  let packet = undoMasquerade(walk, host, arrived);
   const held = place.held ?? hold(walk, host, packet);
   if (held !== null) {
     if (packet !== arrived) held.tuple = { ...held.tuple, destination: packet.destination };
@@ -149,7 +146,7 @@ interface Routed {
 
 function forwardPacket(walk: Walk, place: Place, { packet, incoming, input, held }: Routed): Received {
   const { route, isDirectSource, out } = input;
-  noteForward(walk, place, { packet, route, isDirectSource });
+  noteForward(walk, place, packet, input);
   const nextHop = chooseNextHop(walk, place.host, route, packet.destination);
   const passes = (hook: "forward" | "postrouting"): boolean =>
     held === null ||
@@ -174,14 +171,13 @@ function forwardPacket(walk: Walk, place: Place, { packet, incoming, input, held
   };
 }
 
-interface Forwarding {
-  readonly packet: Packet;
-  readonly route: Route;
-  readonly isDirectSource: boolean;
-}
-
 /** Forwards, and says so where the kernel would send a redirect; net/ipv4/route.c, __mkroute_input and ip_rt_send_redirect. */
-function noteForward(walk: Walk, place: Place, { packet, route, isDirectSource }: Forwarding): void {
+function noteForward(
+  walk: Walk,
+  place: Place,
+  packet: Packet,
+  { route, isDirectSource }: Routed["input"],
+): void {
   if (walk.hops === null) return;
   note(walk, place.host, {
     link: route.link,

@@ -57,13 +57,14 @@ function offerMasquerade(walk: Walk, state: CompiledHost, asked: Asked): IPv4 | 
   return own === source || own === UNSPECIFIED ? null : own;
 }
 
-/** Whom a packet is for after the host has undone what it did to its request; conntrack does so before the route is looked up. */
-export function undoMasquerade(walk: Walk, host: number, { source, destination }: Packet): IPv4 {
-  if (walk.carrying !== "reply") return destination;
+/** The packet after the host has undone what it did to its request; conntrack does so before the route is looked up. */
+export function undoMasquerade(walk: Walk, host: number, packet: Packet): Packet {
+  if (walk.translations.length === 0) return packet;
+  const { source, destination } = packet;
   const done = walk.translations.find(
     (each) => each.host === host && each.masquerade === destination && each.destination === source,
   );
-  return done?.source ?? destination;
+  return { ...packet, destination: walk.carrying === "reply" && done ? done.source : destination };
 }
 
 interface Crossing {

@@ -1,15 +1,10 @@
 import { PROTOCOL, readSysctl } from "#model/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
+import type { UnknownWay } from "../routing/stop.js";
 import type { Packet } from "../walk/packet.js";
 
-/** Where a packet is not followed further, and why. */
-interface Doubt {
-  readonly kind: "unknown";
-  readonly why: string;
-}
-
 /** A packet on a link of a VRF passes the hooks once more, with the VRF for its link; drivers/net/vrf.c, vrf_ip_rcv and vrf_ip_out. */
-export function doubtRules({ host }: CompiledHost, link: CompiledLink | undefined): Doubt | null {
+export function doubtRules({ host }: CompiledHost, link: CompiledLink | undefined): UnknownWay | null {
   const vrf = link?.vrf ?? null;
   if (vrf === null || host.firewall === undefined) return null;
   return { kind: "unknown", why: `what packet filters do in the VRF \`${vrf.name}\` is not modelled` };
@@ -19,14 +14,18 @@ export function doubtRules({ host }: CompiledHost, link: CompiledLink | undefine
  * The kernel itself takes ICMP. A socket takes what came in a VRF if it is bound to it, which nothing tells, or by `tcp_l3mdev_accept`.
  * `udp_l3mdev_accept` does not lead the answer back; Documentation/networking/vrf.rst, "Applications".
  */
-export function doubtSocket({ host }: CompiledHost, { vrf }: CompiledLink, { header }: Packet): Doubt | null {
+export function doubtSocket(
+  { host }: CompiledHost,
+  { vrf }: CompiledLink,
+  { header }: Packet,
+): UnknownWay | null {
   if (vrf === null || header === undefined || header.protocol === PROTOCOL.icmp) return null;
   if (header.protocol === PROTOCOL.tcp && readSysctl(host.sysctls, "tcp_l3mdev_accept") !== 0) return null;
   return { kind: "unknown", why: `it is not known whether the socket is bound to the VRF \`${vrf.name}\`` };
 }
 
 /** What a host sends to itself by a VRF's table comes back in by the VRF, not by the loopback; drivers/net/vrf.c, vrf_local_xmit. */
-export function doubtOwn(link: CompiledLink | undefined): Doubt | null {
+export function doubtOwn(link: CompiledLink | undefined): UnknownWay | null {
   const vrf = link?.vrf ?? null;
   return (
     vrf && { kind: "unknown", why: `what a host sends to itself in the VRF \`${vrf.name}\` is not modelled` }
@@ -37,7 +36,7 @@ export function doubtOwn(link: CompiledLink | undefined): Doubt | null {
 export function doubtTunnel(
   { linkByName }: CompiledHost,
   { name, link: { type } }: CompiledLink,
-): Doubt | null {
+): UnknownWay | null {
   const vrf = type.kind === "vxlan" && type.lower !== null ? (linkByName.get(type.lower)?.vrf ?? null) : null;
   return (
     vrf && {

@@ -23,12 +23,7 @@ export function walkPacket(walk: Walk, sending: Sending): Way {
   if (departure.kind === "ended") return departure.way;
   const { egress, packet, source } = departure;
   if (!fitLink(walk, egress)) return { ...ended("lost"), source, out: egress.link };
-  return follow(walk, carryPacket(walk, egress, packet), {
-    source,
-    out: egress.link,
-    path: [],
-    seen: new Set(),
-  });
+  return follow(walk, carryPacket(walk, egress, packet), source, egress.link);
 }
 
 function walkFromPod(walk: Walk, { host, destination, header = ECHO_REQUEST }: Sending, source: IPv4): Way {
@@ -42,12 +37,8 @@ function walkFromPod(walk: Walk, { host, destination, header = ECHO_REQUEST }: S
     });
     return ended("lost");
   }
-  return follow(walk, leavePod(walk, host, pod, { source, destination, isError: false, header }), {
-    source,
-    out: pod.link,
-    path: [],
-    seen: new Set(),
-  });
+  const first = leavePod(walk, host, pod, { source, destination, isError: false, header });
+  return follow(walk, first, source, pod.link);
 }
 
 /** Over the segment or tunnel to the next host; `heard` where it went in a broadcast frame and its owner took it. */
@@ -67,7 +58,8 @@ interface Travel extends Pick<Way, "source" | "out"> {
   readonly seen: Set<string>;
 }
 
-function follow(walk: Walk, first: CarriedPacket, travel: Travel): Way {
+function follow(walk: Walk, first: CarriedPacket, source: IPv4, out: Way["out"]): Way {
+  const travel: Travel = { source, out, path: [], seen: new Set() };
   let at: CarriedPacket | Way = first;
   while ("kind" in at) at = advance(walk, at, travel);
   return at;
@@ -101,7 +93,7 @@ function advance(
   if (received.kind === "end") {
     if (received.end !== "accepted") return end(received.end);
     return received.held === undefined
-      ? accept(undone(walk, place, packet))
+      ? accept(undoMasquerade(walk, place.host, packet))
       : accept(release(received.held), received.held.mark);
   }
   const position = `${place.host} ${place.link} ${walk.version}`;
@@ -117,13 +109,6 @@ function advance(
   return end("lost");
 }
 
-/** The packet after filters that nobody knows have turned back what they did to its request. */
-function undone(walk: Walk, { host }: Place, packet: Packet): Packet {
-  return walk.translations.length === 0
-    ? packet
-    : { ...packet, destination: undoMasquerade(walk, host, packet) };
-}
-
 function forward(
   walk: Walk,
   place: Place,
@@ -136,8 +121,7 @@ function forward(
       ? { kind: end }
       : { kind: end, why: "it is not known whether the sender hears of the MTU" };
   }
-  if (isRedirecting && !packet.isError)
-    sendRedirect(walk, place, { packet: arrived, gateway: egress.nextHop });
+  if (isRedirecting && !packet.isError) sendRedirect(walk, place, arrived, egress.nextHop);
   return carryPacket(walk, egress, packet);
 }
 
@@ -146,16 +130,11 @@ function answerAt({ link }: Place): Send {
   return (walk, sending) => walkPacket(walk, { ...sending, answering: link });
 }
 
-interface Redirecting {
-  readonly packet: Packet;
-  readonly gateway: IPv4;
-}
-
 /**
  * What is asked on its behalf goes on while the packet itself waits for its neighbour. The redirect's own way is no part of the
  * explanation: it is named among the findings.
  */
-function sendRedirect(walk: Walk, place: Place, { packet, gateway }: Redirecting): void {
+function sendRedirect(walk: Walk, place: Place, packet: Packet, gateway: IPv4): void {
   const from = walk.announcements.length;
   const asked = walk.questions.length;
   aside(walk, () => redirect(walk, { host: place.host, packet, gateway }, answerAt(place)));
@@ -176,7 +155,7 @@ function hearBroadcast(walk: Walk, egress: Egress, packet: Packet): CarriedPacke
   const own = domain === null ? null : ownLeg(domain, egress.host, egress.link);
   for (const leg of domain?.legs ?? []) {
     if (leg.host === egress.host && leg.link === egress.link.name) continue;
-    if (domain !== null && own !== null && dropsTooLong(walk, domain, { from: own, to: leg })) continue;
+    if (domain !== null && own !== null && dropsTooLong(walk, domain, own, leg)) continue;
     const received = receivePacket(walk, leg, packet);
     if (received.kind === "end" && received.end === "accepted")
       return {

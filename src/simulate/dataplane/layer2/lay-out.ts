@@ -1,83 +1,62 @@
-import { cached, type HostId, type Segment } from "#model/index.js";
-import type { CompiledHost } from "../routing/compiled-host.js";
+import { cached, type Segment } from "#model/index.js";
+import type { CompiledHost, WorldHost } from "../routing/compiled-host.js";
 import { type Layer2, shareLayer2 } from "./layer2.js";
-import { buildTrunk, findLeaves, hangLeaves, type Trunk } from "./leaf-hosts.js";
-import { findPlugSwitches, plugIn, readPlugs, type UnpluggedLayer2 } from "./plug-switch.js";
+import { buildTrunk, findLeaves, hangLeaves } from "./leaf-hosts.js";
+import { findPlugSwitches, plugIn, readPlugs } from "./plug-switch.js";
 
 /** The broadcast domains with each varying host in the given stage (by host index). */
 export type Layout = (stageOf: (host: number) => number) => Layer2;
 
-interface LaidHost {
-  readonly id: HostId;
-  readonly stages: readonly CompiledHost[];
-}
-
 /** Switch ports that move, or else leaves, are asked for their stage only where that matters; all other varying hosts are asked at once. */
 export function layOut(
-  hosts: readonly LaidHost[],
+  hosts: readonly WorldHost[],
   segments: readonly Segment[],
   varying: readonly number[],
 ): Layout {
-  const askAll = cacheLayer2(hosts, segments, varying);
+  const askAll = perStages(hosts, varying, (states) => shareLayer2(states, segments));
   const switches = new Map(
     findPlugSwitches(hosts, segments, varying).map((each) => [each.host, each] as const),
   );
-  if (switches.size === 0) return askLeavesLate(hosts, segments, varying) ?? askAll;
+  if (switches.size === 0) return askLeavesLate(hosts, segments, varying, askAll);
   const others = varying.filter((host) => !switches.has(host));
-  const isVarying = new Set(others);
-  const known = new Map<string, UnpluggedLayer2 | null>();
+  const unpluggedAt = perStages(hosts, others, (states) => {
+    const pulled = states.map((state, host) => switches.get(host)?.unplugged ?? state);
+    return readPlugs(shareLayer2(pulled, segments), [...switches.values()]);
+  });
   return (stageOf) => {
-    const key = others.map(stageOf).join();
-    let unplugged = known.get(key);
-    if (unplugged === undefined) {
-      const states = hosts.flatMap(
-        ({ stages }, host) =>
-          switches.get(host)?.unplugged ?? stages[isVarying.has(host) ? stageOf(host) : 0] ?? [],
-      );
-      unplugged = readPlugs(shareLayer2(states, segments), [...switches.values()]);
-      known.set(key, unplugged);
-    }
+    const unplugged = unpluggedAt(stageOf);
     return unplugged === null ? askAll(stageOf) : plugIn(unplugged, stageOf);
   };
 }
 
-/** null where too few hosts are leaves for it to save any walk. */
+/** `askAll` itself where too few hosts are leaves for it to save any walk. */
 function askLeavesLate(
-  hosts: readonly LaidHost[],
+  hosts: readonly WorldHost[],
   segments: readonly Segment[],
   varying: readonly number[],
-): Layout | null {
+  askAll: Layout,
+): Layout {
   const leaves = varying.length < 2 ? [] : findLeaves(hosts, segments, varying);
-  if (leaves.length === 0) return null;
-  const askAll = cacheLayer2(hosts, segments, varying);
+  if (leaves.length === 0) return askAll;
   const others = new Set(varying);
   for (const { host } of leaves) others.delete(host);
-  const known = new Map<string, Trunk | null>();
+  const trunkAt = perStages(hosts, [...others], (states) => buildTrunk(states, segments, leaves));
   return (stageOf) => {
-    const trunk = cached(known, [...others].map(stageOf).join(), () => {
-      const states = hosts.flatMap(({ stages }, host) => stages[others.has(host) ? stageOf(host) : 0] ?? []);
-      return buildTrunk(states, segments, leaves);
-    });
+    const trunk = trunkAt(stageOf);
     return trunk === null ? askAll(stageOf) : hangLeaves(trunk, stageOf);
   };
 }
 
-function cacheLayer2(
-  hosts: readonly LaidHost[],
-  segments: readonly Segment[],
-  varying: readonly number[],
-): Layout {
-  const known = new Map<string, Layer2>();
-  const isVarying = new Set(varying);
-  return (stageOf) => {
-    const key = varying.map(stageOf).join();
-    const found = known.get(key);
-    if (found !== undefined) return found;
-    const states = hosts.flatMap(
-      (host, index) => host.stages[isVarying.has(index) ? stageOf(index) : 0] ?? [],
+/** Builds once for each combination of the stages of the `asked` hosts; the others are in their first. */
+function perStages<T>(
+  hosts: readonly WorldHost[],
+  asked: readonly number[],
+  build: (states: readonly CompiledHost[]) => T,
+): (stageOf: (host: number) => number) => T {
+  const known = new Map<string, T>();
+  const isAsked = new Set(asked);
+  return (stageOf) =>
+    cached(known, asked.map(stageOf).join(), () =>
+      build(hosts.flatMap(({ stages }, host) => stages[isAsked.has(host) ? stageOf(host) : 0] ?? [])),
     );
-    const built = shareLayer2(states, segments);
-    known.set(key, built);
-    return built;
-  };
 }

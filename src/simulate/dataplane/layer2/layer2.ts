@@ -1,4 +1,4 @@
-import { addTo, type LinkName, type LinkType, type Segment } from "#model/index.js";
+import { cached, groupBy, type LinkName, type LinkType, type Segment } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { DomainGraph, type HostStates, TUNNEL_BYTES } from "./domain-graph.js";
@@ -28,6 +28,15 @@ export interface LegIndex<K> {
   readonly has: (key: K) => boolean;
 }
 
+/** An index that finds the legs of a key when it is asked. */
+export function indexBy<K>(find: (key: K) => readonly Leg[]): LegIndex<K> {
+  const get = (key: K): readonly Leg[] | undefined => {
+    const found = find(key);
+    return found.length === 0 ? undefined : found;
+  };
+  return { get, has: (key) => get(key) !== undefined };
+}
+
 /** Which domain a host's link sends into. */
 export interface Layer2 {
   readonly domainOf: (host: number, link: LinkName) => Domain | null;
@@ -55,9 +64,12 @@ export function layer2Shape({ links, host }: CompiledHost): string {
 
 /** Whether layer 2 may differ between stages of a host. */
 export function variesInLayer2(stages: readonly CompiledHost[]): boolean {
-  const first = stages[0]?.host;
-  const others = stages.filter(({ host }) => host.links !== first?.links || host.fdb !== first?.fdb);
-  return others.length > 0 && new Set(stages.map(layer2Shape)).size > 1;
+  return !isOfOneLayer2(stages) && new Set(stages.map(layer2Shape)).size > 1;
+}
+
+/** Most stages of most hosts share their links and forwarding entries; nothing else has a say in layer 2. */
+export function isOfOneLayer2([first, ...others]: readonly CompiledHost[]): boolean {
+  return others.every(({ host }) => host.links === first?.host.links && host.fdb === first?.host.fdb);
 }
 
 /**
@@ -75,8 +87,7 @@ export function buildLayer2(hosts: HostStates, segments: readonly Segment[]): La
   );
   return {
     domainOf: (host, link) => {
-      const own = known.get(host) ?? new Map<LinkName, Domain | null>();
-      known.set(host, own);
+      const own = cached(known, host, () => new Map());
       const found = own.get(link);
       if (found !== undefined) return found;
       const plug = graph.plugOf(host, link);
@@ -120,8 +131,7 @@ function collect(
       const plug = leg === null ? null : graph.plugOf(index, leg.link);
       if (leg === null || plug === null) continue;
       const root = graph.find(plug);
-      const found = members.get(root) ?? { legs: [], plugs: new Map<Leg, string>() };
-      members.set(root, found);
+      const found = cached(members, root, () => ({ legs: [], plugs: new Map() }));
       found.legs.push(leg);
       found.plugs.set(leg, plug);
     }
@@ -152,11 +162,5 @@ function legOf(host: CompiledHost, index: number, { link }: CompiledLink): Leg |
 }
 
 function indexLegs(legs: readonly Leg[]): Pick<Domain, "legs" | "byMac" | "byHost"> {
-  const byMac = new Map<Mac, Leg[]>();
-  const byHost = new Map<number, Leg[]>();
-  for (const leg of legs) {
-    addTo(byMac, leg.mac, leg);
-    addTo(byHost, leg.host, leg);
-  }
-  return { legs, byMac, byHost };
+  return { legs, byMac: groupBy(legs, ({ mac }) => mac), byHost: groupBy(legs, ({ host }) => host) };
 }

@@ -1,9 +1,9 @@
 import { cached, groupBy, type HostId, type Link, type LinkName, type Segment } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
-import type { CompiledHost } from "../routing/compiled-host.js";
+import type { CompiledHost, WorldHost } from "../routing/compiled-host.js";
 import type { HostStates } from "./domain-graph.js";
 import { findGuests } from "./guests.js";
-import { buildLayer2, type Domain, type Layer2, type LegIndex, shareLayer2 } from "./layer2.js";
+import { buildLayer2, type Domain, indexBy, type Layer2, shareLayer2 } from "./layer2.js";
 import type { Leg } from "./leg.js";
 
 /** A host with one wired link, which in none of its stages has a say in what other hosts hear of each other. */
@@ -25,7 +25,7 @@ interface Inside {
 
 /** The leaves among the hosts whose layer 2 varies. */
 export function findLeaves(
-  hosts: readonly { readonly id: HostId; readonly stages: readonly CompiledHost[] }[],
+  hosts: readonly WorldHost[],
   segments: readonly Segment[],
   varying: readonly number[],
 ): readonly Leaf[] {
@@ -220,12 +220,4 @@ class FilledDomain implements Domain {
     const others = fixed.filter(({ host }) => !this.#trunk.byHost.has(host));
     return [...others, ...hung].sort((a, b) => a.host - b.host);
   }
-}
-
-function indexBy<K>(find: (key: K) => readonly Leg[]): LegIndex<K> {
-  const get = (key: K): readonly Leg[] | undefined => {
-    const found = find(key);
-    return found.length === 0 ? undefined : found;
-  };
-  return { get, has: (key) => get(key) !== undefined };
 }

@@ -1,7 +1,7 @@
-import type { Host, HostId, Link, LinkName, Segment } from "#model/index.js";
+import { cached, groupBy, type Host, type Link, type LinkName, type Segment } from "#model/index.js";
 import { type Mac, mac } from "#model/ip/index.js";
-import { type CompiledHost, compileHost } from "../routing/compiled-host.js";
-import type { Domain, Layer2, LegIndex } from "./layer2.js";
+import { type CompiledHost, compileHost, type WorldHost } from "../routing/compiled-host.js";
+import { type Domain, indexBy, type Layer2, type LegIndex } from "./layer2.js";
 import type { Leg } from "./leg.js";
 
 /**
@@ -19,14 +19,9 @@ export interface PlugSwitch {
   readonly unplugged: CompiledHost;
 }
 
-interface Staged {
-  readonly id: HostId;
-  readonly stages: readonly CompiledHost[];
-}
-
 /** The switch ports among the hosts of which layer 2 is made and that vary. */
 export function findPlugSwitches(
-  hosts: readonly Staged[],
+  hosts: readonly WorldHost[],
   segments: readonly Segment[],
   varying: readonly number[],
 ): readonly PlugSwitch[] {
@@ -88,9 +83,7 @@ const pulled = new WeakMap<Host, CompiledHost>();
 
 /** The same value for the same host, so that what is built of it can be shared. */
 function pullPlug(host: Host, plug: LinkName): CompiledHost {
-  const known = pulled.get(host) ?? compileHost(unplug(host, plug));
-  pulled.set(host, known);
-  return known;
+  return cached(pulled, host, () => compileHost(unplug(host, plug)));
 }
 
 function unplug(host: Host, plug: LinkName): Host {
@@ -110,8 +103,8 @@ function isPlain({ links }: CompiledHost, { name, type, master }: Link): boolean
 export interface UnpluggedLayer2 {
   readonly layer2: Layer2;
   readonly plugs: readonly Plug[];
-  readonly byHost: ReadonlyMap<number, readonly Plug[]>;
-  readonly byMac: ReadonlyMap<Mac, readonly Plug[]>;
+  readonly byHost: ReadonlyMap<number | undefined, readonly Plug[]>;
+  readonly byMac: ReadonlyMap<Mac | undefined, readonly Plug[]>;
 }
 
 interface Plug {
@@ -136,12 +129,11 @@ export function readPlugs(layer2: Layer2, switches: readonly PlugSwitch[]): Unpl
     if (!isPlain || (alone !== null && !isOnly(alone, end))) return null;
     plugs.push({ host, leg: alone?.legs[0] ?? null, places });
   }
-  const legs = plugs.flatMap((plug) => (plug.leg === null ? [] : [{ plug, leg: plug.leg }]));
   return {
     layer2,
     plugs,
-    byHost: groupBy(legs, ({ host }) => host),
-    byMac: groupBy(legs, ({ mac }) => mac),
+    byHost: groupBy(plugs, ({ leg }) => leg?.host),
+    byMac: groupBy(plugs, ({ leg }) => leg?.mac),
   };
 }
 
@@ -155,25 +147,12 @@ function isOnly(domain: Domain, { host, link }: PlugSwitch["end"]): boolean {
   return isOwn && more === undefined && isClear(domain) && domain.unknown === null;
 }
 
-function groupBy<K>(
-  legs: readonly { readonly plug: Plug; readonly leg: Leg }[],
-  keyOf: (leg: Leg) => K,
-): ReadonlyMap<K, readonly Plug[]> {
-  const groups = new Map<K, Plug[]>();
-  for (const { plug, leg } of legs) groups.set(keyOf(leg), [...(groups.get(keyOf(leg)) ?? []), plug]);
-  return groups;
-}
-
 /** The domains of one walk: where a plug is plugged in is asked when somebody wants to know. */
 export function plugIn(unplugged: UnpluggedLayer2, stageOf: (host: number) => number): Layer2 {
   const { layer2, byHost } = unplugged;
   const known = new Map<Domain, Domain>();
-  const full = (domain: Domain | null): Domain | null => {
-    if (domain === null) return null;
-    const found = known.get(domain) ?? fillDomain(domain, unplugged, stageOf);
-    known.set(domain, found);
-    return found;
-  };
+  const full = (domain: Domain | null): Domain | null =>
+    domain && cached(known, domain, () => fillDomain(domain, unplugged, stageOf));
   return {
     domainOf: (host, link) => {
       const plug = byHost.get(host)?.find(({ leg }) => leg?.link === link);
@@ -219,10 +198,5 @@ function fillDomain(
 
 function joinIndexes<K>(own: LegIndex<K>, more: (key: K) => readonly Leg[]): LegIndex<K> {
   const known = new Map<K, readonly Leg[]>();
-  const get = (key: K): readonly Leg[] | undefined => {
-    const found = known.get(key) ?? [...(own.get(key) ?? []), ...more(key)];
-    known.set(key, found);
-    return found.length === 0 ? undefined : found;
-  };
-  return { get, has: (key) => get(key) !== undefined };
+  return indexBy((key) => cached(known, key, () => [...(own.get(key) ?? []), ...more(key)]));
 }

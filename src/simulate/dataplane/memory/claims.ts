@@ -2,7 +2,7 @@ import { cached, type LinkName } from "#model/index.js";
 import { type IPv4, isLoopbackIPv4, type Mac } from "#model/ip/index.js";
 import { answerArp, mayClaim } from "../routing/arp-answer.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
-import { eachLocalAddress, mayAnswerForOthers } from "../routing/owners.js";
+import { indexOwners, mayAnswerForOthers } from "../routing/owners.js";
 import { isLocalAddress } from "../routing/route-lookup.js";
 import type { Ages, HostAge } from "./ages.js";
 import type { LinkOf } from "./past-layer2.js";
@@ -28,21 +28,18 @@ export function buildClaims({ stages }: Ages, isMoving: boolean): Claims {
   const owners = indexOwners(stages);
   const proxies = stages.flatMap((own, host) => (own.some(mayAnswerForOthers) ? [host] : []));
   const volatile = new Map<IPv4, boolean>();
-  const isVolatile = (ip: IPv4): boolean => {
-    const known =
-      volatile.get(ip) ?? (owners.get(ip) ?? []).some((host) => isClaimedInChange(stages[host] ?? [], ip));
-    volatile.set(ip, known);
-    return known;
-  };
+  const isVolatile = (ip: IPv4): boolean =>
+    cached(volatile, ip, () =>
+      (owners.get(ip) ?? []).some((host) => isClaimedInChange(stages[host] ?? [], ip)),
+    );
   const hasVaryingProxies = proxies.some((host) => (stages[host]?.length ?? 0) > 1);
   const known = new Map<string, readonly Claim[]>();
   const all = (asker: number, ip: IPv4): readonly Claim[] => {
     // Without proxies nobody asks who asks.
     const key = proxies.length === 0 ? String(ip) : `${asker} ${ip}`;
-    const found =
-      known.get(key) ??
-      collect(stages, { asker, ip, hosts: new Set([...(owners.get(ip) ?? []), ...proxies]) });
-    known.set(key, found);
+    const found = cached(known, key, () =>
+      collect(stages, { asker, ip, hosts: new Set([...(owners.get(ip) ?? []), ...proxies]) }),
+    );
     const isOwn = ({ host }: Claim): boolean => host === asker;
     return found.some(isOwn) ? found.filter((claim) => !isOwn(claim)) : found;
   };
@@ -75,18 +72,6 @@ function collect(stages: Ages["stages"], { asker, ip, hosts }: Asked): readonly 
       }),
     ),
   );
-}
-
-function indexOwners(stages: Ages["stages"]): ReadonlyMap<IPv4, readonly number[]> {
-  const owners = new Map<IPv4, number[]>();
-  stages.forEach((own, host) => {
-    eachLocalAddress(own, (address) => {
-      const list = owners.get(address);
-      if (list === undefined) owners.set(address, [host]);
-      else if (list.at(-1) !== host) list.push(host);
-    });
-  });
-  return owners;
 }
 
 /** Whether a host does not claim the address in the same way in all its stages. */

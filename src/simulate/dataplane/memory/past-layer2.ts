@@ -1,6 +1,6 @@
 import { cached, type LinkName, type Segment } from "#model/index.js";
 import { type Layout, layOut } from "../layer2/lay-out.js";
-import { buildLayer2, type Layer2, layer2Shape } from "../layer2/layer2.js";
+import { buildLayer2, isOfOneLayer2, type Layer2, layer2Shape } from "../layer2/layer2.js";
 import { findLeaves } from "../layer2/leaf-hosts.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
 import type { Ages } from "./ages.js";
@@ -29,7 +29,7 @@ const MAX_COMBINATIONS = 64;
 
 /** Looks back; each combination of stages is joined to domains once. */
 export function buildPastLayer2({ ids, stages }: Ages, segments: readonly Segment[]): PastLayer2 {
-  const shapes = stages.map((own) => (isOfOneLayer2(own) ? own.map(() => "") : own.map(shapeOf)));
+  const shapes = stages.map((own) => (isOfOneLayer2(own) ? own.map(() => "") : own.map(layer2Shape)));
   const varying = shapes.flatMap((own, host) => (new Set(own).size > 1 ? [host] : []));
   const isVarying = new Set(varying);
   let joined: ReturnType<typeof joinAll> | null = null;
@@ -69,20 +69,6 @@ export function buildPastLayer2({ ids, stages }: Ages, segments: readonly Segmen
       );
     },
   };
-}
-
-/** Most stages of most hosts share their links and forwarding entries; nothing else has a say in layer 2. */
-function isOfOneLayer2([first, ...others]: readonly CompiledHost[]): boolean {
-  return others.every(({ host }) => host.links === first?.host.links && host.fdb === first?.host.fdb);
-}
-
-/** What of a host joins links to domains: tunnels and the like join none unless they are ports. */
-function shapeOf(compiled: CompiledHost): string {
-  const joins = ({ link }: CompiledHost["links"][number]): boolean => {
-    const { kind } = link.type;
-    return link.master !== null || (kind !== "vxlan" && kind !== "dummy" && kind !== "loopback");
-  };
-  return layer2Shape({ ...compiled, links: compiled.links.filter(joins) });
 }
 
 interface Shaped {

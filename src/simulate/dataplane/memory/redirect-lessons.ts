@@ -1,4 +1,4 @@
-import { findPeer, type Route } from "#model/index.js";
+import { cached, findPeer, type Route } from "#model/index.js";
 import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { routeInput } from "../routing/input-route.js";
@@ -37,12 +37,9 @@ function isLearning(state: CompiledHost, { link }: AskedNextHop): boolean {
 }
 
 function rememberLessons(known: Known, asked: AskedNextHop): readonly Lesson[] {
-  const all = lessons.get(known.ages) ?? new Map<string, readonly Lesson[]>();
-  lessons.set(known.ages, all);
+  const all = cached(lessons, known.ages, () => new Map());
   const key = `${asked.host} ${asked.link} ${asked.gateway} ${asked.destination}`;
-  const found = all.get(key) ?? collect(known, asked);
-  all.set(key, found);
-  return found;
+  return cached(all, key, () => collect(known, asked));
 }
 
 function collect(known: Known, asked: AskedNextHop): readonly Lesson[] {

@@ -1,4 +1,4 @@
-import type { BaseChain, FilterChain, FilterTable } from "#model/index.js";
+import { type BaseChain, cached, type FilterChain, type FilterTable } from "#model/index.js";
 import { buildChooser, type Chooser } from "../walk/chooser.js";
 import type { Held, Inspection, Marks, Station } from "../walk/held.js";
 import { applyRule, type Binding, type Ruling } from "./apply-rule.js";
@@ -199,9 +199,7 @@ export function isDropped({ ending }: Fate): boolean {
 const keys = new WeakMap<Fate, string>();
 
 function keyOf(fate: Fate): string {
-  const key = keys.get(fate) ?? (isDropped(fate) ? "drop" : JSON.stringify([fate.ending, fate.marks]));
-  keys.set(fate, key);
-  return key;
+  return cached(keys, fate, () => (isDropped(fate) ? "drop" : JSON.stringify([fate.ending, fate.marks])));
 }
 
 function nameOf(cursor: Cursor): string {

@@ -1,4 +1,4 @@
-import { addTo, type Element, type FilterValue, type Pattern } from "#model/index.js";
+import { addTo, cached, type Element, type FilterValue, type Pattern } from "#model/index.js";
 
 /** Up to so many are looked through; more have an index. */
 const FEW = 16;
@@ -9,7 +9,7 @@ export function findElement<T>(
   values: readonly FilterValue[],
 ): Element<T> | undefined {
   if (elements.length <= FEW) return elements.find((element) => fitsKey(element, values));
-  const { bySize, others } = indexOf(elements);
+  const { bySize, others } = cached(indexes, elements, buildIndex);
   const [value] = values;
   let first = elements.length;
   const tryAll = (places: readonly number[] | undefined): void => {
@@ -41,15 +41,12 @@ interface Index {
 
 const indexes = new WeakMap<readonly Element<unknown>[], Index>();
 
-function indexOf(elements: readonly Element<unknown>[]): Index {
-  const known = indexes.get(elements);
-  if (known !== undefined) return known;
+function buildIndex(elements: readonly Element<unknown>[]): Index {
   const index: Index = { bySize: new Map(), others: [] };
   elements.forEach(({ key: [pattern] }, place) => {
     if (pattern === undefined || !("from" in pattern)) index.others.push(place);
     else addRange(index, pattern, place);
   });
-  indexes.set(elements, index);
   return index;
 }
 
@@ -59,8 +56,7 @@ function addRange(
   place: number,
 ): void {
   const size = 2 ** (32 - Math.clz32(to - from));
-  const blocks = bySize.get(size) ?? new Map<number, number[]>();
-  bySize.set(size, blocks);
+  const blocks = cached(bySize, size, () => new Map());
   for (const block of new Set([Math.floor(from / size), Math.floor(to / size)])) {
     addTo(blocks, block, place);
   }

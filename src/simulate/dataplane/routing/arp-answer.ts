@@ -1,9 +1,10 @@
+import { scopeNumber } from "#model/index.js";
 import { type IPv4, isLoopbackIPv4, isMulticastIPv4, UNSPECIFIED } from "#model/ip/index.js";
 import { type CompiledHost, type CompiledLink, neighbourKey } from "./compiled-host.js";
 import { routeInput } from "./input-route.js";
 import { routeOutput } from "./output-route.js";
 import { isLocalAddress, type PickPath, preferLink } from "./route-lookup.js";
-import { isOnlink, localScope, matches, scopeNumber, selectAddress } from "./source-address.js";
+import { isOnlink, localScope, matches, selectAddress } from "./source-address.js";
 
 /** Whether a host answers an ARP request, and as what; `withheld`: the address asked for is its own, and it keeps silent. */
 export type ArpAnswer = "own" | "proxy" | "withheld" | "silent" | "unknown";

@@ -1,6 +1,8 @@
 import {
   addTo,
+  cached,
   type Host,
+  type HostId,
   isVrf,
   type Lease,
   type LinkName,
@@ -48,6 +50,12 @@ export interface CompiledHost {
   readonly mayAnswerForOthers: boolean;
 }
 
+/** A host with all stages that it may be in. */
+export interface WorldHost {
+  readonly id: HostId;
+  readonly stages: readonly CompiledHost[];
+}
+
 /** A cache entry that is used without asking. */
 export interface CachedNeighbour {
   readonly mac: Mac;
@@ -59,11 +67,7 @@ const cache = new WeakMap<Host, CompiledHost>();
 
 /** Indexes a host; the result is kept for as long as the host value lives. */
 export function compileHost(host: Host): CompiledHost {
-  const known = cache.get(host);
-  if (known !== undefined) return known;
-  const compiled = new LazyHost(host);
-  cache.set(host, compiled);
-  return compiled;
+  return cached(cache, host, (host) => new LazyHost(host));
 }
 
 /** The key of a neighbour entry. */

@@ -2,35 +2,22 @@ import {
   type Address,
   addressesOfLink,
   type Host,
+  isSysctlOn,
   type Link,
   type LinkName,
   linkSysctl,
+  linkSysctlKey,
   readSysctl,
   vrfOf,
 } from "#model/index.js";
 
 /** A link with its own addresses in order and the sysctls that hold for it. */
-export interface CompiledLink {
+export interface CompiledLink extends LinkSettings {
   readonly name: LinkName;
   readonly link: Link;
   /** The VRF that it is, or is a port of. */
   readonly vrf: Link | null;
   readonly addresses: readonly Address[];
-  readonly forwards: boolean;
-  readonly rpFilter: number;
-  readonly arpIgnore: number;
-  readonly arpAnnounce: number;
-  readonly filtersArp: boolean;
-  readonly isArpProxy: boolean;
-  readonly isPvlanProxy: boolean;
-  readonly mediumId: number;
-  readonly sendsRedirects: boolean;
-  readonly hasSharedMedia: boolean;
-  readonly acceptsRedirects: boolean;
-  readonly hasSecureRedirects: boolean;
-  readonly acceptsLocal: boolean;
-  readonly routesLocalnet: boolean;
-  readonly validatesByMark: boolean;
 }
 
 /** Indexes a link of a host. */
@@ -40,7 +27,7 @@ export function compileLink(host: Host, link: Link): CompiledLink {
 
 /** Whether the link answers ARP for others by its sysctls. */
 export function isProxyLink(host: Host, link: LinkName): boolean {
-  return isEither(host, link, "proxy_arp") || isEither(host, link, "proxy_arp_pvlan");
+  return isSysctlOn(host.sysctls, link, "proxy_arp") || isSysctlOn(host.sysctls, link, "proxy_arp_pvlan");
 }
 
 /** Sysctls are combined when the first of them is asked for. */
@@ -151,7 +138,7 @@ class LinkSettings {
   constructor(host: Host, link: LinkName) {
     const own = (key: string): number => linkSysctl(host.sysctls, link, key);
     const all = (key: string): number => readSysctl(host.sysctls, `conf.all.${key}`);
-    const either = (key: string): boolean => isEither(host, link, key);
+    const either = (key: string): boolean => isSysctlOn(host.sysctls, link, key);
     const larger = (key: string): number => Math.max(all(key), own(key));
     this.forwards = isForwarding(host, link);
     this.rpFilter = larger("rp_filter");
@@ -175,11 +162,7 @@ class LinkSettings {
 
 /** Forwarding is asked of the incoming link alone; `ip_forward` is what a link has that was never set otherwise. */
 function isForwarding(host: Host, link: LinkName): boolean {
-  const own = host.sysctls.get(`conf.${link.replaceAll(".", "/")}.forwarding`);
+  const own = host.sysctls.get(linkSysctlKey(link, "forwarding"));
   const value = own ?? host.sysctls.get("conf.default.forwarding") ?? host.sysctls.get("ip_forward") ?? 0;
   return value !== 0;
-}
-
-function isEither(host: Host, link: LinkName, key: string): boolean {
-  return readSysctl(host.sysctls, `conf.all.${key}`) !== 0 || linkSysctl(host.sysctls, link, key) !== 0;
 }

@@ -10,7 +10,7 @@ import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
 import { type Lookup, type LookupKey, lookupRoute, preferLink } from "./route-lookup.js";
 import { isDirect } from "./source-address.js";
-import { type Dropped, HOP_RULE, stopAtIssue, type UnknownWay } from "./stop.js";
+import { type Dropped, drop, dropRefused, HOP_RULE, NO_ROUTE, stopAtIssue, type UnknownWay } from "./stop.js";
 
 /** A packet, or an ARP request seen as one: from the asking address to the address asked for. */
 export interface Arrival extends Pick<LookupKey, "mark" | "pick" | "hear"> {
@@ -75,25 +75,21 @@ function routeLeased(host: CompiledHost, arrival: Arrival, found: Leased): Input
 /** Martian sources and destinations; net/ipv4/route.c. */
 function checkMartian(arrival: Arrival): InputRoute | null {
   const { source, destination, incoming } = arrival;
-  const isLoopback = (address: IPv4): boolean => isLoopbackIPv4(address);
   if (isMulticastIPv4(source) || source === LIMITED_BROADCAST || isZeroIPv4(source)) {
     return drop("martian source", "the source is a multicast, broadcast or zero address");
   }
   if (isZeroIPv4(destination) || isMulticastIPv4(destination) || destination === LIMITED_BROADCAST) {
     return drop("martian destination", "the destination is no unicast address");
   }
-  if ((isLoopback(destination) || isLoopback(source)) && !incoming.routesLocalnet) {
+  if ((isLoopbackIPv4(destination) || isLoopbackIPv4(source)) && !incoming.routesLocalnet) {
     return drop("martian loopback", "a loopback address arrived on a link without `route_localnet`");
   }
   return null;
 }
 
 function dropUnrouted(found: Lookup, incoming: CompiledLink): InputRoute {
-  if (!incoming.forwards)
-    return drop(HOP_RULE.notLocal, `\`${incoming.name}\` does not forward and the destination is not local`);
-  if (found.kind === "refused")
-    return drop(found.type, `a route or rule of type ${found.type} matches the destination`);
-  return drop(HOP_RULE.noRoute, "no route leads to the destination");
+  if (!incoming.forwards) return notForwarded(incoming);
+  return found.kind === "refused" ? dropRefused(found.type) : NO_ROUTE;
 }
 
 function acceptLocal(host: CompiledHost, arrival: Arrival, route: Route): InputRoute {
@@ -105,11 +101,7 @@ function acceptLocal(host: CompiledHost, arrival: Arrival, route: Route): InputR
 function forward(host: CompiledHost, arrival: Arrival, route: Route): InputRoute {
   if (!arrival.incoming.forwards) {
     const doubt = host.host.unmodelled.find(({ concerns }) => concerns === "forwarding");
-    if (doubt !== undefined) return stopAtIssue(doubt);
-    return drop(
-      HOP_RULE.notLocal,
-      `\`${arrival.incoming.name}\` does not forward and the destination is not local`,
-    );
+    return doubt === undefined ? notForwarded(arrival.incoming) : stopAtIssue(doubt);
   }
   const out = route.link === null ? undefined : host.linkByName.get(route.link);
   if (route.type !== "unicast" || out === undefined) {
@@ -123,9 +115,7 @@ function forward(host: CompiledHost, arrival: Arrival, route: Route): InputRoute
   return { kind: "forward", route, out, isDirectSource: validated.isDirect };
 }
 
-type Validation =
-  | { readonly kind: "valid"; readonly isDirect: boolean }
-  | Extract<InputRoute, { readonly kind: "drop" | "unknown" }>;
+type Validation = { readonly kind: "valid"; readonly isDirect: boolean } | Dropped | UnknownWay;
 
 /** Source validation; net/ipv4/fib_frontend.c, fib_validate_source. `out` is where the packet would leave, null for local delivery. */
 function validateSource(host: CompiledHost, arrival: Arrival, out: CompiledLink | null): Validation {
@@ -201,13 +191,13 @@ function lastResort(incoming: CompiledLink, why: string): Validation {
   return drop(`rp_filter ${incoming.rpFilter}`, why);
 }
 
-function ownSource(): Extract<InputRoute, { readonly kind: "drop" }> {
+function ownSource(): Dropped {
   return drop(
     "martian source",
     "the source is an own, broadcast or otherwise impossible address of this host",
   );
 }
 
-function drop(rule: string, why: string): Extract<InputRoute, { readonly kind: "drop" }> {
-  return { kind: "drop", rule, why };
+function notForwarded({ name }: CompiledLink): Dropped {
+  return drop(HOP_RULE.notLocal, `\`${name}\` does not forward and the destination is not local`);
 }

@@ -10,7 +10,7 @@ import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
 import { type LookupKey, lookupRoute } from "./route-lookup.js";
 import { sourceFor } from "./source-address.js";
-import { type Dropped, HOP_RULE, type UnknownWay } from "./stop.js";
+import { type Dropped, drop, dropRefused, HOP_RULE, NO_ROUTE, type UnknownWay } from "./stop.js";
 
 export type OutputRoute =
   | { readonly kind: "local"; readonly source: IPv4; readonly route: Route }
@@ -56,13 +56,7 @@ export function routeOutput(
     hear,
   });
   if (found.kind === "unknown") return "lease" in found ? followLease(host, found, source) : found;
-  if (found.kind === "refused") {
-    return {
-      kind: "drop",
-      rule: found.type,
-      why: `a route or rule of type ${found.type} matches the destination`,
-    };
-  }
+  if (found.kind === "refused") return dropRefused(found.type);
   if (found.kind === "none") return NO_ROUTE;
   const route = select?.(found.rivals) ?? found.route;
   return follow(host, route, source, destination);
@@ -75,32 +69,18 @@ function refuseOutput(
   vrf: Choices["vrf"],
 ): OutputRoute | null {
   if (source !== null && !host.ownAddresses.has(source)) {
-    return {
-      kind: "drop",
-      rule: "source not own",
-      why: "the source address is no longer an address of this host",
-    };
+    return drop("source not own", "the source address is no longer an address of this host");
   }
   if (destination === UNSPECIFIED || destination === LIMITED_BROADCAST || isMulticastIPv4(destination)) {
-    return {
-      kind: "drop",
-      rule: "no unicast address",
-      why: "the destination is no unicast address",
-    };
+    return drop("no unicast address", "the destination is no unicast address");
   }
   return vrf?.isUp === false ? vrfIsDown(vrf) : null;
 }
 
 /** The end of a host's own packet in a VRF that is down. */
 export function vrfIsDown({ name }: Link): OutputRoute {
-  return { kind: "drop", rule: HOP_RULE.noRoute, why: `the VRF \`${name}\` is down` };
+  return drop(HOP_RULE.noRoute, `the VRF \`${name}\` is down`);
 }
-
-const NO_ROUTE: OutputRoute = {
-  kind: "drop",
-  rule: HOP_RULE.noRoute,
-  why: "no route leads to the destination",
-};
 
 /** Nobody knows the leased address: another one of the host stands for it, as nothing comes back to either. */
 function followLease(host: CompiledHost, found: Leased, source: IPv4 | null): OutputRoute {
@@ -122,11 +102,10 @@ function follow(host: CompiledHost, route: Route, source: IPv4 | null, destinati
   if (route.type === "broadcast" && source !== null && out !== undefined)
     return { kind: "broadcast", source, route, out };
   if (route.type === "broadcast") {
-    return {
-      kind: "drop",
-      rule: "broadcast",
-      why: "the destination is a broadcast address here: a plain socket may not send to it",
-    };
+    return drop(
+      "broadcast",
+      "the destination is a broadcast address here: a plain socket may not send to it",
+    );
   }
   if (route.type !== "unicast" || out === undefined) {
     return {
@@ -135,11 +114,7 @@ function follow(host: CompiledHost, route: Route, source: IPv4 | null, destinati
     };
   }
   if (source !== null && isLoopbackIPv4(source) && !out.routesLocalnet) {
-    return {
-      kind: "drop",
-      rule: "martian loopback",
-      why: "a loopback address may not leave by a link without `route_localnet`",
-    };
+    return drop("martian loopback", "a loopback address may not leave by a link without `route_localnet`");
   }
   return {
     kind: "out",

@@ -2,8 +2,23 @@ import { type Host, LOCAL_TABLE, type Route } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import type { CompiledHost } from "./compiled-host.js";
 
-/** What a host takes for its own in any of its stages: its addresses and local routes to a single one. An address may come several times. */
-export function eachLocalAddress(stages: readonly CompiledHost[], visit: (address: IPv4) => void): void {
+/** By address, the indexes of the hosts that take it for their own in any stage: as an address, or by a local route to it alone. */
+export function indexOwners(
+  hosts: readonly (readonly CompiledHost[])[],
+): ReadonlyMap<IPv4, readonly number[]> {
+  const owners = new Map<IPv4, number[]>();
+  hosts.forEach((stages, index) => {
+    eachLocalAddress(stages, (address) => {
+      const known = owners.get(address);
+      if (known === undefined) owners.set(address, [index]);
+      else if (known.at(-1) !== index) known.push(index);
+    });
+  });
+  return owners;
+}
+
+/** An address may come several times. */
+function eachLocalAddress(stages: readonly CompiledHost[], visit: (address: IPv4) => void): void {
   let last: Host | null = null;
   for (const { host } of stages) {
     if (host.addresses !== last?.addresses) for (const { ip } of host.addresses) visit(ip);

@@ -1,15 +1,6 @@
-import type { Address, LinkName, Route, Scope } from "#model/index.js";
+import { type Address, type LinkName, type Route, type Scope, scopeNumber } from "#model/index.js";
 import { commonLength, type IPv4, UNSPECIFIED } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
-
-/** include/uapi/linux/rtnetlink.h, enum rt_scope_t: larger is nearer. */
-const SCOPE: Readonly<Record<Scope, number>> = {
-  global: 0,
-  site: 200,
-  link: 253,
-  host: 254,
-  nowhere: 255,
-};
 
 /** The source of a new packet on this route: its `src`, else a choice among the link's addresses; net/ipv4/fib_semantics.c, fib_result_prefsrc. */
 export function sourceFor(host: CompiledHost, route: Route, out: CompiledLink): IPv4 {
@@ -27,7 +18,7 @@ export function selectAddress(
   target: IPv4 | null,
   scope: Scope,
 ): IPv4 {
-  const limit = SCOPE[scope];
+  const limit = scopeNumber(scope);
   let first: IPv4 | null = null;
   for (const address of out.addresses) {
     if (address.isSecondary || localScope(address, out) > limit) continue;
@@ -51,7 +42,7 @@ export function matches(address: Address, other: IPv4): boolean {
 
 /** The scope of an address for a choice on this link: `route_localnet` makes host addresses usable on it. */
 export function localScope(address: Address, link: CompiledLink): number {
-  return Math.min(SCOPE[address.scope], link.routesLocalnet ? SCOPE.link : SCOPE.host);
+  return Math.min(scopeNumber(address.scope), scopeNumber(link.routesLocalnet ? "link" : "host"));
 }
 
 /**
@@ -74,19 +65,14 @@ export function isDirect(host: CompiledHost, route: Route): boolean {
   return host.linkByName.get(link ?? ("" as LinkName))?.addresses.some(({ ip }) => ip === gateway) === true;
 }
 
-/** The number of a scope. */
-export function scopeNumber(scope: Scope): number {
-  return SCOPE[scope];
-}
-
 /** Only links of the same VRF, or of none, lend an address; a VRF itself comes before its ports. */
 function selectElsewhere(host: CompiledHost, { vrf }: CompiledLink, limit: number): IPv4 {
   const first = vrf === null ? undefined : host.linkByName.get(vrf.name);
   for (const link of first === undefined ? host.links : [first, ...host.links]) {
     if (link.vrf !== vrf) continue;
     for (const address of link.addresses) {
-      const scope = SCOPE[address.scope];
-      if (!address.isSecondary && scope !== SCOPE.link && scope <= limit) return address.ip;
+      const scope = scopeNumber(address.scope);
+      if (!address.isSecondary && address.scope !== "link" && scope <= limit) return address.ip;
     }
   }
   return UNSPECIFIED;

@@ -31,3 +31,16 @@ export interface UnknownWay {
 export function stopAtIssue({ message, code }: Issue): UnknownWay {
   return { kind: "unknown", why: message, cause: code };
 }
+
+/** Stops at a rule of the kernel. */
+export function drop(rule: string, why: string): Dropped {
+  return { kind: "drop", rule, why };
+}
+
+/** Stops at a route or policy rule that discards the packet. */
+export function dropRefused(type: string): Dropped {
+  return drop(type, `a route or rule of type ${type} matches the destination`);
+}
+
+/** Stops where no route matches. */
+export const NO_ROUTE = drop(HOP_RULE.noRoute, "no route leads to the destination");

@@ -1,9 +1,9 @@
-import { isUnstatedWay, type LinkName, type Recollection, type WireguardPeer } from "#model/index.js";
+import { cached, isUnstatedWay, type LinkName, type Recollection, type WireguardPeer } from "#model/index.js";
 import type { IPv4, Mac } from "#model/ip/index.js";
 import { ECHO_BYTES } from "../layer2/domain-graph.js";
 import type { Domain, Layer2 } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
-import type { Recalled } from "../memory/recollection.js";
+import type { AskedNeighbour, AskedNextHop, Recalled } from "../memory/recollection.js";
 import { type CompiledHost, type CompiledLink, neighbourKey } from "../routing/compiled-host.js";
 import type { Carrying, Question, Translation } from "./asked.js";
 import type { Chooser } from "./chooser.js";
@@ -148,9 +148,7 @@ export function startWalk(world: World, chooser: Chooser, isTraced: boolean): Wa
 
 /** The state that a host is in during this walk; the first question chooses it among the host's stages. */
 export function stateOf(walk: Walk, host: number): CompiledHost {
-  const staged = walk.world.hosts[host];
-  const stages = staged?.stages ?? [];
-  const chosen = stages[stageIndex(walk, host, stages.length)];
+  const chosen = walk.world.hosts[host]?.stages[stageIndex(walk, host)];
   if (chosen === undefined) throw new RangeError(`host ${host} has no stage`);
   return chosen;
 }
@@ -158,40 +156,29 @@ export function stateOf(walk: Walk, host: number): CompiledHost {
 /** Chooses among so many options, and the same whenever the flow asks by this name again. */
 export function chooseOnce(walk: Walk, name: string, options: number): number {
   walk.chosen ??= new Map();
-  const chosen = walk.chosen.get(name) ?? walk.chooser.choose(options);
-  walk.chosen.set(name, chosen);
-  return chosen;
+  return cached(walk.chosen, name, () => walk.chooser.choose(options));
 }
 
 /** The domain that a link sends into; asks for the stage of every host on which layer 2 depends. */
 export function domainOf(walk: Walk, host: number, link: LinkName): Domain | null {
-  walk.layer2 ??= walk.world.layer2((index) =>
-    stageIndex(walk, index, walk.world.hosts[index]?.stages.length ?? 0),
-  );
+  walk.layer2 ??= walk.world.layer2((index) => stageIndex(walk, index));
   return walk.layer2.domainOf(host, link);
 }
 
 /** What a host has in its cache for an address: what it learnt in this walk, what it heard since, or what the snapshot says. */
 export function cachedMac(walk: Walk, host: number, link: CompiledLink, ip: IPv4): Mac | null {
   const key = neighbourKey(link.name, ip);
-  const cached = stateOf(walk, host).neighbours.get(key);
-  if (cached?.isPermanent === true) return cached.mac;
+  const entry = stateOf(walk, host).neighbours.get(key);
+  if (entry?.isPermanent === true) return entry.mac;
   const learnt = walk.learnt.get(`${host} ${key}`);
   if (learnt !== undefined) return learnt;
   const old = recallNeighbour(walk, { host, link: link.name, ip });
-  const kept = old?.entry.kind === "neighbour" ? old.entry.mac : cached?.mac;
+  const kept = old?.entry.kind === "neighbour" ? old.entry.mac : entry?.mac;
   return kept === undefined ? null : (heard(walk, host, link, ip) ?? kept);
 }
 
-/** A link of a host and a neighbour there. */
-interface Place {
-  readonly host: number;
-  readonly link: LinkName;
-  readonly ip: IPv4;
-}
-
 /** The entry of an earlier stage that the host still has for a neighbour, or null; which one, and whether, is a choice. */
-export function recallNeighbour(walk: Walk, place: Place): Recollection | null {
+export function recallNeighbour(walk: Walk, place: Omit<AskedNeighbour, "domain">): Recollection | null {
   const { host, link, ip } = place;
   const { memory } = walk.world;
   if (memory === null) return null;
@@ -201,15 +188,7 @@ export function recallNeighbour(walk: Walk, place: Place): Recollection | null {
 }
 
 /** The next hop that an earlier redirect gave the host for a destination, or null; which one, and whether, is a choice. */
-export function recallNextHop(
-  walk: Walk,
-  asked: {
-    readonly host: number;
-    readonly link: LinkName;
-    readonly gateway: IPv4;
-    readonly destination: IPv4;
-  },
-): Recollection | null {
+export function recallNextHop(walk: Walk, asked: AskedNextHop): Recollection | null {
   const { memory } = walk.world;
   if (memory === null) return null;
   const { host, link, gateway, destination } = asked;
@@ -234,9 +213,7 @@ function remember(walk: Walk, key: string, recall: () => Recalled): Recollection
 
 /** The stage of a host, numbered over the whole change. */
 function ageOf(walk: Walk, host: number): number {
-  return (
-    (walk.world.memory?.base[host] ?? 0) + stageIndex(walk, host, walk.world.hosts[host]?.stages.length ?? 0)
-  );
+  return (walk.world.memory?.base[host] ?? 0) + stageIndex(walk, host);
 }
 
 /** A host takes an address into its cache; a permanent entry stays as it is. */
@@ -288,9 +265,10 @@ export function overheard(walk: Walk, domain: Domain, ip: IPv4): Mac | null {
   return said?.mac ?? null;
 }
 
-function stageIndex(walk: Walk, host: number, count: number): number {
+function stageIndex(walk: Walk, host: number): number {
   const known = walk.stageOf[host] ?? 0;
   if (known >= 0) return known;
+  const count = walk.world.hosts[host]?.stages.length ?? 0;
   const chosen = walk.chooser.choose(count);
   walk.stageOf[host] = chosen;
   if (count > 1) walk.support.push(host);

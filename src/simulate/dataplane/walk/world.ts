@@ -3,8 +3,8 @@ import type { IPv4 } from "#model/ip/index.js";
 import { type Layout, layOut } from "../layer2/lay-out.js";
 import { variesInLayer2 } from "../layer2/layer2.js";
 import { buildMemory, type Memory } from "../memory/memory.js";
-import { type CompiledHost, compileHost } from "../routing/compiled-host.js";
-import { eachLocalAddress, mayAnswerForOthers } from "../routing/owners.js";
+import { type CompiledHost, compileHost, type WorldHost } from "../routing/compiled-host.js";
+import { indexOwners, mayAnswerForOthers } from "../routing/owners.js";
 import { type Announced, indexAnnounced } from "./announced.js";
 
 /** Hosts with their possible states and an index of who may own or answer for what; shared by all walks through it. */
@@ -33,12 +33,6 @@ export interface World {
   readonly announced: (host: number) => Announced;
 }
 
-/** A host of the world. */
-export interface WorldHost {
-  readonly id: HostId;
-  readonly stages: readonly CompiledHost[];
-}
-
 /** The world of one snapshot. */
 export function buildSnapshotWorld(snapshot: Snapshot): World {
   const hosts = [...snapshot.hosts.values()].map((host) => ({
@@ -62,7 +56,7 @@ export function buildWorld(
   return {
     hosts,
     indexOf: new Map(hosts.map((host, index) => [host.id, index])),
-    owners: indexOwners(hosts),
+    owners: indexOwners(hosts.map(({ stages }) => stages)),
     proxies: hosts.flatMap((host, index) => (host.stages.some(mayAnswerForOthers) ? [index] : [])),
     tenants: hosts.flatMap((host, index) =>
       host.stages.some(({ leases }) => leases.length > 0) ? [index] : [],
@@ -87,16 +81,4 @@ function indexWired(segments: readonly Segment[]): World["isWired"] {
 
 function filtersBridges({ host: { filter, links } }: CompiledHost): boolean {
   return filter?.seesBridged === true && links.some(({ master }) => master !== null);
-}
-
-function indexOwners(hosts: readonly WorldHost[]): ReadonlyMap<IPv4, readonly number[]> {
-  const owners = new Map<IPv4, number[]>();
-  hosts.forEach(({ stages }, index) => {
-    eachLocalAddress(stages, (address) => {
-      const known = owners.get(address);
-      if (known === undefined) owners.set(address, [index]);
-      else if (known.at(-1) !== index) known.push(index);
-    });
-  });
-  return owners;
 }
