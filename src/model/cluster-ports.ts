@@ -5,7 +5,7 @@ import { type Host, MAIN_TABLE } from "./host.js";
 import type { HostId } from "./identifiers.js";
 import { linksInUse } from "./left-overs.js";
 import type { Link } from "./link.js";
-import { hasRole, isCniLink, isReservedBy, roleOfLink } from "./owners/link-role.js";
+import { hasRole, isCniLink, isReservedBy, roleOfLink } from "./link-role.js";
 
 /** A TCP port of a cluster, with who has to reach it and where. */
 export interface ClusterPort {

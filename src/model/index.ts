@@ -254,6 +254,18 @@ export {
   wordOf,
 } from "./link-attributes.js";
 export { addressesOfLink, linkOf, portsOfLink, topLinkOf, vlansOfLink } from "./link-lookup.js";
+export {
+  hasRole,
+  isCniLink,
+  isContainerNetworkLink,
+  isFlannelLink,
+  isFlannelVxlanName,
+  isReservedBy,
+  isTransientLink,
+  type LinkRole,
+  mayHaveRole,
+  roleOfLink,
+} from "./link-role.js";
 export { linksBelow, standsOnPorts } from "./links-below.js";
 export { consecutiveRuns, countBelow, isSameList, mostFrequent } from "./lists.js";
 export { isMadeUp, makeUpMac } from "./made-up-mac.js";
@@ -271,18 +283,6 @@ export {
 export { nearestNames } from "./nearest-names.js";
 export { type EtcdOperation, type Operation, operation, type RouteKey } from "./operation.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
-export {
-  hasRole,
-  isCniLink,
-  isContainerNetworkLink,
-  isFlannelLink,
-  isFlannelVxlanName,
-  isReservedBy,
-  isTransientLink,
-  type LinkRole,
-  mayHaveRole,
-  roleOfLink,
-} from "./owners/link-role.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
 export { ownerOfAddress, ownerOfLink } from "./owners/owner.js";
 export { type ServiceOf, tellOwners } from "./owners/tell-owners.js";

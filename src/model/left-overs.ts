@@ -2,8 +2,8 @@ import { covers, type IPv4, type Prefix, prefix } from "#model/ip/index.js";
 import { type Host, MAIN_TABLE, type Route } from "./host.js";
 import type { LinkName } from "./identifiers.js";
 import type { Link } from "./link.js";
+import { hasRole, isReservedBy } from "./link-role.js";
 import { cached } from "./maps.js";
-import { hasRole, isReservedBy } from "./owners/link-role.js";
 
 /** The pod networks of the nodes that there are, by their first address. */
 export type Slices = ReadonlyMap<IPv4, Prefix>;

@@ -2,7 +2,7 @@ import type { Host } from "./host.js";
 import { MAIN_TABLE } from "./host.js";
 import type { Link } from "./link.js";
 import { linkOf } from "./link-lookup.js";
-import { hasRole, mayHaveRole } from "./owners/link-role.js";
+import { hasRole, mayHaveRole } from "./link-role.js";
 
 /**
  * The MTU of the pods that run on a node: that of their own links, else of their bridge or the CNI's tunnel. Where the model has none of

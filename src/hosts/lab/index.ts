@@ -15,7 +15,6 @@
 export { type Cable, type Direction, labCut, labHeal, labLoss, labSlow } from "./impair.js";
 export type { Lab, LabPort, LabRecord } from "./lab.js";
 export { labDown, labDownAll } from "./lab-down.js";
-export { LabError, type LabErrorCode } from "./lab-error.js";
 export {
   type ExecOptions,
   type ExecResult,
@@ -40,6 +39,7 @@ export { findStandIn } from "./platforms/k3s-files.js";
 export type { RootKind } from "./platforms/platform-files.js";
 export { labFreeze, labKill, labReboot, labStart, labThaw } from "./power.js";
 export { ensureRoot } from "./root/index.js";
+export { LabError, type LabErrorCode } from "./root/lab-error.js";
 export type {
   LabHost,
   LabLink,

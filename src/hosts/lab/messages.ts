@@ -1,5 +1,5 @@
 import { quoted } from "#model/text/index.js";
-import { labError } from "./lab-error.js";
+import { labError } from "./root/lab-error.js";
 
 /** The texts of what can go wrong with a lab. */
 export const say = {

@@ -3,8 +3,8 @@ import { type Host, MAIN_TABLE, type Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import { findLeftOvers, findSlices } from "../left-overs.js";
 import type { Link } from "../link.js";
+import { isFlannelVxlanName } from "../link-role.js";
 import type { OverlayNode } from "../overlay.js";
-import { isFlannelVxlanName } from "../owners/link-role.js";
 
 /** A host on which flannel runs, with what it would tell the others, and the link of its entries. */
 export interface OverlayEnd {

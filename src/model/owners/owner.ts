@@ -1,7 +1,7 @@
 import { covers } from "#model/ip/index.js";
 import type { Address, Host, Route, Rule } from "../host.js";
 import type { Link, LinkType } from "../link.js";
-import { isReservedBy, roleOfLink } from "./link-role.js";
+import { isReservedBy, roleOfLink } from "../link-role.js";
 
 /** Software that keeps a part of a host's network by itself and puts its own state back. */
 type Owner = "pod network" | "VPN" | "containers" | "routing daemon" | "virtual address" | "DHCP";

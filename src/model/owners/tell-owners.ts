@@ -6,8 +6,8 @@ import type { Cluster } from "../fleet.js";
 import type { AnnouncedAddress, Host, HostOwners, Route } from "../host.js";
 import type { HostId, LinkName } from "../identifiers.js";
 import { findLeftOvers, findSlices, type Slices } from "../left-overs.js";
+import { isFlannelLink } from "../link-role.js";
 import { mapHosts, type Snapshot } from "../snapshot.js";
-import { isFlannelLink } from "./link-role.js";
 import { ownerOfLink } from "./owner.js";
 
 /** The service of a member of a cluster by which its pod network is laid, or null where nobody knows it. */

@@ -1,7 +1,7 @@
 import type { HostId } from "#model/index.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import type { RunProgram } from "../terms/run-program.js";
-import type { NoteData } from "./note-data.js";
+import type { NoteData } from "./note-fields.js";
 
 /** What a host is told to do; see the host program. */
 export type HostVerb =

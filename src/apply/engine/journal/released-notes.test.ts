@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { sealEntry } from "./chain.js";
-import type { NoteData } from "./note-data.js";
+import type { NoteData } from "./note-fields.js";
 import { releasedData, withoutReleasedEnding } from "./released-notes.js";
 import { notesIn } from "./where-it-stood.js";
 

@@ -1,4 +1,4 @@
-import type { NoteData } from "./note-data.js";
+import type { NoteData } from "./note-fields.js";
 
 /** The data of a note that an earlier release wrote as text only; null if it has none. Never reword the texts of this file. */
 export function releasedData(what: string, detail: string): NoteData | null {

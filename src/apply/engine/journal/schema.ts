@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { err, type HostId, ok, type Result } from "#model/index.js";
 import type { JournalEntry } from "./entry.js";
-import { noteData } from "./note-data.js";
+import { noteData } from "./note-fields.js";
 
 const host = z
   .string()

@@ -4,7 +4,7 @@ import { placeOf } from "../terms/record-id.js";
 import type { RunProgram } from "../terms/run-program.js";
 import type { HostVerb, JournalEntry } from "./entry.js";
 import { readAnswer } from "./handwork.js";
-import type { NoteData } from "./note-data.js";
+import type { NoteData } from "./note-fields.js";
 import { releasedData } from "./released-notes.js";
 
 /** What the journal knows of one request to one host: `sent` is an intent without its result. */

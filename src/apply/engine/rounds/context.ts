@@ -2,7 +2,7 @@ import type { HostId } from "#model/index.js";
 import { HostClient, type Speaker } from "../host-client/host-client.js";
 import type { Deadline, Speaking } from "../host-client/verbs.js";
 import type { NewJournalEntry } from "../journal/entry.js";
-import type { NoteData } from "../journal/note-data.js";
+import type { NoteData } from "../journal/note-fields.js";
 import { holders, type Standing, whereItStood } from "../journal/where-it-stood.js";
 import type { RunPorts } from "../ports/ports.js";
 import type { RunOutcome } from "../terms/outcome.js";

@@ -1,5 +1,5 @@
 import { errorMessage } from "#model/index.js";
-import { LabError, labError } from "../lab-error.js";
+import { LabError, labError } from "./lab-error.js";
 
 /** Why there is no shared root. */
 export const say = {

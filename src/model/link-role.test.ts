@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { isClusterLink } from "../cluster-ports.js";
-import { linkName } from "../identifiers.js";
-import type { Link } from "../link.js";
-import { operation } from "../operation.js";
+import { isClusterLink } from "./cluster-ports.js";
+import { linkName } from "./identifiers.js";
+import type { Link } from "./link.js";
 import { hasRole, isContainerNetworkLink, isTransientLink, mayHaveRole, roleOfLink } from "./link-role.js";
-import { ownerOfLink } from "./owner.js";
+import { operation } from "./operation.js";
+import { ownerOfLink } from "./owners/owner.js";
 
 function link(name: string): Link {
   return operation.link({ name: linkName(name), type: { kind: "ethernet" } });
