@@ -4,6 +4,7 @@ import {
   type Group,
   type Host,
   type HostId,
+  mapHosts,
   roleOf,
   type Snapshot,
   writeOut,
@@ -74,10 +75,7 @@ function findSpokenFor(
 
 /** The routes of `host-gw` go over the hosts' own links: they are written out, so that rules judge them like any other. */
 function withGatewayRoutes(snapshot: Snapshot, instead: (host: Host) => Host | undefined): Snapshot {
-  const hosts = [...snapshot.hosts.values()];
-  const shown = hosts.map((host) => instead(host) ?? (isHostGateway(host) ? writeOut(host) : host));
-  if (shown.every((host, index) => host === hosts[index])) return snapshot;
-  return { ...snapshot, hosts: new Map(shown.map((host) => [host.id, host])) };
+  return mapHosts(snapshot, (host) => instead(host) ?? (isHostGateway(host) ? writeOut(host) : host));
 }
 
 function isHostGateway({ overlay }: Host): boolean {

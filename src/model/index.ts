@@ -216,7 +216,7 @@ export {
 } from "./k3s-start.js";
 export { networkOf } from "./kernel/address-network.js";
 export { localRoutes } from "./kernel/address-routes.js";
-export { applyOperation, tryOperation } from "./kernel/apply.js";
+export { applyAll, applyOperation, tryOperation } from "./kernel/apply.js";
 export { asCreated } from "./kernel/attributes.js";
 export { type BootResult, bootHost } from "./kernel/boot.js";
 export { isLeasedDefault, isMereDoubt } from "./kernel/boot-leases.js";
@@ -269,7 +269,7 @@ export {
 export { linksBelow, standsOnPorts } from "./links-below.js";
 export { consecutiveRuns, countBelow, isSameList, mostFrequent } from "./lists.js";
 export { isMadeUp, makeUpMac } from "./made-up-mac.js";
-export { addTo, cached, type Group, groupBy, grouped } from "./maps.js";
+export { addTo, cached, distinctBy, type Group, groupBy, grouped } from "./maps.js";
 export {
   type ArpAnswers,
   formatProbe,
@@ -281,7 +281,7 @@ export {
   parseProbe,
 } from "./measurement.js";
 export { nearestNames } from "./nearest-names.js";
-export { type EtcdOperation, type Operation, operation, type RouteKey } from "./operation.js";
+export { type EtcdOperation, installedRoute, type Operation, operation, type RouteKey } from "./operation.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
 export { ownerOfAddress, ownerOfLink } from "./owners/owner.js";

@@ -32,3 +32,8 @@ export function cached<K, V>(
   known.set(key, made);
   return made;
 }
+
+/** The first value of each key, in their order. */
+export function distinctBy<T>(values: Iterable<T>, keyOf: (value: T) => unknown): readonly T[] {
+  return grouped(values, keyOf).map(([first]) => first);
+}

@@ -139,6 +139,12 @@ export interface RouteKey {
   readonly scope: Scope | null;
 }
 
+/** The route that an operation adds, appends or puts in place of another; null for other operations. */
+export function installedRoute(step: Operation): Route | null {
+  const { kind } = step;
+  return kind === "route-add" || kind === "route-append" || kind === "route-replace" ? step.route : null;
+}
+
 /** Builds the records that have many fields, with the defaults that `ip` gives them. */
 export const operation = { link: buildLink, address: buildAddress, route: buildRoute } as const;
 

@@ -57,12 +57,11 @@ export function findUnmetPodNeeds(input: CheckInput): readonly UnmetNeed[] {
   ];
   return pairs.flatMap(([from, to]) => {
     const need = connections(input, from, to).find(({ port }) => port.number === API_PORT);
-    const pod = need === undefined || closed.has(to.host) ? null : somePodOf(world, compileHost(from.host));
-    const flow =
-      need === undefined || pod === null
-        ? null
-        : judgeUndelivered(input, from.host.id, { to: need.to, port: need.port, pod });
-    return need === undefined || flow === null ? [] : [{ need, node: to.host, flow }];
+    if (need === undefined || closed.has(to.host)) return [];
+    const pod = somePodOf(world, compileHost(from.host));
+    if (pod === null) return [];
+    const flow = judgeUndelivered(input, from.host.id, { to: need.to, port: need.port, pod });
+    return flow === null ? [] : [{ need, node: to.host, flow }];
   });
 }
 
@@ -101,15 +100,8 @@ function tunnels(from: Host, node: Host): readonly Need[] {
     const number =
       type.kind === "vxlan" ? type.port : node.wireguard?.find((each) => each.name === link)?.port;
     const to = (type.kind === "vxlan" ? type.local : null) ?? nodeAddressOf(node);
-    return number === undefined || to === null
-      ? []
-      : [
-          {
-            to,
-            port: { protocol: "udp", number },
-            purpose: `the pod network \`${link}\``,
-            isCertain: true,
-          } as const,
-        ];
+    if (number === undefined || to === null) return [];
+    const port = { protocol: "udp", number } as const;
+    return { to, port, purpose: `the pod network \`${link}\``, isCertain: true };
   });
 }

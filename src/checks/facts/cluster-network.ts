@@ -1,7 +1,7 @@
-import { type Address, type Host, isClusterLink, linkOf } from "#model/index.js";
+import { type Address, isClusterLink, linkOf, networkOf } from "#model/index.js";
 import { formatPrefix, overlaps, type Prefix, prefix } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
-import type { Advice, CheckInput, FindingSeverity, Found } from "../findings/rule.js";
+import type { CheckInput, FindingSeverity, Found } from "../findings/rule.js";
 import { type ClusterView, clustersOf, type MemberView } from "./cluster-view.js";
 import { adviseLongerPrefix } from "./prefix-advice.js";
 import { isPrivateLink } from "./private-links.js";
@@ -17,28 +17,16 @@ export function checkClusterNetwork(input: CheckInput, network: ClusterNetwork):
   return clustersOf(input).flatMap((cluster) => {
     const cidr = network.of(cluster);
     if (cidr === null) return [];
+    const all = cluster.members.flatMap((member) => findCovering(input, member, cidr));
     const advice = adviseLongerPrefix(
-      cluster.members.flatMap(({ host }) =>
-        coveringAddresses(host, cidr)
-          .filter((address) => !isOnPrivateLink(input, host, address))
-          .map((address) => ({ host: host.id, address })),
-      ),
+      all.flatMap(({ member, address, isPrivate }) => (isPrivate ? [] : { host: member.host.id, address })),
       [cluster.podCidr, ...(cluster.serviceCidr === null ? [] : [cluster.serviceCidr])],
     );
     const isFlat = isOneSegment(input, cluster);
-    return cluster.members.flatMap((member) =>
-      coveringAddresses(member.host, cidr).map((address) =>
-        describe({
-          network,
-          cidr,
-          member,
-          address,
-          advice,
-          isFlat,
-          isPrivate: isOnPrivateLink(input, member.host, address),
-        }),
-      ),
-    );
+    return all.map((covering) => {
+      const found = describe(covering, network, cidr, isFlat);
+      return covering.isPrivate ? found : { ...found, advice };
+    });
   });
 }
 
@@ -50,34 +38,25 @@ export function isOneSegment(input: CheckInput, cluster: Pick<ClusterView, "memb
   });
 }
 
-function coveringAddresses(host: Host, cidr: Prefix): readonly Address[] {
-  const own = new Set(host.links.filter(isClusterLink).map((link) => link.name));
-  return host.addresses.filter(
-    (address) =>
-      !own.has(address.link) &&
-      address.length < 32 &&
-      address.scope !== "host" &&
-      overlaps(prefix(address.peer ?? address.ip, address.length), cidr),
-  );
-}
-
-function isOnPrivateLink({ snapshot }: CheckInput, host: Host, { link }: Address): boolean {
-  const found = linkOf(host, link);
-  return found !== null && isPrivateLink(snapshot, host, found);
-}
-
 interface Covering {
-  readonly network: ClusterNetwork;
-  readonly cidr: Prefix;
   readonly member: MemberView;
   readonly address: Address;
-  readonly advice: readonly Advice[];
-  readonly isFlat: boolean;
   /** Whether the address is one of a container network or tunnel, and not of the nodes' own network. */
   readonly isPrivate: boolean;
 }
 
-function describe({ network, cidr, member, address, advice, isFlat, isPrivate }: Covering): Found {
+function findCovering({ snapshot }: CheckInput, member: MemberView, cidr: Prefix): readonly Covering[] {
+  const { host } = member;
+  return host.addresses.flatMap((address) => {
+    if (address.length === 32 || address.scope === "host" || !overlaps(networkOf(address), cidr)) return [];
+    const link = linkOf(host, address.link);
+    if (link !== null && isClusterLink(link)) return [];
+    return { member, address, isPrivate: link !== null && isPrivateLink(snapshot, host, link) };
+  });
+}
+
+function describe(covering: Covering, network: ClusterNetwork, cidr: Prefix, isFlat: boolean): Found {
+  const { member, address, isPrivate } = covering;
   const own = prefix(address.ip, address.length);
   const relation = own.length <= cidr.length ? "covers" : "lies in";
   return {
@@ -95,7 +74,6 @@ function describe({ network, cidr, member, address, advice, isFlat, isPrivate }:
     wayOut: isPrivate
       ? `Give the network on \`${address.link}\` a range outside of \`${formatPrefix(cidr)}\` where it is made: for Docker \`subnet\` in the compose file, or \`default-address-pools\` in \`/etc/docker/daemon.json\`.`
       : wayOut(network, own),
-    ...(isPrivate ? {} : { advice }),
   };
 }
 

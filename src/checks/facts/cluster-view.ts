@@ -3,8 +3,6 @@ import {
   type ClusterMember,
   type FlannelBackend,
   type Host,
-  type HostConfiguration,
-  type HostId,
   type Issue,
   isClusterLink,
   isFlannelVxlanName,
@@ -87,9 +85,11 @@ function viewMembers(
 }
 
 function viewConfigured(input: CheckInput): readonly ClusterView[] {
-  const found = [...input.configurations].flatMap(([id, configuration]) =>
-    viewConfiguredMember(input, id, configuration),
-  );
+  const found = [...input.configurations].flatMap(([id, { k3s }]): readonly MemberView[] => {
+    const host = input.snapshot.hosts.get(id);
+    if (host === undefined || k3s === null || k3s.role === null) return [];
+    return [{ host, isServer: k3s.role === "server", backend: "vxlan", k3s, source: k3s.source }];
+  });
   if (found.length === 0) return [];
   const servers = found.filter((member) => member.isServer);
   const backend = firstOf(servers, (k3s) => k3s.flannelBackend) ?? "vxlan";
@@ -107,16 +107,6 @@ function viewConfigured(input: CheckInput): readonly ClusterView[] {
       source: members[0]?.source ?? null,
     },
   ];
-}
-
-function viewConfiguredMember(
-  input: CheckInput,
-  id: HostId,
-  { k3s }: HostConfiguration,
-): readonly MemberView[] {
-  const host = input.snapshot.hosts.get(id);
-  if (host === undefined || k3s === null || k3s.role === null) return [];
-  return [{ host, isServer: k3s.role === "server", backend: "vxlan", k3s, source: k3s.source }];
 }
 
 function firstOf<T>(members: readonly MemberView[], read: (k3s: K3sConfiguration) => T | null): T | null {

@@ -10,7 +10,7 @@ import {
 } from "#model/index.js";
 import { compareIps, contains, formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
 import { compileHost, topologyOf } from "#simulate/dataplane/index.js";
-import { addressesOf } from "./topology.js";
+import { addressesOf, type Placed } from "./topology.js";
 
 /** A route through a gateway, with its host. */
 export interface GatewayRoute {
@@ -57,8 +57,8 @@ export function isGatewayOnlink(host: Host, link: LinkName | null, gateway: IPv4
 }
 
 /** `connected prefixes: 10.10.0.0/16 on enp1s0`, for evidence. */
-export function connectedLine(host: Host, link: LinkName | null): string {
-  const routes = connectedRoutes(host, link).map(
+export function connectedLine(host: Host): string {
+  const routes = connectedRoutes(host, null).map(
     (route) => `\`${formatPrefix(route.destination)}\` on \`${route.link}\``,
   );
   return routes.length === 0
@@ -66,24 +66,17 @@ export function connectedLine(host: Host, link: LinkName | null): string {
     : `connected prefixes of \`${host.id}\`: ${routes.join(", ")}`;
 }
 
-/** A gateway for the host to use instead. */
-export interface Alternative {
-  readonly address: IPv4;
-  readonly owner: Host;
-}
-
 /** Addresses of forwarding neighbours inside the host's connected prefixes; those of the owner of `instead` first. */
-export function alternatives(snapshot: Snapshot, host: Host, instead: IPv4): readonly Alternative[] {
+export function alternatives(snapshot: Snapshot, host: Host, instead: IPv4): readonly Placed[] {
   const topology = topologyOf(snapshot);
   const owners = new Set(topology.ownersOf(instead).map((owner) => owner.id));
   const found = host.links.flatMap((link) =>
     addressesOf(topology.neighboursOf(host, link.name))
       .filter((placed) => placed.host.id !== host.id && forwardsOn(placed.host, placed.link.name))
-      .filter(({ address }) => isGatewayOnlink(host, link.name, address.ip))
-      .map((placed) => ({ address: placed.address.ip, owner: placed.host })),
+      .filter(({ address }) => isGatewayOnlink(host, link.name, address.ip)),
   );
-  const isPreferred = (one: Alternative): number => (owners.has(one.owner.id) ? 0 : 1);
-  return found.sort((a, b) => isPreferred(a) - isPreferred(b) || compareIps(a.address, b.address));
+  const isPreferred = (one: Placed): number => (owners.has(one.host.id) ? 0 : 1);
+  return found.sort((a, b) => isPreferred(a) - isPreferred(b) || compareIps(a.address.ip, b.address.ip));
 }
 
 /** Whether the host forwards what arrives on the link. */

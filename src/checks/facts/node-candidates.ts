@@ -1,4 +1,4 @@
-import { type DynamicLink, isClusterLink, isOfIpv4, type LinkName } from "#model/index.js";
+import { type DynamicLink, distinctBy, isClusterLink, isOfIpv4, type LinkName } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import type { MemberView } from "./cluster-view.js";
@@ -21,10 +21,7 @@ export function nodeCandidates(input: CheckInput, { host }: MemberView): NodeCan
   // A live snapshot holds what was leased; there the link has its address already.
   const isHeld = (name: LinkName): boolean => placed.some(({ link }) => link.name === name);
   const leased = dynamic.filter((each) => isOfIpv4(each) && !isHeld(each.link));
-  return {
-    placed,
-    leased: leased.filter((one, at) => leased.findIndex(({ link }) => link === one.link) === at),
-  };
+  return { placed, leased: distinctBy(leased, ({ link }) => link) };
 }
 
 /** Those that k3s may take by chance: some addresses are only ever taken where they are named. */

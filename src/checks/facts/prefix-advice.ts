@@ -20,20 +20,12 @@ export function adviseLengths(odd: Placed, usual: Group<Placed>): readonly Advic
   const name = `\`${odd.host.id}\``;
   const isAmong = usual.some((other) => contains(networkOf(other.address), odd.address.ip));
   const beside = isAmong ? null : freeAddress(networkOf(first.address), [odd, ...usual]);
+  const addAddress = (ip: IPv4): Advice => ({
+    words: `Give ${name} \`${formatIPv4(ip)}/${length}\` on \`${odd.link.name}\` as well, and its \`${formatIPv4(odd.address.ip)}\` the prefix length /${length}.`,
+    steps: [{ host: odd.host.id, operations: [addressAdd(odd, ip, length), ...changeLength(odd, length)] }],
+  });
   return [
-    ...(beside === null
-      ? []
-      : [
-          {
-            words: `Give ${name} \`${formatIPv4(beside)}/${length}\` on \`${odd.link.name}\` as well, and its \`${formatIPv4(odd.address.ip)}\` the prefix length /${length}.`,
-            steps: [
-              {
-                host: odd.host.id,
-                operations: [addressAdd(odd, beside, length), ...changeLength(odd, length)],
-              },
-            ],
-          },
-        ]),
+    ...(beside === null ? [] : [addAddress(beside)]),
     {
       words: `Give ${name} the prefix length /${length}.`,
       steps: [{ host: odd.host.id, operations: changeLength(odd, length) }],

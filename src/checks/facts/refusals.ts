@@ -1,10 +1,12 @@
 import {
   type BootStep,
   cached,
+  formatSource,
   groupBy,
   type Host,
   type HostId,
   type Issue,
+  installedRoute,
   type Route,
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
@@ -43,16 +45,8 @@ function findRefusals(input: CheckInput): readonly BootRefusal[] {
 }
 
 /** The route that a refused step wanted, or null for other operations. */
-export function refusedRoute(refusal: BootRefusal): Route | null {
-  const operation = refusal.at?.step.operation;
-  switch (operation?.kind) {
-    case "route-add":
-    case "route-append":
-    case "route-replace":
-      return operation.route;
-    default:
-      return null;
-  }
+export function refusedRoute({ at }: BootRefusal): Route | null {
+  return at === null ? null : installedRoute(at.step.operation);
 }
 
 /** Whether the refused step is another default route where one of its table and metric is there already. */
@@ -71,11 +65,6 @@ export function isGatewayNotOnlink(refusal: BootRefusal): boolean {
   if (refusal.at === null) return true;
   if (route === null || route.gateway === null || route.isOnlink || route.scope === "host") return false;
   return !isGatewayOnlink(refusal.at.host, route.link, route.gateway);
-}
-
-/** The host of a refusal, or null where it cannot be told. */
-export function hostOfRefusal(input: CheckInput, refusal: BootRefusal): HostId | null {
-  return refusal.at?.host.id ?? hostOf(input, refusal.issue);
 }
 
 /** The host whose configuration has this place, or null where it is none's or several hosts share the file. */
@@ -138,5 +127,5 @@ function holdsRoute(host: Host, { operation }: BootStep): boolean {
 }
 
 function placeKey({ source }: Pick<Issue, "source">): string {
-  return source === null ? "" : `${source.file}:${source.line}:${source.column}`;
+  return source === null ? "" : formatSource(source);
 }

@@ -33,7 +33,7 @@ function checkAddress(fleet: Fleet, role: HostRole, placed: Placed): readonly Fo
   if (home === undefined) {
     const foreign = fleet.zones.find((zone) => contains(zone.prefix, ip));
     if (foreign === undefined) return role === "router" ? [] : [inNoZone(placed, own)];
-    return [inForeignZone(placed, { role, foreign, own })];
+    return [inForeignZone(placed, role, foreign, own)];
   }
   const network = prefix(ip, length);
   const reached = fleet.zones.filter(
@@ -43,16 +43,13 @@ function checkAddress(fleet: Fleet, role: HostRole, placed: Placed): readonly Fo
   return isWider && reached.length > 0 ? [reachesOut(placed, home, reached)] : [];
 }
 
-function inForeignZone(
-  placed: Placed,
-  zones: { readonly role: HostRole; readonly foreign: Zone; readonly own: readonly Zone[] },
-): Found {
+function inForeignZone(placed: Placed, role: HostRole, foreign: Zone, own: readonly Zone[]): Found {
   return {
     ...base(placed),
     severity: "warning",
-    message: `\`${cidr(placed)}\` of \`${placed.host.id}\` lies in zone \`${zones.foreign.name}\`, which is not for role \`${zones.role}\`.`,
-    evidence: [zoneLine(zones.foreign), ...zones.own.map(zoneLine)],
-    wayOut: `Give the host an address in ${quotedAnd(zones.own.map((zone) => zone.name))}, or add the role to the zone in the fleet file.`,
+    message: `\`${cidr(placed)}\` of \`${placed.host.id}\` lies in zone \`${foreign.name}\`, which is not for role \`${role}\`.`,
+    evidence: [zoneLine(foreign), ...own.map(zoneLine)],
+    wayOut: `Give the host an address in ${quotedAnd(own.map((zone) => zone.name))}, or add the role to the zone in the fleet file.`,
   };
 }
 

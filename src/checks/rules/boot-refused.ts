@@ -1,6 +1,6 @@
 import {
   type BootRefusal,
-  hostOfRefusal,
+  hostOf,
   isGatewayNotOnlink,
   isSecondDefault,
   refusalsOf,
@@ -35,17 +35,14 @@ export const bootRefused = defineRule({
 
 function describe(input: CheckInput, refusal: BootRefusal): Found {
   const { issue, at } = refusal;
-  const unit = at?.step.unit ?? "";
+  const found = foundOfIssue(issue, severityOf(refusal), at?.host.id ?? hostOf(input, issue));
+  if (at === null) return found;
+  const { unit, onRefusal } = at.step;
   const rest =
-    at === null
-      ? []
-      : [
-          at.step.onRefusal === "stop-unit"
-            ? `the rest of \`${unit}\` is left out as well`
-            : `the boot goes on with the rest of \`${unit}\``,
-        ];
-  const found = foundOfIssue(issue, severityOf(refusal), hostOfRefusal(input, refusal));
-  return { ...found, evidence: [...found.evidence, ...rest] };
+    onRefusal === "stop-unit"
+      ? `the rest of \`${unit}\` is left out as well`
+      : `the boot goes on with the rest of \`${unit}\``;
+  return { ...found, evidence: [...found.evidence, rest] };
 }
 
 function severityOf({ kind, issue }: BootRefusal): FindingSeverity {

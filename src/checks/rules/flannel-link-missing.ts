@@ -41,12 +41,6 @@ function foundOfFiles(input: CheckInput, issue: Issue): Found {
   return link ? atLinkLeftDown(input, found, link) : found;
 }
 
-/** What the other nodes hold of one node. */
-interface TunnelEnd {
-  readonly address: IPv4;
-  readonly peers: readonly Host[];
-}
-
 function checkLive(input: CheckInput): readonly Found[] {
   // A cold boot from files has this link wherever flannel can make it, and the reason beside it where not.
   if (input.booted === null && input.configurations.size > 0) return [];
@@ -61,13 +55,16 @@ function checkLive(input: CheckInput): readonly Found[] {
   );
   const isInUse = tunnelled.some((host) => members.has(host.id));
   return hosts.flatMap((host) => {
-    const end = host.addresses.flatMap(({ ip }) => ends.get(ip) ?? []).at(0) ?? null;
-    const isMember = isInUse && members.has(host.id);
-    return end === null && !isMember ? [] : checkNode(host, end);
+    const end = host.addresses.find(({ ip }) => ends.has(ip))?.ip;
+    if (end === undefined)
+      return isInUse && members.has(host.id) ? checkNode(host, ["other nodes of the cluster have one"]) : [];
+    const sends = ({ id }: Host): string => `\`${id}\` sends to the tunnel's end at \`${formatIPv4(end)}\``;
+    return checkNode(host, fewLines(ends.get(end)?.map(sends) ?? []));
   });
 }
 
-function tunnelEnds(hosts: readonly Host[]): ReadonlyMap<IPv4, TunnelEnd> {
+/** The nodes that send to each end of a tunnel. */
+function tunnelEnds(hosts: readonly Host[]): ReadonlyMap<IPv4, readonly Host[]> {
   const ends = new Map<IPv4, Host[]>();
   for (const host of hosts) {
     const tunnels = new Set(
@@ -80,18 +77,10 @@ function tunnelEnds(hosts: readonly Host[]): ReadonlyMap<IPv4, TunnelEnd> {
       if (remote !== null) addTo(ends, remote, host);
     }
   }
-  return new Map([...ends].map(([address, peers]) => [address, { address, peers }]));
+  return ends;
 }
 
-function checkNode(host: Host, end: TunnelEnd | null): readonly Found[] {
-  const evidence =
-    end === null
-      ? ["other nodes of the cluster have one"]
-      : fewLines(
-          end.peers.map(
-            (peer) => `\`${peer.id}\` sends to the tunnel's end at \`${formatIPv4(end.address)}\``,
-          ),
-        );
+function checkNode(host: Host, evidence: readonly string[]): readonly Found[] {
   const tell = (severity: FindingSeverity, message: string): Found => ({
     severity,
     message,

@@ -1,4 +1,4 @@
-import type { HostId } from "#model/index.js";
+import { type HostId, mostFrequent } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { buildSnapshotWorld } from "#simulate/dataplane/index.js";
 import { type ModelledEcho, modelEchoes } from "../facts/measured-echoes.js";
@@ -48,21 +48,13 @@ function groupByHost(all: readonly ModelledEcho[]): readonly HostGroup[] {
   const groups: HostGroup[] = [];
   let left = all;
   for (;;) {
-    const host = mostNamed(left);
+    const host = mostFrequent(left.flatMap(({ from, owner }) => [...new Set([owner, from])]));
     const isOfHost = ({ from, owner }: ModelledEcho): boolean => from === host || owner === host;
     const [first, ...others] = left.filter(isOfHost);
     if (host === null || first === undefined) return groups;
     groups.push({ host, pairs: [first, ...others] });
     left = left.filter((pair) => !isOfHost(pair));
   }
-}
-
-function mostNamed(pairs: readonly ModelledEcho[]): HostId | null {
-  const counts = new Map<HostId, number>();
-  for (const { from, owner } of pairs)
-    for (const host of new Set([owner, from])) counts.set(host, (counts.get(host) ?? 0) + 1);
-  const [most] = [...counts].sort(([, a], [, b]) => b - a);
-  return most?.[0] ?? null;
 }
 
 function describe({ host, pairs }: HostGroup, at: string): Found {

@@ -29,7 +29,7 @@ function check(input: CheckInput): readonly Found[] {
       const verdict = checkNeighbourMac(entry.mac, macs, () =>
         members.some(({ link }) => link.mac === entry.mac),
       );
-      return verdict === "wrong" ? [describe(host, entry, { legs, members })] : [];
+      return verdict === "wrong" ? [describe(host, entry, legs, members)] : [];
     }),
   );
 }
@@ -38,12 +38,7 @@ function isUnknownMac({ host, link }: Member): boolean {
   return isUnread(host) && isMadeUp(link.mac);
 }
 
-interface Segment {
-  readonly legs: readonly Member[];
-  readonly members: readonly Member[];
-}
-
-function describe(host: Host, entry: Neighbour, { legs, members }: Segment): Found {
+function describe(host: Host, entry: Neighbour, legs: readonly Member[], members: readonly Member[]): Found {
   const ip = formatIPv4(entry.ip);
   const holder = members.find((member) => member.link.mac === entry.mac);
   const who = holder === undefined ? "no host of the segment" : `\`${holder.host.id}\``;

@@ -53,7 +53,7 @@ function describe(input: CheckInput, { host, route, gateway, source, refusal }: 
     host: host.id,
     source,
     evidence: [
-      connectedLine(host, null),
+      connectedLine(host),
       refusal ?? `the route is in the table, and \`ip route add\` would say \`Nexthop has invalid gateway\``,
     ],
     wayOut: wayOut(input, host, gateway),
@@ -65,6 +65,6 @@ function wayOut(input: CheckInput, host: Host, gateway: IPv4): string {
   const onlink = `Declare \`${formatIPv4(gateway)}\` as a neighbour with \`onlink\``;
   const [best] = alternatives(snapshot, host, gateway);
   if (best !== undefined)
-    return `${onlink}; or use a gateway inside a connected prefix: \`${formatIPv4(best.address)}\` is an address of \`${best.owner.id}\`, which forwards.`;
+    return `${onlink}; or use a gateway inside a connected prefix: \`${formatIPv4(best.address.ip)}\` is an address of \`${best.host.id}\`, which forwards.`;
   return `${onlink}; or give a forwarding neighbour an address inside a connected prefix of \`${host.id}\` and use that as the gateway.`;
 }

@@ -35,27 +35,20 @@ function checkMac(input: CheckInput, host: Host, entries: readonly Neighbour[]):
   const holder = neighboursOf(host, first.link).find((member) => member.link.mac === first.mac);
   const who = holder === undefined ? "no known host" : `\`${holder.link.name}\` of \`${holder.host.id}\``;
   const answerer = holder === undefined ? null : answererAt(holder, owned);
+  const line = ({ ip }: Neighbour): string =>
+    `\`${formatIPv4(ip)}\` is an address of ${quoted(ownersOf(ip).map(({ id }) => id))}`;
+  const evidence = [...fewLines(owned.map(line))];
+  if (holder !== undefined && answerer === "program")
+    evidence.push(
+      `the kernel of \`${holder.host.id}\` is not a proxy on \`${holder.link.name}\`: a program there answers`,
+    );
   return [
     {
       severity: "error",
       message: `In the neighbour cache of \`${host.id}\` ${owned.length} addresses of several hosts have the MAC address ${first.mac}, which belongs to ${who}.`,
       host: host.id,
       source: null,
-      evidence: [
-        ...fewLines(
-          owned.map(
-            (entry) =>
-              `\`${formatIPv4(entry.ip)}\` is an address of ${quoted(
-                ownersOf(entry.ip).map((owner) => owner.id),
-              )}`,
-          ),
-        ),
-        ...(holder === undefined || answerer !== "program"
-          ? []
-          : [
-              `the kernel of \`${holder.host.id}\` is not a proxy on \`${holder.link.name}\`: a program there answers`,
-            ]),
-      ],
+      evidence,
       wayOut:
         holder === undefined || answerer === null
           ? `Find the port of ${first.mac} in the switch, stop the host there from answering, then flush the neighbour caches.`

@@ -39,18 +39,14 @@ function checkLink(input: CheckInput, host: Host, link: CompiledLink): readonly 
         one.host.id !== target.host.id &&
         contains(prefix(one.address.ip, one.address.length), target.address.ip),
     );
-    if (asker === undefined || !isAnswered(host, link, { asker, target })) return [];
+    if (asker === undefined || !isAnswered(host, link, asker, target)) return [];
     return [{ target, isContested: segment.some((member) => member.host.id === target.host.id) }];
   });
   return answers.length === 0 ? [] : [describe(host, link, answers)];
 }
 
 /** net/ipv4/arp.c, arp_process: a proxy answers for what it would forward to another link. */
-function isAnswered(
-  host: Host,
-  link: CompiledLink,
-  { asker, target }: { readonly asker: Placed; readonly target: Placed },
-): boolean {
+function isAnswered(host: Host, link: CompiledLink, asker: Placed, target: Placed): boolean {
   const key = { source: asker.address.ip, destination: target.address.ip, incoming: link, outgoing: null };
   const found = lookupRoute(compileHost(host), key);
   return found.kind === "found" && found.route.type === "unicast" && found.route.link !== link.name;

@@ -1,4 +1,4 @@
-import { grouped } from "#model/index.js";
+import { type Group, grouped } from "#model/index.js";
 import { type FailedFlow, failedFlows, flowLine, severityOfLoss } from "../facts/flow-cause.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -14,22 +14,17 @@ export const reversePathRule = defineRule({
 
 function check(input: CheckInput): readonly Found[] {
   const dropped = failedFlows(input).filter(({ drop }) => drop.filter?.failedReversePath === true);
-  return grouped(dropped, ({ drop }) => `${drop.host} ${drop.link}`).flatMap((failed) =>
-    describe(input, failed),
-  );
+  return grouped(dropped, ({ drop }) => `${drop.host} ${drop.link}`).map((failed) => describe(input, failed));
 }
 
-function describe(input: CheckInput, failed: readonly FailedFlow[]): readonly Found[] {
-  const drop = failed[0]?.drop;
-  if (drop?.filter === undefined) return [];
-  return [
-    {
-      severity: severityOfLoss(failed),
-      message: `The firewall of \`${drop.host}\` drops packets on \`${drop.link}\` by a reverse path test: its route back to their source does not leave there.`,
-      host: drop.host,
-      source: drop.filter.source,
-      evidence: [`by ${drop.rule}`, ...fewLines(failed.map(({ flow }) => flowLine(input, flow)))],
-      wayOut: `Make the way back leave by \`${drop.link}\`, or make the test loose (\`--loose\`; on NixOS \`networking.firewall.checkReversePath = "loose"\`). The sysctl \`rp_filter\` does not affect this rule.`,
-    },
-  ];
+function describe(input: CheckInput, failed: Group<FailedFlow>): Found {
+  const { drop } = failed[0];
+  return {
+    severity: severityOfLoss(failed),
+    message: `The firewall of \`${drop.host}\` drops packets on \`${drop.link}\` by a reverse path test: its route back to their source does not leave there.`,
+    host: drop.host,
+    source: drop.filter?.source ?? null,
+    evidence: [`by ${drop.rule}`, ...fewLines(failed.map(({ flow }) => flowLine(input, flow)))],
+    wayOut: `Make the way back leave by \`${drop.link}\`, or make the test loose (\`--loose\`; on NixOS \`networking.firewall.checkReversePath = "loose"\`). The sysctl \`rp_filter\` does not affect this rule.`,
+  };
 }

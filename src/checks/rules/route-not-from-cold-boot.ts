@@ -48,7 +48,7 @@ function cannotReturn(host: Host, route: Route): Found {
     message: `The route \`${describeRoute(route)}\` of \`${host.id}\` is left over from an earlier prefix: a cold boot would not create it.`,
     host: host.id,
     source: route.source,
-    evidence: [connectedLine(host, null), "the gateway lies in none of them, and the route is not `onlink`"],
+    evidence: [connectedLine(host), "the gateway lies in none of them, and the route is not `onlink`"],
     wayOut:
       "Replace it with a route that the kernel takes today (`ip route replace ... onlink`, or a gateway inside a connected prefix), and write that into the configuration.",
   };

@@ -1,4 +1,4 @@
-import { addTo, destinationText, type Host, isClusterLink, type Route } from "#model/index.js";
+import { destinationText, type Group, groupBy, type Host, isClusterLink, type Route } from "#model/index.js";
 import { formatIPv4, formatPrefix, UNSPECIFIED } from "#model/ip/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";
@@ -31,12 +31,9 @@ function check(input: CheckInput): readonly Found[] {
 }
 
 function checkHost(input: CheckInput, host: Host, targets: readonly Placed[]): readonly Found[] {
-  const refused = new Map<Route, Placed[]>();
-  for (const target of targets.filter((one) => one.host.id !== host.id)) {
-    const route = refusingRoute(host, target);
-    if (route !== null) addTo(refused, route, target);
-  }
-  return [...refused].map(([route, covered]) => describe(input, host, { route, covered }));
+  const others = targets.filter((one) => one.host.id !== host.id);
+  const byRoute = groupBy(others, (target) => refusingRoute(host, target));
+  return [...byRoute].flatMap(([route, covered]) => (route ? describe(input, host, route, covered) : []));
 }
 
 function refusingRoute(host: Host, { address }: Placed): Route | null {
@@ -45,18 +42,14 @@ function refusingRoute(host: Host, { address }: Placed): Route | null {
   return found.kind === "refused" ? found.route : null;
 }
 
-function describe(
-  input: CheckInput,
-  host: Host,
-  { route, covered }: { readonly route: Route; readonly covered: readonly Placed[] },
-): Found {
+function describe(input: CheckInput, host: Host, route: Route, covered: Group<Placed>): Found {
   const text = `${route.type} ${destinationText(route.destination)}`;
   const owners = new Set(covered.map((one) => one.host.id));
   const [first] = covered;
   const who =
-    owners.size === 1 && covered.length === 1 && first !== undefined
+    covered.length === 1
       ? `\`${formatIPv4(first.address.ip)}\` of \`${first.host.id}\``
-      : `${covered.length} addresses of ${owners.size === 1 ? `\`${first?.host.id}\`` : `${owners.size} hosts`}`;
+      : `${covered.length} addresses of ${owners.size === 1 ? `\`${first.host.id}\`` : `${owners.size} hosts`}`;
   const isWritten = isConfigured(input, host, route);
   return {
     severity: isWritten ? "note" : "warning",

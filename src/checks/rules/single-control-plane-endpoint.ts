@@ -1,4 +1,4 @@
-import { grouped, nodeAddressOf } from "#model/index.js";
+import { type Group, grouped, nodeAddressOf } from "#model/index.js";
 import {
   broadcastOf,
   compareIps,
@@ -28,23 +28,16 @@ function check(input: CheckInput): readonly Found[] {
     const servers = cluster.members.filter((member) => member.isServer === true);
     if (servers.length < 2 || cluster.vip !== null) return [];
     const joining = cluster.members.filter((member) => endpointOf(member) !== null);
-    return grouped(joining, (member) => endpointOf(member) ?? "").flatMap((group) =>
-      checkEndpoint(cluster, servers, group).map((found) => ({
-        ...found,
-        advice: adviseVip(input, cluster),
-      })),
-    );
+    return grouped(joining, endpointOf).flatMap((group) => checkEndpoint(input, cluster, group));
   });
 }
 
-function checkEndpoint(
-  cluster: ClusterView,
-  servers: readonly MemberView[],
-  group: readonly MemberView[],
-): readonly Found[] {
+function checkEndpoint(input: CheckInput, cluster: ClusterView, group: Group<MemberView>): readonly Found[] {
   const [first] = group;
-  const endpoint = first === undefined ? null : endpointOf(first);
-  const owner = servers.find((server) => endpoint !== null && isOf(server, endpoint));
+  const endpoint = endpointOf(first);
+  const owner = cluster.members.find(
+    (member) => member.isServer && endpoint !== null && isOf(member, endpoint),
+  );
   const others = cluster.members.filter((member) => member !== owner);
   if (owner === undefined || others.some((member) => !group.includes(member))) return [];
   return [
@@ -52,12 +45,13 @@ function checkEndpoint(
       severity: "warning",
       message: `All other members of cluster \`${cluster.name}\` join by \`${endpoint}\`, which is the server \`${owner.host.id}\` alone.`,
       host: owner.host.id,
-      source: first?.k3s?.serverSource ?? first?.source ?? cluster.source,
+      source: first.k3s?.serverSource ?? first.source ?? cluster.source,
       evidence: fewLines(
         group.map((member) => `\`${member.host.id}\`: \`--server ${member.k3s?.server ?? ""}\``),
       ),
       wayOut:
         "Give the control plane a virtual address (kube-vip, keepalived), name it as `vip` in the fleet file and in `--tls-san`, and let the members join by it.",
+      advice: adviseVip(input, cluster),
     },
   ];
 }

@@ -121,3 +121,14 @@ function changeLinks(
       return setAttribute(draft, operation);
   }
 }
+
+/** The host after each of the operations, or null if the kernel refuses one. */
+export function applyAll(start: Host, operations: readonly Operation[]): readonly Host[] | null {
+  const stages: Host[] = [];
+  for (const operation of operations) {
+    const next = applyOperation(stages.at(-1) ?? start, operation);
+    if (!next.ok) return null;
+    stages.push(next.value);
+  }
+  return stages;
+}

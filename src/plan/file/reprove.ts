@@ -16,15 +16,14 @@ import {
 } from "#plan/planner/index.js";
 import type { Effort, Witness } from "#plan/proof/index.js";
 import {
-  allowedStages,
   askEnd,
-  buildDemands,
+  askPhases,
   buildEndDemands,
   checkTurns,
-  collectMembers,
   type HostChange,
   type Phase,
-  wholeStages,
+  type StagedChange,
+  stageChange,
   withPeers,
 } from "#plan/search/index.js";
 import { renderSteps, withoutComment } from "#plan/steps/index.js";
@@ -120,14 +119,15 @@ function provePhases(read: JoinedPlan, changes: readonly HostChange[], phases: r
     return refuted(`The guest at \`${cut.guest}\` on \`${cut.from}\` loses ${cut.to}: ${cut.why}.`);
   const ends = judgeEnds(read, rated);
   if (ends !== null) return ends;
-  const judge = buildJudge({ read, changes, phases, rated });
+  const judging = { read, staged: stageChange({ ...asked, strategy }, rated.rate), phases, rated };
+  const judge = buildJudge(judging);
   const efforts: Effort[] = [];
   for (const index of phases.keys()) {
     const judged = judge(index);
     if (judged.kind !== "proved") return judged;
     efforts.push(...judged.phases);
   }
-  const end = judgeMemories({ read, changes, phases, rated });
+  const end = judgeMemories(judging);
   if (end !== null) return end;
   const risk = tryLeases(asked, { phases, strategy });
   if (risk !== null) return { kind: "unknown", problem: risk.why, phase: null, witness: null };
@@ -136,29 +136,23 @@ function provePhases(read: JoinedPlan, changes: readonly HostChange[], phases: r
 
 interface Judging {
   readonly read: ReadPlan;
-  readonly changes: readonly HostChange[];
+  readonly staged: StagedChange;
   readonly phases: readonly Phase[];
   readonly rated: RatedChange;
 }
 
 /** Judges one phase by its index: its states, and the matrix that the file claims for it. */
-function buildJudge({ read, changes, phases, rated }: Judging): (index: number) => Reproof {
-  const { segments } = read.before;
-  const hosts = [...read.before.hosts.values()];
-  const staged = [...hosts, ...changes.flatMap((change) => change.stages)];
-  const members = collectMembers(clustersOf(read.plan), staged, operatorOf(read.plan));
+function buildJudge({ read, staged, phases, rated }: Judging): (index: number) => Reproof {
   const strategy = read.plan.strategy ?? "live";
-  const demands = buildDemands(rated.rate, strategy, members);
   const prove = withPeers(buildProve(rated), { clusters: clustersOf(read.plan), strategy, rate: rated.rate });
-  const whole = wholeStages({ hosts, changes });
+  const ask = askPhases(staged, phases);
   const compareExpected = buildCompareExpected(rated.outside);
   return (index) => {
-    const moving = new Set(phases[index]?.steps.map((step) => step.host));
-    const stages = allowedStages({ hosts, changes }, phases, index);
-    const answer = prove({ hosts: stages, segments, demandOf: demands(moving), moving, whole });
+    const question = ask(index);
+    const answer = prove(question);
     if (answer.kind === "gave-up") return { kind: "gave-up", problem: answer.why };
     if (answer.kind !== "proved") return notProved(answer.kind, answer.witness, index);
-    const expected = expectFlows(answer.proof, stages, segments, measuredOf(read.plan));
+    const expected = expectFlows(answer.proof, question.hosts, question.segments, measuredOf(read.plan));
     const claim = compareExpected(read.plan.phases[index]?.expected ?? [], expected);
     if (claim !== null) return refuted(`Phase ${index + 1}: ${claim}.`, index);
     const size = compareEffort(read.plan.phases[index], answer.proof.effort);
@@ -168,10 +162,8 @@ function buildJudge({ read, changes, phases, rated }: Judging): (index: number) 
 }
 
 /** The end with what caches may still remember of the way; null where it is good. */
-function judgeMemories({ read, changes, phases, rated }: Judging): Reproof | null {
-  const { hosts, segments } = read.before;
-  const staging = { hosts: [...hosts.values()], changes, segments };
-  const answer = buildProve(rated)(askEnd(staging, phases, buildEndDemands(rated.rate)));
+function judgeMemories({ staged, phases, rated }: Judging): Reproof | null {
+  const answer = buildProve(rated)(askEnd(staged, phases, buildEndDemands(rated.rate)));
   if (answer.kind === "gave-up") return { kind: "gave-up", problem: answer.why };
   return answer.kind === "proved" ? null : notProved(answer.kind, answer.witness, phases.length - 1);
 }

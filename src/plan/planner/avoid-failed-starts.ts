@@ -1,6 +1,6 @@
 import type { Strategy } from "#plan/search/index.js";
 import { findFailedStart } from "./find-failed-start.js";
-import type { PlanOutcome } from "./plan-outcome.js";
+import { type PlanOutcome, refused } from "./plan-outcome.js";
 
 /**
  * Plans by the least disruptive strategy in whose plan k3s starts again each time. Where there is none, what stops the first one is what to
@@ -16,5 +16,5 @@ export function avoidFailedStarts(
   if (outcome.kind !== "proved" || why === null) return outcome;
   const left = strategies.slice(strategies.indexOf(outcome.strategy) + 1);
   const other = left.length === 0 ? null : avoidFailedStarts(planBy, left, files);
-  return other?.kind === "proved" ? other : { kind: "refused", why, findings: [], broken: [] };
+  return other?.kind === "proved" ? other : refused(why);
 }

@@ -7,6 +7,7 @@ import {
   type StagedHost,
 } from "#model/index.js";
 import { formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
 import { type ClusterFlows, type FleetClasses, labelClasses } from "#simulate/dataplane/index.js";
 import { buildPodMtusOf, type PodLife, podMtuOf } from "./running-pods.js";
 import { sampleServices, serviceNetworks } from "./service-routes.js";
@@ -55,4 +56,10 @@ export function findClusterNeeds(
     },
     tellApart: (classes) => labelClasses(classes, staged, new Map(staged.map(({ id }) => [id, labelOf(id)]))),
   };
+}
+
+/** A network of a cluster. What the servers of k3s run with goes before what the fleet file says. */
+export function clusterNetwork(network: Network, cluster: Cluster, key: "podCidr" | "serviceCidr"): Prefix {
+  const [stated] = cluster.servers.flatMap(({ host }) => network.configurations.get(host)?.k3s?.[key] ?? []);
+  return stated ?? cluster[key];
 }

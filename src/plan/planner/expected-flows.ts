@@ -41,7 +41,8 @@ function expectModelled(
   segments: readonly Segment[],
 ): readonly ExpectedFlow[] {
   const last = hosts.map(({ id, stages }) => ({ id, stages: stages.slice(-1) }));
-  const { world, bounds } = openEnd(buildWorld(last, segments), segments, proof.flows.length);
+  const world = buildWorld(last, segments);
+  const bounds = openEnd(world, segments, proof.flows.length);
   // Where packet filters are in the way that nobody knows, what works now is expected to go on.
   const end = { world, relation: buildRelation(hosts, segments) };
   const { rows, keys, watch, ends, open } = listRows(proof, hosts, world);

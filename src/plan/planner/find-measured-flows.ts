@@ -2,7 +2,7 @@ import { modelEchoes } from "#checks/index.js";
 import { buildRelation } from "#plan/proof/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { buildWorld, type Verdict } from "#simulate/dataplane/index.js";
-import { isLost } from "./rate-flows.js";
+import { isLost, stageHosts } from "./rate-flows.js";
 import type { MeasuredFlow } from "./rate-measured.js";
 
 /** A measured flow with what the model has of it. */
@@ -13,7 +13,7 @@ export interface DifferingFlow extends MeasuredFlow {
 /** The flows that were measured and are not, or not surely, as the model has them now. What passes filters that nobody knows now is as modelled. */
 export function findMeasuredFlows({ snapshot, measurement }: Network): readonly DifferingFlow[] {
   if (measurement === undefined) return [];
-  const hosts = [...snapshot.hosts.values()].map((host) => ({ id: host.id, stages: [host] }));
+  const hosts = stageHosts(snapshot, []);
   const world = buildWorld(hosts, snapshot.segments);
   const relation = buildRelation(hosts, snapshot.segments);
   return modelEchoes(measurement, { snapshot, world }).flatMap(({ from, to, key, observed, verdicts }) => {

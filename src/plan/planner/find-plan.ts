@@ -1,12 +1,4 @@
-import {
-  type Cluster,
-  foldOverlays,
-  type HostId,
-  type Invariant,
-  type Snapshot,
-  type SshPorts,
-  tellOwners,
-} from "#model/index.js";
+import { type Cluster, foldOverlays, type HostId, tellOwners } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import {
   allowedStages,
@@ -28,7 +20,15 @@ import { findLostAttribute, findLostRouteOption } from "./find-lost-attribute.js
 import { findRefusedPeer } from "./find-refused-peer.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
 import { noteBackends } from "./note-backends.js";
-import type { BrokenFlow, Change, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
+import {
+  type BrokenFlow,
+  type Change,
+  type PlannedPhase,
+  type PlanOutcome,
+  refused,
+  type TriedStrategy,
+  unproved,
+} from "./plan-outcome.js";
 import {
   buildForesee,
   buildProve,
@@ -37,7 +37,7 @@ import {
   type PlanWitness,
   type ProvedPhaseProof,
 } from "./proof.js";
-import type { RatedChange } from "./rate-flows.js";
+import type { ChangeToRate, RatedChange } from "./rate-flows.js";
 import { type MeasuredChange, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
 import { describeClusterLosses, isOfCluster, needsFullStop } from "./refuse-for-cluster.js";
 import { podLifeUnder } from "./running-pods.js";
@@ -46,15 +46,7 @@ import { findTouchedLease } from "./settle-leases.js";
 import { tryLeases } from "./try-leases.js";
 
 /** A change between two networks that both passed their checks. */
-export interface PlanTask {
-  readonly before: Snapshot;
-  readonly after: Snapshot;
-  readonly clusters: readonly Cluster[];
-  /** The host that the operator works from, where it is one of the fleet. */
-  readonly operator?: HostId | null;
-  /** The hosts whose SSH port is not 22. */
-  readonly sshPorts?: SshPorts;
-  readonly invariants: readonly Invariant[];
+export interface PlanTask extends Omit<ChangeToRate, "target" | "changes" | "unlike" | "pods"> {
   readonly strategies: readonly Strategy[];
   /** The kinds of helper stages that may be used where no order is safe; missing: all of them. */
   readonly helpers?: readonly HelperKind[];
@@ -143,12 +135,11 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
 /** What the two ends alone say against a change, or null. */
 function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | null {
   const guests = findCutGuests(asked, asked.invariants);
-  if (guests.length > 0)
-    return { ...refused(CUTS_GUESTS), broken: [...guests, ...findBrokenFlows(rated, asked.after)] };
+  if (guests.length > 0) return refused(CUTS_GUESTS, [...guests, ...findBrokenFlows(rated, asked.after)]);
   const unknown = findUnknownFlows(rated);
   if (unknown.length > 0) return unproved(UNKNOWN_FLOWS, unknown);
   const broken = findBrokenFlows(rated, asked.after);
-  if (broken.length > 0) return { ...refused(describeAll(broken, asked)), broken };
+  if (broken.length > 0) return refused(describeAll(broken, asked), broken);
   const risk = tryLeases(asked, null);
   return risk === null ? null : unproved(risk.why, risk.flows);
 }
@@ -161,10 +152,6 @@ function admitTouchedLease(outcome: PlanOutcome, asked: MeasuredChange): PlanOut
   if (why !== null) return unproved(why);
   const risk = tryLeases({ ...asked, changes }, outcome);
   return risk === null ? outcome : unproved(risk.why, risk.flows);
-}
-
-function unproved(why: string, flows: readonly BrokenFlow[] = []): PlanOutcome {
-  return { kind: "unknown", why, flows, tried: [] };
 }
 
 function admitRefusedPeer(outcome: PlanOutcome, clusters: readonly Cluster[]): PlanOutcome {
@@ -191,10 +178,6 @@ function describeOtherCni(hosts: readonly HostId[]): string {
   return `The pod network of ${fewQuoted(hosts)} moves to another CNI: only one side uses flannel. No pod has a network until the next CNI gives it another one, and each pod has to start anew, after k3s has started again on its node. Go node by node, as the documentation of the next CNI describes; plan the rest of the change without this.`;
 }
 
-function refused(why: string): Extract<PlanOutcome, { readonly kind: "refused" }> {
-  return { kind: "refused", why, findings: [], broken: [] };
-}
-
 /** Nothing was searched, so nothing is known to be impossible. */
 function refuseAll(tried: readonly TriedStrategy[]): PlanOutcome {
   const reasons = tried.map(({ strategy, why }) => `strategy \`${strategy}\`: ${why ?? ""}`);
@@ -215,9 +198,9 @@ function conclude(change: Change, tried: readonly TriedHere[]): PlanOutcome {
   const summary = tried.map(summarise);
   const last = tried.at(-1);
   if (last?.search?.kind === "proved") {
-    const proved = { ...change, changes: last.changes };
+    const proved = { ...change, changes: last.search.changes };
     const phases = expectPhases(proved, last.search.phases);
-    const helpers = last.changes.flatMap((each) => each.helpers ?? []);
+    const helpers = proved.changes.flatMap((each) => each.helpers ?? []);
     const { attempts } = last.search;
     return {
       kind: "proved",
@@ -246,22 +229,11 @@ function conclude(change: Change, tried: readonly TriedHere[]): PlanOutcome {
 
 function summarise({ strategy, search, refusal, helped }: TriedHere): TriedStrategy {
   if (search === null) return { strategy, outcome: "refused", why: refusal, witnesses: [], helped };
-  const tried = { strategy, why: null, witnesses: [], helped };
-  switch (search.kind) {
-    case "proved":
-      return { ...tried, outcome: "proved" };
-    case "impossible":
-      return { ...tried, outcome: "impossible", witnesses: search.witnesses.map(inWholeChange) };
-    case "unknown":
-      return { ...tried, outcome: "unknown", witnesses: [inWholeChange(search.witness)] };
-    case "gave-up":
-      return {
-        ...tried,
-        outcome: "gave-up",
-        why: search.why,
-        witnesses: search.witnesses.map(inWholeChange),
-      };
-  }
+  const why = search.kind === "gave-up" ? search.why : null;
+  const tried = { strategy, why, witnesses: [], helped, outcome: search.kind };
+  if (search.kind === "proved") return tried;
+  const witnesses = search.kind === "unknown" ? [search.witness] : search.witnesses;
+  return { ...tried, witnesses: witnesses.map(inWholeChange) };
 }
 
 function expectPhases(

@@ -1,7 +1,7 @@
-import { destinationText, foldOverlays, type HostId, type Invariant, type Snapshot } from "#model/index.js";
+import { destinationText, foldOverlays, type Invariant, ownersOf, type Snapshot } from "#model/index.js";
 import { contains, formatIPv4, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { type CompiledHost, compileHost } from "#simulate/dataplane/index.js";
+import { compileHost } from "#simulate/dataplane/index.js";
 import { findInvariant } from "./invariants.js";
 import { findMovedWays, type MovedWay, routeTo } from "./moved-ways.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
@@ -18,11 +18,12 @@ export function findUnforwarded(
 ): readonly BrokenFlow[] {
   const moved = findMovedWays(before, after, () => outsideOf(before.snapshot, after.snapshot, invariants));
   if (moved.length === 0) return [];
-  const owners = indexOwners(before.snapshot);
+  const owners = ownersOf(before.snapshot);
   const lost = moved.flatMap((way): readonly BrokenFlow[] => {
     const { from, to, router, was, wanted } = way;
-    const owner = owners.get(was.gateway);
-    const beyond = owner === undefined ? null : routeTo(owner.host, to);
+    const id = owners.get(was.gateway)?.at(-1);
+    const owner = id && before.snapshot.hosts.get(id);
+    const beyond = owner === undefined ? null : routeTo(compileHost(owner), to);
     const network = [was.destination, wanted, ...(beyond === null ? [] : [beyond.destination])].reduce(
       longer,
     );
@@ -43,20 +44,6 @@ function outsideOf(before: Snapshot, after: Snapshot, invariants: readonly Invar
   }));
   const named = invariants.flatMap(({ to }) => (to.kind === "prefix" ? [to.prefix] : []));
   return findOutsideAddresses(staged, named);
-}
-
-interface Owner {
-  readonly id: HostId;
-  readonly host: CompiledHost;
-}
-
-function indexOwners({ hosts }: Snapshot): ReadonlyMap<IPv4, Owner> {
-  return new Map(
-    [...hosts.values()].flatMap((host) => {
-      const owner = { id: host.id, host: compileHost(host) };
-      return host.addresses.map(({ ip }) => [ip, owner] as const);
-    }),
-  );
 }
 
 function longer(one: Prefix, other: Prefix): Prefix {

@@ -1,4 +1,4 @@
-import type { Host, Route, StagedHost } from "#model/index.js";
+import { cached, distinctBy, type Host, type Route, type StagedHost } from "#model/index.js";
 import { buildLongestPrefixMatch, hostPrefix, type IPv4, type Prefix, prefixKey } from "#model/ip/index.js";
 
 /** An address of no host, and the network that it stands for. */
@@ -23,26 +23,18 @@ export function foldOutside(
   named: readonly Prefix[],
 ): readonly Inside[] {
   const said = collectSaid(staged, named);
-  const table = buildLongestPrefixMatch([...said.values()].map(({ prefix, value }) => ({ prefix, value })));
+  const table = buildLongestPrefixMatch([...said.values()]);
   const textNumbers = new Map<string, number>();
   const numbers = new Map<Said, number>();
-  const numberOf = (value: Said): number => {
-    const known = numbers.get(value) ?? textNumbers.get(value.text) ?? textNumbers.size;
-    numbers.set(value, known);
-    textNumbers.set(value.text, known);
-    return known;
-  };
-  const kinds = new Map<string, Inside>();
-  for (const inside of found) {
+  const numberText = ({ text }: Said): number => cached(textNumbers, text, () => textNumbers.size);
+  return distinctBy(found, ({ address }) => {
     const around: number[] = [];
-    table.search(inside.address, (values) => {
-      for (const value of values) around.push(numberOf(value));
+    table.search(address, (values) => {
+      for (const value of values) around.push(cached(numbers, value, numberText));
       return false;
     });
-    const kind = around.join();
-    if (!kinds.has(kind)) kinds.set(kind, inside);
-  }
-  return [...kinds.values()];
+    return around.join();
+  });
 }
 
 type SaidOf = ReadonlyMap<number, { readonly prefix: Prefix; readonly value: Said }>;
@@ -50,10 +42,7 @@ type SaidOf = ReadonlyMap<number, { readonly prefix: Prefix; readonly value: Sai
 function collectSaid(staged: readonly StagedHost[], named: readonly Prefix[]): SaidOf {
   const said = new Map<number, { readonly prefix: Prefix; readonly value: Said }>();
   const say = (prefix: Prefix, text: string): void => {
-    const key = prefixKey(prefix);
-    const known = said.get(key) ?? { prefix, value: { text: "" } };
-    said.set(key, known);
-    known.value.text += text;
+    cached(said, prefixKey(prefix), () => ({ prefix, value: { text: "" } })).value.text += text;
   };
   const restOf = numberRests();
   staged.forEach(({ stages }, host) => {
@@ -80,14 +69,7 @@ function namedBy({ rules, neighbours }: Host): readonly Prefix[] {
 function numberRests(): (route: Route) => number {
   const numbers = new Map<string, number>();
   const known = new Map<Route, number>();
-  return (route) => {
-    const found = known.get(route);
-    if (found !== undefined) return found;
-    const { destination, source: _, ...rest } = route;
-    const text = JSON.stringify([destination.length, rest]);
-    const number = numbers.get(text) ?? numbers.size;
-    numbers.set(text, number);
-    known.set(route, number);
-    return number;
-  };
+  const numberOf = ({ destination, source: _, ...rest }: Route): number =>
+    cached(numbers, JSON.stringify([destination.length, rest]), () => numbers.size);
+  return (route) => cached(known, route, numberOf);
 }

@@ -1,6 +1,7 @@
-import { type Cluster, type Host, type Invariant, MAIN_TABLE } from "#model/index.js";
-import { covers, overlaps, type Prefix, samePrefix } from "#model/ip/index.js";
+import { type Host, type Invariant, MAIN_TABLE, roleOf } from "#model/index.js";
+import { covers, overlaps, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import { clusterNetwork } from "./cluster-needs.js";
 
 /**
  * Flows that nobody uses and that a narrower prefix ends: a host outside a cluster whose connected prefix happens to cover the pod
@@ -10,12 +11,11 @@ import type { Network } from "#simulate/boot/index.js";
 export function findIdleAnswers(before: Network, after: Network): readonly Invariant[] {
   return (
     (after.fleet ?? before.fleet)?.clusters.flatMap((cluster) => {
-      const pods = podNetwork(before, cluster);
-      const members = new Set([...cluster.servers, ...cluster.agents].map(({ host }) => host));
+      const pods = clusterNetwork(before, cluster, "podCidr");
       return [...before.snapshot.hosts.values()].flatMap((host): readonly Invariant[] => {
         const target = after.snapshot.hosts.get(host.id);
         const isEnding = coversByChance(host, pods) && target !== undefined && !coversByChance(target, pods);
-        if (members.has(host.id) || !isEnding) return [];
+        if (roleOf(cluster, host.id) !== null || !isEnding) return [];
         return [
           {
             from: { kind: "host", host: host.id },
@@ -30,15 +30,10 @@ export function findIdleAnswers(before: Network, after: Network): readonly Invar
   );
 }
 
-function podNetwork({ configurations }: Network, { servers, podCidr }: Cluster): Prefix {
-  const stated = servers.flatMap(({ host }) => configurations.get(host)?.k3s?.podCidr ?? []);
-  return stated[0] ?? podCidr;
-}
-
 /** Whether only a connected prefix that is wider than the pod network leads there. */
 function coversByChance({ routes }: Host, pods: Prefix): boolean {
   const own = routes.filter(({ table, type }) => table === MAIN_TABLE && type === "unicast");
-  const isMeant = own.some(({ destination }) => covers(pods, destination) || samePrefix(destination, pods));
+  const isMeant = own.some(({ destination }) => covers(pods, destination));
   const covering = own.filter(({ destination }) => destination.length > 0 && overlaps(destination, pods));
   return (
     !isMeant && covering.some(({ gateway, destination }) => gateway === null && covers(destination, pods))

@@ -16,6 +16,7 @@ export {
   findBrokenFlows,
   findUnknownFlows,
 } from "./broken-flows.js";
+export { clusterNetwork } from "./cluster-needs.js";
 export { findCutGuests, findLastingLosses } from "./cut-guests.js";
 export { expectFlows } from "./expected-flows.js";
 export { type DifferingFlow, findMeasuredFlows } from "./find-measured-flows.js";
@@ -29,9 +30,10 @@ export { keepFilters } from "./keep-filters.js";
 export { findTriedHosts } from "./lease-trials.js";
 export { routeTo } from "./moved-ways.js";
 export { ownAddresses } from "./moving-hosts.js";
-export { noteSettings } from "./note-endpoints.js";
+export { type NetworkEnds, noteSettings } from "./note-endpoints.js";
 export { type PlanIntent, planIntent } from "./plan-intent.js";
 export type { BrokenFlow, ExpectedFlow, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
+export { refused, unproved } from "./plan-outcome.js";
 export { buildProve, type PlanWitness } from "./proof.js";
 export { isDelivered, isLost, type RatedChange, rateFlows, stageHosts } from "./rate-flows.js";
 export { isExplained, type MeasuredFlow, rateMeasured } from "./rate-measured.js";

@@ -46,7 +46,7 @@ interface Asked {
 export function judgeEnds(ends: Ends, { kinds, isOutside, segments }: Asked): JudgedEnds {
   const worlds = [ends.before, ...ends.after];
   const bounded = worlds.map((world) => {
-    const { bounds } = openEnd(world, segments, kinds.length);
+    const bounds = openEnd(world, segments, kinds.length);
     return bounds === null ? [] : kinds.map(({ key }) => bounds.of(key));
   });
   const places = new Map(kinds.map((kind, place) => [kind, place]));
@@ -79,15 +79,9 @@ export function judgeEnds(ends: Ends, { kinds, isOutside, segments }: Asked): Ju
   };
 }
 
-/** One state of the fleet, with its graphs where it has so many kinds of flows that they pay. */
-export interface End {
-  readonly world: World;
-  readonly bounds: Bounds | null;
-}
-
-/** Opens the graphs of a world in which each host has one stage and remembers nothing. */
-export function openEnd(world: World, segments: readonly Segment[], kinds: number): End {
-  return { world, bounds: kinds >= world.hosts.length ? openBounds({ world, hosts: [] }, segments) : null };
+/** Opens the graphs of a world in which each host has one stage and remembers nothing; null if it has too few kinds of flows for them to pay. */
+export function openEnd(world: World, segments: readonly Segment[], kinds: number): Bounds | null {
+  return kinds >= world.hosts.length ? openBounds({ world, hosts: [] }, segments) : null;
 }
 
 /** All that may become of a flow in one state: its bound where that is one verdict, else what walks show. */

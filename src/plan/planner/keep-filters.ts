@@ -1,9 +1,8 @@
-import type { Host, Snapshot } from "#model/index.js";
+import { type Host, mapHosts, type Snapshot } from "#model/index.js";
 
 /** A network to come with the packet filters and WireGuard peers of the one that is: no command changes them, whatever the other side shows. */
 export function keepFilters(now: Snapshot, target: Snapshot): Snapshot {
-  const hosts = new Map([...target.hosts].map(([id, host]) => [id, withFiltersOf(now.hosts.get(id), host)]));
-  return [...hosts].every(([id, host]) => host === target.hosts.get(id)) ? target : { ...target, hosts };
+  return mapHosts(target, (host) => withFiltersOf(now.hosts.get(host.id), host));
 }
 
 function withFiltersOf(now: Host | undefined, host: Host): Host {

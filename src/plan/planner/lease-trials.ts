@@ -1,5 +1,6 @@
 import {
   addTo,
+  distinctBy,
   type Host,
   type HostId,
   type LinkName,
@@ -16,6 +17,7 @@ import {
   offsetIp,
   type Prefix,
   prefix,
+  prefixKey,
   spanOf,
 } from "#model/ip/index.js";
 import { buildWires, type Hearer } from "#simulate/boot/index.js";
@@ -50,7 +52,7 @@ export function findTrials(before: Snapshot, staged: readonly StagedHost[]): rea
   const stages = staged.flatMap((host) => host.stages);
   const owned = new Set(stages.flatMap(({ addresses }) => addresses.map(({ ip }) => ip)));
   const gateways = new Set(stages.flatMap(({ routes }) => routes.flatMap(({ gateway }) => gateway ?? [])));
-  const fleet = { before, owned, gateways, prefixes: distinct(stages.flatMap(prefixesOf)) };
+  const fleet = { before, owned, gateways, prefixes: distinctBy(stages.flatMap(prefixesOf), prefixKey) };
   const leases = staged.flatMap(({ id: host, stages: [now, ...later] }) =>
     (now === undefined ? [] : triedLinks(now)).map((link) => {
       const offers = findOffers(hearersOf(host, link), fleet, later.length > 0);
@@ -86,10 +88,6 @@ function prefixesOf({ routes, rules }: Host): readonly Prefix[] {
   ];
 }
 
-function distinct(prefixes: readonly Prefix[]): readonly Prefix[] {
-  return [...new Map(prefixes.map((each) => [formatPrefix(each), each])).values()];
-}
-
 interface Known {
   readonly before: Snapshot;
   readonly owned: ReadonlySet<IPv4>;
@@ -104,7 +102,8 @@ interface Offer extends Pick<Sample, "length" | "router"> {
 /** A host that changes may also be the gateway of which the fleet knows only the address. */
 function findOffers(hearers: readonly Hearer[], fleet: Known, isMoving: boolean): readonly Offer[] {
   const heard = hearers.flatMap(({ addresses }) => addresses.filter(({ length }) => length < 31));
-  const networks = distinct(heard.map(({ ip, length }) => prefix(ip, length)));
+  const connected = heard.map(({ ip, length }) => prefix(ip, length));
+  const networks = distinctBy(connected, prefixKey);
   return (networks.length === 0 ? [NOWHERE] : networks).flatMap((network) => {
     const routers =
       network === NOWHERE ? [offsetIp(NOWHERE.address, 1)] : findRouters(hearers, network, fleet);

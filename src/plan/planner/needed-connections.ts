@@ -1,6 +1,7 @@
 import {
   API_PORT,
   type ClusterNode,
+  cached,
   type HostId,
   hasRole,
   isClusterLink,
@@ -38,16 +39,12 @@ export function findNeededConnections(
     ]),
   );
   const known = new Map<IPv4, boolean>();
-  const isPod = (address: IPv4): boolean => {
-    const found =
-      known.get(address) ??
-      (!world.owners.has(address) && [...nodes.keys()].some((id) => keepsPod(id, address)));
-    known.set(address, found);
-    return found;
-  };
+  const isPod = (address: IPv4): boolean =>
+    !world.owners.has(address) && [...nodes.keys()].some((id) => keepsPod(id, address));
   return ({ from, to }) => {
     const [owner, pod] = [owners.get(to), pods.get(from)];
-    if (owner === undefined) return pod !== undefined && isPod(to) ? [{ port: WORKLOAD_PORT, pod }] : [];
+    if (owner === undefined)
+      return pod !== undefined && cached(known, to, isPod) ? [{ port: WORKLOAD_PORT, pod }] : [];
     const ports = portsBetween(nodes.get(from), nodes.get(owner)).map(({ number }) => number);
     return [
       ...[...ports, ...(from === operator ? [sshPorts?.get(owner) ?? SSH_PORT] : [])].map((port) => ({

@@ -29,17 +29,7 @@ export function noteBackends(ends: SnapshotEnds, clusters: readonly Cluster[]): 
   const [before, after] = [ends.before, ends.after].map((end) => tellOwners(foldOverlays(end), clusters));
   if (before === undefined || after === undefined) return ends;
   const noted = clusters.flatMap((cluster) => noteCluster(cluster, { before, after }));
-  if (noted.length === 0) return ends;
-  return {
-    before: withHosts(
-      before,
-      noted.map(([old]) => old),
-    ),
-    after: withHosts(
-      after,
-      noted.map(([, next]) => next),
-    ),
-  };
+  return noted.length === 0 ? ends : withPairs({ before, after }, noted);
 }
 
 /** The network with other states of some of its hosts. */
@@ -50,7 +40,15 @@ export function withHosts(snapshot: Snapshot, hosts: readonly Host[]): Snapshot 
   };
 }
 
-type Pair = readonly [Host, Host];
+/** A host at both ends of a change. */
+export type Pair = readonly [Host, Host];
+
+/** Both ends with other states of some hosts; the same networks if there are none. */
+export function withPairs({ before, after }: SnapshotEnds, pairs: readonly Pair[]): SnapshotEnds {
+  if (pairs.length === 0) return { before, after };
+  const [old, next] = [pairs.map(([host]) => host), pairs.map(([, host]) => host)];
+  return { before: withHosts(before, old), after: withHosts(after, next) };
+}
 
 function noteCluster(cluster: Cluster, { before, after }: SnapshotEnds): readonly Pair[] {
   const { servers, agents } = cluster;

@@ -17,7 +17,7 @@ import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { noteBackends, type SnapshotEnds, withHosts } from "./note-backends.js";
 
 /** The two ends of a change, with their files. */
-interface NetworkEnds {
+export interface NetworkEnds {
   readonly before: Network;
   readonly after: Network;
 }

@@ -1,5 +1,6 @@
 import { type Cluster, findSshPorts, type HostId, type Invariant, type SshPorts } from "#model/index.js";
 import { type Network, tellEtcdMembers } from "#simulate/boot/index.js";
+import { clusterNetwork } from "./cluster-needs.js";
 import { findIdleAnswers } from "./idle-answers.js";
 
 /** What is wanted of a change besides its target: whose services run where, and what may be said of flows. */
@@ -22,8 +23,8 @@ export function planIntent(before: Network, after: Network): PlanIntent {
   };
 }
 
-/** What the servers of k3s run with goes before what the fleet file says. */
-function tellServiceNetwork(cluster: Cluster, { configurations }: Network): Cluster {
-  const [stated] = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s?.serviceCidr ?? []);
-  return stated === undefined ? cluster : { ...cluster, serviceCidr: stated };
+/** The same object if nothing differs: ratings are cached by it. */
+function tellServiceNetwork(cluster: Cluster, network: Network): Cluster {
+  const serviceCidr = clusterNetwork(network, cluster, "serviceCidr");
+  return serviceCidr === cluster.serviceCidr ? cluster : { ...cluster, serviceCidr };
 }

@@ -97,3 +97,13 @@ export type PlanOutcome =
       readonly tried: readonly TriedStrategy[];
     }
   | { readonly kind: "gave-up"; readonly tried: readonly TriedStrategy[] };
+
+/** The outcome of a change that is known to be wrong. */
+export function refused(why: string, broken: readonly BrokenFlow[] = []): PlanOutcome {
+  return { kind: "refused", why, findings: [], broken };
+}
+
+/** The outcome of a change whose effect is not known: a person has to decide. */
+export function unproved(why: string, flows: readonly BrokenFlow[] = []): PlanOutcome {
+  return { kind: "unknown", why, flows, tried: [] };
+}

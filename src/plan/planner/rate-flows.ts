@@ -6,6 +6,7 @@ import {
   type Host,
   type HostId,
   type Invariant,
+  roleOf,
   type Snapshot,
   type SshPorts,
   type StagedHost,
@@ -13,7 +14,6 @@ import {
 import type { IPv4, Prefix } from "#model/ip/index.js";
 import { buildRelation } from "#plan/proof/index.js";
 import {
-  collectMembers,
   type FlowRating,
   type HostChange,
   isWiringHost,
@@ -104,6 +104,7 @@ export interface ChangeToRate {
   /** The network to come in its own wiring, where that is not the one that both ends were told in. */
   readonly target?: Snapshot;
   readonly clusters: readonly Cluster[];
+  /** The host that the operator works from, where it is one of the fleet. */
   readonly operator?: HostId | null;
   /** The hosts whose SSH port is not 22. */
   readonly sshPorts?: SshPorts;
@@ -121,18 +122,18 @@ export interface ChangeToRate {
  */
 export function rateFlows(given: ChangeToRate): RatedChange {
   const change = completeChange(given);
-  const { before, invariants } = change;
+  const { before, clusters, invariants } = change;
   const staged = stageHosts(before, change.changes);
   const reaches = findReached(staged, change.after);
   const world = buildWorld(staged, before.segments);
-  const nodes = world.hasRules ? findNodes(before.hosts, change.clusters) : null;
+  const nodes = world.hasRules ? findNodes(before.hosts, clusters) : null;
   const connectionsOf = nodes && findNeededConnections(world, nodes, change);
   const clusterFlows = findClusterNeeds(change, staged);
   const classes = clusterFlows.tellApart(classify(change, staged, reaches, nodes));
   const outside = findOutsideAddresses(staged, prefixesOf(invariants));
   const ownerOf = indexOwners(staged);
   const invariantOf = (flow: Flow): Invariant | null =>
-    findInvariant(flow.isService ? serviceInvariants(change) : invariants, flow, ownerOf);
+    findInvariant(flow.isService ? serviceInvariants(clusters, invariants) : invariants, flow, ownerOf);
   const isUnstated = findUnstatedFlows(staged, before.segments);
   const isLeftOut = (flow: Flow): boolean => isUnstated(flow) && invariantOf(flow) === null;
   const small = foldFlows({
@@ -141,7 +142,7 @@ export function rateFlows(given: ChangeToRate): RatedChange {
     outside,
     demandOf: (flow) => (isWiringHost(flow.from) || isLeftOut(flow) ? null : true),
   });
-  const isSized = hasMixedMtus([...staged, ...targetHosts(change.after)], before.segments);
+  const isSized = hasMixedMtus([...staged, ...stageHosts(change.after, [])], before.segments);
   const isOutside = new Set(outside);
   const echoes = isSized ? addFullSize<true>(small, ({ to }) => (isOutside.has(to) ? null : true)) : small;
   const ofHosts = connectionsOf === null ? echoes : addConnections<true>(echoes, connectionsOf, () => true);
@@ -195,10 +196,6 @@ function prefixesOf(invariants: readonly Invariant[]): readonly Prefix[] {
   return invariants.flatMap(({ to }) => (to.kind === "prefix" ? [to.prefix] : []));
 }
 
-function targetHosts({ hosts }: Snapshot): readonly StagedHost[] {
-  return [...hosts.values()].map((host) => ({ id: host.id, stages: [host] }));
-}
-
 /** What an invariant wants delivered is so where a small packet is; full-size ones and ports are only kept from getting worse. */
 function statedOf(flow: Flow, invariant: Invariant | null): "delivered" | "lost" | "free" | null {
   const expected = invariant?.expect ?? null;
@@ -213,7 +210,6 @@ function classify(
   reaches: ReadonlySet<HostId>,
   nodes: ReadonlyMap<HostId, ClusterNode> | null,
 ): FleetClasses {
-  const members = collectMembers(clusters, []).hosts;
   const operationsOf = new Map(changes.map(({ host, operations }) => [host, operations]));
   const withTarget = staged.map(({ id, stages }) => {
     const target = after.hosts.get(id);
@@ -223,9 +219,8 @@ function classify(
   });
   const parts = staged.map((host): [HostId, string] => {
     const own = unlike?.has(host.id) === true ? host.id : "";
-    const part = [own, members.has(host.id) ? "member" : "", host.id === operator ? "operator" : ""].join(
-      " ",
-    );
+    const isMember = clusters.some((cluster) => roleOf(cluster, host.id) !== null);
+    const part = [own, isMember ? "member" : "", host.id === operator ? "operator" : ""].join(" ");
     const node = nodes?.get(host.id);
     return [
       host.id,

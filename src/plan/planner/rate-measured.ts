@@ -1,4 +1,4 @@
-import type { Flow, HostId } from "#model/index.js";
+import { cached, type Flow, type HostId } from "#model/index.js";
 import type { FlowRating } from "#plan/search/index.js";
 import type { Verdict } from "#simulate/dataplane/index.js";
 import { indexOwners } from "./invariants.js";
@@ -89,12 +89,7 @@ function buildJudge(
   }));
   const findOther = findOtherTreatment(withTarget);
   const known = new Map<string, HostId | null>();
-  const findTouching = (flow: Flow): HostId | null => {
-    const name = nameOf(flow);
-    const found = known.has(name) ? (known.get(name) ?? null) : findOther(flow);
-    known.set(name, found);
-    return found;
-  };
+  const findTouching = (flow: Flow): HostId | null => cached(known, nameOf(flow), () => findOther(flow));
   return (flow, seen, modelled) => {
     if (seen === "lost") return { ends: { ...modelled, before: ["lost"] }, rating: { worksBefore: false } };
     // Where the kernel may choose, the flow is at risk today: only a target in which it has no way left takes something away.

@@ -9,7 +9,6 @@ import {
   offsetIp,
   type Prefix,
 } from "#model/ip/index.js";
-import type { PlanIntent } from "./plan-intent.js";
 
 /** The Service network of each member. Older plan files do not say, and have a single address in its place. */
 export function serviceNetworks(clusters: readonly Cluster[]): ReadonlyMap<HostId, Prefix> {
@@ -40,10 +39,10 @@ export function sampleServices(network: Prefix, stages: readonly Host[]): readon
 }
 
 /** Only an invariant that names Service addresses and no others speaks of them: one that frees the internet does not. */
-export function serviceInvariants({
-  clusters,
-  invariants,
-}: Pick<PlanIntent, "clusters" | "invariants">): readonly Invariant[] {
+export function serviceInvariants(
+  clusters: readonly Cluster[],
+  invariants: readonly Invariant[],
+): readonly Invariant[] {
   return invariants.filter(
     ({ to }) => to.kind === "prefix" && clusters.some(({ serviceCidr }) => covers(serviceCidr, to.prefix)),
   );

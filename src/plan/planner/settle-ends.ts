@@ -1,20 +1,19 @@
-import { type Host, joinRouterosNames } from "#model/index.js";
-import { type SnapshotEnds, withHosts } from "./note-backends.js";
+import { joinRouterosNames } from "#model/index.js";
+import { type Pair, type SnapshotEnds, withPairs } from "./note-backends.js";
 import { settleLeases } from "./settle-leases.js";
 
 /** Both ends of a change as a plan takes and stores them: with their leases settled, and each RouterOS with the names of both. */
 export function settleEnds(given: SnapshotEnds): SnapshotEnds {
-  const { before, after } = settleLeases(given);
-  const old: Host[] = [];
-  const young: Host[] = [];
-  for (const now of before.hosts.values()) {
-    const then = after.hosts.get(now.id);
+  const ends = settleLeases(given);
+  const pairs: Pair[] = [];
+  for (const now of ends.before.hosts.values()) {
+    const then = ends.after.hosts.get(now.id);
     if (now.routeros === undefined || then?.routeros === undefined) continue;
     const routeros = joinRouterosNames(now.routeros, then.routeros);
-    old.push({ ...now, routeros });
-    young.push({ ...then, routeros });
+    pairs.push([
+      { ...now, routeros },
+      { ...then, routeros },
+    ]);
   }
-  return old.length === 0
-    ? { before, after }
-    : { before: withHosts(before, old), after: withHosts(after, young) };
+  return withPairs(ends, pairs);
 }

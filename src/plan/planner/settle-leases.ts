@@ -15,7 +15,7 @@ import {
 import { formatPrefix } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { HostChange } from "#plan/search/index.js";
-import { type SnapshotEnds, withHosts } from "./note-backends.js";
+import { type Pair, type SnapshotEnds, withPairs } from "./note-backends.js";
 
 const CHANGED: Issue = {
   code: "plan/lease-changes",
@@ -30,18 +30,14 @@ const CHANGED: Issue = {
  * of it; one on a shared wire is tried. A host whose leases differ is unknown at the end: they are not Pointsman's to command.
  */
 export function settleLeases({ before, after }: SnapshotEnds): SnapshotEnds {
-  const old: Host[] = [];
-  const young: Host[] = [];
+  const pairs: Pair[] = [];
   for (const [id, now] of before.hosts) {
     const then = after.hosts.get(id);
     if (then === undefined || !(hasLease(now) || hasLease(then))) continue;
-    if (describe(now) === describe(then)) {
-      old.push(settle(now, then));
-      young.push(settle(then, now));
-    } else young.push({ ...then, unmodelled: [CHANGED, ...then.unmodelled] });
+    if (describe(now) === describe(then)) pairs.push([settle(now, then), settle(then, now)]);
+    else pairs.push([now, { ...then, unmodelled: [CHANGED, ...then.unmodelled] }]);
   }
-  if (young.length === 0) return { before, after };
-  return { before: withHosts(before, old), after: withHosts(after, young) };
+  return withPairs({ before, after }, pairs);
 }
 
 /** Why a change of settled ends cannot be proved: it alters a lease, or in some stage what a lease stands on. Else null. */

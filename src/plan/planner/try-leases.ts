@@ -5,21 +5,13 @@ import {
   type Issue,
   isMereDoubt,
   type LeasedRoute,
+  mapHosts,
   type Operation,
   operation,
-  type Snapshot,
+  tryOperation,
 } from "#model/index.js";
 import { formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
-import {
-  allowedStages,
-  askEnd,
-  buildDemands,
-  buildEndDemands,
-  collectMembers,
-  type Phase,
-  type Strategy,
-  wholeStages,
-} from "#plan/search/index.js";
+import { askEnd, askPhases, buildEndDemands, type ClaimedTurns, stageChange } from "#plan/search/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { findBrokenFlows, findUnknownFlows, UNKNOWN_FLOWS } from "./broken-flows.js";
 import { findTrials, findTriedHosts, type Sample, type Trial } from "./lease-trials.js";
@@ -34,10 +26,7 @@ export interface LeaseRisk {
   readonly flows: readonly BrokenFlow[];
 }
 
-interface Way {
-  readonly phases: readonly Phase[];
-  readonly strategy: Strategy;
-}
+type Way = Pick<ClaimedTurns, "phases" | "strategy">;
 
 const WAY_OUT = "Plan from a snapshot, which has the real leases, or free these flows by an invariant.";
 const TOO_MANY = `The leases on shared segments may be too many different ones to try them all. ${WAY_OUT}`;
@@ -74,15 +63,11 @@ function fillChange(change: MeasuredChange, trial: Trial): MeasuredChange {
     withoutTried(
       trial.filter((each) => each.host === host.id).reduce((all, each) => lease(all, each, networks), host),
     );
-  const fillAll = (snapshot: Snapshot): Snapshot => ({
-    ...snapshot,
-    hosts: new Map([...snapshot.hosts].map(([id, host]) => [id, fill(host)])),
-  });
   return {
     ...change,
-    before: fillAll(before),
-    after: fillAll(after),
-    ...(target && { target: fillAll(target) }),
+    before: mapHosts(before, fill),
+    after: mapHosts(after, fill),
+    ...(target && { target: mapHosts(target, fill) }),
     changes: changes.map((each) => ({ ...each, stages: each.stages.map(fill) })),
   };
 }
@@ -104,10 +89,7 @@ function lease(host: Host, { link, ip, length, router }: Sample, networks: Reado
   const address = operation.address({ link, ip, length });
   const added = applyOperation(host, { kind: "address-add", address });
   if (!added.ok) return host;
-  const routed = defaults.reduce((all, each) => {
-    const applied = applyOperation(all, each);
-    return applied.ok ? applied.value : all;
-  }, added.value);
+  const routed = defaults.reduce(tryOperation, added.value);
   const unmodelled = host.unmodelled.flatMap((issue) => {
     if (issue.lease === undefined || !isOwn(issue)) return issue;
     const routes = issue.lease.routes.filter(isHanging);
@@ -144,18 +126,10 @@ function findStranded({ kinds, verdicts, rate }: RatedChange, trial: Trial): Har
 }
 
 function findHarm(change: MeasuredChange, rated: RatedChange, { phases, strategy }: Way): Harm | null {
-  const { before, changes, clusters, operator } = change;
-  const staging = { hosts: [...before.hosts.values()], changes, segments: before.segments };
-  const staged = [...staging.hosts, ...changes.flatMap(({ stages }) => stages)];
-  const demands = buildDemands(rated.rate, strategy, collectMembers(clusters, staged, operator));
-  const whole = wholeStages(staging);
-  const questions = phases.map(({ steps }, index) => {
-    const moving = new Set(steps.map(({ host }) => host));
-    const hosts = allowedStages(staging, phases, index);
-    return { hosts, segments: before.segments, demandOf: demands(moving), moving, whole };
-  });
+  const staged = stageChange({ ...change, strategy }, rated.rate);
+  const questions = [...phases.keys()].map(askPhases(staged, phases));
   const prove = buildProve(rated);
-  for (const question of [...questions, askEnd(staging, phases, buildEndDemands(rated.rate))]) {
+  for (const question of [...questions, askEnd(staged, phases, buildEndDemands(rated.rate))]) {
     const answer = prove(question);
     if (answer.kind === "proved") continue;
     if (answer.kind === "gave-up") return { what: answer.why };

@@ -64,7 +64,7 @@ function wasUnknown(way: readonly Operation[] | null): boolean {
 }
 
 function findStageByStage(stages: readonly Host[]): readonly Operation[] | null {
-  const steps = stages.slice(1).map((stage, index) => findStep(stage, stages[index]));
+  const steps = stages.slice(1).map((stage, index) => findStep(stage, stages[index] ?? stage));
   return steps.some((step) => step === null) ? null : steps.flatMap((step) => step ?? []);
 }
 
@@ -76,7 +76,7 @@ export function revertOperations(stages: readonly Host[]): readonly Operation[] 
   return revertBy(WAYS, stages);
 }
 
-type Way = (from: Host | undefined, to: Host | undefined) => readonly Operation[] | null;
+type Way = (from: Host, to: Host) => readonly Operation[] | null;
 
 const PLAIN_WAYS: readonly Way[] = [findStep, findStepByPrimaries];
 
@@ -84,8 +84,7 @@ const PLAIN_WAYS: readonly Way[] = [findStep, findStepByPrimaries];
 const WAYS: readonly Way[] = [...PLAIN_WAYS.map(unlessForMtu), findStepByLinkBelow];
 
 function unlessForMtu(way: Way): Way {
-  return (from, to) =>
-    from === undefined || to === undefined || findStartMtu(from, to) !== null ? null : way(from, to);
+  return (from, to) => (findStartMtu(from, to) !== null ? null : way(from, to));
 }
 
 function revertBy(ways: readonly Way[], stages: readonly Host[]): readonly Operation[] {
@@ -115,8 +114,9 @@ function leave(ways: readonly Way[], stages: readonly Host[], place: number): Le
   const from = stages[place];
   for (const find of ways)
     for (let to = place - 1; to >= 0; to -= 1) {
-      const operations = find(from, stages[to]);
-      if (operations !== null) return { operations, to };
+      const earlier = stages[to];
+      const operations = from && earlier && find(from, earlier);
+      if (operations) return { operations, to };
     }
   return null;
 }
@@ -124,8 +124,7 @@ function leave(ways: readonly Way[], stages: readonly Host[], place: number): Le
 /** The proof of the way back and the plan file ask for the same steps. */
 const STEPS = new WeakMap<Host, WeakMap<Host, readonly Operation[] | null>>();
 
-function findStep(from: Host | undefined, to: Host | undefined): readonly Operation[] | null {
-  if (from === undefined || to === undefined) return null;
+function findStep(from: Host, to: Host): readonly Operation[] | null {
   const known = cached(STEPS, from, () => new WeakMap());
   return cached(known, to, () => {
     const found = findWayBetween(from, to);
@@ -137,8 +136,8 @@ function findStep(from: Host | undefined, to: Host | undefined): readonly Operat
  * Of several addresses of one network the first to come is the primary one. Where another one has taken its place, those that are missing come
  * first, and what is primary and should not be goes and comes back behind them. Meanwhile the link keeps its secondary addresses, and routes.
  */
-function findStepByPrimaries(from: Host | undefined, to: Host | undefined): readonly Operation[] | null {
-  if (from === undefined || to === undefined || findMisplaced(from, to) === null) return null;
+function findStepByPrimaries(from: Host, to: Host): readonly Operation[] | null {
+  if (findMisplaced(from, to) === null) return null;
   const missing = to.addresses.filter(
     (address) => !from.addresses.some((other) => isSameAddress(other, address)),
   );
@@ -165,8 +164,7 @@ function findStepByPrimaries(from: Host | undefined, to: Host | undefined): read
  * Where flannel's link got its MTU in an earlier step, it has the old one again for the restart alone. To set the MTU of the tunnel would not do:
  * new pods would go on getting the new one.
  */
-function findStepByLinkBelow(from: Host | undefined, to: Host | undefined): readonly Operation[] | null {
-  if (from === undefined || to === undefined) return null;
+function findStepByLinkBelow(from: Host, to: Host): readonly Operation[] | null {
   const aside = findStartMtu(from, to);
   if (aside === null || linkOf(from, aside.link)?.mtu !== linkOf(to, aside.link)?.mtu) return null;
   const [start, end] = [applyOperation(from, aside), applyOperation(to, aside)];

@@ -1,15 +1,14 @@
 import { holdsTarget } from "#model/difference/index.js";
-import { applyOperation, type Cluster, type Host, type HostId, type Snapshot } from "#model/index.js";
+import { applyOperation, type Host, type HostId } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import {
-  allowedStages,
-  buildDemands,
-  collectMembers,
+  askPhases,
+  type ClaimedTurns,
   type HostChange,
-  type Phase,
   type PhaseQuestion,
-  type Strategy,
-  wholeStages,
+  type StagedChange,
+  type Staging,
+  stageChange,
   withPeers,
 } from "#plan/search/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
@@ -18,13 +17,8 @@ import type { RatedChange } from "./rate-flows.js";
 import { revertOperations } from "./undo-step.js";
 
 /** A proved plan, whose way back is asked for. */
-export interface ProvedWay {
-  readonly before: Snapshot;
-  readonly changes: readonly HostChange[];
-  readonly phases: readonly Phase[];
-  readonly clusters: readonly Cluster[];
+export interface ProvedWay extends ClaimedTurns {
   readonly operator: HostId | null;
-  readonly strategy: Strategy;
   readonly rated: RatedChange;
 }
 
@@ -44,49 +38,37 @@ export interface BackProblem {
  * way there. A phase that is taken back behind a later one has fewer such memories, since all caches are emptied in between.
  */
 export function judgeWayBack(way: ProvedWay): readonly BackProblem[] {
-  const { before, changes, clusters, operator, strategy, rated } = way;
-  const staged = [...before.hosts.values(), ...changes.flatMap(({ stages }) => stages)];
-  const demands = buildDemands(rated.rate, strategy, collectMembers(clusters, staged, operator));
+  const { clusters, strategy, rated } = way;
+  const forward = stageChange(way, rated.rate);
   const budget = newWalkBudget();
-  return way.phases.flatMap((phase, index): readonly BackProblem[] => {
+  return way.phases.flatMap((_, index): readonly BackProblem[] => {
     const staging = stageBack(way, index);
     if (staging === null) return [{ phase: index, kind: "stuck", witness: null, isBrief: false }];
-    const question = askBack(staging, before);
-    const moving = new Set(phase.steps.map(({ host }) => host));
+    const question = askBack({ ...forward, ...staging });
     const alike = alikeBack(rated.alike, question.hosts);
     const prove = withPeers(buildProve({ ...rated, alike, mayOverstate: true }, budget), {
       clusters,
       strategy,
       rate: rated.rate,
     });
-    const ask = (hosts: PhaseQuestion["hosts"]): ReturnType<typeof prove> =>
-      prove({ ...question, hosts, moving, demandOf: demands(moving) });
-    const answer = ask(question.hosts);
+    const answer = prove(question);
     if (answer.kind === "proved") return [];
     if (answer.kind === "gave-up")
       return [{ phase: index, kind: answer.kind, witness: null, isBrief: false }];
     const { kind, witness } = answer;
-    const isBrief =
-      witness.memories.length > 0 &&
-      ask(question.hosts.map(({ id, stages }) => ({ id, stages }))).kind === "proved";
+    const flushed = question.hosts.map(({ id, stages }) => ({ id, stages }));
+    const isBrief = witness.memories.length > 0 && prove({ ...question, hosts: flushed }).kind === "proved";
     return [{ phase: index, kind, witness, isBrief }];
   });
 }
 
-function askBack(
-  staging: Staging,
-  { segments }: Snapshot,
-): Pick<PhaseQuestion, "hosts" | "segments" | "whole"> {
-  const steps = staging.changes.map(({ host, operations }) => ({
+function askBack(back: StagedChange): PhaseQuestion {
+  const steps = back.changes.map(({ host, operations }) => ({
     host,
     fromStage: 0,
     toStage: operations.length,
   }));
-  return {
-    hosts: allowedStages(staging, [{ steps }], 0),
-    segments,
-    whole: wholeStages(staging),
-  };
+  return askPhases(back, [{ steps }])(0);
 }
 
 /** What it means, in a sentence. */
@@ -118,23 +100,14 @@ function alikeBack(
   return { staged: isSameWay ? travelled : [], classes };
 }
 
-type Staging = Parameters<typeof allowedStages>[0];
-
 /** From the end of a phase back to its beginning, with all that was done until then behind it; null where a host has no way. */
 function stageBack({ before, changes, phases }: ProvedWay, index: number): Staging | null {
   const done = phases.slice(0, index + 1);
   const reached = new Map(done.flatMap(({ steps }) => steps.map(({ host, toStage }) => [host, toStage])));
-  const lead = changes.flatMap((change) => {
-    const end = reached.get(change.host);
-    return end === undefined
-      ? []
-      : [
-          {
-            host: change.host,
-            operations: change.operations.slice(0, end),
-            stages: change.stages.slice(0, end + 1),
-          },
-        ];
+  const lead = changes.flatMap(({ host, operations, stages }) => {
+    const end = reached.get(host);
+    if (end === undefined) return [];
+    return { host, operations: operations.slice(0, end), stages: stages.slice(0, end + 1) };
   });
   const ends = new Map(lead.map(({ host, stages }) => [host, stages.at(-1)]));
   const known = new Map(changes.map((change) => [change.host, change]));

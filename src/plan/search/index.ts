@@ -13,24 +13,14 @@
  * - `wiring`: models changes of cables and switch ports as hosts.
  */
 
-export type {
-  AskFlow,
-  FlowWalk,
-  HelperEffort,
-  HelperSearch,
-  WalkedWitness,
-} from "./helper-stages/helper-stage-search.js";
-export type { HostRange, HostStage, Layering, Mover, Precedence } from "./phases/constraints.js";
+export type { AskFlow, HelperEffort } from "./helper-stages/helper-stage-search.js";
 export {
   HELPER_KINDS,
   type HelperKind,
-  type HelperStage,
-  type OperationRange,
   type PlacedHelper,
 } from "./phases/helper-stage.js";
 export { lastPhaseOf } from "./phases/last-phase.js";
 export type {
-  DemandOf,
   Foresee,
   HostChange,
   Phase,
@@ -43,16 +33,21 @@ export type {
   Step,
   Strategy,
 } from "./phases/plan.js";
-export { allowedStages, askEnd, wholeStages } from "./phases/staging.js";
-export { type Changes, findChanges, type PlanProblem, planChange, type Tried } from "./plan-change.js";
+export {
+  allowedStages,
+  askEnd,
+  askPhases,
+  type StagedChange,
+  type Staging,
+  wholeStages,
+} from "./phases/staging.js";
+export { findChanges, planChange, type Tried } from "./plan-change.js";
 export { type ClaimedTurns, checkTurns } from "./strategies/check-turns.js";
 export {
-  buildDemands,
   buildEndDemands,
-  collectMembers,
   type FlowRating,
-  type Members,
   type RateFlow,
+  stageChange,
 } from "./strategies/demands.js";
 export { peerInvariants, withPeers } from "./strategies/etcd-peers.js";
 export { findOtherCni } from "./strategies/pod-network.js";
@@ -65,5 +60,5 @@ export {
   type QuorumQuestion,
 } from "./strategies/quorum.js";
 export { agentsAtOnce } from "./strategies/turn-order.js";
-export { isWiringHost, type JoinedWiring, joinWiring, resolveWiring } from "./wiring/wiring.js";
+export { isWiringHost, joinWiring, resolveWiring } from "./wiring/wiring.js";
 export { segmentOfLink, type WiringPart, wiringPartOf } from "./wiring/wiring-hosts.js";

@@ -1,5 +1,5 @@
 import { findWay } from "#model/difference/index.js";
-import type { Cluster, Host, HostId, Snapshot } from "#model/index.js";
+import type { Cluster, HostId, Snapshot } from "#model/index.js";
 import type {
   HelperEffort,
   HelperSearch,
@@ -10,7 +10,7 @@ import { enslavesOnlyLink } from "./helper-stages/only-link.js";
 import { searchLegs } from "./helper-stages/search-legs.js";
 import { seekHelpers } from "./helper-stages/seek-helper-stages.js";
 import type { Foresee, HostChange, PhaseWitness, Prove, Search, Strategy } from "./phases/plan.js";
-import { buildDemands, buildEndDemands, collectMembers, type RateFlow } from "./strategies/demands.js";
+import { buildEndDemands, type RateFlow, stageChange } from "./strategies/demands.js";
 import { takePeerTurns, withPeers } from "./strategies/etcd-peers.js";
 import { checkBackend } from "./strategies/pod-network.js";
 import { checkQuorum } from "./strategies/quorum.js";
@@ -60,8 +60,6 @@ export interface Tried<P, W extends PhaseWitness> {
   /** null where the strategy was refused before any proof, for the reason in `refusal`. */
   readonly search: Search<P, W> | null;
   readonly refusal: string | null;
-  /** The stages that the search was about: with other orders and helper stages where only they are proved. */
-  readonly changes: readonly HostChange[];
   /** null where nobody had to look for helper stages. */
   readonly helped: HelperEffort | null;
 }
@@ -90,11 +88,8 @@ export function planChange<P, W extends WalkedWitness>(problem: PlanProblem<P, W
   const tried: Tried<P, W>[] = [];
   for (const strategy of problem.strategies) {
     const refusal = refuseStrategy(problem, strategy);
-    const { changes } = problem;
     tried.push(
-      refusal === null
-        ? tryStrategy(problem, strategy)
-        : { strategy, search: null, refusal, changes, helped: null },
+      refusal === null ? tryStrategy(problem, strategy) : { strategy, search: null, refusal, helped: null },
     );
     if (tried.at(-1)?.search?.kind === "proved") break;
   }
@@ -111,14 +106,8 @@ function tryStrategy<P, W extends WalkedWitness>(
   const changes = arrange(problem.changes);
   const isAsGiven = changes.every((change, index) => change === problem.changes[index]);
   const judge = isAsGiven || helpers === undefined ? problem : helpers.judge(changes);
-  const search = searchStrategy(problem, strategy, { changes, judge });
-  const plain = {
-    strategy,
-    refusal: null,
-    search: admitGaps(search, strategy),
-    changes: changesOf(search, changes),
-    helped: null,
-  };
+  const search = searchStrategy(problem, strategy, changes, judge);
+  const plain = { strategy, refusal: null, search: admitGaps(search, strategy), helped: null };
   if (search.kind !== "impossible" || helpers === undefined) return plain;
   if (isLeftToNext(problem, strategy))
     return { ...plain, search: { ...search, kind: "gave-up", why: NO_SECOND_WAY } };
@@ -128,12 +117,10 @@ function tryStrategy<P, W extends WalkedWitness>(
     arrange,
     core: search.core,
     helpers,
-    search: (others, judge) => searchStrategy(problem, strategy, { changes: others, judge }),
+    search: (others, judge) => searchStrategy(problem, strategy, others, judge),
   });
   const helped = sought.effort;
-  if (sought.search !== null)
-    return { ...plain, search: sought.search, changes: changesOf(sought.search, sought.changes), helped };
-  return { ...plain, search: admitCut(plain.search, helped), helped };
+  return { ...plain, search: sought.search ?? admitCut(plain.search, helped), helped };
 }
 
 const NO_SECOND_WAY =
@@ -145,14 +132,6 @@ function isLeftToNext<P, W extends WalkedWitness>(problem: PlanProblem<P, W>, st
   if (strategy !== "live" || !enslavesOnlyLink(changes, before.segments)) return false;
   const later = strategies.slice(strategies.indexOf(strategy) + 1);
   return later.some((next) => refuseStrategy(problem, next) === null);
-}
-
-/** What a proved search is about: flushes may have been added. */
-function changesOf<P, W extends PhaseWitness>(
-  search: Search<P, W>,
-  asked: readonly HostChange[],
-): readonly HostChange[] {
-  return search.kind === "proved" ? (search.changes ?? asked) : asked;
 }
 
 /** Where helper stages are left that witnesses ask for, no order is not the same as no plan. */
@@ -177,24 +156,14 @@ function refuseStrategy<P, W extends WalkedWitness>(
   );
 }
 
-interface Staged<P, W extends PhaseWitness> {
-  readonly changes: readonly HostChange[];
-  readonly judge: Judge<P, W>;
-}
-
 function searchStrategy<P, W extends WalkedWitness>(
   { before, clusters, operator = null, helpers, foresee }: PlanProblem<P, W>,
   strategy: Strategy,
-  { changes, judge }: Staged<P, W>,
+  changes: readonly HostChange[],
+  judge: Judge<P, W>,
 ): Search<P, W> {
-  const hosts: readonly Host[] = [...before.hosts.values()];
-  const staged = [...hosts, ...changes.flatMap((change) => change.stages)];
-  const members = collectMembers(clusters, staged, operator);
   return searchLegs({
-    hosts,
-    segments: before.segments,
-    changes,
-    demands: buildDemands(judge.rate, strategy, members),
+    ...stageChange({ before, changes, clusters, operator, strategy }, judge.rate),
     turnsOf: (own) => {
       const turns = strategy === "rolling-stop" ? takeTurns(own, clusters) : { clauses: [], phases: 1 };
       const peers = strategy === "full-stop" ? [] : takePeerTurns(own, clusters, strategy);

@@ -12,7 +12,7 @@ import {
 import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
 import { clustersOf, invariantsOf, measuredOf, operatorOf, sshPortsOf } from "#plan/file/index.js";
 import { buildProve, findBrokenFlows, podLifeUnder, rateMeasured } from "#plan/planner/index.js";
-import { allowedStages, buildDemands, collectMembers, wholeStages } from "#plan/search/index.js";
+import { askPhases, stageChange } from "#plan/search/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { expectCells } from "./expected-cells.js";
 import { mapGates, nameOfCell } from "./gates.js";
@@ -70,7 +70,7 @@ function withRulesOf(live: Snapshot, ready: ReadyPlan): ReadyPlan {
 
 function findProblems({ plan, states, phases, changes: byHost }: ReadyPlan): readonly string[] {
   const [before, after] = [states[0], states.at(-1) ?? states[0]];
-  const [hosts, changes] = [[...before.hosts.values()], [...byHost.values()]];
+  const changes = [...byHost.values()];
   const [clusters, operator] = [clustersOf(plan), operatorOf(plan)];
   const rated = rateMeasured({
     before,
@@ -96,18 +96,11 @@ function findProblems({ plan, states, phases, changes: byHost }: ReadyPlan): rea
         flow.rule,
       ),
     );
-  const members = collectMembers(clusters, [...hosts, ...changes.flatMap(({ stages }) => stages)], operator);
-  const [demands, prove] = [buildDemands(rated.rate, plan.strategy ?? "live", members), buildProve(rated)];
-  const whole = wholeStages({ hosts, changes });
-  return phases.flatMap(({ steps }, index) => {
-    const moving = new Set(steps.map(({ host }) => host));
-    const answer = prove({
-      hosts: allowedStages({ hosts, changes }, phases, index),
-      segments: before.segments,
-      demandOf: demands(moving),
-      moving,
-      whole,
-    });
+  const strategy = plan.strategy ?? "live";
+  const ask = askPhases(stageChange({ before, changes, clusters, operator, strategy }, rated.rate), phases);
+  const prove = buildProve(rated);
+  return phases.flatMap((_, index) => {
+    const answer = prove(ask(index));
     if (answer.kind !== "hazard") return [];
     const { flow, hops } = answer.witness;
     const last = hops.at(-1);

@@ -1,6 +1,8 @@
 import {
   type Address,
   cached,
+  type Group,
+  grouped,
   type Host,
   type HostId,
   isDefaultRoute,
@@ -112,19 +114,17 @@ function compare({ port, tag, listedMtu, reach }: Way, later: Later): readonly L
     const lost = tag === 0 ? `bridge ${port.master}` : `VLAN ${tag} of bridge ${port.master}`;
     return [{ lost, why: "the bridge no longer takes its frames" }];
   }
-  const uplinks = new Map<LinkName, Exit[]>();
-  for (const exit of reach.exits) cached(uplinks, exit.uplink, () => []).push(exit);
+  const uplinks = grouped(reach.exits, ({ uplink }) => uplink);
   return [
-    ...[...uplinks.values()].flatMap((exits) => compareUplink(exits, later.reach, listedMtu ?? port.mtu)),
+    ...uplinks.flatMap((exits) => compareUplink(exits, later.reach, listedMtu ?? port.mtu)),
     ...reach.locals.flatMap((local) =>
       listedMtu === null && servesGuests(later.was, local.link, reach) ? compareHost(local, later) : [],
     ),
   ];
 }
 
-function compareUplink(exits: readonly Exit[], later: Reach, mtu: number): readonly Loss[] {
+function compareUplink(exits: Group<Exit>, later: Reach, mtu: number): readonly Loss[] {
   const [first] = exits;
-  if (first === undefined) return [];
   const kept = later.exits.filter(({ place }) => exits.some((old) => old.place === place));
   if (kept.length === 0)
     return [

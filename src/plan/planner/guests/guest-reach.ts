@@ -1,4 +1,5 @@
 import {
+  DEFAULT_PORT_VLANS,
   type Host,
   isClusterLink,
   type Link,
@@ -133,11 +134,8 @@ function tagAt(port: Link, vlan: number): number | null {
   return tagged.includes(vlan) ? vlan : null;
 }
 
-/** What the kernel gives a new port. */
-const DEFAULT_VLANS: PortVlans = { pvid: 1, untagged: [1], tagged: [] };
-
 function vlansOf({ bridgeVlans }: Link): PortVlans {
-  return bridgeVlans ?? DEFAULT_VLANS;
+  return bridgeVlans ?? DEFAULT_PORT_VLANS;
 }
 
 function isGuestPort({ segmentOf }: WiredHost, { name, type }: Link): boolean {

@@ -1,6 +1,6 @@
-import { type BootStep, type Host, ownedPart, type Route, routeText } from "#model/index.js";
+import { type BootStep, type Host, installedRoute, ownedPart, type Route, routeText } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
-import type { PlanOutcome } from "#plan/planner/index.js";
+import { type PlanOutcome, refused } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /**
@@ -18,7 +18,7 @@ export function refuseOwnedRoutes(outcome: PlanOutcome, before: Network, after: 
     const found = findOnlyIn(is, has, had) ?? findOnlyIn(was, had, has);
     if (found === undefined) continue;
     const why = `The route \`${routeText(found)}\` of \`${host}\` changes in its files, and no step would change it on the host: it looks like a route of the CNI, a VPN or a routing daemon. Change it by hand, and plan the rest without it.`;
-    return { kind: "refused", why, findings: [], broken: [] };
+    return refused(why);
   }
   return outcome;
 }
@@ -30,13 +30,8 @@ function findOnlyIn(stated: Routes | undefined, own: Routes, other: Routes): Rou
 }
 
 function statedRoutes(steps: readonly BootStep[] = []): Routes {
-  return byName(
-    steps.flatMap(({ operation, habitOf }) => {
-      const { kind } = operation;
-      const isAdded = kind === "route-add" || kind === "route-append" || kind === "route-replace";
-      return isAdded && habitOf === undefined ? operation.route : [];
-    }),
-  );
+  const stated = steps.filter(({ habitOf }) => habitOf === undefined);
+  return byName(stated.flatMap(({ operation }) => installedRoute(operation) ?? []));
 }
 
 function ownedRoutes(host: Host | undefined): Routes {

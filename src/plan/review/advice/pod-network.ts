@@ -1,5 +1,6 @@
 import type { Cluster } from "#model/index.js";
-import { covers, formatPrefix, type Prefix } from "#model/ip/index.js";
+import { covers, formatPrefix } from "#model/ip/index.js";
+import { clusterNetwork } from "#plan/planner/index.js";
 import { backendOf, type Network } from "#simulate/boot/index.js";
 
 /**
@@ -10,7 +11,7 @@ export function findLostPodNetwork(before: Network, after: Network): string | nu
   for (const old of before.fleet?.clusters ?? []) {
     const young = after.fleet?.clusters.find(({ name }) => name === old.name);
     if (young === undefined || !["k3s", "rke2"].includes(young.distribution)) continue;
-    const [was, is] = [podNetworkOf(old, before), podNetworkOf(young, after)];
+    const [was, is] = [clusterNetwork(before, old, "podCidr"), clusterNetwork(after, young, "podCidr")];
     if (!covers(is, was))
       return `The pod network of \`${old.name}\` goes from \`${formatPrefix(was)}\` to \`${formatPrefix(is)}\`: nodes keep their slices of the old one, and k3s then ends at its start. Keep it, or build the cluster anew; \`--override-check\` plans the network for that.`;
   }
@@ -32,8 +33,4 @@ export function findUnmodelledBackend(before: Network, after: Network): string |
 
 function hasPodBridge({ servers }: Cluster, { snapshot }: Network): boolean {
   return servers.some(({ host }) => snapshot.hosts.get(host)?.links.some(({ name }) => name === "cni0"));
-}
-
-function podNetworkOf({ servers, podCidr }: Cluster, { configurations }: Network): Prefix {
-  return servers.flatMap(({ host }) => configurations.get(host)?.k3s?.podCidr ?? [])[0] ?? podCidr;
 }

@@ -1,5 +1,5 @@
 import type { Advice, Finding } from "#checks/index.js";
-import { applyOperation, type Host, type HostId, type Snapshot } from "#model/index.js";
+import { applyAll, type Host, type HostId, type Snapshot } from "#model/index.js";
 import { findPlan, noteSettings, planIntent } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { withAdvisedVip } from "./advised-vip.js";
@@ -39,12 +39,10 @@ export function passes({ now, target }: Trial, finding: Finding, advice: Advice)
 function carryOut({ hosts, segments }: Snapshot, { steps }: Advice): Snapshot | null {
   const after = new Map<HostId, Host>(hosts);
   for (const { host: id, operations } of steps) {
-    for (const operation of operations) {
-      const host = after.get(id);
-      const done = host === undefined ? null : applyOperation(host, operation);
-      if (done?.ok !== true) return null;
-      after.set(id, done.value);
-    }
+    const host = after.get(id);
+    const stages = host && applyAll(host, operations);
+    if (!host || !stages) return null;
+    after.set(id, stages.at(-1) ?? host);
   }
   return { hosts: after, segments };
 }

@@ -1,5 +1,5 @@
 import type { Finding } from "#checks/index.js";
-import { isLost, type PlanOutcome } from "#plan/planner/index.js";
+import { isLost, type PlanOutcome, refused } from "#plan/planner/index.js";
 import type { CheckedChange } from "./checked-change.js";
 
 const WAY_OUT =
@@ -16,7 +16,7 @@ export function findUnownedHops(outcome: PlanOutcome, checked: CheckedChange): r
 export function refuseUnownedHops(outcome: PlanOutcome, checked: CheckedChange): PlanOutcome {
   if (outcome.kind !== "unknown" || findNewHops(checked).length === 0) return outcome;
   const broken = outcome.flows.filter(({ after }) => isLost(after));
-  return broken.length === 0 ? outcome : { kind: "refused", why: LOST_BY_HOP, findings: [], broken };
+  return broken.length === 0 ? outcome : refused(LOST_BY_HOP, broken);
 }
 
 function findNewHops({ newFindings }: CheckedChange): readonly Finding[] {

@@ -20,6 +20,7 @@ import {
 import type { HostChange } from "#plan/search/index.js";
 import { actionsOf, instructionOf } from "#plan/steps/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import { listMoves } from "../gaps/moves.js";
 import { findBackendCaveats } from "./backend.js";
 import { findFreedFlows } from "./freed-flows.js";
 import { findSettingCaveats } from "./k3s-settings.js";
@@ -83,21 +84,17 @@ export function findStepCaveats(
   outcome: Extract<PlanOutcome, { readonly kind: "proved" }>,
   given: PlanIntent,
 ): readonly Caveat[] {
-  const changes = new Map(outcome.change.changes.map((change) => [change.host, change]));
-  const byHand = outcome.phases
-    .flatMap(({ steps }) => steps)
-    .flatMap(({ host, fromStage, toStage }) => {
-      const { stages = [], operations = [] } = changes.get(host) ?? {};
-      const start = stages[fromStage];
-      return start === undefined ? [] : actionsOf(start, operations.slice(fromStage, toStage));
-    })
+  const { changes, before } = outcome.change;
+  const byHand = listMoves({ changes, phases: outcome.phases })
+    .flat()
+    .flatMap(({ first, operations }) => actionsOf(first, operations))
     .filter(({ kind }) => kind === "manual");
   const [first] = byHand;
-  const tried = changes.size === 0 ? [] : findTriedHosts(outcome.change.before);
+  const tried = changes.length === 0 ? [] : findTriedHosts(before);
   return [
     ...(tried.length === 0 ? [] : [caveat.leases(tried)]),
     ...findAwayCaveats({ ...outcome.change, clusters: given.clusters, strategy: outcome.strategy }),
-    ...findRestartStepCaveats(outcome.change.changes, outcome.strategy),
+    ...findRestartStepCaveats(changes, outcome.strategy),
     ...findFreedFlows(outcome, given),
     ...(first === undefined ? [] : [caveat.byHand(byHand.length, instructionOf(first))]),
     ...findBackProblems(outcome, given).map((problem) => caveat.wayBack(describeBackProblem(problem))),
@@ -120,15 +117,8 @@ export function findReplayedCaveats(
 
 function findBackProblems(
   { change, phases, strategy }: Extract<PlanOutcome, { readonly kind: "proved" }>,
-  { clusters, operator, sshPorts, invariants }: PlanIntent,
+  intent: PlanIntent,
 ): ReturnType<typeof judgeWayBack> {
-  const rated = rateMeasured({
-    ...change,
-    clusters,
-    operator,
-    sshPorts,
-    invariants,
-    pods: podLifeUnder([strategy]),
-  });
-  return judgeWayBack({ ...change, phases, strategy, clusters, operator, rated });
+  const rated = rateMeasured({ ...change, ...intent, pods: podLifeUnder([strategy]) });
+  return judgeWayBack({ ...change, ...intent, phases, strategy, rated });
 }

@@ -5,7 +5,6 @@ import {
   grouped,
   type HostId,
   hostId,
-  type Invariant,
   isDescribedByFacts,
   type Segment,
   type Snapshot,
@@ -19,6 +18,7 @@ import {
   findInvariant,
   indexOwners,
   isDelivered,
+  type PlanIntent,
   stageHosts,
 } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
@@ -50,10 +50,7 @@ interface FreedFlow {
 /** Flows that work now, fail at some time of the change, and may do so by an invariant, or because the proof leaves them out: nobody is promised them. */
 export function findFreedFlows(
   { change, phases }: FlowsOfPlan,
-  {
-    invariants,
-    clusters,
-  }: { readonly invariants: readonly Invariant[]; readonly clusters: readonly Cluster[] },
+  { invariants, clusters }: Pick<PlanIntent, "invariants" | "clusters">,
 ): readonly Caveat[] {
   const staged = stageHosts(change.before, change.changes);
   const hasDevice = staged.some(({ stages }) => stages.some(isDescribedByFacts));

@@ -5,17 +5,17 @@ import {
   type HostId,
   type K3sConfiguration,
   k3sUnitOf,
+  ownersOf,
   parseServerUrl,
   roleOf,
   settingKind,
 } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
+import type { NetworkEnds } from "#plan/planner/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { findChangedSettings, type SettingChange } from "./k3s-differences.js";
 import { caveat } from "./messages.js";
-
-type Ends = Readonly<Record<"before" | "after", Network>>;
 
 interface Effect {
   readonly isKnown: boolean;
@@ -47,7 +47,7 @@ export function findSettingCaveats(
  * The names of the changed settings of which a proof says nothing. One that only follows hosts to their new addresses is none of them,
  * where the plan restarts its node.
  */
-export function findUnprovedSettings(ends: Ends, restarted: ReadonlySet<HostId>): readonly string[] {
+export function findUnprovedSettings(ends: NetworkEnds, restarted: ReadonlySet<HostId>): readonly string[] {
   const unproved = findUncovered(ends, restarted).filter(
     ({ host, isModelled, followsHosts }) =>
       !isModelled && !(followsHosts && restarted.has(host)) && ends.before.configurations.get(host)?.k3s,
@@ -55,7 +55,10 @@ export function findUnprovedSettings(ends: Ends, restarted: ReadonlySet<HostId>)
   return [...new Set(unproved.map(({ name }) => name))];
 }
 
-function findUncovered({ before, after }: Ends, restarted: ReadonlySet<HostId>): readonly SettingChange[] {
+function findUncovered(
+  { before, after }: NetworkEnds,
+  restarted: ReadonlySet<HostId>,
+): readonly SettingChange[] {
   const isCovered = ({ host, flag, to }: SettingChange): boolean =>
     (flag === "node-ip" && nodeAddressOf(before, host) !== nodeAddressOf(after, host)) ||
     isCarriedOut(flag, to, after.snapshot.hosts.get(host)) ||
@@ -125,8 +128,5 @@ function effectOf({ flag, to: value, changesIpv6 }: SettingChange, after: Networ
 function unownedEndpoint(url: string, { snapshot, fleet }: Network): string | null {
   const address = addressIn(url);
   if (address === null || fleet?.clusters.some(({ vip }) => vip === address)) return null;
-  const isOwned = [...snapshot.hosts.values()].some((host) =>
-    host.addresses.some(({ ip }) => ip === address),
-  );
-  return isOwned ? null : formatIPv4(address);
+  return ownersOf(snapshot).has(address) ? null : formatIPv4(address);
 }

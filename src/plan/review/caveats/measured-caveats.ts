@@ -1,4 +1,4 @@
-import type { Cluster } from "#model/index.js";
+import { type Cluster, roleOf } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import {
@@ -25,10 +25,9 @@ export function findMeasuredCaveats(
     ({ observed, modelled }) => observed === "delivered" && !isExplained(modelled),
   );
   const lost = flows.filter(({ observed }) => observed === "lost");
-  const isWithin = ({ servers, agents }: Cluster, { from, to }: DifferingFlow): boolean => {
-    const members = new Set([...servers, ...agents].map(({ host }) => host));
+  const isWithin = (cluster: Cluster, { from, to }: DifferingFlow): boolean => {
     const owner = ownerOf.get(to);
-    return owner !== undefined && members.has(from) && members.has(owner);
+    return owner !== undefined && roleOf(cluster, from) !== null && roleOf(cluster, owner) !== null;
   };
   const groups = [
     ...clusters.map((cluster) => ({

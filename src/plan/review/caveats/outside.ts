@@ -1,4 +1,4 @@
-import { type Host, type HostId, isDefaultRoute } from "#model/index.js";
+import { addTo, type Host, type HostId, isDefaultRoute } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -10,8 +10,7 @@ export function findOutsideCaveats(before: Network, after: Network): readonly Ca
   for (const host of after.snapshot.hosts.values()) {
     const old = before.snapshot.hosts.get(host.id);
     const known = new Set(old === undefined ? [] : defaultGateways(old));
-    for (const gateway of defaultGateways(host))
-      if (!known.has(gateway)) users.set(gateway, [...(users.get(gateway) ?? []), host.id]);
+    for (const gateway of defaultGateways(host)) if (!known.has(gateway)) addTo(users, gateway, host.id);
   }
   return [...users].flatMap(([gateway, hosts]) =>
     isKnown(after, gateway) ? [] : [caveat.outside(hosts, formatIPv4(gateway))],

@@ -1,5 +1,5 @@
 import { KEPT_K3S_FLAGS } from "#formats/commands/index.js";
-import type { DhcpRange, DynamicLink, HostId, Issue } from "#model/index.js";
+import { addTo, type DhcpRange, type DynamicLink, type HostId, type Issue } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -29,7 +29,7 @@ export function findUnmodelledCaveats(before: Network, after: Network): readonly
     if (first === undefined) continue;
     const rest = differing.length > 1 ? ` (and ${differing.length - 1} more)` : "";
     const text = `${first.replace(/\.$/, "")}${rest}.`;
-    hostsOf.set(text, [...(hostsOf.get(text) ?? []), host]);
+    addTo(hostsOf, text, host);
   }
   return [...hostsOf].map(([text, hosts]) => caveat.unmodelled(hosts, text));
 }

@@ -1,4 +1,4 @@
-import { type HostId, type Route, routeKey, routeSlot, routeText } from "#model/index.js";
+import { cached, type HostId, type Route, routeKey, routeSlot, routeText } from "#model/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
@@ -9,9 +9,7 @@ export function findUnusedRoutes(before: Network, after: Network): readonly Cave
   for (const { id, routes } of after.snapshot.hosts.values())
     for (const pair of findHidden(before.snapshot.hosts.get(id)?.routes ?? [], routes)) {
       const name = `${routeText(pair.route)}, ${routeText(pair.first)}`;
-      const known = found.get(name);
-      if (known === undefined) found.set(name, { hosts: [id], pair });
-      else known.hosts.push(id);
+      cached(found, name, () => ({ hosts: [], pair })).hosts.push(id);
     }
   return [...found.values()].map(({ hosts, pair }) =>
     caveat.unusedRoute(hosts, routeText(pair.route), routeText(pair.first)),

@@ -1,5 +1,5 @@
 import type { Statement } from "#formats/reading/index.js";
-import { cached, emptyConfiguration, grouped, type Source } from "#model/index.js";
+import { cached, emptyConfiguration, type Group, grouped, type Source } from "#model/index.js";
 import { truncate } from "#model/text/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
@@ -56,9 +56,8 @@ export function accountForLines(before: Network, after: Network, outcome?: PlanO
 }
 
 /** A statement of a file that hosts share is modelled if it is for one of them. */
-function accountForFiles(readers: readonly ChangedReading[], accounting: Accounting): AccountedLines {
+function accountForFiles(readers: Group<ChangedReading>, accounting: Accounting): AccountedLines {
   const [first] = readers;
-  if (first === undefined) return { unmodelled: [], dns: [] };
   const statements = { before: listStatements(first, "before"), after: listStatements(first, "after") };
   const changed = compareStatements(statements.before, statements.after);
   const open = changed.filter(
@@ -105,14 +104,14 @@ function findUndoneLines(
 
 function isHeld(
   changed: ChangedStatement<TriedStatement>,
-  readers: readonly ChangedReading[],
+  readers: Group<ChangedReading>,
   accounting: Accounting,
 ): boolean {
   const { side, statement, others, block } = changed;
-  const [{ dialect, host } = { dialect: "", host: null }] = readers;
+  const [{ dialect, host }] = readers;
   const { key, value } = statement;
   const own = [key, value, others.length === 1 ? others : []].join("\0");
-  const shape = [dialect, host?.os, readers.length, shapeOf(block, accounting), withoutNumbers(own)].join(
+  const shape = [dialect, host.os, readers.length, shapeOf(block, accounting), withoutNumbers(own)].join(
     "\0",
   );
   return cached(accounting.verdicts, shape, () =>

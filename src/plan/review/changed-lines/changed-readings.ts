@@ -3,12 +3,13 @@ import { listNixosStatements } from "#formats/nixos/index.js";
 import { parseLineStatements, type Statement } from "#formats/reading/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import {
-  addTo,
   type ConfigurationFile,
   type ConfigurationTree,
   type Dialect,
   type FleetHost,
+  type Group,
   groupBy,
+  grouped,
   type HostConfiguration,
   type HostId,
   mergeConfigurations,
@@ -93,14 +94,11 @@ function openReading(tree: ConfigurationTree, entries: readonly ConfigurationFil
 }
 
 /** Puts the hosts together whose statements are the same because their changed files are. */
-export function groupReadings(changed: readonly ChangedReading[]): readonly (readonly ChangedReading[])[] {
-  const groups = new Map<string, ChangedReading[]>();
-  for (const each of changed) {
-    const { host, dialect, paths, before, after } = each;
+export function groupReadings(changed: readonly ChangedReading[]): readonly Group<ChangedReading>[] {
+  return grouped(changed, ({ host, dialect, paths, before, after }) => {
     const files = paths.map((path) => [path, before.texts.has(path), after.texts.has(path)]);
-    addTo(groups, JSON.stringify([dialect, dialect === "nixos" ? host.id : files]), each);
-  }
-  return [...groups.values()];
+    return JSON.stringify([dialect, dialect === "nixos" ? host.id : files]);
+  });
 }
 
 /** The statements of the changed files on one side; of NixOS those of the whole host. */

@@ -1,7 +1,7 @@
 import { grouped } from "#model/index.js";
 import { few, plural } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import type { PlanOutcome } from "#plan/planner/index.js";
+import { type PlanOutcome, unproved } from "#plan/planner/index.js";
 import type { AccountedLines } from "./account-for-lines.js";
 import { type ChangedLine, describeLine, isWritten } from "./changed-line.js";
 
@@ -10,8 +10,7 @@ export function stopAtLines(outcome: PlanOutcome, { unmodelled }: AccountedLines
   const isPlan = outcome.kind === "proved" || outcome.kind === "nothing-to-do";
   if (!isPlan || unmodelled.length === 0) return outcome;
   const lines = plural(unmodelled.length, "changed line is", "changed lines are");
-  const why = `${lines} not modelled, so the effect on the network is not known.`;
-  return { kind: "unknown", why, flows: [], tried: [] };
+  return unproved(`${lines} not modelled, so the effect on the network is not known.`);
 }
 
 /** Names the DNS settings that change beside a plan, and when they take effect. */

@@ -1,5 +1,12 @@
 import type { Statement } from "#formats/reading/index.js";
-import { groupBy, type HostConfiguration, type Operation, routeSlot, type Source } from "#model/index.js";
+import {
+  groupBy,
+  type HostConfiguration,
+  installedRoute,
+  type Operation,
+  routeSlot,
+  type Source,
+} from "#model/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { blockOf, statementAt } from "./reported-lines.js";
 
@@ -22,9 +29,8 @@ export function findInstalledRoutes(
 }
 
 function slotOf(operation: Operation): readonly string[] {
-  const { kind } = operation;
-  const isInstalled = kind === "route-add" || kind === "route-append" || kind === "route-replace";
-  return isInstalled && operation.route.options === undefined ? [routeSlot(operation.route)] : [];
+  const route = installedRoute(operation);
+  return route !== null && route.options === undefined ? [routeSlot(route)] : [];
 }
 
 /** Whether a text may give a route a metric; most do not, and need no closer look. */

@@ -1,5 +1,6 @@
 import type { Cluster, FlannelBackend } from "#model/index.js";
 import { formatPrefix, ipv4, overlaps, type Prefix, prefix } from "#model/ip/index.js";
+import { clusterNetwork } from "#plan/planner/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { ciliumGuide, type Guide } from "./guide-steps.js";
@@ -17,7 +18,7 @@ export function guideToCilium(before: Network, after: Network): Guide | null {
     servers: cluster.servers.map(({ host }) => host),
     agents: cluster.agents.map(({ host }) => host),
     etcdMembers: findEtcdMembers(cluster, before.snapshot).length,
-    oldNetwork: formatPrefix(statedBy(before, cluster, "podCidr")),
+    oldNetwork: formatPrefix(clusterNetwork(before, cluster, "podCidr")),
     newNetwork: free === null ? null : formatPrefix(free),
   });
 }
@@ -25,11 +26,6 @@ export function guideToCilium(before: Network, after: Network): Guide | null {
 function backendOf({ configurations, fleet }: Network, { name, servers, backend }: Cluster): FlannelBackend {
   const [stated] = servers.flatMap(({ host }) => configurations.get(host)?.k3s?.flannelBackend ?? []);
   return stated ?? fleet?.clusters.find((each) => each.name === name)?.backend ?? backend;
-}
-
-function statedBy({ configurations }: Network, cluster: Cluster, key: "podCidr" | "serviceCidr"): Prefix {
-  const [stated] = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s?.[key] ?? []);
-  return stated ?? cluster[key];
 }
 
 /** A private /16 that no cluster uses and no host has a route into. */
@@ -41,8 +37,8 @@ function findFreeNetwork(network: Network): Prefix | null {
     // The default route, and the two halves by which a VPN replaces it, say nothing of what is in use.
     ...routed.filter(({ length }) => length > 1),
     ...(network.fleet?.clusters ?? []).flatMap((cluster) => [
-      statedBy(network, cluster, "podCidr"),
-      statedBy(network, cluster, "serviceCidr"),
+      clusterNetwork(network, cluster, "podCidr"),
+      clusterNetwork(network, cluster, "serviceCidr"),
     ]),
   ];
   const candidates = [...sixteens(10, 44, 255), ...sixteens(172, 20, 31)];

@@ -1,6 +1,7 @@
 import {
   type Address,
   findNodes,
+  groupBy,
   type Host,
   type HostId,
   isClusterLink,
@@ -32,13 +33,7 @@ export function findRemovedAddressGaps(steps: PlannedSteps): readonly Gap[] {
   const ofRouters = removals.filter(({ host }) => routers.has(host));
   const phaseOf = ({ ip, phase }: Removal): number =>
     Math.min(phase, ofRouters.find(({ network }) => contains(network, ip))?.phase ?? phase);
-  const phases = removals.map(phaseOf);
-  return [...new Set(phases)].map((phase) =>
-    gap.addressRemoved(
-      removals.filter((_, place) => phases[place] === phase),
-      phase,
-    ),
-  );
+  return [...groupBy(removals, phaseOf)].map(([phase, removed]) => gap.addressRemoved(removed, phase));
 }
 
 interface Removal extends HostAddress {

@@ -1,4 +1,4 @@
-import { cached, type HostId } from "#model/index.js";
+import { cached, groupBy, type Host, type HostId } from "#model/index.js";
 import { few } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
 import {
@@ -8,7 +8,7 @@ import {
   type GuestLoss,
   watchGuests,
 } from "#plan/planner/index.js";
-import type { HostChange } from "#plan/search/index.js";
+import { listMoves } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** An allowance for the commands of one step, and for a NIC that has to come up again. */
@@ -19,27 +19,23 @@ export function findGuestGaps(steps: PlannedSteps): readonly Gap[] {
   const wire = buildWire(steps.before.segments);
   const lasting = findLastingLosses(steps);
   const isLasting = new Set(lasting.map(nameOf));
-  const changes = new Map(steps.changes.map((change) => [change.host, change]));
-  const watchers = new Map<HostChange, FindLosses | null>();
-  const passing = steps.phases.flatMap((phase, index) =>
-    phase.steps.flatMap(({ host, fromStage, toStage }) => {
-      const change = changes.get(host);
-      const first = change?.stages[0];
-      const findLosses =
-        change && first && cached(watchers, change, () => watchGuests(wire(first), steps.before));
-      if (change === undefined || !findLosses) return [];
-      const byStage = change.stages
-        .slice(fromStage, toStage + 1)
-        .map((stage) => findLosses(wire(stage)).filter((loss) => !isLasting.has(nameOf(loss))));
+  const watchers = new Map<Host, FindLosses | null>();
+  const passing = listMoves(steps).flatMap((moves, index) =>
+    moves.flatMap(({ host, stages }) => {
+      const start = steps.before.hosts.get(host);
+      const findLosses = start && cached(watchers, start, () => watchGuests(wire(start), steps.before));
+      if (!findLosses) return [];
+      const byStage = stages.map((stage) =>
+        findLosses(wire(stage)).filter((loss) => !isLasting.has(nameOf(loss))),
+      );
       if (byStage.every(({ length }) => length === 0)) return [];
       const isBrief = byStage[0]?.length === 0 && byStage.at(-1)?.length === 0;
       const how = isBrief ? "for a moment, and again in a rollback" : "for longer than this phase";
       return [gapOf(host, byStage.flat(), { how, phase: index + 1, seconds: isBrief ? STEP_SECONDS : null })];
     }),
   );
-  const cut = [...new Set(lasting.map(({ host }) => host))].map((host) => {
+  const cut = [...groupBy(lasting, ({ host }) => host)].map(([host, losses]) => {
     const phase = steps.phases.findIndex(({ steps: own }) => own.some((step) => step.host === host)) + 1;
-    const losses = lasting.filter((loss) => loss.host === host);
     return gapOf(host, losses, { how: "for good", phase: Math.max(1, phase), seconds: null });
   });
   return [...passing, ...cut];

@@ -13,7 +13,7 @@ export interface Move {
 }
 
 /** The moves of each phase. */
-export function listMoves({ changes, phases }: PlannedSteps): readonly (readonly Move[])[] {
+export function listMoves({ changes, phases }: Pick<PlannedSteps, "changes" | "phases">): readonly Move[][] {
   const known = new Map(changes.map((change) => [change.host, change]));
   return phases.map(({ steps }) =>
     steps.flatMap(({ host, fromStage, toStage }) => {

@@ -11,6 +11,7 @@ import {
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import type { Gap } from "#plan/file/index.js";
+import { stageHosts } from "#plan/planner/index.js";
 import { TAG_BYTES } from "#simulate/dataplane/index.js";
 import { buildDropTest, type Shrunk } from "./dropped-segments.js";
 import { gap } from "./messages.js";
@@ -116,11 +117,8 @@ function listMtus(host: Host): readonly (readonly [IPv4, number])[] {
   });
 }
 
-function buildLastingTest({ hosts, segments }: Snapshot): (hang: Hang) => boolean {
-  const drops = buildDropTest(
-    [...hosts].map(([id, host]) => ({ id, stages: [host] })),
-    segments,
-  );
+function buildLastingTest(after: Snapshot): (hang: Hang) => boolean {
+  const drops = buildDropTest(stageHosts(after, []), after.segments);
   return ({ shrunk }) => shrunk === null || drops(shrunk);
 }
 

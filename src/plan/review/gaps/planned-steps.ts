@@ -1,13 +1,9 @@
-import type { Cluster, Snapshot } from "#model/index.js";
+import type { Cluster } from "#model/index.js";
 import type { ChangedFile, HostIpv6 } from "#plan/file/index.js";
-import type { HostChange, Phase, Strategy } from "#plan/search/index.js";
+import type { ClaimedTurns } from "#plan/search/index.js";
 
 /** What gaps are derived from. A plan file holds all of it, so `plan`, `prove` and `apply` find the same ones. */
-export interface PlannedSteps {
-  readonly before: Snapshot;
-  readonly changes: readonly HostChange[];
-  readonly phases: readonly Phase[];
-  readonly strategy: Strategy;
+export interface PlannedSteps extends ClaimedTurns {
   /** Only their names and members count: a plan file has no more of them. */
   readonly clusters: readonly Cluster[];
   readonly files: readonly ChangedFile[];

@@ -1,28 +1,19 @@
 import { attributeOf, type Host, type HostId, type Link, linkOf } from "#model/index.js";
 import { few } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
+import { listMoves } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /**
  * Under STP a port listens and learns for twice the forward delay before it forwards (net/bridge/br_stp_timer.c). That is a gap where the port
  * was in use before the change; in the rollback too.
  */
-export function findStpGaps({ changes, phases }: PlannedSteps): readonly Gap[] {
-  const stagesOf = new Map(changes.map(({ host, stages }) => [host, stages]));
-  const forward = phases.flatMap(({ steps }, index) => {
-    const waits = steps.flatMap(({ host, fromStage, toStage }) => {
-      const stages = stagesOf.get(host) ?? [];
-      return findWaits(stages.slice(fromStage, toStage + 1), stages[0]);
-    });
-    return gapOf(waits, index + 1);
-  });
-  return [
-    ...forward,
-    ...gapOf(
-      changes.flatMap(({ stages }) => findWaits(stages.toReversed(), stages[0])),
-      null,
-    ),
-  ];
+export function findStpGaps(steps: PlannedSteps): readonly Gap[] {
+  const forward = listMoves(steps).map((moves) =>
+    moves.flatMap(({ host, stages }) => findWaits(stages, steps.before.hosts.get(host))),
+  );
+  const back = steps.changes.flatMap(({ stages }) => findWaits(stages.toReversed(), stages[0]));
+  return [...forward.flatMap((waits, index) => gapOf(waits, index + 1)), ...gapOf(back, null)];
 }
 
 interface Wait {

@@ -1,7 +1,7 @@
 import type { Finding } from "#checks/index.js";
 import { hostId } from "#model/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
-import type { PlanOutcome } from "#plan/planner/index.js";
+import { type PlanOutcome, refused } from "#plan/planner/index.js";
 import type { OtherHosts } from "#simulate/boot/index.js";
 import { type CheckedChange, checkChange } from "../advice/checked-change.js";
 import { findLostPodNetwork } from "../advice/pod-network.js";
@@ -9,7 +9,6 @@ import { judgeFlows, rateSides } from "./kept-flows.js";
 import { say } from "./messages.js";
 import { findNeededHosts } from "./needed-hosts.js";
 import { judgeNewMembers } from "./new-members.js";
-import { type Objection, refuse } from "./objection.js";
 
 /** The verdict on a change that adds or removes hosts. It has no steps, so it is never `proved`. */
 export interface JudgedHosts {
@@ -30,7 +29,7 @@ export function judgeHosts(
   const checked = checkChange(change.before, change.after, identify);
   if (ofStaying.kind !== "nothing-to-do") return { outcome: refuseMix(change), checked, caveats: [] };
   const sides = rateSides(change);
-  const ofChecks = (): readonly Objection[] => [
+  const ofChecks = (): readonly PlanOutcome[] => [
     ...findNeededHosts(change),
     ...refuseFindings(change, checked),
     ...change.after.fleet.clusters.flatMap((cluster) => judgeNewMembers(cluster, change, sides.is)),
@@ -46,9 +45,9 @@ function identify({ rule, severity, host, message }: Finding): string {
   return `${rule} ${severity} ${rule === "next-hop-unowned" ? "" : host} ${addresses.join()}`;
 }
 
-function refuseMix({ added, removed, staying }: OtherHosts): Objection {
+function refuseMix({ added, removed, staying }: OtherHosts): PlanOutcome {
   const changed = new Set(findChangedFiles(staying.before, staying.after).map(({ host }) => host));
-  return refuse(say.mixed([...added, ...removed], [...changed].map(hostId)));
+  return refused(say.mixed([...added, ...removed], [...changed].map(hostId)));
 }
 
 /** Only a risk where a host works with it today; nothing shows that a new host does. */
@@ -57,7 +56,7 @@ const TYPING_ERRORS = ["next-hop-unowned", "prefix-length-differs", "join-addres
 function refuseFindings(
   { before, after, added }: OtherHosts,
   { newFindings }: CheckedChange,
-): readonly Objection[] {
+): readonly PlanOutcome[] {
   const isTyped = ({ rule, severity, host }: Finding): boolean =>
     severity === "warning" && TYPING_ERRORS.includes(rule) && host !== null && added.has(host);
   const findings = newFindings

@@ -1,9 +1,17 @@
-import type { Flow, HostId, Snapshot } from "#model/index.js";
-import { type BrokenFlow, isDelivered, isLost, type RatedChange, rateFlows } from "#plan/planner/index.js";
+import { distinctBy, type Flow, type HostId, type Snapshot } from "#model/index.js";
+import {
+  type BrokenFlow,
+  isDelivered,
+  isLost,
+  type PlanOutcome,
+  type RatedChange,
+  rateFlows,
+  refused,
+  unproved,
+} from "#plan/planner/index.js";
 import { keepPodSlices, type OtherHosts } from "#simulate/boot/index.js";
 import { formatFlow, ownedAddresses } from "#simulate/dataplane/index.js";
 import { say } from "./messages.js";
-import { doubt, type Objection, refuse } from "./objection.js";
 
 /** The flows of both sides, each rated as a change that changes nothing. */
 export interface RatedSides {
@@ -23,15 +31,15 @@ export function rateSides(change: OtherHosts): RatedSides {
 }
 
 /** Flows between the hosts that stay have to go on, invariants have to hold for new hosts too, and each new host has to reach somebody. */
-export function judgeFlows({ added }: OtherHosts, sides: RatedSides): readonly Objection[] {
+export function judgeFlows({ added }: OtherHosts, sides: RatedSides): readonly PlanOutcome[] {
   const flows = [...sides.was.kinds, ...sides.is.kinds].map(({ flow }) => flow);
   const found = flows.flatMap((flow) => findBroken(flow, sides));
-  const all = [...new Map(found.map((flow) => [JSON.stringify(flow), flow])).values()];
+  const all = distinctBy(found, (flow) => JSON.stringify(flow));
   const unknown = all.filter(({ after }) => after.includes("unknown"));
   const broken = all.filter(({ after }) => !after.includes("unknown"));
   return [
-    ...(broken.length === 0 ? [] : [refuse(say.breaks, broken)]),
-    ...(unknown.length === 0 ? [] : [doubt(say.unknownFlows, unknown)]),
+    ...(broken.length === 0 ? [] : [refused(say.breaks, broken)]),
+    ...(unknown.length === 0 ? [] : [unproved(say.unknownFlows, unknown)]),
     ...[...added].flatMap((host) => findAlone(host, sides)),
   ];
 }
@@ -51,14 +59,14 @@ function findBroken(flow: Flow, { was, is }: RatedSides): readonly BrokenFlow[] 
   return [{ ...formatFlow(flow), before: before ?? ["lost"], after, why }];
 }
 
-function findAlone(id: HostId, { is, target }: RatedSides): readonly Objection[] {
+function findAlone(id: HostId, { is, target }: RatedSides): readonly PlanOutcome[] {
   const hosts = [...target.hosts.values()];
   const own = new Set(ownedAddresses(hosts.filter((host) => host.id === id)));
   const verdicts = is.kinds
     .filter(({ flow }) => (flow.from === id) !== own.has(flow.to) && !is.outside.includes(flow.to))
     .flatMap(({ flow }) => is.verdicts(flow)?.after ?? []);
   if (verdicts.includes("delivered")) return [];
-  if (verdicts.includes("unknown")) return [doubt(say.mayBeAlone(id))];
+  if (verdicts.includes("unknown")) return [unproved(say.mayBeAlone(id))];
   // A switch needs no address.
-  return own.size === 0 ? [] : [refuse(say.alone(id))];
+  return own.size === 0 ? [] : [refused(say.alone(id))];
 }

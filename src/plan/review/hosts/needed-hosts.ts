@@ -1,11 +1,11 @@
 import { type Cluster, type Host, type HostId, isClusterLink, leasesOf } from "#model/index.js";
+import { type PlanOutcome, refused, unproved } from "#plan/planner/index.js";
 import { buildWires, type Network, type OtherHosts, tellEtcdMembers } from "#simulate/boot/index.js";
 import { joinUrlOf, leadsTo } from "./join-url.js";
 import { say } from "./messages.js";
-import { doubt, type Objection, refuse } from "./objection.js";
 
 /** What the hosts that stay need of those that go: a next hop, the `server` that they join, leases, and a quorum. */
-export function findNeededHosts(change: OtherHosts): readonly Objection[] {
+export function findNeededHosts(change: OtherHosts): readonly PlanOutcome[] {
   const { before, removed } = change;
   const gone = [...before.snapshot.hosts.values()].filter(({ id }) => removed.has(id));
   return [
@@ -18,40 +18,40 @@ export function findNeededHosts(change: OtherHosts): readonly Objection[] {
   ];
 }
 
-function findLostQuorum(cluster: Cluster, { before, removed }: OtherHosts): readonly Objection[] {
+function findLostQuorum(cluster: Cluster, { before, removed }: OtherHosts): readonly PlanOutcome[] {
   const goes = ({ host }: { readonly host: HostId }): boolean => removed.has(host);
   const { name, servers, agents } = cluster;
   if (!servers.some(goes)) return [];
-  if (servers.every(goes)) return agents.every(goes) ? [] : [refuse(say.noServer(name))];
+  if (servers.every(goes)) return agents.every(goes) ? [] : [refused(say.noServer(name))];
   const members = tellEtcdMembers(cluster, before).etcd ?? servers;
   const gone = members.filter(goes).map(({ host }) => host);
   const isLost = gone.length > 0 && gone.length * 2 >= members.length;
-  return isLost ? [refuse(say.quorum(name, gone, members.length))] : [];
+  return isLost ? [refused(say.quorum(name, gone, members.length))] : [];
 }
 
 /** The routes of `host-gw` stand in flannel's table, and go with their node. */
-function findLostHops({ id, links, addresses }: Host, { after }: OtherHosts): readonly Objection[] {
+function findLostHops({ id, links, addresses }: Host, { after }: OtherHosts): readonly PlanOutcome[] {
   const hosts = [...after.snapshot.hosts.values()];
   const own = addresses.filter(({ link }) => links.some((one) => one.name === link && !isClusterLink(one)));
   return own.flatMap(({ ip }) => {
     const users = hosts.flatMap((host) => (host.routes.some(({ gateway }) => gateway === ip) ? host.id : []));
     if (users.length === 0) return [];
     const isTaken = hosts.some((host) => host.addresses.some((address) => address.ip === ip));
-    return isTaken ? doubt(say.otherGateway(id, ip)) : refuse(say.gateway(id, ip, users));
+    return isTaken ? unproved(say.otherGateway(id, ip)) : refused(say.gateway(id, ip, users));
   });
 }
 
-function findLostServer(gone: Host, { after }: OtherHosts): readonly Objection[] {
+function findLostServer(gone: Host, { after }: OtherHosts): readonly PlanOutcome[] {
   const hosts = [...after.snapshot.hosts.values()];
   const users = [...after.configurations.keys()].filter((id) => {
     const url = joinUrlOf(after, id);
     if (url === null || !leadsTo(url, gone)) return false;
     return !hosts.some((other) => other.id !== id && leadsTo(url, other));
   });
-  return users.length === 0 ? [] : [refuse(say.joined(gone.id, users))];
+  return users.length === 0 ? [] : [refused(say.joined(gone.id, users))];
 }
 
-function findLostLeases({ id }: Host, { before, after }: OtherHosts): readonly Objection[] {
+function findLostLeases({ id }: Host, { before, after }: OtherHosts): readonly PlanOutcome[] {
   if (!servesLeases(before, id)) return [];
   const [was, is] = [buildWires(before.snapshot), buildWires(after.snapshot)];
   const users = [...after.snapshot.hosts.values()].filter((user) =>
@@ -62,7 +62,7 @@ function findLostLeases({ id }: Host, { before, after }: OtherHosts): readonly O
     ),
   );
   const ids = users.map((user) => user.id);
-  return ids.length === 0 ? [] : [refuse(say.leases(id, ids))];
+  return ids.length === 0 ? [] : [refused(say.leases(id, ids))];
 }
 
 function servesLeases({ configurations }: Network, id: HostId): boolean {

@@ -1,16 +1,15 @@
 import { type Cluster, type Flow, type HostId, joinPortOf } from "#model/index.js";
-import { isDelivered, type RatedChange } from "#plan/planner/index.js";
+import { isDelivered, type PlanOutcome, type RatedChange, refused, unproved } from "#plan/planner/index.js";
 import { nodeAddressOf, type OtherHosts, tellEtcdMembers } from "#simulate/boot/index.js";
 import { joinUrlOf, leadsTo } from "./join-url.js";
 import { say } from "./messages.js";
-import { doubt, type Objection, refuse } from "./objection.js";
 
 /** What keeps new hosts from joining a cluster of the target, whose flows are `rated`, or makes it another cluster. */
 export function judgeNewMembers(
   cluster: Cluster,
   change: OtherHosts,
   rated: RatedChange,
-): readonly Objection[] {
+): readonly PlanOutcome[] {
   const { after, added } = change;
   const { name, vip } = cluster;
   const holder = [...added].find((id) =>
@@ -21,18 +20,13 @@ export function judgeNewMembers(
   return [
     ...(vip === null || holder === undefined || isNewVip || !joining.includes(holder)
       ? []
-      : [refuse(say.takesVip(holder, vip, name))]),
+      : [refused(say.takesVip(holder, vip, name))]),
     ...judgeServers(cluster, change),
     ...joining.flatMap((host) => [
-      ...judgeReach({ host, cluster }, change, rated),
-      ...judgeJoinUrl({ host, cluster }, change),
+      ...judgeReach(host, cluster, change, rated),
+      ...judgeJoinUrl(host, cluster, change),
     ]),
   ];
-}
-
-interface Joining {
-  readonly host: HostId;
-  readonly cluster: Cluster;
 }
 
 function membersOf({ servers, agents }: Cluster): readonly HostId[] {
@@ -40,27 +34,28 @@ function membersOf({ servers, agents }: Cluster): readonly HostId[] {
 }
 
 /** The settings of a cluster are those of its servers, so that one that comes or goes may change them for all. */
-function judgeServers(cluster: Cluster, { before, after, added }: OtherHosts): readonly Objection[] {
+function judgeServers(cluster: Cluster, { before, after, added }: OtherHosts): readonly PlanOutcome[] {
   const old = before.fleet.clusters.find(({ name }) => name === cluster.name);
   const first = cluster.servers.find(({ host }) => !added.has(host));
   if (old === undefined || first === undefined) return [];
   const [was, is] = [before, after].map(({ snapshot }) => snapshot.hosts.get(first.host)?.overlay?.table);
-  if (was?.backend !== is?.backend) return [refuse(say.otherBackend(cluster.name))];
+  if (was?.backend !== is?.backend) return [refused(say.otherBackend(cluster.name))];
   const hasNoEtcd = tellEtcdMembers(old, before).etcd?.length === 0;
   const needsEtcd = (tellEtcdMembers(cluster, after).etcd?.length ?? 0) > 0;
   return cluster.servers.flatMap(({ host }) => {
     if (!added.has(host)) return [];
-    if (hasNoEtcd && needsEtcd) return refuse(say.noEtcd(host, cluster.name));
+    if (hasNoEtcd && needsEtcd) return refused(say.noEtcd(host, cluster.name));
     const k3s = after.configurations.get(host)?.k3s;
-    return k3s?.isClusterInit && k3s.server === null ? refuse(say.ownCluster(host, cluster.name)) : [];
+    return k3s?.isClusterInit && k3s.server === null ? refused(say.ownCluster(host, cluster.name)) : [];
   });
 }
 
 function judgeReach(
-  { host, cluster }: Joining,
+  host: HostId,
+  cluster: Cluster,
   { after }: OtherHosts,
   rated: RatedChange,
-): readonly Objection[] {
+): readonly PlanOutcome[] {
   const own = nodeAddressOf(after, host);
   const others = membersOf(cluster).filter((other) => other !== host);
   const pairs = others.flatMap((other) => [
@@ -77,12 +72,12 @@ function judgeReach(
   const known = judged.filter(({ verdicts }) => !verdicts.includes("unknown"));
   // A firewall may drop echoes alone; `cluster-port-closed` judges the ports.
   const lost = known.find(({ flow, verdicts }) => !isDelivered(verdicts) && rated.ruleOf(flow) === null);
-  if (lost !== undefined) return [refuse(say.apart(cluster.name, lost.flow.from, lost.flow.to))];
+  if (lost !== undefined) return [refused(say.apart(cluster.name, lost.flow.from, lost.flow.to))];
   const isKnown = flows.length === pairs.length && known.length === judged.length;
-  return isKnown ? [] : [doubt(say.mayBeApart(cluster.name, host))];
+  return isKnown ? [] : [unproved(say.mayBeApart(cluster.name, host))];
 }
 
-function judgeJoinUrl({ host, cluster }: Joining, { after, added }: OtherHosts): readonly Objection[] {
+function judgeJoinUrl(host: HostId, cluster: Cluster, { after, added }: OtherHosts): readonly PlanOutcome[] {
   const url = joinUrlOf(after, host);
   if (url === null) return [];
   const isUsed = membersOf(cluster).some((id) => !added.has(id) && joinUrlOf(after, id)?.text === url.text);
@@ -91,5 +86,5 @@ function judgeJoinUrl({ host, cluster }: Joining, { after, added }: OtherHosts):
     (url.ip !== null && url.ip === cluster.vip) ||
     servers.some((server) => server.id !== host && leadsTo(url, server));
   const isKnown = isUsed || (isServer && url.port === joinPortOf(cluster));
-  return isKnown ? [] : [doubt(say.strangeServer(host, cluster.name))];
+  return isKnown ? [] : [unproved(say.strangeServer(host, cluster.name))];
 }

@@ -1,6 +1,6 @@
 import { type HostId, isMadeUp, type LinkName, linkOf } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
-import type { PlanOutcome } from "#plan/planner/index.js";
+import { type PlanOutcome, unproved } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /**
@@ -18,7 +18,7 @@ export function findUnknownMac(before: Network, after: Network): PlanOutcome | n
     });
     if (name === undefined) continue;
     const why = `The MAC address of \`${name}\` on \`${id}\` changes, and the one that it has without that setting is not known. State the \`macs\` of the host in the fleet file.`;
-    return { kind: "unknown", why, flows: [], tried: [] };
+    return unproved(why);
   }
   return null;
 }

@@ -1,5 +1,5 @@
 import { linkOf } from "#model/index.js";
-import type { PlanOutcome } from "#plan/planner/index.js";
+import { type PlanOutcome, unproved } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /** Files do not list the ports of guests. So from files alone it is not known what deleting a hypervisor's bridge cuts off; null where none is deleted. */
@@ -18,7 +18,7 @@ export function findUnlistedGuests(before: Network, after: Network): PlanOutcome
       );
     if (bridge === undefined) continue;
     const why = `The change deletes the bridge \`${bridge.name}\` of the hypervisor \`${id}\`, and its files do not say which guests are attached to it. Run \`pointsman collect\`, then plan with \`--snapshot\`.`;
-    return { kind: "unknown", why, flows: [], tried: [] };
+    return unproved(why);
   }
   return null;
 }

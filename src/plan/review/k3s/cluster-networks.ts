@@ -7,14 +7,15 @@ import {
   offsetIp,
   parseIPv6Cidr,
 } from "#model/ip/index.js";
-import { type Ends, type Member, membersOf } from "./members.js";
+import type { NetworkEnds } from "#plan/planner/index.js";
+import { type Member, membersOf } from "./members.js";
 import { refusal } from "./messages.js";
 
 /**
  * Why a running cluster cannot take the networks of the target, or null. A Node gets its pod ranges and a Service its address once, when it
  * is created (k3s-io/k3s issues 10726 and 3489). A server may take over a value that another one has already.
  */
-export function findFixedNetwork({ before, after }: Ends): string | null {
+export function findFixedNetwork({ before, after }: NetworkEnds): string | null {
   const current = groupBy(membersOf(before).filter(isReadServer), ({ cluster }) => cluster.name);
   for (const server of membersOf(after).filter(isReadServer)) {
     const servers = current.get(server.cluster.name);

@@ -1,12 +1,7 @@
 import { type Cluster, type HostId, type K3sConfiguration, staticIpv6Addresses } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
+import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
-
-/** The two ends of a change, with their files. */
-export interface Ends {
-  readonly before: Network;
-  readonly after: Network;
-}
 
 /** A member of a cluster, with what the files of one end say of its k3s. */
 export interface Member {
@@ -36,7 +31,7 @@ export function addressesOf({ snapshot, configurations }: Network, host: HostId)
 }
 
 /** The addresses that a host has before the change and not after it. */
-export function findRemoved({ before, after }: Ends, host: HostId): readonly string[] {
+export function findRemoved({ before, after }: NetworkEnds, host: HostId): readonly string[] {
   const kept = new Set(addressesOf(after, host));
   return addressesOf(before, host).filter((address) => !kept.has(address));
 }

@@ -1,9 +1,10 @@
 import { type K3sOpaque, opaqueSetting } from "#model/index.js";
-import { addressesOf, type Ends, findRemoved, type Member, membersOf } from "./members.js";
+import type { NetworkEnds } from "#plan/planner/index.js";
+import { addressesOf, findRemoved, type Member, membersOf } from "./members.js";
 import { refusal, type Stale } from "./messages.js";
 
 /** Why the target is refused where settings of k3s still name an address that it removes, or null. */
-export function findStaleAddresses(ends: Ends): string | null {
+export function findStaleAddresses(ends: NetworkEnds): string | null {
   const hosts = [...ends.after.snapshot.hosts.keys()];
   const kept = new Set(hosts.flatMap((host) => addressesOf(ends.after, host)));
   const gone = new Set(hosts.flatMap((host) => findRemoved(ends, host)).filter((each) => !kept.has(each)));

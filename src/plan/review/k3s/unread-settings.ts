@@ -1,14 +1,15 @@
 import { type Cluster, cached, type HostId, type K3sUnread, valuesOfFlag } from "#model/index.js";
+import type { NetworkEnds } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { findRestarted } from "../caveats/restarts.js";
-import { type Ends, findRemoved, type Member, membersOf } from "./members.js";
+import { findRemoved, type Member, membersOf } from "./members.js";
 import { doubt } from "./messages.js";
 
 /**
  * What a change depends on and the files do not give, a sentence each. It depends on the settings of a node that it restarts or that loses an
  * address or an interface, and on the `server` of all members where a server loses an address.
  */
-export function findUnreadSettings(ends: Ends, changes: readonly HostChange[]): readonly string[] {
+export function findUnreadSettings(ends: NetworkEnds, changes: readonly HostChange[]): readonly string[] {
   const restarted = findRestarted(changes);
   const certified = new Set(changes.filter(getsNames).map(({ host }) => host));
   const moving = new Map<Cluster, readonly HostId[]>();
@@ -44,13 +45,13 @@ function getsNames({ operations, stages }: HostChange): boolean {
   );
 }
 
-function losesSomething(ends: Ends, host: HostId): boolean {
+function losesSomething(ends: NetworkEnds, host: HostId): boolean {
   const links = new Set(ends.after.snapshot.hosts.get(host)?.links.map(({ name }) => name));
   const old = ends.before.snapshot.hosts.get(host)?.links ?? [];
   return findRemoved(ends, host).length > 0 || old.some(({ name }) => !links.has(name));
 }
 
-function findMovingServers(ends: Ends, { servers }: Cluster): readonly HostId[] {
+function findMovingServers(ends: NetworkEnds, { servers }: Cluster): readonly HostId[] {
   return servers.map(({ host }) => host).filter((host) => findRemoved(ends, host).length > 0);
 }
 
@@ -65,7 +66,7 @@ function findHiddenServer({ k3s, isServer }: Member): readonly K3sUnread[] {
 }
 
 /** Nodes of a dual-stack cluster that chose their IPv6 address themselves, and lose one: no step restarts them for it. */
-export function findUnstatedIpv6(ends: Ends): readonly string[] {
+export function findUnstatedIpv6(ends: NetworkEnds): readonly string[] {
   const members = membersOf(ends.before);
   const hasIpv6 = ({ k3s }: Member, flag: string): boolean =>
     valuesOfFlag(k3s, flag).some((value) => value.includes(":"));

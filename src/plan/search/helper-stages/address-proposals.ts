@@ -1,9 +1,26 @@
-import { type Address, type Host, type HostId, type LinkName, operation } from "#model/index.js";
-import { formatIPv4, formatPrefix, hostsDownward, type IPv4, type Prefix } from "#model/ip/index.js";
+import {
+  type Address,
+  distinctBy,
+  type Host,
+  type HostId,
+  type LinkName,
+  linkSysctlKey,
+  networkOf,
+  operation,
+} from "#model/index.js";
+import {
+  formatIPv4,
+  formatPrefix,
+  hostsDownward,
+  type IPv4,
+  type Prefix,
+  prefixKey,
+  samePrefix,
+} from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import type { HelperProposal } from "../phases/helper-stage.js";
 import { type Ask, decisionsOf, hostsOf, type Propose } from "./ask.js";
-import { forwards, type Leg, networkOf, routeTo, type Surroundings } from "./surroundings.js";
+import { forwards, type Leg, routeTo, type Surroundings } from "./surroundings.js";
 
 /** Each address of the hosts on the way under the other lengths of its segment as well, one bit wider, and alone (`/32`). */
 export const proposeBothPrefixes: Propose = (ask) =>
@@ -71,18 +88,11 @@ function subnetsOf({ near, endsOf }: Surroundings, leg: Leg): readonly Prefix[] 
     .map(networkOf);
   const isThroughout = (subnet: Prefix): boolean =>
     endsOf(leg.host).every((end) => hasAddressIn(end, leg.link.name, subnet));
-  return [...new Map(all.map((subnet) => [formatPrefix(subnet), subnet])).values()].filter(
-    (subnet) => !isThroughout(subnet),
-  );
+  return distinctBy(all, prefixKey).filter((subnet) => !isThroughout(subnet));
 }
 
 function hasAddressIn(end: Host, link: LinkName, subnet: Prefix): boolean {
-  return end.addresses.some(
-    (address) =>
-      address.link === link &&
-      address.length === subnet.length &&
-      networkOf(address).address === subnet.address,
-  );
+  return end.addresses.some((address) => address.link === link && samePrefix(networkOf(address), subnet));
 }
 
 /** From the top of the subnet, a different one for each host. */
@@ -146,7 +156,7 @@ export const proposeKeptSecondaries: Propose = (ask) =>
         ({ link: { name } }): HelperProposal => ({
           kind: "kept-secondaries",
           host,
-          make: [{ kind: "sysctl", key: `conf.${name.replaceAll(".", "/")}.promote_secondaries`, value: 1 }],
+          make: [{ kind: "sysctl", key: linkSysctlKey(name, "promote_secondaries"), value: 1 }],
           why: `an address of \`${name}\` outlives the one whose network it is in`,
           shape: name,
         }),
@@ -156,11 +166,6 @@ export const proposeKeptSecondaries: Propose = (ask) =>
 /** Two addresses of one network, at one end or at different ones. */
 function hasNeighbours(addresses: readonly Address[]): boolean {
   return addresses.some((address) =>
-    addresses.some(
-      (other) =>
-        other.ip !== address.ip &&
-        other.length === address.length &&
-        networkOf(other).address === networkOf(address).address,
-    ),
+    addresses.some((other) => other.ip !== address.ip && samePrefix(networkOf(other), networkOf(address))),
   );
 }

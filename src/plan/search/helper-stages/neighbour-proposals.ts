@@ -1,4 +1,4 @@
-import { type HostId, isMadeUp } from "#model/index.js";
+import { distinctBy, type HostId, isMadeUp } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { HelperProposal } from "../phases/helper-stage.js";
 import { type Ask, decisionsOf, type Propose } from "./ask.js";
@@ -33,5 +33,5 @@ function targetsOf(ask: Ask): readonly { readonly host: HostId; readonly target:
       .flatMap((end) => routeTo(end, destination)?.gateway ?? destination);
     return [...gateways, destination].map((target) => ({ host, target }));
   });
-  return [...new Map(all.map((each) => [`${each.host} ${each.target}`, each])).values()];
+  return distinctBy(all, ({ host, target }) => `${host} ${target}`);
 }

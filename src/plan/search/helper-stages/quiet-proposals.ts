@@ -1,4 +1,4 @@
-import type { Host, LinkName, Operation } from "#model/index.js";
+import { type Host, type LinkName, linkSysctlKey, type Operation } from "#model/index.js";
 import type { HelperProposal } from "../phases/helper-stage.js";
 import { hostsOf, type Propose } from "./ask.js";
 import { forwards } from "./surroundings.js";
@@ -21,7 +21,7 @@ function silence(
   name: string,
   why: string,
 ): HelperProposal {
-  const make = [`conf.all.${name}`, ...links.map((link) => linkKey(link, name))].map(
+  const make = [`conf.all.${name}`, ...links.map((link) => linkSysctlKey(link, name))].map(
     (key): Operation => ({ kind: "sysctl", key, value: 0 }),
   );
   return { kind: "silent-redirects", host, make, why, shape: name };
@@ -39,7 +39,7 @@ export const proposeLooseFilter: Propose = (ask) =>
       (link): HelperProposal => ({
         kind: "loose-filter",
         host,
-        make: [{ kind: "sysctl", key: linkKey(link, "rp_filter"), value: 2 }],
+        make: [{ kind: "sysctl", key: linkSysctlKey(link, "rp_filter"), value: 2 }],
         why: `\`${link}\` takes packets whose way back leaves by another link`,
         shape: link,
       }),
@@ -51,8 +51,4 @@ function linksOf(ends: readonly Host[]): readonly LinkName[] {
     links.flatMap(({ name, type }) => (type.kind === "loopback" ? [] : [name])),
   );
   return [...new Set(names)];
-}
-
-function linkKey(link: LinkName, name: string): string {
-  return `conf.${link.replaceAll(".", "/")}.${name}`;
 }

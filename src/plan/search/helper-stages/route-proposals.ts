@@ -1,4 +1,4 @@
-import { type Host, type LinkName, MAIN_TABLE, operation } from "#model/index.js";
+import { distinctBy, type Host, type LinkName, MAIN_TABLE, networkOf, operation } from "#model/index.js";
 import {
   addressCount,
   contains,
@@ -9,10 +9,12 @@ import {
   offsetIp,
   type Prefix,
   prefix,
+  prefixKey,
+  samePrefix,
 } from "#model/ip/index.js";
 import type { HelperProposal } from "../phases/helper-stage.js";
 import { type Ask, type Decision, decisionsOf, type Propose } from "./ask.js";
-import { forwards, type Leg, networkOf, routeTo } from "./surroundings.js";
+import { forwards, type Leg, routeTo } from "./surroundings.js";
 
 /** A next hop with the words that say why it is one. */
 interface Way {
@@ -29,7 +31,7 @@ export const proposeRoutes: Propose = (ask) =>
   decisionsOf(ask).flatMap((decision) => {
     const ends = ask.around.endsOf(decision.host);
     return networksOf(ask, decision, ends).flatMap((network) =>
-      waysOf(ask, decision, ends).flatMap((way) => buildRoutes({ decision, ends, network, way })),
+      waysOf(ask, decision, ends).flatMap((way) => buildRoutes(decision, ends, network, way)),
     );
   });
 
@@ -38,20 +40,15 @@ export const proposeRoutes: Propose = (ask) =>
  * all that the same routes serve: there it is those routes' own network.
  */
 function networksOf({ around }: Ask, { destination }: Decision, ends: readonly Host[]): readonly Prefix[] {
-  const routes = ends.flatMap((end) => routeTo(end, destination) ?? []);
-  const longest = Math.max(0, ...routes.map((route) => route.destination.length));
+  const routed = ends.flatMap((end) => routeTo(end, destination)?.destination ?? []);
+  const longest = Math.max(0, ...routed.map(({ length }) => length));
   const owners = around.ownersOf(destination);
-  if (owners.length === 0) return distinctPrefixes(routes.map((route) => route.destination));
-  const owned = owners
+  if (owners.length === 0) return distinctBy(routed, prefixKey);
+  const narrow = owners
     .flatMap((owner) => around.legsOf(owner))
     .flatMap((leg) => leg.addresses.filter(({ ip }) => ip === destination).map(networkOf))
-    .filter(({ length }) => length >= longest && length < 32);
-  const narrow = owned.flatMap((network) => (network.length > longest ? [network] : []));
-  return distinctPrefixes([...narrow, hostPrefix(destination)]);
-}
-
-function distinctPrefixes(prefixes: readonly Prefix[]): readonly Prefix[] {
-  return [...new Map(prefixes.map((each) => [formatPrefix(each), each])).values()];
+    .filter(({ length }) => length > longest && length < 32);
+  return distinctBy([...narrow, hostPrefix(destination)], prefixKey);
 }
 
 function waysOf(ask: Ask, decision: Decision, ends: readonly Host[]): readonly Way[] {
@@ -92,15 +89,13 @@ function gatewaysOf({ link }: Leg, { host, addresses }: Leg): readonly Way[] {
   }));
 }
 
-interface Building {
-  readonly decision: Decision;
-  readonly ends: readonly Host[];
-  readonly network: Prefix;
-  readonly way: Way;
-}
-
 /** Two halves where a route of this very prefix is there. */
-function buildRoutes({ decision, ends, network, way }: Building): readonly HelperProposal[] {
+function buildRoutes(
+  decision: Decision,
+  ends: readonly Host[],
+  network: Prefix,
+  way: Way,
+): readonly HelperProposal[] {
   const parts = isTaken(ends, network) ? halve(network) : [network];
   if (parts.length === 0 || parts.some((part) => isTaken(ends, part))) return [];
   const { link, gateway, label } = way;
@@ -136,10 +131,7 @@ function isTaken(ends: readonly Host[], network: Prefix): boolean {
   return ends.some((end) =>
     end.routes.some(
       ({ table, metric, destination }) =>
-        table === MAIN_TABLE &&
-        metric === 0 &&
-        destination.length === network.length &&
-        destination.address === network.address,
+        table === MAIN_TABLE && metric === 0 && samePrefix(destination, network),
     ),
   );
 }

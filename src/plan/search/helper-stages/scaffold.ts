@@ -1,5 +1,5 @@
 import { findDifference, findWay, holdsTarget } from "#model/difference/index.js";
-import { applyOperation, cached, type Host, type HostId, type Operation } from "#model/index.js";
+import { applyAll, cached, type Host, type HostId, type Operation } from "#model/index.js";
 import type { HelperProposal, PlacedHelper } from "../phases/helper-stage.js";
 import type { HostChange } from "../phases/plan.js";
 
@@ -51,19 +51,6 @@ export function scaffold({ host, before, after, helpers, order }: Scaffold): Hos
       ? {}
       : { helpers: place(host, { helpers, unmakes, ownEnd: make.length + own.operations.length }) }),
   };
-}
-
-/** The states after each operation, or null where the kernel refuses one. */
-function applyAll(start: Host, operations: readonly Operation[]): readonly Host[] | null {
-  const stages: Host[] = [];
-  let state = start;
-  for (const operation of operations) {
-    const result = applyOperation(state, operation);
-    if (!result.ok) return null;
-    state = result.value;
-    stages.push(state);
-  }
-  return stages;
 }
 
 /** The target without helpers, with the first, with the first two, and so on; null where one of them is refused or does nothing. */

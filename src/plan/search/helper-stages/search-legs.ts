@@ -20,8 +20,7 @@ export function searchLegs<P, W extends PhaseWitness>(problem: LegsProblem<P, W>
     changes: isOneLeg ? changes : held,
     atEnd: isOneLeg ? problem.atEnd : null,
   });
-  if (going.search.kind !== "proved") return going.search;
-  if (isOneLeg) return { ...going.search, changes: going.changes };
+  if (going.search.kind !== "proved" || isOneLeg) return going.search;
   const back = changes
     .map((change) => slice(change, heldUntil(change), change.operations.length))
     .filter(({ operations }) => operations.length > 0);

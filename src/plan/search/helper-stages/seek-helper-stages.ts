@@ -1,4 +1,4 @@
-import { addTo, type HostId, type Snapshot } from "#model/index.js";
+import { cached, groupBy, type HostId, type Snapshot } from "#model/index.js";
 import type { HelperKind } from "../phases/helper-stage.js";
 import type { HostChange, Search } from "../phases/plan.js";
 import { changesBuilder, type Draft, draftName, PLAIN_DRAFT } from "./draft.js";
@@ -23,8 +23,6 @@ export interface SeekProblem<P, W extends WalkedWitness> {
 export interface Sought<P, W extends WalkedWitness> {
   /** A proved search, or null. */
   readonly search: Extract<Search<P, W>, { readonly kind: "proved" }> | null;
-  /** The stages that were proved. */
-  readonly changes: readonly HostChange[];
   readonly effort: HelperEffort;
 }
 
@@ -50,7 +48,7 @@ const MAX_SINGLES = 16;
  * contradict each other are asked what would mend one of them; every answer is judged as a whole, and its own witnesses are asked in turn.
  */
 export function seekHelpers<P, W extends WalkedWitness>(problem: SeekProblem<P, W>): Sought<P, W> {
-  const { helpers, before } = problem;
+  const { helpers } = problem;
   const seeker = startSeeking(problem);
   const passes: readonly (readonly HelperKind[] | null)[] =
     helpers.kinds.length === 0 ? [null] : [null, helpers.kinds];
@@ -58,31 +56,32 @@ export function seekHelpers<P, W extends WalkedWitness>(problem: SeekProblem<P, 
     const found = seek(seeker, { ...seeker.mending, kinds });
     if (found !== null) return conclude(seeker, found);
   }
-  return { search: null, changes: problem.changes, effort: effortOf(seeker) };
+  return { search: null, effort: effortOf(seeker) };
+}
 
-  function startSeeking(of: SeekProblem<P, W>): Seeker<P, W> {
-    const share = Math.min(1, SMALL_FLEET / before.hosts.size);
-    const walks = Math.max(MIN_WALKS, Math.floor(MAX_WALKS * share));
-    const alike = alikeBy(before, helpers.classOf);
-    const build = changesBuilder(before, helpers.after, of.changes);
-    return {
-      problem: of,
-      budget: { sets: Math.max(MIN_SETS, Math.floor(MAX_SETS * share)), walks },
-      known: new Set([draftName(PLAIN_DRAFT)]),
-      counts: { sets: 0, proposals: 0, isCut: false },
-      mending: {
-        build: (draft) => {
-          const built = build(draft);
-          return built && of.arrange(built);
-        },
-        askFlow: helpers.askFlow,
-        segments: before.segments,
-        around: survey(before, helpers.after, alike),
-        alike,
-        budget: { left: walks },
+function startSeeking<P, W extends WalkedWitness>(problem: SeekProblem<P, W>): Seeker<P, W> {
+  const { before, changes, helpers, arrange } = problem;
+  const share = Math.min(1, SMALL_FLEET / before.hosts.size);
+  const walks = Math.max(MIN_WALKS, Math.floor(MAX_WALKS * share));
+  const alike = alikeBy(before, helpers.classOf);
+  const build = changesBuilder(before, helpers.after, changes);
+  return {
+    problem,
+    budget: { sets: Math.max(MIN_SETS, Math.floor(MAX_SETS * share)), walks },
+    known: new Set([draftName(PLAIN_DRAFT)]),
+    counts: { sets: 0, proposals: 0, isCut: false },
+    mending: {
+      build: (draft) => {
+        const built = build(draft);
+        return built && arrange(built);
       },
-    };
-  }
+      askFlow: helpers.askFlow,
+      segments: before.segments,
+      around: survey(before, helpers.after, alike),
+      alike,
+      budget: { left: walks },
+    },
+  };
 }
 
 interface Seeker<P, W extends WalkedWitness> {
@@ -104,7 +103,7 @@ interface Node<W> {
 
 interface Found<P, W extends WalkedWitness> {
   readonly draft: Draft;
-  readonly judged: Judged<P, W>;
+  readonly search: NonNullable<Sought<P, W>["search"]>;
 }
 
 interface Judged<P, W extends WalkedWitness> {
@@ -137,7 +136,7 @@ function expand<P, W extends WalkedWitness>(
     const judged = judgeDraft(seeker, draft);
     if (judged === null) continue;
     const { search, changes } = judged;
-    if (search.kind === "proved") return { draft, judged };
+    if (search.kind === "proved") return { draft, search };
     if (search.kind === "impossible") nodes.push({ draft, changes, core: search.core, depth: 0 });
     else if (search.kind === "gave-up") seeker.counts.isCut = true;
   }
@@ -150,10 +149,7 @@ function rankMends<W extends WalkedWitness>(mending: Mending, node: Node<W>): re
   const mends = new Map<string, { readonly draft: Draft; times: number }>();
   for (const witness of node.core.slice(0, MAX_ASKED)) {
     for (const draft of mend(mending, { ...node, witness }, node.depth + 1)) {
-      const name = draftName(draft);
-      const known = mends.get(name);
-      if (known === undefined) mends.set(name, { draft, times: 1 });
-      else known.times += 1;
+      cached(mends, draftName(draft), () => ({ draft, times: 0 })).times += 1;
     }
   }
   return [...mends.values()].sort((a, b) => b.times - a.times).map(({ draft }) => draft);
@@ -178,18 +174,16 @@ function judgeDraft<P, W extends WalkedWitness>(seeker: Seeker<P, W>, draft: Dra
 }
 
 /** Leaves out what the proof does not need: first with all alike hosts, then, where they are few, one by one. */
-function conclude<P, W extends WalkedWitness>(
-  seeker: Seeker<P, W>,
-  { draft, judged }: Found<P, W>,
-): Sought<P, W> {
-  let [least, best] = [draft, judged];
+function conclude<P, W extends WalkedWitness>(seeker: Seeker<P, W>, found: Found<P, W>): Sought<P, W> {
+  const { draft } = found;
+  let [least, best] = [draft, found.search];
   const leaveOut = (smaller: Draft): void => {
     if (draftName(smaller) === draftName(least)) return;
     const changes = seeker.mending.build(smaller);
     if (changes === null) return;
     const { search, helpers } = seeker.problem;
     const again = search(changes, helpers.judge(changes));
-    if (again.kind === "proved") [least, best] = [smaller, { changes, search: again }];
+    if (again.kind === "proved") [least, best] = [smaller, again];
   };
   for (const host of draft.orders.keys())
     leaveOut({ ...least, orders: new Map([...least.orders].filter(([other]) => other !== host)) });
@@ -207,8 +201,7 @@ function conclude<P, W extends WalkedWitness>(
         helpers: least.helpers.filter((other) => proposalName(other) !== proposalName(helper)),
       });
   }
-  const { changes, search } = best;
-  return { search: search.kind === "proved" ? search : null, changes, effort: effortOf(seeker) };
+  return { search: best, effort: effortOf(seeker) };
 }
 
 function effortOf<P, W extends WalkedWitness>({
@@ -226,9 +219,6 @@ function effortOf<P, W extends WalkedWitness>({
 }
 
 function alikeBy(before: Snapshot, classOf: (host: HostId) => string): (host: HostId) => readonly HostId[] {
-  const groups = new Map<string, HostId[]>();
-  for (const host of before.hosts.keys()) {
-    addTo(groups, classOf(host), host);
-  }
+  const groups = groupBy(before.hosts.keys(), classOf);
   return (host) => groups.get(classOf(host)) ?? [host];
 }

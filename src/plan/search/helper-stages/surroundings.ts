@@ -10,7 +10,7 @@ import {
   type Segment,
   type Snapshot,
 } from "#model/index.js";
-import { contains, type IPv4, isLoopbackIPv4, type Prefix, prefix } from "#model/ip/index.js";
+import { contains, type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
 import { wiringPartOf } from "../wiring/wiring-hosts.js";
 
 /** The fleet at both ends of the change, as far as proposals need it. They may be wrong about it: the proof is not. */
@@ -132,11 +132,6 @@ function collectLegs(ends: readonly Host[], domainOf: DomainOf): readonly Leg[] 
     }
   }
   return [...legs.values()];
-}
-
-/** The network of an address. */
-export function networkOf(address: Address): Prefix {
-  return prefix(address.peer ?? address.ip, address.length);
 }
 
 /** The route of the table main that a host takes for a destination, policy rules left out of account; null where there is none. */

@@ -85,8 +85,8 @@ export type Search<P, W extends PhaseWitness> =
   | {
       readonly kind: "proved";
       readonly phases: readonly ProvedPhase<P>[];
-      /** The changes that they are phases of, where flushes were added to those that were asked about. */
-      readonly changes?: readonly HostChange[];
+      /** The changes that they are phases of: with flushes, helper stages and other orders if these were needed. */
+      readonly changes: readonly HostChange[];
       readonly attempts: number;
     }
   /** No order of these operations avoids the witnesses. */

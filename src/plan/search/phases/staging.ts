@@ -1,4 +1,4 @@
-import type { Host, HostId, StagedWay } from "#model/index.js";
+import { addTo, type Host, type HostId, type Segment, type StagedWay } from "#model/index.js";
 import type { HostRange } from "./constraints.js";
 import type { DemandOf, HostChange, Phase, PhaseQuestion } from "./plan.js";
 
@@ -9,6 +9,13 @@ export interface Staging {
   readonly changes: readonly HostChange[];
   /** What was done before the first phase: caches may remember it. */
   readonly lead?: Lead;
+}
+
+/** A change with its wiring and its demands: all that the proof is asked about, except the phases. */
+export interface StagedChange extends Staging {
+  readonly segments: readonly Segment[];
+  /** What must hold in a phase, given the hosts that move in it. */
+  readonly demands: (moving: ReadonlySet<HostId>) => DemandOf;
 }
 
 /** Phases that are over, with what they were phases of. */
@@ -48,19 +55,20 @@ export function allowedStages(
   });
 }
 
-/** The question of the end: every host is where its last step leaves it. */
-export function askEnd(
-  staging: Staging & Pick<PhaseQuestion, "segments">,
-  phases: readonly Phase[],
-  demandOf: DemandOf,
-): PhaseQuestion {
-  return {
-    hosts: allowedStages(staging, phases, phases.length),
-    segments: staging.segments,
-    demandOf,
-    moving: new Set(),
-    whole: wholeStages(staging),
+/** Gives the question of a phase by its index. */
+export function askPhases(change: StagedChange, phases: readonly Phase[]): (index: number) => PhaseQuestion {
+  const { segments, demands } = change;
+  const whole = wholeStages(change);
+  return (index) => {
+    const moving = new Set(phases[index]?.steps.map(({ host }) => host));
+    const hosts = allowedStages(change, phases, index);
+    return { hosts, segments, demandOf: demands(moving), moving, whole };
   };
+}
+
+/** The question of the end: every host is where its last step leaves it. */
+export function askEnd(change: StagedChange, phases: readonly Phase[], demandOf: DemandOf): PhaseQuestion {
+  return askPhases({ ...change, demands: () => demandOf }, phases)(phases.length);
 }
 
 /** The numbers of those stages for each host that changes. */
@@ -116,8 +124,7 @@ function findWays(staging: Staging, phases: readonly Phase[]): WayOf {
 function indexStarts(phases: readonly Phase[]): (host: HostId, offset: number) => readonly number[] {
   const steps = new Map<HostId, (readonly [phase: number, toStage: number])[]>();
   phases.forEach((phase, index) => {
-    for (const { host, toStage } of phase.steps)
-      steps.set(host, [...(steps.get(host) ?? []), [index, toStage]]);
+    for (const { host, toStage } of phase.steps) addTo(steps, host, [index, toStage]);
   });
   return (host, offset) => {
     const starts = new Array<number>(phases.length + 1).fill(offset);

@@ -1,4 +1,5 @@
-import { applyOperation, type Host, type HostId, type Operation, type Recollection } from "#model/index.js";
+import { type Host, type HostId, type Operation, type Recollection, tryOperation } from "#model/index.js";
+import type { OperationRange } from "../phases/helper-stage.js";
 import type { HostChange } from "../phases/plan.js";
 
 /** A flush of one cache, behind so many operations of its host. */
@@ -51,17 +52,14 @@ function insertAll(change: HostChange, flushes: readonly Flush[]): HostChange {
 }
 
 function insert(change: HostChange, at: number, flush: Operation): HostChange {
-  const shift = (place: number): number => (place > at ? place + 1 : place);
+  const shift = ({ from, to }: OperationRange): OperationRange => ({
+    from: from >= at ? from + 1 : from,
+    to: to > at ? to + 1 : to,
+  });
   const helpers = (change.helpers ?? []).map((helper) => ({
     ...helper,
-    made: {
-      from: at <= helper.made.from ? helper.made.from + 1 : helper.made.from,
-      to: shift(helper.made.to),
-    },
-    unmade: {
-      from: at <= helper.unmade.from ? helper.unmade.from + 1 : helper.unmade.from,
-      to: shift(helper.unmade.to),
-    },
+    made: shift(helper.made),
+    unmade: shift(helper.unmade),
   }));
   return {
     host: change.host,
@@ -86,15 +84,10 @@ function insert(change: HostChange, at: number, flush: Operation): HostChange {
 function replay({ operations, stages }: HostChange, at: number, flush: Operation): readonly Host[] {
   const start = stages[at];
   if (start === undefined) return [];
-  const flushed = applied(start, flush);
+  const flushed = tryOperation(start, flush);
   if (flushed.neighbours === start.neighbours && flushed.fdb === start.fdb) return stages.slice(at);
   const rest = [flushed];
-  for (const operation of operations.slice(at)) rest.push(applied(rest.at(-1) ?? flushed, operation));
+  // What the kernel took once it takes again: a flush is no ground for anything.
+  for (const operation of operations.slice(at)) rest.push(tryOperation(rest.at(-1) ?? flushed, operation));
   return rest;
-}
-
-/** What the kernel took once it takes again: a flush is no ground for anything. */
-function applied(host: Host, operation: Operation): Host {
-  const result = applyOperation(host, operation);
-  return result.ok ? result.value : host;
 }

@@ -1,14 +1,12 @@
-import type { HostId, Segment } from "#model/index.js";
 import { type Precedence, solve, waysToAvoid } from "../phases/constraints.js";
-import type { DemandOf, Foresee } from "../phases/plan.js";
-import { type Staging, wholeStages } from "../phases/staging.js";
+import type { Foresee } from "../phases/plan.js";
+import { type StagedChange, wholeStages } from "../phases/staging.js";
 
 type Clauses = readonly (readonly Precedence[])[];
 
 /** A change, and who may say what stands in its way before anything is proved. */
-interface Outlook extends Staging {
-  readonly segments: readonly Segment[];
-  readonly demands: (moving: ReadonlySet<HostId>) => DemandOf;
+export interface Outlook extends StagedChange {
+  /** Missing: the search learns from witnesses alone. */
   readonly foresee?: Foresee | undefined;
 }
 

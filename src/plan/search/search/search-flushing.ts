@@ -31,15 +31,13 @@ const MAX_PRUNED = 12;
 export function searchFlushing<P, W extends PhaseWitness>(problem: FlushingProblem<P, W>): Flushing<P, W> {
   const plain = search(problem, []);
   let found = plain;
-  let flushes: readonly Flush[] = [];
   for (let round = 0; problem.mayFlush && found.search.kind === "impossible"; round += 1) {
-    const asked = askedBy(problem, found, flushes);
+    const asked = askedBy(problem, found);
     if (asked.length === 0) return plain;
     if (round === MAX_ROUNDS) return { ...plain, search: admitCut(plain.search) };
-    flushes = [...flushes, ...asked];
-    found = search(problem, flushes);
+    found = search(problem, [...found.flushes, ...asked]);
   }
-  return found.search.kind === "proved" ? leaveOut(problem, found, flushes) : found;
+  return found.search.kind === "proved" ? leaveOut(problem, found) : found;
 }
 
 function search<P, W extends PhaseWitness>(
@@ -53,8 +51,7 @@ function search<P, W extends PhaseWitness>(
 /** For each memory of the contradiction the next flush of its host, and of those alike, that is not there yet. */
 function askedBy<P, W extends PhaseWitness>(
   problem: FlushingProblem<P, W>,
-  { search, changes }: Flushing<P, W>,
-  flushes: readonly Flush[],
+  { search, changes, flushes }: Flushing<P, W>,
 ): readonly Flush[] {
   if (search.kind !== "impossible") return [];
   const known = new Set(flushes.map(flushName));
@@ -94,14 +91,13 @@ function placesFor<P, W extends PhaseWitness>(
 function leaveOut<P, W extends PhaseWitness>(
   problem: FlushingProblem<P, W>,
   found: Flushing<P, W>,
-  flushes: readonly Flush[],
 ): Flushing<P, W> {
-  if (flushes.length > MAX_PRUNED) return found;
-  let [best, needed] = [found, flushes];
-  for (const flush of flushes) {
-    const fewer = needed.filter((other) => other !== flush);
-    const without = fewer.length === needed.length ? best : search(problem, fewer);
-    if (without.search.kind === "proved") [best, needed] = [without, fewer];
+  if (found.flushes.length > MAX_PRUNED) return found;
+  let best = found;
+  for (const flush of found.flushes) {
+    const fewer = best.flushes.filter((other) => other !== flush);
+    const without = search(problem, fewer);
+    if (without.search.kind === "proved") best = without;
   }
   return best;
 }

@@ -1,32 +1,18 @@
-import type { HostId, Segment } from "#model/index.js";
+import type { HostId } from "#model/index.js";
 import { type HostRange, type Layering, type Mover, type Precedence, solve } from "../phases/constraints.js";
-import type {
-  DemandOf,
-  Foresee,
-  Phase,
-  PhaseWitness,
-  Prove,
-  ProvedPhase,
-  Search,
-  Step,
-} from "../phases/plan.js";
-import { allowedRanges, allowedStages, askEnd, type Staging, wholeStages } from "../phases/staging.js";
+import type { DemandOf, Phase, PhaseWitness, Prove, ProvedPhase, Search, Step } from "../phases/plan.js";
+import { allowedRanges, askEnd, askPhases } from "../phases/staging.js";
 import { findContradiction, type Lesson } from "./contradiction.js";
-import { buildProposer, foreseeClauses } from "./foresight.js";
+import { buildProposer, foreseeClauses, type Outlook } from "./foresight.js";
 import { learn } from "./learn.js";
 
 /** One change to find phases for. */
-export interface SearchProblem<P, W extends PhaseWitness> extends Staging {
-  readonly segments: readonly Segment[];
-  /** What must hold in a phase, given the hosts that move in it. */
-  readonly demands: (moving: ReadonlySet<HostId>) => DemandOf;
+export interface SearchProblem<P, W extends PhaseWitness> extends Outlook {
   /** Clauses that hold whatever the proof says (one host at a time, for instance). */
   readonly given: readonly (readonly Precedence[])[];
   /** Phases that these clauses need at least. */
   readonly minPhases: number;
   readonly prove: Prove<P, W>;
-  /** Missing: the search learns from witnesses alone. */
-  readonly foresee?: Foresee | undefined;
   /** What must hold when all phases are over, whatever caches remember; null where more is to come. */
   readonly atEnd: DemandOf | null;
 }
@@ -60,20 +46,21 @@ function searchAround<P, W extends PhaseWitness>(problem: SearchProblem<P, W>, u
   const clauses: (readonly Precedence[])[] = [...problem.given];
   const lessons: Lesson<W, readonly Precedence[]>[] = [];
   const witnesses: W[] = [];
-  const propose = buildProposer(
-    { movers, minPhases, maxPhases, maxSteps: MAX_STEPS },
-    foreseeClauses(problem),
-  );
+  const limits = { movers, minPhases, maxPhases, maxSteps: MAX_STEPS };
+  const propose = buildProposer(limits, foreseeClauses(problem));
+  const quickly = { ...limits, minPhases: maxPhases, maxSteps: MAX_CORE_STEPS };
+  const canOrder = (some: readonly (readonly Precedence[])[]): boolean =>
+    solve({ ...quickly, clauses: [...problem.given, ...some] }) !== "impossible";
   for (let attempts = 1; attempts <= MAX_ATTEMPTS; attempts += 1) {
     const layering = propose(clauses);
     if (layering === "impossible") {
-      const core = sortBySize(findContradiction(lessons, (some) => canOrder(problem, movers, some)));
+      const core = sortBySize(findContradiction(lessons, canOrder));
       const rest = sortBySize(witnesses.filter((witness) => !core.includes(witness)));
       return { kind: "impossible", core, witnesses: [...core, ...rest], attempts };
     }
     if (layering === "gave-up") return giveUp("the constraints were too many to solve", witnesses, attempts);
     const judged = provePhases(problem, phasesOf(movers, layering));
-    if (judged.kind === "proved") return { ...judged, attempts };
+    if (judged.kind === "proved") return { ...judged, changes: problem.changes, attempts };
     if (judged.kind === "gave-up") return giveUp(judged.why, witnesses, attempts);
     if (isMostlyUnknown(judged, unknowns)) return giveUp("too much of it is unknown", witnesses, attempts);
     witnesses.push(judged.witness);
@@ -94,19 +81,6 @@ function isMostlyUnknown<W>(
 
 /** Much less than the search itself may take: what cannot be told in that counts as yes. */
 const MAX_CORE_STEPS = 2_000;
-
-function canOrder<P, W extends PhaseWitness>(
-  { given, minPhases }: SearchProblem<P, W>,
-  movers: readonly Mover[],
-  clauses: readonly (readonly Precedence[])[],
-): boolean {
-  const maxPhases = Math.max(minPhases, countOperations(movers));
-  const all = [...given, ...clauses];
-  return (
-    solve({ movers, clauses: all, minPhases: maxPhases, maxPhases, maxSteps: MAX_CORE_STEPS }) !==
-    "impossible"
-  );
-}
 
 /** One operation in each phase: more phases than that are never needed. */
 function countOperations(movers: readonly Mover[]): number {
@@ -135,16 +109,9 @@ function provePhases<P, W extends PhaseWitness>(
   phases: readonly Phase[],
 ): Judged<P, W> {
   const proved: ProvedPhase<P>[] = [];
-  const whole = wholeStages(problem);
+  const ask = askPhases(problem, phases);
   for (const [index, phase] of phases.entries()) {
-    const moving = new Set(phase.steps.map((step) => step.host));
-    const answer = problem.prove({
-      hosts: allowedStages(problem, phases, index),
-      segments: problem.segments,
-      demandOf: problem.demands(moving),
-      moving,
-      whole,
-    });
+    const answer = problem.prove(ask(index));
     if (answer.kind === "gave-up") return answer;
     if (answer.kind !== "proved") return { ...answer, ranges: allowedRanges(problem, phases, index) };
     proved.push({ ...phase, proof: answer.proof });

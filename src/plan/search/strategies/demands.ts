@@ -1,15 +1,18 @@
 import {
   type Cluster,
   type Demand,
+  distinctBy,
   type Exits,
   type Flow,
   type Host,
   type HostId,
   networkOf,
   ownerOfLink,
+  type Snapshot,
 } from "#model/index.js";
-import { contains, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
-import type { DemandOf, Strategy } from "../phases/plan.js";
+import { contains, type IPv4, type Prefix, prefixKey } from "#model/ip/index.js";
+import type { DemandOf, HostChange, Strategy } from "../phases/plan.js";
+import type { StagedChange } from "../phases/staging.js";
 import { wiringPartOf } from "../wiring/wiring-hosts.js";
 
 /** The fate of a flow at both ends of the change. */
@@ -37,6 +40,23 @@ export interface Members {
   readonly podNetworks: readonly Prefix[];
   /** Whoever works from here needs a way to each host at all times: stopped services are no excuse. */
   readonly operator: HostId | null;
+}
+
+/** A change, and the strategy by which it is carried out. */
+interface ChangeByStrategy {
+  readonly before: Snapshot;
+  readonly changes: readonly HostChange[];
+  readonly clusters: readonly Cluster[];
+  readonly operator?: HostId | null;
+  readonly strategy: Strategy;
+}
+
+/** Joins a change with what its strategy demands of the flows. */
+export function stageChange(change: ChangeByStrategy, rate: RateFlow): StagedChange {
+  const { before, changes, clusters, operator, strategy } = change;
+  const hosts = [...before.hosts.values()];
+  const members = collectMembers(clusters, [...hosts, ...changes.flatMap(({ stages }) => stages)], operator);
+  return { hosts, segments: before.segments, changes, demands: buildDemands(rate, strategy, members) };
 }
 
 /**
@@ -149,17 +169,14 @@ export function collectMembers(
 
 /** Those that the clusters state, and those that the hosts have for their pods beside them. */
 function findPodNetworks(hosts: readonly Host[]): readonly Prefix[] {
-  const distinct = (networks: readonly Prefix[]): readonly Prefix[] => [
-    ...new Map(networks.map((network) => [formatPrefix(network), network])).values(),
-  ];
-  const stated = distinct([...new Set(hosts.flatMap(({ owners }) => owners?.podNetworks ?? []))]);
+  const stated = distinctBy(new Set(hosts.flatMap(({ owners }) => owners?.podNetworks ?? [])), prefixKey);
   const others = hosts.flatMap(({ addresses, links }) =>
     addresses
       .filter(({ link }) => links.some((each) => each.name === link && ownerOfLink(each) === "pod network"))
       .filter(({ ip }) => !stated.some((network) => contains(network, ip)))
       .map(networkOf),
   );
-  return [...stated, ...distinct(others)];
+  return [...stated, ...distinctBy(others, prefixKey)];
 }
 
 /** The host that moves: where its switch port is put elsewhere it moves as well. */

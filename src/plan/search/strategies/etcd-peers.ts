@@ -175,19 +175,15 @@ export function withPeers<P, W extends PhaseWitness & { readonly flow: Flow }>(
   return (question) => {
     const dialled = indexPeers(question);
     if (dialled.size === 0) return prove(question);
+    // Under `rolling-stop` the member that moves stands still, and nobody dials it.
+    const runs = (host: HostId): boolean => strategy !== "rolling-stop" || !question.moving.has(host);
     const isPeered = ({ from, to }: Flow): boolean => {
       const member = dialled.get(to);
-      return member !== undefined && areTogether(clusters, from, member);
+      return member !== undefined && areTogether(clusters, from, member) && runs(from) && runs(member);
     };
     const demandOf: typeof question.demandOf = (flow) => {
       const demand = question.demandOf(flow);
-      if (
-        demand !== "free" ||
-        flow.follows !== undefined ||
-        !isPeered(flow) ||
-        isExcused(flow, dialled, { strategy, question })
-      )
-        return demand;
+      if (demand !== "free" || flow.follows !== undefined || !isPeered(flow)) return demand;
       return hasWorked(rate(flow)) ? "delivered" : demand;
     };
     return tieToPeer(prove({ ...question, demandOf }), question, dialled);
@@ -213,17 +209,6 @@ function indexPeers({ hosts, whole }: PhaseQuestion): ReadonlyMap<IPv4, HostId> 
 function areTogether(clusters: readonly Cluster[], one: HostId, other: HostId): boolean {
   const has = ({ servers }: Cluster, id: HostId): boolean => servers.some(({ host }) => host === id);
   return one !== other && clusters.some((cluster) => has(cluster, one) && has(cluster, other));
-}
-
-/** Under `rolling-stop` the member that moves stands still, and nobody dials it. */
-function isExcused(
-  { from, to }: Flow,
-  dialled: ReadonlyMap<IPv4, HostId>,
-  { strategy, question }: { readonly strategy: Strategy; readonly question: PhaseQuestion },
-): boolean {
-  const member = dialled.get(to);
-  const isStopped = (host: HostId): boolean => strategy === "rolling-stop" && question.moving.has(host);
-  return isStopped(from) || (member !== undefined && isStopped(member));
 }
 
 /**

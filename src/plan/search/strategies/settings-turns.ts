@@ -9,6 +9,7 @@ import {
 } from "#model/index.js";
 import type { HostStage, Precedence } from "../phases/constraints.js";
 import type { HostChange, Strategy } from "../phases/plan.js";
+import { allBefore } from "./renumbering-turns.js";
 import { agentsAtOnce } from "./turn-order.js";
 
 /** What all members of a cluster do, one pass after the other. */
@@ -43,9 +44,7 @@ export function orderSettings(cluster: Cluster, changes: readonly HostChange[]):
     const size = pass.name === "agent" ? agentsAtOnce(cluster) : 1;
     return stages.flatMap((_, index) => (index % size === 0 ? [stages.slice(index, index + size)] : []));
   });
-  return turns.flatMap((turn, index) =>
-    turn.flatMap((first) => (turns[index + 1] ?? []).map((second) => ({ first, second }))),
-  );
+  return turns.flatMap((turn, index) => allBefore(turn, turns[index + 1] ?? []));
 }
 
 /** Where phases have a step of one pass before all of an earlier one is done, as a sentence; else null. */

@@ -1,5 +1,5 @@
 import { holdsTarget } from "#model/difference/index.js";
-import { applyOperation, cached, isRestart, type Operation } from "#model/index.js";
+import { applyAll, cached, isRestart, type Operation } from "#model/index.js";
 import type { HostChange } from "../phases/plan.js";
 
 const ARRANGED = new WeakMap<HostChange, HostChange>();
@@ -45,12 +45,9 @@ function rankOf(operation: Operation): number {
 function carryOut(change: HostChange, operations: readonly Operation[]): HostChange | null {
   const [first, end] = [change.stages[0], change.stages.at(-1)];
   if (first === undefined || end === undefined) return null;
-  const stages = [first];
-  for (const operation of operations) {
-    const next = applyOperation(stages.at(-1) ?? first, operation);
-    if (!next.ok) return null;
-    stages.push(next.value);
-  }
+  const later = applyAll(first, operations);
+  if (later === null) return null;
+  const stages = [first, ...later];
   const last = stages.at(-1) ?? first;
   const order = ({ addresses }: typeof last): string =>
     addresses.map(({ link, ip }) => `${link} ${ip}`).join();

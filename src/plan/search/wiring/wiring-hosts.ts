@@ -7,19 +7,19 @@ import {
   type LinkName,
   type LinkType,
   linkName,
-  type Port,
+  operation,
   type Segment,
   type SegmentId,
   segmentId,
 } from "#model/index.js";
 import { type Mac, mac } from "#model/ip/index.js";
-import type { Cable, MatchedPort } from "./wiring-match.js";
+import type { Cable, MatchedPort, Plug } from "./wiring-match.js";
 
 /** A part of the wiring as a host of bridges, at both ends of the change, with the ports that join it to segments. */
 export interface WiringHost {
   readonly before: Host;
   readonly after: Host;
-  readonly plugs: readonly (Port & { readonly segment: SegmentId })[];
+  readonly plugs: readonly Plug[];
   /** The segment between a switch port and the link that is plugged into it. */
   readonly own: readonly Segment[];
 }
@@ -104,29 +104,9 @@ const ETHERNET: LinkType = { kind: "ethernet" };
 /** Carries whatever the links of hosts carry. */
 const MTU = 65_535;
 
-interface Settings {
-  readonly mac?: Mac;
-  readonly master?: LinkName | null;
-  readonly isUp?: boolean;
-}
-
 /** Only bridges have an Ethernet address, which nobody asks for: a switch takes no frame for itself. */
-function buildLink(
-  name: string,
-  type: LinkType,
-  { mac = undefined, master = null, isUp = true }: Settings,
-): Link {
-  return {
-    name: linkName(name),
-    type,
-    mac: mac ?? null,
-    mtu: MTU,
-    isUp,
-    hasCarrier: isUp,
-    master,
-    isNoArp: false,
-    source: null,
-  };
+function buildLink(name: string, type: LinkType, { isUp = true, ...given }: Partial<Link>): Link {
+  return operation.link({ name: linkName(name), type, mtu: MTU, isUp, hasCarrier: isUp, ...given });
 }
 
 function buildHost(id: HostId, links: readonly Link[]): Host {

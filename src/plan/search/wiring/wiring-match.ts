@@ -96,7 +96,7 @@ function matchGroup({ before, after }: Group): MatchedWiring {
 }
 
 /** A port with the segment that it is plugged into at one end. */
-interface Plug extends Port {
+export interface Plug extends Port {
   readonly segment: SegmentId;
 }
 

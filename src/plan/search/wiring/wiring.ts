@@ -1,7 +1,9 @@
 import {
+  groupBy,
   type Host,
   type HostId,
   hostId,
+  isSameValue,
   type Port,
   type Segment,
   type SegmentId,
@@ -52,26 +54,7 @@ export function joinWiring(before: Snapshot, after: Snapshot): JoinedWiring {
 
 /** Whether the wiring of two snapshots is one, whatever the order in which it is told; mostly the order is one too, and no text is made. */
 export function haveSameWiring(one: Snapshot, other: Snapshot): boolean {
-  return isListedAlike(one.segments, other.segments) || describeWiring(one) === describeWiring(other);
-}
-
-function isListedAlike(some: readonly Segment[], others: readonly Segment[]): boolean {
-  if (some === others) return true;
-  return (
-    some.length === others.length &&
-    some.every(({ id, ports }, index) => {
-      const other = others[index];
-      return other?.id === id && arePortsAlike(ports, other.ports);
-    })
-  );
-}
-
-function arePortsAlike(some: readonly Port[], others: readonly Port[]): boolean {
-  if (some === others) return true;
-  return (
-    some.length === others.length &&
-    some.every(({ host, link }, index) => others[index]?.host === host && others[index].link === link)
-  );
+  return isSameValue(one.segments, other.segments) || describeWiring(one) === describeWiring(other);
 }
 
 /** The segments as a text that is the same for the same wiring. */
@@ -149,12 +132,11 @@ export function resolveWiring(snapshot: Snapshot): Snapshot {
         ...places.filter(({ segment }) => segment === id).map(({ port }) => port),
       ],
     }));
-  const ids = [...new Set(plain.map(({ id }) => id))];
   return {
     hosts: new Map([...snapshot.hosts].filter(([id]) => !isWiringHost(id))),
-    segments: ids.map((id) => ({
+    segments: [...groupBy(plain, ({ id }) => id)].map(([id, joined]) => ({
       id,
-      ports: plain.filter((segment) => segment.id === id).flatMap(({ ports }) => ports),
+      ports: joined.flatMap(({ ports }) => ports),
     })),
   };
 }
