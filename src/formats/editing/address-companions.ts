@@ -1,4 +1,4 @@
-import { type Address, addTo, type BootStep } from "#model/index.js";
+import { type Address, addTo, type BootStep, formatSource } from "#model/index.js";
 import { hostPrefix, prefix, samePrefix } from "#model/ip/index.js";
 
 /**
@@ -13,17 +13,15 @@ export function companionSteps(
 ): ReadonlySet<BootStep> {
   const byPlace = new Map<string, Address[]>();
   for (const step of addresses)
-    if (step.operation.kind === "address-add") addTo(byPlace, placeOf(step), step.operation.address);
+    if (step.operation.kind === "address-add")
+      addTo(byPlace, formatSource(step.source), step.operation.address);
   if (byPlace.size === 0) return new Set();
   return new Set(
     steps.filter(
-      (step) => byPlace.get(placeOf(step))?.some((address) => isCompanion(step, address)) === true,
+      (step) =>
+        byPlace.get(formatSource(step.source))?.some((address) => isCompanion(step, address)) === true,
     ),
   );
-}
-
-function placeOf({ source }: BootStep): string {
-  return `${source.file}:${source.line}:${source.column}`;
 }
 
 function isCompanion({ operation }: BootStep, { ip, length, peer }: Address): boolean {

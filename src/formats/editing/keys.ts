@@ -1,3 +1,4 @@
+import { destinationText } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import type { EditedRoute, ValueEdit } from "./edit.js";
 
@@ -18,7 +19,7 @@ export function changedKeys(from: EditedRoute, to: EditedRoute, keysOf: (route: 
 
 /** Writes the destination of a route as `ip route` does. */
 export function formatDestination({ destination }: EditedRoute): string {
-  return destination.length === 0 ? "default" : formatPrefix(destination);
+  return destinationText(destination);
 }
 
 /** Writes the gateway of a route; null where it has none. */

@@ -1,5 +1,5 @@
 import { labelOf } from "./check-definition.js";
-import type { Definition } from "./document.js";
+import type { Definition, DeviceKind } from "./document.js";
 import {
   booleanOf,
   entriesOf,
@@ -16,14 +16,8 @@ import { say } from "./messages.js";
 
 /** Reports definitions that contradict each other. */
 export function checkRelations(definitions: readonly Definition[], judge: Judge): void {
-  checkMasters(
-    definitions.filter(({ kind }) => kind === "bridges" || kind === "bonds"),
-    judge,
-  );
-  checkMasters(
-    definitions.filter(({ kind }) => kind === "vrfs"),
-    judge,
-  );
+  checkMasters(definitions, ["bridges", "bonds"], judge);
+  checkMasters(definitions, ["vrfs"], judge);
   for (const definition of definitions) checkPrimary(definition, judge);
   for (const setting of ["path-cost", "port-priority"]) checkPortSetting(definitions, setting, judge);
   checkPairs(definitions, judge);
@@ -31,9 +25,9 @@ export function checkRelations(definitions: readonly Definition[], judge: Judge)
   for (const definition of definitions) if (definition.kind === "vrfs") checkTables(definition, judge);
 }
 
-function checkMasters(masters: readonly Definition[], judge: Judge): void {
+function checkMasters(definitions: readonly Definition[], kinds: readonly DeviceKind[], judge: Judge): void {
   const masterOf = new Map<string, string>();
-  for (const { id, fields } of masters) {
+  for (const { id, fields } of definitions.filter(({ kind }) => kinds.includes(kind))) {
     for (const { value: port, source } of textsOf(fields, "interfaces")) {
       const before = masterOf.get(port) ?? id;
       if (before !== id) report(judge, say.twoMasters(source, port, before, id));

@@ -191,11 +191,10 @@ function linkTypeOf(
   const lowerOf = ({ value }: Placed<string>): LinkName => names.get(value)?.[0] ?? linkName(value);
   switch (own.kind) {
     case "bond":
-      return { kind: "bond", mode: own.mode };
+    case "vrf":
+      return own;
     case "vlan":
       return { kind: "vlan", id: own.id, lower: lowerOf(own.lower) };
-    case "vrf":
-      return { kind: "vrf", table: own.table };
     case "vxlan":
       return { ...own, lower: own.lower === null ? null : lowerOf(own.lower) };
     case "tunnel":

@@ -20,10 +20,7 @@ export interface Definitions {
   renderer: Placed<string> | null;
 }
 
-interface Growing {
-  readonly kind: DeviceKind;
-  readonly id: string;
-  readonly source: Source;
+interface Growing extends Omit<Definition, "renderer"> {
   readonly fields: Map<string, YamlTree[]>;
   /** The renderer that stood before it in its section, where it was first met. */
   readonly inherited: string | null;

@@ -1,6 +1,6 @@
 import type { DeclaredAddress, DeclaredIpv6, DeclaredRoute, Placed } from "#formats/systemd/index.js";
-import type { DynamicLink, Issue, Source } from "#model/index.js";
-import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
+import type { DynamicLink, Issue, LinkType, Source } from "#model/index.js";
+import type { Mac, Prefix } from "#model/ip/index.js";
 import type { Fields } from "./fields.js";
 
 /** The kinds of link below `network:`, by netplan's own keys; what others stand on comes first. */
@@ -65,14 +65,7 @@ export type DeviceOwn =
   | { readonly kind: "bond"; readonly mode: string }
   | { readonly kind: "vlan"; readonly id: number; readonly lower: Placed<string> }
   | { readonly kind: "vrf"; readonly table: number }
-  | {
-      readonly kind: "vxlan";
-      readonly id: number;
-      readonly local: IPv4 | null;
-      readonly lower: Placed<string> | null;
-      readonly port: number;
-      readonly isLearning: boolean;
-    }
+  | (Omit<Extract<LinkType, { kind: "vxlan" }>, "lower"> & { readonly lower: Placed<string> | null })
   | { readonly kind: "tunnel"; readonly mode: string; readonly ends: string }
   | { readonly kind: "veth"; readonly peer: string };
 

@@ -1,5 +1,6 @@
 import type { Placed } from "#formats/systemd/index.js";
 import type { YamlEntry, YamlMap, YamlTree } from "#formats/yaml/index.js";
+import { addTo } from "#model/index.js";
 
 /** The values of each key of one mapping, from all places that speak of it, in the order in which netplan meets them. */
 export type Fields = ReadonlyMap<string, readonly YamlTree[]>;
@@ -18,11 +19,7 @@ export function joinFields(trees: readonly YamlTree[]): Fields {
 
 /** Lays one more mapping over those before it. */
 export function addFields(fields: Map<string, YamlTree[]>, map: YamlMap): void {
-  for (const { key, value } of entriesOf(map)) {
-    const values = fields.get(key) ?? [];
-    values.push(value);
-    fields.set(key, values);
-  }
+  for (const { key, value } of entriesOf(map)) addTo(fields, key, value);
 }
 
 /** The last value of a key. */

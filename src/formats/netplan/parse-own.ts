@@ -9,8 +9,7 @@ import { say } from "./messages.js";
 /** Reads the keys that only this kind of link has, and reports those that move packets in a way that is not modelled. */
 export function parseOwn(definition: Definition, issues: Issue[]): DeviceOwn {
   const { kind, fields, source } = definition;
-  for (const [key, words] of unmodelledKeys(definition))
-    issues.push(say.unmodelledKey(nodeOf(fields, key)?.source ?? source, labelOf(definition), words));
+  reportOpenVswitch(definition, issues);
   switch (kind) {
     case "bonds":
       return { kind: "bond", mode: bondModeOf(definition) };
@@ -41,18 +40,15 @@ function bondModeOf({ fields }: Definition): string {
 }
 
 /** Tags alone do not hand a plain link to Open vSwitch; parse.c, handle_ovs_backend. */
-function unmodelledKeys(definition: Definition): readonly (readonly [key: string, words: string])[] {
-  const { kind, fields } = definition;
+function reportOpenVswitch(definition: Definition, issues: Issue[]): void {
+  const { kind, fields, source } = definition;
+  const issueAt = (key: string, words: string): Issue =>
+    say.unmodelledKey(nodeOf(fields, key)?.source ?? source, labelOf(definition), words);
   const isMaster = kind === "bridges" || kind === "bonds";
-  const asked = [
-    [
-      "openvswitch",
-      "openvswitch",
-      fields.has("openvswitch") && (isMaster || fieldsOf(fields, "openvswitch").size === 0),
-    ],
-    ["parameters", `mode: ${bondModeOf(definition)}`, /^balance-(?:tcp|slb)$/.test(bondModeOf(definition))],
-  ] as const;
-  return asked.flatMap(([key, words, isAsked]) => (isAsked === true ? [[key, words] as const] : []));
+  if (fields.has("openvswitch") && (isMaster || fieldsOf(fields, "openvswitch").size === 0))
+    issues.push(issueAt("openvswitch", "openvswitch"));
+  const mode = bondModeOf(definition);
+  if (/^balance-(?:tcp|slb)$/.test(mode)) issues.push(issueAt("parameters", `mode: ${mode}`));
 }
 
 /** A VXLAN that has a peer of its own, or that answers for its peers, is a tunnel like the others. */

@@ -1,4 +1,4 @@
-import { cutIssues, filesIn } from "#formats/reading/index.js";
+import { cutIssues, filesIn, startOf } from "#formats/reading/index.js";
 import { type ConfigurationTree, emptyConfiguration, type HostConfiguration } from "#model/index.js";
 import { convertNetplan } from "./convert.js";
 import { say } from "./messages.js";
@@ -13,7 +13,7 @@ import { parseNetplan } from "./parse.js";
 export function readNetplan(tree: ConfigurationTree, path: string): HostConfiguration {
   const files = filesAt(tree, path);
   if (files.length === 0) {
-    const issue = say.missingFile({ file: path, line: 1, column: 1 }, path);
+    const issue = say.missingFile(startOf(path), path);
     return { ...emptyConfiguration(), issues: [issue] };
   }
   const converted = convertNetplan(parseNetplan(tree, files), tree.host);

@@ -1,6 +1,7 @@
 import { effectTable, OFF, parseLineStatements, type WrittenStatement } from "#formats/reading/index.js";
 import { parseYaml, type YamlTree } from "#formats/yaml/index.js";
 import type { Source } from "#model/index.js";
+import { entriesOf } from "./fields.js";
 
 const DEVICE = String.raw`network\.[\w-]+\.\S+`;
 
@@ -61,7 +62,7 @@ function placesBelow(place: Place, count: number): readonly Place[] {
   if (node.kind === "map" && path.at(-1) === "addresses")
     return node.entries.map(({ value, source }) => ({ ...place, node: value, path: [...path, "*"], source }));
   if (node.kind === "map")
-    return (node.written ?? node.entries).map(({ key, value, source }) => ({
+    return entriesOf(node).map(({ key, value, source }) => ({
       ...place,
       ...{ node: value, path: [...path, key], source },
     }));
@@ -78,7 +79,7 @@ function render(node: YamlTree, replaced: YamlTree | null, value: string | null)
   if (node.kind === "scalar") return node.text === "" && !node.isQuoted ? "" : JSON.stringify(node.text);
   if (node.kind === "list")
     return `[${node.items.flatMap((item) => render(item, replaced, value) ?? []).join(", ")}]`;
-  const entries = (node.written ?? node.entries).flatMap((entry) => {
+  const entries = entriesOf(node).flatMap((entry) => {
     const text = render(entry.value, replaced, value);
     return text === null ? [] : [`${JSON.stringify(entry.key)}: ${text}`];
   });

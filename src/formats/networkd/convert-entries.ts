@@ -78,7 +78,7 @@ function vlanOperations(
   if (pvid === "kept" && isExact && isListed)
     operations.push(add(port, [defaultPvid, defaultPvid], { isPvid: true, isUntagged: true }));
   if (!isListed && (pvid === "none" || (isExact && pvid !== "kept")))
-    operations.push(remove(port, defaultPvid));
+    operations.push({ kind: "bridge-vlan-delete", ...port, vlan: defaultPvid, lastVlan: defaultPvid });
   return operations;
 }
 
@@ -88,8 +88,4 @@ function add(
   flags: { readonly isPvid?: boolean; readonly isUntagged?: boolean },
 ): Operation {
   return { kind: "bridge-vlan-add", ...port, vlan, lastVlan, isPvid: false, isUntagged: false, ...flags };
-}
-
-function remove(port: Port, vlan: number): Operation {
-  return { kind: "bridge-vlan-delete", ...port, vlan, lastVlan: vlan };
 }

@@ -17,15 +17,12 @@ export interface Switches {
  */
 export function convertForwarding(
   networks: readonly NetworkDocument[],
-  given: {
-    readonly forwarding: Placed<boolean> | null;
-    readonly host: HostFacts | undefined;
-    readonly issues: Issue[];
-  },
+  ofDaemon: Placed<boolean> | null,
+  host: HostFacts | undefined,
+  issues: Issue[],
 ): Switches {
-  const { host, issues } = given;
   const older = olderSwitches(networks);
-  const newer = newerSwitches(networks, given.forwarding);
+  const newer = newerSwitches(networks, ofDaemon);
   const ignored = networks.flatMap(({ forwarding }) => forwarding.ofHost ?? [])[0];
   // NixOS does not build with a key that its systemd lacks.
   const isNewer =

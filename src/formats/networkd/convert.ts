@@ -1,4 +1,4 @@
-import { attributeSteps } from "#formats/reading/index.js";
+import { attributeSteps, linkSysctlKey } from "#formats/reading/index.js";
 import {
   bootSteps,
   type DeclaredLink,
@@ -10,6 +10,7 @@ import {
   rankRules,
 } from "#formats/systemd/index.js";
 import {
+  DEFAULT_PORT_VLANS,
   emptyConfiguration,
   type HostConfiguration,
   type Issue,
@@ -48,7 +49,7 @@ export function convertNetworkd(written: Documents, surroundings: Surroundings):
     ...surroundings,
     netdevs: new Map(given.netdevs.map((netdev) => [netdev.name, netdev])),
     primaries: new Map(configured.flatMap(primaryOf)),
-    switches: convertForwarding(networks, { forwarding: given.forwarding, host: surroundings.host, issues }),
+    switches: convertForwarding(networks, given.forwarding, surroundings.host, issues),
   };
   const servers = configured.flatMap((each) => convertServer(each, issues) ?? []);
   const dhcpReservations = servers.flatMap(({ reservations }) => reservations);
@@ -102,9 +103,6 @@ function effective(assignments: readonly Assignment[], { otherLinks }: Surroundi
   });
 }
 
-/** What a VLAN-aware bridge starts with (net/bridge/br_vlan.c, br_vlan_init). */
-const FIRST_VLANS = { pvid: 1, untagged: [1], tagged: [] };
-
 function convertLink(assignment: Assignment, converting: Converting): DeclaredLink | null {
   const { link, network, netdev, linkFile } = assignment;
   const source = (netdev ?? network ?? linkFile)?.source;
@@ -127,7 +125,7 @@ function convertLink(assignment: Assignment, converting: Converting): DeclaredLi
     ...(network === null
       ? { sysctls: [], addresses: [], routes: [] }
       : convertAddressing({ link, network }, converting)),
-    ...(created?.kind === "bridge" && created.isVlanAware ? { bridgeVlans: FIRST_VLANS } : {}),
+    ...(created?.kind === "bridge" && created.isVlanAware ? { bridgeVlans: DEFAULT_PORT_VLANS } : {}),
     attributes: { ...netdev?.attributes, ...defaultPvidOf(netdev), ...converting.primaries.get(link) },
     entries: [
       ...convertPort(assignment),
@@ -174,7 +172,7 @@ function convertAddressing(
   ];
   return {
     sysctls: sysctls.map(({ value, source }) => ({
-      value: { ...value, key: `conf.${link.replaceAll(".", "/")}.${value.key}` },
+      value: { ...value, key: linkSysctlKey(link, value.key) },
       source,
     })),
     addresses: network.addresses.map(({ metric, ...address }) =>

@@ -1,4 +1,4 @@
-import { filesIn } from "#formats/reading/index.js";
+import { baseName, filesIn, startOf } from "#formats/reading/index.js";
 import { MAX_UNIT_LENGTH, parseUnitFile } from "#formats/systemd/index.js";
 import type { ConfigurationTree, Issue } from "#model/index.js";
 import { say } from "./messages.js";
@@ -12,19 +12,15 @@ export const DAEMON_FILE = "networkd.conf";
 /** The files at a path, in the order of their own names; empty where there is none. */
 export function findFiles(tree: ConfigurationTree, path: string): readonly string[] {
   if (tree.read(path) !== null) return [path];
-  const units = filesIn(tree, path, SUFFIX).filter((file) => !nameOf(file).startsWith("."));
+  const units = filesIn(tree, path, SUFFIX).filter((file) => !baseName(file).startsWith("."));
   return units.length === 0 ? [] : [...units, ...findDaemonFile(tree, path.replace(/\/+$/, ""))];
 }
 
 /** It stands beside a folder that is called as on the host, or in the folder; its drop-ins count without it. */
 function findDaemonFile(tree: ConfigurationTree, folder: string): readonly string[] {
   const inside = folder === "" || folder === "." ? DAEMON_FILE : `${folder}/${DAEMON_FILE}`;
-  const beside = nameOf(folder) === "network" ? [folder.replace(/network$/, DAEMON_FILE)] : [];
+  const beside = baseName(folder) === "network" ? [folder.replace(/network$/, DAEMON_FILE)] : [];
   return [...beside, inside].filter((file) => tree.read(file) !== null || dropInsOf(tree, file).length > 0);
-}
-
-function nameOf(file: string): string {
-  return file.slice(file.lastIndexOf("/") + 1);
 }
 
 /** Reads a file and appends its drop-ins, `X.network.d/*.conf` in the order of their names. */
@@ -35,7 +31,7 @@ export function readFile(tree: ConfigurationTree, path: string): NetworkdFile {
     sections: units.flatMap(({ sections }) => sections),
     malformed: units.flatMap(({ malformed }) => malformed),
   };
-  return { source: { file: path, line: 1, column: 1 }, name: nameOf(path), unit, hasGaps: false, issues };
+  return { source: startOf(path), name: baseName(path), unit, hasGaps: false, issues };
 }
 
 /** The drop-ins of a file, in the order in which they are appended to it. */
@@ -45,7 +41,7 @@ export function dropInsOf(tree: ConfigurationTree, path: string): readonly strin
 
 function readUnit(file: string, text: string, issues: Issue[]): ReturnType<typeof parseUnitFile> {
   if (text.length > MAX_UNIT_LENGTH) {
-    issues.push(say.textTooLong({ file, line: 1, column: 1 }, MAX_UNIT_LENGTH));
+    issues.push(say.textTooLong(startOf(file), MAX_UNIT_LENGTH));
   }
   return parseUnitFile(text, file);
 }

@@ -1,4 +1,4 @@
-import type { Source } from "#model/index.js";
+import type { Ipv6Switch, Source } from "#model/index.js";
 import { isZeroIPv4 } from "#model/ip/index.js";
 import type { Forwarding, NamedLink, NetworkDocument } from "./document.js";
 import {
@@ -73,20 +73,17 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
 }
 
 function parseIpv6Switches(network: Settings | null): NetworkDocument["ipv6Switches"] {
-  const [accepts, families] = [
-    takeBoolean(network, "IPv6AcceptRA"),
-    takeText(network, "LinkLocalAddressing"),
-  ];
-  const stated = [
-    accepts && ({ feature: "accept-ra", isOn: accepts.value, source: accepts.source } as const),
-    families &&
-      ({
-        feature: "link-local",
-        isOn: isForFamily(families.value, "ipv6"),
-        source: families.source,
-      } as const),
-  ];
-  return stated.filter((each) => each !== null);
+  const stated: Omit<Ipv6Switch, "link">[] = [];
+  const accepts = takeBoolean(network, "IPv6AcceptRA");
+  if (accepts !== null) stated.push({ feature: "accept-ra", isOn: accepts.value, source: accepts.source });
+  const families = takeText(network, "LinkLocalAddressing");
+  if (families !== null)
+    stated.push({
+      feature: "link-local",
+      isOn: isForFamily(families.value, "ipv6"),
+      source: families.source,
+    });
+  return stated;
 }
 
 type Addressing = Pick<

@@ -1,4 +1,4 @@
-import { cutIssues } from "#formats/reading/index.js";
+import { cutIssues, startOf } from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
   emptyConfiguration,
@@ -20,7 +20,7 @@ import type { NetworkdFile } from "./settings.js";
 export function readNetworkd(tree: ConfigurationTree, path: string): HostConfiguration {
   const paths = findFiles(tree, path);
   if (paths.length === 0) {
-    const issue = say.missingFile({ file: path, line: 1, column: 1 }, path);
+    const issue = say.missingFile(startOf(path), path);
     return { ...emptyConfiguration(), issues: [issue] };
   }
   const files = paths.map((each) => readFile(tree, each));

@@ -1,4 +1,11 @@
-import { effectTable, OFF, replaceLines, WHOLE_LINE, type WrittenStatement } from "#formats/reading/index.js";
+import {
+  effectTable,
+  OFF,
+  replaceLines,
+  startOf,
+  WHOLE_LINE,
+  type WrittenStatement,
+} from "#formats/reading/index.js";
 import { parseUnitFile } from "#formats/systemd/index.js";
 
 /** `RequiredForOnline` only speaks to systemd-networkd-wait-online; systemd.network(5). */
@@ -37,7 +44,7 @@ export function parseNetworkdStatements(text: string, file: string): readonly Wr
     }),
   );
   const isMask = sections.length === 0 && file.endsWith(unit);
-  const others = isMask ? [{ text: "", source: { file, line: 1, column: 1 } }, ...malformed] : malformed;
+  const others = isMask ? [{ text: "", source: startOf(file) }, ...malformed] : malformed;
   const unread = { scope: unit, block: 0, key: WHOLE_LINE, effect: "open", write: () => text } as const;
   return [...assignments, ...others.map(({ text: value, source }) => ({ ...unread, value, source }))];
 }

@@ -1,4 +1,4 @@
-import { hasNoLink } from "#formats/reading/index.js";
+import { hasNoLink, linkSysctlKey } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import { type BootStep, LOCAL_TABLE, MAIN_TABLE, operation, type Route, type Source } from "#model/index.js";
 import {
@@ -14,8 +14,6 @@ import {
 import { stepOf } from "./convert-links.js";
 import type { ProfileRoute } from "./profile.js";
 import type { Activation } from "./select.js";
-
-/** The kernel has given the loopback this one. */
 
 /** An activation with the metric that its routes have unless they name one. */
 export interface Ranked extends Activation {
@@ -54,9 +52,10 @@ export function ipSteps(ranked: Ranked, addresses: readonly Placed<Cidr>[]): IpS
   const routes = staticRoutes(ranked);
   const direct = routes.filter(({ gateway }) => gateway === null);
   const routed = routes.filter(({ gateway }) => gateway !== null);
-  const key = `conf.${link.replaceAll(".", "/")}.forwarding`;
+  const key = linkSysctlKey(link, "forwarding");
   const near = [
     ...addresses
+      // The kernel has given the loopback this one.
       .filter(({ value }) => link !== "lo" || value.address !== LOCALHOST)
       .map(({ value: { address: ip, length }, source }) => {
         const broadcast = length < 31 ? broadcastOf(ip, length) : null;

@@ -30,16 +30,7 @@ export function linkSteps(activations: readonly Activation[]): readonly BootStep
   const ordered = activations.toSorted((a, b) => depthOf(a) - depthOf(b));
   return [
     ...ordered.flatMap((one) => makingSteps(one, byLink)),
-    ...ordered.flatMap(({ link, controller, profile }) =>
-      controller === null
-        ? []
-        : [
-            stepOf(
-              { kind: "link-master", link, master: controller },
-              profile.controller?.source ?? profile.source,
-            ),
-          ],
-    ),
+    ...ordered.flatMap(masterSteps),
     ...ordered.flatMap((one) => portSteps(one, byLink)),
     ...ordered.flatMap((one) => vlanSteps(one, byLink.get(one.controller ?? one.link))),
     ...ordered.flatMap((one) => upSteps(one, byLink)),
@@ -53,22 +44,17 @@ function makingSteps(activation: Activation, byLink: ByLink): readonly BootStep[
   const { mtu, clonedMac, attributes, source } = profile;
   const type = typeOf(activation);
   const inherited = lower === null ? null : (byLink.get(lower)?.profile.mtu?.value ?? null);
-  const made =
-    type === null
-      ? null
-      : newLink(link, type, {
-          source,
-          attributes: { ...attributes, ...defaultVlanOf(profile.device) },
-          mtu: inherited ?? usualMtu(type),
-        });
-  const vlans = type?.kind === "bridge" && type.isVlanAware ? { bridgeVlans: DEFAULT_PORT_VLANS } : {};
-  return [
-    ...(made === null ? [] : [stepOf({ kind: "link-add", link: { ...made, ...vlans } }, source)]),
-    ...(clonedMac === null
-      ? []
-      : [stepOf({ kind: "link-mac", link, mac: clonedMac.value }, clonedMac.source)]),
-    ...(mtu === null ? [] : [stepOf({ kind: "link-mtu", link, mtu: mtu.value }, mtu.source)]),
-  ];
+  const steps: BootStep[] = [];
+  if (type !== null) {
+    const all = { ...attributes, ...defaultVlanOf(profile.device) };
+    const made = newLink(link, type, { source, attributes: all, mtu: inherited ?? usualMtu(type) });
+    const vlans = type.kind === "bridge" && type.isVlanAware ? { bridgeVlans: DEFAULT_PORT_VLANS } : {};
+    steps.push(stepOf({ kind: "link-add", link: { ...made, ...vlans } }, source));
+  }
+  if (clonedMac !== null)
+    steps.push(stepOf({ kind: "link-mac", link, mac: clonedMac.value }, clonedMac.source));
+  if (mtu !== null) steps.push(stepOf({ kind: "link-mtu", link, mtu: mtu.value }, mtu.source));
+  return steps;
 }
 
 function defaultVlanOf(device: Device): LinkAttributes {
@@ -100,6 +86,11 @@ function typeOf({ profile: { device, type }, lower }: Activation): LinkType | nu
     case "other":
       return { kind: "other", name: type };
   }
+}
+
+function masterSteps({ link, controller: master, profile }: Activation): readonly BootStep[] {
+  const { source } = profile.controller ?? profile;
+  return master === null ? [] : [stepOf({ kind: "link-master", link, master }, source)];
 }
 
 function portSteps({ link, controller, profile }: Activation, byLink: ByLink): readonly BootStep[] {

@@ -35,17 +35,9 @@ export function sharedRules(link: LinkName, { value, source }: Placed<Cidr>): re
     `-o ${link} -j REJECT`,
   ];
   const masquerade = `-s ${network} ! -d ${network} -j MASQUERADE`;
+  const table = `nm_shared_${link.replace(/\W/g, "_")}`;
   return [
     { verb: "append", table: "nat", name: "POSTROUTING", text: masquerade, source },
-    ...forward.map(
-      (text) =>
-        ({
-          verb: "append",
-          table: `nm_shared_${link.replace(/\W/g, "_")}`,
-          name: "FORWARD",
-          text,
-          source,
-        }) as const,
-    ),
+    ...forward.map((text): RuleCommand => ({ verb: "append", table, name: "FORWARD", text, source })),
   ];
 }

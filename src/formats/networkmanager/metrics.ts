@@ -1,4 +1,12 @@
-import { type BootStep, groupBy, type Issue, MAIN_TABLE, type Route, type Source } from "#model/index.js";
+import {
+  type BootStep,
+  groupBy,
+  grouped,
+  type Issue,
+  MAIN_TABLE,
+  type Route,
+  type Source,
+} from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 import type { Ranked } from "./convert-ip.js";
 import { say } from "./messages.js";
@@ -67,14 +75,12 @@ export interface Routed {
 
 /** Links of one type whose metrics are counted: another boot may exchange them. */
 export function findChances(activations: readonly Activation[]): readonly Issue[] {
-  return [...groupBy(activations.filter(mayCount), ({ profile }) => profile.type).values()].flatMap(
-    (rivals) => {
-      const first = rivals.find((one) => isCounted(one) && one.profile.ipv4.addresses.length > 0);
-      const other = rivals.find((one) => one !== first);
-      if (first === undefined || other === undefined) return [];
-      return [say.metricByChance(first.profile.source, first.link, other.link)];
-    },
-  );
+  return grouped(activations.filter(mayCount), ({ profile }) => profile.type).flatMap((rivals) => {
+    const first = rivals.find((one) => isCounted(one) && one.profile.ipv4.addresses.length > 0);
+    const other = rivals.find((one) => one !== first);
+    if (first === undefined || other === undefined) return [];
+    return [say.metricByChance(first.profile.source, first.link, other.link)];
+  });
 }
 
 /** Where that order decides between two routes of the files, none of them says which one wins. Of one metric the earlier route does. */
@@ -84,15 +90,12 @@ export function findRaces(links: readonly Routed[]): readonly Issue[] {
     ({ route }) => `${formatPrefix(route.destination)} ${route.table}`,
   );
   return [...rivalries.values()].flatMap((claims) => {
-    const races = claims.flatMap((first) => {
+    for (const first of claims) {
       const other = claims.find((one) => isRace(first, one));
-      return other === undefined ? [] : [{ first, other }];
-    });
-    return races
-      .slice(0, 1)
-      .map(({ first, other }) =>
-        say.metricOrder(other.source, formatPrefix(first.route.destination), first.link, other.link),
-      );
+      if (other !== undefined)
+        return say.metricOrder(other.source, formatPrefix(first.route.destination), first.link, other.link);
+    }
+    return [];
   });
 }
 

@@ -1,6 +1,6 @@
+import { parseAddressText } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import { BOND_MODES, type Issue } from "#model/index.js";
-import { parseCidr } from "#model/ip/index.js";
 import type { Keyfile } from "./keyfile.js";
 import { say } from "./messages.js";
 import type { Device, VlanRange } from "./profile.js";
@@ -60,7 +60,7 @@ function parseWireguard(file: Keyfile, own: Setting, gaps: Issue[]): Device {
   const peers = file.groups.filter(({ name }) => hasRoutes && name.startsWith("wireguard-peer."));
   const networks = peers.flatMap((group) =>
     listOf(settingOf({ ...file, groups: [group] }, group.name, own.issues), "allowed-ips").flatMap((text) => {
-      const value = parseCidr(text.includes("/") ? text : `${text}/32`);
+      const value = parseAddressText(text);
       return value === null ? [] : [{ value, source: group.source }];
     }),
   );

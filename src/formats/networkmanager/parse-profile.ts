@@ -1,4 +1,4 @@
-import { MAX_U32, wordSet } from "#formats/reading/index.js";
+import { baseName, MAX_U32, wordSet } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import type { Issue } from "#model/index.js";
 import { parseAttributes, parsePortAttributes } from "./attributes.js";
@@ -46,7 +46,7 @@ export function parseProfile(file: Keyfile, issues: Issue[]): Profile | null {
   const controller = parseController(connection, settings);
   const mtu = numberOf(type === "wireguard" || type === "loopback" ? own : card, "mtu", 0, MAX_U32);
   const profile: Profile = {
-    id: textOf(connection, "id")?.value ?? file.path.slice(file.path.lastIndexOf("/") + 1),
+    id: textOf(connection, "id")?.value ?? baseName(file.path),
     uuid: textOf(connection, "uuid"),
     source: connection.source,
     type,
@@ -60,7 +60,7 @@ export function parseProfile(file: Keyfile, issues: Issue[]): Profile | null {
     attributes: parseAttributes(own),
     portAttributes: parsePortAttributes(settings("bridge-port")),
     portVlans: parseVlans(settings("bridge-port")),
-    ...parseIp({ settings, type, controller, gaps }),
+    ...parseIp(settings, type, controller, gaps),
     gaps,
   };
   if (profile.device.kind === "vlan" && profile.device.parent === null && profile.match.mac === null)
@@ -149,13 +149,12 @@ function parseClonedMac(card: Setting, own: Setting): Profile["clonedMac"] {
 }
 
 /** A port has no settings of IP, whatever its file says; nm-connection.c, _normalize_ip_config. */
-function parseIp(given: {
-  readonly settings: Settings;
-  readonly type: string;
-  readonly controller: Placed<string> | null;
-  readonly gaps: Issue[];
-}): Pick<Profile, "ipv4" | "ipv6" | "ipv6Metric"> {
-  const { settings, type, controller, gaps } = given;
+function parseIp(
+  settings: Settings,
+  type: string,
+  controller: Placed<string> | null,
+  gaps: Issue[],
+): Pick<Profile, "ipv4" | "ipv6" | "ipv6Metric"> {
   const [ipv4, ipv6] = [settings("ipv4"), settings("ipv6")];
   const usual = type === "wireguard" || type === "dummy" || type === "loopback" ? "disabled" : "auto";
   if (controller === null)

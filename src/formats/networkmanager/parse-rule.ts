@@ -1,8 +1,8 @@
 import type { Entry } from "#formats/editing/index.js";
-import { parseMark, parseTableName, parseUnsigned } from "#formats/reading/index.js";
+import { parseMark, parseNetworkText, parseTableName, parseUnsigned } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import { type Issue, linkName, MAIN_TABLE, type Rule, type RuleAction } from "#model/index.js";
-import { type Prefix, parseCidr, prefix } from "#model/ip/index.js";
+import { DEFAULT_PREFIX } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import type { Setting } from "./settings.js";
 
@@ -52,7 +52,9 @@ function splitRule(text: string): Words | null {
 
 function ruleOf(words: Words): Rule | null {
   const priority = parseUnsigned(words.get("priority") ?? "");
-  const [from = null, to = null] = ["from", "to"].map((name) => parseNetwork(words.get(name) ?? "all"));
+  const [from = null, to = null] = [words.get("from"), words.get("to")].map((text = "all") =>
+    text === "all" ? DEFAULT_PREFIX : parseNetworkText(text),
+  );
   const mark = parseMark(words.get("fwmark") ?? "0/0");
   const action = actionOf(words);
   if (priority === null || from === null || to === null || mark === null || action === null) return null;
@@ -69,11 +71,6 @@ function ruleOf(words: Words): Rule | null {
     mark: mark.mask === 0 ? null : mark,
     action,
   };
-}
-
-function parseNetwork(text: string): Prefix | null {
-  const cidr = parseCidr(text === "all" ? "0.0.0.0/0" : text.includes("/") ? text : `${text}/32`);
-  return cidr === null ? null : prefix(cidr.address, cidr.length);
 }
 
 function actionOf(words: Words): RuleAction | null {

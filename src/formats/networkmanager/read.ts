@@ -1,4 +1,4 @@
-import { cutIssues, filesIn, startOf } from "#formats/reading/index.js";
+import { baseName, cutIssues, filesIn, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostConfiguration, Issue } from "#model/index.js";
 import { convertProfiles } from "./convert.js";
 import { type Keyfile, parseKeyfile } from "./keyfile.js";
@@ -35,7 +35,7 @@ export function openProfiles(tree: ConfigurationTree, path: string): Profiles {
   const paths = isFolder ? filesIn(tree, path, /./) : [path];
   if (paths.length === 0) issues.push(say.missingFile(startOf(path), path));
   const files = paths.flatMap((file) => {
-    const name = file.slice(file.lastIndexOf("/") + 1);
+    const name = baseName(file);
     if (!IGNORED.test(name)) return openKeyfile(file, tree.read(file) ?? "", issues) ?? [];
     issues.push(say.ignoredFile(startOf(file), name));
     return [];

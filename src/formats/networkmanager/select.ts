@@ -44,7 +44,7 @@ export function chooseProfiles(all: readonly Profile[], choosing: Choosing): rea
   const active = wanted.filter((one) => !needsCard(one) || [...chosen.values()].includes(one));
   for (const profile of active.filter((one) => !needsCard(one) && isCalled(one, active))) {
     const link = madeLink(profile, lowerOf(profile));
-    if (link === null) issues.push(withoutLink(profile));
+    if (link === null) issues.push(say.unknownLinkName(profile.source, profile.id, "no name for it"));
     else take(profile, link, chosen, issues);
   }
   return [...chosen]
@@ -147,10 +147,6 @@ function madeLink({ name, device }: Profile, lower: LinkName | null): LinkName |
   return parent === undefined
     ? null
     : linkName(`${parent.slice(0, 14 - String(device.id).length)}.${device.id}`);
-}
-
-function withoutLink({ source, id }: Profile): Issue {
-  return say.unknownLinkName(source, id, "no name for it");
 }
 
 const UUID = /^[\da-f]{8}-[\da-f-]{27}$/i;

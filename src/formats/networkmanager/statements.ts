@@ -1,4 +1,5 @@
 import {
+  baseName,
   effectTable,
   parseLineStatements,
   replaceLines,
@@ -26,7 +27,7 @@ export function parseKeyfileStatements(text: string, file: string): readonly Wri
   const parsed = parseKeyfile({ path: file, text });
   if (!parsed.ok) return parseLineStatements(text, file);
   const lines = text.split("\n");
-  const scope = file.slice(file.lastIndexOf("/") + 1);
+  const scope = baseName(file);
   return parsed.value.groups.flatMap((group) =>
     group.entries.map(({ key: name, value, source }): WrittenStatement => {
       const key = `${shortName(group.name)}.${name}`;

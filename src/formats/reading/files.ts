@@ -7,3 +7,8 @@ export function filesIn(tree: ConfigurationTree, path: string, pattern: RegExp):
   const files = tree.list(path).filter((file) => pattern.test(file) && file.split("/").length === depth);
   return files.sort();
 }
+
+/** The last part of a path. */
+export function baseName(path: string): string {
+  return path.slice(path.lastIndexOf("/") + 1);
+}

@@ -8,7 +8,7 @@
 
 export { type AttributeKeys, attributeSteps, hundredths, statedAttributes } from "./attributes.js";
 export { type Draft, newDraft } from "./draft.js";
-export { filesIn } from "./files.js";
+export { baseName, filesIn } from "./files.js";
 export { isPattern, matchesGlob } from "./glob.js";
 export { cutIssues, MAX_ISSUES, printable, startOf } from "./issues.js";
 export { matchPorts, type PortMatch } from "./match-ports.js";
@@ -30,9 +30,12 @@ export {
 export {
   hasNoLink,
   ipv6SettingOf,
+  linkSysctlKey,
   MAX_U32,
+  parseAddressText,
   parseLength,
   parseMark,
+  parseNetworkText,
   parseRouteType,
   parseScope,
   parseTableName,

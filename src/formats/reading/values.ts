@@ -9,7 +9,7 @@ import {
   type Rule,
   type Scope,
 } from "#model/index.js";
-import { parseNetmask } from "#model/ip/index.js";
+import { type Cidr, type Prefix, parseCidr, parseNetmask, prefix } from "#model/ip/index.js";
 
 /** The largest metric, table, priority and mark. */
 export const MAX_U32 = 0xffffffff;
@@ -77,4 +77,20 @@ export function ipv6SettingOf(value: Ipv6Value | null): Pick<Ipv6Fact, "settings
 /** The words of a text, for long lists of keys. */
 export function wordSet(text: string): ReadonlySet<string> {
   return new Set(text.match(/\S+/g));
+}
+
+/** `10.0.0.1/24`, or a bare address as /32, as `ip` takes it; null for IPv6 and for what is no address. */
+export function parseAddressText(text: string): Cidr | null {
+  return parseCidr(text.includes("/") ? text : `${text}/32`);
+}
+
+/** The same as a network, with its host bits cleared. */
+export function parseNetworkText(text: string): Prefix | null {
+  const cidr = parseAddressText(text);
+  return cidr === null ? null : prefix(cidr.address, cidr.length);
+}
+
+/** The key of a link's sysctl below `net.ipv4.`; a dot in the link's name is a slash there. */
+export function linkSysctlKey(link: string, key: string): string {
+  return `conf.${link.replaceAll(".", "/")}.${key}`;
 }

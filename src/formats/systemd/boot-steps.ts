@@ -1,3 +1,4 @@
+import { linkSysctlKey } from "#formats/reading/index.js";
 import {
   type BootStep,
   DEFAULT_MTU,
@@ -73,19 +74,11 @@ function lowerFirst(links: readonly DeclaredLink[], byName: LinksByName): readon
   return [...ordered];
 }
 
-function hardwareSteps(link: DeclaredLink): readonly BootStep[] {
-  if (link.created !== null) return [];
+function hardwareSteps({ name: link, created, mac, mtu, unit }: DeclaredLink): readonly BootStep[] {
+  if (created !== null) return [];
   const steps: BootStep[] = [];
-  if (link.mac !== null) {
-    steps.push(
-      buildStep({ kind: "link-mac", link: link.name, mac: link.mac.value }, link.mac.source, link.unit),
-    );
-  }
-  if (link.mtu !== null) {
-    steps.push(
-      buildStep({ kind: "link-mtu", link: link.name, mtu: link.mtu.value }, link.mtu.source, link.unit),
-    );
-  }
+  if (mac !== null) steps.push(buildStep({ kind: "link-mac", link, mac: mac.value }, mac.source, unit));
+  if (mtu !== null) steps.push(buildStep({ kind: "link-mtu", link, mtu: mtu.value }, mtu.source, unit));
   return steps;
 }
 
@@ -147,7 +140,7 @@ function habitSteps(link: DeclaredLink): readonly BootStep[] {
  * the old one (networkd-sysctl.c, link_set_ipv4_promote_secondaries; no setting of systemd.network(5) turns it off).
  */
 function promotingStep(link: DeclaredLink): BootStep {
-  const key = `conf.${link.name.replaceAll(".", "/")}.promote_secondaries`;
+  const key = linkSysctlKey(link.name, "promote_secondaries");
   const step = buildStep({ kind: "sysctl", key, value: 1 }, link.source, link.unit);
   return { ...step, habitOf: "systemd-networkd" };
 }

@@ -1,3 +1,4 @@
+import { withoutMark } from "#formats/reading/index.js";
 import type { Source } from "#model/index.js";
 import { type LogicalLine, logicalLines, type Piece, trimEnd, trimStart } from "./logical-lines.js";
 
@@ -38,7 +39,7 @@ export interface UnitFile {
 export function parseUnitFile(text: string, file: string): UnitFile {
   const sections: { name: string; entries: UnitEntry[]; source: Source }[] = [];
   const malformed: MalformedLine[] = [];
-  for (const line of logicalLines(text.replace(/^\uFEFF/, ""))) {
+  for (const line of logicalLines(withoutMark(text))) {
     const first = line[0];
     if (first === undefined) continue;
     const source = { file, line: first.line, column: first.column };
@@ -46,20 +47,10 @@ export function parseUnitFile(text: string, file: string): UnitFile {
     const entry = header === null ? readEntry(line, source) : null;
     if (header !== null) sections.push({ name: header[1] ?? "", entries: [], source });
     else if (entry === null) malformed.push({ text: first.text, source });
-    else sectionFor(sections, source).entries.push(entry);
+    else if (sections.length === 0) sections.push({ name: "", entries: [entry], source });
+    else sections.at(-1)?.entries.push(entry);
   }
   return { sections, malformed };
-}
-
-function sectionFor<T extends { entries: UnitEntry[] }>(
-  sections: (T | { name: string; entries: UnitEntry[]; source: Source })[],
-  source: Source,
-): { entries: UnitEntry[] } {
-  const last = sections.at(-1);
-  if (last !== undefined) return last;
-  const nameless = { name: "", entries: [], source };
-  sections.push(nameless);
-  return nameless;
 }
 
 function readEntry(line: LogicalLine, source: Source): UnitEntry | null {
