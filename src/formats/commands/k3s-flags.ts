@@ -1,3 +1,4 @@
+import { startOf } from "#formats/reading/index.js";
 import {
   FLANNEL_BACKENDS,
   type FlannelBackend,
@@ -43,7 +44,7 @@ const UNMODELLED_FLAGS: ReadonlySet<string> = new Set([
  * @example readK3sFlags([{ text: "--flannel-backend=host-gw", source }]).k3s.flannelBackend // "host-gw"
  */
 export function readK3sFlags(words: readonly K3sFlagWord[]): K3sFlags {
-  const source = words[0]?.source ?? { file: "", line: 1, column: 1 };
+  const source = words[0]?.source ?? startOf("");
   return readK3sValues(readK3sCommand(words), { role: readRole(words), source });
 }
 

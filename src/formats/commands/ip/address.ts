@@ -1,9 +1,15 @@
-import { err, linkName, type Operation, ok, operation, type Result, type Scope } from "#model/index.js";
+import { err, linkName, ok, operation, type Result, type Scope } from "#model/index.js";
 import { broadcastOf, type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
-import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
+import {
+  type KeywordValues,
+  keywordTable,
+  optional,
+  type ParsedCommand,
+  parseAction,
+  readKeywords,
+  SHOWING,
+} from "./keywords.js";
 import { parseAddressWord, parseGatewayWord, parseScopeWord } from "./network.js";
-
-const ACTIONS = ["add", "change", "chg", "replace", "delete", "list", "show", "lst", "flush", "save"];
 
 const KEYWORDS = keywordTable(
   [
@@ -22,24 +28,18 @@ const KEYWORDS = keywordTable(
 );
 
 /** Reads the words behind `ip address`; ip-address(8). A `replace` is taken as an `add`: at boot there is nothing to replace. */
-export function parseAddressCommand(words: readonly string[]): Result<readonly Operation[], string> {
-  switch (abbreviated(words[0] ?? "show", ACTIONS)) {
-    case "add":
-    case "replace":
-      return readAddress(words.slice(1));
-    case "delete":
-      return readDelete(words.slice(1));
-    case "list":
-    case "show":
-    case "lst":
-    case "save":
-      return ok([]);
-    default:
-      return err(`\`ip address ${words[0] ?? ""}\` is not modelled`);
-  }
+export function parseAddressCommand(words: readonly string[]): ParsedCommand {
+  const actions = {
+    add: readAddress,
+    replace: readAddress,
+    delete: readDelete,
+    ...SHOWING,
+    save: SHOWING.show,
+  };
+  return parseAction("address", words, actions);
 }
 
-function readAddress(words: readonly string[]): Result<readonly Operation[], string> {
+function readAddress(words: readonly string[]): ParsedCommand {
   const read = readPlace(words);
   if (!read.ok) return read;
   const { values, dev, ip, length } = read.value;
@@ -53,8 +53,7 @@ function readAddress(words: readonly string[]): Result<readonly Operation[], str
   if (!peer.ok) return peer;
   const broadcast = readBroadcast(values.get("broadcast"), peer.value.address ?? ip, peer.value.length);
   if (!broadcast.ok) return broadcast;
-  const scopeWord = values.get("scope");
-  const scope = scopeWord === undefined ? ok(defaultScope(ip)) : parseScopeWord(scopeWord);
+  const scope = optional(values.get("scope"), parseScopeWord);
   if (!scope.ok) return scope;
   const address = operation.address({
     link: linkName(dev),
@@ -62,13 +61,13 @@ function readAddress(words: readonly string[]): Result<readonly Operation[], str
     length: peer.value.length,
     peer: peer.value.address,
     broadcast: broadcast.value,
-    scope: scope.value,
+    scope: scope.value ?? defaultScope(ip),
     hasNoPrefixRoute: values.has("noprefixroute"),
   });
   return ok([{ kind: "address-add", address }]);
 }
 
-function readDelete(words: readonly string[]): Result<readonly Operation[], string> {
+function readDelete(words: readonly string[]): ParsedCommand {
   const read = readPlace(words);
   if (!read.ok) return read;
   const { dev, ip, length } = read.value;

@@ -1,4 +1,5 @@
-import { err, ok, type Result } from "#model/index.js";
+import { err, type Operation, ok, type Result } from "#model/index.js";
+import type { CommandError } from "./network.js";
 
 /** What a keyword of `ip` is followed by: one value, or nothing. */
 export type Keyword = "value" | "flag";
@@ -55,3 +56,27 @@ function dropPositional(positional: string[], name: string): void {
 export function abbreviated(word: string, names: readonly string[]): string | null {
   return word === "" ? null : (names.find((name) => name.startsWith(word)) ?? null);
 }
+
+/** Reads the value of a keyword that may be missing. */
+export function optional<T>(
+  text: string | undefined,
+  parse: (text: string) => Result<T, string>,
+): Result<T | null, string> {
+  return text === undefined ? ok(null) : parse(text);
+}
+
+/** The operations that a command asks for, or why it is not understood. */
+export type ParsedCommand = Result<readonly Operation[], CommandError>;
+
+/** Hands the words behind an action to its reader; `actions` are in the order in which iproute2 resolves an abbreviation. */
+export function parseAction(
+  object: string,
+  [action = "show", ...rest]: readonly string[],
+  actions: Readonly<Record<string, (words: readonly string[]) => ParsedCommand>>,
+): ParsedCommand {
+  const read = actions[abbreviated(action, Object.keys(actions)) ?? ""];
+  return read === undefined ? err(`\`ip ${object} ${action}\` is not modelled`) : read(rest);
+}
+
+/** The actions that only print. */
+export const SHOWING = { show: () => ok([]), list: () => ok([]), lst: () => ok([]) };

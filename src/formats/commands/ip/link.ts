@@ -14,22 +14,17 @@ import {
   readAttributes,
   VRF_MTU,
 } from "#model/index.js";
-import { parseIPv4, parseMac } from "#model/ip/index.js";
-import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
-
-const ACTIONS = [
-  "add",
-  "set",
-  "change",
-  "replace",
-  "delete",
-  "show",
-  "list",
-  "lst",
-  "xstats",
-  "afstats",
-  "property",
-];
+import { parseIPv4 } from "#model/ip/index.js";
+import {
+  type KeywordValues,
+  keywordTable,
+  optional,
+  type ParsedCommand,
+  parseAction,
+  readKeywords,
+  SHOWING,
+} from "./keywords.js";
+import { parseMacWord, parseNumberWord } from "./network.js";
 
 const SET_KEYWORDS = keywordTable(
   [
@@ -64,25 +59,12 @@ const ADD_KEYWORDS = keywordTable(
 );
 
 /** Reads the words behind `ip link`; ip-link(8). */
-export function parseLinkCommand(words: readonly string[]): Result<readonly Operation[], string> {
-  switch (abbreviated(words[0] ?? "show", ACTIONS)) {
-    case "set":
-      return readSet(words.slice(1));
-    case "add":
-      return readAdd(words.slice(1));
-    case "delete":
-      return readDelete(words.slice(1));
-    case "show":
-    case "list":
-    case "lst":
-      return ok([]);
-    default:
-      return err(`\`ip link ${words[0] ?? ""}\` is not modelled`);
-  }
+export function parseLinkCommand(words: readonly string[]): ParsedCommand {
+  return parseAction("link", words, { add: readAdd, set: readSet, delete: readDelete, ...SHOWING });
 }
 
 /** One `ip link set` changes in the kernel's order: Ethernet address, MTU, master, flags (net/core/rtnetlink.c, do_setlink). */
-function readSet(words: readonly string[]): Result<readonly Operation[], string> {
+function readSet(words: readonly string[]): ParsedCommand {
   const read = readKeywords(words, SET_KEYWORDS);
   if (!read.ok) return read;
   const values = read.value;
@@ -103,7 +85,7 @@ function readSet(words: readonly string[]): Result<readonly Operation[], string>
   return ok(operations);
 }
 
-function readAdd(words: readonly string[]): Result<readonly Operation[], string> {
+function readAdd(words: readonly string[]): ParsedCommand {
   const typeAt = words.indexOf("type");
   if (typeAt === -1) return err("`ip link add` has no `type`");
   const read = readKeywords(words.slice(0, typeAt), ADD_KEYWORDS);
@@ -134,7 +116,7 @@ function readOptions(kind: LinkType["kind"], words: readonly string[]): LinkAttr
   );
 }
 
-function readDelete(words: readonly string[]): Result<readonly Operation[], string> {
+function readDelete(words: readonly string[]): ParsedCommand {
   const read = readKeywords(words, keywordTable(["value dev", "value type"], ["dev"]));
   if (!read.ok) return read;
   const name = read.value.get("dev");
@@ -146,12 +128,10 @@ function readDelete(words: readonly string[]): Result<readonly Operation[], stri
 type Numbers = { readonly mac: Link["mac"]; readonly mtu: number | null };
 
 function readNumbers(values: KeywordValues): Result<Numbers, string> {
-  const address = values.get("address");
-  const mac = address === undefined ? null : parseMac(address);
-  if (address !== undefined && mac === null) return err(`\`${address}\` is no Ethernet address`);
-  const text = values.get("mtu");
-  const mtu = text === undefined ? null : parseUnsigned(text);
-  return text !== undefined && mtu === null ? err(`MTU \`${text}\` is no number`) : ok({ mac, mtu });
+  const mac = optional(values.get("address"), parseMacWord);
+  if (!mac.ok) return mac;
+  const mtu = parseNumberWord("MTU", values.get("mtu"));
+  return mtu.ok ? ok({ mac: mac.value, mtu: mtu.value }) : mtu;
 }
 
 function readType(kind: string, words: readonly string[], lower: string | null): Result<LinkType, string> {

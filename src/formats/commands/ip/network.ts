@@ -1,6 +1,14 @@
 import { parseLength, parseScope, parseTableName, parseUnsigned } from "#formats/reading/index.js";
 import { err, ok, type Result, type Scope } from "#model/index.js";
-import { DEFAULT_PREFIX, hostPart, type IPv4, type Prefix, parseIPv4 } from "#model/ip/index.js";
+import {
+  DEFAULT_PREFIX,
+  hostPart,
+  type IPv4,
+  type Mac,
+  type Prefix,
+  parseIPv4,
+  parseMac,
+} from "#model/ip/index.js";
 
 /** Reads an address with or without length; a bare one has 32. iproute2 fills missing octets on the right: `10/8`. */
 export function parseAddressWord(text: string): Result<Prefix, string> {
@@ -44,6 +52,19 @@ export function parseTableWord(text: string): Result<number, string> {
 export function parseScopeWord(text: string): Result<Scope, string> {
   const scope = parseScope(text);
   return scope === null ? err(`scope \`${text}\` is not known`) : ok(scope);
+}
+
+/** Reads a MAC address. */
+export function parseMacWord(text: string): Result<Mac, string> {
+  const mac = parseMac(text);
+  return mac === null ? err(`\`${text}\` is no Ethernet address`) : ok(mac);
+}
+
+/** Reads a number that may be missing; `name` is for the error. */
+export function parseNumberWord(name: string, text: string | undefined): Result<number | null, string> {
+  if (text === undefined) return ok(null);
+  const number = parseUnsigned(text);
+  return number === null ? err(`${name} \`${text}\` is no number`) : ok(number);
 }
 
 function parsePadded(text: string): IPv4 | null {

@@ -1,44 +1,34 @@
-import { parseUnsigned } from "#formats/reading/index.js";
+import { parseRouteType } from "#formats/reading/index.js";
 import {
   defaultRouteScope,
   err,
   LOCAL_TABLE,
   linkName,
   MAIN_TABLE,
-  type Operation,
   ok,
   operation,
   type Result,
-  ROUTE_TYPES,
-  type Route,
   type RouteKey,
   type RouteType,
 } from "#model/index.js";
 import { DEFAULT_PREFIX, UNSPECIFIED } from "#model/ip/index.js";
-import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
+import {
+  type KeywordValues,
+  keywordTable,
+  optional,
+  type ParsedCommand,
+  parseAction,
+  readKeywords,
+  SHOWING,
+} from "./keywords.js";
 import {
   type CommandError,
   parseGatewayWord,
   parseNetworkWord,
+  parseNumberWord,
   parseScopeWord,
   parseTableWord,
 } from "./network.js";
-
-const ACTIONS = [
-  "show",
-  "list",
-  "lst",
-  "get",
-  "add",
-  "change",
-  "chg",
-  "replace",
-  "append",
-  "prepend",
-  "test",
-  "delete",
-  "flush",
-];
 
 /** Keywords whose effect is modelled, and those of TCP that change no path. */
 const KEYWORDS = keywordTable(
@@ -68,37 +58,26 @@ const KEYWORDS = keywordTable(
 );
 
 /** Reads the words behind `ip route`; ip-route(8). */
-export function parseRouteCommand(words: readonly string[]): Result<readonly Operation[], CommandError> {
-  const action = abbreviated(words[0] ?? "show", ACTIONS);
-  const rest = words.slice(1);
-  switch (action) {
-    case "show":
-    case "list":
-    case "lst":
-    case "get":
-      return ok([]);
-    case "add":
-    case "append":
-    case "replace":
-      return readRoute(rest, (route) => ({ kind: `route-${action}`, route }));
-    case "delete":
-      return readRouteKey(rest);
-    case "flush":
-      return rest.join(" ") === "cache" ? ok([]) : err("`ip route flush` is not modelled");
-    default:
-      return err(`\`ip route ${words[0] ?? ""}\` is not modelled`);
-  }
+export function parseRouteCommand(words: readonly string[]): ParsedCommand {
+  return parseAction("route", words, {
+    ...SHOWING,
+    get: SHOWING.show,
+    add: (rest) => readRoute("route-add", rest),
+    replace: (rest) => readRoute("route-replace", rest),
+    append: (rest) => readRoute("route-append", rest),
+    delete: readRouteKey,
+    flush: (rest) => (rest.join(" ") === "cache" ? ok([]) : err("`ip route flush` is not modelled")),
+  });
 }
 
 function readRoute(
+  kind: "route-add" | "route-replace" | "route-append",
   words: readonly string[],
-  wrap: (route: Route) => Operation,
-): Result<readonly Operation[], CommandError> {
+): ParsedCommand {
   const parts = readParts(words);
   if (!parts.ok) return parts;
   const { key, values } = parts.value;
-  const source = values.get("src");
-  const preferredSource = source === undefined ? ok(null) : parseGatewayWord(source);
+  const preferredSource = optional(values.get("src"), parseGatewayWord);
   if (!preferredSource.ok) return preferredSource;
   const { type: givenType, metric, scope, ...place } = key;
   const type = givenType ?? "unicast";
@@ -113,10 +92,10 @@ function readRoute(
     isOnlink: values.has("onlink"),
     protocol: values.get("protocol") ?? "boot",
   });
-  return ok([wrap(route)]);
+  return ok([{ kind, route }]);
 }
 
-function readRouteKey(words: readonly string[]): Result<readonly Operation[], CommandError> {
+function readRouteKey(words: readonly string[]): ParsedCommand {
   const parts = readParts(words);
   return parts.ok ? ok([{ kind: "route-delete", route: parts.value.key }]) : parts;
 }
@@ -124,7 +103,7 @@ function readRouteKey(words: readonly string[]): Result<readonly Operation[], Co
 function readParts(
   words: readonly string[],
 ): Result<{ readonly key: RouteKey; readonly values: KeywordValues }, CommandError> {
-  const type = ROUTE_TYPES.find((name) => name === words[0]) ?? null;
+  const type = parseRouteType(words[0] ?? "");
   const read = readKeywords(withoutFamily(type === null ? words : words.slice(1)), KEYWORDS);
   if (!read.ok) return read;
   const values = read.value;
@@ -138,7 +117,7 @@ function readParts(
   if (!table.ok) return table;
   const scope = optional(values.get("scope"), parseScopeWord);
   if (!scope.ok) return scope;
-  const metric = optional(values.get("metric"), parseMetric);
+  const metric = parseNumberWord("metric", values.get("metric"));
   if (!metric.ok) return metric;
   const dev = values.get("dev");
   const key: RouteKey = {
@@ -156,18 +135,6 @@ function readParts(
 /** `via inet ADDRESS` says the family of the gateway in a word of its own. */
 function withoutFamily(words: readonly string[]): readonly string[] {
   return words.filter((word, index) => !(word === "inet" && words[index - 1] === "via"));
-}
-
-function parseMetric(text: string): Result<number, string> {
-  const metric = parseUnsigned(text);
-  return metric === null ? err(`metric \`${text}\` is no number`) : ok(metric);
-}
-
-function optional<T>(
-  text: string | undefined,
-  parse: (text: string) => Result<T, string>,
-): Result<T | null, string> {
-  return text === undefined ? ok(null) : parse(text);
 }
 
 /** iproute2's ip/iproute.c, iproute_modify: types that belong to the host itself go to table local. */

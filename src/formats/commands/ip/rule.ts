@@ -1,19 +1,16 @@
-import { parseUnsigned } from "#formats/reading/index.js";
-import {
-  err,
-  linkName,
-  MAIN_TABLE,
-  type Operation,
-  ok,
-  type Result,
-  type Rule,
-  type RuleAction,
-} from "#model/index.js";
+import { parseMark, parseUnsigned } from "#formats/reading/index.js";
+import { err, linkName, ok, type Result, type Rule, type RuleAction } from "#model/index.js";
 import type { Prefix } from "#model/ip/index.js";
-import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
-import { type CommandError, parseNetworkWord, parseTableWord } from "./network.js";
-
-const ACTIONS = ["list", "show", "lst", "save", "add", "delete", "flush", "restore"];
+import {
+  type KeywordValues,
+  keywordTable,
+  optional,
+  type ParsedCommand,
+  parseAction,
+  readKeywords,
+  SHOWING,
+} from "./keywords.js";
+import { type CommandError, parseNetworkWord, parseNumberWord, parseTableWord } from "./network.js";
 
 const UNMODELLED = [
   "tos",
@@ -57,20 +54,23 @@ const KEYWORDS = keywordTable(
  *
  * @param freePriority what the kernel gives a rule without priority, or null where that is not known.
  */
-export function parseRuleCommand(
-  words: readonly string[],
-  freePriority: number | null,
-): Result<readonly Operation[], CommandError> {
-  const action = abbreviated(words[0] ?? "show", ACTIONS);
-  if (action === "list" || action === "show" || action === "lst" || action === "save") return ok([]);
-  if (action !== "add" && action !== "delete") return err(`\`ip rule ${words[0] ?? ""}\` is not modelled`);
-  const read = readKeywords(words.slice(1), KEYWORDS);
-  if (!read.ok) return read;
-  const rule = readRule(read.value, action === "add" ? freePriority : null);
-  return rule.ok ? ok([{ kind: `rule-${action}`, rule: rule.value }]) : rule;
+export function parseRuleCommand(words: readonly string[], freePriority: number | null): ParsedCommand {
+  return parseAction("rule", words, {
+    ...SHOWING,
+    save: SHOWING.show,
+    add: (rest) => readRule("rule-add", rest, freePriority),
+    delete: (rest) => readRule("rule-delete", rest, null),
+  });
 }
 
-function readRule(values: KeywordValues, freePriority: number | null): Result<Rule, CommandError> {
+function readRule(
+  kind: "rule-add" | "rule-delete",
+  words: readonly string[],
+  freePriority: number | null,
+): ParsedCommand {
+  const read = readKeywords(words, KEYWORDS);
+  if (!read.ok) return read;
+  const values = read.value;
   const priorityWord = values.get("priority");
   const priority = priorityWord === undefined ? freePriority : parseUnsigned(priorityWord);
   if (priority === null) return err("the rule has no number as `priority`");
@@ -78,13 +78,13 @@ function readRule(values: KeywordValues, freePriority: number | null): Result<Ru
   if (!from.ok) return from;
   const to = readSelector(values.get("to"));
   if (!to.ok) return to;
-  const mark = readMark(values.get("fwmark"));
+  const mark = optional(values.get("fwmark"), readMark);
   if (!mark.ok) return mark;
   const action = readAction(values);
   if (!action.ok) return action;
   const incoming = values.get("iif");
   const outgoing = values.get("oif");
-  return ok({
+  const rule: Rule = {
     priority,
     isInverted: values.has("not"),
     from: from.value,
@@ -93,7 +93,8 @@ function readRule(values: KeywordValues, freePriority: number | null): Result<Ru
     outgoing: outgoing === undefined ? null : linkName(outgoing),
     mark: mark.value,
     action: action.value,
-  });
+  };
+  return ok([{ kind, rule }]);
 }
 
 function readSelector(text: string | undefined): Result<Prefix | null, CommandError> {
@@ -102,12 +103,9 @@ function readSelector(text: string | undefined): Result<Prefix | null, CommandEr
   return parsed.ok ? ok(parsed.value.length === 0 ? null : parsed.value) : parsed;
 }
 
-function readMark(text: string | undefined): Result<Rule["mark"], string> {
-  if (text === undefined) return ok(null);
-  const slash = text.indexOf("/");
-  const value = parseUnsigned(slash === -1 ? text : text.slice(0, slash));
-  const mask = slash === -1 ? 0xffffffff : parseUnsigned(text.slice(slash + 1));
-  return value === null || mask === null ? err(`fwmark \`${text}\` is no number`) : ok({ value, mask });
+function readMark(text: string): Result<Rule["mark"], string> {
+  const mark = parseMark(text);
+  return mark === null ? err(`fwmark \`${text}\` is no number`) : ok(mark);
 }
 
 function readAction(values: KeywordValues): Result<RuleAction, string> {
@@ -118,14 +116,11 @@ function readAction(values: KeywordValues): Result<RuleAction, string> {
   for (const kind of ["blackhole", "unreachable", "prohibit"] as const) {
     if (values.has(kind) || values.get("type") === kind) return ok({ kind });
   }
-  const tableWord = values.get("table");
-  const table = tableWord === undefined ? ok(MAIN_TABLE) : parseTableWord(tableWord);
+  const table = parseTableWord(values.get("table") ?? "main");
   if (!table.ok) return table;
-  const suppressWord = values.get("suppress_prefixlength");
-  const suppressPrefixLength = suppressWord === undefined ? null : parseUnsigned(suppressWord);
-  if (suppressWord !== undefined && suppressPrefixLength === null)
-    return err(`suppress_prefixlength \`${suppressWord}\` is no number`);
-  return ok({ kind: "lookup", table: table.value, suppressPrefixLength });
+  const suppressed = parseNumberWord("suppress_prefixlength", values.get("suppress_prefixlength"));
+  if (!suppressed.ok) return suppressed;
+  return ok({ kind: "lookup", table: table.value, suppressPrefixLength: suppressed.value });
 }
 
 /** `l3mdev unreachable` ends the look-up of a VRF's packet; that is not modelled. */
