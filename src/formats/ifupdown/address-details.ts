@@ -26,12 +26,10 @@ export function addressDetails(
   const lists = stanzas.map(detailsByNumber);
   const column = (name: Detail): readonly (InterfaceOption | null | undefined)[] =>
     flavour === "ifupdown2" ? lists.flatMap((list) => Array.from(list[name])) : [optionOf(options, name)];
-  const [netmasks, broadcasts, scopes, peers] = [
-    column("netmask"),
-    column("broadcast"),
-    column("scope"),
-    column("pointopoint"),
-  ];
+  const netmasks = column("netmask");
+  const broadcasts = column("broadcast");
+  const scopes = column("scope");
+  const peers = column("pointopoint");
   return new Map(
     addresses.map((address, index) => [
       address,

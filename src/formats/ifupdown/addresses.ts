@@ -3,6 +3,7 @@ import type { Scope, Source } from "#model/index.js";
 import { linkName, operation } from "#model/index.js";
 import {
   broadcastOf,
+  type Cidr,
   classfulLength,
   DEFAULT_PREFIX,
   type IPv4,
@@ -14,7 +15,7 @@ import {
 import { type AddressDetails, addressDetails } from "./address-details.js";
 import type { IfaceStanza, InterfaceOption } from "./document.js";
 import { addStep, type Draft } from "./draft.js";
-import { optionOf } from "./interfaces.js";
+import { linesOf } from "./interfaces.js";
 import { addIpv6Address, addIpv6Gateway } from "./ipv6.js";
 import { say } from "./messages.js";
 
@@ -40,10 +41,7 @@ export function addAddresses({ stanzas, hasNoAddresses, ...place }: Group, draft
     if (isIpv6(option, draft)) addIpv6Address({ ...line, option: withoutRemark(option) }, details, draft);
     else addAddress({ ...place, details }, option, draft);
   }
-  const metric = optionOf(
-    lines.map(({ option }) => option),
-    "metric",
-  );
+  const [metric = null] = stanzas.flatMap((stanza) => linesOf(stanza, "metric"));
   for (const { option, ...line } of lines.filter((each) => each.option.name.text === "gateway")) {
     if (isIpv6(option, draft)) addIpv6Gateway({ ...line, option: withoutRemark(option) }, metric, draft);
     else addGateway({ ...place, metric }, option, draft);
@@ -89,8 +87,8 @@ function addAddress(
   const { netmask, broadcast, scope, pointopoint } = place.details;
   const cidr = readAddress(netmask, option, draft);
   // The kernel takes 0.0.0.0 and adds nothing.
-  if (cidr === null || cidr.ip === UNSPECIFIED) return;
-  const { ip } = cidr;
+  if (cidr === null || cidr.address === UNSPECIFIED) return;
+  const ip = cidr.address;
   // With a peer the length is the peer's.
   const peer =
     pointopoint === null || draft.flavour === "ifupdown" ? null : parseCidr(pointopoint.value.text);
@@ -109,42 +107,32 @@ function addAddress(
   addStep(draft, { kind: "address-add", address: added }, { unit: place.unit, source });
 }
 
-interface AddressAndLength {
-  readonly ip: IPv4;
-  readonly length: number;
-}
-
-function readAddress(
-  netmask: InterfaceOption | null,
-  option: InterfaceOption,
-  draft: Draft,
-): AddressAndLength | null {
+function readAddress(netmask: InterfaceOption | null, option: InterfaceOption, draft: Draft): Cidr | null {
   // ifupdown cuts the line at the slash, and a remark goes with the length.
   const cidr = parseCidr((draft.flavour === "ifupdown" ? withoutRemark(option) : option).value.text);
   // Where a length and a netmask are written, ifupdown goes by the netmask (inet.defn, compute_v4_mask) and ifupdown2 by the length.
-  if (cidr !== null && (netmask === null || draft.flavour === "ifupdown2"))
-    return { ip: cidr.address, length: cidr.length };
+  if (cidr !== null && (netmask === null || draft.flavour === "ifupdown2")) return cidr;
   const ip = cidr?.address ?? readIPv4(option, draft);
   if (ip === null) return null;
   if (netmask !== null) {
     const length = parseLength(netmask.value.text);
     if (length === null) draft.issues.push(say.badValue(netmask, "a netmask or a length of 0 to 32"));
-    return length === null ? null : { ip, length };
+    return length === null ? null : { address: ip, length };
   }
-  return { ip, length: draft.flavour === "ifupdown2" ? 32 : classfulLength(ip) };
+  return { address: ip, length: draft.flavour === "ifupdown2" ? 32 : classfulLength(ip) };
 }
 
 /** ifupdown computes one for every length, that of all networks for a /31; iproute2 computes `+` up to a /30; ifupdown2 sets none. */
-function readBroadcast(option: InterfaceOption | null, address: AddressAndLength, draft: Draft): IPv4 | null {
+function readBroadcast(option: InterfaceOption | null, { address, length }: Cidr, draft: Draft): IPv4 | null {
   if (option === null && draft.flavour === "ifupdown")
-    return broadcastOf(address.ip, address.length === 31 ? 0 : address.length);
+    return broadcastOf(address, length === 31 ? 0 : length);
   const text = option?.value.text ?? "-";
-  const computed = address.length <= 30 ? broadcastOf(address.ip, address.length) : null;
+  const computed = length <= 30 ? broadcastOf(address, length) : null;
   if (text === "-") return null;
   if (text === "+") return computed;
   const written = readIPv4(option, draft);
   // Hosters write the address itself for a /32.
-  const isUsual = written === computed || (address.length === 32 && written === address.ip);
+  const isUsual = written === computed || (length === 32 && written === address);
   if (option !== null && written !== null && !isUsual) draft.issues.push(say.broadcast(option));
   return written;
 }

@@ -1,4 +1,4 @@
-import { DEFAULT_MTU, type LinkType, linkName, operation, type PortVlans, VRF_MTU } from "#model/index.js";
+import { cached, DEFAULT_MTU, DEFAULT_PORT_VLANS, linkName, operation, VRF_MTU } from "#model/index.js";
 import { attributesOf, setPortAttributes } from "./attributes.js";
 import type { Boot } from "./boot-state.js";
 import { setBridgeForwarding } from "./bridge-forwarding.js";
@@ -60,13 +60,13 @@ function buildLink(boot: Boot, iface: Interface): void {
   const makesFirst = isNew ? plan.type?.kind !== "bridge" : isDotted(iface);
   if (!makesFirst) runLines(boot, firstStanza(boot, iface), ["pre-up"]);
   setLowerMtus(boot, iface, plan);
-  makeLink(boot, { name: iface.link, word: iface.name, unit }, plan);
+  makeLink(boot, { ...iface.name, text: iface.link }, unit, plan);
   startVrf(boot, iface, plan.type);
   if (makesFirst) runLines(boot, firstStanza(boot, iface), ["pre-up"]);
   for (const port of plan.ports) {
-    addPort(boot, { port, master: iface.link, unit }, plan.type);
+    addPort(boot, { port, master: iface.link, unit }, plan.type?.kind === "bond");
     if (plan.type?.kind === "bridge") setPortAttributes(boot, port, iface, unit);
-    if (isVlanAware(plan) && isNew) addPortVlans(boot, { port, bridge: iface, unit });
+    if (isVlanAware(plan) && isNew) addPortVlans(boot, port, iface, unit);
   }
   followPorts(boot, iface.link, plan);
   joinMaster(boot, iface, unit);
@@ -123,14 +123,11 @@ function runStanzas(boot: Boot, iface: Interface): void {
 
 /** The plan of an interface's link; an alias (`eth0:1`) makes none but a VLAN with a dot. */
 export function planOf(boot: Boot, iface: Interface): LinkPlan {
-  const name = iface.name.text;
-  const known = boot.plans.get(name);
-  if (known !== undefined) return known;
-  const plan =
-    name === iface.link ? planLink(iface, boot.draft) : implicitPlan({ ...iface.name, text: iface.link });
-  const planned = { ...plan, type: vrfTypeOf(boot, iface) ?? plan.type };
-  boot.plans.set(name, planned);
-  return planned;
+  return cached(boot.plans, iface.name.text, (name) => {
+    const plan =
+      name === iface.link ? planLink(iface, boot.draft) : implicitPlan({ ...iface.name, text: iface.link });
+    return { ...plan, type: vrfTypeOf(boot, iface) ?? plan.type };
+  });
 }
 
 function isVlanAware({ type }: LinkPlan): boolean {
@@ -159,26 +156,20 @@ function readyLink(boot: Boot, word: Word, unit: string): void {
   const plan = implicitPlan(word);
   if (plan.lower === null || boot.made.has(word.text) || !isLinkName(plan.lower.text)) return;
   readyLower(boot, plan.lower, unit);
-  makeLink(boot, { name: word.text, word, unit }, plan);
+  makeLink(boot, word, unit, plan);
 }
 
-function makeLink(
-  boot: Boot,
-  place: { readonly name: string; readonly word: Word; readonly unit: string },
-  plan: LinkPlan,
-): void {
-  const { name, word, unit } = place;
+function makeLink(boot: Boot, { text: name, source }: Word, unit: string, plan: LinkPlan): void {
   if (plan.type === null || boot.made.has(name)) return;
   boot.made.add(name);
   const below = boot.mtus.get(plan.lower?.text ?? "") ?? (plan.type.kind === "vrf" ? VRF_MTU : DEFAULT_MTU);
   const mtu = plan.type.kind === "vxlan" && plan.lower !== null ? below - 50 : below;
   boot.mtus.set(name, mtu);
-  const { source } = word;
   const attributes = attributesOf(boot, name, plan.type);
   const link = operation.link({ name: linkName(name), type: plan.type, mtu, attributes, source });
   const iface = boot.interfaces.byName.get(name);
   const hasKnownVlans = isVlanAware(plan) && iface !== undefined && !hasOwnPvid(iface);
-  const made = hasKnownVlans ? { ...link, bridgeVlans: KERNEL_VLANS } : link;
+  const made = hasKnownVlans ? { ...link, bridgeVlans: DEFAULT_PORT_VLANS } : link;
   addStep(boot.draft, { kind: "link-add", link: made }, { unit, source });
   const lower = plan.lower === null ? undefined : boot.interfaces.byName.get(plan.lower.text);
   if (
@@ -188,18 +179,15 @@ function makeLink(
     lower !== undefined &&
     isVlanAware(planOf(boot, lower))
   )
-    addBridgeToVlan(boot, { lower: plan.lower, id: plan.type.id, unit });
+    addBridgeToVlan(boot, plan.lower, plan.type.id, unit);
   for (const operation of plan.extra) addStep(boot.draft, operation, { unit, source });
 }
-
-/** What the kernel gives a new VLAN-aware bridge (net/bridge/br_vlan.c, br_vlan_init). */
-const KERNEL_VLANS: PortVlans = { pvid: 1, untagged: [1], tagged: [] };
 
 /** The scripts for bridges and bonds go on when a port is missing, hence tolerated. */
 function addPort(
   boot: Boot,
   given: { readonly port: Word; readonly master: string; readonly unit: string },
-  type: LinkType | null,
+  isBond: boolean,
 ): void {
   const { port, master, unit } = given;
   if (boot.masters.get(port.text) === master) return;
@@ -207,8 +195,7 @@ function addPort(
   const link = linkName(port.text);
   const place = { unit, source: port.source, isTolerated: true };
   // bond_enslave refuses a link that is up (drivers/net/bonding/bond_main.c).
-  if (type?.kind === "bond" && boot.ups.delete(port.text))
-    addStep(boot.draft, { kind: "link-down", link }, place);
+  if (isBond && boot.ups.delete(port.text)) addStep(boot.draft, { kind: "link-down", link }, place);
   addStep(boot.draft, { kind: "link-master", link, master: linkName(master) }, place);
   setUp(boot, port, unit);
 }
@@ -234,10 +221,6 @@ function joinMaster(boot: Boot, iface: Interface, unit: string): void {
     const master = boot.interfaces.byName.get(option.value.text);
     if (master !== undefined && !boot.open.has(option.value.text)) bringUp(boot, master);
     const port = { text: iface.link, source: option.value.source };
-    addPort(
-      boot,
-      { port, master: option.value.text, unit },
-      name === "bond-master" ? { kind: "bond", mode: "" } : null,
-    );
+    addPort(boot, { port, master: option.value.text, unit }, name === "bond-master");
   }
 }

@@ -1,3 +1,4 @@
+import { linkSysctlKey } from "#formats/reading/index.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
 import { canonicalName, type Interface, optionOf } from "./interfaces.js";
@@ -12,11 +13,7 @@ export function setBridgeForwarding(boot: Boot, iface: Interface, unit: string):
   const isRouted = iface.options.some(isAddress) || hasUpper(boot, iface);
   if (!isRouted && iface.stanzas.some(({ method }) => method === "dhcp")) return;
   boot.draft.steps.push({
-    operation: {
-      kind: "sysctl",
-      key: `conf.${iface.link.replaceAll(".", "/")}.forwarding`,
-      value: isRouted ? 1 : 0,
-    },
+    operation: { kind: "sysctl", key: linkSysctlKey(iface.link, "forwarding"), value: isRouted ? 1 : 0 },
     source: iface.name.source,
     unit,
     onRefusal: "continue",

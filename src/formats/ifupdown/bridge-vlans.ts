@@ -30,19 +30,12 @@ export function hasOwnPvid({ options }: Interface): boolean {
   return pvid !== null && pvid.value.text !== String(KERNEL_VLAN);
 }
 
-/** A port, its bridge, and the stanza that adds it. */
-export interface VlanPort {
-  readonly port: Word;
-  readonly bridge: Interface;
-  readonly unit: string;
-}
-
 /**
  * The VLANs of a port of a VLAN-aware bridge, in the order of ifupdown2 (addons/bridge.py, _apply_bridge_vids_and_pvid): first what the
  * kernel gave is taken away where it is not wanted, then come the tagged ones, and the PVID last. `bridge-vids` and `bridge-pvid` of the
  * bridge hold for ports that say nothing; `bridge-access` is one VLAN without a tag.
  */
-export function addPortVlans(boot: Boot, { port, bridge, unit }: VlanPort): void {
+export function addPortVlans(boot: Boot, port: Word, bridge: Interface, unit: string): void {
   const own = boot.interfaces.byName.get(port.text)?.options ?? [];
   const access = optionOf(own, "bridge-access");
   const vids = access ?? optionOf(own, "bridge-vids") ?? optionOf(bridge.options, "bridge-vids");
@@ -62,11 +55,7 @@ export function addPortVlans(boot: Boot, { port, bridge, unit }: VlanPort): void
 }
 
 /** A VLAN link on a VLAN-aware bridge makes the bridge itself a member of that VLAN (addons/vlan.py, _bridge_vid_add_del). */
-export function addBridgeToVlan(
-  boot: Boot,
-  given: { readonly lower: Word; readonly id: number; readonly unit: string },
-): void {
-  const { lower, id, unit } = given;
+export function addBridgeToVlan(boot: Boot, lower: Word, id: number, unit: string): void {
   const operation = vlanAdd({ link: linkName(lower.text), vlan: id, lastVlan: id, isSelf: true });
   addStep(boot.draft, operation, { unit, source: lower.source, isTolerated: true });
 }

@@ -12,7 +12,7 @@ import {
   type Result,
   type Route,
 } from "#model/index.js";
-import { formatPrefix } from "#model/ip/index.js";
+import { formatPrefix, samePrefix } from "#model/ip/index.js";
 import type { Draft } from "./draft.js";
 
 /** What a command does to the kernel, or why that is not known, as half a sentence. */
@@ -46,10 +46,7 @@ function bootSoFar(draft: Draft): BootResult | null {
 /** The routes of the same table, destination and metric. */
 export function rivalsOf(host: Host, { table, destination, metric }: Route): readonly Route[] {
   return host.routes.filter(
-    (other) =>
-      other.table === table &&
-      other.metric === metric &&
-      formatPrefix(other.destination) === formatPrefix(destination),
+    (other) => other.table === table && other.metric === metric && samePrefix(other.destination, destination),
   );
 }
 

@@ -1,7 +1,8 @@
+import { baseName } from "#formats/reading/index.js";
 import { err, type Operation, ok } from "#model/index.js";
 import { readArp } from "./arp.js";
 import type { Reading } from "./command-context.js";
-import { isHarmlessCommand, isHarmlessFile, programOf } from "./harmless-commands.js";
+import { isHarmlessCommand, isHarmlessFile } from "./harmless-commands.js";
 import { type Place, readIp } from "./ip-line.js";
 import { dropLeasedDefault } from "./leased-default.js";
 import { readBrctl, readIfconfig, readRoute, readVconfig } from "./net-tools.js";
@@ -10,7 +11,7 @@ import type { ShellCommand } from "./shell.js";
 /** Reads one command of an `up` line as kernel operations, behind the steps that the draft has so far. */
 export function readCommand(command: ShellCommand, place: Place): Reading {
   const [path = "", ...words] = command.words;
-  const name = programOf(path);
+  const name = baseName(path);
   if (command.target !== null && !isHarmlessFile(command.target))
     return name === "echo"
       ? readEcho(words, command.target)
@@ -39,7 +40,7 @@ export function readCommand(command: ShellCommand, place: Place): Reading {
 /** Whether the command speaks of IPv6 only. */
 export function isIpv6Command(command: ShellCommand): boolean {
   const { words, target } = command;
-  const name = programOf(words[0] ?? "");
+  const name = baseName(words[0] ?? "");
   if (target?.startsWith("/proc/sys/net/ipv6/") === true) return true;
   if (name === "sysctl") return words.slice(1).every((word) => /^-[wqen]+$|^net[./]ipv6[./]/.test(word));
   if (name === "ip6tables") return true;

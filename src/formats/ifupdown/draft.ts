@@ -9,7 +9,6 @@ import type {
   LinkName,
   Operation,
   RuleCommand,
-  Source,
 } from "#model/index.js";
 import { formatPrefix, prefix } from "#model/ip/index.js";
 
@@ -61,12 +60,13 @@ export function newDraft(
   };
 }
 
+/** Where a step comes from, and whether its unit goes on when the kernel refuses it. */
+export interface StepPlace extends Pick<BootStep, "unit" | "source"> {
+  readonly isTolerated?: boolean;
+}
+
 /** Adds a step whose refusal ends the unit under ifupdown, unless it is tolerated. */
-export function addStep(
-  draft: Draft,
-  operation: Operation,
-  place: { readonly unit: string; readonly source: Source; readonly isTolerated?: boolean },
-): void {
+export function addStep(draft: Draft, operation: Operation, place: StepPlace): void {
   const goesOn = draft.flavour === "ifupdown2" || place.isTolerated === true;
   const { unit, source } = place;
   if (operation.kind === "rule-add" && operation.rule.priority > 0)

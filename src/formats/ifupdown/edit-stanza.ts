@@ -8,7 +8,7 @@ import {
   type Section,
   type TextFile,
 } from "#formats/editing/index.js";
-import type { ConfigurationTree, Source } from "#model/index.js";
+import { type ConfigurationTree, cached, type Source } from "#model/index.js";
 import type { IfaceStanza, InterfaceOption } from "./document.js";
 import type { Flavour } from "./draft.js";
 import { detectFlavour } from "./flavour.js";
@@ -36,8 +36,7 @@ export function openStanzas(tree: ConfigurationTree, path: string): Stanzas {
   const all = document.stanzas.filter((stanza) => stanza.kind === "iface");
   const files = new Map<string, InterfacesFile>();
   const stanzas = all.map((stanza) => {
-    const file = files.get(stanza.source.file) ?? openFile(tree, stanza.source.file, all);
-    files.set(file.path, file);
+    const file = cached(files, stanza.source.file, (name) => openFile(tree, name, all));
     return openStanza(file, stanza);
   });
   return { stanzas, flavour: detectFlavour(document) };

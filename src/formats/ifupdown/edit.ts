@@ -18,7 +18,7 @@ import { readIfupdown } from "./read.js";
  * What a script or DHCP gives is refused.
  */
 export const editIfupdown: ConfigurationEditor = networkEditor({
-  read: (tree, path) => readIfupdown(tree, path),
+  read: readIfupdown,
   open: openStanzas,
   find: ({ stanzas }, place) => findEntry(stanzas, place),
   address: ADDRESS_WAYS,

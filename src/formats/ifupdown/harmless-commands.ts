@@ -1,4 +1,4 @@
-import { wordSet } from "#formats/reading/index.js";
+import { baseName, wordSet } from "#formats/reading/index.js";
 
 /** Programs that change no link, IPv4 address, route or filter, whatever their arguments. */
 const PROGRAMS =
@@ -44,7 +44,7 @@ const USES: Readonly<Record<string, (line: string, words: readonly string[]) => 
 
 /** Whether a command leaves links, IPv4 addresses, routes and filters as they are. */
 export function isHarmlessCommand([path = "", ...words]: readonly string[]): boolean {
-  const name = programOf(path);
+  const name = baseName(path);
   if (path.startsWith("/etc/init.d/")) return SERVICES.has(name);
   // A script of somebody's may have any name.
   if (!/^(?:(?:\/usr)?\/s?bin\/)?[^/]+$/.test(path)) return false;
@@ -52,11 +52,6 @@ export function isHarmlessCommand([path = "", ...words]: readonly string[]): boo
   return (
     PROGRAMS.has(name) || (Object.hasOwn(USES, name) && USES[name]?.(` ${words.join(" ")}`, words) === true)
   );
-}
-
-/** The last part of a path. */
-export function programOf(path: string): string {
-  return path.slice(path.lastIndexOf("/") + 1);
 }
 
 function isSwitchTuning([verb, , , ...settings]: readonly string[]): boolean {
@@ -102,7 +97,7 @@ export function isHarmlessLine(line: string, mayFail: boolean): boolean {
     name === "" ||
     name === "for" ||
     (name === "exit" && words[0] === "0") ||
-    (isGuarded && TESTS.has(programOf(name))) ||
+    (isGuarded && TESTS.has(baseName(name))) ||
     isHarmlessCommand([name, ...words]);
   return commands?.every(isHarmless) === true;
 }

@@ -1,6 +1,5 @@
-import { filesIn, startOf, wordSet } from "#formats/reading/index.js";
+import { baseName, filesIn, startOf, wordSet } from "#formats/reading/index.js";
 import type { ConfigurationTree, Issue } from "#model/index.js";
-import { programOf } from "./harmless-commands.js";
 import { say } from "./messages.js";
 
 /** Scripts of Debian's packages: they act on options that are read here, or on no IPv4 route that matters. */
@@ -12,7 +11,7 @@ const PACKAGED =
 export function checkHooks(tree: ConfigurationTree, folder: string): readonly Issue[] {
   return ["if-pre-up.d", "if-up.d"]
     .flatMap((name) => filesIn(tree, folder + name, /\/[\w-]+$/))
-    .filter((file) => !PACKAGED.has(programOf(file)))
+    .filter((file) => !PACKAGED.has(baseName(file)))
     .flatMap((file): readonly Issue[] => {
       const lines = (tree.read(file) ?? "").split("\n").filter((line) => !line.trimStart().startsWith("#"));
       const has = (pattern: RegExp): boolean => lines.some((line) => pattern.test(line));

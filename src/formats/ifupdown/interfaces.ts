@@ -1,4 +1,4 @@
-import type { Issue } from "#model/index.js";
+import { addTo, type Group, type Issue } from "#model/index.js";
 import type { IfaceStanza, InterfaceOption, Stanza, Word } from "./document.js";
 import type { Draft } from "./draft.js";
 import { say } from "./messages.js";
@@ -56,23 +56,22 @@ export function unitOf({ name }: Interface): string {
 
 /** Joins the stanzas of IP by name; ifupdown2 takes those of an alias for its link's. */
 export function joinInterfaces(stanzas: readonly Stanza[], draft: Draft): Map<string, Interface> {
-  const grouped = new Map<string, IfaceStanza[]>();
+  const grouped = new Map<string, [IfaceStanza, ...IfaceStanza[]]>();
   for (const stanza of stanzas) {
     if (stanza.kind !== "iface") continue;
     const name = draft.flavour === "ifupdown2" ? linkOfName(stanza.name.text) : stanza.name.text;
-    const group = grouped.get(name) ?? [];
-    group.push(stanza.inherits === null ? stanza : inherit(grouped, stanza, stanza.inherits, draft.issues));
-    grouped.set(name, group);
+    addTo(grouped, name, inherit(grouped, stanza, draft.issues));
   }
-  return new Map([...grouped].flatMap(([name, group]) => joinStanzas(name, group)));
+  return new Map([...grouped].map(([name, group]) => [name, joinStanzas(name, group)]));
 }
 
 function inherit(
   grouped: ReadonlyMap<string, readonly IfaceStanza[]>,
   stanza: IfaceStanza,
-  other: string,
   issues: Issue[],
 ): IfaceStanza {
+  const other = stanza.inherits;
+  if (other === null) return stanza;
   const template = grouped
     .get(other)
     ?.find((candidate) => stanza.family === null || candidate.family === stanza.family);
@@ -92,11 +91,10 @@ function inherit(
 /** Stanzas that inherit from each other in a chain would otherwise double their lines at each step. */
 const MAX_OPTIONS = 10_000;
 
-function joinStanzas(name: string, stanzas: readonly IfaceStanza[]): [string, Interface][] {
-  const first = stanzas[0];
-  if (first === undefined) return [];
+function joinStanzas(name: string, stanzas: Group<IfaceStanza>): Interface {
+  const [first] = stanzas;
   const options = stanzas.length === 1 ? first.options : stanzas.flatMap((stanza) => stanza.options);
-  return [[name, { name: { ...first.name, text: name }, link: linkOfName(name), stanzas, options }]];
+  return { name: { ...first.name, text: name }, link: linkOfName(name), stanzas, options };
 }
 
 /** The name without the label of an alias. */

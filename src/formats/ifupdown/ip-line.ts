@@ -1,6 +1,6 @@
 import { parseIpCommand } from "#formats/commands/index.js";
 import { parseTableName } from "#formats/reading/index.js";
-import { err, linkName, type Operation, ok, operation, routeMtuIssue, type Source } from "#model/index.js";
+import { err, linkName, ok, operation, routeMtuIssue, type Source } from "#model/index.js";
 import { switchArp } from "./arp.js";
 import {
   deleteAddresses,
@@ -123,9 +123,7 @@ function addTuntap(words: readonly string[]): Reading {
     return err("`ip tuntap add` is modelled with a name and a mode");
   const type =
     mode[1] === "tap" ? ({ kind: "ethernet" } as const) : ({ kind: "other", name: "tun" } as const);
-  return ok<readonly Operation[]>([
-    { kind: "link-add", link: operation.link({ name: linkName(name), type }) },
-  ]);
+  return ok([{ kind: "link-add", link: operation.link({ name: linkName(name), type }) }]);
 }
 
 /** What enters a tunnel is unknown; the rest of the host is not. */
@@ -133,5 +131,5 @@ function addTunnel(words: readonly string[]): Reading {
   const [name = "mode"] = words.filter((word) => word !== "name");
   if (name === "mode") return err("`ip tunnel add` names no link");
   const link = operation.link({ name: linkName(name), type: { kind: "other", name: "tunnel" } });
-  return ok<readonly Operation[]>([{ kind: "link-add", link }]);
+  return ok([{ kind: "link-add", link }]);
 }

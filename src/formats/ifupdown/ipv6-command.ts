@@ -27,7 +27,8 @@ export function readIpv6Command(words: readonly string[], source: Source): Ipv6F
   const link = values?.get("dev");
   if (!/(?:^|\/)ip$/.test(program) || kind === undefined || !isAdded || values === null || link === undefined)
     return null;
-  const value = kind === "address" ? readAddress(target, values) : readRoute(target, values);
+  if (kind === "address" && values.size > 1) return null;
+  const value = kind === "address" ? readIpv6Address(target) : readRoute(target, values);
   if (value === null) return null;
   const text = [target, ...more].join(" ");
   return { link: linkName(link), kind, text, settings: [value], source };
@@ -44,13 +45,6 @@ function readValues(words: readonly string[]): ReadonlyMap<string, string> | nul
     } else return null;
   }
   return values;
-}
-
-function readAddress(
-  target: string,
-  values: ReadonlyMap<string, string>,
-): ReturnType<typeof readIpv6Address> {
-  return values.size === 1 ? readIpv6Address(target) : null;
 }
 
 function readRoute(target: string, values: ReadonlyMap<string, string>): ReturnType<typeof readIpv6Route> {

@@ -16,7 +16,6 @@ interface Piece {
   /** Where the piece starts in the joined text. */
   readonly offset: number;
   readonly line: number;
-  readonly column: number;
 }
 
 /** A line break, blank line or `#` line ends nothing; a backslash at the end of a line joins the next one; interfaces(5). */
@@ -50,7 +49,7 @@ export function readLines(
     } else {
       if (line.endsWith("\\\r"))
         issues.push(say.crlfContinuation({ file, line: index + 1, column: raw.length - 1 }));
-      index = joinLine(physical, { index, file, lines });
+      index = joinLine(physical, index, file, lines);
     }
   }
   return { lines, issues, templates };
@@ -71,26 +70,23 @@ function firstLine(physical: readonly string[], from: number): string {
   return physical[index]?.trim() ?? "";
 }
 
-function joinLine(
-  physical: readonly string[],
-  at: { readonly index: number; readonly file: string; readonly lines: LogicalLine[] },
-): number {
+function joinLine(physical: readonly string[], first: number, file: string, lines: LogicalLine[]): number {
   const parts: string[] = [];
   const pieces: Piece[] = [];
-  let { index } = at;
+  let index = first;
   let offset = 0;
   for (;;) {
     const raw = physical[index] ?? "";
     const trimmed = raw.endsWith("\r") ? raw.slice(0, -1) : raw;
     const isJoined = trimmed.endsWith("\\") && index + 1 < physical.length;
     const part = isJoined ? trimmed.slice(0, -1) : trimmed;
-    pieces.push({ offset, line: index + 1, column: 1 });
+    pieces.push({ offset, line: index + 1 });
     parts.push(part);
     offset += part.length;
     index += 1;
     if (!isJoined) break;
   }
-  at.lines.push(newLine(parts.join(""), pieces, at.file));
+  lines.push(newLine(parts.join(""), pieces, file));
   return index;
 }
 
@@ -143,8 +139,8 @@ function placer(pieces: readonly Piece[], file: string): (offset: number) => Sou
   return (offset) => {
     if ((pieces[at]?.offset ?? 0) > offset) at = 0;
     while ((pieces[at + 1]?.offset ?? Number.POSITIVE_INFINITY) <= offset) at += 1;
-    const piece = pieces[at] ?? { offset: 0, line: 1, column: 1 };
-    return { file, line: piece.line, column: piece.column + offset - piece.offset };
+    const piece = pieces[at] ?? { offset: 0, line: 1 };
+    return { file, line: piece.line, column: offset - piece.offset + 1 };
   };
 }
 

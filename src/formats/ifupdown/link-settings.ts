@@ -1,3 +1,4 @@
+import { linkSysctlKey } from "#formats/reading/index.js";
 import { DEFAULT_MTU, linkName, type Operation, type Source } from "#model/index.js";
 import { type Mac, parseMac } from "#model/ip/index.js";
 import { readNumber } from "./addresses.js";
@@ -27,8 +28,7 @@ export function setLink(boot: Boot, iface: Interface, plan: LinkPlan): void {
     const line = optionOf(iface.options, name);
     const text = line?.value.text ?? "";
     const value = /^[012]$/.test(text) ? Number(text) : Number(/^(?:on|yes)$/.test(text));
-    if (line !== null)
-      add({ kind: "sysctl", key: `conf.${iface.link.replaceAll(".", "/")}.${key}`, value }, line);
+    if (line !== null) add({ kind: "sysctl", key: linkSysctlKey(iface.link, key), value }, line);
   }
 }
 

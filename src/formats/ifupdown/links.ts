@@ -3,7 +3,7 @@ import { mac } from "#model/ip/index.js";
 import { readIPv4, readNumber } from "./addresses.js";
 import type { InterfaceOption, Word } from "./document.js";
 import type { Draft } from "./draft.js";
-import { canonicalName, type Interface, isLinkName, optionOf } from "./interfaces.js";
+import { type Interface, isLinkName, linesOf, optionOf } from "./interfaces.js";
 import { say } from "./messages.js";
 import { isProviderVlan, unmodelledKindOf } from "./options.js";
 import { portsOf } from "./ports.js";
@@ -110,7 +110,7 @@ function planVxlan(iface: Interface, draft: Draft): LinkPlan {
     isLearning: !isNo(optionOf(options, "vxlan-learning")) && !isNo(optionOf(options, "bridge-learning")),
   };
   const extra: Operation[] = [];
-  for (const option of options.filter((candidate) => canonicalName(candidate) === "vxlan-remoteip")) {
+  for (const option of linesOf(iface, "vxlan-remoteip")) {
     const remote = readIPv4(option, draft);
     if (remote === null) continue;
     const entry = { mac: ZERO_MAC, link, master: null, vlan: null, remote, isPermanent: true };

@@ -1,16 +1,14 @@
+import { wordSet } from "#formats/reading/index.js";
 import type { InterfaceOption } from "./document.js";
 import { canonicalName } from "./interfaces.js";
 
 /** What the conversion reads, and lines of the way down, which no boot runs. */
-const READ: ReadonlySet<string> = new Set(
-  `address netmask broadcast gateway metric pointopoint scope mtu hwaddress pre-up up post-up down pre-down post-down
+const READ =
+  wordSet(`address netmask broadcast gateway metric pointopoint scope mtu hwaddress pre-up up post-up down pre-down post-down
   bridge-ports bridge-vlan-aware bridge-vids bridge-pvid bridge-access bridge-allow-untagged bridge-hw bridge-learning
   bond-slaves bond-mode bond-master bond-primary vlan-raw-device vlan-id vxlan-id vxlan-local-tunnelip vxlan-port vxlan-physdev
   vxlan-remoteip vxlan-learning vrf vrf-table link-type ovs-type ovs-ports ovs-bonds ovs-bridge ip-forward arp-accept
-  link-down ip-proxy-arp ip-rp-filter hw-mac-address ovs-options ovs-extra address-virtual vrrp ucarp-vip`.split(
-    /\s+/,
-  ),
-);
+  link-down ip-proxy-arp ip-rp-filter hw-mac-address ovs-options ovs-extra address-virtual vrrp ucarp-vip`);
 
 /** What changes nothing the model holds: names, DNS, DHCP client behaviour, spanning tree timers, IPv6 hints, Wi-Fi keys. */
 const SILENT =

@@ -1,22 +1,16 @@
 import { isRuleScript, type RuleDraft, readRuleScript } from "#formats/netfilter/index.js";
+import { baseName } from "#formats/reading/index.js";
 import { operation as build, type Issue, linkName, type Operation, type Source } from "#model/index.js";
 import type { Boot } from "./boot-state.js";
 import { isLastRefused } from "./command-context.js";
 import { isIpv6Command, readCommand } from "./commands.js";
 import type { InterfaceOption } from "./document.js";
-import { addStep } from "./draft.js";
-import { isHarmlessCommand, isHarmlessLine, programOf } from "./harmless-commands.js";
+import { addStep, type StepPlace } from "./draft.js";
+import { isHarmlessCommand, isHarmlessLine } from "./harmless-commands.js";
 import { canonicalName, type Interface, optionOf, unitOf } from "./interfaces.js";
 import { readIpv6Command } from "./ipv6-command.js";
 import { say } from "./messages.js";
 import { MAX_LENGTH, parseShell, type ShellCommand } from "./shell.js";
-
-/** A command with the line that it stands in. */
-interface PlacedCommand {
-  readonly unit: string;
-  readonly option: InterfaceOption;
-  readonly command: ShellCommand;
-}
 
 /** Runs the lines of the given names (`up`, `post-up`, ...) in the order of the file. */
 export function runLines(boot: Boot, iface: Interface, names: readonly string[]): void {
@@ -36,7 +30,7 @@ function runLine(boot: Boot, iface: Interface, option: InterfaceOption): void {
   let isBroken = false;
   for (const command of commands) {
     const before = draft.steps.length;
-    const issue = isBroken ? null : runCommand(boot, { unit: unitOf(iface), option, command });
+    const issue = isBroken ? null : runCommand(boot, unitOf(iface), option, command);
     if (issue !== null) draft.issues.push(issue);
     // Where the stanza goes on after a failure, the shell still does not go on behind `&&`.
     const goesOn = draft.steps.length > before && draft.steps.at(-1)?.onRefusal === "continue";
@@ -81,7 +75,7 @@ function writeRules({ draft }: Boot, line: string, { value }: InterfaceOption): 
   return true;
 }
 
-function runCommand(boot: Boot, { unit, option, command }: PlacedCommand): Issue | null {
+function runCommand(boot: Boot, unit: string, option: InterfaceOption, command: ShellCommand): Issue | null {
   const { source } = option.value;
   if (isIpv6Command(command)) {
     const fact = command.target === null ? readIpv6Command(command.words, source) : null;
@@ -102,11 +96,7 @@ function runCommand(boot: Boot, { unit, option, command }: PlacedCommand): Issue
   return null;
 }
 
-function addOperations(
-  boot: Boot,
-  operations: readonly Operation[],
-  place: Parameters<typeof addStep>[2],
-): void {
+function addOperations(boot: Boot, operations: readonly Operation[], place: StepPlace): void {
   for (const operation of operations) {
     // A port is down at first, and the boot would refuse this for one that no wiring names.
     if (operation.kind === "link-down" && !boot.ups.has(operation.link)) continue;
@@ -135,7 +125,7 @@ function startsOther(boot: Boot, { words }: ShellCommand, source: Source): boole
   const [path = "", name = "", more] = words.filter(
     (word, index) => !/^-(?:v|q|4|nw|b|[pl]f)$/.test(word) && !/^-[pl]f$/.test(words[index - 1] ?? ""),
   );
-  const program = programOf(path);
+  const program = baseName(path);
   if (more !== undefined || !/^\w[\w.:-]*$/.test(name)) return false;
   if (program === "dhclient" || program === "dhcpcd") {
     boot.draft.dynamicLinks.push({ link: linkName(name), protocol: "dhcp", source });
@@ -148,12 +138,8 @@ function startsOther(boot: Boot, { words }: ShellCommand, source: Source): boole
 }
 
 /** `batctl if add LINK` makes `bat0` with its first link; batctl(8). */
-function makesMesh(
-  boot: Boot,
-  { words }: ShellCommand,
-  place: { readonly unit: string; readonly source: Source },
-): boolean {
-  const line = [programOf(words[0] ?? ""), ...words.slice(1)].join(" ");
+function makesMesh(boot: Boot, { words }: ShellCommand, place: StepPlace): boolean {
+  const line = [baseName(words[0] ?? ""), ...words.slice(1)].join(" ");
   const match = /^batctl (?:(?:-m|meshif) (\w[\w.-]{0,14}) )?(?:if|interface) add /.exec(line);
   const name = linkName(match?.[1] ?? "bat0");
   if (match === null || boot.made.has(name)) return match !== null;

@@ -1,3 +1,5 @@
+import { wordSet } from "#formats/reading/index.js";
+
 /** One command of a shell line, its words unquoted. */
 export interface ShellCommand {
   readonly words: readonly string[];
@@ -79,10 +81,8 @@ function tolerantEnd(tokens: readonly Token[]): number {
   return at !== -1 && ["true", "/bin/true", ":", "exit 0"].includes(rest.join(" ")) ? at : -1;
 }
 
-const KEYWORDS: ReadonlySet<string> = new Set(
-  "if then else fi for while until do done case esac [ [[ test { } ! exec eval . source cd export set unset".split(
-    " ",
-  ),
+const KEYWORDS = wordSet(
+  "if then else fi for while until do done case esac [ [[ test { } ! exec eval . source cd export set unset",
 );
 
 function groupCommands(tokens: readonly Token[]): readonly ShellCommand[] | string {

@@ -1,5 +1,5 @@
 import type { RuleFile } from "#formats/netfilter/index.js";
-import { matchesGlob, startOf } from "#formats/reading/index.js";
+import { baseName, matchesGlob, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostFacts, Issue } from "#model/index.js";
 import { isAtLeast } from "#model/index.js";
 import type { InterfacesDocument, Stanza, Template, Word } from "./document.js";
@@ -64,7 +64,7 @@ export function joinSources(tree: ConfigurationTree, path: string): JoinedDocume
 /** Where the host has it, or else by its name beside the interfaces file. */
 function openFile(joiner: Joiner, path: string): RuleFile | null {
   if (!/^(?:\/[\w-][\w.-]*)+$/.test(path)) return null;
-  for (const file of [placeInTree(joiner, path), joiner.folder + path.slice(path.lastIndexOf("/") + 1)]) {
+  for (const file of [placeInTree(joiner, path), joiner.folder + baseName(path)]) {
     const text = joiner.tree.read(file);
     if (text !== null) return { file, text };
   }
@@ -142,7 +142,7 @@ function matchingPaths(joiner: Joiner, place: string, isDirectory: boolean): rea
 
 /** `source-directory` takes files whose names are letters, digits, `_` and `-`; a `*` takes none that start with a dot. */
 function isSourced(file: string, isDirectory: boolean): boolean {
-  const name = file.slice(file.lastIndexOf("/") + 1);
+  const name = baseName(file);
   return isDirectory ? /^[\w-]+$/.test(name) : !name.startsWith(".");
 }
 

@@ -1,5 +1,6 @@
+import { parseAddressText } from "#formats/reading/index.js";
 import { DEFAULT_MTU, DEFAULT_RULES, linkName, type Operation, operation } from "#model/index.js";
-import { formatPrefix, type Prefix, parseCidr, parseIPv4, parseMac, prefix } from "#model/ip/index.js";
+import { formatPrefix, type Prefix, parseMac, prefix } from "#model/ip/index.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
 import { addStep } from "./draft.js";
@@ -31,7 +32,7 @@ function readVirtual(name: string, { value }: InterfaceOption, mtu: number): rea
   const { text, source } = value;
   const [first = "", ...words] = text.split(/\s+/);
   const mac = parseMac(first.replace(/\b[\da-f]\b/gi, "0$&"));
-  const cidrs = words.filter((word) => !word.includes(":")).map(readCidr);
+  const cidrs = words.filter((word) => !word.includes(":")).map(parseAddressText);
   const addresses = cidrs.filter((cidr) => cidr !== null);
   if ((mac === null && first !== "none") || /^.[13579bdf]:/i.test(first) || addresses.length < cidrs.length)
     return null;
@@ -50,16 +51,12 @@ function readVirtual(name: string, { value }: InterfaceOption, mtu: number): rea
   return [{ kind: "link-add", link: made }, { kind: "link-up", link }, ...added];
 }
 
-function readCidr(word: string): ReturnType<typeof parseCidr> {
-  return parseIPv4(word) === null ? parseCidr(word) : parseCidr(`${word}/32`);
-}
-
 /** Whether the host has an address of VRRP, CARP or an MLAG pair is decided at run time: a rule leaves the packets for it unknown. */
 export function doubtFloatingAddresses({ draft }: Boot, iface: Interface): void {
   for (const option of iface.options) {
     if (!/^(?:vrrp|ucarp-vip|clagd-vxlan-anycast-ip)$/.test(canonicalName(option))) continue;
     const { text, source } = option.value;
-    for (const cidr of text.split(/\s+/).flatMap((word) => readCidr(word) ?? [])) {
+    for (const cidr of text.split(/\s+/).flatMap((word) => parseAddressText(word) ?? [])) {
       const network = prefix(cidr.address, cidr.length);
       const to = draft.destinations.has(formatPrefix(network)) ? prefix(cidr.address, 32) : network;
       draft.issues.push(say.floatingAddress(source, option.name.text, formatPrefix(to)));

@@ -7,11 +7,10 @@ import {
   type IPv4,
   LIMITED_BROADCAST,
   type Prefix,
-  parseCidr,
   parseIPv4,
   prefix,
 } from "#model/ip/index.js";
-import { optionValue, optionValues, type UciSection, type UciValue } from "./document.js";
+import { describeOptions, optionValue, optionValues, type UciSection } from "./document.js";
 import { say } from "./messages.js";
 
 /** One IPv4 address of an interface. */
@@ -92,20 +91,8 @@ export function isIPv6(text: string): boolean {
 
 /** What the address options of a section say, as text for a report. */
 export function addressFacts(section: UciSection): string {
-  const words = [
-    "ipaddr",
-    "addresses",
-    "netmask",
-    "gateway",
-    "device",
-    "ifname",
-    "metric",
-    "ip6addr",
-  ].flatMap((option) => {
-    const values = optionValues(section, option).map((value: UciValue) => value.text);
-    return values.length === 0 ? [] : [`\`${option}\` \`${values.join(" ")}\``];
-  });
-  return words.length === 0 ? "nothing of addresses" : words.join(", ");
+  const options = ["ipaddr", "addresses", "netmask", "gateway", "device", "ifname", "metric", "ip6addr"];
+  return describeOptions(section, options) || "nothing of addresses";
 }
 
 /** null where `netmask` is set and is none, which was reported. */
@@ -115,18 +102,10 @@ function readNetmask(section: UciSection, draft: Draft): number | null {
 
 /** A bare address takes `netmask`; null where that is null, or where the text is no address. */
 function parseAddress(text: string, netmask: number | null): Cidr | null {
-  const bare = parseIPv4(text);
-  if (bare === null) return parseAddressWithMask(text);
-  return netmask === null ? null : { address: bare, length: netmask };
-}
-
-function parseAddressWithMask(text: string): Cidr | null {
-  const cidr = parseCidr(text);
-  if (cidr !== null) return cidr;
-  const slash = text.indexOf("/");
-  const address = parseIPv4(text.slice(0, slash === -1 ? 0 : slash));
-  const length = parseLength(text.slice(slash + 1));
-  return slash === -1 || address === null || length === null ? null : { address, length };
+  const [ip = "", mask, more] = text.split("/", 3);
+  const address = parseIPv4(ip);
+  const length = mask === undefined ? netmask : parseLength(mask);
+  return address === null || length === null || more !== undefined ? null : { address, length };
 }
 
 /** netifd's interface-ip.c, interface_update_proto_addr: /31 and /32 get 255.255.255.255. */

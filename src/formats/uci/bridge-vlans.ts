@@ -1,6 +1,4 @@
-import type { Draft } from "#formats/reading/index.js";
-import type { Operation, PortVlans, Source } from "#model/index.js";
-import { linkName } from "#model/index.js";
+import { cached, linkName, type Operation, type Source } from "#model/index.js";
 import {
   isFalse,
   optionValue,
@@ -9,7 +7,6 @@ import {
   type UciSection,
   type UciValue,
 } from "./document.js";
-import { addStep } from "./draft.js";
 
 /** One `bridge-vlan` section. */
 export interface BridgeVlan {
@@ -28,9 +25,6 @@ interface VlanPort {
   readonly source: Source;
 }
 
-/** What the kernel gives a new VLAN-aware bridge, and each new port (net/bridge/br_vlan.c). */
-export const KERNEL_VLANS: PortVlans = { pvid: 1, untagged: [1], tagged: [] };
-
 const LAST_VLAN = 4094;
 
 /** The VLAN that an option of a section names, or null where it names none. */
@@ -47,8 +41,7 @@ export function readBridgeVlans(document: UciDocument): ReadonlyMap<string, read
     const bridge = section.type === "bridge-vlan" ? optionValue(section, "device") : null;
     const id = vlanIdOf(section);
     if (bridge === null || id === null) continue;
-    const own = vlans.get(bridge.text) ?? new Map<number, BridgeVlan>();
-    vlans.set(bridge.text, own);
+    const own = cached(vlans, bridge.text, () => new Map());
     const ports = optionValues(section, "ports").map(readPort);
     own.set(id, { id, isLocal: !isFalse(section, "local"), ports, source: section.source });
   }
@@ -60,53 +53,34 @@ function readPort({ text, source }: UciValue): VlanPort {
   return { name, isUntagged: !flags.includes("t"), isPvid: flags.includes("*"), source };
 }
 
-/** Where steps go. */
-interface Place {
-  readonly draft: Draft;
-  readonly unit: string;
-  readonly source: Source;
-}
+/** Adds a step to the unit that brings a device up. */
+export type AddStep = (operation: Operation, source: Source) => void;
 
 /** The bridge itself loses VLAN 1 and joins each VLAN that is local (bridge.c, bridge_enable_interface). */
-export function addBridgeToVlans(place: Place, bridge: string, vlans: readonly BridgeVlan[]): void {
+export function addBridgeToVlans(add: AddStep, bridge: UciValue, vlans: readonly BridgeVlan[]): void {
   if (vlans.length === 0) return;
-  addStep(place.draft, place.unit, vlanDelete(bridge, true), place.source);
-  for (const { id, isLocal, source } of vlans) {
-    const vlan = { name: bridge, id, isPvid: false, isUntagged: false, isSelf: true };
-    if (isLocal) addStep(place.draft, place.unit, vlanAdd(vlan), source);
-  }
+  const link = linkName(bridge.text);
+  add({ kind: "bridge-vlan-delete", link, vlan: 1, lastVlan: 1, isSelf: true }, bridge.source);
+  const flags = { isPvid: false, isUntagged: false, isSelf: true };
+  for (const { id, isLocal, source } of vlans)
+    if (isLocal) add({ kind: "bridge-vlan-add", link, vlan: id, lastVlan: id, ...flags }, source);
 }
 
 /**
  * A port loses VLAN 1 and joins its VLANs in ascending order. Its first untagged one becomes the PVID, and so does each that has a `*`
  * (bridge.c, bridge_enable_member and bridge_member_vlan_is_pvid).
  */
-export function addPortToVlans(place: Place, port: string, vlans: readonly BridgeVlan[]): void {
+export function addPortToVlans(add: AddStep, port: UciValue, vlans: readonly BridgeVlan[]): void {
   if (vlans.length === 0) return;
-  addStep(place.draft, place.unit, vlanDelete(port, false), place.source);
+  const link = linkName(port.text);
+  add({ kind: "bridge-vlan-delete", link, vlan: 1, lastVlan: 1, isSelf: false }, port.source);
   let hasPvid = false;
   for (const { id, ports } of vlans) {
-    const own = ports.find(({ name }) => name === port);
+    const own = ports.find(({ name }) => name === port.text);
     if (own === undefined) continue;
     const isPvid: boolean = own.isPvid || (!hasPvid && own.isUntagged);
     hasPvid ||= isPvid;
-    const vlan = { name: port, id, isPvid, isUntagged: own.isUntagged, isSelf: false };
-    addStep(place.draft, place.unit, vlanAdd(vlan), own.source);
+    const flags = { isPvid, isUntagged: own.isUntagged, isSelf: false };
+    add({ kind: "bridge-vlan-add", link, vlan: id, lastVlan: id, ...flags }, own.source);
   }
-}
-
-interface Membership {
-  readonly name: string;
-  readonly id: number;
-  readonly isPvid: boolean;
-  readonly isUntagged: boolean;
-  readonly isSelf: boolean;
-}
-
-function vlanAdd({ name, id, ...flags }: Membership): Operation {
-  return { kind: "bridge-vlan-add", link: linkName(name), vlan: id, lastVlan: id, ...flags };
-}
-
-function vlanDelete(name: string, isSelf: boolean): Operation {
-  return { kind: "bridge-vlan-delete", link: linkName(name), vlan: 1, lastVlan: 1, isSelf };
 }

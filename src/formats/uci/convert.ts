@@ -1,6 +1,7 @@
 import { type Draft, newDraft, startOf } from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
+  groupBy,
   type HostConfiguration,
   isAtLeast,
   type LinkName,
@@ -22,6 +23,7 @@ import { addRelay, convertOther } from "./other-sections.js";
 import { protocolOf } from "./protocols.js";
 import { inOrder, readRoute, type StaticRoute } from "./routes.js";
 import { addRule, convertRules, lookup } from "./rules.js";
+import type { Wiring } from "./switches.js";
 import { readTables, type Tables } from "./tables.js";
 import { withWiring } from "./wiring.js";
 
@@ -37,12 +39,13 @@ export function convertNetwork(document: UciDocument, tree: ConfigurationTree): 
   const linked = findLinks(document, sections, { devices: written, draft });
   const tops = [...linked].flatMap(([section, link]) => linksOf(document, section, link));
   const used = withAllBelow(written, tops);
-  const links = newLinks(withWiring(used, { document, host: tree.host, tops, draft }), draft);
+  const wiring = { document, host: tree.host, tops, draft };
+  const links = newLinks(withWiring(used, wiring), draft);
   const up = startInterfaces(linked, routes, { document, links, tables, defaults: new Map() });
   for (const { name, source, isAlwaysUp } of links.devices.values())
-    if (isAlwaysUp) bringUp(links, { name, unit: `device ${name}`, source });
+    if (isAlwaysUp) bringUp(links, name, `device ${name}`, source);
   const names = { links: new Map([...up].map(([name, { link }]) => [name, link])), tables, draft };
-  convertLooseRoutes(routes, up, { document, tree, draft });
+  convertLooseRoutes(routes, up, wiring);
   addOwnRule([...up.values()], draft);
   convertRules(document, names);
   for (const section of sections) if (protocolOf(section).name === "relay") addRelay(section, names);
@@ -54,16 +57,11 @@ export function convertNetwork(document: UciDocument, tree: ConfigurationTree): 
 
 type Routes = ReadonlyMap<string | null, readonly StaticRoute[]>;
 
-function readRoutes(document: UciDocument, tables: Tables, draft: Draft): Routes {
-  const routes = new Map<string | null, StaticRoute[]>();
-  for (const section of document.sections) {
-    const route = section.type === "route" ? readRoute(section, tables, draft) : null;
-    if (route === null) continue;
-    const known = routes.get(route.interfaceName);
-    if (known === undefined) routes.set(route.interfaceName, [route]);
-    else known.push(route);
-  }
-  return routes;
+function readRoutes({ sections }: UciDocument, tables: Tables, draft: Draft): Routes {
+  const routes = sections
+    .filter(({ type }) => type === "route")
+    .flatMap((section) => readRoute(section, tables, draft) ?? []);
+  return groupBy(routes, ({ interfaceName }) => interfaceName);
 }
 
 /** The interfaces that have a link; one that has neither a device nor anything of IPv4 is left out. */
@@ -108,20 +106,16 @@ function startInterfaces(
 function convertLooseRoutes(
   routes: Routes,
   up: ReadonlyMap<string, Interface>,
-  {
-    document,
-    tree,
-    draft,
-  }: { readonly document: UciDocument; readonly tree: ConfigurationTree; readonly draft: Draft },
+  { document, host, draft }: Wiring,
 ): void {
   const names = new Set(document.sections.map(({ name }) => name));
   for (const { section, interfaceName: name, route, facts } of [...routes.values()].flat()) {
     if (name !== null) {
       const found = `\`${name}\`, which ${names.has(name) ? "does not" : "is not in this file"}`;
       if (!up.has(name)) draft.issues.push(say.routeInterface(section, found, facts));
-    } else if (!up.has("loopback") || isAtLeast(tree.host, "openwrt", "23.05") === false)
+    } else if (!up.has("loopback") || isAtLeast(host, "openwrt", "23.05") === false)
       draft.issues.push(say.routeInterface(section, "none", facts));
-    else if (isAtLeast(tree.host, "openwrt", "24.10") === true) {
+    else if (isAtLeast(host, "openwrt", "24.10") === true) {
       const added = operation.route({ protocol: "static", ...route });
       addStep(draft, labelOf(section), { kind: "route-replace", route: added }, route.source);
     } else draft.issues.push(say.routeVersion(section, facts));

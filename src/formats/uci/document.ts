@@ -42,10 +42,7 @@ export function optionValues(section: UciSection, name: string): readonly UciVal
   if (option === undefined) return [];
   if (option.isList) return option.values;
   return option.values.flatMap(({ text, source }) =>
-    text
-      .split(/\s/)
-      .filter((word) => word !== "")
-      .map((word) => ({ text: word, source })),
+    (text.match(/\S+/g) ?? []).map((word) => ({ text: word, source })),
   );
 }
 
@@ -70,4 +67,13 @@ export function labelOf(section: UciSection): string {
   return section.name === null
     ? `${section.type} at line ${section.source.line}`
     : `${section.type} ${section.name}`;
+}
+
+/** Those of some options that are set, with their values, as text for a report. */
+export function describeOptions(section: UciSection, names: readonly string[]): string {
+  const described = names.flatMap((name) => {
+    const values = optionValues(section, name).map(({ text }) => text);
+    return values.length === 0 ? [] : [`\`${name}\` \`${values.join(" ")}\``];
+  });
+  return described.join(", ");
 }

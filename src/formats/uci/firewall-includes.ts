@@ -8,6 +8,7 @@ import {
   sayOfRules,
   unreadTarget,
 } from "#formats/netfilter/index.js";
+import { baseName } from "#formats/reading/index.js";
 import { type ConfigurationTree, isAtLeast } from "#model/index.js";
 import { isFalse, isTrue, type UciSection } from "./document.js";
 import { textOf } from "./firewall-tests.js";
@@ -48,7 +49,7 @@ export function includeOthers(includes: Includes): void {
     else includeTables(draft, script, textOf(section, "position"));
   }
   for (const file of tree.list(`${etcOf(includes)}nftables.d`).filter((path) => path.endsWith(".nft"))) {
-    const script = open(includes, `/etc/nftables.d/${file.slice(file.lastIndexOf("/") + 1)}`);
+    const script = open(includes, `/etc/nftables.d/${baseName(file)}`);
     if (script !== null) includeTables(draft, script, "table");
   }
 }

@@ -19,14 +19,14 @@ export function convertRedirect(fw4: Fw4, section: UciSection): readonly Zone[] 
   if (textOf(section, "target").toLowerCase() === "snat") {
     const target = `-j SNAT --to-source ${endOf(section, "src_dip", "src_dport")}`;
     const zone = textOf(section, "dest");
-    if (isZone(zone)) add(fw4, section, `srcnat_${zone}`, combine(sectionTests(fw4, section), target));
+    if (isZone(zone)) add(fw4, section, `srcnat_${zone}`, sectionTests(fw4, section), target);
     return [];
   }
   const outer = fw4.zones.get(textOf(section, "src"));
   if (outer === undefined) return [];
   const tests = sectionTests(fw4, section, ["src_dip", "src_dport"]);
   if (textOf(section, "dest_ip").includes(":")) return [outer];
-  add(fw4, section, `dstnat_${outer.name}`, combine(tests, destinationOf(section)));
+  add(fw4, section, `dstnat_${outer.name}`, tests, destinationOf(section));
   const inner = findReflecting(fw4, section, outer);
   for (const zone of inner) reflect(fw4, section, outer, zone);
   return [outer, ...inner];
@@ -37,8 +37,9 @@ export function convertNat(fw4: Fw4, section: UciSection): void {
   const [zone, kind] = [textOf(section, "src"), textOf(section, "target").toLowerCase()];
   const other = kind === "accept" ? "-j ACCEPT" : "-j MASQUERADE";
   const target = kind === "snat" ? `-j SNAT --to-source ${endOf(section, "snat_ip", "snat_port")}` : other;
-  const rules = combine(listTest("-o", wordsOf(section, "device")), sectionTests(fw4, section), target);
-  add(fw4, section, isZone(zone) ? `srcnat_${zone}` : "POSTROUTING", rules);
+  const device = listTest("-o", wordsOf(section, "device"));
+  const chain = isZone(zone) ? `srcnat_${zone}` : "POSTROUTING";
+  add(fw4, section, chain, device, sectionTests(fw4, section), target);
 }
 
 /** `masq` of a zone. */
@@ -50,16 +51,16 @@ export function convertMasquerade(fw4: Fw4, { name, section }: Zone): void {
       option,
       wordsOf(section, list).filter((word) => !word.includes(":")),
     );
-  add(
-    fw4,
-    section,
-    `srcnat_${name}`,
-    combine(test("-s", "masq_src"), test("-d", "masq_dest"), "-j MASQUERADE"),
-  );
+  add(fw4, section, `srcnat_${name}`, test("-s", "masq_src"), test("-d", "masq_dest"), "-j MASQUERADE");
 }
 
-function add({ draft }: Fw4, { source }: UciSection, chain: string, rules: readonly string[]): void {
-  openChain(draft, "nat", chain, source).add(source, ...rules);
+function add(
+  { draft }: Fw4,
+  { source }: UciSection,
+  chain: string,
+  ...parts: readonly (string | readonly string[])[]
+): void {
+  openChain(draft, "nat", chain, source).add(source, ...combine(...parts));
 }
 
 function endOf(section: UciSection, address: string, port: string): string {
@@ -100,24 +101,14 @@ function reflect(fw4: Fw4, section: UciSection, outer: Zone, { name, addresses }
     addresses.map(({ address, length }) => formatPrefix(prefix(address, length))),
   );
   const asked = protocolTests(section, portTest(section, "src_dport"));
-  const there = combine(
-    inside,
-    addressTest(fw4, "-d", outside),
-    asked,
-    unreadOptions(section),
-    destinationOf(section),
-  );
-  add(fw4, section, `dstnat_${name}`, there);
+  const there = addressTest(fw4, "-d", outside);
+  add(fw4, section, `dstnat_${name}`, inside, there, asked, unreadOptions(section), destinationOf(section));
   const port = listTest(
     "--dport",
     wordsOf(section, textOf(section, "dest_port") === "" ? "src_dport" : "dest_port"),
   );
   const seen = textOf(section, "reflection_src") === "external" ? outside[0] : formatIPv4(own.address);
   const server = listTest("-d", wordsOf(section, "dest_ip"));
-  add(
-    fw4,
-    section,
-    `srcnat_${name}`,
-    combine(inside, server, protocolTests(section, port), `-j SNAT --to-source ${ruleWord(seen)}`),
-  );
+  const target = `-j SNAT --to-source ${ruleWord(seen)}`;
+  add(fw4, section, `srcnat_${name}`, inside, server, protocolTests(section, port), target);
 }

@@ -7,6 +7,7 @@ import {
   openChain,
   type RuleDraft,
 } from "#formats/netfilter/index.js";
+import { startOf } from "#formats/reading/index.js";
 import { type ConfigurationTree, emptyConfiguration, type HostConfiguration } from "#model/index.js";
 import {
   isFalse,
@@ -49,12 +50,7 @@ export function convertFirewall(
   };
   const usable = (type: string): readonly UciSection[] =>
     all(type).filter((section) => hasItsZones(fw4, section));
-  const defaults = all("defaults")[0] ?? {
-    type: "defaults",
-    name: null,
-    options: [],
-    source: { file, line: 1, column: 1 },
-  };
+  const defaults = all("defaults")[0] ?? { type: "defaults", name: null, options: [], source: startOf(file) };
   const { source } = defaults;
   const includes = { draft, tree, file, sections: all("include") };
   const base = (hook: string): ChainWriter => openChain(draft, "filter", hook.toUpperCase(), source);

@@ -65,14 +65,7 @@ function addAddressRules(
   { ip, length, source }: InterfaceAddress,
   draft: Draft,
 ): void {
-  addRule(
-    draft,
-    { unit, source },
-    { priority: RULE_PRIORITIES.from, from: hostPrefix(ip), action: lookup(table) },
-  );
-  addRule(
-    draft,
-    { unit, source },
-    { priority: RULE_PRIORITIES.to, to: prefix(ip, length), action: lookup(table) },
-  );
+  const action = lookup(table);
+  addRule(draft, { unit, source }, { priority: RULE_PRIORITIES.from, from: hostPrefix(ip), action });
+  addRule(draft, { unit, source }, { priority: RULE_PRIORITIES.to, to: prefix(ip, length), action });
 }

@@ -74,8 +74,8 @@ function bringLinksUp(up: Interface, { document, links }: Boot): void {
   const { section, unit, link } = up;
   const source = deviceOf(section)?.source ?? section.source;
   const carrier = carrierLink(document, section);
-  if (carrier !== null) bringUp(links, { name: carrier, unit, source });
-  bringUp(links, { name: link, unit, source });
+  if (carrier !== null) bringUp(links, carrier, unit, source);
+  bringUp(links, link, unit, source);
   if (interfaceBridgeName(section) !== null) return;
   // The `mtu` of a protocol that makes a link is that link's.
   if (ownLinkName(section) === null) setLink(up, readSettings(section, links.draft), links);

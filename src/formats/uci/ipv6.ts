@@ -2,17 +2,10 @@ import { type Draft, ipv6SettingOf } from "#formats/reading/index.js";
 import { type Ipv6Fact, type LinkName, MAIN_TABLE, readIpv6Address, readIpv6Route } from "#model/index.js";
 import { isIPv6 } from "./addresses.js";
 import { isTrue, optionValue, optionValues, type UciSection } from "./document.js";
+import type { Interface } from "./interface.js";
 import { say } from "./messages.js";
 
 const KINDS = { ip6addr: "address", addresses: "address", ip6gw: "gateway", ip6prefix: "route" } as const;
-
-/** An interface as far as IPv6 goes. */
-interface Interface {
-  readonly section: UciSection;
-  readonly link: LinkName;
-  readonly metric: number;
-  readonly table: number;
-}
 
 /** Adds the IPv6 addresses and the gateway of an interface, with what netifd sets in the kernel for those of a static one. */
 export function readIpv6(up: Interface, draft: Draft): void {

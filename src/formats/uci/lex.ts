@@ -147,12 +147,5 @@ function isSpace(character: string): boolean {
 }
 
 function isSpecial(character: string): boolean {
-  return (
-    isSpace(character) ||
-    character === "'" ||
-    character === '"' ||
-    character === "\\" ||
-    character === "#" ||
-    character === ";"
-  );
+  return isSpace(character) || `'"\\#;`.includes(character);
 }

@@ -1,6 +1,14 @@
-import type { Draft } from "#formats/reading/index.js";
-import { DEFAULT_MTU, type LinkName, type LinkType, linkName, operation, type Source } from "#model/index.js";
-import { addBridgeToVlans, addPortToVlans, KERNEL_VLANS } from "./bridge-vlans.js";
+import { type Draft, linkSysctlKey } from "#formats/reading/index.js";
+import {
+  DEFAULT_MTU,
+  DEFAULT_PORT_VLANS,
+  type Link,
+  type LinkType,
+  linkName,
+  operation,
+  type Source,
+} from "#model/index.js";
+import { type AddStep, addBridgeToVlans, addPortToVlans } from "./bridge-vlans.js";
 import { type Device, type Devices, findDevice } from "./device.js";
 import { addStep } from "./draft.js";
 import { isLinkName } from "./interface-links.js";
@@ -10,6 +18,7 @@ import { say } from "./messages.js";
 export interface Links {
   readonly devices: Devices;
   readonly draft: Draft;
+  /** Remembered for the VLANs above. */
   readonly mtus: Map<string, number>;
   readonly done: Set<string>;
   /** Devices whose lower devices are being brought up right now. */
@@ -24,16 +33,8 @@ export function newLinks(devices: Devices, draft: Draft): Links {
 /** The kernel nests no deeper than eight links (include/linux/netdevice.h, MAX_NEST_DEV). */
 const MAX_NESTING = 8;
 
-/** A device to bring up, the unit that asks for it, and the place that names it. */
-export interface Wanted {
-  readonly name: string;
-  readonly unit: string;
-  readonly source: Source;
-}
-
 /** Makes the device and all below it, and sets it up. Does nothing for a device that is up already. */
-export function bringUp(links: Links, wanted: Wanted): void {
-  const { name, unit, source } = wanted;
+export function bringUp(links: Links, name: string, unit: string, source: Source): void {
   const device = findDevice(links.devices, name, source);
   if (links.done.has(name) || !isLinkName(name) || !device.isPresent) return;
   if (links.open.size >= MAX_NESTING || links.open.has(name)) {
@@ -47,66 +48,39 @@ export function bringUp(links: Links, wanted: Wanted): void {
 }
 
 function makeLink(links: Links, device: Device, unit: string): void {
+  const { type, lower, mac, mtu, source } = device;
   const link = linkName(device.name);
-  if (device.lower !== null) bringUp(links, { name: device.lower, unit, source: device.source });
-  if (device.type !== null) addLink(links, { name: link, type: device.type, device, unit });
-  const { mac, mtu } = device;
-  if (mac !== null) addStep(links.draft, unit, { kind: "link-mac", link, mac }, device.source);
-  if (mtu !== null) setMtu(links, { link, mtu, unit, source: device.source });
-  addBridgeToVlans({ draft: links.draft, unit, source: device.source }, device.name, device.vlans ?? []);
-  addPorts(links, device, unit);
-  for (const { key, value, source } of device.sysctls)
-    addStep(
-      links.draft,
-      unit,
-      { kind: "sysctl", key: `conf.${link.replaceAll(".", "/")}.${key}`, value },
-      source,
-    );
-  addStep(links.draft, unit, { kind: "link-up", link }, device.source);
+  const add: AddStep = (change, at) => addStep(links.draft, unit, change, at);
+  if (lower !== null) bringUp(links, lower, unit, source);
+  if (type !== null) add({ kind: "link-add", link: buildLink(links, device, type) }, source);
+  if (mac !== null) add({ kind: "link-mac", link, mac }, source);
+  if (mtu !== null) {
+    links.mtus.set(link, mtu);
+    add({ kind: "link-mtu", link, mtu }, source);
+  }
+  addBridgeToVlans(add, { text: link, source }, device.vlans ?? []);
+  addPorts(links, device, unit, add);
+  for (const { key, value, source: at } of device.sysctls)
+    add({ kind: "sysctl", key: linkSysctlKey(link, key), value }, at);
+  add({ kind: "link-up", link }, source);
 }
 
-/** Sets the MTU and remembers it for VLANs above. */
-function setMtu(
-  links: Links,
-  given: { readonly link: LinkName; readonly mtu: number; readonly unit: string; readonly source: Source },
-): void {
-  links.mtus.set(given.link, given.mtu);
-  addStep(links.draft, given.unit, { kind: "link-mtu", link: given.link, mtu: given.mtu }, given.source);
+function buildLink({ mtus }: Links, { name, lower, attributes = {}, source }: Device, type: LinkType): Link {
+  const mtu = mtus.get(lower ?? "") ?? DEFAULT_MTU;
+  mtus.set(name, mtu);
+  const link = operation.link({ name: linkName(name), type, mtu, attributes, source });
+  return type.kind === "bridge" && type.isVlanAware ? { ...link, bridgeVlans: DEFAULT_PORT_VLANS } : link;
 }
 
-function addPorts(links: Links, bridge: Device, unit: string): void {
+function addPorts(links: Links, bridge: Device, unit: string, add: AddStep): void {
   const ports = new Map(bridge.ports.map((port) => [port.text, port]));
   for (const port of ports.values()) {
     if (!isLinkName(port.text) || links.devices.get(port.text)?.isPresent === false) continue;
-    bringUp(links, { name: port.text, unit, source: port.source });
+    bringUp(links, port.text, unit, port.source);
+    const link = linkName(port.text);
     // A port has to be down to join a bond, which sets it up again; system-linux.c, system_bonding_set_port.
-    if (bridge.type?.kind === "bond")
-      addStep(links.draft, unit, { kind: "link-down", link: linkName(port.text) }, port.source);
-    addStep(
-      links.draft,
-      unit,
-      { kind: "link-master", link: linkName(port.text), master: linkName(bridge.name) },
-      port.source,
-    );
-    addPortToVlans({ draft: links.draft, unit, source: port.source }, port.text, bridge.vlans ?? []);
+    if (bridge.type?.kind === "bond") add({ kind: "link-down", link }, port.source);
+    add({ kind: "link-master", link, master: linkName(bridge.name) }, port.source);
+    addPortToVlans(add, port, bridge.vlans ?? []);
   }
-}
-
-function addLink(
-  links: Links,
-  given: { readonly name: LinkName; readonly type: LinkType; readonly device: Device; readonly unit: string },
-): void {
-  const { name, type, device, unit } = given;
-  const mtu = links.mtus.get(device.lower ?? "") ?? DEFAULT_MTU;
-  links.mtus.set(name, mtu);
-  const link = operation.link({
-    name,
-    type,
-    mtu,
-    attributes: device.attributes ?? {},
-    source: device.source,
-  });
-  const isVlanAware = type.kind === "bridge" && type.isVlanAware;
-  const made = isVlanAware ? { ...link, bridgeVlans: KERNEL_VLANS } : link;
-  addStep(links.draft, unit, { kind: "link-add", link: made }, device.source);
 }

@@ -1,8 +1,8 @@
-import { wordSet } from "#formats/reading/index.js";
+import { linkSysctlKey, wordSet } from "#formats/reading/index.js";
 import { parseMac } from "#model/ip/index.js";
 import { readIPv4 } from "./addresses.js";
 import { vlanIdOf } from "./bridge-vlans.js";
-import { isTrue, labelOf, optionValue, optionValues, optionWords, type UciSection } from "./document.js";
+import { describeOptions, isTrue, labelOf, optionValue, optionWords, type UciSection } from "./document.js";
 import { addStep } from "./draft.js";
 import { readRoute6 } from "./ipv6.js";
 import { say } from "./messages.js";
@@ -35,18 +35,15 @@ function addNeighbour(section: UciSection, { links, draft }: Names): void {
 
 function reportVlan(section: UciSection, { draft }: Names): void {
   if (vlanIdOf(section) !== null && optionValue(section, "device") !== null) return;
-  const words = ["device", "vlan", "ports"].flatMap((option) => {
-    const values = optionValues(section, option).map((value) => value.text);
-    return values.length === 0 ? [] : [`\`${option}\` \`${values.join(" ")}\``];
-  });
-  draft.issues.push(say.bridgeVlan(section, words.join(", ") || "a VLAN without options"));
+  const facts = describeOptions(section, ["device", "vlan", "ports"]);
+  draft.issues.push(say.bridgeVlan(section, facts || "a VLAN without options"));
 }
 
 /** relayd answers ARP on each of its networks for the hosts of the others, and routes what comes in by tables of its own. */
 export function addRelay(section: UciSection, { links, draft }: Names): void {
   const place = { unit: labelOf(section), source: section.source };
   for (const incoming of new Set(optionWords(section, "network").flatMap((name) => links.get(name) ?? []))) {
-    const key = `conf.${incoming.replaceAll(".", "/")}.proxy_arp`;
+    const key = linkSysctlKey(incoming, "proxy_arp");
     addStep(draft, place.unit, { kind: "sysctl", key, value: 1 }, place.source);
     addRule(draft, place, { priority: 2, incoming, action: { kind: "unmodelled", text: "relayd" } });
   }

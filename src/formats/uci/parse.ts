@@ -1,13 +1,14 @@
 import type { Issue, Source } from "#model/index.js";
 import { truncate } from "#model/text/index.js";
-import type { UciDocument, UciOption, UciSection, UciValue } from "./document.js";
+import type { UciDocument, UciOption, UciValue } from "./document.js";
 import { type LexCommand, lexUci, type Word } from "./lex.js";
 import { say } from "./messages.js";
 
 interface Builder {
   type: string;
   readonly name: string | null;
-  readonly options: Map<string, UciOption>;
+  /** The parser owns the arrays until it returns; appending in place keeps a long list linear. */
+  readonly options: Map<string, UciOption & { readonly values: UciValue[] }>;
   readonly source: Source;
 }
 
@@ -44,12 +45,7 @@ export function parseUci(text: string, file: string): UciDocument {
   for (const command of lexUci(text)) parseCommand(parser, command);
   if (parser.lastComplaint !== null)
     parser.issues.push(say.tooMany(parser.lastComplaint, parser.complaints - MAX_COMPLAINTS));
-  const sections: UciSection[] = parser.sections.map((builder) => ({
-    type: builder.type,
-    name: builder.name,
-    options: [...builder.options.values()],
-    source: builder.source,
-  }));
+  const sections = parser.sections.map((builder) => ({ ...builder, options: [...builder.options.values()] }));
   return { file, sections, issues: parser.issues };
 }
 
@@ -139,11 +135,10 @@ function openSection(parser: Parser, keyword: Word, type: string, name: string):
 }
 
 function parseOption(parser: Parser, words: readonly Word[], isList: boolean): void {
-  const [keyword, name, value] = words;
+  const [keyword] = words;
   const complaint = complainOfOption(words, isList);
   if (complaint !== null) refuse(parser, complaint, keyword);
-  else if (parser.current !== null && keyword !== undefined && name !== undefined)
-    setOption(parser, parser.current, { name, value, isList, keyword });
+  else if (parser.current !== null) setOption(parser, parser.current, words, isList);
   else if (parser.sections.length === 0)
     refuse(parser, { word: keyword, expected: "`config` before the first option" });
 }
@@ -156,17 +151,9 @@ function complainOfOption(words: readonly Word[], isList: boolean): Complaint | 
   return extra === undefined ? null : { word: extra, expected: `${shape} and nothing behind it` };
 }
 
-function setOption(
-  parser: Parser,
-  section: Builder,
-  line: {
-    readonly keyword: Word;
-    readonly name: Word;
-    readonly value: Word | undefined;
-    readonly isList: boolean;
-  },
-): void {
-  const { name, value, isList } = line;
+function setOption(parser: Parser, section: Builder, words: readonly Word[], isList: boolean): void {
+  const [keyword, name, value] = words;
+  if (keyword === undefined || name === undefined) return;
   if (!isList && (value === undefined || value.text === "")) {
     section.options.delete(name.text);
     return;
@@ -174,7 +161,7 @@ function setOption(
   const added: UciValue = { text: value?.text ?? "", source: sourceOf(parser, value ?? name) };
   const known = section.options.get(name.text);
   if (isList && known !== undefined) {
-    listValues(known).push(added);
+    known.values.push(added);
     if (!known.isList) section.options.set(name.text, { ...known, isList: true });
     return;
   }
@@ -182,13 +169,8 @@ function setOption(
     name: name.text,
     isList,
     values: [added],
-    source: sourceOf(parser, line.keyword),
+    source: sourceOf(parser, keyword),
   });
-}
-
-/** The parser owns the arrays until it returns; appending in place keeps a long list linear. */
-function listValues(option: UciOption): UciValue[] {
-  return option.values as UciValue[];
 }
 
 function sourceOf(parser: Parser, word: Word): Source {

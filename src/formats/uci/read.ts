@@ -1,4 +1,5 @@
 import { sayOfRules } from "#formats/netfilter/index.js";
+import { baseName, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
 import { emptyConfiguration } from "#model/index.js";
 import { convertNetwork } from "./convert.js";
@@ -46,7 +47,7 @@ const NETWORK_SECTIONS: ReadonlySet<string> = new Set([
 const DHCP_SECTIONS: ReadonlySet<string> = new Set(["dhcp", "dnsmasq", "host", "odhcpd"]);
 
 function kindOf(document: UciDocument): "network" | "dhcp" | "firewall" | null {
-  const name = document.file.slice(document.file.lastIndexOf("/") + 1);
+  const name = baseName(document.file);
   if (name === "network" || name.endsWith(".network")) return "network";
   if (name === "dhcp" || name.endsWith(".dhcp")) return "dhcp";
   if (/(?:^|\.)firewall$/.test(name) || document.sections.some(({ type }) => type === "zone"))
@@ -60,7 +61,7 @@ function readFirewall(tree: ConfigurationTree, document: UciDocument): HostConfi
   const text = tree.read(path);
   if (text !== null && document.sections.length > 0)
     return convertFirewall(document, asNetifdReads(parseUci(text, path), tree), tree);
-  const source = { file: document.file, line: 1, column: 1 };
+  const source = startOf(document.file);
   const issue =
     text === null ? sayOfRules.missingFile(source, path) : sayOfRules.cutOff(source, "`config defaults`");
   return { ...emptyConfiguration(), issues: [...document.issues, issue] };

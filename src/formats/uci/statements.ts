@@ -1,4 +1,4 @@
-import { effectTable, parseLineStatements, type WrittenStatement } from "#formats/reading/index.js";
+import { baseName, effectTable, parseLineStatements, type WrittenStatement } from "#formats/reading/index.js";
 import { singleQuote } from "#model/text/index.js";
 import type { UciSection, UciValue } from "./document.js";
 import { parseUci } from "./parse.js";
@@ -25,7 +25,7 @@ export function parseUciStatements(text: string, file: string): readonly Written
   const { sections, issues } = parseUci(text, file);
   if (sections.length === 0 || issues.some(({ severity }) => severity === "error"))
     return parseLineStatements(text, file);
-  const config = file.slice(file.lastIndexOf("/") + 1).replace(/.*\./, "");
+  const config = baseName(file).replace(/.*\./, "");
   return sections.flatMap((section, block) => {
     const { type, name, options, source } = section;
     const label = name === null ? `${config}.@${type}` : `${config}.${name}`;

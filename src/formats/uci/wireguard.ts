@@ -1,5 +1,4 @@
-import type { Draft } from "#formats/reading/index.js";
-import { hostPrefix, type Prefix, parseCidr, parseIPv4, prefix } from "#model/ip/index.js";
+import { type Draft, parseNetworkText } from "#formats/reading/index.js";
 import { readAddresses } from "./addresses.js";
 import { isFalse, isTrue, optionValues, type UciDocument } from "./document.js";
 import { addAddresses, addRoute, type Interface } from "./interface.js";
@@ -17,14 +16,8 @@ export function addWireguard(up: Interface, { sections }: UciDocument, draft: Dr
       !isTrue(peer, "disabled"),
   );
   for (const { text, source } of peers.flatMap((peer) => optionValues(peer, "allowed_ips"))) {
-    for (const destination of text.split(/[\s,]/).flatMap((word) => parseNetwork(word) ?? []))
+    for (const destination of text.split(/[\s,]/).flatMap((word) => parseNetworkText(word) ?? []))
       if (destination.length > 0 || !isFalse(up.section, "defaultroute"))
         addRoute(up, { destination, source }, draft);
   }
-}
-
-function parseNetwork(text: string): Prefix | null {
-  const [network, host] = [parseCidr(text), parseIPv4(text)];
-  if (network !== null) return prefix(network.address, network.length);
-  return host === null ? null : hostPrefix(host);
 }
