@@ -1,57 +1,41 @@
 /** The syntax tree of the Nix language; `at` is the offset of the first character in the file. */
-export type Expression =
-  | { readonly kind: "integer"; readonly value: number; readonly at: number }
-  | { readonly kind: "float"; readonly value: number; readonly at: number }
-  | { readonly kind: "string"; readonly parts: readonly StringPart[]; readonly at: number }
-  | { readonly kind: "path"; readonly parts: readonly StringPart[]; readonly at: number }
+export type Expression = { readonly at: number } & Construct;
+
+type Construct =
+  | { readonly kind: "integer"; readonly value: number }
+  | { readonly kind: "float"; readonly value: number }
+  | { readonly kind: "string"; readonly parts: readonly StringPart[] }
+  | { readonly kind: "path"; readonly parts: readonly StringPart[] }
   /** `<nixpkgs/lib>`: where it lies depends on the machine. */
-  | { readonly kind: "search-path"; readonly name: string; readonly at: number }
-  | { readonly kind: "variable"; readonly name: string; readonly at: number }
+  | { readonly kind: "search-path"; readonly name: string }
+  | { readonly kind: "variable"; readonly name: string }
   | {
       readonly kind: "select";
       readonly target: Expression;
       readonly path: AttributePath;
       readonly fallback: Expression | null;
-      readonly at: number;
     }
-  | { readonly kind: "has"; readonly target: Expression; readonly path: AttributePath; readonly at: number }
-  | {
-      readonly kind: "apply";
-      readonly callee: Expression;
-      readonly argument: Expression;
-      readonly at: number;
-    }
-  | { readonly kind: "lambda"; readonly parameter: Parameter; readonly body: Expression; readonly at: number }
-  | { readonly kind: "let"; readonly bindings: Bindings; readonly body: Expression; readonly at: number }
+  | { readonly kind: "has"; readonly target: Expression; readonly path: AttributePath }
+  | { readonly kind: "apply"; readonly callee: Expression; readonly argument: Expression }
+  | { readonly kind: "lambda"; readonly parameter: Parameter; readonly body: Expression }
+  | { readonly kind: "let"; readonly bindings: Bindings; readonly body: Expression }
   | AttributesExpression
-  | { readonly kind: "with"; readonly scope: Expression; readonly body: Expression; readonly at: number }
+  | { readonly kind: "with"; readonly scope: Expression; readonly body: Expression }
   | {
       readonly kind: "if";
       readonly condition: Expression;
       readonly then: Expression;
       readonly otherwise: Expression;
-      readonly at: number;
     }
-  | {
-      readonly kind: "assert";
-      readonly condition: Expression;
-      readonly body: Expression;
-      readonly at: number;
-    }
-  | { readonly kind: "list"; readonly items: readonly Expression[]; readonly at: number }
+  | { readonly kind: "assert"; readonly condition: Expression; readonly body: Expression }
+  | { readonly kind: "list"; readonly items: readonly Expression[] }
   | {
       readonly kind: "binary";
       readonly operator: BinaryOperator;
       readonly left: Expression;
       readonly right: Expression;
-      readonly at: number;
     }
-  | {
-      readonly kind: "unary";
-      readonly operator: "!" | "-";
-      readonly operand: Expression;
-      readonly at: number;
-    };
+  | { readonly kind: "unary"; readonly operator: "!" | "-"; readonly operand: Expression };
 
 export interface AttributesExpression {
   readonly kind: "attributes";
@@ -111,7 +95,6 @@ export interface DynamicBinding {
 export interface Parameter {
   readonly name: string | null;
   readonly formals: readonly Formal[] | null;
-  readonly isOpen: boolean;
 }
 
 export interface Formal {

@@ -19,6 +19,9 @@ export interface Unit {
 /** With `networking.useNetworkd`, the unit of all that `networking` sets. */
 export const NETWORKD_UNIT: Unit = { name: "systemd-networkd.service", onRefusal: "continue" };
 
+/** The unit that sets sysctls. */
+export const SYSCTL_UNIT: Unit = { name: "systemd-sysctl.service", onRefusal: "continue" };
+
 /** Starts with nothing done. */
 export function emptyPlan(): BootPlan {
   return { ...newDraft([]), existing: new Set(), firstMtus: new Map() };
@@ -34,28 +37,16 @@ export function scriptUnit(name: string): Unit {
  * an earlier step gives already is therefore added with `continue`.
  */
 export function addStep(plan: BootPlan, operation: Operation, source: Source, unit: Unit): void {
-  const keys = existenceKeys(operation);
-  const isRepetition =
-    operation.kind !== "route-append" && keys[0] !== undefined && plan.existing.has(keys[0]);
-  for (const key of keys) plan.existing.add(key);
-  pushStep(plan, {
-    operation,
-    source,
-    unit: unit.name,
-    onRefusal: isRepetition ? "continue" : unit.onRefusal,
-  });
+  const [key] = existenceKeys(operation);
+  const isRepetition = operation.kind !== "route-append" && key !== undefined && plan.existing.has(key);
+  const onRefusal = isRepetition ? "continue" : unit.onRefusal;
+  pushStep(plan, { operation, source, unit: unit.name, onRefusal });
 }
 
-/** Adds steps that have their unit already. */
-export function addSteps(plan: BootPlan, steps: readonly BootStep[]): void {
-  for (const step of steps) {
-    for (const key of existenceKeys(step.operation)) plan.existing.add(key);
-    pushStep(plan, step);
-  }
-}
-
-function pushStep(plan: BootPlan, step: BootStep): void {
+/** Adds a step that has its unit already. */
+export function pushStep(plan: BootPlan, step: BootStep): void {
   const { operation } = step;
+  for (const key of existenceKeys(operation)) plan.existing.add(key);
   if (operation.kind === "link-mtu") cached(plan.firstMtus, operation.link, () => operation.mtu);
   if (operation.kind === "link-add") cached(plan.firstMtus, operation.link.name, () => operation.link.mtu);
   plan.steps.push(step);

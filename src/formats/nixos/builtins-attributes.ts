@@ -1,6 +1,8 @@
-import { builtin, type Caller, costing, type FunctionTable, misused, withTexts } from "./functions.js";
+import { addTo } from "#model/index.js";
+import { builtin, call, costing, type FunctionTable, withTexts } from "./functions.js";
 import { updateAttributes } from "./operators.js";
-import { pairsToSet, selectAttribute, sortedEntries } from "./set-parts.js";
+import type { Session } from "./session.js";
+import { attributeOf, pairsToSet, selectAttribute, sortedEntries } from "./set-parts.js";
 import {
   type AttributesValue,
   attributes,
@@ -10,10 +12,12 @@ import {
   type Entry,
   entryOf,
   forced,
+  isTrue,
   type ListValue,
   later,
   list,
   listOf,
+  misused,
   NO_ATTRIBUTES,
   text,
   unknown,
@@ -21,17 +25,17 @@ import {
 } from "./value.js";
 
 /** Functions over attribute sets, of `builtins` and of `lib.attrsets`. */
-export function attributeFunctions(caller: Caller): FunctionTable {
+export function attributeFunctions(session: Session): FunctionTable {
   return {
-    ...reading(caller),
-    ...mapping(caller),
-    ...makingSets(caller),
-    ...merging(caller),
-    ...byPath(caller),
+    ...reading(session),
+    ...mapping(session),
+    ...makingSets(session),
+    ...merging(),
+    ...byPath(session),
   };
 }
 
-function reading({ session }: Caller): FunctionTable {
+function reading(session: Session): FunctionTable {
   return {
     attrNames: builtin(["entries"], (entries) =>
       costing(session, entries.size, () => listOf(sortedEntries(entries).map(([name]) => text(name)))),
@@ -68,7 +72,7 @@ function pairOf(name: Entry, value: Entry): Value {
   return attributes(Object.entries({ name, value }));
 }
 
-function mapping({ session, call }: Caller): FunctionTable {
+function mapping(session: Session): FunctionTable {
   const applying =
     (callee: Value): Mapper =>
     (name, entry) =>
@@ -103,12 +107,12 @@ function filterSet(set: AttributesValue, test: Mapper): Value {
   for (const [name, entry] of set.entries) {
     const answer = forced(test(name, entry));
     if (answer.kind === "unknown") kept.set(name, entryOf(answer, entry.source));
-    else if (answer.kind === "boolean" && answer.value) kept.set(name, entry);
+    else if (isTrue(answer)) kept.set(name, entry);
   }
   return attributes(kept, set.rest);
 }
 
-function makingSets({ session, call }: Caller): FunctionTable {
+function makingSets(session: Session): FunctionTable {
   const generate = (names: readonly Entry[], make: (name: Entry) => Entry): Value =>
     pairsToSet(listOf(names.map((name) => pairOf(name, make(name)))));
   return {
@@ -131,12 +135,12 @@ function makingSets({ session, call }: Caller): FunctionTable {
   };
 }
 
-function merging(caller: Caller): FunctionTable {
+function merging(): FunctionTable {
   return {
     recursiveUpdate: builtin(["value", "value"], (left, right) => recursiveUpdate(left, right, 0)),
     mergeAttrs: builtin(["lazy", "lazy"], (left, right) => updateAttributes(forced(left), forced(right))),
     mergeAttrsList: builtin(["items"], mergeAll),
-    zipAttrsWith: builtin(["value", "items"], (callee, sets) => zipSets(caller, callee, sets.map(forced))),
+    zipAttrsWith: builtin(["value", "items"], (callee, sets) => zipSets(callee, sets.map(forced))),
   };
 }
 
@@ -160,19 +164,19 @@ function recursiveUpdate(left: Value, right: Value, depth: number): Value {
   return updateAttributes(attributes(left.entries, left.rest), attributes(entries, right.rest));
 }
 
-function zipSets({ call }: Caller, callee: Value, sets: readonly Value[]): Value {
+function zipSets(callee: Value, sets: readonly Value[]): Value {
   const gathered = new Map<string, Entry[]>();
   for (const set of sets) {
     if (set.kind !== "attributes") return misused("attribute set");
     if (set.rest !== null) return set.rest("");
-    for (const [name, entry] of set.entries) gathered.set(name, [...(gathered.get(name) ?? []), entry]);
+    for (const [name, entry] of set.entries) addTo(gathered, name, entry);
   }
   const zipped = (name: string, entries: readonly Entry[]): Entry =>
     later(() => call(callee, entryOf(text(name)), entryOf(list(entries))), entries[0]?.source);
   return attributes([...gathered].map(([name, entries]) => [name, zipped(name, entries)] as const));
 }
 
-function byPath({ session }: Caller): FunctionTable {
+function byPath(session: Session): FunctionTable {
   return {
     attrByPath: builtin(
       ["items", "lazy", "lazy"],
@@ -202,14 +206,9 @@ function walk(path: readonly Entry[], set: Value): Value | null {
   let value: Value | null = set;
   for (const step of path) {
     if (value === null || value.kind === "unknown") break;
-    value = below(value, forced(step));
+    const name = forced(step);
+    if (name.kind !== "string") return unknown("an attribute path holds something that is no string");
+    value = attributeOf(value, name.text);
   }
   return value;
-}
-
-function below(value: Value, name: Value): Value | null {
-  if (name.kind !== "string") return unknown("an attribute path holds something that is no string");
-  if (value.kind !== "attributes") return null;
-  const entry = value.entries.get(name.text);
-  return entry === undefined ? (value.rest?.(name.text) ?? null) : forced(entry);
 }

@@ -1,3 +1,4 @@
+import { baseName } from "#formats/reading/index.js";
 import { isSilent, projectOf, SILENT_IMPORT } from "./foreign-modules.js";
 import { builtin, costing, type FunctionTable, withTexts } from "./functions.js";
 import { folderOf, resolvePath } from "./paths.js";
@@ -26,9 +27,7 @@ export function fileFunctions(session: Session): FunctionTable {
     }),
     readDir: builtin(["value"], (target) => withFiles(session, target, folderEntries)),
     listFilesRecursive: builtin(["value"], (target) => withFiles(session, target, pathsOf)),
-    baseNameOf: builtin(["value"], (target) =>
-      nameOfPath(target, (path) => text(path.slice(path.lastIndexOf("/") + 1))),
-    ),
+    baseNameOf: builtin(["value"], (target) => nameOfPath(target, (path) => text(baseName(path)))),
     dirOf: builtin(["value"], (target) =>
       nameOfPath(target, (path) =>
         target.kind === "path" ? { kind: "path", text: folderOf(path) } : text(folderOf(path)),

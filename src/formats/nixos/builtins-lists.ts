@@ -1,13 +1,14 @@
 import { compareText, compareValues, equalValues } from "./compare.js";
-import { builtin, type Caller, costing, type FunctionTable } from "./functions.js";
-import { concatenateLists } from "./operators.js";
-import { LARGEST_VALUE } from "./session.js";
+import { builtin, call, costing, type FunctionTable } from "./functions.js";
+import { concatenateLists, negate, order } from "./operators.js";
+import { LARGEST_VALUE, type Session } from "./session.js";
 import {
   boolean,
   type Entry,
   entryOf,
   forced,
   integer,
+  isTrue,
   type ListValue,
   later,
   lazy,
@@ -18,19 +19,18 @@ import {
 } from "./value.js";
 
 /** Functions over lists, of `builtins` and of `lib.lists`. */
-export function listFunctions(caller: Caller): FunctionTable {
+export function listFunctions(session: Session): FunctionTable {
   return {
-    ...transforming(caller),
-    ...searching(caller),
-    ...folding(caller),
+    ...transforming(session),
+    ...searching(session),
+    ...folding(),
     ...picking(),
-    ...comparing(caller),
-    ...makingLists(caller),
+    ...comparing(session),
+    ...makingLists(session),
   };
 }
 
-function transforming(caller: Caller): FunctionTable {
-  const { session, call } = caller;
+function transforming(session: Session): FunctionTable {
   const mapped = (callee: Entry, items: readonly Entry[]): Entry[] =>
     items.map((item) => later(() => call(forced(callee), item), item.source));
   const indexed = (first: number): Value =>
@@ -48,30 +48,30 @@ function transforming(caller: Caller): FunctionTable {
     ),
     imap0: indexed(0),
     imap1: indexed(1),
-    filter: builtin(["lazy", "list"], (callee, found) => filterItems(caller, callee, found)),
-    concatLists: builtin(["list"], ({ items, rest }) => concatAll(caller, items, rest)),
+    filter: builtin(["lazy", "list"], filterItems),
+    concatLists: builtin(["list"], ({ items, rest }) => concatAll(session, items, rest)),
     concatMap: builtin(["lazy", "list"], (callee, { items, rest }) =>
-      concatAll(caller, mapped(callee, items), rest),
+      concatAll(session, mapped(callee, items), rest),
     ),
-    flatten: builtin(["value"], (value) => flatten(caller, value, 0)),
+    flatten: builtin(["value"], (value) => flatten(session, value, 0)),
     reverseList: builtin(["list"], ({ items, rest }) => list(items.toReversed(), rest)),
-    unique: builtin(["items"], (items) => unique(caller, items)),
-    sort: builtin(["value", "items"], (before, items) => sorted(caller, before, items)),
+    unique: builtin(["items"], (items) => unique(session, items)),
+    sort: builtin(["value", "items"], (before, items) => sorted(session, before, items)),
   };
 }
 
-function filterItems({ call }: Caller, callee: Entry, { items, rest }: ListValue): Value {
+function filterItems(callee: Entry, { items, rest }: ListValue): Value {
   const kept: Entry[] = [];
   let unsure = rest;
   for (const item of items) {
     const keep = call(forced(callee), item);
-    if (keep.kind === "boolean" && keep.value) kept.push(item);
+    if (isTrue(keep)) kept.push(item);
     if (keep.kind === "unknown") unsure ??= keep;
   }
   return list(kept, unsure);
 }
 
-function concatAll({ session }: Caller, lists: readonly Entry[], rest: UnknownValue | null): Value {
+function concatAll(session: Session, lists: readonly Entry[], rest: UnknownValue | null): Value {
   const items: Entry[] = [];
   let unsure = rest;
   for (const entry of lists) {
@@ -87,17 +87,17 @@ function concatAll({ session }: Caller, lists: readonly Entry[], rest: UnknownVa
   return costing(session, items.length, () => list(items, unsure));
 }
 
-function flatten(caller: Caller, value: Value, depth: number): Value {
+function flatten(session: Session, value: Value, depth: number): Value {
   if (value.kind !== "list") return list([entryOf(value)]);
   if (depth > 50) return unknown("a list nests too deeply");
   const parts = value.items.map((item) => {
     const inner = forced(item);
-    return inner.kind === "list" ? entryOf(flatten(caller, inner, depth + 1)) : entryOf(list([item]));
+    return inner.kind === "list" ? entryOf(flatten(session, inner, depth + 1)) : entryOf(list([item]));
   });
-  return concatAll(caller, parts, value.rest);
+  return concatAll(session, parts, value.rest);
 }
 
-function unique({ session }: Caller, items: readonly Entry[]): Value {
+function unique(session: Session, items: readonly Entry[]): Value {
   const kept: Entry[] = [];
   for (const item of items) {
     const value = forced(item);
@@ -108,11 +108,7 @@ function unique({ session }: Caller, items: readonly Entry[]): Value {
   return list(kept);
 }
 
-function isTrue(value: Value): boolean {
-  return value.kind === "boolean" && value.value;
-}
-
-function sorted({ session, call }: Caller, before: Value, items: readonly Entry[]): Value {
+function sorted(session: Session, before: Value, items: readonly Entry[]): Value {
   return costing(session, items.length * 4, () => {
     let unsure: UnknownValue | null = null;
     const isBefore = (a: Entry, b: Entry): boolean => {
@@ -125,15 +121,13 @@ function sorted({ session, call }: Caller, before: Value, items: readonly Entry[
   });
 }
 
-function searching({ session, call }: Caller): FunctionTable {
+function searching(session: Session): FunctionTable {
   return {
     elem: builtin(["value", "list"], (wanted, found) =>
       some(found, (item) => equalValues(wanted, forced(item), session.budget)),
     ),
     any: builtin(["value", "list"], (test, found) => some(found, (item) => call(test, item))),
-    all: builtin(["value", "list"], (test, found) =>
-      negated(some(found, (item) => negated(call(test, item)))),
-    ),
+    all: builtin(["value", "list"], (test, found) => negate(some(found, (item) => negate(call(test, item))))),
     findFirst: builtin(["lazy", "lazy", "items"], (test, otherwise, items) => {
       for (const item of items) {
         const answer = call(forced(test), item);
@@ -143,10 +137,6 @@ function searching({ session, call }: Caller): FunctionTable {
       return forced(otherwise);
     }),
   };
-}
-
-function negated(value: Value): Value {
-  return value.kind === "boolean" ? boolean(!value.value) : value;
 }
 
 /** True as soon as one is; else the first that is unknown; else false. */
@@ -160,7 +150,7 @@ function some({ items, rest }: ListValue, test: (item: Entry) => Value): Value {
   return unsure ?? boolean(false);
 }
 
-function folding({ call }: Caller): FunctionTable {
+function folding(): FunctionTable {
   const foldLeft = builtin(["lazy", "lazy", "items"], (callee, first, items) =>
     forced(items.reduce((result, item) => entryOf(call(forced(callee), result, item)), first)),
   );
@@ -187,16 +177,13 @@ function itemAt(items: readonly Entry[], index: number): Entry {
   return items[index] ?? entryOf(unknown("an empty list has no such item"));
 }
 
-function comparing({ session }: Caller): FunctionTable {
+function comparing(session: Session): FunctionTable {
   const isSame = (a: Entry, b: Entry): boolean => isTrue(equalValues(forced(a), forced(b), session.budget));
   return {
     subtractLists: builtin(["items", "items"], (removed, items) =>
       list(items.filter((item) => !removed.some((other) => isSame(item, other)))),
     ),
-    lessThan: builtin(["value", "value"], (a, b) => {
-      const compared = compareValues(a, b, session.budget);
-      return typeof compared === "number" ? boolean(compared < 0) : compared;
-    }),
+    lessThan: builtin(["value", "value"], (a, b) => order("<", compareValues(a, b, session.budget))),
     naturalSort: builtin(["items"], naturalSort),
   };
 }
@@ -209,7 +196,7 @@ function naturalSort(items: readonly Entry[]): Value {
   return list(texts.sort((a, b) => compareText(key(a.value), key(b.value))).map(({ item }) => item));
 }
 
-function makingLists({ session, call }: Caller): FunctionTable {
+function makingLists(session: Session): FunctionTable {
   const generate = (count: number, make: (index: number) => Value): Value => {
     if (count > LARGEST_VALUE) return unknown("a list grows too long");
     const length = Math.max(0, count);

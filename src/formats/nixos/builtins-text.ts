@@ -1,5 +1,6 @@
 import { singleQuote } from "#model/text/index.js";
-import { builtin, type Caller, costing, type FunctionTable, withTexts } from "./functions.js";
+import { builtin, call, costing, type FunctionTable, withTexts } from "./functions.js";
+import type { Session } from "./session.js";
 import { concatenate, toText, wholeText } from "./text.js";
 import {
   boolean,
@@ -15,12 +16,11 @@ import {
 } from "./value.js";
 
 /** Functions over texts, of `builtins` and of `lib.strings`. Regular expressions are not evaluated: they may not end. */
-export function textFunctions(caller: Caller): FunctionTable {
-  return { ...joining(caller), ...testing(), ...cutting(caller), ...converting(caller) };
+export function textFunctions(session: Session): FunctionTable {
+  return { ...joining(session), ...testing(), ...cutting(session), ...converting(session) };
 }
 
-function joining(caller: Caller): FunctionTable {
-  const { session, call } = caller;
+function joining(session: Session): FunctionTable {
   const joined = (separator: Value, parts: readonly Value[]): Value => {
     const withSeparators = parts.flatMap((part, index) => (index === 0 ? [part] : [separator, part]));
     return costing(session, parts.length, () =>
@@ -60,8 +60,7 @@ function testing(): FunctionTable {
   };
 }
 
-function cutting(caller: Caller): FunctionTable {
-  const { session } = caller;
+function cutting(session: Session): FunctionTable {
   return {
     splitString: builtin(["text", "text"], (by, whole) =>
       by === ""
@@ -75,7 +74,7 @@ function cutting(caller: Caller): FunctionTable {
       text(part !== "" && whole.endsWith(part) ? whole.slice(0, -part.length) : whole),
     ),
     substring: builtin(["integer", "integer", "text"], substring),
-    replaceStrings: builtin(["items", "items", "text"], (...given) => replaced(caller, ...given)),
+    replaceStrings: builtin(["items", "items", "text"], (...given) => replaced(session, ...given)),
     stringToCharacters: builtin(["text"], (whole) =>
       costing(session, whole.length, () => listOf([...whole].map((part) => text(part)))),
     ),
@@ -88,12 +87,7 @@ function substring(start: number, count: number, whole: string): Value {
   return text(whole.slice(start, count < 0 ? undefined : start + count));
 }
 
-function replaced(
-  { session }: Caller,
-  wanted: readonly Entry[],
-  given: readonly Entry[],
-  whole: string,
-): Value {
+function replaced(session: Session, wanted: readonly Entry[], given: readonly Entry[], whole: string): Value {
   const from = wanted.map((entry) => wholeText(forced(entry)));
   const to = given.map((entry) => wholeText(forced(entry)));
   const unsure = [...from, ...to].find((part): part is UnknownValue => typeof part !== "string");
@@ -111,7 +105,7 @@ function replaced(
   });
 }
 
-function converting({ session }: Caller): FunctionTable {
+function converting(session: Session): FunctionTable {
   const written = (value: Value): Value => toText(value, session.budget);
   const shellWords = (values: readonly Value[]): Value =>
     withTexts(values.map(written), (...parts) => text(parts.map(shellQuoted).join(" ")));

@@ -3,11 +3,10 @@ import { fileFunctions } from "./builtins-files.js";
 import { listFunctions } from "./builtins-lists.js";
 import { textFunctions } from "./builtins-text.js";
 import { TYPE_FUNCTIONS } from "./declared-options.js";
-import { applyValue } from "./evaluate.js";
-import { builtin, type Caller, type FunctionTable, withTexts } from "./functions.js";
+import { builtin, call, type FunctionTable, withTexts } from "./functions.js";
 import { parseJson, toJson } from "./json.js";
 import { moduleFunctions } from "./lib-modules.js";
-import { calculate } from "./operators.js";
+import { calculate, logicalNot } from "./operators.js";
 import type { Session } from "./session.js";
 import { toText } from "./text.js";
 import {
@@ -19,6 +18,7 @@ import {
   entryOf,
   forced,
   integer,
+  isTrue,
   later,
   lazy,
   NULL,
@@ -69,31 +69,24 @@ export function buildPrelude(session: Session): Prelude {
     made ??= entryTable(sharedFunctions(session));
     return made;
   };
-  const names = new Map<string, Entry>(CONSTANTS);
-  for (const name of GLOBAL_FUNCTIONS)
-    names.set(
-      name,
-      later(() => forced(shared().get(name) ?? entryOf(NULL))),
-    );
-  names.set(
-    "builtins",
-    later(() => closedTable("builtins", [...shared(), ...BUILTIN_VALUES])),
-  );
+  const names = new Map<string, Entry>([
+    ...CONSTANTS,
+    ...GLOBAL_FUNCTIONS.map(
+      (name) => [name, later(() => forced(shared().get(name) ?? entryOf(NULL)))] as const,
+    ),
+    ["builtins", later(() => closedTable("builtins", [...shared(), ...BUILTIN_VALUES]))],
+  ]);
   return { names, lib: later(() => buildLib(shared())) };
 }
 
 function sharedFunctions(session: Session): FunctionTable {
-  const caller: Caller = {
-    session,
-    call: (callee, ...given) => given.reduce<Value>((value, argument) => applyValue(value, argument), callee),
-  };
   return {
-    ...listFunctions(caller),
-    ...attributeFunctions(caller),
-    ...textFunctions(caller),
+    ...listFunctions(session),
+    ...attributeFunctions(session),
+    ...textFunctions(session),
     ...typeFunctions(),
-    ...arithmetic(caller),
-    ...control(caller),
+    ...arithmetic(session),
+    ...control(session),
     ...fileFunctions(session),
   };
 }
@@ -151,7 +144,7 @@ function typeFunctions(): FunctionTable {
     isPath: test("path"),
     isFunction: test("function"),
     typeOf: builtin(["value"], (value) => text(typeName(value))),
-    functionArgs: builtin(["value"], (value) => functionArguments(value)),
+    functionArgs: builtin(["value"], functionArguments),
   };
 }
 
@@ -178,7 +171,7 @@ function functionArguments(value: Value): Value {
   );
 }
 
-function arithmetic({ session }: Caller): FunctionTable {
+function arithmetic(session: Session): FunctionTable {
   const binary = (operator: "+" | "-" | "*" | "/"): Value =>
     builtin(["value", "value"], (a, b) => calculate(operator, a, b));
   const bits = (compute: (a: bigint, b: bigint) => bigint): Value =>
@@ -201,7 +194,7 @@ function arithmetic({ session }: Caller): FunctionTable {
   };
 }
 
-function control({ session, call }: Caller): FunctionTable {
+function control(session: Session): FunctionTable {
   const second = builtin(["lazy", "lazy"], (_, value) => forced(value));
   const thrown = builtin(["value"], (message) =>
     withTexts([toText(message, session.budget)], (why) => unknown(`it throws \`${why.slice(0, 120)}\``)),
@@ -226,20 +219,14 @@ function control({ session, call }: Caller): FunctionTable {
       const value = forced(argument);
       return value.kind === "unknown" ? value : attributesOf({ success: boolean(true), value });
     }),
-    not: builtin(["value"], (value) =>
-      value.kind === "boolean" ? boolean(!value.value) : unknown("something that is no boolean is negated"),
-    ),
-    and: builtin(["value", "value"], (a, b) =>
-      boolean(a.kind === "boolean" && a.value && b.kind === "boolean" && b.value),
-    ),
-    or: builtin(["value", "value"], (a, b) =>
-      boolean((a.kind === "boolean" && a.value) || (b.kind === "boolean" && b.value)),
-    ),
-    fix: builtin(["value"], (callee) => fixedPoint(callee, call)),
+    not: builtin(["value"], logicalNot),
+    and: builtin(["value", "value"], (a, b) => boolean(isTrue(a) && isTrue(b))),
+    or: builtin(["value", "value"], (a, b) => boolean(isTrue(a) || isTrue(b))),
+    fix: builtin(["value"], fixedPoint),
   };
 }
 
-function fixedPoint(callee: Value, call: Caller["call"]): Value {
+function fixedPoint(callee: Value): Value {
   const self: Entry = later(() => call(callee, self));
   return forced(self);
 }

@@ -1,3 +1,4 @@
+import { startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, Source } from "#model/index.js";
 import { isSilent, MODULES_PATH, outsideArgument } from "./foreign-modules.js";
 import { markOf } from "./lib-modules.js";
@@ -66,11 +67,9 @@ export function collectModules(
 ): readonly NixModule[] {
   const collection: Collection = { ...context, seen: new Set(), queue: [root] };
   const modules: NixModule[] = [];
-  for (
-    let next = collection.queue.shift();
-    next !== undefined && modules.length < MOST_MODULES;
-    next = collection.queue.shift()
-  ) {
+  // Imports join the queue while it is gone through.
+  for (const next of collection.queue) {
+    if (modules.length >= MOST_MODULES) break;
     const found = readModule(next, collection);
     if (found !== null) modules.push(found);
   }
@@ -78,7 +77,7 @@ export function collectModules(
 }
 
 function readModule(entry: Entry, collection: Collection): NixModule | null {
-  const source = entry.source ?? { file: "", line: 1, column: 1 };
+  const source = entry.source ?? startOf("");
   const { issues } = collection.open.session;
   const reference = forced(entry);
   const target = pathOf(reference);
@@ -169,7 +168,7 @@ function splitModule(
 function queueImports(imports: Entry | undefined, { open, queue }: Collection): void {
   if (imports === undefined) return;
   const value = forced(imports);
-  const source = imports.source ?? { file: "", line: 1, column: 1 };
+  const source = imports.source ?? startOf("");
   const why = value.kind === "list" ? value.rest : value.kind === "unknown" ? value : null;
   if (why !== null)
     open.session.issues.push(say.missingImport(source, `list whose value is not known: ${why.reason}`));

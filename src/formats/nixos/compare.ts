@@ -2,6 +2,7 @@ import { type Budget, spend } from "./session.js";
 import {
   type AttributesValue,
   boolean,
+  type Entry,
   forced,
   type ListValue,
   type UnknownValue,
@@ -18,7 +19,8 @@ export function equalValues(left: Value, right: Value, budget: Budget, depth = 0
   if (depth > DEEPEST_COMPARISON) return unknown("a comparison nests too deeply");
   if (left.kind === "unknown") return left;
   if (right.kind === "unknown") return right;
-  if (left.kind === "list" && right.kind === "list") return equalLists(left, right, budget, depth);
+  if (left.kind === "list" && right.kind === "list")
+    return left.rest ?? right.rest ?? equalParts(left.items, right.items, budget, depth);
   if (left.kind === "attributes" && right.kind === "attributes")
     return equalAttributes(left, right, budget, depth);
   if (left.kind === "string" && right.kind === "string") {
@@ -31,21 +33,12 @@ function equalScalars(left: Value, right: Value): boolean {
   if (left.kind === "null") return right.kind === "null";
   if (left.kind === "boolean") return right.kind === "boolean" && left.value === right.value;
   if (left.kind === "path") return right.kind === "path" && left.text === right.text;
-  const isNumber = left.kind === "integer" || left.kind === "float";
-  return isNumber && (right.kind === "integer" || right.kind === "float") && left.value === right.value;
+  return isNumber(left) && isNumber(right) && left.value === right.value;
 }
 
-function equalLists(left: ListValue, right: ListValue, budget: Budget, depth: number): Value {
-  const rest = left.rest ?? right.rest;
-  if (rest !== null) return rest;
-  if (left.items.length !== right.items.length) return boolean(false);
-  return all(
-    left.items.map((item, index) => {
-      const other = right.items[index];
-      return () =>
-        other === undefined ? boolean(false) : equalValues(forced(item), forced(other), budget, depth + 1);
-    }),
-  );
+/** Whether a value is an integer or a float. */
+export function isNumber(value: Value): value is Extract<Value, { kind: "integer" | "float" }> {
+  return value.kind === "integer" || value.kind === "float";
 }
 
 function equalAttributes(
@@ -57,20 +50,23 @@ function equalAttributes(
   const why = left.rest?.("") ?? right.rest?.("");
   if (why !== undefined) return why;
   if (left.entries.size !== right.entries.size) return boolean(false);
-  return all(
-    [...left.entries].map(([name, entry]) => {
-      const other = right.entries.get(name);
-      return () =>
-        other === undefined ? boolean(false) : equalValues(forced(entry), forced(other), budget, depth + 1);
-    }),
-  );
+  const others = [...left.entries.keys()].map((name) => right.entries.get(name));
+  return equalParts([...left.entries.values()], others, budget, depth);
 }
 
-/** False as soon as one is false; else the first that is unknown; else true. */
-function all(comparisons: readonly (() => Value)[]): Value {
+/** False as soon as one pair differs; else the first answer that is unknown; else true. */
+function equalParts(
+  left: readonly Entry[],
+  right: readonly (Entry | undefined)[],
+  budget: Budget,
+  depth: number,
+): Value {
+  if (left.length !== right.length) return boolean(false);
   let unsure: Value | null = null;
-  for (const compare of comparisons) {
-    const value = compare();
+  for (const [index, entry] of left.entries()) {
+    const other = right[index];
+    if (other === undefined) return boolean(false);
+    const value = equalValues(forced(entry), forced(other), budget, depth + 1);
     if (value.kind === "boolean" && !value.value) return value;
     if (value.kind === "unknown") unsure ??= value;
   }
@@ -83,12 +79,7 @@ export function compareValues(left: Value, right: Value, budget: Budget, depth =
   if (spent !== null) return spent;
   if (left.kind === "unknown") return left;
   if (right.kind === "unknown") return right;
-  if (
-    (left.kind === "integer" || left.kind === "float") &&
-    (right.kind === "integer" || right.kind === "float")
-  ) {
-    return left.value - right.value;
-  }
+  if (isNumber(left) && isNumber(right)) return left.value - right.value;
   if (left.kind === "string" && right.kind === "string") {
     return left.holes[0]?.unknown ?? right.holes[0]?.unknown ?? compareText(left.text, right.text);
   }

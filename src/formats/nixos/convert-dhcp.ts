@@ -52,7 +52,7 @@ export function addDefaultDhcp(plan: BootPlan, whole: Fact, host: HostFacts | un
   const raised = new Set<string>(
     plan.steps.flatMap(({ operation: op }) => (op.kind === "link-up" ? op.link : [])),
   );
-  for (const name of freeLinks(whole, { host, units, isManaged })) {
+  for (const name of freeLinks(whole, host, units, isManaged)) {
     const fact = interfaces.get(name);
     const lease = leased.has(name) || isSettled(fact, isManaged) ? null : client(name);
     if (lease === null) continue;
@@ -65,11 +65,9 @@ export function addDefaultDhcp(plan: BootPlan, whole: Fact, host: HostFacts | un
 /** The links that a client looks at: dhcpcd at all of them, networkd and NetworkManager at hardware and at what is named. */
 function freeLinks(
   whole: Fact,
-  {
-    host,
-    units,
-    isManaged,
-  }: { readonly host: HostFacts | undefined; readonly units: Units; readonly isManaged: boolean },
+  host: HostFacts | undefined,
+  units: Units,
+  isManaged: boolean,
 ): readonly string[] {
   const networking = child(whole, "networking");
   const namesOf = (kind: string): readonly string[] =>

@@ -22,7 +22,7 @@ import { say } from "./messages.js";
 export function convertFirewall(whole: Fact, texts: RuleReading["texts"]): RuleDraft {
   const draft: RuleDraft = { rules: [], issues: [] };
   if (child(whole, "networking")?.value.kind !== "attributes") return draft;
-  const root: Fact = { ...whole, reader: { ...whole.reader, issues: [], told: new Set() } };
+  const root = withoutReports(whole);
   const firewall = child(root, "networking", "firewall");
   const hasNftables = readBoolean(child(root, "networking", "nftables", "enable")) === true;
   const backEnd = readText(child(firewall, "backend")) ?? (hasNftables ? "nftables" : "iptables");

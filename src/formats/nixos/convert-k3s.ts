@@ -18,9 +18,8 @@ import {
   optionOf,
   readBoolean,
   readText,
-  report,
+  reportUnmodelled,
 } from "./fact.js";
-import { say } from "./messages.js";
 import type { Hole } from "./value.js";
 
 /** What a host's configuration gains from `services.k3s`. */
@@ -85,10 +84,7 @@ function configWords(fact: Fact): readonly K3sFlagWord[] {
   const { value, source } = given;
   if (value.kind === "string" && value.holes.length === 0)
     return [{ text: `--config=${value.text}`, source }];
-  report(
-    given,
-    say.unmodelled(source, optionOf(given), "name the file as a `k3s` configuration in the fleet file"),
-  );
+  reportUnmodelled(given, "name the file as a `k3s` configuration in the fleet file");
   return [
     { text: "--config=", source, unknownBecause: "`services.k3s.configPath` is a file in the Nix store" },
   ];

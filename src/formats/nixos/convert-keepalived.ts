@@ -1,9 +1,8 @@
+import { parseAddressText } from "#formats/reading/index.js";
 import { linkName } from "#model/index.js";
 import { contains, prefix } from "#model/ip/index.js";
 import type { BootPlan } from "./boot-plan.js";
-import { child, children, type Fact, items, optionOf, readBoolean, readText, report } from "./fact.js";
-import { say } from "./messages.js";
-import { parseAddressText } from "./read-addresses.js";
+import { child, children, type Fact, items, readBoolean, readText, reportUnmodelled } from "./fact.js";
 
 /** One virtual address as it is written, and the link that it goes to. */
 interface Virtual {
@@ -23,8 +22,7 @@ export function convertKeepalived(plan: BootPlan, root: Fact): void {
     reportText(child(fact, "extraConfig"));
     const virtuals = virtualsOf(fact);
     const moving = virtuals.filter((each) => !isOnOwnNetwork(plan, each));
-    if (moving.length > 0)
-      report(fact, say.unmodelled(fact.source, optionOf(fact), describeInstance(name, fact, moving)));
+    if (moving.length > 0) reportUnmodelled(fact, describeInstance(name, fact, moving));
     for (const link of new Set(moving.length > 0 ? [] : virtuals.flatMap((each) => each.link ?? [])))
       plan.dynamicLinks.push({
         link: linkName(link),
@@ -64,6 +62,5 @@ function describeInstance(name: string, fact: Fact, moving: readonly Virtual[]):
 /** keepalived.conf(5): `virtual_ipaddress`, `virtual_routes`, `virtual_rules`, `virtual_server` and their static kin. */
 function reportText(fact: Fact | null): void {
   const found = /\b(?:virtual|static)_(?:ipaddress|routes|rules|server)/.exec(readText(fact) ?? "")?.[0];
-  if (fact !== null && found !== undefined)
-    report(fact, say.unmodelled(fact.source, optionOf(fact), `\`${found}\` is not read`));
+  if (fact !== null && found !== undefined) reportUnmodelled(fact, `\`${found}\` is not read`);
 }

@@ -13,14 +13,12 @@ import {
   children,
   type Fact,
   items,
-  optionOf,
   readBoolean,
   readInteger,
   readText,
-  report,
+  reportUnmodelled,
 } from "./fact.js";
-import { interfacesOf } from "./interface-facts.js";
-import { say } from "./messages.js";
+import { interfacesOf, textsOf } from "./interface-facts.js";
 
 /** A link that a `LINK-netdev.service` creates. */
 export interface Netdev {
@@ -50,10 +48,7 @@ const UNMODELLED = ["greTunnels", "ipips", "ipvlans", "vswitches"];
 export function netdevsOf(networking: Fact): ReadonlyMap<string, Netdev> {
   for (const option of UNMODELLED) {
     for (const [, fact] of children(child(networking, option))) {
-      report(
-        fact,
-        say.unmodelled(fact.source, optionOf(fact), "tunnels, IPVLAN and Open vSwitch are not modelled"),
-      );
+      reportUnmodelled(fact, "tunnels, IPVLAN and Open vSwitch are not modelled");
     }
   }
   const netdevs = new Map<string, Netdev>();
@@ -73,7 +68,7 @@ export function netdevsOf(networking: Fact): ReadonlyMap<string, Netdev> {
 }
 
 function withPorts(kind: "bond" | "bridge", fact: Fact): Netdev {
-  const lower = items(child(fact, "interfaces")).flatMap((item) => readText(item) ?? []);
+  const lower = textsOf(child(fact, "interfaces"));
   return { fact, kind, lower, hasPorts: true };
 }
 
@@ -94,16 +89,12 @@ export function addNetdev(creation: Creation, name: string, netdev: Netdev): voi
   const link = newLink(name, type, { source, mac, mtu: mtu ?? lowerMtu(plan, netdev), attributes });
   addStep(plan, { kind: "link-add", link }, source, unit);
   if (netdev.kind === "virtual") return;
-  if (netdev.kind === "bond") addStep(plan, { kind: "link-up", link: linkName(name) }, source, unit);
+  const up = { kind: "link-up", link: link.name } as const;
+  if (netdev.kind === "bond") addStep(plan, up, source, unit);
   if (netdev.hasPorts) addPorts(plan, name, netdev, unit);
   if (netdev.kind === "bond") return;
   const isTolerant = netdev.kind === "vlan";
-  addStep(
-    plan,
-    { kind: "link-up", link: linkName(name) },
-    source,
-    isTolerant ? { ...unit, onRefusal: "continue" } : unit,
-  );
+  addStep(plan, up, source, isTolerant ? { ...unit, onRefusal: "continue" } : unit);
 }
 
 /**
@@ -171,14 +162,7 @@ function vlanType({ fact, lower }: Netdev): LinkType | null {
   const missing = [...(id === null ? ["`id`"] : []), ...(link === undefined ? ["`interface`"] : [])].join(
     " and ",
   );
-  report(
-    fact,
-    say.unmodelled(
-      fact.source,
-      optionOf(fact),
-      `its ${missing} is not known from the files, so the link is left out`,
-    ),
-  );
+  reportUnmodelled(fact, `its ${missing} is not known from the files, so the link is left out`);
   return null;
 }
 

@@ -1,7 +1,7 @@
 import { type NetworkdFile, readUnits } from "#formats/networkd/index.js";
 import { parseUnitFile, type UnitSection } from "#formats/systemd/index.js";
 import { emptyConfiguration, type HostConfiguration, type HostFacts, type Source } from "#model/index.js";
-import { addSteps, type BootPlan } from "./boot-plan.js";
+import { type BootPlan, pushStep } from "./boot-plan.js";
 import { child, children, type Fact, optionOf, readBoolean, readText, report } from "./fact.js";
 import { interfacesOf, portsOf } from "./interface-facts.js";
 import { say } from "./messages.js";
@@ -82,7 +82,7 @@ function daemonFile(config: Fact | null): readonly NetworkdFile[] {
 
 /** Adds what the units do to the boot. */
 export function addNetworkd(plan: BootPlan, root: Fact, { read }: Units): void {
-  addSteps(plan, read.steps);
+  for (const step of read.steps) pushStep(plan, step);
   plan.dynamicLinks.push(...read.dynamicLinks);
   plan.ipv6.push(...read.ipv6);
   plan.dhcpRanges.push(...read.dhcpRanges);

@@ -1,8 +1,7 @@
 import { parseScope, parseTableName } from "#formats/reading/index.js";
 import { LOCAL_TABLE, linkName, operation, type Route } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
-import { child, children, type Fact, optionOf, readInteger, readText, report, wrongType } from "./fact.js";
-import { say } from "./messages.js";
+import { child, children, type Fact, readInteger, readText, reportUnmodelled, wrongType } from "./fact.js";
 import { readIPv4, readNetworkPair } from "./read-addresses.js";
 
 const TYPES = ["unicast", "local", "broadcast", "multicast"] as const;
@@ -102,14 +101,7 @@ function readOption(name: string, fact: Fact, options: RouteOptions): boolean {
     case "table":
       return keep(options, "table", parseTableName(text) ?? readInteger(fact));
     default:
-      report(
-        fact,
-        say.unmodelled(
-          fact.source,
-          optionOf(fact),
-          `\`${name} ${text}\` is no option that is modelled, so the route is left out`,
-        ),
-      );
+      reportUnmodelled(fact, `\`${name} ${text}\` is no option that is modelled, so the route is left out`);
       return false;
   }
 }

@@ -1,6 +1,7 @@
+import { linkSysctlKey } from "#formats/reading/index.js";
 import { linkName, operation, type Route } from "#model/index.js";
 import { DEFAULT_PREFIX, hostPrefix, parseMac } from "#model/ip/index.js";
-import { addStep, type BootPlan, NETWORKD_UNIT, scriptUnit, type Unit } from "./boot-plan.js";
+import { addStep, type BootPlan, NETWORKD_UNIT, SYSCTL_UNIT, scriptUnit, type Unit } from "./boot-plan.js";
 import { addNetdev, type Hardware, type Netdev, netdevsOf } from "./convert-netdevs.js";
 import { readRoute } from "./convert-routes.js";
 import {
@@ -12,6 +13,7 @@ import {
   readInteger,
   readText,
   report,
+  reportUnmodelled,
   withoutReports,
   wrongType,
 } from "./fact.js";
@@ -144,11 +146,8 @@ function addAddresses(scripted: Scripted, name: string, fact: Fact): void {
 
 function addProxyArp(plan: BootPlan, name: string, fact: Fact | null): void {
   if (fact === null || readBoolean(fact) !== true) return;
-  const key = `conf.${name.replaceAll(".", "/")}.proxy_arp`;
-  addStep(plan, { kind: "sysctl", key, value: 1 }, fact.source, {
-    name: "systemd-sysctl.service",
-    onRefusal: "continue",
-  });
+  const key = linkSysctlKey(name, "proxy_arp");
+  addStep(plan, { kind: "sysctl", key, value: 1 }, fact.source, SYSCTL_UNIT);
 }
 
 /** network-setup.service: with `interface`, first a host route to the gateway, which makes it on-link, then the default route. */
@@ -214,10 +213,7 @@ function readDefaultRoute(fact: Fact): Route | null {
   const address = child(fact, "address");
   if (address === null) {
     const only = deviceName === null ? "" : `, only \`interface = ${deviceName}\``;
-    report(
-      fact,
-      say.unmodelled(fact.source, optionOf(fact), `no \`address\` is set in the files read${only}`),
-    );
+    reportUnmodelled(fact, `no \`address\` is set in the files read${only}`);
   }
   const gateway = readIPv4(address);
   const metric = orDefault(child(fact, "metric"), readInteger, 0);

@@ -1,23 +1,16 @@
-import type { Source } from "#model/index.js";
-import { addStep, type BootPlan } from "./boot-plan.js";
+import type { Placed } from "#formats/systemd/index.js";
+import { addStep, type BootPlan, SYSCTL_UNIT } from "./boot-plan.js";
 import { compareText } from "./compare.js";
 import {
   child,
   children,
   type Fact,
   isUnknown,
-  optionOf,
   readBoolean,
   readText,
-  report,
+  reportUnmodelled,
   withoutReports,
 } from "./fact.js";
-import { say } from "./messages.js";
-
-interface Sysctl {
-  readonly value: number;
-  readonly source: Source;
-}
 
 /** Keys below `net.ipv4.` that decide about packets; others with values that are no numbers are passed over. */
 const DECIDING = /^(?:ip_forward$|conf\.|neigh\.|route\.)/;
@@ -27,7 +20,7 @@ const OF_SOCKETS = /^(?:tcp_|udp_|ping_group_range|ip_local_|ip_unprivileged_)/;
 
 /** `boot.kernel.sysctl."net.ipv4.*"` and what NAT, Docker and Tailscale add, in the order of the generated file: sorted by key. */
 export function convertSysctls(plan: BootPlan, root: Fact): void {
-  const sysctls = new Map<string, Sysctl>();
+  const sysctls = new Map<string, Placed<number>>();
   for (const [name, fact] of children(child(root, "boot", "kernel", "sysctl"))) {
     const key = keyOf(name);
     const value = key === null ? null : readValue(key, fact);
@@ -36,10 +29,7 @@ export function convertSysctls(plan: BootPlan, root: Fact): void {
   addProxyArp(sysctls, root);
   addForwarding(sysctls, root);
   for (const [key, { value, source }] of [...sysctls].sort(([a], [b]) => compareText(a, b))) {
-    addStep(plan, { kind: "sysctl", key, value }, source, {
-      name: "systemd-sysctl.service",
-      onRefusal: "continue",
-    });
+    addStep(plan, { kind: "sysctl", key, value }, source, SYSCTL_UNIT);
   }
 }
 
@@ -58,12 +48,12 @@ function readValue(key: string, fact: Fact): number | null {
   if (value.kind === "integer") return value.value;
   if (value.kind === "string" && value.holes.length === 0 && /^-?\d{1,15}$/.test(value.text.trim()))
     return Number(value.text);
-  if (DECIDING.test(key)) report(fact, say.unmodelled(fact.source, optionOf(fact), "its value is no number"));
+  if (DECIDING.test(key)) reportUnmodelled(fact, "its value is no number");
   return null;
 }
 
 /** `proxyARP` on any link turns forwarding on, with `mkDefault`; nixos/modules/tasks/network-interfaces.nix. */
-function addProxyArp(sysctls: Map<string, Sysctl>, root: Fact): void {
+function addProxyArp(sysctls: Map<string, Placed<number>>, root: Fact): void {
   const proxy = children(child(root, "networking", "interfaces"))
     .map(([, fact]) => child(fact, "proxyARP"))
     .find((fact) => readBoolean(fact) === true);
@@ -72,7 +62,7 @@ function addProxyArp(sysctls: Map<string, Sysctl>, root: Fact): void {
 }
 
 /** nat.nix, docker.nix and tailscale.nix of nixpkgs set these with `mkOverride` 99, 98 and 97, which outranks plain definitions. */
-function addForwarding(sysctls: Map<string, Sysctl>, root: Fact): void {
+function addForwarding(sysctls: Map<string, Placed<number>>, root: Fact): void {
   const quiet = withoutReports(root);
   const tailscale = child(quiet, "services", "tailscale");
   const features = readBoolean(child(tailscale, "enable")) ? child(tailscale, "useRoutingFeatures") : null;

@@ -3,7 +3,17 @@ import { isRuleScript } from "#formats/netfilter/index.js";
 import { addStep, type BootPlan, scriptUnit } from "./boot-plan.js";
 import { convertKeepalived } from "./convert-keepalived.js";
 import { convertWireguard } from "./convert-wireguard.js";
-import { child, children, type Fact, oneOrMore, optionOf, readBoolean, readText, report } from "./fact.js";
+import {
+  child,
+  children,
+  type Fact,
+  oneOrMore,
+  optionOf,
+  readBoolean,
+  readText,
+  report,
+  reportUnmodelled,
+} from "./fact.js";
 import { withoutPackages } from "./firewall-facts.js";
 import { say } from "./messages.js";
 
@@ -14,7 +24,7 @@ export function convertUnmodelled(plan: BootPlan, root: Fact): void {
   for (const daemon of ["ifstate", "ucarp"]) {
     const enable = child(networking, daemon, "enable");
     if (enable !== null && readBoolean(enable) === true)
-      report(enable, say.unmodelled(enable.source, optionOf(enable), "its settings are not read"));
+      reportUnmodelled(enable, "its settings are not read");
   }
   convertWireguard(plan, networking);
   addLocalCommands(plan, networking);
@@ -27,10 +37,7 @@ function reportProfiles(networking: Fact | null): void {
   for (const [, profile] of children(child(networking, "networkmanager", "ensureProfiles", "profiles"))) {
     const isWifi = /^(?:wifi|802-11-wireless)$/.test(readText(child(profile, "connection", "type")) ?? "");
     if (isWifi && (readText(child(profile, "ipv4", "method")) ?? "auto") === "auto") continue;
-    report(
-      profile,
-      say.unmodelled(profile.source, optionOf(profile), "profiles of NetworkManager are not read"),
-    );
+    reportUnmodelled(profile, "profiles of NetworkManager are not read");
   }
 }
 
@@ -89,12 +96,8 @@ function reportTailscale(root: Fact): void {
   const words = lists.flatMap((list) => oneOrMore(list)).map((fact) => ({ fact, text: readText(fact) }));
   const last = words.findLast(({ text }) => text === null || /^--accept-routes(?:=|$)/.test(text));
   if (last === undefined || /=(?:false|0|f)$/i.test(last.text ?? "")) return;
-  report(
+  reportUnmodelled(
     last.fact,
-    say.unmodelled(
-      last.fact.source,
-      optionOf(last.fact),
-      "routes that other machines of the tailnet advertise go before those of table `main`, be it to the host's own LAN",
-    ),
+    "routes that other machines of the tailnet advertise go before those of table `main`, be it to the host's own LAN",
   );
 }

@@ -1,7 +1,7 @@
-import { parseTableName } from "#formats/reading/index.js";
-import { newLink } from "#formats/systemd/index.js";
+import { parseAddressText, parseNetworkText, parseTableName } from "#formats/reading/index.js";
+import { newLink, type Placed } from "#formats/systemd/index.js";
 import { linkName, MAIN_TABLE, operation, type Source } from "#model/index.js";
-import { type Cidr, contains, type Prefix, prefix } from "#model/ip/index.js";
+import { covers, type Prefix, prefix } from "#model/ip/index.js";
 import { addStep, type BootPlan, scriptUnit, type Unit } from "./boot-plan.js";
 import {
   child,
@@ -14,9 +14,9 @@ import {
   readInteger,
   readText,
   report,
+  reportUnmodelled,
 } from "./fact.js";
 import { say } from "./messages.js";
-import { parseAddressText } from "./read-addresses.js";
 
 /** One tunnel while it is added. */
 interface Tunnel {
@@ -63,7 +63,7 @@ function addTunnel(tunnel: Tunnel): void {
   for (const option of UNREAD.flatMap((each) => oneOrMore(child(fact, each)))) {
     const isEmpty =
       option.value.kind === "string" && option.value.text === "" && option.value.holes.length === 0;
-    if (!isEmpty) report(option, say.unmodelled(option.source, optionOf(option), "what it does is not read"));
+    if (!isEmpty) reportUnmodelled(option, "what it does is not read");
   }
 }
 
@@ -77,10 +77,9 @@ function addRoutes({ plan, name, fact, isQuick, unit }: Tunnel, own: readonly Pr
   const metric = readInteger(child(fact, "metric")) ?? 0;
   const allowed = items(child(fact, "peers")).flatMap((peer) => placedTexts(child(peer, "allowedIPs")));
   if (table === null) return;
-  for (const { cidr, source } of allowed.flatMap(ofIpv4)) {
-    const destination = prefix(cidr.address, cidr.length);
-    const isReached = own.some((each) => each.length <= cidr.length && contains(each, cidr.address));
-    if (isAuto && cidr.length === 0)
+  for (const { value: destination, source } of allowed.flatMap(ofIpv4)) {
+    const isReached = own.some((each) => covers(each, destination));
+    if (isAuto && destination.length === 0)
       report(fact, say.unmodelled(source, optionOf(fact), "wg-quick sends all packets through it by rules"));
     else if (!(isAuto && isReached)) {
       const route = operation.route({ destination, link: linkName(name), table, metric, source });
@@ -89,9 +88,9 @@ function addRoutes({ plan, name, fact, isQuick, unit }: Tunnel, own: readonly Pr
   }
 }
 
-function ofIpv4({ text, source }: PlacedText): readonly { readonly cidr: Cidr; readonly source: Source }[] {
-  const cidr = parseAddressText(text);
-  return cidr === null ? [] : [{ cidr, source }];
+function ofIpv4({ text, source }: PlacedText): readonly Placed<Prefix>[] {
+  const value = parseNetworkText(text);
+  return value === null ? [] : [{ value, source }];
 }
 
 interface PlacedText {

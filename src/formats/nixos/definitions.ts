@@ -32,30 +32,19 @@ export function openDefinition(definition: Definition, depth = 0): readonly Defi
     const found = value.entries.get(name) ?? entryOf(unknown(`\`${name}\` is missing`));
     return { thunk: found.thunk, source: source ?? found.source };
   };
+  const openContent = (marked: Partial<Definition>): readonly Definition[] =>
+    openDefinition({ ...definition, entry: inner("content"), ...marked }, depth + 1);
   switch (mark) {
     case "if":
-      return openDefinition(
-        {
-          ...definition,
-          entry: inner("content"),
-          conditions: [...definition.conditions, inner("condition")],
-        },
-        depth + 1,
-      );
+      return openContent({ conditions: [...definition.conditions, inner("condition")] });
     case "merge":
       return openContents(definition, forced(inner("contents")), source).flatMap((each) =>
         openDefinition(each, depth + 1),
       );
     case "override":
-      return openDefinition(
-        { ...definition, entry: inner("content"), priority: integerOf(inner("priority"), DEFAULT_PRIORITY) },
-        depth + 1,
-      );
+      return openContent({ priority: integerOf(inner("priority"), DEFAULT_PRIORITY) });
     case "order":
-      return openDefinition(
-        { ...definition, entry: inner("content"), order: integerOf(inner("priority"), ORDER_OF_UNORDERED) },
-        depth + 1,
-      );
+      return openContent({ order: integerOf(inner("priority"), ORDER_OF_UNORDERED) });
     default:
       return [definition];
   }

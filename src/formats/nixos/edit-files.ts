@@ -2,17 +2,12 @@ import type { ConfigurationTree } from "#model/index.js";
 import { type NixSource, readSource } from "./edit-source.js";
 import { findSystem } from "./host-modules.js";
 import { ROOT_OPTIONS } from "./option-types.js";
-import { readNixos } from "./read.js";
+import { readNixos, recordingTree } from "./read.js";
 
 /** The files that the reader opens for a module. */
 export function readFiles(tree: ConfigurationTree, path: string): readonly NixSource[] {
   const texts = new Map<string, string>();
-  const read = (file: string): string | null => {
-    const text = tree.read(file);
-    if (text !== null) texts.set(file, text);
-    return text;
-  };
-  readNixos({ ...tree, read }, path);
+  readNixos(recordingTree(tree, texts), path);
   const system = findSystem(tree, path);
   return [...texts].map(([file, text]) => {
     const source = readSource(file, text);

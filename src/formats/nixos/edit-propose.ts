@@ -8,7 +8,7 @@ import {
   type RouteEdit,
   stepsOfLink,
 } from "#formats/editing/index.js";
-import { cached, type HostConfiguration, isDefaultRoute, type Source } from "#model/index.js";
+import { cached, type HostConfiguration, isDefaultRoute, isSameList, type Source } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { truncate } from "#model/text/index.js";
 import { NETWORKD_UNIT } from "./boot-plan.js";
@@ -85,7 +85,7 @@ function addressWays(work: Work, { from, to, link }: AddressEdit): Iterable<Prop
   const { request, sources, options, near } = work;
   if (from === null && to !== null) {
     const siblings = stepsOfLink(request.configuration, link).flatMap(({ operation, source }) =>
-      operation.kind === "address-add" && operation.address.link === link ? [source] : [],
+      operation.kind === "address-add" ? [source] : [],
     );
     const last = pieceAt(sources, siblings.at(-1) ?? null);
     const item = writeAddress(to, options, last?.source.text.slice(last.start, last.end) ?? "");
@@ -112,7 +112,7 @@ function routeWays(work: Work, { from, to }: RouteEdit): Iterable<Proposal> {
     if (isDefault && option.at(-1) === "defaultGateway") return insertOption(sources, option, () => value);
     const siblings = stepsOfLink(request.configuration, to.link).flatMap(({ operation, source }) => {
       const isRoute = operation.kind === "route-add" || operation.kind === "route-append";
-      return isRoute && operation.route.link === to.link ? [source] : [];
+      return isRoute ? [source] : [];
     });
     return addItem(work, siblings, { option, item: value });
   }
@@ -147,10 +147,7 @@ function* addItem(
   }
   yield* sources.flatMap((source) =>
     source.bindings
-      .filter(
-        ({ path }) =>
-          path.length === added.option.length && path.every((name, at) => name === added.option[at]),
-      )
+      .filter(({ path }) => isSameList(path, added.option))
       .flatMap((binding) => insertItemInto(source, binding, added.item) ?? [])
       .map((splice) => [splice]),
   );
@@ -168,9 +165,8 @@ function mtuWays({ sources, options, request }: Work, { link, to: mtu }: MtuEdit
       : literalWays(sources, [{ kind: "integer", from: String(old), to: String(mtu) }], near);
   };
   for (const { operation, source } of stepsOfLink(request.configuration, link).toReversed()) {
-    if (operation.kind === "link-mtu" && operation.link === link) return replacing(operation.mtu, source);
-    if (operation.kind === "link-add" && operation.link.name === link)
-      return chained(inserted, replacing(operation.link.mtu, source));
+    if (operation.kind === "link-mtu") return replacing(operation.mtu, source);
+    if (operation.kind === "link-add") return chained(inserted, replacing(operation.link.mtu, source));
   }
   return inserted;
 }

@@ -1,5 +1,5 @@
 import { offsetOf } from "#formats/editing/index.js";
-import type { Source } from "#model/index.js";
+import { countBelow, type Source } from "#model/index.js";
 import { tokenize } from "./lexer.js";
 import type { Token } from "./tokens.js";
 
@@ -27,10 +27,7 @@ export interface NixBinding {
   readonly closing: { readonly kind: "}" | "]"; readonly at: number } | null;
 }
 
-interface OpenBinding {
-  readonly path: readonly (string | null)[];
-  readonly start: number;
-  readonly valueStart: number;
+interface OpenBinding extends Omit<NixBinding, "semicolon"> {
   readonly depth: number;
   /** Semicolons of `with` and `assert` that still come. */
   absorbed: number;
@@ -77,8 +74,7 @@ function step(scan: Scan, token: Token, index: number): void {
   const isSymbol = kind === "symbol";
   if (kind === "string-open" || kind === "interpolation-open" || (isSymbol && OPENING.has(text)))
     open(scan, index, false);
-  else if (kind === "string-close" || kind === "interpolation-close" || (isSymbol && CLOSING.has(text)))
-    close(scan, token, index);
+  else if (isEnd(token) || (isSymbol && CLOSING.has(text))) close(scan, token, index);
   else if (isSymbol && text === "=") openBinding(scan, index);
   else if (isSymbol && text === ";") closeBinding(scan, token);
   else stepWord(scan, token, index);
@@ -108,12 +104,8 @@ function close(scan: Scan, token: Token, index: number): void {
     return;
   }
   if (innermost.depth !== scan.frames.length) return;
-  const isBracket = token.text === "}" || token.text === "]";
-  innermost.closing = isBracket && token.kind === "symbol" ? { kind: bracket(token), at: token.at } : null;
-}
-
-function bracket(token: Token): "}" | "]" {
-  return token.text === "}" ? "}" : "]";
+  const { kind, text, at } = token;
+  innermost.closing = kind === "symbol" && (text === "}" || text === "]") ? { kind: text, at } : null;
 }
 
 function openBinding(scan: Scan, index: number): void {
@@ -202,18 +194,12 @@ export function endOfValue(source: NixSource, start: number): number | null {
   return token.text === "{" || token.text === "[" ? last.at + 1 : null;
 }
 
-/** The bindings around an offset, from the outside. */
 /** The index of the first token that begins at an offset or behind it. */
 export function tokenFrom({ tokens }: NixSource, offset: number): number {
-  let [low, high] = [0, tokens.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((tokens[middle]?.at ?? offset) < offset) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countBelow(tokens, ({ at }) => at, offset);
 }
 
+/** The bindings around an offset, from the outside. */
 function bindingsAround(source: NixSource, offset: number): readonly NixBinding[] {
   return source.bindings
     .filter(({ start, semicolon }) => start <= offset && offset <= semicolon)

@@ -33,7 +33,7 @@ function plainEntries(bindings: Bindings, scope: Scope): Map<string, Entry> {
   return entries;
 }
 
-function boundEntry(bound: BoundExpression, scope: Scope): Entry {
+function boundEntry(bound: Pick<BoundExpression, "value" | "at">, scope: Scope): Entry {
   const { session, positions } = scope;
   return later(() => session.evaluate(bound.value, scope), positions.sourceAt(bound.at));
 }
@@ -45,10 +45,7 @@ function addDynamics(bindings: Bindings, entries: Map<string, Entry>, scope: Sco
     const key = scope.session.evaluate(name, scope);
     if (key.kind === "null") continue;
     if (key.kind === "string" && key.holes.length === 0) {
-      entries.set(
-        key.text,
-        later(() => scope.session.evaluate(value, scope), source),
-      );
+      entries.set(key.text, boundEntry({ value, at }, scope));
     } else {
       missing ??= whyUnknown(key, source);
     }

@@ -1,18 +1,20 @@
+import type { Source } from "#model/index.js";
 import type { AttributeName, AttributePath, Expression, Formal, Parameter } from "./ast.js";
 import { bindNames, evaluateAttributes } from "./evaluate-attributes.js";
 import { evaluateBinary, evaluateUnary } from "./operators.js";
 import { resolvePath } from "./paths.js";
 import { DEEPEST_EVALUATION, innerScope, type Scope, spend, withScope } from "./session.js";
 import { attributeOf } from "./set-parts.js";
-import { concatenate, interpolate } from "./text.js";
+import { joinParts } from "./text.js";
 import {
   boolean,
   type Entry,
+  entryOf,
   type FunctionValue,
   forced,
+  isTrue,
   later,
   list,
-  ready,
   type UnknownValue,
   unknown,
   unknownBelow,
@@ -38,10 +40,7 @@ function dispatch(expression: Expression, scope: Scope): Value {
     case "float":
       return { kind: expression.kind, value: expression.value };
     case "string":
-      return concatenate(
-        expression.parts.map((part) => interpolate(part, scope)),
-        scope.session.budget,
-      );
+      return joinParts(expression.parts, scope);
     case "path":
       return evaluatePath(expression, scope);
     case "search-path":
@@ -89,7 +88,7 @@ function dispatchControl(expression: Control, scope: Scope): Value {
   }
 }
 
-function sourceOf(expression: Expression, scope: Scope): ReturnType<Scope["positions"]["sourceAt"]> {
+function sourceOf(expression: Expression, scope: Scope): Source {
   return scope.positions.sourceAt(expression.at);
 }
 
@@ -105,21 +104,14 @@ function lookUp(name: string, scope: Scope): Value | null {
   }
   for (let at: Scope | null = scope; at !== null; at = at.parent) {
     if (at.fallback === null) continue;
-    const value = forced(at.fallback);
-    if (value.kind === "unknown") return unknownBelow(value, [name]);
-    if (value.kind !== "attributes") continue;
-    const entry = value.entries.get(name);
-    if (entry !== undefined) return forced(entry);
-    if (value.rest !== null) return value.rest(name);
+    const value = attributeOf(forced(at.fallback), name);
+    if (value !== null) return value;
   }
   return null;
 }
 
 function evaluatePath(expression: Extract<Expression, { kind: "path" }>, scope: Scope): Value {
-  const written = concatenate(
-    expression.parts.map((part) => interpolate(part, scope)),
-    scope.session.budget,
-  );
+  const written = joinParts(expression.parts, scope);
   if (written.kind !== "string") return written;
   const [hole] = written.holes;
   if (hole !== undefined) return hole.unknown;
@@ -141,8 +133,7 @@ function evaluateIf(expression: Extract<Expression, { kind: "if" }>, scope: Scop
 function evaluateAssert(expression: Extract<Expression, { kind: "assert" }>, scope: Scope): Value {
   const condition = evaluate(expression.condition, scope);
   if (condition.kind === "unknown") return condition;
-  const holds = condition.kind === "boolean" && condition.value;
-  return holds
+  return isTrue(condition)
     ? evaluate(expression.body, scope)
     : unknown("an assertion fails", sourceOf(expression, scope));
 }
@@ -159,40 +150,36 @@ function nameOf(name: AttributeName, scope: Scope): string | UnknownValue {
 
 function evaluateSelect(expression: Extract<Expression, { kind: "select" }>, scope: Scope): Value {
   const found = follow(evaluate(expression.target, scope), expression.path, scope);
-  if (found.kind === "found") return found.value;
-  if (found.kind === "missing" && expression.fallback !== null) return evaluate(expression.fallback, scope);
-  if (found.kind === "missing")
-    return unknown(`there is no attribute \`${found.name}\``, sourceOf(expression, scope));
-  return unknownBelow(found.unknown, []);
+  if (found.kind === "unknown") return unknownBelow(found, []);
+  if (found.kind !== "missing") return found;
+  if (expression.fallback !== null) return evaluate(expression.fallback, scope);
+  return unknown(`there is no attribute \`${found.name}\``, sourceOf(expression, scope));
 }
 
-type Followed =
-  | { readonly kind: "found"; readonly value: Value }
-  | { readonly kind: "missing"; readonly name: string }
-  | { readonly kind: "unsure"; readonly unknown: UnknownValue };
+type Followed = Value | { readonly kind: "missing"; readonly name: string };
 
 function follow(target: Value, path: AttributePath, scope: Scope): Followed {
   let value = target;
   for (const component of path) {
     const name = nameOf(component, scope);
-    if (typeof name !== "string") return { kind: "unsure", unknown: name };
+    if (typeof name !== "string") return name;
     const below = attributeOf(value, name);
     if (below === null) return { kind: "missing", name };
     value = below;
   }
-  return value.kind === "unknown" ? { kind: "unsure", unknown: value } : { kind: "found", value };
+  return value;
 }
 
 function evaluateHas(expression: Extract<Expression, { kind: "has" }>, scope: Scope): Value {
   const last = expression.path.at(-1);
   if (last === undefined) return boolean(true);
   const found = follow(evaluate(expression.target, scope), expression.path.slice(0, -1), scope);
-  if (found.kind === "unsure") return found.unknown;
-  if (found.kind === "missing" || found.value.kind !== "attributes") return boolean(false);
+  if (found.kind === "unknown") return found;
+  if (found.kind !== "attributes") return boolean(false);
   const name = nameOf(last, scope);
   if (typeof name !== "string") return name;
-  if (found.value.entries.has(name)) return boolean(true);
-  return found.value.rest === null ? boolean(false) : found.value.rest(name);
+  if (found.entries.has(name)) return boolean(true);
+  return found.rest === null ? boolean(false) : found.rest(name);
 }
 
 /** Calls a function value; a set with `__functor` is one too. */
@@ -203,7 +190,7 @@ export function applyValue(callee: Value, argument: Entry): Value {
   if (functor === undefined) return unknown("something that is no function is called", argument.source);
   const inner = forced(functor);
   if (inner.kind !== "function") return unknown("`__functor` is no function", argument.source);
-  const bound = inner.call({ thunk: ready(callee), source: null });
+  const bound = inner.call(entryOf(callee));
   return bound.kind === "function"
     ? bound.call(argument)
     : unknown("`__functor` gives no function", argument.source);

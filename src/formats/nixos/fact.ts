@@ -4,7 +4,7 @@ import { mergeLeaf } from "./merge-leaf.js";
 import { say } from "./messages.js";
 import type { Session } from "./session.js";
 import { sortedEntries } from "./set-parts.js";
-import { describe, type Entry, entryOf, forced, type StringValue, type Value } from "./value.js";
+import { describe, type Entry, forced, type StringValue, type Value } from "./value.js";
 
 /** One value of the merged configuration with its option path and place; what cannot be read becomes an issue in `reader`. */
 export interface Fact {
@@ -168,6 +168,11 @@ export function wrongType(fact: Fact, expected: string): null {
   return null;
 }
 
+/** Reports an option whose effect is not modelled. */
+export function reportUnmodelled(fact: Fact, detail: string): void {
+  report(fact, say.unmodelled(fact.source, optionOf(fact), detail));
+}
+
 /** Adds an issue once. */
 export function report(fact: Fact, issue: Issue): void {
   const { told, issues } = fact.reader;
@@ -184,7 +189,7 @@ export function keyOf({ code, source, message, about }: Issue): string {
 
 /** The fact at the root of a configuration. */
 export function rootFact(value: Value, reader: Reader, source: Source): Fact {
-  return { reader, path: [], value: forced(entryOf(value)), source };
+  return { reader, path: [], value, source };
 }
 
 /** The same fact for a look that reports nothing. */

@@ -1,5 +1,6 @@
 import type { Source } from "#model/index.js";
 import { definitionOf, openDefinition } from "./definitions.js";
+import { entryAt } from "./set-parts.js";
 import { type Entry, forced, type ListValue, type Value } from "./value.js";
 
 /** Longer lists are not searched: each of their items would be compared with each. */
@@ -14,25 +15,21 @@ export function findPlace(root: Value, evaluated: unknown, path: readonly string
   let [value, json] = [root, evaluated];
   let source: Source | null = null;
   for (const name of path) {
-    const entry = value.kind === "list" ? findItem(value, json, Number(name)) : attributeAt(value, name);
-    if (entry === undefined) break;
+    const entry = value.kind === "list" ? findItem(value, json, Number(name)) : entryAt(value, name);
+    if (entry === null) break;
     source = entry.source ?? source;
     [value, json] = [unmarked(entry), partOf(json, name)];
   }
   return source;
 }
 
-function attributeAt(value: Value, name: string): Entry | undefined {
-  return value.kind === "attributes" ? value.entries.get(name) : undefined;
-}
-
 /** Modules that only nix reads add to lists, before and behind: then an item is found by what it says. */
-function findItem({ items, rest }: ListValue, json: unknown, index: number): Entry | undefined {
+function findItem({ items, rest }: ListValue, json: unknown, index: number): Entry | null {
   const wanted = partOf(json, String(index));
   const own = items[index];
   const isAsLong = rest === null && Array.isArray(json) && json.length === items.length;
   if (own !== undefined && isAsLong && compare(unmarked(own), wanted) !== "differs") return own;
-  return items.slice(0, LONGEST_SEARCH).find((item) => compare(unmarked(item), wanted) === "agrees");
+  return items.slice(0, LONGEST_SEARCH).find((item) => compare(unmarked(item), wanted) === "agrees") ?? null;
 }
 
 /** `open` where the files give nothing to compare. */

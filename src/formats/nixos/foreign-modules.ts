@@ -1,3 +1,4 @@
+import { wordSet } from "#formats/reading/index.js";
 import { pathOf } from "./text.js";
 import { type UnknownValue, unknown, type Value } from "./value.js";
 
@@ -12,11 +13,10 @@ const SILENT_OF_NIXPKGS =
 const ANY_SILENT = "(silent)";
 
 /** Projects whose modules set none either, by the names of their repositories and those that flakes commonly give them. */
-const SILENT_PROJECTS: ReadonlySet<string> = new Set(
-  `agenix agenix-rekey catppuccin comin determinate disko hardware hm home-manager impermanence lanzaboote lix-module
+const SILENT_PROJECTS =
+  wordSet(`agenix agenix-rekey catppuccin comin determinate disko hardware hm home-manager impermanence lanzaboote lix-module
   nix-flatpak nix-index-database nix-ld nixos-hardware nixos-vscode-server nixvim nur preservation ragenix
-  raspberry-pi-nix sops sops-nix stylix vscode-server`.split(/\s+/),
-);
+  raspberry-pi-nix sops sops-nix stylix vscode-server`);
 
 /** What `import` gives for a file of such a project. */
 export const SILENT_IMPORT: UnknownValue = {

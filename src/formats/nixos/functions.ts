@@ -1,3 +1,4 @@
+import { applyValue } from "./evaluate.js";
 import type { Session } from "./session.js";
 import { spend } from "./session.js";
 import { wholeText } from "./text.js";
@@ -7,19 +8,13 @@ import {
   forced,
   type ListValue,
   lazy,
+  misused,
   type UnknownValue,
-  unknown,
   type Value,
 } from "./value.js";
 
 /** A table of functions by their Nix names. */
 export type FunctionTable = Readonly<Record<string, Value>>;
-
-/** What native functions need of the evaluation: calling Nix functions, and the budget. */
-export interface Caller {
-  readonly session: Session;
-  readonly call: (callee: Value, ...given: readonly Entry[]) => Value;
-}
 
 /** What a function may ask an argument to be; each gives the argument in that form, or says why it cannot. */
 const PARAMETERS = {
@@ -83,11 +78,6 @@ function asSet(value: Value): AttributesValue | UnknownValue {
   return value.kind === "attributes" ? value : misused("attribute set");
 }
 
-/** What comes of a value that has not the type that is needed. */
-export function misused(type: string): UnknownValue {
-  return unknown(`something that is no ${type} is used as one`);
-}
-
 /** Runs `body` with texts that are whole. */
 export function withTexts(values: readonly Value[], body: (...texts: string[]) => Value): Value {
   const texts: string[] = [];
@@ -102,4 +92,9 @@ export function withTexts(values: readonly Value[], body: (...texts: string[]) =
 /** Spends a step for each item, then runs `body`. */
 export function costing(session: Session, items: number, body: () => Value): Value {
   return spend(session.budget, items) ?? body();
+}
+
+/** Calls a Nix function with one argument after the other. */
+export function call(callee: Value, ...given: readonly Entry[]): Value {
+  return given.reduce(applyValue, callee);
 }

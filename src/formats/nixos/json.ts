@@ -1,5 +1,6 @@
-import type { Source } from "#model/index.js";
+import { err, ok, type Result, type Source } from "#model/index.js";
 import { type Budget, spend } from "./session.js";
+import { sortedEntries } from "./set-parts.js";
 import { wholeText } from "./text.js";
 import {
   attributes,
@@ -52,59 +53,51 @@ export function fromJson(
 /** Writes a value as JSON text, keys sorted, or says why it cannot. */
 export function toJson(value: Value, budget: Budget): Value {
   const plain = toPlain(value, budget, 0);
-  return plain.isKnown ? text(JSON.stringify(plain.json)) : plain.why;
+  return plain.ok ? text(JSON.stringify(plain.value)) : plain.error;
 }
 
-type Plain =
-  | { readonly isKnown: true; readonly json: unknown }
-  | { readonly isKnown: false; readonly why: Value };
-
-function toPlain(value: Value, budget: Budget, depth: number): Plain {
+function toPlain(value: Value, budget: Budget, depth: number): Result<unknown, Value> {
   const spent = spend(budget);
-  if (spent !== null) return { isKnown: false, why: spent };
-  if (depth > DEEPEST_JSON) return { isKnown: false, why: unknown("a value nests too deeply for JSON") };
+  if (spent !== null) return err(spent);
+  if (depth > DEEPEST_JSON) return err(unknown("a value nests too deeply for JSON"));
   switch (value.kind) {
     case "null":
-      return { isKnown: true, json: null };
+      return ok(null);
     case "boolean":
     case "integer":
     case "float":
-      return { isKnown: true, json: value.value };
+      return ok(value.value);
     case "string": {
       const whole = wholeText(value);
-      return typeof whole === "string" ? { isKnown: true, json: whole } : { isKnown: false, why: whole };
+      return typeof whole === "string" ? ok(whole) : err(whole);
     }
     case "list":
-      return value.rest === null
-        ? plainList(value.items, budget, depth)
-        : { isKnown: false, why: value.rest };
+      return value.rest === null ? plainList(value.items, budget, depth) : err(value.rest);
     case "attributes":
-      return value.rest === null
-        ? plainSet(value.entries, budget, depth)
-        : { isKnown: false, why: value.rest("") };
+      return value.rest === null ? plainSet(value.entries, budget, depth) : err(value.rest(""));
     case "unknown":
-      return { isKnown: false, why: value };
+      return err(value);
     default:
-      return { isKnown: false, why: unknown("a value that JSON cannot hold is written as JSON") };
+      return err(unknown("a value that JSON cannot hold is written as JSON"));
   }
 }
 
-function plainList(items: readonly Entry[], budget: Budget, depth: number): Plain {
+function plainList(items: readonly Entry[], budget: Budget, depth: number): Result<unknown, Value> {
   const json: unknown[] = [];
   for (const item of items) {
     const inner = toPlain(forced(item), budget, depth + 1);
-    if (!inner.isKnown) return inner;
-    json.push(inner.json);
+    if (!inner.ok) return inner;
+    json.push(inner.value);
   }
-  return { isKnown: true, json };
+  return ok(json);
 }
 
-function plainSet(entries: ReadonlyMap<string, Entry>, budget: Budget, depth: number): Plain {
+function plainSet(set: ReadonlyMap<string, Entry>, budget: Budget, depth: number): Result<unknown, Value> {
   const json: [string, unknown][] = [];
-  for (const [name, entry] of [...entries].sort(([a], [b]) => (a < b ? -1 : 1))) {
+  for (const [name, entry] of sortedEntries(set)) {
     const inner = toPlain(forced(entry), budget, depth + 1);
-    if (!inner.isKnown) return inner;
-    json.push([name, inner.json]);
+    if (!inner.ok) return inner;
+    json.push([name, inner.value]);
   }
-  return { isKnown: true, json: Object.fromEntries(json) };
+  return ok(Object.fromEntries(json));
 }

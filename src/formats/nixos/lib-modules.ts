@@ -15,8 +15,10 @@ import {
 
 /** Priorities of lib/modules.nix; the smaller one wins. */
 export const DEFAULT_PRIORITY = 100;
-const OPTION_DEFAULT_PRIORITY = 1500;
-const DEFAULT_ORDER = 1000;
+export const OPTION_DEFAULT_PRIORITY = 1500;
+
+/** The position among the definitions of a list that no `mkOrder` gives. */
+export const ORDER_OF_UNORDERED = 1000;
 
 /** The functions of `lib.modules` and `lib.options`; they only mark values, as in nixpkgs, with `_type`. */
 export function moduleFunctions(): FunctionTable {
@@ -88,6 +90,3 @@ export function markOf(value: Value): string | null {
   const type = mark === undefined ? null : forced(mark);
   return type?.kind === "string" ? type.text : null;
 }
-
-/** The position among the definitions of a list that no `mkOrder` gives. */
-export const ORDER_OF_UNORDERED: number = DEFAULT_ORDER;

@@ -5,7 +5,7 @@ import { concatenateLists } from "./operators.js";
 import { isLines } from "./option-paths.js";
 import type { Session } from "./session.js";
 import { concatenate } from "./text.js";
-import { describe, forced, list, text, unknown, type Value } from "./value.js";
+import { describe, forced, isTrue, list, text, type UnknownValue, unknown, type Value } from "./value.js";
 
 /** Merges the definitions of one option that is no attribute set: lists are joined, lines are joined, anything else must agree. */
 export function mergeLeaf(
@@ -16,9 +16,7 @@ export function mergeLeaf(
   const ordered = [...definitions].sort((a, b) => a.order - b.order);
   const values = ordered.map((definition) => forced(definition.entry));
   const [first] = values;
-  if (first === undefined) {
-    return { ...unknown(`\`config.${path.join(".")}\` is not defined in the files read`), isUndefined: true };
-  }
+  if (first === undefined) return undefinedAt(path);
   if (values.length === 1) return first.kind === "unknown" ? unknown(first.reason, first.source) : first;
   if (values.some((value) => value.kind === "list")) {
     return values.reduce((joined, value) => concatenateLists(joined, value, session.budget), list([]));
@@ -38,6 +36,7 @@ export function mergeLeaf(
   return unknown("its definitions conflict");
 }
 
-function isTrue(value: Value): boolean {
-  return value.kind === "boolean" && value.value;
+/** The value of an option that has no definition. */
+export function undefinedAt(path: readonly string[]): UnknownValue {
+  return { ...unknown(`\`config.${path.join(".")}\` is not defined in the files read`), isUndefined: true };
 }

@@ -1,4 +1,4 @@
-import type { ConfigurationTree, Source } from "#model/index.js";
+import { type ConfigurationTree, cached, type Source } from "#model/index.js";
 import { collectModules, type NixModule } from "./collect-modules.js";
 import { declaredAt, groupOf, isOpenAt, type SubmoduleArguments } from "./declared-options.js";
 import {
@@ -8,12 +8,12 @@ import {
   openDefinition,
   winningDefinitions,
 } from "./definitions.js";
-import { markOf } from "./lib-modules.js";
-import { mergeLeaf } from "./merge-leaf.js";
+import { markOf, OPTION_DEFAULT_PRIORITY } from "./lib-modules.js";
+import { mergeLeaf, undefinedAt } from "./merge-leaf.js";
 import type { OpenSession } from "./open-session.js";
 import { holdsModules, isPrefix } from "./option-paths.js";
 import { DEEPEST_EVALUATION } from "./session.js";
-import { namesOf } from "./set-parts.js";
+import { entryAt, namesOf } from "./set-parts.js";
 import {
   type AttributesValue,
   attributesOf,
@@ -40,8 +40,6 @@ export interface MergedConfiguration {
   /** Whether a module declares options on the way to a path whose names the files do not give. */
   readonly hasUnknownOptions: (path: readonly string[]) => boolean;
 }
-
-const OPTION_DEFAULT_PRIORITY = 1500;
 
 interface Merge {
   readonly modules: Thunk;
@@ -92,10 +90,7 @@ function moduleArgument(merge: Merge, name: string): Value | null {
 
 /** The value of `config.PATH`. */
 function configurationAt(merge: Merge, path: readonly string[]): Value {
-  const key = path.join("\0");
-  const thunk = merge.values.get(key) ?? delay(() => computeValue(merge, path));
-  merge.values.set(key, thunk);
-  return force(thunk);
+  return force(cached(merge.values, path.join("\0"), () => delay(() => computeValue(merge, path))));
 }
 
 /** Counts as one level of evaluation: options that refer to each other nest the engine's stack too. */
@@ -122,13 +117,6 @@ function isPlainSet(value: Value): boolean {
   return value.kind === "attributes" && markOf(value) === null;
 }
 
-function undefinedAt(path: readonly string[]): UnknownValue {
-  return {
-    ...unknown(`\`config.${path.join(".")}\` is not defined in the files read`),
-    isUndefined: true,
-  };
-}
-
 /** Attributes whose names and values are merged when they are looked at. */
 function node(merge: Merge, path: readonly string[]): AttributesValue {
   let entries: ReadonlyMap<string, Entry> | null = null;
@@ -153,15 +141,12 @@ function childEntries(merge: Merge, path: readonly string[]): ReadonlyMap<string
     for (const [name, entry] of value.entries) if (!sources.has(name)) sources.set(name, entry.source);
   }
   for (const name of declaredNames(merge, path)) if (!sources.has(name)) sources.set(name, null);
-  const entries = new Map<string, Entry>();
-  for (const [name, source] of sources) {
-    const below = [...path, name];
-    entries.set(
+  return new Map(
+    [...sources].map(([name, source]) => [
       name,
-      later(() => configurationAt(merge, below), source),
-    );
-  }
-  return entries;
+      later(() => configurationAt(merge, [...path, name]), source),
+    ]),
+  );
 }
 
 /**
@@ -205,10 +190,8 @@ function optionDefault(merge: Merge, path: readonly string[]): Entry | null {
   const given = argumentsOf(merge);
   for (const { options } of merge.collected()) {
     const option = declaredAt(options, path, given);
-    if (markOf(option) === "option" && option.kind === "attributes") {
-      const entry = option.entries.get("default");
-      if (entry !== undefined) return entry;
-    }
+    const entry = markOf(option) === "option" ? entryAt(option, "default") : null;
+    if (entry !== null) return entry;
   }
   return null;
 }

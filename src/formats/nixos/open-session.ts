@@ -1,4 +1,4 @@
-import type { ConfigurationTree, Issue } from "#model/index.js";
+import { type ConfigurationTree, cached, type Issue } from "#model/index.js";
 import { buildPrelude, type Prelude } from "./builtins.js";
 import { evaluate } from "./evaluate.js";
 import { parseNix } from "./parse.js";
@@ -22,11 +22,7 @@ export function openSession(tree: ConfigurationTree): OpenSession {
     list: tree.list,
     budget: { steps: MOST_STEPS, depth: 0, isSpent: false },
     issues,
-    load: (path) => {
-      const thunk = files.get(path) ?? delay(() => loadFile(path, tree, { session, prelude }));
-      files.set(path, thunk);
-      return force(thunk);
-    },
+    load: (path) => force(cached(files, path, () => delay(() => loadFile(path, tree, { session, prelude })))),
   };
   const prelude = buildPrelude(session);
   return { session, prelude };

@@ -1,5 +1,5 @@
 import type { BinaryOperator, Expression } from "./ast.js";
-import { compareValues, equalValues } from "./compare.js";
+import { compareValues, equalValues, isNumber } from "./compare.js";
 import { type Budget, LARGEST_VALUE, type Scope, spend } from "./session.js";
 import { coerceToText, concatenate } from "./text.js";
 import { updatedEntries } from "./updated-entries.js";
@@ -10,6 +10,7 @@ import {
   type Entry,
   type ListValue,
   list,
+  misused,
   ready,
   type UnknownValue,
   unknown,
@@ -37,12 +38,8 @@ export function evaluateBinary(expression: Extract<Expression, { kind: "binary" 
 export function evaluateUnary(expression: Extract<Expression, { kind: "unary" }>, scope: Scope): Value {
   const value = scope.session.evaluate(expression.operand, scope);
   if (value.kind === "unknown") return value;
-  if (expression.operator === "!") {
-    return value.kind === "boolean"
-      ? boolean(!value.value)
-      : unknown("something that is no boolean is negated");
-  }
-  if (value.kind === "integer" || value.kind === "float") return { kind: value.kind, value: -value.value };
+  if (expression.operator === "!") return logicalNot(value);
+  if (isNumber(value)) return { kind: value.kind, value: -value.value };
   return unknown("something that is no number is negated");
 }
 
@@ -52,17 +49,19 @@ function decide(operator: "&&" | "||" | "->", left: Value, right: () => Value): 
   if (first.kind === "boolean" && first.value === deciding) return first;
   const second = right();
   if (first.kind === "boolean")
-    return second.kind === "boolean" || second.kind === "unknown" ? second : notBoolean();
+    return second.kind === "boolean" || second.kind === "unknown" ? second : misused("boolean");
   if (second.kind === "boolean" && second.value === deciding) return second;
-  return first.kind === "unknown" ? first : notBoolean();
+  return first.kind === "unknown" ? first : misused("boolean");
 }
 
-function negate(value: Value): Value {
+/** `!value`, for a value that is known. */
+export function logicalNot(value: Value): Value {
+  return value.kind === "boolean" ? negate(value) : unknown("something that is no boolean is negated");
+}
+
+/** The opposite of a boolean; any other value stays. */
+export function negate(value: Value): Value {
   return value.kind === "boolean" ? boolean(!value.value) : value;
-}
-
-function notBoolean(): UnknownValue {
-  return unknown("something that is no boolean is used as one");
 }
 
 type Eager = Exclude<BinaryOperator, "&&" | "||" | "->" | "//" | "+" | "++">;
@@ -87,7 +86,8 @@ function combine(operator: Eager, left: Value, right: Value, scope: Scope): Valu
   }
 }
 
-function order(operator: "<" | "<=" | ">" | ">=", compared: number | UnknownValue): Value {
+/** What a comparison gives for the result of `compareValues`. */
+export function order(operator: "<" | "<=" | ">" | ">=", compared: number | UnknownValue): Value {
   if (typeof compared !== "number") return compared;
   if (operator === "<") return boolean(compared < 0);
   if (operator === "<=") return boolean(compared <= 0);
@@ -108,10 +108,6 @@ export function concatenateLists(left: Value, right: Value, budget: Budget): Val
 function asList(value: Value): ListValue | null {
   if (value.kind === "unknown") return list([], value);
   return value.kind === "list" ? value : null;
-}
-
-function isNumber(value: Value): value is Extract<Value, { kind: "integer" | "float" }> {
-  return value.kind === "integer" || value.kind === "float";
 }
 
 /** Integers are exact up to 2^53 here and 64 bits wide in Nix; what is larger is unknown. */

@@ -1,3 +1,5 @@
+import { wordSet } from "#formats/reading/index.js";
+
 /** The type of an option, as far as it is checked. `any` is an option that exists. */
 export type OptionType =
   | "any"
@@ -244,9 +246,8 @@ export const NETWORK_OPTIONS: OptionType = group("any", {
 });
 
 /** The first names of the options of NixOS, and of the modules that hosts commonly add. */
-export const ROOT_OPTIONS: ReadonlySet<string> = new Set(
-  `_module appstream assertions boot console containers documentation ec2 environment fileSystems fonts gtk hardware
+export const ROOT_OPTIONS =
+  wordSet(`_module appstream assertions boot console containers documentation ec2 environment fileSystems fonts gtk hardware
   i18n image isoImage lib location meta networking nix nixpkgs openstack power powerManagement programs qt sdImage
   security services sound specialisation swapDevices system systemd time users virtualisation warnings xdg zramSwap
-  age catppuccin deployment disko home-manager preservation sops stylix`.split(/\s+/),
-);
+  age catppuccin deployment disko home-manager preservation sops stylix`);

@@ -94,25 +94,23 @@ function parseLambda(state: ParserState): Expression {
 function parseParameter(state: ParserState): Parameter {
   if (peek(state).kind === "identifier") {
     const name = take(state).text;
-    if (!takeIf(state, "@")) return { name, formals: null, isOpen: true };
-    return { name, ...parseFormals(state) };
+    if (!takeIf(state, "@")) return { name, formals: null };
+    return { name, formals: parseFormals(state) };
   }
   const formals = parseFormals(state);
   const name = takeIf(state, "@") ? take(state).text : null;
-  return { name, ...formals };
+  return { name, formals };
 }
 
-function parseFormals(state: ParserState): { readonly formals: readonly Formal[]; readonly isOpen: boolean } {
+function parseFormals(state: ParserState): readonly Formal[] {
   const formals: Formal[] = [];
-  let isOpen = false;
   expect(state, "{");
   while (state.failure === null && !isNext(state, "}")) {
-    if (takeIf(state, "...")) isOpen = true;
-    else formals.push(parseFormal(state));
+    if (!takeIf(state, "...")) formals.push(parseFormal(state));
     if (!takeIf(state, ",")) break;
   }
   expect(state, "}");
-  return { formals, isOpen };
+  return formals;
 }
 
 function parseFormal(state: ParserState): Formal {
@@ -187,24 +185,10 @@ function parseInfix(state: ParserState, left: Expression, power: number): Expres
 }
 
 function parseUnary(state: ParserState): Expression {
-  const { at } = peek(state);
-  if (takeIf(state, "!")) {
-    return {
-      kind: "unary",
-      operator: "!",
-      operand: nested(state, (inner) => parseOperators(inner, NOT_POWER)),
-      at,
-    };
-  }
-  if (takeIf(state, "-")) {
-    return {
-      kind: "unary",
-      operator: "-",
-      operand: nested(state, (inner) => parseOperators(inner, MINUS_POWER)),
-      at,
-    };
-  }
-  return parseApplication(state);
+  if (!isNext(state, "!") && !isNext(state, "-")) return parseApplication(state);
+  const { text, at } = take(state);
+  const operand = nested(state, (inner) => parseOperators(inner, text === "!" ? NOT_POWER : MINUS_POWER));
+  return { kind: "unary", operator: text as "!" | "-", operand, at };
 }
 
 function parseApplication(state: ParserState): Expression {

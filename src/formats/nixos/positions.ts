@@ -1,4 +1,4 @@
-import type { Source } from "#model/index.js";
+import { countBelow, type Source } from "#model/index.js";
 
 /** Turns offsets of one file into lines and columns, both from 1; columns count UTF-16 units. */
 export interface Positions {
@@ -14,12 +14,6 @@ export function buildPositions(file: string, text: string): Positions {
 }
 
 function locate(file: string, starts: readonly number[], offset: number): Source {
-  let low = 0;
-  let high = starts.length - 1;
-  while (low < high) {
-    const middle = (low + high + 1) >>> 1;
-    if ((starts[middle] ?? 0) <= offset) low = middle;
-    else high = middle - 1;
-  }
-  return { file, line: low + 1, column: offset - (starts[low] ?? 0) + 1 };
+  const line = countBelow(starts, (start) => start, offset + 1);
+  return { file, line, column: offset - (starts[line - 1] ?? 0) + 1 };
 }

@@ -1,6 +1,6 @@
 import { ipv6SettingOf } from "#formats/reading/index.js";
 import { type Ipv6Fact, linkName, readIpv6Address, readIpv6Route } from "#model/index.js";
-import { type Cidr, type IPv4, type Prefix, parseCidr, parseIPv4, prefix } from "#model/ip/index.js";
+import { type Cidr, type IPv4, type Prefix, parseIPv4, prefix } from "#model/ip/index.js";
 import type { BootPlan } from "./boot-plan.js";
 import { child, type Fact, readInteger, readText, wrongType } from "./fact.js";
 
@@ -24,8 +24,8 @@ export function readAddressPair(fact: Fact): Cidr | null {
 }
 
 function reportParts(fact: Fact, address: Fact | null, length: Fact | null): null {
-  if (address !== null) readText(address);
-  if (length !== null) readInteger(length);
+  readText(address);
+  readInteger(length);
   // A set of `config` may get the rest from a module that is not read.
   const rest =
     fact.value.kind === "attributes"
@@ -91,12 +91,4 @@ function pairText(fact: Fact): string | null {
   if (address === null) return null;
   const network = length === null ? address : `${address}/${readInteger(length) ?? "?"}`;
   return via === null ? network : `${network} via ${via}`;
-}
-
-/** `10.0.0.1/24`, or a bare address as /32, as `ip` takes it; null for IPv6 and for what is no address. */
-export function parseAddressText(text: string): Cidr | null {
-  const cidr = parseCidr(text);
-  if (cidr !== null) return cidr;
-  const address = parseIPv4(text);
-  return address === null ? null : { address, length: 32 };
 }

@@ -1,4 +1,5 @@
-import type { ConfigurationTree, HostConfiguration, Source } from "#model/index.js";
+import { startOf } from "#formats/reading/index.js";
+import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
 import { emptyConfiguration } from "#model/index.js";
 import { checkOptions } from "./check-options.js";
 import { rootFact } from "./fact.js";
@@ -37,7 +38,7 @@ export function readNixosEvaluated(json: string, tree: ConfigurationTree, path: 
   if (parsed === null)
     return { ...emptyConfiguration(), issues: [say.evaluationOutput(file, foundInstead(json))] };
   const { open, merged } = readModules(tree, file);
-  const start: Source = { file, line: 1, column: 1 };
+  const start = startOf(file);
   const value = fromJson(parsed, (below) => findPlace(merged.root, parsed, below) ?? start);
   const { session } = open;
   // A system has passed NixOS' own checks, and nix has read all its imports.

@@ -64,12 +64,7 @@ export function readModules(
   file: string,
 ): { readonly open: ReadSession; readonly merged: MergedConfiguration } {
   const texts = new Map<string, string>();
-  const read = (path: string): string | null => {
-    const text = tree.read(path);
-    if (text !== null) texts.set(path, text);
-    return text;
-  };
-  const opened = openSession({ ...tree, read });
+  const opened = openSession(recordingTree(tree, texts));
   const files = filesOf(tree);
   const own = mergeFiles([file], opened, tree);
   let known: OptionScope | null = null;
@@ -78,6 +73,16 @@ export function readModules(
     return known;
   };
   return { open: { ...opened, texts, tree, scope }, merged: own.merged };
+}
+
+/** The same tree, which notes each text that is read in `texts`. */
+export function recordingTree(tree: ConfigurationTree, texts: Map<string, string>): ConfigurationTree {
+  const read = (path: string): string | null => {
+    const text = tree.read(path);
+    if (text !== null) texts.set(path, text);
+    return text;
+  };
+  return { ...tree, read };
 }
 
 function filesOf(tree: ConfigurationTree): readonly string[] {

@@ -19,9 +19,7 @@ export function sortedEntries(set: ReadonlyMap<string, Entry>): readonly (readon
 
 /** `set.NAME` */
 export function selectAttribute(set: AttributesValue, name: string): Value {
-  const entry = set.entries.get(name);
-  if (entry !== undefined) return forced(entry);
-  return set.rest?.(name) ?? unknown(`there is no attribute \`${name}\``);
+  return attributeOf(set, name) ?? unknown(`there is no attribute \`${name}\``);
 }
 
 /** `value.NAME`, or null where there surely is none. */

@@ -1,10 +1,16 @@
 import type { StringPart } from "./ast.js";
 import { resolvePath } from "./paths.js";
 import { type Budget, LARGEST_VALUE, type Scope, spend } from "./session.js";
-import { forced, type Hole, text, type UnknownValue, unknown, type Value } from "./value.js";
+import { forced, type Hole, misused, text, type UnknownValue, unknown, type Value } from "./value.js";
+
+/** The text of a string or path with its interpolations. */
+export function joinParts(parts: readonly StringPart[], scope: Scope): Value {
+  const texts = parts.map((part) => interpolate(part, scope));
+  return concatenate(texts, scope.session.budget);
+}
 
 /** The text of one part of a string; what has no text becomes unknown, which leaves a hole in the string. */
-export function interpolate(part: StringPart, scope: Scope): Value {
+function interpolate(part: StringPart, scope: Scope): Value {
   if (typeof part === "string") return text(part);
   const value = scope.session.evaluate(part, scope);
   const source = scope.positions.sourceAt(part.at);
@@ -87,6 +93,6 @@ function listToText(items: readonly Value[], budget: Budget, depth: number): Val
 /** The whole text, or why it is not known or no text. */
 export function wholeText(value: Value): string | UnknownValue {
   if (value.kind === "unknown") return value;
-  if (value.kind !== "string") return unknown("something that is no string is used as one");
+  if (value.kind !== "string") return misused("string");
   return value.holes[0]?.unknown ?? value.text;
 }

@@ -119,6 +119,11 @@ export function unknown(reason: string, source: Source | null = null): UnknownVa
   return { kind: "unknown", reason, source };
 }
 
+/** What comes of a value that has not the type that is needed. */
+export function misused(type: string): UnknownValue {
+  return unknown(`something that is no ${type} is used as one`);
+}
+
 /** An attribute of an unknown value: unknown for the same reason, and of the same origin. */
 export function unknownBelow(
   { reason, source, origin, isReported }: UnknownValue,
@@ -141,6 +146,11 @@ export function text(value: string, holes: readonly Hole[] = []): StringValue {
 /** `true` or `false`. */
 export function boolean(value: boolean): Value {
   return { kind: "boolean", value };
+}
+
+/** Whether a value is known to be `true`. */
+export function isTrue(value: Value): boolean {
+  return value.kind === "boolean" && value.value;
 }
 
 /** A whole number; beyond 2^53 it loses digits that Nix keeps. */
@@ -186,7 +196,6 @@ export function describe(value: Value): string {
     case "float":
       return String(value.value);
     case "string":
-      return value.text;
     case "path":
       return value.text;
     case "list":
