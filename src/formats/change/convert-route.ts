@@ -1,6 +1,5 @@
 import { parseIpCommand, whyOfCommand } from "#formats/commands/index.js";
-import { type Issue, MAIN_TABLE, type Source } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import { type Issue, MAIN_TABLE, type Route, type Source } from "#model/index.js";
 import type { Wish } from "./change.js";
 import { say } from "./messages.js";
 
@@ -19,13 +18,7 @@ export function convertNewRoute(text: string, source: Source): Wish | Issue {
 }
 
 /** Configuration files of all dialects can say no more of a route than this. */
-function whyNotPlain(route: {
-  readonly type: string;
-  readonly table: number;
-  readonly preferredSource: IPv4 | null;
-  readonly gateway: IPv4 | null;
-  readonly isOnlink: boolean;
-}): string | null {
+function whyNotPlain(route: Route): string | null {
   if (route.type !== "unicast") return `a route of type \`${route.type}\` is written by hand`;
   if (route.table !== MAIN_TABLE) return "a route of another table is written by hand";
   if (route.preferredSource !== null) return "a route with `src` is written by hand";

@@ -1,10 +1,10 @@
 import { keySourceAt, type ParsedDocument, sourceAt } from "#formats/document/index.js";
-import type { Issue } from "#model/index.js";
-import { formatPrefix, type IPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
-import type { ForwardedNetwork, StatedRouter } from "./change.js";
+import { destinationText, type Issue } from "#model/index.js";
+import { type IPv4, parseCidr, parseIPv4, samePrefix } from "#model/ip/index.js";
+import type { StatedRouter } from "./change.js";
 import { parseForwarded } from "./forwarded-network.js";
 import { say } from "./messages.js";
-import type { ChangeDocument, RoutersDocument } from "./schema.js";
+import type { ChangeDocument } from "./schema.js";
 
 /** Turns what the file states of routers into facts; what is said twice is an issue. */
 export function convertRouters(
@@ -19,26 +19,16 @@ export function convertRouters(
     if (ip === null) return [];
     if (addresses.has(ip)) issues.push(say.statedTwice(source, text));
     addresses.add(ip);
-    const forwards = convertForwards(router.forwards, (index) =>
-      sourceAt(tree, ["routers", text, "forwards", ...(index === null ? [] : [index])]),
-    );
+    const forwards = [router.forwards].flat().flatMap((each, index) => {
+      const network = parseForwarded(each);
+      return network === null
+        ? []
+        : { ...network, source: sourceAt(tree, ["routers", text, "forwards", index]) };
+    });
     forwards.forEach(({ destination, source: place }, index) => {
-      const name = formatPrefix(destination);
-      if (forwards.slice(0, index).some((other) => formatPrefix(other.destination) === name))
-        issues.push(say.statedTwice(place, destination.length === 0 ? "default" : name));
+      if (forwards.slice(0, index).some((other) => samePrefix(other.destination, destination)))
+        issues.push(say.statedTwice(place, destinationText(destination)));
     });
     return [{ ip, length: cidr?.length ?? null, forwards, answers: router.answers ?? true, source }];
-  });
-}
-
-function convertForwards(
-  forwards: RoutersDocument[string]["forwards"],
-  placeOf: (index: number | null) => ForwardedNetwork["source"],
-): readonly ForwardedNetwork[] {
-  const texts = typeof forwards === "string" ? [forwards] : forwards;
-  return texts.flatMap((text, index) => {
-    const network = parseForwarded(text);
-    const source = placeOf(typeof forwards === "string" ? null : index);
-    return network === null ? [] : [{ ...network, source }];
   });
 }

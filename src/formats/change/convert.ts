@@ -2,11 +2,12 @@ import {
   keySourceAt,
   type ParsedDocument,
   type PathStep,
+  parseChecked,
   parseNetwork,
   sourceAt,
 } from "#formats/document/index.js";
 import { type Issue, linkName, type Source } from "#model/index.js";
-import { type Cidr, type IPv4, type Prefix, parseCidr, parseIPv4 } from "#model/ip/index.js";
+import { type IPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { Change, ChangeEntry, ChangeScope, NewAddress, Wish } from "./change.js";
 import { convertNewRoute, convertOldRoute } from "./convert-route.js";
 import { convertRouters } from "./convert-routers.js";
@@ -56,9 +57,7 @@ function convertEntry(entry: Entry): readonly ChangeEntry[] {
   if (!ACTIONS.some((action) => document[action] !== undefined)) issues.push(say.noAction(keyAt()));
   const hosts = typeof document.hosts === "string" ? [document.hosts] : (document.hosts ?? []);
   const selectors = hosts.flatMap((text, index) => {
-    const source =
-      typeof document.hosts === "string" ? entry.valueAt("hosts") : entry.valueAt("hosts", index);
-    const selector = convertSelector(text, source);
+    const selector = convertSelector(text, entry.valueAt("hosts", index));
     if (!("code" in selector)) return [selector];
     issues.push(selector);
     return [];
@@ -118,7 +117,7 @@ function convertScope({ document, valueAt }: Entry): ChangeScope {
   return {
     links: link === undefined ? null : { names: names.map(linkName), source: valueAt("link") },
     segment: segment === undefined ? null : { name: segment, source: valueAt("segment") },
-    within: within === undefined ? null : network(within),
+    within: within === undefined ? null : parseChecked(parseNetwork, within),
   };
 }
 
@@ -135,7 +134,7 @@ function convertWishes(entry: Entry): readonly Wish[] {
     }),
     ...(document.addresses?.add ?? []).map((text, index) => {
       const source = valueAt("addresses", "add", index);
-      return { kind: "address-add", address: cidr(text), source } as const;
+      return { kind: "address-add", address: parseChecked(parseCidr, text), source } as const;
     }),
     ...convertRoutes(entry, "remove", convertOldRoute),
     ...convertGateway(entry),
@@ -185,19 +184,6 @@ function convertRoutes(
 function maybeLength(text: string): { readonly ip: IPv4; readonly length: number | null } {
   const ip = parseIPv4(text);
   if (ip !== null) return { ip, length: null };
-  const { address, length } = cidr(text);
+  const { address, length } = parseChecked(parseCidr, text);
   return { ip: address, length };
-}
-
-/** Texts that the schema has let pass. */
-function cidr(text: string): Cidr {
-  const parsed = parseCidr(text);
-  if (parsed === null) throw new TypeError(`the schema let \`${text}\` pass as an address`);
-  return parsed;
-}
-
-function network(text: string): Prefix {
-  const parsed = parseNetwork(text);
-  if (parsed === null) throw new TypeError(`the schema let \`${text}\` pass as a network`);
-  return parsed;
 }

@@ -1,5 +1,5 @@
-import { parseNetwork } from "#formats/document/index.js";
-import { DEFAULT_PREFIX, parseIPv4 } from "#model/ip/index.js";
+import { parseDestination } from "#formats/document/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
 import type { ForwardedNetwork } from "./change.js";
 
 /**
@@ -10,7 +10,7 @@ import type { ForwardedNetwork } from "./change.js";
  */
 export function parseForwarded(text: string): Omit<ForwardedNetwork, "source"> | null {
   const [network = "", via, hop = "", ...rest] = text.trim().split(/\s+/);
-  const destination = network === "default" ? DEFAULT_PREFIX : parseNetwork(network);
+  const destination = parseDestination(network);
   if (destination === null || rest.length > 0) return null;
   if (via === undefined) return { destination, gateway: null };
   const gateway = parseIPv4(hop);

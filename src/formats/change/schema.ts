@@ -99,5 +99,3 @@ export const changeSchema = z
 export type ChangeDocument = z.infer<typeof changeSchema>;
 /** One item of `changes`. */
 export type EntryDocument = ChangeDocument["changes"][number];
-/** What stands below `routers`. */
-export type RoutersDocument = NonNullable<ChangeDocument["routers"]>;

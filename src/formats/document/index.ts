@@ -15,7 +15,7 @@ export {
   EXPECTED_VALUES,
   showValue,
 } from "./messages.js";
-export { parseNetwork } from "./network-text.js";
+export { parseChecked, parseDestination, parseNetwork } from "./network-text.js";
 export { limitIssues, type ParsedDocument, parseDocument } from "./parse-document.js";
 export type { DocumentKind } from "./schema-issues.js";
 export { DOTTED_QUAD, LENGTH, text, VALUES } from "./schema-values.js";

@@ -39,19 +39,17 @@ function toIssues(place: Place, issue: SchemaIssue): readonly Issue[] {
   const path = [...place.base, ...issue.path.map(toStep)];
   const source = sourceAt(place.tree, path);
   const value = valueAt(place.value, path);
+  if ((issue.code === "invalid_type" || issue.code === "invalid_value") && isMissing(place, path))
+    return [missingKey(place, path)];
   switch (issue.code) {
     case "unrecognized_keys":
       return issue.keys.map((key) =>
         place.say.unknownKey(keySourceAt(place.tree, [...path, key]), key, knownKeys(place.schema, path)),
       );
     case "invalid_type":
-      return [isMissing(place, path) ? missingKey(place, path) : wrongType(place, path, issue.expected)];
-    case "invalid_value": {
-      const isAbsent = isMissing(place, path);
-      return [
-        isAbsent ? missingKey(place, path) : place.say.wrongChoice(source, issue.values.map(String), value),
-      ];
-    }
+      return [wrongType(place, path, issue.expected)];
+    case "invalid_value":
+      return [place.say.wrongChoice(source, issue.values.map(String), value)];
     case "too_small":
       return [place.say.wrongValue(source, atLeast(issue), value)];
     case "too_big":
@@ -73,11 +71,12 @@ function toIssues(place: Place, issue: SchemaIssue): readonly Issue[] {
 
 function wrongType({ say, tree, value: whole }: Place, path: readonly PathStep[], expected: string): Issue {
   const [source, value] = [sourceAt(tree, path), valueAt(whole, path)];
+  const name = TYPE_NAMES[expected] ?? expected;
   const isMeant =
     typeof value === "string" && typeof plainScalar(value) === expected.replace("int", "number");
   return isMeant
-    ? say.inQuotes(source, kindOf(expected), value)
-    : say.wrongValue(source, kindOf(expected), value, expected === "string");
+    ? say.inQuotes(source, name, value)
+    : say.wrongValue(source, name, value, expected === "string");
 }
 
 /** Of a union's members, the one that fits the kind of value that was found; its complaints are the helpful ones. */
@@ -117,24 +116,16 @@ function valueAt(value: unknown, path: readonly PathStep[]): unknown {
   return found;
 }
 
-function kindOf(expected: string): string {
-  switch (expected) {
-    case "string":
-      return "text";
-    case "record":
-    case "object":
-      return "a mapping";
-    case "array":
-      return "a list";
-    case "int":
-    case "number":
-      return "a whole number";
-    case "boolean":
-      return "`true` or `false`";
-    default:
-      return expected;
-  }
-}
+/** The types of zod in our words. */
+const TYPE_NAMES: Readonly<Record<string, string>> = {
+  string: "text",
+  record: "a mapping",
+  object: "a mapping",
+  array: "a list",
+  int: "a whole number",
+  number: "a whole number",
+  boolean: "`true` or `false`",
+};
 
 function atLeast(issue: z.core.$ZodIssueTooSmall): string {
   if (issue.origin === "array") return "a list with at least one entry";

@@ -1,5 +1,5 @@
 import type { FlowTarget, Invariant, Issue } from "#model/index.js";
-import { contains } from "#model/ip/index.js";
+import { covers } from "#model/ip/index.js";
 import { say } from "./messages.js";
 
 /**
@@ -28,6 +28,5 @@ function coversSource(wide: Invariant["from"], narrow: Invariant["from"]): boole
 function coversTarget(wide: FlowTarget, narrow: FlowTarget): boolean {
   if (wide.kind !== "prefix")
     return wide.kind === "any" || (narrow.kind === "host" && narrow.host === wide.host);
-  if (narrow.kind !== "prefix") return false;
-  return narrow.prefix.length >= wide.prefix.length && contains(wide.prefix, narrow.prefix.address);
+  return narrow.kind === "prefix" && covers(wide.prefix, narrow.prefix);
 }

@@ -1,4 +1,4 @@
-import { keySourceAt, type PathStep, parseNetwork } from "#formats/document/index.js";
+import { keySourceAt, type PathStep, parseChecked, parseDestination } from "#formats/document/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
 import {
   type DeviceFacts,
@@ -8,23 +8,19 @@ import {
   linkName,
   type Source,
 } from "#model/index.js";
-import { contains, DEFAULT_PREFIX, type IPv4, type Prefix, parseIPv4, prefix } from "#model/ip/index.js";
+import { contains, type IPv4, parseIPv4, prefix } from "#model/ip/index.js";
 import { parseHostAddress } from "./host-address.js";
-import { DEFAULT, type DeviceDocument, type HostDocument } from "./schema.js";
-
-interface Place {
-  readonly tree: YamlTree;
-  /** Of the host. */
-  readonly path: readonly PathStep[];
-}
+import type { DeviceDocument, HostDocument } from "./schema.js";
 
 /** Turns what the file says of a device into facts; a route by a next hop that no link reaches is left out, and `deviceIssues` tells it. */
 export function convertDevice(
   { role }: HostDocument,
   device: DeviceDocument,
-  { tree, path }: Place,
+  tree: YamlTree,
+  hostPath: readonly PathStep[],
 ): DeviceFacts {
-  const placeOf = (...steps: readonly PathStep[]): Source => keySourceAt(tree, [...path, "device", ...steps]);
+  const placeOf = (...steps: readonly PathStep[]): Source =>
+    keySourceAt(tree, [...hostPath, "device", ...steps]);
   const links = Object.entries(device.links).map(
     ([name, addresses]): DeviceLink => ({
       name: linkName(name),
@@ -35,7 +31,13 @@ export function convertDevice(
   const routes = Object.entries(device.routes ?? {}).flatMap(([destination, by]): readonly DeviceRoute[] => {
     const way = findWay(links, by);
     if (way === null) return [];
-    return [{ destination: parseDestination(destination), ...way, source: placeOf("routes", destination) }];
+    return [
+      {
+        destination: parseChecked(parseDestination, destination),
+        ...way,
+        source: placeOf("routes", destination),
+      },
+    ];
   });
   return {
     links: inOrder(links),
@@ -62,14 +64,9 @@ export function findWay(
   return isOwn || near === undefined ? null : { gateway, link: near.name };
 }
 
-/** A text that the schema has let pass. */
-export function parseDestination(text: string): Prefix {
-  const network = text === DEFAULT ? DEFAULT_PREFIX : parseNetwork(text);
-  if (network === null) throw new TypeError(`the schema let \`${text}\` pass as a destination`);
-  return network;
-}
-
-/** JavaScript lists keys that look like integers first. */
-function inOrder<Value extends { readonly source: Source }>(values: readonly Value[]): readonly Value[] {
+/** JavaScript lists keys that look like integers first; the file's own order is in the sources. */
+export function inOrder<Value extends { readonly source: Source }>(
+  values: readonly Value[],
+): readonly Value[] {
   return [...values].sort((a, b) => a.source.line - b.source.line || a.source.column - b.source.column);
 }

@@ -17,15 +17,18 @@ import type { InvariantDocument } from "./schema.js";
 export const ANY = "any";
 
 /** Turns one invariant of the document into the model's; null where one of its ends names nothing. */
-export function convertInvariant(given: {
-  readonly invariant: InvariantDocument;
-  readonly known: readonly HostId[];
-  readonly sourceAt: (path: readonly PathStep[]) => Source;
-}): { readonly invariant: Invariant | null; readonly issues: readonly Issue[] } {
-  const { invariant, known, sourceAt } = given;
+export function convertInvariant(
+  invariant: InvariantDocument,
+  known: readonly HostId[],
+  sourceAt: (path: readonly PathStep[]) => Source,
+  issues: Issue[],
+): Invariant | null {
   const from = flowSource(invariant.flow.from, known) ?? guestSource(invariant.flow.from, known);
   const to = flowTarget(invariant.flow.to, known);
-  const issues: Issue[] = [];
+  if (from?.kind === "guests" && (invariant.flow.to !== ANY || invariant.expect !== "free")) {
+    issues.push(say.guestsOnlyFree(sourceAt([])));
+    return null;
+  }
   if (from === null) {
     issues.push(say.wrongFlowEnd(sourceAt(["flow", "from"]), "a host or `any`", invariant.flow.from, known));
   }
@@ -33,13 +36,8 @@ export function convertInvariant(given: {
     const expected = "a host, an address, a network without host bits, or `any`";
     issues.push(say.wrongFlowEnd(sourceAt(["flow", "to"]), expected, invariant.flow.to, known));
   }
-  if (from?.kind === "guests" && (invariant.flow.to !== ANY || invariant.expect !== "free"))
-    return { invariant: null, issues: [say.guestsOnlyFree(sourceAt([]))] };
-  if (from === null || to === null) return { invariant: null, issues };
-  return {
-    invariant: { from, to, expect: invariant.expect, why: invariant.why, source: sourceAt([]) },
-    issues,
-  };
+  if (from === null || to === null) return null;
+  return { from, to, expect: invariant.expect, why: invariant.why, source: sourceAt([]) };
 }
 
 function flowSource(text: string, known: readonly HostId[]): FlowSource | null {

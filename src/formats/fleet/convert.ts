@@ -1,10 +1,9 @@
-import { keySourceAt, type PathStep, parseNetwork, sourceAt } from "#formats/document/index.js";
+import { keySourceAt, type PathStep, parseChecked, parseNetwork, sourceAt } from "#formats/document/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
 import {
   type Cluster,
   type ClusterMember,
   type ConfigurationFile,
-  type Dialect,
   type Fleet,
   type FleetHost,
   type FleetSegment,
@@ -17,16 +16,22 @@ import {
   segmentId,
   type Zone,
 } from "#model/index.js";
-import { type Prefix, parseIPv4, parseMac } from "#model/ip/index.js";
+import { parseIPv4, parseMac } from "#model/ip/index.js";
 import { findContradictions } from "./contradictions.js";
-import { convertDevice } from "./convert-device.js";
+import { convertDevice, inOrder } from "./convert-device.js";
 import { convertInvariant } from "./convert-invariant.js";
 import { DEFAULT_POD_CIDR, DEFAULT_SERVICE_CIDR, KUBEADM_SERVICE_CIDR } from "./defaults.js";
 import { deviceIssues } from "./device-issues.js";
 import { withHostFacts } from "./host-facts.js";
 import { say } from "./messages.js";
 import { namingIssues } from "./naming-issues.js";
-import type { ClusterDocument, FleetDocument, HostDocument, MemberDocument } from "./schema.js";
+import {
+  type ClusterDocument,
+  DIALECT_KEYS,
+  type FleetDocument,
+  type HostDocument,
+  type MemberDocument,
+} from "./schema.js";
 
 const SYSCTL_PREFIX = "net.ipv4.";
 
@@ -36,27 +41,22 @@ export function convertFleet(
   tree: YamlTree,
 ): { readonly fleet: Fleet; readonly issues: readonly Issue[] } {
   const issues: Issue[] = [];
-  const clusters = inOrder(document.clusters, (name, cluster) => convertCluster(name, cluster, tree));
-  const hosts = inOrder(document.hosts, (name, host) =>
+  const clusters = convertEach(document.clusters, (name, cluster) => convertCluster(name, cluster, tree));
+  const hosts = convertEach(document.hosts, (name, host) =>
     markRke2Files(convertHost(name, host, tree), clusters),
   );
   const known = hosts.map((host) => host.id);
-  const segments = inOrder(document.segments, (name, segment) => convertSegment(name, segment, tree));
+  const segments = convertEach(document.segments, (name, segment) => convertSegment(name, segment, tree));
   const fleet: Fleet = {
     name: document.name,
     hosts: withHostFacts(hosts, segments, document),
     segments,
     clusters,
-    zones: inOrder(document.zones, (name, zone) => convertZone(name, zone, tree)),
+    zones: convertEach(document.zones, (name, zone) => convertZone(name, zone, tree)),
     operator: document.operator === undefined ? null : hostId(document.operator),
     invariants: (document.invariants ?? []).flatMap((invariant, index) => {
-      const converted = convertInvariant({
-        invariant,
-        known,
-        sourceAt: (path) => sourceAt(tree, ["invariants", index, ...path]),
-      });
-      issues.push(...converted.issues);
-      return converted.invariant === null ? [] : [converted.invariant];
+      const placeOf = (path: readonly PathStep[]): Source => sourceAt(tree, ["invariants", index, ...path]);
+      return convertInvariant(invariant, known, placeOf, issues) ?? [];
     }),
     assumptions: document.assumptions ?? [],
   };
@@ -69,14 +69,11 @@ export function convertFleet(
   return { fleet, issues };
 }
 
-/** JavaScript lists keys that look like integers first; the file's own order is in the sources. */
-function inOrder<Entry, Value extends { readonly source: Source }>(
+function convertEach<Entry, Value extends { readonly source: Source }>(
   entries: Readonly<Record<string, Entry>> | undefined,
   convert: (name: string, entry: Entry) => Value,
 ): readonly Value[] {
-  return Object.entries(entries ?? {})
-    .map(([name, entry]) => convert(name, entry))
-    .sort((a, b) => a.source.line - b.source.line || a.source.column - b.source.column);
+  return inOrder(Object.entries(entries ?? {}).map(([name, entry]) => convert(name, entry)));
 }
 
 function convertHost(name: string, host: HostDocument, tree: YamlTree): FleetHost {
@@ -101,29 +98,16 @@ function convertHost(name: string, host: HostDocument, tree: YamlTree): FleetHos
         .filter(([key]) => key.startsWith(SYSCTL_PREFIX))
         .map(([key, value]) => [key.slice(SYSCTL_PREFIX.length), value]),
     ),
-    ...(host.device === undefined ? {} : { device: convertDevice(host, host.device, { tree, path }) }),
+    ...(host.device === undefined ? {} : { device: convertDevice(host, host.device, tree, path) }),
     source: keySourceAt(tree, path),
   };
 }
-
-const DIALECTS: readonly Dialect[] = [
-  "nixos",
-  "ifupdown",
-  "uci",
-  "netplan",
-  "networkd",
-  "networkmanager",
-  "k3s",
-  "proxmox",
-  "routeros",
-  "dnsmasq",
-];
 
 function convertConfiguration(
   entry: NonNullable<HostDocument["configuration"]>[number],
   source: Source,
 ): readonly ConfigurationFile[] {
-  return DIALECTS.flatMap((dialect) => {
+  return DIALECT_KEYS.flatMap((dialect) => {
     const path = entry[dialect];
     const at = entry.at === undefined ? {} : { at: entry.at };
     return path === undefined ? [] : [{ dialect, path, ...at, source }];
@@ -166,8 +150,9 @@ function convertCluster(name: string, cluster: ClusterDocument, tree: YamlTree):
     servers: members(cluster.servers, "servers"),
     agents: members(cluster.agents, "agents"),
     backend: cluster.backend ?? "vxlan",
-    podCidr: network(cluster.podCidr ?? DEFAULT_POD_CIDR),
-    serviceCidr: network(
+    podCidr: parseChecked(parseNetwork, cluster.podCidr ?? DEFAULT_POD_CIDR),
+    serviceCidr: parseChecked(
+      parseNetwork,
       cluster.serviceCidr ??
         (cluster.distribution === "kubeadm" ? KUBEADM_SERVICE_CIDR : DEFAULT_SERVICE_CIDR),
     ),
@@ -178,24 +163,17 @@ function convertCluster(name: string, cluster: ClusterDocument, tree: YamlTree):
 
 function convertMember(member: MemberDocument, source: Source): ClusterMember {
   if (typeof member === "string") return { host: hostId(member), podCidr: null, source };
-  const podCidr = member.podCidr === undefined ? null : network(member.podCidr);
+  const podCidr = member.podCidr === undefined ? null : parseChecked(parseNetwork, member.podCidr);
   return { host: hostId(member.host), podCidr, source };
 }
 
 function convertZone(name: string, zone: NonNullable<FleetDocument["zones"]>[string], tree: YamlTree): Zone {
   return {
     name,
-    prefix: network(zone.prefix),
+    prefix: parseChecked(parseNetwork, zone.prefix),
     roles: zone.roles,
     source: keySourceAt(tree, ["zones", name]),
   };
-}
-
-/** A text that the schema has let pass. */
-function network(text: string): Prefix {
-  const parsed = parseNetwork(text);
-  if (parsed === null) throw new TypeError(`the schema let \`${text}\` pass as a network`);
-  return parsed;
 }
 
 function sysctlIssues(document: FleetDocument, tree: YamlTree): readonly Issue[] {

@@ -1,4 +1,4 @@
-import { type IPv4, parseCidr, prefix } from "#model/ip/index.js";
+import { type IPv4, networkPart, parseCidr } from "#model/ip/index.js";
 
 /**
  * Reads an address of a link, such as `10.0.0.1/24`.
@@ -9,5 +9,5 @@ export function parseHostAddress(text: string): { readonly ip: IPv4; readonly le
   const cidr = parseCidr(text);
   if (cidr === null) return null;
   const { address: ip, length } = cidr;
-  return length < 31 && prefix(ip, length).address === ip ? null : { ip, length };
+  return length < 31 && networkPart(ip, length) === ip ? null : { ip, length };
 }

@@ -1,7 +1,6 @@
 import { stringify } from "yaml";
-import type { DeviceFacts } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
-import { DEFAULT } from "./schema.js";
+import { type DeviceFacts, destinationText } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 
 /** Writes what is known of a device in one line, as it stands behind `device:`. */
 export function renderDevice(device: DeviceFacts): string {
@@ -13,7 +12,7 @@ export function renderDevice(device: DeviceFacts): string {
   );
   const routes = new Map(
     device.routes.map(({ destination, gateway, link }) => [
-      destination.length === 0 ? DEFAULT : formatPrefix(destination),
+      destinationText(destination),
       gateway === null ? link : formatIPv4(gateway),
     ]),
   );

@@ -1,12 +1,9 @@
 import { z } from "zod";
-import { DOTTED_QUAD, LENGTH, parseNetwork, text, VALUES } from "#formats/document/index.js";
-import { PROGRAMS } from "#model/index.js";
+import { DOTTED_QUAD, LENGTH, parseDestination, text, VALUES } from "#formats/document/index.js";
+import { FLANNEL_BACKENDS, PROGRAMS } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
 import { parseHostAddress } from "./host-address.js";
 import { EXPECTED } from "./messages.js";
-
-/** The destination that is everything which no other one names; ip-route(8). */
-export const DEFAULT = "default";
 
 /** Hosts, segments, clusters and zones. One letter at least, so that no name is taken for a number or an address. */
 const NAME = /^(?=.*[A-Za-z])[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$/;
@@ -27,9 +24,9 @@ const linkAddress = text(
 );
 
 const destination = text(
-  (value) => value === DEFAULT || parseNetwork(value) !== null,
+  (value) => parseDestination(value) !== null,
   EXPECTED.destination,
-  `^(${DEFAULT}|${DOTTED_QUAD}/${LENGTH})$`,
+  `^(default|${DOTTED_QUAD}/${LENGTH})$`,
 );
 
 /** Relative to the tree and inside it, with forward slashes. */
@@ -69,6 +66,9 @@ const configurationFile = z
     error: EXPECTED.oneDialect,
   })
   .meta({ minProperties: 1, maxProperties: 2 });
+
+/** The keys of an entry of `configuration` that name a dialect. */
+export const DIALECT_KEYS = configurationFile.keyof().exclude(["at"]).options;
 
 const device = z
   .strictObject({
@@ -133,7 +133,7 @@ const cluster = z.strictObject({
   distribution: z.enum(["k3s", "rke2", "kubeadm", "other"]).optional(),
   servers: z.array(member).min(1),
   agents: z.array(member).optional(),
-  backend: z.enum(["vxlan", "host-gw", "wireguard-native", "none"]).optional(),
+  backend: z.enum(FLANNEL_BACKENDS).optional(),
   podCidr: network.optional(),
   serviceCidr: network.optional(),
   vip: address.optional(),

@@ -1,8 +1,4 @@
-/** A place in a text; both count from 1. */
-export interface Position {
-  readonly line: number;
-  readonly column: number;
-}
+import type { Source } from "#model/index.js";
 
 /** What a scan of a JSON text finds out: where it stops being JSON, and where the value (or second key) of a path stands. */
 export interface JsonScan {
@@ -28,9 +24,7 @@ interface Scanner {
   readonly sought: readonly PropertyKey[];
   readonly levels: Level[];
   at: number;
-  foundAt: number | null;
-  duplicate: JsonScan["duplicate"];
-  unreadableAt: number | null;
+  readonly result: { -readonly [Key in keyof JsonScan]: JsonScan[Key] };
 }
 
 /** Deeper than this a text counts as broken: each level takes memory. */
@@ -45,32 +39,20 @@ const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
  * schema has said that there is something to tell; it needs no stack.
  */
 export function scanJson(text: string, sought: readonly PropertyKey[]): JsonScan {
-  const scanner: Scanner = {
-    text,
-    sought,
-    levels: [],
-    at: 0,
-    foundAt: null,
-    duplicate: null,
-    unreadableAt: null,
-  };
-  const isWhole = scanValues(scanner);
-  return {
-    errorAt: isWhole ? null : scanner.at,
-    foundAt: scanner.foundAt,
-    duplicate: scanner.duplicate,
-    unreadableAt: scanner.unreadableAt,
-  };
+  const result = { errorAt: null, foundAt: null, duplicate: null, unreadableAt: null };
+  const scanner: Scanner = { text, sought, levels: [], at: 0, result };
+  if (!scanValues(scanner)) scanner.result.errorAt = scanner.at;
+  return scanner.result;
 }
 
-/** Line and column of an offset. */
-export function positionOf(text: string, offset: number): Position {
+/** An offset of a file as file, line and column. */
+export function sourceAt(file: string, text: string, offset: number): Source {
   let [line, lastBreak] = [1, -1];
   for (let at = text.indexOf("\n"); at >= 0 && at < offset; at = text.indexOf("\n", at + 1)) {
     line += 1;
     lastBreak = at;
   }
-  return { line, column: offset - lastBreak };
+  return { file, line, column: offset - lastBreak };
 }
 
 function scanValues(scanner: Scanner): boolean {
@@ -88,7 +70,7 @@ function scanValues(scanner: Scanner): boolean {
 /** Stands before a value. Steps over a scalar or an empty container, or into a container up to its first value. */
 function startValue(scanner: Scanner): boolean {
   for (;;) {
-    if (scanner.foundAt === null && isSought(scanner)) scanner.foundAt = scanner.at;
+    if (scanner.result.foundAt === null && isSought(scanner)) scanner.result.foundAt = scanner.at;
     const opener = scanner.text[scanner.at];
     if (opener === '"') return skipString(scanner);
     if (opener !== "[" && opener !== "{") return skip(scanner, SCALAR);
@@ -133,9 +115,9 @@ function scanKey(scanner: Scanner): boolean {
   const start = scanner.at;
   if (level === undefined || !skipString(scanner)) return false;
   level.key = String(JSON.parse(scanner.text.slice(start, scanner.at)));
-  if (level.keys.has(level.key)) scanner.duplicate ??= { key: level.key, offset: start };
+  if (level.keys.has(level.key)) scanner.result.duplicate ??= { key: level.key, offset: start };
   level.keys.add(level.key);
-  if (level.key === "__proto__") scanner.unreadableAt ??= start;
+  if (level.key === "__proto__") scanner.result.unreadableAt ??= start;
   skip(scanner, SPACE);
   if (scanner.text[scanner.at] !== ":") return false;
   scanner.at += 1;

@@ -1,25 +1,18 @@
 import { say } from "./messages.js";
-import { parseNumber, type WordCursor, wordsOf } from "./plain-words.js";
+import { linesOf, parseNumber, type WordCursor, wordsOf } from "./plain-words.js";
 import type { Reading } from "./reading.js";
 import { linkSchema, type RawAddress, type RawLink } from "./schema.js";
 
 const HEAD = /^\d+:\s+(?<name>[^:\s]+):\s+<(?<flags>[^>]*)>\s+(?<rest>.*)$/;
 
-interface LinkLines {
-  link: RawLink;
-  readonly addresses: RawAddress[];
-}
-
-/** Reads the plain output of `ip addr show`, iproute2's or busybox's, as what `ip -j addr show` would have printed. */
-export function parsePlainAddresses(reading: Reading, file: string, text: string): RawLink[] {
-  const links: LinkLines[] = [];
-  for (const [index, line] of text.split("\n").entries()) {
-    if (line.trim() === "") continue;
-    const source = { file, line: index + 1, column: 1 };
+/** Reads the plain output of `ip addr show`, iproute2's or busybox's, as what `ip -j addr show` would have printed, in one batch. */
+export function parsePlainAddresses(reading: Reading, file: string, text: string): RawLink[][] {
+  const links: RawLink[] = [];
+  for (const { line, source } of linesOf(file, text)) {
     const head = HEAD.exec(line);
     const current = links.at(-1);
     if (head !== null) {
-      links.push({ link: parseHead(head.groups ?? {}), addresses: [] });
+      links.push({ ...parseHead(head.groups ?? {}), addr_info: [] });
     } else if (current === undefined || !/^\s/.test(line)) {
       reading.errors.push(say.badLine(source, "a line of `ip addr show`", line.slice(0, 80)));
       return [];
@@ -27,7 +20,7 @@ export function parsePlainAddresses(reading: Reading, file: string, text: string
       readDetail(current, wordsOf(line));
     }
   }
-  return links.map(({ link, addresses }) => ({ ...link, addr_info: addresses }));
+  return [links];
 }
 
 function parseHead(groups: Readonly<Record<string, string>>): RawLink {
@@ -44,18 +37,15 @@ function parseHead(groups: Readonly<Record<string, string>>): RawLink {
 }
 
 /** A line below a link: its Ethernet address, an address, or what `-d` says of its kind. */
-function readDetail(current: LinkLines, words: WordCursor): void {
+function readDetail(link: RawLink, words: WordCursor): void {
   const key = words.take();
   if (key.startsWith("link/")) {
-    current.link = { ...current.link, link_type: key.slice("link/".length), address: words.take() };
-    current.link = { ...current.link, ...parsePermanent(words) };
-  } else if (key === "bond_slave") {
-    current.link = { ...current.link, ...parsePermanent(words) };
-  } else if (key === "inet" || key === "inet6") {
-    current.addresses.push(parseAddress(key, words));
-  } else {
-    current.link = { ...current.link, ...parseKind(key, words) };
-  }
+    link.link_type = key.slice("link/".length);
+    link.address = words.take();
+    Object.assign(link, parsePermanent(words));
+  } else if (key === "bond_slave") Object.assign(link, parsePermanent(words));
+  else if (key === "inet" || key === "inet6") link.addr_info.push(parseAddress(key, words));
+  else if (KINDS.has(key)) link.linkinfo = parseKind(key, words);
 }
 
 function parsePermanent(words: WordCursor): Pick<RawLink, "permaddr"> {
@@ -65,7 +55,7 @@ function parsePermanent(words: WordCursor): Pick<RawLink, "permaddr"> {
 
 function parseAddress(family: string, words: WordCursor): RawAddress {
   const [local = "", length] = words.take().split("/");
-  const address: { -readonly [K in keyof RawAddress]: RawAddress[K] } = {
+  const address: RawAddress = {
     family,
     local,
     prefixlen: Number(length ?? (family === "inet" ? 32 : 128)),
@@ -107,8 +97,7 @@ const KIND_NUMBERS: ReadonlyMap<string, "id" | "port" | "table" | "vlan_filterin
 ]);
 
 /** `vlan protocol 802.1Q id 10`, `vxlan id 1 local 10.0.0.1 dev eth0 ... dstport 8472 nolearning`, `bridge ... vlan_filtering 1`. */
-function parseKind(kind: string, words: WordCursor): Pick<RawLink, "linkinfo"> | Record<string, never> {
-  if (!KINDS.has(kind)) return {};
+function parseKind(kind: string, words: WordCursor): RawLink["linkinfo"] {
   const given: NonNullable<NonNullable<RawLink["linkinfo"]>["info_data"]> =
     kind === "vxlan" ? { learning: true } : {};
   while (words.peek() !== "") {
@@ -119,7 +108,7 @@ function parseKind(kind: string, words: WordCursor): Pick<RawLink, "linkinfo"> |
     else if (number !== undefined) given[number] = Number(words.take());
     else if (key === "nolearning") given.learning = false;
   }
-  return { linkinfo: { info_kind: kind, info_data: given } };
+  return { info_kind: kind, info_data: given };
 }
 
 const KINDS: ReadonlySet<string> = new Set([

@@ -1,6 +1,4 @@
-import { say } from "./messages.js";
 import { wordsOf } from "./plain-words.js";
-import type { Reading } from "./reading.js";
 import type { RawNeighbour } from "./schema.js";
 
 const STATES: ReadonlySet<string> = new Set([
@@ -15,23 +13,8 @@ const STATES: ReadonlySet<string> = new Set([
   "FAILED",
 ]);
 
-/** Reads the plain output of `ip neigh show`, iproute2's or busybox's, as what `ip -j neigh show` would have printed. */
-export function parsePlainNeighbours(reading: Reading, file: string, text: string): RawNeighbour[] {
-  const entries: RawNeighbour[] = [];
-  for (const [index, line] of text.split("\n").entries()) {
-    if (line.trim() === "") continue;
-    const entry = parseEntry(line);
-    if (entry === null) {
-      const source = { file, line: index + 1, column: 1 };
-      reading.errors.push(say.badLine(source, "a line of `ip neigh show`", line.trim().slice(0, 80)));
-      return [];
-    }
-    entries.push(entry);
-  }
-  return entries;
-}
-
-function parseEntry(line: string): RawNeighbour | null {
+/** Reads a line of `ip neigh show`, iproute2's or busybox's, as what `ip -j neigh show` would have printed; null for any other line. */
+export function parsePlainNeighbour(line: string): RawNeighbour | null {
   const words = wordsOf(line);
   const entry: RawNeighbour = { dst: words.take(), dev: "", state: [] };
   while (words.peek() !== "") {

@@ -1,7 +1,7 @@
 import { wordSet } from "#formats/reading/index.js";
 import { ROUTE_TYPES } from "#model/index.js";
 import { say } from "./messages.js";
-import { parseNumber, type WordCursor, wordsOf } from "./plain-words.js";
+import { linesOf, parseNumber, type WordCursor, wordsOf } from "./plain-words.js";
 import type { Reading } from "./reading.js";
 import { type RawRoute, type RawRule, routeSchema, ruleSchema } from "./schema.js";
 
@@ -42,8 +42,7 @@ export function* parsePlainRoutes(
 ): Generator<readonly RawRoute[] | null> {
   const routes: RawRoute[] = [];
   let current: Record<string, unknown> | null = null;
-  for (const [index, line] of linesOf(text)) {
-    if (line.trim() === "") continue;
+  for (const { line, source } of linesOf(file, text)) {
     const words = wordsOf(line);
     if (words.peek() === "nexthop" && current !== null) {
       addHop(current, words);
@@ -54,22 +53,12 @@ export function* parsePlainRoutes(
     }
     const parsed = routeSchema.safeParse(current);
     if (!parsed.success) {
-      const source = { file, line: index + 1, column: 1 };
       reading.errors.push(say.badLine(source, "a line of `ip route show`", line.trim().slice(0, 80)));
       return yield null;
     }
     routes.push(parsed.data);
   }
   yield routes;
-}
-
-function* linesOf(text: string): Generator<readonly [number, string]> {
-  for (let [index, start] = [0, 0]; start < text.length; index += 1) {
-    const found = text.indexOf("\n", start);
-    const end = found < 0 ? text.length : found;
-    yield [index, text.slice(start, end)];
-    start = end + 1;
-  }
 }
 
 function addHop(route: Record<string, unknown>, words: WordCursor): void {
@@ -103,20 +92,10 @@ function readPairs(words: WordCursor): Record<string, unknown> {
   return route;
 }
 
-/** Reads the plain output of `ip rule show` as what `ip -j rule show` would have printed. */
-export function parsePlainRules(reading: Reading, file: string, text: string): RawRule[] {
-  const rules: RawRule[] = [];
-  for (const [index, line] of text.split("\n").entries()) {
-    if (line.trim() === "") continue;
-    const match = /^(\d+):\s+(.*)$/.exec(line.trim());
-    if (match === null) {
-      const source = { file, line: index + 1, column: 1 };
-      reading.errors.push(say.badLine(source, "a line of `ip rule show`", line.trim().slice(0, 80)));
-      return [];
-    }
-    rules.push(ruleSchema.parse({ priority: Number(match[1]), ...parseRule(wordsOf(match[2] ?? "")) }));
-  }
-  return rules;
+/** Reads a line of `ip rule show` as what `ip -j rule show` would have printed; null for any other line. */
+export function parsePlainRule(line: string): RawRule | null {
+  const match = /^(\d+):\s+(.*)$/.exec(line.trim());
+  return match && ruleSchema.parse({ priority: Number(match[1]), ...parseRule(wordsOf(match[2] ?? "")) });
 }
 
 const RULE_KEYS: ReadonlyMap<string, string> = new Map([

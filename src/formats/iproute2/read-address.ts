@@ -31,8 +31,8 @@ export function readAddresses(reading: Reading, links: readonly RawLink[], sourc
 
 function readAddress(reading: Reading, link: string, raw: RawAddress, source: Source): Address | null {
   const ip = readIPv4(reading, raw.local, source);
-  const peer = raw.address === undefined ? null : readIPv4(reading, raw.address, source);
-  const broadcast = raw.broadcast === undefined ? null : readIPv4(reading, raw.broadcast, source);
+  const peer = readIPv4(reading, raw.address, source);
+  const broadcast = readIPv4(reading, raw.broadcast, source);
   if (!Number.isInteger(raw.prefixlen) || raw.prefixlen < 0 || raw.prefixlen > 32) {
     reading.errors.push(say.badValue(source, "a prefix length of 0 to 32", String(raw.prefixlen)));
     return null;
@@ -51,8 +51,9 @@ function readAddress(reading: Reading, link: string, raw: RawAddress, source: So
   };
 }
 
-/** An IPv4 address, or null after an error was noted. */
-export function readIPv4(reading: Reading, text: string, source: Source): IPv4 | null {
+/** An IPv4 address; null if there is no text, or after an error was noted. */
+export function readIPv4(reading: Reading, text: string | undefined, source: Source): IPv4 | null {
+  if (text === undefined) return null;
   const ip = parseIPv4(text);
   if (ip === null) reading.errors.push(say.badValue(source, "an IPv4 address", text));
   return ip;

@@ -21,18 +21,16 @@ import {
 } from "#model/index.js";
 import { formatIPv6, parseIPv6 } from "#model/ip/index.js";
 import { inferProtocols } from "./infer-protocols.js";
-import { type Counter, entryCounter, linkCounter, routeCounter } from "./limits.js";
+import { entryCounter, linkCounter, routeCounter } from "./limits.js";
 import { say } from "./messages.js";
 import { parsePlainAddresses } from "./plain-address.js";
-import { parsePlainNeighbours } from "./plain-neighbour.js";
-import { parsePlainRoutes, parsePlainRules } from "./plain-route.js";
+import { parsePlainNeighbour } from "./plain-neighbour.js";
+import { parsePlainRoutes, parsePlainRule } from "./plain-route.js";
+import { linesOf } from "./plain-words.js";
 import { readAddresses } from "./read-address.js";
-import { readEtcdHealth, readEtcdPeer } from "./read-etcd.js";
 import { findPairs, readLink, surroundingsOf } from "./read-link.js";
-import { type Intake, type Output, readList } from "./read-list.js";
-import { readListening } from "./read-listening.js";
+import { type Elements, type Output, readList } from "./read-list.js";
 import { readFdb, readNeighbours } from "./read-neighbour.js";
-import { readOwners } from "./read-owners.js";
 import { readPacketFilter } from "./read-packet-filter.js";
 import { readPortVlans } from "./read-port-vlans.js";
 import { readRoutes } from "./read-route.js";
@@ -40,11 +38,15 @@ import { readRouteros } from "./read-routeros.js";
 import { readRules } from "./read-rule.js";
 import { readSysctls } from "./read-sysctl.js";
 import { readWireguard } from "./read-wireguard.js";
-import { newReading, type Reading, readText } from "./reading.js";
+import { newReading, type Reading, readJson, readText } from "./reading.js";
 import {
+  etcdHealthSchema,
+  etcdSchema,
   fdbSchema,
   linkSchema,
+  listeningSchema,
   neighbourSchema,
+  ownersSchema,
   type RawLink,
   routeSchema,
   ruleSchema,
@@ -53,25 +55,35 @@ import {
 import { settleVrfs } from "./settle-vrfs.js";
 import { newTableNames, type TableNames } from "./table-names.js";
 
-const LINKS = { kind: "addr", schema: withoutEmpty(linkSchema), parsePlain: inOneBatch(parsePlainAddresses) };
+const LINKS = { kind: "addr", schema: withoutEmpty(linkSchema), parsePlain: parsePlainAddresses };
 const ROUTES = { kind: "route", schema: withoutEmpty(routeSchema), parsePlain: parsePlainRoutes };
-const RULES = { kind: "rule", schema: withoutEmpty(ruleSchema), parsePlain: inOneBatch(parsePlainRules) };
+const RULES = {
+  kind: "rule",
+  schema: withoutEmpty(ruleSchema),
+  parsePlain: lineByLine("rule", parsePlainRule),
+};
 const NEIGHBOURS = {
   kind: "neigh",
   schema: withoutEmpty(neighbourSchema),
-  parsePlain: inOneBatch(parsePlainNeighbours),
+  parsePlain: lineByLine("neigh", parsePlainNeighbour),
 };
-const PROXIES = {
-  kind: "proxy-neigh",
-  schema: withoutEmpty(neighbourSchema),
-  parsePlain: inOneBatch(parsePlainNeighbours),
-};
+const PROXIES = { ...NEIGHBOURS, kind: "proxy-neigh" };
 const FDB = { kind: "fdb", schema: withoutEmpty(fdbSchema), parsePlain: null };
 
-function inOneBatch<T>(
-  parse: (reading: Reading, file: string, text: string) => T[],
-): Output<T>["parsePlain"] {
-  return (reading, file, text) => [parse(reading, file, text)];
+/** Reads the plain output of `ip OBJECT show` that has one element in each line, in one batch. */
+function lineByLine<T>(object: string, parse: (line: string) => T | null): Output<T>["parsePlain"] {
+  return (reading, file, text) => {
+    const elements: T[] = [];
+    for (const { line, source } of linesOf(file, text)) {
+      const element = parse(line);
+      if (element === null) {
+        reading.errors.push(say.badLine(source, `a line of \`ip ${object} show\``, line.trim().slice(0, 80)));
+        return [];
+      }
+      elements.push(element);
+    }
+    return [elements];
+  };
 }
 
 /** Reads one host's folder. `wired` names its links that wiring.json plugs in. What is missing is unknown, not empty. */
@@ -96,9 +108,7 @@ export function readHost(reading: Reading, name: string, wired: ReadonlySet<stri
     neighbours: readNeighbourFiles(reading, folder),
     fdb,
     sysctls: readSysctlFile(reading, folder),
-    ...readListening(reading, folder),
-    ...readEtcdPeer(reading, folder),
-    ...readEtcdHealth(reading, folder),
+    ...readClusterFiles(reading, folder),
     ...readPacketFilter(reading, folder, raw),
     ...readWireguard(reading, folder),
     ...readOwners(reading, folder),
@@ -107,24 +117,20 @@ export function readHost(reading: Reading, name: string, wired: ReadonlySet<stri
   };
 }
 
-/** The elements of a file as `ip` prints them. */
-function asPrinted<T>(count: Counter<T>): Intake<T, T> {
-  return { convert: (_, batch) => batch, count };
+/** The links of a host as `ip` prints them. */
+function readRawLinks(reading: Reading, folder: string): Elements<RawLink> {
+  return readList(reading, folder, LINKS, {
+    convert: (_, batch) => batch,
+    count: linkCounter(reading.limits),
+  });
 }
 
-interface ReadLinks {
-  readonly links: readonly Link[];
-  readonly addresses: readonly Address[];
-  readonly raw: readonly RawLink[];
-}
-
-function readLinks(reading: Reading, folder: string, wired: ReadonlySet<string>): ReadLinks {
-  const { file, elements, isMissing } = readList(
-    reading,
-    folder,
-    LINKS,
-    asPrinted(linkCounter(reading.limits)),
-  );
+function readLinks(
+  reading: Reading,
+  folder: string,
+  wired: ReadonlySet<string>,
+): Pick<Host, "links" | "addresses"> & { readonly raw: readonly RawLink[] } {
+  const { file, elements, isMissing } = readRawLinks(reading, folder);
   if (isMissing) reading.unmodelled.push(say.missingFile(folder, "addr"));
   if (elements === null) return { links: [...wired].map(unknownLink), addresses: [], raw: [] };
   const source = startOf(file);
@@ -150,12 +156,7 @@ export function readIpv6Addresses(
   host: string,
   which: "all" | "static" = "all",
 ): ReadonlySet<string> | null {
-  const { elements } = readList(
-    newReading(tree),
-    `hosts/${host}`,
-    LINKS,
-    asPrinted<RawLink>(() => null),
-  );
+  const { elements } = readRawLinks(newReading(tree), `hosts/${host}`);
   if (elements === null) return null;
   const addresses = elements.flatMap(({ ifname, addr_info: own }) =>
     own.flatMap(({ family, local, prefixlen, scope, dynamic }) => {
@@ -242,4 +243,25 @@ function readSysctlFile(reading: Reading, folder: string): Sysctls {
   if (text === "missing" || text === null) return new Map();
   if (text.trim() === "") reading.unmodelled.push(say.noSysctls(file));
   return readSysctls(reading, file, text);
+}
+
+/** The cluster ports that the host listens on, and the address and health of its etcd member. Each file is optional. */
+function readClusterFiles(
+  reading: Reading,
+  folder: string,
+): Pick<Host, "listening" | "etcdPeer" | "etcdHealth"> {
+  const listening = readJson(reading, `${folder}/listening.json`, listeningSchema);
+  const etcd = readJson(reading, `${folder}/etcd.json`, etcdSchema);
+  const etcdHealth = readJson(reading, `${folder}/etcd-health.json`, etcdHealthSchema);
+  return {
+    ...(listening && { listening: listening.tcp }),
+    ...(etcd && { etcdPeer: etcd.peer }),
+    ...(etcdHealth && { etcdHealth }),
+  };
+}
+
+/** The software that manages parts of this host's network. The file is optional. */
+function readOwners(reading: Reading, folder: string): Pick<Host, "owners"> {
+  const owners = readJson(reading, `${folder}/owners.json`, ownersSchema);
+  return owners === null ? {} : { owners };
 }

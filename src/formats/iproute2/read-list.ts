@@ -16,13 +16,13 @@ export interface Output<Raw> {
 }
 
 /** What is made of each batch of elements, and what says when they are too many. */
-export interface Intake<Raw, T> {
+interface Intake<Raw, T> {
   readonly convert: (reading: Reading, batch: readonly Raw[], source: Source) => readonly T[];
   readonly count: Counter<T>;
 }
 
 /** A file's elements and its path; null where it is missing (`isMissing`) or unreadable (an error was noted). */
-interface Elements<T> {
+export interface Elements<T> {
   readonly file: string;
   readonly elements: readonly T[] | null;
   readonly isMissing: boolean;

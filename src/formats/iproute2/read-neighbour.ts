@@ -13,15 +13,8 @@ export function readNeighbours(reading: Reading, raw: readonly RawNeighbour[], s
     const ip = readIPv4(reading, entry.dst, source);
     if (ip === null) return [];
     const isProxy = entry.proxy !== undefined;
-    return [
-      {
-        link: linkName(entry.dev),
-        ip,
-        mac: parseMac(entry.lladdr ?? ""),
-        state: (entry.state[0] ?? (isProxy ? "permanent" : "none")).toLowerCase(),
-        isProxy,
-      },
-    ];
+    const state = (entry.state[0] ?? (isProxy ? "permanent" : "none")).toLowerCase();
+    return { link: linkName(entry.dev), ip, mac: parseMac(entry.lladdr ?? ""), state, isProxy };
   });
 }
 
@@ -39,7 +32,7 @@ export function readFdb(reading: Reading, raw: readonly RawFdbEntry[], source: S
         link: linkName(entry.ifname),
         master: entry.master === undefined ? null : linkName(entry.master),
         vlan: entry.vlan ?? null,
-        remote: entry.dst === undefined ? null : readIPv4(reading, entry.dst, source),
+        remote: readIPv4(reading, entry.dst, source),
         ...permanence(entry),
       },
     ];

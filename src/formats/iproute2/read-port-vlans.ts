@@ -38,20 +38,13 @@ export function readPortVlans(reading: Reading, folder: string, links: readonly 
 
 /** A port that `bridge vlan` does not list is in no VLAN. */
 function portVlans(entries: RawPortVlans["vlans"]): PortVlans {
-  const isUntagged = ({ flags }: { readonly flags: readonly string[] }): boolean =>
-    flags.includes("Egress Untagged");
-  return {
-    pvid: entries.find(({ flags }) => flags.includes("PVID"))?.vlan ?? null,
-    untagged: entries.filter(isUntagged).flatMap(range).sort(ascending),
-    tagged: entries
-      .filter((entry) => !isUntagged(entry))
+  const ids = (isUntagged: boolean): readonly number[] =>
+    entries
+      .filter(({ flags }) => flags.includes("Egress Untagged") === isUntagged)
       .flatMap(range)
-      .sort(ascending),
-  };
-}
-
-function ascending(a: number, b: number): number {
-  return a - b;
+      .sort((a, b) => a - b);
+  const pvid = entries.find(({ flags }) => flags.includes("PVID"))?.vlan ?? null;
+  return { pvid, untagged: ids(true), tagged: ids(false) };
 }
 
 function range({ vlan, vlanEnd }: RawPortVlans["vlans"][number]): readonly number[] {

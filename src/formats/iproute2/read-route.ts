@@ -1,4 +1,4 @@
-import type { LinkName, NextHop, Route, Source } from "#model/index.js";
+import type { NextHop, Route, Source } from "#model/index.js";
 import { linkName, ROUTE_TYPES } from "#model/index.js";
 import { parsePrefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
@@ -13,11 +13,7 @@ export function readRoutes(
   raw: readonly RawRoute[],
   given: { readonly tables: TableNames; readonly source: Source },
 ): Route[] {
-  return raw.flatMap((route) => {
-    if (isIPv6(route)) return [];
-    const read = readRoute(reading, route, given);
-    return read === null ? [] : [read];
-  });
+  return raw.flatMap((route) => (isIPv6(route) ? [] : (readRoute(reading, route, given) ?? [])));
 }
 
 /** `default` stands for both families: the gateway, or `pref`, which only IPv6 has, tells them apart. */
@@ -47,19 +43,19 @@ function readRoute(
     reading.unmodelled.push(say.routeType(source, raw.dst, raw.type));
     return null;
   }
-  const hop = firstHop(raw);
-  const { flags } = hop;
+  const hop = raw.nexthops[0] ?? raw;
+  const dev = hop.dev ?? raw.dev;
   const isSeveral = raw.nexthops.length > 1;
   return {
     table: tables.numberOf(raw.table ?? defaultTable(raw.type)),
     type,
     destination,
-    gateway: hop.gateway === undefined ? null : readIPv4(reading, hop.gateway, source),
-    link: linkOfHop(raw, hop),
+    gateway: readIPv4(reading, hop.gateway, source),
+    link: dev === undefined ? null : linkName(dev),
     metric: raw.metric,
     scope: readScope(reading, raw.scope, source),
-    preferredSource: raw.prefsrc === undefined ? null : readIPv4(reading, raw.prefsrc, source),
-    isOnlink: flags.includes("onlink"),
+    preferredSource: readIPv4(reading, raw.prefsrc, source),
+    isOnlink: hop.flags.includes("onlink"),
     ...(isSeveral ? { nextHops: raw.nexthops.map((each) => readHop(reading, each, source)) } : {}),
     isDead: [hop, ...raw.nexthops].every((each) => each.flags.includes("dead")),
     ...readOptions(raw),
@@ -95,21 +91,12 @@ function isModelled(reading: Reading, raw: RawRoute, source: Source): boolean {
   return true;
 }
 
-function firstHop(raw: RawRoute): Pick<RawRoute, "gateway" | "via" | "dev" | "flags"> {
-  return raw.nexthops[0] ?? raw;
-}
-
 function readHop(reading: Reading, hop: RawRoute["nexthops"][number], source: Source): NextHop {
   return {
-    gateway: hop.gateway === undefined ? null : readIPv4(reading, hop.gateway, source),
+    gateway: readIPv4(reading, hop.gateway, source),
     link: hop.dev === undefined ? null : linkName(hop.dev),
     isOnlink: hop.flags.includes("onlink"),
   };
-}
-
-function linkOfHop(raw: RawRoute, hop: { readonly dev?: string | undefined }): LinkName | null {
-  const name = hop.dev ?? raw.dev;
-  return name === undefined ? null : linkName(name);
 }
 
 /** `ip route show` leaves out the table of routes that stand where their type belongs. */

@@ -71,16 +71,8 @@ function readAction(rule: RawRule, tables: TableNames): RuleAction {
       return { kind: "l3mdev" };
     return { kind: "unmodelled", text: JSON.stringify(rule), ...(isOfVrf ? { isOfVrf } : {}) };
   }
-  switch (rule.action) {
-    case "blackhole":
-      return { kind: "blackhole" };
-    case "unreachable":
-      return { kind: "unreachable" };
-    case "prohibit":
-      return { kind: "prohibit" };
-    default:
-      break;
-  }
+  if (rule.action === "blackhole" || rule.action === "unreachable" || rule.action === "prohibit")
+    return { kind: rule.action };
   const isLookup = rule.table !== undefined && (rule.action === undefined || rule.action === "to_tbl");
   if (!isLookup) return { kind: "unmodelled", text: JSON.stringify(rule) };
   const suppressed = rule.suppress_prefixlen;

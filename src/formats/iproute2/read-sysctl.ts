@@ -1,5 +1,6 @@
 import type { Sysctls } from "#model/index.js";
 import { say } from "./messages.js";
+import { linesOf } from "./plain-words.js";
 import type { Reading } from "./reading.js";
 
 const LINE = /^([^=\s]+)\s*=\s*(.*)$/;
@@ -12,10 +13,9 @@ const PASSED_OVER = /^(?:[#;]|sysctl: .* key ["'](?!net\.ipv4\.(?:conf\.|ip_forw
  */
 export function readSysctls(reading: Reading, file: string, text: string): Sysctls {
   const sysctls = new Map<string, number>();
-  for (const [index, line] of text.split("\n").entries()) {
+  for (const { line, source } of linesOf(file, text)) {
     const trimmed = line.trim();
-    if (trimmed === "" || PASSED_OVER.test(trimmed)) continue;
-    const source = { file, line: index + 1, column: 1 };
+    if (PASSED_OVER.test(trimmed)) continue;
     const match = LINE.exec(trimmed);
     if (match === null) {
       reading.errors.push(say.badLine(source, "a line `key = value`", trimmed.slice(0, 80)));

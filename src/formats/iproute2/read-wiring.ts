@@ -1,7 +1,16 @@
-import { type Host, type HostId, hostId, linkName, linkOf, type Segment, segmentId } from "#model/index.js";
-import { scanJson } from "./json-position.js";
+import {
+  type Host,
+  type HostId,
+  hostId,
+  linkName,
+  linkOf,
+  type Segment,
+  type Source,
+  segmentId,
+} from "#model/index.js";
+import { scanJson, sourceAt } from "./json-position.js";
 import { say } from "./messages.js";
-import { parseJson, type Reading, readText, sourceAt, sourceOfPath } from "./reading.js";
+import { parseJson, type Reading, readText, sourceOfPath } from "./reading.js";
 import { wiringSchema } from "./schema.js";
 
 /** `wiring.json` with the text that its messages point into. */
@@ -38,32 +47,19 @@ export function readSegments(reading: Reading, wiring: Wiring, hosts: ReadonlyMa
   return Object.entries(wiring.segments).map(([name, ports]) => ({
     id: segmentId(name),
     ports: ports.map(([host, link], index) => {
-      const where = ["segments", name, index];
-      checkPort(reading, wiring, { where, host, link }, hosts);
+      const at = (...part: number[]): Source =>
+        sourceOfPath(FILE, wiring.text, ["segments", name, index, ...part]);
+      const owner = hosts.get(hostId(host));
+      if (owner === undefined) reading.errors.push(say.unknownHost(at(0), name, host));
+      else if (linkOf(owner, linkName(link)) === null) {
+        const known = owner.links.map((each) => each.name);
+        reading.errors.push(say.unknownLink(at(1), { host, link }, known));
+      }
       const key = JSON.stringify([host, link]);
       const first = seen.get(key);
-      if (first !== undefined) reading.errors.push(say.portTwice(at(wiring, where), { host, link }, first));
+      if (first !== undefined) reading.errors.push(say.portTwice(at(), { host, link }, first));
       seen.set(key, first ?? name);
       return { host: hostId(host), link: linkName(link) };
     }),
   }));
-}
-
-function checkPort(
-  reading: Reading,
-  wiring: Wiring,
-  port: { readonly where: readonly PropertyKey[]; readonly host: string; readonly link: string },
-  hosts: ReadonlyMap<HostId, Host>,
-): void {
-  const host = hosts.get(hostId(port.host));
-  if (host === undefined) {
-    reading.errors.push(say.unknownHost(at(wiring, [...port.where, 0]), String(port.where[1]), port.host));
-  } else if (linkOf(host, linkName(port.link)) === null) {
-    const known = host.links.map((link) => link.name);
-    reading.errors.push(say.unknownLink(at(wiring, [...port.where, 1]), port, known));
-  }
-}
-
-function at(wiring: Wiring, where: readonly PropertyKey[]): ReturnType<typeof sourceOfPath> {
-  return sourceOfPath(FILE, wiring.text, where);
 }

@@ -2,10 +2,20 @@ import type { z } from "zod";
 import { newRuleCache, type RuleCache } from "#formats/netfilter/index.js";
 import { startOf } from "#formats/reading/index.js";
 import { maskState } from "#formats/secrets/index.js";
-import type { ConfigurationTree, HostLimits, Issue, Segment, Source } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  err,
+  type HostLimits,
+  type Issue,
+  ok,
+  type Result,
+  type Segment,
+  type Source,
+  tryParseJson,
+} from "#model/index.js";
 import { asPrinted } from "./as-printed.js";
 import { jsonBatches } from "./json-batches.js";
-import { positionOf, scanJson } from "./json-position.js";
+import { scanJson, sourceAt } from "./json-position.js";
 import { say } from "./messages.js";
 import { notJson } from "./not-json.js";
 
@@ -59,18 +69,27 @@ export function readText(
   return null;
 }
 
+/** A JSON file that fits `schema`; null if it is missing, or after an error was noted. */
+export function readJson<T>(reading: Reading, path: string, schema: z.ZodType<T>): T | null {
+  const text = readText(reading, path);
+  return text === "missing" || text === null ? null : parseJson(reading, path, text, schema);
+}
+
 /** A JSON text that fits `schema`, or null after an error was noted. */
 export function parseJson<T>(reading: Reading, path: string, text: string, schema: z.ZodType<T>): T | null {
-  if (text.trim() === "") {
-    reading.errors.push(say.emptyFile(path));
-    return null;
-  }
-  const value = parseSyntax(reading, path, text);
-  if (value === undefined || hasUnreadableKey(reading, path, text)) return null;
+  const parsed = checkJson(path, text, schema);
+  if (!parsed.ok) reading.errors.push(parsed.error);
+  return parsed.ok ? parsed.value : null;
+}
+
+function checkJson<T>(path: string, text: string, schema: z.ZodType<T>): Result<T, Issue> {
+  if (text.trim() === "") return err(say.emptyFile(path));
+  const value = tryParseJson(text);
+  if (value === undefined) return err(notJson(path, text, scanJson(text, []).errorAt ?? 0));
+  const unreadableAt = findUnreadableKey(text);
+  if (unreadableAt !== null) return err(say.unreadableKey(sourceAt(path, text, unreadableAt)));
   const parsed = schema.safeParse(value);
-  if (parsed.success) return parsed.data;
-  reading.errors.push(wrongShape(path, text, parsed.error, 0));
-  return null;
+  return parsed.success ? ok(parsed.data) : err(wrongShape(path, text, parsed.error, 0));
 }
 
 /** The elements of a JSON list that fits `schema`, in batches; the last is null where an error was noted. */
@@ -117,11 +136,8 @@ function wrongShape(path: string, text: string, error: z.ZodError | null, before
   const where = (problem?.path ?? []).map((key, depth) =>
     depth === 0 && typeof key === "number" ? key + before : key,
   );
-  return say.wrongShape(
-    sourceOfPath(path, text, where),
-    formatPath(where),
-    problem?.message ?? "another shape",
-  );
+  const place = where.length === 0 ? "the whole file" : where.map(String).join(".");
+  return say.wrongShape(sourceOfPath(path, text, where), place, problem?.message ?? "another shape");
 }
 
 /** Where the value at `where` of a JSON text stands; its nearest enclosing value where it is missing. */
@@ -133,31 +149,7 @@ export function sourceOfPath(path: string, text: string, where: readonly Propert
   return startOf(path);
 }
 
-/** An offset of a file as file, line and column. */
-export function sourceAt(path: string, text: string, offset: number): Source {
-  return { file: path, ...positionOf(text, offset) };
-}
-
-function parseSyntax(reading: Reading, path: string, text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    reading.errors.push(notJson(path, text, scanJson(text, []).errorAt ?? 0));
-    return undefined;
-  }
-}
-
-function hasUnreadableKey(reading: Reading, path: string, text: string): boolean {
-  const unreadableAt = findUnreadableKey(text);
-  if (unreadableAt !== null) reading.errors.push(say.unreadableKey(sourceAt(path, text, unreadableAt)));
-  return unreadableAt !== null;
-}
-
 /** The scan costs as much as parsing, so only a text that may hold such a key is scanned; `\u005f` is how JSON may also write `_`. */
 function findUnreadableKey(text: string): number | null {
   return /__proto__|\\u005f/i.test(text) ? scanJson(text, []).unreadableAt : null;
-}
-
-function formatPath(where: readonly PropertyKey[]): string {
-  return where.length === 0 ? "the whole file" : where.map(String).join(".");
 }

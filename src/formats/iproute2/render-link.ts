@@ -10,14 +10,12 @@ import {
 } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { attributeWords } from "./link-attributes.js";
-
-type Words = readonly (string | number)[];
+import type { Words } from "./render-words.js";
 
 /** What follows `ip link add`. An Ethernet link is made as one end of a veth pair: no command adds a physical port. */
 export function linkAddWords(link: Link): Words {
-  const lower = lowerOf(link.type);
   return [
-    ...(lower === null ? [] : ["link", lower]),
+    ...(link.type.kind === "vlan" ? ["link", link.type.lower] : []),
     "name",
     link.name,
     // The model has the zero address for a bridge or bond without ports; the kernel takes none such.
@@ -47,10 +45,6 @@ function optionWords(link: Link): Words {
 export function linkSetWords({ link, attribute, value }: Extract<Operation, { kind: "link-set" }>): Words {
   const scope = scopeOf(attribute);
   return [...(scope === "link" ? [] : ["type", scope]), ...attributeWords(link, attribute, value)];
-}
-
-function lowerOf(type: LinkType): string | null {
-  return type.kind === "vlan" ? type.lower : null;
 }
 
 function typeWords(type: LinkType): Words {

@@ -6,12 +6,17 @@ import {
   type Neighbour,
   type Operation,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { linkAddWords, linkSetWords } from "./render-link.js";
-import { addressWords, routeKeyWords, routeWords, ruleWords } from "./render-words.js";
-
-type Words = readonly (string | number)[];
+import {
+  addressKeyWords,
+  addressWords,
+  routeKeyWords,
+  routeWords,
+  ruleWords,
+  type Words,
+} from "./render-words.js";
 
 /**
  * The shell command of one kernel operation, as an operator types it with iproute2 and sysctl; every word is quoted where the shell
@@ -25,7 +30,7 @@ export function renderOperation(operation: Operation): string {
 
 function batchOf({ address, routes }: Extract<Operation, { kind: "address-last" }>): readonly Words[] {
   return [
-    ["ip", "addr", "del", ...deletedAddress(address), "dev", address.link],
+    ["ip", "addr", "del", ...addressKeyWords(address), "dev", address.link],
     ["ip", "addr", "add", ...addressWords(address)],
     ...routes.map((route) => ["ip", "route", "append", ...routeWords(route)]),
   ];
@@ -86,7 +91,7 @@ function wordsOfLayer3(operation: Layer3): Words {
     case "address-add":
       return ["ip", "addr", "add", ...addressWords(operation.address)];
     case "address-delete":
-      return ["ip", "addr", "del", ...deletedAddress(operation), "dev", operation.link];
+      return ["ip", "addr", "del", ...addressKeyWords(operation), "dev", operation.link];
     case "route-add":
       return ["ip", "route", "add", ...routeWords(operation.route)];
     case "route-append":
@@ -141,12 +146,6 @@ function wordsOfLayer2(operation: Layer2): Words {
 
 function setLink(link: LinkName, words: Words): Words {
   return ["ip", "link", "set", "dev", link, ...words];
-}
-
-function deletedAddress(operation: Omit<Extract<Operation, { kind: "address-delete" }>, "kind">): Words {
-  const peer = operation.peer ?? null;
-  if (peer === null) return [formatPrefix({ address: operation.ip, length: operation.length })];
-  return [formatIPv4(operation.ip), "peer", formatPrefix({ address: peer, length: operation.length })];
 }
 
 function neighbourWords(neighbour: Neighbour): Words {

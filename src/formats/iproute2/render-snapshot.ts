@@ -76,27 +76,18 @@ const NO_FILTER = [
   ["nft.json", renderJson({ nftables: [] })],
 ] as const;
 
-function rawOwners({
-  service,
-  podNetworks,
-  virtualAddresses,
-  announced,
-  nodeIp,
-  podMtu,
-  moves,
-  configFile,
-  settings,
-}: HostOwners): unknown {
+function rawOwners(owners: HostOwners): unknown {
+  const { podNetworks, virtualAddresses, announced, nodeIp, moves } = owners;
   return {
-    service,
+    service: owners.service,
     podNetworks: podNetworks.map(formatPrefix),
     virtualAddresses: virtualAddresses.map(formatIPv4),
     announced: announced === null ? null : { link: announced.link, ip: formatIPv4(announced.ip) },
     nodeIp: nodeIp === undefined ? undefined : formatIPv4(nodeIp),
-    podMtu,
+    podMtu: owners.podMtu,
     moves: moves && { own: rawMove(moves.own), servers: moves.servers.map(rawMove) },
-    configFile,
-    settings,
+    configFile: owners.configFile,
+    settings: owners.settings,
   };
 }
 

@@ -5,6 +5,7 @@ import {
   destinationText,
   LOCAL_TABLE,
   MAIN_TABLE,
+  type Operation,
   type Route,
   type RouteKey,
   type Rule,
@@ -14,18 +15,22 @@ import {
 } from "#model/index.js";
 import { broadcastOf, formatIPv4, formatPrefix, isLoopbackIPv4 } from "#model/ip/index.js";
 
-type Words = readonly (string | number)[];
+/** The words of a command. */
+export type Words = readonly (string | number)[];
+
+type AddressDelete = Extract<Operation, { kind: "address-delete" }>;
 
 /** What follows `ip addr add`. */
 export function addressWords(address: Address): Words {
-  const { peer, length } = address;
-  const local =
-    peer === null
-      ? [formatPrefix({ address: address.ip, length })]
-      : [formatIPv4(address.ip), "peer", formatPrefix({ address: peer, length })];
   const scope = address.scope === defaultAddressScope(address) ? [] : ["scope", address.scope];
   const flag = address.hasNoPrefixRoute ? ["noprefixroute"] : [];
-  return [...local, ...broadcastWords(address), "dev", address.link, ...scope, ...flag];
+  return [...addressKeyWords(address), ...broadcastWords(address), "dev", address.link, ...scope, ...flag];
+}
+
+/** An address with its prefix length, which belongs to the peer if it has one. */
+export function addressKeyWords({ ip, length, peer = null }: Omit<AddressDelete, "kind">): Words {
+  if (peer === null) return [formatPrefix({ address: ip, length })];
+  return [formatIPv4(ip), "peer", formatPrefix({ address: peer, length })];
 }
 
 function broadcastWords(address: Address): Words {
@@ -42,27 +47,16 @@ function defaultAddressScope(address: Address): Scope {
 
 /** What follows `ip route add`, `append` and `replace`. */
 export function routeWords(route: Route): Words {
-  const type = route.type === "unicast" ? [] : [route.type];
-  const gateway = route.gateway === null ? [] : ["via", formatIPv4(route.gateway)];
-  const link = route.link === null ? [] : ["dev", route.link];
-  const metric = route.metric === 0 ? [] : ["metric", route.metric];
-  const source = route.preferredSource === null ? [] : ["src", formatIPv4(route.preferredSource)];
-  const scope =
-    route.scope === defaultRouteScope(route.type, route.gateway !== null) ? [] : ["scope", route.scope];
-  const protocol = route.protocol === "boot" ? [] : ["proto", route.protocol];
-  const onlink = route.isOnlink ? ["onlink"] : [];
-  const destination = [...type, destinationText(route.destination)];
+  const isUsualScope = route.scope === defaultRouteScope(route.type, route.gateway !== null);
   return [
-    ...destination,
-    ...gateway,
-    ...link,
-    ...tableWords(route),
-    ...protocol,
-    ...scope,
-    ...metric,
-    ...source,
+    ...(route.type === "unicast" ? [] : [route.type]),
+    ...pathWords(route),
+    ...(route.protocol === "boot" ? [] : ["proto", route.protocol]),
+    ...(isUsualScope ? [] : ["scope", route.scope]),
+    ...(route.metric === 0 ? [] : ["metric", route.metric]),
+    ...(route.preferredSource === null ? [] : ["src", formatIPv4(route.preferredSource)]),
     ...routeOptions(route, "settable").flatMap((option) => option.split(" ")),
-    ...onlink,
+    ...(route.isOnlink ? ["onlink"] : []),
   ];
 }
 
@@ -70,19 +64,21 @@ export function routeWords(route: Route): Words {
 export function routeKeyWords(key: RouteKey): Words {
   return [
     ...(key.type === null ? [] : [key.type]),
-    destinationText(key.destination),
-    ...(key.gateway === null ? [] : ["via", formatIPv4(key.gateway)]),
-    ...(key.link === null ? [] : ["dev", key.link]),
-    ...tableWords(key),
+    ...pathWords(key),
     ...(key.scope === null ? [] : ["scope", key.scope]),
     ...(key.metric === null || key.metric === 0 ? [] : ["metric", key.metric]),
   ];
 }
 
-/** Left out where `ip` would take the same table by itself. */
-function tableWords({ table, type }: { readonly table: number; readonly type: Route["type"] | null }): Words {
+/** Destination, next hop and table. The table is left out where `ip` would take the same one by itself. */
+function pathWords({ destination, gateway, link, table, type }: RouteKey): Words {
   const isLocalType = type === "local" || type === "broadcast" || type === "anycast";
-  return table === (isLocalType ? LOCAL_TABLE : MAIN_TABLE) ? [] : ["table", tableName(table)];
+  return [
+    destinationText(destination),
+    ...(gateway === null ? [] : ["via", formatIPv4(gateway)]),
+    ...(link === null ? [] : ["dev", link]),
+    ...(table === (isLocalType ? LOCAL_TABLE : MAIN_TABLE) ? [] : ["table", tableName(table)]),
+  ];
 }
 
 /** The name that every host has for the three tables of its own, else the number. */

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { linkName } from "#model/index.js";
 import { parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { hostSettingSchema } from "./settings-schema.js";
 
@@ -137,15 +138,22 @@ export const wiringSchema = z.object({
   segments: z.record(z.string(), z.array(z.tuple([z.string(), z.string()]))),
 });
 
+function parsedText<T>(parse: (text: string) => T | null, message: string): z.ZodType<T, string> {
+  return z.string().transform((text, context) => {
+    const value = parse(text);
+    if (value !== null) return value;
+    context.addIssue({ code: "custom", message });
+    return z.NEVER;
+  });
+}
+
+const addressText = parsedText(parseIPv4, "expected an IPv4 address");
+const networkText = parsedText(parsePrefix, "expected a network");
+
 /** etcd.json, which says of a member of an embedded etcd what iproute2 cannot. */
 export const etcdSchema = z.object({
   /** Where the other members dial this one. */
-  peer: z.string().transform((address, context) => {
-    const ip = parseIPv4(address);
-    if (ip !== null) return ip;
-    context.addIssue({ code: "custom", message: "expected an IPv4 address" });
-    return z.NEVER;
-  }),
+  peer: addressText,
 });
 
 /** etcd-health.json: what that member said of itself. */
@@ -155,20 +163,6 @@ export const etcdHealthSchema = z.object({
   activePeers: z.number().int().min(0),
 });
 
-const addressText = z.string().transform((text, context) => {
-  const ip = parseIPv4(text);
-  if (ip !== null) return ip;
-  context.addIssue({ code: "custom", message: "expected an IPv4 address" });
-  return z.NEVER;
-});
-
-const networkText = z.string().transform((text, context) => {
-  const network = parsePrefix(text);
-  if (network !== null) return network;
-  context.addIssue({ code: "custom", message: "expected a network" });
-  return z.NEVER;
-});
-
 const nodeMove = z.object({ oldIp: addressText, newIp: addressText });
 
 /** owners.json, which says what software keeps a part of this host's network by itself. */
@@ -176,7 +170,7 @@ export const ownersSchema = z.object({
   service: z.string().nullable(),
   podNetworks: z.array(networkText),
   virtualAddresses: z.array(addressText),
-  announced: z.object({ link: z.string(), ip: addressText }).nullable(),
+  announced: z.object({ link: z.string().transform(linkName), ip: addressText }).nullable(),
   nodeIp: addressText.exactOptional(),
   podMtu: z.number().int().positive().exactOptional(),
   moves: z.object({ own: nodeMove, servers: z.array(nodeMove) }).exactOptional(),

@@ -8,6 +8,7 @@ import {
   type Proposal,
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, err, parseServerUrl } from "#model/index.js";
+import type { FoundFiles } from "./files.js";
 import { say } from "./messages.js";
 import { readK3s, readNode } from "./read.js";
 
@@ -25,9 +26,9 @@ export const editK3s: ConfigurationEditor = (tree, path, edits) => {
 
 /** First where the flag's own name stands on the line or above it, then wherever the value is a whole word. */
 function propose(tree: ConfigurationTree, path: string, edit: FlagEdit): readonly Proposal[] {
-  const { yaml, unit, environment } = readNode(tree, path).files;
-  if (edit.from === null) return additions(tree, { yaml, unit, edit });
-  const files = [...unit, ...yaml, ...environment];
+  const found = readNode(tree, path).files;
+  if (edit.from === null) return additions(tree, found, edit);
+  const files = [...found.unit, ...found.yaml, ...found.environment];
   return [edit, ...onlyAddress(edit)].flatMap((each) => {
     const words = files.flatMap((file) =>
       wordsIn(tree.read(file) ?? "", each).map((word) => ({ file, ...word })),
@@ -63,16 +64,13 @@ function wordsIn(text: string, edit: FlagEdit): readonly Word[] {
   return words;
 }
 
-function additions(
-  tree: ConfigurationTree,
-  given: { readonly yaml: readonly string[]; readonly unit: readonly string[]; readonly edit: FlagEdit },
-): readonly Proposal[] {
-  const { subject: flag, to } = given.edit;
-  const lists = flag === "tls-san" ? given.yaml : [];
+function additions(tree: ConfigurationTree, { yaml, unit }: FoundFiles, edit: FlagEdit): readonly Proposal[] {
+  const { subject: flag, to } = edit;
+  const lists = flag === "tls-san" ? yaml : [];
   return [
     ...lists.flatMap((file) => addName(file, tree.read(file) ?? "", to)),
-    ...given.yaml.map((file) => appendLine(file, tree.read(file) ?? "", `${flag}: ${to}`)),
-    ...given.unit.toReversed().flatMap((file) => appendWord(file, tree.read(file) ?? "", `--${flag}=${to}`)),
+    ...yaml.map((file) => appendLine(file, tree.read(file) ?? "", `${flag}: ${to}`)),
+    ...unit.toReversed().flatMap((file) => appendWord(file, tree.read(file) ?? "", `--${flag}=${to}`)),
   ];
 }
 

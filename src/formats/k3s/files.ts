@@ -28,10 +28,10 @@ export function findFiles(tree: ConfigurationTree, path: string): FoundFiles {
     files.filter(({ name }) => pattern.test(name)).map(({ file }) => file);
   const [unit] = named(/^(?:k3s|rke2)[^/]*\.service$/);
   return {
-    yaml: [...named(/^config\.ya?ml$/), ...sorted(named(/^config\.ya?ml\.d\/[^/]+\.ya?ml$/i))],
+    yaml: [...named(/^config\.ya?ml$/), ...named(/^config\.ya?ml\.d\/[^/]+\.ya?ml$/i).toSorted()],
     unit:
       unit === undefined
-        ? sorted(named(/^(?:k3s|rke2)[^/]*\.service\.d\/[^/]+\.conf$/))
+        ? named(/^(?:k3s|rke2)[^/]*\.service\.d\/[^/]+\.conf$/).toSorted()
         : [unit, ...filesIn(tree, `${unit}.d`, /\.conf$/)],
     environment: named(/^(?:k3s|rke2)[^/]*\.env$/),
   };
@@ -65,23 +65,9 @@ function nameBelow(folder: string, file: string): string {
 
 function fileWithDropIns(tree: ConfigurationTree, path: string, text: string): FoundFiles {
   const none = { yaml: [], unit: [], environment: [] };
-  switch (kindOf(path, text)) {
-    case "yaml":
-      return { ...none, yaml: withDropIns(tree, path) };
-    case "unit":
-      return { ...none, unit: [path, ...filesIn(tree, `${path}.d`, /\.conf$/)] };
-    case "environment":
-      return { ...none, environment: [path] };
-  }
-}
-
-function kindOf(path: string, text: string): keyof FoundFiles {
-  if (YAML.test(path)) return "yaml";
-  if (/\.(?:service|conf)$/.test(path)) return "unit";
-  if (/\.env$/.test(path)) return "environment";
-  return /^\s*(?:\[|ExecStart\s*=)/m.test(text) ? "unit" : "yaml";
-}
-
-function sorted(files: readonly string[]): readonly string[] {
-  return [...files].sort((a, b) => (a < b ? -1 : 1));
+  if (path.endsWith(".env")) return { ...none, environment: [path] };
+  const isUnit =
+    /\.(?:service|conf)$/.test(path) || (!YAML.test(path) && /^\s*(?:\[|ExecStart\s*=)/m.test(text));
+  if (isUnit) return { ...none, unit: [path, ...filesIn(tree, `${path}.d`, /\.conf$/)] };
+  return { ...none, yaml: withDropIns(tree, path) };
 }

@@ -15,7 +15,7 @@ export interface FileSettings {
 /** Reads a configuration file and its drop-ins, given in the order in which k3s reads them. */
 export function readSettings(texts: readonly FileText[]): FileSettings {
   const issues: Issue[] = [];
-  let flags: ReadonlyMap<string, readonly K3sValue[]> = new Map();
+  const flags = new Map<string, readonly K3sValue[]>();
   let lateSans: Source | null = null;
   for (const { file, text } of texts) {
     const { tree, problems } = parseYaml(text, file);
@@ -25,7 +25,7 @@ export function readSettings(texts: readonly FileText[]): FileSettings {
     }
     if (tree === null) continue;
     const merged = resolveMergeKeys(tree);
-    flags = overlayFile(flags, merged, issues);
+    overlayFile(flags, merged, issues);
     lateSans ??= findLateSans(file, merged);
   }
   return { values: [...flags.values()].flat(), lateSans, issues };
@@ -37,24 +37,18 @@ function findLateSans(file: string, tree: YamlTree): Source | null {
   return tree.entries.find(({ key }) => key === "tls-san")?.source ?? null;
 }
 
-/** The flags of one YAML file laid over those of the files before: a key replaces, `key+` adds; https://docs.k3s.io/installation/configuration. */
-function overlayFile(
-  before: ReadonlyMap<string, readonly K3sValue[]>,
-  tree: YamlTree,
-  issues: Issue[],
-): ReadonlyMap<string, readonly K3sValue[]> {
+/** Lays the flags of one YAML file over those of the files before: a key replaces, `key+` adds; https://docs.k3s.io/installation/configuration. */
+function overlayFile(flags: Map<string, readonly K3sValue[]>, tree: YamlTree, issues: Issue[]): void {
   if (tree.kind !== "map") {
     issues.push(say.noMapping(tree.source, tree.kind === "list" ? "a list" : `\`${tree.text}\``));
-    return before;
+    return;
   }
-  const after = new Map(before);
   for (const entry of tree.entries) {
     const isAdded = entry.key.endsWith("+");
     const key = isAdded ? entry.key.slice(0, -1) : entry.key;
     if (!isK3sFlag(key)) issues.push(say.unknownKey(entry.source, key));
-    after.set(key, [...(isAdded ? (after.get(key) ?? []) : []), ...readValues(key, entry, issues)]);
+    flags.set(key, [...(isAdded ? (flags.get(key) ?? []) : []), ...readValues(key, entry, issues)]);
   }
-  return after;
 }
 
 function readValues(key: string, entry: YamlEntry, issues: Issue[]): readonly K3sValue[] {

@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { type ArpAnswers, err, hostId, type Issue, ok, type Result } from "#model/index.js";
+import { withoutMark } from "#formats/reading/index.js";
+import { type ArpAnswers, err, hostId, type Issue, ok, type Result, tryParseJson } from "#model/index.js";
 import { formatIPv4, parseIPv4, parseMac } from "#model/ip/index.js";
 import { say } from "./messages.js";
-import { parseJson } from "./parse.js";
 
 const schema = z.object({
   version: z.literal(1),
@@ -22,7 +22,7 @@ export function renderArpAnswers({ heard, programs }: ArpAnswers): string {
 
 /** Reads the text of `arp.json`; `file` is what its places begin with. */
 export function parseArpAnswers(text: string, file: string): Result<ArpAnswers, readonly Issue[]> {
-  const { data } = schema.safeParse(parseJson(text));
+  const { data } = schema.safeParse(tryParseJson(withoutMark(text)));
   const heard = (data?.heard ?? []).flatMap(({ observer, address, macs: texts }) => {
     const [ip, macs] = [parseIPv4(address), texts.flatMap((each) => parseMac(each) ?? [])];
     return ip === null || macs.length < texts.length ? [] : [{ observer: hostId(observer), ip, macs }];

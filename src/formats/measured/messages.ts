@@ -2,9 +2,6 @@ import { issuesOf } from "#model/index.js";
 
 const { error } = issuesOf("measured");
 
-/** What a value should have been, as the sentence `Expected ..., found ...` says it. */
-export const EXPECTED = { address: "an IPv4 address such as `10.0.0.1`" } as const;
-
 const HINT = "Measure again with `pointsman verify --out`, which writes the file anew.";
 
 /** All that this folder says. */

@@ -1,3 +1,5 @@
+import { parseChecked } from "#formats/document/index.js";
+import { withoutMark } from "#formats/reading/index.js";
 import {
   err,
   hostId,
@@ -9,13 +11,14 @@ import {
   type Result,
   tryParseJson,
 } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
 import { say } from "./messages.js";
-import { addressOf, measurementSchema, type PairDocument } from "./schema.js";
+import { measurementSchema, type PairDocument } from "./schema.js";
 
 /** Reads the text of `measured.json`; `file` is what its places begin with. Never throws, whatever the text is. */
 export function parseMeasurement(text: string, file: string): Result<Measurement, readonly Issue[]> {
   const source = { file, line: 1, column: 1 };
-  const value = parseJson(text);
+  const value = tryParseJson(withoutMark(text));
   if (value === undefined) return err([say.notJson(source)]);
   const parsed = measurementSchema.safeParse(value);
   if (parsed.success) return ok({ at: parsed.data.at, pairs: parsed.data.pairs.map(readPair) });
@@ -26,14 +29,9 @@ export function parseMeasurement(text: string, file: string): Result<Measurement
   ]);
 }
 
-/** undefined where it is no JSON. */
-export function parseJson(text: string): unknown {
-  return tryParseJson(text.replace(/^\uFEFF/, ""));
-}
-
 function readPair(pair: PairDocument): MeasuredPair {
   const { from, to, observed, why = "" } = pair;
-  return { from: hostId(from), to: addressOf(to), probe: readProbe(pair), observed, why };
+  return { from: hostId(from), to: parseChecked(parseIPv4, to), probe: readProbe(pair), observed, why };
 }
 
 function readProbe(pair: PairDocument): Probe {

@@ -1,17 +1,9 @@
 import { z } from "zod";
-import { type IPv4, parseIPv4 } from "#model/ip/index.js";
-import { EXPECTED } from "./messages.js";
-
-const OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
-
-const address = z
-  .string()
-  .refine((value) => parseIPv4(value) !== null, { error: EXPECTED.address })
-  .meta({ pattern: `^${OCTET}(\\.${OCTET}){3}$` });
+import { VALUES } from "#formats/document/index.js";
 
 const shared = {
   from: z.string().min(1).describe("The host that asked."),
-  to: address.describe("The address that it asked."),
+  to: VALUES.address.describe("The address that it asked."),
   observed: z.enum(["delivered", "lost", "not-measured"]),
   why: z
     .string()
@@ -47,10 +39,3 @@ export const measurementSchema = z
 
 /** One pair as the file has it. */
 export type PairDocument = z.infer<typeof pair>;
-
-/** An address that the schema has let through. */
-export function addressOf(text: string): IPv4 {
-  const parsed = parseIPv4(text);
-  if (parsed === null) throw new RangeError("the schema lets addresses alone through");
-  return parsed;
-}

@@ -1,4 +1,5 @@
 import {
+  cached,
   type Element,
   err,
   type IpSet,
@@ -66,13 +67,8 @@ function buildSet(
     // The order of a hash differs from host to host.
     const sorted = lines().sort();
     const key = `${type} ${netmask} ${sorted.join("\n")}`;
-    read =
-      cache.sets.get(key) ??
-      inOrder(
-        sorted.flatMap((line) => parseMember(line.slice(`add ${own} `.length), dimensions, netmask) ?? []),
-        dimensions,
-      );
-    cache.sets.set(key, read);
+    const parse = (line: string) => parseMember(line.slice(`add ${own} `.length), dimensions, netmask) ?? [];
+    read = cached(cache.sets, key, () => inOrder(sorted.flatMap(parse), dimensions));
     return read;
   };
   return { kind: "elements", dimensions, elements, isWritten: written.has(own) };

@@ -1,5 +1,6 @@
 import {
   type BaseChain,
+  cached,
   type Element,
   type FilterChain,
   type FilterRule,
@@ -51,36 +52,24 @@ function buildTable(saved: Saved, outline: TableOutline, sourceAt: (line: number
   const read = new Map<string, FilterChain | null>();
   const isDeclared = (name: string): boolean =>
     saved.text.slice(outline.start, outline.end).includes(`\n:${name} `);
-  const chain = (name: string): FilterChain | null => {
-    const known = read.get(name);
-    if (known !== undefined) return known;
+  const build = (name: string): FilterChain | null => {
     const last = outline.chains.get(name);
-    const made = last !== undefined || isDeclared(name) ? readChain(saved, { name, last }, sourceAt) : null;
-    read.set(name, made);
-    return made;
+    return last !== undefined || isDeclared(name) ? readChain(saved, { name, last }, sourceAt) : null;
   };
   const bases = HOOKS.flatMap((hook): readonly BaseChain[] => {
     const name = hook.toUpperCase();
     const { policy, line } = outline.policies.get(name) ?? { policy: "ACCEPT", line: 1 };
     if (policy === "ACCEPT" && !outline.chains.get(name)) return [];
     const place = placeInHook(outline.name, hook, saved.backEnd);
-    return [
-      {
-        name,
-        hook,
-        ...place,
-        policy: policy === "ACCEPT" ? "accept" : "drop",
-        links: null,
-        source: sourceAt(line),
-      },
-    ];
+    const verdict = policy === "ACCEPT" ? "accept" : "drop";
+    return [{ name, hook, ...place, policy: verdict, links: null, source: sourceAt(line) }];
   });
   return {
     backEnd: saved.backEnd,
     family: "ip",
     name: outline.name,
     bases,
-    chain,
+    chain: (name) => cached(read, name, build),
     chainNames: () => [...new Set([...outline.policies.keys(), ...outline.chains.keys()])],
   };
 }
@@ -106,11 +95,11 @@ function readChain(
   const stretches: Stretch[] = [];
   for (let at = last; at !== undefined; at = at.before) stretches.push(at);
   const parts = stretches.reverse().map(({ start, end }) => text.slice(start, end));
-  const whole = parts.join("\n");
-  const rules =
-    cache.chains.get(whole) ??
-    (whole === "" ? [] : whole.split("\n")).map((line) => readRule(line.slice(`-A ${name} `.length), cache));
-  cache.chains.set(whole, rules);
+  const rules = cached(cache.chains, parts.join("\n"), (whole) =>
+    (whole === "" ? [] : whole.split("\n")).map((line) =>
+      cached(cache.rules, line.slice(`-A ${name} `.length), readRule),
+    ),
+  );
   let lines: readonly number[] | null = null;
   const sourceOf = (index: number): Source => {
     lines ??= stretches.flatMap(({ line }, part) =>
@@ -121,12 +110,8 @@ function readChain(
   return { name, rules, sourceOf };
 }
 
-function readRule(text: string, { rules }: RuleCache): FilterRule {
-  const known = rules.get(text);
-  if (known !== undefined) return known;
-  const rule = parseIptablesRule(text.trim());
-  rules.set(text, rule);
-  return rule;
+function readRule(text: string): FilterRule {
+  return parseIptablesRule(text.trim());
 }
 
 /** A line below `# at FILE:LINE:COLUMN` was made of that place of a configuration file. */

@@ -1,3 +1,4 @@
+import { wordSet } from "#formats/reading/index.js";
 import { type Expression, type Statement, type Translate, WRITTEN_IPSETS } from "#model/index.js";
 import { bits, constant, field, writesSets } from "./build.js";
 import { type Option, renderOption, wordOf } from "./iptables-words.js";
@@ -23,10 +24,8 @@ export function anyAddressOf({ from, to }: Range): Expression {
 /** With a lower one a packet may end on its way, which is not followed. */
 export const AMPLE_TTL = 32;
 
-const WITHOUT_EFFECT = new Set(
-  "LOG NFLOG ULOG TRACE AUDIT TCPMSS TCPOPTSTRIP TOS DSCP ECN CHECKSUM CLASSIFY SECMARK CONNSECMARK IDLETIMER RATEEST FLOWOFFLOAD".split(
-    " ",
-  ),
+const WITHOUT_EFFECT = wordSet(
+  "LOG NFLOG ULOG TRACE AUDIT TCPMSS TCPOPTSTRIP TOS DSCP ECN CHECKSUM CLASSIFY SECMARK CONNSECMARK IDLETIMER RATEEST FLOWOFFLOAD",
 );
 
 const TARGETS: Readonly<Record<string, (options: readonly Option[]) => Statement | null>> = {

@@ -1,4 +1,4 @@
-import { formatSource, type Issue, type RuleCommand } from "#model/index.js";
+import { cached, formatSource, type Issue, type RuleCommand } from "#model/index.js";
 import { sayOfRules } from "./file-messages.js";
 import { parseOptions, renderOption } from "./iptables-words.js";
 import { named, parseAddresses, parsePorts } from "./values.js";
@@ -25,8 +25,7 @@ export function loadRules(commands: readonly RuleCommand[]): LoadedRules {
   const issues: Issue[] = [];
   for (const command of commands) {
     const tables = command.isLegacy ? legacy : newer;
-    const table = tables.get(command.table) ?? newTable(command);
-    tables.set(command.table, table);
+    const table = cached(tables, command.table, () => newTable(command));
     const refusal = carryOut(table, command);
     if (refusal !== null && !command.isTolerated) issues.push(sayOfRules.refused(command, refusal));
   }

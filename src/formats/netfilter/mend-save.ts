@@ -1,4 +1,5 @@
-import type { FilterChain, FilterRule, FilterTable, Statement } from "#model/index.js";
+import { startOf } from "#formats/reading/index.js";
+import { cached, type FilterChain, type FilterRule, type FilterTable, type Statement } from "#model/index.js";
 import type { Scope } from "./nft-expression.js";
 import { type Fields, listOf, unwrap } from "./nft-json.js";
 import { type ListedTable, rulesOf } from "./nft-listing.js";
@@ -17,22 +18,15 @@ export const OF_NFT_ALONE =
 /** The table with what nft decodes of it: both tools list the same rules in the same order. Where they do not, nft's list counts. */
 export function mendSave(table: FilterTable, listed: ListedTable, file: string): FilterTable {
   const [native, scope] = [rulesOf(listed), scopeOf(listed, "ip")];
-  const read = new Map<string, FilterChain>();
-  const chain = (name: string): FilterChain | null => {
-    const [known, saved, twins] = [read.get(name), table.chain(name), native.get(name)];
-    if (known !== undefined || twins === undefined) return known ?? saved;
-    const made =
-      twins.length === saved?.rules.length
-        ? { ...saved, rules: saved.rules.map((rule, index) => mendRule(rule, twins[index] ?? {}, scope)) }
-        : {
-            name,
-            rules: twins.map((twin) => parseNftRule(twin, scope)),
-            sourceOf: () => ({ file, line: 1, column: 1 }),
-          };
-    read.set(name, made);
-    return made;
+  const read = new Map<string, FilterChain | null>();
+  const build = (name: string): FilterChain | null => {
+    const [saved, twins] = [table.chain(name), native.get(name)];
+    if (twins === undefined) return saved;
+    return twins.length === saved?.rules.length
+      ? { ...saved, rules: saved.rules.map((rule, index) => mendRule(rule, twins[index] ?? {}, scope)) }
+      : { name, rules: twins.map((twin) => parseNftRule(twin, scope)), sourceOf: () => startOf(file) };
   };
-  return { ...table, chain };
+  return { ...table, chain: (name) => cached(read, name, build) };
 }
 
 function mendRule({ text, statements }: FilterRule, twin: Fields, scope: Omit<Scope, "needs">): FilterRule {

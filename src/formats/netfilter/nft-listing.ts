@@ -1,4 +1,4 @@
-import { err, type Issue, ok, type Result, tryParseJson } from "#model/index.js";
+import { cached, err, type Issue, ok, type Result, tryParseJson } from "#model/index.js";
 import { say } from "./messages.js";
 import { type Fields, fieldsOf, isDeeper, textOf, unwrap } from "./nft-json.js";
 
@@ -36,9 +36,7 @@ export function parseListing(
       textOf(fieldsOf(body)[kind === "table" ? "name" : "table"]),
     ];
     if (family === "") continue;
-    const table = tables.get(`${family} ${name}`) ?? { family, name, entries: [] };
-    tables.set(`${family} ${name}`, table);
-    table.entries.push(fieldsOf(entry));
+    cached(tables, `${family} ${name}`, () => ({ family, name, entries: [] })).entries.push(fieldsOf(entry));
   }
   return ok(
     [...tables.values()].map((table) =>

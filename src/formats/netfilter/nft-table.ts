@@ -1,4 +1,12 @@
-import type { BaseChain, FilterChain, FilterRule, FilterTable, Hook, Source } from "#model/index.js";
+import {
+  type BaseChain,
+  cached,
+  type FilterChain,
+  type FilterRule,
+  type FilterTable,
+  type Hook,
+  type Source,
+} from "#model/index.js";
 import { unknownTest } from "./build.js";
 import { unclear } from "./messages.js";
 import type { Scope } from "./nft-expression.js";
@@ -30,25 +38,19 @@ export function buildNftTable(listed: ListedTable, file: string): FilterTable | 
     .filter(({ name, policy }) => policy === "drop" || written.get(name)?.length !== 0);
   const scope = scopeOf(listed, family);
   const mayBeDormant = flags.some((flag) => flag !== "owner" && flag !== "persist");
-  const read = new Map<string, FilterChain>();
-  const chain = (name: string): FilterChain | null => {
-    const [known, rules] = [read.get(name), written.get(name)];
-    if (known !== undefined || rules === undefined) return known ?? null;
+  const read = new Map<string, FilterChain | null>();
+  const build = (name: string): FilterChain | null => {
+    const rules = written.get(name)?.map((rule) => parseNftRule(rule, scope));
+    if (rules === undefined) return null;
     const first = mayBeDormant && bases.some((base) => base.name === name) ? [PERHAPS_DORMANT] : [];
-    const made = {
-      name,
-      rules: [...first, ...rules.map((rule) => parseNftRule(rule, scope))],
-      sourceOf: () => source,
-    };
-    read.set(name, made);
-    return made;
+    return { name, rules: [...first, ...rules], sourceOf: () => source };
   };
   return {
     backEnd: "nftables",
     family,
     name: listed.name,
     bases,
-    chain,
+    chain: (name) => cached(read, name, build),
     chainNames: () => [...written.keys()],
   };
 }

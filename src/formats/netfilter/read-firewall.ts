@@ -1,4 +1,4 @@
-import { withoutMark } from "#formats/reading/index.js";
+import { startOf, withoutMark } from "#formats/reading/index.js";
 import {
   type Firewall,
   type Host,
@@ -54,10 +54,7 @@ export function readFirewall(input: FirewallInput): Pick<Host, "firewall" | "fil
     connections: readConnections(folder, files.get("conntrack.txt")),
     files,
   };
-  const unread =
-    missing.length === 0
-      ? null
-      : say.notRead({ file: `${folder}/${missing[0]}`, line: 1, column: 1 }, missing);
+  const unread = missing.length === 0 ? null : say.notRead(startOf(`${folder}/${missing[0]}`), missing);
   const issue = [...broken.values()][0] ?? unread ?? sets.issue;
   const seesBridged = bridged !== 0 || filteredBridges.length > 0 || !files.has("nft.json");
   const isThere =
@@ -124,7 +121,7 @@ function readConnections(folder: string, text: string | undefined): Firewall["co
   const [count, limit] = [settingOf(text, "nf_conntrack_count"), settingOf(text, "nf_conntrack_max")];
   return count === null || limit === null
     ? null
-    : { count, limit, source: { file: `${folder}/conntrack.txt`, line: 1, column: 1 } };
+    : { count, limit, source: startOf(`${folder}/conntrack.txt`) };
 }
 
 function settingOf(text: string | undefined, name: string): number | null {

@@ -1,5 +1,5 @@
 import { sayOfRules } from "#formats/netfilter/index.js";
-import type { Issue, Source } from "#model/index.js";
+import { cached, type Issue, type Source } from "#model/index.js";
 import { say } from "./messages.js";
 
 /** A line without its comment. */
@@ -30,10 +30,8 @@ export function parseFirewall(whole: string, file: string): FirewallDocument {
     const source = { file, line: index + 1, column: 1 };
     const title = /^\[(options|aliases|rules|(?:ipset|group) [\w-]+)\]$/.exec(text.toLowerCase())?.[1];
     if (/^(?:\||$)/.test(text)) continue;
-    if (title !== undefined) {
-      open = sections.get(title) ?? [];
-      sections.set(title, open);
-    } else if (open === null || text.startsWith("[")) {
+    if (title !== undefined) open = cached(sections, title, () => []);
+    else if (open === null || text.startsWith("[")) {
       issues.push(sayOfRules.unread(source, say.section, text));
       open = [];
     } else open.push({ text, source });

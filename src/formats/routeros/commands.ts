@@ -2,13 +2,12 @@ import {
   type Address,
   type Host,
   joinRouterosNames,
-  type LinkName,
   MAIN_TABLE,
   type Neighbour,
   type Operation,
   type Route,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
+import { formatIPv4, formatPrefix, networkPart } from "#model/ip/index.js";
 import { linkCommands } from "./link-commands.js";
 import { renderValue } from "./parse.js";
 import { indexNames, type RouterNames, RUN_TIME } from "./router-names.js";
@@ -94,7 +93,7 @@ function entryCommands(before: Host, after: Host, names: RouterNames): readonly 
 }
 
 function entriesOf({ addresses, routes, neighbours }: Host, names: RouterNames): readonly Entry[] {
-  const nameOf = (link: LinkName): string => renderValue(names.links.get(link) ?? link);
+  const { nameOf } = names;
   const isStatic = ({ protocol, link, gateway }: Route): boolean =>
     protocol !== "kernel" && protocol !== "dhcp" && (link !== RUN_TIME || gateway !== null);
   return [
@@ -115,7 +114,7 @@ function addressEntry({ ip, length, peer, hasNoPrefixRoute }: Address, name: str
   return {
     menu: "/ip address",
     slot: `address ${ip} ${name}`,
-    values: `address=${address} interface=${name} network=${formatIPv4(peer ?? prefix(ip, length).address)}`,
+    values: `address=${address} interface=${name} network=${formatIPv4(peer ?? networkPart(ip, length))}`,
     query: `address="${address}" and actual-interface=${name}`,
     isOdd: hasNoPrefixRoute,
   };

@@ -1,9 +1,8 @@
-import { DEFAULT_MTU, type Host, type Link, type LinkName, type Operation } from "#model/index.js";
-import { renderValue } from "./parse.js";
+import { DEFAULT_MTU, type Host, type Link, type LinkName, linkOf, type Operation } from "#model/index.js";
 import type { RouterNames } from "./router-names.js";
 import { IP_SETTINGS } from "./settings.js";
 
-type NameOf = (link: LinkName) => string;
+type NameOf = RouterNames["nameOf"];
 
 const MENUS = new Map(
   Object.entries({ ethernet: "ethernet", bridge: "bridge", vlan: "vlan", bond: "bonding" }),
@@ -13,9 +12,8 @@ const MENUS = new Map(
 export function linkCommands(
   host: Host,
   operation: Operation,
-  { links }: RouterNames,
+  { nameOf }: RouterNames,
 ): readonly string[] | null {
-  const nameOf: NameOf = (link) => renderValue(links.get(link) ?? link);
   switch (operation.kind) {
     case "link-add":
       return addLink(operation.link, nameOf);
@@ -78,7 +76,7 @@ function setMaster(
   { link, master }: Extract<Operation, { kind: "link-master" }>,
   nameOf: NameOf,
 ): readonly string[] | null {
-  const old = host.links.find(({ name }) => name === link)?.master ?? null;
+  const old = linkOf(host, link)?.master ?? null;
   if ([old, master].some((name) => name !== null && kindOf(host, name) !== "bridge")) return null;
   return [
     ...(old === null ? [] : [`/interface bridge port remove [find where interface=${nameOf(link)}]`]),

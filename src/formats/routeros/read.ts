@@ -1,10 +1,11 @@
 import { cutIssues, newDraft, startOf } from "#formats/reading/index.js";
-import type { RouterosNames } from "#model/index.js";
 import {
   type ConfigurationTree,
   emptyConfiguration,
+  grouped,
   type HostConfiguration,
   type Issue,
+  type RouterosNames,
 } from "#model/index.js";
 import { convertAddresses } from "./addresses.js";
 import { convertDhcpClients, convertDhcpServers } from "./dhcp.js";
@@ -67,6 +68,5 @@ export function readRouteros(tree: ConfigurationTree, path: string): HostConfigu
 function onceEach(issues: readonly Issue[]): readonly Issue[] {
   const keyOf = ({ code, message, source }: Issue): string =>
     code.endsWith("-menu") ? message : `${source?.line} ${message}`;
-  const first = new Map(issues.toReversed().map((issue) => [keyOf(issue), issue]));
-  return issues.filter((issue) => first.get(keyOf(issue)) === issue);
+  return grouped(issues, keyOf).map(([first]) => first);
 }

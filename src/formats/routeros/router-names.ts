@@ -1,11 +1,13 @@
-import { linkName, type RouterosNames } from "#model/index.js";
+import { type LinkName, linkName, type RouterosNames } from "#model/index.js";
+import { renderValue } from "./parse.js";
 
 /** The names of a router, to be looked up. */
 export interface RouterNames {
   readonly major: 6 | 7;
-  /** The router's names of tables by their numbers, and of the links that have another one here. */
+  /** The router's names of tables by their numbers. */
   readonly tables: ReadonlyMap<string, string>;
-  readonly links: ReadonlyMap<string, string>;
+  /** The router's name of a link, quoted for a command. */
+  readonly nameOf: (link: LinkName) => string;
   readonly passingTables: readonly string[];
 }
 
@@ -19,5 +21,7 @@ export function numberOf(name: string): number {
 
 /** Indexes the names of a host. */
 export function indexNames({ major, links, tables, passingTables = [] }: RouterosNames): RouterNames {
-  return { major, links: new Map(links), tables: new Map(tables), passingTables };
+  const renamed = new Map(links);
+  const nameOf = (link: LinkName): string => renderValue(renamed.get(link) ?? link);
+  return { major, nameOf, tables: new Map(tables), passingTables };
 }

@@ -1,5 +1,13 @@
 import { wordSet } from "#formats/reading/index.js";
-import { groupBy, MAIN_TABLE, type NextHop, operation, type Route, type Source } from "#model/index.js";
+import {
+  groupBy,
+  grouped,
+  MAIN_TABLE,
+  type NextHop,
+  operation,
+  type Route,
+  type Source,
+} from "#model/index.js";
 import { contains, formatPrefix, type IPv4, ipv4, type Prefix, parseIPv4, prefix } from "#model/ip/index.js";
 import { parseAddress } from "./addresses.js";
 import { enabledIn, type Item, isVersion6, listOf, textOf } from "./document.js";
@@ -50,10 +58,7 @@ export function convertRoutes(router: Router): void {
     addSteps(router, late, { kind: "link-add", link }, { kind: "link-up", link: RUN_TIME });
   }
   for (const route of routes) addSteps(router, route.source, { kind: "route-append", route });
-  for (const same of groupBy(
-    all,
-    ({ table, destination }) => `${table} ${formatPrefix(destination)}`,
-  ).values()) {
+  for (const same of grouped(all, destinationKey)) {
     const checked = same.find(({ item }) => /^(?:ping|arp|bfd)/.test(textOf(item, "check-gateway")));
     if (checked !== undefined && same.length > 1) draft.issues.push(say.checkedGateway(checked.item.source));
   }
@@ -65,6 +70,10 @@ export function tableOf({ tables }: Router, name: string): number {
   const number = 3000 + numberOf(name);
   tables.set(name, number);
   return number;
+}
+
+function destinationKey({ table, destination }: Pick<Route, "table" | "destination">): string {
+  return `${table} ${formatPrefix(destination)}`;
 }
 
 function readRoute(router: Router, item: Item): StaticRoute | null {
@@ -160,20 +169,17 @@ function resolveBehind(lookup: Lookup, route: StaticRoute, gateway: IPv4, depth:
 
 /** RouterOS 7 shares packets among routes of one distance; 6 does so among the gateways of one route alone. */
 function joinEqual(routes: readonly Placed[], isOld: boolean): readonly Placed[] {
-  const groups = groupBy(
-    routes,
-    (route) => `${route.table} ${formatPrefix(route.destination)} ${route.metric} ${route.type}`,
+  return grouped(routes, (route) => `${destinationKey(route)} ${route.metric} ${route.type}`).flatMap(
+    (same) => {
+      const late = same.find(({ link }) => link === RUN_TIME);
+      const first = late ?? same[0];
+      const hops = same.flatMap(
+        ({ nextHops, gateway, link, isOnlink }) => nextHops ?? { gateway, link, isOnlink },
+      );
+      const nextHops = [...new Map(hops.map((hop) => [`${hop.gateway} ${hop.link}`, hop])).values()];
+      return isOld || late !== undefined || nextHops.length === 1 ? first : { ...first, nextHops };
+    },
   );
-  return [...groups.values()].flatMap((same) => {
-    const late = same.find(({ link }) => link === RUN_TIME);
-    const first = late ?? same[0];
-    const hops = same.flatMap(
-      ({ nextHops, gateway, link, isOnlink }) => nextHops ?? { gateway, link, isOnlink },
-    );
-    const nextHops = [...new Map(hops.map((hop) => [`${hop.gateway} ${hop.link}`, hop])).values()];
-    if (first === undefined) return [];
-    return isOld || late !== undefined || nextHops.length === 1 ? first : { ...first, nextHops };
-  });
 }
 
 /** Two halves of all addresses go before the default route, and behind any other. */

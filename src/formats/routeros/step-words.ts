@@ -1,4 +1,4 @@
-import { type Host, type LinkName, MAIN_TABLE, type Operation, type Rule } from "#model/index.js";
+import { type Host, MAIN_TABLE, type Operation, type Rule } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 import { quotedWith } from "#model/text/index.js";
 import { stepCommands, tableCommands } from "./commands.js";
@@ -39,9 +39,8 @@ export function describeRouterosStep(
 
 /** Entries of these menus hold several facts, and their order counts: no command fits each way in which they may be written. */
 function wordsOf(operation: Operation, names: RouterNames): string | null {
-  const nameOf = (link: LinkName): string => renderValue(names.links.get(link) ?? link);
   if (operation.kind === "rule-add" || operation.kind === "rule-delete") {
-    const values = ruleValues(operation.rule, names, nameOf);
+    const values = ruleValues(operation.rule, names);
     const menu = names.major === 6 ? "/ip route rule" : "/routing rule";
     return (
       values &&
@@ -51,7 +50,7 @@ function wordsOf(operation: Operation, names: RouterNames): string | null {
   if (operation.kind !== "bridge-vlan-add" && operation.kind !== "bridge-vlan-delete") return null;
   const { vlan, lastVlan } = operation;
   const [port, ids] = [
-    `\`${nameOf(operation.link)}\``,
+    `\`${names.nameOf(operation.link)}\``,
     `\`vlan-ids=${vlan}${lastVlan > vlan ? `-${lastVlan}` : ""}\``,
   ];
   if (operation.kind === "bridge-vlan-delete")
@@ -60,7 +59,7 @@ function wordsOf(operation: Operation, names: RouterNames): string | null {
   return `in \`/interface bridge vlan\`, list ${port} as \`${operation.isUntagged ? "untagged" : "tagged"}\` for ${ids}${pvid}`;
 }
 
-function ruleValues(rule: Rule, { tables }: RouterNames, nameOf: (link: LinkName) => string): string | null {
+function ruleValues(rule: Rule, { tables, nameOf }: RouterNames): string | null {
   const { from, to, incoming, action } = rule;
   if (rule.isInverted || rule.mark !== null || rule.outgoing !== null || action.kind === "unmodelled")
     return null;

@@ -1,4 +1,4 @@
-import { Composer, type CST, type Document, Lexer, LineCounter, Parser } from "yaml";
+import { Composer, type CST, Lexer, LineCounter, Parser } from "yaml";
 import { buildTree } from "./build-tree.js";
 import { parseSimpleYaml } from "./parse-simple.js";
 import type { YamlProblem, YamlText } from "./yaml-tree.js";
@@ -16,11 +16,7 @@ const MAX_DEPTH = 100;
  */
 export function parseYaml(text: string, file: string): YamlText {
   if (text.length > MAX_YAML_LENGTH) {
-    return refused(
-      file,
-      "size",
-      `Expected at most ${MAX_YAML_LENGTH} characters of YAML, found \`${text.length}\``,
-    );
+    return tooLarge(file, `Expected at most ${MAX_YAML_LENGTH} characters of YAML, found \`${text.length}\``);
   }
   const tree = parseSimpleYaml(text, file);
   return tree === null ? parseAnyYaml(text, file) : { tree, problems: [] };
@@ -31,10 +27,11 @@ export function parseAnyYaml(text: string, file: string): YamlText {
   const lines = new LineCounter();
   const tokens = parseTokens(text, lines);
   if (tokens === null || tokens.some((token) => depthOf(token) > MAX_DEPTH)) {
-    return refused(file, "size", `Expected at most ${MAX_DEPTH} levels of nesting, found more`);
+    return tooLarge(file, `Expected at most ${MAX_DEPTH} levels of nesting, found more`);
   }
-  const document = firstDocument(tokens, text.length);
-  if (document === null) return { tree: null, problems: [] };
+  const composer = new Composer({ schema: "failsafe", uniqueKeys: false, stringKeys: false });
+  const [document] = composer.compose(tokens, false, text.length);
+  if (document === undefined) return { tree: null, problems: [] };
   const sourceAt = (offset: number): { file: string; line: number; column: number } => {
     const { line, col } = lines.linePos(offset);
     return { file, line: Math.max(line, 1), column: Math.max(col, 1) };
@@ -67,14 +64,8 @@ function parseTokens(text: string, lines: LineCounter): readonly CST.Token[] | n
   return tokens;
 }
 
-function refused(file: string, kind: YamlProblem["kind"], message: string): YamlText {
-  return { tree: null, problems: [{ kind, message, source: { file, line: 1, column: 1 } }] };
-}
-
-function firstDocument(tokens: readonly CST.Token[], length: number): Document.Parsed | null {
-  const composer = new Composer({ schema: "failsafe", uniqueKeys: false, stringKeys: false });
-  for (const document of composer.compose(tokens, false, length)) return document;
-  return null;
+function tooLarge(file: string, message: string): YamlText {
+  return { tree: null, problems: [{ kind: "size", message, source: { file, line: 1, column: 1 } }] };
 }
 
 function depthOf(root: CST.Token): number {
