@@ -7,27 +7,11 @@ import type { AimedDefault, HostAim } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 import { linkNames, linksInScope, linkTowards } from "./scope.js";
 
-type RouteWish = Extract<Wish, { kind: "gateway" | "route-add" | "route-remove" }>;
-
-/** Carries a wish for a route out on one host. */
-export function applyRouteWish(granting: Granting, aim: HostAim, wish: RouteWish): void {
-  switch (wish.kind) {
-    case "gateway":
-      setGateway(granting, aim, wish);
-      return;
-    case "route-add":
-      addRoute(granting, aim, wish.route, wish.source);
-      return;
-    case "route-remove":
-      removeRoute(granting, aim, wish.route, wish.source);
-      return;
-  }
-}
-
-function setGateway(granting: Granting, aim: HostAim, wish: Extract<Wish, { kind: "gateway" }>): void {
+/** Sets or removes the default gateway of one host. */
+export function setGateway(granting: Granting, aim: HostAim, wish: Extract<Wish, { kind: "gateway" }>): void {
   const { gateway, isOnlink, source } = wish;
   const text = gateway === null ? "none" : formatIPv4(gateway);
-  if (isItself(granting, aim, { gateway, source })) return;
+  if (isItself(granting, aim, gateway, source)) return;
   settle(granting, aim, { what: "the gateway", value: `${text} ${isOnlink}`, source });
   const links = linksInScope(granting, aim);
   const candidates = aim.defaults.filter(
@@ -53,7 +37,8 @@ function setGateway(granting: Granting, aim: HostAim, wish: Extract<Wish, { kind
 function isItself(
   { aims, issues, notes }: Granting,
   aim: HostAim,
-  { gateway, source }: { readonly gateway: IPv4 | null; readonly source: Source },
+  gateway: IPv4 | null,
+  source: Source,
 ): boolean {
   const own = [...aim.addresses, ...aim.booted.addresses];
   if (gateway === null || !own.some(({ ip }) => ip === gateway)) return false;
@@ -69,8 +54,9 @@ function isInVrf({ issues }: Granting, { host, booted }: HostAim, link: LinkName
   return true;
 }
 
-function addRoute(granting: Granting, aim: HostAim, wanted: NewRoute, source: Source): void {
-  if (isItself(granting, aim, { gateway: wanted.gateway, source })) return;
+/** Adds a static route to one host, unless it has it. */
+export function addRoute(granting: Granting, aim: HostAim, wanted: NewRoute, source: Source): void {
+  if (isItself(granting, aim, wanted.gateway, source)) return;
   const what = `for the route to \`${formatPrefix(wanted.destination)}\``;
   const link = wanted.link ?? linkTowards(granting, aim, { ip: wanted.gateway, what, source });
   if (link === null || isInVrf(granting, aim, link, source)) return;
@@ -88,7 +74,8 @@ function addRoute(granting: Granting, aim: HostAim, wanted: NewRoute, source: So
   if (!isThere) aim.routes = [...aim.routes, { route, was: null }];
 }
 
-function removeRoute(granting: Granting, aim: HostAim, key: RouteKey, source: Source): void {
+/** Removes the one route of a host that fits the key. */
+export function removeRoute(granting: Granting, aim: HostAim, key: RouteKey, source: Source): void {
   const links = linksInScope(granting, aim);
   const mayBeUnicast = (key.type ?? "unicast") === "unicast";
   if (mayBeUnicast && key.destination.length === 0 && removeDefault(granting, aim, key, source)) return;

@@ -1,9 +1,9 @@
 import type { Wish } from "#formats/change/index.js";
-import type { Issue, LinkName, Source } from "#model/index.js";
+import type { LinkName, Source } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
-import { applyRouteWish } from "./apply-route-wishes.js";
+import { addRoute, removeRoute, setGateway } from "./apply-route-wishes.js";
 import { type Granting, settle } from "./granting.js";
-import { type AimedAddress, aimedText, type HostAim } from "./host-aim.js";
+import { aimedText, type HostAim } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 import { renumberNetwork } from "./renumber.js";
 import { addressesInScope, linksInScope, linkTowards, passesOver, portsOf, scopeText } from "./scope.js";
@@ -27,49 +27,35 @@ export function applyWish(granting: Granting, wish: Wish): void {
       for (const aim of granting.aims) applyMtu(granting, aim, wish);
       return;
     case "gateway":
+      for (const aim of granting.aims) setGateway(granting, aim, wish);
+      return;
     case "route-add":
+      for (const aim of granting.aims) addRoute(granting, aim, wish.route, wish.source);
+      return;
     case "route-remove":
-      for (const aim of granting.aims) applyRouteWish(granting, aim, wish);
+      for (const aim of granting.aims) removeRoute(granting, aim, wish.route, wish.source);
       return;
   }
 }
 
-function applyPrefix(granting: Granting, { length, source }: Extract<Wish, { kind: "prefix" }>): void {
-  let isFound = false;
-  for (const aim of granting.aims) {
-    const candidates = addressesInScope(granting, aim);
-    isFound ||= candidates.length > 0;
-    const problem = prefixProblem(granting, aim, { candidates, source });
-    if (problem !== null) granting.issues.push(problem);
-    else setLengths(granting, aim, { candidates, length, source });
+function applyPrefix(granting: Granting, wish: Extract<Wish, { kind: "prefix" }>): void {
+  const { aims, issues } = granting;
+  if (passesOver(granting) && aims.every((aim) => addressesInScope(granting, aim).length === 0)) {
+    const has = aims.flatMap((aim) => aim.addresses.map(aimedText));
+    issues.push(mistake.noAddress(wish.source, null, scopeText(granting), has));
   }
-  if (isFound || !passesOver(granting)) return;
-  const has = granting.aims.flatMap((aim) => aim.addresses.map(aimedText));
-  granting.issues.push(mistake.noAddress(source, null, scopeText(granting, formatPrefix), [...has]));
+  for (const aim of aims) setLength(granting, aim, wish.length, wish.source);
 }
 
-function prefixProblem(
-  granting: Granting,
-  aim: HostAim,
-  { candidates, source }: { readonly candidates: readonly AimedAddress[]; readonly source: Source },
-): Issue | null {
-  const { id } = aim.host;
-  if (candidates.length === 0 && !passesOver(granting)) {
-    const has = aim.addresses.map(aimedText);
-    return mistake.noAddress(source, id, scopeText(granting, formatPrefix), has);
+function setLength(granting: Granting, aim: HostAim, length: number, source: Source): void {
+  const { issues, scope } = granting;
+  const candidates = addressesInScope(granting, aim);
+  if (candidates.length === 0 && !passesOver(granting))
+    issues.push(mistake.noAddress(source, aim.host.id, scopeText(granting), aim.addresses.map(aimedText)));
+  if (candidates.length > 1 && scope.within === null) {
+    issues.push(mistake.severalAddresses(source, aim.host.id, candidates.map(aimedText)));
+    return;
   }
-  const isNetwork = granting.scope.within !== null;
-  return candidates.length > 1 && !isNetwork
-    ? mistake.severalAddresses(source, id, candidates.map(aimedText))
-    : null;
-}
-
-function setLengths(
-  granting: Granting,
-  aim: HostAim,
-  given: { readonly candidates: readonly AimedAddress[]; readonly length: number; readonly source: Source },
-): void {
-  const { candidates, length, source } = given;
   for (const { ip, link } of candidates) {
     const what = `the prefix length of \`${formatIPv4(ip)}\` on \`${link}\``;
     settle(granting, aim, { what, value: String(length), source });
@@ -83,13 +69,8 @@ function addAddress(granting: Granting, { address, source }: Extract<Wish, { kin
   const text = formatPrefix(address);
   if (aim === undefined) return;
   if (aims.length > 1) {
-    issues.push(
-      mistake.oneHost(
-        source,
-        text,
-        aims.map(({ host }) => host.id),
-      ),
-    );
+    const hosts = aims.map(({ host }) => host.id);
+    issues.push(mistake.oneHost(source, text, hosts));
     return;
   }
   const { address: ip, length } = address;
@@ -129,12 +110,9 @@ function linksForMtu(granting: Granting, aim: HostAim, source: Source): readonly
     const ports = portsOf(fleet, scope.segment.name, aim);
     return ports.filter((port) => scope.links?.names.includes(port) ?? true);
   }
-  if (scope.links !== null || scope.within !== null) {
-    const links = linksInScope(granting, aim);
-    return links === null
-      ? [...new Set(addressesInScope(granting, aim).map(({ link }) => link))]
-      : [...links];
-  }
+  const links = linksInScope(granting, aim);
+  if (links !== null) return [...links];
+  if (scope.within !== null) return [...new Set(addressesInScope(granting, aim).map(({ link }) => link))];
   const link = linkTowards(granting, aim, { ip: null, what: "for the MTU", source });
   return link === null ? [] : [link];
 }

@@ -58,7 +58,7 @@ export function editHosts(
     const entries = each.host.configuration.map((file) => ({ file, configuration: read(recording, file) }));
     const parts = joinK3sEntries(each.host, tree, entries);
     const result = editHost(overlayTree(tree, edited.texts), each, parts, editors);
-    if (result.ok) keep(edited, each.host.id, { texts: result.value, opened: recording.opened });
+    if (result.ok) keep(edited, each.host.id, result.value, recording.opened);
     else {
       const alone = editHost(tree, each, parts, editors);
       const conflict = alone.ok ? findConflict(each.host.id, alone.value, edited) : null;
@@ -69,14 +69,10 @@ export function editHosts(
 }
 
 /** A host that finds its edit made already in a file that it shares is one of those whose edit it is. */
-function keep(
-  edited: EditedTexts,
-  host: HostId,
-  { texts, opened }: { readonly texts: FileTexts; readonly opened: ReadonlySet<string> },
-): void {
+function keep(edited: EditedTexts, host: HostId, texts: FileTexts, opened: ReadonlySet<string>): void {
   for (const [path, text] of texts) edited.texts.set(path, text);
   for (const path of new Set([...texts.keys(), ...opened])) {
-    if (edited.texts.has(path)) edited.editors.set(path, [...(edited.editors.get(path) ?? []), host]);
+    if (edited.texts.has(path)) addTo(edited.editors, path, host);
   }
 }
 

@@ -5,6 +5,7 @@ import {
   err,
   type Failure,
   type FileTexts,
+  type Fleet,
   type FleetHost,
   failureOfIssues,
   ok,
@@ -124,18 +125,13 @@ function markRuleEdits(
   });
 }
 
-function editTree({
-  change,
-  loaded,
-  tree,
-  live,
-  read,
-  editors,
-  placeOf,
-}: Opened): Result<EditResult, Failure> {
-  const before = wholeNetwork(networkOf(loaded, tree, { read, placeOf }));
+function editTree(opened: Opened): Result<EditResult, Failure> {
+  const { change, loaded, tree, live, read, placeOf } = opened;
+  const boot = (fleet: Fleet): Result<Network, Failure> =>
+    wholeNetwork(networkOf({ ...loaded, fleet }, tree, { read, placeOf }));
+  const before = boot(loaded.fleet);
   if (!before.ok) return before;
-  const granted = grantChange(change, { fleet: loaded.fleet, before: withLive(before.value, loaded, live) });
+  const granted = grantChange(change, loaded.fleet, withLive(before.value, loaded, live));
   if (granted.issues.length > 0) return err(failureOfIssues(granted.issues, ""));
   const wanted = granted.aims
     .map((aim) => ({ host: aim.host, edits: findEdits(aim) }))
@@ -144,7 +140,7 @@ function editTree({
   const edited = editHosts(
     tree,
     wanted.filter(({ host }) => host.device === undefined && !isRefused(host)),
-    { read, editors },
+    opened,
   );
   edited.refusals.push(...granted.refusals);
   const devices = changeDevices(loaded.fleet, granted.aims);
@@ -159,13 +155,11 @@ function editTree({
     wanted,
     read,
   });
-  const start =
-    fleets.before === loaded.fleet
-      ? before
-      : wholeNetwork(networkOf({ ...loaded, fleet: fleets.before }, tree, { read, placeOf }));
+  const start = fleets.before === loaded.fleet ? before : boot(fleets.before);
   if (!start.ok) return start;
   const after = afterOf(
-    { read, loaded: { ...loaded, fleet: withVips(fleets.after, change) }, tree, placeOf },
+    opened,
+    withVips(fleets.after, change),
     edited.refusals.length > 0 ? null : edited.texts,
   );
   if (!after.ok) return after;
@@ -202,13 +196,14 @@ function filesOf(tree: ConfigurationTree, texts: FileTexts): readonly FileEdit[]
 
 /** What the edited tree means, read as any other tree is. */
 function afterOf(
-  { loaded, tree, read, placeOf }: Pick<Opened, "loaded" | "tree" | "read" | "placeOf">,
+  { loaded, tree, read, placeOf }: Opened,
+  fleet: Fleet,
   texts: FileTexts | null,
 ): Result<{ readonly network: Network | null; readonly opened: ReadonlyMap<string, string> }, Failure> {
   if (texts === null) return ok({ network: null, opened: new Map() });
   const recording = recordingTree(overlayTree(tree, texts));
   const network = wholeNetwork(
-    networkOf(loaded, recording, { read, placeOf: placesOfEdited(placeOf, texts) }),
+    networkOf({ ...loaded, fleet }, recording, { read, placeOf: placesOfEdited(placeOf, texts) }),
   );
   if (!network.ok) return network;
   const opened = new Map([...recording.opened].sort().map((path) => [path, recording.read(path) ?? ""]));

@@ -1,12 +1,14 @@
-import type { Source } from "#model/index.js";
+import type { ChangeScope } from "#formats/change/index.js";
+import type { Fleet, HostId, Issue, Source } from "#model/index.js";
 import type { HostRefusal } from "./edit-hosts.js";
 import type { HostAim } from "./host-aim.js";
 import { mistake } from "./messages.js";
-import type { Scoped } from "./scope.js";
 
-/** The wishes of one entry on their way to its hosts. */
-export interface Granting extends Scoped {
-  readonly aims: readonly HostAim[];
+/** What all entries of a change file work on. */
+export interface ChangeContext {
+  readonly fleet: Fleet;
+  readonly byHost: ReadonlyMap<HostId, HostAim>;
+  readonly issues: Issue[];
   readonly notes: string[];
   /** Hosts whose files cannot say what is wished. */
   readonly refusals: HostRefusal[];
@@ -14,13 +16,18 @@ export interface Granting extends Scoped {
   readonly settled: Map<string, { readonly value: string; readonly source: Source }>;
 }
 
+/** The hosts of one entry, and the part of each that it names. */
+export interface Granting extends ChangeContext {
+  readonly aims: readonly HostAim[];
+  readonly scope: ChangeScope;
+}
+
 /** Notes a wish; another one for the same thing with another value is a contradiction. */
 export function settle(
-  granting: Granting,
+  { settled, issues }: ChangeContext,
   aim: HostAim,
   wish: { readonly what: string; readonly value: string; readonly source: Source },
 ): void {
-  const { settled, issues } = granting;
   const key = `${aim.host.id} ${wish.what}`;
   const first = settled.get(key);
   if (first === undefined) settled.set(key, wish);

@@ -16,7 +16,7 @@ import {
   MAIN_TABLE,
   type Route,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, hostPart, type IPv4, offsetIp, type Prefix } from "#model/ip/index.js";
+import { contains, formatIPv4, type IPv4, samePrefix } from "#model/ip/index.js";
 
 /** A host on the way from what its files say to what they should say; the wishes of a change file are carried out on it. */
 export interface HostAim {
@@ -72,7 +72,9 @@ export function startAim(host: FleetHost, booted: Host, configuration: HostConfi
     .filter((route) => isPlain(route) && !isUnstated(route, booted))
     .map((route) => ({ route, link: linkOfRoute(route, booted) }));
   const defaults = plain.filter(({ route }) => isDefaultRoute(route));
-  const routes = plain.filter(({ route }) => !isDefaultRoute(route) && !isHelper(route, facts.routes));
+  const allDefaults = facts.routes.filter(isDefaultRoute);
+  const isHelper = (route: Route): boolean => allDefaults.some((each) => isHelperOf(route, each));
+  const routes = plain.filter(({ route }) => !isDefaultRoute(route) && !isHelper(route));
   const original = routes.flatMap(({ route, link }) => (link === null ? [] : [editedRoute(route, link)]));
   const discards = facts.routes
     .filter(({ table, type }) => table === MAIN_TABLE && DISCARDS.has(type))
@@ -120,28 +122,18 @@ function linkOfRoute(route: Route, booted: Host): LinkName | null {
     (each) =>
       each.gateway === route.gateway &&
       each.table === route.table &&
-      formatPrefix(each.destination) === formatPrefix(route.destination),
+      samePrefix(each.destination, route.destination),
   );
   return found?.link ?? null;
 }
 
-/** The route to a gateway alone that makes it on-link; it belongs to the default route. */
-function isHelper(route: Route, all: readonly Route[]): boolean {
-  return (
-    route.gateway === null &&
-    route.destination.length === 32 &&
-    all.some((each) => isDefaultRoute(each) && each.gateway === route.destination.address)
-  );
+/** A route to a gateway alone makes it on-link, and belongs to the route that uses the gateway. */
+function isHelperOf({ gateway, destination }: Route, user: Route): boolean {
+  return gateway === null && destination.length === 32 && destination.address === user.gateway;
 }
 
 function aimedDefault(route: Route, link: LinkName, all: readonly Route[]): AimedDefault {
-  const hasHelper = all.some(
-    (each) =>
-      isPlain(each) &&
-      each.gateway === null &&
-      each.destination.length === 32 &&
-      each.destination.address === route.gateway,
-  );
+  const hasHelper = all.some((each) => isPlain(each) && isHelperOf(each, route));
   const was = { link, gateway: route.gateway, isOnlink: route.isOnlink || hasHelper };
   return { ...was, was };
 }
@@ -151,7 +143,17 @@ export function aimedText({ ip, length, link }: AimedAddress): string {
   return `${formatIPv4(ip)}/${length} on ${link}`;
 }
 
-/** The address that keeps its host part when its network changes. */
-export function movedInto(ip: IPv4, from: Prefix, to: Prefix): IPv4 {
-  return offsetIp(to.address, hostPart(ip, from.length));
+/** The default routes and static routes that the host is to have. */
+export function aimedRoutes({ defaults, routes }: HostAim): readonly (AimedDefault | EditedRoute)[] {
+  return [...defaults, ...routes.map(({ route }) => route)];
+}
+
+/** Whether a link gets its addresses from elsewhere than the files, as by DHCP. */
+export function isDynamic({ configuration }: HostAim, link: LinkName | null): boolean {
+  return configuration.dynamicLinks.some((dynamic) => dynamic.link === link);
+}
+
+/** Whether `ip` is in the subnet of an address. */
+export function isInSubnet(own: Pick<AimedAddress, "ip" | "length">, ip: IPv4 | null): boolean {
+  return ip !== null && contains({ address: own.ip, length: own.length }, ip);
 }

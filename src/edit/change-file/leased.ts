@@ -1,8 +1,8 @@
 import type { Wish } from "#formats/change/index.js";
-import { type DynamicLink, isDefaultRoute, type LinkName } from "#model/index.js";
+import { type DynamicLink, isDefaultRoute } from "#model/index.js";
 import { contains, formatIPv4 } from "#model/ip/index.js";
 import type { Granting } from "./granting.js";
-import type { HostAim } from "./host-aim.js";
+import { type HostAim, isDynamic, isInSubnet } from "./host-aim.js";
 import { refusal } from "./messages.js";
 import { addressesInScope, linksInScope, passesOver } from "./scope.js";
 
@@ -57,15 +57,14 @@ function leaseOf(granting: Granting, aim: HostAim, wish: Wish): Lease | null {
 }
 
 /** Whether the lease gives what is wished already. */
-function isGiven({ booted, configuration }: HostAim, wish: Wish): boolean {
-  const isLeased = (link: LinkName | null): boolean =>
-    configuration.dynamicLinks.some((dynamic) => dynamic.link === link);
+function isGiven(aim: HostAim, wish: Wish): boolean {
+  const { addresses, routes } = aim.booted;
   if (wish.kind === "prefix")
-    return booted.addresses.some(({ link, length }) => isLeased(link) && length === wish.length);
+    return addresses.some(({ link, length }) => isDynamic(aim, link) && length === wish.length);
   return (
     wish.kind === "gateway" &&
-    booted.routes.some(
-      (route) => isDefaultRoute(route) && isLeased(route.link) && route.gateway === wish.gateway,
+    routes.some(
+      (route) => isDefaultRoute(route) && isDynamic(aim, route.link) && route.gateway === wish.gateway,
     )
   );
 }
@@ -75,11 +74,10 @@ function isWritten(granting: Granting, aim: HostAim, wish: Wish): boolean {
   const addresses = addressesInScope(granting, aim);
   if (wish.kind === "renumber") return addresses.some(({ ip }) => contains(wish.from, ip));
   if (wish.kind !== "gateway") return addresses.length > 0;
-  const { gateway } = wish;
   const links = linksInScope(granting, aim);
   return (
     aim.defaults.some(({ link }) => links?.has(link) ?? true) ||
-    addresses.some(({ ip, length }) => gateway !== null && contains({ address: ip, length }, gateway))
+    addresses.some((own) => isInSubnet(own, wish.gateway))
   );
 }
 

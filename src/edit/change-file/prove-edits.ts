@@ -10,6 +10,7 @@ const MOST_TOLD = 4;
 
 /** What hosts said before and what was asked of them. */
 interface Asked {
+  readonly fleet: Fleet;
   readonly before: ReadonlyMap<HostId, HostConfiguration>;
   readonly wanted: readonly HostEdits[];
   readonly read: FileReader;
@@ -19,11 +20,7 @@ interface Asked {
  * Reads every host of the fleet again and compares it with what it was and what was asked of it. Where a host says anything
  * else, the texts that it reads are taken back and the reason is told; the rest is looked at once more, until all that is left holds.
  */
-export function proveEdits(
-  tree: ConfigurationTree,
-  edited: EditedTexts,
-  given: Asked & { readonly fleet: Fleet },
-): void {
+export function proveEdits(tree: ConfigurationTree, edited: EditedTexts, given: Asked): void {
   const editsOf = new Map(given.wanted.map(({ host, edits }) => [host.id, splitEdits(edits)]));
   for (let isSettled = false; !isSettled; ) {
     isSettled = true;
@@ -45,39 +42,26 @@ function proveHost(
   const after = readHost(host, recording, read);
   const isRefused = edited.refusals.some((each) => each.host === host.id);
   const edits = isRefused ? [] : asked;
-  const differences = compareEdited(before, edits, after);
+  const differences = compareEdited(before, edits, after).slice(0, MOST_TOLD).map(describeDifference);
   if (differences.length === 0) return true;
   // A deleted file is only opened in the old tree.
   const old = recordingTree(tree);
   if ([...edited.texts.values()].includes(null)) readHost(host, old, read);
   const paths = [...edited.texts.keys()].filter((path) => recording.opened.has(path) || old.opened.has(path));
-  takeBack(edited, { host: host.id, paths, isAsked: edits.length > 0, differences });
-  return paths.length === 0;
-}
-
-function takeBack(
-  edited: EditedTexts,
-  given: {
-    readonly host: HostId;
-    readonly paths: readonly string[];
-    readonly isAsked: boolean;
-    readonly differences: readonly FactDifference[];
-  },
-): void {
-  const { host, paths, isAsked } = given;
-  const editors = [...new Set(paths.flatMap((path) => edited.editors.get(path) ?? []))];
-  const differences = given.differences
-    .slice(0, MOST_TOLD)
-    .map(({ kind, text }) => `${kind === "missing" ? "no longer" : "now"} \`${text}\``);
-  const others = editors.filter((editor) => editor !== host);
-  const told =
-    isAsked && others.length === 0
-      ? refusal.otherMeaning(host, differences)
-      : refusal.alsoChanges({ editors: others, host, differences, paths });
-  const refused = isAsked && others.length === 0 ? [host] : others;
-  for (const editor of refused) edited.refusals.push({ ...told, host: editor });
+  const editors = [...new Set(paths.flatMap((path) => edited.editors.get(path) ?? []))].filter(
+    (editor) => editor !== host.id,
+  );
+  if (edits.length > 0 && editors.length === 0)
+    edited.refusals.push({ ...refusal.otherMeaning(host.id, differences), host: host.id });
+  const alsoChanges = refusal.alsoChanges({ editors, host: host.id, differences, paths });
+  for (const editor of editors) edited.refusals.push({ ...alsoChanges, host: editor });
   for (const path of paths) {
     edited.texts.delete(path);
     edited.editors.delete(path);
   }
+  return paths.length === 0;
+}
+
+function describeDifference({ kind, text }: FactDifference): string {
+  return `${kind === "missing" ? "no longer" : "now"} \`${text}\``;
 }

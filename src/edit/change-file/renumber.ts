@@ -1,17 +1,25 @@
 import type { NewAddress, Wish } from "#formats/change/index.js";
-import { contains, formatIPv4, formatPrefix, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import {
+  contains,
+  formatIPv4,
+  formatPrefix,
+  hostPart,
+  type IPv4,
+  offsetIp,
+  parseIPv4,
+} from "#model/ip/index.js";
 import type { Granting } from "./granting.js";
-import { aimedText, type HostAim, movedInto } from "./host-aim.js";
+import { aimedText, type HostAim } from "./host-aim.js";
 import { mistake } from "./messages.js";
 import { addressesInScope } from "./scope.js";
 
-/** Moves the addresses of the hosts from one network into another; gateways, next hops and node addresses among them follow. */
+/** Moves the addresses of the hosts from one network into another, keeping their host parts; gateways, next hops and node addresses among them follow. */
 export function renumberNetwork(granting: Granting, wish: Extract<Wish, { kind: "renumber" }>): void {
   const { from, to, source } = wish;
   const moved = new Map<IPv4, IPv4>();
   for (const aim of granting.aims) {
     for (const { ip } of addressesInScope(granting, aim))
-      if (contains(from, ip)) moved.set(ip, movedInto(ip, from, to));
+      if (contains(from, ip)) moved.set(ip, offsetIp(to.address, hostPart(ip, from.length)));
   }
   const isDone = granting.aims.some((aim) => aim.addresses.some(({ ip }) => contains(to, ip)));
   if (moved.size === 0 && !isDone) {
@@ -26,7 +34,7 @@ export function renumberHosts(granting: Granting, wishes: readonly NewAddress[])
   const moved = new Map<IPv4, IPv4>();
   for (const wish of wishes) {
     const aim = granting.aims.find(({ host }) => host.id === wish.host);
-    if (aim !== undefined) planMove(granting, aim, { wish, moved });
+    if (aim !== undefined) planMove(granting, aim, wish, moved);
   }
   for (const aim of granting.aims) {
     follow(granting, aim, moved);
@@ -37,11 +45,7 @@ export function renumberHosts(granting: Granting, wishes: readonly NewAddress[])
   }
 }
 
-function planMove(
-  granting: Granting,
-  aim: HostAim,
-  { wish, moved }: { readonly wish: NewAddress; readonly moved: Map<IPv4, IPv4> },
-): void {
+function planMove(granting: Granting, aim: HostAim, wish: NewAddress, moved: Map<IPv4, IPv4>): void {
   const candidates = addressesInScope(granting, aim);
   if (candidates.some(({ ip }) => ip === wish.ip)) return;
   const [only] = candidates;
@@ -55,23 +59,17 @@ function planMove(
 }
 
 /** What of a host names an address that moves: its own, its gateways and next hops, and those of k3s. */
-function follow({ scope, fleet, issues }: Granting, aim: HostAim, moved: ReadonlyMap<IPv4, IPv4>): void {
-  const own = new Set(addressesInScope({ scope, fleet, issues }, aim));
-  aim.addresses = aim.addresses.map((each) => {
-    const ip = own.has(each) ? moved.get(each.ip) : undefined;
-    return ip === undefined ? each : { ...each, ip };
-  });
-  aim.defaults = aim.defaults.map((each) => {
-    const gateway = each.gateway === null ? undefined : moved.get(each.gateway);
-    return gateway === undefined ? each : { ...each, gateway };
-  });
-  aim.routes = aim.routes.map((each) => {
-    const gateway = each.route.gateway === null ? undefined : moved.get(each.route.gateway);
-    return gateway === undefined ? each : { ...each, route: { ...each.route, gateway } };
-  });
+function follow(granting: Granting, aim: HostAim, moved: ReadonlyMap<IPv4, IPv4>): void {
+  const own = new Set(addressesInScope(granting, aim));
+  const next = (ip: IPv4): IPv4 => moved.get(ip) ?? ip;
+  const withGateway = <T extends { readonly gateway: IPv4 | null }>(route: T): T =>
+    route.gateway === null ? route : { ...route, gateway: next(route.gateway) };
+  aim.addresses = aim.addresses.map((each) => (own.has(each) ? { ...each, ip: next(each.ip) } : each));
+  aim.defaults = aim.defaults.map(withGateway);
+  aim.routes = aim.routes.map(({ route, was }) => ({ route: withGateway(route), was }));
   aim.server = aim.server?.replace(DOTTED_QUAD, (text) => movedText(text, moved)) ?? null;
-  aim.nodeIp = (aim.nodeIp === null ? undefined : moved.get(aim.nodeIp)) ?? aim.nodeIp;
-  const earlier = [...aim.moved].map(([from, to]) => [from, moved.get(to) ?? to] as const);
+  if (aim.nodeIp !== null) aim.nodeIp = next(aim.nodeIp);
+  const earlier = [...aim.moved].map(([from, to]) => [from, next(to)] as const);
   aim.moved = new Map([...moved, ...earlier]);
 }
 

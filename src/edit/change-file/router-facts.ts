@@ -6,8 +6,9 @@ import {
   type LinkName,
   linkName,
 } from "#model/index.js";
-import { contains, samePrefix } from "#model/ip/index.js";
+import { samePrefix } from "#model/ip/index.js";
 import type { RouterPlace } from "./find-router-place.js";
+import { isInSubnet } from "./host-aim.js";
 
 /** A router of which a change file says what it forwards, as the facts of a device. */
 export function routerFacts(router: StatedRouter, { port, vlan, length }: RouterPlace): DeviceFacts {
@@ -30,10 +31,7 @@ export function withRoutes(device: DeviceFacts, { forwards, source }: StatedRout
     device.routes.some((route) => samePrefix(route.destination, destination));
   const missing = forwards.filter((network) => !isThere(network));
   const routes = missing.map(({ destination, gateway, source: place }): DeviceRoute => {
-    const near = device.links.find(
-      ({ addresses }) =>
-        gateway !== null && addresses.some(({ ip, length }) => contains({ address: ip, length }, gateway)),
-    );
+    const near = device.links.find(({ addresses }) => addresses.some((own) => isInSubnet(own, gateway)));
     return near === undefined
       ? { destination, gateway: null, link: out, source: place }
       : { destination, gateway, link: near.name, source: place };

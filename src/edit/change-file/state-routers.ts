@@ -33,10 +33,10 @@ export function stateRouters(routers: readonly StatedRouter[], given: RouterSurr
   let [before, after] = [withWiring(given.before, given), withWiring(given.after, given)];
   const issues: Issue[] = [];
   for (const router of routers) {
-    const owner = findOwner(router, { ...given, after });
-    const placed = owner === null ? place(router, { ...given, before }) : settleOwner(router, owner);
-    if ("code" in placed) issues.push(placed);
-    else [before, after] = [placed.add(before), placed.add(after)];
+    const owner = findOwner(router, after, given.aims);
+    const add = owner === null ? place(router, before, given.aims) : settleOwner(router, owner);
+    if ("code" in add) issues.push(add);
+    else [before, after] = [add(before), add(after)];
   }
   const said = routers.map(note.statedRouter);
   const assume = (fleet: Fleet): Fleet => ({ ...fleet, assumptions: [...fleet.assumptions, ...said] });
@@ -50,11 +50,9 @@ function withWiring(fleet: Fleet, { wiring }: RouterSurroundings): Fleet {
 }
 
 /** How a router comes into a fleet. */
-interface Placed {
-  readonly add: (fleet: Fleet) => Fleet;
-}
+type AddRouter = (fleet: Fleet) => Fleet;
 
-function findOwner({ ip }: StatedRouter, { after, aims }: RouterSurroundings): FleetHost | null {
+function findOwner({ ip }: StatedRouter, after: Fleet, aims: readonly HostAim[]): FleetHost | null {
   const isOwn = (aim: HostAim): boolean =>
     [...aim.addresses, ...(aim.host.device === undefined ? aim.booted.addresses : [])].some(
       (address) => address.ip === ip,
@@ -63,7 +61,7 @@ function findOwner({ ip }: StatedRouter, { after, aims }: RouterSurroundings): F
   return after.hosts.find(({ id }) => id === owner) ?? null;
 }
 
-function settleOwner(router: StatedRouter, { id, device }: FleetHost): Placed | Issue {
+function settleOwner(router: StatedRouter, { id, device }: FleetHost): AddRouter | Issue {
   if (device === undefined) return mistake.ownFiles(router, id);
   const other = router.forwards.find(({ destination, gateway }) =>
     device.routes.some(
@@ -71,19 +69,17 @@ function settleOwner(router: StatedRouter, { id, device }: FleetHost): Placed | 
     ),
   );
   if (other !== undefined) return mistake.otherNextHop(router, other.destination, id);
-  return {
-    add: (fleet) => ({
-      ...fleet,
-      hosts: fleet.hosts.map((host) =>
-        host.id === id && host.device !== undefined
-          ? { ...host, device: withRoutes(host.device, router) }
-          : host,
-      ),
-    }),
-  };
+  return (fleet) => ({
+    ...fleet,
+    hosts: fleet.hosts.map((host) =>
+      host.id === id && host.device !== undefined
+        ? { ...host, device: withRoutes(host.device, router) }
+        : host,
+    ),
+  });
 }
 
-function place(router: StatedRouter, { before, aims }: RouterSurroundings): Placed | Issue {
+function place(router: StatedRouter, before: Fleet, aims: readonly HostAim[]): AddRouter | Issue {
   const found = findPlace(router, before.segments, aims);
   if ("code" in found) return found;
   const id = freeName(router, before);
@@ -98,7 +94,7 @@ function place(router: StatedRouter, { before, aims }: RouterSurroundings): Plac
     device: routerFacts(router, found),
     source: router.source,
   };
-  return { add: (fleet) => plugIn({ ...fleet, hosts: [...fleet.hosts, added] }, id, found) };
+  return (fleet) => plugIn({ ...fleet, hosts: [...fleet.hosts, added] }, id, found);
 }
 
 function freeName({ ip }: StatedRouter, { hosts }: Fleet): HostId {

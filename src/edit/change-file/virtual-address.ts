@@ -1,36 +1,26 @@
 import type { Change, ChangeEntry } from "#formats/change/index.js";
-import {
-  type Cluster,
-  type Fleet,
-  type HostId,
-  type Issue,
-  joinPortOf,
-  parseServerUrl,
-} from "#model/index.js";
+import { type Cluster, type Fleet, type Issue, joinPortOf, parseServerUrl } from "#model/index.js";
 import { broadcastOf, contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
+import type { ChangeContext } from "./granting.js";
 import type { HostAim } from "./host-aim.js";
 import { note, vipMistake } from "./messages.js";
 
+type Aims = ChangeContext["byHost"];
 type VipEntry = Extract<ChangeEntry, { readonly kind: "vip" }>;
 
-interface Granted {
-  readonly aims: ReadonlyMap<HostId, HostAim>;
-  readonly issues: Issue[];
-  readonly notes: string[];
-}
-
 /** Every server gets the address into its certificate, and every member that joins by a URL joins by this one. */
-export function applyVip({ aims, issues, notes }: Granted, cluster: Cluster, entry: VipEntry): void {
+export function applyVip({ byHost, issues, notes }: ChangeContext, cluster: Cluster, entry: VipEntry): void {
   const mistaken =
-    checkCluster(aims, cluster, entry) ?? (cluster.vip === null ? checkAddress(aims, cluster, entry) : null);
+    checkCluster(byHost, cluster, entry) ??
+    (cluster.vip === null ? checkAddress(byHost, cluster, entry) : null);
   if (mistaken !== null) {
     issues.push(mistaken);
     return;
   }
   const address = formatIPv4(entry.ip);
-  for (const aim of cluster.servers.flatMap(({ host }) => aims.get(host) ?? []))
+  for (const aim of cluster.servers.flatMap(({ host }) => byHost.get(host) ?? []))
     aim.newSan = aim.configuration.k3s?.tlsSans.includes(address) === true ? null : address;
-  for (const aim of [...cluster.servers, ...cluster.agents].flatMap(({ host }) => aims.get(host) ?? []))
+  for (const aim of [...cluster.servers, ...cluster.agents].flatMap(({ host }) => byHost.get(host) ?? []))
     if (aim.server !== null)
       aim.server = `https://${address}:${parseServerUrl(aim.server)?.port ?? joinPortOf(cluster)}`;
   if (cluster.vip === null) notes.push(note.fleetVip(cluster.name, address));
@@ -48,25 +38,25 @@ export function withVips(fleet: Fleet, { entries }: Change): Fleet {
   return { ...fleet, clusters };
 }
 
-function checkCluster(aims: Granted["aims"], cluster: Cluster, { ip, source }: VipEntry): Issue | null {
+function checkCluster(byHost: Aims, cluster: Cluster, { ip, source }: VipEntry): Issue | null {
   const { name, servers, agents, vip } = cluster;
   if (vip !== null && vip !== ip) return vipMistake.hasOne(source, name, formatIPv4(vip));
   if (servers.length < 2) return vipMistake.oneServer(source, name);
   const silent = [...servers, ...agents]
     .map(({ host }) => host)
-    .filter((host) => (aims.get(host)?.configuration.k3s ?? null) === null);
+    .filter((host) => (byHost.get(host)?.configuration.k3s ?? null) === null);
   return silent.length === 0 ? null : vipMistake.unread(source, name, silent);
 }
 
 /** It moves by ARP: every server needs it on a link of its own. */
-function checkAddress(aims: Granted["aims"], { servers }: Cluster, { ip, source }: VipEntry): Issue | null {
+function checkAddress(byHost: Aims, { servers }: Cluster, { ip, source }: VipEntry): Issue | null {
   const address = formatIPv4(ip);
-  const user = [...aims.values()].find(
+  const user = [...byHost.values()].find(
     ({ booted }) =>
       booted.addresses.some((one) => one.ip === ip) || booted.routes.some(({ gateway }) => gateway === ip),
   );
   if (user !== undefined) return vipMistake.taken(source, address, user.host.id);
-  const far = servers.map(({ host }) => host).filter((host) => !isOnLink(aims.get(host), ip));
+  const far = servers.map(({ host }) => host).filter((host) => !isOnLink(byHost.get(host), ip));
   return far.length === 0 ? null : vipMistake.offLink(source, address, far);
 }
 

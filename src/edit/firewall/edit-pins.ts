@@ -32,7 +32,7 @@ export function replacePins(files: RuleFiles, moving: Moving): RuleFiles {
   const replace = (word: string): string => {
     const [span, [next = word, other]] = [parseAddresses(word), successorsOf(word, renumbering)];
     const isSame = other === undefined && word.includes("/") === next.includes("/");
-    return span !== null && isSame && !renumbering.held.some((ip) => holds([span], ip)) ? next : word;
+    return span !== null && isSame && !renumbering.held.some((ip) => holds(span, ip)) ? next : word;
   };
   return editLines(files, moving, () => (lines, index) => [rewrite(lines[index] ?? "", replace)]);
 }
@@ -42,11 +42,11 @@ export function findOpenPins(
   { configurations }: Pick<RuleFiles, "configurations">,
   { network, renumbering }: Moving,
   ids: readonly HostId[],
-): readonly (Pin & { readonly host: HostId })[] {
+): readonly Pin[] {
   const { hosts } = withRulesOf(network, configurations, ids).snapshot;
   return ids
     .flatMap((id) => hosts.get(id) ?? [])
-    .flatMap((host) => findPins(host, renumbering).map((pin) => ({ ...pin, host: host.id })))
+    .flatMap((host) => findPins(host, renumbering))
     .filter(({ open }) => open.length > 0);
 }
 

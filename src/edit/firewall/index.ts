@@ -7,8 +7,9 @@
  */
 
 export { editRules, nameUnedited } from "./edit-rules.js";
+export type { Span } from "./held-rules.js";
 export { describeLostLogins } from "./judge-logins.js";
 export { findRuleFaults, judgeRules } from "./judge-rules.js";
-export { findRenumbering, type Move } from "./moves.js";
+export { findRenumbering, holds, leaves, type Move } from "./moves.js";
 export { type RuleFiles, readersOf } from "./rule-files.js";
 export { findRuledHosts } from "./with-rules.js";

@@ -5,7 +5,8 @@ import { findLostLogins, type LostLogins } from "./lost-logins.js";
 import { say } from "./messages.js";
 import { findRuledHosts, withRulesOf } from "./with-rules.js";
 
-interface Planned {
+/** A change, with what came of planning it under the rules of today. */
+export interface Planned {
   readonly before: Network;
   readonly after: Network;
   readonly outcome: PlanOutcome;

@@ -4,7 +4,7 @@ import type { Network } from "#simulate/boot/index.js";
 import { byHosts } from "./by-hosts.js";
 import { findNewlyClosed } from "./closed-ports.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
-import { judgeLogins } from "./judge-logins.js";
+import { judgeLogins, type Planned } from "./judge-logins.js";
 import { findLostEchoes, findLostFlows, MAX_COMPARED_HOSTS } from "./lost-flows.js";
 import { findLostLogins } from "./lost-logins.js";
 import { say } from "./messages.js";
@@ -13,13 +13,8 @@ import { findFollowers, findPins, namesNobody } from "./pins.js";
 import { findShutIn, OUTSIDE } from "./shut-in.js";
 import { findRuledHosts, withRulesOf } from "./with-rules.js";
 
-/** A change, with what came of planning it under the rules of today. */
-export interface PlannedChange {
-  readonly before: Network;
-  readonly after: Network;
-  readonly outcome: PlanOutcome;
-  readonly overridesChecks: boolean;
-  /** Checks and plans another one. */
+interface PlannedChange extends Planned {
+  /** Checks and plans another change. */
   readonly hasPlan: (before: Network, after: Network) => boolean;
 }
 
@@ -51,9 +46,7 @@ export function findRuleFaults(before: Network, after: Network): readonly string
   const target = buildLoad({ before, after }, differences)(after, after);
   const renumbering = findRenumbering(before.snapshot, after.snapshot);
   const stale = [...target.snapshot.hosts.values()].flatMap((host) =>
-    findPins(host, renumbering)
-      .filter((pin) => namesNobody(pin, renumbering))
-      .map((pin) => ({ ...pin, host: host.id })),
+    findPins(host, renumbering).filter((pin) => namesNobody(pin, renumbering)),
   );
   return [
     ...byHosts(stale, ({ rule }) => `${rule.within} ${rule.text}`).map(([ids, pin]) =>
@@ -90,7 +83,7 @@ function namePins(before: Network, after: Network): readonly string[] {
   if (hosts.length === 0) return [];
   const renumbering = findRenumbering(before.snapshot, after.snapshot);
   const pins = hosts
-    .flatMap((host) => findPins(host, renumbering).map((pin) => ({ ...pin, host: host.id })))
+    .flatMap((host) => findPins(host, renumbering))
     .sort((a, b) => Math.sign(b.open.length) - Math.sign(a.open.length));
   const groups = byHosts(pins, ({ rule, open }) => `${rule.within} ${rule.text} ${open.length}`);
   const followers = findFollowers(hosts, renumbering);

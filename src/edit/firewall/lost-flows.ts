@@ -45,16 +45,7 @@ export function findLostEchoes(
       if (isDelivered(after) || !isDelivered(judgeFlow(first, { host, to }, false).verdicts)) return [];
       if ((findInvariant(invariants, { from, to }, owners)?.expect ?? "delivered") !== "delivered") return [];
       const rule = findRule([second], { from, to });
-      return [
-        {
-          from,
-          to: formatIPv4(to),
-          before: ["delivered"],
-          after,
-          why: null,
-          ...(rule === null ? {} : { rule }),
-        },
-      ];
+      return [{ from, to: formatIPv4(to), before: ["delivered"], after, why: null, ...(rule && { rule }) }];
     }),
   );
 }

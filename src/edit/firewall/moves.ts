@@ -63,9 +63,14 @@ function without(all: readonly Address[], others: readonly Address[]): readonly 
   return all.filter(({ ip }) => !known.has(ip));
 }
 
-/** Whether an address is among these. */
-export function holds(spans: readonly Span[], ip: IPv4 | null): boolean {
-  return ip !== null && spans.some(({ from, to }) => from <= bitsOf(ip) && bitsOf(ip) <= to);
+/** Whether an address is in a span. */
+export function holds({ from, to }: Span, ip: IPv4 | null): boolean {
+  return ip !== null && from <= bitsOf(ip) && bitsOf(ip) <= to;
+}
+
+/** Whether a host moves out of a span. An address without a successor counts where no host is left in the span. */
+export function leaves(span: Span, { from, to }: Move, held: readonly IPv4[]): boolean {
+  return holds(span, from) && !(to === null ? held : [to]).some((ip) => holds(span, ip));
 }
 
 /** What stands for the hosts that leave an address or network: the network that they move into together, never a wider one, else each new address. */
@@ -73,7 +78,7 @@ export function successorsOf(word: string, { moves }: Renumbering): readonly str
   const span = word.includes("-") ? null : parseAddresses(word);
   if (span === null) return [];
   const leaving = moves.flatMap(({ from, to, length }) =>
-    to !== null && holds([span], from) && !holds([span], to) ? [{ from, to, length }] : [],
+    to !== null && holds(span, from) && !holds(span, to) ? [{ from, to, length }] : [],
   );
   const length = 32 - Math.log2(span.to - span.from + 1);
   const [start, ...others] = new Set(leaving.map(({ from, to }) => span.from + ipDistance(from, to)));

@@ -1,9 +1,10 @@
-import type { Host } from "#model/index.js";
+import type { Host, HostId } from "#model/index.js";
 import { type HeldRule, listRules, RULE_OWNERS, type Span } from "./held-rules.js";
-import { ADDRESS_WORD, holds, type Move, type Renumbering } from "./moves.js";
+import { ADDRESS_WORD, holds, leaves, type Move, type Renumbering } from "./moves.js";
 
 /** A rule that names addresses which a change takes away. */
 export interface Pin {
+  readonly host: HostId;
   readonly rule: HeldRule;
   readonly moves: readonly Move[];
   /** Of these, those whose new address neither the rule nor one like it in its chain names. */
@@ -21,10 +22,12 @@ export function findPins(host: Host, renumbering: Renumbering): readonly Pin[] {
     const alike = rules.filter((other) => other.within === rule.within && shapeOf(other) === shape);
     const isNamed = ({ to }: Move, at: number): boolean =>
       alike.some(({ named }) =>
-        named.every((spans, index) => (index === at ? holds(spans, to) : includes(spans, rule.named[index]))),
+        named.every((spans, index) =>
+          index === at ? spans.some((span) => holds(span, to)) : includes(spans, rule.named[index]),
+        ),
       );
     const open = left.flatMap((moves, at) => moves.filter((move) => !isNamed(move, at)));
-    return [{ rule, moves: [...new Set(left.flat())], open }];
+    return [{ host: host.id, rule, moves: [...new Set(left.flat())], open }];
   });
 }
 
@@ -32,7 +35,7 @@ export function findPins(host: Host, renumbering: Renumbering): readonly Pin[] {
 export function namesNobody({ rule, open }: Pin, { held }: Renumbering): boolean {
   return rule.named
     .flat()
-    .some((span) => open.some(({ from }) => holds([span], from)) && !held.some((ip) => holds([span], ip)));
+    .some((span) => open.some(({ from }) => holds(span, from)) && !held.some((ip) => holds(span, ip)));
 }
 
 /** The software on these hosts whose own rules name such an address. */
@@ -47,11 +50,8 @@ export function findFollowers(hosts: readonly Host[], renumbering: Renumbering):
     : RULE_OWNERS.filter((owner) => hosts.some((host) => names(host, owner)));
 }
 
-/** An address without a successor counts where no host is left in what the rule names. */
 function leaving(spans: readonly Span[], { moves, held }: Renumbering): readonly Move[] {
-  return moves.filter(({ from, to }) =>
-    spans.some((span) => holds([span], from) && !(to === null ? held : [to]).some((ip) => holds([span], ip))),
-  );
+  return moves.filter((move) => spans.some((span) => leaves(span, move, held)));
 }
 
 function includes(spans: readonly Span[], others: readonly Span[] = []): boolean {

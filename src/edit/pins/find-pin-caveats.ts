@@ -41,12 +41,8 @@ export function findPinCaveats(
   ];
   const named = [...searched, { host: null, found: findNameServers(after) }];
   const pins = findPins(named, { losses, files, tree: after.tree && originalTree(after.tree) });
-  const placed = (pin: Pin): Pin =>
-    pin.hosts.length === 0 && pin.line !== undefined
-      ? { ...pin, place: before.placeOf({ file: pin.place, line: pin.line, column: 1 }).file }
-      : pin;
   const ofKinds = PIN_KINDS.flatMap((kind): readonly Caveat[] => {
-    const places = pins.get(kind)?.map(placed);
+    const places = pins.get(kind)?.map((pin) => placePin(pin, before));
     if (places === undefined) return [];
     const { what, when, advice } = ADVICE[kind];
     return [{ kind: "pins", message: say.pins(kind, places), pins: { kind, what, when, advice, places } }];
@@ -59,6 +55,12 @@ export function findPinCaveats(
     ...nameUnlooked(before, looks),
   ];
   return [...ofKinds, ...notes.map((message) => ({ kind: "pins" as const, message }))];
+}
+
+/** Names a file of the configuration tree as the network names its own files. */
+export function placePin(pin: Pin, { placeOf }: Network): Pin {
+  if (pin.hosts.length > 0 || pin.line === undefined) return pin;
+  return { ...pin, place: placeOf({ file: pin.place, line: pin.line, column: 1 }).file };
 }
 
 /** Whether there is a gate at which every host has its new address, and none has given up its old one. */

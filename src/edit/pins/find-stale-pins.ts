@@ -1,7 +1,7 @@
 import { hostId } from "#model/index.js";
 import type { Pin } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { findPinCaveats, type Looks, type PlannedChange } from "./find-pin-caveats.js";
+import { findPinCaveats, type Looks, type PlannedChange, placePin } from "./find-pin-caveats.js";
 
 /**
  * The pins that the target does not mend. The caveats of a plan list those of today's tree, since a person has to bring each to its owner.
@@ -21,11 +21,7 @@ export function findStalePins(change: PlannedChange, openLooks: (network: Networ
       ({ pins }) => pins?.places.filter((pin) => pins.when !== "before" || !admitsNew(pin, looks)) ?? [],
     )
     .filter(({ key = "" }) => !key.includes("tls-san"))
-    .map((pin) =>
-      pin.hosts.length === 0 && pin.line !== undefined
-        ? { ...pin, place: after.placeOf({ file: pin.place, line: pin.line, column: 1 }).file }
-        : pin,
-    );
+    .map((pin) => placePin(pin, after));
 }
 
 function admitsNew({ hosts, place, names }: Pin, looks: Looks): boolean {

@@ -1,13 +1,8 @@
-import { findRenumbering, type Move } from "#edit/firewall/index.js";
+import { findRenumbering, holds, leaves, type Move, type Span } from "#edit/firewall/index.js";
 import { parseAddresses } from "#formats/netfilter/index.js";
 import { cached, type HostId } from "#model/index.js";
 import { bitsOf, type IPv4, ipv4, parseIPv4, prefix, spanOf } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
-
-interface Span {
-  readonly from: number;
-  readonly to: number;
-}
 
 /** A subnet in which some hosts have no address after the change. */
 interface LeftSubnet extends Span {
@@ -42,9 +37,7 @@ export function findLosses(before: Network, after: Network): Losses {
   const losesMove = (span: Span): boolean =>
     span.from === span.to
       ? moves.has(ipv4(span.from))
-      : [...moves.values()].some(
-          ({ from, to }) => holds(span, from) && !(to === null ? held : [to]).some((ip) => holds(span, ip)),
-        );
+      : [...moves.values()].some((move) => leaves(span, move, held));
   const around = (span: Span): readonly LeftSubnet[] =>
     subnets.filter((subnet) => holds(subnet, ipv4(span.from)) && holds(subnet, ipv4(span.to)));
   const loses = (span: Span | null): boolean =>
@@ -85,8 +78,4 @@ function findLeftSubnets(
 function parseOnLink(word: string): Span | null {
   const [span, ip] = [parseAddresses(word), parseIPv4(word.split("/")[0] ?? "")];
   return span === null || ip === null || bitsOf(ip) === span.from ? span : spanOf(prefix(ip, 32));
-}
-
-function holds({ from, to }: Span, ip: IPv4): boolean {
-  return from <= bitsOf(ip) && bitsOf(ip) <= to;
 }
