@@ -387,6 +387,18 @@ describe("Before a run", () => {
     },
   );
 
+  it.each([
+    ["ssh-address", "10.0.0.2\n"],
+    ["keepalived", "runs\n"],
+  ])("`%s` skips a host whose address is deleted and added in one batch", async (name, stdout) => {
+    const address = ["10.0.0.2/24", "dev", "eth0", ";"];
+    const forward = [["ip-batch", "addr", "del", ...address, "addr", "add", ...address]] as const;
+    const steps = [{ host: H, forward, revert: [], persist: [] }];
+    const phases = program().phases.map((phase) => ({ ...phase, steps }));
+    const [said] = await look(name, { program: program({ phases }), sessionOf: printing(stdout) });
+    expect(said).toMatch(/^skipped: /);
+  });
+
   it("a host that does not answer is a warning, not a failure of what could not be seen", async () => {
     const sessionOf: SessionOf = async () => err({ why: "Expected a login, found none." });
     expect(await look("interfaces-new", { fleet: fleetOf("{ os: proxmox }"), sessionOf })).toEqual([

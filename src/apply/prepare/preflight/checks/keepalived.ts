@@ -8,7 +8,9 @@ export const keepalived: Check = {
   look: (context) =>
     askAll(context, {
       hosts: changedHosts(context).filter((host) =>
-        commandsOf(context, host).some(([, object, verb]) => object === "addr" && verb === "del"),
+        commandsOf(context, host).some(
+          ([tool, object, verb]) => tool === "ip" && object === "addr" && verb === "del",
+        ),
       ),
       script: "! grep -qsx keepalived /proc/[0-9]*/comm || echo runs",
       what: "Whether keepalived runs",

@@ -31,9 +31,10 @@ export const sshAddress: Check = {
 function addressesThatGo(context: PreflightContext, host: HostId): readonly string[] {
   const balance = new Map<string, number>();
   for (const words of commandsOf(context, host)) {
-    const [, object, verb, cidr = ""] = words.filter((word) => word !== "-6");
+    const [tool, object, verb, cidr = ""] = words.filter((word) => word !== "-6");
     const [address = ""] = cidr.split("/");
-    if (object === "addr") balance.set(address, (balance.get(address) ?? 0) + (verb === "add" ? 1 : -1));
+    if (tool === "ip" && object === "addr")
+      balance.set(address, (balance.get(address) ?? 0) + (verb === "add" ? 1 : -1));
   }
   return [...balance].flatMap(([address, count]) => (count < 0 ? [address] : []));
 }
