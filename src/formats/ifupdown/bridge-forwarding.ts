@@ -1,4 +1,4 @@
-import { linkSysctlKey } from "#formats/reading/index.js";
+import { linkSysctlKey } from "#model/index.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
 import { canonicalName, type Interface, optionOf } from "./interfaces.js";

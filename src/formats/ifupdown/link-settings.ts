@@ -1,5 +1,4 @@
-import { linkSysctlKey } from "#formats/reading/index.js";
-import { DEFAULT_MTU, linkName, type Operation, type Source } from "#model/index.js";
+import { DEFAULT_MTU, linkName, linkSysctlKey, type Operation, type Source } from "#model/index.js";
 import { type Mac, parseMac } from "#model/ip/index.js";
 import { readNumber } from "./addresses.js";
 import type { Boot } from "./boot-state.js";

@@ -1,4 +1,4 @@
-import { attributeSteps, linkSysctlKey } from "#formats/reading/index.js";
+import { attributeSteps } from "#formats/reading/index.js";
 import {
   bootSteps,
   type DeclaredLink,
@@ -16,6 +16,7 @@ import {
   type Issue,
   type LinkAttributes,
   linkName,
+  linkSysctlKey,
   type Route,
 } from "#model/index.js";
 import { prefix } from "#model/ip/index.js";

@@ -1,6 +1,14 @@
-import { hasNoLink, linkSysctlKey } from "#formats/reading/index.js";
+import { hasNoLink } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
-import { type BootStep, LOCAL_TABLE, MAIN_TABLE, operation, type Route, type Source } from "#model/index.js";
+import {
+  type BootStep,
+  LOCAL_TABLE,
+  linkSysctlKey,
+  MAIN_TABLE,
+  operation,
+  type Route,
+  type Source,
+} from "#model/index.js";
 import {
   broadcastOf,
   type Cidr,

@@ -1,5 +1,4 @@
-import { linkSysctlKey } from "#formats/reading/index.js";
-import { linkName, operation, type Route } from "#model/index.js";
+import { linkName, linkSysctlKey, operation, type Route } from "#model/index.js";
 import { DEFAULT_PREFIX, hostPrefix, parseMac } from "#model/ip/index.js";
 import { addStep, type BootPlan, NETWORKD_UNIT, SYSCTL_UNIT, scriptUnit, type Unit } from "./boot-plan.js";
 import { addNetdev, type Hardware, type Netdev, netdevsOf } from "./convert-netdevs.js";

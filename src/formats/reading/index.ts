@@ -30,7 +30,6 @@ export {
 export {
   hasNoLink,
   ipv6SettingOf,
-  linkSysctlKey,
   MAX_U32,
   parseAddressText,
   parseLength,

@@ -89,8 +89,3 @@ export function parseNetworkText(text: string): Prefix | null {
   const cidr = parseAddressText(text);
   return cidr === null ? null : prefix(cidr.address, cidr.length);
 }
-
-/** The key of a link's sysctl below `net.ipv4.`; a dot in the link's name is a slash there. */
-export function linkSysctlKey(link: string, key: string): string {
-  return `conf.${link.replaceAll(".", "/")}.${key}`;
-}

@@ -1,4 +1,3 @@
-import { linkSysctlKey } from "#formats/reading/index.js";
 import {
   type BootStep,
   DEFAULT_MTU,
@@ -6,6 +5,7 @@ import {
   type LinkName,
   type LinkType,
   linkName,
+  linkSysctlKey,
   type Operation,
   operation,
   type Route,

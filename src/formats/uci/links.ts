@@ -1,10 +1,11 @@
-import { type Draft, linkSysctlKey } from "#formats/reading/index.js";
+import type { Draft } from "#formats/reading/index.js";
 import {
   DEFAULT_MTU,
   DEFAULT_PORT_VLANS,
   type Link,
   type LinkType,
   linkName,
+  linkSysctlKey,
   operation,
   type Source,
 } from "#model/index.js";

@@ -1,4 +1,5 @@
-import { linkSysctlKey, wordSet } from "#formats/reading/index.js";
+import { wordSet } from "#formats/reading/index.js";
+import { linkSysctlKey } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
 import { readIPv4 } from "./addresses.js";
 import { vlanIdOf } from "./bridge-vlans.js";
