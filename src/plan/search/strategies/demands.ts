@@ -152,7 +152,7 @@ function touches(flow: Flow, members: Members, isHit: (host: HostId) => boolean)
 }
 
 /** Who is a member of a cluster, and whose each address is in any stage. */
-export function collectMembers(
+function collectMembers(
   clusters: readonly Cluster[],
   hosts: readonly Host[],
   operator: HostId | null = null,
