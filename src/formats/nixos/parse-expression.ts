@@ -186,9 +186,10 @@ function parseInfix(state: ParserState, left: Expression, power: number): Expres
 
 function parseUnary(state: ParserState): Expression {
   if (!isNext(state, "!") && !isNext(state, "-")) return parseApplication(state);
-  const { text, at } = take(state);
-  const operand = nested(state, (inner) => parseOperators(inner, text === "!" ? NOT_POWER : MINUS_POWER));
-  return { kind: "unary", operator: text as "!" | "-", operand, at };
+  const operator = isNext(state, "!") ? "!" : "-";
+  const { at } = take(state);
+  const operand = nested(state, (inner) => parseOperators(inner, operator === "!" ? NOT_POWER : MINUS_POWER));
+  return { kind: "unary", operator, operand, at };
 }
 
 function parseApplication(state: ParserState): Expression {

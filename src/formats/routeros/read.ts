@@ -1,8 +1,8 @@
 import { cutIssues, newDraft, startOf } from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
+  distinctBy,
   emptyConfiguration,
-  grouped,
   type HostConfiguration,
   type Issue,
   type RouterosNames,
@@ -68,5 +68,5 @@ export function readRouteros(tree: ConfigurationTree, path: string): HostConfigu
 function onceEach(issues: readonly Issue[]): readonly Issue[] {
   const keyOf = ({ code, message, source }: Issue): string =>
     code.endsWith("-menu") ? message : `${source?.line} ${message}`;
-  return grouped(issues, keyOf).map(([first]) => first);
+  return distinctBy(issues, keyOf);
 }

@@ -5,7 +5,6 @@ import {
   type HostId,
   type K3sConfiguration,
   k3sUnitOf,
-  ownersOf,
   parseServerUrl,
   roleOf,
   settingKind,
@@ -128,5 +127,8 @@ function effectOf({ flag, to: value, changesIpv6 }: SettingChange, after: Networ
 function unownedEndpoint(url: string, { snapshot, fleet }: Network): string | null {
   const address = addressIn(url);
   if (address === null || fleet?.clusters.some(({ vip }) => vip === address)) return null;
-  return ownersOf(snapshot).has(address) ? null : formatIPv4(address);
+  const isOwned = [...snapshot.hosts.values()].some((host) =>
+    host.addresses.some(({ ip }) => ip === address),
+  );
+  return isOwned ? null : formatIPv4(address);
 }

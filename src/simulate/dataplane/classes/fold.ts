@@ -1,4 +1,4 @@
-import { cached, type Flow, groupBy, grouped, type HostId } from "#model/index.js";
+import { cached, distinctBy, type Flow, groupBy, type HostId } from "#model/index.js";
 import { type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
 import type { FlowKey } from "../flows/flow.js";
 import type { World } from "../walk/world.js";
@@ -39,7 +39,7 @@ export function foldFlows<D>({ world, classes, outside = [], demandOf }: FoldInp
   const groups = groupBy(classes.names.keys(), (host) => classes.names[host] ?? "");
   const targetOf = nameTargets(world, classes, new Set(outside));
   const all = [...world.owners.keys(), ...outside].flatMap((to) => targetOf(to) ?? []);
-  const targets = grouped(all, ({ group }) => group).map(([first]) => first);
+  const targets = distinctBy(all, ({ group }) => group);
   const kinds: FlowKind<D>[] = [];
   const byGroup = new Map(targets.map(({ group }) => [group, new Map<string, FlowKind<D>>()]));
   const add = (name: string, target: Target, { from, count }: Sender): void => {
