@@ -16,6 +16,7 @@ export async function runHere(
   cwd: string,
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
+  program = runCommandLine,
 ): Promise<Answer> {
   const back = { cwd: process.cwd(), env: process.env };
   const stdout = gatherText();
@@ -23,7 +24,7 @@ export async function runHere(
   process.chdir(cwd);
   process.env = { PATH: back.env["PATH"], HOME: cwd, ...env };
   try {
-    const code = await runCommandLine(args, {
+    const code = await program(args, {
       stdin: asTerminalStream(new PassThrough().end()),
       stdout: asTerminalStream(stdout.stream),
       stderr: asTerminalStream(stderr.stream),

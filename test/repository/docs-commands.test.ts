@@ -1,54 +1,23 @@
-import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runHere } from "../cli/in-process.js";
 import { buildPointsman } from "./built.js";
-import { type Fence, fences, pages } from "./markdown.js";
+import { BLOCKS, commands, runCommand } from "./console-blocks.js";
+import type { Fence } from "./markdown.js";
 import { ROOT } from "./root.js";
-
-/**
- * The convention: a block fenced as `console` is a session in a copy of the checkout's examples/. A line `$ command` is
- * run by `sh`, must end with 0 or with the code in a comment `# exits 3` behind it, and `$ cd folder` holds for the
- * lines after it. The lines below a command are its output: each must appear, in this order, and `...` stands for any.
- * Behind `See:`, it stands for the folder of the package.
- */
-interface Command {
-  readonly text: string;
-  readonly exitCode: number;
-  readonly output: readonly string[];
-}
-
-const BLOCKS: readonly Fence[] = pages()
-  .flatMap(fences)
-  .filter((fence) => fence.language === "console");
 
 let folder: string;
 
 beforeAll(() => {
   if (BLOCKS.length > 0) buildPointsman();
   folder = mkdtempSync(join(tmpdir(), "pointsman-docs-"));
-  mkdirSync(join(folder, "bin"));
   mkdirSync(join(folder, "node_modules"));
   symlinkSync(ROOT, join(folder, "node_modules", "pointsman"));
-  symlinkSync(join(ROOT, "bin", "pointsman"), join(folder, "bin", "pointsman"));
 });
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-function commands(fence: Fence): readonly Command[] {
-  const found: { text: string; exitCode: number; output: string[] }[] = [];
-  for (const line of fence.lines) {
-    if (line.startsWith("$ ")) {
-      const exitCode = Number(/# exits (\d+)$/.exec(line)?.[1] ?? 0);
-      found.push({ text: line.slice(2), exitCode, output: [] });
-    } else if (line.trim() !== "" && line.trim() !== "...") {
-      found.at(-1)?.output.push(line.trimEnd());
-    }
-  }
-  return found;
-}
 
 /** The first expected line that does not follow in the output, or null. */
 function missingLine(output: string, expected: readonly string[]): string | null {
@@ -62,31 +31,6 @@ function missingLine(output: string, expected: readonly string[]): string | null
   return null;
 }
 
-/** What a command printed, and its exit code. */
-interface Said {
-  readonly code: number | null;
-  readonly text: string;
-}
-
-/** Words that mean the same to a shell and to nobody: only what has other signs needs one. */
-const PLAIN = /^pointsman [\w ./:=,@-]+$/;
-
-/** Runs a plain command of the program in this process, which takes a tenth of the time, and any other by `sh`. */
-async function runCommand(cwd: string, command: string): Promise<Said> {
-  const text = command.replace(/\s+# exits \d+$/, "");
-  if (PLAIN.test(text)) {
-    const { code, stdout, stderr } = await runHere(cwd, text.split(/ +/).slice(1));
-    return { code, text: `${stdout}${stderr}` };
-  }
-  const env = {
-    ...process.env,
-    NO_COLOR: "1",
-    PATH: `${join(folder, "bin")}${delimiter}${process.env["PATH"]}`,
-  };
-  const done = spawnSync("sh", ["-c", text], { cwd, env, encoding: "utf8", maxBuffer: 256 * 1024 * 1024 });
-  return { code: done.status, text: `${done.stdout}${done.stderr}` };
-}
-
 async function runBlock(fence: Fence, top: string): Promise<void> {
   let cwd = top;
   for (const { text, exitCode, output } of commands(fence)) {
@@ -96,7 +40,7 @@ async function runBlock(fence: Fence, top: string): Promise<void> {
       expect(existsSync(cwd), `${fence.page}:${fence.line}: \`${text}\` leads to no folder`).toBe(true);
       continue;
     }
-    const done = await runCommand(cwd, text);
+    const done = await runCommand(cwd, text, { home: ROOT, run: runHere });
     const said = done.text.replaceAll(`See:   ${join(ROOT, "docs")}`, "See:   .../docs");
     expect(done.code, `${fence.page}:${fence.line}: \`${text}\` printed:\n${said.slice(0, 4000)}`).toBe(
       exitCode,

@@ -3,13 +3,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 /**
  * A controller in a process of its own, which kills itself around the writing of one entry of its journal. What it is to do stands in its first
  * argument as JSON (`ControllerOrder` of kill-controller.ts); what came of it is the last line of its output.
+ *
+ * @type {import("./kill-controller.js").ControllerOrder}
  */
-const { apply, resume, rollback, openFileJournals } = await import(
-  new URL("../../dist/commands/index.js", import.meta.url).href
-);
-
-/** @type {import("./kill-controller.js").ControllerOrder} */
-const { verb, request, kill } = JSON.parse(process.argv[2] ?? "");
+const { verb, request, kill, home } = JSON.parse(process.argv[2] ?? "");
+const { apply, resume, rollback, openFileJournals } = await import(`${home}/dist/commands/index.js`);
 
 const clock = {
   now: () => new Date().toISOString(),

@@ -15,6 +15,9 @@ type Told<Request, Keys extends keyof Request> = Pick<Request, Keys>;
 
 /** What a controller is to do, and where it dies. */
 export type ControllerOrder = {
+  /** The package that runs; default: this checkout. */
+  readonly home?: string;
+
   /** Around the append of that entry, by its number from 1 or by its kind; null: it lives to its end. */
   readonly kill: {
     readonly entry: number | JournalEntry["kind"];
@@ -59,7 +62,7 @@ export function startController(order: ControllerOrder, prefix: readonly string[
   const words = [
     process.execPath,
     join(ROOT, "test", "rollout-lab", "controller.mjs"),
-    JSON.stringify(order),
+    JSON.stringify({ home: ROOT, ...order }),
   ];
   const [program = "", ...args] = [...prefix, ...words];
   const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"] });

@@ -22,6 +22,7 @@ import {
 import { labExec } from "#hosts/lab/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { buildPointsman } from "../repository/built.js";
+import { buildReworded } from "../reworded/reword.js";
 import { startController } from "../rollout-lab/kill-controller.js";
 import { makeScratch, planIncident, planSnapshots, planTrees, writePlan } from "./incident-plan.js";
 
@@ -166,7 +167,7 @@ describe("Seven hosts in namespaces", () => {
     expect(await routes()).toEqual(["", "", "", ""]);
   });
 
-  it("are whole once a run is resumed whose controller was killed between the decision and the confirmations", async () => {
+  it("are whole once a run is resumed whose controller was killed between the decision and the confirmations, by a program with other wording", async () => {
     buildPointsman();
     const { planPath: plan, ...rest } = request({ policy: QUICK });
     const told = {
@@ -184,7 +185,8 @@ describe("Seven hosts in namespaces", () => {
     const last = await runStatus({ ...LAST, asksHosts: false });
     expect(last.ok && last.value.entries.at(-1)).toMatchObject({ kind: "decision", decision: "confirm" });
     const resumed = { stateFolder, fleetPath: null, run: null, repairsJournal: false, reach: null };
-    const end = await startController({ verb: "resume", request: resumed, kill: null }).end;
+    const home = buildReworded(scratch.path);
+    const end = await startController({ verb: "resume", request: resumed, kill: null, home }).end;
     expect(end).toMatchObject({ kind: "ended", outcome: { kind: "done" } });
     expect((await routes()).every(isNew)).toBe(true);
     expect(reportOf(await rollback({ ...surroundings(), ...LAST, repairsJournal: false })).outcome.kind).toBe(

@@ -1,0 +1,64 @@
+import { spawnSync } from "node:child_process";
+import { delimiter, join } from "node:path";
+import type { runHere } from "../cli/in-process.js";
+import { type Fence, fences, pages } from "./markdown.js";
+
+/** A package of the program: its folder, and how to run it in this process. */
+export interface Installed {
+  readonly home: string;
+  readonly run: typeof runHere;
+}
+
+/**
+ * The convention: a block fenced as `console` is a session in a copy of the checkout's examples/. A line `$ command` is
+ * run by `sh`, must end with 0 or with the code in a comment `# exits 3` behind it, and `$ cd folder` holds for the
+ * lines after it. The lines below a command are its output: each must appear, in this order, and `...` stands for any.
+ * Behind `See:`, it stands for the folder of the package.
+ */
+interface Command {
+  readonly text: string;
+  readonly exitCode: number;
+  readonly output: readonly string[];
+}
+
+export const BLOCKS: readonly Fence[] = pages()
+  .flatMap(fences)
+  .filter((fence) => fence.language === "console");
+
+export function commands(fence: Fence): readonly Command[] {
+  const found: { text: string; exitCode: number; output: string[] }[] = [];
+  for (const line of fence.lines) {
+    if (line.startsWith("$ ")) {
+      const exitCode = Number(/# exits (\d+)$/.exec(line)?.[1] ?? 0);
+      found.push({ text: line.slice(2), exitCode, output: [] });
+    } else if (line.trim() !== "" && line.trim() !== "...") {
+      found.at(-1)?.output.push(line.trimEnd());
+    }
+  }
+  return found;
+}
+
+/** What a command printed, and its exit code. */
+interface Said {
+  readonly code: number | null;
+  readonly text: string;
+}
+
+/** Words that mean the same to a shell and to nobody: only what has other signs needs one. */
+const PLAIN = /^pointsman [\w ./:=,@-]+$/;
+
+/** Runs a plain command of the program in this process, which takes a tenth of the time, and any other by `sh`. */
+export async function runCommand(cwd: string, command: string, { home, run }: Installed): Promise<Said> {
+  const text = command.replace(/\s+# exits \d+$/, "");
+  if (PLAIN.test(text)) {
+    const { code, stdout, stderr } = await run(cwd, text.split(/ +/).slice(1));
+    return { code, text: `${stdout}${stderr}` };
+  }
+  const env = {
+    ...process.env,
+    NO_COLOR: "1",
+    PATH: `${join(home, "bin")}${delimiter}${process.env["PATH"]}`,
+  };
+  const done = spawnSync("sh", ["-c", text], { cwd, env, encoding: "utf8", maxBuffer: 256 * 1024 * 1024 });
+  return { code: done.status, text: `${done.stdout}${done.stderr}` };
+}
