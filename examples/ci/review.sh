@@ -47,11 +47,11 @@ is_base_unreadable() {
 
 # `plan` lists the files that differ and were not read, so the results are not there while it runs.
 rm -f plan.json plan.txt review.html review.md
-said=$(pointsman plan --from "git:$base" --to . --own-fleets --strict -o plan.json 2>&1)
+said=$(pointsman plan --from "git:$base" --to . --fleet pointsman.yaml --own-fleets --strict -o plan.json 2>&1)
 code=$?
 printf '%s\n' "$said" >plan.txt
 if { [ "$code" = 9 ] || [ "$code" = 64 ]; } && is_base_unreadable; then
-  fault=$(grep -Ev '^Taken|^ *(Next|See):' plan.txt)
+  fault=$(grep -Ev '^ *(Next|See):' plan.txt)
   echo "The base \`$base\` cannot be read, so no change is planned or proved. The new side is checked alone:" >plan.txt
   pointsman check --fleet pointsman.yaml >>plan.txt 2>&1
   code=$?
@@ -68,7 +68,7 @@ unnamed=$(list_unnamed)
     pointsman report --plan plan.json | awk '/^## / { long = /^## (Network|Timeline|Flows, phase by phase)$/ } !long'
     printf '\n%s\n' 'The whole report, with the network and every flow, is `review.html`.'
   else
-    grep -v '^Taken' plan.txt | as_markdown
+    as_markdown <plan.txt
   fi
 } >review.md
 cat plan.txt
