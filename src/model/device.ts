@@ -3,7 +3,7 @@ import type { Host } from "./host.js";
 import type { HostId } from "./identifiers.js";
 import type { Link } from "./link.js";
 
-/** The kind of the link by which a device sends what its facts do not speak of; no kernel has one of that name. */
+/** The kind of the link by which a device sends what its facts do not speak of; no kernel has one of that name. @verbatim */
 export const UNSTATED_WAY = "not stated";
 
 /** Whether a link is where a device sends what nobody has stated a route for. */

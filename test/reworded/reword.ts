@@ -21,7 +21,7 @@ const ENGLISH =
 
 /** Lines of shell, Nix, unit files, CSS, HTML and SVG. */
 const CODE =
-  /\$[\w({@?#]|&&|\|\||>\/dev|>&2|[{};]$|<\/?\w+[ >]| = |^\[Unit\]|^\s*(?:ip|bridge) \S+ (?:add|set|del)\b/;
+  /\$[\w({@?#]|&&|\|\||>\/dev|>&2|[{};]$|<\/?\w+[ >]| = |^\[Unit\]|^# at |^\s*(?:ip|bridge) \S+ (?:add|set|del)\b/;
 
 /**
  * Builds a copy of the package in which every word of every English text is spelled differently, the host program's too.
@@ -64,8 +64,7 @@ export function rewordModule(code: string, nextMark: () => string): string {
   const file = ts.createSourceFile("module.js", code, ts.ScriptTarget.Latest);
   const edits: { start: number; end: number; text: string }[] = [];
   const visit = (node: ts.Node): void => {
-    // A list of keywords: "yes no on off".split(" ").
-    if (ts.isPropertyAccessExpression(node) && node.name.text === "split") return;
+    if (isSyntax(node, file)) return;
     const spans = partsOf(node).map((part) => ({
       start: part.getStart(file) + 1,
       end: part.end - (ts.isTemplateHead(part) || ts.isTemplateMiddle(part) ? 2 : 1),
@@ -81,6 +80,20 @@ export function rewordModule(code: string, nextMark: () => string): string {
   return edits
     .sort((a, b) => b.start - a.start)
     .reduce((all, { start, end, text }) => all.slice(0, start) + text + all.slice(end), code);
+}
+
+/** Whether the words are part of a format, however English they look: a list of keywords, or a constant tagged `@verbatim`. */
+function isSyntax(node: ts.Node, file: ts.SourceFile): boolean {
+  if (ts.isVariableStatement(node))
+    return file.text.slice(node.pos, node.getStart(file)).includes("@verbatim");
+  if (!ts.isCallExpression(node)) return false;
+  const called = node.expression;
+  if (ts.isIdentifier(called)) return called.text === "wordSet";
+  return (
+    ts.isPropertyAccessExpression(called) &&
+    called.name.text === "split" &&
+    ts.isStringLiteralLike(called.expression)
+  );
 }
 
 function partsOf(node: ts.Node): readonly ts.Node[] {

@@ -41,7 +41,7 @@ function freshExamples(): string {
 function wordsOf(text: string, { home }: Installed): string {
   return withoutMarks(text)
     .replaceAll(join(home, "docs"), "docs")
-    .replace(/\b[0-9a-f]{7,}\b|\d{4}-?\d\d-?\d\dT[\d:.]+Z|[\d.]+ m?s\b/g, "")
+    .replace(/\b[0-9a-f]{7,}\b|\d{4}-?\d\d-?\d\dT[\d:.]+Z|[\d.e-]+ m?s\b/g, "")
     .toLowerCase()
     .replace(/\s+/g, "\n");
 }
@@ -128,7 +128,7 @@ describe("A program with every message reworded", () => {
           engine.runProgram(program, ports),
         );
         const outcome = await new Controller(fleet).run((ports) => resumeRun(fleet.disk, ports));
-        return { kind: outcome?.kind, journal: withoutMarks(JSON.stringify(fleet.disk)).toLowerCase() };
+        return { kind: outcome?.kind, journal: wordsOf(JSON.stringify(fleet.disk), original) };
       };
       const whole = new FakeFleet(program);
       await new Controller(whole).run((ports) => engine.runProgram(program, ports));

@@ -2,6 +2,7 @@ import { err, type Failure, ok, type Result } from "#model/index.js";
 import { say } from "./messages.js";
 import { parseTime } from "./parse-time.js";
 
+/** People have written these in their notes. @verbatim */
 const HEADINGS = [
   "Summary",
   "Impact",
