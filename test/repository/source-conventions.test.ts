@@ -88,6 +88,15 @@ describe("Each shipped file", () => {
     expect(silent).toEqual([]);
   });
 
+  it("exports no type under a name that another file exports", () => {
+    const names = FILES.flatMap(
+      (path) =>
+        readFileSync(join(ROOT, path), "utf8").match(/(?<=^export (?:interface|type|class) )\w+/gm) ?? [],
+    );
+    expect(names).toContain("Host");
+    expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
+  });
+
   it("leaves randomness to its caller in the pure folders", () => {
     const pure = FILES.filter((path) =>
       /^src\/(?:model|formats|simulate|checks|plan|edit|monitor|hosts\/discover)\//.test(path),
