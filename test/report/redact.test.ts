@@ -113,6 +113,20 @@ describe("A redacted report", () => {
     expect(redactLines([line])).toEqual([line]);
   });
 
+  it("knows the names of a fleet and a cluster from fields, whatever the sentences say", () => {
+    const request = {
+      watch: save(folder, "named", [
+        event(0, "start", { fleet: "attic" }),
+        event(1, "alarm", { summary: "attic is down" }),
+      ]),
+      diagnosis: save(folder, "named.json", [
+        diagnosisOf("alpha", [], {}, { cluster: "cellar", summary: "No VIP in cellar." }),
+      ]),
+    };
+    expect(new Set(reportOn(request).markdown.match(/attic|cellar/g)).size).toBe(2);
+    expect(reportOn({ ...request, redacts: true }).markdown).not.toMatch(/attic|cellar/);
+  });
+
   it("gives no host the name of another, and replaces a common word only as a value", () => {
     const alarm = event(0, "alarm", {
       hosts: ["host-2", "router", "host-1"],

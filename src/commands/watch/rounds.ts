@@ -77,7 +77,8 @@ export class Rounds {
   /** Resolves soon after the signal. What hosts answer after it is dropped: their sessions are being closed. */
   async run(signal: AbortSignal, firstState: string | null): Promise<void> {
     const { recorder, fleet, pace } = this.#parts;
-    recorder.record([{ event: "start", summary: say.started(fleet.fleet(), pace.intervalMs) }]);
+    const summary = say.started(fleet.fleet(), pace.intervalMs);
+    recorder.record([{ event: "start", fleet: fleet.fleet().name, summary }]);
     if (firstState !== null) recorder.record([{ event: "wanted", summary: firstState }]);
     this.#signal = signal;
     for (; !signal.aborted; this.#round += 1) await this.#runRound(signal);

@@ -31,6 +31,8 @@ export interface Cause {
   readonly addresses?: readonly string[];
   /** Of a paste: the interfaces in its evidence. */
   readonly interfaces?: readonly string[];
+  /** The cluster that the summary names. */
+  readonly cluster?: string;
   readonly sure: (typeof SURE)[number];
   readonly summary: string;
   readonly evidence: readonly Quote[];

@@ -33,6 +33,7 @@ export const eventSchema = z
       .exactOptional()
       .describe("The same from an alarm to its clear, and for both ends of a silence."),
     kind: z.enum(ALARM_KINDS).exactOptional(),
+    fleet: z.string().exactOptional().describe("Of `start`: the name of the fleet."),
     hosts: z.array(z.string()).exactOptional(),
     summary: z.string(),
     details: z.array(z.string()).exactOptional().describe("What is wrong, one line each; at most 50."),

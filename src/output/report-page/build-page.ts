@@ -11,7 +11,7 @@ import { buildStory, isOutage, type Story } from "./sections/story.js";
 import { answerQuestions } from "./sections/summary.js";
 import { buildTimeline } from "./sections/timeline.js";
 import { buildTopology } from "./sections/topology.js";
-import type { NoteHeading } from "./subjects/parse-notes.js";
+import { LESSONS, type NoteHeading } from "./subjects/parse-notes.js";
 import type { Subjects } from "./subjects/subjects.js";
 
 /** The report on its subjects. A section of which they say nothing is left out, or is a place for a person to fill. */
@@ -123,9 +123,9 @@ function blank(text: string): Block {
 
 function askLessons(story: Story): readonly Block[] {
   const questions = [
-    ["What went well", "What helped, and should stay?"],
-    ["What went wrong", "What made it worse, or slower to see?"],
-    ["Action items", "Who does what, and by when?"],
+    [LESSONS.well, "What helped, and should stay?"],
+    [LESSONS.wrong, "What made it worse, or slower to see?"],
+    [LESSONS.actions, "Who does what, and by when?"],
   ] as const;
   const asked = questions.flatMap(([heading, question]) =>
     headed(heading, written(story, heading, question)),

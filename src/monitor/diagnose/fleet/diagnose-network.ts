@@ -39,6 +39,7 @@ export function diagnoseNetwork({ network, answers, tryChange }: Findings): Diag
       title,
       checks,
       hosts: hypothesis.hosts,
+      ...(hypothesis.cluster === undefined ? {} : { cluster: hypothesis.cluster }),
       sure,
       summary: printable(hypothesis.summary),
       evidence: hypothesis.evidence.slice(0, MAX_EVIDENCE).map(quoteOf),

@@ -180,6 +180,7 @@ function findOrphans(scene: Scene): readonly Hypothesis[] {
     const hosts = servers.map(({ host }) => host);
     return {
       class: "vip-on-no-host",
+      cluster: name,
       hosts,
       standing: "oddity",
       summary: `No server of cluster \`${name}\` has its virtual address ${formatIPv4(vip)}.`,

@@ -17,6 +17,8 @@ export interface Hypothesis {
    */
   readonly standing: "fault" | "drift" | "oddity" | "guess";
   readonly summary: string;
+  /** The cluster that the summary names. */
+  readonly cluster?: string;
   readonly evidence: readonly Fact[];
   /** These replace the catalogue's, if the collected state already answers those or calls for more specific ones. */
   readonly rival?: Fault["rival"];

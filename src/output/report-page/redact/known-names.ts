@@ -9,7 +9,7 @@ const KINDS = ["host", "fleet", "cluster", "segment", "zone", "user", "domain", 
 /** What a name is the name of; its stand-in says so. */
 export type NameKind = (typeof KINDS)[number];
 
-/** Where a sentence of another verb, or a line of a log, says what a name is the name of. */
+/** Names that no field has: in lines of logs, in notes, and in the events and diagnoses of older releases. */
 const TOLD = {
   host: /(?<=^\w{3} +\d+ [\d:]{8} |^\d{4}-\d\d-\d\dT\S+ )[\w.-]+(?= \S+: )|(?<=\b(?:node|nodeName|hostname)(?:=| |": ?)\\?")[\w.-]+/gi,
   fleet: /(?<=\b(?:fleet|hosts? of) `)[^`]+/gi,
@@ -22,7 +22,7 @@ export function listNames(
   texts: readonly string[],
   more: readonly string[],
 ): readonly (readonly [NameKind, string])[] {
-  const { network, plan, run, diagnosis, sources } = subjects;
+  const { network, plan, run, diagnosis, watch, sources } = subjects;
   const [fleet, file, causes] = [network?.fleet, plan?.plan, diagnosis?.causes ?? []];
   const evidence = causes.flatMap((cause) => cause.evidence);
   const logins = [
@@ -43,9 +43,16 @@ export function listNames(
       ...told("host"),
       ...logins.map(([, , machine]) => (parseIPv4(machine ?? "") === null ? machine?.split(".")[0] : "")),
     ],
-    fleet: [fleet?.name, file?.fleet, run?.program.fleet, ...told("fleet")],
+    fleet: [
+      fleet?.name,
+      file?.fleet,
+      run?.program.fleet,
+      ...(watch ?? []).map((event) => event.fleet),
+      ...told("fleet"),
+    ],
     cluster: [
       ...[...(fleet?.clusters ?? []), ...(file?.clusters ?? [])].map(({ name }) => name),
+      ...causes.map(({ cluster }) => cluster),
       ...told("cluster"),
     ],
     name: more,

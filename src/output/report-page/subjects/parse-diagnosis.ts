@@ -8,6 +8,7 @@ const fate = z.enum(["delivered", "lost"]);
 const cause = z.object({
   class: z.string(),
   hosts: z.array(z.string()),
+  cluster: z.string().optional(),
   sure: z.enum(["certain", "likely", "possible"]),
   summary: z.string(),
   evidence: z.array(z.object({ file: z.string(), line: z.number(), host: z.string(), text: z.string() })),

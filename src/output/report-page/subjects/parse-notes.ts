@@ -2,7 +2,9 @@ import { err, type Failure, ok, type Result } from "#model/index.js";
 import { say } from "./messages.js";
 import { parseTime } from "./parse-time.js";
 
-/** People have written these in their notes. @verbatim */
+/** The headings below "Lessons", as people have written them in their notes. @verbatim */
+export const LESSONS = { well: "What went well", wrong: "What went wrong", actions: "Action items" } as const;
+
 const HEADINGS = [
   "Summary",
   "Impact",
@@ -10,9 +12,7 @@ const HEADINGS = [
   "Cause",
   "Resolution",
   "Lessons",
-  "What went well",
-  "What went wrong",
-  "Action items",
+  ...Object.values(LESSONS),
 ] as const;
 
 /** What a person can write about. */
@@ -24,9 +24,9 @@ const OTHER_NAMES: ReadonlyMap<string, NoteHeading> = new Map([
   ["root causes", "Cause"],
   ["lessons learned", "Lessons"],
   ["lessons learnt", "Lessons"],
-  ["actions", "Action items"],
-  ["follow-ups", "Action items"],
-  ["next steps", "Action items"],
+  ["actions", LESSONS.actions],
+  ["follow-ups", LESSONS.actions],
+  ["next steps", LESSONS.actions],
 ]);
 
 /** What only people know. */
