@@ -88,7 +88,7 @@ describe("a person who has only the runbook", () => {
       expect(await stateOf()).toEqual(is);
       await home.reboot(HOSTS);
       expect(await stateOf()).toEqual(is);
-      await follow(back);
+      expect(await follow(back)).not.toMatch(/FAILED|UNEXPECTED/);
       expect(await stateOf()).toEqual(OLD);
       expect(await home.filesOf()).toEqual(files);
     },

@@ -1,13 +1,6 @@
 import { hostId } from "#model/index.js";
 import { wiringPartOf } from "#plan/search/index.js";
 
-/** The host that a step moves: whose switch port it is, or the host itself; null for a cable between switches. */
-export function movedHost({ host }: { readonly host: string }): string | null {
-  const part = wiringPartOf(hostId(host));
-  if (part === null) return host;
-  return part.kind === "port" ? part.host : null;
-}
-
 /** What moves, as a person calls it: a host, the switch port of a link, or what joins two segments. */
 export function nameMover(host: string): string {
   const part = wiringPartOf(hostId(host));

@@ -26,7 +26,15 @@ export { findSnapshotName } from "./released-assumptions.js";
 export { replayPlan } from "./replay.js";
 export { type Reproof, reprovePlan } from "./reprove.js";
 export { reproveWayBack } from "./reprove-way-back.js";
-export { buildRunStep, listRunSteps, type MarkedAction, placeOf, type RunStep } from "./run-steps.js";
+export {
+  buildRunStep,
+  listRunSteps,
+  type MarkedAction,
+  orderSteps,
+  placeOf,
+  type RunStep,
+  stopsFor,
+} from "./run-steps.js";
 export {
   type Caveat,
   type ChangedFile,

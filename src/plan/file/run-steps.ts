@@ -9,7 +9,7 @@ import {
   type Operation,
 } from "#model/index.js";
 import { revertOperations } from "#plan/planner/index.js";
-import { type HostChange, isWiringHost, type Step } from "#plan/search/index.js";
+import { type HostChange, isWiringHost, type Step, type Strategy, wiringPartOf } from "#plan/search/index.js";
 import {
   type Action,
   actionsOf,
@@ -91,6 +91,30 @@ export function buildRunStep(
     hasLastRestart: fromStage < restart && restart <= toStage,
     keepsRunning: change.operations.some(isOfNode),
   };
+}
+
+/**
+ * Tells whether a cluster member is stopped while these steps are applied or rolled back. `rolling-stop` stops a member that gets commands,
+ * or whose switch port moves. `alsoChanged` names hosts that the caller changes in other ways, such as by writing files.
+ */
+export function stopsFor(
+  strategy: Strategy | null,
+  steps: readonly RunStep[],
+  alsoChanged: readonly HostId[] = [],
+): (member: HostId) => boolean {
+  if (strategy !== "rolling-stop") return () => strategy === "full-stop";
+  const stopped = new Set([...alsoChanged, ...steps.flatMap(({ host, isManual }) => (isManual ? [] : host))]);
+  for (const { host, keepsRunning } of steps) if (keepsRunning) stopped.delete(host);
+  for (const part of steps.map(({ host }) => wiringPartOf(host)))
+    if (part?.kind === "port") stopped.add(part.host);
+  return (member) => stopped.has(member);
+}
+
+/** The order of the steps of a phase. Manual steps come first, and are rolled back last and in reverse. */
+export function orderSteps(steps: readonly RunStep[], direction: "forward" | "rollback"): readonly RunStep[] {
+  const manual = steps.filter(({ isManual }) => isManual);
+  const others = steps.filter(({ isManual }) => !isManual);
+  return direction === "forward" ? [...manual, ...others] : [...others, ...manual.toReversed()];
 }
 
 /** Where the steps of a host of the model are done. */

@@ -116,10 +116,10 @@ describe("A plan that moves a switch port", () => {
     expect(runbook).toContain("- [ ] At the switch: Put the switch port of `e0` of `n1` into segment `new`.");
     expect(runbook).toContain("- [ ] At the switch: Put the switch port of `e0` of `n1` into segment `old`.");
     expect(runbook).not.toContain("port:n1");
-    const [stop, port, start] = ["systemctl stop k3s", "- [ ] At the switch", "systemctl start k3s"].map(
-      (words) => runbook.indexOf(words),
-    );
-    expect(stop).toBeLessThan(port ?? 0);
-    expect(port).toBeLessThan(start ?? 0);
+    const withoutTimers = runbook.replace(/<<'BACK'.*?^BACK/gms, "");
+    for (const half of withoutTimers.split("## Rollback procedure")) {
+      const order = half.match(/(?<=systemctl )(?:stop|start)(?= k3s)|(?<=At the )switch/g)?.join(" ");
+      expect(order).toMatch(/^(stop start )*stop switch start( stop start)*$/);
+    }
   });
 });

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
 import { hostId, ok, sha256Of, UTF_16_MARK } from "#model/index.js";
+import { renderRunbook, viewPlan } from "#output/results/index.js";
 import { loadFleet, openFolderTree } from "#workspace/index.js";
 import {
   INCIDENT,
@@ -231,6 +232,21 @@ describe("Services that stand still", () => {
       NODES.map((host) => ({ host: hostId(host), units: ["k3s.service"] })),
     );
   });
+
+  it.each(["rolling-stop", "full-stop"] as const)(
+    "are those of the runbook and its rollback under `%s`",
+    (strategy) => {
+      const fleet = loadFleet(INCIDENT_FLEET);
+      const own = { ...ready, plan: { ...ready.plan, strategy } };
+      const program = buildRunProgram(own, { ...request, fleet: fleet.ok ? fleet.value.fleet : null });
+      const hosts = new Set(program.ok ? program.value.services.map(({ host }) => host) : []);
+      expect(hosts.size).toBeGreaterThan(0);
+      for (const half of renderRunbook(viewPlan(own.plan, own)).split("## Rollback procedure")) {
+        expect(new Set(half.match(/nl-\w+-\d+(?=\S* 'systemctl stop)/g))).toEqual(hosts);
+        expect(new Set(half.match(/nl-\w+-\d+(?=\S* 'systemctl start)/g))).toEqual(hosts);
+      }
+    },
+  );
 
   it("are not known without the fleet file, nor of another distribution", () => {
     const fleet = loadFleet(INCIDENT_FLEET);

@@ -1,7 +1,7 @@
 import type { HostStep, RunPhase, RunPolicy, RunProgram } from "#apply/engine/index.js";
 import { err, type Failure, type Fleet, type HostId, hostId, ok, type Result } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
-import { clustersOf } from "#plan/file/index.js";
+import { clustersOf, stopsFor } from "#plan/file/index.js";
 import { findTightClusters } from "#plan/search/index.js";
 import { findTurns, touchesNodes } from "./cluster-turns.js";
 import { deadlineBudget } from "./deadline.js";
@@ -31,15 +31,15 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   if (!phases.ok) return phases;
   const policy = settlePolicy(phases.value, request.policy);
   if (!policy.ok) return policy;
-  const changed = new Set(phases.value.flatMap(({ steps }) => steps.map(({ host }) => host)));
-  for (const { host, keepsRunning } of ready.steps.flat()) if (keepsRunning) changed.delete(host);
-  const services = servicesToStop(plan.strategy ?? "live", request.fleet, changed);
+  const strategy = plan.strategy ?? "live";
+  const changed = phases.value.flatMap(({ steps }) => steps.map(({ host }) => host));
+  const services = servicesToStop(strategy, request.fleet, stopsFor(strategy, ready.steps.flat(), changed));
   if (!services.ok) return services;
   const program = {
     runId: request.runId,
     fleet: plan.fleet,
     planDigest: plan.digest,
-    strategy: plan.strategy ?? "live",
+    strategy,
     hosts: fleetHosts(ready),
     baseline: expectCells(states[0], choosePairs(plan, states)),
     phases: phases.value,

@@ -1,8 +1,7 @@
 import type { Handwork } from "#apply/engine/index.js";
 import type { HostId, Snapshot } from "#model/index.js";
 import { capitalize } from "#model/text/index.js";
-import type { RunStep } from "#plan/file/index.js";
-import { placeOf } from "#plan/file/index.js";
+import { orderSteps, placeOf, type RunStep } from "#plan/file/index.js";
 import { type Action, instructionOf } from "#plan/steps/index.js";
 import { expectCells, type MeasuredPair } from "./expected-cells.js";
 import type { ReadyPlan } from "./ready-plan.js";
@@ -22,8 +21,8 @@ export function findHandwork(
   if (steps.length === 0) return null;
   return {
     hosts: steps.map(({ host }) => host),
-    steps: steps.flatMap((step) => instruct(step, step.forward)),
-    undo: steps.toReversed().flatMap((step) => instruct(step, step.rollback)),
+    steps: orderSteps(steps, "forward").flatMap((step) => instruct(step, step.forward)),
+    undo: orderSteps(steps, "rollback").flatMap((step) => instruct(step, step.rollback)),
     expected: expectCells(afterHandwork(ready, index), pairs),
   };
 }

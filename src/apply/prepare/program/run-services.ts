@@ -4,13 +4,13 @@ import type { Strategy } from "#plan/search/index.js";
 import { say } from "./messages.js";
 
 /**
- * The units that a strategy stops, by host: those of k3s on all its members for `full-stop`, on the members among `changed` for `rolling-stop`,
- * none for `live`. There is no such run for other distributions: the control plane of RKE2 and kubeadm outlives their units.
+ * The k3s units of the members that a run stops, by host.
+ * There is no such run for other distributions: the control plane of RKE2 and kubeadm outlives their units.
  */
 export function servicesToStop(
   strategy: Strategy,
   fleet: Fleet | null,
-  changed: ReadonlySet<HostId>,
+  isStopped: (member: HostId) => boolean,
 ): Result<readonly HostServices[], Failure> {
   if (strategy === "live") return ok([]);
   if (fleet === null) return err(say.servicesUnknown(strategy));
@@ -24,7 +24,7 @@ export function servicesToStop(
   ]);
   return ok(
     members
-      .filter(({ host }) => strategy === "full-stop" || changed.has(host))
+      .filter(({ host }) => isStopped(host))
       .map(({ host, role }) => ({ host, units: [`${k3sUnitOf(role, systems.get(host))}.service`] })),
   );
 }

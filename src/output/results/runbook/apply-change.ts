@@ -5,10 +5,11 @@ import type { PhaseView, PlanView } from "../plan-view.js";
 import { expectations } from "../render-plan-text.js";
 import { writeFiles } from "./files.js";
 import type { Page } from "./logins.js";
-import { measureMatrix } from "./matrix.js";
+import { flushCaches, measureMatrix } from "./matrix.js";
 import { hostOf, restarted } from "./members.js";
 import { DISARM, isGuarded, isOfSettings, MINUTES_A_PHASE, renderSteps } from "./phase.js";
 import { checkConnections, introduceRenumbering, renumberedServers } from "./renumbering.js";
+import { renderStart, renderStop } from "./services.js";
 import { block } from "./words.js";
 
 /** Step 4 of the runbook: the phases, each with its gate. */
@@ -58,15 +59,22 @@ function renderPhase(page: Page, index: number, isRenumbering: boolean): string 
   const { plan } = page;
   const phase = plan.phases[index];
   if (phase === undefined) return "";
+  // Step 2 has stopped the services of `full-stop`, and Step 7 starts those of the last phase.
+  const isRolling = plan.strategy === "rolling-stop";
+  const stop = isRolling ? renderStop(page, phase) : [];
+  const flush = plan.strategy === "full-stop" && index > 0 ? [flushCaches(page)] : [];
   const files = restarted({ phases: [phase] }).flatMap((name) => writeFiles(page, hostOf(plan, name)));
-  const steps = renderSteps(page, index);
+  const steps = renderSteps(page, phase, index);
   const isLast = index === plan.phases.length - 1;
+  const gate = `${expectations(phase, plan)}, ${phase.gate.consecutive} times in a row`;
   const end = isLast
-    ? [`Go on when the matrix of Step 6 shows ${expectations(phase, plan)}.`]
-    : [`Go on when this shows ${expectations(phase, plan)}:`, "", measureMatrix(page, phase)];
+    ? [`Go on when the matrix of Step 6 shows ${gate}.`]
+    : [`Go on when this shows ${gate}:`, "", measureMatrix(page, phase)];
   const kept = isRenumbering && !isLast ? keepSteps(page, phase) : [];
   const head = [`### Phase ${index + 1} of ${plan.phases.length}`, "", ...checkConnections(plan, phase)];
-  return [...head, [...files, steps].join("\n\n"), "", ...end, ...kept].join("\n");
+  const start = isRolling && !isLast ? renderStart(page, phase) : [];
+  const work = [...stop, ...flush, ...files, ...steps].join("\n\n");
+  return [[...head, work, "", ...end, ...kept].join("\n"), ...start].join("\n\n");
 }
 
 function keepSteps({ plan, logins }: Page, { steps }: PhaseView): readonly string[] {

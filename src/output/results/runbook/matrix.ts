@@ -40,6 +40,12 @@ export function measureMatrix({ plan, facts, logins }: Page, { expected }: Phase
   return block(lines);
 }
 
+/** The block that clears the neighbour cache of every host with a login. */
+export function flushCaches({ plan, logins }: Page): string {
+  const reachable = plan.hosts.filter(({ device }) => device !== true);
+  return block(reachable.map((host) => logins.runAsRoot(host, "ip neigh flush all")));
+}
+
 function isDelivered({ after }: PhaseView["expected"][number]): boolean {
   return String(after) === "delivered";
 }

@@ -1,37 +1,29 @@
 import type { CommandWords } from "#model/index.js";
-import type { RunStep } from "#plan/file/index.js";
+import { orderSteps, type RunStep } from "#plan/file/index.js";
 import { type Action, inRunOrder, renderAction, shellAction } from "#plan/steps/index.js";
 import { commentHelper } from "../helper-stage-text.js";
 import { placedInstruction } from "../person-steps.js";
 import type { HostView, PhaseView, PlanView } from "../plan-view.js";
-import { movedHost } from "../wiring-text.js";
 import type { LoginPart, Page } from "./logins.js";
-import { hostOf, membersOf, unitOf } from "./members.js";
+import { hostOf, unitOf } from "./members.js";
 import { renumberedServers } from "./renumbering.js";
+import { stoppedIn } from "./services.js";
 import { block, hereDocument } from "./words.js";
 
 /** How long a host waits for the next phase before it takes all of the change back. */
 export const MINUTES_A_PHASE = 15;
 
 /** The steps of a phase: the scripts of its hosts, each with its way back laid beforehand, and what a person does, as lines to tick off. */
-export function renderSteps(telling: Page, index: number): string {
-  const { plan, logins } = telling;
-  const phase = plan.phases[index];
-  if (phase === undefined) return "";
-  const byHand = phase.steps.filter(({ place }) => place !== "host");
-  const isRolling = plan.strategy === "rolling-stop" && byHand.length > 0;
-  const still = isRolling
-    ? membersOf(plan).filter(({ name }) => phase.steps.some((step) => movedHost(step) === name))
-    : [];
-  const services = (verb: string): readonly string[] =>
-    still.length === 0
-      ? []
-      : [block(still.map((host) => logins.runAsRoot(host, `systemctl ${verb} ${unitOf(plan, host)}`)))];
-  const own = phase.steps
-    .filter(({ place }) => place === "host")
-    .map((step) => renderStep(telling, { step, phase, index, isStopped: isRolling }));
-  const manual = byHand.flatMap((step) => step.forward.map((action) => toTick(step, action))).join("\n");
-  return [...services("stop"), ...own, ...(manual === "" ? [] : [manual]), ...services("start")].join("\n\n");
+export function renderSteps(page: Page, phase: PhaseView, index: number): readonly string[] {
+  const steps = orderSteps(phase.steps, "forward");
+  const stopped = new Set(stoppedIn(page.plan, phase).map(({ name }) => name));
+  // A change at the switch may cut off the logins that the other steps need.
+  const atSwitch = ({ place }: RunStep): boolean => place === "switch";
+  return [...steps.filter((step) => !atSwitch(step)), ...steps.filter(atSwitch)].map((step) =>
+    step.place === "host"
+      ? renderStep(page, { step, phase, index, isStopped: stopped.has(step.host) })
+      : step.forward.map((action) => toTick(step, action)).join("\n"),
+  );
 }
 
 function toTick(step: RunStep, action: Action): string {
@@ -56,18 +48,17 @@ interface Placed {
   readonly step: RunStep;
   readonly phase: PhaseView;
   readonly index: number;
-  /** The services of the phase stand still already. */
+  /** The services of the host are stopped for this phase. */
   readonly isStopped: boolean;
 }
 
 function renderStep({ plan, logins }: Page, { step, phase, index, isStopped }: Placed): string {
   const host = hostOf(plan, step.host);
-  const isMember = membersOf(plan).some(({ name }) => name === step.host);
-  const isRolling = plan.strategy === "rolling-stop" && isMember && !isStopped && !step.keepsRunning;
+  const isRolling = plan.strategy === "rolling-stop" && isStopped;
   const service = (verb: string): Action => shellAction(["systemctl", verb, unitOf(plan, host)]);
   const around = (actions: readonly Action[]): readonly Action[] =>
     isRolling ? [service("stop"), ...actions, service("start")] : actions;
-  const parts = logins.carryOut(host, around(inRunOrder(step.forward, plan.strategy)), phase);
+  const parts = logins.carryOut(host, inRunOrder(step.forward, plan.strategy), phase);
   const timer = (actions: readonly Action[], phases: number): readonly string[] => {
     const lines = around(actions).map((action) => renderOn(host, action));
     return layWayBack(lines, index + 1, phases * MINUTES_A_PHASE * 60);

@@ -44,7 +44,7 @@ const PLAN: PlanView = {
 describe("renderRunbook", () => {
   const book = renderRunbook(PLAN);
 
-  it("stops and starts a member around its own commands under `rolling-stop`, with the way back laid before", () => {
+  it("sets a rollback timer that stops and starts a member under `rolling-stop`", () => {
     expect(book).toContain(`ssh root@n1.lan sh -e <<'EOF'
 rm -f /var/run/way-back-*
 cat > /var/run/way-back-1 <<'BACK'
@@ -53,11 +53,38 @@ ip route del 10.9.0.0/16
 systemctl start k3s
 BACK
 (trap '' HUP; sleep 900; [ ! -e /var/run/way-back-1 ] || sh /var/run/way-back-1) </dev/null >/dev/null 2>&1 &
-systemctl stop k3s
 ip route add 10.9.0.0/16 via 10.0.0.2 dev e0
-systemctl start k3s
 EOF`);
     expect(book).toContain("cat > /var/run/way-back-1 <<'BACK'\nreboot\nBACK");
+  });
+
+  it.each([
+    ["live", "flush add ping add ping", "del flush ping del flush"],
+    [
+      "rolling-stop",
+      "flush stop add ping start stop add ping start",
+      "stop del flush start ping stop del flush start",
+    ],
+    ["full-stop", "stop flush add ping flush add ping start", "stop del flush ping stop del flush start"],
+  ] as const)("stops, changes, checks and starts in order under `%s`", (strategy, forward, rollback) => {
+    const halves = renderRunbook({ ...PLAN, strategy, phases: [...PLAN.phases, ...PLAN.phases] })
+      .replace(/<<'BACK'.*?^BACK/gms, "")
+      .split("## Rollback procedure");
+    const onN1 =
+      /(?<=n1.lan '(?:systemctl|ip neigh) )(?:stop|start|flush)|(?<=^ip route )\w+|(?<=0.2; do )ping/gm;
+    expect(halves.map((half) => half.match(onN1)?.join(" "))).toEqual([forward, rollback]);
+  });
+
+  it("changes devices before hosts, and rolls them back last and in reverse", () => {
+    const up = (link: string): Operation[] => [{ kind: "link-up", link: linkName(link) }];
+    const devices = ["d1", "d2"].map((name) => ({
+      ...stepOf(name, up(name), up(name)),
+      place: "device" as const,
+      isManual: true,
+    }));
+    const phases = PLAN.phases.map((phase) => ({ ...phase, steps: [...phase.steps, ...devices] }));
+    const found = renderRunbook({ ...PLAN, phases }).match(/\bd[12]\b|n1(?=.lan sh)/g);
+    expect(found).toEqual(["d1", "d2", "n1", "n1", "d2", "d1"]);
   });
 
   it("has a line to tick off for what a person does for a host, between the scripts of its other commands", () => {

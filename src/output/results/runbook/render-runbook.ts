@@ -1,4 +1,5 @@
 import { plural, quoted } from "#model/text/index.js";
+import { orderSteps } from "#plan/file/index.js";
 import { gapLines } from "../gap-text.js";
 import {
   CAVEATS_ARE,
@@ -10,12 +11,12 @@ import {
   isClusterJudged,
   ONLY_OTHER_HOSTS,
 } from "../plan-headline.js";
-import type { PlanView } from "../plan-view.js";
+import type { PhaseView, PlanView } from "../plan-view.js";
 import { applyChange } from "./apply-change.js";
 import { NO_FACTS, type RunbookFacts } from "./facts.js";
 import { restoreFiles, takeFilesOver, writeFiles } from "./files.js";
 import { isRoot, Logins, type Page } from "./logins.js";
-import { measureMatrix } from "./matrix.js";
+import { flushCaches, measureMatrix } from "./matrix.js";
 import {
   changedHosts,
   distributionOf,
@@ -28,6 +29,7 @@ import {
 import { DISARM, renderWayBack } from "./phase.js";
 import { listPins } from "./pins.js";
 import { concludeRenumbering } from "./renumbering.js";
+import { clusterHealth, renderStart, renderStop } from "./services.js";
 import { block } from "./words.js";
 
 /** The plan as Markdown that a person can follow by hand, in eight steps and a way back. */
@@ -115,7 +117,8 @@ function preflight({ plan, logins }: Page): string {
   ].join("\n");
 }
 
-function stopServices({ plan, logins }: Page): string {
+function stopServices(page: Page): string {
+  const { plan } = page;
   const head = "## Step 2: Stop cluster services";
   if (plan.strategy === "live" && !isClusterJudged(plan))
     return `${head}\n\nThe proved flows do not need a stop. What becomes of the cluster is unknown: look at the points under the strategy first.`;
@@ -128,25 +131,19 @@ function stopServices({ plan, logins }: Page): string {
   if (plan.strategy === "rolling-stop") {
     return `${head}\n\nEach member inside its own phase of Step 4.${pods}`;
   }
-  const stop = all.map((host) => `${logins.runAsRoot(host, `systemctl stop ${unitOf(plan, host)}`)} &`);
-  const verify = all.map((host) =>
-    logins.run(host, `systemctl is-active ${unitOf(plan, host)} || echo stopped`),
-  );
-  return `${head}\n\n${block([...stop, "wait", "", "# Each must say stopped", ...verify])}${pods}`;
+  return `${[head, ...renderStop(page, plan.phases[0])].join("\n\n")}${pods}`;
 }
 
 const STATIC_PODS =
   "With RKE2 and kubeadm, etcd and the API server are static pods. They go on when the unit stops, and feel the change of the network.";
 
-function clearCaches({ plan, logins }: Page): string {
-  const reachable = plan.hosts.filter(({ device }) => device !== true);
-  const all = reachable.map((host) => logins.runAsRoot(host, "ip neigh flush all"));
+function clearCaches(page: Page): string {
   return [
     "## Step 3: Clear neighbour caches",
     "",
     "Entries learnt under the old addresses go; permanent entries, such as flannel's, stay (`flush all` leaves them).",
     "",
-    block(all),
+    flushCaches(page),
   ].join("\n");
 }
 
@@ -176,13 +173,10 @@ function verifyMatrix(page: Page): string {
   return `${head}\n\n${note} Nothing may say FAILED or UNEXPECTED.\n\n${measureMatrix(page, last)}`;
 }
 
-function startServices({ plan, logins }: Page): string {
-  const head = "## Step 7: Start cluster services";
-  if (plan.strategy !== "full-stop") return `${head}\n\n${describeStarted(restarted(plan))}`;
-  const start = membersOf(plan).map(
-    (host) => `${logins.runAsRoot(host, `systemctl start ${unitOf(plan, host)}`)} &`,
-  );
-  return `${head}\n\n${block([...start, "wait", "sleep 30", ...clusterHealth({ plan, logins })])}`;
+function startServices(page: Page): string {
+  const start = renderStart(page, page.plan.phases.at(-1));
+  const text = start.length === 0 ? describeStarted(restarted(page.plan)) : start.join("\n\n");
+  return `## Step 7: Start cluster services\n\n${text}`;
 }
 
 function persistAndWatch(page: Page): string {
@@ -227,10 +221,10 @@ function watch({ plan, logins }: Page): readonly string[] {
 
 function rollback(page: Page): string {
   const { plan } = page;
-  const phases = [...plan.phases].reverse().map((phase, index) => {
-    const steps = phase.steps.map((step) => renderWayBack(page, step));
-    return [`### Take back phase ${plan.phases.length - index}`, "", steps.join("\n\n")].join("\n");
-  });
+  const phases = [...plan.phases.entries()]
+    .reverse()
+    .map(([index, phase]) => rollBackPhase(page, phase, index));
+  const start = plan.strategy === "full-stop" ? renderStart(page, plan.phases[0]) : [];
   const files = changedHosts(plan).flatMap((host) => [
     ...restoreFiles(page, host),
     ...takeFilesOver(page, host),
@@ -244,14 +238,26 @@ function rollback(page: Page): string {
     phases.join("\n\n"),
     ...(files.length === 0 ? [] : ["", "After Step 8, also restore the files:", "", files.join("\n\n")]),
     "",
-    "Then clear the neighbour caches (Step 3) and look at the matrix again.",
+    "Then look at the matrix again.",
+    ...(start.length === 0 ? [] : ["", "### Start cluster services again", "", start.join("\n\n")]),
   ].join("\n");
 }
 
-function clusterHealth({ plan, logins }: Pick<Page, "plan" | "logins">): readonly string[] {
-  const first = firstServerOf(plan);
-  return first === undefined ? [] : [logins.runAsRoot(first, `${kubectlOf(first)} get nodes`)];
+/** Each phase stops its services itself, because a rollback can begin at any of them. */
+function rollBackPhase(page: Page, phase: PhaseView, index: number): string {
+  const earlier = page.plan.phases[index - 1];
+  return [
+    `### Take back phase ${index + 1}`,
+    ...renderStop(page, phase),
+    ...orderSteps(phase.steps, "rollback").map((step) => renderWayBack(page, step)),
+    flushCaches(page),
+    ...(page.plan.strategy === "rolling-stop" ? renderStart(page, phase) : []),
+    ...(earlier === undefined ? [] : [ROLLBACK_GATE, measureMatrix(page, earlier)]),
+  ].join("\n\n");
 }
+
+const ROLLBACK_GATE =
+  "Check the network. If a line says FAILED or UNEXPECTED, try once more, then continue the rollback either way:";
 
 /** What a reboot does while the change can still be taken back. */
 function describeReboot(hosts: readonly string[]): string {
