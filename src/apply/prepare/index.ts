@@ -21,6 +21,7 @@ export { fitFiles } from "./fit-files.js";
 export type { HealthBaseline } from "./health/baseline.js";
 export { type ClusterHealth, type HealthRequest, watchHealth } from "./health/cluster-health.js";
 export { askMember } from "./health/member.js";
+export type { HookWords } from "./hooks/command-hooks.js";
 export { type HookCommand, parseCommandWords } from "./hooks/command-words.js";
 export { type FailedPost, postJson } from "./hooks/webhook.js";
 export { readHostProgram } from "./host-program.js";
@@ -47,7 +48,6 @@ export { findRunbookOnly } from "./program/runbook-only.js";
 export type {
   ApplyRequest,
   ContinueRequest,
-  HookWords,
   LeftWish,
   NamedReach,
   OpenJournal,

@@ -22,7 +22,7 @@ import { readHostProgram } from "./host-program.js";
 import { comesAndGoes } from "./live-fit.js";
 import { maskAnswers } from "./mask-answers.js";
 import type { OpenedHosts } from "./opened-hosts.js";
-import type { NamedReach, RunReach } from "./request.js";
+import type { RunReach } from "./request.js";
 import type { PipeTo } from "./systems/copy-system.js";
 
 /** Where the hosts are. */
@@ -42,7 +42,10 @@ export interface HostsRequest {
 /** Opens the ways to the hosts of a run; no host is asked yet. */
 export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
   if (request.reach.kind === "open") return ok({ ...request.reach.hosts, close: async () => undefined });
-  const opened = openReach(request, request.reach);
+  const opened =
+    request.reach.kind === "ssh"
+      ? ok(reachBySsh(request, request.reach.configFile))
+      : reachLab(request.reach.name);
   if (!opened.ok) return opened;
   const masked = maskAnswers(opened.value.reach);
   const failed = new Map<string, NoSession>();
@@ -95,15 +98,6 @@ interface OpenedReach {
   /** Where the host program of a host lies, by the way to it alone. */
   readonly folderOf: (host: HostId) => string;
   readonly pipeTo: PipeTo;
-}
-
-function openReach(request: HostsRequest, reach: NamedReach): Result<OpenedReach, Failure> {
-  switch (reach.kind) {
-    case "ssh":
-      return ok(reachBySsh(request, reach.configFile));
-    case "lab":
-      return reachLab(reach.name);
-  }
 }
 
 function reachBySsh(request: HostsRequest, configFile: string | null): OpenedReach {

@@ -7,6 +7,7 @@ import type {
   RunPolicy,
   RunProgram,
 } from "#apply/engine/index.js";
+import type { HookWords } from "./hooks/command-hooks.js";
 import type { OpenedHosts } from "./opened-hosts.js";
 
 /** How the hosts are reached, in words that can be noted. */
@@ -18,12 +19,6 @@ export type NamedReach =
 
 /** How the hosts are reached: in one of the ways that Pointsman opens, or in the caller's own. Those stay open; the caller closes them. */
 export type RunReach = NamedReach | { readonly kind: "open"; readonly hosts: OpenedHosts };
-
-/** Programs of the operator around each phase, by words; null: none. */
-export interface HookWords {
-  readonly before: readonly [string, ...string[]] | null;
-  readonly after: readonly [string, ...string[]] | null;
-}
 
 /** What every verb that moves a run needs of its surroundings. */
 export interface RunSurroundings {

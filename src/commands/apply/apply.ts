@@ -128,13 +128,7 @@ async function look(
 ): Promise<Result<Looked, Failure>> {
   const { program, ready } = given;
   request.tell?.(say.looksAtHosts(program.hosts.length));
-  const states = {
-    planned: ready.states[0],
-    way: ready.states,
-    ipv6: ready.plan.ipv6 ?? [],
-    changes: [...ready.changes.values()],
-  };
-  const fits = await checkLiveState(program, states, hosts);
+  const fits = await checkLiveState(program, ready, hosts);
   if (!fits.ok) return fits;
   const judged = judgeLiveFilters(given, fits.value);
   if (!judged.ok) return judged;

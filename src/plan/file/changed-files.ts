@@ -61,7 +61,7 @@ function findInputsOfNix(
     ? trees.flatMap((tree) => tree.list(".")).filter((path) => OF_NIX.test(path))
     : entries.map(({ path }) => lockBeside(path));
   return [...new Set(paths)].sort().flatMap((path) => {
-    const [before, after] = [digestOf(trees[0], path), digestOf(trees[1], path)];
+    const [before, after] = [fileDigest(trees[0], path), fileDigest(trees[1], path)];
     if (before === after || own.some((file) => file.path === path)) return [];
     return [{ host: host.id, dialect: "nixos", path, at: null, before, after }];
   });
@@ -74,7 +74,8 @@ function lockBeside(entry: string): string {
   return [...folder, "flake.lock"].join("/");
 }
 
-function digestOf(tree: ConfigurationTree, path: string): string | null {
+/** The digest of a file as a plan stores it; null if the file is missing. */
+export function fileDigest(tree: ConfigurationTree, path: string): string | null {
   const text = tree.read(path);
   return text === null ? null : sha256Of(text);
 }

@@ -32,18 +32,11 @@ export function comparePlanParts(
 
 /** Older plans have neither the Service network nor the MTU of pods. */
 function withoutNewFacts(plan: PlanFile): PlanFile {
-  const bare = (files: PlanFile["network"]["before"]): typeof files =>
-    Object.fromEntries(
-      Object.entries(files).map(([path, content]) => {
-        if (!path.endsWith("/owners.json") || typeof content !== "object") return [path, content];
-        return [path, Object.fromEntries(Object.entries(content ?? {}).filter(([key]) => key !== "podMtu"))];
-      }),
-    );
-  return {
-    ...plan,
-    clusters: plan.clusters.map(({ serviceCidr: _, ...rest }) => rest),
-    network: { before: bare(plan.network.before), after: bare(plan.network.after) },
-  };
+  const clusters = plan.clusters.map(({ serviceCidr: _, ...rest }) => rest);
+  return mapNetworkFiles({ ...plan, clusters }, (path, content) => {
+    if (!path.endsWith("/owners.json") || typeof content !== "object") return content;
+    return Object.fromEntries(Object.entries(content ?? {}).filter(([key]) => key !== "podMtu"));
+  });
 }
 
 /** Whether a plan is of a version that kept no attributes of interfaces. */
@@ -54,14 +47,13 @@ function lacksAttributes({ network }: PlanFile): boolean {
 }
 
 function withoutAttributes(plan: PlanFile): PlanFile {
-  const strip = (files: PlanFile["network"]["before"]): typeof files =>
-    Object.fromEntries(
-      Object.entries(files).map(([path, links]) => [
-        path,
-        isOfLinks(path, links) ? links.map(withoutOptions) : links,
-      ]),
-    );
-  return { ...plan, network: { before: strip(plan.network.before), after: strip(plan.network.after) } };
+  return mapNetworkFiles(plan, (path, links) => (isOfLinks(path, links) ? links.map(withoutOptions) : links));
+}
+
+function mapNetworkFiles(plan: PlanFile, edit: (path: string, content: unknown) => unknown): PlanFile {
+  const map = (files: PlanFile["network"]["before"]): typeof files =>
+    Object.fromEntries(Object.entries(files).map(([path, content]) => [path, edit(path, content)]));
+  return { ...plan, network: { before: map(plan.network.before), after: map(plan.network.after) } };
 }
 
 function isOfLinks(path: string, content: unknown): content is readonly unknown[] {

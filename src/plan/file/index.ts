@@ -6,7 +6,7 @@
  * Law: a plan file stands alone, and nothing that it claims is trusted.
  */
 
-export { findChangedFiles, type PlannedText } from "./changed-files.js";
+export { fileDigest, findChangedFiles, type PlannedText } from "./changed-files.js";
 export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-ends.js";
 export type { Gap } from "./gaps.js";
 export type { Ways } from "./host-ipv6.js";

@@ -84,7 +84,7 @@ export function buildPlanFile(
     assumptions: context.assumptions,
     ...encodeRemarks(context),
     operator: context.fleet?.operator ?? null,
-    clusters: (context.fleet?.clusters ?? []).map(({ name, servers, agents, serviceCidr, etcd }) => ({
+    clusters: clusters.map(({ name, servers, agents, serviceCidr, etcd }) => ({
       name,
       servers: servers.map((member) => member.host),
       agents: agents.map((member) => member.host),

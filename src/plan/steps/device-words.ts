@@ -1,7 +1,7 @@
 import { renderOperation } from "#formats/iproute2/index.js";
 import { describeRouterosStep } from "#formats/routeros/index.js";
-import type { Host, LinkName, Operation } from "#model/index.js";
-import { type Cidr, formatIPv4, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import type { Address, Host, Operation, Route } from "#model/index.js";
+import { formatIPv4, formatPrefix, type Prefix } from "#model/ip/index.js";
 import { stateAfter } from "./action.js";
 
 /**
@@ -49,22 +49,18 @@ function wordsOf(state: Host, operation: Operation): string | null {
   }
 }
 
-interface LinkAddress {
-  readonly link: LinkName;
-  readonly ip: IPv4;
-  readonly length: number;
-}
+type LinkAddress = Pick<Address, "link" | "ip" | "length">;
 
 /** Few devices have one address twice: what is another prefix length to a person is another address to the kernel. */
 function addAddress(state: Host, { link, ip, length }: LinkAddress): string {
   const old = twinOf(state, { link, ip, length });
-  if (old === null) return `give \`${link}\` the address \`${text({ address: ip, length })}\``;
+  if (old === null) return `give \`${link}\` the address \`${formatPrefix({ address: ip, length })}\``;
   return `change the prefix length of \`${formatIPv4(ip)}\` on \`${link}\` from /${old} to /${length}`;
 }
 
 function deleteAddress(state: Host, { link, ip, length }: LinkAddress): string {
   const left = twinOf(state, { link, ip, length });
-  if (left === null) return `take the address \`${text({ address: ip, length })}\` off \`${link}\``;
+  if (left === null) return `take the address \`${formatPrefix({ address: ip, length })}\` off \`${link}\``;
   return `see that \`${formatIPv4(ip)}\` on \`${link}\` has the prefix length /${left} alone, and not /${length} any more`;
 }
 
@@ -73,26 +69,18 @@ function twinOf({ addresses }: Host, { link, ip, length }: LinkAddress): number 
   return twin?.length ?? null;
 }
 
-interface Way {
-  readonly destination: Prefix;
-  readonly gateway: IPv4 | null;
-  readonly link: LinkName | null;
-}
+type Way = Pick<Route, "destination" | "gateway" | "link">;
 
 function routeText(route: Way): string {
   return `${destinationText(route.destination)} ${byText(route)}`;
 }
 
 function destinationText(destination: Prefix): string {
-  return destination.length === 0 ? "default route" : `route to \`${text(destination)}\``;
+  return destination.length === 0 ? "default route" : `route to \`${formatPrefix(destination)}\``;
 }
 
 function byText({ gateway, link }: Way): string {
   return gateway === null ? `out of \`${link ?? ""}\`` : `by \`${formatIPv4(gateway)}\``;
-}
-
-function text(network: Prefix | Cidr): string {
-  return formatPrefix(network);
 }
 
 /** Settings by the names that pages of routers have for them. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { RunHooks, RunPhase } from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
-import { commandHooks, type HookCommands } from "./command-hooks.js";
+import { commandHooks, type HookWords } from "./command-hooks.js";
 
 const PHASE: RunPhase = {
   number: 2,
@@ -25,7 +25,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-function hooks(commands: Partial<HookCommands>, timeoutMs = 10_000): RunHooks {
+function hooks(commands: Partial<HookWords>, timeoutMs = 10_000): RunHooks {
   return commandHooks({
     commands: { before: null, after: null, ...commands },
     runId: "R1",

@@ -1,17 +1,17 @@
 import type { RunHooks, RunPhase } from "#apply/engine/index.js";
 import type { HookCommand } from "./command-words.js";
 import { say } from "./messages.js";
-import { type ProgramEnd, runProgramOfOperator } from "./run-program-of-operator.js";
+import { runProgramOfOperator } from "./run-program-of-operator.js";
 
 /** The operator's programs around each phase; null where there is none. */
-export interface HookCommands {
+export interface HookWords {
   readonly before: HookCommand | null;
   readonly after: HookCommand | null;
 }
 
 /** What the hooks of one run need. */
 export interface HookOptions {
-  readonly commands: HookCommands;
+  readonly commands: HookWords;
   readonly runId: string;
   readonly timeoutMs: number;
   /** Where what became of a program is noted; awaited, so that it stands in the journal before the run goes on. */
@@ -26,11 +26,16 @@ export const HOOK_TIMEOUT_MS = 60_000;
  * in their environment. Only one that ends with 0 before a phase lets it begin; what one behind a phase ends with is noted and stops nothing.
  */
 export function commandHooks(options: HookOptions): RunHooks {
+  const { runId, timeoutMs } = options;
   return {
     before: async (phase) => {
       const command = options.commands.before;
       if (command === null) return { ok: true, why: "" };
-      const end = await runHook(options, command, environmentOf(options.runId, phase));
+      const end = await runProgramOfOperator({
+        command,
+        environment: environmentOf(runId, phase),
+        timeoutMs,
+      });
       await options.note("hook-before", say.hookEnded(command, phase.number, end));
       return end.kind === "ended" && end.code === 0
         ? { ok: true, why: "" }
@@ -39,19 +44,11 @@ export function commandHooks(options: HookOptions): RunHooks {
     after: async (phase, outcome) => {
       const command = options.commands.after;
       if (command === null) return;
-      const environment = { ...environmentOf(options.runId, phase), POINTSMAN_OUTCOME: outcome };
-      const end = await runHook(options, command, environment);
+      const environment = { ...environmentOf(runId, phase), POINTSMAN_OUTCOME: outcome };
+      const end = await runProgramOfOperator({ command, environment, timeoutMs });
       await options.note("hook-after", say.hookEnded(command, phase.number, end));
     },
   };
-}
-
-function runHook(
-  { timeoutMs }: HookOptions,
-  command: HookCommand,
-  environment: Readonly<Record<string, string>>,
-): Promise<ProgramEnd> {
-  return runProgramOfOperator({ command, environment, timeoutMs });
 }
 
 function environmentOf(runId: string, phase: RunPhase): Readonly<Record<string, string>> {

@@ -1,6 +1,7 @@
 import type { PreflightCheck } from "#apply/engine/index.js";
 import { cached, errorMessage, type HostId } from "#model/index.js";
 import type { Check, CheckContext, Finding, PreflightContext } from "./checks/check.js";
+import { failed } from "./checks/finding.js";
 import { CHECKS } from "./checks.js";
 
 /** Names of all checks, in the order in which they are made. */
@@ -21,9 +22,7 @@ export async function preflight(context: PreflightContext): Promise<readonly Pre
 
 function askedOnce(statusOf: PreflightContext["statusOf"]): PreflightContext["statusOf"] {
   const asked = new Map<HostId, ReturnType<typeof statusOf>>();
-  return (host) => {
-    return cached(asked, host, () => statusOf(host));
-  };
+  return (host) => cached(asked, host, () => statusOf(host));
 }
 
 async function lookAt(check: Check, context: CheckContext): Promise<readonly PreflightCheck[]> {
@@ -38,10 +37,7 @@ async function lookSafely(check: Check, context: CheckContext): Promise<readonly
   try {
     return await check.look(context);
   } catch (error) {
-    const words = errorMessage(error);
-    return [
-      { outcome: "failed", detail: `The check itself broke: ${words}.`, hint: "Report this as a bug." },
-    ];
+    return [failed(`The check itself broke: ${errorMessage(error)}.`, "Report this as a bug.")];
   }
 }
 

@@ -7,6 +7,7 @@ import {
   type RunStep,
   replayPlan,
   reprovePlan,
+  type Ways,
 } from "#plan/file/index.js";
 import type { HostChange, Phase } from "#plan/search/index.js";
 import { MAX_SNAPSHOT_BYTES, readNamedFile } from "#workspace/index.js";
@@ -15,14 +16,10 @@ import { findMixedHandwork } from "./mixed-handwork.js";
 import { findOwnedCommands } from "./owned-commands.js";
 
 /** A plan whose proof was made again here, with its way carried out on the model of the kernel. */
-export interface ReadyPlan {
+export interface ReadyPlan extends Ways {
   /** As it was read, byte for byte. */
   readonly text: string;
   readonly plan: PlanFile;
-  /** The two networks of the plan as it was read. */
-  readonly ends: { readonly before: Snapshot; readonly after: Snapshot };
-  readonly changes: ReadonlyMap<HostId, HostChange>;
-  readonly phases: readonly Phase[];
   /** What is done in each phase. */
   readonly steps: readonly (readonly RunStep[])[];
   /** The network before the first phase, and after each. */

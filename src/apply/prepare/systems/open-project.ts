@@ -10,9 +10,8 @@ import {
   InputError,
   ok,
   type Result,
-  sha256Of,
 } from "#model/index.js";
-import type { ChangedFile } from "#plan/file/index.js";
+import { type ChangedFile, fileDigest } from "#plan/file/index.js";
 import {
   askGit,
   isChangeFile,
@@ -45,7 +44,7 @@ export function openProject(
   const tree = openPlannedTree(planned);
   if (!tree.ok) return tree;
   return attempt(() => {
-    const other = files.find(({ path, after }) => digestOf(tree.value, path) !== after);
+    const other = files.find(({ path, after }) => fileDigest(tree.value, path) !== after);
     if (other !== undefined) return err(say.otherText(other.host, other.path));
     const marked = findMarked(tree.value, files);
     if (marked !== undefined) return err(say.marked(marked));
@@ -77,11 +76,6 @@ function findMarked(tree: ConfigurationTree, files: readonly ChangedFile[]): str
       (path) =>
         path.endsWith(".nix") && tree.read(path)?.replaceAll(MASKED_COMMENT, "").includes(SECRET_MARK),
     );
-}
-
-function digestOf(tree: ConfigurationTree, path: string): string | null {
-  const text = tree.read(path);
-  return text === null ? null : sha256Of(text);
 }
 
 /** A repository of its own, so that a flake in it knows its revision; its objects are those of the operator's. */
