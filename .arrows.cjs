@@ -54,7 +54,10 @@ const NARROWER = {
     to: [...PURE, "apply/engine", "output/results"],
     why: "It opens no file and reaches no host.",
   },
-  "commands/cli": { to: ["commands", "output"], why: "The program lists the commands and decides nothing." },
+  "commands/cli": {
+    to: ["commands", "output", "model/text"],
+    why: "The program lists the commands and decides nothing.",
+  },
 };
 
 /** Where each npm package may be used. */

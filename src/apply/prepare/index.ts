@@ -42,6 +42,7 @@ export { expectCells } from "./program/expected-cells.js";
 export { expectProbed, findGateProbes } from "./program/gate-probes.js";
 export { isOfPerson } from "./program/handwork.js";
 export { judgeLiveFilters } from "./program/live-filters.js";
+export { persistItems } from "./program/persist-items.js";
 export { DEFAULT_POLICY } from "./program/policy.js";
 export { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
 export { findRunbookOnly } from "./program/runbook-only.js";

@@ -1,5 +1,4 @@
 import { CommanderError } from "commander";
-import { errorMessage } from "#model/index.js";
 import { capitalize } from "#model/text/index.js";
 import {
   type CommandContext,
@@ -84,7 +83,7 @@ function explain(error: unknown, stderr: NodeJS.WriteStream): ExitCode {
     return EXIT_OF_FAILURE[error.failure.kind];
   }
   if (error instanceof CommanderError) return explainUsage(error, stderr);
-  const text = errorMessage(error);
+  const text = error instanceof Error ? error.message : String(error);
   stderr.write(
     `Internal error: ${text.split("\n")[0]}\n  Next:  This is a bug in Pointsman. Run the command again with \`POINTSMAN_DEBUG=1\` and report what it prints.\n`,
   );

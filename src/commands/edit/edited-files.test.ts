@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { persistItems } from "#apply/prepare/index.js";
 import { type EditResult, editFleet } from "#edit/change-file/index.js";
 import { parseChange } from "#formats/change/index.js";
 import { changeEditor, type Proposal } from "#formats/editing/index.js";
@@ -13,9 +14,8 @@ import { orFail, writeOutputTree } from "#output/terminal/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
 import { readDialect } from "#simulate/boot/index.js";
 import { loadFleet } from "#workspace/index.js";
-import { persistItems } from "../src/apply/prepare/program/persist-items.js";
-import { editView, patchView } from "../src/commands/edit/edit-view.js";
-import { type Files, treeOf } from "./contract/files.js";
+import { type Files, treeOf } from "../../../test/contract/files.js";
+import { editView, patchView } from "./edit-view.js";
 
 const FOLDER = "etc/systemd/network";
 const MAIN = `${FOLDER}/10.network`;
