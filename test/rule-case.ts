@@ -1,4 +1,4 @@
-import { buildCheckInput, type CheckInput, type Finding, type Rule } from "#checks/index.js";
+import { buildCheckInput, type CheckInput, type CheckRule, type Finding } from "#checks/index.js";
 import { parseIpCommand } from "#formats/commands/index.js";
 import {
   type BootStep,
@@ -27,7 +27,7 @@ export function buildCase(given: RuleCase): CheckInput {
 }
 
 /** What one rule says. */
-export function runRule(rule: Rule, given: RuleCase): readonly Finding[] {
+export function runRule(rule: CheckRule, given: RuleCase): readonly Finding[] {
   return rule.check(buildCase(given));
 }
 

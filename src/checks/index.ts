@@ -21,8 +21,8 @@ export {
 } from "./facts/conflicts.js";
 export { whyK3sDoesNotStart } from "./facts/k3s-start.js";
 export { modelEchoes } from "./facts/measured-echoes.js";
-export { addressesOf, type Placed } from "./facts/topology.js";
-export type { Advice, CheckInput, Finding, FindingSeverity, Rule } from "./findings/rule.js";
+export { addressesOf, type PlacedAddress } from "./facts/topology.js";
+export type { Advice, CheckInput, CheckRule, Finding, FindingSeverity } from "./findings/rule.js";
 export { isOfMeasurement } from "./rules/measured-differs.js";
 export { isOfUnknownRule } from "./rules/rule-not-understood.js";
 export { RULES, runChecks } from "./run-checks.js";

@@ -1,8 +1,8 @@
-import type { CheckInput, Finding, FindingSeverity, Rule } from "./findings/rule.js";
+import type { CheckInput, CheckRule, Finding, FindingSeverity } from "./findings/rule.js";
 import * as rules from "./rules/index.js";
 
 /** Every rule, in the order of their names. */
-export const RULES: readonly Rule[] = Object.values(rules).sort((a, b) => compareTexts(a.name, b.name));
+export const RULES: readonly CheckRule[] = Object.values(rules).sort((a, b) => compareTexts(a.name, b.name));
 
 const RANK: Readonly<Record<FindingSeverity, number>> = { error: 0, warning: 1, note: 2 };
 

@@ -63,16 +63,16 @@ export const PROTOCOL = { icmp: 1, tcp: 6, udp: 17 } as const;
 /** include/uapi/linux/if_ether.h */
 export const ETHER_TYPE = { ip: 0x800, arp: 0x806 } as const;
 
-export type Expression =
+export type FilterExpression =
   | { readonly kind: "field"; readonly field: PacketField }
   | { readonly kind: "constant"; readonly value: FilterValue }
   | {
       readonly kind: "bits";
       readonly operator: "&" | "|" | "^" | "<<" | ">>";
-      readonly left: Expression;
-      readonly right: Expression;
+      readonly left: FilterExpression;
+      readonly right: FilterExpression;
     }
-  | { readonly kind: "concat"; readonly parts: readonly Expression[] }
+  | { readonly kind: "concat"; readonly parts: readonly FilterExpression[] }
   /** Any number of the range: chance or a hash chooses. */
   | { readonly kind: "choice"; readonly from: number; readonly to: number }
   /** What the table `local` says of an address, for one link if it is named: `local`, `broadcast`, `multicast` or `unicast`. */
@@ -85,7 +85,7 @@ export type Expression =
   /** The value of the first element that holds the key; without one the rule ends. */
   | {
       readonly kind: "map";
-      readonly key: Expression;
+      readonly key: FilterExpression;
       readonly elements: readonly Element<readonly FilterValue[]>[];
     }
   /** Not understood; `what` says so in the words of a message. */
@@ -103,13 +103,13 @@ export interface RouteQuestion {
 }
 
 /** Numbers from and to, both included; or a name, or all that begin with it. */
-export type Pattern =
+export type FilterPattern =
   | { readonly from: number; readonly to: number }
   | { readonly name: string; readonly isPrefix: boolean };
 
 /** An element of a set or map: one pattern for each part of the key. The first that fits counts. */
 export interface Element<T> {
-  readonly key: readonly Pattern[];
+  readonly key: readonly FilterPattern[];
   readonly value: T;
 }
 
@@ -117,7 +117,7 @@ export type Test =
   /** An element whose value is false is an exception (`nomatch`). */
   | {
       readonly kind: "in";
-      readonly key: Expression;
+      readonly key: FilterExpression;
       readonly elements: readonly Element<boolean>[];
       readonly isNegated: boolean;
     }
@@ -135,7 +135,7 @@ export interface Translate {
   readonly kind: "translate";
   readonly side: "source" | "destination";
   /** An address, or an address and a port; `own`: one of the host (masquerade, redirect); null: it stays. */
-  readonly address: Expression | "own" | null;
+  readonly address: FilterExpression | "own" | null;
   readonly ports: { readonly from: number; readonly to: number } | null;
 }
 
@@ -144,12 +144,12 @@ export type Statement =
   | {
       readonly kind: "set";
       readonly field: "mark" | "connection-mark" | "written-sets";
-      readonly value: Expression;
+      readonly value: FilterExpression;
     }
   | { readonly kind: "notrack" }
   | {
       readonly kind: "verdict-map";
-      readonly key: Expression;
+      readonly key: FilterExpression;
       readonly elements: readonly Element<RuleVerdict>[];
     }
   | Translate

@@ -21,7 +21,7 @@ import {
 } from "#model/index.js";
 import { findDanglingLink, isLeftBehind } from "./dangling-link.js";
 import { decodeHostFile, decodeText } from "./decode-text.js";
-import { say, type Wanted } from "./messages.js";
+import { say, type WantedFile } from "./messages.js";
 
 /** More than any configuration file of a host. */
 export const MAX_CONFIGURATION_BYTES = 16 * 1024 * 1024;
@@ -32,7 +32,7 @@ const MAX_FILES = 200_000;
 
 /** What a folder is opened as. */
 export interface FolderTreeOptions {
-  readonly wanted?: Wanted;
+  readonly wanted?: WantedFile;
   /** Bytes that one file may have. */
   readonly maxBytes?: number;
   /** Whether `read` refuses a folder in the place of a file; else it gives null, as some dialects take either. */
@@ -91,7 +91,7 @@ export function readingOnce<Tree extends ConfigurationTree>(tree: Tree): Tree {
 /** The text of one file that the operator named, from UTF-8 or UTF-16; a byte-order mark stays. */
 export function readNamedFile(
   path: string,
-  wanted: Wanted,
+  wanted: WantedFile,
   maxBytes = MAX_CONFIGURATION_BYTES,
 ): Result<string, Failure> {
   const bytes = readNamedBytes(path, wanted, maxBytes);
@@ -99,7 +99,7 @@ export function readNamedFile(
 }
 
 /** The same as it is on disk. */
-export function readNamedBytes(path: string, wanted: Wanted, maxBytes: number): Result<Buffer, Failure> {
+export function readNamedBytes(path: string, wanted: WantedFile, maxBytes: number): Result<Buffer, Failure> {
   try {
     const stats = statSync(path);
     if (!stats.isFile()) return err(say.wrongKind(wanted, path, describeKind(stats)));
@@ -110,7 +110,7 @@ export function readNamedBytes(path: string, wanted: Wanted, maxBytes: number): 
   }
 }
 
-function whyNotOpened(error: unknown, wanted: Wanted, path: string): Failure {
+function whyNotOpened(error: unknown, wanted: WantedFile, path: string): Failure {
   if (!isMissing(error)) return broken(error, path);
   return findDanglingLink("", path) ?? say.missing(wanted, path);
 }

@@ -14,7 +14,7 @@ const live = issuesOf("live");
 const nixos = issuesOf("nixos");
 
 /** What the operator named: it decides what to do next where it is not there. */
-export type Wanted =
+export type WantedFile =
   | "snapshot directory"
   | "measurement"
   | "configuration folder"
@@ -28,7 +28,7 @@ export type Wanted =
   | "folder of a run"
   | "journal";
 
-const NEXT: Readonly<Record<Wanted, string>> = {
+const NEXT: Readonly<Record<WantedFile, string>> = {
   measurement: "Measure again with `pointsman verify --out DIR`.",
   "snapshot directory":
     "Name a directory with `wiring.json` and `hosts/NAME/addr.json`; docs/snapshot.md shows how to make one.",
@@ -46,12 +46,12 @@ const NEXT: Readonly<Record<Wanted, string>> = {
 
 /** The texts of everything that can go wrong between the operator and a verb; each gives one failure. */
 export const say = {
-  missing: fails("usage", (wanted: Wanted, path: string) => ({
+  missing: fails("usage", (wanted: WantedFile, path: string) => ({
     message: `Expected a ${wanted}, found nothing with this name.`,
     where: path,
     hint: NEXT[wanted],
   })),
-  wrongKind: fails("usage", (wanted: Wanted, path: string, found: string) => ({
+  wrongKind: fails("usage", (wanted: WantedFile, path: string, found: string) => ({
     message: `Expected a ${wanted}, found ${found}.`,
     where: path,
     hint: NEXT[wanted],

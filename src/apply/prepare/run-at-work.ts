@@ -7,7 +7,7 @@ import { listRuns } from "./store/run-folder.js";
 const AT_ONCE = 16;
 
 /** A run, with a host that it has claimed. */
-export interface Claim {
+export interface RunClaim {
   readonly run: string;
   readonly host: HostId;
 }
@@ -22,7 +22,7 @@ export async function findRunAtWork(
   among: readonly HostId[],
   { statusOf }: Pick<OpenedHosts, "statusOf">,
   stateFolder: string,
-): Promise<Claim | null> {
+): Promise<RunClaim | null> {
   const left = new Set(
     listRuns(stateFolder, null)
       .filter((run) => controllerOf(stateFolder, run) === null)
@@ -36,8 +36,8 @@ export async function findRunAtWork(
 export async function findClaims(
   among: readonly HostId[],
   { statusOf }: Pick<OpenedHosts, "statusOf">,
-): Promise<readonly Claim[]> {
-  const found = await inParallel(among, AT_ONCE, async (host): Promise<readonly Claim[]> => {
+): Promise<readonly RunClaim[]> {
+  const found = await inParallel(among, AT_ONCE, async (host): Promise<readonly RunClaim[]> => {
     const status = await statusOf(host);
     const run = status.ok ? status.value.claim : null;
     return run === null ? [] : [{ run, host }];

@@ -10,7 +10,7 @@ import {
 } from "#model/index.js";
 import { compareIps, contains, formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
 import { compileHost, topologyOf } from "#simulate/dataplane/index.js";
-import { addressesOf, type Placed } from "./topology.js";
+import { addressesOf, type PlacedAddress } from "./topology.js";
 
 /** A route through a gateway, with its host. */
 export interface GatewayRoute {
@@ -67,7 +67,7 @@ export function connectedLine(host: Host): string {
 }
 
 /** Addresses of forwarding neighbours inside the host's connected prefixes; those of the owner of `instead` first. */
-export function alternatives(snapshot: Snapshot, host: Host, instead: IPv4): readonly Placed[] {
+export function alternatives(snapshot: Snapshot, host: Host, instead: IPv4): readonly PlacedAddress[] {
   const topology = topologyOf(snapshot);
   const owners = new Set(topology.ownersOf(instead).map((owner) => owner.id));
   const found = host.links.flatMap((link) =>
@@ -75,7 +75,7 @@ export function alternatives(snapshot: Snapshot, host: Host, instead: IPv4): rea
       .filter((placed) => placed.host.id !== host.id && forwardsOn(placed.host, placed.link.name))
       .filter(({ address }) => isGatewayOnlink(host, link.name, address.ip)),
   );
-  const isPreferred = (one: Placed): number => (owners.has(one.host.id) ? 0 : 1);
+  const isPreferred = (one: PlacedAddress): number => (owners.has(one.host.id) ? 0 : 1);
   return found.sort((a, b) => isPreferred(a) - isPreferred(b) || compareIps(a.address.ip, b.address.ip));
 }
 

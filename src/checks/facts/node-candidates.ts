@@ -2,11 +2,11 @@ import { type DynamicLink, distinctBy, isClusterLink, isOfIpv4, type LinkName } 
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import type { MemberView } from "./cluster-view.js";
-import { addressesOf, type Placed } from "./topology.js";
+import { addressesOf, type PlacedAddress } from "./topology.js";
 
 /** The addresses that k3s may take for a node's own. */
 export interface NodeCandidates {
-  readonly placed: readonly Placed[];
+  readonly placed: readonly PlacedAddress[];
   /** Links that get one at run time: nobody knows which, and it is one more all the same. */
   readonly leased: readonly DynamicLink[];
 }

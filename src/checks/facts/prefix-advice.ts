@@ -11,10 +11,10 @@ import {
 } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import type { Advice } from "../findings/rule.js";
-import type { Placed } from "./topology.js";
+import type { PlacedAddress } from "./topology.js";
 
 /** What could make one length of several on a segment: the one like the others, with an address among them where it has none, or all like the one. */
-export function adviseLengths(odd: Placed, usual: Group<Placed>): readonly Advice[] {
+export function adviseLengths(odd: PlacedAddress, usual: Group<PlacedAddress>): readonly Advice[] {
   const [first] = usual;
   const { length } = first.address;
   const name = `\`${odd.host.id}\``;
@@ -62,13 +62,13 @@ export function adviseLongerPrefix(
 const MAX_NODE_LENGTH = 29;
 
 /** Make before break: the address is there all the time. */
-function changeLength(placed: Pick<Placed, "address">, length: number): readonly Operation[] {
+function changeLength(placed: Pick<PlacedAddress, "address">, length: number): readonly Operation[] {
   const { link, ip, length: old } = placed.address;
   return [addressAdd(placed, ip, length), { kind: "address-delete", link, ip, length: old }];
 }
 
 function addressAdd(
-  { address: { link, broadcast } }: Pick<Placed, "address">,
+  { address: { link, broadcast } }: Pick<PlacedAddress, "address">,
   ip: IPv4,
   length: number,
 ): Operation {
@@ -78,7 +78,7 @@ function addressAdd(
 }
 
 /** The first address of a network that none of these has; null where the first few are taken. */
-function freeAddress(network: Prefix, taken: readonly Placed[]): IPv4 | null {
+function freeAddress(network: Prefix, taken: readonly PlacedAddress[]): IPv4 | null {
   const owned = new Set(taken.map(({ address }) => address.ip));
   for (let offset = 1; offset < 255; offset++) {
     const candidate = offsetIp(network.address, offset);

@@ -63,7 +63,7 @@ export interface CheckInput {
 }
 
 /** One check: a pure function with its explanation. */
-export interface Rule {
+export interface CheckRule {
   /** Kebab-case; also the name of its page in docs/checks/. */
   readonly name: string;
   readonly title: string;
@@ -77,8 +77,8 @@ export type Found = Omit<Finding, "rule">;
 
 /** Makes a rule whose findings carry its name. */
 export function defineRule(
-  rule: Omit<Rule, "check"> & { readonly check: (input: CheckInput) => readonly Found[] },
-): Rule {
+  rule: Omit<CheckRule, "check"> & { readonly check: (input: CheckInput) => readonly Found[] },
+): CheckRule {
   return { ...rule, check: (input) => rule.check(input).map((found) => ({ rule: rule.name, ...found })) };
 }
 

@@ -1,7 +1,7 @@
 import { type Fleet, type HostRole, isClusterLink, type Zone } from "#model/index.js";
 import { contains, covers, formatPrefix, overlaps, prefix, samePrefix } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
-import { allAddresses, type Placed } from "../facts/topology.js";
+import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Addresses that lie in a zone of other roles, or whose network reaches into one. */
@@ -25,7 +25,7 @@ function check(input: CheckInput): readonly Found[] {
     });
 }
 
-function checkAddress(fleet: Fleet, role: HostRole, placed: Placed): readonly Found[] {
+function checkAddress(fleet: Fleet, role: HostRole, placed: PlacedAddress): readonly Found[] {
   const own = fleet.zones.filter((zone) => zone.roles.includes(role));
   if (own.length === 0) return [];
   const { ip, length } = placed.address;
@@ -43,7 +43,7 @@ function checkAddress(fleet: Fleet, role: HostRole, placed: Placed): readonly Fo
   return isWider && reached.length > 0 ? [reachesOut(placed, home, reached)] : [];
 }
 
-function inForeignZone(placed: Placed, role: HostRole, foreign: Zone, own: readonly Zone[]): Found {
+function inForeignZone(placed: PlacedAddress, role: HostRole, foreign: Zone, own: readonly Zone[]): Found {
   return {
     ...base(placed),
     severity: "warning",
@@ -53,7 +53,7 @@ function inForeignZone(placed: Placed, role: HostRole, foreign: Zone, own: reado
   };
 }
 
-function inNoZone(placed: Placed, own: readonly Zone[]): Found {
+function inNoZone(placed: PlacedAddress, own: readonly Zone[]): Found {
   return {
     ...base(placed),
     severity: "note",
@@ -64,7 +64,7 @@ function inNoZone(placed: Placed, own: readonly Zone[]): Found {
   };
 }
 
-function reachesOut(placed: Placed, home: Zone, reached: readonly Zone[]): Found {
+function reachesOut(placed: PlacedAddress, home: Zone, reached: readonly Zone[]): Found {
   return {
     ...base(placed),
     severity: "warning",
@@ -74,11 +74,11 @@ function reachesOut(placed: Placed, home: Zone, reached: readonly Zone[]): Found
   };
 }
 
-function base({ host, address }: Placed): Pick<Found, "host" | "source"> {
+function base({ host, address }: PlacedAddress): Pick<Found, "host" | "source"> {
   return { host: host.id, source: address.source };
 }
 
-function cidr({ address }: Placed): string {
+function cidr({ address }: PlacedAddress): string {
   return formatPrefix({ address: address.ip, length: address.length });
 }
 

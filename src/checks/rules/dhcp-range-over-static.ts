@@ -1,7 +1,7 @@
 import type { DhcpRange, Host } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
-import { allAddresses, type Placed } from "../facts/topology.js";
+import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -36,7 +36,7 @@ function checkRange(input: CheckInput, server: Host, range: DhcpRange): readonly
 }
 
 /** A boot has the address of a reservation too, and with a live state that of any lease. */
-function isLeased({ configurations }: CheckInput, { host, address }: Placed): boolean {
+function isLeased({ configurations }: CheckInput, { host, address }: PlacedAddress): boolean {
   const { dynamicLinks = [], steps = [] } = configurations.get(host.id) ?? {};
   return (
     dynamicLinks.some(({ link }) => link === address.link) &&
@@ -44,12 +44,12 @@ function isLeased({ configurations }: CheckInput, { host, address }: Placed): bo
   );
 }
 
-function hears(input: CheckInput, server: Host, range: DhcpRange, placed: Placed): boolean {
+function hears(input: CheckInput, server: Host, range: DhcpRange, placed: PlacedAddress): boolean {
   const segment = range.link === null ? [] : topologyOf(input.snapshot).neighboursOf(server, range.link);
   return segment.length === 0 || segment.some((member) => member.host.id === placed.host.id);
 }
 
-function describe(server: Host, range: DhcpRange, inRange: readonly Placed[]): Found {
+function describe(server: Host, range: DhcpRange, inRange: readonly PlacedAddress[]): Found {
   const span = `\`${formatIPv4(range.first)}\` to \`${formatIPv4(range.last)}\``;
   const count = inRange.length === 1 ? "one static address" : `${inRange.length} static addresses`;
   return {

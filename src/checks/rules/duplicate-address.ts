@@ -3,7 +3,7 @@ import { formatIPv4 } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { findDuplicateAddresses } from "../facts/conflicts.js";
-import { addressesOf, type Placed } from "../facts/topology.js";
+import { addressesOf, type PlacedAddress } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** One address on two hosts. */
@@ -15,7 +15,7 @@ export const duplicateAddress = defineRule({
   check,
 });
 
-interface Heard extends Placed {
+interface Heard extends PlacedAddress {
   readonly domain: number;
 }
 
@@ -47,6 +47,6 @@ function describe(placed: Group<Heard>, today: Snapshot | undefined): Found {
   };
 }
 
-function isNew({ host, address }: Placed, today: Snapshot | undefined): boolean {
+function isNew({ host, address }: PlacedAddress, today: Snapshot | undefined): boolean {
   return today?.hosts.get(host.id)?.addresses.some(({ ip }) => ip === address.ip) !== true;
 }

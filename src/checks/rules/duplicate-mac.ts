@@ -1,6 +1,6 @@
 import type { Group } from "#model/index.js";
 import { quotedAnd } from "#model/text/index.js";
-import { type Member, topologyOf } from "#simulate/dataplane/index.js";
+import { type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { findDuplicateMacs } from "../facts/conflicts.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
@@ -13,7 +13,7 @@ export const duplicateMac = defineRule({
   check: (input) => topologyOf(input.snapshot).domains.flatMap(findDuplicateMacs).map(describe),
 });
 
-function describe(group: Group<Member>): Found {
+function describe(group: Group<DomainMember>): Found {
   const hosts = [...new Set(group.map((member) => member.host.id))];
   const { host, link } = group.findLast((member) => member.host.id !== hosts[0]) ?? group[0];
   return {

@@ -1,5 +1,5 @@
 import { formatSource, type Group } from "#model/index.js";
-import { type Member, topologyOf } from "#simulate/dataplane/index.js";
+import { type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { findOddMtus } from "../facts/conflicts.js";
 import { sourceOfMtu } from "../facts/mtu-source.js";
 import { fewLines } from "../findings/evidence.js";
@@ -25,7 +25,12 @@ function check(input: CheckInput): readonly Found[] {
   return [...differing, ...checkSegments(input)];
 }
 
-function describeOdd(input: CheckInput, odd: Member, usual: Group<Member>, isGuessed: boolean): Found {
+function describeOdd(
+  input: CheckInput,
+  odd: DomainMember,
+  usual: Group<DomainMember>,
+  isGuessed: boolean,
+): Found {
   const { host, link } = odd;
   const has = isGuessed ? `is taken to have MTU ${link.mtu}, since nothing states it` : `has MTU ${link.mtu}`;
   const count = usual.length === 1 ? "one neighbour has" : `${usual.length} neighbours have`;

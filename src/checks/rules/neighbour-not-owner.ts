@@ -1,6 +1,6 @@
 import { type Host, isMadeUp, isUnread, type Neighbour } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { type Member, topologyOf } from "#simulate/dataplane/index.js";
+import { type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { checkNeighbourMac } from "../facts/conflicts.js";
 import { isInUse } from "../facts/neighbour-state.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -34,11 +34,16 @@ function check(input: CheckInput): readonly Found[] {
   );
 }
 
-function isUnknownMac({ host, link }: Member): boolean {
+function isUnknownMac({ host, link }: DomainMember): boolean {
   return isUnread(host) && isMadeUp(link.mac);
 }
 
-function describe(host: Host, entry: Neighbour, legs: readonly Member[], members: readonly Member[]): Found {
+function describe(
+  host: Host,
+  entry: Neighbour,
+  legs: readonly DomainMember[],
+  members: readonly DomainMember[],
+): Found {
   const ip = formatIPv4(entry.ip);
   const holder = members.find((member) => member.link.mac === entry.mac);
   const who = holder === undefined ? "no host of the segment" : `\`${holder.host.id}\``;

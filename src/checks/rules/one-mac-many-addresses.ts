@@ -1,7 +1,7 @@
 import { grouped, type Host, type Neighbour } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
-import { compileHost, type Member, topologyOf } from "#simulate/dataplane/index.js";
+import { compileHost, type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { isInUse } from "../facts/neighbour-state.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -60,7 +60,7 @@ function checkMac(input: CheckInput, host: Host, entries: readonly Neighbour[]):
 /** Who may answer for addresses that are not the host's: its kernel, as sysctls or proxy entries say, or else a program. */
 type Answerer = "kernel" | "program" | "either";
 
-function answererAt({ host, link }: Member, entries: readonly Neighbour[]): Answerer {
+function answererAt({ host, link }: DomainMember, entries: readonly Neighbour[]): Answerer {
   const compiled = compileHost(host).linkByName.get(link.name);
   const isProxy = compiled?.isArpProxy === true || compiled?.isPvlanProxy === true;
   const isAsked = entries.some(({ ip }) =>
@@ -70,7 +70,7 @@ function answererAt({ host, link }: Member, entries: readonly Neighbour[]): Answ
   return host.sysctls.size === 0 ? "either" : "program";
 }
 
-function wayOut({ host, link }: Member, answerer: Answerer): string {
+function wayOut({ host, link }: DomainMember, answerer: Answerer): string {
   const kernel = `Look at \`sysctl net.ipv4.conf.all.proxy_arp\` and \`net.ipv4.conf.${link.name}.proxy_arp\` on \`${host.id}\`, turn it off, then flush the neighbour caches; flushing alone helps until the next answer.`;
   const program = `Find the program on \`${host.id}\` that answers: MetalLB in layer 2 mode, kube-vip or keepalived. Check whether its pool of addresses for Services covers the hosts' own (\`kubectl get ipaddresspools -A\`), and whether the servicelb of k3s writes node addresses into Services beside it (\`kubectl get services -A\`). Take the hosts' addresses out of the pool, then flush the neighbour caches.`;
   switch (answerer) {

@@ -3,7 +3,7 @@ import { formatPrefix } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { findOddLengths } from "../facts/conflicts.js";
 import { adviseLengths } from "../facts/prefix-advice.js";
-import { addressesOf, type Placed } from "../facts/topology.js";
+import { addressesOf, type PlacedAddress } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -23,11 +23,11 @@ function check(input: CheckInput): readonly Found[] {
 }
 
 /** Addresses of /32 (VIPs) and point-to-point ones say nothing of the segment's network. */
-function isNetwork({ address }: Placed): boolean {
+function isNetwork({ address }: PlacedAddress): boolean {
   return address.length < 32 && address.peer === null;
 }
 
-function describe(odd: Placed, usual: Group<Placed>): Found {
+function describe(odd: PlacedAddress, usual: Group<PlacedAddress>): Found {
   const { host, link, address } = odd;
   const own = formatPrefix({ address: address.ip, length: address.length });
   const count = usual.length === 1 ? "one address" : `${usual.length} addresses`;
@@ -43,6 +43,6 @@ function describe(odd: Placed, usual: Group<Placed>): Found {
   };
 }
 
-function line({ host, link, address }: Placed): string {
+function line({ host, link, address }: PlacedAddress): string {
   return `\`${host.id}\`: \`${formatPrefix({ address: address.ip, length: address.length })}\` on \`${link.name}\``;
 }

@@ -1,7 +1,7 @@
 import type { Host } from "#model/index.js";
 import { contains, formatIPv4, prefix } from "#model/ip/index.js";
 import { type CompiledLink, compileHost, lookupRoute, topologyOf } from "#simulate/dataplane/index.js";
-import { addressesOf, allAddresses, type Placed } from "../facts/topology.js";
+import { addressesOf, allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -23,7 +23,7 @@ function check(input: CheckInput): readonly Found[] {
 }
 
 interface Answer {
-  readonly target: Placed;
+  readonly target: PlacedAddress;
   /** Whether its owner hears the same request. */
   readonly isContested: boolean;
 }
@@ -46,7 +46,7 @@ function checkLink(input: CheckInput, host: Host, link: CompiledLink): readonly 
 }
 
 /** net/ipv4/arp.c, arp_process: a proxy answers for what it would forward to another link. */
-function isAnswered(host: Host, link: CompiledLink, asker: Placed, target: Placed): boolean {
+function isAnswered(host: Host, link: CompiledLink, asker: PlacedAddress, target: PlacedAddress): boolean {
   const key = { source: asker.address.ip, destination: target.address.ip, incoming: link, outgoing: null };
   const found = lookupRoute(compileHost(host), key);
   return found.kind === "found" && found.route.type === "unicast" && found.route.link !== link.name;

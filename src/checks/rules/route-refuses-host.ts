@@ -2,7 +2,7 @@ import { destinationText, type Group, groupBy, type Host, isClusterLink, type Ro
 import { formatIPv4, formatPrefix, UNSPECIFIED } from "#model/ip/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";
-import { allAddresses, type Placed } from "../facts/topology.js";
+import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -30,19 +30,19 @@ function check(input: CheckInput): readonly Found[] {
   return suspects.flatMap((host) => checkHost(input, host, targets));
 }
 
-function checkHost(input: CheckInput, host: Host, targets: readonly Placed[]): readonly Found[] {
+function checkHost(input: CheckInput, host: Host, targets: readonly PlacedAddress[]): readonly Found[] {
   const others = targets.filter((one) => one.host.id !== host.id);
   const byRoute = groupBy(others, (target) => refusingRoute(host, target));
   return [...byRoute].flatMap(([route, covered]) => (route ? describe(input, host, route, covered) : []));
 }
 
-function refusingRoute(host: Host, { address }: Placed): Route | null {
+function refusingRoute(host: Host, { address }: PlacedAddress): Route | null {
   const key = { source: UNSPECIFIED, destination: address.ip, incoming: null, outgoing: null };
   const found = lookupRoute(compileHost(host), key);
   return found.kind === "refused" ? found.route : null;
 }
 
-function describe(input: CheckInput, host: Host, route: Route, covered: Group<Placed>): Found {
+function describe(input: CheckInput, host: Host, route: Route, covered: Group<PlacedAddress>): Found {
   const text = `${route.type} ${destinationText(route.destination)}`;
   const owners = new Set(covered.map((one) => one.host.id));
   const [first] = covered;

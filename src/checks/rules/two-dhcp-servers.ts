@@ -1,7 +1,7 @@
 import type { DhcpRange, Host } from "#model/index.js";
 import { contains, formatIPv4, prefix } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
-import { type Member, topologyOf } from "#simulate/dataplane/index.js";
+import { type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { addressesOf } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -26,7 +26,7 @@ interface Served {
   readonly range: DhcpRange;
 }
 
-function rangesAt({ configurations }: CheckInput, member: Member): readonly Served[] {
+function rangesAt({ configurations }: CheckInput, member: DomainMember): readonly Served[] {
   const { host, link } = member;
   const isHere = (range: DhcpRange): boolean =>
     range.link === null

@@ -7,8 +7,8 @@ import {
   EXIT_OF_RUN,
   orFail,
   printReport,
+  RunWatch,
   usageFailure,
-  Watch,
   withKeptSshConfig,
 } from "#output/terminal/index.js";
 import { apply } from "./apply.js";
@@ -51,7 +51,7 @@ async function runApply(path: string, options: ApplyOptions, context: CommandCon
     path,
     fleet === null ? options : withKeptSshConfig({ ...options, fleet }, context),
   );
-  const watch = new Watch(options, context);
+  const watch = new RunWatch(options, context);
   const mayBegin = consent({ path, isGiven: options.yes === true, watch, style: context.terminal.style });
   const report = orFail(
     await watch.carryOut(() =>

@@ -7,7 +7,7 @@ import {
   type TextStyle,
   viewPlan,
 } from "#output/results/index.js";
-import { orFail, sayOfRun, type Watch } from "#output/terminal/index.js";
+import { orFail, type RunWatch, sayOfRun } from "#output/terminal/index.js";
 import { replayPlan } from "#plan/file/index.js";
 import { loadPlan } from "#workspace/index.js";
 import { deriveGaps } from "../show/derive-caveats.js";
@@ -18,7 +18,7 @@ export interface ConsentOptions {
   readonly path: string;
   /** Whether it was given beforehand, with `--yes`. */
   readonly isGiven: boolean;
-  readonly watch: Pick<Watch, "ask" | "isInterrupted" | "progress">;
+  readonly watch: Pick<RunWatch, "ask" | "isInterrupted" | "progress">;
   readonly style: TextStyle;
 }
 

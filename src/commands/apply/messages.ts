@@ -2,11 +2,11 @@ import { fails } from "#model/index.js";
 import { capitalize, few } from "#model/text/index.js";
 import { describeStaleFiles } from "#output/results/index.js";
 import type { Comparison } from "../prove/compare-checkout.js";
-import { type Misfit, say as sayOfProve } from "../prove/messages.js";
+import { type CheckoutMisfit, say as sayOfProve } from "../prove/messages.js";
 
 /** What `apply --digest` says of the checkout. */
 export const say = {
-  misfit: fails("altered", (path: string, { texts, fit }: Comparison, [cause, next]: Misfit) => ({
+  misfit: fails("altered", (path: string, { texts, fit }: Comparison, [cause, next]: CheckoutMisfit) => ({
     message: "Expected a checkout that fits the approved plan, found one that does not. Nothing was changed.",
     where: path,
     more: [

@@ -1,4 +1,4 @@
-import { RULES, type Rule } from "#checks/index.js";
+import { type CheckRule, RULES } from "#checks/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import type { CheckResult } from "#output/results/index.js";
 import { judgeNetwork, withTriedAdvice } from "#plan/review/index.js";
@@ -8,7 +8,7 @@ import { type NetworkSource, openNetwork } from "#workspace/index.js";
 /** What the rules say about a network, with places that can be opened from here. */
 export interface Check extends CheckResult {
   /** The rules that were asked. */
-  readonly rules: readonly Rule[];
+  readonly rules: readonly CheckRule[];
 }
 
 /** Runs every rule on the network. */

@@ -1,7 +1,6 @@
 import {
   addressesToAsk,
   chooseNames,
-  type Destination,
   type FoundDevice,
   type FoundFleet,
   type FoundHost,
@@ -13,20 +12,21 @@ import {
   type OpenFleetFile,
   realMacs,
   type SilentHost,
+  type SshDestination,
   type Stranger,
 } from "#hosts/discover/index.js";
 import { inParallel, measureCells } from "#hosts/probe/index.js";
 import type { HostId, NoSession } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
-import type { Logins } from "./logins.js";
+import type { InitLogins } from "./logins.js";
 import { askMachine, lookAt, type Machine, withPins } from "./machine.js";
 import { say } from "./messages.js";
 
 /** What a search begins with. */
 export interface SearchRequest {
-  readonly logins: Logins;
+  readonly logins: InitLogins;
   /** What the user named, and what the fleet file has. */
-  readonly seeds: readonly Destination[];
+  readonly seeds: readonly SshDestination[];
   readonly known: OpenFleetFile["known"];
   /** Whether a neighbour is a router that the fleet file has by its export: it is neither asked nor described. */
   readonly isExported: (stranger: Stranger) => boolean;
@@ -43,7 +43,7 @@ export interface SearchResult {
 }
 
 /** Several ways to one host that is not known yet. */
-type Candidate = readonly Destination[];
+type Candidate = readonly SshDestination[];
 
 /** Hosts that are asked at the same time. */
 const AT_ONCE = 16;
@@ -95,7 +95,7 @@ function isTalos({ addresses }: Stranger, machines: readonly Machine[]): boolean
 const EMPTY: FoundFleet = { hosts: [], devices: [], operator: null };
 
 function namesOf(
-  seeds: readonly Destination[],
+  seeds: readonly SshDestination[],
   reasons: readonly (NoSession | null)[],
 ): SearchResult["silent"] {
   return seeds.flatMap(({ ssh }, index) => {
@@ -195,7 +195,7 @@ class Search {
 }
 
 /** `node-2.lan` where the first host was named `node-1.lan`. */
-function withDomain(name: string, like: Destination): readonly string[] {
+function withDomain(name: string, like: SshDestination): readonly string[] {
   const dot = isAddress(like) ? -1 : like.host.indexOf(".");
   return dot === -1 || name.includes(".") ? [] : [`${name}${like.host.slice(dot)}`];
 }

@@ -5,7 +5,7 @@ import type { DescribedFleet } from "#hosts/discover/index.js";
 import { tryParseJson } from "#model/index.js";
 
 /** What one run found, kept beside its snapshot: a later one tells by it what has changed, and what a person wrote. */
-export interface Findings {
+export interface InitFindings {
   readonly fleet: DescribedFleet;
   /** Of the copies of hosts' files, by path. */
   readonly digests: Readonly<Record<string, string>>;
@@ -25,12 +25,12 @@ const schema = z.object({
 });
 
 /** Writes them as JSON. */
-export function renderFindings(findings: Findings): string {
+export function renderFindings(findings: InitFindings): string {
   return `${JSON.stringify({ schemaVersion: 1, ...findings }, null, 1)}\n`;
 }
 
 /** The findings of the newest run whose file is there and whole; null: nobody knows what was found before. */
-export function readLastFindings(folder: string): Findings | null {
+export function readLastFindings(folder: string): InitFindings | null {
   const snapshots = join(folder, "snapshots");
   if (!existsSync(snapshots)) return null;
   const times = readdirSync(snapshots).filter((name) => /^\d{8}T\d{6}Z$/.test(name));
@@ -42,7 +42,7 @@ export function readLastFindings(folder: string): Findings | null {
   return null;
 }
 
-function parseFindings(text: string): Findings | null {
+function parseFindings(text: string): InitFindings | null {
   const parsed = schema.safeParse(tryParseJson(text));
   return parsed.success ? { ...parsed.data, fleet: parsed.data.fleet as DescribedFleet } : null;
 }

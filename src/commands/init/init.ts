@@ -4,7 +4,6 @@ import { type CollectReach, closeAfter } from "#hosts/collect/index.js";
 import {
   compareStates,
   copyOf,
-  type Destination,
   describeFleet,
   describeState,
   type FleetChange,
@@ -15,6 +14,7 @@ import {
   renderExampleChange,
   renderSummary,
   type SilentHost,
+  type SshDestination,
   stoppedUnitOf,
 } from "#hosts/discover/index.js";
 import { err, type Failure, ok, type Result, sha256Of } from "#model/index.js";
@@ -98,13 +98,13 @@ export function openFile(folder: string): Result<FleetFile, Failure> {
 function findSeeds(
   names: readonly string[],
   { known }: OpenFleetFile,
-): Result<readonly Destination[], Failure> {
+): Result<readonly SshDestination[], Failure> {
   // The operator's own machine is found by its address, without a login.
   const isHere = (name: string): boolean => name === known.operator;
   const ofFile = known.hosts.flatMap(({ ssh, name, isDevice }) =>
     isDevice || (ssh === null && isHere(name)) ? [] : [ssh ?? name],
   );
-  const seeds = new Map<string, Destination>();
+  const seeds = new Map<string, SshDestination>();
   for (const name of [...names, ...ofFile]) {
     const destination = parseDestination(name);
     if (destination === null) return err(say.noDestination(name));

@@ -1,33 +1,33 @@
 import { lookup } from "node:dns/promises";
 import { networkInterfaces } from "node:os";
 import { type CollectReach, openLabNamed, reachFromHere } from "#hosts/collect/index.js";
-import { type Destination, destinationLike } from "#hosts/discover/index.js";
+import { destinationLike, type SshDestination } from "#hosts/discover/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { askHostName, openSshReach, type Reach } from "#hosts/transport/index.js";
 import { type Failure, type HostId, hostId, type Result } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 
 /** The ways to hosts that no fleet file names yet. Each destination keeps its one session until `close`. */
-export interface Logins {
+export interface InitLogins {
   /** By the id that `enter` gave. */
   readonly sessionOf: SessionOf;
   /** Notes a destination and gives the id by which it is asked. */
-  readonly enter: (destination: Destination) => HostId;
+  readonly enter: (destination: SshDestination) => HostId;
   /** The ways to a host that others named, the best first: by its name where that leads to one of these addresses, else by address. */
   readonly waysTo: (
     names: readonly string[],
     addresses: readonly IPv4[],
-    like: Destination,
-  ) => Promise<readonly Destination[]>;
+    like: SshDestination,
+  ) => Promise<readonly SshDestination[]>;
   /** What the fleet file says of the way; null where there is nothing to say: in a lab, and of this machine itself. */
-  readonly sshOf: (destination: Destination) => string | null;
+  readonly sshOf: (destination: SshDestination) => string | null;
   /** Whether an address is one of this machine. */
   readonly isHere: (ip: IPv4) => boolean;
   readonly close: () => Promise<void>;
 }
 
 /** Opens the way to hosts; no host is asked yet. */
-export function openLogins(reach: CollectReach): Result<Logins, Failure> {
+export function openLogins(reach: CollectReach): Result<InitLogins, Failure> {
   if (reach.kind === "lab") {
     const opened = openLabNamed(reach.name);
     return opened.ok ? { ok: true, value: labLogins(opened.value) } : opened;
@@ -35,7 +35,7 @@ export function openLogins(reach: CollectReach): Result<Logins, Failure> {
   return { ok: true, value: sshLogins(reach) };
 }
 
-function labLogins(reach: Reach): Logins {
+function labLogins(reach: Reach): InitLogins {
   return {
     sessionOf: (host) => reach.open(host, "probe"),
     enter: ({ host }) => hostId(host),
@@ -48,9 +48,9 @@ function labLogins(reach: Reach): Logins {
 }
 
 /** This machine, where nobody can log in to it: it needs no ssh. */
-const HERE: Destination = { ssh: "", user: "", host: "this machine", port: "" };
+const HERE: SshDestination = { ssh: "", user: "", host: "this machine", port: "" };
 
-function sshLogins({ configFile, acceptsNewHostKeys }: Extract<CollectReach, { kind: "ssh" }>): Logins {
+function sshLogins({ configFile, acceptsNewHostKeys }: Extract<CollectReach, { kind: "ssh" }>): InitLogins {
   const destinations = new Map<HostId, string>();
   const ssh = openSshReach({
     destinationOf: (host) => destinations.get(host) ?? null,

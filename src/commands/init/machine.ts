@@ -1,23 +1,23 @@
 import { PINS_FILE } from "#formats/pins/index.js";
 import { collectSnapshot, lookForPins, readCollected } from "#hosts/collect/index.js";
 import {
-  type Destination,
   type HostSurvey,
   isNode,
   parseSurvey,
+  type SshDestination,
   SURVEY_SCRIPT,
   withPorts,
 } from "#hosts/discover/index.js";
 import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import { cached, err, type Host, type HostId, type NoSession, ok, type Result } from "#model/index.js";
-import type { Logins } from "./logins.js";
+import type { InitLogins } from "./logins.js";
 import { say } from "./messages.js";
 
 /** A host that gave a session, before it has a name in the fleet. */
 export interface Machine {
   /** By which its session is found. */
   readonly key: HostId;
-  readonly destination: Destination;
+  readonly destination: SshDestination;
   readonly survey: HostSurvey;
   readonly state: Host;
   /** What `collect` keeps of it, by the names of the files. */
@@ -44,7 +44,7 @@ export async function askMachine(sessionOf: SessionOf, key: HostId): Promise<Res
 
 /** Reads the state of these hosts as `collect` does; one whose state cannot be read is left out. */
 export async function lookAt(
-  { sessionOf }: Logins,
+  { sessionOf }: InitLogins,
   machines: readonly Pick<Machine, "key" | "destination" | "survey">[],
 ): Promise<readonly Machine[]> {
   const distinct = [...new Map(machines.map((machine) => [machine.key, machine])).values()];
@@ -65,7 +65,7 @@ export async function lookAt(
 
 /** Adds to the files of these hosts what else names addresses. Hosts whose kubectl lists the same nodes, themselves among them, are servers of one cluster. */
 export async function withPins(
-  { sessionOf }: Logins,
+  { sessionOf }: InitLogins,
   machines: readonly Machine[],
 ): Promise<readonly Machine[]> {
   const clusters = new Map<string, HostId[]>();

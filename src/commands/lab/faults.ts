@@ -1,5 +1,5 @@
 import {
-  type Cable,
+  type LabCable,
   type LabPlaces,
   labFreeze,
   labKill,
@@ -38,6 +38,6 @@ export function slowHost(
 }
 
 /** Loses that percentage of the frames of a cable by chance, both ways, until it is healed. */
-export function loseFrames(cable: Cable, percent: number): Promise<Result<void, Failure>> {
+export function loseFrames(cable: LabCable, percent: number): Promise<Result<void, Failure>> {
   return asResult(() => labLoss(cable, percent));
 }

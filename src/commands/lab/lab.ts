@@ -1,7 +1,7 @@
 import {
-  type Cable,
   type Direction,
   type Lab,
+  type LabCable,
   LabError,
   type LabErrorCode,
   type LabPlaces,
@@ -77,12 +77,12 @@ export function listLabs(places?: LabPlaces): Promise<Result<readonly LabSummary
 }
 
 /** Cuts a cable of a lab. */
-export function cutCable(cable: Cable, direction: Direction): Promise<Result<void, Failure>> {
+export function cutCable(cable: LabCable, direction: Direction): Promise<Result<void, Failure>> {
   return asResult(() => labCut(cable, direction));
 }
 
 /** Makes a cable of a lab whole again. */
-export function healCable(cable: Cable): Promise<Result<void, Failure>> {
+export function healCable(cable: LabCable): Promise<Result<void, Failure>> {
   return asResult(() => labHeal(cable));
 }
 

@@ -1,9 +1,12 @@
 import { type Host, leasesOf } from "#model/index.js";
-import type { Destination, MatrixHosts } from "#output/results/index.js";
+import type { FlowDestination, MatrixHosts } from "#output/results/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /** Says who is in the network, and what of it is no destination: there, no failing flow is no proof of health. */
-export function describeHosts({ snapshot, fleet }: Network, targets: readonly Destination[]): MatrixHosts {
+export function describeHosts(
+  { snapshot, fleet }: Network,
+  targets: readonly FlowDestination[],
+): MatrixHosts {
   const hosts = [...snapshot.hosts.keys()];
   const addressed = new Set(
     targets.flatMap(({ address, kind, owners }) =>

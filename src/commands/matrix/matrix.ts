@@ -1,6 +1,6 @@
 import { err, type Failure, ok, type Result } from "#model/index.js";
 import { type IPv4, parseIPv4 } from "#model/ip/index.js";
-import type { Destination, MatrixHosts } from "#output/results/index.js";
+import type { FlowDestination, MatrixHosts } from "#output/results/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import {
   buildSnapshotWorld,
@@ -20,7 +20,7 @@ import { describeTargets } from "./describe-targets.js";
 export interface Matrix extends MatrixHosts {
   readonly network: Network;
   /** Destinations with what they are, and the hosts that own them. */
-  readonly targets: readonly Destination[];
+  readonly targets: readonly FlowDestination[];
   /** Host by host, each to all targets in order, with their hops. */
   readonly flows: Iterable<FlowResult>;
 }

@@ -20,7 +20,7 @@ export type GivenInputs =
 export type InputNames = Pick<PlanFile, "from" | "to" | "snapshot" | "commits" | "readWith" | "fleetFile">;
 
 /** Writes the inputs of a plan so that neither their spelling, the working folder nor the place of the checkout is part of its digest. */
-export interface Naming {
+export interface InputNaming {
   readonly names: InputNames;
   /** The same network, whose places start from the fleet file. */
   readonly place: (network: Network) => Network;
@@ -40,7 +40,7 @@ export function inputsOf(from: NetworkSource, to: NetworkSource): GivenInputs | 
 }
 
 /** Names start from the folder of the fleet file; without one, from the folder that holds both snapshots. `snapshot`: that of a live start. */
-export function buildNaming(given: GivenInputs, snapshot: string | undefined): Naming {
+export function buildNaming(given: GivenInputs, snapshot: string | undefined): InputNaming {
   const home = given.fleet === null ? commonFolder(given) : dirname(given.fleet);
   const names = { ...nameInputs(given, home), ...(snapshot && { snapshot: namePlace(home, snapshot) }) };
   const files = given.kind === "files" ? [given.fleet, given.toFleet, given.to] : [given.fleet];

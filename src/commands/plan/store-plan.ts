@@ -5,7 +5,7 @@ import { findGaps, findUnreadFiles } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { NetworkSource } from "#workspace/index.js";
 import { readPackageVersion } from "../package-version.js";
-import { buildNaming, inputsOf, type Naming } from "./name-inputs.js";
+import { buildNaming, type InputNaming, inputsOf } from "./name-inputs.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
 import { storeFinding } from "./store-finding.js";
 
@@ -17,7 +17,7 @@ export function hasFile(outcome: PlanOutcome): outcome is Parameters<typeof buil
 /** What a plan file says of the operator's files. */
 interface Written {
   readonly files: readonly ChangedFile[];
-  readonly naming: Naming;
+  readonly naming: InputNaming;
   /** The first end as it was read, where the plan file has another one. */
   readonly start?: Network;
 }
@@ -56,7 +56,7 @@ export function fileOf(
 }
 
 /** The fleet file at the top of both trees, where each side is read with its own. */
-function ownFleets({ names }: Naming, { fleet }: Network): readonly string[] {
+function ownFleets({ names }: InputNaming, { fleet }: Network): readonly string[] {
   const file = fleet?.hosts[0]?.source.file;
   return names.readWith === undefined || file === undefined ? [] : [basename(file)];
 }
@@ -79,7 +79,7 @@ export function describeEnds(
 }
 
 /** How the plan file of a request names its inputs. */
-export function namingOf({ from, to, inputs }: PlanRequest, { liveStart }: Network): Naming {
+export function namingOf({ from, to, inputs }: PlanRequest, { liveStart }: Network): InputNaming {
   const given = inputs ?? inputsOf(from, to);
   if (given !== null) return buildNaming(given, liveStart);
   const names = { from: nameOf(from), to: nameOf(to), ...(liveStart && { snapshot: liveStart }) };

@@ -1,10 +1,10 @@
 import type { PlanFile } from "#plan/file/index.js";
 import { findCommit, isChangeFile, locateEnds } from "#workspace/index.js";
 import type { Comparison } from "./compare-checkout.js";
-import { type Misfit, misfit } from "./messages.js";
+import { type CheckoutMisfit, misfit } from "./messages.js";
 
 /** The likeliest reason why the checkout of a fleet file does not fit a plan, and what to do about it. */
-export function explainMisfit(plan: PlanFile, fleetFile: string, { texts, fit }: Comparison): Misfit {
+export function explainMisfit(plan: PlanFile, fleetFile: string, { texts, fit }: Comparison): CheckoutMisfit {
   const { differences, commit } = fit;
   const parts = new Set(differences.map(({ part }) => part));
   const commits = [...new Set(Object.values(plan.commits ?? {}))];

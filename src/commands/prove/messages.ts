@@ -78,7 +78,7 @@ const IF_CHANGED =
 
 /** Why a checkout does not fit, each with what to do. */
 export const misfit = {
-  missingCommits: (commits: readonly string[]): Misfit => [
+  missingCommits: (commits: readonly string[]): CheckoutMisfit => [
     `This repository lacks the plan's commit ${quotedWith(
       commits.map((each) => each.slice(0, 12)),
       " and ",
@@ -94,11 +94,11 @@ export const misfit = {
     "Files that the plan writes have been edited since, and `apply` would undo that.",
     IF_CHANGED,
   ],
-  otherChange: (file: string): Misfit => [
+  otherChange: (file: string): CheckoutMisfit => [
     `The plan's target comes from the change file \`${file}\`, and yours gives another one.`,
     `get the \`${file}\` that this plan was made from, ${SAME_VERSION}`,
   ],
-  otherFolder: (folder: string): Misfit => [
+  otherFolder: (folder: string): CheckoutMisfit => [
     `The plan's target is the folder \`${folder}\` as its author had it, not a commit.`,
     `check out the branch with the author's new files, ${SAME_VERSION}`,
   ],
@@ -109,4 +109,4 @@ export const misfit = {
 } as const;
 
 /** Why a checkout does not fit, and what to do next. */
-export type Misfit = readonly [cause: string, next: string];
+export type CheckoutMisfit = readonly [cause: string, next: string];

@@ -3,7 +3,7 @@ import type { HostId, Snapshot } from "#model/index.js";
 import type { TwinState } from "./rehearsal.js";
 
 /** The two ends of a plan. */
-export interface PlanEnds {
+export interface RehearsalEnds {
   readonly before: Snapshot;
   readonly after: Snapshot;
   /** What of the hosts' IPv6 is not as at that end. */
@@ -18,7 +18,7 @@ export interface PlanEnds {
  */
 export function judgeTwin(
   live: Snapshot,
-  { before, after, strangeIn }: PlanEnds,
+  { before, after, strangeIn }: RehearsalEnds,
   absent: readonly HostId[],
 ): TwinState {
   const gone = new Set(absent);

@@ -8,11 +8,11 @@ import {
   EXIT_OF_RUN,
   orFail,
   printReport,
+  RunWatch,
   readReach,
   readSelection,
   sayOfRun,
   usageFailure,
-  Watch,
   type WatchOptions,
 } from "#output/terminal/index.js";
 import { runStatus } from "../status/status.js";
@@ -65,7 +65,7 @@ export async function continueRun(
   if (!found.ok && found.error.kind === "usage") orFail(found);
   const known = found.ok ? found.value : null;
   if (verb === resume && known !== null && !context.terminal.isInteractive) refusePauses(known);
-  const watch = new Watch(
+  const watch = new RunWatch(
     options,
     context,
     known === null
@@ -104,7 +104,7 @@ function refusePauses({ runId, program, outcome }: RunStatus): void {
   );
 }
 
-async function isMeant(watch: Watch, run: string): Promise<boolean> {
+async function isMeant(watch: RunWatch, run: string): Promise<boolean> {
   for (;;) {
     const answer = await watch.ask(sayOfRun.rollbackQuestion(run));
     if (answer === "yes") return true;

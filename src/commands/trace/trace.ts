@@ -43,11 +43,11 @@ export interface Trace {
   /** The host that was meant by its name, and the addresses of it that were not taken; null for an address. */
   readonly target: { readonly host: HostId; readonly others: readonly string[] } | null;
   /** Where a packet leaves the hosts that are known, to an address that none of them has; else null. */
-  readonly exit: Exit | null;
+  readonly exit: TraceExit | null;
 }
 
 /** Behind this link somebody may have the address, or not. */
-export interface Exit {
+export interface TraceExit {
   readonly host: HostId;
   readonly link: LinkName;
 }
@@ -71,7 +71,11 @@ export function trace(request: TraceRequest): Result<Trace, Failure> {
 }
 
 /** The packet gets as far as to a wire on which nobody of the fleet answers for its address. */
-function findExit({ hosts }: Snapshot, address: IPv4, { hops, verdicts, routing }: FlowResult): Exit | null {
+function findExit(
+  { hosts }: Snapshot,
+  address: IPv4,
+  { hops, verdicts, routing }: FlowResult,
+): TraceExit | null {
   const isOwned = [...hosts.values()].some((host) => host.addresses.some(({ ip }) => ip === address));
   const isLedElsewhere = hops.some(
     ({ decision, filter }) => decision === "translate" && filter?.hook !== "postrouting",

@@ -5,10 +5,10 @@ import {
   findDifferences,
   mergeWanted,
   pairId,
-  type Reading,
   sayOfWatch,
   takingHosts,
   type Wanted,
+  type WatchReading,
 } from "#monitor/watch/index.js";
 import { say as sayOfTrace } from "../trace/messages.js";
 import { attemptWatch } from "./attempt-watch.js";
@@ -98,7 +98,7 @@ function changedFacts(old: Wanted, wanted: Wanted): readonly string[] {
   });
 }
 
-function changedPairs(old: Wanted, readings: readonly Reading[]): readonly string[] {
+function changedPairs(old: Wanted, readings: readonly WatchReading[]): readonly string[] {
   const before = new Map(old.pairs.map((pair) => [pairId(pair), pair.expected]));
   return readings.flatMap((reading) => {
     const expected = before.get(pairId(reading)) ?? reading.expected;

@@ -9,7 +9,7 @@ import {
   readRun,
 } from "#apply/prepare/index.js";
 import { cached, type Fleet, type Host, tryRead, writeOutSnapshot } from "#model/index.js";
-import { type Announced, findAnnounced } from "#monitor/watch/index.js";
+import { type AnnouncedParts, findAnnounced } from "#monitor/watch/index.js";
 import { parsePlanFile, replayPlan } from "#plan/file/index.js";
 import type { KnownRun, RunsSince } from "./ports.js";
 
@@ -24,7 +24,7 @@ interface Read {
 /** Follows the runs of a fleet in a state folder. A journal is read when it has grown, and its plan once. */
 export function followRuns(stateFolder: string, fleetNow: () => Fleet): RunsSince {
   const journals = new Map<string, Read>();
-  const plans = new Map<string, Announced>();
+  const plans = new Map<string, AnnouncedParts>();
 
   const read = (folder: RunFolder, sinceMs: number): KnownRun | null => {
     const bytes = statSync(join(folder.path, JOURNAL)).size;
@@ -34,7 +34,7 @@ export function followRuns(stateFolder: string, fleetNow: () => Fleet): RunsSinc
     // Its last line may be half written.
     if (!recorded.ok) return known?.run ?? null;
     const endedMs = endOf(recorded.value);
-    const announce = (): Announced =>
+    const announce = (): AnnouncedParts =>
       cached(plans, folder.runId, () => announcedBy(recorded.value, fleetNow()));
     const run = isPast(endedMs, sinceMs) ? null : knownRunOf(recorded.value, announce(), fleetNow());
     journals.set(folder.runId, { bytes, endedMs, run });
@@ -70,7 +70,7 @@ function endOf({ entries }: RecordedRun): number | null {
   return last?.kind === "end" ? Date.parse(last.time) : null;
 }
 
-function knownRunOf(recorded: RecordedRun, announced: Announced, { clusters }: Fleet): KnownRun {
+function knownRunOf(recorded: RecordedRun, announced: AnnouncedParts, { clusters }: Fleet): KnownRun {
   const { program, summary } = recorded;
   const begun = program.phases.filter(({ number }) => number <= summary.phase);
   const changed = begun.flatMap(({ steps }) => steps.map(({ host }) => host));
@@ -96,7 +96,7 @@ function knownRunOf(recorded: RecordedRun, announced: Announced, { clusters }: F
   };
 }
 
-function announcedBy({ folder, program }: RecordedRun, { clusters }: Fleet): Announced {
+function announcedBy({ folder, program }: RecordedRun, { clusters }: Fleet): AnnouncedParts {
   const cells = [program.baseline, ...program.phases.map(({ expected }) => expected)].flat();
   return findAnnounced({ stages: stagesOf(join(folder.path, "plan.json")), cells, clusters });
 }

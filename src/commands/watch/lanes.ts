@@ -3,9 +3,9 @@ import {
   type Heard,
   isRed,
   type Lens,
-  type Reading,
   type RoundQuestion,
   type WantedPair,
+  type WatchReading,
 } from "#monitor/watch/index.js";
 import { say } from "./messages.js";
 import type { WatchClock, WatchedFleet } from "./ports.js";
@@ -34,7 +34,7 @@ export class Lanes {
   /** For each host at work: what it is to do next. */
   readonly #busy = new Map<HostId, Task | null>();
   readonly #asked = new Map<HostId, { sinceMs: number; readonly limitMs: number }>();
-  readonly #readings: Reading[] = [];
+  readonly #readings: WatchReading[] = [];
 
   /** `onRed` is called when a host has finished a task with a probe that did not end as expected. */
   constructor(fleet: WatchedFleet, clock: WatchClock, onRed: (round: number) => void) {
@@ -52,7 +52,7 @@ export class Lanes {
   }
 
   /** What was measured since the last call. */
-  takeReadings(): readonly Reading[] {
+  takeReadings(): readonly WatchReading[] {
     return this.#readings.splice(0);
   }
 
@@ -113,7 +113,11 @@ export class Lanes {
     return pings.some(isRed) || others.some(isRed);
   }
 
-  async #measure(host: HostId, pairs: readonly WantedPair[], moreMs: number): Promise<readonly Reading[]> {
+  async #measure(
+    host: HostId,
+    pairs: readonly WantedPair[],
+    moreMs: number,
+  ): Promise<readonly WatchReading[]> {
     if (pairs.length === 0) return [];
     const limitMs = OVERDUE_MS + moreMs + pairs.length * PAIR_MS;
     const readings = await this.#within(host, limitMs, this.#fleet.measure(pairs));

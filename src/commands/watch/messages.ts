@@ -2,7 +2,7 @@ import type { LockAnswer } from "#apply/prepare/index.js";
 import type { CollectedHost } from "#hosts/collect/index.js";
 import { errorCode, type Fleet, fails } from "#model/index.js";
 import { plural, quoted } from "#model/text/index.js";
-import type { Difference } from "#monitor/watch/index.js";
+import type { WatchDifference } from "#monitor/watch/index.js";
 
 function codeOf(error: unknown): string {
   return errorCode(error) ?? String(error);
@@ -32,7 +32,7 @@ export const say = {
   notPosted: (why: string): string => `The webhook did not take an event: ${why}. The watch goes on.`,
   silenced: (what: readonly string[], until: string, why: string): string =>
     `Silenced${what.length === 0 ? "" : ` for ${quoted(what)}`} until ${until}${why === "" ? "" : `: ${why}`}`,
-  changedFact: (host: string, { subject, wanted, found }: Difference): string =>
+  changedFact: (host: string, { subject, wanted, found }: WatchDifference): string =>
     `\`${host}\`: ${subject}: ${wanted ?? "none"} -> ${found ?? "none"}`,
   changedPair: (pair: string, observed: string): string =>
     `${pair}: ${observed === "lost" ? "lost; nothing is expected until it arrives" : "arrives, and is to from now on"}`,

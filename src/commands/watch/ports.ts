@@ -1,5 +1,5 @@
 import type { Failure, Fleet, HostId, Result } from "#model/index.js";
-import type { Announcement, Lens, Reading, Sight, Wanted, WantedPair } from "#monitor/watch/index.js";
+import type { Lens, RunAnnouncement, Sight, Wanted, WantedPair, WatchReading } from "#monitor/watch/index.js";
 
 /** The time of a watch. */
 export interface WatchClock {
@@ -19,7 +19,7 @@ export interface WatchedFleet {
   /** Logs in where there is no session; why that fails, or null. */
   readonly open: (host: HostId) => Promise<string | null>;
   readonly look: (host: HostId, lens: Lens) => Promise<Result<Sight, string>>;
-  readonly measure: (pairs: readonly WantedPair[]) => Promise<readonly Reading[]>;
+  readonly measure: (pairs: readonly WantedPair[]) => Promise<readonly WatchReading[]>;
   /** What would be wanted if it were the state that these hosts have now. */
   readonly read: (hosts: readonly HostId[]) => Promise<Result<Wanted, Failure>>;
   readonly close: () => Promise<void>;
@@ -27,7 +27,7 @@ export interface WatchedFleet {
 
 /** A run of the fleet that is at work, or has ended. */
 export interface KnownRun {
-  readonly announcement: Announcement;
+  readonly announcement: RunAnnouncement;
   /** Those that it has steps for. */
   readonly hosts: readonly HostId[];
   /** null: it is at work. */

@@ -1,11 +1,11 @@
 import type { FailedPost } from "#apply/prepare/index.js";
 import {
   type Counts,
-  type Memory,
   type News,
   NO_STANDING,
-  type Standing,
   type WatchEvent,
+  type WatchMemory,
+  type WatchStanding,
 } from "#monitor/watch/index.js";
 import { appendEvents, findUnwritten } from "./event-file.js";
 import { say } from "./messages.js";
@@ -43,7 +43,7 @@ export class Recorder {
   };
   readonly #parts: RecorderParts;
   readonly #troubles = new Set<"disk" | "webhook">();
-  #memory: Memory;
+  #memory: WatchMemory;
   #sending: Promise<void> | null = null;
   #retryMs = Number.NEGATIVE_INFINITY;
   #lastMs = Number.POSITIVE_INFINITY;
@@ -56,7 +56,7 @@ export class Recorder {
     this.#memory = { ...kept, unwritten, outbox: parts.post === null ? [] : kept.outbox };
   }
 
-  get standing(): Standing {
+  get standing(): WatchStanding {
     return this.#memory.standing;
   }
 
@@ -65,7 +65,7 @@ export class Recorder {
   }
 
   /** Takes the new standing with its news, and tries again what has failed. */
-  record(news: readonly News[], standing: Standing = this.standing): void {
+  record(news: readonly News[], standing: WatchStanding = this.standing): void {
     const { clock, post, onEvent } = this.#parts;
     const { seq, unwritten, outbox, standing: old } = this.#memory;
     const at = new Date(clock.nowMs()).toISOString();
@@ -146,6 +146,6 @@ export class Recorder {
 }
 
 /** What is kept and changes without an event. */
-function quietPartOf({ boots, alarms }: Standing): string {
+function quietPartOf({ boots, alarms }: WatchStanding): string {
   return [...boots.values(), ...alarms.open.map(({ isSilenced }) => isSilenced)].join();
 }

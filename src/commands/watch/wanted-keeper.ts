@@ -1,18 +1,18 @@
 import { errorMessage, type Fleet, type HostId, loginsOf } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import {
-  type Announcement,
   buildRing,
   type Heard,
   learn,
   mergeWanted,
-  type Reading,
   type Ring,
+  type RunAnnouncement,
   type Taking,
   takingHosts,
   takingRun,
   type Wanted,
   type WantedPair,
+  type WatchReading,
 } from "#monitor/watch/index.js";
 import { say } from "./messages.js";
 import type { KnownRun, RunsSince, WatchClock, WatchedFleet } from "./ports.js";
@@ -74,7 +74,7 @@ export class WantedKeeper {
   }
 
   /** Brings the state up to date, and gives the runs that silence now. Where hosts have to be read, that goes on meanwhile. */
-  refresh(heard: ReadonlyMap<HostId, Heard>, readings: readonly Reading[]): readonly Announcement[] {
+  refresh(heard: ReadonlyMap<HostId, Heard>, readings: readonly WatchReading[]): readonly RunAnnouncement[] {
     const { runs, clock } = this.#parts;
     this.#attempt(() => {
       this.#reload();

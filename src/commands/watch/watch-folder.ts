@@ -3,7 +3,6 @@ import { dirname, join } from "node:path";
 import { lockFolderOf, makeFolder, replaceFile, unlessMissing } from "#apply/prepare/index.js";
 import { type Failure, InputError } from "#model/index.js";
 import {
-  type Memory,
   parseMemory,
   parseSilence,
   parseWanted,
@@ -12,6 +11,7 @@ import {
   renderWanted,
   type Silence,
   type Wanted,
+  type WatchMemory,
 } from "#monitor/watch/index.js";
 import { say } from "./messages.js";
 
@@ -47,11 +47,11 @@ export class WatchFolder {
     write(this.#wanted, renderWanted(wanted));
   }
 
-  readMemory(): Memory | null {
+  readMemory(): WatchMemory | null {
     return readWhole(this.#memory, parseMemory, say.damagedMemory);
   }
 
-  writeMemory(memory: Memory): void {
+  writeMemory(memory: WatchMemory): void {
     write(this.#memory, renderMemory(memory));
   }
 

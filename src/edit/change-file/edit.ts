@@ -1,5 +1,11 @@
-import { editRules, findRuledHosts, nameUnedited, type RuleFiles, readersOf } from "#edit/firewall/index.js";
-import type { Change } from "#formats/change/index.js";
+import {
+  type EditableRuleFiles,
+  editRules,
+  findRuledHosts,
+  nameUnedited,
+  readersOf,
+} from "#edit/firewall/index.js";
+import type { RequestedChange } from "#formats/change/index.js";
 import {
   type ConfigurationTree,
   err,
@@ -67,7 +73,7 @@ export interface EditResult {
 }
 
 interface Opened extends FileTools {
-  readonly change: Change;
+  readonly change: RequestedChange;
   readonly placeOf: PlaceSource;
   readonly loaded: LoadedFleet;
   readonly tree: ConfigurationTree;
@@ -116,7 +122,7 @@ export function editFleet(opened: Opened): Result<EditResult, Failure> {
 function markRuleEdits(
   { fleet }: LoadedFleet,
   hosts: readonly EditedHost[],
-  files: RuleFiles,
+  files: EditableRuleFiles,
 ): readonly EditedHost[] {
   const edited = new Set([...files.texts.keys()].flatMap((path) => readersOf(files, path)));
   return fleet.hosts.flatMap((host) => {

@@ -1,4 +1,4 @@
-import type { Change, ChangeEntry, ChangeScope, HostSelector } from "#formats/change/index.js";
+import type { ChangeEntry, ChangeScope, HostSelector, RequestedChange } from "#formats/change/index.js";
 import type { Cluster, Fleet, Source } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -18,7 +18,7 @@ export interface GrantedChange extends Pick<ChangeContext, "issues" | "notes" | 
 }
 
 /** Carries the entries of a change out one after the other; each sees what the ones before it leave. */
-export function grantChange(change: Change, fleet: Fleet, before: Network): GrantedChange {
+export function grantChange(change: RequestedChange, fleet: Fleet, before: Network): GrantedChange {
   const byHost = new Map(
     fleet.hosts.flatMap((host) => {
       const booted = before.snapshot.hosts.get(host.id);

@@ -1,4 +1,4 @@
-import type { Change, ChangeEntry } from "#formats/change/index.js";
+import type { ChangeEntry, RequestedChange } from "#formats/change/index.js";
 import { type Cluster, type Fleet, type Issue, joinPortOf, parseServerUrl } from "#model/index.js";
 import { broadcastOf, contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
 import type { ChangeContext } from "./granting.js";
@@ -27,7 +27,7 @@ export function applyVip({ byHost, issues, notes }: ChangeContext, cluster: Clus
 }
 
 /** The fleet of the target: a cluster that has no virtual address yet has it then, with what is to keep it. */
-export function withVips(fleet: Fleet, { entries }: Change): Fleet {
+export function withVips(fleet: Fleet, { entries }: RequestedChange): Fleet {
   const entry = entries.find((each) => each.kind === "vip");
   if (entry === undefined) return fleet;
   const clusters = fleet.clusters.map((cluster) =>

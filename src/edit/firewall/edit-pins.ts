@@ -1,20 +1,20 @@
 import { parseAddresses } from "#formats/netfilter/index.js";
 import type { Dialect, HostId } from "#model/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { holds, type Renumbering, successorsOf } from "./moves.js";
-import { findPins, type Pin } from "./pins.js";
-import { linesOf, type RuleFiles, readersOf, withLines } from "./rule-files.js";
+import { holds, type MovedAddresses, successorsOf } from "./moves.js";
+import { findPins, type RulePin } from "./pins.js";
+import { type EditableRuleFiles, linesOf, readersOf, withLines } from "./rule-files.js";
 import { rewrite, widenLine } from "./widen-line.js";
 import { withRulesOf } from "./with-rules.js";
 
 /** The network as it is, and what becomes of its addresses. */
 export interface Moving {
   readonly network: Network;
-  readonly renumbering: Renumbering;
+  readonly renumbering: MovedAddresses;
 }
 
 /** Names the new addresses beside the old ones, wherever a rule has room for both. */
-export function widenPins(files: RuleFiles, moving: Moving): RuleFiles {
+export function widenPins(files: EditableRuleFiles, moving: Moving): EditableRuleFiles {
   const successors = (word: string): readonly string[] => successorsOf(word, moving.renumbering);
   const shared = [...files.files.keys()].filter((path) => path.endsWith("cluster.fw"));
   return editLines(files, moving, (path, dialect) => {
@@ -27,7 +27,7 @@ export function widenPins(files: RuleFiles, moving: Moving): RuleFiles {
 }
 
 /** Puts the new address in the place of the old one in what is left, such as the target of a translation, where no host stays behind. */
-export function replacePins(files: RuleFiles, moving: Moving): RuleFiles {
+export function replacePins(files: EditableRuleFiles, moving: Moving): EditableRuleFiles {
   const { renumbering } = moving;
   const replace = (word: string): string => {
     const [span, [next = word, other]] = [parseAddresses(word), successorsOf(word, renumbering)];
@@ -39,10 +39,10 @@ export function replacePins(files: RuleFiles, moving: Moving): RuleFiles {
 
 /** The rules of these files that do not name a new address. */
 export function findOpenPins(
-  { configurations }: Pick<RuleFiles, "configurations">,
+  { configurations }: Pick<EditableRuleFiles, "configurations">,
   { network, renumbering }: Moving,
   ids: readonly HostId[],
-): readonly Pin[] {
+): readonly RulePin[] {
   const { hosts } = withRulesOf(network, configurations, ids).snapshot;
   return ids
     .flatMap((id) => hosts.get(id) ?? [])
@@ -53,10 +53,10 @@ export function findOpenPins(
 type Propose = (lines: readonly string[], index: number) => readonly string[];
 
 function editLines(
-  start: RuleFiles,
+  start: EditableRuleFiles,
   moving: Moving,
   proposeFor: (path: string, dialect: Dialect) => Propose,
-): RuleFiles {
+): EditableRuleFiles {
   return [...start.files].reduce(
     (files, [path, { dialect }]) => editFile(files, moving, path, proposeFor(path, dialect)),
     start,
@@ -64,9 +64,14 @@ function editLines(
 }
 
 /** A proposal stays where, read again, fewer addresses are left behind and no rule is understood less. */
-function editFile(start: RuleFiles, moving: Moving, path: string, propose: Propose): RuleFiles {
+function editFile(
+  start: EditableRuleFiles,
+  moving: Moving,
+  path: string,
+  propose: Propose,
+): EditableRuleFiles {
   const hosts = readersOf(start, path);
-  const count = (files: RuleFiles): number =>
+  const count = (files: EditableRuleFiles): number =>
     findOpenPins(files, moving, hosts).flatMap(({ open }) => open).length;
   let [files, left, lines] = [start, count(start), linesOf(start, path)];
   for (let index = lines.length - 1; index >= 0 && left > 0; index -= 1) {
@@ -101,7 +106,11 @@ function withUndoing(lines: readonly string[], index: number, propose: Propose):
   );
 }
 
-function countUnread({ configurations }: RuleFiles, { network }: Moving, ids: readonly HostId[]): number {
+function countUnread(
+  { configurations }: EditableRuleFiles,
+  { network }: Moving,
+  ids: readonly HostId[],
+): number {
   const { hosts } = withRulesOf(network, configurations, ids).snapshot;
   const rules = ids.flatMap((id) => configurations.get(id)?.rules ?? []);
   const unread = new Set(

@@ -4,15 +4,15 @@ import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { type ClosedPort, findClosed, findNewlyClosed } from "./closed-ports.js";
 import { say } from "./messages.js";
 import { proposeOpening } from "./propose-opening.js";
-import { linesOf, type RuleFiles, readersOf, withLines } from "./rule-files.js";
+import { type EditableRuleFiles, linesOf, readersOf, withLines } from "./rule-files.js";
 import { findRuledHosts, withRulesOf } from "./with-rules.js";
 
 /** Opens the ports that a cluster needs after a change, in the files whose rules would close them. What is closed today stays so. */
 export function openPorts(
-  start: RuleFiles,
+  start: EditableRuleFiles,
   before: Network,
   after: Network,
-): { readonly files: RuleFiles; readonly notes: readonly string[] } {
+): { readonly files: EditableRuleFiles; readonly notes: readonly string[] } {
   const notes = new Set<string>();
   let [files, target] = [start, withRulesOf(after, start.configurations, findRuledHosts(before))];
   const wanted = new Map(findNewlyClosed(before, target).map((closed) => [keyOf(closed), closed.to]));
@@ -36,7 +36,7 @@ function keyOf({ host, port }: ClosedPort): string {
   return `${host} ${port.protocol} ${port.number}`;
 }
 
-function* propose(files: RuleFiles, closed: ClosedPort, after: Network): Iterable<RuleFiles> {
+function* propose(files: EditableRuleFiles, closed: ClosedPort, after: Network): Iterable<EditableRuleFiles> {
   const path = closed.source.file;
   const dialect = files.files.get(path)?.dialect;
   if (dialect === undefined) return;

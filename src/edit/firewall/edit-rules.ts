@@ -5,12 +5,12 @@ import { findOpenPins, replacePins, widenPins } from "./edit-pins.js";
 import { openPorts } from "./edit-ports.js";
 import { say } from "./messages.js";
 import { findRenumbering } from "./moves.js";
-import { openRuleFiles, type RuleFiles } from "./rule-files.js";
+import { type EditableRuleFiles, openRuleFiles } from "./rule-files.js";
 import { findRuledHosts } from "./with-rules.js";
 
 /** Edits of rules alone, with what is to be said of them. */
 export interface RuleEdits {
-  readonly files: RuleFiles;
+  readonly files: EditableRuleFiles;
   readonly notes: readonly string[];
 }
 

@@ -1,8 +1,8 @@
 import { parseAddresses } from "#formats/netfilter/index.js";
-import type { Element, Expression, FilterTable, Host, Source, Statement, Test } from "#model/index.js";
+import type { Element, FilterExpression, FilterTable, Host, Source, Statement, Test } from "#model/index.js";
 
 /** Addresses from and to, both included. */
-export interface Span {
+export interface AddressSpan {
   readonly from: number;
   readonly to: number;
 }
@@ -14,7 +14,7 @@ export interface HeldRule {
   readonly text: string;
   readonly source: Source;
   /** The addresses of each of its tests and translations. */
-  readonly named: readonly (readonly Span[])[];
+  readonly named: readonly (readonly AddressSpan[])[];
 }
 
 /** Software that writes its rules anew by itself, by the names of its tables, chains and sets. */
@@ -100,7 +100,7 @@ function testedBy(test: Test): HeldRule["named"] {
   return test.kind === "ipset" ? [] : test.tests.flatMap(testedBy);
 }
 
-function keysOf(key: Expression, elements: readonly Element<unknown>[]): HeldRule["named"] {
+function keysOf(key: FilterExpression, elements: readonly Element<unknown>[]): HeldRule["named"] {
   return (key.kind === "concat" ? key.parts : [key]).flatMap((part, index) =>
     part.kind === "field" && /(?:source|destination)$/.test(part.field)
       ? [elements.flatMap((element) => element.key.slice(index, index + 1).filter((each) => "from" in each))]

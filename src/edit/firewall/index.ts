@@ -7,9 +7,9 @@
  */
 
 export { editRules, nameUnedited } from "./edit-rules.js";
-export type { Span } from "./held-rules.js";
+export type { AddressSpan } from "./held-rules.js";
 export { describeLostLogins } from "./judge-logins.js";
 export { findRuleFaults, judgeRules } from "./judge-rules.js";
-export { findRenumbering, holds, leaves, type Move } from "./moves.js";
-export { type RuleFiles, readersOf } from "./rule-files.js";
+export { findRenumbering, holds, leaves, type MovedAddress } from "./moves.js";
+export { type EditableRuleFiles, readersOf } from "./rule-files.js";
 export { findRuledHosts } from "./with-rules.js";

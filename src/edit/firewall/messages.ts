@@ -4,8 +4,8 @@ import { few, fewQuoted } from "#model/text/index.js";
 import type { ClosedPort } from "./closed-ports.js";
 import type { RuleDifference } from "./differences.js";
 import type { LostFlows } from "./lost-flows.js";
-import type { Move } from "./moves.js";
-import type { Pin } from "./pins.js";
+import type { MovedAddress } from "./moves.js";
+import type { RulePin } from "./pins.js";
 
 const RELOAD: Readonly<Partial<Record<OperatingSystem, string>>> = {
   nixos: "`nixos-rebuild switch`",
@@ -17,7 +17,7 @@ const AGAIN = "collect where there is a snapshot, and plan again";
 
 /** What there is to say of rules in a change. */
 export const say = {
-  pin: (hosts: readonly HostId[], { rule, moves, open }: Pin, source: Source): string =>
+  pin: (hosts: readonly HostId[], { rule, moves, open }: RulePin, source: Source): string =>
     `${place(source)}: \`${rule.text}\` in \`${rule.within}\` on ${names(hosts)} names what the change takes away: ${few([...new Set(open.length > 0 ? open : moves)].map(moved))}. ${open.length > 0 ? "It does not follow the change." : "The new is named too; take the old out afterwards."}`,
   morePins: (count: number): string => `${count} more rules name an address that the change takes away.`,
   followers: (owners: readonly string[]): string =>
@@ -40,7 +40,7 @@ export const say = {
     { text, source }: Pick<RuleDifference, "text" | "source">,
   ): string =>
     `${place(source)}: masquerading ends on ${names(hosts)}: \`${text}\` is gone, and no rule takes its place. Packets keep their own source there, so the internet answers none from a private address, unless the next router translates it and has a route back.`,
-  stale: (hosts: readonly HostId[], { rule, open }: Pin, source: Source): string =>
+  stale: (hosts: readonly HostId[], { rule, open }: RulePin, source: Source): string =>
     `${place(source)}: \`${rule.text}\` on ${names(hosts)} still names ${few([...new Set(open)].map(moved))}, which the change takes away. Correct or remove the rule.`,
   notCompared: "What the new rules do to flows is not judged in a fleet of this size.",
   betterFirst: `What the edited rules admit for the new addresses may be shut out until then. To have it from the start, put them in force first (${FIRST}), ${AGAIN}.`,
@@ -72,11 +72,11 @@ export const say = {
     `\`${file}\` opens ${port.protocol.toUpperCase()} port ${port.number}, which the cluster needs after the change. Load that rule before the change: ${FIRST}.`,
   replaced: (files: readonly string[]): string =>
     `Rules in ${names(files)} that can hold only one address get the new one. Reload them right after the change: until then they name the old one.`,
-  left: (hosts: readonly HostId[], { rule }: Pin, source: Source): string =>
+  left: (hosts: readonly HostId[], { rule }: RulePin, source: Source): string =>
     `${place(source)}: \`${rule.text}\` on ${names(hosts)} names an old address and is not edited: change it by hand.`,
 } as const;
 
-function moved({ host, from, to }: Move): string {
+function moved({ host, from, to }: MovedAddress): string {
   return `\`${formatIPv4(from)}\` of \`${host}\`${to === null ? "" : ` (then \`${formatIPv4(to)}\`)`}`;
 }
 

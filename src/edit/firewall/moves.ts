@@ -11,10 +11,10 @@ import {
   ipv4,
   prefix,
 } from "#model/ip/index.js";
-import type { Span } from "./held-rules.js";
+import type { AddressSpan } from "./held-rules.js";
 
 /** An address that a host gives up. */
-export interface Move {
+export interface MovedAddress {
   readonly host: HostId;
   readonly from: IPv4;
   /** The one that it gets in its place; null where there is none, or several could be meant. */
@@ -24,8 +24,8 @@ export interface Move {
 }
 
 /** What a change does to addresses. */
-export interface Renumbering {
-  readonly moves: readonly Move[];
+export interface MovedAddresses {
+  readonly moves: readonly MovedAddress[];
   /** All that hosts have after it. */
   readonly held: readonly IPv4[];
 }
@@ -34,7 +34,7 @@ export interface Renumbering {
 export const ADDRESS_WORD = /(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?:[/-][\d.]+)?(?![\w.])/g;
 
 /** Pairs what each host gives up with what it gets. */
-export function findRenumbering(before: Snapshot, after: Snapshot): Renumbering {
+export function findRenumbering(before: Snapshot, after: Snapshot): MovedAddresses {
   const moves = [...before.hosts.values()].flatMap((host) => {
     const [old, young] = [ownAddresses(host), ownAddresses(after.hosts.get(host.id))];
     const [gone, got] = [without(old, young), without(young, old)];
@@ -64,17 +64,17 @@ function without(all: readonly Address[], others: readonly Address[]): readonly 
 }
 
 /** Whether an address is in a span. */
-export function holds({ from, to }: Span, ip: IPv4 | null): boolean {
+export function holds({ from, to }: AddressSpan, ip: IPv4 | null): boolean {
   return ip !== null && from <= bitsOf(ip) && bitsOf(ip) <= to;
 }
 
 /** Whether a host moves out of a span. An address without a successor counts where no host is left in the span. */
-export function leaves(span: Span, { from, to }: Move, held: readonly IPv4[]): boolean {
+export function leaves(span: AddressSpan, { from, to }: MovedAddress, held: readonly IPv4[]): boolean {
   return holds(span, from) && !(to === null ? held : [to]).some((ip) => holds(span, ip));
 }
 
 /** What stands for the hosts that leave an address or network: the network that they move into together, never a wider one, else each new address. */
-export function successorsOf(word: string, { moves }: Renumbering): readonly string[] {
+export function successorsOf(word: string, { moves }: MovedAddresses): readonly string[] {
   const span = word.includes("-") ? null : parseAddresses(word);
   if (span === null) return [];
   const leaving = moves.flatMap(({ from, to, length }) =>

@@ -1,18 +1,18 @@
 import type { Host, HostId } from "#model/index.js";
-import { type HeldRule, listRules, RULE_OWNERS, type Span } from "./held-rules.js";
-import { ADDRESS_WORD, holds, leaves, type Move, type Renumbering } from "./moves.js";
+import { type AddressSpan, type HeldRule, listRules, RULE_OWNERS } from "./held-rules.js";
+import { ADDRESS_WORD, holds, leaves, type MovedAddress, type MovedAddresses } from "./moves.js";
 
 /** A rule that names addresses which a change takes away. */
-export interface Pin {
+export interface RulePin {
   readonly host: HostId;
   readonly rule: HeldRule;
-  readonly moves: readonly Move[];
+  readonly moves: readonly MovedAddress[];
   /** Of these, those whose new address neither the rule nor one like it in its chain names. */
-  readonly open: readonly Move[];
+  readonly open: readonly MovedAddress[];
 }
 
 /** The rules of a host's configuration, or of a person, that tell an old address from its new one. */
-export function findPins(host: Host, renumbering: Renumbering): readonly Pin[] {
+export function findPins(host: Host, renumbering: MovedAddresses): readonly RulePin[] {
   if (renumbering.moves.length === 0) return [];
   const rules = [...listRules(host, null)];
   return rules.flatMap((rule) => {
@@ -20,7 +20,7 @@ export function findPins(host: Host, renumbering: Renumbering): readonly Pin[] {
     if (left.every(({ length }) => length === 0)) return [];
     const shape = shapeOf(rule);
     const alike = rules.filter((other) => other.within === rule.within && shapeOf(other) === shape);
-    const isNamed = ({ to }: Move, at: number): boolean =>
+    const isNamed = ({ to }: MovedAddress, at: number): boolean =>
       alike.some(({ named }) =>
         named.every((spans, index) =>
           index === at ? spans.some((span) => holds(span, to)) : includes(spans, rule.named[index]),
@@ -32,14 +32,14 @@ export function findPins(host: Host, renumbering: Renumbering): readonly Pin[] {
 }
 
 /** Whether no host is left in what a rule names. A network that one host leaves may be meant for the others. */
-export function namesNobody({ rule, open }: Pin, { held }: Renumbering): boolean {
+export function namesNobody({ rule, open }: RulePin, { held }: MovedAddresses): boolean {
   return rule.named
     .flat()
     .some((span) => open.some(({ from }) => holds(span, from)) && !held.some((ip) => holds(span, ip)));
 }
 
 /** The software on these hosts whose own rules name such an address. */
-export function findFollowers(hosts: readonly Host[], renumbering: Renumbering): readonly string[] {
+export function findFollowers(hosts: readonly Host[], renumbering: MovedAddresses): readonly string[] {
   const names = (host: Host, owner: string): boolean => {
     for (const { named } of listRules(host, owner))
       if (named.some((spans) => leaving(spans, renumbering).length > 0)) return true;
@@ -50,11 +50,11 @@ export function findFollowers(hosts: readonly Host[], renumbering: Renumbering):
     : RULE_OWNERS.filter((owner) => hosts.some((host) => names(host, owner)));
 }
 
-function leaving(spans: readonly Span[], { moves, held }: Renumbering): readonly Move[] {
+function leaving(spans: readonly AddressSpan[], { moves, held }: MovedAddresses): readonly MovedAddress[] {
   return moves.filter((move) => spans.some((span) => leaves(span, move, held)));
 }
 
-function includes(spans: readonly Span[], others: readonly Span[] = []): boolean {
+function includes(spans: readonly AddressSpan[], others: readonly AddressSpan[] = []): boolean {
   return others.every((other) => spans.some(({ from, to }) => from <= other.from && other.to <= to));
 }
 

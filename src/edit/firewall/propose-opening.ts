@@ -2,14 +2,14 @@ import type { Dialect } from "#model/index.js";
 import type { ClosedPort } from "./closed-ports.js";
 
 /** A closed port, and the addresses of the members that need it. */
-export interface Opening extends ClosedPort {
+export interface PortOpening extends ClosedPort {
   readonly members: readonly string[];
 }
 
 type Lines = readonly string[];
 
 /** Texts of the file with the dropping rule that may let the port in, the narrowest first; the caller reads each again. */
-export function proposeOpening(dialect: Dialect, lines: Lines, opening: Opening): readonly Lines[] {
+export function proposeOpening(dialect: Dialect, lines: Lines, opening: PortOpening): readonly Lines[] {
   if (dialect === "nixos") return inNixos(lines, opening);
   if (dialect === "uci") return inUci(lines, opening);
   return dialect === "proxmox" ? inProxmox(lines, opening) : inCommands(lines, opening);
@@ -25,7 +25,7 @@ function endOf(lines: Lines): number {
 }
 
 /** The module has no option for a sender: the port is opened on the link, else where the file lists its ports. */
-function inNixos(lines: Lines, { port, link, source }: Opening): readonly Lines[] {
+function inNixos(lines: Lines, { port, link, source }: PortOpening): readonly Lines[] {
   const option = `allowed${port.protocol.toUpperCase()}Ports`;
   const at = source.line - 1;
   const indent = /^[ \t]*/.exec(lines[at] ?? "")?.[0] ?? "";
@@ -43,7 +43,7 @@ function inNixos(lines: Lines, { port, link, source }: Opening): readonly Lines[
   return [...listed(true), ...own, ...listed(false)];
 }
 
-function inUci(lines: Lines, { port, members, host, to }: Opening): readonly Lines[] {
+function inUci(lines: Lines, { port, members, host, to }: PortOpening): readonly Lines[] {
   const options = [
     `option name 'Cluster-${port.protocol}-${port.number}'`,
     "option src '*'",
@@ -56,14 +56,14 @@ function inUci(lines: Lines, { port, members, host, to }: Opening): readonly Lin
   return [insert(lines, endOf(lines), "", "config rule", ...options.map((option) => `\t${option}`))];
 }
 
-function inProxmox(lines: Lines, { port, members, host, to }: Opening): readonly Lines[] {
+function inProxmox(lines: Lines, { port, members, host, to }: PortOpening): readonly Lines[] {
   const rule = `${host === to ? "IN ACCEPT -source" : "OUT ACCEPT -dest"} ${members.join(",")} -p ${port.protocol} -dport ${port.number}`;
   const at = lines.findIndex((line) => /^\s*\[rules\]/i.test(line));
   return [at < 0 ? insert(lines, endOf(lines), "", "[RULES]", rule) : insert(lines, at + 1, rule)];
 }
 
 /** A line of `interfaces`, or of a file for iptables-restore. */
-function inCommands(lines: Lines, { port, members, host, from, to, source }: Opening): readonly Lines[] {
+function inCommands(lines: Lines, { port, members, host, from, to, source }: PortOpening): readonly Lines[] {
   const all = members.join(",");
   const chain =
     host === to ? `INPUT -s ${all}` : host === from ? `OUTPUT -d ${all}` : `FORWARD -s ${all} -d ${all}`;

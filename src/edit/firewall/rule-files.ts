@@ -4,7 +4,7 @@ import { overlayTree } from "#model/index.js";
 import { type FileReader, type Network, readHost, recordingTree } from "#simulate/boot/index.js";
 
 /** The files of a fleet while their rules are edited. */
-export interface RuleFiles {
+export interface EditableRuleFiles {
   readonly tree: ConfigurationTree;
   readonly read: FileReader;
   /** Each file of an entry that gives rules, with the hosts that read it. */
@@ -19,7 +19,7 @@ export function openRuleFiles(
   { fleet, configurations }: Network,
   tree: ConfigurationTree,
   read: FileReader,
-): RuleFiles {
+): EditableRuleFiles {
   const readings = (fleet?.hosts ?? []).flatMap((host) =>
     host.configuration.map((entry) => {
       const recording = recordingTree(tree);
@@ -43,17 +43,21 @@ export function openRuleFiles(
 }
 
 /** The lines of a file as it is by now, each with its CR where it has one. */
-export function linesOf({ texts, tree }: RuleFiles, path: string): readonly string[] {
+export function linesOf({ texts, tree }: EditableRuleFiles, path: string): readonly string[] {
   return (texts.get(path) ?? tree.read(path) ?? "").split("\n");
 }
 
 /** The hosts that read a file. */
-export function readersOf({ files }: RuleFiles, path: string): readonly HostId[] {
+export function readersOf({ files }: EditableRuleFiles, path: string): readonly HostId[] {
   return files.get(path)?.hosts.map(({ id }) => id) ?? [];
 }
 
 /** Reads every host of a file again with these lines; null where one then says anything else than other rules, or has more to report. */
-export function withLines(files: RuleFiles, path: string, lines: readonly string[]): RuleFiles | null {
+export function withLines(
+  files: EditableRuleFiles,
+  path: string,
+  lines: readonly string[],
+): EditableRuleFiles | null {
   const texts = new Map([...files.texts, [path, lines.join("\n")]]);
   const configurations = new Map(files.configurations);
   for (const host of files.files.get(path)?.hosts ?? []) {

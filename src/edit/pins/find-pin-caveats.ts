@@ -18,7 +18,7 @@ export interface Looks {
 }
 
 /** A change, with what came of planning it. */
-export interface PlannedChange {
+export interface PinnedChange {
   readonly before: Network;
   readonly after: Network;
   readonly outcome: PlanOutcome;
@@ -27,7 +27,7 @@ export interface PlannedChange {
 
 /** One caveat for each kind of pin, and what nobody has read. `openLooks` is called only for a plan that takes an address away. */
 export function findPinCaveats(
-  change: PlannedChange,
+  change: PinnedChange,
   openLooks: (network: Network) => Looks,
 ): readonly Caveat[] {
   const { before, after, outcome, files } = change;

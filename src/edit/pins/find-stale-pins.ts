@@ -1,16 +1,16 @@
 import { hostId } from "#model/index.js";
 import type { Pin } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { findPinCaveats, type Looks, type PlannedChange, placePin } from "./find-pin-caveats.js";
+import { findPinCaveats, type Looks, type PinnedChange, placePin } from "./find-pin-caveats.js";
 
 /**
  * The pins that the target does not mend. The caveats of a plan list those of today's tree, since a person has to bring each to its owner.
  * Left out is what the advice keeps for the time of the change: an old address in `tls-san`, or in a list that admits the new one too.
  */
-export function findStalePins(change: PlannedChange, openLooks: (network: Network) => Looks): readonly Pin[] {
+export function findStalePins(change: PinnedChange, openLooks: (network: Network) => Looks): readonly Pin[] {
   const { before, after } = change;
   let looks: Looks = { hosts: new Map(), tree: null };
-  const unplaced = { ...change, before: { ...before, placeOf: (same) => same } } satisfies PlannedChange;
+  const unplaced = { ...change, before: { ...before, placeOf: (same) => same } } satisfies PinnedChange;
   const caveats = findPinCaveats(unplaced, () => {
     const { hosts } = openLooks(before);
     looks = { hosts, tree: hosts.size > 0 ? null : openLooks(after).tree };

@@ -1,10 +1,10 @@
 import {
+  type AddressNaming,
   FILE_SOURCES,
   type FileSource,
   kindOfKey,
   kindOfObject,
   type LookedPlace,
-  type Naming,
   type NamingLine,
   OBJECT_SYNTAX,
   type PinKind,
@@ -58,6 +58,6 @@ function scanObjects(text: string): readonly NamingLine[] {
   });
 }
 
-function lineOf({ line, key, addresses }: Naming, kind: PinKind): NamingLine {
+function lineOf({ line, key, addresses }: AddressNaming, kind: PinKind): NamingLine {
   return { kind, line, ...(key === "" ? {} : { key }), addresses: [...addresses] };
 }

@@ -1,11 +1,11 @@
-import { findRenumbering, holds, leaves, type Move, type Span } from "#edit/firewall/index.js";
+import { type AddressSpan, findRenumbering, holds, leaves, type MovedAddress } from "#edit/firewall/index.js";
 import { parseAddresses } from "#formats/netfilter/index.js";
 import { cached, type HostId } from "#model/index.js";
 import { bitsOf, type IPv4, ipv4, parseIPv4, prefix, spanOf } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /** A subnet in which some hosts have no address after the change. */
-interface LeftSubnet extends Span {
+interface LeftSubnet extends AddressSpan {
   readonly hosts: Set<HostId>;
   /** Nobody stays. */
   readonly isEmpty: boolean;
@@ -14,7 +14,7 @@ interface LeftSubnet extends Span {
 /** What a change takes away. */
 export interface Losses {
   /** By old address. One that merely goes over to another host is not among them. */
-  readonly moves: ReadonlyMap<IPv4, Move>;
+  readonly moves: ReadonlyMap<IPv4, MovedAddress>;
   /** Whether an address, network or range, as a file writes it, stops being right. */
   readonly isLost: (word: string) => boolean;
   /** The same for what has to lie in a subnet of its host, such as a virtual address; null stands for any host. */
@@ -28,19 +28,19 @@ export function findLosses(before: Network, after: Network): Losses {
   const virtual = new Set(before.fleet?.clusters.map(({ vip }) => vip));
   const held = renumbering.held.filter((ip) => !virtual.has(ip));
   const stays = new Set(renumbering.held);
-  const moves = new Map<IPv4, Move>(
+  const moves = new Map<IPv4, MovedAddress>(
     renumbering.moves
       .filter(({ from, to }) => to !== null || !stays.has(from))
       .map((move) => [move.from, move]),
   );
   const subnets = findLeftSubnets([...moves.values()], { before, after }, held);
-  const losesMove = (span: Span): boolean =>
+  const losesMove = (span: AddressSpan): boolean =>
     span.from === span.to
       ? moves.has(ipv4(span.from))
       : [...moves.values()].some((move) => leaves(span, move, held));
-  const around = (span: Span): readonly LeftSubnet[] =>
+  const around = (span: AddressSpan): readonly LeftSubnet[] =>
     subnets.filter((subnet) => holds(subnet, ipv4(span.from)) && holds(subnet, ipv4(span.to)));
-  const loses = (span: Span | null): boolean =>
+  const loses = (span: AddressSpan | null): boolean =>
     span !== null && (losesMove(span) || around(span).some(({ isEmpty }) => isEmpty));
   const known = new Map<string, boolean>();
   return {
@@ -55,7 +55,7 @@ export function findLosses(before: Network, after: Network): Losses {
 }
 
 function findLeftSubnets(
-  moves: readonly Move[],
+  moves: readonly MovedAddress[],
   { before, after }: Record<"before" | "after", Network>,
   held: readonly IPv4[],
 ): readonly LeftSubnet[] {
@@ -75,7 +75,7 @@ function findLeftSubnets(
 }
 
 /** `10.0.0.9/24` is one address here, and `10.0.0.16/28` a pool. */
-function parseOnLink(word: string): Span | null {
+function parseOnLink(word: string): AddressSpan | null {
   const [span, ip] = [parseAddresses(word), parseIPv4(word.split("/")[0] ?? "")];
   return span === null || ip === null || bitsOf(ip) === span.from ? span : spanOf(prefix(ip, 32));
 }

@@ -2,7 +2,7 @@ import type { AddressHolder, FlannelBackend, HostRole, LinkName, RouteKey, Sourc
 import type { Cidr, IPv4, Prefix } from "#model/ip/index.js";
 
 /** What an operator wants to be different, in the order of the file. */
-export interface Change {
+export interface RequestedChange {
   readonly entries: readonly ChangeEntry[];
   /** What the operator knows of next hops that nobody logs in to. */
   readonly routers: readonly StatedRouter[];

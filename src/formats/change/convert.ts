@@ -8,7 +8,7 @@ import {
 } from "#formats/document/index.js";
 import { type Issue, linkName, type Source } from "#model/index.js";
 import { type IPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
-import type { Change, ChangeEntry, ChangeScope, NewAddress, Wish } from "./change.js";
+import type { ChangeEntry, ChangeScope, NewAddress, RequestedChange, Wish } from "./change.js";
 import { convertNewRoute, convertOldRoute } from "./convert-route.js";
 import { convertRouters } from "./convert-routers.js";
 import { convertSelector } from "./convert-selector.js";
@@ -24,7 +24,7 @@ interface Entry {
 
 /** Turns a document of the right shape into a change; what contradicts itself is an issue. */
 export function convertChange(parsed: ParsedDocument<ChangeDocument>): {
-  readonly change: Change;
+  readonly change: RequestedChange;
   readonly issues: readonly Issue[];
 } {
   const { document, tree } = parsed;

@@ -6,13 +6,13 @@
  * Law: never throws on any text; a change is given only where the whole file is understood.
  */
 export type {
-  Change,
   ChangeEntry,
   ChangeScope,
   ForwardedNetwork,
   HostSelector,
   NewAddress,
   NewRoute,
+  RequestedChange,
   StatedRouter,
   Wish,
 } from "./change.js";

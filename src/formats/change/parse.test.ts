@@ -2,9 +2,9 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatSource, type Issue } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
-import { type Change, parseChange } from "./index.js";
+import { parseChange, type RequestedChange } from "./index.js";
 
-function read(entries: string): Change {
+function read(entries: string): RequestedChange {
   const parsed = parseChange(`version: 1\nchanges:\n${entries}`, "c.yaml");
   if (!parsed.ok) throw new Error(parsed.error.map(({ message }) => message).join("\n"));
   return parsed.value;

@@ -1,6 +1,6 @@
 import { type DocumentKind, limitIssues, parseDocument } from "#formats/document/index.js";
 import { err, type Issue, ok, type Result } from "#model/index.js";
-import type { Change } from "./change.js";
+import type { RequestedChange } from "./change.js";
 import { convertChange } from "./convert.js";
 import { EXPECTED, say } from "./messages.js";
 import { changeSchema } from "./schema.js";
@@ -27,7 +27,7 @@ const CHANGE_FILE: DocumentKind = {
  * @returns The change, or what is wrong. Never throws.
  * @example parseChange("version: 1\nchanges: [{ hosts: role=node, prefix: 16 }]\n", "change.yaml")
  */
-export function parseChange(text: string, file: string): Result<Change, readonly Issue[]> {
+export function parseChange(text: string, file: string): Result<RequestedChange, readonly Issue[]> {
   const empty = say.empty({ file, line: 1, column: 1 });
   const parsed = parseDocument({ text, file, empty }, changeSchema, CHANGE_FILE);
   if (!parsed.ok) return parsed;

@@ -1,6 +1,6 @@
 import type { Issue, Source } from "#model/index.js";
 import { contains, type IPv4, type Mac, parseIPv4, parseMac, parseNetmask, prefix } from "#model/ip/index.js";
-import { refuse, type Setting } from "./parse.js";
+import { type DnsmasqSetting, refuse } from "./parse.js";
 
 /** The tags that a line asks for, each perhaps with `!`, and those that it sets. */
 export interface Tagged {
@@ -10,7 +10,7 @@ export interface Tagged {
 }
 
 /** A `dhcp-range` of IPv4. */
-export interface Range extends Tagged {
+export interface DnsmasqRange extends Tagged {
   readonly first: IPv4;
   /** null: it serves reservations alone. */
   readonly last: IPv4 | null;
@@ -27,14 +27,14 @@ export interface Client extends Tagged {
 }
 
 /** A `dhcp-option` for the mask, the router or classless routes. */
-export interface Option extends Tagged {
+export interface DnsmasqOption extends Tagged {
   readonly code: number;
   readonly values: readonly string[];
 }
 
 /** Takes `tag:` and `set:` out of the fields of a line. `net:` is an older word for the one or the other. */
 export function splitTags(
-  { fields, source }: Setting,
+  { fields, source }: DnsmasqSetting,
   net: "tag" | "set",
 ): Tagged & { readonly rest: readonly string[] } {
   const spelt = fields.map((field) => field.replace(/^net:/, `${net}:`));
@@ -49,7 +49,7 @@ export function splitTags(
 }
 
 /** Reads a `dhcp-range`; null for one of IPv6, of a proxy, and for one that is refused. */
-export function parseRange(setting: Setting, issues: Issue[]): Range | null {
+export function parseRange(setting: DnsmasqSetting, issues: Issue[]): DnsmasqRange | null {
   const { rest, ...tags } = splitTags(setting, "set");
   const label = /[^\da-f.: ]/i.test(rest[0] ?? "") ? rest.slice(0, 1) : [];
   const [start = "", end = "", mask = ""] = rest.slice(label.length);
@@ -72,7 +72,7 @@ export function parseRange(setting: Setting, issues: Issue[]): Range | null {
 const HARDWARE = /^(?:0?1-)?((?:(?:[\da-f]{1,2}|\*):){5}(?:[\da-f]{1,2}|\*))$/i;
 
 /** Reads a `dhcp-host`, whose fields stand in any order; null where it is refused. */
-export function parseClient(setting: Setting, issues: Issue[]): Client | null {
+export function parseClient(setting: DnsmasqSetting, issues: Issue[]): Client | null {
   const { rest, ...tags } = splitTags(setting, "set");
   const own = rest.filter((field) => !/^(?:id:|\[|\d+[smhdw]?$|infinite$|ignore$|$)/i.test(field));
   const hardware = own.flatMap(
@@ -100,7 +100,7 @@ const CODES = new Map(
 );
 
 /** Reads a `dhcp-option`; null for any other than the three. What stands before its number is a tag, also without `tag:`. */
-export function parseOption({ fields, source }: Setting): Option | null {
+export function parseOption({ fields, source }: DnsmasqSetting): DnsmasqOption | null {
   const at = fields.findIndex((field) => /^(?:\d+$|option6?:|vendor:|encap:|vi-encap:)/.test(field));
   const word = fields[at]?.toLowerCase() ?? "";
   const code = CODES.get(word) ?? Number(word);

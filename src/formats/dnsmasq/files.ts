@@ -2,12 +2,12 @@ import { filesIn, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, Issue } from "#model/index.js";
 import { KNOWN_OPTIONS } from "./known-options.js";
 import { say } from "./messages.js";
-import { parseSettings, refuse, type Setting } from "./parse.js";
+import { type DnsmasqSetting, parseSettings, refuse } from "./parse.js";
 
 interface Loading {
   readonly tree: ConfigurationTree;
   readonly issues: Issue[];
-  readonly settings: Setting[];
+  readonly settings: DnsmasqSetting[];
   /** dnsmasq reads no file twice. */
   readonly seen: Set<string>;
 }
@@ -26,7 +26,11 @@ const LISTS = new Map(
 const OF_PACKAGES = [".dpkg-dist", ".dpkg-old", ".dpkg-new"];
 
 /** All options in the order in which dnsmasq takes them: includes in their place, lists at the end. */
-export function loadSettings(tree: ConfigurationTree, path: string, issues: Issue[]): readonly Setting[] {
+export function loadSettings(
+  tree: ConfigurationTree,
+  path: string,
+  issues: Issue[],
+): readonly DnsmasqSetting[] {
   const loading: Loading = { tree, issues, settings: [], seen: new Set() };
   const files = findEntryFiles(tree, path.replace(/\/+$/, ""));
   if (files.length === 0) issues.push(say.missingFile(startOf(path), path));
@@ -72,7 +76,7 @@ function loadFile(loading: Loading, file: string, listed: string | null): void {
   }
 }
 
-function whyUnknown(setting: Setting): Issue {
+function whyUnknown(setting: DnsmasqSetting): Issue {
   const { name, source } = setting;
   if (name.startsWith("\ufeff")) return refuse(setting, "an option or a comment", "a byte-order mark");
   return name.includes("\u00a0")
@@ -82,7 +86,7 @@ function whyUnknown(setting: Setting): Issue {
 
 function findIncluded(
   { tree, issues }: Loading,
-  { fields: [path = "", ...endings], source }: Setting,
+  { fields: [path = "", ...endings], source }: DnsmasqSetting,
 ): readonly string[] {
   for (const place of findPlaces(source.file, path)) {
     if (tree.read(place) !== null) return [place];

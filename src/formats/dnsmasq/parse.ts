@@ -2,7 +2,7 @@ import type { Issue, Source } from "#model/index.js";
 import { say } from "./messages.js";
 
 /** One option with the parts of its value between commas. */
-export interface Setting {
+export interface DnsmasqSetting {
   readonly name: string;
   readonly fields: readonly string[];
   /** It stands in a file of hosts or options, where a mistake does not stop dnsmasq. */
@@ -16,7 +16,7 @@ export function parseSettings(
   file: string,
   listed: string | null,
   issues: Issue[],
-): readonly Setting[] {
+): readonly DnsmasqSetting[] {
   return text.split("\n").flatMap((line, index) => {
     const source = { file, line: index + 1, column: 1 };
     const isOfList = listed !== null;
@@ -33,7 +33,7 @@ export function parseSettings(
 }
 
 /** Says that dnsmasq refuses a line. */
-export function refuse({ isOfList, source }: Setting, expected: string, found: string): Issue {
+export function refuse({ isOfList, source }: DnsmasqSetting, expected: string, found: string): Issue {
   return (isOfList ? say.skippedLine : say.refused)(source, expected, found);
 }
 

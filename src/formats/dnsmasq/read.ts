@@ -7,10 +7,10 @@ import {
   type Issue,
 } from "#model/index.js";
 import { formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
-import { type Client, parseClient, parseOption, parseRange, type Range } from "./entries.js";
+import { type Client, type DnsmasqRange, parseClient, parseOption, parseRange } from "./entries.js";
 import { loadSettings } from "./files.js";
 import { say } from "./messages.js";
-import { refuse, type Setting } from "./parse.js";
+import { type DnsmasqSetting, refuse } from "./parse.js";
 import { findReservations } from "./reservations.js";
 import { readTagRules } from "./tags.js";
 
@@ -18,7 +18,8 @@ import { readTagRules } from "./tags.js";
 export function readDnsmasq(tree: ConfigurationTree, path: string): HostConfiguration {
   const issues: Issue[] = [];
   const settings = loadSettings(tree, path, issues);
-  const all = (pattern: RegExp): readonly Setting[] => settings.filter(({ name }) => pattern.test(name));
+  const all = (pattern: RegExp): readonly DnsmasqSetting[] =>
+    settings.filter(({ name }) => pattern.test(name));
   const ranges = all(/^dhcp-range$/).flatMap((setting) => parseRange(setting, issues) ?? []);
   const clients = readClients(all(/^dhcp-host$/), issues);
   const options = all(/^dhcp-option(?:-force)?$/).flatMap((setting) => parseOption(setting) ?? []);
@@ -39,7 +40,7 @@ export function readDnsmasq(tree: ConfigurationTree, path: string): HostConfigur
   };
 }
 
-function readClients(settings: readonly Setting[], issues: Issue[]): readonly Client[] {
+function readClients(settings: readonly DnsmasqSetting[], issues: Issue[]): readonly Client[] {
   const taken = new Set<IPv4>();
   return settings.flatMap((setting) => {
     const client = parseClient(setting, issues);
@@ -52,7 +53,7 @@ function readClients(settings: readonly Setting[], issues: Issue[]): readonly Cl
   });
 }
 
-function poolOf({ first, last, length, source }: Range): readonly DhcpRange[] {
+function poolOf({ first, last, length, source }: DnsmasqRange): readonly DhcpRange[] {
   return last === null
     ? []
     : [{ link: null, network: length === null ? null : prefix(first, length), first, last, source }];

@@ -10,15 +10,15 @@ import {
   prefix,
   UNSPECIFIED,
 } from "#model/ip/index.js";
-import type { Client, Option, Range } from "./entries.js";
+import type { Client, DnsmasqOption, DnsmasqRange } from "./entries.js";
 import { say } from "./messages.js";
-import { hasAll, isAny, type TagRules, type Tags, type Truth, tagsOf } from "./tags.js";
+import { hasAll, isAny, type TagRules, type Tags, type TagTruth, tagsOf } from "./tags.js";
 
 /** All that decides what a client gets. */
 export interface Server {
-  readonly ranges: readonly Range[];
+  readonly ranges: readonly DnsmasqRange[];
   readonly clients: readonly Client[];
-  readonly options: readonly Option[];
+  readonly options: readonly DnsmasqOption[];
   /** The tags of each `dhcp-ignore`. */
   readonly ignored: readonly (readonly string[])[];
   readonly rules: TagRules;
@@ -53,9 +53,9 @@ function nameOf({ name }: Client): readonly string[] {
 }
 
 /** The ranges of the network of an address. Without a netmask that is known only within a range, or in the /24 of one of its ends. */
-function rangesOf({ ranges }: Server, ip: IPv4): readonly Range[] {
+function rangesOf({ ranges }: Server, ip: IPv4): readonly DnsmasqRange[] {
   const masked = ranges.filter(({ first, length }) => length !== null && contains(prefix(first, length), ip));
-  const shared = ({ first, last }: Range): number =>
+  const shared = ({ first, last }: DnsmasqRange): number =>
     Math.max(commonLength(first, ip), commonLength(last ?? first, ip));
   const near = ranges.filter(
     (range) => range.length === null && (isWithin(range, ip) || shared(range) >= 24),
@@ -63,12 +63,12 @@ function rangesOf({ ranges }: Server, ip: IPv4): readonly Range[] {
   return masked.length > 0 ? masked.toReversed() : near.sort((a, b) => shared(b) - shared(a));
 }
 
-function isWithin({ first, last }: Range, ip: IPv4): boolean {
+function isWithin({ first, last }: DnsmasqRange, ip: IPv4): boolean {
   return last !== null && first <= ip && ip <= last;
 }
 
 /** Of the lines for one client in one network, those with tags go first, and then the last. */
-function isChosen(server: Server, client: Client, same: readonly Client[]): Truth {
+function isChosen(server: Server, client: Client, same: readonly Client[]): TagTruth {
   const [range] = client.ip === null ? [] : rangesOf(server, client.ip);
   if (range === undefined) return true;
   const tags = tagsOf(server.rules, { ...client, sets: [] }, range, []);
@@ -79,9 +79,9 @@ function isChosen(server: Server, client: Client, same: readonly Client[]): Trut
 }
 
 /** The last line whose tags hold, else the last without tags; null where that cannot be told. */
-function findLast<T extends Client | Option>(
+function findLast<T extends Client | DnsmasqOption>(
   lines: readonly T[],
-  holds: (needs: readonly string[]) => Truth,
+  holds: (needs: readonly string[]) => TagTruth,
 ): T | undefined | null {
   const tagged = lines.findLast(({ needs }) => needs.length > 0 && holds(needs) !== false);
   if (tagged === undefined) return lines.findLast(({ needs }) => needs.length === 0);
@@ -91,7 +91,7 @@ function findLast<T extends Client | Option>(
 type Offer = Pick<DhcpReservation, "length" | "gateway" | "routes">;
 
 /** False where the client is not served. The range that has the address gives its tag, else one without a pool, else any. */
-function offerOf(server: Server, client: Client, ranges: readonly Range[]): Offer | false | null {
+function offerOf(server: Server, client: Client, ranges: readonly DnsmasqRange[]): Offer | false | null {
   const { rules, ignored } = server;
   const ip = client.ip;
   const own = ranges.find((range) => ip !== null && isWithin(range, ip));
@@ -110,7 +110,7 @@ function offerOf(server: Server, client: Client, ranges: readonly Range[]): Offe
 /** An option for the client's own tags goes before one for the tag of its range; option_filter of dnsmasq's dhcp-common.c. */
 function optionsOf(
   { options }: Server,
-  range: Range,
+  range: DnsmasqRange,
   { plain, all }: { readonly plain: Tags; readonly all: Tags },
 ): Offer | null {
   const [mask, router, classless] = [1, 3, 121].map((code) => {
@@ -131,7 +131,7 @@ function optionsOf(
 }
 
 /** 0.0.0.0 is the server itself; no value, no router. */
-function routerOf(option: Option | null): Offer {
+function routerOf(option: DnsmasqOption | null): Offer {
   const [text] = option?.values ?? [""];
   if (text === undefined) return { gateway: null };
   const gateway = parseIPv4(text);
@@ -139,7 +139,7 @@ function routerOf(option: Option | null): Offer {
   return gateway === UNSPECIFIED ? {} : { gateway };
 }
 
-function routesOf(option: Option | null): NonNullable<Offer["routes"]> {
+function routesOf(option: DnsmasqOption | null): NonNullable<Offer["routes"]> {
   const values = option?.values ?? [""];
   const routes = values.flatMap((text, index) => {
     const [destination, gateway] = [parseCidr(text), parseIPv4(values[index + 1] ?? "")];

@@ -1,12 +1,12 @@
 import { matchesGlob } from "#formats/reading/index.js";
-import { type Client, type Range, splitTags, type Tagged } from "./entries.js";
-import type { Setting } from "./parse.js";
+import { type Client, type DnsmasqRange, splitTags, type Tagged } from "./entries.js";
+import type { DnsmasqSetting } from "./parse.js";
 
 /** Whether something holds; null where the files cannot tell. */
-export type Truth = boolean | null;
+export type TagTruth = boolean | null;
 
 /** Whether a request has a tag. */
-export type Tags = (tag: string) => Truth;
+export type Tags = (tag: string) => TagTruth;
 
 /** What sets tags, beside the range and the line of the client. */
 export interface TagRules {
@@ -21,9 +21,10 @@ export interface TagRules {
 }
 
 /** Finds all that sets tags. */
-export function readTagRules(settings: readonly Setting[], setters: readonly Tagged[]): TagRules {
-  const all = (pattern: RegExp): readonly Setting[] => settings.filter(({ name }) => pattern.test(name));
-  const tagOf = ({ fields: [tag = ""] }: Setting): string => tag.replace(/^(?:set|net):/, "");
+export function readTagRules(settings: readonly DnsmasqSetting[], setters: readonly Tagged[]): TagRules {
+  const all = (pattern: RegExp): readonly DnsmasqSetting[] =>
+    settings.filter(({ name }) => pattern.test(name));
+  const tagOf = ({ fields: [tag = ""] }: DnsmasqSetting): string => tag.replace(/^(?:set|net):/, "");
   const conditions = all(/^tag-if$/).map((setting) => splitTags(setting, "set"));
   const byMac = all(/^dhcp-mac$/).map((setting) => ({
     tag: tagOf(setting),
@@ -46,7 +47,7 @@ export function readTagRules(settings: readonly Setting[], setters: readonly Tag
 }
 
 /** Whether a request has all these tags; `!` and the older `#` ask that it has not. */
-export function hasAll(tags: Tags, needs: readonly string[]): Truth {
+export function hasAll(tags: Tags, needs: readonly string[]): TagTruth {
   const each = needs.map((need) => {
     const has = tags(need.replace(/^[!#]/, ""));
     return has === null ? null : has !== /^[!#]/.test(need);
@@ -55,13 +56,13 @@ export function hasAll(tags: Tags, needs: readonly string[]): Truth {
 }
 
 /** Whether one of these holds. */
-export function isAny(each: readonly Truth[]): Truth {
+export function isAny(each: readonly TagTruth[]): TagTruth {
   return each.includes(true) ? true : each.includes(null) ? null : false;
 }
 
 /** The tags of a client that asks in the network of a range; `more` are set beside those of its own line. */
-export function tagsOf(rules: TagRules, client: Client, range: Range, more: readonly string[]): Tags {
-  const found = new Map<string, Truth>([...client.sets, ...more, "known"].map((tag) => [tag, true]));
+export function tagsOf(rules: TagRules, client: Client, range: DnsmasqRange, more: readonly string[]): Tags {
+  const found = new Map<string, TagTruth>([...client.sets, ...more, "known"].map((tag) => [tag, true]));
   const tags: Tags = (tag) => {
     if (tag.endsWith("*")) return null;
     const own = found.get(tag);
@@ -80,7 +81,7 @@ export function tagsOf(rules: TagRules, client: Client, range: Range, more: read
 }
 
 /** Whether each Ethernet address of a client fits a pattern such as `00:60:8c:*:*:*`. */
-function fitsAll({ macs }: Client, pattern: string): Truth {
+function fitsAll({ macs }: Client, pattern: string): TagTruth {
   const glob = pattern.toLowerCase().replace(/\b\w\b/g, "0$&");
   const [first = null, ...others] = macs.map((mac) => matchesGlob(glob, mac));
   return others.every((fits) => fits === first) ? first : null;
@@ -90,7 +91,11 @@ function fitsAll({ macs }: Client, pattern: string): Truth {
 const LIKE_A_LINK = /^(?:(?:eth|en[ops]|wlan|wlp|br|bond|vlan|vmbr)\d|br-|enx)/;
 
 /** A request has the name of the link that it came by as a tag. A range that asks for such a tag is one of that link. */
-function isLink({ named, ofRequests, links }: TagRules, { needs, sets }: Range, tag: string): Truth {
+function isLink(
+  { named, ofRequests, links }: TagRules,
+  { needs, sets }: DnsmasqRange,
+  tag: string,
+): TagTruth {
   const mayBeLink = (name: string): boolean =>
     /^[^!#]/.test(name) &&
     name !== "known" &&

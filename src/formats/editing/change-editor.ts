@@ -23,7 +23,7 @@ import { gatewayRoutes } from "./gateway.js";
 import { formatEdit } from "./keys.js";
 import { lookUp } from "./look-up.js";
 import { say } from "./messages.js";
-import { changedFiles, type Overlay, overlayOf, withProposal } from "./overlay.js";
+import { changedFiles, overlayOf, type TreeOverlay, withProposal } from "./overlay.js";
 import { reuseLines } from "./pairs.js";
 import { isSplice, type Proposal, type Splice } from "./text.js";
 
@@ -34,13 +34,13 @@ export interface EditableDialect {
    * Ways to make an edit, the most natural first: each is read again, and the first that means exactly the edit is taken.
    * An empty list and an obstacle both end in a refusal.
    */
-  readonly propose: (request: EditRequest) => Proposed;
+  readonly propose: (request: EditorRequest) => Proposed;
   /** What to write by hand where the edit cannot be made, in sentence case. */
   readonly hint: (edit: ValueEdit) => string;
 }
 
 /** One edit that is to be made in the files as they are now. */
-export interface EditRequest {
+export interface EditorRequest {
   readonly tree: ConfigurationTree;
   readonly path: string;
   readonly configuration: HostConfiguration;
@@ -50,10 +50,10 @@ export interface EditRequest {
 }
 
 /** What a dialect answers when it is asked for an edit. */
-export type Proposed = Iterable<Proposal> | Obstacle;
+export type Proposed = Iterable<Proposal> | EditObstacle;
 
 /** Why a dialect has no way: what was found instead of a line that can be edited, as half a sentence. */
-export interface Obstacle {
+export interface EditObstacle {
   readonly found: string;
   readonly source: Source | null;
 }
@@ -61,7 +61,7 @@ export interface Obstacle {
 interface Editing {
   readonly dialect: EditableDialect;
   readonly path: string;
-  overlay: Overlay;
+  overlay: TreeOverlay;
   configuration: HostConfiguration;
   /** The splices that made the overlay of the one before. */
   last: Proposal;
@@ -126,7 +126,7 @@ function gatherBatch(editing: Editing, edits: readonly Edit[], lastOfLinks: Read
   return batch;
 }
 
-function firstSplices({ propose }: EditableDialect, request: EditRequest): readonly Splice[] | null {
+function firstSplices({ propose }: EditableDialect, request: EditorRequest): readonly Splice[] | null {
   const proposed = propose(request);
   const [first] = "found" in proposed ? [] : proposed;
   if (!first?.every(isSplice)) return null;
@@ -153,7 +153,7 @@ function setGateway(editing: Editing, edit: GatewayEdit): EditRefusal | null {
 }
 
 /** What the dialect has to write for an edit; null if the files have it already. */
-function requestFor(editing: Editing, asked: ValueEdit): Result<EditRequest | null, EditRefusal> {
+function requestFor(editing: Editing, asked: ValueEdit): Result<EditorRequest | null, EditRefusal> {
   const { configuration, dialect, overlay: tree, path } = editing;
   const hint = dialect.hint(asked);
   const unknown = linkRefusal(editing, asked, hint);
@@ -167,7 +167,7 @@ function requestFor(editing: Editing, asked: ValueEdit): Result<EditRequest | nu
   return ok({ tree, path, configuration, edit, place });
 }
 
-function tryProposals(editing: Editing, request: EditRequest, hint: string): EditRefusal | null {
+function tryProposals(editing: Editing, request: EditorRequest, hint: string): EditRefusal | null {
   const { edit, place } = request;
   const what = formatEdit(edit);
   const proposed = editing.dialect.propose(request);

@@ -3,7 +3,7 @@ import { compareEdited } from "./compare-edited.js";
 import type { EditRefusal, FlagEdit } from "./edit.js";
 import { type Flags, flagsOf, isAddressFlag, withFlag } from "./flags.js";
 import { say } from "./messages.js";
-import { changedFiles, type Overlay, overlayOf, withProposal } from "./overlay.js";
+import { changedFiles, overlayOf, type TreeOverlay, withProposal } from "./overlay.js";
 import type { EditedFile, Proposal } from "./text.js";
 
 /** What a dialect gives so that the flags of k3s in its files can be edited. */
@@ -31,10 +31,10 @@ export function editFlags(
 /** Makes the first of the edits. Where flags share a variable, it may make later ones too. */
 function makeEdit(
   dialect: FlagDialect,
-  overlay: Overlay,
+  overlay: TreeOverlay,
   path: string,
   [edit, ...later]: readonly [FlagEdit, ...FlagEdit[]],
-): Result<Overlay, EditRefusal> {
+): Result<TreeOverlay, EditRefusal> {
   const before = dialect.read(overlay, path);
   const { k3s } = before;
   if (k3s === null) return err(say.noK3s(path));

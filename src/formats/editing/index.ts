@@ -7,7 +7,7 @@
  * Law: a proposal is kept only where the dialect's reader finds the asked fact and all others as before; else nothing is changed.
  */
 
-export { changeEditor, type EditRequest, type Obstacle, type Proposed } from "./change-editor.js";
+export { changeEditor, type EditObstacle, type EditorRequest, type Proposed } from "./change-editor.js";
 export { compareEdited, type FactDifference } from "./compare-edited.js";
 export {
   type ConfigurationFacts,
@@ -53,12 +53,12 @@ export { flagsOf, isAddressFlag, namesOfFlag } from "./flags.js";
 export {
   asGatewayKey,
   changedKeys,
+  type EditedKeys,
   formatDestination,
   formatEdit,
   formatGateway,
   formatRoute,
   givenKeys,
-  type Keys,
 } from "./keys.js";
 export { type AddressWays, networkEditor, type Old, type RouteWays } from "./network-editor.js";
 export { changedFiles, overlayOf } from "./overlay.js";
@@ -71,11 +71,11 @@ export {
   countingEntry,
   dropEntry,
   dropSection,
-  type Entry,
   entriesOf,
   findEntry,
   type PlacedEntry,
   type Section,
+  type SectionEntry,
   setEntry,
   setKeys,
 } from "./sections.js";

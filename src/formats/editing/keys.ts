@@ -3,15 +3,19 @@ import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import type { EditedRoute, ValueEdit } from "./edit.js";
 
 /** Values by their keys, in the order in which they are written; null for a key that is not to be there. */
-export type Keys = Readonly<Record<string, string | number | null>>;
+export type EditedKeys = Readonly<Record<string, string | number | null>>;
 
 /** The keys that have a value. */
-export function givenKeys(keys: Keys): readonly (readonly [key: string, value: string])[] {
+export function givenKeys(keys: EditedKeys): readonly (readonly [key: string, value: string])[] {
   return Object.entries(keys).flatMap(([key, value]) => (value === null ? [] : [[key, String(value)]]));
 }
 
 /** The keys in which a new route differs from the old one; without a metric it keeps the old one's. */
-export function changedKeys(from: EditedRoute, to: EditedRoute, keysOf: (route: EditedRoute) => Keys): Keys {
+export function changedKeys(
+  from: EditedRoute,
+  to: EditedRoute,
+  keysOf: (route: EditedRoute) => EditedKeys,
+): EditedKeys {
   const before = keysOf(from);
   const after = keysOf({ ...to, metric: to.metric ?? from.metric });
   return Object.fromEntries(Object.entries(after).filter(([key, value]) => before[key] !== value));

@@ -4,7 +4,7 @@ import type { ValueEdit } from "./edit.js";
 import { mtuOfLink, mtuSteps, stepsOf } from "./facts.js";
 
 /** An edit as far as the files do not say it yet. */
-export interface Wanted {
+export interface WantedFact {
   readonly edit: ValueEdit;
   /** Where the value stands that gives way. */
   readonly places: readonly Source[];
@@ -13,7 +13,7 @@ export interface Wanted {
 }
 
 /** Compares an edit with the facts: an old value that is not there is not looked for, a new one that is there is not written again. */
-export function lookUp(configuration: HostConfiguration, edit: ValueEdit): Wanted {
+export function lookUp(configuration: HostConfiguration, edit: ValueEdit): WantedFact {
   if (edit.subject === "mtu") {
     const places = mtuSteps(configuration, edit.link).map(({ source }) => source);
     const isThere = mtuOfLink(configuration, edit.link) === edit.to;

@@ -6,7 +6,7 @@ import {
   type Source,
 } from "#model/index.js";
 import { type Cidr, formatPrefix } from "#model/ip/index.js";
-import { changeEditor, type EditableDialect, type EditRequest, type Proposed } from "./change-editor.js";
+import { changeEditor, type EditableDialect, type EditorRequest, type Proposed } from "./change-editor.js";
 import type { AddressEdit, ConfigurationEditor, EditedRoute, MtuEdit, RouteEdit, ValueEdit } from "./edit.js";
 import type { Proposal } from "./text.js";
 
@@ -51,7 +51,7 @@ interface EditHints {
 /** The editor of a dialect from its ways to make each kind of change. */
 export function networkEditor<Files, Found>(dialect: NetworkDialect<Files, Found>): ConfigurationEditor {
   const opened = new WeakMap<HostConfiguration, Files>();
-  const propose = ({ tree, path, configuration, edit, place }: EditRequest): Proposed => {
+  const propose = ({ tree, path, configuration, edit, place }: EditorRequest): Proposed => {
     const files = cached(opened, configuration, () => dialect.open(tree, path));
     const found = place === null ? null : dialect.find(files, place);
     if (edit.subject === "address") return proposeAddress(dialect.address, files, edit, found);

@@ -2,13 +2,13 @@ import { type ConfigurationTree, groupBy, overlayTree } from "#model/index.js";
 import { applySplices, type EditedFile, isSplice, type Proposal } from "./text.js";
 
 /** A tree with some files changed, created or deleted; the tree below is not touched. */
-export interface Overlay extends ConfigurationTree {
+export interface TreeOverlay extends ConfigurationTree {
   readonly below: ConfigurationTree;
   readonly files: readonly EditedFile[];
 }
 
 /** Lays files over a tree; of two with one path the later counts. */
-export function overlayOf(tree: ConfigurationTree, files: readonly EditedFile[]): Overlay {
+export function overlayOf(tree: ConfigurationTree, files: readonly EditedFile[]): TreeOverlay {
   const texts = new Map(files.map(({ path, text }) => [path, text]));
   return {
     ...overlayTree(tree, texts),
@@ -18,7 +18,7 @@ export function overlayOf(tree: ConfigurationTree, files: readonly EditedFile[])
 }
 
 /** The tree with a proposal carried out; null if its parts conflict, create a file that exists, or change one that does not. */
-export function withProposal(overlay: Overlay, proposal: Proposal): Overlay | null {
+export function withProposal(overlay: TreeOverlay, proposal: Proposal): TreeOverlay | null {
   const files = [...overlay.files];
   for (const [path, parts] of groupBy(proposal, (part) => part.path)) {
     const file = editFile({ path, text: overlay.read(path) }, parts);
@@ -37,7 +37,7 @@ function editFile({ path, text }: EditedFile, parts: Proposal): EditedFile | nul
 }
 
 /** The files that differ from the tree's, in the order of their paths. */
-export function changedFiles({ below, files }: Overlay): readonly EditedFile[] {
+export function changedFiles({ below, files }: TreeOverlay): readonly EditedFile[] {
   return files
     .filter(({ path, text }) => below.read(path) !== text)
     .sort((a, b) => (a.path < b.path ? -1 : 1));

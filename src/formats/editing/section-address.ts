@@ -2,10 +2,10 @@ import { broadcastOf, type Cidr, formatIPv4, maskOf, parseIPv4 } from "#model/ip
 import type { Old } from "./network-editor.js";
 import {
   countingEntry,
-  type Entry,
   entriesOf,
   type PlacedEntry,
   type Section,
+  type SectionEntry,
   setEntry,
 } from "./sections.js";
 import type { Proposal } from "./text.js";
@@ -16,7 +16,7 @@ export function formatLength(length: number, like: string): string {
 }
 
 /** The entries of a key that hold an address without a length: they take the `netmask` of their section. */
-export function bareEntries(section: Section, key: string): readonly Entry[] {
+export function bareEntries(section: Section, key: string): readonly SectionEntry[] {
   return entriesOf(section, key).filter(({ value }) => parseIPv4(value) !== null);
 }
 

@@ -1,5 +1,5 @@
 import { formatSource, type Source } from "#model/index.js";
-import { givenKeys, type Keys } from "./keys.js";
+import { type EditedKeys, givenKeys } from "./keys.js";
 import { insertLines, lineAt, type Proposal, removeLines, replaceAt, type TextFile } from "./text.js";
 
 /** A place for new lines: behind the last line of something, and written as its own lines are. */
@@ -16,13 +16,13 @@ export interface Section extends Anchor {
   /** What its head says: the type of a section, the interface of a stanza. */
   readonly name: string;
   readonly source: Source;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly SectionEntry[];
   /** Which entry the dialect takes where a key comes twice. */
   readonly counting: "first" | "last";
 }
 
 /** One value of a key. */
-export interface Entry {
+export interface SectionEntry {
   readonly file: TextFile;
   readonly key: string;
   readonly value: string;
@@ -39,7 +39,7 @@ export interface Entry {
 /** An entry with its section. */
 export interface PlacedEntry<S extends Section = Section> {
   readonly section: S;
-  readonly entry: Entry;
+  readonly entry: SectionEntry;
 }
 
 /** The entry that a reader names by that place, or null. */
@@ -54,33 +54,33 @@ export function findEntry<S extends Section>(sections: readonly S[], place: Sour
 }
 
 /** All entries of these keys. */
-export function entriesOf(section: Section, ...keys: readonly string[]): readonly Entry[] {
+export function entriesOf(section: Section, ...keys: readonly string[]): readonly SectionEntry[] {
   return section.entries.filter(({ key }) => keys.includes(key));
 }
 
 /** The entry of a key that counts, or null. */
-export function countingEntry(section: Section, key: string): Entry | null {
+export function countingEntry(section: Section, key: string): SectionEntry | null {
   return entriesOf(section, key).at(section.counting === "first" ? 0 : -1) ?? null;
 }
 
 /** Puts another value into an entry; its quotes stay. */
-export function setEntry({ file, value, valueSource }: Entry, after: string): Proposal {
+export function setEntry({ file, value, valueSource }: SectionEntry, after: string): Proposal {
   return valueSource === null ? [] : replaceAt(file.text, valueSource, { before: value, after });
 }
 
 /** Takes the lines of an entry out. */
-export function dropEntry({ file, firstLine, lastLine, isSharingLines }: Entry): Proposal {
+export function dropEntry({ file, firstLine, lastLine, isSharingLines }: SectionEntry): Proposal {
   return isSharingLines === true ? [] : removeLines(file, firstLine, lastLine);
 }
 
 /** Adds lines behind the last of some entries; without any, behind the last line of the section. */
-export function addEntries(anchor: Anchor, keys: Keys, behind: readonly Entry[] = []): Proposal {
+export function addEntries(anchor: Anchor, keys: EditedKeys, behind: readonly SectionEntry[] = []): Proposal {
   const line = behind.length === 0 ? anchor.lastLine : Math.max(...behind.map(({ lastLine }) => lastLine));
   return insertLines(anchor.file, line, writeEntries(anchor, keys));
 }
 
 /** Makes a section say these keys: each is set where it stands, added, or taken out. */
-export function setKeys(section: Section, keys: Keys): Proposal {
+export function setKeys(section: Section, keys: EditedKeys): Proposal {
   return Object.entries(keys).flatMap(([key, value]) => {
     const entry = countingEntry(section, key);
     if (entry === null) return value === null ? [] : addEntries(section, { [key]: value });
@@ -89,7 +89,7 @@ export function setKeys(section: Section, keys: Keys): Proposal {
 }
 
 /** Adds a section, with a blank line before it. */
-export function addSection(anchor: Anchor, head: string, keys: Keys): Proposal {
+export function addSection(anchor: Anchor, head: string, keys: EditedKeys): Proposal {
   const gap = anchor.lastLine === 0 ? [] : [""];
   return insertLines(anchor.file, anchor.lastLine, [...gap, head, ...writeEntries(anchor, keys)]);
 }
@@ -104,6 +104,6 @@ export function dropSection(section: Section, sides: readonly ("above" | "below"
   return removeLines(file, Math.min(source.line, blank), Math.max(lastLine, blank));
 }
 
-function writeEntries({ writeEntry }: Anchor, keys: Keys): readonly string[] {
+function writeEntries({ writeEntry }: Anchor, keys: EditedKeys): readonly string[] {
   return givenKeys(keys).map(([key, value]) => writeEntry(key, value));
 }

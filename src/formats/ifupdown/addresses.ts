@@ -14,7 +14,7 @@ import {
 } from "#model/ip/index.js";
 import { type AddressDetails, addressDetails } from "./address-details.js";
 import type { IfaceStanza, InterfaceOption } from "./document.js";
-import { addStep, type Draft } from "./draft.js";
+import { addStep, type IfupdownDraft } from "./draft.js";
 import { linesOf } from "./interfaces.js";
 import { addIpv6Address, addIpv6Gateway } from "./ipv6.js";
 import { say } from "./messages.js";
@@ -32,7 +32,7 @@ interface Group extends Place {
 }
 
 /** Adds the IPv4 addresses of some stanzas, then their default routes; IPv6 ones stand beside them. */
-export function addAddresses({ stanzas, hasNoAddresses, ...place }: Group, draft: Draft): void {
+export function addAddresses({ stanzas, hasNoAddresses, ...place }: Group, draft: IfupdownDraft): void {
   const all = addressDetails(hasNoAddresses === true ? [] : stanzas, draft.flavour);
   const lines = stanzas.flatMap((stanza) => stanza.options.map((option) => ({ ...place, stanza, option })));
   for (const { option, ...line } of lines) {
@@ -49,7 +49,7 @@ export function addAddresses({ stanzas, hasNoAddresses, ...place }: Group, draft
 }
 
 /** ifupdown2 gives a link no address at all if it cannot read one of them, so an IPv6 one must be well formed there. */
-function isIpv6(option: InterfaceOption, { flavour }: Draft): boolean {
+function isIpv6(option: InterfaceOption, { flavour }: IfupdownDraft): boolean {
   const { text } =
     flavour === "ifupdown2" && option.name.text === "address" ? option.value : withoutRemark(option).value;
   if (flavour === "ifupdown") return text.includes(":");
@@ -64,7 +64,11 @@ function withoutRemark(option: InterfaceOption): InterfaceOption {
 }
 
 /** Reads a line that is a whole number, or reports it; null where it is missing or none. */
-export function readNumber(option: InterfaceOption | null, expected: string, draft: Draft): number | null {
+export function readNumber(
+  option: InterfaceOption | null,
+  expected: string,
+  draft: IfupdownDraft,
+): number | null {
   if (option === null) return null;
   const { text } = option.value;
   if (/^\d{1,9}$/.test(text)) return Number(text);
@@ -73,7 +77,7 @@ export function readNumber(option: InterfaceOption | null, expected: string, dra
 }
 
 /** Reads a line that is an IPv4 address, or reports it. */
-export function readIPv4(option: InterfaceOption | null, draft: Draft): IPv4 | null {
+export function readIPv4(option: InterfaceOption | null, draft: IfupdownDraft): IPv4 | null {
   const address = option === null ? null : parseIPv4(option.value.text);
   if (option !== null && address === null) draft.issues.push(say.badValue(option, "an IPv4 address"));
   return address;
@@ -82,7 +86,7 @@ export function readIPv4(option: InterfaceOption | null, draft: Draft): IPv4 | n
 function addAddress(
   place: Place & { readonly details: AddressDetails },
   option: InterfaceOption,
-  draft: Draft,
+  draft: IfupdownDraft,
 ): void {
   const { netmask, broadcast, scope, pointopoint } = place.details;
   const cidr = readAddress(netmask, option, draft);
@@ -107,7 +111,11 @@ function addAddress(
   addStep(draft, { kind: "address-add", address: added }, { unit: place.unit, source });
 }
 
-function readAddress(netmask: InterfaceOption | null, option: InterfaceOption, draft: Draft): Cidr | null {
+function readAddress(
+  netmask: InterfaceOption | null,
+  option: InterfaceOption,
+  draft: IfupdownDraft,
+): Cidr | null {
   // ifupdown cuts the line at the slash, and a remark goes with the length.
   const cidr = parseCidr((draft.flavour === "ifupdown" ? withoutRemark(option) : option).value.text);
   // Where a length and a netmask are written, ifupdown goes by the netmask (inet.defn, compute_v4_mask) and ifupdown2 by the length.
@@ -123,7 +131,11 @@ function readAddress(netmask: InterfaceOption | null, option: InterfaceOption, d
 }
 
 /** ifupdown computes one for every length, that of all networks for a /31; iproute2 computes `+` up to a /30; ifupdown2 sets none. */
-function readBroadcast(option: InterfaceOption | null, { address, length }: Cidr, draft: Draft): IPv4 | null {
+function readBroadcast(
+  option: InterfaceOption | null,
+  { address, length }: Cidr,
+  draft: IfupdownDraft,
+): IPv4 | null {
   if (option === null && draft.flavour === "ifupdown")
     return broadcastOf(address, length === 31 ? 0 : length);
   const text = option?.value.text ?? "-";
@@ -137,7 +149,7 @@ function readBroadcast(option: InterfaceOption | null, { address, length }: Cidr
   return written;
 }
 
-function readScope(option: InterfaceOption | null, draft: Draft): Scope {
+function readScope(option: InterfaceOption | null, draft: IfupdownDraft): Scope {
   const text = option?.value.text ?? "global";
   const scope = (["global", "site", "link", "host", "nowhere"] as const).find((name) => name === text);
   if (scope === undefined && option !== null)
@@ -149,7 +161,7 @@ function readScope(option: InterfaceOption | null, draft: Draft): Scope {
 function addGateway(
   place: Place & { readonly metric: InterfaceOption | null },
   option: InterfaceOption,
-  draft: Draft,
+  draft: IfupdownDraft,
 ): void {
   // ifupdown hands the line to a shell, for which a remark hides the rest of the command.
   const bare = draft.flavour === "ifupdown" ? withoutRemark(option) : option;

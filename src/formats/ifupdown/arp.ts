@@ -1,11 +1,11 @@
 import { parseIpCommand } from "#formats/commands/index.js";
 import { err, type Host, linkName, MAIN_TABLE, ok } from "#model/index.js";
 import { contains, parseIPv4 } from "#model/ip/index.js";
-import { type Reading, withState } from "./command-context.js";
-import type { Draft } from "./draft.js";
+import { type CommandReading, withState } from "./command-context.js";
+import type { IfupdownDraft } from "./draft.js";
 
 /** arp(8) of net-tools: `-s ADDRESS MAC`, and `pub` for a proxy. Without `-i` the kernel takes the link of the route (net/ipv4/arp.c). */
-export function readArp(all: readonly string[], draft: Draft): Reading {
+export function readArp(all: readonly string[], draft: IfupdownDraft): CommandReading {
   const words = all.filter((word) => word !== "-v" && word !== "-n");
   const [, named] = words.includes("-i") ? words.splice(words.indexOf("-i"), 2) : [];
   const [verb = "", address = "", mac = "", ...flags] = words;
@@ -15,7 +15,7 @@ export function readArp(all: readonly string[], draft: Draft): Reading {
     return parseIpCommand(["neigh", "replace", "proxy", address, "dev", named]);
   if (verb !== "-s" || flags.length > 0)
     return err("`arp` is modelled with `-s ADDRESS MAC`, and with `-i LINK` for `pub`");
-  const set = (link: string | null): Reading =>
+  const set = (link: string | null): CommandReading =>
     link === null
       ? err("no line before it makes a route to that neighbour")
       : parseIpCommand(["neigh", "replace", address, "lladdr", mac, "dev", link]);
@@ -31,7 +31,7 @@ function linkTo({ routes }: Host, address: string): string | null {
 }
 
 /** Notes whether a link resolves neighbours; no operation changes IFF_NOARP. */
-export function switchArp({ noArpLinks }: Draft, link: string, isOn: boolean): void {
+export function switchArp({ noArpLinks }: IfupdownDraft, link: string, isOn: boolean): void {
   if (isOn) noArpLinks.delete(linkName(link));
   else noArpLinks.add(linkName(link));
 }

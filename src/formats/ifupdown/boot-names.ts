@@ -1,7 +1,7 @@
 import { matchesGlob, matchPorts } from "#formats/reading/index.js";
 import { parseMac } from "#model/ip/index.js";
 import type { Stanza, Word } from "./document.js";
-import type { Draft } from "./draft.js";
+import type { IfupdownDraft } from "./draft.js";
 import { say } from "./messages.js";
 
 /** A link that a boot brings up, and the name of the stanzas that it gets: `auto eth0=home`. */
@@ -11,7 +11,7 @@ export interface BootName {
 }
 
 /** What a boot brings up, in its order. */
-export function bootNames(stanzas: readonly Stanza[], draft: Draft): readonly BootName[] {
+export function bootNames(stanzas: readonly Stanza[], draft: IfupdownDraft): readonly BootName[] {
   if (draft.flavour === "ifupdown2") return inOrderOfStanzas(stanzas, draft);
   const renames = stanzas.flatMap((stanza) =>
     stanza.kind === "names" && stanza.keyword === "rename" ? stanza.names : [],
@@ -37,7 +37,7 @@ export function bootNames(stanzas: readonly Stanza[], draft: Draft): readonly Bo
 const MAX_MAPPINGS = 100;
 
 /** `auto`, `allow-auto` and `allow-hotplug`; `allow-ovs` is for the service of Open vSwitch, `allow-mgmt` for that of ifupdown2. */
-function namesAtBoot(stanza: Stanza, { flavour }: Draft): readonly Word[] {
+function namesAtBoot(stanza: Stanza, { flavour }: IfupdownDraft): readonly Word[] {
   const classes =
     flavour === "ifupdown"
       ? /^(?:auto|allow-(?:auto|hotplug|ovs))$/
@@ -46,7 +46,7 @@ function namesAtBoot(stanza: Stanza, { flavour }: Draft): readonly Word[] {
 }
 
 /** ifupdown2 marks a stanza while it reads it, so only the lines above count (ifupdown/networkinterfaces.py, parse_iface). */
-function inOrderOfStanzas(stanzas: readonly Stanza[], draft: Draft): readonly BootName[] {
+function inOrderOfStanzas(stanzas: readonly Stanza[], draft: IfupdownDraft): readonly BootName[] {
   const wanted = new Map<string, Word>();
   const seen = new Map<string, Word | undefined>();
   for (const stanza of stanzas) {
@@ -66,7 +66,7 @@ function inOrderOfStanzas(stanzas: readonly Stanza[], draft: Draft): readonly Bo
 }
 
 /** The model renames no link: the fleet file has to know the port by the name that it ends with. */
-function readRename(word: Word, draft: Draft): readonly [string, string] {
+function readRename(word: Word, draft: IfupdownDraft): readonly [string, string] {
   const [pattern = "", name = ""] = word.text.split("=");
   const known: readonly string[] = draft.host?.ports.map((port) => port.name) ?? [];
   const [old] = known.includes(name)
@@ -77,7 +77,7 @@ function readRename(word: Word, draft: Draft): readonly [string, string] {
 }
 
 /** `NAME`, or `[VARIABLE]/VALUE[/NUMBER]` as interfaces(5) has it. The kernel's order of several ports is not known. */
-function portsOf({ text, source }: Word, draft: Draft): readonly string[] {
+function portsOf({ text, source }: Word, draft: IfupdownDraft): readonly string[] {
   const [variable, value, number = ""] = text.split("/");
   if (value === undefined) return [text];
   const mac = variable === "mac" ? parseMac(value) : null;

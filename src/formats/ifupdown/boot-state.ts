@@ -1,11 +1,11 @@
-import type { Draft } from "./draft.js";
+import type { IfupdownDraft } from "./draft.js";
 import type { Interface, Interfaces } from "./interfaces.js";
 import type { LinkPlan } from "./links.js";
 
 /** A boot under way: what was brought up so far. */
 export interface Boot {
   readonly interfaces: Interfaces;
-  readonly draft: Draft;
+  readonly draft: IfupdownDraft;
   /** Interfaces that were brought up, and those whose lower ones are being brought up right now. */
   readonly done: Set<string>;
   readonly open: Set<string>;
@@ -24,7 +24,7 @@ export interface Boot {
 /** Starts with the loopback, which is there before any script. */
 export function newBoot(
   interfaces: Interfaces,
-  draft: Draft,
+  draft: IfupdownDraft,
   bringUp: (boot: Boot, iface: Interface) => void,
 ): Boot {
   const boot: Boot = {

@@ -13,16 +13,16 @@ import {
   type Route,
 } from "#model/index.js";
 import { formatPrefix, samePrefix } from "#model/ip/index.js";
-import type { Draft } from "./draft.js";
+import type { IfupdownDraft } from "./draft.js";
 
 /** What a command does to the kernel, or why that is not known, as half a sentence. */
-export type Reading = Result<readonly Operation[], CommandError>;
+export type CommandReading = Result<readonly Operation[], CommandError>;
 
 /** Each look boots the steps again; their product with the steps is bounded. */
 const MAX_WORK = 100_000;
 
 /** Reads a command whose effect depends on what the steps so far have left in the kernel. */
-export function withState(draft: Draft, read: (host: Host) => Reading): Reading {
+export function withState(draft: IfupdownDraft, read: (host: Host) => CommandReading): CommandReading {
   const booted = bootSoFar(draft);
   return booted === null
     ? err("so many commands that depend on earlier ones are not modelled")
@@ -30,13 +30,13 @@ export function withState(draft: Draft, read: (host: Host) => Reading): Reading 
 }
 
 /** Whether the kernel refuses a step of the line that the last step comes from. */
-export function isLastRefused(draft: Draft): boolean {
+export function isLastRefused(draft: IfupdownDraft): boolean {
   const last = draft.steps.at(-1)?.source;
   const issues = bootSoFar(draft)?.issues ?? [];
   return issues.some(({ code, source }) => source === last && code.startsWith("boot/refused"));
 }
 
-function bootSoFar(draft: Draft): BootResult | null {
+function bootSoFar(draft: IfupdownDraft): BootResult | null {
   draft.stepsBooted += draft.steps.length + 100;
   if (draft.stepsBooted > MAX_WORK) return null;
   const configuration = { ...emptyConfiguration(), steps: draft.steps };
@@ -54,7 +54,7 @@ export function rivalsOf(host: Host, { table, destination, metric }: Route): rea
  * A route that goes before its rivals, as route(8) and `ip route prepend` add it (net/ipv4/fib_trie.c, fib_table_insert without
  * NLM_F_EXCL). No operation does that: it goes behind them, and then each of them behind it.
  */
-export function prependRoute(draft: Draft, route: Route): Reading {
+export function prependRoute(draft: IfupdownDraft, route: Route): CommandReading {
   if (!draft.destinations.has(formatPrefix(route.destination))) return ok([{ kind: "route-add", route }]);
   return withState(draft, (host) => {
     const moves = rivalsOf(host, route).flatMap((rival): readonly Operation[] => [

@@ -1,15 +1,15 @@
 import { baseName } from "#formats/reading/index.js";
 import { err, type Operation, ok } from "#model/index.js";
 import { readArp } from "./arp.js";
-import type { Reading } from "./command-context.js";
+import type { CommandReading } from "./command-context.js";
 import { isHarmlessCommand, isHarmlessFile } from "./harmless-commands.js";
-import { type Place, readIp } from "./ip-line.js";
+import { type CommandPlace, readIp } from "./ip-line.js";
 import { dropLeasedDefault } from "./leased-default.js";
 import { readBrctl, readIfconfig, readRoute, readVconfig } from "./net-tools.js";
 import type { ShellCommand } from "./shell.js";
 
 /** Reads one command of an `up` line as kernel operations, behind the steps that the draft has so far. */
-export function readCommand(command: ShellCommand, place: Place): Reading {
+export function readCommand(command: ShellCommand, place: CommandPlace): CommandReading {
   const [path = "", ...words] = command.words;
   const name = baseName(path);
   if (command.target !== null && !isHarmlessFile(command.target))
@@ -55,7 +55,7 @@ export function isIpv6Command(command: ShellCommand): boolean {
   );
 }
 
-function readEcho(words: readonly string[], target: string): Reading {
+function readEcho(words: readonly string[], target: string): CommandReading {
   const [value, more] = words.filter((word) => word !== "-n");
   if (!target.startsWith("/proc/sys/net/ipv4/") || more !== undefined)
     return err(`writing to \`${target}\` is not modelled`);
@@ -63,7 +63,7 @@ function readEcho(words: readonly string[], target: string): Reading {
 }
 
 /** sysctl(8) takes dots or slashes; in the form with dots a dot inside a link's name is a slash. */
-function readSysctl(words: readonly string[]): Reading {
+function readSysctl(words: readonly string[]): CommandReading {
   const operations: Operation[] = [];
   for (const word of words.filter((candidate) => !/^-[wqen]+$/.test(candidate))) {
     if (isHarmlessCommand(["sysctl", word])) continue;
@@ -85,7 +85,7 @@ function keyOfPath(path: string): string {
     .join(".");
 }
 
-function sysctlOperation(key: string, text: string): Reading {
+function sysctlOperation(key: string, text: string): CommandReading {
   const isKey = /^[\w./-]+$/.test(key);
   if (!isKey || !/^-?\d{1,10}$/.test(text)) return err(`sysctl \`${key}\` with \`${text}\` is not modelled`);
   return ok([{ kind: "sysctl", key, value: Number(text) }]);

@@ -4,7 +4,7 @@ import { bootNames } from "./boot-names.js";
 import { type Boot, newBoot } from "./boot-state.js";
 import { hasOwnPvid, isVlanOption } from "./bridge-vlans.js";
 import type { InterfaceOption, Stanza } from "./document.js";
-import { addressedLinks, addStep, type Draft, type Flavour, finishDraft, newDraft } from "./draft.js";
+import { addressedLinks, addStep, type Flavour, finishDraft, type IfupdownDraft, newDraft } from "./draft.js";
 import { isNextGeneration } from "./flavour.js";
 import { rewriteIfupdownNg } from "./ifupdown-ng.js";
 import {
@@ -50,7 +50,7 @@ export function convertInterfaces(document: JoinedDocument, flavour: Flavour): H
 /** A link that gets the stanzas of another name stands in their place. */
 function collectInterfaces(
   stanzas: readonly Stanza[],
-  draft: Draft,
+  draft: IfupdownDraft,
 ): Interfaces & { readonly switches: readonly Switch[] } {
   const written = joinInterfaces(stanzas, draft);
   const byName = new Map(written);
@@ -133,7 +133,7 @@ function listAddresses({ options }: Interface): readonly string[] {
 }
 
 /** A VRF's ports keep their addresses; those of bridges and bonds do not answer. */
-function reportAddressedPorts(boot: Boot, draft: Draft): void {
+function reportAddressedPorts(boot: Boot, draft: IfupdownDraft): void {
   const addressed = addressedLinks(draft);
   for (const [port, master] of boot.masters) {
     const iface = boot.interfaces.byName.get(port);

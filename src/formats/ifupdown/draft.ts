@@ -16,7 +16,7 @@ import { formatPrefix, prefix } from "#model/ip/index.js";
 export type Flavour = "ifupdown" | "ifupdown2";
 
 /** A configuration while it is written down; owned by one call of a reader. */
-export interface Draft {
+export interface IfupdownDraft {
   readonly flavour: Flavour;
   readonly host: HostFacts | undefined;
   readonly steps: BootStep[];
@@ -41,8 +41,8 @@ export interface Draft {
 export function newDraft(
   flavour: Flavour,
   issues: readonly Issue[],
-  { open = () => null, host }: Partial<Pick<Draft, "open" | "host">>,
-): Draft {
+  { open = () => null, host }: Partial<Pick<IfupdownDraft, "open" | "host">>,
+): IfupdownDraft {
   return {
     flavour,
     host,
@@ -66,7 +66,7 @@ export interface StepPlace extends Pick<BootStep, "unit" | "source"> {
 }
 
 /** Adds a step whose refusal ends the unit under ifupdown, unless it is tolerated. */
-export function addStep(draft: Draft, operation: Operation, place: StepPlace): void {
+export function addStep(draft: IfupdownDraft, operation: Operation, place: StepPlace): void {
   const goesOn = draft.flavour === "ifupdown2" || place.isTolerated === true;
   const { unit, source } = place;
   if (operation.kind === "rule-add" && operation.rule.priority > 0)
@@ -79,7 +79,7 @@ export function addStep(draft: Draft, operation: Operation, place: StepPlace): v
 }
 
 /** The links that have got an IPv4 address so far, or ask for one. */
-export function addressedLinks({ steps, dynamicLinks }: Draft): ReadonlySet<string> {
+export function addressedLinks({ steps, dynamicLinks }: IfupdownDraft): ReadonlySet<string> {
   const stated = steps.flatMap(({ operation }) =>
     operation.kind === "address-add" ? operation.address.link : [],
   );
@@ -87,7 +87,7 @@ export function addressedLinks({ steps, dynamicLinks }: Draft): ReadonlySet<stri
 }
 
 /** The configuration that was written down; interfaces(5) says nothing of k3s or DHCP ranges. */
-export function finishDraft(draft: Draft): HostConfiguration {
+export function finishDraft(draft: IfupdownDraft): HostConfiguration {
   const { steps, dynamicLinks, ipv6, issues, rules, noArpLinks } = draft;
   return {
     steps,

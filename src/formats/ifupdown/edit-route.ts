@@ -4,12 +4,12 @@ import {
   countingEntry,
   dropEntry,
   type EditedRoute,
-  type Entry,
   entriesOf,
   formatRoute,
   type Old,
   type Proposal,
   type RouteWays,
+  type SectionEntry,
   setEntry,
 } from "#formats/editing/index.js";
 import { contains, prefix } from "#model/ip/index.js";
@@ -77,7 +77,10 @@ function replace(old: OldRoute, to: EditedRoute, files: Stanzas): readonly Propo
 }
 
 /** The line of a route, then those that take it away on the way down; none where the line does more than to add this route. */
-function linesOf({ section: { name }, entry, from }: OldRoute, { stanzas }: Stanzas): readonly Entry[] {
+function linesOf(
+  { section: { name }, entry, from }: OldRoute,
+  { stanzas }: Stanzas,
+): readonly SectionEntry[] {
   if (entry.key === "gateway") return [entry];
   if (onlyOperation(entry.value, name) === null) return [];
   const downs = stanzas.flatMap((stanza) => (stanza.name === name ? entriesOf(stanza, ...DOWN) : []));

@@ -1,11 +1,11 @@
 import {
-  type Entry,
+  type EditObstacle,
   entriesOf,
   indentOf,
   lineCount,
-  type Obstacle,
   type PlacedEntry,
   type Section,
+  type SectionEntry,
   type TextFile,
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, cached, type Source } from "#model/index.js";
@@ -99,7 +99,7 @@ export function isIPv4Stanza({ parsed }: EditedStanza): boolean {
 }
 
 /** The `address` lines that are for IPv4. */
-export function addressLines(stanza: Section): readonly Entry[] {
+export function addressLines(stanza: Section): readonly SectionEntry[] {
   return entriesOf(stanza, "address").filter(({ value }) => !value.includes(":"));
 }
 
@@ -109,6 +109,6 @@ export function spellingOf({ section, entry }: StanzaLine): string {
 }
 
 /** A value that a command sets is not edited. */
-export function setByCommand(line: StanzaLine): Obstacle {
+export function setByCommand(line: StanzaLine): EditObstacle {
   return { found: `a command that sets it, \`${spellingOf(line)}\``, source: line.entry.source };
 }

@@ -1,6 +1,6 @@
 import { addTo, type Group, type Issue } from "#model/index.js";
 import type { IfaceStanza, InterfaceOption, Stanza, Word } from "./document.js";
-import type { Draft } from "./draft.js";
+import type { IfupdownDraft } from "./draft.js";
 import { say } from "./messages.js";
 
 /** All stanzas of one interface, with what they inherit. */
@@ -55,7 +55,7 @@ export function unitOf({ name }: Interface): string {
 }
 
 /** Joins the stanzas of IP by name; ifupdown2 takes those of an alias for its link's. */
-export function joinInterfaces(stanzas: readonly Stanza[], draft: Draft): Map<string, Interface> {
+export function joinInterfaces(stanzas: readonly Stanza[], draft: IfupdownDraft): Map<string, Interface> {
   const grouped = new Map<string, [IfaceStanza, ...IfaceStanza[]]>();
   for (const stanza of stanzas) {
     if (stanza.kind !== "iface") continue;

@@ -3,25 +3,25 @@ import { parseTableName } from "#formats/reading/index.js";
 import { err, linkName, ok, operation, routeMtuIssue, type Source } from "#model/index.js";
 import { switchArp } from "./arp.js";
 import {
+  type CommandReading,
   deleteAddresses,
   deleteRoute,
   prependRoute,
-  type Reading,
   rivalsOf,
   withState,
 } from "./command-context.js";
-import type { Draft } from "./draft.js";
+import type { IfupdownDraft } from "./draft.js";
 import { say } from "./messages.js";
 import { tableOfVrf } from "./vrf.js";
 
 /** Where a command stands in a boot. */
-export interface Place {
-  readonly draft: Draft;
+export interface CommandPlace {
+  readonly draft: IfupdownDraft;
   readonly source: Source;
 }
 
 /** Reads the words behind `ip`, with what only a boot knows: the names of tables, and the state that the command meets. */
-export function readIp(all: readonly string[], place: Place): Reading {
+export function readIp(all: readonly string[], place: CommandPlace): CommandReading {
   const words = withVrfTable(
     all.filter((word) => word !== "-4"),
     place.draft,
@@ -43,7 +43,7 @@ export function readIp(all: readonly string[], place: Place): Reading {
 }
 
 /** `vrf NAME` of a route stands for the table of that VRF; ip-route(8). */
-function withVrfTable(words: readonly string[], draft: Draft): readonly string[] {
+function withVrfTable(words: readonly string[], draft: IfupdownDraft): readonly string[] {
   const at = "route".startsWith(words[0] ?? "-") ? words.indexOf("vrf") : -1;
   const table = at === -1 ? null : tableOfVrf(draft, words[at + 1]);
   return table === null ? words : words.toSpliced(at, 2, "table", String(table));
@@ -51,7 +51,7 @@ function withVrfTable(words: readonly string[], draft: Draft): readonly string[]
 
 const UNUSED_TABLE = "4294967294";
 
-function tableNumber(draft: Draft, name: string): string | null {
+function tableNumber(draft: IfupdownDraft, name: string): string | null {
   const files = ["/etc/iproute2/rt_tables", `/etc/iproute2/rt_tables.d/${name}.conf`];
   const lines = files.flatMap((path) => draft.open(path)?.text.split("\n") ?? []);
   const row = lines
@@ -60,7 +60,7 @@ function tableNumber(draft: Draft, name: string): string | null {
   return row?.[0] ?? (draft.flavour === "ifupdown2" ? tableOfVrf(draft, name)?.toString() : null) ?? null;
 }
 
-function readNumbered(words: readonly string[], place: Place): Reading {
+function readNumbered(words: readonly string[], place: CommandPlace): CommandReading {
   const [object = "", verb = "", ...rest] = words;
   const is = (name: string): boolean => object !== "" && name.startsWith(object);
   if (is("address") && verb === "flush") return flushAddresses(rest, place.draft);
@@ -71,7 +71,7 @@ function readNumbered(words: readonly string[], place: Place): Reading {
   return parseIpCommand(words, place.draft.rulePriority - 1);
 }
 
-function setArp(words: readonly string[], draft: Draft): Reading {
+function setArp(words: readonly string[], draft: IfupdownDraft): CommandReading {
   const at = words.indexOf("arp");
   const rest = words.toSpliced(at, 2);
   const read = parseIpCommand(["link", "set", ...rest, "up"]);
@@ -82,14 +82,14 @@ function setArp(words: readonly string[], draft: Draft): Reading {
   return parseIpCommand(["link", "set", ...rest]);
 }
 
-function flushAddresses(words: readonly string[], draft: Draft): Reading {
+function flushAddresses(words: readonly string[], draft: IfupdownDraft): CommandReading {
   const [name, more] = words.filter((word) => word !== "dev");
   if (name === undefined || more !== undefined)
     return err("`ip address flush` is modelled for one whole link");
   return withState(draft, (host) => ok(deleteAddresses(host, linkName(name)).toReversed()));
 }
 
-function readRoute(verb: string, given: readonly string[], { draft, source }: Place): Reading {
+function readRoute(verb: string, given: readonly string[], { draft, source }: CommandPlace): CommandReading {
   const words = given.filter((word) => word !== "lock");
   const [mtu] = words.includes("mtu") ? words.splice(words.indexOf("mtu"), 2).slice(1) : [];
   if (mtu !== undefined) draft.issues.push(routeMtuIssue("ifupdown", mtu, source));
@@ -105,14 +105,14 @@ function readRoute(verb: string, given: readonly string[], { draft, source }: Pl
   );
 }
 
-function flushTable(table: number, draft: Draft): Reading {
+function flushTable(table: number, draft: IfupdownDraft): CommandReading {
   return withState(draft, ({ routes }) =>
     ok(routes.filter((route) => route.table === table).map(deleteRoute)),
   );
 }
 
 /** A tap is a card whose cable is a program; what enters a tun is unknown. */
-function addTuntap(words: readonly string[]): Reading {
+function addTuntap(words: readonly string[]): CommandReading {
   const bare = words.join(" ").replace(/\b(?:user|group) \S+|\b(?:pi|one_queue|vnet_hdr|multi_queue)\b/g, "");
   const mode = /\bmode (tap|tun)\b/.exec(bare);
   const [name = "", more] = bare
@@ -127,7 +127,7 @@ function addTuntap(words: readonly string[]): Reading {
 }
 
 /** What enters a tunnel is unknown; the rest of the host is not. */
-function addTunnel(words: readonly string[]): Reading {
+function addTunnel(words: readonly string[]): CommandReading {
   const [name = "mode"] = words.filter((word) => word !== "name");
   if (name === "mode") return err("`ip tunnel add` names no link");
   const link = operation.link({ name: linkName(name), type: { kind: "other", name: "tunnel" } });

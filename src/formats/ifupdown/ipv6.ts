@@ -1,7 +1,7 @@
 import { type Ipv6Fact, type Ipv6Value, linkName, readIpv6Address, readIpv6Route } from "#model/index.js";
 import type { AddressDetails } from "./address-details.js";
 import type { IfaceStanza, InterfaceOption } from "./document.js";
-import type { Draft, Flavour } from "./draft.js";
+import type { Flavour, IfupdownDraft } from "./draft.js";
 import { optionOf } from "./interfaces.js";
 
 /** A line of IPv6 with its stanza. */
@@ -12,7 +12,7 @@ interface Ipv6Line {
 }
 
 /** Adds an IPv6 address with what the tool sets in the kernel for it. */
-export function addIpv6Address(line: Ipv6Line, details: AddressDetails, draft: Draft): void {
+export function addIpv6Address(line: Ipv6Line, details: AddressDetails, draft: IfupdownDraft): void {
   const { netmask, scope, pointopoint } = details;
   const written = line.option.value.text;
   const text = !written.includes("/") && netmask !== null ? `${written}/${netmask.value.text}` : written;
@@ -37,7 +37,7 @@ function routerSettings({ family, method, options }: IfaceStanza, flavour: Flavo
 }
 
 /** Adds an IPv6 default route. Both tools make it `onlink`; ifupdown2 says `proto kernel` as well (lib/iproute2.py, route_add_gateway). */
-export function addIpv6Gateway(line: Ipv6Line, metric: InterfaceOption | null, draft: Draft): void {
+export function addIpv6Gateway(line: Ipv6Line, metric: InterfaceOption | null, draft: IfupdownDraft): void {
   const text = line.option.value.text;
   const number = metric?.value.text ?? "0";
   const route = readIpv6Route({
@@ -54,7 +54,7 @@ export function addIpv6Gateway(line: Ipv6Line, metric: InterfaceOption | null, d
 function addFact(
   { link, option }: Ipv6Line,
   { settings, ...fact }: Pick<Ipv6Fact, "kind" | "text"> & { readonly settings: readonly Ipv6Value[] },
-  draft: Draft,
+  draft: IfupdownDraft,
 ): void {
   const known = settings.length === 0 ? {} : { settings };
   draft.ipv6.push({ ...fact, ...known, link: linkName(link), source: option.value.source });

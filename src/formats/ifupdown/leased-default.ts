@@ -1,12 +1,12 @@
 import { err, MAIN_TABLE, ok } from "#model/index.js";
-import { type Reading, withState } from "./command-context.js";
-import type { Draft } from "./draft.js";
+import { type CommandReading, withState } from "./command-context.js";
+import type { IfupdownDraft } from "./draft.js";
 
 /**
  * A command that deletes a default route which no line has made means that of a lease, as Vagrant's `route del default dev $IFACE`
  * does. It is then no step: the lease is left without its default route. Every other reading stays as it is.
  */
-export function dropLeasedDefault(draft: Draft, read: Reading): Reading {
+export function dropLeasedDefault(draft: IfupdownDraft, read: CommandReading): CommandReading {
   const [first] = read.ok ? read.value : [];
   if (first?.kind !== "route-delete") return read;
   const { destination, table, link, gateway, metric } = first.route;

@@ -4,7 +4,7 @@ import { say } from "./messages.js";
 import { linksOfTemplate } from "./templates.js";
 
 /** One line as ifupdown reads it: continuations joined, white space around it gone. */
-export interface LogicalLine {
+export interface InterfacesLine {
   readonly keyword: Word;
   /** What stands behind the keyword. */
   readonly rest: Word;
@@ -23,13 +23,13 @@ export function readLines(
   text: string,
   file: string,
 ): {
-  readonly lines: readonly LogicalLine[];
+  readonly lines: readonly InterfacesLine[];
   readonly issues: readonly Issue[];
   readonly templates: readonly Template[];
 } {
   const physical = text.split("\n");
   const issues: Issue[] = [];
-  const lines: LogicalLine[] = [];
+  const lines: InterfacesLine[] = [];
   const templates: Template[] = [];
   let index = 0;
   while (index < physical.length) {
@@ -70,7 +70,7 @@ function firstLine(physical: readonly string[], from: number): string {
   return physical[index]?.trim() ?? "";
 }
 
-function joinLine(physical: readonly string[], first: number, file: string, lines: LogicalLine[]): number {
+function joinLine(physical: readonly string[], first: number, file: string, lines: InterfacesLine[]): number {
   const parts: string[] = [];
   const pieces: Piece[] = [];
   let index = first;
@@ -90,7 +90,7 @@ function joinLine(physical: readonly string[], first: number, file: string, line
   return index;
 }
 
-function newLine(joined: string, pieces: readonly Piece[], file: string): LogicalLine {
+function newLine(joined: string, pieces: readonly Piece[], file: string): InterfacesLine {
   const place = placer(pieces, file);
   let end = joined.length;
   while (end > 0 && isSpace(joined.charCodeAt(end - 1))) end -= 1;

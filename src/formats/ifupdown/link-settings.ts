@@ -3,7 +3,7 @@ import { type Mac, parseMac } from "#model/ip/index.js";
 import { readNumber } from "./addresses.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
-import { addStep, type Draft } from "./draft.js";
+import { addStep, type IfupdownDraft } from "./draft.js";
 import { type Interface, optionOf, unitOf } from "./interfaces.js";
 import type { LinkPlan } from "./links.js";
 import { say } from "./messages.js";
@@ -100,7 +100,7 @@ function mtuOption(boot: Boot, iface: Interface): InterfaceOption | null {
 }
 
 /** `hwaddress ADDRESS`, `hwaddress ether ADDRESS`; a random one stays unknown, and `bridge_hw` may name a port. */
-function readMac(option: InterfaceOption, draft: Draft): Mac | null {
+function readMac(option: InterfaceOption, draft: IfupdownDraft): Mac | null {
   const [word = ""] = option.value.text.split(/\s/).filter((each) => each !== "" && each !== "ether");
   const mac = parseMac(word) ?? draft.host?.ports.find(({ name }) => name === word)?.mac ?? null;
   const isName = word === "random" || (/^bridge/.test(option.name.text) && !word.includes(":"));

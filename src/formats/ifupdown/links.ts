@@ -2,7 +2,7 @@ import { BOND_MODES, type LinkType, linkName, type Operation } from "#model/inde
 import { mac } from "#model/ip/index.js";
 import { readIPv4, readNumber } from "./addresses.js";
 import type { InterfaceOption, Word } from "./document.js";
-import type { Draft } from "./draft.js";
+import type { IfupdownDraft } from "./draft.js";
 import { type Interface, isLinkName, linesOf, optionOf } from "./interfaces.js";
 import { say } from "./messages.js";
 import { isProviderVlan, unmodelledKindOf } from "./options.js";
@@ -21,7 +21,7 @@ export interface LinkPlan {
 }
 
 /** The lines that make a link of some kind, in the order in which they win. */
-export function planLink(iface: Interface, draft: Draft): LinkPlan {
+export function planLink(iface: Interface, draft: IfupdownDraft): LinkPlan {
   const { options } = iface;
   const ovs = optionOf(options, "ovs-type");
   if (ovs !== null) return planOvs(iface, ovs, draft);
@@ -34,7 +34,7 @@ export function planLink(iface: Interface, draft: Draft): LinkPlan {
   return planByType(iface, draft);
 }
 
-function planByType(iface: Interface, draft: Draft): LinkPlan {
+function planByType(iface: Interface, draft: IfupdownDraft): LinkPlan {
   const { options } = iface;
   const linkType = optionOf(options, "link-type")?.value.text;
   if (linkType === "dummy") return { ...HARDWARE, type: { kind: "dummy" } };
@@ -63,7 +63,7 @@ function vlanPlan(id: number, lower: Word): LinkPlan {
   return { ...HARDWARE, type: { kind: "vlan", id, lower: linkName(lower.text) }, lower };
 }
 
-function planVlan(iface: Interface, draft: Draft): LinkPlan {
+function planVlan(iface: Interface, draft: IfupdownDraft): LinkPlan {
   const name = { text: iface.link, source: iface.name.source };
   const raw = optionOf(iface.options, "vlan-raw-device");
   const idOption = optionOf(iface.options, "vlan-id");
@@ -79,12 +79,12 @@ function planVlan(iface: Interface, draft: Draft): LinkPlan {
   return vlanPlan(id, raw.value);
 }
 
-function planBridge(iface: Interface, draft: Draft): LinkPlan {
+function planBridge(iface: Interface, draft: IfupdownDraft): LinkPlan {
   const isVlanAware = isYes(optionOf(iface.options, "bridge-vlan-aware"));
   return { ...HARDWARE, type: { kind: "bridge", isVlanAware }, ports: portsOf(iface, "bridge-ports", draft) };
 }
 
-function planBond(iface: Interface, draft: Draft): LinkPlan {
+function planBond(iface: Interface, draft: IfupdownDraft): LinkPlan {
   const mode = optionOf(iface.options, "bond-mode")?.value.text ?? "balance-rr";
   return {
     ...HARDWARE,
@@ -93,7 +93,7 @@ function planBond(iface: Interface, draft: Draft): LinkPlan {
   };
 }
 
-function planVxlan(iface: Interface, draft: Draft): LinkPlan {
+function planVxlan(iface: Interface, draft: IfupdownDraft): LinkPlan {
   const { options } = iface;
   const id = readNumber(optionOf(options, "vxlan-id"), "a VXLAN identifier", draft);
   const physical = optionOf(options, "vxlan-physdev")?.value ?? null;
@@ -122,14 +122,14 @@ function planVxlan(iface: Interface, draft: Draft): LinkPlan {
 /** The default entry of a VXLAN link: what is flooded goes to each of its remotes. */
 const ZERO_MAC = mac([0, 0, 0, 0, 0, 0]);
 
-function planOvs(iface: Interface, type: InterfaceOption, draft: Draft): LinkPlan {
+function planOvs(iface: Interface, type: InterfaceOption, draft: IfupdownDraft): LinkPlan {
   draft.issues.push(say.linkType(iface.name, type.value.text));
   const made = type.value.text === "OVSPort" ? null : ({ kind: "other", name: "openvswitch" } as const);
   const ports = [...portsOf(iface, "ovs-ports", draft), ...portsOf(iface, "ovs-bonds", draft)];
   return { ...HARDWARE, type: made, ports };
 }
 
-function planOther(iface: Interface, name: string, draft: Draft): LinkPlan {
+function planOther(iface: Interface, name: string, draft: IfupdownDraft): LinkPlan {
   // What is routed into it is unknown by the kind of the link.
   draft.issues.push({ ...say.linkType(iface.name, name), severity: "warning" });
   return { ...HARDWARE, type: { kind: "other", name } };

@@ -10,11 +10,11 @@ import {
   prefix,
 } from "#model/ip/index.js";
 import { switchArp } from "./arp.js";
-import { deleteAddresses, prependRoute, type Reading, withState } from "./command-context.js";
-import type { Draft } from "./draft.js";
+import { type CommandReading, deleteAddresses, prependRoute, withState } from "./command-context.js";
+import type { IfupdownDraft } from "./draft.js";
 
 /** route(8) of net-tools. */
-export function readRoute(words: readonly string[], draft: Draft): Reading {
+export function readRoute(words: readonly string[], draft: IfupdownDraft): CommandReading {
   const [action, ...rest] = words.filter(
     (word, index) => !/^-[nv4A]$|^--inet$/.test(word) && words[index - 1] !== "-A",
   );
@@ -40,7 +40,7 @@ function readRouteWords(words: readonly string[]): Result<ReadonlyMap<string, st
   return ok(values);
 }
 
-function routeOperation(action: "add" | "del", values: ReadonlyMap<string, string>): Reading {
+function routeOperation(action: "add" | "del", values: ReadonlyMap<string, string>): CommandReading {
   const to = values.get("to") ?? "";
   const mask = values.get("netmask");
   const length = mask === undefined ? null : parseNetmask(mask);
@@ -73,7 +73,7 @@ const LINK_WORDS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** ifconfig(8) of net-tools, as far as boot scripts use it. */
-export function readIfconfig([name = "", ...all]: readonly string[], draft: Draft): Reading {
+export function readIfconfig([name = "", ...all]: readonly string[], draft: IfupdownDraft): CommandReading {
   const words = all.filter((word) => !/^(?:inet|hw|-?(?:promisc|allmulti|multicast))$/.test(word));
   const [dev = "", label] = name.split(":");
   const values = new Map<string, string>();
@@ -100,7 +100,7 @@ export function readIfconfig([name = "", ...all]: readonly string[], draft: Draf
 }
 
 /** Takes the flag's value from `rest`. `down` of an alias takes an address away, not the link. */
-function readFlag(name: string, word: string, rest: string[]): Reading {
+function readFlag(name: string, word: string, rest: string[]): CommandReading {
   const [dev = "", label] = name.split(":");
   const keyword = LINK_WORDS.get(word);
   if (keyword !== undefined) return parseIpCommand(["link", "set", "dev", dev, keyword, rest.shift() ?? ""]);
@@ -110,7 +110,7 @@ function readFlag(name: string, word: string, rest: string[]): Reading {
     : err(`\`${word}\` of \`ifconfig\` is not modelled`);
 }
 
-function readAddress(link: LinkName, values: ReadonlyMap<string, string>): Reading {
+function readAddress(link: LinkName, values: ReadonlyMap<string, string>): CommandReading {
   const text = values.get("address") ?? "";
   if (text === "0" || text === "0.0.0.0") return ok([]);
   const cidr = parseCidr(text);
@@ -127,7 +127,7 @@ function lengthOf(ip: IPv4, mask: string | undefined, written: number | undefine
 }
 
 /** brctl(8) of bridge-utils. */
-export function readBrctl([verb = "", bridge = "", ...ports]: readonly string[]): Reading {
+export function readBrctl([verb = "", bridge = "", ...ports]: readonly string[]): CommandReading {
   if (verb === "addbr") return parseIpCommand(["link", "add", "name", bridge, "type", "bridge"]);
   if (verb !== "addif" && verb !== "delif") return err(`\`brctl ${verb}\` is not modelled`);
   const master = verb === "addif" ? linkName(bridge) : null;
@@ -135,7 +135,7 @@ export function readBrctl([verb = "", bridge = "", ...ports]: readonly string[])
 }
 
 /** vconfig(8), with its usual names. */
-export function readVconfig([verb = "", lower = "", id = ""]: readonly string[]): Reading {
+export function readVconfig([verb = "", lower = "", id = ""]: readonly string[]): CommandReading {
   return verb === "add"
     ? parseIpCommand(["link", "add", "link", lower, "name", `${lower}.${id}`, "type", "vlan", "id", id])
     : err(`\`vconfig ${verb}\` is not modelled`);

@@ -1,6 +1,6 @@
 import { makeUpMac, type Operation } from "#model/index.js";
 import type { InterfaceOption, Stanza, Word } from "./document.js";
-import type { Draft } from "./draft.js";
+import type { IfupdownDraft } from "./draft.js";
 import { statedFlavour } from "./flavour.js";
 import { isHarmlessCommand } from "./harmless-commands.js";
 import { canonicalName, type Interface, linesOf, optionOf, writeLines } from "./interfaces.js";
@@ -28,7 +28,7 @@ export interface Switch {
  * Rewrites the bridges of Open vSwitch as Linux bridges, and their internal ports as VLANs on them; one without a tag is VLAN 0. A link
  * is a port by its own `ovs_type` and `ovs_bridge` (addons/openvswitch_port.py, and ifupdown.sh of Open vSwitch).
  */
-export function rewriteOpenVswitch(switches: Switches, draft: Draft): readonly Switch[] {
+export function rewriteOpenVswitch(switches: Switches, draft: IfupdownDraft): readonly Switch[] {
   const all = [...switches.byName.values()].filter((iface) => textOf(iface, "ovs-type") !== "");
   if (all.length > MAX_INTERFACES) return [];
   return all
@@ -69,7 +69,7 @@ function rewriteBridge(
   switches: Switches,
   bridge: Interface,
   all: readonly Interface[],
-  draft: Draft,
+  draft: IfupdownDraft,
 ): Switch {
   const { byName, boot } = switches;
   const slaves = new Set(all.flatMap((port) => wordsOf(port, "ovs-bonds")));
@@ -118,7 +118,7 @@ function linesOfBond(port: Interface): Readonly<Record<string, string>> {
 function rewriteInner(
   byName: Switches["byName"],
   ports: readonly Interface[],
-  draft: Draft,
+  draft: IfupdownDraft,
 ): Interface | undefined {
   const taken = new Set<number>();
   const strangers: Interface[] = [];
@@ -135,7 +135,7 @@ function rewriteInner(
 }
 
 /** Without a tag the port is beside the bridge itself, and only its Ethernet address tells the two apart. */
-function linesOfVlan(port: Interface, id: number, { host }: Draft): Readonly<Record<string, string>> {
+function linesOfVlan(port: Interface, id: number, { host }: IfupdownDraft): Readonly<Record<string, string>> {
   const lines = { "vlan-raw-device": textOf(port, "ovs-bridge"), "vlan-id": String(id) };
   if (id > 0 || textOf(port, "hwaddress") !== "") return lines;
   const hash = [...`${host?.id} ${port.link}`].reduce(
@@ -150,7 +150,7 @@ function findDoubt(
   { boot }: Switches,
   bridge: Interface,
   ports: readonly Interface[],
-  draft: Draft,
+  draft: IfupdownDraft,
 ): string | null {
   const options = textOf(bridge, "ovs-options");
   const isTuning =
@@ -176,7 +176,12 @@ function isHarmlessSwitchLine(line: string): boolean {
   return isHarmlessCommand(["ovs-vsctl", ...line.replace("$(hostname -s)", "").split(/\s+/)]);
 }
 
-function report(bridge: Interface, ports: readonly Interface[], doubt: string | null, draft: Draft): void {
+function report(
+  bridge: Interface,
+  ports: readonly Interface[],
+  doubt: string | null,
+  draft: IfupdownDraft,
+): void {
   const { link, name } = bridge;
   if (doubt !== null) draft.unknownBridges.add(link);
   draft.issues.push(
@@ -188,7 +193,11 @@ function report(bridge: Interface, ports: readonly Interface[], doubt: string | 
 }
 
 /** ifupdown2 leaves the MTU of such a link to `ovs_mtu` (addons/address.py, process_mtu). */
-function rewritten(iface: Interface, lines: Readonly<Record<string, string>>, { flavour }: Draft): Interface {
+function rewritten(
+  iface: Interface,
+  lines: Readonly<Record<string, string>>,
+  { flavour }: IfupdownDraft,
+): Interface {
   const mtu = optionOf(iface.options, "ovs-mtu");
   const options: readonly InterfaceOption[] = [
     ...(mtu === null ? [] : [{ ...mtu, name: { ...mtu.name, text: "mtu" } }]),

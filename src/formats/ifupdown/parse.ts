@@ -1,6 +1,6 @@
 import type { Issue, Source } from "#model/index.js";
 import type { IfaceStanza, InterfaceOption, InterfacesDocument, Stanza, Word } from "./document.js";
-import { type LogicalLine, readLines } from "./lines.js";
+import { type InterfacesLine, readLines } from "./lines.js";
 import { INVISIBLE, say } from "./messages.js";
 
 interface Parser {
@@ -46,7 +46,7 @@ export function parseInterfaces(text: string, file: string): InterfacesDocument 
   };
 }
 
-function parseLine(parser: Parser, line: LogicalLine): void {
+function parseLine(parser: Parser, line: InterfacesLine): void {
   const { keyword } = line;
   switch (keyword.text) {
     case "iface":

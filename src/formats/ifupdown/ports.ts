@@ -1,5 +1,5 @@
 import type { Word } from "./document.js";
-import type { Draft } from "./draft.js";
+import type { IfupdownDraft } from "./draft.js";
 import { type Interface, isLinkName, linesOf } from "./interfaces.js";
 import { say } from "./messages.js";
 
@@ -7,7 +7,7 @@ import { say } from "./messages.js";
 const MAX_PORTS = 1024;
 
 /** The names behind the lines of ports; `glob swp1-52` is written out, `all` and `regex` mean the ports that the fleet file knows. */
-export function portsOf(iface: Interface, name: string, draft: Draft): readonly Word[] {
+export function portsOf(iface: Interface, name: string, draft: IfupdownDraft): readonly Word[] {
   const known = draft.host?.ports.map((port) => port.name).filter((port) => port !== iface.link) ?? [];
   const ports = new Map<string, Word>();
   for (const option of linesOf(iface, name)) {
@@ -31,7 +31,11 @@ const ALL_PORTS = "regex (eth.*|em.*|en.*|p[0-9].*) noregex";
 const ALL_SLAVES = "regex eth.* noregex";
 
 /** In ifupdown2 `regex` holds for one word, in bridge-utils up to `noregex`. */
-function expandPorts(line: string, known: readonly string[], { flavour }: Draft): readonly string[] | null {
+function expandPorts(
+  line: string,
+  known: readonly string[],
+  { flavour }: IfupdownDraft,
+): readonly string[] | null {
   const names: string[] = [];
   let mode = "";
   for (const word of line.split(/[ \t]+/).filter((each) => !/^(?:none$|#|$)/.test(each))) {

@@ -2,7 +2,7 @@ import { linkName } from "#model/index.js";
 import { addAddresses, readNumber } from "./addresses.js";
 import type { Boot } from "./boot-state.js";
 import type { IfaceStanza } from "./document.js";
-import type { Draft } from "./draft.js";
+import type { IfupdownDraft } from "./draft.js";
 import { type Interface, linesOf, optionOf, unitOf } from "./interfaces.js";
 import { say } from "./messages.js";
 
@@ -16,7 +16,7 @@ const DYNAMIC: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Does what the method of one stanza says under Debian's ifupdown: addresses, or a client that asks for them. */
-export function applyStanza(draft: Draft, iface: Interface, stanza: IfaceStanza): void {
+export function applyStanza(draft: IfupdownDraft, iface: Interface, stanza: IfaceStanza): void {
   const method = stanza.method ?? "static";
   startClient(draft, iface, stanza);
   if (["static", "tunnel", "v4tunnel"].includes(method))
@@ -53,7 +53,7 @@ function methodOf({ method }: IfaceStanza, first: string): string {
   return method === "auto" && first !== "dhcp" ? method : first;
 }
 
-function startClient(draft: Draft, iface: Interface, stanza: IfaceStanza): void {
+function startClient(draft: IfupdownDraft, iface: Interface, stanza: IfaceStanza): void {
   // With `wpa-roam`, the network that is found chooses another stanza later.
   const isRoaming = optionOf(stanza.options, "wpa-roam") !== null;
   const protocol = isRoaming ? "wpa-roam" : DYNAMIC.get(`${stanza.family ?? "inet"} ${stanza.method}`);

@@ -8,7 +8,7 @@ import {
   type WrittenStatement,
 } from "#formats/reading/index.js";
 import { canonicalName } from "./interfaces.js";
-import { type LogicalLine, readLines } from "./lines.js";
+import { type InterfacesLine, readLines } from "./lines.js";
 
 /** No boot and no plan runs a `down` line. One that removes what an `up` line has added belongs to that line. */
 const UNDOING = String.raw`(?:/\S+/)?(?:ip (?:-[46] )?\w+ (?:del|delete|flush)|route (?:-A inet6 |-6 )?del|ip6?tables (?:-w )?(?:-t \w+ )?-D) (?:[^;&|$<>\x60]|\$\{?IFACE)*(?:> ?/dev/null ?)?(?:\|\| true)?`;
@@ -68,7 +68,7 @@ interface SplitLine {
   readonly prefix: string;
 }
 
-function splitLine({ keyword, rest, words }: LogicalLine): SplitLine {
+function splitLine({ keyword, rest, words }: InterfacesLine): SplitLine {
   const written = canonicalName({ name: keyword, value: rest });
   const name = /^[\w-]+$/.test(written) ? written : WHOLE_LINE;
   if (name !== "iface" && name !== "mapping") {

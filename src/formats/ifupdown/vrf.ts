@@ -8,7 +8,7 @@ import {
 } from "#model/index.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
-import { addStep, type Draft } from "./draft.js";
+import { addStep, type IfupdownDraft } from "./draft.js";
 import { type Interface, linesOf, optionOf, unitOf } from "./interfaces.js";
 import { say } from "./messages.js";
 
@@ -64,7 +64,7 @@ function makesVrf({ operation }: BootStep): boolean {
 }
 
 /** The table of a VRF that a step so far has made; ifupdown2 gives that table its name (/etc/iproute2/rt_tables.d). */
-export function tableOfVrf({ steps }: Draft, name: string | undefined): number | null {
+export function tableOfVrf({ steps }: IfupdownDraft, name: string | undefined): number | null {
   if (name === undefined) return null;
   for (const { operation } of steps) {
     if (operation.kind === "link-add" && operation.link.name === name && operation.link.type.kind === "vrf")

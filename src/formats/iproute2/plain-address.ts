@@ -1,12 +1,12 @@
 import { say } from "./messages.js";
 import { linesOf, parseNumber, type WordCursor, wordsOf } from "./plain-words.js";
-import type { Reading } from "./reading.js";
+import type { FolderReading } from "./reading.js";
 import { linkSchema, type RawAddress, type RawLink } from "./schema.js";
 
 const HEAD = /^\d+:\s+(?<name>[^:\s]+):\s+<(?<flags>[^>]*)>\s+(?<rest>.*)$/;
 
 /** Reads the plain output of `ip addr show`, iproute2's or busybox's, as what `ip -j addr show` would have printed, in one batch. */
-export function parsePlainAddresses(reading: Reading, file: string, text: string): RawLink[][] {
+export function parsePlainAddresses(reading: FolderReading, file: string, text: string): RawLink[][] {
   const links: RawLink[] = [];
   for (const { line, source } of linesOf(file, text)) {
     const head = HEAD.exec(line);

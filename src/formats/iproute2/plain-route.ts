@@ -2,7 +2,7 @@ import { wordSet } from "#formats/reading/index.js";
 import { ROUTE_TYPES } from "#model/index.js";
 import { say } from "./messages.js";
 import { linesOf, parseNumber, type WordCursor, wordsOf } from "./plain-words.js";
-import type { Reading } from "./reading.js";
+import type { FolderReading } from "./reading.js";
 import { type RawRoute, type RawRule, routeSchema, ruleSchema } from "./schema.js";
 
 const TYPES: ReadonlySet<string> = new Set(ROUTE_TYPES);
@@ -36,7 +36,7 @@ const BATCH = 10_000;
 
 /** Reads the plain output of `ip route show [table all]` as what `ip -j` would have printed, in batches; null after a wrong line. */
 export function* parsePlainRoutes(
-  reading: Reading,
+  reading: FolderReading,
   file: string,
   text: string,
 ): Generator<readonly RawRoute[] | null> {

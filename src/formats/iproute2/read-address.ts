@@ -3,11 +3,11 @@ import type { Address, Scope, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
 import { type IPv4, parseIPv4 } from "#model/ip/index.js";
 import { say } from "./messages.js";
-import type { Reading } from "./reading.js";
+import type { FolderReading } from "./reading.js";
 import type { RawAddress, RawLink } from "./schema.js";
 
 /** A scope as `ip` names it; /etc/iproute2/rt_scopes. One that no name fits is read as global and noted. */
-export function readScope(reading: Reading, text: string, source: Source): Scope {
+export function readScope(reading: FolderReading, text: string, source: Source): Scope {
   const scope = parseScope(text);
   if (scope !== null) return scope;
   reading.unmodelled.push(say.unknownScope(source, text));
@@ -15,7 +15,7 @@ export function readScope(reading: Reading, text: string, source: Source): Scope
 }
 
 /** The IPv4 addresses of all links; one note names the IPv6 ones that are more than link-local. */
-export function readAddresses(reading: Reading, links: readonly RawLink[], source: Source): Address[] {
+export function readAddresses(reading: FolderReading, links: readonly RawLink[], source: Source): Address[] {
   const addresses: Address[] = [];
   const ipv6: string[] = [];
   for (const link of links) {
@@ -29,7 +29,7 @@ export function readAddresses(reading: Reading, links: readonly RawLink[], sourc
   return addresses;
 }
 
-function readAddress(reading: Reading, link: string, raw: RawAddress, source: Source): Address | null {
+function readAddress(reading: FolderReading, link: string, raw: RawAddress, source: Source): Address | null {
   const ip = readIPv4(reading, raw.local, source);
   const peer = readIPv4(reading, raw.address, source);
   const broadcast = readIPv4(reading, raw.broadcast, source);
@@ -52,7 +52,7 @@ function readAddress(reading: Reading, link: string, raw: RawAddress, source: So
 }
 
 /** An IPv4 address; null if there is no text, or after an error was noted. */
-export function readIPv4(reading: Reading, text: string | undefined, source: Source): IPv4 | null {
+export function readIPv4(reading: FolderReading, text: string | undefined, source: Source): IPv4 | null {
   if (text === undefined) return null;
   const ip = parseIPv4(text);
   if (ip === null) reading.errors.push(say.badValue(source, "an IPv4 address", text));

@@ -38,7 +38,7 @@ import { readRouteros } from "./read-routeros.js";
 import { readRules } from "./read-rule.js";
 import { readSysctls } from "./read-sysctl.js";
 import { readWireguard } from "./read-wireguard.js";
-import { newReading, type Reading, readJson, readText } from "./reading.js";
+import { type FolderReading, newReading, readJson, readText } from "./reading.js";
 import {
   etcdHealthSchema,
   etcdSchema,
@@ -87,7 +87,7 @@ function lineByLine<T>(object: string, parse: (line: string) => T | null): Outpu
 }
 
 /** Reads one host's folder. `wired` names its links that wiring.json plugs in. What is missing is unknown, not empty. */
-export function readHost(reading: Reading, name: string, wired: ReadonlySet<string>): Host {
+export function readHost(reading: FolderReading, name: string, wired: ReadonlySet<string>): Host {
   const folder = `hosts/${name}`;
   const { links, addresses, raw } = readLinks(reading, folder, wired);
   const tables = newTableNames(reading.notes, startOf(`${folder}/route.json`));
@@ -118,7 +118,7 @@ export function readHost(reading: Reading, name: string, wired: ReadonlySet<stri
 }
 
 /** The links of a host as `ip` prints them. */
-function readRawLinks(reading: Reading, folder: string): Elements<RawLink> {
+function readRawLinks(reading: FolderReading, folder: string): Elements<RawLink> {
   return readList(reading, folder, LINKS, {
     convert: (_, batch) => batch,
     count: linkCounter(reading.limits),
@@ -126,7 +126,7 @@ function readRawLinks(reading: Reading, folder: string): Elements<RawLink> {
 }
 
 function readLinks(
-  reading: Reading,
+  reading: FolderReading,
   folder: string,
   wired: ReadonlySet<string>,
 ): Pick<Host, "links" | "addresses"> & { readonly raw: readonly RawLink[] } {
@@ -176,7 +176,7 @@ function unknownLink(name: string): Link {
 }
 
 function readRouteFile(
-  reading: Reading,
+  reading: FolderReading,
   folder: string,
   { tables, addresses }: { readonly tables: TableNames; readonly addresses: readonly Address[] },
 ): { readonly routes: readonly Route[] | null } & Pick<Host, "hasGuessedProtocols"> {
@@ -189,7 +189,7 @@ function readRouteFile(
   return routes === elements ? { routes } : { routes, hasGuessedProtocols: true };
 }
 
-function readRuleFile(reading: Reading, folder: string, tables: TableNames): readonly Rule[] {
+function readRuleFile(reading: FolderReading, folder: string, tables: TableNames): readonly Rule[] {
   const { elements, isMissing } = readList(reading, folder, RULES, {
     convert: (own, batch, source) => readRules(own, batch, { tables, source }),
     count: entryCounter(reading.limits),
@@ -202,7 +202,7 @@ const ALWAYS_THERE: ReadonlySet<number> = new Set([LOCAL_TABLE, MAIN_TABLE, DEFA
 
 /** Without table `local`, `ip route` was not asked for all tables, so those that rules name are unknown too. */
 function noteMissingTables(
-  reading: Reading,
+  reading: FolderReading,
   folder: string,
   routes: readonly Route[],
   rules: readonly Rule[],
@@ -218,7 +218,7 @@ function noteMissingTables(
   }
 }
 
-function readNeighbourFiles(reading: Reading, folder: string): readonly Neighbour[] {
+function readNeighbourFiles(reading: FolderReading, folder: string): readonly Neighbour[] {
   const intake = { convert: readNeighbours, count: entryCounter(reading.limits) };
   const cache = readList(reading, folder, NEIGHBOURS, intake);
   if (cache.isMissing) reading.unmodelled.push(say.missingFile(folder, "neigh"));
@@ -226,7 +226,7 @@ function readNeighbourFiles(reading: Reading, folder: string): readonly Neighbou
   return [cache, proxies].flatMap(({ elements }) => elements ?? []);
 }
 
-function readFdbFile(reading: Reading, folder: string, links: readonly Link[]): readonly FdbEntry[] {
+function readFdbFile(reading: FolderReading, folder: string, links: readonly Link[]): readonly FdbEntry[] {
   const { elements, isMissing } = readList(reading, folder, FDB, {
     convert: readFdb,
     count: entryCounter(reading.limits),
@@ -236,7 +236,7 @@ function readFdbFile(reading: Reading, folder: string, links: readonly Link[]): 
   return elements ?? [];
 }
 
-function readSysctlFile(reading: Reading, folder: string): Sysctls {
+function readSysctlFile(reading: FolderReading, folder: string): Sysctls {
   const file = `${folder}/sysctl.txt`;
   const text = readText(reading, file);
   if (text === "missing") reading.unmodelled.push(say.missingFile(folder, "sysctl"));
@@ -247,7 +247,7 @@ function readSysctlFile(reading: Reading, folder: string): Sysctls {
 
 /** The cluster ports that the host listens on, and the address and health of its etcd member. Each file is optional. */
 function readClusterFiles(
-  reading: Reading,
+  reading: FolderReading,
   folder: string,
 ): Pick<Host, "listening" | "etcdPeer" | "etcdHealth"> {
   const listening = readJson(reading, `${folder}/listening.json`, listeningSchema);
@@ -261,7 +261,7 @@ function readClusterFiles(
 }
 
 /** The software that manages parts of this host's network. The file is optional. */
-function readOwners(reading: Reading, folder: string): Pick<Host, "owners"> {
+function readOwners(reading: FolderReading, folder: string): Pick<Host, "owners"> {
   const owners = readJson(reading, `${folder}/owners.json`, ownersSchema);
   return owners === null ? {} : { owners };
 }

@@ -3,7 +3,7 @@ import { startOf } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
 import type { Counter } from "./limits.js";
 import { say } from "./messages.js";
-import { parseJsonList, type Reading, readText } from "./reading.js";
+import { type FolderReading, parseJsonList, readText } from "./reading.js";
 
 /** One kind of output of a host: its JSON file, or its plain one where `ip -j` was not to be had. */
 export interface Output<Raw> {
@@ -11,13 +11,13 @@ export interface Output<Raw> {
   readonly schema: z.ZodType<Raw[], unknown>;
   /** Gives the elements in batches; the last is null where an error was noted. */
   readonly parsePlain:
-    | ((reading: Reading, file: string, text: string) => Iterable<readonly Raw[] | null>)
+    | ((reading: FolderReading, file: string, text: string) => Iterable<readonly Raw[] | null>)
     | null;
 }
 
 /** What is made of each batch of elements, and what says when they are too many. */
 interface Intake<Raw, T> {
-  readonly convert: (reading: Reading, batch: readonly Raw[], source: Source) => readonly T[];
+  readonly convert: (reading: FolderReading, batch: readonly Raw[], source: Source) => readonly T[];
   readonly count: Counter<T>;
 }
 
@@ -30,7 +30,7 @@ export interface Elements<T> {
 
 /** Reads one output of a host's folder batch by batch, and no further than to its limit. */
 export function readList<Raw, T>(
-  reading: Reading,
+  reading: FolderReading,
   folder: string,
   output: Output<Raw>,
   intake: Intake<Raw, T>,
@@ -55,7 +55,7 @@ export function readList<Raw, T>(
 }
 
 function openList<Raw>(
-  reading: Reading,
+  reading: FolderReading,
   folder: string,
   { kind, schema, parsePlain }: Output<Raw>,
 ): { readonly file: string; readonly batches: Iterable<readonly Raw[] | null> | "missing" | null } {

@@ -3,11 +3,15 @@ import { linkName } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import { readIPv4 } from "./read-address.js";
-import type { Reading } from "./reading.js";
+import type { FolderReading } from "./reading.js";
 import type { RawFdbEntry, RawNeighbour } from "./schema.js";
 
 /** The IPv4 entries of `ip -j neigh show` or `ip -j neigh show proxy`. */
-export function readNeighbours(reading: Reading, raw: readonly RawNeighbour[], source: Source): Neighbour[] {
+export function readNeighbours(
+  reading: FolderReading,
+  raw: readonly RawNeighbour[],
+  source: Source,
+): Neighbour[] {
   return raw.flatMap((entry) => {
     if (entry.dst.includes(":")) return [];
     const ip = readIPv4(reading, entry.dst, source);
@@ -19,7 +23,7 @@ export function readNeighbours(reading: Reading, raw: readonly RawNeighbour[], s
 }
 
 /** The entries of `bridge -j fdb show` that are about unicast or flooding; a device's own multicast filter is no forwarding entry. */
-export function readFdb(reading: Reading, raw: readonly RawFdbEntry[], source: Source): FdbEntry[] {
+export function readFdb(reading: FolderReading, raw: readonly RawFdbEntry[], source: Source): FdbEntry[] {
   return raw.flatMap((entry) => {
     const mac = parseMac(entry.mac);
     if (mac === null) reading.errors.push(say.badValue(source, "an Ethernet address", entry.mac));

@@ -1,11 +1,11 @@
 import { readFirewall } from "#formats/netfilter/index.js";
 import { type Host, type LinkName, linkName } from "#model/index.js";
-import { type Reading, readText } from "./reading.js";
+import { type FolderReading, readText } from "./reading.js";
 import type { RawLink } from "./schema.js";
 
 /** What is known of a host's packet filters: their own files, and what its links say of them. */
 export function readPacketFilter(
-  reading: Reading,
+  reading: FolderReading,
   folder: string,
   links: readonly RawLink[],
 ): Pick<Host, "firewall" | "filter"> {

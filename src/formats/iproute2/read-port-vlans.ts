@@ -1,14 +1,18 @@
 import { startOf } from "#formats/reading/index.js";
 import { areDefaultVlans, groupBy, type Link, type PortVlans } from "#model/index.js";
 import { say } from "./messages.js";
-import { parseJson, type Reading, readText } from "./reading.js";
+import { type FolderReading, parseJson, readText } from "./reading.js";
 import { portVlansSchema, type RawPortVlans, withoutEmpty } from "./schema.js";
 
 /**
  * The links with the VLANs that `vlan.json` gives the ports of VLAN-aware bridges and these bridges themselves; without the
  * file they are unknown (a note says so), and what such a bridge carries is unknown too.
  */
-export function readPortVlans(reading: Reading, folder: string, links: readonly Link[]): readonly Link[] {
+export function readPortVlans(
+  reading: FolderReading,
+  folder: string,
+  links: readonly Link[],
+): readonly Link[] {
   const file = `${folder}/vlan.json`;
   const aware = new Set(
     links.flatMap(({ name, type }) => (type.kind === "bridge" && type.isVlanAware ? [name] : [])),

@@ -3,13 +3,13 @@ import { linkName, ROUTE_TYPES } from "#model/index.js";
 import { parsePrefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import { readIPv4, readScope } from "./read-address.js";
-import type { Reading } from "./reading.js";
+import type { FolderReading } from "./reading.js";
 import type { RawRoute } from "./schema.js";
 import type { TableNames } from "./table-names.js";
 
 /** The IPv4 routes of all tables, in their order; IPv6 ones are passed over, what is not modelled is noted. */
 export function readRoutes(
-  reading: Reading,
+  reading: FolderReading,
   raw: readonly RawRoute[],
   given: { readonly tables: TableNames; readonly source: Source },
 ): Route[] {
@@ -28,7 +28,7 @@ function isIPv6(route: RawRoute): boolean {
 }
 
 function readRoute(
-  reading: Reading,
+  reading: FolderReading,
   raw: RawRoute,
   { tables, source }: { readonly tables: TableNames; readonly source: Source },
 ): Route | null {
@@ -77,7 +77,7 @@ function readOptions({ metrics, nhid, flow }: RawRoute): Pick<Route, "options"> 
 }
 
 /** Notes what the model leaves out. @returns false where the route must be left out as a whole. */
-function isModelled(reading: Reading, raw: RawRoute, source: Source): boolean {
+function isModelled(reading: FolderReading, raw: RawRoute, source: Source): boolean {
   if (raw.encap !== undefined) reading.unmodelled.push(say.encapsulation(source, raw.dst, raw.encap));
   if (raw.metrics.length > 0) reading.notes.push(say.routeMetrics(source, raw.dst));
   if (raw.tos !== undefined && Number(raw.tos) !== 0) {
@@ -91,7 +91,7 @@ function isModelled(reading: Reading, raw: RawRoute, source: Source): boolean {
   return true;
 }
 
-function readHop(reading: Reading, hop: RawRoute["nexthops"][number], source: Source): NextHop {
+function readHop(reading: FolderReading, hop: RawRoute["nexthops"][number], source: Source): NextHop {
   return {
     gateway: readIPv4(reading, hop.gateway, source),
     link: hop.dev === undefined ? null : linkName(hop.dev),

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Host, Link, RouterosNames } from "#model/index.js";
-import { parseJson, type Reading, readText } from "./reading.js";
+import { type FolderReading, parseJson, readText } from "./reading.js";
 
 const named = z.array(z.tuple([z.string(), z.string()]));
 
@@ -13,7 +13,7 @@ const namesSchema = z.strictObject({
 
 /** The names of a host that was read from an export of RouterOS, as routeros.json has them. */
 export function readRouteros(
-  reading: Reading,
+  reading: FolderReading,
   folder: string,
   links: readonly Link[],
 ): Pick<Host, "routeros"> {

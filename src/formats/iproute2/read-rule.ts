@@ -2,7 +2,7 @@ import type { Rule, RuleAction, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
 import { type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
-import type { Reading } from "./reading.js";
+import type { FolderReading } from "./reading.js";
 import type { RawRule } from "./schema.js";
 import type { TableNames } from "./table-names.js";
 
@@ -28,7 +28,7 @@ const UNDERSTOOD: ReadonlySet<string> = new Set([
 
 /** The rules of `ip -j rule show`, in their order. */
 export function readRules(
-  reading: Reading,
+  reading: FolderReading,
   raw: readonly RawRule[],
   given: { readonly tables: TableNames; readonly source: Source },
 ): Rule[] {
@@ -45,7 +45,7 @@ export function readRules(
 }
 
 function readSelector(
-  reading: Reading,
+  reading: FolderReading,
   text: string,
   length: number | undefined,
   source: Source,

@@ -12,8 +12,8 @@ import {
 } from "#model/index.js";
 import { say } from "./messages.js";
 import { readHost } from "./read-host.js";
-import { readSegments, readWiring, type Wiring, wiredLinks } from "./read-wiring.js";
-import { newReading, type Reading } from "./reading.js";
+import { readSegments, readWiring, type SnapshotWiring, wiredLinks } from "./read-wiring.js";
+import { type FolderReading, newReading } from "./reading.js";
 
 /** A snapshot and all that its reader had to say, also what stands in `unmodelled` of a host. */
 export interface SnapshotReading {
@@ -44,10 +44,14 @@ export function readSnapshot(
   });
 }
 
-function readHosts(reading: Reading, names: readonly string[], wiring: Wiring | null): Map<HostId, Host> {
+function readHosts(
+  reading: FolderReading,
+  names: readonly string[],
+  wiring: SnapshotWiring | null,
+): Map<HostId, Host> {
   const hosts = new Map<HostId, Host>();
   for (const name of names) {
-    const own: Reading = { ...reading, unmodelled: [] };
+    const own: FolderReading = { ...reading, unmodelled: [] };
     hosts.set(hostId(name), readHost(own, name, wiredLinks(wiring, name)));
     for (const issue of own.unmodelled) reading.unmodelled.push(issue);
   }

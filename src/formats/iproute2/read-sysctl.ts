@@ -1,7 +1,7 @@
 import type { Sysctls } from "#model/index.js";
 import { say } from "./messages.js";
 import { linesOf } from "./plain-words.js";
-import type { Reading } from "./reading.js";
+import type { FolderReading } from "./reading.js";
 
 const LINE = /^([^=\s]+)\s*=\s*(.*)$/;
 /** Comments, and what sysctl(8) says of a key that it cannot read and that routes nothing, such as `tcp_fastopen_key`. */
@@ -11,7 +11,7 @@ const PASSED_OVER = /^(?:[#;]|sysctl: .* key ["'](?!net\.ipv4\.(?:conf\.|ip_forw
  * Reads `sysctl` lines (`net.ipv4.conf.eth0/100.rp_filter = 1`, dots and slashes in either role as sysctl(8) allows) and keeps the
  * numbers below `net.ipv4.`; a key that is not there has the kernel's default.
  */
-export function readSysctls(reading: Reading, file: string, text: string): Sysctls {
+export function readSysctls(reading: FolderReading, file: string, text: string): Sysctls {
   const sysctls = new Map<string, number>();
   for (const { line, source } of linesOf(file, text)) {
     const trimmed = line.trim();

@@ -1,10 +1,10 @@
 import { type Host, linkName, type WireguardLink, type WireguardPeer } from "#model/index.js";
 import { formatIPv4, formatPrefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
-import { type Reading, readText } from "./reading.js";
+import { type FolderReading, readText } from "./reading.js";
 
 /** Reads `wireguard.txt`: `wg show all dump` of wg(8), in which `collect` has `(hidden)` for the secret keys. Those are never kept or shown. */
-export function readWireguard(reading: Reading, folder: string): Pick<Host, "wireguard"> {
+export function readWireguard(reading: FolderReading, folder: string): Pick<Host, "wireguard"> {
   const file = `${folder}/wireguard.txt`;
   const text = readText(reading, file);
   if (text === null || text === "missing") return {};

@@ -10,11 +10,11 @@ import {
 } from "#model/index.js";
 import { scanJson, sourceAt } from "./json-position.js";
 import { say } from "./messages.js";
-import { parseJson, type Reading, readText, sourceOfPath } from "./reading.js";
+import { type FolderReading, parseJson, readText, sourceOfPath } from "./reading.js";
 import { wiringSchema } from "./schema.js";
 
 /** `wiring.json` with the text that its messages point into. */
-export interface Wiring {
+export interface SnapshotWiring {
   readonly text: string;
   readonly segments: Readonly<Record<string, readonly (readonly [string, string])[]>>;
 }
@@ -22,7 +22,7 @@ export interface Wiring {
 const FILE = "wiring.json";
 
 /** Reads `wiring.json`, or null after an error was noted. */
-export function readWiring(reading: Reading): Wiring | null {
+export function readWiring(reading: FolderReading): SnapshotWiring | null {
   const text = readText(reading, FILE);
   if (text === "missing") reading.errors.push(say.missingWiring());
   if (text === "missing" || text === null) return null;
@@ -36,13 +36,17 @@ export function readWiring(reading: Reading): Wiring | null {
 }
 
 /** The links of a host that the wiring plugs in somewhere. */
-export function wiredLinks(wiring: Wiring | null, host: string): ReadonlySet<string> {
+export function wiredLinks(wiring: SnapshotWiring | null, host: string): ReadonlySet<string> {
   const ports = Object.values(wiring?.segments ?? {}).flat();
   return new Set(ports.flatMap(([name, link]) => (name === host ? [link] : [])));
 }
 
 /** The segments; a port that names no host or link of the snapshot, or stands in two places, is an error. */
-export function readSegments(reading: Reading, wiring: Wiring, hosts: ReadonlyMap<HostId, Host>): Segment[] {
+export function readSegments(
+  reading: FolderReading,
+  wiring: SnapshotWiring,
+  hosts: ReadonlyMap<HostId, Host>,
+): Segment[] {
   const seen = new Map<string, string>();
   return Object.entries(wiring.segments).map(([name, ports]) => ({
     id: segmentId(name),

@@ -20,7 +20,7 @@ import { say } from "./messages.js";
 import { notJson } from "./not-json.js";
 
 /** What a reader of one folder collects; `unmodelled` makes verdicts of the host unknown, `notes` do not. */
-export interface Reading {
+export interface FolderReading {
   readonly tree: ConfigurationTree;
   readonly errors: Issue[];
   readonly notes: Issue[];
@@ -44,13 +44,13 @@ const MAX_CHARACTERS = 64 * 1024 * 1024;
 const NOT_TEXT = ["\0", "\ufffd"];
 
 /** A reading that has found nothing yet. */
-export function newReading(tree: ConfigurationTree, limits = NO_LIMITS): Reading {
+export function newReading(tree: ConfigurationTree, limits = NO_LIMITS): FolderReading {
   return { tree, errors: [], notes: [], unmodelled: [], inner: [], rules: newRuleCache(), limits };
 }
 
 /** The text of a file, or null where there is none (`missing`) or where it is no text (an error is noted). Comments of people may be in any encoding. */
 export function readText(
-  reading: Reading,
+  reading: FolderReading,
   path: string,
   { hasComments = false, isInBatches = false } = {},
 ): string | "missing" | null {
@@ -70,13 +70,18 @@ export function readText(
 }
 
 /** A JSON file that fits `schema`; null if it is missing, or after an error was noted. */
-export function readJson<T>(reading: Reading, path: string, schema: z.ZodType<T>): T | null {
+export function readJson<T>(reading: FolderReading, path: string, schema: z.ZodType<T>): T | null {
   const text = readText(reading, path);
   return text === "missing" || text === null ? null : parseJson(reading, path, text, schema);
 }
 
 /** A JSON text that fits `schema`, or null after an error was noted. */
-export function parseJson<T>(reading: Reading, path: string, text: string, schema: z.ZodType<T>): T | null {
+export function parseJson<T>(
+  reading: FolderReading,
+  path: string,
+  text: string,
+  schema: z.ZodType<T>,
+): T | null {
   const parsed = checkJson(path, text, schema);
   if (!parsed.ok) reading.errors.push(parsed.error);
   return parsed.ok ? parsed.value : null;
@@ -94,7 +99,7 @@ function checkJson<T>(path: string, text: string, schema: z.ZodType<T>): Result<
 
 /** The elements of a JSON list that fits `schema`, in batches; the last is null where an error was noted. */
 export function* parseJsonList<T>(
-  reading: Reading,
+  reading: FolderReading,
   path: string,
   text: string,
   schema: z.ZodType<T[]>,

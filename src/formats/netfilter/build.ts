@@ -1,36 +1,43 @@
-import type { Expression, FilterValue, PacketField, Pattern, Statement, Test } from "#model/index.js";
+import type {
+  FilterExpression,
+  FilterPattern,
+  FilterValue,
+  PacketField,
+  Statement,
+  Test,
+} from "#model/index.js";
 
 export const ALWAYS: Test = { kind: "all", tests: [] };
 export const NEVER: Test = { kind: "any", tests: [] };
 
 /** Reads a field of the packet. */
-export function field(name: PacketField): Expression {
+export function field(name: PacketField): FilterExpression {
   return { kind: "field", field: name };
 }
 
 /** A value that is the same for each packet. */
-export function constant(value: FilterValue): Expression {
+export function constant(value: FilterValue): FilterExpression {
   return { kind: "constant", value };
 }
 
 /** Arithmetic on 32 bits. */
 export function bits(
-  left: Expression,
+  left: FilterExpression,
   operator: "&" | "|" | "^" | "<<" | ">>",
-  right: Expression | number,
-): Expression {
+  right: FilterExpression | number,
+): FilterExpression {
   return { kind: "bits", operator, left, right: typeof right === "number" ? constant(right >>> 0) : right };
 }
 
 /** The pattern that one value alone fits. */
-export function exactly(value: FilterValue): Pattern {
+export function exactly(value: FilterValue): FilterPattern {
   return typeof value === "number" ? { from: value, to: value } : { name: value, isPrefix: false };
 }
 
 /** Whether the key fits one of the patterns; null where one of them could not be read. */
 export function among(
-  key: Expression,
-  patterns: readonly (Pattern | null)[],
+  key: FilterExpression,
+  patterns: readonly (FilterPattern | null)[],
   isNegated = false,
 ): Test | null {
   const elements = patterns.flatMap((pattern) => (pattern === null ? [] : [{ key: [pattern], value: true }]));
@@ -38,12 +45,12 @@ export function among(
 }
 
 /** Whether the key has this value. */
-export function equals(key: Expression, value: FilterValue, isNegated = false): Test {
+export function equals(key: FilterExpression, value: FilterValue, isNegated = false): Test {
   return { kind: "in", key, elements: [{ key: [exactly(value)], value: true }], isNegated };
 }
 
 /** Whether one of these bits is set. */
-export function hasBits(key: Expression, mask: number, isNegated = false): Test {
+export function hasBits(key: FilterExpression, mask: number, isNegated = false): Test {
   return equals(bits(key, "&", mask), 0, !isNegated);
 }
 

@@ -2,10 +2,10 @@ import {
   cached,
   type Element,
   err,
+  type FilterPattern,
   type IpSet,
   type Issue,
   ok,
-  type Pattern,
   PROTOCOL,
   type Result,
 } from "#model/index.js";
@@ -82,7 +82,7 @@ function parseMember(
 ): Element<boolean> | null {
   const [element = "", ...flags] = member.replace(/ comment ".*"/, "").split(" ");
   const parts = element.split(",");
-  const key = dimensions.flatMap((dimension, index): readonly (Pattern | null)[] => {
+  const key = dimensions.flatMap((dimension, index): readonly (FilterPattern | null)[] => {
     const part = parts[index] ?? "";
     if (dimension === "address") return [parseAddresses(netmask === undefined ? part : `${part}/${netmask}`)];
     if (dimension === "link") return [{ name: part, isPrefix: flags.includes("wildcard") }];
@@ -92,7 +92,7 @@ function parseMember(
 }
 
 /** Of ICMP the port is type and code; net/netfilter/ipset/ip_set_getport.c. */
-function parseService(text: string): readonly (Pattern | null)[] {
+function parseService(text: string): readonly (FilterPattern | null)[] {
   const [name = "", port = ""] = text.includes(":") ? text.split(":") : ["tcp", text];
   const protocol = parseProtocol(name);
   if (protocol === null) return [null];
@@ -113,7 +113,7 @@ function inOrder(
 }
 
 function byWidth(a: Element<boolean>, b: Element<boolean>): number {
-  const width = (pattern: Pattern | undefined): number =>
+  const width = (pattern: FilterPattern | undefined): number =>
     pattern !== undefined && "from" in pattern ? pattern.to - pattern.from : 0;
   return a.key.reduce((order, pattern, index) => order || width(pattern) - width(b.key[index]), 0);
 }

@@ -1,9 +1,9 @@
 import {
   CONNECTION_STATE,
   CONNECTION_STATUS,
-  type Expression,
+  type FilterExpression,
+  type FilterPattern,
   type PacketField,
-  type Pattern,
   TCP_FLAG,
   type Test,
 } from "#model/index.js";
@@ -39,7 +39,7 @@ export function parseOption(option: Option): Test {
 }
 
 /** `--mark V/M` of the packet or of its connection. */
-export function parseMark(key: Expression, { values: [text = ""], isNegated }: Option): Test | null {
+export function parseMark(key: FilterExpression, { values: [text = ""], isNegated }: Option): Test | null {
   const mark = parseMasked(text);
   return mark && equals(bits(key, "&", mark.mask), mark.value, isNegated);
 }
@@ -89,11 +89,11 @@ const OPTIONS: Readonly<Record<string, Reader>> = {
   "--physdev-is-bridged": ({ isNegated }) => equals(field("outgoing-port"), "", !isNegated),
 };
 
-function listOf(name: PacketField, parse: (text: string) => Pattern | null): Reader {
+function listOf(name: PacketField, parse: (text: string) => FilterPattern | null): Reader {
   return ({ values, isNegated }) => among(field(name), values.join(" ").split(",").map(parse), isNegated);
 }
 
-function parseLink(text: string): Pattern | null {
+function parseLink(text: string): FilterPattern | null {
   if (/[$\s]/.test(text)) return null;
   return text.endsWith("+") ? { name: text.slice(0, -1), isPrefix: true } : { name: text, isPrefix: false };
 }

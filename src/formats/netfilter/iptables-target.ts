@@ -1,9 +1,9 @@
 import { wordSet } from "#formats/reading/index.js";
-import { type Expression, type Statement, type Translate, WRITTEN_IPSETS } from "#model/index.js";
+import { type FilterExpression, type Statement, type Translate, WRITTEN_IPSETS } from "#model/index.js";
 import { bits, constant, field, writesSets } from "./build.js";
 import { type Option, renderOption, wordOf } from "./iptables-words.js";
 import { unclear } from "./messages.js";
-import { named, parseAddresses, parseMasked, parseNumber, parsePorts, type Range } from "./values.js";
+import { named, parseAddresses, parseMasked, parseNumber, parsePorts, type ValueRange } from "./values.js";
 
 /** What `-j` or `-g` with its options does; nothing where the packet goes on as it is. Any other bare name is taken for a chain. */
 export function parseTarget(words: readonly Option[]): readonly Statement[] {
@@ -17,7 +17,7 @@ export function parseTarget(words: readonly Option[]): readonly Statement[] {
 }
 
 /** One address, or any of a range. */
-export function anyAddressOf({ from, to }: Range): Expression {
+export function anyAddressOf({ from, to }: ValueRange): FilterExpression {
   return from === to ? constant(from) : { kind: "choice", from, to };
 }
 

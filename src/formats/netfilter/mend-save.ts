@@ -1,7 +1,7 @@
 import { startOf } from "#formats/reading/index.js";
 import { cached, type FilterChain, type FilterRule, type FilterTable, type Statement } from "#model/index.js";
-import type { Scope } from "./nft-expression.js";
-import { type Fields, listOf, unwrap } from "./nft-json.js";
+import type { NftScope } from "./nft-expression.js";
+import { listOf, type NftFields, unwrap } from "./nft-json.js";
 import { type ListedTable, rulesOf } from "./nft-listing.js";
 import { parseNftRule, parseNftStatement } from "./nft-rule.js";
 import { scopeOf } from "./nft-table.js";
@@ -29,7 +29,11 @@ export function mendSave(table: FilterTable, listed: ListedTable, file: string):
   return { ...table, chain: (name) => cached(read, name, build) };
 }
 
-function mendRule({ text, statements }: FilterRule, twin: Fields, scope: Omit<Scope, "needs">): FilterRule {
+function mendRule(
+  { text, statements }: FilterRule,
+  twin: NftFields,
+  scope: Omit<NftScope, "needs">,
+): FilterRule {
   const written = listOf(twin["expr"]);
   if (written.every((statement) => !["xt", ""].includes(unwrap(statement)[0])))
     return parseNftRule(twin, scope);

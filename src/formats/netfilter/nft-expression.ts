@@ -1,20 +1,20 @@
 import {
   type Element,
   ETHER_TYPE,
-  type Expression,
+  type FilterExpression,
   type FilterTable,
   type PacketField,
   type Test,
 } from "#model/index.js";
 import { any, bits, constant, equals, field, NEVER } from "./build.js";
 import { unclear } from "./messages.js";
-import { type Fields, fieldsOf, listOf, textOf, unwrap } from "./nft-json.js";
+import { fieldsOf, listOf, type NftFields, textOf, unwrap } from "./nft-json.js";
 import { renderNft } from "./nft-text.js";
 import { parseKey, parseValue, partsOf, type ValueType } from "./nft-value.js";
 import { named, parseProtocol } from "./values.js";
 
 /** The table that a statement stands in. */
-export interface Scope {
+export interface NftScope {
   readonly family: FilterTable["family"];
   /** The elements of named sets and maps, by `@NAME`; maps that rules change are not among them. */
   readonly sets: ReadonlyMap<string, readonly unknown[]>;
@@ -28,14 +28,14 @@ export interface Scope {
 
 /** An expression, and the type of each of its parts. */
 export interface Typed {
-  readonly expression: Expression;
+  readonly expression: FilterExpression;
   readonly types: readonly ValueType[];
 }
 
 /** Reads an expression; `wanted` is the type of what has none by itself, as a constant. */
 export function parseExpression(
   value: unknown,
-  scope: Scope,
+  scope: NftScope,
   wanted: readonly ValueType[] = ["number"],
 ): Typed {
   return (
@@ -47,7 +47,7 @@ export function parseExpression(
 }
 
 /** The elements of `{ ... }`, of `@NAME` or of a single value, the catch-all last; null where the set is not known. */
-export function elementsOf(value: unknown, { sets }: Scope): readonly unknown[] | null {
+export function elementsOf(value: unknown, { sets }: NftScope): readonly unknown[] | null {
   const [name, body] = unwrap(value);
   const written = name === "set" ? listOf(body) : [value];
   const elements = typeof value === "string" && value.startsWith("@") ? sets.get(value) : written;
@@ -57,10 +57,10 @@ export function elementsOf(value: unknown, { sets }: Scope): readonly unknown[] 
 
 /** Key and elements of a `map` or `vmap`. */
 export function parseMap<T>(
-  fields: Fields,
-  scope: Scope,
+  fields: NftFields,
+  scope: NftScope,
   parse: (value: unknown) => T | null,
-): { readonly key: Expression; readonly elements: readonly Element<T>[] } | null {
+): { readonly key: FilterExpression; readonly elements: readonly Element<T>[] } | null {
   const { expression, types } = parseExpression(fields["key"], scope);
   const elements = elementsOf(fields["data"], scope)?.map((pair) => {
     const [left, right] = listOf(pair);
@@ -70,7 +70,7 @@ export function parseMap<T>(
   return elements?.every((element) => element !== null) ? { key: expression, elements } : null;
 }
 
-function understand(value: unknown, scope: Scope, wanted: readonly ValueType[]): Typed | null {
+function understand(value: unknown, scope: NftScope, wanted: readonly ValueType[]): Typed | null {
   const plain = parseValue(value, wanted[0] ?? "number");
   if (plain !== null) return { expression: constant(plain), types: wanted };
   const [name, body] = unwrap(value);
@@ -103,7 +103,7 @@ function understand(value: unknown, scope: Scope, wanted: readonly ValueType[]):
       const { expression, types } = parseExpression(first, scope, wanted);
       return {
         types,
-        expression: others.reduce<Expression>(
+        expression: others.reduce<FilterExpression>(
           (left, right) => bits(left, name, parseExpression(right, scope, types).expression),
           expression,
         ),
@@ -132,7 +132,7 @@ const PAYLOAD = {
   dport: typed("destination-port", "port"),
 };
 
-function payload(header: string, name: string, { needs, family }: Scope): Typed | null {
+function payload(header: string, name: string, { needs, family }: NftScope): Typed | null {
   const protocol = parseProtocol(header);
   if (header === "ip6" || header === "icmpv6") needs.push(NEVER);
   else if (header === "arp" || (header === "ip" && family !== "ip"))
@@ -153,7 +153,7 @@ const META: Readonly<Record<string, Typed>> = {
   oifname: typed("outgoing", "name"),
 };
 
-function meta(key: string, { needs, family }: Scope): Typed | null {
+function meta(key: string, { needs, family }: NftScope): Typed | null {
   // A packet that comes in may have its socket already, by early demux.
   if (key === "skuid" || key === "skgid")
     needs.push(any(equals(field("has-owner"), 1), equals(field("outgoing"), "")));
@@ -176,7 +176,7 @@ const ENDS = {
 } as const;
 
 /** The family `bridge` has a conntrack of its own, which is not followed. */
-function connection(key: string, direction: string, { needs, family }: Scope): Typed | null {
+function connection(key: string, direction: string, { needs, family }: NftScope): Typed | null {
   if (family !== "ip") return null;
   if (key.startsWith("ip6 ")) needs.push(NEVER);
   if (direction !== "original" && direction !== "reply") return named(CONNECTION, key);
@@ -210,7 +210,7 @@ function concat(parts: readonly Typed[]): Typed {
   return parts.find(({ expression }) => expression.kind === "unknown") ?? whole;
 }
 
-function map(fields: Fields, scope: Scope, types: readonly ValueType[]): Typed | null {
+function map(fields: NftFields, scope: NftScope, types: readonly ValueType[]): Typed | null {
   const read = parseMap(fields, scope, (value) => {
     const parts = partsOf(value).map((part, index) => parseValue(part, types[index] ?? "number"));
     return parts.every((part) => part !== null) ? parts : null;

@@ -1,9 +1,9 @@
 /** An object of nft's JSON; libnftables-json(5). */
-export type Fields = Readonly<Record<string, unknown>>;
+export type NftFields = Readonly<Record<string, unknown>>;
 
 /** The fields of an object; none for anything else. */
-export function fieldsOf(value: unknown): Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Fields) : {};
+export function fieldsOf(value: unknown): NftFields {
+  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as NftFields) : {};
 }
 
 /** Expressions and statements are objects of one key: its name and its body. The name is empty for anything else. */

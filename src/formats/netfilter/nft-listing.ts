@@ -1,13 +1,13 @@
 import { cached, err, type Issue, ok, type Result, tryParseJson } from "#model/index.js";
 import { say } from "./messages.js";
-import { type Fields, fieldsOf, isDeeper, textOf, unwrap } from "./nft-json.js";
+import { fieldsOf, isDeeper, type NftFields, textOf, unwrap } from "./nft-json.js";
 
 /** One table of `nft -j list ruleset`. */
 export interface ListedTable {
   readonly family: string;
   readonly name: string;
   /** The table's own entry first, then its sets, chains and rules; that entry alone where the rest was not wanted. */
-  readonly entries: readonly Fields[];
+  readonly entries: readonly NftFields[];
 }
 
 /** Asked with the JSON of the table. */
@@ -28,7 +28,7 @@ export function parseListing(
   const entries = fieldsOf(listing)["nftables"];
   if (!Array.isArray(entries)) return err(say.notNft(source, text));
   if (isDeeper(entries, MAX_DEPTH)) return err(say.tooDeep(source, MAX_DEPTH));
-  const tables = new Map<string, ListedTable & { readonly entries: Fields[] }>();
+  const tables = new Map<string, ListedTable & { readonly entries: NftFields[] }>();
   for (const entry of entries) {
     const [kind, body] = unwrap(entry);
     const [family, name] = [
@@ -48,13 +48,15 @@ export function parseListing(
 }
 
 /** The bodies of the entries of one kind. */
-export function entriesOf({ entries }: ListedTable, kind: string): readonly Fields[] {
+export function entriesOf({ entries }: ListedTable, kind: string): readonly NftFields[] {
   return entries.flatMap((entry) => (kind in entry ? [fieldsOf(entry[kind])] : []));
 }
 
 /** The rules of each chain in their order. */
-export function rulesOf(table: ListedTable): ReadonlyMap<string, readonly Fields[]> {
-  const chains = new Map(entriesOf(table, "chain").map(({ name }): [string, Fields[]] => [textOf(name), []]));
+export function rulesOf(table: ListedTable): ReadonlyMap<string, readonly NftFields[]> {
+  const chains = new Map(
+    entriesOf(table, "chain").map(({ name }): [string, NftFields[]] => [textOf(name), []]),
+  );
   for (const rule of entriesOf(table, "rule")) chains.get(textOf(rule["chain"]))?.push(rule);
   return chains;
 }

@@ -1,14 +1,14 @@
 import type { Element, Test } from "#model/index.js";
 import { ALWAYS, all, among, any, equals, field, hasBits, NEVER, negate, unknownTest } from "./build.js";
 import { unclear } from "./messages.js";
-import { elementsOf, parseExpression, type Scope, type Typed } from "./nft-expression.js";
-import { type Fields, textOf } from "./nft-json.js";
+import { elementsOf, type NftScope, parseExpression, type Typed } from "./nft-expression.js";
+import { type NftFields, textOf } from "./nft-json.js";
 import { renderNft } from "./nft-text.js";
 import { parseKey, parseValue } from "./nft-value.js";
 import { named } from "./values.js";
 
 /** The test of a `match`; null where it is not understood. */
-export function parseNftMatch(match: Fields, scope: Scope): Test | null {
+export function parseNftMatch(match: NftFields, scope: NftScope): Test | null {
   const test = parseComparison(match, scope) ?? parseIdiom(renderNft({ match }));
   const bit = scope.written.get(textOf(match["right"]));
   if (test === null || bit === undefined) return test;
@@ -34,7 +34,7 @@ function parseIdiom(words: string): Test | null {
   );
 }
 
-function parseComparison({ op, left, right }: Fields, scope: Scope): Test | null {
+function parseComparison({ op, left, right }: NftFields, scope: NftScope): Test | null {
   const typed = parseExpression(left, scope);
   const {
     expression: key,
@@ -56,7 +56,7 @@ function parseComparison({ op, left, right }: Fields, scope: Scope): Test | null
   return last === null ? null : among(key, [{ from: 0, to: last }], textOf(op).startsWith(">"));
 }
 
-function membersOf(right: unknown, { types }: Typed, scope: Scope): readonly Element<boolean>[] | null {
+function membersOf(right: unknown, { types }: Typed, scope: NftScope): readonly Element<boolean>[] | null {
   const name = textOf(right);
   const known = scope.members.get(name);
   if (known !== undefined) return known;

@@ -1,16 +1,16 @@
-import type { Expression, FilterRule, RuleVerdict, Statement, Test, Translate } from "#model/index.js";
+import type { FilterExpression, FilterRule, RuleVerdict, Statement, Test, Translate } from "#model/index.js";
 import { bits, field, NEVER, unknownTest, writesSets } from "./build.js";
 import { AMPLE_TTL, anyAddressOf } from "./iptables-target.js";
 import { unclear } from "./messages.js";
-import { parseExpression, parseMap, type Scope } from "./nft-expression.js";
-import { type Fields, fieldsOf, listOf, textOf, unwrap } from "./nft-json.js";
+import { type NftScope, parseExpression, parseMap } from "./nft-expression.js";
+import { fieldsOf, listOf, type NftFields, textOf, unwrap } from "./nft-json.js";
 import { parseNftMatch } from "./nft-match.js";
 import { renderNft } from "./nft-text.js";
 import { parsePattern, type ValueType } from "./nft-value.js";
-import type { Range } from "./values.js";
+import type { ValueRange } from "./values.js";
 
 /** Reads one `rule` of nft's JSON. Tests behind its last action decide nothing, and are left out. */
-export function parseNftRule(rule: Fields, table: Omit<Scope, "needs">): FilterRule {
+export function parseNftRule(rule: NftFields, table: Omit<NftScope, "needs">): FilterRule {
   const written = listOf(rule["expr"]);
   const statements = written.flatMap((statement) => parseNftStatement(statement, table));
   const comment = "comment" in rule ? ` comment "${textOf(rule["comment"])}"` : "";
@@ -22,8 +22,8 @@ export function parseNftRule(rule: Fields, table: Omit<Scope, "needs">): FilterR
 }
 
 /** One statement, behind the tests that nft puts before it. */
-export function parseNftStatement(statement: unknown, table: Omit<Scope, "needs">): readonly Statement[] {
-  const scope: Scope = { ...table, needs: [] };
+export function parseNftStatement(statement: unknown, table: Omit<NftScope, "needs">): readonly Statement[] {
+  const scope: NftScope = { ...table, needs: [] };
   const read = understand(statement, scope) ?? [
     { kind: "unknown", what: unclear.word(renderNft(statement)) },
   ];
@@ -42,7 +42,7 @@ const WITHOUT_EFFECT = new Set([
   "reset",
 ]);
 
-function understand(statement: unknown, scope: Scope): readonly Statement[] | null {
+function understand(statement: unknown, scope: NftScope): readonly Statement[] | null {
   const [name, body] = unwrap(statement);
   const fields = fieldsOf(body);
   const open = (): readonly Statement[] => testing(unknownTest(unclear.word(renderNft(statement))));
@@ -79,7 +79,7 @@ function testing(test: Test): readonly Statement[] {
   return [{ kind: "test", test }];
 }
 
-function freshLimit({ inv: isOver }: Fields): readonly Statement[] {
+function freshLimit({ inv: isOver }: NftFields): readonly Statement[] {
   return isOver === true ? testing(NEVER) : [];
 }
 
@@ -87,7 +87,7 @@ function freshLimit({ inv: isOver }: Fields): readonly Statement[] {
 const HARMLESS =
   /^(?:tcp option|ip (?:dscp|ecn)|ip6 |meta (?:priority|nftrace|secmark)|ct (?:helper|event|label|secmark))/;
 
-function mangle({ key, value }: Fields, scope: Scope): readonly Statement[] | null {
+function mangle({ key, value }: NftFields, scope: NftScope): readonly Statement[] | null {
   const { expression: target } = parseExpression(key, scope);
   if (HARMLESS.test(renderNft(key)) || (renderNft(key) === "ip ttl" && Number(textOf(value)) >= AMPLE_TTL))
     return [];
@@ -95,7 +95,7 @@ function mangle({ key, value }: Fields, scope: Scope): readonly Statement[] | nu
   return [{ kind: "set", field: target.field, value: parseExpression(value, scope).expression }];
 }
 
-function parseAction(statement: unknown, scope: Scope): Statement | null {
+function parseAction(statement: unknown, scope: NftScope): Statement | null {
   const [name, body] = unwrap(statement);
   switch (name) {
     case "notrack":
@@ -125,8 +125,8 @@ function parseVerdict(statement: unknown): RuleVerdict | null {
 
 function translate(
   { side, isOwn }: { readonly side: Translate["side"]; readonly isOwn: boolean },
-  fields: Fields,
-  scope: Scope,
+  fields: NftFields,
+  scope: NftScope,
 ): Statement | null {
   const { addr, port, family, flags, type_flags: more } = fields;
   if (family === "ip6") return { kind: "continue" };
@@ -140,12 +140,12 @@ function translate(
   return to(isMapped ? mappedInto(side, range) : anyAddressOf(range));
 }
 
-function parseRange(value: unknown, type: ValueType): Range | null {
+function parseRange(value: unknown, type: ValueType): ValueRange | null {
   const pattern = parsePattern(value, type);
   return pattern !== null && "from" in pattern ? pattern : null;
 }
 
 /** The address with the bits of another network. */
-function mappedInto(side: Translate["side"], { from, to }: Range): Expression {
+function mappedInto(side: Translate["side"], { from, to }: ValueRange): FilterExpression {
   return bits(bits(field(side), "&", to - from), "|", from);
 }

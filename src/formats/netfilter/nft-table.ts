@@ -9,8 +9,8 @@ import {
 } from "#model/index.js";
 import { unknownTest } from "./build.js";
 import { unclear } from "./messages.js";
-import type { Scope } from "./nft-expression.js";
-import { type Fields, fieldsOf, listOf, textOf } from "./nft-json.js";
+import type { NftScope } from "./nft-expression.js";
+import { fieldsOf, listOf, type NftFields, textOf } from "./nft-json.js";
 import { entriesOf, type ListedTable, rulesOf } from "./nft-listing.js";
 import { parseNftRule } from "./nft-rule.js";
 import { named } from "./values.js";
@@ -61,7 +61,10 @@ const PERHAPS_DORMANT: FilterRule = {
   statements: [{ kind: "test", test: unknownTest(unclear.tableFlag()) }, { kind: "accept" }],
 };
 
-function parseBase({ name, hook: word, prio, type, policy, dev }: Fields, source: Source): BaseChain | null {
+function parseBase(
+  { name, hook: word, prio, type, policy, dev }: NftFields,
+  source: Source,
+): BaseChain | null {
   const hook = HOOKS.find((each) => each === word);
   if (hook === undefined) return null;
   return {
@@ -76,7 +79,7 @@ function parseBase({ name, hook: word, prio, type, policy, dev }: Fields, source
 }
 
 /** What the rules of a table may name. */
-export function scopeOf(listed: ListedTable, family: Scope["family"]): Omit<Scope, "needs"> {
+export function scopeOf(listed: ListedTable, family: NftScope["family"]): Omit<NftScope, "needs"> {
   const statements = entriesOf(listed, "rule").flatMap(({ expr }) => listOf(expr));
   const changed = (kind: string): ReadonlySet<string> =>
     new Set(

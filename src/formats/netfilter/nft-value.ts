@@ -2,8 +2,8 @@ import {
   CONNECTION_STATE,
   CONNECTION_STATUS,
   ETHER_TYPE,
+  type FilterPattern,
   type FilterValue,
-  type Pattern,
   TCP_FLAG,
 } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
@@ -63,14 +63,14 @@ export function partsOf(element: unknown): readonly unknown[] {
 }
 
 /** The key of one element, a pattern for each type. */
-export function parseKey(element: unknown, types: readonly ValueType[]): readonly Pattern[] | null {
+export function parseKey(element: unknown, types: readonly ValueType[]): readonly FilterPattern[] | null {
   const parts = partsOf(element);
   const key = types.map((type, index) => parsePattern(element === "*" ? element : parts[index], type));
   return key.every((pattern) => pattern !== null) ? key : null;
 }
 
 /** A value, a prefix, a range, or a name that ends in `*`. */
-export function parsePattern(value: unknown, type: ValueType): Pattern | null {
+export function parsePattern(value: unknown, type: ValueType): FilterPattern | null {
   const [name, body] = unwrap(value);
   if (name === "prefix")
     return parseAddresses(`${textOf(fieldsOf(body)["addr"])}/${textOf(fieldsOf(body)["len"])}`);

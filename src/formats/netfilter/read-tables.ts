@@ -13,7 +13,7 @@ export interface RuleFiles {
 }
 
 /** The tables of all back ends, each once. */
-export interface Tables {
+export interface FilterTables {
   readonly tables: readonly FilterTable[];
   /** What of `nft.json` was used, as such a file. */
   readonly native: string;
@@ -22,7 +22,7 @@ export interface Tables {
 }
 
 /** Tables of iptables-nft stand in `nft.json` too, without the arguments of their matches: they are taken from the tool that has them whole. */
-export function readTables({ folder, texts, cache }: RuleFiles): Tables {
+export function readTables({ folder, texts, cache }: RuleFiles): FilterTables {
   const broken = new Map<string, Issue>();
   const read = <T>(
     name: string,

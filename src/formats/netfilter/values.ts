@@ -1,7 +1,7 @@
 import { bitsOf, parseIPv4, parseNetmask, prefix, spanOf } from "#model/ip/index.js";
 
 /** Numbers from and to, both included. */
-export interface Range {
+export interface ValueRange {
   readonly from: number;
   readonly to: number;
 }
@@ -23,7 +23,7 @@ export function parseMasked(text: string): { readonly value: number; readonly ma
 }
 
 /** `A`, `A/24`, `A/255.255.255.0` or `A-B`. */
-export function parseAddresses(text: string): Range | null {
+export function parseAddresses(text: string): ValueRange | null {
   if (text.includes("-")) return toRange(text.split("-").map(parseAddressBits));
   const [first = "", mask = "32"] = text.split("/");
   const address = parseIPv4(first);
@@ -39,7 +39,7 @@ export function parseAddressBits(text: string): number | null {
 }
 
 /** `80`, `80:90`, `80-90`, `:90` or `80:`. */
-export function parsePorts(text: string): Range | null {
+export function parsePorts(text: string): ValueRange | null {
   const [from = "", to = from] = text.split(/[:-]/);
   return text === "" ? null : toRange([parsePort(from || "0"), parsePort(to || "65535")]);
 }
@@ -66,7 +66,7 @@ export function parseBits(table: Readonly<Record<string, number>>, names: readon
   return values.reduce<number | null>((sum, bit) => (sum === null || bit === null ? null : sum | bit), 0);
 }
 
-function toRange([from = null, to = null]: readonly (number | null)[]): Range | null {
+function toRange([from = null, to = null]: readonly (number | null)[]): ValueRange | null {
   return from === null || to === null ? null : { from, to };
 }
 

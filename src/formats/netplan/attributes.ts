@@ -4,7 +4,7 @@ import { type LinkAttributes, wordOf } from "#model/index.js";
 import type { NetplanDevice } from "./document.js";
 import { type Fields, fieldsOf, textOf, textsOf } from "./fields.js";
 import type { Master } from "./ports.js";
-import type { Setting } from "./write-ip.js";
+import type { WrittenSetting } from "./write-ip.js";
 
 /** A bare number is milliseconds here, and seconds in the other times; netplan's networkd.c, interval_has_suffix. */
 function milliseconds(text: string): string {
@@ -87,9 +87,9 @@ export function portAttributesOf({ id, fields }: NetplanDevice, master: Master |
 }
 
 /** The same options as keys of a profile of NetworkManager; netplan's nm.c, write_bond_parameters and write_bridge_params. */
-export function attributeSettings(device: NetplanDevice, master: Master | null): readonly Setting[] {
+export function attributeSettings(device: NetplanDevice, master: Master | null): readonly WrittenSetting[] {
   const all = { ...attributesOf(device, (id) => id), ...portAttributesOf(device, master) };
-  return Object.entries(all).map(([name, value]): Setting => {
+  return Object.entries(all).map(([name, value]): WrittenSetting => {
     if (name.startsWith("bond.")) return [`bond.${wordOf(name)}`, value];
     const [key = name, convert] = PROFILE_KEYS[name] ?? [];
     return [key, convert?.(value) ?? value];

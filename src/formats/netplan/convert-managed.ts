@@ -12,9 +12,9 @@ import { labelOf } from "./check-definition.js";
 import type { NetplanDevice } from "./document.js";
 import { booleanOf, fieldsOf, nodeOf } from "./fields.js";
 import { say } from "./messages.js";
-import type { Names } from "./names.js";
+import type { NetplanNames } from "./names.js";
 import { findMasters } from "./ports.js";
-import { type Surroundings, writeProfiles } from "./write-profile.js";
+import { type ProfileSurroundings, writeProfiles } from "./write-profile.js";
 
 /** The version that hands `routing-policy` to NetworkManager, and the oldest that is known to hand on a metric without DHCP. */
 const WITH_RULES = "1.1.2";
@@ -22,9 +22,9 @@ const WITH_RULES = "1.1.2";
 /** What a cold boot does with the definitions that go to NetworkManager, and the links that it gives to each. */
 export function convertManaged(
   devices: readonly NetplanDevice[],
-  names: Names,
+  names: NetplanNames,
   host: HostFacts | undefined,
-): { readonly configuration: HostConfiguration; readonly names: Names } {
+): { readonly configuration: HostConfiguration; readonly names: NetplanNames } {
   const managed = devices.filter(
     ({ renderer, id }) => renderer === "NetworkManager" && names.get(id)?.length !== 0,
   );
@@ -54,9 +54,9 @@ export function convertManaged(
 
 function surroundings(
   devices: readonly NetplanDevice[],
-  names: Names,
+  names: NetplanNames,
   isRecent: boolean,
-): (device: NetplanDevice) => Surroundings {
+): (device: NetplanDevice) => ProfileSurroundings {
   const masters = findMasters(devices);
   const byId = new Map(devices.map((device, index) => [device.id, { device, index }]));
   const uuidOf = (id: string): string =>

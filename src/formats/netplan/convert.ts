@@ -29,7 +29,7 @@ import type { NetplanDevice, NetplanDocument, NetplanRule } from "./document.js"
 import { booleanOf, type Fields, nodeOf, scalarsIn } from "./fields.js";
 import { isInHardware, isWired, reportGaps, reportKeyfiles } from "./gaps.js";
 import { say } from "./messages.js";
-import { isHardware, type Names, nameDevices } from "./names.js";
+import { isHardware, type NetplanNames, nameDevices } from "./names.js";
 import { findMasters, type Master } from "./ports.js";
 
 /** One link of the host with the definition that is for it. */
@@ -76,7 +76,7 @@ export function convertNetplan(document: NetplanDocument, host: HostFacts | unde
 /** What stands on a link that is not there is not made. */
 function bindDevices(
   devices: readonly NetplanDevice[],
-  names: Names,
+  names: NetplanNames,
   host: HostFacts | undefined,
 ): readonly Bound[] {
   const isThere = (id: string): boolean => names.get(id)?.length !== 0;
@@ -143,7 +143,7 @@ function dynamicLinks(link: Bound): HostConfiguration["dynamicLinks"] {
   }));
 }
 
-function convertLink(link: Bound, names: Names): DeclaredLink {
+function convertLink(link: Bound, names: NetplanNames): DeclaredLink {
   const { device, name, master, created } = link;
   return {
     name,
@@ -185,7 +185,7 @@ function ruleTableOf({ device: { own } }: Bound): number | null {
 
 function linkTypeOf(
   { id, own, kind }: NetplanDevice,
-  names: Names,
+  names: NetplanNames,
   host: HostFacts | undefined,
 ): LinkType | null {
   const lowerOf = ({ value }: Placed<string>): LinkName => names.get(value)?.[0] ?? linkName(value);

@@ -16,19 +16,19 @@ import {
 import { type ConfigurationTree, cached, groupBy, type LinkName, type Source } from "#model/index.js";
 import { convertManaged } from "./convert-managed.js";
 import type { NetplanDevice } from "./document.js";
-import { type Names, nameDevices } from "./names.js";
+import { type NetplanNames, nameDevices } from "./names.js";
 import { parseNetplan } from "./parse.js";
 import { filesAt } from "./read.js";
 
 /** The files of a host, and what they say together. */
-export interface Devices {
+export interface NetplanDevices {
   readonly files: readonly YamlFile[];
   readonly devices: readonly NetplanDevice[];
-  readonly names: Names;
+  readonly names: NetplanNames;
 }
 
 /** Reads the files again, to edit them. */
-export function openDevices(tree: ConfigurationTree, path: string): Devices {
+export function openDevices(tree: ConfigurationTree, path: string): NetplanDevices {
   const files = filesAt(tree, path);
   const { devices } = parseNetplan(tree, files);
   return {
@@ -45,7 +45,7 @@ export interface DevicePart {
 }
 
 /** The definition of a link and the files that speak of it, in the order in which they are merged. */
-export function partsOf({ files, devices, names }: Devices, link: LinkName): readonly DevicePart[] {
+export function partsOf({ files, devices, names }: NetplanDevices, link: LinkName): readonly DevicePart[] {
   return devices
     .filter((device) => names.get(device.id)?.includes(link))
     .flatMap((device) => files.flatMap((file) => partsIn(file, device)));
@@ -84,7 +84,7 @@ export type PlacedNode =
   | { readonly kind: "passed"; readonly part: DevicePart; readonly scalar: Scalar };
 
 /** What stands at a place in any of the files: aliases lead to the definition that holds their anchor. */
-export function nodeAtPlace({ files, devices }: Devices, place: Source): PlacedNode | null {
+export function nodeAtPlace({ files, devices }: NetplanDevices, place: Source): PlacedNode | null {
   for (const file of files.filter(({ path }) => path === place.file)) {
     const offset = offsetOf(file.text, place);
     for (const part of devices.flatMap((device) => partsIn(file, device))) {

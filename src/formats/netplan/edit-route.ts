@@ -4,12 +4,12 @@ import {
   asGatewayKey,
   changedKeys,
   dropItem,
+  type EditedKeys,
   type EditedRoute,
   flowText,
   formatDestination,
   formatGateway,
   givenKeys,
-  type Keys,
   type Old,
   type Proposal,
   pairOf,
@@ -20,23 +20,23 @@ import {
 import type { LinkName } from "#model/index.js";
 import {
   addListItem,
-  type Devices,
   dropNode,
   homeOf,
+  type NetplanDevices,
   type PlacedNode,
   partsOf,
   setPassed,
 } from "./edit-device.js";
 
 /** A route is an item of `routes`, or `gateway4`. */
-export const ROUTE_WAYS: RouteWays<Devices, PlacedNode> = { add, drop, replace };
+export const ROUTE_WAYS: RouteWays<NetplanDevices, PlacedNode> = { add, drop, replace };
 
 function drop(old: Old<PlacedNode, EditedRoute>): readonly Proposal[] {
   return old.kind === "passed" ? [setPassed(old, formatGateway(old.from) ?? "", null)] : dropNode(old);
 }
 
 /** In one line where the last route is, else a line for each key. A route without a gateway needs its scope said. */
-function add(devices: Devices, route: EditedRoute): readonly Proposal[] {
+function add(devices: NetplanDevices, route: EditedRoute): readonly Proposal[] {
   const part = homeOf(partsOf(devices, route.link), "routes");
   if (part === null) return [];
   const keys = givenKeys({
@@ -52,7 +52,11 @@ function add(devices: Devices, route: EditedRoute): readonly Proposal[] {
   return [addListItem(part, "routes", isMap(last) && last.flow === true ? flowText(item) : item)];
 }
 
-function replace(old: Old<PlacedNode, EditedRoute>, to: EditedRoute, devices: Devices): readonly Proposal[] {
+function replace(
+  old: Old<PlacedNode, EditedRoute>,
+  to: EditedRoute,
+  devices: NetplanDevices,
+): readonly Proposal[] {
   if (old.from.link !== to.link) return [];
   if (old.kind === "passed") return [setPassed(old, formatGateway(old.from) ?? "", formatGateway(to))];
   if (old.kind === "value") {
@@ -69,14 +73,14 @@ function replace(old: Old<PlacedNode, EditedRoute>, to: EditedRoute, devices: De
 }
 
 /** In each file that has one: netplan aborts where two differ (parse.c, handle_gateway4). */
-function setGateways(devices: Devices, link: LinkName, gateway: string): Proposal {
+function setGateways(devices: NetplanDevices, link: LinkName, gateway: string): Proposal {
   return partsOf(devices, link).flatMap(({ file, map }) => {
     const value = pairOf(map, "gateway4")?.value;
     return isScalar(value) ? setScalar(file, value, gateway) : [];
   });
 }
 
-function setPairs(file: YamlFile, map: YAMLMap, keys: Keys): Proposal {
+function setPairs(file: YamlFile, map: YAMLMap, keys: EditedKeys): Proposal {
   return Object.entries(keys).flatMap(([key, value]) => {
     const pair = pairOf(map, key);
     if (pair === null) return value === null ? [] : addPair(file, map, key, String(value));

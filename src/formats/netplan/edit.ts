@@ -16,9 +16,9 @@ import type { ConfigurationTree, HostConfiguration, LinkName } from "#model/inde
 import { type Cidr, formatPrefix } from "#model/ip/index.js";
 import {
   addListItem,
-  type Devices,
   dropNode,
   homeOf,
+  type NetplanDevices,
   nodeAtPlace,
   openDevices,
   type PlacedNode,
@@ -54,7 +54,7 @@ function readWritten(tree: ConfigurationTree, path: string): HostConfiguration {
   return { ...booted, steps: writtenSteps(booted) };
 }
 
-function addAddress(devices: Devices, link: LinkName, address: Cidr): Proposed {
+function addAddress(devices: NetplanDevices, link: LinkName, address: Cidr): Proposed {
   const part = homeOf(partsOf(devices, link), "addresses");
   return part === null ? [] : [addListItem(part, "addresses", formatPrefix(address))];
 }
@@ -77,7 +77,7 @@ function setAddress(placed: Old<PlacedNode, Cidr>, to: Cidr): Proposed {
   return isScalar(scalar) ? [setScalar(placed.part.file, scalar, formatPrefix(to))] : [];
 }
 
-function proposeMtu(devices: Devices, { link, to: mtu }: MtuEdit): readonly Proposal[] {
+function proposeMtu(devices: NetplanDevices, { link, to: mtu }: MtuEdit): readonly Proposal[] {
   const [written] = devices.devices.flatMap((device) =>
     devices.names.get(device.id)?.includes(link) ? (device.mtu ?? []) : [],
   );

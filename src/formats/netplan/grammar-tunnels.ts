@@ -6,10 +6,10 @@ import {
   BOOLEAN,
   familyOf,
   IP,
-  type Keys,
   keysOf,
   listOf,
   mapOf,
+  type NetplanKeys,
   NUMBER,
   refuseNode,
   type Shape,
@@ -61,7 +61,7 @@ const PORT_RANGE: Shape = (node, at) => {
 };
 
 /** The keys of VXLAN, which netplan forgets whenever it meets the tunnel again. */
-export const VXLAN_KEYS: Keys = {
+export const VXLAN_KEYS: NetplanKeys = {
   link: TEXT,
   ...keysOf("id ageing aging limit type-of-service flow-label", NUMBER),
   ...keysOf("do-not-fragment short-circuit arp-proxy mac-learning", BOOLEAN),
@@ -72,7 +72,7 @@ export const VXLAN_KEYS: Keys = {
 };
 
 /** What only `tunnels` have. */
-export const TUNNEL_KEYS: Keys = {
+export const TUNNEL_KEYS: NetplanKeys = {
   mode: withLater(
     "0.105",
     "vxlan",

@@ -4,10 +4,10 @@ import { say } from "./messages.js";
 import {
   BOOLEAN,
   dictionaryOf,
-  type Keys,
   keysOf,
   MAC,
   mapOf,
+  type NetplanKeys,
   NUMBER,
   secret,
   since,
@@ -49,7 +49,7 @@ const ACCESS_POINTS = dictionaryOf(
 );
 
 /** What only `wifis` have. */
-export const WIFI_KEYS: Keys = {
+export const WIFI_KEYS: NetplanKeys = {
   "access-points": secret((node, at) => {
     ACCESS_POINTS(node, at);
     if (node.kind === "map" && entriesOf(node).length > node.entries.length)
@@ -60,7 +60,7 @@ export const WIFI_KEYS: Keys = {
 };
 
 /** What only `modems` have. */
-export const MODEM_KEYS: Keys = {
+export const MODEM_KEYS: NetplanKeys = {
   ...keysOf("apn device-id network-id number password pin sim-id sim-operator-id username", secret(TEXT)),
   "auto-config": BOOLEAN,
 };

@@ -18,12 +18,12 @@ import {
   IP,
   IPV4,
   IPV6,
-  type Keys,
   keysOf,
   listOf,
   MAC,
   mapOf,
   NAME,
+  type NetplanKeys,
   NUMBER,
   refuseNode,
   type Shape,
@@ -68,9 +68,9 @@ const RA_OVERRIDES = mapOf({
   table: NUMBER,
 });
 
-const ROUTING: Keys = { renderer: RENDERER, routes: ROUTES, "routing-policy": RULES };
+const ROUTING: NetplanKeys = { renderer: RENDERER, routes: ROUTES, "routing-policy": RULES };
 
-const ANY_LINK: Keys = {
+const ANY_LINK: NetplanKeys = {
   ...keysOf("accept-ra critical dhcp4 dhcp6 ipv6-privacy optional", BOOLEAN),
   ...keysOf("mtu ipv6-mtu", NUMBER),
   ...keysOf("dhcp4-overrides dhcp6-overrides", DHCP_OVERRIDES),
@@ -100,7 +100,7 @@ const DRIVERS: Shape = (node, at) => {
   else since("0.104", listOf(DRIVER))(node, at);
 };
 
-const HARDWARE: Keys = {
+const HARDWARE: NetplanKeys = {
   match: mapOf({ driver: DRIVERS, macaddress: MAC, name: NAME }),
   "set-name": TEXT,
   ...keysOf("wakeonlan emit-lldp", BOOLEAN),
@@ -116,7 +116,7 @@ const HARDWARE: Keys = {
   ),
 };
 
-const ETHERNET: Keys = {
+const ETHERNET: NetplanKeys = {
   ...HARDWARE,
   auth: AUTHENTICATION,
   link: TEXT,
@@ -158,10 +158,10 @@ const BOND_PARAMETERS = mapOf({
   "arp-ip-targets": listOf(IPV4),
 });
 
-const PORTS: Keys = { interfaces: listOf(TEXT) };
+const PORTS: NetplanKeys = { interfaces: listOf(TEXT) };
 
 /** The definitions of one kind by their ids, and a renderer for those behind it. */
-function section(keys: Keys): Shape {
+function section(keys: NetplanKeys): Shape {
   const definition = mapOf({ ...ANY_LINK, ...ROUTING, ...keys });
   return eachEntry(({ key, source, value }, at) => {
     if (key === "renderer") return RENDERER(value, below(at, key));

@@ -5,7 +5,7 @@ import type { NetplanDevice, NetplanMatch } from "./document.js";
 import { say } from "./messages.js";
 
 /** The links that each definition is for, by its id, as the fleet calls them; none where it has no effect. */
-export type Names = ReadonlyMap<string, readonly LinkName[]>;
+export type NetplanNames = ReadonlyMap<string, readonly LinkName[]>;
 
 interface Naming {
   /** With its hardware alone, by the names that it has once udev has renamed it. */
@@ -34,7 +34,7 @@ export function nameDevices(
   devices: readonly NetplanDevice[],
   host: HostFacts | undefined,
   issues: Issue[],
-): Names {
+): NetplanNames {
   const made = devices.filter((device) => !isHardware(device));
   const madeNames = new Set(made.map(({ id }) => id));
   const ports = (host?.ports ?? []).filter(({ name }) => !madeNames.has(name));

@@ -18,7 +18,7 @@ export interface At {
 export type Shape = (node: YamlTree, at: At) => void;
 
 /** The keys of a mapping. */
-export type Keys = Readonly<Record<string, Shape>>;
+export type NetplanKeys = Readonly<Record<string, Shape>>;
 
 /** Says that a node is not what its key takes. */
 export function refuseNode(node: YamlTree, at: At, expected: string, isOfKind = false): void {
@@ -61,7 +61,7 @@ export function listOf(item: Shape): Shape {
 }
 
 /** A mapping with these keys and no others. */
-export function mapOf(keys: Keys): Shape {
+export function mapOf(keys: NetplanKeys): Shape {
   const known = new Map(Object.entries(keys));
   return eachEntry((entry, at) => {
     const shape = known.get(entry.key);
@@ -129,7 +129,7 @@ export function secret(shape: Shape): Shape {
 }
 
 /** Several keys of one shape. */
-export function keysOf(names: string, shape: Shape): Keys {
+export function keysOf(names: string, shape: Shape): NetplanKeys {
   return Object.fromEntries((names.match(/\S+/g) ?? []).map((name) => [name, shape]));
 }
 

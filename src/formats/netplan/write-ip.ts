@@ -6,7 +6,7 @@ import { booleanOf, fieldsOf, numberOf, textOf, textsOf } from "./fields.js";
 import { destinationOf, isOfIpv6, writtenRoutes } from "./parse-route.js";
 
 /** `group.key` of a profile, its value if it has one, and the place that it comes from where that is not the definition's. */
-export type Setting = readonly [
+export type WrittenSetting = readonly [
   name: string,
   value: string | number | null | undefined,
   source?: Source | undefined,
@@ -19,7 +19,11 @@ export interface Writes {
 }
 
 /** The groups `ipv4` and `ipv6` as netplan writes them. */
-export function ipSettings(device: NetplanDevice, writes: Writes, isShared: boolean): readonly Setting[] {
+export function ipSettings(
+  device: NetplanDevice,
+  writes: Writes,
+  isShared: boolean,
+): readonly WrittenSetting[] {
   const { fields, addresses } = device;
   const hasDhcp = booleanOf(fields, "dhcp4") === true;
   const without = device.kind === "tunnels" ? "disabled" : "link-local";
@@ -31,7 +35,7 @@ export function ipSettings(device: NetplanDevice, writes: Writes, isShared: bool
   return [
     ["ipv4.method", isShared ? "shared" : method, textOf(fields, "dhcp4")?.source],
     ...addresses.map(
-      ({ ip, length, source }, index): Setting => [
+      ({ ip, length, source }, index): WrittenSetting => [
         `ipv4.address${index + 1}`,
         `${formatIPv4(ip)}/${length}`,
         source,
@@ -55,11 +59,11 @@ function serverOf({ fields }: NetplanDevice, sign: "." | ":"): ReturnType<typeof
 }
 
 /** As they are written, but a route of the scope `link` or `host` loses its gateway. */
-function routeSettings({ own, fields }: NetplanDevice, group: "ipv4" | "ipv6"): readonly Setting[] {
+function routeSettings({ own, fields }: NetplanDevice, group: "ipv4" | "ipv6"): readonly WrittenSetting[] {
   const routes = writtenRoutes(fields).filter(
     ({ value }) => !lacksFamily(value) && isOfIpv6(value) === (group === "ipv6"),
   );
-  return routes.flatMap(({ value: route, source }, index): readonly Setting[] => {
+  return routes.flatMap(({ value: route, source }, index): readonly WrittenSetting[] => {
     const isDirect = /^(?:link|host)$/i.test(textOf(route, "scope")?.value ?? "");
     const parts = [
       destinationOf(route),
@@ -80,7 +84,7 @@ function routeSettings({ own, fields }: NetplanDevice, group: "ipv4" | "ipv6"): 
 }
 
 /** netplan leaves out a rule without a priority. */
-function ruleSetting(rule: NetplanRule, number: number): Setting {
+function ruleSetting(rule: NetplanRule, number: number): WrittenSetting {
   const { priority, from, to, mark, typeOfService, table, source } = rule;
   const words = Object.entries({
     priority,
@@ -94,7 +98,7 @@ function ruleSetting(rule: NetplanRule, number: number): Setting {
 }
 
 /** Anything of IPv6 without DHCP makes the method `manual`, which NetworkManager refuses without an address. */
-function ipv6Settings(device: NetplanDevice): readonly Setting[] {
+function ipv6Settings(device: NetplanDevice): readonly WrittenSetting[] {
   const { fields, ipv6 } = device;
   const addresses = ipv6.filter(({ kind }) => kind === "address");
   const gateway = textOf(fields, "gateway6");
@@ -103,7 +107,7 @@ function ipv6Settings(device: NetplanDevice): readonly Setting[] {
   if (cause === null && !hasDhcp) return [["ipv6.method", "ignore"]];
   return [
     ["ipv6.method", hasDhcp ? "auto" : "manual", cause?.source],
-    ...addresses.map(({ text, source }, index): Setting => [`ipv6.address${index + 1}`, text, source]),
+    ...addresses.map(({ text, source }, index): WrittenSetting => [`ipv6.address${index + 1}`, text, source]),
     ["ipv6.gateway", gateway?.value, gateway?.source],
     ...routeSettings(device, "ipv6"),
   ];

@@ -8,10 +8,10 @@ import type { DeviceKind, NetplanDevice } from "./document.js";
 import { type Fields, fieldsOf, itemsOf, joinFields, textOf, textsOf } from "./fields.js";
 import { LONGEST_NAME } from "./names.js";
 import type { Master } from "./ports.js";
-import { ipSettings, type Setting, type Writes } from "./write-ip.js";
+import { ipSettings, type Writes, type WrittenSetting } from "./write-ip.js";
 
 /** What a profile says of other definitions, and what the host's netplan writes at all. */
-export interface Surroundings {
+export interface ProfileSurroundings {
   /** The link that `set-name` gives, as the fleet calls it. */
   readonly renamed: LinkName | null;
   readonly master: Master | null;
@@ -36,13 +36,13 @@ const TYPES: Readonly<Record<DeviceKind, string>> = {
 };
 
 /** The profiles that netplan writes for a definition, one for each access point; its nm.c, write_nm_conf_access_point. */
-export function writeProfiles(device: NetplanDevice, around: Surroundings): readonly WrittenProfile[] {
+export function writeProfiles(device: NetplanDevice, around: ProfileSurroundings): readonly WrittenProfile[] {
   const { source, fields } = device;
   const points = device.kind === "wifis" ? accessPointsOf(device) : [null];
   return points.map((point) => {
     const isShared = point !== null && textOf(point, "mode")?.value === "ap";
     const own = textOf(fieldsOf(point ?? fields, "networkmanager"), "uuid")?.value;
-    const settings: readonly Setting[] = [
+    const settings: readonly WrittenSetting[] = [
       ["connection.uuid", own ?? (point === null ? around.uuid : null)],
       ["wifi.ssid", point === null ? null : "ssid"],
       ...connectionSettings(device, around),
@@ -60,7 +60,10 @@ export function writeProfiles(device: NetplanDevice, around: Surroundings): read
   });
 }
 
-function connectionSettings(device: NetplanDevice, { renamed, master }: Surroundings): readonly Setting[] {
+function connectionSettings(
+  device: NetplanDevice,
+  { renamed, master }: ProfileSurroundings,
+): readonly WrittenSetting[] {
   const { id, match, own, kind } = device;
   const isWireguard = own.kind === "tunnel" && own.mode === "wireguard";
   const pattern = renamed === null && isPattern(match?.name ?? "") ? match?.name : null;
@@ -76,10 +79,13 @@ function connectionSettings(device: NetplanDevice, { renamed, master }: Surround
   ];
 }
 
-function linkSettings(device: NetplanDevice, { renamed, lower }: Surroundings): readonly Setting[] {
+function linkSettings(
+  device: NetplanDevice,
+  { renamed, lower }: ProfileSurroundings,
+): readonly WrittenSetting[] {
   const { kind, own, match, mtu, mac, fields } = device;
   const group = kind === "wifis" ? "wifi" : "ethernet";
-  const peers = itemsOf(fields, "peers").map((peer, index): Setting => {
+  const peers = itemsOf(fields, "peers").map((peer, index): WrittenSetting => {
     const networks = textsOf(joinFields([peer]), "allowed-ips").map(({ value }) => value);
     return [`wireguard-peer.${index}.allowed-ips`, networks.join(";"), peer.source];
   });

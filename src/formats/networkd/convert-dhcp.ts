@@ -12,7 +12,7 @@ import type { NetworkDocument } from "./document.js";
 import { say } from "./messages.js";
 
 /** A link with the file that configures it. */
-export interface Configured {
+export interface ConfiguredLink {
   readonly link: string;
   readonly network: NetworkDocument;
 }
@@ -22,8 +22,8 @@ export interface Configured {
  * route is reported, unless the lease's default route would take its packets too.
  */
 export function convertDynamic(
-  { link, network }: Configured,
-  all: readonly Configured[],
+  { link, network }: ConfiguredLink,
+  all: readonly ConfiguredLink[],
   issues: Issue[],
 ): readonly DynamicLink[] {
   const own = link === "lo" ? [] : network.dynamic.map((dynamic) => ({ link: linkName(link), ...dynamic }));
@@ -48,7 +48,7 @@ export function convertDynamic(
 
 /** The addresses that the DHCP server of a link hands out, and those that it keeps for one client. */
 export function convertServer(
-  { link, network }: Configured,
+  { link, network }: ConfiguredLink,
   issues: Issue[],
 ): { readonly range: DhcpRange; readonly reservations: readonly DhcpReservation[] } | null {
   const { server, addresses, dynamic } = network;

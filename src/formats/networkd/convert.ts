@@ -20,16 +20,22 @@ import {
   type Route,
 } from "#model/index.js";
 import { prefix } from "#model/ip/index.js";
-import { type Configured, convertDynamic, convertServer } from "./convert-dhcp.js";
+import { type ConfiguredLink, convertDynamic, convertServer } from "./convert-dhcp.js";
 import { convertEntries, convertVlans } from "./convert-entries.js";
 import { convertForwarding, masqueradeRules, type Switches, switchSysctls } from "./convert-forwarding.js";
 import { givenMtu } from "./convert-mtu.js";
-import type { Documents, NetdevDocument, NetworkAddress, NetworkDocument, Surroundings } from "./document.js";
+import type {
+  Documents,
+  NetdevDocument,
+  NetworkAddress,
+  NetworkDocument,
+  UnitSurroundings,
+} from "./document.js";
 import { say } from "./messages.js";
 import { createdType, reportUnattached, resolveNetdevs } from "./netdev-links.js";
 import { type Assignment, assignFiles } from "./select.js";
 
-interface Converting extends Surroundings {
+interface Converting extends UnitSurroundings {
   readonly netdevs: ReadonlyMap<string, NetdevDocument>;
   readonly switches: Switches;
   /** What the files of their ports say of bonds. */
@@ -37,12 +43,12 @@ interface Converting extends Surroundings {
 }
 
 /** Turns the documents of one host, in the order of their file names, into what a cold boot does. */
-export function convertNetworkd(written: Documents, surroundings: Surroundings): HostConfiguration {
+export function convertNetworkd(written: Documents, surroundings: UnitSurroundings): HostConfiguration {
   const issues: Issue[] = [];
   const given = resolveNetdevs(written, surroundings, issues);
   const assignments = effective(assignFiles(given, surroundings, issues), surroundings);
   issues.push(...reportUnattached(given.netdevs, assignments, surroundings.isFolder));
-  const configured = assignments.flatMap(({ link, network }): Configured[] =>
+  const configured = assignments.flatMap(({ link, network }): ConfiguredLink[] =>
     network === null ? [] : [{ link, network }],
   );
   const networks = [...new Set(configured.map(({ network }) => network))];
@@ -84,7 +90,10 @@ export function convertNetworkd(written: Documents, surroundings: Surroundings):
 }
 
 /** networkd leaves an unmanaged link alone, and waits for a carrier before it addresses a link: one that stays down gets nothing. */
-function effective(assignments: readonly Assignment[], { otherLinks }: Surroundings): readonly Assignment[] {
+function effective(
+  assignments: readonly Assignment[],
+  { otherLinks }: UnitSurroundings,
+): readonly Assignment[] {
   return assignments.map((assignment) => {
     const { link, network } = assignment;
     if (network === null || network.isUnmanaged) return { ...assignment, network: null };
@@ -145,7 +154,7 @@ function defaultPvidOf(netdev: NetdevDocument | null): LinkAttributes {
 function primaryOf({
   link,
   network: { master, isPrimaryPort },
-}: Configured): readonly [string, LinkAttributes][] {
+}: ConfiguredLink): readonly [string, LinkAttributes][] {
   return isPrimaryPort && master?.key === "Bond" ? [[master.value, { "bond.primary": link }]] : [];
 }
 
@@ -156,7 +165,7 @@ function convertPort({ link, network }: Assignment): NonNullable<DeclaredLink["e
 }
 
 function convertAddressing(
-  { link, network }: Configured,
+  { link, network }: ConfiguredLink,
   converting: Converting,
 ): Pick<DeclaredLink, "sysctls" | "addresses" | "routes"> {
   const name = linkName(link);

@@ -18,7 +18,7 @@ export interface Documents {
 }
 
 /** What is known of a host beside the files that are read. */
-export interface Surroundings {
+export interface UnitSurroundings {
   /** Whether all files of the host are there, so that what none of them makes is not made. */
   readonly isFolder: boolean;
   /** Links that something else configures. */
@@ -28,20 +28,20 @@ export interface Surroundings {
 }
 
 /** One shell glob of a list in `[Match]`. */
-export interface Pattern extends Placed<string> {
+export interface MatchPattern extends Placed<string> {
   readonly isInverted: boolean;
 }
 
 /** Which links a file is for; each list that is not empty has to fit. */
-export interface Match {
+export interface UnitMatch {
   /** `Name=`, or `OriginalName=` of a `.link` file. */
-  readonly names: readonly Pattern[];
+  readonly names: readonly MatchPattern[];
   /** Those of the names that are spelt out, and the others. */
   readonly exactNames: ReadonlySet<string>;
-  readonly globs: readonly Pattern[];
-  readonly drivers: readonly Pattern[];
-  readonly types: readonly Pattern[];
-  readonly kinds: readonly Pattern[];
+  readonly globs: readonly MatchPattern[];
+  readonly drivers: readonly MatchPattern[];
+  readonly types: readonly MatchPattern[];
+  readonly kinds: readonly MatchPattern[];
   readonly macs: readonly Placed<Mac>[];
   readonly permanentMacs: readonly Placed<Mac>[];
   /** What else must hold and no fleet file says, as text for a message. */
@@ -54,7 +54,7 @@ export interface Match {
 /** What a `.link` file sets on the links that it is for. */
 export interface LinkDocument {
   readonly source: Source;
-  readonly match: Match;
+  readonly match: UnitMatch;
   readonly name: Placed<string> | null;
   /** Whether `NamePolicy=` comes before `Name=`. */
   readonly hasNamePolicy: boolean;
@@ -78,7 +78,7 @@ export interface NetworkDocument {
   /** The file's own name. */
   readonly name: string;
   readonly source: Source;
-  readonly match: Match;
+  readonly match: UnitMatch;
   readonly isUnmanaged: boolean;
   readonly activation: "up" | "down" | "untouched";
   readonly needsCarrier: boolean;

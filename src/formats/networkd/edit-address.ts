@@ -12,13 +12,13 @@ import {
 } from "#formats/editing/index.js";
 import type { LinkName } from "#model/index.js";
 import { type Cidr, formatPrefix } from "#model/ip/index.js";
-import { anchorIn, dropValue, sectionsFor, type Units, unitsOf } from "./edit-unit.js";
+import { anchorIn, dropValue, type EditedUnits, sectionsFor, unitsOf } from "./edit-unit.js";
 
 /** An address is `Address=`, in `[Network]` or in an `[Address]` of its own. */
-export const ADDRESS_WAYS: AddressWays<Units, PlacedEntry> = { add, drop: dropValue, replace };
+export const ADDRESS_WAYS: AddressWays<EditedUnits, PlacedEntry> = { add, drop: dropValue, replace };
 
 /** Where the last address of the link stands, else in the first `[Network]` of its file. */
-function add(units: Units, link: LinkName, address: Cidr): Proposed {
+function add(units: EditedUnits, link: LinkName, address: Cidr): Proposed {
   const keys = { Address: formatPrefix(address) };
   const networks = sectionsFor(units, link, "Network");
   const withAddress = networks.findLast((section) => countingEntry(section, "Address") !== null);

@@ -4,10 +4,10 @@ import {
   asGatewayKey,
   changedKeys,
   countingEntry,
+  type EditedKeys,
   type EditedRoute,
   entriesOf,
   formatGateway,
-  type Keys,
   type Old,
   type PlacedEntry,
   type Proposal,
@@ -16,12 +16,12 @@ import {
   setKeys,
 } from "#formats/editing/index.js";
 import { formatPrefix } from "#model/ip/index.js";
-import { anchorIn, dropValue, sectionsFor, type Units, unitsOf } from "./edit-unit.js";
+import { anchorIn, dropValue, type EditedUnits, sectionsFor, unitsOf } from "./edit-unit.js";
 
 /** A route is a `[Route]`; `Gateway=` of `[Network]` is a default route without more. */
-export const ROUTE_WAYS: RouteWays<Units, PlacedEntry> = { add, drop: dropValue, replace };
+export const ROUTE_WAYS: RouteWays<EditedUnits, PlacedEntry> = { add, drop: dropValue, replace };
 
-function add(units: Units, route: EditedRoute): readonly Proposal[] {
+function add(units: EditedUnits, route: EditedRoute): readonly Proposal[] {
   const [first] = unitsOf(units, route.link);
   if (first === undefined) return [];
   const isDefault = route.destination.length === 0 && route.gateway !== null;
@@ -55,7 +55,7 @@ function replace(
   return [setKeys(section, keys)];
 }
 
-function keysOf(route: EditedRoute, onlinkKey: string): Keys {
+function keysOf(route: EditedRoute, onlinkKey: string): EditedKeys {
   return {
     Destination: formatPrefix(route.destination),
     Gateway: formatGateway(route),

@@ -2,11 +2,11 @@ import {
   type Anchor,
   dropEntry,
   dropSection,
-  type Entry,
   findEntry,
   type PlacedEntry,
   type Proposal,
   type Section,
+  type SectionEntry,
   type TextFile,
 } from "#formats/editing/index.js";
 import { parseUnitFile, type UnitEntry } from "#formats/systemd/index.js";
@@ -23,14 +23,14 @@ interface EditedUnit extends TextFile {
 }
 
 /** The files of a host, and which of them is for which link. */
-export interface Units {
+export interface EditedUnits {
   readonly units: readonly EditedUnit[];
   readonly networks: ReadonlyMap<string, NetworkDocument>;
   readonly netdevs: readonly NetdevDocument[];
 }
 
 /** Reads the files again, to edit them. */
-export function openUnits(tree: ConfigurationTree, path: string): Units {
+export function openUnits(tree: ConfigurationTree, path: string): EditedUnits {
   const paths = findFiles(tree, path);
   const surroundings = surroundingsOf(tree, path);
   const documents = parseFiles(
@@ -59,7 +59,7 @@ function openUnit(path: string, text: string): EditedUnit {
   return { ...file, sections };
 }
 
-function openEntry(file: TextFile, { key, value, source, pieces }: UnitEntry): Entry {
+function openEntry(file: TextFile, { key, value, source, pieces }: UnitEntry): SectionEntry {
   const [piece, more] = pieces;
   const quotes = /^".*"$/.test(value) ? 1 : 0;
   const isWhole = piece !== undefined && more === undefined;
@@ -79,18 +79,18 @@ function writeEntry(key: string, value: string): string {
 }
 
 /** The file that configures a link, its drop-ins behind it. */
-export function unitsOf({ units, networks }: Units, link: LinkName): readonly EditedUnit[] {
+export function unitsOf({ units, networks }: EditedUnits, link: LinkName): readonly EditedUnit[] {
   const file = networks.get(link)?.source.file;
   return units.filter(({ path }) => file !== undefined && (path === file || path.startsWith(`${file}.d/`)));
 }
 
 /** The sections of one name in the files of a link. */
-export function sectionsFor(units: Units, link: LinkName, name: string): readonly Section[] {
+export function sectionsFor(units: EditedUnits, link: LinkName, name: string): readonly Section[] {
   return unitsOf(units, link).flatMap(({ sections }) => sections.filter((section) => section.name === name));
 }
 
 /** The entry at a place; the first entry of a section stands for its head. */
-export function findInUnits({ units }: Units, place: Source): PlacedEntry | null {
+export function findInUnits({ units }: EditedUnits, place: Source): PlacedEntry | null {
   const sections = units.find(({ path }) => path === place.file)?.sections ?? [];
   const headed = sections.find(({ source }) => source.line === place.line);
   return findEntry(sections, headed?.entries[0]?.source ?? place);

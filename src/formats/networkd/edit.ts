@@ -10,7 +10,7 @@ import {
 } from "#formats/editing/index.js";
 import { ADDRESS_WAYS } from "./edit-address.js";
 import { ROUTE_WAYS } from "./edit-route.js";
-import { anchorIn, findInUnits, openUnits, type Units, unitsOf } from "./edit-unit.js";
+import { anchorIn, type EditedUnits, findInUnits, openUnits, unitsOf } from "./edit-unit.js";
 import { readNetworkd } from "./read.js";
 
 /**
@@ -36,7 +36,7 @@ export const editNetworkd: ConfigurationEditor = networkEditor({
 });
 
 /** The `.network` file counts where both it and the `.netdev` file set an MTU; a bridge keeps only one of that file. */
-function proposeMtu(units: Units, { link, to: mtu }: MtuEdit): readonly Proposal[] {
+function proposeMtu(units: EditedUnits, { link, to: mtu }: MtuEdit): readonly Proposal[] {
   const netdev = units.netdevs.find(({ name }) => name === link);
   const written = units.networks.get(link)?.mtu ?? netdev?.mtu ?? null;
   const placed = written === null ? null : findInUnits(units, written.source);

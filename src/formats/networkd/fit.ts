@@ -2,14 +2,14 @@ import { matchesGlob } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import type { Mac } from "#model/ip/index.js";
 import { type Candidate, VIRTUAL_DRIVERS } from "./candidate.js";
-import type { Match, Pattern } from "./document.js";
+import type { MatchPattern, UnitMatch } from "./document.js";
 
 /**
  * Whether a `[Match]` is for a link (net-condition.c, net_match_config); null where too little is known of the link.
  *
  * @param placed the Ethernet addresses whose ports are known: no other hardware has them.
  */
-export function fits(match: Match, link: Candidate, placed: ReadonlySet<string>): boolean | null {
+export function fits(match: UnitMatch, link: Candidate, placed: ReadonlySet<string>): boolean | null {
   const answers = [
     [link.name, ...link.alternativeNames].some((name) => fitsName(match, name)),
     fitsMac(match.macs, link.mac, placed),
@@ -24,7 +24,7 @@ export function fits(match: Match, link: Candidate, placed: ReadonlySet<string>)
 }
 
 /** No inverted pattern may fit, and one of the others must where there are some (net_condition_test_strv). */
-function fitsList(patterns: readonly Pattern[], value: string | null): boolean | null {
+function fitsList(patterns: readonly MatchPattern[], value: string | null): boolean | null {
   if (patterns.length === 0) return true;
   if (value === null) return null;
   const fitting = patterns.filter((pattern) => value !== "" && matchesGlob(pattern.value, value));
@@ -43,13 +43,13 @@ function fitsMac(
 }
 
 /** Of hardware without a known driver this much is known: it has one, and it is none of the virtual ones. */
-function fitsDriver(patterns: readonly Pattern[], { driver, kind }: Candidate): boolean | null {
+function fitsDriver(patterns: readonly MatchPattern[], { driver, kind }: Candidate): boolean | null {
   const isTold = kind === "" && patterns.every(({ value }) => value === "*" || VIRTUAL_DRIVERS.has(value));
   return fitsList(patterns, driver ?? (isTold ? "hardware" : null));
 }
 
 function fitsOthers(
-  { others, isForWireless, isForHardware }: Match,
+  { others, isForWireless, isForHardware }: UnitMatch,
   { type, origin }: Candidate,
 ): boolean | null {
   if (isForWireless && type !== null && type !== "wlan") return false;
@@ -58,7 +58,7 @@ function fitsOthers(
 }
 
 /** Whether the names of a `[Match]` allow this one. */
-export function fitsName({ exactNames, globs }: Match, name: string): boolean {
+export function fitsName({ exactNames, globs }: UnitMatch, name: string): boolean {
   if (exactNames.has(name))
     return (
       fitsList(
@@ -72,8 +72,8 @@ export function fitsName({ exactNames, globs }: Match, name: string): boolean {
 }
 
 /** What a `[Match]` goes by beside exact names, for a message and as the name of a link that is not known. */
-export function labelOf(match: Match): Placed<string> {
-  const text = (key: string, patterns: readonly Pattern[]): readonly Placed<string>[] =>
+export function labelOf(match: UnitMatch): Placed<string> {
+  const text = (key: string, patterns: readonly MatchPattern[]): readonly Placed<string>[] =>
     patterns.map(({ value, isInverted, source }) => ({
       value: `${key}${isInverted ? "!" : ""}${value}`,
       source,

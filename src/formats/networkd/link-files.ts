@@ -6,7 +6,7 @@ import { fits } from "./fit.js";
 import { say } from "./messages.js";
 
 /** What udev goes by. */
-export interface Naming {
+export interface LinkNaming {
   readonly links: readonly LinkDocument[];
   readonly placed: ReadonlySet<string>;
   /** The ports of the fleet file, by the names that they have after a boot. */
@@ -17,7 +17,7 @@ export interface Naming {
 }
 
 /** The `.link` file that udev applies to a link: the first that matches; systemd.link(5). Where that cannot be told it is reported. */
-export function linkFileOf(link: Candidate, naming: Naming): LinkDocument | null {
+export function linkFileOf(link: Candidate, naming: LinkNaming): LinkDocument | null {
   const renaming = naming.links.find(({ name }) => name?.value === link.name);
   if (renaming !== undefined && link.origin !== "netdev") return renaming;
   for (const file of naming.links) {
@@ -32,7 +32,7 @@ export function linkFileOf(link: Candidate, naming: Naming): LinkDocument | null
 function answerFor(
   file: LinkDocument,
   link: Candidate,
-  { placed, ports, configured }: Naming,
+  { placed, ports, configured }: LinkNaming,
 ): boolean | null {
   // One name is for one link.
   if (file.name !== null && (ports.has(file.name.value) || link.origin !== "port")) return false;
@@ -51,7 +51,7 @@ function fitsOriginal({ match }: LinkDocument, link: Candidate, placed: Readonly
   return answers.size === 1 && !answers.has(null) ? answers.has(true) : null;
 }
 
-function reportDoubt(file: LinkDocument, link: Candidate, answer: true | null, { issues }: Naming): void {
+function reportDoubt(file: LinkDocument, link: Candidate, answer: true | null, { issues }: LinkNaming): void {
   if (file.name !== null && !file.hasNamePolicy) {
     const doubt = answer === null ? say.linkFile : say.renamedPort;
     issues.push(doubt(file.name.source, link.name, file.name.value));

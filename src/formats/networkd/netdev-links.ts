@@ -1,5 +1,5 @@
 import { type Issue, type LinkType, linkName } from "#model/index.js";
-import type { Documents, NamedLink, NetdevDocument, NetworkDocument, Surroundings } from "./document.js";
+import type { Documents, NamedLink, NetdevDocument, NetworkDocument, UnitSurroundings } from "./document.js";
 import { STACKED_KINDS } from "./known-keys.js";
 import { say } from "./messages.js";
 import type { Assignment } from "./select.js";
@@ -56,7 +56,7 @@ const MASTER_KINDS: ReadonlyMap<string, string> = new Map([
  */
 export function resolveNetdevs(
   documents: Documents,
-  { isFolder, otherLinks }: Surroundings,
+  { isFolder, otherLinks }: UnitSurroundings,
   issues: Issue[],
 ): Documents {
   const keys = new Map(

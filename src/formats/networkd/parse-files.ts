@@ -1,4 +1,4 @@
-import type { Documents, LinkDocument, NetdevDocument, Surroundings } from "./document.js";
+import type { Documents, LinkDocument, NetdevDocument, UnitSurroundings } from "./document.js";
 import { DAEMON_FILE } from "./files.js";
 import { LATER_KEYS } from "./known-keys.js";
 import { say } from "./messages.js";
@@ -18,7 +18,7 @@ import {
 } from "./settings.js";
 
 /** Reads files to what each says for itself, without those that systemd ignores on this host. */
-export function parseFiles(files: readonly NetworkdFile[], { host, isFolder }: Surroundings): Documents {
+export function parseFiles(files: readonly NetworkdFile[], { host, isFolder }: UnitSurroundings): Documents {
   const taken = files.filter(isTaken).map((file): OpenFile => ({ ...file, host, tables: null }));
   const own = taken.find(({ name }) => name === DAEMON_FILE);
   const daemon = own === undefined ? null : withoutLaterKeys(joinedSettings(own, "Network"), LATER_KEYS);

@@ -1,7 +1,7 @@
 import { isPattern, matchesGlob } from "#formats/reading/index.js";
 import { type Placed, splitWords } from "#formats/systemd/index.js";
 import type { Mac } from "#model/ip/index.js";
-import type { Match, Pattern } from "./document.js";
+import type { MatchPattern, UnitMatch } from "./document.js";
 import { NO_KEYS } from "./known-keys.js";
 import { say } from "./messages.js";
 import {
@@ -32,7 +32,7 @@ const OF_HOST = [
  *
  * @param nameKey `Name`, or `OriginalName` in a `.link` file.
  */
-export function parseMatch(file: OpenFile, nameKey: string): Match | null {
+export function parseMatch(file: OpenFile, nameKey: string): UnitMatch | null {
   const settings = joinedSettings(file, "Match");
   const host = takeText(settings, "Host");
   const isThisHost = host === null ? true : fitsHost(host.value, file.host?.id);
@@ -43,9 +43,9 @@ export function parseMatch(file: OpenFile, nameKey: string): Match | null {
       return text === null ? [] : [{ value: `${key}=${text.value}`, source: text.source }];
     });
   const names = takeNames(settings, nameKey);
-  const isGlob = ({ value, isInverted }: Pattern): boolean =>
+  const isGlob = ({ value, isInverted }: MatchPattern): boolean =>
     isInverted || isPattern(value) || /["']/.test(value);
-  const match: Match = {
+  const match: UnitMatch = {
     names,
     exactNames: new Set(names.flatMap((name) => (isGlob(name) ? [] : name.value))),
     globs: names.filter(isGlob),
@@ -64,7 +64,7 @@ export function parseMatch(file: OpenFile, nameKey: string): Match | null {
 }
 
 /** As `parseMatch`, for a file that systemd ignores where nothing in `[Match]` is valid (networkd-network.c, network_verify). */
-export function parseRequiredMatch(file: OpenFile, nameKey: string): Match | null {
+export function parseRequiredMatch(file: OpenFile, nameKey: string): UnitMatch | null {
   const match = parseMatch(file, nameKey);
   if (match === null) return null;
   const { names, drivers, types, kinds, macs, permanentMacs, others } = match;
@@ -86,13 +86,13 @@ function fitsHost(text: string, id: string | undefined): boolean | null {
 }
 
 /** A `!` turns the words of its own line around. */
-function takePatterns(settings: Settings | null, key: string): readonly Pattern[] {
+function takePatterns(settings: Settings | null, key: string): readonly MatchPattern[] {
   return takeAll(settings, key).flatMap((entry) =>
     patternsOf(splitWords(entry).map(({ text, source }) => ({ value: text, source }))),
   );
 }
 
-function patternsOf(words: readonly Placed<string>[]): readonly Pattern[] {
+function patternsOf(words: readonly Placed<string>[]): readonly MatchPattern[] {
   const isLineInverted = words[0]?.value.startsWith("!") === true;
   return words
     .map(({ value, source }) => ({
@@ -104,7 +104,7 @@ function patternsOf(words: readonly Placed<string>[]): readonly Pattern[] {
 }
 
 /** Names keep their quotes, and what looks like a remark is more names: no link has either. */
-function takeNames(settings: Settings | null, key: string): readonly Pattern[] {
+function takeNames(settings: Settings | null, key: string): readonly MatchPattern[] {
   return takeAll(settings, key).flatMap((entry) => {
     const words = wordsOf(entry);
     const remark = words.findIndex(({ value }, index) => index > 0 && /^[#;]/.test(value));

@@ -6,7 +6,7 @@ import {
   type Issue,
 } from "#model/index.js";
 import { convertNetworkd } from "./convert.js";
-import type { Surroundings } from "./document.js";
+import type { UnitSurroundings } from "./document.js";
 import { findFiles, readFile } from "./files.js";
 import { say } from "./messages.js";
 import { parseFiles } from "./parse-files.js";
@@ -28,7 +28,7 @@ export function readNetworkd(tree: ConfigurationTree, path: string): HostConfigu
 }
 
 /** What is known beside the files at a path. */
-export function surroundingsOf(tree: ConfigurationTree, path: string): Surroundings {
+export function surroundingsOf(tree: ConfigurationTree, path: string): UnitSurroundings {
   return { isFolder: tree.read(path) === null, otherLinks: [], host: tree.host };
 }
 
@@ -36,7 +36,7 @@ export function surroundingsOf(tree: ConfigurationTree, path: string): Surroundi
  * Reads files that are split into sections already, given in the order of their names, as what a cold boot with them does. One named
  * `networkd.conf` has the daemon's own settings. The result may have `rules` and `dhcpReservations`.
  */
-export function readUnits(files: readonly NetworkdFile[], surroundings: Surroundings): HostConfiguration {
+export function readUnits(files: readonly NetworkdFile[], surroundings: UnitSurroundings): HostConfiguration {
   const converted = convertNetworkd(parseFiles(files, surroundings), surroundings);
   return {
     ...converted,

@@ -3,13 +3,13 @@ import { type Candidate, LOOPBACK, namedCandidate, netdevCandidate, portCandidat
 import type {
   Documents,
   LinkDocument,
-  Match,
   NetdevDocument,
   NetworkDocument,
-  Surroundings,
+  UnitMatch,
+  UnitSurroundings,
 } from "./document.js";
 import { fits, fitsName, labelOf } from "./fit.js";
-import { linkFileOf, type Naming } from "./link-files.js";
+import { type LinkNaming, linkFileOf } from "./link-files.js";
 import { say } from "./messages.js";
 
 /** One link and the files that make and configure it. */
@@ -25,7 +25,7 @@ export interface Assignment {
 /** Patterns times links that are compared; more is no configuration. */
 const MAX_COMPARISONS = 1_000_000;
 
-interface Selecting extends Naming {
+interface Selecting extends LinkNaming {
   readonly netdevs: ReadonlyMap<string, NetdevDocument>;
   /** The files that spell out all their names, by these; and the others. */
   readonly byName: ReadonlyMap<string, readonly { readonly network: NetworkDocument }[]>;
@@ -44,7 +44,7 @@ interface Selecting extends Naming {
  */
 export function assignFiles(
   documents: Documents,
-  surroundings: Surroundings,
+  surroundings: UnitSurroundings,
   issues: Issue[],
 ): readonly Assignment[] {
   const selecting = startSelecting(documents, surroundings, issues);
@@ -72,7 +72,7 @@ export function assignFiles(
 
 function startSelecting(
   { networks, netdevs, links }: Documents,
-  { host, otherLinks }: Surroundings,
+  { host, otherLinks }: UnitSurroundings,
   issues: Issue[],
 ): Selecting {
   const alternatives = new Set(links.flatMap(({ alternativeNames }) => alternativeNames));
@@ -105,7 +105,7 @@ interface Waiting {
 /** The links that are there before anything is stacked. */
 function firstLinks(
   { networks, netdevs, links }: Documents,
-  { host }: Surroundings,
+  { host }: UnitSurroundings,
   { ports }: Selecting,
 ): Waiting[] {
   const namesOf = ({ name, own }: NetdevDocument): readonly string[] =>
@@ -239,6 +239,6 @@ function reportLinkFiles({ links, configured, assigned, issues }: Selecting): vo
   }
 }
 
-function isByName({ exactNames, globs }: Match): boolean {
+function isByName({ exactNames, globs }: UnitMatch): boolean {
   return exactNames.size > 0 && globs.length === 0;
 }

@@ -11,7 +11,7 @@ import {
   type Operation,
   type Source,
 } from "#model/index.js";
-import type { Device } from "./profile.js";
+import type { ProfileDevice } from "./profile.js";
 import type { Activation } from "./select.js";
 
 /** One step of the daemon, which goes on after a refusal. */
@@ -57,7 +57,7 @@ function makingSteps(activation: Activation, byLink: ByLink): readonly BootStep[
   return steps;
 }
 
-function defaultVlanOf(device: Device): LinkAttributes {
+function defaultVlanOf(device: ProfileDevice): LinkAttributes {
   const isOther = device.kind === "bridge" && device.isVlanAware && device.defaultVlan !== 1;
   return isOther ? { "bridge.vlan_default_pvid": String(device.defaultVlan) } : {};
 }

@@ -1,10 +1,10 @@
 import {
   addEntries,
   addSection,
-  type Entry,
-  type Keys,
+  type EditedKeys,
   type Proposal,
   type Section,
+  type SectionEntry,
 } from "#formats/editing/index.js";
 import type { LinkName } from "#model/index.js";
 import type { Keyfile } from "./keyfile.js";
@@ -33,8 +33,8 @@ export function groupOf(profiles: Profiles, link: LinkName, name: string): Secti
 export function addKeys(
   profiles: Profiles,
   { link, name }: { readonly link: LinkName; readonly name: string },
-  keys: Keys,
-  behind: readonly Entry[] = [],
+  keys: EditedKeys,
+  behind: readonly SectionEntry[] = [],
 ): Proposal {
   const group = groupOf(profiles, link, name);
   if (group !== null) return addEntries(group, keys, behind);
@@ -46,15 +46,15 @@ export function addKeys(
 export function listIn(
   group: Section | null,
   list: ListName,
-): { readonly entries: readonly Entry[]; readonly nextKey: string } {
-  const indexOf = ({ key }: Entry): number | null => indexOfKey(key.replace(/_options$/, ""), list);
+): { readonly entries: readonly SectionEntry[]; readonly nextKey: string } {
+  const indexOf = ({ key }: SectionEntry): number | null => indexOfKey(key.replace(/_options$/, ""), list);
   const entries = group?.entries.filter((entry) => indexOf(entry) !== null) ?? [];
   const last = entries.reduce((most, entry) => Math.max(most, indexOf(entry) ?? 0), 0);
   return { entries, nextKey: `${list}${last + 1}` };
 }
 
 /** The text of an address in two parts: itself, and the gateway behind it with its sign. */
-export function splitAddress({ value }: Entry): { readonly own: string; readonly rest: string } {
+export function splitAddress({ value }: SectionEntry): { readonly own: string; readonly rest: string } {
   const parts = splitItem(value);
   const end = /^\d+$/.test(parts[2] ?? "") ? 3 : 1;
   return { own: parts.slice(0, end).join(""), rest: parts.slice(end).join("") };

@@ -3,12 +3,12 @@ import {
   countingEntry,
   dropEntry,
   type EditedRoute,
-  type Entry,
   formatGateway,
   type Old,
   type PlacedEntry,
   type Proposal,
   type RouteWays,
+  type SectionEntry,
   setEntry,
   setKeys,
 } from "#formats/editing/index.js";
@@ -63,7 +63,7 @@ function replace({ section, entry, from }: OldRoute, to: EditedRoute): readonly 
   return [[...setEntry(entry, writeRoute({ ...to, metric })), ...changed]];
 }
 
-function isAddress({ key }: Entry): boolean {
+function isAddress({ key }: SectionEntry): boolean {
   return indexOfKey(key, "address") !== null;
 }
 

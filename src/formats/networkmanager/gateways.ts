@@ -13,7 +13,7 @@ import { stepOf } from "./convert-links.js";
 import { say } from "./messages.js";
 
 /** A link with what its profile does to IPv4. */
-export interface Configured extends IpSteps {
+export interface ConfiguredProfile extends IpSteps {
   readonly ranked: Ranked;
 }
 
@@ -21,7 +21,7 @@ export interface Configured extends IpSteps {
  * All steps of a link. Where the kernel finds nothing for a gateway, NetworkManager adds a plain route to it and tries again
  * (nm-platform.c, nm_platform_ip_route_sync). It does not where a route or rule discards the gateway.
  */
-export function stepsWithGateways(link: Configured): readonly BootStep[] {
+export function stepsWithGateways(link: ConfiguredProfile): readonly BootStep[] {
   let host = link.routed.length === 0 ? null : bootNear([link]);
   const near = [...link.near];
   for (const route of link.routed) {
@@ -35,12 +35,12 @@ export function stepsWithGateways(link: Configured): readonly BootStep[] {
 }
 
 /** Routes that the kernel takes or refuses by the order in which links come up, or after which the daemon's next try is not modelled. */
-export function findDoubtfulRoutes(links: readonly Configured[]): readonly Issue[] {
+export function findDoubtfulRoutes(links: readonly ConfiguredProfile[]): readonly Issue[] {
   return [...findForeignSources(links), ...(links.some(canHideGateway) ? findHiddenGateways(links) : [])];
 }
 
-function findForeignSources(links: readonly Configured[]): readonly Issue[] {
-  const has = ({ ranked }: Configured, ip: IPv4 | null): boolean =>
+function findForeignSources(links: readonly ConfiguredProfile[]): readonly Issue[] {
+  const has = ({ ranked }: ConfiguredProfile, ip: IPv4 | null): boolean =>
     ranked.profile.ipv4.addresses.some(({ value }) => value.address === ip);
   return links.flatMap((link) =>
     link.ranked.profile.ipv4.routes.flatMap(({ preferredSource: ip, source }) => {
@@ -52,11 +52,11 @@ function findForeignSources(links: readonly Configured[]): readonly Issue[] {
   );
 }
 
-function canHideGateway({ ranked: { profile } }: Configured): boolean {
+function canHideGateway({ ranked: { profile } }: ConfiguredProfile): boolean {
   return profile.ipv4.rules.length > 0 || profile.ipv4.routes.some(({ type }) => type !== "unicast");
 }
 
-function findHiddenGateways(links: readonly Configured[]): readonly Issue[] {
+function findHiddenGateways(links: readonly ConfiguredProfile[]): readonly Issue[] {
   const together = bootNear(links);
   return links
     .filter(({ routed }) => routed.length > 0)
@@ -84,7 +84,7 @@ function answerOf(host: Host, route: PlacedRoute): "found" | "discarded" | "noth
 }
 
 /** The kernel as these links leave it before their first route with a gateway. */
-function bootNear(links: readonly Configured[]): Host {
+function bootNear(links: readonly ConfiguredProfile[]): Host {
   const steps = links.flatMap(({ ranked: { link, profile }, near }) => [
     stepOf({ kind: "link-up", link }, profile.source),
     ...near,

@@ -1,4 +1,4 @@
-import type { Entry, Section, TextFile } from "#formats/editing/index.js";
+import type { Section, SectionEntry, TextFile } from "#formats/editing/index.js";
 import { err, type Issue, ok, type Result, type Source } from "#model/index.js";
 import { say } from "./messages.js";
 
@@ -8,7 +8,7 @@ export interface Keyfile extends TextFile {
 }
 
 interface OpenGroup extends Section {
-  readonly entries: Entry[];
+  readonly entries: SectionEntry[];
   lastLine: number;
 }
 
@@ -37,7 +37,7 @@ export function parseKeyfile(file: TextFile): Result<Keyfile, Issue> {
   return ok({ ...file, groups });
 }
 
-function parseEntry(file: TextFile, line: string, source: Source): Entry | null {
+function parseEntry(file: TextFile, line: string, source: Source): SectionEntry | null {
   const equals = line.indexOf("=");
   const key = line.slice(source.column - 1, Math.max(equals, 0));
   if (!/^[^[\]]+(?:\[[\w.@-]*\][ \t]*)?$/.test(key)) return null;
@@ -49,7 +49,7 @@ function parseEntry(file: TextFile, line: string, source: Source): Entry | null 
 }
 
 /** The first line for which GLib refuses a whole file. */
-function malformed(source: Source, line: string, entry: Entry | null): Issue {
+function malformed(source: Source, line: string, entry: SectionEntry | null): Issue {
   if (line.startsWith("\uFEFF")) return say.byteOrderMark(source);
   if (line.includes("\u00A0")) return say.noBreakSpace(source);
   return entry === null ? say.malformedLine(source) : say.noGroup(source);

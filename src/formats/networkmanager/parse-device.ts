@@ -3,11 +3,11 @@ import type { Placed } from "#formats/systemd/index.js";
 import { BOND_MODES, type Issue } from "#model/index.js";
 import type { Keyfile } from "./keyfile.js";
 import { say } from "./messages.js";
-import type { Device, VlanRange } from "./profile.js";
+import type { ProfileDevice, VlanRange } from "./profile.js";
 import { booleanOf, listOf, numberOf, parsedOf, type Setting, settingOf, textOf } from "./settings.js";
 
 /** Reads the setting that has the name of the profile's type. */
-export function parseDevice(file: Keyfile, own: Setting, gaps: Issue[]): Device {
+export function parseDevice(file: Keyfile, own: Setting, gaps: Issue[]): ProfileDevice {
   switch (own.name) {
     case "ethernet":
     case "wifi":
@@ -55,7 +55,7 @@ function parseVlanId(own: Setting, gaps: Issue[]): number {
 }
 
 /** Each network of a peer becomes a route; for a default route NetworkManager adds a table and rules. */
-function parseWireguard(file: Keyfile, own: Setting, gaps: Issue[]): Device {
+function parseWireguard(file: Keyfile, own: Setting, gaps: Issue[]): ProfileDevice {
   const hasRoutes = booleanOf(own, "peer-routes", true);
   const peers = file.groups.filter(({ name }) => hasRoutes && name.startsWith("wireguard-peer."));
   const networks = peers.flatMap((group) =>

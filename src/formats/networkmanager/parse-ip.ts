@@ -3,7 +3,7 @@ import type { Placed } from "#formats/systemd/index.js";
 import type { Issue } from "#model/index.js";
 import { parseIPv4, parseIPv6, UNSPECIFIED } from "#model/ip/index.js";
 import { say } from "./messages.js";
-import { entriesOfList, type Family, type Item, parseList, splitItem } from "./parse-list.js";
+import { type AddressFamily, entriesOfList, type ListItem, parseList, splitItem } from "./parse-list.js";
 import { parseRoute } from "./parse-route.js";
 import { parseRule } from "./parse-rule.js";
 import type { Ipv4Setting, Profile } from "./profile.js";
@@ -76,12 +76,12 @@ function keepIpv6(text: string): string | null {
 
 interface Common<Ip> {
   readonly method: Placed<string>;
-  readonly addresses: readonly Item<Ip>[];
+  readonly addresses: readonly ListItem<Ip>[];
   readonly gateway: Placed<Ip> | null;
   readonly isNeverDefault: boolean;
 }
 
-function parseCommon<Ip>(setting: Setting, family: Family<Ip>, usual: string): Common<Ip> {
+function parseCommon<Ip>(setting: Setting, family: AddressFamily<Ip>, usual: string): Common<Ip> {
   const method = textOf(setting, "method") ?? { value: usual, source: setting.source };
   if (setting.isGiven && textOf(setting, "method") === null)
     setting.issues.push(say.missingKey(setting.source, "method", `\`[${setting.name}]\``));
@@ -100,7 +100,7 @@ function parseCommon<Ip>(setting: Setting, family: Family<Ip>, usual: string): C
 }
 
 /** The key goes before the first gateway that stands behind an address. */
-function gatewayOf(setting: Setting, addresses: readonly Item<unknown>[]): Placed<string> | null {
+function gatewayOf(setting: Setting, addresses: readonly ListItem<unknown>[]): Placed<string> | null {
   const behind = addresses.flatMap(({ entry: { value, source } }) => {
     const via = splitItem(value).find((field, index) => index > 0 && /[.:]/.test(field));
     return via === undefined ? [] : [{ value: via, source }];
@@ -112,7 +112,7 @@ function gatewayOf(setting: Setting, addresses: readonly Item<unknown>[]): Place
 function verifyMethod(
   setting: Setting,
   { value, source }: Placed<string>,
-  first: Item<unknown> | null,
+  first: ListItem<unknown> | null,
 ): void {
   const { name, issues } = setting;
   const where = `\`[${name}]\` with \`method=${value}\``;

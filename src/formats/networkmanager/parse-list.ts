@@ -1,11 +1,11 @@
-import type { Entry } from "#formats/editing/index.js";
+import type { SectionEntry } from "#formats/editing/index.js";
 import { MAX_U32 } from "#formats/reading/index.js";
 import { say } from "./messages.js";
 import type { Setting } from "./settings.js";
 
 /** An address or route: `ADDRESS/LENGTH,GATEWAY,METRIC`. */
-export interface Item<Ip> {
-  readonly entry: Entry;
+export interface ListItem<Ip> {
+  readonly entry: SectionEntry;
   readonly ip: Ip;
   readonly length: number;
   readonly gateway: Ip | null;
@@ -13,7 +13,7 @@ export interface Item<Ip> {
 }
 
 /** What differs between IPv4 and IPv6. */
-export interface Family<Ip> {
+export interface AddressFamily<Ip> {
   readonly parse: (text: string) => Ip | null;
   readonly bits: number;
   readonly defaultLength: Readonly<Record<ListName, number>>;
@@ -35,7 +35,7 @@ export function indexOfKey(key: string, list: keyof typeof KEYS): number | null 
 }
 
 /** The entries of a list in the order of their numbers, not of their lines; nm-keyfile.c, _build_list_create. */
-export function entriesOfList({ entries }: Setting, list: keyof typeof KEYS): readonly Entry[] {
+export function entriesOfList({ entries }: Setting, list: keyof typeof KEYS): readonly SectionEntry[] {
   const numbered = [...entries.values()].flatMap((entry) => {
     const index = indexOfKey(entry.key, list);
     return index === null ? [] : [{ entry, index }];
@@ -51,7 +51,11 @@ export function splitItem(value: string): readonly string[] {
 }
 
 /** Reads a list; an item that is wrong is reported and left out. nm-keyfile.c, read_one_ip_address_or_route. */
-export function parseList<Ip>(setting: Setting, list: ListName, family: Family<Ip>): readonly Item<Ip>[] {
+export function parseList<Ip>(
+  setting: Setting,
+  list: ListName,
+  family: AddressFamily<Ip>,
+): readonly ListItem<Ip>[] {
   return entriesOfList(setting, list).flatMap((entry) => {
     if (entry.value === "") return [];
     const item = parseItem(entry, list, family);
@@ -67,7 +71,11 @@ export function parseList<Ip>(setting: Setting, list: ListName, family: Family<I
   });
 }
 
-function parseItem<Ip>(entry: Entry, list: ListName, { parse }: Family<Ip>): Item<Ip> | null {
+function parseItem<Ip>(
+  entry: SectionEntry,
+  list: ListName,
+  { parse }: AddressFamily<Ip>,
+): ListItem<Ip> | null {
   const [address = "", ...fields] = splitItem(entry.value).filter((_, index) => index % 2 === 0);
   if (fields.at(-1) === "") fields.pop();
   const hasLength = /^\d*$/.test(fields[0] ?? "none");

@@ -6,7 +6,7 @@ import type { Keyfile } from "./keyfile.js";
 import { say } from "./messages.js";
 import { parseDevice, parseVlans } from "./parse-device.js";
 import { parseIpv4, parseIpv6, parseIpv6Metric } from "./parse-ip.js";
-import type { Match, Profile } from "./profile.js";
+import type { Profile, ProfileMatch } from "./profile.js";
 import {
   booleanOf,
   listOf,
@@ -115,7 +115,7 @@ function parseName(connection: Setting, own: Setting): string | null {
   return name?.value ?? null;
 }
 
-function parseMatch(card: Setting, match: Setting): Match {
+function parseMatch(card: Setting, match: Setting): ProfileMatch {
   const excluded = listOf(card, "mac-address-denylist", "mac-address-blacklist");
   return {
     mac: parsedOf(card, "mac-address", "an Ethernet address", parseHardwareAddress)?.value ?? null,

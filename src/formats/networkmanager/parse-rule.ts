@@ -1,4 +1,4 @@
-import type { Entry } from "#formats/editing/index.js";
+import type { SectionEntry } from "#formats/editing/index.js";
 import { parseMark, parseNetworkText, parseTableName, parseUnsigned } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import { type Issue, linkName, MAIN_TABLE, type Rule, type RuleAction } from "#model/index.js";
@@ -22,7 +22,7 @@ const ACTIONS = ["blackhole", "unreachable", "prohibit"] as const;
 type Words = ReadonlyMap<string, string>;
 
 /** Reads `routing-ruleN`, which has the words of `ip rule` and needs a priority; nm_ip_routing_rule_from_string. */
-export function parseRule(setting: Setting, entry: Entry, gaps: Issue[]): Placed<Rule> | null {
+export function parseRule(setting: Setting, entry: SectionEntry, gaps: Issue[]): Placed<Rule> | null {
   const { source, key, value } = entry;
   const words = splitRule(value);
   const rule = words === null ? null : ruleOf(words);

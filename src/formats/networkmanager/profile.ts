@@ -10,8 +10,8 @@ export interface Profile {
   /** By its short name: `ethernet`, `wifi`, `bridge`. */
   readonly type: string;
   readonly name: string | null;
-  readonly device: Device;
-  readonly match: Match;
+  readonly device: ProfileDevice;
+  readonly match: ProfileMatch;
   /** Why no boot activates it by itself; null where one does. */
   readonly whyNotAtBoot: string | null;
   readonly priority: number;
@@ -35,7 +35,7 @@ export interface Profile {
 }
 
 /** What a profile needs or makes. */
-export type Device =
+export type ProfileDevice =
   | { readonly kind: "ethernet" | "wifi" | "loopback" | "dummy" | "vpn" | "other" }
   | { readonly kind: "dialled"; readonly protocol: "pppoe" | "modem"; readonly parent: string | null }
   | { readonly kind: "bond"; readonly mode: string }
@@ -49,7 +49,7 @@ export type Device =
     };
 
 /** What a card has to be beside its name. */
-export interface Match {
+export interface ProfileMatch {
   readonly mac: Mac | null;
   readonly excludedMacs: readonly Mac[];
   /** Patterns with their signs: nm-settings(5), `match`. */

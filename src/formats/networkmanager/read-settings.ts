@@ -1,4 +1,4 @@
-import type { Entry, Section } from "#formats/editing/index.js";
+import type { Section, SectionEntry } from "#formats/editing/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import {
   groupBy,
@@ -37,7 +37,7 @@ export function readWrittenProfiles(
 function keyfileOf({ source, settings }: WrittenProfile): Keyfile {
   const file = { path: source.file, text: "" };
   const lines = { firstLine: source.line, lastLine: source.line };
-  const entryOf = ([name, placed]: readonly [string, Placed<string>]): Entry => {
+  const entryOf = ([name, placed]: readonly [string, Placed<string>]): SectionEntry => {
     return { file, key: name.slice(name.lastIndexOf(".") + 1), ...placed, valueSource: null, ...lines };
   };
   const groups = [...groupBy([...settings], ([name]) => name.slice(0, name.lastIndexOf(".")))].map(

@@ -1,4 +1,4 @@
-import type { Entry, Section } from "#formats/editing/index.js";
+import type { Section, SectionEntry } from "#formats/editing/index.js";
 import { startOf } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import type { Issue, Source } from "#model/index.js";
@@ -11,7 +11,7 @@ export interface Setting {
   readonly name: string;
   readonly isGiven: boolean;
   readonly source: Source;
-  readonly entries: ReadonlyMap<string, Entry>;
+  readonly entries: ReadonlyMap<string, SectionEntry>;
   /** Those of the whole file; owned by one call of the reader. */
   readonly issues: Issue[];
 }

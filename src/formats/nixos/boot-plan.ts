@@ -1,9 +1,9 @@
-import { type Draft, newDraft } from "#formats/reading/index.js";
+import { type ConfigurationDraft, newDraft } from "#formats/reading/index.js";
 import { type BootStep, cached, MAIN_TABLE, type Operation, type Source } from "#model/index.js";
 import { formatIPv4, formatPrefix, type Prefix, prefix } from "#model/ip/index.js";
 
 /** The boot of one host while it is put together; the converters add to it in the order of the boot. */
-export interface BootPlan extends Omit<Draft, "issues"> {
+export interface BootPlan extends Omit<ConfigurationDraft, "issues"> {
   /** What is there already by the steps so far, as `existenceKeys` writes it. */
   readonly existing: Set<string>;
   /** The MTU that the first step about a link's MTU gives it. */

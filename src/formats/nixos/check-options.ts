@@ -3,8 +3,8 @@ import { quotedWith } from "#model/text/index.js";
 import {
   child,
   children,
-  type Fact,
   items,
+  type NixFact,
   optionOf,
   readBoolean,
   readText,
@@ -21,7 +21,7 @@ import { describe, type Value } from "./value.js";
 
 interface Check {
   /** Takes the issues; the facts that are looked at report nothing, as their unknown values are the converters' to tell. */
-  readonly root: Fact;
+  readonly root: NixFact;
   readonly isNetworkd: boolean;
   /** Is asked only about a name that is not listed. */
   readonly scope: () => OptionScope;
@@ -31,7 +31,7 @@ interface Check {
 const LONGEST_NAME = 15;
 
 /** Reports options of the network that NixOS does not have, values of another type, and what its assertions refuse. */
-export function checkOptions(root: Fact, declared: readonly string[], scope: Check["scope"]): void {
+export function checkOptions(root: NixFact, declared: readonly string[], scope: Check["scope"]): void {
   const quiet = withoutReports(root);
   const networking = child(quiet, "networking");
   const isNetworkd = readBoolean(child(networking, "useNetworkd")) === true;
@@ -56,7 +56,7 @@ export function checkOptions(root: Fact, declared: readonly string[], scope: Che
 }
 
 /** The assertions of services/cluster/rancher/k3s.nix. */
-function checkRole(root: Fact, k3s: Fact | null): void {
+function checkRole(root: NixFact, k3s: NixFact | null): void {
   if (readBoolean(child(k3s, "enable")) !== true || readText(child(k3s, "role")) !== "agent") return;
   for (const fact of [child(k3s, "clusterInit"), child(k3s, "disableAgent")])
     if (fact !== null && readBoolean(fact) === true)
@@ -64,7 +64,7 @@ function checkRole(root: Fact, k3s: Fact | null): void {
 }
 
 /** A set without any option of NixOS is something else than a module: variables, or a part of another tool's configuration. */
-function checkRoots({ root, scope }: Check, quiet: Fact, declared: readonly string[]): void {
+function checkRoots({ root, scope }: Check, quiet: NixFact, declared: readonly string[]): void {
   const names = namesOf(quiet.value);
   const foreign = names.filter((name) => !(ROOT_OPTIONS.has(name) || declared.includes(name)));
   const misspelt = foreign.find((name) => /^net[workin]{3,7}g?$/i.test(name) && !scope().mayDeclare([name]));
@@ -77,7 +77,7 @@ function checkRoots({ root, scope }: Check, quiet: Fact, declared: readonly stri
     report(root, say.notAModule(sourceOf(other), `a set with \`${other}\`, which is no option of NixOS`));
 }
 
-function checkValue(check: Check, fact: Fact, type: OptionType): void {
+function checkValue(check: Check, fact: NixFact, type: OptionType): void {
   if (fact.value.kind === "unknown" || type === "any") return;
   if (isSubmodule(fact, type)) {
     const why = `at \`${optionOf(fact)}\`: a function or a file in place of its options is not read`;
@@ -95,7 +95,7 @@ function checkValue(check: Check, fact: Fact, type: OptionType): void {
   } else if (typeof type !== "string") checkBelow(check, fact, type);
 }
 
-function checkBelow(check: Check, fact: Fact, type: Exclude<OptionType, string>): void {
+function checkBelow(check: Check, fact: NixFact, type: Exclude<OptionType, string>): void {
   if (type.kind === "set") checkSet(check, fact, type);
   else if (type.kind === "list") for (const each of items(fact)) checkValue(check, each, type.of);
   else if (type.kind === "by-name") for (const [, each] of children(fact)) checkValue(check, each, type.of);
@@ -104,13 +104,13 @@ function checkBelow(check: Check, fact: Fact, type: Exclude<OptionType, string>)
 }
 
 /** NixOS takes a whole module for a link, a unit or an item of a list. */
-function isSubmodule({ path, value }: Fact, type: OptionType): boolean {
+function isSubmodule({ path, value }: NixFact, type: OptionType): boolean {
   const isModule = value.kind === "function" || value.kind === "path";
   return isModule && path.length > 2 && typeof type !== "string" && type.kind === "set";
 }
 
 /** What the option takes, where the value is something else; else null. */
-function expectedInstead(check: Check, { value }: Fact, type: Exclude<OptionType, "any">): string | null {
+function expectedInstead(check: Check, { value }: NixFact, type: Exclude<OptionType, "any">): string | null {
   if (typeof type === "string") return expectedScalar(check, value, type);
   const [fits, what] = testOf(value, type);
   return fits ? null : what;
@@ -160,7 +160,7 @@ function expectedScalar(
 
 const SCALARS = { boolean: "a boolean", integer: "an integer", string: "a string" } as const;
 
-function checkSet(check: Check, fact: Fact, type: OptionSet): void {
+function checkSet(check: Check, fact: NixFact, type: OptionSet): void {
   for (const name of namesOf(fact.value)) {
     const inner = Object.hasOwn(type.options, name) ? type.options[name] : undefined;
     if (inner === undefined) checkUnlisted(check, fact, name, type);
@@ -172,7 +172,7 @@ function checkSet(check: Check, fact: Fact, type: OptionSet): void {
 }
 
 /** The value is looked at only where the name is at fault: the other options of a set may cost much to evaluate. */
-function checkUnlisted({ root, scope }: Check, set: Fact, name: string, type: OptionSet): void {
+function checkUnlisted({ root, scope }: Check, set: NixFact, name: string, type: OptionSet): void {
   const source = entryAt(set.value, name)?.source ?? set.source;
   const issue = judgeUnlisted({ ...set, path: [...set.path, name], source }, type, scope);
   const below = issue === null ? null : child(set, name);

@@ -1,4 +1,4 @@
-import { type Budget, spend } from "./session.js";
+import { type EvaluationBudget, spend } from "./session.js";
 import {
   type AttributesValue,
   boolean,
@@ -13,7 +13,7 @@ import {
 const DEEPEST_COMPARISON = 50;
 
 /** `left == right`, deep; unknown where an unknown part could decide it. */
-export function equalValues(left: Value, right: Value, budget: Budget, depth = 0): Value {
+export function equalValues(left: Value, right: Value, budget: EvaluationBudget, depth = 0): Value {
   const spent = spend(budget);
   if (spent !== null) return spent;
   if (depth > DEEPEST_COMPARISON) return unknown("a comparison nests too deeply");
@@ -44,7 +44,7 @@ export function isNumber(value: Value): value is Extract<Value, { kind: "integer
 function equalAttributes(
   left: AttributesValue,
   right: AttributesValue,
-  budget: Budget,
+  budget: EvaluationBudget,
   depth: number,
 ): Value {
   const why = left.rest?.("") ?? right.rest?.("");
@@ -58,7 +58,7 @@ function equalAttributes(
 function equalParts(
   left: readonly Entry[],
   right: readonly (Entry | undefined)[],
-  budget: Budget,
+  budget: EvaluationBudget,
   depth: number,
 ): Value {
   if (left.length !== right.length) return boolean(false);
@@ -74,7 +74,12 @@ function equalParts(
 }
 
 /** Negative, zero or positive, for numbers, texts, paths and lists of them. */
-export function compareValues(left: Value, right: Value, budget: Budget, depth = 0): number | UnknownValue {
+export function compareValues(
+  left: Value,
+  right: Value,
+  budget: EvaluationBudget,
+  depth = 0,
+): number | UnknownValue {
   const spent = spend(budget);
   if (spent !== null) return spent;
   if (left.kind === "unknown") return left;
@@ -92,7 +97,7 @@ export function compareValues(left: Value, right: Value, budget: Budget, depth =
 function compareLists(
   left: ListValue,
   right: ListValue,
-  budget: Budget,
+  budget: EvaluationBudget,
   depth: number,
 ): number | UnknownValue {
   const rest = left.rest ?? right.rest;

@@ -1,8 +1,8 @@
 import { matchesGlob } from "#formats/reading/index.js";
 import { type DynamicLink, type HostFacts, linkName, type Source } from "#model/index.js";
 import { addStep, type BootPlan, NETWORKD_UNIT } from "./boot-plan.js";
-import type { Units } from "./convert-networkd.js";
-import { child, children, type Fact, readBoolean, readText, report } from "./fact.js";
+import type { NixosUnits } from "./convert-networkd.js";
+import { child, children, type NixFact, readBoolean, readText, report } from "./fact.js";
 import { addressesOf, interfacesOf, portsOf, textsOf } from "./interface-facts.js";
 import { say } from "./messages.js";
 
@@ -19,7 +19,7 @@ const MANAGER_METRIC = 100;
 const ALWAYS_DENIED = ["lo", "peth*", "vif*", "tap*", "tun*", "virbr*", "vnet*", "vboxnet*", "sit*"];
 
 /** The links with `networking.interfaces.LINK.useDHCP`. */
-export function addNamedDhcp(plan: BootPlan, root: Fact, shadowed: ReadonlySet<string>): void {
+export function addNamedDhcp(plan: BootPlan, root: NixFact, shadowed: ReadonlySet<string>): void {
   const networking = child(root, "networking");
   const everywhere = child(networking, "useDHCP");
   if (everywhere !== null && readBoolean(everywhere) === true)
@@ -37,7 +37,12 @@ export function addNamedDhcp(plan: BootPlan, root: Fact, shadowed: ReadonlySet<s
  * `networking.useDHCP`, which is true unless a module says otherwise: each link without an address that is no port of a bridge or bond
  * runs DHCP. Of the links that no file names only the host's known ports can be told.
  */
-export function addDefaultDhcp(plan: BootPlan, whole: Fact, host: HostFacts | undefined, units: Units): void {
+export function addDefaultDhcp(
+  plan: BootPlan,
+  whole: NixFact,
+  host: HostFacts | undefined,
+  units: NixosUnits,
+): void {
   const networking = child(whole, "networking");
   const manager = child(networking, "networkmanager", "enable");
   const isManaged = readBoolean(manager) === true;
@@ -64,9 +69,9 @@ export function addDefaultDhcp(plan: BootPlan, whole: Fact, host: HostFacts | un
 
 /** The links that a client looks at: dhcpcd at all of them, networkd and NetworkManager at hardware and at what is named. */
 function freeLinks(
-  whole: Fact,
+  whole: NixFact,
   host: HostFacts | undefined,
-  units: Units,
+  units: NixosUnits,
   isManaged: boolean,
 ): readonly string[] {
   const networking = child(whole, "networking");
@@ -86,7 +91,7 @@ function freeLinks(
 const CLIENT_UNIT = { name: "dhcp-client", onRefusal: "continue" } as const;
 
 /** NetworkManager does not look at an interface's `useDHCP`. */
-function isSettled(fact: Fact | undefined, isManaged: boolean): boolean {
+function isSettled(fact: NixFact | undefined, isManaged: boolean): boolean {
   if (fact === undefined) return false;
   const own = readBoolean(child(fact, "useDHCP"));
   return own === true || (own === false && !isManaged) || addressesOf(fact).length > 0;
@@ -96,7 +101,7 @@ function addLease(plan: BootPlan, name: string, lease: ReturnType<Client>, sourc
   if (lease !== null) plan.dynamicLinks.push({ link: linkName(name), protocol: "dhcp", ...lease, source });
 }
 
-function clientOf(networking: Fact | null): Client {
+function clientOf(networking: NixFact | null): Client {
   if (readBoolean(child(networking, "useNetworkd")) === true)
     return (link) => (link === "lo" ? null : { metric: NETWORKD_METRIC });
   const dhcpcd = child(networking, "dhcpcd");
@@ -134,7 +139,7 @@ function readDhcpcdLease(text: string, link: string): ReturnType<Client> {
 }
 
 /** NetworkManager runs DHCP on each port that it has no profile for. */
-function managerOf(networking: Fact | null): Client {
+function managerOf(networking: NixFact | null): Client {
   const specs = textsOf(child(networking, "networkmanager", "unmanaged"));
   const excepted = specs.some((spec) => spec.startsWith("except:"));
   const names = excepted ? [] : specs.map((spec) => spec.replace(/^interface-name:/, ""));

@@ -12,14 +12,14 @@ import {
   sayOfRules,
 } from "#formats/netfilter/index.js";
 import type { Source } from "#model/index.js";
-import { child, children, type Fact, readBoolean, readText, withoutReports } from "./fact.js";
+import { child, children, type NixFact, readBoolean, readText, withoutReports } from "./fact.js";
 import { type RuleReading, scriptOf, withoutPackages, wordOf } from "./firewall-facts.js";
 import { convertNat, NFT_TABLE } from "./firewall-nat.js";
 import { type Allow, allowEach, allowOpenings } from "./firewall-openings.js";
 import { say } from "./messages.js";
 
 /** The rules of `networking.firewall`, `.nat`, `.nftables` and `.localCommands`. The firewall's defaults hold once a file speaks of it. */
-export function convertFirewall(whole: Fact, texts: RuleReading["texts"]): RuleDraft {
+export function convertFirewall(whole: NixFact, texts: RuleReading["texts"]): RuleDraft {
   const draft: RuleDraft = { rules: [], issues: [] };
   if (child(whole, "networking")?.value.kind !== "attributes") return draft;
   const root = withoutReports(whole);
@@ -44,17 +44,17 @@ function allowing(chain: ChainWriter, target: string): Allow {
   return (source, ...tests) => chain.add(source, ...combine(tests, target));
 }
 
-function allowTrusted(reading: RuleReading, allow: Allow, firewall: Fact): void {
+function allowTrusted(reading: RuleReading, allow: Allow, firewall: NixFact): void {
   allowEach(reading, allow, child(firewall, "trustedInterfaces"), ["", (item) => `-i ${wordOf(item)}`]);
   allow(firewall.source, "-i lo", ESTABLISHED);
 }
 
-function refusalOf(firewall: Fact): string {
+function refusalOf(firewall: NixFact): string {
   return readBoolean(child(firewall, "rejectPackets")) === true ? "-j REJECT" : "-j DROP";
 }
 
 /** nixos/modules/services/networking/firewall-iptables.nix; `extraCommands` may name each of these chains. */
-function convertIptables(reading: RuleReading, firewall: Fact): void {
+function convertIptables(reading: RuleReading, firewall: NixFact): void {
   const { source } = firewall;
   const chain = (name: string): ChainWriter => openChain(reading.draft, "filter", name, source);
   chain("nixos-fw-accept").add(source, "-j ACCEPT");
@@ -72,7 +72,7 @@ function convertIptables(reading: RuleReading, firewall: Fact): void {
 }
 
 /** nixos/modules/services/networking/firewall-nftables.nix. */
-function convertNftables(reading: RuleReading, firewall: Fact): void {
+function convertNftables(reading: RuleReading, firewall: NixFact): void {
   const { source } = firewall;
   const chain = (name: string): ChainWriter => openChain(reading.draft, NFT_TABLE, name, source);
   testReversePath(reading, firewall);
@@ -95,11 +95,11 @@ function convertNftables(reading: RuleReading, firewall: Fact): void {
   convertNat(reading);
 }
 
-function addExtra(reading: RuleReading, chain: ChainWriter, rules: Fact | null): void {
+function addExtra(reading: RuleReading, chain: ChainWriter, rules: NixFact | null): void {
   if (rules !== null) readNftRules(chain, scriptOf(reading, rules));
 }
 
-function testReversePath(reading: RuleReading, firewall: Fact): void {
+function testReversePath(reading: RuleReading, firewall: NixFact): void {
   const check = child(firewall, "checkReversePath");
   const said = check?.value.kind === "string" ? readText(check) : readBoolean(check);
   const mode = check === null && isTailscaleClient(reading.root) ? "loose" : said;
@@ -114,7 +114,7 @@ function testReversePath(reading: RuleReading, firewall: Fact): void {
 }
 
 /** nixos/modules/services/networking/tailscale.nix. */
-function isTailscaleClient(root: Fact): boolean {
+function isTailscaleClient(root: NixFact): boolean {
   const tailscale = child(withoutReports(root), "services", "tailscale");
   const features = readText(child(tailscale, "useRoutingFeatures")) ?? "";
   return readBoolean(child(tailscale, "enable")) === true && ["client", "both"].includes(features);
@@ -145,7 +145,7 @@ function readOwnTables(draft: RuleDraft, script: ReturnType<typeof scriptOf>): v
   else draft.issues.push(sayOfRules.unread(script.sourceOf(0), "a table of your own", shared));
 }
 
-function readRulesetFile(draft: RuleDraft, { value, reader, source }: Fact): void {
+function readRulesetFile(draft: RuleDraft, { value, reader, source }: NixFact): void {
   const file = value.kind === "path" ? value.text : null;
   const text = file === null ? null : reader.session.read(file);
   if (file === null || text === null)
@@ -153,7 +153,7 @@ function readRulesetFile(draft: RuleDraft, { value, reader, source }: Fact): voi
   else readOwnTables(draft, { text, sourceOf: (line): Source => ({ file, line: line + 1, column: 1 }) });
 }
 
-function convertLocalCommands(reading: RuleReading, whole: Fact): void {
+function convertLocalCommands(reading: RuleReading, whole: NixFact): void {
   const commands = child(whole, "networking", "localCommands");
   if (commands === null || readText(withoutPackages(commands)) === null) return;
   const { text, sourceOf } = scriptOf(reading, withoutPackages(commands) ?? commands);

@@ -11,9 +11,9 @@ import {
 } from "#model/index.js";
 import {
   child,
-  type Fact,
   isUnknown,
   items,
+  type NixFact,
   oneOrMore,
   optionOf,
   readBoolean,
@@ -29,7 +29,7 @@ interface Gains {
 }
 
 /** `services.k3s`: role and addresses from its options, the rest from `extraFlags`. null where k3s is not set or not enabled. */
-export function convertK3s(root: Fact, { issues, ipv6 }: Gains): K3sConfiguration | null {
+export function convertK3s(root: NixFact, { issues, ipv6 }: Gains): K3sConfiguration | null {
   const fact = child(root, "services", "k3s");
   const enable = child(fact, "enable");
   if (fact === null || (enable !== null && readBoolean(enable) === false)) return null;
@@ -54,7 +54,7 @@ export function convertK3s(root: Fact, { issues, ipv6 }: Gains): K3sConfiguratio
 }
 
 /** No environment file is read: it is the usual place for the token, and rarely in the tree. */
-function startOf(fact: Fact, words: readonly K3sFlagWord[]): K3sStart {
+function startOf(fact: NixFact, words: readonly K3sFlagWord[]): K3sStart {
   const file = child(fact, "environmentFile");
   return {
     configFile: findConfigFile(readK3sCommand(words).values),
@@ -64,7 +64,7 @@ function startOf(fact: Fact, words: readonly K3sFlagWord[]): K3sStart {
   };
 }
 
-function findUnread({ configFile }: K3sStart, address: Fact | null): readonly K3sUnread[] {
+function findUnread({ configFile }: K3sStart, address: NixFact | null): readonly K3sUnread[] {
   const why = address === null ? null : whyUnknown(address);
   return [
     ...(configFile === null ? [] : [unreadConfigFile(configFile)]),
@@ -72,13 +72,13 @@ function findUnread({ configFile }: K3sStart, address: Fact | null): readonly K3
   ];
 }
 
-function whyUnknown({ value }: Fact): string | null {
+function whyUnknown({ value }: NixFact): string | null {
   const unknown = value.kind === "string" ? value.holes[0]?.unknown : value;
   return unknown?.kind === "unknown" ? unknown.reason : null;
 }
 
 /** Only a string names a file that can be written to: a path and a derivation end up in the store. */
-function configWords(fact: Fact): readonly K3sFlagWord[] {
+function configWords(fact: NixFact): readonly K3sFlagWord[] {
   const given = child(fact, "configPath");
   if (given === null) return [];
   const { value, source } = given;
@@ -90,7 +90,7 @@ function configWords(fact: Fact): readonly K3sFlagWord[] {
   ];
 }
 
-function roleWords(fact: Fact): readonly K3sFlagWord[] {
+function roleWords(fact: NixFact): readonly K3sFlagWord[] {
   const role = child(fact, "role");
   const text = readText(role);
   return role === null || text === null ? [] : [{ text, source: role.source }];
@@ -102,7 +102,7 @@ export const FLAG_OPTIONS: ReadonlyMap<string, string> = new Map([
   ["node-external-ip", "nodeExternalIP"],
 ]);
 
-function addressWords(fact: Fact): readonly K3sFlagWord[] {
+function addressWords(fact: NixFact): readonly K3sFlagWord[] {
   return [...FLAG_OPTIONS].flatMap(([flag, option]) => {
     const given = child(fact, option);
     if (given === null) return [];
@@ -118,7 +118,7 @@ function addressWords(fact: Fact): readonly K3sFlagWord[] {
 const NO_VARIABLES = (): undefined => undefined;
 
 /** The words of one string: the unit's ExecStart splits it at blanks, and quotes hold them together; systemd.service(5). */
-function flagWords(fact: Fact): readonly K3sFlagWord[] {
+function flagWords(fact: NixFact): readonly K3sFlagWord[] {
   if (fact.value.kind === "list") return items(fact).flatMap(flagWords);
   const { value, source } = fact;
   if (isUnknown(fact)) return [{ text: "", source, unknownBecause: whyUnknown(fact) ?? "" }];

@@ -2,7 +2,7 @@ import { parseAddressText } from "#formats/reading/index.js";
 import { linkName } from "#model/index.js";
 import { contains, prefix } from "#model/ip/index.js";
 import type { BootPlan } from "./boot-plan.js";
-import { child, children, type Fact, items, readBoolean, readText, reportUnmodelled } from "./fact.js";
+import { child, children, items, type NixFact, readBoolean, readText, reportUnmodelled } from "./fact.js";
 
 /** One virtual address as it is written, and the link that it goes to. */
 interface Virtual {
@@ -14,7 +14,7 @@ interface Virtual {
  * A virtual address is on the host that wins the election, so it is put on no link. Inside a network that its link has anyway it moves no
  * other packet: the link is then one that gets an address at run time. Any other is reported.
  */
-export function convertKeepalived(plan: BootPlan, root: Fact): void {
+export function convertKeepalived(plan: BootPlan, root: NixFact): void {
   const keepalived = child(root, "services", "keepalived");
   if (readBoolean(child(keepalived, "enable")) === false) return;
   reportText(child(keepalived, "extraConfig"));
@@ -34,7 +34,7 @@ export function convertKeepalived(plan: BootPlan, root: Fact): void {
 }
 
 /** Those of IPv4. */
-function virtualsOf(instance: Fact): readonly Virtual[] {
+function virtualsOf(instance: NixFact): readonly Virtual[] {
   return items(child(instance, "virtualIps")).flatMap((item) => {
     const text = readText(child(item, "addr"));
     const link = readText(child(item, "dev") ?? child(instance, "interface"));
@@ -51,7 +51,7 @@ function isOnOwnNetwork({ steps }: BootPlan, { text, link }: Virtual): boolean {
   });
 }
 
-function describeInstance(name: string, fact: Fact, moving: readonly Virtual[]): string {
+function describeInstance(name: string, fact: NixFact, moving: readonly Virtual[]): string {
   const link = readText(child(fact, "interface"));
   const state = readText(child(fact, "state"));
   const held = moving.map((each) => `\`${each.text}\`${each.link === link ? "" : ` on \`${each.link}\``}`);
@@ -60,7 +60,7 @@ function describeInstance(name: string, fact: Fact, moving: readonly Virtual[]):
 }
 
 /** keepalived.conf(5): `virtual_ipaddress`, `virtual_routes`, `virtual_rules`, `virtual_server` and their static kin. */
-function reportText(fact: Fact | null): void {
+function reportText(fact: NixFact | null): void {
   const found = /\b(?:virtual|static)_(?:ipaddress|routes|rules|server)/.exec(readText(fact) ?? "")?.[0];
   if (fact !== null && found !== undefined) reportUnmodelled(fact, `\`${found}\` is not read`);
 }

@@ -11,8 +11,8 @@ import { addStep, type BootPlan, NETWORKD_UNIT, scriptUnit, type Unit } from "./
 import {
   child,
   children,
-  type Fact,
   items,
+  type NixFact,
   readBoolean,
   readInteger,
   readText,
@@ -22,7 +22,7 @@ import { interfacesOf, textsOf } from "./interface-facts.js";
 
 /** A link that a `LINK-netdev.service` creates. */
 export interface Netdev {
-  readonly fact: Fact;
+  readonly fact: NixFact;
   readonly kind: "bridge" | "bond" | "vlan" | "macvlan" | "sit" | "virtual";
   /** What it stands on: ports of a bridge or bond, the lower link of a VLAN. */
   readonly lower: readonly string[];
@@ -45,7 +45,7 @@ export interface Hardware {
 const UNMODELLED = ["greTunnels", "ipips", "ipvlans", "vswitches"];
 
 /** The netdevs by name: bonds, bridges, macvlans, VLANs, and interfaces with `virtual`; tunnels and Open vSwitch are reported. */
-export function netdevsOf(networking: Fact): ReadonlyMap<string, Netdev> {
+export function netdevsOf(networking: NixFact): ReadonlyMap<string, Netdev> {
   for (const option of UNMODELLED) {
     for (const [, fact] of children(child(networking, option))) {
       reportUnmodelled(fact, "tunnels, IPVLAN and Open vSwitch are not modelled");
@@ -67,12 +67,12 @@ export function netdevsOf(networking: Fact): ReadonlyMap<string, Netdev> {
   return netdevs;
 }
 
-function withPorts(kind: "bond" | "bridge", fact: Fact): Netdev {
+function withPorts(kind: "bond" | "bridge", fact: NixFact): Netdev {
   const lower = textsOf(child(fact, "interfaces"));
   return { fact, kind, lower, hasPorts: true };
 }
 
-function onLower(kind: "vlan" | "macvlan", fact: Fact): Netdev {
+function onLower(kind: "vlan" | "macvlan", fact: NixFact): Netdev {
   const lower = readText(child(fact, "interface"));
   return { fact, kind, lower: lower === null ? [] : [lower], hasPorts: false };
 }
@@ -166,7 +166,7 @@ function vlanType({ fact, lower }: Netdev): LinkType | null {
   return null;
 }
 
-function virtualType(fact: Fact, name: string): LinkType {
+function virtualType(fact: NixFact, name: string): LinkType {
   const written = readText(child(fact, "virtualType"));
   const type = written ?? (name.startsWith("tun") ? "tun" : "tap");
   return type === "tap" ? { kind: "ethernet" } : { kind: "other", name: type };

@@ -2,13 +2,13 @@ import { type NetworkdFile, readUnits } from "#formats/networkd/index.js";
 import { parseUnitFile, type UnitSection } from "#formats/systemd/index.js";
 import { emptyConfiguration, type HostConfiguration, type HostFacts, type Source } from "#model/index.js";
 import { type BootPlan, pushStep } from "./boot-plan.js";
-import { child, children, type Fact, optionOf, readBoolean, readText, report } from "./fact.js";
+import { child, children, type NixFact, optionOf, readBoolean, readText, report } from "./fact.js";
 import { interfacesOf, portsOf } from "./interface-facts.js";
 import { say } from "./messages.js";
 import { renderSections } from "./unit-sections.js";
 
 /** What the units of `systemd.network` come to. */
-export interface Units {
+export interface NixosUnits {
   readonly read: HostConfiguration;
   /** The links that one of them is for. */
   readonly configured: ReadonlySet<string>;
@@ -27,7 +27,7 @@ const KINDS = [
 type Generated = ReadonlyMap<string, { readonly link: string; readonly source: Source }>;
 
 /** Turns `systemd.network` into the files that NixOS writes for it, and lets the reader of systemd-networkd say what they mean. */
-export function readNetworkdOptions(root: Fact, host: HostFacts | undefined): Units {
+export function readNetworkdOptions(root: NixFact, host: HostFacts | undefined): NixosUnits {
   const network = child(root, "systemd", "network");
   const networking = child(root, "networking");
   const generated = generatedUnits(networking);
@@ -69,7 +69,7 @@ export function readNetworkdOptions(root: Fact, host: HostFacts | undefined): Un
 }
 
 /** `systemd.network.config` is networkd.conf(5); each of its `routeTables` is one `RouteTable=NAME:NUMBER`. */
-function daemonFile(config: Fact | null): readonly NetworkdFile[] {
+function daemonFile(config: NixFact | null): readonly NetworkdFile[] {
   if (config === null) return [];
   const { source } = config;
   const { sections } = renderSections(config, "Network").unit;
@@ -81,7 +81,7 @@ function daemonFile(config: Fact | null): readonly NetworkdFile[] {
 }
 
 /** Adds what the units do to the boot. */
-export function addNetworkd(plan: BootPlan, root: Fact, { read }: Units): void {
+export function addNetworkd(plan: BootPlan, root: NixFact, { read }: NixosUnits): void {
   for (const step of read.steps) pushStep(plan, step);
   plan.dynamicLinks.push(...read.dynamicLinks);
   plan.ipv6.push(...read.ipv6);
@@ -90,7 +90,7 @@ export function addNetworkd(plan: BootPlan, root: Fact, { read }: Units): void {
 }
 
 /** nixos/modules/tasks/network-interfaces-systemd.nix names the link in the units of interfaces and of the default gateway. */
-function generatedUnits(networking: Fact | null): Generated {
+function generatedUnits(networking: NixFact | null): Generated {
   if (readBoolean(child(networking, "useNetworkd")) !== true) return new Map();
   const links = [...interfacesOf(networking)];
   const device = child(networking, "defaultGateway", "interface");
@@ -99,7 +99,7 @@ function generatedUnits(networking: Fact | null): Generated {
   return new Map(links.map(([link, { source }]) => [`40-${link}.network`, { link, source }]));
 }
 
-function linksOf(networking: Fact | null): readonly string[] {
+function linksOf(networking: NixFact | null): readonly string[] {
   const made = ["bridges", "bonds", "vlans", "macvlans"].flatMap((kind) => children(child(networking, kind)));
   return [...interfacesOf(networking).keys(), ...made.map(([name]) => name), ...portsOf(networking)];
 }
@@ -111,14 +111,14 @@ function matchOf(link: string, source: Source): UnitSection {
   return { name: "Match", source, entries: entries.map((entry) => ({ ...entry, source })) };
 }
 
-function isEnabled(fact: Fact | null): boolean {
+function isEnabled(fact: NixFact | null): boolean {
   return readBoolean(child(fact, "enable")) !== false;
 }
 
 /** A unit that names no link is not taken to be for every link: it may add to one that a module of nixpkgs defines. */
 function renderFile(
   name: string,
-  fact: Fact,
+  fact: NixFact,
   kind: (typeof KINDS)[number],
   generated: Generated,
 ): NetworkdFile | null {

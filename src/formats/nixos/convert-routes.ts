@@ -1,7 +1,7 @@
 import { parseScope, parseTableName } from "#formats/reading/index.js";
 import { LOCAL_TABLE, linkName, operation, type Route } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
-import { child, children, type Fact, readInteger, readText, reportUnmodelled, wrongType } from "./fact.js";
+import { child, children, type NixFact, readInteger, readText, reportUnmodelled, wrongType } from "./fact.js";
 import { readIPv4, readNetworkPair } from "./read-addresses.js";
 
 const TYPES = ["unicast", "local", "broadcast", "multicast"] as const;
@@ -31,7 +31,7 @@ const SILENT_OPTIONS: ReadonlySet<string> = new Set([
 const OF_UNITS: ReadonlySet<string> = new Set(["onlink", "metric", "src", "scope", "table", "from"]);
 
 /** One entry of `networking.interfaces.LINK.ipv4.routes` as `ip route add TYPE CIDR OPTIONS via VIA dev LINK proto static` would make it. */
-export function readRoute(fact: Fact, link: string, isNetworkd: boolean): Route | null {
+export function readRoute(fact: NixFact, link: string, isNetworkd: boolean): Route | null {
   const destination = readNetworkPair(fact);
   if (destination === null) return null;
   const type = readType(child(fact, "type"));
@@ -59,7 +59,7 @@ function typeDefaults(type: Route["type"]): Partial<Pick<Route, "table" | "scope
   return type === "multicast" ? { scope: "link" } : {};
 }
 
-function readType(fact: Fact | null): Route["type"] | null {
+function readType(fact: NixFact | null): Route["type"] | null {
   if (fact === null) return "unicast";
   const text = readText(fact);
   if (text === null) return null;
@@ -73,7 +73,7 @@ type RouteOptions = {
 };
 
 /** null where an option that matters is not known: the route is then left out, and the issue says so. */
-function readOptions(fact: Fact | null, isNetworkd: boolean): RouteOptions | null {
+function readOptions(fact: NixFact | null, isNetworkd: boolean): RouteOptions | null {
   const options: RouteOptions = {};
   for (const [name, inner] of children(fact)) {
     if (isNetworkd && !OF_UNITS.has(name)) continue;
@@ -82,7 +82,7 @@ function readOptions(fact: Fact | null, isNetworkd: boolean): RouteOptions | nul
   return fact !== null && fact.value.kind === "unknown" ? null : options;
 }
 
-function readOption(name: string, fact: Fact, options: RouteOptions): boolean {
+function readOption(name: string, fact: NixFact, options: RouteOptions): boolean {
   if (SILENT_OPTIONS.has(name)) return true;
   if (name === "onlink") return keep(options, "isOnlink", true);
   const text = readText(fact);

@@ -5,8 +5,8 @@ import { addNetdev, type Hardware, type Netdev, netdevsOf } from "./convert-netd
 import { readRoute } from "./convert-routes.js";
 import {
   child,
-  type Fact,
   items,
+  type NixFact,
   optionOf,
   readBoolean,
   readInteger,
@@ -33,8 +33,8 @@ interface BackEnd {
 /** What the scripted networking is converted with. */
 interface Scripted extends BackEnd {
   readonly plan: BootPlan;
-  readonly networking: Fact;
-  readonly interfaces: ReadonlyMap<string, Fact>;
+  readonly networking: NixFact;
+  readonly interfaces: ReadonlyMap<string, NixFact>;
   readonly netdevs: ReadonlyMap<string, Netdev>;
   readonly hardwareOf: (name: string) => Hardware;
   /** The units that are added already. */
@@ -46,7 +46,7 @@ interface Scripted extends BackEnd {
  * nixos/modules/tasks/network-interfaces-scripted.nix require: a netdev after what it stands on, a bridge or bond also
  * after the addresses of its ports, the default gateway last.
  */
-export function convertScripted(plan: BootPlan, networking: Fact | null, backEnd: BackEnd): void {
+export function convertScripted(plan: BootPlan, networking: NixFact | null, backEnd: BackEnd): void {
   if (networking === null) return;
   const interfaces = interfacesOf(networking);
   const scripted: Scripted = {
@@ -101,7 +101,7 @@ function unitOf(scripted: Scripted, name: string): Unit {
 }
 
 /** udev applies `40-LINK.link` when the device appears, before any of these units. */
-function addHardware(plan: BootPlan, name: string, fact: Fact): void {
+function addHardware(plan: BootPlan, name: string, fact: NixFact): void {
   const unit: Unit = { name: "systemd-udevd.service", onRefusal: "continue" };
   const { mac, mtu } = readHardware(fact);
   const link = linkName(name);
@@ -110,7 +110,7 @@ function addHardware(plan: BootPlan, name: string, fact: Fact): void {
     addStep(plan, { kind: "link-mtu", link, mtu }, child(fact, "mtu")?.source ?? fact.source, unit);
 }
 
-function readHardware(fact: Fact | undefined): Hardware {
+function readHardware(fact: NixFact | undefined): Hardware {
   if (fact === undefined) return { mac: null, mtu: null };
   const macFact = child(fact, "macAddress");
   const text = readText(macFact);
@@ -119,7 +119,7 @@ function readHardware(fact: Fact | undefined): Hardware {
   return { mac, mtu: readInteger(child(fact, "mtu")) };
 }
 
-function addAddresses(scripted: Scripted, name: string, fact: Fact): void {
+function addAddresses(scripted: Scripted, name: string, fact: NixFact): void {
   const { plan } = scripted;
   const unit = unitOf(scripted, `network-addresses-${name}.service`);
   const link = linkName(name);
@@ -143,7 +143,7 @@ function addAddresses(scripted: Scripted, name: string, fact: Fact): void {
   for (const item of items(child(ipv6, "routes"))) addIpv6(plan, item, { link: name, kind: "route" });
 }
 
-function addProxyArp(plan: BootPlan, name: string, fact: Fact | null): void {
+function addProxyArp(plan: BootPlan, name: string, fact: NixFact | null): void {
   if (fact === null || readBoolean(fact) !== true) return;
   const key = linkSysctlKey(name, "proxy_arp");
   addStep(plan, { kind: "sysctl", key, value: 1 }, fact.source, SYSCTL_UNIT);
@@ -177,7 +177,7 @@ function addDefaultGateway(scripted: Scripted): void {
 }
 
 /** `Gateway=` alone, which networkd takes as on-link only where the link has no static address; network-interfaces-systemd.nix. */
-function addUnitGateway(scripted: Scripted, given: Route, fact: Fact): void {
+function addUnitGateway(scripted: Scripted, given: Route, fact: NixFact): void {
   const { plan, interfaces, shadowed } = scripted;
   if (given.link === null) {
     report(
@@ -195,13 +195,13 @@ function addUnitGateway(scripted: Scripted, given: Route, fact: Fact): void {
 }
 
 /** Without `interface` the kernel looks for the link itself: a boot alone brings it. */
-function addDefaultGateway6(plan: BootPlan, fact: Fact): void {
+function addDefaultGateway6(plan: BootPlan, fact: NixFact): void {
   const link = readText(child(fact, "interface"));
   const isPlain = link !== null && child(fact, "source") === null && child(fact, "metric") === null;
   addIpv6(plan, child(fact, "address") ?? fact, { link, kind: "gateway", isPlain });
 }
 
-function readDefaultRoute(fact: Fact): Route | null {
+function readDefaultRoute(fact: NixFact): Route | null {
   const base = { destination: DEFAULT_PREFIX, protocol: "static", source: fact.source } as const;
   if (fact.value.kind !== "attributes") {
     const gateway = readIPv4(fact);
@@ -229,6 +229,10 @@ function readDefaultRoute(fact: Fact): Route | null {
 }
 
 /** The default where the option is not set; null where it is set and not known. */
-function orDefault<T, D>(fact: Fact | null, read: (fact: Fact) => T | null, otherwise: D): T | D | null {
+function orDefault<T, D>(
+  fact: NixFact | null,
+  read: (fact: NixFact) => T | null,
+  otherwise: D,
+): T | D | null {
   return fact === null ? otherwise : read(fact);
 }

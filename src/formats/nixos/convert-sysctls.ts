@@ -4,8 +4,8 @@ import { compareText } from "./compare.js";
 import {
   child,
   children,
-  type Fact,
   isUnknown,
+  type NixFact,
   readBoolean,
   readText,
   reportUnmodelled,
@@ -19,7 +19,7 @@ const DECIDING = /^(?:ip_forward$|conf\.|neigh\.|route\.)/;
 const OF_SOCKETS = /^(?:tcp_|udp_|ping_group_range|ip_local_|ip_unprivileged_)/;
 
 /** `boot.kernel.sysctl."net.ipv4.*"` and what NAT, Docker and Tailscale add, in the order of the generated file: sorted by key. */
-export function convertSysctls(plan: BootPlan, root: Fact): void {
+export function convertSysctls(plan: BootPlan, root: NixFact): void {
   const sysctls = new Map<string, Placed<number>>();
   for (const [name, fact] of children(child(root, "boot", "kernel", "sysctl"))) {
     const key = keyOf(name);
@@ -41,7 +41,7 @@ function keyOf(name: string): string | null {
   return dotted.startsWith("net.ipv4.") ? dotted.slice("net.ipv4.".length) : null;
 }
 
-function readValue(key: string, fact: Fact): number | null {
+function readValue(key: string, fact: NixFact): number | null {
   if (!OF_SOCKETS.test(key) && isUnknown(fact)) return null;
   const { value } = fact;
   if (value.kind === "boolean") return value.value ? 1 : 0;
@@ -53,7 +53,7 @@ function readValue(key: string, fact: Fact): number | null {
 }
 
 /** `proxyARP` on any link turns forwarding on, with `mkDefault`; nixos/modules/tasks/network-interfaces.nix. */
-function addProxyArp(sysctls: Map<string, Placed<number>>, root: Fact): void {
+function addProxyArp(sysctls: Map<string, Placed<number>>, root: NixFact): void {
   const proxy = children(child(root, "networking", "interfaces"))
     .map(([, fact]) => child(fact, "proxyARP"))
     .find((fact) => readBoolean(fact) === true);
@@ -62,7 +62,7 @@ function addProxyArp(sysctls: Map<string, Placed<number>>, root: Fact): void {
 }
 
 /** nat.nix, docker.nix and tailscale.nix of nixpkgs set these with `mkOverride` 99, 98 and 97, which outranks plain definitions. */
-function addForwarding(sysctls: Map<string, Placed<number>>, root: Fact): void {
+function addForwarding(sysctls: Map<string, Placed<number>>, root: NixFact): void {
   const quiet = withoutReports(root);
   const tailscale = child(quiet, "services", "tailscale");
   const features = readBoolean(child(tailscale, "enable")) ? child(tailscale, "useRoutingFeatures") : null;

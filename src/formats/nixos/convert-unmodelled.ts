@@ -6,7 +6,7 @@ import { convertWireguard } from "./convert-wireguard.js";
 import {
   child,
   children,
-  type Fact,
+  type NixFact,
   oneOrMore,
   optionOf,
   readBoolean,
@@ -18,7 +18,7 @@ import { withoutPackages } from "./firewall-facts.js";
 import { say } from "./messages.js";
 
 /** What else speaks of the network: reported with its facts, and carried out as far as there are words for it. */
-export function convertUnmodelled(plan: BootPlan, root: Fact): void {
+export function convertUnmodelled(plan: BootPlan, root: NixFact): void {
   const networking = child(root, "networking");
   reportProfiles(networking);
   for (const daemon of ["ifstate", "ucarp"]) {
@@ -33,7 +33,7 @@ export function convertUnmodelled(plan: BootPlan, root: Fact): void {
 }
 
 /** A profile for Wi-Fi that gives no address of its own says nothing of the wired links. */
-function reportProfiles(networking: Fact | null): void {
+function reportProfiles(networking: NixFact | null): void {
   for (const [, profile] of children(child(networking, "networkmanager", "ensureProfiles", "profiles"))) {
     const isWifi = /^(?:wifi|802-11-wireless)$/.test(readText(child(profile, "connection", "type")) ?? "");
     if (isWifi && (readText(child(profile, "ipv4", "method")) ?? "auto") === "auto") continue;
@@ -42,7 +42,7 @@ function reportProfiles(networking: Fact | null): void {
 }
 
 /** Plain `ip` commands of `networking.localCommands` are carried out, any other line is reported. */
-function addLocalCommands(plan: BootPlan, networking: Fact | null): void {
+function addLocalCommands(plan: BootPlan, networking: NixFact | null): void {
   const fact = withoutPackages(child(networking, "localCommands"));
   const text = readText(fact);
   if (fact === null || text === null) return;
@@ -56,7 +56,7 @@ function addLocalCommands(plan: BootPlan, networking: Fact | null): void {
   }
 }
 
-function addCommand(plan: BootPlan, fact: Fact, line: string): void {
+function addCommand(plan: BootPlan, fact: NixFact, line: string): void {
   const [before = "", after] = line.split("||");
   const command = before.trim().replace(/ 2> ?\/dev\/null$/, "");
   const isPlain = /^(?:\/\S*\/)?ip\s[\w\s./:-]+$/.test(command) && /^(?:true|:)$/.test(after?.trim() ?? ":");
@@ -79,7 +79,7 @@ const OF_IPV6 = /^(?:\/\S*\/)?ip\s+-6\s(?!\s*l)[\w\s./:-]+(?:\|\|\s*true)?$/;
 /** Simple commands that move no packet of IPv4. */
 const NO_EFFECT = /^(?:\/\S*\/)?(?:ethtool|echo|sleep|logger|true)(?:\s[\w\s.,/:"'=-]*)?(?:\|\|\s*true)?$/;
 
-function reportCommand(fact: Fact, line: string, why: string): void {
+function reportCommand(fact: NixFact, line: string, why: string): void {
   const found = say.unmodelled(fact.source, optionOf(fact), `\`${line.slice(0, 120)}\`: ${why}`);
   report(fact, isFilterCommand(line) ? { ...found, concerns: "packet-filter" } : found);
 }
@@ -88,7 +88,7 @@ function reportCommand(fact: Fact, line: string, why: string): void {
  * Routes that others of the tailnet advertise go to table 52, whose rule stands before that of the main table: a network of this very
  * host may be among them. `extraUpFlags` count only with `authKeyFile`, `extraSetFlags` always; nixos/modules/services/networking/tailscale.nix.
  */
-function reportTailscale(root: Fact): void {
+function reportTailscale(root: NixFact): void {
   const tailscale = child(root, "services", "tailscale");
   if (readBoolean(child(tailscale, "enable")) !== true) return;
   const hasKey = child(tailscale, "authKeyFile") !== null;

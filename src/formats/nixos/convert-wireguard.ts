@@ -6,8 +6,8 @@ import { addStep, type BootPlan, scriptUnit, type Unit } from "./boot-plan.js";
 import {
   child,
   children,
-  type Fact,
   items,
+  type NixFact,
   oneOrMore,
   optionOf,
   readBoolean,
@@ -22,7 +22,7 @@ import { say } from "./messages.js";
 interface Tunnel {
   readonly plan: BootPlan;
   readonly name: string;
-  readonly fact: Fact;
+  readonly fact: NixFact;
   readonly isQuick: boolean;
   readonly unit: Unit;
 }
@@ -32,7 +32,7 @@ const UNREAD = ["preSetup", "postSetup", "preUp", "postUp", "configFile", "inter
 const DEFAULT_MTU = 1420;
 
 /** `networking.wireguard` and `wg-quick`: each link with its addresses and the routes to its peers. What enters it is unknown there. */
-export function convertWireguard(plan: BootPlan, networking: Fact | null): void {
+export function convertWireguard(plan: BootPlan, networking: NixFact | null): void {
   for (const group of ["wireguard", "wg-quick"]) {
     if (readBoolean(child(networking, group, "enable")) === false) continue;
     for (const [name, fact] of children(child(networking, group, "interfaces"))) {
@@ -98,7 +98,7 @@ interface PlacedText {
   readonly source: Source;
 }
 
-function placedTexts(list: Fact | null): readonly PlacedText[] {
+function placedTexts(list: NixFact | null): readonly PlacedText[] {
   return oneOrMore(list).flatMap((item) =>
     (readText(item)?.split(",") ?? []).map((text) => ({ text: text.trim(), source: item.source })),
   );

@@ -7,7 +7,7 @@ import { addNetworkd, readNetworkdOptions } from "./convert-networkd.js";
 import { convertScripted } from "./convert-scripted.js";
 import { convertSysctls } from "./convert-sysctls.js";
 import { convertUnmodelled } from "./convert-unmodelled.js";
-import { child, type Fact, readBoolean, report } from "./fact.js";
+import { child, type NixFact, readBoolean, report } from "./fact.js";
 
 /** What the options are read with. */
 interface Setting {
@@ -15,11 +15,11 @@ interface Setting {
   readonly texts: ReadonlyMap<string, string>;
   readonly host: HostFacts | undefined;
   /** The options of all files of the host, where this reading is to tell what holds by default; else null. */
-  readonly whole: Fact | null;
+  readonly whole: NixFact | null;
 }
 
 /** Turns the merged options of a host into the operations of its boot, in the order of the boot. */
-export function convertConfiguration(root: Fact, { texts, host, whole }: Setting): HostConfiguration {
+export function convertConfiguration(root: NixFact, { texts, host, whole }: Setting): HostConfiguration {
   const plan = emptyPlan();
   const { issues } = root.reader;
   const networking = child(root, "networking");

@@ -3,7 +3,7 @@ import { DEFAULT_PRIORITY, markOf, ORDER_OF_UNORDERED } from "./lib-modules.js";
 import { type Entry, entryOf, forced, type UnknownValue, unknown, type Value } from "./value.js";
 
 /** One definition of an option by one module, with what `mkIf`, `mkOverride` and `mkOrder` around it say. */
-export interface Definition {
+export interface OptionDefinition {
   readonly entry: Entry;
   readonly priority: number;
   readonly order: number;
@@ -16,12 +16,12 @@ type Holding = boolean | UnknownValue;
 const DEEPEST_MARKS = 50;
 
 /** A definition as a module writes it. */
-export function definitionOf(entry: Entry, priority: number = DEFAULT_PRIORITY): Definition {
+export function definitionOf(entry: Entry, priority: number = DEFAULT_PRIORITY): OptionDefinition {
   return { entry, priority, order: ORDER_OF_UNORDERED, conditions: [] };
 }
 
 /** Takes the marks off a definition; `mkMerge` makes several of one. */
-export function openDefinition(definition: Definition, depth = 0): readonly Definition[] {
+export function openDefinition(definition: OptionDefinition, depth = 0): readonly OptionDefinition[] {
   const value = forced(definition.entry);
   const mark = markOf(value);
   if (value.kind !== "attributes" || mark === null) return [definition];
@@ -32,7 +32,7 @@ export function openDefinition(definition: Definition, depth = 0): readonly Defi
     const found = value.entries.get(name) ?? entryOf(unknown(`\`${name}\` is missing`));
     return { thunk: found.thunk, source: source ?? found.source };
   };
-  const openContent = (marked: Partial<Definition>): readonly Definition[] =>
+  const openContent = (marked: Partial<OptionDefinition>): readonly OptionDefinition[] =>
     openDefinition({ ...definition, entry: inner("content"), ...marked }, depth + 1);
   switch (mark) {
     case "if":
@@ -50,7 +50,11 @@ export function openDefinition(definition: Definition, depth = 0): readonly Defi
   }
 }
 
-function openContents(definition: Definition, contents: Value, source: Source | null): readonly Definition[] {
+function openContents(
+  definition: OptionDefinition,
+  contents: Value,
+  source: Source | null,
+): readonly OptionDefinition[] {
   const why = contents.kind === "list" ? contents.rest : unknownOf(contents);
   const items = contents.kind === "list" ? contents.items : [];
   const parts = items.map((item) => ({
@@ -70,7 +74,7 @@ function integerOf(entry: Entry, otherwise: number): number {
 }
 
 /** Whether all conditions of a definition hold; the first unknown one where none is false. */
-export function holdingOf(definition: Definition): Holding {
+export function holdingOf(definition: OptionDefinition): Holding {
   let unsure: UnknownValue | null = null;
   for (const condition of definition.conditions) {
     const value = forced(condition);
@@ -85,11 +89,11 @@ export function holdingOf(definition: Definition): Holding {
  * The definitions that count: those whose conditions hold, of the smallest priority. One whose condition is not known
  * stays, as an unknown value, unless a definition that surely holds outranks it.
  */
-export function winningDefinitions(definitions: readonly Definition[]): readonly Definition[] {
+export function winningDefinitions(definitions: readonly OptionDefinition[]): readonly OptionDefinition[] {
   const [only] = definitions;
   if (definitions.length === 1 && only?.conditions.length === 0) return definitions;
-  const sure: Definition[] = [];
-  const unsure: Definition[] = [];
+  const sure: OptionDefinition[] = [];
+  const unsure: OptionDefinition[] = [];
   for (const definition of definitions) {
     const holding = holdingOf(definition);
     if (holding === true) sure.push(definition);
@@ -100,7 +104,7 @@ export function winningDefinitions(definitions: readonly Definition[]): readonly
   return [...sure, ...unsure].filter((definition) => definition.priority <= best);
 }
 
-function conditional(definition: Definition, holding: UnknownValue): Entry {
+function conditional(definition: OptionDefinition, holding: UnknownValue): Entry {
   return entryOf(
     unknown(`it stands under a condition that is not known, ${holding.reason}`, definition.entry.source),
     definition.entry.source,

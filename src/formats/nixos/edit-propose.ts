@@ -1,7 +1,7 @@
 import {
   type AddressEdit,
   type EditedRoute,
-  type EditRequest,
+  type EditorRequest,
   type MtuEdit,
   type Proposal,
   type Proposed,
@@ -27,7 +27,7 @@ import { type LinkOptions, linkOptions, writeAddress, writeRoute } from "./edit-
 
 /** A change with the files that it may touch. */
 interface Work {
-  readonly request: EditRequest;
+  readonly request: EditorRequest;
   /** The file of the value that gives way first. */
   readonly sources: readonly NixSource[];
   readonly near: NixPiece | null;
@@ -38,7 +38,7 @@ interface Work {
 const opened = new WeakMap<HostConfiguration, readonly NixSource[]>();
 
 /** Ways to make one change in NixOS modules: literals first, then whole items and options. */
-export function proposeNixos(request: EditRequest): Proposed {
+export function proposeNixos(request: EditorRequest): Proposed {
   const { edit, place } = request;
   const all = cached(opened, request.configuration, () => readFiles(request.tree, request.path));
   const sources = all.toSorted((a, b) => Number(b.path === place?.file) - Number(a.path === place?.file));

@@ -1,5 +1,5 @@
 import type { AttributesExpression, Bindings, BoundExpression } from "./ast.js";
-import { innerScope, type Scope } from "./session.js";
+import { innerScope, type NixScope } from "./session.js";
 import {
   type AttributesValue,
   attributes,
@@ -11,7 +11,7 @@ import {
 } from "./value.js";
 
 /** Builds the set; a dynamic name that is not known makes the rest of the set uncertain and keeps what is certain. */
-export function evaluateAttributes(expression: AttributesExpression, scope: Scope): Value {
+export function evaluateAttributes(expression: AttributesExpression, scope: NixScope): Value {
   const { bindings } = expression;
   const inner = expression.isRecursive ? bindNames(bindings, scope) : scope;
   const entries = expression.isRecursive ? new Map(inner.names) : plainEntries(bindings, scope);
@@ -19,7 +19,7 @@ export function evaluateAttributes(expression: AttributesExpression, scope: Scop
 }
 
 /** The scope in which the bindings of `let` or `rec` see each other. */
-export function bindNames(bindings: Bindings, scope: Scope): Scope {
+export function bindNames(bindings: Bindings, scope: NixScope): NixScope {
   const names = new Map<string, Entry>();
   const inner = innerScope(scope, names);
   for (const [name, bound] of bindings.entries)
@@ -27,18 +27,18 @@ export function bindNames(bindings: Bindings, scope: Scope): Scope {
   return inner;
 }
 
-function plainEntries(bindings: Bindings, scope: Scope): Map<string, Entry> {
+function plainEntries(bindings: Bindings, scope: NixScope): Map<string, Entry> {
   const entries = new Map<string, Entry>();
   for (const [name, bound] of bindings.entries) entries.set(name, boundEntry(bound, scope));
   return entries;
 }
 
-function boundEntry(bound: Pick<BoundExpression, "value" | "at">, scope: Scope): Entry {
+function boundEntry(bound: Pick<BoundExpression, "value" | "at">, scope: NixScope): Entry {
   const { session, positions } = scope;
   return later(() => session.evaluate(bound.value, scope), positions.sourceAt(bound.at));
 }
 
-function addDynamics(bindings: Bindings, entries: Map<string, Entry>, scope: Scope): AttributesValue {
+function addDynamics(bindings: Bindings, entries: Map<string, Entry>, scope: NixScope): AttributesValue {
   let missing: UnknownValue | null = null;
   for (const { name, value, at } of bindings.dynamics) {
     const source = scope.positions.sourceAt(at);

@@ -3,7 +3,7 @@ import type { AttributeName, AttributePath, Expression, Formal, Parameter } from
 import { bindNames, evaluateAttributes } from "./evaluate-attributes.js";
 import { evaluateBinary, evaluateUnary } from "./operators.js";
 import { resolvePath } from "./paths.js";
-import { DEEPEST_EVALUATION, innerScope, type Scope, spend, withScope } from "./session.js";
+import { DEEPEST_EVALUATION, innerScope, type NixScope, spend, withScope } from "./session.js";
 import { attributeOf } from "./set-parts.js";
 import { joinParts } from "./text.js";
 import {
@@ -22,7 +22,7 @@ import {
 } from "./value.js";
 
 /** The value of an expression. Total: what fails, runs too long or nests too deeply is an unknown value with its reason. */
-export function evaluate(expression: Expression, scope: Scope): Value {
+export function evaluate(expression: Expression, scope: NixScope): Value {
   const { budget } = scope.session;
   const spent = spend(budget);
   if (spent !== null) return spent;
@@ -34,7 +34,7 @@ export function evaluate(expression: Expression, scope: Scope): Value {
   return value;
 }
 
-function dispatch(expression: Expression, scope: Scope): Value {
+function dispatch(expression: Expression, scope: NixScope): Value {
   switch (expression.kind) {
     case "integer":
     case "float":
@@ -67,7 +67,7 @@ function dispatch(expression: Expression, scope: Scope): Value {
 
 type Control = Extract<Expression, { kind: "select" | "has" | "apply" | "let" | "with" | "if" | "assert" }>;
 
-function dispatchControl(expression: Control, scope: Scope): Value {
+function dispatchControl(expression: Control, scope: NixScope): Value {
   switch (expression.kind) {
     case "select":
       return evaluateSelect(expression, scope);
@@ -88,21 +88,21 @@ function dispatchControl(expression: Control, scope: Scope): Value {
   }
 }
 
-function sourceOf(expression: Expression, scope: Scope): Source {
+function sourceOf(expression: Expression, scope: NixScope): Source {
   return scope.positions.sourceAt(expression.at);
 }
 
-function delayed(expression: Expression, scope: Scope): Entry {
+function delayed(expression: Expression, scope: NixScope): Entry {
   return later(() => evaluate(expression, scope), sourceOf(expression, scope));
 }
 
 /** Bindings around the expression come first, from the inside; then the sets of `with`, from the inside. */
-function lookUp(name: string, scope: Scope): Value | null {
-  for (let at: Scope | null = scope; at !== null; at = at.parent) {
+function lookUp(name: string, scope: NixScope): Value | null {
+  for (let at: NixScope | null = scope; at !== null; at = at.parent) {
     const entry = at.names.get(name);
     if (entry !== undefined) return forced(entry);
   }
-  for (let at: Scope | null = scope; at !== null; at = at.parent) {
+  for (let at: NixScope | null = scope; at !== null; at = at.parent) {
     if (at.fallback === null) continue;
     const value = attributeOf(forced(at.fallback), name);
     if (value !== null) return value;
@@ -110,7 +110,7 @@ function lookUp(name: string, scope: Scope): Value | null {
   return null;
 }
 
-function evaluatePath(expression: Extract<Expression, { kind: "path" }>, scope: Scope): Value {
+function evaluatePath(expression: Extract<Expression, { kind: "path" }>, scope: NixScope): Value {
   const written = joinParts(expression.parts, scope);
   if (written.kind !== "string") return written;
   const [hole] = written.holes;
@@ -123,14 +123,14 @@ function evaluatePath(expression: Extract<Expression, { kind: "path" }>, scope: 
   );
 }
 
-function evaluateIf(expression: Extract<Expression, { kind: "if" }>, scope: Scope): Value {
+function evaluateIf(expression: Extract<Expression, { kind: "if" }>, scope: NixScope): Value {
   const condition = evaluate(expression.condition, scope);
   if (condition.kind === "unknown") return condition;
   if (condition.kind !== "boolean") return unknown("a condition is no boolean", sourceOf(expression, scope));
   return evaluate(condition.value ? expression.then : expression.otherwise, scope);
 }
 
-function evaluateAssert(expression: Extract<Expression, { kind: "assert" }>, scope: Scope): Value {
+function evaluateAssert(expression: Extract<Expression, { kind: "assert" }>, scope: NixScope): Value {
   const condition = evaluate(expression.condition, scope);
   if (condition.kind === "unknown") return condition;
   return isTrue(condition)
@@ -139,7 +139,7 @@ function evaluateAssert(expression: Extract<Expression, { kind: "assert" }>, sco
 }
 
 /** The text of an attribute name, or why it is not known. */
-function nameOf(name: AttributeName, scope: Scope): string | UnknownValue {
+function nameOf(name: AttributeName, scope: NixScope): string | UnknownValue {
   if (name.kind === "static") return name.name;
   const value = evaluate(name.expression, scope);
   if (value.kind === "unknown") return value;
@@ -148,7 +148,7 @@ function nameOf(name: AttributeName, scope: Scope): string | UnknownValue {
   return value.holes[0]?.unknown ?? value.text;
 }
 
-function evaluateSelect(expression: Extract<Expression, { kind: "select" }>, scope: Scope): Value {
+function evaluateSelect(expression: Extract<Expression, { kind: "select" }>, scope: NixScope): Value {
   const found = follow(evaluate(expression.target, scope), expression.path, scope);
   if (found.kind === "unknown") return unknownBelow(found, []);
   if (found.kind !== "missing") return found;
@@ -158,7 +158,7 @@ function evaluateSelect(expression: Extract<Expression, { kind: "select" }>, sco
 
 type Followed = Value | { readonly kind: "missing"; readonly name: string };
 
-function follow(target: Value, path: AttributePath, scope: Scope): Followed {
+function follow(target: Value, path: AttributePath, scope: NixScope): Followed {
   let value = target;
   for (const component of path) {
     const name = nameOf(component, scope);
@@ -170,7 +170,7 @@ function follow(target: Value, path: AttributePath, scope: Scope): Followed {
   return value;
 }
 
-function evaluateHas(expression: Extract<Expression, { kind: "has" }>, scope: Scope): Value {
+function evaluateHas(expression: Extract<Expression, { kind: "has" }>, scope: NixScope): Value {
   const last = expression.path.at(-1);
   if (last === undefined) return boolean(true);
   const found = follow(evaluate(expression.target, scope), expression.path.slice(0, -1), scope);
@@ -196,7 +196,7 @@ export function applyValue(callee: Value, argument: Entry): Value {
     : unknown("`__functor` gives no function", argument.source);
 }
 
-function evaluateLambda(expression: Extract<Expression, { kind: "lambda" }>, scope: Scope): FunctionValue {
+function evaluateLambda(expression: Extract<Expression, { kind: "lambda" }>, scope: NixScope): FunctionValue {
   const { parameter, body } = expression;
   return {
     kind: "function",
@@ -205,7 +205,7 @@ function evaluateLambda(expression: Extract<Expression, { kind: "lambda" }>, sco
   };
 }
 
-function bindParameter(parameter: Parameter, argument: Entry, scope: Scope): Scope {
+function bindParameter(parameter: Parameter, argument: Entry, scope: NixScope): NixScope {
   const names = new Map<string, Entry>();
   const inner = innerScope(scope, names);
   if (parameter.name !== null) names.set(parameter.name, argument);
@@ -219,7 +219,7 @@ function bindParameter(parameter: Parameter, argument: Entry, scope: Scope): Sco
   return inner;
 }
 
-function formalValue(formal: Formal, argument: Entry, inner: Scope): Value {
+function formalValue(formal: Formal, argument: Entry, inner: NixScope): Value {
   const given = forced(argument);
   if (given.kind === "unknown") return unknownBelow(given, [formal.name]);
   const entry = given.kind === "attributes" ? given.entries.get(formal.name) : undefined;

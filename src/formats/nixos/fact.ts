@@ -7,7 +7,7 @@ import { sortedEntries } from "./set-parts.js";
 import { describe, type Entry, forced, type StringValue, type Value } from "./value.js";
 
 /** One value of the merged configuration with its option path and place; what cannot be read becomes an issue in `reader`. */
-export interface Fact {
+export interface NixFact {
   readonly reader: Reader;
   readonly path: readonly string[];
   readonly value: Value;
@@ -25,12 +25,12 @@ interface Reader {
 }
 
 /** The option path as an operator writes it. */
-export function optionOf(fact: Fact): string {
+export function optionOf(fact: NixFact): string {
   return fact.path.map((name) => (/^[a-zA-Z0-9_'-]+$/.test(name) ? name : `"${name}"`)).join(".");
 }
 
 /** The fact of one entry of a set or list, or null where no definition of it holds. */
-export function factOf(parent: Fact, name: string, entry: Entry): Fact | null {
+export function factOf(parent: NixFact, name: string, entry: Entry): NixFact | null {
   const path = [...parent.path, name];
   const { replaced } = parent.reader;
   if (replaced?.entry === entry) return replaced.value && { ...parent, path, value: replaced.value };
@@ -44,7 +44,7 @@ export function factOf(parent: Fact, name: string, entry: Entry): Fact | null {
 }
 
 /** The fact below, or null where it is not set; what is unknown is reported. */
-export function child(parent: Fact | null, ...names: readonly string[]): Fact | null {
+export function child(parent: NixFact | null, ...names: readonly string[]): NixFact | null {
   let fact = parent;
   for (const name of names) {
     if (fact === null || isUnknown(fact) || fact.value.kind !== "attributes") return null;
@@ -55,7 +55,7 @@ export function child(parent: Fact | null, ...names: readonly string[]): Fact | 
 }
 
 /** The facts of an attribute set by name, sorted; names that are not known are reported. */
-export function children(parent: Fact | null): readonly (readonly [string, Fact])[] {
+export function children(parent: NixFact | null): readonly (readonly [string, NixFact])[] {
   if (parent === null || isUnknown(parent)) return [];
   if (parent.value.kind !== "attributes") {
     if (parent.value.kind !== "null") wrongType(parent, "an attribute set");
@@ -74,7 +74,7 @@ export function children(parent: Fact | null): readonly (readonly [string, Fact]
 }
 
 /** Sets of the merged configuration answer for names outside of the files by themselves; `unknownAt` has what they pass over. */
-function isConfigurationNode(fact: Fact): boolean {
+function isConfigurationNode(fact: NixFact): boolean {
   return (
     fact.value.kind === "attributes" &&
     Object.getOwnPropertyDescriptor(fact.value, "entries")?.get !== undefined
@@ -82,7 +82,7 @@ function isConfigurationNode(fact: Fact): boolean {
 }
 
 /** The items of a list; a further part that is not known is reported. */
-export function items(fact: Fact | null): readonly Fact[] {
+export function items(fact: NixFact | null): readonly NixFact[] {
   if (fact === null || isUnknown(fact)) return [];
   if (fact.value.kind !== "list") {
     if (fact.value.kind !== "null") wrongType(fact, "a list");
@@ -97,13 +97,13 @@ export function items(fact: Fact | null): readonly Fact[] {
 }
 
 /** The items of a list, or the value itself where it is none. */
-export function oneOrMore(fact: Fact | null): readonly Fact[] {
+export function oneOrMore(fact: NixFact | null): readonly NixFact[] {
   if (fact === null) return [];
   return fact.value.kind === "list" ? items(fact) : [fact];
 }
 
 /** Whether the value is unknown, which is reported. */
-export function isUnknown(fact: Fact): boolean {
+export function isUnknown(fact: NixFact): boolean {
   if (fact.value.kind !== "unknown") return false;
   const { reason, source } = fact.value;
   report(fact, say.unknown(isInside(source) ? source : fact.source, optionOf(fact), reason));
@@ -115,7 +115,7 @@ function isInside(source: Source | null): source is Source {
 }
 
 /** A text that is known to its end; a number is written out. */
-export function readText(fact: Fact | null): string | null {
+export function readText(fact: NixFact | null): string | null {
   if (fact === null || isUnknown(fact)) return null;
   const { value } = fact;
   if (value.kind === "integer") return String(value.value);
@@ -123,7 +123,7 @@ export function readText(fact: Fact | null): string | null {
   return wholeOrReport(fact, value);
 }
 
-function wholeOrReport(fact: Fact, value: StringValue): string | null {
+function wholeOrReport(fact: NixFact, value: StringValue): string | null {
   const [hole] = value.holes;
   if (hole === undefined) return value.text;
   const known = `${value.text.slice(0, hole.at)}...`;
@@ -139,7 +139,7 @@ function wholeOrReport(fact: Fact, value: StringValue): string | null {
 }
 
 /** An integer, also one written as text, as unit options of systemd take it. */
-export function readInteger(fact: Fact | null): number | null {
+export function readInteger(fact: NixFact | null): number | null {
   if (fact === null || isUnknown(fact)) return null;
   const { value } = fact;
   if (value.kind === "integer") return value.value;
@@ -151,7 +151,7 @@ export function readInteger(fact: Fact | null): number | null {
 }
 
 /** A boolean, also as systemd writes it. */
-export function readBoolean(fact: Fact | null): boolean | null {
+export function readBoolean(fact: NixFact | null): boolean | null {
   if (fact === null || isUnknown(fact)) return null;
   const { value } = fact;
   if (value.kind === "boolean") return value.value;
@@ -163,18 +163,18 @@ export function readBoolean(fact: Fact | null): boolean | null {
 }
 
 /** Reports a value of another type than the option has; gives null. */
-export function wrongType(fact: Fact, expected: string): null {
+export function wrongType(fact: NixFact, expected: string): null {
   report(fact, say.wrongType(fact.source, optionOf(fact), expected, describe(fact.value)));
   return null;
 }
 
 /** Reports an option whose effect is not modelled. */
-export function reportUnmodelled(fact: Fact, detail: string): void {
+export function reportUnmodelled(fact: NixFact, detail: string): void {
   report(fact, say.unmodelled(fact.source, optionOf(fact), detail));
 }
 
 /** Adds an issue once. */
-export function report(fact: Fact, issue: Issue): void {
+export function report(fact: NixFact, issue: Issue): void {
   const { told, issues } = fact.reader;
   const key = keyOf(issue);
   if (!told.has(key)) issues.push(issue);
@@ -188,11 +188,11 @@ export function keyOf({ code, source, message, about }: Issue): string {
 }
 
 /** The fact at the root of a configuration. */
-export function rootFact(value: Value, reader: Reader, source: Source): Fact {
+export function rootFact(value: Value, reader: Reader, source: Source): NixFact {
   return { reader, path: [], value, source };
 }
 
 /** The same fact for a look that reports nothing. */
-export function withoutReports(fact: Fact): Fact {
+export function withoutReports(fact: NixFact): NixFact {
   return { ...fact, reader: { ...fact.reader, issues: [], told: new Set() } };
 }

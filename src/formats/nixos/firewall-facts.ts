@@ -1,11 +1,11 @@
 import { keepIpv6, type RuleDraft, type RuleScript, ruleWord } from "#formats/netfilter/index.js";
 import type { Source } from "#model/index.js";
-import { type Fact, readText } from "./fact.js";
+import { type NixFact, readText } from "./fact.js";
 
 /** The reading of a host's rules. What is not known below `root` is told apart from all else, and blinds packet filters alone. */
 export interface RuleReading {
   readonly draft: RuleDraft;
-  readonly root: Fact;
+  readonly root: NixFact;
   readonly isNftables: boolean;
   /** The modules that were read, by path. */
   readonly texts: ReadonlyMap<string, string>;
@@ -28,12 +28,12 @@ export function findGap({ root, draft }: RuleReading, read: () => void): Source 
 const HOLE = "$UNKNOWN";
 
 /** A value as a word of a rule. */
-export function wordOf(fact: Fact | null): string {
+export function wordOf(fact: NixFact | null): string {
   return ruleWord(readText(fact)?.replace(/\*$/, "+") ?? HOLE);
 }
 
 /** A script in which the unknown folders of programs, `${pkgs.iproute2}/bin/ip`, are left out. */
-export function withoutPackages(fact: Fact | null): Fact | null {
+export function withoutPackages(fact: NixFact | null): NixFact | null {
   if (fact?.value.kind !== "string") return fact;
   const { text, holes } = fact.value;
   const others = holes.filter(({ at }) => !/^\/s?bin\//.test(text.slice(at, at + "/sbin/".length)));
@@ -41,7 +41,7 @@ export function withoutPackages(fact: Fact | null): Fact | null {
 }
 
 /** Lines of an option with their places; what is not known of them stands as a variable. */
-export function scriptOf(reading: RuleReading, fact: Fact): RuleScript {
+export function scriptOf(reading: RuleReading, fact: NixFact): RuleScript {
   const { value } = fact;
   const whole = value.kind === "string" ? value : { text: readText(fact) ?? "", holes: [] };
   const cuts = [0, ...whole.holes.map(({ at }) => at)];

@@ -1,6 +1,6 @@
 import { combine, ESTABLISHED, openChain, readRuleScript, ruleWord } from "#formats/netfilter/index.js";
 import type { Source } from "#model/index.js";
-import { child, type Fact, items, readBoolean, readText } from "./fact.js";
+import { child, items, type NixFact, readBoolean, readText } from "./fact.js";
 import { type RuleReading, scriptOf, wordOf } from "./firewall-facts.js";
 
 /** The table of the firewall's back end for nftables: its chains decide beside those of iptables. */
@@ -13,7 +13,7 @@ const CHAINS = {
 } as const;
 
 interface Nat {
-  readonly options: Fact;
+  readonly options: NixFact;
   readonly add: (hook: keyof typeof CHAINS, source: Source, ...rules: readonly string[]) => void;
   readonly inside: readonly { readonly test: string; readonly source: Source }[];
 }
@@ -50,13 +50,13 @@ export function convertNat(reading: RuleReading): void {
   finish(reading, nat, source);
 }
 
-function testOf(options: Fact, name: string, option: string): string {
+function testOf(options: NixFact, name: string, option: string): string {
   const fact = child(options, name);
   return fact === null ? "" : `${option} ${wordOf(fact)}`;
 }
 
 /** Gives the rules that let it through. */
-function forwardPort({ options, add, inside }: Nat, port: Fact): readonly string[] {
+function forwardPort({ options, add, inside }: Nat, port: NixFact): readonly string[] {
   const destination = child(port, "destination");
   const [address = "", inner, more] = (readText(destination) ?? "").split(":");
   if (destination === null || more !== undefined) return [];

@@ -1,6 +1,6 @@
 import { combine, ruleWord, unreadTest } from "#formats/netfilter/index.js";
 import type { Source } from "#model/index.js";
-import { child, children, type Fact, items, optionOf, readBoolean, withoutReports } from "./fact.js";
+import { child, children, items, type NixFact, optionOf, readBoolean, withoutReports } from "./fact.js";
 import { findGap, type RuleReading, wordOf } from "./firewall-facts.js";
 
 /** Lets in what passes one of these tests. */
@@ -10,8 +10,8 @@ export type Allow = (source: Source, ...tests: readonly string[]) => void;
 export function allowEach(
   reading: RuleReading,
   allow: Allow,
-  list: Fact | null,
-  [common, test]: readonly [string, (item: Fact) => string],
+  list: NixFact | null,
+  [common, test]: readonly [string, (item: NixFact) => string],
 ): void {
   if (list === null) return;
   const gap = findGap(reading, () => {
@@ -21,7 +21,7 @@ export function allowEach(
 }
 
 /** The ports and the ping that `networking.firewall` and the services let in. */
-export function allowOpenings(reading: RuleReading, allow: Allow, firewall: Fact): void {
+export function allowOpenings(reading: RuleReading, allow: Allow, firewall: NixFact): void {
   allowPorts(reading, allow, firewall, "");
   for (const [name, own] of children(child(firewall, "interfaces")))
     allowPorts(reading, allow, own, name === "default" ? "" : `-i ${ruleWord(name.replace(/\*$/, "+"))}`);
@@ -35,15 +35,15 @@ export function allowOpenings(reading: RuleReading, allow: Allow, firewall: Fact
   if (gap !== null) allow(gap, `${echo} ${unreadTest("networking.firewall.allowPing")}`);
 }
 
-function toPort(item: Fact): string {
+function toPort(item: NixFact): string {
   return `--dport ${wordOf(item)}`;
 }
 
-function toRange(item: Fact): string {
+function toRange(item: NixFact): string {
   return `--dport ${ruleWord(`${wordOf(child(item, "from"))}:${wordOf(child(item, "to"))}`)}`;
 }
 
-function allowPorts(reading: RuleReading, allow: Allow, options: Fact, link: string): void {
+function allowPorts(reading: RuleReading, allow: Allow, options: NixFact, link: string): void {
   for (const protocol of ["TCP", "UDP"]) {
     const common = `${link} -p ${protocol.toLowerCase()}`;
     allowEach(reading, allow, child(options, `allowed${protocol}Ports`), [common, toPort]);

@@ -26,7 +26,7 @@ import {
 } from "./value.js";
 
 /** An evaluation and its files. */
-export interface Reading {
+export interface FlakeReading {
   readonly open: OpenSession;
   readonly tree: ConfigurationTree;
 }
@@ -38,7 +38,7 @@ export const SYSTEM = "nixos-system";
  * The outputs of a flake. Its inputs are not read: of nixpkgs, flake-parts, flake-utils, import-tree and colmena the functions that put systems
  * together stand in, and all else is unknown under the name of its project.
  */
-export function flakeOutputs(flake: Value, file: string, reading: Reading): Value {
+export function flakeOutputs(flake: Value, file: string, reading: FlakeReading): Value {
   const declared = valueAt(flake, "inputs");
   const make = valueAt(flake, "outputs");
   const formals = make.kind === "function" ? (make.parameter?.formals ?? []).map(({ name }) => name) : [];
@@ -62,7 +62,7 @@ export function flakeOutputs(flake: Value, file: string, reading: Reading): Valu
 }
 
 /** What a file gets that a flake would call with its inputs. */
-export function looseInputs(reading: Reading): ReadonlyMap<string, Entry> {
+export function looseInputs(reading: FlakeReading): ReadonlyMap<string, Entry> {
   const known = ["nixpkgs", "colmena", "flake-parts", "import-tree"].map(
     (name) => [name, later(() => inputOf(name, null, reading))] as const,
   );
@@ -71,7 +71,7 @@ export function looseInputs(reading: Reading): ReadonlyMap<string, Entry> {
 }
 
 /** `config.flake` of a module of flake-parts. */
-export function partsOutputs(module: Entry, given: ReadonlyMap<string, Entry>, reading: Reading): Value {
+export function partsOutputs(module: Entry, given: ReadonlyMap<string, Entry>, reading: FlakeReading): Value {
   const perSystem = entryOf(attributes([], outsideArgument));
   const withSystem = builtin(["lazy", "value"], (_, body) => applyValue(body, perSystem));
   const special = new Map([...given, ["withSystem", entryOf(withSystem)]]);
@@ -79,7 +79,7 @@ export function partsOutputs(module: Entry, given: ReadonlyMap<string, Entry>, r
 }
 
 /** One system; its `config` is merged only if another host looks at it. */
-export function systemOf(module: Entry, special: Entry, { open, tree }: Reading): Value {
+export function systemOf(module: Entry, special: Entry, { open, tree }: FlakeReading): Value {
   const config = later(() => mergeModules(module, open, tree, entriesOf(forced(special))).root);
   const entries = Object.entries({ _type: entryOf(text(SYSTEM)), module, specialArgs: special, config });
   return attributes(entries, (name) =>
@@ -92,7 +92,7 @@ export function entriesOf(value: Value): ReadonlyMap<string, Entry> {
   return value.kind === "attributes" ? value.entries : new Map();
 }
 
-function inputOf(name: string, url: string | null, reading: Reading): Value {
+function inputOf(name: string, url: string | null, reading: FlakeReading): Value {
   const byName = /^nixpkgs|^nixos-(?:\d|unstable|stable)/.test(url ?? name) ? "nixpkgs" : name;
   const project = name === "nixpkgs" ? name : ((url === null ? null : projectOf(url)) ?? byName);
   const input: UnknownValue = {
@@ -128,7 +128,7 @@ const EACH_SYSTEM = {
   eachSystem: builtin(["lazy", "value"], (_, outputs) => bySystem(outputs)),
 };
 
-function libraryOf(reading: Reading): Value {
+function libraryOf(reading: FlakeReading): Value {
   const nixosSystem = builtin(["set"], (given) => {
     const modules =
       entryAt(given, "modules") ??
@@ -151,7 +151,7 @@ function extensible(library: Value): Value {
 }
 
 /** hercules-ci/flake-parts, lib.nix: modules get `inputs`, `self` and `specialArgs`. */
-function makeFlake(reading: Reading): Value {
+function makeFlake(reading: FlakeReading): Value {
   return builtin(["set", "lazy"], (given, module) => {
     const inputs = entryAt(given, "inputs") ?? entryOf(outsideArgument("inputs"));
     const self = later(() => attributeOf(forced(inputs), "self") ?? outsideArgument("self"));
@@ -166,7 +166,7 @@ function makeFlake(reading: Reading): Value {
 }
 
 /** vic/import-tree: a module that imports each Nix file below a folder, but for those with `/_` in their path. */
-function importTree({ open }: Reading): Value {
+function importTree({ open }: FlakeReading): Value {
   return builtin(["value"], (folder) =>
     withFiles(open.session, folder, (files, top) => {
       const taken = files.filter((file) => file.endsWith(".nix") && !file.slice(top.length).includes("/_"));

@@ -3,10 +3,10 @@ import type { ConfigurationTree } from "#model/index.js";
 import { applyValue } from "./evaluate.js";
 import {
   entriesOf,
+  type FlakeReading,
   flakeOutputs,
   looseInputs,
   partsOutputs,
-  type Reading,
   SYSTEM,
   systemOf,
 } from "./flake-inputs.js";
@@ -94,7 +94,7 @@ export function findSystem(tree: ConfigurationTree, path: string): SystemFile | 
 }
 
 /** What a file is, by the names of the set that it gives. */
-function identify(file: string, reading: Reading): { readonly kind: Kind; readonly value: Value } {
+function identify(file: string, reading: FlakeReading): { readonly kind: Kind; readonly value: Value } {
   const loaded = reading.open.session.load(file);
   const value =
     loaded.kind === "function"
@@ -115,7 +115,7 @@ function identify(file: string, reading: Reading): { readonly kind: Kind; readon
 function systemsOf(
   outputs: Value,
   { host, isFlake }: { readonly host: string | null; readonly isFlake: boolean },
-  reading: Reading,
+  reading: FlakeReading,
 ): Value {
   const configurations = attributeOf(outputs, "nixosConfigurations") ?? NO_ATTRIBUTES;
   const hive = entryAt(outputs, "colmena") ?? entryAt(outputs, "colmenaHive");
@@ -134,7 +134,7 @@ function systemsOf(
 }
 
 /** Each node has `defaults` before its own modules, and the arguments `name` and `nodes`. */
-function nodesOf(hive: Value, reading: Reading): Value {
+function nodesOf(hive: Value, reading: FlakeReading): Value {
   if (hive.kind !== "attributes") return hive;
   const nodes = new Map<string, Entry>();
   const defaults = entryAt(hive, "defaults");

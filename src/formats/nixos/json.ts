@@ -1,5 +1,5 @@
 import { err, ok, type Result, type Source } from "#model/index.js";
-import { type Budget, spend } from "./session.js";
+import { type EvaluationBudget, spend } from "./session.js";
 import { sortedEntries } from "./set-parts.js";
 import { wholeText } from "./text.js";
 import {
@@ -18,7 +18,7 @@ import {
 const DEEPEST_JSON = 100;
 
 /** Parses JSON text into a value, or says that it is none. */
-export function parseJson(json: string, budget: Budget): Value {
+export function parseJson(json: string, budget: EvaluationBudget): Value {
   const spent = spend(budget, json.length >>> 4);
   if (spent !== null) return spent;
   let parsed: unknown;
@@ -51,12 +51,12 @@ export function fromJson(
 }
 
 /** Writes a value as JSON text, keys sorted, or says why it cannot. */
-export function toJson(value: Value, budget: Budget): Value {
+export function toJson(value: Value, budget: EvaluationBudget): Value {
   const plain = toPlain(value, budget, 0);
   return plain.ok ? text(JSON.stringify(plain.value)) : plain.error;
 }
 
-function toPlain(value: Value, budget: Budget, depth: number): Result<unknown, Value> {
+function toPlain(value: Value, budget: EvaluationBudget, depth: number): Result<unknown, Value> {
   const spent = spend(budget);
   if (spent !== null) return err(spent);
   if (depth > DEEPEST_JSON) return err(unknown("a value nests too deeply for JSON"));
@@ -82,7 +82,7 @@ function toPlain(value: Value, budget: Budget, depth: number): Result<unknown, V
   }
 }
 
-function plainList(items: readonly Entry[], budget: Budget, depth: number): Result<unknown, Value> {
+function plainList(items: readonly Entry[], budget: EvaluationBudget, depth: number): Result<unknown, Value> {
   const json: unknown[] = [];
   for (const item of items) {
     const inner = toPlain(forced(item), budget, depth + 1);
@@ -92,7 +92,11 @@ function plainList(items: readonly Entry[], budget: Budget, depth: number): Resu
   return ok(json);
 }
 
-function plainSet(set: ReadonlyMap<string, Entry>, budget: Budget, depth: number): Result<unknown, Value> {
+function plainSet(
+  set: ReadonlyMap<string, Entry>,
+  budget: EvaluationBudget,
+  depth: number,
+): Result<unknown, Value> {
   const json: [string, unknown][] = [];
   for (const [name, entry] of sortedEntries(set)) {
     const inner = toPlain(forced(entry), budget, depth + 1);

@@ -1,5 +1,5 @@
 import { compareText, equalValues } from "./compare.js";
-import type { Definition } from "./definitions.js";
+import type { OptionDefinition } from "./definitions.js";
 import { say } from "./messages.js";
 import { concatenateLists } from "./operators.js";
 import { isLines } from "./option-paths.js";
@@ -10,7 +10,7 @@ import { describe, forced, isTrue, list, text, type UnknownValue, unknown, type 
 /** Merges the definitions of one option that is no attribute set: lists are joined, lines are joined, anything else must agree. */
 export function mergeLeaf(
   path: readonly string[],
-  definitions: readonly Definition[],
+  definitions: readonly OptionDefinition[],
   session: Session,
 ): Value {
   const ordered = [...definitions].sort((a, b) => a.order - b.order);

@@ -2,9 +2,9 @@ import { type ConfigurationTree, cached, type Source } from "#model/index.js";
 import { collectModules, type NixModule } from "./collect-modules.js";
 import { declaredAt, groupOf, isOpenAt, type SubmoduleArguments } from "./declared-options.js";
 import {
-  type Definition,
   definitionOf,
   holdingOf,
+  type OptionDefinition,
   openDefinition,
   winningDefinitions,
 } from "./definitions.js";
@@ -45,7 +45,7 @@ interface Merge {
   readonly modules: Thunk;
   readonly open: OpenSession;
   readonly collected: () => readonly NixModule[];
-  readonly definitions: Map<string, readonly Definition[]>;
+  readonly definitions: Map<string, readonly OptionDefinition[]>;
   readonly values: Map<string, Thunk>;
 }
 
@@ -153,7 +153,7 @@ function childEntries(merge: Merge, path: readonly string[]): ReadonlyMap<string
  * The definitions at a path, marks taken off. Above the level of options their priorities are handed down; from there on
  * only those that win are followed.
  */
-function definitionsAt(merge: Merge, path: readonly string[]): readonly Definition[] {
+function definitionsAt(merge: Merge, path: readonly string[]): readonly OptionDefinition[] {
   const key = path.join("\0");
   const known = merge.definitions.get(key);
   if (known !== undefined) return known;
@@ -168,11 +168,11 @@ function definitionsAt(merge: Merge, path: readonly string[]): readonly Definiti
   return found;
 }
 
-function childDefinitions(merge: Merge, path: readonly string[]): readonly Definition[] {
+function childDefinitions(merge: Merge, path: readonly string[]): readonly OptionDefinition[] {
   const parent = path.slice(0, -1);
   const name = path.at(-1) ?? "";
   const isHandedDown = isPrefix(parent);
-  const children: Definition[] = [];
+  const children: OptionDefinition[] = [];
   for (const definition of definitionsAt(merge, parent)) {
     const value = forced(definition.entry);
     const entry = value.kind === "attributes" ? value.entries.get(name) : undefined;

@@ -1,6 +1,6 @@
 import type { BinaryOperator, Expression } from "./ast.js";
 import { compareValues, equalValues, isNumber } from "./compare.js";
-import { type Budget, LARGEST_VALUE, type Scope, spend } from "./session.js";
+import { type EvaluationBudget, LARGEST_VALUE, type NixScope, spend } from "./session.js";
 import { coerceToText, concatenate } from "./text.js";
 import { updatedEntries } from "./updated-entries.js";
 import {
@@ -18,7 +18,7 @@ import {
 } from "./value.js";
 
 /** `left OP right`. The logical operators give an answer where one side alone decides it. */
-export function evaluateBinary(expression: Extract<Expression, { kind: "binary" }>, scope: Scope): Value {
+export function evaluateBinary(expression: Extract<Expression, { kind: "binary" }>, scope: NixScope): Value {
   const { operator } = expression;
   const { evaluate } = scope.session;
   const left = evaluate(expression.left, scope);
@@ -35,7 +35,7 @@ export function evaluateBinary(expression: Extract<Expression, { kind: "binary" 
 }
 
 /** `!x` and `-x`. */
-export function evaluateUnary(expression: Extract<Expression, { kind: "unary" }>, scope: Scope): Value {
+export function evaluateUnary(expression: Extract<Expression, { kind: "unary" }>, scope: NixScope): Value {
   const value = scope.session.evaluate(expression.operand, scope);
   if (value.kind === "unknown") return value;
   if (expression.operator === "!") return logicalNot(value);
@@ -66,7 +66,7 @@ export function negate(value: Value): Value {
 
 type Eager = Exclude<BinaryOperator, "&&" | "||" | "->" | "//" | "+" | "++">;
 
-function combine(operator: Eager, left: Value, right: Value, scope: Scope): Value {
+function combine(operator: Eager, left: Value, right: Value, scope: NixScope): Value {
   switch (operator) {
     case "==":
       return equalValues(left, right, scope.session.budget);
@@ -95,7 +95,7 @@ export function order(operator: "<" | "<=" | ">" | ">=", compared: number | Unkn
 }
 
 /** `left ++ right`: the known items of both; what an unknown side holds is the rest. */
-export function concatenateLists(left: Value, right: Value, budget: Budget): Value {
+export function concatenateLists(left: Value, right: Value, budget: EvaluationBudget): Value {
   if (left.kind === "unknown" && right.kind === "unknown") return left;
   const first = asList(left);
   const second = asList(right);
@@ -130,7 +130,7 @@ function rawResult(operator: "+" | "-" | "*" | "/", left: number, right: number)
 }
 
 /** `+`: numbers, texts, or a path with a text behind it. */
-function add(left: Value, right: Value, scope: Scope): Value {
+function add(left: Value, right: Value, scope: NixScope): Value {
   if (isNumber(left) && isNumber(right)) return calculate("+", left, right);
   if (left.kind === "path") return addToPath(left.text, right);
   const isText = left.kind === "string" || right.kind === "string";

@@ -1,7 +1,7 @@
 import {
   child,
   children,
-  type Fact,
+  type NixFact,
   oneOrMore,
   optionOf,
   readBoolean,
@@ -31,7 +31,7 @@ const DAEMONS =
   services.frr.bgpd services.frr.bgp services.frr.ospfd services.frr.ospf`.split(/\s+/);
 
 /** Reports what configures the network past the options for it: files that are put in place for a daemon, other daemons, and services that run `ip`. */
-export function reportOtherWays(root: Fact): void {
+export function reportOtherWays(root: NixFact): void {
   const quiet = withoutReports(root);
   reportDaemons(root, quiet);
   for (const group of ["environment.etc", "sops.templates", "sops.secrets", "age.secrets"]) {
@@ -48,8 +48,8 @@ export function reportOtherWays(root: Fact): void {
   }
 }
 
-function reportDaemons(root: Fact, quiet: Fact): void {
-  const enabled = (group: string): Fact | null => {
+function reportDaemons(root: NixFact, quiet: NixFact): void {
+  const enabled = (group: string): NixFact | null => {
     const enable = child(quiet, ...group.split("."), "enable");
     return readBoolean(enable) === true ? enable : null;
   };
@@ -65,7 +65,7 @@ function reportDaemons(root: Fact, quiet: Fact): void {
  * nixos/modules/hardware/facter/networking turns DHCP on for each port of its report that does not say otherwise. That is reported where it
  * differs from the default: without `networking.useDHCP`, and beside static addresses.
  */
-export function reportFacter(root: Fact): void {
+export function reportFacter(root: NixFact): void {
   const quiet = withoutReports(root);
   const facter = child(quiet, "hardware", "facter");
   const used = child(facter, "reportPath") ?? child(facter, "report");
@@ -77,13 +77,13 @@ export function reportFacter(root: Fact): void {
     report(root, say.otherWay(used.source, optionOf(used), "turns DHCP on for the ports in its report"));
 }
 
-function runsOnHost(service: Fact): boolean {
+function runsOnHost(service: NixFact): boolean {
   const isWanted = (child(service, "wantedBy") ?? child(service, "requiredBy")) !== null;
   const isApart = child(service, "serviceConfig", "NetworkNamespacePath") !== null;
   return isWanted && !isApart && readBoolean(child(service, "enable")) !== false;
 }
 
-function findChange(service: Fact): Fact | undefined {
+function findChange(service: NixFact): NixFact | undefined {
   return SCRIPTS.flatMap((path) => oneOrMore(child(service, ...path))).find(
     ({ value }) =>
       value.kind === "string" &&

@@ -2,10 +2,10 @@ import { ipv6SettingOf } from "#formats/reading/index.js";
 import { type Ipv6Fact, linkName, readIpv6Address, readIpv6Route } from "#model/index.js";
 import { type Cidr, type IPv4, type Prefix, parseIPv4, prefix } from "#model/ip/index.js";
 import type { BootPlan } from "./boot-plan.js";
-import { child, type Fact, readInteger, readText, wrongType } from "./fact.js";
+import { child, type NixFact, readInteger, readText, wrongType } from "./fact.js";
 
 /** `{ address = "10.0.0.1"; prefixLength = 16; }`; null where a part is missing, unknown or wrong, which is reported. */
-export function readAddressPair(fact: Fact): Cidr | null {
+export function readAddressPair(fact: NixFact): Cidr | null {
   const addressFact = child(fact, "address") ?? child(fact, "ipAddress");
   const lengthFact = child(fact, "prefixLength");
   if (addressFact === null || lengthFact === null) {
@@ -23,7 +23,7 @@ export function readAddressPair(fact: Fact): Cidr | null {
   return { address, length };
 }
 
-function reportParts(fact: Fact, address: Fact | null, length: Fact | null): null {
+function reportParts(fact: NixFact, address: NixFact | null, length: NixFact | null): null {
   readText(address);
   readInteger(length);
   // A set of `config` may get the rest from a module that is not read.
@@ -37,13 +37,13 @@ function reportParts(fact: Fact, address: Fact | null, length: Fact | null): nul
 }
 
 /** The network of an address pair. */
-export function readNetworkPair(fact: Fact): Prefix | null {
+export function readNetworkPair(fact: NixFact): Prefix | null {
   const pair = readAddressPair(fact);
   return pair === null ? null : prefix(pair.address, pair.length);
 }
 
 /** An IPv4 address as text; what is none is reported. */
-export function readIPv4(fact: Fact | null): IPv4 | null {
+export function readIPv4(fact: NixFact | null): IPv4 | null {
   const text = readText(fact);
   if (fact === null || text === null || text === "") return null;
   return parseIPv4(text) ?? wrongType(fact, "an IPv4 address");
@@ -52,7 +52,7 @@ export function readIPv4(fact: Fact | null): IPv4 | null {
 /** An IPv6 pair or text as it is written, with what the scripts of the module set in the kernel for it. */
 export function addIpv6(
   plan: BootPlan,
-  fact: Fact,
+  fact: NixFact,
   given: {
     readonly link: string | null;
     readonly kind: Ipv6Fact["kind"];
@@ -84,7 +84,7 @@ function settingOf(kind: Ipv6Fact["kind"], text: string): Pick<Ipv6Fact, "settin
   return ipv6SettingOf(value);
 }
 
-function pairText(fact: Fact): string | null {
+function pairText(fact: NixFact): string | null {
   const address = readText(child(fact, "address"));
   const length = child(fact, "prefixLength");
   const via = readText(child(fact, "via"));

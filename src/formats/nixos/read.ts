@@ -3,7 +3,7 @@ import type { ConfigurationTree, HostConfiguration, Issue, Source } from "#model
 import { emptyConfiguration } from "#model/index.js";
 import { checkOptions } from "./check-options.js";
 import { convertConfiguration } from "./convert.js";
-import { type Fact, keyOf, report, rootFact } from "./fact.js";
+import { keyOf, type NixFact, report, rootFact } from "./fact.js";
 import { findHostModules } from "./host-modules.js";
 import { say } from "./messages.js";
 import { type MergedConfiguration, mergeModules } from "./module-system.js";
@@ -129,7 +129,7 @@ export function convertMerged(
  * The options of all entries of the host, for the last of them, which tells what holds by default; null for the others, and where another
  * dialect configures the links.
  */
-function wholeOf(root: Fact, tree: ConfigurationTree): Fact | null {
+function wholeOf(root: NixFact, tree: ConfigurationTree): NixFact | null {
   const entries = (tree.host?.entries ?? []).filter(({ dialect }) => !OF_NO_LINKS.includes(dialect));
   if (entries.some(({ dialect }) => dialect !== "nixos")) return null;
   if (entries.length < 2) return root;
@@ -142,7 +142,7 @@ function wholeOf(root: Fact, tree: ConfigurationTree): Fact | null {
 
 const OF_NO_LINKS: readonly string[] = ["k3s", "proxmox", "dnsmasq"];
 
-function reportUnknown(root: Fact, merged: MergedConfiguration): void {
+function reportUnknown(root: NixFact, merged: MergedConfiguration): void {
   for (const path of LOOKED_AT) {
     for (const { reason, source } of merged.unknownAt(path)) {
       report(root, say.unknown(source ?? root.source, path.length === 0 ? "config" : path.join("."), reason));

@@ -6,19 +6,19 @@ import { unknown } from "./value.js";
 
 /** One evaluation: what it may still spend, and how it reaches other files. */
 export interface Session {
-  readonly evaluate: (expression: Expression, scope: Scope) => Value;
+  readonly evaluate: (expression: Expression, scope: NixScope) => Value;
   /** The value of a file of the tree, evaluated once. */
   readonly load: (path: string) => Value;
   /** The text of a file of the tree, or null. */
   readonly read: (path: string) => string | null;
   /** The paths of the files below a folder of the tree. */
   readonly list: (folder: string) => readonly string[];
-  readonly budget: Budget;
+  readonly budget: EvaluationBudget;
   readonly issues: Issue[];
 }
 
 /** Counts down; when it is spent every further value is unknown, which ends the evaluation soon. */
-export interface Budget {
+export interface EvaluationBudget {
   steps: number;
   depth: number;
   isSpent: boolean;
@@ -32,7 +32,7 @@ export const DEEPEST_EVALUATION = 200;
 export const LARGEST_VALUE = 4_000_000;
 
 /** Spends `amount` steps; gives the reason where there are not enough left. */
-export function spend(budget: Budget, amount = 1): UnknownValue | null {
+export function spend(budget: EvaluationBudget, amount = 1): UnknownValue | null {
   budget.steps -= amount;
   if (budget.steps > 0 && !budget.isSpent) return null;
   budget.isSpent = true;
@@ -40,23 +40,23 @@ export function spend(budget: Budget, amount = 1): UnknownValue | null {
 }
 
 /** The names that an expression can see. */
-export interface Scope {
+export interface NixScope {
   readonly session: Session;
   readonly positions: Positions;
   /** The folder of the file, for relative paths. */
   readonly folder: string;
   readonly names: ReadonlyMap<string, Entry>;
-  readonly parent: Scope | null;
+  readonly parent: NixScope | null;
   /** The set of a `with`; it gives only names that no binding around it has. */
   readonly fallback: Entry | null;
 }
 
 /** A scope inside another. */
-export function innerScope(parent: Scope, names: ReadonlyMap<string, Entry>): Scope {
+export function innerScope(parent: NixScope, names: ReadonlyMap<string, Entry>): NixScope {
   return { ...parent, names, parent, fallback: null };
 }
 
 /** The scope of the body of a `with`. */
-export function withScope(parent: Scope, fallback: Entry): Scope {
+export function withScope(parent: NixScope, fallback: Entry): NixScope {
   return { ...parent, names: new Map(), parent, fallback };
 }

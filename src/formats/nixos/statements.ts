@@ -2,7 +2,7 @@ import { effectTable, IDLE_COMMAND, plainLine, type ReadStatement, startOf } fro
 import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
 import { buildCodeReader } from "./binding-code.js";
 import { convertConfiguration } from "./convert.js";
-import { type Fact, factOf, optionOf, rootFact } from "./fact.js";
+import { factOf, type NixFact, optionOf, rootFact } from "./fact.js";
 import { entryFile } from "./open-session.js";
 import { readModules } from "./read.js";
 import { type Entry, type Hole, type StringValue, text, type UnknownValue, type Value } from "./value.js";
@@ -40,7 +40,7 @@ const MAX_VALUES = 100_000;
 
 /** A value of the merged configuration, in the item of a list or in none. */
 interface Place {
-  readonly fact: Fact;
+  readonly fact: NixFact;
   readonly entry: Entry;
   readonly scope: string;
   readonly block: number;
@@ -60,9 +60,9 @@ export function listNixosStatements(tree: ConfigurationTree, path: string): read
   const file = entryFile(path, tree);
   if (file === null) return [];
   const { open, merged } = readModules(tree, file);
-  const start = (replaced?: Fact["reader"]["replaced"]): Fact =>
+  const start = (replaced?: NixFact["reader"]["replaced"]): NixFact =>
     rootFact(merged.root, { session: open.session, issues: [], told: new Set(), replaced }, startOf(file));
-  const convert = (root: Fact): HostConfiguration =>
+  const convert = (root: NixFact): HostConfiguration =>
     convertConfiguration(root, { texts: open.texts, host: tree.host, whole: root });
   const codeAt = buildCodeReader(open.texts);
   const { leaves, isWhole } = findLeaves(start());
@@ -80,7 +80,7 @@ export function listNixosStatements(tree: ConfigurationTree, path: string): read
   return [...open.texts].map(([name, value]) => ({ ...unread, value, source: startOf(name), read }));
 }
 
-function findLeaves(root: Fact): { readonly leaves: readonly Place[]; readonly isWhole: boolean } {
+function findLeaves(root: NixFact): { readonly leaves: readonly Place[]; readonly isWhole: boolean } {
   const leaves: Place[] = [];
   let count = 0;
   const visit = (place: Place, depth: number): void => {
@@ -96,7 +96,7 @@ function findLeaves(root: Fact): { readonly leaves: readonly Place[]; readonly i
 }
 
 /** An empty list is the default of nearly all lists, but an empty set may define something by its name. */
-function isLeaf({ value, path }: Fact, children: number): boolean {
+function isLeaf({ value, path }: NixFact, children: number): boolean {
   if (value.kind === "list") return value.rest !== null;
   return value.kind === "attributes" ? children === 0 && value.entries.size === 0 && path.length > 2 : true;
 }
@@ -123,7 +123,7 @@ function placesBelow({ fact, scope, block }: Omit<Place, "entry">, count: number
   });
 }
 
-function partsOf({ value, source }: Fact, codeAt: ReturnType<typeof buildCodeReader>): readonly Part[] {
+function partsOf({ value, source }: NixFact, codeAt: ReturnType<typeof buildCodeReader>): readonly Part[] {
   const whole = (written: string, of: (other: string) => Value): readonly Part[] => [
     { value: written, replace: (other) => (other === null ? null : of(other)) },
   ];

@@ -1,16 +1,16 @@
 import type { StringPart } from "./ast.js";
 import { resolvePath } from "./paths.js";
-import { type Budget, LARGEST_VALUE, type Scope, spend } from "./session.js";
+import { type EvaluationBudget, LARGEST_VALUE, type NixScope, spend } from "./session.js";
 import { forced, type Hole, misused, text, type UnknownValue, unknown, type Value } from "./value.js";
 
 /** The text of a string or path with its interpolations. */
-export function joinParts(parts: readonly StringPart[], scope: Scope): Value {
+export function joinParts(parts: readonly StringPart[], scope: NixScope): Value {
   const texts = parts.map((part) => interpolate(part, scope));
   return concatenate(texts, scope.session.budget);
 }
 
 /** The text of one part of a string; what has no text becomes unknown, which leaves a hole in the string. */
-function interpolate(part: StringPart, scope: Scope): Value {
+function interpolate(part: StringPart, scope: NixScope): Value {
   if (typeof part === "string") return text(part);
   const value = scope.session.evaluate(part, scope);
   const source = scope.positions.sourceAt(part.at);
@@ -18,7 +18,7 @@ function interpolate(part: StringPart, scope: Scope): Value {
 }
 
 /** Joins texts; unknown parts become holes. */
-export function concatenate(parts: readonly Value[], budget: Budget): Value {
+export function concatenate(parts: readonly Value[], budget: EvaluationBudget): Value {
   const texts: string[] = [];
   const holes: Hole[] = [];
   let length = 0;
@@ -62,7 +62,7 @@ export function pathOf(value: Value): string | null {
 }
 
 /** What `toString` makes of a value. */
-export function toText(value: Value, budget: Budget, depth = 0): Value {
+export function toText(value: Value, budget: EvaluationBudget, depth = 0): Value {
   switch (value.kind) {
     case "null":
       return text("");
@@ -81,7 +81,7 @@ export function toText(value: Value, budget: Budget, depth = 0): Value {
   }
 }
 
-function listToText(items: readonly Value[], budget: Budget, depth: number): Value {
+function listToText(items: readonly Value[], budget: EvaluationBudget, depth: number): Value {
   const parts: Value[] = [];
   for (const item of items) {
     if (parts.length > 0) parts.push(text(" "));

@@ -4,8 +4,8 @@ import type { Source } from "#model/index.js";
 import {
   child,
   children,
-  type Fact,
   items,
+  type NixFact,
   oneOrMore,
   optionOf,
   readText,
@@ -32,7 +32,7 @@ const GAP = "?";
  * @param main the section that is written even where it is empty.
  */
 export function renderSections(
-  fact: Fact,
+  fact: NixFact,
   main: string,
 ): { readonly unit: UnitFile; readonly hasGaps: boolean } {
   const options = children(fact).filter(([option]) => !PASSED_OVER.includes(option));
@@ -51,7 +51,7 @@ function shortKey(option: string): string | undefined {
   return SHORT_KEYS.find((key) => key.toLowerCase() === option.toLowerCase());
 }
 
-function shortEntries([option, value]: readonly [string, Fact]): readonly UnitEntry[] {
+function shortEntries([option, value]: readonly [string, NixFact]): readonly UnitEntry[] {
   const key = shortKey(option);
   return key === undefined ? [] : entriesOf(key, value);
 }
@@ -65,7 +65,7 @@ function hasGap({ entries }: UnitSection): boolean {
 }
 
 /** `dhcpV4Config` is one `[DHCPv4]`; `routes` is a `[Route]` for each item, which older releases wrap in `routeConfig`. */
-function optionSections(option: string, given: Fact): readonly UnitSection[] {
+function optionSections(option: string, given: NixFact): readonly UnitSection[] {
   if (option === "name") return [{ name: "Match", source: given.source, entries: entriesOf("Name", given) }];
   const stem = option.replace(/Config|(?<=ss|x)es$|s$/, "");
   const name =
@@ -77,14 +77,14 @@ function optionSections(option: string, given: Fact): readonly UnitSection[] {
   return sets.map((set) => sectionOf(name, set)).filter(({ entries }) => entries.length > 0);
 }
 
-function sectionOf(name: string, set: Fact): UnitSection {
+function sectionOf(name: string, set: NixFact): UnitSection {
   const entries = children(set).flatMap(([key, value]) => entriesOf(key, value));
   const gaps = set.value.kind === "attributes" ? [] : [entryAt(set.source, GAP, "")];
   return { name, entries: [...entries, ...gaps], source: set.source };
 }
 
 /** A list is one line for each item; nixos/lib/systemd-lib.nix, attrsToSection. */
-function entriesOf(key: string, fact: Fact): readonly UnitEntry[] {
+function entriesOf(key: string, fact: NixFact): readonly UnitEntry[] {
   const gap = entryAt(fact.source, GAP, "");
   const entries = oneOrMore(fact).map((item) => {
     const text = valueText(item);
@@ -93,7 +93,7 @@ function entriesOf(key: string, fact: Fact): readonly UnitEntry[] {
   return fact.value.kind === "list" && fact.value.rest !== null ? [...entries, gap] : entries;
 }
 
-function valueText(fact: Fact): string | null {
+function valueText(fact: NixFact): string | null {
   const { value } = fact;
   if (value.kind === "boolean" || value.kind === "float") return String(value.value);
   return value.kind === "path" ? value.text : readText(fact);
@@ -105,7 +105,7 @@ function entryAt(source: Source, key: string, value: string): UnitEntry {
 }
 
 /** `extraConfig` stands at the end of the file: its lines before a `[Section]` belong to the last section of the options. */
-function appendText(before: readonly UnitSection[], fact: Fact | null): UnitFile {
+function appendText(before: readonly UnitSection[], fact: NixFact | null): UnitFile {
   const last = before.at(-1);
   if (fact === null || last === undefined) return { sections: before, malformed: [] };
   const { source } = fact;
@@ -124,7 +124,7 @@ function appendText(before: readonly UnitSection[], fact: Fact | null): UnitFile
   };
 }
 
-function textWithGaps(fact: Fact): string {
+function textWithGaps(fact: NixFact): string {
   const whole = readText(fact);
   if (whole !== null || fact.value.kind !== "string") return whole ?? "";
   const { text, holes } = fact.value;

@@ -1,5 +1,5 @@
 import { type Issue, nearestNames } from "#model/index.js";
-import { type Fact, optionOf } from "./fact.js";
+import { type NixFact, optionOf } from "./fact.js";
 import { say } from "./messages.js";
 import type { OptionScope } from "./option-scope.js";
 import type { OptionSet } from "./option-types.js";
@@ -10,7 +10,7 @@ const LONG_NAME = 10;
 
 /** What there is to say of a name that a set does not list: an error only where no release and no module can have it. */
 export function judgeUnlisted(
-  fact: Fact,
+  fact: NixFact,
   { options, others }: OptionSet,
   scope: () => OptionScope,
 ): Issue | null {

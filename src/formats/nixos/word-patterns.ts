@@ -2,11 +2,11 @@ import type { TokenKind } from "./tokens.js";
 
 /** Finds the longest word at an offset; offsets must not decrease from call to call, which keeps the whole pass linear. */
 export interface WordFinder {
-  readonly wordAt: (at: number) => Word | null;
+  readonly wordAt: (at: number) => NixWord | null;
 }
 
 /** A word of the source; `isOpen` marks a path that goes on with an interpolation. */
-export interface Word {
+export interface NixWord {
   readonly kind: TokenKind;
   readonly length: number;
   readonly isOpen: boolean;
@@ -54,7 +54,7 @@ function longest(
   at: number,
   path: { length: number; isOpen: boolean },
   uri: number,
-): Word | null {
+): NixWord | null {
   let best: Length = { kind: "identifier", length: lengthAt(text, IDENTIFIER, at) };
   if (STARTS_NUMBER.test(text[at] ?? "")) {
     best = longer(best, "integer", lengthAt(text, INTEGER, at));
@@ -66,7 +66,7 @@ function longest(
   return best.length === 0 ? null : { ...best, isOpen: best.kind === "path" && path.isOpen };
 }
 
-type Length = Pick<Word, "kind" | "length">;
+type Length = Pick<NixWord, "kind" | "length">;
 
 function longer(best: Length, kind: TokenKind, length: number): Length {
   return length > best.length ? { kind, length } : best;

@@ -19,4 +19,4 @@ export {
   type UnreadPlace,
 } from "./look.js";
 export { kindOfObject, OBJECT_RESOURCES, OBJECT_SYNTAX } from "./objects.js";
-export { type Naming, PATTERNS, type Syntax, scanText } from "./scan.js";
+export { type AddressNaming, PATTERNS, type Syntax, scanText } from "./scan.js";

@@ -9,7 +9,7 @@ export interface Syntax {
 }
 
 /** The addresses of one statement. */
-export interface Naming {
+export interface AddressNaming {
   readonly line: number;
   /** Empty where it is none of the syntax. */
   readonly key: string;
@@ -48,10 +48,10 @@ const EXTENT = new RegExp(PATTERNS.extent);
 const NOBODY = new RegExp(PATTERNS.nobody);
 
 /** The IPv4 addresses, networks and ranges of a text outside its comments, each under its key. The script for hosts does the same in awk. */
-export function scanText(text: string, syntax: Syntax): readonly Naming[] {
+export function scanText(text: string, syntax: Syntax): readonly AddressNaming[] {
   const known = new RegExp(`^(${syntax.keys})$`);
   const through = new RegExp(`^(value|${syntax.through || "value"})$`);
-  const found: Naming[] = [];
+  const found: AddressNaming[] = [];
   let key = "";
   for (const [index, line] of withoutComments(text, syntax.comment).entries()) {
     for (const statement of line.replace(JSON_KEY, ";$&").split(/[;{]/)) {

@@ -3,7 +3,7 @@ import { HOST_WORD } from "#model/index.js";
 import type { FirewallDocument } from "./parse.js";
 
 /** Where the names of a rule are looked up. */
-export interface Scope {
+export interface ProxmoxScope {
   readonly draft: RuleDraft;
   readonly cluster: FirewallDocument;
   /** null for the rules of a node. */
@@ -13,7 +13,7 @@ export interface Scope {
 }
 
 /** The alternatives for `-source` or `-dest`: addresses, an alias, or a set with `+`. None for IPv6. */
-export function addressTests(scope: Scope, option: "-s" | "-d", text: string): readonly string[] {
+export function addressTests(scope: ProxmoxScope, option: "-s" | "-d", text: string): readonly string[] {
   if (text.startsWith("+")) return setTests(scope, option, text.slice(1));
   const value = resolve(scope, text);
   if (value === "local_network" && scope.guest === null) return [`${option} ${HOST_WORD.network}`];
@@ -21,7 +21,10 @@ export function addressTests(scope: Scope, option: "-s" | "-d", text: string): r
 }
 
 /** `dc/` and `guest/` say whose name is meant; else the guest's goes first. */
-function lookUp({ cluster, guest }: Scope, text: string): readonly [string, readonly FirewallDocument[]] {
+function lookUp(
+  { cluster, guest }: ProxmoxScope,
+  text: string,
+): readonly [string, readonly FirewallDocument[]] {
   const [, owner, name = ""] = /^(?:(dc|guest)\/)?(.*)$/.exec(text.toLowerCase()) ?? [];
   return [
     name,
@@ -29,7 +32,7 @@ function lookUp({ cluster, guest }: Scope, text: string): readonly [string, read
   ];
 }
 
-function resolve(scope: Scope, text: string): string {
+function resolve(scope: ProxmoxScope, text: string): string {
   if (/^\d/.test(text)) return text;
   const [name, documents] = lookUp(scope, text);
   const aliases = documents.flatMap(({ sections }) => (sections.get("aliases") ?? []).toReversed());
@@ -40,7 +43,7 @@ function resolve(scope: Scope, text: string): string {
 }
 
 /** `management` always holds the node's own network. */
-function setTests(scope: Scope, option: "-s" | "-d", text: string): readonly string[] {
+function setTests(scope: ProxmoxScope, option: "-s" | "-d", text: string): readonly string[] {
   const [title, documents] = lookUp(scope, text);
   const owner = documents.find(({ sections }) => sections.has(`ipset ${title}`));
   const isGuests = owner === scope.guest;

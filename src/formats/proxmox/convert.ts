@@ -8,9 +8,9 @@ import {
   unreadTest,
 } from "#formats/netfilter/index.js";
 import { HOST_WORD, type Source } from "#model/index.js";
-import { addressTests, type Scope } from "./addresses.js";
+import { addressTests, type ProxmoxScope } from "./addresses.js";
 import type { FirewallDocument } from "./parse.js";
-import { addRules, linkTest, targetOf, type Way } from "./rules.js";
+import { addRules, linkTest, type RuleDirection, targetOf } from "./rules.js";
 
 const WAYS = [
   { direction: "in", hook: "INPUT", cableHook: "PREROUTING", link: "-i" },
@@ -18,7 +18,7 @@ const WAYS = [
 ] as const;
 
 /** A node's own rules, then the cluster's, then what managing it needs, then the policy; PVE/Firewall.pm, enable_host_firewall. */
-export function convertNode(scope: Scope, node: FirewallDocument, source: Source): void {
+export function convertNode(scope: ProxmoxScope, node: FirewallDocument, source: Source): void {
   const { draft, cluster } = scope;
   const lines = [node, cluster].flatMap(({ sections }) => sections.get("rules") ?? []);
   const states = node.options.get("nf_conntrack_allow_invalid")?.text === "1" ? [] : [`${INVALID} -j DROP`];
@@ -46,7 +46,7 @@ export function convertNode(scope: Scope, node: FirewallDocument, source: Source
 }
 
 /** The node applies a guest's rules at its tap; here they stand at the other end of that cable, before all rules of the guest itself. */
-export function convertGuest(scope: Scope, guest: FirewallDocument, source: Source): void {
+export function convertGuest(scope: ProxmoxScope, guest: FirewallDocument, source: Source): void {
   const { draft } = scope;
   const lines = guest.sections.get("rules") ?? [];
   for (const { direction, cableHook, link } of WAYS) {
@@ -67,12 +67,12 @@ export function convertGuest(scope: Scope, guest: FirewallDocument, source: Sour
   }
 }
 
-function dropBlacklist(way: Way, source: Source): void {
+function dropBlacklist(way: RuleDirection, source: Source): void {
   if (way.direction === "in" && way.cluster.sections.has("ipset blacklist"))
     way.chain.add(source, ...combine(addressTests(way, "-s", "+dc/blacklist"), "-j DROP"));
 }
 
-function allowManagement(way: Way, source: Source): void {
+function allowManagement(way: RuleDirection, source: Source): void {
   const tests =
     way.direction === "in"
       ? combine(addressTests(way, "-s", "+management"), "-p tcp --dport 22,3128,5900:5999,8006,60000:60050")
@@ -81,7 +81,11 @@ function allowManagement(way: Way, source: Source): void {
   way.chain.add(source, ...combine([...tests, corosync], "-j RETURN"));
 }
 
-function addPolicy({ chain, direction }: Way, { options }: FirewallDocument, otherwise: Source): void {
+function addPolicy(
+  { chain, direction }: RuleDirection,
+  { options }: FirewallDocument,
+  otherwise: Source,
+): void {
   const { text, source } = options.get(`policy_${direction}`) ?? {
     text: direction === "in" ? "drop" : "accept",
     source: otherwise,
@@ -90,7 +94,7 @@ function addPolicy({ chain, direction }: Way, { options }: FirewallDocument, oth
 }
 
 /** The node sees what a guest forwards after the guest's own SNAT, and these chains before it. */
-function filterSources(way: Way, { sections, options }: FirewallDocument, source: Source): void {
+function filterSources(way: RuleDirection, { sections, options }: FirewallDocument, source: Source): void {
   const cards = [...sections.keys()].flatMap((title) => /^ipset ipfilter-(net\d+)$/.exec(title)?.[1] ?? []);
   const asksSource = sections.get("rules")?.some(({ text }) => /^out .*-source /i.test(text)) === true;
   if (cards.length > 0 || asksSource)

@@ -3,7 +3,7 @@ import { cached, type Issue, type Source } from "#model/index.js";
 import { say } from "./messages.js";
 
 /** A line without its comment. */
-export interface Line {
+export interface ProxmoxLine {
   readonly text: string;
   readonly source: Source;
 }
@@ -11,8 +11,8 @@ export interface Line {
 /** One `.fw` file. */
 export interface FirewallDocument {
   /** By their titles in small letters: `rules`, `ipset management`, `group web`. */
-  readonly sections: ReadonlyMap<string, readonly Line[]>;
-  readonly options: ReadonlyMap<string, Line>;
+  readonly sections: ReadonlyMap<string, readonly ProxmoxLine[]>;
+  readonly options: ReadonlyMap<string, ProxmoxLine>;
   readonly issues: readonly Issue[];
 }
 
@@ -22,9 +22,9 @@ export interface FirewallDocument {
  * @example parseFirewall("[RULES]\nIN SSH(ACCEPT)\n", "cluster.fw")
  */
 export function parseFirewall(whole: string, file: string): FirewallDocument {
-  const sections = new Map<string, Line[]>();
+  const sections = new Map<string, ProxmoxLine[]>();
   const issues: Issue[] = [];
-  let open: Line[] | null = null;
+  let open: ProxmoxLine[] | null = null;
   for (const [index, written] of whole.split("\n").entries()) {
     const text = written.replace(/#.*/s, "").trim().replace(/\s+/g, " ");
     const source = { file, line: index + 1, column: 1 };
@@ -39,8 +39,8 @@ export function parseFirewall(whole: string, file: string): FirewallDocument {
   return { sections, options: readOptions(sections.get("options") ?? [], issues), issues };
 }
 
-function readOptions(lines: readonly Line[], issues: Issue[]): FirewallDocument["options"] {
-  const options = new Map<string, Line>();
+function readOptions(lines: readonly ProxmoxLine[], issues: Issue[]): FirewallDocument["options"] {
+  const options = new Map<string, ProxmoxLine>();
   for (const { text, source } of lines) {
     const [, name, value = ""] = /^(\w+): ?(.+)$/.exec(text.toLowerCase()) ?? [];
     if (name === undefined || (name === "enable" && !/^\d+$/.test(value)))

@@ -1,17 +1,21 @@
 import { type ChainWriter, combine, ruleWord, unreadTarget, unreadTest } from "#formats/netfilter/index.js";
 import { HOST_WORD } from "#model/index.js";
-import { addressTests, type Scope } from "./addresses.js";
+import { addressTests, type ProxmoxScope } from "./addresses.js";
 import { expandMacro } from "./macros.js";
-import type { Line } from "./parse.js";
+import type { ProxmoxLine } from "./parse.js";
 
 /** One direction of a node or guest. */
-export interface Way extends Scope {
+export interface RuleDirection extends ProxmoxScope {
   readonly direction: "in" | "out";
   readonly chain: ChainWriter;
 }
 
 /** Writes the lines of this direction, with those of security groups in their places. */
-export function addRules(way: Way, lines: readonly Line[], ofGroup: readonly string[] | null = null): void {
+export function addRules(
+  way: RuleDirection,
+  lines: readonly ProxmoxLine[],
+  ofGroup: readonly string[] | null = null,
+): void {
   for (const { text, source } of lines) {
     const [written = "", action = "", ...options] = text.split(" ");
     const type = written.toLowerCase();
@@ -40,7 +44,7 @@ function macroTests(macro: string | undefined): readonly string[] {
   return macro === undefined ? [""] : expandMacro(macro);
 }
 
-function readOptions(way: Way, words: readonly string[]): readonly string[] {
+function readOptions(way: RuleDirection, words: readonly string[]): readonly string[] {
   const isIcmp = words.includes("icmp");
   const pairs = words.flatMap((word, index) => (index % 2 === 0 ? [[word, words[index + 1]] as const] : []));
   return pairs.reduce<readonly string[]>(
@@ -52,7 +56,7 @@ function readOptions(way: Way, words: readonly string[]): readonly string[] {
   );
 }
 
-function readOption(way: Way, name: string, value: string): string | readonly string[] {
+function readOption(way: RuleDirection, name: string, value: string): string | readonly string[] {
   if (name === "source" || name === "dest") return addressTests(way, name === "source" ? "-s" : "-d", value);
   if (/^(?:[sd]port|icmp-type)$/.test(name)) return `--${name} ${ruleWord(value)}`;
   if (/^p(?:roto)?$/.test(name)) return `-p ${ruleWord(value)}`;
@@ -61,7 +65,7 @@ function readOption(way: Way, name: string, value: string): string | readonly st
 }
 
 /** A guest's cards are `net0`, `net1`: no file here says what the guest calls them. */
-export function linkTest({ direction, guest }: Way, link: string): string {
+export function linkTest({ direction, guest }: RuleDirection, link: string): string {
   const option = direction === "out" ? "-o" : "-i";
   if (guest === null) return `${option} ${ruleWord(link)}`;
   return link === "net0" ? `${option} ${HOST_WORD.firstCable}` : unreadTest(`-i ${link}`);

@@ -1,7 +1,7 @@
 import type { BootStep, DhcpRange, DynamicLink, Ipv6Fact, Issue } from "#model/index.js";
 
 /** A configuration while it is written down; owned by one call of a reader. */
-export interface Draft {
+export interface ConfigurationDraft {
   readonly steps: BootStep[];
   readonly dynamicLinks: DynamicLink[];
   readonly ipv6: Ipv6Fact[];
@@ -10,6 +10,6 @@ export interface Draft {
 }
 
 /** An empty draft that starts with the issues of a parser. */
-export function newDraft(issues: readonly Issue[]): Draft {
+export function newDraft(issues: readonly Issue[]): ConfigurationDraft {
   return { steps: [], dynamicLinks: [], ipv6: [], dhcpRanges: [], issues: [...issues] };
 }

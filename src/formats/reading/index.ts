@@ -7,22 +7,22 @@
  */
 
 export { type AttributeKeys, attributeSteps, hundredths, statedAttributes } from "./attributes.js";
-export { type Draft, newDraft } from "./draft.js";
+export { type ConfigurationDraft, newDraft } from "./draft.js";
 export { baseName, filesIn } from "./files.js";
 export { isPattern, matchesGlob } from "./glob.js";
 export { cutIssues, MAX_ISSUES, printable, startOf } from "./issues.js";
 export { matchPorts, type PortMatch } from "./match-ports.js";
 export { findMergeConflict, watchSavedFiles, withoutMark } from "./saved-text.js";
 export {
-  type Effect,
   effectTable,
+  type FileStatement,
   IDLE_COMMAND,
   OFF,
   parseLineStatements,
   plainLine,
   type ReadStatement,
   replaceLines,
-  type Statement,
+  type StatementEffect,
   type StatementParser,
   WHOLE_LINE,
   type WrittenStatement,

@@ -1,7 +1,7 @@
 import type { HostConfiguration, Source } from "#model/index.js";
 
 /** One setting of a configuration, without its layout: comments, blank lines, quotes and line ends are gone. */
-export interface Statement {
+export interface FileStatement {
   /** The kind of block that it stands in, such as `network.ethernets.eth0.routes`. Blocks of one scope have no name of their own. */
   readonly scope: string;
   /** Tells the blocks of one scope in one file apart. */
@@ -11,7 +11,7 @@ export interface Statement {
   /** May be a secret. */
   readonly value: string;
   readonly source: Source;
-  readonly effect: Effect;
+  readonly effect: StatementEffect;
 }
 
 /**
@@ -19,16 +19,16 @@ export interface Statement {
  * statements. `dns`: it concerns name resolution alone. `stops`: no plan carries it out, although the model may follow it.
  * `open`: nothing is known, so the model has to hold it.
  */
-export type Effect = "none" | "dns" | "stops" | "open";
+export type StatementEffect = "none" | "dns" | "stops" | "open";
 
 /** A statement of a text. */
-export interface WrittenStatement extends Statement {
+export interface WrittenStatement extends FileStatement {
   /** The whole text with another value here; without the statement for null. */
   readonly write: (value: string | null) => string;
 }
 
 /** A statement of a host's configuration. */
-export interface ReadStatement extends Statement {
+export interface ReadStatement extends FileStatement {
   /** What the reader makes of the configuration with another value here; without the statement for null. */
   readonly read: (value: string | null) => HostConfiguration;
 }
@@ -39,7 +39,7 @@ export type StatementParser = (text: string, file: string) => readonly WrittenSt
 /** Looks a statement up in a table. A row is `KEY` or `KEY=VALUE`, each a pattern for the whole text. */
 export function effectTable(
   table: Readonly<Record<"none" | "dns", readonly string[]> & { stops?: readonly string[] }>,
-): (key: string, value: string) => Effect {
+): (key: string, value: string) => StatementEffect {
   const compile = (row: string): string => {
     const [, key, value = ".*"] = /^([^=]*)(?:=(.*))?$/s.exec(row) ?? [];
     return `(?:${key})\0(?:${value})`;

@@ -3,12 +3,19 @@ import { operation } from "#model/index.js";
 import { type Cidr, parseCidr, parseIPv4, parseMac, parseNetmask, prefix } from "#model/ip/index.js";
 import { enabledIn, type Item, textOf } from "./document.js";
 import { say } from "./messages.js";
-import { addSteps, type Interface, interfaceOf, type Router, readValue, reportOthers } from "./router.js";
+import {
+  addSteps,
+  interfaceOf,
+  type RouterInterface,
+  type RouterOsDevice,
+  readValue,
+  reportOthers,
+} from "./router.js";
 
 const ADDRESS_KEYS = wordSet("address interface network netmask broadcast");
 
 /** `/ip address`, `/ip arp`, and IPv6 as it is written. */
-export function convertAddresses(router: Router): void {
+export function convertAddresses(router: RouterOsDevice): void {
   const { document, draft } = router;
   for (const item of enabledIn(document, "ip address")) convertAddress(router, item);
   for (const item of enabledIn(document, "ip arp")) convertNeighbour(router, item);
@@ -29,12 +36,12 @@ export function parseAddress(text: string): Cidr | null {
 }
 
 /** An address of a port works on its bridge or bond, which RouterOS shows as `actual-interface`. */
-function actualOf({ masters }: Router, port: Interface): Interface {
+function actualOf({ masters }: RouterOsDevice, port: RouterInterface): RouterInterface {
   const master = masters.get(port) ?? port;
   return masters.get(master) ?? master;
 }
 
-function convertAddress(router: Router, item: Item): void {
+function convertAddress(router: RouterOsDevice, item: Item): void {
   reportOthers(router, item, ADDRESS_KEYS);
   // An export has `network` behind `interface`: such a line is whole, and was not cut off.
   if (!item.values.has("interface") && item.values.has("network")) {
@@ -63,7 +70,7 @@ function convertAddress(router: Router, item: Item): void {
   addSteps(router, source, { kind: "address-add", address });
 }
 
-function convertNeighbour(router: Router, item: Item): void {
+function convertNeighbour(router: RouterOsDevice, item: Item): void {
   const ip = readValue(router, item, ["address"], ["an address", parseIPv4]);
   const mac = readValue(
     router,

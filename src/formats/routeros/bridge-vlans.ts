@@ -3,7 +3,14 @@ import { enabledIn, type Item, listOf, textOf } from "./document.js";
 import { expandName } from "./interfaces.js";
 import { TUNNELS } from "./menus.js";
 import { say } from "./messages.js";
-import { addSteps, between, type Interface, type Membership, type Router, readValue } from "./router.js";
+import {
+  addSteps,
+  between,
+  type Membership,
+  type RouterInterface,
+  type RouterOsDevice,
+  readValue,
+} from "./router.js";
 
 /** VLANs, first to last, that a port has by one entry. */
 interface Span {
@@ -14,12 +21,12 @@ interface Span {
 }
 
 /** Whether an interface is a bridge with `vlan-filtering=yes`. */
-export function isFiltering({ kind, item }: Interface): boolean {
+export function isFiltering({ kind, item }: RouterInterface): boolean {
   return kind === "bridge" && item !== null && textOf(item, "vlan-filtering") === "yes";
 }
 
 /** Gives each filtering bridge and its ports their VLANs: the bridge is a port of its own, with a `pvid` and `frame-types`. */
-export function convertBridgeVlans(router: Router, ports: readonly Membership[]): void {
+export function convertBridgeVlans(router: RouterOsDevice, ports: readonly Membership[]): void {
   const spans = readTable(router);
   for (const one of router.interfaces.values()) tagBridge(router, one, spans);
   const own = [...router.interfaces.values()].flatMap((one) =>
@@ -33,8 +40,8 @@ export function convertBridgeVlans(router: Router, ports: readonly Membership[])
   }
 }
 
-function readTable(router: Router): Map<Interface, Span[]> {
-  const spans = new Map<Interface, Span[]>();
+function readTable(router: RouterOsDevice): Map<RouterInterface, Span[]> {
+  const spans = new Map<RouterInterface, Span[]>();
   for (const item of enabledIn(router.document, "interface bridge vlan")) {
     const ranges =
       readValue(router, item, ["vlan-ids", "1"], ["VLANs such as `10,20-29`", parseRanges]) ?? [];
@@ -48,7 +55,7 @@ function readTable(router: Router): Map<Interface, Span[]> {
   return spans;
 }
 
-function membersIn(router: Router, item: Item, key: string): readonly Interface[] {
+function membersIn(router: RouterOsDevice, item: Item, key: string): readonly RouterInterface[] {
   return listOf(item, key)
     .flatMap((name) => expandName(router, name))
     .filter((port) => (router.masters.get(port) ?? port).name === textOf(item, "bridge"));
@@ -66,9 +73,9 @@ function parseRanges(text: string): readonly Pick<Span, "vlan" | "lastVlan">[] |
 
 /** From 7.16 on a VLAN interface makes its bridge a tagged member; the changelog of that version, "bridge". */
 function tagBridge(
-  router: Router,
-  { kind, item, name, isEnabled }: Interface,
-  spans: Map<Interface, Span[]>,
+  router: RouterOsDevice,
+  { kind, item, name, isEnabled }: RouterInterface,
+  spans: Map<RouterInterface, Span[]>,
 ): void {
   if (kind !== "vlan" || item === null || !isEnabled) return;
   const bridge = router.interfaces.get(textOf(item, "interface"));
@@ -90,7 +97,11 @@ function isTaggedOnly(item: Item): boolean {
 }
 
 /** A VLAN whose frames the port sends and does not take back carries no flow, and is left out. */
-function convertMember(router: Router, { port, master, item }: Membership, spans: readonly Span[]): void {
+function convertMember(
+  router: RouterOsDevice,
+  { port, master, item }: Membership,
+  spans: readonly Span[],
+): void {
   const place = { link: port.link, isSelf: port === master };
   const add = ({ vlan, lastVlan, isUntagged }: Omit<Span, "source">, isPvid: boolean): Operation => ({
     kind: "bridge-vlan-add",

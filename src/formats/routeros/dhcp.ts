@@ -14,7 +14,7 @@ import {
 import { routesOf } from "./dhcp-options.js";
 import { enabledIn, type Item, isVersion6, listOf, textOf } from "./document.js";
 import { say } from "./messages.js";
-import { between, interfaceOf, type Router, readValue } from "./router.js";
+import { between, interfaceOf, type RouterOsDevice, readValue } from "./router.js";
 import { NETWORK, tableOf } from "./routes.js";
 
 /** A client or server that runs, with its link. */
@@ -29,7 +29,7 @@ interface Network {
 }
 
 /** `/ip dhcp-client`; a client for several tables is one link for each. */
-export function convertDhcpClients(router: Router): void {
+export function convertDhcpClients(router: RouterOsDevice): void {
   for (const { item, link } of findRunning(router, "ip dhcp-client")) {
     const distance = readValue(router, item, ["default-route-distance", "1"], between(0, 255)) ?? 1;
     const refusal = textOf(item, "add-default-route") === "no" ? ({ hasNoDefault: true } as const) : {};
@@ -43,7 +43,7 @@ export function convertDhcpClients(router: Router): void {
 }
 
 /** The pools and static leases of the servers that run. */
-export function convertDhcpServers(router: Router): void {
+export function convertDhcpServers(router: RouterOsDevice): void {
   const servers = findRunning(router, "ip dhcp-server");
   const networks = enabledIn(router.document, "ip dhcp-server network")
     .flatMap((item): readonly Network[] => {
@@ -68,7 +68,7 @@ export function convertDhcpServers(router: Router): void {
 }
 
 /** In RouterOS 6 both are off unless the export says `disabled=no`. */
-function findRunning(router: Router, menu: string): readonly Running[] {
+function findRunning(router: RouterOsDevice, menu: string): readonly Running[] {
   const isOld = isVersion6(router.document);
   return enabledIn(router.document, menu).flatMap((item) => {
     const on = isOld && !item.values.has("disabled") ? null : interfaceOf(router, item);
@@ -83,7 +83,11 @@ function isRelayed({ item }: Running): boolean {
   return !/^(?:0\.0\.0\.0)?$/.test(textOf(item, "relay"));
 }
 
-function addRanges(router: Router, server: Running, networkOf: (ip: IPv4) => Network | undefined): void {
+function addRanges(
+  router: RouterOsDevice,
+  server: Running,
+  networkOf: (ip: IPv4) => Network | undefined,
+): void {
   const pools = new Map(enabledIn(router.document, "ip pool").map((item) => [textOf(item, "name"), item]));
   const link = isRelayed(server) ? null : server.link;
   for (
@@ -116,7 +120,7 @@ function macOf(lease: Item): Mac | null {
   return parseMac(textOf(lease, "mac-address").replace("00:00:00:00:00:00", "") || (id ?? ""));
 }
 
-function serves({ addresses }: Router, server: Running, lease: Item, ip: IPv4): boolean {
+function serves({ addresses }: RouterOsDevice, server: Running, lease: Item, ip: IPv4): boolean {
   const isNamed = ["", "all", textOf(server.item, "name")].includes(textOf(lease, "server"));
   const isNear = addresses.some(
     (own) => own.link === server.link && contains(prefix(own.ip, own.length), ip),
@@ -125,7 +129,7 @@ function serves({ addresses }: Router, server: Running, lease: Item, ip: IPv4): 
 }
 
 function optionsOf(
-  router: Router,
+  router: RouterOsDevice,
   { item, network }: Network,
   holders: readonly Item[],
 ): Pick<DhcpReservation, "length" | "gateway" | "routes"> {

@@ -2,15 +2,15 @@ import { startOf } from "#formats/reading/index.js";
 import { addTo, type Issue, type Source } from "#model/index.js";
 import { kindOfMenu } from "./menus.js";
 import { say } from "./messages.js";
-import { type Line, parseExport, parseWords, type Word } from "./parse.js";
+import { type ExportLine, type ExportWord, parseExport, parseWords } from "./parse.js";
 
 /** One entry of a menu, or the settings of a menu without entries. */
 export interface Item {
   readonly menu: string;
   /** A flag such as `blackhole` has the empty text. */
-  readonly values: Map<string, Word>;
+  readonly values: Map<string, ExportWord>;
   /** The line that made it. */
-  readonly line: Line;
+  readonly line: ExportLine;
   readonly source: Source;
 }
 
@@ -86,7 +86,7 @@ interface Reading {
 }
 
 /** Gives the menu in which the next line stands. */
-function carryOut(reading: Reading, current: string, line: Line): string {
+function carryOut(reading: Reading, current: string, line: ExportLine): string {
   const { words, source } = line;
   const at = words.findIndex(({ key, text }) => key !== null || VERBS.test(text.split("/").at(-1) ?? ""));
   const path = words.slice(0, at === -1 ? undefined : at + 1).map(({ key, text }) => key ?? text);
@@ -105,13 +105,13 @@ function carryOut(reading: Reading, current: string, line: Line): string {
 interface Command {
   readonly menu: string;
   readonly verb: string;
-  readonly line: Line;
+  readonly line: ExportLine;
 }
 
 const CHANGES_NETWORK =
   /\b(?:route|address|interface|filter|nat|mangle)\b[^\n;]{0,60}\b(?:set|add|remove|enable|disable)\b/;
 
-function runCommand(reading: Reading, command: Command, words: readonly Word[]): void {
+function runCommand(reading: Reading, command: Command, words: readonly ExportWord[]): void {
   const { menu, verb, line } = command;
   const { issues, learning } = reading.document;
   const item: Item = { menu, values: valuesOf(words), line, source: line.source };
@@ -125,14 +125,14 @@ function runCommand(reading: Reading, command: Command, words: readonly Word[]):
 }
 
 /** `!key` says that a setting has no value. */
-function valuesOf(words: readonly Word[]): Map<string, Word> {
+function valuesOf(words: readonly ExportWord[]): Map<string, ExportWord> {
   const given = words.filter(({ key, text }) => key !== null || !text.startsWith("!"));
   return new Map(
     given.map((word) => [word.key ?? word.text, word.key === null ? { ...word, text: "" } : word]),
   );
 }
 
-function store(reading: Reading, command: Command, words: readonly Word[]): void {
+function store(reading: Reading, command: Command, words: readonly ExportWord[]): void {
   const { menu, verb, line } = command;
   const selector =
     verb === "set" && words[0]?.key === null && !words[0].text.startsWith("!") ? words[0] : null;
@@ -149,7 +149,7 @@ function store(reading: Reading, command: Command, words: readonly Word[]): void
   setValues(reading, item, settings);
 }
 
-function setValues({ named }: Reading, item: Item, settings: readonly Word[]): void {
+function setValues({ named }: Reading, item: Item, settings: readonly ExportWord[]): void {
   for (const { key, text } of settings)
     if (key === null && text.startsWith("!")) item.values.delete(text.slice(1));
   for (const [key, word] of valuesOf(settings)) item.values.set(key, word);
@@ -157,7 +157,7 @@ function setValues({ named }: Reading, item: Item, settings: readonly Word[]): v
     if (item.values.has(key)) named.set(`${item.menu} ${key}=${textOf(item, key)}`, item);
 }
 
-function isOfScript({ key, text, isComputed }: Word): boolean {
+function isOfScript({ key, text, isComputed }: ExportWord): boolean {
   if (key === null) return !/^(?:!.*|blackhole|template)$/.test(text);
   return (
     (isComputed && !/comment|password|secret|key|user/.test(key)) ||
@@ -173,7 +173,7 @@ const BUILT_IN =
 function findItem(
   { document, named }: Reading,
   { menu, verb, line }: Command,
-  selector: Word | null,
+  selector: ExportWord | null,
 ): Item | null {
   const wanted = selector === null ? null : parseSelector(selector);
   const known = wanted === null ? undefined : named.get(`${menu} ${wanted.key}=${wanted.text}`);
@@ -186,7 +186,7 @@ function findItem(
 }
 
 /** `ether1`, `0` or `[ find default-name=ether1 ]`; `[ find ]` stands for the only modem. */
-function parseSelector(selector: Word): Word | null {
+function parseSelector(selector: ExportWord): ExportWord | null {
   if (!selector.isComputed) return { ...selector, key: "name" };
   const [find, ...rest] = parseWords(selector.text.slice(1, -1)).filter(({ text }) => text !== "where");
   const [only = { ...selector, key: "any", isComputed: false }] = rest;

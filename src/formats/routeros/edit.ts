@@ -21,12 +21,12 @@ import { findInterfaces } from "./interfaces.js";
 import { say } from "./messages.js";
 import { renderValue } from "./parse.js";
 import { readRouteros } from "./read.js";
-import type { Interface } from "./router.js";
+import type { RouterInterface } from "./router.js";
 
 interface Export extends TextFile {
   readonly document: ExportDocument;
   readonly configuration: HostConfiguration;
-  readonly interfaces: readonly Interface[];
+  readonly interfaces: readonly RouterInterface[];
 }
 
 /**

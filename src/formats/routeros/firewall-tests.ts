@@ -2,7 +2,7 @@ import { ruleWord, unreadTest } from "#formats/netfilter/index.js";
 import { wordSet } from "#formats/reading/index.js";
 import { enabledIn, type Item, textOf } from "./document.js";
 import { membersOf } from "./interfaces.js";
-import type { Interface, Router } from "./router.js";
+import type { RouterInterface, RouterOsDevice } from "./router.js";
 
 /** The set of each address list; null where its members are not known. A list that is missing is empty. */
 export type AddressLists = ReadonlyMap<string, string | null>;
@@ -40,7 +40,7 @@ const OPTIONS = new Map(
 );
 
 /** The tests of a rule in the words of iptables. */
-export function testsOf(router: Router, item: Item, lists: AddressLists): readonly Test[] {
+export function testsOf(router: RouterOsDevice, item: Item, lists: AddressLists): readonly Test[] {
   return [...item.values]
     .filter(([key, { text }]) => !NO_TESTS.has(key) && text !== "")
     .map(([key, { text }]) => {
@@ -79,7 +79,7 @@ function optionTest(match: Match): Test | null {
 }
 
 /** RouterOS leaves out a rule that names a port of a bridge, or an interface that is off or gone. */
-function linkTest(router: Router, match: Match): Test | null {
+function linkTest(router: RouterOsDevice, match: Match): Test | null {
   const [, side, list] = /^([io])(?:n|ut)-interface(-list)?$/.exec(match.key) ?? [];
   if (side === undefined) return null;
   const members = list === undefined ? findGroup(router, match.value) : findList(router, match.value);
@@ -97,7 +97,7 @@ const GROUPS = new Map(
   }),
 );
 
-function findGroup({ interfaces, masters }: Router, name: string): readonly Interface[] | null {
+function findGroup({ interfaces, masters }: RouterOsDevice, name: string): readonly RouterInterface[] | null {
   const kinds = GROUPS.get(name);
   if (kinds !== undefined) return [...interfaces.values()].filter(({ kind }) => kinds.test(kind));
   const one = interfaces.get(name);
@@ -105,7 +105,7 @@ function findGroup({ interfaces, masters }: Router, name: string): readonly Inte
 }
 
 /** `/interface detect-internet` adds members at run time. */
-function findList(router: Router, name: string): readonly Interface[] | null {
+function findList(router: RouterOsDevice, name: string): readonly RouterInterface[] | null {
   const isFilled = enabledIn(router.document, "interface detect-internet").some(
     (item) =>
       !/^(?:none)?$/.test(textOf(item, "detect-interface-list")) &&

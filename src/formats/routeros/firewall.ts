@@ -9,7 +9,7 @@ import {
 import { groupBy } from "#model/index.js";
 import { enabledIn, type Item, textOf } from "./document.js";
 import { type AddressLists, testsOf } from "./firewall-tests.js";
-import type { Router } from "./router.js";
+import type { RouterOsDevice } from "./router.js";
 
 /** By table, the chains at which packets begin. */
 const BASES: Readonly<Record<string, readonly string[]>> = {
@@ -24,7 +24,7 @@ const WITHOUT_EFFECT =
   /^(?:passthrough|log|fasttrack-connection|mark-connection|mark-packet|change-mss|change-dscp|clear-df|set-priority|strip-ipv4-options|sniff-pc|sniff-tzsp)$/;
 
 /** `/ip firewall` as the rules of iptables that it stands for: all chains accept what no rule takes. */
-export function convertFirewall(router: Router): void {
+export function convertFirewall(router: RouterOsDevice): void {
   markUnknownPackets(router);
   const lists = convertLists(router);
   for (const table of Object.keys(BASES))
@@ -37,7 +37,7 @@ export function convertFirewall(router: Router): void {
 }
 
 /** Packets that IPsec takes, and those of a link that learns no neighbours by ARP. */
-function markUnknownPackets({ document, draft, interfaces, masters }: Router): void {
+function markUnknownPackets({ document, draft, interfaces, masters }: RouterOsDevice): void {
   const add = (
     { source }: Item,
     what: string,
@@ -71,7 +71,7 @@ function markUnknownPackets({ document, draft, interfaces, masters }: Router): v
 }
 
 /** A list has the entries of the export, as after a boot; one with a name of DNS, or that leases fill, is not known. */
-function convertLists({ document, draft }: Router): AddressLists {
+function convertLists({ document, draft }: RouterOsDevice): AddressLists {
   const entries = groupBy(enabledIn(document, "ip firewall address-list"), (item) => textOf(item, "list"));
   const writers = Object.keys(BASES)
     .flatMap((table) => enabledIn(document, `ip firewall ${table}`))
@@ -113,7 +113,7 @@ function chainName(table: string, chain: string): string {
 
 /** Null where the packet goes on as it is. */
 function targetOf(
-  router: Router,
+  router: RouterOsDevice,
   item: Item,
   { table, lists }: { readonly table: string; readonly lists: AddressLists },
 ): string | null {

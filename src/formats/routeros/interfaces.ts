@@ -3,9 +3,9 @@ import { type HostFacts, type LinkName, linkName, type Source } from "#model/ind
 import { type ExportDocument, enabledIn, type Item, listOf, textOf } from "./document.js";
 import { DIALLED, PORTS, SERVED, TUNNELS } from "./menus.js";
 import { say } from "./messages.js";
-import type { Interface, Router } from "./router.js";
+import type { RouterInterface, RouterOsDevice } from "./router.js";
 
-type Found = Omit<Interface, "link">;
+type Found = Omit<RouterInterface, "link">;
 
 const KINDS = [...PORTS, "bonding", "bridge", "vlan", ...TUNNELS, ...DIALLED, ...SERVED];
 const MENUS = [...KINDS.map((kind) => `interface ${kind}`), "caps-man interface", "zerotier interface"];
@@ -19,7 +19,7 @@ const PLAIN_NAME = /^(?!\.*$|all$|default$)\w[\w.-]{0,14}$/;
 export function findInterfaces(
   document: ExportDocument,
   host: HostFacts | undefined,
-): ReadonlyMap<string, Interface> {
+): ReadonlyMap<string, RouterInterface> {
   const found = new Map<string, Found>();
   for (const item of MENUS.flatMap((menu) => document.menus.get(menu) ?? [])) {
     const one = describe(document, item);
@@ -110,13 +110,17 @@ function nameLink({ name, item }: Found, { found, wired, taken }: Naming): LinkN
 }
 
 /** The members of an interface list: those of `include`, without those of `exclude`, and its own. Null where there is no such list. */
-export function membersOf(router: Router, list: string, depth = 0): readonly Interface[] | null {
+export function membersOf(
+  router: RouterOsDevice,
+  list: string,
+  depth = 0,
+): readonly RouterInterface[] | null {
   const { document, interfaces } = router;
   if (list === "all" || list === "static") return [...interfaces.values()];
   if (list === "none" || list === "dynamic" || depth > MAX_DEPTH) return [];
   const item = document.menus.get("interface list")?.find((each) => textOf(each, "name") === list);
   if (item === undefined) return null;
-  const of = (key: string): readonly Interface[] =>
+  const of = (key: string): readonly RouterInterface[] =>
     listOf(item, key)
       .slice(0, MAX_LISTS)
       .flatMap((name) => (name === list ? [] : (membersOf(router, name, depth + 1) ?? [])));
@@ -131,7 +135,7 @@ export function membersOf(router: Router, list: string, depth = 0): readonly Int
 const [MAX_DEPTH, MAX_LISTS] = [3, 16];
 
 /** The interface of a name, or the members of the list of that name. */
-export function expandName(router: Router, name: string): readonly Interface[] {
+export function expandName(router: RouterOsDevice, name: string): readonly RouterInterface[] {
   const one = router.interfaces.get(name);
   return one === undefined ? (membersOf(router, name) ?? []) : [one];
 }

@@ -15,15 +15,15 @@ import { say } from "./messages.js";
 import {
   addSteps,
   between,
-  type Interface,
   type Membership,
-  type Router,
+  type RouterInterface,
+  type RouterOsDevice,
   readValue,
   sysctlOf,
 } from "./router.js";
 
 /** Makes the links, puts ports into their bridges and bonds, and brings all up that is enabled. */
-export function convertLinks(router: Router, host: HostFacts | undefined): void {
+export function convertLinks(router: RouterOsDevice, host: HostFacts | undefined): void {
   const isNeeded = buildIsNeeded(router, host);
   const memberships = findPorts(router);
   const needed = [...router.interfaces.values()].filter((one) => isNeeded(one) && one.name !== "lo");
@@ -31,7 +31,7 @@ export function convertLinks(router: Router, host: HostFacts | undefined): void 
   const ports = memberships.filter(({ port }) => used.has(port));
   const portsOf = groupBy(ports, ({ master }) => master);
   // A link takes its Ethernet address, MTU and carrier from those below it, so they come first.
-  const make = (one: Interface | undefined, depth: number): void => {
+  const make = (one: RouterInterface | undefined, depth: number): void => {
     if (one === undefined || depth > MAX_STACK || !used.delete(one)) return;
     const own = portsOf.get(one) ?? [];
     for (const below of [lowerOf(router, one), ...own.map(({ port }) => port)]) make(below, depth + 1);
@@ -47,7 +47,7 @@ export function convertLinks(router: Router, host: HostFacts | undefined): void 
 }
 
 /** The model's kernel takes only a port that is down into a bond, and sets it up. */
-function joinSteps({ link, isEnabled }: Interface, master: Interface): readonly Operation[] {
+function joinSteps({ link, isEnabled }: RouterInterface, master: RouterInterface): readonly Operation[] {
   const [down, join] = [
     { kind: "link-down", link },
     { kind: "link-master", link, master: master.link },
@@ -58,12 +58,15 @@ function joinSteps({ link, isEnabled }: Interface, master: Interface): readonly 
 /** Deeper than any stack of bonds, bridges and VLANs. */
 const MAX_STACK = 16;
 
-function lowerOf({ interfaces }: Router, { kind, item }: Interface): Interface | undefined {
+function lowerOf(
+  { interfaces }: RouterOsDevice,
+  { kind, item }: RouterInterface,
+): RouterInterface | undefined {
   return kind === "vlan" && item !== null ? interfaces.get(textOf(item, "interface")) : undefined;
 }
 
 /** Which bridge and VLAN the clients of a radio are in may be said by CAPsMAN or a data path, and not by a bridge's port. */
-function reportRadio({ document, draft, masters }: Router, one: Interface): void {
+function reportRadio({ document, draft, masters }: RouterOsDevice, one: RouterInterface): void {
   const { item, name } = one;
   if (item === null || !/^(?:interface wi|caps-man)/.test(item.menu)) return;
   const isUsed =
@@ -76,7 +79,7 @@ function reportRadio({ document, draft, masters }: Router, one: Interface): void
 }
 
 /** An entry for a port goes before one for a list that has it. */
-function findPorts(router: Router): readonly Membership[] {
+function findPorts(router: RouterOsDevice): readonly Membership[] {
   const { document, interfaces, masters } = router;
   const isOfList = (item: Item): number => Number(!interfaces.has(textOf(item, "interface")));
   const entries = [
@@ -104,9 +107,9 @@ function findPorts(router: Router): readonly Membership[] {
 
 /** A switch has dozens of ports: one that the fleet file does not name and that has no address or VLAN of its own carries nothing. */
 function buildIsNeeded(
-  { document, masters }: Router,
+  { document, masters }: RouterOsDevice,
   host: HostFacts | undefined,
-): (one: Interface) => boolean {
+): (one: RouterInterface) => boolean {
   const wired = new Set<string>(host?.ports.map(({ name }) => name));
   const namesIn = (menu: string, key = "interface"): readonly string[] =>
     enabledIn(document, menu).flatMap((item) => textOf(item, key).split(/[,%]/).concat(textOf(item, key)));
@@ -120,7 +123,7 @@ function buildIsNeeded(
     (addressed.has(one.name) && !masters.has(one));
 }
 
-function addLink(router: Router, one: Interface): void {
+function addLink(router: RouterOsDevice, one: RouterInterface): void {
   const { item, link, source } = one;
   const type = typeOf(router, one, lowerOf(router, one));
   const mac = item === null ? null : macOf(item);
@@ -135,7 +138,11 @@ function addLink(router: Router, one: Interface): void {
 }
 
 /** Null for a port. A VLAN whose link was removed is there, and carries nothing. */
-function typeOf(router: Router, one: Interface, lower: Interface | undefined): LinkType | null {
+function typeOf(
+  router: RouterOsDevice,
+  one: RouterInterface,
+  lower: RouterInterface | undefined,
+): LinkType | null {
   const { kind, item } = one;
   if (PORTS.has(kind)) return null;
   if (item === null) return { kind: "other", name: kind };
@@ -160,7 +167,7 @@ function macOf(item: Item): Mac | null {
 }
 
 /** RouterOS bounds a VLAN by the `l2mtu` of its link, which is not followed, and not by its `mtu` as Linux does. */
-function setMtu(router: Router, one: Interface): void {
+function setMtu(router: RouterOsDevice, one: RouterInterface): void {
   const { item, link } = one;
   if (item === null || /^(?:auto)?$/.test(textOf(item, "mtu"))) return;
   const mtu = readValue(router, item, ["mtu"], between(68, 65535));
@@ -172,14 +179,14 @@ function setMtu(router: Router, one: Interface): void {
 }
 
 /** A bridge with `mtu=auto` has the least of its ports, also of those that are left out here. */
-function followAllPorts(router: Router, bridge: Interface, kept: readonly Membership[]): void {
+function followAllPorts(router: RouterOsDevice, bridge: RouterInterface, kept: readonly Membership[]): void {
   const mtu = mtuOf(router, bridge);
   const isAuto = bridge.item !== null && /^(?:auto)?$/.test(textOf(bridge.item, "mtu"));
   if (isAuto && kept.length > 0 && mtu >= 68 && kept.every(({ port }) => mtuOf(router, port) > mtu))
     addSteps(router, bridge.source, { kind: "link-mtu", link: bridge.link, mtu });
 }
 
-function mtuOf(router: Router, one: Interface): number {
+function mtuOf(router: RouterOsDevice, one: RouterInterface): number {
   const own = one.item === null ? 0 : Number(textOf(one.item, "mtu"));
   if (own > 0 || one.kind !== "bridge") return own || DEFAULT_MTU;
   const ports = [...router.masters].flatMap(([port, master]) => (master === one ? mtuOf(router, port) : []));
@@ -190,7 +197,7 @@ const PROXY_SYSCTLS = new Map(
   Object.entries({ "proxy-arp": "proxy_arp", "local-proxy-arp": "proxy_arp_pvlan" }),
 );
 
-function bringUp(router: Router, one: Interface): void {
+function bringUp(router: RouterOsDevice, one: RouterInterface): void {
   const { item, link, source } = one;
   addSteps(router, source, { kind: "link-up", link });
   const proxy = item === null ? undefined : PROXY_SYSCTLS.get(textOf(item, "arp"));
@@ -198,7 +205,7 @@ function bringUp(router: Router, one: Interface): void {
   addDialled(router, one);
 }
 
-function addDialled(router: Router, { item, link, kind, source }: Interface): void {
+function addDialled(router: RouterOsDevice, { item, link, kind, source }: RouterInterface): void {
   if (kind === "lte")
     router.draft.dynamicLinks.push({ link, protocol: "modem", metric: modemDistance(router), source });
   else if (kind === "zerotier")
@@ -219,7 +226,7 @@ function addDialled(router: Router, { item, link, kind, source }: Interface): vo
 }
 
 /** The least that any access point gives its default route. */
-function modemDistance({ document }: Router): number {
+function modemDistance({ document }: RouterOsDevice): number {
   const distances = enabledIn(document, "interface lte apn").map(
     (item) => Number(textOf(item, "default-route-distance")) || 2,
   );

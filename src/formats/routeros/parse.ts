@@ -2,7 +2,7 @@ import type { Issue, Source } from "#model/index.js";
 import { say } from "./messages.js";
 
 /** A piece of a line between blanks, without its quotes and continuations. Offsets count from the start of the file. */
-export interface Word {
+export interface ExportWord {
   /** What stands before `=`; null where there is none. */
   readonly key: string | null;
   readonly text: string;
@@ -13,14 +13,14 @@ export interface Word {
 }
 
 /** One command with all its continued lines. */
-export interface Line {
-  readonly words: readonly Word[];
+export interface ExportLine {
+  readonly words: readonly ExportWord[];
   readonly source: Source;
 }
 
 /** The lines of a file and its comments. */
 export interface ParsedExport {
-  readonly lines: readonly Line[];
+  readonly lines: readonly ExportLine[];
   readonly comments: readonly { readonly text: string; readonly source: Source }[];
   readonly issues: readonly Issue[];
 }
@@ -42,7 +42,7 @@ const PROMPT = /\[[^\s\]@]+@[^\]\n]{1,80}\] [^>\n]{0,80}>.*|#.*/y;
 /** Splits an export into commands and their words; never throws. */
 export function parseExport(text: string, file: string): ParsedExport {
   const cursor: Cursor = { text, at: 0, mistake: null };
-  const [lines, issues]: [Line[], Issue[]] = [[], []];
+  const [lines, issues]: [ExportLine[], Issue[]] = [[], []];
   const comments: ParsedExport["comments"][number][] = [];
   const placeOf = buildPlaces(text, file);
   for (skip(cursor, BLANKS); cursor.at < text.length; skip(cursor, BLANKS)) {
@@ -59,7 +59,7 @@ export function parseExport(text: string, file: string): ParsedExport {
 }
 
 /** The words of what stands between the brackets of `[ find ... ]`. */
-export function parseWords(text: string): readonly Word[] {
+export function parseWords(text: string): readonly ExportWord[] {
   return readWords({ text, at: 0, mistake: null });
 }
 
@@ -80,8 +80,8 @@ function skip(cursor: Cursor, pattern: RegExp): string {
   return skipped;
 }
 
-function readWords(cursor: Cursor): readonly Word[] {
-  const words: Word[] = [];
+function readWords(cursor: Cursor): readonly ExportWord[] {
+  const words: ExportWord[] = [];
   for (skip(cursor, BLANKS); !isEnd(cursor); skip(cursor, BLANKS)) words.push(readWord(cursor));
   return words;
 }
@@ -90,7 +90,7 @@ function isEnd({ text, at }: Cursor): boolean {
   return END_OF_WORD.test(text[at] ?? "\n");
 }
 
-function readWord(cursor: Cursor): Word {
+function readWord(cursor: Cursor): ExportWord {
   const start = cursor.at;
   const word = { key: null as string | null, text: "", isComputed: false };
   while (!isEnd(cursor)) {

@@ -14,7 +14,7 @@ import { convertFirewall } from "./firewall.js";
 import { findInterfaces } from "./interfaces.js";
 import { convertLinks } from "./links.js";
 import { say } from "./messages.js";
-import type { Router } from "./router.js";
+import type { RouterOsDevice } from "./router.js";
 import { convertRoutes } from "./routes.js";
 import { convertRules } from "./rules.js";
 import { convertSettings, reportSettings } from "./settings.js";
@@ -27,7 +27,7 @@ export function readRouteros(tree: ConfigurationTree, path: string): HostConfigu
   const document = readDocument(text, path);
   const interfaces = findInterfaces(document, tree.host);
   const draft = { ...newDraft(document.issues), rules: [], dhcpReservations: [] };
-  const router: Router = {
+  const router: RouterOsDevice = {
     document,
     draft,
     interfaces,

@@ -1,11 +1,11 @@
 import type { RuleDraft } from "#formats/netfilter/index.js";
-import type { Draft } from "#formats/reading/index.js";
+import type { ConfigurationDraft } from "#formats/reading/index.js";
 import type { Address, DhcpReservation, LinkName, Operation, Source } from "#model/index.js";
 import { type ExportDocument, type Item, textOf } from "./document.js";
 import { say } from "./messages.js";
 
 /** An interface of the router. */
-export interface Interface {
+export interface RouterInterface {
   /** As the router calls it. */
   readonly name: string;
   readonly link: LinkName;
@@ -18,13 +18,13 @@ export interface Interface {
 }
 
 /** One reading of an export; owned by one call of the reader. */
-export interface Router {
+export interface RouterOsDevice {
   readonly document: ExportDocument;
-  readonly draft: Draft & RuleDraft & { readonly dhcpReservations: DhcpReservation[] };
+  readonly draft: ConfigurationDraft & RuleDraft & { readonly dhcpReservations: DhcpReservation[] };
   /** By the router's names. */
-  readonly interfaces: ReadonlyMap<string, Interface>;
+  readonly interfaces: ReadonlyMap<string, RouterInterface>;
   /** The bridge or bond of each port. */
-  readonly masters: Map<Interface, Interface>;
+  readonly masters: Map<RouterInterface, RouterInterface>;
   /** Those of links that are up. */
   readonly addresses: Address[];
   /** Numbers for the names of routing tables. */
@@ -32,13 +32,21 @@ export interface Router {
 }
 
 /** RouterOS keeps every entry apart: one that cannot work does not stop another. */
-export function addSteps({ draft }: Router, source: Source, ...operations: readonly Operation[]): void {
+export function addSteps(
+  { draft }: RouterOsDevice,
+  source: Source,
+  ...operations: readonly Operation[]
+): void {
   for (const operation of operations)
     draft.steps.push({ operation, source, unit: "export", onRefusal: "continue" });
 }
 
 /** The enabled interface that a setting names, or null. */
-export function interfaceOf({ interfaces, draft }: Router, item: Item, key = "interface"): Interface | null {
+export function interfaceOf(
+  { interfaces, draft }: RouterOsDevice,
+  item: Item,
+  key = "interface",
+): RouterInterface | null {
   const name = textOf(item, key);
   const found = interfaces.get(name);
   if (name === "") draft.issues.push(say.badValue(item.source, "an interface", key, name));
@@ -48,7 +56,7 @@ export function interfaceOf({ interfaces, draft }: Router, item: Item, key = "in
 
 /** Reads a setting, or says what was expected of it; `fallback` is RouterOS's default. */
 export function readValue<T>(
-  { draft }: Router,
+  { draft }: RouterOsDevice,
   item: Item,
   [key, fallback = ""]: readonly [key: string, fallback?: string],
   [expected, parse]: readonly [expected: string, parse: (text: string) => T | null],
@@ -67,7 +75,7 @@ export function between(least: number, most: number): readonly [string, (text: s
 }
 
 /** Says of each setting outside these that it is not modelled. */
-export function reportOthers({ draft }: Router, item: Item, known: ReadonlySet<string>): void {
+export function reportOthers({ draft }: RouterOsDevice, item: Item, known: ReadonlySet<string>): void {
   for (const key of item.values.keys())
     if (!known.has(key) && key !== "comment" && key !== "disabled")
       draft.issues.push(say.unmodelledSetting(item.source, key, item.menu));
@@ -80,7 +88,7 @@ export function sysctlOf(link: LinkName, key: string): string {
 
 /** A port with its bridge or bond, and the line that says so. */
 export interface Membership {
-  readonly port: Interface;
-  readonly master: Interface;
+  readonly port: RouterInterface;
+  readonly master: RouterInterface;
   readonly item: Item;
 }

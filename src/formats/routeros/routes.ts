@@ -12,7 +12,7 @@ import { contains, formatPrefix, type IPv4, ipv4, type Prefix, parseIPv4, prefix
 import { parseAddress } from "./addresses.js";
 import { enabledIn, type Item, isVersion6, listOf, textOf } from "./document.js";
 import { say } from "./messages.js";
-import { addSteps, between, type Router, readValue, reportOthers } from "./router.js";
+import { addSteps, between, type RouterOsDevice, readValue, reportOthers } from "./router.js";
 import { numberOf, RUN_TIME } from "./router-names.js";
 
 /** An entry of `/ip route`; its distance is the metric. */
@@ -38,7 +38,7 @@ export const NETWORK = [
 export const RECURSIVE = "recursive";
 
 /** The static routes that are active, and the way of what only the running router knows. */
-export function convertRoutes(router: Router): void {
+export function convertRoutes(router: RouterOsDevice): void {
   const { document, draft } = router;
   const all = enabledIn(document, "ip route").flatMap((item) => readRoute(router, item) ?? []);
   const resolvers = all
@@ -65,7 +65,7 @@ export function convertRoutes(router: Router): void {
 }
 
 /** A number that depends on the name alone, so that two exports of one router agree; above those that software owns. */
-export function tableOf({ tables }: Router, name: string): number {
+export function tableOf({ tables }: RouterOsDevice, name: string): number {
   if (name === "" || name === "main") return MAIN_TABLE;
   const number = 3000 + numberOf(name);
   tables.set(name, number);
@@ -76,7 +76,7 @@ function destinationKey({ table, destination }: Pick<Route, "table" | "destinati
   return `${table} ${formatPrefix(destination)}`;
 }
 
-function readRoute(router: Router, item: Item): StaticRoute | null {
+function readRoute(router: RouterOsDevice, item: Item): StaticRoute | null {
   reportOthers(router, item, ROUTE_KEYS);
   const destination = readValue(router, item, ["dst-address", "0.0.0.0/0"], NETWORK);
   const metric = readValue(router, item, ["distance", "1"], between(1, 255));
@@ -90,7 +90,7 @@ function readRoute(router: Router, item: Item): StaticRoute | null {
 }
 
 interface Lookup {
-  readonly router: Router;
+  readonly router: RouterOsDevice;
   /** The routes of `main` that may lead to a gateway, the best first. */
   readonly byScope: ReadonlyMap<number, readonly StaticRoute[]>;
   readonly known: Map<StaticRoute, readonly NextHop[]>;
@@ -183,7 +183,7 @@ function joinEqual(routes: readonly Placed[], isOld: boolean): readonly Placed[]
 }
 
 /** Two halves of all addresses go before the default route, and behind any other. */
-function learntRoutes({ document, draft }: Router): readonly Placed[] {
+function learntRoutes({ document, draft }: RouterOsDevice): readonly Placed[] {
   const [item] = document.learning;
   if (item === undefined) return [];
   const { source, menu } = item;

@@ -3,13 +3,13 @@ import type { RuleAction } from "#model/index.js";
 import type { Prefix } from "#model/ip/index.js";
 import { enabledIn, type Item, textOf } from "./document.js";
 import { say } from "./messages.js";
-import { addSteps, between, interfaceOf, type Router, readValue, reportOthers } from "./router.js";
+import { addSteps, between, interfaceOf, type RouterOsDevice, readValue, reportOthers } from "./router.js";
 import { NETWORK, tableOf } from "./routes.js";
 
 const RULE_KEYS = wordSet("action src-address dst-address interface table routing-mark min-prefix");
 
 /** `/routing rule` and `/ip route rule`, in their order before the table `main`. */
-export function convertRules(router: Router): void {
+export function convertRules(router: RouterOsDevice): void {
   const items = ["routing rule", "ip route rule"]
     .flatMap((menu) => enabledIn(router.document, menu))
     .filter((item) => !`${textOf(item, "src-address")}${textOf(item, "dst-address")}`.includes(":"));
@@ -38,12 +38,12 @@ export function convertRules(router: Router): void {
   }
 }
 
-function networkOf(router: Router, item: Item, key: string): Prefix | null {
+function networkOf(router: RouterOsDevice, item: Item, key: string): Prefix | null {
   const network = readValue(router, item, [key, "0.0.0.0/0"], NETWORK);
   return network?.length === 0 ? null : network;
 }
 
-function actionsOf(router: Router, item: Item): readonly RuleAction[] {
+function actionsOf(router: RouterOsDevice, item: Item): readonly RuleAction[] {
   const action = textOf(item, "action") || "lookup";
   if (action === "drop") return [{ kind: "blackhole" }];
   if (action === "unreachable") return [{ kind: action }];

@@ -1,7 +1,7 @@
 import { startOf } from "#formats/reading/index.js";
 import { enabledIn, type Item, textOf } from "./document.js";
 import { say } from "./messages.js";
-import { addSteps, type Router } from "./router.js";
+import { addSteps, type RouterOsDevice } from "./router.js";
 
 /** Settings of `/ip settings` with their sysctl and their default. */
 export const IP_SETTINGS = [
@@ -14,7 +14,7 @@ export const IP_SETTINGS = [
 const VALUES = new Map(Object.entries({ yes: 1, strict: 1, loose: 2 }));
 
 /** `/ip settings`, before any link is made. */
-export function convertSettings(router: Router): void {
+export function convertSettings(router: RouterOsDevice): void {
   const items = enabledIn(router.document, "ip settings");
   const start = startOf(router.document.file);
   for (const [name, key, fallback] of IP_SETTINGS) {
@@ -56,7 +56,7 @@ const FILTERING: typeof UNMODELLED = [
 ];
 
 /** Says what of the menus that are read is not followed. */
-export function reportSettings({ document, draft }: Router): void {
+export function reportSettings({ document, draft }: RouterOsDevice): void {
   const find = ([menu, key, harmless]: (typeof UNMODELLED)[number]): readonly (readonly [Item, string])[] =>
     enabledIn(document, menu)
       .filter((item) => item.values.has(key) && !harmless.test(textOf(item, key)))

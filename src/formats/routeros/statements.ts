@@ -1,5 +1,5 @@
 import { effectTable, plainLine, type WrittenStatement } from "#formats/reading/index.js";
-import { type Line, parseExport, renderValue, type Word } from "./parse.js";
+import { type ExportLine, type ExportWord, parseExport, renderValue } from "./parse.js";
 
 const effectOf = effectTable({
   none: [
@@ -19,7 +19,7 @@ export function parseExportStatements(text: string, file: string): readonly Writ
   for (const [block, line] of parseExport(text, file).lines.entries()) {
     const { menu, head, settings } = splitLine(line, current);
     if (head.length + settings.length === 0) current = menu;
-    const splice = (first: Word, last: Word, other: string): string =>
+    const splice = (first: ExportWord, last: ExportWord, other: string): string =>
       text.slice(0, first.start) + other + text.slice(last.end);
     const [first, last] = [line.words[0], line.words.at(-1)];
     if (first === undefined || last === undefined || head.length + settings.length === 0) continue;
@@ -45,9 +45,9 @@ export function parseExportStatements(text: string, file: string): readonly Writ
 
 /** The menu of a line, its verb with the words that have no key, and its settings. */
 function splitLine(
-  { words }: Line,
+  { words }: ExportLine,
   current: string,
-): { readonly menu: string; readonly head: readonly Word[]; readonly settings: readonly Word[] } {
+): { readonly menu: string; readonly head: readonly ExportWord[]; readonly settings: readonly ExportWord[] } {
   const isAbsolute = words[0]?.text.startsWith("/") === true;
   const at = words.findIndex(({ key, text }) => key !== null || /^(?:add|set)$|[^a-z\d/-]/.test(text));
   const path = isAbsolute ? words.slice(0, at === -1 ? undefined : at) : [];

@@ -3,7 +3,7 @@ import { findKnown } from "./by-form.js";
 import { findInComment } from "./in-comments.js";
 import { isPlain } from "./names.js";
 import { findWithin, type Span, without } from "./spans.js";
-import { type Command, splitCommands, type Word } from "./split-commands.js";
+import { type Command, type CommandWord, splitCommands } from "./split-commands.js";
 
 /** Programs whose arguments a reader looks at, or that take no secret but by its name. A reader that learns another one adds it here. */
 const UNDERSTOOD =
@@ -58,7 +58,7 @@ export function findInExec(text: string): readonly Span[] {
 }
 
 /** The quoted script of `sh -c`. */
-function findScript(text: string, words: readonly Word[]): readonly Span[] {
+function findScript(text: string, words: readonly CommandWord[]): readonly Span[] {
   const [program, flags, script] = words.slice(findProgram(words));
   if (script === undefined || !SHELLS.has(nameOf(program)) || !/^-[a-z]{0,5}c$/.test(flags?.text ?? ""))
     return [];
@@ -83,7 +83,7 @@ function findInCommand(text: string, command: Command, next: Command | undefined
 }
 
 /** The index of the word that names the program. */
-function findProgram(words: readonly Word[]): number {
+function findProgram(words: readonly CommandWord[]): number {
   let at = 0;
   for (let word = words[0]; word !== undefined; word = words[at]) {
     const isInNamespace = nameOf(word) === "ip" && words[at + 2]?.text === "exec";
@@ -95,7 +95,7 @@ function findProgram(words: readonly Word[]): number {
 }
 
 /** Without its folder, and without the prefixes of `ExecStart=`; systemd.service(5). */
-function nameOf(word: Word | undefined): string {
+function nameOf(word: CommandWord | undefined): string {
   const path = word?.text ?? "";
   return path.slice(path.lastIndexOf("/") + 1).replace(/^[-@:+!|]+(?=\w)/, "");
 }
@@ -124,7 +124,11 @@ function lengthOfOpenPart(word: string): number {
 }
 
 /** The rest of a word behind its first characters, unless that cannot be a secret. */
-function findBehind(text: string, { span: [start, end], text: word }: Word, length: number): readonly Span[] {
+function findBehind(
+  text: string,
+  { span: [start, end], text: word }: CommandWord,
+  length: number,
+): readonly Span[] {
   const isOpen = (part: string): boolean => isPlain(part) || VERBS.has(part) || /^\d{1,3}$/.test(part);
   if (word.slice(length).split(" ").every(isOpen)) return [];
   let at = start;

@@ -1,7 +1,7 @@
 import { matchAt, type Span } from "./spans.js";
 
 /** A word of the shell. */
-export interface Word {
+export interface CommandWord {
   readonly span: Span;
   /** Without its quotes. */
   readonly text: string;
@@ -9,7 +9,7 @@ export interface Word {
 
 /** One simple command. */
 export interface Command {
-  readonly words: Word[];
+  readonly words: CommandWord[];
   /** The file that its output goes to. */
   target: string;
   /** Whether the next command reads its output. */
@@ -25,7 +25,7 @@ export interface Script {
   readonly substitutions: Span[];
   readonly comments: Span[];
   readonly hereDocuments: Span[];
-  readonly hereStrings: Word[];
+  readonly hereStrings: CommandWord[];
 }
 
 const SPACE = /(?:[^\S\n]|\\\r?\n){1,999}/y;
@@ -111,7 +111,7 @@ function readHereDocument(reading: Reading, start: number): number {
   return end;
 }
 
-function readWord(text: string, start: number, script: Script): Word {
+function readWord(text: string, start: number, script: Script): CommandWord {
   let [at, quote, bare] = [start, "", ""];
   while (at < text.length) {
     const character = text.charAt(at);

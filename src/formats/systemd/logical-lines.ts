@@ -2,22 +2,22 @@
 export const MAX_UNIT_LENGTH = 1024 * 1024;
 
 /** A run of characters of a logical line and where in the file it starts. */
-export interface Piece {
+export interface LinePiece {
   readonly text: string;
   readonly line: number;
   readonly column: number;
 }
 
 /** One line after joining continuations; never empty, blanks at its ends removed. */
-export type LogicalLine = readonly Piece[];
+export type UnitLine = readonly LinePiece[];
 
 /**
  * Joins lines that end in a backslash with a space in its place, and leaves out comments (also between continued lines) and blank lines;
  * systemd.syntax(7).
  */
-export function logicalLines(text: string): readonly LogicalLine[] {
-  const lines: LogicalLine[] = [];
-  let open: Piece[] = [];
+export function logicalLines(text: string): readonly UnitLine[] {
+  const lines: UnitLine[] = [];
+  let open: LinePiece[] = [];
   for (const [index, raw] of text.slice(0, MAX_UNIT_LENGTH).split(/\r?\n/).entries()) {
     const trimmed = trimEnd(trimStart(raw));
     if (/^[#;]/.test(trimmed)) continue;

@@ -1,6 +1,6 @@
 import { withoutMark } from "#formats/reading/index.js";
 import type { Source } from "#model/index.js";
-import { type LogicalLine, logicalLines, type Piece, trimEnd, trimStart } from "./logical-lines.js";
+import { type LinePiece, logicalLines, trimEnd, trimStart, type UnitLine } from "./logical-lines.js";
 
 /** `Key=value` of a section; an empty value resets a list. */
 export interface UnitEntry {
@@ -9,7 +9,7 @@ export interface UnitEntry {
   /** Where the key stands. */
   readonly source: Source;
   /** The value as its lines gave it, each with its place. */
-  readonly pieces: readonly Piece[];
+  readonly pieces: readonly LinePiece[];
 }
 
 /** One `[Name]` and what stands below it, up to the next. */
@@ -53,7 +53,7 @@ export function parseUnitFile(text: string, file: string): UnitFile {
   return { sections, malformed };
 }
 
-function readEntry(line: LogicalLine, source: Source): UnitEntry | null {
+function readEntry(line: UnitLine, source: Source): UnitEntry | null {
   const [first, ...rest] = line;
   const equals = first?.text.indexOf("=") ?? -1;
   if (first === undefined || equals <= 0) return null;

@@ -1,4 +1,4 @@
-import { type Draft, parseLength, parseUnsigned } from "#formats/reading/index.js";
+import { type ConfigurationDraft, parseLength, parseUnsigned } from "#formats/reading/index.js";
 import type { Source } from "#model/index.js";
 import {
   broadcastOf,
@@ -26,7 +26,7 @@ export interface InterfaceAddress {
 export function readAddresses(
   section: UciSection,
   option: string,
-  draft: Draft,
+  draft: ConfigurationDraft,
 ): readonly InterfaceAddress[] {
   const netmask = readNetmask(section, draft);
   const broadcast = readIPv4(section, "broadcast", draft);
@@ -58,7 +58,7 @@ export function readAddresses(
 export function optionReader<T>(
   expected: string,
   parse: (text: string) => T | null,
-): (section: UciSection, option: string, draft: Draft) => T | null {
+): (section: UciSection, option: string, draft: ConfigurationDraft) => T | null {
   return (section, option, draft) => {
     const value = optionValue(section, option);
     const parsed = value === null ? null : parse(value.text);
@@ -75,7 +75,7 @@ export const readNumber = optionReader("a number", parseUnsigned);
 const readLength = optionReader("a netmask", parseLength);
 
 /** Reads `target` with or without length, else with `netmask`; host bits are cleared, as netifd does. */
-export function readNetwork(section: UciSection, option: string, draft: Draft): Prefix | null {
+export function readNetwork(section: UciSection, option: string, draft: ConfigurationDraft): Prefix | null {
   const value = optionValue(section, option);
   if (value === null) return null;
   const isBare = parseIPv4(value.text) !== null;
@@ -96,7 +96,7 @@ export function addressFacts(section: UciSection): string {
 }
 
 /** null where `netmask` is set and is none, which was reported. */
-function readNetmask(section: UciSection, draft: Draft): number | null {
+function readNetmask(section: UciSection, draft: ConfigurationDraft): number | null {
   return optionValue(section, "netmask") === null ? 32 : readLength(section, "netmask", draft);
 }
 

@@ -1,4 +1,4 @@
-import { type Draft, newDraft, startOf } from "#formats/reading/index.js";
+import { type ConfigurationDraft, newDraft, startOf } from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
   groupBy,
@@ -9,13 +9,13 @@ import {
   MAIN_TABLE,
   operation,
 } from "#model/index.js";
-import { type Devices, withAllBelow } from "./device.js";
+import { type UciDevices, withAllBelow } from "./device.js";
 import { readDevices } from "./devices.js";
 import { labelOf, type UciDocument, type UciSection, type UciValue } from "./document.js";
 import { addStep, finishDraft } from "./draft.js";
-import { addRoute, type Interface } from "./interface.js";
+import { addRoute, type UciInterface } from "./interface.js";
 import { bootInterfaces, carrierLink, deviceOf, interfaceLink, ownLinkName } from "./interface-links.js";
-import { type Boot, convertInterface, reportStale } from "./interfaces.js";
+import { convertInterface, reportStale, type UciBoot } from "./interfaces.js";
 import { bringUp, newLinks } from "./links.js";
 import { say } from "./messages.js";
 import { reportOptions } from "./options.js";
@@ -23,8 +23,8 @@ import { addRelay, convertOther } from "./other-sections.js";
 import { protocolOf } from "./protocols.js";
 import { inOrder, readRoute, type StaticRoute } from "./routes.js";
 import { addRule, convertRules, lookup } from "./rules.js";
-import type { Wiring } from "./switches.js";
-import { readTables, type Tables } from "./tables.js";
+import type { SwitchWiring } from "./switches.js";
+import { readTables, type UciTables } from "./tables.js";
 import { withWiring } from "./wiring.js";
 
 /** What a boot with this /etc/config/network does, in netifd's order. */
@@ -57,7 +57,7 @@ export function convertNetwork(document: UciDocument, tree: ConfigurationTree): 
 
 type Routes = ReadonlyMap<string | null, readonly StaticRoute[]>;
 
-function readRoutes({ sections }: UciDocument, tables: Tables, draft: Draft): Routes {
+function readRoutes({ sections }: UciDocument, tables: UciTables, draft: ConfigurationDraft): Routes {
   const routes = sections
     .filter(({ type }) => type === "route")
     .flatMap((section) => readRoute(section, tables, draft) ?? []);
@@ -68,7 +68,7 @@ function readRoutes({ sections }: UciDocument, tables: Tables, draft: Draft): Ro
 function findLinks(
   document: UciDocument,
   sections: readonly UciSection[],
-  { devices, draft }: { readonly devices: Devices; readonly draft: Draft },
+  { devices, draft }: { readonly devices: UciDevices; readonly draft: ConfigurationDraft },
 ): ReadonlyMap<UciSection, LinkName> {
   const linked = new Map<UciSection, LinkName>();
   for (const section of sections) {
@@ -91,9 +91,9 @@ function linksOf(document: UciDocument, section: UciSection, link: LinkName): re
 function startInterfaces(
   linked: ReadonlyMap<UciSection, LinkName>,
   routes: Routes,
-  boot: Boot,
-): ReadonlyMap<string, Interface> {
-  const up = new Map<string, Interface>();
+  boot: UciBoot,
+): ReadonlyMap<string, UciInterface> {
+  const up = new Map<string, UciInterface>();
   for (const [section, link] of linked) {
     const done = convertInterface(section, link, boot);
     up.set(section.name ?? "", done);
@@ -105,8 +105,8 @@ function startInterfaces(
 /** A newer netifd sets a route without an interface with the one named `loopback`, an older one never (interface_ip_add_route). */
 function convertLooseRoutes(
   routes: Routes,
-  up: ReadonlyMap<string, Interface>,
-  { document, host, draft }: Wiring,
+  up: ReadonlyMap<string, UciInterface>,
+  { document, host, draft }: SwitchWiring,
 ): void {
   const names = new Set(document.sections.map(({ name }) => name));
   for (const { section, interfaceName: name, route, facts } of [...routes.values()].flat()) {
@@ -126,7 +126,7 @@ function convertLooseRoutes(
  * What the host itself sends and no other table routes is looked up in the table of each interface, in the order of the links' indexes
  * (interface-ip.c, set_ip_lo_policy). A file does not have those.
  */
-function addOwnRule(interfaces: readonly Interface[], draft: Draft): void {
+function addOwnRule(interfaces: readonly UciInterface[], draft: ConfigurationDraft): void {
   const [first, ...others] = interfaces.filter(({ table }) => table !== MAIN_TABLE);
   if (first === undefined) return;
   const action = others.every(({ table }) => table === first.table)
@@ -137,7 +137,7 @@ function addOwnRule(interfaces: readonly Interface[], draft: Draft): void {
 }
 
 /** netifd makes a bridge or a VLAN only when an interface claims it (device.c, device_claim). */
-function reportUnused(devices: Devices, used: Devices, draft: Draft): void {
+function reportUnused(devices: UciDevices, used: UciDevices, draft: ConfigurationDraft): void {
   for (const device of devices.values()) {
     if (device.type === null || used.has(device.name)) continue;
     const ports = [...new Set(device.ports.map((port) => port.text))].join(" ");

@@ -38,7 +38,7 @@ export interface DeviceSysctl {
 }
 
 /** The devices of a file by name. */
-export type Devices = ReadonlyMap<string, Device>;
+export type UciDevices = ReadonlyMap<string, Device>;
 
 /** Hardware of which nothing is said, but for what is given. */
 export function buildDevice(given: Pick<Device, "name" | "source"> & Partial<Device>): Device {
@@ -47,7 +47,7 @@ export function buildDevice(given: Pick<Device, "name" | "source"> & Partial<Dev
 }
 
 /** The device of a name; a VLAN on a link that is not modelled is not modelled either. */
-export function findDevice(devices: Devices, name: string, source: Source): Device {
+export function findDevice(devices: UciDevices, name: string, source: Source): Device {
   const own = (each: string): Device => devices.get(each) ?? implicitDevice(each, source);
   const device = own(name);
   const below = device.type?.kind === "vlan" ? own(device.type.lower).type : null;
@@ -78,7 +78,7 @@ export function implicitDevice(name: string, source: Source): Device {
 }
 
 /** These devices and all that they are made of, by name. */
-export function withAllBelow(devices: Devices, tops: readonly UciValue[]): Devices {
+export function withAllBelow(devices: UciDevices, tops: readonly UciValue[]): UciDevices {
   const found = new Map<string, Device>();
   const waiting = [...tops];
   for (const { text, source } of waiting) {

@@ -1,9 +1,9 @@
-import type { Draft } from "#formats/reading/index.js";
+import type { ConfigurationDraft } from "#formats/reading/index.js";
 import { type LinkType, linkName } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
 import { bondAttributes, bondingProtocolAttributes, bridgeAttributes } from "./attributes.js";
 import { type BridgeVlan, readBridgeVlans } from "./bridge-vlans.js";
-import { buildDevice, type Device, type DeviceSysctl, type Devices, implicitDevice } from "./device.js";
+import { buildDevice, type Device, type DeviceSysctl, implicitDevice, type UciDevices } from "./device.js";
 import {
   isFalse,
   isTrue,
@@ -43,11 +43,11 @@ const SYSCTL_VALUES: ReadonlyMap<string, number> = new Map([
 interface Reading {
   readonly document: UciDocument;
   readonly vlans: ReadonlyMap<string, readonly BridgeVlan[]>;
-  readonly draft: Draft;
+  readonly draft: ConfigurationDraft;
 }
 
 /** Collects the `device` sections, the bridges that older files write into their interfaces, and the links that protocols make. */
-export function readDevices(document: UciDocument, draft: Draft): Devices {
+export function readDevices(document: UciDocument, draft: ConfigurationDraft): UciDevices {
   const reading = { document, vlans: readBridgeVlans(document), draft };
   const devices = new Map<string, Device>();
   for (const section of document.sections) {
@@ -108,7 +108,10 @@ function readBridge(section: UciSection, name: string, { document, vlans, draft 
   });
 }
 
-function readSection(section: UciSection, draft: Draft): Omit<Device, "name" | "type" | "ports" | "lower"> {
+function readSection(
+  section: UciSection,
+  draft: ConfigurationDraft,
+): Omit<Device, "name" | "type" | "ports" | "lower"> {
   return {
     ...readSettings(section, draft),
     sysctls: readSysctls(section, draft),
@@ -118,7 +121,7 @@ function readSection(section: UciSection, draft: Draft): Omit<Device, "name" | "
   };
 }
 
-function readSysctls(section: UciSection, draft: Draft): readonly DeviceSysctl[] {
+function readSysctls(section: UciSection, draft: ConfigurationDraft): readonly DeviceSysctl[] {
   return [...SYSCTLS].flatMap(([option, key]) => {
     const written = optionValue(section, option);
     const value = SYSCTL_VALUES.get(written?.text ?? "");
@@ -132,7 +135,7 @@ function readSysctls(section: UciSection, draft: Draft): readonly DeviceSysctl[]
 type Place = Pick<Device, "name" | "lower">;
 
 /** null where the name decides: netifd takes a type that it does not know for none (config.c, config_init_devices). */
-function readType(section: UciSection, place: Place, draft: Draft): LinkType | null {
+function readType(section: UciSection, place: Place, draft: ConfigurationDraft): LinkType | null {
   const { text, source } = optionValue(section, "type") ?? { text: "", source: section.source };
   switch (text) {
     case "8021q":
@@ -157,7 +160,7 @@ function bondType(section: UciSection, option: string): LinkType {
   return { kind: "bond", mode: optionValue(section, option)?.text ?? "balance-rr" };
 }
 
-function readVlanType(section: UciSection, { lower }: Place, draft: Draft): LinkType | null {
+function readVlanType(section: UciSection, { lower }: Place, draft: ConfigurationDraft): LinkType | null {
   const vid = optionValue(section, "vid");
   if (lower === null || vid === null) {
     draft.issues.push(say.missingOption(section, lower === null ? "ifname" : "vid", "error"));
@@ -171,7 +174,7 @@ function readVlanType(section: UciSection, { lower }: Place, draft: Draft): Link
 }
 
 /** The Ethernet address and the MTU that a section sets; netifd passes over what is none (device.c, device_init_settings). */
-export function readSettings(section: UciSection, draft: Draft): Pick<Device, "mac" | "mtu"> {
+export function readSettings(section: UciSection, draft: ConfigurationDraft): Pick<Device, "mac" | "mtu"> {
   const macaddr = optionValue(section, "macaddr");
   const mac = macaddr === null ? null : parseMac(macaddr.text);
   if (macaddr !== null && mac === null)
@@ -183,7 +186,7 @@ export function readSettings(section: UciSection, draft: Draft): Pick<Device, "m
 }
 
 /** The `mtu` of an older batman-adv interface is that of the link below the mesh. */
-function readOwnLink(section: UciSection, draft: Draft): Device | null {
+function readOwnLink(section: UciSection, draft: ConfigurationDraft): Device | null {
   const name = ownLinkName(section);
   const protocol = protocolOf(section);
   if (name === null || protocol.kind === "ipv6") return null;

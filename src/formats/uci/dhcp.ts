@@ -1,4 +1,4 @@
-import { type Draft, newDraft, parseUnsigned } from "#formats/reading/index.js";
+import { type ConfigurationDraft, newDraft, parseUnsigned } from "#formats/reading/index.js";
 import type { DhcpRange, HostConfiguration, HostFacts } from "#model/index.js";
 import { addressCount, hostPart, offsetIp, parseIPv4, prefix } from "#model/ip/index.js";
 import { readReservations } from "./dhcp-hosts.js";
@@ -52,7 +52,7 @@ function rangeFacts(section: UciSection): string {
   return `\`limit\` \`${limit}\` addresses from offset \`start\` \`${start}\`${lease === null ? "" : `, \`leasetime\` \`${lease.text}\``}`;
 }
 
-function addRange({ section, server, length }: Pool, draft: Draft): void {
+function addRange({ section, server, length }: Pool, draft: ConfigurationDraft): void {
   const bounds = boundsOf(section);
   const dotted = parseIPv4(bounds.start);
   const start = dotted === null ? parseUnsigned(bounds.start) : hostPart(dotted, length);

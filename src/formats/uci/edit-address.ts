@@ -4,7 +4,6 @@ import {
   bareEntries,
   countingEntry,
   dropEntry,
-  type Entry,
   entriesOf,
   formatLength,
   lineAt,
@@ -15,6 +14,7 @@ import {
   type Proposed,
   replaceAddress,
   replaceAt,
+  type SectionEntry,
   setKeys,
 } from "#formats/editing/index.js";
 import type { LinkName } from "#model/index.js";
@@ -50,7 +50,7 @@ function add(sections: Sections, link: LinkName, address: Cidr): Proposed {
 }
 
 /** libuci joins a `list` line to an `option` before it; two `list` lines say so plainly. */
-function keywordToList({ file, source }: Entry): Proposal {
+function keywordToList({ file, source }: SectionEntry): Proposal {
   const [, indent = "", before] = /^(\s*)(option|o)\s/.exec(lineAt(file.text, source.line)?.text ?? "") ?? [];
   const place = { ...source, column: indent.length + 1 };
   return before === undefined
@@ -76,7 +76,7 @@ function drop(old: OldAddress): Proposed {
 }
 
 /** Takes one of several words out of a value, with the blank before or behind it. */
-function takeWord(entry: Entry): Proposal {
+function takeWord(entry: SectionEntry): Proposal {
   const word = entry.value.replaceAll(".", "\\.");
   const withBlank = new RegExp(`[ \\t]+${word}(?=[\\s'"]|$)|(?<=^['"]?)${word}[ \\t]+`);
   return rewriteRaw(entry, (raw) => raw.replace(withBlank, ""));
@@ -91,7 +91,7 @@ function replace(old: OldAddress, to: Cidr): Proposed {
 }
 
 /** The word that gives the address: all words of a value have one place. */
-function wordOf({ section, from }: OldAddress): Entry | undefined {
+function wordOf({ section, from }: OldAddress): SectionEntry | undefined {
   const netmask = countingEntry(section, "netmask")?.value ?? "32";
   const ip = formatIPv4(from.address);
   const fits = new Set([formatPrefix(from), `${ip}/${formatLength(from.length, ".")}`]);
@@ -104,7 +104,7 @@ function addressOption({ parsed }: EditedSection): UciOption | undefined {
 }
 
 /** Changes a whole value as it is written, with its quotes. */
-function rewriteRaw({ file, source }: Entry, rewrite: (raw: string) => string): Proposal {
+function rewriteRaw({ file, source }: SectionEntry, rewrite: (raw: string) => string): Proposal {
   const before = rawWord(file.text, offsetOf(file.text, source) ?? 0);
   const after = rewrite(before);
   return after === before ? [] : replaceAt(file.text, source, { before, after });

@@ -5,10 +5,10 @@ import {
   countingEntry,
   dropEntry,
   dropSection,
+  type EditedKeys,
   type EditedRoute,
   entriesOf,
   formatGateway,
-  type Keys,
   lineCount,
   type Old,
   type PlacedEntry,
@@ -62,12 +62,12 @@ function replace(
 }
 
 /** The target has one of two forms: with a length, or with a netmask beside it. */
-function targetKeys({ destination }: EditedRoute, hasMask: boolean): Keys {
+function targetKeys({ destination }: EditedRoute, hasMask: boolean): EditedKeys {
   if (!hasMask) return { target: formatPrefix(destination) };
   return { target: formatIPv4(destination.address), netmask: formatIPv4(maskOf(destination.length)) };
 }
 
-function hopKeys(route: EditedRoute): Keys {
+function hopKeys(route: EditedRoute): EditedKeys {
   return { gateway: formatGateway(route), metric: route.metric, onlink: route.isOnlink ? 1 : null };
 }
 

@@ -2,11 +2,11 @@ import {
   type Anchor,
   addSection,
   countingEntry,
-  type Entry,
+  type EditedKeys,
   indentOf,
-  type Keys,
   type Proposal,
   type Section,
+  type SectionEntry,
   type TextFile,
 } from "#formats/editing/index.js";
 import { newDraft } from "#formats/reading/index.js";
@@ -78,7 +78,11 @@ function findLastLines(text: string): ReadonlyMap<number, number> {
 }
 
 /** One value of `ipaddr` may hold several addresses: each is an entry. */
-function openEntries(file: UciFile, section: UciSection, { name, values }: UciOption): readonly Entry[] {
+function openEntries(
+  file: UciFile,
+  section: UciSection,
+  { name, values }: UciOption,
+): readonly SectionEntry[] {
   return (name === "ipaddr" ? optionValues(section, name) : values).map(({ text, source }) => {
     const parts = rawWord(file.lines[source.line - 1] ?? "", source.column - 1).split(/([\s'"]+)/);
     const at = parts.indexOf(text);
@@ -129,6 +133,6 @@ export function protoOf(section: Section): string {
 }
 
 /** Adds a section without a name behind the last one of its type, else at the end of the file. */
-export function addConfig({ sections, end }: Sections, type: string, keys: Keys): Proposal {
+export function addConfig({ sections, end }: Sections, type: string, keys: EditedKeys): Proposal {
   return addSection(sections.findLast(({ name }) => name === type) ?? end, `config ${type}`, keys);
 }

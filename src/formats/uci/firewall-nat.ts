@@ -1,7 +1,7 @@
 import { combine, openChain, ruleWord } from "#formats/netfilter/index.js";
 import { type Cidr, contains, formatIPv4, formatPrefix, parseIPv4, prefix } from "#model/ip/index.js";
 import { isFalse, isTrue, type UciSection } from "./document.js";
-import type { Fw4, Zone } from "./firewall-reading.js";
+import type { FirewallZone, Fw4 } from "./firewall-reading.js";
 import { isZone } from "./firewall-rules.js";
 import {
   addressTest,
@@ -15,7 +15,7 @@ import {
 } from "./firewall-tests.js";
 
 /** A `redirect` with its reflection; gives the zones whose packets it sends elsewhere. fw4.uc, parse_redirect. */
-export function convertRedirect(fw4: Fw4, section: UciSection): readonly Zone[] {
+export function convertRedirect(fw4: Fw4, section: UciSection): readonly FirewallZone[] {
   if (textOf(section, "target").toLowerCase() === "snat") {
     const target = `-j SNAT --to-source ${endOf(section, "src_dip", "src_dport")}`;
     const zone = textOf(section, "dest");
@@ -43,7 +43,7 @@ export function convertNat(fw4: Fw4, section: UciSection): void {
 }
 
 /** `masq` of a zone. */
-export function convertMasquerade(fw4: Fw4, { name, section }: Zone): void {
+export function convertMasquerade(fw4: Fw4, { name, section }: FirewallZone): void {
   if (!isTrue(section, "masq")) return;
   const test = (option: string, list: string): readonly string[] =>
     addressTest(
@@ -79,7 +79,7 @@ function holdsServer(section: UciSection): (network: Cidr) => boolean {
   return ({ address, length }) => server !== null && contains(prefix(address, length), server);
 }
 
-function findReflecting({ zones }: Fw4, section: UciSection, outer: Zone): readonly Zone[] {
+function findReflecting({ zones }: Fw4, section: UciSection, outer: FirewallZone): readonly FirewallZone[] {
   if (isFalse(section, "reflection") || !isTrue(outer.section, "masq") || textOf(section, "dest_ip") === "")
     return [];
   const own =
@@ -91,7 +91,12 @@ function findReflecting({ zones }: Fw4, section: UciSection, outer: Zone): reado
 }
 
 /** Who is inside reaches the server by the outer address, and seems to be the router, so that the reply comes back by it. */
-function reflect(fw4: Fw4, section: UciSection, outer: Zone, { name, addresses }: Zone): void {
+function reflect(
+  fw4: Fw4,
+  section: UciSection,
+  outer: FirewallZone,
+  { name, addresses }: FirewallZone,
+): void {
   const stated = wordsOf(section, "src_dip");
   const outside = stated.length > 0 ? stated : outer.addresses.map(({ address }) => formatIPv4(address));
   const own = addresses.find(holdsServer(section)) ?? addresses[0];

@@ -6,7 +6,7 @@ import type { UciSection } from "./document.js";
 export interface Fw4 {
   readonly draft: RuleDraft;
   readonly networks: ReadonlyMap<string, NetworkFacts>;
-  readonly zones: ReadonlyMap<string, Zone>;
+  readonly zones: ReadonlyMap<string, FirewallZone>;
   /** The side of each dimension; null for a set whose members the file does not give. */
   readonly sets: ReadonlyMap<string, readonly string[] | null>;
 }
@@ -20,7 +20,7 @@ export interface NetworkFacts {
 }
 
 /** A zone with the tests for packets from and to it; one without members has none. */
-export interface Zone {
+export interface FirewallZone {
   readonly name: string;
   readonly section: UciSection;
   readonly from: readonly string[];

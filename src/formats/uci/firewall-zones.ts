@@ -3,7 +3,7 @@ import { newDraft } from "#formats/reading/index.js";
 import { parseCidr } from "#model/ip/index.js";
 import { readAddresses } from "./addresses.js";
 import { optionValues, type UciDocument, type UciSection } from "./document.js";
-import type { Fw4, NetworkFacts, Zone } from "./firewall-reading.js";
+import type { FirewallZone, Fw4, NetworkFacts } from "./firewall-reading.js";
 import { addressTest, listTest, textOf, unreadOptions, wordsOf } from "./firewall-tests.js";
 import { bootInterfaces, interfaceLink } from "./interface-links.js";
 
@@ -23,7 +23,7 @@ export function readNetworks(document: UciDocument): Fw4["networks"] {
 }
 
 /** A packet is of a zone where both its link and its address are; fw4.uc, parse_zone. */
-export function readZone(section: UciSection, networks: Fw4["networks"]): Zone {
+export function readZone(section: UciSection, networks: Fw4["networks"]): FirewallZone {
   const name = textOf(section, "name");
   const joined = [...networks].flatMap(([network, { zone }]) => (zone === name ? [network] : []));
   const members = [...wordsOf(section, "network"), ...joined].flatMap((word) => {

@@ -19,7 +19,7 @@ import {
 } from "./document.js";
 import { includeInChains, includeOthers } from "./firewall-includes.js";
 import { convertMasquerade, convertNat, convertRedirect } from "./firewall-nat.js";
-import type { Fw4, Zone } from "./firewall-reading.js";
+import type { FirewallZone, Fw4 } from "./firewall-reading.js";
 import { convertFilterRule, convertForwarding, isZone, verdictOf } from "./firewall-rules.js";
 import { textOf } from "./firewall-tests.js";
 import { readNetworks, readSet, readZone } from "./firewall-zones.js";
@@ -92,7 +92,7 @@ function hasItsZones({ zones, draft }: Fw4, section: UciSection): boolean {
 }
 
 /** Rules go before forwardings wherever they stand in the file. */
-function convertSections(fw4: Fw4, all: (type: string) => readonly UciSection[]): ReadonlySet<Zone> {
+function convertSections(fw4: Fw4, all: (type: string) => readonly UciSection[]): ReadonlySet<FirewallZone> {
   for (const section of all("rule")) convertFilterRule(fw4, section);
   for (const section of all("forwarding")) convertForwarding(fw4, section);
   const redirected = new Set(all("redirect").flatMap((section) => convertRedirect(fw4, section)));
@@ -104,7 +104,7 @@ function policyOf(defaults: UciSection, hook: string): UciValue {
   return optionValue(defaults, hook) ?? { text: "drop", source: defaults.source };
 }
 
-function enterZone(fw4: Fw4, zone: Zone, redirected: ReadonlySet<Zone>): void {
+function enterZone(fw4: Fw4, zone: FirewallZone, redirected: ReadonlySet<FirewallZone>): void {
   const { name, from, to } = zone;
   const { source } = zone.section;
   const enter = (table: string, hook: string, chain: string, tests: readonly string[]): ChainWriter => {
@@ -121,7 +121,7 @@ function enterZone(fw4: Fw4, zone: Zone, redirected: ReadonlySet<Zone>): void {
 }
 
 /** A zone's `forward` holds between its own links; what leaves it falls to the defaults. */
-function endZone({ draft }: Fw4, { name, section, to }: Zone, defaults: UciSection): void {
+function endZone({ draft }: Fw4, { name, section, to }: FirewallZone, defaults: UciSection): void {
   const chain = (prefix: string): ChainWriter =>
     openChain(draft, "filter", `${prefix}_${name}`, section.source);
   if (isTrue(section, "masq") && !isTrue(section, "masq_allow_invalid"))

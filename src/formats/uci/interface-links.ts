@@ -1,4 +1,4 @@
-import type { Draft } from "#formats/reading/index.js";
+import type { ConfigurationDraft } from "#formats/reading/index.js";
 import { cached, type LinkName, linkName } from "#model/index.js";
 import { addressFacts } from "./addresses.js";
 import {
@@ -24,7 +24,7 @@ export const WIFI_PREFIX = "wifi-";
  * The sections of interfaces that come up at boot, in netifd's order: by name (interface.c, avl_strcmp), and tunnels once the others
  * are up.
  */
-export function bootInterfaces(document: UciDocument, draft: Draft): readonly UciSection[] {
+export function bootInterfaces(document: UciDocument, draft: ConfigurationDraft): readonly UciSection[] {
   const sections = document.sections
     .filter((section) => section.type === "interface" && comesUp(section, draft))
     .sort((a, b) => ((a.name ?? "") < (b.name ?? "") ? -1 : 1));
@@ -32,7 +32,7 @@ export function bootInterfaces(document: UciDocument, draft: Draft): readonly Uc
   return [...sections.filter((section) => !isTunnel(section)), ...sections.filter(isTunnel)];
 }
 
-function comesUp(section: UciSection, draft: Draft): boolean {
+function comesUp(section: UciSection, draft: ConfigurationDraft): boolean {
   const why = whyDown(section);
   if (section.name === null) draft.issues.push(say.missingOption(section, "name", "error"));
   else if (why !== null) draft.issues.push(say.notAtBoot(section, why, addressFacts(section)));

@@ -1,4 +1,4 @@
-import type { Draft } from "#formats/reading/index.js";
+import type { ConfigurationDraft } from "#formats/reading/index.js";
 import { type LinkName, MAIN_TABLE, operation } from "#model/index.js";
 import { hostPrefix, isLoopbackIPv4, prefix } from "#model/ip/index.js";
 import type { InterfaceAddress } from "./addresses.js";
@@ -8,7 +8,7 @@ import type { GivenRoute } from "./routes.js";
 import { addRule, lookup } from "./rules.js";
 
 /** An interface of netifd that comes up, as its addresses and routes need it. */
-export interface Interface {
+export interface UciInterface {
   readonly section: UciSection;
   readonly unit: string;
   readonly link: LinkName;
@@ -22,7 +22,7 @@ export interface Interface {
  * Adds a route as netifd does: RTPROT_STATIC, replacing one of the same prefix, table and metric (system-linux.c, system_rt). One that
  * waits for an address is taken to fit that address.
  */
-export function addRoute(up: Interface, given: GivenRoute, draft: Draft): void {
+export function addRoute(up: UciInterface, given: GivenRoute, draft: ConfigurationDraft): void {
   const { link, metric, table } = up;
   const route = operation.route({ link, metric, table, protocol: "static", ...given });
   const later = up.isAddressedLater ? { isOnlink: route.gateway !== null, preferredSource: null } : {};
@@ -30,7 +30,11 @@ export function addRoute(up: Interface, given: GivenRoute, draft: Draft): void {
 }
 
 /** Adds addresses with the routes and rules that come with them. */
-export function addAddresses(up: Interface, addresses: readonly InterfaceAddress[], draft: Draft): void {
+export function addAddresses(
+  up: UciInterface,
+  addresses: readonly InterfaceAddress[],
+  draft: ConfigurationDraft,
+): void {
   for (const address of addresses) {
     if (up.link === "lo" && isLoopbackIPv4(address.ip)) continue;
     const added = operation.address({ link: up.link, ...address });
@@ -41,7 +45,7 @@ export function addAddresses(up: Interface, addresses: readonly InterfaceAddress
 }
 
 /** With a metric or a table of its own the kernel's connected route gives way to one of netifd (interface_handle_subnet_route). */
-function moveSubnetRoute(up: Interface, address: InterfaceAddress, draft: Draft): void {
+function moveSubnetRoute(up: UciInterface, address: InterfaceAddress, draft: ConfigurationDraft): void {
   const destination = prefix(address.peer ?? address.ip, address.length);
   if (destination.length === 32) return;
   const key = {
@@ -61,9 +65,9 @@ function moveSubnetRoute(up: Interface, address: InterfaceAddress, draft: Draft)
 export const RULE_PRIORITIES = { from: 10_000, to: 20_000 } as const;
 
 function addAddressRules(
-  { unit, table }: Interface,
+  { unit, table }: UciInterface,
   { ip, length, source }: InterfaceAddress,
-  draft: Draft,
+  draft: ConfigurationDraft,
 ): void {
   const action = lookup(table);
   addRule(draft, { unit, source }, { priority: RULE_PRIORITIES.from, from: hostPrefix(ip), action });

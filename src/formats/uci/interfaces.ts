@@ -1,4 +1,4 @@
-import type { Draft } from "#formats/reading/index.js";
+import type { ConfigurationDraft } from "#formats/reading/index.js";
 import { type LinkName, linkName, MAIN_TABLE, type Operation } from "#model/index.js";
 import { DEFAULT_PREFIX, UNSPECIFIED } from "#model/ip/index.js";
 import { addressFacts, readAddresses, readIPv4, readNumber } from "./addresses.js";
@@ -13,31 +13,31 @@ import {
   type UciSection,
 } from "./document.js";
 import { addStep } from "./draft.js";
-import { addAddresses, addRoute, type Interface, RULE_PRIORITIES } from "./interface.js";
+import { addAddresses, addRoute, RULE_PRIORITIES, type UciInterface } from "./interface.js";
 import { carrierLink, deviceOf, interfaceBridgeName, ownLinkName } from "./interface-links.js";
 import { readIpv6 } from "./ipv6.js";
 import { bringUp, type Links } from "./links.js";
 import { say } from "./messages.js";
 import { protocolOf } from "./protocols.js";
-import type { Tables } from "./tables.js";
+import type { UciTables } from "./tables.js";
 import { addWireguard } from "./wireguard.js";
 
 /** One boot on its way. */
-export interface Boot {
+export interface UciBoot {
   readonly document: UciDocument;
   readonly links: Links;
-  readonly tables: Tables;
+  readonly tables: UciTables;
   /** The unit that has set the default route of a table and metric. */
   readonly defaults: Map<string, string>;
 }
 
 /** Brings one interface up: its device, its addresses, its default route. */
-export function convertInterface(section: UciSection, link: LinkName, boot: Boot): Interface {
+export function convertInterface(section: UciSection, link: LinkName, boot: UciBoot): UciInterface {
   const { links } = boot;
   const { draft } = links;
   const { kind } = protocolOf(section);
   const { type } = findDevice(links.devices, link, section.source);
-  const up: Interface = {
+  const up: UciInterface = {
     section,
     unit: labelOf(section),
     link,
@@ -56,21 +56,21 @@ export function convertInterface(section: UciSection, link: LinkName, boot: Boot
   return up;
 }
 
-function readTable(section: UciSection, { tables, links }: Boot): number {
+function readTable(section: UciSection, { tables, links }: UciBoot): number {
   const name = optionValue(section, "ip4table");
   const table = name === null ? MAIN_TABLE : tables(name.text);
   if (name !== null && table === null) links.draft.issues.push(say.tableName(section, name));
   return table === null || table === 0 ? MAIN_TABLE : table;
 }
 
-function reportBridgeFlag(section: UciSection, draft: Draft): void {
+function reportBridgeFlag(section: UciSection, draft: ConfigurationDraft): void {
   const type = optionValue(section, "type");
   const device = optionValue(section, "device");
   if (type?.text === "bridge" && device !== null && interfaceBridgeName(section) === null)
     draft.issues.push(say.bridgeFlag(section, type, device.text));
 }
 
-function bringLinksUp(up: Interface, { document, links }: Boot): void {
+function bringLinksUp(up: UciInterface, { document, links }: UciBoot): void {
   const { section, unit, link } = up;
   const source = deviceOf(section)?.source ?? section.source;
   const carrier = carrierLink(document, section);
@@ -87,7 +87,7 @@ function bringLinksUp(up: Interface, { document, links }: Boot): void {
 
 /** Older files give MTU and Ethernet address to the interface; netifd keeps to the device's section where there is one. */
 function setLink(
-  { section, unit, link }: Interface,
+  { section, unit, link }: UciInterface,
   settings: ReturnType<typeof readSettings>,
   links: Links,
 ): void {
@@ -101,7 +101,7 @@ function setLink(
   if (mtu !== null) set("mtu", { kind: "link-mtu", link, mtu });
 }
 
-function addStatic(up: Interface, { links: { draft }, defaults }: Boot): void {
+function addStatic(up: UciInterface, { links: { draft }, defaults }: UciBoot): void {
   const { section } = up;
   const addresses = readAddresses(section, "ipaddr", draft);
   addAddresses(up, addresses, draft);
@@ -123,7 +123,7 @@ function addStatic(up: Interface, { links: { draft }, defaults }: Boot): void {
   );
 }
 
-function addLease({ section, link, metric, table }: Interface, draft: Draft): void {
+function addLease({ section, link, metric, table }: UciInterface, draft: ConfigurationDraft): void {
   const proto = optionValue(section, "proto") ?? { text: "", source: section.source };
   if (!/^[\w.-]+$/.test(proto.text)) draft.issues.push(say.badValue(section, "proto", proto, "a protocol"));
   draft.dynamicLinks.push({
@@ -137,7 +137,7 @@ function addLease({ section, link, metric, table }: Interface, draft: Draft): vo
 }
 
 /** Reports the addresses of an interface whose protocol takes none. */
-export function reportStale(section: UciSection, draft: Draft): void {
+export function reportStale(section: UciSection, draft: ConfigurationDraft): void {
   const { name } = protocolOf(section);
   if (!["none", "dhcp", "dhcpv6", "pppoe"].includes(name)) return;
   for (const value of ["ipaddr", "addresses"].flatMap((option) => optionValues(section, option)))

@@ -1,14 +1,14 @@
-import { type Draft, ipv6SettingOf } from "#formats/reading/index.js";
+import { type ConfigurationDraft, ipv6SettingOf } from "#formats/reading/index.js";
 import { type Ipv6Fact, type LinkName, MAIN_TABLE, readIpv6Address, readIpv6Route } from "#model/index.js";
 import { isIPv6 } from "./addresses.js";
 import { isTrue, optionValue, optionValues, type UciSection } from "./document.js";
-import type { Interface } from "./interface.js";
+import type { UciInterface } from "./interface.js";
 import { say } from "./messages.js";
 
 const KINDS = { ip6addr: "address", addresses: "address", ip6gw: "gateway", ip6prefix: "route" } as const;
 
 /** Adds the IPv6 addresses and the gateway of an interface, with what netifd sets in the kernel for those of a static one. */
-export function readIpv6(up: Interface, draft: Draft): void {
+export function readIpv6(up: UciInterface, draft: ConfigurationDraft): void {
   for (const [option, kind] of Object.entries(KINDS)) {
     for (const value of optionValues(up.section, option)) {
       const { text, source } = value;
@@ -22,7 +22,7 @@ export function readIpv6(up: Interface, draft: Draft): void {
 
 /** With a metric or a table of its own an interface gets routes for its networks too: only netifd makes those. */
 function settingOf(
-  { section, metric, table }: Interface,
+  { section, metric, table }: UciInterface,
   option: string,
   text: string,
 ): Pick<Ipv6Fact, "settings"> {
@@ -42,7 +42,11 @@ function settingOf(
 const PLAIN_ROUTE: ReadonlySet<string> = new Set(["interface", "target", "gateway", "metric", "disabled"]);
 
 /** Adds the route of a `route6` section. */
-export function readRoute6(section: UciSection, links: ReadonlyMap<string, LinkName>, draft: Draft): void {
+export function readRoute6(
+  section: UciSection,
+  links: ReadonlyMap<string, LinkName>,
+  draft: ConfigurationDraft,
+): void {
   const target = optionValue(section, "target");
   if (target === null || isTrue(section, "disabled")) return;
   const gateway = optionValue(section, "gateway")?.text ?? null;

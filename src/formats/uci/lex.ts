@@ -1,5 +1,5 @@
 /** One word with its place; `column` counts from 1. */
-export interface Word {
+export interface UciWord {
   readonly text: string;
   readonly line: number;
   readonly column: number;
@@ -14,7 +14,7 @@ export interface LexProblem {
 
 /** One command: what stands before a line break or `;`. */
 export interface LexCommand {
-  readonly words: readonly Word[];
+  readonly words: readonly UciWord[];
   readonly problems: readonly LexProblem[];
 }
 
@@ -39,7 +39,7 @@ export function* lexUci(text: string): Generator<LexCommand> {
 }
 
 function lexCommand(cursor: Cursor): LexCommand {
-  const words: Word[] = [];
+  const words: UciWord[] = [];
   const problems: LexProblem[] = [];
   while (!endsCommand(cursor)) {
     const word = lexWord(cursor, problems);
@@ -61,7 +61,7 @@ function endsCommand(cursor: Cursor): boolean {
 }
 
 /** Reads up to white space; null where the word had no end, and then the rest of the line is skipped. */
-function lexWord(cursor: Cursor, problems: LexProblem[]): Word | null {
+function lexWord(cursor: Cursor, problems: LexProblem[]): UciWord | null {
   const { line } = cursor;
   const column = cursor.at - cursor.lineStart + 1;
   const parts: string[] = [];

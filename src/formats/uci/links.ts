@@ -1,4 +1,4 @@
-import type { Draft } from "#formats/reading/index.js";
+import type { ConfigurationDraft } from "#formats/reading/index.js";
 import {
   DEFAULT_MTU,
   DEFAULT_PORT_VLANS,
@@ -10,15 +10,15 @@ import {
   type Source,
 } from "#model/index.js";
 import { type AddStep, addBridgeToVlans, addPortToVlans } from "./bridge-vlans.js";
-import { type Device, type Devices, findDevice } from "./device.js";
+import { type Device, findDevice, type UciDevices } from "./device.js";
 import { addStep } from "./draft.js";
 import { isLinkName } from "./interface-links.js";
 import { say } from "./messages.js";
 
 /** Brings devices up, each once, with what lies below them first. */
 export interface Links {
-  readonly devices: Devices;
-  readonly draft: Draft;
+  readonly devices: UciDevices;
+  readonly draft: ConfigurationDraft;
   /** Remembered for the VLANs above. */
   readonly mtus: Map<string, number>;
   readonly done: Set<string>;
@@ -27,7 +27,7 @@ export interface Links {
 }
 
 /** Starts with no link but `lo`. */
-export function newLinks(devices: Devices, draft: Draft): Links {
+export function newLinks(devices: UciDevices, draft: ConfigurationDraft): Links {
   return { devices, draft, mtus: new Map(), done: new Set(["lo"]), open: new Set() };
 }
 

@@ -1,4 +1,4 @@
-import { type Draft, wordSet } from "#formats/reading/index.js";
+import { type ConfigurationDraft, wordSet } from "#formats/reading/index.js";
 import { isTrue, optionValue, type UciDocument, type UciSection } from "./document.js";
 import { say } from "./messages.js";
 
@@ -32,7 +32,7 @@ const KNOWN: ReadonlyMap<string, ReadonlySet<string>> = new Map([
  * Reports the options of netifd that move packets and are not modelled, and warns of those that it passes over, as they may be misspelt.
  * Options that start with `_` are notes of other tools, and other protocols and bonds have options of their own.
  */
-export function reportOptions({ sections }: UciDocument, draft: Draft): void {
+export function reportOptions({ sections }: UciDocument, draft: ConfigurationDraft): void {
   const isolated = sections.filter(isIsolatedPort);
   for (const section of sections) {
     for (const name of unmodelledOptions(section, isolated.length)) {
@@ -56,7 +56,7 @@ function isIsolatedPort(section: UciSection): boolean {
   );
 }
 
-function reportUnknown(section: UciSection, draft: Draft): void {
+function reportUnknown(section: UciSection, draft: ConfigurationDraft): void {
   const known = KNOWN.get(section.type);
   const kind = optionValue(section, section.type === "device" ? "type" : "proto")?.text ?? "none";
   if (known === undefined || !["none", "static", "dhcp", "bridge", "8021q"].includes(kind)) return;

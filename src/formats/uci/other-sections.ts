@@ -7,14 +7,14 @@ import { describeOptions, isTrue, labelOf, optionValue, optionWords, type UciSec
 import { addStep } from "./draft.js";
 import { readRoute6 } from "./ipv6.js";
 import { say } from "./messages.js";
-import { addRule, type Names } from "./rules.js";
+import { addRule, type UciNames } from "./rules.js";
 
 /** Read elsewhere, of IPv6, or settings of a modem's line. */
 const PASSED = wordSet(`interface device route rule globals switch switch_vlan switch_port rule6 neighbor6
   atm-bridge dsl adsl-device vdsl vxlan_peer`);
 
 /** Reads a section that is no device, interface, route or rule of IPv4. */
-export function convertOther(section: UciSection, names: Names): void {
+export function convertOther(section: UciSection, names: UciNames): void {
   const { type } = section;
   if (type === "route6") readRoute6(section, names.links, names.draft);
   else if (type === "neighbor") addNeighbour(section, names);
@@ -23,7 +23,7 @@ export function convertOther(section: UciSection, names: Names): void {
     names.draft.issues.push(say.unknownSection(section));
 }
 
-function addNeighbour(section: UciSection, { links, draft }: Names): void {
+function addNeighbour(section: UciSection, { links, draft }: UciNames): void {
   const link = links.get(optionValue(section, "interface")?.text ?? "");
   const ip = readIPv4(section, "ipaddr", draft);
   const isProxy = isTrue(section, "proxy");
@@ -34,14 +34,14 @@ function addNeighbour(section: UciSection, { links, draft }: Names): void {
   addStep(draft, labelOf(section), { kind: "neighbour-replace", neighbour }, source);
 }
 
-function reportVlan(section: UciSection, { draft }: Names): void {
+function reportVlan(section: UciSection, { draft }: UciNames): void {
   if (vlanIdOf(section) !== null && optionValue(section, "device") !== null) return;
   const facts = describeOptions(section, ["device", "vlan", "ports"]);
   draft.issues.push(say.bridgeVlan(section, facts || "a VLAN without options"));
 }
 
 /** relayd answers ARP on each of its networks for the hosts of the others, and routes what comes in by tables of its own. */
-export function addRelay(section: UciSection, { links, draft }: Names): void {
+export function addRelay(section: UciSection, { links, draft }: UciNames): void {
   const place = { unit: labelOf(section), source: section.source };
   for (const incoming of new Set(optionWords(section, "network").flatMap((name) => links.get(name) ?? []))) {
     const key = linkSysctlKey(incoming, "proxy_arp");

@@ -1,7 +1,7 @@
 import type { Issue, Source } from "#model/index.js";
 import { truncate } from "#model/text/index.js";
 import type { UciDocument, UciOption, UciValue } from "./document.js";
-import { type LexCommand, lexUci, type Word } from "./lex.js";
+import { type LexCommand, lexUci, type UciWord } from "./lex.js";
 import { say } from "./messages.js";
 
 interface Builder {
@@ -63,7 +63,7 @@ function parseCommand(parser: Parser, command: LexCommand): void {
   parseWords(parser, command.words);
 }
 
-function parseWords(parser: Parser, words: readonly Word[]): void {
+function parseWords(parser: Parser, words: readonly UciWord[]): void {
   const [keyword] = words;
   switch (keyword?.text) {
     case undefined:
@@ -98,11 +98,11 @@ function parseWords(parser: Parser, words: readonly Word[]): void {
 
 /** Why a line is left out; a null word stands for one that is missing. */
 interface Complaint {
-  readonly word: Word | null | undefined;
+  readonly word: UciWord | null | undefined;
   readonly expected: string;
 }
 
-function parseConfig(parser: Parser, words: readonly Word[]): void {
+function parseConfig(parser: Parser, words: readonly UciWord[]): void {
   const [keyword, type, name] = words;
   const complaint = complainOfConfig(words);
   parser.current = null;
@@ -111,7 +111,7 @@ function parseConfig(parser: Parser, words: readonly Word[]): void {
     parser.current = openSection(parser, keyword, type?.text ?? "", name?.text ?? "");
 }
 
-function complainOfConfig(words: readonly Word[]): Complaint | null {
+function complainOfConfig(words: readonly UciWord[]): Complaint | null {
   const [, type, name, extra] = words;
   if (type === undefined) return { word: null, expected: "`config TYPE` with or without a name" };
   if (!/^[\x21-\x7e]+$/.test(type.text)) return { word: type, expected: "a type of printable ASCII" };
@@ -121,7 +121,7 @@ function complainOfConfig(words: readonly Word[]): Complaint | null {
 
 const NAME = "a name of letters, digits and `_`";
 
-function openSection(parser: Parser, keyword: Word, type: string, name: string): Builder {
+function openSection(parser: Parser, keyword: UciWord, type: string, name: string): Builder {
   const known = name === "" ? undefined : parser.byName.get(name);
   if (known !== undefined) {
     known.type = type;
@@ -134,7 +134,7 @@ function openSection(parser: Parser, keyword: Word, type: string, name: string):
   return builder;
 }
 
-function parseOption(parser: Parser, words: readonly Word[], isList: boolean): void {
+function parseOption(parser: Parser, words: readonly UciWord[], isList: boolean): void {
   const [keyword] = words;
   const complaint = complainOfOption(words, isList);
   if (complaint !== null) refuse(parser, complaint, keyword);
@@ -143,7 +143,7 @@ function parseOption(parser: Parser, words: readonly Word[], isList: boolean): v
     refuse(parser, { word: keyword, expected: "`config` before the first option" });
 }
 
-function complainOfOption(words: readonly Word[], isList: boolean): Complaint | null {
+function complainOfOption(words: readonly UciWord[], isList: boolean): Complaint | null {
   const [, name, , extra] = words;
   const shape = `\`${isList ? "list" : "option"} NAME VALUE\``;
   if (name === undefined) return { word: null, expected: shape };
@@ -151,7 +151,7 @@ function complainOfOption(words: readonly Word[], isList: boolean): Complaint | 
   return extra === undefined ? null : { word: extra, expected: `${shape} and nothing behind it` };
 }
 
-function setOption(parser: Parser, section: Builder, words: readonly Word[], isList: boolean): void {
+function setOption(parser: Parser, section: Builder, words: readonly UciWord[], isList: boolean): void {
   const [keyword, name, value] = words;
   if (keyword === undefined || name === undefined) return;
   if (!isList && (value === undefined || value.text === "")) {
@@ -173,11 +173,11 @@ function setOption(parser: Parser, section: Builder, words: readonly Word[], isL
   });
 }
 
-function sourceOf(parser: Parser, word: Word): Source {
+function sourceOf(parser: Parser, word: UciWord): Source {
   return { file: parser.file, line: word.line, column: word.column };
 }
 
-function refuse(parser: Parser, complaint: Complaint, keyword?: Word): void {
+function refuse(parser: Parser, complaint: Complaint, keyword?: UciWord): void {
   const word = complaint.word ?? keyword;
   const found = complaint.word ? `\`${truncate(complaint.word.text, 60)}\`` : "less";
   if (word !== undefined) complain(parser, say.syntax(sourceOf(parser, word), complaint.expected, found));

@@ -1,10 +1,10 @@
-import { type Draft, hasNoLink, parseRouteType } from "#formats/reading/index.js";
+import { type ConfigurationDraft, hasNoLink, parseRouteType } from "#formats/reading/index.js";
 import { type Route, routeMtuIssue, type Source } from "#model/index.js";
 import { formatIPv4, formatPrefix, parseIPv4, UNSPECIFIED } from "#model/ip/index.js";
 import { optionReader, readIPv4, readNetwork, readNumber } from "./addresses.js";
 import { isTrue, optionValue, type UciSection } from "./document.js";
 import { say } from "./messages.js";
-import type { Tables } from "./tables.js";
+import type { UciTables } from "./tables.js";
 
 /** A route with what it does not take from its interface. */
 export type GivenRoute = Pick<Route, "destination"> & Partial<Route> & { readonly source: Source };
@@ -22,7 +22,11 @@ const readType = optionReader("a route type", parseRouteType);
 const readSource = optionReader("an IPv4 address", (text) => parseIPv4(text.replace(/\/\d+$/, "")));
 
 /** Reads a `route` section; null where it says nothing that netifd would install, which is reported. */
-export function readRoute(section: UciSection, tables: Tables, draft: Draft): StaticRoute | null {
+export function readRoute(
+  section: UciSection,
+  tables: UciTables,
+  draft: ConfigurationDraft,
+): StaticRoute | null {
   if (isTrue(section, "disabled")) return null;
   const target = optionValue(section, "target");
   if (target === null) draft.issues.push(say.missingOption(section, "target"));
@@ -51,8 +55,8 @@ export function readRoute(section: UciSection, tables: Tables, draft: Draft): St
 /** null for a table whose number is not known: the rules that lead to it are not modelled either. */
 function readPlace(
   section: UciSection,
-  tables: Tables,
-  draft: Draft,
+  tables: UciTables,
+  draft: ConfigurationDraft,
 ): Partial<Pick<Route, "metric" | "table">> | null {
   const metric = readNumber(section, "metric", draft);
   const name = optionValue(section, "table");
@@ -63,7 +67,7 @@ function readPlace(
   return null;
 }
 
-function reportUnmodelled(section: UciSection, draft: Draft): void {
+function reportUnmodelled(section: UciSection, draft: ConfigurationDraft): void {
   const [mtu, valid] = [optionValue(section, "mtu"), optionValue(section, "valid")];
   if (mtu !== null) draft.issues.push(routeMtuIssue("uci", mtu.text, mtu.source));
   if (valid !== null) draft.issues.push(say.unmodelledOption(section, "valid", valid));

@@ -1,24 +1,24 @@
-import { type Draft, parseMark } from "#formats/reading/index.js";
+import { type ConfigurationDraft, parseMark } from "#formats/reading/index.js";
 import { type LinkName, linkName, type Rule, type RuleAction, type Source } from "#model/index.js";
 import { optionReader, readNetwork, readNumber } from "./addresses.js";
 import { isTrue, labelOf, optionValue, type UciDocument, type UciSection } from "./document.js";
 import { addStep } from "./draft.js";
 import { say } from "./messages.js";
-import type { Tables } from "./tables.js";
+import type { UciTables } from "./tables.js";
 
 /** What the sections beside the interfaces refer to. */
-export interface Names {
+export interface UciNames {
   /** The link of each interface that comes up. */
   readonly links: ReadonlyMap<string, LinkName>;
-  readonly tables: Tables;
-  readonly draft: Draft;
+  readonly tables: UciTables;
+  readonly draft: ConfigurationDraft;
 }
 
 const ANY = { isInverted: false, from: null, to: null, incoming: null, outgoing: null, mark: null } as const;
 
 /** Adds a rule that selects by what is given alone. */
 export function addRule(
-  draft: Draft,
+  draft: ConfigurationDraft,
   { unit, source }: { readonly unit: string; readonly source: Source },
   rule: Pick<Rule, "priority" | "action"> & Partial<Rule>,
 ): void {
@@ -31,7 +31,7 @@ export function lookup(table: number): RuleAction {
 }
 
 /** Turns `rule` sections into policy rules; one without `priority` has its place among them as that (iprule.c, system_iprule). */
-export function convertRules({ sections }: UciDocument, names: Names): void {
+export function convertRules({ sections }: UciDocument, names: UciNames): void {
   const rules = sections.filter((section) => section.type === "rule" && !isTrue(section, "disabled"));
   for (const [index, section] of rules.entries()) convertRule(section, index + 1, names);
 }
@@ -39,7 +39,7 @@ export function convertRules({ sections }: UciDocument, names: Names): void {
 const UNMODELLED = ["tos", "uidrange", "ipproto", "sport", "dport", "goto"];
 const readMark = optionReader("a mark such as `0x1/0xff`", parseMark);
 
-function convertRule(section: UciSection, place: number, names: Names): void {
+function convertRule(section: UciSection, place: number, names: UciNames): void {
   const { draft } = names;
   const before = draft.issues.length;
   const priority = readNumber(section, "priority", draft) ?? place;
@@ -65,7 +65,7 @@ function convertRule(section: UciSection, place: number, names: Names): void {
 }
 
 /** netifd adds the rule when that interface is up; `loopback` is in every OpenWrt. */
-function readLink(section: UciSection, option: string, { links, draft }: Names): LinkName | null {
+function readLink(section: UciSection, option: string, { links, draft }: UciNames): LinkName | null {
   const value = optionValue(section, option);
   if (value === null) return null;
   const link = links.get(value.text) ?? (value.text === "loopback" ? linkName("lo") : null);
@@ -74,7 +74,7 @@ function readLink(section: UciSection, option: string, { links, draft }: Names):
 }
 
 /** null for a rule that does nothing. */
-function readAction(section: UciSection, { tables, draft }: Names): RuleAction | null {
+function readAction(section: UciSection, { tables, draft }: UciNames): RuleAction | null {
   const unmodelled = (option: string): RuleAction => ({
     kind: "unmodelled",
     text: `${option} ${optionValue(section, option)?.text}`,

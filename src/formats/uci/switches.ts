@@ -1,7 +1,7 @@
-import type { Draft } from "#formats/reading/index.js";
+import type { ConfigurationDraft } from "#formats/reading/index.js";
 import { type HostFacts, linkName, type Source } from "#model/index.js";
 import { type BridgeVlan, vlanIdOf } from "./bridge-vlans.js";
-import { buildDevice, type Device, type Devices } from "./device.js";
+import { buildDevice, type Device, type UciDevices } from "./device.js";
 import {
   isFalse,
   optionValue,
@@ -13,12 +13,12 @@ import {
 import { say } from "./messages.js";
 
 /** A file with the host that it is of. */
-export interface Wiring {
+export interface SwitchWiring {
   readonly document: UciDocument;
   readonly host: HostFacts | undefined;
   /** The links that interfaces run on. */
   readonly tops: readonly UciValue[];
-  readonly draft: Draft;
+  readonly draft: ConfigurationDraft;
 }
 
 /** One `switch_vlan`; its ports are named as the fleet names them. */
@@ -39,7 +39,7 @@ const JACK = /^(.+)-port\d+$/;
  * Puts a bridge with VLANs in the place of each swconfig switch that the fleet wires: by its jacks (`switch0-port1`), or by the
  * processor's port (`eth0`), which stands for a jack of the VLAN that has most.
  */
-export function withSwitches(used: Devices, wired: ReadonlySet<string>, wiring: Wiring): Devices {
+export function withSwitches(used: UciDevices, wired: ReadonlySet<string>, wiring: SwitchWiring): UciDevices {
   const vlans = readSwitchVlans(wiring.document);
   if (vlans.length === 0) return used;
   const devices = new Map(used);
@@ -100,7 +100,7 @@ function readSwitchVlans({ sections }: UciDocument): readonly SwitchVlan[] {
 function isOpen(
   { id }: SwitchVlan,
   uplinks: readonly Uplink[],
-  { used, wired }: { readonly used: Devices; readonly wired: ReadonlySet<string> },
+  { used, wired }: { readonly used: UciDevices; readonly wired: ReadonlySet<string> },
 ): boolean {
   const count = uplinks.filter((uplink) => uplink.id === id).length;
   const isBare = (name: string): boolean =>
@@ -112,7 +112,7 @@ function addWholeSwitch(
   devices: Map<string, Device>,
   uplinks: readonly Uplink[],
   vlans: readonly SwitchVlan[],
-  { draft }: Wiring,
+  { draft }: SwitchWiring,
 ): void {
   const jacksOf = ({ ports }: SwitchVlan): number => ports.filter(({ isUntagged }) => isUntagged).length;
   const [native] = vlans

@@ -2,10 +2,10 @@ import { parseTableName, parseUnsigned } from "#formats/reading/index.js";
 import type { ConfigurationTree } from "#model/index.js";
 
 /** The number of a routing table; null for a name that the tree does not define. */
-export type Tables = (text: string) => number | null;
+export type UciTables = (text: string) => number | null;
 
 /** Reads /etc/iproute2/rt_tables, which lies in the tree as on the host or else beside the file at `path`. */
-export function readTables(tree: ConfigurationTree, path: string): Tables {
+export function readTables(tree: ConfigurationTree, path: string): UciTables {
   const folder = path.slice(0, path.lastIndexOf("/") + 1);
   const text =
     tree.read(`${folder.replace(/config\/$/, "")}iproute2/rt_tables`) ?? tree.read(`${folder}rt_tables`);

@@ -1,11 +1,11 @@
-import { type Draft, parseNetworkText } from "#formats/reading/index.js";
+import { type ConfigurationDraft, parseNetworkText } from "#formats/reading/index.js";
 import { readAddresses } from "./addresses.js";
 import { isFalse, isTrue, optionValues, type UciDocument } from "./document.js";
-import { addAddresses, addRoute, type Interface } from "./interface.js";
+import { addAddresses, addRoute, type UciInterface } from "./interface.js";
 import { protocolOf } from "./protocols.js";
 
 /** Adds the addresses of a WireGuard link, and the routes to its peers that ask for them (wireguard.sh); other tunnels have neither. */
-export function addWireguard(up: Interface, { sections }: UciDocument, draft: Draft): void {
+export function addWireguard(up: UciInterface, { sections }: UciDocument, draft: ConfigurationDraft): void {
   const { name } = protocolOf(up.section);
   if (name !== "wireguard" && name !== "amneziawg") return;
   addAddresses(up, readAddresses(up.section, "addresses", draft), draft);

@@ -1,8 +1,8 @@
 import { startOf } from "#formats/reading/index.js";
 import type { KnownPort } from "#model/index.js";
-import { buildDevice, type Device, type Devices, partsOf, withAllBelow } from "./device.js";
+import { buildDevice, type Device, partsOf, type UciDevices, withAllBelow } from "./device.js";
 import { say } from "./messages.js";
-import { type Wiring, withSwitches } from "./switches.js";
+import { type SwitchWiring, withSwitches } from "./switches.js";
 
 const WIFI_LINK = /^(?:wlan\d|wl\d|phy\d|ath\d|ra[ix]?\d|apcli)/;
 
@@ -10,7 +10,7 @@ const WIFI_LINK = /^(?:wlan\d|wl\d|phy\d|ath\d|ra[ix]?\d|apcli)/;
  * The devices in use as the fleet plugs them in. A bridge, bond or VLAN that it wires in the place of what lies below is a port like any
  * other, and so is a macvlan; a built-in switch becomes a bridge.
  */
-export function withWiring(used: Devices, wiring: Wiring): Devices {
+export function withWiring(used: UciDevices, wiring: SwitchWiring): UciDevices {
   const ports = new Map<string, KnownPort>(wiring.host?.ports.map((port) => [port.name, port]));
   const devices = new Map(used);
   const source = startOf(wiring.document.file);
@@ -33,7 +33,7 @@ export function withWiring(used: Devices, wiring: Wiring): Devices {
 function isPluggedItself(
   device: Device,
   port: KnownPort,
-  { used, ports }: { readonly used: Devices; readonly ports: ReadonlyMap<string, KnownPort> },
+  { used, ports }: { readonly used: UciDevices; readonly ports: ReadonlyMap<string, KnownPort> },
 ): boolean {
   if (device.type === null) return false;
   if (device.type.kind === "other") return !device.hasSection;

@@ -1,7 +1,7 @@
 import { parseIPv4 } from "#model/ip/index.js";
 
 /** Where a login goes, in its parts. */
-export interface Destination {
+export interface SshDestination {
   /** What `ssh` is given. */
   readonly ssh: string;
   readonly user: string;
@@ -17,7 +17,7 @@ const PARTS = /^(?:([^@]+)@)?(?:\[([^\]]+)\]|([^:@]+))(?::(\d{1,5}))?$/;
  *
  * @returns null where it names no host.
  */
-export function parseDestination(text: string): Destination | null {
+export function parseDestination(text: string): SshDestination | null {
   const bare = text.replace(/^ssh:\/\//, "").replace(/\/$/, "");
   const [before, address] = bare.includes("@")
     ? [bare.slice(0, bare.lastIndexOf("@")), bare.slice(bare.lastIndexOf("@") + 1)]
@@ -31,11 +31,11 @@ export function parseDestination(text: string): Destination | null {
 }
 
 /** The way to another host with the same user and port. */
-export function destinationLike(other: Pick<Destination, "user" | "port">, host: string): Destination {
+export function destinationLike(other: Pick<SshDestination, "user" | "port">, host: string): SshDestination {
   return buildDestination({ user: other.user, port: other.port, host });
 }
 
-function buildDestination(parts: Omit<Destination, "ssh">): Destination {
+function buildDestination(parts: Omit<SshDestination, "ssh">): SshDestination {
   const { user, host, port } = parts;
   const login = user === "" ? "" : `${user}@`;
   const name = host.includes(":") && port !== "" ? `[${host}]` : host;
@@ -43,6 +43,6 @@ function buildDestination(parts: Omit<Destination, "ssh">): Destination {
 }
 
 /** Whether a destination names its host by an address. */
-export function isAddress({ host }: Destination): boolean {
+export function isAddress({ host }: SshDestination): boolean {
   return parseIPv4(host) !== null || host.includes(":");
 }

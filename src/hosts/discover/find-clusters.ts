@@ -18,11 +18,11 @@ import { stoppedUnitOf } from "./stopped-nodes.js";
 import type { HostSurvey, KubernetesNode } from "./survey/host-survey.js";
 
 /** How a cluster was installed. */
-export type Distribution = "k3s" | "RKE2" | "MicroK8s" | "kubeadm" | "unknown";
+export type FoundDistribution = "k3s" | "RKE2" | "MicroK8s" | "kubeadm" | "unknown";
 
 /** One cluster as its API server and its hosts have it. */
 export interface FoundCluster {
-  readonly distribution: Distribution;
+  readonly distribution: FoundDistribution;
   readonly version: string;
   readonly servers: readonly FoundMember[];
   readonly agents: readonly FoundMember[];
@@ -121,7 +121,7 @@ function hostOf(
   return host ?? devices.find((one) => one.addresses.some(({ ip }) => node.addresses.includes(ip))) ?? null;
 }
 
-function distributionOf(version: string, hosts: readonly FoundHost[]): Distribution {
+function distributionOf(version: string, hosts: readonly FoundHost[]): FoundDistribution {
   const runs = (unit: string): boolean => hosts.some(({ survey }) => survey.active.has(unit));
   if (version.includes("+k3s")) return "k3s";
   if (version.includes("+rke2")) return "RKE2";
@@ -132,7 +132,7 @@ function distributionOf(version: string, hosts: readonly FoundHost[]): Distribut
 type Networks = Pick<FoundCluster, "backend" | "cni" | "podCidr" | "serviceCidr" | "vip" | "notes">;
 
 /** What the installers take where nobody says anything: the flags of k3s and RKE2, kubeadm's and MicroK8s' own. */
-const SERVICES: Readonly<Record<Distribution, string | null>> = {
+const SERVICES: Readonly<Record<FoundDistribution, string | null>> = {
   k3s: "10.43.0.0/16",
   RKE2: "10.43.0.0/16",
   MicroK8s: "10.152.183.0/24",
@@ -143,7 +143,7 @@ const SERVICES: Readonly<Record<Distribution, string | null>> = {
 function networksOf(
   hosts: readonly FoundHost[],
   nodes: readonly KubernetesNode[],
-  distribution: Distribution,
+  distribution: FoundDistribution,
 ): Networks {
   const settings = hosts.flatMap(({ survey }) => readSettings(survey) ?? []);
   const surveys = hosts.map(({ survey }) => survey.kubernetes);
@@ -255,6 +255,6 @@ function clusterOfServices(
 const say = {
   services: "Guessed from the services that run: no server's kubectl gave an answer.",
   podCidr: "Guessed from the slices of the nodes.",
-  serviceCidr: (distribution: Distribution): string => `Guessed: the default of ${distribution}.`,
+  serviceCidr: (distribution: FoundDistribution): string => `Guessed: the default of ${distribution}.`,
   vip: "Guessed: an address of its own on one server.",
 } as const;

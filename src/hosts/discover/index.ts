@@ -15,7 +15,7 @@ export { realMacs, withPorts } from "./cables.js";
 export { chooseNames } from "./choose-name.js";
 export { copyOf, describeFleet } from "./describe-fleet.js";
 export { compareStates, describeState } from "./describe-state.js";
-export { type Destination, destinationLike, isAddress, parseDestination } from "./destination.js";
+export { destinationLike, isAddress, parseDestination, type SshDestination } from "./destination.js";
 export { renderExampleChange } from "./example-change.js";
 export { isNode } from "./find-clusters.js";
 export { addressesToAsk, findStrangers, isSameMachine, type Seen, type Stranger } from "./find-neighbours.js";

@@ -13,7 +13,7 @@ import { requireSuccess, runWords } from "./run-words.js";
 export type Direction = "both" | "in" | "out";
 
 /** Names one cable of a lab. */
-export interface Cable {
+export interface LabCable {
   readonly lab: string;
   readonly host: string;
   readonly link: string;
@@ -41,14 +41,14 @@ export async function switchRules(paths: LabPaths): Promise<void> {
  * Cuts a cable. `both` pulls it: the link has no carrier, also when the host boots again, until `labHeal`. One direction alone is silent:
  * the carrier stays, frames are lost.
  */
-export async function labCut(cable: Cable, direction: Direction): Promise<void> {
+export async function labCut(cable: LabCable, direction: Direction): Promise<void> {
   const found = find(cable);
   if (direction === "both") return plug(found, false);
   await setVerdict(found, direction, "drop");
 }
 
 /** Loses that percentage of the frames in both directions, each by chance, until `labHeal`. */
-export async function labLoss(cable: Cable, percent: number): Promise<void> {
+export async function labLoss(cable: LabCable, percent: number): Promise<void> {
   checkPercent(percent);
   const found = find(cable);
   // nft refuses a comparison that is always true.
@@ -66,7 +66,7 @@ export async function labLoss(cable: Cable, percent: number): Promise<void> {
 }
 
 /** Makes a cable whole: plugged, both directions, no loss. A cable that was whole stays so. */
-export async function labHeal(cable: Cable): Promise<void> {
+export async function labHeal(cable: LabCable): Promise<void> {
   const found = find(cable);
   for (const direction of ["in", "out"] as const) await clearVerdict(found, direction);
   await plug(found, true);
@@ -88,7 +88,7 @@ export async function labSlow(
 
 type FoundCable = OpenedHost & LabPort;
 
-function find({ lab, host, link, places }: Cable): FoundCable {
+function find({ lab, host, link, places }: LabCable): FoundCable {
   const opened = openHost(lab, host, places);
   const ports = new Map<string, LabPort>(opened.record.links.map((port) => [port.link, port]));
   const port = ports.get(link);

@@ -12,7 +12,7 @@
  * - `root`: the root file systems that lab hosts share.
  */
 
-export { type Cable, type Direction, labCut, labHeal, labLoss, labSlow } from "./impair.js";
+export { type Direction, type LabCable, labCut, labHeal, labLoss, labSlow } from "./impair.js";
 export type { Lab, LabPort, LabRecord } from "./lab.js";
 export { labDown, labDownAll } from "./lab-down.js";
 export {

@@ -9,7 +9,7 @@ const SUDO_CHECK_MS = 15_000;
 const SUDO_REFUSES = 1;
 
 /** One login at a host: its shell, and the way from there to root. It owns the shell. */
-export class Connection {
+export class HostConnection {
   readonly session: ShellSession;
   readonly #greeted: Greeted;
   #elevation: Elevation | null = null;

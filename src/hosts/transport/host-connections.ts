@@ -1,9 +1,9 @@
 import { type HostSession, ok } from "#model/index.js";
-import type { Connection } from "./connection.js";
+import type { HostConnection } from "./connection.js";
 import type { Opened, Purpose } from "./reach.js";
 import { RootSession } from "./root-session.js";
 
-type Opening = Promise<Opened<Connection>>;
+type Opening = Promise<Opened<HostConnection>>;
 
 /**
  * The connections of a reach to one host. Firewalls and SSH servers count logins, so there are few: one is shared by all questions, and a
@@ -12,9 +12,9 @@ type Opening = Promise<Opened<Connection>>;
 export class HostConnections {
   readonly #connect: (purpose: Purpose) => Opening;
   readonly #openings = new Set<Opening>();
-  readonly #living = new Set<Connection>();
+  readonly #living = new Set<HostConnection>();
   #last: Opening | null = null;
-  #shared: Connection | null = null;
+  #shared: HostConnection | null = null;
 
   constructor(connect: (purpose: Purpose) => Opening) {
     this.#connect = connect;
@@ -50,7 +50,7 @@ export class HostConnections {
     await Promise.all([...this.#living].map(({ session }) => session.close()));
   }
 
-  async #keep(opened: Opened<Connection>, purpose: Purpose): Opening {
+  async #keep(opened: Opened<HostConnection>, purpose: Purpose): Opening {
     return opened.ok && opened.value.session.isOpen ? opened : this.#find(purpose);
   }
 
@@ -75,7 +75,7 @@ export class HostConnections {
   }
 
   /** The only one that lives stays for the next question. */
-  async #giveBack(connection: Connection): Promise<void> {
+  async #giveBack(connection: HostConnection): Promise<void> {
     const isNeeded = this.#shared === null || this.#shared === connection || !this.#shared.session.isOpen;
     if (!isNeeded) await connection.session.close();
   }

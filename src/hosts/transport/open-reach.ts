@@ -1,10 +1,10 @@
 import { cached, type HostId } from "#model/index.js";
-import type { Connection } from "./connection.js";
+import type { HostConnection } from "./connection.js";
 import { HostConnections } from "./host-connections.js";
 import type { Opened, Purpose, Reach } from "./reach.js";
 
 /** Makes a new connection to a host. Never rejects. */
-export type Connect = (host: HostId, purpose: Purpose) => Promise<Opened<Connection>>;
+export type Connect = (host: HostId, purpose: Purpose) => Promise<Opened<HostConnection>>;
 
 /** A reach over any way of starting a shell: it keeps the connections, shares them and closes them all. */
 export function openReach(connect: Connect): Reach {

@@ -9,7 +9,7 @@ import { buildEvidence, type Evidence } from "./paste/evidence.js";
 import { ownerOf } from "./paste/owners.js";
 import { type Line, type PastedText, parsePieces } from "./paste/pieces.js";
 import { behind, cidrsIn } from "./paste/words.js";
-import { inOrder, type Weighed, weigh } from "./rank.js";
+import { inOrder, type WeighedCause, weigh } from "./rank.js";
 import { RULES } from "./rules/all.js";
 import { distinct } from "./rules/rule.js";
 
@@ -47,7 +47,7 @@ export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
   };
 }
 
-function causeOf(cause: Weighed, evidence: Evidence): Cause {
+function causeOf(cause: WeighedCause, evidence: Evidence): Cause {
   const { fault, command, suspicion, hosts, doubt } = cause;
   const pasted = findPasted(cause, evidence);
   const lines = chooseLines(suspicion.lines);

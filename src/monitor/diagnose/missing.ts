@@ -1,14 +1,14 @@
 import type { Symptom } from "./diagnosis.js";
 import type { Evidence } from "./paste/evidence.js";
 import { isWhole, type Piece } from "./paste/pieces.js";
-import type { Weighed } from "./rank.js";
+import type { WeighedCause } from "./rank.js";
 import { namedAll } from "./rules/naming.js";
 
 const MAX_LOOKUPS = 2;
 
 /** What would tell more, and is not in the paste yet; nothing where the first cause is certain. */
 export function findMissing(
-  first: Weighed | undefined,
+  first: WeighedCause | undefined,
   evidence: Evidence,
   lost: readonly Symptom[],
 ): readonly string[] {
@@ -22,7 +22,7 @@ export function findMissing(
     : ["a look at the hosts themselves, by `pointsman diagnose` with a fleet"];
 }
 
-function askToDecide(first: Weighed, evidence: Evidence): readonly string[] {
+function askToDecide(first: WeighedCause, evidence: Evidence): readonly string[] {
   const open = lookForAnswers(first, evidence).filter(({ isPasted }) => !isPasted);
   if (open.length === 0) return [];
   const asked = first.hosts.filter((host) => open.some(({ lacking }) => lacking.includes(host)));
@@ -31,7 +31,7 @@ function askToDecide(first: Weighed, evidence: Evidence): readonly string[] {
 }
 
 /** The deciding commands of a cause whose output the paste has, from each of its hosts. */
-export function findPasted(cause: Weighed, evidence: Evidence): readonly string[] {
+export function findPasted(cause: WeighedCause, evidence: Evidence): readonly string[] {
   return lookForAnswers(cause, evidence).flatMap(({ command, isPasted }) => (isPasted ? [command] : []));
 }
 
@@ -42,7 +42,7 @@ interface Deciding {
   readonly lacking: readonly string[];
 }
 
-function lookForAnswers(cause: Weighed, { pieces }: Evidence): readonly Deciding[] {
+function lookForAnswers(cause: WeighedCause, { pieces }: Evidence): readonly Deciding[] {
   const quoted = new Set(cause.suspicion.lines.map(({ piece }) => piece));
   return cause.command.split("; ").map((command) => {
     const having = pieces.filter((piece) => answers(piece, command, quoted.has(piece)));

@@ -3,7 +3,7 @@ import { isOfNobody } from "./paste/pieces.js";
 import { distinct, type Suspicion } from "./rules/rule.js";
 
 /** What a rule has found, with how sure it is. */
-export interface Weighed {
+export interface WeighedCause {
   readonly fault: FaultClass;
   /** The command that would confirm it. */
   readonly command: string;
@@ -14,7 +14,7 @@ export interface Weighed {
 }
 
 /** What was only told is one step less sure. */
-export function weigh(fault: FaultClass, suspicion: Suspicion): Weighed {
+export function weigh(fault: FaultClass, suspicion: Suspicion): WeighedCause {
   const pieces = distinct(suspicion.lines.map(({ piece }) => piece));
   const blamed = suspicion.lines.filter(({ piece }) => !piece.isGood);
   const placed = blamed.filter((line) => !isOfNobody(line));
@@ -26,6 +26,6 @@ export function weigh(fault: FaultClass, suspicion: Suspicion): Weighed {
 }
 
 /** By how sure they are, then by how many pieces of the paste they explain. */
-export function inOrder(all: readonly Weighed[]): readonly Weighed[] {
+export function inOrder(all: readonly WeighedCause[]): readonly WeighedCause[] {
   return all.toSorted((one, other) => one.doubt - other.doubt || other.pieces - one.pieces);
 }

@@ -10,7 +10,7 @@ import type { IPv4 } from "#model/ip/index.js";
 import type { VerifyScope } from "./verify-scope.js";
 
 /** A TCP connection that a node of a cluster opens to another one. */
-export interface Connection {
+export interface ClusterConnection {
   readonly to: IPv4;
   readonly port: number;
   /** Whether it is known to be needed; a distribution that is not known may have other ports in its place. */
@@ -18,7 +18,7 @@ export interface Connection {
 }
 
 /** The connections that a host opens to other nodes of its clusters. */
-export function connectionsFrom(scope: VerifyScope, from: HostId): readonly Connection[] {
+export function connectionsFrom(scope: VerifyScope, from: HostId): readonly ClusterConnection[] {
   if (!scope.hasPorts) return [];
   return scope.clusters.flatMap((cluster) => {
     const isNeeded = cluster.distribution === "k3s" || cluster.distribution === "rke2";

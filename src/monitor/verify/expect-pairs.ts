@@ -8,7 +8,7 @@ import {
   type Verdict,
   type World,
 } from "#simulate/dataplane/index.js";
-import { type Connection, connectionsFrom, virtualAddressOf } from "./cluster-connections.js";
+import { type ClusterConnection, connectionsFrom, virtualAddressOf } from "./cluster-connections.js";
 import type { VerifyScope } from "./verify-scope.js";
 
 /** What is to be seen of a pair; `any`: nothing is promised. */
@@ -88,7 +88,11 @@ function expectationOf([best, ...others]: readonly Verdict[]): Expectation {
   return others.length === 0 ? "delivered" : "any";
 }
 
-function expectConnection(judging: Judging, from: HostId, { to, port, isNeeded }: Connection): ExpectedPair {
+function expectConnection(
+  judging: Judging,
+  from: HostId,
+  { to, port, isNeeded }: ClusterConnection,
+): ExpectedPair {
   const pair = expectPair(judging, { from, to, probe: { kind: "tcp", port } });
   return isNeeded ? pair : { ...pair, expected: "any" };
 }

@@ -8,7 +8,7 @@ export interface PairGroup {
   readonly senders: readonly HostId[];
   /** Whether these are all hosts that asked there, the owner left out, and more than one: then it is the destination that is at fault. */
   readonly isEverySender: boolean;
-  readonly destinations: readonly Destination[];
+  readonly destinations: readonly PairDestination[];
   /** Whether these are all destinations on other hosts that the one sender asked for, and more than one: then it is the sender. */
   readonly isEveryDestination: boolean;
   /** What was heard instead of an answer, by one of them; empty where an answer came. */
@@ -16,7 +16,7 @@ export interface PairGroup {
 }
 
 /** One address in one way. */
-export type Destination = Pick<JudgedPair, "to" | "owners" | "probe">;
+export type PairDestination = Pick<JudgedPair, "to" | "owners" | "probe">;
 
 /**
  * Groups those pairs that `isWanted` picks, the largest group first. All pairs have to be given: whether a host is reached by nobody depends
@@ -49,7 +49,7 @@ function sendersOf(column: Column): readonly HostId[] {
   return [...new Set(column.map(({ from }) => from))];
 }
 
-function keyOf({ to, probe }: { readonly to: Destination["to"]; readonly probe: Probe }): string {
+function keyOf({ to, probe }: { readonly to: PairDestination["to"]; readonly probe: Probe }): string {
   return `${formatIPv4(to)} ${probe.kind} ${probe.kind === "tcp" ? probe.port : ""}`;
 }
 

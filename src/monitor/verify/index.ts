@@ -7,7 +7,7 @@
  */
 export type { Expectation, ExpectedPair } from "./expect-pairs.js";
 export { expectPairs } from "./expect-pairs.js";
-export type { Destination, PairGroup } from "./group-pairs.js";
+export type { PairDestination, PairGroup } from "./group-pairs.js";
 export { groupPairs } from "./group-pairs.js";
 export type { JudgedPair, Outcome, Verification } from "./judge-pairs.js";
 export { judgePairs } from "./judge-pairs.js";

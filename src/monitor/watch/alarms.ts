@@ -1,6 +1,6 @@
 import { type Group, groupBy } from "#model/index.js";
 import type { AlarmKind, News } from "./event.js";
-import type { Finding } from "./finding.js";
+import type { WatchFinding } from "./finding.js";
 import { say } from "./messages.js";
 
 /** An alarm that is open. */
@@ -24,11 +24,11 @@ export interface Alarms {
 }
 
 /** What is known at one time. */
-export interface Evidence {
+export interface AlarmEvidence {
   readonly round: number;
   readonly nowMs: number;
-  readonly findings: readonly Finding[];
-  readonly isSilenced: (finding: Finding) => boolean;
+  readonly findings: readonly WatchFinding[];
+  readonly isSilenced: (finding: WatchFinding) => boolean;
   /** The round of the oldest look at what an alarm is about; null: a part of that was not seen. */
   readonly lookedAt: (alarm: Alarm) => number | null;
 }
@@ -43,7 +43,7 @@ const MOST_TOLD = 2000;
  */
 export function reviseAlarms(
   before: Alarms,
-  evidence: Evidence,
+  evidence: AlarmEvidence,
 ): { readonly alarms: Alarms; readonly news: readonly News[] } {
   const due = new Map<string, number>();
   const isDue = (id: string, round: number): boolean => {
@@ -77,8 +77,8 @@ export function reviseAlarms(
 /** Once an alarm has rung, `told` has only what was not silenced: the rest rings when its silence ends. */
 function raise(
   old: Alarm | undefined,
-  findings: Group<Finding>,
-  evidence: Evidence,
+  findings: Group<WatchFinding>,
+  evidence: AlarmEvidence,
 ): { readonly alarm: Alarm; readonly news: News | null } {
   const loud = findings.filter((finding) => !evidence.isSilenced(finding));
   const isSilenced = loud.length === 0;
@@ -102,13 +102,13 @@ function raise(
   return { alarm, news: newsOf(event ?? "alarm", alarm, newFirst) };
 }
 
-function eventOf(old: Alarm | undefined, loud: readonly Finding[]): "alarm" | "update" | null {
+function eventOf(old: Alarm | undefined, loud: readonly WatchFinding[]): "alarm" | "update" | null {
   if (old === undefined || (!old.hasRung && loud.length > 0)) return "alarm";
   const told = new Set(old.told);
   return told.size < MOST_TOLD && loud.some(({ id }) => !told.has(id)) ? "update" : null;
 }
 
-function newsOf(event: "alarm" | "update", alarm: Alarm, findings: readonly Finding[]): News {
+function newsOf(event: "alarm" | "update", alarm: Alarm, findings: readonly WatchFinding[]): News {
   const { key, kind, hosts, isSilenced: silenced } = alarm;
   const first = findings.slice(0, MOST_DETAILS);
   const flows = first.flatMap(({ flow }) => flow ?? []).map(({ isOwned: _, ...flow }) => flow);

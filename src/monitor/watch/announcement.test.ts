@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type Cell, hostId } from "#model/index.js";
 import { buildHost } from "../../../test/fleet-builder.js";
 import { findAnnounced, isAnnounced } from "./announcement.js";
-import type { Finding } from "./finding.js";
+import type { WatchFinding } from "./finding.js";
 
 const stage = (...addresses: readonly string[]) => buildHost("a", { links: { eth0: { addresses } } });
 const cell = (to: string, expected: Cell["expected"]): Cell => ({ from: hostId("b"), to, expected });
@@ -22,7 +22,7 @@ const RUN = {
   ...{ run: "r", phase: 1, restarts: ["a"], stopsAll: false },
 };
 
-const of = (kind: Finding["kind"], host: string, more: Partial<Finding> = {}): Finding => ({
+const of = (kind: WatchFinding["kind"], host: string, more: Partial<WatchFinding> = {}): WatchFinding => ({
   key: "",
   kind,
   id: "",

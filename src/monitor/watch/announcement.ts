@@ -10,8 +10,8 @@ import {
   writeOut,
 } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { type Difference, factsOf, findAllDifferences } from "./facts.js";
-import { type Finding, textOf, wordsOf } from "./finding.js";
+import { factsOf, findAllDifferences, type WatchDifference } from "./facts.js";
+import { textOf, type WatchFinding, wordsOf } from "./finding.js";
 import type { Taking } from "./revise-wanted.js";
 import type { Lens } from "./steady-part.js";
 
@@ -25,7 +25,7 @@ export interface RunIntent {
 }
 
 /** The parts of a network that a run changes. */
-export interface Announced {
+export interface AnnouncedParts {
   /** As `HOST SUBJECT`. */
   readonly subjects: ReadonlySet<string>;
   /** Addresses that come or go. */
@@ -38,7 +38,7 @@ export interface Announced {
 }
 
 /** A run as a watch knows it. */
-export interface Announcement extends Announced {
+export interface RunAnnouncement extends AnnouncedParts {
   readonly run: string;
   readonly phase: number;
   /** Hosts whose cluster software it has stopped or restarted until now, or is about to. */
@@ -50,7 +50,7 @@ export interface Announcement extends Announced {
 const PLAIN: Lens = { plugged: [], uplinks: [], stated: [] };
 
 /** What differs between any two states of a run. */
-export function findAnnounced({ stages, cells, clusters }: RunIntent): Announced {
+export function findAnnounced({ stages, cells, clusters }: RunIntent): AnnouncedParts {
   const changed = stages.flatMap((states) => findChanges(states, clusters));
   const going = changed.flatMap(({ host, subject, wanted, found }) => {
     const [kind, address = ""] = subject.split(" ");
@@ -73,7 +73,7 @@ export function findAnnounced({ stages, cells, clusters }: RunIntent): Announced
 function findChanges(
   states: readonly Host[],
   clusters: readonly Cluster[],
-): readonly (Difference & { host: HostId })[] {
+): readonly (WatchDifference & { host: HostId })[] {
   const [first] = states;
   if (first === undefined) return [];
   const stated = states.flatMap(({ addresses }) => addresses.map(({ ip }) => formatIPv4(ip)));
@@ -87,7 +87,10 @@ function findChanges(
 }
 
 /** Whether a run has said that this would be so for a while, or from now on. */
-export function isAnnounced(run: Announcement, { kind, hosts, id, key, difference, flow }: Finding): boolean {
+export function isAnnounced(
+  run: RunAnnouncement,
+  { kind, hosts, id, key, difference, flow }: WatchFinding,
+): boolean {
   const [host = ""] = hosts;
   if (difference !== undefined) return isFactAnnounced(run, host, difference);
   if (flow !== undefined) {
@@ -114,7 +117,7 @@ export function isAnnounced(run: Announcement, { kind, hosts, id, key, differenc
 }
 
 /** What a run that has ended leaves as wanted: what it announced, and nothing else. */
-export function takingRun(run: Announcement): Taking {
+export function takingRun(run: RunAnnouncement): Taking {
   return {
     host: () => false,
     fact: (host, difference) => isFactAnnounced(run, host, difference),
@@ -123,7 +126,7 @@ export function takingRun(run: Announcement): Taking {
 }
 
 /** flannel follows by itself: on a node that restarts, and on all that name an address which goes. */
-function isFactAnnounced(run: Announcement, host: string, difference: Difference): boolean {
+function isFactAnnounced(run: RunAnnouncement, host: string, difference: WatchDifference): boolean {
   if (run.subjects.has(`${host} ${difference.subject}`)) return true;
   const text = textOf(difference);
   if (run.restarts.includes(host) && text.includes("flannel")) return true;
@@ -133,7 +136,7 @@ function isFactAnnounced(run: Announcement, host: string, difference: Difference
 }
 
 function isFlowAnnounced(
-  { flows, addresses, changesMtu }: Announced,
+  { flows, addresses, changesMtu }: AnnouncedParts,
   { from, address, probe }: { readonly from: string; readonly address: string; readonly probe: ProbeKind },
 ): boolean {
   if (addresses.has(address) || (changesMtu && probe.kind === "full-size")) return true;

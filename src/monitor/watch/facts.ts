@@ -21,7 +21,7 @@ import { type Lens, steadyPart } from "./steady-part.js";
 export type Facts = Readonly<Record<string, string>>;
 
 /** A subject of which two states say different things; null: the state has nothing of it. */
-export interface Difference {
+export interface WatchDifference {
   readonly subject: string;
   readonly wanted: string | null;
   readonly found: string | null;
@@ -58,14 +58,14 @@ export function factsOf(host: Host, lens: Lens): Facts {
 }
 
 /** Where two states differ. The MTU and the settings of a link that only one of them has say nothing more. */
-export function findDifferences(wanted: Facts, found: Facts): readonly Difference[] {
+export function findDifferences(wanted: Facts, found: Facts): readonly WatchDifference[] {
   return findAllDifferences(wanted, found).filter(
     (one) => !/^(?:mtu|setting) /.test(one.subject) || (one.wanted !== null && one.found !== null),
   );
 }
 
 /** Where two states differ, to the last subject. */
-export function findAllDifferences(wanted: Facts, found: Facts): readonly Difference[] {
+export function findAllDifferences(wanted: Facts, found: Facts): readonly WatchDifference[] {
   return differingFields(wanted, found).map((subject) => ({
     subject,
     wanted: wanted[subject] ?? null,

@@ -1,8 +1,8 @@
 import { type Cluster, cached, groupBy, type HostId, roleOf } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { ALARM_KINDS } from "./event.js";
-import { type Difference, type Facts, findDifferences } from "./facts.js";
-import { type Finding, mentions, textOf } from "./finding.js";
+import { type Facts, findDifferences, type WatchDifference } from "./facts.js";
+import { mentions, textOf, type WatchFinding } from "./finding.js";
 import { say } from "./messages.js";
 import type { Heard, Sight } from "./sight.js";
 import type { Wanted } from "./wanted.js";
@@ -28,7 +28,7 @@ const TABLE_FULL = 0.8;
 const TABLE_FREE = 0.7;
 
 /** All that is wrong in what the hosts have said of themselves. Of a silent host that is its silence alone. */
-export function findInState(question: StateQuestion): readonly Finding[] {
+export function findInState(question: StateQuestion): readonly WatchFinding[] {
   const heard = [...question.heard];
   const seen = heard.flatMap(([host, last]) =>
     last.kind === "seen" ? [{ ...last.sight, host, round: last.round }] : [],
@@ -54,17 +54,17 @@ export function membersOf({ servers }: Cluster, { hosts }: Wanted): readonly Hos
 }
 
 function about(
-  kind: Finding["kind"],
+  kind: WatchFinding["kind"],
   { host, round }: { host: HostId; round: number | null },
   text: string,
-): Finding {
+): WatchFinding {
   return { key: `${kind}:${host}`, kind, id: kind, hosts: [host], text, round };
 }
 
 /** Most hosts say the same round after round, and then it is the same value. */
-const COMPARED = new WeakMap<Facts, WeakMap<Facts, readonly Difference[]>>();
+const COMPARED = new WeakMap<Facts, WeakMap<Facts, readonly WatchDifference[]>>();
 
-function findDrift({ wanted, heard, ignored }: StateQuestion): readonly Finding[] {
+function findDrift({ wanted, heard, ignored }: StateQuestion): readonly WatchFinding[] {
   return wanted.hosts.flatMap(({ id: host, facts }) => {
     const last = heard.get(host);
     if (last?.kind !== "seen") return [];
@@ -81,7 +81,7 @@ function findDrift({ wanted, heard, ignored }: StateQuestion): readonly Finding[
 }
 
 /** One peer with a wrong entry is at fault itself; where several have one, the owner has changed. */
-function findWrongVteps(seen: readonly Seen[]): readonly Finding[] {
+function findWrongVteps(seen: readonly Seen[]): readonly WatchFinding[] {
   const ends = groupBy(
     seen.flatMap((owner) => [...owner.network.tunnelEnds].map(([address, mac]) => ({ owner, address, mac }))),
     ({ address }) => address,
@@ -107,14 +107,22 @@ function findWrongVteps(seen: readonly Seen[]): readonly Finding[] {
   );
 }
 
-function held(kind: "vip" | "duplicate", address: string, among: readonly Seen[], text: string): Finding {
+function held(
+  kind: "vip" | "duplicate",
+  address: string,
+  among: readonly Seen[],
+  text: string,
+): WatchFinding {
   const hosts = among.map(({ host }) => host);
   const round = Math.min(...among.map((one) => one.round));
   return { key: `${kind}:${address}`, kind, id: hosts.join(), hosts, text, round };
 }
 
 /** Moving addresses that the fleet file does not name may be on any host or on none, but not on two. */
-function findDuplicates(seen: readonly Seen[], { clusters, ignored }: StateQuestion): readonly Finding[] {
+function findDuplicates(
+  seen: readonly Seen[],
+  { clusters, ignored }: StateQuestion,
+): readonly WatchFinding[] {
   const named = clusters.flatMap(({ vip }) => (vip === null ? [] : [formatIPv4(vip)]));
   const moving = seen.flatMap(({ network }) =>
     [...network.addresses].flatMap(([address, place]) => (place === "moving" ? [address] : [])),
@@ -141,7 +149,7 @@ function findHolders(
   cluster: Cluster,
   seen: readonly Seen[],
   { ignored }: StateQuestion,
-): readonly Finding[] {
+): readonly WatchFinding[] {
   const address = cluster.vip === null ? null : formatIPv4(cluster.vip);
   if (address === null || mentions(address, ignored)) return [];
   const holders = seen.filter((one) => isHolder(one, address));
@@ -152,11 +160,11 @@ function findHolders(
   return isGone && servers.length > 0 ? [held("vip", address, servers, say.noHolder(address))] : [];
 }
 
-function findIllMembers(cluster: Cluster, seen: readonly Seen[], wanted: Wanted): readonly Finding[] {
+function findIllMembers(cluster: Cluster, seen: readonly Seen[], wanted: Wanted): readonly WatchFinding[] {
   const ids = membersOf(cluster, wanted);
   const members = seen.filter(({ host }) => ids.includes(host));
   const others = members.filter(({ etcd }) => etcd !== null).length - 1;
-  const ill = members.flatMap((member): readonly Finding[] => {
+  const ill = members.flatMap((member): readonly WatchFinding[] => {
     const { host, etcd } = member;
     if (etcd === null) return [{ ...about("etcd", member, say.noMember(host)), id: "down" }];
     if (!etcd.hasLeader) return [{ ...about("etcd", member, say.noLeader(host)), id: "leader" }];
@@ -172,7 +180,7 @@ function findIllMembers(cluster: Cluster, seen: readonly Seen[], wanted: Wanted)
   return [...ill, { key, kind: "quorum", id: "quorum", hosts: hostsOf(members), text, round }];
 }
 
-function findFullTable(seen: Seen, open: ReadonlySet<string>): readonly Finding[] {
+function findFullTable(seen: Seen, open: ReadonlySet<string>): readonly WatchFinding[] {
   const { count = 0, limit = 0 } = seen.connections ?? {};
   const share = open.has(`conntrack:${seen.host}`) ? TABLE_FREE : TABLE_FULL;
   if (limit === 0 || count < share * limit) return [];

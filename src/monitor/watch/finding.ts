@@ -1,8 +1,8 @@
 import type { AlarmKind, EventFlow } from "./event.js";
-import type { Difference } from "./facts.js";
+import type { WatchDifference } from "./facts.js";
 
 /** One thing that is not as wanted. */
-export interface Finding {
+export interface WatchFinding {
   /** Of its alarm, which all findings with this key share. */
   readonly key: string;
   readonly kind: AlarmKind;
@@ -13,7 +13,7 @@ export interface Finding {
   readonly text: string;
   /** The round of the oldest look that it rests on; null: it was asked twice already, and needs no second look. */
   readonly round: number | null;
-  readonly difference?: Difference;
+  readonly difference?: WatchDifference;
   readonly flow?: EventFlow & { readonly isOwned: boolean };
 }
 
@@ -36,6 +36,6 @@ export function mentions(text: string, patterns: readonly string[]): boolean {
 }
 
 /** All that a difference says, for a search of words. */
-export function textOf({ subject, wanted, found }: Difference): string {
+export function textOf({ subject, wanted, found }: WatchDifference): string {
   return `${subject} ${wanted ?? ""} ${found ?? ""}`;
 }

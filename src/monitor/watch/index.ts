@@ -6,7 +6,7 @@
  * Law: an alarm opens and clears on evidence alone: a host that says nothing clears none; what pods and daemons keep is not compared.
  */
 export type { Alarm } from "./alarms.js";
-export { type Announced, type Announcement, findAnnounced, takingRun } from "./announcement.js";
+export { type AnnouncedParts, findAnnounced, type RunAnnouncement, takingRun } from "./announcement.js";
 export {
   ALARM_KINDS,
   type AlarmKind,
@@ -15,32 +15,32 @@ export {
   type WatchEvent,
   watchEventJsonSchema,
 } from "./event.js";
-export { type Difference, findDifferences, HOST_SETTINGS, LINK_SETTINGS } from "./facts.js";
-export { type Finding, mentions } from "./finding.js";
-export { isThere, judgeRound, NO_STANDING, type RoundQuestion, type Standing } from "./judge-round.js";
+export { findDifferences, HOST_SETTINGS, LINK_SETTINGS, type WatchDifference } from "./facts.js";
+export { mentions, type WatchFinding } from "./finding.js";
+export { isThere, judgeRound, NO_STANDING, type RoundQuestion, type WatchStanding } from "./judge-round.js";
 export { say as sayOfWatch } from "./messages.js";
 export { type Counts, metricsOf, ROUND_BUCKETS, type WatchView } from "./metrics.js";
-export { type Family, type MetricsFormat, renderMetrics } from "./metrics-text.js";
+export { type MetricFamily, type MetricsFormat, renderMetrics } from "./metrics-text.js";
 export { isRed } from "./red-pairs.js";
 export {
   acceptReadings,
   learn,
   mergeWanted,
-  type Reading,
   type Taking,
   takingHosts,
+  type WatchReading,
 } from "./revise-wanted.js";
 export { buildRing, choosePairs, type Ring } from "./ring.js";
 export { type Heard, type NetworkSight, networkSightOf, type Sight } from "./sight.js";
 export type { Silence } from "./silence.js";
 export type { Lens } from "./steady-part.js";
 export {
-  type Memory,
   parseMemory,
   parseSilence,
   parseWanted,
   renderMemory,
   renderSilence,
   renderWanted,
+  type WatchMemory,
 } from "./stored.js";
 export { buildWanted, pairId, type Wanted, type WantedPair } from "./wanted.js";

@@ -1,20 +1,20 @@
 import { type HostId, hostId } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { type Alarm, type Alarms, reviseAlarms } from "./alarms.js";
-import { type Announcement, isAnnounced } from "./announcement.js";
+import { isAnnounced, type RunAnnouncement } from "./announcement.js";
 import type { News } from "./event.js";
 import { findInState, type StateQuestion } from "./find-in-state.js";
-import type { Finding } from "./finding.js";
+import type { WatchFinding } from "./finding.js";
 import { say } from "./messages.js";
 import { findInFlows, type RedPair, reviseRed } from "./red-pairs.js";
-import type { Reading } from "./revise-wanted.js";
+import type { WatchReading } from "./revise-wanted.js";
 import type { Ring } from "./ring.js";
 import type { Heard } from "./sight.js";
 import { isSilencedBy, type Silence } from "./silence.js";
 import type { WantedPair } from "./wanted.js";
 
 /** What a watch carries from one round to the next, and over its own restart. */
-export interface Standing {
+export interface WatchStanding {
   readonly alarms: Alarms;
   readonly red: readonly RedPair[];
   /** The boot id of each host. */
@@ -24,7 +24,7 @@ export interface Standing {
 }
 
 /** Before the first round. */
-export const NO_STANDING: Standing = {
+export const NO_STANDING: WatchStanding = {
   alarms: { open: [], due: new Map() },
   red: [],
   boots: new Map(),
@@ -39,18 +39,22 @@ export interface RoundQuestion extends Omit<StateQuestion, "open"> {
   readonly hosts: readonly HostId[];
   readonly ring: Ring;
   /** What was measured since the last judgement. */
-  readonly readings: readonly Reading[];
+  readonly readings: readonly WatchReading[];
   /** For each host that has tried its pings: why it could send none, or null. */
   readonly blind: ReadonlyMap<HostId, { readonly round: number; readonly why: string | null }>;
   readonly silences: readonly Silence[];
-  readonly runs: readonly Announcement[];
+  readonly runs: readonly RunAnnouncement[];
 }
 
 /** Judges what is known now. It may be called any number of times in a round. */
 export function judgeRound(
-  before: Standing,
+  before: WatchStanding,
   question: RoundQuestion,
-): { readonly standing: Standing; readonly news: readonly News[]; readonly findings: readonly Finding[] } {
+): {
+  readonly standing: WatchStanding;
+  readonly news: readonly News[];
+  readonly findings: readonly WatchFinding[];
+} {
   const { round, nowMs, heard, ring, runs } = question;
   const pairOf = (id: string): WantedPair | undefined => {
     const pair = ring.byId.get(id);
@@ -87,7 +91,7 @@ export function isThere({ isOwned, target, to }: WantedPair, heard: ReadonlyMap<
   return last?.kind !== "seen" || last.sight.network.addresses.has(formatIPv4(to));
 }
 
-function findBlind({ blind, heard }: RoundQuestion): readonly Finding[] {
+function findBlind({ blind, heard }: RoundQuestion): readonly WatchFinding[] {
   return [...blind].flatMap(([host, { round, why }]) => {
     if (why === null || heard.get(host)?.kind !== "seen") return [];
     return [
@@ -109,10 +113,10 @@ function lookedAt(alarm: Alarm, { round, hosts, heard, blind }: RoundQuestion): 
 }
 
 function reviseSilences(
-  before: Standing["silences"],
+  before: WatchStanding["silences"],
   silences: readonly Silence[],
-  runs: readonly Announcement[],
-): { readonly silences: Standing["silences"]; readonly news: readonly News[] } {
+  runs: readonly RunAnnouncement[],
+): { readonly silences: WatchStanding["silences"]; readonly news: readonly News[] } {
   const now = [
     ...silences.map(({ id, summary, hosts }) => ({ key: `silence:${id}`, summary, hosts: [...hosts] })),
     ...runs.map(({ run }) => ({ key: `run:${run}`, summary: say.changing(run) })),
@@ -129,9 +133,9 @@ function reviseSilences(
 }
 
 function reviseBoots(
-  before: Standing["boots"],
+  before: WatchStanding["boots"],
   { hosts, heard, silences, nowMs }: RoundQuestion,
-): { readonly boots: Standing["boots"]; readonly news: readonly News[] } {
+): { readonly boots: WatchStanding["boots"]; readonly news: readonly News[] } {
   const boots = new Map<string, string>();
   const news: News[] = [];
   for (const host of hosts) {
@@ -140,7 +144,14 @@ function reviseBoots(
     boots.set(host, id);
     if (old === "" || id === old) continue;
     const summary = say.rebooted(host);
-    const finding: Finding = { key: "", kind: "host", id: "", hosts: [host], text: summary, round: null };
+    const finding: WatchFinding = {
+      key: "",
+      kind: "host",
+      id: "",
+      hosts: [host],
+      text: summary,
+      round: null,
+    };
     const silenced = silences.some((one) => one.untilMs > nowMs && isSilencedBy(one, finding));
     news.push({ event: "reboot", hosts: [host], summary, silenced });
   }

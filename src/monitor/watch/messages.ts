@@ -1,10 +1,10 @@
 import { quoted } from "#model/text/index.js";
 import type { EventFlow } from "./event.js";
-import type { Difference } from "./facts.js";
+import type { WatchDifference } from "./facts.js";
 
 /** What is wrong, in words. */
 export const say = {
-  differs: (host: string, { subject, wanted, found }: Difference): string => {
+  differs: (host: string, { subject, wanted, found }: WatchDifference): string => {
     if (found === null) return `\`${host}\`: ${subject} is missing, wanted \`${wanted}\``;
     return `\`${host}\`: ${subject} is \`${found}\`, wanted ${wanted === null ? "none" : `\`${wanted}\``}`;
   },

@@ -1,20 +1,24 @@
 /** One metric with its series. */
-export interface Family {
+export interface MetricFamily {
   /** Without the prefix, and without `_total`. */
   readonly name: string;
   readonly type: "gauge" | "counter" | "histogram";
   readonly help: string;
-  readonly samples: readonly Sample[];
+  readonly samples: readonly MetricSample[];
 }
 
 /** One series; `suffix` is for the parts of a histogram. */
-export type Sample = readonly [labels: Readonly<Record<string, string>>, value: number, suffix?: string];
+export type MetricSample = readonly [
+  labels: Readonly<Record<string, string>>,
+  value: number,
+  suffix?: string,
+];
 
 /** OpenMetrics 1.0, or the older text format of Prometheus, which names a counter with its `_total` and has no end mark. */
 export type MetricsFormat = "openmetrics" | "prometheus";
 
 /** Writes metrics; those without series are left out. */
-export function renderMetrics(families: readonly Family[], format: MetricsFormat): string {
+export function renderMetrics(families: readonly MetricFamily[], format: MetricsFormat): string {
   const lines = families.flatMap(({ name, type, help, samples }) => {
     const total = type === "counter" ? "_total" : "";
     const head = `pointsman_${name}${format === "prometheus" ? total : ""}`;
@@ -26,7 +30,7 @@ export function renderMetrics(families: readonly Family[], format: MetricsFormat
   return [...lines, ...(format === "openmetrics" ? ["# EOF"] : []), ""].join("\n");
 }
 
-function renderLabels(labels: Sample[0]): string {
+function renderLabels(labels: MetricSample[0]): string {
   const pairs = Object.entries(labels).map(
     ([name, value]) => `${name}="${value.replace(/[\\"]/g, "\\$&").replaceAll("\n", "\\n")}"`,
   );

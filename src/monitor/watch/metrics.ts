@@ -1,9 +1,9 @@
 import { groupBy } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { isHolder, membersOf } from "./find-in-state.js";
-import type { Finding } from "./finding.js";
-import type { RoundQuestion, Standing } from "./judge-round.js";
-import type { Family, Sample } from "./metrics-text.js";
+import type { WatchFinding } from "./finding.js";
+import type { RoundQuestion, WatchStanding } from "./judge-round.js";
+import type { MetricFamily, MetricSample } from "./metrics-text.js";
 import type { Sight } from "./sight.js";
 
 /** The upper ends of the buckets of a round's length, in seconds. */
@@ -25,8 +25,8 @@ export interface WatchView {
   readonly fleet: string;
   readonly version: string;
   readonly question: RoundQuestion;
-  readonly standing: Standing;
-  readonly findings: readonly Finding[];
+  readonly standing: WatchStanding;
+  readonly findings: readonly WatchFinding[];
   /** How many hosts were told to ask each target in the last round. */
   readonly incoming: ReadonlyMap<string, number>;
   readonly counts: Counts;
@@ -38,7 +38,7 @@ export interface WatchView {
 const MOST_SERIES = 300;
 
 /** The metrics of a watch: four series for each host, and one for each thing that is wrong. Labels are names, since addresses change. */
-export function metricsOf(view: WatchView): readonly Family[] {
+export function metricsOf(view: WatchView): readonly MetricFamily[] {
   return [
     gauge("build_info", "Which Pointsman watches which fleet.", [
       [{ version: view.version, fleet: view.fleet }, 1],
@@ -50,15 +50,15 @@ export function metricsOf(view: WatchView): readonly Family[] {
   ];
 }
 
-function gauge(name: string, help: string, samples: readonly Sample[]): Family {
+function gauge(name: string, help: string, samples: readonly MetricSample[]): MetricFamily {
   return { name, type: "gauge", help, samples };
 }
 
-function counter(name: string, help: string, samples: readonly Sample[]): Family {
+function counter(name: string, help: string, samples: readonly MetricSample[]): MetricFamily {
   return { name, type: "counter", help, samples };
 }
 
-function alarmMetrics({ standing, findings, question }: WatchView): readonly Family[] {
+function alarmMetrics({ standing, findings, question }: WatchView): readonly MetricFamily[] {
   const { open } = standing.alarms;
   const loud = open.filter(({ isSilenced }) => !isSilenced);
   const drift = groupBy(
@@ -107,25 +107,25 @@ function sightsOf({ heard }: RoundQuestion): ReadonlyMap<string, Sight> {
   return new Map([...heard].flatMap(([host, last]) => (last.kind === "seen" ? [[host, last.sight]] : [])));
 }
 
-function hostMetrics({ question, findings, incoming }: WatchView): readonly Family[] {
+function hostMetrics({ question, findings, incoming }: WatchView): readonly MetricFamily[] {
   const sights = sightsOf(question);
   const asked = groupBy([...question.ring.turns.values()].flat(), ([first]) => first?.from);
   const lost = findings.flatMap(({ flow }) => (flow?.expected === "delivered" ? [flow] : []));
   const missed = groupBy(lost, ({ from }) => from);
-  const reachable = question.hosts.flatMap((src): readonly Sample[] => {
+  const reachable = question.hosts.flatMap((src): readonly MetricSample[] => {
     const all = asked.get(src)?.length ?? 0;
     const failing = new Set(missed.get(src)?.map(({ to }) => to)).size;
     return all === 0 || !sights.has(src) || typeof question.blind.get(src)?.why === "string"
       ? []
       : [[{ src }, 1 - failing / all]];
   });
-  const tables = [...sights].flatMap(([node, { connections }]): readonly Sample[] =>
+  const tables = [...sights].flatMap(([node, { connections }]): readonly MetricSample[] =>
     connections === null ? [] : [[{ node }, connections.count / connections.limit]],
   );
   const pairs = [...groupBy(question.ring.byId.values(), ({ expected }) => expected)].map(
-    ([expected, own]): Sample => [{ expected }, own.length],
+    ([expected, own]): MetricSample => [{ expected }, own.length],
   );
-  const up = [...question.heard.keys()].map((node): Sample => [{ node }, Number(sights.has(node))]);
+  const up = [...question.heard.keys()].map((node): MetricSample => [{ node }, Number(sights.has(node))]);
   return [
     gauge("host_up", "Whether a host has told its state.", up),
     gauge("probe_reachable_ratio", "The share of its peers that a host reaches in every way.", reachable),
@@ -139,9 +139,9 @@ function hostMetrics({ question, findings, incoming }: WatchView): readonly Fami
   ];
 }
 
-function clusterMetrics({ question }: WatchView): readonly Family[] {
+function clusterMetrics({ question }: WatchView): readonly MetricFamily[] {
   const sights = sightsOf(question);
-  const holders = question.clusters.flatMap(({ name, vip }): readonly Sample[] =>
+  const holders = question.clusters.flatMap(({ name, vip }): readonly MetricSample[] =>
     vip === null
       ? []
       : [[{ cluster: name }, [...sights.values()].filter((one) => isHolder(one, formatIPv4(vip))).length]],
@@ -154,7 +154,7 @@ function clusterMetrics({ question }: WatchView): readonly Family[] {
     .filter(({ states }) => states.length > 0);
   const members = clusters.flatMap(({ cluster, states }) =>
     ["healthy", "leaderless", "down", "unknown"].map(
-      (state): Sample => [{ cluster, state }, states.filter((one) => one === state).length],
+      (state): MetricSample => [{ cluster, state }, states.filter((one) => one === state).length],
     ),
   );
   return [
@@ -174,12 +174,12 @@ function stateOf(sight: Sight | undefined): string {
   return sight.etcd.hasLeader ? "healthy" : "leaderless";
 }
 
-function ownMetrics({ counts, question, outbox, intervalMs }: WatchView): readonly Family[] {
-  const by = (label: string, values: Readonly<Record<string, number>>): readonly Sample[] =>
+function ownMetrics({ counts, question, outbox, intervalMs }: WatchView): readonly MetricFamily[] {
+  const by = (label: string, values: Readonly<Record<string, number>>): readonly MetricSample[] =>
     Object.entries(values).map(([name, count]) => [{ [label]: name }, count]);
-  const lengths: readonly Sample[] = [
+  const lengths: readonly MetricSample[] = [
     ...ROUND_BUCKETS.map(
-      (end, index): Sample => [
+      (end, index): MetricSample => [
         { le: Number.isInteger(end) ? `${end}.0` : String(end) },
         counts.buckets[index] ?? 0,
         "_bucket",

@@ -1,8 +1,8 @@
 import { formatProbe, groupBy } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import type { Finding } from "./finding.js";
+import type { WatchFinding } from "./finding.js";
 import { say } from "./messages.js";
-import type { Reading } from "./revise-wanted.js";
+import type { WatchReading } from "./revise-wanted.js";
 import { pairId, type WantedPair } from "./wanted.js";
 
 /** A pair that did not end as expected when it was last measured. */
@@ -14,7 +14,7 @@ export interface RedPair {
 }
 
 /** Whether a probe was measured and ended otherwise than expected. */
-export function isRed({ expected, observed }: Reading): boolean {
+export function isRed({ expected, observed }: WatchReading): boolean {
   return expected !== "open" && observed !== "not-measured" && observed !== expected;
 }
 
@@ -24,7 +24,7 @@ export function isRed({ expected, observed }: Reading): boolean {
  */
 export function reviseRed(
   red: readonly RedPair[],
-  readings: readonly Reading[],
+  readings: readonly WatchReading[],
   pairOf: (id: string) => WantedPair | undefined,
 ): readonly RedPair[] {
   const judged = readings.filter((reading) =>
@@ -55,7 +55,7 @@ export function reviseRed(
 export function findInFlows(
   red: readonly RedPair[],
   pairOf: (id: string) => WantedPair | undefined,
-): readonly Finding[] {
+): readonly WatchFinding[] {
   return red.flatMap(({ id, key, why }) => {
     const pair = pairOf(id);
     if (pair === undefined || pair.expected === "open") return [];

@@ -1,5 +1,5 @@
 import type { HostId, MeasuredPair } from "#model/index.js";
-import { type Difference, findAllDifferences } from "./facts.js";
+import { findAllDifferences, type WatchDifference } from "./facts.js";
 import type { Heard } from "./sight.js";
 import { pairId, type Wanted, type WantedHost, type WantedPair } from "./wanted.js";
 
@@ -7,7 +7,7 @@ import { pairId, type Wanted, type WantedHost, type WantedPair } from "./wanted.
 export interface Taking {
   /** Whether a host is taken whole. */
   readonly host: (host: HostId) => boolean;
-  readonly fact: (host: HostId, difference: Difference) => boolean;
+  readonly fact: (host: HostId, difference: WatchDifference) => boolean;
   readonly pair: (pair: WantedPair) => boolean;
 }
 
@@ -53,10 +53,10 @@ function mergeHost(old: WantedHost, fresh: WantedHost | undefined, taking: Takin
 }
 
 /** A probe that was asked, with its end. */
-export type Reading = WantedPair & MeasuredPair;
+export type WatchReading = WantedPair & MeasuredPair;
 
 /** Probes as a person accepts them: what arrives is to arrive, and of what is lost against the model nothing is expected until it arrives. */
-export function acceptReadings(readings: readonly Reading[]): readonly WantedPair[] {
+export function acceptReadings(readings: readonly WatchReading[]): readonly WantedPair[] {
   return readings.map(({ observed, why: _, icmpError: _error, noSession: _session, ...pair }) => {
     if (observed === "delivered") return { ...pair, expected: observed };
     return observed === "lost" && pair.expected === "delivered" ? { ...pair, expected: "open" } : pair;
@@ -66,7 +66,7 @@ export function acceptReadings(readings: readonly Reading[]): readonly WantedPai
 /** What was seen to work is wanted from then on: open probes that arrived, and members of etcd. The same value where there is nothing new. */
 export function learn(
   wanted: Wanted,
-  readings: readonly Reading[],
+  readings: readonly WatchReading[],
   heard: ReadonlyMap<HostId, Heard>,
 ): Wanted {
   const arrived = new Set(

@@ -1,5 +1,5 @@
 import type { AlarmKind } from "./event.js";
-import type { Finding } from "./finding.js";
+import type { WatchFinding } from "./finding.js";
 
 /** A time in which alarms are recorded and nobody is told. */
 export interface Silence {
@@ -13,7 +13,7 @@ export interface Silence {
 }
 
 /** Whether a silence is for this finding. A quorum is the matter of all its hosts: to silence one of them does not hide its loss. */
-export function isSilencedBy({ hosts, kinds }: Silence, finding: Finding): boolean {
+export function isSilencedBy({ hosts, kinds }: Silence, finding: WatchFinding): boolean {
   if (kinds.length > 0 && !kinds.includes(finding.kind)) return false;
   const isNamed = (host: string): boolean => hosts.includes(host);
   if (hosts.length === 0) return true;

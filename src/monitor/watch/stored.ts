@@ -2,14 +2,14 @@ import { z } from "zod";
 import { hostId, tryParseJson } from "#model/index.js";
 import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
 import { ALARM_KINDS, eventSchema, type WatchEvent } from "./event.js";
-import type { Standing } from "./judge-round.js";
+import type { WatchStanding } from "./judge-round.js";
 import { upgradeBaseline } from "./released-baseline.js";
 import type { Silence } from "./silence.js";
 import type { Wanted } from "./wanted.js";
 
 /** What a watch keeps over its own restart. */
-export interface Memory {
-  readonly standing: Standing;
+export interface WatchMemory {
+  readonly standing: WatchStanding;
   /** Of the last event. */
   readonly seq: number;
   /** Events that may not be in their file yet. */
@@ -103,13 +103,13 @@ export function parseWanted(text: string): Wanted | null {
 }
 
 /** The text of `memory.json`. What is only due is left out: a second look costs one round. */
-export function renderMemory({ standing, ...rest }: Memory): string {
+export function renderMemory({ standing, ...rest }: WatchMemory): string {
   const { alarms, red, boots, silences } = standing;
   return render({ ...rest, alarms: alarms.open, red, boots: [...boots], silences: [...silences] });
 }
 
 /** Reads `memory.json`; null where the text is none. */
-export function parseMemory(text: string): Memory | null {
+export function parseMemory(text: string): WatchMemory | null {
   const read = parse(memorySchema, text);
   if (read === null) return null;
   const { seq, unwritten, outbox, alarms: open, red, boots, silences } = read;

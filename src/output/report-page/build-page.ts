@@ -1,5 +1,5 @@
 import { mapTexts, tidyText } from "./document/map-texts.js";
-import type { Block, Fact, Page, Section } from "./document/page.js";
+import type { Block, Page, PageFact, PageSection } from "./document/page.js";
 import { duration, folded, headed, list, many, moment, paragraph, table, value } from "./document/words.js";
 import { buildMatrix } from "./flows/build-matrix.js";
 import { withoutRepeats } from "./flows/reported-flows.js";
@@ -17,7 +17,7 @@ import type { Subjects } from "./subjects/subjects.js";
 /** The report on its subjects. A section of which they say nothing is left out, or is a place for a person to fill. */
 export function buildPage(subjects: Subjects): Page {
   const story = buildStory(subjects);
-  const sections: readonly Section[] = [
+  const sections: readonly PageSection[] = [
     { label: "Summary", blocks: [{ kind: "answers", answers: answerQuestions(story) }] },
     { label: story.way === null ? "Network" : "The way of a flow that fails", blocks: buildTopology(story) },
     ...(isOutage(story) ? tellOutage(story) : tellChange(story)),
@@ -35,7 +35,7 @@ export function buildPage(subjects: Subjects): Page {
   return mapTexts(page, tidyText);
 }
 
-function tellOutage(story: Story): readonly Section[] {
+function tellOutage(story: Story): readonly PageSection[] {
   const { diagnosis, findings } = story;
   const impact = written(story, "Impact", "What did users and services notice?");
   const timeline = buildTimeline(story);
@@ -76,7 +76,7 @@ function tellCause(story: Story): readonly Block[] {
   return story.cause === null ? [blank("What caused it?"), ...found] : found;
 }
 
-function tellChange(story: Story): readonly Section[] {
+function tellChange(story: Story): readonly PageSection[] {
   const { run, plan, watch, notes } = story;
   const planned = [{ label: "The plan", blocks: showPlan(story) }];
   return [
@@ -146,7 +146,7 @@ function nameReport(story: Story): Pick<Page, "subject" | "title"> {
   return { subject, title: notes?.title ?? (fleet === "" ? what : `${what}: ${value(fleet)}`) };
 }
 
-function listFacts(story: Story): readonly Fact[] {
+function listFacts(story: Story): readonly PageFact[] {
   const { hosts, plan, run } = story;
   const times = listEvents(story).flatMap(({ at }) => (typeof at === "number" ? [at] : []));
   const [first, last = 0] = [times[0], times.at(-1)];

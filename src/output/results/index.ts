@@ -35,7 +35,12 @@ export { renderCheckText } from "./render-check-text.js";
 export { renderDiagnosisText } from "./render-diagnosis-text.js";
 export { renderDiff } from "./render-diff.js";
 export { type EditView, renderEditJson, renderEditText, renderRefusal } from "./render-edit.js";
-export { type Destination, type MatrixHosts, renderMatrixJson, renderTraceJson } from "./render-flow-json.js";
+export {
+  type FlowDestination,
+  type MatrixHosts,
+  renderMatrixJson,
+  renderTraceJson,
+} from "./render-flow-json.js";
 export { renderGuideRunbook } from "./render-guide.js";
 export { renderJson } from "./render-json.js";
 export { renderMatrixText } from "./render-matrix-text.js";

@@ -1,10 +1,10 @@
-import type { Finding, Rule } from "#checks/index.js";
+import type { CheckRule, Finding } from "#checks/index.js";
 import { formatSource } from "#model/index.js";
 import type { CheckResult } from "./check-result.js";
 import { escapeXml } from "./escape-xml.js";
 
 /** A check as JUnit XML, for CI: each finding is a test, an error one that failed; a rule without findings is one that passed. */
-export function renderCheckJUnit(result: CheckResult, rules: readonly Rule[]): string {
+export function renderCheckJUnit(result: CheckResult, rules: readonly CheckRule[]): string {
   const found = new Set(result.findings.map((finding) => finding.rule));
   const passed = rules.filter((rule) => !found.has(rule.name));
   const failures = result.findings.filter((finding) => finding.severity === "error").length;

@@ -1,11 +1,11 @@
-import type { Finding, Rule } from "#checks/index.js";
+import type { CheckRule, Finding } from "#checks/index.js";
 import type { Source } from "#model/index.js";
 import type { CheckResult } from "./check-result.js";
 
 /** What a SARIF log says of the tool. */
 export interface SarifTool {
   readonly version: string;
-  readonly rules: readonly Rule[];
+  readonly rules: readonly CheckRule[];
 }
 
 interface ReportingDescriptor {
@@ -33,7 +33,10 @@ export function renderCheckSarif(result: CheckResult, tool: SarifTool): string {
 }
 
 /** All rules in their order, then what readers found under names of their own. */
-function describeRules(findings: readonly Finding[], rules: readonly Rule[]): readonly ReportingDescriptor[] {
+function describeRules(
+  findings: readonly Finding[],
+  rules: readonly CheckRule[],
+): readonly ReportingDescriptor[] {
   const known = new Set(rules.map((rule) => rule.name));
   const others = [...new Set(findings.map((finding) => finding.rule))].filter((name) => !known.has(name));
   return [

@@ -2,7 +2,7 @@ import { type StructuredPatchHunk, structuredPatch } from "diff";
 import { PLAIN, type TextStyle } from "./style-text.js";
 
 /** One file before and after. */
-export interface ChangedFile {
+export interface DiffedFile {
   /** From the root of the tree, with forward slashes. */
   readonly path: string;
   readonly before: string;
@@ -17,7 +17,7 @@ const CONTEXT = 3;
 const MOST_CHANGED_LINES = 4000;
 
 /** Writes files as a unified diff with paths below `a/` and `b/`, which `git apply` and `patch -p1` take in the root of the tree. */
-export function renderDiff(files: readonly ChangedFile[], style: TextStyle = PLAIN): string {
+export function renderDiff(files: readonly DiffedFile[], style: TextStyle = PLAIN): string {
   // Only git's header can create or delete an empty file, and it extends to the next such header.
   const isGit = files.some(({ status }) => status !== undefined);
   return files
@@ -31,14 +31,14 @@ export function renderDiff(files: readonly ChangedFile[], style: TextStyle = PLA
 }
 
 /** patch(1) deletes an empty file only if it is given the name of git's empty blob. */
-function gitHeader({ path, before, status }: ChangedFile): readonly string[] {
+function gitHeader({ path, before, status }: DiffedFile): readonly string[] {
   const names = `diff --git ${writePath("a", path).trimEnd()} ${writePath("b", path).trimEnd()}`;
   if (status === "deleted")
     return [names, "deleted file mode 100644", ...(before === "" ? ["index e69de29..0000000"] : [])];
   return status === "created" ? [names, "new file mode 100644"] : [names];
 }
 
-function renderFile({ path, before, after, status }: ChangedFile, style: TextStyle): readonly string[] {
+function renderFile({ path, before, after, status }: DiffedFile, style: TextStyle): readonly string[] {
   const from = status === "created" ? "/dev/null" : writePath("a", path);
   const to = status === "deleted" ? "/dev/null" : writePath("b", path);
   const hunks = hunksOf(before, after).flatMap((hunk) => renderHunk(hunk, style));

@@ -3,7 +3,7 @@ import { formatRoute } from "#formats/editing/index.js";
 import { formatSource, type HostId } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { plural } from "#model/text/index.js";
-import { type ChangedFile, renderDiff } from "./render-diff.js";
+import { type DiffedFile, renderDiff } from "./render-diff.js";
 import { renderJson } from "./render-json.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 
@@ -17,7 +17,7 @@ export interface EditView {
     readonly edits: readonly ConfigurationEdit[];
     readonly hasRuleEdits?: true;
   }[];
-  readonly files: readonly ChangedFile[];
+  readonly files: readonly DiffedFile[];
   readonly refusals: readonly HostRefusal[];
   readonly notes: readonly string[];
   /** The verdict of a plan follows, and that of the edits must not be taken for it. */

@@ -3,7 +3,7 @@ import type { FlowResult, Hop } from "#simulate/dataplane/index.js";
 import { renderJson } from "./render-json.js";
 
 /** One destination of a matrix. */
-export interface Destination {
+export interface FlowDestination {
   readonly address: string;
   /** What it is to the clusters of the fleet file; without one it is `host` or `other`. */
   readonly kind: "node" | "pod-network" | "service" | "vip" | "host" | "other";
@@ -26,7 +26,7 @@ export interface MatrixHosts {
 
 /** What there is to show of a matrix. Flows come host by host, each to all targets in their order. */
 export interface MatrixFlows extends MatrixHosts {
-  readonly targets: readonly Destination[];
+  readonly targets: readonly FlowDestination[];
   readonly flows: Iterable<FlowResult>;
 }
 

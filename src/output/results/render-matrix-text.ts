@@ -1,6 +1,6 @@
 import type { HostId } from "#model/index.js";
 import type { FlowResult, Verdict } from "#simulate/dataplane/index.js";
-import type { Destination, MatrixFlows } from "./render-flow-json.js";
+import type { FlowDestination, MatrixFlows } from "./render-flow-json.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 import { paintVerdict, VERDICT_TEXT } from "./verdict-text.js";
 
@@ -159,7 +159,7 @@ function sumUp(counts: ReadonlyMap<Verdict, number>): { readonly all: number; re
   return { all: [...counts.values()].reduce((sum, one) => sum + one, 0), parts: parts.join(", ") };
 }
 
-function columnWidth(targets: readonly Destination[]): number {
+function columnWidth(targets: readonly FlowDestination[]): number {
   return String(targets.length).length + 2;
 }
 

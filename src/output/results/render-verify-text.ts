@@ -1,7 +1,7 @@
 import { groupBy } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { list, plural } from "#model/text/index.js";
-import { type Destination, groupPairs, type JudgedPair, type PairGroup } from "#monitor/verify/index.js";
+import { groupPairs, type JudgedPair, type PairDestination, type PairGroup } from "#monitor/verify/index.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 import { renderVerifyTable } from "./verify-table.js";
 import type { VerifyView } from "./verify-view.js";
@@ -92,12 +92,12 @@ function reaches({ observed }: PairGroup, count: number): string {
   return count === 1 ? "does not reach" : "do not reach";
 }
 
-function ownerOf({ owners }: Destination): string {
+function ownerOf({ owners }: PairDestination): string {
   return owners.length === 0 ? "whoever is" : owners.join(" or ");
 }
 
 /** `10.0.0.3 (ping, TCP 10250), 10.42.3.0`: an address alone was asked by ping. */
-function renderAddresses(destinations: readonly Destination[]): string {
+function renderAddresses(destinations: readonly PairDestination[]): string {
   const texts = [...groupBy(destinations, ({ to }) => formatIPv4(to))].map(([address, own]) => {
     const isPingOnly = own.length === 1 && own[0].probe.kind === "echo";
     return isPingOnly ? address : `${address} (${own.map(({ probe }) => describeProbe(probe)).join(", ")})`;
@@ -105,7 +105,7 @@ function renderAddresses(destinations: readonly Destination[]): string {
   return named(texts);
 }
 
-function describeProbe(probe: Destination["probe"]): string {
+function describeProbe(probe: PairDestination["probe"]): string {
   switch (probe.kind) {
     case "echo":
       return "ping";

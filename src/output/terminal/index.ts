@@ -32,7 +32,7 @@ export {
   readSelection,
 } from "./run/run-options.js";
 export { addWatchOptions, readCommand, readWebhook, type WatchOptions } from "./run/watch-options.js";
-export { printReport, Watch } from "./run/watch-run.js";
+export { printReport, RunWatch } from "./run/watch-run.js";
 export { TerminalWishes } from "./run/wishes.js";
 export { renderEntries, seeEntries } from "./see-entries.js";
 export {

@@ -71,7 +71,7 @@ export function openState(source: LiveSource, context: CommandContext): NetworkS
 }
 
 /** A fleet file, and the newest snapshot beside it where both were found and not named. */
-export interface FoundFleet {
+export interface FoundFleetFile {
   readonly file: string;
   readonly snapshot: string | null;
   /** What was taken, for the operator; null where it was named. */
@@ -79,7 +79,7 @@ export interface FoundFleet {
 }
 
 /** The fleet file that is named, or that of the working folder with its newest snapshot. */
-export function findFleet(named: string | undefined): FoundFleet {
+export function findFleet(named: string | undefined): FoundFleetFile {
   if (named !== undefined) return { file: named, snapshot: null, taken: null };
   const found = findSource(".", { tree: null, nowMs: Date.now() });
   if (!found.ok)

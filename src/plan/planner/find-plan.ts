@@ -22,7 +22,7 @@ import { findUnknownCable } from "./find-unknown-cable.js";
 import { noteBackends } from "./note-backends.js";
 import {
   type BrokenFlow,
-  type Change,
+  type NetworkChange,
   type PlannedPhase,
   type PlanOutcome,
   refused,
@@ -95,7 +95,7 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
   if (found.changes.length === 0 && task.changesBeside !== true) return { kind: "nothing-to-do" };
   const others = findOtherCni(found.changes);
   if (others.length > 0) return refused(describeOtherCni(others));
-  const change: Change = { before, after, changes: found.changes, measured: task.measured ?? [] };
+  const change: NetworkChange = { before, after, changes: found.changes, measured: task.measured ?? [] };
   const pods = podLifeUnder(task.strategies);
   const asked = { ...task, before, after, target: task.after, changes: found.changes, pods };
   const rated = rateMeasured(asked);
@@ -194,7 +194,7 @@ function isImpossible(tried: readonly TriedStrategy[]): boolean {
 
 type TriedHere = Tried<ProvedPhaseProof, PlanWitness>;
 
-function conclude(change: Change, tried: readonly TriedHere[]): PlanOutcome {
+function conclude(change: NetworkChange, tried: readonly TriedHere[]): PlanOutcome {
   const summary = tried.map(summarise);
   const last = tried.at(-1);
   if (last?.search?.kind === "proved") {
@@ -237,7 +237,7 @@ function summarise({ strategy, search, refusal, helped }: TriedHere): TriedStrat
 }
 
 function expectPhases(
-  change: Change,
+  change: NetworkChange,
   phases: readonly ProvedPhase<ProvedPhaseProof>[],
 ): readonly PlannedPhase[] {
   const { hosts, segments } = change.before;

@@ -15,7 +15,7 @@ import {
 import { memoiseExits, type OutsideEnds } from "./outside-ends.js";
 
 /** The two ends of a change. */
-export interface Ends {
+export interface BothEnds {
   /** What packet filters are asked is compared with the network as it is; null where none is unknown. */
   readonly relation: Relation | null;
   readonly before: World;
@@ -43,7 +43,7 @@ interface Asked {
 }
 
 /** Graphs are asked about all kinds at once, end after end; what they leave open is walked when it is first asked for. */
-export function judgeEnds(ends: Ends, { kinds, isOutside, segments }: Asked): JudgedEnds {
+export function judgeEnds(ends: BothEnds, { kinds, isOutside, segments }: Asked): JudgedEnds {
   const worlds = [ends.before, ...ends.after];
   const bounded = worlds.map((world) => {
     const bounds = openEnd(world, segments, kinds.length);

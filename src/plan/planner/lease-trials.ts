@@ -24,7 +24,7 @@ import { buildWires, type Hearer } from "#simulate/boot/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
 
 /** What a lease may be. The address is made up: it stands for all that the routes and rules of the fleet treat alike. */
-export interface Sample {
+export interface LeaseSample {
   readonly host: HostId;
   readonly link: LinkName;
   readonly ip: IPv4;
@@ -33,7 +33,7 @@ export interface Sample {
 }
 
 /** One sample for each lease that is tried. */
-export type Trial = readonly Sample[];
+export type LeaseTrial = readonly LeaseSample[];
 
 /** Each trial costs as much as the proof of a plan. */
 const MAX_TRIALS = 32;
@@ -47,7 +47,7 @@ export function findTriedHosts({ hosts }: Snapshot): readonly HostId[] {
 }
 
 /** Trials in which each lease has once each kind of address of its wire with each router there; null where that takes too many. */
-export function findTrials(before: Snapshot, staged: readonly StagedHost[]): readonly Trial[] | null {
+export function findTrials(before: Snapshot, staged: readonly StagedHost[]): readonly LeaseTrial[] | null {
   const { hearersOf } = buildWires(before);
   const stages = staged.flatMap((host) => host.stages);
   const owned = new Set(stages.flatMap(({ addresses }) => addresses.map(({ ip }) => ip)));
@@ -59,7 +59,7 @@ export function findTrials(before: Snapshot, staged: readonly StagedHost[]): rea
       return { host, link, offers, left: new Set(offers) };
     }),
   );
-  const trials: Trial[] = [];
+  const trials: LeaseTrial[] = [];
   while (leases.some(({ left }) => left.size > 0)) {
     if (trials.length === MAX_TRIALS) return null;
     const taken = new Set<IPv4>();
@@ -95,7 +95,7 @@ interface Known {
   readonly prefixes: readonly Prefix[];
 }
 
-interface Offer extends Pick<Sample, "length" | "router"> {
+interface Offer extends Pick<LeaseSample, "length" | "router"> {
   readonly addresses: readonly IPv4[];
 }
 

@@ -19,7 +19,7 @@ export interface TriedStrategy {
 }
 
 /** Everything that a change is made of, before it is asked whether it is safe. */
-export interface Change {
+export interface NetworkChange {
   readonly before: Snapshot;
   readonly after: Snapshot;
   readonly changes: readonly HostChange[];
@@ -73,7 +73,7 @@ export type PlanOutcome =
   | { readonly kind: "nothing-to-do" }
   | {
       readonly kind: "proved";
-      readonly change: Change;
+      readonly change: NetworkChange;
       readonly strategy: Strategy;
       readonly phases: readonly PlannedPhase[];
       /** Facts that hosts hold only while the change runs; none where the order of the steps is enough. */
@@ -89,7 +89,7 @@ export type PlanOutcome =
       readonly findings: readonly Finding[];
       readonly broken: readonly BrokenFlow[];
     }
-  | { readonly kind: "impossible"; readonly change: Change; readonly tried: readonly TriedStrategy[] }
+  | { readonly kind: "impossible"; readonly change: NetworkChange; readonly tried: readonly TriedStrategy[] }
   | {
       readonly kind: "unknown";
       readonly why: string;

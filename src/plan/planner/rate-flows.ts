@@ -40,7 +40,7 @@ import {
 } from "#simulate/dataplane/index.js";
 import { findClusterNeeds } from "./cluster-needs.js";
 import { findInvariant, indexOwners, namedBy } from "./invariants.js";
-import { type Ends, findDoubt, findRule, judgeEnds } from "./judge-at-end.js";
+import { type BothEnds, findDoubt, findRule, judgeEnds } from "./judge-at-end.js";
 import { keepFilters } from "./keep-filters.js";
 import { type AddressMoves, findAddressMoves } from "./moving-hosts.js";
 import { findNeededConnections } from "./needed-connections.js";
@@ -259,7 +259,11 @@ function findReached(staged: readonly StagedHost[], after: Snapshot): ReadonlySe
   return new Set(reached.map(({ id }) => id));
 }
 
-function buildEnds(staged: readonly StagedHost[], change: ChangeToRate, reaches: ReadonlySet<HostId>): Ends {
+function buildEnds(
+  staged: readonly StagedHost[],
+  change: ChangeToRate,
+  reaches: ReadonlySet<HostId>,
+): BothEnds {
   const {
     before: { segments },
     after,

@@ -14,7 +14,7 @@ import { formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
 import { askEnd, askPhases, buildEndDemands, type ClaimedTurns, stageChange } from "#plan/search/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { findBrokenFlows, findUnknownFlows, UNKNOWN_FLOWS } from "./broken-flows.js";
-import { findTrials, findTriedHosts, type Sample, type Trial } from "./lease-trials.js";
+import { findTrials, findTriedHosts, type LeaseSample, type LeaseTrial } from "./lease-trials.js";
 import type { BrokenFlow } from "./plan-outcome.js";
 import { buildProve } from "./proof.js";
 import { type RatedChange, stageHosts } from "./rate-flows.js";
@@ -55,7 +55,7 @@ export function tryLeases(change: MeasuredChange, way: Way | null): LeaseRisk | 
 
 const BREAKS = "the target breaks flows that work today";
 
-function fillChange(change: MeasuredChange, trial: Trial): MeasuredChange {
+function fillChange(change: MeasuredChange, trial: LeaseTrial): MeasuredChange {
   const { before, after, target, changes } = change;
   const heard = [before, after].flatMap(({ hosts }) => [...hosts.values()].flatMap((host) => host.addresses));
   const networks = new Set(heard.map(({ ip, length }) => formatPrefix(prefix(ip, length))));
@@ -73,7 +73,7 @@ function fillChange(change: MeasuredChange, trial: Trial): MeasuredChange {
 }
 
 /** A host with a sample in the place of a lease. The routes that its files hang on the lease stay unknown. */
-function lease(host: Host, { link, ip, length, router }: Sample, networks: ReadonlySet<string>): Host {
+function lease(host: Host, { link, ip, length, router }: LeaseSample, networks: ReadonlySet<string>): Host {
   const isOwn = (issue: Issue): boolean => issue.lease?.isTried === true && issue.lease.link === link;
   const isHanging = ({ destination }: LeasedRoute): boolean =>
     destination.length > 0 && !networks.has(formatPrefix(destination));
@@ -116,7 +116,7 @@ interface Harm {
 }
 
 /** Files that name a gateway of no host mean it; a lease that keeps one is only out of date. */
-function findStranded({ kinds, verdicts, rate }: RatedChange, trial: Trial): Harm | null {
+function findStranded({ kinds, verdicts, rate }: RatedChange, trial: LeaseTrial): Harm | null {
   const tried = new Set(trial.map(({ host }) => host));
   const found = kinds.find(({ flow }) => {
     const exits = tried.has(flow.from) && rate(flow).stated !== "free" ? verdicts(flow)?.exits : null;
@@ -141,7 +141,7 @@ function findHarm(change: MeasuredChange, rated: RatedChange, { phases, strategy
   return null;
 }
 
-function describe(trial: Trial, { what, from, to }: Harm): string {
+function describe(trial: LeaseTrial, { what, from, to }: Harm): string {
   const sample = trial.find(({ host, ip }) => host === from || formatIPv4(ip) === to) ?? trial[0];
   if (sample === undefined) return UNKNOWN_FLOWS;
   const { host, ip, length, router } = sample;

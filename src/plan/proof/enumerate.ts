@@ -9,7 +9,7 @@ import {
 } from "#simulate/dataplane/index.js";
 
 /** Counts walks down to zero; shared by all flows of one proof. */
-export interface Budget {
+export interface ProofBudget {
   left: number;
 }
 
@@ -22,7 +22,7 @@ export interface Budget {
 export function enumerateFlow(
   world: World,
   key: FlowKey,
-  budget: Budget,
+  budget: ProofBudget,
   visit: (outcome: FlowOutcome, walk: Walk) => boolean,
 ): boolean {
   const chooser = buildChooser();

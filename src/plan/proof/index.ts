@@ -11,7 +11,7 @@
  */
 export type { WitnessInChange } from "./conditions.js";
 export { findConditions } from "./conditions.js";
-export type { Budget } from "./enumerate.js";
+export type { ProofBudget } from "./enumerate.js";
 export { type Foreseen, foreseeHazards } from "./foresee.js";
 export type { Bound } from "./graph/bound.js";
 export { type Bounds, openBounds } from "./graph/bounds.js";

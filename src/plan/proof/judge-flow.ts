@@ -7,7 +7,7 @@ import {
   type World,
   walkFlow,
 } from "#simulate/dataplane/index.js";
-import { type Budget, enumerateFlow } from "./enumerate.js";
+import { enumerateFlow, type ProofBudget } from "./enumerate.js";
 import { buildGrade, type Grade, gradeVerdict, isExit } from "./grade.js";
 import { type Bound, isShownByEnds } from "./graph/bound.js";
 import { narrowWorld } from "./graph/narrow-world.js";
@@ -46,7 +46,7 @@ const SMALL_SUPPORT_WALKS = 1024;
 export function judgeFlowOverStates(
   given: Related,
   kind: FlowKind<Demand> & { readonly bound: Bound | null },
-  budget: Budget,
+  budget: ProofBudget,
 ): JudgedFlow {
   const { bound } = kind;
   if (bound?.verdicts == null) return judgeByWalks(given, kind, budget, null);
@@ -77,7 +77,7 @@ export function isGoodBound(
 function showVerdicts(
   world: World,
   { key, most }: Pick<FlowKind<Demand>, "key"> & { readonly most: number },
-  budget: Budget,
+  budget: ProofBudget,
 ): JudgedFlow {
   const last = startWalk(
     world,
@@ -106,7 +106,7 @@ function widen(hazard: RawWitness, narrow: World, whole: World): RawWitness {
 function judgeByWalks(
   given: Related,
   kind: FlowKind<Demand>,
-  budget: Budget,
+  budget: ProofBudget,
   known: RawWitness | null,
 ): JudgedFlow {
   const small = Math.min(SMALL_SUPPORT_WALKS, budget.left);
@@ -124,7 +124,7 @@ function judgeByWalks(
 function enumerateVerdicts(
   { world, relation }: Related,
   { key: asked, demand }: FlowKind<Demand>,
-  budget: Budget,
+  budget: ProofBudget,
 ): JudgedFlow & { readonly left: number } {
   const verdicts = new Set<Verdict>();
   const limit = budget.left - SMALL_SUPPORT_WALKS;

@@ -8,7 +8,7 @@ import {
   sortVerdicts,
   type World,
 } from "#simulate/dataplane/index.js";
-import type { Budget } from "./enumerate.js";
+import type { ProofBudget } from "./enumerate.js";
 import type { Bound } from "./graph/bound.js";
 import { type Bounds, openBounds } from "./graph/bounds.js";
 import { isShown } from "./host-flows.js";
@@ -27,7 +27,7 @@ export function provePhase(problem: PhaseProblem): PhaseProof {
   const fleet = problem.classes ?? classifyHosts(problem.hosts.map(withPast), problem.segments);
   const classes = labelClasses(fleet, problem.hosts, labelWays(problem));
   const folded = foldPhase(problem, world, classes);
-  const budget: Budget = { left: problem.maxWalks };
+  const budget: ProofBudget = { left: problem.maxWalks };
   const effort = (): Effort => ({
     states: countStates(problem.hosts),
     flows: folded.count,
@@ -72,7 +72,7 @@ interface Judged {
 }
 
 /** Flows that their bounds do not settle are walked, in the order of their kinds; then those to hosts that no single address settles. */
-function judgeAll(given: Related, folded: PhaseFlows, budget: Budget): Judged {
+function judgeAll(given: Related, folded: PhaseFlows, budget: ProofBudget): Judged {
   const { kinds, watch, proved, open, toHosts } = folded;
   let unknown: RawWitness | null = null;
   let unfinished: FlowKind<Demand> | null = null;

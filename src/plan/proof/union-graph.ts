@@ -12,7 +12,7 @@ import {
   type Walk,
   type World,
 } from "#simulate/dataplane/index.js";
-import type { Budget } from "./enumerate.js";
+import type { ProofBudget } from "./enumerate.js";
 import { hasRivalDefaults } from "./graph/treatment.js";
 
 /**
@@ -24,7 +24,7 @@ import { hasRivalDefaults } from "./graph/treatment.js";
  * taken in at its worst; where that is not simple (cached, remembered or forwarding entries that may be stale, one MAC twice, tunnels, redirects, several
  * default routes of one metric) the answer is `false`.
  */
-export function isDeliveredByUnion(world: World, key: FlowKey, budget: Budget): boolean {
+export function isDeliveredByUnion(world: World, key: FlowKey, budget: ProofBudget): boolean {
   const hasRivals = world.hosts.some(({ stages }) => stages.some(hasRivalDefaults));
   if (hasStaleCaches(world) || hasSharedMac(world) || hasRivals) return false;
   const learnable: Learnable = new Map();
@@ -41,7 +41,7 @@ type Learnable = Map<string, Set<Walk["learnt"] extends Map<string, infer M> ? M
 
 interface Exploring {
   readonly learnable: Learnable;
-  readonly budget: Budget;
+  readonly budget: ProofBudget;
 }
 
 function exploreBothWays(world: World, key: FlowKey, exploring: Exploring): boolean {

@@ -23,7 +23,7 @@ export { refuseOwnedRoutes } from "./advice/owned-routes.js";
 export { findLostPodNetwork, findUnmodelledBackend } from "./advice/pod-network.js";
 export { describeShrunkTunnel } from "./advice/pod-tunnel.js";
 export { withTriedAdvice } from "./advice/print-advice.js";
-export type { Trial } from "./advice/try-advice.js";
+export type { AdviceTrial } from "./advice/try-advice.js";
 export { findUnownedHops, refuseUnownedHops } from "./advice/unowned-hops.js";
 export { isOpen } from "./caveats/caveat.js";
 export {

@@ -2,8 +2,8 @@ import { findWay } from "#model/difference/index.js";
 import type { Cluster, HostId, Snapshot } from "#model/index.js";
 import type {
   HelperEffort,
+  HelperJudge,
   HelperSearch,
-  Judge,
   WalkedWitness,
 } from "./helper-stages/helper-stage-search.js";
 import { enslavesOnlyLink } from "./helper-stages/only-link.js";
@@ -160,7 +160,7 @@ function searchStrategy<P, W extends WalkedWitness>(
   { before, clusters, operator = null, helpers, foresee }: PlanProblem<P, W>,
   strategy: Strategy,
   changes: readonly HostChange[],
-  judge: Judge<P, W>,
+  judge: HelperJudge<P, W>,
 ): Search<P, W> {
   return searchLegs({
     ...stageChange({ before, changes, clusters, operator, strategy }, judge.rate),

@@ -71,10 +71,10 @@ export function isNodeOperation(operation: Operation): operation is NodeOperatio
 }
 
 /** RKE2 has the code of k3s, and its files under another name. */
-export type Program = "k3s" | "rke2";
+export type NodeProgram = "k3s" | "rke2";
 
 /** The program that runs the node of a host, if `apply` can control it. */
-export function programOf({ owners }: Host): Program | null {
+export function programOf({ owners }: Host): NodeProgram | null {
   const distribution = distributionOfService(owners?.service);
   return distribution === "k3s" || distribution === "rke2" ? distribution : null;
 }

@@ -1,11 +1,11 @@
 import { type EtcdOperation, type Host, K3S_DROP_IN, type Operation, serviceOfRole } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
-import type { Program } from "./action.js";
+import type { NodeProgram } from "./action.js";
 
 const IS_HEALTHY = "every etcd member has a leader and sees all others";
 
 /** What a person does to the etcd member of a host, and how to see that it is done. */
-export function describeEtcdStep(operation: EtcdOperation, program: Program): string {
+export function describeEtcdStep(operation: EtcdOperation, program: NodeProgram): string {
   switch (operation.kind) {
     case "etcd-peer":
       return `make ${peerUrl(operation.ip)} the peer URL of this host's etcd member (etcdctl member update), restart it, and wait until all members are healthy`;
@@ -19,7 +19,7 @@ export function describeEtcdStep(operation: EtcdOperation, program: Program): st
 }
 
 /** The restart of a server at another address; `announced`: what flannel tells the other nodes from then on. */
-export function describeMove(ip: IPv4, announced: IPv4 | null, program: Program = "k3s"): string {
+export function describeMove(ip: IPv4, announced: IPv4 | null, program: NodeProgram = "k3s"): string {
   const address = formatIPv4(ip);
   const flannel = announced === null ? "" : ` and flannel's public-ip ${formatIPv4(announced)}`;
   return `put the configuration files of this state in place, set \`node-ip: ${address}\` in ${dropInOf(program)}, ${restartOf(program)}; check that ${IS_HEALTHY}, and that the node is Ready with InternalIP ${address}${flannel}`;
@@ -27,14 +27,14 @@ export function describeMove(ip: IPv4, announced: IPv4 | null, program: Program 
 
 function describeCertificates(
   { oldIp, newIp, names }: Extract<Operation, { kind: "etcd-certificates" }>,
-  program: Program,
+  program: NodeProgram,
 ): string {
   if (names === "old") return `remove ${dropInOf(program)}, ${restartOf(program)}; check that ${IS_HEALTHY}`;
   const [old, next] = [formatIPv4(oldIp), formatIPv4(newIp)];
   return `write \`node-ip: ${old}\` and \`tls-san+: [${old}, ${next}]\` to ${dropInOf(program)}, ${restartOf(program)}; check that /var/lib/rancher/${program}/server/tls/etcd/peer-server-client.crt names both addresses, and that ${IS_HEALTHY}`;
 }
 
-function describeUpdate(operation: UrlsOperation, program: Program): string {
+function describeUpdate(operation: UrlsOperation, program: NodeProgram): string {
   const tool =
     program === "k3s" ? "k3s has no etcdctl: the runbook has a script" : "the runbook has a script";
   return `make ${describeUrls(operation)} of this server's etcd member, without a restart (${tool}); check the member list`;
@@ -50,7 +50,7 @@ export function describeUrls({ oldIp, newIp, names }: UrlsOperation): string {
 }
 
 /** Holds all that a server is told for the move: a later file wins, and `key+:` appends; k3s, pkg/configfilearg/parser.go. */
-export function dropInOf(program: Program): string {
+export function dropInOf(program: NodeProgram): string {
   return `/etc/rancher/${program}/config.yaml.d/${K3S_DROP_IN}`;
 }
 
@@ -62,7 +62,7 @@ export function withDropInOf({ owners }: Pick<Host, "owners">, line: string): st
   return line.replace(dropInOf("k3s"), own).replace(dropInOf("rke2"), own);
 }
 
-function restartOf(program: Program): string {
+function restartOf(program: NodeProgram): string {
   return `hand etcd's leadership over if this server has it, and run \`systemctl restart ${serviceOfRole(program, "server")}\``;
 }
 

@@ -1,7 +1,7 @@
 import { distributionOfService, type Host, type Operation } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
-import { isNodeOperation, type NodeOperation, type Program, programOf } from "./action.js";
+import { isNodeOperation, type NodeOperation, type NodeProgram, programOf } from "./action.js";
 import { describeEtcdStep, describeMove, describeUrls, dropInOf } from "./render-etcd.js";
 import { describeKubeadmStep } from "./render-kubeadm.js";
 import { describeSettingsStep, summarizeSettings } from "./render-settings.js";
@@ -24,7 +24,7 @@ export function describeNodeStep(host: Host, operation: Operation): string | nul
 
 const SEES_ALL = "every etcd member sees all others";
 
-function summarize(operation: NodeOperation, program: Program): string {
+function summarize(operation: NodeOperation, program: NodeProgram): string {
   switch (operation.kind) {
     case "etcd-certificates": {
       const names = `${formatIPv4(operation.oldIp)} and ${formatIPv4(operation.newIp)}`;
@@ -56,7 +56,7 @@ function summarizeRestart(ip: IPv4 | undefined, checks: readonly string[], annou
 }
 
 /** Null for a restart at the same node address, of which nothing is special to a distribution. */
-function instruct(operation: NodeOperation, program: Program): string | null {
+function instruct(operation: NodeOperation, program: NodeProgram): string | null {
   const isMove = operation.kind === "etcd-restart" || operation.kind === "owner-acts";
   const words =
     operation.kind === "owner-acts"
@@ -70,7 +70,7 @@ function instruct(operation: NodeOperation, program: Program): string | null {
 
 function instructRestart(
   { etcdPeer, nodeIp, announced, service }: Extract<Operation, { readonly kind: "owner-acts" }>,
-  program: Program,
+  program: NodeProgram,
 ): string | null {
   if (etcdPeer !== undefined) return describeMove(etcdPeer, announced?.ip ?? null, program);
   if (nodeIp === undefined) return null;

@@ -1,7 +1,7 @@
 import type { HostId } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
-import type { Lease } from "./pod-leases.js";
+import type { PodLease } from "./pod-leases.js";
 
 const WHY_FORWARDING = {
   k3s: "k3s turns it on when it starts",
@@ -33,7 +33,7 @@ export const assume = {
     `The leases of ${list(hosts)} bring a default route, and a network that is either that of their neighbours or none that the fleet uses. A plan takes what leaves by an uplink to be out of the fleet.`,
   reservations: (hosts: readonly HostId[]): string =>
     `The DHCP reservations of ${list(hosts)} are in force, and no server answers them that the fleet does not have.`,
-  podLeases: (cluster: string, leases: readonly Lease[]): string =>
+  podLeases: (cluster: string, leases: readonly PodLease[]): string =>
     `Cluster \`${cluster}\` gives its nodes pod networks in the order of the fleet file: ${leases
       .map((lease) => `\`${lease.host}\` ${formatPrefix(lease.subnet)}`)
       .join(", ")}.`,

@@ -1,9 +1,13 @@
 import type { Cluster, EtcdMember, Host, HostId, K3sConfiguration, Snapshot } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
-import { type Members, nodeAddress } from "./overlay-nodes.js";
+import { nodeAddress, type OverlayMembers } from "./overlay-nodes.js";
 
 /** The servers that have an etcd member, with the address at which it is dialled: `node-ip`, else that of the node; k3s, pkg/etcd. */
-export function deriveEtcdMembers({ cluster, hosts, configurations }: Members): ReadonlyMap<HostId, Host> {
+export function deriveEtcdMembers({
+  cluster,
+  hosts,
+  configurations,
+}: OverlayMembers): ReadonlyMap<HostId, Host> {
   if (cluster.distribution === "other") return new Map();
   return new Map(
     findServersWithEtcd(cluster, configurations).flatMap((id) => {
@@ -17,7 +21,7 @@ export function deriveEtcdMembers({ cluster, hosts, configurations }: Members): 
 /** The cluster with its etcd members, where the settings of its servers were read. A member that runs is one whatever they say. */
 export function tellEtcdMembers(
   cluster: Cluster,
-  { configurations, snapshot }: Pick<Members, "configurations"> & { readonly snapshot: Snapshot },
+  { configurations, snapshot }: Pick<OverlayMembers, "configurations"> & { readonly snapshot: Snapshot },
 ): Cluster {
   const servers = cluster.servers.map(({ host }) => ({ host, k3s: configurations.get(host)?.k3s ?? null }));
   if (cluster.distribution === "other" || servers.every(({ k3s }) => k3s === null)) return cluster;
@@ -35,7 +39,10 @@ export function tellEtcdMembers(
  * One server of k3s alone that was not begun with `cluster-init` keeps its state in SQLite; RKE2 and kubeadm begin with etcd. An external
  * database takes the place of etcd, and a server with `disable-etcd` uses that of the others; k3s, pkg/cli/server/server.go.
  */
-function findServersWithEtcd(cluster: Cluster, configurations: Members["configurations"]): readonly HostId[] {
+function findServersWithEtcd(
+  cluster: Cluster,
+  configurations: OverlayMembers["configurations"],
+): readonly HostId[] {
   const servers = cluster.servers.map(({ host }) => ({ host, k3s: configurations.get(host)?.k3s ?? null }));
   const isEtcd =
     cluster.distribution !== "k3s" ||

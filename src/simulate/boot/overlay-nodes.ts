@@ -15,10 +15,10 @@ import {
 import type { IPv4, Prefix } from "#model/ip/index.js";
 import { hasLeaseSteps } from "#simulate/live/index.js";
 import { overlayIssue } from "./overlay-issues.js";
-import type { Lease } from "./pod-leases.js";
+import type { PodLease } from "./pod-leases.js";
 
 /** A member as flannel sees it at its start. */
-export interface StartedNode extends Lease {
+export interface StartedNode extends PodLease {
   /** The link and address by which the other nodes reach it. */
   readonly link: LinkName;
   readonly address: IPv4;
@@ -27,7 +27,7 @@ export interface StartedNode extends Lease {
 }
 
 /** What is known of a cluster's hosts. */
-export interface Members {
+export interface OverlayMembers {
   readonly cluster: Cluster;
   readonly hosts: ReadonlyMap<HostId, Host>;
   readonly configurations: ReadonlyMap<HostId, HostConfiguration>;
@@ -38,8 +38,8 @@ export interface Members {
  * that link's first global address; k3s, pkg/agent/flannel (LookupExtInterface). `node-ip` has no say in it.
  */
 export function findOverlayNodes(
-  members: Members,
-  leases: readonly Lease[],
+  members: OverlayMembers,
+  leases: readonly PodLease[],
   podCidr: Prefix,
 ): {
   readonly nodes: readonly StartedNode[];
@@ -68,7 +68,12 @@ type Found =
   | { readonly node: StartedNode; readonly issues: readonly Issue[] }
   | { readonly issues: readonly Issue[] };
 
-function findNode({ cluster, configurations }: Members, host: Host, lease: Lease, podCidr: Prefix): Found {
+function findNode(
+  { cluster, configurations }: OverlayMembers,
+  host: Host,
+  lease: PodLease,
+  podCidr: Prefix,
+): Found {
   const configuration = configurations.get(host.id);
   const k3s = configuration?.k3s ?? null;
   const source = k3s?.source ?? cluster.source;

@@ -11,12 +11,12 @@ import { assume } from "./assumptions.js";
 import type { MacSource } from "./mac.js";
 import { layHostGateway } from "./overlay-host-gateway.js";
 import { overlayIssue } from "./overlay-issues.js";
-import { findOverlayNodes, type Members, type StartedNode } from "./overlay-nodes.js";
+import { findOverlayNodes, type OverlayMembers, type StartedNode } from "./overlay-nodes.js";
 import { layVxlan, VXLAN } from "./overlay-vxlan.js";
 import { assignLeases } from "./pod-leases.js";
 
 /** The hosts of a cluster with the pod network that flannel makes when k3s starts. */
-export interface Overlay {
+export interface BootedOverlay {
   readonly hosts: ReadonlyMap<HostId, Host>;
   readonly issues: readonly Issue[];
   readonly assumptions: readonly string[];
@@ -26,9 +26,9 @@ export interface Overlay {
  * Adds to booted hosts what flannel makes of their cluster: links and addresses as the kernel takes them, and one table for
  * their routes, neighbours and forwarding entries. A member that has no address for it stays as it is. Hosts outside the cluster are not in the result.
  */
-export function deriveOverlay(members: Members, macOf: MacSource): Overlay {
+export function deriveOverlay(members: OverlayMembers, macOf: MacSource): BootedOverlay {
   const { cluster } = members;
-  const none = (why: string, issues: readonly Issue[] = []): Overlay => ({
+  const none = (why: string, issues: readonly Issue[] = []): BootedOverlay => ({
     hosts: new Map(),
     issues,
     assumptions: [assume.noOverlay(cluster.name, why)],
@@ -63,7 +63,7 @@ interface Laying {
   readonly macOf: MacSource;
 }
 
-function layAll({ hosts }: Members, { backend, nodes, macOf }: Laying): readonly BootResult[] {
+function layAll({ hosts }: OverlayMembers, { backend, nodes, macOf }: Laying): readonly BootResult[] {
   const rows = nodes.map(({ host, subnet, address }) => {
     return { host, subnet, mac: backend === "vxlan" ? macOf(host, VXLAN) : null, address };
   });
@@ -76,13 +76,13 @@ function layAll({ hosts }: Members, { backend, nodes, macOf }: Laying): readonly
 }
 
 /** The network of a cluster's pods, as its servers or else the fleet file have it. */
-export function podNetworkOf({ cluster, configurations }: Omit<Members, "hosts">): Prefix {
+export function podNetworkOf({ cluster, configurations }: Omit<OverlayMembers, "hosts">): Prefix {
   const [first] = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s?.podCidr ?? []);
   return first ?? cluster.podCidr;
 }
 
 /** The same of flannel's back end, which agents take from the servers. Servers that differ are a finding of the checks. */
-export function backendOf({ cluster, configurations }: Omit<Members, "hosts">): FlannelBackend {
+export function backendOf({ cluster, configurations }: Omit<OverlayMembers, "hosts">): FlannelBackend {
   const [first] = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s?.flannelBackend ?? []);
   return first ?? cluster.backend;
 }

@@ -3,7 +3,7 @@ import { addressCount, covers, type IPv4, offsetIp, type Prefix, prefix } from "
 import { overlayIssue } from "./overlay-issues.js";
 
 /** The slice of the pod network that one node has. */
-export interface Lease {
+export interface PodLease {
   readonly host: HostId;
   readonly subnet: Prefix;
 }
@@ -13,7 +13,7 @@ const NODE_LENGTH = 24;
 
 /** The slices of all members, and whether any had to be guessed. */
 export interface Leases {
-  readonly leases: readonly Lease[];
+  readonly leases: readonly PodLease[];
   readonly isGuessed: boolean;
   readonly issues: readonly Issue[];
 }
@@ -25,7 +25,7 @@ export function assignLeases(cluster: Cluster, podCidr: Prefix): Leases {
   const issues = members.flatMap((member) => outsideIssue(member, podCidr));
   const taken = new Set(stated.map((subnet) => subnet.address));
   const free = freeSubnets(podCidr, taken);
-  const leases: Lease[] = [];
+  const leases: PodLease[] = [];
   for (const member of members) {
     const subnet = member.podCidr ?? free.next().value;
     if (subnet === undefined) issues.push(overlayIssue.noSubnetLeft(member, podCidr));

@@ -66,6 +66,6 @@ export { isOpen, type Question } from "./walk/asked.js";
 export { buildChooser, type Chooser } from "./walk/chooser.js";
 export type { Hop } from "./walk/explanation.js";
 export { MAX_HOPS, type Packet, type Place } from "./walk/packet.js";
-export { type Member, type Topology, topologyOf } from "./walk/topology.js";
+export { type DomainMember, type Topology, topologyOf } from "./walk/topology.js";
 export { startWalk, type Walk } from "./walk/walk.js";
 export { buildSnapshotWorld, buildWorld, type World } from "./walk/world.js";

@@ -8,7 +8,7 @@ import { say } from "./messages.js";
 import { askNode } from "./node-report.js";
 
 /** Why a run does not begin, and what to do. */
-export interface Obstacle {
+export interface ClusterObstacle {
   readonly why: string;
   readonly hint: string;
 }
@@ -17,7 +17,7 @@ export interface Obstacle {
 const HEARTBEATS_SECONDS = 30;
 
 /** What a run with restarts needs of its clusters before anything changes; null where all is there, or nothing restarts. */
-export async function findObstacle(run: RunContext): Promise<Obstacle | null> {
+export async function findObstacle(run: RunContext): Promise<ClusterObstacle | null> {
   const { phases } = run.program;
   for (const turn of phases.find(({ turns }) => turns !== undefined)?.turns ?? []) {
     const whole = { ...turn, restarts: firstRestarts(run.program, turn) };
@@ -47,7 +47,7 @@ function firstRestarts({ phases }: RunProgram, { servers }: ClusterTurn): readon
 }
 
 /** A node that is told its address by a file or flag which the run does not write would start with the old one for ever. */
-async function findStatedAddress(run: RunContext, move: NodeRestart): Promise<Obstacle | null> {
+async function findStatedAddress(run: RunContext, move: NodeRestart): Promise<ClusterObstacle | null> {
   const report = await askNode(run, move);
   if (!report.ok) return say.notWhole([say.notAsked(move.host, report.error)]);
   const { nodeIps } = report.value;

@@ -7,14 +7,14 @@ import { setTimers } from "../rounds/dead-men.js";
 import { ABORTED, type Halt, halt, haltFor } from "../rounds/halt.js";
 import { waitForPerson } from "../rounds/people.js";
 import { firstFailure, goRound } from "../rounds/round.js";
-import type { Trial } from "../rounds/trial.js";
+import type { RoundTrial } from "../rounds/trial.js";
 import { phaseRecord } from "../terms/record-id.js";
 import { patienceMsOf } from "../terms/restart-time.js";
 import type { HostStep, RunPhase } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
 
 /** First round: all are armed, or nobody switches. */
-export async function armAll(run: RunContext, trial: Trial): Promise<Halt | null> {
+export async function armAll(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
   const { record, steps } = trial;
   const { deadlineSeconds, persist } = run.program.policy;
   const keep = [...run.program.movingAddresses, ...(run.program.podNetworks ?? [])];
@@ -39,7 +39,7 @@ function stepWith(step: HostStep | undefined, persist: "on-confirm" | "never"): 
 }
 
 /** Second round: in lock-step, or one by one with the operator's leave. */
-export async function switchAll(run: RunContext, trial: Trial): Promise<Halt | null> {
+export async function switchAll(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
   if (run.program.policy.order === "lock-step") return switchTogether(run, trial);
   for (const [index, step] of trial.steps.entries()) {
     const stopped = index === 0 ? null : await mayTake(run, trial, step.host);
@@ -51,7 +51,10 @@ export async function switchAll(run: RunContext, trial: Trial): Promise<Halt | n
 }
 
 /** All hosts at the same time, whatever the policy: those that a decision to confirm left behind are to catch up. */
-export async function switchTogether(run: RunContext, { record, phase, steps }: Trial): Promise<Halt | null> {
+export async function switchTogether(
+  run: RunContext,
+  { record, phase, steps }: RoundTrial,
+): Promise<Halt | null> {
   const replies = await goRound(run, {
     verb: "switch",
     record,
@@ -61,7 +64,7 @@ export async function switchTogether(run: RunContext, { record, phase, steps }: 
   return haltFor(firstFailure(replies, messages.notSwitched));
 }
 
-async function mayTake(run: RunContext, trial: Trial, next: HostId): Promise<Halt | null> {
+async function mayTake(run: RunContext, trial: RoundTrial, next: HostId): Promise<Halt | null> {
   const { control, health } = run.ports;
   if (control.wish() === "abort") return ABORTED;
   const quorum =
@@ -77,7 +80,7 @@ async function mayTake(run: RunContext, trial: Trial, next: HostId): Promise<Hal
 }
 
 /** The next attempt at these steps of a phase, under a new record. */
-export function nextTrial(run: RunContext, phase: RunPhase, steps: readonly HostStep[]): Trial {
+export function nextTrial(run: RunContext, phase: RunPhase, steps: readonly HostStep[]): RoundTrial {
   const attempts = recordsOf(standingOf(run), phase.number).length;
   return { phase, record: phaseRecord(run.program.runId, phase.number, attempts), steps };
 }

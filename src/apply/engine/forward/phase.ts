@@ -6,7 +6,7 @@ import { append, isAborted, type RunContext, standingOf } from "../rounds/contex
 import { ABORTED, type Halt, halt, haltFor } from "../rounds/halt.js";
 import { holdServices, startServices, stoppedIn } from "../rounds/services.js";
 import { RunLeft } from "../rounds/stopped.js";
-import type { Trial } from "../rounds/trial.js";
+import type { RoundTrial } from "../rounds/trial.js";
 import type { RunPhase } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
 import { armAll, nextTrial, switchAll } from "./arming.js";
@@ -27,7 +27,7 @@ export async function runPhase(run: RunContext, phase: RunPhase): Promise<Halt |
 }
 
 /** A phase that is a person's alone has passed its gate already. */
-async function tryHosts(run: RunContext, trial: Trial): Promise<Halt | null> {
+async function tryHosts(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
   if (trial.steps.length === 0) return null;
   return (await armAll(run, trial)) ?? (await switchAll(run, trial)) ?? (await passTrial(run, trial));
 }

@@ -16,14 +16,14 @@ import { findChange } from "../rounds/find-change.js";
 import { ABORTED, type Halt, halt } from "../rounds/halt.js";
 import { extendInTime, waitForPerson } from "../rounds/people.js";
 import { askEach } from "../rounds/round.js";
-import type { Trial } from "../rounds/trial.js";
+import type { RoundTrial } from "../rounds/trial.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
 import { messages } from "../wording/messages.js";
 import { passGate } from "./measure.js";
 
 /** What must hold before anybody is confirmed: the matrix, the operator where the policy asks, and every host as it was armed. */
-export async function passTrial(run: RunContext, trial: Trial): Promise<Halt | null> {
+export async function passTrial(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
   const { consecutive, settleSeconds } = trial.phase.gate;
   return (
     (await gateOnce(run, trial, { consecutive, settleSeconds })) ??
@@ -34,7 +34,7 @@ export async function passTrial(run: RunContext, trial: Trial): Promise<Halt | n
 
 async function gateOnce(
   run: RunContext,
-  trial: Trial,
+  trial: RoundTrial,
   often: { readonly consecutive: number; readonly settleSeconds: number },
 ): Promise<Halt | null> {
   const { number, expected, gate } = trial.phase;
@@ -59,7 +59,7 @@ async function gateOnce(
  * Somebody may have thought for long: the matrix is measured again before it counts. Nobody is asked twice: hosts that are armed anew carry out
  * what is decided.
  */
-async function askPerson(run: RunContext, trial: Trial): Promise<Halt | null> {
+async function askPerson(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
   const isDecided = standingOf(run).phases.get(trial.phase.number)?.decision === "confirm";
   if (!run.program.policy.awaitsConfirmation || isDecided) return null;
   const question = messages.askedToConfirm(trial.phase.number);
@@ -76,7 +76,7 @@ async function askPerson(run: RunContext, trial: Trial): Promise<Halt | null> {
 }
 
 /** A host that rebooted or took its change back meanwhile may well have agreed in the matrix: it is asked itself, over a fresh session. */
-async function lookAtHosts(run: RunContext, trial: Trial): Promise<Halt | null> {
+async function lookAtHosts(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
   for (const [host, status] of await askEach(run, hostsOf(trial), ({ client }) => client.observeAfresh())) {
     const problem = problemOf(run, host, trial.record, status);
     if (problem !== null) return halt(problem);
@@ -95,7 +95,7 @@ function problemOf(run: RunContext, host: HostId, id: string, status: HostReply<
   return armedIn === status.value.bootId ? null : messages.otherBoot(host);
 }
 
-function hostsOf(trial: Trial): readonly HostId[] {
+function hostsOf(trial: RoundTrial): readonly HostId[] {
   return trial.steps.map(({ host }) => host);
 }
 

@@ -2,13 +2,13 @@ import type { Clock } from "../ports/ports.js";
 import type { HostStatus } from "../terms/host-record.js";
 import { type HostReply, isRefusedAs } from "../terms/host-reply.js";
 import { messages } from "../wording/messages.js";
-import type { Effect } from "./effects.js";
+import type { RequestEffect } from "./effects.js";
 import type { HostClient } from "./host-client.js";
 
 /** One thing that a host is to do, and how its status shows whether it has. */
 export interface Order {
   readonly send: () => Promise<HostReply<string>>;
-  readonly effect: (status: HostStatus) => Effect;
+  readonly effect: (status: HostStatus) => RequestEffect;
   /** Whether the status has the last word where the host refuses: it refuses what is done already, too. */
   readonly looksBehindRefusal?: boolean;
   /** How long a host that says nothing is asked once an answer is lost; missing: as long as one request may take. */
@@ -20,7 +20,7 @@ export interface Order {
 }
 
 /** What shows that an order was carried out: the host's own answer, or what it said when it was observed. Times are those of the sending. */
-export type Carried =
+export type OrderEvidence =
   | { readonly kind: "answered"; readonly stdout: string; readonly sentMs: number }
   | { readonly kind: "observed"; readonly status: HostStatus; readonly sentMs: number };
 
@@ -34,7 +34,11 @@ const LONGEST_PAUSE_MS = 5000;
  * Has one order carried out. A request whose answer was lost is never sent again before the host was observed over a fresh session; what it
  * says decides. Bounded by a few sendings, and by the two times of the order.
  */
-export async function carryOut(client: HostClient, order: Order, clock: Clock): Promise<HostReply<Carried>> {
+export async function carryOut(
+  client: HostClient,
+  order: Order,
+  clock: Clock,
+): Promise<HostReply<OrderEvidence>> {
   let mayHaveArrived = false;
   let why = "";
   for (let sending = 0; sending < MOST_SENDINGS; sending++) {
@@ -48,7 +52,7 @@ export async function carryOut(client: HostClient, order: Order, clock: Clock): 
 }
 
 type Sending =
-  | Extract<HostReply<Carried>, { kind: "done" | "refused" | "failed" }>
+  | Extract<HostReply<OrderEvidence>, { kind: "done" | "refused" | "failed" }>
   /** It did not happen: it may be sent `again`; or the host does not say. */
   | { readonly kind: "again"; readonly mayHaveArrived: boolean; readonly why: string }
   | { readonly kind: "silent"; readonly mayHaveArrived: boolean; readonly why: string };
@@ -72,7 +76,7 @@ async function sendOnce(client: HostClient, order: Order, clock: Clock): Promise
 }
 
 type Seen =
-  | Extract<HostReply<Carried>, { kind: "done" | "refused" | "failed" }>
+  | Extract<HostReply<OrderEvidence>, { kind: "done" | "refused" | "failed" }>
   | { readonly kind: "to-do" }
   /** The host does not say, or is still at it. */
   | { readonly kind: "unseen"; readonly why: string };

@@ -6,40 +6,40 @@ import { messages } from "../wording/messages.js";
  * What a status says of a request whose answer was lost. `to-do`: it did not happen, or not to its end, and asking again does no harm;
  * `under-way`: the host is at it; the rest as in `HostReply`.
  */
-export type Effect =
+export type RequestEffect =
   | { readonly kind: "done" }
   | { readonly kind: "to-do" }
   | { readonly kind: "under-way" }
   | Extract<HostReply<never>, { kind: "refused" | "failed" }>;
 
-const DONE: Effect = { kind: "done" };
-const TO_DO: Effect = { kind: "to-do" };
-const UNDER_WAY: Effect = { kind: "under-way" };
+const DONE: RequestEffect = { kind: "done" };
+const TO_DO: RequestEffect = { kind: "to-do" };
+const UNDER_WAY: RequestEffect = { kind: "under-way" };
 
 /** Whether it was this controller that claimed the host for its run, the host does not show; it may be said again. */
-export function effectOfClaim(status: HostStatus, run: string): Effect {
+export function effectOfClaim(status: HostStatus, run: string): RequestEffect {
   return status.claim === null || status.claim === run ? TO_DO : claimedBy(status.claim);
 }
 
 /** What a host answers that another run has claimed. */
-export function claimedBy(run: string): Extract<Effect, { kind: "refused" }> {
+export function claimedBy(run: string): Extract<RequestEffect, { kind: "refused" }> {
   return { kind: "refused", why: messages.claimedBy(run), reason: { code: "claimed", by: run } };
 }
 
 /** See `Effect`. */
-export function effectOfUnclaim(status: HostStatus, run: string): Effect {
+export function effectOfUnclaim(status: HostStatus, run: string): RequestEffect {
   return status.claim === run ? TO_DO : DONE;
 }
 
 /** See `Effect`. */
-export function effectOfArm(record: HostRecord | null): Effect {
+export function effectOfArm(record: HostRecord | null): RequestEffect {
   if (record === null) return TO_DO;
   if (record.state === "armed") return DONE;
   return { kind: "refused", why: messages.stands(record) };
 }
 
 /** See `Effect`. */
-export function effectOfSwitch(record: HostRecord | null): Effect {
+export function effectOfSwitch(record: HostRecord | null): RequestEffect {
   switch (record?.state) {
     case undefined:
       return { kind: "refused", why: messages.noRecord() };
@@ -58,14 +58,14 @@ export function effectOfSwitch(record: HostRecord | null): Effect {
 }
 
 /** An extension is counted from when it arrives: a second one does no harm. */
-export function effectOfExtend(record: HostRecord | null): Effect {
+export function effectOfExtend(record: HostRecord | null): RequestEffect {
   if (record === null) return { kind: "refused", why: messages.noRecord() };
   const isLive = ["armed", "switching", "switched"].includes(record.state) && !record.hasRebooted;
   return isLive ? TO_DO : { kind: "refused", why: messages.stands(record) };
 }
 
 /** @param writes whether something is to be written when the host is confirmed. */
-export function effectOfConfirm(record: HostRecord | null, writes: boolean): Effect {
+export function effectOfConfirm(record: HostRecord | null, writes: boolean): RequestEffect {
   switch (record?.state) {
     case undefined:
       return { kind: "refused", why: messages.noRecord() };
@@ -87,7 +87,7 @@ export function effectOfConfirm(record: HostRecord | null, writes: boolean): Eff
 }
 
 /** @param mustBeThere whether the host said once that it has the record: then its absence is not "nothing to take back". */
-export function effectOfRevert(record: HostRecord | null, mustBeThere: boolean): Effect {
+export function effectOfRevert(record: HostRecord | null, mustBeThere: boolean): RequestEffect {
   switch (record?.state) {
     case undefined:
       return mustBeThere ? { kind: "failed", why: messages.recordGone() } : DONE;
@@ -111,11 +111,11 @@ function isAtIt({ hasRebooted, secondsLeft, persisted, reason }: HostRecord): bo
 }
 
 /** See `Effect`. */
-export function effectOfRecall(record: HostRecord | null): Effect {
+export function effectOfRecall(record: HostRecord | null): RequestEffect {
   return record === null ? TO_DO : DONE;
 }
 
 /** See `Effect`. */
-export function effectOfRelease(record: HostRecord | null): Effect {
+export function effectOfRelease(record: HostRecord | null): RequestEffect {
   return record === null ? DONE : TO_DO;
 }

@@ -4,7 +4,7 @@ import type { Clock } from "../ports/ports.js";
 import type { HostRecord, HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
 import type { HostStep } from "../terms/run-program.js";
-import { type Carried, carryOut, type Order } from "./carry-out.js";
+import { carryOut, type Order, type OrderEvidence } from "./carry-out.js";
 import {
   effectOfArm,
   effectOfClaim,
@@ -44,19 +44,19 @@ export interface Arming {
 }
 
 /** Claims the host for a run. `done` says nothing more. */
-export function claim(to: Speaking, run: string): Promise<HostReply<Carried>> {
+export function claim(to: Speaking, run: string): Promise<HostReply<OrderEvidence>> {
   return ask(to, ["claim", run], (status) => effectOfClaim(status, run));
 }
 
 /** Gives the host back; done also where the run does not have it. */
-export function unclaim(to: Speaking, run: string): Promise<HostReply<Carried>> {
+export function unclaim(to: Speaking, run: string): Promise<HostReply<OrderEvidence>> {
   return ask(to, ["unclaim", run], (status) => effectOfUnclaim(status, run), {
     looksBehindRefusal: true,
   });
 }
 
 /** Empties the neighbour cache and the route cache; a second time does no harm. */
-export function flush(to: Speaking): Promise<HostReply<Carried>> {
+export function flush(to: Speaking): Promise<HostReply<OrderEvidence>> {
   return ask(to, ["flush"], () => ({ kind: "to-do" }));
 }
 
@@ -84,7 +84,11 @@ export async function arm(to: Speaking, arming: Arming): Promise<HostReply<Deadl
 }
 
 /** Runs the forward commands; a record that is switched already is done. `patienceMs` where they may take longer than a request. */
-export function switchOver(to: Speaking, record: string, patienceMs?: number): Promise<HostReply<Carried>> {
+export function switchOver(
+  to: Speaking,
+  record: string,
+  patienceMs?: number,
+): Promise<HostReply<OrderEvidence>> {
   return ask(to, ["switch", record], (status) => effectOfSwitch(recordOf(status, record)), { patienceMs });
 }
 
@@ -117,7 +121,7 @@ export async function extend(
 const WRITING_MS = 15 * 60_000;
 
 /** Takes the dead-man off and writes what is to be written; again: what is left of it. */
-export function confirm(to: Speaking, record: string, writes: boolean): Promise<HostReply<Carried>> {
+export function confirm(to: Speaking, record: string, writes: boolean): Promise<HostReply<OrderEvidence>> {
   return ask(to, ["confirm", record], (status) => effectOfConfirm(recordOf(status, record), writes), {
     workMs: WRITING_MS,
   });
@@ -129,7 +133,7 @@ export function revert(
   record: string,
   mustBeThere: boolean,
   patienceMs?: number,
-): Promise<HostReply<Carried>> {
+): Promise<HostReply<OrderEvidence>> {
   return ask(to, ["revert", record], (status) => effectOfRevert(recordOf(status, record), mustBeThere), {
     looksBehindRefusal: true,
     patienceMs,
@@ -160,7 +164,7 @@ export async function findEdits(to: Speaking, records: readonly string[]): Promi
 }
 
 /** Puts a finished record away. */
-export function release(to: Speaking, record: string): Promise<HostReply<Carried>> {
+export function release(to: Speaking, record: string): Promise<HostReply<OrderEvidence>> {
   return ask(to, ["release", record], (status) => effectOfRelease(recordOf(status, record)), {
     looksBehindRefusal: true,
   });
@@ -176,7 +180,7 @@ function ask(
   words: readonly string[],
   effect: Order["effect"],
   how: Pick<Order, "looksBehindRefusal" | "patienceMs" | "workMs"> = {},
-): Promise<HostReply<Carried>> {
+): Promise<HostReply<OrderEvidence>> {
   const send = (): Promise<HostReply<string>> => client.tell(words, "", how.patienceMs);
   return carryOut(client, { ...how, send, effect, onWork }, clock);
 }
@@ -213,7 +217,7 @@ async function stageOne(
   return second.kind === "unknown" ? { kind: "unreachable", why: second.why } : second;
 }
 
-function deadlineOf(carried: Carried, arming: Arming, nowMs: number): HostReply<Deadline> {
+function deadlineOf(carried: OrderEvidence, arming: Arming, nowMs: number): HostReply<Deadline> {
   if (carried.kind === "answered") {
     const armed = parseArmed(carried.stdout);
     if (!armed.ok) return { kind: "unknown", why: armed.error };

@@ -1,6 +1,6 @@
 import { notesIn } from "../journal/where-it-stood.js";
 import { note, type RunContext } from "../rounds/context.js";
-import { keepTrying, type Way } from "../rounds/keep-trying.js";
+import { keepTrying, type RetryWay } from "../rounds/keep-trying.js";
 import { type ClusterTurn, isMove, type TurnSide } from "../terms/cluster-turn.js";
 import { askNodes, askPods, noteOnce } from "./ask-cluster.js";
 import { hasEnded } from "./evict.js";
@@ -72,7 +72,12 @@ export async function renewCilium(
   return null;
 }
 
-async function renewOn(run: RunContext, turn: ClusterTurn, way: Way, move: Move): Promise<string | null> {
+async function renewOn(
+  run: RunContext,
+  turn: ClusterTurn,
+  way: RetryWay,
+  move: Move,
+): Promise<string | null> {
   const pods = await keepTrying(run, way, () => askPods(run, turn));
   if (!pods.ok) return pods.error;
   const stale = pods.value

@@ -1,6 +1,6 @@
 import { notesIn } from "../journal/where-it-stood.js";
 import { note, type RunContext } from "../rounds/context.js";
-import { keepTrying, type Way, waitFor } from "../rounds/keep-trying.js";
+import { keepTrying, type RetryWay, waitFor } from "../rounds/keep-trying.js";
 import type { ClusterTurn } from "../terms/cluster-turn.js";
 import { askPods } from "./ask-cluster.js";
 import { evict } from "./evict.js";
@@ -22,7 +22,7 @@ type Replaced = Pick<KubePod, "namespace" | "name" | "uid" | "node" | "controlle
 export async function replacePod(
   run: RunContext,
   turn: ClusterTurn,
-  way: Way,
+  way: RetryWay,
   pod: KubePod,
 ): Promise<string | null> {
   const before = await keepTrying(run, way, () => askPods(run, turn, pod.namespace));
@@ -43,7 +43,11 @@ export async function replacePod(
  * Waits for the replacement that an earlier controller did not see ready: no second pod goes while the first is missing. Somebody may have
  * scaled its controller down since, so it is enough that none of its pods is unready.
  */
-export async function finishReplacing(run: RunContext, turn: ClusterTurn, way: Way): Promise<string | null> {
+export async function finishReplacing(
+  run: RunContext,
+  turn: ClusterTurn,
+  way: RetryWay,
+): Promise<string | null> {
   const awaited = notesIn(run.ports.journal.entries(), AWAITED).at(-1)?.awaited ?? null;
   if (awaited === null) return null;
   const { pod, wanted } = awaited;
@@ -58,7 +62,7 @@ export async function finishReplacing(run: RunContext, turn: ClusterTurn, way: W
 async function awaitPods(
   run: RunContext,
   turn: ClusterTurn,
-  way: Way,
+  way: RetryWay,
   wish: { readonly namespace: string; readonly judge: (pods: readonly KubePod[]) => string | null },
 ): Promise<string | null> {
   const why = await waitFor(run, way, async () => {

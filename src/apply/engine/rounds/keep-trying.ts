@@ -5,12 +5,12 @@ import { leaveIfWished, type RunContext } from "./context.js";
 const LOOK_MS = 2000;
 
 /** On the way forward a wish to take everything back ends all work, and one to stop all waiting; on the way back it is being granted. */
-export type Way = "forward" | "back";
+export type RetryWay = "forward" | "back";
 
 /** Tries until it works, by default for as long as the policy gives a cluster to become healthy. The error of an attempt says what is waited for. */
 export async function keepTrying<T>(
   run: RunContext,
-  way: Way,
+  way: RetryWay,
   attempt: () => Promise<Result<T, string>>,
   seconds = run.program.policy.healthTimeoutSeconds,
 ): Promise<Result<T, string>> {
@@ -32,7 +32,7 @@ export async function keepTrying<T>(
 /** The same for an attempt that gives null, or what is not yet so. */
 export async function waitFor(
   run: RunContext,
-  way: Way,
+  way: RetryWay,
   attempt: () => Promise<string | null>,
   seconds?: number,
 ): Promise<string | null> {
@@ -51,7 +51,7 @@ export async function waitFor(
 /** The same for a look that lists what is not yet so. */
 export function waitForAll(
   run: RunContext,
-  way: Way,
+  way: RetryWay,
   look: () => Promise<readonly string[]>,
   seconds?: number,
 ): Promise<string | null> {

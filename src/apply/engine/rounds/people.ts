@@ -5,10 +5,10 @@ import { findChange } from "./find-change.js";
 import { ABORTED, type Halt, halt } from "./halt.js";
 import { firstFailure } from "./round.js";
 import { extendServices } from "./services.js";
-import type { Trial } from "./trial.js";
+import type { RoundTrial } from "./trial.js";
 
 /** What a person is asked, and how. */
-export interface Question {
+export interface OperatorQuestion {
   readonly for: string;
   readonly ask: (withinMs: number) => Promise<boolean>;
 }
@@ -25,8 +25,8 @@ const LOOK_AT_HOSTS_MS = 5000;
  */
 export async function waitForPerson(
   run: RunContext,
-  trial: Trial,
-  question: Question,
+  trial: RoundTrial,
+  question: OperatorQuestion,
 ): Promise<"yes" | "no" | Halt> {
   const { clock, control, emit } = run.ports;
   const { deadlineSeconds } = run.program.policy;
@@ -54,7 +54,7 @@ export async function waitForPerson(
 }
 
 /** Extends the dead-men of all hosts, and of the services that stand still beside them, where half of the time is over. */
-export async function extendInTime(run: RunContext, trial: Trial): Promise<Halt | null> {
+export async function extendInTime(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
   const { record, steps } = trial;
   const { deadlineSeconds } = run.program.policy;
   const hosts = steps.map(({ host }) => host);

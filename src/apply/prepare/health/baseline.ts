@@ -1,7 +1,7 @@
 import type { HostId } from "#model/index.js";
 import type { KubernetesView } from "./kubernetes.js";
 import type { MemberHealth } from "./member.js";
-import type { Members, MembersBefore } from "./quorum.js";
+import type { MembersBefore, QuorumMembers } from "./quorum.js";
 import type { HostUnits } from "./units.js";
 
 /** How clusters were before anything changed; plain JSON without a secret, so that a journal can keep it. */
@@ -24,7 +24,7 @@ export interface Unready {
 
 /** What was seen before, as it is kept. */
 export function noteBaseline(seen: {
-  readonly members: Members;
+  readonly members: QuorumMembers;
   readonly units: ReadonlyMap<HostId, HostUnits>;
   readonly views: ReadonlyMap<string, KubernetesView>;
 }): HealthBaseline {
@@ -46,7 +46,7 @@ export function noteBaseline(seen: {
   };
 }
 
-function hostsThat(members: Members, kinds: readonly MemberHealth["kind"][]): readonly HostId[] {
+function hostsThat(members: QuorumMembers, kinds: readonly MemberHealth["kind"][]): readonly HostId[] {
   return [...members].flatMap(([host, { kind }]) => (kinds.includes(kind) ? [host] : []));
 }
 

@@ -9,7 +9,7 @@ import { askKubernetes, type KubernetesView } from "./kubernetes.js";
 import { askLogs } from "./logs.js";
 import { askMember } from "./member.js";
 import { say } from "./messages.js";
-import { joinReadings, judgeQuorum, type Members } from "./quorum.js";
+import { joinReadings, judgeQuorum, type QuorumMembers } from "./quorum.js";
 import { askUnits, type HostUnits } from "./units.js";
 
 /** What health is measured of. */
@@ -81,7 +81,7 @@ export function watchHealth(request: HealthRequest): ClusterHealth {
   };
 }
 
-async function askMembers({ clusters, sessionOf }: HealthRequest): Promise<Members> {
+async function askMembers({ clusters, sessionOf }: HealthRequest): Promise<QuorumMembers> {
   const servers = clusters.flatMap((cluster) => cluster.servers.map(({ host }) => host));
   return new Map(
     await inParallel(servers, AT_ONCE, async (host) => [host, await askMember(sessionOf, host)] as const),
@@ -89,7 +89,7 @@ async function askMembers({ clusters, sessionOf }: HealthRequest): Promise<Membe
 }
 
 /** A lone member has no others that could do without it. */
-function withoutThese(members: Members, away: readonly HostId[]): Members {
+function withoutThese(members: QuorumMembers, away: readonly HostId[]): QuorumMembers {
   const voters = [...members].filter(([, { kind }]) => kind !== "absent");
   if (voters.length < 2) return members;
   const gone = voters.flatMap(([host]) => (away.includes(host) ? [[host, { kind: "silent" }] as const] : []));

@@ -5,7 +5,7 @@ import type { MemberHealth } from "./member.js";
 import { say } from "./messages.js";
 
 /** The members of the clusters, by host. */
-export type Members = ReadonlyMap<HostId, MemberHealth>;
+export type QuorumMembers = ReadonlyMap<HostId, MemberHealth>;
 
 /** What was noted of the servers before the change. */
 export interface MembersBefore {
@@ -23,14 +23,14 @@ export interface MembersBefore {
  */
 export function judgeQuorum(
   clusters: readonly Cluster[],
-  members: Members,
+  members: QuorumMembers,
   before: MembersBefore | null,
 ): HealthReading {
   const readings = clusters.map((cluster) => judgeCluster(cluster, members, before));
   return joinReadings(readings);
 }
 
-function judgeCluster(cluster: Cluster, members: Members, before: MembersBefore | null): HealthReading {
+function judgeCluster(cluster: Cluster, members: QuorumMembers, before: MembersBefore | null): HealthReading {
   const servers = cluster.servers.map(({ host }) => host);
   const states = servers
     .map((host): [HostId, MemberHealth] => [

@@ -1,6 +1,6 @@
 import { networkManager } from "./checks/active-profiles.js";
 import { baseline } from "./checks/baseline.js";
-import type { Check } from "./checks/check.js";
+import type { PreflightRule } from "./checks/check.js";
 import { clockSkew } from "./checks/clock-skew.js";
 import { cloudInit } from "./checks/cloud-init.js";
 import { committed } from "./checks/committed.js";
@@ -17,7 +17,7 @@ import { sshAddress } from "./checks/ssh-address.js";
 import { virtualAddress } from "./checks/virtual-address.js";
 
 /** All checks, in the order in which they are made: what needs no host first, the matrix last. */
-export const CHECKS: readonly Check[] = [
+export const CHECKS: readonly PreflightRule[] = [
   committed,
   consoleNoted,
   sessions,

@@ -1,6 +1,6 @@
 import type { PreflightCheck } from "#apply/engine/index.js";
 import { cached, errorMessage, type HostId } from "#model/index.js";
-import type { Check, CheckContext, Finding, PreflightContext } from "./checks/check.js";
+import type { CheckContext, PreflightContext, PreflightFinding, PreflightRule } from "./checks/check.js";
 import { failed } from "./checks/finding.js";
 import { CHECKS } from "./checks.js";
 
@@ -25,7 +25,7 @@ function askedOnce(statusOf: PreflightContext["statusOf"]): PreflightContext["st
   return (host) => cached(asked, host, () => statusOf(host));
 }
 
-async function lookAt(check: Check, context: CheckContext): Promise<readonly PreflightCheck[]> {
+async function lookAt(check: PreflightRule, context: CheckContext): Promise<readonly PreflightCheck[]> {
   const { name } = check;
   if (context.skipped.includes(name))
     return [{ name, outcome: "skipped", detail: "The operator skipped it.", hint: "" }];
@@ -33,7 +33,7 @@ async function lookAt(check: Check, context: CheckContext): Promise<readonly Pre
   return WORST_FIRST.flatMap((outcome) => told(name, outcome, findings));
 }
 
-async function lookSafely(check: Check, context: CheckContext): Promise<readonly Finding[]> {
+async function lookSafely(check: PreflightRule, context: CheckContext): Promise<readonly PreflightFinding[]> {
   try {
     return await check.look(context);
   } catch (error) {
@@ -44,7 +44,7 @@ async function lookSafely(check: Check, context: CheckContext): Promise<readonly
 function told(
   name: string,
   outcome: PreflightCheck["outcome"],
-  findings: readonly Finding[],
+  findings: readonly PreflightFinding[],
 ): readonly PreflightCheck[] {
   const own = findings.filter((finding) => finding.outcome === outcome);
   const [first] = own;

@@ -14,7 +14,7 @@ import { findFarAddresses } from "#simulate/boot/index.js";
 import { buildSnapshotWorld, judgeFlow, ownedAddresses, type Verdict } from "#simulate/dataplane/index.js";
 
 /** One directed pair that is measured all along a run. */
-export interface MeasuredPair {
+export interface GatePair {
   readonly from: HostId;
   readonly to: IPv4;
 }
@@ -27,7 +27,7 @@ const MAX_PAIRS = 20_000;
  * go included. What the fleet does not own is not asked, nor what
  * devices have on their far side: nobody can promise those answers. Nobody logs in to a device to ask from there.
  */
-export function choosePairs(plan: PlanFile, states: readonly Snapshot[]): readonly MeasuredPair[] {
+export function choosePairs(plan: PlanFile, states: readonly Snapshot[]): readonly GatePair[] {
   const hosts = [...(states[0]?.hosts.values() ?? [])].flatMap((host) =>
     isWiringHost(host.id) || isDevice(host) ? [] : [host.id],
   );
@@ -39,7 +39,7 @@ export function choosePairs(plan: PlanFile, states: readonly Snapshot[]): readon
     return hosts.flatMap((from) => targets.map((to) => ({ from, to })));
   const owned = new Set(targets);
   const askable = new Set<string>(hosts);
-  const pairs = new Map<string, MeasuredPair>();
+  const pairs = new Map<string, GatePair>();
   for (const { from, to } of plan.phases.flatMap((phase) => phase.expected)) {
     const address = parseIPv4(to);
     if (address !== null && owned.has(address) && askable.has(from))
@@ -55,7 +55,7 @@ function tunnelEndsThatMayStay({ owners, addresses }: Host): readonly IPv4[] {
 }
 
 /** What the model of the kernel says of each pair in one state of the network. */
-export function expectCells(state: Snapshot, pairs: readonly MeasuredPair[]): readonly Cell[] {
+export function expectCells(state: Snapshot, pairs: readonly GatePair[]): readonly Cell[] {
   const world = buildSnapshotWorld(state);
   return pairs.flatMap(({ from, to }) => {
     const host = world.indexOf.get(from);

@@ -3,7 +3,7 @@ import type { HostId, Snapshot } from "#model/index.js";
 import { capitalize } from "#model/text/index.js";
 import { orderSteps, placeOf, type RunStep } from "#plan/file/index.js";
 import { type Action, instructionOf } from "#plan/steps/index.js";
-import { expectCells, type MeasuredPair } from "./expected-cells.js";
+import { expectCells, type GatePair } from "./expected-cells.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** Whether a person does the steps of a host of the model: it is a device, or a part of the wiring. */
@@ -12,11 +12,7 @@ export function isOfPerson({ hosts }: Snapshot, id: HostId): boolean {
 }
 
 /** What a person does in a phase of a plan, and what is measured when it is done; null where there is nothing. */
-export function findHandwork(
-  ready: ReadyPlan,
-  index: number,
-  pairs: readonly MeasuredPair[],
-): Handwork | null {
+export function findHandwork(ready: ReadyPlan, index: number, pairs: readonly GatePair[]): Handwork | null {
   const steps = (ready.steps[index] ?? []).filter(({ isManual }) => isManual);
   if (steps.length === 0) return null;
   return {

@@ -29,12 +29,12 @@ export interface HostSurvey {
   readonly files: ReadonlyMap<string, string>;
   /** Files that are there and could not be copied. */
   readonly unread: readonly string[];
-  readonly leases: readonly Lease[];
+  readonly leases: readonly SurveyedLease[];
   readonly kubernetes: KubernetesSurvey;
 }
 
 /** An address that a DHCP server on the host has leased. */
-export interface Lease {
+export interface SurveyedLease {
   readonly mac: Mac;
   readonly ip: IPv4;
   readonly name: string;

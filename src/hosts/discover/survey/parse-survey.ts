@@ -1,7 +1,7 @@
 import { maskSecrets } from "#formats/secrets/index.js";
 import { PROGRAMS } from "#model/index.js";
 import { type Prefix, parseIPv4, parseMac, parsePrefix } from "#model/ip/index.js";
-import type { HostSurvey, KubernetesNode, KubernetesSurvey, Lease } from "./host-survey.js";
+import type { HostSurvey, KubernetesNode, KubernetesSurvey, SurveyedLease } from "./host-survey.js";
 
 interface Part {
   readonly key: string;
@@ -92,7 +92,7 @@ function readVersions(said: readonly (readonly [string, string])[]): HostSurvey[
   );
 }
 
-function readLease(line: string): readonly Lease[] {
+function readLease(line: string): readonly SurveyedLease[] {
   const [macText = "", ipText = "", name = ""] = line.split(" ");
   const [mac, ip] = [parseMac(macText), parseIPv4(ipText)];
   return mac === null || ip === null ? [] : [{ mac, ip, name: name === "*" ? "" : name }];

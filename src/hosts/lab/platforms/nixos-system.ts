@@ -1,7 +1,7 @@
 import { renderOperation } from "#formats/iproute2/index.js";
 import type { BootStep } from "#model/index.js";
 import { clusterFacts } from "./cluster-facts.js";
-import { plainFile, programFile, type TextFile } from "./lab-file.js";
+import { type LabTextFile, plainFile, programFile } from "./lab-file.js";
 import type { PlatformHost } from "./platform-host.js";
 import { standinText } from "./standin-text.js";
 import { undoOperation } from "./undo-operation.js";
@@ -11,7 +11,7 @@ export interface NixosSystem {
   /** The name behind the digest in the store. */
   readonly name: string;
   /** Their paths are relative to the folder. */
-  readonly files: readonly TextFile[];
+  readonly files: readonly LabTextFile[];
 }
 
 /** Builds the stand-in for a host's system closure: the kernel operations that Pointsman's reader derives from its modules. */

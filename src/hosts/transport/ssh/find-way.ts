@@ -2,12 +2,12 @@ import type { HostId, Unreachable } from "#model/index.js";
 import { askSettings } from "./ask-settings.js";
 import { say } from "./messages.js";
 import { jumpDestination, type SshSettings } from "./settings.js";
-import type { Hop } from "./ssh-words.js";
+import type { SshHop } from "./ssh-words.js";
 
 /** How a host is reached from here on, whatever names mean later. */
-export interface Way {
+export interface SshWay {
   /** The hosts before it; the first one's address is pinned. */
-  readonly before: readonly Hop[];
+  readonly before: readonly SshHop[];
   readonly destination: string;
   readonly settings: SshSettings;
   /** Its addresses, best first; null in place of one: as OpenSSH, or the last host before it, finds the name. */
@@ -30,7 +30,7 @@ export async function findWay(
   finder: WayFinder,
   host: HostId,
   destination: string,
-): Promise<Way | Unreachable> {
+): Promise<SshWay | Unreachable> {
   const settings = await askSettings(host, finder.words, destination);
   if ("why" in settings) return settings;
   const before = await findHops(finder, host, settings);
@@ -45,11 +45,11 @@ async function findHops(
   finder: WayFinder,
   host: HostId,
   settings: SshSettings,
-): Promise<readonly Hop[] | Unreachable> {
-  const hops: Hop[] = [];
+): Promise<readonly SshHop[] | Unreachable> {
+  const hops: SshHop[] = [];
   let jumps = settings.jumps;
   while (jumps.length > 0) {
-    const found: Hop[] = [];
+    const found: SshHop[] = [];
     for (const jump of jumps) {
       const destination = jumpDestination(jump);
       const asked = await askSettings(host, finder.words, destination);
@@ -63,7 +63,7 @@ async function findHops(
   return pinFirst(finder, hops);
 }
 
-async function pinFirst(finder: WayFinder, hops: readonly Hop[]): Promise<readonly Hop[]> {
+async function pinFirst(finder: WayFinder, hops: readonly SshHop[]): Promise<readonly SshHop[]> {
   const [first, ...rest] = hops;
   if (first === undefined || first.settings.hasProxyCommand) return hops;
   const [address = null] = await finder.lookUp(first.settings.hostname);

@@ -1,13 +1,13 @@
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { HostId } from "#model/index.js";
-import { Connection } from "../connection.js";
+import { HostConnection } from "../connection.js";
 import { greetShell } from "../greet-shell.js";
 import { readSshFailure, type SshFailure } from "./failure.js";
-import type { Way } from "./find-way.js";
+import type { SshWay } from "./find-way.js";
 import { say } from "./messages.js";
 import { knownAs } from "./settings.js";
-import { type Hop, type SshOptions, sshWords } from "./ssh-words.js";
+import { type SshHop, type SshOptions, sshWords } from "./ssh-words.js";
 
 /** What one reach learnt of its logins: a server counts each that fails, and a firewall each at all. */
 export interface LoginMemory {
@@ -18,8 +18,8 @@ export interface LoginMemory {
 }
 
 /** What is to be opened, and by which way. */
-export interface Opening {
-  readonly way: Way;
+export interface SshOpening {
+  readonly way: SshWay;
   readonly ssh: SshOptions;
   readonly prefix: readonly string[];
   readonly host: HostId;
@@ -31,10 +31,10 @@ const LOGIN_MS = 25_000;
 
 /** Logs in at one address of a host; null: where OpenSSH, or the last host before it, finds its name. Never rejects. */
 export async function logIn(
-  opening: Opening,
+  opening: SshOpening,
   address: string | null,
   over: AbortSignal,
-): Promise<Connection | SshFailure> {
+): Promise<HostConnection | SshFailure> {
   const { way, memory } = opening;
   const all = [...way.before, { destination: way.destination, settings: way.settings, address }];
   const names = new Set(memory.withoutPort);
@@ -42,7 +42,7 @@ export async function logIn(
   for (;;) {
     const hops = all.map((hop) => (isKnownWithoutPort(hop, names) ? withoutPort(hop) : hop));
     const opened = await logInPatiently(opening, hops, over);
-    if (opened instanceof Connection) {
+    if (opened instanceof HostConnection) {
       for (const name of names) memory.withoutPort.add(name);
       memory.lastMs.set(opening.host, performance.now());
       return opened;
@@ -57,19 +57,19 @@ export async function logIn(
 }
 
 /** A key may be known for the name without the port: there OpenSSH looks too (so it does for certificates), unless it is told a name. */
-function isKnownWithoutPort({ settings, address }: Hop, names: ReadonlySet<string | null>): boolean {
+function isKnownWithoutPort({ settings, address }: SshHop, names: ReadonlySet<string | null>): boolean {
   return address !== null && settings.hostKeyAlias === null && names.has(knownAs(settings));
 }
 
-function withoutPort(hop: Hop): Hop {
+function withoutPort(hop: SshHop): SshHop {
   return { ...hop, settings: { ...hop.settings, hostKeyAlias: hop.settings.hostname.toLowerCase() } };
 }
 
 async function logInPatiently(
-  { ssh, prefix, host, memory }: Opening,
-  hops: readonly Hop[],
+  { ssh, prefix, host, memory }: SshOpening,
+  hops: readonly SshHop[],
   over: AbortSignal,
-): Promise<Connection | SshFailure> {
+): Promise<HostConnection | SshFailure> {
   const [program = "ssh", ...rest] = [...prefix, ...sshWords(hops, ssh)];
   const withinMs = ssh.connectSeconds * 1000 * hops.length + LOGIN_MS;
   const agoMs = performance.now() - (memory.lastMs.get(host) ?? Number.NEGATIVE_INFINITY);
@@ -79,7 +79,7 @@ async function logInPatiently(
       environment: environmentOf(hops),
       over,
     });
-    if (greeted.kind === "greeted") return new Connection(host, greeted);
+    if (greeted.kind === "greeted") return new HostConnection(host, greeted);
     const failure = readSshFailure(host, greeted);
     const pauseMs = over.aborted ? null : pauseAfter(failure, attempt, agoMs);
     if (pauseMs === null) return agoMs < RECENT_MS ? toldOfLimit(failure, host) : failure;

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Unreachable } from "#model/index.js";
-import { Connection } from "../connection.js";
+import { HostConnection } from "../connection.js";
 import type { Opened } from "../reach.js";
 import type { SshFailure } from "./failure.js";
-import { logIn, type Opening } from "./log-in.js";
+import { logIn, type SshOpening } from "./log-in.js";
 import { say } from "./messages.js";
 
 /** A connection and the address that gave it; the address is missing where none answered. */
 export interface OpenedAt {
-  readonly opened: Opened<Connection>;
+  readonly opened: Opened<HostConnection>;
   readonly address?: string | null;
   /** What others are told whom the same host on the way would keep out; missing or null: it lets logins through. */
   readonly keptOut?: SshFailure["keptOut"];
@@ -24,7 +24,7 @@ const TELLING: readonly Unreachable["kind"][] = ["host-key", "refused", "timed-o
  * Tries the addresses of a host until one gives a session: the next one where the last has failed, or said nothing for a moment (RFC 8305,
  * section 5). Never rejects.
  */
-export async function openAnywhere(opening: Opening): Promise<OpenedAt> {
+export async function openAnywhere(opening: SshOpening): Promise<OpenedAt> {
   const waiting = [...opening.way.addresses];
   const running = new Map<string | null, Promise<Tried>>();
   const failures: Failures = new Map();
@@ -36,7 +36,7 @@ export async function openAnywhere(opening: Opening): Promise<OpenedAt> {
     if (tried === null) continue;
     const { found, address } = tried;
     running.delete(address);
-    if (found instanceof Connection) {
+    if (found instanceof HostConnection) {
       over.abort();
       for (const late of running.values()) void late.then(closeLate);
       return { opened: { ok: true, value: found }, address };
@@ -51,10 +51,10 @@ type Failures = Map<string | null, SshFailure>;
 
 interface Tried {
   readonly address: string | null;
-  readonly found: Connection | SshFailure;
+  readonly found: HostConnection | SshFailure;
 }
 
-async function tryAt(opening: Opening, address: string | null, over: AbortSignal): Promise<Tried> {
+async function tryAt(opening: SshOpening, address: string | null, over: AbortSignal): Promise<Tried> {
   return { address, found: await logIn(opening, address, over) };
 }
 
@@ -63,11 +63,11 @@ async function headStart(): Promise<null> {
 }
 
 async function closeLate({ found }: Tried): Promise<void> {
-  if (found instanceof Connection) await found.session.close();
+  if (found instanceof HostConnection) await found.session.close();
 }
 
 /** The words are in the order of the addresses, so that the configured one is first; kind and hint are those of the failure that tells most. */
-function joinFailures({ addresses, settings }: Opening["way"], failures: Failures): Unreachable {
+function joinFailures({ addresses, settings }: SshOpening["way"], failures: Failures): Unreachable {
   const all = addresses.flatMap((address) => {
     const failure = failures.get(address);
     return failure === undefined ? [] : [[address ?? settings.hostname, failure.unreachable] as const];

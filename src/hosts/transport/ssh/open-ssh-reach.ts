@@ -2,11 +2,11 @@ import { lookup } from "node:dns/promises";
 import { availableParallelism } from "node:os";
 import { type CommandWords, cached, type HostId, type Result, type Unreachable } from "#model/index.js";
 import { singleQuote } from "#model/text/index.js";
-import type { Connection } from "../connection.js";
+import type { HostConnection } from "../connection.js";
 import { openReach } from "../open-reach.js";
 import type { Opened, Reach } from "../reach.js";
 import { Door } from "./door.js";
-import { findWay, type Way } from "./find-way.js";
+import { findWay, type SshWay } from "./find-way.js";
 import type { LoginMemory } from "./log-in.js";
 import { say } from "./messages.js";
 import { type OpenedAt, openAnywhere } from "./open-anywhere.js";
@@ -62,13 +62,13 @@ export function openSshReach(options: SshReachOptions): SshReach {
   const prefix = options.prefix ?? [];
   const words = [...prefix, "ssh", ...(ssh.configFile === null ? [] : ["-F", ssh.configFile])];
   const lookUp = options.lookUp ?? lookUpHere;
-  const ways = new Map<HostId, Way>();
+  const ways = new Map<HostId, SshWay>();
   const questions = new Turnstile(AT_ONCE);
   const logins = new Turnstile(AT_ONCE);
   const doors = new Map<string, Door>();
   const memory: LoginMemory = { withoutPort: new Set(), lastMs: new Map() };
 
-  const wayTo = async (host: HostId): Promise<Way | Unreachable> => {
+  const wayTo = async (host: HostId): Promise<SshWay | Unreachable> => {
     const known = ways.get(host);
     if (known !== undefined) return known;
     const destination = options.destinationOf(host);
@@ -78,7 +78,7 @@ export function openSshReach(options: SshReachOptions): SshReach {
     return questions.pass(() => findWay({ words, lookUp }, host, destination));
   };
 
-  const doorOf = ({ before, settings }: Way): Door | null => {
+  const doorOf = ({ before, settings }: SshWay): Door | null => {
     const [first] = before;
     if (first === undefined && !settings.hasProxyCommand) return null;
     // Whoever a command of the user's own leads through may be the same for all.
@@ -86,7 +86,7 @@ export function openSshReach(options: SshReachOptions): SshReach {
     return cached(doors, name, () => new Door());
   };
 
-  const open = async (host: HostId): Promise<Opened<Connection>> => {
+  const open = async (host: HostId): Promise<Opened<HostConnection>> => {
     const way = await wayTo(host);
     if ("why" in way) return { ok: false, error: way };
     const others = (options.addressesOf?.(host) ?? []).filter(

@@ -1,10 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { type Hop, sshWords } from "./ssh-words.js";
+import { type SshHop, sshWords } from "./ssh-words.js";
 
 const OPTIONS = { configFile: null, acceptsNewHostKeys: false, connectSeconds: 5, aliveSeconds: 3 };
 
-function hop(destination: string, address: string | null): Hop {
+function hop(destination: string, address: string | null): SshHop {
   const settings = {
     hostname: destination,
     user: "ops",

@@ -2,7 +2,7 @@ import { singleQuote } from "#model/text/index.js";
 import { knownAs, type SshSettings } from "./settings.js";
 
 /** One host on the way to another, the last one included. */
-export interface Hop {
+export interface SshHop {
   /** What the user's own configuration knows it by. */
   readonly destination: string;
   readonly settings: SshSettings;
@@ -21,13 +21,13 @@ export interface SshOptions {
 }
 
 /** The words that start `sh` on the last of these hosts, through the others; `hops` must not be empty. */
-export function sshWords(hops: readonly Hop[], options: SshOptions): readonly string[] {
+export function sshWords(hops: readonly SshHop[], options: SshOptions): readonly string[] {
   return sshCommandWords(hops, options, "exec sh");
 }
 
 /** The same for any command, as text for the login shell there. */
 export function sshCommandWords(
-  hops: readonly Hop[],
+  hops: readonly SshHop[],
   options: SshOptions,
   command: string,
 ): readonly string[] {
@@ -41,7 +41,7 @@ const SHELL = { sessiontype: "default", stdinnull: "no", forkafterauthentication
  * What is set here comes before the user's configuration (ssh_config(5): the first value counts). A connection is never shared, or a new
  * session would prove nothing about the way to the host; nothing is forwarded, asked or run beside it.
  */
-function connectionWords(hops: readonly Hop[], options: SshOptions): readonly string[] {
+function connectionWords(hops: readonly SshHop[], options: SshOptions): readonly string[] {
   const hop = hops.at(-1);
   const fixed = [
     "BatchMode=yes",
@@ -72,7 +72,7 @@ function connectionWords(hops: readonly Hop[], options: SshOptions): readonly st
 }
 
 /** Another address would be judged by the key of the name all the same; user, port and keys must not depend on `Match host` of an address. */
-function pinned(hop: Hop | undefined): readonly string[] {
+function pinned(hop: SshHop | undefined): readonly string[] {
   if (hop === undefined || hop.address === null) return [];
   const { settings, address } = hop;
   const user = settings.user === "" ? [] : [`User=${settings.user}`];
@@ -90,7 +90,7 @@ function pinned(hop: Hop | undefined): readonly string[] {
  * `ProxyJump` would start an `ssh` that is less strict. The text is read by a shell, and `%` is expanded once by each `ssh` that it passes
  * through: the target stands in it as a word, for `%h` would put its name there unquoted.
  */
-function proxy(hops: readonly Hop[], options: SshOptions): readonly string[] {
+function proxy(hops: readonly SshHop[], options: SshOptions): readonly string[] {
   const before = hops.slice(0, -1);
   const [last, target] = hops.slice(-2);
   if (last === undefined || target === undefined) return [];

@@ -3,7 +3,7 @@ import { LINK_FAULTS } from "./links.js";
 import { ROUTE_FAULTS } from "./routes.js";
 
 /** A class of fault, whether it is found in a paste or in a fleet. */
-export interface Fault {
+export interface FaultDescription {
   readonly title: string;
   /** The names under which `check` reports this fault, or the risk of it. */
   readonly checks?: readonly string[];
@@ -19,4 +19,4 @@ const TABLE = { ...LINK_FAULTS, ...ROUTE_FAULTS, ...CLUSTER_FAULTS };
 export type FaultClass = keyof typeof TABLE;
 
 /** Every class of fault, in the order of docs/faults.md. */
-export const FAULTS: Readonly<Record<FaultClass, Fault>> = TABLE;
+export const FAULTS: Readonly<Record<FaultClass, FaultDescription>> = TABLE;

@@ -1,10 +1,10 @@
 import type { Cause } from "../diagnosis.js";
 import { faultOf } from "../hypotheses/hypothesis.js";
-import { type Flow, flowText } from "../scene/flows.js";
-import type { Weighed } from "./weigh.js";
+import { flowText, type SceneFlow } from "../scene/flows.js";
+import type { WeighedHypothesis } from "./weigh.js";
 
 /** A hypothesis that is given as a cause. */
-export interface Chosen extends Weighed {
+export interface Chosen extends WeighedHypothesis {
   readonly sure: Cause["sure"];
   readonly rival: Cause["rival"];
 }
@@ -15,12 +15,12 @@ const MAX_CAUSES = 8;
  * Symptoms go first to what was seen and loses them, then to what was seen and may, and last to a guess. The cause that explains most comes
  * first; behind all these stands what is wrong and explains nothing more.
  */
-export function choose(all: readonly Weighed[], symptoms: readonly Flow[]): readonly Chosen[] {
+export function choose(all: readonly WeighedHypothesis[], symptoms: readonly SceneFlow[]): readonly Chosen[] {
   const left = new Set(symptoms);
-  const causes = new Set<Weighed>();
+  const causes = new Set<WeighedHypothesis>();
   const possible = all.filter(({ against }) => against.length === 0);
-  const cover = (group: readonly Weighed[], key: "explained" | "fitting"): void => {
-    const gain = (each: Weighed): number => each[key].filter((flow) => left.has(flow)).length;
+  const cover = (group: readonly WeighedHypothesis[], key: "explained" | "fitting"): void => {
+    const gain = (each: WeighedHypothesis): number => each[key].filter((flow) => left.has(flow)).length;
     for (;;) {
       const [best] = group.toSorted((one, other) => gain(other) - gain(one));
       if (best === undefined || gain(best) === 0) return;
@@ -53,18 +53,21 @@ export function choose(all: readonly Weighed[], symptoms: readonly Flow[]): read
   return [...first, ...chosen.slice(causes.size)].slice(0, MAX_CAUSES);
 }
 
-function isSeen({ hypothesis }: Weighed): boolean {
+function isSeen({ hypothesis }: WeighedHypothesis): boolean {
   return hypothesis.standing !== "guess";
 }
 
-function shared(cause: Weighed, { explained }: Weighed): number {
+function shared(cause: WeighedHypothesis, { explained }: WeighedHypothesis): number {
   const own = new Set(cause.explained);
   return explained.filter((flow) => own.has(flow)).length;
 }
 
 /** The hypothesis that explains most of the same symptoms; among equals the one with least against it. */
-function findRival(cause: Weighed, all: readonly Weighed[]): Weighed | undefined {
-  const isSame = ({ hypothesis }: Weighed): boolean =>
+function findRival(
+  cause: WeighedHypothesis,
+  all: readonly WeighedHypothesis[],
+): WeighedHypothesis | undefined {
+  const isSame = ({ hypothesis }: WeighedHypothesis): boolean =>
     hypothesis.class === cause.hypothesis.class &&
     String(hypothesis.hosts) === String(cause.hypothesis.hosts);
   return all
@@ -74,11 +77,11 @@ function findRival(cause: Weighed, all: readonly Weighed[]): Weighed | undefined
     )[0];
 }
 
-function isAsGood(cause: Weighed, rival: Weighed): boolean {
+function isAsGood(cause: WeighedHypothesis, rival: WeighedHypothesis): boolean {
   return rival.against.length === 0 && shared(cause, rival) === cause.explained.length;
 }
 
-function howSure(cause: Weighed, rival: Weighed | undefined): Cause["sure"] {
+function howSure(cause: WeighedHypothesis, rival: WeighedHypothesis | undefined): Cause["sure"] {
   const { hypothesis, explained } = cause;
   const isTied = rival !== undefined && isAsGood(cause, rival);
   if (hypothesis.standing === "guess") return isTied || explained.length < 2 ? "possible" : "likely";
@@ -90,7 +93,7 @@ function howSure(cause: Weighed, rival: Weighed | undefined): Cause["sure"] {
     : "possible";
 }
 
-function describeRival(cause: Weighed, rival: Weighed | undefined): Cause["rival"] {
+function describeRival(cause: WeighedHypothesis, rival: WeighedHypothesis | undefined): Cause["rival"] {
   if (rival === undefined)
     return { summary: faultOf(cause.hypothesis).rival, against: cause.hypothesis.shown ?? null };
   const { summary } = rival.hypothesis;

@@ -4,8 +4,8 @@ import type { Network } from "#simulate/boot/index.js";
 import type { Cause, Diagnosis, Quote, Symptom } from "../diagnosis.js";
 import { SUSPECTS } from "../hypotheses/all.js";
 import { faultOf, some } from "../hypotheses/hypothesis.js";
-import type { Fact } from "../scene/fact.js";
-import { type Flow, flowText, probeText } from "../scene/flows.js";
+import type { SceneFact } from "../scene/fact.js";
+import { flowText, probeText, type SceneFlow } from "../scene/flows.js";
 import { buildScene, type Scene } from "../scene/scene.js";
 import { observe } from "../scene/symptoms.js";
 import { type Chosen, choose } from "./choose.js";
@@ -13,7 +13,7 @@ import { findWayOut, type TryChange } from "./way-out.js";
 import { weigh } from "./weigh.js";
 
 /** Live state, with all that was found out beside it. */
-export interface Findings {
+export interface NetworkFindings {
   readonly network: Network;
   /** Missing where nobody asked who answers ARP. */
   readonly answers?: ArpAnswers | undefined;
@@ -24,7 +24,7 @@ const MAX_EVIDENCE = 8;
 const MAX_WAYS_OUT = 3;
 
 /** Explains the flows that should work and do not, by the hypotheses from which the simulator gets just these. */
-export function diagnoseNetwork({ network, answers, tryChange }: Findings): Diagnosis {
+export function diagnoseNetwork({ network, answers, tryChange }: NetworkFindings): Diagnosis {
   const scene = buildScene(network, answers);
   const { measurement } = network;
   const observed = observe(scene, measurement);
@@ -72,7 +72,7 @@ export function diagnoseNetwork({ network, answers, tryChange }: Findings): Diag
   };
 }
 
-function quoteOf([host, file, text]: Fact): Quote {
+function quoteOf([host, file, text]: SceneFact): Quote {
   return { file, line: 0, host, text: printable(text) };
 }
 
@@ -98,7 +98,7 @@ function findUntried(
   ];
 }
 
-function nameFlow(flow: Flow): Omit<Symptom, "expected" | "observed"> {
+function nameFlow(flow: SceneFlow): Omit<Symptom, "expected" | "observed"> {
   const address = formatIPv4(flow.to);
   return { from: flow.from, to: flow.owners[0] ?? address, address, probe: probeText(flow) };
 }
@@ -130,7 +130,7 @@ function findUnjudged({ files }: Scene, { measurement }: Network): readonly stri
 function findUnexplained(
   { hosts, answers }: Scene,
   chosen: readonly Chosen[],
-  symptoms: readonly Flow[],
+  symptoms: readonly SceneFlow[],
 ): readonly string[] {
   const explained = new Set(chosen.flatMap((cause) => cause.explained));
   const left = symptoms.filter((flow) => !explained.has(flow));

@@ -1,17 +1,17 @@
 import { cached, type Snapshot } from "#model/index.js";
 import { type Hypothesis, mended } from "../hypotheses/hypothesis.js";
-import { type Fate, type Flow, fateOf, sample, touches } from "../scene/flows.js";
+import { fateOf, type SceneFlow, type SceneOutcome, sample, touches } from "../scene/flows.js";
 import type { Observed } from "../scene/symptoms.js";
 
 /** A hypothesis with what the simulator says of it. */
-export interface Weighed {
+export interface WeighedHypothesis {
   readonly hypothesis: Hypothesis;
   /** The symptoms that follow from it. */
-  readonly explained: readonly Flow[];
+  readonly explained: readonly SceneFlow[];
   /** Those that may, where the model cannot tell. */
-  readonly fitting: readonly Flow[];
+  readonly fitting: readonly SceneFlow[];
   /** Flows that it would lose, and that work. */
-  readonly against: readonly Flow[];
+  readonly against: readonly SceneFlow[];
 }
 
 /** Each one costs two states of the whole fleet, and a walk of every symptom in both. */
@@ -24,7 +24,7 @@ export function weigh(
   now: Snapshot,
   all: readonly Hypothesis[],
   { symptoms, working }: Observed,
-): readonly Weighed[] {
+): readonly WeighedHypothesis[] {
   const count = (hypothesis: Hypothesis): number =>
     symptoms.filter((flow) => isNear(hypothesis, flow)).length;
   const chosen = new Set(
@@ -39,16 +39,18 @@ export function weigh(
       .map(({ hypothesis }) => hypothesis),
   );
   const wrong = [...chosen].filter(({ standing }) => standing === "fault" || standing === "drift");
-  const fates = new Map<Flow, Fate>();
-  const fate = (state: Snapshot, flow: Flow): Fate =>
+  const fates = new Map<SceneFlow, SceneOutcome>();
+  const fate = (state: Snapshot, flow: SceneFlow): SceneOutcome =>
     state === now ? cached(fates, flow, () => fateOf(now, flow)) : fateOf(state, flow);
   return all
     .filter((hypothesis) => chosen.has(hypothesis))
     .map((hypothesis) => {
       const { loses, mayLose } = hypothesis;
       const pairs = statesOf(now, hypothesis, wrong);
-      const isTurned = (flow: Flow, turns: (ill: Fate, well: Fate) => boolean): boolean =>
-        pairs.some(([ill, well]) => turns(fate(ill, flow), fate(well, flow)));
+      const isTurned = (
+        flow: SceneFlow,
+        turns: (ill: SceneOutcome, well: SceneOutcome) => boolean,
+      ): boolean => pairs.some(([ill, well]) => turns(fate(ill, flow), fate(well, flow)));
       const near = sample(
         working.filter((flow) => isNear(hypothesis, flow)),
         MAX_WORKING,
@@ -65,20 +67,20 @@ export function weigh(
 }
 
 /** A flow that leaves the known hosts only with the fault counts too: many a lost packet went to the default gateway. */
-function turnsBad(ill: Fate, well: Fate): boolean {
+function turnsBad(ill: SceneOutcome, well: SceneOutcome): boolean {
   return ill !== "delivered" && well === "delivered";
 }
 
 /** Without the fault it gets as far as the model sees. */
-function mayTurnBad(ill: Fate, well: Fate): boolean {
+function mayTurnBad(ill: SceneOutcome, well: SceneOutcome): boolean {
   return (ill === "lost" || ill === "either") && well === "unknown";
 }
 
-function turnsLost(ill: Fate, well: Fate): boolean {
+function turnsLost(ill: SceneOutcome, well: SceneOutcome): boolean {
   return ill === "lost" && (well === "delivered" || well === "unknown");
 }
 
-function isNear({ hosts }: Hypothesis, flow: Flow): boolean {
+function isNear({ hosts }: Hypothesis, flow: SceneFlow): boolean {
   return hosts.some((host) => touches(flow, host));
 }
 

@@ -1,4 +1,4 @@
-import { findDuplicateAddresses, findOddLengths, type Placed } from "#checks/index.js";
+import { findDuplicateAddresses, findOddLengths, type PlacedAddress } from "#checks/index.js";
 import {
   type Address,
   addressesOfLink,
@@ -12,10 +12,10 @@ import {
 import { broadcastOf, contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
 import { shellQuote } from "#model/text/index.js";
 import { isSet } from "#simulate/live/index.js";
-import type { Fact } from "../scene/fact.js";
+import type { SceneFact } from "../scene/fact.js";
 import { dependsOn } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Hypothesis, type Step, type Suspect, some } from "./hypothesis.js";
+import { type FixStep, type Hypothesis, type Suspect, some } from "./hypothesis.js";
 
 /** Another prefix length, an address that is gone, and one that two hosts have. */
 export const suspectAddresses: Suspect = (scene) => [
@@ -27,11 +27,11 @@ export const suspectAddresses: Suspect = (scene) => [
   ...findOrphans(scene),
 ];
 
-function factOf({ host, address }: Pick<Placed, "host" | "address">): Fact {
+function factOf({ host, address }: Pick<PlacedAddress, "host" | "address">): SceneFact {
   return [host.id, isRead(host) ? "ip address" : "configuration", addressText(address)];
 }
 
-function inFiles({ files }: Scene, { host, address }: Placed): Address | undefined {
+function inFiles({ files }: Scene, { host, address }: PlacedAddress): Address | undefined {
   return files.get(host.id)?.addresses.find(({ ip, link }) => ip === address.ip && link === address.link);
 }
 
@@ -45,7 +45,7 @@ function routesOn({ files }: Scene, host: Host, link: string): readonly Operatio
   return routes.map((route) => ({ kind: "route-replace", route }));
 }
 
-function findPrefixes(scene: Scene, lan: readonly Placed[]): readonly Hypothesis[] {
+function findPrefixes(scene: Scene, lan: readonly PlacedAddress[]): readonly Hypothesis[] {
   // With as many hosts on each side, the state does not tell which length is meant.
   const outvoted = findOddLengths(lan).filter(
     ({ odd, usual }) => odd.length < usual.length || odd[0].address.length === 32,
@@ -75,11 +75,15 @@ function findPrefixes(scene: Scene, lan: readonly Placed[]): readonly Hypothesis
 /** The length that an address should have, and who says so. */
 interface RightLength {
   readonly length: number;
-  readonly fact: Fact;
+  readonly fact: SceneFact;
   readonly isDrift: boolean;
 }
 
-function otherPrefix(scene: Scene, placed: Placed, { length, fact, isDrift }: RightLength): Hypothesis {
+function otherPrefix(
+  scene: Scene,
+  placed: PlacedAddress,
+  { length, fact, isDrift }: RightLength,
+): Hypothesis {
   const { host, address } = placed;
   const right = { ...address, length, broadcast: address.broadcast && broadcastOf(address.ip, length) };
   const mistake =
@@ -99,7 +103,7 @@ function otherPrefix(scene: Scene, placed: Placed, { length, fact, isDrift }: Ri
   };
 }
 
-function double(scene: Scene, all: Group<Placed>): Hypothesis {
+function double(scene: Scene, all: Group<PlacedAddress>): Hypothesis {
   const { ip, link } = all[0].address;
   const holders = grouped(all, ({ host }) => host).map(([first]) => first);
   const intruders = holders.filter((each) => inFiles(scene, each) === undefined);
@@ -129,12 +133,12 @@ function double(scene: Scene, all: Group<Placed>): Hypothesis {
 }
 
 /** Those who have learnt the intruder's Ethernet address go on sending there after it has let the address go. */
-function giveBack({ neighboursOf }: Scene, { host, link, address }: Placed): readonly Step[] {
+function giveBack({ neighboursOf }: Scene, { host, link, address }: PlacedAddress): readonly FixStep[] {
   const forgetting = neighboursOf(host, link.name).flatMap((other) =>
     other.host.neighbours
       .filter((entry) => entry.ip === address.ip && entry.mac === link.mac && entry.link === other.link.name)
       .map(
-        (entry): Step => ({
+        (entry): FixStep => ({
           host: other.host.id,
           operations: [{ kind: "neighbour-delete", link: entry.link, ip: entry.ip }],
         }),
@@ -184,7 +188,7 @@ function findOrphans(scene: Scene): readonly Hypothesis[] {
       hosts,
       standing: "oddity",
       summary: `No server of cluster \`${name}\` has its virtual address ${formatIPv4(vip)}.`,
-      evidence: scene.hosts.flatMap(({ id }): readonly Fact[] =>
+      evidence: scene.hosts.flatMap(({ id }): readonly SceneFact[] =>
         hosts.includes(id) ? [[id, "ip address", `no ${formatIPv4(vip)}`]] : [],
       ),
       loses: ({ to }) => to === vip,

@@ -1,4 +1,4 @@
-import { checkNeighbourMac, findDuplicateMacs, type Placed } from "#checks/index.js";
+import { checkNeighbourMac, findDuplicateMacs, type PlacedAddress } from "#checks/index.js";
 import {
   type Group,
   groupBy,
@@ -15,10 +15,10 @@ import {
 import { formatIPv4, type Mac } from "#model/ip/index.js";
 import { shellQuote } from "#model/text/index.js";
 import { answerArp, compileHost } from "#simulate/dataplane/index.js";
-import type { Fact } from "../scene/fact.js";
+import type { SceneFact } from "../scene/fact.js";
 import { dependsOn, touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Hypothesis, mended, type Step, type Suspect, some } from "./hypothesis.js";
+import { type FixStep, type Hypothesis, mended, type Suspect, some } from "./hypothesis.js";
 
 /** Who else answers for an address, and entries of neighbour tables that lead elsewhere. */
 export const suspectArp: Suspect = (scene) =>
@@ -27,13 +27,13 @@ export const suspectArp: Suspect = (scene) =>
 /** A host takes an Ethernet address for that of a neighbour who does not have it. */
 interface Astray {
   readonly holder: Host;
-  readonly owner: Placed;
+  readonly owner: PlacedAddress;
   readonly mac: Mac;
   /** null where it is the answer to `arping`. */
   readonly entry: Neighbour | null;
 }
 
-function findAstray({ answers, ownersOf }: Scene, lan: readonly Placed[]): readonly Astray[] {
+function findAstray({ answers, ownersOf }: Scene, lan: readonly PlacedAddress[]): readonly Astray[] {
   const owners = new Map(lan.map((placed) => [placed.address.ip, placed]));
   const heard = groupBy(answers.heard, ({ observer }) => observer);
   const answersFor = groupBy(answers.heard, ({ ip }) => ip);
@@ -67,7 +67,7 @@ function hasMac({ links }: Host, mac: Mac): boolean {
   return links.some((link) => link.mac === mac);
 }
 
-function explain(scene: Scene, lan: readonly Placed[]): readonly Hypothesis[] {
+function explain(scene: Scene, lan: readonly PlacedAddress[]): readonly Hypothesis[] {
   const all = findAstray(scene, lan);
   const isPinned = ({ entry }: Astray): boolean => entry?.state === "permanent" || entry?.state === "noarp";
   const learnt = groupBy(
@@ -83,7 +83,7 @@ function explain(scene: Scene, lan: readonly Placed[]): readonly Hypothesis[] {
   ];
 }
 
-function explainLearnt(scene: Scene, lan: readonly Placed[], astray: Group<Astray>): Hypothesis {
+function explainLearnt(scene: Scene, lan: readonly PlacedAddress[], astray: Group<Astray>): Hypothesis {
   const [{ mac, owner }] = astray;
   const other = lan.find(({ host }) => isRead(host) && hasMac(host, mac))?.host;
   const owners = new Set(astray.map((each) => each.owner.host));
@@ -95,24 +95,24 @@ function explainLearnt(scene: Scene, lan: readonly Placed[], astray: Group<Astra
     : foreign(astray);
 }
 
-function factOf({ holder, owner, mac, entry }: Astray): Fact {
+function factOf({ holder, owner, mac, entry }: Astray): SceneFact {
   const ip = formatIPv4(owner.address.ip);
   return entry === null
     ? [holder.id, `arping ${ip}`, `reply from ${mac}`]
     : [holder.id, "ip neigh", `${ip} dev ${entry.link} lladdr ${mac} ${entry.state.toUpperCase()}`];
 }
 
-function evidenceOf(astray: readonly Astray[]): readonly Fact[] {
+function evidenceOf(astray: readonly Astray[]): readonly SceneFact[] {
   const owners = grouped(astray, ({ owner }) => owner).flatMap(([{ owner }]) =>
     isRead(owner.host) ? owner : [],
   );
   return [
     ...astray.slice(0, 5).map(factOf),
-    ...owners.map(({ host, link }): Fact => [host.id, "ip link", `${link.name} has ${link.mac}`]),
+    ...owners.map(({ host, link }): SceneFact => [host.id, "ip link", `${link.name} has ${link.mac}`]),
   ];
 }
 
-function forget(astray: readonly Astray[]): readonly Step[] {
+function forget(astray: readonly Astray[]): readonly FixStep[] {
   return grouped(astray, ({ holder }) => holder).flatMap((own) => {
     const operations = own.flatMap(({ entry }): readonly Operation[] =>
       entry === null ? [] : [{ kind: "neighbour-delete", link: entry.link, ip: entry.ip }],
@@ -143,12 +143,12 @@ function ask({ owner: { link, address } }: Pick<Astray, "owner">): string {
   return `arping -b -c 3 -I ${shellQuote(link.name)} ${formatIPv4(address.ip)}`;
 }
 
-interface Proxy extends Placed {
-  readonly answered: Group<Placed>;
+interface Proxy extends PlacedAddress {
+  readonly answered: Group<PlacedAddress>;
 }
 
 /** Hosts whose kernel answers for an address whose owner hears the same request. */
-function findProxies(lan: readonly Placed[]): readonly Proxy[] {
+function findProxies(lan: readonly PlacedAddress[]): readonly Proxy[] {
   return grouped(lan, ({ link }) => link).flatMap(([placed]) => {
     const state = compileHost(placed.host);
     const link = state.linkByName.get(placed.link.name);
@@ -186,9 +186,9 @@ function proxying(
     standing: "fault",
     summary: `\`${host.id}\` is a proxy for ARP on \`${link.name}\`: it answers with ${link.mac} for ${some(answered.map(({ address }) => formatIPv4(address.ip)))}, beside their owners.`,
     evidence: [
-      ...keys.map((key): Fact => [host.id, "sysctl", `net.ipv4.${key} = 1`]),
+      ...keys.map((key): SceneFact => [host.id, "sysctl", `net.ipv4.${key} = 1`]),
       ...entries.map(
-        ({ ip }): Fact => [host.id, "ip neigh show proxy", `${formatIPv4(ip)} dev ${link.name} proxy`],
+        ({ ip }): SceneFact => [host.id, "ip neigh show proxy", `${formatIPv4(ip)} dev ${link.name} proxy`],
       ),
       ...evidenceOf(astray),
     ],
@@ -214,7 +214,7 @@ function answering({ answers }: Scene, other: Host | undefined, astray: Group<As
     standing: "fault",
     summary: `${who} (${mac}) answers ARP for what others have: ${addressesText(astray)}.${other === undefined ? "" : ` Its kernel is no proxy for them, so it is ${by}.`}`,
     evidence: [
-      ...(other === undefined ? [] : programs.map((name): Fact => [other.id, "ss -0p; ps -e", name])),
+      ...(other === undefined ? [] : programs.map((name): SceneFact => [other.id, "ss -0p; ps -e", name])),
       ...evidenceOf(astray),
     ],
     rival: "The entries are from a time when it did answer, and nobody has asked since.",
@@ -273,7 +273,7 @@ function stale({ virtualAddresses }: Scene, astray: Group<Astray>): Hypothesis {
   };
 }
 
-function findClones(lan: readonly Placed[]): readonly Hypothesis[] {
+function findClones(lan: readonly PlacedAddress[]): readonly Hypothesis[] {
   const legs = grouped(lan, ({ link }) => link).flatMap(([leg]) =>
     isRead(leg.host) && !isMadeUp(leg.link.mac) ? leg : [],
   );
@@ -284,7 +284,7 @@ function findClones(lan: readonly Placed[]): readonly Hypothesis[] {
       hosts,
       standing: "fault",
       summary: `${some(hosts)} have the Ethernet address ${same[0].link.mac} in one segment: the switch moves it to the port of whoever spoke last.`,
-      evidence: same.map(({ host, link }): Fact => [host.id, "ip link", `${link.name} has ${link.mac}`]),
+      evidence: same.map(({ host, link }): SceneFact => [host.id, "ip link", `${link.name} has ${link.mac}`]),
       values: { MAC: String(same[0].link.mac) },
       mayLose: (flow) => hosts.some((host) => touches(flow, host)),
     } satisfies Hypothesis;

@@ -1,7 +1,7 @@
 import { formatSource, type Group, grouped, type Host } from "#model/index.js";
 import type { Hop } from "#simulate/dataplane/index.js";
 import { quoteRule } from "../scene/fact.js";
-import { type Flow, lastDrop, touches, walk } from "../scene/flows.js";
+import { lastDrop, type SceneFlow, touches, walk } from "../scene/flows.js";
 import type { Scene } from "../scene/scene.js";
 import type { Hypothesis, Suspect } from "./hypothesis.js";
 
@@ -22,7 +22,7 @@ export const suspectFilters: Suspect = (scene, { symptoms }) => {
 interface Drop extends NonNullable<Hop["filter"]> {
   readonly hop: Hop;
   readonly host: Host;
-  readonly flow: Flow;
+  readonly flow: SceneFlow;
 }
 
 function classOf({ carrying, hook }: Drop): Hypothesis["class"] {

@@ -1,9 +1,9 @@
 import { type Host, type HostId, type Operation, type Snapshot, tryOperation } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import { quoted, quotedAnd, shellQuote } from "#model/text/index.js";
-import { FAULTS, type Fault, type FaultClass } from "../catalog/faults.js";
-import type { Fact } from "../scene/fact.js";
-import type { Flow } from "../scene/flows.js";
+import { FAULTS, type FaultClass, type FaultDescription } from "../catalog/faults.js";
+import type { SceneFact } from "../scene/fact.js";
+import type { SceneFlow } from "../scene/flows.js";
 import type { Scene } from "../scene/scene.js";
 import type { Observed } from "../scene/symptoms.js";
 
@@ -19,16 +19,16 @@ export interface Hypothesis {
   readonly summary: string;
   /** The cluster that the summary names. */
   readonly cluster?: string;
-  readonly evidence: readonly Fact[];
+  readonly evidence: readonly SceneFact[];
   /** These replace the catalogue's, if the collected state already answers those or calls for more specific ones. */
-  readonly rival?: Fault["rival"];
-  readonly decide?: Fault["decide"];
+  readonly rival?: FaultDescription["rival"];
+  readonly decide?: FaultDescription["decide"];
   /** Values for the placeholders in the catalogue's texts. */
   readonly values?: Readonly<Record<string, string>>;
   /** The command that decides was run, and showed it: that speaks against the rival, in these words. */
   readonly shown?: string | undefined;
   /** Of what is in the state: what takes it out. */
-  readonly mend?: readonly Step[];
+  readonly mend?: readonly FixStep[];
   /** An address whose traffic goes to the wrong host: it cannot be given back without a moment of loss. */
   readonly disputed?: IPv4;
   /** What takes it out where no kernel operation does. */
@@ -36,14 +36,14 @@ export interface Hypothesis {
   /** Of what is not in the state: the state with it. */
   readonly putIn?: (snapshot: Snapshot) => Snapshot;
   /** Of what the model has no word for: the flows that it loses, and those that it may. */
-  readonly loses?: (flow: Flow) => boolean;
-  readonly mayLose?: (flow: Flow) => boolean;
+  readonly loses?: (flow: SceneFlow) => boolean;
+  readonly mayLose?: (flow: SceneFlow) => boolean;
   /** The entry of a change file that takes it out of the configuration, where it stands there. */
   readonly change?: Readonly<Record<string, unknown>>;
 }
 
 /** What one host does. */
-export interface Step {
+export interface FixStep {
   readonly host: HostId;
   readonly operations: readonly Operation[];
 }
@@ -52,7 +52,7 @@ export interface Step {
 export type Suspect = (scene: Scene, observed: Observed) => readonly Hypothesis[];
 
 /** The catalogue's entry for a hypothesis, with its values filled in. */
-export function faultOf(hypothesis: Hypothesis): Required<Fault> {
+export function faultOf(hypothesis: Hypothesis): Required<FaultDescription> {
   const { title, checks = [], rival, decide, values } = { ...FAULTS[hypothesis.class], ...hypothesis };
   const fill = (text: string): string =>
     text.replace(/\b[A-Z]+\b/g, (name) => shellQuote(values?.[name] ?? name));

@@ -1,4 +1,4 @@
-import { findOddMtus, type Placed } from "#checks/index.js";
+import { findOddMtus, type PlacedAddress } from "#checks/index.js";
 import {
   DEFAULT_MTU,
   grouped,
@@ -10,7 +10,7 @@ import {
   readSysctl,
 } from "#model/index.js";
 import { shellQuote } from "#model/text/index.js";
-import type { Fact } from "../scene/fact.js";
+import type { SceneFact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
 import { type Hypothesis, type Suspect, withHost } from "./hypothesis.js";
@@ -25,7 +25,7 @@ export const suspectLinks: Suspect = (scene, { symptoms }) => {
   ];
 };
 
-function findMtus({ files }: Scene, lan: readonly Placed[]): readonly Hypothesis[] {
+function findMtus({ files }: Scene, lan: readonly PlacedAddress[]): readonly Hypothesis[] {
   const legs = grouped(lan, ({ link }) => link).flatMap(([leg]) => (isRead(leg.host) ? leg : []));
   const [model] = findOddMtus(legs, "larger")[0]?.usual ?? legs;
   if (model === undefined) return [];
@@ -44,7 +44,9 @@ function findMtus({ files }: Scene, lan: readonly Placed[]): readonly Hypothesis
       hosts: [host.id],
       standing: isDrift ? "drift" : "oddity",
       summary: `\`${link.name}\` of \`${host.id}\` has the MTU ${link.mtu}, and ${isDrift ? "its files say" : "its neighbours have"} ${mtu}: small packets pass, large ones may not.`,
-      evidence: shown.map((leg): Fact => [leg.host.id, "ip link", `${leg.link.name} mtu ${leg.link.mtu}`]),
+      evidence: shown.map(
+        (leg): SceneFact => [leg.host.id, "ip link", `${leg.link.name} mtu ${leg.link.mtu}`],
+      ),
       rival: "The MTU is meant, and the others of the segment have not got it yet.",
       decide: [
         `ip -s -s link show ${shellQuote(link.name)}`,
@@ -56,7 +58,7 @@ function findMtus({ files }: Scene, lan: readonly Placed[]): readonly Hypothesis
   });
 }
 
-function findNoArp(lan: readonly Placed[]): readonly Hypothesis[] {
+function findNoArp(lan: readonly PlacedAddress[]): readonly Hypothesis[] {
   const legs = grouped(lan, ({ link }) => link).map(([leg]) => leg);
   return legs
     .filter(({ link }) => link.isNoArp && link.type.kind === "ethernet" && legs.length > 1)
@@ -127,7 +129,7 @@ function findSettings({ nodes, files, gateways }: Scene, host: Host): readonly H
     hosts: [id],
     standing: "oddity",
     summary: `\`${id}\` drops packets that come in by another link than its route back, since \`rp_filter\` is strict.`,
-    evidence: strict.map((key): Fact => [id, "sysctl", `net.ipv4.${key} = 1`]),
+    evidence: strict.map((key): SceneFact => [id, "sysctl", `net.ipv4.${key} = 1`]),
     rival: "The route back is wrong, and the filter right.",
     mend: [{ host: id, operations: [{ kind: "sysctl", key: "conf.all.rp_filter", value: 2 }] }],
   };
@@ -137,7 +139,7 @@ function findSettings({ nodes, files, gateways }: Scene, host: Host): readonly H
     hosts: [id],
     standing: "oddity",
     summary: `\`${id}\` is set not to answer some ARP requests for its addresses.`,
-    evidence: deaf.map(([key, value]): Fact => [id, "sysctl", `net.ipv4.${key} = ${value}`]),
+    evidence: deaf.map(([key, value]): SceneFact => [id, "sysctl", `net.ipv4.${key} = ${value}`]),
     mend: [{ host: id, operations: deaf.map(([key]) => ({ kind: "sysctl", key, value: 0 })) }],
   };
   const isLoose = readSysctl(sysctls, "conf.all.rp_filter") === 2;

@@ -12,7 +12,7 @@ import {
 } from "#model/index.js";
 import { formatIPv4, formatPrefix, type IPv4, type Prefix, prefix, samePrefix } from "#model/ip/index.js";
 import { shellQuote } from "#model/text/index.js";
-import type { Fact } from "../scene/fact.js";
+import type { SceneFact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
 import { type Hypothesis, mended, type Suspect, some } from "./hypothesis.js";
@@ -69,7 +69,7 @@ interface Gap {
   readonly kind: "route" | "vtep";
   readonly holder: Host;
   readonly peer: End;
-  readonly fact: Fact;
+  readonly fact: SceneFact;
   readonly operations: readonly Operation[];
 }
 
@@ -116,7 +116,7 @@ function findVtepGap(holder: Host, { name: link }: Link, peer: End): readonly Ga
   );
   if (neighbour?.mac === mac && isKnown) return [];
   const remotes = entries.flatMap(({ remote }) => (remote === null ? [] : formatIPv4(remote)));
-  const fact: Fact =
+  const fact: SceneFact =
     neighbour?.mac === mac
       ? [
           holder.id,

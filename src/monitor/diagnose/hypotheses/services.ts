@@ -1,6 +1,6 @@
 import { API_PORT, type ClusterNode, grouped, type Host } from "#model/index.js";
-import type { Fact } from "../scene/fact.js";
-import type { Flow } from "../scene/flows.js";
+import type { SceneFact } from "../scene/fact.js";
+import type { SceneFlow } from "../scene/flows.js";
 import { isRead, KUBELET_PORT, type Scene } from "../scene/scene.js";
 import { type Hypothesis, type Suspect, some } from "./hypothesis.js";
 
@@ -49,7 +49,7 @@ function isMissed(members: readonly Host[]): boolean {
   );
 }
 
-function healthOf({ id, etcdHealth }: Host): readonly Fact[] {
+function healthOf({ id, etcdHealth }: Host): readonly SceneFact[] {
   if (etcdHealth === undefined) return [];
   return [
     [
@@ -60,7 +60,7 @@ function healthOf({ id, etcdHealth }: Host): readonly Fact[] {
   ];
 }
 
-function toClosedPort(host: Host): (flow: Flow) => boolean {
+function toClosedPort(host: Host): (flow: SceneFlow) => boolean {
   return ({ probe, owners }) =>
     probe.kind === "tcp" && owners.length === 1 && owners[0] === host.id && !listens(host, probe.port);
 }

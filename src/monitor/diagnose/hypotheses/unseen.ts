@@ -1,8 +1,8 @@
 import { grouped, type Host, type HostId, type Link, nodeAddressOf, type Snapshot } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { shellQuote } from "#model/text/index.js";
-import type { Fact } from "../scene/fact.js";
-import { type Flow, flowText, touches } from "../scene/flows.js";
+import type { SceneFact } from "../scene/fact.js";
+import { flowText, type SceneFlow, touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
 import { type Hypothesis, type Suspect, withHost } from "./hypothesis.js";
 import { endOf } from "./pod-network.js";
@@ -37,7 +37,7 @@ export const suspectUnseen: Suspect = (scene, { symptoms, working }) => {
     });
 };
 
-function factsOf(flows: readonly Flow[]): readonly Fact[] {
+function factsOf(flows: readonly SceneFlow[]): readonly SceneFact[] {
   return flows.slice(0, 4).map((flow) => [flow.from, "probe", `${flowText(flow)}: ${flow.why || "lost"}`]);
 }
 
@@ -63,7 +63,7 @@ function withGuests({ segments }: Snapshot, id: HostId): readonly HostId[] {
   ];
 }
 
-function cutOff(scene: Scene, host: Host, flows: readonly Flow[]): Hypothesis {
+function cutOff(scene: Scene, host: Host, flows: readonly SceneFlow[]): Hypothesis {
   const { id } = host;
   const gone = isRead(host) ? [] : withGuests(scene.snapshot, id);
   const address = nodeAddressOf(host);
@@ -87,7 +87,7 @@ function cutOff(scene: Scene, host: Host, flows: readonly Flow[]): Hypothesis {
 }
 
 /** A host that answers its neighbours alone; who works from behind a router cannot log in to see why. */
-function noWayBack({ lans }: Scene, host: Host, flows: readonly Flow[]): readonly Hypothesis[] {
+function noWayBack({ lans }: Scene, host: Host, flows: readonly SceneFlow[]): readonly Hypothesis[] {
   if (isRead(host)) return [];
   const { id } = host;
   const near = new Set(
@@ -100,7 +100,7 @@ function noWayBack({ lans }: Scene, host: Host, flows: readonly Flow[]): readonl
     standing: "guess",
     evidence: factsOf(flows),
     rival: "Its firewall lets only its own network in.",
-    loses: ({ from, owners }: Flow) => owners.includes(id) && !near.has(from),
+    loses: ({ from, owners }: SceneFlow) => owners.includes(id) && !near.has(from),
   } as const;
   const start = `\`${id}\` answers its neighbours, and nobody behind a router:`;
   const look = `ssh -J NEIGHBOUR ${shellQuote(id)} ip -4 route`;
@@ -123,7 +123,7 @@ function noWayBack({ lans }: Scene, host: Host, flows: readonly Flow[]): readonl
 /** Below every full-size probe of a usual network. */
 const NARROW = 1280;
 
-function narrow({ world }: Scene, { id }: Host, flows: readonly Flow[]): readonly Hypothesis[] {
+function narrow({ world }: Scene, { id }: Host, flows: readonly SceneFlow[]): readonly Hypothesis[] {
   const large = flows.filter(({ probe }) => probe.kind === "full-size");
   const [first] = large;
   if (first?.probe.kind !== "full-size") return [];
@@ -146,7 +146,7 @@ function narrow({ world }: Scene, { id }: Host, flows: readonly Flow[]): readonl
   ];
 }
 
-function noTunnel(host: Host, flows: readonly Flow[]): readonly Hypothesis[] {
+function noTunnel(host: Host, flows: readonly SceneFlow[]): readonly Hypothesis[] {
   const tunnel = endOf(host)[0]?.tunnel ?? host.links.find(({ type }) => type.kind === "vxlan");
   if (tunnel?.type.kind !== "vxlan") return [];
   const { type } = tunnel;
@@ -168,8 +168,8 @@ function noTunnel(host: Host, flows: readonly Flow[]): readonly Hypothesis[] {
   ];
 }
 
-function closed(host: Host, flows: readonly Flow[]): readonly Hypothesis[] {
-  const isTo = (flow: Flow, ports: readonly number[]): boolean =>
+function closed(host: Host, flows: readonly SceneFlow[]): readonly Hypothesis[] {
+  const isTo = (flow: SceneFlow, ports: readonly number[]): boolean =>
     flow.probe.kind === "tcp" && ports.includes(flow.probe.port) && flow.owners.includes(host.id);
   const ports = [
     ...new Set(

@@ -20,7 +20,7 @@ import { policyRulesMissing } from "./policy.js";
 import { wrongPrefixLength } from "./prefix-lengths.js";
 import { dockerOverlapsRoute, podsOverlapLan, servicesOverlapPods } from "./ranges.js";
 import { dhcpRoute, routingLoop, suboptimalNextHop } from "./routes.js";
-import { bringing, type Rule } from "./rule.js";
+import { bringing, type PasteRule } from "./rule.js";
 import { policyShadowsMain } from "./shadowing.js";
 import { staleNeighbour } from "./stale-neighbours.js";
 import { vtepMismatch, wrongTunnelSource } from "./tunnel-ends.js";
@@ -30,7 +30,7 @@ import { vlanTagMismatch } from "./vlans.js";
 import { vridCollision, vrrpBlocked } from "./vrrp.js";
 
 /** A cause stands before what it can bring about. */
-export const RULES: readonly (readonly [FaultClass, Rule])[] = [
+export const RULES: readonly (readonly [FaultClass, PasteRule])[] = [
   ["host-answers-for-others", hostAnswersForOthers],
   [
     "duplicate-machine-id",

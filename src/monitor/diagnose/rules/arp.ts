@@ -14,13 +14,13 @@ import {
   given,
   hostOf,
   linesOf,
-  type Rule,
+  type PasteRule,
   type Suspicion,
   suspect,
 } from "./rule.js";
 
 /** One Ethernet address stands for other hosts. */
-export const hostAnswersForOthers: Rule = (evidence) => {
+export const hostAnswersForOthers: PasteRule = (evidence) => {
   const cached = findRealNeighbours(evidence).filter(
     ({ mac, link }) => mac !== null && kindOfLink(link) === "wire",
   );
@@ -78,7 +78,7 @@ function describeAnswers(evidence: Evidence, { entries, owner, harm }: Answers):
 }
 
 /** Linux answers ARP for any of its addresses on any link: ip-sysctl.rst, `arp_ignore`. */
-export const arpFlux: Rule = (evidence) => {
+export const arpFlux: PasteRule = (evidence) => {
   const isGuarded = settingsOf(evidence, /arp_(?:ignore|filter)$/, /^[12]$/).length > 0;
   const wired = suspect(evidence.wired).filter(({ link, prefix }) => link !== "" && prefix.length < 31);
   const twice = conflicts(wired, (each) => `${hostOf(each)} ${named(each.prefix)}`, by("link"));
@@ -172,7 +172,7 @@ export function areOfOneHost(answers: readonly NeighbourFact[], { links }: Evide
 }
 
 /** kube-proxy's mode `ipvs` puts every Service's address on each node. */
-export const arpAnsweredByAll: Rule = (evidence) => {
+export const arpAnsweredByAll: PasteRule = (evidence) => {
   const lax = [
     ...logged(evidence, /strict.?ARP\W+(?:is )?(?:false|off|not)/i),
     ...linesOf(settingsOf(evidence, /all\.arp_ignore$/, /^0$/)),

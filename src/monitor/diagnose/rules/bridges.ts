@@ -1,10 +1,10 @@
 import { described, type Evidence, logged } from "../paste/evidence.js";
 import { addressesIn, macsIn } from "../paste/words.js";
 import { namedAll, naming } from "./naming.js";
-import { by, captured, conflicts, gathered, given, type Rule, type Suspicion } from "./rule.js";
+import { by, captured, conflicts, gathered, given, type PasteRule, type Suspicion } from "./rule.js";
 
 /** A bridge learns one Ethernet address at two ports in turn. */
-export const layer2Loop: Rule = (evidence) => {
+export const layer2Loop: PasteRule = (evidence) => {
   const reflected = logged(evidence, /with own address as source|is flapping between|MAC.?(?:FLAP|move)/i);
   const ports = gathered(
     reflected,

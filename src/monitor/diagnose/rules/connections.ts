@@ -10,12 +10,12 @@ import {
   gathered,
   given,
   linesOf,
-  type Rule,
+  type PasteRule,
   type Suspicion,
 } from "./rule.js";
 
 /** No new connection fits: net/netfilter/nf_conntrack_core.c. */
-export const conntrackFull: Rule = (evidence) => {
+export const conntrackFull: PasteRule = (evidence) => {
   const full = logged(evidence, /conntrack.{0,12}table (?:is )?full/i);
   const limits = byHost(settingsOf(evidence, /conntrack_max$/, /^\d+$/));
   const counts = settingsOf(evidence, /conntrack_count$/, /^\d+$/).flatMap((count) => {
@@ -40,7 +40,7 @@ export const conntrackFull: Rule = (evidence) => {
 };
 
 /** conntrack that sees one direction only takes the rest of a connection for invalid. */
-export const asymmetricInvalid: Rule = (evidence) => {
+export const asymmetricInvalid: PasteRule = (evidence) => {
   const rules = logged(evidence, /INVALID|state invalid/, /DROP|drop/);
   const counted = rules.filter(({ text }) =>
     /^(?:\d+ )?[1-9]\d*[KMG]? \d+[KMG]? DROP|^\[[1-9]|packets [1-9]|IN=/.test(text),
@@ -77,7 +77,7 @@ export const asymmetricInvalid: Rule = (evidence) => {
 };
 
 /** The larger of `all` and the link's own value counts: ip-sysctl.rst. */
-export const sourceValidation: Rule = (evidence) => {
+export const sourceValidation: PasteRule = (evidence) => {
   const on = settingsOf(evidence, /\brp_filter$/, /^[12]$/);
   const good = new Map(
     evidence.settings.filter(({ line }) => line.piece.isGood).map((each) => [each.key, each]),

@@ -2,10 +2,10 @@ import { groupBy, grouped } from "#model/index.js";
 import { described, type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
 import type { Line } from "../paste/pieces.js";
 import { namedAll, naming } from "./naming.js";
-import { by, given, linesOf, type Rule } from "./rule.js";
+import { by, given, linesOf, type PasteRule } from "./rule.js";
 
 /** networkd.conf(5), `ManageForeignRoutes` and `ManageForeignRoutingPolicyRules`. */
-export const networkdFlushed: Rule = (evidence) => {
+export const networkdFlushed: PasteRule = (evidence) => {
   const removed = said(
     evidence,
     /networkd/,
@@ -56,7 +56,7 @@ function findGone({ routes, policy, addresses, pieces, lines }: Evidence): reado
 }
 
 /** NetworkManager takes links that it is not told to leave: NetworkManager.conf(5), `unmanaged-devices`. */
-export const managerTakesCni: Rule = (evidence) => {
+export const managerTakesCni: PasteRule = (evidence) => {
   const link =
     /\b(?:flannel[.\w-]*|cni0|cali[\da-f]+|tunl0|vxlan[.\w-]+|cilium_\w+|lxc[\da-f]+|weave|kube-bridge|kube-ipvs0|nodelocaldns|antrea-\w+|eni[\da-f]{11}|veth\w+)/;
   const managed = said(evidence, /NetworkManager|nmcli|\bdevice \(/i, link).filter(

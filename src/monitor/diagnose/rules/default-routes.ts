@@ -14,13 +14,13 @@ import {
   given,
   hostOf,
   linesOf,
-  type Rule,
+  type PasteRule,
   type Suspicion,
   suspect,
 } from "./rule.js";
 
 /** Kubernetes needs one even without an uplink: for the node's address, and for Services before they are translated. */
-export const noDefaultRoute: Rule = (evidence) => {
+export const noDefaultRoute: PasteRule = (evidence) => {
   const complaints = logged(
     evidence,
     /\bno default (?:route|gateway)|(?:unable to|cannot|could not|couldn't|failed to) (?:find|get|determine) (?:a |the )?default (?:route|interface|gateway)|select an IP from default routes|default (?:route|gateway) not found/i,
@@ -59,7 +59,7 @@ export const noDefaultRoute: Rule = (evidence) => {
 };
 
 /** Of routes with one metric the kernel takes the first: net/ipv4/fib_trie.c. */
-export const defaultRouteTie: Rule = (evidence) => [
+export const defaultRouteTie: PasteRule = (evidence) => [
   ...grouped(defaults(evidence), ({ line }) => line.piece)
     .flatMap((own) => conflicts(own, by("metric"), ({ link, via }) => `${link} ${via}`))
     .map(
@@ -98,7 +98,7 @@ export const defaultRouteTie: Rule = (evidence) => [
 ];
 
 /** The default route is there, and packets by it have a source that nobody answers. */
-export const unusableSource: Rule = (evidence) => {
+export const unusableSource: PasteRule = (evidence) => {
   const addresses = byHost(suspect(evidence.addresses));
   const shown = new Set(
     evidence.links

@@ -7,13 +7,13 @@ import type { Line } from "../paste/pieces.js";
 import { addressesIn, hostAddressesIn } from "../paste/words.js";
 import { findMoves } from "./moved-nodes.js";
 import { named, namedAll, naming } from "./naming.js";
-import { by, distinct, gathered, given, hostOf, linesOf, type Rule, type Suspicion } from "./rule.js";
+import { by, distinct, gathered, given, hostOf, linesOf, type PasteRule, type Suspicion } from "./rule.js";
 
 const NO_QUORUM =
   /no leader|is starting a new election|became (?:pre-)?candidate|failed to publish local member|publish error|etcdserver: request timed out|ReadIndex response took too long|lost leader|failed to get etcd MemberList/i;
 
 /** k3s compares its address with the member list, and never updates it: pkg/etcd/etcd.go, Test(). */
-export const peerUrlStale: Rule = (evidence) => {
+export const peerUrlStale: PasteRule = (evidence) => {
   const { dials, dialled } = findDials(evidence);
   const members = findMembers(evidence);
   const stale = members.filter(({ now }) => now.length > 0);
@@ -112,7 +112,7 @@ function findMembers(evidence: Evidence): readonly Member[] {
 }
 
 /** Members dial the addresses of the member list, whatever the hosts have now. */
-export const quorumLost: Rule = (evidence) => {
+export const quorumLost: PasteRule = (evidence) => {
   const { dials, dialled } = findDials(evidence);
   const held = new Set([
     ...evidence.addresses.filter(({ link }) => kindOfLink(link) === "wire").map(({ cidr }) => cidr.address),
@@ -148,7 +148,7 @@ export const quorumLost: Rule = (evidence) => {
 };
 
 /** The symptom of many causes, and sometimes the cause itself. */
-export const memberDown: Rule = (evidence) => {
+export const memberDown: PasteRule = (evidence) => {
   const all = findDials(evidence);
   const sockets = logged(evidence, /\bLISTEN\b/, /:2380 /);
   const dialled = all.dialled.slice(0, MAX_DIALLED).filter((ip) => !listensAt(ip, sockets, evidence));

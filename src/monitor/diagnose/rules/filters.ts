@@ -6,7 +6,7 @@ import type { Line } from "../paste/pieces.js";
 import { APART, addressesIn, prefixesIn } from "../paste/words.js";
 import { namedAll, naming } from "./naming.js";
 import { rangesOf } from "./ranges.js";
-import { by, captured, gathered, given, linesOf, type Rule, type Suspicion } from "./rule.js";
+import { by, captured, gathered, given, linesOf, type PasteRule, type Suspicion } from "./rule.js";
 
 /** Of the API server, the supervisors of RKE2 and MicroK8s, etcd, the kubelet, BGP, Typha, Cilium's health, Weave and MetalLB. */
 const PORTS = "6443|16443|9345|25000|2379|2380|10250|179|5473|4240|6783|7946";
@@ -17,7 +17,7 @@ const DIALS_CLUSTER = new RegExp(`(?::|port )(?:${PORTS})\\b`);
 const FROM_POD = /\b(10\.(?:42|244)\.\d+\.\d+):\d+->/;
 
 /** Pods speak to their node through its INPUT chain. */
-export const firewallDropsPods: Rule = (evidence) => {
+export const firewallDropsPods: PasteRule = (evidence) => {
   const ranges = [
     ...rangesOf(evidence, "pods"),
     ...evidence.networks.filter(({ link }) => kindOfLink(link) === "pods"),
@@ -65,7 +65,7 @@ export const firewallDropsPods: Rule = (evidence) => {
 };
 
 /** firewalld rejects with "host prohibited", which programs report as "no route to host". */
-export const firewallDropsPorts: Rule = (evidence) => {
+export const firewallDropsPorts: PasteRule = (evidence) => {
   // What strangers send is dropped on purpose.
   const near = evidence.networks.slice(0, 100).map(by("prefix"));
   const dropped = evidence.drops.filter(

@@ -4,10 +4,10 @@ import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
 import { nameFirewall } from "./filters.js";
 import { named, naming } from "./naming.js";
-import { by, byHost, distinct, given, hostOf, linesOf, type Rule, type Suspicion } from "./rule.js";
+import { by, byHost, distinct, given, hostOf, linesOf, type PasteRule, type Suspicion } from "./rule.js";
 
 /** Docker and ufw set the policy of FORWARD to DROP. */
-export const forwardDrop: Rule = (evidence) => {
+export const forwardDrop: PasteRule = (evidence) => {
   const hostsOf = (lines: readonly Line[]): ReadonlySet<string> =>
     new Set(lines.map(({ piece }) => piece.host));
   const open = hostsOf(

@@ -4,10 +4,10 @@ import { kindOfLink, type NetworkFact } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
 import { behind } from "../paste/words.js";
 import { named, namedAll, naming } from "./naming.js";
-import { by, byHost, captured, given, linesOf, type Rule, suspect } from "./rule.js";
+import { by, byHost, captured, given, linesOf, type PasteRule, suspect } from "./rule.js";
 
 /** The kernel takes a gateway only from a network that it has on the link, or with `onlink`. */
-export const gatewayNotOnLink: Rule = (evidence) => {
+export const gatewayNotOnLink: PasteRule = (evidence) => {
   if (settingsOf(evidence, /on-?link$/i, /yes|true/i).length > 0) return [];
   const networks = byHost(
     [...evidence.networks, ...evidence.declared].filter(({ link }) => !/docker|local/.test(kindOfLink(link))),
@@ -51,7 +51,7 @@ export const gatewayNotOnLink: Rule = (evidence) => {
 };
 
 /** With forwarding on, only an `accept_ra` of 2 hears routers: ip-sysctl.rst. */
-export const advertisementsIgnored: Rule = (evidence) => {
+export const advertisementsIgnored: PasteRule = (evidence) => {
   const forwarding = [
     ...linesOf(settingsOf(evidence, /ipv6\.conf\..*forwarding$/, /^1$/)),
     ...logged(evidence, /IPv6.?forwarding|IPForward/i, /\b(?:on|enabl\w+|yes|true)\b/i),

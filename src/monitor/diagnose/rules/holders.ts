@@ -16,7 +16,7 @@ export const SPLIT =
   /split.?brain|\b(?:both|two|all|each|multiple)\b[^.]{0,40}\b(?:(?:are|is|becomes?|became|as|stays?|in|enters?|be) (?:the )?master|(?:holds?|ha(?:s|ve)|claims?|announces?) the (?:same )?(?:VIP|virtual|floating|address|IP))|\b(?:VIP|address|IP)\b.{0,40}\b(?:on|to) (?:both|two|multiple) /i;
 
 /** A host tells its neighbours that an address is with it. */
-export interface Announcement {
+export interface PastedAnnouncement {
   readonly line: Line;
   readonly ip: IPv4;
   readonly link: string | undefined;
@@ -28,7 +28,7 @@ const GIVES_UP =
   /Entering (?:BACKUP|FAULT)|back to BACKUP|serviceWithdrawn|Releasing the Virtual IP|lost leadership|leader lost/i;
 
 /** What kube-vip, keepalived or MetalLB has announced on each host since it last gave up. */
-export function findAnnouncements(evidence: Evidence): readonly Announcement[] {
+export function findAnnouncements(evidence: Evidence): readonly PastedAnnouncement[] {
   const lines = logged(evidence, new RegExp(`${ANNOUNCES.source}|${GIVES_UP.source}`, "i"));
   return grouped(lines, ({ piece }) => piece.host).flatMap((own) => {
     const current = own.slice(own.findLastIndex(({ text }) => GIVES_UP.test(text)) + 1);

@@ -4,10 +4,20 @@ import { kindOfLink } from "../paste/links.js";
 import { prefixesIn } from "../paste/words.js";
 import { named, naming } from "./naming.js";
 import { toPods } from "./pod-routes.js";
-import { by, byHost, captured, given, linesOf, type Rule, type Suspicion, suspect, within } from "./rule.js";
+import {
+  by,
+  byHost,
+  captured,
+  given,
+  linesOf,
+  type PasteRule,
+  type Suspicion,
+  suspect,
+  within,
+} from "./rule.js";
 
 /** host-gw routes through each node's own address, which has to be a neighbour. */
-export const deadGateway: Rule = (evidence) => {
+export const deadGateway: PasteRule = (evidence) => {
   const refused = logged(
     evidence,
     /Error adding route to (?!.*exists)|failed to (?:add|inject) route.*(?:unreachable|no such process|invalid gateway)|contains gateway .*must be directly reachable/i,

@@ -18,7 +18,7 @@ import {
   hostOf,
   linesOf,
   oncePerHost,
-  type Rule,
+  type PasteRule,
   type Suspicion,
   withAddress,
 } from "./rule.js";
@@ -26,7 +26,7 @@ import {
 const SAME = /(?<!not (?:the )?)\b(?:identical|same|equal)\b/i;
 
 /** networkd makes its DHCP client identifier of it, and udev the Ethernet address of a virtual link: machine-id(5), systemd.link(5). */
-export const duplicateMachineId: Rule = (evidence) => [
+export const duplicateMachineId: PasteRule = (evidence) => [
   ...findOneLease(evidence),
   ...sharing(evidence, /machine.?id/i, /\b[\da-f]{32}\b/).map(
     (twins): Suspicion => ({
@@ -86,7 +86,7 @@ function findOneLease(evidence: Evidence): readonly Suspicion[] {
 }
 
 /** Two nodes that the cluster takes for one. */
-export const duplicateNodeIdentity: Rule = (evidence) => {
+export const duplicateNodeIdentity: PasteRule = (evidence) => {
   const twins: readonly (readonly Shared[])[] = [
     ...sharing(evidence, /Our name is/, /(?:[\da-f]{2}:){5}[\da-f]{2}/),
     ...sharing(

@@ -4,7 +4,7 @@ import { kindOfLink, type NetworkFact } from "../paste/links.js";
 import type { RouteFact } from "../paste/routes.js";
 import { behind } from "../paste/words.js";
 import { named, naming } from "./naming.js";
-import { by, byHost, distinct, hostOf, linesOf, type Rule, type Suspicion, suspect } from "./rule.js";
+import { by, byHost, distinct, hostOf, linesOf, type PasteRule, type Suspicion, suspect } from "./rule.js";
 
 /** Each is compared with all addresses of the paste. */
 const MAX_ROUTES = 50;
@@ -14,7 +14,7 @@ const MAX_OF_HOST = 20;
 const WIDEST_SEGMENT = 22;
 
 /** A route in `main` takes a part of the host's own segment elsewhere. The bridges of Docker and of pods have their own classes. */
-export const routeShadows: Rule = (evidence) => {
+export const routeShadows: PasteRule = (evidence) => {
   const wired = evidence.wired.filter((each) => each.own !== null && each.prefix.length < 32);
   const segments = byHost(wired);
   const lookups = readRoutes(evidence, /^([\d.]+) (?:via \S+ )?dev \S+ (?:src \S+ )?uid \d/);

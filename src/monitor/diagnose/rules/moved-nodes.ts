@@ -4,10 +4,10 @@ import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
 import { addressesIn, hostAddressesIn } from "../paste/words.js";
 import { namedAll, naming } from "./naming.js";
-import { by, gathered, given, hostOf, linesOf, type Rule, suspect } from "./rule.js";
+import { by, gathered, given, hostOf, linesOf, type PasteRule, suspect } from "./rule.js";
 
 /** Flags, manifests and certificates keep the address of the first start. */
-export const nodeAddressChanged: Rule = (evidence) => {
+export const nodeAddressChanged: PasteRule = (evidence) => {
   const unbound = logged(
     evidence,
     /bind: cannot assign requested address|failed to find interface with specified node ip|not found in the host's network interfaces|NodeIPs changed|no interface with given IP/i,

@@ -6,10 +6,10 @@ import type { Line } from "../paste/pieces.js";
 import { targetOf } from "../paste/replies.js";
 import { behind } from "../paste/words.js";
 import { named, naming } from "./naming.js";
-import { by, byHost, distinct, given, hostOf, linesOf, type Rule, type Suspicion } from "./rule.js";
+import { by, byHost, distinct, given, hostOf, linesOf, type PasteRule, type Suspicion } from "./rule.js";
 
 /** Small packets pass and full ones do not. */
-export const mtuMismatch: Rule = (evidence) => {
+export const mtuMismatch: PasteRule = (evidence) => {
   const stalls = findStalls(evidence);
   const isStalled = stalls.length > 0;
   const sizes = distinct(

@@ -1,10 +1,10 @@
 import { logged, said, settingsOf } from "../paste/evidence.js";
 import { mayHavePods } from "./forwarding.js";
 import { naming } from "./naming.js";
-import { captured, given, linesOf, type Rule } from "./rule.js";
+import { captured, given, linesOf, type PasteRule } from "./rule.js";
 
 /** The kernel runs the rules of both back ends, and each tool shows only its own. */
-export const backendMix: Rule = (evidence) => {
+export const backendMix: PasteRule = (evidence) => {
   const warned = logged(evidence, /iptables-legacy tables present|is incompatible, use 'nft' tool/);
   const refused = logged(evidence, /can't initialize ip6?tables table/, /legacy|\bv1\.[4-6]\./);
   const [legacy = [], nft = []] = [/legacy|\bv1\.[4-6]\.\d/i, /\bnft\b|nf_tables|nftables|xtables-save/i].map(
@@ -24,7 +24,7 @@ export const backendMix: Rule = (evidence) => {
 };
 
 /** Without it a reply between two pods of one bridge is not translated back. */
-export const bridgeCallOff: Rule = (evidence) => {
+export const bridgeCallOff: PasteRule = (evidence) => {
   const off = [
     ...linesOf(settingsOf(evidence, /bridge-nf-call-iptables$/, /^0$/)),
     ...said(

@@ -16,7 +16,7 @@ import {
   given,
   hostOf,
   linesOf,
-  type Rule,
+  type PasteRule,
   type Suspicion,
   suspect,
 } from "./rule.js";
@@ -25,7 +25,7 @@ import {
 export const GUEST_NAT = ipv4(0x0a_00_02_0f);
 
 /** Without `node-ip` the kubelet takes the address of the default route's link. */
-export const wrongNodeAddress: Rule = (evidence) => {
+export const wrongNodeAddress: PasteRule = (evidence) => {
   const nodes = suspect(evidence.nodes);
   const around = buildSurroundings(evidence);
   const failing = new Set(
@@ -136,7 +136,7 @@ function findMisdetected(evidence: Evidence): readonly Suspicion[] {
 }
 
 /** k3s wants the same families in its ranges and in `node-ip`. */
-export const dualStack: Rule = (evidence) => {
+export const dualStack: PasteRule = (evidence) => {
   const refused = logged(
     evidence,
     /must share the same IP version|dual-?stack.{0,60}(?:node.?ip|no IPv6)|no IPv6 (?:address|was found)|failed to (?:find|get) (?:default )?(?:IPv6|v6)|IP family .* must match|failed to validate secondaryNodeIP|node.?ips?\b.{0,60}(?:dual-?stack|IP famil)/i,

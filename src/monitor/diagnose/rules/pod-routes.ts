@@ -16,13 +16,13 @@ import {
   given,
   hostOf,
   linesOf,
-  type Rule,
+  type PasteRule,
   type Suspicion,
   within,
 } from "./rule.js";
 
 /** A link that goes down takes its routes along, and flannel does not notice. */
-export const cniRoutesMissing: Rule = (evidence) => {
+export const cniRoutesMissing: PasteRule = (evidence) => {
   const tables = grouped(
     evidence.routes.filter(({ table }) => table === "main"),
     ({ line }) => line.piece,

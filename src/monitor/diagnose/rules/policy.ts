@@ -5,10 +5,20 @@ import { isWhole, type Line } from "../paste/pieces.js";
 import type { PolicyFact } from "../paste/routes.js";
 import { addressesIn, hostAddressesIn } from "../paste/words.js";
 import { namedAll, naming } from "./naming.js";
-import { by, byHost, distinct, given, hostOf, linesOf, type Rule, type Suspicion, suspect } from "./rule.js";
+import {
+  by,
+  byHost,
+  distinct,
+  given,
+  hostOf,
+  linesOf,
+  type PasteRule,
+  type Suspicion,
+  suspect,
+} from "./rule.js";
 
 /** The kernel's own rules can be deleted like any other, and a table counts only where a rule leads to it. */
-export const policyRulesMissing: Rule = (evidence) => {
+export const policyRulesMissing: PasteRule = (evidence) => {
   const lists = grouped(evidence.policy, ({ line }) => line.piece).filter(([{ line }]) =>
     isWhole(line.piece, "rule"),
   );

@@ -22,10 +22,20 @@ import type { PastedAddress } from "../paste/snapshot.js";
 import { prefixesIn } from "../paste/words.js";
 import { named, namedAll, naming } from "./naming.js";
 import { rangesOf } from "./ranges.js";
-import { by, distinct, given, hostOf, linesOf, type Rule, type Suspicion, suspect, within } from "./rule.js";
+import {
+  by,
+  distinct,
+  given,
+  hostOf,
+  linesOf,
+  type PasteRule,
+  type Suspicion,
+  suspect,
+  within,
+} from "./rule.js";
 
 /** A host takes more or fewer addresses for its neighbours than they are. */
-export const wrongPrefixLength: Rule = (evidence) => [
+export const wrongPrefixLength: PasteRule = (evidence) => [
   ...findOtherThanMeant(evidence),
   ...findDisagreements(evidence),
   ...findClassful(evidence),

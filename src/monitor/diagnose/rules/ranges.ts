@@ -14,7 +14,7 @@ import {
   given,
   hostOf,
   linesOf,
-  type Rule,
+  type PasteRule,
   type Suspicion,
   suspect,
 } from "./rule.js";
@@ -27,7 +27,7 @@ interface Range {
 }
 
 /** The pods' network hides one that the hosts need. */
-export const podsOverlapLan: Rule = (evidence) => {
+export const podsOverlapLan: PasteRule = (evidence) => {
   const pods = [
     ...findPodRanges(evidence),
     ...evidence.routes
@@ -173,7 +173,7 @@ function findServices(evidence: Evidence): readonly Range[] {
 }
 
 /** One address is a pod's and a Service's. */
-export const servicesOverlapPods: Rule = (evidence) => {
+export const servicesOverlapPods: PasteRule = (evidence) => {
   const services = [
     ...findServices(evidence),
     ...findBehind(evidence, / ClusterIP \d|^clusterDNS: |cluster-dns[=: ]/),
@@ -190,7 +190,7 @@ export const servicesOverlapPods: Rule = (evidence) => {
 };
 
 /** Docker picks its networks without knowing the site's. */
-export const dockerOverlapsRoute: Rule = (evidence) => {
+export const dockerOverlapsRoute: PasteRule = (evidence) => {
   const shown = [...networksOf(evidence, "docker"), ...rangesOf(evidence, "docker")];
   const bridges: readonly Range[] =
     shown.length > 0

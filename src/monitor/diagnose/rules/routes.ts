@@ -16,14 +16,14 @@ import {
   gathered,
   given,
   linesOf,
-  type Rule,
+  type PasteRule,
   type Suspicion,
   suspect,
   withAddress,
 } from "./rule.js";
 
 /** A lease brings routes too (option 121), and a longer prefix wins at any metric. */
-export const dhcpRoute: Rule = (evidence) => {
+export const dhcpRoute: PasteRule = (evidence) => {
   const failing = new Set([
     ...evidence.failures.map(by("ip")),
     ...described(evidence, /time.?out|timed out|unreachable|no route|\bfails?\b|cannot/i).flatMap(
@@ -62,7 +62,7 @@ export const dhcpRoute: Rule = (evidence) => {
 };
 
 /** Packets go round until their TTL ends. */
-export const routingLoop: Rule = (evidence) => {
+export const routingLoop: PasteRule = (evidence) => {
   const expired = logged(
     evidence,
     /\bfrom .*Time to live exceeded|TTL expired in transit|^From .*Time exceeded: Hop limit/i,
@@ -115,7 +115,7 @@ function findFallingTtl(evidence: Evidence): readonly Suspicion[] {
 }
 
 /** A gateway sends a packet back into the segment that it came from. */
-export const suboptimalNextHop: Rule = (evidence) => {
+export const suboptimalNextHop: PasteRule = (evidence) => {
   const gateways = new Set(captured(logged(evidence, / via /), /via (\S+)/));
   const redirected = evidence.redirects.map(
     ({ line, from, nextHop, target }): Suspicion => ({

@@ -5,7 +5,7 @@ import type { Line } from "../paste/pieces.js";
 import { addressesIn } from "../paste/words.js";
 
 /** Finds one class of fault in a paste. */
-export type Rule = (evidence: Evidence) => readonly Suspicion[];
+export type PasteRule = (evidence: Evidence) => readonly Suspicion[];
 
 /** What a rule has found. */
 export interface Suspicion {
@@ -28,7 +28,7 @@ export interface Suspicion {
  * A rule whose findings also quote those of the rules that it can bring about on the same host. It then explains at least as much of the
  * paste as they do, and stands before them where it is as sure.
  */
-export function bringing(cause: Rule, ...effects: readonly Rule[]): Rule {
+export function bringing(cause: PasteRule, ...effects: readonly PasteRule[]): PasteRule {
   const hostsOf = ({ hosts, lines }: Suspicion): readonly string[] =>
     hosts ?? distinct(lines.flatMap(({ piece }) => (piece.isGood ? [] : piece.host)));
   return (evidence) => {

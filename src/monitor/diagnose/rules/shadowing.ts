@@ -14,14 +14,14 @@ import {
   given,
   hostOf,
   linesOf,
-  type Rule,
+  type PasteRule,
   type Suspicion,
   suspect,
   within,
 } from "./rule.js";
 
 /** A rule in front of `main` leads to a table with a default route. */
-export const policyShadowsMain: Rule = (evidence) => {
+export const policyShadowsMain: PasteRule = (evidence) => {
   const tables = groupBy(evidence.routes, (route) => `${hostOf(route)} ${route.table}`);
   // The unit of k3s only asks whether it is on.
   const agent = said(evidence, /nm-cloud-setup/)

@@ -5,7 +5,7 @@ import { described, type Evidence, logged } from "../paste/evidence.js";
 import { kindOfLink, type LinkFact } from "../paste/links.js";
 import { addressesIn, hostAddressesIn, macsIn } from "../paste/words.js";
 import { findRealNeighbours } from "./arp.js";
-import { type Announcement, findAnnouncements } from "./holders.js";
+import { findAnnouncements, type PastedAnnouncement } from "./holders.js";
 import { named, namedAll, naming } from "./naming.js";
 import {
   by,
@@ -15,13 +15,13 @@ import {
   given,
   hostOf,
   linesOf,
-  type Rule,
+  type PasteRule,
   type Suspicion,
   suspect,
 } from "./rule.js";
 
 /** Neighbours keep the Ethernet address of who announced an address last. */
-export const staleNeighbour: Rule = (evidence) => [
+export const staleNeighbour: PasteRule = (evidence) => [
   ...findStaleEntries(evidence),
   ...findLastAnnouncer(evidence),
   ...findUnannounced(evidence),
@@ -61,7 +61,7 @@ function findStaleEntries(evidence: Evidence): readonly Suspicion[] {
 }
 
 /** A person names an address that has moved, and one Ethernet address, not as the old one. */
-function findToldHolders(evidence: Evidence): readonly Pick<Announcement, "line" | "ip">[] {
+function findToldHolders(evidence: Evidence): readonly Pick<PastedAnnouncement, "line" | "ip">[] {
   return logged(evidence, /^#/, MOVED)
     .filter(({ text }) => macsIn(text).length === 1 && !/\b(?:old|former|previous)\b/i.test(text))
     .flatMap((line) => hostAddressesIn(line.text).map((ip) => ({ line, ip })));

@@ -17,14 +17,14 @@ import {
   given,
   hostOf,
   linesOf,
-  type Rule,
+  type PasteRule,
   type Suspicion,
   suspect,
   withAddress,
 } from "./rule.js";
 
 /** flannel writes permanent entries from each node's annotation, and never compares them with the link. */
-export const vtepMismatch: Rule = (evidence) => {
+export const vtepMismatch: PasteRule = (evidence) => {
   const entries = latest(evidence.neighbours.filter(isOfTunnel), ({ ip }) => ip);
   const byAddress = groupBy(
     distinct(entries, ({ ip, mac }) => `${ip} ${mac}`),
@@ -126,7 +126,7 @@ const TUNNEL_SOURCE =
 const NODE_IP = /node-ip|InternalIP|internal-ip| -i \d/;
 
 /** flannel takes the first address of the default route's link, unless it is told another link. */
-export const wrongTunnelSource: Rule = (evidence) => {
+export const wrongTunnelSource: PasteRule = (evidence) => {
   const ends = withAddress(logged(evidence, TUNNEL_SOURCE)).map((end) => ({
     ...end,
     link: /(?:dev|with name|The interface) (\S+)/.exec(end.line.text)?.[1],

@@ -4,13 +4,13 @@ import type { Line } from "../paste/pieces.js";
 import { APART, hostAddressesIn } from "../paste/words.js";
 import { nameFirewall } from "./filters.js";
 import { naming } from "./naming.js";
-import { byHost, captured, gathered, given, linesOf, type Rule, within } from "./rule.js";
+import { byHost, captured, gathered, given, linesOf, type PasteRule, within } from "./rule.js";
 
 const TUNNEL_LINK = /flannel\.\d+|vxlan\.calico|cilium_vxlan/;
 const VXLAN = /vxlan|flannel|canal|\bOTV\b|\b(?:8472|4789)\b/i;
 
 /** The tunnel's packets leave one node and do not arrive. */
-export const vxlanBlocked: Rule = (evidence) => {
+export const vxlanBlocked: PasteRule = (evidence) => {
   const port = /\b(?:8472|4789|8285|6081)\b/;
   const dropped = [
     ...logged(
@@ -95,7 +95,7 @@ function findOpenPorts(evidence: Evidence): readonly Line[] {
 }
 
 /** With NAT in front of the tunnel some kernels and cards send a wrong outer checksum. */
-export const checksumOffload: Rule = (evidence) => {
+export const checksumOffload: PasteRule = (evidence) => {
   // A SYN is sent again after 1, 2, 4, 8, 16 and 32 s.
   const delayed = said(
     evidence,

@@ -5,13 +5,13 @@ import { isWhole } from "../paste/pieces.js";
 import { addressesIn, behind, hostAddressesIn } from "../paste/words.js";
 import { areOfOneHost, findRivalAnswers } from "./arp.js";
 import {
-  type Announcement,
   findAnnouncements,
   findMasters,
   findShared,
   findSharedVirtual,
   findToldVips,
   isVirtual,
+  type PastedAnnouncement,
   SPLIT,
   VIRTUAL,
 } from "./holders.js";
@@ -26,13 +26,13 @@ import {
   given,
   hostOf,
   linesOf,
-  type Rule,
+  type PasteRule,
   type Suspicion,
   suspect,
 } from "./rule.js";
 
 /** A split of keepalived or kube-vip. */
-export const vipOnTwoHosts: Rule = (evidence) => {
+export const vipOnTwoHosts: PasteRule = (evidence) => {
   const masters = findMasters(evidence);
   const virtual = said(evidence, VIRTUAL).slice(0, 1);
   const answered =
@@ -88,7 +88,7 @@ export const vipOnTwoHosts: Rule = (evidence) => {
 };
 
 /** Two owners of an ordinary address. */
-export const duplicateAddress: Rule = (evidence) => [
+export const duplicateAddress: PasteRule = (evidence) => [
   ...findShared(evidence)
     .filter((all) => !all.some(isVirtual))
     .map(
@@ -116,7 +116,7 @@ export const duplicateAddress: Rule = (evidence) => [
 ];
 
 /** A host gets packets for an address of its own segment, and forwards them back. */
-export const vipNotOnAnnouncingNode: Rule = (evidence) => {
+export const vipNotOnAnnouncingNode: PasteRule = (evidence) => {
   const virtual = said(evidence, VIRTUAL).slice(0, 1);
   const gateways = new Set(captured(logged(evidence, / via /), /via (\S+)/));
   const redirected = evidence.redirects
@@ -149,7 +149,7 @@ export const vipNotOnAnnouncingNode: Rule = (evidence) => {
 };
 
 /** A master or leader stands for the one virtual address that a person or keepalived's file names. */
-function findLeaders(evidence: Evidence): readonly Announcement[] {
+function findLeaders(evidence: Evidence): readonly PastedAnnouncement[] {
   const configured = logged(evidence, /^virtual_ipaddress/).flatMap((line) =>
     line.piece.lines.filter(({ number }) => number === line.number + 1),
   );

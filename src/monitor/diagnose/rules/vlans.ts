@@ -12,13 +12,13 @@ import {
   given,
   hostOf,
   linesOf,
-  type Rule,
+  type PasteRule,
   type Suspicion,
   suspect,
 } from "./rule.js";
 
 /** Tagged and untagged frames of one VLAN do not meet. */
-export const vlanTagMismatch: Rule = (evidence) => {
+export const vlanTagMismatch: PasteRule = (evidence) => {
   const about = findVlans(evidence);
   const frames = logged(evidence, /ethertype (?:ARP|802\.1Q)/, /Request who-has|Reply /).flatMap((line) => {
     const tag = /vlan (\d+)/.exec(line.text)?.[1] ?? "none";

@@ -6,10 +6,20 @@ import { addressesIn, behind } from "../paste/words.js";
 import { nameFirewall } from "./filters.js";
 import { findAnnouncements, findMasters, findSharedVirtual, SPLIT } from "./holders.js";
 import { naming } from "./naming.js";
-import { by, byHost, captured, conflicts, distinct, gathered, given, linesOf, type Rule } from "./rule.js";
+import {
+  by,
+  byHost,
+  captured,
+  conflicts,
+  distinct,
+  gathered,
+  given,
+  linesOf,
+  type PasteRule,
+} from "./rule.js";
 
 /** Routers that do not hear each other all become master. */
-export const vrrpBlocked: Rule = (evidence) => {
+export const vrrpBlocked: PasteRule = (evidence) => {
   const dropped = said(
     evidence,
     /\b(?:proto(?:col)?[ =]|-p )(?:112|vrrp)\b|224\.0\.0\.18/i,
@@ -73,7 +83,7 @@ function senderOf({ line }: { readonly line: Line }): string | undefined {
 }
 
 /** Two groups of keepalived with one number on one segment. */
-export const vridCollision: Rule = (evidence) => {
+export const vridCollision: PasteRule = (evidence) => {
   const foreign = logged(
     evidence,
     /associated with VRID|(?:invalid|unexpected) ip number count|bogus VRRP packet|invalid passwd|advertisement interval mismatch|wrong VRRP version|Invalid auth type: \d|VRID \d+ is duplicated/i,

@@ -1,10 +1,10 @@
 import type { Host, HostId, Source } from "#model/index.js";
 
 /** What a command shows on a host. */
-export type Fact = readonly [host: HostId, command: string, text: string];
+export type SceneFact = readonly [host: HostId, command: string, text: string];
 
 /** The line of a firewall's rule; `words` stand for it where there is none, as in the JSON of `nft`. */
-export function quoteRule({ id, firewall }: Host, { file, line }: Source, words: string): Fact {
+export function quoteRule({ id, firewall }: Host, { file, line }: Source, words: string): SceneFact {
   const name = file.slice(file.lastIndexOf("/") + 1);
   if (name.endsWith(".json")) return [id, name, words];
   return [id, `${name}:${line}`, firewall?.files.get(name)?.split("\n")[line - 1] ?? words];

@@ -1,4 +1,4 @@
-import type { Placed } from "#checks/index.js";
+import type { PlacedAddress } from "#checks/index.js";
 import {
   cached,
   formatProbe,
@@ -17,7 +17,7 @@ import {
 } from "#simulate/dataplane/index.js";
 
 /** A flow that was probed, or one that only the model was asked for. */
-export interface Flow extends ProbedPair {
+export interface SceneFlow extends ProbedPair {
   /** Who has the address. */
   readonly owners: readonly HostId[];
   /** The pod of that host which sends; missing: the host itself. */
@@ -28,12 +28,12 @@ export interface Flow extends ProbedPair {
 }
 
 /** What the model says of a flow in one state: `either` where the kernel may choose. */
-export type Fate = "delivered" | "lost" | "either" | "unknown";
+export type SceneOutcome = "delivered" | "lost" | "either" | "unknown";
 
 const WORLDS = new WeakMap<Snapshot, World>();
 
 /** The walk of a flow in a state. */
-export function walk(snapshot: Snapshot, { from, to, probe, pod }: Flow, isTraced = false): FlowResult {
+export function walk(snapshot: Snapshot, { from, to, probe, pod }: SceneFlow, isTraced = false): FlowResult {
   const world = cached(WORLDS, snapshot, buildSnapshotWorld);
   const key = {
     ...{ host: world.indexOf.get(from) ?? 0, to },
@@ -45,7 +45,7 @@ export function walk(snapshot: Snapshot, { from, to, probe, pod }: Flow, isTrace
 }
 
 /** Filters that nobody knows count as open here: what they may drop is a hypothesis of its own. */
-export function fateOf(snapshot: Snapshot, flow: Flow): Fate {
+export function fateOf(snapshot: Snapshot, flow: SceneFlow): SceneOutcome {
   const { routing, verdicts: all } = walk(snapshot, flow);
   const verdicts = routing === undefined ? all : [routing];
   const isLost = verdicts.some((verdict) => verdict !== "delivered" && verdict !== "unknown");
@@ -55,27 +55,27 @@ export function fateOf(snapshot: Snapshot, flow: Flow): Fate {
 }
 
 /** Where the model drops a flow, if it does. */
-export function lastDrop(snapshot: Snapshot, flow: Flow): Hop | undefined {
+export function lastDrop(snapshot: Snapshot, flow: SceneFlow): Hop | undefined {
   return walk(snapshot, flow, true).hops.findLast(({ decision }) => decision === "drop");
 }
 
 /** Whether a flow hangs on an address of a host: it goes there, or it is the address by which the host is known. */
-export function dependsOn(flow: Flow, { host, address }: Placed): boolean {
+export function dependsOn(flow: SceneFlow, { host, address }: PlacedAddress): boolean {
   return flow.to === address.ip || (touches(flow, host.id) && nodeAddressOf(host) === address.ip);
 }
 
 /** Whether a host is one of the two ends. */
-export function touches({ from, owners }: Flow, host: HostId): boolean {
+export function touches({ from, owners }: SceneFlow, host: HostId): boolean {
   return from === host || owners.includes(host);
 }
 
 /** `ping`, `full-size ping` or `TCP 2380`. */
-export function probeText({ probe, pod, isMeasured }: Flow): string {
+export function probeText({ probe, pod, isMeasured }: SceneFlow): string {
   return `${isMeasured ? "" : "simulated "}${formatProbe(probe)}${pod === undefined ? "" : " of a pod"}`;
 }
 
 /** "ping from `a` to 10.0.0.2". */
-export function flowText(flow: Flow): string {
+export function flowText(flow: SceneFlow): string {
   return `${probeText(flow)} from \`${flow.from}\` to ${formatIPv4(flow.to)}`;
 }
 

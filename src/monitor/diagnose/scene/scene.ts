@@ -1,4 +1,4 @@
-import { addressesOf, type Placed } from "#checks/index.js";
+import { addressesOf, type PlacedAddress } from "#checks/index.js";
 import {
   API_PORT,
   type ArpAnswers,
@@ -16,7 +16,7 @@ import {
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { type Member, type Topology, topologyOf } from "#simulate/dataplane/index.js";
+import { type DomainMember, type Topology, topologyOf } from "#simulate/dataplane/index.js";
 
 export const KUBELET_PORT = 10250;
 
@@ -38,7 +38,7 @@ export interface Scene extends Topology {
   readonly nodes: ReadonlyMap<HostId, ClusterNode>;
   readonly virtualAddresses: ReadonlySet<IPv4>;
   /** The addresses of each broadcast domain, without those of the pod network. */
-  readonly lans: readonly (readonly Placed[])[];
+  readonly lans: readonly (readonly PlacedAddress[])[];
   readonly answers: ArpAnswers;
   /** The ports of a cluster that are not expected: the kubelet's, where the API runs and no node has it open. */
   readonly unusedPorts: readonly number[];
@@ -50,7 +50,7 @@ export function buildScene(network: Network, answers: ArpAnswers = { heard: [], 
   const topology = topologyOf(snapshot);
   const all = [...snapshot.hosts.values()].filter((host) => !isDevice(host));
   const clusters = network.fleet?.clusters ?? [];
-  const isOfLan = ({ link }: Member): boolean => !isClusterLink(link);
+  const isOfLan = ({ link }: DomainMember): boolean => !isClusterLink(link);
   const isOpen = (port: number): boolean => all.some(({ listening }) => listening?.includes(port));
   return {
     ...topology,

@@ -1,17 +1,17 @@
 import { type ClusterNode, type Host, type Measurement, nodeAddressOf, pairNodes } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import { compileHost, somePodOf } from "#simulate/dataplane/index.js";
-import type { Fact } from "./fact.js";
-import { type Flow, fateOf, sample } from "./flows.js";
+import type { SceneFact } from "./fact.js";
+import { fateOf, type SceneFlow, sample } from "./flows.js";
 import { isRead, type Scene } from "./scene.js";
 import { buildIsWanted, findBarrier } from "./wanted.js";
 
 /** What is to be explained, and what an explanation must leave working. */
 export interface Observed {
-  readonly symptoms: readonly Flow[];
-  readonly working: readonly Flow[];
+  readonly symptoms: readonly SceneFlow[];
+  readonly working: readonly SceneFlow[];
   /** Lost flows that are no symptoms, with what keeps each out. */
-  readonly barred: readonly (readonly [Flow, Fact])[];
+  readonly barred: readonly (readonly [SceneFlow, SceneFact])[];
 }
 
 /** Each lost flow costs a few walks, and each symptom two for every hypothesis. */
@@ -20,7 +20,7 @@ const MAX_SYMPTOMS = 400;
 
 /** Without a measurement the model's word counts. Pods are never probed, so it does for them always. */
 export function observe(scene: Scene, measurement: Measurement | undefined): Observed {
-  const ownersOf = (to: IPv4): Flow["owners"] => scene.ownersOf(to).map(({ id }) => id);
+  const ownersOf = (to: IPv4): SceneFlow["owners"] => scene.ownersOf(to).map(({ id }) => id);
   const measured = (measurement?.pairs ?? []).map((pair) => ({
     ...{ ...pair, isMeasured: true },
     owners: ownersOf(pair.to),
@@ -52,7 +52,7 @@ function readPairs({ nodes }: Scene): readonly (readonly [ClusterNode, ClusterNo
   return pairNodes([...nodes.values()].filter(({ host }) => isRead(host)));
 }
 
-function betweenHosts(scene: Scene): readonly Flow[] {
+function betweenHosts(scene: Scene): readonly SceneFlow[] {
   const others = scene.hosts.filter(({ id }) => !scene.nodes.has(id));
   const some = sample(scene.hosts, 16);
   const pairs: readonly (readonly [Host, Host])[] = [
@@ -65,7 +65,7 @@ function betweenHosts(scene: Scene): readonly Flow[] {
   });
 }
 
-function betweenPods(scene: Scene): readonly Flow[] {
+function betweenPods(scene: Scene): readonly SceneFlow[] {
   const pods = new Map(
     [...scene.nodes.values()].map((node) => [node, somePodOf(scene.world, compileHost(node.host))]),
   );

@@ -11,29 +11,29 @@ import {
 import { contains, prefix } from "#model/ip/index.js";
 import { findInvariant } from "#plan/planner/index.js";
 import { asMeant } from "./as-meant.js";
-import { type Fact, quoteRule } from "./fact.js";
-import { type Flow, fateOf, lastDrop } from "./flows.js";
+import { quoteRule, type SceneFact } from "./fact.js";
+import { fateOf, lastDrop, type SceneFlow } from "./flows.js";
 import { isRead, type Scene } from "./scene.js";
 
 const REFUSING = new Set(["unreachable", "blackhole", "prohibit"]);
 
 /** Tells the lost flows that should work from those that nobody has asked for, or that are kept out on purpose. */
-export function buildIsWanted(scene: Scene, working: readonly Flow[]): (flow: Flow) => boolean {
+export function buildIsWanted(scene: Scene, working: readonly SceneFlow[]): (flow: SceneFlow) => boolean {
   const { snapshot, files } = scene;
   const meant = asMeant(scene);
   const pinged = new Set(
     working.flatMap(({ from, to, probe }) => (probe.kind === "echo" ? `${from} ${to}` : [])),
   );
   // Only files can say that a way is meant to be narrow.
-  const isTooNarrow = ({ from, to, probe }: Flow): boolean =>
+  const isTooNarrow = ({ from, to, probe }: SceneFlow): boolean =>
     probe.kind === "full-size" && !files.has(from) && pinged.has(`${from} ${to}`);
   const usual = new Set(working.flatMap((flow) => kindOf(scene, flow) ?? []));
-  const isExpected = (flow: Flow): boolean =>
+  const isExpected = (flow: SceneFlow): boolean =>
     isNeighbour(scene, flow) ||
     isTooNarrow(flow) ||
     usual.has(kindOf(scene, flow) ?? "") ||
     [snapshot, meant].some((state) => ["delivered", "either"].includes(fateOf(state, flow)));
-  const isPresumed = (flow: Flow): boolean => {
+  const isPresumed = (flow: SceneFlow): boolean => {
     const isNeeded = isOfCluster(scene, flow);
     if (flow.probe.kind === "tcp") return isNeeded && !scene.unusedPorts.includes(flow.probe.port);
     if (flow.pod === undefined && scene.ownersOf(flow.to).some(ignoresEcho)) return false;
@@ -48,14 +48,14 @@ export function buildIsWanted(scene: Scene, working: readonly Flow[]): (flow: Fl
 }
 
 /** What the fleet file expects of a flow. Invariants speak of the echoes of hosts. */
-function statedOf({ invariants }: Scene, flow: Flow): Invariant["expect"] {
+function statedOf({ invariants }: Scene, flow: SceneFlow): Invariant["expect"] {
   if (flow.probe.kind !== "echo" || flow.pod !== undefined) return "free";
   const owners = new Map(flow.owners.slice(0, 1).map((id) => [flow.to, id]));
   return findInvariant(invariants, flow, owners)?.expect ?? "free";
 }
 
 /** The rule, route or setting that keeps a flow out, unless an invariant says that it is lost; null where there is none. */
-export function findBarrier(scene: Scene, flow: Flow): Fact | null {
+export function findBarrier(scene: Scene, flow: SceneFlow): SceneFact | null {
   if (statedOf(scene, flow) === "lost") return null;
   const drop = lastDrop(scene.snapshot, flow);
   const host = drop && scene.snapshot.hosts.get(drop.host);
@@ -66,7 +66,7 @@ export function findBarrier(scene: Scene, flow: Flow): Fact | null {
 }
 
 /** null where no rule or route refuses it. */
-function isDroppedWrongly(scene: Scene, flow: Flow, isNeeded: boolean): boolean | null {
+function isDroppedWrongly(scene: Scene, flow: SceneFlow, isNeeded: boolean): boolean | null {
   const drop = lastDrop(scene.snapshot, flow);
   if (drop?.filter !== undefined)
     return isNeeded && (drop.filter.carrying === "tunnel" || isOfPlainPods(scene, flow));
@@ -79,7 +79,7 @@ function ignoresEcho({ sysctls }: Host): boolean {
 }
 
 /** What makes an echo between a node and another host the same as those of the other nodes of its cluster; null for other flows. */
-function kindOf({ nodes, ownersOf }: Scene, { from, to, probe }: Flow): string | null {
+function kindOf({ nodes, ownersOf }: Scene, { from, to, probe }: SceneFlow): string | null {
   const [owner] = ownersOf(to);
   if (probe.kind !== "echo" || owner === undefined) return null;
   const [sender, receiver] = [nodes.get(from), nodes.get(owner.id)];
@@ -90,7 +90,7 @@ function kindOf({ nodes, ownersOf }: Scene, { from, to, probe }: Flow): string |
 }
 
 /** The operator does not reach a host that gave no answer. */
-function isLockedOut({ operator, ownersOf }: Scene, { from, to }: Flow): boolean {
+function isLockedOut({ operator, ownersOf }: Scene, { from, to }: SceneFlow): boolean {
   return (
     from === operator &&
     ownersOf(to).some((host) => !isRead(host) && !isDevice(host) && nodeAddressOf(host) === to)
@@ -98,14 +98,14 @@ function isLockedOut({ operator, ownersOf }: Scene, { from, to }: Flow): boolean
 }
 
 /** On flannel's bridge the simulated pod has an address that no policy names; behind other CNIs it is a real one, whose policy may be meant. */
-function isOfPlainPods({ snapshot }: Scene, { pod, from, owners }: Flow): boolean {
+function isOfPlainPods({ snapshot }: Scene, { pod, from, owners }: SceneFlow): boolean {
   const hasBridge = (id: HostId): boolean =>
     snapshot.hosts.get(id)?.links.some(({ name }) => name === "cni0") === true;
   return pod !== undefined && [from, ...owners].every(hasBridge);
 }
 
 /** The sender has an address of the same network, on a link that hears the link with the address. */
-function isNeighbour({ snapshot, neighboursOf }: Scene, { from, to }: Flow): boolean {
+function isNeighbour({ snapshot, neighboursOf }: Scene, { from, to }: SceneFlow): boolean {
   const sender = snapshot.hosts.get(from);
   if (sender === undefined) return false;
   return sender.addresses
@@ -117,7 +117,7 @@ function isNeighbour({ snapshot, neighboursOf }: Scene, { from, to }: Flow): boo
 }
 
 /** From a node to the address, the ports or the pod network of another one, or to the cluster's virtual address. */
-function isOfCluster(scene: Scene, { from, to, owners, probe, pod }: Flow): boolean {
+function isOfCluster(scene: Scene, { from, to, owners, probe, pod }: SceneFlow): boolean {
   const sender = scene.nodes.get(from);
   if (sender === undefined) return false;
   if (scene.virtualAddresses.has(to)) return true;

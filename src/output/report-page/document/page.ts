@@ -3,18 +3,18 @@ export interface Page {
   /** Such as `Outage report`. */
   readonly subject: string;
   readonly title: string;
-  readonly facts: readonly Fact[];
-  readonly sections: readonly Section[];
+  readonly facts: readonly PageFact[];
+  readonly sections: readonly PageSection[];
 }
 
 /** One line of the head. */
-export interface Fact {
+export interface PageFact {
   readonly label: string;
   readonly text: string;
 }
 
 /** A part with a heading, which the table of contents names. */
-export interface Section {
+export interface PageSection {
   readonly label: string;
   readonly blocks: readonly Block[];
 }
@@ -34,8 +34,8 @@ export type Block =
   | { readonly kind: "table"; readonly head: readonly string[]; readonly rows: readonly TableRow[] }
   | { readonly kind: "fold"; readonly text: string; readonly blocks: readonly Block[] }
   | { readonly kind: "answers"; readonly answers: readonly Answer[] }
-  | Topology
-  | Matrix
+  | PageTopology
+  | PageMatrix
   | Timeline;
 
 /** One row of a table. */
@@ -49,7 +49,7 @@ export interface Answer {
 }
 
 /** Hosts at their segments, and the way of one flow. */
-export interface Topology {
+export interface PageTopology {
   readonly kind: "topology";
   readonly text: string;
   readonly segments: readonly string[];
@@ -82,10 +82,10 @@ export interface WayStep {
 export const FATES = ["delivered", "unknown", "not-measured", "lost", "loop"] as const;
 
 /** One of `FATES`. */
-export type Fate = (typeof FATES)[number];
+export type CellOutcome = (typeof FATES)[number];
 
 /** Hosts that send, in rows, by hosts that are asked, in columns. */
-export interface Matrix {
+export interface PageMatrix {
   readonly kind: "matrix";
   readonly text: string;
   /** What the one or two signs of a cell stand for. */
@@ -96,7 +96,7 @@ export interface Matrix {
 
 /** The worst of the flows between two hosts or groups. */
 export interface MatrixCell {
-  readonly fates: readonly Fate[];
+  readonly fates: readonly CellOutcome[];
   readonly tone: Tone;
   /** How many of the flows fare so, of how many. */
   readonly count: number;

@@ -9,7 +9,7 @@ import { compare, type FlowSet, fails, fateOf, MEASURED, type ShownFlow, toneOf 
 import type { Hosts } from "./hosts.js";
 
 /** Phases in a row of which the same is to be shown. The flows are made when they are asked for: a long plan has millions. */
-export interface PhaseFlows {
+export interface PagePhaseFlows {
   readonly first: number;
   readonly last: number;
   readonly hasFailed: boolean;
@@ -21,7 +21,7 @@ export function findPlanFlows(
   read: ReadPlan,
   hosts: Hosts,
   failing: readonly ShownFlow[],
-): readonly PhaseFlows[] {
+): readonly PagePhaseFlows[] {
   const { phases } = read.plan;
   const isSame = (a: (typeof phases)[number], b: (typeof phases)[number]): boolean =>
     isSameEach(a.expected, b.expected, ({ from, to, during, after }) => `${from} ${to} ${during} ${after}`);
@@ -65,7 +65,7 @@ function findMissed(
 type Gate = Extract<JournalEntry, { readonly kind: "gate" }>;
 
 /** What each gate that was reached expected and saw; phase 0 is the look before the change. */
-export function findRunFlows(run: ToldRun, hosts: Hosts): readonly PhaseFlows[] {
+export function findRunFlows(run: ToldRun, hosts: Hosts): readonly PagePhaseFlows[] {
   const { baseline, phases } = run.program;
   const gates = new Map(
     run.entries.flatMap((entry) => (entry.kind === "gate" ? [[entry.phase, entry] as const] : [])),

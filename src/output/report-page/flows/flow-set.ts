@@ -1,5 +1,5 @@
 import type { Verdict } from "#simulate/dataplane/index.js";
-import { FATES, type Fate, type Tone } from "../document/page.js";
+import { type CellOutcome, FATES, type Tone } from "../document/page.js";
 
 /** One flow, or as many as it stands for. */
 export interface ShownFlow {
@@ -11,7 +11,7 @@ export interface ShownFlow {
   readonly probe: string;
   readonly count: number;
   /** One for each of the set's `label`. */
-  readonly fates: readonly Fate[];
+  readonly fates: readonly CellOutcome[];
   /** `bad`: it fails or differs; `open`: not known. */
   readonly tone: Tone;
 }
@@ -32,24 +32,24 @@ export interface FlowSet {
 export const MEASURED = ["expected", "observed"] as const;
 
 /** The worst of the verdicts of the model. */
-export function fateOf(verdicts: readonly Verdict[]): Fate {
+export function fateOf(verdicts: readonly Verdict[]): CellOutcome {
   const fates = verdicts.map((verdict) => (verdict === "lost-reply" ? "lost" : verdict));
   return FATES.findLast((fate) => fates.some((each) => each === fate)) ?? "unknown";
 }
 
 /** Whether such a flow is known to fail. */
-export function fails(fate: Fate | undefined): boolean {
+export function fails(fate: CellOutcome | undefined): boolean {
   return fate === "lost" || fate === "loop";
 }
 
 /** The tone of a fate beside which nothing was measured. */
-export function toneOf(fate: Fate): Tone {
+export function toneOf(fate: CellOutcome): Tone {
   if (fate === "delivered") return "good";
   return fails(fate) ? "bad" : "open";
 }
 
 /** The tone of a measurement: a loss that was expected is no surprise. */
-export function compare(expected: Fate, observed: Fate): Tone {
+export function compare(expected: CellOutcome, observed: CellOutcome): Tone {
   if (observed === "not-measured" || expected === "unknown") return "open";
   if (fails(expected) !== fails(observed)) return "bad";
   return fails(observed) ? "plain" : "good";

@@ -8,7 +8,7 @@ import { fails, fateOf, type ShownFlow } from "./flow-set.js";
 import { packetsOf } from "./network-flows.js";
 
 /** The way of a flow that fails. */
-export interface Way {
+export interface FlowWay {
   readonly flow: ShownFlow;
   /** What becomes of it, in one sentence. */
   readonly text: string;
@@ -26,7 +26,7 @@ interface Step extends Omit<WayStep, "from" | "to"> {
 const MAX_STEPS = 10;
 
 /** Walks a flow that fails through a state. Where the state does not explain the failure, the way says so and blames no hop. */
-export function followFlow(flow: ShownFlow, snapshot: Snapshot | null): Way {
+export function followFlow(flow: ShownFlow, snapshot: Snapshot | null): FlowWay {
   const name = `${flow.probe === "ping" ? "A ping" : capitalize(flow.probe)} from ${value(flow.from)} to ${value(flow.address)}${flow.to === flow.address ? "" : ` (${value(flow.to)})`}`;
   const world = snapshot === null ? null : buildSnapshotWorld(snapshot);
   const [host, to] = [world?.indexOf.get(hostId(flow.from)), parseIPv4(flow.address)];

@@ -1,9 +1,9 @@
-import type { Lane, Matrix, MatrixCell, Timeline, TimelineRow } from "../document/page.js";
+import type { Lane, MatrixCell, PageMatrix, Timeline, TimelineRow } from "../document/page.js";
 import { FATE_SIGNS, SPAN_SIGNS, shareOf, TONE_SIGNS, usedFates } from "./signs.js";
 import { html, inline, type Markup, scrolling, signed } from "./template.js";
 
 /** The matrix as a table: agreement looks flat, and what fails or differs is framed. */
-export function drawMatrix({ text, label, names, cells }: Matrix): Markup {
+export function drawMatrix({ text, label, names, cells }: PageMatrix): Markup {
   const rows = cells.map(
     (row, at) =>
       html`<tr><th scope="row">${names[at] ?? ""}</th>${row.map((cell) => drawCell(cell, label))}</tr>`,

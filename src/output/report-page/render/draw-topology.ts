@@ -1,11 +1,11 @@
-import type { Box, Topology, WayStep } from "../document/page.js";
+import type { Box, PageTopology, WayStep } from "../document/page.js";
 import { html, inline, type Markup } from "./template.js";
 
 /** In pixels. Hosts stand below each other, with the segments on their left and the way on their right, so that no line crosses a box. */
 const SIZE = { bus: 26, width: 270, height: 46, row: 58, top: 6, bend: 20 } as const;
 
 /** The hosts and the way as a drawing, with the steps as a list beside it. */
-export function drawTopology({ text, segments, boxes, steps }: Topology): Markup {
+export function drawTopology({ text, segments, boxes, steps }: PageTopology): Markup {
   const left = segments.length * SIZE.bus + (segments.length === 0 ? 2 : 14);
   const right = left + SIZE.width;
   const width = right + (steps.length === 0 ? 2 : 44 + SIZE.bend * steps.length);

@@ -1,4 +1,4 @@
-import type { Block, Lane, Matrix, Page, TableCell, Timeline, Topology } from "../document/page.js";
+import type { Block, Lane, Page, PageMatrix, PageTopology, TableCell, Timeline } from "../document/page.js";
 import { value } from "../document/words.js";
 import { FATE_SIGNS, SPAN_SIGNS, shareOf, splitValues, TONE_SIGNS, usedFates } from "./signs.js";
 
@@ -53,13 +53,13 @@ function renderBlock(block: Block): readonly string[] {
 }
 
 /** In the place of the drawing: the way, and the hosts that have a part in it. */
-function renderTopology({ text, boxes, steps }: Topology): readonly string[] {
+function renderTopology({ text, boxes, steps }: PageTopology): readonly string[] {
   const way = steps.map((step, at) => `${at + 1}. ${inline(`${step.text} ${step.why}`)}`).join("\n");
   const parts = boxes.flatMap(({ name, label }) => (label === "" ? [] : [`${value(name)}: ${label}`]));
   return [inline(text), way, bullets(parts)].filter((part) => part !== "");
 }
 
-function renderMatrix({ text, label, names, cells }: Matrix): readonly string[] {
+function renderMatrix({ text, label, names, cells }: PageMatrix): readonly string[] {
   const rows = cells.map((row, at) => [
     cell(value(names[at] ?? "")),
     ...row.map((each) => {

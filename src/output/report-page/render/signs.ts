@@ -1,11 +1,11 @@
-import type { Fate, Lane, MatrixCell, Tone } from "../document/page.js";
+import type { CellOutcome, Lane, MatrixCell, Tone } from "../document/page.js";
 import { number } from "../document/words.js";
 
 /** A sign and its meaning. */
 type Sign = readonly [sign: string, words: string];
 
 /** Of the fates of a flow. */
-export const FATE_SIGNS: Readonly<Record<Fate, Sign>> = {
+export const FATE_SIGNS: Readonly<Record<CellOutcome, Sign>> = {
   delivered: ["✓", "delivered"],
   lost: ["✕", "lost"],
   loop: ["↻", "goes in a circle"],

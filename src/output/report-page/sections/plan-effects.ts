@@ -4,7 +4,7 @@ import type { ReadPlan } from "#plan/file/index.js";
 import { someOf, value } from "../document/words.js";
 
 /** One thing that a plan changes, in words that fit all of its hosts. */
-export interface Effect {
+export interface PlanEffect {
   readonly text: string;
   readonly hosts: readonly string[];
 }
@@ -31,7 +31,7 @@ const OF_KIND: readonly (readonly [string, string])[] = [
 const MAX_NAMED = 2;
 
 /** What a plan changes for good, without its helper stages. */
-export function listEffects({ plan, before, after }: ReadPlan): readonly Effect[] {
+export function listEffects({ plan, before, after }: ReadPlan): readonly PlanEffect[] {
   const steps = groupBy(
     plan.phases.flatMap((phase) => phase.steps),
     ({ host }) => host,

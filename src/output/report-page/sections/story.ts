@@ -2,14 +2,14 @@ import type { Finding } from "#checks/index.js";
 import { hostId } from "#model/index.js";
 import { judgeNetwork } from "#plan/review/index.js";
 import { isWiringHost } from "#plan/search/index.js";
-import { findPlanFlows, findRunFlows, type PhaseFlows } from "../flows/change-flows.js";
+import { findPlanFlows, findRunFlows, type PagePhaseFlows } from "../flows/change-flows.js";
 import { badFlows, type FlowSet, fails, type ShownFlow } from "../flows/flow-set.js";
-import { followFlow, type Way } from "../flows/follow-flow.js";
+import { type FlowWay, followFlow } from "../flows/follow-flow.js";
 import { findHosts, type Hosts } from "../flows/hosts.js";
 import { findNetworkFlows } from "../flows/network-flows.js";
 import { findReportedFlows, withSymptoms } from "../flows/reported-flows.js";
 import type { StoredCause } from "../subjects/parse-diagnosis.js";
-import { type Alarm, listAlarms } from "../subjects/parse-watch.js";
+import { listAlarms, type ReportedAlarm } from "../subjects/parse-watch.js";
 import type { Subjects } from "../subjects/subjects.js";
 
 /** The subjects with all that several sections say of them. */
@@ -20,11 +20,11 @@ export interface Story extends Subjects {
   /** The first of them in which flows fail. */
   readonly trouble: FlowSet | null;
   /** Of the run, or else of the plan. */
-  readonly phases: readonly PhaseFlows[];
-  readonly way: Way | null;
+  readonly phases: readonly PagePhaseFlows[];
+  readonly way: FlowWay | null;
   /** The likeliest one, with hosts in the place of their addresses. */
   readonly cause: StoredCause | null;
-  readonly alarms: readonly Alarm[];
+  readonly alarms: readonly ReportedAlarm[];
   readonly findings: readonly Finding[];
   /** The hosts that have a step in the change. */
   readonly changing: readonly string[];
@@ -60,7 +60,7 @@ export function buildStory(subjects: Subjects): Story {
   return { ...story, way: findWay(story) };
 }
 
-function findWay({ trouble, phases, hosts, cause, diagnosis, plan }: Omit<Story, "way">): Way | null {
+function findWay({ trouble, phases, hosts, cause, diagnosis, plan }: Omit<Story, "way">): FlowWay | null {
   const witnesses = new Set(diagnosis?.causes[0]?.evidence.map(({ host }) => host));
   // A loop tells most; then a flow that a host of the evidence sends, or one to the cause.
   const rank = ({ from, to, fates }: ShownFlow): number =>

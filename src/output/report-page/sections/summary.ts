@@ -3,7 +3,7 @@ import type { Answer } from "../document/page.js";
 import { duration, many, moment, number, sentence, someOf, value } from "../document/words.js";
 import { describeFlows, describeShape } from "../flows/build-matrix.js";
 import { badFlows } from "../flows/flow-set.js";
-import type { Way } from "../flows/follow-flow.js";
+import type { FlowWay } from "../flows/follow-flow.js";
 import { standOut } from "../flows/hosts.js";
 import { countCaveats, judgeCure, ofPlan, tellEffects } from "./plan-summary.js";
 import { describeOutcome } from "./run-outcome.js";
@@ -66,7 +66,7 @@ function tellAlarms({ watch, alarms }: Story): readonly string[] {
   ];
 }
 
-function locate({ text, failsAt, flow }: Way, story: Story): string {
+function locate({ text, failsAt, flow }: FlowWay, story: Story): string {
   // The report on an outage has told the way already.
   if (!isOutage(story)) return text;
   if (failsAt.length > 0) return `The flow fails at ${someOf(failsAt)}.`;

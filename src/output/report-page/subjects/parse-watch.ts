@@ -20,12 +20,12 @@ const event = eventSchema
   .transform(({ at, ...rest }) => ({ ...rest, atMs: Date.parse(at) }));
 
 /** One line that a watch wrote. */
-export type WatchEvent = z.infer<typeof event>;
+export type ReportedEvent = z.infer<typeof event>;
 
 /** Reads the events of a watch, the oldest first. A last line without its end is left out: the watch may be writing it. */
-export function parseWatch(text: string, path: string): Result<readonly WatchEvent[], Failure> {
+export function parseWatch(text: string, path: string): Result<readonly ReportedEvent[], Failure> {
   const lines = text.split(/\r\n?|\n/);
-  const events: WatchEvent[] = [];
+  const events: ReportedEvent[] = [];
   for (const [index, line] of lines.entries()) {
     if (line.trim() === "") continue;
     const parsed = parseJson(line, event);
@@ -38,14 +38,14 @@ export function parseWatch(text: string, path: string): Result<readonly WatchEve
 }
 
 /** An alarm with the time of its clear; null: none came. */
-export interface Alarm {
-  readonly raised: WatchEvent;
+export interface ReportedAlarm {
+  readonly raised: ReportedEvent;
   readonly clearedMs: number | null;
 }
 
 /** The alarms of a watch. One that is raised again while it is open, as after a restart, stays one. */
-export function listAlarms(events: readonly WatchEvent[]): readonly Alarm[] {
-  const alarms: { raised: WatchEvent; clearedMs: number | null }[] = [];
+export function listAlarms(events: readonly ReportedEvent[]): readonly ReportedAlarm[] {
+  const alarms: { raised: ReportedEvent; clearedMs: number | null }[] = [];
   const open = new Map<string, (typeof alarms)[number]>();
   for (const each of events) {
     const key = each.key ?? each.summary;
@@ -66,10 +66,10 @@ export function listAlarms(events: readonly WatchEvent[]): readonly Alarm[] {
 
 /** The events of a time, and before them the alarms that were open when it began. */
 export function cutWatch(
-  events: readonly WatchEvent[],
+  events: readonly ReportedEvent[],
   sinceMs: number,
   untilMs: number,
-): readonly WatchEvent[] {
+): readonly ReportedEvent[] {
   const earlier = listAlarms(events.filter(({ atMs }) => atMs < sinceMs));
   return [
     ...earlier.flatMap(({ raised, clearedMs }) => (clearedMs === null ? [raised] : [])),

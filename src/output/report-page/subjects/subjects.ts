@@ -5,7 +5,7 @@ import type { Network } from "#simulate/boot/index.js";
 import type { StoredDiagnosis } from "./parse-diagnosis.js";
 import type { GateReadings } from "./parse-gates.js";
 import type { Notes } from "./parse-notes.js";
-import type { WatchEvent } from "./parse-watch.js";
+import type { ReportedEvent } from "./parse-watch.js";
 
 /** What a report is about; null: not given. */
 export interface Subjects {
@@ -17,7 +17,7 @@ export interface Subjects {
   readonly hidesTexts?: boolean;
   readonly run: ToldRun | null;
   readonly diagnosis: StoredDiagnosis | null;
-  readonly watch: readonly WatchEvent[] | null;
+  readonly watch: readonly ReportedEvent[] | null;
   readonly notes: Notes | null;
   /** Where they were read. */
   readonly sources: readonly { readonly what: string; readonly path: string }[];

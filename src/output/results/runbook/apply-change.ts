@@ -4,7 +4,7 @@ import { listHolderFiles } from "../holder-files.js";
 import type { PhaseView, PlanView } from "../plan-view.js";
 import { expectations } from "../render-plan-text.js";
 import { writeFiles } from "./files.js";
-import type { Page } from "./logins.js";
+import type { RunbookPage } from "./logins.js";
 import { flushCaches, measureMatrix } from "./matrix.js";
 import { hostOf, restarted } from "./members.js";
 import { DISARM, isGuarded, isOfSettings, MINUTES_A_PHASE, renderSteps } from "./phase.js";
@@ -13,7 +13,7 @@ import { renderStart, renderStop } from "./services.js";
 import { block } from "./words.js";
 
 /** Step 4 of the runbook: the phases, each with its gate. */
-export function applyChange(page: Page): string {
+export function applyChange(page: RunbookPage): string {
   const { plan } = page;
   const isRenumbering = renumberedServers(plan).length > 0;
   return [
@@ -55,7 +55,7 @@ function helperStages({ helpers }: PlanView): readonly string[] {
   ];
 }
 
-function renderPhase(page: Page, index: number, isRenumbering: boolean): string {
+function renderPhase(page: RunbookPage, index: number, isRenumbering: boolean): string {
   const { plan } = page;
   const phase = plan.phases[index];
   if (phase === undefined) return "";
@@ -77,7 +77,7 @@ function renderPhase(page: Page, index: number, isRenumbering: boolean): string 
   return [[...head, work, "", ...end, ...kept].join("\n"), ...start].join("\n\n");
 }
 
-function keepSteps({ plan, logins }: Page, { steps }: PhaseView): readonly string[] {
+function keepSteps({ plan, logins }: RunbookPage, { steps }: PhaseView): readonly string[] {
   const commands = steps.filter(isGuarded).map(({ host }) => logins.runAsRoot(hostOf(plan, host), DISARM));
   return commands.length === 0 ? [] : ["", "Then tell the hosts to keep this step:", "", block(commands)];
 }

@@ -3,11 +3,11 @@ import { shellQuote } from "#model/text/index.js";
 import type { ChangedFile } from "#plan/file/index.js";
 import type { HostView, PlanView } from "../plan-view.js";
 import type { NewText } from "./facts.js";
-import type { Page } from "./logins.js";
+import type { RunbookPage } from "./logins.js";
 import { block, hereDocument } from "./words.js";
 
 /** Writes the files of a host as they are to be from now on, whole, the old ones kept beside; what has no text here is a line to tick off. */
-export function writeFiles({ plan, facts, logins }: Page, host: HostView): readonly string[] {
+export function writeFiles({ plan, facts, logins }: RunbookPage, host: HostView): readonly string[] {
   const textOf = (file: ChangedFile): NewText =>
     file.after === null ? { kind: "whole", text: "" } : facts.textOf(file);
   const parts = filesOf(plan, host).map((file) => {
@@ -33,7 +33,7 @@ export function writeFiles({ plan, facts, logins }: Page, host: HostView): reado
 }
 
 /** What makes written files the network of the next cable and the next boot, without a lost packet. */
-export function takeFilesOver({ plan, logins }: Page, host: HostView): readonly string[] {
+export function takeFilesOver({ plan, logins }: RunbookPage, host: HostView): readonly string[] {
   const dialects = new Set(filesOf(plan, host).map(({ dialect }) => dialect));
   if (host.os === "nixos") return [block([NOT_SWITCH, logins.runAsRoot(host, "nixos-rebuild boot")])];
   if (dialects.has("uci")) return [block([logins.runAsRoot(host, "ubus call network reload")])];
@@ -46,7 +46,7 @@ export function takeFilesOver({ plan, logins }: Page, host: HostView): readonly 
 }
 
 /** Puts the files of before back. */
-export function restoreFiles({ plan, logins }: Page, host: HostView): readonly string[] {
+export function restoreFiles({ plan, logins }: RunbookPage, host: HostView): readonly string[] {
   if (host.os === "nixos") return [block([logins.runAsRoot(host, "nixos-rebuild boot --rollback")])];
   const commands = filesOf(plan, host).flatMap(({ at, before }) => {
     if (at === null) return [];

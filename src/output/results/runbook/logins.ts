@@ -7,10 +7,10 @@ import type { HostView, PhaseView, PlanView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
 
 /** The page as it is written, from the top to the bottom: where a host is logged in to changes on the way. */
-export interface Page {
+export interface RunbookPage {
   readonly plan: PlanView;
   readonly facts: RunbookFacts;
-  readonly logins: Logins;
+  readonly logins: RunbookLogins;
 }
 
 /** Commands that are carried out in one login. */
@@ -33,7 +33,7 @@ interface Move {
  * How a person logs in to the hosts, while the page goes on: by name, until a host gives an address up; from then on at one that it keeps, with the
  * key of its name.
  */
-export class Logins {
+export class RunbookLogins {
   readonly #plan: PlanView;
   readonly #first = new Map<string, ReadonlySet<string>>();
   readonly #held = new Map<string, ReadonlySet<string>>();

@@ -2,14 +2,14 @@ import { type Host, hostId, type LinkName, type Snapshot } from "#model/index.js
 import { contains, parseIPv4, prefix } from "#model/ip/index.js";
 import type { HostView, PhaseView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
-import type { Page } from "./logins.js";
+import type { RunbookPage } from "./logins.js";
 import { block } from "./words.js";
 
 /** IPv4 and ICMP headers: what an echo request has besides its data. */
 const HEADER_BYTES = 28;
 
 /** A command for each host that asks all others, cells that must fail included; where MTUs change, once more with packets of full size. */
-export function measureMatrix({ plan, facts, logins }: Page, { expected }: PhaseView): string {
+export function measureMatrix({ plan, facts, logins }: RunbookPage, { expected }: PhaseView): string {
   const asking = plan.hosts.filter(
     ({ name, device }) => device !== true && expected.some(({ from }) => from === name),
   );
@@ -41,7 +41,7 @@ export function measureMatrix({ plan, facts, logins }: Page, { expected }: Phase
 }
 
 /** The block that clears the neighbour cache of every host with a login. */
-export function flushCaches({ plan, logins }: Page): string {
+export function flushCaches({ plan, logins }: RunbookPage): string {
   const reachable = plan.hosts.filter(({ device }) => device !== true);
   return block(reachable.map((host) => logins.runAsRoot(host, "ip neigh flush all")));
 }

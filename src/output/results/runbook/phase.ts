@@ -4,7 +4,7 @@ import { type Action, inRunOrder, renderAction, shellAction } from "#plan/steps/
 import { commentHelper } from "../helper-stage-text.js";
 import { placedInstruction } from "../person-steps.js";
 import type { HostView, PhaseView, PlanView } from "../plan-view.js";
-import type { LoginPart, Page } from "./logins.js";
+import type { LoginPart, RunbookPage } from "./logins.js";
 import { hostOf, unitOf } from "./members.js";
 import { renumberedServers } from "./renumbering.js";
 import { stoppedIn } from "./services.js";
@@ -14,7 +14,7 @@ import { block, hereDocument } from "./words.js";
 export const MINUTES_A_PHASE = 15;
 
 /** The steps of a phase: the scripts of its hosts, each with its way back laid beforehand, and what a person does, as lines to tick off. */
-export function renderSteps(page: Page, phase: PhaseView, index: number): readonly string[] {
+export function renderSteps(page: RunbookPage, phase: PhaseView, index: number): readonly string[] {
   const steps = orderSteps(phase.steps, "forward");
   const stopped = new Set(stoppedIn(page.plan, phase).map(({ name }) => name));
   // A change at the switch may cut off the logins that the other steps need.
@@ -31,7 +31,7 @@ function toTick(step: RunStep, action: Action): string {
 }
 
 /** The way back of one phase on one host, over the logins that it needs. */
-export function renderWayBack({ plan, logins }: Page, step: RunStep): string {
+export function renderWayBack({ plan, logins }: RunbookPage, step: RunStep): string {
   if (step.place !== "host") return step.rollback.map((action) => toTick(step, action)).join("\n");
   if (step.lacksRollback)
     return `No commands are known that lead \`${step.host}\` back: before Step 8 reboot it, after Step 8 use its platform's own way.`;
@@ -52,7 +52,7 @@ interface Placed {
   readonly isStopped: boolean;
 }
 
-function renderStep({ plan, logins }: Page, { step, phase, index, isStopped }: Placed): string {
+function renderStep({ plan, logins }: RunbookPage, { step, phase, index, isStopped }: Placed): string {
   const host = hostOf(plan, step.host);
   const isRolling = plan.strategy === "rolling-stop" && isStopped;
   const service = (verb: string): Action => shellAction(["systemctl", verb, unitOf(plan, host)]);

@@ -15,7 +15,7 @@ import type { PhaseView, PlanView } from "../plan-view.js";
 import { applyChange } from "./apply-change.js";
 import { NO_FACTS, type RunbookFacts } from "./facts.js";
 import { restoreFiles, takeFilesOver, writeFiles } from "./files.js";
-import { isRoot, Logins, type Page } from "./logins.js";
+import { isRoot, RunbookLogins, type RunbookPage } from "./logins.js";
 import { flushCaches, measureMatrix } from "./matrix.js";
 import {
   changedHosts,
@@ -34,7 +34,7 @@ import { block } from "./words.js";
 
 /** The plan as Markdown that a person can follow by hand, in eight steps and a way back. */
 export function renderRunbook(plan: PlanView, facts: RunbookFacts = NO_FACTS): string {
-  const page: Page = { plan, facts, logins: new Logins(plan, facts) };
+  const page: RunbookPage = { plan, facts, logins: new RunbookLogins(plan, facts) };
   const title = `# Runbook: ${plan.fleet || "fleet"}, ${plan.from} to ${plan.to}`;
   if (hasOtherHosts(plan) && plan.result === "nothing-to-do") {
     const items = caveatLines(plan).map((line) => `- [ ] ${line}`);
@@ -90,7 +90,7 @@ function howToFollow(plan: PlanView): readonly string[] {
   ];
 }
 
-function preflight({ plan, logins }: Page): string {
+function preflight({ plan, logins }: RunbookPage): string {
   const commands = changedHosts(plan).map((host) =>
     logins.run(host, "hostname; id -un; ip -4 -br addr show; ip -4 route show"),
   );
@@ -117,7 +117,7 @@ function preflight({ plan, logins }: Page): string {
   ].join("\n");
 }
 
-function stopServices(page: Page): string {
+function stopServices(page: RunbookPage): string {
   const { plan } = page;
   const head = "## Step 2: Stop cluster services";
   if (plan.strategy === "live" && !isClusterJudged(plan))
@@ -137,7 +137,7 @@ function stopServices(page: Page): string {
 const STATIC_PODS =
   "With RKE2 and kubeadm, etcd and the API server are static pods. They go on when the unit stops, and feel the change of the network.";
 
-function clearCaches(page: Page): string {
+function clearCaches(page: RunbookPage): string {
   return [
     "## Step 3: Clear neighbour caches",
     "",
@@ -147,7 +147,7 @@ function clearCaches(page: Page): string {
   ].join("\n");
 }
 
-function verifyConfiguration({ plan, logins }: Page): string {
+function verifyConfiguration({ plan, logins }: RunbookPage): string {
   const ipv6 = new Set((plan.ipv6 ?? []).map(({ host }) => host));
   const commands = changedHosts(plan).map((host) =>
     logins.run(
@@ -162,7 +162,7 @@ function verifyConfiguration({ plan, logins }: Page): string {
 
 const MAX_CELLS = 400;
 
-function verifyMatrix(page: Page): string {
+function verifyMatrix(page: RunbookPage): string {
   const head = "## Step 6: Connectivity matrix verification";
   const last = page.plan.phases.at(-1);
   if (last === undefined) return `${head}\n\nNothing to verify.`;
@@ -173,13 +173,13 @@ function verifyMatrix(page: Page): string {
   return `${head}\n\n${note} Nothing may say FAILED or UNEXPECTED.\n\n${measureMatrix(page, last)}`;
 }
 
-function startServices(page: Page): string {
+function startServices(page: RunbookPage): string {
   const start = renderStart(page, page.plan.phases.at(-1));
   const text = start.length === 0 ? describeStarted(restarted(page.plan)) : start.join("\n\n");
   return `## Step 7: Start cluster services\n\n${text}`;
 }
 
-function persistAndWatch(page: Page): string {
+function persistAndWatch(page: RunbookPage): string {
   const { plan, logins } = page;
   const hosts = changedHosts(plan);
   const written = new Set(restarted(plan));
@@ -208,7 +208,7 @@ function persistAndWatch(page: Page): string {
   ].join("\n");
 }
 
-function watch({ plan, logins }: Page): readonly string[] {
+function watch({ plan, logins }: RunbookPage): readonly string[] {
   const first = firstServerOf(plan);
   if (first === undefined) return [];
   const commands = [
@@ -219,7 +219,7 @@ function watch({ plan, logins }: Page): readonly string[] {
   return ["", block(commands)];
 }
 
-function rollback(page: Page): string {
+function rollback(page: RunbookPage): string {
   const { plan } = page;
   const phases = [...plan.phases.entries()]
     .reverse()
@@ -244,7 +244,7 @@ function rollback(page: Page): string {
 }
 
 /** Each phase stops its services itself, because a rollback can begin at any of them. */
-function rollBackPhase(page: Page, phase: PhaseView, index: number): string {
+function rollBackPhase(page: RunbookPage, phase: PhaseView, index: number): string {
   const earlier = page.plan.phases[index - 1];
   return [
     `### Take back phase ${index + 1}`,

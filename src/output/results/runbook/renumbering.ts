@@ -1,7 +1,7 @@
 import { formatIPv4 } from "#model/ip/index.js";
 import type { PhaseView, PlanView } from "../plan-view.js";
 import { ETCD_SCRIPT_PATH, etcdScript } from "./etcd-script.js";
-import type { Logins } from "./logins.js";
+import type { RunbookLogins } from "./logins.js";
 import { distributionOf, hostOf } from "./members.js";
 import { block, hereDocument } from "./words.js";
 
@@ -52,7 +52,11 @@ export function renumberedServers({ phases }: PlanView): readonly string[] {
 }
 
 /** What a person needs before the first phase of such a plan: how far a host helps itself, the script for etcd, and the checks. */
-export function introduceRenumbering(plan: PlanView, logins: Logins, minutes: number): readonly string[] {
+export function introduceRenumbering(
+  plan: PlanView,
+  logins: RunbookLogins,
+  minutes: number,
+): readonly string[] {
   const moved = new Set(renumberedServers(plan));
   const servers = plan.clusters.flatMap(({ servers }) =>
     servers.some((name) => moved.has(name)) ? servers : [],

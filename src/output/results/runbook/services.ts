@@ -1,7 +1,7 @@
 import { hostId } from "#model/index.js";
 import { stopsFor } from "#plan/file/index.js";
 import type { HostView, PhaseView, PlanView } from "../plan-view.js";
-import type { Page } from "./logins.js";
+import type { RunbookPage } from "./logins.js";
 import { firstServerOf, kubectlOf, membersOf, unitOf } from "./members.js";
 import { block } from "./words.js";
 
@@ -12,7 +12,7 @@ export function stoppedIn(plan: PlanView, phase: PhaseView | undefined): readonl
 }
 
 /** The block that stops the services for a phase, if it stops any. */
-export function renderStop(page: Page, phase: PhaseView | undefined): readonly string[] {
+export function renderStop(page: RunbookPage, phase: PhaseView | undefined): readonly string[] {
   const { plan, logins } = page;
   const hosts = stoppedIn(plan, phase);
   if (hosts.length === 0) return [];
@@ -23,7 +23,7 @@ export function renderStop(page: Page, phase: PhaseView | undefined): readonly s
 }
 
 /** The block that starts them again, and the check of the cluster after it. */
-export function renderStart(page: Page, phase: PhaseView | undefined): readonly string[] {
+export function renderStart(page: RunbookPage, phase: PhaseView | undefined): readonly string[] {
   const hosts = stoppedIn(page.plan, phase);
   if (hosts.length === 0) return [];
   return [
@@ -33,13 +33,17 @@ export function renderStart(page: Page, phase: PhaseView | undefined): readonly 
 }
 
 /** Several hosts run in parallel: a server finishes starting only when etcd has its quorum. */
-function systemctl({ plan, logins }: Page, verb: string, hosts: readonly HostView[]): readonly string[] {
+function systemctl(
+  { plan, logins }: RunbookPage,
+  verb: string,
+  hosts: readonly HostView[],
+): readonly string[] {
   const commands = hosts.map((host) => logins.runAsRoot(host, `systemctl ${verb} ${unitOf(plan, host)}`));
   return commands.length === 1 ? commands : [...commands.map((command) => `${command} &`), "wait"];
 }
 
 /** The command that lists the nodes, if there is a cluster. */
-export function clusterHealth({ plan, logins }: Pick<Page, "plan" | "logins">): readonly string[] {
+export function clusterHealth({ plan, logins }: Pick<RunbookPage, "plan" | "logins">): readonly string[] {
   const first = firstServerOf(plan);
   return first === undefined ? [] : [logins.runAsRoot(first, `${kubectlOf(first)} get nodes`)];
 }

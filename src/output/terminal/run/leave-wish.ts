@@ -13,20 +13,20 @@ interface WishOptions extends ReachOptions {
 }
 
 /** A wish for a run that another terminal works on. */
-export interface Wish {
+export interface OperatorWish {
   readonly name: "abort" | "confirm";
   readonly request: (selection: RunSelection) => Promise<Result<LeftWish, Failure>>;
 }
 
 /** Adds the run, its options and the work of a verb that leaves a wish. Ends with 3 where nobody is there to hear it. */
-export function addWish(command: Command, wish: Wish, context: CommandContext): void {
+export function addWish(command: Command, wish: OperatorWish, context: CommandContext): void {
   addSelectionOptions(command.argument("[run]", "a run (default: the fleet's last one)"))
     .option("--json", "print one JSON document")
     .action((run: string | undefined, options: WishOptions) => leaveWish(wish, { run, options }, context));
 }
 
 async function leaveWish(
-  { name, request }: Wish,
+  { name, request }: OperatorWish,
   { run, options }: { readonly run: string | undefined; readonly options: WishOptions },
   context: CommandContext,
 ): Promise<void> {

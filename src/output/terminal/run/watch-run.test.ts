@@ -11,7 +11,7 @@ import { TestTerminal } from "../../../../test/cli/test-terminal.js";
 import { begun, did, exampleProgram, journal, RUN } from "../../../../test/run-examples.js";
 import type { CommandContext } from "../context.js";
 import type { WatchOptions } from "./watch-options.js";
-import { printReport, Watch } from "./watch-run.js";
+import { printReport, RunWatch } from "./watch-run.js";
 
 const ENTRIES = journal(begun(), ...did("arm", `${RUN}-p1`, "n1", "n2"));
 const EVENTS: readonly RunEvent[] = [
@@ -54,7 +54,7 @@ describe("A run that is watched", () => {
   it("writes its events behind what the file has, each with the run", async () => {
     const options: WatchOptions = { events: join(folder, "run.ndjson") };
     for (const _ of [1, 2]) {
-      const watch = new Watch(options, context());
+      const watch = new RunWatch(options, context());
       await watch.carryOut(async () => EVENTS.forEach(watch.surroundings.emit));
     }
     const lines = readFileSync(join(folder, "run.ndjson"), "utf8").trimEnd().split("\n");
@@ -63,7 +63,7 @@ describe("A run that is watched", () => {
   });
 
   it("shows at once what is armed to a person who leaves", async () => {
-    const watch = new Watch({}, context());
+    const watch = new RunWatch({}, context());
     await watch.carryOut(async () => {
       EVENTS.forEach(watch.surroundings.emit);
       terminal.send("SIGINT");
@@ -76,7 +76,7 @@ describe("A run that is watched", () => {
   });
 
   it("shows what is armed where a bug ends it, and hears no signals any more", async () => {
-    const watch = new Watch({}, context());
+    const watch = new RunWatch({}, context());
     const broken = watch.carryOut(async () => {
       EVENTS.forEach(watch.surroundings.emit);
       throw new RangeError("a bug");
@@ -88,7 +88,7 @@ describe("A run that is watched", () => {
   });
 
   it("that is continued knows what was armed before", async () => {
-    const watch = new Watch({}, context(), { runId: RUN, entries: ENTRIES, hosts: ["n1", "n2", "r1"] });
+    const watch = new RunWatch({}, context(), { runId: RUN, entries: ENTRIES, hosts: ["n1", "n2", "r1"] });
     expect(watch.progress.hosts()).toHaveLength(3);
     await watch.carryOut(async () => {
       terminal.send("SIGTERM");

@@ -40,7 +40,7 @@ const CLOCK: Clock = {
  * A run before a person's eyes: the screen, the event stream and the ears for signals, from when it is made until its work has ended. A lost
  * output ends nothing meanwhile.
  */
-export class Watch {
+export class RunWatch {
   readonly surroundings: RunSurroundings;
   readonly progress: Progress;
   readonly #terminal: Terminal;

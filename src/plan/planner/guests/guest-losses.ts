@@ -16,7 +16,7 @@ import {
 } from "#model/index.js";
 import { covers, formatIPv4, type Mac } from "#model/ip/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
-import { type Exit, findGuestPorts, findReach, type Reach, type WiredHost } from "./guest-reach.js";
+import { findGuestPorts, findReach, type GuestExit, type GuestReach, type WiredHost } from "./guest-reach.js";
 
 /** Something that a guest reaches now, and not in another state of its host. */
 export interface GuestLoss {
@@ -66,7 +66,7 @@ interface Way {
   readonly tag: number;
   /** Of a guest that is a host of the fleet, else null. The proof has its flows, but not their way through its port. */
   readonly listedMtu: number | null;
-  readonly reach: Reach;
+  readonly reach: GuestReach;
 }
 
 const LINKS_BY_MAC = new WeakMap<Snapshot, ReadonlyMap<Mac | null, Link>>();
@@ -105,7 +105,7 @@ type Loss = Pick<GuestLoss, "lost" | "why" | "size">;
 interface Later {
   readonly was: Host;
   readonly is: Host;
-  readonly reach: Reach;
+  readonly reach: GuestReach;
 }
 
 function compare({ port, tag, listedMtu, reach }: Way, later: Later): readonly Loss[] {
@@ -123,7 +123,7 @@ function compare({ port, tag, listedMtu, reach }: Way, later: Later): readonly L
   ];
 }
 
-function compareUplink(exits: Group<Exit>, later: Reach, mtu: number): readonly Loss[] {
+function compareUplink(exits: Group<GuestExit>, later: GuestReach, mtu: number): readonly Loss[] {
   const [first] = exits;
   const kept = later.exits.filter(({ place }) => exits.some((old) => old.place === place));
   if (kept.length === 0)
@@ -137,13 +137,16 @@ function compareUplink(exits: Group<Exit>, later: Reach, mtu: number): readonly 
  * Whether guests depend on the host's addresses on a link: the host is all that they reach, or it is a router and has no gateway there itself.
  * ifupdown2 turns forwarding on at every bridge with an address, so only `ip_forward` shows a router.
  */
-function servesGuests({ sysctls, routes }: Host, link: LinkName, { exits }: Reach): boolean {
+function servesGuests({ sysctls, routes }: Host, link: LinkName, { exits }: GuestReach): boolean {
   if (exits.length === 0) return true;
   const hasGateway = routes.some((route) => isDefaultRoute(route) && route.link === link);
   return readSysctl(sysctls, "ip_forward") === 1 && !hasGateway;
 }
 
-function compareHost({ link, mtu }: Reach["locals"][number], { was, is, reach }: Later): readonly Loss[] {
+function compareHost(
+  { link, mtu }: GuestReach["locals"][number],
+  { was, is, reach }: Later,
+): readonly Loss[] {
   const addresses = was.addresses.filter((address) => address.link === link && address.scope === "global");
   return addresses.flatMap((old): readonly Loss[] => {
     const lost = `gateway ${formatIPv4(old.ip)}`;
@@ -182,6 +185,6 @@ function compareMtus(lost: string, was: number, is: number): readonly Loss[] {
     : [];
 }
 
-function widest(exits: readonly Exit[]): number {
+function widest(exits: readonly GuestExit[]): number {
   return Math.max(...exits.map(({ mtu }) => mtu));
 }

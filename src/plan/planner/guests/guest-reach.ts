@@ -19,7 +19,7 @@ export interface WiredHost {
 }
 
 /** A place where a guest's frames leave its host. */
-export interface Exit {
+export interface GuestExit {
   /** The segment with the VLAN that the frames have there; the link in its place where the wiring names none. */
   readonly place: string;
   /** The bond that it is a port of, else the link itself: one port of a bond is enough. */
@@ -29,10 +29,10 @@ export interface Exit {
 }
 
 /** Where the frames of a guest get to within its host. */
-export interface Reach {
+export interface GuestReach {
   /** Whether its bridge takes them at all. */
   readonly isBridged: boolean;
-  readonly exits: readonly Exit[];
+  readonly exits: readonly GuestExit[];
   /** The links on which the host itself receives them, each with the smallest MTU on the way. */
   readonly locals: readonly { readonly link: LinkName; readonly mtu: number }[];
 }
@@ -46,7 +46,7 @@ export function findGuestPorts(wired: WiredHost): readonly Link[] {
 }
 
 /** Follows a frame with this tag (0: none) from a guest's port through the bridges, VLANs and bonds of its host. */
-export function findReach(wired: WiredHost, port: LinkName, tag: number): Reach {
+export function findReach(wired: WiredHost, port: LinkName, tag: number): GuestReach {
   const trace: Trace = { ...wired, passed: new Set(), exits: [], locals: [] };
   const link = linkOf(wired.host, port);
   if (link !== null) receive(trace, link, { tag, mtu: link.mtu });
@@ -56,8 +56,8 @@ export function findReach(wired: WiredHost, port: LinkName, tag: number): Reach 
 interface Trace extends WiredHost {
   /** Each bridge with the VLAN in which it has had the frame. */
   readonly passed: Set<string>;
-  readonly exits: Exit[];
-  readonly locals: Reach["locals"][number][];
+  readonly exits: GuestExit[];
+  readonly locals: GuestReach["locals"][number][];
 }
 
 interface Frame {

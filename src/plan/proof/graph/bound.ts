@@ -1,7 +1,7 @@
 import type { IPv4 } from "#model/ip/index.js";
 import { sortVerdicts, type Verdict } from "#simulate/dataplane/index.js";
 import type { Graphs } from "./graphs.js";
-import type { Port, Router } from "./router.js";
+import type { GraphPort, Router } from "./router.js";
 import { type Ends, LEAST_MTU, spread } from "./spread.js";
 import { Reading, Trail } from "./trail.js";
 
@@ -11,19 +11,19 @@ export interface Bound {
   readonly verdicts: readonly Verdict[] | null;
   /** The last hosts that a small request may reach, where it cannot loop. */
   readonly exits: readonly number[];
-  readonly echo: Echo;
+  readonly echo: GraphEcho;
   readonly trail: Trail;
 }
 
 /** An echo from a router to an address. */
-export interface Echo {
+export interface GraphEcho {
   readonly from: Router;
   readonly to: IPv4;
   readonly isFullSize: boolean;
 }
 
 /** Follows request and reply through the graphs of their destinations, and for a full-size packet the ICMP errors too. */
-export function findBound(graphs: Graphs, echo: Echo, stage: Trail["stage"] = null): Bound {
+export function findBound(graphs: Graphs, echo: GraphEcho, stage: Trail["stage"] = null): Bound {
   const { from, to, isFullSize } = echo;
   const trail = new Trail(graphs, stage);
   const found: Found = { verdicts: new Set(), exits: new Set() };
@@ -117,14 +117,14 @@ function fullSizes(request: Ends, reply: Ends): readonly number[] {
   );
 }
 
-function mtusOf({ router, link }: Port): readonly number[] {
+function mtusOf({ router, link }: GraphPort): readonly number[] {
   return [...new Set(router.stages.flatMap((stage) => stage.linkByName.get(link)?.link.mtu ?? []))];
 }
 
 /** A router says that the request is too long: the path MTUs that the sender may learn. Where the word is lost, so is the flow. */
 function tellSender(
   { trail, from, source: to, found }: Exchange,
-  port: Port,
+  port: GraphPort,
   bytes: number,
 ): readonly number[] {
   const cell = new Reading(trail, to, null).cellAt(port.router);

@@ -5,11 +5,11 @@ import { cross, type Handing } from "./crossing.js";
 import { buildRecall, type RecallExits } from "./old-redirects.js";
 import {
   buildRouter,
-  type Cell,
   type Crossing,
   cellOf,
   differInRoutesAlone,
   type Edge,
+  type GraphCell,
   portOf,
   type Router,
   restage,
@@ -25,7 +25,7 @@ export interface View {
 /** The graph of one address: a cell for each host that a packet to it or from it has met. */
 export interface Graph {
   readonly address: IPv4;
-  readonly cells: (Cell | undefined)[];
+  readonly cells: (GraphCell | undefined)[];
   /** Of packets to the address, and of packets from it. */
   readers: Reader[];
   senders: Reader[];
@@ -87,7 +87,7 @@ export class Graphs {
     return graph;
   }
 
-  cellAt(graph: Graph, router: Router): Cell {
+  cellAt(graph: Graph, router: Router): GraphCell {
     const known = graph.cells[router.host];
     if (known !== undefined) return known;
     const cell = this.#findCell(router, graph.address);
@@ -111,7 +111,7 @@ export class Graphs {
     return crossing;
   }
 
-  #findCell(router: Router, address: IPv4): Cell {
+  #findCell(router: Router, address: IPv4): GraphCell {
     const treatments = router.stages.map((stage) => treatmentOf(stage, address));
     const cell = cellOf(router, treatments, null);
     const recalled = router.isLearner && !cell.isOdd ? this.#recall(router, address, cell.edges) : null;
@@ -238,7 +238,7 @@ export class Graphs {
 }
 
 /** Whether two cells do the same with packets from their address. */
-function isSameAsSource(one: Cell | undefined, other: Cell | undefined): boolean {
+function isSameAsSource(one: GraphCell | undefined, other: GraphCell | undefined): boolean {
   if (one?.isOdd !== other?.isOdd) return false;
   return (
     one?.refusing === other?.refusing ||

@@ -20,15 +20,15 @@ export interface Router {
   isValidating: boolean;
   /** It has been asked which redirects it remembers. */
   hasRecalled: boolean;
-  readonly ports: Map<LinkName, Port>;
-  readonly cells: Map<string, Cell>;
+  readonly ports: Map<LinkName, GraphPort>;
+  readonly cells: Map<string, GraphCell>;
   readonly crossings: Map<string, Crossing>;
   /** The number of the last packet that has met it. */
   mark: number;
 }
 
 /** A link of a router, over all stages. */
-export interface Port {
+export interface GraphPort {
   readonly router: Router;
   readonly link: LinkName;
   mayForward: boolean;
@@ -41,7 +41,7 @@ export interface Port {
 
 /** Packets of some lengths that come in by a port, after so many hops of one spreading. */
 export interface Arrival {
-  readonly port: Port;
+  readonly port: GraphPort;
   /** The first arrival that led to it. */
   readonly before: Arrival | null;
   readonly spreading: number;
@@ -51,7 +51,7 @@ export interface Arrival {
 }
 
 /** A node of the graph of one address: the treatments of all stages of a router together. */
-export interface Cell {
+export interface GraphCell {
   readonly isOdd: boolean;
   readonly mayBeOwn: boolean;
   readonly mayDrop: boolean;
@@ -65,7 +65,7 @@ export interface Cell {
 
 /** An exit of some stage. */
 export interface Edge extends Exit {
-  readonly out: Port;
+  readonly out: GraphPort;
   /** Of packets that are forwarded, once it has been asked for. */
   crossing: Crossing | null;
   /** Of the host's own packets, by their source. */
@@ -76,7 +76,7 @@ export interface Edge extends Exit {
 export interface Crossing {
   readonly handing: Handing;
   crossed: Crossed;
-  ports: readonly Port[];
+  ports: readonly GraphPort[];
   /** The hosts that have the next hop in some stage. */
   owners: readonly number[];
 }
@@ -120,13 +120,13 @@ export function profileOf(stage: CompiledHost): string {
 }
 
 /** The port of a link, made when it is first asked for. */
-export function portOf(router: Router, link: LinkName): Port {
+export function portOf(router: Router, link: LinkName): GraphPort {
   const port = router.ports.get(link) ?? { router, link, last: null, ...measurePort(router, link) };
   router.ports.set(link, port);
   return port;
 }
 
-function measurePort({ stages }: Router, name: LinkName): Omit<Port, "router" | "link" | "last"> {
+function measurePort({ stages }: Router, name: LinkName): Omit<GraphPort, "router" | "link" | "last"> {
   const links = stages.flatMap((stage) => stage.linkByName.get(name) ?? []);
   const mtus = links.map(({ link }) => link.mtu);
   return {
@@ -142,7 +142,7 @@ export function cellOf(
   router: Router,
   treatments: readonly Treatment[],
   recalled: readonly Exit[] | null,
-): Cell {
+): GraphCell {
   const [only] = treatments;
   const own = treatments.length === 1 && only !== undefined ? only.name : nameAll(treatments);
   const name = recalled === null ? own : `${own}\nrecalled ${recalled.map(nameExit)}`;
@@ -150,7 +150,7 @@ export function cellOf(
   if (known !== undefined) return known;
   const exits = [...treatments.flatMap((treatment) => treatment.exits), ...(recalled ?? [])];
   const distinct = [...new Map(exits.map((exit) => [nameExit(exit), exit])).values()];
-  const cell: Cell = {
+  const cell: GraphCell = {
     isOdd: treatments.some(({ kind }) => kind === "odd"),
     mayBeOwn: treatments.some(({ kind }) => kind === "own"),
     mayDrop: treatments.some(({ kind }) => kind === "drop"),
@@ -168,9 +168,12 @@ export function cellOf(
 type Refusers = readonly (readonly LinkName[])[];
 
 /** By the first list. All own addresses of a host have the same lists, and a host may have thousands of addresses and links. */
-const lastRefusing = new WeakMap<object, { readonly lists: Refusers; readonly refusing: Cell["refusing"] }>();
+const lastRefusing = new WeakMap<
+  object,
+  { readonly lists: Refusers; readonly refusing: GraphCell["refusing"] }
+>();
 
-function refusingOf(lists: Refusers): Cell["refusing"] {
+function refusingOf(lists: Refusers): GraphCell["refusing"] {
   const [first] = lists;
   if (first === undefined || lists.every(({ length }) => length === 0)) return null;
   const known = lastRefusing.get(first);

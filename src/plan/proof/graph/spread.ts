@@ -1,6 +1,6 @@
 import { type IPv4, ipv4 } from "#model/ip/index.js";
 import { MAX_HOPS } from "#simulate/dataplane/index.js";
-import type { Arrival, Crossing, Edge, Port, Router } from "./router.js";
+import type { Arrival, Crossing, Edge, GraphPort, Router } from "./router.js";
 import { Reading, type Trail } from "./trail.js";
 
 /** A packet of a host's own. */
@@ -21,9 +21,9 @@ export interface Ends {
   /** The last hosts that it may reach where it is lost. */
   readonly lost: readonly Router[];
   /** The links that it may be too long for. */
-  readonly tooLong: readonly Port[];
+  readonly tooLong: readonly GraphPort[];
   /** The links by which it may leave its sender. */
-  readonly outs: readonly Port[];
+  readonly outs: readonly GraphPort[];
   /** Then the other ends are not all. */
   readonly mayLoop: boolean;
 }
@@ -45,8 +45,8 @@ type Lengths = Pick<Arrival, "leastBytes" | "mostBytes">;
 class Spreading implements Ends {
   readonly accepted: Router[] = [];
   readonly lost: Router[] = [];
-  readonly tooLong: Port[] = [];
-  readonly outs: Port[] = [];
+  readonly tooLong: GraphPort[] = [];
+  readonly outs: GraphPort[] = [];
   readonly #trail: Trail;
   readonly #sent: Sent;
   readonly #reading: Reading;
@@ -138,7 +138,7 @@ class Spreading implements Ends {
     }
   }
 
-  #arrive(port: Port, { leastBytes, mostBytes }: Lengths): void {
+  #arrive(port: GraphPort, { leastBytes, mostBytes }: Lengths): void {
     const hops = (this.#current?.hops ?? 0) + 1;
     const last = port.last?.spreading === this.#reading.number ? port.last : null;
     if (last?.hops === hops) {
@@ -157,7 +157,7 @@ class Spreading implements Ends {
   }
 }
 
-function hasPassed(last: Arrival | null, port: Port): boolean {
+function hasPassed(last: Arrival | null, port: GraphPort): boolean {
   for (let arrival = last; arrival !== null; arrival = arrival.before) if (arrival.port === port) return true;
   return false;
 }
@@ -167,7 +167,7 @@ function note<T>(list: T[], value: T): void {
 }
 
 /** The lengths of the longest fragment behind a link. */
-function cut({ leastBytes, mostBytes }: Lengths, { leastMtu, mostMtu }: Port): Lengths {
+function cut({ leastBytes, mostBytes }: Lengths, { leastMtu, mostMtu }: GraphPort): Lengths {
   return {
     leastBytes: mostBytes > leastMtu ? Math.min(leastBytes, longestFragment(leastMtu)) : leastBytes,
     mostBytes: leastBytes > mostMtu ? longestFragment(mostMtu) : Math.min(mostBytes, mostMtu),

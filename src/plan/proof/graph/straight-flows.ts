@@ -16,7 +16,7 @@ import {
 } from "#simulate/dataplane/index.js";
 import { openBounds } from "./bounds.js";
 import type { Graph, Graphs } from "./graphs.js";
-import type { Crossing, Edge, Port, Router } from "./router.js";
+import type { Crossing, Edge, GraphPort, Router } from "./router.js";
 import { LEAST_MTU } from "./spread.js";
 
 /**
@@ -25,7 +25,7 @@ import { LEAST_MTU } from "./spread.js";
  */
 export function buildStraightJudge(world: World, segments: readonly Segment[]): (key: FlowKey) => FlowResult {
   const bounds = openBounds({ world, hosts: [] }, segments);
-  const expiries = new Map<Port, Hop | undefined>();
+  const expiries = new Map<GraphPort, Hop | undefined>();
   const texts = new Map<IPv4, string>();
   return (key) => {
     const straight = bounds && followEcho(bounds.enter(), key);
@@ -68,7 +68,7 @@ interface Run {
   end: "accepted" | "lost" | "expired";
   /** The last host that has it, and where it came in; null at its sender. */
   router: Router;
-  port: Port | null;
+  port: GraphPort | null;
 }
 
 function followEcho(graphs: Graphs, { host, to, size, port, pod }: FlowKey): Straight | null {
@@ -133,7 +133,7 @@ function arrive(along: Along, run: Run, { out }: Edge, { crossed, ports: [port] 
   return decide(along, port, run.path.length);
 }
 
-function decide({ graphs, to, from }: Along, port: Port, hops: number): Step {
+function decide({ graphs, to, from }: Along, port: GraphPort, hops: number): Step {
   const [cell, ofSource] = [graphs.cellAt(to, port.router), graphs.cellAt(from, port.router)];
   if (cell.isOdd || ofSource.isOdd || cell.edges.length > 1) return "odd";
   if (ofSource.refusing?.has(port.link) === true) return "lost";
@@ -149,7 +149,7 @@ function findDrop(
   world: World,
   key: FlowKey,
   run: Run,
-  expiries: Map<Port, Hop | undefined>,
+  expiries: Map<GraphPort, Hop | undefined>,
 ): Hop | undefined {
   const { router, port, source, destination, end } = run;
   if (end === "expired" && port !== null) {

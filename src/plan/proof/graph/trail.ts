@@ -1,6 +1,6 @@
 import type { IPv4 } from "#model/ip/index.js";
 import type { Graph, Graphs, Reader } from "./graphs.js";
-import { type Cell, type Crossing, cellOf, type Router } from "./router.js";
+import { type Crossing, cellOf, type GraphCell, type Router } from "./router.js";
 import { treatmentOf } from "./treatment.js";
 
 /** All that the packets of one flow have read of the graphs. */
@@ -48,18 +48,18 @@ export class Reading implements Reader {
     this.source?.senders.push(this);
   }
 
-  cellAt(router: Router): Cell {
+  cellAt(router: Router): GraphCell {
     if (router.mark !== this.number) this.hosts.push(router.host);
     router.mark = this.number;
     return this.#read(this.to, router);
   }
 
   /** Of a host whose cell has been read. */
-  refusingAt(router: Router): Cell["refusing"] {
+  refusingAt(router: Router): GraphCell["refusing"] {
     return this.source === null ? null : this.#read(this.source, router).refusing;
   }
 
-  #read(graph: Graph, router: Router): Cell {
+  #read(graph: Graph, router: Router): GraphCell {
     const { stage, graphs } = this.trail;
     const only =
       stage === null || router.stages.length === 1 ? undefined : router.stages.at(stage === "first" ? 0 : -1);

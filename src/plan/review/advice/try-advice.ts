@@ -6,13 +6,13 @@ import { withAdvisedVip } from "./advised-vip.js";
 import { checkChange } from "./checked-change.js";
 
 /** Where an advice is to lead from: the network as it is, and the one that a finding is about. */
-export interface Trial {
+export interface AdviceTrial {
   readonly now: Network;
   readonly target: Network;
 }
 
 /** Whether an advice may be printed: after it the finding is gone, no check has an error that is not there today, and a plan is proved. */
-export function passes({ now, target }: Trial, finding: Finding, advice: Advice): boolean {
+export function passes({ now, target }: AdviceTrial, finding: Finding, advice: Advice): boolean {
   const snapshot = carryOut(target.snapshot, advice);
   if (snapshot === null) return false;
   const { virtualAddress } = advice;

@@ -1,4 +1,4 @@
-import type { Statement } from "#formats/reading/index.js";
+import type { FileStatement } from "#formats/reading/index.js";
 import { cached, emptyConfiguration, type Group, grouped, type Source } from "#model/index.js";
 import { truncate } from "#model/text/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
@@ -33,7 +33,7 @@ type Side = "before" | "after";
 interface Accounting extends Readonly<Record<Side, Network>> {
   /** Whether statements of one shape are modelled: a thousand hosts or routes that are alike are tried once. */
   readonly verdicts: Map<string, boolean>;
-  readonly shapes: Map<readonly Statement[], number>;
+  readonly shapes: Map<readonly FileStatement[], number>;
   readonly shapeNumbers: Map<string, number>;
 }
 
@@ -125,7 +125,7 @@ function isHeld(
 }
 
 /** Blocks have one number if they differ in numbers alone. */
-function shapeOf(block: readonly Statement[], { shapes, shapeNumbers }: Accounting): number {
+function shapeOf(block: readonly FileStatement[], { shapes, shapeNumbers }: Accounting): number {
   return cached(shapes, block, () => {
     const lines = new Set(block.map(({ key, value }) => withoutNumbers(`${key}=${value}`)));
     return cached(shapeNumbers, [...lines].join("\n"), () => shapeNumbers.size);
@@ -139,10 +139,10 @@ function withoutNumbers(text: string): string {
 
 /** A value that replaces another is named once, in the target. */
 function linesOf(
-  changed: readonly ChangedStatement<Statement>[],
+  changed: readonly ChangedStatement<FileStatement>[],
   readers: readonly ChangedReading[],
 ): readonly ChangedLine[] {
-  const idOf = ({ scope, key }: Statement): string => `${scope} ${key}`;
+  const idOf = ({ scope, key }: FileStatement): string => `${scope} ${key}`;
   const replacing = new Set(
     changed.flatMap(({ side, statement }) => (side === "after" ? [idOf(statement)] : [])),
   );
@@ -155,7 +155,7 @@ function linesOf(
 
 function findReportedLines(
   reader: ChangedReading,
-  statements: Readonly<Record<Side, readonly Statement[]>>,
+  statements: Readonly<Record<Side, readonly FileStatement[]>>,
   accounting: Accounting,
 ): readonly ChangedLine[] {
   const sideOf = (side: Side): ReportedSide => ({

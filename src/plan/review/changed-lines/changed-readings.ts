@@ -1,6 +1,6 @@
 import { DIALECTS, STATEMENT_PARSERS } from "#formats/index.js";
 import { listNixosStatements } from "#formats/nixos/index.js";
-import { parseLineStatements, type Statement } from "#formats/reading/index.js";
+import { type FileStatement, parseLineStatements } from "#formats/reading/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import {
   type ConfigurationFile,
@@ -19,7 +19,7 @@ import {
 import { type Network, readDialect, recordingTree } from "#simulate/boot/index.js";
 
 /** The files of one dialect of one host, as one side has them. */
-export interface Reading {
+export interface FileReading {
   readonly tree: ConfigurationTree;
   readonly entries: readonly ConfigurationFile[];
   /** The text of each file that the entries open. */
@@ -32,15 +32,15 @@ export interface Reading {
 export interface ChangedReading {
   readonly host: FleetHost;
   readonly dialect: Exclude<Dialect, "k3s">;
-  readonly before: Reading;
-  readonly after: Reading;
+  readonly before: FileReading;
+  readonly after: FileReading;
   /** The files that differ, come or go. */
   readonly paths: readonly string[];
 }
 
 /** A statement that any host which reads its file can read again with another value. */
-export interface TriedStatement extends Statement {
-  readonly read: (reading: Reading, value: string | null) => HostConfiguration;
+export interface TriedStatement extends FileStatement {
+  readonly read: (reading: FileReading, value: string | null) => HostConfiguration;
 }
 
 /** What the hosts of both sides read differently. The files of k3s have their own comparison. */
@@ -65,7 +65,7 @@ export function listOpenedFiles(network: Network): readonly string[] {
   return readings.flatMap(({ texts }) => [...texts.keys()]);
 }
 
-const NOTHING: Reading = {
+const NOTHING: FileReading = {
   tree: { read: () => null, list: () => [] },
   entries: [],
   texts: new Map(),
@@ -73,7 +73,7 @@ const NOTHING: Reading = {
 };
 
 /** With their secrets: two lines may differ in what is masked. Only the keys of statements are printed. */
-function openReadings({ fleet, tree }: Network): ReadonlyMap<HostId, ReadonlyMap<Dialect, Reading>> {
+function openReadings({ fleet, tree }: Network): ReadonlyMap<HostId, ReadonlyMap<Dialect, FileReading>> {
   if (fleet === null || tree === null) return new Map();
   return new Map(
     fleet.hosts.map(({ id, configuration }) => {
@@ -86,7 +86,7 @@ function openReadings({ fleet, tree }: Network): ReadonlyMap<HostId, ReadonlyMap
   );
 }
 
-function openReading(tree: ConfigurationTree, entries: readonly ConfigurationFile[]): Reading {
+function openReading(tree: ConfigurationTree, entries: readonly ConfigurationFile[]): FileReading {
   const recording = recordingTree(tree);
   const loaded = entries.flatMap((entry) => [...(readDialect(recording, entry).loadedFiles?.keys() ?? [])]);
   const texts = new Map([...recording.opened].map((path) => [path, withOwnMark(tree.read(path) ?? "")]));
@@ -113,12 +113,12 @@ export function listStatements(changed: ChangedReading, side: "before" | "after"
     const parse = own.loaded.has(path) ? parseLineStatements : STATEMENT_PARSERS[dialect];
     return (text === undefined ? [] : parse(text, path)).map(({ write, ...statement }) => ({
       ...statement,
-      read: (reading: Reading, value: string | null) => readWith(reading, path, write(value)),
+      read: (reading: FileReading, value: string | null) => readWith(reading, path, write(value)),
     }));
   });
 }
 
-function readWith({ tree, entries }: Reading, path: string, text: string): HostConfiguration {
+function readWith({ tree, entries }: FileReading, path: string, text: string): HostConfiguration {
   const edited = overlayTree(tree, new Map([[path, text]]));
   return mergeConfigurations(
     entries.map((entry) => DIALECTS[entry.dialect]({ ...edited, host: entry.host }, entry.path)),

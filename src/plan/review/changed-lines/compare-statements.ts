@@ -1,8 +1,8 @@
-import type { Statement } from "#formats/reading/index.js";
+import type { FileStatement } from "#formats/reading/index.js";
 import { type Group, groupBy, grouped } from "#model/index.js";
 
 /** A statement that one side has and the other lacks, or has at another place among those of its key. */
-export interface ChangedStatement<S extends Statement> {
+export interface ChangedStatement<S extends FileStatement> {
   readonly side: "before" | "after";
   readonly statement: S;
   /** All statements of its block. */
@@ -15,7 +15,7 @@ export interface ChangedStatement<S extends Statement> {
 const MAX_MATCHED = 50;
 
 /** Compares two lists of statements. The order of blocks and of keys is no change; that of the values of one key is. */
-export function compareStatements<S extends Statement>(
+export function compareStatements<S extends FileStatement>(
   before: readonly S[],
   after: readonly S[],
 ): readonly ChangedStatement<S>[] {
@@ -26,16 +26,16 @@ export function compareStatements<S extends Statement>(
 }
 
 /** Block 0 is one block in all files. */
-function blocksOf<S extends Statement>(statements: readonly S[] = []): readonly Group<S>[] {
+function blocksOf<S extends FileStatement>(statements: readonly S[] = []): readonly Group<S>[] {
   return grouped(statements, ({ block, source }) => (block === 0 ? "" : `${source.file} ${block}`));
 }
 
-function lineOf({ key, value }: Statement): string {
+function lineOf({ key, value }: FileStatement): string {
   return `${key}=${value}`;
 }
 
 /** Blocks that are the same on both sides are left out. Each other one is paired with the one that is most like it, or with none. */
-function pairBlocks<S extends Statement>(
+function pairBlocks<S extends FileStatement>(
   before: readonly Group<S>[],
   after: readonly Group<S>[],
 ): readonly (readonly [readonly S[], readonly S[]])[] {
@@ -50,7 +50,7 @@ function pairBlocks<S extends Statement>(
   return [...pairs, ...[...gone].map((block) => [block, []] as const)];
 }
 
-function findLikest<S extends Statement>(
+function findLikest<S extends FileStatement>(
   block: readonly S[],
   candidates: readonly (readonly S[])[],
 ): readonly S[] {
@@ -59,7 +59,7 @@ function findLikest<S extends Statement>(
   return candidates[shared.indexOf(Math.max(...shared))] ?? [];
 }
 
-function compareBlocks<S extends Statement>(
+function compareBlocks<S extends FileStatement>(
   before: readonly S[],
   after: readonly S[],
 ): readonly ChangedStatement<S>[] {
@@ -75,7 +75,7 @@ function compareBlocks<S extends Statement>(
 }
 
 /** What goes and what comes; a value that stays counts as both if it has changed places with another. */
-function compareValues<S extends Statement>(
+function compareValues<S extends FileStatement>(
   before: readonly S[],
   after: readonly S[],
 ): readonly [gone: readonly S[], added: readonly S[]] {
@@ -100,7 +100,7 @@ const SPELLINGS: ReadonlyMap<string, string> = new Map([
   ["0.0.0.0/0", "default"],
 ]);
 
-function spellingOf({ value }: Statement): string {
+function spellingOf({ value }: FileStatement): string {
   return SPELLINGS.get(value.toLowerCase()) ?? value;
 }
 

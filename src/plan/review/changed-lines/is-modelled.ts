@@ -3,7 +3,7 @@ import type { HostConfiguration } from "#model/index.js";
 import { type ModelledFacts, modelledFacts } from "./modelled-facts.js";
 
 /** A changed statement, and a way to read its configuration again. */
-export interface Trial {
+export interface LineTrial {
   readonly key: string;
   readonly value: string;
   /** The values that the other side has in its place. */
@@ -20,7 +20,7 @@ type Answer = "differs" | "same" | "reported" | "refused";
  * Whether the model holds what a statement says. The reader itself is asked: it gets the configuration without the statement, and with
  * other values, and the facts must depend on that. So there is no list of modelled keys, and a key that no reader knows is not modelled.
  */
-export function isModelled(trial: Trial): boolean {
+export function isModelled(trial: LineTrial): boolean {
   const { value, others } = trial;
   const base = modelledFacts(trial.read(value));
   const ask = (other: string | null): Answer => answerOf(base, modelledFacts(trial.read(other)), trial);
@@ -28,7 +28,7 @@ export function isModelled(trial: Trial): boolean {
   return isRead(value, replaced, ask) && newWordsOf(trial).every((other) => ask(other) !== "same");
 }
 
-function answerOf(base: ModelledFacts, other: ModelledFacts, { planned }: Trial): Answer {
+function answerOf(base: ModelledFacts, other: ModelledFacts, { planned }: LineTrial): Answer {
   if (other.errors > base.errors) return "refused";
   if (other.facts !== base.facts) return "differs";
   if (other.codes.join() === base.codes.join()) return "same";
@@ -97,7 +97,7 @@ const MAX_WORDS = 40;
  * The value once for each of its new words, with that word altered: a reader may take a route from a command and pass over its
  * `initcwnd 10`. The protocol of a route is only a label.
  */
-function newWordsOf({ key, value, others }: Trial): readonly string[] {
+function newWordsOf({ key, value, others }: LineTrial): readonly string[] {
   const words = [...value.matchAll(/[^\s,;]+/g)];
   if (words.length < 2 || key.endsWith(WHOLE_LINE)) return [];
   const known = new Set(others.length === 1 ? others[0]?.split(/[\s,;]+/) : []);

@@ -1,4 +1,4 @@
-import type { Statement } from "#formats/reading/index.js";
+import type { FileStatement } from "#formats/reading/index.js";
 import {
   groupBy,
   type HostConfiguration,
@@ -40,9 +40,9 @@ export function mayHaveMetrics(text: string): boolean {
 
 /** The statements that give a metric to the routes at these places: a route that is installed again would lose it. */
 export function findRouteMetrics(
-  statements: readonly Statement[],
+  statements: readonly FileStatement[],
   routes: readonly Source[],
-): readonly Statement[] {
+): readonly FileStatement[] {
   const stating = statements.filter(({ key, value }) =>
     ROUTE_METRIC.test(`${key.split(/[. ]/).at(-1)} ${value}`),
   );
@@ -63,7 +63,7 @@ export function findRouteMetrics(
 const MAX_GAP = 100;
 
 /** The place of a route in systemd-networkd is the head of its section, which is no statement. */
-function firstFrom(statements: readonly Statement[], place: Source): Statement | undefined {
+function firstFrom(statements: readonly FileStatement[], place: Source): FileStatement | undefined {
   for (let line = place.line; line <= place.line + MAX_GAP; line += 1) {
     const found = statementAt(statements, { ...place, line });
     if (found !== undefined) return found;

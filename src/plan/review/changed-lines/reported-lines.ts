@@ -1,15 +1,15 @@
-import type { Statement } from "#formats/reading/index.js";
+import type { FileStatement } from "#formats/reading/index.js";
 import { cached, groupBy, type HostConfiguration, type Issue, type Source } from "#model/index.js";
 
 /** One side of a host: what its readers gave, and the statements of its changed files. */
 export interface ReportedSide {
   readonly configuration: HostConfiguration | undefined;
   readonly files: ReadonlyMap<string, string>;
-  readonly statements: readonly Statement[];
+  readonly statements: readonly FileStatement[];
 }
 
 /** Something that a reader has found and the model does not follow. */
-export interface Report {
+export interface LineReport {
   readonly source: Source;
   /** Of the statement at its place, else the code of the issue. */
   readonly key: string;
@@ -18,7 +18,7 @@ export interface Report {
 }
 
 /** What readers report on one side alone. It need not stand in a changed line: `auto eth1` runs the commands of an old stanza. */
-export function findOwnReports(own: ReportedSide, other: ReportedSide): readonly Report[] {
+export function findOwnReports(own: ReportedSide, other: ReportedSide): readonly LineReport[] {
   const reports = listReports(own);
   if (reports.length === 0) return [];
   const known = new Set(listReports(other).flatMap(({ identities }) => identities));
@@ -30,12 +30,12 @@ function isOfLines({ severity, concerns, code }: Issue): boolean {
   return severity === "unmodelled" && concerns !== "lease" && concerns !== "rule" && !code.startsWith("k3s/");
 }
 
-function listReports({ configuration, files, statements }: ReportedSide): readonly Report[] {
+function listReports({ configuration, files, statements }: ReportedSide): readonly LineReport[] {
   const { issues = [], ipv6 = [] } = configuration ?? {};
   const ofBoot = ipv6.flatMap(({ settings, source, kind, link, text }) =>
     settings === undefined ? [{ source, key: `IPv6 ${kind}`, identities: [`${kind} ${link} ${text}`] }] : [],
   );
-  const ofIssues = issues.filter(isOfLines).flatMap(({ code, message, source }): readonly Report[] => {
+  const ofIssues = issues.filter(isOfLines).flatMap(({ code, message, source }): readonly LineReport[] => {
     if (source === null) return [];
     const key = statementAt(statements, source)?.key;
     return [
@@ -46,19 +46,19 @@ function listReports({ configuration, files, statements }: ReportedSide): readon
 }
 
 /** The statement at a place, if there is one in its line. */
-export function statementAt(statements: readonly Statement[], place: Source): Statement | undefined {
+export function statementAt(statements: readonly FileStatement[], place: Source): FileStatement | undefined {
   const byLine = cached(BY_LINE, statements, () => groupBy(statements, ({ source }) => lineAt(source)));
   const inLine = byLine.get(lineAt(place)) ?? [];
   return inLine.findLast(({ source }) => source.column <= place.column) ?? inLine[0];
 }
 
-const BY_LINE = new WeakMap<readonly Statement[], ReadonlyMap<string, readonly Statement[]>>();
+const BY_LINE = new WeakMap<readonly FileStatement[], ReadonlyMap<string, readonly FileStatement[]>>();
 
 function lineAt({ file, line }: Source): string {
   return `${file}:${line}`;
 }
 
 /** Tells a block from all others. */
-export function blockOf({ source, scope, block }: Statement): string {
+export function blockOf({ source, scope, block }: FileStatement): string {
   return `${source.file} ${scope} ${block}`;
 }

@@ -15,7 +15,7 @@ import { routeTo } from "#plan/planner/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
 import { masquerades } from "./masquerading.js";
 import { gap, type HostAddress } from "./messages.js";
-import { listEnds, listMoves, type Move, reverseMoves } from "./moves.js";
+import { listEnds, listMoves, type PhaseMove, reverseMoves } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /**
@@ -63,7 +63,7 @@ export function findMasqueradeGaps(steps: PlannedSteps): readonly Gap[] {
   const { before, clusters } = steps;
   const nodes = findNodes(before.hosts, clusters);
   const fleet = [...before.hosts.values()].flatMap(({ addresses }) => addresses.map(({ ip }) => ip));
-  const findReset = (move: Move): readonly HostAddress[] => {
+  const findReset = (move: PhaseMove): readonly HostAddress[] => {
     const { host, first, last } = move;
     const isHit = (address: Address): boolean =>
       has(before.hosts.get(host), address.ip) &&
@@ -86,7 +86,7 @@ export function findMasqueradeGaps(steps: PlannedSteps): readonly Gap[] {
 }
 
 /** Masquerading takes a primary address, but the kernel flushes by the address alone. */
-function listFlushed({ stages, operations }: Move): readonly Address[] {
+function listFlushed({ stages, operations }: PhaseMove): readonly Address[] {
   return stages.flatMap((stage, index) => {
     const [next, operation] = [stages[index + 1], operations[index]];
     if (next === undefined) return [];
@@ -102,7 +102,7 @@ function listFlushed({ stages, operations }: Move): readonly Address[] {
 const INTERNET = ipv4(0xc6336401);
 
 /** The addresses of the interfaces that lose a destination to another one. A new connected network counts only if it holds a host today. */
-function listRerouted({ first, last }: Move, fleet: readonly IPv4[]): readonly Address[] {
+function listRerouted({ first, last }: PhaseMove, fleet: readonly IPv4[]): readonly Address[] {
   if (first.routes === last.routes) return [];
   const samples = [...listOnlyIn(first, last), ...listOnlyIn(last, first)].flatMap(
     ({ destination, gateway }) => {

@@ -2,7 +2,7 @@ import type { Host, HostId, Operation } from "#model/index.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** What one host does in one phase. */
-export interface Move {
+export interface PhaseMove {
   readonly host: HostId;
   readonly first: Host;
   readonly last: Host;
@@ -13,7 +13,10 @@ export interface Move {
 }
 
 /** The moves of each phase. */
-export function listMoves({ changes, phases }: Pick<PlannedSteps, "changes" | "phases">): readonly Move[][] {
+export function listMoves({
+  changes,
+  phases,
+}: Pick<PlannedSteps, "changes" | "phases">): readonly PhaseMove[][] {
   const known = new Map(changes.map((change) => [change.host, change]));
   return phases.map(({ steps }) =>
     steps.flatMap(({ host, fromStage, toStage }) => {
@@ -27,8 +30,8 @@ export function listMoves({ changes, phases }: Pick<PlannedSteps, "changes" | "p
 }
 
 /** The moves of a rollback from the end, in its order. */
-export function reverseMoves(phases: readonly (readonly Move[])[]): readonly (readonly Move[])[] {
-  const reverse = ({ host, first, last, stages }: Move): Move => ({
+export function reverseMoves(phases: readonly (readonly PhaseMove[])[]): readonly (readonly PhaseMove[])[] {
+  const reverse = ({ host, first, last, stages }: PhaseMove): PhaseMove => ({
     ...{ host, first: last, last: first },
     ...{ stages: stages.toReversed(), operations: [] },
   });

@@ -15,7 +15,7 @@ import { stageHosts } from "#plan/planner/index.js";
 import { TAG_BYTES } from "#simulate/dataplane/index.js";
 import { buildDropTest, type Shrunk } from "./dropped-segments.js";
 import { gap } from "./messages.js";
-import { listEnds, listMoves, type Move, reverseMoves } from "./moves.js";
+import { listEnds, listMoves, type PhaseMove, reverseMoves } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
 import { buildUnlistedTest } from "./unlisted-peers.js";
 
@@ -40,7 +40,7 @@ export function findPodMtuGaps(steps: PlannedSteps): readonly Gap[] {
   const { before, clusters, strategy } = steps;
   const nodes = findNodes(before.hosts, clusters);
   const hasUnlisted = buildUnlistedTest(before);
-  const isHit = (move: Move): boolean => {
+  const isHit = (move: PhaseMove): boolean => {
     const node = nodes.get(move.host)?.host;
     if (node === undefined || !shrinks(move)) return false;
     const [old = 0, next = old] = [move.first, move.last].map((stage) => findNodeLink(stage)?.mtu);
@@ -61,7 +61,7 @@ interface Hang {
 }
 
 /** By phase. A bridge or VLAN may shrink in an earlier phase than the NIC below it, and only the NIC drops frames. */
-function findHangs(start: Snapshot, phases: readonly (readonly Move[])[]): readonly (readonly Hang[])[] {
+function findHangs(start: Snapshot, phases: readonly (readonly PhaseMove[])[]): readonly (readonly Hang[])[] {
   if (!phases.some((moves) => moves.some(shrinks))) return [];
   const state = new Map(start.hosts);
   const agreed = new Map<HostId, Map<IPv4, number>>();
@@ -89,7 +89,7 @@ function findHangs(start: Snapshot, phases: readonly (readonly Move[])[]): reado
 }
 
 /** Whether a link of the host's own gets a smaller MTU, or an address moves to such a link. */
-function shrinks({ first, last }: Move): boolean {
+function shrinks({ first, last }: PhaseMove): boolean {
   if (first.links === last.links && first.addresses === last.addresses) return false;
   const old = new Map(listMtus(first));
   return (

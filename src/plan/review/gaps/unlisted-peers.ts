@@ -11,13 +11,13 @@ import {
 } from "#model/index.js";
 import { contains, type IPv4, prefix } from "#model/ip/index.js";
 import { TAG_BYTES } from "#simulate/dataplane/index.js";
-import type { Move } from "./moves.js";
+import type { PhaseMove } from "./moves.js";
 
 /**
  * Whether a move shrinks a NIC below what hosts outside the fleet may send it. If the fleet has no other host on its networks, its peers are
  * taken to have its old MTU. A gateway that is not in the fleet is taken to have 1500.
  */
-export function buildUnlistedTest({ hosts }: Snapshot): (move: Move) => boolean {
+export function buildUnlistedTest({ hosts }: Snapshot): (move: PhaseMove) => boolean {
   const owners = new Map<IPv4, HostId>();
   for (const { id, addresses } of hosts.values()) for (const { ip } of addresses) owners.set(ip, id);
   return ({ first, last }) =>

@@ -8,7 +8,7 @@ import {
   parseIPv6Cidr,
 } from "#model/ip/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
-import { type Member, membersOf } from "./members.js";
+import { type K3sMember, membersOf } from "./members.js";
 import { refusal } from "./messages.js";
 
 /**
@@ -28,16 +28,16 @@ export function findFixedNetwork({ before, after }: NetworkEnds): string | null 
   return null;
 }
 
-function isReadServer({ isServer, k3s }: Member): boolean {
+function isReadServer({ isServer, k3s }: K3sMember): boolean {
   return isServer && !k3s.unread?.some(({ flag }) => flag === null || flag === "config");
 }
 
 /** A setting that is fixed once a cluster runs. */
 interface Fixed {
   /** Empty where the cluster has none. */
-  readonly read: (server: Member) => string;
+  readonly read: (server: K3sMember) => string;
   /** Missing: only the same value keeps it. */
-  readonly isKept?: (old: Member, young: Member) => boolean;
+  readonly isKept?: (old: K3sMember, young: K3sMember) => boolean;
   readonly why: (cluster: string, from: string, to: string) => string;
 }
 
@@ -56,17 +56,17 @@ const FIXED: readonly Fixed[] = [
   { read: dnsOf, why: refusal.dns },
 ];
 
-function ipv6Half({ k3s }: Member, flag: string): string {
+function ipv6Half({ k3s }: K3sMember, flag: string): string {
   const networks = valuesOfFlag(k3s, flag).flatMap((text) => parseIPv6Cidr(text) ?? []);
   return networks.map(formatIPv6Network).join();
 }
 
-function serviceNetworkOf({ k3s, cluster }: Member): Member["cluster"]["serviceCidr"] {
+function serviceNetworkOf({ k3s, cluster }: K3sMember): K3sMember["cluster"]["serviceCidr"] {
   return k3s.serviceCidr ?? cluster.serviceCidr;
 }
 
 /** Without the flag k3s takes the tenth address of the Service network. */
-function dnsOf(server: Member): string {
+function dnsOf(server: K3sMember): string {
   const stated = valuesOfFlag(server.k3s, "cluster-dns").join();
   return stated === "" ? formatIPv4(offsetIp(serviceNetworkOf(server).address, 10)) : stated;
 }

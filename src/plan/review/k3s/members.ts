@@ -4,7 +4,7 @@ import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /** A member of a cluster, with what the files of one end say of its k3s. */
-export interface Member {
+export interface K3sMember {
   readonly host: HostId;
   readonly cluster: Cluster;
   readonly isServer: boolean;
@@ -12,7 +12,7 @@ export interface Member {
 }
 
 /** The members whose settings are among the files. */
-export function membersOf({ fleet, configurations }: Network): readonly Member[] {
+export function membersOf({ fleet, configurations }: Network): readonly K3sMember[] {
   return (fleet?.clusters ?? []).flatMap((cluster) =>
     [...cluster.servers, ...cluster.agents].flatMap(({ host }, index) => {
       const k3s = configurations.get(host)?.k3s ?? null;

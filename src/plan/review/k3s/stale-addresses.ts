@@ -1,6 +1,6 @@
 import { type K3sOpaque, opaqueSetting } from "#model/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
-import { addressesOf, findRemoved, type Member, membersOf } from "./members.js";
+import { addressesOf, findRemoved, type K3sMember, membersOf } from "./members.js";
 import { refusal, type Stale } from "./messages.js";
 
 /** Why the target is refused where settings of k3s still name an address that it removes, or null. */
@@ -23,7 +23,7 @@ export function findStaleAddresses(ends: NetworkEnds): string | null {
 const OWN_ADDRESS = /node-ip|bind-address|listen-/;
 
 /** The IPv4 addresses of `node-ip` and `server` are in the model, and have checks of their own. In `tls-san` and as a node's name an old one does no harm. */
-function settingsOf({ k3s }: Member): readonly K3sOpaque[] {
+function settingsOf({ k3s }: K3sMember): readonly K3sOpaque[] {
   const { otherSettings = [], dualStack = [], opaque = [], server, serverSource = k3s.source } = k3s;
   const modelled = [...dualStack, { key: "server", value: server ?? "", source: serverSource }];
   const reduce = ({ key, value, source }: (typeof modelled)[number]): K3sOpaque =>

@@ -2,7 +2,7 @@ import { type Cluster, cached, type HostId, type K3sUnread, valuesOfFlag } from 
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { findRestarted } from "../caveats/restarts.js";
-import { findRemoved, type Member, membersOf } from "./members.js";
+import { findRemoved, type K3sMember, membersOf } from "./members.js";
 import { doubt } from "./messages.js";
 
 /**
@@ -56,7 +56,7 @@ function findMovingServers(ends: NetworkEnds, { servers }: Cluster): readonly Ho
 }
 
 /** A member that has to join and names no server gets it from `K3S_URL`. A file that the unit can do without counts only for an agent. */
-function findHiddenServer({ k3s, isServer }: Member): readonly K3sUnread[] {
+function findHiddenServer({ k3s, isServer }: K3sMember): readonly K3sUnread[] {
   const isAlone = k3s.isClusterInit || valuesOfFlag(k3s, "datastore-endpoint").length > 0;
   if (k3s.server !== null || k3s.unread?.some(hidesServer) || isAlone) return [];
   const file = k3s.start?.missingEnvironment.findLast(({ isOptional }) => !(isOptional && isServer));
@@ -68,7 +68,7 @@ function findHiddenServer({ k3s, isServer }: Member): readonly K3sUnread[] {
 /** Nodes of a dual-stack cluster that chose their IPv6 address themselves, and lose one: no step restarts them for it. */
 export function findUnstatedIpv6(ends: NetworkEnds): readonly string[] {
   const members = membersOf(ends.before);
-  const hasIpv6 = ({ k3s }: Member, flag: string): boolean =>
+  const hasIpv6 = ({ k3s }: K3sMember, flag: string): boolean =>
     valuesOfFlag(k3s, flag).some((value) => value.includes(":"));
   const dual = new Set(members.filter((each) => hasIpv6(each, "cluster-cidr")).map(({ cluster }) => cluster));
   return members

@@ -20,7 +20,7 @@ import {
 import { quoted } from "#model/text/index.js";
 import type { HelperProposal } from "../phases/helper-stage.js";
 import { type Ask, decisionsOf, hostsOf, type Propose } from "./ask.js";
-import { forwards, type Leg, routeTo, type Surroundings } from "./surroundings.js";
+import { forwards, type HelperSurroundings, type HostLeg, routeTo } from "./surroundings.js";
 
 /** Each address of the hosts on the way under the other lengths of its segment as well, one bit wider, and alone (`/32`). */
 export const proposeBothPrefixes: Propose = (ask) =>
@@ -40,14 +40,14 @@ export const proposeBothPrefixes: Propose = (ask) =>
     ),
   );
 
-function othersOf({ addresses }: Leg, ip: IPv4): string {
+function othersOf({ addresses }: HostLeg, ip: IPv4): string {
   return addresses
     .filter((address) => address.ip === ip)
     .map(({ length }) => `/${length}`)
     .join("`, `");
 }
 
-function lengthsOf({ near }: Surroundings, leg: Leg, ip: IPv4): readonly number[] {
+function lengthsOf({ near }: HelperSurroundings, leg: HostLeg, ip: IPv4): readonly number[] {
   const own = leg.addresses.filter((address) => address.ip === ip).map(({ length }) => length);
   const others = [leg, ...near(leg)].flatMap(({ addresses }) =>
     addresses.filter((address) => address.length > 0).map(({ length }) => length),
@@ -81,7 +81,7 @@ export const proposeSecondAddress: Propose = (ask) =>
     ),
   );
 
-function subnetsOf({ near, endsOf }: Surroundings, leg: Leg): readonly Prefix[] {
+function subnetsOf({ near, endsOf }: HelperSurroundings, leg: HostLeg): readonly Prefix[] {
   const all = [leg, ...near(leg)]
     .flatMap(({ addresses }) => addresses)
     .filter(({ length }) => length > 0 && length < 31)
@@ -96,7 +96,7 @@ function hasAddressIn(end: Host, link: LinkName, subnet: Prefix): boolean {
 }
 
 /** From the top of the subnet, a different one for each host. */
-function pickFree({ hosts, ownersOf }: Surroundings, host: HostId, subnet: Prefix): IPv4 | null {
+function pickFree({ hosts, ownersOf }: HelperSurroundings, host: HostId, subnet: Prefix): IPv4 | null {
   let rank = hosts.indexOf(host);
   for (const address of hostsDownward(subnet)) {
     if (ownersOf(address).length > 0) continue;
@@ -122,7 +122,7 @@ export const proposeGatewayAddress: Propose = (ask) => {
   );
 };
 
-function holdersOf({ around }: Ask, asking: Leg, gateway: IPv4): readonly HelperProposal[] {
+function holdersOf({ around }: Ask, asking: HostLeg, gateway: IPv4): readonly HelperProposal[] {
   const held = around.ownersOf(gateway);
   const length = lengthOf(around, gateway);
   return around
@@ -138,7 +138,7 @@ function holdersOf({ around }: Ask, asking: Leg, gateway: IPv4): readonly Helper
     }));
 }
 
-function lengthOf({ ownersOf, legsOf }: Surroundings, gateway: IPv4): number {
+function lengthOf({ ownersOf, legsOf }: HelperSurroundings, gateway: IPv4): number {
   const own = ownersOf(gateway)
     .flatMap(legsOf)
     .flatMap(({ addresses }) => addresses)

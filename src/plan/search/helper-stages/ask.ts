@@ -2,12 +2,12 @@ import type { HostId } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import type { HelperProposal } from "../phases/helper-stage.js";
 import type { FlowWalk } from "./helper-stage-search.js";
-import type { Surroundings } from "./surroundings.js";
+import type { HelperSurroundings } from "./surroundings.js";
 
 /** What a witness asks helper stages for: its walk, and the fleet around it. */
 export interface Ask {
   readonly walk: FlowWalk;
-  readonly around: Surroundings;
+  readonly around: HelperSurroundings;
   /** Hosts that the walk need not have met: those whose caches remember something, and of whom. */
   readonly others: readonly HostId[];
 }

@@ -5,7 +5,7 @@ import { proposalName } from "./propose.js";
 import { scaffold } from "./scaffold.js";
 
 /** A change with helper stages, and with other orders of some hosts' own operations (by `operationName`). */
-export interface Draft {
+export interface HelperDraft {
   readonly helpers: readonly HelperProposal[];
   readonly orders: ReadonlyMap<HostId, readonly string[]>;
 }
@@ -16,10 +16,10 @@ export type Addition =
   | { readonly kind: "order"; readonly host: HostId; readonly order: readonly string[] };
 
 /** The change as the difference has it. */
-export const PLAIN_DRAFT: Draft = { helpers: [], orders: new Map() };
+export const PLAIN_DRAFT: HelperDraft = { helpers: [], orders: new Map() };
 
 /** The draft with more; what it has already is not added twice. */
-export function extend(draft: Draft, addition: Addition): Draft {
+export function extend(draft: HelperDraft, addition: Addition): HelperDraft {
   if (addition.kind === "order")
     return { ...draft, orders: new Map(draft.orders).set(addition.host, addition.order) };
   const known = new Set(draft.helpers.map(proposalName));
@@ -28,13 +28,13 @@ export function extend(draft: Draft, addition: Addition): Draft {
 }
 
 /** What a draft holds, whatever the order in which it came. */
-export function draftName({ helpers, orders }: Draft): string {
+export function draftName({ helpers, orders }: HelperDraft): string {
   const reordered = [...orders].map(([host, order]) => `${host}: ${order.join(" ")}`);
   return [...helpers.map(proposalName), ...reordered].sort().join("\n");
 }
 
 /** The stages of every host under a draft, or null where the kernel refuses part of it. */
-export type BuildChanges = (draft: Draft) => readonly HostChange[] | null;
+export type BuildChanges = (draft: HelperDraft) => readonly HostChange[] | null;
 
 /** Builds changes in the order of the fleet; what was built once for a host is not built again. */
 export function changesBuilder(
@@ -44,7 +44,11 @@ export function changesBuilder(
 ): BuildChanges {
   const plain = new Map(changes.map((change) => [change.host, change]));
   const known = new Map<string, HostChange | null>();
-  const build = (host: Host, own: Draft["helpers"], { orders }: Draft): HostChange | null | undefined => {
+  const build = (
+    host: Host,
+    own: HelperDraft["helpers"],
+    { orders }: HelperDraft,
+  ): HostChange | null | undefined => {
     const order = orders.get(host.id) ?? null;
     if (own.length === 0 && order === null) return plain.get(host.id);
     const name = [...own.map(proposalName), host.id, ...(order ?? [])].join("\n");

@@ -42,14 +42,14 @@ export interface HelperSearch<P, W extends WalkedWitness> {
   /** The kinds that may be used, in any order. */
   readonly kinds: readonly HelperKind[];
   /** Demands and proof for the same ends by other stages. */
-  readonly judge: (changes: readonly HostChange[]) => Judge<P, W>;
+  readonly judge: (changes: readonly HostChange[]) => HelperJudge<P, W>;
   readonly askFlow: AskFlow;
   /** Hosts of one name are alike in all stages of the change. */
   readonly classOf: (host: HostId) => string;
 }
 
 /** What a change is judged by. */
-export interface Judge<P, W extends PhaseWitness> {
+export interface HelperJudge<P, W extends PhaseWitness> {
   readonly rate: RateFlow;
   readonly prove: Prove<P, W>;
 }

@@ -1,19 +1,19 @@
 import type { Host, HostId, Segment } from "#model/index.js";
 import type { HelperKind } from "../phases/helper-stage.js";
 import type { HostChange } from "../phases/plan.js";
-import { type Addition, type BuildChanges, type Draft, draftName, extend } from "./draft.js";
+import { type Addition, type BuildChanges, draftName, extend, type HelperDraft } from "./draft.js";
 import type { AskFlow, FlowWalk, WalkedWitness } from "./helper-stage-search.js";
 import { proposeHelpers, proposeLikewise } from "./propose.js";
 import { proposeOrders } from "./reorder.js";
 import { operationName } from "./scaffold.js";
-import type { Surroundings } from "./surroundings.js";
+import type { HelperSurroundings } from "./surroundings.js";
 
 /** What mending needs to know of the change; `left` counts the walks that may still be made. */
 export interface Mending {
   readonly build: BuildChanges;
   readonly askFlow: AskFlow;
   readonly segments: readonly Segment[];
-  readonly around: Surroundings;
+  readonly around: HelperSurroundings;
   /** null: only other orders of the hosts' operations. */
   readonly kinds: readonly HelperKind[] | null;
   readonly alike: (host: HostId) => readonly HostId[];
@@ -22,15 +22,15 @@ export interface Mending {
 
 /** A witness against a draft, with the stages of that draft. */
 export interface Broken {
-  readonly draft: Draft;
+  readonly draft: HelperDraft;
   readonly changes: readonly HostChange[];
   readonly witness: WalkedWitness;
 }
 
 interface Attempt {
-  readonly draft: Draft;
+  readonly draft: HelperDraft;
   /** The same with the helpers of all alike hosts. */
-  readonly whole: () => Draft;
+  readonly whole: () => HelperDraft;
   readonly walk: FlowWalk;
 }
 
@@ -38,7 +38,7 @@ interface Attempt {
  * Drafts with `depth` additions under which the witness is none: its state is never met, or its flow meets its demand there. Of several
  * additions each but the last has changed the walk. Nothing more is said of a draft: it may break another flow, or this one elsewhere.
  */
-export function mend(mending: Mending, broken: Broken, depth: number): readonly Draft[] {
+export function mend(mending: Mending, broken: Broken, depth: number): readonly HelperDraft[] {
   const seen = new Set<string>();
   let frontier: readonly Attempt[] = [
     { draft: broken.draft, whole: () => broken.draft, walk: broken.witness },

@@ -14,7 +14,7 @@ import {
 } from "#model/ip/index.js";
 import type { HelperProposal } from "../phases/helper-stage.js";
 import { type Ask, type Decision, decisionsOf, type Propose } from "./ask.js";
-import { forwards, type Leg, routeTo } from "./surroundings.js";
+import { forwards, type HostLeg, routeTo } from "./surroundings.js";
 
 /** A next hop with the words that say why it is one. */
 interface Way {
@@ -81,7 +81,7 @@ function waysRound({ around }: Ask, { host, destination }: Decision): readonly W
   );
 }
 
-function gatewaysOf({ link }: Leg, { host, addresses }: Leg): readonly Way[] {
+function gatewaysOf({ link }: HostLeg, { host, addresses }: HostLeg): readonly Way[] {
   return [...new Set(addresses.map(({ ip }) => ip))].map((gateway) => ({
     link: link.name,
     gateway,

@@ -1,8 +1,8 @@
 import { cached, groupBy, type HostId, type Snapshot } from "#model/index.js";
 import type { HelperKind } from "../phases/helper-stage.js";
 import type { HostChange, Search } from "../phases/plan.js";
-import { changesBuilder, type Draft, draftName, PLAIN_DRAFT } from "./draft.js";
-import type { HelperEffort, HelperSearch, Judge, WalkedWitness } from "./helper-stage-search.js";
+import { changesBuilder, draftName, type HelperDraft, PLAIN_DRAFT } from "./draft.js";
+import type { HelperEffort, HelperJudge, HelperSearch, WalkedWitness } from "./helper-stage-search.js";
 import { type Mending, mend } from "./mend.js";
 import { proposalName } from "./propose.js";
 import { survey } from "./surroundings.js";
@@ -16,7 +16,7 @@ export interface SeekProblem<P, W extends WalkedWitness> {
   /** Why there is no order. */
   readonly core: readonly W[];
   readonly helpers: HelperSearch<P, W>;
-  readonly search: (changes: readonly HostChange[], judge: Judge<P, W>) => Search<P, W>;
+  readonly search: (changes: readonly HostChange[], judge: HelperJudge<P, W>) => Search<P, W>;
 }
 
 /** What came of it. */
@@ -94,7 +94,7 @@ interface Seeker<P, W extends WalkedWitness> {
 
 /** A draft that cannot be ordered, with the reason. */
 interface Node<W> {
-  readonly draft: Draft;
+  readonly draft: HelperDraft;
   readonly changes: readonly HostChange[];
   readonly core: readonly W[];
   /** Additions at a time that were tried. */
@@ -102,7 +102,7 @@ interface Node<W> {
 }
 
 interface Found<P, W extends WalkedWitness> {
-  readonly draft: Draft;
+  readonly draft: HelperDraft;
   readonly search: NonNullable<Sought<P, W>["search"]>;
 }
 
@@ -145,8 +145,8 @@ function expand<P, W extends WalkedWitness>(
 }
 
 /** What mends most of the witnesses that contradict each other comes first; among equals the mildest kind. */
-function rankMends<W extends WalkedWitness>(mending: Mending, node: Node<W>): readonly Draft[] {
-  const mends = new Map<string, { readonly draft: Draft; times: number }>();
+function rankMends<W extends WalkedWitness>(mending: Mending, node: Node<W>): readonly HelperDraft[] {
+  const mends = new Map<string, { readonly draft: HelperDraft; times: number }>();
   for (const witness of node.core.slice(0, MAX_ASKED)) {
     for (const draft of mend(mending, { ...node, witness }, node.depth + 1)) {
       cached(mends, draftName(draft), () => ({ draft, times: 0 })).times += 1;
@@ -156,7 +156,10 @@ function rankMends<W extends WalkedWitness>(mending: Mending, node: Node<W>): re
 }
 
 /** null where the draft is known, the kernel refuses it, or enough have been judged. */
-function judgeDraft<P, W extends WalkedWitness>(seeker: Seeker<P, W>, draft: Draft): Judged<P, W> | null {
+function judgeDraft<P, W extends WalkedWitness>(
+  seeker: Seeker<P, W>,
+  draft: HelperDraft,
+): Judged<P, W> | null {
   const name = draftName(draft);
   if (seeker.known.has(name)) return null;
   if (seeker.counts.sets >= seeker.budget.sets || seeker.counts.proposals >= MAX_PROPOSALS) {
@@ -177,7 +180,7 @@ function judgeDraft<P, W extends WalkedWitness>(seeker: Seeker<P, W>, draft: Dra
 function conclude<P, W extends WalkedWitness>(seeker: Seeker<P, W>, found: Found<P, W>): Sought<P, W> {
   const { draft } = found;
   let [least, best] = [draft, found.search];
-  const leaveOut = (smaller: Draft): void => {
+  const leaveOut = (smaller: HelperDraft): void => {
     if (draftName(smaller) === draftName(least)) return;
     const changes = seeker.mending.build(smaller);
     if (changes === null) return;

@@ -14,7 +14,7 @@ import { contains, type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
 import { wiringPartOf } from "../wiring/wiring-hosts.js";
 
 /** The fleet at both ends of the change, as far as proposals need it. They may be wrong about it: the proof is not. */
-export interface Surroundings {
+export interface HelperSurroundings {
   readonly hosts: readonly HostId[];
   /** Before and after. */
   readonly endsOf: (host: HostId) => readonly Host[];
@@ -23,15 +23,15 @@ export interface Surroundings {
   /** The addresses of a host at either end, loopback left out. */
   readonly addressesOf: (host: HostId) => readonly IPv4[];
   /** Its links that frames can reach at either end, with their broadcast domains. */
-  readonly legsOf: (host: HostId) => readonly Leg[];
+  readonly legsOf: (host: HostId) => readonly HostLeg[];
   /** Legs of other hosts that hear this one; of many hosts that are alike the first few. */
-  readonly near: (leg: Leg) => readonly Leg[];
+  readonly near: (leg: HostLeg) => readonly HostLeg[];
   /** Those of the owners of an address that hear it. */
-  readonly ownersNear: (leg: Leg, address: IPv4) => readonly Leg[];
+  readonly ownersNear: (leg: HostLeg, address: IPv4) => readonly HostLeg[];
 }
 
 /** A host's link in a broadcast domain. */
-export interface Leg {
+export interface HostLeg {
   readonly host: HostId;
   readonly link: Link;
   readonly domain: string;
@@ -47,7 +47,7 @@ export function survey(
   before: Snapshot,
   after: Snapshot,
   alike: (host: HostId) => readonly HostId[],
-): Surroundings {
+): HelperSurroundings {
   const hosts = [...before.hosts.keys()].filter((host) => wiringPartOf(host) === null);
   const ends = (host: HostId): readonly Host[] =>
     [before.hosts.get(host), after.hosts.get(host)].filter((end) => end !== undefined);
@@ -65,7 +65,7 @@ export function survey(
   const ownersOf = (address: IPv4): readonly HostId[] => [
     ...new Set((owners.get(address) ?? []).map(({ host }) => host)),
   ];
-  const legsOf = (host: HostId): readonly Leg[] => byHost.get(host) ?? [];
+  const legsOf = (host: HostId): readonly HostLeg[] => byHost.get(host) ?? [];
   return {
     hosts,
     endsOf: ends,
@@ -116,8 +116,8 @@ function joinDomains(ends: readonly Host[], segments: readonly Segment[]): Domai
 }
 
 /** A link that is in another domain after the change has two legs. */
-function collectLegs(ends: readonly Host[], domainOf: DomainOf): readonly Leg[] {
-  const legs = new Map<string, Leg>();
+function collectLegs(ends: readonly Host[], domainOf: DomainOf): readonly HostLeg[] {
+  const legs = new Map<string, HostLeg>();
   for (const end of ends) {
     for (const link of end.links) {
       const domain = domainOf(end, link);

@@ -1,5 +1,5 @@
 /** A witness with the clauses that it taught. */
-export interface Lesson<W, C> {
+export interface SearchLesson<W, C> {
   readonly witness: W;
   readonly clauses: readonly C[];
 }
@@ -14,7 +14,7 @@ const MAX_LESSONS = 60;
  * @param canOrder Whether some order obeys the clauses; what cannot be told counts as yes.
  */
 export function findContradiction<W, C>(
-  lessons: readonly Lesson<W, C>[],
+  lessons: readonly SearchLesson<W, C>[],
   canOrder: (clauses: readonly C[]) => boolean,
 ): readonly W[] {
   const alone = lessons.find(({ clauses }) => !canOrder(clauses));

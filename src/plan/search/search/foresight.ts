@@ -5,7 +5,7 @@ import { type StagedChange, wholeStages } from "../phases/staging.js";
 type Clauses = readonly (readonly Precedence[])[];
 
 /** A change, and who may say what stands in its way before anything is proved. */
-export interface Outlook extends StagedChange {
+export interface SearchOutlook extends StagedChange {
   /** Missing: the search learns from witnesses alone. */
   readonly foresee?: Foresee | undefined;
 }
@@ -14,7 +14,7 @@ export interface Outlook extends StagedChange {
 const MANY_HOSTS = 12;
 
 /** The clauses of all hazards that are foreseen, whoever moves together; none where few hosts have a part in them. */
-export function foreseeClauses(outlook: Outlook): Clauses {
+export function foreseeClauses(outlook: SearchOutlook): Clauses {
   const { changes, segments, demands, foresee } = outlook;
   if (foresee === undefined || changes.length < MANY_HOSTS) return [];
   const movers = new Map(changes.map(({ host, operations }) => [host, operations.length]));

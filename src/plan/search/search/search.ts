@@ -2,12 +2,12 @@ import type { HostId } from "#model/index.js";
 import { type HostRange, type Layering, type Mover, type Precedence, solve } from "../phases/constraints.js";
 import type { DemandOf, Phase, PhaseWitness, Prove, ProvedPhase, Search, Step } from "../phases/plan.js";
 import { allowedRanges, askEnd, askPhases } from "../phases/staging.js";
-import { findContradiction, type Lesson } from "./contradiction.js";
-import { buildProposer, foreseeClauses, type Outlook } from "./foresight.js";
+import { findContradiction, type SearchLesson } from "./contradiction.js";
+import { buildProposer, foreseeClauses, type SearchOutlook } from "./foresight.js";
 import { learn } from "./learn.js";
 
 /** One change to find phases for. */
-export interface SearchProblem<P, W extends PhaseWitness> extends Outlook {
+export interface SearchProblem<P, W extends PhaseWitness> extends SearchOutlook {
   /** Clauses that hold whatever the proof says (one host at a time, for instance). */
   readonly given: readonly (readonly Precedence[])[];
   /** Phases that these clauses need at least. */
@@ -44,7 +44,7 @@ function searchAround<P, W extends PhaseWitness>(problem: SearchProblem<P, W>, u
   const { minPhases } = problem;
   const maxPhases = Math.max(minPhases, countOperations(movers));
   const clauses: (readonly Precedence[])[] = [...problem.given];
-  const lessons: Lesson<W, readonly Precedence[]>[] = [];
+  const lessons: SearchLesson<W, readonly Precedence[]>[] = [];
   const witnesses: W[] = [];
   const limits = { movers, minPhases, maxPhases, maxSteps: MAX_STEPS };
   const propose = buildProposer(limits, foreseeClauses(problem));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { ip } from "../../../../test/fleet-builder.js";
-import { buildDemands, type FlowRating, type Members } from "./demands.js";
+import { buildDemands, type FlowRating, type StrategyMembers } from "./demands.js";
 
 const WORKS: FlowRating = {
   worksBefore: true,
@@ -12,7 +12,7 @@ const WORKS: FlowRating = {
   stated: null,
 };
 const [NODE, DESK, OTHER] = [hostId("node"), hostId("desk"), hostId("other")];
-const MEMBERS: Members = {
+const MEMBERS: StrategyMembers = {
   hosts: new Set([NODE]),
   owners: new Map([[ip("10.0.0.1"), NODE]]),
   podNetworks: [{ address: ip("10.42.0.0"), length: 16 }],

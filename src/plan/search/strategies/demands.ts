@@ -33,7 +33,7 @@ export interface FlowRating {
 export type RateFlow = (flow: Flow) => FlowRating;
 
 /** The cluster members as the strategies see them. */
-export interface Members {
+export interface StrategyMembers {
   readonly hosts: ReadonlySet<HostId>;
   readonly owners: ReadonlyMap<IPv4, HostId>;
   /** The networks of the members' pods. */
@@ -70,7 +70,7 @@ export function stageChange(change: ChangeByStrategy, rate: RateFlow): StagedCha
 export function buildDemands(
   rate: RateFlow,
   strategy: Strategy,
-  members: Members,
+  members: StrategyMembers,
 ): (moving: ReadonlySet<HostId>) => DemandOf {
   const demandsOf = (moving: ReadonlySet<HostId>): DemandOf => {
     const isStopped = findStopped(strategy, members, moving);
@@ -123,7 +123,7 @@ function wantedOf(rating: FlowRating): Demand {
 
 function findStopped(
   strategy: Strategy,
-  members: Members,
+  members: StrategyMembers,
   moving: ReadonlySet<HostId>,
 ): (host: HostId) => boolean {
   const movers = new Set([...moving].map(hostOfMover));
@@ -132,12 +132,12 @@ function findStopped(
 }
 
 /** Pods on the operator's host stop with their node. */
-function isOperators({ from, pod }: Flow, { operator }: Members): boolean {
+function isOperators({ from, pod }: Flow, { operator }: StrategyMembers): boolean {
   return from === operator && pod === undefined;
 }
 
 /** A stopped member has no pods. What it forwards to other networks as a router has to go on. */
-function isForPods({ to, pod }: Flow, { podNetworks }: Members): boolean {
+function isForPods({ to, pod }: Flow, { podNetworks }: StrategyMembers): boolean {
   return pod !== undefined || podNetworks.some((network) => contains(network, to));
 }
 
@@ -146,7 +146,7 @@ function endsAt({ exits }: FlowRating, isHit: (host: HostId) => boolean): boolea
   return exits !== null && exits.length > 0 && exits.every((exit) => exit !== "self" && isHit(exit));
 }
 
-function touches(flow: Flow, members: Members, isHit: (host: HostId) => boolean): boolean {
+function touches(flow: Flow, members: StrategyMembers, isHit: (host: HostId) => boolean): boolean {
   const owner = flow.follows?.host ?? members.owners.get(flow.to);
   return isHit(flow.from) || (owner !== undefined && isHit(owner));
 }
@@ -156,7 +156,7 @@ function collectMembers(
   clusters: readonly Cluster[],
   hosts: readonly Host[],
   operator: HostId | null = null,
-): Members {
+): StrategyMembers {
   return {
     operator,
     podNetworks: findPodNetworks(hosts),

@@ -13,13 +13,13 @@ import {
   segmentId,
 } from "#model/index.js";
 import { type Mac, mac } from "#model/ip/index.js";
-import type { Cable, MatchedPort, Plug } from "./wiring-match.js";
+import type { MatchedPort, WiredCable, WiredPlug } from "./wiring-match.js";
 
 /** A part of the wiring as a host of bridges, at both ends of the change, with the ports that join it to segments. */
 export interface WiringHost {
   readonly before: Host;
   readonly after: Host;
-  readonly plugs: readonly Plug[];
+  readonly plugs: readonly WiredPlug[];
   /** The segment between a switch port and the link that is plugged into it. */
   readonly own: readonly Segment[];
 }
@@ -80,7 +80,7 @@ export function buildPortHost(port: MatchedPort, nextMac: () => Mac): WiringHost
 }
 
 /** A cable that joins two segments or not: a bridge with a port to each, one of which goes up or down. */
-export function buildCableHost({ one, other, isJoinedBefore }: Cable, nextMac: () => Mac): WiringHost {
+export function buildCableHost({ one, other, isJoinedBefore }: WiredCable, nextMac: () => Mac): WiringHost {
   const id = hostId(`cable:${one}/${other}`);
   const joint = linkName("joint");
   const bridge = buildLink(joint, BRIDGE, { mac: nextMac() });

@@ -4,7 +4,7 @@ import type { Port, Segment, SegmentId } from "#model/index.js";
 export interface MatchedWiring {
   readonly segments: readonly SegmentId[];
   readonly ports: readonly MatchedPort[];
-  readonly cables: readonly Cable[];
+  readonly cables: readonly WiredCable[];
 }
 
 /** One port with its segment at either end; null where it is plugged in nowhere. */
@@ -14,7 +14,7 @@ export interface MatchedPort extends Port {
 }
 
 /** What joins two segments at one end of the change and not at the other: a cable between two switches, or a VLAN on a trunk. */
-export interface Cable {
+export interface WiredCable {
   readonly one: SegmentId;
   readonly other: SegmentId;
   /** Joined before the change and cut after it, or the other way round. */
@@ -96,11 +96,11 @@ function matchGroup({ before, after }: Group): MatchedWiring {
 }
 
 /** A port with the segment that it is plugged into at one end. */
-export interface Plug extends Port {
+export interface WiredPlug extends Port {
   readonly segment: SegmentId;
 }
 
-type Plugs = ReadonlyMap<string, Plug>;
+type Plugs = ReadonlyMap<string, WiredPlug>;
 
 function plugsOf(segments: readonly Segment[]): Plugs {
   return new Map(
@@ -128,7 +128,7 @@ function matchPorts(old: Plugs, next: Plugs, name: Naming): readonly MatchedPort
 }
 
 /** All to the first: each joint is a cable of its own. */
-function joinAll([first, ...others]: readonly Segment[], isJoinedBefore: boolean): readonly Cable[] {
+function joinAll([first, ...others]: readonly Segment[], isJoinedBefore: boolean): readonly WiredCable[] {
   return first === undefined ? [] : others.map(({ id }) => ({ one: first.id, other: id, isJoinedBefore }));
 }
 

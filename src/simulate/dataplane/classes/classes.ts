@@ -2,7 +2,7 @@ import { everyStage, grouped, type HostId, type Segment, type StagedHost } from 
 import { buildNumbers, type FactsContext } from "./fact-words.js";
 import { findFixedNetworks } from "./fixed-networks.js";
 import { findHomes, type Homes } from "./homes.js";
-import { buildFactsReader, type HostFacts } from "./host-facts.js";
+import { buildFactsReader, type ClassFacts } from "./host-facts.js";
 import { networkName } from "./names.js";
 import { findOverlayTables } from "./overlay-facts.js";
 import { refineClasses } from "./refine.js";
@@ -49,7 +49,7 @@ export function classifyHosts(
 }
 
 interface FleetFacts {
-  readonly facts: readonly HostFacts[];
+  readonly facts: readonly ClassFacts[];
   readonly frozen: ReadonlySet<number>;
 }
 
@@ -71,7 +71,7 @@ function readFleet(
 }
 
 /** Hosts that nobody else is like, even before it is asked whom they mention: naming them ties nobody else. */
-function findSingles(facts: readonly HostFacts[]): ReadonlySet<number> {
+function findSingles(facts: readonly ClassFacts[]): ReadonlySet<number> {
   const alike = grouped(facts.keys(), (host) => facts[host]?.key);
   return new Set(alike.filter((hosts) => hosts.length === 1).flat());
 }

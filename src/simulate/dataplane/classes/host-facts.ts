@@ -28,13 +28,13 @@ import { networkName } from "./names.js";
 import { readOverlay, rowsText } from "./overlay-facts.js";
 
 /** What a host is in all its stages. Two hosts of one key differ at most in the names that have their home there, and in whom they mention. */
-export interface HostFacts {
+export interface ClassFacts {
   readonly key: string;
   readonly mentions: readonly Mention[];
 }
 
 /** Reads the hosts of a fleet, each with all its stages; what is in several stages of a host is read once. */
-export function buildFactsReader(context: FactsContext): (host: StagedHost, self: number) => HostFacts {
+export function buildFactsReader(context: FactsContext): (host: StagedHost, self: number) => ClassFacts {
   const readers = {
     routes: buildRouteReader(),
     neighbours: buildNeighbourReader(),

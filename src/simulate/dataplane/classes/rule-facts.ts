@@ -1,11 +1,11 @@
 import {
   cached,
   type Element,
-  type Expression,
+  type FilterExpression,
+  type FilterPattern,
   type FilterTable,
   type Firewall,
   type Host,
-  type Pattern,
   type RuleVerdict,
   type Statement,
   type Test,
@@ -13,7 +13,7 @@ import {
 } from "#model/index.js";
 import { findElement } from "../netfilter/elements.js";
 import type { Name } from "./names.js";
-import { buildReach, canAct, canFit, namesIn, type Reach, type Role, rolesOf } from "./rule-reach.js";
+import { buildReach, canAct, canFit, namesIn, type Role, type RuleReach, rolesOf } from "./rule-reach.js";
 
 /** What a host's rules are to flows between hosts: their text without the addresses, and those in order. */
 export interface RuleFacts {
@@ -56,13 +56,13 @@ interface Lists {
 interface Writing {
   readonly lists: Lists;
   readonly firewall: Firewall;
-  readonly reach: Reach;
+  readonly reach: RuleReach;
   readonly names: Name[];
   /** Chains by the order in which they are met: their names are digests that differ from host to host. */
   readonly chains: Map<string, number>;
 }
 
-function describeFirewall(firewall: Firewall, reach: Reach, lists: Lists): RuleFacts {
+function describeFirewall(firewall: Firewall, reach: RuleReach, lists: Lists): RuleFacts {
   const { tables, ipsets: _, connections: __, files: ___, virtualServers, ...settings } = firewall;
   const names: Name[] = [];
   const described = tables.map((table) =>
@@ -166,12 +166,12 @@ function describeSet(
   return [parts.far, describeElements(roles, parts.near, writing)];
 }
 
-function describeKey(key: Expression, writing: Writing): unknown {
+function describeKey(key: FilterExpression, writing: Writing): unknown {
   if (key.kind === "concat") return key.parts.map((part) => describeKey(part, writing));
   return key.kind === "field" ? key.field : describeComputed(key, writing);
 }
 
-function describeComputed(expression: Expression, { reach }: Writing): string {
+function describeComputed(expression: FilterExpression, { reach }: Writing): string {
   const text = JSON.stringify(expression);
   if (/"field":"[\w-]*(?:source|destination|mac)"/.test(text)) reach.isPlain = false;
   return text;
@@ -182,7 +182,7 @@ function describeElements<T>(
   elements: readonly Element<T>[],
   { reach, names }: Writing,
 ): readonly (readonly [unknown, T])[] {
-  const describe = (pattern: Pattern, index: number): unknown => {
+  const describe = (pattern: FilterPattern, index: number): unknown => {
     const own = namesIn(pattern, roles[index]);
     names.push(...own);
     return own.length === 0 ? pattern : own.length;

@@ -1,9 +1,9 @@
 import {
   CLUSTER_PORTS,
   type Element,
-  type Expression,
+  type FilterExpression,
+  type FilterPattern,
   type Host,
-  type Pattern,
   SSH_PORT,
   type Statement,
   WORKLOAD_PORT,
@@ -14,7 +14,7 @@ import { SOURCE_PORT } from "../walk/header.js";
 import { type Name, networkName } from "./names.js";
 
 /** The single addresses and ports that packets between hosts have. */
-export interface Reach {
+export interface RuleReach {
   readonly addresses: Set<number>;
   readonly ports: Set<number>;
   isPlain: boolean;
@@ -29,7 +29,7 @@ const OWN_PORTS = [
 ];
 
 /** What these hosts send before any rule has translated it; `ports` are asked about besides the usual ones. */
-export function buildReach(hosts: readonly Host[], ports: readonly number[]): Reach {
+export function buildReach(hosts: readonly Host[], ports: readonly number[]): RuleReach {
   return {
     addresses: new Set(hosts.flatMap(addressesOf)),
     ports: new Set([...OWN_PORTS, ...ports, ...hosts.flatMap(tunnelPortsOf)]),
@@ -54,7 +54,7 @@ function tunnelPortsOf({ links, wireguard = [] }: Host): readonly number[] {
 }
 
 /** Whether such a packet can come to the first action of a rule. */
-export function canAct(statements: readonly Statement[], reach: Reach): boolean {
+export function canAct(statements: readonly Statement[], reach: RuleReach): boolean {
   for (const statement of statements) {
     if (statement.kind !== "test") return true;
     const { test } = statement;
@@ -72,7 +72,7 @@ export function canAct(statements: readonly Statement[], reach: Reach): boolean 
 export type Role = "address" | "port" | "mac" | "other";
 
 /** Those of a key. */
-export function rolesOf(key: Expression): readonly Role[] {
+export function rolesOf(key: FilterExpression): readonly Role[] {
   if (key.kind === "concat") return key.parts.flatMap(rolesOf);
   if (key.kind !== "field") return ["other"];
   if (key.field.endsWith("source") || key.field.endsWith("destination")) return ["address"];
@@ -84,7 +84,7 @@ export function rolesOf(key: Expression): readonly Role[] {
 export function canFit(
   roles: readonly Role[],
   { key }: Element<unknown>,
-  { addresses, ports }: Reach,
+  { addresses, ports }: RuleReach,
 ): boolean {
   return key.every((pattern, index) => {
     if (roles[index] === "port") return [...ports].some((port) => fits(pattern, port));
@@ -98,7 +98,7 @@ export function canFit(
 }
 
 /** A range of addresses is the fewest networks that make it up. */
-export function namesIn(pattern: Pattern, role: Role | undefined): readonly Name[] {
+export function namesIn(pattern: FilterPattern, role: Role | undefined): readonly Name[] {
   if (!("from" in pattern)) return role === "mac" ? [parseMac(pattern.name) ?? []].flat() : [];
   const names: Name[] = [];
   for (let at = pattern.from; role === "address" && at <= Math.min(pattern.to, 0xffffffff); ) {

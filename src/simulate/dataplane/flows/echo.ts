@@ -4,7 +4,7 @@ import { beginPacket } from "../hops/mtu.js";
 import { walkPacket } from "../hops/walk-packet.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { answerTo, ECHO_REQUEST, firstTo, type Header } from "../walk/header.js";
-import type { Packet, Way } from "../walk/packet.js";
+import type { Packet, PacketWay } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
 
 /** What becomes of a flow; the worst stands last. */
@@ -78,8 +78,8 @@ export function walkEcho(walk: Walk, asking: Asking): Echo {
 
 interface Exchange {
   readonly header: Header;
-  readonly request: Way;
-  readonly reply: Way;
+  readonly request: PacketWay;
+  readonly reply: PacketWay;
 }
 
 /** A socket takes only what comes from where it sent to; ping(8) takes any reply with its identifier. */

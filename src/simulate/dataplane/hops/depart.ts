@@ -9,7 +9,7 @@ import { type OutputRoute, routeOutput, vrfIsDown } from "../routing/output-rout
 import { ECHO_REQUEST } from "../walk/header.js";
 import type { Held, Station } from "../walk/held.js";
 import { noteStop } from "../walk/note-stop.js";
-import { ended, type Packet, type Sending, type Way } from "../walk/packet.js";
+import { ended, type Packet, type PacketWay, type Sending } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
 import { selectDefault } from "./default-route.js";
 import { hearGateways } from "./hear-peer.js";
@@ -20,7 +20,7 @@ import { doubtOwn, doubtRules } from "./vrf-doubts.js";
 
 /** What a host does with a packet of its own: it ends there, or it leaves. */
 export type Departure =
-  | { readonly kind: "ended"; readonly way: Way }
+  | { readonly kind: "ended"; readonly way: PacketWay }
   | {
       readonly kind: "leaves";
       readonly egress: Egress;

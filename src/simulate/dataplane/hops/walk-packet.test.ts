@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { buildSnapshot, type HostSketch, ip, type SnapshotSketch } from "../../../../test/fleet-builder.js";
 import { buildChooser } from "../walk/chooser.js";
-import { MAX_HOPS, type Way } from "../walk/packet.js";
+import { MAX_HOPS, type PacketWay } from "../walk/packet.js";
 import { startWalk } from "../walk/walk.js";
 import { buildSnapshotWorld } from "../walk/world.js";
 import { walkPacket } from "./walk-packet.js";
 
-function walk(sketch: SnapshotSketch, to: string, source: string | null = null): Way {
+function walk(sketch: SnapshotSketch, to: string, source: string | null = null): PacketWay {
   const walk = startWalk(buildSnapshotWorld(buildSnapshot(sketch)), buildChooser(), false);
   return walkPacket(walk, { host: 0, source: source === null ? null : ip(source), destination: ip(to) });
 }

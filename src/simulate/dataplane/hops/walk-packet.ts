@@ -4,7 +4,7 @@ import { neighbourKey } from "../routing/compiled-host.js";
 import { isBroadcastAddress } from "../routing/route-lookup.js";
 import { ECHO_REQUEST } from "../walk/header.js";
 import { noteStop } from "../walk/note-stop.js";
-import { ended, MAX_HOPS, type Packet, type Place, type Sending, type Way } from "../walk/packet.js";
+import { ended, MAX_HOPS, type Packet, type PacketWay, type Place, type Sending } from "../walk/packet.js";
 import { domainOf, note, type Send, stateOf, type Walk } from "../walk/walk.js";
 import { departPacket } from "./depart.js";
 import { type HandedOver, handOver, leavePod } from "./hand-over.js";
@@ -17,7 +17,7 @@ import type { Carried } from "./tunnel.js";
 import { undoMasquerade } from "./unread-filters.js";
 
 /** Follows one packet from its sender to where it is accepted or ends. */
-export function walkPacket(walk: Walk, sending: Sending): Way {
+export function walkPacket(walk: Walk, sending: Sending): PacketWay {
   if (sending.pod !== undefined) return walkFromPod(walk, sending, sending.pod);
   const departure = departPacket(walk, sending);
   if (departure.kind === "ended") return departure.way;
@@ -26,7 +26,11 @@ export function walkPacket(walk: Walk, sending: Sending): Way {
   return follow(walk, carryPacket(walk, egress, packet), source, egress.link);
 }
 
-function walkFromPod(walk: Walk, { host, destination, header = ECHO_REQUEST }: Sending, source: IPv4): Way {
+function walkFromPod(
+  walk: Walk,
+  { host, destination, header = ECHO_REQUEST }: Sending,
+  source: IPv4,
+): PacketWay {
   const pod = podAt(walk.world, stateOf(walk, host), source);
   if (pod === null) {
     note(walk, host, {
@@ -53,14 +57,14 @@ export function carryPacket(walk: Walk, egress: Egress, packet: Packet): Carried
 }
 
 /** How a packet set out, and the hops that it has behind it. */
-interface Travel extends Pick<Way, "source" | "out"> {
+interface Travel extends Pick<PacketWay, "source" | "out"> {
   readonly path: number[];
   readonly seen: Set<string>;
 }
 
-function follow(walk: Walk, first: CarriedPacket, source: IPv4, out: Way["out"]): Way {
+function follow(walk: Walk, first: CarriedPacket, source: IPv4, out: PacketWay["out"]): PacketWay {
   const travel: Travel = { source, out, path: [], seen: new Set() };
-  let at: CarriedPacket | Way = first;
+  let at: CarriedPacket | PacketWay = first;
   while ("kind" in at) at = advance(walk, at, travel);
   return at;
 }
@@ -70,12 +74,19 @@ function advance(
   walk: Walk,
   carried: CarriedPacket,
   { source, out, path, seen }: Travel,
-): CarriedPacket | Way {
-  const end = (kind: Way["end"]): Way => ({ end: kind, path, at: null, source, isLocal: false, out });
+): CarriedPacket | PacketWay {
+  const end = (kind: PacketWay["end"]): PacketWay => ({
+    end: kind,
+    path,
+    at: null,
+    source,
+    isLocal: false,
+    out,
+  });
   if (!("packet" in carried)) return end(carried.kind);
   const place = { host: carried.host, link: carried.link };
   const { packet } = carried;
-  const accept = (taken: Packet, mark = 0, pod?: IPv4): Way => ({
+  const accept = (taken: Packet, mark = 0, pod?: IPv4): PacketWay => ({
     end: "accepted",
     path,
     at: place,

@@ -33,13 +33,13 @@ const FRAME_TUNNELS: ReadonlySet<string> = new Set([
 ]);
 
 /** From one place where frames meet to the next; `port` is the bridge port that it goes by. */
-export interface Edge {
+export interface DomainEdge {
   readonly to: string;
   readonly port: LinkName | null;
 }
 
 /** What is not known of domains, by the root of their places. */
-export interface Marks {
+export interface DomainMarks {
   readonly unknown: ReadonlyMap<string, string>;
   readonly fog: ReadonlyMap<string, string>;
 }
@@ -51,7 +51,7 @@ export interface Marks {
 export class DomainGraph {
   readonly #parents = new Map<string, string>();
   readonly #wires = new Map<string, string>();
-  readonly #edges = new Map<string, Edge[]>();
+  readonly #edges = new Map<string, DomainEdge[]>();
   readonly #unknown = new Map<string, string>();
   readonly #fog = new Map<string, string>();
   readonly #hosts: HostStates;
@@ -76,9 +76,9 @@ export class DomainGraph {
 
   readonly isWired = (host: HostId, link: LinkName): boolean => this.#wires.has(`${host} ${link}`);
 
-  readonly edgesOf = (node: string): readonly Edge[] => this.#edges.get(node) ?? [];
+  readonly edgesOf = (node: string): readonly DomainEdge[] => this.#edges.get(node) ?? [];
 
-  marks(): Marks {
+  marks(): DomainMarks {
     const byRoot = (marks: ReadonlyMap<string, string>): ReadonlyMap<string, string> =>
       new Map([...marks].map(([node, why]) => [this.find(node), why]));
     return { unknown: byRoot(this.#unknown), fog: byRoot(this.#fog) };
@@ -264,8 +264,8 @@ export class DomainGraph {
       return;
     }
     this.#parents.set(from, to);
-    cached(this.#edges, inside, (): Edge[] => []).push({ to: outside, port });
-    cached(this.#edges, outside, (): Edge[] => []).push({ to: inside, port: null });
+    cached(this.#edges, inside, (): DomainEdge[] => []).push({ to: outside, port });
+    cached(this.#edges, outside, (): DomainEdge[] => []).push({ to: inside, port: null });
   }
 
   /** The tags that somebody sends with; a trunk may carry all 4094. */

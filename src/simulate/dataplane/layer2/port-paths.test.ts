@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import type { Edge } from "./domain-graph.js";
+import type { DomainEdge } from "./domain-graph.js";
 import type { Leg } from "./leg.js";
 import { buildPortPaths } from "./port-paths.js";
 
@@ -14,7 +14,7 @@ const leg = (host: number): Leg => ({
 const [a, b, c, own, stray] = [leg(1), leg(2), leg(3), leg(7), leg(9)] as const;
 
 /** s - bridge of host 7 - t, and a bond of host 8 between t and u. */
-const edges = new Map<string, Edge[]>();
+const edges = new Map<string, DomainEdge[]>();
 function join(inside: string, outside: string, port: string): void {
   edges.set(inside, [...(edges.get(inside) ?? []), { to: outside, port: linkName(port) }]);
   edges.set(outside, [...(edges.get(outside) ?? []), { to: inside, port: null }]);

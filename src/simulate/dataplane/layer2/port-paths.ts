@@ -1,5 +1,5 @@
 import type { LinkName } from "#model/index.js";
-import type { Edge } from "./domain-graph.js";
+import type { DomainEdge } from "./domain-graph.js";
 import type { Leg } from "./leg.js";
 
 /** A port as a frame goes through it. */
@@ -23,7 +23,7 @@ interface Branch {
  */
 export function buildPortPaths(
   plugs: ReadonlyMap<Leg, string>,
-  edgesOf: (place: string) => readonly Edge[],
+  edgesOf: (place: string) => readonly DomainEdge[],
 ): (from: Leg, to: Leg) => readonly PortOnWay[] {
   let tree: ReadonlyMap<string, Branch> | null = null;
   return (from, to) => {
@@ -34,7 +34,10 @@ export function buildPortPaths(
   };
 }
 
-function growTree(root: string, edgesOf: (place: string) => readonly Edge[]): ReadonlyMap<string, Branch> {
+function growTree(
+  root: string,
+  edgesOf: (place: string) => readonly DomainEdge[],
+): ReadonlyMap<string, Branch> {
   const tree = new Map<string, Branch>([[root, { parent: null, depth: 0, port: null }]]);
   for (const [place, { depth }] of tree) {
     for (const { to, port } of edgesOf(place)) {

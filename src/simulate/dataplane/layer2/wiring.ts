@@ -1,6 +1,6 @@
 import { type FdbEntry, type LinkName, linkName, portsOfLink } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
-import type { Edge, HostStates } from "./domain-graph.js";
+import type { DomainEdge, HostStates } from "./domain-graph.js";
 import type { Leg } from "./leg.js";
 
 /** The places of a domain as a tree, each with what it knows of MAC addresses before the flow. */
@@ -17,7 +17,7 @@ export interface Wiring {
 export interface SwitchPlace {
   readonly name: string;
   readonly kind: "segment" | "bridge" | "bond";
-  readonly edges: readonly Edge[];
+  readonly edges: readonly DomainEdge[];
   readonly legs: readonly Leg[];
   /** A bridge's forwarding entries of the snapshot; those for its own addresses are its `legs`. */
   readonly entries: ReadonlyMap<Mac, PortEntry>;
@@ -37,7 +37,7 @@ interface Given {
   readonly domain: { readonly byMac: { readonly get: (mac: Mac) => readonly Leg[] | undefined } };
   readonly plugs: ReadonlyMap<Leg, string>;
   readonly hosts: HostStates;
-  readonly edgesOf: (place: string) => readonly Edge[];
+  readonly edgesOf: (place: string) => readonly DomainEdge[];
   /** A guest's tap has joined the domain: its tree is not the real one, so what bridges have learnt does not fit it. */
   readonly isGuessed: boolean;
 }
@@ -95,7 +95,10 @@ function placeOf(name: string, { hosts, edgesOf, isGuessed }: Given): DraftPlace
   return { name, kind: "bridge", edges, legs: [], entries: readEntries(entries.filter(isFollowed), edges) };
 }
 
-function readEntries(entries: readonly FdbEntry[], edges: readonly Edge[]): ReadonlyMap<Mac, PortEntry> {
+function readEntries(
+  entries: readonly FdbEntry[],
+  edges: readonly DomainEdge[],
+): ReadonlyMap<Mac, PortEntry> {
   const behind = new Map<LinkName | null, string>(edges.map(({ port, to }) => [port, to]));
   return new Map(
     entries.map((entry) => [

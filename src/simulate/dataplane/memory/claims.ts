@@ -8,7 +8,7 @@ import type { Ages, HostAge } from "./ages.js";
 import type { LinkOf } from "./past-layer2.js";
 
 /** A host that, in one of its stages, gives others its link's address for an address that they look for. */
-export interface Claim extends HostAge {
+export interface AddressClaim extends HostAge {
   readonly link: LinkName;
   readonly mac: Mac;
   /** Its host and link: one value for the claims of all stages. */
@@ -18,9 +18,9 @@ export interface Claim extends HostAge {
 /** What others may have learnt of an address. */
 export interface Claims {
   /** All claims of all stages, of no matter which segment, as the host may have heard them; empty where they cannot have changed. */
-  readonly of: (asker: number, ip: IPv4) => readonly Claim[];
+  readonly of: (asker: number, ip: IPv4) => readonly AddressClaim[];
   /** The same without a question of change. */
-  readonly all: (asker: number, ip: IPv4) => readonly Claim[];
+  readonly all: (asker: number, ip: IPv4) => readonly AddressClaim[];
 }
 
 /** Indexes who claims what; `isMoving`: links may have changed domains, so that any claim may be of another one. */
@@ -33,14 +33,14 @@ export function buildClaims({ stages }: Ages, isMoving: boolean): Claims {
       (owners.get(ip) ?? []).some((host) => isClaimedInChange(stages[host] ?? [], ip)),
     );
   const hasVaryingProxies = proxies.some((host) => (stages[host]?.length ?? 0) > 1);
-  const known = new Map<string, readonly Claim[]>();
-  const all = (asker: number, ip: IPv4): readonly Claim[] => {
+  const known = new Map<string, readonly AddressClaim[]>();
+  const all = (asker: number, ip: IPv4): readonly AddressClaim[] => {
     // Without proxies nobody asks who asks.
     const key = proxies.length === 0 ? String(ip) : `${asker} ${ip}`;
     const found = cached(known, key, () =>
       collect(stages, { asker, ip, hosts: new Set([...(owners.get(ip) ?? []), ...proxies]) }),
     );
-    const isOwn = ({ host }: Claim): boolean => host === asker;
+    const isOwn = ({ host }: AddressClaim): boolean => host === asker;
     return found.some(isOwn) ? found.filter((claim) => !isOwn(claim)) : found;
   };
   return {
@@ -55,13 +55,13 @@ interface Asked {
   readonly hosts: ReadonlySet<number>;
 }
 
-function collect(stages: Ages["stages"], { asker, ip, hosts }: Asked): readonly Claim[] {
+function collect(stages: Ages["stages"], { asker, ip, hosts }: Asked): readonly AddressClaim[] {
   if (hosts.size === 0) return [];
   const senders = [...new Set((stages[asker] ?? []).flatMap(({ ownAddresses }) => [...ownAddresses]))];
   const links = new Map<string, LinkOf>();
   return [...hosts].flatMap((host) =>
     (stages[host] ?? []).flatMap((state, stage) =>
-      state.links.flatMap((link): readonly Claim[] => {
+      state.links.flatMap((link): readonly AddressClaim[] => {
         const { mac } = link.link;
         if (mac === null) return [];
         const isProxy = (sender: IPv4): boolean => answerArp(state, { link, sender, target: ip }) === "proxy";

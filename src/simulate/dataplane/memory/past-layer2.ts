@@ -9,7 +9,7 @@ import type { Ages } from "./ages.js";
 export interface PastLayer2 {
   readonly isVarying: boolean;
   /** Whether two links may have heard each other while each host was in one of its stages `from(host)` to `to(host)`. */
-  readonly haveMet: (one: LinkOf, other: LinkOf, span: Span) => boolean;
+  readonly haveMet: (one: LinkOf, other: LinkOf, span: StageSpan) => boolean;
 }
 
 /** A link of a host, by index. */
@@ -19,7 +19,7 @@ export interface LinkOf {
 }
 
 /** Stages of each host, both ends included, numbered over the whole change. */
-export interface Span {
+export interface StageSpan {
   readonly from: (host: number) => number;
   readonly to: (host: number) => number;
 }
@@ -80,7 +80,7 @@ interface Shaped {
 function combine(
   shapes: Shaped["shapes"],
   varying: readonly number[],
-  { from, to }: Span,
+  { from, to }: StageSpan,
 ): readonly ReadonlyMap<number, number>[] | null {
   let all: readonly ReadonlyMap<number, number>[] = [new Map()];
   for (const host of varying) {

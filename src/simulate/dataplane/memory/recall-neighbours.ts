@@ -2,7 +2,7 @@ import { cached, type Recollection } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import { keepingOf, stageAtStart } from "./ages.js";
-import type { Claim } from "./claims.js";
+import type { AddressClaim } from "./claims.js";
 import type { LinkOf } from "./past-layer2.js";
 import {
   type AskedNeighbour,
@@ -24,7 +24,7 @@ export function recallNeighbours(known: Known, asked: AskedNeighbour, stageOf: S
   if (claims.every(({ mac }) => present.has(mac))) return [];
   const keeping = keepingOf(known.ages, host, stageOf(host), { kind: "neighbour", link, ip });
   const span = spanOf(known, host, keeping, stageOf);
-  const kept = new Map<Mac, Claim>();
+  const kept = new Map<Mac, AddressClaim>();
   // A link claims the address in many stages, and whether it was heard is the same for all of them.
   const met = new Map<LinkOf, boolean>();
   for (const claim of claims) {
@@ -54,7 +54,11 @@ function recallGivenNeighbour(known: Known, asked: AskedNeighbour, stageOf: Stag
 }
 
 /** The addresses that those who claim the neighbour now would give. */
-function taughtNow(claims: readonly Claim[], asked: AskedNeighbour, stageOf: StageOf): ReadonlySet<Mac> {
+function taughtNow(
+  claims: readonly AddressClaim[],
+  asked: AskedNeighbour,
+  stageOf: StageOf,
+): ReadonlySet<Mac> {
   const domain = asked.domain();
   const present = new Set<Mac>();
   for (const claim of claims)
@@ -62,6 +66,6 @@ function taughtNow(claims: readonly Claim[], asked: AskedNeighbour, stageOf: Sta
   return present;
 }
 
-function isHeard(domain: Domain | null, { host, link, mac }: Claim): boolean {
+function isHeard(domain: Domain | null, { host, link, mac }: AddressClaim): boolean {
   return domain?.byHost.get(host)?.some((leg) => leg.link === link && leg.mac === mac) === true;
 }

@@ -10,7 +10,7 @@ import {
   type StageOf,
   spanOf,
 } from "./recollection.js";
-import { changingLessons, type Lesson, lessonsOf } from "./redirect-lessons.js";
+import { changingLessons, lessonsOf, type RedirectLesson } from "./redirect-lessons.js";
 
 /** The next hops that redirects may have given the host for a destination, and that nobody would give it now. */
 export function recallRedirects(known: Known, asked: AskedNextHop, stageOf: StageOf): Recalled {
@@ -21,7 +21,7 @@ export function recallRedirects(known: Known, asked: AskedNextHop, stageOf: Stag
   const present = taughtNow(lessons, asked, stageOf);
   const keeping = keepingOf(known.ages, host, stageOf(host), { kind: "redirect", link });
   const span = spanOf(known, host, keeping, stageOf);
-  const isRemembered = ({ own, teacher, peer }: Lesson): boolean =>
+  const isRemembered = ({ own, teacher, peer }: RedirectLesson): boolean =>
     own >= keeping.from &&
     own <= stageOf(host) &&
     [teacher, peer ?? teacher].every(
@@ -49,7 +49,7 @@ export function recallRedirects(known: Known, asked: AskedNextHop, stageOf: Stag
 }
 
 /** Who has moved on, so that the lesson is taught no more: the node that announced its next hop, else the teacher. */
-function causeOf({ ages }: Known, { teacher, peer, nextHop }: Lesson, stageOf: StageOf): HostAge {
+function causeOf({ ages }: Known, { teacher, peer, nextHop }: RedirectLesson, stageOf: StageOf): HostAge {
   if (peer === undefined) return teacher;
   const now = ages.stages[peer.host]?.[stageOf(peer.host)]?.host.owners?.announced?.ip;
   return now === nextHop ? teacher : peer;
@@ -68,8 +68,12 @@ function recallGivenRedirect(known: Known, asked: AskedNextHop, stageOf: StageOf
 }
 
 /** The next hops that the gateways would give the host now. */
-function taughtNow(lessons: readonly Lesson[], { host }: AskedNextHop, stageOf: StageOf): ReadonlySet<IPv4> {
-  const isNow = ({ own, teacher, peer }: Lesson): boolean =>
+function taughtNow(
+  lessons: readonly RedirectLesson[],
+  { host }: AskedNextHop,
+  stageOf: StageOf,
+): ReadonlySet<IPv4> {
+  const isNow = ({ own, teacher, peer }: RedirectLesson): boolean =>
     own === stageOf(host) && [teacher, peer ?? teacher].every((other) => other.stage === stageOf(other.host));
   return new Set(lessons.filter(isNow).map(({ nextHop }) => nextHop));
 }

@@ -3,7 +3,7 @@ import type { IPv4 } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import { type Ages, type Keeping, stageAtStart } from "./ages.js";
 import type { Claims } from "./claims.js";
-import type { PastLayer2, Span } from "./past-layer2.js";
+import type { PastLayer2, StageSpan } from "./past-layer2.js";
 
 /** A neighbour that a host is about to use, and the domain that its link sends into; it costs to ask for it. */
 export interface AskedNeighbour {
@@ -37,7 +37,7 @@ export interface Known {
 }
 
 /** The time in which a cache was filled, as stages of every host. */
-export function spanOf({ ages }: Known, host: number, keeping: Keeping, stageOf: StageOf): Span {
+export function spanOf({ ages }: Known, host: number, keeping: Keeping, stageOf: StageOf): StageSpan {
   return {
     from: (other) => (other === host ? keeping.from : stageAtStart(ages, other, keeping.phase)),
     to: stageOf,

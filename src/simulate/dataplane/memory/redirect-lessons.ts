@@ -8,25 +8,25 @@ import { acceptsRedirect, isRedirecting } from "../routing/redirect-rules.js";
 import { isLocalAddress, lookupRoute } from "../routing/route-lookup.js";
 import { nextHopGateway, nextHopOf } from "../routing/source-address.js";
 import type { HostAge } from "./ages.js";
-import type { Claim } from "./claims.js";
+import type { AddressClaim } from "./claims.js";
 import type { AskedNextHop, Known } from "./recollection.js";
 
 /** A redirect that a host would take in its stage `own` from a gateway in one of its stages. */
-export interface Lesson {
+export interface RedirectLesson {
   readonly own: number;
-  readonly teacher: Claim;
+  readonly teacher: AddressClaim;
   readonly nextHop: IPv4;
   /** The node of a `host-gw` overlay, in a stage in which it announces this next hop to the teacher; missing: nobody does. */
   readonly peer?: HostAge;
 }
 
-const lessons = new WeakMap<Known["ages"], Map<string, readonly Lesson[]>>();
+const lessons = new WeakMap<Known["ages"], Map<string, readonly RedirectLesson[]>>();
 
 /**
  * All that gateways may have taught the host for the destination, in all stages of both; who is on which segment is not asked. A next hop that was taught may teach the next one: the kernel takes a redirect from whom it sends to
  * (net/ipv4/route.c, __ip_do_redirect).
  */
-export function lessonsOf(known: Known, asked: AskedNextHop): readonly Lesson[] {
+export function lessonsOf(known: Known, asked: AskedNextHop): readonly RedirectLesson[] {
   const mayLearn = known.ages.stages[asked.host]?.some((state) => isLearning(state, asked)) === true;
   return mayLearn ? rememberLessons(known, asked) : [];
 }
@@ -36,14 +36,14 @@ function isLearning(state: CompiledHost, { link }: AskedNextHop): boolean {
   return state.linkByName.get(link)?.acceptsRedirects === true;
 }
 
-function rememberLessons(known: Known, asked: AskedNextHop): readonly Lesson[] {
+function rememberLessons(known: Known, asked: AskedNextHop): readonly RedirectLesson[] {
   const all = cached(lessons, known.ages, () => new Map());
   const key = `${asked.host} ${asked.link} ${asked.gateway} ${asked.destination}`;
   return cached(all, key, () => collect(known, asked));
 }
 
-function collect(known: Known, asked: AskedNextHop): readonly Lesson[] {
-  const found: Lesson[] = [];
+function collect(known: Known, asked: AskedNextHop): readonly RedirectLesson[] {
+  const found: RedirectLesson[] = [];
   const open = [asked.gateway];
   const seen = new Set(open);
   for (let current = open.pop(); current !== undefined; current = open.pop()) {
@@ -57,7 +57,7 @@ function collect(known: Known, asked: AskedNextHop): readonly Lesson[] {
 }
 
 /** The same, or nothing where neither the host nor who teaches it changes. */
-export function changingLessons(known: Known, asked: AskedNextHop): readonly Lesson[] {
+export function changingLessons(known: Known, asked: AskedNextHop): readonly RedirectLesson[] {
   const found = lessonsOf(known, asked);
   const isFixed = (host: number): boolean => known.ages.stages[host]?.length === 1;
   const isStill =
@@ -67,13 +67,13 @@ export function changingLessons(known: Known, asked: AskedNextHop): readonly Les
   return isStill ? [] : found;
 }
 
-function taughtBy(known: Known, asked: AskedNextHop, by: IPv4): readonly Lesson[] {
+function taughtBy(known: Known, asked: AskedNextHop, by: IPv4): readonly RedirectLesson[] {
   const { ages, claims } = known;
   const owners = claims.all(asked.host, by);
   return (ages.stages[asked.host] ?? []).flatMap((state, own) => {
     const incoming = state.linkByName.get(asked.link);
     if (incoming?.acceptsRedirects !== true || !sendsBy(state, asked)) return [];
-    return owners.flatMap((teacher): readonly Lesson[] => {
+    return owners.flatMap((teacher): readonly RedirectLesson[] => {
       const gateway = ages.stages[teacher.host]?.[teacher.stage];
       if (gateway === undefined) return [];
       const { destination } = asked;
@@ -86,7 +86,7 @@ function taughtBy(known: Known, asked: AskedNextHop, by: IPv4): readonly Lesson[
   });
 }
 
-interface Hearing extends Pick<Lesson, "peer"> {
+interface Hearing extends Pick<RedirectLesson, "peer"> {
   readonly hear: Hear | undefined;
 }
 
@@ -120,7 +120,7 @@ interface Teaching {
   readonly state: CompiledHost;
   readonly incoming: CompiledLink;
   readonly gateway: CompiledHost;
-  readonly on: Claim;
+  readonly on: AddressClaim;
   readonly by: IPv4;
   readonly destination: IPv4;
   readonly hear: Hear | undefined;

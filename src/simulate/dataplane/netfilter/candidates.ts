@@ -1,4 +1,4 @@
-import type { FilterRule, FilterValue, Pattern } from "#model/index.js";
+import type { FilterPattern, FilterRule, FilterValue } from "#model/index.js";
 import { bitsOf } from "#model/ip/index.js";
 import type { Tuple } from "../walk/header.js";
 
@@ -40,7 +40,7 @@ function onlyAddressOf({ statements }: FilterRule): FilterValue | null {
 }
 
 /** The only value that fits a pattern, or null. */
-function onlyValueOf(pattern: Pattern | undefined): FilterValue | null {
+function onlyValueOf(pattern: FilterPattern | undefined): FilterValue | null {
   if (pattern === undefined) return null;
   if ("from" in pattern) return pattern.from === pattern.to ? pattern.from : null;
   return pattern.isPrefix ? null : pattern.name;

@@ -1,6 +1,6 @@
 import { type BaseChain, cached, type FilterChain, type FilterTable } from "#model/index.js";
 import { buildChooser, type Chooser } from "../walk/chooser.js";
-import type { Held, Inspection, Marks, Station } from "../walk/held.js";
+import type { Held, Inspection, PacketMarks, Station } from "../walk/held.js";
 import { applyRule, type Binding, type Ruling } from "./apply-rule.js";
 import { findCandidates } from "./candidates.js";
 
@@ -18,12 +18,12 @@ export interface RulePlace {
 }
 
 /** One way in which a base chain ends. */
-export interface Fate {
+export interface ChainOutcome {
   readonly ending:
     | { readonly kind: "accept" | "drop" | "reject" }
     | Binding
     | Extract<Ruling, { readonly kind: "unknown" }>;
-  readonly marks: Marks;
+  readonly marks: PacketMarks;
   /** null: by the policy. */
   readonly place: RulePlace | null;
   readonly hasFailedReversePath: boolean;
@@ -31,7 +31,7 @@ export interface Fate {
 
 /** All that a base chain may make of a packet, each once. */
 export interface Fates {
-  readonly fates: readonly Fate[];
+  readonly fates: readonly ChainOutcome[];
   /** A rule that is not understood and on which it hangs which of them comes; null where chance alone chooses. */
   readonly doubt: { readonly place: RulePlace; readonly what: string } | null;
 }
@@ -87,7 +87,7 @@ const MAX_STEPS = 100_000;
 const MAX_DEPTH = 1000;
 const MAX_FORKS = 10_000;
 /** What ends a packet beyond such a limit. */
-export const TOO_MANY: Fate["ending"] = {
+export const TOO_MANY: ChainOutcome["ending"] = {
   kind: "unknown",
   what: "the rules have more ways than are followed",
 };
@@ -159,7 +159,7 @@ function obey(search: Search, ruling: Ruling, { place, after }: Here): Cursor | 
 
 function fork(
   search: Search,
-  branches: readonly { readonly ruling: Ruling; readonly marks: Marks }[],
+  branches: readonly { readonly ruling: Ruling; readonly marks: PacketMarks }[],
   here: Here,
   name: string,
 ): Fates {
@@ -181,7 +181,7 @@ function fork(
 }
 
 function join(results: readonly Fates[], own: Fates["doubt"]): Fates {
-  const distinct = new Map<string, Fate>();
+  const distinct = new Map<string, ChainOutcome>();
   for (const fate of results.flatMap(({ fates }) => fates)) {
     const key = keyOf(fate);
     if (!distinct.has(key)) distinct.set(key, fate);
@@ -192,13 +192,13 @@ function join(results: readonly Fates[], own: Fates["doubt"]): Fates {
 }
 
 /** Whether the packet ends there. */
-export function isDropped({ ending }: Fate): boolean {
+export function isDropped({ ending }: ChainOutcome): boolean {
   return ending.kind === "drop" || ending.kind === "reject";
 }
 
-const keys = new WeakMap<Fate, string>();
+const keys = new WeakMap<ChainOutcome, string>();
 
-function keyOf(fate: Fate): string {
+function keyOf(fate: ChainOutcome): string {
   return cached(keys, fate, () => (isDropped(fate) ? "drop" : JSON.stringify([fate.ending, fate.marks])));
 }
 
@@ -210,7 +210,7 @@ function nameOf(cursor: Cursor): string {
 
 function end(
   { marks, hasFailedReversePath }: Search,
-  ending: Fate["ending"],
+  ending: ChainOutcome["ending"],
   place: RulePlace | null,
 ): Fates {
   return { fates: [{ ending, marks, place, hasFailedReversePath }], doubt: null };

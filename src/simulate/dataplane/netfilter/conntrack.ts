@@ -1,6 +1,6 @@
 import { CONNECTION_STATE, CONNECTION_STATUS } from "#model/index.js";
 import { isSameTuple, reverse } from "../walk/header.js";
-import type { Connection, Held } from "../walk/held.js";
+import type { Held, TrackedConnection } from "../walk/held.js";
 import type { Walk } from "../walk/walk.js";
 
 /** Finds the packet's connection or makes one; net/netfilter/nf_conntrack_core.c, nf_conntrack_in. What fits none stays `invalid`. */
@@ -8,7 +8,7 @@ export function track(walk: Walk, held: Held): void {
   if (held.tracked !== CONNECTION_STATE.invalid) return;
   const tuple = held.about ?? held.tuple;
   // An error that the host itself makes has the connection of the packet that it quotes, translated or not (nf_ct_attach).
-  const isOf = ({ original, reply }: Connection): boolean =>
+  const isOf = ({ original, reply }: TrackedConnection): boolean =>
     isSameTuple(original, tuple) ||
     isSameTuple(reply, tuple) ||
     (held.about !== null && isSameTuple(reverse(original), tuple));
@@ -28,7 +28,7 @@ export function track(walk: Walk, held: Held): void {
       CONNECTION_STATUS["seen-reply"] | (held.type === "ack" ? CONNECTION_STATUS.assured : 0);
 }
 
-function open(walk: Walk, { host, type, tuple, firewall }: Held): Connection | null {
+function open(walk: Walk, { host, type, tuple, firewall }: Held): TrackedConnection | null {
   const mayOpen =
     type === "echo-request" || type === "syn" || type === "datagram" || (type === "ack" && firewall.isLoose);
   if (!mayOpen) return null;

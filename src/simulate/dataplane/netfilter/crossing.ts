@@ -15,7 +15,7 @@ export interface Frame {
 }
 
 /** The packet behind all bridges; or at the host of one that took it in, which need not be the one that it was sent to. */
-export interface Crossed {
+export interface BridgesCrossed {
   readonly packet: Packet;
   readonly taken: (Place & { readonly held: Held }) | null;
   /** What it still has within the host of the last bridge. */
@@ -23,7 +23,7 @@ export interface Crossed {
 }
 
 /** Takes a frame through the rules of each bridge on its way; null where one drops it. A mark stays as long as the frame is in one host. */
-export function crossBridges(walk: Walk, frame: Frame): Crossed | null {
+export function crossBridges(walk: Walk, frame: Frame): BridgesCrossed | null {
   let { packet, held } = frame;
   for (const pass of frame.passes) {
     if (pass.incoming !== null)

@@ -1,4 +1,4 @@
-import { addTo, cached, type Element, type FilterValue, type Pattern } from "#model/index.js";
+import { addTo, cached, type Element, type FilterPattern, type FilterValue } from "#model/index.js";
 
 /** Up to so many are looked through; more have an index. */
 const FEW = 16;
@@ -22,7 +22,7 @@ export function findElement<T>(
 }
 
 /** Whether a value fits a pattern. */
-export function fits(pattern: Pattern, value: FilterValue | undefined): boolean {
+export function fits(pattern: FilterPattern, value: FilterValue | undefined): boolean {
   if ("from" in pattern) return typeof value === "number" && value >= pattern.from && value <= pattern.to;
   return (
     typeof value === "string" && (pattern.isPrefix ? value.startsWith(pattern.name) : value === pattern.name)

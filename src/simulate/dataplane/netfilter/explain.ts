@@ -5,25 +5,25 @@ import type { Hop } from "../walk/explanation.js";
 import { portOf, type Tuple } from "../walk/header.js";
 import type { Held, Station } from "../walk/held.js";
 import { note, type Walk } from "../walk/walk.js";
-import type { Base, Fate, RulePlace } from "./chain.js";
+import type { Base, ChainOutcome, RulePlace } from "./chain.js";
 
 /** A held packet at one station of a walk. */
-export interface Passage {
+export interface FirewallPassage {
   readonly walk: Walk;
   readonly held: Held;
   readonly station: Station;
 }
 
 /** Adds a line to the explanation. */
-export function noteAt({ walk, held, station }: Passage, hop: Omit<Hop, "host" | "link">): void {
+export function noteAt({ walk, held, station }: FirewallPassage, hop: Omit<Hop, "host" | "link">): void {
   note(walk, held.host, { link: (station.outgoing ?? station.incoming)?.name ?? null, ...hop });
 }
 
 /** Says which rule ended a chain; `before` is the packet as it came there. */
 export function noteFate(
-  passage: Passage,
+  passage: FirewallPassage,
   base: Base,
-  { ending, place, hasFailedReversePath }: Fate,
+  { ending, place, hasFailedReversePath }: ChainOutcome,
   before: Tuple,
 ): void {
   const { walk, held, station } = passage;
@@ -54,7 +54,7 @@ const NFT_ETHER = /\bether/;
 
 /** Something decides here that is not known. With an `answer` all its answers are followed, and this is that of the walk. */
 export function askAbout(
-  passage: Passage,
+  passage: FirewallPassage,
   { rule, what, answer }: { readonly rule: string; readonly what: string; readonly answer?: number },
 ): void {
   const { walk, held, station } = passage;

@@ -1,8 +1,8 @@
-import type { Expression, FilterValue } from "#model/index.js";
+import type { FilterExpression, FilterValue } from "#model/index.js";
 import type { Inspection } from "../walk/held.js";
 import { findElement } from "./elements.js";
 import { readAddressType, readRouteLink } from "./fib.js";
-import { type Reading, readField, UNKNOWN, unknown } from "./fields.js";
+import { type FieldReading, readField, UNKNOWN, unknown } from "./fields.js";
 
 /** The most values of one random choice that are followed. */
 const MAX_CHOICES = 4096;
@@ -10,7 +10,7 @@ const MAX_CHOICES = 4096;
 /** The parts of a key or of what a map gives; null where the rule ends here. */
 export function readValues(
   inspection: Inspection,
-  expression: Expression,
+  expression: FilterExpression,
 ): readonly FilterValue[] | null | typeof UNKNOWN {
   if (expression.kind === "map") {
     const key = readValues(inspection, expression.key);
@@ -26,7 +26,7 @@ export function readValues(
 }
 
 /** The value of an expression for the packet in hand. */
-export function readValue(inspection: Inspection, expression: Expression): Reading {
+export function readValue(inspection: Inspection, expression: FilterExpression): FieldReading {
   switch (expression.kind) {
     case "field":
       return readField(inspection, expression.field);
@@ -59,10 +59,10 @@ export function readValue(inspection: Inspection, expression: Expression): Readi
 }
 
 function calculate(
-  operator: Extract<Expression, { readonly kind: "bits" }>["operator"],
-  left: Reading,
-  right: Reading,
-): Reading {
+  operator: Extract<FilterExpression, { readonly kind: "bits" }>["operator"],
+  left: FieldReading,
+  right: FieldReading,
+): FieldReading {
   if (left === null || right === null) return null;
   if (typeof left !== "number" || typeof right !== "number") return UNKNOWN;
   switch (operator) {

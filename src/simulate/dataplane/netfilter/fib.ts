@@ -1,14 +1,14 @@
-import type { Expression, RouteQuestion } from "#model/index.js";
+import type { FilterExpression, RouteQuestion } from "#model/index.js";
 import { isMulticastIPv4, LIMITED_BROADCAST, UNSPECIFIED } from "#model/ip/index.js";
 import { lookupRoute, preferLink, routeInLocalTable } from "../routing/route-lookup.js";
 import type { Inspection } from "../walk/held.js";
-import { type Reading, unknown } from "./fields.js";
+import { type FieldReading, unknown } from "./fields.js";
 
 /** net/ipv4/fib_frontend.c, __inet_dev_addr_type. */
 export function readAddressType(
   { held, station }: Inspection,
-  { of, link }: Extract<Expression, { readonly kind: "address-type" }>,
-): Reading {
+  { of, link }: Extract<FilterExpression, { readonly kind: "address-type" }>,
+): FieldReading {
   const address = held.tuple[of];
   if (address === UNSPECIFIED || address === LIMITED_BROADCAST) return "broadcast";
   if (isMulticastIPv4(address)) return "multicast";
@@ -18,7 +18,7 @@ export function readAddressType(
 }
 
 /** net/ipv4/netfilter/ipt_rpfilter.c and nft_fib_ipv4.c. */
-export function readRouteLink(inspection: Inspection, asked: RouteQuestion): Reading {
+export function readRouteLink(inspection: Inspection, asked: RouteQuestion): FieldReading {
   const { held, station, marks } = inspection;
   const { source, destination } = held.tuple;
   if (station.incoming?.link.type.kind === "loopback") return station.incoming.name;

@@ -14,7 +14,7 @@ import type { Inspection } from "../walk/held.js";
 export const UNKNOWN = Symbol("unknown");
 
 /** A value; null where the packet has no such thing. */
-export type Reading = FilterValue | null | typeof UNKNOWN;
+export type FieldReading = FilterValue | null | typeof UNKNOWN;
 
 /** Notes what is not known. */
 export function unknown(inspection: Inspection, what: string): typeof UNKNOWN {
@@ -23,7 +23,7 @@ export function unknown(inspection: Inspection, what: string): typeof UNKNOWN {
 }
 
 /** What a rule reads of the packet in hand. */
-export function readField(inspection: Inspection, field: PacketField): Reading {
+export function readField(inspection: Inspection, field: PacketField): FieldReading {
   return inspection.held.type === "arp" && !OF_FRAME.has(field) ? null : FIELDS[field](inspection);
 }
 
@@ -43,7 +43,7 @@ const FLAGS: ByType = { syn: TCP_FLAG.syn, "syn-ack": TCP_FLAG.syn | TCP_FLAG.ac
 const ICMP_TYPES: ByType = { "echo-request": 8, "echo-reply": 0, "too-long": 3, redirect: 5 };
 const ICMP_CODES: ByType = { "echo-request": 0, "echo-reply": 0, "too-long": 4, redirect: 1 };
 
-const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => Reading>> = {
+const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => FieldReading>> = {
   source: ({ held }) => bitsOf(held.tuple.source),
   destination: ({ held }) => bitsOf(held.tuple.destination),
   protocol: ({ held }) => held.tuple.protocol,

@@ -1,10 +1,10 @@
 import { CONNECTION_STATUS } from "#model/index.js";
-import type { Held, Marks, Station } from "../walk/held.js";
+import type { Held, PacketMarks, Station } from "../walk/held.js";
 import { chooseOnce, type Walk } from "../walk/walk.js";
 import type { Binding } from "./apply-rule.js";
-import { type Base, type Fate, type Fates, isDropped, judgeChain, TOO_MANY } from "./chain.js";
+import { type Base, type ChainOutcome, type Fates, isDropped, judgeChain, TOO_MANY } from "./chain.js";
 import { track } from "./conntrack.js";
-import { askAbout, describeRule, describeTuple, noteAt, noteFate, type Passage } from "./explain.js";
+import { askAbout, describeRule, describeTuple, type FirewallPassage, noteAt, noteFate } from "./explain.js";
 import { type HookStep, type Rank, ranksAt } from "./hook-order.js";
 import { balance } from "./ipvs.js";
 import { bindConnection, ownAddressAt, rewrite, sideAt } from "./nat.js";
@@ -33,7 +33,7 @@ export function passHook(walk: Walk, held: Held, station: Station): HookResult {
   return result;
 }
 
-function passRanks(passage: Passage, ranks: readonly Rank[]): HookResult {
+function passRanks(passage: FirewallPassage, ranks: readonly Rank[]): HookResult {
   for (const rank of ranks) {
     for (const step of chooseOrder(passage, rank)) {
       const result = passStep(passage, step);
@@ -44,10 +44,10 @@ function passRanks(passage: Passage, ranks: readonly Rank[]): HookResult {
 }
 
 /** An order that cannot be read is a choice only where a step changes what the next one sees. */
-function chooseOrder({ walk, held, station }: Passage, rank: Rank): readonly HookStep[] {
+function chooseOrder({ walk, held, station }: FirewallPassage, rank: Rank): readonly HookStep[] {
   const first = rank[0] ?? [];
   if (rank.length === 1) return first;
-  const isChange = ({ ending, marks }: Fate): boolean =>
+  const isChange = ({ ending, marks }: ChainOutcome): boolean =>
     ending.kind === "translate" ||
     marks.mark !== held.mark ||
     marks.tracked !== held.tracked ||
@@ -63,7 +63,7 @@ function chooseOrder({ walk, held, station }: Passage, rank: Rank): readonly Hoo
     : first;
 }
 
-function passStep(passage: Passage, step: HookStep): HookResult {
+function passStep(passage: FirewallPassage, step: HookStep): HookResult {
   const { walk, held, station } = passage;
   const { mark, tuple } = held;
   const rerouteIf = (isNeeded: boolean): HookResult =>
@@ -87,7 +87,7 @@ function passStep(passage: Passage, step: HookStep): HookResult {
   }
 }
 
-function passChain(passage: Passage, base: Base): boolean {
+function passChain(passage: FirewallPassage, base: Base): boolean {
   const { walk, held, station } = passage;
   if (base.chain.type === "nat" && held.connection?.isBound[sideAt(station)] !== false) return true;
   const fate = chooseFate(passage, base, judgeChain(held, station, base));
@@ -110,7 +110,7 @@ function passChain(passage: Passage, base: Base): boolean {
   return !isDropped(fate);
 }
 
-function keepMarks({ walk, held }: Passage, marks: Marks): void {
+function keepMarks({ walk, held }: FirewallPassage, marks: PacketMarks): void {
   held.mark = marks.mark;
   held.tracked = marks.tracked;
   held.writtenSets = marks.writtenSets;
@@ -122,7 +122,7 @@ function keepMarks({ walk, held }: Passage, marks: Marks): void {
 const MAX_WAYS = 4096;
 
 /** Nothing where the chain hangs on another link. */
-function chooseFate(passage: Passage, base: Base, { fates, doubt }: Fates): Fate | undefined {
+function chooseFate(passage: FirewallPassage, base: Base, { fates, doubt }: Fates): ChainOutcome | undefined {
   const { walk, held, station } = passage;
   const { links } = base.chain;
   if (links?.includes((station.outgoing ?? station.incoming)?.name ?? "") === false) return undefined;
@@ -148,7 +148,7 @@ function chooseFate(passage: Passage, base: Base, { fates, doubt }: Fates): Fate
   return fates[answer];
 }
 
-function translate({ walk, held, station }: Passage, { side, address, port }: Binding): boolean {
+function translate({ walk, held, station }: FirewallPassage, { side, address, port }: Binding): boolean {
   const to = address === "own" ? ownAddressAt(held, station) : address;
   if (held.connection === null || (address === "own" && to === null)) return false;
   if (address === "own" && side === "source") held.connection.masqueradedOn = station.outgoing?.name ?? null;
@@ -158,7 +158,7 @@ function translate({ walk, held, station }: Passage, { side, address, port }: Bi
 }
 
 /** Chains of type `nat` see the first packet of a connection; that none matched is remembered too. net/netfilter/nf_nat_core.c, nf_nat_inet_fn. */
-function passNat(passage: Passage, ranks: readonly Rank[]): boolean {
+function passNat(passage: FirewallPassage, ranks: readonly Rank[]): boolean {
   const { walk, held, station } = passage;
   const { connection, isReply } = held;
   const side = sideAt(station);

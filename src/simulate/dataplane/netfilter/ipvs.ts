@@ -1,8 +1,8 @@
 import { linkName, type VirtualServer } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { portOf } from "../walk/header.js";
-import type { Connection } from "../walk/held.js";
-import { askAbout, describePlace, describeTuple, noteAt, type Passage } from "./explain.js";
+import type { TrackedConnection } from "../walk/held.js";
+import { askAbout, describePlace, describeTuple, type FirewallPassage, noteAt } from "./explain.js";
 import { rewrite } from "./nat.js";
 
 /** kube-proxy binds the address of each Service to this link. */
@@ -12,7 +12,7 @@ const SERVICE_LINK = linkName("kube-ipvs0");
  * Hands a packet for a virtual service to any of its servers; net/netfilter/ipvs/ip_vs_core.c, ip_vs_in_hook. IPVS tells conntrack of it
  * (`net.ipv4.vs.conntrack`, which kube-proxy sets), so answers are turned back like those of DNAT.
  */
-export function balance(passage: Passage): "passed" | "dropped" | "balanced" {
+export function balance(passage: FirewallPassage): "passed" | "dropped" | "balanced" {
   const { held } = passage;
   const { connection, tuple, firewall, state } = held;
   const port = portOf(tuple);
@@ -37,9 +37,9 @@ export function balance(passage: Passage): "passed" | "dropped" | "balanced" {
 }
 
 function schedule(
-  passage: Passage,
+  passage: FirewallPassage,
   { servers, source }: VirtualServer,
-  connection: Connection,
+  connection: TrackedConnection,
 ): ReturnType<typeof balance> {
   const { walk, held } = passage;
   const [rule, before] = [`IPVS (${describePlace(source)})`, describeTuple(held.tuple)];

@@ -2,7 +2,7 @@ import { CONNECTION_STATUS } from "#model/index.js";
 import { type IPv4, LOCALHOST } from "#model/ip/index.js";
 import { selectAddress } from "../routing/source-address.js";
 import { isSameTuple, reverse, type Tuple } from "../walk/header.js";
-import type { Connection, Held, Station } from "../walk/held.js";
+import type { Held, Station, TrackedConnection } from "../walk/held.js";
 import type { Walk } from "../walk/walk.js";
 import type { Binding } from "./apply-rule.js";
 
@@ -23,7 +23,7 @@ export function ownAddressAt({ state }: Held, { hook, incoming, outgoing, nextHo
 /** Settles one side of a new connection; a source port moves where answers could not be told from those of another. nf_nat_setup_info. */
 export function bindConnection(
   walk: Walk,
-  connection: Connection,
+  connection: TrackedConnection,
   side: Side,
   to: { readonly address: IPv4 | null; readonly port: number | null },
 ): void {
@@ -33,7 +33,7 @@ export function bindConnection(
     const sent = reverse(reply);
     reply = reverse(withEnd(sent, side, to.address ?? sent[side], to.port ?? sent[`${side}Port`]));
   }
-  const isRival = (other: Connection): boolean =>
+  const isRival = (other: TrackedConnection): boolean =>
     other !== connection &&
     other.host === connection.host &&
     (isSameTuple(other.reply, reply) || isSameTuple(other.original, reply));

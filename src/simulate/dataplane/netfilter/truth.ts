@@ -6,10 +6,10 @@ import { readValue, readValues } from "./expression.js";
 import { readField, UNKNOWN, unknown } from "./fields.js";
 
 /** Kleene's three values. */
-export type Truth = boolean | typeof UNKNOWN;
+export type MatchTruth = boolean | typeof UNKNOWN;
 
 /** Whether a test holds of the packet in hand. */
-export function judgeTest(inspection: Inspection, test: Test): Truth {
+export function judgeTest(inspection: Inspection, test: Test): MatchTruth {
   switch (test.kind) {
     case "in":
       return judgeMember(inspection, test);
@@ -28,7 +28,7 @@ export function judgeTest(inspection: Inspection, test: Test): Truth {
 function judgeMember(
   inspection: Inspection,
   { key, elements, isNegated }: Extract<Test, { readonly kind: "in" }>,
-): Truth {
+): MatchTruth {
   const only =
     elements.length === 1 && key.kind !== "concat" && elements[0]?.value ? elements[0].key[0] : undefined;
   // Nearly every test is of one value against one pattern.
@@ -42,8 +42,8 @@ function judgeMember(
 }
 
 /** One test of the deciding value decides, whatever is not known of the others. */
-function judgeUntil(inspection: Inspection, tests: readonly Test[], deciding: boolean): Truth {
-  let result: Truth = !deciding;
+function judgeUntil(inspection: Inspection, tests: readonly Test[], deciding: boolean): MatchTruth {
+  let result: MatchTruth = !deciding;
   for (const test of tests) {
     const truth = judgeTest(inspection, test);
     if (truth === deciding) return deciding;
@@ -56,7 +56,7 @@ function judgeUntil(inspection: Inspection, tests: readonly Test[], deciding: bo
 function judgeIpset(
   inspection: Inspection,
   { name, sides }: Extract<Test, { readonly kind: "ipset" }>,
-): Truth {
+): MatchTruth {
   const { ipsets } = inspection.held.firewall;
   const set = ipsets?.get(name);
   if (set === undefined)

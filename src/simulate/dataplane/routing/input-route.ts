@@ -13,7 +13,7 @@ import { isDirect } from "./source-address.js";
 import { type Dropped, drop, dropRefused, HOP_RULE, NO_ROUTE, stopAtIssue, type UnknownWay } from "./stop.js";
 
 /** A packet, or an ARP request seen as one: from the asking address to the address asked for. */
-export interface Arrival extends Pick<LookupKey, "mark" | "pick" | "hear"> {
+export interface PacketArrival extends Pick<LookupKey, "mark" | "pick" | "hear"> {
   readonly incoming: CompiledLink;
   readonly source: IPv4;
   readonly destination: IPv4;
@@ -33,7 +33,7 @@ export type InputRoute =
   | UnknownWay;
 
 /** What a host does with a packet that arrives; net/ipv4/route.c, ip_route_input_slow and __mkroute_input. */
-export function routeInput(host: CompiledHost, arrival: Arrival): InputRoute {
+export function routeInput(host: CompiledHost, arrival: PacketArrival): InputRoute {
   const martian = checkMartian(arrival);
   if (martian !== null) return martian;
   const { source, destination, incoming, mark = 0, pick, hear } = arrival;
@@ -62,7 +62,7 @@ export function routeInput(host: CompiledHost, arrival: Arrival): InputRoute {
 }
 
 /** What comes in by another link is not for an uplink's own address. */
-function routeLeased(host: CompiledHost, arrival: Arrival, found: Leased): InputRoute {
+function routeLeased(host: CompiledHost, arrival: PacketArrival, found: Leased): InputRoute {
   const { incoming } = arrival;
   if (isUnrouted(found) || (found.lease.kind !== "wired" && !incoming.forwards))
     return dropUnrouted(found, incoming);
@@ -73,7 +73,7 @@ function routeLeased(host: CompiledHost, arrival: Arrival, found: Leased): Input
 }
 
 /** Martian sources and destinations; net/ipv4/route.c. */
-function checkMartian(arrival: Arrival): InputRoute | null {
+function checkMartian(arrival: PacketArrival): InputRoute | null {
   const { source, destination, incoming } = arrival;
   if (isMulticastIPv4(source) || source === LIMITED_BROADCAST || isZeroIPv4(source)) {
     return drop("martian source", "the source is a multicast, broadcast or zero address");
@@ -92,13 +92,13 @@ function dropUnrouted(found: Lookup, incoming: CompiledLink): InputRoute {
   return found.kind === "refused" ? dropRefused(found.type) : NO_ROUTE;
 }
 
-function acceptLocal(host: CompiledHost, arrival: Arrival, route: Route): InputRoute {
+function acceptLocal(host: CompiledHost, arrival: PacketArrival, route: Route): InputRoute {
   const validated = validateSource(host, arrival, null);
   if (validated.kind !== "valid") return validated;
   return { kind: "local", route };
 }
 
-function forward(host: CompiledHost, arrival: Arrival, route: Route): InputRoute {
+function forward(host: CompiledHost, arrival: PacketArrival, route: Route): InputRoute {
   if (!arrival.incoming.forwards) {
     const doubt = host.host.unmodelled.find(({ concerns }) => concerns === "forwarding");
     return doubt === undefined ? notForwarded(arrival.incoming) : stopAtIssue(doubt);
@@ -118,7 +118,7 @@ function forward(host: CompiledHost, arrival: Arrival, route: Route): InputRoute
 type Validation = { readonly kind: "valid"; readonly isDirect: boolean } | Dropped | UnknownWay;
 
 /** Source validation; net/ipv4/fib_frontend.c, fib_validate_source. `out` is where the packet would leave, null for local delivery. */
-function validateSource(host: CompiledHost, arrival: Arrival, out: CompiledLink | null): Validation {
+function validateSource(host: CompiledHost, arrival: PacketArrival, out: CompiledLink | null): Validation {
   const { incoming, source } = arrival;
   const isQuick = incoming.rpFilter === 0 && (out !== incoming || !incoming.sendsRedirects);
   if (isQuick) {
@@ -131,7 +131,7 @@ function validateSource(host: CompiledHost, arrival: Arrival, out: CompiledLink 
 }
 
 /** net/ipv4/fib_frontend.c, __fib_validate_source. */
-function validateByRoute(host: CompiledHost, arrival: Arrival, out: CompiledLink | null): Validation {
+function validateByRoute(host: CompiledHost, arrival: PacketArrival, out: CompiledLink | null): Validation {
   const { incoming, source, destination } = arrival;
   const mark = incoming.validatesByMark ? (arrival.mark ?? 0) : 0;
   const key = {

@@ -76,7 +76,7 @@ function decidedBy(lease: Lease, route: LeasedRoute, isContested: boolean): Leas
 }
 
 /** The route and the link by which a packet leaves the fleet. */
-export interface WayOut {
+export interface LeasedExit {
   readonly route: Route;
   readonly out: CompiledLink;
 }
@@ -85,7 +85,7 @@ export interface WayOut {
  * What takes an uplink that no change touches meets the host's rules and has then left the fleet, as by any other gateway that is none of its
  * hosts. Null where the look-up has no such end. A dialled link is not among the host's, so a stand-in takes the place of either kind.
  */
-export function findWayOut(host: CompiledHost, found: Leased): WayOut | null {
+export function findWayOut(host: CompiledHost, found: Leased): LeasedExit | null {
   if (found.lease.kind !== "way-out" || found.isContested || isMereDoubt(found.route)) return null;
   const name = found.lease.link;
   const link = operation.link({ ...host.linkByName.get(name)?.link, name, type: WAY_OUT });

@@ -2,7 +2,7 @@ import { cached, everyStage, type Host, type StagedHost } from "#model/index.js"
 import type { IPv4 } from "#model/ip/index.js";
 
 /** What the other nodes may hold as the address of one host's pods. */
-export interface Announced {
+export interface AnnouncedAddresses {
   /** What it announces differs between its stages, those behind it included. */
   readonly isMoving: boolean;
   /** For each stage that it may be in: what it announces, and what else it has announced in this phase, as others hear a moment later. */
@@ -10,12 +10,12 @@ export interface Announced {
 }
 
 /** Tells it of a host by its index; each is looked at when a walk first asks. */
-export function indexAnnounced(staged: readonly StagedHost[]): (host: number) => Announced {
-  const known = new Map<number, Announced>();
+export function indexAnnounced(staged: readonly StagedHost[]): (host: number) => AnnouncedAddresses {
+  const known = new Map<number, AnnouncedAddresses>();
   return (host) => cached(known, host, () => readAnnounced(staged[host]));
 }
 
-function readAnnounced(host: StagedHost | undefined): Announced {
+function readAnnounced(host: StagedHost | undefined): AnnouncedAddresses {
   if (host === undefined) return { isMoving: false, byStage: new Map() };
   const { stages, way } = host;
   const all = everyStage(host).map(announcedIn);

@@ -17,7 +17,7 @@ export interface Held {
   writtenSets: number;
   /** A bit of `CONNECTION_STATE`; `invalid` until conntrack has seen it. */
   tracked: number;
-  connection: Connection | null;
+  connection: TrackedConnection | null;
   isReply: boolean;
   hasOwner: boolean;
   /** POSTROUTING sees a tunnel as the link that its outer packet came by; net/ipv4/ip_output.c, ip_output. */
@@ -34,7 +34,7 @@ export interface Held {
 }
 
 /** An entry of one host's table of connections. */
-export interface Connection {
+export interface TrackedConnection {
   readonly host: number;
   readonly original: Tuple;
   /** What answers look like when they come back: translation is the difference to `original`. */
@@ -65,7 +65,7 @@ export interface Station {
 }
 
 /** What rules may change of a packet without ending their chain. */
-export interface Marks {
+export interface PacketMarks {
   readonly mark: number;
   readonly connectionMark: number;
   readonly writtenSets: number;
@@ -77,7 +77,7 @@ export interface Inspection {
   readonly held: Held;
   readonly station: Station;
   readonly choose: (options: number) => number;
-  marks: Marks;
+  marks: PacketMarks;
   /** What was last met and not understood. */
   unclear: string;
   /** Something was chosen because it is not known, and not by chance. */

@@ -5,7 +5,7 @@ import type { Header } from "./header.js";
 import type { Held } from "./held.js";
 
 /** One way of a packet: where it ended, and the hosts on whose link it arrived. */
-export interface Way {
+export interface PacketWay {
   readonly end: "accepted" | "lost" | "loop" | "unknown";
   readonly path: readonly number[];
   /** The host and link that accepted it; the sender itself for an own address. */
@@ -23,7 +23,7 @@ export interface Way {
 }
 
 /** The way of a packet that never left. */
-export function ended(end: "lost" | "loop" | "unknown"): Way {
+export function ended(end: "lost" | "loop" | "unknown"): PacketWay {
   return { end, path: [], at: null, source: UNSPECIFIED, isLocal: false, out: null };
 }
 

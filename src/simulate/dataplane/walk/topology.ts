@@ -4,7 +4,7 @@ import type { Domain } from "../layer2/layer2.js";
 import { buildSnapshotWorld, type World } from "./world.js";
 
 /** A host's link as a member of a broadcast domain. */
-export interface Member {
+export interface DomainMember {
   readonly host: Host;
   readonly link: Link;
 }
@@ -13,9 +13,9 @@ export interface Member {
 export interface Topology {
   readonly world: World;
   /** The members of each broadcast domain, in the order of hosts and links; a domain may have one member. */
-  readonly domains: readonly (readonly Member[])[];
+  readonly domains: readonly (readonly DomainMember[])[];
   /** The members that hear this link, itself included (the same array for each of them), or none where it is down, unplugged or no Ethernet link. */
-  readonly neighboursOf: (host: Host, link: LinkName) => readonly Member[];
+  readonly neighboursOf: (host: Host, link: LinkName) => readonly DomainMember[];
   /** Whether all who hear this link are known. */
   readonly isClear: (host: Host, link: LinkName) => boolean;
   readonly ownersOf: (address: IPv4) => readonly Host[];
@@ -31,7 +31,7 @@ export function topologyOf(snapshot: Snapshot): Topology {
 function buildTopology(snapshot: Snapshot): Topology {
   const world = buildSnapshotWorld(snapshot);
   const layer2 = world.layer2(() => 0);
-  const members = new Map<Domain, Member[]>();
+  const members = new Map<Domain, DomainMember[]>();
   const domainByLink = new Map<Link, Domain>();
   [...snapshot.hosts.values()].forEach((host, index) => {
     for (const link of host.links) {

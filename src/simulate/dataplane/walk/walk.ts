@@ -8,8 +8,8 @@ import { type CompiledHost, type CompiledLink, neighbourKey } from "../routing/c
 import type { Carrying, Question, Translation } from "./asked.js";
 import type { Chooser } from "./chooser.js";
 import { asUnstated, type Hop, type SentRedirect } from "./explanation.js";
-import type { Connection } from "./held.js";
-import type { Packet, Sending, Way } from "./packet.js";
+import type { TrackedConnection } from "./held.js";
+import type { Packet, PacketWay, Sending } from "./packet.js";
 import type { World } from "./world.js";
 
 /** One walk in the making: the stages met so far, what hosts have learnt within the flow, and the explanation. */
@@ -41,7 +41,7 @@ export interface Walk {
   hasHadMemories: boolean;
   /** An entry that the world has been told to remember cannot be there in this state. */
   isImpossible: boolean;
-  readonly announcements: Announcement[];
+  readonly announcements: ArpAnnouncement[];
   /** Announcements from here on were made while the packet in hand waits for its neighbour. */
   concurrentFrom: number;
   /** What a host last took among default routes of one metric, by host index. */
@@ -60,7 +60,7 @@ export interface Walk {
   /** In how many ways rules could have let the flow come so far. */
   ways: number;
   /** What conntrack has learnt of the flow, on all hosts. */
-  readonly connections: Connection[];
+  readonly connections: TrackedConnection[];
   /** The packet in hand is in fragments. */
   isCut: boolean;
   /** What each tunnel that the packet is in has added to it, in bytes. */
@@ -81,7 +81,7 @@ export interface Walk {
 }
 
 /** How an ICMP error travels: `walkPacket` gives itself. */
-export type Send = (walk: Walk, sending: Sending) => Way;
+export type Send = (walk: Walk, sending: Sending) => PacketWay;
 
 /** A packet whose size is the question, and who sends it. */
 export interface Measured {
@@ -94,7 +94,7 @@ export interface Measured {
 }
 
 /** An ARP request that a whole domain heard. */
-export interface Announcement {
+export interface ArpAnnouncement {
   /** Nobody answered: the request is made again and again. */
   isRepeated: boolean;
   readonly domain: Domain;
@@ -246,7 +246,7 @@ export function isInFog(walk: Walk, host: number): boolean {
 function heard(walk: Walk, host: number, link: CompiledLink, ip: IPv4): Mac | null {
   if (walk.announcements.length === 0) return null;
   const domain = domainOf(walk, host, link.name);
-  const isDeaf = ({ withheldBy }: Announcement): boolean =>
+  const isDeaf = ({ withheldBy }: ArpAnnouncement): boolean =>
     withheldBy.some((leg) => leg.host === host && leg.link === link.name);
   return (
     walk.announcements.findLast((said) => said.ip === ip && said.domain === domain && !isDeaf(said))?.mac ??

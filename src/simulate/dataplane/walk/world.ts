@@ -5,7 +5,7 @@ import { variesInLayer2 } from "../layer2/layer2.js";
 import { buildMemory, type Memory } from "../memory/memory.js";
 import { type CompiledHost, compileHost, type WorldHost } from "../routing/compiled-host.js";
 import { indexOwners, mayAnswerForOthers } from "../routing/owners.js";
-import { type Announced, indexAnnounced } from "./announced.js";
+import { type AnnouncedAddresses, indexAnnounced } from "./announced.js";
 
 /** Hosts with their possible states and an index of who may own or answer for what; shared by all walks through it. */
 export interface World {
@@ -30,7 +30,7 @@ export interface World {
   /** What hosts may have kept in their caches on the way to their stages; null where none has a way behind it. */
   readonly memory: Memory | null;
   /** Where a host, by its index, tells the other nodes of its overlay that its pods are. */
-  readonly announced: (host: number) => Announced;
+  readonly announced: (host: number) => AnnouncedAddresses;
 }
 
 /** The world of one snapshot. */

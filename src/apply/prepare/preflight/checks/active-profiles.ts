@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import type { Check, PreflightContext } from "./check.js";
+import type { PreflightContext, PreflightRule } from "./check.js";
 import { askAll, changedHosts, commandsOf, failed } from "./finding.js";
 import { say } from "./messages.js";
 
@@ -17,7 +17,7 @@ const TAKEN_OVER: Readonly<Record<string, RegExp>> = {
 };
 
 /** No link that changes for good has a profile that the run knows nothing of: NetworkManager would put that back. */
-export const networkManager: Check = {
+export const networkManager: PreflightRule = {
   name: "network-manager",
   look: (context) =>
     askAll(context, {

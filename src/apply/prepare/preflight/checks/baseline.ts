@@ -1,11 +1,11 @@
 import { compareCells } from "#hosts/probe/index.js";
 import type { CellReading } from "#model/index.js";
-import type { Check } from "./check.js";
+import type { PreflightRule } from "./check.js";
 import { failed, fine } from "./finding.js";
 import { say } from "./messages.js";
 
 /** The matrix is as the plan takes it to be before anything changes. */
-export const baseline: Check = {
+export const baseline: PreflightRule = {
   name: "baseline",
   look: async ({ program, measure }) => {
     const { disagreements, notMeasured } = compareCells(await measure(program.baseline));

@@ -39,10 +39,10 @@ export interface CheckContext extends PreflightContext {
 }
 
 /** One check: its name and how it looks. It never throws and always ends. */
-export interface Check {
+export interface PreflightRule {
   readonly name: string;
-  readonly look: (context: CheckContext) => Promise<readonly Finding[]>;
+  readonly look: (context: CheckContext) => Promise<readonly PreflightFinding[]>;
 }
 
 /** What a check found on one host, or at all; those of a check are told together, the worst first. */
-export type Finding = Omit<PreflightCheck, "name">;
+export type PreflightFinding = Omit<PreflightCheck, "name">;

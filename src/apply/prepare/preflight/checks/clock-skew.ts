@@ -1,5 +1,5 @@
 import { askHost, inParallel } from "#hosts/probe/index.js";
-import type { Check, Finding } from "./check.js";
+import type { PreflightFinding, PreflightRule } from "./check.js";
 import { fine, warning } from "./finding.js";
 import { say } from "./messages.js";
 
@@ -7,10 +7,10 @@ const TOLERATED_SECONDS = 5;
 const CLOCK_MS = 10_000;
 
 /** The clocks of hosts and of this machine agree. Nothing is decided by them; people read logs by them. */
-export const clockSkew: Check = {
+export const clockSkew: PreflightRule = {
   name: "clock-skew",
   look: async ({ program, sessionOf, nowMs }) => {
-    const found = await inParallel(program.hosts, 8, async (host): Promise<readonly Finding[]> => {
+    const found = await inParallel(program.hosts, 8, async (host): Promise<readonly PreflightFinding[]> => {
       const before = nowMs();
       const answer = await askHost(sessionOf, host, { script: "date +%s", words: [], timeoutMs: CLOCK_MS });
       if (!answer.ok) return [warning(say.noClock(host, answer.error.why), "")];

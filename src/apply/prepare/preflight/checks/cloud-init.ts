@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import type { Check, PreflightContext } from "./check.js";
+import type { PreflightContext, PreflightRule } from "./check.js";
 import { askAll, failed, warning } from "./finding.js";
 import { say } from "./messages.js";
 
@@ -16,7 +16,7 @@ const SCRIPT = `[ -e /run/cloud-init/enabled ] || exit 0
 cat /run/cloud-init/cloud-id 2>/dev/null || echo unknown`;
 
 /** No file that is written belongs to cloud-init, which would undo the change with a later boot. */
-export const cloudInit: Check = {
+export const cloudInit: PreflightRule = {
   name: "cloud-init",
   look: (context) =>
     askAll(context, {

@@ -1,17 +1,17 @@
 import { InputError } from "#model/index.js";
 import { askGit } from "#workspace/index.js";
-import type { Check, Finding } from "./check.js";
+import type { PreflightFinding, PreflightRule } from "./check.js";
 import { fine, passedOver, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** What will be written to the hosts is committed to git, so that it can be found again. */
-export const committed: Check = {
+export const committed: PreflightRule = {
   name: "configuration-committed",
   look: async ({ configurationFolder }) =>
     configurationFolder === null ? [passedOver(say.noFolder)] : [lookAt(configurationFolder)],
 };
 
-function lookAt(folder: string): Finding {
+function lookAt(folder: string): PreflightFinding {
   try {
     const status = askGit(folder, ["status", "--porcelain", "-z", "--", "."]);
     if (!status.isDone) return warning(say.noRepository(folder), say.uncommittedHint);

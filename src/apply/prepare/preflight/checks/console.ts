@@ -1,9 +1,9 @@
-import type { Check } from "./check.js";
+import type { PreflightRule } from "./check.js";
 import { changedHostsThat, fine, passedOver, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** For each host that changes the operator has noted how to reach it when its network does not. */
-export const consoleNoted: Check = {
+export const consoleNoted: PreflightRule = {
   name: "console",
   look: async (context) => {
     const hosts = changedHostsThat(context, ({ console }) => console === undefined);

@@ -2,7 +2,7 @@ import { askHost, inParallel, TOOL_PATH } from "#hosts/probe/index.js";
 import type { Cluster } from "#model/index.js";
 import { askMember, type MemberHealth } from "../../health/member.js";
 import { wordsOf } from "../../health/quorum.js";
-import type { Check, Finding, PreflightContext } from "./check.js";
+import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.js";
 import { failed, fine, passedOver, warning } from "./finding.js";
 import { say } from "./messages.js";
 
@@ -10,7 +10,7 @@ import { say } from "./messages.js";
  * Every etcd member of every cluster is healthy. One that is down already is one failure that the plan has not counted: with a batch of the
  * plan and one more failure there must still be a majority.
  */
-export const etcdMembers: Check = {
+export const etcdMembers: PreflightRule = {
   name: "etcd-members",
   look: async (context) => {
     const found = await Promise.all(context.clusters.map((cluster) => lookAtMembers(context, cluster)));
@@ -19,7 +19,10 @@ export const etcdMembers: Check = {
   },
 };
 
-async function lookAtMembers(context: PreflightContext, cluster: Cluster): Promise<readonly Finding[]> {
+async function lookAtMembers(
+  context: PreflightContext,
+  cluster: Cluster,
+): Promise<readonly PreflightFinding[]> {
   const states = await inParallel(cluster.servers, 8, async ({ host }) => {
     const state: MemberHealth = await askMember(context.sessionOf, host);
     return { host, state };
@@ -62,7 +65,7 @@ const SNAPSHOT_MS = 30_000;
 const OLD_SECONDS = 24 * 3600;
 
 /** Each cluster with several servers has a fresh snapshot of etcd on one of them. Never more than a warning: it may be kept elsewhere. */
-export const etcdSnapshot: Check = {
+export const etcdSnapshot: PreflightRule = {
   name: "etcd-snapshot",
   look: async (context) => {
     const clusters = context.clusters.filter(({ servers }) => servers.length > 1);
@@ -71,7 +74,7 @@ export const etcdSnapshot: Check = {
   },
 };
 
-async function lookAtSnapshots({ sessionOf }: PreflightContext, cluster: Cluster): Promise<Finding> {
+async function lookAtSnapshots({ sessionOf }: PreflightContext, cluster: Cluster): Promise<PreflightFinding> {
   const answers = await inParallel(cluster.servers, 8, async ({ host }) => {
     const answer = await askHost(sessionOf, host, {
       script: snapshotScript(),
@@ -84,7 +87,7 @@ async function lookAtSnapshots({ sessionOf }: PreflightContext, cluster: Cluster
 }
 
 /** What the servers of a cluster say of their snapshots. Pure. */
-export function judgeSnapshots(cluster: string, answers: readonly string[]): Finding {
+export function judgeSnapshots(cluster: string, answers: readonly string[]): PreflightFinding {
   const seen = answers.flatMap((stdout) => {
     const match = /^seen (\d+) (\d+) (\S+) (.*)$/m.exec(stdout);
     if (match === null) return [];

@@ -1,25 +1,25 @@
 import { askHost, inParallel, type ScriptAnswer, TOOL_PATH } from "#hosts/probe/index.js";
 import type { CommandWords, FleetHost, HostId } from "#model/index.js";
-import type { Finding, PreflightContext } from "./check.js";
+import type { PreflightContext, PreflightFinding } from "./check.js";
 import { say } from "./messages.js";
 
 /** All is well, and this is what was found. */
-export function fine(detail: string): Finding {
+export function fine(detail: string): PreflightFinding {
   return { outcome: "ok", detail, hint: "" };
 }
 
 /** There was nothing to look at, or nobody to ask. */
-export function passedOver(detail: string): Finding {
+export function passedOver(detail: string): PreflightFinding {
   return { outcome: "skipped", detail, hint: "" };
 }
 
 /** Something that does not stop a run. */
-export function warning(detail: string, hint: string): Finding {
+export function warning(detail: string, hint: string): PreflightFinding {
   return { outcome: "warning", detail, hint };
 }
 
 /** Something that stops it. */
-export function failed(detail: string, hint: string): Finding {
+export function failed(detail: string, hint: string): PreflightFinding {
   return { outcome: "failed", detail, hint };
 }
 
@@ -55,7 +55,7 @@ export interface HostQuestion {
   readonly what: string;
   /** What the hosts are or do, with its verb, for where there is none of them. */
   readonly kind: string;
-  readonly judge: (host: HostId, answer: ScriptAnswer) => readonly Finding[];
+  readonly judge: (host: HostId, answer: ScriptAnswer) => readonly PreflightFinding[];
   /** Said where no host has anything to say. */
   readonly well: string;
 }
@@ -63,7 +63,10 @@ export interface HostQuestion {
 const QUESTION_MS = 20_000;
 
 /** Asks all hosts of a kind one thing; a host without an answer is a warning, because it was not found to be wrong. */
-export async function askAll(context: PreflightContext, question: HostQuestion): Promise<readonly Finding[]> {
+export async function askAll(
+  context: PreflightContext,
+  question: HostQuestion,
+): Promise<readonly PreflightFinding[]> {
   const { hosts, script, what, judge } = question;
   if (hosts === null) return [passedOver(say.noFleet)];
   if (hosts.length === 0) return [{ ...passedOver(say.onlyOthers(question.kind)), reason: "no-host" }];

@@ -1,10 +1,10 @@
 import { inParallel } from "#hosts/probe/index.js";
-import type { Check, Finding } from "./check.js";
+import type { PreflightFinding, PreflightRule } from "./check.js";
 import { failed, fine } from "./finding.js";
 import { say } from "./messages.js";
 
 /** The host program can be installed and answers: its folder can be written to, and what it needs is there. */
-export const hostProgram: Check = {
+export const hostProgram: PreflightRule = {
   name: "host-program",
   look: async ({ program, firstStatusOf }) => {
     const answers = await inParallel(program.hosts, 8, async (host) => ({
@@ -22,10 +22,10 @@ export const hostProgram: Check = {
 };
 
 /** Boot ids and monotonic clocks can be read, and the clocks go forward. */
-export const bootIds: Check = {
+export const bootIds: PreflightRule = {
   name: "boot-id",
   look: async ({ program, firstStatusOf, statusOf }) => {
-    const found = await inParallel(program.hosts, 8, async (host): Promise<readonly Finding[]> => {
+    const found = await inParallel(program.hosts, 8, async (host): Promise<readonly PreflightFinding[]> => {
       const first = await firstStatusOf(host);
       const second = await statusOf(host);
       // A host that does not answer has failed the check of the host program already.

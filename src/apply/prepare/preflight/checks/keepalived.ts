@@ -1,9 +1,9 @@
-import type { Check } from "./check.js";
+import type { PreflightRule } from "./check.js";
 import { askAll, changedHosts, commandsOf, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** keepalived lets its addresses go when the one that it speaks from is deleted, also where that stays with another prefix length. */
-export const keepalived: Check = {
+export const keepalived: PreflightRule = {
   name: "keepalived",
   look: (context) =>
     askAll(context, {

@@ -1,15 +1,15 @@
 import { type HostRecord, type HostStatus, type RunProgram, stateFolderOf } from "#apply/engine/index.js";
 import { inParallel } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
-import type { Check, Finding } from "./check.js";
+import type { PreflightFinding, PreflightRule } from "./check.js";
 import { failed, fine, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** No host is claimed by another run, and none has a change that is not finished. */
-export const leftovers: Check = {
+export const leftovers: PreflightRule = {
   name: "leftovers",
   look: async ({ program, firstStatusOf }) => {
-    const found = await inParallel(program.hosts, 8, async (host): Promise<readonly Finding[]> => {
+    const found = await inParallel(program.hosts, 8, async (host): Promise<readonly PreflightFinding[]> => {
       const status = await firstStatusOf(host);
       return status.ok ? judgeStatus({ host, program }, status.value) : [];
     });
@@ -23,7 +23,7 @@ interface Looked {
   readonly program: RunProgram;
 }
 
-function judgeStatus({ host, program }: Looked, { claim, records }: HostStatus): readonly Finding[] {
+function judgeStatus({ host, program }: Looked, { claim, records }: HostStatus): readonly PreflightFinding[] {
   const isForeign = claim !== null && claim !== program.runId;
   const folder = stateFolderOf(program, host);
   return [
@@ -32,7 +32,10 @@ function judgeStatus({ host, program }: Looked, { claim, records }: HostStatus):
   ];
 }
 
-function judgeRecord({ host, program }: Looked, { id, state, persisted }: HostRecord): readonly Finding[] {
+function judgeRecord(
+  { host, program }: Looked,
+  { id, state, persisted }: HostRecord,
+): readonly PreflightFinding[] {
   const hint = say.leftoverHint(host, id, stateFolderOf(program, host));
   switch (state) {
     case "armed":

@@ -1,11 +1,11 @@
-import type { Check } from "./check.js";
+import type { PreflightRule } from "./check.js";
 import { askAll, changedHostsThat, failed, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 const SCRIPT = "readlink -f /nix/var/nix/profiles/system; readlink -f /run/current-system";
 
 /** Each NixOS host that changes has a system to go back to, and would boot the one that runs. */
-export const oldSystem: Check = {
+export const oldSystem: PreflightRule = {
   name: "old-system",
   look: (context) =>
     askAll(context, {

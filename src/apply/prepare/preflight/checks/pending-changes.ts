@@ -1,9 +1,9 @@
-import type { Check } from "./check.js";
+import type { PreflightRule } from "./check.js";
 import { askAll, changedHostsThat, failed } from "./finding.js";
 import { say } from "./messages.js";
 
 /** No Proxmox host has a network file staged: pvenetcommit.service puts it in place at the next boot. */
-export const interfacesNew: Check = {
+export const interfacesNew: PreflightRule = {
   name: "interfaces-new",
   look: (context) =>
     askAll(context, {
@@ -18,7 +18,7 @@ export const interfacesNew: Check = {
 };
 
 /** No OpenWrt host has settings that are not committed: the commit of the run would take them along. */
-export const uciChanges: Check = {
+export const uciChanges: PreflightRule = {
   name: "uci-changes",
   look: (context) =>
     askAll(context, {
@@ -36,7 +36,7 @@ export const uciChanges: Check = {
 };
 
 /** Each ifupdown host that changes its files has a program that reads them: ifupdown2, or the older one. Neither is started by a change. */
-export const ifupdown2: Check = {
+export const ifupdown2: PreflightRule = {
   name: "ifupdown2",
   look: (context) => {
     const isAsked = context.program.policy.persist === "on-confirm";

@@ -1,11 +1,11 @@
 import { inParallel } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
-import type { Check, Finding, PreflightContext } from "./check.js";
+import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.js";
 import { failed, fine } from "./finding.js";
 import { say } from "./messages.js";
 
 /** Each host of the fleet gives a session for probes and one for changes. */
-export const sessions: Check = {
+export const sessions: PreflightRule = {
   name: "sessions",
   look: async (context) => {
     const { hosts } = context.program;
@@ -15,7 +15,10 @@ export const sessions: Check = {
   },
 };
 
-async function lookAt({ reach, sessionOf }: PreflightContext, host: HostId): Promise<readonly Finding[]> {
+async function lookAt(
+  { reach, sessionOf }: PreflightContext,
+  host: HostId,
+): Promise<readonly PreflightFinding[]> {
   const probe = await sessionOf(host);
   const change = await reach.open(host, "change", "kept");
   if (change.ok) await change.value.close();

@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import type { Check, PreflightContext } from "./check.js";
+import type { PreflightContext, PreflightRule } from "./check.js";
 import { askAll, changedHosts, commandsOf, failed } from "./finding.js";
 import { say } from "./messages.js";
 
@@ -9,7 +9,7 @@ const SCRIPT = `set -- \${SSH_CONNECTION:-}
 ss -Hltn "sport = :$4" 2>/dev/null | awk '{ sub(/:[0-9]+$/, "", $4); print $4 }' | tr -d '[]' | grep -v -e '^127\\.' -e '^::1$' || :`;
 
 /** No SSH server listens only on addresses that the change takes away (`ListenAddress`, sshd_config(5)). */
-export const sshAddress: Check = {
+export const sshAddress: PreflightRule = {
   name: "ssh-address",
   look: (context) =>
     askAll(context, {

@@ -1,12 +1,12 @@
 import { type AddressAnswer, askVirtualAddress } from "#hosts/probe/index.js";
 import type { Cluster } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
-import type { Check, Finding, PreflightContext } from "./check.js";
+import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.js";
 import { failed, fine, passedOver, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** Exactly one host answers for the virtual address of each cluster, as two hosts or more hear it. */
-export const virtualAddress: Check = {
+export const virtualAddress: PreflightRule = {
   name: "virtual-address",
   look: async (context) => {
     const addresses = context.clusters.flatMap((cluster) =>
@@ -17,14 +17,14 @@ export const virtualAddress: Check = {
   },
 };
 
-async function lookAt(context: PreflightContext, cluster: Cluster, vip: IPv4): Promise<Finding> {
+async function lookAt(context: PreflightContext, cluster: Cluster, vip: IPv4): Promise<PreflightFinding> {
   const address = formatIPv4(vip);
   const observers = [...cluster.servers, ...cluster.agents].map(({ host }) => host);
   return judgeHolders(address, await askVirtualAddress(context.sessionOf, address, observers));
 }
 
 /** What follows from the answers that observers heard. Pure. */
-export function judgeHolders(address: string, answers: readonly AddressAnswer[]): Finding {
+export function judgeHolders(address: string, answers: readonly AddressAnswer[]): PreflightFinding {
   const heard = answers.flatMap((answer) => (answer.kind === "heard" ? [answer] : []));
   const macs = [...new Set(heard.flatMap((answer) => answer.macs))];
   const holders = heard.filter(({ isHolder }) => isHolder).map(({ observer }) => observer);
