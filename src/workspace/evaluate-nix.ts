@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
 import {
@@ -8,9 +8,8 @@ import {
   systemArguments,
 } from "#formats/nixos/index.js";
 import { runProcessSync } from "#hosts/process/index.js";
-import type { ConfigurationTree } from "#model/index.js";
+import { type ConfigurationTree, sha256Of } from "#model/index.js";
 import { isFolderTree } from "./folder-tree.js";
-import { findChannels, findStoredInputs } from "./nix-inputs.js";
 
 /** A module that takes longer is no network configuration; the static reader has its facts. */
 const TIMEOUT_MS = 20_000;
@@ -98,4 +97,42 @@ function complaintOf(output: string): string {
   const lines = output.split("\n").map((line) => line.trim());
   const said = lines.filter((line) => line.startsWith("error:") && line !== "error:").at(-1);
   return (said ?? lines.find((line) => line !== "") ?? "no message").replace(/^error: /, "");
+}
+
+/** The digits of Nix's base 32. */
+const DIGITS = "0123456789abcdfghijklmnpqrsvwxyz";
+const HASH_BYTES = 20;
+/** Where `<nixpkgs>` is on NixOS without flakes. */
+const ROOT_CHANNELS = "/nix/var/nix/profiles/per-user/root/channels";
+
+/** The inputs of a `flake.lock` that are in this machine's Nix store, by `narHash`. Nix is not asked, as it would fetch the others. */
+function findStoredInputs(lock: string): ReadonlyMap<string, string> {
+  const store = process.env["NIX_STORE_DIR"] ?? "/nix/store";
+  const hashes = [...lock.matchAll(/"narHash"\s*:\s*"sha256-([\w+/]{43}=)"/g)].map(([, hash = ""]) => hash);
+  const places = hashes.map((hash) => [`sha256-${hash}`, storePathOf(store, hash)] as const);
+  return new Map(places.filter(([, place]) => existsSync(place)));
+}
+
+/** The entries of `NIX_PATH` that are on this machine, and root's channels; URLs would be fetched. */
+function findChannels(): readonly string[] {
+  const entries = [
+    ...(process.env["NIX_PATH"] ?? "").split(":"),
+    `nixpkgs=${ROOT_CHANNELS}/nixos`,
+    ROOT_CHANNELS,
+  ];
+  return entries.flatMap((entry) => {
+    const [, name = "", path = ""] = /^([^=/]+=)?(\/(?!\/).*)$/.exec(entry) ?? [];
+    return existsSync(path) ? `${name}${realpathSync(path)}` : [];
+  });
+}
+
+/** The Nix manual, "Complete Store Path Calculation": a fetched tree is of the type and name `source`. */
+function storePathOf(store: string, base64: string): string {
+  const inner = Buffer.from(base64, "base64").toString("hex");
+  const digest = Buffer.from(sha256Of(`source:sha256:${inner}:${store}:source`), "hex");
+  const folded = digest.reduce((sum, byte, at) => sum ^ (BigInt(byte) << BigInt(8 * (at % HASH_BYTES))), 0n);
+  const digits = [...folded.toString(32).padStart(32, "0")].map(
+    (digit) => DIGITS[Number.parseInt(digit, 32)],
+  );
+  return join(store, `${digits.join("")}-source`);
 }

@@ -7,7 +7,9 @@ import {
   isTransientLink,
   type LinkName,
   linkOf,
+  linkSysctl,
   type Neighbour,
+  networkOf,
   type Operation,
   type OwnedPart,
   ownedPart,
@@ -22,7 +24,6 @@ import {
 import type { IPv4 } from "#model/ip/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { renderLine, withoutMadeUp } from "#plan/steps/index.js";
-import { findPromotionKeys } from "./promotion-keys.js";
 import { findUnplannedLinks, withTouchedAttributes } from "./touched-attributes.js";
 
 /** A host whose live state is not the one that the plan starts from. */
@@ -223,4 +224,29 @@ function withMacOf(entry: Neighbour, wanted: Host): Neighbour {
 function withFdbMacOf(entry: FdbEntry, wanted: Host): FdbEntry {
   const twin = wanted.fdb.find(({ link, remote }) => link === entry.link && remote === entry.remote);
   return entry.remote !== null && twin !== undefined ? { ...entry, mac: twin.mac } : entry;
+}
+
+const NAME = "promote_secondaries";
+
+/**
+ * The sysctls that decide whether an address of a link outlives its primary one, where a plan may depend on that. It does where the link
+ * has two addresses of one network, even in different states: a step may add one and delete the other. The plan then counts on the value, or
+ * sets it and ends with the one that it took for the host's own.
+ */
+function findPromotionKeys(
+  link: LinkName,
+  start: Host,
+  later: readonly Host[],
+  moving: ReadonlySet<IPv4>,
+): readonly string[] {
+  const own = `conf.${link.replaceAll(".", "/")}.${NAME}`;
+  const held = [...new Set([start, ...later].map(({ addresses }) => addresses))]
+    .flat()
+    .filter((address) => address.link === link && !moving.has(address.ip));
+  const networks = new Set(held.map((address) => `${networkOf(address).address}/${address.length}`));
+  const addresses = new Set(held.map(({ ip, length }) => `${ip}/${length}`));
+  if (addresses.size <= networks.size)
+    return start.addresses.filter((address) => address.link === link).length > 1 ? [own] : [];
+  // One of the two is enough (include/linux/inetdevice.h, IN_DEV_ORCONF).
+  return linkSysctl(start.sysctls, link, NAME) === 0 ? [own, `conf.all.${NAME}`] : [own];
 }

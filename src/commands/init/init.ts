@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { type CollectReach, closeAfter } from "#hosts/collect/index.js";
+import { type CollectReach, closeAfter, renderWiring } from "#hosts/collect/index.js";
 import {
   compareStates,
   copyOf,
@@ -17,7 +17,17 @@ import {
   type SshDestination,
   stoppedUnitOf,
 } from "#hosts/discover/index.js";
-import { err, type Failure, ok, type Result, sha256Of } from "#model/index.js";
+import {
+  err,
+  type Failure,
+  hostId,
+  linkName,
+  ok,
+  type Result,
+  type Segment,
+  segmentId,
+  sha256Of,
+} from "#model/index.js";
 import { FLEET_FILE, newSnapshotFolder, readNamedFile } from "#workspace/index.js";
 import { type CopiedFile, compareCopies } from "./compare-copies.js";
 import { buildIsExported } from "./exported-routers.js";
@@ -26,7 +36,6 @@ import { readLastFindings, renderFindings } from "./findings.js";
 import { isSpoilt, problemsOf } from "./fleet-problems.js";
 import { openLogins } from "./logins.js";
 import { say } from "./messages.js";
-import { renderState } from "./render-state.js";
 import { setSilentHostsAside } from "./silent-hosts.js";
 
 /** What `init` is asked to do. */
@@ -185,4 +194,35 @@ function copyFiles({ fleet }: SearchResult): readonly CopiedFile[] {
   return fleet.hosts.flatMap(({ id, survey }) =>
     [...survey.files].map(([path, text]) => ({ path: copyOf(id, path), text })),
   );
+}
+
+/**
+ * The snapshot of what was found, with the wiring that the fleet file has by now. A host of that file that did not answer has a folder that says
+ * so; devices have no state of their own, and no port.
+ */
+function renderState({ states, silent }: SearchResult, fleetText: string): ReadonlyMap<string, string> {
+  const opened = openFleetFile(fleetText);
+  const known = opened.ok
+    ? opened.value.known
+    : { hosts: [], segments: new Map<string, readonly string[]>() };
+  const missing = known.hosts.filter(({ name, isDevice }) => !isDevice && !states.has(hostId(name)));
+  const segments = [...known.segments].map(
+    ([name, ports]): Segment => ({
+      id: segmentId(name),
+      ports: ports
+        .map((port) => port.split(" "))
+        .map(([host = "", link = ""]) => ({ host: hostId(host), link: linkName(link) }))
+        .filter(({ host }) => states.has(host)),
+    }),
+  );
+  return new Map([
+    ["wiring.json", renderWiring(segments)],
+    ...[...states].flatMap(([host, files]) =>
+      [...files].map(([name, text]) => [`hosts/${host}/${name}`, text] as const),
+    ),
+    ...missing.map(({ name, ssh }) => {
+      const why = silent.find((one) => one.name === (ssh ?? name))?.why ?? "it did not answer";
+      return [`hosts/${name}/not-reached.txt`, `${why}\n`] as const;
+    }),
+  ]);
 }

@@ -1,5 +1,15 @@
-import { err, type Failure, ok, type Result } from "#model/index.js";
-import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+import {
+  type Cluster,
+  err,
+  type Failure,
+  type Host,
+  type HostId,
+  leasesOf,
+  ok,
+  ownersOf,
+  type Result,
+} from "#model/index.js";
+import { contains, formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
 import type { FlowDestination, MatrixHosts } from "#output/results/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import {
@@ -13,8 +23,6 @@ import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
 import { type AskedPackets, parsePackets } from "../trace/asked-packets.js";
 import { doubtVip } from "../trace/doubt-vip.js";
 import { say } from "../trace/messages.js";
-import { describeHosts } from "./describe-hosts.js";
-import { describeTargets } from "./describe-targets.js";
 
 /** Every host to every address, judged while it is read: a large fleet's matrix fits in no memory. */
 export interface Matrix extends MatrixHosts {
@@ -71,4 +79,60 @@ function* judgeAll(
       yield brief?.verdict === "delivered" ? brief : doubtVip(network, judgeFlow(world, key, true));
     }
   }
+}
+
+/** Says of each address who has it, and what it is to the clusters of the fleet. */
+function describeTargets(
+  { snapshot, fleet }: Network,
+  addresses: readonly IPv4[],
+): readonly FlowDestination[] {
+  const clusters = fleet?.clusters ?? [];
+  const nodes = new Set(
+    clusters.flatMap(({ servers, agents }) => [...servers, ...agents].map(({ host }) => host)),
+  );
+  const ownersByAddress = ownersOf(snapshot);
+  return addresses.map((address) => {
+    const owners = ownersByAddress.get(address) ?? [];
+    const kind = kindInCluster(address, clusters) ?? kindByOwners(owners, nodes);
+    return { address: formatIPv4(address), kind, owners };
+  });
+}
+
+function kindInCluster(address: IPv4, clusters: readonly Cluster[]): FlowDestination["kind"] | null {
+  if (clusters.some(({ vip }) => vip === address)) return "vip";
+  if (clusters.some(({ serviceCidr }) => contains(serviceCidr, address))) return "service";
+  return clusters.some(({ podCidr }) => contains(podCidr, address)) ? "pod-network" : null;
+}
+
+function kindByOwners(owners: readonly HostId[], nodes: ReadonlySet<HostId>): FlowDestination["kind"] {
+  if (owners.length === 0) return "other";
+  return owners.some((owner) => nodes.has(owner)) ? "node" : "host";
+}
+
+/** Says who is in the network, and what of it is no destination: there, no failing flow is no proof of health. */
+function describeHosts({ snapshot, fleet }: Network, targets: readonly FlowDestination[]): MatrixHosts {
+  const hosts = [...snapshot.hosts.keys()];
+  const addressed = new Set(
+    targets.flatMap(({ address, kind, owners }) =>
+      kind !== "pod-network" && !address.startsWith("127.") ? owners : [],
+    ),
+  );
+  return {
+    hosts,
+    clusters: (fleet?.clusters ?? []).map(({ name, servers, agents }) => ({
+      name,
+      servers: servers.map(({ host }) => host),
+      agents: agents.map(({ host }) => host),
+    })),
+    withoutAddress: hosts.filter((host) => !addressed.has(host)),
+    leases: [...snapshot.hosts.values()].flatMap((host) =>
+      leasedLinks(host).map((link) => ({ host: host.id, link })),
+    ),
+  };
+}
+
+/** The doubts about a pod network that follow from a lease have its form, and are none. */
+function leasedLinks({ unmodelled }: Host): readonly string[] {
+  const own = unmodelled.filter(({ code }) => !code.startsWith("overlay/"));
+  return [...new Set(leasesOf({ unmodelled: own }).map(({ link }) => link))];
 }

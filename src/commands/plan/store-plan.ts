@@ -1,4 +1,6 @@
 import { basename } from "node:path";
+import type { Finding } from "#checks/index.js";
+import type { Source } from "#model/index.js";
 import { buildPlanFile, type ChangedFile, findHostIpv6, type PlanFile } from "#plan/file/index.js";
 import { type PlanOutcome, planIntent } from "#plan/planner/index.js";
 import { findGaps, findUnreadFiles } from "#plan/review/index.js";
@@ -7,7 +9,6 @@ import type { NetworkSource } from "#workspace/index.js";
 import { readPackageVersion } from "../package-version.js";
 import { buildNaming, type InputNaming, inputsOf } from "./name-inputs.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
-import { storeFinding } from "./store-finding.js";
 
 /** Whether there is a plan, with or without steps. */
 export function hasFile(outcome: PlanOutcome): outcome is Parameters<typeof buildPlanFile>[0] {
@@ -89,4 +90,24 @@ export function namingOf({ from, to, inputs }: PlanRequest, { liveStart }: Netwo
 function nameOf(source: NetworkSource): string {
   if (source.kind === "open") return "a network in memory";
   return source.kind === "fleet" ? (source.tree ?? ".") : source.directory;
+}
+
+/** A finding of the target as a plan file has it. Its place counts towards the digest, so it does not say where the checkout lies. */
+function storeFinding(
+  { severity, rule, host, message, source }: Finding,
+  target: Network,
+): NonNullable<PlanFile["findings"]>[number] {
+  const file = source === null ? null : findPathInTree(source, target);
+  const place = source === null || file === null ? null : { file, line: source.line, column: source.column };
+  return { severity, rule, host, message, source: place };
+}
+
+/** The inverse of `placeOf`: the end of the path that is placed there. Null for collected state and for a change file. */
+function findPathInTree(placed: Source, { fleet, tree, placeOf }: Network): string | null {
+  if (placed.file === fleet?.hosts[0]?.source.file) return basename(placed.file);
+  const names = placed.file.replace(/ \(edited\)$/, "").split("/");
+  const path = names
+    .map((_, index) => names.slice(index).join("/"))
+    .findLast((file) => !/^(?:\.\.)?\//.test(file) && placeOf({ ...placed, file }).file === placed.file);
+  return path === undefined || (tree?.read(path) ?? null) === null ? null : path;
 }

@@ -1,5 +1,20 @@
-import type { ConfigurationEditor, Edit, EditedFile } from "#formats/editing/index.js";
-import { type EditRefusal, halvesOf, splitEdits } from "#formats/editing/index.js";
+import {
+  type ConfigurationEditor,
+  configurationFacts,
+  type Edit,
+  type EditedFile,
+  type EditRefusal,
+  type FlagEdit,
+  flagsOf,
+  halvesOf,
+  isAddressFlag,
+  isFlagEdit,
+  isItemEdit,
+  namesOfFlag,
+  splitEdits,
+  stepsOf,
+  stepsOfLink,
+} from "#formats/editing/index.js";
 import type { EDITORS } from "#formats/index.js";
 import { watchSavedFiles } from "#formats/reading/index.js";
 import { maskTree } from "#formats/secrets/index.js";
@@ -10,14 +25,15 @@ import {
   err,
   type FileTexts,
   type FleetHost,
+  type HostConfiguration,
   type HostId,
+  isDefaultRoute,
   isFromUtf16,
   ok,
   overlayTree,
   type Result,
 } from "#model/index.js";
 import { type FileReader, joinK3sEntries, recordingTree } from "#simulate/boot/index.js";
-import { type FilePart, holdingFile } from "./holding-file.js";
 import { refusal } from "./messages.js";
 
 /** What one host's files have to say differently. */
@@ -139,4 +155,41 @@ function sortByFile(
     addTo(sorted, part, edit);
   }
   return ok(sorted);
+}
+
+/** One configuration file of a host with what it says alone. */
+interface FilePart {
+  readonly file: ConfigurationFile;
+  readonly configuration: HostConfiguration;
+}
+
+type Test = (configuration: HostConfiguration) => boolean;
+
+/** The file that an edit belongs to: the one that has what gives way, else one that speaks of the same thing; null where none does. */
+function holdingFile(edit: Edit, parts: readonly FilePart[]): FilePart | null {
+  for (const test of isFlagEdit(edit) ? flagTests(edit) : linkTests(edit)) {
+    const found = parts.find(({ configuration }) => test(configuration));
+    if (found !== undefined) return found;
+  }
+  return null;
+}
+
+function flagTests({ subject, from }: FlagEdit): readonly Test[] {
+  if (isAddressFlag(subject) && from !== null) return [({ k3s }) => namesOfFlag(k3s, subject).includes(from)];
+  return [({ k3s }) => flagsOf(k3s)[subject] !== null, ({ k3s }) => k3s !== null];
+}
+
+function linkTests(edit: Exclude<Edit, FlagEdit>): readonly Test[] {
+  if (isItemEdit(edit) && edit.from !== null) return [(part) => stepsOf(part, edit, "from").length > 0];
+  const { subject, link } = edit;
+  const has = (part: HostConfiguration, ...kinds: readonly string[]): boolean =>
+    stepsOfLink(part, link).some(({ operation }) => kinds.includes(operation.kind));
+  return [
+    (part) => subject === "gateway" && configurationFacts(part).routes.some(isDefaultRoute),
+    (part) => subject === "mtu" && has(part, "link-add", "link-mtu"),
+    (part) => has(part, "address-add"),
+    (part) =>
+      has(part, "link-add", "link-up", "link-mtu", "link-master", "link-set", "link-mac") ||
+      part.dynamicLinks.some((dynamic) => dynamic.link === link),
+  ];
 }

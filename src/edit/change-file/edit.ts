@@ -6,6 +6,7 @@ import {
   readersOf,
 } from "#edit/firewall/index.js";
 import type { RequestedChange } from "#formats/change/index.js";
+import { renderRouterosDifference } from "#formats/routeros/index.js";
 import {
   type ConfigurationTree,
   err,
@@ -30,8 +31,7 @@ import {
   withOriginalColumns,
 } from "#simulate/boot/index.js";
 import { changeDevices } from "./device-aims.js";
-import { editHosts, type FileTools, type HostRefusal } from "./edit-hosts.js";
-import { noteExports } from "./export-notes.js";
+import { editHosts, type FileTools, type HostEdits, type HostRefusal } from "./edit-hosts.js";
 import { findEdits } from "./find-edits.js";
 import { grantChange } from "./grant-change.js";
 import { type ConfigurationEdit, listEdits } from "./listed-edits.js";
@@ -222,4 +222,31 @@ function placesOfEdited(placeOf: PlaceSource, texts: FileTexts): PlaceSource {
     const place = placeOf(source);
     return texts.has(source.file) ? { ...place, file: `${place.file} (edited)` } : place;
   };
+}
+
+/** An edited export changes no router: says what a person types there, and how that is taken back. */
+function noteExports(
+  before: Network,
+  after: Network | null,
+  edited: readonly HostEdits[],
+): readonly string[] {
+  return edited.flatMap(({ host: { id, configuration }, edits }) => {
+    const [old, now] = [before.snapshot.hosts.get(id), after?.snapshot.hosts.get(id)];
+    if (
+      old === undefined ||
+      now === undefined ||
+      !configuration.some(({ dialect }) => dialect === "routeros")
+    )
+      return [];
+    const [there, back] = [renderRouterosDifference(old, now), renderRouterosDifference(now, old)];
+    const isReaddressed = edits.some(({ subject, from }) => subject === "address" && from !== null);
+    return [
+      `${id}: a person changes it, at the time that the plan says; afterwards save its \`/export\` again.`,
+      ...(there ?? []).map((command) => `${id}: run \`${command}\``),
+      ...(back ?? []).map((command) => `${id}: the way back is \`${command}\``),
+      ...(isReaddressed
+        ? [`${id}: its DHCP networks, pools, leases and firewall rules keep the addresses that they name.`]
+        : []),
+    ];
+  });
 }

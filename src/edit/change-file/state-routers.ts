@@ -1,10 +1,24 @@
 import type { StatedRouter } from "#formats/change/index.js";
-import { type Fleet, type FleetHost, type HostId, hostId, type Issue, type Segment } from "#model/index.js";
-import { formatIPv4, samePrefix } from "#model/ip/index.js";
-import { findPlace, type RouterPlace } from "./find-router-place.js";
-import type { HostAim } from "./host-aim.js";
+import {
+  type DeviceFacts,
+  type DeviceLink,
+  type DeviceRoute,
+  type Fleet,
+  type FleetHost,
+  type FleetSegment,
+  type HostId,
+  hostId,
+  type Issue,
+  type LinkName,
+  linkName,
+  mostFrequent,
+  type Segment,
+  type SegmentId,
+} from "#model/index.js";
+import { formatIPv4, type IPv4, samePrefix } from "#model/ip/index.js";
+import { findPlug, indexSockets, plugText } from "#simulate/boot/index.js";
+import { aimedRoutes, type HostAim, isDynamic, isInSubnet } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
-import { routerFacts, withRoutes } from "./router-facts.js";
 
 /** Both ends of a change with the routers that its file speaks of. */
 export interface StatedFleets {
@@ -109,4 +123,86 @@ function plugIn(fleet: Fleet, host: HostId, { segment, port }: RouterPlace): Fle
     each.id === segment ? { ...each, ports: [...each.ports, { host, link: port }] } : each,
   );
   return { ...fleet, segments };
+}
+
+/** A router of which a change file says what it forwards, as the facts of a device. */
+function routerFacts(router: StatedRouter, { port, vlan, length }: RouterPlace): DeviceFacts {
+  const { ip, source, answers } = router;
+  const own = { addresses: [{ ip, length }], source };
+  const links: readonly DeviceLink[] =
+    vlan === null
+      ? [{ name: port, ...own }]
+      : [
+          { name: port, addresses: [], source },
+          { name: linkName(`${port}.${vlan}`), ...own, vlan: { id: vlan, lower: port } },
+        ];
+  return withRoutes({ links, routes: [], forwards: true, answers, isStatedByChange: true }, router);
+}
+
+/** A device that forwards what is stated beside what it has; what has no next hop in the fleet leaves it by a link of its own. */
+function withRoutes(device: DeviceFacts, { forwards, source }: StatedRouter): DeviceFacts {
+  const out = freeLink(device.links);
+  const isThere = ({ destination }: StatedRouter["forwards"][number]): boolean =>
+    device.routes.some((route) => samePrefix(route.destination, destination));
+  const missing = forwards.filter((network) => !isThere(network));
+  const routes = missing.map(({ destination, gateway, source: place }): DeviceRoute => {
+    const near = device.links.find(({ addresses }) => addresses.some((own) => isInSubnet(own, gateway)));
+    return near === undefined
+      ? { destination, gateway: null, link: out, source: place }
+      : { destination, gateway, link: near.name, source: place };
+  });
+  const isLeft = routes.some(({ link }) => link === out);
+  const links = isLeft ? [...device.links, { name: out, addresses: [], source }] : device.links;
+  return { ...device, links, routes: [...device.routes, ...routes], forwards: true };
+}
+
+function freeLink(links: readonly DeviceLink[]): LinkName {
+  const taken = new Set<string>(links.map(({ name }) => name));
+  let name = "out";
+  for (let number = 2; taken.has(name); number += 1) name = `out${number}`;
+  return linkName(name);
+}
+
+/** Where a router is heard by the hosts that send to it. */
+interface RouterPlace {
+  readonly segment: SegmentId;
+  /** The link of the router that is plugged in there. */
+  readonly port: LinkName;
+  /** The VLAN whose frames are for it, or null for those without a tag. */
+  readonly vlan: number | null;
+  /** Of its address. */
+  readonly length: number;
+}
+
+/** The segment and the network of most of the hosts that send to a router once the change is made; or why it has no place. */
+function findPlace(
+  router: StatedRouter,
+  segments: readonly FleetSegment[],
+  aims: readonly HostAim[],
+): RouterPlace | Issue {
+  const senders = aims.flatMap((aim) => linksTo(router.ip, aim).map((link) => ({ aim, link })));
+  if (senders.length === 0) return mistake.unusedRouter(router, nextHops(aims));
+  const length =
+    router.length ?? mostFrequent(senders.flatMap(({ aim, link }) => lengthAt(router.ip, aim, link) ?? []));
+  if (length === null) return mistake.noNetwork(router);
+  const sockets = indexSockets(segments);
+  const plugs = senders.flatMap(({ aim, link }) => findPlug(aim.booted, link, sockets) ?? []);
+  const text = mostFrequent(plugs.map(plugText));
+  const plug = plugs.find((each) => plugText(each) === text);
+  return plug === undefined ? mistake.noWiring(router) : { ...plug, port: linkName("lan"), length };
+}
+
+function linksTo(ip: IPv4, aim: HostAim): readonly LinkName[] {
+  // Routes that come with a lease are in no file.
+  const ways = [...aimedRoutes(aim), ...aim.booted.routes.filter(({ link }) => isDynamic(aim, link))];
+  return [...new Set(ways.flatMap(({ gateway, link }) => (gateway === ip && link !== null ? [link] : [])))];
+}
+
+function nextHops(aims: readonly HostAim[]): readonly IPv4[] {
+  return [...new Set(aims.flatMap(aimedRoutes).flatMap(({ gateway }) => gateway ?? []))];
+}
+
+function lengthAt(ip: IPv4, aim: HostAim, link: LinkName): number | undefined {
+  return [...aim.addresses, ...aim.booted.addresses].find((own) => own.link === link && isInSubnet(own, ip))
+    ?.length;
 }

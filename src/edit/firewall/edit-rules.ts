@@ -1,12 +1,14 @@
-import { type ConfigurationTree, formatSource } from "#model/index.js";
-import type { FileReader, Network } from "#simulate/boot/index.js";
+import { type ConfigurationTree, findNodes, formatSource } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { type FileReader, type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { byHosts } from "./by-hosts.js";
+import { type ClosedPort, findClosed, findNewlyClosed } from "./closed-ports.js";
 import { findOpenPins, replacePins, widenPins } from "./edit-pins.js";
-import { openPorts } from "./edit-ports.js";
 import { say } from "./messages.js";
 import { findRenumbering } from "./moves.js";
-import { type EditableRuleFiles, openRuleFiles } from "./rule-files.js";
-import { findRuledHosts } from "./with-rules.js";
+import { proposeOpening } from "./propose-opening.js";
+import { type EditableRuleFiles, linesOf, openRuleFiles, readersOf, withLines } from "./rule-files.js";
+import { findRuledHosts, withRulesOf } from "./with-rules.js";
 
 /** Edits of rules alone, with what is to be said of them. */
 export interface RuleEdits {
@@ -44,4 +46,49 @@ export function nameUnedited(before: Network, after: Network): readonly string[]
   return byHosts(findOpenPins(after, moving, findRuledHosts(after)), ({ rule }) =>
     formatSource(rule.source),
   ).map(([hosts, pin]) => say.left(hosts, pin, after.placeOf(pin.rule.source)));
+}
+
+/** Opens the ports that a cluster needs after a change, in the files whose rules would close them. What is closed today stays so. */
+function openPorts(
+  start: EditableRuleFiles,
+  before: Network,
+  after: Network,
+): { readonly files: EditableRuleFiles; readonly notes: readonly string[] } {
+  const notes = new Set<string>();
+  let [files, target] = [start, withRulesOf(after, start.configurations, findRuledHosts(before))];
+  const wanted = new Map(findNewlyClosed(before, target).map((closed) => [keyOf(closed), closed.to]));
+  for (const [key, node] of wanted) {
+    const find = (network: Network): ClosedPort | undefined =>
+      findClosed(network, node).find((each) => keyOf(each) === key);
+    const closed = find(target);
+    if (closed === undefined) continue;
+    for (const edited of propose(files, closed, after)) {
+      const next = withRulesOf(target, edited.configurations, readersOf(files, closed.source.file));
+      if (find(next) !== undefined) continue;
+      [files, target] = [edited, next];
+      notes.add(say.opened(closed, closed.source.file));
+      break;
+    }
+  }
+  return { files, notes: [...notes] };
+}
+
+function keyOf({ host, port }: ClosedPort): string {
+  return `${host} ${port.protocol} ${port.number}`;
+}
+
+function* propose(files: EditableRuleFiles, closed: ClosedPort, after: Network): Iterable<EditableRuleFiles> {
+  const path = closed.source.file;
+  const dialect = files.files.get(path)?.dialect;
+  if (dialect === undefined) return;
+  const nodes = findNodes(after.snapshot.hosts, after.fleet?.clusters ?? []);
+  const members = [...nodes]
+    .flatMap(([id, { cluster }]) =>
+      cluster === nodes.get(closed.to)?.cluster ? (nodeAddressOf(after, id) ?? []) : [],
+    )
+    .map(formatIPv4);
+  for (const lines of proposeOpening(dialect, linesOf(files, path), { ...closed, members })) {
+    const edited = withLines(files, path, lines);
+    if (edited !== null) yield edited;
+  }
 }

@@ -1,6 +1,9 @@
+import { applyOperation, type Host, type HostId, isMereDoubt, leasesOf, operation } from "#model/index.js";
+import { ipv4 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { keepFilters, type PlanOutcome, planIntent } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import { buildSnapshotWorld, judgeFlow, type World } from "#simulate/dataplane/index.js";
 import { byHosts } from "./by-hosts.js";
 import { findNewlyClosed } from "./closed-ports.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
@@ -10,7 +13,6 @@ import { findLostLogins } from "./lost-logins.js";
 import { say } from "./messages.js";
 import { findRenumbering } from "./moves.js";
 import { findFollowers, findPins, namesNobody } from "./pins.js";
-import { findShutIn, OUTSIDE } from "./shut-in.js";
 import { findRuledHosts, withRulesOf } from "./with-rules.js";
 
 interface PlannedChange extends Planned {
@@ -158,4 +160,42 @@ function describeReload({ fleet }: Network, differences: readonly RuleDifference
   return byHosts(ways, ({ how }) => how)
     .map(([hosts, { how }]) => say.reloadOn(how, hosts))
     .join(" and ");
+}
+
+/** 203.0.113.77, of a network for documentation (RFC 5737): it stands for the internet. */
+const OUTSIDE = ipv4(0xcb00714d);
+
+/** 198.18.0.1 and its neighbour (RFC 2544) stand for the lease of an uplink. */
+const [ROUTER, LEASED] = [ipv4(0xc6120001), ipv4(0xc6120002)];
+
+/** The hosts whose echo to the outside a rule drops in the other network, and none in their own. */
+function findShutIn(own: Network, other: Network): readonly HostId[] {
+  const [first, second] = [buildWorld(own), buildWorld(other)];
+  return first.hosts.flatMap(({ id }, host) =>
+    isDropped(second, host) && !isDropped(first, host) ? id : [],
+  );
+}
+
+function buildWorld({ snapshot }: Network): World {
+  const hosts = new Map([...snapshot.hosts].map(([id, host]) => [id, withUplink(host)]));
+  return buildSnapshotWorld({ ...snapshot, hosts });
+}
+
+/** Without a route a packet never comes to the rules that forward it. */
+function withUplink(host: Host): Host {
+  const lease = leasesOf(host).find(({ kind }) => kind !== "wired");
+  const way = lease?.routes.find((route) => route.destination.length === 0 && !isMereDoubt(route));
+  if (lease === undefined || way === undefined) return host;
+  const { link } = lease;
+  const address = operation.address({ link, ip: LEASED, length: 30 });
+  const added = applyOperation(host, { kind: "address-add", address });
+  const route = operation.route({ ...way, link, gateway: ROUTER });
+  const routed = added.ok ? applyOperation(added.value, { kind: "route-append", route }) : added;
+  if (!routed.ok) return host;
+  return { ...routed.value, unmodelled: host.unmodelled.filter((issue) => issue.lease?.link !== link) };
+}
+
+function isDropped(world: World, host: number): boolean {
+  const { hops } = judgeFlow(world, { host, to: OUTSIDE }, true);
+  return hops.some(({ decision, filter }) => decision === "drop" && filter !== undefined);
 }

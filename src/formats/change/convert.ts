@@ -1,3 +1,4 @@
+import { parseIpCommand, whyOfCommand } from "#formats/commands/index.js";
 import {
   keySourceAt,
   type ParsedDocument,
@@ -6,12 +7,10 @@ import {
   parseNetwork,
   sourceAt,
 } from "#formats/document/index.js";
-import { type Issue, linkName, type Source } from "#model/index.js";
+import { type HostRole, type Issue, linkName, MAIN_TABLE, type Route, type Source } from "#model/index.js";
 import { type IPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
-import type { ChangeEntry, ChangeScope, NewAddress, RequestedChange, Wish } from "./change.js";
-import { convertNewRoute, convertOldRoute } from "./convert-route.js";
+import type { ChangeEntry, ChangeScope, HostSelector, NewAddress, RequestedChange, Wish } from "./change.js";
 import { convertRouters } from "./convert-routers.js";
-import { convertSelector } from "./convert-selector.js";
 import { ACTIONS, say } from "./messages.js";
 import type { ChangeDocument, EntryDocument } from "./schema.js";
 
@@ -186,4 +185,55 @@ function maybeLength(text: string): { readonly ip: IPv4; readonly length: number
   if (ip !== null) return { ip, length: null };
   const { address, length } = parseChecked(parseCidr, text);
   return { ip: address, length };
+}
+
+const ROLES: readonly HostRole[] = ["node", "hypervisor", "router", "other"];
+const KEYS = ["role", "cluster", "segment"];
+
+/** Reads `all`, `role=node`, `cluster=prod`, `segment=main` or a name; whether there is such a name is not asked here. */
+function convertSelector(text: string, source: Source): HostSelector | Issue {
+  if (text === "all") return { kind: "all", source };
+  const match = /^([^=]*)=(.*)$/.exec(text);
+  if (match === null) return { kind: "host", name: text, source };
+  const [, key, value = ""] = match;
+  if (value === "" || value.includes("=")) return say.wrongSelector(source, text, KEYS);
+  if (key === "cluster" || key === "segment") return { kind: key, name: value, source };
+  if (key !== "role") return say.wrongSelector(source, text, KEYS);
+  const role = ROLES.find((each) => each === value);
+  return role === undefined ? say.wrongRole(source, value, ROLES) : { kind: "role", role, source };
+}
+
+/** Reads the words behind `ip route add`; a list for a wish or for what is wrong. */
+function convertNewRoute(text: string, source: Source): Wish | Issue {
+  const parsed = parseIpCommand(["ip", "route", "add", ...words(text)]);
+  if (!parsed.ok) return say.wrongRoute(source, text, whyOfCommand(parsed.error));
+  const [operation] = parsed.value;
+  if (operation?.kind !== "route-add") return say.wrongRoute(source, text, "it is no route");
+  const { route } = operation;
+  const why = whyNotPlain(route);
+  if (why !== null) return say.wrongRoute(source, text, why);
+  const { destination, gateway, link, isOnlink } = route;
+  const metric = route.metric === 0 ? null : route.metric;
+  return { kind: "route-add", route: { destination, gateway, link, metric, isOnlink }, source };
+}
+
+/** Configuration files of all dialects can say no more of a route than this. */
+function whyNotPlain(route: Route): string | null {
+  if (route.type !== "unicast") return `a route of type \`${route.type}\` is written by hand`;
+  if (route.table !== MAIN_TABLE) return "a route of another table is written by hand";
+  if (route.preferredSource !== null) return "a route with `src` is written by hand";
+  return route.isOnlink && route.gateway === null ? "`onlink` is said of a gateway" : null;
+}
+
+/** Reads what `ip route del` matches. */
+function convertOldRoute(text: string, source: Source): Wish | Issue {
+  const parsed = parseIpCommand(["ip", "route", "del", ...words(text).filter((word) => word !== "onlink")]);
+  if (!parsed.ok) return say.wrongRoute(source, text, whyOfCommand(parsed.error));
+  const [operation] = parsed.value;
+  if (operation?.kind !== "route-delete") return say.wrongRoute(source, text, "it is no route");
+  return { kind: "route-remove", route: operation.route, source };
+}
+
+function words(text: string): readonly string[] {
+  return text.split(/\s+/).filter((word) => word !== "");
 }

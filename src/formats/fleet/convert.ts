@@ -7,6 +7,8 @@ import {
   type Fleet,
   type FleetHost,
   type FleetSegment,
+  groupBy,
+  type HostFacts,
   hostId,
   type Issue,
   linkName,
@@ -22,7 +24,6 @@ import { convertDevice, inOrder } from "./convert-device.js";
 import { convertInvariant } from "./convert-invariant.js";
 import { DEFAULT_POD_CIDR, DEFAULT_SERVICE_CIDR, KUBEADM_SERVICE_CIDR } from "./defaults.js";
 import { deviceIssues } from "./device-issues.js";
-import { withHostFacts } from "./host-facts.js";
 import { say } from "./messages.js";
 import { namingIssues } from "./naming-issues.js";
 import {
@@ -182,4 +183,41 @@ function sysctlIssues(document: FleetDocument, tree: YamlTree): readonly Issue[]
       .filter((key) => !key.startsWith(SYSCTL_PREFIX))
       .map((key) => say.sysctlOutside(keySourceAt(tree, ["hosts", name, "sysctls", key]), key)),
   );
+}
+
+/** The hosts, each of whose files knows what the fleet says of its host. */
+function withHostFacts(
+  hosts: readonly FleetHost[],
+  segments: readonly FleetSegment[],
+  document: FleetDocument,
+): readonly FleetHost[] {
+  const wired = groupBy(
+    segments.flatMap(({ ports }) => ports),
+    (port) => port.host,
+  );
+  return hosts.map((host) => {
+    const stated = document.hosts[host.id];
+    const drivers = new Map(Object.entries(stated?.drivers ?? {}));
+    const names = new Set([
+      ...(wired.get(host.id) ?? []).map(({ link }) => link),
+      ...host.macs.keys(),
+      ...[...drivers.keys()].map(linkName),
+    ]);
+    const facts: HostFacts = {
+      id: host.id,
+      os: host.os,
+      versions: Object.fromEntries(
+        Object.entries(stated?.versions ?? {}).map(([program, version]) => [program, String(version)]),
+      ),
+      ports: [...names].map((name) => ({
+        name,
+        mac: host.macs.get(name) ?? null,
+        driver: drivers.get(name) ?? null,
+      })),
+      ...(host.configuration.length > 1
+        ? { entries: host.configuration.map(({ dialect, path }) => ({ dialect, path })) }
+        : {}),
+    };
+    return { ...host, configuration: host.configuration.map((file) => ({ ...file, host: facts })) };
+  });
 }

@@ -1,10 +1,10 @@
 import { baseName } from "#formats/reading/index.js";
-import { err, type Operation, ok } from "#model/index.js";
+import { err, MAIN_TABLE, type Operation, ok } from "#model/index.js";
 import { readArp } from "./arp.js";
-import type { CommandReading } from "./command-context.js";
+import { type CommandReading, withState } from "./command-context.js";
+import type { IfupdownDraft } from "./draft.js";
 import { isHarmlessCommand, isHarmlessFile } from "./harmless-commands.js";
 import { type CommandPlace, readIp } from "./ip-line.js";
-import { dropLeasedDefault } from "./leased-default.js";
 import { readBrctl, readIfconfig, readRoute, readVconfig } from "./net-tools.js";
 import type { ShellCommand } from "./shell.js";
 
@@ -89,4 +89,29 @@ function sysctlOperation(key: string, text: string): CommandReading {
   const isKey = /^[\w./-]+$/.test(key);
   if (!isKey || !/^-?\d{1,10}$/.test(text)) return err(`sysctl \`${key}\` with \`${text}\` is not modelled`);
   return ok([{ kind: "sysctl", key, value: Number(text) }]);
+}
+
+/**
+ * A command that deletes a default route which no line has made means that of a lease, as Vagrant's `route del default dev $IFACE`
+ * does. It is then no step: the lease is left without its default route. Every other reading stays as it is.
+ */
+function dropLeasedDefault(draft: IfupdownDraft, read: CommandReading): CommandReading {
+  const [first] = read.ok ? read.value : [];
+  if (first?.kind !== "route-delete") return read;
+  const { destination, table, link, gateway, metric } = first.route;
+  if (destination.length > 0 || table !== MAIN_TABLE) return read;
+  const fits = (name: string | null): boolean => link === null || link === name;
+  const [lease, other] = draft.dynamicLinks.filter(
+    (each) => each.protocol === "dhcp" && each.hasNoDefault !== true && fits(each.link),
+  );
+  if (lease === undefined) return read;
+  return withState(draft, ({ routes }) => {
+    const defaults = routes.filter((route) => route.table === table && route.destination.length === 0);
+    if (defaults.some((route) => fits(route.link) && (gateway === null || gateway === route.gateway)))
+      return read;
+    if (other !== undefined || gateway !== null || (metric ?? 0) !== 0)
+      return err("only the leases can tell which default route it deletes");
+    draft.dynamicLinks[draft.dynamicLinks.indexOf(lease)] = { ...lease, hasNoDefault: true };
+    return ok([]);
+  });
 }

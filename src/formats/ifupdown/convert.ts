@@ -1,4 +1,4 @@
-import { type HostConfiguration, isVrf } from "#model/index.js";
+import { type BootStep, type HostConfiguration, isVrf } from "#model/index.js";
 import { bringUp, planOf } from "./boot.js";
 import { bootNames } from "./boot-names.js";
 import { type Boot, newBoot } from "./boot-state.js";
@@ -22,7 +22,6 @@ import { isKnownOption, isReadOption, isUnmodelledOption, isUnmodelledVlanOption
 import { checkStanzas, issuesFor } from "./refusals.js";
 import type { JoinedDocument } from "./sources.js";
 import { confineTemplates } from "./templates.js";
-import { veilBridges } from "./unknown-bridges.js";
 import { isIgnoredVrf, routeInVrfs } from "./vrf.js";
 
 /** What a boot with these stanzas does: the `auto` and `allow-hotplug` interfaces in their order, what they need first. */
@@ -142,4 +141,29 @@ function reportAddressedPorts(boot: Boot, draft: IfupdownDraft): void {
     if (iface !== undefined && addressed.has(port) && !(type !== null && isVrf({ type })))
       draft.issues.push(say.addressedPort(iface.name, master));
   }
+}
+
+/**
+ * Makes the unknown bridges of a finished boot VLAN-aware ones whose VLANs nobody knows: what passes them is unknown, and so is what
+ * nobody answers on the segments of their ports.
+ */
+function veilBridges({ draft, masters }: Boot): void {
+  const { unknownBridges, steps } = draft;
+  if (unknownBridges.size === 0) return;
+  const isVeiled = (link: string): boolean =>
+    unknownBridges.has(link) || unknownBridges.has(masters.get(link) ?? "");
+  const veil = (step: BootStep): readonly BootStep[] => {
+    const { operation } = step;
+    if (operation.kind === "bridge-vlan-add" || operation.kind === "bridge-vlan-delete")
+      return isVeiled(operation.link) ? [] : [step];
+    if (operation.kind !== "link-add" || !unknownBridges.has(operation.link.name)) return [step];
+    const { bridgeVlans: _, ...link } = operation.link;
+    return [
+      {
+        ...step,
+        operation: { ...operation, link: { ...link, type: { kind: "bridge", isVlanAware: true } } },
+      },
+    ];
+  };
+  for (const step of steps.splice(0).flatMap(veil)) steps.push(step);
 }

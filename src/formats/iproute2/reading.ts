@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import { newRuleCache, type RuleCache } from "#formats/netfilter/index.js";
-import { startOf } from "#formats/reading/index.js";
+import { startOf, withoutMark } from "#formats/reading/index.js";
 import { maskState } from "#formats/secrets/index.js";
 import {
   type ConfigurationTree,
@@ -13,11 +13,9 @@ import {
   type Source,
   tryParseJson,
 } from "#model/index.js";
-import { asPrinted } from "./as-printed.js";
 import { jsonBatches } from "./json-batches.js";
 import { scanJson, sourceAt } from "./json-position.js";
 import { say } from "./messages.js";
-import { notJson } from "./not-json.js";
 
 /** What a reader of one folder collects; `unmodelled` makes verdicts of the host unknown, `notes` do not. */
 export interface FolderReading {
@@ -157,4 +155,33 @@ export function sourceOfPath(path: string, text: string, where: readonly Propert
 /** The scan costs as much as parsing, so only a text that may hold such a key is scanned; `\u005f` is how JSON may also write `_`. */
 function findUnreadableKey(text: string): number | null {
   return /__proto__|\\u005f/i.test(text) ? scanJson(text, []).unreadableAt : null;
+}
+
+/** ECMA-48, SGR: `ip` colours its output on a terminal. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the escape character begins each colour
+const COLOUR = /\u001b\[[\d;]{0,20}m/g;
+
+/** Output as its command printed it, without what a terminal, an editor or a web page has made of it. Lines keep their numbers. */
+function asPrinted(saved: string): string {
+  const text = withoutMark(saved).replace(COLOUR, "").replaceAll("\u00a0", " ");
+  // Windows adds a carriage return to that of `ssh -t`.
+  return text.includes("\n") ? text.replace(/\r\r?\n/g, "\n") : text.replaceAll("\r", "\n");
+}
+
+/** Longer than any message of a command. */
+const LONGEST_LINE = 200;
+
+/** Says why a text is no JSON from this offset on: it was cut off, it holds the words of a command, or it is damaged there. */
+function notJson(file: string, text: string, offset: number): Issue {
+  if (offset >= text.trimEnd().length)
+    return say.notJson(sourceAt(file, text, offset), "the end of the file");
+  const start = offset === 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1;
+  const line = (text.slice(start, start + LONGEST_LINE).split("\n", 1)[0] ?? "").trim();
+  if (/^(?:[^[\]{}",]|\[sudo\]).*\s|^`{3}/.test(line))
+    return say.words(sourceAt(file, text, start), line, /^\s*[[{]["{\s\]]/m.test(text));
+  const found = text.slice(offset, offset + 20).trim();
+  const isClosed = /[\]}]$/.test(text.trimEnd());
+  return isClosed
+    ? say.damaged(sourceAt(file, text, offset), found)
+    : say.notJson(sourceAt(file, text, offset), `\`${found}\``);
 }

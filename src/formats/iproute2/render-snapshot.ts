@@ -1,10 +1,13 @@
 import {
+  consecutiveRuns,
   type FdbEntry,
   type Host,
   type HostOwners,
+  type Link,
   type Neighbour,
   type NextHop,
   type NodeMove,
+  type PortVlans,
   type Route,
   type Rule,
   type Segment,
@@ -15,7 +18,6 @@ import {
 import { formatIPv4, formatPrefix, type Prefix } from "#model/ip/index.js";
 import { rawLink } from "./raw-link.js";
 import { renderWireguard } from "./read-wireguard.js";
-import { renderPortVlans } from "./render-port-vlans.js";
 import { tableName } from "./render-words.js";
 
 /** Writes a snapshot directory that `readSnapshot` reads as the same snapshot; `unmodelled` notes and sources are not written. */
@@ -194,4 +196,29 @@ function rawFdbEntry(entry: FdbEntry): unknown {
     ...(entry.master === null ? {} : { master: entry.master }),
     state: entry.isPermanent ? (entry.isStatic === true ? "static" : "permanent") : "",
   };
+}
+
+/** `vlan.json` where the VLANs of some bridge port are known; what is not known has no file. */
+function renderPortVlans(links: readonly Link[]): readonly (readonly [string, string])[] {
+  const ports = links.flatMap(({ name, bridgeVlans }) =>
+    bridgeVlans === undefined ? [] : [{ ifname: name, vlans: rawVlans(bridgeVlans) }],
+  );
+  return ports.length === 0 ? [] : [["vlan.json", `${JSON.stringify(ports, null, 1)}\n`]];
+}
+
+function rawVlans({ pvid, untagged, tagged }: PortVlans): readonly unknown[] {
+  const raw = ([vlan, last]: readonly [number, number], flag: readonly string[]): unknown => ({
+    vlan,
+    ...(last > vlan ? { vlanEnd: last } : {}),
+    flags: [...(vlan === pvid ? ["PVID"] : []), ...flag],
+  });
+  const plain = (list: readonly number[]): readonly number[] => list.filter((vlan) => vlan !== pvid);
+  const single = (list: readonly number[]): readonly (readonly [number, number])[] =>
+    list.filter((vlan) => vlan === pvid).map((vlan) => [vlan, vlan]);
+  return [
+    ...[...single(untagged), ...consecutiveRuns(plain(untagged))].map((range) =>
+      raw(range, ["Egress Untagged"]),
+    ),
+    ...[...single(tagged), ...consecutiveRuns(plain(tagged))].map((range) => raw(range, [])),
+  ];
 }

@@ -11,9 +11,40 @@ import {
 } from "#model/index.js";
 import { type FileText, type FoundFiles, findFiles, nameOf, placesOf, withDropIns } from "./files.js";
 import { say } from "./messages.js";
-import { SERVER_KEYS } from "./server-keys.js";
 import { readSettings } from "./settings.js";
 import { readUnit, type UnitSettings } from "./unit.js";
+
+/** Flags that only a server has; whoever sets one is a server. https://docs.k3s.io/cli/server */
+const SERVER_KEYS: ReadonlySet<string> = new Set([
+  "cluster-init",
+  "cni",
+  "cluster-cidr",
+  "service-cidr",
+  "cluster-dns",
+  "cluster-domain",
+  "service-node-port-range",
+  "flannel-backend",
+  "flannel-ipv6-masq",
+  "flannel-external-ip",
+  "egress-selector-mode",
+  "tls-san",
+  "advertise-address",
+  "advertise-port",
+  "disable",
+  "disable-kube-proxy",
+  "disable-network-policy",
+  "disable-cloud-controller",
+  "disable-apiserver",
+  "disable-etcd",
+  "datastore-endpoint",
+  "write-kubeconfig",
+  "write-kubeconfig-mode",
+  "secrets-encryption",
+  "etcd-expose-metrics",
+  "kube-controller-manager-arg",
+  "kube-scheduler-arg",
+  "kube-apiserver-arg",
+]);
 
 /**
  * Reads what the files at a path say of k3s on one node. The path is a `config.yaml` (its drop-ins are read with it), a folder with one, a

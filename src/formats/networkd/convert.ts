@@ -4,9 +4,11 @@ import {
   type DeclaredLink,
   type DeclaredRoute,
   followPorts,
+  IPV6_MTU,
   networkdAddress,
   networkdIpv6,
   networkdRoute,
+  type Placed,
   rankRules,
 } from "#formats/systemd/index.js";
 import {
@@ -23,7 +25,6 @@ import { prefix } from "#model/ip/index.js";
 import { type ConfiguredLink, convertDynamic, convertServer } from "./convert-dhcp.js";
 import { convertEntries, convertVlans } from "./convert-entries.js";
 import { convertForwarding, masqueradeRules, type Switches, switchSysctls } from "./convert-forwarding.js";
-import { givenMtu } from "./convert-mtu.js";
 import type {
   Documents,
   NetdevDocument,
@@ -217,4 +218,13 @@ function withOwnHops(route: Route, link: string): Route {
 function tableOf(link: string, { master }: NetworkDocument, { netdevs }: Converting): number | null {
   const owns = [netdevs.get(link)?.own, netdevs.get(master?.value ?? "")?.own];
   return owns.find((own) => own?.kind === "vrf")?.table ?? null;
+}
+
+/** The MTU that a link is given: by its `.network` file, else by its `.link` file, else at its creation. */
+function givenMtu({ network, linkFile, netdev }: Assignment): Placed<number> | null {
+  if (network === null || network.mtu === null) return linkFile?.mtu ?? netdev?.mtu ?? null;
+  const isPort = network.master?.key === "Bridge" || network.master?.key === "Bond";
+  const linkLocal = network.ipv6Switches.find(({ feature }) => feature === "link-local");
+  const hasIpv6 = (linkLocal?.isOn ?? !isPort) || network.ipv6.length > 0;
+  return hasIpv6 && network.mtu.value < IPV6_MTU ? { ...network.mtu, value: IPV6_MTU } : network.mtu;
 }

@@ -1,15 +1,21 @@
 import { startOf } from "#formats/reading/index.js";
-import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
-import { emptyConfiguration } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  emptyConfiguration,
+  type HostConfiguration,
+  type Source,
+} from "#model/index.js";
 import { checkOptions } from "./check-options.js";
+import { definitionOf, openDefinition } from "./definitions.js";
 import { rootFact } from "./fact.js";
-import { findPlace } from "./find-place.js";
 import { findSystem } from "./host-modules.js";
 import { fromJson } from "./json.js";
 import { say } from "./messages.js";
 import { entryFile } from "./open-session.js";
 import { reportFacter, reportOtherWays } from "./other-ways.js";
 import { convertMerged, readModules } from "./read.js";
+import { entryAt } from "./set-parts.js";
+import { type Entry, forced, type ListValue, type Value } from "./value.js";
 
 /** Issues about the files themselves; those about values do not hold where `nix` has evaluated them. */
 const FILE_ISSUES: ReadonlySet<string> = new Set([
@@ -64,4 +70,53 @@ function parseOutput(json: string): object | null {
 function foundInstead(json: string): string {
   const start = json.trim().slice(0, 60);
   return start === "" ? "nothing" : `\`${start}\``;
+}
+
+/** Longer lists are not searched: each of their items would be compared with each. */
+const LONGEST_SEARCH = 500;
+
+/**
+ * Where a value that nix has evaluated is written: the place of the deepest part of its path that the static reader finds too.
+ *
+ * @param evaluated what nix has printed, as parsed JSON.
+ */
+function findPlace(root: Value, evaluated: unknown, path: readonly string[]): Source | null {
+  let [value, json] = [root, evaluated];
+  let source: Source | null = null;
+  for (const name of path) {
+    const entry = value.kind === "list" ? findItem(value, json, Number(name)) : entryAt(value, name);
+    if (entry === null) break;
+    source = entry.source ?? source;
+    [value, json] = [unmarked(entry), partOf(json, name)];
+  }
+  return source;
+}
+
+/** Modules that only nix reads add to lists, before and behind: then an item is found by what it says. */
+function findItem({ items, rest }: ListValue, json: unknown, index: number): Entry | null {
+  const wanted = partOf(json, String(index));
+  const own = items[index];
+  const isAsLong = rest === null && Array.isArray(json) && json.length === items.length;
+  if (own !== undefined && isAsLong && compare(unmarked(own), wanted) !== "differs") return own;
+  return items.slice(0, LONGEST_SEARCH).find((item) => compare(unmarked(item), wanted) === "agrees") ?? null;
+}
+
+/** `open` where the files give nothing to compare. */
+function compare(value: Value, json: unknown): "agrees" | "differs" | "open" {
+  if (value.kind === "integer") return value.value === json ? "agrees" : "differs";
+  if (value.kind === "string" && value.holes.length === 0) return value.text === json ? "agrees" : "differs";
+  if (value.kind !== "attributes" || typeof json !== "object") return "open";
+  const parts = [...value.entries].map(([name, entry]) => compare(unmarked(entry), partOf(json, name)));
+  if (parts.includes("differs")) return "differs";
+  return parts.includes("agrees") ? "agrees" : "open";
+}
+
+function unmarked(entry: Entry): Value {
+  return forced(openDefinition(definitionOf(entry))[0]?.entry ?? entry);
+}
+
+function partOf(json: unknown, name: string): unknown {
+  return typeof json === "object" && json !== null && Object.hasOwn(json, name)
+    ? Reflect.get(json, name)
+    : undefined;
 }

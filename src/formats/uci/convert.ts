@@ -1,31 +1,44 @@
-import { type ConfigurationDraft, newDraft, startOf } from "#formats/reading/index.js";
+import { type ConfigurationDraft, newDraft, startOf, wordSet } from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
   groupBy,
   type HostConfiguration,
   isAtLeast,
+  type KnownPort,
   type LinkName,
   linkName,
+  linkSysctlKey,
   MAIN_TABLE,
   operation,
 } from "#model/index.js";
-import { type UciDevices, withAllBelow } from "./device.js";
+import { parseMac } from "#model/ip/index.js";
+import { readIPv4 } from "./addresses.js";
+import { vlanIdOf } from "./bridge-vlans.js";
+import { buildDevice, type Device, partsOf, type UciDevices, withAllBelow } from "./device.js";
 import { readDevices } from "./devices.js";
-import { labelOf, type UciDocument, type UciSection, type UciValue } from "./document.js";
+import {
+  describeOptions,
+  isTrue,
+  labelOf,
+  optionValue,
+  optionWords,
+  type UciDocument,
+  type UciSection,
+  type UciValue,
+} from "./document.js";
 import { addStep, finishDraft } from "./draft.js";
 import { addRoute, type UciInterface } from "./interface.js";
 import { bootInterfaces, carrierLink, deviceOf, interfaceLink, ownLinkName } from "./interface-links.js";
 import { convertInterface, reportStale, type UciBoot } from "./interfaces.js";
+import { readRoute6 } from "./ipv6.js";
 import { bringUp, newLinks } from "./links.js";
 import { say } from "./messages.js";
 import { reportOptions } from "./options.js";
-import { addRelay, convertOther } from "./other-sections.js";
 import { protocolOf } from "./protocols.js";
 import { inOrder, readRoute, type StaticRoute } from "./routes.js";
-import { addRule, convertRules, lookup } from "./rules.js";
-import type { SwitchWiring } from "./switches.js";
+import { addRule, convertRules, lookup, type UciNames } from "./rules.js";
+import { type SwitchWiring, withSwitches } from "./switches.js";
 import { readTables, type UciTables } from "./tables.js";
-import { withWiring } from "./wiring.js";
 
 /** What a boot with this /etc/config/network does, in netifd's order. */
 export function convertNetwork(document: UciDocument, tree: ConfigurationTree): HostConfiguration {
@@ -145,4 +158,84 @@ function reportUnused(devices: UciDevices, used: UciDevices, draft: Configuratio
     const facts = `\`${device.type.kind}\`${lower}${ports === "" ? "" : `, ports \`${ports}\``}`;
     draft.issues.push(say.unusedDevice(device.source, device.name, facts));
   }
+}
+
+const WIFI_LINK = /^(?:wlan\d|wl\d|phy\d|ath\d|ra[ix]?\d|apcli)/;
+
+/**
+ * The devices in use as the fleet plugs them in. A bridge, bond or VLAN that it wires in the place of what lies below is a port like any
+ * other, and so is a macvlan; a built-in switch becomes a bridge.
+ */
+function withWiring(used: UciDevices, wiring: SwitchWiring): UciDevices {
+  const ports = new Map<string, KnownPort>(wiring.host?.ports.map((port) => [port.name, port]));
+  const devices = new Map(used);
+  const source = startOf(wiring.document.file);
+  const hasSwitch = wiring.document.sections.some(({ type }) => type === "switch_vlan");
+  for (const [name, port] of ports) {
+    const device = used.get(name);
+    if (device === undefined && port.mac === null && WIFI_LINK.test(name)) {
+      wiring.draft.issues.push(say.unplacedWifi(source, name));
+      devices.set(name, buildDevice({ name, source, isAlwaysUp: true }));
+    }
+    const isJack = hasSwitch && device?.type?.kind === "vlan" && port.mac === null;
+    if (device === undefined || !(isJack || isPluggedItself(device, port, { used, ports }))) continue;
+    const { vlans: _, ...plain } = device;
+    devices.set(name, { ...plain, type: null, ports: [], lower: null });
+  }
+  return withSwitches(devices, new Set(ports.keys()), wiring);
+}
+
+/** A port with an Ethernet address may stand in the fleet for that address alone; one without is wired. */
+function isPluggedItself(
+  device: Device,
+  port: KnownPort,
+  { used, ports }: { readonly used: UciDevices; readonly ports: ReadonlyMap<string, KnownPort> },
+): boolean {
+  if (device.type === null) return false;
+  if (device.type.kind === "other") return !device.hasSection;
+  if (device.type.kind === "ethernet") return true;
+  const below = [...withAllBelow(used, partsOf(device)).keys()].flatMap((name) => ports.get(name) ?? []);
+  return port.mac === null ? below.every(({ mac }) => mac !== null) : below.length === 0;
+}
+
+/** Read elsewhere, of IPv6, or settings of a modem's line. */
+const PASSED = wordSet(`interface device route rule globals switch switch_vlan switch_port rule6 neighbor6
+  atm-bridge dsl adsl-device vdsl vxlan_peer`);
+
+/** Reads a section that is no device, interface, route or rule of IPv4. */
+function convertOther(section: UciSection, names: UciNames): void {
+  const { type } = section;
+  if (type === "route6") readRoute6(section, names.links, names.draft);
+  else if (type === "neighbor") addNeighbour(section, names);
+  else if (type === "bridge-vlan") reportVlan(section, names);
+  else if (!PASSED.has(type) && !/^(?:wireguard|amneziawg)_/.test(type))
+    names.draft.issues.push(say.unknownSection(section));
+}
+
+function addNeighbour(section: UciSection, { links, draft }: UciNames): void {
+  const link = links.get(optionValue(section, "interface")?.text ?? "");
+  const ip = readIPv4(section, "ipaddr", draft);
+  const isProxy = isTrue(section, "proxy");
+  const mac = isProxy ? null : parseMac(optionValue(section, "mac")?.text ?? "");
+  if (link === undefined || ip === null || (mac === null && !isProxy)) return;
+  const { source } = section;
+  const neighbour = { link, ip, mac, state: "permanent", isProxy } as const;
+  addStep(draft, labelOf(section), { kind: "neighbour-replace", neighbour }, source);
+}
+
+function reportVlan(section: UciSection, { draft }: UciNames): void {
+  if (vlanIdOf(section) !== null && optionValue(section, "device") !== null) return;
+  const facts = describeOptions(section, ["device", "vlan", "ports"]);
+  draft.issues.push(say.bridgeVlan(section, facts || "a VLAN without options"));
+}
+
+/** relayd answers ARP on each of its networks for the hosts of the others, and routes what comes in by tables of its own. */
+function addRelay(section: UciSection, { links, draft }: UciNames): void {
+  const place = { unit: labelOf(section), source: section.source };
+  for (const incoming of new Set(optionWords(section, "network").flatMap((name) => links.get(name) ?? []))) {
+    const key = linkSysctlKey(incoming, "proxy_arp");
+    addStep(draft, place.unit, { kind: "sysctl", key, value: 1 }, place.source);
+    addRule(draft, place, { priority: 2, incoming, action: { kind: "unmodelled", text: "relayd" } });
+  }
+  draft.issues.push(say.relay(section));
 }

@@ -1,9 +1,8 @@
-import type { HostId, HostRole } from "#model/index.js";
+import type { Dialect, HostFacts, HostId, HostRole } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { cablesOf } from "./cables.js";
-import { chooseConfiguration } from "./choose-configuration.js";
+import { type ChosenFile, chooseConfiguration } from "./choose-configuration.js";
 import { describeDevice, noteOfDevice } from "./describe-device.js";
-import { describeDrivers, describeVersions } from "./describe-programs.js";
 import { type FoundCluster, type FoundMember, findClusters, hostsOf } from "./find-clusters.js";
 import { type FoundSegment, findSegments } from "./find-segments.js";
 import {
@@ -17,7 +16,6 @@ import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundFleet, FoundHost } from "./found.js";
 import { findGuestTags } from "./guest-tags.js";
 import { findMissedNodes, type MissedNode } from "./missed-nodes.js";
-import { nameGroups } from "./name-groups.js";
 import { platformOf, roleOf } from "./platform.js";
 import { stoppedUnitOf } from "./stopped-nodes.js";
 
@@ -177,4 +175,63 @@ function notesOfCluster(name: string, cluster: FoundCluster): readonly TreeComme
     },
     ...Object.entries(byKey).map(([key, text]) => ({ path: ["clusters", name, key], text })),
   ];
+}
+
+/** The programs that give the files of a dialect their meaning. */
+const READERS: Readonly<Partial<Record<Dialect, readonly (keyof HostFacts["versions"])[]>>> = {
+  netplan: ["netplan", "systemd"],
+  networkd: ["systemd"],
+  ifupdown: ["ifupdown", "ifupdown2"],
+  nixos: ["nixos", "systemd"],
+  uci: ["openwrt"],
+};
+
+/** `versions` of a host: those of the programs that read its files. */
+function describeVersions({ survey }: FoundHost, files: readonly ChosenFile[]): TreeMap {
+  const programs = new Set<string>(files.flatMap(({ dialect }) => READERS[dialect] ?? []));
+  return Object.fromEntries(Object.entries(survey.versions).filter(([program]) => programs.has(program)));
+}
+
+/** `Driver=` of systemd, `driver:` of netplan, and the same in Nix, outside of comments. */
+const BY_DRIVER = /^[^#\n]*(?<![\w-])driver"?[ \t]*[:=]/im;
+
+/** `drivers` of a host: those of all its ports where a copied file matches by one, for that tells which ports do not fit too. */
+function describeDrivers({ survey, macs }: FoundHost): TreeMap {
+  if (![...survey.files.values()].some((text) => BY_DRIVER.test(text))) return {};
+  const ports = new Set<string>(macs.keys());
+  return Object.fromEntries([...survey.drivers].filter(([link, driver]) => ports.has(link) && driver !== ""));
+}
+
+/** How groups are named. */
+interface GroupNames<T> {
+  /** By the name that the fleet file has given: the members. */
+  readonly known: ReadonlyMap<string, readonly string[]>;
+  readonly names: (group: T) => string;
+}
+
+/** Names segments or clusters in their order: as the file calls the one with a member in common, else by a name that nobody has. */
+function nameGroups<T>(
+  groups: readonly T[],
+  membersOf: (group: T) => readonly string[],
+  { known, names }: GroupNames<T>,
+): ReadonlyMap<string, T> {
+  const named = new Map<string, T>();
+  const open: T[] = [];
+  for (const group of groups) {
+    const members = membersOf(group);
+    const shared = ([, one]: readonly [string, readonly string[]]): number =>
+      one.filter((member) => members.includes(member)).length;
+    const best = [...known]
+      .filter((entry) => !named.has(entry[0]) && shared(entry) > 0)
+      .sort((a, b) => shared(b) - shared(a))[0];
+    if (best === undefined) open.push(group);
+    else named.set(best[0], group);
+  }
+  for (const group of open) {
+    const base = names(group);
+    let name = base;
+    for (let number = 2; named.has(name) || known.has(name); number += 1) name = `${base}-${number}`;
+    named.set(name, group);
+  }
+  return named;
 }

@@ -6,11 +6,12 @@ import {
   type IPv4,
   isMulticastIPv4,
   type Mac,
+  type Prefix,
+  parsePrefix,
   prefix,
 } from "#model/ip/index.js";
 import { cablesBelow, cablesOf } from "./cables.js";
 import type { FoundDevice, FoundHost, NoLogin } from "./found.js";
-import { isPrivate } from "./private-network.js";
 
 /** What is looked at of a host: its state, and what tells its cables. */
 export type Seen = Pick<FoundHost, "state" | "survey">;
@@ -117,4 +118,14 @@ export function isSameMachine(one: Seen, other: Seen): boolean {
       .join();
   const macs = ({ state }: Seen): string => state.links.map(({ mac }) => mac ?? "").join();
   return addresses(one) === addresses(other) && macs(one) === macs(other);
+}
+
+/** RFC 1918. Addresses of 100.64.0.0/10 belong to providers and tunnels, and other ones to anybody. */
+const PRIVATE: readonly Prefix[] = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"].flatMap(
+  (text) => parsePrefix(text) ?? [],
+);
+
+/** Whether an address belongs to a network of one's own, where a login may be tried at a neighbour that nobody has named. */
+function isPrivate(ip: IPv4): boolean {
+  return PRIVATE.some((network) => contains(network, ip));
 }

@@ -1,16 +1,14 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { errorCode } from "#model/index.js";
-import { allOf } from "./all-of.js";
 import { bootFirst } from "./boot.js";
-import { checkSpecification } from "./check-specification.js";
 import { commandScript } from "./command-script.js";
 import { ControlGroups } from "./control-groups.js";
 import { HOST_SCRIPT } from "./host-script.js";
 import { switchRules } from "./impair.js";
 import type { Lab } from "./lab.js";
 import { labDown } from "./lab-down.js";
-import { checkFolder, ownFolder, register, writeRecord } from "./lab-record.js";
+import { checkFolder, isLabName, ownFolder, register, writeRecord } from "./lab-record.js";
 import { raiseLimits } from "./limits.js";
 import { requireMachine } from "./machine.js";
 import { say } from "./messages.js";
@@ -19,7 +17,7 @@ import { prepareHost } from "./prepare-host.js";
 import { requireSuccess, runWords } from "./run-words.js";
 import type { LabSpecification } from "./specification.js";
 import { makeKeys } from "./ssh-files.js";
-import { numberPorts, planSwitch, type SwitchPlan } from "./switch-plan.js";
+import { cableKey, numberPorts, planSwitch, type SwitchPlan } from "./switch-plan.js";
 
 /** Hosts made at once: more would only wait for one another on a small machine. */
 const AT_ONCE = 4;
@@ -126,4 +124,78 @@ async function makeSwitch(paths: LabPaths, plan: SwitchPlan, supervisors: string
   writeFileSync(script, text, { mode: 0o600 });
   requireSuccess("the switch of the lab", await runWords(["sh", "-c", '. "$1"', "sh", script]));
   await switchRules(paths);
+}
+
+/** Does something for each, a few at a time; ends when all have ended, and rejects with the first that did. */
+async function allOf<T>(
+  items: readonly T[],
+  atOnce: number,
+  work: (item: T) => Promise<void>,
+): Promise<void> {
+  const waiting = [...items];
+  const failures: unknown[] = [];
+  const worker = async (): Promise<void> => {
+    for (let item = waiting.shift(); item !== undefined && failures.length === 0; item = waiting.shift()) {
+      try {
+        await work(item);
+      } catch (error) {
+        failures.push(error);
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: atOnce }, worker));
+  if (failures.length > 0) throw failures[0];
+}
+
+/** The kernel's IFNAMSIZ without the zero at its end. */
+const LONGEST_LINK_NAME = 15;
+
+/** Throws where a specification contradicts itself, before anything is made. */
+function checkSpecification(specification: LabSpecification): void {
+  const { name, hosts, segments, operator } = specification;
+  if (!isLabName(name)) throw say.badName(name);
+  if (hosts.length === 0) throw say.badSpecification("Expected a host at least, found none.");
+  const ids = new Set(hosts.map(({ id }) => id));
+  if (ids.size < hosts.length) throw say.badSpecification("Expected each host once, found two of one name.");
+  if (operator !== null && !ids.has(operator))
+    throw say.badSpecification(`Expected the operator to be a host of the lab, found \`${operator}\`.`);
+  const cables = checkCables(specification);
+  const used = new Set<string>();
+  for (const { id, ports } of segments) {
+    for (const { host, link } of ports) {
+      const key = cableKey(host, link);
+      if (used.has(key))
+        throw say.badSpecification(
+          `Expected link \`${link}\` of \`${host}\` on one segment, found it on \`${id}\` too.`,
+        );
+      if (!cables.has(key))
+        throw say.badSpecification(
+          `Expected a cable for port \`${link}\` of \`${host}\` on \`${id}\`, found none.`,
+        );
+      used.add(key);
+    }
+  }
+}
+
+function checkCables({ hosts }: LabSpecification): ReadonlySet<string> {
+  const cables = new Set<string>();
+  for (const { id, links } of hosts) {
+    for (const { name } of links) {
+      const key = cableKey(id, name);
+      if (cables.has(key))
+        throw say.badSpecification(`Expected link \`${name}\` of \`${id}\` once, found it twice.`);
+      if (!isLinkName(name))
+        throw say.badSpecification(
+          `Expected a name that the kernel takes for a link of \`${id}\`, found \`${name}\`.`,
+        );
+      cables.add(key);
+    }
+  }
+  return cables;
+}
+
+/** net/core/dev.c, dev_valid_name. */
+function isLinkName(name: string): boolean {
+  const length = Buffer.byteLength(name);
+  return length > 0 && length <= LONGEST_LINK_NAME && name !== "." && name !== ".." && !/[/:\s\0]/.test(name);
 }

@@ -1,19 +1,19 @@
 import type { Host } from "../host.js";
+import { linkOf } from "../link-lookup.js";
 import type { EtcdOperation, Operation } from "../operation.js";
 import { err, ok, type Result } from "../result.js";
-import { putAddressLast } from "./address-last.js";
 import { addAddress, deleteAddress } from "./addresses.js";
 import { setAttribute } from "./attributes.js";
 import { setMaster } from "./bridge.js";
 import { addVlans, deleteVlans } from "./bridge-vlans.js";
-import { type Draft, draftOf, hostOf } from "./draft.js";
+import { addressesOn, type Draft, draftOf, hostOf } from "./draft.js";
 import { isOfEtcd, moveMember, restartMember } from "./etcd-member.js";
 import { appendFdbEntry, deleteFdbEntry, flushFdb } from "./fdb.js";
 import { deleteRoute, insertRoute } from "./fib-table.js";
 import { setLinkDown, setLinkUp } from "./link-state.js";
 import { addLink, deleteLink, setMac, setMtu } from "./links.js";
+import { refuse } from "./messages.js";
 import { deleteNeighbour, flushNeighbours, replaceNeighbour } from "./neighbours.js";
-import { dropFlushedOverlay } from "./overlay-flush.js";
 import { letOwnerAct, startNode } from "./owner-acts.js";
 import type { Refusal } from "./refusal.js";
 import { addRule, deleteRule } from "./rules.js";
@@ -131,4 +131,31 @@ export function applyAll(start: Host, operations: readonly Operation[]): readonl
     stages.push(next.value);
   }
   return stages;
+}
+
+/** The routes of a link go when it goes down or away, or loses its last address (net/ipv4/fib_frontend.c, fib_disable_ip): flannel's too. */
+function dropFlushedOverlay(host: Host): Host {
+  if (host.overlay === undefined) return host;
+  const { overlay, ...rest } = host;
+  const isRouting =
+    linkOf(host, overlay.link)?.isUp === true && host.addresses.some(({ link }) => link === overlay.link);
+  return isRouting ? host : rest;
+}
+
+/**
+ * Deletes an address, adds it again and puts back the routes that went with it (`ip -batch`). The kernel keeps addresses in the order in
+ * which they came, and some software takes the first.
+ */
+function putAddressLast(
+  draft: Draft,
+  { address, routes }: Extract<Operation, { readonly kind: "address-last" }>,
+): Refusal | null {
+  const others = addressesOn(draft, address.link).length - 1;
+  const refusal = deleteAddress(draft, address);
+  if (refusal !== null) return refusal;
+  if (addressesOn(draft, address.link).length < others) return refuse.takesOthersAlong();
+  return routes.reduce<Refusal | null>(
+    (refused, route) => refused ?? insertRoute(draft, route, "append"),
+    addAddress(draft, address),
+  );
 }

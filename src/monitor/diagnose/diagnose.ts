@@ -1,9 +1,8 @@
 import { maskOutput } from "#formats/secrets/index.js";
 import { grouped } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
 import { FAULTS } from "./catalog/faults.js";
-import { type Cause, type Diagnosis, type Quote, SURE } from "./diagnosis.js";
-import { findLostPings } from "./lost-pings.js";
+import { type Cause, type Diagnosis, type Quote, SURE, type Symptom } from "./diagnosis.js";
 import { findMissing, findPasted } from "./missing.js";
 import { buildEvidence, type Evidence } from "./paste/evidence.js";
 import { ownerOf } from "./paste/owners.js";
@@ -89,4 +88,21 @@ function findInterfaces(lines: readonly Line[], evidence: Evidence): readonly st
 
 function quote({ file, number, text, piece }: Line): Quote {
   return { file, line: number, host: piece.host, text };
+}
+
+const MAX_SYMPTOMS = 400;
+
+/** The pings of hosts that got no answer at all, each once. */
+function findLostPings(evidence: Evidence): readonly Symptom[] {
+  const lost = evidence.failures.flatMap(({ line: { text, piece }, ip }): readonly Symptom[] => {
+    const isPing = /^(?:ping |$)/.test(piece.command) && /\b100(?:\.0)?% packet loss/.test(text);
+    if (piece.isTold || !isPing) return [];
+    const address = formatIPv4(ip);
+    const probe = / -\w*s ?\d{4}/.test(piece.command) ? "full-size ping" : "ping";
+    const to = ownerOf(evidence, ip) ?? address;
+    return [{ from: piece.host, to, address, probe, expected: "delivered", observed: "lost" }];
+  });
+  return grouped(lost, ({ from, address, probe }) => `${from} ${address} ${probe}`)
+    .map(([first]) => first)
+    .slice(0, MAX_SYMPTOMS);
 }

@@ -1,6 +1,6 @@
 import { formatSource } from "#model/index.js";
 import { plural } from "#model/text/index.js";
-import type { RunStep } from "#plan/file/index.js";
+import type { ChangedFile, RunStep } from "#plan/file/index.js";
 import type { BrokenFlow } from "#plan/planner/index.js";
 import { renderAction } from "#plan/steps/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
@@ -24,7 +24,6 @@ import { renderWitness } from "./render-witness-text.js";
 import { countedList, PLAIN, type TextStyle } from "./style-text.js";
 import { listUnmodelledLines, listUnreadFiles } from "./unaccounted-text.js";
 import { nameMover } from "./wiring-text.js";
-import { listWrittenFiles } from "./written-files.js";
 
 /** A plan with its phases, commands, proofs and gates. */
 export function renderPlanText(plan: PlanView, style: TextStyle = PLAIN): string {
@@ -214,4 +213,26 @@ function describeFate({ before, after, why, outsideLoss }: BrokenFlow): string {
   if (why === null) return fate;
   const isLost = [...before, ...after].every((verdict) => verdict === "lost");
   return isLost && outsideLoss === "route" ? why : `${fate} (${why})`;
+}
+
+const MAX_LISTED = 12;
+const DIGEST_DIGITS = 12;
+
+/** The files that a plan writes, as a block of its text; none where it writes none. */
+function listWrittenFiles({ files = [] }: PlanView, style: TextStyle): readonly string[] {
+  if (files.length === 0) return [];
+  const more = files.length - MAX_LISTED;
+  const lines = [
+    style.bold(`Files to write (${files.length}):`),
+    ...files.slice(0, MAX_LISTED).map((file) => `  - ${describeFile(file)}`),
+    ...(more > 0 ? [`  - and ${more} more; \`--json\` lists all`] : []),
+    "  Each is written whole, and only its network is judged. `pointsman report --plan FILE --fleet FILE` shows the diffs.",
+  ];
+  return [lines.join("\n")];
+}
+
+function describeFile({ host, path, at, before, after }: ChangedFile): string {
+  const text =
+    after === null ? "removed" : `${before === null ? "new, " : ""}sha256:${after.slice(0, DIGEST_DIGITS)}`;
+  return `${host}: ${at ?? path} (${text})`;
 }

@@ -1,4 +1,4 @@
-import { cached, type Flow, type HostId } from "#model/index.js";
+import { cached, type Flow, type HostId, isSameList } from "#model/index.js";
 import type { FlowRating } from "#plan/search/index.js";
 import type { Verdict } from "#simulate/dataplane/index.js";
 import { indexOwners } from "./invariants.js";
@@ -11,7 +11,6 @@ import {
   rateFlows,
   stageHosts,
 } from "./rate-flows.js";
-import { rateOnce } from "./rate-once.js";
 import { findOtherTreatment } from "./same-treatment.js";
 
 /** A flow that was measured, and does not fare as the model has it. */
@@ -122,4 +121,23 @@ function explain(modelled: EndVerdicts, touchedBy: HostId | null): Corrected {
 
 function nameOf({ from, to, size, port }: Flow): string {
   return `${from} ${to} ${size ?? port?.number ?? "small"}`;
+}
+
+const lastRated = new WeakMap<
+  ChangeToRate["changes"],
+  { readonly made: readonly unknown[]; readonly rated: RatedChange }
+>();
+
+/** As `rateFlows`; the same value again for the same change, which the way back of a plan asks about after its search. */
+function rateOnce(change: ChangeToRate): RatedChange {
+  const { before, after, target, clusters, operator = null, invariants, unlike, pods = "running" } = change;
+  // A target says more than `after` only where it has a wiring of its own.
+  const rewired = target?.segments === after.segments ? undefined : target;
+  const ports = String([...(change.sshPorts ?? [])]);
+  const made = [before, after, rewired, operator, ports, unlike, pods, ...clusters, null, ...invariants];
+  const last = lastRated.get(change.changes);
+  if (last !== undefined && isSameList(last.made, made)) return last.rated;
+  const rated = rateFlows(change);
+  lastRated.set(change.changes, { made, rated });
+  return rated;
 }

@@ -1,9 +1,11 @@
 import {
   type BootResult,
+  type BootStep,
   bootHost,
   type Distribution,
   type Fleet,
   type FleetHost,
+  type HabitOwner,
   type Host,
   type HostConfiguration,
   type HostId,
@@ -17,12 +19,10 @@ import {
 import { assume, assumeOf } from "./assumptions.js";
 import { deriveEtcdMembers } from "./etcd-members.js";
 import { deriveFirewalls } from "./firewalls.js";
-import { assumedHabits } from "./habits.js";
 import { deriveHardware, withBridgeMacs } from "./hardware.js";
 import { buildWires, placeLeases } from "./leases.js";
 import { buildMacSource, type MacSource } from "./mac.js";
 import { deriveOverlay, podNetworkOf } from "./overlay.js";
-import { k3sSysctls, platformSysctls, withoutStatedHabits } from "./platform-defaults.js";
 import { buildReserve } from "./reservations.js";
 import { servicesOf } from "./services.js";
 
@@ -167,4 +167,79 @@ function assumedLeases(hosts: readonly Host[]): readonly string[] {
 function distributionOf({ clusters }: Fleet, id: HostId): Distribution {
   const known = clusters.find((cluster) => cluster.distribution !== "other" && roleOf(cluster, id) !== null);
   return known?.distribution ?? "other";
+}
+
+type Configurations = ReadonlyMap<HostId, HostConfiguration>;
+
+/** What is assumed of the tools that read the files: which one it is, and what it does to sysctls by itself. */
+function assumedHabits(fleet: Fleet, configurations: Configurations): readonly string[] {
+  const having = (owner: HabitOwner): readonly FleetHost[] =>
+    fleet.hosts.filter((host) => hasHabit(configurations.get(host.id), owner));
+  const routed = having("ifupdown2");
+  const classic = fleet.hosts.filter(
+    (host) => !routed.includes(host) && hasClassicBridge(host, configurations.get(host.id)),
+  );
+  return [
+    ...assumeOf(routed, assume.bridgesOfIfupdown2),
+    ...assumeOf(classic, assume.bridgesOfIfupdown),
+    ...assumeOf(having("systemd-networkd"), assume.promotingLinks),
+  ];
+}
+
+function hasHabit(configuration: HostConfiguration | undefined, owner: HabitOwner): boolean {
+  return configuration?.steps.some(({ habitOf }) => habitOf === owner) === true;
+}
+
+/** A bridge of an interfaces file that its reader takes for one of Debian's ifupdown. */
+function hasClassicBridge(host: FleetHost, configuration: HostConfiguration | undefined): boolean {
+  const makesBridge = configuration?.steps.some(
+    ({ operation }) => operation.kind === "link-add" && operation.link.type.kind === "bridge",
+  );
+  return makesBridge === true && host.configuration.some(({ dialect }) => dialect === "ifupdown");
+}
+
+type Sysctl = readonly [key: string, value: number];
+
+/** OpenWrt, /etc/sysctl.d/10-default.conf: routers forward, and answer ARP on the link that holds the address only. */
+const OPENWRT: readonly Sysctl[] = [
+  ["ip_forward", 1],
+  ["conf.all.arp_ignore", 1],
+  ["conf.default.arp_ignore", 1],
+];
+
+/** What k3s sets when it starts, because pods are forwarded to; k3s, pkg/agent/syssetup. */
+const K3S_NODE: readonly Sysctl[] = [
+  ["ip_forward", 1],
+  ["conf.all.forwarding", 1],
+  ["conf.default.forwarding", 1],
+];
+
+/**
+ * The sysctls below `net.ipv4.` that a host has before its configuration is applied: the kernel's defaults (not listed),
+ * what the platform sets, and above them what the fleet file states.
+ */
+function platformSysctls(host: FleetHost): ReadonlyMap<string, number> {
+  return new Map([...(host.os === "openwrt" ? OPENWRT : []), ...host.sysctls]);
+}
+
+/**
+ * Those of a node of k3s, which starts when its network is there. Forwarding of all links goes with the switch of the host, so what the
+ * fleet file states of one link is written once more.
+ */
+function k3sSysctls(host: FleetHost): readonly Sysctl[] {
+  const stated = [...host.sysctls].filter(([key]) => key.endsWith(".forwarding"));
+  return [...K3S_NODE.filter(([key]) => !isStated(host, key)), ...stated];
+}
+
+/** A configuration without what tools would do by themselves to sysctls that the fleet file states. */
+function withoutStatedHabits(host: FleetHost, configuration: HostConfiguration): HostConfiguration {
+  const isAgainst = ({ habitOf, operation }: BootStep): boolean =>
+    habitOf !== undefined && operation.kind === "sysctl" && host.sysctls.has(operation.key);
+  return { ...configuration, steps: configuration.steps.filter((step) => !isAgainst(step)) };
+}
+
+/** One switch has two names. */
+function isStated({ sysctls }: FleetHost, key: string): boolean {
+  const isSwitch = key === "ip_forward" || key === "conf.all.forwarding";
+  return sysctls.has(key) || (isSwitch && (sysctls.has("ip_forward") || sysctls.has("conf.all.forwarding")));
 }

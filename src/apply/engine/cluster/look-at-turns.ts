@@ -1,9 +1,9 @@
 import { lookAtNodes } from "../kubernetes/look-at-nodes.js";
 import type { RunContext } from "../rounds/context.js";
+import { askEach, failuresOf } from "../rounds/round.js";
 import type { ClusterTurn, TurnSide } from "../terms/cluster-turn.js";
 import type { RunPhase } from "../terms/run-program.js";
 import { judgeNode } from "./judge-members.js";
-import { lookAtHolders } from "./look-at-holders.js";
 import { say } from "./messages.js";
 import { askNode } from "./node-report.js";
 
@@ -40,4 +40,20 @@ export async function lookAtMembers(
     }),
   );
   return [...new Set(found.flat())];
+}
+
+/** What is wrong unless exactly one server has the virtual address that the run has brought up. */
+async function lookAtHolders(
+  run: RunContext,
+  { servers, virtualAddress }: ClusterTurn,
+): Promise<readonly string[]> {
+  if (virtualAddress === undefined) return [];
+  const hosts = servers.map(({ host }) => host);
+  const replies = await askEach(run, hosts, ({ client }) => client.look(["holds", virtualAddress]));
+  const silent = failuresOf(replies).map(({ host, reply }) => say.notAsked(host, reply.why));
+  const holders = [...replies].flatMap(([host, reply]) =>
+    reply.kind === "done" && /^held$/m.test(reply.value) ? host : [],
+  );
+  if (silent.length > 0) return silent;
+  return holders.length === 1 ? [] : [say.holders(virtualAddress, holders)];
 }

@@ -1,17 +1,20 @@
 import { clearForPhase, renewAfterPhase } from "../cluster/around-phase.js";
+import { lookAtTurns } from "../cluster/look-at-turns.js";
 import { passTrial } from "../gates/gate.js";
 import { awaitHealth } from "../gates/health.js";
+import { type GateAnswer, passGate } from "../gates/measure.js";
+import { isHandworkDone } from "../journal/handwork.js";
+import { askForIt } from "../rounds/ask-by-hand.js";
 import { flushAll } from "../rounds/claims.js";
-import { append, isAborted, type RunContext, standingOf } from "../rounds/context.js";
+import { append, isAborted, note, type RunContext, standingOf } from "../rounds/context.js";
 import { ABORTED, type Halt, halt, haltFor } from "../rounds/halt.js";
 import { holdServices, startServices, stoppedIn } from "../rounds/services.js";
 import { RunLeft } from "../rounds/stopped.js";
 import type { RoundTrial } from "../rounds/trial.js";
-import type { RunPhase } from "../terms/run-program.js";
+import type { Handwork, RunPhase } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
 import { armAll, nextTrial, switchAll } from "./arming.js";
 import { carryConfirm } from "./confirming.js";
-import { doHandwork } from "./handwork.js";
 
 /** One phase: prepare, arm all, switch, measure, decide, confirm all. Returns null when every host of it is confirmed. */
 export async function runPhase(run: RunContext, phase: RunPhase): Promise<Halt | null> {
@@ -72,4 +75,56 @@ function pause(run: RunContext, why: string): Halt {
   if (isAborted(run)) return ABORTED;
   if (standingOf(run).phases.size === 0) return halt(why);
   throw new RunLeft(why);
+}
+
+/** Whoever said too early that it is done wants to know soon, and says it again. */
+const FEEDBACK_SECONDS = 25;
+
+/**
+ * Has a person do the part of a phase that no host can, and measures that it is done; where it is not, says so and asks again. Never goes on
+ * without the person's word. What a journal says to be done is measured and not asked for again.
+ */
+async function doHandwork(run: RunContext, phase: RunPhase): Promise<Halt | null> {
+  const { handwork, number } = phase;
+  if (handwork === undefined) return null;
+  let differs: readonly string[] = [];
+  for (let isAsked = isHandworkDone(run.ports.journal.entries(), number); ; isAsked = false) {
+    if (!isAsked) {
+      const question = { phase: number, way: "there", steps: handwork.steps, differs } as const;
+      if (!(await askForIt(run, question))) return whyNot(run, phase);
+    }
+    const answer = await measureIt(run, phase, handwork);
+    if (answer.passed) return null;
+    if (run.ports.control.wish() !== "go-on") return whyNot(run, phase);
+    differs = answer.what;
+  }
+}
+
+function whyNot(run: RunContext, { number }: RunPhase): Halt {
+  return isAborted(run) ? ABORTED : halt(messages.notDoneByHand(number));
+}
+
+async function measureIt(
+  run: RunContext,
+  phase: RunPhase,
+  { expected, hosts }: Handwork,
+): Promise<GateAnswer> {
+  const { consecutive, settleSeconds, timeoutSeconds } = phase.gate;
+  const seconds = Math.min(timeoutSeconds, settleSeconds + FEEDBACK_SECONDS);
+  const isOnNodes = hosts.some((host) => run.program.hosts.includes(host));
+  const answer = await passGate(run, {
+    phase: phase.number,
+    cells: expected,
+    consecutive,
+    settleSeconds,
+    untilMs: run.ports.clock.monotonicMs() + seconds * 1000,
+    withQuorum: run.program.strategy !== "full-stop",
+    endsOnAbort: true,
+    ...(isOnNodes ? { lookAtCluster: () => lookAtTurns(run, phase, "after") } : {}),
+  });
+  // A failed gate would end the phase for whoever resumes; here somebody mends it.
+  if (answer.passed && phase.steps.length === 0)
+    await append(run, { kind: "gate", phase: phase.number, passed: true, what: answer.what });
+  else await note(run, "matrix-by-hand", answer.what.join("; "));
+  return answer;
 }

@@ -1,8 +1,24 @@
-import type { HostStep, RunPhase, RunPolicy, RunProgram } from "#apply/engine/index.js";
-import { err, type Failure, type Fleet, type HostId, hostId, ok, type Result } from "#model/index.js";
+import type {
+  ClusterTurn,
+  HostServices,
+  HostStep,
+  RunPhase,
+  RunPolicy,
+  RunProgram,
+} from "#apply/engine/index.js";
+import {
+  err,
+  type Failure,
+  type Fleet,
+  type HostId,
+  hostId,
+  k3sUnitOf,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { clustersOf, stopsFor } from "#plan/file/index.js";
-import { findTightClusters } from "#plan/search/index.js";
+import { findTightClusters, type Strategy } from "#plan/search/index.js";
 import { findTurns, touchesNodes } from "./cluster-turns.js";
 import { deadlineBudget } from "./deadline.js";
 import { choosePairs, expectCells } from "./expected-cells.js";
@@ -12,10 +28,8 @@ import { buildHostStep } from "./host-step.js";
 import { openMeasured } from "./measured-cells.js";
 import { say } from "./messages.js";
 import { findNewVips } from "./new-vip.js";
-import { fitGate } from "./phase-gate.js";
 import { DEFAULT_POLICY } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
-import { servicesToStop } from "./run-services.js";
 
 /** What a program is built from besides the plan. */
 export interface BuildRequest extends WriteRequest {
@@ -139,4 +153,51 @@ function settlePolicy(phases: readonly RunPhase[], given: Partial<RunPolicy>): R
   if (deadlineSeconds < budget.least) return err(say.deadlineTooShort(deadlineSeconds, budget.least));
   if (wanted.pauses && wanted.order !== "one-by-one") return err(say.pausesAlone());
   return ok({ ...wanted, deadlineSeconds });
+}
+
+/** The cloud controller of k3s writes a node's address once a minute, and kube-proxy may then end the unit once more. */
+const AFTER_RESTART_SECONDS = 240;
+
+/** While a member of a tight cluster stands still the quorum has no spare: the gate agrees as often, and neither waits nor hopes for long. */
+const TIGHT = { settleSeconds: 1, timeoutSeconds: 30 };
+
+/** The gate of a plan's phase as a run keeps it. */
+function fitGate(
+  gate: RunPhase["gate"],
+  { turns, stopsTightMember }: { readonly turns: readonly ClusterTurn[]; readonly stopsTightMember: boolean },
+): RunPhase["gate"] {
+  if (turns.some(({ restarts }) => restarts.length > 0))
+    return { ...gate, timeoutSeconds: Math.max(gate.timeoutSeconds, AFTER_RESTART_SECONDS) };
+  if (!stopsTightMember) return gate;
+  return {
+    consecutive: gate.consecutive,
+    settleSeconds: Math.min(gate.settleSeconds, TIGHT.settleSeconds),
+    timeoutSeconds: Math.min(gate.timeoutSeconds, TIGHT.timeoutSeconds),
+  };
+}
+
+/**
+ * The k3s units of the members that a run stops, by host.
+ * There is no such run for other distributions: the control plane of RKE2 and kubeadm outlives their units.
+ */
+function servicesToStop(
+  strategy: Strategy,
+  fleet: Fleet | null,
+  isStopped: (member: HostId) => boolean,
+): Result<readonly HostServices[], Failure> {
+  if (strategy === "live") return ok([]);
+  if (fleet === null) return err(say.servicesUnknown(strategy));
+  const other = fleet.clusters.find(({ distribution }) => distribution !== "k3s");
+  if (other?.distribution === "other") return err(say.distributionUnknown(strategy, other.name));
+  if (other !== undefined) return err(say.staticPods(strategy, other.name));
+  const systems = new Map(fleet.hosts.map(({ id, os }) => [id, os]));
+  const members = fleet.clusters.flatMap(({ servers, agents }) => [
+    ...servers.map(({ host }) => ({ host, role: "server" as const })),
+    ...agents.map(({ host }) => ({ host, role: "agent" as const })),
+  ]);
+  return ok(
+    members
+      .filter(({ host }) => isStopped(host))
+      .map(({ host, role }) => ({ host, units: [`${k3sUnitOf(role, systems.get(host))}.service`] })),
+  );
 }

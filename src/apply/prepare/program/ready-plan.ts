@@ -1,4 +1,14 @@
-import { err, type Failure, type HostId, ok, type Result, type Snapshot } from "#model/index.js";
+import {
+  err,
+  type Failure,
+  type Host,
+  type HostId,
+  ok,
+  ownedPart,
+  type Result,
+  type Snapshot,
+  tellOwners,
+} from "#model/index.js";
 import {
   listRunSteps,
   type PlanFile,
@@ -10,10 +20,10 @@ import {
   type Ways,
 } from "#plan/file/index.js";
 import type { HostChange, Phase } from "#plan/search/index.js";
+import { renderLine, withoutMadeUp } from "#plan/steps/index.js";
 import { MAX_SNAPSHOT_BYTES, readNamedFile } from "#workspace/index.js";
 import { say } from "./messages.js";
 import { findMixedHandwork } from "./mixed-handwork.js";
-import { findOwnedCommands } from "./owned-commands.js";
 
 /** A plan whose proof was made again here, with its way carried out on the model of the kernel. */
 export interface ReadyPlan extends Ways {
@@ -72,4 +82,27 @@ function statesOf(
     states.push({ hosts, segments: before.segments });
   }
   return states;
+}
+
+/**
+ * The commands of a plan that reach into what other software keeps on its hosts. Plans of today have none; older versions planned flannel's
+ * links and entries as if they were the host's own, with Ethernet addresses that nobody has.
+ */
+function findOwnedCommands(before: Snapshot, changes: Iterable<HostChange>): readonly string[] {
+  const told = tellOwners(before, []);
+  return [...changes].flatMap(({ host, operations, stages }) => {
+    const owners = told.hosts.get(host)?.owners;
+    const isOld = before.hosts.get(host)?.owners === undefined;
+    if (owners === undefined || !isOld) return [];
+    const parts = stages.map((stage) => partText({ ...stage, owners }));
+    return operations.flatMap((operation, index) =>
+      operation.kind !== "etcd-peer" && parts[index] !== parts[index + 1]
+        ? [`\`${host}\`: \`${renderLine(withoutMadeUp(operation))}\``]
+        : [],
+    );
+  });
+}
+
+function partText(host: Host): string {
+  return JSON.stringify(ownedPart(host));
 }

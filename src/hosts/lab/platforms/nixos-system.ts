@@ -1,10 +1,9 @@
 import { renderOperation } from "#formats/iproute2/index.js";
-import type { BootStep } from "#model/index.js";
+import type { BootStep, Operation } from "#model/index.js";
 import { clusterFacts } from "./cluster-facts.js";
 import { type LabTextFile, plainFile, programFile } from "./lab-file.js";
 import type { PlatformHost } from "./platform-host.js";
 import { standinText } from "./standin-text.js";
-import { undoOperation } from "./undo-operation.js";
 
 /** What the modules of a host build to, as far as it concerns its network: a folder that goes into the store of the host. */
 export interface NixosSystem {
@@ -43,4 +42,34 @@ export function renderSteps(steps: readonly BootStep[]): string {
       return `${words.join("\t")}\n`;
     })
     .join("");
+}
+
+/** The operation that takes one back when a configuration no longer asks for it; null where nothing is to be done or known. */
+function undoOperation(done: Operation): Operation | null {
+  switch (done.kind) {
+    case "address-add": {
+      const { link, ip, length, peer } = done.address;
+      return { kind: "address-delete", link, ip, length, peer };
+    }
+    case "route-add":
+    case "route-append":
+    case "route-replace": {
+      const { table, destination, type, gateway, link, metric, scope } = done.route;
+      return { kind: "route-delete", route: { table, destination, type, gateway, link, metric, scope } };
+    }
+    case "rule-add":
+      return { kind: "rule-delete", rule: done.rule };
+    case "link-add":
+      return { kind: "link-delete", link: done.link.name };
+    case "link-master":
+      return done.master === null ? null : { ...done, master: null };
+    case "neighbour-replace": {
+      const { link, ip, isProxy } = done.neighbour;
+      return { kind: "neighbour-delete", link, ip, isProxy };
+    }
+    case "fdb-append":
+      return { kind: "fdb-delete", entry: done.entry };
+    default:
+      return null;
+  }
 }

@@ -1,6 +1,4 @@
-import { readEtcdHealth } from "./read-etcd-health.js";
-import { readForwarding } from "./read-forwarding.js";
-import { readClusterPorts, readEtcdPeerAddress } from "./read-listening.js";
+import { CLUSTER_PORTS, type Host } from "#model/index.js";
 
 /** The files of one host's folder, by name. */
 export interface HostFiles {
@@ -100,4 +98,107 @@ function renderSysctls(lines: readonly string[]): string {
     return [`net.ipv4.${key} = ${(match[2] ?? "").trim()}\n`];
   });
   return settings.sort().join("");
+}
+
+/** What a member says of itself in the text format of Prometheus; null where these are not the metrics of etcd. */
+function readEtcdHealth(lines: readonly string[]): NonNullable<Host["etcdHealth"]> | null {
+  const valuesOf = (metric: string): readonly number[] =>
+    lines.flatMap((line) => {
+      const [, name, value] = /^(\w+)(?:\{[^}]*\})? (\d{1,3})$/.exec(line) ?? [];
+      return name === metric ? [Number(value)] : [];
+    });
+  const [hasLeader] = valuesOf("etcd_server_has_leader");
+  if (hasLeader === undefined) return null;
+  return {
+    hasLeader: hasLeader === 1,
+    isLeader: valuesOf("etcd_server_is_leader").includes(1),
+    activePeers: valuesOf("etcd_network_active_peers").filter((value) => value > 0).length,
+  };
+}
+
+/** The port on which members of etcd hear each other, as k3s and kubeadm set it. */
+const ETCD_PEER_PORT = "094C";
+
+/** `sl local_address rem_address st ...` of /proc/net/tcp, the address in the byte order of the host; proc_pid_net(5). */
+const LINE = /^\s*\d+: ([0-9A-F]{8}):([0-9A-F]{4}) /;
+
+/**
+ * The address at which the other members dial the etcd member of this host: where something listens on port 2380, which for k3s is the
+ * node's address and 127.0.0.1. null where nothing does, or it listens everywhere, or on several addresses: then nobody can tell from here.
+ */
+function readEtcdPeerAddress(lines: readonly string[]): string | null {
+  const addresses = lines.flatMap((line) => {
+    const match = LINE.exec(line);
+    return match !== null && match[2] === ETCD_PEER_PORT ? [dottedQuad(match[1] ?? "")] : [];
+  });
+  const outside = [...new Set(addresses)].filter((address) => !address.startsWith("127."));
+  const [only] = outside;
+  return outside.length === 1 && only !== undefined && only !== "0.0.0.0" ? only : null;
+}
+
+/** The same of /proc/net/tcp6 as well: Go listens there for both families. */
+const ANY_LINE = /^\s*\d+: ([0-9A-F]+):([0-9A-F]{4}) /;
+/** 127.0.0.0/8, also mapped, and ::1. */
+const LOOPBACK = /^(?:0{16}FFFF0{4})?.{6}7F$|^0{25}10{6}$/;
+
+/** The ports of a cluster on which this host listens for others. */
+function readClusterPorts(lines: readonly string[]): readonly number[] {
+  const open = lines.flatMap((line) => {
+    const [, address = "", port = ""] = ANY_LINE.exec(line) ?? [];
+    return LOOPBACK.test(address) ? [] : [Number.parseInt(port, 16)];
+  });
+  return CLUSTER_PORTS.map(({ number }) => number).filter((number) => open.includes(number));
+}
+
+/** The hosts that run etcd (amd64, arm64) have the lowest byte first. */
+function dottedQuad(hex: string): string {
+  return [6, 4, 2, 0].map((at) => Number.parseInt(hex.slice(at, at + 2), 16)).join(".");
+}
+
+/** mac 6 bytes, port_no, is_local, ageing timer 4 bytes, port_hi, 3 bytes of padding; struct __fdb_entry of linux/if_bridge.h. */
+const ENTRY = /^([0-9a-f]{12})([0-9a-f]{2})([0-9a-f]{2})[0-9a-f]{8}([0-9a-f]{2})[0-9a-f]{6}$/;
+
+/**
+ * The forwarding tables of bridges as `bridge -j fdb show` has them, from `forward BRIDGE` (`brforward` in hex) and `port LINK BRIDGE`
+ * (its number); null where there is no bridge. An entry of a port that is not there any more is left out.
+ */
+function readForwarding(raw: ReadonlyMap<string, readonly string[]>): string | null {
+  const tables = [...raw].filter(([head]) => head.startsWith("forward "));
+  if (tables.length === 0) return null;
+  const ports = readPorts(raw);
+  const entries = tables.flatMap(([head, lines]) => {
+    const master = head.slice("forward ".length);
+    return lines.flatMap((line) => readEntry(line, master, ports));
+  });
+  return `${JSON.stringify(entries, null, 1)}\n`;
+}
+
+/** Links by bridge and number. */
+function readPorts(raw: ReadonlyMap<string, readonly string[]>): ReadonlyMap<string, string> {
+  return new Map(
+    [...raw].flatMap(([head, lines]) => {
+      const [kind, link = "", master = ""] = head.split(" ");
+      return kind === "port" ? [[`${master} ${Number(lines[0] ?? "")}`, link] as const] : [];
+    }),
+  );
+}
+
+function readEntry(line: string, master: string, ports: ReadonlyMap<string, string>): readonly unknown[] {
+  const match = ENTRY.exec(line);
+  if (match === null) return [];
+  const [, mac = "", low = "", local = "", high = ""] = match;
+  const number = Number.parseInt(high, 16) * 256 + Number.parseInt(low, 16);
+  const isLocal = local !== "00";
+  // The bridge's own address has no port.
+  const ifname = number === 0 ? master : ports.get(`${master} ${number}`);
+  if (ifname === undefined) return [];
+  return [
+    {
+      mac: mac.replaceAll(/(..)(?!$)/g, "$1:"),
+      ifname,
+      flags: [],
+      master,
+      state: isLocal ? "permanent" : "",
+    },
+  ];
 }

@@ -5,12 +5,16 @@ import {
   type Invariant,
   isDevice,
   isFlannelLink,
+  MAIN_TABLE,
+  mapHosts,
+  mayHaveRole,
   nodeAddressOf,
   readSysctl,
+  type Snapshot,
+  tryOperation,
 } from "#model/index.js";
 import { contains, prefix } from "#model/ip/index.js";
 import { findInvariant } from "#plan/planner/index.js";
-import { asMeant } from "./as-meant.js";
 import { quoteRule, type SceneFact } from "./fact.js";
 import { fateOf, lastDrop, type SceneFlow } from "./flows.js";
 import { isRead, type Scene } from "./scene.js";
@@ -136,4 +140,18 @@ function isOfCluster(scene: Scene, { from, to, owners, probe, pod }: SceneFlow):
 
 function hasPortsOfK3s({ clusters }: Scene, name: string): boolean {
   return clusters.some((cluster) => cluster.name === name && ["k3s", "rke2"].includes(cluster.distribution));
+}
+
+/** The hosts as their files have them. One without files forwards if it is a gateway, and its containers hide no network. */
+function asMeant(scene: Scene): Snapshot {
+  return mapHosts(scene.snapshot, (host) => scene.files.get(host.id) ?? presume(scene, host));
+}
+
+function presume({ gateways }: Scene, host: Host): Host {
+  const routes = host.routes.filter(
+    ({ link, table }) => table !== MAIN_TABLE || !mayHaveRole(link, "container-bridge"),
+  );
+  const bare = routes.length === host.routes.length ? host : { ...host, routes };
+  if (!gateways.has(host.id)) return bare;
+  return tryOperation(bare, { kind: "sysctl", key: "ip_forward", value: 1 });
 }

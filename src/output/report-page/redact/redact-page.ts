@@ -5,8 +5,36 @@ import type { Page } from "../document/page.js";
 import type { Subjects } from "../subjects/subjects.js";
 import { hideAddresses, isUniversal, type SeenAddress } from "./hide-addresses.js";
 import { listNames, type NameKind } from "./known-names.js";
-import { COMMON, SHAPES } from "./shapes.js";
-import { StandIns } from "./stand-ins.js";
+
+const HEX = "[0-9a-f]";
+const PART = String.raw`[\p{L}\p{N}_.@+~%-]`;
+const ENDINGS =
+  "com|net|org|io|dev|app|cloud|info|xyz|me|co|eu|de|nl|fr|it|uk|ch|at|us|ca|cn|ru|jp|lan|local|localdomain|home|internal|intern|corp|arpa|box|example|test";
+
+/** What can be told from its shape, the more special first. Each begins at the start of a word, so no text is searched more than a few times. */
+const SHAPES = {
+  url: String.raw`(?<![a-z])[a-z][a-z0-9+]{1,15}://[^\s"'\x60<>)]+`,
+  /** Also as the kernel logs two of them in a row, as switches write them, and in the name of a link. */
+  mac: String.raw`(?<![\p{L}\p{N}])(?:${HEX}{2}(?::${HEX}{2}){5,}|${HEX}{2}(?:-${HEX}{2}){5}|${HEX}{4}(?:\.${HEX}{4}){2})(?!${HEX})|(?<=enx|wlx)${HEX}{12}`,
+  ipv6: String.raw`(?<![\p{L}\p{N}])(?:${HEX}{0,4}:){2,8}(?:\d{1,3}(?:\.\d{1,3}){3}|${HEX}{0,4})(?:/\d{1,3})?(?![\p{L}\p{N}])`,
+  ipv4: String.raw`(?<!\d)\d{1,3}(?:\.\d{1,3}){3}(?:/\d{1,2})?(?!\d)`,
+  path: [
+    String.raw`(?<![\p{L}\p{N}])[a-z]:\\[^\s"'\x60]+`,
+    String.raw`(?<!${PART}|/)(?:~|\.{1,2})?(?!/(?:proc|sys|dev)/|/\d{1,3}(?!${PART}{2}|/))(?:/${PART}+)+`,
+    String.raw`(?<!${PART}|/)(?!\d+\.\d)${PART}+(?:/${PART}+)+(?<=\.[a-z][a-z0-9]{1,6})`,
+    String.raw`(?<=\x60)(?!\d+\.\d)${PART}+(?:/${PART}*)+(?=\x60)`,
+  ].join("|"),
+  /** Links are written `eth0@if5`, and units `getty@tty1.service`. */
+  login: String.raw`(?<!${PART})[\p{L}_][\p{L}\p{N}_.+-]*@(?!if\d|NONE|(?:eth|en|bond|br)[\w.-]*[:\s])`,
+  domain: String.raw`(?<![\p{L}\p{N}_.-])(?:[\p{L}\p{N}-]+\.)+(?:${ENDINGS})(?![\p{L}\p{N}_-]|\.[\p{L}\p{N}])`,
+} as const;
+
+/** Words of `ip` and of the report itself, which tell nothing of anybody: as names they are replaced only where they stand alone. */
+const COMMON: ReadonlySet<string> = new Set(
+  "a default main local lan wan home root host hosts node nodes router server agent gateway switch cluster fleet network net test lab operator pod pods k3s etcd plan run watch".split(
+    " ",
+  ),
+);
 
 const NOTICE = "Names, addresses and paths are replaced; addresses that shared a prefix still do.";
 
@@ -136,4 +164,62 @@ function replaceParts(found: string, redactor: Redactor): string {
   if (parseIPv6(before) !== null) return `${replaceAddress(before, redactor)}:${after}`;
   const first = found.indexOf(":") + 1;
   return found.slice(0, first) + redactText(found.slice(first), redactor);
+}
+
+/** Hands out stand-ins, the same one for the same thing, and none that the page has as an original. */
+class StandIns {
+  readonly #given = new Map<string, string>();
+  readonly #counts = new Map<string, number>();
+  readonly #kinds = new Map<string, NameKind>();
+  readonly #originals: ReadonlySet<string>;
+
+  constructor(names: readonly (readonly [NameKind, string])[], page: string) {
+    for (const [kind, name] of names.toReversed()) this.#kinds.set(name.toLowerCase(), kind);
+    const alike = page.toLowerCase().match(/(?<![a-z])[a-z]+-\d+|02:00:5e(?::[0-9a-f]{2}){3}/g) ?? [];
+    this.#originals = new Set([...alike, ...this.#kinds.keys()]);
+    for (const [kind, name] of names) if (kind === "host") this.of(kind, name);
+  }
+
+  /** Of a name; `kind` counts where the subjects do not know it. */
+  of(kind: NameKind, name: string): string {
+    const key = name.toLowerCase();
+    const known = this.#kinds.get(key) ?? kind;
+    return this.#give(key, known, (count) => `${known}-${count}`);
+  }
+
+  /** Of a name with dots: a known host in its domain stays that host. */
+  ofDomain(name: string): string {
+    const [first = "", ...rest] = name.split(".");
+    if (this.#kinds.has(name.toLowerCase()) || rest.length === 0) return this.of("host", name);
+    if (this.#kinds.get(first.toLowerCase()) !== "host") return this.of("domain", name);
+    return `${this.of("host", first)}.${this.of("domain", rest.join("."))}`;
+  }
+
+  /** Of Ethernet addresses in a row, in any spelling; what is left after the last whole one is dropped. */
+  ofMacs(text: string): string {
+    const macs = text.toLowerCase().replace(/[:.-]/g, "").match(/.{12}/g) ?? [];
+    const hidden = macs.map((mac) =>
+      /^(?:0+|f+)$/.test(mac) ? colons(mac) : this.#give(`mac ${mac}`, "mac", makeMac),
+    );
+    return /[:.-]/.test(text) ? hidden.join(":") : hidden.join("").replaceAll(":", "");
+  }
+
+  #give(key: string, kind: string, make: (count: number) => string): string {
+    let standIn = this.#given.get(key);
+    while (standIn === undefined || this.#originals.has(standIn)) {
+      const count = (this.#counts.get(kind) ?? 0) + 1;
+      this.#counts.set(kind, count);
+      standIn = make(count);
+    }
+    this.#given.set(key, standIn);
+    return standIn;
+  }
+}
+
+function makeMac(count: number): string {
+  return colons(`02005e${count.toString(16).padStart(6, "0")}`);
+}
+
+function colons(digits: string): string {
+  return digits.replace(/..(?=.)/g, "$&:");
 }

@@ -6,7 +6,6 @@ import type { BadState } from "#plan/planner/index.js";
 import { isHardware, operationsToReach } from "#simulate/boot/index.js";
 import { buildSnapshotWorld, describePackets, judgeFlow } from "#simulate/dataplane/index.js";
 import { VERDICT_TEXT } from "../verdict-text.js";
-import { memoryLines, restsOnRedirect } from "./memory-lines.js";
 import { CLOSING, OPENING } from "./script-text.js";
 
 /** Namespaces and cables beyond this many are no longer a demonstration. */
@@ -147,4 +146,20 @@ function exitsOf({ demand, flow }: BadState): readonly HostId[] | null {
 function missedExits(state: BadState): readonly HostId[] {
   const passed = new Set([state.flow.from, ...state.path]);
   return (exitsOf(state) ?? []).filter((host) => !passed.has(host));
+}
+
+/** A shell function that gives hosts the neighbours that they remember in this state: nothing there would teach them any more. */
+function memoryLines({ memories }: BadState, numbers: ReadonlyMap<HostId, number>): readonly string[] {
+  const commands = memories.flatMap(({ host, entry }) => {
+    if (entry.kind !== "neighbour") return [];
+    const { link, ip, mac } = entry;
+    const neighbour = { link, ip, mac, state: "stale", isProxy: false };
+    return [`  at ${numbers.get(host) ?? 0} ${renderOperation({ kind: "neighbour-replace", neighbour })}`];
+  });
+  return ["", "remember() {", ...(commands.length === 0 ? ["  :"] : commands), "}"];
+}
+
+/** A redirect is taught by a packet alone: no command makes what a host remembers of one. */
+function restsOnRedirect({ memories }: BadState): boolean {
+  return memories.some(({ entry }) => entry.kind === "redirect");
 }

@@ -1,8 +1,17 @@
 import type { Advice, Finding } from "#checks/index.js";
-import { applyAll, type Host, type HostId, type Snapshot } from "#model/index.js";
+import {
+  applyAll,
+  type Cluster,
+  type Host,
+  type HostId,
+  joinPortOf,
+  type K3sConfiguration,
+  roleOf,
+  type Snapshot,
+} from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { findPlan, noteSettings, planIntent } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { withAdvisedVip } from "./advised-vip.js";
 import { checkChange } from "./checked-change.js";
 
 /** Where an advice is to lead from: the network as it is, and the one that a finding is about. */
@@ -45,4 +54,30 @@ function carryOut({ hosts, segments }: Snapshot, { steps }: Advice): Snapshot | 
     after.set(id, stages.at(-1) ?? host);
   }
   return { hosts: after, segments };
+}
+
+type Wanted = NonNullable<Advice["virtualAddress"]>;
+
+/** The network once a change file has given a cluster this virtual address, kept by keepalived. */
+function withAdvisedVip(network: Network, { cluster: name, ip }: Wanted): Network {
+  const { fleet } = network;
+  const old = fleet?.clusters.find((each) => each.name === name);
+  if (fleet === null || old === undefined) return network;
+  const cluster: Cluster = { ...old, vip: ip, newHolder: "keepalived" };
+  const address = formatIPv4(ip);
+  const edited = (k3s: K3sConfiguration, isServer: boolean): K3sConfiguration => ({
+    ...k3s,
+    tlsSans: isServer ? [...k3s.tlsSans, address] : k3s.tlsSans,
+    server: k3s.server === null ? null : `https://${address}:${joinPortOf(cluster)}`,
+  });
+  const configurations = [...network.configurations].map(([host, configuration]) => {
+    const [role, { k3s }] = [roleOf(cluster, host), configuration];
+    const isKept = role === null || k3s === null;
+    return [
+      host,
+      isKept ? configuration : { ...configuration, k3s: edited(k3s, role === "server") },
+    ] as const;
+  });
+  const clusters = fleet.clusters.map((each) => (each === old ? cluster : each));
+  return { ...network, fleet: { ...fleet, clusters }, configurations: new Map(configurations) };
 }

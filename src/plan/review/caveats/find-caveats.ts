@@ -1,5 +1,6 @@
 import { type Finding, isOfUnknownRule } from "#checks/index.js";
-import { hostId, type Snapshot } from "#model/index.js";
+import { type HostId, hostId, type Snapshot } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import {
   type Caveat,
   changesIpv6,
@@ -19,14 +20,12 @@ import {
 } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { actionsOf, instructionOf } from "#plan/steps/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { listMoves } from "../gaps/moves.js";
-import { findBackendCaveats } from "./backend.js";
 import { findFreedFlows } from "./freed-flows.js";
 import { findSettingCaveats } from "./k3s-settings.js";
 import { caveat } from "./messages.js";
 import { findMtuCaveats } from "./mtus.js";
-import { findRestartCaveats } from "./node-address.js";
 import { findOnLinkCaveats } from "./on-link.js";
 import { findOutsideCaveats } from "./outside.js";
 import { findRestarted, findRestartStepCaveats } from "./restarts.js";
@@ -121,4 +120,35 @@ function findBackProblems(
 ): ReturnType<typeof judgeWayBack> {
   const rated = rateMeasured({ ...change, ...intent, pods: podLifeUnder([strategy]) });
   return judgeWayBack({ ...change, ...intent, phases, strategy, rated });
+}
+
+/** What a change of flannel's back end that goes node by node leans on, and what it leaves behind. */
+function findBackendCaveats({ fleet, snapshot }: Network): readonly Caveat[] {
+  return (fleet?.clusters ?? []).flatMap(({ name, servers: [first] }) => {
+    const settings = first && snapshot.hosts.get(first.host)?.owners?.settings;
+    if (settings?.kind !== "backend") return [];
+    return [
+      caveat.mixedBackends(name),
+      settings.backend === "vxlan" ? caveat.largerPods() : caveat.leftTunnel(),
+    ];
+  });
+}
+
+/** Members that have another node address after the change, and that no step restarts: the network can be there for both, k3s has to restart for the new one. */
+function findRestartCaveats(
+  before: Network,
+  after: Network,
+  restarted: ReadonlySet<HostId>,
+): readonly Caveat[] {
+  return (
+    (after.fleet ?? before.fleet)?.clusters.flatMap(({ name, distribution, servers, agents }) => {
+      if (distribution === "other") return [];
+      const moves = [...servers, ...agents].flatMap(({ host }) => {
+        const [old, young] = [nodeAddressOf(before, host), nodeAddressOf(after, host)];
+        if (restarted.has(host) || old === young || old === null || young === null) return [];
+        return [`\`${host}\` (\`${formatIPv4(old)}\` to \`${formatIPv4(young)}\`)`];
+      });
+      return moves.length === 0 ? [] : [caveat.restart(name, moves)];
+    }) ?? []
+  );
 }

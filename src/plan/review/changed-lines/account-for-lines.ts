@@ -1,5 +1,15 @@
 import type { FileStatement } from "#formats/reading/index.js";
-import { cached, emptyConfiguration, type Group, grouped, type Source } from "#model/index.js";
+import {
+  cached,
+  type DhcpRange,
+  emptyConfiguration,
+  type Group,
+  grouped,
+  type HostId,
+  networkOf,
+  type Source,
+} from "#model/index.js";
+import { contains, formatPrefix } from "#model/ip/index.js";
 import { truncate } from "#model/text/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
@@ -13,7 +23,6 @@ import {
   type TriedStatement,
 } from "./changed-readings.js";
 import { type ChangedStatement, compareStatements } from "./compare-statements.js";
-import { findOwnRanges } from "./dhcp-ranges.js";
 import { findFlippedSwitches } from "./flipped-switches.js";
 import { isModelled } from "./is-modelled.js";
 import { findInstalledRoutes, findRouteMetrics, findStartedStanzas, mayHaveMetrics } from "./redone-lines.js";
@@ -207,4 +216,22 @@ function joinHosts(lines: readonly ChangedLine[]): readonly ChangedLine[] {
   return grouped(lines, ({ file, line, key, change }) => `${file}:${line} ${key} ${change}`)
     .map((group) => ({ ...group[0], hosts: [...new Set(group.flatMap(({ hosts }) => hosts))] }))
     .sort((a, b) => Number(a.file > b.file) - Number(a.file < b.file) || a.line - b.line);
+}
+
+/**
+ * The DHCP ranges of a host that the other side lacks, although the host has the same network for them there. No plan reloads a DHCP server.
+ * A range that moves with its network is a part of that change, and is named under the verdict.
+ */
+function findOwnRanges(id: HostId, own: Network, other: Network): readonly DhcpRange[] {
+  const rangesOf = ({ configurations }: Network) => configurations.get(id)?.dhcpRanges ?? [];
+  const textOf = ({ first, last }: DhcpRange): string => `${first} ${last}`;
+  const known = new Set(rangesOf(other).map(textOf));
+  return rangesOf(own).filter((range) => {
+    if (known.has(textOf(range))) return false;
+    const [here, there] = [own, other].map(({ snapshot }) => {
+      const networks = (snapshot.hosts.get(id)?.addresses ?? []).map(networkOf);
+      return networks.filter((network) => contains(network, range.first)).map(formatPrefix);
+    });
+    return here?.some((network) => there?.includes(network)) === true;
+  });
 }

@@ -1,23 +1,27 @@
 import {
   cached,
+  DEFAULT_MTU,
   findNodeLink,
   findNodes,
   findPodMtu,
   type Host,
   type HostId,
   isClusterLink,
+  type Link,
+  leasesOf,
   linkOf,
+  linksBelow,
+  type Segment,
   type Snapshot,
+  type StagedHost,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import { contains, type IPv4, prefix } from "#model/ip/index.js";
 import type { Gap } from "#plan/file/index.js";
 import { stageHosts } from "#plan/planner/index.js";
-import { TAG_BYTES } from "#simulate/dataplane/index.js";
-import { buildDropTest, type Shrunk } from "./dropped-segments.js";
+import { buildChooser, buildWorld, startWalk, TAG_BYTES, walkFlow } from "#simulate/dataplane/index.js";
 import { gap } from "./messages.js";
 import { listEnds, listMoves, type PhaseMove, reverseMoves } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
-import { buildUnlistedTest } from "./unlisted-peers.js";
 
 /** TCP agrees on a segment size once, so open connections hang when the receiver no longer takes that size: in a phase, or in the rollback of a raise. */
 export function findMtuGaps(steps: PlannedSteps): readonly Gap[] {
@@ -124,4 +128,82 @@ function buildLastingTest(after: Snapshot): (hang: Hang) => boolean {
 
 function hostsOf(list: readonly { readonly host: HostId }[]): readonly HostId[] {
   return [...new Set(list.map(({ host }) => host))];
+}
+
+/** An address whose interface has a smaller MTU than its open connections were told. */
+interface Shrunk {
+  readonly host: HostId;
+  readonly ip: IPv4;
+  readonly agreedMtu: number;
+  readonly mtu: number;
+}
+
+/**
+ * Whether, in some combination of these stages, some host sends an open connection segments that are dropped silently on their way to such an
+ * address. A sender follows its own interface and `fragmentation needed`, but hears nothing of the receiver's MTU after the handshake.
+ */
+function buildDropTest(
+  hosts: readonly StagedHost[],
+  segments: readonly Segment[],
+): (shrunk: Shrunk) => boolean {
+  const world = buildWorld(hosts, segments);
+  const widest = hosts.map(({ stages }) =>
+    stages
+      .flatMap(({ links }) => links)
+      .reduce((most, { type, mtu }) => (type.kind === "loopback" ? most : Math.max(most, mtu)), 0),
+  );
+  const dropsFrom = (host: number, { ip, agreedMtu }: Shrunk): boolean => {
+    const key = { host, to: ip, size: "full", keptMtus: { from: null, to: agreedMtu } } as const;
+    const chooser = buildChooser();
+    do {
+      // A size is tried only where the small packet has arrived.
+      const { verdict, bytes } = walkFlow(startWalk(world, chooser, false), key);
+      if (bytes !== undefined && verdict === "lost") return true;
+    } while (chooser.advance());
+    return false;
+  };
+  return (shrunk) =>
+    hosts.some(
+      ({ id }, host) =>
+        id !== shrunk.host && (widest[host] ?? 0) > shrunk.mtu + TAG_BYTES && dropsFrom(host, shrunk),
+    );
+}
+
+/**
+ * Whether a move shrinks a NIC below what hosts outside the fleet may send it. If the fleet has no other host on its networks, its peers are
+ * taken to have its old MTU. A gateway that is not in the fleet is taken to have 1500.
+ */
+function buildUnlistedTest({ hosts }: Snapshot): (move: PhaseMove) => boolean {
+  const owners = new Map<IPv4, HostId>();
+  for (const { id, addresses } of hosts.values()) for (const { ip } of addresses) owners.set(ip, id);
+  return ({ first, last }) =>
+    first.links.some((nic) => {
+      const mtu = (linkOf(last, nic.name)?.mtu ?? nic.mtu) + TAG_BYTES;
+      if (nic.type.kind !== "ethernet" || isClusterLink(nic) || !nic.isUp || mtu >= nic.mtu) return false;
+      return mtu < unlistedMtu(first, nic, owners);
+    });
+}
+
+/** The MTU of the largest peer behind a NIC that the fleet does not list; 0 where there is no sign of one. */
+function unlistedMtu(host: Host, nic: Link, owners: ReadonlyMap<IPv4, HostId>): number {
+  const above = host.links.filter((link) => link === nic || linksBelow(host.links, link).includes(nic));
+  const isAbove = ({ link }: { readonly link: string | null }): boolean =>
+    above.some(({ name }) => name === link);
+  const networks = host.addresses.filter(isAbove).map(({ ip, length }) => prefix(ip, length));
+  const isUsed = networks.length > 0 || above.length > 1 || leasesOf(host).some(isAbove);
+  if (!isUsed) return 0;
+  if (!hasOtherOwner(owners, host.id, (ip) => networks.some((network) => contains(network, ip))))
+    return nic.mtu;
+  return host.routes.some((route) => isAbove(route) && route.gateway !== null && !owners.has(route.gateway))
+    ? DEFAULT_MTU
+    : 0;
+}
+
+function hasOtherOwner(
+  owners: ReadonlyMap<IPv4, HostId>,
+  host: HostId,
+  isWanted: (ip: IPv4) => boolean,
+): boolean {
+  for (const [ip, owner] of owners) if (owner !== host && isWanted(ip)) return true;
+  return false;
 }

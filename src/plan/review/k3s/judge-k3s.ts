@@ -1,9 +1,10 @@
+import { type K3sOpaque, opaqueSetting } from "#model/index.js";
 import { type NetworkEnds, type PlanOutcome, unproved } from "#plan/planner/index.js";
 import { findUnprovedSettings } from "../caveats/k3s-settings.js";
 import { findRestarted } from "../caveats/restarts.js";
 import { findFixedNetwork } from "./cluster-networks.js";
-import { doubt } from "./messages.js";
-import { findStaleAddresses } from "./stale-addresses.js";
+import { addressesOf, findRemoved, type K3sMember, membersOf } from "./members.js";
+import { doubt, refusal, type Stale } from "./messages.js";
 import { findUnreadSettings, findUnstatedIpv6 } from "./unread-settings.js";
 
 /** Why k3s cannot run with the target, whatever the order of the steps, or null. */
@@ -38,4 +39,35 @@ export function admitK3sDoubts(
 function joinDoubts([first = "", ...rest]: readonly string[]): string {
   const more = rest.length > 2 ? [`And ${rest.length - 2} more of this kind.`] : [];
   return [first, ...rest.slice(0, 2), ...more].join(" ");
+}
+
+/** Why the target is refused where settings of k3s still name an address that it removes, or null. */
+function findStaleAddresses(ends: NetworkEnds): string | null {
+  const hosts = [...ends.after.snapshot.hosts.keys()];
+  const kept = new Set(hosts.flatMap((host) => addressesOf(ends.after, host)));
+  const gone = new Set(hosts.flatMap((host) => findRemoved(ends, host)).filter((each) => !kept.has(each)));
+  const stale = membersOf(ends.after).flatMap((member): readonly Stale[] => {
+    const own = findRemoved(ends, member.host);
+    return settingsOf(member).flatMap(({ name, addresses, source }) =>
+      addresses
+        .filter((address) => gone.has(address) || (OWN_ADDRESS.test(name) && own.includes(address)))
+        .map((address) => ({ host: member.host, name, address, source: ends.after.placeOf(source) })),
+    );
+  });
+  return stale.length === 0 ? null : refusal.stale(stale);
+}
+
+/** These need the address on the host itself: it does not help that another host takes it over. */
+const OWN_ADDRESS = /node-ip|bind-address|listen-/;
+
+/** The IPv4 addresses of `node-ip` and `server` are in the model, and have checks of their own. In `tls-san` and as a node's name an old one does no harm. */
+function settingsOf({ k3s }: K3sMember): readonly K3sOpaque[] {
+  const { otherSettings = [], dualStack = [], opaque = [], server, serverSource = k3s.source } = k3s;
+  const modelled = [...dualStack, { key: "server", value: server ?? "", source: serverSource }];
+  const reduce = ({ key, value, source }: (typeof modelled)[number]): K3sOpaque =>
+    opaqueSetting(`--${key}`, value, source);
+  const ofIpv6 = modelled
+    .map(reduce)
+    .map((each) => ({ ...each, addresses: each.addresses.filter((address) => address.includes(":")) }));
+  return [...ofIpv6, ...otherSettings.map(reduce), ...opaque.filter(({ name }) => !/node.name$/i.test(name))];
 }

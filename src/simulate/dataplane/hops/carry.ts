@@ -3,6 +3,7 @@ import { BROADCAST_MAC, formatIPv4, type IPv4, type Mac } from "#model/ip/index.
 import { VXLAN_BYTES } from "../layer2/domain-graph.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
+import { isWayOut } from "../routing/leased-route.js";
 import { isLocalAddress } from "../routing/route-lookup.js";
 import { HOP_RULE } from "../routing/stop.js";
 import { firstTo } from "../walk/header.js";
@@ -14,7 +15,6 @@ import { carryIpip, isOpenIpip } from "./ipip.js";
 import { dropsTooLong } from "./mtu.js";
 import { type Egress, ownLeg, resolveNeighbour } from "./resolve-neighbour.js";
 import { type Carried, type SendUnderlay, sendOuter } from "./tunnel.js";
-import { leavesFleet } from "./unstated-way.js";
 import { doubtTunnel } from "./vrf-doubts.js";
 import { carryWireguard } from "./wireguard.js";
 
@@ -213,4 +213,22 @@ function dropped(walk: Walk, egress: Egress, rule: string, why: string): Carried
     why,
   });
   return { kind: "lost" };
+}
+
+/**
+ * Whether a packet leaves the fleet at a device: nobody has stated its route there, and no host of the fleet has its destination in any stage. Where a
+ * destination is one of the fleet's, only the device knows. All that takes the uplink of a plan leaves it too.
+ */
+function leavesFleet(walk: Walk, { host, link, nextHop }: Egress): boolean {
+  const isUplink = isWayOut(link);
+  if (!isUplink && (!isUnstatedWay(link.link) || walk.world.owners.has(nextHop))) return false;
+  note(walk, host, {
+    link: link.name,
+    decision: "drop",
+    rule: "out of the fleet",
+    why: isUplink
+      ? `the packet leaves by the uplink \`${link.name}\``
+      : `no host of the fleet has \`${formatIPv4(nextHop)}\``,
+  });
+  return true;
 }

@@ -4,7 +4,6 @@ import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findLeased, findLeasedRule, type Leased } from "./leased-route.js";
 import { findPeerRoute, type Hear } from "./peer-route.js";
 import type { UnknownWay } from "./stop.js";
-import { doubtInVrf } from "./vrf-rules.js";
 
 /** What a look-up is asked for; `source` is 0.0.0.0 where a new packet has none yet. */
 export interface LookupKey {
@@ -221,4 +220,16 @@ function rivalsOf(route: Route, siblings: readonly Route[]): readonly Route[] {
       other.gateway !== null,
   );
   return rivals[0] === route ? rivals : [];
+}
+
+/** Why it is not known what a rule does with a packet of a VRF, whatever its addresses; else null. */
+function doubtInVrf(host: CompiledHost, rule: Rule, vrf: Link): string | null {
+  if (rule.action.kind === "l3mdev" && vrf.type.kind !== "vrf")
+    return `the table of the VRF \`${vrf.name}\` is not known`;
+  const named = [rule.incoming, rule.outgoing].find(
+    (name) => name !== null && host.linkByName.get(name)?.vrf === vrf,
+  );
+  return named === undefined
+    ? null
+    : `rule ${rule.priority} names \`${named}\`, and kernels differ in whether they show rules a VRF or its port`;
 }

@@ -1,11 +1,20 @@
-import type { HostId, LinkName, Recollection, Segment, Snapshot, StagedHost } from "#model/index.js";
+import {
+  cached,
+  everyStage,
+  type Host,
+  type HostId,
+  type LinkName,
+  type Recollection,
+  type Segment,
+  type Snapshot,
+  type StagedHost,
+} from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import { type Layout, layOut } from "../layer2/lay-out.js";
 import { variesInLayer2 } from "../layer2/layer2.js";
 import { buildMemory, type Memory } from "../memory/memory.js";
 import { type CompiledHost, compileHost, type WorldHost } from "../routing/compiled-host.js";
 import { indexOwners, mayAnswerForOthers } from "../routing/owners.js";
-import { type AnnouncedAddresses, indexAnnounced } from "./announced.js";
 
 /** Hosts with their possible states and an index of who may own or answer for what; shared by all walks through it. */
 export interface World {
@@ -81,4 +90,36 @@ function indexWired(segments: readonly Segment[]): World["isWired"] {
 
 function filtersBridges({ host: { filter, links } }: CompiledHost): boolean {
   return filter?.seesBridged === true && links.some(({ master }) => master !== null);
+}
+
+/** What the other nodes may hold as the address of one host's pods. */
+interface AnnouncedAddresses {
+  /** What it announces differs between its stages, those behind it included. */
+  readonly isMoving: boolean;
+  /** For each stage that it may be in: what it announces, and what else it has announced in this phase, as others hear a moment later. */
+  readonly byStage: ReadonlyMap<Host, readonly IPv4[]>;
+}
+
+/** Tells it of a host by its index; each is looked at when a walk first asks. */
+function indexAnnounced(staged: readonly StagedHost[]): (host: number) => AnnouncedAddresses {
+  const known = new Map<number, AnnouncedAddresses>();
+  return (host) => cached(known, host, () => readAnnounced(staged[host]));
+}
+
+function readAnnounced(host: StagedHost | undefined): AnnouncedAddresses {
+  if (host === undefined) return { isMoving: false, byStage: new Map() };
+  const { stages, way } = host;
+  const all = everyStage(host).map(announcedIn);
+  const base = all.length - stages.length;
+  const byStage = stages.map((state, stage) => {
+    const since =
+      way?.isHeardAtOnce === true ? base + stage : Math.min(way?.starts.at(-1) ?? 0, base + stage);
+    const told = all.slice(since, base + stage + 1).reverse();
+    return [state, [...new Set(told.filter((address) => address !== null))]] as const;
+  });
+  return { isMoving: all.some((address) => address !== all[0]), byStage: new Map(byStage) };
+}
+
+function announcedIn({ owners }: Host): IPv4 | null {
+  return owners?.announced?.ip ?? null;
 }
