@@ -138,8 +138,11 @@ describe("INC-0004, the fix that the kernel takes", () => {
   it("is proved under `full-stop` as well, and its runbook stops and starts the cluster", async () => {
     expect((await plan("wide", "fixed", " --strategy full-stop -o full.json")).code).toBe(0);
     const book = (await run("show --runbook full.json")).stdout;
-    expect(book.match(/'systemctl stop k3s' &/g)).toHaveLength(4);
-    expect(book.match(/'systemctl start k3s' &/g)).toHaveLength(4);
+    const [forward, rollback] = book.split("## Rollback procedure");
+    for (const half of [forward, rollback]) {
+      expect(half?.match(/'systemctl stop k3s' &/g)).toHaveLength(4);
+      expect(half?.match(/'systemctl start k3s' &/g)).toHaveLength(4);
+    }
   });
 
   it("has nothing to do from the target to itself", async () => {
