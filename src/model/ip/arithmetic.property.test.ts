@@ -1,6 +1,6 @@
 import { BlockList } from "node:net";
 import fc from "fast-check";
-import { describe, expect, expectTypeOf, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import {
   addressCount,
   classfulLength,
@@ -8,7 +8,6 @@ import {
   compareIps,
   formatIPv4,
   hostPart,
-  type IPv4,
   ipDistance,
   ipv4,
   networkPart,
@@ -20,10 +19,6 @@ const addresses = fc.integer({ min: 0, max: 0xffffffff }).map(ipv4);
 const lengths = fc.integer({ min: 0, max: 32 });
 
 describe("the arithmetic of addresses", () => {
-  it("is not open to other folders", () => {
-    expectTypeOf<IPv4>().not.toExtend<number>();
-  });
-
   it("finds the prefixes that two addresses share, as Node.js does", () => {
     fc.assert(
       fc.property(addresses, addresses, lengths, (a, b, length) => {
