@@ -27,6 +27,8 @@ export const AREAS = new Map([
 const FIRST_PATHS = {
   "src/simulate/dataplane/": "src/dataplane/",
   "src/plan/proof/": "src/prove/",
+  "src/apply/engine/protocol/": "src/rollout/host-program/",
+  "src/apply/prepare/gate-probes/": "src/run/program/",
   "src/apply/engine/": "src/rollout/",
   "src/apply/prepare/": "src/run/",
 };

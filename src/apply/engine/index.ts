@@ -14,7 +14,7 @@
  * - `kubernetes`: looks at nodes that have restarted, makes their pods anew, and drains them.
  * - `rounds`: what both directions share, such as claims and waiting for dead-men.
  * - `host-client`: calls the host program.
- * - `host-program`: writes the host program's input and parses its answers.
+ * - `protocol`: writes the host program's input and parses its answers.
  * - `journal`: the entries of a journal, and what they say after a crash.
  * - `ports`: the interfaces to hosts, clock and disk.
  * - `terms`: the types that these parts share.
@@ -23,8 +23,6 @@
 
 export { contradictions } from "./compare-with-hosts.js";
 export { HostClient, type HostClientOptions } from "./host-client/host-client.js";
-export { type Armed, parseArmed, parseStatus, whyOf } from "./host-program/parse-answers.js";
-export { renderCommands, type StagedPersist, stagePersist } from "./host-program/stage-text.js";
 export { renderEntry, sealEntry } from "./journal/chain.js";
 export type { HostVerb, JournalEntry, JournalNote, NewJournalEntry } from "./journal/entry.js";
 export { type HandworkQuestion, readAnswer, readQuestion } from "./journal/handwork.js";
@@ -51,6 +49,8 @@ export type {
   RunPorts,
 } from "./ports/ports.js";
 export type { RunEvent } from "./ports/run-event.js";
+export { type Armed, parseArmed, parseStatus, whyOf } from "./protocol/parse-answers.js";
+export { renderCommands, type StagedPersist, stagePersist } from "./protocol/stage-text.js";
 export { resumeRun } from "./resume.js";
 export { rollbackRun } from "./rollback.js";
 export { SERVICES_SECONDS } from "./rounds/services.js";

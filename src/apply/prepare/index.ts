@@ -7,6 +7,7 @@
  *
  * Folders:
  * - `program`: turns a plan into commands, gates and the lengths of deadlines.
+ * - `gate-probes`: what the gates measure besides pings.
  * - `preflight`: looks at the hosts before a run; `checks` has one file for each question.
  * - `health`: judges etcd, Kubernetes and services.
  * - `hooks`: the operator's commands, webhooks and maintenance windows.
@@ -18,6 +19,7 @@ export { attemptRun } from "./attempt-run.js";
 export { carryOut } from "./carry-out.js";
 export { checkWindow } from "./check-window.js";
 export { fitFiles } from "./fit-files.js";
+export { expectProbed, findGateProbes } from "./gate-probes/gate-probes.js";
 export type { HealthBaseline } from "./health/baseline.js";
 export { type ClusterHealth, type HealthRequest, watchHealth } from "./health/cluster-health.js";
 export { askMember } from "./health/member.js";
@@ -39,7 +41,6 @@ export { buildRunProgram } from "./program/build-run-program.js";
 export { touchesNodes } from "./program/cluster-turns.js";
 export { deadlineBudget } from "./program/deadline.js";
 export { expectCells } from "./program/expected-cells.js";
-export { expectProbed, findGateProbes } from "./program/gate-probes.js";
 export { isOfPerson } from "./program/handwork.js";
 export { judgeLiveFilters } from "./program/live-filters.js";
 export { persistItems } from "./program/persist-items.js";

@@ -5,8 +5,8 @@ import {
   type HostSession,
   STATE_FOLDER,
 } from "#model/index.js";
-import { parseStatus, reasonOf, whyOf } from "../host-program/parse-answers.js";
 import type { HostProgram } from "../ports/ports.js";
+import { parseStatus, reasonOf, whyOf } from "../protocol/parse-answers.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
 import { messages } from "../wording/messages.js";

@@ -1,6 +1,6 @@
-import { parseArmed } from "../host-program/parse-answers.js";
-import { renderCommands, stagePersist } from "../host-program/stage-text.js";
 import type { Clock } from "../ports/ports.js";
+import { parseArmed } from "../protocol/parse-answers.js";
+import { renderCommands, stagePersist } from "../protocol/stage-text.js";
 import type { HostRecord, HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
 import type { HostStep } from "../terms/run-program.js";

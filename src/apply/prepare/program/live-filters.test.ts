@@ -5,10 +5,10 @@ import { buildPlanFile, renderPlanFile } from "#plan/file/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { type RulesSketch, twoRouters, withRules } from "../../../../test/firewall-builder.js";
 import { withFiles } from "../../../../test/plan-files.js";
+import { expectProbed, findGateProbes } from "../gate-probes/gate-probes.js";
+import { probePorts } from "../gate-probes/port-cells.js";
 import { buildRunProgram } from "./build-run-program.js";
-import { expectProbed, findGateProbes } from "./gate-probes.js";
 import { judgeLiveFilters } from "./live-filters.js";
-import { probePorts } from "./port-cells.js";
 import { readReadyPlan } from "./ready-plan.js";
 
 const network = (router: "r" | "s", rules: Readonly<Record<string, RulesSketch>> = {}) =>

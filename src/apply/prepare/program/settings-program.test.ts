@@ -6,8 +6,8 @@ import { renderPlanFile } from "#plan/file/index.js";
 import { withChange } from "../../../../test/control-plane.js";
 import { planChangeFile } from "../../../../test/plan-change-file.js";
 import { withFiles } from "../../../../test/plan-files.js";
+import { expectProbed, findGateProbes } from "../gate-probes/gate-probes.js";
 import { buildRunProgram } from "./build-run-program.js";
-import { expectProbed, findGateProbes } from "./gate-probes.js";
 import { readReadyPlan } from "./ready-plan.js";
 
 function programOf(entry: string): RunProgram {

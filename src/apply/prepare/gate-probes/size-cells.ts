@@ -10,8 +10,8 @@ import {
 } from "#model/index.js";
 import { contains, type IPv4, parseIPv4 } from "#model/ip/index.js";
 import { buildSnapshotWorld, judgeFlow, type World } from "#simulate/dataplane/index.js";
-import { type GateProbe, nameOfCell } from "./gates.js";
-import type { ReadyPlan } from "./ready-plan.js";
+import { type GateProbe, nameOfCell } from "../program/gates.js";
+import type { ReadyPlan } from "../program/ready-plan.js";
 
 /** An echo of this size passes any link; it shows that a host can forbid cutting, and gets an answer. */
 const TRIAL_BYTES = 1280;

@@ -2,8 +2,8 @@ import type { RunProgram } from "#apply/engine/index.js";
 import { type Cell, type HostId, hostId, type Ipv6Setting, type Snapshot } from "#model/index.js";
 import { formatIPv6Network, isLinkLocalIPv6, parseIPv6Cidr } from "#model/ip/index.js";
 import { ipv6ByPhase } from "#plan/file/index.js";
-import type { CellEnds, GateProbe } from "./gates.js";
-import type { ReadyPlan } from "./ready-plan.js";
+import type { CellEnds, GateProbe } from "../program/gates.js";
+import type { ReadyPlan } from "../program/ready-plan.js";
 
 /** A static address that can be asked, and the network in which it can be without a router. */
 interface OwnAddress {

@@ -3,8 +3,8 @@ import type { Cell, Snapshot, StagedHost } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
 import { buildRelation, type Relation } from "#plan/proof/index.js";
 import { buildWorld } from "#simulate/dataplane/index.js";
-import { type GateProbe, nameOfCell } from "./gates.js";
-import type { ReadyPlan } from "./ready-plan.js";
+import { type GateProbe, nameOfCell } from "../program/gates.js";
+import type { ReadyPlan } from "../program/ready-plan.js";
 
 /**
  * Measures the cells of which nothing is expected yet: those behind firewalls that were not evaluated, and those in `kept`, which the change

@@ -1,12 +1,12 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import type { CellReading } from "#model/index.js";
-import { type CellEnds, type GateProbe, mapGates, nameOfCell } from "./gates.js";
+import { type CellEnds, type GateProbe, mapGates, nameOfCell } from "../program/gates.js";
+import { findKeptFlows } from "../program/measured-cells.js";
+import { probeNewVips } from "../program/new-vip.js";
+import type { ReadyPlan } from "../program/ready-plan.js";
 import { probeIpv6 } from "./ipv6-cells.js";
 import { probeOpenCells } from "./kept-cells.js";
-import { findKeptFlows } from "./measured-cells.js";
-import { probeNewVips } from "./new-vip.js";
 import { probePorts } from "./port-cells.js";
-import type { ReadyPlan } from "./ready-plan.js";
 import { probeSizes } from "./size-cells.js";
 
 /** The probes that have something to check in this run. Each sees the cells that the earlier ones expect. */

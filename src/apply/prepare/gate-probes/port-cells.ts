@@ -12,8 +12,8 @@ import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import { clustersOf } from "#plan/file/index.js";
 import { isLost } from "#plan/planner/index.js";
 import { buildSnapshotWorld, judgeFlow, type World } from "#simulate/dataplane/index.js";
-import type { GateProbe } from "./gates.js";
-import type { ReadyPlan } from "./ready-plan.js";
+import type { GateProbe } from "../program/gates.js";
+import type { ReadyPlan } from "../program/ready-plan.js";
 
 interface Connection {
   readonly from: HostId;

@@ -3,10 +3,10 @@ import type { RunProgram } from "#apply/engine/index.js";
 import { type Cell, hostId, ok } from "#model/index.js";
 import { planFiles } from "../../../../test/plan-files.js";
 import { makeScratch, writePlan } from "../../../../test/run/incident-plan.js";
-import { buildRunProgram } from "./build-run-program.js";
+import { buildRunProgram } from "../program/build-run-program.js";
+import { type ReadyPlan, readReadyPlan } from "../program/ready-plan.js";
 import { expectProbed, findGateProbes } from "./gate-probes.js";
 import { probeIpv6 } from "./ipv6-cells.js";
-import { type ReadyPlan, readReadyPlan } from "./ready-plan.js";
 
 const HOSTS = ["a", "b", "c"] as const;
 
