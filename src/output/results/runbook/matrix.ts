@@ -8,6 +8,9 @@ import { block } from "./words.js";
 /** IPv4 and ICMP headers: what an echo request has besides its data. */
 const HEADER_BYTES = 28;
 
+/** ARP gives up after 3 s, and the ping after 2 s. A login in between gets "No route to host", even if the address exists by then. */
+const AWAIT_ARP = "sleep 2";
+
 /** A command for each host that asks all others, cells that must fail included; where MTUs change, once more with packets of full size. */
 export function measureMatrix({ plan, facts, logins }: RunbookPage, { expected }: PhaseView): string {
   const asking = plan.hosts.filter(
@@ -37,7 +40,7 @@ export function measureMatrix({ plan, facts, logins }: RunbookPage, { expected }
     );
     return [...small, ...large].map((command) => logins.run(host, command));
   });
-  return block(lines);
+  return block(expected.every(isDelivered) ? lines : [...lines, AWAIT_ARP]);
 }
 
 /** The block that clears the neighbour cache of every host with a login. */

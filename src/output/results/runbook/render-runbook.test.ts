@@ -126,6 +126,10 @@ EOF`);
     );
   });
 
+  it("lets ARP time out after pings that must fail", () => {
+    expect(book).toMatch(/lost as expected.*\nsleep 2\n```/);
+  });
+
   it("is a matter of the kernel alone if no service restarts", () => {
     expect(book).toContain("until Step 8 a reboot brings the old network back");
     expect(book).toContain("nothing was written yet");
