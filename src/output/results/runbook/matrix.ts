@@ -12,7 +12,10 @@ const HEADER_BYTES = 28;
 const AWAIT_ARP = "sleep 2";
 
 /** A command for each host that asks all others, cells that must fail included; where MTUs change, once more with packets of full size. */
-export function measureMatrix({ plan, facts, logins }: RunbookPage, { expected }: PhaseView): string {
+export function measureMatrix({ plan, facts, logins }: RunbookPage, phase: PhaseView): string {
+  const { expected } = phase;
+  // Only the last phase ends with the MTUs of the target.
+  const isLast = phase === plan.phases.at(-1);
   const asking = plan.hosts.filter(
     ({ name, device }) => device !== true && expected.some(({ from }) => from === name),
   );
@@ -31,7 +34,7 @@ export function measureMatrix({ plan, facts, logins }: RunbookPage, { expected }
         { options: "", good: "UNEXPECTED", bad: "ok, lost as expected" },
       ),
     ];
-    const large = [...bySize(facts, host, good)].flatMap(([bytes, to]) =>
+    const large = [...bySize(facts, host, isLast ? good : [])].flatMap(([bytes, to]) =>
       ping(host, to, {
         options: `-M do -s ${bytes - HEADER_BYTES} `,
         good: `ok, ${bytes} bytes`,

@@ -5,6 +5,7 @@ import { buildHost, buildSnapshot, ip } from "../../../../test/fleet-builder.js"
 import { onE0, stepOf } from "../../../../test/plan-view.js";
 import type { PlanView } from "../plan-view.js";
 import { renderPlanText } from "../render-plan-text.js";
+import { NO_FACTS } from "./facts.js";
 import { renderRunbook } from "./render-runbook.js";
 
 const PLAN: PlanView = {
@@ -146,6 +147,16 @@ EOF`);
     const own = renderRunbook({ ...PLAN, phases: PLAN.phases.map((phase) => ({ ...phase, steps })) });
     expect(own).toContain("ip route flush cache");
     expect(own).not.toMatch(/^reboot$|No commands are known/m);
+  });
+
+  it("sends packets of the target's MTU only once the last phase is done", () => {
+    const host = (address: string, mtu: number) => ({ links: { e0: { addresses: [address], mtu } } });
+    const at = (mtu: number) => buildSnapshot({ n1: host("10.0.0.1/24", mtu), n2: host("10.0.0.2/24", mtu) });
+    const phases = PLAN.phases.flatMap((phase) => [phase, { ...phase }]);
+    const own = renderRunbook({ ...PLAN, phases }, { ...NO_FACTS, before: at(1500), after: at(9000) });
+    expect(own.split(/^## /m).filter((part) => part.includes("-M do -s 8972"))).toEqual([
+      expect.stringMatching(/^Step 6/),
+    ]);
   });
 
   it("says so where no commands lead back", () => {

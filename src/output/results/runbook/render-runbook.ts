@@ -11,7 +11,7 @@ import {
   isClusterJudged,
   ONLY_OTHER_HOSTS,
 } from "../plan-headline.js";
-import type { PhaseView, PlanView } from "../plan-view.js";
+import type { HostView, PhaseView, PlanView } from "../plan-view.js";
 import { applyChange } from "./apply-change.js";
 import { NO_FACTS, type RunbookFacts } from "./facts.js";
 import { restoreFiles, takeFilesOver, writeFiles } from "./files.js";
@@ -225,8 +225,9 @@ function rollback(page: RunbookPage): string {
     .reverse()
     .map(([index, phase]) => rollBackPhase(page, phase, index));
   const start = plan.strategy === "full-stop" ? renderStart(page, plan.phases[0]) : [];
+  const restored = restoredIn(plan, plan.phases);
   const files = changedHosts(plan).flatMap((host) => [
-    ...restoreFiles(page, host),
+    ...(restored.includes(host) ? [] : restoreFiles(page, host)),
     ...takeFilesOver(page, host),
   ]);
   return [
@@ -249,11 +250,18 @@ function rollBackPhase(page: RunbookPage, phase: PhaseView, index: number): stri
   return [
     `### Take back phase ${index + 1}`,
     ...renderStop(page, phase),
+    ...restoredIn(page.plan, [phase]).flatMap((host) => restoreFiles(page, host)),
     ...orderSteps(phase.steps, "rollback").map((step) => renderWayBack(page, step)),
     flushCaches(page),
     ...(page.plan.strategy === "rolling-stop" ? renderStart(page, phase) : []),
     ...(earlier === undefined ? [] : [ROLLBACK_GATE, measureMatrix(page, earlier)]),
   ].join("\n\n");
+}
+
+/** The hosts whose files these phases write for a restart. NixOS gets its new generation only in Step 8. */
+function restoredIn(plan: PlanView, phases: readonly PhaseView[]): readonly HostView[] {
+  const names = new Set(restarted({ phases }));
+  return plan.hosts.filter(({ name, os }) => names.has(name) && os !== "nixos");
 }
 
 const ROLLBACK_GATE =

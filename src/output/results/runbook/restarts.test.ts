@@ -25,6 +25,15 @@ describe("A runbook in which services start again", () => {
     expect(book).toMatch(/^First restore the old configuration files on `a1`:/m);
   });
 
+  it("restores the files of a node once, before the restart that reads them", () => {
+    const { file } = planFiles(AGENT_MOVES);
+    const files = file?.files.map((one) => ({ ...one, at: `/etc/${one.path}` })) ?? [];
+    const book = file === null ? "" : buildRunbook({ ...file, files }, "no-fleet-file.yaml");
+    const commands = book.split("## Rollback procedure")[1]?.match(/cp -p|systemctl restart k3s/g);
+    expect(files).not.toEqual([]);
+    expect(commands).toEqual([...files.map(() => "cp -p"), "systemctl restart k3s"]);
+  });
+
   it("restarts a node under `rolling-stop` after its network is rolled back, as `apply` does", () => {
     const book = runbookOf(AGENT_MOVES, "rolling-stop");
     const rollback = book.slice(book.indexOf("## Rollback procedure"));
