@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -49,6 +49,9 @@ function wordsOf(text: string, { home }: Installed): string {
 async function transcriptOf(block: Fence, program: Installed) {
   const transcript = [];
   let cwd = freshExamples();
+  // For the examples that import the library.
+  mkdirSync(join(cwd, "node_modules"));
+  symlinkSync(program.home, join(cwd, "node_modules", "pointsman"));
   for (const { text: command } of commands(block)) {
     const folder = /^cd (\S+)$/.exec(command)?.[1];
     if (folder !== undefined) cwd = join(cwd, folder);
