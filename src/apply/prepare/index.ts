@@ -25,8 +25,7 @@ export { buildCheckoutNote, CHECKOUT_NOTE, type CheckoutNote, readCheckoutNote }
 export { excuseBaseline } from "./excuse-baseline.js";
 export { fitFiles } from "./fit-files.js";
 export { checkStops, fitToOutage } from "./fix-run.js";
-export { expectProbed, findGateProbes } from "./gate-probes/gate-probes.js";
-export { surveyFleet } from "./guarded/survey.js";
+export { fitGates } from "./gate-probes/fit-gates.js";
 export type { HealthBaseline } from "./health/baseline.js";
 export { type ClusterHealth, type HealthRequest, watchHealth } from "./health/cluster-health.js";
 export { askMember } from "./health/member.js";

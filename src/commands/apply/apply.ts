@@ -20,10 +20,9 @@ import {
   createRunFolder,
   evaluateLiveFilters,
   excuseBaseline,
-  expectProbed,
-  findGateProbes,
   findRunAtWork,
   fitFiles,
+  fitGates,
   fitToOutage,
   HEALTH_NOTE,
   inspectBefore,
@@ -38,7 +37,6 @@ import {
   renderStartNote,
   START_NOTE,
   say,
-  surveyFleet,
   watchHealth,
   withFleetLock,
   withNotes,
@@ -92,7 +90,7 @@ async function applyOpened(
   // The inspection and the prompt may have taken a long time.
   const window = checkWindow(request.window, program, clock.now());
   if (!window.ok) return window;
-  return ok(await begin(request, again.value, hosts));
+  return begin(request, again.value, hosts);
 }
 
 /** Runs before the window because it may be slow. It does not change any host's network. */
@@ -150,14 +148,17 @@ async function inspection(
   return checks.ok ? ok({ prepared, checks: [...checks.value, ...files.value.checks] }) : checks;
 }
 
-async function begin(request: ApplyRequest, looked: Looked, hosts: OpenedHosts): Promise<RunReport> {
+async function begin(
+  request: ApplyRequest,
+  looked: Looked,
+  hosts: OpenedHosts,
+): Promise<Result<RunReport, Failure>> {
   const { prepared, checks } = looked;
   const { clusters, ready } = prepared;
   const { sessionOf } = hosts;
-  const probes = findGateProbes(ready, prepared.program, await surveyFleet(hosts, prepared.program));
-  const asked = probes.flatMap((probe) => probe.baseline);
-  const readings = asked.length === 0 ? [] : await hosts.measure(asked);
-  const probed = expectProbed(prepared.program, probes, readings);
+  const fitted = await fitGates(ready, prepared.program, hosts);
+  if (!fitted.ok) return fitted;
+  const { program: probed } = fitted.value;
   const { program, notes } = request.skippedChecks.includes("baseline")
     ? await excuseBaseline(probed, hosts.measure)
     : { program: probed, notes: [] };
@@ -187,10 +188,11 @@ async function begin(request: ApplyRequest, looked: Looked, hosts: OpenedHosts):
     journal: withNotes(journal, [
       ...checks.flatMap((check) => noteOf(check, request.skippedChecks)),
       ...noteOfUnwritten(prepared),
+      ...fitted.value.notes,
       ...notes,
     ]),
   };
-  return carryOut(run, request, (ports) => runProgram(program, ports));
+  return ok(await carryOut(run, request, (ports) => runProgram(program, ports)));
 }
 
 function keepTexts(folder: RunFolder, { program }: PreparedRun): void {

@@ -42,7 +42,7 @@ const MAX_ASKED = 3;
 export async function askResolver(
   sessionOf: SessionOf,
   host: HostId,
-): Promise<Result<HostResolver, NoAnswer>> {
+): Promise<Result<HostResolver, NoAnswer & { readonly hasNone?: boolean }>> {
   const answer = await askHost(sessionOf, host, {
     script: RESOLVER_SCRIPT,
     words: [],
@@ -50,7 +50,7 @@ export async function askResolver(
   });
   if (!answer.ok) return answer;
   const [head, ...text] = answer.value.stdout.split("\n");
-  if (head !== "by-files") return err({ why: say.noResolver });
+  if (head !== "by-files") return err({ why: say.noResolver, hasNone: answer.value.code === 0 });
   // As in libc, a carriage return is part of its word.
   const lines = text.map((line) => line.replace(/[#;].*/, "").split(/[ \t]+/));
   const addressesOf = (wanted: string): readonly string[] =>

@@ -1,0 +1,50 @@
+import { describeReadings, type JournalNote, type RunProgram } from "#apply/engine/index.js";
+import { type Cell, type CellReading, type Failure, ok, type Result } from "#model/index.js";
+import { surveyFleet } from "../guarded/survey.js";
+import type { OpenedHosts } from "../ports/opened-hosts.js";
+import { nameOfCell } from "../program/gates.js";
+import type { ReadyPlan } from "../program/ready-plan.js";
+import { expectProbed, findGateProbes } from "./gate-probes.js";
+
+/** A run whose gates expect what works before it. The notes name what could not be measured. */
+interface FittedRun {
+  readonly program: RunProgram;
+  readonly notes: readonly JournalNote[];
+}
+
+/** Measures what the gates have to protect. Changes nothing. */
+export async function fitGates(
+  ready: ReadyPlan,
+  program: RunProgram,
+  hosts: OpenedHosts,
+): Promise<Result<FittedRun, Failure>> {
+  const survey = await surveyFleet(hosts, program);
+  if (!survey.ok) return survey;
+  const probes = findGateProbes(ready, program, survey.value);
+  const cells = probes.flatMap(({ baseline }) => baseline);
+  // A fix starts in an outage: silent hosts are expected, and time is short.
+  const { readings, notes } = await measureBefore(cells, hosts.measure, program.fix === undefined ? 3 : 1);
+  return ok({ program: expectProbed(program, probes, readings), notes });
+}
+
+/** A cell without a result is in no gate, so it is tried again, and the operator is told if that does not help. */
+export async function measureBefore(
+  cells: readonly Cell[],
+  measure: OpenedHosts["measure"],
+  attempts: number,
+): Promise<{ readonly readings: readonly CellReading[]; readonly notes: readonly JournalNote[] }> {
+  const readings = new Map<string, CellReading>();
+  let open = cells;
+  let unmeasured: readonly CellReading[] = [];
+  for (let attempt = 0; attempt < attempts && open.length > 0; attempt += 1) {
+    const measured = await measure(open);
+    for (const reading of measured) readings.set(nameOfCell(reading.cell), reading);
+    unmeasured = measured.filter(({ observed }) => observed === "not-measured");
+    open = unmeasured.map(({ cell }) => cell);
+  }
+  const detail = `The gates leave out what could not be measured before the change: ${describeReadings(unmeasured, 3).join("; ")}.`;
+  return {
+    readings: [...readings.values()],
+    notes: open.length === 0 ? [] : [{ what: "baseline-excused", detail }],
+  };
+}
