@@ -66,6 +66,9 @@ const POLICY = {
   logWatchSeconds: 0,
 };
 
+/** A run with a fault is not meant to pass its gate, so it need not wait long. */
+const FAULT_POLICY = { ...POLICY, deadlineSeconds: 43, requestTimeoutMs: 6000, gateSeconds: 12 };
+
 /** A server and two agents with pods and a DNS server, changed over SSH. `n2` goes first. */
 export class GuardedSite extends SmallHome {
   readonly stateFolder = join(this.desk, "..", "state");
@@ -105,7 +108,7 @@ export class GuardedSite extends SmallHome {
     const shared = { fleetPath: join(this.desk, "pointsman.yaml"), stateFolder: this.stateFolder, reach };
     const planned = {
       planPath: join(this.desk, "plan.json"),
-      policy: POLICY,
+      policy: kill === null ? POLICY : FAULT_POLICY,
       configuration: null,
       systems: {},
     };

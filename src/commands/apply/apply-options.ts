@@ -22,6 +22,7 @@ export interface ApplyOptions extends WatchOptions {
   readonly onFailure?: "revert-all" | "keep-confirmed";
   readonly deadline?: string;
   readonly activationTimeout?: string;
+  readonly gateTimeout?: string;
   readonly waitConfirm?: true;
   readonly drain?: true;
   readonly logWatch?: string;
@@ -61,6 +62,10 @@ export function addApplyOptions(command: Command): Command {
       "--activation-timeout <seconds>",
       "how long a guarded activation may take (default: 60; 310 for k3s and NixOS)",
     )
+    .option(
+      "--gate-timeout <seconds>",
+      "how long a phase's tests may fail before it is rolled back (default: 120; 45 if guarded; 240 after a restart)",
+    )
     .option("--wait-confirm", "wait for you to confirm each phase")
     .option("--drain", "drain each node before it restarts")
     .option("--log-watch <seconds>", "how long to watch the logs afterwards; 0 to skip (default: 120)")
@@ -95,21 +100,35 @@ export function readRequest(planPath: string, options: ApplyOptions): OwnRequest
 }
 
 function readPolicy(options: ApplyOptions): Partial<RunPolicy> {
-  const { persist, oneByOne, pause, onFailure, deadline, waitConfirm, drain, logWatch, activationTimeout } =
-    options;
+  const { persist, oneByOne, pause, onFailure, waitConfirm, drain } = options;
   return {
     ...(persist === undefined ? {} : { persist }),
     ...(oneByOne === true || pause === true ? { order: "one-by-one" } : {}),
     ...(pause === true ? { pauses: true } : {}),
     ...(onFailure === undefined ? {} : { onFailure }),
-    ...(deadline === undefined ? {} : { deadlineSeconds: readSeconds("deadline", deadline, 1) }),
-    ...(activationTimeout === undefined
-      ? {}
-      : { activationSeconds: readSeconds("activation-timeout", activationTimeout, 1) }),
     ...(waitConfirm === true ? { awaitsConfirmation: true } : {}),
     ...(drain === true ? { drains: true } : {}),
-    ...(logWatch === undefined ? {} : { logWatchSeconds: readSeconds("log-watch", logWatch, 0) }),
+    ...readTimes(options),
   };
+}
+
+function readTimes(options: ApplyOptions): Partial<RunPolicy> {
+  const times: readonly (readonly [
+    keyof RunPolicy,
+    name: string,
+    text: string | undefined,
+    least: number,
+  ])[] = [
+    ["deadlineSeconds", "deadline", options.deadline, 1],
+    ["activationSeconds", "activation-timeout", options.activationTimeout, 1],
+    ["gateSeconds", "gate-timeout", options.gateTimeout, 10],
+    ["logWatchSeconds", "log-watch", options.logWatch, 0],
+  ];
+  return Object.fromEntries(
+    times.flatMap(([key, name, text, least]) =>
+      text === undefined ? [] : [[key, readSeconds(name, text, least)]],
+    ),
+  );
 }
 
 /** One day, the longest that an operator would wait. */

@@ -106,6 +106,7 @@ const policy = z.object({
   healthTimeoutSeconds: z.number(),
   logWatchSeconds: z.number(),
   drains: z.literal(true).exactOptional(),
+  gateSeconds: z.number().exactOptional(),
   activationSeconds: z.number().exactOptional(),
 });
 

@@ -126,6 +126,8 @@ export interface RunPolicy {
   readonly drains?: true;
   /** How long a guarded activation may take; by default it depends on the tool. */
   readonly activationSeconds?: number;
+  /** How long a gate may keep failing; by default it depends on the phase. */
+  readonly gateSeconds?: number;
 }
 
 /** A plan made ready to run: everything that the engine does follows from this and from what it observes. Canonical JSON of it is in the journal's first entry. */

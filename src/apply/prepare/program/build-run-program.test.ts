@@ -115,6 +115,12 @@ describe("The program of a run", () => {
     );
   });
 
+  it("gives each gate the operator's timeout, and shortens the rollback timer with it", () => {
+    const { phases, policy } = built({ policy: { gateSeconds: 20 } });
+    expect(new Set(phases.map(({ gate }) => gate.timeoutSeconds))).toEqual(new Set([20]));
+    expect(policy.deadlineSeconds).toBe(100);
+  });
+
   it("pauses only if hosts apply one by one", () => {
     expect(refusal({ policy: { pauses: true } })).toBe("`--pause` requires `--one-by-one`.");
     expect(built({ policy: { pauses: true, order: "one-by-one" } }).policy.pauses).toBe(true);

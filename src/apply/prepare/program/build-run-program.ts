@@ -49,10 +49,8 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   const baseline = expectCells(states[0], choosePairs(plan, states));
   const guarded = buildGuardedPhases(ready, request, phases.value.at(-1)?.expected ?? baseline);
   if (!guarded.ok) return guarded;
-  const policy = settlePolicy([...phases.value, ...guarded.value], {
-    ...(plan.fix && FIX_POLICY),
-    ...request.policy,
-  });
+  const timed = [...phases.value, ...guarded.value].map((phase) => withGateTimeout(phase, request.policy));
+  const policy = settlePolicy(timed, { ...(plan.fix && FIX_POLICY), ...request.policy });
   if (!policy.ok) return policy;
   const strategy = plan.strategy ?? "live";
   const changed = phases.value.flatMap(({ steps }) => steps.map(({ host }) => host));
@@ -65,7 +63,7 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     strategy,
     hosts: fleetHosts(ready),
     baseline,
-    phases: [...phases.value, ...guarded.value],
+    phases: timed,
     services: services.value,
     movingAddresses: [
       ...(request.fleet?.clusters ?? []).flatMap(({ vip }) => (vip === null ? [] : formatIPv4(vip))),
@@ -76,6 +74,10 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     ...(plan.fix && { fix: { keepsQuorum: false } }),
   };
   return ok(openMeasured(program, ready));
+}
+
+function withGateTimeout(phase: RunPhase, { gateSeconds }: Partial<RunPolicy>): RunPhase {
+  return { ...phase, gate: { ...phase.gate, timeoutSeconds: gateSeconds ?? phase.gate.timeoutSeconds } };
 }
 
 /** All hosts that the run contacts, sorted: the fleet's hosts for which the plan has a state, or all of them if it knows no fleet. */
