@@ -55,7 +55,9 @@ export function normalizeSysctls(node: YamlTree, issues: Issue[]): YamlTree {
   const items = itemsOf(node).map(sysctlsIn);
   if (items.some(({ length }) => length === 0)) return node;
   return rewriteEntries({ kind: "map", entries: items.flat(), source: node.source }, issues, (each) => {
-    const [text, isOn] = [textOf(each.value), parseSwitch(textOf(each.value))];
+    const text = textOf(each.value);
+    // This one takes the words `on` and `off`.
+    const isOn = each.key.endsWith("printk_devkmsg") ? null : parseSwitch(text);
     if (/^(?:|~|null)$/.test(text)) return [each];
     return [
       {

@@ -2,6 +2,7 @@ import { entryOf, type YamlEntry, type YamlMap, type YamlTree } from "#formats/y
 import { err, type Issue, ok, type Result } from "#model/index.js";
 import { parseCidr, parseIPv4 } from "#model/ip/index.js";
 import { explainEntry, explainLayout } from "./explain.js";
+import { say } from "./messages.js";
 import { normalizeRoutes } from "./normalize-routes.js";
 import { DNS_KEYS, joinDns, normalizeSysctls, parseDhcp } from "./normalize-settings.js";
 import { ENTRY_KEYS } from "./schema.js";
@@ -82,7 +83,10 @@ function normalizeValue(key: string, value: YamlTree, issues: Issue[]): YamlTree
     case "activate":
     case "undo":
     case "check":
-      return asText(one);
+      // YAML would drop the `!` that negates a command, and the brackets of a test.
+      if (value.kind === "list" || (value.kind === "scalar" && value.hasTag))
+        issues.push(say.unquotedCommand(value.source, key));
+      return asText(value);
     case "prefix":
       return orSame(parseLength(textOf(one)));
     case "sysctls":

@@ -242,3 +242,25 @@ describe("parseChange: invalid files", () => {
     fc.assert(fc.property(texts, (text) => typeof parseChange(text, "c.yaml").ok === "boolean"));
   });
 });
+
+describe("Text for a host", () => {
+  const parse = (line: string) => parseChange(`version: 1\nchanges:\n  - hosts: a\n    ${line}\n`, "c.yaml");
+
+  it.each(["! grep -q bad /etc/x", "!grep bad /etc/x", "[ -e /etc/x ]"])(
+    "needs quotes if YAML would alter it: %s",
+    (line) => {
+      expect(parse(`files: { remove: /etc/x }\n    check: ${line}`)).toMatchObject({
+        error: [{ code: "change/wrong-value" }],
+      });
+      expect(parse(`files: { remove: /etc/x }\n    check: "${line}"`)).toMatchObject({
+        value: { entries: [{ checks: [line] }] },
+      });
+    },
+  );
+
+  it("stays `on` for the sysctl that takes this word", () => {
+    expect(parse("sysctls: { kernel.printk_devkmsg: on, net.ipv4.ip_forward: on }")).toMatchObject({
+      value: { entries: [{ wishes: [{ value: "on" }, { value: "1" }] }] },
+    });
+  });
+});

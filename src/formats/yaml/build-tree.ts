@@ -45,7 +45,13 @@ function buildOwn(building: Building, node: unknown, source: Source): YamlTree {
 
 function buildScalar(node: Scalar, source: Source): YamlTree {
   const isPlain = node.type === undefined || node.type === "PLAIN";
-  return { kind: "scalar", text: String(node.value ?? ""), isQuoted: !isPlain, source };
+  return {
+    kind: "scalar",
+    text: String(node.value ?? ""),
+    isQuoted: !isPlain,
+    source,
+    ...(node.tag !== undefined && { hasTag: true }),
+  };
 }
 
 function absent(source: Source): YamlTree {

@@ -9,6 +9,8 @@ export interface YamlScalar {
   readonly text: string;
   /** Distinguishes `""` from an absent value, and `"10"` from `10`. */
   readonly isQuoted: boolean;
+  /** A tag, such as `!` or `!vault`, precedes the text. */
+  readonly hasTag?: true;
   readonly source: Source;
 }
 
