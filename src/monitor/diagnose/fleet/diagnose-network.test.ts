@@ -458,6 +458,16 @@ describe("The plan of a fix", () => {
     ).toEqual(["a1", "s3"]);
   });
 
+  it("is not made of harmless drift while the real fault has no fix", () => {
+    const drift = run("s1", "address add 10.0.0.1/23 dev eth0");
+    expect(examine({ seen: [drift] }).fixes).toHaveLength(1);
+    const { diagnosis, fixes } = examine({
+      seen: [drift, rules("s2", "-A INPUT -p tcp --dport 6443 -j DROP")],
+    });
+    expect([diagnosis.causes.map(({ wayOut }) => wayOut !== null), fixes]).toEqual([[false, true], []]);
+    expect(renderDiagnosisText(diagnosis)).not.toContain("--fix-out");
+  });
+
   it("promises a ping that a rule drops only because a wrong ARP entry leads to it", () => {
     const astray = run("s1", `neigh replace 10.0.0.2 lladdr ${macOf("a1")} dev eth0 nud stale`);
     const { fix } = planOf({ seen: [astray, rules("a1", "-A FORWARD -i eth0 -o eth0 -j DROP")] });

@@ -74,7 +74,8 @@ export function diagnoseNetwork({ network, answers, tryChange }: NetworkFindings
     symptoms: symptoms.map((flow) => ({ ...nameFlow(flow), expected: "delivered", observed: "lost" })),
     ...(intended.length === 0 ? {} : { intended }),
   };
-  return { diagnosis, fixes: chooseFixes(fixable) };
+  const isBroken = symptoms.length > 0 || chosen.some(({ hypothesis }) => hypothesis.standing === "fault");
+  return { diagnosis, fixes: chooseFixes(fixable, isBroken) };
 }
 
 function describeCause(network: Network, { hypothesis, sure, rival }: Chosen): Cause {

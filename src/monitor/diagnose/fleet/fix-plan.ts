@@ -32,11 +32,11 @@ export type FixOrigin = Pick<PlanContext, "version" | "from" | "to" | "snapshot"
  * The causes that one plan fixes. Harmless drift may be intended, so it is left alone while anything else is wrong. A change file has a
  * plan of its own.
  */
-export function chooseFixes(all: readonly Fixable[]): readonly Fixable[] {
+export function chooseFixes(all: readonly Fixable[], isBroken: boolean): readonly Fixable[] {
   const harmful = all.filter(
     ({ hypothesis, explained }) => explained.length > 0 || hypothesis.standing === "fault",
   );
-  const chosen = harmful.length > 0 ? harmful : all;
+  const chosen = isBroken ? harmful : all;
   return chosen[0]?.change === null ? chosen.filter(({ change }) => change === null) : chosen.slice(0, 1);
 }
 

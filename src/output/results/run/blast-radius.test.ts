@@ -56,6 +56,14 @@ describe("The blast radius of a plan", () => {
     );
   });
 
+  it("promises a first host only if there is one", () => {
+    const step = (host: string) => ({ host, files: [], activations: [], checks: [] });
+    const of = (...hosts: string[][]) =>
+      describeBlastRadius(plan([], { guarded: { batches: hosts.map((batch) => batch.map(step)) } }), 5);
+    expect(of(["n4"], ["r1"])).toContain("on n4 first");
+    expect(of(["n4", "r1"])).toContain("on n4, r1 at once");
+  });
+
   it("does not mistake another route for the gateway", () => {
     const steps = [stepOf("n1", [onE0.addRoute("10.0.0.0/16", "10.0.0.1")])];
     expect(describeBlastRadius(plan(steps), 5)).not.toContain("gateway");

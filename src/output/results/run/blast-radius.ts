@@ -1,4 +1,4 @@
-import { plural } from "#model/text/index.js";
+import { hostList, plural } from "#model/text/index.js";
 import type { Action } from "#plan/steps/index.js";
 import type { PlanView } from "../plan-view.js";
 
@@ -21,7 +21,10 @@ export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
     ...(restarts > 0
       ? [`restarts on ${plural(restarts, "node")}, one server at a time`]
       : describeStops(plan)),
-    ...guarded.slice(0, 1).map(({ host }) => `guarded commands run as root, on ${host} first`),
+    ...(plan.guarded?.batches.slice(0, 1) ?? []).map(
+      (first) =>
+        `guarded commands run as root, on ${hostList(first.map(({ host }) => host))} ${first.length === 1 ? "first" : "at once"}`,
+    ),
   ].join(", ");
 }
 
