@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { collectSnapshot, readCollected } from "#hosts/collect/index.js";
-import { askDnsServers, measureCells, type SessionOf } from "#hosts/probe/index.js";
+import { askDnsServers, askResolver, measureCells, type SessionOf } from "#hosts/probe/index.js";
 import { hostId, nameTarget } from "#model/index.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";
 
@@ -93,6 +93,33 @@ it("A snapshot has the DNS servers of a host, but not those that a namespace bor
     { address: "10.0.0.3", answers: false },
   ]);
   expect(await askDnsServers(sessionOf, hostId("node"))).toBeNull();
+});
+
+it("A host whose local stub is dead has no working DNS server, and servers behind TLS are not queried", async () => {
+  await useServers("busybox", "127.0.0.53");
+  const ask = async (script: string) => {
+    const session = await sessionOf(hostId("busybox"));
+    if (session.ok) await session.value.run({ words: ["sh", "-c", script], timeoutMs: 30_000 });
+    return askResolver(sessionOf, hostId("busybox"));
+  };
+  expect(
+    await ask("mkdir -p /run/systemd/resolve; echo nameserver 10.0.0.1 >/run/systemd/resolve/resolv.conf"),
+  ).toMatchObject({ value: { servers: ["10.0.0.1"] } });
+  expect(await askDnsServers(sessionOf, hostId("busybox"))).toEqual([
+    { address: "127.0.0.53", answers: false },
+  ]);
+  expect(await ask("mkdir -p /etc/systemd; echo DNSOverTLS=yes >/etc/systemd/resolved.conf")).toMatchObject({
+    value: { servers: ["127.0.0.53"] },
+  });
+});
+
+it.each([
+  ["nexthop via 10.0.0.8 nexthop via 10.0.0.9", "lost"],
+  ["nexthop via 10.0.0.1 nexthop via 10.0.0.9", "delivered"],
+  ["dev lo", "delivered"],
+])("The gateway of `default %s` is %s", async (way, result) => {
+  sh("bash", `ip route replace default ${way}`);
+  expect(await observe("bash", nameTarget("gateway", "IPv4"))).toBe(result);
 });
 
 it("Pod traffic is lost if the node does not forward it, while the pods' bridge still answers", async () => {

@@ -59,9 +59,15 @@ export async function askResolver(
   const usesDns = sources.includes("dns") || sources.includes("resolve");
   const asked = usesDns ? addressesOf("nameserver").slice(0, MAX_ASKED) : [];
   const [, ...search] = lines.findLast(([key]) => key === "search" || key === "domain") ?? [];
+  // Servers that are asked over TLS need not answer on port 53.
+  const isEncrypted = lines.some(([key]) => key === "over-tls");
   return ok({
     asked,
-    servers: [...new Set(asked.flatMap((each) => (STUBS.includes(each) ? addressesOf("upstream") : each)))],
+    servers: [
+      ...new Set(
+        asked.flatMap((each) => (STUBS.includes(each) && !isEncrypted ? addressesOf("upstream") : each)),
+      ),
+    ],
     search: search.flatMap((domain) => /^((?:[\w-]{1,63}\.)*[\w-]{1,63})\.?$/.exec(domain)?.[1] ?? []),
   });
 }
@@ -77,13 +83,16 @@ export async function askDnsServers(
 ): Promise<readonly DnsServer[] | null> {
   const resolver = await askResolver(sessionOf, host);
   if (!resolver.ok) return null;
-  let silent = resolver.value.servers;
+  const { asked, servers } = resolver.value;
+  let silent: readonly string[] = [...new Set([...asked, ...servers])];
   for (let attempt = 0; attempt < 2; attempt += 1) {
     const replies = await sendQueries(sessionOf, host, silent.map(greetingOf));
     if (!replies.ok) return null;
     silent = findSilent(silent, replies.value);
   }
-  return resolver.value.servers.map((address) => ({ address, answers: !silent.includes(address) }));
+  // The servers behind a dead stub are of no use.
+  const used = silent.some((address) => STUBS.includes(address)) ? asked : servers;
+  return used.map((address) => ({ address, answers: !silent.includes(address) }));
 }
 
 /** Measures the DNS targets of one host's cells, by their keys, with the settings that the host has now. Never throws. */

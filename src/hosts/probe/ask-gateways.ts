@@ -6,14 +6,21 @@ import type { PairReading } from "./pair-reading.js";
 import { TOOL_PATH } from "./ping-script.js";
 import type { SessionOf } from "./session.js";
 
-/** Exits 0 if there is a default route whose next hop, if it has one, exists. Many gateways ignore pings, but all tell their MAC address. */
+/** Exits 0 if the first default route has a next hop that exists, or needs none. Many gateways ignore pings, but all tell their MAC address. */
 const SCRIPT = `
 ${TOOL_PATH}
-routes=$(ip "$1" route show | grep '^default ') || exit 1
-set -- "$1" $(printf '%s\\n' "$routes" | sed -n '1s/.* via \\([^ ]*\\) dev \\([^ ]*\\).*/\\1 \\2/p')
-[ $# = 3 ] || exit 0
-case $2 in fe80:*) zone=%$3 ;; *) zone= ;; esac
-ping -c 1 -W 1 "$2$zone" >/dev/null 2>&1 </dev/null || ip "$1" neigh show dev "$3" | grep -q "^$2 .*lladdr"
+ip "$1" route show | awk '
+  /^[^ \\t]/ { first = $1 == "default" && !seen++ }
+  first { for (i = 3; i <= NF; i++) if ($(i - 1) == "dev") { hops++; print $i, (/ via / ? $(i - 2) : "") } }
+  # busybox does not show the next hops of a multipath route.
+  END { if (seen && !hops) print "hidden" }' | {
+  while read -r link gateway; do
+    case $gateway in '') exit 0 ;; fe80:*) zone=%$link ;; *) zone= ;; esac
+    ping -c 1 -W 1 "$gateway$zone" >/dev/null 2>&1 </dev/null && exit 0
+    ip neigh show dev "$link" | grep -q "^$gateway .*lladdr" && exit 0
+  done
+  exit 1
+}
 `;
 
 /** Measures the gateway targets of one host's cells, by their keys, with the routes that the host has now. Never throws. */

@@ -10,6 +10,7 @@ for named in /run/netns/*; do
 done
 printf 'by-files\\n%s\\n' "$(cat /etc/resolv.conf 2>/dev/null)"
 sed -n 's/^nameserver/upstream/p' /run/systemd/resolve/resolv.conf 2>/dev/null
+! grep -qsE '^ *DNSOverTLS *= *(yes|true|on|1)' /etc/systemd/resolved.conf /etc/systemd/resolved.conf.d/*.conf || echo over-tls
 sed -n 's/^[[:space:]]*hosts:/hosts /p' /etc/nsswitch.conf 2>/dev/null
 `;
 
