@@ -19,8 +19,6 @@ export interface RequestedFile {
 /** What a change file asks of one host besides edits to its configuration. */
 export interface RequestedWork extends GuardedCommands {
   readonly files: readonly RequestedFile[];
-  /** DNS servers that the host does not use yet. */
-  readonly dnsServers: readonly string[];
   /** Proved commands would not put all edits of its config files into effect. */
   readonly isUnproved?: boolean;
 }

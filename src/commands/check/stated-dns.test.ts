@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { withFiles } from "../../../test/plan-files.js";
+import { checkFiles, withFiles } from "../../../test/plan-files.js";
 import { check } from "./check.js";
 
 it.each([
@@ -22,3 +22,16 @@ it.each([
     expect(found?.map(({ subject, source }) => `${subject} in line ${source?.line}`)).toEqual(expected);
   },
 );
+
+it("`check` reads the DNS servers of the files that a host reads, and of no others", () => {
+  const files = {
+    "pointsman.yaml":
+      "version: 1\nname: f\nhosts:\n  n1: { configuration: [{ ifupdown: interfaces }] }\nsegments:\n  lan: { ports: [{ host: n1, link: e0 }] }\n",
+    interfaces: "source interfaces.d/*.cfg\n",
+    "interfaces.d/e0.cfg":
+      "auto e0\niface e0 inet static\n  address 10.1.0.2/24\n  dns-nameservers 10.0.0.53\n",
+    "interfaces.d/e0.saved": "iface e0 inet manual\n  dns-nameservers 10.0.0.54\n",
+  };
+  const found = checkFiles(files).findings.filter(({ rule }) => rule === "dns-server-dead");
+  expect(found.map(({ subject }) => subject)).toEqual(["10.0.0.53"]);
+});

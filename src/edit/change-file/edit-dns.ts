@@ -2,12 +2,12 @@ import { type EditRefusal, mentionsLink, offsetOf, type Splice } from "#formats/
 import { DNS_WRITERS } from "#formats/index.js";
 import { type FileStatement, filesIn } from "#formats/reading/index.js";
 import { type ConfigurationFile, etcOf } from "#model/index.js";
+import { dnsStatements, filesOfEntry, namesServers } from "#plan/review/index.js";
 import { readFormat } from "#simulate/boot/index.js";
 import type { AimedDns } from "./host-aim.js";
 import { type HostDraft, propose } from "./host-draft.js";
 import { editResolvConf, editResolvedConf } from "./resolver-files.js";
 import { say } from "./setting-messages.js";
-import { dnsStatements, filesOfEntry, namesServers, wordsOf } from "./stated-settings.js";
 
 const RESOLV_CONF = "/etc/resolv.conf";
 const DOTTED_QUADS = /(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?![\w.])/g;
@@ -105,6 +105,10 @@ function checkStated(draft: HostDraft, dns: AimedDns): EditRefusal | null {
   return missing === undefined
     ? null
     : say.obstacle("DNS", { found: `no place for \`${missing}\``, source: statements[0]?.source ?? null });
+}
+
+function wordsOf({ value }: FileStatement): readonly string[] {
+  return value.match(/[^\s,;[\]]+/g) ?? [];
 }
 
 /** Gives renumbered DNS servers their new addresses. A line that cannot be edited is left to the plan's list of old addresses. */

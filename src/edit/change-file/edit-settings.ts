@@ -13,6 +13,7 @@ import {
   sysctlValue,
 } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
+import { dnsStatements, filesOfEntry, namesServers } from "#plan/review/index.js";
 import { moveDnsServers, writeDns } from "./edit-dns.js";
 import { type EditedTexts, refuseEncoding } from "./edit-hosts.js";
 import type { GrantedChange } from "./grant-change.js";
@@ -22,7 +23,6 @@ import type { ConfigurationEdit } from "./listed-edits.js";
 import { givenUp } from "./renumber.js";
 import { requestWork } from "./request-work.js";
 import { say } from "./setting-messages.js";
-import { dnsStatements, filesOfEntry, namesServers } from "./stated-settings.js";
 
 /**
  * Writes DNS settings and sysctls on top of the edited texts, and lists what changed on each host. The model holds few of them, so each

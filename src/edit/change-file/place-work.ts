@@ -54,7 +54,6 @@ function joinRequests(host: FleetHost, requests: readonly HostRequest[], placing
     activations: requests.flatMap(({ activations = [] }) => activations),
     checks: requests.flatMap(({ checks = [] }) => checks),
     isUnproved: requests.some(({ isUnproved }) => isUnproved),
-    dnsServers: requests.flatMap(({ dnsServers = [] }) => dnsServers),
   };
 }
 

@@ -1,10 +1,11 @@
 import { PIN_KINDS, type Scan } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import { type HostId, hasNoLogin } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import type { Caveat, ChangedFile, Pin } from "#plan/file/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
+import { findStatedServers } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { findDnsServers } from "./dns-servers.js";
 import { findPins, type Searched } from "./find-pins.js";
 import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, say } from "./messages.js";
@@ -84,6 +85,14 @@ function tellWhen(
   );
   if (added === -1) return say.nothingAdded;
   return added < deleted ? say.bothHeld(added + 1, deleted + 1) : say.neverBoth;
+}
+
+/** A host's `resolv.conf` may show only a local forwarder, so its network files count too. */
+function findDnsServers(network: Network): Searched["found"] {
+  return findStatedServers(network).map(({ ip, source: { file, line } }) => ({
+    place: file,
+    lines: [{ kind: "resolver", line, addresses: [formatIPv4(ip)] }],
+  }));
 }
 
 /** DNS servers that keep their address in a subnet which their clients leave: they answer only while that subnet is routed. */

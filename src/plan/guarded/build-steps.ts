@@ -107,9 +107,7 @@ function buildStep(
     ? refuseEarlyRestart(host.id, activations.value, { before, after })
     : null;
   if (early !== null) return err(early);
-  const newDnsServers = [
-    ...new Set([...(asked?.dnsServers ?? []), ...findNewDnsServers(host.id, change.lines, files)]),
-  ];
+  const newDnsServers = [...new Set(findNewDnsServers(host.id, change.lines, files))];
   const created = new Set(read.flatMap((file) => (file.before === null ? file.path : [])));
   return ok({
     host: host.id,

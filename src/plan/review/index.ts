@@ -40,7 +40,13 @@ export { findKeptPodMtus } from "./caveats/mtus.js";
 export { findRestarted } from "./caveats/restarts.js";
 export { type AccountedLines, accountForLines } from "./changed-lines/account-for-lines.js";
 export { type ChangedLine, describeLine } from "./changed-lines/changed-line.js";
-export { findStatedServers, listDnsServers } from "./changed-lines/dns-servers.js";
+export {
+  dnsStatements,
+  filesOfEntry,
+  findStatedServers,
+  listDnsServers,
+  namesServers,
+} from "./changed-lines/dns-servers.js";
 export { findDnsCaveats, stopAtLines } from "./changed-lines/evaluate-lines.js";
 export { findUnreadFiles, listUnreadPaths } from "./changed-lines/unread-files.js";
 export { guideToCilium } from "./cilium/guide.js";

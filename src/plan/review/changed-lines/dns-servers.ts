@@ -1,21 +1,25 @@
 import type { CheckInput } from "#checks/index.js";
 import { STATEMENT_PARSERS } from "#formats/index.js";
+import { listNixosStatements } from "#formats/nixos/index.js";
 import type { FileStatement } from "#formats/reading/index.js";
 import { attempt, type ConfigurationFile, type ConfigurationTree, ok } from "#model/index.js";
 import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { type Network, readFormat, recordingTree } from "#simulate/boot/index.js";
 
-/** The keys for a host's own servers, unlike those that it hands out by DHCP or announces as a router. */
-const SERVER_KEY = /^(?!dhcp\.|.*(?:dhcpserver|sendra)).*(?:nameservers?(?:\.addresses)?|\bdns)$/i;
+/** Whether a statement names servers that the host itself asks, unlike those that it hands out by DHCP or announces as a router. */
+export function namesServers({ effect, key }: FileStatement): boolean {
+  return (
+    effect === "dns" &&
+    /^(?!dhcp\.|.*(?:dhcpserver|sendra)).*(?:nameservers?(?:\.addresses)?|\.dns)$/i.test(key)
+  );
+}
 
 /** The DNS servers that only the statements of the target name. */
 export function findAddedServers(
   statements: Readonly<Record<"before" | "after", readonly FileStatement[]>>,
 ): readonly string[] {
   const [old = [], young = []] = [statements.before, statements.after].map((side) =>
-    side.flatMap(({ effect, key, value }) =>
-      effect === "dns" && SERVER_KEY.test(key) ? listDnsServers(value) : [],
-    ),
+    side.filter(namesServers).flatMap(({ value }) => listDnsServers(value)),
   );
   return young.filter((address) => !old.includes(address));
 }
@@ -27,34 +31,33 @@ export function listDnsServers(text: string): readonly string[] {
     .filter((word) => (parseIPv4(word) ?? parseIPv6(word)) !== null && !/^(?:127\.|::1$)/.test(word));
 }
 
-/** The IPv4 DNS servers in each host's config files. NixOS modules would have to be evaluated again, and are left out. */
+/** The IPv4 DNS servers in each host's config files. An unreadable file has already been reported by its reader. */
 export function findStatedServers({ fleet, tree }: Network): NonNullable<CheckInput["statedDns"]> {
   if (fleet === null || tree === null) return [];
-  return fleet.hosts.flatMap(({ id: host, configuration }) =>
-    configuration
-      .flatMap((entry) => readStatements(tree, entry))
-      .filter(({ effect, key }) => effect === "dns" && SERVER_KEY.test(key))
-      .flatMap(({ value, source }) =>
-        listDnsServers(value)
-          .flatMap((text) => parseIPv4(text) ?? [])
-          .map((ip) => ({ host, ip, source })),
-      ),
-  );
+  return fleet.hosts.flatMap(({ id: host, configuration }) => {
+    const read = attempt(() => ok(configuration.flatMap((entry) => dnsStatements(tree, entry))));
+    return (read.ok ? read.value : []).filter(namesServers).flatMap(({ value, source }) =>
+      listDnsServers(value)
+        .flatMap((text) => parseIPv4(text) ?? [])
+        .map((ip) => ({ host, ip, source })),
+    );
+  });
 }
 
-/** An unreadable file has already been reported by its reader. */
-function readStatements(
-  tree: ConfigurationTree,
-  { dialect, path }: ConfigurationFile,
-): readonly FileStatement[] {
-  if (dialect === "nixos" || dialect === "k3s") return [];
-  const read = attempt(() =>
-    ok(
-      (tree.read(path) === null ? tree.list(path) : [path]).flatMap((file) => {
-        const text = /(?:~|\.(?:bak|old|orig|disabled))$/.test(file) ? "" : (tree.read(file) ?? "");
-        return /dns|nameserver/i.test(text) ? STATEMENT_PARSERS[dialect](text, file) : [];
-      }),
-    ),
-  );
-  return read.ok ? read.value : [];
+/** The statements of an entry that concern name resolution. */
+export function dnsStatements(tree: ConfigurationTree, entry: ConfigurationFile): readonly FileStatement[] {
+  const { dialect, path, host } = entry;
+  if (dialect === "k3s") return [];
+  const all: readonly FileStatement[] =
+    dialect === "nixos"
+      ? listNixosStatements({ ...tree, host }, path)
+      : filesOfEntry(tree, entry).flatMap((file) => STATEMENT_PARSERS[dialect](tree.read(file) ?? "", file));
+  return all.filter(({ effect }) => effect === "dns");
+}
+
+/** The files that an entry of a host's configuration reads. */
+export function filesOfEntry(tree: ConfigurationTree, entry: ConfigurationFile): readonly string[] {
+  const recording = recordingTree(tree);
+  readFormat(recording, entry);
+  return [...recording.opened];
 }
