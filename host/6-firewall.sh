@@ -46,7 +46,8 @@ BEGIN { FS = OFS = "\t" }
   table = $1 FS $2; chain = table FS $3; text = substr($0, length(chain) + 2); anchor = jump = ""
   if (match(text, /(^| )(-[jg]|jump|goto) [^ ]+$/)) { jump = text; sub(/.* /, "", jump) }
   owner = owner_of($3)
-  if ($1 == "nft" && $2 ~ / (kube|flannel|calico|cilium|cni[-_]|kindnet|docker|netavark|libvirt|f2b|crowdsec|proxmox-)/) {
+  if ($1 == "nft" &&
+    $2 ~ / (kube[-_](proxy|router|vip|network-policies)|flannel-ip|calico|cilium|cni[-_]|kindnet|docker-bridges|netavark|libvirt_|f2b-|crowdsec|proxmox-firewall)/) {
     owner = $2
     if (text ~ /^type .* hook /) hooked[chain]
     else if (chain in hooked && text != "}" && $2 !~ / cni/ || text ~ /^table /) anchor = $3 == "-" ? "the table" : "its rules"
@@ -54,7 +55,7 @@ BEGIN { FS = OFS = "\t" }
     if (text ~ /^-A/ && ($2 " " $3) ~ /^nat KUBE-(SERVICES|POSTROUTING)$| FLANNEL-/) anchor = $3
   } else if ((owner = owner_of(jump)) != "") {
     if (jump !~ /[0-9]/) anchor = jump
-  } else if (text ~ /comment "?(kube|flanneld|cali:|cilium)/) owner = "comment"
+  } else if (text ~ /comment "?(kube-router|KUBE-ROUTER|kubenet:|flanneld|cali:|cilium:)/) owner = "comment"
   if (anchor != "") anchor = $1 " " $2 ": " anchor
 }'
 two_rule_sets() { part old && say "$1" && part new && say "$2"; }

@@ -139,6 +139,7 @@ export type {
 } from "./fleet.js";
 export { FLANNEL_BACKENDS } from "./fleet.js";
 export type { Exits, Flow, KeptMtus, MovingHost, Requirement } from "./flow.js";
+export { FOREIGN_RULES } from "./foreign-rules.js";
 export { ACTIVATION_TOOLS, type Activation, type GuardedCommands, inUndoOrder } from "./guarded.js";
 export {
   type Address,

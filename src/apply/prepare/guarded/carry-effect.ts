@@ -1,6 +1,7 @@
 import {
   type FilterTable,
   type Firewall,
+  FOREIGN_RULES,
   type Host,
   isTransientLink,
   linkOf,
@@ -14,7 +15,9 @@ export interface SeenEffect {
 }
 
 /** Chains and tables of Kubernetes, CNIs and Docker. They differ from host to host, and each host keeps its own. */
-const FOREIGN = /KUBE-|kube-proxy|FLANNEL|flannel|CNI-|cali[-:]|calico|CILIUM|DOCKER|docker0/;
+const FOREIGN = new RegExp(
+  `(?:^| )(?:${FOREIGN_RULES.chains}|${FOREIGN_RULES.tables}|"?${FOREIGN_RULES.comments}|docker0)`,
+);
 
 /** A host as the same step would leave it, as far as that follows: with the sysctls and MTUs that the step has changed elsewhere. */
 export function carrySettings(host: Host, { before, after }: SeenEffect): Host {
