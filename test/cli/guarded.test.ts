@@ -213,6 +213,40 @@ describe("A change file with files", () => {
     }
   });
 
+  it("has a report with each command, however many files there are", async () => {
+    const files = Array.from({ length: 31 }, (_, index) => `{ from: x, to: /etc/site/${index} }`);
+    const { run, command } = changing(`hosts: a1, files: [${files}], activate: load-site`);
+    await run(command);
+    expect((await run("report --plan plan.json --format markdown")).stdout).toContain("load-site");
+  });
+
+  it.each([
+    [
+      "saves a sysctl outside `net`",
+      "sysctl.d/9.conf",
+      "vm.swappiness = 1",
+      "net.a = 1\nvm.swappiness = 1\n",
+    ],
+    [
+      "refuses a table that it cannot restore",
+      "nftables.conf",
+      "table ip filter {\n}",
+      expect.stringMatching(/^FAILED/),
+    ],
+    ["accepts another table", "nftables.conf", "table inet filter {\n}", ""],
+  ])("has a runbook that %s", async (_, path, text, expected) => {
+    const { run, command } = changing(`hosts: a1, files: [{ from: y, to: /etc/${path} }]`, {
+      y: `${text}\n`,
+    });
+    await run(command);
+    const [line = "echo none"] =
+      /^.*(?= > sysctls$)|^if grep.*/m.exec((await run("show plan.json --runbook")).stdout) ?? [];
+    const script = `sysctl() { printf '%s = 1\\n' kernel.ns_last_pid net.a vm.swappiness; }; (${line}) || :`;
+    expect(
+      execFileSync("sh", ["-c", script], { cwd: saveFiles({ "new-0": text }), encoding: "utf8" }),
+    ).toEqual(expected);
+  });
+
   it("has a runbook whose blocks write, activate and roll back", async () => {
     const host = saveFiles({ old: "old\n", gone: "gone\n" });
     const { run, command } = changing(

@@ -35,17 +35,17 @@ export function showGuarded(plan: PlanFile, { hidesTexts = false }: Checkout): r
   if (plan.guarded === undefined) return [];
   if (hidesTexts) return [paragraph("The diffs and commands of the guarded steps are not shown.")];
   const entries = listGuardedEntries(plan, true);
+  // Approvers must see each command, however many diffs there are.
+  const shown = entries.filter(({ kind }, index) => kind === "commands" || index < MAX_DIFFS);
   return [
     paragraph(`${describeGuardedOrder(plan)}.`),
-    ...entries
-      .slice(0, MAX_DIFFS)
-      .flatMap(({ title, lines }) =>
-        folded(title, [
-          { kind: "code", lines: lines.slice(0, MAX_LINES) },
-          ...leftOut(lines.length - MAX_LINES, "line"),
-        ]),
-      ),
-    ...leftOut(entries.length - MAX_DIFFS, "item"),
+    ...shown.flatMap(({ title, lines }) =>
+      folded(title, [
+        { kind: "code", lines: lines.slice(0, MAX_LINES) },
+        ...leftOut(lines.length - MAX_LINES, "line"),
+      ]),
+    ),
+    ...leftOut(entries.length - shown.length, "diff"),
   ];
 }
 

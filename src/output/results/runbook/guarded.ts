@@ -1,4 +1,4 @@
-import { inUndoOrder } from "#model/index.js";
+import { FOREIGN_RULES, inUndoOrder } from "#model/index.js";
 import { hostList, shellQuote } from "#model/text/index.js";
 import { type GuardedStep, switchesSystem } from "#plan/file/index.js";
 import { listGuardedEntries } from "../guarded-text.js";
@@ -93,19 +93,36 @@ function stageFiles(page: RunbookPage, step: GuardedStep): readonly string[] {
   return switchesSystem(step) ? [...files, checkbox(system)] : files;
 }
 
-const OWN_TABLES = "nft list tables | grep -vE ' (ip6? (filter|nat|mangle|raw|security)|kube-proxy)$'";
+/** nft cannot load all that it prints of these tables, which iptables uses too. */
+const SHARED_TABLES = "(filter|nat|mangle|raw|security)";
+const OWN_TABLES = `nft list tables | grep -vE ' (ip6? ${SHARED_TABLES}$|${FOREIGN_RULES.tables})'`;
+const REFUSE_SHARED = `if grep -qsE '^[^#]*table +(ip6? +)?${SHARED_TABLES} *([{;]|$)' new-* old/*; then echo 'FAILED: only pointsman apply can roll back a table that iptables uses too'; exit 1; fi`;
 
 /** The undo of these tools relies on the host program to restore the kernel's state. */
-const KERNEL_STATE: Readonly<Record<string, { readonly save: string; readonly restore: string }>> = {
-  nftables: {
-    save: `${OWN_TABLES} | while read -r table; do nft list $table; done > tables`,
-    restore: `{ ${OWN_TABLES} | sed 's/^/delete /'; cat tables; } | nft -f -`,
-  },
-  sysctl: {
-    save: "sysctl -a 2>/dev/null | grep '^net[.]' > sysctls",
-    restore: "sysctl -a > now 2>/dev/null; grep -vxFf now sysctls > changed; sysctl -p ./changed",
-  },
-};
+function keepKernelState({
+  activations,
+  files,
+}: GuardedStep): readonly { readonly save: string; readonly restore: string }[] {
+  // Outside `net`, some values change by themselves and must not be set back.
+  const keys = files
+    .filter(({ at }) => at.startsWith("/etc/sysctl"))
+    .flatMap(({ diff }) =>
+      diff.flatMap((line) => /^[+-]\s*-?(?!net)(\w+[./][\w./-]*)/.exec(line)?.[1] ?? []),
+    );
+  const starts = new Set(["net[.]", ...keys.map((key) => key.replaceAll("/", "."))]);
+  return [
+    {
+      tool: "nftables",
+      save: `${REFUSE_SHARED}\n${OWN_TABLES} | while read -r table; do nft list $table; done > tables`,
+      restore: `{ ${OWN_TABLES} | sed 's/^/delete /'; cat tables; } | nft -f -`,
+    },
+    {
+      tool: "sysctl",
+      save: `sysctl -a 2>/dev/null | grep -E '^(${[...starts].join("|")})' > sysctls`,
+      restore: "sysctl -a > now 2>/dev/null; grep -vxFf now sysctls > changed; sysctl -p ./changed",
+    },
+  ].filter(({ tool }) => activations.some((each) => each.tool === tool));
+}
 
 /** The activation runs detached, because it may cut the session. A second run stops at `mkdir`, before it overwrites the backups. */
 function activate(step: GuardedStep, home: string): readonly string[] {
@@ -115,7 +132,7 @@ function activate(step: GuardedStep, home: string): readonly string[] {
     old: `old/${index}`,
     staged: `new-${index}`,
   }));
-  const kept = step.activations.flatMap(({ tool }) => KERNEL_STATE[tool] ?? []);
+  const kept = keepKernelState(step);
   const restore = files.map(
     ({ at, old }) => `rm -f ${at}; if [ -e ${old} ] || [ -L ${old} ]; then cp -a ${old} ${at}; fi`,
   );
