@@ -216,7 +216,7 @@ export {
   linksInUse,
 } from "./left-overs.js";
 export type { Link, LinkAttributes, LinkType, PortVlans } from "./link.js";
-export { DEFAULT_MTU } from "./link.js";
+export { DEFAULT_MTU, VXLAN_BYTES } from "./link.js";
 export {
   type AttributeDifference,
   attributeOf,

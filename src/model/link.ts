@@ -5,6 +5,9 @@ import type { Source } from "./issue.js";
 /** The MTU that Ethernet interfaces, bridges and bonds start with; include/uapi/linux/if_ether.h, ETH_DATA_LEN. */
 export const DEFAULT_MTU = 1500;
 
+/** What VXLAN adds: Ethernet, IPv4, UDP and VXLAN headers; RFC 7348, section 5. */
+export const VXLAN_BYTES = 50;
+
 /** A network device. */
 export interface Link {
   readonly name: LinkName;

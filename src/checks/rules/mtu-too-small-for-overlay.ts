@@ -1,5 +1,4 @@
-import type { Host, Link } from "#model/index.js";
-import { VXLAN_BYTES } from "#simulate/dataplane/index.js";
+import { type Host, type Link, VXLAN_BYTES } from "#model/index.js";
 import { sourceOfMtu } from "../facts/mtu-source.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 

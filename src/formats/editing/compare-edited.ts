@@ -10,6 +10,7 @@ import {
   isSameValue,
   type LinkName,
   routeText,
+  VXLAN_BYTES,
 } from "#model/index.js";
 import { DEFAULT_PREFIX, formatPrefix, hostPrefix } from "#model/ip/index.js";
 import { companionSteps } from "./address-companions.js";
@@ -208,9 +209,6 @@ function compareLists(wanted: readonly BootStep[], found: readonly BootStep[]): 
   return differences.map((each) => ({ kind: "unasked", about: "order", text: describeHostDifference(each) }));
 }
 
-/** The bytes that VXLAN over IPv4 adds to a packet (RFC 7348). */
-const VXLAN_HEADERS = 50;
-
 /** A stacked link inherits the new MTU unless it has its own. */
 function newMtus(after: HostConfiguration, edits: readonly Edit[]): ReadonlyMap<LinkName, number> {
   const asked = new Map(edits.flatMap(({ subject, link, to }) => (subject === "mtu" ? [[link, to]] : [])));
@@ -218,7 +216,7 @@ function newMtus(after: HostConfiguration, edits: readonly Edit[]): ReadonlyMap<
     if (operation.kind !== "link-add") continue;
     const { name, type, mtu } = operation.link;
     const below = "lower" in type && type.lower !== null ? asked.get(type.lower) : undefined;
-    const follows = mtu === below || (type.kind === "vxlan" && mtu + VXLAN_HEADERS === below);
+    const follows = mtu === below || (type.kind === "vxlan" && mtu + VXLAN_BYTES === below);
     if (follows && !asked.has(name) && mtuSteps(after, name).length === 0) asked.set(name, mtu);
   }
   return new Map([...portMtus(after, asked), ...asked]);

@@ -11,6 +11,7 @@ import {
   type Route,
   type Source,
   VRF_MTU,
+  VXLAN_BYTES,
 } from "#model/index.js";
 import type { DeclaredHost, DeclaredLink } from "./declared-link.js";
 
@@ -105,8 +106,6 @@ export function newLink(
   return operation.link({ ...given, name: linkName(name), type, mtu: given.mtu ?? DEFAULT_MTU, isNoArp });
 }
 
-/** drivers/net/vxlan: outer Ethernet 14, IPv4 20, UDP 8, VXLAN 8. */
-const VXLAN_OVERHEAD = 50;
 /** Deeper stacks of links than the kernel allows (MAX_NEST_DEV) end the search for a lower link's MTU. */
 const MAX_NESTING = 8;
 
@@ -118,7 +117,7 @@ export function mtuOf(link: DeclaredLink, byName: LinksByName, depth = 0): numbe
   if (lowerName === null || depth === MAX_NESTING) return DEFAULT_MTU;
   const lower = byName.get(lowerName);
   const lowerMtu = lower === undefined ? DEFAULT_MTU : mtuOf(lower, byName, depth + 1);
-  return link.created?.kind === "vxlan" ? lowerMtu - VXLAN_OVERHEAD : lowerMtu;
+  return link.created?.kind === "vxlan" ? lowerMtu - VXLAN_BYTES : lowerMtu;
 }
 
 function masterSteps(link: DeclaredLink): readonly BootStep[] {

@@ -1,6 +1,6 @@
 import type { Mac } from "#model/ip/index.js";
 import type { LinkName } from "../identifiers.js";
-import type { Link } from "../link.js";
+import { type Link, VXLAN_BYTES } from "../link.js";
 import { VRF_MTU } from "../vrf.js";
 import { asCreated } from "./attributes.js";
 import { adjustBridgeMtu, releasePort, setMaster } from "./bridge.js";
@@ -87,13 +87,10 @@ const MOST_MTU = 65535;
 /** That of IPv6; drivers/net/vrf.c, vrf_setup. */
 const LEAST_VRF_MTU = 1280;
 
-/** Outer IPv4, UDP and VXLAN headers and the inner Ethernet header (RFC 7348). */
-const VXLAN_HEADROOM = 50;
-
 /** What the lower link leaves for the payload (drivers/net/vxlan/vxlan_core.c, vxlan_change_mtu). */
 function mostVxlanMtu(draft: Draft, { type }: Link): number {
   const lower = type.kind === "vxlan" ? findLink(draft, type.lower) : null;
-  return lower === null ? MOST_MTU : lower.mtu - VXLAN_HEADROOM;
+  return lower === null ? MOST_MTU : lower.mtu - VXLAN_BYTES;
 }
 
 /** `ip link set LINK mtu N` (net/core/dev.c, dev_validate_mtu). VLANs on the link shrink with it; a bridge follows its ports, and those of a bond follow it. */

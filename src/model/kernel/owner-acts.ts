@@ -3,6 +3,7 @@ import { routeSlot } from "../compare/keys.js";
 import { isSameValue } from "../compare/same-value.js";
 import type { AnnouncedAddress, Host, OwnedPart, Route } from "../host.js";
 import type { SettingsStep } from "../host-setting.js";
+import { VXLAN_BYTES } from "../link.js";
 import type { Operation } from "../operation.js";
 import { ownedPart, withOwnedPart } from "../owners/owned-part.js";
 import { ownerOfRoute } from "../owners/owner.js";
@@ -68,16 +69,13 @@ function refuseLinks({ links }: Host, expected: OwnedPart): Refusal | null {
   return lost === undefined ? null : refuse.noSuchLink(lost.name);
 }
 
-/** Room for the outer headers; flannel, pkg/backend/vxlan/device.go, desiredVxlanMTU. */
-const VXLAN_OVERHEAD = 50;
-
 function refuseMtus(host: Host, laid: Host): Refusal | null {
   const before = new Map(host.links.map(({ name, mtu }) => [name, mtu]));
   const below = new Map(laid.links.map(({ name, mtu }) => [name, mtu]));
   for (const { name, type, mtu } of laid.links) {
     if (type.kind !== "vxlan" || type.lower === null) continue;
     const [old, lower] = [before.get(name), below.get(type.lower)];
-    if (old === undefined || old === mtu || lower === undefined || mtu === lower - VXLAN_OVERHEAD) continue;
+    if (old === undefined || old === mtu || lower === undefined || mtu === lower - VXLAN_BYTES) continue;
     return refuse.mtuFromBelow(name, type.lower);
   }
   return null;

@@ -13,9 +13,9 @@ import {
   linkOf,
   type Operation,
   type Snapshot,
+  VXLAN_BYTES,
 } from "#model/index.js";
 import { renderSteps, withoutComment } from "#plan/steps/index.js";
-import { VXLAN_BYTES } from "#simulate/dataplane/index.js";
 
 /** The rollback commands of a step; empty if the kernel model finds none. */
 export function revertCommands(stages: readonly Host[]): readonly string[] {

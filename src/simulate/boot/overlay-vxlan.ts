@@ -8,6 +8,7 @@ import {
   type Overlay,
   operation,
   peersOf,
+  VXLAN_BYTES,
 } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { StartedNode } from "./overlay-nodes.js";
@@ -17,8 +18,6 @@ import { carryOut, type Laying, podBridge, routeOf, withOverlay } from "./overla
 export const VXLAN: LinkName = linkName("flannel.1");
 const NETWORK_IDENTIFIER = 1;
 const PORT = 8472;
-/** Outer Ethernet, IPv4, UDP and VXLAN headers; RFC 7348, section 5. */
-const OVERHEAD = 50;
 
 /**
  * Sets up flannel's VXLAN on one node: `flannel.1` with the first address of the node's slice, `cni0`, and the table of the other
@@ -32,7 +31,7 @@ export function setUpVxlan(host: Host, { node, table, macOf }: Laying): BootResu
       address: operation.address({ link: VXLAN, ip: node.subnet.address, length: 32, source: node.source }),
     },
     { kind: "link-up", link: VXLAN },
-    ...podBridge(node, { mtu: node.mtu - OVERHEAD, mac: macOf(node.host, linkName("cni0")) }),
+    ...podBridge(node, { mtu: node.mtu - VXLAN_BYTES, mac: macOf(node.host, linkName("cni0")) }),
   ];
   const laid = carryOut(host, node, ends);
   const overlay: Overlay = { table, link: VXLAN, apart: [], source: node.source };
@@ -55,7 +54,7 @@ function vxlanLink(node: StartedNode, mac: Mac): Link {
       isLearning: false,
     },
     mac,
-    mtu: node.mtu - OVERHEAD,
+    mtu: node.mtu - VXLAN_BYTES,
     hasCarrier: true,
     source: node.source,
   });

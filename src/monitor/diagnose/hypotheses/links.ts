@@ -9,6 +9,7 @@ import {
   type Link,
   linkOf,
   readSysctl,
+  VXLAN_BYTES,
 } from "#model/index.js";
 import { shellQuote } from "#model/text/index.js";
 import type { SceneFact } from "../scene/fact.js";
@@ -59,9 +60,6 @@ function findMtus({ files }: Scene, lan: readonly PlacedAddress[]): readonly Hyp
   });
 }
 
-/** The headers of Ethernet, IPv4, UDP and VXLAN (RFC 7348). */
-const VXLAN_OVERHEAD = 50;
-
 /**
  * The MTU that a segment should have. That is the majority's, unless it is below the default, other hosts still have the default, and
  * nothing accounts for it: no file, no lease, and no tunnel that was sized for it when the node started.
@@ -80,7 +78,7 @@ function findUsualMtu(
   const isMeant = majority.every(
     ({ host, link }) =>
       host.routes.some((route) => route.link === link.name && route.protocol === "dhcp") ||
-      host.links.some(({ type, mtu }) => type.kind === "vxlan" && mtu + VXLAN_OVERHEAD === usual),
+      host.links.some(({ type, mtu }) => type.kind === "vxlan" && mtu + VXLAN_BYTES === usual),
   );
   return { usual: isMeant ? usual : Math.max(usual, DEFAULT_MTU), isContested: true };
 }

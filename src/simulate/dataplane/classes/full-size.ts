@@ -5,8 +5,8 @@ import {
   portsOfLink,
   type Segment,
   type StagedHost,
+  VXLAN_BYTES,
 } from "#model/index.js";
-import { VXLAN_BYTES } from "../layer2/domain-graph.js";
 import type { FlowKind, FoldedFlows } from "./fold.js";
 
 /**

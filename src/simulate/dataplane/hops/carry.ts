@@ -1,6 +1,5 @@
-import { findPeer, type Host, isUnstatedWay, type OverlayNode, peersOf } from "#model/index.js";
+import { findPeer, type Host, isUnstatedWay, type OverlayNode, peersOf, VXLAN_BYTES } from "#model/index.js";
 import { BROADCAST_MAC, formatIPv4, type IPv4, type Mac } from "#model/ip/index.js";
-import { VXLAN_BYTES } from "../layer2/domain-graph.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { isWayOut } from "../routing/leased-route.js";

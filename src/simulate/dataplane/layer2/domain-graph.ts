@@ -8,6 +8,7 @@ import {
   portsOfLink,
   type Segment,
   standsOnPorts,
+  VXLAN_BYTES,
   vlansOfLink,
 } from "#model/index.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
@@ -18,8 +19,6 @@ export type HostStates = readonly CompiledHost[];
 
 /** The size of a flow's ping: an IP packet with 56 bytes of payload, as ping(8) sends it. */
 export const PING_BYTES = 84;
-/** What VXLAN adds: Ethernet, IP, UDP and VXLAN headers; RFC 7348, section 5. */
-export const VXLAN_BYTES = 50;
 /** The largest packet of a flow: the request inside a tunnel. */
 export const TUNNEL_BYTES = PING_BYTES + VXLAN_BYTES;
 
