@@ -101,9 +101,12 @@ read_again() {
   ! has_profiles || reapply || return
   [ "$daemon" != networkmanager ] || { until_calm; return; }
   keep_others
+  metrics=$(address_metrics; grep -s /leases/ "$R/metrics") # a renewal since the last restart has dropped them again
+  [ -e "$R/metrics" ] || store metrics "$metrics"
   systemctl reset-failed systemd-networkd # it may have been started often in the last seconds
   trouble=$(systemctl restart systemd-networkd 2>&1) || { trouble="networkd failed to start: $trouble"; return 1; }
   until_calm
+  each_fact "$(say "$metrics" | sort -u)" metric_back
 }
 until_calm() { # daemons answer before they are done
   calm=0 tries=0 seen=''

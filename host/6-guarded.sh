@@ -204,6 +204,7 @@ undo() {
   [ "$goal" = booted ] || sysctls_back
   firewall_back # now, because a lease may depend on it
   until_quiet
+  [ "$goal" = booted ] || each_fact "$(cat "$R/metrics-before")" metric_back
   adopt_links
   [ "$goal" != booted ] || accept_boot
 }

@@ -46,3 +46,19 @@ checked_lease_line() {
   shift 2
   say "$link" >>"$R/links" && printf '%s\n' "$@" >>"$R/words"
 }
+
+# After a restart, networkd 252 configures the addresses that it finds again, but without their metric. The route to their network then
+# outranks those of other links. Prints LINK ADDRESS METRIC, and networkd's file if the link has a lease.
+address_metrics() {
+  ip -o -4 addr show | while read -r index link _ address word metric _; do
+    [ "$word" != metric ] || say "$link$TAB$address$TAB$metric$TAB$(ls "/run/systemd/netif/leases/${index%:}" 2>/dev/null)"
+  done
+}
+metric_back() {
+  lease_file=${4:-}
+  [ -z "$lease_file" ] || patiently 5 has_lease_file # the metric goes only when the server answers
+  # Without its lifetimes, a lease would become permanent.
+  lifetimes=$(ip -o -4 addr show dev "$1" | grep -F " inet $2 " | sed -n '/ metric /d; s/sec//g; s/.*valid_lft/valid_lft/p')
+  [ -z "$lifetimes" ] || ip addr change "$2" dev "$1" metric "$3" $lifetimes || :
+}
+has_lease_file() { [ -e "$lease_file" ]; }

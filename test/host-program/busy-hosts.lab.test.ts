@@ -123,12 +123,17 @@ printf '[Network]\\nDHCP=ipv4\\nLinkLocalAddressing=ipv6\\nIPv6AcceptRA=yes\\n' 
     await host.sh(
       `${FOREIGN}\nsystemd-run -q -p StandardOutput=file:/run/seen ip -o monitor address route rule`,
     );
+    const leasedRoute = (): Promise<string> => host.sh("ip route show 10.8.0.0/24");
+    const before = await leasedRoute();
+    expect(before).toContain("metric 1024");
     const lost = await lostMeanwhile(hosts, { host: "net", address: "10.8.0.50" }, async () => {
       await switched(host, change(NET));
+      expect(await leasedRoute()).toBe(before);
       await host.sh("networkctl renew eth0; sleep 1");
       await must(host, "confirm", "run-p1");
       await must(host, "revert", "run-p1");
     });
+    expect(await leasedRoute()).toBe(before);
     const deleted = await host.sh("grep Deleted /run/seen");
     expect(deleted).not.toMatch(/inet 10\.8\.0\.50|fd09:|10\.9\.0\.100|10\.42\.7\.|10\.99\./);
     expect(lost).toBe(0);
