@@ -7,7 +7,7 @@ import { findKeptFlows } from "../program/measured-cells.js";
 import { probeNewVips } from "../program/new-vip.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { probeFix } from "./fix-cells.js";
-import { probeIpv6 } from "./ipv6-cells.js";
+import { probeIpv6, probeIpv6Gateways } from "./ipv6-cells.js";
 import { probeOpenCells } from "./kept-cells.js";
 import { probePorts } from "./port-cells.js";
 import { probeSizes } from "./size-cells.js";
@@ -21,6 +21,7 @@ export function findGateProbes(
   return [
     probeOpenCells(ready.states, program, findKeptFlows(ready)),
     probeIpv6(ready, program),
+    probeIpv6Gateways(ready, program),
     probeSizes(ready, program),
     probePorts(ready, program),
     probeNewVips(ready),

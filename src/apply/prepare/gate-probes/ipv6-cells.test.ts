@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
-import { type Cell, hostId, ok } from "#model/index.js";
+import { type Cell, hostId, nameTarget, ok } from "#model/index.js";
 import { planFiles } from "../../../../test/plan-files.js";
 import { makeScratch, writePlan } from "../../../../test/run/incident-plan.js";
 import { buildRunProgram } from "../program/build-run-program.js";
@@ -117,6 +117,34 @@ describe("A change of IPv6 alone", () => {
       "a fd00::1": "delivered",
       "a fd00::9": "any",
     });
+  });
+});
+
+describe("The last gate of a change of IPv6", () => {
+  const [A, B] = ["Address=fd00::1/64\n", "Address=fd00::2/64\n"];
+  const expectedOf = (before: string, after: string, to: string, observed: "delivered" | "lost") => {
+    const ready = readyOf(planOf([A, before], [A, after]));
+    const program = programOf(ready);
+    const probes = findGateProbes(ready, program);
+    const readings = probes.flatMap(({ baseline }) => baseline.map((cell) => ({ cell, observed, why: "" })));
+    const cells = expectProbed(program, probes, readings).phases.at(-1)?.expected ?? [];
+    return cells.filter((cell) => cell.to === to && cell.expected === "delivered").map(({ from }) => from);
+  };
+
+  it("expects a host at its new address in another network, but not at an additional one", () => {
+    const far = "Address=fd01::2/64\n";
+    expect(expectedOf(B, far, "fd01::2", "delivered")).toEqual(["b", "a"]);
+    expect(expectedOf(B, B + far, "fd01::2", "delivered")).toEqual(["b"]);
+  });
+
+  it.each([
+    ["replaces one that worked", "Gateway=fd00::1\n", "delivered", ["b"]],
+    ["is the first", "", "lost", ["b"]],
+    ["replaces a dead one", "Gateway=fd00::7\n", "lost", []],
+  ] as const)("knows who must reach a gateway that %s", (_, old, observed, hosts) => {
+    expect(expectedOf(B + old, `${B}Gateway=fd00::8\n`, nameTarget("gateway", "IPv6"), observed)).toEqual(
+      hosts,
+    );
   });
 });
 

@@ -1,7 +1,15 @@
 import type { RunProgram } from "#apply/engine/index.js";
-import { type Cell, type HostId, hostId, type Ipv6Setting, type Snapshot } from "#model/index.js";
+import {
+  type Cell,
+  groupBy,
+  type HostId,
+  hostId,
+  type Ipv6Setting,
+  nameTarget,
+  type Snapshot,
+} from "#model/index.js";
 import { formatIPv6Network, isLinkLocalIPv6, parseIPv6Cidr } from "#model/ip/index.js";
-import { ipv6ByPhase } from "#plan/file/index.js";
+import { changesIpv6, guardedStepsOf, ipv6ByPhase } from "#plan/file/index.js";
 import type { CellEnds, GateProbe } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 
@@ -18,6 +26,7 @@ const MAX_PAIRS = 20_000;
 /**
  * Pings the static IPv6 addresses, for which there is no model. An address that answered before answers after, a new one answers its
  * neighbours, and a removed one is silent. During the change only neighbours have to reach each other: a router may be behind or ahead.
+ * At its end, a host is also reached at the address that replaces its old one.
  */
 export function probeIpv6(ready: ReadyPlan, { hosts }: RunProgram): GateProbe | null {
   const states = addressesByPhase(ready);
@@ -28,27 +37,69 @@ export function probeIpv6(ready: ReadyPlan, { hosts }: RunProgram): GateProbe | 
     baseline: pairs.filter(({ to }) => now.has(to)).map((pair) => ({ ...pair, expected: "any" })),
     gates: ["start", "phase"],
     expect: ({ phase, cells }, worked) => {
-      const expect = buildExpectation(states, worked);
+      const expect = buildExpectation(states, worked, findLastPhase(ready));
       return [...cells, ...pairs.map((pair) => ({ ...pair, expected: expect(pair, phase) }))];
     },
   };
 }
 
+/** Once IPv6 has changed, each static default route leads to a gateway that exists, unless the host's gateway was dead before. */
+export function probeIpv6Gateways(ready: ReadyPlan, { hosts }: RunProgram): GateProbe | null {
+  const { ipv6 = [] } = ready.plan;
+  if (!changesIpv6(ipv6)) return null;
+  const hasDefault = (settings: readonly Ipv6Setting[]): boolean =>
+    settings.some((each) => each.kind === "route" && each.destination === "default" && each.table === null);
+  const routed = ipv6.filter(({ host, after }) => hasDefault(after) && hosts.includes(hostId(host)));
+  const cellOf = (host: string, expected: Cell["expected"]): Cell => ({
+    from: hostId(host),
+    to: nameTarget("gateway", "IPv6"),
+    expected,
+  });
+  return {
+    baseline: routed.map(({ host }) => cellOf(host, "any")),
+    gates: ["phase"],
+    expect: ({ phase, cells }, worked) => [
+      ...cells,
+      ...(phase === findLastPhase(ready) ? routed : [])
+        .filter(({ host, before }) => !hasDefault(before) || worked(cellOf(host, "any")))
+        .map(({ host }) => cellOf(host, "delivered")),
+    ],
+  };
+}
+
+/** The phase after which all IPv6 addresses are in place; null if guarded steps add more. */
+function findLastPhase({ plan }: ReadyPlan): number | null {
+  const added = guardedStepsOf(plan).flatMap(({ addresses }) => addresses?.added ?? []);
+  return added.some((cidr) => cidr.includes(":")) ? null : plan.phases.length;
+}
+
 function buildExpectation(
   states: readonly (readonly OwnAddress[])[],
   worked: (pair: CellEnds) => boolean,
+  lastPhase: number | null,
 ): (pair: CellEnds, phase: number) => Cell["expected"] {
   const old = new Map((states[0] ?? []).map((own) => [own.address, own]));
   const reaches = (from: HostId, host: HostId): boolean => {
     const known = [...old.values()].filter((own) => own.host === host);
     return known.length === 0 || known.some(({ address }) => worked({ from, to: address }));
   };
+  const [first, last] = [states[0], states.at(-1)].map((own = []) => groupBy(own, ({ host }) => host));
+  // Whether the sender reached the host, and is left with neither such an address nor a network that they share.
+  const isOnlyWay = (from: HostId, host: HostId): boolean => {
+    const reached = (first?.get(host) ?? []).filter(({ address }) => worked({ from, to: address }));
+    const [near, far] = [last?.get(from) ?? [], last?.get(host) ?? []];
+    const isKnown = ({ address, network }: OwnAddress): boolean =>
+      reached.some((each) => each.address === address) || near.some((each) => each.network === network);
+    return reached.length > 0 && near.length > 0 && !far.some(isKnown);
+  };
   return ({ from, to }, phase) => {
     const own = states[phase] ?? [];
     const owner = own.find(({ address }) => address === to);
     if (owner === undefined) return "lost";
     const isNear = own.some(({ host, network }) => host === from && network === owner.network);
-    if (!old.has(to)) return isNear && reaches(from, owner.host) ? "delivered" : "any";
+    const isDue = (): boolean =>
+      isNear ? reaches(from, owner.host) : phase === lastPhase && isOnlyWay(from, owner.host);
+    if (!old.has(to)) return isDue() ? "delivered" : "any";
     const isSettled = isNear || phase === 0 || phase === states.length - 1;
     return isSettled && worked({ from, to }) ? "delivered" : "any";
   };
