@@ -9,6 +9,7 @@ import { mac } from "#model/ip/index.js";
 import { type PlanFile, parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { writeFiles } from "../../test/cli/snapshot-files.js";
 import { buildHost, ip } from "../../test/fleet-builder.js";
+import { need } from "../../test/saved-fleet.js";
 import { changeLive } from "./change-live.js";
 import { loadSnapshot } from "./load-snapshot.js";
 import { edit } from "./open-change.js";
@@ -362,5 +363,39 @@ describe("changeLive", () => {
     expect(commandsLive(directory, "  - { hosts: role=node, gateway: 10.0.0.2 }\n")).toMatch(
       /^The hosts have drifted .* `n1`: its config files set `default via 10\.0\.0\.1 dev e0`, but it has /,
     );
+  });
+});
+
+describe("A NIC that is down and in no segment", () => {
+  const withNic = (host: "n1" | "n2", settings: string): string =>
+    STATIC[`${host}.yaml`].replace("{e0:", `{e1: {${settings}}, e0:`);
+  const fleet = FLEET.replaceAll(/n(\d): \{/g, '$& macs: { e1: "02:00:00:00:01:0$1" },');
+  const first = withNic("n1", "addresses: [10.8.0.11/24]");
+  const cablesOf = (now: Readonly<Record<string, string>>, second: string) => {
+    writeFiles(folder, { "pointsman.yaml": fleet, ...now });
+    const open = () => need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml") }));
+    const [directory, before] = [collect((host) => host), open()];
+    writeFiles(folder, { "n1.yaml": first, "n2.yaml": withNic("n2", second) });
+    const { snapshot, caveats = [] } = need(changeLive(directory, { before, after: open() })).after;
+    const segments = snapshot.segments.filter(({ id }) => id !== "lan");
+    return [caveats.length, ...segments.map(({ id, ports }) => `${id}: ${ports.map(({ host }) => host)}`)];
+  };
+
+  it("is taken to reach the other hosts of its new network, with a caveat", () => {
+    expect(cablesOf({}, "addresses: [10.8.0.12/24]")).toEqual([1, "net-10-8-0-0-24: n1,n2"]);
+  });
+
+  it("joins the segment that has its network", () => {
+    const wired = fleet.replace("segments: {", "$& san: { ports: [{ host: n1, link: e1 }] },");
+    expect(cablesOf({ "pointsman.yaml": wired, "n1.yaml": first }, "addresses: [10.8.0.12/24]")).toEqual([
+      1,
+      "san: n1,n2",
+    ]);
+  });
+
+  it("is not guessed at if a route would send other traffic through it", () => {
+    expect(cablesOf({}, "addresses: [10.8.0.12/24], routes: [{to: 10.9.0.0/16, via: 10.8.0.11}]")).toEqual([
+      0,
+    ]);
   });
 });

@@ -3,6 +3,7 @@ import { findChangedFiles, findUnlistedIpv6 } from "#plan/file/index.js";
 import { renderLine } from "#plan/steps/index.js";
 import {
   assume,
+  assumeCables,
   deriveSeeded,
   joinLive,
   type Network,
@@ -36,18 +37,28 @@ export interface ChangeEnds {
  */
 export function changeLive(
   directory: string,
-  { before, after }: ChangeEnds,
+  files: ChangeEnds,
   collected = openSnapshot(directory),
 ): Result<ChangeEnds, Failure> {
   if (!collected.ok) return collected;
+  const live = carryChange(directory, files, collected.value);
+  const wired = live.ok ? assumeCables(files, live.value) : null;
+  return wired === null ? live : changeLive(directory, wired, collected);
+}
+
+function carryChange(
+  directory: string,
+  { before, after }: ChangeEnds,
+  collected: Network,
+): Result<ChangeEnds, Failure> {
   const { configurations, fleet } = before;
   const podNetworks = (fleet?.clusters ?? []).map((cluster) => podNetworkOf({ cluster, configurations }));
-  const joined = joinLive(collected.value, before, withoutPods(collected.value.snapshot, podNetworks));
+  const joined = joinLive(collected, before, withoutPods(collected.snapshot, podNetworks));
   const booted = bootFiles(joined.snapshot, before);
   const target = bootFiles(joined.snapshot, after, before.configurations);
   const lost = newlyFailed(booted, target);
   const { snapshot, signedByOthers } = claimStated(
-    fillAttributes(notePodMtus(joined.snapshot, collected.value.snapshot), booted.snapshot),
+    fillAttributes(notePodMtus(joined.snapshot, collected.snapshot), booted.snapshot),
     booted.snapshot,
   );
   const { hosts, conflicts, cutOff } = carryOver(snapshot, {
@@ -68,7 +79,7 @@ export function changeLive(
   if (unheld.length > 0) return err(say.saidAndNotHeld(unheld, directory));
   const state = {
     hosts: carrySysctls(hosts, configurations, after.configurations),
-    segments: collected.value.snapshot.segments,
+    segments: collected.snapshot.segments,
   };
   const shared = signedByOthers.filter((id) => hosts.get(id) !== snapshot.hosts.get(id));
   const assumptions = [
@@ -77,7 +88,7 @@ export function changeLive(
     ...(shared.length === 0 ? [] : [assume.nobodyBesideFiles(shared)]),
   ];
   // A measurement describes the current network, not the future one.
-  const { measurement: _, ...rest } = collected.value;
+  const { measurement: _, ...rest } = collected;
   const changed = joinLive(rest, after, state);
   const issues = [...changed.issues, ...lost];
   const start = { ...joined, snapshot, assumptions, liveStart: directory };
