@@ -1,8 +1,10 @@
 import { reachableAddresses } from "#apply/prepare/index.js";
 import { destinationLike, isAddress, parseDestination } from "#hosts/discover/index.js";
 import { findKnownKeys } from "#hosts/transport/index.js";
-import { type Fleet, type Host, hasNoLogin, type Snapshot } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { type Fleet, type HostId, hasNoLogin } from "#model/index.js";
+import { formatIPv4, formatIPv6, parseIPv6 } from "#model/ip/index.js";
+import { guardedStepsOf, type ReadPlan } from "#plan/file/index.js";
+import type { RunEnd } from "./sync-files.js";
 
 /** A host whose SSH destination leads, or may lead, to an address that it no longer has. */
 export type MovedLogin = { readonly host: string; readonly old: string; readonly now: string } & (
@@ -11,36 +13,78 @@ export type MovedLogin = { readonly host: string; readonly old: string; readonly
   | { readonly kind: "config" | "name"; readonly name: string }
 );
 
-/** Finds those hosts between two states. The `known_hosts` lines repeat keys that are trusted already; no host is asked. */
+/** An address of either family. A guarded step does not tell the link of those that it adds. */
+interface HeldAddress {
+  readonly address: string;
+  readonly link: string | null;
+}
+
+/** Finds those hosts at one end of a plan. The `known_hosts` lines repeat keys that are trusted already; no host is asked. */
 export async function findMovedLogins(
   fleet: Fleet,
-  [from, to]: readonly [Snapshot, Snapshot],
+  read: ReadPlan,
+  end: RunEnd,
   configFile: string | null,
 ): Promise<readonly MovedLogin[]> {
   const logins: MovedLogin[] = [];
   for (const { id, ssh } of fleet.hosts.filter((host) => !hasNoLogin(host))) {
-    const [before, after] = [from.hosts.get(id), to.hosts.get(id)];
-    if (before === undefined || after === undefined || (ssh === null && id === fleet.operator)) continue;
-    for (const [old, now] of pairAddresses(before, after))
+    if (ssh === null && id === fleet.operator) continue;
+    const [before, after] = [addressesAt(read, id, "before"), addressesAt(read, id, "after")];
+    for (const [old, now] of end === "after" ? pairAddresses(before, after) : pairAddresses(after, before))
       logins.push(...(await followLogin(ssh ?? id, { host: id, old, now }, configFile)));
   }
   return logins;
 }
 
-/** Each address that goes, with the one in its place: a new one on its link, else any new one, else one that stays on its link. */
-function pairAddresses(before: Host, after: Host): readonly (readonly [string, string])[] {
-  const [had, has] = [reachableAddresses([before]), reachableAddresses([after])];
-  const linkOf = ({ addresses }: Host, text: string): string | undefined =>
-    addresses.find(({ ip }) => formatIPv4(ip) === text)?.link;
-  const gone = had.filter((text) => !has.includes(text));
-  const isNew = (text: string): boolean => !had.includes(text);
+/** A plan's networks have only the IPv4 addresses of its proved part. */
+function addressesAt(read: ReadPlan, id: HostId, end: RunEnd): readonly HeldAddress[] {
+  const host = read[end].hosts.get(id);
+  if (host === undefined) return [];
+  const reachable = reachableAddresses([host]);
+  const proved = [
+    ...host.addresses
+      .map(({ ip, link }) => ({ address: formatIPv4(ip), link }))
+      .filter(({ address }) => reachable.includes(address)),
+    ...(read.plan.ipv6?.find((each) => each.host === id)?.[end] ?? []).filter(
+      (each) => each.kind === "address",
+    ),
+  ];
+  const guarded =
+    end === "after" ? guardedStepsOf(read.plan).find((step) => step.host === id)?.addresses : undefined;
+  const [removed = [], added = []] = [guarded?.removed, guarded?.added].map((cidrs) =>
+    cidrs?.map((cidr) => cidr.replace(/\/.*/, "")),
+  );
+  return [
+    ...proved.filter(({ address }) => !removed.includes(address)),
+    ...added.map((address) => ({ address, link: null })),
+  ].filter(({ address }) => !address.startsWith("fe80:"));
+}
+
+/** Each address that goes, with the one of its family in its place: a new one on its link, else any new one, else one that stays on its link. */
+function pairAddresses(
+  had: readonly HeldAddress[],
+  has: readonly HeldAddress[],
+): readonly (readonly [string, string])[] {
+  const [gone, added] = [without(had, has), without(has, had)];
   return gone.flatMap((old) => {
-    const link = linkOf(before, old);
-    const place = gone.filter((text) => linkOf(before, text) === link).indexOf(old);
-    const onLink = has.filter((text) => linkOf(after, text) === link);
-    const now = onLink.filter(isNew)[place] ?? onLink.find(isNew) ?? has.find(isNew) ?? onLink[0];
-    return now === undefined ? [] : [[old, now] as const];
+    const isOfFamily = ({ address }: HeldAddress): boolean =>
+      address.includes(":") === old.address.includes(":");
+    const isOnLink = (other: HeldAddress): boolean => isOfFamily(other) && other.link === old.link;
+    const successor = (fits: typeof isOnLink): HeldAddress | undefined =>
+      added.filter(fits)[gone.filter(fits).indexOf(old)] ?? added.find(fits);
+    const now = successor(isOnLink) ?? successor(isOfFamily) ?? has.find(isOnLink);
+    return now === undefined ? [] : [[old.address, now.address] as const];
   });
+}
+
+function without(some: readonly HeldAddress[], others: readonly HeldAddress[]): readonly HeldAddress[] {
+  return some.filter(({ address }) => others.every((other) => other.address !== address));
+}
+
+/** An IPv6 address has many spellings. */
+function normalise(host: string): string {
+  const address = parseIPv6(host);
+  return address === null ? host : formatIPv6(address);
 }
 
 async function followLogin(
@@ -50,13 +94,13 @@ async function followLogin(
 ): Promise<readonly MovedLogin[]> {
   const destination = parseDestination(ssh);
   if (destination === null) return [];
-  if (![move.old, move.now].includes(destination.host)) {
+  if (![move.old, move.now].includes(normalise(destination.host))) {
     const name = (await findKnownKeys(ssh, configFile))?.hostname ?? destination.host;
-    if (name === move.old) return [{ ...move, kind: "config", name: destination.host }];
+    if (normalise(name) === move.old) return [{ ...move, kind: "config", name: destination.host }];
     return isAddress({ ...destination, host: name }) ? [] : [{ ...move, kind: "name", name }];
   }
   const at = (address: string): string =>
-    address === destination.host ? ssh : destinationLike(destination, address).ssh;
+    address === normalise(destination.host) ? ssh : destinationLike(destination, address).ssh;
   const [old, now] = [at(move.old), at(move.now)];
   const [trusted, known] = await Promise.all([
     findKnownKeys(old, configFile),

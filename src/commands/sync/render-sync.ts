@@ -44,6 +44,7 @@ function describeSnapshot(directory: string | null): string {
 
 function describeChange({ kind, path, from, to }: FleetChange, file: string): string {
   const key = `\`${path.join(".")}\` in \`${file}\``;
+  if (kind === "added" && path[0] === "segments") return `Added ${to && `\`${to}\` to `}${key}.`;
   if (kind === "kept") return `Next: Set ${key} to \`${to}\`.`;
   return kind === "removed" ? `Removed ${key}.` : `Set ${key} to \`${to}\`${from && ` (was \`${from}\`)`}.`;
 }

@@ -32,7 +32,7 @@ segments:
 `;
 
 /** A checkout without snapshots, and the directory of a run that has renumbered its hosts. */
-async function renumbered(secret = "S3cr3t") {
+async function renumbered(secret = "S3cr3t", files = {}, options = ["--change", "change.yaml"]) {
   const { path, remove } = makeScratch();
   onTestFinished(remove);
   writeFiles(path, {
@@ -40,10 +40,9 @@ async function renumbered(secret = "S3cr3t") {
     "change.yaml": "version: 1\nchanges:\n  - renumber: { a: 10.0.0.11, b: 10.0.0.12 }\n",
     config: `UserKnownHostsFile ${path}/known\nHost b\n  HostName 10.0.0.2\n`,
     known: `[10.0.0.1]:2222 ${KEY}\n`,
+    ...files,
   });
-  expect(await runHere(path, ["plan", "--change", "change.yaml", "-o", "plan.json"])).toMatchObject({
-    code: 0,
-  });
+  expect(await runHere(path, ["plan", ...options, "-o", "plan.json"])).toMatchObject({ code: 0 });
   const fleetFile = join(path, "pointsman.yaml");
   const note = JSON.stringify(buildCheckoutNote({ fleetFile, from: path, to: join(path, "change.yaml") }));
   const folder = createRunFolder(path, { fleet: "home", runId: "r1" }, new Map([[CHECKOUT_NOTE, note]]));
@@ -107,6 +106,28 @@ it("After a renumbering, `ssh:` follows, and the trusted key is offered for the 
   expect(read("known")).not.toContain("10.0.0.11");
   expect(existsSync(join(path, "snapshots"))).toBe(false);
 });
+
+it.each([["guarded", "10.0.0.1", "10.0.0.11", "dhcp4: true, addresses: [10.0.0.11/24, 'fd00::11/64']"]])(
+  "`ssh:` follows a %s change from %s to %s, and its rollback",
+  async (result, old, now, settings) => {
+    const netplan = (text: string): string => `network: { version: 2, ethernets: { e0: { ${text} } } }\n`;
+    const fleet = (address: string): string =>
+      FLEET.replace("10.0.0.1", address).replace("ifupdown: a/interfaces", "netplan: a/etc/netplan");
+    const usual = old.replace("FD00:0", "fd00");
+    const keyLine = (address: string): string => `[${address.replaceAll(/[[\]]/g, "")}]:2222 ${KEY}`;
+    const files = {
+      ...{ "pointsman.yaml": fleet(old), known: `${keyLine(usual)}\n`, "next/b.nix": MODULE },
+      "a/etc/netplan/50.yaml": netplan("addresses: [10.0.0.1/24, 'fd00::1/64']"),
+      "next/a/etc/netplan/50.yaml": netplan(settings),
+    };
+    const { sync, read } = await renumbered("", files, ["--from", ".", "--to", "next", "--guarded"]);
+    expect(JSON.parse(read("plan.json"))).toMatchObject({ result });
+    expect((await sync("after", "none")).logins).toMatchObject([{ host: "a", keyLines: [keyLine(now)] }]);
+    expect(read("pointsman.yaml")).toBe(fleet(now));
+    await sync("before", "none");
+    expect(read("pointsman.yaml")).toBe(fleet(usual));
+  },
+);
 
 it("A continued run uses the key of the old address until the new one has its own", async () => {
   const { path } = await renumbered();

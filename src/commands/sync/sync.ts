@@ -7,7 +7,7 @@ import {
   readCheckoutNote,
 } from "#apply/prepare/index.js";
 import { type FleetChange, openFleetFile } from "#hosts/discover/index.js";
-import { type Fleet, sha256Of } from "#model/index.js";
+import { type Fleet, type Port, type Segment, sha256Of } from "#model/index.js";
 import { addOutputFiles, orFail } from "#output/terminal/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
 import {
@@ -62,9 +62,8 @@ export async function syncCheckout(request: SyncRequest): Promise<SyncResult> {
     writeFileSync(join(folder.path, SYNCED), "");
     await writeFiles(directory, files);
   }
-  const states = [read[otherEnd(end)], read[end]] as const;
   const logins =
-    hosts.reach.kind === "ssh" ? await findMovedLogins(fleet, states, hosts.reach.configFile) : [];
+    hosts.reach.kind === "ssh" ? await findMovedLogins(fleet, read, end, hosts.reach.configFile) : [];
   const fleetChanges = await updateFleetFile(request, logins, isWritten ? (note?.vips ?? {}) : {});
   const last = basename(fleetFile) === FLEET_FILE ? findWorkingState(dirname(fleetFile)).snapshot : null;
   const applied = last && describeApplied(request, isHome ? note : null, readAppliedFiles(last.directory));
@@ -81,16 +80,24 @@ function otherEnd(end: RunEnd): RunEnd {
 
 /** Merges as `init` does, so comments and the operator's own values stay. */
 async function updateFleetFile(
-  { fleetFile, end }: SyncRequest,
+  { fleet, fleetFile, read, end }: SyncRequest,
   logins: readonly MovedLogin[],
   vips: CheckoutNote["vips"],
 ): Promise<readonly FleetChange[]> {
   const moved = logins.filter(({ kind }) => kind === "ssh");
-  if (moved.length + Object.keys(vips).length === 0) return [];
+  const cabled = end === "after" ? findAssumedPorts(fleet, read) : [];
+  if (moved.length + cabled.length + Object.keys(vips).length === 0) return [];
   const describe = (side: "old" | "now", hasVips: boolean) => ({
     comments: [],
     tree: {
       hosts: Object.fromEntries(moved.map((login) => [login.host, { ssh: login[side] }])),
+      segments: Object.fromEntries(
+        side === "now"
+          ? cabled.map(({ id, ports }) => [id, { ports: ports.map(({ host, link }) => ({ host, link })) }])
+          : cabled.flatMap(({ id }) =>
+              fleet.segments.some((own) => own.id === id) ? [[id, { ports: [] }]] : [],
+            ),
+      ),
       clusters: Object.fromEntries(Object.entries(vips).map(([name, vip]) => [name, hasVips ? { vip } : {}])),
     },
   });
@@ -109,6 +116,19 @@ async function updateFleetFile(
   );
   if (text !== old) await addOutputFiles(dirname(fleetFile), new Map([[basename(fleetFile), text]]));
   return changes;
+}
+
+/** The NICs that the run has brought up, by segment, if the fleet file does not list them. */
+function findAssumedPorts(fleet: Fleet, { before, after }: ReadPlan): readonly Segment[] {
+  const listed = new Set(
+    fleet.segments.flatMap(({ ports }) => ports.map(({ host, link }) => `${host} ${link}`)),
+  );
+  const isAssumed = ({ host, link }: Port): boolean =>
+    !listed.has(`${host} ${link}`) &&
+    before.hosts.get(host)?.links.find(({ name }) => name === link)?.isUp === false;
+  return (listed.size === 0 ? [] : after.segments)
+    .map(({ id, ports }) => ({ id, ports: ports.filter(isAssumed) }))
+    .filter(({ ports }) => ports.length > 0);
 }
 
 function describeApplied(
