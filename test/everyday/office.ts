@@ -35,7 +35,7 @@ function nodeFiles([name, number]: readonly [string, number]): readonly (readonl
       nameservers: { addresses: [10.7.0.1], search: [lan] }
       routes:
         - { to: default, via: 10.7.0.1 }`;
-  // The guest has its file from cloud-init.
+  // The guest has its file from cloud-init, and only that file has its MAC address.
   const match = `match: { macaddress: "02:00:00:07:00:${number}" }\n      set-name: eth0\n      `;
   const netplan = `network:
   version: 2
@@ -57,7 +57,7 @@ const nodes = Object.entries(NUMBERS).map(
     role: node
     os: ubuntu
     configuration: [{ netplan: ${name}/netplan }, { k3s: ${name}/config.yaml }]
-    macs: { eth0: "02:00:00:07:00:${number}", eth1: "02:00:00:07:01:${number}" }`,
+    macs: { ${name === "s3" ? "" : `eth0: "02:00:00:07:00:${number}", `}eth1: "02:00:00:07:01:${number}" }`,
 );
 
 const ports = (text: string): string =>

@@ -20,7 +20,7 @@ export async function findMissingAddresses(
     return code === 0
       ? []
       : [
-          `\`${host.id}\` has booted without its address ${host.address}. A lab has no DHCP server, and takes MAC addresses only from \`macs\` in the fleet file. For other causes, see \`pointsman lab exec ${name} ${host.id} -- journalctl\`.`,
+          `\`${host.id}\` has booted without its address ${host.address}. A lab has no DHCP server, and takes MAC addresses only from netplan's \`match\` and from \`macs\` in the fleet file. For other causes, see \`pointsman lab exec ${name} ${host.id} -- journalctl\`.`,
         ];
   });
   return (await Promise.all(found)).flat();

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { readMatchedMacs } from "#formats/netplan/index.js";
 import {
   ensureRoot,
   type LabHost,
@@ -61,10 +62,15 @@ function isBooted(fleet: Fleet, host: FleetHost): boolean {
 }
 
 async function bootedHost(given: FleetNetwork, fleetHost: FleetHost, state: Host): Promise<LabHost> {
+  const matched = new Map(
+    fleetHost.configuration.flatMap(({ dialect, path, host }) =>
+      dialect === "netplan" ? [...readMatchedMacs(given.tree, path, host)] : [],
+    ),
+  );
   return {
     kind: "systemd",
     id: fleetHost.id,
-    links: specifyLinks(state),
+    links: specifyLinks(state).map((link) => ({ ...link, mac: matched.get(link.name) ?? link.mac })),
     root: await ensureRoot(rootKindOf(fleetHost)),
     init: null,
     files: platformFiles(platformHostOf(given, fleetHost)),

@@ -8,5 +8,5 @@
  */
 export { editNetplan } from "./edit.js";
 export { writeNetplanDns } from "./edit-dns-dhcp.js";
-export { readNetplan } from "./read.js";
+export { readMatchedMacs, readNetplan } from "./read.js";
 export { parseNetplanStatements } from "./statements.js";

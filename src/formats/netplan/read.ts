@@ -1,7 +1,14 @@
 import { cutIssues, filesIn, startOf } from "#formats/reading/index.js";
-import { type ConfigurationTree, emptyConfiguration, type HostConfiguration } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  emptyConfiguration,
+  type HostConfiguration,
+  type HostFacts,
+} from "#model/index.js";
+import { type Mac, parseMac } from "#model/ip/index.js";
 import { convertNetplan } from "./convert.js";
 import { say } from "./messages.js";
+import { nameDevices } from "./names.js";
 import { parseNetplan } from "./parse.js";
 
 /**
@@ -18,6 +25,22 @@ export function readNetplan(tree: ConfigurationTree, path: string): HostConfigur
   }
   const converted = convertNetplan(parseNetplan(tree, files), tree.host);
   return { ...converted, issues: cutIssues(converted.issues, say.tooMany) };
+}
+
+/** The MAC addresses by which these files find a host's NICs, keyed by the NIC that each is taken for. */
+export function readMatchedMacs(
+  tree: ConfigurationTree,
+  path: string,
+  host: HostFacts | undefined,
+): ReadonlyMap<string, Mac> {
+  const { devices } = parseNetplan(tree, filesAt(tree, path));
+  const names = nameDevices(devices, host, []);
+  return new Map(
+    devices.flatMap(({ id, match }) => {
+      const [mac, name] = [parseMac(match?.mac ?? ""), names.get(id)?.[0]];
+      return mac === null || name === undefined ? [] : [[name, mac] as const];
+    }),
+  );
 }
 
 /** The netplan files at a path, in merge order; empty if there are none. */
