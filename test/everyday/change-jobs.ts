@@ -1,9 +1,10 @@
 import { expect } from "vitest";
 import { NUMBERS } from "./office.js";
-import type { Job, Operator } from "./operator.js";
+import { APPLY, type Job, type Operator } from "./operator.js";
 
 const SERVERS = ["s1", "s2", "s3"];
 const netplanOf = (node: string): string => `hosts/${node}/etc/netplan/50-lan.yaml`;
+const APPLY_HARM = `${APPLY} --gate-timeout 15`;
 const LOOK_UP = "resolvectl flush-caches && getent hosts registry.lan";
 
 /** The same on both sites. */
@@ -71,14 +72,11 @@ export const CHANGE_JOBS: readonly Job[] = [
     number: 6,
     title: "a second NIC as storage network",
     run: async (ops) => {
-      // `init` cannot see where a NIC that is down is plugged in.
-      const ports = ops.site.nodes.map((node) => `{ host: ${node}, link: eth1 }`).join(", ");
-      ops.edit("pointsman.yaml", "\nsegments:\n", `\nsegments:\n  storage: { ports: [${ports}] }\n`);
-      await ops.site.sh("git -c user.name=ops -c user.email=ops@lan commit -qam cables");
       for (const [node, number] of Object.entries(NUMBERS))
         ops.edit(netplanOf(node), /$/g, `    eth1:\n      addresses: [10.8.0.${number}/24]\n`);
       await ops.rollOut("--guarded");
       await ops.sees("fping 10.8.0.11 10.8.0.12 10.8.0.13 10.8.0.14", "alive");
+      expect(ops.site.read("pointsman.yaml")).toContain("{ host: a1, link: eth1 }");
     },
   },
   {
@@ -144,10 +142,16 @@ export const CHANGE_JOBS: readonly Job[] = [
   },
   {
     number: 13,
-    title: "a new IPv6 prefix and default route",
+    title: "a new IPv6 prefix and default route: mistyped, then right",
     run: async (ops) => {
       for (const path of [...ops.site.nodes.map(netplanOf), "hosts/router/etc/network/interfaces"])
         ops.edit(path, "fd00:7::", "fd00:17::");
+      // The proof does not cover IPv6, so a gate must find the mistyped gateway.
+      ops.edit(netplanOf("s2"), '"fd00:17::1"', '"fd00:17::7"');
+      await ops.site.sh("pointsman plan -o plan.json --guarded");
+      expect(await ops.site.sh(APPLY_HARM, 4)).toMatch(/s2.*gateway/);
+      await ops.sees("ip -6 route show default", "via fd00:7::1 ");
+      ops.edit(netplanOf("s2"), '"fd00:17::7"', '"fd00:17::1"');
       await ops.rollOut("--guarded");
       await ops.sees("fping fd00:17::1 fd00:17::11 && ip -6 route show default", "via fd00:17::1 ");
       expect(await ops.site.sh("pointsman init")).toContain("+ s1: fd00:17::11/64 on eth0");
@@ -158,7 +162,7 @@ export const CHANGE_JOBS: readonly Job[] = [
     title: "switch ufw on: closing 8472, then harmless",
     run: async (ops) => {
       await ops.plan([switchUfwOn(["proto tcp from 10.0.0.0/8"])]);
-      expect(await ops.site.sh("pointsman apply plan.json --yes --log-watch 0", 4)).toContain("8472");
+      expect(await ops.site.sh(APPLY_HARM, 4)).toContain("8472");
       await ops.sees("ufw status", "inactive");
       await ops.change([switchUfwOn(["proto tcp from 10.0.0.0/8", "8472/udp"])]);
       await ops.sees("ufw status", "Status: active");

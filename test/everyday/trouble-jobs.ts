@@ -89,7 +89,7 @@ export const TROUBLE_JOBS: readonly Job[] = [
 
 /** A script that sends a signal to a command once that has printed a text. */
 function signalAt(command: string, text: string, signal: string): string {
-  return `${command} >.git/out 2>&1 & ${waitFor(text)}; kill -${signal} $!; wait $!; code=$?; cat .git/out; rm .git/out; exit $code`;
+  return `${command} >.git/out 2>&1 & ${waitFor(`${text}\\|^Error:`)}; kill -${signal} $!; wait $!; code=$?; cat .git/out; rm .git/out; exit $code`;
 }
 
 function waitFor(text: string): string {
