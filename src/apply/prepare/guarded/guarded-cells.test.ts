@@ -116,6 +116,16 @@ describe("The gate of a guarded phase", () => {
     ]);
   });
 
+  it("tests the IPv6 gateways once the last host has its new prefix, but not on a host that gives up IPv6", () => {
+    const batches = [
+      [step("n2", { addresses: { removed: ["fd00::2/64"], added: ["fd01::2/64"] } })],
+      [step("n3", { addresses: { removed: ["fd00::3/64"], added: [] } })],
+    ];
+    const senders = (phase: number): readonly string[] =>
+      cellsAt(phase, { batches }).flatMap((name) => (name.endsWith("IPv6") ? name.slice(0, 2) : []));
+    expect([senders(1), senders(2)]).toEqual([[], ["n1", "n2"]]);
+  });
+
   it("expects nothing in a network that a host leaves on purpose", () => {
     const batches = [[step("n2", { addresses: { removed: ["10.0.0.2/24"], added: [] } })]];
     expect(cellsAt(1, { batches }).filter((name) => /^n2 10\.0\.|10\.0\.0\.2\b/.test(name))).toEqual([]);

@@ -75,6 +75,7 @@ function listTestsByBatch(
   return batches.map((_, index) => {
     const scene = {
       ...start,
+      movesIpv6: start.movesIpv6 && index < batches.length - 1,
       done: new Map(
         batches
           .slice(0, index + 1)
@@ -139,7 +140,7 @@ function buildScene(ready: Planned, { movingAddresses }: RunProgram, survey: Fle
     named: invariants.flatMap(({ to }) =>
       to.kind === "prefix" && to.prefix.length === 32 ? formatIPv4(to.prefix.address) : [],
     ),
-    routed: movesIpv6 ? ["IPv4"] : ["IPv4", "IPv6"],
+    movesIpv6,
     findStated: readInvariants(invariants, state),
     dnsGap: new Set(plan.gaps?.flatMap(({ cause, hosts }) => (cause === "dns-server-moves" ? hosts : []))),
     done: new Map(),

@@ -33,8 +33,8 @@ export interface GuardedScene {
   readonly virtualAddresses: readonly string[];
   /** Single addresses that invariants name. */
   readonly named: readonly string[];
-  /** The families whose default gateway must stay reachable. During a change of IPv6 addresses it may be behind or ahead. */
-  readonly routed: readonly ("IPv4" | "IPv6")[];
+  /** A change of IPv6 addresses is under way, so a host's gateway may be behind or ahead. */
+  readonly movesIpv6: boolean;
   readonly findStated: FindStated;
   /** The hosts that lose a DNS server in a proved phase, and learn its new address in their guarded step. */
   readonly dnsGap: ReadonlySet<string>;
@@ -138,7 +138,9 @@ export function listHostTests(scene: GuardedScene, from: HostId): readonly Guard
     testsOf(from, [address, ...(isNode ? ofNodes : [])].map(unchanged), scene.findStated(from, address));
   const gateways = listGateways(scene, from);
   const mayLeave = [OUTSIDE, ...gateways.slice(0, 1)].some((each) => mayStop(scene.findStated(from, each)));
-  const defaults = mayLeave ? [] : scene.routed.map((family) => nameTarget("gateway", family));
+  const needsIpv6 = !scene.movesIpv6 && endpointsIn(scene, from).some(({ isIpv6 }) => isIpv6);
+  const routed = needsIpv6 ? ["IPv4", "IPv6"] : ["IPv4"];
+  const defaults = mayLeave ? [] : routed.map((family) => nameTarget("gateway", family));
   return [
     ...testsOf(from, defaults.map(unchanged), undefined),
     ...gateways.flatMap((address) => test(address, [nameTarget("from-pod", address)])),
