@@ -80,6 +80,11 @@ export class SmallHome {
     return this.atDesk([process.execPath, PROGRAM, ...args]);
   }
 
+  /** Runs Pointsman in the desk's directory but outside the lab, for commands that log in to no host. */
+  runOutside(...args: readonly string[]): Promise<Run> {
+    return this.#start([process.execPath, PROGRAM, ...args]);
+  }
+
   /** Runs a command of this machine at the desk, in its network. */
   atDesk(words: Words, input = ""): Promise<Run> {
     return this.#start(this.wordsAtDesk(words), input);

@@ -1,12 +1,13 @@
 import { askMember, type ReadyPlan, say as sayOfRuns } from "#apply/prepare/index.js";
 import { hasStore, type LabPlaces, type LabSpecification, labReach } from "#hosts/lab/index.js";
-import { inParallel } from "#hosts/probe/index.js";
+import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import {
   type Cluster,
   err,
   type Failure,
   type Fleet,
   type FleetHost,
+  type HostId,
   need,
   ok,
   type Result,
@@ -89,36 +90,48 @@ export async function replicaOfBootedHosts(
   return ok({
     specification: whole.value,
     makeReady: async (signal) => {
-      await membersAreHealthy(fleet.clusters, place, signal);
+      await waitForClusters(fleet.clusters, place, signal);
       const systems = await systemsOf(fleet, treeOf(trees.to), place);
       return ["--fleet", fleetFile, ...OF_A_LAB, ...systems];
     },
   });
 }
 
-/** How long the members of an etcd that boots may take to find each other. */
-const MEMBERS_MS = 120_000;
+/** How long the nodes of a cluster that boots may take to find each other. */
+const START_MS = 120_000;
 
-/** A member that is still unhealthy by then is reported by the pre-flight checks. */
-async function membersAreHealthy(
+/** Prints the node's unit if it is not ready yet. Until then, the host lacks its pod network and forwarding. */
+const STARTING = `${TOOL_PATH}
+systemctl list-jobs --no-legend 'k3s*' 'rke2*'; systemctl list-units --no-legend --state=activating 'k3s*' 'rke2*'`;
+
+/** A node or an etcd member that is still unhealthy by then is reported by `apply`. */
+async function waitForClusters(
   clusters: readonly Cluster[],
   { name, places }: ReplicaPlace,
   signal: AbortSignal,
 ): Promise<void> {
-  const servers = clusters.flatMap((cluster) => (cluster.servers.length > 1 ? cluster.servers : []));
   const reach = labReach(name, places);
-  try {
-    const untilMs = performance.now() + MEMBERS_MS;
-    while (!signal.aborted) {
-      const members = await inParallel(servers, 8, ({ host }) =>
-        askMember((id) => reach.open(id, "probe"), host),
-      );
-      if (members.every(({ kind }) => kind === "healthy") || performance.now() > untilMs) return;
+  const sessionOf: SessionOf = (id) => reach.open(id, "probe");
+  const untilMs = performance.now() + START_MS;
+  const waitFor = async (isReady: () => Promise<boolean>): Promise<void> => {
+    while (!signal.aborted && performance.now() < untilMs && !(await isReady()))
       await new Promise((resolve) => setTimeout(resolve, 500));
+  };
+  try {
+    for (const { servers, agents } of clusters) {
+      for (const { host } of [...servers, ...agents]) await waitFor(() => hasStarted(sessionOf, host));
+      for (const { host } of servers.length > 1 ? servers : [])
+        await waitFor(async () => (await askMember(sessionOf, host)).kind === "healthy");
     }
   } finally {
     await reach.close();
   }
+}
+
+/** A host without systemd has nothing to wait for. */
+async function hasStarted(sessionOf: SessionOf, host: HostId): Promise<boolean> {
+  const answer = await askHost(sessionOf, host, { script: STARTING, words: [], timeoutMs: 20_000 });
+  return !answer.ok || answer.value.stdout === "";
 }
 
 async function systemsOf(fleet: Fleet, source: FleetSource, place: ReplicaPlace): Promise<readonly string[]> {
