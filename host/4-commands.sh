@@ -99,6 +99,7 @@ run_line() {
     ip-batch:*) run_batch "$@" ;;
     node-* | etcd-*) node_line "$@" ;;
     lease-renew:*) shift && lease_renew "$@" ;;
+    lease-gateway:*) lease_gateway "$2" "$3" ;;
     repeat-at-boot:*) ;;
     sysctl:*)
       case $3 in net.ipv6.conf.*) [ -d /proc/sys/net/ipv6 ] || return 0 ;; esac # under ipv6.disable=1 there is nothing to set

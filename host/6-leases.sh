@@ -25,7 +25,7 @@ has_renewed() {
 has_offered() { [ "$(leased_routes)" = "$offered" ]; }
 # Clients differ in the on-link routes that they add for gateways and DNS servers, so only routes with a gateway count.
 leased_routes() { ip -4 route show table all dev "$link" proto dhcp | awk '$2 == "via" { print $1, $3 }' | sort -u; }
-# Sets client. Only these mark their routes as leased: those of dhclient and udhcpc look static, and plans change them with `ip route`.
+# Sets client. Only these mark their routes as leased.
 find_dhcp_client() {
   is_own_systemd || return
   if [ -e "/run/systemd/netif/leases/$(cat "/sys/class/net/$link/ifindex")" ]; then client=networkd
@@ -62,3 +62,58 @@ metric_back() {
   [ -z "$lifetimes" ] || ip addr change "$2" dev "$1" metric "$3" $lifetimes || :
 }
 has_lease_file() { [ -e "$lease_file" ]; }
+
+# lease-gateway LINK GATEWAY: the routes of dhclient and udhcpc look static, so a plan changes them with `ip route`. This first renews
+# the lease, and fails unless it provides the gateway: otherwise the next boot would undo the change.
+# A second client with the same arguments asks, and configures nothing. The running one is left alone: dhclient has no signal to renew, and
+# udhcpc drops its address 30 s after an unanswered SIGUSR1 (networking/udhcp/dhcpc.c).
+lease_gateway() {
+  link=$1 lease=/run/dhclient-pointsman.lease # AppArmor lets dhclient write only such names
+  find_script_client || { say "$trouble"; return 1; }
+  empty "$lease" || return
+  start_second_client >/dev/null 2>&1 &
+  second=$!
+  patiently 20 has_lease
+  answered=$?
+  { kill -9 "$second"; wait "$second"; } 2>/dev/null # on any other signal, it may release the lease
+  offered=$(offered_gateways)
+  rm -f "$lease"
+  [ "$answered" = 0 ] || { say "$client got no lease on $link within 20 s: check the DHCP server"; return 1; }
+  within "$2" "$offered" ||
+    { say "the lease of $link provides the gateway \`$(plain "$offered")\`, expected \`$2\`: change the DHCP server first"; return 1; }
+}
+# Sets client, and arguments to its command line, one word per line. Any user can fake a command line, so only root's processes count.
+find_script_client() {
+  for process in $(set +f && grep -lsxE 'dhclient|udhcpc|busybox' /proc/[0-9]*/comm); do
+    process=${process%/comm}
+    grep -qs "^Uid:${TAB}0$TAB" "$process/status" && [ "$(readlink "$process/ns/net")" = "$(readlink /proc/self/ns/net)" ] || continue
+    arguments=$(tr '\0' '\n' <"$process/cmdline" | sed '1s,.*/,,')
+    client=${arguments#busybox"$NL"} && client=${client%%"$NL"*}
+    case $client in dhclient | udhcpc) ;; *) continue ;; esac
+    ! within -6 "$arguments" && say "$arguments" | grep -qxF -e "$link" -e "-i$link" -e "--interface=$link" && return
+  done
+  trouble="no config file sets the new gateway, and neither dhclient nor udhcpc runs for \`$link\`: plan from config files, or pass \`--persist never\`"
+  return 1
+}
+start_second_client() {
+  say "$arguments" >"$R/arguments"
+  own_leases=/var/lib/dhcp/dhclient.leases last=''
+  while IFS= read -r word; do
+    [ "$last" != -lf ] || own_leases=$word
+    set -- "$@" "$word" && last=$word
+  done <"$R/arguments"
+  if [ "$client" = dhclient ]; then
+    grep '^default-duid' "$own_leases" >"$lease" # the server may know the host by it
+    exec "$@" -d --no-pid -sf /bin/true -lf "$lease"
+  fi
+  printf '%s\n' '#!/bin/sh' "[ \"\$1\" != bound ] || printf 'option routers %s\\nroutes %s\\n}\\n' \"\$router\" \"\$staticroutes\" >$lease" >"$R/on-lease"
+  chmod 700 "$R/on-lease" && exec "$@" -f -t 0 -p "$R/udhcpc.pid" -s "$R/on-lease"
+}
+has_lease() { grep -q '^}' "$lease"; }
+# A classless route may be the default route too. dhclient stores each as its prefix length, significant octets and gateway (RFC 3442).
+offered_gateways() {
+  tr ',;' '  ' <"$lease" | awk -v OFS=. '
+    $2 == "routers" { for (i = 3; i <= NF; i++) print $i }
+    $1 == "routes" { for (i = 2; i < NF; i += 2) if ($i == "0.0.0.0/0") print $(i + 1) }
+    $2 ~ /^rfc3442/ { for (i = 3; i < NF; i += 5 + int(($i + 7) / 8)) if ($i == 0) print $(i + 1), $(i + 2), $(i + 3), $(i + 4) }'
+}

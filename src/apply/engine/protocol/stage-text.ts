@@ -20,6 +20,7 @@ const PROGRAMS: readonly string[] = [
     "node-system",
     "node-unit",
     "lease-renew",
+    "lease-gateway",
     "etcd-urls",
     "etcd-hand-over",
     "etcd-certified",

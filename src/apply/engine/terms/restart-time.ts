@@ -10,7 +10,7 @@ const RESTORE_SECONDS = 30;
 const WAITS = [
   { commands: ["node-restart", "etcd-urls"], seconds: RESTART_SECONDS },
   { commands: ["node-system"], seconds: 240 },
-  { commands: ["node-pods", "lease-renew"], seconds: 60 },
+  { commands: ["node-pods", "lease-renew", "lease-gateway"], seconds: 60 },
 ];
 
 interface TimedPhase {

@@ -96,7 +96,7 @@ function buildPhases(ready: ReadyPlan, request: BuildRequest): Result<readonly R
   const tight = new Set(findTight(ready).flatMap(({ members }) => members));
   const phases: RunPhase[] = [];
   for (const [index, planned] of plan.phases.entries()) {
-    const steps = buildSteps(ready, index, persist.value, request.systems);
+    const steps = buildSteps(ready, index, persist.value, request);
     if (!steps.ok) return steps;
     const after = states[index + 1];
     if (after === undefined) throw new RangeError(`phase ${index + 1} is missing from the plan's replay`);
@@ -144,7 +144,7 @@ function buildSteps(
   ready: ReadyPlan,
   index: number,
   persist: Persist,
-  systems: BuildRequest["systems"],
+  { systems, policy }: BuildRequest,
 ): Result<readonly HostStep[], Failure> {
   const steps: HostStep[] = [];
   const outlivesBoot = touchesNodes(ready);
@@ -155,6 +155,7 @@ function buildSteps(
       persist: persist.get(step.host) ?? [],
       system: systems.get(step.host),
       outlivesBoot,
+      isTemporary: policy.persist === "never",
     });
     if (!built.ok) return built;
     if (!step.isManual || built.value.forward.length + built.value.persist.length > 0)

@@ -13,6 +13,7 @@ import {
 import { guardedStepsOf, provedFilesOf, switchesSystem } from "#plan/file/index.js";
 import { drivenUnitOf, lastRestartOf, needsNoFiles } from "#plan/steps/index.js";
 import { touchesNodes } from "./cluster-batches.js";
+import { findGatewayCheck } from "./lease-commands.js";
 import { isOfPerson } from "./manual-steps.js";
 import { say } from "./messages.js";
 import { needsSystem, persistItems } from "./persist-items.js";
@@ -91,7 +92,8 @@ function findUnwritable(ready: ReadyPlan, { systems }: WriteRequest): Failure | 
       !isOfPerson(states[0], host) &&
       changesForGood(change.stages) &&
       !needsNoFiles(change) &&
-      filesOf(host).length === 0,
+      filesOf(host).length === 0 &&
+      findGatewayCheck(change.stages) === null,
   );
   if (unwritten.length > 0) return say.nothingToWrite(unwritten.map(([host]) => host));
   const unbuilt = findUnbuilt(ready, systems);

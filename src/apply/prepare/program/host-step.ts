@@ -13,6 +13,7 @@ import {
 } from "#plan/steps/index.js";
 import { findHeirs } from "./cluster-batches.js";
 import { kernelCommands, nodeCommands, settingsCommands } from "./cluster-commands.js";
+import { findGatewayCheck } from "./lease-commands.js";
 import { say } from "./messages.js";
 import { moveOf } from "./node-moves.js";
 import { ACTIVATION_SECONDS } from "./policy.js";
@@ -29,6 +30,8 @@ export interface PlacedStep {
   readonly system?: string | undefined;
   /** Nodes restart in the run, so a host must come back from a reboot as the steps so far have left it. */
   readonly outlivesBoot: boolean;
+  /** The change is not meant to survive a reboot. */
+  readonly isTemporary: boolean;
 }
 
 /**
@@ -50,12 +53,27 @@ export function buildHostStep(ready: ReadyPlan, placed: PlacedStep): Result<Host
   const repeated: readonly CommandWords[] = placed.outlivesBoot && !isLast ? [["repeat-at-boot"]] : [];
   return ok({
     host,
-    forward: [...commandsOf(ready, placed, "there"), ...closing.forward, ...repeated, ...ipv6Of(forward)],
+    forward: [
+      ...leaseChecksOf(ready, placed),
+      ...commandsOf(ready, placed, "there"),
+      ...closing.forward,
+      ...repeated,
+      ...ipv6Of(forward),
+    ],
     revert: [...closing.revert, ...commandsOf(ready, placed, "back"), ...ipv6Of(rollback)],
     persist: [...(step.hasLastRestart ? early : []), ...late],
     ...releasedIn(step),
     ...holderIn(step),
   });
+}
+
+/** A new gateway that is in no file lasts only if a lease provides it. A fix restores what the host had. */
+function leaseChecksOf({ plan }: ReadyPlan, { step, isTemporary }: PlacedStep): readonly CommandWords[] {
+  if (isTemporary || plan.fix !== undefined || step.fromStage > 0) return [];
+  const check = plan.files.some(({ host }) => host === step.host)
+    ? null
+    : findGatewayCheck(step.change.stages);
+  return check === null ? [] : [check];
 }
 
 type Way = "there" | "back";

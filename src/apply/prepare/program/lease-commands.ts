@@ -1,4 +1,5 @@
-import type { CommandWords, Route } from "#model/index.js";
+import { holdsTarget } from "#model/difference/index.js";
+import { type CommandWords, type Host, isDefaultRoute, type Route } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 
 /** Renews the lease of each link whose leased routes differ. Each command lists the routes to wait for, as `ip route` prints them. */
@@ -16,4 +17,26 @@ function leasedWords(routes: readonly Route[], name: string): readonly string[] 
     const to = destination.length === 0 ? "default" : formatPrefix(destination).replace(/\/32$/, "");
     return [to, formatIPv4(gateway)];
   });
+}
+
+/**
+ * If a host changes only a gateway that dhclient or udhcpc may have set, the command that checks the new one against the lease. Otherwise
+ * null. Such a change lasts without a config file. A snapshot cannot tell these routes from manual ones, so the host looks for the client.
+ */
+export function findGatewayCheck(stages: readonly Host[]): CommandWords | null {
+  const [first, last] = [stages[0], stages.at(-1)];
+  if (first === undefined || last === undefined) return null;
+  for (const old of first.routes.filter(mayBeLeased)) {
+    const { link, gateway } =
+      last.routes.find((route) => mayBeLeased(route) && route.link === old.link) ?? old;
+    if (link === null || gateway === null || gateway === old.gateway) continue;
+    const routes = first.routes.map((route) => (route === old ? { ...old, gateway } : route));
+    if (holdsTarget({ ...first, routes }, last)) return ["lease-gateway", link, formatIPv4(gateway)];
+  }
+  return null;
+}
+
+/** A static gateway has `onlink` with ifupdown, and the protocol `static` with other tools. */
+function mayBeLeased(route: Route): boolean {
+  return isDefaultRoute(route) && route.protocol === "boot" && !route.isOnlink;
 }

@@ -33,7 +33,13 @@ function lastRollback(plan: PlanFile): readonly string[] {
   if (!ready.ok) throw new Error(ready.error.message);
   const index = ready.value.phases.length - 1;
   return (ready.value.steps[index] ?? []).flatMap((step) => {
-    const built = buildHostStep(ready.value, { step, index, persist: [], outlivesBoot: true });
+    const built = buildHostStep(ready.value, {
+      step,
+      index,
+      persist: [],
+      outlivesBoot: true,
+      isTemporary: false,
+    });
     if (!built.ok) throw new Error(built.error.message);
     return built.value.revert.map((words) => words.join(" "));
   });
