@@ -133,14 +133,16 @@ start_command() {
 run_command() {
   [ "$command_kind" = check ] || mkdir -p "$R/saved-$number" 2>/dev/null
   { rm -f "$output" && say '' >"$output"; } 2>/dev/null || output=/dev/null # a full disk must not stop a rollback
+  save_routes
   start_command </dev/null >>"$output" 2>&1 3<&- &
   child=$! how_it_ended=''
   if start_of "$child"; then
     born=$start
     ln -sf "$child:$born:$boot" "$R/running" 2>/dev/null
-    while alive "$child" "$born" && now && [ "$up" -le "$commands_deadline" ]; do pause; done
+    while alive "$child" "$born" && now && [ "$up" -le "$commands_deadline" ]; do pause; routes_back; done
     ! alive "$child" "$born" || { kill_command "$child"; how_it_ended="was killed at the time limit of $commands_seconds s"; }
   fi
+  [ -z "$routes" ] || for _ in 1 2 3 4 5 6 7 8 9 10; do pause; routes_back; done
   [ -n "$how_it_ended" ] || { wait "$child" && return; how_it_ended="exited with code $?"; }
   said=$(tail_of "$output")
   last=$(tail -n 200 "$output" | cut -c 1-300) && say "$last" >"$output" # it may have filled the disk
@@ -148,6 +150,13 @@ run_command() {
   trouble="\`$command_kind\` ($tool) $how_it_ended"
   return 1
 }
+# These daemons delete the routes that flannel has added to their links, even after the command has returned.
+save_routes() {
+  routes=''
+  case $command_kind in activate | undo) ;; *) return ;; esac
+  case $tool in netplan | networkd | networkmanager) ip route save table all proto boot >"$R/routes" && routes=$R/routes ;; esac 2>/dev/null
+}
+routes_back() { [ -z "$routes" ] || ip route restore <"$routes" >/dev/null 2>&1; }
 kill_command() { kill_tree "$1"; kill -9 "-$1"; } 2>/dev/null
 kill_leftover() { # the command of a process that was killed
   running=$(readlink "$R/running") && [ "${running#*:*:}" = "$boot" ] && running=${running%:*} || return 0

@@ -247,6 +247,16 @@ describe("A change file with files", () => {
     ).toEqual(expected);
   });
 
+  it("has a runbook in which each undo finds what its own tool saved, and flannel's routes are kept", async () => {
+    const { run, command } = changing(
+      `hosts: a1, dns: [10.0.0.53], files: [{ from: x, to: /etc/keepalived/keepalived.conf }]`,
+    );
+    await run(command);
+    const { stdout } = await run("show plan.json --runbook");
+    expect(new Set(stdout.match(/saved-\d(?=" .*keepalived)/g))).toEqual(new Set(["saved-1"]));
+    expect(stdout.match(/route save.*\n.*netplan generate.*\n.*route restore/g)).toHaveLength(2);
+  });
+
   it("has a runbook whose blocks write, activate and roll back", async () => {
     const host = saveFiles({ old: "old\n", gone: "gone\n" });
     const { run, command } = changing(

@@ -21,15 +21,15 @@ export function netplan(files: readonly ActivatedFile[]): Activation {
   return {
     tool: "netplan",
     save: needs("netplan"),
-    activate: inTurn("netplan generate", ...links.removed.map(deleteUnlessStated), keepingRoutes(reload)),
-    undo: inTurn("netplan generate", keepingRoutes(reload)),
+    activate: inTurn("netplan generate", ...links.removed.map(deleteUnlessStated), reload),
+    undo: inTurn("netplan generate", reload),
   };
 }
 
 /** A reload rereads only `.network` files and new `.netdev` files (networkctl(1)). */
 export function networkd(files: readonly ActivatedFile[]): Activation {
   const links = findChangedLinks(files);
-  const line = keepingRoutes(files.every(({ at }) => /\.network($|\.d\/)/.test(at)) ? RELOAD : RESTART);
+  const line = files.every(({ at }) => /\.network($|\.d\/)/.test(at)) ? RELOAD : RESTART;
   return {
     tool: "networkd",
     save: needsRunning(NETWORKD),
@@ -51,15 +51,6 @@ function deleteLink(name: string): string {
   return `ip link del dev ${shellQuote(name)} || :`;
 }
 
-/** Daemons delete the routes that flannel has added to their interfaces, and do so after the command has returned. */
-function keepingRoutes(command: string): string {
-  return inTurn(
-    'ip route save table all proto boot >"$SAVED/routes"',
-    command,
-    'for i in $(seq 10); do sleep 0.1; ip route restore <"$SAVED/routes" 2>/dev/null || :; done',
-  );
-}
-
 /** NetworkManager's own settings. */
 export const NETWORKMANAGER_SETTINGS: Activation = {
   tool: "networkmanager",
@@ -79,16 +70,14 @@ export function profiles(files: readonly ActivatedFile[]): Activation {
     'nmcli device reapply "$(nmcli -g GENERAL.DEVICES connection show filename "$f")" || nmcli connection up filename "$f"';
   const isIdle = `! ${wasActive} && grep -q ^autoconnect=false "$f"`;
   const old = files.filter(({ before }) => before !== null).map(({ at }) => at);
-  const activate = keepingRoutes(inTurn(reload, forEach(writtenPaths(files), `${isIdle} || ${apply}`)));
+  const activate = inTurn(reload, forEach(writtenPaths(files), `${isIdle} || ${apply}`));
   return {
     tool: "networkmanager",
     save: 'nmcli -e no -g FILENAME connection show --active >"$SAVED/active"',
     activate: withoutWarnings(activate, "NetworkManager", [...writtenPaths(files), "ignoring invalid"]),
-    undo: keepingRoutes(
-      inTurn(
-        reload,
-        forEach(old, `if ${wasActive}; then ${apply}; else nmcli connection down filename "$f" || :; fi`),
-      ),
+    undo: inTurn(
+      reload,
+      forEach(old, `if ${wasActive}; then ${apply}; else nmcli connection down filename "$f" || :; fi`),
     ),
   };
 }

@@ -158,7 +158,7 @@ function activate(step: GuardedStep, home: string): readonly string[] {
         `cd ${home} || exit`,
         "trap '' HUP; rm -f armed active",
         ...restore,
-        ...linesOf({ ...step, activations: [...inUndoOrder(step.activations)] }, "undo"),
+        ...linesOf(step, "undo"),
         ...kept.map((each) => each.restore),
       ],
       "BACK",
@@ -179,10 +179,24 @@ function linesOf(
   { activations }: GuardedStep,
   when: "save" | "activate" | "undo" | "confirm",
 ): readonly string[] {
-  return activations.flatMap(({ tool, [when]: line }, index) => {
+  return (when === "undo" ? inUndoOrder(activations) : activations).flatMap((activation) => {
+    const { tool, [when]: line } = activation;
+    if (line === undefined) return [];
     const system = tool === "nixos" ? 'SYSTEM="$(readlink system)" ' : "";
-    return line === undefined ? [] : `SAVED="$PWD/saved-${index}" ${system}${inShell(line)}`;
+    const command = `SAVED="$PWD/saved-${activations.indexOf(activation)}" ${system}${inShell(line)}`;
+    return when !== "save" && DELETES_ROUTES.has(tool) ? keepingRoutes(command) : command;
   });
+}
+
+const DELETES_ROUTES: ReadonlySet<string> = new Set(["netplan", "networkd", "networkmanager"]);
+
+/** Puts flannel's routes back, like `save_routes` in the host program. */
+function keepingRoutes(command: string): readonly string[] {
+  return [
+    "ip route save table all proto boot > routes",
+    command,
+    "for i in $(seq 10); do sleep 0.1; ip route restore < routes 2>/dev/null || :; done",
+  ];
 }
 
 /** A command that reads its input would otherwise consume the rest of the script. */
