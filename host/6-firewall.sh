@@ -35,6 +35,7 @@ firewall() {
 # the rules of a pod or a service.
 RULES='
 function owner_of(name) {
+  if (name == "DOCKER-USER") return "" # Docker leaves this chain to the operator
   if (name ~ /^KUBE-(ROUTER|NWPLCY|POD-FW)/) return "kube-router"
   if (name ~ /^(PVEFW-|GROUP-|(tap|veth)[0-9]+i[0-9]+-)/) return "PVEFW"
   return match(name, /^(KUBE-|CNI-|FLANNEL|cali-|CILIUM|ANTREA|WEAVE|DOCKER|NETAVARK|LIBVIRT|f2b-|ts-)/) ? substr(name, 1, RLENGTH) : ""

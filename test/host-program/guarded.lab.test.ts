@@ -79,6 +79,7 @@ echo 1 >/proc/sys/net/ipv4/conf/e0/arp_ignore; printf '%s\\n' rewritten >>${host
 
   it.for([
     ["iptables -P INPUT DROP; iptables -N mine; iptables -I FORWARD -j mine", ":"],
+    ["iptables -N DOCKER-USER; iptables -A DOCKER-USER -j DROP; iptables -I FORWARD -j DOCKER-USER", ":"],
     ["nft flush table inet site; nft add table inet mine", "nft flush ruleset"],
     [
       "nft 'table ip nat { chain mine { type nat hook postrouting priority 99; ip saddr { 1.1.1.1, 2.2.2.2 } masquerade; }; }'",
