@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type RunPhase, type RunPorts, type RunProgram, resumeRun, runProgram } from "#apply/engine/index.js";
+import { hostId } from "#model/index.js";
 import { buildProgram, Controller, FakeFleet, type ProgramShape } from "./fake-fleet.js";
 
 const PATH = "/etc/site.conf";
@@ -161,6 +162,39 @@ describe("A guarded run", () => {
       expect([outcome, seen]).toEqual([{ kind: "done" }, ["active", "active", "active"]]);
     },
   );
+
+  it.each([
+    [20_000, "done", ["h1", "h2", "h3"]],
+    [Number.POSITIVE_INFINITY, "rolled-back", []],
+  ])("waits for a node that a full stop has moved, and that takes %d ms", async (readyMs, kind, expected) => {
+    const before = { address: "10.10.0.3", announced: null };
+    const after = { address: "10.20.0.3", announced: null };
+    const program = guardedProgram({ phases: 1, strategy: "full-stop" });
+    const restarts = [{ host: hostId("h3"), unit: "k3s", before, after }];
+    const activated: string[] = [];
+    const { outcome } = await run(
+      (fleet) => {
+        const isUp = (): boolean =>
+          fleet.host("h3").kernel.get("net.test.p1") !== "new" || fleet.clock.monotonicMs() > readyMs;
+        for (const [name, host] of fleet.hosts) {
+          const tell = host.tell.bind(host);
+          host.tell = (args, input) => {
+            const stdout = { kube: "absent\n", node: `unit ${isUp() ? "active" : "activating"}\n` }[
+              args[0] ?? ""
+            ];
+            return stdout === undefined ? tell(args, input) : { code: 0, stdout };
+          };
+          host.onGuarded = (step) => {
+            if (step === "activate") activated.push(isUp() ? name : "too early");
+            return null;
+          };
+        }
+        return {};
+      },
+      { ...program, starts: [{ servers: [{ host: hostId("h1"), unit: "k3s" }], members: [], restarts }] },
+    );
+    expect([outcome, activated]).toMatchObject([{ kind }, expected]);
+  });
 
   it("is finished by `resume` after a kill at any journal entry", async () => {
     const program = guardedProgram();

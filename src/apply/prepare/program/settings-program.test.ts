@@ -1,22 +1,23 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { RunProgram } from "#apply/engine/index.js";
+import type { RunPolicy, RunProgram } from "#apply/engine/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import { ok } from "#model/index.js";
 import { renderPlanFile } from "#plan/file/index.js";
-import { withChange } from "../../../../test/control-plane.js";
+import { onServers, withChange } from "../../../../test/control-plane.js";
 import { planChangeFile } from "../../../../test/plan-change-file.js";
 import { withFiles } from "../../../../test/plan-files.js";
 import { filesWithChange } from "../../../../test/renumber-lab/fleet.js";
 import { expectProbed, findGateProbes } from "../gate-probes/gate-probes.js";
 import { buildRunProgram } from "./build-run-program.js";
+import { say } from "./messages.js";
 import { readReadyPlan } from "./ready-plan.js";
 
 function programOf(entry: string): RunProgram {
   return programFor(withChange(entry));
 }
 
-function programFor(files: Readonly<Record<string, string>>): RunProgram {
+function programFor(files: Readonly<Record<string, string>>, policy: Partial<RunPolicy> = {}): RunProgram {
   const planned = planChangeFile(files);
   if (typeof planned === "string" || planned.file === null || planned.after.tree === null)
     throw new Error("expected a plan");
@@ -31,7 +32,7 @@ function programFor(files: Readonly<Record<string, string>>): RunProgram {
   const built = buildRunProgram(ready.value, {
     runId: "run",
     fleet,
-    policy: {},
+    policy,
     openTree: () => ok(originalTree(tree)),
     systems: new Map(
       file.files.flatMap(({ host, dialect }) => (dialect === "nixos" ? [[host, `/nix/store/${host}`]] : [])),
@@ -89,6 +90,13 @@ describe("The run for a virtual address", () => {
     expect(expected(program.phases[0]?.expected ?? [])).toEqual(new Array(4).fill("delivered"));
     expect(program.phases.map(({ turns }) => turns?.[0]?.virtualAddress)).toEqual(
       new Array(7).fill("10.0.0.10"),
+    );
+  });
+
+  it("refuses `--persist never` even if no node restarts, because keepalived needs its file", () => {
+    const prepared = { joinBy: "10.0.0.10", settings: onServers("tls-san: [10.0.0.10]\n") };
+    expect(() => programFor(withChange("vip: 10.0.0.10", prepared), { persist: "never" })).toThrow(
+      say.noGuardedTrial().message,
     );
   });
 
