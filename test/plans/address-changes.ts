@@ -96,10 +96,10 @@ export const ADDRESS_CHANGES: Readonly<Record<string, ChangeKind>> = {
     for (const host of hosts) for (const link of linksOn([host], "lan")) setMtu(host, link, 9000);
     return { safety: "disruptive" };
   },
-  // Running pods and guests keep sending packets of the old size.
+  // Running guests keep sending packets of the old size. Pods can get the new one in a full stop.
   "lower-lan-mtu": ({ some, host }) => {
     for (const each of some) for (const link of linksOn([each], "lan")) setMtu(each, link, 1400);
-    const safety = host.role === "other" ? "disruptive" : "unsafe";
+    const safety = host.role === "hypervisor" ? "unsafe" : "disruptive";
     const isPlain = linksOn(some, "lan").every(({ kind }) => kind === "ethernet");
     return { safety, ...(isPlain ? { entries: [{ hosts: namesOf(some), link: "eth0", mtu: 1400 }] } : {}) };
   },
