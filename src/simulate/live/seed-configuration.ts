@@ -8,6 +8,7 @@ import {
   isSameDestination,
   type LinkName,
   MAIN_TABLE,
+  networkOf,
   type Operation,
   operation,
   type Route,
@@ -126,8 +127,16 @@ function learntOperations(
     signed.length > 0 || addresses.length === 0
       ? signed
       : findUnsigned(near, stated).filter((route) => !isFollower(route));
+  // NetworkManager adds the route to the leased network itself, under the kernel's name.
+  const connected = near.filter(
+    ({ protocol, destination }) =>
+      protocol === "kernel" &&
+      addresses.some((address) => address.hasNoPrefixRoute && samePrefix(destination, networkOf(address))),
+  );
   // A gateway may be reachable only through a route of the same lease.
-  const inOrder = [...routes].sort((a, b) => Number(a.gateway !== null) - Number(b.gateway !== null));
+  const inOrder = [...connected, ...routes].sort(
+    (a, b) => Number(a.gateway !== null) - Number(b.gateway !== null),
+  );
   return [
     ...addresses.map((address) => ({ kind: "address-add", address }) as const),
     ...inOrder.map((route) => ({ kind: "route-append", route }) as const),
