@@ -15,7 +15,7 @@ import {
   usageFailure,
   writeOutputTree,
 } from "#output/terminal/index.js";
-import { readActivatedFiles } from "#plan/guarded/index.js";
+import { readPlacedFiles } from "#plan/guarded/index.js";
 import { edit, loadSnapshot } from "#workspace/index.js";
 import { editView, patchView } from "./edit-view.js";
 
@@ -70,7 +70,7 @@ async function runEdit(options: EditOptions, context: CommandContext): Promise<v
   );
   const isRefused = result.refusals.length > 0;
   if (output !== undefined && result.after !== null)
-    await writeOutputTree(output, new Map([...readActivatedFiles(result.after), ...result.tree]));
+    await writeOutputTree(output, new Map([...readPlacedFiles(result.after), ...result.tree]));
   const isPatch = options.diff === true || options.json === true;
   const view = (isPatch ? patchView : editView)(result, { from: from ?? file, change });
   await printEdits(view, options, context);

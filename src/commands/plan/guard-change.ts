@@ -5,7 +5,7 @@ import { diffLines } from "#output/results/index.js";
 import { changesIpv6, findChangedFiles, findHostIpv6, type GuardedStep } from "#plan/file/index.js";
 import { buildGuardedSteps, type GuardedChange, type Obstacle } from "#plan/guarded/index.js";
 import { type PlanOutcome, planIntent, surveyUnknown } from "#plan/planner/index.js";
-import { admitK3sDoubts, findOtherClients, findRestarted } from "#plan/review/index.js";
+import { admitK3sDoubts, findOtherClients, findRestarted, findTunedHosts } from "#plan/review/index.js";
 import { holdHosts } from "#workspace/index.js";
 import { type SearchedChange, searchChange } from "./search-change.js";
 import { hasFile } from "./store-plan.js";
@@ -25,15 +25,20 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
   const part = findProvedPart(whole);
   if (!part.ok) return part.error;
   const { outcome } = part.value;
-  const differences = findRuleDifferences(before, after).filter(({ isOfFiles }) => isOfFiles);
   const steps = buildGuardedSteps({
     ...{ before, after, lines, loose, diffLines },
     proved: part.value.after,
     restarted: findRestarted(outcome.kind === "proved" ? outcome.change.changes : []),
-    rules: new Map(differences.map(({ host, source }) => [host, source.file])),
+    rules: findChangedRules(whole),
   });
   if (!steps.ok) return { kind: "unguardable", obstacle: steps.error };
   return steps.value.length === 0 ? NOT_GUARDABLE : { kind: "guarded", part: part.value, steps: steps.value };
+}
+
+/** The hosts whose files change their firewall rules, each with the file of the first such rule. */
+export function findChangedRules({ before, after }: SearchedChange): GuardedChange["rules"] {
+  const differences = findRuleDifferences(before, after).filter(({ isOfFiles }) => isOfFiles);
+  return new Map(differences.map(({ host, source }) => [host, source.file]));
 }
 
 const NOT_GUARDABLE = { kind: "unguardable", obstacle: null } as const;
@@ -89,12 +94,13 @@ function isProved(change: SearchedChange): boolean {
   return hasFile(admitK3sDoubts(change.outcome, change.given, true)) && findMisledHosts(change).length === 0;
 }
 
-/** Hosts for which proved commands would be wrong: they would drop a setting that is not modelled, or work against a DHCP client. */
+/** Hosts for which proved commands would be wrong: they would drop or change a setting that is not modelled, or work against a DHCP client. */
 function findMisledHosts(change: SearchedChange): readonly HostId[] {
   const { lines, before, after } = change;
   return [
     ...lines.unmodelled.flatMap(({ change, hosts }) => (change === "affected" ? hosts : [])),
     ...findOtherClients({ before, after }),
+    ...findTunedHosts(change),
     ...findStrandedIpv6(change),
     ...findChangedFiles(before, after)
       .map(({ host }) => hostId(host))

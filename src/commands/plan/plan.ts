@@ -1,19 +1,21 @@
 import { type Failure, ok, type Result } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { findChangedFiles } from "#plan/file/index.js";
+import { type Caveat, findChangedFiles } from "#plan/file/index.js";
 import {
   findGuardedCaveats,
+  findIgnoredDns,
   findLooseFiles,
   findRemovedSysctls,
   isResolverFile,
   isSettledByDnsSteps,
+  type Obstacle,
   offerCoreDnsRestart,
 } from "#plan/guarded/index.js";
 import { planIntent } from "#plan/planner/index.js";
 import { evaluateHosts } from "#plan/review/index.js";
 import { findOtherHosts, type OtherHosts } from "#simulate/boot/index.js";
 import { type ChangeEnds, openWholeNetwork } from "#workspace/index.js";
-import { findStrandedIpv6, type Guarding, guardChange } from "./guard-change.js";
+import { findChangedRules, findStrandedIpv6, type Guarding, guardChange } from "./guard-change.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
 import { reviewChange } from "./review-change.js";
 import { type SearchedChange, searchChange } from "./search-change.js";
@@ -35,7 +37,8 @@ function planOtherHosts(request: PlanRequest, change: OtherHosts): PlanResult {
   const { before, after } = change;
   const searched = searchChange(request, change.staying);
   const staying = reviewChange(searched);
-  if (hasFile(staying.outcome) && searched.lines.dns.length + findLooseFiles(searched, false).size > 0) {
+  const loose = findLooseFiles(searched, request.overridesChecks !== true);
+  if (hasFile(staying.outcome) && searched.lines.dns.length + loose.size > 0) {
     const why =
       "The remaining hosts have changes that must be guarded. Plan those apart from adding or removing hosts.";
     return { ...staying, outcome: { kind: "unknown", why, flows: [], tried: [] }, file: null };
@@ -73,22 +76,33 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
 /** Guards what the proof leaves, if there is anything and that is allowed. `plain` is the result without guarding. */
 function coverRest(whole: SearchedChange, plain: Omit<PlanResult, "file">): PlanResult {
   const [{ request }, { outcome }, { requested }] = [whole, plain, whole.after];
-  const loose = findLooseFiles(whole, outcome.kind === "nothing-to-do" || request.guarded === true);
+  const loose = findLooseFiles(whole, outcome.kind === "nothing-to-do" || request.overridesChecks !== true);
   const looseFiles = [...loose.values()].flat();
   const unread = [...new Set(looseFiles.flatMap((file) => (isResolverFile(file) ? [] : file.path)))];
   const isUnknown = !hasFile(outcome) || unread.length > 0;
   const hasWork = isUnknown || looseFiles.length > 0 || requested !== undefined;
-  if (!hasWork && whole.lines.dns.length + findStrandedIpv6(whole).length === 0)
-    return withFile(request, plain);
+  if (!hasWork && !isBetterGuarded(whole)) return withFile(request, plain);
   const guarding = guardChange(whole, loose);
   const isAllowed = !isUnknown || request.guarded === true || requested !== undefined;
   if (isAllowed && guarding.kind === "guarded") return planGuarded(whole, guarding);
   if (isAllowed && guarding.kind === "refused") return { ...reviewChange(guarding.part), file: null };
   const obstacle = guarding.kind === "unguardable" ? guarding.obstacle : null;
-  // DNS settings that cannot be guarded remain a caveat of a proved plan.
+  // DNS settings and rules that cannot be guarded remain a caveat of a proved plan.
   if (!isUnknown && (obstacle === null || (!hasWork && outcome.kind === "proved")))
-    return withFile(request, plain);
+    return withFile(request, { ...plain, caveats: [...plain.caveats, ...explainUnguarded(obstacle)] });
   return withoutPlan(plain, unread, guarding, isAllowed);
+}
+
+/** Whether a change has parts that a proved plan would write without testing them. */
+function isBetterGuarded(whole: SearchedChange): boolean {
+  const loadsRules = whole.request.guarded === true && findChangedRules(whole).size > 0;
+  return loadsRules || whole.lines.dns.length + findStrandedIpv6(whole).length > 0;
+}
+
+function explainUnguarded(obstacle: Obstacle | null): readonly Caveat[] {
+  if (obstacle === null) return [];
+  const message = `What is not proved cannot be guarded either. ${obstacle.message} ${obstacle.hint}`;
+  return [{ kind: "request", message: message.trimEnd() }];
 }
 
 /** An unknown result that says whether guarding would help. `unread`: the changed files of hosts that no reader reads. */
@@ -105,7 +119,7 @@ function withoutPlan(
       : `The changes to ${fewQuoted(unread)} are not modelled.`;
   const unknown =
     outcome.kind === "unknown" ? outcome : ({ kind: "unknown", why, flows: [], tried: [] } as const);
-  const advice = adviseOnGuarding(guarding, isAllowed || unread.length > 0);
+  const advice = adviseOnGuarding(guarding, isAllowed || unread.length + plain.unmodelledLines.length > 0);
   return {
     ...plain,
     outcome: outcome.kind === "gave-up" ? outcome : { ...unknown, why: `${unknown.why}${advice}` },
@@ -143,6 +157,7 @@ function planGuarded(
   const caveats = [
     ...proved.caveats.filter((caveat) => !isSettledByDnsSteps(caveat, steps)),
     ...offerCoreDnsRestart(steps, planIntent(before, after).clusters, whole.lines),
+    ...findIgnoredDns(steps, whole.lines, before.snapshot),
     ...findRemovedSysctls(steps),
     ...findGuardedCaveats(steps, planIntent(before, after).clusters, before.snapshot),
   ];

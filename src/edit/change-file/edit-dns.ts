@@ -14,7 +14,6 @@ const DOTTED_QUADS = /(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?![\w.])/g;
 
 /** Writes DNS settings wherever the host takes them from: its network files, and the files of its resolver. */
 export function writeDns(draft: HostDraft, dns: AimedDns): EditRefusal | null {
-  const { host, live } = draft.aim;
   const files = resolverFiles(draft);
   if (replacesUnread(draft, dns)) return say.resolverUnread();
   for (const [at, text] of files) {
@@ -25,13 +24,6 @@ export function writeDns(draft: HostDraft, dns: AimedDns): EditRefusal | null {
     entry.dialect === "ifupdown" && files.has(RESOLV_CONF) && dnsStatements(draft.tree, entry).length === 0;
   const entries = networkEntries(draft).filter((entry) => !isInert(entry));
   if (entries.length === 0) return files.has(RESOLV_CONF) ? null : say.noFile("DNS");
-  if (
-    dns.scope !== "lease" &&
-    entries[0]?.dialect === "ifupdown" &&
-    !files.has(RESOLV_CONF) &&
-    !live?.resolver
-  )
-    draft.caveats.push(say.needsResolvconf(host.id));
   return (
     entries.reduce<EditRefusal | null>((found, entry) => found ?? writeEntry(draft, entry, dns), null) ??
     checkStated(draft, dns)

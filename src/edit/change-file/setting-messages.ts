@@ -73,6 +73,4 @@ export const say = {
     `\`${host}\` keeps ${ip} only if the DHCP server reserves it for this host.`,
   unknownDns: (host: HostId): string =>
     `\`${host}\` loses the DNS servers of its lease, and none are known. Add \`dns: ADDRESS\`, or plan from a new snapshot.`,
-  needsResolvconf: (host: HostId): string =>
-    `On \`${host}\`, \`dns-nameservers\` has an effect only with resolvconf. Plan from live state to have that checked.`,
 } as const;

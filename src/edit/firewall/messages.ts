@@ -26,7 +26,7 @@ export const say = {
     `${place(source)}: firewall rules change on ${names(hosts)}: \`${text}\` is ${kind}${count > 1 ? `, and ${count - 1} more differ` : ""}.`,
   notInForce: "The plan does not load the new rules, so the proof uses the current ones.",
   written: (how: string): string =>
-    `\`pointsman apply\` writes the new rule files (except for the Proxmox VE firewall), but does not test them. They take effect at the next boot, or when you load them ${how}.`,
+    `\`pointsman apply\` writes the new rule files (except for the Proxmox VE firewall), but does not test them. They take effect at the next boot, or when you load them ${how}. To have them loaded and tested, try \`--guarded\`.`,
   lost: ({ dropped, unknown }: LostFlows): readonly string[] => [
     ...(dropped.length === 0 ? [] : [`Once loaded, the new rules drop these flows: ${few(dropped)}.`]),
     ...(unknown.length === 0
@@ -59,7 +59,7 @@ export const say = {
   },
   noneFirst: "No firewall rules need editing before this change. Other edits are not shown.",
   byHand: (how: string): string =>
-    `The new rules drop no ping or cluster traffic that works now. Other ports, including outbound ones, were not checked. Review the rules, then load them ${how}.`,
+    `The new rules drop no ping or cluster traffic that works now. Other ports, including outbound ones, were not checked. Unless a guarded plan loads the rules, load them ${how}.`,
   first: (how: string, isEdited: boolean): string =>
     `A safe plan exists if you load the new firewall rules first. Deploy them without the rest of the change${isEdited ? ` (${FIRST})` : ""}, load them ${how}, ${AGAIN}.`,
   notEnough: "No plan was found with the new rules loaded first, either.",

@@ -43,6 +43,20 @@ export function offerCoreDnsRestart(
     }));
 }
 
+/** ifupdown only hands its DNS options to resolvconf. Without that program every gate passes, with the old servers. */
+export function findIgnoredDns(
+  steps: readonly GuardedStep[],
+  { dns }: AccountedLines,
+  before: Snapshot,
+): readonly Caveat[] {
+  const edited = new Set(dns.flatMap(({ dialect, hosts }) => (dialect === "ifupdown" ? hosts : [])));
+  const hosts = steps
+    .flatMap(({ host, files }) => (files.some(isResolverFile) ? [] : hostId(host)))
+    .filter((host) => edited.has(host) && before.hosts.get(host)?.resolver?.isGenerated !== true);
+  const message = `On ${fewQuoted(hosts)}, the \`dns-\` options have an effect only with resolvconf. Without it, change /etc/resolv.conf: \`dns\` in a change file does that, if planned from live state.`;
+  return hosts.length === 0 ? [] : [{ kind: "dns", message }];
+}
+
 /** The kernel has no way to unset a sysctl, so no gate sees the effect of its removal. */
 export function findRemovedSysctls(steps: readonly GuardedStep[]): readonly Caveat[] {
   const hosts = steps.flatMap(({ host, files }) => (removesSysctl(files) ? host : []));

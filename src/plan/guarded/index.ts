@@ -8,10 +8,11 @@
 export { buildGuardedSteps, type GuardedChange } from "./build-steps.js";
 export {
   findGuardedCaveats,
+  findIgnoredDns,
   findRemovedSysctls,
   isSettledByDnsSteps,
   offerCoreDnsRestart,
 } from "./caveats.js";
 export { isResolverFile } from "./dns-servers.js";
-export { findLooseFiles, findPathInTree, readActivatedFiles } from "./places.js";
+export { findLooseFiles, findPathInTree, readPlacedFiles } from "./places.js";
 export { MAX_GUARDED_BYTES, type Obstacle, refuseFile, refuseHost } from "./refusals.js";

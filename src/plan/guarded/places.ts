@@ -2,11 +2,13 @@ import { originalTree } from "#formats/secrets/index.js";
 import { findUfwPaths } from "#formats/ufw/index.js";
 import {
   addTo,
+  attempt,
   type ConfigurationTree,
   type FleetHost,
   groupBy,
   type HostId,
   homesOf,
+  ok,
   overlayTree,
   placeOnHost,
   type RequestedFile,
@@ -58,21 +60,31 @@ export function findLooseFiles(
   const [start, target] = [originalTree(before.tree), originalTree(after.tree)];
   const placesOf = buildPlacing(after.fleet?.hosts ?? [], includesAll);
   for (const path of listUnreadPaths(before, after, (each) => placesOf(each).length > 0)) {
-    const [old, text] = [start.read(path), target.read(path)];
+    const text = target.read(path);
+    // `edit -o` leaves binary files out of its copy.
+    if (text === null && !isText(start, path)) continue;
+    const old = start.read(path);
     for (const { host, at } of placesOf(path))
       addTo(found, host, { at, path, text, ...(old !== null && { old }) });
   }
   return found;
 }
 
-/** The files in hosts' directories that a known tool activates. A copy of the config directory without them would remove them. */
-export function readActivatedFiles({ fleet, tree }: Network): ReadonlyMap<string, string> {
+/** The text files that have a place on a host. A copy of the config directory without them would remove them. */
+export function readPlacedFiles({ fleet, tree }: Network): ReadonlyMap<string, string> {
   if (fleet === null || tree === null) return new Map();
-  const placesOf = buildPlacing(fleet.hosts, false);
+  const placesOf = buildPlacing(fleet.hosts, true);
   const paths = fleet.hosts.flatMap(homesOf).flatMap((home) => tree.list(home));
   return new Map(
-    paths.filter((path) => placesOf(path).length > 0).map((path) => [path, tree.readOriginal(path) ?? ""]),
+    paths
+      .filter((path) => placesOf(path).length > 0 && isText(originalTree(tree), path))
+      .map((path) => [path, tree.readOriginal(path) ?? ""]),
   );
+}
+
+function isText(tree: ConfigurationTree, path: string): boolean {
+  const text = attempt(() => ok(tree.read(path)));
+  return text.ok && text.value !== null && !text.value.includes("\0");
 }
 
 function buildPlacing(
@@ -87,7 +99,7 @@ function buildPlacing(
     [...(BACKUP.test(path) ? [] : path.matchAll(/\//g))].flatMap(({ index }) =>
       (owners.get(path.slice(0, index)) ?? []).flatMap(({ host }) => {
         const rest = path.slice(index);
-        const at = rest.startsWith("/etc/") ? rest : `/etc${rest}`;
+        const at = /^\/(?:etc|usr|opt|var)\//.test(rest) ? rest : `/etc${rest}`;
         return (includesAll && at === rest) || hasTool(host, at) ? { host: host.id, at } : [];
       }),
     );

@@ -17,6 +17,8 @@ import { fewQuoted } from "#model/text/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { type Pair, type SnapshotEnds, withPairs } from "./note-backends.js";
 
+const LEASED_PODS = "overlay/leased-node-link";
+
 const CHANGED: Issue = {
   code: "plan/lease-changes",
   severity: "unmodelled",
@@ -48,7 +50,11 @@ export function settleLeases({ before, after }: SnapshotEnds): SnapshotEnds {
 export function findTouchedLease(ends: SnapshotEnds, changes: readonly HostChange[]): string | null {
   const hosts = findLeaseChanges(ends, changes);
   if (hosts.size === 0) return null;
-  return `The change affects a DHCP lease or its interface on ${fewQuoted([...hosts])}. A plan cannot control when the client renews.`;
+  // The other nodes only have a route to the pods of such a client.
+  const clients = [...hosts].filter((id) =>
+    [ends.before, ends.after].some((end) => isClient(end.hosts.get(id))),
+  );
+  return `The change affects a DHCP lease or its interface on ${fewQuoted(clients.length > 0 ? clients : [...hosts])}. A plan cannot control when the client renews.`;
 }
 
 /** The hosts to which that applies. */
@@ -62,6 +68,11 @@ export function findLeaseChanges(
       .map(({ id }) => id),
     ...changes.filter(({ stages }) => isDisturbed(stages)).map(({ host }) => host),
   ]);
+}
+
+function isClient(host: Host | undefined): boolean {
+  const isOwn = ({ lease, code }: Issue): boolean => lease !== undefined && code !== LEASED_PODS;
+  return host !== undefined && (host.reserved !== undefined || host.unmodelled.some(isOwn));
 }
 
 function hasLease(host: Host): boolean {
@@ -106,7 +117,7 @@ function settle(host: Host, other: Host): Host {
 
 /** A placeholder address cannot predict what flannel does with the real one. */
 function hasLeasedPods({ unmodelled }: Host): boolean {
-  return unmodelled.some(({ code }) => code === "overlay/leased-node-link");
+  return unmodelled.some(({ code }) => code === LEASED_PODS);
 }
 
 /** Whether the links that leases depend on, their learnt routes, or their remaining addresses differ between stages. */

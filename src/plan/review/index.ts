@@ -48,6 +48,7 @@ export {
   namesServers,
 } from "./changed-lines/dns-servers.js";
 export { findDnsCaveats, stopAtLines } from "./changed-lines/evaluate-lines.js";
+export { findTunedHosts } from "./changed-lines/stated-sysctls.js";
 export { findUnreadFiles, listUnreadPaths } from "./changed-lines/unread-files.js";
 export { guideToCilium } from "./cilium/guide.js";
 export type { Guide } from "./cilium/guide-steps.js";

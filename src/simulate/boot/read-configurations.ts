@@ -95,9 +95,11 @@ function withSysctls(network: HostConfiguration, { steps, issues }: HostConfigur
   const late = [...byLink].flatMap(([link, own]) =>
     link !== null && (link === "lo" || mentionsLink(network, link)) ? own : [],
   );
+  // OpenWrt's first step stands for its stock sysctl file, which the others override.
+  const stock = network.steps[0]?.unit === "sysctl" ? 1 : 0;
   return {
     ...network,
-    steps: [...(byLink.get(null) ?? []), ...network.steps, ...late],
+    steps: [...network.steps.toSpliced(stock, 0, ...(byLink.get(null) ?? [])), ...late],
     issues: [...network.issues, ...issues],
   };
 }

@@ -1,8 +1,9 @@
-import { type Cluster, findNodeLink, linkSysctlKey, sysctlValue } from "#model/index.js";
+import { type Cluster, findNodeLink, type HostId, linkSysctlKey, sysctlValue } from "#model/index.js";
 import { covers, formatPrefix } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { clusterNetwork } from "#plan/planner/index.js";
 import { backendOf, type Network } from "#simulate/boot/index.js";
+import { listStatedSysctls } from "../changed-lines/stated-sysctls.js";
 
 /**
  * Why a running cluster cannot take the pod network of the target, or null. A node's slice is fixed when it joins, and the controller
@@ -28,11 +29,22 @@ function findEndedForwarding(before: Network, after: Network): string | null {
       const link = node && findNodeLink(node);
       return node && link && sysctlValue(node, linkSysctlKey(link.name, "forwarding"));
     });
-    return was && is === 0 ? host : [];
+    return (was && is === 0) || (statesNoForwarding(after, host) && !statesNoForwarding(before, host))
+      ? host
+      : [];
   });
   return cut.length === 0
     ? null
     : `The change turns IP forwarding off on ${fewQuoted(cut)}, which would cut the pods off. Keep it on for cluster nodes.`;
+}
+
+/** k3s turns forwarding on only when it starts. A file that turns it off does no harm at boot, but cuts the pods off when it is activated. */
+function statesNoForwarding(network: Network, host: HostId): boolean {
+  const node = network.snapshot.hosts.get(host);
+  const link = node && findNodeLink(node);
+  const keys = ["ip_forward", "conf.default.forwarding", link && linkSysctlKey(link.name, "forwarding")];
+  const stated = listStatedSysctls(network, host);
+  return keys.some((key) => stated.findLast((each) => each.key === key)?.value === 0);
 }
 
 /** Why no plan leads to or from flannel's WireGuard, or null: the model has no pod network on that side. */

@@ -1,5 +1,4 @@
 import type { FileStatement } from "#formats/reading/index.js";
-import { sysctlOperation } from "#formats/sysctl/index.js";
 import {
   cached,
   type DhcpRange,
@@ -8,7 +7,6 @@ import {
   grouped,
   type HostId,
   networkOf,
-  readSysctl,
   type Source,
 } from "#model/index.js";
 import { contains, formatPrefix } from "#model/ip/index.js";
@@ -30,6 +28,7 @@ import { findFlippedSwitches } from "./flipped-switches.js";
 import { isModelled } from "./is-modelled.js";
 import { findInstalledRoutes, findRouteMetrics, findStartedStanzas, mayHaveMetrics } from "./redone-lines.js";
 import { findOwnReports, type ReportedSide, statementAt } from "./reported-lines.js";
+import { buildOverrideTest } from "./stated-sysctls.js";
 
 /** The changed lines in the hosts' files that the model does not cover. All others are modelled, or have no effect on the network. */
 export interface AccountedLines {
@@ -80,12 +79,11 @@ function accountForFiles(
   const changed = compareStatements(statements.before, statements.after);
   // A value that the kernel has already needs no phase, so only a guarded step can make it permanent.
   const isUnwritten = first.dialect === "sysctl" && outcome?.kind === "nothing-to-do";
+  const isOverridden = buildOverrideTest(readers, accounting.after);
   const open = changed.filter(
     (each) =>
       isUnwritten ||
-      (first.dialect === "sysctl" &&
-        each.side === "after" &&
-        isOverridden(each.statement, readers, accounting)) ||
+      (each.side === "after" && isOverridden(each.statement)) ||
       each.statement.effect === "stops" ||
       (each.statement.effect === "open" && !isHeld(each, readers, accounting)),
   );
@@ -100,17 +98,6 @@ function accountForFiles(
       readers.map(({ host }) => ({ host: host.id, address })),
     ),
   };
-}
-
-/** The proof does not cover a value that something else overrides, as k3s does with `ip_forward`. The next `sysctl --system` may set it. */
-function isOverridden(
-  { key, value }: FileStatement,
-  readers: readonly ChangedReading[],
-  { after }: Accounting,
-): boolean {
-  const set = sysctlOperation(key, value);
-  const hosts = readers.flatMap(({ host }) => after.snapshot.hosts.get(host.id) ?? []);
-  return set !== null && hosts.some(({ sysctls }) => readSysctl(sysctls, set.key) !== set.value);
 }
 
 /** Lines of the target that are not modelled, and whose route or interface the plan sets up without them. */

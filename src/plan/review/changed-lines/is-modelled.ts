@@ -118,10 +118,6 @@ interface ModelledFacts {
   readonly codes: readonly string[];
 }
 
-/** These tune sockets, caches and logs. A plan sets them, and they do not change any packet's path. */
-const TUNING_SYSCTLS =
-  /^(?:tcp_|udp_|ping_group_range|ip_(?:local|unprivileged|nonlocal)_|neigh\.default\.gc_thresh|conf\.[^.]+\.log_martians)/;
-
 /** The IPv6 clients of a link: no plan starts or stops one. */
 const IPV6_CLIENTS: readonly string[] = ["dhcpv6", "slaac", "ra"];
 
@@ -152,7 +148,5 @@ function withoutPlaces(value: unknown): string {
 }
 
 function isHeld(operation: Operation): boolean {
-  return (
-    operation.kind !== "sysctl" || FOLLOWED_SYSCTLS.test(operation.key) || TUNING_SYSCTLS.test(operation.key)
-  );
+  return operation.kind !== "sysctl" || FOLLOWED_SYSCTLS.test(operation.key);
 }
