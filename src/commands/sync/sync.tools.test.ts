@@ -107,27 +107,30 @@ it("After a renumbering, `ssh:` follows, and the trusted key is offered for the 
   expect(existsSync(join(path, "snapshots"))).toBe(false);
 });
 
-it.each([["guarded", "10.0.0.1", "10.0.0.11", "dhcp4: true, addresses: [10.0.0.11/24, 'fd00::11/64']"]])(
-  "`ssh:` follows a %s change from %s to %s, and its rollback",
-  async (result, old, now, settings) => {
-    const netplan = (text: string): string => `network: { version: 2, ethernets: { e0: { ${text} } } }\n`;
-    const fleet = (address: string): string =>
-      FLEET.replace("10.0.0.1", address).replace("ifupdown: a/interfaces", "netplan: a/etc/netplan");
-    const usual = old.replace("FD00:0", "fd00");
-    const keyLine = (address: string): string => `[${address.replaceAll(/[[\]]/g, "")}]:2222 ${KEY}`;
-    const files = {
-      ...{ "pointsman.yaml": fleet(old), known: `${keyLine(usual)}\n`, "next/b.nix": MODULE },
-      "a/etc/netplan/50.yaml": netplan("addresses: [10.0.0.1/24, 'fd00::1/64']"),
-      "next/a/etc/netplan/50.yaml": netplan(settings),
-    };
-    const { sync, read } = await renumbered("", files, ["--from", ".", "--to", "next", "--guarded"]);
-    expect(JSON.parse(read("plan.json"))).toMatchObject({ result });
-    expect((await sync("after", "none")).logins).toMatchObject([{ host: "a", keyLines: [keyLine(now)] }]);
-    expect(read("pointsman.yaml")).toBe(fleet(now));
-    await sync("before", "none");
-    expect(read("pointsman.yaml")).toBe(fleet(usual));
-  },
-);
+it.each([
+  ["proved", "FD00:0::1", "fd00::11", "addresses: [10.0.0.1/24, 'fd00::11/64']"],
+  ["guarded", "fd00::1", "fd00::11", "dhcp4: true, addresses: [10.0.0.11/24, 'fd00::11/64']"],
+  ["guarded", "10.0.0.1", "10.0.0.11", "dhcp4: true, addresses: [10.0.0.11/24, 'fd00::11/64']"],
+])("`ssh:` follows a %s change from %s to %s, and its rollback", async (result, old, now, settings) => {
+  const netplan = (text: string): string => `network: { version: 2, ethernets: { e0: { ${text} } } }\n`;
+  const fleet = (address: string): string =>
+    FLEET.replace("ssh://root@10.0.0.1:2222", `root@${address}`).replace(
+      "ifupdown: a/interfaces",
+      "netplan: a/etc/netplan",
+    );
+  const usual = old.replace("FD00:0", "fd00");
+  const files = {
+    ...{ "pointsman.yaml": fleet(old), known: `${usual} ${KEY}\n`, "next/b.nix": MODULE },
+    "a/etc/netplan/50.yaml": netplan("addresses: [10.0.0.1/24, 'fd00::1/64']"),
+    "next/a/etc/netplan/50.yaml": netplan(settings),
+  };
+  const { sync, read } = await renumbered("", files, ["--from", ".", "--to", "next", "--guarded"]);
+  expect(JSON.parse(read("plan.json"))).toMatchObject({ result });
+  expect((await sync("after", "none")).logins).toMatchObject([{ host: "a", keyLines: [`${now} ${KEY}`] }]);
+  expect(read("pointsman.yaml")).toBe(fleet(now));
+  await sync("before", "none");
+  expect(read("pointsman.yaml")).toBe(fleet(usual));
+});
 
 it("A continued run uses the key of the old address until the new one has its own", async () => {
   const { path } = await renumbered();
