@@ -71,13 +71,13 @@ describe.each(["", "--snapshot state"])("plan --guarded %s", (start) => {
 describe("Next to a proved change, a file that no known tool activates", () => {
   const now = { "nd/etc/site.nft": "old\n" };
 
-  it.each<SiteFiles>([
-    { "nd/etc/site.nft": "new\n" },
-    { "nd/etc/site.nft": null },
-    { "nd/usr/local/bin/fw": "\n" },
-  ])("stops the plan, unless the checks are overridden: %j", async (files) => {
+  it.each<[SiteFiles, string]>([
+    [{ "nd/etc/site.nft": "new\n" }, "unknown"],
+    [{ "nd/etc/site.nft": null }, "proved"],
+    [{ "nd/usr/local/bin/fw": "\n" }, "proved"],
+  ])("stops the plan if it is edited or should be guarded: %j", async (files, verdict) => {
     const change = { now, next: { ...ROUTE, ...files } };
-    expect(await verdictOf(change)).toBe("unknown");
+    expect(await verdictOf(change)).toBe(verdict);
     expect(await verdictOf(change, "--guarded")).toBe("unknown");
     expect(JSON.parse((await planSite(change, "--override-check --json")).stdout)).toMatchObject({
       result: "proved",

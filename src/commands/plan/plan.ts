@@ -37,7 +37,7 @@ function planOtherHosts(request: PlanRequest, change: OtherHosts): PlanResult {
   const { before, after } = change;
   const searched = searchChange(request, change.staying);
   const staying = reviewChange(searched);
-  const loose = findLooseFiles(searched, request.overridesChecks !== true);
+  const loose = findLooseFiles(searched, countedFiles(request));
   if (hasFile(staying.outcome) && searched.lines.dns.length + loose.size > 0) {
     const why =
       "The remaining hosts have changes that must be guarded. Plan those apart from adding or removing hosts.";
@@ -76,7 +76,7 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
 /** Guards what the proof leaves, if there is anything and that is allowed. `plain` is the result without guarding. */
 function coverRest(whole: SearchedChange, plain: Omit<PlanResult, "file">): PlanResult {
   const [{ request }, { outcome }, { requested }] = [whole, plain, whole.after];
-  const loose = findLooseFiles(whole, outcome.kind === "nothing-to-do" || request.overridesChecks !== true);
+  const loose = findLooseFiles(whole, outcome.kind === "nothing-to-do" ? "all" : countedFiles(request));
   const looseFiles = [...loose.values()].flat();
   const unread = [...new Set(looseFiles.flatMap((file) => (isResolverFile(file) ? [] : file.path)))];
   const isUnknown = !hasFile(outcome) || unread.length > 0;
@@ -91,6 +91,12 @@ function coverRest(whole: SearchedChange, plain: Omit<PlanResult, "file">): Plan
   if (!isUnknown && (obstacle === null || (!hasWork && outcome.kind === "proved")))
     return withFile(request, { ...plain, caveats: [...plain.caveats, ...explainUnguarded(obstacle)] });
   return withoutPlan(plain, unread, guarding, isAllowed);
+}
+
+/** Which files without a known tool stop a plan. One that only one side has may just be ignored by git, or left out of a copy. */
+function countedFiles({ overridesChecks, guarded }: PlanRequest): "none" | "edited" | "all" {
+  if (overridesChecks === true) return "none";
+  return guarded === true ? "all" : "edited";
 }
 
 /** Whether a change has parts that a proved plan would write without testing them. */

@@ -71,7 +71,7 @@ export function fileOf(
 
 function listGuardedPaths(before: Network, after: Network): readonly string[] {
   const requested = [...(after.requested?.values() ?? [])].map(({ files }) => files);
-  return [...requested, ...findLooseFiles({ before, after }, false).values()].flat().map(({ path }) => path);
+  return [...requested, ...findLooseFiles({ before, after }, "none").values()].flat().map(({ path }) => path);
 }
 
 /** The fleet file at the top of both config directories, if each side is read with its own. */

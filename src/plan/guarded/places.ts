@@ -48,23 +48,27 @@ export function findPathInTree(
 const BACKUP = /(?:~|\.(?:bak|orig|rej|old|sw[op]|DS_Store|gitkeep|gitignore|md))$/;
 
 /**
- * The changed files that no reader reads, but whose path in a host's directory gives their place on that host. Those that no known
- * tool activates count only with `includesAll`. A change file names its files itself.
+ * The changed files that no reader reads, but whose path in a host's directory gives their place on that host. `others` says which
+ * count although no known tool activates them. A change file names its files itself.
  */
 export function findLooseFiles(
   { before, after }: NetworkEnds,
-  includesAll: boolean,
+  others: "none" | "edited" | "all",
 ): ReadonlyMap<HostId, readonly RequestedFile[]> {
   const found = new Map<HostId, RequestedFile[]>();
   if (before.tree === null || after.tree === null || after.requested !== undefined) return found;
   const [start, target] = [originalTree(before.tree), originalTree(after.tree)];
-  const placesOf = buildPlacing(after.fleet?.hosts ?? [], includesAll);
+  const hosts = after.fleet?.hosts ?? [];
+  const [placesOf, placesOfNewOrGone] = [
+    buildPlacing(hosts, others !== "none"),
+    buildPlacing(hosts, others === "all"),
+  ];
   for (const path of listUnreadPaths(before, after, (each) => placesOf(each).length > 0)) {
     const text = target.read(path);
     // `edit -o` leaves binary files out of its copy.
     if (text === null && !isText(start, path)) continue;
     const old = start.read(path);
-    for (const { host, at } of placesOf(path))
+    for (const { host, at } of (old === null || text === null ? placesOfNewOrGone : placesOf)(path))
       addTo(found, host, { at, path, text, ...(old !== null && { old }) });
   }
   return found;
