@@ -53,6 +53,13 @@ function stoppedBy(cause: string): object {
 }
 
 describe("A guarded run", () => {
+  it("lets slow measurements that agree outlast the gate's timeout", async () => {
+    const { outcome } = await run((_, { clock, health }) => ({
+      health: (aspect) => clock.sleep(3000).then(() => health(aspect)),
+    }));
+    expect(outcome).toEqual({ kind: "done" });
+  });
+
   it("changes every host, and keeps the content of files out of its journal", async () => {
     const { fleet, ...result } = await run(() => ({}));
     expect(result).toEqual({

@@ -64,12 +64,13 @@ async function gateGuarded(run: RunContext, trial: RoundTrial): Promise<Halt | n
 
 function measure(run: RunContext, trial: RoundTrial, often: Agreement): Promise<GateAnswer> {
   const { phase } = trial;
-  const seconds = Math.min(phase.gate.timeoutSeconds, secondsLeft(run, trial));
+  const nowMs = run.ports.clock.monotonicMs();
   return passGate(run, {
     phase: phase.number,
     cells: phase.expected,
     ...often,
-    untilMs: run.ports.clock.monotonicMs() + seconds * 1000,
+    untilMs: nowMs + secondsLeft(run, trial) * 1000,
+    failsAtMs: nowMs + phase.gate.timeoutSeconds * 1000,
     withQuorum: strategyIn(run.program, phase) !== "full-stop",
     endsOnAbort: true,
     findChange: () => findChange(run, trial.record),

@@ -15,6 +15,8 @@ export interface GateAsk {
   readonly settleSeconds: number;
   /** In the controller's monotonic milliseconds. */
   readonly untilMs: number;
+  /** An earlier end for a gate that fails. One that agrees by then may finish its count. */
+  readonly failsAtMs?: number;
   /** Whether agreement reached after `untilMs` counts. By default it does not, since a rollback timer is running. */
   readonly mayBeLate?: true;
   /** Whether etcd must have its quorum each time. */
@@ -74,7 +76,7 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
     const nowMs = clock.monotonicMs();
     agreements = what.length === 0 ? agreements + 1 : 0;
     if (agreements === 1) firstMs = startedMs;
-    const secondsLeft = Math.max(0, Math.round((ask.untilMs - nowMs) / 1000));
+    const secondsLeft = Math.max(0, Math.round((endOf(ask, 0) - nowMs) / 1000));
     const { phase, consecutive: wanted } = ask;
     emit({ kind: "gate", phase, agreements, wanted, disagreements, secondsLeft });
     const isEnough = agreements >= wanted && nowMs - firstMs >= ask.settleSeconds * 1000;
@@ -82,11 +84,15 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
       return { passed: true, what: [messages.agreed(agreements)], disagreements };
     }
     const pauseMs = pauseOf(ask);
-    if (nowMs + pauseMs > ask.untilMs || isChanged || isAborted(run, ask)) {
+    if (nowMs + pauseMs > endOf(ask, agreements) || isChanged || isAborted(run, ask)) {
       return { passed: false, what: what.length > 0 ? what : [messages.tooLate()], disagreements };
     }
     await clock.sleep(pauseMs);
   }
+}
+
+function endOf({ untilMs, failsAtMs = untilMs }: GateAsk, agreements: number): number {
+  return agreements > 0 ? untilMs : Math.min(untilMs, failsAtMs);
 }
 
 function isInTime({ untilMs, mayBeLate }: GateAsk, nowMs: number): boolean {

@@ -119,11 +119,14 @@ async function measureOld(run: RunContext, { numbers, trouble }: Back): Promise<
   }
   const lowest = numbers.at(-1) ?? 1;
   const phase = run.program.phases.find(({ number }) => number === lowest);
+  const { gateSeconds, healthTimeoutSeconds } = run.program.policy;
+  // A short `--gate-timeout` ends a harm early. It must not hurry the recovery.
+  const patience = Math.max(patienceOf(phase), gateSeconds === undefined ? 0 : healthTimeoutSeconds);
   const answer = await agreeOnce(run, {
     phase: lowest - 1,
     cells: expectedBefore(run, lowest),
     // If some hosts are not restored, waiting for the network to recover is pointless: it is measured once, for the record.
-    withinSeconds: trouble.failed.size + trouble.silent.size > 0 ? 0 : patienceOf(phase),
+    withinSeconds: trouble.failed.size + trouble.silent.size > 0 ? 0 : patience,
     withQuorum: false,
     endsOnAbort: false,
   });
