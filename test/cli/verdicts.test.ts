@@ -84,6 +84,11 @@ describe("Next to a proved change, a file that no known tool activates", () => {
       unreadFiles: { paths: Object.keys(files) },
     });
   });
+
+  it("is not read if it is new, however large it is", async () => {
+    const next = { ...ROUTE, "nd/usr/local/bin/k3s": "x".repeat(17 * 2 ** 20) };
+    expect(await verdictOf({ now, next })).toBe("proved");
+  });
 });
 
 describe("An unknown result", () => {

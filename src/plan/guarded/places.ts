@@ -59,16 +59,18 @@ export function findLooseFiles(
   if (before.tree === null || after.tree === null || after.requested !== undefined) return found;
   const [start, target] = [originalTree(before.tree), originalTree(after.tree)];
   const hosts = after.fleet?.hosts ?? [];
-  const [placesOf, placesOfNewOrGone] = [
+  const [ofEdited, ofNewOrGone] = [
     buildPlacing(hosts, others !== "none"),
     buildPlacing(hosts, others === "all"),
   ];
-  for (const path of listUnreadPaths(before, after, (each) => placesOf(each).length > 0)) {
+  const isWanted = (path: string, isInBoth: boolean): boolean =>
+    (isInBoth ? ofEdited : ofNewOrGone)(path).length > 0;
+  for (const path of listUnreadPaths(before, after, isWanted)) {
     const text = target.read(path);
     // `edit -o` leaves binary files out of its copy.
     if (text === null && !isText(start, path)) continue;
     const old = start.read(path);
-    for (const { host, at } of (old === null || text === null ? placesOfNewOrGone : placesOf)(path))
+    for (const { host, at } of ofEdited(path))
       addTo(found, host, { at, path, text, ...(old !== null && { old }) });
   }
   return found;

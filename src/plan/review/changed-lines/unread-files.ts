@@ -30,13 +30,15 @@ export function findUnreadFiles(
 export function listUnreadPaths(
   start: Network,
   target: Network,
-  isWanted: (path: string) => boolean,
+  isWanted: (path: string, isInBoth: boolean) => boolean,
 ): readonly string[] {
   const [old, young] = [start.tree, target.tree];
   // A change file's edits are an overlay on the file tree that they were made from.
   if (old === null || young === null || old.list === young.list) return [];
   const [before, after] = [listFiles(old), listFiles(young)];
-  const others = [...new Set([...after, ...before])].filter(isWanted).sort();
+  const others = [...new Set([...after, ...before])]
+    .filter((path) => isWanted(path, before.has(path) && after.has(path)))
+    .sort();
   if (others.length === 0) return [];
   const read = new Set([...listOpenedFiles(start), ...listOpenedFiles(target)].map(withoutDots));
   const unread = others.filter((path) => !read.has(path));
