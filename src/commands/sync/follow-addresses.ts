@@ -2,7 +2,15 @@ import { reachableAddresses } from "#apply/prepare/index.js";
 import { destinationLike, isAddress, parseDestination } from "#hosts/discover/index.js";
 import { findKnownKeys } from "#hosts/transport/index.js";
 import { type Fleet, type HostId, hasNoLogin } from "#model/index.js";
-import { formatIPv4, formatIPv6, parseIPv6 } from "#model/ip/index.js";
+import {
+  formatIPv4,
+  formatIPv6,
+  formatIPv6Network,
+  formatPrefix,
+  parseIPv6,
+  parseIPv6Cidr,
+  parsePrefix,
+} from "#model/ip/index.js";
 import { guardedStepsOf, type ReadPlan } from "#plan/file/index.js";
 import type { RunEnd } from "./sync-files.js";
 
@@ -17,6 +25,8 @@ export type MovedLogin = { readonly host: string; readonly old: string; readonly
 interface HeldAddress {
   readonly address: string;
   readonly link: string | null;
+  /** Stands in for an unknown link. */
+  readonly cidr?: string;
 }
 
 /** Finds those hosts at one end of a plan. The `known_hosts` lines repeat keys that are trusted already; no host is asked. */
@@ -51,12 +61,10 @@ function addressesAt(read: ReadPlan, id: HostId, end: RunEnd): readonly HeldAddr
   ];
   const guarded =
     end === "after" ? guardedStepsOf(read.plan).find((step) => step.host === id)?.addresses : undefined;
-  const [removed = [], added = []] = [guarded?.removed, guarded?.added].map((cidrs) =>
-    cidrs?.map((cidr) => cidr.replace(/\/.*/, "")),
-  );
+  const { removed = [], added = [] } = guarded ?? {};
   return [
-    ...proved.filter(({ address }) => !removed.includes(address)),
-    ...added.map((address) => ({ address, link: null })),
+    ...proved.filter(({ address }) => !removed.some((cidr) => cidr.startsWith(`${address}/`))),
+    ...added.map((cidr) => ({ address: cidr.replace(/\/.*/, ""), link: null, cidr })),
   ].filter(({ address }) => !address.startsWith("fe80:"));
 }
 
@@ -69,12 +77,24 @@ function pairAddresses(
   return gone.flatMap((old) => {
     const isOfFamily = ({ address }: HeldAddress): boolean =>
       address.includes(":") === old.address.includes(":");
-    const isOnLink = (other: HeldAddress): boolean => isOfFamily(other) && other.link === old.link;
+    const isOnLink = (other: HeldAddress): boolean =>
+      isOfFamily(other) && (other.link === old.link || covers(other, old) || covers(old, other));
     const successor = (fits: typeof isOnLink): HeldAddress | undefined =>
       added.filter(fits)[gone.filter(fits).indexOf(old)] ?? added.find(fits);
     const now = successor(isOnLink) ?? successor(isOfFamily) ?? has.find(isOnLink);
     return now === undefined ? [] : [[old.address, now.address] as const];
   });
+}
+
+/** Whether the network of the first has the second. */
+function covers({ cidr }: HeldAddress, { address }: HeldAddress): boolean {
+  return cidr !== undefined && networkOf(cidr) === networkOf(cidr.replace(/[^/]*/, address));
+}
+
+function networkOf(cidr: string): string {
+  const [ipv4, ipv6] = [parsePrefix(cidr), parseIPv6Cidr(cidr)];
+  if (ipv6 !== null) return formatIPv6Network(ipv6);
+  return ipv4 === null ? cidr : formatPrefix(ipv4);
 }
 
 function without(some: readonly HeldAddress[], others: readonly HeldAddress[]): readonly HeldAddress[] {

@@ -111,6 +111,12 @@ it.each([
   ["proved", "FD00:0::1", "fd00::11", "addresses: [10.0.0.1/24, 'fd00::11/64']"],
   ["guarded", "fd00::1", "fd00::11", "dhcp4: true, addresses: [10.0.0.11/24, 'fd00::11/64']"],
   ["guarded", "10.0.0.1", "10.0.0.11", "dhcp4: true, addresses: [10.0.0.11/24, 'fd00::11/64']"],
+  [
+    "guarded",
+    "10.0.0.1",
+    "10.0.0.11",
+    "dhcp4: true, addresses: [192.168.50.1/24, 10.0.0.11/24, 'fd00::1/64']",
+  ],
 ])("`ssh:` follows a %s change from %s to %s, and its rollback", async (result, old, now, settings) => {
   const netplan = (text: string): string => `network: { version: 2, ethernets: { e0: { ${text} } } }\n`;
   const fleet = (address: string): string =>
