@@ -98,18 +98,13 @@ const SHARED_TABLES = "(filter|nat|mangle|raw|security)";
 const OWN_TABLES = `nft list tables | grep -vE ' (ip6? ${SHARED_TABLES}$|${FOREIGN_RULES.tables})'`;
 const REFUSE_SHARED = `if grep -qsE '^[^#]*table +(ip6? +)?${SHARED_TABLES} *([{;]|$)' new-* old/*; then echo 'FAILED: only pointsman apply can roll back a table that iptables uses too'; exit 1; fi`;
 
+/** Outside `net`, some values change by themselves and must not be set back. This prints `|KEY` for each that the files state. */
+const STATED_KEYS = String.raw`sed -nE 's,^[ -]*([a-z]+[./][A-Za-z0-9_./-]+).*,|\1,p' new-* old/* 2>/dev/null | tr / . | tr -d '\n'`;
+
 /** The undo of these tools relies on the host program to restore the kernel's state. */
 function keepKernelState({
   activations,
-  files,
 }: GuardedStep): readonly { readonly save: string; readonly restore: string }[] {
-  // Outside `net`, some values change by themselves and must not be set back.
-  const keys = files
-    .filter(({ at }) => at.startsWith("/etc/sysctl"))
-    .flatMap(({ diff }) =>
-      diff.flatMap((line) => /^[+-]\s*-?(?!net)(\w+[./][\w./-]*)/.exec(line)?.[1] ?? []),
-    );
-  const starts = new Set(["net[.]", ...keys.map((key) => key.replaceAll("/", "."))]);
   return [
     {
       tool: "nftables",
@@ -118,7 +113,7 @@ function keepKernelState({
     },
     {
       tool: "sysctl",
-      save: `sysctl -a 2>/dev/null | grep -E '^(${[...starts].join("|")})' > sysctls`,
+      save: `sysctl -a 2>/dev/null | grep -E "^(net[.]$(${STATED_KEYS}))" > sysctls`,
       restore: "sysctl -a > now 2>/dev/null; grep -vxFf now sysctls > changed; sysctl -p ./changed",
     },
   ].filter(({ tool }) => activations.some((each) => each.tool === tool));
