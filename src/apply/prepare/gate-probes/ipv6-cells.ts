@@ -18,6 +18,7 @@ interface OwnAddress {
   readonly host: HostId;
   readonly address: string;
   readonly network: string;
+  readonly link: string;
 }
 
 /** Beyond this many pairs, each host pings only some of the others. */
@@ -84,13 +85,13 @@ function buildExpectation(
     return known.length === 0 || known.some(({ address }) => worked({ from, to: address }));
   };
   const [first, last] = [states[0], states.at(-1)].map((own = []) => groupBy(own, ({ host }) => host));
-  // Whether the sender reached the host, and is left with neither such an address nor a network that they share.
-  const isOnlyWay = (from: HostId, host: HostId): boolean => {
+  // Whether the sender reached the host on this link, and is left with neither such an address nor a network that they share.
+  const isOnlyWay = (from: HostId, { host, link }: OwnAddress): boolean => {
     const reached = (first?.get(host) ?? []).filter(({ address }) => worked({ from, to: address }));
     const [near, far] = [last?.get(from) ?? [], last?.get(host) ?? []];
     const isKnown = ({ address, network }: OwnAddress): boolean =>
       reached.some((each) => each.address === address) || near.some((each) => each.network === network);
-    return reached.length > 0 && near.length > 0 && !far.some(isKnown);
+    return reached.some((each) => each.link === link) && near.length > 0 && !far.some(isKnown);
   };
   return ({ from, to }, phase) => {
     const own = states[phase] ?? [];
@@ -98,7 +99,7 @@ function buildExpectation(
     if (owner === undefined) return "lost";
     const isNear = own.some(({ host, network }) => host === from && network === owner.network);
     const isDue = (): boolean =>
-      isNear ? reaches(from, owner.host) : phase === lastPhase && isOnlyWay(from, owner.host);
+      isNear ? reaches(from, owner.host) : phase === lastPhase && isOnlyWay(from, owner);
     if (!old.has(to)) return isDue() ? "delivered" : "any";
     const isSettled = isNear || phase === 0 || phase === states.length - 1;
     return isSettled && worked({ from, to }) ? "delivered" : "any";
@@ -130,7 +131,7 @@ function readOwn(host: HostId, setting: Ipv6Setting): readonly OwnAddress[] {
   if (setting.kind !== "address") return [];
   const cidr = parseIPv6Cidr(`${setting.address}/${setting.length}`);
   if (cidr === null || isLinkLocalIPv6(cidr.address)) return [];
-  return [{ host, address: setting.address, network: formatIPv6Network(cidr) }];
+  return [{ host, address: setting.address, network: formatIPv6Network(cidr), link: setting.link }];
 }
 
 /** Hosts without IPv6 of their own are not asked: theirs may be switched off. */

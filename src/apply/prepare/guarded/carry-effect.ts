@@ -16,7 +16,7 @@ export interface SeenEffect {
 
 /** Chains and tables of Kubernetes, CNIs and Docker. They differ from host to host, and each host keeps its own. */
 const FOREIGN = new RegExp(
-  `(?:^| )(?:${FOREIGN_RULES.chains}|${FOREIGN_RULES.tables}|"?${FOREIGN_RULES.comments}|docker0)`,
+  `(?:^| )(?!DOCKER-USER)(?:${FOREIGN_RULES.chains}|${FOREIGN_RULES.tables}|"?${FOREIGN_RULES.comments}|docker0)`,
 );
 
 /** A host as the same step would leave it, as far as that follows: with the sysctls and MTUs that the step has changed elsewhere. */
