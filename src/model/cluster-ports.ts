@@ -1,5 +1,5 @@
 import type { IPv4 } from "#model/ip/index.js";
-import { distributionOfService } from "./distribution.js";
+import { DISTRIBUTIONS, factsOfService } from "./distribution.js";
 import type { Cluster } from "./fleet.js";
 import { type Host, MAIN_TABLE } from "./host.js";
 import type { HostId } from "./identifiers.js";
@@ -20,7 +20,7 @@ export const SSH_PORT = 22;
 /** Represents any port on which pods connect to each other. */
 export const WORKLOAD_PORT = 8080;
 /** The one port that k3s and kubeadm do not have. */
-export const RKE2_SUPERVISOR = 9345;
+export const RKE2_SUPERVISOR = DISTRIBUTIONS.rke2.joinPort;
 
 /**
  * https://docs.k3s.io/installation/requirements, https://docs.rke2.io/install/requirements and
@@ -72,10 +72,10 @@ export function portsBetween(
       (port.to === "servers" && to.isServer === false)
     )
       return false;
-    if (port.number === RKE2_SUPERVISOR)
-      return (
-        listening?.includes(port.number) ?? ["rke2", "other"].includes(distributionOfService(owners?.service))
-      );
+    if (port.number === RKE2_SUPERVISOR) {
+      const { joinPort, units } = factsOfService(owners?.service);
+      return listening?.includes(port.number) ?? (units === null || joinPort === port.number);
+    }
     return port.from === "all" || listening?.includes(port.number) !== false;
   });
 }
@@ -149,5 +149,5 @@ function seemsServer({ listening, etcdPeer }: Host): boolean | null {
 
 /** The port of the URL by which members join. */
 export function joinPortOf({ distribution }: Pick<Cluster, "distribution">): number {
-  return distribution === "rke2" ? RKE2_SUPERVISOR : API_PORT;
+  return DISTRIBUTIONS[distribution].joinPort;
 }

@@ -1,24 +1,112 @@
 import type { Distribution } from "./fleet.js";
 
-/** The units that each installer makes. kubeadm has the kubelet alone: all else is a static pod. */
-const SERVICES = {
-  k3s: { server: "k3s", agent: "k3s-agent" },
-  rke2: { server: "rke2-server", agent: "rke2-agent" },
-  kubeadm: { server: "kubelet", agent: "kubelet" },
-} as const;
+/** A program that runs a whole node from the settings in `/etc/rancher`. RKE2 has the code of k3s, and its files under another name. */
+export type NodeProgram = "k3s" | "rke2";
 
-/** The systemd service that runs a member of a cluster, or null where the distribution is not known. */
-export function serviceOfRole(distribution: Distribution, role: "server" | "agent"): string | null {
-  return distribution === "other" ? null : SERVICES[distribution][role];
+/** All that differs between Kubernetes distributions. Other code decides by these fields, never by the name. */
+export interface DistributionFacts {
+  readonly title: string;
+  /** The systemd service of each role; null if the distribution is not known. */
+  readonly units: { readonly server: string; readonly agent: string; readonly onNixos?: string } | null;
+  readonly program: NodeProgram | null;
+  /** The unit runs flannel, so the pod network follows from its settings. */
+  readonly hasFlannel: boolean;
+  /** The control plane runs inside the unit and stops with it. Static pods keep running. */
+  readonly embedsControlPlane: boolean;
+  /** A single server uses SQLite, unless its settings ask for etcd. */
+  readonly hasSqlite: boolean;
+  /** Manifests, kubeconfigs and ConfigMaps hold the servers' addresses, and nothing rewrites them at a start. */
+  readonly storesAddresses: boolean;
+  /** The port of the URL by which members join. */
+  readonly joinPort: number;
+  /** The default network of Services. */
+  readonly serviceCidr: string;
+  /** How root calls kubectl on a server. */
+  readonly kubectl: string;
+  /** CoreDNS's name in `kube-system`. */
+  readonly dnsDeployment: string;
+  /** The certificates for a client of etcd, without their endings. */
+  readonly etcdTls: { readonly folder: string; readonly authority: string; readonly client: string };
 }
 
-/** The unit of a k3s node. NixOS has one for both roles (nixos/modules/services/cluster/k3s). */
+const K3S: DistributionFacts = {
+  title: "k3s",
+  // nixos/modules/services/cluster/k3s has one unit for both roles.
+  units: { server: "k3s", agent: "k3s-agent", onNixos: "k3s" },
+  program: "k3s",
+  hasFlannel: true,
+  embedsControlPlane: true,
+  hasSqlite: true,
+  storesAddresses: false,
+  joinPort: 6443,
+  serviceCidr: "10.43.0.0/16",
+  kubectl: "kubectl",
+  dnsDeployment: "coredns",
+  etcdTls: { folder: "/var/lib/rancher/k3s/server/tls/etcd", authority: "server-ca", client: "client" },
+};
+
+/** Nothing is assumed to run, and the fleet file's defaults apply. */
+const OTHER: DistributionFacts = {
+  ...K3S,
+  title: "Kubernetes",
+  units: null,
+  program: null,
+  hasFlannel: false,
+  embedsControlPlane: false,
+  hasSqlite: false,
+};
+
+/** One description for each distribution. */
+export const DISTRIBUTIONS: Readonly<Record<Distribution, DistributionFacts>> = {
+  k3s: K3S,
+  rke2: {
+    ...OTHER,
+    title: "RKE2",
+    units: { server: "rke2-server", agent: "rke2-agent" },
+    program: "rke2",
+    joinPort: 9345,
+    kubectl: "/var/lib/rancher/rke2/bin/kubectl --kubeconfig /etc/rancher/rke2/rke2.yaml",
+    dnsDeployment: "rke2-coredns-rke2-coredns",
+    etcdTls: { ...K3S.etcdTls, folder: "/var/lib/rancher/rke2/server/tls/etcd" },
+  },
+  kubeadm: {
+    ...OTHER,
+    title: "kubeadm",
+    units: { server: "kubelet", agent: "kubelet" },
+    storesAddresses: true,
+    serviceCidr: "10.96.0.0/12",
+    kubectl: "kubectl --kubeconfig /etc/kubernetes/admin.conf",
+    etcdTls: { folder: "/etc/kubernetes/pki/etcd", authority: "ca", client: "healthcheck-client" },
+  },
+  other: OTHER,
+};
+
+/** All but `other`. */
+export const KNOWN_DISTRIBUTIONS = ["k3s", "rke2", "kubeadm"] as const;
+
+/** The systemd service that runs a member of a cluster, or null where the distribution is not known. */
+export function serviceOfRole(
+  distribution: Distribution,
+  role: "server" | "agent",
+  os?: string,
+): string | null {
+  const { units } = DISTRIBUTIONS[distribution];
+  return (os === "nixos" ? units?.onNixos : null) ?? units?.[role] ?? null;
+}
+
+/** The unit of a k3s node. */
 export function k3sUnitOf(role: "server" | "agent", os: string | undefined): string {
-  return SERVICES.k3s[os === "nixos" ? "server" : role];
+  return serviceOfRole("k3s", role, os) ?? "k3s";
 }
 
 /** The distribution that a service belongs to. A plan file knows no more of it than the services of its hosts. */
 export function distributionOfService(service: string | null | undefined): Distribution {
-  const known = ["k3s", "rke2", "kubeadm"] as const;
-  return known.find((each) => Object.values(SERVICES[each]).some((name) => name === service)) ?? "other";
+  const runs = (each: Distribution): boolean =>
+    service === serviceOfRole(each, "server") || service === serviceOfRole(each, "agent");
+  return KNOWN_DISTRIBUTIONS.find(runs) ?? "other";
+}
+
+/** The description of the distribution that a service belongs to. */
+export function factsOfService(service: string | null | undefined): DistributionFacts {
+  return DISTRIBUTIONS[distributionOfService(service)];
 }

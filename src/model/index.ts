@@ -79,7 +79,16 @@ export {
   UNSTATED_WAY,
 } from "./device.js";
 export { canonicalJson, fnv1a, sha256Of, sha256OfJson } from "./digest.js";
-export { distributionOfService, k3sUnitOf, serviceOfRole } from "./distribution.js";
+export {
+  DISTRIBUTIONS,
+  type DistributionFacts,
+  distributionOfService,
+  factsOfService,
+  KNOWN_DISTRIBUTIONS,
+  k3sUnitOf,
+  type NodeProgram,
+  serviceOfRole,
+} from "./distribution.js";
 export type { Failure, FailureKind } from "./failure.js";
 export { fails, failure, failureOfIssues, firstProblems, InputError } from "./failure.js";
 export type {

@@ -2,6 +2,7 @@ import {
   API_PORT,
   type ClusterNode,
   cached,
+  factsOfService,
   type Host,
   type HostId,
   hasRole,
@@ -79,10 +80,11 @@ function connections(input: CheckInput, from: ClusterNode, node: ClusterNode): r
   const to = input.configurations.get(node.host.id)?.k3s?.nodeIp ?? nodeAddressOf(node.host);
   if (to === null) return [];
   const { listening, owners } = node.host;
-  const isRke2 =
-    listening?.includes(RKE2_SUPERVISOR) === true || owners?.service?.startsWith("rke2") === true;
+  const hasSupervisor =
+    listening?.includes(RKE2_SUPERVISOR) === true ||
+    factsOfService(owners?.service).joinPort === RKE2_SUPERVISOR;
   return portsBetween(from, node)
-    .filter(({ number }) => number !== RKE2_SUPERVISOR || isRke2)
+    .filter(({ number }) => number !== RKE2_SUPERVISOR || hasSupervisor)
     .map((port) => ({
       to: (port.from === "servers" ? node.host.etcdPeer : undefined) ?? to,
       port: { protocol: "tcp", number: port.number },

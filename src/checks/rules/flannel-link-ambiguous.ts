@@ -1,4 +1,4 @@
-import { distributionOfService, type LinkName } from "#model/index.js";
+import { factsOfService, type LinkName } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
@@ -35,7 +35,8 @@ function checkMember(
 ): readonly Found[] {
   const { host, k3s, backend } = member;
   // RKE2 has no `flannel-iface`: its pod network is a chart with settings of its own.
-  if (k3s === null || distributionOfService(host.owners?.service) === "rke2") return [];
+  const { program, hasFlannel } = factsOfService(host.owners?.service);
+  if (k3s === null || (program !== null && !hasFlannel)) return [];
   const candidates = withoutSpecial(nodeCandidates(input, member), isSpecial);
   const links = linksOf(candidates);
   if (k3s.flannelLink !== null) {

@@ -4,6 +4,7 @@ import {
   type Cluster,
   type ClusterMember,
   type ConfigurationFile,
+  DISTRIBUTIONS,
   type Fleet,
   type FleetHost,
   type FleetSegment,
@@ -22,7 +23,7 @@ import { parseIPv4, parseMac } from "#model/ip/index.js";
 import { findContradictions } from "./contradictions.js";
 import { convertDevice, inOrder } from "./convert-device.js";
 import { convertInvariant } from "./convert-invariant.js";
-import { DEFAULT_POD_CIDR, DEFAULT_SERVICE_CIDR, KUBEADM_SERVICE_CIDR } from "./defaults.js";
+import { DEFAULT_POD_CIDR } from "./defaults.js";
 import { deviceIssues } from "./device-issues.js";
 import { say } from "./messages.js";
 import { namingIssues } from "./naming-issues.js";
@@ -154,8 +155,7 @@ function convertCluster(name: string, cluster: ClusterDocument, tree: YamlTree):
     podCidr: parseChecked(parseNetwork, cluster.podCidr ?? DEFAULT_POD_CIDR),
     serviceCidr: parseChecked(
       parseNetwork,
-      cluster.serviceCidr ??
-        (cluster.distribution === "kubeadm" ? KUBEADM_SERVICE_CIDR : DEFAULT_SERVICE_CIDR),
+      cluster.serviceCidr ?? DISTRIBUTIONS[cluster.distribution ?? "k3s"].serviceCidr,
     ),
     vip: cluster.vip === undefined ? null : parseIPv4(cluster.vip),
     source: keySourceAt(tree, path),

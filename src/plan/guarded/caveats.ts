@@ -1,4 +1,4 @@
-import { type Cluster, hostId, roleOf, type Snapshot } from "#model/index.js";
+import { type Cluster, DISTRIBUTIONS, hostId, roleOf, type Snapshot } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { removesSysctl } from "#plan/activation/index.js";
 import type { Caveat, GuardedStep } from "#plan/file/index.js";
@@ -39,7 +39,7 @@ export function offerCoreDnsRestart(
     .filter((cluster) => changed.some((host) => roleOf(cluster, host) !== null))
     .map(({ name, distribution }) => ({
       kind: "dns",
-      message: `CoreDNS in \`${name}\` keeps the old DNS servers until it restarts. If they change, run this afterwards: \`kubectl -n kube-system rollout restart deployment/${distribution === "rke2" ? "rke2-coredns-rke2-coredns" : "coredns"}\``,
+      message: `CoreDNS in \`${name}\` keeps the old DNS servers until it restarts. If they change, run this afterwards: \`kubectl -n kube-system rollout restart deployment/${DISTRIBUTIONS[distribution].dnsDeployment}\``,
     }));
 }
 

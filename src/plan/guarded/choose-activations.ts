@@ -1,12 +1,20 @@
 import { maskSecrets } from "#formats/secrets/index.js";
-import { type Activation, err, type FleetHost, ok, type RequestedFile, type Result } from "#model/index.js";
+import {
+  type Activation,
+  err,
+  type FleetHost,
+  type NodeProgram,
+  ok,
+  type RequestedFile,
+  type Result,
+} from "#model/index.js";
 import { findActivations, NIXOS_ACTIVATION } from "#plan/activation/index.js";
 
 interface HostWork {
   readonly files: readonly RequestedFile[];
   readonly switchesSystem: boolean;
   /** The program that must restart once the network has changed, or null. */
-  readonly restarts: "k3s" | "rke2" | null;
+  readonly restarts: NodeProgram | null;
   /** Those that the change file gives. */
   readonly requested: readonly Activation[];
 }

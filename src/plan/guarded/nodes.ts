@@ -1,4 +1,4 @@
-import { type HostId, isOfIpv4, linkOf, roleOf } from "#model/index.js";
+import { DISTRIBUTIONS, type HostId, isOfIpv4, linkOf, type NodeProgram, roleOf } from "#model/index.js";
 import { planIntent } from "#plan/planner/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 import { backendOf, type Network, nodeAddressOf } from "#simulate/boot/index.js";
@@ -8,10 +8,11 @@ import type { Obstacle } from "./refusals.js";
  * The program to restart if a node's address may change, or the name or MTU of its interface; otherwise null. k3s and flannel read these
  * only when they start.
  */
-export function findNodeRestart(id: HostId, before: Network, after: Network): "k3s" | "rke2" | null {
+export function findNodeRestart(id: HostId, before: Network, after: Network): NodeProgram | null {
   if (before === after) return null;
-  const program = after.fleet?.clusters.find((cluster) => roleOf(cluster, id) !== null)?.distribution;
-  if (program !== "k3s" && program !== "rke2") return null;
+  const distribution = after.fleet?.clusters.find((cluster) => roleOf(cluster, id) !== null)?.distribution;
+  const { program } = DISTRIBUTIONS[distribution ?? "other"];
+  if (program === null) return null;
   const describe = (network: Network): string => {
     const [host, ip] = [network.snapshot.hosts.get(id), nodeAddressOf(network, id)];
     const link = host?.addresses.find((address) => address.ip === ip)?.link;

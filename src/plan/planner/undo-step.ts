@@ -2,7 +2,7 @@ import { findWayBetween, keepSecondaries } from "#model/difference/index.js";
 import {
   applyOperation,
   cached,
-  distributionOfService,
+  factsOfService,
   type Host,
   isDevice,
   isRestart,
@@ -204,7 +204,7 @@ const BRIDGE = linkName("cni0");
  */
 function findStartMtu(from: Host, to: Host): Extract<Operation, { readonly kind: "link-mtu" }> | null {
   const link = to.owners?.announced?.link;
-  if (link === undefined || distributionOfService(to.owners?.service) !== "k3s") return null;
+  if (link === undefined || !factsOfService(to.owners?.service).hasFlannel) return null;
   const mtu = findDesired(from, to);
   return mtu === null || linkOf(to, link)?.mtu === mtu ? null : { kind: "link-mtu", link, mtu };
 }

@@ -3,11 +3,12 @@ import {
   type AddressHolder,
   applyOperation,
   type CommandWords,
-  distributionOfService,
+  factsOfService,
   type Host,
   isDevice,
   isOfEtcd,
   movedHolder,
+  type NodeProgram,
   type Operation,
   settingKind,
 } from "#model/index.js";
@@ -95,13 +96,9 @@ export function isNodeOperation(operation: Operation): operation is NodeOperatio
   return isOfEtcd(operation) && operation.kind !== "etcd-peer";
 }
 
-/** RKE2 has the code of k3s, and its files under another name. */
-export type NodeProgram = "k3s" | "rke2";
-
 /** The program that runs the node of a host, if `apply` can control it. */
 export function programOf({ owners }: Host): NodeProgram | null {
-  const distribution = distributionOfService(owners?.service);
-  return distribution === "k3s" || distribution === "rke2" ? distribution : null;
+  return factsOfService(owners?.service).program;
 }
 
 /** The host after an operation; unchanged if the kernel refuses it. */

@@ -1,5 +1,11 @@
-import { type Host, isFlannelVxlanName, type Link, type LinkName, mayHaveRole } from "#model/index.js";
-import { programOf } from "./action.js";
+import {
+  factsOfService,
+  type Host,
+  isFlannelVxlanName,
+  type Link,
+  type LinkName,
+  mayHaveRole,
+} from "#model/index.js";
 
 /** The MTU that `apply` gives a node's running pods. */
 export interface PodResize {
@@ -14,7 +20,7 @@ export function findPodResize(node: Host, desired: readonly Link[]): PodResize |
     node.links.some((old) => old.name === name && old.mtu !== mtu),
   );
   const bridge = resized.find(({ name }) => mayHaveRole(name, "pod-bridge"));
-  if (bridge === undefined || programOf(node) !== "k3s") return null;
+  if (bridge === undefined || !factsOfService(node.owners?.service).hasFlannel) return null;
   const tunnels = resized.filter(({ name, mtu }) => isFlannelVxlanName(name) && mtu === bridge.mtu);
   return { mtu: bridge.mtu, links: [bridge, ...tunnels].map(({ name }) => name) };
 }

@@ -1,6 +1,13 @@
-import { type EtcdOperation, type Host, K3S_DROP_IN, type Operation, serviceOfRole } from "#model/index.js";
+import {
+  DISTRIBUTIONS,
+  type EtcdOperation,
+  type Host,
+  K3S_DROP_IN,
+  type NodeProgram,
+  type Operation,
+  serviceOfRole,
+} from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
-import type { NodeProgram } from "./action.js";
 
 const IS_HEALTHY = "every etcd member has a leader and sees all others";
 
@@ -35,10 +42,9 @@ function describeCertificates(
 }
 
 function describeUpdate(operation: UrlsOperation, program: NodeProgram): string {
-  const tool =
-    program === "k3s"
-      ? "k3s has no etcdctl, so use the script in the runbook"
-      : "use the script in the runbook";
+  const tool = DISTRIBUTIONS[program].embedsControlPlane
+    ? "k3s has no etcdctl, so use the script in the runbook"
+    : "use the script in the runbook";
   return `set this server's ${describeUrls(operation)}, without a restart (${tool}); check the member list`;
 }
 

@@ -1,13 +1,7 @@
-import { distributionOfService, type Host, type Operation } from "#model/index.js";
+import { DISTRIBUTIONS, factsOfService, type Host, type NodeProgram, type Operation } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
-import {
-  isNodeOperation,
-  type NodeOperation,
-  type NodeProgram,
-  type NodeStart,
-  programOf,
-} from "./action.js";
+import { isNodeOperation, type NodeOperation, type NodeStart, programOf } from "./action.js";
 import { findPodResize } from "./pod-resize.js";
 import { describeEtcdStep, describeMove, describeUrls, dropInOf } from "./render-etcd.js";
 import { describeKubeadmStep } from "./render-kubeadm.js";
@@ -38,9 +32,7 @@ export function describeNodeStep(host: Host, operation: Operation, start?: NodeS
   if (start?.system === "whole" && operation.kind === "owner-acts" && operation.settings !== undefined)
     return describeSettingsStep(operation.settings, host.owners?.service ?? "k3s", "nixos-rebuild switch");
   if (program !== null) return instruct(operation, program);
-  return distributionOfService(host.owners?.service) === "kubeadm"
-    ? describeKubeadmStep(host, operation)
-    : null;
+  return factsOfService(host.owners?.service).storesAddresses ? describeKubeadmStep(host, operation) : null;
 }
 
 const SEES_ALL = "every etcd member sees all others";
@@ -84,7 +76,9 @@ function instruct(operation: NodeOperation, program: NodeProgram): string | null
       ? instructRestart(operation, program)
       : describeEtcdStep(operation, program);
   // The CNI of RKE2 is a pod, which takes the node's address at its own start.
-  return words !== null && isMove && program === "rke2" ? `${words}; then delete this node's CNI pod` : words;
+  return words !== null && isMove && !DISTRIBUTIONS[program].hasFlannel
+    ? `${words}; then delete this node's CNI pod`
+    : words;
 }
 
 function instructRestart(

@@ -3,6 +3,7 @@ import {
   addedSans,
   type BackendSettings,
   type EndpointSettings,
+  factsOfService,
   movedHolder,
   needsFiles,
   needsRestart,
@@ -64,7 +65,7 @@ function describeBackend(
 }
 
 function editDropIn({ earlySans }: EndpointSettings, isThere: boolean, service: string): readonly string[] {
-  const file = dropInOf(service.startsWith("rke2") ? "rke2" : "k3s");
+  const file = dropInOf(factsOfService(service).program ?? "k3s");
   if (earlySans.length > 0) return [`write \`tls-san+: ${JSON.stringify(earlySans)}\` to ${file}`];
   return isThere ? [`remove ${file}`] : [];
 }

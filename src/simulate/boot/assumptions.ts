@@ -1,20 +1,14 @@
-import type { HostId } from "#model/index.js";
+import type { DistributionFacts, HostId } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import type { PodLease } from "./pod-leases.js";
-
-const WHY_FORWARDING = {
-  k3s: "k3s enables it at startup",
-  rke2: "RKE2 enables it at startup",
-  kubeadm: "kubeadm requires it",
-} as const;
 
 /** The assumptions that a derived network makes for facts that are in no file. Each is one sentence for the operator. */
 export const assume = {
   forwardingRouters: (hosts: readonly HostId[]): string =>
     `OpenWrt's default sysctls apply on ${list(hosts)}: forwarding is enabled, and each interface answers ARP only for its own addresses.`,
-  forwardingNodes: (hosts: readonly HostId[], distribution: keyof typeof WHY_FORWARDING): string =>
-    `Forwarding is enabled on ${list(hosts)}, because ${WHY_FORWARDING[distribution]}.`,
+  forwardingNodes: (hosts: readonly HostId[], { title, program }: DistributionFacts): string =>
+    `Forwarding is enabled on ${list(hosts)}, because ${title} ${program === null ? "requires it" : "enables it at startup"}.`,
   bridgesOfIfupdown2: (hosts: readonly HostId[]): string =>
     `ifupdown2 is used on ${list(hosts)}. Regardless of \`ip_forward\`, it enables forwarding on bridges with an address or a VLAN, and disables it on other bridges.`,
   bridgesOfIfupdown: (hosts: readonly HostId[]): string =>

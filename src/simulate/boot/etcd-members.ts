@@ -1,4 +1,12 @@
-import type { Cluster, EtcdMember, Host, HostId, K3sConfiguration, Snapshot } from "#model/index.js";
+import {
+  type Cluster,
+  DISTRIBUTIONS,
+  type EtcdMember,
+  type Host,
+  type HostId,
+  type K3sConfiguration,
+  type Snapshot,
+} from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
 import { nodeAddress, type OverlayMembers } from "./overlay-nodes.js";
 
@@ -45,7 +53,7 @@ function findServersWithEtcd(
 ): readonly HostId[] {
   const servers = cluster.servers.map(({ host }) => ({ host, k3s: configurations.get(host)?.k3s ?? null }));
   const isEtcd =
-    cluster.distribution !== "k3s" ||
+    !DISTRIBUTIONS[cluster.distribution].hasSqlite ||
     servers.length > 1 ||
     servers.some(({ k3s }) => k3s?.isClusterInit === true);
   if (!isEtcd || servers.some(({ k3s }) => settingOf(k3s, "datastore-endpoint") !== undefined)) return [];

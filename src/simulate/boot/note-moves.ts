@@ -1,5 +1,6 @@
 import {
   type Cluster,
+  DISTRIBUTIONS,
   type Fleet,
   type Host,
   type HostId,
@@ -111,12 +112,12 @@ function addressOf(host: Host, stated: IPv4 | null): IPv4 | null {
 function noteCluster({ distribution, servers }: Cluster, members: readonly Member[]): readonly Member[] {
   const moved = members.filter(({ move }) => move !== null);
   if (moved.length === 0) return [];
-  if (distribution === "k3s")
+  if (DISTRIBUTIONS[distribution].hasFlannel)
     return moved.filter((member) => !isTold(member)).map((member) => noteMember(member, null));
   const movedServers = servers.flatMap(
     ({ host }) => moved.find(({ before }) => before.id === host)?.move ?? [],
   );
-  const named = distribution === "kubeadm" ? movedServers : null;
+  const named = DISTRIBUTIONS[distribution].storesAddresses ? movedServers : null;
   return members.map(({ before, after, move }) =>
     noteMember({ before: withoutPodNetwork(before), after: withoutPodNetwork(after), move }, named),
   );

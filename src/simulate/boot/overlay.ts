@@ -1,6 +1,7 @@
 import {
   type BootResult,
   buildOverlayTable,
+  DISTRIBUTIONS,
   type FlannelBackend,
   type Host,
   type HostId,
@@ -33,7 +34,7 @@ export function deriveOverlay(members: OverlayMembers, macOf: MacSource): Booted
     issues,
     assumptions: [assume.noOverlay(cluster.name, why)],
   });
-  if (cluster.distribution !== "k3s") return none("the cluster does not run k3s");
+  if (!DISTRIBUTIONS[cluster.distribution].hasFlannel) return none("the cluster does not run k3s");
   const [backend, podCidr] = [backendOf(members), podNetworkOf(members)];
   if (backend === "none") return none("its flannel backend is `none`");
   if (backend === "wireguard-native") {

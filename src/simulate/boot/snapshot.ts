@@ -2,6 +2,7 @@ import {
   type BootResult,
   type BootStep,
   bootHost,
+  DISTRIBUTIONS,
   type Distribution,
   type Fleet,
   type FleetHost,
@@ -10,6 +11,7 @@ import {
   type HostId,
   type ImplicitDefaultOwner,
   type Issue,
+  KNOWN_DISTRIBUTIONS,
   leasesOf,
   roleOf,
   type Snapshot,
@@ -128,9 +130,9 @@ function writeSysctl(host: Host, [key, value]: readonly [string, number]): Host 
 
 function assumedPlatforms(fleet: Fleet): readonly string[] {
   const routers = fleet.hosts.filter((host) => host.os === "openwrt");
-  const forwarding = (["k3s", "rke2", "kubeadm"] as const).flatMap((distribution) => {
+  const forwarding = KNOWN_DISTRIBUTIONS.flatMap((distribution) => {
     const nodes = fleet.hosts.filter(({ id }) => distributionOf(fleet, id) === distribution);
-    return assumeOf(nodes, (ids) => assume.forwardingNodes(ids, distribution));
+    return assumeOf(nodes, (ids) => assume.forwardingNodes(ids, DISTRIBUTIONS[distribution]));
   });
   return [...assumeOf(routers, assume.forwardingRouters), ...forwarding];
 }

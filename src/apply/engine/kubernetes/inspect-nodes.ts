@@ -1,4 +1,4 @@
-import { cached, type HostId, type Result } from "#model/index.js";
+import { cached, factsOfService, type HostId, type Result } from "#model/index.js";
 import type { RunContext } from "../rounds/context.js";
 import type { BatchSide, ClusterBatch, NodeRestart } from "../terms/cluster-batch.js";
 import { askHost, askNodes, noteOnce } from "./ask-cluster.js";
@@ -68,7 +68,7 @@ function checkAddresses(
   side: BatchSide,
 ): readonly string[] {
   const { address, announced, backend = null } = restart[side];
-  const brand = restart.unit.startsWith("rke2") ? "rke2" : "k3s";
+  const brand = factsOfService(restart.unit).program ?? "k3s";
   const facts: readonly (readonly [name: string, wanted: string | null, found: readonly string[]])[] = [
     ["InternalIP", address, node.internal],
     // Not written with `disable-cloud-controller`: `configureNode` in k3s's pkg/agent/run.go.

@@ -7,6 +7,7 @@ import type {
   RunProgram,
 } from "#apply/engine/index.js";
 import {
+  DISTRIBUTIONS,
   err,
   type Failure,
   type Fleet,
@@ -218,7 +219,7 @@ function servicesToStop(
 ): Result<readonly HostServices[], Failure> {
   if (strategy === "live") return ok([]);
   if (fleet === null) return err(say.servicesUnknown(strategy));
-  const other = fleet.clusters.find(({ distribution }) => distribution !== "k3s");
+  const other = fleet.clusters.find(({ distribution }) => !DISTRIBUTIONS[distribution].embedsControlPlane);
   if (other?.distribution === "other") return err(say.distributionUnknown(strategy, other.name));
   if (other !== undefined) return err(say.staticPods(strategy, other.name));
   const systems = new Map(fleet.hosts.map(({ id, os }) => [id, os]));

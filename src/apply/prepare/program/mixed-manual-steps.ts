@@ -1,4 +1,4 @@
-import { distributionOfService, type Operation } from "#model/index.js";
+import { factsOfService, type Operation } from "#model/index.js";
 import type { RunStep } from "#plan/file/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
 import { type Action, findUnknownValue, isOfNode, isRenewal } from "#plan/steps/index.js";
@@ -27,6 +27,6 @@ function whyByHand(operation: Operation, change: HostChange, strategy: Strategy 
   if (!isOfNode(operation)) return findUnknownValue(operation);
   const service = change.stages[0]?.owners?.service ?? null;
   if (service === null) return "its CNI must restart with the new configuration";
-  const isStopped = strategy === "full-stop" && distributionOfService(service) !== "k3s";
+  const isStopped = strategy === "full-stop" && !factsOfService(service).embedsControlPlane;
   return isStopped ? `${service} must restart while the entire cluster is stopped` : null;
 }

@@ -1,3 +1,5 @@
+import { DISTRIBUTIONS, type Distribution } from "#model/index.js";
+
 /** Where the runbook puts the script on each server. */
 export const ETCD_SCRIPT_PATH = "/root/etcd-member";
 
@@ -5,12 +7,9 @@ export const ETCD_SCRIPT_PATH = "/root/etcd-member";
  * What `etcdctl` would do, with bash and curl alone: k3s ships no `etcdctl`, and its etcd speaks only gRPC. A request is a byte 0, its length
  * in four bytes and a protobuf message (etcd, api/etcdserverpb/rpc.proto); HTTP 200 comes with errors too, so the trailer decides.
  */
-export function etcdScript(distribution: "k3s" | "rke2" | "kubeadm"): readonly string[] {
-  const certificates =
-    distribution === "kubeadm"
-      ? "tls=/etc/kubernetes/pki/etcd authority=ca client=healthcheck-client"
-      : `tls=/var/lib/rancher/${distribution}/server/tls/etcd authority=server-ca client=client`;
-  return ["set -e -o pipefail", certificates, ...COMMANDS];
+export function etcdScript(distribution: Distribution): readonly string[] {
+  const { folder, authority, client } = DISTRIBUTIONS[distribution].etcdTls;
+  return ["set -e -o pipefail", `tls=${folder} authority=${authority} client=${client}`, ...COMMANDS];
 }
 
 const COMMANDS: readonly string[] = [

@@ -1,4 +1,4 @@
-import { type Distribution, distributionOfService, k3sUnitOf } from "#model/index.js";
+import { DISTRIBUTIONS, type Distribution, distributionOfService, k3sUnitOf } from "#model/index.js";
 import { needsNoFiles } from "#plan/steps/index.js";
 import type { HostView, PlanView } from "../plan-view.js";
 
@@ -21,17 +21,14 @@ export function distributionOf({ service }: HostView): Exclude<Distribution, "ot
 
 /** How root calls kubectl on a server. Only k3s installs a kubectl on the PATH that finds its cluster. */
 export function kubectlOf(host: HostView): string {
-  return {
-    k3s: "kubectl",
-    rke2: "/var/lib/rancher/rke2/bin/kubectl --kubeconfig /etc/rancher/rke2/rke2.yaml",
-    kubeadm: "kubectl --kubeconfig /etc/kubernetes/admin.conf",
-  }[distributionOf(host)];
+  return DISTRIBUTIONS[distributionOf(host)].kubectl;
 }
 
 /** The unit of a member. */
 export function unitOf({ clusters }: PlanView, host: HostView): string {
   const { name, os, service } = host;
-  if (service !== undefined && distributionOf(host) !== "k3s") return service;
+  if (service !== undefined && DISTRIBUTIONS[distributionOf(host)].units?.onNixos === undefined)
+    return service;
   return k3sUnitOf(clusters.some(({ agents }) => agents.includes(name)) ? "agent" : "server", os);
 }
 

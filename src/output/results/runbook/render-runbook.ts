@@ -1,3 +1,4 @@
+import { DISTRIBUTIONS } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
 import { orderSteps, provedFilesOf } from "#plan/file/index.js";
 import { escapeMarkdown } from "../markdown.js";
@@ -100,7 +101,9 @@ function stopServices(page: RunbookPage): string {
     return `${head}\n\nNot needed. The nodes can reach each other in every intermediate state${except}, and etcd keeps quorum.`;
   }
   const all = membersOf(plan);
-  const pods = all.some((host) => distributionOf(host) !== "k3s") ? `\n\n${STATIC_PODS}` : "";
+  const pods = all.some((host) => !DISTRIBUTIONS[distributionOf(host)].embedsControlPlane)
+    ? `\n\n${STATIC_PODS}`
+    : "";
   if (plan.strategy === "rolling-stop") {
     return `${head}\n\nNothing to stop yet. Step 4 stops each node during its own phase.${pods}`;
   }

@@ -1,4 +1,11 @@
-import { type Cluster, findNodeLink, type HostId, linkSysctlKey, sysctlValue } from "#model/index.js";
+import {
+  type Cluster,
+  DISTRIBUTIONS,
+  findNodeLink,
+  type HostId,
+  linkSysctlKey,
+  sysctlValue,
+} from "#model/index.js";
 import { covers, formatPrefix } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { clusterNetwork } from "#plan/planner/index.js";
@@ -12,7 +19,7 @@ import { listStatedSysctls } from "../changed-lines/stated-sysctls.js";
 export function findLostPodNetwork(before: Network, after: Network): string | null {
   for (const old of before.fleet?.clusters ?? []) {
     const young = after.fleet?.clusters.find(({ name }) => name === old.name);
-    if (young === undefined || !["k3s", "rke2"].includes(young.distribution)) continue;
+    if (young === undefined || DISTRIBUTIONS[young.distribution].program === null) continue;
     const [was, is] = [clusterNetwork(before, old, "podCidr"), clusterNetwork(after, young, "podCidr")];
     if (!covers(is, was))
       return `The pod CIDR of \`${old.name}\` changes from \`${formatPrefix(was)}\` to \`${formatPrefix(is)}\`. Nodes keep their old pod subnets, so k3s would fail to start. Keep the CIDR, or rebuild the cluster. To plan the network for a rebuild, pass \`--override-check\`.`;

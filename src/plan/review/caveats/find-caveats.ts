@@ -1,5 +1,5 @@
 import { type Finding, isOfUnknownRule } from "#checks/index.js";
-import { type HostId, hostId, type Snapshot } from "#model/index.js";
+import { DISTRIBUTIONS, type HostId, hostId, type Snapshot } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import {
   type Caveat,
@@ -39,8 +39,9 @@ export function compareEnds(before: Network, after: Network, outcome: PlanOutcom
   const clusters = (after.fleet ?? before.fleet)?.clusters ?? [];
   return [
     ...clusters.flatMap(({ name, distribution }) => {
-      if (distribution === "k3s") return [];
-      return distribution === "other" ? caveat.distribution(name) : caveat.podNetwork(name, distribution);
+      const { hasFlannel, title } = DISTRIBUTIONS[distribution];
+      if (hasFlannel) return [];
+      return distribution === "other" ? caveat.distribution(name) : caveat.podNetwork(name, title);
     }),
     ...findFilterCaveats(before),
     ...findRestartCaveats(before, after, restarted),

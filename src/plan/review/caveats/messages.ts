@@ -10,9 +10,9 @@ export const caveat = {
     kind: "distribution",
     message: `The effect on cluster \`${cluster}\` is unknown. It is not k3s, so its restarts, datastore and pod network are not checked.`,
   }),
-  podNetwork: (cluster: string, distribution: "rke2" | "kubeadm"): Caveat => ({
+  podNetwork: (cluster: string, distribution: string): Caveat => ({
     kind: "distribution",
-    message: `Pod traffic is not checked: cluster \`${cluster}\` runs ${distribution === "rke2" ? "RKE2" : "kubeadm"}, whose pod network (Canal, Cilium, Calico) is not modelled.`,
+    message: `Pod traffic is not checked: cluster \`${cluster}\` runs ${distribution}, whose pod network (Canal, Cilium, Calico) is not modelled.`,
   }),
   restart: (cluster: string, moves: readonly string[]): Caveat => ({
     kind: "restart",

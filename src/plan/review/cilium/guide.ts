@@ -1,4 +1,4 @@
-import type { Cluster, FlannelBackend } from "#model/index.js";
+import { type Cluster, DISTRIBUTIONS, type FlannelBackend } from "#model/index.js";
 import { formatPrefix, ipv4, overlaps, type Prefix, prefix } from "#model/ip/index.js";
 import { clusterNetwork } from "#plan/planner/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
@@ -12,7 +12,9 @@ import { ciliumGuide, type Guide } from "./guide-steps.js";
 export function guideToCilium(before: Network, after: Network): Guide | null {
   const cluster = (after.fleet ?? before.fleet)?.clusters.find(
     (each) =>
-      each.distribution === "k3s" && backendOf(before, each) !== "none" && backendOf(after, each) === "none",
+      DISTRIBUTIONS[each.distribution].hasFlannel &&
+      backendOf(before, each) !== "none" &&
+      backendOf(after, each) === "none",
   );
   if (cluster === undefined) return null;
   const free = findFreeNetwork(before);

@@ -1,4 +1,4 @@
-import type { Cluster, HostId } from "#model/index.js";
+import { type Cluster, DISTRIBUTIONS, type HostId } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { HostStage, Precedence } from "../phases/constraints.js";
 import type { HostChange, Strategy } from "../phases/plan.js";
@@ -41,7 +41,7 @@ export function orderRenumbering(
   const following = agents.filter(hasBatch);
   const [begun, restarted] = [at(turning, ({ begun }) => begun), at(turning, ({ restarted }) => restarted)];
   // With kubeadm, that step also points the kubeconfigs at the new addresses of all servers.
-  const late = distribution === "kubeadm" ? turning : turning.slice(-1);
+  const late = DISTRIBUTIONS[distribution].storesAddresses ? turning : turning.slice(-1);
   const ended = at(turning, (each) => (late.includes(each) ? null : each.closed) ?? each.restarted);
   const closed = at(late, ({ closed }) => closed);
   const agentsDone = at(following, ({ restarted }) => restarted);
