@@ -41,12 +41,14 @@ function moveAfter(
   return isMoved ? operations : null;
 }
 
-/** The routes that are deleted with an address and do not return with it; the kernel recreates its own routes for addresses. */
+/** The routes that are deleted with an address and do not return with it. The kernel recreates its own, except with `noprefixroute`. */
 function routesLostWith(host: Host, address: Address): readonly Route[] {
   const bare = applyOperation(host, { kind: "address-last", address, routes: [] });
   if (!bare.ok) return [];
   const left = new Set(bare.value.routes.map(routeKey));
   return host.routes.filter(
-    (route) => !left.has(routeKey(route)) && (route.protocol !== "kernel" || route.gateway !== null),
+    (route) =>
+      !left.has(routeKey(route)) &&
+      (route.protocol !== "kernel" || route.gateway !== null || address.hasNoPrefixRoute),
   );
 }
