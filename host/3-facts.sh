@@ -72,7 +72,7 @@ part == "addresses" {
 }
 part == "routes" {
   if ((" " $0 " ") ~ / (table local|cache) /) next
-  if (is_of_pods($1)) next # flannel moves them when nodes restart
+  if (is_of_pods($1) && !/ proto static / && !(("named", plain($1)) in set)) next # flannel moves its own when nodes restart
   if (of && (" " $0 " ") ~ / (expires|proto ra|proto dhcp|fe80::\/64|ff00::\/8) /) next # managed by routers, DHCP or the kernel
   ours = $1 ~ /^(blackhole|unreachable|prohibit|throw)$/ && (guarded || ("named", plain($2)) in set)
   if (guarded && (/ proto / && !/ proto (kernel|static) / || $1 in passing || ("keep", $1) in set)) next # of routing daemons and virtual addresses

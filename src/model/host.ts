@@ -93,6 +93,8 @@ export interface HostOwners {
   readonly service: string | null;
   /** The networks of the pods of all clusters that this host is a member of. */
   readonly podNetworks: readonly Prefix[];
+  /** The destinations in these networks to which the host's files state a route, before or after a change. No CNI manages those. */
+  readonly statedPodRoutes?: readonly Prefix[];
   /** Addresses that move from host to host. */
   readonly virtualAddresses: readonly IPv4[];
   /** Where the other nodes send traffic for this host's pods, as announced at the last start; null if nothing is announced. */

@@ -275,7 +275,7 @@ export { type EtcdOperation, installedRoute, type Operation, operation, type Rou
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
 export { ownerOfAddress, ownerOfLink } from "./owners/owner.js";
-export { type ServiceOf, tellOwners } from "./owners/tell-owners.js";
+export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export { isPlaceholder, makeUpMac } from "./placeholder-mac.js";
 export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu } from "./pod-mtu.js";

@@ -9,6 +9,7 @@ import {
   type Network,
   podNetworkOf,
   type SeededNetwork,
+  sharePodRoutes,
 } from "#simulate/boot/index.js";
 import {
   type Conflict,
@@ -62,8 +63,8 @@ function carryChange(
     booted.snapshot,
   );
   const { hosts, conflicts, cutOff } = carryOver(snapshot, {
-    before: booted.snapshot,
-    after: target.snapshot,
+    before: sharePodRoutes(booted.snapshot, target.snapshot),
+    after: sharePodRoutes(target.snapshot, booted.snapshot),
     describe: renderLine,
     isOverlayLost: lost.length > 0,
     collected: joined.snapshot,

@@ -1,6 +1,7 @@
 import type { NewAddress, Wish } from "#formats/change/index.js";
 import {
   contains,
+  covers,
   formatIPv4,
   formatPrefix,
   hostPart,
@@ -27,6 +28,7 @@ export function renumberNetwork(granting: Granting, request: Extract<Wish, { kin
     granting.issues.push(mistake.noAddress(source, null, `in \`${formatPrefix(from)}\``, has));
   }
   for (const aim of granting.aims) follow(granting, aim, moved);
+  followNodes(granting, moved);
 }
 
 /** Gives single hosts new addresses. */
@@ -43,6 +45,7 @@ export function renumberHosts(granting: Granting, requests: readonly NewAddress[
     if (length !== null)
       aim.addresses = aim.addresses.map((each) => (ips.includes(each.ip) ? { ...each, length } : each));
   }
+  followNodes(granting, moved);
 }
 
 function planMove(granting: Granting, aim: HostAim, request: NewAddress, moved: Map<IPv4, IPv4>): void {
@@ -71,6 +74,20 @@ function follow(granting: Granting, aim: HostAim, moved: ReadonlyMap<IPv4, IPv4>
   if (aim.nodeIp !== null) aim.nodeIp = next(aim.nodeIp);
   const earlier = [...aim.moved].map(([from, to]) => [from, next(to)] as const);
   aim.moved = new Map([...moved, ...earlier]);
+}
+
+/** A route to pods or Services is meant for a node, so it follows that node also on hosts that the entry does not select. */
+function followNodes({ fleet, byHost, aims }: Granting, moved: ReadonlyMap<IPv4, IPv4>): void {
+  const networks = fleet.clusters.flatMap(({ podCidr, serviceCidr }) => [podCidr, serviceCidr ?? podCidr]);
+  const selected = new Set(aims);
+  for (const aim of byHost.values()) {
+    if (selected.has(aim)) continue;
+    aim.routes = aim.routes.map(({ route, was }) => {
+      const gateway = route.gateway === null ? undefined : moved.get(route.gateway);
+      const follows = gateway !== undefined && networks.some((each) => covers(each, route.destination));
+      return { route: follows ? { ...route, gateway } : route, was };
+    });
+  }
 }
 
 const DOTTED_QUAD = /(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?![\w.])/;

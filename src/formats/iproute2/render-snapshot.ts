@@ -84,6 +84,7 @@ function rawOwners(owners: HostOwners): unknown {
   return {
     service: owners.service,
     podNetworks: podNetworks.map(formatPrefix),
+    statedPodRoutes: owners.statedPodRoutes?.map(formatPrefix),
     virtualAddresses: virtualAddresses.map(formatIPv4),
     announced: announced === null ? null : { link: announced.link, ip: formatIPv4(announced.ip) },
     nodeIp: nodeIp === undefined ? undefined : formatIPv4(nodeIp),

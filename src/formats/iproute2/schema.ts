@@ -174,6 +174,7 @@ const nodeMove = z.object({ oldIp: addressText, newIp: addressText });
 export const ownersSchema = z.object({
   service: z.string().nullable(),
   podNetworks: z.array(networkText),
+  statedPodRoutes: z.array(networkText).exactOptional(),
   virtualAddresses: z.array(addressText),
   announced: z.object({ link: z.string().transform(linkName), ip: addressText }).nullable(),
   nodeIp: addressText.exactOptional(),

@@ -1,7 +1,8 @@
-import { covers } from "#model/ip/index.js";
-import type { Address, Host, Route, Rule } from "../host.js";
+import { covers, type Prefix, prefixKey } from "#model/ip/index.js";
+import type { Address, Host, HostOwners, Route, Rule } from "../host.js";
 import type { Link, LinkType } from "../link.js";
 import { isReservedBy, roleOfLink } from "../link-role.js";
+import { cached } from "../maps.js";
 
 /** Software that manages part of a host's network and restores its own state. */
 type Owner = "pod network" | "VPN" | "containers" | "routing daemon" | "virtual address" | "DHCP";
@@ -42,9 +43,19 @@ export function ownerOfRoute(
   { table, destination, protocol, gateway, type }: Route,
   host: Pick<Host, "owners" | "links">,
 ): Owner | null {
-  const isIn = (host.owners?.podNetworks ?? []).some((network) => covers(network, destination));
-  if (isIn && (gateway !== null || type !== "unicast")) return "pod network";
+  if ((gateway !== null || type !== "unicast") && isRoutedByCni(destination, host.owners))
+    return "pod network";
   return PROTOCOLS.get(protocol) ?? ifRunning(TABLES.get(table), host);
+}
+
+const STATED = new WeakMap<readonly Prefix[], ReadonlySet<number>>();
+
+/** Whether a destination is in a pod network, and the host's files state no route to it. */
+export function isRoutedByCni(destination: Prefix, owners: HostOwners | undefined): boolean {
+  if (!owners?.podNetworks.some((network) => covers(network, destination))) return false;
+  if (owners.statedPodRoutes === undefined) return true;
+  const stated = cached(STATED, owners.statedPodRoutes, (all) => new Set(all.map(prefixKey)));
+  return !stated.has(prefixKey(destination));
 }
 
 /** Marks of packets: tailscaled's own, and the two of Cilium's proxy. */

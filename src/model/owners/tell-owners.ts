@@ -1,14 +1,15 @@
-import { covers, type Prefix, prefix } from "#model/ip/index.js";
+import { type Prefix, prefix, prefixKey } from "#model/ip/index.js";
 import { roleOf } from "../cluster-role.js";
 import { serviceOfRole } from "../distribution.js";
 import { rowOf } from "../flannel/entries.js";
 import type { Cluster } from "../fleet.js";
-import type { AnnouncedAddress, Host, HostOwners, Route } from "../host.js";
+import type { AnnouncedAddress, Host, HostOwners } from "../host.js";
 import type { HostId, LinkName } from "../identifiers.js";
 import { findLeftOvers, findSlices, type Slices } from "../left-overs.js";
 import { isFlannelLink } from "../link-role.js";
+import { distinctBy } from "../maps.js";
 import { mapHosts, type Snapshot } from "../snapshot.js";
-import { ownerOfLink } from "./owner.js";
+import { isRoutedByCni, ownerOfLink } from "./owner.js";
 
 /** The service that sets up a cluster member's pod network, or null if unknown. */
 export type ServiceOf = (cluster: Cluster, host: HostId) => string | null;
@@ -23,6 +24,15 @@ export function tellOwners(
   return mapHosts(snapshot, (host) =>
     host.owners === undefined ? { ...host, owners: ownersOf(host, clusters, serviceOf, slices) } : host,
   );
+}
+
+/** Notes that a host's files state its routes to these destinations. The same host if none of them counted as the CNI's. */
+export function claimPodRoutes(host: Host, destinations: readonly Prefix[]): Host {
+  const claimed = destinations.filter((destination) => isRoutedByCni(destination, host.owners));
+  if (host.owners === undefined || claimed.length === 0) return host;
+  const all = distinctBy([...(host.owners.statedPodRoutes ?? []), ...claimed], prefixKey);
+  const owners = { ...host.owners, statedPodRoutes: all.toSorted((a, b) => prefixKey(a) - prefixKey(b)) };
+  return { ...host, owners: { ...owners, announced: announcedBy(host, owners, findLeftOvers(host)) } };
 }
 
 function usualService(cluster: Cluster, host: HostId): string | null {
@@ -45,7 +55,7 @@ function ownersOf(
     announced: null,
   };
   const left = findLeftOvers({ ...host, owners }, slices);
-  return { ...owners, announced: announcedBy(host, podNetworks, left) };
+  return { ...owners, announced: announcedBy(host, owners, left) };
 }
 
 /** For a host with flannel's links but no known cluster: flannel's usual network, a /16 of which each node has a part. */
@@ -55,11 +65,7 @@ function usualPodNetworks({ addresses }: Host): readonly Prefix[] {
 }
 
 /** The near end of the tunnel in use; without one the first address on the link by which pods of others are reached. */
-function announcedBy(
-  host: Host,
-  podNetworks: HostOwners["podNetworks"],
-  left: ReadonlySet<LinkName>,
-): AnnouncedAddress | null {
+function announcedBy(host: Host, owners: HostOwners, left: ReadonlySet<LinkName>): AnnouncedAddress | null {
   const { overlay } = host;
   const row = overlay?.table.backend === "host-gw" ? rowOf(overlay.table, host.id) : null;
   if (overlay !== undefined && row !== null) return { link: overlay.link, ip: row.address };
@@ -69,12 +75,9 @@ function announcedBy(
     if (type.local !== null && type.lower !== null) return { link: type.lower, ip: type.local };
   }
   const [way] = host.routes.filter(
-    (route) => leadsToPods(route, podNetworks) && !(route.link !== null && left.has(route.link)),
+    ({ destination, gateway, link }) =>
+      gateway !== null && isRoutedByCni(destination, owners) && !(link !== null && left.has(link)),
   );
   const first = host.addresses.find(({ link, scope }) => link === way?.link && scope === "global");
   return first === undefined ? null : { link: first.link, ip: first.ip };
-}
-
-function leadsToPods({ destination, gateway }: Route, podNetworks: HostOwners["podNetworks"]): boolean {
-  return gateway !== null && podNetworks.some((network) => covers(network, destination));
 }

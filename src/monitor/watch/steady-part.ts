@@ -61,7 +61,11 @@ export function lensOf({ snapshot, configurations, booted }: Network, host: Host
 
 /** A host without the parts that pods, guests, leases and daemons constantly change. It must be annotated with `owners`. */
 export function steadyPart(host: Host, lens: Lens): OwnedPart {
-  const owned = ownedPart(host);
+  // A scan reads no files, and must see the same part as the baseline.
+  const { owners } = host;
+  const owned = ownedPart(
+    owners?.statedPodRoutes ? { ...host, owners: { ...owners, statedPodRoutes: [] } } : host,
+  );
   const foreign = new Set<unknown>([...owned.links, ...owned.routes, ...owned.rules]);
   const addressed = new Set(host.addresses.map(({ link }) => link));
   const links = host.links.filter((link) => {

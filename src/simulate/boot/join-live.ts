@@ -2,6 +2,7 @@ import type { Issue, Snapshot, Source } from "#model/index.js";
 import { fillUnread, joinState } from "#simulate/live/index.js";
 import { deriveSeeded } from "./derive-seeded.js";
 import type { Network } from "./network.js";
+import { sharePodRoutes } from "./pod-routes.js";
 
 /** Joins collected state with the fleet of these files. `state` is the resulting state, if the caller needs that instead. */
 export function joinLive(live: Network, files: Network, state: Snapshot = live.snapshot): Network {
@@ -13,7 +14,7 @@ export function joinLive(live: Network, files: Network, state: Snapshot = live.s
   const collected = sourcesOf(live);
   return {
     ...files,
-    snapshot: joined.snapshot,
+    snapshot: sharePodRoutes(joined.snapshot, booted.snapshot),
     ...(live.measurement === undefined ? {} : { measurement: live.measurement }),
     ...(live.directory === undefined ? {} : { directory: live.directory }),
     booted: booted.whole,

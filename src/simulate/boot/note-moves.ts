@@ -14,6 +14,7 @@ import {
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import type { Network } from "./network.js";
+import { findPodEnds, sharePodRoutes } from "./pod-routes.js";
 import { servicesOf } from "./services.js";
 
 /** A value for each end of a change. */
@@ -21,11 +22,26 @@ type Ends<T> = Readonly<Record<"before" | "after", T>>;
 
 /**
  * Prepares both ends of a change for a plan that renumbers cluster members. Such a member's node address is recorded at both ends, so
- * that only a restart can change it. If its etcd member or flannel has that address, they already force the restart.
+ * that only a restart can change it. If its etcd member or flannel has that address, they already force the restart. Static routes
+ * to pods have the same owner at both ends.
  */
 export function noteMoves(ends: Ends<Network>): Ends<Network> {
   const fleet = ends.after.fleet ?? ends.before.fleet;
   if (fleet === null) return ends;
+  const noted = noteMembers(fleet, mapEnds(ends, sharePodRoutes));
+  return mapEnds(noted, findPodEnds(noted.before.snapshot, fleet.clusters));
+}
+
+function mapEnds(ends: Ends<Network>, map: (own: Snapshot, other: Snapshot) => Snapshot): Ends<Network> {
+  const mapEnd = (own: Network, other: Network): Network => {
+    const snapshot = map(own.snapshot, other.snapshot);
+    return snapshot === own.snapshot ? own : { ...own, snapshot };
+  };
+  const [before, after] = [mapEnd(ends.before, ends.after), mapEnd(ends.after, ends.before)];
+  return before === ends.before && after === ends.after ? ends : { before, after };
+}
+
+function noteMembers(fleet: Fleet, ends: Ends<Network>): Ends<Network> {
   const tell = ({ snapshot }: Network): Snapshot =>
     withConfigFiles(tellOwners(snapshot, fleet.clusters, servicesOf(fleet)), ends.after);
   const told = { before: tell(ends.before), after: tell(ends.after) };
@@ -107,7 +123,7 @@ function addressOf(host: Host, stated: IPv4 | null): IPv4 | null {
 
 /**
  * The members whose host value is adjusted for the plan. The pod network of RKE2 and kubeadm is omitted, because it would keep the old
- * addresses.
+ * addresses, unless the hosts' files route it.
  */
 function noteCluster({ distribution, servers }: Cluster, members: readonly Member[]): readonly Member[] {
   const moved = members.filter(({ move }) => move !== null);
@@ -118,6 +134,8 @@ function noteCluster({ distribution, servers }: Cluster, members: readonly Membe
     ({ host }) => moved.find(({ before }) => before.id === host)?.move ?? [],
   );
   const named = DISTRIBUTIONS[distribution].storesAddresses ? movedServers : null;
+  if (members.every(({ before: { owners } }) => owners?.statedPodRoutes && owners.announced === null))
+    return members.map((member) => noteMember(member, named));
   return members.map(({ before, after, move }) =>
     noteMember({ before: withoutPodNetwork(before), after: withoutPodNetwork(after), move }, named),
   );

@@ -2,6 +2,7 @@ import {
   type BootResult,
   type BootStep,
   bootHost,
+  claimPodRoutes,
   DISTRIBUTIONS,
   type Distribution,
   type Fleet,
@@ -13,6 +14,7 @@ import {
   type Issue,
   KNOWN_DISTRIBUTIONS,
   leasesOf,
+  mapHosts,
   roleOf,
   type Snapshot,
   tellOwners,
@@ -73,8 +75,20 @@ export function deriveSnapshot(
   }));
   const filtered = deriveFirewalls(hosts, configurations, clusters);
   issues.push(...filtered.issues);
-  const snapshot = tellOwners({ hosts: filtered.hosts, segments }, clusters, servicesOf(fleet));
-  return { snapshot, configurations, issues, assumptions };
+  const told = tellOwners({ hosts: filtered.hosts, segments }, clusters, servicesOf(fleet));
+  return { snapshot: claimBootedRoutes(told, booted), configurations, issues, assumptions };
+}
+
+/** The routes to pods that a host has from its files are its own, unless flannel has replaced them. */
+function claimBootedRoutes(told: Snapshot, booted: readonly BootResult[]): Snapshot {
+  const stated = new Set(booted.flatMap(({ host }) => host.routes));
+  return mapHosts(told, (host) => {
+    const kept = host.routes.filter((route) => route.protocol !== "kernel" && stated.has(route));
+    return claimPodRoutes(
+      host,
+      kept.map(({ destination }) => destination),
+    );
+  });
 }
 
 interface Booting {
