@@ -26,7 +26,12 @@ const healthSchema = z.strictObject({
   units: z.record(z.string(), names),
   kubernetes: z.record(
     z.string(),
-    z.strictObject({ known: names.exactOptional(), nodes: names, pods: names }),
+    z.strictObject({
+      known: names.exactOptional(),
+      nodes: names,
+      pods: names,
+      well: z.record(z.string(), z.number()).exactOptional(),
+    }),
   ),
 });
 

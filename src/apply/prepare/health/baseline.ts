@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import type { KubernetesView } from "./kubernetes.js";
+import { countWell, type KubernetesView } from "./kubernetes.js";
 import type { MemberHealth } from "./member.js";
 import type { MembersBefore, QuorumMembers } from "./quorum.js";
 import type { HostUnits } from "./units.js";
@@ -20,6 +20,8 @@ export interface Unready {
   readonly known?: readonly string[];
   readonly nodes: readonly string[];
   readonly pods: readonly string[];
+  /** The number of healthy pods by controller; missing in notes of older versions. */
+  readonly well?: Readonly<Record<string, number>>;
 }
 
 /** Converts the initial observations to their stored form. */
@@ -38,12 +40,15 @@ export function noteBaseline(seen: {
     units: Object.fromEntries(units.map(([host, { states }]) => [host, activeOf(states)])),
     kubernetes: Object.fromEntries(
       [...seen.views].flatMap(([cluster, view]) =>
-        view.kind === "seen"
-          ? [[cluster, { known: view.nodes, nodes: view.unreadyNodes, pods: view.unreadyPods }] as const]
-          : [],
+        view.kind === "seen" ? [[cluster, unreadyIn(view)] as const] : [],
       ),
     ),
   };
+}
+
+function unreadyIn({ nodes, unreadyNodes, pods }: Extract<KubernetesView, { kind: "seen" }>): Unready {
+  const unready = pods.flatMap(({ name, isWell }) => (isWell ? [] : name));
+  return { known: nodes, nodes: unreadyNodes, pods: unready, well: countWell(pods) };
 }
 
 function hostsThat(members: QuorumMembers, kinds: readonly MemberHealth["kind"][]): readonly HostId[] {

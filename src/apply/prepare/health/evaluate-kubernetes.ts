@@ -1,7 +1,7 @@
 import type { HealthReading } from "#apply/engine/index.js";
 import type { Cluster } from "#model/index.js";
-import type { HealthBaseline } from "./baseline.js";
-import type { KubernetesView } from "./kubernetes.js";
+import type { HealthBaseline, Unready } from "./baseline.js";
+import { countWell, type KubernetesView, type PodHealth } from "./kubernetes.js";
 import { say } from "./messages.js";
 
 /**
@@ -11,8 +11,8 @@ import { say } from "./messages.js";
 const NODE_MONITOR_SECONDS = 60;
 
 /**
- * Whether nodes and pods are as they were. A missing node is not ready. Anything unhealthy before is ignored; a pod with a new name
- * counts, because it may replace one that was running. The check is skipped if kubectl did not answer before, or no host has it.
+ * Whether nodes and pods are as they were. A missing node is not ready. Anything unhealthy before is ignored.
+ * The check is skipped if kubectl did not answer before, or no host has it.
  */
 export function evaluateKubernetes(
   cluster: Cluster,
@@ -34,7 +34,7 @@ export function evaluateKubernetes(
   const gone = before?.known?.filter((name) => !view.nodes.includes(name)) ?? [];
   const nodes = [...gone, ...view.unreadyNodes].filter((name) => before?.nodes.includes(name) !== true);
   // Without a baseline it is unknown which pods ran before.
-  const pods = before === undefined ? [] : view.unreadyPods.filter((name) => !before.pods.includes(name));
+  const pods = before === undefined ? [] : findHarmed(view.pods, before);
   const what = [
     ...(nodes.length === 0 ? [] : [say.nodes(cluster.name, say.named(nodes))]),
     ...(pods.length === 0 ? [] : [say.pods(cluster.name, say.named(pods))]),
@@ -42,4 +42,13 @@ export function evaluateKubernetes(
   return what.length === 0
     ? { kind: "healthy", lagSeconds: NODE_MONITOR_SECONDS }
     : { kind: "unhealthy", what };
+}
+
+/** The newly unhealthy pods of controllers that have fewer healthy ones than before. A controller that was only scaled down has none. */
+function findHarmed(pods: readonly PodHealth[], { well, pods: excused }: Unready): readonly string[] {
+  const now = countWell(pods);
+  return pods
+    .filter(({ name, isWell }) => !isWell && !excused.includes(name))
+    .filter(({ controller }) => well === undefined || (now[controller] ?? 0) < (well[controller] ?? 0))
+    .map(({ name }) => name);
 }

@@ -32,12 +32,18 @@ async function seen(): Promise<KubernetesView> {
   }
 }
 
+function ownedPod(name: string, kind: string): object {
+  const ownerReferences = [{ apiVersion: "v1", kind, name: `${name}-h1`, uid: name, controller: true }];
+  const metadata = { name, namespace: "default", ownerReferences, labels: { "pod-template-hash": "h1" } };
+  return { ...podObject(name, "Failed", [false]), metadata };
+}
+
 describe("the cluster health reported by a real API server", () => {
   it("shows no problems for an empty cluster", async () => {
-    expect(await seen()).toEqual({ kind: "seen", nodes: [], unreadyNodes: [], unreadyPods: [] });
+    expect(await seen()).toEqual({ kind: "seen", nodes: [], unreadyNodes: [], pods: [] });
   });
 
-  it("lists nodes and pods that are not ready, but no successfully completed pod", async () => {
+  it("lists the nodes that are not ready, and the pods with their controllers, except those of Jobs", async () => {
     const ready = (status: string): object => ({
       conditions: [
         { type: "MemoryPressure", status: "False" },
@@ -53,12 +59,19 @@ describe("the cluster health reported by a real API server", () => {
       podObject("waits", "Pending", []),
       podObject("done", "Succeeded", [false]),
       podObject("failed", "Failed", [false]),
+      ownedPod("web", "ReplicaSet"),
+      ownedPod("report", "Job"),
     ]);
     expect(await seen()).toEqual({
       kind: "seen",
       nodes: ["a", "b", "new"],
       unreadyNodes: ["b", "new"],
-      unreadyPods: ["default/failed", "default/half", "default/waits"],
+      pods: [
+        ...Object.entries({ done: true, failed: false, half: false, runs: true, waits: false }).map(
+          ([name, isWell]) => ({ name: `default/${name}`, controller: `default/${name}`, isWell }),
+        ),
+        { name: "default/web", controller: "default/ReplicaSet/web", isWell: false },
+      ],
     });
   });
 });

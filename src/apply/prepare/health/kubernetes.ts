@@ -10,11 +10,23 @@ export type KubernetesView =
       readonly nodes: readonly string[];
       /** Nodes that are not `Ready`. */
       readonly unreadyNodes: readonly string[];
-      /** Pods, as `namespace/name`, that are neither running with all containers ready nor successfully completed. */
-      readonly unreadyPods: readonly string[];
+      /** Without those of Jobs, which come, fail and go by themselves. */
+      readonly pods: readonly PodHealth[];
     }
   | { readonly kind: "absent" }
   | { readonly kind: "not-measured"; readonly why: string };
+
+/** The health of one pod. */
+export interface PodHealth {
+  /** `namespace/name`. */
+  readonly name: string;
+  /** What stays when the pod is replaced, as `namespace/Kind/name`. A static or unmanaged pod stands for itself. */
+  readonly controller: string;
+  /** Running with all containers ready, or successfully completed. */
+  readonly isWell: boolean;
+}
+
+const OWNER = ".metadata.ownerReferences[?(@.controller==true)]";
 
 /** Names and states only: API objects contain more than is needed here. */
 const KUBERNETES_SCRIPT = `
@@ -22,7 +34,7 @@ ${TOOL_PATH}
 ${ASK_KUBECTL}
 can_ask || { echo absent; exit 0; }
 nodes=$(ask get nodes -o 'jsonpath={range .items[*]}node {.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\\n"}{end}' ) || { echo failed; exit 0; }
-pods=$(ask get pods -A -o 'jsonpath={range .items[*]}pod {.metadata.namespace}/{.metadata.name} {.status.phase} {.status.containerStatuses[*].ready}{"\\n"}{end}' ) || { echo failed; exit 0; }
+pods=$(ask get pods -A -o 'jsonpath={range .items[*]}pod {.metadata.namespace}/{.metadata.name}/{${OWNER}.kind}/{${OWNER}.name}/{.metadata.labels.pod-template-hash} {.status.phase} {.status.containerStatuses[*].ready}{"\\n"}{end}' ) || { echo failed; exit 0; }
 printf 'seen\\n%s\\n%s\\n' "$nodes" "$pods"
 `;
 
@@ -48,13 +60,23 @@ export function parseKubernetes(stdout: string): KubernetesView {
     unreadyNodes: words.flatMap(([kind, name = "", ready]) =>
       kind === "node" && ready !== "True" ? [name] : [],
     ),
-    unreadyPods: words.flatMap(([kind, name = "", phase = "", ...ready]) =>
-      kind === "pod" && !isWell(phase, ready) ? [name] : [],
-    ),
+    pods: words.flatMap(([kind, ...fields]) => (kind === "pod" ? (parsePod(fields) ?? []) : [])),
   };
 }
 
-function isWell(phase: string, ready: readonly string[]): boolean {
-  if (phase === "Succeeded") return true;
-  return phase === "Running" && ready.every((word) => word === "true");
+function parsePod([path = "", phase, ...ready]: readonly string[]): PodHealth | null {
+  const [namespace, pod, kind, owner = "", hash] = path.split("/");
+  if (kind === "Job") return null;
+  const name = `${namespace}/${pod}`;
+  const isWell = phase === "Succeeded" || (phase === "Running" && ready.every((word) => word === "true"));
+  if (!kind || kind === "Node") return { name, controller: name, isWell };
+  // Each revision of a Deployment is a ReplicaSet with the Deployment's name and that hash.
+  return { name, controller: `${namespace}/${kind}/${hash ? owner.replace(`-${hash}`, "") : owner}`, isWell };
+}
+
+/** How many healthy pods each controller has. */
+export function countWell(pods: readonly PodHealth[]): Readonly<Record<string, number>> {
+  const counts: Record<string, number> = {};
+  for (const { controller, isWell } of pods) counts[controller] = (counts[controller] ?? 0) + Number(isWell);
+  return counts;
 }

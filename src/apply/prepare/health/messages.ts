@@ -51,7 +51,7 @@ export const say = {
   nodes: (cluster: string, nodes: string): string =>
     `Nodes in cluster \`${cluster}\` are no longer Ready: ${nodes}.`,
   pods: (cluster: string, pods: string): string =>
-    `New or previously running pods in cluster \`${cluster}\` are not running: ${pods}.`,
+    `Workloads in cluster \`${cluster}\` have fewer ready pods than before. Not ready: ${pods}.`,
   apiServer: (cluster: string, why: string): string =>
     `Cannot query the API server of cluster \`${cluster}\` any more: ${why}`,
   distress: (host: string, words: string, count: number): string =>

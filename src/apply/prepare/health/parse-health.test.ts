@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
+import { noteBaseline } from "./baseline.js";
 import { evaluateKubernetes } from "./evaluate-kubernetes.js";
 import { evaluateLogs } from "./evaluate-logs.js";
 import { evaluateUnits } from "./evaluate-units.js";
@@ -84,8 +85,44 @@ describe("What the API server says", () => {
       kind: "seen",
       nodes: ["s1", "s2", "s3"],
       unreadyNodes: ["s2", "s3"],
-      unreadyPods: ["a/half", "a/wait", "a/gone"],
+      pods: Object.entries({
+        "a/run": true,
+        "a/half": false,
+        "a/done": true,
+        "a/wait": false,
+        "a/gone": false,
+      }).map(([name, isWell]) => ({ name, controller: name, isWell })),
     });
+  });
+
+  const [UP, DOWN] = ["Running true", "Running false"];
+  const web = (name: string, state: string, hash = "h1"): string =>
+    `${name}/ReplicaSet/web-${hash}/${hash} ${state}`;
+
+  it.each([
+    ["a CronJob fails again", ["r-1/Job/r-100/ Failed"], ["r-2/Job/r-105/ Failed"], "healthy"],
+    ["a running Job fails", [`r/Job/r/ ${UP}`], ["r/Job/r/ Failed"], "healthy"],
+    ["an unhealthy pod has a new name", [web("a", DOWN)], [web("b", DOWN)], "healthy"],
+    ["a workload is scaled down", [web("a", UP), web("b", UP)], [web("a", UP)], "healthy"],
+    ["a workload is scaled up", [web("a", UP)], [web("a", UP), web("b", "Pending")], "healthy"],
+    ["a replacement is not ready", [web("a", UP)], [web("b", DOWN)], "unhealthy"],
+    ["a new revision is not ready", [web("a", UP)], [web("b", DOWN, "h2")], "unhealthy"],
+    ["an unmanaged pod stops", [`a/// ${UP}`], [`a/// ${DOWN}`], "unhealthy"],
+    [
+      "one static pod fails as another starts",
+      [`a/Node/n/ ${UP}`],
+      [`a/Node/n/ ${DOWN}`, `b/Node/n/ ${UP}`],
+      "unhealthy",
+    ],
+  ])("is evaluated by controller: %s", (_, before, after, kind) => {
+    const viewOf = (pods: readonly string[]) => parseKubernetes(["seen", ...pods].join("\npod ns/"));
+    const baseline = noteBaseline({
+      members: new Map(),
+      units: new Map(),
+      views: new Map([["home", viewOf(before)]]),
+    });
+    const home = { name: "home" } as Parameters<typeof evaluateKubernetes>[0];
+    expect(evaluateKubernetes(home, viewOf(after), baseline).kind).toBe(kind);
   });
 
   it.each([

@@ -72,7 +72,7 @@ describe.each([["sh"], ["bash"]])("Querying a host with %s", (shell) => {
       kind: "seen",
       nodes: ["s1", "s2"],
       unreadyNodes: ["s2"],
-      unreadyPods: ["a/c"],
+      pods: expect.arrayContaining([{ name: "a/c", controller: "a/c", isWell: false }]),
     });
   });
 
@@ -91,7 +91,11 @@ describe.each([["sh"], ["bash"]])("Querying a host with %s", (shell) => {
     const seen = await askKubernetes((host) => ofK3s.open(host, "probe"), HOST);
     await ofK3s.close();
     rmSync(own, { recursive: true });
-    expect(seen).toMatchObject({ kind: "seen", unreadyNodes: ["s2"], unreadyPods: ["a/c"] });
+    expect(seen).toMatchObject({
+      kind: "seen",
+      unreadyNodes: ["s2"],
+      pods: expect.arrayContaining([{ name: "a/c", controller: "a/c", isWell: false }]),
+    });
   });
 
   it("ignores another cluster that plain kubectl knows while the k3s API server is down", async () => {
