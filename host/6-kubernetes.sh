@@ -62,10 +62,12 @@ kube_nodes() {
 }
 kube_pods() {
   if [ $# = 0 ]; then set -- -A; else set -- -n "$1"; fi
-  at='.metadata.ownerReferences[?(@.controller==true)]'
+  at='.metadata.ownerReferences[?(@.controller==true)]' from='env[*].valueFrom.fieldRef.fieldPath'
   kube_list pod ".metadata.namespace .metadata.name .metadata.uid .spec.nodeName .status.phase .status.conditions[?(@.type==\"Ready\")].status
     .metadata.deletionTimestamp .spec.hostNetwork .status.podIPs[*].ip $at.kind $at.uid .metadata.annotations.kubernetes\\.io/config\\.mirror
-    .metadata.labels.k8s-app .metadata.labels.svccontroller\\.$brand\\.cattle\\.io/svcname .spec.volumes[?(@.emptyDir)].name" pods "$@"
+    .metadata.labels.k8s-app .metadata.labels.svccontroller\\.$brand\\.cattle\\.io/svcname .spec.volumes[?(@.emptyDir)].name
+    .spec.containers[*].$from .spec.initContainers[*].$from
+    .spec.terminationGracePeriodSeconds .status.startTime .status.conditions[?(@.type==\"Ready\")].lastTransitionTime" pods "$@"
 }
 # Evicts by UID, so that a repeated request does not hit a new pod with the same name.
 kube_evict() {

@@ -29,6 +29,10 @@ export interface FakePod {
   readonly phase?: string;
   readonly isMirror?: boolean;
   readonly hasEmptyDir?: boolean;
+  /** The fields that its environment refers to. */
+  readonly variables?: string;
+  /** The grace period, the start, and when it became ready. */
+  readonly times?: readonly string[];
   isReady?: boolean;
   isLeaving?: boolean;
 }
@@ -132,6 +136,14 @@ function podRow(pod: FakePod): string {
   const { name, node, phase = "Running", isReady = true, owner = "/", address = "", app, service } = pod;
   const state = [phase, isReady ? "True" : "False", pod.isLeaving ? "now" : ""];
   const network = address === "" ? ["", "10.42.0.9"] : ["true", address];
-  const marks = [pod.isMirror ? "hash" : "", app, service, pod.hasEmptyDir ? "tmp" : ""];
+  const marks = [
+    pod.isMirror ? "hash" : "",
+    app,
+    service,
+    pod.hasEmptyDir ? "tmp" : "",
+    pod.variables,
+    "",
+    ...(pod.times ?? []),
+  ];
   return `${["pod", "ns", name, name, node, ...state, ...network, ...owner.split("/"), ...marks].join("\t")}\n`;
 }

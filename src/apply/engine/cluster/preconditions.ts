@@ -1,4 +1,5 @@
 import { inspectNodes } from "../kubernetes/inspect-nodes.js";
+import { noteOriginalPods } from "../kubernetes/stale-pods.js";
 import type { RunContext } from "../rounds/context.js";
 import { waitForAll } from "../rounds/keep-trying.js";
 import { type ClusterBatch, isMove, type NodeRestart } from "../terms/cluster-batch.js";
@@ -31,6 +32,7 @@ export async function findObstacle(run: RunContext): Promise<ClusterObstacle | n
       HEARTBEATS_SECONDS,
     );
     if (unready !== null) return say.notWhole([unready]);
+    await noteOriginalPods(run, { ...restartBatch, restarts: restartsOf(batches, restartBatch) });
   }
   const moves = batches.flatMap(({ restarts }) => restarts).filter(isMove);
   const found = await Promise.all(moves.map((move) => findStatedAddress(run, move)));
@@ -41,10 +43,15 @@ export async function findObstacle(run: RunContext): Promise<ClusterObstacle | n
  * Covers every node of the batch's cluster that restarts in the run: a node that fails in its batch could not be restored by the
  * rollback either.
  */
-function firstRestarts(batches: readonly ClusterBatch[], { servers }: ClusterBatch): readonly NodeRestart[] {
-  const own = batches.filter((restartBatch) => restartBatch.servers[0]?.host === servers[0]?.host);
-  const lastToFirst = own.flatMap(({ restarts }) => restarts).toReversed();
+function firstRestarts(batches: readonly ClusterBatch[], batch: ClusterBatch): readonly NodeRestart[] {
+  const lastToFirst = restartsOf(batches, batch).toReversed();
   return [...new Map(lastToFirst.map((each) => [each.host, each])).values()];
+}
+
+function restartsOf(batches: readonly ClusterBatch[], { servers }: ClusterBatch): readonly NodeRestart[] {
+  return batches
+    .filter((each) => each.servers[0]?.host === servers[0]?.host)
+    .flatMap(({ restarts }) => restarts);
 }
 
 /** A node that gets its address from a file or flag that the run does not write would always start with the old one. */

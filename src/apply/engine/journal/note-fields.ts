@@ -18,7 +18,14 @@ export const noteData = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("no-kubectl"), servers: z.array(z.string()) }),
   /** The pod being replaced, and how many ready pods its controller had; null once it is replaced. */
   z.object({ kind: z.literal("awaited-pod"), awaited: z.object({ pod, wanted: z.int() }).nullable() }),
-  /** `owner`: the UID of the pod's controller. `for`: the node's address; for Cilium's last round, the direction of the run. */
+  /** The pods that use a node's address, at the start of the run or when the node has reached one side of its move. */
+  z.object({
+    kind: z.literal("pods-seen"),
+    node: z.string(),
+    at: z.enum(["start", "before", "after"]),
+    uids: z.array(z.string()),
+  }),
+  /** `owner`: the UID of the pod's controller. `for`: the direction of the run. Only older versions wrote `pod-renewed`, with an address. */
   z.object({
     kind: z.enum(["pod-renewed", "cilium-renewed"]),
     owner: z.string(),
@@ -58,6 +65,7 @@ type RunNote =
   | "activation-output"
   | "not-flushed"
   | "pods-left"
+  | "pods-seen"
   | "services-left"
   | "services-run"
   | "still-claimed"

@@ -13,6 +13,7 @@ import type { ClusterBatch, NodeRestart } from "../terms/cluster-batch.js";
 import { drainNodes, uncordonNodes } from "./drain-nodes.js";
 import { inspectNodes } from "./inspect-nodes.js";
 import { renewCilium, renewPods } from "./renew-pods.js";
+import { noteOriginalPods } from "./stale-pods.js";
 
 const [OLD, NEW] = ["10.0.0.1", "10.1.0.1"];
 const HOSTS = ["s1", "s2", "s3"].map(hostId);
@@ -230,7 +231,6 @@ describe("Renewing pods", () => {
       { name: "etcd", node: "one", owner: "Node/one", address: OLD, isMirror: true },
       { name: "bare", node: "one", address: OLD },
       { name: "done", node: "one", owner: "Job/j", address: OLD, phase: "Succeeded" },
-      { name: "fresh", node: "one", owner: "DaemonSet/f", address: NEW },
       { name: "web", node: "one", owner: "ReplicaSet/w" },
       { name: "svclb-2", node: "two", owner: "DaemonSet/lb", service: "web" },
     ];
@@ -250,6 +250,30 @@ describe("Renewing pods", () => {
     expect(world.notes("pods-left")).toEqual([
       "Static or unmanaged pods were not evicted: `ns/etcd`, `ns/bare`. They may keep `10.0.0.1` until you recreate them",
     ]);
+  });
+
+  it("finds them although a second start of the kubelet has updated their status", async () => {
+    const world = new World();
+    world.cluster.pods = [
+      { name: "ingress", node: "one", owner: "DaemonSet/i", address: NEW },
+      { name: "traced", node: "one", owner: "ReplicaSet/t", variables: "metadata.name status.hostIP" },
+      { name: "plain", node: "one", owner: "ReplicaSet/p", variables: "status.podIP" },
+      { name: "static", node: "one", address: NEW, isMirror: true },
+    ];
+    await world.work((run) => noteOriginalPods(run, RESTART_BATCH));
+    world.cluster.pods.push({ name: "etcd", node: "one", address: NEW, isMirror: true });
+    expect([await world.work(renew), await world.work(renew)]).toEqual([null, null]);
+    expect(world.evicted).toEqual(["ingress", "traced"]);
+    expect(world.notes("pods-left")).toEqual([expect.stringContaining(": `ns/static`.")]);
+  });
+
+  it("spares in a rollback those that are older than the run", async () => {
+    const world = new World({ internal: OLD });
+    world.cluster.pods = [{ name: "old", node: "one", owner: "DaemonSet/o", address: OLD }];
+    await world.work((run) => noteOriginalPods(run, RESTART_BATCH));
+    world.cluster.pods.push({ name: "young", node: "one", owner: "DaemonSet/y", address: OLD });
+    expect(await world.work((run) => renewPods(run, RESTART_BATCH, "before"))).toBeNull();
+    expect(world.evicted).toEqual(["young"]);
   });
 
   it("never has two pods down, at whichever entry its controller is killed", async () => {
@@ -314,7 +338,7 @@ describe("Renewing pods", () => {
     await world.work(renew);
     world.node.internal = OLD;
     expect(await world.work((run) => renewPods(run, RESTART_BATCH, "before"), ABORT)).toBeNull();
-    expect(world.evicted.slice(4)).toEqual(["typha+", "calico+", "fresh", "ingress+", "svclb+"]);
+    expect(world.evicted.slice(4)).toEqual(["typha+", "calico+", "ingress+", "svclb+"]);
   });
 
   it("sends no request if a node keeps its address", async () => {

@@ -36,6 +36,12 @@ export interface KubePod {
   readonly state: "ready" | "unready" | "leaving" | "succeeded" | "failed";
   /** Its addresses, if it is on the host network. */
   readonly hostAddresses: readonly string[];
+  /** It is on the host network, or has its node's address in its environment. */
+  readonly usesNodeAddress: boolean;
+  /** How long it may take to stop. */
+  readonly graceSeconds: number;
+  /** How long it took to become ready; 0 if unknown. */
+  readonly startSeconds: number;
   readonly controller: { readonly kind: string; readonly uid: string } | null;
   /** The mirror of a static pod: evicting it does nothing to the pod. */
   readonly isMirror: boolean;
@@ -76,7 +82,8 @@ export function parsePods(text: string): readonly KubePod[] {
 
 function parsePod(row: readonly string[]): KubePod {
   const [namespace = "", name = "", uid = "", node = "", phase, ready, deleted, ...rest] = row;
-  const [hostNetwork, addresses, kind, owner = "", mirror, app = "", service, emptyDirs] = rest;
+  const [hostNetwork, addresses, kind, owner = "", mirror, app = "", service, emptyDirs, ...more] = rest;
+  const [variables, initVariables, grace, started = "", readySince = ""] = more;
   return {
     namespace,
     name,
@@ -84,6 +91,9 @@ function parsePod(row: readonly string[]): KubePod {
     node,
     state: deleted ? "leaving" : stateOf(phase, ready),
     hostAddresses: hostNetwork === "true" ? listOf(addresses) : [],
+    usesNodeAddress: hostNetwork === "true" || `${variables} ${initVariables}`.includes("status.hostIP"),
+    graceSeconds: Number(grace) || 0,
+    startSeconds: (ready === "True" && (Date.parse(readySince) - Date.parse(started)) / 1000) || 0,
     controller: kind ? { kind, uid: owner } : null,
     isMirror: Boolean(mirror),
     app,

@@ -8,20 +8,11 @@ import { findNode } from "./find-node.js";
 import { messages } from "./messages.js";
 import type { KubePod } from "./parse-objects.js";
 import { finishReplacing, replacePod } from "./replace-pod.js";
-
-/** By `k8s-app`, in order: pod network agents choose their address at startup, and Calico's agents connect to Typha. */
-const NETWORK_APPS: readonly string[] = ["calico-typha", "canal", "calico-node", "cilium"];
-
-/** A node that has gone from one address to another. */
-interface Move {
-  readonly node: string;
-  readonly from: string;
-  readonly to: string;
-}
+import { findStalePods, type MovedNode } from "./stale-pods.js";
 
 /**
- * Recreates, one by one, the pods that remember their node's former address: those of the pod network, those on the host network, and
- * ServiceLB's. Finished work is not repeated.
+ * Recreates, one by one, the pods that remember their node's former address: those of the pod network, those on the host network or
+ * with `status.hostIP` in their environment, and ServiceLB's. Finished work is not repeated.
  *
  * @returns null, or why not all were recreated.
  */
@@ -41,8 +32,7 @@ export async function renewPods(
   for (const restart of moved) {
     const node = findNode(cluster.value.nodes, restart)?.name;
     const from = restart[side === "after" ? "before" : "after"].address;
-    if (node !== undefined)
-      why ??= await renewOn(run, restartBatch, way, { node, from, to: restart[side].address });
+    if (node !== undefined) why ??= await renewOn(run, restartBatch, way, { node, from, side });
   }
   return why;
 }
@@ -69,10 +59,10 @@ export async function renewCilium(
   for (const pod of pods.value.filter(
     (each) => each.app === "cilium" && comesBack(each) && !hasEnded(each),
   )) {
-    if (renewedFor(run, "cilium-renewed", pod) === way) continue;
+    if (renewedFor(run, pod) === way) continue;
     const why = await replacePod(run, restartBatch, way, pod);
     if (why !== null) return why;
-    await noteRenewed(run, "cilium-renewed", pod, way);
+    await noteRenewed(run, pod, way);
   }
   return null;
 }
@@ -81,56 +71,30 @@ async function renewOn(
   run: RunContext,
   restartBatch: ClusterBatch,
   way: RetryWay,
-  move: Move,
+  move: MovedNode,
 ): Promise<string | null> {
   const pods = await keepTrying(run, way, () => askPods(run, restartBatch));
   if (!pods.ok) return pods.error;
-  const stale = pods.value
-    .filter((pod) => pod.node === move.node && !hasEnded(pod))
-    .filter(
-      (pod) =>
-        pod.hostAddresses.includes(move.from) ||
-        (isAlwaysStale(pod) && renewedFor(run, "pod-renewed", pod) !== move.to),
-    );
+  const stale = await findStalePods(run, move, pods.value);
   const left = stale.filter((pod) => !comesBack(pod));
   if (left.length > 0) await noteOnce(run, "pods-left", messages.podsLeft(left, move.from));
-  for (const pod of stale.filter(comesBack).toSorted((one, other) => rankOf(one) - rankOf(other))) {
+  for (const pod of stale.filter(comesBack)) {
     const why = await replacePod(run, restartBatch, way, pod);
     if (why !== null) return why;
-    if (isAlwaysStale(pod)) await noteRenewed(run, "pod-renewed", pod, move.to);
   }
   return null;
 }
 
-/** Their status does not tell which address they started with, so the journal does. A service has one pod of ServiceLB on a node. */
-function isAlwaysStale(pod: KubePod): boolean {
-  return pod.isServiceLb || NETWORK_APPS.includes(pod.app);
-}
-
-type Renewal = "pod-renewed" | "cilium-renewed";
-
-function renewedFor(run: RunContext, kind: Renewal, pod: KubePod): string | undefined {
-  const notes = notesIn(run.ports.journal.entries(), kind);
+function renewedFor(run: RunContext, pod: KubePod): string | undefined {
+  const notes = notesIn(run.ports.journal.entries(), "cilium-renewed");
   return notes.findLast(({ owner, node }) => owner === pod.controller?.uid && node === pod.node)?.for;
 }
 
-function noteRenewed(
-  run: RunContext,
-  kind: Renewal,
-  { controller, node }: KubePod,
-  to: string,
-): Promise<void> {
-  const what =
-    `renewed ${controller?.kind} ${controller?.uid} on ${node}${kind === "cilium-renewed" ? " at the end" : ""}` as const;
-  return note(run, what, to, { kind, owner: controller?.uid ?? "", node, for: to });
+function noteRenewed(run: RunContext, { controller, node }: KubePod, way: RetryWay): Promise<void> {
+  const what = `renewed ${controller?.kind} ${controller?.uid} on ${node} at the end` as const;
+  return note(run, what, way, { kind: "cilium-renewed", owner: controller?.uid ?? "", node, for: way });
 }
 
 function comesBack(pod: KubePod): boolean {
   return pod.controller !== null && !pod.isMirror;
-}
-
-/** The pod network first, since every other new pod may need it. */
-function rankOf(pod: KubePod): number {
-  if (NETWORK_APPS.includes(pod.app)) return NETWORK_APPS.indexOf(pod.app);
-  return NETWORK_APPS.length + (pod.isServiceLb ? 1 : 0);
 }

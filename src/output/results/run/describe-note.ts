@@ -55,6 +55,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   "no-node": ["remark", asIs],
   "activation-output": ["warning", asIs],
   "not-flushed": ["warning", asIs],
+  "pods-seen": ["audit", asIs],
   "pods-left": ["warning", asIs],
   renewed: [
     "audit",
