@@ -45,7 +45,7 @@ leads() { metrics | grep -qx 'etcd_server_is_leader 1'; }
 # etcd-urls UNIT ADDRESS...: sets this member's peer URLs. Retries, because etcd drops one of two concurrent changes, and may be starting.
 etcd_urls() {
   wanted=$(for address; do say "https://$address:2380"; done | sort) objection=''
-  patiently 90 has_urls || { say "cannot change the peer URLs of the etcd member: ${objection:-etcd does not answer}"; return 1; }
+  patiently $(($(start_seconds) / 2)) has_urls || { say "cannot change the peer URLs of the etcd member: ${objection:-etcd does not answer}"; return 1; }
 }
 has_urls() {
   set -- $(members 2>/dev/null | grep ' self ')

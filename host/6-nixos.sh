@@ -48,7 +48,7 @@ node_system() {
   system_of "$1"
   hold=/run/systemd/system/$unit.service.d/zz-pointsman.conf
   unsettle && (umask 022 && mkdir -p "${hold%/*}" && printf '[Unit]\nConditionPathExists=!/proc/%s\n' $$ >"$hold") && systemctl daemon-reload || return
-  said=$(umask 022 && timeout 240 "$system/bin/switch-to-configuration" test 2>&1)
+  said=$(umask 022 && timeout $(($(start_seconds) + 60)) "$system/bin/switch-to-configuration" test 2>&1)
   code=$?
   rm -f "$hold" && systemctl daemon-reload || return
   # A rollback goes on to start the node if the old system is active, even though another unit has failed.

@@ -82,6 +82,11 @@ patiently() {
     pause && pause
   done
 }
+# Prints how long a start may take. A rollback waits longer: the change may have failed only because that was too short.
+start_seconds() {
+  set -- "$(cat "$R/start-timeout" 2>/dev/null || say 180)"
+  if [ "$state" = reverting ]; then say $(($1 < 90 ? 180 : 2 * $1)); else say "$1"; fi
+}
 # From here on the unit may run with part of the change, if only because it crashes and restarts.
 unsettle() { [ "$state" = reverting ] || { empty "$R/unsettled" && { sync "$R" 2>/dev/null || sync; }; }; }
 
@@ -132,9 +137,9 @@ restart_unit() {
   systemctl restart --no-block "$unit" || return
   # etcd may hang after a leadership transfer, and loses no data if it is killed.
   patiently 40 has_begun || [ "$main" = 0 ] || kill -9 "$main"
-  patiently 180 has_come_up && [ "$active" = active ] || {
+  patiently "$(start_seconds)" has_come_up && [ "$active" = active ] || {
     complaint=$(complaints 60 | tail -n 1)
-    say "$unit is not ready after its restart, but $active${complaint:+: $complaint}; see \`journalctl -u $unit\`"
+    say "$unit is not ready after its restart, but $active${complaint:+: $complaint}; see \`journalctl -u $unit\`, or raise \`--restart-timeout\`"
     return 1
   }
   [ "$state" != reverting ] || rm -f "$R/unsettled"

@@ -6,6 +6,10 @@ checked_line() {
     lease-renew:*) checked_lease_line "$@"; return ;;
     lease-gateway:3) link=$2 && find_script_client; return ;;
     repeat-at-boot:1) services=no && empty "$R/repeats"; return ;;
+    start-timeout:2)
+      case $2 in 0* | *[!0-9]* | ??????*) trouble="line $n: expected seconds from 1 to 99999, found \`$2\`"; return 1 ;; esac
+      say "$2" >"$R/start-timeout"
+      return ;;
     ip-batch:*)
       services=no trouble="line $n: expected \`ip\` commands with plain arguments, each followed by \`;\`, found \`$*\`"
       case " $* " in *[!A-Za-z0-9\ \;:./_@+-]* | *[!\ ]\;* | *\;[!\ ]*) return 1 ;; *' ; ') ;; *) return 1 ;; esac

@@ -62,6 +62,23 @@ describe("A node that a change has restarted", () => {
   });
 });
 
+describe("A unit that is ready after 250 s", () => {
+  it.each([
+    [[], /^4 .*--restart-timeout`; rolled back$/],
+    [["start-timeout 400"], /^0 switched/],
+  ])("needs a longer limit, except in a rollback: %j", (limit, answer) => {
+    const host = new StandInHost();
+    host.bring({ forward: [RESTART, ...limit], revert: [RESTART] });
+    const now = "IFS=. read -r up _ <proc/uptime";
+    host.standIn("sleep", `${now}; echo "$((up + 50)).00 0" >proc/uptime`);
+    host.precede(
+      "systemctl",
+      `${now}; case $1 in restart) echo $((up + 250)) >ready ;; is-active) [ "$2" != k3s ] || [ $up -ge $(cat ready) ] || exec echo activating ;; esac`,
+    );
+    expect(host.run("switch run-p1")).toMatch(answer);
+  });
+});
+
 describe("A restart at another MTU", () => {
   const texts = { forward: [RESTART], revert: [`${RESTART} e0 1500 e0 9000 e0.5 9000`] };
   const LOWERED = ["ip link set dev e0 mtu 1500", "restart k3s"];

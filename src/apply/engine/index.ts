@@ -55,14 +55,14 @@ export { type Armed, parseArmed, parseStatus, whyOf } from "./protocol/parse-ans
 export { renderCommands, type StagedPersist, stagePersist } from "./protocol/stage-text.js";
 export { resumeRun } from "./resume.js";
 export { rollbackRun } from "./rollback.js";
-export { SERVICES_SECONDS } from "./rounds/services.js";
+export { servicesSeconds } from "./rounds/services.js";
 export { runProgram } from "./run.js";
 export { type RunSummary, statusOf } from "./status-of.js";
 export type { ClusterBatch, NodeAddresses, NodeRestart } from "./terms/cluster-batch.js";
 export type { HostRecord, HostStatus, RecordState } from "./terms/host-record.js";
 export type { HostReply } from "./terms/host-reply.js";
 export type { RunOutcome } from "./terms/outcome.js";
-export { RESTART_SECONDS, waitSecondsOf } from "./terms/restart-time.js";
+export { limitAfter, restartSeconds, START_SECONDS, waitSecondsOf } from "./terms/restart-time.js";
 export type {
   GuardedFile,
   HostServices,

@@ -13,7 +13,7 @@ import { healthFor } from "./fix-run.js";
 import { buildGuardedPorts } from "./guarded/guarded-ports.js";
 import type { HealthBaseline } from "./health/baseline.js";
 import { watchHealth } from "./health/cluster-health.js";
-import { commandHooks, HOOK_TIMEOUT_MS } from "./hooks/command-hooks.js";
+import { commandHooks, HOOK_SECONDS } from "./hooks/command-hooks.js";
 import { openWebhook } from "./hooks/webhook.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 import { receiveRequests } from "./received-control.js";
@@ -103,7 +103,7 @@ function portsOf(run: ReadyRun, surroundings: RunSurroundings, emit: (event: Run
     hooks: commandHooks({
       commands: surroundings.hooks,
       runId: program.runId,
-      timeoutMs: HOOK_TIMEOUT_MS,
+      timeoutMs: (program.policy.hookSeconds ?? HOOK_SECONDS) * 1000,
       note: (what, detail) => noteQuietly(journal, what, detail),
     }),
     emit,

@@ -1,4 +1,4 @@
-import { type RunProgram, SERVICES_SECONDS } from "#apply/engine/index.js";
+import { type RunProgram, servicesSeconds } from "#apply/engine/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
 import { isWithin, parseWindow } from "./hooks/maintenance-window.js";
 import { say } from "./messages.js";
@@ -15,7 +15,7 @@ export function longestSeconds({ phases, services, strategy, policy }: RunProgra
   return (
     2 * matrix +
     phases.length * policy.deadlineSeconds +
-    standstills * 2 * SERVICES_SECONDS +
+    standstills * 2 * servicesSeconds(policy) +
     (restartBatches + 1) * policy.healthTimeoutSeconds +
     policy.logWatchSeconds
   );

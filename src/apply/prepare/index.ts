@@ -24,6 +24,7 @@ export { checkWindow } from "./check-window.js";
 export { buildCheckoutNote, CHECKOUT_NOTE, type CheckoutNote, readCheckoutNote } from "./checkout-note.js";
 export { excuseBaseline } from "./excuse-baseline.js";
 export { fitFiles } from "./fit-files.js";
+export { fitTimeLimits } from "./fit-time-limits.js";
 export { checkStops, fitToOutage } from "./fix-run.js";
 export { fitGates } from "./gate-probes/fit-gates.js";
 export type { HealthBaseline } from "./health/baseline.js";

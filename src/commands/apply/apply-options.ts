@@ -9,9 +9,10 @@ import {
   usageFailure,
   type WatchOptions,
 } from "#output/terminal/index.js";
+import { addTimeOptions, readTimes, type TimeOptions } from "./time-options.js";
 
 /** The command-line options that control how a plan is applied. */
-export interface ApplyOptions extends WatchOptions {
+export interface ApplyOptions extends WatchOptions, TimeOptions {
   readonly digest?: string;
   readonly configuration?: string;
   readonly system?: readonly string[];
@@ -20,12 +21,8 @@ export interface ApplyOptions extends WatchOptions {
   readonly oneByOne?: true;
   readonly pause?: true;
   readonly onFailure?: "revert-all" | "keep-confirmed";
-  readonly deadline?: string;
-  readonly activationTimeout?: string;
-  readonly gateTimeout?: string;
   readonly waitConfirm?: true;
   readonly drain?: true;
-  readonly logWatch?: string;
   readonly skipCheck?: readonly string[];
   readonly window?: string;
   readonly stopUnit?: readonly string[];
@@ -35,7 +32,7 @@ export interface ApplyOptions extends WatchOptions {
 
 /** Adds these options to a command. */
 export function addApplyOptions(command: Command): Command {
-  return command
+  command
     .option("--digest <sha256>", "apply only if the plan has this digest and matches the checkout")
     .option("--configuration <dir|git:rev>", "the new config files (default: as in the plan)")
     .option("--system <host=path>", "the store path of a NixOS system that is already on its host", gather)
@@ -57,18 +54,8 @@ export function addApplyOptions(command: Command): Command {
         "what to do with confirmed phases if a later one fails (default: revert-all)",
       ).choices(["revert-all", "keep-confirmed"]),
     )
-    .option("--deadline <seconds>", "the length of the rollback timer (default: computed from the plan)")
-    .option(
-      "--activation-timeout <seconds>",
-      "how long a guarded activation may take (default: 60; 310 for k3s and NixOS)",
-    )
-    .option(
-      "--gate-timeout <seconds>",
-      "how long a phase's tests may fail before it is rolled back (default: 120; 45 if guarded; 240 after a restart)",
-    )
     .option("--wait-confirm", "wait for you to confirm each phase")
     .option("--drain", "drain each node before it restarts")
-    .option("--log-watch <seconds>", "how long to watch the logs afterwards; 0 to skip (default: 120)")
     .option("--stop-unit <unit>", "let a fix from `diagnose` stop this systemd unit", gather)
     .option("--pin-arp", "let a fix reach a lost host by pinning its ARP entry on a neighbour")
     .option("--skip-check <name>", "skip a pre-flight check; the journal records this", gather)
@@ -76,6 +63,7 @@ export function addApplyOptions(command: Command): Command {
       "--window <window>",
       'the maintenance window in which the run must end, such as "Sat 22:00-23:30"',
     );
+  return addTimeOptions(command);
 }
 
 /** The part of a request that comes from the options. */
@@ -110,37 +98,6 @@ function readPolicy(options: ApplyOptions): Partial<RunPolicy> {
     ...(drain === true ? { drains: true } : {}),
     ...readTimes(options),
   };
-}
-
-function readTimes(options: ApplyOptions): Partial<RunPolicy> {
-  const times: readonly (readonly [
-    keyof RunPolicy,
-    name: string,
-    text: string | undefined,
-    least: number,
-  ])[] = [
-    ["deadlineSeconds", "deadline", options.deadline, 1],
-    ["activationSeconds", "activation-timeout", options.activationTimeout, 1],
-    ["gateSeconds", "gate-timeout", options.gateTimeout, 10],
-    ["logWatchSeconds", "log-watch", options.logWatch, 0],
-  ];
-  return Object.fromEntries(
-    times.flatMap(([key, name, text, least]) =>
-      text === undefined ? [] : [[key, readSeconds(name, text, least)]],
-    ),
-  );
-}
-
-/** One day, the longest that an operator would wait. */
-const MOST_SECONDS = 86_400;
-
-function readSeconds(name: string, text: string, least: number): number {
-  const seconds = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
-  if (seconds >= least && seconds <= MOST_SECONDS) return seconds;
-  throw usageFailure(
-    `Expected a whole number of seconds from ${least} to ${MOST_SECONDS} after \`--${name}\`, found \`${text}\`.`,
-    `For example: \`--${name} 300\`.`,
-  );
 }
 
 function readSystems(given: readonly string[]): ReadonlyMap<string, string> {

@@ -23,6 +23,7 @@ import {
   findRunAtWork,
   fitFiles,
   fitGates,
+  fitTimeLimits,
   fitToOutage,
   HEALTH_NOTE,
   inspectBefore,
@@ -74,7 +75,8 @@ async function applyOpened(
   given: PreparedRun,
   hosts: OpenedHosts,
 ): Promise<Result<RunReport, Failure>> {
-  const program = withStateFolders(await fitToOutage(given, hosts, request.tell), hosts.hostProgram);
+  const placed = withStateFolders(await fitToOutage(given, hosts, request.tell), hosts.hostProgram);
+  const program = await fitTimeLimits(placed, request.policy, hosts.sessionOf);
   const prepared = { ...given, program };
   const { clock } = request;
   const looked = await inspectAround(request, prepared, hosts);

@@ -102,7 +102,7 @@ function pause(run: RunContext, why: string): Halt {
   throw new RunLeft(why);
 }
 
-/** An operator who reported completion too early wants to know soon, and can report it again. */
+/** An operator who reported completion too early wants to know soon, and can report it again. Only nodes take longer to recover. */
 const FEEDBACK_SECONDS = 25;
 
 /**
@@ -135,8 +135,9 @@ async function measureIt(
   { expected, hosts }: ManualSteps,
 ): Promise<GateAnswer> {
   const { consecutive, settleSeconds, timeoutSeconds } = phase.gate;
-  const seconds = Math.min(timeoutSeconds, settleSeconds + FEEDBACK_SECONDS);
   const isOnNodes = hosts.some((host) => run.program.hosts.includes(host));
+  const usual = isOnNodes ? timeoutSeconds : Math.min(timeoutSeconds, settleSeconds + FEEDBACK_SECONDS);
+  const seconds = run.program.policy.manualSeconds ?? usual;
   const answer = await passGate(run, {
     phase: phase.number,
     cells: expected,

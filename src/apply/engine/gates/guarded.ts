@@ -14,7 +14,7 @@ export async function inspectGuarded(
 ): Promise<readonly string[]> {
   const ill = await findIllness(run);
   const checked = steps.flatMap(({ host, guarded }) => (guarded?.checks.length ? [host] : []));
-  const replies = await askEach(run, checked, (to) => runChecks(to, record));
+  const replies = await askEach(run, checked, (to) => runChecks(to, record, run.program.policy.checkSeconds));
   const failed = [...replies].flatMap(([host, reply]) => {
     if (reply.kind !== "done") return [messages.notChecked(host, reply)];
     return reply.value === null ? [] : [messages.checkFailed(host, reply.value.line, reply.value.output)];

@@ -158,7 +158,7 @@ export function revert(
   return ask(to, ["revert", record], (status) => effectOfRevert(recordOf(status, record), mustBeThere), {
     looksBehindRefusal: true,
     patienceMs,
-    workMs: WRITING_MS,
+    workMs: Math.max(WRITING_MS, 2 * (patienceMs ?? 0)),
   });
 }
 

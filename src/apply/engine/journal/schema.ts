@@ -106,6 +106,11 @@ const policy = z.object({
   healthTimeoutSeconds: z.number(),
   logWatchSeconds: z.number(),
   drains: z.literal(true).exactOptional(),
+  restartSeconds: z.number().exactOptional(),
+  manualSeconds: z.number().exactOptional(),
+  evictionSeconds: z.number().exactOptional(),
+  checkSeconds: z.number().exactOptional(),
+  hookSeconds: z.number().exactOptional(),
   gateSeconds: z.number().exactOptional(),
   activationSeconds: z.number().exactOptional(),
 });

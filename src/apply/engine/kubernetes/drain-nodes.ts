@@ -3,7 +3,7 @@ import { isAborted, note, type RunContext, standingOf } from "../rounds/context.
 import { keepTrying, waitFor } from "../rounds/keep-trying.js";
 import type { ClusterBatch } from "../terms/cluster-batch.js";
 import { askCluster, askNodes, askPods } from "./ask-cluster.js";
-import { evict, hasEnded } from "./evict.js";
+import { evict, evictionSecondsOf, hasEnded } from "./evict.js";
 import { findNode } from "./find-node.js";
 import { messages } from "./messages.js";
 import type { KubeNode, KubePod } from "./parse-objects.js";
@@ -85,7 +85,12 @@ async function evictAll(
 ): Promise<string | null> {
   for (let left = pods; left.length > 0; ) {
     const before = left;
-    const fewer = await keepTrying(run, "forward", () => evictOnce(run, restartBatch, before));
+    const fewer = await keepTrying(
+      run,
+      "forward",
+      () => evictOnce(run, restartBatch, before),
+      evictionSecondsOf(run, pods),
+    );
     if (!fewer.ok) return fewer.error;
     left = fewer.value;
   }

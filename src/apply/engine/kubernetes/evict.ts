@@ -1,5 +1,6 @@
 import { note, type RunContext } from "../rounds/context.js";
 import type { ClusterBatch } from "../terms/cluster-batch.js";
+import { limitAfter } from "../terms/restart-time.js";
 import { askCluster, noteOnce } from "./ask-cluster.js";
 import { messages } from "./messages.js";
 import type { KubePod } from "./parse-objects.js";
@@ -21,6 +22,12 @@ export async function evict(
   const word = answer.value.trim();
   if (word === "evicted") await note(run, "evicted", messages.evicted(pod));
   return word === "later" ? messages.budgetForbids(pod) : null;
+}
+
+/** How long the slowest of these pods may take to go and to be replaced. */
+export function evictionSecondsOf({ program: { policy } }: RunContext, pods: readonly KubePod[]): number {
+  const needed = pods.map(({ graceSeconds, startSeconds }) => graceSeconds + limitAfter(startSeconds));
+  return policy.evictionSeconds ?? Math.max(policy.healthTimeoutSeconds, ...needed);
 }
 
 /** Whether it has finished, so that nothing of it remains on its node. */

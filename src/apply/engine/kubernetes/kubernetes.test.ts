@@ -276,6 +276,23 @@ describe("Renewing pods", () => {
     expect(world.evicted).toEqual(["young"]);
   });
 
+  it.each([
+    [{}, 330],
+    [{ evictionSeconds: 50 }, 50],
+  ])(
+    "waits for a pod's grace period and three of its starts, unless told otherwise: %j",
+    async (given, seconds) => {
+      const world = new World();
+      const times = ["30", "2026-01-01T00:00:00Z", "2026-01-01T00:01:40Z"];
+      world.cluster.pods = [{ name: "db", node: "one", owner: "StatefulSet/d", address: OLD, times }];
+      world.cluster.readyAfterMs = 1e9;
+      await world.work((run) =>
+        renew({ ...run, program: { ...PROGRAM, policy: { ...PROGRAM.policy, ...given } } }),
+      );
+      expect(world.events.find(({ kind }) => kind === "waiting")).toMatchObject({ secondsLeft: seconds });
+    },
+  );
+
   it("never has two pods down, at whichever entry its controller is killed", async () => {
     const whole = withPods();
     await whole.work(renew);

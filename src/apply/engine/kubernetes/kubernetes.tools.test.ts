@@ -14,6 +14,7 @@ import { sealEntry } from "../journal/chain.js";
 import type { NewJournalEntry } from "../journal/entry.js";
 import { append, closeRun, openRun, type RunContext } from "../rounds/context.js";
 import type { ClusterBatch } from "../terms/cluster-batch.js";
+import { askPods } from "./ask-cluster.js";
 import { drainNodes, uncordonNodes } from "./drain-nodes.js";
 import { inspectNodes } from "./inspect-nodes.js";
 import { renewPods } from "./renew-pods.js";
@@ -77,6 +78,11 @@ async function kube(words: readonly string[], given: object = {}): Promise<strin
   return `${code} ${stdout.trim()}`;
 }
 
+const VARIABLES = [
+  { name: "A", value: "a" },
+  { name: "B", valueFrom: { fieldRef: { fieldPath: "status.hostIP" } } },
+];
+
 function pod(name: string, kind: string | null, address: string | null, annotations = {}): object {
   const ownerReferences =
     kind === null ? [] : [{ apiVersion: "apps/v1", kind, name: "o", uid: kind, controller: true }];
@@ -87,13 +93,17 @@ function pod(name: string, kind: string | null, address: string | null, annotati
     spec: {
       nodeName: "one.example",
       hostNetwork: address !== null,
-      containers: [{ name: "c", image: "none" }],
+      containers: [
+        { name: "c", image: "none" },
+        { name: "d", image: "none", env: name === "traced" ? VARIABLES : [] },
+      ],
       volumes: [{ name: "tmp", ...(address === null ? { emptyDir: {} } : { hostPath: { path: "/tmp" } }) }],
     },
     status: {
       phase: "Running",
       podIP: address ?? "10.42.0.9",
-      conditions: [{ type: "Ready", status: "True" }],
+      startTime: "2001-01-01T00:00:00Z",
+      conditions: [{ type: "Ready", status: "True", lastTransitionTime: "2001-01-01T00:00:12Z" }],
     },
   };
 }
@@ -157,7 +167,7 @@ beforeAll(async () => {
     NODE,
     BUDGET,
     mirror,
-    pod("speaker", "DaemonSet", OLD),
+    pod("speaker", "DaemonSet", NEW),
     pod("web", "ReplicaSet", null),
   ]);
   await kubectl("create -f -", JSON.stringify({ apiVersion: "v1", kind: "List", items: [LEASE, ENDPOINTS] }));
@@ -226,6 +236,17 @@ describe("With the host program and a real API server,", () => {
     expect(await kubectl(cordon)).toBe("true/run");
     expect(await uncordonNodes(run, RESTART_BATCH)).toBeNull();
     expect(await kubectl(cordon)).toBe("/");
+  });
+
+  it("a pod shows its times, and that its environment has the node's address", async () => {
+    await server.write([pod("traced", "ReplicaSet", null)]);
+    const pods = await askPods(run, RESTART_BATCH);
+    expect(pods.ok && pods.value.at(-1)).toMatchObject({
+      name: "traced",
+      usesNodeAddress: true,
+      graceSeconds: 30,
+      startSeconds: 12,
+    });
   });
 
   it("a server that rejects kubectl fails", async () => {

@@ -3,7 +3,7 @@ import { note, type RunContext } from "../rounds/context.js";
 import { keepTrying, type RetryWay, waitFor } from "../rounds/keep-trying.js";
 import type { ClusterBatch } from "../terms/cluster-batch.js";
 import { askPods } from "./ask-cluster.js";
-import { evict } from "./evict.js";
+import { evict, evictionSecondsOf } from "./evict.js";
 import { messages } from "./messages.js";
 import type { KubePod } from "./parse-objects.js";
 
@@ -31,10 +31,12 @@ export async function replacePod(
   if (current === undefined) return null;
   const wanted = siblingsOf(pod, before.value).filter(isWell).length;
   await noteAwaited(run, pod, wanted);
-  const refusal = await waitFor(run, way, () => evict(run, restartBatch, current));
+  const seconds = evictionSecondsOf(run, [current]);
+  const refusal = await waitFor(run, way, () => evict(run, restartBatch, current), seconds);
   if (refusal !== null) return refusal;
   return awaitPods(run, restartBatch, way, {
     namespace: pod.namespace,
+    seconds,
     judge: (pods) => whatLacks(pod, wanted, pods),
   });
 }
@@ -56,19 +58,32 @@ export async function finishReplacing(
     const isSettled = siblingsOf(pod, pods).every(({ state }) => state !== "unready" && state !== "leaving");
     return wasSpared || isSettled ? null : whatLacks(pod, wanted, pods);
   };
-  return awaitPods(run, restartBatch, way, { namespace: pod.namespace, judge });
+  return awaitPods(run, restartBatch, way, {
+    namespace: pod.namespace,
+    seconds: evictionSecondsOf(run, []),
+    judge,
+  });
 }
 
 async function awaitPods(
   run: RunContext,
   restartBatch: ClusterBatch,
   way: RetryWay,
-  request: { readonly namespace: string; readonly judge: (pods: readonly KubePod[]) => string | null },
+  request: {
+    readonly namespace: string;
+    readonly seconds: number;
+    readonly judge: (pods: readonly KubePod[]) => string | null;
+  },
 ): Promise<string | null> {
-  const why = await waitFor(run, way, async () => {
-    const pods = await askPods(run, restartBatch, request.namespace);
-    return pods.ok ? request.judge(pods.value) : pods.error;
-  });
+  const why = await waitFor(
+    run,
+    way,
+    async () => {
+      const pods = await askPods(run, restartBatch, request.namespace);
+      return pods.ok ? request.judge(pods.value) : pods.error;
+    },
+    request.seconds,
+  );
   if (why === null) await note(run, AWAITED, "none", { kind: AWAITED, awaited: null });
   return why;
 }

@@ -19,6 +19,7 @@ const PROGRAMS: readonly string[] = [
     "node-pods",
     "node-system",
     "node-unit",
+    "start-timeout",
     "lease-renew",
     "lease-gateway",
     "etcd-urls",

@@ -2,7 +2,13 @@ import type { HostId } from "#model/index.js";
 import { applyPhase, arm, revert } from "../host-client/subcommands.js";
 import { holders, hostsThat, recordsOf } from "../journal/where-it-stood.js";
 import { servicesRecord } from "../terms/record-id.js";
-import { type HostServices, type HostStep, type RunPhase, strategyIn } from "../terms/run-program.js";
+import {
+  type HostServices,
+  type HostStep,
+  type RunPhase,
+  type RunPolicy,
+  strategyIn,
+} from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
 import { releaseRecord } from "./claims.js";
 import { note, type RunContext, standingOf } from "./context.js";
@@ -16,8 +22,9 @@ const LIVES = 2;
  * How long a host's services may need to stop, and to start: systemd gives a unit 90 s before killing it (systemd-system.conf(5),
  * DefaultTimeoutStopSec), and the etcd leader uses half a minute of that if all other members stop with it.
  */
-export const SERVICES_SECONDS = 120;
-const SERVICES_MS = SERVICES_SECONDS * 1000;
+export function servicesSeconds({ restartSeconds = 0 }: RunPolicy): number {
+  return Math.max(120, restartSeconds);
+}
 
 /**
  * Stops the services of these hosts and extends their rollback timers. Stopped services stay stopped; if a timer has started some
@@ -82,13 +89,14 @@ async function stopServices(run: RunContext, wanted: readonly HostServices[]): P
     verb: "switch",
     record,
     hosts,
-    act: (to) => applyPhase(to, record, SERVICES_MS),
+    act: (to) => applyPhase(to, record, servicesSeconds(run.program.policy) * 1000),
   });
   return firstFailure(applied, messages.notStopped);
 }
 
 function secondsOf(run: RunContext): number {
-  return run.program.policy.deadlineSeconds * LIVES + SERVICES_SECONDS;
+  const { policy } = run.program;
+  return policy.deadlineSeconds * LIVES + servicesSeconds(policy);
 }
 
 function stepOf(units: readonly string[]): Pick<HostStep, "forward" | "revert" | "persist"> {
@@ -111,7 +119,7 @@ export async function startServices(run: RunContext): Promise<string | null> {
       verb: "revert",
       record,
       hosts,
-      act: (to) => revert(to, record, false, SERVICES_MS),
+      act: (to) => revert(to, record, false, servicesSeconds(run.program.policy) * 1000),
     });
     left.push(...failuresOf(replies).map(({ host }) => host));
     await releaseRecord(run, record, hostsWith(replies, ["done"]));

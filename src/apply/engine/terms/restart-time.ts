@@ -1,16 +1,29 @@
 import type { HostStep } from "./run-program.js";
 
-/** The longest that the host program waits in one step: 90 s for etcd's answer, 40 s for the unit to stop and 180 s for it to be ready. */
-export const RESTART_SECONDS = 310;
+/** How long a unit may take to be ready, unless its step has a `start-timeout`. The host program has the same default. */
+export const START_SECONDS = 180;
+
+/** The longest that the host program waits in one step: half a start for etcd's answer, 40 s for the unit to stop, and the start. */
+export function restartSeconds(startSeconds: number): number {
+  return Math.ceil(1.5 * startSeconds) + 40;
+}
+
+/**
+ * The time limit for something that took this long last time: three times as much, up to half an hour. What took more than an hour was
+ * waiting for something else, such as a quorum.
+ */
+export function limitAfter(lastSeconds: number): number {
+  return lastSeconds > 3600 ? 0 : Math.min(Math.ceil(3 * lastSeconds), 1800);
+}
 
 /** For saving a host's state before an activation, and for restoring it after one. */
 const RESTORE_SECONDS = 30;
 
 /** The commands of the host program that take time. */
 const WAITS = [
-  { commands: ["node-restart", "etcd-urls"], seconds: RESTART_SECONDS },
-  { commands: ["node-system"], seconds: 240 },
-  { commands: ["node-pods", "lease-renew", "lease-gateway"], seconds: 60 },
+  { commands: ["node-restart", "etcd-urls"], seconds: restartSeconds },
+  { commands: ["node-system"], seconds: (start: number) => start + 60 },
+  { commands: ["node-pods", "lease-renew", "lease-gateway"], seconds: () => 60 },
 ];
 
 interface TimedPhase {
@@ -21,10 +34,11 @@ interface TimedPhase {
 export function waitSecondsOf({ steps }: TimedPhase): number {
   return steps.reduce((longest, { forward, revert, guarded }) => {
     const names = new Set([...forward, ...revert].map(([first]) => first));
+    const start = Number(forward.find(([first]) => first === "start-timeout")?.[1] ?? START_SECONDS);
     const waits = WAITS.filter(({ commands }) => commands.some((name) => names.has(name)));
     return Math.max(
       longest,
-      waits.reduce((sum, { seconds }) => sum + seconds, guarded?.timeoutSeconds ?? 0),
+      waits.reduce((sum, { seconds }) => sum + seconds(start), guarded?.timeoutSeconds ?? 0),
     );
   }, 0);
 }

@@ -128,6 +128,15 @@ export interface RunPolicy {
   readonly activationSeconds?: number;
   /** How long a gate may keep failing; by default it depends on the phase. */
   readonly gateSeconds?: number;
+  /** How long a node's unit may take to be ready; by default it depends on its last start. A run has that of its slowest node. */
+  readonly restartSeconds?: number;
+  /** How long the tests after manual steps may fail before the operator is asked again. */
+  readonly manualSeconds?: number;
+  /** How long a pod may take to be evicted, and to be replaced; by default it depends on the pod. */
+  readonly evictionSeconds?: number;
+  /** How long the `check` commands of a host may take together. */
+  readonly checkSeconds?: number;
+  readonly hookSeconds?: number;
 }
 
 /** A plan made ready to run: everything that the engine does follows from this and from what it observes. Canonical JSON of it is in the journal's first entry. */

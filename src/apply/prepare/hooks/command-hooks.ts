@@ -19,7 +19,7 @@ export interface HookOptions {
 }
 
 /** Longer than most hooks take, and shorter than an uncertain operator will wait. */
-export const HOOK_TIMEOUT_MS = 60_000;
+export const HOOK_SECONDS = 60;
 
 /**
  * Runs the operator's programs around each phase, with POINTSMAN_RUN, POINTSMAN_PHASE, POINTSMAN_HOSTS and, after the phase,

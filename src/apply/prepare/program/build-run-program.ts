@@ -1,11 +1,4 @@
-import type {
-  ClusterBatch,
-  HostServices,
-  HostStep,
-  RunPhase,
-  RunPolicy,
-  RunProgram,
-} from "#apply/engine/index.js";
+import type { HostServices, HostStep, RunPhase, RunPolicy, RunProgram } from "#apply/engine/index.js";
 import {
   DISTRIBUTIONS,
   err,
@@ -30,8 +23,9 @@ import { findManualSteps, isOfPerson } from "./manual-steps.js";
 import { openMeasured } from "./measured-cells.js";
 import { say } from "./messages.js";
 import { findNewVips } from "./new-vip.js";
-import { AFTER_RESTART_SECONDS, DEFAULT_POLICY, FIX_POLICY } from "./policy.js";
+import { DEFAULT_POLICY, FIX_POLICY } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
+import { withTimeLimits } from "./time-limits.js";
 
 /** What a program is built from besides the plan. */
 export interface BuildRequest extends WriteRequest {
@@ -50,8 +44,8 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   const baseline = expectCells(states[0], choosePairs(plan, states));
   const guarded = buildGuardedPhases(ready, request, phases.value.at(-1)?.expected ?? baseline);
   if (!guarded.ok) return guarded;
-  const timed = [...phases.value, ...guarded.value].map((phase) => withGateTimeout(phase, request.policy));
-  const policy = settlePolicy(timed, { ...(plan.fix && FIX_POLICY), ...request.policy });
+  const all = [...phases.value, ...guarded.value];
+  const policy = settlePolicy(all, { ...(plan.fix && FIX_POLICY), ...request.policy });
   if (!policy.ok) return policy;
   const strategy = plan.strategy ?? "live";
   const changed = phases.value.flatMap(({ steps }) => steps.map(({ host }) => host));
@@ -64,7 +58,7 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     strategy,
     hosts: fleetHosts(ready),
     baseline,
-    phases: timed,
+    phases: all,
     services: services.value,
     movingAddresses: [
       ...(request.fleet?.clusters ?? []).flatMap(({ vip }) => (vip === null ? [] : formatIPv4(vip))),
@@ -74,11 +68,7 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     policy: policy.value,
     ...(plan.fix && { fix: { keepsQuorum: false } }),
   };
-  return ok(openMeasured(program, ready));
-}
-
-function withGateTimeout(phase: RunPhase, { gateSeconds }: Partial<RunPolicy>): RunPhase {
-  return { ...phase, gate: { ...phase.gate, timeoutSeconds: gateSeconds ?? phase.gate.timeoutSeconds } };
+  return ok(openMeasured(withTimeLimits(program, request.policy), ready));
 }
 
 /** All hosts that the run contacts, sorted: the fleet's hosts for which the plan has a state, or all of them if it knows no fleet. */
@@ -105,13 +95,14 @@ function buildPhases(ready: ReadyPlan, request: BuildRequest): Result<readonly R
     const turns = findBatches(ready, index);
     const stopsTightMember =
       plan.strategy === "rolling-stop" &&
+      turns.length === 0 &&
       steps.value.some(({ host }) => tight.has(host) && ready.changes.has(host));
     phases.push({
       ...(handwork === null ? {} : { handwork }),
       ...(turns.length === 0 ? {} : { turns }),
       number: index + 1,
       steps: steps.value,
-      gate: fitGate(planned.gate, { turns, stopsTightMember }),
+      gate: stopsTightMember ? tighten(planned.gate) : planned.gate,
       expected: expectCells(after, pairs),
     });
   }
@@ -190,17 +181,7 @@ function settlePolicy(phases: readonly RunPhase[], given: Partial<RunPolicy>): R
  */
 const TIGHT = { settleSeconds: 1, timeoutSeconds: 30 };
 
-/** The gate of a plan's phase as a run keeps it. */
-function fitGate(
-  gate: RunPhase["gate"],
-  {
-    turns,
-    stopsTightMember,
-  }: { readonly turns: readonly ClusterBatch[]; readonly stopsTightMember: boolean },
-): RunPhase["gate"] {
-  if (turns.some(({ restarts }) => restarts.length > 0))
-    return { ...gate, timeoutSeconds: Math.max(gate.timeoutSeconds, AFTER_RESTART_SECONDS) };
-  if (!stopsTightMember) return gate;
+function tighten(gate: RunPhase["gate"]): RunPhase["gate"] {
   return {
     consecutive: gate.consecutive,
     settleSeconds: Math.min(gate.settleSeconds, TIGHT.settleSeconds),

@@ -1,13 +1,14 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { RunPolicy, RunProgram } from "#apply/engine/index.js";
-import type { Failure, Result } from "#model/index.js";
+import { type Failure, hostId, type Result } from "#model/index.js";
 import { loadFleet, openFolderTree } from "#workspace/index.js";
 import { writeFiles } from "../../../../test/cli/snapshot-files.js";
 import { fleetFiles, type RenumberCase, USUAL } from "../../../../test/renumber-lab/fleet.js";
 import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";
 import { buildRunProgram } from "./build-run-program.js";
 import { readReadyPlan } from "./ready-plan.js";
+import { withTimeLimits } from "./time-limits.js";
 
 const scratch = makeScratch();
 afterAll(scratch.remove);
@@ -62,6 +63,19 @@ function stepsOf({ phases }: RunProgram, name: string) {
 describe("The run of a renumbering", () => {
   const program = programOf({});
   const [certified, held, moved, closed, ended] = stepsOf(program, "s2");
+
+  it.each([
+    [20, {}, undefined, [240, 300, 630]],
+    [200, {}, "600", [660, 720, 1680]],
+    [900, {}, "1800", [1860, 1920, 4680]],
+    [90_000, {}, undefined, [240, 300, 630]],
+    [200, { restartSeconds: 400, gateSeconds: 50, healthTimeoutSeconds: 70 }, "400", [50, 70, 770]],
+  ])("has time limits for a node that last took %i s to start, given %j", (took, given, start, limits) => {
+    const { phases, policy } = withTimeLimits(program, given, new Map([[hostId("s2"), took]]));
+    const phase = phases.find(({ steps }) => steps[0]?.host === "s2");
+    expect(phase?.steps[0]?.forward.find(([first]) => first === "start-timeout")?.[1]).toBe(start);
+    expect([phase?.gate.timeoutSeconds, policy.healthTimeoutSeconds, policy.deadlineSeconds]).toEqual(limits);
+  });
 
   it("restarts a server with both addresses in its certificates, and without them on rollback", () => {
     expect(certified?.forward.slice(1)).toEqual([

@@ -1,4 +1,4 @@
-import { type GuardedFile, type HostStep, RESTART_SECONDS, type RunPhase } from "#apply/engine/index.js";
+import type { GuardedFile, HostStep, RunPhase } from "#apply/engine/index.js";
 import {
   type Activation,
   type Cell,
@@ -20,7 +20,7 @@ import { findEtcdMembers } from "#plan/search/index.js";
 import type { WriteRequest } from "./find-persist.js";
 import { say } from "./messages.js";
 import { readPlannedText } from "./persist-items.js";
-import { ACTIVATION_SECONDS, AFTER_RESTART_SECONDS } from "./policy.js";
+import { ACTIVATION_SECONDS } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** Shorter than the timeout of a proved phase, because a harmful change stays in effect until its gate gives up. */
@@ -46,10 +46,13 @@ export function buildGuardedPhases(
       if (!step.ok) return step;
       steps.push(step.value);
     }
-    const gate = batch.some(mayRestartNode)
-      ? { ...GUARDED_GATE, timeoutSeconds: AFTER_RESTART_SECONDS }
-      : GUARDED_GATE;
-    phases.push({ number: plan.phases.length + phases.length + 1, isGuarded: true, steps, gate, expected });
+    phases.push({
+      number: plan.phases.length + phases.length + 1,
+      isGuarded: true,
+      steps,
+      gate: GUARDED_GATE,
+      expected,
+    });
   }
   return ok(phases);
 }
@@ -70,7 +73,7 @@ function hasSources(plan: PlanFile): boolean {
 function buildStep(
   planned: GuardedStep,
   tree: ConfigurationTree | null,
-  { systems, policy }: WriteRequest,
+  { systems }: WriteRequest,
 ): Result<HostStep, Failure> {
   const host = hostId(planned.host);
   const system = switchesSystem(planned) ? systems.get(host) : null;
@@ -81,7 +84,6 @@ function buildStep(
     if (!text.ok) return text;
     files.push({ path: at, text: text.value, ...attributes });
   }
-  const { activationSeconds = mayRestartNode(planned) ? RESTART_SECONDS : ACTIVATION_SECONDS } = policy;
   return ok({
     host,
     forward: [],
@@ -91,13 +93,9 @@ function buildStep(
       files,
       activations: planned.activations.map((each) => withSystem(each, system)),
       checks: planned.checks,
-      timeoutSeconds: activationSeconds,
+      timeoutSeconds: ACTIVATION_SECONDS,
     },
   });
-}
-
-function mayRestartNode({ activations }: GuardedStep): boolean {
-  return activations.some(({ tool }) => tool === "k3s" || tool === "nixos");
 }
 
 /** The system is built after the plan is made. A store path needs no quoting. */

@@ -13,9 +13,6 @@ export const DEFAULT_POLICY: Omit<RunPolicy, "deadlineSeconds"> = {
   logWatchSeconds: 120,
 };
 
-/** The cloud controller of k3s writes a node's address once a minute, and kube-proxy may then end the unit once more. */
-export const AFTER_RESTART_SECONDS = 240;
-
 /** How long a guarded activation may take by default, unless it restarts a node. */
 export const ACTIVATION_SECONDS = 60;
 

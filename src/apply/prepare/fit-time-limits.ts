@@ -1,0 +1,42 @@
+import type { RunPolicy, RunProgram } from "#apply/engine/index.js";
+import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import { DISTRIBUTIONS } from "#model/index.js";
+import { findStarted, withTimeLimits } from "./program/time-limits.js";
+
+const UNITS = [...new Set(Object.values(DISTRIBUTIONS).flatMap(({ units }) => Object.values(units ?? {})))];
+
+/**
+ * Prints the seconds from the start of each running unit until it was ready, and until it ran its kubelet. k3s imports its image archives
+ * before that, and a server or a unit of `Type=exec` is ready earlier.
+ */
+const SCRIPT = `
+${TOOL_PATH}
+show() { systemctl show -p "$1" --value "$unit"; }
+for unit do
+  systemctl is-active -q "$unit" || continue
+  began=$(($(show ExecMainStartTimestampMonotonic) / 1000000))
+  echo "took $(($(show ActiveEnterTimestampMonotonic) / 1000000 - began))"
+  journalctl -q --no-pager -o short-monotonic "_SYSTEMD_INVOCATION_ID=$(show InvocationID)" | head -n 20000 |
+    awk -v began="$began" '/Running kubelet / { sub(/^[^0-9]*/, ""); print "took", int($0) - began; exit }'
+done
+`;
+
+const AT_ONCE = 16;
+
+/** Raises the default time limits of a run for nodes whose last start was slow. A host that does not tell keeps the defaults. */
+export async function fitTimeLimits(
+  program: RunProgram,
+  given: Partial<RunPolicy>,
+  sessionOf: SessionOf,
+): Promise<RunProgram> {
+  const starts = await inParallel(findStarted(program), AT_ONCE, async (host) => {
+    const answer = await askHost(sessionOf, host, {
+      script: SCRIPT,
+      words: UNITS,
+      timeoutMs: program.policy.requestTimeoutMs,
+    });
+    const seconds = (answer.ok && answer.value.stdout.match(/(?<=^took )\d+$/gm)) || [];
+    return [host, Math.max(0, ...seconds.map(Number))] as const;
+  });
+  return starts.length === 0 ? program : withTimeLimits(program, given, new Map(starts));
+}

@@ -1,0 +1,76 @@
+import {
+  type HostStep,
+  limitAfter,
+  type RunPhase,
+  type RunPolicy,
+  type RunProgram,
+  restartSeconds,
+  START_SECONDS,
+  waitSecondsOf,
+} from "#apply/engine/index.js";
+import type { HostId } from "#model/index.js";
+import { deadlineBudget } from "./deadline.js";
+
+/** The cloud controller of k3s writes a node's address once a minute. */
+const REGISTER_SECONDS = 60;
+
+/** For the pods of a node that has started. */
+const RECOVER_SECONDS = 120;
+
+/** Twelve hours. Stopped services get twice as long, and the host program accepts five digits. */
+const LONGEST_DEADLINE_SECONDS = 43_200;
+
+/**
+ * Sets the time limits of a run. Each is what the operator has given, or else follows from how many seconds the nodes took for their last
+ * start. Call it again once these are known: they only ever raise a limit.
+ */
+export function withTimeLimits(
+  program: RunProgram,
+  given: Partial<RunPolicy>,
+  lastStarts: ReadonlyMap<HostId, number> = new Map(),
+): RunProgram {
+  const startOf = (host: HostId): number =>
+    given.restartSeconds ?? Math.max(START_SECONDS, limitAfter(lastStarts.get(host) ?? 0));
+  const phases = program.phases.map((phase) => {
+    const starts = startedIn(phase).map((host) => startOf(host) + REGISTER_SECONDS);
+    const timeoutSeconds = given.gateSeconds ?? Math.max(phase.gate.timeoutSeconds, ...starts);
+    const steps = phase.steps.map((step) => limitStep(step, startOf(step.host), given));
+    return { ...phase, steps, gate: { ...phase.gate, timeoutSeconds } };
+  });
+  const slowest = Math.max(0, ...findStarted(program).map(startOf));
+  const policy = {
+    ...program.policy,
+    ...(slowest > START_SECONDS && {
+      restartSeconds: slowest,
+      healthTimeoutSeconds: slowest + RECOVER_SECONDS,
+    }),
+    deadlineSeconds: Math.min(deadlineBudget(phases, program.policy).patient, LONGEST_DEADLINE_SECONDS),
+    ...given,
+  };
+  return { ...program, phases, policy };
+}
+
+/** The hosts whose node may start in a run. */
+export function findStarted({ phases, services }: RunProgram): readonly HostId[] {
+  return [...new Set([...phases.flatMap(startedIn), ...services.map(({ host }) => host)])];
+}
+
+function startedIn({ turns = [], steps }: RunPhase): readonly HostId[] {
+  return [...turns.flatMap(({ restarts }) => restarts), ...steps.filter(activatesNode)].map(
+    ({ host }) => host,
+  );
+}
+
+function activatesNode({ guarded }: HostStep): boolean {
+  return guarded?.activations.some(({ tool }) => tool === "k3s" || tool === "nixos") === true;
+}
+
+function limitStep(step: HostStep, start: number, { activationSeconds }: Partial<RunPolicy>): HostStep {
+  const { guarded, ...commands } = step;
+  const forward = step.forward.filter(([first]) => first !== "start-timeout");
+  if (start !== START_SECONDS && waitSecondsOf({ steps: [commands] }) > 0)
+    forward.push(["start-timeout", String(start)]);
+  if (guarded === undefined) return { ...step, forward };
+  const usual = activatesNode(step) ? restartSeconds(start) : guarded.timeoutSeconds;
+  return { ...step, forward, guarded: { ...guarded, timeoutSeconds: activationSeconds ?? usual } };
+}

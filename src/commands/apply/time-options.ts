@@ -1,0 +1,85 @@
+import type { Command } from "commander";
+import type { RunPolicy } from "#apply/engine/index.js";
+import { usageFailure } from "#output/terminal/index.js";
+
+type Time = readonly [option: string, key: keyof RunPolicy, least: number, help: string];
+
+const TIMES = [
+  ["deadline", "deadlineSeconds", 1, "the length of the rollback timer (default: computed from the plan)"],
+  [
+    "restartTimeout",
+    "restartSeconds",
+    1,
+    "how long a node may take to start (default: three times its last start, from 180 to 1800)",
+  ],
+  [
+    "activationTimeout",
+    "activationSeconds",
+    1,
+    "how long a guarded activation may take (default: 60; at least 310 for k3s and NixOS)",
+  ],
+  [
+    "gateTimeout",
+    "gateSeconds",
+    10,
+    "how long a phase's tests may fail before it is rolled back (default: 120; 45 if guarded; after a restart, its timeout plus 60)",
+  ],
+  [
+    "manualTimeout",
+    "manualSeconds",
+    10,
+    "how long the tests after a manual step may fail before you are asked again (default: 30; on a node, as for the gate)",
+  ],
+  [
+    "healthTimeout",
+    "healthTimeoutSeconds",
+    1,
+    "how long to wait for a healthy cluster (default: 300; more for slow nodes)",
+  ],
+  [
+    "evictionTimeout",
+    "evictionSeconds",
+    1,
+    "how long a pod may take to be replaced (default: as for health; more for slow pods)",
+  ],
+  ["checkTimeout", "checkSeconds", 1, "how long a host's `check` commands may take (default: 20)"],
+  ["hookTimeout", "hookSeconds", 1, "how long a hook may take (default: 60)"],
+  ["requestTimeout", "requestTimeoutMs", 5, "how long a host may take to answer (default: 15)"],
+  ["logWatch", "logWatchSeconds", 0, "how long to watch the logs afterwards; 0 to skip (default: 120)"],
+] as const satisfies readonly Time[];
+
+/** The options that take seconds, as they were typed. */
+export type TimeOptions = { readonly [option in (typeof TIMES)[number][0]]?: string };
+
+/** Adds these options to a command. */
+export function addTimeOptions(command: Command): Command {
+  for (const [option, , , help] of TIMES) command.option(`--${nameOf(option)} <seconds>`, help);
+  return command;
+}
+
+/** The part of a policy that these options set. */
+export function readTimes(options: TimeOptions): Partial<RunPolicy> {
+  return Object.fromEntries(
+    TIMES.flatMap(([option, key, least]) => {
+      const text = options[option];
+      const scale = key === "requestTimeoutMs" ? 1000 : 1;
+      return text === undefined ? [] : [[key, readSeconds(nameOf(option), text, least) * scale]];
+    }),
+  );
+}
+
+function nameOf(option: string): string {
+  return option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+}
+
+/** One day, the longest that an operator would wait. */
+const MOST_SECONDS = 86_400;
+
+function readSeconds(name: string, text: string, least: number): number {
+  const seconds = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
+  if (seconds >= least && seconds <= MOST_SECONDS) return seconds;
+  throw usageFailure(
+    `Expected a whole number of seconds from ${least} to ${MOST_SECONDS} after \`--${name}\`, found \`${text}\`.`,
+    `For example: \`--${name} 300\`.`,
+  );
+}
