@@ -17,6 +17,8 @@ export interface DistributionFacts {
   readonly hasSqlite: boolean;
   /** Manifests, kubeconfigs and ConfigMaps hold the servers' addresses, and nothing rewrites them at a start. */
   readonly storesAddresses: boolean;
+  /** A lab runs the real software. */
+  readonly runsInLab?: true;
   /** The port of the URL by which members join. */
   readonly joinPort: number;
   /** The default network of Services. */
@@ -72,6 +74,7 @@ export const DISTRIBUTIONS: Readonly<Record<Distribution, DistributionFacts>> = 
   kubeadm: {
     ...OTHER,
     title: "kubeadm",
+    runsInLab: true,
     units: { server: "kubelet", agent: "kubelet" },
     storesAddresses: true,
     serviceCidr: "10.96.0.0/12",

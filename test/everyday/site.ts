@@ -2,7 +2,16 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { specifyLab } from "#commands/index.js";
-import { defaultPlaces, type LabFile, labDown, labUp, labWords } from "#hosts/lab/index.js";
+import {
+  defaultPlaces,
+  type LabFile,
+  labDown,
+  labReboot,
+  labUp,
+  labWords,
+  type ProxyMode,
+} from "#hosts/lab/index.js";
+import type { CommandWords } from "#model/index.js";
 import type { Run } from "../cli/command-line.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { ROOT } from "../repository/root.js";
@@ -15,8 +24,9 @@ export interface SiteDesign {
   readonly source: (folder: string) => { readonly file: string; readonly tree: string };
   /** What a host has on its disk besides its config files. */
   readonly filesOf: (host: string) => readonly LabFile[];
-  /** The k3s unit of each node. */
+  /** The Kubernetes unit of each node. */
   readonly units: Readonly<Record<string, string>>;
+  readonly proxyMode?: ProxyMode;
   /** What the operator does in an empty directory. */
   readonly discover: (site: Site) => Promise<unknown>;
 }
@@ -44,9 +54,15 @@ export class Site {
 
   /** Resolves when the cluster runs. */
   async boot(): Promise<void> {
-    const { source, filesOf, units } = this.design;
+    const { source, filesOf, units, proxyMode: kubernetes = "iptables" } = this.design;
     const fleet = { kind: "fleet", ...source(join(this.#folder, "design")) } as const;
-    const lab = await specifyLab({ name: this.#lab, source: fleet, kind: "systemd", operator: null });
+    const lab = await specifyLab({
+      name: this.#lab,
+      source: fleet,
+      kind: "systemd",
+      operator: null,
+      kubernetes,
+    });
     if (!lab.ok) throw new Error(lab.error.message);
     const hosts = lab.value.hosts.map((host) =>
       host.kind === "systemd" ? { ...host, files: [...host.files, ...filesOf(host.id)] } : host,
@@ -79,16 +95,30 @@ export class Site {
 
   /** Runs a script on a host or at the `operator`, whatever its exit code. */
   async attempt(host: string, script: string): Promise<Run> {
-    const ssh = join(this.#labs.POINTSMAN_LAB_FOLDER, this.#lab, "ssh");
     const env = {
       ...{ PATH: `${join(ROOT, "bin")}:${process.env["PATH"]}`, HOME: this.#folder, ...this.#labs },
-      ...{ LAB: this.#lab, SSH_CONFIG: join(ssh, "config"), KNOWN_HOSTS: join(ssh, "known_hosts") },
+      ...{ LAB: this.#lab, SSH_CONFIG: this.sshConfig, KNOWN_HOSTS: join(this.sshConfig, "../known_hosts") },
     };
     const words = labWords(this.#lab, host, ["sh", "-c", script], this.#places);
     const run = await runProgram(words, { cwd: this.desk, env });
     const end = `[exit ${run.code}, ${(run.milliseconds / 1000).toFixed(1)} s]`;
     appendFileSync(this.log, `${host}$ ${script}\n${run.stderr}${run.stdout}${end}\n\n`);
     return run;
+  }
+
+  /** For `--ssh-config`. */
+  get sshConfig(): string {
+    return join(this.#labs.POINTSMAN_LAB_FOLDER, this.#lab, "ssh/config");
+  }
+
+  /** The words that run a command in the operator's network. */
+  wordsAtDesk(words: CommandWords): CommandWords {
+    return labWords(this.#lab, "operator", words, this.#places);
+  }
+
+  /** Resolves when the host answers on SSH again. */
+  reboot(host: string): Promise<void> {
+    return labReboot(this.#lab, host, this.#places);
   }
 
   /** Reads a file in the operator's directory. */

@@ -1,5 +1,5 @@
-import type { Command } from "commander";
-import type { Lab, LabSummary } from "#hosts/lab/index.js";
+import { type Command, Option } from "commander";
+import { type Lab, type LabSummary, PROXY_MODES, type ProxyMode } from "#hosts/lab/index.js";
 import { plural } from "#model/text/index.js";
 import { renderJson } from "#output/results/index.js";
 import {
@@ -24,6 +24,8 @@ interface UpOptions extends SourceOptions, TreeOptions {
   readonly name: string;
   readonly systemd?: true;
   readonly netns?: true;
+  readonly kubernetes: boolean;
+  readonly kubeProxy: ProxyMode;
   readonly operator?: string;
   readonly json?: true;
 }
@@ -77,13 +79,19 @@ function registerUp(lab: Command, context: CommandContext): void {
     .option("--name <name>", "the name of the lab", DEFAULT_NAME)
     .option("--systemd", "boot the hosts from their config files, with systemd and SSH (needs `--fleet`)")
     .option("--netns", "use bare network namespaces as hosts (default)")
+    .addOption(
+      new Option("--kube-proxy <mode>", "the mode in a booted kubeadm cluster")
+        .choices(PROXY_MODES)
+        .default("iptables"),
+    )
+    .option("--no-kubernetes", "boot the hosts of a kubeadm cluster without it")
     .option("--operator <host>", "the host that runs Pointsman (default: `operator` in the fleet file)")
     .option("--json", "print JSON")
     .action((options: UpOptions) => runUp(options, context));
 }
 
 async function runUp(options: UpOptions, context: CommandContext): Promise<void> {
-  const { systemd, netns, name, operator } = options;
+  const { systemd, netns, name, operator = null } = options;
   if (systemd === true && netns === true)
     throw usageFailure("`--systemd` and `--netns` cannot be used together.", "Pass only one of them.");
   // Hosts that boot do so from files, never from live state.
@@ -95,9 +103,8 @@ async function runUp(options: UpOptions, context: CommandContext): Promise<void>
   const unhear = context.terminal.onSignal(() => enough.abort());
   const { signal } = enough;
   const warn = (text: string): void => context.note(`Warning: ${text}\n`);
-  const built = await buildLab({ name, source, kind, operator: operator ?? null, signal, warn }).finally(
-    unhear,
-  );
+  const kubernetes = options.kubernetes ? options.kubeProxy : "off";
+  const built = await buildLab({ name, source, kind, kubernetes, operator, signal, warn }).finally(unhear);
   if (!built.ok && signal.aborted) {
     context.note(renderFailure(built.error));
     return context.exitWith(EXIT.interrupted);

@@ -13,6 +13,7 @@ import {
   labHeal,
   labList,
   labUp,
+  type ProxyMode,
 } from "#hosts/lab/index.js";
 import { err, type Failure, type FailureKind, failure, hostId, ok, type Result } from "#model/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
@@ -21,6 +22,7 @@ import { fleetNetworkOf } from "./fleet-network.js";
 import { say as sayOfLab } from "./messages.js";
 import { findMissingAddresses } from "./missing-addresses.js";
 import { specifyNamespaces } from "./specify.js";
+import { withClusters } from "./specify-clusters.js";
 import { specifyFleet } from "./specify-fleet.js";
 
 /** What a lab is to be made from. */
@@ -31,6 +33,8 @@ export interface LabRequest {
   readonly kind: "netns" | "systemd";
   /** Overrides the fleet's operator, unless null. */
   readonly operator: string | null;
+  /** kube-proxy's mode in booted kubeadm clusters, by default `iptables`. With `off`, their hosts boot without Kubernetes. */
+  readonly kubernetes?: ProxyMode | "off";
   readonly places?: LabPlaces;
   /** On abort, the partly built lab is removed and the result is a failure. */
   readonly signal?: AbortSignal;
@@ -53,7 +57,7 @@ export async function buildLab(request: LabRequest): Promise<Result<Lab, Failure
 
 /** Specifies each host of a lab. Creates nothing except the shared root, if needed. */
 export async function specifyLab(request: LabRequest): Promise<Result<LabSpecification, Failure>> {
-  const { source, name } = request;
+  const { source, name, kubernetes = "iptables" } = request;
   const isBooted = request.kind === "systemd";
   if (isBooted && source.kind !== "fleet") return err(sayOfLab.needsFleet());
   const network = openWholeNetwork(source);
@@ -65,7 +69,10 @@ export async function specifyLab(request: LabRequest): Promise<Result<LabSpecifi
   const operator = wanted ?? fleet?.operator ?? null;
   if (!isBooted) return asFailure(specifyNamespaces(snapshot, { name, operator }, fleet?.segments));
   const opened = fleetNetworkOf(network.value);
-  const made = await asResult(() => specifyFleet({ ...opened, fleet: { ...opened.fleet, operator } }, name));
+  const made = await asResult(async () => {
+    const lab = await specifyFleet({ ...opened, fleet: { ...opened.fleet, operator } }, name);
+    return lab.ok && kubernetes !== "off" ? withClusters(lab.value, opened, kubernetes) : lab;
+  });
   return made.ok ? asFailure(made.value) : made;
 }
 

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { say } from "./messages.js";
 import { within } from "./wait.js";
 
@@ -13,6 +13,8 @@ const MOUNT = "/sys/fs/cgroup";
  */
 interface Hierarchies {
   readonly main: string;
+  readonly ofHosts: readonly string[];
+  /** Each kubelet makes `/kubepods` in all of them and removes what it does not know there, so its host needs a group in each. */
   readonly all: readonly string[];
   /** Limits the CPU share. */
   readonly cpu: { readonly folder: string; readonly version: 1 | 2 } | null;
@@ -20,13 +22,16 @@ interface Hierarchies {
 
 function findHierarchies(): Hierarchies {
   if (existsSync(join(MOUNT, "cgroup.controllers")))
-    return { main: MOUNT, all: [MOUNT], cpu: { folder: MOUNT, version: 2 } };
+    return { main: MOUNT, ofHosts: [MOUNT], all: [MOUNT], cpu: { folder: MOUNT, version: 2 } };
   const main = join(MOUNT, "unified");
   if (!existsSync(join(main, "cgroup.controllers"))) throw say.noControlGroups();
   const cpu = join(MOUNT, "cpu");
   const hasCpu = existsSync(join(cpu, "cgroup.procs"));
   const others = [join(MOUNT, "systemd"), ...(hasCpu ? [cpu] : [])].filter((folder) => existsSync(folder));
-  return { main, all: [main, ...others], cpu: hasCpu ? { folder: cpu, version: 1 } : null };
+  const all = foldersIn(MOUNT)
+    .map((name) => join(MOUNT, name))
+    .filter((folder) => existsSync(join(folder, "cgroup.procs")));
+  return { main, ofHosts: [main, ...others], all, cpu: hasCpu ? { folder: cpu, version: 1 } : null };
 }
 
 /** The cgroups of one lab. Every lab process is in one of them, so processes can be killed without being tracked. */
@@ -61,14 +66,17 @@ export class ControlGroups {
   }
 
   /** Creates a host's groups unless they already exist. */
-  make(host: number): void {
-    for (const folder of this.of(host)) mkdirSync(join(folder, "console"), { recursive: true });
+  make(host: number, runsPods: boolean): void {
+    for (const hierarchy of runsPods ? this.#at.all : this.#at.ofHosts)
+      makeGroup(join(hierarchy, this.#lab, `h${host}`, "console"));
     mkdirSync(join(this.supervisors, `h${host}`), { recursive: true });
   }
 
   /** The directories of a host's groups, one per hierarchy. */
   of(host: number): readonly string[] {
-    return this.#at.all.map((hierarchy) => join(hierarchy, this.#lab, `h${host}`));
+    return this.#at.all
+      .map((hierarchy) => join(hierarchy, this.#lab, `h${host}`))
+      .filter((folder) => existsSync(folder));
   }
 
   /** The supervisors that reboot hosts have a separate group, so they survive a host's power-off. */
@@ -151,6 +159,16 @@ export class ControlGroups {
     const folders = findHierarchies().all.map((hierarchy) => join(hierarchy, label));
     return [...new Set(folders.flatMap(foldersIn))];
   }
+}
+
+/** A new cpuset of version 1 takes no process until it has CPUs and memory; cpuset(7). */
+function makeGroup(group: string): void {
+  if (existsSync(group)) return;
+  makeGroup(dirname(group));
+  mkdirSync(group, { recursive: true });
+  if (!existsSync(join(group, "cpuset.effective_cpus"))) return;
+  for (const file of ["cpuset.cpus", "cpuset.mems"])
+    writeFileSync(join(group, file), readFileSync(join(dirname(group), file)));
 }
 
 /** The default and maximum weight of a group (sched_group_set_shares, cgroup-v2.rst). */

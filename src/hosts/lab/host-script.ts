@@ -20,7 +20,8 @@ die() {
 # join SUBGROUP: this process and what it starts belong to the host from here on
 join() {
   for group in $groups; do
-    echo $$ >"$group$1/cgroup.procs" || die "expected to join the control group $group$1"
+    # Where a node's systemd may write to a controller of cgroup v1, it removes empty subgroups.
+    echo $$ 2>/dev/null >"$group$1/cgroup.procs" || echo $$ >"$group/cgroup.procs" || die "expected to join the control group $group$1"
   done
 }
 
@@ -61,6 +62,14 @@ leader() {
   return 1
 } 2>/dev/null
 
+# Containers are overlays, which cannot lie on another. Images never change, so nodes share their files; containerd's databases do.
+volumes() {
+  store=root/var/lib/containerd
+  cp -al $store . 2>/dev/null || cp -a $store . || return 1
+  for file in containerd/*/*.db; do cp --remove-destination "root/var/lib/$file" "$file" || return 1; done
+  mkdir kubelet
+}
+
 # In a namespace of mounts that ends with the host: nothing of it is left on this machine.
 boot() {
   cd "$here" || exit 125
@@ -70,6 +79,12 @@ boot() {
   join ''
   set -- "--network-namespace-path=/run/netns/$namespace" --capability=CAP_NET_ADMIN --register=no --keep-unit \\
     --resolv-conf=off --timezone=off --link-journal=no --console=read-only
+  if [ "$pods" = yes ]; then
+    [ -d kubelet ] || volumes || die 'expected to copy its images'
+    set -- "$@" --capability=CAP_IPC_LOCK,CAP_BPF "--bind=$PWD/containerd:/var/lib/containerd" "--bind=$PWD/kubelet:/var/lib/kubelet"
+    # runc needs system calls that the filter denies.
+    export SYSTEMD_SECCOMP=0
+  fi
   if [ "$init" = '' ]; then set -- "$@" --boot; else set -- "$@" -- "$init"; fi
   # Without this, /proc/sys/net would be read-only inside.
   export SYSTEMD_NSPAWN_API_VFS_WRITABLE=network

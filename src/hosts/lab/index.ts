@@ -8,11 +8,20 @@
  * removed even after the creating process has exited.
  *
  * Folders:
+ * - `kubeadm`: a real Kubernetes cluster on lab hosts.
  * - `platforms`: the files of a lab host, for each operating system.
  * - `root`: the root file systems that lab hosts share.
  */
 
 export { type Direction, type LabCable, labCut, labHeal, labLoss, labSlow } from "./impair.js";
+export {
+  type LabCluster,
+  type LabNode,
+  NODE_INIT,
+  nodeFiles,
+  PROXY_MODES,
+  type ProxyMode,
+} from "./kubeadm/index.js";
 export type { Lab, LabPort, LabRecord } from "./lab.js";
 export { labDown, labDownAll } from "./lab-down.js";
 export {

@@ -6,8 +6,10 @@ import { commandScript } from "./command-script.js";
 import { ControlGroups } from "./control-groups.js";
 import { HOST_SCRIPT } from "./host-script.js";
 import { switchRules } from "./impair.js";
+import { type SetUpStep, setUpSteps } from "./kubeadm/index.js";
 import type { Lab } from "./lab.js";
 import { labDown } from "./lab-down.js";
+import { labExec } from "./lab-exec.js";
 import { checkFolder, isLabName, ownFolder, register, writeRecord } from "./lab-record.js";
 import { raiseLimits } from "./limits.js";
 import { requireMachine } from "./machine.js";
@@ -23,8 +25,8 @@ import { cableKey, numberPorts, planSwitch, type SwitchPlan } from "./switch-pla
 const AT_ONCE = 4;
 
 /**
- * Builds a lab that outlives this process. Resolves once all hosts with an SSH server respond on it. On any failure, removes everything
- * before rejecting.
+ * Builds a lab that outlives this process. Resolves once all hosts with an SSH server respond on it, and its clusters run. On any
+ * failure, removes everything before rejecting.
  *
  * @param signal Aborting it is treated like a failure.
  */
@@ -41,6 +43,8 @@ export async function labUp(
   register(places, paths);
   try {
     const lab = await build(specification, paths, places, signal);
+    for (const round of (specification.clusters ?? []).flatMap(setUpSteps))
+      await allOf(round, AT_ONCE, (step) => runSetUp(step, lab, places, signal));
     signal.throwIfAborted();
     return lab;
   } catch (error) {
@@ -79,20 +83,34 @@ async function build(
     const record = hosts[index];
     return record === undefined ? [] : [{ host, record }];
   });
+  const nodes = (specification.clusters ?? []).flatMap((cluster) => cluster.nodes.map(({ host }) => host));
   await allOf(pairs, AT_ONCE, async ({ host, record }) => {
     signal.throwIfAborted();
-    groups.make(record.number);
+    const runsPods = nodes.includes(host.id);
+    groups.make(record.number, runsPods);
     prepareHost({
       paths,
       host,
       record,
       ports: plan.ports,
       groups,
+      runsPods,
       moreFiles: keys.filesOf.get(host.id) ?? [],
     });
     await bootFirst(paths, record);
   });
   return lab;
+}
+
+/** Longer than kubeadm's own limits, so that it can tell the cause. */
+const SET_UP_MS = 600_000;
+
+async function runSetUp(step: SetUpStep, lab: Lab, places: LabPlaces, signal: AbortSignal): Promise<void> {
+  signal.throwIfAborted();
+  const { host, title, script, input } = step;
+  const ended = await labExec(lab.name, host, ["sh", "-ec", script], { places, input, timeoutMs: SET_UP_MS });
+  if (ended.code !== 0)
+    throw say.noCluster(host, title, ended.stderr.trim().split("\n").slice(-5).join("\n"));
 }
 
 /** An existing directory has another owner, so it is never reused. */

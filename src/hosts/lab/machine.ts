@@ -1,6 +1,5 @@
-import { existsSync } from "node:fs";
-import { delimiter, join } from "node:path";
 import { say } from "./messages.js";
+import { isInstalled } from "./root/index.js";
 
 const COMMANDS = ["ip", "bridge", "nsenter", "unshare", "mount", "umount", "nft"];
 const SYSTEMD_COMMANDS = ["systemd-nspawn", "ssh-keygen"];
@@ -17,9 +16,4 @@ export function requireMachine({ hasSystemd }: { readonly hasSystemd: boolean })
 /** Throws unless run as root: other users cannot see or change any part of a lab. */
 export function requireRoot(): void {
   if (process.getuid?.() !== 0) throw say.notRoot();
-}
-
-function isInstalled(command: string): boolean {
-  const folders = (process.env["PATH"] ?? "").split(delimiter);
-  return [...folders, "/usr/sbin", "/sbin"].some((folder) => existsSync(join(folder, command)));
 }

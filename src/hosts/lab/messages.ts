@@ -67,6 +67,10 @@ export const say = {
     message: `\`${host}\` did not answer on SSH within ${seconds} s. Its last console output: \`${console}\`.`,
     hint: "Read `console.log` in the host's directory, or run `journalctl` through `pointsman lab exec`.",
   })),
+  noCluster: labError("failed", (host: string, step: string, said: string) => ({
+    message: `Cannot start Kubernetes in the lab: step \`${step}\` failed on \`${host}\`.\n${said}`,
+    hint: "Run `pointsman check`, because the nodes must reach each other. To look at the hosts, run `pointsman lab up --systemd --no-kubernetes`.",
+  })),
   noPower: labError("usage", (host: string) => ({
     message: `\`${host}\` is powered off.`,
     hint: "Start it with `pointsman lab start`.",

@@ -18,6 +18,7 @@ export interface HostPreparation {
   readonly record: LabRecord;
   readonly ports: ReadonlyMap<string, PluggedPort>;
   readonly groups: ControlGroups;
+  readonly runsPods: boolean;
   /** On top of the host's own files. */
   readonly moreFiles: readonly LabFile[];
 }
@@ -51,13 +52,14 @@ const NAMESPACE_COMMANDS = [
   ["ip", "link", "set", "dev", "lo", "up"],
 ];
 
-function settings({ host, record, paths, groups }: HostPreparation): string {
+function settings({ host, record, paths, groups, runsPods }: HostPreparation): string {
   const values = {
     kind: host.kind,
     switch: paths.switch,
     namespace: paths.namespaceOf(record.number),
     hostname: isHostName(host.id) ? host.id : `h${record.number}`,
     init: host.kind === "systemd" ? (host.init ?? "") : "",
+    pods: runsPods ? "yes" : "",
     state: paths.stateOf(record.number),
     groups: groups.of(record.number).join(" "),
     supervisors: groups.supervisors,

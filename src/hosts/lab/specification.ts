@@ -1,4 +1,5 @@
 import type { HostId, LinkName, SegmentId } from "#model/index.js";
+import type { LabCluster } from "./kubeadm/index.js";
 import type { LabFile } from "./platforms/index.js";
 
 /** The complete description of a lab. Nothing else determines what `labUp` creates on this machine. */
@@ -10,6 +11,8 @@ export interface LabSpecification {
   readonly segments: readonly LabSegment[];
   /** The host in whose network namespace the controller runs, or null: then nothing in the lab is reached over SSH. */
   readonly operator: HostId | null;
+  /** Their nodes need the root with Kubernetes, `nodeFiles` and `NODE_INIT`. */
+  readonly clusters?: readonly LabCluster[];
 }
 
 /** One host of a lab. */

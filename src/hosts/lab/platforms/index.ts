@@ -6,8 +6,10 @@
  * Not for: creating namespaces or processes.
  * Law: the same host yields byte-identical files; nothing here runs anything.
  */
-export type { LabFile } from "./lab-file.js";
+export { type LabFile, plainFile, programFile } from "./lab-file.js";
 export type { InstallCommand } from "./nixos-files.js";
 export { installSystem } from "./nixos-files.js";
 export { hasStore, platformFiles, rootKindOf } from "./platform-files.js";
 export type { PlatformHost } from "./platform-host.js";
+export { standinText } from "./standin-text.js";
+export { enabledUnit } from "./systemd-files.js";

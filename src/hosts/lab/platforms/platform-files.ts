@@ -87,5 +87,5 @@ function formatFiles(host: PlatformHost, file: ConfigurationFile): readonly LabF
   }
 }
 
-/** The shared root that a host uses: Debian with systemd, or plain busybox. */
-export type RootKind = "debian" | "busybox";
+/** The shared root that a host uses: Debian with systemd, the same with Kubernetes, or plain busybox. */
+export type RootKind = "debian" | "kubernetes" | "busybox";

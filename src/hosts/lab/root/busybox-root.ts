@@ -32,7 +32,8 @@ export function librariesIn(text: string): readonly string[] {
   return [...text.matchAll(/(?:^|\s)\/(\S+)\s+\(0x/g)].map((match) => match[1] ?? "");
 }
 
-function copyInto(from: string, to: string, path: string): void {
+/** Copies a file from one root to another, as a program. */
+export function copyInto(from: string, to: string, path: string): void {
   const target = join(to, path);
   mkdirSync(dirname(target), { recursive: true });
   writeFileSync(target, readFileSync(join(from, path)), { mode: 0o755 });

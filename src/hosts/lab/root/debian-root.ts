@@ -8,8 +8,7 @@ export function debianSteps(root: string, mirror: string, log: string): Record<s
   return {
     debootstrap: async () => {
       const options = ["--variant=minbase", `--include=${PACKAGES.join(",")}`];
-      const status = await runLogged(["debootstrap", ...options, SUITE, root, mirror], log);
-      if (status !== 0) throw new Error(`debootstrap exited with ${status}`);
+      await runLogged(["debootstrap", ...options, SUITE, root, mirror], log);
     },
     "leave out": () => leaveOut(root),
     services: () => chooseServices(root),

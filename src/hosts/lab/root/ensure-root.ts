@@ -1,10 +1,13 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { sha256Of } from "#model/index.js";
 import type { RootKind } from "../platforms/platform-files.js";
 import { makeBusyboxRoot } from "./busybox-root.js";
 import { debianSteps } from "./debian-root.js";
 import { findMirror } from "./find-mirror.js";
+import { isInstalled } from "./is-installed.js";
+import { KUBERNETES_RECIPE } from "./kubernetes-recipe.js";
+import { kubernetesSteps } from "./kubernetes-root.js";
 import { withLock } from "./lock.js";
 import { say } from "./messages.js";
 
@@ -20,19 +23,35 @@ const DEFAULT_CACHE = "/var/cache/pointsman-lab";
  * @param cache defaults to `POINTSMAN_LAB_CACHE`, or else /var/cache/pointsman-lab
  */
 export async function ensureRoot(kind: RootKind = "debian", cache = cacheFolder()): Promise<string> {
-  const name = `root-${recipeDigest()}`;
+  const base = await ensureBuilt(cache, `root-${digestOf(RECIPE)}`, (folder, mirror, log) => ({
+    ...debianSteps(join(folder, "debian"), mirror, log),
+    busybox: () => makeBusyboxRoot(join(folder, "debian"), join(folder, "busybox")),
+  }));
+  if (kind !== "kubernetes") return join(base, kind);
+  const name = `${kind}-${digestOf([RECIPE, KUBERNETES_RECIPE])}`;
+  const made = await ensureBuilt(cache, name, (folder, mirror, log) => {
+    if (!isInstalled("micromamba")) throw say.noMicromamba();
+    return kubernetesSteps({ debian: join(base, "debian"), root: join(folder, kind) }, mirror, log);
+  });
+  return join(made, kind);
+}
+
+/** The ordered steps that fill an empty directory, keyed by the name shown on failure. */
+type StepsOf = (folder: string, mirror: string, log: string) => Record<string, () => unknown>;
+
+async function ensureBuilt(cache: string, name: string, stepsOf: StepsOf): Promise<string> {
   const made = join(cache, name);
   if (!existsSync(made)) {
     if (process.getuid?.() !== 0) throw say.notRoot();
     mkdirSync(cache, { recursive: true });
-    await withLock(join(cache, "lock"), () => makeRoots(cache, name));
+    await withLock(join(cache, "lock"), () => build(resolve(cache), name, stepsOf));
   }
-  return join(made, kind);
+  return made;
 }
 
 /** Twelve hex digits that change with the recipe. */
-function recipeDigest(): string {
-  return sha256Of(JSON.stringify(RECIPE)).slice(0, 12);
+function digestOf(recipe: object): string {
+  return sha256Of(JSON.stringify(recipe)).slice(0, 12);
 }
 
 function cacheFolder(): string {
@@ -41,7 +60,7 @@ function cacheFolder(): string {
 
 const UNFINISHED = ".making-";
 
-async function makeRoots(cache: string, name: string): Promise<void> {
+async function build(cache: string, name: string, stepsOf: StepsOf): Promise<void> {
   const made = join(cache, name);
   if (existsSync(made)) return;
   // The process that created these has lost the lock, so they will never be completed.
@@ -50,16 +69,13 @@ async function makeRoots(cache: string, name: string): Promise<void> {
   }
   const unfinished = join(cache, `${UNFINISHED}${name}`);
   const log = join(cache, `${name}.log`);
-  const roots = { debian: join(unfinished, "debian"), busybox: join(unfinished, "busybox") };
-  mkdirSync(roots.debian, { recursive: true });
-  mkdirSync(roots.busybox);
+  mkdirSync(unfinished);
   writeFileSync(log, "");
   try {
     const mirror = await runStep("mirror", () => findMirror(SUITE), log);
     if (mirror === null) throw say.noMirror(SUITE);
-    const steps = debianSteps(roots.debian, mirror, log);
+    const steps = stepsOf(unfinished, mirror, log);
     for (const [step, run] of Object.entries(steps)) await runStep(step, run, log);
-    await runStep("busybox", () => makeBusyboxRoot(roots.debian, roots.busybox), log);
     renameSync(unfinished, made);
   } catch (cause) {
     removeFolder(unfinished);

@@ -3,8 +3,8 @@ import { createWriteStream } from "node:fs";
 import { runProcess } from "#hosts/process/index.js";
 import type { CommandWords } from "#model/index.js";
 
-/** Appends a command's output to a log. Resolves to its exit status, or to the signal that killed it. */
-export async function runLogged(words: CommandWords, log: string): Promise<number | string> {
+/** Appends a command's output to a log. Rejects unless it succeeds. */
+export async function runLogged(words: CommandWords, log: string): Promise<void> {
   const out = createWriteStream(log, { flags: "a" });
   await once(out, "open");
   out.write(`+ ${words.join(" ")}\n`);
@@ -12,7 +12,7 @@ export async function runLogged(words: CommandWords, log: string): Promise<numbe
     const environment = { DEBIAN_FRONTEND: "noninteractive", LC_ALL: "C" };
     const { code, signal, error } = await runProcess(words, { stdio: ["ignore", out, out], environment });
     if (error !== null) throw error;
-    return code ?? signal ?? "no status";
+    if (code !== 0) throw new Error(`${words[0]} exited with ${code ?? signal}`);
   } finally {
     out.end();
   }

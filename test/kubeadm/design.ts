@@ -1,0 +1,100 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { LabFile, ProxyMode } from "#hosts/lab/index.js";
+import { writeFiles } from "../cli/snapshot-files.js";
+import type { SiteDesign } from "../everyday/site.js";
+
+/** Which cluster to boot. */
+export interface KubeadmOptions {
+  /** A few lower-case letters. */
+  readonly name: string;
+  readonly servers: number;
+  readonly proxyMode?: ProxyMode;
+  /** Who routes to the pods of other nodes; by default netplan. */
+  readonly podRoutes?: "netplan" | "daemon";
+  /** The file that gets each command with its output. */
+  readonly log?: string;
+}
+
+const ROUTERS = ["gw", "gw2"];
+
+/** The network in this directory's README. */
+export function kubeadmDesign(options: KubeadmOptions): SiteDesign {
+  const servers = Array.from({ length: options.servers }, (_, index) => `cp${index + 1}`);
+  const nodes = [...servers, "w1"];
+  const routed = options.podRoutes === "daemon" ? [] : nodes;
+  return {
+    name: options.name,
+    proxyMode: options.proxyMode ?? "iptables",
+    source: (tree) => {
+      const files = [...nodes, ...ROUTERS, "desk"].map((host) => [
+        `${host}/50-lan.yaml`,
+        netplan(host, routed),
+      ]);
+      writeFiles(tree, { "lab.yaml": fleet(servers), ...Object.fromEntries(files) });
+      return { file: join(tree, "lab.yaml"), tree };
+    },
+    filesOf: (host) => (nodes.includes(host) ? NODE_FILES : []),
+    units: Object.fromEntries(nodes.map((node) => [node, "kubelet"])),
+    discover: (site) =>
+      site.sh(`pointsman init root@10.10.0.11 root@10.50.0.1 root@10.50.0.2 --ssh-config "$SSH_CONFIG"`),
+  };
+}
+
+/** The last byte of a host's address, and the third of its pods'. */
+function numberOf(host: string): number {
+  return { gw: 1, gw2: 2, desk: 10, w1: 21 }[host] ?? 10 + Number(host.slice(2));
+}
+
+function netplan(host: string, routed: readonly string[]): string {
+  const link = (name: string, network: string): string =>
+    `    ${name}:\n      addresses: [${network}.${numberOf(host)}/24]\n`;
+  const route = (to: string, via: string): string => `        - to: ${to}\n          via: ${via}\n`;
+  const network = host === "desk" ? "10.50.0" : "10.10.0";
+  const start = `network:\n  version: 2\n  ethernets:\n${link("eth0", network)}`;
+  if (ROUTERS.includes(host)) return `${start}${link("eth1", "10.50.0")}`;
+  const peers = routed.includes(host) ? routed.filter((node) => node !== host).map(numberOf) : [];
+  const toPods = peers.map((peer) => route(`10.244.${peer}.0/24`, `10.10.0.${peer}`));
+  return `${start}      routes:\n${route("default", `${network}.1`)}${toPods.join("")}`;
+}
+
+function fleet(servers: readonly string[]): string {
+  const nodes = [...servers, "w1"];
+  const host = (name: string, more: object) => [
+    name,
+    { os: "debian", configuration: [{ netplan: name }], ...more },
+  ];
+  const ports = (hosts: readonly string[], link: string) => hosts.map((name) => ({ host: name, link }));
+  return JSON.stringify({
+    version: 1,
+    name: "real",
+    operator: "desk",
+    hosts: Object.fromEntries([
+      ...nodes.map((name) => host(name, { role: "node" })),
+      ...ROUTERS.map((name) => host(name, { role: "router", sysctls: { "net.ipv4.ip_forward": 1 } })),
+      host("desk", { role: "other" }),
+    ]),
+    segments: {
+      lan: { ports: ports([...nodes, ...ROUTERS], "eth0") },
+      office: { ports: [...ports(ROUTERS, "eth1"), ...ports(["desk"], "eth0")] },
+    },
+    clusters: {
+      real: {
+        distribution: "kubeadm",
+        servers,
+        agents: ["w1"],
+        podCidr: "10.244.0.0/16",
+        serviceCidr: "10.96.0.0/12",
+      },
+    },
+  });
+}
+
+const NODE_FILES: readonly LabFile[] = [
+  { path: "/etc/resolv.conf", mode: 0o644, text: "nameserver 10.50.0.1\n" },
+  ...["client.py", "workload.yaml"].map((name) => ({
+    path: `/usr/local/lib/${name}`,
+    mode: 0o644,
+    text: readFileSync(new URL(name, import.meta.url), "utf8"),
+  })),
+];
