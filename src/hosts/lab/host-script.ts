@@ -62,6 +62,15 @@ leader() {
   return 1
 } 2>/dev/null
 
+# A kubelet would wait seconds for each container whose group is left from the last boot. And a group that hands controllers on takes no
+# process (cgroup-v2.rst, "No Internal Process Constraint").
+clear_groups() {
+  for group in $groups; do
+    find "$group" -mindepth 1 -type d ! -path "$group/console" -delete
+    for controller in $(cat "$group/cgroup.subtree_control"); do echo "-$controller" >"$group/cgroup.subtree_control"; done
+  done
+} 2>/dev/null
+
 # Containers are overlays, which cannot lie on another. Images never change, so nodes share their files; containerd's databases do.
 volumes() {
   store=root/var/lib/containerd
@@ -76,6 +85,7 @@ boot() {
   mkdir -p /run/systemd/nspawn &&
     mount -t tmpfs tmpfs /run/systemd/nspawn &&
     mount -t overlay overlay -o lowerdir=root,upperdir=upper,workdir=work merged || die 'expected to mount its root'
+  clear_groups
   join ''
   set -- "--network-namespace-path=/run/netns/$namespace" --capability=CAP_NET_ADMIN --register=no --keep-unit \\
     --resolv-conf=off --timezone=off --link-journal=no --console=read-only

@@ -17,6 +17,7 @@ export function nodeFiles(cluster: LabCluster, node: LabNode): readonly LabFile[
     plainFile("/etc/sysctl.d/10-kubernetes.conf", "net.ipv4.ip_forward = 1\n"),
     plainFile("/etc/containerd/config.toml", CONTAINERD),
     plainFile("/etc/cni/net.d/10-pods.conflist", podNetwork(node)),
+    plainFile("/etc/kubernetes/manifests/.kubelet-keep", ""),
     plainFile("/etc/default/kubelet", "KUBELET_EXTRA_ARGS=\n"),
     plainFile(`${UNITS}/kubelet.service`, KUBELET),
     plainFile(`${UNITS}/kubelet.service.d/10-kubeadm.conf`, KUBELET_FLAGS),
