@@ -11,6 +11,8 @@ export interface DistributionFacts {
   readonly program: NodeProgram | null;
   /** The unit runs flannel, so the pod network follows from its settings. */
   readonly hasFlannel: boolean;
+  /** ServiceLB runs unless it is disabled. */
+  readonly hasServiceLb: boolean;
   /** The control plane runs inside the unit and stops with it. Static pods keep running. */
   readonly embedsControlPlane: boolean;
   /** A single server uses SQLite, unless its settings ask for etcd. */
@@ -37,6 +39,7 @@ const K3S: DistributionFacts = {
   units: { server: "k3s", agent: "k3s-agent", onNixos: "k3s" },
   program: "k3s",
   hasFlannel: true,
+  hasServiceLb: true,
   embedsControlPlane: true,
   hasSqlite: true,
   storesAddresses: false,
@@ -54,6 +57,7 @@ const OTHER: DistributionFacts = {
   units: null,
   program: null,
   hasFlannel: false,
+  hasServiceLb: false,
   embedsControlPlane: false,
   hasSqlite: false,
 };

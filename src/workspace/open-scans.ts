@@ -43,8 +43,8 @@ function readScans(directory: string, hosts: readonly HostId[]): ReadonlyMap<Hos
   );
 }
 
-/** A directory's own `list` would descend into `.git`, follow links, and stop at the first unreadable directory. */
-function listFiles(tree: ConfigurationTree, unread: UnreadPlace[]): readonly string[] {
+/** The files to scan. A directory's own `list` would descend into `.git`, follow links, and stop at the first unreadable directory. */
+export function listFiles(tree: ConfigurationTree, unread: UnreadPlace[]): readonly string[] {
   if (!isFolderTree(tree)) return tree.list(".").filter((path) => !PASSED_OVER.test(path));
   const [folders, files] = [["."], [] as string[]];
   for (const folder of folders) {

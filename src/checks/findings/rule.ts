@@ -9,6 +9,7 @@ import type {
   Source,
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
+import type { Balancers } from "#model/pools/index.js";
 import type { FlowResult } from "#simulate/dataplane/index.js";
 
 /** `error`: it breaks traffic, or will at the next boot. `warning`: a risk. `note`: good to know. */
@@ -72,6 +73,8 @@ export interface CheckInput {
   readonly today?: Snapshot;
   /** Measured connectivity between the hosts in this state; missing if nothing was measured. */
   readonly measurement?: Measurement;
+  /** Missing if there are none, or if they were not looked for. */
+  readonly balancers?: Balancers | undefined;
   /** The DNS servers that config files name; missing if they were not looked for. */
   readonly statedDns?: readonly { readonly host: HostId; readonly ip: IPv4; readonly source: Source }[];
   /** Whether a firewall is meant to block traffic from a host to an address; missing: never. */

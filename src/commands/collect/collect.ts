@@ -1,4 +1,3 @@
-import { PINS_FILE } from "#formats/pins/index.js";
 import {
   type CollectedSnapshot,
   type CollectReach,
@@ -68,7 +67,9 @@ export async function collectFrom(fleet: Fleet, sessionOf: SessionOf): Promise<C
     hosts: collected.hosts.filter(({ outcome }) => outcome !== "not-reached").map(({ host }) => host),
     clusters: fleet.clusters.map(({ servers }) => servers.map(({ host }) => host)),
   });
-  const scans = [...pins].map(([host, { text }]) => [`hosts/${host}/${PINS_FILE}`, text] as const);
+  const scans = [...pins].flatMap(([host, { files }]) =>
+    files.map(([name, text]) => [`hosts/${host}/${name}`, text] as const),
+  );
   const reading = readCollected(collected, "");
   return {
     ...collected,

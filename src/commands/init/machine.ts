@@ -1,4 +1,3 @@
-import { PINS_FILE } from "#formats/pins/index.js";
 import { collectSnapshot, readCollected, scanForPins } from "#hosts/collect/index.js";
 import {
   type HostSurvey,
@@ -84,10 +83,8 @@ export async function withPins(
   }
   const hosts = machines.map(({ key }) => key);
   const pins = await scanForPins({ sessionOf, hosts, clusters: [...clusters.values()] });
-  return machines.map((machine) => {
-    const text = pins.get(machine.key)?.text;
-    return text === undefined
-      ? machine
-      : { ...machine, files: new Map([...machine.files, [PINS_FILE, text]]) };
-  });
+  return machines.map((machine) => ({
+    ...machine,
+    files: new Map([...machine.files, ...(pins.get(machine.key)?.files ?? [])]),
+  }));
 }

@@ -10,6 +10,7 @@ import {
   type ScannedPlace,
   scanText,
   sourceOfPath,
+  splitDocuments,
 } from "#formats/pins/index.js";
 import type { Fleet } from "#model/index.js";
 
@@ -42,10 +43,7 @@ function scanFile(text: string, source: FileSource): readonly NamingLine[] {
 }
 
 function scanObjects(text: string): readonly NamingLine[] {
-  let above = 0;
-  return text.split(/^(?=---)/m).flatMap((document) => {
-    const start = above;
-    above += document.split("\n").length - 1;
+  return splitDocuments(text).flatMap(({ text: document, above }) => {
     const objectKind = /^kind: *["']?(\w+)/m.exec(document)?.[1];
     if (objectKind === undefined) return [];
     const name = ["namespace", "name"]
@@ -53,7 +51,7 @@ function scanObjects(text: string): readonly NamingLine[] {
       .join("/");
     return scanText(document, OBJECT_SYNTAX).flatMap((naming) => {
       const kind = kindOfObject(objectKind, name, naming.key);
-      return kind === null ? [] : [lineOf({ ...naming, line: start + naming.line }, kind)];
+      return kind === null ? [] : [lineOf({ ...naming, line: above + naming.line }, kind)];
     });
   });
 }

@@ -1,10 +1,19 @@
 /**
  * The places outside a host's network configuration that contain addresses, and `pins.json`, which stores the findings.
  *
- * For: which files and objects are scanned, how their addresses are found, and the file in a host's snapshot.
+ * For: which files and objects are scanned, how their addresses are found, the pools of load balancers, and the files in a
+ * host's snapshot.
  * Not for: the script that scans a host (`hosts/discover`), or which of the addresses a change removes (`edit/pins`).
  * Law: only addresses and keys from a fixed list are kept from a text; no text makes a reader throw.
  */
+
+export {
+  ADDRESS_ANNOTATIONS,
+  BALANCER_RESOURCES,
+  KUBE_VIP_KEY,
+  KUBE_VIP_VARIABLES,
+  POOLS_FILE,
+} from "./balancer-kinds.js";
 export { FILE_SOURCES, type FileSource, kindOfKey, sourceOfPath } from "./files.js";
 export {
   type NamingLine,
@@ -18,5 +27,7 @@ export {
   scanJsonSchema,
   type UnreadPlace,
 } from "./look.js";
+export { type BalancerManifest, readManifest, splitDocuments } from "./manifests.js";
 export { kindOfObject, OBJECT_RESOURCES, OBJECT_SYNTAX } from "./objects.js";
+export { findBalancers } from "./pools.js";
 export { type AddressNaming, PATTERNS, type Syntax, scanText } from "./scan.js";

@@ -1,5 +1,5 @@
-import { renderScan, type Scan } from "#formats/pins/index.js";
-import { CLUSTER_PINS_SCRIPT, HOST_PINS_SCRIPT, parsePins } from "#hosts/discover/index.js";
+import { PINS_FILE, POOLS_FILE, renderScan, type Scan } from "#formats/pins/index.js";
+import { CLUSTER_PINS_SCRIPT, HOST_PINS_SCRIPT, parsePins, parsePools } from "#hosts/discover/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
 
@@ -13,15 +13,15 @@ export interface PinsRequest {
 
 /** What was found on one host. */
 export interface HostPins {
-  /** The contents of its `pins.json`. */
-  readonly text: string;
+  /** For its snapshot directory, by name. */
+  readonly files: readonly (readonly [name: string, text: string])[];
   readonly isWhole: boolean;
 }
 
 /** A few files take milliseconds; one below `/etc/pve` may hang. */
 const FILES_MS = 20_000;
-/** Five calls of kubectl, each with 8 s for a request. */
-const OBJECTS_MS = 60_000;
+/** Ten calls of kubectl, each with 8 s for a request. */
+const OBJECTS_MS = 100_000;
 const MAX_SERVERS = 3;
 const AT_ONCE = 16;
 
@@ -43,10 +43,13 @@ export async function scanForPins({
       const scans = [look, ...ofClusters.flatMap((one) => (one?.host === host ? [one.look] : []))];
       const unread = scans.flatMap((one) => one.unread);
       const text = renderScan({ found: scans.flatMap((one) => one.found), unread });
-      return [host, { text, isWhole: unread.length === 0 }];
+      const ofPools = scans.flatMap(({ pools }) => (pools === null ? [] : [[POOLS_FILE, pools] as const]));
+      return [host, { files: [[PINS_FILE, text], ...ofPools], isWhole: unread.length === 0 }];
     }),
   );
 }
+
+type Answer = Scan & { readonly pools: string | null };
 
 const FILES = { script: HOST_PINS_SCRIPT, timeoutMs: FILES_MS, place: "all files" };
 const OBJECTS = { script: CLUSTER_PINS_SCRIPT, timeoutMs: OBJECTS_MS, place: "Kubernetes" };
@@ -54,7 +57,7 @@ const OBJECTS = { script: CLUSTER_PINS_SCRIPT, timeoutMs: OBJECTS_MS, place: "Ku
 async function askServers(
   sessionOf: SessionOf,
   [host, ...others]: readonly HostId[],
-): Promise<{ readonly host: HostId; readonly look: Scan } | null> {
+): Promise<{ readonly host: HostId; readonly look: Answer } | null> {
   if (host === undefined) return null;
   const look = await ask(sessionOf, host, OBJECTS);
   const isSilent = look.unread.some(({ place }) => place === OBJECTS.place);
@@ -65,9 +68,11 @@ async function ask(
   sessionOf: SessionOf,
   host: HostId,
   { script, timeoutMs, place }: typeof FILES,
-): Promise<Scan> {
+): Promise<Answer> {
   const answer = await askHost(sessionOf, host, { script: `${TOOL_PATH}\n${script}`, words: [], timeoutMs });
-  return (
-    (answer.ok ? parsePins(answer.value.stdout) : null) ?? { found: [], unread: [{ place, why: "failed" }] }
-  );
+  const stdout = answer.ok ? answer.value.stdout : "";
+  return {
+    ...(parsePins(stdout) ?? { found: [], unread: [{ place, why: "failed" }] }),
+    pools: parsePools(stdout),
+  };
 }

@@ -28,9 +28,9 @@ export function joinLive(live: Network, files: Network, state: Snapshot = live.s
   };
 }
 
-/** Rules are read lazily, so their locations are recognised by file name. */
+/** Rules and pools are read lazily, so their locations are recognised by file name. */
 const COLLECTED_RULES =
-  /^hosts\/[^/]+\/(?:(?:iptables-nft|iptables-legacy|ipset|ipvs|conntrack)\.txt|nft\.json)$/;
+  /^hosts\/[^/]+\/(?:(?:iptables-nft|iptables-legacy|ipset|ipvs|conntrack)\.txt|nft\.json|pools\.yaml)$/;
 
 /** Whether an issue is about the files. Predictions about a boot or flannel are irrelevant once the hosts' state is known. */
 function isOfFiles({ code }: Issue): boolean {

@@ -18,6 +18,7 @@ import {
   type Source,
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
+import type { Balancers } from "#model/pools/index.js";
 import { nodeAddress } from "./overlay-nodes.js";
 import { type FileReader, readHosts } from "./read-configurations.js";
 import { deriveSnapshot } from "./snapshot.js";
@@ -38,6 +39,8 @@ export interface Network {
   readonly booted?: Snapshot;
   /** Measured connectivity between the hosts in this state; missing if nothing was measured. */
   readonly measurement?: Measurement;
+  /** Missing if there are none, or if the command does not need them. */
+  readonly balancers?: Balancers;
   /** The snapshot directory that the state was read from; missing if it is derived from files. */
   readonly directory?: string;
   /** null for a snapshot directory. */

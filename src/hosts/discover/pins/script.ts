@@ -1,5 +1,6 @@
 import { FILE_SOURCES, OBJECT_RESOURCES, OBJECT_SYNTAX, type Syntax } from "#formats/pins/index.js";
 import { ASK_KUBECTL } from "../survey/ask-kubectl.js";
+import { PRINT_POOLS } from "./pools-script.js";
 import { SCAN } from "./scan-script.js";
 
 /** The limit on files per program and sockets per host. */
@@ -65,7 +66,7 @@ const CALICO_NODES = `${JSON_HEAD}projectcalico.org/IPv4Address: {.metadata.anno
 const OF_JSON = words({ ...OBJECT_SYNTAX, comment: "" });
 
 /**
- * The same for the objects of the host's cluster, in at most five kubectl calls, each with the timeout of `ask`. Secrets are never
+ * The same for the objects of the host's cluster, in at most ten kubectl calls, each with the timeout of `ask`. Secrets are never
  * requested. Without a cache directory kubectl writes nothing. `api-resources` fails if one API is stale, but lists the others first.
  */
 export const CLUSTER_PINS_SCRIPT = `
@@ -74,14 +75,17 @@ ${ASK_KUBECTL}
 can_ask || { echo 'unread no-tool Kubernetes'; echo end; exit 0; }
 offered=$(ask --cache-dir=/dev/null api-resources -o name)
 [ -n "$offered" ] || { echo 'unread failed Kubernetes'; echo end; exit 0; }
-wanted=
-for name in $offered; do
-  case ' ${OBJECT_RESOURCES.join(" ")} ' in *" $name "*) wanted=$wanted,$name ;; esac
-done
+among() {
+  found=
+  for name in $offered; do case " $* " in *" $name "*) found=$found,$name ;; esac; done
+  echo "\${found#,}"
+}
+wanted=$(among ${OBJECT_RESOURCES.join(" ")})
 get() { ask --cache-dir=/dev/null get "$1" -A -o "$2" || printf '\\n\\001failed\\n'; }
 get configmaps 'go-template=${CONFIG_MAPS}' | scan ConfigMaps ${words(OBJECT_SYNTAX)}
 get endpointslices 'go-template=${ENDPOINTS}' | scan EndpointSlices ${OF_JSON}
-get "\${wanted#,}" 'jsonpath=${SPECS}' | scan 'volumes, services, policies and workloads' ${OF_JSON}
+get "$wanted" 'jsonpath=${SPECS}' | scan 'volumes, services, policies and workloads' ${OF_JSON}
 case $wanted in *projectcalico*) get nodes 'jsonpath=${CALICO_NODES}' | scan Nodes ${OF_JSON} ;; esac
+${PRINT_POOLS}
 echo end
 `;

@@ -8,11 +8,11 @@ export function evaluateNetwork(
   before?: Network,
   statedDns: CheckInput["statedDns"] = [],
 ): readonly Finding[] {
-  const { snapshot, fleet, configurations, issues, placeOf, measurement, booted = null } = network;
+  const { snapshot, fleet, configurations, issues, placeOf, measurement, balancers, booted = null } = network;
   const measured = measurement === undefined ? {} : { measurement };
   const current = before === undefined ? {} : { today: before.snapshot };
   const input = buildCheckInput(
-    { snapshot, fleet, configurations, issues, booted, statedDns, ...measured, ...current },
+    { snapshot, fleet, configurations, issues, booted, statedDns, balancers, ...measured, ...current },
     buildStraightEvaluator,
   );
   return runChecks(input).map((finding) => ({

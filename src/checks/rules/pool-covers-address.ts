@@ -1,0 +1,72 @@
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { type AddressPool, formatRanges, isInRange, shareAddresses } from "#model/pools/index.js";
+import { clustersOf } from "../facts/cluster-view.js";
+import { clustersOfPool, describePool, distinctPools } from "../facts/pool-facts.js";
+import { allAddresses, type PlacedAddress } from "../facts/topology.js";
+import { fewLines } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
+
+/** A load balancer that may give a Service an address which something else uses. */
+export const poolCoversAddress = defineRule({
+  name: "pool-covers-address",
+  title: "An address pool covers a host, a gateway or a DHCP range",
+  explanation:
+    "A load balancer does not test whether an address is free. Once a Service gets one that is in use, a node answers ARP for it and takes its owner's traffic.",
+  harm: "breaks",
+  check: (input) => distinctPools(input).flatMap((pool) => checkPool(input, pool)),
+});
+
+function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
+  const covered = [...listUsers(input, pool)].filter(([ip]) =>
+    pool.ranges.some((range) => isInRange(range, ip)),
+  );
+  const leased = [...input.configurations].flatMap(([host, { dhcpRanges }]) =>
+    dhcpRanges
+      .filter((range) => shareAddresses([range], pool.ranges))
+      .map((range) => `the DHCP range \`${formatRanges([range])}\` of \`${host}\``),
+  );
+  const uses = [...covered.map(([ip, user]) => `\`${formatIPv4(ip)}\`, ${user}`), ...leased];
+  if (uses.length === 0) return [];
+  // The only node of a cluster may share its address on purpose: no other can answer for it.
+  const [node, second] = clustersOfPool(input, pool).flatMap(({ members }) => members);
+  const isShared =
+    second === undefined &&
+    leased.length === 0 &&
+    covered.every(([ip]) => node?.host.addresses.some((own) => own.ip === ip));
+  return [
+    {
+      severity: isShared ? "warning" : "error",
+      message: `The ${describePool(pool)} covers ${uses[0]}${uses.length > 1 ? `, and ${uses.length - 1} more` : ""}.`,
+      host: null,
+      source: pool.object.source,
+      evidence: fewLines(uses),
+      wayOut:
+        "Limit the pool to unused addresses outside DHCP ranges. Preview that with `pointsman plan --guarded`.",
+    },
+  ];
+}
+
+/** What each known address is used for. The later, more exact description counts. */
+function listUsers(input: CheckInput, pool: AddressPool): ReadonlyMap<IPv4, string> {
+  const { snapshot, configurations, balancers } = input;
+  const assigned = new Set(balancers?.services.flatMap((service) => service.assigned));
+  // kube-vip and kube-proxy's IPVS mode put the addresses of Services on the nodes.
+  const isOfService = ({ link, address: { ip, length, isSecondary } }: PlacedAddress): boolean =>
+    link.name === "kube-ipvs0" ||
+    ((length === 32 || isSecondary) && assigned.has(ip)) ||
+    (length === 32 && [pool.object.program, ...pool.announcers].includes("kube-vip"));
+  return new Map([
+    ...[...configurations].flatMap(([host, { dhcpReservations = [] }]) =>
+      dhcpReservations.map(({ ip }) => [ip, `a DHCP reservation on \`${host}\``] as const),
+    ),
+    ...[...snapshot.hosts.values()].flatMap(({ routes }) =>
+      routes.flatMap(({ gateway }) => (gateway === null ? [] : [[gateway, "a gateway"] as const])),
+    ),
+    ...allAddresses(snapshot)
+      .filter((placed) => !isOfService(placed))
+      .map(({ host, address }) => [address.ip, `the address of \`${host.id}\``] as const),
+    ...clustersOf(input).flatMap(({ name, vip }) =>
+      vip === null ? [] : [[vip, `the virtual IP of \`${name}\``] as const],
+    ),
+  ]);
+}

@@ -1,0 +1,109 @@
+import { describe, expect, it } from "vitest";
+import { type ControlPlane, controlPlane, onServers } from "../../../test/control-plane.js";
+import { kubeVip, manifest, ofMetalLb, POOLS } from "../../../test/kubernetes/pool-manifests.js";
+import { checkFiles, type Files } from "../../../test/plan-files.js";
+
+const [FREE, FAR] = ["10.0.0.240-10.0.0.250", "10.9.0.1-10.9.0.9"];
+const L2 = ofMetalLb("L2Advertisement");
+
+function site(given: ControlPlane = {}): Files {
+  return controlPlane({ settings: onServers("disable: [servicelb]\n"), ...given });
+}
+
+/** The site with a router that has these lines in its config. */
+function withRouter(lines: string, given: ControlPlane = {}): Files {
+  const own = "os: debian, configuration: [{ networkd: gw.network }, { dnsmasq: dnsmasq.conf }] }";
+  return {
+    ...site(given),
+    "pointsman.yaml": site(given)["pointsman.yaml"]?.replace(/device: .*/, own) ?? "",
+    "gw.network": `[Match]\nName=lan\n[Network]\nAddress=10.0.0.1/24\n${lines}\n`,
+    "dnsmasq.conf": "interface=lan\ndhcp-range=10.0.0.100,10.0.0.200,12h\n",
+  };
+}
+
+function found(text: string, files = site()): readonly string[] {
+  return checkFiles({ ...files, "apps/lb.yaml": text })
+    .findings.filter(({ rule }) => /^(?:pool|vip)-/.test(rule))
+    .map(({ severity, rule }) => `${severity} ${rule}`);
+}
+
+describe.each(Object.entries(POOLS))("A pool of %s", (_, pool) => {
+  it("is fine between the hosts and the DHCP range", () => {
+    expect(found(pool("10.0.0.15-10.0.0.99"), withRouter(""))).toEqual([]);
+  });
+
+  it.each(["10.0.0.14-10.0.0.20", "10.0.0.1-10.0.0.2", "10.0.0.200-10.0.0.210", "10.0.0.5-10.0.0.5"])(
+    "must not cover a node, the gateway, a lease or the virtual IP: %s",
+    (range) => {
+      const saved = `\ufeff${pool(range).replaceAll("\n", "\r\n")}`;
+      expect(found(saved, withRouter("", { ofCluster: "vip: 10.0.0.5" }))).toEqual([
+        "error pool-covers-address",
+      ]);
+    },
+  );
+
+  it("must be in a subnet in full", () => {
+    expect(found(pool("10.0.0.240-10.0.1.0"))).toEqual(["error pool-outside-subnets"]);
+  });
+});
+
+describe("A pool outside the nodes' subnet", () => {
+  it("is carried by BGP, if that is for this pool", () => {
+    const advertised = (spec: string) => found(POOLS.metallb(FAR) + ofMetalLb("BGPAdvertisement", spec));
+    const selector = (operator: string) =>
+      `ipAddressPoolSelectors: [{ matchExpressions: [{ key: a, operator: ${operator} }] }]`;
+    expect(["", "ipAddressPools: [lan]", selector("DoesNotExist")].flatMap(advertised)).toEqual([]);
+    expect(["ipAddressPools: [dmz]", selector("Exists")].flatMap(advertised)).toHaveLength(2);
+    expect(found(POOLS.legacy(FAR, "bgp"))).toEqual([]);
+    expect(found(POOLS.kubeVip(FAR) + kubeVip("svc_enable", "bgp_enable"))).toEqual([]);
+    expect(found(POOLS.cilium(FAR) + manifest("cilium.io/v2 CiliumBGPClusterConfig", "c", ""))).toEqual([]);
+  });
+
+  it("is carried by a router's route to a node, or by its second subnet", () => {
+    const route = "[Route]\nDestination=10.9.0.0/24\nGateway=";
+    expect(found(POOLS.metallb(FAR), withRouter(`${route}10.0.0.11`))).toEqual([]);
+    expect(found(POOLS.metallb(FAR), withRouter("Address=10.9.0.254/24"))).toEqual([]);
+    expect(found(POOLS.metallb(FAR), withRouter(`${route}10.0.0.2`))).toHaveLength(1);
+  });
+
+  it("may be for another cluster if two manifests define it", () => {
+    expect(found(POOLS.metallb(FAR), { ...site(), "prod.yml": POOLS.metallb(FREE) })).toEqual([
+      "warning pool-outside-subnets",
+    ]);
+  });
+});
+
+describe("Two load balancers", () => {
+  it.each([
+    POOLS.cilium("10.0.0.250-10.0.0.251"),
+    L2 + kubeVip("svc_enable", "vip_arp"),
+    L2 + manifest("cilium.io/v2alpha1 CiliumL2AnnouncementPolicy", "all", "spec: { loadBalancerIPs: true }"),
+  ])("must not share a pool (%#)", (other) => {
+    expect(found(POOLS.metallb(FREE) + other)).toEqual(["error pool-announced-twice"]);
+  });
+
+  it("include ServiceLB unless it is disabled, but no kube-vip that leaves these Services alone", () => {
+    expect(found(POOLS.metallb(FREE), controlPlane())).toEqual(["warning pool-announced-twice"]);
+    for (const other of [kubeVip("vip_arp"), kubeVip("vip_arp", "svc_enable", "lb_class_only")])
+      expect(found(POOLS.metallb(FREE) + L2 + other)).toEqual([]);
+  });
+});
+
+describe("A pool that cannot be read", () => {
+  it.each(["$RANGE", "10.0.0.9-10.0.0.8", "10.0.0.240", '"]]'])("is never taken as fine: %s", (range) => {
+    expect(found(POOLS.metallb(range))).toEqual(["warning pool-not-read"]);
+  });
+
+  it("is not one of IPv6, nor kube-vip's request for DHCP", () => {
+    expect(found(POOLS.metallb("fd00::/120") + POOLS.kubeVip("0.0.0.0/32"))).toEqual([]);
+  });
+});
+
+describe("A virtual IP outside the servers' subnet", () => {
+  it("is an error, unless BGP announces it or another host has it", () => {
+    const given = { ofCluster: "vip: 10.9.0.1" };
+    expect(found("", site(given))).toEqual(["error vip-outside-subnets"]);
+    expect(found(kubeVip("bgp_enable"), site(given))).toEqual([]);
+    expect(found("", withRouter("Address=10.9.0.1/32", given))).toEqual([]);
+  });
+});

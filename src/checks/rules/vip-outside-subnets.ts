@@ -1,0 +1,44 @@
+import { formatIPv4 } from "#model/ip/index.js";
+import { type ClusterView, clustersOf, endpointOf } from "../facts/cluster-view.js";
+import { findStranded } from "../facts/pool-facts.js";
+import { allAddresses } from "../facts/topology.js";
+import { fewLines } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
+
+/** A virtual IP that no packet can reach, usually because the servers have left its subnet. */
+export const vipOutsideSubnets = defineRule({
+  name: "vip-outside-subnets",
+  title: "A virtual IP is outside the servers' subnets",
+  explanation:
+    "A virtual IP moves between servers by ARP, which works only in their subnet. Elsewhere it needs BGP or a route, or nodes and clients lose the API.",
+  harm: "breaks",
+  check: (input) => clustersOf(input).flatMap((cluster) => checkCluster(input, cluster)),
+});
+
+function checkCluster(input: CheckInput, { name, vip, members, source }: ClusterView): readonly Found[] {
+  const servers = members.flatMap(({ host, isServer }) => (isServer ? host : []));
+  if (vip === null || findStranded(input, servers, [{ first: vip, last: vip }]).length === 0) return [];
+  const isOfProxy = allAddresses(input.snapshot).some(
+    ({ host, address }) => address.ip === vip && !servers.includes(host),
+  );
+  const isRouted = input.balancers?.objects.some(({ content }) =>
+    [content["bgp_enable"], content["vip_routingtable"]].includes("true"),
+  );
+  if (isOfProxy || isRouted) return [];
+  const address = formatIPv4(vip);
+  return [
+    {
+      severity: "error",
+      message: `The virtual IP \`${address}\` of \`${name}\` is in no subnet of its servers, and no route leads to it.`,
+      host: null,
+      source,
+      evidence: fewLines(
+        members.flatMap((member) =>
+          endpointOf(member) === address ? `\`${member.host.id}\` joins through it` : [],
+        ),
+      ),
+      wayOut:
+        "Keep its subnet until a change file with `vip` has moved it. If a router or a load balancer serves it, add that device and its route to the fleet file.",
+    },
+  ];
+}

@@ -1,0 +1,100 @@
+import type { BalancerObject, BalancerProgram } from "#model/pools/index.js";
+import { fieldsAt, listAt, textAt, valueAt } from "./json-values.js";
+
+/** The name of the file in a server's snapshot directory that has its cluster's load balancer objects. */
+export const POOLS_FILE = "pools.yaml";
+
+/** Custom resources. Those of BGP sessions may hold passwords, so only their existence is read. */
+export const BALANCER_RESOURCES: readonly (readonly [
+  resource: string,
+  kind: string,
+  role: "setting" | "evidence",
+])[] = [
+  ["ipaddresspools.metallb.io", "IPAddressPool", "setting"],
+  ["addresspools.metallb.io", "AddressPool", "setting"],
+  ["l2advertisements.metallb.io", "L2Advertisement", "setting"],
+  ["bgpadvertisements.metallb.io", "BGPAdvertisement", "setting"],
+  ["ciliumloadbalancerippools.cilium.io", "CiliumLoadBalancerIPPool", "setting"],
+  ["ciliuml2announcementpolicies.cilium.io", "CiliumL2AnnouncementPolicy", "setting"],
+  ["bgppeers.metallb.io", "BGPPeer", "evidence"],
+  ["bgppeers.crd.projectcalico.org", "BGPPeer", "evidence"],
+  ["ciliumbgppeeringpolicies.cilium.io", "CiliumBGPPeeringPolicy", "evidence"],
+  ["ciliumbgpclusterconfigs.cilium.io", "CiliumBGPClusterConfig", "evidence"],
+  ["ciliumbgpadvertisements.cilium.io", "CiliumBGPAdvertisement", "evidence"],
+];
+
+/** The annotations by which a Service asks for addresses, besides `spec.loadBalancerIP`. */
+export const ADDRESS_ANNOTATIONS = [
+  ...["metallb.io/loadBalancerIPs", "metallb.universe.tf/loadBalancerIPs", "kube-vip.io/loadbalancerIPs"],
+  ...["lbipam.cilium.io/ips", "io.cilium/lb-ipam-ips"],
+];
+
+/** The variables that say what kube-vip announces, and how. */
+export const KUBE_VIP_VARIABLES = [
+  ...["address", "vip_address", "svc_enable", "lb_class_only", "vip_arp", "bgp_enable", "vip_routingtable"],
+];
+
+/** What is kept of an object. */
+export type KeptPart = Pick<BalancerObject, "role" | "program" | "content">;
+
+/** The part of an object that concerns load balancers, or null. `parse` reads the YAML in a ConfigMap. */
+export function reduceObject(object: unknown, parse: (text: string) => unknown): KeptPart | null {
+  const kind = textAt(object, "kind");
+  if (kind === "ConfigMap") return reduceConfigMap(object, parse);
+  if (kind === "Service") return reduceService(object);
+  if (kind === "DaemonSet" || kind === "Pod") return reduceWorkload(object);
+  const [group = ""] = textAt(object, "apiVersion").split("/");
+  const role = BALANCER_RESOURCES.find((row) => row[1] === kind && row[0].endsWith(`.${group}`))?.[2];
+  if (role === undefined) return null;
+  const metadata = { labels: fieldsAt(object, "metadata", "labels") };
+  const content = role === "setting" ? { metadata, spec: fieldsAt(object, "spec") } : {};
+  return { role, program: PROGRAMS.get(group) ?? null, content };
+}
+
+const PROGRAMS: ReadonlyMap<string, BalancerProgram> = new Map([
+  ["metallb.io", "MetalLB"],
+  ["cilium.io", "Cilium"],
+]);
+
+function reduceConfigMap(object: unknown, parse: (text: string) => unknown): KeptPart | null {
+  const config = textAt(object, "data", "config");
+  if (/^address-pools:/m.test(config))
+    return { role: "legacy-config", program: "MetalLB", content: pick(parse(config), ["address-pools"]) };
+  if (!/kube-?vip/.test(textAt(object, "metadata", "name"))) return null;
+  const keys = Object.keys(fieldsAt(object, "data")).filter((key) => new RegExp(KUBE_VIP_KEY).test(key));
+  return { role: "setting", program: "kube-vip", content: { data: pick(valueAt(object, "data"), keys) } };
+}
+
+/** The keys of the ConfigMap of kube-vip's cloud provider; pkg/provider/loadBalancer.go. */
+export const KUBE_VIP_KEY = "^(cidr|range|allow-share|interface|search|skip)-";
+
+function reduceService(object: unknown): KeptPart | null {
+  if (textAt(object, "spec", "type") !== "LoadBalancer") return null;
+  const content = {
+    metadata: { annotations: pick(valueAt(object, "metadata", "annotations"), ADDRESS_ANNOTATIONS) },
+    spec: pick(valueAt(object, "spec"), ["loadBalancerIP"]),
+    status: pick(valueAt(object, "status"), ["loadBalancer"]),
+  };
+  return { role: "service", program: null, content };
+}
+
+/** ServiceLB runs one DaemonSet for each Service. */
+function reduceWorkload(object: unknown): KeptPart | null {
+  const name = textAt(object, "metadata", "name");
+  if (name.startsWith("svclb-")) return { role: "evidence", program: "ServiceLB", content: {} };
+  if (!/kube-?vip/.test(name)) return null;
+  const variables = listAt(valueAt(object, "spec", "template") ?? object, "spec", "containers")
+    .flatMap((container) => listAt(container, "env"))
+    .map((variable) => [textAt(variable, "name"), textAt(variable, "value")]);
+  return {
+    role: "evidence",
+    program: "kube-vip",
+    content: pick(Object.fromEntries(variables), KUBE_VIP_VARIABLES),
+  };
+}
+
+function pick(value: unknown, keys: readonly string[]): BalancerObject["content"] {
+  return Object.fromEntries(
+    Object.entries(fieldsAt(value)).filter(([key, each]) => keys.includes(key) && each),
+  );
+}

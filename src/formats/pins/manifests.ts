@@ -1,0 +1,83 @@
+import { withoutMark } from "#formats/reading/index.js";
+import { entryOf, parseYaml, type YamlTree } from "#formats/yaml/index.js";
+import { type HostId, sha256Of, withOwnMark } from "#model/index.js";
+import type { BalancerObject, UnreadPool } from "#model/pools/index.js";
+import { reduceObject } from "./balancer-kinds.js";
+import { textAt, toJson } from "./json-values.js";
+
+/** One document of a YAML file. */
+interface Document {
+  readonly text: string;
+  /** The number of lines before it. */
+  readonly above: number;
+}
+
+/** The documents of a YAML text. Joined, they are that text again. */
+export function splitDocuments(text: string): readonly Document[] {
+  let lines = 0;
+  return text.split(/^(?=---)/m).map((document) => {
+    const above = lines;
+    lines += document.split("\n").length - 1;
+    return { text: document, above };
+  });
+}
+
+/** What one file says about load balancers. */
+export interface BalancerManifest {
+  readonly objects: readonly BalancerObject[];
+  readonly unread: readonly UnreadPool[];
+}
+
+/** Most YAML in a repository is about something else, and is not parsed. */
+const MAY_MATTER = /metallb|cilium\.io|BGPPeer|kube-?vip|svclb-|address-pools|LoadBalancer/;
+const HAS_POOL =
+  /^"?kind"?: *["']?(?:(?:IP)?AddressPool|CiliumLoadBalancerIPPool)\b|^ +(?:address-pools|(?:cidr|range)-global):/m;
+
+/** Reads a manifest, or the objects that `server` reported. Never throws. */
+export function readManifest(text: string, file: string, server: HostId | null = null): BalancerManifest {
+  const [objects, unread]: [BalancerObject[], UnreadPool[]] = [[], []];
+  for (const document of splitDocuments(withoutMark(withOwnMark(text)))) {
+    if (!MAY_MATTER.test(document.text)) continue;
+    const { tree, problems } = parseYaml(document.text, file);
+    const at = (line: number) => ({ file, line: document.above + line, column: 1 });
+    const found = itemsOf(tree).flatMap((item) =>
+      readObject(toJson(item), { server, source: at(item.source.line) }),
+    );
+    objects.push(...found);
+    if (found.length > 0 || !HAS_POOL.test(document.text)) continue;
+    const why =
+      tree === null
+        ? "it is a template, or not valid YAML"
+        : "it is not a Kubernetes object with a known `apiVersion` and a valid name";
+    unread.push({ why, digest: sha256Of(document.text), source: at(problems[0]?.source.line ?? 1) });
+  }
+  return { objects, unread };
+}
+
+/** `kubectl get -o yaml` prints a list. */
+function itemsOf(tree: YamlTree | null): readonly YamlTree[] {
+  if (tree?.kind !== "map") return [];
+  const items = entryOf(tree, "items")?.value;
+  return items?.kind === "list" ? items.items : [tree];
+}
+
+const NAME = /^[a-z\d][a-z\d.-]*$/;
+
+function readObject(
+  object: unknown,
+  origin: Pick<BalancerObject, "server" | "source">,
+): readonly BalancerObject[] {
+  const kept = reduceObject(object, (text) => toJson(parseYaml(text, origin.source.file).tree));
+  const [name, namespace] = [textAt(object, "metadata", "name"), textAt(object, "metadata", "namespace")];
+  if (kept === null || !NAME.test(name) || !NAME.test(namespace || name)) return [];
+  return [
+    {
+      ...kept,
+      ...origin,
+      apiVersion: textAt(object, "apiVersion"),
+      kind: textAt(object, "kind"),
+      namespace,
+      name,
+    },
+  ];
+}

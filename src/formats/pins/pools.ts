@@ -1,0 +1,165 @@
+import { sha256Of } from "#model/index.js";
+import { type IPv4, isZeroIPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
+import {
+  type AddressPool,
+  type AddressRange,
+  type BalancedService,
+  type BalancerObject,
+  type BalancerProgram,
+  type Balancers,
+  rangeOfNetwork,
+  type UnreadPool,
+} from "#model/pools/index.js";
+import { fieldsAt, listAt, textAt, valueAt } from "./json-values.js";
+import type { BalancerManifest } from "./manifests.js";
+
+/** A pool as its object writes it. */
+interface WrittenPool {
+  readonly name: string;
+  readonly words: readonly string[];
+  /** Before advertisements were objects, a MetalLB pool said `layer2` or `bgp`. */
+  readonly protocol?: string;
+}
+
+/** The pools and Services of some objects, and who announces each pool. IPv6 is left out. */
+export function findBalancers({ objects, unread }: BalancerManifest): Balancers {
+  const written = objects.flatMap((object) => listPools(object).map((pool) => ({ ...pool, object })));
+  const pools = written.map(({ name, object, words, protocol = "" }): AddressPool => {
+    const near = objects.filter(({ server }) => object.server === null || server === object.server);
+    const ranges = words.flatMap((word) => parseRange(word) ?? []);
+    // kube-vip takes 0.0.0.0 as a request for a DHCP lease.
+    return {
+      name,
+      object,
+      ranges: ranges.filter(({ last }) => !isZeroIPv4(last)),
+      ...findAnnouncers(object, protocol, near),
+    };
+  });
+  const invalid = written.flatMap(({ object: { source }, words }): readonly UnreadPool[] =>
+    words
+      .filter((word) => parseRange(word) === null && !/^[\da-f]*:[\da-f:./ -]+$/i.test(word))
+      .map((word) => ({
+        why: `\`${word.slice(0, 60)}\` is not a CIDR or an ascending range`,
+        digest: sha256Of(word),
+        source,
+      })),
+  );
+  const services = objects.filter(({ role }) => role === "service").map(readService);
+  return { objects, pools, services, unread: [...unread, ...invalid] };
+}
+
+function listPools({ kind, name, role, content }: BalancerObject): readonly WrittenPool[] {
+  const ofMetalLb = (pool: unknown): WrittenPool => ({
+    name: textAt(pool, "name") || name,
+    words: listAt(pool, "addresses").map((word) => textAt(word)),
+    protocol: textAt(pool, "protocol"),
+  });
+  if (role === "legacy-config") return listAt(content, "address-pools").map(ofMetalLb);
+  if (kind.endsWith("AddressPool")) return [ofMetalLb(content["spec"])];
+  if (kind === "CiliumLoadBalancerIPPool")
+    return [
+      { name, words: ["blocks", "cidrs"].flatMap((key) => listAt(content, "spec", key)).map(wordOfBlock) },
+    ];
+  return Object.entries(fieldsAt(content, "data")).flatMap(([key, value]) =>
+    /^(?:cidr|range)-/.test(key)
+      ? {
+          name: key,
+          words: textAt(value)
+            .split(",")
+            .map((word) => word.trim()),
+        }
+      : [],
+  );
+}
+
+function wordOfBlock(block: unknown): string {
+  const start = textAt(block, "start");
+  return textAt(block, "cidr") || `${start}-${textAt(block, "stop") || start}`;
+}
+
+function parseRange(word: string): AddressRange | null {
+  const cidr = parseCidr(word);
+  if (cidr !== null) return rangeOfNetwork(cidr.address, cidr.length);
+  const [first = null, last = null, ...more] = word.split("-").map((end) => parseIPv4(end.trim()));
+  return first === null || last === null || last < first || more.length > 0 ? null : { first, last };
+}
+
+/** kube-vip and Cilium announce any Service that they are not told to leave alone, whoever gave it its address. */
+function findAnnouncers(
+  pool: BalancerObject,
+  protocol: string,
+  objects: readonly BalancerObject[],
+): Pick<AddressPool, "announcers" | "isRouted"> {
+  const ofKind = (wanted: string): readonly BalancerObject[] => objects.filter(({ kind }) => kind === wanted);
+  const isAdvertised = (kind: string): boolean => ofKind(kind).some((each) => selects(each, pool));
+  const hasKubeVip = (mode: string): boolean =>
+    objects.some(
+      ({ content }) =>
+        isOn(content, "svc_enable") &&
+        isOn(content, mode) &&
+        (pool.program === "kube-vip" || !isOn(content, "lb_class_only")),
+    );
+  const hasCilium = ofKind("CiliumL2AnnouncementPolicy").some(
+    ({ content: { spec } }) =>
+      isOn(spec, "loadBalancerIPs") &&
+      (pool.program === "Cilium" || valueAt(spec, "serviceSelector") === null),
+  );
+  const hasMetalLb = protocol === "layer2" || isAdvertised("L2Advertisement");
+  const answers: readonly (readonly [BalancerProgram, boolean])[] = [
+    ["MetalLB", hasMetalLb],
+    ["kube-vip", hasKubeVip("vip_arp")],
+    ["Cilium", hasCilium],
+  ];
+  const hasSession = objects.some(({ role, kind }) => role === "evidence" && kind.includes("BGP"));
+  return {
+    announcers: answers.flatMap(([program, does]) => (does ? program : [])),
+    isRouted:
+      protocol === "bgp" ||
+      isAdvertised("BGPAdvertisement") ||
+      ["bgp_enable", "vip_routingtable"].some(hasKubeVip) ||
+      (hasSession && !hasMetalLb),
+  };
+}
+
+function isOn(fields: unknown, key: string): boolean {
+  return /^(?:true|t|1)$/i.test(textAt(fields, key));
+}
+
+/** An advertisement that names no pool and has no selector is for all; MetalLB, internal/config/config.go. */
+function selects({ content: { spec } }: BalancerObject, { kind, name, content }: BalancerObject): boolean {
+  const [names, selectors] = [listAt(spec, "ipAddressPools"), listAt(spec, "ipAddressPoolSelectors")];
+  const labels = fieldsAt(content, "metadata", "labels");
+  return (
+    kind === "IPAddressPool" &&
+    (names.length + selectors.length === 0 ||
+      names.includes(name) ||
+      selectors.some((each) => matches(each, labels)))
+  );
+}
+
+function matches(selector: unknown, labels: unknown): boolean {
+  const holds = (expression: unknown): boolean => {
+    const [operator, value] = [textAt(expression, "operator"), valueAt(labels, textAt(expression, "key"))];
+    const isFound = operator.endsWith("In") ? listAt(expression, "values").includes(value) : value !== null;
+    return isFound !== operator.includes("Not");
+  };
+  return (
+    Object.entries(fieldsAt(selector, "matchLabels")).every(
+      ([key, value]) => valueAt(labels, key) === value,
+    ) && listAt(selector, "matchExpressions").every(holds)
+  );
+}
+
+function readService(object: BalancerObject): BalancedService {
+  const { spec, metadata, status } = object.content;
+  const parse = (values: readonly unknown[]): readonly IPv4[] => [
+    ...new Set(
+      values.flatMap((value) => textAt(value).split(",")).flatMap((word) => parseIPv4(word.trim()) ?? []),
+    ),
+  ];
+  return {
+    object,
+    assigned: parse(listAt(status, "loadBalancer", "ingress").map((each) => valueAt(each, "ip"))),
+    requested: parse([valueAt(spec, "loadBalancerIP"), ...Object.values(fieldsAt(metadata, "annotations"))]),
+  };
+}

@@ -1,0 +1,73 @@
+import {
+  ADDRESS_ANNOTATIONS,
+  BALANCER_RESOURCES,
+  KUBE_VIP_KEY,
+  KUBE_VIP_VARIABLES,
+} from "#formats/pins/index.js";
+
+const NEWLINE = '{"\\n"}';
+
+/** A JSONPath template that prints a manifest for each item. kubectl prints maps and lists as JSON, which is YAML too. */
+function manifests(filter: string, ...lines: readonly string[]): string {
+  const head = [
+    "---",
+    "apiVersion: {.apiVersion}",
+    "kind: {.kind}",
+    "metadata:",
+    '  name: "{.metadata.name}"',
+    '  namespace: "{.metadata.namespace}"',
+  ];
+  return `'jsonpath={range .items[${filter}]}${[...head, ...lines].join(NEWLINE)}${NEWLINE}{end}'`;
+}
+
+const SERVICES = manifests(
+  '?(@.spec.type=="LoadBalancer")',
+  "  annotations:",
+  ...ADDRESS_ANNOTATIONS.map((key) => `    ${key}: "{.metadata.annotations.${key.replaceAll(".", "\\.")}}"`),
+  ...["spec:", "  type: LoadBalancer", '  loadBalancerIP: "{.spec.loadBalancerIP}"'],
+  ...["status:", "  loadBalancer: {.status.loadBalancer}"],
+);
+
+const GO_HEAD =
+  '{{printf "---\\nmetadata: {name: %q, namespace: %q}\\napiVersion: %s\\nkind: %s\\n" .metadata.name .metadata.namespace .apiVersion .kind}}';
+const VARIABLES = `{{range .env}}{{if and .value (eq .name "${KUBE_VIP_VARIABLES.join('" "')}")}}{{printf "{name: %s, value: %q}," .name .value}}{{end}}{{end}}`;
+const WORKLOADS = `{{range .items}}${GO_HEAD}spec: {containers: [{env: [{{range (or .spec.template .).spec.containers}}${VARIABLES}{{end}}]}]}{{"\\n"}}{{end}}`;
+const OF_BALANCERS = `/^---$/ { next } /^metadata:/ { if (kept = /name: "(svclb-|[^"]*kube-?vip)/) print "---" } kept`;
+
+const CONFIG_MAPS = `{{range .items}}{{printf "\\x01 %q %q\\n" .metadata.name .metadata.namespace}}{{range $key, $text := .data}}{{if eq $key "config"}}{{$text}}{{"\\n"}}{{else}}{{printf "\\x02%s: %.4000q\\n" $key $text}}{{end}}{{end}}{{end}}`;
+/** MetalLB's `config` also has the passwords of its peers, which stay on the host. */
+const OF_POOLS = `
+function put(line) { printf "%s%s\\n", head, line; head = "" }
+/^failed$/ { print }
+/^\\001/ { name = $2; head = "---\\napiVersion: v1\\nkind: ConfigMap\\nmetadata: {name: " $2 ", namespace: " $3 "}\\ndata:\\n" }
+/^\\002/ && name ~ /kube-?vip/ && substr($0, 2) ~ /${KUBE_VIP_KEY}/ { put("  " substr($0, 2)) }
+/^[^-# \\r]/ { if (inside = /^address-pools:/) put("  config: |") }
+inside && !/^ *#/ { put("    " $0) }`;
+
+function resources(role: string): string {
+  return BALANCER_RESOURCES.flatMap((row) => (row[2] === role ? row[0] : [])).join(" ");
+}
+
+/**
+ * The part of the cluster's script that prints its load balancer objects as manifests, each line after the word `pools`. It needs `ask`
+ * and `among`.
+ */
+export const PRINT_POOLS = `
+list() { [ -z "$1" ] || ask --cache-dir=/dev/null get "$@" || printf '\\nfailed\\n'; }
+{
+  list "$(among ${resources("setting")})" -A -o ${manifests("*", "  labels: {.metadata.labels}", "spec: {.spec}")}
+  list "$(among ${resources("evidence")})" -A -o ${manifests("*")}
+  list services -A -o ${SERVICES} | grep -v ': ""$'
+  list daemonsets,pods -n kube-system -o 'go-template=${WORKLOADS}' | awk '${OF_BALANCERS} || /^failed$/'
+  list configmaps -A -o 'go-template=${CONFIG_MAPS}' | awk '${OF_POOLS}'
+  echo
+} | sed -e 's/^/pools /' -e 's/^pools failed$/unread failed address pools/'
+`;
+
+/** The manifests in the output of that script; null unless all were read. */
+export function parsePools(stdout: string): string | null {
+  const lines = stdout.trimEnd().split("\n");
+  const own = lines.flatMap((line) => (line.startsWith("pools ") ? line.slice("pools ".length) : []));
+  const isWhole = own.length > 0 && lines.at(-1) === "end" && !lines.includes("unread failed address pools");
+  return isWhole ? own.join("\n") : null;
+}

@@ -1,0 +1,115 @@
+import { broadcastOf, formatIPv4, type IPv4, networkPart, offsetIp } from "#model/ip/index.js";
+import type { HostId } from "../identifiers.js";
+import type { Source } from "../issue.js";
+
+/** The programs that give addresses to Services of type LoadBalancer. */
+export type BalancerProgram = "MetalLB" | "kube-vip" | "Cilium" | "ServiceLB";
+
+/** A Kubernetes object that decides the addresses of such Services, reduced to the keys that do. None of those holds a secret. */
+export interface BalancerObject {
+  /** A `setting` is read in full, and a plan may write it. Of the others, only a part is known. */
+  readonly role: "setting" | "legacy-config" | "service" | "evidence";
+  /** null if it belongs to none, as a Service does. */
+  readonly program: BalancerProgram | null;
+  readonly apiVersion: string;
+  readonly kind: string;
+  /** Empty if it has none, or if its manifest leaves that to kustomize. */
+  readonly namespace: string;
+  readonly name: string;
+  /** As in the object's JSON, except that MetalLB's legacy ConfigMap has its parsed `address-pools` here. */
+  readonly content: Readonly<Record<string, unknown>>;
+  /** The server that reported it; null for a manifest. */
+  readonly server: HostId | null;
+  readonly source: Source;
+}
+
+/** Consecutive addresses, including both ends. */
+export interface AddressRange {
+  readonly first: IPv4;
+  readonly last: IPv4;
+}
+
+/** The IPv4 addresses that a program may give to Services. */
+export interface AddressPool {
+  readonly name: string;
+  readonly object: BalancerObject;
+  readonly ranges: readonly AddressRange[];
+  /** The programs that answer ARP for its addresses. */
+  readonly announcers: readonly BalancerProgram[];
+  /** BGP or a routing daemon announces it, so it needs no subnet. */
+  readonly isRouted: boolean;
+}
+
+/** A Service of type LoadBalancer. */
+export interface BalancedService {
+  readonly object: BalancerObject;
+  readonly assigned: readonly IPv4[];
+  readonly requested: readonly IPv4[];
+}
+
+/** A pool, or a document with one, that could not be read. */
+export interface UnreadPool {
+  readonly why: string;
+  /** Changes with the text that was not understood. */
+  readonly digest: string;
+  readonly source: Source;
+}
+
+/** What manifests and clusters say about load balancers. */
+export interface Balancers {
+  readonly objects: readonly BalancerObject[];
+  readonly pools: readonly AddressPool[];
+  readonly services: readonly BalancedService[];
+  readonly unread: readonly UnreadPool[];
+}
+
+/** Whether a range contains an address. */
+export function isInRange({ first, last }: AddressRange, ip: IPv4): boolean {
+  return first <= ip && ip <= last;
+}
+
+/** Whether two lists of ranges have an address in common. */
+export function shareAddresses(some: readonly AddressRange[], others: readonly AddressRange[]): boolean {
+  return some.some((one) => others.some((other) => one.first <= other.last && other.first <= one.last));
+}
+
+/** The addresses of some ranges that are in none of the others. */
+export function subtractRanges(
+  ranges: readonly AddressRange[],
+  others: readonly AddressRange[],
+): readonly AddressRange[] {
+  const cut = (range: AddressRange, hole: AddressRange): readonly AddressRange[] =>
+    shareAddresses([range], [hole])
+      ? [
+          ...(range.first < hole.first ? [{ first: range.first, last: offsetIp(hole.first, -1) }] : []),
+          ...(hole.last < range.last ? [{ first: offsetIp(hole.last, 1), last: range.last }] : []),
+        ]
+      : [range];
+  return others.reduce((left, hole) => left.flatMap((range) => cut(range, hole)), ranges);
+}
+
+/** All addresses of the network that holds an address. */
+export function rangeOfNetwork(ip: IPv4, length: number): AddressRange {
+  return { first: networkPart(ip, length), last: broadcastOf(ip, length) };
+}
+
+/** "10.0.0.5, 10.0.0.240-10.0.0.250". */
+export function formatRanges(ranges: readonly AddressRange[]): string {
+  return ranges.map(({ first, last }) => [...new Set([first, last])].map(formatIPv4).join("-")).join(", ");
+}
+
+/** "MetalLB pool `lan`". */
+export function namePool({ object, name }: AddressPool): string {
+  return `${object.program} pool \`${name}\``;
+}
+
+/** "web/shop". */
+export function nameObject({ namespace, name }: BalancerObject): string {
+  return namespace === "" ? name : `${namespace}/${name}`;
+}
+
+/** Whether two objects may be versions of one. A manifest leaves its cluster open, and sometimes its namespace. */
+export function isSameObject(one: BalancerObject, other: BalancerObject): boolean {
+  const agree = (key: "namespace" | "server"): boolean => !one[key] || !other[key] || one[key] === other[key];
+  return one.name === other.name && one.kind === other.kind && agree("namespace") && agree("server");
+}

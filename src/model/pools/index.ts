@@ -1,0 +1,24 @@
+/**
+ * The address pools of a cluster's load balancers, and the Services that use them.
+ *
+ * For: pools as data, and the arithmetic of their ranges.
+ * Not for: reading them (`formats/pins`), or changing them (`plan/guarded`).
+ * Law: a range is never empty, and its first address is its lowest.
+ */
+export {
+  type AddressPool,
+  type AddressRange,
+  type BalancedService,
+  type BalancerObject,
+  type BalancerProgram,
+  type Balancers,
+  formatRanges,
+  isInRange,
+  isSameObject,
+  nameObject,
+  namePool,
+  rangeOfNetwork,
+  shareAddresses,
+  subtractRanges,
+  type UnreadPool,
+} from "./address-pool.js";

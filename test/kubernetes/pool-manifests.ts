@@ -1,0 +1,52 @@
+import { SECRET } from "../pinning-files.js";
+
+/** One YAML document for the object `NAMESPACE/NAME`. */
+export function manifest(type: `${string} ${string}`, path: string, rest: string): string {
+  const [[apiVersion, kind], [name, namespace]] = [type.split(" "), path.split("/").reverse()];
+  const where = namespace === undefined ? "" : `  namespace: ${namespace}\n`;
+  return `---\napiVersion: ${apiVersion}\nkind: ${kind}\nmetadata:\n  name: ${name}\n${where}${rest}\n`;
+}
+
+/** An object of MetalLB. */
+export function ofMetalLb(kind: string, spec = "", name = "lan"): string {
+  return manifest(`metallb.io/v1beta1 ${kind}`, `default/${name}`, `spec: { ${spec} }`);
+}
+
+/** A Service of type LoadBalancer, with more keys of its `spec`. */
+export function balancedService(name: string, more = ""): string {
+  return manifest(
+    "v1 Service",
+    `default/${name}`,
+    `spec: { type: LoadBalancer, ports: [{ port: 80 }], ${more} }`,
+  );
+}
+
+/** kube-vip's DaemonSet, with these variables switched on. */
+export function kubeVip(...names: readonly string[]): string {
+  const env = [...names.map((name) => ({ name, value: "true" })), { name: "bgp_peerpass", value: SECRET }];
+  const template = {
+    metadata: { labels: { app: "vip" } },
+    spec: { containers: [{ name: "c", image: "c", env }] },
+  };
+  const spec = JSON.stringify({ selector: { matchLabels: { app: "vip" } }, template });
+  return manifest("apps/v1 DaemonSet", "kube-system/kube-vip-ds", `spec: ${spec}`);
+}
+
+/** The pool `FIRST-LAST` as each program writes it. */
+export const POOLS = {
+  metallb: (range: string, name = "lan") => ofMetalLb("IPAddressPool", `addresses: ["${range}"]`, name),
+  legacy: (range: string, protocol = "layer2") =>
+    manifest(
+      "v1 ConfigMap",
+      "default/config",
+      `data:\n  config: |\n    address-pools:\n    - name: old\n      protocol: ${protocol}\n      addresses:\n      - ${range}\n    peers:\n    - peer-address: 10.0.0.1\n      password: ${SECRET}`,
+    ),
+  kubeVip: (range: string) =>
+    manifest("v1 ConfigMap", "kube-system/kubevip", `data:\n  range-global: ${range}`),
+  cilium: (range: string) =>
+    manifest(
+      "cilium.io/v2 CiliumLoadBalancerIPPool",
+      "blue",
+      `spec:\n  blocks:\n    - start: ${range.replace("-", "\n      stop: ")}`,
+    ),
+};
