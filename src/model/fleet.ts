@@ -128,6 +128,8 @@ export interface Cluster {
   readonly vip: IPv4 | null;
   /** The program that will hold `vip`; only in the target of a change that brings it up. */
   readonly newHolder?: AddressHolder["program"];
+  /** The address that `vip` replaces; only in the target of a change file. */
+  readonly oldVip?: IPv4;
   readonly source: Source;
 }
 

@@ -1,7 +1,18 @@
 /** The tools that Pointsman knows how to activate files with. `command` is the operator's own `activate:`. */
 export const ACTIVATION_TOOLS = [
   ...["sysctl", "netplan", "networkd", "networkmanager", "ifupdown2", "uci", "nixos", "wg-quick"],
-  ...["resolved", "nftables", "fw4", "ufw", "firewalld", "keepalived", "k3s", "command"],
+  ...[
+    "resolved",
+    "nftables",
+    "fw4",
+    "ufw",
+    "firewalld",
+    "keepalived",
+    "k3s",
+    "kubectl",
+    "flannel",
+    "command",
+  ],
 ] as const;
 
 /**

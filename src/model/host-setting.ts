@@ -36,6 +36,8 @@ export interface AddressHolder {
   /** This server's own address there, and those of the other servers. */
   readonly own: string;
   readonly peers: readonly string[];
+  /** The virtual address that the program has already, and keeps until the members have left it. */
+  readonly replaces?: string;
   /** `apply` configures and starts it. Missing: the operator does. */
   readonly isAutomatic?: true;
 }

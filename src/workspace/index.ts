@@ -27,7 +27,7 @@ export { loadSnapshot } from "./load-snapshot.js";
 export { locateEnds, placeBeside } from "./locate-ends.js";
 export { say } from "./messages.js";
 export { namePlace, nameTree, realPlace } from "./name-places.js";
-export { withBalancers } from "./open-balancers.js";
+export { readBalancerFiles, withBalancers } from "./open-balancers.js";
 export { type EditRequest, edit, openEdits } from "./open-change.js";
 export {
   type FleetSource,

@@ -12,11 +12,18 @@ import { pathOnDisk } from "./stored-path.js";
 export function withBalancers(network: Network): Network {
   const { tree, fleet } = network;
   const stated = tree === null ? [] : [...readYamlFiles(originalTree(tree), fleet)];
-  const read = [...readCollected(network), ...stated.map(([path, text]) => readManifest(text, path))];
+  const collected = readCollected(network);
+  const read = [...collected, ...stated.map(([path, text]) => readManifest(text, path))];
   const [objects, unread] = [read.flatMap((each) => each.objects), read.flatMap((each) => each.unread)];
   return objects.length + unread.length === 0
     ? network
-    : { ...network, balancers: findBalancers({ objects, unread }) };
+    : { ...network, balancers: { ...findBalancers({ objects, unread }), isCollected: collected.length > 0 } };
+}
+
+/** The manifests with such objects. A copy of the config directory without some of them would remove those. */
+export function readBalancerFiles({ tree, fleet }: Network): ReadonlyMap<string, string> {
+  const files = tree === null ? [] : [...readYamlFiles(originalTree(tree), fleet)];
+  return new Map(files.filter(([path, text]) => Object.values(readManifest(text, path)).flat().length > 0));
 }
 
 /** The texts of the files that may be manifests. One that cannot be opened must not stop a command that does not need it. */

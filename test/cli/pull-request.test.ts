@@ -90,13 +90,11 @@ describe("A plan for a pull request", () => {
     expect(stdout).toMatch(/\[servers-disagree\]\s+Where: +s2\/config.yaml:\d+:18/);
   });
 
-  it("refuses WireGuard as an unmodelled backend, not as another CNI", async () => {
+  it("takes WireGuard for an unmodelled backend, not for another CNI", async () => {
     tellServers("flannel-backend: wireguard-native");
     const { code, stdout } = await plan();
     expect(code).toBe(3);
-    expect(stdout).toMatch(
-      wrapped("changes from `vxlan` to `wireguard-native`. `wireguard-native` is not modelled"),
-    );
+    expect(stdout).toMatch(wrapped("WireGuard backend is not modelled"));
   });
 
   it("blames the stanza that no boot brings up for what k3s then lacks", async () => {

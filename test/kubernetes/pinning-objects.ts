@@ -6,10 +6,11 @@ function object(apiVersion: string, kind: string, path: string, rest: object): o
   return { apiVersion, kind, metadata: { name, namespace }, ...rest };
 }
 
-function definition(kind: string, group: string, scope: string): object {
+/** A custom resource without a schema. */
+export function definition(kind: string, group: string, scope: string, version = "v1"): object {
   const plural = `${kind.toLowerCase()}s`;
   const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
-  const versions = [{ name: "v1", served: true, storage: true, schema }];
+  const versions = [{ name: version, served: true, storage: true, schema }];
   return object("apiextensions.k8s.io/v1", "CustomResourceDefinition", `${plural}.${group}`, {
     spec: { group, scope, names: { kind, plural }, versions },
   });

@@ -92,3 +92,26 @@ it("A left-over `flannel.1` cuts no pods in a renumbering, nor in its rollback",
     await lab.remove();
   }
 });
+
+it("flannel goes from VXLAN to WireGuard's link and back, and pods reach each other throughout", async () => {
+  const lab = await RenumberLab.boot({ name: "encrypt", places, servers: 1, agents: 1, datastore: "sqlite" });
+  const tunnels = () =>
+    Promise.all(lab.nodes.map(({ name }) => lab.sh(name, "cd /sys/class/net; echo flannel*")));
+  try {
+    // The stand-in's link needs no module.
+    for (const { name } of lab.nodes) await lab.sh(name, "ln -sf /bin/true /usr/sbin/modprobe");
+    await expect.poll(() => silentPods(lab)).toEqual([]);
+    const { path } = await planEntry(lab, "flannelBackend: wireguard-native", "cluster: home", "--guarded");
+    const pods = watchPods(lab);
+    expectSuccess(await lab.apply(path, "--log-watch", "0").ended);
+    expect(await tunnels()).toEqual(["flannel-wg", "flannel-wg"]);
+    expectSuccess(await lab.rollback().ended, EXIT.rolledBack);
+    expect(await tunnels()).toEqual(["flannel.1", "flannel.1"]);
+    const flows = await pods.stop();
+    process.stdout.write(`to WireGuard and back: ${JSON.stringify(flows.map(({ gaps }) => gaps))}\n`);
+    for (const { gaps } of flows) expect(gaps?.longestGapMs).toBeLessThan(3000);
+    await expectAt(lab, "before");
+  } finally {
+    await lab.remove();
+  }
+});

@@ -1,5 +1,7 @@
+import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
 import { EXIT } from "#output/terminal/index.js";
+import { holderFile } from "#plan/steps/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { certifiedAddresses, heldAddresses } from "./inspection.js";
 import { planEntry } from "./plan-entry.js";
@@ -68,6 +70,52 @@ it("A cluster gets a virtual address by keepalived, not while two servers hold i
     expect(await holders(lab)).toEqual([]);
     await expectAt(lab, "before");
     expect((await writers.verdict()).lost).toEqual([]);
+  } finally {
+    await lab.remove();
+  }
+});
+
+const CONFIG = "/etc/keepalived/keepalived.conf";
+
+/** One server whose keepalived has the virtual address, and an agent that joins through it. */
+async function holdVip(lab: RenumberLab): Promise<string> {
+  const own = { own: "10.10.0.1", peers: ["10.10.0.9"], link: "eth0", port: 6443 };
+  const text = holderFile({ program: "keepalived", address: VIP, ...own })?.text ?? "";
+  await lab.sh("s1", `printf %s "$1" >${CONFIG}; systemctl start keepalived`, text);
+  await expect.poll(() => holders(lab), { timeout: 60_000 }).toEqual(["s1"]);
+  const path = `${lab.tree("before")}/a1/config.yaml`;
+  const joining = readFileSync(path, "utf8").replace("10.10.0.1:", `${VIP}:`);
+  writeFileSync(path, joining);
+  await lab.sh("a1", 'printf %s "$1" >/etc/rancher/k3s/config.yaml', joining);
+  await lab.restart("a1");
+  return text.trim();
+}
+
+it.each([
+  { scope: "cluster: home", entry: "vip: 10.10.0.101", held: ["10.10.0.1", "10.10.0.101"] },
+  {
+    scope: "hosts: role=node",
+    entry: "renumber: { from: 10.10.0.0/24, to: 10.20.0.0/24 }, gateway: 10.20.0.254",
+    held: ["10.20.0.1", "10.20.0.100"],
+  },
+])("A virtual address moves and comes back: $entry", async ({ scope, entry, held }) => {
+  const alter = (files: Readonly<Record<string, string>>) => ({
+    ...files,
+    "pointsman.yaml": `${files["pointsman.yaml"]}    vip: ${VIP}\n`,
+    "before/s1/config.yaml": `${files["before/s1/config.yaml"]}tls-san: [${VIP}]\n`,
+  });
+  const lab = await RenumberLab.boot({ name: "moved", places, servers: 1, agents: 1, alter });
+  try {
+    const config = await holdVip(lab);
+    const { path } = await planEntry(lab, entry, scope);
+    expectSuccess(await lab.apply(hurry(path, { timeoutSeconds: 30 }), "--log-watch", "0").ended);
+    expect(await heldAddresses(lab, "s1")).toEqual(held);
+    expect(await certifiedAddresses(lab, "s1")).toContain(held[1]);
+    expect(await lab.sh("a1", "cat /etc/rancher/k3s/config.yaml")).toContain(`https://${held[1]}:6443`);
+
+    expectSuccess(await lab.rollback().ended, EXIT.rolledBack);
+    expect(await lab.sh("s1", `cat ${CONFIG}`)).toBe(config);
+    await expect.poll(() => heldAddresses(lab, "s1"), { timeout: 30_000 }).toEqual(["10.10.0.1", VIP]);
   } finally {
     await lab.remove();
   }

@@ -25,6 +25,8 @@ const schema = z.object({
   ),
   /** New virtual addresses, by cluster. */
   vips: z.record(z.string(), z.string()),
+  /** Those that the clusters had before. */
+  oldVips: z.record(z.string(), z.string()).exactOptional(),
 });
 
 /** The edits that a run's change file means for the operator's checkout. A run keeps them, because change files are reused. */
@@ -45,7 +47,8 @@ export function buildCheckoutNote(planned: PlannedTree): CheckoutNote | null {
   return {
     directory: resolve(from.startsWith("git:") ? dirname(fleetFile) : placeOfTree(fleetFile, from)),
     files: files.map(maskEdit),
-    vips: Object.fromEntries(vipsOf(after.fleet).filter(([cluster]) => !known.has(cluster))),
+    vips: Object.fromEntries(vipsOf(after.fleet).filter(([cluster, vip]) => known.get(cluster) !== vip)),
+    ...(known.size > 0 && { oldVips: Object.fromEntries(known) }),
   };
 }
 

@@ -40,8 +40,7 @@ function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
       host: null,
       source: pool.object.source,
       evidence: fewLines(uses),
-      wayOut:
-        "Limit the pool to unused addresses outside DHCP ranges. Preview that with `pointsman plan --guarded`.",
+      wayOut: "Limit the pool to unused addresses outside DHCP ranges.",
     },
   ];
 }

@@ -8,7 +8,7 @@ export const poolNotRead = defineRule({
     "Templates and variables in manifests are not expanded, so the addresses of such a pool are not checked.",
   check: ({ balancers }) =>
     (balancers?.unread ?? []).map(({ why, source }) => ({
-      severity: balancers?.pools.some(({ object }) => object.server !== null) ? "note" : "warning",
+      severity: balancers?.isCollected ? "note" : "warning",
       message: `An address pool was not checked: ${why}.`,
       host: null,
       source,

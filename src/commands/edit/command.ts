@@ -16,7 +16,7 @@ import {
   writeOutputTree,
 } from "#output/terminal/index.js";
 import { readPlacedFiles } from "#plan/guarded/index.js";
-import { edit, loadSnapshot } from "#workspace/index.js";
+import { edit, loadSnapshot, readBalancerFiles } from "#workspace/index.js";
 import { editView, patchView } from "./edit-view.js";
 
 interface EditOptions {
@@ -70,7 +70,10 @@ async function runEdit(options: EditOptions, context: CommandContext): Promise<v
   );
   const isRefused = result.refusals.length > 0;
   if (output !== undefined && result.after !== null)
-    await writeOutputTree(output, new Map([...readPlacedFiles(result.after), ...result.tree]));
+    await writeOutputTree(
+      output,
+      new Map([...readBalancerFiles(result.before), ...readPlacedFiles(result.after), ...result.tree]),
+    );
   const isPatch = options.diff === true || options.json === true;
   const view = (isPatch ? patchView : editView)(result, { from: from ?? file, change });
   await printEdits(view, options, context);

@@ -71,6 +71,7 @@ async function editWith(proposal: Proposal, hosts = ["a"]): Promise<EditResult> 
       live: undefined,
       sources: new Map(),
       isRulesOnly: false,
+      readManifests: () => new Map(),
     }),
   );
 }

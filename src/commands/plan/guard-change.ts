@@ -2,17 +2,28 @@ import { evaluateRules, findRuleDifferences } from "#edit/firewall/index.js";
 import { err, type HostId, hostId, linkOf, ok, type Result } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { diffLines } from "#output/results/index.js";
-import { changesIpv6, findChangedFiles, findHostIpv6, type GuardedStep } from "#plan/file/index.js";
-import { buildGuardedSteps, type GuardedChange, type Obstacle } from "#plan/guarded/index.js";
+import { changesIpv6, findChangedFiles, findHostIpv6 } from "#plan/file/index.js";
+import {
+  buildGuardedSteps,
+  type GuardedChange,
+  type Obstacle,
+  type PlannedWork,
+} from "#plan/guarded/index.js";
 import { type PlanOutcome, planIntent, surveyUnknown } from "#plan/planner/index.js";
-import { admitK3sDoubts, findOtherClients, findRestarted, findTunedHosts } from "#plan/review/index.js";
+import {
+  admitK3sDoubts,
+  findNewWireguard,
+  findOtherClients,
+  findRestarted,
+  findTunedHosts,
+} from "#plan/review/index.js";
 import { holdHosts } from "#workspace/index.js";
 import { type SearchedChange, searchChange } from "./search-change.js";
 import { hasFile } from "./store-plan.js";
 
 /** The result of trying to guard what is not proved. */
 export type Guarding =
-  | { readonly kind: "guarded"; readonly part: SearchedChange; readonly steps: readonly GuardedStep[] }
+  | { readonly kind: "guarded"; readonly part: SearchedChange; readonly work: PlannedWork }
   /** The known part of the change is harmful. */
   | { readonly kind: "refused"; readonly part: SearchedChange }
   /** `obstacle` is null if there is nothing to write or run. */
@@ -25,14 +36,17 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
   const part = findProvedPart(whole);
   if (!part.ok) return part.error;
   const { outcome } = part.value;
-  const steps = buildGuardedSteps({
+  const work = buildGuardedSteps({
     ...{ before, after, lines, loose, diffLines },
     proved: part.value.after,
+    isLive: outcome.kind === "proved" && outcome.strategy === "live",
     restarted: findRestarted(outcome.kind === "proved" ? outcome.change.changes : []),
     rules: findChangedRules(whole),
   });
-  if (!steps.ok) return { kind: "unguardable", obstacle: steps.error };
-  return steps.value.length === 0 ? NOT_GUARDABLE : { kind: "guarded", part: part.value, steps: steps.value };
+  if (!work.ok) return { kind: "unguardable", obstacle: work.error };
+  return work.value.steps.length === 0
+    ? NOT_GUARDABLE
+    : { kind: "guarded", part: part.value, work: work.value };
 }
 
 /** The hosts whose files change their firewall rules, each with the file of the first such rule. */
@@ -45,6 +59,8 @@ const NOT_GUARDABLE = { kind: "unguardable", obstacle: null } as const;
 
 function findProvedPart(whole: SearchedChange): Result<SearchedChange, Guarding> {
   const { before, after, measured, outcome } = whole;
+  // The target has no pod network in the model, so a survey would find every pod lost.
+  if (findNewWireguard(before, after) !== null) return holdMoreHosts(whole, [...after.snapshot.hosts.keys()]);
   const ends = { before: before.snapshot, after: after.snapshot };
   const survey = hasFile(outcome) ? null : surveyUnknown({ ...planIntent(before, after), ...ends, measured });
   const refusal = survey?.refusal ?? refuseRules(whole);

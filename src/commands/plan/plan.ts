@@ -5,8 +5,12 @@ import {
   findGuardedCaveats,
   findIgnoredDns,
   findLooseFiles,
+  findMovedVips,
+  findObjectChanges,
   findRemovedSysctls,
+  foreseeObjects,
   isResolverFile,
+  isSettledByClusterSteps,
   isSettledByDnsSteps,
   type Obstacle,
   offerCoreDnsRestart,
@@ -14,7 +18,7 @@ import {
 import { planIntent } from "#plan/planner/index.js";
 import { evaluateHosts } from "#plan/review/index.js";
 import { findOtherHosts, type OtherHosts } from "#simulate/boot/index.js";
-import { type ChangeEnds, openWholeNetwork } from "#workspace/index.js";
+import { type ChangeEnds, openWholeNetwork, withBalancers } from "#workspace/index.js";
 import { findChangedRules, findStrandedIpv6, type Guarding, guardChange } from "./guard-change.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
 import { reviewChange } from "./review-change.js";
@@ -27,9 +31,9 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
   if (!from.ok) return from;
   const to = openWholeNetwork(request.to);
   if (!to.ok) return to;
-  const others = findOtherHosts(from.value, to.value);
-  if (others !== null) return ok(planOtherHosts(request, others));
-  return ok(planSameHosts(request, { before: from.value, after: to.value }));
+  const ends = foreseeObjects({ before: withBalancers(from.value), after: withBalancers(to.value) });
+  const others = findOtherHosts(ends.before, ends.after);
+  return ok(others === null ? planSameHosts(request, ends) : planOtherHosts(request, others));
 }
 
 /** Such a plan has no steps. Its file has the target on both sides: the network after the operator has done the rest. */
@@ -38,7 +42,7 @@ function planOtherHosts(request: PlanRequest, change: OtherHosts): PlanResult {
   const searched = searchChange(request, change.staying);
   const staying = reviewChange(searched);
   const loose = findLooseFiles(searched, countedFiles(request));
-  if (hasFile(staying.outcome) && searched.lines.dns.length + loose.size > 0) {
+  if (hasFile(staying.outcome) && (searched.lines.dns.length + loose.size > 0 || changesPools(change))) {
     const why =
       "The remaining hosts have changes that must be guarded. Plan those apart from adding or removing hosts.";
     return { ...staying, outcome: { kind: "unknown", why, flows: [], tried: [] }, file: null };
@@ -79,18 +83,19 @@ function coverRest(whole: SearchedChange, plain: Omit<PlanResult, "file">): Plan
   const loose = findLooseFiles(whole, outcome.kind === "nothing-to-do" ? "all" : countedFiles(request));
   const looseFiles = [...loose.values()].flat();
   const unread = [...new Set(looseFiles.flatMap((file) => (isResolverFile(file) ? [] : file.path)))];
-  const isUnknown = !hasFile(outcome) || unread.length > 0;
+  const cause = nameUnmodelled(unread, whole);
+  const isUnknown = !hasFile(outcome) || cause !== null;
   const hasWork = isUnknown || looseFiles.length > 0 || requested !== undefined;
   if (!hasWork && !isBetterGuarded(whole)) return withFile(request, plain);
   const guarding = guardChange(whole, loose);
-  const isAllowed = !isUnknown || request.guarded === true || requested !== undefined;
+  const isAllowed = !isUnknown || request.guarded === true || isAskedFor(whole, plain);
   if (isAllowed && guarding.kind === "guarded") return planGuarded(whole, guarding);
   if (isAllowed && guarding.kind === "refused") return { ...reviewChange(guarding.part), file: null };
   const obstacle = guarding.kind === "unguardable" ? guarding.obstacle : null;
   // DNS settings and rules that cannot be guarded remain a caveat of a proved plan.
   if (!isUnknown && (obstacle === null || (!hasWork && outcome.kind === "proved")))
     return withFile(request, { ...plain, caveats: [...plain.caveats, ...explainUnguarded(obstacle)] });
-  return withoutPlan(plain, unread, guarding, isAllowed);
+  return withoutPlan(plain, cause, guarding, isAllowed);
 }
 
 /** Which files without a known tool stop a plan. One that only one side has may just be ignored by git, or left out of a copy. */
@@ -111,21 +116,40 @@ function explainUnguarded(obstacle: Obstacle | null): readonly Caveat[] {
   return [{ kind: "request", message: message.trimEnd() }];
 }
 
-/** An unknown result that says whether guarding would help. `unread`: the changed files of hosts that no reader reads. */
+function changesPools(ends: ChangeEnds): boolean {
+  const changes = findObjectChanges(ends);
+  return !changes.ok || changes.value.length > 0;
+}
+
+/** Whether a change file asks for guarded work, so that no option is needed. */
+function isAskedFor(ends: ChangeEnds, { outcome }: Omit<PlanResult, "file">): boolean {
+  const { requested, renumbered } = ends.after;
+  return (
+    requested !== undefined ||
+    (hasFile(outcome) && (renumbered !== undefined || findMovedVips(ends).length > 0))
+  );
+}
+
+/** `unread`: the changed files of hosts that no reader reads. */
+function nameUnmodelled(unread: readonly string[], ends: ChangeEnds): string | null {
+  if (unread.length > 0) return `The changes to ${fewQuoted(unread)} are not modelled.`;
+  return changesPools(ends) || findMovedVips(ends).length > 0
+    ? "A change to a load balancer or a virtual IP cannot be proved."
+    : null;
+}
+
+/** An unknown result that says whether guarding would help. */
 function withoutPlan(
   plain: Omit<PlanResult, "file">,
-  unread: readonly string[],
+  cause: string | null,
   guarding: Guarding,
   isAllowed: boolean,
 ): PlanResult {
   const { outcome } = plain;
-  const why =
-    unread.length === 0
-      ? "Part of the change is not modelled."
-      : `The changes to ${fewQuoted(unread)} are not modelled.`;
+  const why = cause ?? "Part of the change is not modelled.";
   const unknown =
     outcome.kind === "unknown" ? outcome : ({ kind: "unknown", why, flows: [], tried: [] } as const);
-  const advice = adviseOnGuarding(guarding, isAllowed || unread.length + plain.unmodelledLines.length > 0);
+  const advice = adviseOnGuarding(guarding, isAllowed || cause !== null || plain.unmodelledLines.length > 0);
   return {
     ...plain,
     outcome: outcome.kind === "gave-up" ? outcome : { ...unknown, why: `${unknown.why}${advice}` },
@@ -155,13 +179,17 @@ function withFile(request: PlanRequest, result: Omit<PlanResult, "file">): PlanR
 /** The file stores the networks of the proved part, and the findings and files of the whole change. */
 function planGuarded(
   whole: SearchedChange,
-  { part, steps }: Extract<Guarding, { kind: "guarded" }>,
+  { part, work }: Extract<Guarding, { kind: "guarded" }>,
 ): PlanResult {
   const { request, before, after, checked } = whole;
+  const { steps } = work;
   const proved = reviewChange(part, true);
   if (!hasFile(proved.outcome)) return { ...proved, file: null };
   const caveats = [
-    ...proved.caveats.filter((caveat) => !isSettledByDnsSteps(caveat, steps)),
+    ...work.caveats,
+    ...proved.caveats.filter(
+      (caveat) => !isSettledByDnsSteps(caveat, steps) && !isSettledByClusterSteps(caveat, steps),
+    ),
     ...offerCoreDnsRestart(steps, planIntent(before, after).clusters, whole.lines),
     ...findIgnoredDns(steps, whole.lines, before.snapshot),
     ...findRemovedSysctls(steps),
@@ -172,6 +200,7 @@ function planGuarded(
     files: findChangedFiles(before, after),
     naming: namingOf(request, before),
     guarded: steps,
+    guardedGaps: work.gaps,
     target: after,
   };
   return {

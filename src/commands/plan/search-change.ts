@@ -1,5 +1,6 @@
 import { causesFirst } from "#output/results/index.js";
 import { changesIpv6, findHostIpv6 } from "#plan/file/index.js";
+import { findStrandedService } from "#plan/guarded/index.js";
 import {
   avoidFailedStarts,
   type DifferingFlow,
@@ -19,6 +20,7 @@ import {
   describeShrunkTunnel,
   findK3sRefusal,
   findLostPodNetwork,
+  findNewWireguard,
   findRewiredSwitch,
   findUnknownMac,
   findUnlistedGuests,
@@ -70,13 +72,17 @@ function findRefusal({ newErrors }: CheckedChange, { before, after }: ChangeEnds
   const why =
     newErrors.length > 0
       ? `The change would introduce errors.${describeShrunkTunnel(newErrors, before, after)}`
-      : (findLostPodNetwork(before, after) ?? findK3sRefusal({ before, after }));
+      : (findLostPodNetwork(before, after) ??
+        findK3sRefusal({ before, after }) ??
+        findStrandedService({ before, after }));
   if (why === null) return null;
   const findings = withTriedAdvice(causesFirst(newErrors), { now: before, target: after });
   return { kind: "refused", why, findings, broken: [] };
 }
 
 function findUnwritable({ before, after }: ChangeEnds): PlanOutcome | null {
+  if (findNewWireguard(before, after) !== null)
+    return { kind: "unknown", why: "flannel's WireGuard backend is not modelled.", flows: [], tried: [] };
   const why = findRewiredSwitch(before, after) ?? findUnmodelledBackend(before, after);
   return why === null ? null : { kind: "refused", why, findings: [], broken: [] };
 }

@@ -5,10 +5,11 @@ import {
   buildPlanFile,
   type ChangedFile,
   findHostIpv6,
+  type GuardedGap,
   type GuardedStep,
   type PlanFile,
 } from "#plan/file/index.js";
-import { findLooseFiles } from "#plan/guarded/index.js";
+import { findLooseFiles, listCoveredManifests } from "#plan/guarded/index.js";
 import { type PlanOutcome, planIntent } from "#plan/planner/index.js";
 import { findGaps, findUnreadFiles } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -31,13 +32,14 @@ interface Written {
   /** The same for the target. */
   readonly target?: Network;
   readonly guarded?: readonly GuardedStep[];
+  readonly guardedGaps?: readonly GuardedGap[];
 }
 
 /** The plan file of a result; null if there is no plan. */
 export function fileOf(
   request: PlanRequest,
   { outcome, before, after, assumptions, caveats, checked }: Omit<PlanResult, "file">,
-  { files, naming, start = before, target = after, guarded = [] }: Written,
+  { files, naming, start = before, target = after, guarded = [], guardedGaps = [] }: Written,
 ): PlanFile | null {
   if (!hasFile(outcome)) return null;
   const ends = describeEnds(before, after);
@@ -61,9 +63,11 @@ export function fileOf(
     unmended: findUnfixed(checked),
     files,
     guarded,
+    guardedGaps,
     unreadFiles: findUnreadFiles(start, target, [
       ...(guarded.length === 0 ? [] : listGuardedPaths(start, target)),
       ...files.map(({ path }) => path),
+      ...listCoveredManifests({ before: start, after: target }),
       ...ownFleets(naming, after),
     ]),
   });

@@ -18,6 +18,10 @@ export const say = {
     message: "Cannot rehearse a plan that must be applied manually.",
     hint: why,
   })),
+  noBalancer: fails("refused", () => ({
+    message: "The plan moves an address pool or a virtual IP, but the replica has neither.",
+    hint: "Rehearse the rest as a change of its own. `pointsman apply` runs these steps under the rollback timer.",
+  })),
   noSender: fails("refused", () => ({
     message: "`fping` is not installed. It is needed to measure packet loss.",
     topic: "this-machine-cannot-run-a-lab",

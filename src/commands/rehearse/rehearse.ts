@@ -86,6 +86,8 @@ function findRefusal(ready: ReadyPlan, { planPath, fleetFile }: RehearseRequest)
   const way = { changes: [...changes.values()], phases };
   const [refused] = findRunbookOnly({ ...way, strategy: plan.strategy ?? "live" });
   if (refused !== undefined) return say.notApplied(refused.message);
+  if (guardedStepsOf(plan).some(({ pass }) => pass === "pools" || pass === "old-vip"))
+    return say.noBalancer();
   return fleetFile === null && touchesNodes(ready) ? say.noNodes(planPath) : null;
 }
 

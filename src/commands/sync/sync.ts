@@ -64,7 +64,7 @@ export async function syncCheckout(request: SyncRequest): Promise<SyncResult> {
   }
   const logins =
     hosts.reach.kind === "ssh" ? await findMovedLogins(fleet, read, end, hosts.reach.configFile) : [];
-  const fleetChanges = await updateFleetFile(request, logins, isWritten ? (note?.vips ?? {}) : {});
+  const fleetChanges = await updateFleetFile(request, logins, isWritten ? note : null);
   const last = basename(fleetFile) === FLEET_FILE ? findWorkingState(dirname(fleetFile)).snapshot : null;
   const applied = last && describeApplied(request, isHome ? note : null, readAppliedFiles(last.directory));
   return {
@@ -82,8 +82,10 @@ function otherEnd(end: RunEnd): RunEnd {
 async function updateFleetFile(
   { fleet, fleetFile, read, end }: SyncRequest,
   logins: readonly MovedLogin[],
-  vips: CheckoutNote["vips"],
+  note: CheckoutNote | null,
 ): Promise<readonly FleetChange[]> {
+  const { vips = {}, oldVips = {} } = note ?? {};
+  const entryOf = (vip: string | undefined) => (vip === undefined ? {} : { vip });
   const moved = logins.filter(({ kind }) => kind === "ssh");
   const cabled = end === "after" ? findAssumedPorts(fleet, read) : [];
   if (moved.length + cabled.length + Object.keys(vips).length === 0) return [];
@@ -98,7 +100,9 @@ async function updateFleetFile(
               fleet.segments.some((own) => own.id === id) ? [[id, { ports: [] }]] : [],
             ),
       ),
-      clusters: Object.fromEntries(Object.entries(vips).map(([name, vip]) => [name, hasVips ? { vip } : {}])),
+      clusters: Object.fromEntries(
+        Object.entries(vips).map(([name, vip]) => [name, entryOf(hasVips ? vip : oldVips[name])]),
+      ),
     },
   });
   const old = orFail(openTree(fleetFile)).read(basename(fleetFile));

@@ -39,6 +39,7 @@ import type { SourceFiles } from "./granting.js";
 import { type ConfigurationEdit, listEdits } from "./listed-edits.js";
 import { placeWork } from "./place-work.js";
 import { proveEdits } from "./prove-edits.js";
+import { renumberManifests } from "./renumber.js";
 import { stateRouters } from "./state-routers.js";
 import { withVips } from "./virtual-address.js";
 
@@ -83,6 +84,7 @@ interface Opened extends FileTools {
   readonly tree: ConfigurationTree;
   readonly live: Snapshot | undefined;
   readonly isRulesOnly: boolean;
+  readonly readManifests: () => ReadonlyMap<string, string>;
 }
 
 /**
@@ -165,17 +167,16 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
   const requested = placeWork(granted, tree, edited);
   const start = fleets.before === loaded.fleet ? before : boot(fleets.before);
   if (!start.ok) return start;
-  const after = afterOf(
-    opened,
-    withVips(fleets.after, change),
-    edited.refusals.length > 0 ? null : edited.texts,
-  );
+  const target = withVips(fleets.after, granted.withNewVip);
+  const renumbered = renumberManifests(granted, opened.readManifests, edited);
+  const after = afterOf(opened, target, edited.refusals.length > 0 ? null : edited.texts);
   if (!after.ok) return after;
   return ok({
     before: start.value,
     after: after.value.network && {
       ...after.value.network,
       caveats,
+      ...renumbered,
       ...(requested.size > 0 && { requested }),
     },
     hosts: listHosts(loaded.fleet, wanted, settings),

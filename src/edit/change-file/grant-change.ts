@@ -15,7 +15,10 @@ import { applyVip } from "./virtual-address.js";
 
 /** What a change means for each host of a fleet. */
 export interface GrantedChange
-  extends Pick<ChangeContext, "fleet" | "work" | "issues" | "notes" | "caveats" | "refusals"> {
+  extends Pick<
+    ChangeContext,
+    "fleet" | "work" | "issues" | "notes" | "caveats" | "refusals" | "renumbered" | "withNewVip"
+  > {
   readonly aims: readonly HostAim[];
 }
 
@@ -37,7 +40,7 @@ export function grantChange(
     }),
   );
   const context: ChangeContext = {
-    ...{ fleet, byHost, sources },
+    ...{ fleet, byHost, sources, renumbered: [], withNewVip: new Map() },
     ...{ issues: [], notes: [], caveats: [], refusals: [], settled: new Map(), work: new Map() },
   };
   for (const entry of change.entries) applyEntry(context, entry);

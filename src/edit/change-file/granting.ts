@@ -1,5 +1,6 @@
 import type { ChangeScope } from "#formats/change/index.js";
-import type { Fleet, HostId, Issue, RequestedFile, RequestedWork, Source } from "#model/index.js";
+import type { Cluster, Fleet, HostId, Issue, RequestedFile, RequestedWork, Source } from "#model/index.js";
+import type { SubnetMove } from "#model/pools/index.js";
 import type { HostRefusal } from "./edit-hosts.js";
 import type { HostAim } from "./host-aim.js";
 import { mistake } from "./messages.js";
@@ -23,6 +24,9 @@ export interface ChangeContext {
   readonly caveats: string[];
   readonly sources: SourceFiles;
   readonly work: Map<HostId, HostRequest[]>;
+  readonly renumbered: SubnetMove[];
+  /** The clusters that get a virtual IP or a new one, by name, as they will be. */
+  readonly withNewVip: Map<string, Cluster>;
   /** Hosts whose files cannot express the request. */
   readonly refusals: HostRefusal[];
   /** Earlier requests by host and subject, each with its value and location. */

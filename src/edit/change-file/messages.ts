@@ -121,10 +121,6 @@ export const mistake = {
 
 /** Why a cluster cannot get this virtual address. */
 export const vipMistake = {
-  hasOne: error("other-vip", (cluster: string, vip: string) => ({
-    message: `Cluster \`${cluster}\` already has the virtual IP \`${vip}\` in the fleet file.`,
-    hint: "Use that address, or remove it from the fleet file once no server holds it.",
-  })),
   oneServer: error("one-server", (cluster: string) => ({
     message: `A virtual IP needs at least two servers, but cluster \`${cluster}\` has one.`,
     hint: "Add more servers first.",
@@ -164,6 +160,8 @@ export const note = {
     `${host}: make sure that \`${link}\` supports MTU ${mtu}. The MTU of a device without a login is not checked.`,
   fleetVip: (cluster: string, address: string): string =>
     `After the change, add \`vip: ${address}\` under \`${cluster}\` in the fleet file. Make sure that the address is unused outside the fleet, and not in a DHCP pool.`,
+  oldVip: (address: string, holder: string): string =>
+    `The old virtual IP \`${address}\` stays up. Move kubeconfigs and DNS records to the new one, and then remove it from ${holder}.`,
   fleetBackend: (cluster: string, backend: string): string =>
     `The fleet file has (or defaults to) \`backend: ${backend}\` for \`${cluster}\`. Update it along with these edits.`,
   /** The assumptions about a router, as a sentence for the operator. */

@@ -1,4 +1,5 @@
 import type { NewAddress, Wish } from "#formats/change/index.js";
+import { moveManifest } from "#formats/pins/index.js";
 import {
   contains,
   covers,
@@ -7,12 +8,16 @@ import {
   hostPart,
   type IPv4,
   offsetIp,
+  type Prefix,
   parseIPv4,
 } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import type { EditedTexts } from "./edit-hosts.js";
 import type { Granting } from "./granting.js";
 import { aimedText, type HostAim } from "./host-aim.js";
 import { mistake } from "./messages.js";
 import { addressesInScope } from "./scope.js";
+import { renumberVips } from "./virtual-address.js";
 
 /** Moves the addresses of the hosts from one network into another, keeping their host parts; gateways, next hops and node addresses among them follow. */
 export function renumberNetwork(granting: Granting, request: Extract<Wish, { kind: "renumber" }>): void {
@@ -27,8 +32,21 @@ export function renumberNetwork(granting: Granting, request: Extract<Wish, { kin
     const has = granting.aims.flatMap((aim) => aim.addresses.map(aimedText));
     granting.issues.push(mistake.noAddress(source, null, `in \`${formatPrefix(from)}\``, has));
   }
+  if (leavesSubnet(granting, from, moved)) {
+    granting.renumbered.push({ from, to });
+    for (const [old, young] of renumberVips(granting, { from, to })) moved.set(old, young);
+  }
   for (const aim of granting.aims) follow(granting, aim, moved);
   followNodes(granting, moved);
+}
+
+/** Whether a subnet has nodes, and all of them move. */
+function leavesSubnet({ fleet, byHost }: Granting, subnet: Prefix, moved: ReadonlyMap<IPv4, IPv4>): boolean {
+  const inside = fleet.clusters
+    .flatMap(({ servers, agents }) => [...servers, ...agents])
+    .flatMap(({ host }) => byHost.get(host)?.addresses ?? [])
+    .filter(({ ip }) => contains(subnet, ip));
+  return inside.length > 0 && inside.every(({ ip }) => moved.has(ip));
 }
 
 /** Gives single hosts new addresses. */
@@ -105,4 +123,18 @@ export function givenUp(aims: readonly HostAim[]): ReadonlySet<string> {
     aim.facts.addresses.flatMap(({ ip, link }) => (aim.dhcp.get(link) ? [] : ip)),
   );
   return new Set(had.filter((ip) => !kept.has(ip)).map(formatIPv4));
+}
+
+/** Moves the pools and Services of manifests with their subnet. The result tells the plan to do the same in the cluster. */
+export function renumberManifests(
+  { renumbered }: Pick<Granting, "renumbered">,
+  readManifests: () => ReadonlyMap<string, string>,
+  { texts }: EditedTexts,
+): Pick<Network, "renumbered"> {
+  if (renumbered.length === 0) return {};
+  for (const [path, text] of readManifests()) {
+    const moved = moveManifest(text, renumbered);
+    if (moved !== text) texts.set(path, moved);
+  }
+  return { renumbered };
 }

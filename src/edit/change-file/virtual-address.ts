@@ -1,6 +1,9 @@
-import type { ChangeEntry, RequestedChange } from "#formats/change/index.js";
+import type { ChangeEntry } from "#formats/change/index.js";
+import { moveAddress } from "#formats/pins/index.js";
 import { type Cluster, type Fleet, type Issue, joinPortOf, parseServerUrl } from "#model/index.js";
 import { broadcastOf, contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
+import type { SubnetMove } from "#model/pools/index.js";
+import { hasNixos } from "#plan/guarded/index.js";
 import type { ChangeContext } from "./granting.js";
 import type { HostAim } from "./host-aim.js";
 import { note, vipMistake } from "./messages.js";
@@ -9,10 +12,11 @@ type Aims = ChangeContext["byHost"];
 type VipEntry = Extract<ChangeEntry, { readonly kind: "vip" }>;
 
 /** Adds the address to every server's certificate, and uses it in the join URL of every member that has one. */
-export function applyVip({ byHost, issues, notes }: ChangeContext, cluster: Cluster, entry: VipEntry): void {
+export function applyVip(context: ChangeContext, cluster: Cluster, entry: VipEntry): void {
+  const { byHost, issues } = context;
   const mistaken =
     checkCluster(byHost, cluster, entry) ??
-    (cluster.vip === null ? checkAddress(byHost, cluster, entry) : null);
+    (cluster.vip === entry.ip ? null : checkAddress(byHost, cluster, entry));
   if (mistaken !== null) {
     issues.push(mistaken);
     return;
@@ -23,29 +27,52 @@ export function applyVip({ byHost, issues, notes }: ChangeContext, cluster: Clus
   for (const aim of [...cluster.servers, ...cluster.agents].flatMap(({ host }) => byHost.get(host) ?? []))
     if (aim.server !== null)
       aim.server = `https://${address}:${parseServerUrl(aim.server)?.port ?? joinPortOf(cluster)}`;
-  if (cluster.vip === null) notes.push(note.fleetVip(cluster.name, address));
+  if (cluster.vip === entry.ip) return;
+  setVip(context, { ...cluster, newHolder: entry.holder }, entry.ip);
+  if (cluster.vip !== null && (entry.holder === "kube-vip" || hasNixos(cluster, context.fleet)))
+    context.caveats.push(note.oldVip(formatIPv4(cluster.vip), entry.holder));
 }
 
-/** The target fleet: a cluster that has no virtual address yet gets it, along with the software that will manage it. */
-export function withVips(fleet: Fleet, { entries }: RequestedChange): Fleet {
-  const entry = entries.find((each) => each.kind === "vip");
-  if (entry === undefined) return fleet;
-  const clusters = fleet.clusters.map((cluster) =>
-    cluster.name === entry.cluster && cluster.vip === null
-      ? { ...cluster, vip: entry.ip, newHolder: entry.holder }
-      : cluster,
-  );
-  return { ...fleet, clusters };
+/**
+ * Takes the virtual IPs of a subnet along, and returns each with its successor. One stays if a host's files state it, or if the members'
+ * settings or keepalived's cannot be edited.
+ */
+export function renumberVips(context: ChangeContext, move: SubnetMove): readonly (readonly [IPv4, IPv4])[] {
+  const { fleet, byHost } = context;
+  return fleet.clusters.flatMap((cluster) => {
+    const { vip } = cluster;
+    if (vip === null || !contains(move.from, vip) || hasNixos(cluster, fleet)) return [];
+    const isStated = [...byHost.values()].some(({ addresses }) => addresses.some(({ ip }) => ip === vip));
+    if (isStated || findUnread(byHost, cluster).length > 0) return [];
+    const young = moveAddress(vip, [move]);
+    setVip(context, cluster, young);
+    return [[vip, young]];
+  });
 }
 
-function checkCluster(byHost: Aims, cluster: Cluster, { ip, source }: VipEntry): Issue | null {
-  const { name, servers, agents, vip } = cluster;
-  if (vip !== null && vip !== ip) return vipMistake.hasOne(source, name, formatIPv4(vip));
-  if (servers.length < 2) return vipMistake.oneServer(source, name);
-  const silent = [...servers, ...agents]
+function setVip({ withNewVip, notes }: ChangeContext, cluster: Cluster, vip: IPv4): void {
+  withNewVip.set(cluster.name, { ...cluster, vip, ...(cluster.vip !== null && { oldVip: cluster.vip }) });
+  notes.push(note.fleetVip(cluster.name, formatIPv4(vip)));
+}
+
+/** The target fleet, with its new virtual IPs. */
+export function withVips(fleet: Fleet, changed: ChangeContext["withNewVip"]): Fleet {
+  return changed.size === 0
+    ? fleet
+    : { ...fleet, clusters: fleet.clusters.map((cluster) => changed.get(cluster.name) ?? cluster) };
+}
+
+function checkCluster(byHost: Aims, cluster: Cluster, { source }: VipEntry): Issue | null {
+  const { name, servers, vip } = cluster;
+  if (servers.length < 2 && vip === null) return vipMistake.oneServer(source, name);
+  const silent = findUnread(byHost, cluster);
+  return silent.length === 0 ? null : vipMistake.unread(source, name, silent);
+}
+
+function findUnread(byHost: Aims, { servers, agents }: Cluster): readonly string[] {
+  return [...servers, ...agents]
     .map(({ host }) => host)
     .filter((host) => (byHost.get(host)?.configuration.k3s ?? null) === null);
-  return silent.length === 0 ? null : vipMistake.unread(source, name, silent);
 }
 
 /** The address fails over by ARP, so it must be on-link for every server. */

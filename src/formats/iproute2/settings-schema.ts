@@ -11,6 +11,7 @@ const holder = z.strictObject({
   link: word.nullable(),
   own: z.ipv4(),
   peers: z.array(z.ipv4()),
+  replaces: z.ipv4().exactOptional(),
   isAutomatic: z.literal(true).exactOptional(),
 });
 

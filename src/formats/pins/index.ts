@@ -15,6 +15,7 @@ export {
   POOLS_FILE,
 } from "./balancer-kinds.js";
 export { FILE_SOURCES, type FileSource, kindOfKey, sourceOfPath } from "./files.js";
+export { applyMergePatch, findMergePatch, hasFields, valueAt } from "./json-values.js";
 export {
   type NamingLine,
   PIN_KINDS,
@@ -28,6 +29,7 @@ export {
   type UnreadPlace,
 } from "./look.js";
 export { type BalancerManifest, readManifest, splitDocuments } from "./manifests.js";
+export { moveAddress, moveManifest, moveObject, withoutBalancers } from "./move-addresses.js";
 export { kindOfObject, OBJECT_RESOURCES, OBJECT_SYNTAX } from "./objects.js";
 export { findBalancers } from "./pools.js";
 export { type AddressNaming, PATTERNS, type Syntax, scanText } from "./scan.js";

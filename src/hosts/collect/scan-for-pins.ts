@@ -20,7 +20,7 @@ export interface HostPins {
 
 /** A few files take milliseconds; one below `/etc/pve` may hang. */
 const FILES_MS = 20_000;
-/** Ten calls of kubectl, each with 8 s for a request. */
+/** Eleven calls of kubectl, each with 8 s for a request. */
 const OBJECTS_MS = 100_000;
 const MAX_SERVERS = 3;
 const AT_ONCE = 16;

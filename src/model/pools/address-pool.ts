@@ -1,4 +1,4 @@
-import { broadcastOf, formatIPv4, type IPv4, networkPart, offsetIp } from "#model/ip/index.js";
+import { broadcastOf, formatIPv4, type IPv4, networkPart, offsetIp, type Prefix } from "#model/ip/index.js";
 import type { HostId } from "../identifiers.js";
 import type { Source } from "../issue.js";
 
@@ -61,6 +61,14 @@ export interface Balancers {
   readonly pools: readonly AddressPool[];
   readonly services: readonly BalancedService[];
   readonly unread: readonly UnreadPool[];
+  /** A server was asked, so an object that none reported does not exist. */
+  readonly isCollected?: boolean;
+}
+
+/** A subnet that all nodes leave for another. Its pools and virtual IPs go with them. */
+export interface SubnetMove {
+  readonly from: Prefix;
+  readonly to: Prefix;
 }
 
 /** Whether a range contains an address. */

@@ -18,6 +18,7 @@ export {
   nameObject,
   namePool,
   rangeOfNetwork,
+  type SubnetMove,
   shareAddresses,
   subtractRanges,
   type UnreadPool,

@@ -47,20 +47,42 @@ export function listGuardedEntries({ guarded }: GuardedPlan, hasContext: boolean
   const commands = steps.map((step) => ({
     kind: "commands" as const,
     host: step.host,
-    name: "as root",
+    name: step.pass === undefined ? "as root" : `${PASS_TITLES[step.pass]}, as root`,
     lines: listCommands(step),
   }));
-  return grouped([...diffs, ...commands], ({ name, lines }) => JSON.stringify([name, lines])).map((same) => {
-    const { kind, name, lines } = same[0];
-    return { kind, title: showInvisible(`${namesOf(same)}: ${name}`), lines: lines.map(showInvisible) };
+  const starts = steps.flatMap(({ host, movedVip: vip }) => {
+    if (vip?.start === undefined) return [];
+    const lines = listCommands({ activations: [vip.start.activation], checks: [] });
+    return {
+      kind: "commands" as const,
+      host,
+      name: `bring ${vip.to} up in the phase that adds the new addresses, as root`,
+      lines,
+    };
   });
+  return grouped([...diffs, ...starts, ...commands], ({ name, lines }) => JSON.stringify([name, lines])).map(
+    (same) => {
+      const { kind, name, lines } = same[0];
+      return { kind, title: showInvisible(`${namesOf(same)}: ${name}`), lines: lines.map(showInvisible) };
+    },
+  );
 }
+
+const PASS_TITLES: Readonly<Record<NonNullable<GuardedStep["pass"]>, string>> = {
+  prepare: "prepare the rollback",
+  servers: "restart with the new backend",
+  agents: "restart after the servers",
+  "new-tunnel": "send through the new tunnel",
+  "old-tunnel": "remove the old tunnel",
+  pools: "change the address pools",
+  "old-vip": "give up the old virtual IP",
+};
 
 /** The verdict of a guarded plan, without its first word. */
 export function describeGuardedSize({ guarded, phases }: GuardedPlan): string {
   const batches = guarded?.batches ?? [];
   const proved = phases.length === 0 ? "" : `, after ${plural(phases.length, "proved phase")}`;
-  return `${plural(batches.flat().length, "host changes", "hosts change")} without a proof in ${plural(batches.length, "phase")}${proved}.`;
+  return `${plural(new Set(batches.flat().map(({ host }) => host)).size, "host changes", "hosts change")} without a proof in ${plural(batches.length, "phase")}${proved}.`;
 }
 
 /** What protects the steps that are not proved. */

@@ -1,5 +1,5 @@
 import { hostList } from "#model/text/index.js";
-import { firstKeepalived } from "#plan/activation/index.js";
+import { startKeepalived } from "#plan/activation/index.js";
 import { holderFile, holderOf } from "#plan/steps/index.js";
 import { listCommands } from "./guarded-text.js";
 import type { PlanView } from "./plan-view.js";
@@ -17,8 +17,9 @@ export function listHolderFiles({ phases }: Pick<PlanView, "phases">): readonly 
     .flatMap(({ host, forward }) =>
       forward.flatMap(({ operation }) => {
         const holder = holderOf(operation);
-        if (holder === null) return [];
-        const { name, text } = holderFile(holder);
+        const file = holder && holderFile(holder);
+        if (file === null) return [];
+        const { name, text } = file;
         return { title: `${name} for \`${host}\`:`, text: text.trimEnd() };
       }),
     );
@@ -26,13 +27,17 @@ export function listHolderFiles({ phases }: Pick<PlanView, "phases">): readonly 
 
 /** What `apply` runs as root for keepalived; empty if it starts none. */
 export function listHolderCommands({ phases }: Pick<PlanView, "phases">): readonly ShownFile[] {
-  const hosts = phases
+  const started = phases
     .flatMap(({ steps }) => steps)
     .flatMap(({ host, forward }) =>
-      forward.some(({ operation }) => holderOf(operation)?.isAutomatic) ? host : [],
-    );
-  const lines = listCommands({ activations: [firstKeepalived()], checks: [] }).map((line) => `  ${line}`);
-  return hosts.length === 0
-    ? []
-    : [{ title: `keepalived on ${hostList(hosts)}, as root:`, text: lines.join("\n") }];
+      forward.flatMap(({ operation }) => holderOf(operation) ?? []).map((holder) => ({ host, holder })),
+    )
+    .filter(({ holder }) => holder.isAutomatic);
+  if (started[0] === undefined) return [];
+  const lines = listCommands({ activations: [startKeepalived(started[0].holder)], checks: [] }).map(
+    (line) => `  ${line}`,
+  );
+  return [
+    { title: `keepalived on ${hostList(started.map(({ host }) => host))}, as root:`, text: lines.join("\n") },
+  ];
 }

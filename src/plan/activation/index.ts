@@ -7,5 +7,8 @@
  */
 
 export { findActivations, NIXOS_ACTIVATION } from "./find-activations.js";
-export { firstKeepalived } from "./services.js";
+export { AGENT_RESTART, EXPECT_WIREGUARD, REMOVE_VXLAN, SEND_BY_WIREGUARD } from "./flannel.js";
+export { changeObjects, type ObjectChange } from "./kubectl.js";
+export { startKeepalived } from "./services.js";
 export { removesSysctl } from "./sysctl.js";
+export { type AddressPairs, copyVrrpInstance, removeVrrpInstance } from "./vrrp-instance.js";

@@ -1,4 +1,4 @@
-import type { Activation } from "#model/index.js";
+import type { Activation, AddressHolder } from "#model/index.js";
 import { type ActivatedFile, changesMatches, writtenPaths } from "./activated-file.js";
 import {
   fail,
@@ -12,6 +12,7 @@ import {
   withLog,
   withoutWarnings,
 } from "./shell-lines.js";
+import { copyVrrpInstance } from "./vrrp-instance.js";
 
 /** resolved cannot reload before systemd 256. Its warning about a bad server or domain names no file. */
 export function resolved(files: readonly ActivatedFile[]): Activation {
@@ -79,8 +80,12 @@ export function keepalived(files: readonly ActivatedFile[]): Activation {
   };
 }
 
-/** Starts keepalived with a generated config, whose health check needs curl. One that runs already would lose its addresses. */
-export function firstKeepalived(): Activation {
+/**
+ * Brings a virtual IP up. For a cluster's first, keepalived starts with a generated config, whose health check needs curl. One that runs
+ * already would lose its addresses.
+ */
+export function startKeepalived({ address, replaces }: AddressHolder): Activation {
+  if (replaces !== undefined) return copyVrrpInstance([[replaces, address]]);
   const { save = "", ...rest } = keepalived([]);
   const refusal = fail(
     "keepalived already runs: add the address to its config, and set vip in the fleet file",

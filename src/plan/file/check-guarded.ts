@@ -9,7 +9,10 @@ export function checkGuarded(read: ReadPlan): string | null {
     return result === "guarded" ? "The plan is marked as guarded, but has no guarded steps." : null;
   if (result !== "guarded") return `The plan has guarded steps, but is marked as \`${result}\`.`;
   const withLogin = new Set(hosts.flatMap(({ name, device }) => (device ? [] : name)));
-  for (const [{ host, files }, second] of grouped(guarded.batches.flat(), (step) => step.host)) {
+  for (const [{ host, files }, second] of grouped(
+    guarded.batches.flat(),
+    (step) => `${step.pass} ${step.host}`,
+  )) {
     if (!withLogin.has(host)) return `\`${host}\` has a guarded step, but is not a host with a login.`;
     if (second !== undefined) return `\`${host}\` has more than one guarded step.`;
     const wrong = files.find(

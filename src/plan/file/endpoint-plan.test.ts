@@ -112,11 +112,7 @@ describe("The plan for a virtual address", () => {
     { entry: "vip: 10.0.1.10", says: "`10.0.1.10` is not a usable address in any subnet of `s1`" },
     { entry: "vip: 10.0.0.255", says: "`10.0.0.255` is not a usable address in any subnet of `s1`" },
     { entry: "vip: 10.0.0.10", given: { servers: 1 }, says: "at least two servers" },
-    {
-      entry: "vip: 10.0.0.10",
-      given: { ofCluster: "vip: 10.0.0.9" },
-      says: "`10.0.0.9` in the fleet file",
-    },
+    { entry: "vip: 10.0.0.12", given: { ofCluster: "vip: 10.0.0.9" }, says: "already used by `s2`" },
     { entry: "vipHolder: kube-vip", says: "`vip`" },
     {
       entry: "vip: 10.0.0.10 }\n  - { hosts: all, mtu: 1400",

@@ -1,5 +1,5 @@
 import { grouped, type HostId, hostId, type Snapshot } from "#model/index.js";
-import type { GuardedStep } from "./guarded-schema.js";
+import { GUARDED_PASSES, type GuardedStep } from "./guarded-schema.js";
 import type { PlanFile } from "./schema.js";
 
 /** What decides the order of guarded steps. A plan file holds all of it. */
@@ -17,13 +17,14 @@ const FIRST_ALONE = RANKS.indexOf("server");
 
 interface RankedStep {
   readonly step: GuardedStep;
+  readonly pass: number;
   readonly rank: number;
   /** A step that passed says something about the others of its kind. */
   readonly kind: string;
 }
 
 /**
- * Orders steps by the cost of losing their hosts. Each kind of work starts on one host, and its batches then double, up to a quarter
+ * Orders the steps of each pass by the cost of losing their hosts. Each kind of work starts on one host, and its batches then double, up to a quarter
  * of its hosts. Within a rank, holders of a virtual IP and hosts with more guests go later.
  */
 export function orderGuarded(
@@ -35,15 +36,17 @@ export function orderGuarded(
   const guests = ({ step }: RankedStep): number => countGuests(facts.before, step.host);
   const ranked = steps
     .map(buildRanking(facts))
-    .sort((a, b) => a.rank - b.rank || holds(a) - holds(b) || guests(a) - guests(b));
+    .sort((a, b) => a.pass - b.pass || a.rank - b.rank || holds(a) - holds(b) || guests(a) - guests(b));
   const isAlone = (each: RankedStep): boolean => each.rank >= FIRST_ALONE || holds(each) > 0;
-  return grouped(ranked, (each) => (isAlone(each) ? each.step.host : each.kind)).flatMap((alike) => {
-    const largest = Math.max(2, Math.floor(alike.length / 4));
-    const [left, batches]: [GuardedStep[], GuardedStep[][]] = [alike.map(({ step }) => step), []];
-    for (let size = 1; left.length > 0; size = Math.min(2 * size, largest))
-      batches.push(left.splice(0, size));
-    return batches;
-  });
+  return grouped(ranked, (each) => (isAlone(each) ? `${each.pass} ${each.step.host}` : each.kind)).flatMap(
+    (alike) => {
+      const largest = Math.max(2, Math.floor(alike.length / 4));
+      const [left, batches]: [GuardedStep[], GuardedStep[][]] = [alike.map(({ step }) => step), []];
+      for (let size = 1; left.length > 0; size = Math.min(2 * size, largest))
+        batches.push(left.splice(0, size));
+      return batches;
+    },
+  );
 }
 
 /** The first rule of that order which these batches break, or null. */
@@ -51,6 +54,20 @@ export function findWrongOrder(
   batches: readonly (readonly GuardedStep[])[],
   facts: OrderFacts,
 ): string | null {
+  const early = batches.find(
+    (batch, index) =>
+      Math.min(...batch.map(passOf)) < Math.max(...[...batch, ...(batches[index - 1] ?? [])].map(passOf)),
+  );
+  if (early !== undefined) return `A later pass begins before \`${early[0]?.host}\` has finished its own.`;
+  const problems = grouped(batches, ([first]) => `${first?.pass}`).map((pass) => checkPass(pass, facts));
+  return problems.find((problem) => problem !== null) ?? null;
+}
+
+function passOf({ pass }: GuardedStep): number {
+  return pass === undefined ? -1 : GUARDED_PASSES.indexOf(pass);
+}
+
+function checkPass(batches: readonly (readonly GuardedStep[])[], facts: OrderFacts): string | null {
   const rankStep = buildRanking(facts);
   const passed = new Map<string, number>();
   let reached = 0;
@@ -95,7 +112,12 @@ function buildRanking({ plan, before }: OrderFacts): (step: GuardedStep) => Rank
   };
   return (step) => {
     const rank = RANKS.indexOf(classify(step.host));
-    return { step, rank, kind: `${rank} ${hosts.get(step.host)?.os} ${describeWork(step)}` };
+    return {
+      step,
+      pass: passOf(step),
+      rank,
+      kind: `${step.pass} ${rank} ${hosts.get(step.host)?.os} ${describeWork(step)}`,
+    };
   };
 }
 

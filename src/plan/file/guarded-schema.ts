@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { ACTIVATION_TOOLS } from "#model/index.js";
+import type { Gap } from "./gaps.js";
 
 const sha256 = z.string().regex(/^[0-9a-f]{64}$/);
 const cidr = z.string().regex(/^(?:[\d.]+\/(?:[12]?\d|3[0-2])|[\da-f]*:[\da-f:.]+\/\d{1,3})$/);
@@ -31,8 +32,29 @@ const activation = z.strictObject({
   confirm: line.exactOptional(),
 });
 
+/** Work on a cluster that all its hosts finish before the next begins, in this order. Steps without a pass come first. */
+export const GUARDED_PASSES = [
+  "prepare",
+  "servers",
+  "agents",
+  "new-tunnel",
+  "old-tunnel",
+  "pools",
+  "old-vip",
+] as const;
+
+const movedVip = z.strictObject({
+  from: z.ipv4(),
+  to: z.ipv4(),
+  /** Brings the new one up during a renumbering, in the proved step that gives the host this address. */
+  start: z.strictObject({ address: z.ipv4(), activation }).exactOptional(),
+});
+
 const guardedStep = z.strictObject({
   host: z.string().min(1),
+  pass: z.enum(GUARDED_PASSES).exactOptional(),
+  /** The step gives up a virtual IP. The gates test its successor instead. */
+  movedVip: movedVip.exactOptional(),
   files: z.array(guardedFile),
   /** The changed files from which a new NixOS system is built, with their masked diffs. */
   modules: z.array(z.strictObject({ path: line, diff: z.array(z.string()) })).exactOptional(),
@@ -53,3 +75,6 @@ export const guardedSchema = z.strictObject({
 
 /** What one host writes and runs without a proof. */
 export type GuardedStep = z.infer<typeof guardedStep>;
+
+/** A gap that begins with the first phase of a pass. */
+export type GuardedGap = Omit<Gap, "phase"> & Required<Pick<GuardedStep, "pass">>;

@@ -11,7 +11,7 @@ export { isClusterWide } from "./check-guarded.js";
 export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-ends.js";
 export type { PlanFix } from "./fix-schema.js";
 export type { Gap } from "./gaps.js";
-export type { GuardedStep } from "./guarded-schema.js";
+export type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 export { guardedStepsOf, provedFilesOf, switchesSystem } from "./guarded-steps.js";
 export type { Ways } from "./host-ipv6.js";
 export { changedIpv6Addresses, changesIpv6, findHostIpv6, ipv6ByPhase, ipv6Commands } from "./host-ipv6.js";

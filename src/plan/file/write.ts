@@ -24,7 +24,7 @@ import { renderSteps } from "#plan/steps/index.js";
 import type { PlanFix } from "./fix-schema.js";
 import type { Gap } from "./gaps.js";
 import { type OrderFacts, orderGuarded } from "./guarded-order.js";
-import type { GuardedStep } from "./guarded-schema.js";
+import type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 import { withIpv6Steps } from "./host-ipv6.js";
 import type { HostIpv6 } from "./ipv6-schema.js";
 import {
@@ -61,6 +61,7 @@ export interface PlanContext {
   readonly files?: readonly ChangedFile[];
   /** The steps that follow the proved phases, in any order. */
   readonly guarded?: readonly GuardedStep[];
+  readonly guardedGaps?: readonly GuardedGap[];
   /** The IPv6 settings in the files; missing if unknown, as between snapshots. */
   readonly ipv6?: readonly HostIpv6[];
 }
@@ -121,19 +122,22 @@ export function buildPlanFile(
     ...storeRules(before, after),
     unmodelled: { before: encodeUnmodelled(before), after: encodeUnmodelled(after) },
   };
-  return seal({ ...body, ...encodeGuarded(context, { plan: body, before }) });
+  return seal({ ...body, ...encodeGuarded(context, { plan: body, before }, body.phases.length) });
 }
 
-function encodeGuarded({ guarded = [], fleet }: PlanContext, facts: OrderFacts): object {
+function encodeGuarded(context: PlanContext, facts: OrderFacts, proved: number): object {
+  const { guarded = [], guardedGaps = [], gaps = [], fleet } = context;
   if (guarded.length === 0) return {};
   const vips = new Set(fleet?.clusters.map(({ vip }) => vip));
   const holders = [...facts.before.hosts.values()].filter(({ addresses }) =>
     addresses.some(({ ip }) => vips.has(ip)),
   );
-  return {
-    result: "guarded",
-    guarded: { batches: orderGuarded(guarded, facts, new Set(holders.map(({ id }) => id))) },
-  };
+  const batches = orderGuarded(guarded, facts, new Set(holders.map(({ id }) => id)));
+  const more = guardedGaps.map(({ pass, ...gap }) => ({
+    ...gap,
+    phase: proved + 1 + batches.findIndex(([step]) => step?.pass === pass),
+  }));
+  return { result: "guarded", guarded: { batches }, ...(more.length > 0 && { gaps: [...gaps, ...more] }) };
 }
 
 function encodeIpv6(outcome: PlanOutcome, { ipv6 = [], before, after }: PlanContext): object {

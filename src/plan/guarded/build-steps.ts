@@ -10,14 +10,18 @@ import {
 } from "#model/index.js";
 import { type ChangedFile, findChangedFiles, type GuardedStep } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
-import { type AccountedLines, findUncovered } from "#plan/review/index.js";
+import { type AccountedLines, findNewWireguard, findUncovered } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findIntendedChanges } from "./addresses.js";
 import { chooseActivations } from "./choose-activations.js";
 import { findNewDnsServers } from "./dns-servers.js";
 import { findNodeRestart, refuseClusterChange } from "./nodes.js";
+import { buildPoolWork } from "./pool-steps.js";
 import { type Obstacle, refuseEarlyRestart, refuseFile, refuseHost, refuseUnwritten } from "./refusals.js";
 import { type DiffLines, maskDiff, storeFile } from "./store-file.js";
+import { buildVipWork } from "./vip-steps.js";
+import { buildWireguardWork } from "./wireguard-steps.js";
+import { type FoundWork, joinWork } from "./work.js";
 
 /** A change, and what its proved phases leave undone. */
 export interface GuardedChange extends NetworkEnds {
@@ -25,6 +29,8 @@ export interface GuardedChange extends NetworkEnds {
   readonly proved: Network;
   /** The nodes that the proved phases restart. */
   readonly restarted: ReadonlySet<HostId>;
+  /** There are proved phases, and they stop no node. */
+  readonly isLive: boolean;
   readonly lines: AccountedLines;
   /** The hosts whose firewall rules change, each with the file of the first such rule. */
   readonly rules: ReadonlyMap<HostId, string>;
@@ -33,12 +39,25 @@ export interface GuardedChange extends NetworkEnds {
   readonly diffLines: DiffLines;
 }
 
-/** One step for each host that has something left to write, activate or check; or the first thing that no step can do. */
-export function buildGuardedSteps(change: GuardedChange): Result<readonly GuardedStep[], Obstacle> {
+/** The steps of hosts, then those of clusters; or the first thing that no step can do. */
+export function buildGuardedSteps(change: GuardedChange): FoundWork {
+  const encrypted = findNewWireguard(change.before, change.after);
   const obstacle =
     refuseUnwritten(change.lines.unmodelled, [...change.rules.values()]) ??
-    refuseClusterChange(change.proved, change.after);
-  if (obstacle !== null) return err(obstacle);
+    (encrypted === null ? refuseClusterChange(change.proved, change.after) : null);
+  const steps = obstacle === null ? buildHostSteps(change) : err(obstacle);
+  if (!steps.ok) return steps;
+  return joinWork([
+    encrypted === null
+      ? ok({ steps: steps.value, caveats: [], gaps: [] })
+      : buildWireguardWork(encrypted, steps.value, change),
+    buildPoolWork(change),
+    buildVipWork(change, change.isLive),
+  ]);
+}
+
+/** One step for each host that has something left to write, activate or check. */
+function buildHostSteps(change: GuardedChange): Result<readonly GuardedStep[], Obstacle> {
   const pending = groupBy(findPendingFiles(change), ({ host }) => host);
   const steps: GuardedStep[] = [];
   for (const host of change.after.fleet?.hosts ?? []) {

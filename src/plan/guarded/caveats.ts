@@ -17,6 +17,7 @@ export function findGuardedCaveats(
     const members = findEtcdMembers(cluster, before);
     const needed = members.length > 0 ? members : cluster.servers.map(({ host }) => host);
     if (!needed.some((host) => changed.has(host)) || (needed.length > 1 && members.length !== 2)) return [];
+    if (members.length !== 2 && steps.every(({ pass }) => pass === "pools")) return [];
     const effect =
       members.length === 2
         ? "It needs both etcd members for quorum, so `pointsman apply` refuses this plan. Add a third server first."
@@ -72,5 +73,17 @@ export function isSettledByDnsSteps({ pins }: Caveat, steps: readonly GuardedSte
       ({ place, hosts }) =>
         place.endsWith("/resolv.conf") && hosts.length > 0 && hosts.every((host) => updated.has(host)),
     ) === true
+  );
+}
+
+/** Whether a caveat only names pools or a virtual IP that the steps move. A manifest on a host is not among those. */
+export function isSettledByClusterSteps({ pins }: Caveat, steps: readonly GuardedStep[]): boolean {
+  if (pins?.kind === "metallb")
+    return steps.some(({ pass }) => pass === "pools") && pins.places.every(({ hosts }) => hosts.length === 0);
+  const moved = new Set(steps.flatMap(({ movedVip }) => movedVip?.from ?? []));
+  const names = pins?.kind === "keepalived" ? pins.places.flatMap((place) => place.names) : [];
+  return (
+    names.some(({ old }) => moved.has(old)) &&
+    names.every((name) => moved.has(name.old) || name.new !== undefined)
   );
 }

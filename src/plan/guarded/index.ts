@@ -1,7 +1,7 @@
 /**
  * The part of a change that cannot be proved, as steps that hosts run under the rollback timer.
  *
- * For: which hosts and files need guarding, where a file belongs, and what cannot be guarded.
+ * For: which hosts and files need guarding, where a file belongs, the passes over a cluster, and what cannot be guarded.
  * Not for: the commands of each tool (`plan/activation`), or the order of hosts, which `plan/file` also checks.
  * Law: each difference that the proved phases leave gets a step or an obstacle. No step holds a secret.
  */
@@ -10,9 +10,14 @@ export {
   findGuardedCaveats,
   findIgnoredDns,
   findRemovedSysctls,
+  isSettledByClusterSteps,
   isSettledByDnsSteps,
   offerCoreDnsRestart,
 } from "./caveats.js";
 export { isResolverFile } from "./dns-servers.js";
+export { findObjectChanges, foreseeObjects, listCoveredManifests } from "./object-changes.js";
 export { findLooseFiles, findPathInTree, readPlacedFiles } from "./places.js";
+export { findStrandedService } from "./pool-steps.js";
 export { MAX_GUARDED_BYTES, type Obstacle, refuseFile, refuseHost } from "./refusals.js";
+export { findMovedVips, hasNixos } from "./vip-steps.js";
+export type { PlannedWork } from "./work.js";

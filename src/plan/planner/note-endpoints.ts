@@ -93,13 +93,14 @@ function canRestart(
 
 /** keepalived is started on each server; kube-vip's pods are created for all servers from the first. */
 function findHolders(cluster: Cluster, { snapshot, fleet }: Network): ReadonlyMap<HostId, AddressHolder> {
-  const { vip, newHolder: program, servers } = cluster;
+  const { vip, oldVip, newHolder: program, servers } = cluster;
   if (vip === null || program === undefined) return new Map();
   const places = servers.flatMap(({ host }) => {
     const state = snapshot.hosts.get(host);
     const address = state?.addresses.find(({ ip, length }) => contains(prefix(ip, length), vip));
     return address === undefined ? [] : { host, link: address.link, own: formatIPv4(address.ip) };
   });
+  const old = oldVip !== undefined && { replaces: formatIPv4(oldVip) };
   const isShared = program === "keepalived" || places.every(({ link }) => link === places[0]?.link);
   return new Map(
     places.slice(0, program === "keepalived" ? undefined : 1).map(({ host, link, own }) => {
@@ -108,7 +109,7 @@ function findHolders(cluster: Cluster, { snapshot, fleet }: Network): ReadonlyMa
       const isAutomatic =
         program === "keepalived" && fleet?.hosts.find(({ id }) => id === host)?.os !== "nixos";
       const place = { link: isShared ? link : null, own, peers, ...(isAutomatic && { isAutomatic }) };
-      return [host, { program, address: formatIPv4(vip), port: joinPortOf(cluster), ...place }];
+      return [host, { program, address: formatIPv4(vip), port: joinPortOf(cluster), ...place, ...old }];
     }),
   );
 }

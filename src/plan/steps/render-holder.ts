@@ -6,11 +6,13 @@ interface HolderFile {
   readonly text: string;
 }
 
-/** The configuration by which a server takes part in keeping the virtual address, ready to use. */
-export function holderFile(holder: AddressHolder): HolderFile {
-  return holder.program === "keepalived"
+/** The configuration by which a server takes part in keeping the virtual address, ready to use; null if its own is edited instead. */
+export function holderFile(holder: AddressHolder): HolderFile | null {
+  if (holder.program === "kube-vip")
+    return { name: `${nameKubeVip(holder)}.yaml`, text: renderKubeVip(holder) };
+  return holder.replaces === undefined
     ? { name: "/etc/keepalived/keepalived.conf", text: renderKeepalived(holder) }
-    : { name: "kube-vip.yaml", text: renderKubeVip(holder) };
+    : null;
 }
 
 /**
@@ -51,53 +53,60 @@ ${peers.map((peer) => `    ${peer}`).join("\n")}
 `;
 }
 
-const NAMED = "metadata: { name: kube-vip, namespace: kube-system }";
+/** kube-vip has one address for the control plane, so a second runs beside it, with its own objects and without the metrics port. */
+function nameKubeVip({ address, replaces }: AddressHolder): string {
+  return replaces === undefined ? "kube-vip" : `kube-vip-${address.replaceAll(".", "-")}`;
+}
 
 /** Its pods elect the holder by a Lease, the only object that they may write; kube-vip.io, "DaemonSet". */
-function renderKubeVip({ address, link }: AddressHolder): string {
+function renderKubeVip(holder: AddressHolder): string {
+  const [{ address, link, replaces }, own] = [holder, nameKubeVip(holder)];
   const variables = {
     ...{ address, port: "6443", vip_cidr: "32", ...(link === null ? {} : { vip_interface: link }) },
     ...{ vip_arp: "true", cp_enable: "true", cp_namespace: "kube-system", vip_leaderelection: "true" },
     ...{ vip_leaseduration: "5", vip_renewdeadline: "3", vip_retryperiod: "1" },
+    ...(replaces !== undefined && { vip_leasename: own }),
   };
   const lines = Object.entries(variables).map(([name, value]) => `{ name: ${name}, value: "${value}" }`);
-  return `${KUBE_VIP_ACCOUNT}---
+  return `${renderAccount(own)}---
 apiVersion: apps/v1
 kind: DaemonSet
-${NAMED}
+metadata: { name: ${own}, namespace: kube-system }
 spec:
-  selector: { matchLabels: { app.kubernetes.io/name: kube-vip } }
+  selector: { matchLabels: { app.kubernetes.io/name: ${own} } }
   template:
-    metadata: { labels: { app.kubernetes.io/name: kube-vip } }
+    metadata: { labels: { app.kubernetes.io/name: ${own} } }
     spec:
       hostNetwork: true
-      serviceAccountName: kube-vip
+      serviceAccountName: ${own}
       nodeSelector: { node-role.kubernetes.io/control-plane: "true" }
       tolerations: [{ operator: Exists }]
       containers:
         - name: kube-vip
           image: ghcr.io/kube-vip/kube-vip:v0.8.9
-          args: [manager]
+          args: [manager${replaces === undefined ? "" : ", --prometheusHTTPServer="}]
           securityContext: { capabilities: { add: [NET_ADMIN, NET_RAW] } }
           env:
 ${lines.map((line) => `            - ${line}`).join("\n")}
 `;
 }
 
-const KUBE_VIP_ACCOUNT = `apiVersion: v1
+function renderAccount(own: string): string {
+  return `apiVersion: v1
 kind: ServiceAccount
-${NAMED}
+metadata: { name: ${own}, namespace: kube-system }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-metadata: { name: kube-vip }
+metadata: { name: ${own} }
 rules:
   - { apiGroups: [""], resources: [nodes], verbs: [get, list, watch] }
   - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, watch, create, update] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
-metadata: { name: kube-vip }
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: kube-vip }
-subjects: [{ kind: ServiceAccount, name: kube-vip, namespace: kube-system }]
+metadata: { name: ${own} }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ${own} }
+subjects: [{ kind: ServiceAccount, name: ${own}, namespace: kube-system }]
 `;
+}

@@ -38,6 +38,10 @@ export function summarizeSettings(step: SettingsStep): string {
   if (to.kind === "backend")
     return `restart with flannel backend ${to.backend}; wait until the node is Ready and announces that backend`;
   const holder = movedHolder(step);
+  if (holder?.replaces !== undefined)
+    return to.holder === null
+      ? `remove the instance for ${holder.address}`
+      : `copy the instance of ${holder.replaces}; wait until exactly one server has ${holder.address}`;
   if (holder !== null)
     return to.holder === null
       ? "stop and disable it"
@@ -71,18 +75,19 @@ function editDropIn({ earlySans }: EndpointSettings, isThere: boolean, service: 
 }
 
 function startHolder(holder: AddressHolder): string {
-  const { name } = holderFile(holder);
+  const name = holderFile(holder)?.name;
+  const copy = `copy keepalived's instance of ${holder.replaces} with ${holder.address} and another virtual_router_id, and reload keepalived`;
   const start =
     holder.program === "keepalived"
       ? `install keepalived and curl, write ${name} as shown in the plan for this host, and run \`systemctl enable keepalived && systemctl restart keepalived\``
       : `save ${name} as shown in the plan, and run \`kubectl apply -f ${name}\``;
-  return `${start}; check that \`ip -o addr show to ${holder.address}\` prints a line on exactly one server`;
+  return `${name === undefined ? copy : start}; check that \`ip -o addr show to ${holder.address}\` prints a line on exactly one server`;
 }
 
 function stopHolder(holder: AddressHolder): string {
+  const name = holderFile(holder)?.name;
+  if (name === undefined) return `remove keepalived's instance of ${holder.address}, and reload keepalived`;
   const stop =
-    holder.program === "keepalived"
-      ? "systemctl disable --now keepalived"
-      : `kubectl delete -f ${holderFile(holder).name}`;
+    holder.program === "keepalived" ? "systemctl disable --now keepalived" : `kubectl delete -f ${name}`;
   return `run \`${stop}\`; check that \`ip -o addr show to ${holder.address}\` prints nothing on any server`;
 }

@@ -18,7 +18,7 @@ import {
   type Source,
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
-import type { Balancers } from "#model/pools/index.js";
+import type { Balancers, SubnetMove } from "#model/pools/index.js";
 import { nodeAddress } from "./overlay-nodes.js";
 import { type FileReader, readHosts } from "./read-configurations.js";
 import { deriveSnapshot } from "./snapshot.js";
@@ -51,6 +51,8 @@ export interface Network {
   readonly rulesFirst?: ReadonlyMap<HostId, HostConfiguration>;
   /** For the target of a change file that allows a guarded plan: what it asks of hosts besides edits. */
   readonly requested?: ReadonlyMap<HostId, RequestedWork>;
+  /** For the target of a change file; missing if no subnet moves. */
+  readonly renumbered?: readonly SubnetMove[];
   /** For edited files: where the edits fall short of the change file, and what they rely on. */
   readonly caveats?: readonly string[];
   /** The files that it was read from, without their secrets; null for a snapshot directory. */

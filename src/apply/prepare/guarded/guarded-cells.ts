@@ -1,7 +1,7 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import { type Cell, findNodes, type HostId, hostId, readCellTarget, readNamedTarget } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { changesIpv6, clustersOf, guardedStepsOf, invariantsOf } from "#plan/file/index.js";
+import { changesIpv6, clustersOf, type GuardedStep, guardedStepsOf, invariantsOf } from "#plan/file/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findFarAddresses } from "#simulate/boot/index.js";
 import { type CellEnds, type GateProbe, nameOfCell } from "../program/gates.js";
@@ -76,12 +76,7 @@ function listTestsByBatch(
     const scene = {
       ...start,
       movesIpv6: start.movesIpv6 && index < batches.length - 1,
-      done: new Map(
-        batches
-          .slice(0, index + 1)
-          .flat()
-          .map((step) => [step.host, step]),
-      ),
+      done: joinByHost(batches.slice(0, index + 1).flat()),
     };
     const near = new Set(
       batches
@@ -103,6 +98,13 @@ function listTestsByBatch(
   });
 }
 
+/** What a step intends, such as new addresses, also holds in its host's later passes. */
+function joinByHost(steps: readonly GuardedStep[]): ReadonlyMap<string, GuardedStep> {
+  const joined = new Map<string, GuardedStep>();
+  for (const step of steps) joined.set(step.host, { ...joined.get(step.host), ...step });
+  return joined;
+}
+
 /** The addresses that guarded steps have removed by now. One may have been another host's gateway. */
 function findGone({ done, endpoints }: GuardedScene): ReadonlySet<string> {
   return new Set(
@@ -117,7 +119,7 @@ function findGone({ done, endpoints }: GuardedScene): ReadonlySet<string> {
 function buildScene(ready: Planned, { movingAddresses }: RunProgram, survey: FleetSurvey): GuardedScene {
   const { plan, states } = ready;
   const state = states.at(-1) ?? states[0];
-  const steps = new Map(guardedStepsOf(plan).map((step) => [step.host, step]));
+  const steps = joinByHost(guardedStepsOf(plan));
   const far = [...findFarAddresses([...state.hosts.values()], state.segments)].map(formatIPv4);
   const skipped = new Set([...far, ...movingAddresses]);
   const isProbed = ({ address }: Endpoint): boolean => !skipped.has(address);
@@ -136,7 +138,7 @@ function buildScene(ready: Planned, { movingAddresses }: RunProgram, survey: Fle
     survey,
     nodes: findNodes(now, clustersOf(plan)),
     endpoints: new Map(endpoints),
-    virtualAddresses: movingAddresses,
+    virtualAddresses: followVips(movingAddresses, [...steps.values()]),
     named: invariants.flatMap(({ to }) =>
       to.kind === "prefix" && to.prefix.length === 32 ? formatIPv4(to.prefix.address) : [],
     ),
@@ -145,4 +147,14 @@ function buildScene(ready: Planned, { movingAddresses }: RunProgram, survey: Fle
     dnsGap: new Set(plan.gaps?.flatMap(({ cause, hosts }) => (cause === "dns-server-moves" ? hosts : []))),
     done: new Map(),
   };
+}
+
+function followVips(
+  addresses: readonly string[],
+  steps: readonly GuardedStep[],
+): GuardedScene["virtualAddresses"] {
+  const moved = steps.flatMap(({ movedVip }) => movedVip ?? []);
+  return addresses
+    .filter((address) => !moved.some(({ from }) => from === address))
+    .map((address) => [address, moved.find(({ to }) => to === address)?.from ?? address]);
 }

@@ -30,7 +30,8 @@ export interface GuardedScene {
   readonly survey: FleetSurvey;
   readonly nodes: ReadonlyMap<HostId, ClusterNode>;
   readonly endpoints: ReadonlyMap<HostId, HostEndpoints>;
-  readonly virtualAddresses: readonly string[];
+  /** Each with the address that it had before the run. */
+  readonly virtualAddresses: Targets;
   /** Single addresses that invariants name. */
   readonly named: readonly string[];
   /** A change of IPv6 addresses is under way, so a host's gateway may be behind or ahead. */
@@ -144,7 +145,13 @@ export function listHostTests(scene: GuardedScene, from: HostId): readonly Guard
   return [
     ...testsOf(from, defaults.map(unchanged), undefined),
     ...gateways.flatMap((address) => test(address, [nameTarget("from-pod", address)])),
-    ...scene.virtualAddresses.flatMap((address) => test(address, [`${address}:${API_PORT}`])),
+    ...scene.virtualAddresses.flatMap(([address, old]) =>
+      testsOf(
+        from,
+        ["", ...(isNode ? [`:${API_PORT}`] : [])].map((port) => [address + port, old + port]),
+        scene.findStated(from, address),
+      ),
+    ),
     ...scene.named.flatMap((address) =>
       scene.findStated(from, address) === "delivered" ? test(address, []) : [],
     ),

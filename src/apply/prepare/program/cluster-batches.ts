@@ -1,15 +1,9 @@
 import type { ClusterBatch, NodeRestart } from "#apply/engine/index.js";
-import {
-  type Cluster,
-  type HostId,
-  isRestart,
-  needsRestart,
-  type Operation,
-  settingProbe,
-} from "#model/index.js";
+import { type Cluster, type HostId, isRestart, needsRestart, type Operation } from "#model/index.js";
 import { buildRunStep, clustersOf, type RunStep } from "#plan/file/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 import { isOfNode } from "#plan/steps/index.js";
+import { findNewVipOf } from "./new-vip.js";
 import { nodeAddressesAt, peersAt } from "./node-moves.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
@@ -77,7 +71,7 @@ function batchOf(ready: ReadyPlan, cluster: Cluster, index: number): ClusterBatc
   const restarts = findRestarts(steps, isRestart);
   const back = findRestarts(steps, restartsInRollback);
   const [vip] = cluster.servers.flatMap(
-    ({ host }) => settingProbe(states[index + 1]?.hosts.get(host)).vip?.address ?? [],
+    ({ host }) => findNewVipOf(ready, states[index + 1]?.hosts.get(host)) ?? [],
   );
   const peers = members
     .filter((host) => changes.get(host)?.operations.some(({ kind }) => kind === "etcd-urls") === true)

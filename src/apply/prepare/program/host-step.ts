@@ -1,22 +1,14 @@
 import type { HostStep, PersistItem } from "#apply/engine/index.js";
 import { type CommandWords, err, type Failure, ok, type Result } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { firstKeepalived } from "#plan/activation/index.js";
 import { guardedStepsOf, type RunStep } from "#plan/file/index.js";
-import {
-  type Action,
-  drivenUnitOf,
-  findPodResize,
-  holderFile,
-  holderOf,
-  lastRestartOf,
-} from "#plan/steps/index.js";
+import { type Action, drivenUnitOf, findPodResize, lastRestartOf } from "#plan/steps/index.js";
 import { findHeirs } from "./cluster-batches.js";
 import { kernelCommands, nodeCommands, settingsCommands } from "./cluster-commands.js";
 import { findGatewayCheck } from "./lease-commands.js";
 import { say } from "./messages.js";
+import { holderIn, withRenumberedVip } from "./new-vip.js";
 import { moveOf } from "./node-moves.js";
-import { ACTIVATION_SECONDS } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** One step of a plan with its place in it. */
@@ -51,7 +43,7 @@ export function buildHostStep(ready: ReadyPlan, placed: PlacedStep): Result<Host
     step.toStage === change.operations.length &&
     !guardedStepsOf(ready.plan).some((each) => each.host === host);
   const repeated: readonly CommandWords[] = placed.outlivesBoot && !isLast ? [["repeat-at-boot"]] : [];
-  return ok({
+  const built = {
     host,
     forward: [
       ...leaseChecksOf(ready, placed),
@@ -63,8 +55,9 @@ export function buildHostStep(ready: ReadyPlan, placed: PlacedStep): Result<Host
     revert: [...closing.revert, ...commandsOf(ready, placed, "back"), ...ipv6Of(rollback)],
     persist: [...(step.hasLastRestart ? early : []), ...late],
     ...releasedIn(step),
-    ...holderIn(step),
-  });
+    ...holderIn(ready, step),
+  };
+  return ok(withRenumberedVip(ready, built));
 }
 
 /** A new gateway that is in no file lasts only if a lease provides it. A fix restores what the host had. */
@@ -138,19 +131,4 @@ function releasedIn({ change, fromStage, toStage }: RunStep): Pick<HostStep, "re
   const holds = (stage: number): boolean =>
     change.stages[stage]?.addresses.some(({ ip }) => formatIPv4(ip) === old) === true;
   return old !== undefined && holds(fromStage) && !holds(toStage) ? { released: [old] } : {};
-}
-
-/** keepalived is started as guarded work, so that the rollback timer and a reboot both remove its file and stop it. */
-function holderIn({ forward }: RunStep): Pick<HostStep, "guarded"> {
-  const [holder] = forward.flatMap(({ operation }) => holderOf(operation) ?? []);
-  if (holder === undefined) return {};
-  const { name: path, text } = holderFile(holder);
-  return {
-    guarded: {
-      files: [{ path, text }],
-      activations: [firstKeepalived()],
-      checks: [],
-      timeoutSeconds: ACTIVATION_SECONDS,
-    },
-  };
 }

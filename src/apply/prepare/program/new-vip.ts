@@ -1,11 +1,20 @@
-import { type Cell, hostId, settingProbe } from "#model/index.js";
+import type { HostStep } from "#apply/engine/index.js";
+import { type Cell, type CommandWords, type Host, hostId, settingProbe } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { startKeepalived } from "#plan/activation/index.js";
+import { type GuardedStep, guardedStepsOf, type RunStep } from "#plan/file/index.js";
+import { holderFile, holderOf } from "#plan/steps/index.js";
 import type { GateProbe } from "./gates.js";
+import { ACTIVATION_SECONDS } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** The virtual addresses that a plan brings up. */
-export function findNewVips({ changes }: Pick<ReadyPlan, "changes">): readonly string[] {
+export function findNewVips({ plan, changes }: Pick<ReadyPlan, "plan" | "changes">): readonly string[] {
   return [
-    ...new Set([...changes.values()].flatMap(({ stages }) => settingProbe(stages.at(-1)).vip?.address ?? [])),
+    ...new Set([
+      ...[...changes.values()].flatMap(({ stages }) => settingProbe(stages.at(-1)).vip?.address ?? []),
+      ...guardedStepsOf(plan).flatMap(({ movedVip }) => movedVip?.to ?? []),
+    ]),
   ];
 }
 
@@ -29,4 +38,60 @@ export function probeNewVips({ plan, states }: ReadyPlan): GateProbe {
     gates: ["start", "manual", "phase"],
     expect: ({ phase, cells }) => [...cells, ...cellsAt(phase, cells)],
   };
+}
+
+/** A virtual address comes up as guarded work within a proved step, so that the rollback timer and a reboot both take it down. */
+export function holderIn(
+  ready: ReadyPlan,
+  { host, forward, change, fromStage, toStage }: RunStep,
+): Pick<HostStep, "guarded"> {
+  const [holder] = forward.flatMap(({ operation }) => holderOf(operation) ?? []);
+  const activation = holder ? startKeepalived(holder) : findRenumberedVip(ready, host)?.start?.activation;
+  if (
+    activation === undefined ||
+    findNewVipOf(ready, change.stages[fromStage]) === findNewVipOf(ready, change.stages[toStage])
+  )
+    return {};
+  const file = holder && holderFile(holder);
+  const files = file ? [{ path: file.name, text: file.text }] : [];
+  return { guarded: { files, activations: [activation], checks: [], timeoutSeconds: ACTIVATION_SECONDS } };
+}
+
+/** The new virtual address that a server takes part in at one of its stages. */
+export function findNewVipOf(ready: ReadyPlan, stage: Host | undefined): string | undefined {
+  const moved = stage && findRenumberedVip(ready, stage.id);
+  return stage?.addresses.some(({ ip }) => formatIPv4(ip) === moved?.start?.address)
+    ? moved?.to
+    : settingProbe(stage).vip?.address;
+}
+
+/**
+ * Fits a server's commands to a renumbering that moves the virtual address. Members join through both, so its temporary settings put
+ * both in the certificate. And when its own address moves to the end of the link, the virtual one of that subnet must not become the
+ * first, which flannel announces. That one is removed, and keepalived elects a holder again.
+ */
+export function withRenumberedVip(ready: ReadyPlan, step: HostStep): HostStep {
+  const moved = findRenumberedVip(ready, step.host);
+  if (moved === undefined) return step;
+  const adapt = (words: CommandWords, left: string): readonly CommandWords[] => {
+    if (words[0] === "node-settings" && words.length > 2) return [[...words, moved.from, moved.to]];
+    const link =
+      words.slice(0, 3).join(" ") === "ip-batch addr del" ? words[words.indexOf("dev") + 1] : undefined;
+    return link === undefined ? [words] : [words, ["ip", "addr", "flush", "dev", link, "to", `${left}/32`]];
+  };
+  return {
+    ...step,
+    forward: step.forward.flatMap((words) => adapt(words, moved.from)),
+    revert: [...step.revert.flatMap((words) => adapt(words, moved.to)), ...(step.released ? RESTART : [])],
+  };
+}
+
+/** A rollback restores the old instance before its source address, and keepalived 2.2 does not try to bind that again. */
+const RESTART: readonly CommandWords[] = [
+  ["service-stop", "keepalived"],
+  ["service-start", "keepalived"],
+];
+
+function findRenumberedVip({ plan }: ReadyPlan, host: string): GuardedStep["movedVip"] {
+  return guardedStepsOf(plan).find((step) => step.host === host && step.movedVip?.start)?.movedVip;
 }

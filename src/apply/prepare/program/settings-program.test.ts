@@ -160,3 +160,30 @@ describe("The run for flags in a NixOS system", () => {
     expect(lines.filter((line) => line.includes("/nix/"))).toEqual(["node-unit k3s /nix/store/a1"]);
   });
 });
+
+describe("The run of a renumbering that moves a virtual address", () => {
+  it("certifies both addresses, then brings the new one up, and keeps either from becoming a link's first", () => {
+    const { phases } = programFor({
+      ...withChange("", { ofCluster: "vip: 10.0.0.10", joinBy: "10.0.0.10" }),
+      "change.yaml":
+        "version: 1\nchanges: [{ hosts: all, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 } }]",
+    });
+    const [certify, add, move, , release] = phases.flatMap(({ steps }) =>
+      steps.filter(({ host }) => host === "s1"),
+    );
+    expect(certify?.forward.find(([word]) => word === "node-settings")?.slice(-2)).toEqual([
+      "10.0.0.10",
+      "10.1.0.10",
+    ]);
+    expect([certify, add, move].map((step) => step?.guarded?.activations[0]?.tool)).toEqual([
+      undefined,
+      "keepalived",
+      undefined,
+    ]);
+    const flushed = [move?.forward, move?.revert].map((lines) =>
+      lines?.find((words) => words[2] === "flush")?.at(-1),
+    );
+    expect(flushed).toEqual(["10.0.0.10/32", "10.1.0.10/32"]);
+    expect(release?.revert.at(-1)).toEqual(["service-start", "keepalived"]);
+  });
+});

@@ -58,7 +58,8 @@ list() { [ -z "$1" ] || ask --cache-dir=/dev/null get "$@" || printf '\\nfailed\
   list "$(among ${resources("setting")})" -A -o ${manifests("*", "  labels: {.metadata.labels}", "spec: {.spec}")}
   list "$(among ${resources("evidence")})" -A -o ${manifests("*")}
   list services -A -o ${SERVICES} | grep -v ': ""$'
-  list daemonsets,pods -n kube-system -o 'go-template=${WORKLOADS}' | awk '${OF_BALANCERS} || /^failed$/'
+  for each in 'daemonsets -A' 'pods -n kube-system'; do list $each -o 'go-template=${WORKLOADS}'; done |
+    awk '${OF_BALANCERS} || /^failed$/'
   list configmaps -A -o 'go-template=${CONFIG_MAPS}' | awk '${OF_POOLS}'
   echo
 } | sed -e 's/^/pools /' -e 's/^pools failed$/unread failed address pools/'

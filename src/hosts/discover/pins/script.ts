@@ -66,7 +66,7 @@ const CALICO_NODES = `${JSON_HEAD}projectcalico.org/IPv4Address: {.metadata.anno
 const OF_JSON = words({ ...OBJECT_SYNTAX, comment: "" });
 
 /**
- * The same for the objects of the host's cluster, in at most ten kubectl calls, each with the timeout of `ask`. Secrets are never
+ * The same for the objects of the host's cluster, in at most eleven kubectl calls, each with the timeout of `ask`. Secrets are never
  * requested. Without a cache directory kubectl writes nothing. `api-resources` fails if one API is stale, but lists the others first.
  */
 export const CLUSTER_PINS_SCRIPT = `

@@ -83,7 +83,7 @@ export function tellChanges(view: PlanView): readonly string[] {
   const steps = guardedStepsOf(view);
   if (steps.length === 0) return tellProvedChanges(view);
   const files = many(steps.flatMap((step) => [...step.files, ...(step.modules ?? [])]).length, "file");
-  const guarded = `Guarded steps change ${files} and run commands on ${someOf(steps.map(({ host }) => host))}.`;
+  const guarded = `Guarded steps change ${files} and run commands on ${someOf([...new Set(steps.map(({ host }) => host))])}.`;
   return [...(view.phases.length === 0 ? [] : tellProvedChanges(view)), guarded];
 }
 

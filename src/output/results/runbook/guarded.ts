@@ -15,12 +15,12 @@ export function renderGuardedSteps(page: RunbookPage): readonly string[] {
   if (plan.guarded === undefined) return [];
   const { batches } = plan.guarded;
   const diffs = listGuardedEntries(plan, true).filter(({ kind }) => kind === "diff");
-  const onEach = (line: string): string =>
+  const onEach = (line: (home: string) => string): string =>
     block(
       batches
         .flat()
         .reverse()
-        .map(({ host }) => logins.runAsRoot(hostOf(plan, host), line)),
+        .map((step) => logins.runAsRoot(hostOf(plan, step.host), line(directoryOf(page, step)))),
     );
   return [
     "## Guarded steps",
@@ -32,20 +32,20 @@ export function renderGuardedSteps(page: RunbookPage): readonly string[] {
     ]),
     "### Roll back the guarded steps",
     "If a test fails, run the line of each host that you changed, in this order:",
-    onEach(`sh ${directoryOf(page)}/back`),
+    onEach((home) => `sh ${home}/back`),
     "### Clean up",
     "Once you no longer need to roll back, remove the backups. They may contain secrets.",
-    onEach(`rm -rf ${directoryOf(page)}`),
+    onEach((home) => `rm -rf ${home}`),
   ];
 }
 
-function directoryOf({ plan }: RunbookPage): string {
-  return `/root/guarded-${plan.digest.slice(-12)}`;
+function directoryOf({ plan }: RunbookPage, { pass }: GuardedStep): string {
+  return `/root/guarded-${plan.digest.slice(-12)}${pass === undefined ? "" : `-${pass}`}`;
 }
 
 function renderStep(page: RunbookPage, step: GuardedStep): readonly string[] {
   const { plan, logins } = page;
-  const [host, home] = [hostOf(plan, step.host), directoryOf(page)];
+  const [host, home] = [hostOf(plan, step.host), directoryOf(page, step)];
   const script = (lines: readonly string[]): string =>
     block(hereDocument(logins.rootShell(host), [`cd ${home}`, ...lines]));
   const isServer = plan.clusters.some(({ servers }) => servers.includes(host.name));
@@ -77,7 +77,7 @@ const BOOT_SYSTEM = [
 ];
 
 function stageFiles(page: RunbookPage, step: GuardedStep): readonly string[] {
-  const [host, home] = [hostOf(page.plan, step.host), directoryOf(page)];
+  const [host, home] = [hostOf(page.plan, step.host), directoryOf(page, step)];
   const files = step.files.flatMap(({ at, source }, index) => {
     if (source === null) return [];
     const [text, staged] = [page.facts.guardedTexts?.get(source.path), `${home}/new-${index}`];

@@ -81,7 +81,7 @@ function isCarriedOut(flag: string, value: string | undefined, host: Host | unde
   return flag !== "server" || addressIn(value ?? "") !== null;
 }
 
-/** Whether a flag only gives the target address of the host itself or of a server in its cluster. */
+/** Whether a flag only gives the target address of the host itself, of a server in its cluster, or of a virtual IP that moves. */
 function followsAddresses(
   { host, flag, value }: { readonly host: HostId; readonly flag: string; readonly value: string | undefined },
   after: Network,
@@ -91,10 +91,9 @@ function followsAddresses(
   if (address === null) return false;
   if (flag === "advertise-address") return address === nodeAddressOf(after, host);
   const cluster = after.fleet?.clusters.find((each) => roleOf(each, host) !== null);
-  return (
-    flag === "server" &&
-    cluster?.servers.some((server) => nodeAddressOf(after, server.host) === address) === true
-  );
+  if (flag !== "server" || cluster === undefined) return false;
+  const isMovedVip = cluster.oldVip !== undefined && cluster.vip === address;
+  return isMovedVip || cluster.servers.some((server) => nodeAddressOf(after, server.host) === address);
 }
 
 function addressIn(url: string): IPv4 | null {

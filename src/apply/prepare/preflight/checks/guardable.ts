@@ -1,5 +1,6 @@
 import { HostClient } from "#apply/engine/index.js";
 import { inParallel } from "#hosts/probe/index.js";
+import { groupBy } from "#model/index.js";
 import type { PreflightRule } from "./check.js";
 import { failed, fine, notApplicable } from "./finding.js";
 import { say } from "./messages.js";
@@ -12,10 +13,11 @@ export const guardable: PreflightRule = {
     if (steps.length === 0) return [notApplicable(say.onlyOthers("has a guarded step"))];
     if (hostProgram === undefined) throw new TypeError("a run with guarded steps needs `hostProgram`");
     const { requestTimeoutMs } = program.policy;
-    const found = await inParallel(steps, 8, async ({ host, guarded: work }) => {
+    const found = await inParallel([...groupBy(steps, ({ host }) => host)], 8, async ([host, own]) => {
+      const files = own.flatMap(({ guarded }) => guarded?.files ?? []);
       await firstStatusOf(host); // installs the host program
       const client = new HostClient({ host, reach, hostProgram, requestTimeoutMs });
-      const reply = await client.tell(["guardable"], work?.files.map(({ path }) => `${path}\n`).join(""));
+      const reply = await client.tell(["guardable"], files.map(({ path }) => `${path}\n`).join(""));
       await client.renew();
       return reply.kind === "done" ? [] : [{ ...failed(`${reply.why}.`, say.notGuardableHint), host }];
     });

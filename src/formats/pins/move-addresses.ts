@@ -1,0 +1,51 @@
+import { contains, formatIPv4, hostPart, type IPv4, offsetIp, parseIPv4 } from "#model/ip/index.js";
+import type { BalancerObject, SubnetMove } from "#model/pools/index.js";
+import { fieldsAt } from "./json-values.js";
+import { readManifest, splitDocuments } from "./manifests.js";
+
+const ADDRESS = /(?<![\w.])\d+(?:\.\d+){3}(?![\w.])/g;
+
+/** An address after some renumberings. It keeps its host number. */
+export function moveAddress(ip: IPv4, moves: readonly SubnetMove[]): IPv4 {
+  return moves.reduce(
+    (now, { from, to }) => (contains(from, now) ? offsetIp(to.address, hostPart(now, from.length)) : now),
+    ip,
+  );
+}
+
+/** An object with its pools and its requested addresses renumbered. */
+export function moveObject(object: BalancerObject, moves: readonly SubnetMove[]): BalancerObject {
+  const moved = JSON.parse(writableText(object).replace(ADDRESS, (word) => moveWord(word, moves)));
+  return { ...object, content: { ...object.content, ...fieldsAt(moved) } };
+}
+
+/** The same for the text of a manifest. Its other addresses stay. */
+export function moveManifest(text: string, moves: readonly SubnetMove[]): string {
+  return splitDocuments(text)
+    .map((document) => replaceAddresses(document.text, (word) => moveWord(word, moves)))
+    .join("");
+}
+
+/** What is left of a manifest without the objects and addresses that a plan can change. */
+export function withoutBalancers(text: string): string {
+  return splitDocuments(text)
+    .filter((document) => !readManifest(document.text, "").objects.some(({ role }) => role === "setting"))
+    .map((document) => replaceAddresses(document.text, () => ""))
+    .join("");
+}
+
+function replaceAddresses(document: string, replace: (word: string) => string): string {
+  const own = new Set(
+    readManifest(document, "").objects.flatMap((object) => writableText(object).match(ADDRESS) ?? []),
+  );
+  return document.replace(ADDRESS, (word) => (own.has(word) ? replace(word) : word));
+}
+
+function writableText({ role, content: { status: _, ...written } }: BalancerObject): string {
+  return JSON.stringify(role === "evidence" ? {} : written);
+}
+
+function moveWord(word: string, moves: readonly SubnetMove[]): string {
+  const ip = parseIPv4(word);
+  return ip === null ? word : formatIPv4(moveAddress(ip, moves));
+}

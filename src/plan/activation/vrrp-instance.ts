@@ -1,0 +1,66 @@
+import type { Activation } from "#model/index.js";
+import { fail, inTurn, needsRunning } from "./shell-lines.js";
+
+/** Old and new addresses: first the virtual IP, then those of the servers if they move too. */
+export type AddressPairs = readonly (readonly [from: string, to: string])[];
+
+const CONFIG = "/etc/keepalived/keepalived.conf";
+
+/**
+ * Reads the config block by block, and calls `done` for each. A block `moves` if it is the instance of the virtual IP, or a script that
+ * names an old address. Fails unless one instance has that virtual IP and no other.
+ */
+const EACH_BLOCK = [
+  "BEGIN { for (i = split(pairs, p); i > 0; i -= 2) to[p[i - 1]] = p[i] }",
+  '{ block = block $0 "\\n"; sub(/[#!].*/, ""); gsub(/[{}]/, " & "); if (!depth && $1 ~ /^[a-z]/) { kind = $1; name = $2 }',
+  'for (i = split($0, w, /[^0-9.]+/); i > 0; i--) if (kind == "vrrp_script" && w[i] in to) moves = 1;',
+  'for (i = 1; i <= NF; i++) if ($i == "{") depth++; else if ($i == "}") { depth--; listed = 0 } else if ($i ~ /^virtual_ipaddress/) listed = 1;',
+  'else if (listed && $i ~ /^[0-9a-f]+[.:]/ && $(i - 1) != "brd") { count++; if (index($i "/", p[1] "/") == 1) moves = 1 } }',
+  '!depth && (/}/ || kind !~ /^vrrp_/) { if (moves) found += count; done(); block = kind = ""; moves = count = 0 }',
+  "END { exit found != 1 }",
+].join(" ");
+
+/** The router ID is far from the old one, because its neighbours are the likeliest to be taken. */
+const COPY = [
+  'function done() { printf "%s", block; if (!moves) return; to[name] = name; sub(/(_[0-9]+[.][0-9.]+)?$/, "_" p[2], to[name]);',
+  "while (match(block, /[A-Za-z0-9_.-]+/)) { word = substr(block, RSTART, RLENGTH);",
+  'printf "%s%s", substr(block, 1, RSTART - 1), (last == "virtual_router_id" ? (word + 100) % 255 + 1 : (word in to) && (word ~ /^[0-9]/ || last ~ /^vrrp_/ || word != name && kind != "vrrp_script") ? to[word] : word);',
+  'last = word; block = substr(block, RSTART + RLENGTH) } printf "%s", block }',
+].join(" ");
+
+/**
+ * Gives a new virtual IP a copy of the old one's instance. Adding it to that instance would make the servers' adverts disagree until the
+ * last has reloaded. The config is edited on the host, because it may hold a password.
+ */
+export function copyVrrpInstance(pairs: AddressPairs): Activation {
+  return editConfig(pairs, COPY);
+}
+
+/** Removes what was copied from. */
+export function removeVrrpInstance(pairs: AddressPairs): Activation {
+  return editConfig(pairs, 'function done() { if (!moves) printf "%s", block }');
+}
+
+function editConfig(pairs: AddressPairs, edit: string): Activation {
+  const [old, young] = ['"$SAVED/old"', '"$SAVED/new"'];
+  const install = (file: string): string =>
+    inTurn(
+      `{ cmp -s ${old} ${CONFIG} || cmp -s ${young} ${CONFIG} || ${fail(`${CONFIG} was changed by another process`)}; }`,
+      `cp -p ${file} ${CONFIG}.new && mv ${CONFIG}.new ${CONFIG}`,
+      "systemctl reload-or-restart keepalived",
+    );
+  const refusal = fail(`${CONFIG} has no vrrp_instance for ${pairs[0]?.[0]} alone`);
+  return {
+    tool: "keepalived",
+    save: `${needsRunning("keepalived")}; ${inTurn(
+      `cp -p ${CONFIG} ${old} && cp -p ${CONFIG} ${young}`,
+      `awk -v pairs='${pairs.flat().join(" ")}' '${edit} ${EACH_BLOCK}' ${old} >${young} || ${refusal}`,
+    )}`,
+    // The test also fails for mere warnings, which the old config may have had.
+    activate: inTurn(
+      `{ keepalived --config-test -f ${young} || ! keepalived --config-test -f ${old}; }`,
+      install(young),
+    ),
+    undo: install(old),
+  };
+}

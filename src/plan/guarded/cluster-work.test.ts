@@ -1,0 +1,192 @@
+import { describe, expect, it } from "vitest";
+import type { PlanResult } from "#commands/index.js";
+import { guardedStepsOf, reprovePlan } from "#plan/file/index.js";
+import {
+  type ControlPlane,
+  controlPlane,
+  onServers,
+  outline,
+  storedPlan,
+  withChange,
+} from "../../../test/control-plane.js";
+import { planGuarded, withManifests } from "../../../test/kubernetes/plan-guarded.js";
+import { balancedService, kubeVip, ofMetalLb, POOLS } from "../../../test/kubernetes/pool-manifests.js";
+import { planChangeFile } from "../../../test/plan-change-file.js";
+import { type Files, planFiles } from "../../../test/plan-files.js";
+
+const [FROM, TO] = ["10.0.0.240-10.0.0.250", "10.0.0.200-10.0.0.220"];
+const [OLD, NEW] = [POOLS.metallb(FROM), POOLS.metallb(TO)];
+const SHOP = `${balancedService("shop")}status: { loadBalancer: { ingress: [{ ip: 10.0.0.241 }] } }\n`;
+const pinned = (ip: string): string => balancedService("shop", `loadBalancerIP: ${ip}`);
+
+function passesOf(result: PlanResult | string): readonly string[] {
+  return guardedStepsOf(storedPlan(result).plan).map(({ pass, host }) => `${pass} ${host}`);
+}
+
+function activateOf(result: PlanResult): string {
+  return guardedStepsOf(storedPlan(result).plan)[0]?.activations[0]?.activate ?? "";
+}
+
+function changing(entry: string, given: ControlPlane = {}, tree = "before"): Files {
+  const files = controlPlane(given, tree);
+  const fleet = files["pointsman.yaml"]?.replace(/k3s: \S+/g, "$&, at: /etc/rancher/k3s/config.yaml") ?? "";
+  return { ...files, "pointsman.yaml": fleet, "change.yaml": `version: 1\nchanges:\n  - { ${entry} }\n` };
+}
+
+describe("A change to an address pool", () => {
+  it.each(Object.entries(POOLS))("of %s is unknown, or one guarded step on a server", (_, pool) => {
+    const files = withManifests(pool(FROM), pool(TO));
+    expect(planFiles(files)).toMatchObject({ outcome: { kind: "unknown" }, isGuardable: true });
+    const result = planGuarded(files);
+    expect([passesOf(result), result.file?.unreadFiles]).toEqual([["pools s1"], undefined]);
+  });
+
+  it("declares a gap for the Services that lose their addresses, and none if the pool only grows", () => {
+    expect(planGuarded(withManifests(OLD, NEW), OLD + SHOP).file?.gaps).toMatchObject([
+      { cause: "pool-changes", phase: 1, hosts: ["s2"], addresses: ["10.0.0.241"] },
+    ]);
+    expect(
+      storedPlan(planGuarded(withManifests(OLD, POOLS.metallb("10.0.0.224/27")))).plan.gaps,
+    ).toBeUndefined();
+  });
+
+  it("is nothing to do if only its spelling changes, or if the cluster has it already", () => {
+    expect(planGuarded(withManifests(OLD, `# LAN\n${OLD.replaceAll('"', "")}`)).outcome.kind).toBe(
+      "nothing-to-do",
+    );
+    expect(planGuarded(withManifests(OLD, NEW), NEW).outcome.kind).toBe("nothing-to-do");
+  });
+
+  it("is refused if it covers a node, and allowed if it ends that", () => {
+    const harmful = POOLS.metallb("10.0.0.8/29");
+    expect(planGuarded(withManifests(OLD, harmful)).outcome).toMatchObject({
+      kind: "refused",
+      findings: [{ rule: "pool-covers-address" }],
+    });
+    expect(storedPlan(planGuarded(withManifests(harmful, OLD), harmful)).plan.unmended).toBeUndefined();
+  });
+
+  it("is not read into a namespace that is spelt out, nor into a copy that has only the hosts' files", () => {
+    const bare = OLD.replace("  namespace: default\n", "");
+    expect(planGuarded(withManifests(bare, OLD), OLD).outcome.kind).toBe("nothing-to-do");
+    const copy = { ...withManifests(OLD, ""), "after/a1.yaml": "server: https://10.0.0.12:6443\n" };
+    expect(planGuarded(copy).file).toMatchObject({ result: "proved", unreadFiles: { paths: ["lb.yaml"] } });
+  });
+
+  it("must leave an address for each Service", () => {
+    expect(planGuarded(withManifests(OLD, ""), OLD + SHOP).outcome.kind).toBe("refused");
+  });
+
+  it("must take along a Service that requests its address", () => {
+    const now = OLD + pinned("10.0.0.241");
+    expect(planGuarded(withManifests(OLD, NEW), now).outcome.kind).toBe("refused");
+    expect(activateOf(planGuarded(withManifests(now, NEW + pinned("10.0.0.201")), now))).toContain(
+      '"loadBalancerIP":"10.0.0.201"',
+    );
+  });
+
+  it("leaves the cluster's defaults alone, and takes a missing namespace from there", () => {
+    const [before = "", after = ""] = [OLD, NEW].map((text) => text.replace("  namespace: default\n", ""));
+    const held = ofMetalLb("IPAddressPool", `addresses: [${FROM}], autoAssign: true`);
+    expect(activateOf(planGuarded(withManifests(before, after), held))).toContain(
+      `-n default --type merge -p '{"spec":{"addresses":["${TO}"]}}'`,
+    );
+  });
+
+  it.each([
+    { name: "a template", after: POOLS.metallb("$RANGE") },
+    { name: "a renamed pool", after: POOLS.metallb(FROM, "other") },
+    { name: "two versions", after: OLD + NEW },
+    { name: "a new load balancer", after: OLD + kubeVip("vip_arp") },
+    { name: "a pool that the cluster lacks", after: NEW, collected: "" },
+  ])("cannot be guarded for $name", ({ after, collected }) => {
+    expect(planGuarded(withManifests(OLD, after), collected)).toMatchObject({
+      outcome: { kind: "unknown" },
+      isGuardable: false,
+    });
+  });
+});
+
+const WITH_VIP = {
+  ofCluster: "vip: 10.0.0.10",
+  joinBy: "10.0.0.10",
+  settings: onServers("tls-san: [10.0.0.10]\n"),
+};
+const OLD_VIP = ["old-vip s1", "old-vip s2", "old-vip s3"];
+
+describe("A new value for the virtual IP", () => {
+  it("comes up beside the old one, which keepalived gives up once the members have moved", () => {
+    const result = planChangeFile(withChange("vip: 10.0.0.20", WITH_VIP));
+    const read = storedPlan(result);
+    expect([...outline(read), ...passesOf(result)]).toEqual([
+      "s1 s2 s3",
+      "s1!",
+      "s2!",
+      "s3!",
+      "s2!",
+      "s3!",
+      "a1!",
+      ...OLD_VIP,
+    ]);
+    expect(read.plan.gaps).toMatchObject([{ cause: "vip-moves", addresses: ["10.0.0.10"], phase: 8 }]);
+  });
+
+  it("gets a second kube-vip, and leaves the first to the operator", () => {
+    const { plan } = storedPlan(planChangeFile(withChange("vip: 10.0.0.20, vipHolder: kube-vip", WITH_VIP)));
+    expect([plan.result, plan.caveats?.[0]?.kind]).toEqual(["proved", "request"]);
+  });
+});
+
+describe("A renumbering", () => {
+  const RENUMBER = "hosts: all, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 }";
+
+  it("takes the virtual IP and the pools of manifests along, without an option", () => {
+    const result = planChangeFile({ ...changing(RENUMBER, WITH_VIP, "."), "lb.yaml": POOLS.legacy(FROM) });
+    expect(passesOf(result)).toEqual(["pools s1", ...OLD_VIP]);
+    expect(guardedStepsOf(storedPlan(result).plan)[2]?.movedVip).toMatchObject({
+      to: "10.1.0.10",
+      start: { address: "10.1.0.12" },
+    });
+    const tree = typeof result === "string" ? null : result.after.tree;
+    expect(tree?.readOriginal("lb.yaml")).toBe(POOLS.legacy("10.1.0.240-10.1.0.250"));
+    expect(tree?.read("s2.yaml")).toBe("server: https://10.1.0.10:6443\ntls-san: [10.1.0.10]\n");
+  });
+
+  it("moves the pools and requested addresses that only the cluster has", () => {
+    const activate = activateOf(
+      planGuarded(changing(RENUMBER, { servers: 3, agents: 0 }), OLD + pinned("10.0.0.241")),
+    );
+    expect(activate).toMatch(/10\.1\.0\.240-10\.1\.0\.250.*"loadBalancerIP":"10\.1\.0\.241"/);
+  });
+});
+
+describe("VXLAN to WireGuard", () => {
+  const ENTRY = "cluster: c, flannelBackend: wireguard-native";
+
+  it.each([undefined, ""])(
+    "restarts agents after servers in both directions, and removes `flannel.1` last (%#)",
+    (collected) => {
+      const onAll = (pass: string) => ["a1", "s1", "s2", "s3"].map((host) => `${pass} ${host}`);
+      expect(passesOf(planGuarded(changing(ENTRY), collected))).toEqual([
+        ...["prepare a1", "servers s1", "servers s2", "servers s3", "agents a1"],
+        ...["new-tunnel", "old-tunnel"].flatMap(onAll),
+      ]);
+    },
+  );
+
+  it("is refuted if a pass begins early", () => {
+    const read = storedPlan(planGuarded(changing(ENTRY, { servers: 1 })));
+    const [first = [], ...rest] = read.plan.guarded?.batches ?? [];
+    expect(reprovePlan(read).kind).not.toBe("refuted");
+    expect(
+      reprovePlan({ ...read, plan: { ...read.plan, guarded: { batches: [...rest, first] } } }).kind,
+    ).toBe("refuted");
+  });
+
+  it.each([
+    changing(ENTRY, { ofHosts: "sysctls: { net.ipv4.conf.all.rp_filter: 1 }" }),
+    changing(`${ENTRY} }\n  - { hosts: all, mtu: 1400`),
+  ])("has no plan with a strict `rp_filter`, or together with another change (%#)", (files) => {
+    expect(planGuarded(files)).toMatchObject({ outcome: { kind: "unknown" }, isGuardable: false });
+  });
+});

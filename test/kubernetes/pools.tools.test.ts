@@ -1,0 +1,106 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { findBalancers, readManifest } from "#formats/pins/index.js";
+import { CLUSTER_PINS_SCRIPT, parsePools } from "#hosts/discover/index.js";
+import { formatRanges } from "#model/pools/index.js";
+import { guardedStepsOf } from "#plan/file/index.js";
+import { storedPlan } from "../control-plane.js";
+import { SECRET } from "../pinning-files.js";
+import { ApiServer } from "./api-server.js";
+import { placeOf } from "./options.js";
+import { definition } from "./pinning-objects.js";
+import { planGuarded, withManifests } from "./plan-guarded.js";
+import { balancedService, kubeVip, POOLS } from "./pool-manifests.js";
+
+const server = new ApiServer();
+const folder = mkdtempSync(join(tmpdir(), "pools-"));
+const range = (tens: number): string => `10.0.0.${tens}0-10.0.0.${tens}9`;
+const OLD =
+  POOLS.metallb(range(2)) + POOLS.legacy(range(3)) + POOLS.kubeVip(range(4)) + POOLS.cilium(range(5));
+const NEW =
+  POOLS.metallb(range(12)) +
+  POOLS.legacy(range(13)) +
+  POOLS.kubeVip(range(14)) +
+  POOLS.metallb(range(15), "more");
+
+/** MetalLB's choice for one Service: the address that it requests, or else the first of the pool (controller/service.go). */
+const ASSIGN = `ip=$(kubectl get service/shop ipaddresspool/lan -o 'jsonpath={.items[*].spec.loadBalancerIP} {.items[*].spec.addresses}' | grep -oE '[0-9.]+' | head -n 1)
+kubectl patch service/shop --subresource status -p '{"status":{"loadBalancer":{"ingress":[{"ip":"'\${GIVEN:-$ip}'"}]}}}'`;
+
+function sh(script: string, input = "", code = 0): string {
+  const env = { PATH: `${folder}:${process.env["PATH"]}`, SAVED: folder, HOME: folder };
+  const { status, stdout, stderr } = spawnSync("sh", ["-c", script], { input, env, encoding: "utf8" });
+  expect(status, stdout + stderr).toBe(code);
+  return stdout;
+}
+
+function activationOf(before: string, after: string, collected?: string) {
+  const { plan } = storedPlan(planGuarded(withManifests(before, after), collected));
+  expect(JSON.stringify(plan)).not.toContain(SECRET);
+  return { save: "", activate: "", undo: "", ...guardedStepsOf(plan)[0]?.activations[0] };
+}
+
+function collect(): string {
+  const printed = sh(CLUSTER_PINS_SCRIPT);
+  expect(printed).not.toMatch(new RegExp(`${SECRET}|^unread`, "m"));
+  return parsePools(printed) ?? "";
+}
+
+function poolsIn(text: string): readonly string[] {
+  return findBalancers(readManifest(text, ""))
+    .pools.map(({ name, ranges, announcers }) => `${name} ${formatRanges(ranges)} ${announcers}`)
+    .sort();
+}
+
+const ANNOUNCER = kubeVip("svc_enable", "vip_arp", "lb_class_only");
+
+beforeAll(async () => {
+  await server.open();
+  const kubectl = `exec ${placeOf("kubectl")} ${server.kubectl.slice(1).join(" ")} "$@"`;
+  // The controller acts whenever a step waits for it.
+  for (const [name, text] of Object.entries({ kubectl, k3s: `shift; ${kubectl}`, sleep: ASSIGN }))
+    writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+  const items = [
+    definition("IPAddressPool", "metallb.io", "Namespaced", "v1beta1"),
+    definition("CiliumLoadBalancerIPPool", "cilium.io", "Cluster", "v2"),
+  ];
+  sh(
+    "kubectl create --validate=false -f - && kubectl wait --for=condition=Established crd --all",
+    JSON.stringify({ apiVersion: "v1", kind: "List", items }),
+  );
+  sh(
+    "kubectl create --validate=false -f - && GIVEN=10.0.0.27 sleep",
+    OLD + ANNOUNCER + balancedService("shop"),
+  );
+});
+
+afterAll(async () => {
+  await server.close();
+  rmSync(folder, { recursive: true });
+});
+
+it("A real API server's pools are read like their manifests, changed, and restored with each Service's address", () => {
+  const before = collect();
+  expect(poolsIn(before), before).toEqual(poolsIn(OLD + ANNOUNCER));
+  const { save, activate, undo } = activationOf(OLD, NEW, before);
+  sh(save);
+  sh(activate);
+  const after = collect();
+  expect(poolsIn(after)).toEqual(poolsIn(NEW + ANNOUNCER));
+  expect(after).toContain('"ip":"10.0.0.120"');
+  expect(sh("kubectl get configmap config -o yaml")).toContain(SECRET);
+  sh(undo);
+  sh(undo);
+  expect(collect()).toBe(before);
+});
+
+it("A plan from files alone stops before it changes a pool that differs, or strands a Service", () => {
+  const saveFrom = (tens: number): string =>
+    sh(activationOf(POOLS.metallb(range(tens)), POOLS.metallb(range(12))).save, "", 1);
+  expect(saveFrom(6)).toContain("is not as the plan expects");
+  sh("kubectl annotate service/shop metallb.io/loadBalancerIPs=10.0.0.27");
+  expect(saveFrom(2)).toContain("Service default/shop requests");
+});
