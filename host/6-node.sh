@@ -155,8 +155,10 @@ has_ended_start() { # successfully, or with the fourth failure
   active=$(systemctl is-active "$unit")
   has_begun || { active=deactivating && return 1; }
   within "$start" "$starts" || starts=$starts$start$NL
-  case $active:$starts in active:* | failed:* | *"$NL"*"$NL"*"$NL"*"$NL"*"$NL") ;; *) return 1 ;; esac
+  case $active:$starts in active:* | failed:*) ;; *"$NL"*"$NL"*"$NL"*"$NL"*"$NL") ! awaits_node ;; *) return 1 ;; esac
 }
+# k3s exits while its Node has an address that the host lacks, until a cloud controller updates it (k3s-io/k3s#12844).
+awaits_node() { journalctl -q --no-pager -o cat -u "$unit" --since -90s 2>/dev/null | grep -q 'failed to find interface with specified node ip'; }
 # Prints the unit's membership errors of the last $1 seconds. Only these phrases are printed: other log lines may contain a token.
 complaints() {
   journalctl -q --no-pager -o cat -u "$unit" --since "-$1s" 2>/dev/null |

@@ -15,6 +15,11 @@ export interface DistributionFacts {
   readonly hasServiceLb: boolean;
   /** The control plane runs inside the unit and stops with it. Static pods keep running. */
   readonly embedsControlPlane: boolean;
+  /**
+   * A node that has moved must start again once its Node shows the new address. Its policy controller reads that address once, and
+   * filters only pods with that `hostIP` (k3s, pkg/agent/netpol). Pods also stay connected to the old address of its API server.
+   */
+  readonly restartsTwice: boolean;
   /** A single server uses SQLite, unless its settings ask for etcd. */
   readonly hasSqlite: boolean;
   /** Manifests, kubeconfigs and ConfigMaps hold the servers' addresses, and nothing rewrites them at a start. */
@@ -41,6 +46,7 @@ const K3S: DistributionFacts = {
   hasFlannel: true,
   hasServiceLb: true,
   embedsControlPlane: true,
+  restartsTwice: true,
   hasSqlite: true,
   storesAddresses: false,
   joinPort: 6443,
@@ -59,6 +65,7 @@ const OTHER: DistributionFacts = {
   hasFlannel: false,
   hasServiceLb: false,
   embedsControlPlane: false,
+  restartsTwice: false,
   hasSqlite: false,
 };
 

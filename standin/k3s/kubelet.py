@@ -5,13 +5,13 @@ import ssl
 import time
 
 import process
-
-STARTED = time.monotonic()
+from policies import PolicyController
 
 
 def report(node, lease, api):
     """`api`: `address`, `token`, `heartbeatSeconds`, `cloudControllerSeconds` and `doesKubeProxyExit`."""
-    is_registered = False
+    is_registered = is_filtering = False
+    announced = announced_at(node)
     while True:
         try:
             client = Client(api)
@@ -22,18 +22,34 @@ def report(node, lease, api):
                     slices = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
                     client.apply(f"{slices}/kubernetes-{node.name}", endpoints(node))
                 client.apply(f"{path}/status", status(node, known or node.ip))
+                policies = PolicyController(known or node.ip)
                 is_registered = True
             # The cloud controller has its own rounds, so the Node keeps the old address for a while.
-            if known not in (None, node.ip) and time.monotonic() - STARTED > api["cloudControllerSeconds"]:
+            if known not in (None, node.ip) and time.monotonic() - announced > api["cloudControllerSeconds"]:
                 client.apply(f"{path}/status", status(node, node.ip))
                 known = node.ip
                 if api["doesKubeProxyExit"]:
                     raise process.Fatal("NodeIPs changed for the node")
+            if node.product == "k3s":
+                if not is_filtering:
+                    policies.find_interface()
+                    is_filtering = True
+                policies.sync(known or node.ip)
             leases = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
             client.apply(f"{leases}/{node.name}", heartbeat(node))
         except (OSError, http.client.HTTPException) as error:
             process.log("warning", f"Failed to update the node: {error}")
         time.sleep(api["heartbeatSeconds"])
+
+
+def announced_at(node):
+    """When the node first started with its address: the cloud controller runs elsewhere, and later starts do not delay it."""
+    path = "/run/standin-announced"
+    address, since = json.loads(process.read(path) or "[null, 0]")
+    if address != node.ip:
+        since = time.monotonic()
+        process.keep(path, json.dumps([node.ip, since]))
+    return since
 
 
 class Client:

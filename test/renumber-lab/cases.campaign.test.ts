@@ -40,6 +40,34 @@ describe("A cluster is renumbered and rolled back", () => {
   });
 });
 
+it("Network policies return after a late cloud controller, and a slow start raises the time limits", async () => {
+  const api = { cloudControllerSeconds: 8 };
+  const lab = await RenumberLab.boot({
+    name: "late",
+    places,
+    servers: 1,
+    agents: 1,
+    datastore: "sqlite",
+    api,
+  });
+  try {
+    await lab.sh("s1", "echo 62 >/etc/pointsman-lab/import-seconds");
+    await lab.restart("s1");
+    const plan = await quickPlan(lab);
+    await lab.sh(
+      "s1",
+      "rm /etc/pointsman-lab/import-seconds; until ss -Hltn | grep -q :10250; do sleep 1; done",
+    );
+    expectSuccess(await lab.apply(plan, "--log-watch", "0").ended);
+    expect(Number(await lab.sh("s1", "cat /var/lib/pointsman/records/*/start-timeout"))).toBeGreaterThan(180);
+    await expectAt(lab, "after");
+    expectSuccess(await lab.rollback().ended, ROLLED_BACK);
+    await expectAt(lab, "before");
+  } finally {
+    await lab.remove();
+  }
+});
+
 it("Three servers put their link below a bridge one after the other, and etcd goes on", async () => {
   const bridged = (address: string): string =>
     `auto lo\niface lo inet loopback\n\nauto br0\niface br0 inet static\n  bridge_ports eth0\n  address ${address}/24\n  gateway 10.10.0.254\n`;

@@ -11,7 +11,7 @@ let lab: RenumberLab;
 let writers: Writers;
 
 beforeAll(async () => {
-  lab = await RenumberLab.boot({ name: "renumber", places });
+  lab = await RenumberLab.boot({ name: "renumber", places, agents: 1 });
   writers = await startWriters(lab);
 });
 
@@ -27,7 +27,7 @@ function writeTokens(token: string): void {
       writeFileSync(path, readFileSync(path, "utf8").replace(/^token: .*/m, `token: ${token}`));
 }
 
-describe("Three servers and two agents", () => {
+describe("Three servers and an agent", () => {
   it("move to another subnet by `plan` and `apply`, keep their token, and lose no write", async () => {
     writeTokens("secret-not-copied");
     const applied = await lab.apply(await quickPlan(lab), "--log-watch", "0").ended;
@@ -38,6 +38,6 @@ describe("Three servers and two agents", () => {
     await expectAt(lab, "after");
     const { lost, away } = await writers.verdict();
     expect(lost).toEqual([]);
-    expect(away.map(({ host }) => host)).toEqual(["s1", "s2", "s3", "s1", "s2", "s3"]);
+    expect(away.map(({ host }) => host)).toEqual(["s1", "s2", "s3", "s1", "s1", "s2", "s2", "s3", "s3"]);
   });
 });

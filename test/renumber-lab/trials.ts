@@ -48,6 +48,8 @@ export async function expectAt(lab: RenumberLab, tree: Tree): Promise<void> {
     expect(await memberList(lab)).toMatchObject(lab.servers.map((node) => ({ addresses: [node[tree]] })));
   }
   if (distribution !== "k3s") return;
+  for (const { name } of lab.nodes)
+    expect(await lab.sh(name, "cat /run/standin-policies"), name).toBe("enforced");
   expect(await announcedAddresses(lab)).toEqual(
     Object.fromEntries(lab.nodes.map((node) => [node.name, node[tree]])),
   );

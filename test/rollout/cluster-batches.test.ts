@@ -44,6 +44,11 @@ class Cluster {
   readonly down = new Set<string>();
   connections = "";
   nodeIp = "";
+  readonly starts: string[] = [];
+  /** Nodes that have started only once at their address. */
+  readonly unprotected = new Set<string>();
+  /** It does not survive its second start at the new address. */
+  fragile = "";
   /** The members that were down, each time another one was restarted. */
   readonly restartedBeside: string[] = [];
 
@@ -51,11 +56,11 @@ class Cluster {
     for (const [host, fake] of this.fleet.hosts) {
       const tell = fake.tell.bind(fake);
       fake.tell = (args, input) => {
-        const stdout = this.#inspection(host, args[0] ?? "");
+        const stdout =
+          args[0] === "kube" ? this.#kube(host, args.slice(3)) : this.#inspection(host, args[0] ?? "");
         const was = this.hasMoved(host);
         const answer = stdout === null ? tell(args, input) : { code: 0, stdout };
-        if (was !== this.hasMoved(host))
-          this.restartedBeside.push(...[...this.down].filter((each) => each !== host));
+        if (was !== this.hasMoved(host)) this.#restart(host, false);
         return answer;
       };
     }
@@ -79,13 +84,26 @@ class Cluster {
     });
   }
 
+  #restart(host: HostId, isInPlace: boolean): void {
+    this.starts.push(host);
+    this.restartedBeside.push(...[...this.down].filter((each) => each !== host));
+    this.unprotected[isInPlace ? "delete" : "add"](host);
+    if (isInPlace && this.hasMoved(host) && host === this.fragile) this.down.add(host);
+    else if (host === this.fragile) this.down.delete(host);
+  }
+
+  #kube(host: HostId, [what, start]: readonly string[]): string {
+    const current = (): string => String(this.starts.lastIndexOf(host) + 1);
+    if (what === "restart" && start === current()) this.#restart(host, true);
+    return what === "started" || what === "restart" ? `started ${current()}\n` : "absent\n";
+  }
+
   #quorum(without: readonly HostId[]): HealthReading {
     const away = new Set([...this.down, ...without]);
     return away.size < 2 ? { kind: "healthy" } : { kind: "unhealthy", what: ["1 of 3 members."] };
   }
 
   #inspection(host: HostId, verb: string): string | null {
-    if (verb === "kube") return "absent\n";
     if (verb === "connections") return host === "h2" ? this.connections : "";
     if (verb !== "node") return null;
     if (this.down.has(host)) return "unit activating\n";
@@ -111,7 +129,22 @@ describe("A run that restarts servers", () => {
       expect([seq, await resumed.run("resume"), resumed.moved]).toEqual([seq, { kind: "done" }, HOSTS]);
       expect(["rolled-back", "refused"]).toContain((await undone.run("rollback"))?.kind);
       expect([seq, undone.moved]).toEqual([seq, []]);
+      expect([seq, ...resumed.unprotected, ...undone.unprotected]).toEqual([seq]);
     }
+  });
+
+  it("restarts each node twice before the next one, in both directions", async () => {
+    const cluster = new Cluster();
+    await cluster.run("apply");
+    await cluster.run("rollback");
+    expect(cluster.starts.join(" ")).toBe("h1 h1 h2 h2 h3 h3 h3 h3 h2 h2 h1 h1");
+  });
+
+  it("is rolled back if a node does not come back from its second restart", async () => {
+    const cluster = new Cluster();
+    cluster.fragile = "h2";
+    expect(await cluster.run("apply")).toMatchObject({ kind: "rolled-back" });
+    expect([...cluster.moved, ...cluster.unprotected, ...cluster.restartedBeside]).toEqual([]);
   });
 
   it("does not start if a member does not see all others", async () => {

@@ -3,7 +3,7 @@ import { err, ok, type Result } from "#model/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { buildFixPlan, type Diagnosis, describeFix } from "#monitor/diagnose/index.js";
 import { type CommandContext, type HostOptions, writeOutputFile } from "#output/terminal/index.js";
-import { type PlanFile, renderPlanFile, withFix } from "#plan/file/index.js";
+import { type PlanFile, renderPlanFile, simulatedIn, withFix } from "#plan/file/index.js";
 import { isNodeOperation } from "#plan/steps/index.js";
 import { FLEET_FILE, type LiveSource } from "#workspace/index.js";
 import { readPackageVersion } from "../package-version.js";
@@ -78,7 +78,7 @@ async function planFix(
   await writeOutputFile(change, [first.change]);
   const planned = planChange({ from, change, strategy: "live" });
   const plan = planned.ok ? planned.value.plan?.file : null;
-  const operations = plan?.phases.flatMap(({ steps }) => steps.flatMap((step) => step.operations)) ?? [];
+  const operations = plan?.phases.flatMap(({ steps }) => steps.flatMap(simulatedIn)) ?? [];
   // Restarts need the checks of the cluster that a fix leaves out.
   if (plan?.result !== "proved" || operations.some(({ operation }) => isNodeOperation(operation)))
     return err(`The fix restarts or stops nodes. Run \`pointsman plan --change ${change}\`.`);

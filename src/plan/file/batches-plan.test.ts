@@ -64,7 +64,8 @@ function awayOf({ plan }: ReadPlan): readonly (readonly string[])[] {
   return plan.phases.map(({ steps }) => {
     const away = steps.filter(
       ({ operations }) =>
-        plan.strategy === "rolling-stop" || operations.some(({ operation }) => isRestart(operation)),
+        plan.strategy === "rolling-stop" ||
+        operations.some(({ operation }) => operation.kind === "second-restart" || isRestart(operation)),
     );
     return [...new Set(away.flatMap(({ host }) => /\b[sa]\d+\b/.exec(host)?.[0] ?? []))];
   });
@@ -79,7 +80,7 @@ function batchesOf(read: ReadPlan): string {
 function kindsOf({ plan }: ReadPlan): string {
   const kinds = plan.caveats?.map(({ kind }) => kind) ?? [];
   return kinds
-    .filter((kind) => !["pins", "pod-gap", "by-hand", "outside", "way-back"].includes(kind))
+    .filter((kind) => !["pins", "pod-gap", "policy-gap", "by-hand", "outside", "way-back"].includes(kind))
     .join(" ");
 }
 
@@ -122,7 +123,7 @@ describe("The restart batches of a cluster", () => {
       "rolling-stop",
       3,
       "s1 s2 s3 s1 s1 s1 s2 s2 s2 s3 s3 s3",
-      "unsupported no-spare runbook-only",
+      "unsupported no-spare failed-starts runbook-only",
     ],
   ])(
     "keep the quorum with %s, as the file alone proves",
@@ -156,9 +157,10 @@ describe("The restart batches of a cluster", () => {
   it("start a stopped server when it has the network of the target, at its new address", () => {
     const { plan } = planOf(overRouter(), "rolling-stop");
     const restartBatch = plan.phases[4]?.steps.find(({ host }) => host === "s1")?.operations ?? [];
-    expect(restartBatch.map(({ operation }) => operation.kind).slice(-2)).toEqual([
+    expect(restartBatch.map(({ operation }) => operation.kind).slice(-3)).toEqual([
       "address-delete",
       "owner-acts",
+      "second-restart",
     ]);
     expect(restartBatch.at(-1)?.command).toContain("node IP 10.1.0.1");
   });

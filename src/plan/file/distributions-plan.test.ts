@@ -81,7 +81,9 @@ clusters: { c: { servers: [s1] } }
       ...side("after", "10.1.0.1"),
     });
     expectProved(result);
-    expect(stepsOf(result, "s1").join(" ")).toBe("address-add address-last owner-acts address-delete");
+    expect(stepsOf(result, "s1").join(" ")).toBe(
+      "address-add address-last owner-acts second-restart address-delete",
+    );
     const stages = result.outcome.kind === "proved" ? (result.outcome.change.changes[0]?.stages ?? []) : [];
     const addresses = stages.flatMap((stage) => nodeAddressOf(stage) ?? []).map(formatIPv4);
     expect(addresses).toEqual(["10.0.0.1", "10.0.0.1", "10.0.0.1", "10.1.0.1", "10.1.0.1"]);

@@ -27,7 +27,7 @@ export {
   sshPortsOf,
 } from "./read.js";
 export { findSnapshotName } from "./released-assumptions.js";
-export { replayPlan } from "./replay.js";
+export { replayPlan, simulatedIn } from "./replay.js";
 export { type Reproof, reprovePlan } from "./reprove.js";
 export { reproveRollback } from "./reprove-rollback.js";
 export {

@@ -181,7 +181,7 @@ const ownedPart = z.strictObject({
 });
 
 /** Reads and writes one kernel operation in a plan file: addresses and prefixes as text, no source locations. */
-export const operationSchema: z.ZodType<Operation> = z.discriminatedUnion("kind", [
+const simulated = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("link-add"), link }),
   z.strictObject({ kind: z.literal("link-delete"), link: name }),
   z.strictObject({ kind: z.literal("link-up"), link: name }),
@@ -259,4 +259,17 @@ export const operationSchema: z.ZodType<Operation> = z.discriminatedUnion("kind"
     expected: ownedPart,
   }),
   z.strictObject({ kind: z.literal("sysctl"), key: z.string().min(1), value: z.number().int() }),
-]);
+]) satisfies z.ZodType<Operation>;
+
+/** Listed for readers of the file. It follows from the other operations, so a run also does it for a plan that predates it. */
+const secondRestart = z.strictObject({
+  kind: z.literal("second-restart"),
+  isRestart: z.literal(true),
+  nodeIp: ip,
+});
+
+/** What a step lists. */
+export const operationSchema: z.ZodType<Operation | z.infer<typeof secondRestart>> = z.discriminatedUnion(
+  "kind",
+  [...simulated.options, secondRestart],
+);

@@ -51,13 +51,13 @@ describe("The plan for renumbering k3s servers", () => {
       "s2: etcd-certificates",
       "s3: etcd-certificates",
       "s1 s2 s3 a1 a2: address-add route-replace",
-      "s1: etcd-urls address-last owner-acts",
+      "s1: etcd-urls address-last owner-acts second-restart",
       "s1: etcd-urls",
-      "s2: etcd-urls address-last owner-acts",
+      "s2: etcd-urls address-last owner-acts second-restart",
       "s2: etcd-urls",
-      "s3: etcd-urls address-last owner-acts",
-      "a1: address-last owner-acts",
-      "a2: address-last owner-acts",
+      "s3: etcd-urls address-last owner-acts second-restart",
+      "a1: address-last owner-acts second-restart",
+      "a2: address-last owner-acts second-restart",
       "s3: etcd-urls",
       "s1 s2 s3 a1 a2: address-delete",
     ]);
@@ -79,8 +79,8 @@ describe("The plan for renumbering k3s servers", () => {
 
   it("restarts servers and agents even without flannel, with the new address first", () => {
     expect(outline(BARE).slice(8, 10)).toEqual([
-      "s3: etcd-urls address-last etcd-restart",
-      "a1: address-last owner-acts",
+      "s3: etcd-urls address-last etcd-restart second-restart",
+      "a1: address-last owner-acts second-restart",
     ]);
     expect(reprovePlan(BARE).kind).toBe("proved");
     expect(reproveRollback(BARE)).toEqual([]);
@@ -96,8 +96,10 @@ describe("The plan for renumbering k3s servers", () => {
       `# k3s: restart with 10.0.0.1 and 10.1.0.1 in the certificates (${DROP_IN}); wait until they list both and every etcd member sees all others`,
       "# k3s: set the etcd peer URLs to https://10.0.0.1:2380 and https://10.1.0.1:2380; check the member list",
       "# k3s: update the config and restart with node IP 10.1.0.1; wait until every etcd member sees all others and the node is Ready and flannel announces 10.1.0.1",
+      "# k3s: restart again once the Node shows 10.1.0.1, to enforce network policies",
       "# k3s: set the etcd peer URL to https://10.1.0.1:2380 only; check the member list",
       "# k3s-agent: update the config and restart; wait until the node is Ready and flannel announces 10.1.0.4",
+      "# k3s-agent: restart again once the Node shows 10.1.0.4, to enforce network policies",
     ]);
     expect(FLANNEL.plan.caveats?.map(({ kind }) => kind)).not.toContain("by-hand");
   });
@@ -121,9 +123,11 @@ describe("The plan for renumbering k3s servers", () => {
       both,
       "ip addr del 10.0.0.1/24 dev eth0 && ip addr add 10.0.0.1/24 brd + dev eth0",
       move("10.1.0.1"),
+      expect.stringContaining("shows 10.1.0.1, then run `systemctl restart k3s` again"),
       "ip addr del 10.1.0.1/24 dev eth0 && ip addr add 10.1.0.1/24 brd + dev eth0",
       move("10.0.0.1"),
       `# by hand: set this server's etcd peer URL to https://10.0.0.1:2380 only, ${URLS}`,
+      expect.stringContaining("shows 10.0.0.1, then run `systemctl restart k3s` again"),
     ]);
     expect(words(close)).toEqual([
       `# by hand: set this server's etcd peer URL to https://10.1.0.1:2380 only, ${URLS}`,

@@ -43,8 +43,8 @@ export function replayPlan({ plan, before, after, missing: lost }: ReadPlan): Re
         };
   const changes = new Map<HostId, Way>();
   const readPart = buildPartReader(plan.overlays, joined.after);
-  const replayStep = ({ host: name, operations }: PlanFilePhase["steps"][number]): Step => {
-    const host = hostId(name);
+  const replayStep = (step: StoredStep): Step => {
+    const host = hostId(step.host);
     const start = joined.before.hosts.get(host);
     if (start === undefined)
       stuck ??= { host, problem: "a step changes this host, but the plan has no state for it" };
@@ -52,7 +52,7 @@ export function replayPlan({ plan, before, after, missing: lost }: ReadPlan): Re
     const way = changes.get(host) ?? { host, operations: [], stages: [first] };
     changes.set(host, way);
     const fromStage = way.operations.length;
-    const [problem] = operations.flatMap((stored) => advance(way, stored, readPart) ?? []);
+    const [problem] = simulatedIn(step).flatMap((stored) => advance(way, stored, readPart) ?? []);
     if (problem !== undefined) stuck ??= { host, problem };
     return { host, fromStage, toStage: way.operations.length };
   };
@@ -60,7 +60,13 @@ export function replayPlan({ plan, before, after, missing: lost }: ReadPlan): Re
   return { ends: { before, after }, joined, changes, phases, stuck: stuck ?? findShort(joined, changes) };
 }
 
-type StoredOperation = PlanFilePhase["steps"][number]["operations"][number];
+type StoredStep = PlanFilePhase["steps"][number];
+type StoredOperation = StoredStep["operations"][number] & { readonly operation: Operation };
+
+/** The operations of a stored step that end in a stage. */
+export function simulatedIn({ operations }: StoredStep): readonly StoredOperation[] {
+  return operations.filter((each): each is StoredOperation => each.operation.kind !== "second-restart");
+}
 
 function advance(way: Way, stored: StoredOperation, readPart: PartReader): string | null {
   const whole = withOverlay(stored, readPart);

@@ -40,7 +40,7 @@ import {
   type ReadPlan,
   sshPortsOf,
 } from "./read.js";
-import { type Replay, replayPlan } from "./replay.js";
+import { type Replay, replayPlan, simulatedIn } from "./replay.js";
 import type { PlanFilePhase } from "./schema.js";
 import { findUntrueMark } from "./temporary-setting-marks.js";
 
@@ -226,12 +226,10 @@ function findUntrueClaim({ plan, ...ends }: ReadPlan, { changes, phases }: Repla
   return null;
 }
 
-function findUntrueCommand(
-  { operations }: PlanFilePhase["steps"][number],
-  start: Host | undefined,
-): string | null {
+function findUntrueCommand(step: PlanFilePhase["steps"][number], start: Host | undefined): string | null {
   if (start === undefined) return null;
-  const own = operations.map(({ operation }) => operation);
+  const { operations } = step;
+  const own = simulatedIn(step).map(({ operation }) => operation);
   const desired = renderSteps(start, own);
   const index = operations.findIndex(
     ({ command }, at) => withoutComment(command) !== withoutComment(desired[at] ?? ""),

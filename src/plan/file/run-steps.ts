@@ -6,6 +6,7 @@ import {
   type Action,
   actionsOf,
   drivenUnitOf,
+  findSecondRestart,
   findSystemPart,
   holderOf,
   isOfNode,
@@ -98,8 +99,11 @@ export function buildRunStep(
     ...step,
     change,
     place,
-    forward: forward.map((action, index) => ({ ...action, helper: marks[index]?.helper })),
-    rollback,
+    forward: [
+      ...forward.map((action, index) => ({ ...action, helper: marks[index]?.helper })),
+      ...findSecondRestart(change, step, "forward"),
+    ],
+    rollback: rollback.length === 0 ? [] : [...rollback, ...findSecondRestart(change, step, "rollback")],
     isManual: place !== "host" || operations.some((each) => needsOperator(each, change)),
     lacksRollback: rollback.length === 0 && forward.some(isCommanded) && changesState(first, last),
     hasLastRestart: fromStage < restart && restart <= toStage,
@@ -145,7 +149,7 @@ function needsOperator(operation: Operation, change: HostChange): boolean {
 }
 
 function isCommanded({ kind, operation }: Action): boolean {
-  return kind === "shell" || isRestart(operation);
+  return kind === "shell" || (operation !== null && isRestart(operation));
 }
 
 function changesState(first: Host | undefined, last: Host | undefined): boolean {

@@ -15,7 +15,7 @@ const count = z.number().int().min(0);
 
 const step = z.strictObject({
   host: z.string().min(1),
-  /** What the step does, in order; each operation ends in a stage of its own. */
+  /** What the step does, in order; each operation but a second restart ends in a stage of its own. */
   operations: z
     .array(
       z.strictObject({
@@ -138,6 +138,8 @@ const caveat = z.strictObject({
     "way-back",
     "runbook-only",
     "pod-gap",
+    "policy-gap",
+    "failed-starts",
     "backend",
     "no-spare",
     "api-away",

@@ -20,7 +20,7 @@ import {
   revertCommands,
   settleEnds,
 } from "#plan/planner/index.js";
-import { renderSteps } from "#plan/steps/index.js";
+import { findSecondRestart, renderAction, renderSteps } from "#plan/steps/index.js";
 import type { PlanFix } from "./fix-schema.js";
 import type { Gap } from "./gaps.js";
 import { type OrderFacts, orderGuarded } from "./guarded-order.js";
@@ -221,13 +221,18 @@ function encodePhase(
       const operations = (own?.operations ?? []).slice(fromStage, toStage);
       const start = own?.stages[fromStage];
       const commands = start === undefined ? [] : renderSteps(start, operations);
+      const simulated = operations.map((operation, index) => {
+        const helper = markOf(helpers, host, fromStage + index);
+        const command = commands[index] ?? "";
+        return { command, ...encodeOperation(operation, overlays), ...(helper === null ? {} : { helper }) };
+      });
+      const again = (own ? findSecondRestart(own, { fromStage, toStage }, "forward") : []).map((action) => ({
+        command: renderAction(action),
+        operation: { kind: action.kind, isRestart: true, nodeIp: action.nodeIp },
+      }));
       return {
         host,
-        operations: operations.map((operation, index) => {
-          const helper = markOf(helpers, host, fromStage + index);
-          const command = commands[index] ?? "";
-          return { command, ...encodeOperation(operation, overlays), ...(helper === null ? {} : { helper }) };
-        }),
+        operations: [...simulated, ...again],
         revert: revertCommands(own?.stages.slice(fromStage, toStage + 1) ?? []),
       };
     }),

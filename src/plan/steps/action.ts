@@ -12,6 +12,7 @@ import {
   type Operation,
   settingKind,
 } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findUnknownValue, withoutPlaceholders } from "./placeholder-values.js";
 
@@ -30,7 +31,18 @@ export type Action =
       /** The host before the step, or the device before this operation. */
       readonly host: Host;
       readonly start?: NodeStart;
-    };
+    }
+  | SecondRestart;
+
+/** Follows the move of a node that `restartsTwice`. It changes nothing that is simulated. */
+export interface SecondRestart {
+  readonly kind: "second-restart";
+  readonly operation: null;
+  readonly unit: string;
+  readonly nodeIp: IPv4;
+}
+
+type Actor = Exclude<Action, SecondRestart>["kind"];
 
 /** What is special about a node's restart in its plan. */
 export interface NodeStart {
@@ -58,14 +70,14 @@ export function shellAction(words: CommandWords): Action {
   return { kind: "shell", commands: [words], operation: null };
 }
 
-function kindOn(host: Host, operation: Operation): Action["kind"] {
+function kindOn(host: Host, operation: Operation): Actor {
   if (isDevice(host) || isWiringHost(host.id) || findUnknownValue(operation) !== null) return "manual";
   if (isRenewal(operation) || holderOf(operation)?.isAutomatic) return "service";
   return isNodeOperation(operation) && programOf(host) !== null ? "service" : kindOf(operation);
 }
 
 /** Who carries an operation out if nothing is known about its host. */
-export function kindOf(operation: Operation): Exclude<Action["kind"], "service"> {
+export function kindOf(operation: Operation): Exclude<Actor, "service"> {
   if (operation.kind !== "owner-acts") return isOfEtcd(operation) ? "manual" : "shell";
   const { settings, isRestart, isLease, etcdPeer } = operation;
   if (settings === undefined) return isRestart || isLease || etcdPeer !== undefined ? "manual" : "automatic";

@@ -29,6 +29,7 @@ export {
 } from "./render-step.js";
 export {
   drivenUnitOf,
+  findSecondRestart,
   findStartMtus,
   findSystemPart,
   inRunOrder,

@@ -1,5 +1,6 @@
 import { renderOperation } from "#formats/iproute2/index.js";
 import { type Host, isDevice, isOfEtcd, type Operation } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { segmentOfLink, type WiringPart, wiringPartOf } from "#plan/search/index.js";
 import { type Action, actionsOf, holderOf, isRenewal, kindOf } from "./action.js";
@@ -23,6 +24,8 @@ export function renderSteps(start: Host, operations: readonly Operation[]): read
  */
 export function renderAction(action: Action): string {
   if (action.kind === "shell") return action.commands.map(shellCommand).join(" && ");
+  if (action.kind === "second-restart")
+    return `# ${action.unit}: restart again once the Node shows ${formatIPv4(action.nodeIp)}, to enforce network policies`;
   const { kind, host, operation } = action;
   if (kind !== "service") return `# ${LABELS[kind]}: ${instructionOf(action)}`;
   if (operation.kind === "owner-acts" && operation.settings && holderOf(operation))
@@ -34,7 +37,8 @@ export function renderAction(action: Action): string {
 
 /** The line of an action for an operator who works without `apply`. */
 export function manualLine(action: Action): string {
-  return renderAction(action.kind === "service" ? { ...action, kind: "manual" } : action);
+  const isOfApply = action.kind === "service" || action.kind === "second-restart";
+  return isOfApply ? `# ${LABELS.manual}: ${instructionOf(action)}` : renderAction(action);
 }
 
 /** The line of an operation outside a plan, whose host is not known. */
@@ -51,6 +55,8 @@ export function withoutComment(line: string): string {
 /** How to carry an action out without `apply`, as a clause without a full stop. */
 export function instructionOf(action: Action): string {
   if (action.kind === "shell") return `run \`${renderAction(action)}\``;
+  if (action.kind === "second-restart")
+    return `wait until the Node (and for a server, the \`kubernetes\` endpoints) shows ${formatIPv4(action.nodeIp)}, then run \`systemctl restart ${action.unit}\` again, or the node enforces no network policy`;
   const { host, operation } = action;
   if (isDevice(host)) return deviceWords(host, operation);
   const part = wiringPartOf(host.id);

@@ -1,4 +1,5 @@
 import {
+  factsOfService,
   type Host,
   isOfEtcd,
   isRestart,
@@ -7,8 +8,8 @@ import {
   nodeAddressOf,
   type Operation,
 } from "#model/index.js";
-import type { HostChange, Strategy } from "#plan/search/index.js";
-import { type Action, isRenewal, type NodeStart, programOf } from "./action.js";
+import type { HostChange, Step, Strategy } from "#plan/search/index.js";
+import { type Action, isRenewal, type NodeStart, programOf, type SecondRestart } from "./action.js";
 
 /** The unit that runs a host's node, if the host program can control it; otherwise null. */
 export function drivenUnitOf({ stages: [start] }: HostChange): string | null {
@@ -23,6 +24,22 @@ export function isOfNode(operation: Operation): boolean {
 /** The stage after a host's last restart; 0 if it has none. */
 export function lastRestartOf({ operations }: HostChange): number {
   return operations.findLastIndex(isRestart) + 1;
+}
+
+/** The second restart after a step, or after its rollback; empty unless the step moves a node that needs one. */
+export function findSecondRestart(
+  change: HostChange,
+  { fromStage, toStage }: Pick<Step, "fromStage" | "toStage">,
+  direction: "forward" | "rollback",
+): readonly SecondRestart[] {
+  const [unit, restart] = [drivenUnitOf(change), lastRestartOf(change)];
+  if (unit === null || !factsOfService(unit).restartsTwice || restart <= fromStage || restart > toStage)
+    return [];
+  const [old = null, next = null] = [change.stages[0], change.stages.at(-1)].map(
+    (end) => end && nodeAddressOf(end),
+  );
+  if (old === null || next === null || old === next) return [];
+  return [{ kind: "second-restart", operation: null, unit, nodeIp: direction === "forward" ? next : old }];
 }
 
 /**

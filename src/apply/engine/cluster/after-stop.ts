@@ -3,6 +3,7 @@ import { note, type RunContext } from "../rounds/context.js";
 import { waitForAll } from "../rounds/keep-trying.js";
 import { type BatchSide, isMove } from "../terms/cluster-batch.js";
 import { inspectBatches } from "./inspect-batches.js";
+import { restartAgain } from "./restart-again.js";
 
 /**
  * Waits until the nodes that a full stop has restarted run as on one side of the change, and recreates the pods that have kept the other
@@ -17,6 +18,8 @@ export async function settleAfterStop(run: RunContext, side: BatchSide): Promise
     inspectBatches(run, { turns }, side),
   );
   if (ill !== null) return ill;
+  const trouble = await restartAgain(run, turns, side);
+  if (trouble !== null) return trouble.why;
   for (const batch of turns.filter(({ restarts }) => restarts.some(isMove))) {
     const left = (await renewPods(run, batch, side)) ?? (await renewCilium(run, batch, side));
     if (left !== null) await note(run, "pods-left", left);

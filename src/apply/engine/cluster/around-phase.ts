@@ -8,6 +8,7 @@ import { type BatchSide, type ClusterBatch, isMove } from "../terms/cluster-batc
 import type { HostStep, RunPhase } from "../terms/run-program.js";
 import { inspectBatches, inspectMembers } from "./inspect-batches.js";
 import { say } from "./messages.js";
+import { batchesAfterRollback, restartAgain } from "./restart-again.js";
 
 /**
  * Waits until a phase may begin: the cluster can spare the members that go down in it, nothing uses the addresses it removes, and its
@@ -66,7 +67,8 @@ export async function clearForRollback(run: RunContext, phase: RunPhase): Promis
  * stay. An agent that does not come back is waited for and noted, but blocks nothing.
  */
 export async function settleAfterRollback(run: RunContext, phase: RunPhase): Promise<string | null> {
-  const ill = await waitForAll(run, "back", () => inspectBatches(run, phase, "before"));
+  const trouble = await restartAgain(run, batchesAfterRollback(run, phase), "before");
+  const ill = trouble?.why ?? (await waitForAll(run, "back", () => inspectBatches(run, phase, "before")));
   if (ill !== null && (await inspectBatches(run, withRestartsOf(phase, isServer), "before")).length > 0)
     return say.notAsBefore(phase.number, ill);
   const left = ill ?? (await renewAfterPhase(run, phase, "before"));

@@ -31,6 +31,12 @@ export const say = {
     hosts.length === 0
       ? `no server has the virtual address \`${address}\``
       : `${quoted(hosts)} hold the virtual address \`${address}\` at the same time: they do not receive each other's VRRP or share a Lease`,
+  restartingAgain: (hosts: readonly HostId[]): string =>
+    `Restarting ${quoted(hosts)} again, to enforce network policies`,
+  restartedAgain: (hosts: readonly HostId[]): string => `The second restart of ${quoted(hosts)} is done`,
+  notStarted: (host: HostId): string => `the Kubernetes service on \`${host}\` has not started again`,
+  notRestartedAgain: (hosts: readonly HostId[], why: string): string =>
+    `Network policies may be off on ${quoted(hosts)} until k3s has restarted there once more: ${why}`,
   notBegun: (phase: number, why: string): string => `The cluster is not ready for phase ${phase}: ${why}`,
   stillUsed: (phase: number, connections: string): string =>
     `Phase ${phase} removes addresses that are in use. These connections would hang: ${connections}. Make the programs reconnect, or close the connections with \`ss -K src ADDRESS\``,

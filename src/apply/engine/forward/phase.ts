@@ -1,6 +1,7 @@
 import { settleAfterStop } from "../cluster/after-stop.js";
 import { clearForPhase, renewAfterPhase } from "../cluster/around-phase.js";
 import { inspectBatches } from "../cluster/inspect-batches.js";
+import { restartAgain } from "../cluster/restart-again.js";
 import { passTrial } from "../gates/gate.js";
 import { awaitHealth } from "../gates/health.js";
 import { type GateAnswer, passGate } from "../gates/measure.js";
@@ -73,8 +74,10 @@ async function decide(run: RunContext, phase: RunPhase): Promise<Halt | null> {
   return null;
 }
 
-/** After a phase is confirmed, handles the operator's hook, services stopped for this phase only, and the pods of nodes that have moved. */
+/** After a phase is confirmed, handles second restarts, the operator's hook, services stopped for this phase only, and the pods of moved nodes. */
 export async function closePhase(run: RunContext, phase: RunPhase): Promise<Halt | null> {
+  const trouble = await restartAgain(run, phase.turns ?? [], "after");
+  if (trouble !== null) return trouble.wasTried ? halt(trouble.why) : pause(run, trouble.why);
   await run.ports.hooks.after(phase, "confirmed");
   const halted = run.program.strategy === "rolling-stop" ? await bringBack(run) : null;
   if (halted !== null) return halted;

@@ -18,6 +18,11 @@ export const noteData = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("no-kubectl"), servers: z.array(z.string()) }),
   /** The pod being replaced, and how many ready pods its controller had; null once it is replaced. */
   z.object({ kind: z.literal("awaited-pod"), awaited: z.object({ pod, wanted: z.int() }).nullable() }),
+  z.object({
+    kind: z.literal("restarted-again"),
+    hosts: z.array(z.string()),
+    side: z.enum(["before", "after"]),
+  }),
   /** The pods that use a node's address, at the start of the run or when the node has reached one side of its move. */
   z.object({
     kind: z.literal("pods-seen"),
@@ -66,6 +71,8 @@ type RunNote =
   | "not-flushed"
   | "pods-left"
   | "pods-seen"
+  | "restarted-again"
+  | "restarting-again"
   | "services-left"
   | "services-run"
   | "still-claimed"

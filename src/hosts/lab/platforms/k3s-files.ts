@@ -16,6 +16,7 @@ const MODULES = [
   "kubelet",
   "leases",
   "pod_network",
+  "policies",
   "process",
   "static_pod",
   "supervisor",

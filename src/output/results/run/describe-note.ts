@@ -61,6 +61,8 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
     "audit",
     (_detail, _phase, { data }) => `Replaced a pod${data && "node" in data ? ` on \`${data.node}\`` : ""}`,
   ],
+  "restarted-again": ["audit", asIs],
+  "restarting-again": ["progress", asIs],
   "services-left": ["warning", asIs],
   "services-run": ["warning", (why) => `Services may have been running during the rollback. ${why}`],
   "still-claimed": ["warning", asIs],

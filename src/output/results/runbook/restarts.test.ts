@@ -33,7 +33,7 @@ describe("A runbook in which services restart", () => {
     const book = file === null ? "" : buildRunbook({ ...file, files }, "no-fleet-file.yaml");
     const commands = book.split("## Rollback procedure")[1]?.match(/cp -p|systemctl restart k3s/g);
     expect(files).not.toEqual([]);
-    expect(commands).toEqual([...files.map(() => "cp -p"), "systemctl restart k3s"]);
+    expect(commands).toEqual([...files.map(() => "cp -p"), "systemctl restart k3s", "systemctl restart k3s"]);
   });
 
   it("restarts a node under `rolling-stop` after its network is rolled back, as `apply` does", () => {
@@ -63,9 +63,9 @@ describe("A runbook for k3s flags on NixOS", () => {
   });
 
   it("builds the unit before a restart at a new address, and leaves the network to the next boot", () => {
-    const steps = ["build", "restart k3s"];
+    const steps = ["build", "restart k3s", "restart k3s"];
     const [forward, rollback] = activations("hosts: a1, renumber: { from: 10.10.0.2, to: 10.10.0.9 }");
-    expect([forward?.slice(0, 3), rollback?.slice(0, 3)]).toEqual([
+    expect([forward?.slice(0, 4), rollback?.slice(0, 4)]).toEqual([
       [...steps, "boot"],
       ["back in place", ...steps],
     ]);

@@ -104,7 +104,7 @@ export const caveat = {
   }),
   unsupportedStopped: (cluster: string, servers: readonly HostId[]): Caveat => ({
     kind: "unsupported",
-    message: `${unsupported(cluster, servers)} Each server has both addresses in its certificates and peer URLs while it moves, so it can be rolled back separately. It starts without its old address, which fails in k3s releases from v1.32.6 until September 2025.`,
+    message: `${unsupported(cluster, servers)} Each server has both addresses in its certificates and peer URLs while it moves, so it can be rolled back separately.`,
   }),
   byHand: (count: number, first: string): Caveat => ({
     kind: "by-hand",
@@ -112,6 +112,14 @@ export const caveat = {
       count === 1
         ? `The plan depends on 1 manual step: ${first}.`
         : `The plan depends on ${count} manual steps. The first: ${first}.`,
+  }),
+  policiesOff: (hosts: readonly HostId[]): Caveat => ({
+    kind: "policy-gap",
+    message: `Network policies are not enforced on ${fewQuoted(hosts)} between the two restarts of each node.`,
+  }),
+  startWithoutOld: (hosts: readonly HostId[]): Caveat => ({
+    kind: "failed-starts",
+    message: `k3s on ${fewQuoted(hosts)} starts without its old address. Since v1.32.6 it exits until a running server has updated its Node, which may never happen if no other server runs.`,
   }),
   podGap: (hosts: readonly HostId[]): Caveat => ({
     kind: "pod-gap",

@@ -1,6 +1,8 @@
 import { type HostId, isRestart, type Operation } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
+import { findSecondRestart, lastRestartOf } from "#plan/steps/index.js";
 import { caveat } from "./messages.js";
 
 /** What a plan's restarts mean for the operator. */
@@ -11,7 +13,29 @@ export function findRestartStepCaveats(
   // The other strategies give no guarantee for the pods of a stopped node.
   const paused =
     strategy === "live" ? changes.filter(({ operations }) => operations.some(laysPodNetwork)) : [];
-  return paused.length === 0 ? [] : [caveat.podGap(paused.map(({ host }) => host))];
+  const moved = changes.filter((change) => addressLeftBy(change) !== undefined);
+  const bare = moved.filter((change) => strategy !== "live" || !startsWithOldAddress(change));
+  const about = (
+    some: readonly HostChange[],
+    say: (hosts: readonly HostId[]) => Caveat,
+  ): readonly Caveat[] => (some.length === 0 ? [] : [say(some.map(({ host }) => host))]);
+  return [
+    ...about(paused, caveat.podGap),
+    ...about(moved, caveat.policiesOff),
+    ...about(bare, caveat.startWithoutOld),
+  ];
+}
+
+/** Only for a node that restarts twice. */
+function addressLeftBy(change: HostChange): IPv4 | undefined {
+  return findSecondRestart(change, { fromStage: 0, toStage: change.operations.length }, "rollback")[0]
+    ?.nodeIp;
+}
+
+function startsWithOldAddress(change: HostChange): boolean {
+  return (
+    change.stages[lastRestartOf(change)]?.addresses.some(({ ip }) => ip === addressLeftBy(change)) === true
+  );
 }
 
 /** The hosts that a step restarts with the target's files. `etcd-peer` does not count: it leaves the certificates to the operator. */
