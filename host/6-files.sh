@@ -18,6 +18,7 @@ beside_up() { # [MODE]
   [ "$s" = "$was" ] || { trouble="\`$target\` has changed since the plan was made: expected SHA-256 \`$was\`, found \`$s\`"; return 1; }
   rm -f "$new" "$old"
   trouble=$({
+    case $target in */config.yaml.d/*) make_directory "${target%/*}" ;; esac # the installer of k3s creates none
     if [ "$was" != - ]; then ln "$target" "$old" && cp -p "$target" "$R/old-$item"; fi &&
       if [ "$kind" = file ]; then
         if [ "$was" != - ]; then cp -p "$target" "$new"; else empty "$new" && chmod 644 "$new"; fi && # non-root daemons read it
@@ -39,7 +40,7 @@ with_secrets() {
       printf "%s", rest }' >"$text.own" && mv -f "$text.own" "$text"
 }
 same_text() { sum_of "$1" && want=$s && sum_of "$2" && [ "$s" = "$want" ]; }
-beside_down() { each_item drop_beside && { ! is_guarded || { each_file drop_beside && drop_directories; }; }; }
+beside_down() { each_item drop_beside && { ! is_guarded || each_file drop_beside; } && drop_directories; }
 drop_beside() { [ -z "$new" ] || rm -f "$new" "$old" 2>/dev/null || :; }
 unchanged() { # before anything of it is written
   case $kind in

@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { StandInHost } from "./stand-in-host.js";
 
@@ -77,6 +77,53 @@ describe("A unit that is ready after 250 s", () => {
     );
     expect(host.run("switch run-p1")).toMatch(answer);
   });
+});
+
+describe("A unit that fails six times", () => {
+  it.each([
+    ["failed to find interface with specified node ip", /^0 switched/],
+    ["invalid flag", /^4 /],
+  ])("is waited for only while its Node has the old address: %s", (logged, answer) => {
+    const host = new StandInHost();
+    host.bring({ forward: [RESTART] });
+    host.standIn("journalctl", `echo ${logged}`);
+    host.precede(
+      "systemctl",
+      `[ "$*" != 'is-active k3s' ] || [ $(grep -c restart log) -gt 6 ] || { echo restart >>log; exec echo activating; }`,
+    );
+    expect(host.run("switch run-p1")).toMatch(answer);
+  });
+});
+
+describe("A second restart", () => {
+  function withStarts(host: StandInHost): StandInHost {
+    host.precede("systemctl", `[ "$*" != 'is-active -q k3s' ] || exit 0`);
+    return host;
+  }
+
+  it("happens once, however often it is requested", () => {
+    const host = withStarts(new StandInHost());
+    expect([1, 2].map(() => host.run("kube run k3s restart 0"))).toEqual(["0 started 1", "0 started 1"]);
+    expect(host.log()).toEqual(["restart k3s"]);
+  });
+
+  it("is refused while the quorum needs the member", () => {
+    const host = withStarts(openMember({ leader: 1, peers: 1 }, NO_CONNECTION));
+    expect([host.run("kube run k3s restart 0"), host.log()]).toEqual([
+      expect.stringMatching(/^4 .*quorum/),
+      [],
+    ]);
+  });
+});
+
+it("The first drop-in of k3s gets a directory, which a rollback removes", () => {
+  const host = new StandInHost();
+  const path = host.at("k3s/config.yaml.d/unit-k3s.yaml");
+  const files = { persist: [`file ${path} - file-1 early`], "file-1": ["{}"] };
+  host.bring({ forward: ["node-files new"], revert: ["node-files old"], ...files }, "switch", "confirm");
+  expect(existsSync(path)).toBe(true);
+  expect(host.run("revert run-p1")).toMatch(/^0 reverted/);
+  expect(existsSync(host.at("k3s"))).toBe(false);
 });
 
 describe("A restart at another MTU", () => {

@@ -72,19 +72,23 @@ flannel-backend: host-gw
       "k3s.service.d/o.conf": "[Service]\nExecStart=\nExecStart=/usr/bin/k3s server --node-ip=10.10.0.2\n",
     };
     expect(editedFiles(files, "k3s.service", nodeIp, backend)).toEqual({
-      "k3s.service.d/o.conf":
-        "[Service]\nExecStart=\nExecStart=/usr/bin/k3s server --node-ip=10.30.0.2 --flannel-backend=host-gw\n",
+      "k3s.service.d/o.conf": "[Service]\nExecStart=\nExecStart=/usr/bin/k3s server --node-ip=10.30.0.2\n",
+      "config.yaml.d/unit-k3s.yaml": "flannel-backend: host-gw\n",
     });
   });
 
-  it("adds a missing flag as a line in config.yaml, or at the end of the command", () => {
+  it("adds a missing flag as a line in config.yaml, or in a new drop-in, but never to the unit", () => {
     expect(editedFiles({ "config.yaml": "cluster-init: true" }, "config.yaml", backend)).toEqual({
       "config.yaml": "cluster-init: true\nflannel-backend: host-gw\n",
     });
     const unit = "[Service]\nExecStart=/usr/bin/k3s server \\\n  --cluster-init\nRestart=always\n";
     expect(editedFiles({ "k3s.service": unit }, "k3s.service", backend)).toEqual({
-      "k3s.service":
-        "[Service]\nExecStart=/usr/bin/k3s server \\\n  --cluster-init --flannel-backend=host-gw\nRestart=always\n",
+      "config.yaml.d/unit-k3s.yaml": "flannel-backend: host-gw\n",
+    });
+    const path = "s1/etc/systemd/system/k3s.service";
+    const name: Edit = { subject: "tls-san", link: null, from: null, to: "10.0.0.9" };
+    expect(editedFiles({ [path]: unit.replace("init", "init --tls-san api") }, path, backend, name)).toEqual({
+      "s1/etc/rancher/k3s/config.yaml.d/unit-k3s.yaml": "flannel-backend: host-gw\ntls-san+: 10.0.0.9\n",
     });
   });
 

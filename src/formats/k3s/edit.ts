@@ -3,18 +3,16 @@ import {
   editFlags,
   type FlagEdit,
   isFlagEdit,
-  lineAt,
-  lineCount,
   type Proposal,
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, err, parseServerUrl } from "#model/index.js";
-import type { FoundFiles } from "./files.js";
+import { dropInFor, type FoundFiles } from "./files.js";
 import { say } from "./messages.js";
 import { readK3s, readNode } from "./read.js";
 
 /**
  * Edits k3s flags where the reader finds them: a value in `config.yaml` or a drop-in, a word on a unit's command line, or a variable. A
- * missing flag is added to the first of these files.
+ * missing flag is added to a YAML file, which is created if there is none.
  *
  * @example editK3s(tree, "etc/rancher/k3s/config.yaml", [{ subject: "flannel-backend", link: null, from: null, to: "host-gw" }])
  */
@@ -67,10 +65,14 @@ function wordsIn(text: string, edit: FlagEdit): readonly Word[] {
 function additions(tree: ConfigurationTree, { yaml, unit }: FoundFiles, edit: FlagEdit): readonly Proposal[] {
   const { subject: flag, to } = edit;
   const lists = flag === "tls-san" ? yaml : [];
+  const own = unit.slice(0, 1).map((each) => dropInFor(each).file);
+  // Without `+`, a drop-in would replace the names in the host's other files.
+  const lineFor = (file: string): string =>
+    `${flag}${flag === "tls-san" && own.includes(file) ? "+" : ""}: ${to}`;
   return [
     ...lists.flatMap((file) => addName(file, tree.read(file) ?? "", to)),
-    ...yaml.map((file) => appendLine(file, tree.read(file) ?? "", `${flag}: ${to}`)),
-    ...unit.toReversed().flatMap((file) => appendWord(file, tree.read(file) ?? "", `--${flag}=${to}`)),
+    ...yaml.map((file) => appendLine(file, tree.read(file) ?? "", lineFor(file))),
+    ...own.map((path) => [{ path, text: `${lineFor(path)}\n` }]),
   ];
 }
 
@@ -95,19 +97,4 @@ function appendLine(path: string, text: string, line: string): Proposal {
   const eol = text.includes("\r\n") ? "\r\n" : "\n";
   const gap = text === "" || text.endsWith("\n") ? "" : eol;
   return [{ path, start: text.length, end: text.length, text: `${gap}${line}${eol}` }];
-}
-
-/** Appends after the last word of the command, following backslash continuations. */
-function appendWord(path: string, text: string, word: string): readonly Proposal[] {
-  const proposals: Proposal[] = [];
-  for (let number = 1; number <= lineCount(text); number++) {
-    const first = lineAt(text, number);
-    if (first === null || !/^\s*ExecStart\s*=\s*\S/.test(first.text)) continue;
-    let last = first;
-    for (let next = number + 1; last.text.endsWith("\\"); next++)
-      last = lineAt(text, next) ?? { ...last, text: "" };
-    const end = last.start + last.text.trimEnd().length;
-    proposals.unshift([{ path, start: end, end, text: ` ${word}` }]);
-  }
-  return proposals;
 }

@@ -17,6 +17,8 @@ export interface FileText {
 /** k3s accepts both extensions, case-insensitively; pkg/configfilearg/parser.go (dotDFiles). */
 const YAML = /\.ya?ml$/i;
 
+const UNIT_BELOW_ROOT = /^(|.*?\/)(?:etc|lib|usr\/lib|usr\/local\/lib)\/systemd\/system\/[^/]+$/;
+
 /** Finds the files that belong to a path by name; a file of unknown kind is identified by its content. */
 export function findFiles(tree: ConfigurationTree, path: string): FoundFiles {
   const text = tree.read(path);
@@ -44,9 +46,25 @@ export function findFiles(tree: ConfigurationTree, path: string): FoundFiles {
 export function placesOf(path: string, unit: string): readonly string[] {
   const own = unit.replace(/\.d\/[^/]+$/, "");
   const beside = own.slice(0, own.lastIndexOf("/") + 1) + nameOf(path);
-  const root = /^(|.*?\/)(?:etc|lib|usr\/lib|usr\/local\/lib)\/systemd\/system\/[^/]+$/.exec(own)?.[1] ?? "";
+  const root = UNIT_BELOW_ROOT.exec(own)?.[1] ?? "";
   const isPlain = /^(?:\/(?!\.\.?(?:\/|$))[^/]+)+$/.test(path);
   return isPlain ? [root + path.slice(1), beside] : [];
+}
+
+/**
+ * The drop-in that takes new flags for a unit without a `config.yaml`, since the installer rewrites the unit at each upgrade. `file` is in
+ * the same copy of the host's directories as the unit, or else next to it.
+ */
+export function dropInFor(unit: string): { readonly file: string; readonly onHost: string } {
+  const own = unit.replace(/\.d\/[^/]+$/, "");
+  const name = nameOf(own).replace(/\.service$/, "");
+  const dropIn = `config.yaml.d/unit-${name}.yaml`;
+  const onHost = `/etc/rancher/${name.startsWith("rke2") ? "rke2" : "k3s"}/${dropIn}`;
+  const root = UNIT_BELOW_ROOT.exec(own)?.[1];
+  return {
+    onHost,
+    file: root === undefined ? own.slice(0, -nameOf(own).length) + dropIn : root + onHost.slice(1),
+  };
 }
 
 /** A configuration file, if it is there, and its drop-ins. */

@@ -9,7 +9,15 @@ import {
   k3sLists,
   unreadConfigFile,
 } from "#model/index.js";
-import { type FileText, type FoundFiles, findFiles, nameOf, placesOf, withDropIns } from "./files.js";
+import {
+  dropInFor,
+  type FileText,
+  type FoundFiles,
+  findFiles,
+  nameOf,
+  placesOf,
+  withDropIns,
+} from "./files.js";
 import { say } from "./messages.js";
 import { readSettings } from "./settings.js";
 import { readUnit, type UnitSettings } from "./unit.js";
@@ -110,12 +118,24 @@ export function readNode(tree: ConfigurationTree, path: string): Node {
   // Unlike all other variables, this one overrides its flag.
   const configFile = findConfigFile([...unit.environment, ...unit.values]);
   const node = { files: { ...found, environment }, unit, configFile, unreadConfig: [], loadedFiles };
-  if (configFile === null) return node;
+  if (configFile === null) return withDropInOfUnit(tree, node);
   const place = placesOf(configFile.path, near).find((each) => withDropIns(tree, each).length > 0);
   if (place === undefined) return { ...node, files: { ...node.files, yaml: [] }, unreadConfig: [configFile] };
   const yaml = withDropIns(tree, place);
   for (const file of yaml) loadedFiles.set(file, configFile.path + file.slice(place.length));
   return { ...node, files: { ...node.files, yaml } };
+}
+
+function withDropInOfUnit(tree: ConfigurationTree, node: Node): Node {
+  const { files, loadedFiles } = node;
+  const own = files.unit[0] === undefined ? null : dropInFor(files.unit[0]);
+  if (own === null || tree.read(own.file) === null) return node;
+  const yaml = [...new Set([...files.yaml, own.file])];
+  return {
+    ...node,
+    files: { ...files, yaml },
+    loadedFiles: new Map([...loadedFiles, [own.file, own.onHost]]),
+  };
 }
 
 function textOf(tree: ConfigurationTree, file: string): FileText {
