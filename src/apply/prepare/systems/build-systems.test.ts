@@ -84,6 +84,14 @@ function copies(): readonly string[] {
 }
 
 describe("The new NixOS systems", () => {
+  it("may be printed as a JSON string, as by `colmena eval`", async () => {
+    write("net/hosts/h1.nix", NEW);
+    expect(await build({ to: join(folder, "net"), buildWith: ["echo", `"${SYSTEM}"`] })).toContainEqual([
+      H1,
+      SYSTEM,
+    ]);
+  });
+
   it("are built by the operator's own command, which prints a path as its last line", async () => {
     write("net/hosts/h1.nix", NEW);
     const buildWith = ["sh", "-c", `echo built {host}; echo ${SYSTEM}`] as const;

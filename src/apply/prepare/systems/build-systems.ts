@@ -61,6 +61,6 @@ async function lastLineOf(
   if (end.kind === "not-installed") return err(say.noTool(host, words[0]));
   if (end.kind === "failed") return err(say.notBuilt(host, words, end.complaint));
   const line = end.output.trimEnd().split("\n").at(-1)?.trim() ?? "";
-  const path = OF_JSON.exec(line)?.[1] ?? line;
+  const path = OF_JSON.exec(line)?.[1] ?? line.replace(/^"(.*)"$/, "$1");
   return STORE_PATH.test(path) ? ok(path) : err(say.noPathPrinted(host, words, line));
 }

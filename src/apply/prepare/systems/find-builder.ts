@@ -6,7 +6,7 @@ import type { CommandWords, HostId } from "#model/index.js";
 export interface Builder {
   /** The directory of the flake or hive; with the operator's own command and neither of them, the config directory. */
   readonly folder: string;
-  /** Prints the path of the system, or of its derivation, as the last line; or what `nix build --json` does. */
+  /** Prints the path of the system, or of its derivation, as the last line, perhaps in quotes; or what `nix build --json` does. */
   readonly wordsFor: (host: HostId) => CommandWords;
 }
 
@@ -55,7 +55,8 @@ function nix(host: HostId): CommandWords {
   return ["nix", ...features, "build", "--no-update-lock-file", "--no-link", "--json", system];
 }
 
+/** Not `--instantiate`, which panics on a flake in versions after 0.4.0 (colmena, src/nix/hive/mod.rs). */
 function colmena(host: HostId): CommandWords {
-  const system = `{ nodes, ... }: nodes.${JSON.stringify(host)}.config.system.build.toplevel`;
-  return ["colmena", "eval", "--instantiate", "-E", system];
+  const system = `{ nodes, ... }: nodes.${JSON.stringify(host)}.config.system.build.toplevel.drvPath`;
+  return ["colmena", "eval", "-E", system];
 }
