@@ -162,5 +162,10 @@ export function endpointOf({ k3s }: MemberView): string | null {
  * `node-ip`.
  */
 export function isOfNodeLink({ code }: Issue): boolean {
-  return ["overlay/no-node-link", "overlay/no-node-address", "overlay/node-ip-elsewhere"].includes(code);
+  return [
+    "overlay/no-node-link",
+    "overlay/no-node-address",
+    "overlay/node-ip-elsewhere",
+    "overlay/lease-outranked",
+  ].includes(code);
 }

@@ -58,6 +58,10 @@ export const overlayIssue = {
     message: `flannel on \`${host}\` uses \`${formatIPv4(used)}\`, the first address of its interface, instead of the node address \`${formatIPv4(nodeIp)}\`.`,
     hint: "Set `flannel-iface` to the interface with the node address, and list that address first.",
   })),
+  leaseOutranked: warning("lease-outranked", (host: HostId, leased: IPv4, other: IPv4) => ({
+    message: `flannel 0.28 and later may announce \`${formatIPv4(other)}\` for \`${host}\` instead of \`${formatIPv4(leased)}\`: it prefers a permanent address to a DHCP lease.`,
+    hint: "Make the node's address static (`dhcp: false` in a change file) before k3s restarts.",
+  })),
   refused: error("refused", (host: HostId, what: string, refusal: Refusal) => ({
     message: `The kernel on \`${host}\` rejects flannel's ${what}: \`${refusal.kernelMessage}\`.`,
     hint: "Put all nodes on one segment and subnet, or use a backend that works across routers, such as `vxlan`.",

@@ -9,10 +9,12 @@ import {
   type K3sConfiguration,
   type LinkName,
   leasesOf,
+  networkOf,
   type Route,
+  roleOf,
   type Source,
 } from "#model/index.js";
-import type { IPv4, Prefix } from "#model/ip/index.js";
+import { contains, type IPv4, type Prefix } from "#model/ip/index.js";
 import { hasLeaseSteps } from "#simulate/live/index.js";
 import { overlayIssue } from "./overlay-issues.js";
 import type { PodLease } from "./pod-leases.js";
@@ -91,13 +93,33 @@ function findNode(
   if (address === undefined)
     return { issues: [overlayIssue.noNodeAddress(placeOf("flannel-iface"), host.id, link.name)] };
   const nodeIp = k3s?.nodeIp ?? null;
+  const node = { ...lease, link: link.name, address, mtu: link.mtu, source };
+  if (nodeIp !== null && nodeIp !== address)
+    return { node, issues: [overlayIssue.nodeIpElsewhere(placeOf("node-ip"), host.id, nodeIp, address)] };
+  const other = configuration ? findPreferred(cluster, host, configuration, link.name) : null;
   return {
-    node: { ...lease, link: link.name, address, mtu: link.mtu, source },
-    issues:
-      nodeIp === null || nodeIp === address
-        ? []
-        : [overlayIssue.nodeIpElsewhere(placeOf("node-ip"), host.id, nodeIp, address)],
+    node,
+    issues: other === null ? [] : [overlayIssue.leaseOutranked(source, host.id, address, other)],
   };
+}
+
+/**
+ * A permanent address that the link of a node with a leased address has, or may get. Since 0.28 flannel prefers it (pkg/ip/iface.go,
+ * compareAddrs), and the files do not tell the version.
+ */
+function findPreferred(
+  cluster: Cluster,
+  host: Host,
+  configuration: HostConfiguration,
+  link: LinkName,
+): IPv4 | null {
+  const isReserved = host.reserved?.some((each) => each.link === link) === true;
+  if (!isReserved && !hasLeaseSteps(configuration, link)) return null;
+  const [first, second] = host.addresses.filter((each) => each.link === link && each.scope === "global");
+  const { vip } = cluster;
+  const mayHold =
+    first && vip !== null && roleOf(cluster, host.id) === "server" && contains(networkOf(first), vip);
+  return second?.ip ?? (mayHold ? vip : null);
 }
 
 /** The first global address of the link that a node chooses, or null. */
