@@ -4,6 +4,7 @@ import {
   hasOtherCni,
   type K3sConfiguration,
   linksInUse,
+  type Route,
   roleOfLink,
 } from "#model/index.js";
 import type { FoundHost } from "./found.js";
@@ -40,12 +41,20 @@ function flannelByLinks(hosts: readonly FoundHost[]): string | null {
   const names = new Set(hosts.flatMap(({ state }) => linksInUse(state).map(({ name }): string => name)));
   if (names.has("flannel-wg")) return "wireguard";
   if (names.has("flannel.1")) return "vxlan";
-  return names.has("cni0") && hosts.some(({ state }) => findPodRoutes(state).length > 0) ? "host-gw" : null;
+  // flanneld gives its routes no protocol (pkg/backend/hostgw), unlike a network daemon or a routing daemon.
+  return routesBetweenBridges(hosts).some(({ protocol }) => protocol === "boot") ? "host-gw" : null;
+}
+
+function routesBetweenBridges(hosts: readonly FoundHost[]): readonly Route[] {
+  return hosts.flatMap(({ state }) =>
+    linksInUse(state).some(({ name }) => name === "cni0") ? findPodRoutes(state) : [],
+  );
 }
 
 function cniByLinks(hosts: readonly FoundHost[]): string | null {
   const names = hosts.flatMap(({ state }) => linksInUse(state).map(({ name }) => name));
   // LXC's guests may be named like Cilium's pods.
   const telling = names.map(roleOfLink).filter((each) => each?.software !== "Cilium" || each.role !== "pod");
-  return CNIS.find((cni) => telling.some((each) => each?.software === cni)) ?? null;
+  const named = CNIS.find((cni) => telling.some((each) => each?.software === cni));
+  return named ?? (routesBetweenBridges(hosts).length > 0 ? "bridges with plain routes" : null);
 }
