@@ -56,7 +56,11 @@ export class Site {
   async boot(): Promise<void> {
     const { source, filesOf, units, proxyMode: kubernetes = "iptables" } = this.design;
     const fleet = { kind: "fleet", ...source(join(this.#folder, "design")) } as const;
+    const warn = (text: string): never => {
+      throw new Error(text);
+    };
     const lab = await specifyLab({
+      warn,
       name: this.#lab,
       source: fleet,
       kind: "systemd",

@@ -38,7 +38,7 @@ export interface LabRequest {
   readonly places?: LabPlaces;
   /** On abort, the partly built lab is removed and the result is a failure. */
   readonly signal?: AbortSignal;
-  /** If given, it is told of each host that has booted without its network. */
+  /** If given, it is told of each host that has booted without its network, and of each cluster that cannot run. */
   readonly warn?: (text: string) => void;
 }
 
@@ -71,7 +71,9 @@ export async function specifyLab(request: LabRequest): Promise<Result<LabSpecifi
   const opened = fleetNetworkOf(network.value);
   const made = await asResult(async () => {
     const lab = await specifyFleet({ ...opened, fleet: { ...opened.fleet, operator } }, name);
-    return lab.ok && kubernetes !== "off" ? withClusters(lab.value, opened, kubernetes) : lab;
+    return lab.ok && kubernetes !== "off"
+      ? ok(await withClusters(lab.value, opened, kubernetes, request.warn))
+      : lab;
   });
   return made.ok ? asFailure(made.value) : made;
 }

@@ -1,4 +1,5 @@
 import {
+  canHaveKubernetes,
   ensureRoot,
   type LabCluster,
   type LabNode,
@@ -24,29 +25,39 @@ import { covers, formatIPv4, formatPrefix, type Prefix } from "#model/ip/index.j
 import { assignLeases } from "#simulate/boot/index.js";
 import type { FleetNetwork } from "./fleet-network.js";
 
-/** Adds real Kubernetes to the booted hosts of each cluster that a lab can run. Builds their root, if needed. */
+/** Adds real Kubernetes to the booted hosts of kubeadm clusters, and builds their root if needed. Warns of each that cannot run. */
 export async function withClusters(
   lab: LabSpecification,
   { fleet, network }: FleetNetwork,
   proxyMode: ProxyMode,
-): Promise<Result<LabSpecification, string>> {
-  const hosts = new Map(lab.hosts.map((host) => [host.id, host]));
-  const clusters: LabCluster[] = [];
+  warn?: (text: string) => void,
+): Promise<LabSpecification> {
+  let whole = lab;
   for (const stated of fleet.clusters.filter(({ distribution }) => DISTRIBUTIONS[distribution].runsInLab)) {
     const cluster = specifyCluster(stated, network.snapshot, proxyMode);
-    if (!cluster.ok) return cluster;
-    for (const node of cluster.value.nodes) {
-      const host = hosts.get(node.host);
-      if (host?.kind !== "systemd")
-        return err(
-          `the node \`${node.host}\` does not boot, because it is the operator or has an unknown \`os\``,
-        );
-      const files = [...nodeFiles(cluster.value, node), ...host.files];
-      hosts.set(host.id, { ...host, root: await ensureRoot("kubernetes"), init: NODE_INIT, files });
-    }
-    clusters.push(cluster.value);
+    const added = cluster.ok ? await addCluster(whole, cluster.value) : cluster;
+    if (added.ok) whole = added.value;
+    else warn?.(`The hosts of cluster \`${stated.name}\` boot without Kubernetes: ${added.error}.`);
   }
-  return ok({ ...lab, hosts: [...hosts.values()], clusters });
+  return whole;
+}
+
+async function addCluster(
+  lab: LabSpecification,
+  cluster: LabCluster,
+): Promise<Result<LabSpecification, string>> {
+  const bare = cluster.nodes.find(({ host }) => lab.hosts.find(({ id }) => id === host)?.kind !== "systemd");
+  if (bare !== undefined)
+    return err(`\`${bare.host}\` is only a namespace, because it is the operator or has an unknown \`os\``);
+  if (!canHaveKubernetes())
+    return err("`micromamba`, which installs it from conda-forge, is not on the PATH");
+  const root = await ensureRoot("kubernetes");
+  const hosts = lab.hosts.map((host) => {
+    const node = cluster.nodes.find((each) => each.host === host.id);
+    if (node === undefined || host.kind !== "systemd") return host;
+    return { ...host, root, init: NODE_INIT, files: [...nodeFiles(cluster, node), ...host.files] };
+  });
+  return ok({ ...lab, hosts, clusters: [...(lab.clusters ?? []), cluster] });
 }
 
 /** What kubeadm is told of a cluster whose hosts have booted into this state. */
@@ -56,13 +67,13 @@ export function specifyCluster(
   proxyMode: ProxyMode,
 ): Result<LabCluster, string> {
   const { leases, issues } = assignLeases(withRoutedSubnets(cluster, snapshot), cluster.podCidr);
-  if (issues.length > 0) return err(`the \`podCidr\` of \`${cluster.name}\` has no subnet for each node`);
+  if (issues.length > 0) return err("its `podCidr` is too small for all nodes");
   const nodes: LabNode[] = [];
   for (const { host, subnet } of leases) {
     const state = snapshot.hosts.get(host);
     const uplink = state === undefined ? null : findUplink(state);
     if (state === undefined || uplink === null)
-      return err(`the node \`${host}\` has no static address, and a lab has no DHCP server`);
+      return err(`\`${host}\` has no static address, and a lab has no DHCP server`);
     const unrouted = leases.filter((peer) => peer.host !== host && !hasRoute(state, peer.subnet, cluster));
     nodes.push({
       host,
@@ -73,7 +84,7 @@ export function specifyCluster(
     });
   }
   const [first, ...others] = nodes;
-  if (first?.isServer !== true) return err(`the cluster \`${cluster.name}\` has no server`);
+  if (first?.isServer !== true) return err("it has no server");
   const [podCidr, serviceCidr] = [formatPrefix(cluster.podCidr), formatPrefix(cluster.serviceCidr)];
   return ok({ nodes: [first, ...others], podCidr, serviceCidr, proxyMode });
 }

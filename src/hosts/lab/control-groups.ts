@@ -69,6 +69,7 @@ export class ControlGroups {
   make(host: number, runsPods: boolean): void {
     for (const hierarchy of runsPods ? this.#at.all : this.#at.ofHosts)
       makeGroup(join(hierarchy, this.#lab, `h${host}`, "console"));
+    if (runsPods) this.#delegate(["cpu", "cpuset", "memory", "pids"]);
     mkdirSync(join(this.supervisors, `h${host}`), { recursive: true });
   }
 
@@ -130,14 +131,20 @@ export class ControlGroups {
       writeFileSync(join(group, "cpu.cfs_quota_us"), String(quota ?? -1));
       return true;
     }
-    // A controller is available only if every ancestor group delegates it.
-    for (const above of [
-      "",
-      ...this.#lab.split("/").map((_, depth, parts) => parts.slice(0, depth + 1).join("/")),
-    ])
-      writeFileSync(join(cpu.folder, above, "cgroup.subtree_control"), "+cpu");
+    this.#delegate(["cpu"]);
     writeFileSync(join(group, "cpu.max"), `${quota ?? "max"} ${period}`);
     return true;
+  }
+
+  /** In version 2, a host has a controller only if every group above it delegates that. */
+  #delegate(controllers: readonly string[]): void {
+    let above = this.#at.main;
+    const present = readFileSync(join(above, "cgroup.controllers"), "utf8").split(/\s/);
+    for (const part of ["", ...this.#lab.split("/")]) {
+      above = join(above, part);
+      for (const name of controllers.filter((each) => present.includes(each)))
+        writeFileSync(join(above, "cgroup.subtree_control"), `+${name}`);
+    }
   }
 
   /** Whether this very process is in the lab. */

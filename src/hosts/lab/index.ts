@@ -47,7 +47,7 @@ export {
 export { findStandIn } from "./platforms/k3s-files.js";
 export type { RootKind } from "./platforms/platform-files.js";
 export { labFreeze, labKill, labReboot, labStart, labThaw } from "./power.js";
-export { ensureRoot } from "./root/index.js";
+export { canHaveKubernetes, ensureRoot } from "./root/index.js";
 export { LabError, type LabErrorCode } from "./root/lab-error.js";
 export type {
   LabHost,

@@ -20,6 +20,7 @@ import { requireSuccess, runWords } from "./run-words.js";
 import type { LabSpecification } from "./specification.js";
 import { makeKeys } from "./ssh-files.js";
 import { cableKey, numberPorts, planSwitch, type SwitchPlan } from "./switch-plan.js";
+import { unlessAborted } from "./wait.js";
 
 /** Hosts made at once: more would only wait for one another on a small machine. */
 const AT_ONCE = 4;
@@ -43,8 +44,7 @@ export async function labUp(
   register(places, paths);
   try {
     const lab = await build(specification, paths, places, signal);
-    for (const round of (specification.clusters ?? []).flatMap(setUpSteps))
-      await allOf(round, AT_ONCE, (step) => runSetUp(step, lab, places, signal));
+    await startClusters(specification, places, signal);
     signal.throwIfAborted();
     return lab;
   } catch (error) {
@@ -105,12 +105,18 @@ async function build(
 /** Longer than kubeadm's own limits, so that it can tell the cause. */
 const SET_UP_MS = 600_000;
 
-async function runSetUp(step: SetUpStep, lab: Lab, places: LabPlaces, signal: AbortSignal): Promise<void> {
-  signal.throwIfAborted();
-  const { host, title, script, input } = step;
-  const ended = await labExec(lab.name, host, ["sh", "-ec", script], { places, input, timeoutMs: SET_UP_MS });
-  if (ended.code !== 0)
-    throw say.noCluster(host, title, ended.stderr.trim().split("\n").slice(-5).join("\n"));
+async function startClusters(
+  { name, clusters = [] }: LabSpecification,
+  places: LabPlaces,
+  signal: AbortSignal,
+): Promise<void> {
+  const run = async ({ host, title, script, input }: SetUpStep): Promise<void> => {
+    signal.throwIfAborted();
+    const ended = labExec(name, host, ["sh", "-ec", script], { places, input, timeoutMs: SET_UP_MS });
+    const { code, stderr } = await unlessAborted(ended, signal);
+    if (code !== 0) throw say.noCluster(host, title, stderr.trim().split("\n").slice(-5).join("\n"));
+  };
+  for (const round of clusters.flatMap(setUpSteps)) await allOf(round, AT_ONCE, run);
 }
 
 /** An existing directory has another owner, so it is never reused. */

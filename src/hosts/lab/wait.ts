@@ -11,3 +11,11 @@ export async function within(timeoutMs: number, isSo: () => boolean | Promise<bo
     await sleep(POLL_MS);
   }
 }
+
+/** Rejects as soon as the signal is aborted. The work itself goes on. */
+export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    signal.addEventListener("abort", reject);
+    work.finally(() => signal.removeEventListener("abort", reject)).then(resolve, reject);
+  });
+}

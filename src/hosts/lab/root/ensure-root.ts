@@ -28,12 +28,19 @@ export async function ensureRoot(kind: RootKind = "debian", cache = cacheFolder(
     busybox: () => makeBusyboxRoot(join(folder, "debian"), join(folder, "busybox")),
   }));
   if (kind !== "kubernetes") return join(base, kind);
-  const name = `${kind}-${digestOf([RECIPE, KUBERNETES_RECIPE])}`;
-  const made = await ensureBuilt(cache, name, (folder, mirror, log) => {
-    if (!isInstalled("micromamba")) throw say.noMicromamba();
-    return kubernetesSteps({ debian: join(base, "debian"), root: join(folder, kind) }, mirror, log);
-  });
+  const made = await ensureBuilt(cache, kubernetesName(), (folder, mirror, log) =>
+    kubernetesSteps({ debian: join(base, "debian"), root: join(folder, kind) }, mirror, log),
+  );
   return join(made, kind);
+}
+
+/** Whether the root with Kubernetes is there, or the tool that downloads it. */
+export function canHaveKubernetes(): boolean {
+  return existsSync(join(cacheFolder(), kubernetesName())) || isInstalled("micromamba");
+}
+
+function kubernetesName(): string {
+  return `kubernetes-${digestOf([RECIPE, KUBERNETES_RECIPE])}`;
 }
 
 /** The ordered steps that fill an empty directory, keyed by the name shown on failure. */

@@ -6,7 +6,7 @@
  * Not for: per-host differences (`platforms`).
  * Law: a root is either complete or absent; its name identifies its recipe, and it is never modified afterwards.
  */
-export { ensureRoot } from "./ensure-root.js";
+export { canHaveKubernetes, ensureRoot } from "./ensure-root.js";
 export { isInstalled } from "./is-installed.js";
 export { KUBERNETES } from "./kubernetes-recipe.js";
 export { mountsBelow } from "./remove-folder.js";

@@ -11,10 +11,6 @@ export const say = {
     message: `apt has no source for Debian \`${suite} main\` (see \`apt-get indextargets\`).`,
     hint: "Add one, run `apt-get update`, then try again.",
   })),
-  noMicromamba: labError("not-possible", () => ({
-    message: "A lab with a kubeadm cluster needs `micromamba`, to install Kubernetes from conda-forge.",
-    hint: "Put `micromamba` on root's PATH, then try again.",
-  })),
   stepFailed: (step: string, failed: { readonly cause: unknown; readonly log: string }): LabError =>
     new LabError(
       "failed",
