@@ -51,6 +51,7 @@ async function runRehearse(path: string, options: RehearseOptions, context: Comm
       fleetFile,
       faults,
       program: [process.execPath, fileURLToPath(PROGRAM)],
+      warn: (text) => context.note(`Warning: ${text}\n`),
       onRun: (run) => context.note(progressLine(run)),
     }).finally(unhear),
   );

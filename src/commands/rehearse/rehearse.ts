@@ -48,6 +48,8 @@ export interface RehearseRequest {
   readonly program: readonly [string, ...string[]];
   /** Called as each run ends. */
   readonly onRun: (run: RehearsedRun) => void;
+  /** Is told what the replica lacks. */
+  readonly warn?: (text: string) => void;
   /** On abort, the replica is torn down and the runs so far form the result. */
   readonly signal: AbortSignal;
   readonly places?: LabPlaces;
@@ -132,7 +134,7 @@ async function runUnlessStopped(stage: Stage, fault: Fault | null): Promise<Play
 }
 
 async function setStage(
-  { planPath, fleetFile, program, signal, places = defaultPlaces() }: RehearseRequest,
+  { planPath, fleetFile, program, signal, warn = () => {}, places = defaultPlaces() }: RehearseRequest,
   ready: ReadyPlan,
   folder: string,
 ): Promise<Result<Stage, Failure>> {
@@ -141,7 +143,7 @@ async function setStage(
   const replica =
     fleetFile === null
       ? replicaOfNamespaces(ready, place)
-      : await replicaOfBootedHosts(ready, fleetFile, place);
+      : await replicaOfBootedHosts(ready, fleetFile, place, warn);
   if (!replica.ok) return replica;
   let runs = 0;
   return ok({

@@ -18,6 +18,7 @@ import { type FleetSource, loadFleet, locateEnds } from "#workspace/index.js";
 import { installSystems } from "../lab/install-systems.js";
 import { specifyLab } from "../lab/lab.js";
 import { specifyNamespaces } from "../lab/specify.js";
+import { proxyModeOf, withLiveSettings } from "./live-settings.js";
 import { say } from "./messages.js";
 import { withStatedRouters } from "./stated-routers.js";
 
@@ -71,6 +72,7 @@ export async function replicaOfBootedHosts(
   { plan, ends }: ReadyPlan,
   fleetFile: string,
   place: ReplicaPlace,
+  warn: (text: string) => void,
 ): Promise<Result<Replica, Failure>> {
   const loaded = loadFleet(fleetFile);
   if (!loaded.ok) return loaded;
@@ -83,12 +85,14 @@ export async function replicaOfBootedHosts(
     source: treeOf(trees.from),
     kind: "systemd",
     operator: null,
+    kubernetes: proxyModeOf(fleet, ends.before),
+    warn,
   });
   if (!specification.ok) return specification;
   const whole = withStatedRouters(specification.value, ends.before);
   if (!whole.ok) return err(say.noTwin(whole.error));
   return ok({
-    specification: whole.value,
+    specification: withLiveSettings(whole.value, ends.before, ends.after),
     makeReady: async (signal) => {
       await waitForClusters(fleet.clusters, place, signal);
       const systems = await systemsOf(fleet, treeOf(trees.to), place);
