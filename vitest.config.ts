@@ -10,6 +10,7 @@ const HOSTS = [
   "incident-lab",
   "init",
   "ipv6",
+  "kubeadm",
   "lab-hosts",
   "lab-platforms",
   "observe",
@@ -41,6 +42,7 @@ const REPOSITORY = "test/repository/**/*.test.ts";
 
 /** Files that take minutes, the longest first. */
 const LONG = [
+  "kubeadm/gateway.lab.test.ts",
   "host-program/daemons.lab.test.ts",
   "openwrt/openwrt.lab.test.ts",
   "host-program/systemd.lab.test.ts",
