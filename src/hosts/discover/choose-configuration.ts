@@ -1,4 +1,4 @@
-import type { ConfigFormat } from "#model/index.js";
+import { type ConfigFormat, factsOfService } from "#model/index.js";
 import type { HostSurvey } from "./survey/host-survey.js";
 
 /** One entry of `configuration`, with its path on the host. */
@@ -113,19 +113,18 @@ function k3sFiles({ files, os, active, enabled }: HostSurvey): readonly ChosenFi
   );
   const units = used.length > 0 ? used : installed;
   // A host that went from one to the other may still have both files.
-  const isRke2 = [...active, ...(active.has("k3s") || active.has("k3s-agent") ? [] : enabled)].some((unit) =>
-    unit.startsWith("rke2"),
-  );
-  const settings = `/etc/rancher/${isRke2 ? "rke2" : "k3s"}/config.yaml`;
+  const programOf = (names: ReadonlySet<string>) =>
+    [...names].flatMap((unit) => factsOfService(unit).program ?? []).at(-1);
+  const program = programOf(active) ?? programOf(enabled) ?? "k3s";
+  const own = units.filter((path) => path.includes(`/${program}`));
+  const settings = `/etc/rancher/${program}/config.yaml`;
   const dropIns = [...files.keys()].some((path) => path.startsWith(`${settings}.d/`))
     ? [`${settings}.d`]
     : [];
-  return [...(isInModule || isRke2 ? [] : units), ...(files.has(settings) ? [settings] : dropIns)].map(
-    (at) => ({
-      dialect: "k3s",
-      at,
-    }),
-  );
+  return [...(isInModule ? [] : own), ...(files.has(settings) ? [settings] : dropIns)].map((at) => ({
+    dialect: "k3s",
+    at,
+  }));
 }
 
 function notesOf(survey: HostSurvey, chosen: readonly ChosenFile[]): readonly string[] {

@@ -1,5 +1,11 @@
-import type { ConfigFormat, HostFacts, HostId, HostRole } from "#model/index.js";
-import { grouped } from "#model/index.js";
+import {
+  type ConfigFormat,
+  factsOfService,
+  grouped,
+  type HostFacts,
+  type HostId,
+  type HostRole,
+} from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { cablesOf } from "./cables.js";
 import { type ChosenFile, chooseConfiguration } from "./choose-configuration.js";
@@ -31,7 +37,7 @@ export function describeFleet(found: FoundFleet, known: KnownFleet, name: string
   });
   const named = nameGroups(clusters, hostsOf, {
     known: known.clusters,
-    names: ({ distribution }) => nameOfCluster(distribution),
+    names: ({ installer }) => installer.title.toLowerCase(),
   });
   const hosts = found.hosts.map(
     (host) => [host.id, describeHost(host, roleOf(host, members.has(host.id), found.hosts), known)] as const,
@@ -96,7 +102,8 @@ const PACKAGED = ["conf.all.rp_filter", "conf.default.rp_filter"];
 function sysctlsOf({ state, survey }: FoundHost, stopped: string | null): TreeMap {
   // OpenWrt and k3s nodes forward without being configured to.
   const isExpected =
-    survey.os === "openwrt" || [...survey.active, stopped ?? ""].some((unit) => unit.startsWith("k3s"));
+    survey.os === "openwrt" ||
+    [...survey.active, stopped ?? ""].some((unit) => factsOfService(unit).hasFlannel);
   const isForwarding = state.sysctls.get("ip_forward") === 1 && !isExpected;
   const keys = isForwarding ? ["ip_forward", ...PACKAGED] : PACKAGED;
   return Object.fromEntries(
@@ -142,14 +149,10 @@ function describeSegment({ ports }: FoundSegment): TreeMap {
   return { ports: ports.map(({ host, link }): Tree => ({ host, link })) };
 }
 
-function nameOfCluster(distribution: string): string {
-  return distribution === "unknown" ? "kubernetes" : distribution.toLowerCase();
-}
-
 function describeCluster(cluster: FoundCluster): TreeMap {
-  const { servers, agents, backend, podCidr, serviceCidr, vip, distribution } = cluster;
+  const { servers, agents, backend, podCidr, serviceCidr, vip, installer } = cluster;
   return compact({
-    distribution: ["k3s", "RKE2", "kubeadm"].includes(distribution) ? distribution.toLowerCase() : "other",
+    distribution: installer.distribution,
     servers: servers.map(describeMember),
     agents: agents.length === 0 ? undefined : agents.map(describeMember),
     backend: backend ?? undefined,
@@ -164,9 +167,9 @@ function describeMember({ host, podCidr }: FoundMember): Tree {
 }
 
 function notesOfCluster(name: string, cluster: FoundCluster): readonly TreeComment[] {
-  const { distribution, version, cni, etcd, notes } = cluster;
+  const { installer, version, cni, etcd, notes } = cluster;
   const facts = [
-    `${distribution === "unknown" ? "Kubernetes" : distribution}${version === "" ? "" : ` ${version}`}`,
+    `${installer.title}${version === "" ? "" : ` ${version}`}`,
     `pod network: ${cni}`,
     etcd.length === 0 ? "no etcd member found" : `etcd: ${etcd.join(", ")}`,
   ];

@@ -14,15 +14,13 @@ import { chooseConfiguration } from "./choose-configuration.js";
 import { podNetworkOf } from "./find-pod-network.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
+import { findInstaller, type Installer, installerOf } from "./installers.js";
 import { stoppedUnitOf } from "./stopped-nodes.js";
 import type { HostSurvey, KubernetesNode } from "./survey/host-survey.js";
 
-/** How a cluster was installed. */
-export type FoundDistribution = "k3s" | "RKE2" | "MicroK8s" | "kubeadm" | "unknown";
-
 /** One cluster as reported by its API server and hosts. */
 export interface FoundCluster {
-  readonly distribution: FoundDistribution;
+  readonly installer: Installer;
   readonly version: string;
   readonly servers: readonly FoundMember[];
   readonly agents: readonly FoundMember[];
@@ -99,8 +97,9 @@ function describe(
   const hosts = fleet.hosts.filter(({ id }) => members.some(({ member }) => member.host === id));
   const isServer = ({ node }: { readonly node: KubernetesNode }): boolean => node.isServer;
   const version = nodes[0]?.version ?? "";
+  const installer = findInstaller(version, hosts);
   return {
-    distribution: distributionOf(version, hosts),
+    installer,
     version,
     servers: members.filter(isServer).map(({ member }) => member),
     agents: members.filter((one) => !isServer(one)).map(({ member }) => member),
@@ -110,7 +109,7 @@ function describe(
           host.state.etcdPeer !== undefined || nodes.some((node) => node.hasEtcd && isNode(host, node)),
       )
       .map(({ id }) => id),
-    ...networksOf(hosts, nodes, distributionOf(version, hosts)),
+    ...networksOf(hosts, nodes, installer),
   };
 }
 
@@ -122,29 +121,12 @@ function hostOf(
   return host ?? devices.find((one) => one.addresses.some(({ ip }) => node.addresses.includes(ip))) ?? null;
 }
 
-function distributionOf(version: string, hosts: readonly FoundHost[]): FoundDistribution {
-  const runs = (unit: string): boolean => hosts.some(({ survey }) => survey.active.has(unit));
-  if (version.includes("+k3s")) return "k3s";
-  if (version.includes("+rke2")) return "RKE2";
-  if (runs("snap.microk8s.daemon-kubelite")) return "MicroK8s";
-  return runs("kubelet") ? "kubeadm" : "unknown";
-}
-
 type Networks = Pick<FoundCluster, "backend" | "cni" | "podCidr" | "serviceCidr" | "vip" | "notes">;
-
-/** The installers' defaults: those of the k3s and RKE2 flags, of kubeadm and of MicroK8s. */
-const SERVICES: Readonly<Record<FoundDistribution, string | null>> = {
-  k3s: "10.43.0.0/16",
-  RKE2: "10.43.0.0/16",
-  MicroK8s: "10.152.183.0/24",
-  kubeadm: "10.96.0.0/12",
-  unknown: null,
-};
 
 function networksOf(
   hosts: readonly FoundHost[],
   nodes: readonly KubernetesNode[],
-  distribution: FoundDistribution,
+  installer: Installer,
 ): Networks {
   const settings = hosts.flatMap(({ survey }) => readSettings(survey) ?? []);
   const surveys = hosts.map(({ survey }) => survey.kubernetes);
@@ -156,7 +138,7 @@ function networksOf(
   const given =
     settings.flatMap(({ serviceCidr }) => serviceCidr ?? [])[0] ??
     surveys.flatMap(({ serviceNetworks }) => serviceNetworks)[0];
-  const usual = parsePrefix(SERVICES[distribution] ?? "");
+  const usual = parsePrefix(installer.serviceCidr ?? "");
   const vip = vipOf(hosts, nodes, settings);
   return {
     ...network,
@@ -165,7 +147,7 @@ function networksOf(
     vip: vip.ip,
     notes: {
       ...(pods === undefined && slices.length > 0 ? { podCidr: say.podCidr } : {}),
-      ...(given === undefined && usual !== null ? { serviceCidr: say.serviceCidr(distribution) } : {}),
+      ...(given === undefined && usual !== null ? { serviceCidr: say.serviceCidr(installer) } : {}),
       ...(vip.isGuess ? { vip: say.vip } : {}),
     },
   };
@@ -237,17 +219,19 @@ function clusterOfServices(
     hosts.filter((host) => host.survey.active.has(unit) || stoppedOf(host) === unit);
   const members = (list: readonly FoundHost[]): readonly FoundMember[] =>
     list.map(({ id }) => ({ host: id, podCidr: null }));
-  const servers = running("k3s").filter(({ survey }) => readSettings(survey)?.role !== "agent");
-  const agents = [...running("k3s-agent"), ...running("k3s").filter((host) => !servers.includes(host))];
+  const installer = installerOf("k3s");
+  const [asServer = [], asAgent = []] = installer.units.map(running);
+  const servers = asServer.filter(({ survey }) => readSettings(survey)?.role !== "agent");
+  const agents = [...asAgent, ...asServer.filter((host) => !servers.includes(host))];
   if (servers.length === 0) return [];
-  const networks = networksOf([...servers, ...agents], [], "k3s");
+  const networks = networksOf([...servers, ...agents], [], installer);
   const notes = { ...networks.notes, cluster: say.services };
   const etcd = servers.filter(({ state }) => state.etcdPeer !== undefined).map(({ id }) => id);
   return [
     {
       ...networks,
       notes,
-      distribution: "k3s",
+      installer,
       version: "",
       servers: members(servers),
       agents: members(agents),
@@ -259,6 +243,6 @@ function clusterOfServices(
 const say = {
   services: "Guessed from the running services: kubectl did not answer on any server.",
   podCidr: "Guessed from the pod subnets of the nodes.",
-  serviceCidr: (distribution: FoundDistribution): string => `Guessed: the default of ${distribution}.`,
+  serviceCidr: ({ title }: Installer): string => `Guessed: the default of ${title}.`,
   vip: "Guessed: one server has this additional address.",
 } as const;

@@ -263,12 +263,12 @@ describe("Clusters", () => {
     ["v1.30.4", "active kubelet\nflag service-cluster-ip-range=10.97.0.0/16\n", "kubeadm", "10.97.0.0/16"],
   ])(
     "are identified by their node version and running services: %s %j",
-    (version, survey, distribution, services) => {
+    (version, survey, title, services) => {
       const nodes = node("a", "10.0.0.1", version, SERVER) + node("b", "10.0.0.2", version);
       const hosts = found({ a: { ...links("10.0.0.1"), survey: survey + nodes }, b: links("10.0.0.2") });
       const [cluster] = findClusters({ hosts, devices: [] });
       expect(cluster).toMatchObject({
-        distribution,
+        installer: { title },
         version,
         servers: [{ host: "a" }],
         agents: [{ host: "b" }],
@@ -326,7 +326,7 @@ describe("Clusters", () => {
     });
     expect(findClusters({ hosts, devices: [] })).toMatchObject([
       {
-        distribution: "k3s",
+        installer: { distribution: "k3s" },
         servers: [{ host: "a" }],
         agents: [{ host: "b" }],
         notes: { cluster: expect.stringMatching(/^Guessed/) },

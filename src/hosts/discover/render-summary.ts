@@ -132,9 +132,8 @@ function deviceRow(device: FoundDevice): Row {
   ];
 }
 
-function clusterLine({ distribution, version, servers, agents, cni }: FoundCluster): string {
-  const kind = distribution === "unknown" ? "Kubernetes" : distribution;
-  return `Cluster: ${`${kind} ${version}`.trim()}, ${plural(servers.length, "server")}, ${plural(agents.length, "agent")}; pod network: ${cni}`;
+function clusterLine({ installer: { title }, version, servers, agents, cni }: FoundCluster): string {
+  return `Cluster: ${`${title} ${version}`.trim()}, ${plural(servers.length, "server")}, ${plural(agents.length, "agent")}; pod network: ${cni}`;
 }
 
 const SIGNS = { added: "+", changed: "~", removed: "-", kept: "=", missing: "?" } as const;
