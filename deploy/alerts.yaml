@@ -4,7 +4,7 @@ groups:
   - name: pointsman-watch
     rules:
       - alert: PointsmanNetworkBroken
-        expr: pointsman_alarm{silenced="false", kind=~"flow|vtep|vip|duplicate|arp|etcd|quorum|conntrack"} == 1
+        expr: pointsman_alarm{silenced="false", kind=~"flow|vtep|vip|duplicate|arp|etcd|quorum|conntrack|component"} == 1
         labels:
           severity: critical
         annotations:

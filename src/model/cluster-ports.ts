@@ -16,6 +16,7 @@ export interface ClusterPort {
 }
 
 export const API_PORT = 6443;
+export const KUBELET_PORT = 10250;
 export const SSH_PORT = 22;
 /** Represents any port on which pods connect to each other. */
 export const WORKLOAD_PORT = 8080;
@@ -29,7 +30,7 @@ export const RKE2_SUPERVISOR = DISTRIBUTIONS.rke2.joinPort;
 export const CLUSTER_PORTS: readonly ClusterPort[] = [
   { number: API_PORT, purpose: "the API server", from: "all", to: "servers" },
   { number: RKE2_SUPERVISOR, purpose: "the RKE2 supervisor", from: "all", to: "servers" },
-  { number: 10250, purpose: "the kubelet", from: "all", to: "all" },
+  { number: KUBELET_PORT, purpose: "the kubelet", from: "all", to: "all" },
   { number: 2379, purpose: "etcd clients", from: "servers", to: "servers" },
   { number: 2380, purpose: "etcd peers", from: "servers", to: "servers" },
 ];
@@ -133,7 +134,7 @@ export function isClusterLink(link: Link): boolean {
 }
 
 function looksLikeNode({ links, listening }: Host): boolean {
-  return listening?.includes(10250) === true || links.some(({ name }) => isOfNode(name));
+  return listening?.includes(KUBELET_PORT) === true || links.some(({ name }) => isOfNode(name));
 }
 
 /** Hosts outside any cluster have `tunl0` from the module `ipip`, Open vSwitch's tunnels, Weave for Docker and LXC's guests too. */

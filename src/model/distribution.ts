@@ -20,6 +20,8 @@ export interface DistributionFacts {
    * filters only pods with that `hostIP` (k3s, pkg/agent/netpol). Pods also stay connected to the old address of its API server.
    */
   readonly restartsTwice: boolean;
+  /** The unit is only the kubelet. The other components are pods, and only a host shows which it has, and on which ports. */
+  readonly hasComponents: boolean;
   /** A single server uses SQLite, unless its settings ask for etcd. */
   readonly hasSqlite: boolean;
   /** Manifests, kubeconfigs and ConfigMaps hold the servers' addresses, and nothing rewrites them at a start. */
@@ -47,6 +49,7 @@ const K3S: DistributionFacts = {
   hasServiceLb: true,
   embedsControlPlane: true,
   restartsTwice: true,
+  hasComponents: false,
   hasSqlite: true,
   storesAddresses: false,
   joinPort: 6443,
@@ -87,6 +90,7 @@ export const DISTRIBUTIONS: Readonly<Record<Distribution, DistributionFacts>> = 
     title: "kubeadm",
     runsInLab: true,
     units: { server: "kubelet", agent: "kubelet" },
+    hasComponents: true,
     storesAddresses: true,
     serviceCidr: "10.96.0.0/12",
     kubectl: "kubectl --kubeconfig /etc/kubernetes/admin.conf",

@@ -1,4 +1,5 @@
 import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
+import type { NodeComponent } from "./components.js";
 import type { FileFacts } from "./file-facts.js";
 import type { Firewall } from "./firewall.js";
 import type { HostSetting } from "./host-setting.js";
@@ -37,8 +38,10 @@ export interface Host extends FileFacts {
   readonly etcdHealth?: EtcdHealth;
   /** Only in the stages of a plan in which that member is moving to a new address. */
   readonly etcdMove?: EtcdMove;
-  /** Those of `CLUSTER_PORTS` on which it listens for other hosts; missing if there are none or they were not scanned. */
+  /** The cluster ports on which it listens for other hosts; missing if there are none or they were not scanned. */
   readonly listening?: readonly number[];
+  /** The programs that kubeadm has set up on it; missing if there are none or they were not read. Plans do not store them. */
+  readonly components?: readonly NodeComponent[];
   /** The DNS servers that it used when it was read; missing if they were not queried. Plans do not store them. */
   readonly dnsServers?: readonly DnsServer[];
   /** Missing where there are no such links, or their peers were not read. */

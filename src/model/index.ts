@@ -26,6 +26,7 @@ export {
   findNodes,
   isClusterLink,
   joinPortOf,
+  KUBELET_PORT,
   nodeAddressOf,
   pairNodes,
   portsBetween,
@@ -49,6 +50,7 @@ export {
 } from "./compare/keys.js";
 export { differingFields, isSameValue } from "./compare/same-value.js";
 export { linkOfSysctl, sysctlKeys, sysctlValue } from "./compare/sysctl-value.js";
+export { COMPONENT_NAMES, COMPONENT_STATES, componentOf, type NodeComponent } from "./components.js";
 export {
   type BootStep,
   type DhcpRange,
@@ -201,6 +203,7 @@ export type { Ipv6Operation, Ipv6Setting, Ipv6Value } from "./ipv6-setting.js";
 export { readIpv6Address, readIpv6Route } from "./ipv6-setting.js";
 export { formatSource, type Issue, routeMtuIssue, type Severity, type Source } from "./issue.js";
 export { type IssueEntries, issuesOf } from "./issue-entries.js";
+export { k3sSettingOf, runsEtcd } from "./k3s-settings.js";
 export type { K3sOpaque, K3sStart, K3sUnread, MissingEnvironment } from "./k3s-start.js";
 export { K3S_DROP_IN, opaqueSetting, unreadConfigFile } from "./k3s-start.js";
 export { networkOf } from "./kernel/address-network.js";
@@ -249,6 +252,7 @@ export {
   isContainerNetworkLink,
   isFlannelLink,
   isFlannelVxlanName,
+  isMadeByVpn,
   isReservedBy,
   isTransientLink,
   type LinkRole,

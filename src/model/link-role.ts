@@ -149,3 +149,13 @@ export function isFlannelLink(name: string): boolean {
 export function isFlannelVxlanName(name: string): boolean {
   return /^flannel\.\d+$/.test(name);
 }
+
+/** Whether a VPN's daemon may create this link, which the files do not show. If they have one like it, the name is a mistake. */
+export function isMadeByVpn(
+  { links }: { readonly links: readonly { readonly name: string }[] },
+  name: string | null,
+): boolean {
+  return (
+    hasRole(name, "vpn", "mesh-vpn") && !links.some((link) => roleOfLink(link.name) === roleOfLink(name))
+  );
+}

@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { renderMeasurement } from "#formats/measured/index.js";
+import { isFailed } from "#monitor/verify/index.js";
 import { renderVerifyJson, renderVerifyJUnit, renderVerifyText } from "#output/results/index.js";
 import {
   addFormatOptions,
@@ -75,8 +76,9 @@ async function runVerify(options: VerifyOptions, context: CommandContext): Promi
 }
 
 /** A mismatch is definite, so it takes precedence over unmeasured probes. */
-function exitCodeOfVerify({ counts, dns = [] }: VerifyResult): ExitCode {
-  if (counts.differs > 0 || dns.some(({ answers }) => !answers)) return EXIT.refused;
+function exitCodeOfVerify({ counts, dns = [], components = [] }: VerifyResult): ExitCode {
+  if (counts.differs > 0 || dns.some(({ answers }) => !answers) || components.some(isFailed))
+    return EXIT.refused;
   return counts["not-measured"] > 0 ? EXIT.unknown : EXIT.done;
 }
 

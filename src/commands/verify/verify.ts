@@ -5,9 +5,31 @@ import {
   probeSessions,
   type ReachedHosts,
 } from "#hosts/collect/index.js";
-import { askDnsServers, inParallel, measurePairs, type SessionOf } from "#hosts/probe/index.js";
-import { type Failure, type HostId, hasNoLogin, type Measurement, ok, type Result } from "#model/index.js";
-import { evaluatePairs, expectPairs, type Verification, type VerifyScope } from "#monitor/verify/index.js";
+import {
+  askComponents,
+  askDnsServers,
+  inParallel,
+  measurePairs,
+  rememberRefusals,
+  type SessionOf,
+} from "#hosts/probe/index.js";
+import {
+  type Failure,
+  type HostId,
+  hasNoLogin,
+  type Measurement,
+  mapHosts,
+  ok,
+  type Result,
+} from "#model/index.js";
+import {
+  evaluatePairs,
+  expectPairs,
+  findNeededComponents,
+  membersWithComponents,
+  type Verification,
+  type VerifyScope,
+} from "#monitor/verify/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
 import { findHost } from "../trace/find-host.js";
@@ -38,17 +60,41 @@ export interface VerifyResult extends Verification {
 }
 
 /**
- * Opens a network, connects to its hosts and measures its pairs and DNS servers; see `verifyNetwork`. Uses one session per host and closes it
+ * Opens a network, connects to its hosts and measures its pairs, components and DNS servers; see `verifyNetwork`. Uses one session per host and closes it
  * afterwards.
  */
 export async function verify(request: VerifyRequest): Promise<Result<VerifyResult, Failure>> {
   const network = openWholeNetwork(request.source);
   if (!network.ok) return network;
+  const scope = scopeOf(network.value, request);
+  if (!scope.ok) return scope;
   return closeAfter(openReachTo(reachedHosts(network.value), request.reach), async (reach) => {
-    const sessionOf = probeSessions(reach);
-    const result = await verifyNetwork(network.value, { ...request, sessionOf });
-    return result.ok ? ok({ ...result.value, ...(await queryDns(sessionOf, result.value)) }) : result;
+    const sessionOf = rememberRefusals(probeSessions(reach));
+    const { snapshot, ...found } = await readComponents(sessionOf, scope.value);
+    const result = await verifyNetwork({ ...network.value, snapshot }, { ...request, sessionOf });
+    return result.ok
+      ? ok({ ...result.value, ...found, ...(await queryDns(sessionOf, result.value)) })
+      : result;
   });
+}
+
+/** An open port does not show that a component works, and no file of the fleet shows which ports it uses. */
+async function readComponents(
+  sessionOf: SessionOf,
+  { snapshot, clusters, senders, hasPorts }: VerifyScope,
+): Promise<Pick<Network, "snapshot"> & Pick<Verification, "components">> {
+  const members = hasPorts ? clusters.map(membersWithComponents) : [];
+  const asked = members.flat().filter((id) => senders.includes(id));
+  const all = await inParallel(asked, 32, async (id) => ({
+    id,
+    components: await askComponents(sessionOf, id),
+  }));
+  const read = new Map(all.filter(({ components }) => components.length > 0).map((node) => [node.id, node]));
+  if (read.size === 0) return { snapshot };
+  return {
+    snapshot: mapHosts(snapshot, (host) => ({ ...host, ...read.get(host.id) })),
+    components: members.flatMap((ids) => findNeededComponents(ids.flatMap((id) => read.get(id) ?? []))),
+  };
 }
 
 /** A host that could measure nothing is not waited for again. */

@@ -41,7 +41,7 @@ export class ScanReader {
     const network = this.#readNetwork(
       host,
       lens,
-      parts.filter(([name]) => name !== HEALTH),
+      parts.filter(([name]) => name !== HEALTH && name !== COMPONENTS),
     );
     if (!network.ok) return network;
     const [count = 0, limit = 0] = (files.get("connections") ?? "").split("\n").map(Number);
@@ -50,8 +50,9 @@ export class ScanReader {
       network: network.value,
       arp: parseArpTable(files.get("arp") ?? ""),
       bootId: files.get("boot")?.trim() ?? "",
-      // `parseHost` has written it.
+      // `parseHost` has written both.
       etcd: health === undefined ? null : JSON.parse(health),
+      components: JSON.parse(files.get(COMPONENTS) ?? "[]"),
       connections: limit > 0 && count >= 0 ? { count, limit } : null,
     });
   }
@@ -81,6 +82,7 @@ export class ScanReader {
 }
 
 const HEALTH = "etcd-health.json";
+const COMPONENTS = "components.json";
 
 /** The entries of /proc/net/arp that are complete and not permanent: their flags are ATF_COM alone (arp(7)). */
 function parseArpTable(text: string): Sight["arp"] {

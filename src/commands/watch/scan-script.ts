@@ -1,4 +1,4 @@
-import { TOOL_PATH } from "#hosts/probe/index.js";
+import { COMPONENTS_SCRIPT, TOOL_PATH } from "#hosts/probe/index.js";
 import { HOST_SETTINGS, LINK_SETTINGS } from "#monitor/watch/index.js";
 
 /**
@@ -7,6 +7,7 @@ import { HOST_SETTINGS, LINK_SETTINGS } from "#monitor/watch/index.js";
  */
 export const SCAN_SCRIPT = `
 ${TOOL_PATH}
+${COMPONENTS_SCRIPT}
 part() { echo "!file $1"; file=$1; shift; "$@" || printf '\\n!missing %s\\n' "$file"; echo; }
 has() { command -v "$1" >/dev/null 2>&1; }
 line() { read -r text <"$1" && echo "$text"; }
@@ -38,6 +39,7 @@ line() { read -r text <"$1" && echo "$text"; }
     if has curl; then curl -q -fsS --noproxy '*' -m 2 $metrics; else http_proxy= timeout 2 wget -q -O - $metrics; fi |
       grep -E '^etcd_(server_(has|is)_leader|network_active_peers)'
   fi
+  echo '!raw components'; components list
   echo '!end'
 } 2>/dev/null </dev/null | sed 's/^/ /; s/^ !//'
 `;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { linkName } from "#model/index.js";
+import { COMPONENT_NAMES, COMPONENT_STATES, linkName } from "#model/index.js";
 import { parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { hostSettingSchema } from "./settings-schema.js";
 
@@ -219,6 +219,23 @@ export type RawFdbEntry = z.output<typeof fdbSchema>;
 
 /** listening.json. */
 export const listeningSchema = z.object({ tcp: z.array(z.number()) });
+
+const tcpPort = z.int().min(1).max(65_535);
+
+/** `components.json`. */
+export const componentsSchema = z.array(
+  z.object({
+    name: z.enum(COMPONENT_NAMES),
+    state: z.enum(COMPONENT_STATES),
+    pid: z.int().min(1).exactOptional(),
+    port: tcpPort.exactOptional(),
+    endpointPort: tcpPort.exactOptional(),
+    movedTo: z
+      .string()
+      .regex(/^\/[!-~]+$/)
+      .exactOptional(),
+  }),
+);
 
 /** `resolver.json`. */
 export const resolverSchema = z.object({ isGenerated: z.boolean(), text: z.string() });

@@ -25,6 +25,8 @@ export { measureCells } from "./measure-cells.js";
 export { measurePairs, rememberRefusals } from "./measure-pairs.js";
 export { TOOL_PATH } from "./ping-script.js";
 export type { ProbeSession, SessionOf } from "./session.js";
+export { askComponents } from "./state/ask-components.js";
+export { COMPONENTS_SCRIPT } from "./state/components.js";
 export type { HostFiles, UnreadRules } from "./state/parse-host.js";
 export { parseHost } from "./state/parse-host.js";
 export { COLLECT_SCRIPT } from "./state/script.js";

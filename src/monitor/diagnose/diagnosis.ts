@@ -95,6 +95,8 @@ export interface WayOut {
   readonly summary: string;
   readonly change: string | null;
   readonly commands: readonly { readonly host: string; readonly command: string }[];
+  /** `apply` cannot run these commands. */
+  readonly isManual?: true;
 }
 
 /** Most certain first. */

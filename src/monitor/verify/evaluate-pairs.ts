@@ -1,4 +1,5 @@
 import type { DnsServer, HostId, MeasuredPair } from "#model/index.js";
+import type { NeededComponent } from "./components.js";
 import type { ExpectedPair } from "./expect-pairs.js";
 
 /** What a measured pair says of the network. */
@@ -15,6 +16,8 @@ export interface Verification {
   readonly counts: Readonly<Record<Outcome, number>>;
   /** The DNS servers of the senders; missing if none was queried. */
   readonly dns?: readonly (DnsServer & { readonly from: HostId })[];
+  /** The Kubernetes components of the senders; missing if none was found. */
+  readonly components?: readonly NeededComponent[];
 }
 
 /** Compares observed with expected results, pair by pair, including pairs that must be unreachable. */

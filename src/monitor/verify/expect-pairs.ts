@@ -1,13 +1,11 @@
 import {
-  API_PORT,
   CLUSTER_PORTS,
   type Cluster,
-  type ClusterPort,
   type HostId,
   ownersOf,
   type Probe,
   type ProbedPair,
-  RKE2_SUPERVISOR,
+  roleOf,
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import {
@@ -18,6 +16,7 @@ import {
   type Verdict,
   type World,
 } from "#simulate/dataplane/index.js";
+import { type ServedPort, servedPort, virtualPort } from "./served-ports.js";
 import type { VerifyScope } from "./verify-scope.js";
 
 /** The expected result for a pair; `any` means no expectation. */
@@ -51,9 +50,12 @@ export function expectPairs(scope: VerifyScope): readonly ExpectedPair[] {
       ),
   };
   const addresses = [...new Set([...ownedAddresses(hosts), ...virtual])];
+  const listeners = scope.hasPorts ? scope.clusters.flatMap((cluster) => findListeners(scope, cluster)) : [];
   return scope.senders.flatMap((from) => [
     ...addresses.flatMap((to) => expectPings(evaluation, from, to)),
-    ...connectionsFrom(scope, from).map((connection) => expectConnection(evaluation, from, connection)),
+    ...listeners
+      .filter((each) => isClient(from, each))
+      .map((each) => expectConnection(evaluation, from, each)),
   ]);
 }
 
@@ -100,53 +102,44 @@ function expectationOf([best, ...others]: readonly Verdict[]): Expectation {
 function expectConnection(
   evaluation: Evaluation,
   from: HostId,
-  { to, port, isNeeded }: ClusterConnection,
+  { address: to, number: port, isNeeded }: Listener,
 ): ExpectedPair {
   const pair = expectPair(evaluation, { from, to, probe: { kind: "tcp", port } });
   return isNeeded ? pair : { ...pair, expected: "any" };
 }
 
-/** A TCP connection that a node of a cluster opens to another one. */
-interface ClusterConnection {
-  readonly to: IPv4;
-  readonly port: number;
-  /** Whether it is known to be needed; a distribution that is not known may have other ports in its place. */
-  readonly isNeeded: boolean;
+/** A TCP port that nodes of a cluster connect to. */
+interface Listener extends Pick<ServedPort, "number" | "from" | "isNeeded"> {
+  readonly cluster: Cluster;
+  readonly address: IPv4;
+  /** null at the virtual address. */
+  readonly host: HostId | null;
 }
 
-/** The connections that a host opens to other nodes of its clusters. */
-function connectionsFrom(scope: VerifyScope, from: HostId): readonly ClusterConnection[] {
-  if (!scope.hasPorts) return [];
-  return scope.clusters.flatMap((cluster) => {
-    const isNeeded = cluster.distribution === "k3s" || cluster.distribution === "rke2";
-    const members = { all: [...cluster.servers, ...cluster.agents], servers: cluster.servers };
-    // Distributions other than k3s and RKE2 usually use the same ports, but may be configured differently.
-    const ports = CLUSTER_PORTS.filter((port) => members[port.from].some(({ host }) => host === from));
-    const virtual = ports.length === 0 ? null : virtualAddressOf(cluster, scope);
-    return [
-      ...ports.flatMap((port) =>
-        members[port.to]
-          .filter(({ host }) => host !== from && scope.targets.includes(host))
-          .flatMap(({ host }) => placeOf(scope, host, port) ?? [])
-          .map((place) => ({ to: place, port: port.number, isNeeded })),
-      ),
-      ...(virtual === null ? [] : [{ to: virtual, port: API_PORT, isNeeded }]),
-    ];
-  });
+function findListeners(scope: VerifyScope, cluster: Cluster): readonly Listener[] {
+  const { hosts } = scope.snapshot;
+  const members = { all: [...cluster.servers, ...cluster.agents], servers: cluster.servers };
+  const own = CLUSTER_PORTS.flatMap((port) =>
+    members[port.to].flatMap(({ host }) => {
+      const served = scope.targets.includes(host) ? servedPort(cluster, hosts.get(host), port) : null;
+      // Only etcd is for servers alone. It listens at the address of the member, not at that of the node.
+      const address =
+        port.from === "servers" ? (hosts.get(host)?.etcdPeer ?? null) : scope.nodeAddressOf(host);
+      return served === null || address === null ? [] : { ...served, cluster, address, host };
+    }),
+  );
+  const address = virtualAddressOf(cluster, scope);
+  if (address === null) return own;
+  const servers = cluster.servers.flatMap(({ host }) => hosts.get(host) ?? []);
+  return [...own, { ...virtualPort(cluster, servers), from: "all", cluster, address, host: null }];
+}
+
+function isClient(sender: HostId, { cluster, host, from }: Listener): boolean {
+  const role = roleOf(cluster, sender);
+  return host !== sender && (role === "server" || (role === "agent" && from === "all"));
 }
 
 /** The virtual address of a cluster; null if there is none, or if none of its possible holders is a target. */
 function virtualAddressOf({ vip, servers }: Cluster, { targets }: VerifyScope): IPv4 | null {
   return servers.some(({ host }) => targets.includes(host)) ? vip : null;
-}
-
-/**
- * The address for connecting to a member's port. A server without a known etcd member either stores its state elsewhere or has a member
- * at an unknown address.
- */
-function placeOf({ snapshot, nodeAddressOf }: VerifyScope, host: HostId, port: ClusterPort): IPv4 | null {
-  const { etcdPeer = null, listening = [] } = snapshot.hosts.get(host) ?? {};
-  if (port.number === RKE2_SUPERVISOR && !listening.includes(port.number)) return null;
-  // Only etcd is for servers alone. It listens at the address of the member, not at that of the node.
-  return port.from === "servers" ? etcdPeer : nodeAddressOf(host);
 }

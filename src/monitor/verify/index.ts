@@ -7,10 +7,18 @@
  * a loss.
  */
 
+export {
+  describeComponent,
+  findNeededComponents,
+  isFailed,
+  membersWithComponents,
+  type NeededComponent,
+} from "./components.js";
 export type { EvaluatedPair, Outcome, Verification } from "./evaluate-pairs.js";
 export { evaluatePairs } from "./evaluate-pairs.js";
 export type { Expectation, ExpectedPair } from "./expect-pairs.js";
 export { expectPairs } from "./expect-pairs.js";
 export type { PairDestination, PairGroup } from "./group-pairs.js";
 export { groupPairs } from "./group-pairs.js";
+export { portOn, servedPort } from "./served-ports.js";
 export type { VerifyScope } from "./verify-scope.js";

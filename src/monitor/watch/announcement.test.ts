@@ -63,6 +63,8 @@ describe("A run announces", () => {
     ["not its other addresses", flow("a", "10.5.0.1", "ping"), false],
     ["its etcd member", of("etcd", "a", { id: "down" }), true],
     ["not another member", of("etcd", "b", { id: "down" }), false],
+    ["its kubelet", of("component", "a", { id: "kubelet" }), true],
+    ["not another kubelet", of("component", "b", { id: "kubelet" }), false],
     ["not the quorum", of("quorum", "a"), false],
     ["the session of a host that moves", of("host", "a"), true],
     ["not that of another one", of("host", "b"), false],

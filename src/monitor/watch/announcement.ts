@@ -104,7 +104,9 @@ export function isAnnounced(
     case "host":
       return run.moving.has(host);
     case "etcd":
-      return run.restarts.includes(host) || (id === "peers" && run.restarts.length > 0);
+    case "component":
+      // Other members miss the one that restarts, and a new endpoint restarts every kube-proxy.
+      return run.restarts.includes(host) || (["peers", "kube-proxy"].includes(id) && run.restarts.length > 0);
     case "quorum":
       return run.stopsAll;
     case "vtep":

@@ -1,12 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
+import { buildIncidentFleet } from "../../../test/incident-fleet.js";
 import { findInState } from "./find-in-state.js";
 import type { NetworkSight, Sight } from "./sight.js";
 
-type Said = Partial<NetworkSight> & Partial<Pick<Sight, "connections">>;
+type Said = Partial<NetworkSight> & Partial<Pick<Sight, "connections" | "components">>;
 
 function textsOf(hosts: Readonly<Record<string, Said>>, open: readonly string[] = []): readonly string[] {
-  const heard = Object.entries(hosts).map(([host, { connections = null, ...part }]) => {
+  const heard = Object.entries(hosts).map(([host, { connections = null, components = [], ...part }]) => {
     const network = {
       facts: {},
       macs: [],
@@ -17,13 +18,17 @@ function textsOf(hosts: Readonly<Record<string, Said>>, open: readonly string[] 
     };
     return [
       hostId(host),
-      { kind: "seen", round: 0, sight: { network, arp: new Map(), bootId: "", etcd: null, connections } },
+      {
+        kind: "seen",
+        round: 0,
+        sight: { network, arp: new Map(), bootId: "", etcd: null, connections, components },
+      },
     ] as const;
   });
   const wanted = { sinceMs: 0, hosts: [], pairs: [] };
   return findInState({
     wanted,
-    clusters: [],
+    clusters: buildIncidentFleet().clusters.map((cluster) => ({ ...cluster, distribution: "kubeadm" })),
     segments: [],
     heard: new Map(heard),
     ignored: [],
@@ -47,6 +52,16 @@ describe("Hosts are compared with each other:", () => {
     const a = { addresses: new Map([["10.0.0.7", "moving" as const]]) };
 
     expect(textsOf({ a, b: { addresses: new Map([["10.0.0.7", place]]) } })).toEqual(texts);
+  });
+});
+
+describe("A stopped kubelet", () => {
+  it("alerts only on a member of the cluster", () => {
+    const host = { components: [{ name: "kubelet", state: "stopped" }] } as const;
+
+    expect(textsOf({ "nl-k8s-01": host, other: host })).toEqual([
+      expect.stringMatching(/kubelet.*nl-k8s-01/),
+    ]);
   });
 });
 

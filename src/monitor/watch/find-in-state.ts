@@ -1,5 +1,11 @@
 import { type Cluster, cached, groupBy, type HostId, roleOf, type Segment } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
+import {
+  describeComponent,
+  findNeededComponents,
+  isFailed,
+  membersWithComponents,
+} from "#monitor/verify/index.js";
 import type { Baseline } from "./baseline.js";
 import { ALERT_KINDS } from "./event.js";
 import { type Facts, findDifferences, type WatchDifference } from "./facts.js";
@@ -41,6 +47,7 @@ export function findInState(question: StateQuestion): readonly WatchFinding[] {
     ...question.clusters.flatMap((cluster) => [
       ...findHolders(cluster, seen, question),
       ...findIllMembers(cluster, seen, question.wanted),
+      ...findFailed(cluster, seen, question),
     ]),
     ...seen.flatMap((one) => findFullTable(one, question.open)),
   ];
@@ -180,6 +187,24 @@ function findIllMembers(
   const key = `quorum:${cluster.name}`;
   const text = say.noQuorum(cluster.name);
   return [...ill, { key, kind: "quorum", id: "quorum", hosts: hostsOf(members), text, round }];
+}
+
+/** An etcd member of the baseline has an alert of its own. */
+function findFailed(
+  cluster: Cluster,
+  seen: readonly HostSight[],
+  { wanted, ignored }: StateQuestion,
+): readonly WatchFinding[] {
+  const ids = new Set(membersWithComponents(cluster));
+  const nodes = seen.filter(({ host }) => ids.has(host)).map((node) => ({ ...node, id: node.host }));
+  const failed = findNeededComponents(nodes)
+    .filter((each) => isFailed(each) && !ignored.includes(each.name))
+    .filter(({ name, host }) => name !== "etcd" || !membersOf(cluster, wanted).includes(host));
+  return nodes.flatMap((node) =>
+    failed
+      .filter(({ host }) => host === node.host)
+      .map((each) => ({ ...about("component", node, describeComponent(each)), id: each.name })),
+  );
 }
 
 function findFullTable(seen: HostSight, open: ReadonlySet<string>): readonly WatchFinding[] {

@@ -17,7 +17,7 @@ export interface NetworkSight {
 }
 
 /** One observation of a host. */
-export interface Sight {
+export interface Sight extends Pick<Host, "components"> {
   readonly network: NetworkSight;
   /** The MAC address that it has learnt for each neighbour. */
   readonly arp: ReadonlyMap<string, string>;

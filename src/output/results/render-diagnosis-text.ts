@@ -164,7 +164,7 @@ function renderFix({ wayOut, whyNoWayOut }: Cause, style: TextStyle, label = "")
 function renderNext({ plan, causes }: Diagnosis, style: TextStyle): readonly string[] {
   if (plan === undefined) {
     const hint = "To save the fix as a plan for `pointsman apply`, pass `--fix-out fix.json`.";
-    return causes[0]?.wayOut ? [prose(hint, style)] : [];
+    return causes[0]?.wayOut && !causes[0].wayOut.isManual ? [prose(hint, style)] : [];
   }
   const promise =
     plan.restores === 0 ? "" : `, and rolls back unless it restores ${plural(plan.restores, "failing flow")}`;

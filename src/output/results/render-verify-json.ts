@@ -3,7 +3,10 @@ import type { EvaluatedPair } from "#monitor/verify/index.js";
 import type { VerifyView } from "./verify-view.js";
 
 /** Yields every probe with its expected and observed result, one per line; see schemas/verify.schema.json. */
-export function* renderVerifyJson({ pairs, counts, dns }: VerifyView, at: string): Generator<string, void> {
+export function* renderVerifyJson(
+  { pairs, counts, dns, components }: VerifyView,
+  at: string,
+): Generator<string, void> {
   const summary = {
     asExpected: counts["as-expected"],
     differs: counts.differs,
@@ -16,7 +19,11 @@ export function* renderVerifyJson({ pairs, counts, dns }: VerifyView, at: string
     yield `${separator}${JSON.stringify(documentOf(pair))}`;
     separator = ",\n";
   }
-  yield `\n]${dns === undefined ? "" : `, "dns": ${JSON.stringify(dns)}`}}\n`;
+  yield "\n]";
+  if (dns !== undefined) yield `, "dns": ${JSON.stringify(dns)}`;
+  if (components !== undefined)
+    yield `, "components": ${JSON.stringify(components, ["host", "name", "state"])}`;
+  yield "}\n";
 }
 
 function documentOf({ from, to, owners, probe, ...judged }: EvaluatedPair): object {

@@ -1,5 +1,10 @@
 import { formatIPv4 } from "#model/ip/index.js";
-import type { EvaluatedPair } from "#monitor/verify/index.js";
+import {
+  describeComponent,
+  type EvaluatedPair,
+  isFailed,
+  type NeededComponent,
+} from "#monitor/verify/index.js";
 import { escapeXml } from "./escape-xml.js";
 import type { VerifyView } from "./verify-view.js";
 
@@ -7,10 +12,15 @@ import type { VerifyView } from "./verify-view.js";
  * One suite per probe type and one case per pair. A mismatch is a failure and an unmeasured probe is an error. A case without an
  * expectation is skipped and reports what was observed.
  */
-export function* renderVerifyJUnit({ pairs, dns = [] }: VerifyView): Generator<string, void> {
+export function* renderVerifyJUnit({
+  pairs,
+  dns = [],
+  components = [],
+}: VerifyView): Generator<string, void> {
   const queries = dns.map(({ answers }): Counted => ({ outcome: answers ? "as-expected" : "differs" }));
+  const states = components.map((each): Counted => ({ outcome: isFailed(each) ? "differs" : "as-expected" }));
   yield '<?xml version="1.0" encoding="UTF-8"?>\n';
-  yield `<testsuites name="pointsman" ${countsOf([...pairs, ...queries])}>\n`;
+  yield `<testsuites name="pointsman" ${countsOf([...pairs, ...queries, ...states])}>\n`;
   for (const kind of ["echo", "full-size", "tcp"] as const) {
     const own = pairs.filter(({ probe }) => probe.kind === kind);
     if (own.length === 0) continue;
@@ -20,6 +30,8 @@ export function* renderVerifyJUnit({ pairs, dns = [] }: VerifyView): Generator<s
   }
   if (dns.length > 0)
     yield `  <testsuite name="dns" ${countsOf(queries)} skipped="0">\n${dns.map(renderQuery).join("")}  </testsuite>\n`;
+  if (components.length > 0)
+    yield `  <testsuite name="components" ${countsOf(states)} skipped="0">\n${components.map(renderComponent).join("")}  </testsuite>\n`;
   yield "</testsuites>\n";
 }
 
@@ -28,6 +40,12 @@ type Counted = Pick<EvaluatedPair, "outcome">;
 function renderQuery({ from, address, answers }: NonNullable<VerifyView["dns"]>[number]): string {
   const head = `    <testcase classname="verify.dns" name="${escapeXml(`${from} -> ${address}`)}"`;
   return answers ? `${head}/>\n` : `${head}><failure type="differs" message="No reply"/></testcase>\n`;
+}
+
+function renderComponent(component: NeededComponent): string {
+  const head = `    <testcase classname="verify.components" name="${escapeXml(`${component.host} ${component.name}`)}"`;
+  if (!isFailed(component)) return `${head}/>\n`;
+  return `${head}><failure type="differs" message="${escapeXml(describeComponent(component))}"/></testcase>\n`;
 }
 
 function countsOf(pairs: readonly Counted[]): string {

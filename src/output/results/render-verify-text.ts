@@ -2,8 +2,10 @@ import { groupBy, grouped } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { hostList, list, plural } from "#model/text/index.js";
 import {
+  describeComponent,
   type EvaluatedPair,
   groupPairs,
+  isFailed,
   type PairDestination,
   type PairGroup,
 } from "#monitor/verify/index.js";
@@ -20,6 +22,7 @@ const MAX_GROUPS = 20;
 export function renderVerifyText(view: VerifyView, style: TextStyle = PLAIN): string {
   const verdict = renderVerifyVerdict(view, style);
   const details = [
+    ...renderFailed(view),
     ...section("Unexpectedly unreachable:", view, "lost"),
     ...section("Unexpectedly reachable:", view, "delivered"),
     ...renderDeadDns(view),
@@ -36,7 +39,7 @@ function isLostPing({ probe, observed }: EvaluatedPair): boolean {
 
 /** How many probes are as expected, in one line. */
 export function renderVerifyVerdict(
-  { pairs, counts, dns = [] }: VerifyView,
+  { pairs, counts, dns = [], components = [] }: VerifyView,
   style: TextStyle = PLAIN,
 ): string {
   const all = plural(pairs.length, "probe");
@@ -52,17 +55,18 @@ export function renderVerifyVerdict(
       : [`The model has no prediction for ${free}: ${answered} got a reply, ${free - answered} did not.`]),
   ];
   const dead = new Set(dns.flatMap(({ address, answers }) => (answers ? [] : address))).size;
-  if (dead === 0) return [headOf(counts, all, style), ...parts].join(" ");
-  const others = counts.differs > 0 ? `${counts.differs} of ${all}, and ` : "";
-  return [
-    `${style.bold(style.red("Not as expected"))}: ${others}no reply from ${plural(dead, "DNS server")}.`,
-    ...parts,
-  ].join(" ");
+  const failed = components.filter(isFailed).length;
+  const faults = [
+    ...(counts.differs === 0 ? [] : [`${counts.differs} of ${all}`]),
+    ...(failed === 0 ? [] : [plural(failed, "failed Kubernetes component")]),
+    ...(dead === 0 ? [] : [`no reply from ${plural(dead, "DNS server")}`]),
+  ];
+  if (faults.length === 0) return [headOf(counts, all, style), ...parts].join(" ");
+  return [`${style.bold(style.red("Not as expected"))}: ${faults.join(", and ")}.`, ...parts].join(" ");
 }
 
 function headOf(counts: VerifyView["counts"], all: string, style: TextStyle): string {
-  const { differs, "as-expected": agreed } = counts;
-  if (differs > 0) return `${style.bold(style.red("Not as expected"))}: ${differs} of ${all}.`;
+  const agreed = counts["as-expected"];
   if (agreed === 0) return `${style.bold("Nothing to compare")}: ${all}.`;
   const isAll = counts["not-measured"] === 0;
   const words = isAll ? style.green("As expected") : style.yellow("As expected, but incomplete");
@@ -129,6 +133,11 @@ function describeProbe(probe: PairDestination["probe"]): string {
 
 function named(names: readonly string[]): string {
   return names.length > MAX_NAMED + 1 ? list(names, MAX_NAMED) : list(names);
+}
+
+function renderFailed({ components = [] }: VerifyView): readonly string[] {
+  const lines = components.filter(isFailed).map((each) => `  ${describeComponent(each)}`);
+  return lines.length === 0 ? [] : ["Failed components (run `pointsman diagnose` for a fix):", ...lines, ""];
 }
 
 function renderDeadDns({ dns = [] }: VerifyView): readonly string[] {

@@ -30,6 +30,16 @@ function viewOf(seen: (from: string, to: string) => Given, more: readonly Given[
 
 const lost: Given = { observed: "lost", why: "no reply" };
 
+describe("A failed component", () => {
+  it("is no all-clear, although every probe is as expected", () => {
+    const components = [{ host: hostId("n2"), name: "kubelet", state: "hung" }] as const;
+    const view = { ...viewOf(() => ({})), components };
+
+    expect(renderVerifyText(view)).toMatch(/^Not as expected.*kubelet on .?n2/s);
+    expect([...renderVerifyJUnit(view)].join("")).toContain('name="pointsman" tests="10" failures="1"');
+  });
+});
+
 describe("A verification as text", () => {
   it("is a line and a table if all is as expected", () => {
     expect(renderVerifyText(viewOf(() => ({})))).toBe(`As expected: 9 of 9 probes.

@@ -34,6 +34,7 @@ export { assignLeases } from "./pod-leases.js";
 export { sharePodRoutes } from "./pod-routes.js";
 export { type FileReader, readFormat, readHost, readHosts } from "./read-configurations.js";
 export { recordingTree } from "./recording-tree.js";
+export { servicesOf } from "./services.js";
 export { shareNics } from "./share-nics.js";
 export { type DerivedNetwork, deriveSnapshot } from "./snapshot.js";
 export { findUnstatedFlows } from "./unstated-flows.js";

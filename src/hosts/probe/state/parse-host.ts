@@ -1,4 +1,5 @@
 import { CLUSTER_PORTS, type Host } from "#model/index.js";
+import { parseComponents } from "./components.js";
 
 /** The files in one host's directory, by name. */
 export interface HostFiles {
@@ -25,7 +26,13 @@ interface Part {
 /** Parses the output of one host's collection script. Pure; never throws on any input. */
 export function parseHost(stdout: string): HostFiles {
   const parts = splitParts(stdout);
-  const files = new Map(parts.flatMap(fileOf));
+  const components = parseComponents(rawParts(parts).get("components") ?? []);
+  const ports = [
+    ...CLUSTER_PORTS.map(({ number }) => number),
+    ...components.flatMap(({ port }) => port ?? []),
+  ];
+  const files = new Map(parts.flatMap((part) => fileOf(part, ports)));
+  if (components.length > 0) files.set("components.json", `${JSON.stringify(components)}\n`);
   const missing = parts.flatMap(({ head }) =>
     head.startsWith("missing ") ? [head.slice("missing ".length)] : [],
   );
@@ -73,7 +80,7 @@ function rawParts(parts: readonly Part[]): ReadonlyMap<string, readonly string[]
   );
 }
 
-function fileOf({ head, lines }: Part): readonly (readonly [string, string])[] {
+function fileOf({ head, lines }: Part, ports: readonly number[]): readonly (readonly [string, string])[] {
   if (head.startsWith("file ")) return [[head.slice("file ".length), asText(lines)]];
   if (head === "raw sysctl") return [["sysctl.txt", renderSysctls(lines)]];
   if (head.startsWith("raw resolver "))
@@ -87,7 +94,7 @@ function fileOf({ head, lines }: Part): readonly (readonly [string, string])[] {
   if (health !== null) return [["etcd-health.json", `${JSON.stringify(health)}\n`]];
   if (head !== "raw listening") return [];
   const peer = readEtcdPeerAddress(lines);
-  const tcp = readClusterPorts(lines);
+  const tcp = readClusterPorts(lines, ports);
   return [
     ...(peer === null ? [] : [["etcd.json", `${JSON.stringify({ peer })}\n`] as const]),
     ...(tcp.length === 0 ? [] : [["listening.json", `${JSON.stringify({ tcp })}\n`] as const]),
@@ -153,12 +160,12 @@ const ANY_LINE = /^\s*\d+: ([0-9A-F]+):([0-9A-F]{4}) /;
 const LOOPBACK = /^(?:0{16}FFFF0{4})?.{6}7F$|^0{25}10{6}$/;
 
 /** The cluster ports on which this host accepts remote connections. */
-function readClusterPorts(lines: readonly string[]): readonly number[] {
+function readClusterPorts(lines: readonly string[], ports: readonly number[]): readonly number[] {
   const open = lines.flatMap((line) => {
     const [, address = "", port = ""] = ANY_LINE.exec(line) ?? [];
     return LOOPBACK.test(address) ? [] : [Number.parseInt(port, 16)];
   });
-  return CLUSTER_PORTS.map(({ number }) => number).filter((number) => open.includes(number));
+  return [...new Set(ports)].filter((number) => open.includes(number));
 }
 
 /** Hosts that run etcd (amd64, arm64) are little-endian. */

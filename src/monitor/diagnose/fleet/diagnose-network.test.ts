@@ -212,7 +212,7 @@ describe("On a fleet, `diagnose`", () => {
       ),
       null,
     ],
-    ["certain service-down a1", on("a1", ({ listening: _, ...host }) => host), null],
+    ["certain service-down a1", on("a1", ({ listening: _, ...host }) => host), "systemctl start k3s-agent"],
     ["likely forward-drop s1", run("s1", "ip_forward=0"), "ip_forward=1"],
     ["likely host-answers-for-others s1", run("s1", "conf.eth0.proxy_arp_pvlan=1"), "proxy_arp_pvlan=0"],
     [

@@ -1,3 +1,4 @@
+import { distinctBy } from "#model/index.js";
 import type { PlanFix } from "#plan/file/index.js";
 import { actionsOf, forBusybox, manualLine } from "#plan/steps/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -25,6 +26,12 @@ export interface TriedFix extends Pick<Cause, "wayOut" | "whyNoWayOut"> {
  * instead. A fault on several hosts may get a fix for only one of them.
  */
 export function findFix(network: Network, hypothesis: Hypothesis, tryChange: TryChange): TriedFix {
+  const { manual, parts = [hypothesis] } = hypothesis;
+  if (manual !== undefined) {
+    const all = parts.flatMap((part) => part.manual?.commands ?? []);
+    const commands = distinctBy(all, ({ host, command }) => `${host} ${command}`);
+    return { wayOut: { summary: manual.summary, change: null, commands, isManual: true } };
+  }
   if (network.snapshot.hosts.size > MAX_HOSTS)
     return none(`Fixes are not computed for fleets of more than ${MAX_HOSTS} hosts.`);
   const complete = tryFix(network, hypothesis, tryChange);

@@ -6,8 +6,15 @@ import type { WeighedHypothesis } from "./weigh.js";
 export function mergeHosts(all: readonly WeighedHypothesis[]): readonly WeighedHypothesis[] {
   const seen = new Set<string>();
   return grouped(all, ({ hypothesis }) => {
-    const { class: name, subject, standing, hosts, changes, mend } = hypothesis;
-    const key = [name, subject, standing, changes === undefined, mend === undefined].join();
+    const { class: name, subject, standing, hosts, changes, mend, manual } = hypothesis;
+    const key = [
+      name,
+      subject,
+      standing,
+      changes === undefined,
+      mend === undefined,
+      manual === undefined,
+    ].join();
     if (subject === undefined || hosts.some((host) => seen.has(`${key} ${host}`))) return hypothesis;
     for (const host of hosts) seen.add(`${key} ${host}`);
     return key;

@@ -39,6 +39,11 @@ export interface Hypothesis {
   readonly mend?: readonly FixStep[];
   /** A unit that must stop before those steps. */
   readonly stop?: UnitStop;
+  /** A fix that no plan can hold, because it changes what other software owns. */
+  readonly manual?: {
+    readonly summary: string;
+    readonly commands: readonly { readonly host: HostId; readonly command: string }[];
+  };
   /** What to do instead, if there are no steps. */
   readonly advice?: string;
   /** An address whose traffic goes to the wrong host. Restoring it causes a brief loss. */

@@ -1,4 +1,5 @@
 import {
+  factsOfService,
   type Group,
   grouped,
   type Host,
@@ -71,11 +72,19 @@ interface Gap {
   readonly holder: Host;
   readonly peer: End;
   readonly fact: SceneFact;
+  /** Restores a route that no restart of the node would. */
+  readonly command?: string;
   readonly operations: readonly Operation[];
 }
 
 function findGaps(scene: Scene, from: End, peer: End): readonly Gap[] {
   const { host: holder, tunnel } = from;
+  // A route that the host's files state is its own, and is suspected like any other.
+  if (
+    holder.owners?.statedPodRoutes?.some((stated) => samePrefix(stated, peer.subnet)) &&
+    scene.files.has(holder.id)
+  )
+    return [];
   const found = holder.routes.find(
     // The size of a pod network is known only from its bridge, which a node without pods lacks.
     ({ table, destination }) =>
@@ -96,6 +105,10 @@ function findGaps(scene: Scene, from: End, peer: End): readonly Gap[] {
     peer,
     fact: [holder.id, "ip route", text],
     operations: [{ kind: "route-replace", route }],
+    ...(tunnel === null &&
+      !factsOfService(scene.unitOf(holder.id)).hasFlannel && {
+        command: `ip route replace ${formatPrefix(peer.subnet)} via ${formatIPv4(peer.address)}`,
+      }),
   };
   // Without its route flannel has no entries either, and with `DirectRouting` it needs none.
   const isTunnelled = tunnel !== null && (found === undefined || found.link === tunnel.name);
@@ -160,11 +173,12 @@ function describe(culprit: Host, gaps: Group<Gap>, server = culprit): Hypothesis
   const peers = some(gaps.map((gap) => gap.peer.host.id));
   const own = tunnelFacts(peer);
   const mend = gaps.map(({ holder, operations }) => ({ host: holder.id, operations }));
+  const commands = gaps.flatMap(({ holder, command }) => (command ? { host: holder.id, command } : []));
   const words = {
     route: {
       class: "cni-routes-missing",
       runOn: [gaps[0].holder.id],
-      summary: `The route to the pods on ${peers} (${formatPrefix(peer.subnet)}) is missing or wrong on ${holders}. flannel recreates it when its service starts.`,
+      summary: `The route to the pods on ${peers} (${formatPrefix(peer.subnet)}) is missing or wrong on ${holders}.${commands.length > 0 ? "" : " flannel recreates it when its service starts."}`,
       evidence: gaps.map(({ fact }) => fact),
       rival: "A network daemon removes routes that it does not manage, and will do so again.",
       decide: [
@@ -186,13 +200,16 @@ function describe(culprit: Host, gaps: Group<Gap>, server = culprit): Hypothesis
       ],
     },
   } as const;
-  // The entries are flannel's, so no command is advised for them.
+  // The entries are the CNI's, so no plan may hold them.
   return {
     ...words[kind],
     hosts: [culprit.id],
     subject: culprit === peer.host ? "peer" : "holder",
     standing: "fault",
     takeOut: (snapshot) => fixed(snapshot, { mend }),
+    ...(commands.length > 0 && {
+      manual: { summary: "Restore the route, then check the CNI or script that should set it.", commands },
+    }),
   };
 }
 

@@ -1,7 +1,18 @@
-import { API_PORT, type ClusterNode, grouped, type Host } from "#model/index.js";
+import {
+  API_PORT,
+  CLUSTER_PORTS,
+  type ClusterNode,
+  componentOf,
+  grouped,
+  type Host,
+  KUBELET_PORT,
+} from "#model/index.js";
+import { shellCommand } from "#model/text/index.js";
+import { portOn } from "#monitor/verify/index.js";
 import type { SceneFact } from "../scene/fact.js";
 import type { SceneFlow } from "../scene/flows.js";
-import { isRead, KUBELET_PORT, type Scene } from "../scene/scene.js";
+import { isRead, type Scene } from "../scene/scene.js";
+import { findFailedComponents } from "./components.js";
 import { type Hypothesis, type Suspect, some } from "./hypothesis.js";
 
 const ETCD_PEERS = 2380;
@@ -21,9 +32,13 @@ export const suspectServices: Suspect = (scene) =>
             !listens(host, ETCD_PEERS) || (isSpoken && host.etcdHealth === undefined && isMissed(members)),
         )
       : [];
-    const others = nodes.filter(({ host }) => !down.includes(host));
+    const failed = findFailedComponents(scene, nodes);
+    // A failed component says more than its closed ports.
+    const isUnexplained = ({ id }: Host): boolean => !failed.some(({ hosts }) => hosts.includes(id));
+    const others = nodes.filter(({ host }) => !down.includes(host) && isUnexplained(host));
     return [
-      ...down.map((host) => memberDown(host, members)),
+      ...failed,
+      ...down.filter(isUnexplained).map((host) => memberDown(host, members)),
       ...findSilentMembers(scene, nodes, members),
       ...(down.length === 0 ? findLeaderless(members) : []),
       ...others.flatMap((node) => findStopped(scene, node)),
@@ -34,12 +49,14 @@ function listens({ listening }: Host, port: number): boolean {
   return listening?.includes(port) === true;
 }
 
-/** Taken from the files; otherwise all servers, if any of them runs etcd. */
+/** Taken from the files or the components; otherwise all servers, if any of them runs etcd. */
 function findMembers({ clusters }: Scene, nodes: readonly ClusterNode[]): readonly Host[] {
   const stated = clusters.find(({ name }) => name === nodes[0]?.cluster)?.etcd;
   if (stated !== undefined)
     return nodes.flatMap(({ host }) => (stated.some((member) => member.host === host.id) ? host : []));
   const servers = nodes.flatMap(({ host, isServer }) => (isServer === true ? host : []));
+  if (servers.every(({ components }) => components))
+    return servers.filter((host) => componentOf(host, "etcd"));
   return servers.some((host) => listens(host, ETCD_PEERS)) ? servers : [];
 }
 
@@ -125,20 +142,28 @@ function findLeaderless(members: readonly Host[]): readonly Hypothesis[] {
   ];
 }
 
-function findStopped({ unusedPorts }: Scene, { host, isServer }: ClusterNode): readonly Hypothesis[] {
-  const closed = [KUBELET_PORT, ...(isServer === true ? [API_PORT] : [])].filter(
-    (port) => !listens(host, port) && !unusedPorts.includes(port),
+function findStopped({ unusedPorts, unitOf }: Scene, { host, isServer }: ClusterNode): readonly Hypothesis[] {
+  const isClosed = (port: number): boolean =>
+    !listens(host, portOn(host, port)) && !unusedPorts.includes(port);
+  const closed = CLUSTER_PORTS.filter(
+    ({ number }) =>
+      (number === KUBELET_PORT || (number === API_PORT && isServer === true)) && isClosed(number),
   );
   if (closed.length === 0) return [];
+  const ports = closed.map(({ number, purpose }) => `${portOn(host, number)} (${purpose})`).join(" and ");
+  const unit = unitOf(host.id);
+  const isUnitDown = unit !== null && host.components === undefined && isClosed(KUBELET_PORT);
+  const commands = isUnitDown ? [{ host: host.id, command: shellCommand(["systemctl", "start", unit]) }] : [];
   return [
     {
       class: "service-down",
-      subject: "service",
+      subject: isUnitDown ? "unit" : ports,
       hosts: [host.id],
       standing: "oddity",
-      summary: `Nothing is listening on TCP ${closed.join(" and ")} on \`${host.id}\`. Its Kubernetes service is not running, so the routes and rules that it manages may be outdated.`,
-      evidence: [[host.id, "ss -ltn", `nothing listens on ${closed.join(", ")}`]],
+      summary: `Nothing is listening on TCP ${ports} on \`${host.id}\`.${isUnitDown ? ` Its unit \`${unit}\` is not running.` : ""}`,
+      evidence: [[host.id, "ss -ltn", `nothing listens on ${ports}`]],
       loses: toClosedPort(host),
+      ...(isUnitDown && { manual: { summary: "Start the unit.", commands } }),
     },
   ];
 }

@@ -1,5 +1,6 @@
 import {
   addressesOfLink,
+  CLUSTER_PORTS,
   type Host,
   type HostId,
   type Invariant,
@@ -14,6 +15,7 @@ import {
   tryOperation,
 } from "#model/index.js";
 import { contains, prefix } from "#model/ip/index.js";
+import { servedPort } from "#monitor/verify/index.js";
 import { findInvariant } from "#plan/planner/index.js";
 import { quoteRule, type SceneFact } from "./fact.js";
 import { lastDrop, outcomeOf, type SceneFlow } from "./flows.js";
@@ -141,7 +143,7 @@ function isOfCluster(scene: Scene, { from, to, owners, probe, pod }: SceneFlow):
     const { host, cluster } = scene.nodes.get(id) ?? {};
     if (host === undefined || cluster !== sender.cluster) return false;
     if (probe.kind === "tcp")
-      return hasPortsOfK3s(scene, cluster) || host.listening?.includes(probe.port) === true;
+      return shouldListen(scene, cluster, host, probe.port) || host.listening?.includes(probe.port) === true;
     return (
       pod !== undefined ||
       nodeAddressOf(host) === to ||
@@ -150,8 +152,10 @@ function isOfCluster(scene: Scene, { from, to, owners, probe, pod }: SceneFlow):
   });
 }
 
-function hasPortsOfK3s({ clusters }: Scene, name: string): boolean {
-  return clusters.some((cluster) => cluster.name === name && ["k3s", "rke2"].includes(cluster.distribution));
+function shouldListen({ clusters }: Scene, name: string, host: Host, port: number): boolean {
+  const cluster = clusters.find((each) => each.name === name);
+  const served = cluster ? CLUSTER_PORTS.flatMap((each) => servedPort(cluster, host, each) ?? []) : [];
+  return served.some(({ number, isNeeded }) => isNeeded && number === port);
 }
 
 /** The hosts as their files define them. A host without files forwards if it is a gateway, and its containers hide no network. */

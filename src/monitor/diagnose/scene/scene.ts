@@ -4,6 +4,7 @@ import {
   type ArpAnswers,
   type Cluster,
   type ClusterNode,
+  DISTRIBUTIONS,
   findNodes,
   type Host,
   type HostId,
@@ -11,14 +12,14 @@ import {
   isClusterLink,
   isDevice,
   isUnread,
+  KUBELET_PORT,
+  roleOf,
   type Snapshot,
   writeOutSnapshot,
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { type Network, servicesOf } from "#simulate/boot/index.js";
 import { type DomainMember, type Topology, topologyOf } from "#simulate/dataplane/index.js";
-
-export const KUBELET_PORT = 10250;
 
 /** A fleet as it was found. */
 export interface Scene extends Topology {
@@ -36,11 +37,13 @@ export interface Scene extends Topology {
   readonly invariants: readonly Invariant[];
   readonly clusters: readonly Cluster[];
   readonly nodes: ReadonlyMap<HostId, ClusterNode>;
+  /** The systemd unit that runs a node; null if unknown. */
+  readonly unitOf: (host: HostId) => string | null;
   readonly virtualAddresses: ReadonlySet<IPv4>;
   /** The addresses of each broadcast domain, without those of the pod network. */
   readonly lans: readonly (readonly PlacedAddress[])[];
   readonly answers: ArpAnswers;
-  /** The cluster ports that are not expected: the kubelet's, if the API is running and no node has that port open. */
+  /** The cluster ports that are not expected: the kubelet's, if the API can run without it and no node has that port open. */
   readonly unusedPorts: readonly number[];
 }
 
@@ -52,6 +55,7 @@ export function buildScene(network: Network, answers: ArpAnswers = { heard: [], 
   const clusters = network.fleet?.clusters ?? [];
   const isOfLan = ({ link }: DomainMember): boolean => !isClusterLink(link);
   const isOpen = (port: number): boolean => all.some(({ listening }) => listening?.includes(port));
+  const needsKubelet = clusters.some(({ distribution }) => DISTRIBUTIONS[distribution].hasComponents);
   return {
     ...topology,
     snapshot,
@@ -63,11 +67,17 @@ export function buildScene(network: Network, answers: ArpAnswers = { heard: [], 
     invariants: network.fleet?.invariants ?? [],
     clusters,
     nodes: findNodes(snapshot.hosts, clusters),
+    unitOf: (host) => findUnit(network, host),
     virtualAddresses: new Set(clusters.flatMap(({ vip }) => vip ?? [])),
     lans: topology.domains.map((members) => addressesOf(members.filter(isOfLan))),
     answers,
-    unusedPorts: isOpen(API_PORT) && !isOpen(KUBELET_PORT) ? [KUBELET_PORT] : [],
+    unusedPorts: !needsKubelet && isOpen(API_PORT) && !isOpen(KUBELET_PORT) ? [KUBELET_PORT] : [],
   };
+}
+
+function findUnit({ fleet }: Network, host: HostId): string | null {
+  const cluster = fleet?.clusters.find((each) => roleOf(each, host) !== null);
+  return fleet && cluster ? servicesOf(fleet)(cluster, host) : null;
 }
 
 function findGateways(hosts: readonly Host[], { ownersOf }: Topology): ReadonlySet<HostId> {

@@ -183,6 +183,7 @@ function restText(
     etcdPeer,
     etcdMove,
     etcdHealth: _,
+    components: _components,
     dnsServers: _dnsServers,
     resolver: _resolver,
     filter,

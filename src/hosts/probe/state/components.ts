@@ -1,0 +1,77 @@
+import { COMPONENT_NAMES, COMPONENT_STATES, type NodeComponent } from "#model/index.js";
+
+/**
+ * Defines `components`, which prints a line `NAME STATE [KEY=VALUE]...` for each program that kubeadm has set up on the host. It prints
+ * nothing on other hosts, or if processes are hidden. With the argument `ask` it also sends each a request. Needs no privilege, but
+ * without it some causes are only `down`.
+ *
+ * - The kernel cuts a process name at 15 characters. An etcd or API server in another network namespace is a workload.
+ * - The kubelet runs each file in `manifests` whose name starts with no dot. Certificates and kubeconfigs outlast a removed manifest.
+ * - `mv` sets a file's ctime. Any user can write to /tmp, so only root's files count as moved manifests.
+ * - Cilium, Calico with eBPF, kube-router, Antrea and OVN can replace kube-proxy.
+ * - curl exits 28 on a timeout. A TLS port answers plain HTTP too, with an error.
+ */
+export const COMPONENTS_SCRIPT = String.raw`
+components() (
+  kube=/etc/kubernetes mode=$1
+  [ -e $kube/kubelet.conf ] && [ -r /proc/1/stat ] || exit 0
+  processes=$(grep -hE '^[0-9]+ \((containerd|crio|etcd|kube[a-z-]*)\) [^Z]' /proc/[0-9]*/stat | while read -r pid name letter rest; do
+    if [ /proc/$pid/net/dev -ef /proc/self/net/dev ]; then echo "$name $letter $pid"; fi
+  done)
+  exists() { for path; do [ ! -e "$path" ] || return 0; done; return 1; }
+  find_process() {
+    wanted=$(printf '(%.15s)' $1); set -- $processes
+    while [ $# -gt 0 ] && [ "$1" != "$wanted" ]; do shift 3; done
+    [ $# -gt 0 ] && letter=$2 pid=$3
+  }
+  hangs() { [ "$(curl -q -s --noproxy '*' -m 4 -o /dev/null -w '%{num_connects}' http://127.0.0.1:$1/healthz; echo " $?")" = '1 28' ]; }
+  runs() {
+    find_process $1 || return
+    case $letter in T) state=suspended ;; *) state=running ;; esac
+    if [ "$mode $state" = 'ask running' ] && [ -n "$2" ] && hangs $2; then state=hung; fi
+    printf %s "$1 $state pid=$pid"
+  }
+  unit() {
+    case $(systemctl is-enabled $1):$(systemctl is-active $1) in masked:*) state=masked ;; *:inactive | *:failed) state=stopped ;; *) state=down ;; esac
+    printf %s "$1 $state"
+  }
+  manifest() {
+    if [ -d $kube/manifests ] && [ ! -r $kube/manifests ] || exists $kube/manifests/*$1*; then printf %s "$1 down"; return; fi
+    set -- $1 -type f -user 0 -name "*$1*" -size -128 -exec grep -q "component: $1" {} ';' -exec stat -c '%Z %n' {} +
+    printf %s "$1 no-manifest movedTo="; shift
+    { find $kube /root -maxdepth 2 "$@"; find /tmp /var/tmp -maxdepth 1 "$@"; } | sort -n | sed -n '$s/^[0-9]* \([^ ]*\)$/\1/p' | tr -d '\n'
+  }
+  proxy() {
+    if exists /var/lib/kubelet/pods/*/containers/kube-proxy; then echo kube-proxy down
+    elif (cd /sys/class/net && exists cilium_host bpfin.cali kube-dummy-if antrea-gw0 ovn-k8s-mp0 ovn0); then :
+    elif { iptables-save; nft list tables; } | grep -qE '^:KUBE-SERVICES | kube-proxy$'; then echo kube-proxy no-pod
+    else echo kube-proxy unused; fi
+  }
+  runs containerd '' || runs crio '' || for name in containerd crio; do systemctl -q is-enabled $name && unit $name && break; done; echo
+  runs kubelet 10248 || unit kubelet; echo " port=$(sed -n 's/^port: *//p' /var/lib/kubelet/config.yaml)"
+  runs kube-proxy 10249 || proxy; echo
+  exists $kube/pki/apiserver.crt $kube/manifests/kube-apiserver* || exit 0
+  flags=$(if find_process kube-apiserver; then tr '\0' '\n' </proc/$pid/cmdline; else cat $kube/manifests/kube-apiserver*; fi)
+  flag() { printf '%s\n' "$flags" | sed -n "s/^[- \"']*--$1=\([^ \"']*\).*/\1/p" | tail -n 1; }
+  port=$(flag secure-port)
+  runs kube-apiserver "$port" || manifest kube-apiserver
+  echo " port=$port endpointPort=$(sed -n 's/^ *server: .*:\([0-9][0-9]*\).*/\1/p' $kube/admin.conf)"
+  for name in kube-controller-manager kube-scheduler; do runs $name '' || manifest $name; echo; done
+  case $(flag etcd-servers) in '' | *//127.0.0.1:*) stacked=$kube/pki/etcd/peer.crt ;; *) stacked= ;; esac
+  runs etcd 2381 || if exists $kube/manifests/etcd.* $stacked; then manifest etcd; fi; echo
+) 2>/dev/null </dev/null
+`;
+
+/** Parses the lines of `components`. Other lines, and values of another form, are left out. */
+export function parseComponents(lines: readonly string[]): readonly NodeComponent[] {
+  return COMPONENT_NAMES.flatMap((name) => {
+    const line = lines.find((each) => each.startsWith(`${name} `)) ?? "";
+    const state = COMPONENT_STATES.find((each) => each === line.split(" ")[1]);
+    if (state === undefined) return [];
+    const numbers = [...line.matchAll(/ (pid|port|endpointPort)=([1-9]\d{0,6})\b/g)]
+      .map(([, key = "", value]) => [key, Number(value)] as const)
+      .filter(([key, value]) => key === "pid" || value < 2 ** 16);
+    const movedTo = / movedTo=(\/[!-~]+)(?: |$)/.exec(line)?.[1];
+    return { name, state, ...Object.fromEntries(numbers), ...(movedTo && { movedTo }) };
+  });
+}

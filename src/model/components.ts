@@ -1,0 +1,36 @@
+/** The programs of a node that runs each in a process of its own. Each comes after those that it needs. */
+export const COMPONENT_NAMES = [
+  ...["containerd", "crio", "kubelet", "etcd", "kube-apiserver"],
+  ...["kube-controller-manager", "kube-scheduler", "kube-proxy"],
+] as const;
+
+/**
+ * - With a process: `running`, `suspended` by a signal, or `hung` if it accepts a connection and does not answer.
+ * - Without one: its unit is `stopped` or `masked`, it has `no-manifest` or `no-pod`, or it is `down` for another reason.
+ * - `unused`: nothing on this node shows that it should run.
+ */
+export const COMPONENT_STATES = [
+  ...["running", "suspended", "hung"],
+  ...["stopped", "masked", "no-manifest", "no-pod", "down", "unused"],
+] as const;
+
+/** One program that is installed on a node. */
+export interface NodeComponent {
+  readonly name: (typeof COMPONENT_NAMES)[number];
+  readonly state: (typeof COMPONENT_STATES)[number];
+  readonly pid?: number;
+  /** Where it listens for other hosts, if its settings say so. */
+  readonly port?: number;
+  /** Of the API server: the port of the cluster's endpoint, which may be a load balancer's. */
+  readonly endpointPort?: number;
+  /** With `no-manifest`: where the manifest seems to have been moved. */
+  readonly movedTo?: string;
+}
+
+/** A host's component, if it is installed and was read. */
+export function componentOf(
+  host: { readonly components?: readonly NodeComponent[] } | undefined,
+  name: NodeComponent["name"],
+): NodeComponent | undefined {
+  return host?.components?.find((each) => each.name === name);
+}

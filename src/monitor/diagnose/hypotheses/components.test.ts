@@ -1,0 +1,128 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { parseIpCommand } from "#formats/commands/index.js";
+import { type Host, mapHosts, type NodeComponent, tryOperation } from "#model/index.js";
+import { evaluatePairs, expectPairs } from "#monitor/verify/index.js";
+import { joinLive, nodeAddressOf } from "#simulate/boot/index.js";
+import { openNetwork } from "#workspace/index.js";
+import { kubeadmDesign } from "../../../../test/kubeadm/design.js";
+import { withFiles } from "../../../../test/plan-files.js";
+import { diagnoseNetwork } from "../fleet/diagnose-network.js";
+
+const open = (podRoutes: "netplan" | "daemon") =>
+  withFiles({}, (folder) => {
+    const source = kubeadmDesign({ name: "k", servers: 2, podRoutes }).source(join(folder, "site"));
+    const opened = openNetwork({ kind: "fleet", ...source, nix: "never" });
+    if (!opened.ok) throw new Error(opened.error.message);
+    return opened.value;
+  });
+
+const FILES = open("netplan");
+
+const PORTS = { kubelet: [10250], etcd: [2379, 2380], "kube-apiserver": [6443], "kube-proxy": [] };
+
+/** By `HOST NAME`, or by `NAME` for all hosts. null: it is not installed. */
+type States = Readonly<Record<string, Partial<NodeComponent> | null>>;
+
+function withStates(host: Host, states: States): Host {
+  if (!/^(?:cp|w)\d/.test(host.id)) return host;
+  const ofServer = host.id === "w1" ? [] : (["etcd", "kube-apiserver"] as const);
+  const components = (["kubelet", ...ofServer, "kube-proxy"] as const).flatMap((name) =>
+    states[name] === null
+      ? []
+      : { state: "running" as const, ...states[name], ...states[`${host.id} ${name}`], name },
+  );
+  const alive = components.filter(({ state, pid }) => state === "running" || pid !== undefined);
+  return { ...host, components, listening: alive.flatMap(({ name, port }) => port ?? PORTS[name]) };
+}
+
+/** A connection succeeds if its port is open. */
+function examine(states: States, hide = (host: Host) => host) {
+  const snapshot = mapHosts(FILES.snapshot, (host) => hide(withStates(host, states)));
+  const hosts = [...snapshot.hosts.keys()];
+  const scope = {
+    snapshot,
+    clusters: FILES.fleet?.clusters ?? [],
+    hasPorts: true,
+    senders: hosts,
+    targets: hosts,
+  };
+  const pairs = expectPairs({ ...scope, nodeAddressOf: (id) => nodeAddressOf(FILES, id) }).flatMap((pair) => {
+    const { probe, owners } = pair;
+    if (probe.kind !== "tcp") return [];
+    const isOpen = owners.some((id) => snapshot.hosts.get(id)?.listening?.includes(probe.port));
+    return { ...pair, observed: isOpen ? "delivered" : "lost", why: "" } as const;
+  });
+  const network = { ...FILES, snapshot, booted: FILES.snapshot, measurement: { at: "", pairs } };
+  return { ...diagnoseNetwork({ network, tryChange: () => false }).diagnosis, ...evaluatePairs(pairs) };
+}
+
+const DOWN = { state: "down" } as const;
+
+describe("On a kubeadm cluster", () => {
+  it.each<[string, States]>([
+    ["the defaults", {}],
+    ["external etcd", { etcd: null }],
+    ["other ports", { "kube-apiserver": { port: 8443 }, kubelet: { port: 10260 } }],
+    ["no kube-proxy", { "kube-proxy": { state: "unused" } }],
+  ])("there is no false alarm with %s", (_, states) => {
+    expect(examine(states)).toMatchObject({
+      causes: [],
+      symptoms: [],
+      counts: { differs: 0, "nothing-expected": 0 },
+    });
+  });
+
+  it.each<[string, States, string]>([
+    ["w1", { "w1 kubelet": { state: "stopped" } }, "w1# systemctl start kubelet"],
+    ["cp2", { "cp2 kubelet": { state: "stopped" }, "cp2 etcd": DOWN }, "cp2# systemctl start kubelet"],
+    ["cp1", { "cp1 kube-apiserver": { state: "suspended", pid: 7 } }, "cp1# kill -CONT 7"],
+    [
+      "cp2",
+      { "cp2 etcd": { state: "no-manifest", movedTo: "/tmp/$(etcd)" }, "cp2 kube-apiserver": DOWN },
+      "cp2# mv -n '/tmp/$(etcd)' /etc/kubernetes/manifests/etcd.yaml",
+    ],
+    ["cp1 cp2 w1", { "kube-proxy": { state: "no-pod" } }, "cp1# kubectl"],
+    ["w1", { "w1 kube-proxy": { state: "unused" } }, ""],
+    ["cp2", { "kube-apiserver": { port: 8443 }, "cp2 kube-apiserver": DOWN }, ""],
+  ])("one cause on %s explains %j", (hosts, states, fix) => {
+    const { causes, counts } = examine(states);
+    expect(causes).toMatchObject([
+      { hosts: hosts.split(" "), explains: { symptoms: counts.differs, of: counts.differs } },
+    ]);
+    const commands = causes[0]?.wayOut?.commands.map(({ host, command }) => `${host}# ${command}`);
+    expect(commands).toEqual(fix === "" ? undefined : [expect.stringContaining(fix)]);
+  });
+
+  it.each([
+    ["netplan", "route-missing"],
+    ["daemon", "cni-routes-missing"],
+  ] as const)("a lost pod route of %s gets a command", (owner, name) => {
+    const snapshot = mapHosts(FILES.snapshot, ({ owners: _, ...host }) => {
+      const subnet = { cp1: 11, cp2: 12, w1: 21 }[String(host.id)];
+      const bridge = [
+        "link add cni0 type dummy",
+        "link set cni0 up",
+        `address add 10.244.${subnet}.1/24 dev cni0`,
+      ];
+      return [...(subnet ? bridge : []), ...(host.id === "cp2" ? ["route del 10.244.21.0/24"] : [])]
+        .map((command) => parseIpCommand(command.split(" ")))
+        .flatMap((parsed) => (parsed.ok ? parsed.value : []))
+        .reduce<Host>(tryOperation, withStates(host, {}));
+    });
+    const { fleet, ...files } = open(owner);
+    const clusters = fleet?.clusters.map((cluster) => ({ ...cluster, backend: "host-gw" as const })) ?? [];
+    const network = joinLive({ ...FILES, snapshot }, { ...files, fleet: fleet && { ...fleet, clusters } });
+    const commands = [{ host: "cp2", command: expect.stringContaining("10.244.21.0/24 via 10.10.0.21") }];
+    expect(diagnoseNetwork({ network, tryChange: () => false }).diagnosis.causes).toMatchObject([
+      { class: name, hosts: ["cp2"], wayOut: { commands } },
+    ]);
+  });
+
+  it("ports alone show that all kubelets are down", () => {
+    const { causes, counts } = examine({ kubelet: DOWN, etcd: null }, ({ components: _, ...host }) => host);
+    expect(counts.differs).toBe(6);
+    expect(causes).toMatchObject([{ class: "service-down", hosts: ["cp1", "cp2", "w1"] }]);
+    expect(causes[0]?.wayOut?.commands).toHaveLength(3);
+  });
+});

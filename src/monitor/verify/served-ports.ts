@@ -1,0 +1,58 @@
+import {
+  API_PORT,
+  type Cluster,
+  type ClusterPort,
+  componentOf,
+  DISTRIBUTIONS,
+  type Host,
+  KUBELET_PORT,
+  RKE2_SUPERVISOR,
+} from "#model/index.js";
+
+/** A cluster port, with the number that it has on one member. */
+export interface ServedPort extends ClusterPort {
+  /** If not, it is only probed: the cluster may work without it. */
+  readonly isNeeded: boolean;
+}
+
+/** How a member serves a port of its role; null if it does not. */
+export function servedPort(
+  { distribution }: Cluster,
+  host: Host | undefined,
+  port: ClusterPort,
+): ServedPort | null {
+  const { units, hasComponents } = DISTRIBUTIONS[distribution];
+  const isOpen = host?.listening?.includes(port.number) === true;
+  if (port.number === RKE2_SUPERVISOR && !isOpen) return null;
+  if (!hasComponents) return { ...port, isNeeded: units !== null };
+  if (port.from === "all") return { ...port, number: portOn(host, port.number), isNeeded: true };
+  // Only the host shows whether etcd is external.
+  if (host?.components === undefined) return { ...port, isNeeded: isOpen };
+  return componentOf(host, "etcd") === undefined ? null : { ...port, isNeeded: true };
+}
+
+/** The number that a host uses in place of a default port. */
+export function portOn(host: Host | undefined, usual: number): number {
+  if (usual === KUBELET_PORT) return componentOf(host, "kubelet")?.port ?? usual;
+  if (usual !== API_PORT) return usual;
+  return componentOf(host, "kube-apiserver")?.port ?? findProxiedPort(host) ?? usual;
+}
+
+/** kube-proxy's rule for the Service `kubernetes` outlasts the API server and its manifest. */
+function findProxiedPort(host: Host | undefined): number | undefined {
+  const rule = /default\/kubernetes:https".{1,80} --to-destination [\d.]+:(\d{1,5})$/m;
+  return [...(host?.firewall?.files.values() ?? [])]
+    .flatMap((text) => rule.exec(text)?.[1] ?? [])
+    .map(Number)[0];
+}
+
+/** The port of the API at a cluster's virtual address. */
+export function virtualPort(
+  { distribution }: Cluster,
+  servers: readonly Host[],
+): Pick<ServedPort, "number" | "isNeeded"> {
+  const { units, hasComponents } = DISTRIBUTIONS[distribution];
+  if (!hasComponents) return { number: API_PORT, isNeeded: units !== null };
+  const [stated] = servers.flatMap((host) => componentOf(host, "kube-apiserver")?.endpointPort ?? []);
+  return { number: stated ?? portOn(servers[0], API_PORT), isNeeded: stated !== undefined };
+}
