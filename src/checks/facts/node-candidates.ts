@@ -1,5 +1,13 @@
-import { type DynamicLink, distinctBy, isClusterLink, isOfIpv4, type LinkName } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import {
+  type DynamicLink,
+  distinctBy,
+  isClusterLink,
+  isMadeByVpn,
+  isOfIpv4,
+  type LinkName,
+  networkOf,
+} from "#model/index.js";
+import { contains, formatIPv4, type IPv4, parsePrefix } from "#model/ip/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import type { MemberView } from "./cluster-view.js";
 import { addressesOf, type PlacedAddress } from "./topology.js";
@@ -22,6 +30,15 @@ export function nodeCandidates(input: CheckInput, { host }: MemberView): NodeCan
   const isHeld = (name: LinkName): boolean => placed.some(({ link }) => link.name === name);
   const leased = dynamic.filter((each) => isOfIpv4(each) && !isHeld(each.link));
   return { placed, leased: distinctBy(leased, ({ link }) => link) };
+}
+
+/** Where Tailscale and NetBird take their addresses from; RFC 6598. */
+const SHARED_SPACE = parsePrefix("100.64.0.0/10");
+
+/** Whether a VPN may provide an address that a member uses and that is in no file. A snapshot would show it. */
+export function mayBeOfVpn({ booted }: CheckInput, { host, k3s }: MemberView, ip: IPv4): boolean {
+  if (booted !== null || host.addresses.some((own) => contains(networkOf(own), ip))) return false;
+  return isMadeByVpn(host, k3s?.flannelLink ?? null) || (SHARED_SPACE !== null && contains(SHARED_SPACE, ip));
 }
 
 /** The candidates that k3s may choose by accident. Some addresses are used only if set explicitly. */

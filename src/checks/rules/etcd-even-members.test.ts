@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { at } from "../../../test/fleet-builder.js";
 import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { configure, k3s, lines, runRule } from "../../../test/rule-case.js";
 import { etcdEvenMembers } from "./etcd-even-members.js";
 
 function withServers(count: number) {
@@ -27,6 +28,16 @@ describe("etcd-even-members", () => {
     expect(lines(runRule(etcdEvenMembers, withServers(2)))).toEqual([
       "warning fleet: Cluster `nl` has 2 servers and needs 2 for quorum. It tolerates no failures, the same as with 1.",
     ]);
+  });
+
+  it.each([
+    [4, "disable-etcd", 0],
+    [3, "disable-etcd", 1],
+    [2, "datastore-endpoint", 0],
+  ])("counts only members among %d servers, of which one has %s", (count, key, findings) => {
+    const otherSettings = [{ key, value: "true", source: at("config.yaml", 1) }];
+    const configurations = configure({ "nl-k8s-01": { k3s: k3s({ otherSettings }) } });
+    expect(runRule(etcdEvenMembers, { ...withServers(count), configurations })).toHaveLength(findings);
   });
 
   it.each([1, 3])("says nothing of %d servers", (count) => {

@@ -1,8 +1,9 @@
-import { type ClusterView, clustersOf } from "../facts/cluster-view.js";
+import { componentOf, runsEtcd } from "#model/index.js";
+import { type ClusterView, clustersOf, type MemberView } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** Clusters with an even number of servers. */
+/** Clusters with an even number of etcd members. */
 export const etcdEvenMembers = defineRule({
   name: "etcd-even-members",
   title: "etcd has an even number of members",
@@ -12,20 +13,33 @@ export const etcdEvenMembers = defineRule({
 });
 
 function checkCluster(cluster: ClusterView): readonly Found[] {
-  const servers = cluster.members.filter((member) => member.isServer === true);
+  const all = cluster.members.filter((member) => member.isServer === true);
+  const servers = all.filter((member) => hasEtcd(member, all));
   if (servers.length === 0 || servers.length % 2 === 1) return [];
   const quorum = servers.length / 2 + 1;
   return [
     {
       severity: "warning",
       subject: cluster.name,
-      message: `Cluster \`${cluster.name}\` has ${servers.length} servers and needs ${quorum} for quorum. It tolerates ${failures(servers.length - quorum)}, the same as with ${servers.length - 1}.`,
+      message: `Cluster \`${cluster.name}\` has ${servers.length} servers${servers.length < all.length ? " with etcd" : ""} and needs ${quorum} for quorum. It tolerates ${failures(servers.length - quorum)}, the same as with ${servers.length - 1}.`,
       host: null,
       source: cluster.source,
       evidence: fewLines(servers.map(({ host }) => `server \`${host.id}\``)),
       wayOut: `Turn one server into an agent, or add a server: ${servers.length + 1} servers tolerate ${failures(servers.length / 2)}.`,
     },
   ];
+}
+
+/** What a host runs counts before what the settings say. */
+function hasEtcd({ host, k3s }: MemberView, servers: readonly MemberView[]): boolean {
+  if (host.components !== undefined) return componentOf(host, "etcd") !== undefined;
+  return (
+    host.etcdPeer !== undefined ||
+    runsEtcd(
+      k3s,
+      servers.map((each) => each.k3s),
+    )
+  );
 }
 
 function failures(count: number): string {

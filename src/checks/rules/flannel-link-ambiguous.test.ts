@@ -34,6 +34,11 @@ describe("flannel-link-ambiguous", () => {
     expect(run(SAME, { flannelLink: linkName("eth0"), nodeIp: ip("10.10.0.2") })).toEqual([]);
   });
 
+  it("does not look in files for a link that a VPN creates", () => {
+    expect(run(TWO, { flannelLink: linkName("tailscale0") })).toEqual([]);
+    expect(run(TWO, { flannelLink: linkName("wg0") })).toEqual([]);
+  });
+
   it("is an error if the named link is not there", () => {
     expect(lines(run(TWO, { flannelLink: linkName("enp1s0") }))).toEqual([
       "error a: `--flannel-iface` on `a` is `enp1s0`, but that interface does not exist.",

@@ -1,4 +1,4 @@
-import { factsOfService, type LinkName } from "#model/index.js";
+import { factsOfService, isMadeByVpn, type LinkName } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
@@ -41,7 +41,9 @@ function checkMember(
   const links = linksOf(candidates);
   if (k3s.flannelLink !== null) {
     const isThere = host.links.some((link) => link.name === k3s.flannelLink);
-    if (!isThere) return host.unmodelled.length > 0 ? [] : [missing(member, k3s.flannelLink, links)];
+    const isUnknown =
+      host.unmodelled.length > 0 || (input.booted === null && isMadeByVpn(host, k3s.flannelLink));
+    if (!isThere) return isUnknown ? [] : [missing(member, k3s.flannelLink, links)];
     const why = whyK3sDoesNotStart(host, k3s);
     return why === null ? [] : [unable(member, why, candidates)];
   }

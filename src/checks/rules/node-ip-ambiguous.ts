@@ -5,6 +5,7 @@ import { atLinkLeftDown } from "../facts/link-left-down.js";
 import {
   candidateLines,
   countCandidates,
+  mayBeOfVpn,
   type NodeCandidates,
   nodeCandidates,
   withoutSpecial,
@@ -38,7 +39,7 @@ function checkMember(
   const candidates = nodeCandidates(input, member);
   if (k3s.nodeIp !== null) {
     const isOwn = candidates.placed.some(({ address }) => address.ip === k3s.nodeIp);
-    if (isOwn || host.unmodelled.length > 0) return [];
+    if (isOwn || host.unmodelled.length > 0 || mayBeOfVpn(input, member, k3s.nodeIp)) return [];
     const wanted = formatIPv4(k3s.nodeIp);
     const found = notOwn(member, wanted, candidates);
     return [atLinkLeftDown(input, found, wanted)];

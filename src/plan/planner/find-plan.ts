@@ -177,7 +177,7 @@ function describeBroken(broken: readonly BrokenFlow[]): string {
 
 /** Describes the effect of a CNI change on the pods of these hosts. */
 export function describeOtherCni(hosts: readonly HostId[]): string {
-  return `Changing the CNI from or to flannel is not supported (${fewQuoted(hosts)}). Pods have no network until k3s has restarted on their node and they are recreated. Migrate node by node, following the new CNI's documentation. Plan the rest of the change separately.`;
+  return `Changing the CNI from or to flannel is not supported (${fewQuoted(hosts)}). Pods have no network until k3s has restarted on their node and they are recreated. Migrate node by node, following the new CNI's documentation. Moving flannel onto or off a VPN's interface is not supported either. Plan the rest of the change separately.`;
 }
 
 /** Nothing was searched, so nothing is known to be impossible. */

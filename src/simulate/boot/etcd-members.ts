@@ -4,7 +4,8 @@ import {
   type EtcdMember,
   type Host,
   type HostId,
-  type K3sConfiguration,
+  k3sSettingOf,
+  runsEtcd,
   type Snapshot,
 } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
@@ -37,16 +38,13 @@ export function tellEtcdMembers(
   const etcd = servers
     .filter(({ host }) => stated.includes(host) || snapshot.hosts.get(host)?.etcdPeer !== undefined)
     .map(({ host, k3s }): EtcdMember => {
-      const names = [...(k3s?.tlsSans ?? []), settingOf(k3s, "advertise-address") ?? ""];
+      const names = [...(k3s?.tlsSans ?? []), k3sSettingOf(k3s, "advertise-address") ?? ""];
       return { host, certified: names.flatMap((name) => parseIPv4(name) ?? []) };
     });
   return { ...cluster, etcd };
 }
 
-/**
- * A single k3s server started without `cluster-init` keeps its state in SQLite; RKE2 and kubeadm start with etcd. An external database
- * replaces etcd, and a server with `disable-etcd` uses the others' etcd; k3s, pkg/cli/server/server.go.
- */
+/** A single k3s server started without `cluster-init` keeps its state in SQLite; RKE2 and kubeadm start with etcd. */
 function findServersWithEtcd(
   cluster: Cluster,
   configurations: OverlayMembers["configurations"],
@@ -56,15 +54,6 @@ function findServersWithEtcd(
     !DISTRIBUTIONS[cluster.distribution].hasSqlite ||
     servers.length > 1 ||
     servers.some(({ k3s }) => k3s?.isClusterInit === true);
-  if (!isEtcd || servers.some(({ k3s }) => settingOf(k3s, "datastore-endpoint") !== undefined)) return [];
-  return servers
-    .filter(({ k3s }) => !TRUE.test(settingOf(k3s, "disable-etcd") ?? "false"))
-    .map(({ host }) => host);
-}
-
-/** A flag without a value, and the values that Go's strconv.ParseBool accepts as true. */
-const TRUE = /^(?:|1|t|true)$/i;
-
-function settingOf(k3s: K3sConfiguration | null, flag: string): string | undefined {
-  return k3s?.otherSettings?.findLast(({ key }) => key === flag)?.value;
+  const all = servers.map(({ k3s }) => k3s);
+  return isEtcd ? servers.filter(({ k3s }) => runsEtcd(k3s, all)).map(({ host }) => host) : [];
 }

@@ -47,6 +47,10 @@ export const overlayIssue = {
       lease: { link, kind: "wired", routes: [{ table: MAIN_TABLE, destination: podCidr, metric: 0 }] },
     }),
   ),
+  vpnNodeLink: unmodelled("vpn-node-link", (host: HostId, link: LinkName) => ({
+    message: `The pod network on \`${host}\` is unknown: flannel uses \`${link}\`, which a VPN creates at run time.`,
+    hint: "Pass `--snapshot`. Pods get less than the VPN's MTU (1280 in Tailscale). If the VPN recreates the interface, restart k3s to restore flannel's routes.",
+  })),
   /** The other nodes have a route to the pods of an omitted node, but its next hop is unknown. */
   leasedPeer: (found: Issue): readonly Issue[] =>
     found.lease === undefined ? [] : [{ ...found, lease: { ...found.lease, link: linkName("flannel.1") } }],

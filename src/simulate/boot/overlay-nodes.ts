@@ -6,6 +6,7 @@ import {
   type Issue,
   isDefaultRoute,
   isLeasedDefault,
+  isMadeByVpn,
   type K3sConfiguration,
   type LinkName,
   leasesOf,
@@ -86,6 +87,8 @@ function findNode(
   const leased = findLeasedLink(host, k3s, isLive);
   if (leased !== null) return { issues: [overlayIssue.leasedNodeLink(host.id, leased, { source, podCidr })] };
   const link = host.links.find((each) => each.name === name);
+  if (name !== null && isMadeByVpn(host, name))
+    return { issues: [overlayIssue.vpnNodeLink(placeOf("flannel-iface"), host.id, name)] };
   // `flannel-link-ambiguous` reports a named link that does not exist; the default route is irrelevant then.
   if (link === undefined)
     return { issues: (k3s?.flannelLink ?? null) === null ? [overlayIssue.noNodeLink(source, host.id)] : [] };

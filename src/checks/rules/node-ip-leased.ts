@@ -1,0 +1,41 @@
+import { isOfIpv4, k3sSettingOf } from "#model/index.js";
+import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
+import { mayBeOfVpn, nodeCandidates } from "../facts/node-candidates.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
+
+/** Fixed addresses in a node's settings that only a lease can provide. */
+export const nodeIpLeased = defineRule({
+  name: "node-ip-leased",
+  title: "A node's fixed address depends on DHCP",
+  explanation:
+    "A node cannot start before it has the address in `node-ip` or `bind-address`. If that address comes from DHCP, a late lease delays the node, and a different lease keeps it down.",
+  check: (input) =>
+    clustersOf(input).flatMap(({ members }) => members.flatMap((each) => checkMember(input, each))),
+});
+
+function checkMember(input: CheckInput, member: MemberView): readonly Found[] {
+  const { host, k3s, isServer } = member;
+  const { dynamicLinks = [], steps = [] } = input.configurations.get(host.id) ?? {};
+  const bound = k3sSettingOf(k3s, "bind-address") ?? "";
+  const ip = k3s?.nodeIp ?? (/^(?:0|127)\./.test(bound) ? null : parseIPv4(bound));
+  if (ip === null || mayBeOfVpn(input, member, ip)) return [];
+  if (steps.some(({ operation }) => operation.kind === "address-add" && operation.address.ip === ip))
+    return [];
+  const held = host.addresses.find((each) => each.ip === ip);
+  const [lease] = held
+    ? dynamicLinks.filter((each) => isOfIpv4(each) && each.link === held.link)
+    : nodeCandidates(input, member).leased;
+  if (lease === undefined || host.reserved?.some(({ link }) => link === lease.link)) return [];
+  const flag = ip === k3s?.nodeIp ? "node-ip" : "bind-address";
+  return [
+    {
+      severity: isServer ? "warning" : "note",
+      message: `\`--${flag}\` on \`${host.id}\` is \`${formatIPv4(ip)}\`, but \`${lease.link}\` gets its address from a lease.`,
+      host: host.id,
+      source: placeOfFlag(member, flag),
+      evidence: ["no config file assigns or reserves this address"],
+      wayOut: "Make the address static (`dhcp: false` in a change file), or reserve it on the DHCP server.",
+    },
+  ];
+}

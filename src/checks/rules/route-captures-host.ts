@@ -1,0 +1,86 @@
+import {
+  cached,
+  groupBy,
+  type Host,
+  hasRole,
+  isClusterLink,
+  isDefaultRoute,
+  networkOf,
+  type Route,
+  routeText,
+} from "#model/index.js";
+import { contains, formatIPv4, formatPrefix, type IPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { few } from "#model/text/index.js";
+import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
+import { privateAddresses } from "../facts/private-links.js";
+import { allAddresses } from "../facts/topology.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
+
+/** Routes into a pod network or a VPN that take the traffic for hosts outside it. */
+export const routeCapturesHost = defineRule({
+  name: "route-captures-host",
+  harm: "breaks",
+  title: "A pod network or VPN captures traffic to a host",
+  explanation:
+    "A longer prefix, or a table that comes before `main`, wins over the LAN's route. This happens if a CNI's pool overlaps the hosts' network, or if a VPN client accepts a route to its own LAN.",
+  check,
+});
+
+function check({ snapshot }: CheckInput): readonly Found[] {
+  const hidden = privateAddresses(snapshot);
+  const targets = allAddresses(snapshot).flatMap(({ link, address: { ip } }) =>
+    isClusterLink(link) || hidden.has(ip) ? [] : ip,
+  );
+  const known = new Map<string, readonly IPv4[]>();
+  const targetsOf = ({ destination }: Route): readonly IPv4[] =>
+    cached(known, formatPrefix(destination), () => targets.filter((ip) => contains(destination, ip)));
+  return [...snapshot.hosts.values()].flatMap((host) => {
+    // A route for one address is deliberate, as when a CNI encrypts the traffic between nodes.
+    const suspects = host.routes.filter(
+      (route) => route.destination.length < 32 && (isOfPods(route) || isOfVpn(route)),
+    );
+    if (suspects.length === 0) return [];
+    const gateways = host.routes.filter(isDefaultRoute).flatMap(({ gateway }) => gateway ?? []);
+    const covered = new Set([...suspects.flatMap(targetsOf), ...gateways.filter((ip) => isOnLan(host, ip))]);
+    return [...groupBy([...covered], (ip) => routeTo(host, ip))].flatMap(([route, all]) => {
+      if (route === null || !suspects.includes(route)) return [];
+      // A VPN is meant to lead to other networks.
+      const captured = isOfPods(route) ? all : all.filter((ip) => isOnLan(host, ip));
+      return captured.length === 0 ? [] : describe(host, route, captured);
+    });
+  });
+}
+
+function isOfPods({ link }: Pick<Route, "link">): boolean {
+  return hasRole(link, "pod-gateway", "pod-bridge");
+}
+
+function isOfVpn({ link }: Pick<Route, "link">): boolean {
+  return hasRole(link, "vpn", "mesh-vpn");
+}
+
+function isOnLan({ addresses }: Host, ip: IPv4): boolean {
+  return addresses.some((own) => !isOfPods(own) && !isOfVpn(own) && contains(networkOf(own), ip));
+}
+
+function routeTo(host: Host, destination: IPv4): Route | null {
+  const key = { source: UNSPECIFIED, destination, incoming: null, outgoing: null };
+  const found = lookupRoute(compileHost(host), key);
+  return found.kind === "found" ? found.route : null;
+}
+
+function describe({ id }: Host, route: Route, captured: readonly IPv4[]): Found {
+  const isPods = isOfPods(route);
+  return {
+    // The other end of a VPN may send the traffic back to the LAN.
+    severity: isPods ? "error" : "warning",
+    subject: `${id} ${routeText(route)}`,
+    message: `\`${id}\` sends traffic for ${few(captured.map(formatIPv4))} into ${isPods ? "the pod network" : "a VPN"} on \`${route.link}\` instead of the LAN.`,
+    host: id,
+    source: route.source,
+    evidence: [`the best route is \`${routeText(route)}\``],
+    wayOut: isPods
+      ? "Give the CNI a pool outside the hosts' networks. Deleting the route does not last."
+      : "Exclude the LAN from the VPN's routes on this host. In Tailscale, turn off `--accept-routes`, or turn on `--exit-node-allow-lan-access` for an exit node.",
+  };
+}
