@@ -33,7 +33,7 @@ import { type Fault, listFaults, pickFaults, type Victim } from "./fault.js";
 import { canSendPings, type WatchedFlow } from "./flow-watch.js";
 import { say } from "./messages.js";
 import type { Rehearsal, RehearsedRun } from "./rehearsal.js";
-import { replicaOfBootedHosts, replicaOfNamespaces } from "./replica.js";
+import { type Replica, replicaOfBootedHosts, replicaOfNamespaces } from "./replica.js";
 import { type PlayedRun, runOnce, type Stage } from "./run-once.js";
 import { standIn } from "./stand-in.js";
 
@@ -158,7 +158,7 @@ async function setStage(
     },
     helpPerson: (event, stateFolder) => standIn(event, { ready, lab: name, places, stateFolder }),
     observe: () => observeReplica(name, places, ready),
-    deadlineSeconds: deadlineOf(ready),
+    deadlineSeconds: deadlineOf(ready, replica.value),
     signal,
   });
 }
@@ -166,8 +166,9 @@ async function setStage(
 /** Allows for gates that do not pass on the first attempt. */
 const SLACK_SECONDS = 30;
 
-/** Short, since faults are waited out. A replica node restarts within the slack. */
-function deadlineOf(ready: ReadyPlan): number {
+/** Short, since faults are waited out. A stand-in restarts within the slack, but a real control plane may not. */
+function deadlineOf(ready: ReadyPlan, { specification }: Replica): number | null {
+  if (specification.clusters !== undefined && touchesNodes(ready)) return null;
   const isGuarded = ready.plan.guarded !== undefined;
   const gates = [...ready.plan.phases.map(({ gate }) => gate), ...(isGuarded ? [GUARDED_GATE] : [])];
   const phases = gates.map((gate) => ({ gate, steps: [] }));

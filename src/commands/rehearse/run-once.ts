@@ -23,8 +23,8 @@ export interface Stage {
   readonly helpPerson: (event: unknown, stateFolder: string) => Promise<void>;
   /** Called before each run. */
   readonly observe: () => Promise<EvaluateReplica>;
-  /** The rollback timeout. It is as short as the plan's gates allow, because the operator has to wait for it. */
-  readonly deadlineSeconds: number;
+  /** The rollback timeout, as short as the plan's gates allow, because the operator has to wait for it; null for that of `apply`. */
+  readonly deadlineSeconds: number | null;
   /** Aborted if the operator interrupts the rehearsal. */
   readonly signal: AbortSignal;
 }
@@ -60,7 +60,8 @@ async function play(stage: Stage, fault: Fault | null, options: readonly string[
   const state = stage.newStateFolder();
   const begun = performance.now();
   try {
-    const apply = ["apply", stage.planPath, "--yes", "--deadline", String(stage.deadlineSeconds), ...options];
+    const deadline = stage.deadlineSeconds === null ? [] : ["--deadline", String(stage.deadlineSeconds)];
+    const apply = ["apply", stage.planPath, "--yes", ...deadline, ...options];
     const first = await carryOut(stage, apply, state, fault);
     stage.signal.throwIfAborted();
     if (fault !== null && fault.kind !== "controller-killed") await lift(fault, name, places);
