@@ -98,6 +98,7 @@ run_line() {
   case $1:${2:-}:${3:-} in
     ip-batch:*) run_batch "$@" ;;
     node-* | etcd-*) node_line "$@" ;;
+    kubeadm-*) kubeadm_line "$@" ;;
     lease-renew:*) shift && lease_renew "$@" ;;
     lease-gateway:*) lease_gateway "$2" "$3" ;;
     repeat-at-boot:* | start-timeout:*) ;;

@@ -1,7 +1,7 @@
 
 # --- the unit that runs this node of a cluster
 
-# Sets unit and its paths. kubeadm's unit is only inspected.
+# Sets unit and its paths.
 open_node() {
   unit=$1
   case $unit in
@@ -190,7 +190,7 @@ checked_node_line() {
     node-restart:[268]:* | node-restart:?[02468]:* | node-settings:*:?* | etcd-urls:[34]:* | etcd-hand-over:*:?* | etcd-certified:*:?*) ;;
     *) trouble="line $n: \`$*\` is not a node command"; return 1 ;;
   esac
-  [ "$2" != kubelet ] && open_node "$2" || { trouble="line $n: expected a unit of k3s or RKE2, found \`$2\`"; return 1; }
+  [ "${1%%-*}:$2" != node:kubelet ] && open_node "$2" || { trouble="line $n: expected a unit of k3s or RKE2, found \`$2\`"; return 1; }
   [ "$(systemctl show -p LoadState --value "$2" 2>/dev/null)" = loaded ] || { trouble="line $n: systemd has no unit \`$2\`"; return 1; }
   if [ "$1" = node-settings ] && [ $# -gt 3 ] && late=$(late_names | grep -m 1 .); then
     trouble="line $n: \`tls-san\` in $late would replace the names of $settings; rename that file, or write \`tls-san+\` there"

@@ -3,6 +3,7 @@
 checked_line() {
   case $1:$# in
     node-* | etcd-*) checked_node_line "$@"; return ;;
+    kubeadm-*) checked_kubeadm_line "$@"; return ;;
     lease-renew:*) checked_lease_line "$@"; return ;;
     lease-gateway:3) link=$2 && find_script_client; return ;;
     repeat-at-boot:1) services=no && empty "$R/repeats"; return ;;

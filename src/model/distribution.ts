@@ -36,6 +36,8 @@ export interface DistributionFacts {
   readonly kubectl: string;
   /** CoreDNS's name in `kube-system`. */
   readonly dnsDeployment: string;
+  /** Where snapshots of etcd are looked for, and the command that saves one there. */
+  readonly snapshots: { readonly folder: string; readonly command: string };
   /** The certificates for a client of etcd, without their endings. */
   readonly etcdTls: { readonly folder: string; readonly authority: string; readonly client: string };
 }
@@ -56,6 +58,7 @@ const K3S: DistributionFacts = {
   serviceCidr: "10.43.0.0/16",
   kubectl: "kubectl",
   dnsDeployment: "coredns",
+  snapshots: { folder: "/var/lib/rancher/k3s/server/db/snapshots", command: "k3s etcd-snapshot save" },
   etcdTls: { folder: "/var/lib/rancher/k3s/server/tls/etcd", authority: "server-ca", client: "client" },
 };
 
@@ -83,6 +86,7 @@ export const DISTRIBUTIONS: Readonly<Record<Distribution, DistributionFacts>> = 
     joinPort: 9345,
     kubectl: "/var/lib/rancher/rke2/bin/kubectl --kubeconfig /etc/rancher/rke2/rke2.yaml",
     dnsDeployment: "rke2-coredns-rke2-coredns",
+    snapshots: { folder: "/var/lib/rancher/rke2/server/db/snapshots", command: "rke2 etcd-snapshot save" },
     etcdTls: { ...K3S.etcdTls, folder: "/var/lib/rancher/rke2/server/tls/etcd" },
   },
   kubeadm: {
@@ -92,6 +96,10 @@ export const DISTRIBUTIONS: Readonly<Record<Distribution, DistributionFacts>> = 
     units: { server: "kubelet", agent: "kubelet" },
     hasComponents: true,
     storesAddresses: true,
+    snapshots: {
+      folder: "/var/backups/etcd",
+      command: "etcdctl snapshot save /var/backups/etcd/snapshot.db",
+    },
     serviceCidr: "10.96.0.0/12",
     kubectl: "kubectl --kubeconfig /etc/kubernetes/admin.conf",
     etcdTls: { folder: "/etc/kubernetes/pki/etcd", authority: "ca", client: "healthcheck-client" },

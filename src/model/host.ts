@@ -104,8 +104,10 @@ export interface HostOwners {
   readonly announced: AnnouncedAddress | null;
   /** The node address that its service was started with, where a change alters it and neither etcd nor flannel has it. */
   readonly nodeIp?: IPv4;
-  /** Of a node of kubeadm that a change moves: its own addresses, and those of all servers that move, which its kubeconfigs may name. */
-  readonly moves?: { readonly own: NodeMove; readonly servers: readonly NodeMove[] };
+  /** Of a kubeadm node in a renumbering. */
+  readonly moves?: NodeMoves;
+  /** Of such a node that keeps its own address: which addresses of the servers its kubeconfigs name. */
+  readonly serversAt?: "old" | "new";
   /** The largest MTU of the pods that ran when the host was read, where their links are left out. */
   readonly podMtu?: number;
   /** The file from which k3s reads its settings, where that is not the usual one. */
@@ -116,6 +118,12 @@ export interface HostOwners {
 
 /** The address of a node before a change, and after it. */
 export type NodeMove = Pick<EtcdMove, "oldIp" | "newIp">;
+
+/** The addresses that a node's files may name: its own, which may stay the same, and those of all servers that move. */
+export interface NodeMoves {
+  readonly own: NodeMove;
+  readonly servers: readonly NodeMove[];
+}
 
 /** The address of a node in the pod network, and the link that it was the first one on. */
 export interface AnnouncedAddress {

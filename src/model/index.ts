@@ -167,6 +167,7 @@ export {
   type Neighbour,
   type NextHop,
   type NodeMove,
+  type NodeMoves,
   type OwnedPart,
   ROUTE_TYPES,
   type Route,

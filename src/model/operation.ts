@@ -99,6 +99,8 @@ export type Operation =
       readonly etcdPeer?: IPv4;
       /** The node address that the service starts with, where `owners.nodeIp` notes one. */
       readonly nodeIp?: IPv4;
+      /** The same for `owners.serversAt`. */
+      readonly serversAt?: "old" | "new";
       /** It acts because its settings change. */
       readonly settings?: SettingsStep;
       readonly announced: AnnouncedAddress | null;

@@ -11,7 +11,7 @@ export const STATE = "var/lib/pointsman";
 /** Lines of `forward`, `revert` and `persist`, with spaces between their words. */
 type Texts = Readonly<Partial<Record<"forward" | "revert" | "persist", readonly string[]>>>;
 
-const PLACES = /(?<![\w}])\/(?:etc|run|nix|boot|efi|var\/lib|proc\/sys|proc\/uptime)\b/g;
+const PLACES = /(?<![\w}])\/(?:etc|root|run|nix|boot|efi|var\/lib|proc\/sys|proc\/uptime)\b/g;
 
 /** These run in the host's root. `ip` prints the files `addresses` and `routes`; mutating commands go to `log`. */
 const PROGRAMS: Readonly<Record<string, string>> = {

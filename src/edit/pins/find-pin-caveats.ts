@@ -1,6 +1,6 @@
 import { PIN_KINDS, type Scan } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
-import { type HostId, hasNoLogin } from "#model/index.js";
+import { type Host, type HostId, hasNoLogin } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { Caveat, ChangedFile, Pin } from "#plan/file/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
@@ -40,7 +40,10 @@ export function findPinCaveats(
   if (losses.moves.size === 0) return [];
   const scans = openScans(before);
   const searched = [
-    ...[...scans.hosts].map(([host, scan]) => ({ host, ...scan })),
+    ...[...scans.hosts].map(([host, scan]) => ({
+      host,
+      ...withoutUpdated(scan, before.snapshot.hosts.get(host)),
+    })),
     ...(scans.tree === null ? [] : [{ host: null, ...scans.tree }]),
   ];
   const named = [...searched, { host: null, found: findDnsServers(after) }];
@@ -59,6 +62,32 @@ export function findPinCaveats(
     ...nameUnlooked(before, scans),
   ];
   return [...ofKinds, ...notes.map((message) => ({ kind: "pins" as const, message }))];
+}
+
+/** The places that `apply` updates on a kubeadm node; see host/6-kubeadm.sh. */
+const OF_KUBEADM = [
+  /^\/etc\/kubernetes\/(?:kubelet|admin|super-admin|controller-manager|scheduler)\.conf$/,
+  /^\/etc\/kubernetes\/manifests\/(?:etcd|kube-(?:apiserver|controller-manager|scheduler))\.yaml$/,
+  /^\/(?:var\/lib\/kubelet\/kubeadm-flags\.env|etc\/default\/kubelet|root\/\.kube\/config)$/,
+  /\bkube-(?:system\/(?:kube-proxy|kubeadm-config)|public\/cluster-info)$/,
+];
+
+function withoutUpdated(scan: Scan, host: Host | undefined): Scan {
+  const moves = host?.owners?.moves;
+  if (moves === undefined) return scan;
+  const updated = new Set([moves.own, ...moves.servers].map(({ oldIp }) => formatIPv4(oldIp)));
+  const found = scan.found.map((one) =>
+    OF_KUBEADM.some((pattern) => pattern.test(one.place))
+      ? {
+          ...one,
+          lines: one.lines.map((line) => ({
+            ...line,
+            addresses: line.addresses.filter((word) => !updated.has(word)),
+          })),
+        }
+      : one,
+  );
+  return { ...scan, found };
 }
 
 /** Names a file in the config directory the same way as the network names its own files. */

@@ -90,6 +90,7 @@ function rawOwners(owners: HostOwners): unknown {
     nodeIp: nodeIp === undefined ? undefined : formatIPv4(nodeIp),
     podMtu: owners.podMtu,
     moves: moves && { own: rawMove(moves.own), servers: moves.servers.map(rawMove) },
+    serversAt: owners.serversAt,
     configFile: owners.configFile,
     settings: owners.settings,
   };

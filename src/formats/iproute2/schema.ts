@@ -180,6 +180,7 @@ export const ownersSchema = z.object({
   nodeIp: addressText.exactOptional(),
   podMtu: z.number().int().positive().exactOptional(),
   moves: z.object({ own: nodeMove, servers: z.array(nodeMove) }).exactOptional(),
+  serversAt: z.enum(["old", "new"]).exactOptional(),
   configFile: z
     .string()
     .regex(/^\/[^\n]+$/)

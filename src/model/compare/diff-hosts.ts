@@ -52,7 +52,9 @@ function isStatic({ remote }: FdbEntry): boolean {
 
 /** Whether both were started with the same node address, as far as it is noted. */
 export function isSameNode({ owners: one }: Host, { owners: other }: Host): boolean {
-  return one?.nodeIp === undefined || other?.nodeIp === undefined || one.nodeIp === other.nodeIp;
+  return (["nodeIp", "serversAt"] as const).every(
+    (key) => one?.[key] === undefined || other?.[key] === undefined || one[key] === other[key],
+  );
 }
 
 function* eachDifference(before: Host, after: Host, ignored: Ignored): Generator<HostDifference> {

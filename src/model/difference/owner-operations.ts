@@ -73,12 +73,14 @@ function podNetworkOperations(
   if (isTold && isSamePart(host, have, expected)) return [];
   const ends = ({ links, addresses }: OwnedPart): OwnedPart => ({ ...EMPTY_PART, links, addresses });
   const isRestart = !isTold || !isSamePart(host, ends(have), ends(expected));
+  const serversAt = after.owners?.serversAt;
   const acts = {
     kind: "owner-acts",
     service: after.owners?.service ?? null,
     isRestart,
     announced,
     expected,
+    ...(serversAt && serversAt !== host.owners?.serversAt && { serversAt }),
   } as const;
   const first = isRestart && announced !== null ? putFirst(host, announced, after.addresses) : [];
   const [oldIp, nodeIp] = [host.owners?.nodeIp, after.owners?.nodeIp];

@@ -21,7 +21,7 @@ export function letOwnerAct(
   host: Host,
   operation: Extract<Operation, { readonly kind: "owner-acts" }>,
 ): Result<Host, Refusal> {
-  const { announced, expected, service, isRestart, isLease, settings } = operation;
+  const { announced, expected, service, isRestart, isLease, settings, serversAt } = operation;
   const laid = withOwnedPart(host, expected);
   const refusal =
     refuseSettings(host, settings, isRestart) ??
@@ -31,7 +31,7 @@ export function letOwnerAct(
     refuseRoutes(laid, expected) ??
     (isLease === true || (service === null && isRestart) ? null : refuseLeases(host, expected));
   if (refusal !== null) return err(refusal);
-  const started = settings === undefined ? {} : { settings: settings.to };
+  const started = { ...(settings && { settings: settings.to }), ...(serversAt && { serversAt }) };
   return ok(
     host.owners === undefined ? laid : { ...laid, owners: { ...host.owners, announced, ...started } },
   );

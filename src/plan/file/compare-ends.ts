@@ -31,12 +31,14 @@ export function comparePlanParts(
   });
 }
 
-/** Older plans have neither the Service network nor the MTU of pods. */
+const NEW_OWNER_KEYS = ["podMtu", "moves", "serversAt"];
+
+/** Older plans lack the Service network, the MTU of pods, and the servers' moves on nodes that keep their address. */
 function withoutNewFacts(plan: PlanFile): PlanFile {
   const clusters = plan.clusters.map(({ serviceCidr: _, ...rest }) => rest);
   return mapNetworkFiles({ ...plan, clusters }, (path, content) => {
     if (!path.endsWith("/owners.json") || typeof content !== "object") return content;
-    return Object.fromEntries(Object.entries(content ?? {}).filter(([key]) => key !== "podMtu"));
+    return Object.fromEntries(Object.entries(content ?? {}).filter(([key]) => !NEW_OWNER_KEYS.includes(key)));
   });
 }
 

@@ -254,6 +254,7 @@ const simulated = z.discriminatedUnion("kind", [
     isLease: z.literal(true).exactOptional(),
     etcdPeer: ip.exactOptional(),
     nodeIp: ip.exactOptional(),
+    serversAt: z.enum(["old", "new"]).exactOptional(),
     settings: settingsStep.exactOptional(),
     announced: announced.nullable(),
     expected: ownedPart,

@@ -141,7 +141,7 @@ export function placeOf(id: HostId, state: Host | undefined): RunStep["place"] {
   return state !== undefined && isDevice(state) ? "device" : "host";
 }
 
-/** The host program does not start every holder, and controls no node other than k3s or RKE2. */
+/** The host program does not start every holder, and does not control every node. */
 function needsOperator(operation: Operation, change: HostChange): boolean {
   const holder = holderOf(operation);
   if (holder !== null) return !holder.isAutomatic;

@@ -25,7 +25,7 @@ export type Action =
       readonly operation: Operation | null;
     }
   | {
-      /** `service`: `apply` does it to k3s, RKE2, keepalived or a DHCP client. `manual`: the operator does it. `automatic`: other software does it unasked. */
+      /** `service`: `apply` does it to a node, keepalived or a DHCP client. `manual`: the operator does it. `automatic`: other software does it unasked. */
       readonly kind: "service" | "manual" | "automatic";
       readonly operation: Operation;
       /** The host before the step, or the device before this operation. */
@@ -73,7 +73,7 @@ export function shellAction(words: CommandWords): Action {
 function kindOn(host: Host, operation: Operation): Actor {
   if (isDevice(host) || isWiringHost(host.id) || findUnknownValue(operation) !== null) return "manual";
   if (isRenewal(operation) || holderOf(operation)?.isAutomatic) return "service";
-  return isNodeOperation(operation) && programOf(host) !== null ? "service" : kindOf(operation);
+  return isNodeOperation(operation) && isDriven(host) ? "service" : kindOf(operation);
 }
 
 /** Who carries an operation out if nothing is known about its host. */
@@ -108,7 +108,12 @@ export function isNodeOperation(operation: Operation): operation is NodeOperatio
   return isOfEtcd(operation) && operation.kind !== "etcd-peer";
 }
 
-/** The program that runs the node of a host, if `apply` can control it. */
+/** Whether `apply` restarts the node of a host: k3s and RKE2 for any reason, kubeadm for new addresses. */
+export function isDriven(host: Host): boolean {
+  return programOf(host) !== null || host.owners?.moves !== undefined;
+}
+
+/** The program that runs the whole node of a host, if there is one. */
 export function programOf({ owners }: Host): NodeProgram | null {
   return factsOfService(owners?.service).program;
 }

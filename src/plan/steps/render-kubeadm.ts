@@ -1,10 +1,28 @@
-import type { Host, NodeMove, Operation } from "#model/index.js";
+import type { Host, NodeMove, NodeMoves, Operation } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
-import { peerUrl } from "./render-etcd.js";
+import type { NodeOperation } from "./action.js";
+import { describeUrls, peerUrl } from "./render-etcd.js";
+
+/** What `apply` does to a kubeadm node in one step of a renumbering. */
+export function summarizeKubeadmStep({ owners }: Host, operation: NodeOperation): string {
+  if (operation.kind === "etcd-urls") return `set the ${describeUrls(operation)}; check the member list`;
+  if (operation.kind === "etcd-certificates")
+    return operation.names === "both"
+      ? `save an etcd snapshot; add ${formatIPv4(operation.newIp)} to the certificates, without a restart`
+      : "restore the old certificates";
+  if (operation.kind === "owner-acts" && operation.serversAt !== undefined)
+    return `if a kubeconfig names a server that moves, write its ${operation.serversAt} address and restart`;
+  const ip = operation.kind === "etcd-restart" ? operation.ip : (operation.etcdPeer ?? operation.nodeIp);
+  const at = ip === undefined ? "" : ` with node IP ${formatIPv4(ip)}`;
+  const place = owners?.moves?.servers.findIndex(({ oldIp }) => oldIp === owners.moves?.own.oldIp) ?? -1;
+  if (place < 0) return `update flags and kubeconfig and restart${at}; wait until the node is Ready`;
+  const cluster = place === 0 ? "; update the ConfigMaps and kube-proxy" : "";
+  return `update manifests, flags and kubeconfigs and restart the control plane${at}${cluster}; wait until the node is Ready`;
+}
 
 /**
- * The manual steps, run as root on a kubeadm node, for one step of a renumbering, and how to verify them; null if the node keeps its
- * address. Each step is undone by another. Based on kubernetes/kubernetes, cmd/kubeadm/app/phases/{certs,etcd}.
+ * The same step without `apply`, as root on the node, and how to verify it; null if it is not part of a
+ * renumbering. Each step is undone by another. Based on kubernetes/kubernetes, cmd/kubeadm/app/phases/{certs,etcd}.
  */
 export function describeKubeadmStep(start: Host, operation: Operation): string | null {
   const moves = start.owners?.moves;
@@ -15,12 +33,10 @@ export function describeKubeadmStep(start: Host, operation: Operation): string |
   return `${title}: ${deeds.map((deed, index) => `(${index + 1}) ${deed}`).join("; ")}`;
 }
 
-type Moves = NonNullable<NonNullable<Host["owners"]>["moves"]>;
-
 /** A title, followed by the steps in order. */
 type Steps = readonly [string, ...string[]];
 
-function stepsOf(start: Host, operation: Operation, moves: Moves): Steps | null {
+function stepsOf(start: Host, operation: Operation, moves: NodeMoves): Steps | null {
   switch (operation.kind) {
     case "etcd-certificates":
       return operation.names === "both" ? certify(operation) : restoreCertificates(operation);
@@ -29,6 +45,7 @@ function stepsOf(start: Host, operation: Operation, moves: Moves): Steps | null 
     case "etcd-restart":
       return moveMember(towards(moves.own, operation.ip));
     case "owner-acts":
+      if (operation.serversAt !== undefined) return follow(operation.serversAt, moves);
       if (operation.etcdPeer !== undefined) return moveMember(towards(moves.own, operation.etcdPeer));
       return operation.nodeIp === undefined ? null : moveNode(operation.nodeIp, moves);
     default:
@@ -77,7 +94,11 @@ function restoreCertificates(move: NodeMove): Steps {
 }
 
 /** When the old URL is removed, all servers serve at their new addresses. The kubeconfigs, which may name any of them, are updated then. */
-function listUrls(start: Host, operation: Extract<Operation, { kind: "etcd-urls" }>, moves: Moves): Steps {
+function listUrls(
+  start: Host,
+  operation: Extract<Operation, { kind: "etcd-urls" }>,
+  moves: NodeMoves,
+): Steps {
   const { oldIp, newIp, names } = operation;
   const urls = { old: [oldIp], both: [oldIp, newIp], new: [newIp] }[names].map(peerUrl).join(",");
   const isLeaving = names === "both" && start.etcdMove === undefined && start.etcdPeer === newIp;
@@ -108,7 +129,7 @@ function moveMember(move: NodeMove): Steps {
 }
 
 /** A worker, or a control plane whose etcd is elsewhere. */
-function moveNode(ip: IPv4, moves: Moves): Steps {
+function moveNode(ip: IPv4, moves: NodeMoves): Steps {
   const move = towards(moves.own, ip);
   const isBack = ip === moves.own.oldIp;
   const servers = isBack ? moves.servers.map(reversed) : moves.servers;
@@ -127,6 +148,14 @@ function moveNode(ip: IPv4, moves: Moves): Steps {
     restartPods("(scheduler|controller-manager)"),
     ...end,
     ...(isLastServer(moves) ? redirectCluster(servers) : []),
+  ];
+}
+
+function follow(serversAt: "old" | "new", { servers }: NodeMoves): Steps {
+  return [
+    `point this node at the ${serversAt} addresses of the servers`,
+    rewriteKubelet(serversAt === "old" ? servers.map(reversed) : servers, [`${HOME}/*.conf`]),
+    "check that `kubectl get nodes` shows this node Ready",
   ];
 }
 
@@ -170,7 +199,7 @@ function sed(moves: readonly NodeMove[], option = "-i "): string {
   return `sed ${option}'${scripts.join(";")}'`;
 }
 
-function isLastServer({ own, servers }: Moves): boolean {
+function isLastServer({ own, servers }: NodeMoves): boolean {
   return servers.at(-1)?.oldIp === own.oldIp;
 }
 

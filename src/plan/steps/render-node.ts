@@ -4,13 +4,14 @@ import { shellCommand } from "#model/text/index.js";
 import { isNodeOperation, type NodeOperation, type NodeStart, programOf } from "./action.js";
 import { findPodResize } from "./pod-resize.js";
 import { describeEtcdStep, describeMove, describeUrls, dropInOf } from "./render-etcd.js";
-import { describeKubeadmStep } from "./render-kubeadm.js";
+import { describeKubeadmStep, summarizeKubeadmStep } from "./render-kubeadm.js";
 import { describeSettingsStep, summarizeSettings } from "./render-settings.js";
 
-/** What `apply` does to k3s or RKE2, and what it checks then; null for anything else. */
+/** What `apply` does to a node, and what it checks then; null for anything else. */
 export function summarizeNodeStep(host: Host, operation: Operation, start?: NodeStart): string | null {
   const program = programOf(host);
-  if (program === null || !isNodeOperation(operation)) return null;
+  if (!isNodeOperation(operation)) return null;
+  if (program === null) return summarizeKubeadmStep(host, operation);
   const pods = operation.kind === "owner-acts" ? findPodResize(host, operation.expected.links) : null;
   const system = start?.system === undefined ? [] : [SYSTEM_PARTS[start.system]];
   const resize = pods === null ? [] : [`set the MTU of running pods to ${pods.mtu}`];

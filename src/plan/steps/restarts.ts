@@ -9,11 +9,11 @@ import {
   type Operation,
 } from "#model/index.js";
 import type { HostChange, Step, Strategy } from "#plan/search/index.js";
-import { type Action, isRenewal, type NodeStart, programOf, type SecondRestart } from "./action.js";
+import { type Action, isDriven, isRenewal, type NodeStart, type SecondRestart } from "./action.js";
 
 /** The unit that runs a host's node, if the host program can control it; otherwise null. */
 export function drivenUnitOf({ stages: [start] }: HostChange): string | null {
-  return start === undefined || programOf(start) === null ? null : (start.owners?.service ?? null);
+  return start === undefined || !isDriven(start) ? null : (start.owners?.service ?? null);
 }
 
 /** Whether an operation is done to the cluster's software on a host, and not to its kernel. */
@@ -58,17 +58,18 @@ export function findSystemPart(change: HostChange): NodeStart["system"] {
   return isForMtu ? undefined : "unit";
 }
 
-/** An agent gets the flannel backend from the servers, a lease comes from its server, and a holder's files are generated. */
+/** An agent gets the flannel backend from the servers, a lease comes from its server, and the files of holders and of kubeadm are generated. */
 export function needsNoFiles({ operations }: HostChange): boolean {
   return operations.every(
     (each) =>
       isRenewal(each) ||
+      (each.kind === "owner-acts" && each.serversAt !== undefined) ||
       (each.kind === "owner-acts" && each.settings !== undefined && !needsFiles(each.settings)),
   );
 }
 
 /**
- * The actions of a step of k3s or RKE2 in the order in which they run. Peer URLs change while the member has a quorum: a second one comes
+ * The actions of a node's step in the order in which they run. Peer URLs change while the member has a quorum: a second one comes
  * first, a single one last. Under `rolling-stop` a node restarts after its network has changed, or it might never become ready.
  */
 export function inRunOrder(actions: readonly Action[], strategy: Strategy | null): readonly Action[] {

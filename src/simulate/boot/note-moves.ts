@@ -148,14 +148,24 @@ function isTold({ before, after, move }: Member): boolean {
   );
 }
 
-/** `servers` are the servers that move, if the manual commands have to name them. */
+/** `servers` are the servers that move, if the member's files may name them. */
 function noteMember(member: Member, servers: readonly NodeMove[] | null): Member {
   const { before, after, move } = member;
-  if (move === null) return member;
+  if (move === null) return servers?.length ? noteFollower(member, servers) : member;
   const moves = servers === null ? {} : { moves: { own: move, servers } };
   const note = (host: Host, nodeIp: IPv4): Host =>
     host.owners === undefined
       ? host
       : { ...host, owners: { ...host.owners, ...moves, ...(isTold(member) ? {} : { nodeIp }) } };
   return { before: note(before, move.oldIp), after: note(after, move.newIp), move };
+}
+
+/** A member that keeps its address needs a step too, which points it at the servers' new ones. */
+function noteFollower(member: Member, servers: readonly NodeMove[]): Member {
+  const ip = nodeAddressOf(member.before);
+  if (ip === null) return member;
+  const moves = { own: { oldIp: ip, newIp: ip }, servers };
+  const note = (host: Host, serversAt: "old" | "new"): Host =>
+    host.owners === undefined ? host : { ...host, owners: { ...host.owners, moves, serversAt } };
+  return { ...member, before: note(member.before, "old"), after: note(member.after, "new") };
 }

@@ -48,6 +48,10 @@ export const say = {
     why: `The cluster must be healthy before its nodes restart, but ${wrong.join("; ")}.`,
     hint: "Fix the cluster first. If servers have already changed their addresses, see docs/lost-quorum.md. Each server needs `curl` with HTTP/2.",
   }),
+  unmovable: (host: HostId, why: string) => ({
+    why: `Cannot update kubeadm's files on \`${host}\`: ${why}.`,
+    hint: "Fix that and apply the plan again, or follow its runbook. See docs/reference/distributions.md.",
+  }),
   statedAddress: ({ host, unit }: NodeRestart, stated: readonly string[]) => ({
     why: `\`${unit}\` on \`${host}\` sets \`node-ip\` to ${quoted(stated)}, but the plan does not write the new address to any of its config files.`,
     hint: "Add the file or unit that sets `node-ip` to the fleet file (`k3s: PATH`) and plan again.",

@@ -1,6 +1,7 @@
+import { factsOfService } from "#model/index.js";
 import { inspectNodes } from "../kubernetes/inspect-nodes.js";
 import { noteOriginalPods } from "../kubernetes/stale-pods.js";
-import type { RunContext } from "../rounds/context.js";
+import { type RunContext, speakTo } from "../rounds/context.js";
 import { waitForAll } from "../rounds/keep-trying.js";
 import { type ClusterBatch, isMove, type NodeRestart } from "../terms/cluster-batch.js";
 import type { RunProgram } from "../terms/run-program.js";
@@ -20,6 +21,8 @@ const HEARTBEATS_SECONDS = 30;
 /** Checks the cluster preconditions of a run with restarts, before anything changes. Returns null if all are met or nothing restarts. */
 export async function findObstacle(run: RunContext): Promise<ClusterObstacle | null> {
   const { phases, starts } = run.program;
+  const unmovable = await findUnmovable(run);
+  if (unmovable !== null) return unmovable;
   const batches = starts ?? phases.flatMap(({ turns = [] }) => turns);
   for (const restartBatch of starts ?? phases.find(({ turns }) => turns !== undefined)?.turns ?? []) {
     const whole = { ...restartBatch, restarts: firstRestarts(batches, restartBatch) };
@@ -36,6 +39,19 @@ export async function findObstacle(run: RunContext): Promise<ClusterObstacle | n
   }
   const moves = batches.flatMap(({ restarts }) => restarts).filter(isMove);
   const found = await Promise.all(moves.map((move) => findStatedAddress(run, move)));
+  return found.find((obstacle) => obstacle !== null) ?? null;
+}
+
+/** The plan knows none of kubeadm's files, so each node checks its own. */
+async function findUnmovable(run: RunContext): Promise<ClusterObstacle | null> {
+  const steps = run.program.phases.flatMap((phase) => phase.steps);
+  const found = await Promise.all(
+    steps.map(async ({ host, forward }) => {
+      const move = forward.find(([first]) => first === "kubeadm-move");
+      const reply = move && (await speakTo(run, host).client.look(["movable", ...move.slice(1)]));
+      return reply === undefined || reply.kind === "done" ? null : say.unmovable(host, reply.why);
+    }),
+  );
   return found.find((obstacle) => obstacle !== null) ?? null;
 }
 
@@ -56,6 +72,7 @@ function restartsOf(batches: readonly ClusterBatch[], { servers }: ClusterBatch)
 
 /** A node that gets its address from a file or flag that the run does not write would always start with the old one. */
 async function findStatedAddress(run: RunContext, move: NodeRestart): Promise<ClusterObstacle | null> {
+  if (factsOfService(move.unit).storesAddresses) return null;
   const report = await askNode(run, move);
   if (!report.ok) return say.notWhole([say.notAsked(move.host, report.error)]);
   const { nodeIps } = report.value;

@@ -9,6 +9,9 @@ import type { KubePod } from "./parse-objects.js";
 /** By `k8s-app`, in order: pod network agents choose their address at startup, and Calico's agents connect to Typha. */
 const NETWORK_APPS: readonly string[] = ["calico-typha", "canal", "calico-node", "cilium"];
 
+/** The static pods that the move itself restarts. */
+const CONTROL_PLANE = /^(?:etcd|kube-(?:apiserver|controller-manager|scheduler))-/;
+
 /** A node that has left the address `from` for that of one side of its phase. */
 export interface MovedNode {
   readonly node: string;
@@ -42,8 +45,8 @@ export async function findStalePods(
   const present = notedPods(run, node, side) ?? (await notePods(run, node, side, bound));
   const original = notedPods(run, node, "start") ?? [];
   const isStale = (pod: KubePod): boolean => {
+    if (pod.isMirror && pod.namespace === "kube-system" && CONTROL_PLANE.test(pod.name)) return false;
     if (pod.hostAddresses.includes(from)) return true;
-    // The move itself replaces the static pods of a control plane.
     if (pod.isMirror) return side === "after" && original.includes(pod.uid);
     const isSpared = side === "before" && original.includes(pod.uid) && !isOfNetwork(pod);
     return present.includes(pod.uid) && !isSpared;

@@ -26,6 +26,7 @@ const PROGRAMS: readonly string[] = [
     "etcd-hand-over",
     "etcd-certified",
   ],
+  ...["kubeadm-snapshot", "kubeadm-certify", "kubeadm-move", "kubeadm-cluster"],
 ];
 
 /**

@@ -21,8 +21,8 @@ const RESTORE_SECONDS = 30;
 
 /** The commands of the host program that take time. */
 const WAITS = [
-  { commands: ["node-restart", "etcd-urls"], seconds: restartSeconds },
-  { commands: ["node-system"], seconds: (start: number) => start + 60 },
+  { commands: ["node-restart", "kubeadm-move", "kubeadm-certify", "etcd-urls"], seconds: restartSeconds },
+  { commands: ["node-system", "kubeadm-cluster"], seconds: (start: number) => start + 60 },
   { commands: ["node-pods", "lease-renew", "lease-gateway"], seconds: () => 60 },
 ];
 

@@ -9,7 +9,7 @@ export type HostLogs =
   | { readonly kind: "not-measured"; readonly why: string; readonly isHopeless: boolean };
 
 /**
- * What an embedded etcd (3.4 to 3.6) logs when its peers, or the disk or the network between them, fail. Only these phrases are ever
+ * What etcd (3.4 to 3.6) logs when its peers, or the disk or the network between them, fail. Only these phrases are ever
  * quoted, never the lines that contain them.
  */
 const DISTRESS: readonly string[] = [
@@ -27,7 +27,7 @@ const DISTRESS: readonly string[] = [
 /**
  * The first argument is a time by the host's clock, in seconds; the others are the phrases. Nothing else from the journal leaves the
  * host. journalctl(1) reports that the user cannot read most of the journal only without `-q` and without a unit; with a unit it just
- * finds no data.
+ * finds no data. As a static pod, etcd logs to files, in which the runtime begins each line with the local time.
  */
 const LOGS_SCRIPT = `
 ${TOOL_PATH}
@@ -36,19 +36,25 @@ command -v journalctl >/dev/null 2>&1 || { echo 'no-journalctl'; exit 0; }
 case $(journalctl --no-pager -n 0 2>&1) in
   *"insufficient permissions"*|*"not seeing messages from other users"*) echo 'no-right'; exit 0 ;;
 esac
-said=$(journalctl -q --no-pager -o cat -u 'k3s*.service' -u 'rke2-*.service' --since "@$since" 2>&1); code=$?
+said=$(journalctl -q --no-pager -o cat -u 'k3s*.service' -u 'rke2-*.service' -u kubelet.service --since "@$since" 2>&1); code=$?
 [ "$code" -eq 0 ] || { echo 'failed'; exit 0; }
+if [ -d /etc/kubernetes/pki/etcd ] || [ -d /var/lib/rancher/rke2/server ]; then
+  lines=$(awk -v since="$(date -d "@$since" +%Y-%m-%dT%T)" '$1 >= since' /var/log/pods/kube-system_etcd-*/etcd/*.log 2>/dev/null) ||
+    [ "$(id -u)" = 0 ] || { echo 'no-pod-log'; exit 0; }
+  said="$said
+$lines"
+fi
 echo read
 for words do
   printf '%s %s\\n' "$(printf '%s\\n' "$said" | grep -c -F -e "$words")" "$words"
 done
 `;
 
-const HOPELESS: readonly string[] = ["no-journalctl", "no-right"];
+const HOPELESS: readonly string[] = ["no-journalctl", "no-right", "no-pod-log"];
 
 const LOGS_MS = 30_000;
 
-/** Counts distress messages in the journal of a host's k3s units since a time by the host's clock. Never throws. */
+/** Counts distress messages in a host's cluster units and etcd pod since a time by the host's clock. Never throws. */
 export async function askLogs(sessionOf: SessionOf, host: HostId, sinceSeconds: number): Promise<HostLogs> {
   const answer = await askHost(sessionOf, host, {
     script: LOGS_SCRIPT,

@@ -19,6 +19,8 @@ export const say = {
         return "the host has no journalctl";
       case "no-right":
         return "permission denied; add the user to the group `systemd-journal`";
+      case "no-pod-log":
+        return "only root can read the log of etcd's pod";
       default:
         return "journalctl failed";
     }

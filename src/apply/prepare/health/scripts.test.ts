@@ -20,7 +20,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
 esac`,
   journalctl: `case $CLOSED$* in
   "yes--no-pager -n 0") echo 'Hint: You are currently not seeing messages from other users and the system.' >&2 ;;
-  *"-u k3s*.service -u rke2-*.service --since @1700000000") printf '%s\\n' 'level=warn msg="prober detected unhealthy status"' 'x "prober detected unhealthy status" y' 'token=K10secret' ;;
+  *"-u k3s*.service -u rke2-*.service -u kubelet.service --since @1700000000") printf '%s\\n' 'level=warn msg="prober detected unhealthy status"' 'x "prober detected unhealthy status" y' 'token=K10secret' ;;
   *) exit 1 ;;
 esac`,
   kubectl: `case $* in

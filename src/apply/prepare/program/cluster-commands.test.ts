@@ -185,19 +185,4 @@ describe("The run of a renumbering", () => {
       ["node-restart rke2-agent"],
     ]);
   });
-
-  it("leaves kubeadm nodes to the operator, and measures etcd after each step", () => {
-    const { phases } = programOf({
-      alter: (text) =>
-        text.replace("  home:\n", "$&    distribution: kubeadm\n").replace(/, \{ k3s: [^}]*\}/g, ""),
-    });
-    const commands = phases.flatMap(({ steps }) =>
-      steps.flatMap(({ forward }) => forward.map(([first]) => first)),
-    );
-    expect(new Set(commands)).toEqual(new Set(["ip", "repeat-at-boot"]));
-    expect(phases[0]).toMatchObject({
-      handwork: { hosts: ["s1"], steps: [expect.stringMatching(/^On `s1`: .*10\.20\.0\.1/s)] },
-      turns: [{ members: ["s1", "s2", "s3"], restarts: [{ host: "s1", unit: "kubelet" }] }],
-    });
-  });
 });

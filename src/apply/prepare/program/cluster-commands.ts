@@ -69,7 +69,8 @@ export function settingsCommands(change: HostChange, unit: string, stage: number
   return [["node-settings", unit, ...settingsAt(change, stage)]];
 }
 
-function urlsCommand(
+/** Sets the peer URLs of the host's etcd member. */
+export function urlsCommand(
   { oldIp, newIp, names }: Extract<Operation, { kind: "etcd-urls" }>,
   unit: string,
 ): CommandWords {

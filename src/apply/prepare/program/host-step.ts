@@ -1,10 +1,11 @@
 import type { HostStep, PersistItem } from "#apply/engine/index.js";
-import { type CommandWords, err, type Failure, ok, type Result } from "#model/index.js";
+import { type CommandWords, err, type Failure, factsOfService, ok, type Result } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { guardedStepsOf, type RunStep } from "#plan/file/index.js";
 import { type Action, drivenUnitOf, findPodResize, lastRestartOf } from "#plan/steps/index.js";
 import { findHeirs } from "./cluster-batches.js";
 import { kernelCommands, nodeCommands, settingsCommands } from "./cluster-commands.js";
+import { kubeadmCommands } from "./kubeadm-commands.js";
 import { findGatewayCheck } from "./lease-commands.js";
 import { say } from "./messages.js";
 import { holderIn, withRenumberedVip } from "./new-vip.js";
@@ -80,6 +81,9 @@ function commandsOf(ready: ReadyPlan, placed: PlacedStep, way: Way): readonly Co
   const heirs = actions.some(({ kind }) => kind === "service")
     ? findHeirs(ready, { host, index: placed.index, way })
     : [];
+  const moves = change.stages[0]?.owners?.moves;
+  if (moves !== undefined)
+    return kubeadmCommands(placed.step, { moves, unit, heirs, isBack: way === "back" });
   const configure = placed.step.hasLastRestart ? configureCommands(placed, unit, way) : [];
   const [from, to] = [change.stages[start], change.stages[target]];
   const pods = from && to && findPodResize(from, to.links);
@@ -117,7 +121,8 @@ function isEarly(item: PersistItem, { system }: RunStep): boolean {
 function closingOf(step: RunStep): Pick<HostStep, "forward" | "revert"> {
   const { change } = step;
   const unit = drivenUnitOf(change);
-  if (unit === null || step.toStage < change.operations.length) return { forward: [], revert: [] };
+  if (unit === null || factsOfService(unit).program === null || step.toStage < change.operations.length)
+    return { forward: [], revert: [] };
   const hasRestartedBefore = lastRestartOf(change) <= step.fromStage;
   return {
     forward: settingsCommands(change, unit, 0),

@@ -22,6 +22,8 @@ const BY_RUNBOOK = "Follow the runbook: `pointsman show PLAN --runbook`.";
 
 /** Messages shown under a plan's verdict if `apply` will refuse it. */
 export const sayAhead = {
+  staticPods: (strategy: string): string =>
+    `${REFUSES}: \`${strategy}\` cannot stop a control plane of static pods. ${BY_RUNBOOK}`,
   handwork: (count: number, first: string): string =>
     `${REFUSES}: it has ${count === 1 ? "a manual step" : `${count} manual steps, the first`} on ${first}. ${BY_RUNBOOK}`,
   noWayBack: (host: HostId, phase: number): string =>

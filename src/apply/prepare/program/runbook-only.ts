@@ -1,3 +1,4 @@
+import { factsOfService } from "#model/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { buildRunStep, type RunStep } from "#plan/file/index.js";
 import type { HostChange, Phase, Strategy } from "#plan/search/index.js";
@@ -17,13 +18,19 @@ export function findRunbookOnly(way: PlannedWay): readonly Caveat[] {
   const phases = way.phases.map(({ steps }) =>
     steps.map((step) => buildRunStep(step, changes.get(step.host))),
   );
-  const message = findManualSteps(phases.flat(), way) ?? findOneWayStep(phases);
+  const message = findManualSteps(phases.flat(), way) ?? findOneWayStep(phases) ?? findStaticPods(way);
   return message === null ? [] : [{ kind: "runbook-only", message }];
 }
 
 function findManualSteps(steps: readonly RunStep[], { strategy }: PlannedWay): string | null {
   const found = steps.flatMap((step) => findMixedManualSteps(step, strategy) ?? []);
   return found[0] === undefined ? null : sayAhead.handwork(found.length, found[0]);
+}
+
+function findStaticPods({ changes, strategy }: PlannedWay): string | null {
+  const nodes = changes.map(({ stages }) => factsOfService(stages[0]?.owners?.service));
+  const keepsRunning = nodes.some(({ units, embedsControlPlane }) => units !== null && !embedsControlPlane);
+  return keepsRunning && strategy !== "live" ? sayAhead.staticPods(strategy) : null;
 }
 
 function findOneWayStep(phases: readonly (readonly RunStep[])[]): string | null {

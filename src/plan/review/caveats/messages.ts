@@ -125,6 +125,12 @@ export const caveat = {
     kind: "pod-gap",
     message: `Pod traffic on ${fewQuoted(hosts)} may pause briefly when k3s restarts or the primary address changes. The proof covers only the states before and after that moment.`,
   }),
+  // kubernetes/kubernetes#100277
+  unreadyPods: (): Caveat => ({
+    kind: "pod-gap",
+    message:
+      "A kubelet that restarts may report its pods as not ready until it has probed them. A Service with all its pods on that node (often CoreDNS) is down meanwhile. Spread them first, or apply with `--drain`.",
+  }),
   mixedBackends: (cluster: string): Caveat => ({
     kind: "backend",
     message: `Do not reboot or add nodes in cluster \`${cluster}\` until the last restart: such a node cannot reach pods on nodes with the other backend. Those nodes ignore each other's flannel leases and rely on existing routes. k3s is stopped on one node, or one group of agents, at a time. Pods keep running.`,

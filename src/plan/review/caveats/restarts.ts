@@ -15,12 +15,14 @@ export function findRestartStepCaveats(
     strategy === "live" ? changes.filter(({ operations }) => operations.some(laysPodNetwork)) : [];
   const moved = changes.filter((change) => addressLeftBy(change) !== undefined);
   const bare = moved.filter((change) => strategy !== "live" || !startsWithOldAddress(change));
+  const kubelets = changes.filter(({ stages }) => stages[0]?.owners?.moves !== undefined);
   const about = (
     some: readonly HostChange[],
     say: (hosts: readonly HostId[]) => Caveat,
   ): readonly Caveat[] => (some.length === 0 ? [] : [say(some.map(({ host }) => host))]);
   return [
     ...about(paused, caveat.podGap),
+    ...about(kubelets, caveat.unreadyPods),
     ...about(moved, caveat.policiesOff),
     ...about(bare, caveat.startWithoutOld),
   ];

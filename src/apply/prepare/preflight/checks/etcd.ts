@@ -1,5 +1,5 @@
 import { askHost, inParallel, TOOL_PATH } from "#hosts/probe/index.js";
-import type { Cluster } from "#model/index.js";
+import { type Cluster, DISTRIBUTIONS } from "#model/index.js";
 import { askMember, type MemberHealth } from "../../health/member.js";
 import { wordsOf } from "../../health/quorum.js";
 import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.js";
@@ -36,15 +36,14 @@ async function inspectMembers(
 }
 
 /**
- * Prints the newest k3s snapshot: its time and the current time in seconds since 1970, its name, and whether etcdutl or an etcdctl
+ * Prints the newest snapshot: its time and the current time in seconds since 1970, its name, and whether etcdutl or an etcdctl
  * before 3.6 could read it. Newer ones print help and exit 0, so only an answer with the snapshot's hash counts. `date -r` of uutils
  * prints the current time.
  */
-export function snapshotScript(folder = "/var/lib/rancher/k3s/server/db/snapshots"): string {
+export function snapshotScript(folder: string): string {
   return `
 ${TOOL_PATH}
 folder=${folder}
-[ -e "$folder" ] || folder=/var/lib/rancher/rke2/server/db/snapshots
 [ -r "$folder" ] || { if [ "$(id -u)" = 0 ]; then echo none; else echo unseen; fi; exit 0; }
 newest=$(ls -t "$folder" 2>/dev/null | head -n 1)
 [ -n "$newest" ] || { echo none; exit 0; }
@@ -76,22 +75,33 @@ export const etcdSnapshot: PreflightRule = {
 };
 
 async function inspectSnapshots(
-  { sessionOf }: PreflightContext,
+  { sessionOf, program }: PreflightContext,
   cluster: Cluster,
 ): Promise<PreflightFinding> {
+  const { folder, command } = DISTRIBUTIONS[cluster.distribution].snapshots;
+  const saving = program.phases
+    .flatMap(({ steps }) => steps)
+    .filter(({ forward }) => forward.some(([first]) => first === "kubeadm-snapshot"));
+  if (saving.some((step) => cluster.servers.some(({ host }) => host === step.host)))
+    return fine(say.ownSnapshot(cluster.name, folder));
   const answers = await inParallel(cluster.servers, 8, async ({ host }) => {
     const answer = await askHost(sessionOf, host, {
-      script: snapshotScript(),
+      script: snapshotScript(folder),
       words: [],
       timeoutMs: SNAPSHOT_MS,
     });
     return answer.ok ? answer.value.stdout : "";
   });
-  return evaluateSnapshots(cluster.name, answers);
+  return evaluateSnapshots(cluster.name, answers, command);
 }
 
 /** Evaluates the snapshot reports of a cluster's servers. Pure. */
-export function evaluateSnapshots(cluster: string, answers: readonly string[]): PreflightFinding {
+export function evaluateSnapshots(
+  cluster: string,
+  answers: readonly string[],
+  command = DISTRIBUTIONS.k3s.snapshots.command,
+): PreflightFinding {
+  const hint = say.snapshotHint(command);
   const seen = answers.flatMap((stdout) => {
     const match = /^seen (\d+) (\d+) (\S+) (.*)$/m.exec(stdout);
     if (match === null) return [];
@@ -104,10 +114,10 @@ export function evaluateSnapshots(cluster: string, answers: readonly string[]): 
     const why = isUnseen
       ? "only root can read the snapshot directory"
       : "the snapshot directory is empty or missing";
-    return warning(say.noSnapshot(cluster, why), say.snapshotHint);
+    return warning(say.noSnapshot(cluster, why), hint);
   }
-  if (newest.check === "broken") return warning(say.badSnapshot(cluster, newest.file), say.snapshotHint);
+  if (newest.check === "broken") return warning(say.badSnapshot(cluster, newest.file), hint);
   if (newest.seconds > OLD_SECONDS)
-    return warning(say.oldSnapshot(cluster, Math.floor(newest.seconds / 3600)), say.snapshotHint);
+    return warning(say.oldSnapshot(cluster, Math.floor(newest.seconds / 3600)), hint);
   return fine(say.snapshot(cluster, Math.floor(newest.seconds / 60)));
 }

@@ -91,7 +91,9 @@ export const say = {
     `The latest etcd snapshot of cluster \`${cluster}\` is ${hours} h old.`,
   badSnapshot: (cluster: string, file: string): string =>
     `etcdctl cannot read \`${file}\`, the latest etcd snapshot of cluster \`${cluster}\`.`,
-  snapshotHint: "Run `k3s etcd-snapshot save` (or `rke2 etcd-snapshot save`) on a server.",
+  snapshotHint: (command: string): string => `Run \`${command}\` on a server.`,
+  ownSnapshot: (cluster: string, folder: string): string =>
+    `The run first saves an etcd snapshot of cluster \`${cluster}\` in ${folder}.`,
   snapshot: (cluster: string, minutes: number): string =>
     `The latest etcd snapshot of cluster \`${cluster}\` is ${minutes} min old.`,
   noClusterEtcd: "No cluster has more than one server.",

@@ -1,0 +1,76 @@
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import type { RunProgram } from "#apply/engine/index.js";
+import { openFolderTree } from "#workspace/index.js";
+import { writeFiles } from "../../../../test/cli/snapshot-files.js";
+import { type RenumberedCluster, renumberedCluster } from "../../../../test/renumbered-cluster.js";
+import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";
+import { buildRunProgram } from "./build-run-program.js";
+import { readReadyPlan } from "./ready-plan.js";
+
+const scratch = makeScratch();
+afterAll(scratch.remove);
+
+let made = 0;
+
+function programOf(given: Partial<RenumberedCluster>): RunProgram {
+  const folder = join(scratch.path, String(++made));
+  const files = renumberedCluster({
+    servers: 3,
+    agents: 1,
+    backend: "none",
+    distribution: "kubeadm",
+    ...given,
+  });
+  const fleet = files["pointsman.yaml"]?.replace(
+    / \}, \{ k3s: [^}]*/g,
+    ", at: /etc/systemd/network/lan.network ",
+  );
+  writeFiles(folder, { ...files, "pointsman.yaml": fleet ?? "" });
+  const ready = readReadyPlan(writePlan(folder, planTrees(folder, "before", "after")));
+  const openTree = (): ReturnType<typeof openFolderTree> => openFolderTree(join(folder, "after"));
+  const request = { runId: "r", fleet: null, policy: {}, openTree, systems: new Map() };
+  const built = ready.ok ? buildRunProgram(ready.value, request) : ready;
+  if (!built.ok) throw new Error(built.error.message);
+  return built.value;
+}
+
+const only = (moved: number) => (node: number) => `10.0.0.${node === moved ? 31 : node}`;
+
+/** The commands for nodes, in the order of the phases. */
+function linesOf({ phases }: RunProgram, way: "forward" | "revert"): readonly string[] {
+  return phases
+    .flatMap(({ steps }) => steps)
+    .flatMap((step) => step[way].map((words) => `${step.host}: ${words.join(" ")}`))
+    .filter((line) => /: (?:kubeadm|node)-/.test(line));
+}
+
+describe("A renumbering of kubeadm", () => {
+  it("has no manual step, and certifies all servers before one moves", () => {
+    const program = programOf({});
+    expect(program.phases.filter(({ handwork }) => handwork)).toEqual([]);
+    expect(linesOf(program, "forward").map((line) => line.replace(/kubeadm-| 10.*/g, ""))).toEqual([
+      ...["s1", "s2", "s3"].flatMap((host) => [`${host}: snapshot`, `${host}: certify`]),
+      ...["s1: move", "s1: cluster", "s2: move", "s3: move", "a1: move"],
+    ]);
+  });
+
+  it("has a step and a rollback for each node that may name the one server that moves", () => {
+    const program = programOf({ after: only(1) });
+    expect(linesOf(program, "forward").at(-1)).toBe("a1: kubeadm-move 10.0.0.4 10.0.0.4 10.0.0.1 10.0.0.31");
+    expect(linesOf(program, "revert")).toEqual([
+      "s1: kubeadm-certify",
+      "s1: kubeadm-move 10.0.0.31 10.0.0.1",
+      "s1: kubeadm-cluster 10.0.0.31 10.0.0.1",
+      "s2: kubeadm-move 10.0.0.2 10.0.0.2 10.0.0.31 10.0.0.1",
+      "s3: kubeadm-move 10.0.0.3 10.0.0.3 10.0.0.31 10.0.0.1",
+      "a1: kubeadm-move 10.0.0.4 10.0.0.4 10.0.0.31 10.0.0.1",
+    ]);
+  });
+
+  it("touches no other node for a worker", () => {
+    expect(linesOf(programOf({ after: only(4) }), "forward")).toEqual([
+      "a1: kubeadm-move 10.0.0.4 10.0.0.31",
+    ]);
+  });
+});

@@ -1,0 +1,47 @@
+import { type CommandWords, isRestart, type NodeMove, type NodeMoves } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { RunStep } from "#plan/file/index.js";
+import { inRunOrder } from "#plan/steps/index.js";
+import { kernelCommands, urlsCommand } from "./cluster-commands.js";
+
+/** One direction of a step of a kubeadm node. */
+interface KubeadmStep {
+  readonly moves: NodeMoves;
+  readonly unit: string;
+  readonly isBack: boolean;
+  /** The other members of its etcd, in the order in which they are offered the leadership. */
+  readonly heirs: readonly string[];
+}
+
+/**
+ * What the host program is told for a step of a renumbering. A server's certificates change in its first step, also if its etcd is
+ * external, so every new address is valid before any node moves.
+ */
+export function kubeadmCommands(step: RunStep, given: KubeadmStep): readonly CommandWords[] {
+  const { moves, unit, isBack, heirs } = given;
+  const actions = inRunOrder(isBack ? step.rollback : step.forward, "live");
+  const commands = actions.flatMap((action): readonly CommandWords[] => {
+    const { operation } = action;
+    if (operation === null || operation.kind === "etcd-certificates") return [];
+    if (operation.kind === "etcd-urls") return [urlsCommand(operation, unit)];
+    return isRestart(operation) ? moveCommands(given) : kernelCommands(action);
+  });
+  if (!moves.servers.some(({ oldIp }) => oldIp === moves.own.oldIp)) return commands;
+  if (step.hasLastRestart && heirs.length > 0) commands.unshift(["etcd-hand-over", unit, ...heirs]);
+  if (step.fromStage > 0 || step.toStage === 0) return commands;
+  if (isBack) return [...commands, ["kubeadm-certify"]];
+  const hasMember = step.change.stages[0]?.etcdPeer !== undefined;
+  return [
+    ...(hasMember ? [["kubeadm-snapshot"] as const] : []),
+    ["kubeadm-certify", formatIPv4(moves.own.newIp)],
+    ...commands,
+  ];
+}
+
+function moveCommands({ moves: { own, servers }, isBack }: KubeadmStep): readonly CommandWords[] {
+  const pair = ({ oldIp, newIp }: NodeMove): readonly string[] =>
+    (isBack ? [newIp, oldIp] : [oldIp, newIp]).map(formatIPv4);
+  const others = servers.filter(({ oldIp }) => oldIp !== own.oldIp);
+  const move: CommandWords = ["kubeadm-move", ...[own, ...others].flatMap(pair)];
+  return servers[0]?.oldIp === own.oldIp ? [move, ["kubeadm-cluster", ...servers.flatMap(pair)]] : [move];
+}

@@ -1,0 +1,170 @@
+import { execFileSync } from "node:child_process";
+import { X509Certificate } from "node:crypto";
+import { readFileSync, rmSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { StandInHost } from "./stand-in-host.js";
+
+const FLAGS = "var/lib/kubelet/kubeadm-flags.env";
+const KUBECONFIG = "etc/kubernetes/kubelet.conf";
+const API = "etc/kubernetes/manifests/kube-apiserver.yaml";
+const PKI = "etc/kubernetes/pki";
+const PAIRS = "10.0.0.3 10.1.0.3 10.0.0.1 10.1.0.1";
+const MOVE = {
+  forward: [`kubeadm-move ${PAIRS}`],
+  revert: ["kubeadm-move 10.1.0.3 10.0.0.3 10.1.0.1 10.0.0.1"],
+};
+const FOLLOW = { forward: ["kubeadm-move 10.0.0.3 10.0.0.3 10.0.0.1 10.1.0.1"] };
+const NAMED = { [KUBECONFIG]: "    server: https://api.lan:6443\n" };
+
+const read = (host: StandInHost, path: string): string => readFileSync(host.at(path), "utf8");
+
+/** The node `w1` at 10.0.0.3. The file `dns` has the names that resolve. */
+function openNode(files: Readonly<Record<string, string>> = {}): StandInHost {
+  const host = new StandInHost();
+  const usual = {
+    [FLAGS]: 'KUBELET_KUBEADM_ARGS=""\n',
+    [KUBECONFIG]: "server: https://10.0.0.1:6443\n",
+    "etc/hosts": "",
+    dns: "",
+    addresses: "2: e0 inet 10.0.0.3/24 scope global e0\n",
+  };
+  for (const [path, text] of Object.entries({ ...usual, ...files })) host.write(path, text);
+  host.precede(
+    "systemctl",
+    `case $* in
+      *EnvironmentFiles*) echo "$PWD/${FLAGS} (ignore_errors=yes)" ;;
+      *ExecStart*) echo '{ argv[]=kubelet $KUBELET_KUBEADM_ARGS ; ignore_errors=no }' ;;
+      'is-active kubelet') echo active; exit ;;
+    esac`,
+  );
+  host.standIn("getent", 'grep -hw "$2" etc/hosts dns');
+  host.standIn("uname", "echo W1");
+  for (const name of ["kubectl", "ss"]) host.standIn(name, "");
+  return host;
+}
+
+describe("A kubeadm node that moves", () => {
+  it.each([
+    [
+      "its flag, and no similar word",
+      FLAGS,
+      'KUBELET_KUBEADM_ARGS="--node-ip=@.3,fd00::3 10.0.0.30 10.0.0.3.lan"\n',
+      {},
+    ],
+    ["its server, also with CRLF", KUBECONFIG, "server: https://@.1:6443\r\n", {}],
+    ["only the API's line in /etc/hosts", "etc/hosts", "@.1\tapi.lan\n10.0.0.1 nfs\n", NAMED],
+  ])("updates and restores %s", (_, path, text, more) => {
+    const host = openNode({ ...more, [path]: text.replace("@", "10.0.0") });
+    host.bring(MOVE, "switch");
+    expect(read(host, path)).toBe(text.replace("@", "10.1.0"));
+    expect(host.run("revert run-p1")).toMatch(/^0 /);
+    expect(read(host, path)).toBe(text.replace("@", "10.0.0"));
+    expect(host.log()).toEqual(["restart kubelet", "restart kubelet"]);
+  });
+
+  it.each([
+    ["its name resolves to the old address", { dns: "10.0.0.3 w1\n" }],
+    ["a virtual address comes first", { addresses: "2: e0 inet 10.0.0.100/32\n2: e0 inet 10.1.0.3/24\n" }],
+  ])("gets --node-ip if %s", (_, files) => {
+    const host = openNode(files);
+    host.bring(MOVE, "switch");
+    expect(read(host, FLAGS)).toBe('KUBELET_KUBEADM_ARGS="--node-ip=10.1.0.3 "\n');
+    host.run("revert run-p1");
+    expect(read(host, FLAGS)).toBe('KUBELET_KUBEADM_ARGS=""\n');
+  });
+
+  it("is rolled back by its timer after a reboot", () => {
+    const host = openNode();
+    host.bring(MOVE, "switch");
+    host.boot("second");
+    expect([host.run("booted"), host.run("expire run-p1")]).toEqual(["0 booted", "0"]);
+    expect(read(host, KUBECONFIG)).toContain("10.0.0.1");
+  });
+
+  it("is rolled back if its API server does not come up", () => {
+    const host = openNode({ [API]: "- --advertise-address=10.0.0.3\n" });
+    host.standIn("kubectl", `grep -q 10.0.0.3 ${API}`);
+    host.bring(MOVE);
+    expect(host.run("switch run-p1")).toMatch(/^4 .*not ready at 10.1.0.3.*rolled back$/);
+    expect(read(host, API)).toContain("10.0.0.3");
+  });
+
+  it.each([
+    ["api.lan", { ...NAMED, dns: "10.0.0.1 api.lan\n" }],
+    ["10.0.0.100 stays", { [KUBECONFIG]: "server: https://10.0.0.100:6443\n" }],
+    ["rename", { [FLAGS]: 'KUBELET_KUBEADM_ARGS="--hostname-override=10.0.0.3"\n' }],
+    ["--bind-address", { [API]: "  - --bind-address=10.0.0.3\n" }],
+    ["ca.key", { [API]: "", [`${PKI}/apiserver.crt`]: "", [`${PKI}/apiserver.key`]: "" }],
+  ])("is refused beforehand: %s", (cause, files) => {
+    expect(openNode(files).run(`movable ${PAIRS}`)).toMatch(new RegExp(`^3 why .*${cause}`));
+  });
+
+  it.each(["kubeadm-move", "kubeadm-move 10.0.0.1", "kubeadm-certify a.b.c.d", "kubeadm-line 10.0.0.1"])(
+    "does not arm `%s`",
+    (line) => {
+      expect(openNode().arm({ forward: [line] })).toMatch(/^3 /);
+    },
+  );
+});
+
+describe("A kubeadm node that keeps its address", () => {
+  it.each([
+    ["restarts if it names a server that moves", {}, ["restart kubelet"]],
+    ["is left alone behind a virtual address", { ...NAMED, dns: "10.1.0.100 api.lan\n" }, []],
+  ])("%s", (_, files, log) => {
+    const host = openNode(files);
+    expect(host.run(`movable ${PAIRS}`)).toBe("0");
+    host.bring(FOLLOW, "switch");
+    expect(host.log()).toEqual(log);
+  });
+});
+
+describe("The certificate of an API server", () => {
+  const CERTIFY = { forward: ["kubeadm-certify 10.1.0.3"], revert: ["kubeadm-certify"] };
+  const LEAF = `${PKI}/apiserver.crt`;
+
+  function openServer(): StandInHost {
+    const names = "subjectAltName=DNS:api.lan,IP:10.1.0.30,IP:::1\nextendedKeyUsage=serverAuth,clientAuth\n";
+    const host = openNode({ [API]: "", [`${PKI}/names`]: names });
+    const request = "openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes";
+    const script = `${request} -x509 -subj /CN=ca -keyout ca.key -out ca.crt
+      ${request} -subj /CN=api -keyout apiserver.key |
+        openssl x509 -req -CA ca.crt -CAkey ca.key -set_serial 1 -days 9 -extfile names -out apiserver.crt`;
+    execFileSync("sh", ["-ec", script], { cwd: host.at(PKI), stdio: "pipe" });
+    return host;
+  }
+
+  it("gains the new address, keeps all else, and comes back", () => {
+    const host = openServer();
+    const old = new X509Certificate(read(host, LEAF));
+    host.bring(CERTIFY, "switch");
+    const signed = new X509Certificate(read(host, LEAF));
+    const kept = (one: X509Certificate) => [
+      one.subject,
+      one.issuer,
+      one.validTo,
+      one.keyUsage,
+      one.publicKey.export({ format: "jwk" }),
+    ];
+    expect(kept(signed)).toEqual(kept(old));
+    expect(signed.subjectAltName).toBe(`${old.subjectAltName}, IP Address:10.1.0.3`);
+    expect(signed.verify(new X509Certificate(read(host, `${PKI}/ca.crt`)).publicKey)).toBe(true);
+    host.run("revert run-p1");
+    expect([read(host, LEAF), host.log()]).toEqual([old.toString(), []]);
+  });
+
+  it("is not restored once it has been renewed", () => {
+    const host = openServer();
+    host.bring(CERTIFY, "switch");
+    host.write(LEAF, "renewed");
+    expect([host.run("revert run-p1")[0], read(host, LEAF)]).toEqual(["0", "renewed"]);
+  });
+
+  it("stays if it cannot be signed", () => {
+    const host = openServer();
+    const old = read(host, LEAF);
+    rmSync(host.at(`${PKI}/ca.key`));
+    host.bring(CERTIFY);
+    expect([host.run("switch run-p1")[0], read(host, LEAF)]).toEqual(["4", old]);
+  });
+});

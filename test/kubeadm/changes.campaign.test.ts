@@ -1,0 +1,203 @@
+import { appendFileSync, mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import fc from "fast-check";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { KubeadmSite } from "./cluster.js";
+
+const SERVERS = Number(process.env["POINTSMAN_SERVERS"] ?? 3);
+const SEED = Number(process.env["POINTSMAN_PROPERTY_SEED"] ?? 1);
+const ROLLED_BACK = 4;
+const HOUR = 3_600_000;
+const NETPLAN = "/etc/netplan/50-lan.yaml";
+const RUN = '--yes --state ../state --ssh-config "$SSH_CONFIG"';
+const APPLY = `pointsman apply plan.json ${RUN} --log-watch 1`;
+
+interface Change {
+  readonly name: string;
+  /** An entry of a change file. */
+  readonly entry: string;
+  /** The same change of each node's netplan file, for sed. */
+  readonly edit: string;
+  /** The addresses that no node may name afterwards. */
+  readonly gone?: RegExp;
+  /** What is applied first. */
+  readonly from?: Change;
+}
+
+const MTU_UP: Change = {
+  name: "MTU up",
+  entry: "hosts: [role=node, gw, gw2], link: eth0, mtu: 9000",
+  edit: "s/eth0:/&\\n      mtu: 9000/",
+};
+const SUBNET: Change = {
+  name: "new subnet",
+  entry: "hosts: role=node, renumber: { from: 10.10.0.0/24, to: 10.20.0.0/24 }, gateway: 10.20.0.1",
+  edit: "s/10\\.10\\.0/10.20.0/",
+  gone: /10\.10\.0\./,
+};
+const CHANGES: readonly Change[] = [
+  SUBNET,
+  {
+    name: "one address",
+    entry: "renumber: { cp1: 10.10.0.31 }",
+    edit: "s/0\\.0\\.11/0.0.31/",
+    gone: /10\.10\.0\.11/,
+  },
+  { name: "gateway", entry: "hosts: role=node, gateway: 10.10.0.2", edit: "s/0\\.1$/0.2/" },
+  { name: "prefix", entry: "hosts: role=node, prefix: 23", edit: "s,/24],/23]," },
+  MTU_UP,
+  { name: "MTU down", entry: MTU_UP.entry.replace("9000", "1500"), edit: "s/9000/1500/", from: MTU_UP },
+];
+
+const folder = mkdtempSync(join(tmpdir(), "kubeadm-campaign-"));
+const site = new KubeadmSite({ name: "kc", servers: SERVERS, log: join(folder, "commands.log") });
+const table = ["| Change | Duration | Service | Full size | DNS | API |", "|---|---|---|---|---|---|"];
+
+beforeAll(async () => {
+  await site.boot();
+  for (const router of ["gw", "gw2"])
+    await site.on(router, `sed -i -E 's,10.10(.0../24),&\\, 10.20\\1,' ${NETPLAN} && netplan apply`);
+  await site.on(
+    "w1",
+    "echo KUBELET_EXTRA_ARGS=--node-ip=10.10.0.21 >/etc/default/kubelet && systemctl restart kubelet",
+  );
+  await site.sh(`sed -i -E 's/10.10(.0.[12][1-9])/&,10.20\\1/; s/10.10.0.11/&,10.10.0.31/' "$KNOWN_HOSTS"`);
+  await site.init();
+  await site.awaitHealthy();
+}, HOUR);
+
+afterEach(async ({ task }) => {
+  if (task.result?.state === "fail") await site.dump();
+}, HOUR);
+
+afterAll(async () => {
+  process.stdout.write(`\nLost and sent requests; details in ${site.log}\n\n${table.join("\n")}\n`);
+  await site.remove();
+}, HOUR);
+
+async function plan({ entry }: Change): Promise<void> {
+  site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry} }\n`);
+  expect(await site.sh("pointsman plan --change change.yaml -o plan.json")).not.toContain("# by hand");
+}
+
+function rollBack(options = ""): Promise<string> {
+  return site.sh(`pointsman rollback ${RUN} ${options}`, ROLLED_BACK);
+}
+
+/** Everything in which a change or its rollback must show. A member ignores `--initial-cluster` once it has joined. */
+async function readState(): Promise<string> {
+  const script = `ip -4 -br address show eth0; ip route | grep eth0 | sort; cat /sys/class/net/eth0/mtu ${NETPLAN}
+    grep -rs '10\\.[12]0\\.0\\.' /etc/kubernetes /etc/default/kubelet | grep -v initial-cluster= | sort
+    find /etc/kubernetes -type f | sort | xargs sha256sum`;
+  const parts = await Promise.all([
+    ...site.nodes.map((node) => site.on(node, script)),
+    site.kubectl("get configmaps -A -o yaml | grep '10\\.[12]0\\.0\\.'"),
+    site.kubectl("get nodes -o 'jsonpath={..addresses}'"),
+    site.kubectl("get endpointslice kubernetes -o 'jsonpath={..addresses}'"),
+  ]);
+  return parts.join("\n").replace(/@if\d+ */g, " ");
+}
+
+/** Adds a row to the table, and returns the most requests that were lost of one kind other than the API's, and of the API's. */
+async function measure(label: string, act: () => Promise<unknown>): Promise<readonly [number, number]> {
+  const start = Date.now();
+  await act();
+  const seconds = Math.round((Date.now() - start) / 1000);
+  const counts = await site.requests(start);
+  const cells = Object.values(counts).map(({ failed, sent }) => `${failed}/${sent}`);
+  table.push(`| ${[label, `${seconds} s`, ...cells].join(" | ")} |`);
+  appendFileSync(site.log, `${table.at(-1)}\n${JSON.stringify(counts, null, 1)}\n`);
+  return [Math.max(counts.service.failed, counts.big.failed, counts.dns.failed), counts.api.failed];
+}
+
+/** Each restart may cost one request of each client. A lone API server is down while it restarts. */
+async function expectNoOutage(label: string, { gone }: Change, act: () => Promise<unknown>): Promise<void> {
+  const [lost, lostOfApi] = await measure(label, act);
+  const inFlight = gone === undefined ? 0 : site.nodes.length ** 2;
+  expect.soft(lost, label).toBeLessThanOrEqual(inFlight);
+  if (SERVERS > 1 || gone === undefined) expect.soft(lostOfApi, label).toBeLessThanOrEqual(inFlight);
+  await site.awaitHealthy();
+}
+
+async function startingFrom({ from }: Change, test: () => Promise<void>): Promise<void> {
+  if (from === undefined) return test();
+  await plan(from);
+  await site.sh(`${APPLY} --sync --state ../first`);
+  await test();
+  await rollBack("--sync --state ../first");
+}
+
+describe("A kubeadm cluster under load", { timeout: HOUR }, () => {
+  it.each(CHANGES)("applies and rolls back: $name", (change) =>
+    startingFrom(change, async () => {
+      const before = await readState();
+      await plan(change);
+      await expectNoOutage(change.name, change, () => site.sh(APPLY));
+      const after = await readState();
+      expect(after).not.toBe(before);
+      if (change.gone) expect.soft(after).not.toMatch(change.gone);
+      await expectNoOutage(`${change.name}, rollback`, change, rollBack);
+      expect(await readState()).toBe(before);
+    }),
+  );
+
+  it("rolls back after a reboot of a control plane that is half moved", async () => {
+    const before = await readState();
+    await plan(SUBNET);
+    const running = site.attempt("operator", APPLY);
+    const moved = "grep -q listen-peer-urls=https://10.20 /etc/kubernetes/manifests/etcd.yaml";
+    await site.on("cp1", `timeout 1200 sh -c 'until ${moved}; do sleep 0.2; done'`);
+    await site.reboot("cp1");
+    expect((await running).code).toBe(ROLLED_BACK);
+    await site.awaitHealthy();
+    expect(await readState()).toBe(before);
+  });
+
+  it.each(CHANGES.filter(({ gone }) => gone))(
+    "finishes although the controller is killed five times: $name",
+    async (change) => {
+      const before = await readState();
+      await plan(change);
+      await site.sh("rm -rf ../state");
+      const phases = Array.from(JSON.parse(site.read("plan.json")).phases, (_, index) => index + 1);
+      const random = { seed: SEED, numRuns: 5, unbiased: true };
+      const [chosen = []] = fc.sample(fc.subarray(phases, { minLength: 5, maxLength: 5 }), random);
+      const delays = fc.sample(fc.nat(10), random);
+      const resume = `pointsman resume ${RUN}`;
+      await measure(`${change.name}, five kills`, async () => {
+        for (const [index, phase] of chosen.entries())
+          await site.sh(killed(index === 0 ? APPLY : resume, phase, delays[index] ?? 0), 137);
+        await site.sh(resume);
+      });
+      await site.awaitHealthy();
+      expect(await readState()).not.toMatch(change.gone ?? "");
+      await rollBack();
+      await site.awaitHealthy();
+      expect(await readState()).toBe(before);
+    },
+  );
+
+  it.each(CHANGES.toReversed())("is compared with netplan apply: $name", (change) =>
+    startingFrom(change, async () => {
+      const onAll = (script: string) => Promise.all(site.nodes.map((node) => site.on(node, script)));
+      const edit = `cp ${NETPLAN} /root/lan && sed -i '${change.edit}' ${NETPLAN} && ! cmp /root/lan ${NETPLAN}`;
+      const [, lostOfApi] = await measure(`${change.name}, netplan apply`, async () => {
+        await onAll(`${edit} && netplan apply`);
+        await sleep(20_000);
+      });
+      if (change.gone) expect.soft(lostOfApi).toBeGreaterThan(0);
+      // netplan leaves an MTU that its files no longer state.
+      await onAll(`cp /root/lan ${NETPLAN} && ip link set eth0 mtu 1500 && netplan apply`);
+      await site.awaitHealthy(400);
+    }),
+  );
+});
+
+/** A script that kills a command some seconds after it has begun a phase. */
+function killed(command: string, phase: number, seconds: number): string {
+  return `${command} &
+    while kill -0 $! && ! grep -qs -e '-p${phase}"' ../state/*/runs/*/journal*; do sleep 0.2; done
+    sleep ${seconds}; kill -9 $!; wait $!`;
+}
