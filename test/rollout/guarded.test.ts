@@ -186,9 +186,8 @@ describe("A guarded run", () => {
         for (const [name, host] of fleet.hosts) {
           const tell = host.tell.bind(host);
           host.tell = (args, input) => {
-            const stdout = { kube: "absent\n", node: `unit ${isUp() ? "active" : "activating"}\n` }[
-              args[0] ?? ""
-            ];
+            const kube = { started: "started 1\n", restart: "started 2\n" }[args[3] ?? ""] ?? "absent\n";
+            const stdout = { kube, node: `unit ${isUp() ? "active" : "activating"}\n` }[args[0] ?? ""];
             return stdout === undefined ? tell(args, input) : { code: 0, stdout };
           };
           host.onGuarded = (step) => {
