@@ -87,11 +87,8 @@ function findNode(
   const leased = findLeasedLink(host, k3s, isLive);
   if (leased !== null) return { issues: [overlayIssue.leasedNodeLink(host.id, leased, { source, podCidr })] };
   const link = host.links.find((each) => each.name === name);
-  if (name !== null && isMadeByVpn(host, name))
-    return { issues: [overlayIssue.vpnNodeLink(placeOf("flannel-iface"), host.id, name)] };
-  // `flannel-link-ambiguous` reports a named link that does not exist; the default route is irrelevant then.
   if (link === undefined)
-    return { issues: (k3s?.flannelLink ?? null) === null ? [overlayIssue.noNodeLink(source, host.id)] : [] };
+    return { issues: explainNoLink(host, k3s?.flannelLink ?? null, placeOf("flannel-iface")) };
   const address = host.addresses.find((each) => each.link === link.name && each.scope === "global")?.ip;
   if (address === undefined)
     return { issues: [overlayIssue.noNodeAddress(placeOf("flannel-iface"), host.id, link.name)] };
@@ -104,6 +101,12 @@ function findNode(
     node,
     issues: other === null ? [] : [overlayIssue.leaseOutranked(source, host.id, address, other)],
   };
+}
+
+/** `flannel-link-ambiguous` reports a named link that does not exist; the default route is irrelevant then. */
+function explainNoLink(host: Host, named: LinkName | null, source: Source): readonly Issue[] {
+  if (named === null) return [overlayIssue.noNodeLink(source, host.id)];
+  return isMadeByVpn(host, named) ? [overlayIssue.vpnNodeLink(source, host.id, named)] : [];
 }
 
 /**
