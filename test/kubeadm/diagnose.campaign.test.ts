@@ -65,7 +65,11 @@ const FAULTS: readonly Fault[] = [
 ];
 
 function until(host: string, test: string): Promise<string> {
-  return site.on(host, `timeout 45 sh <<'END'\nuntil ${test}; do sleep 1; done\nEND`);
+  const evidence = "journalctl -n 40 -u kubelet; tail /var/log/pods/kube-system_*/*/*.log";
+  return site.on(
+    host,
+    `timeout 240 sh <<'END' || { ${evidence}; exit 1; }\nuntil ${test}; do sleep 1; done\nEND`,
+  );
 }
 
 async function diagnose(name: string, code: number): Promise<Diagnosis> {
@@ -82,7 +86,7 @@ afterAll(async () => {
   await site.remove();
 }, 120_000);
 
-describe("on a real kubeadm cluster", { timeout: 300_000 }, () => {
+describe("on a real kubeadm cluster", { timeout: 600_000 }, () => {
   it("verify and diagnose find nothing while it is healthy", async () => {
     const { components } = JSON.parse(await site.sh(`pointsman verify ${REACH} --json`));
     expect(components).toHaveLength(3 * 7 + 3);

@@ -84,7 +84,7 @@ export const CLUSTER_FAULTS = {
     decide: ["curl -s http://127.0.0.1:2381/metrics | grep has_leader", "0, and still 0 a minute later"],
   },
   "service-down": {
-    title: "Kubernetes is not running",
+    title: "Kubernetes component is down",
     checks: ["member-not-running"],
     rival: "The node was restarting while the hosts were read.",
     decide: ["systemctl status 'k3s*' 'rke2*' kubelet", "that the service has stopped"],

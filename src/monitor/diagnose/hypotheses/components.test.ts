@@ -111,7 +111,7 @@ describe("On a kubeadm cluster", () => {
         .reduce<Host>(tryOperation, withStates(host, {}));
     });
     const { fleet, ...files } = open(owner);
-    const clusters = fleet?.clusters.map((cluster) => ({ ...cluster, backend: "host-gw" as const })) ?? [];
+    const clusters = fleet?.clusters.map((cluster) => ({ ...cluster, backend: "none" as const })) ?? [];
     const network = joinLive({ ...FILES, snapshot }, { ...files, fleet: fleet && { ...fleet, clusters } });
     const commands = [{ host: "cp2", command: expect.stringContaining("10.244.21.0/24 via 10.10.0.21") }];
     expect(diagnoseNetwork({ network, tryChange: () => false }).diagnosis.causes).toMatchObject([

@@ -133,7 +133,7 @@ function chooseFix(
     return run("Restart the unit. Pods keep running.", `systemctl restart ${name}`);
   if (movedTo !== undefined)
     return run(
-      "Check that this copy of the manifest is current, then move it back. The kubelet starts the pod.",
+      "Check that this copy of the manifest is current, then move it back. The kubelet may take over a minute to start the pod.",
       shellCommand(["mv", "-n", movedTo, `${MANIFESTS}/${name}.yaml`]),
     );
   if (state === "no-manifest")

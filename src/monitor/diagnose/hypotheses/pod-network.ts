@@ -6,12 +6,22 @@ import {
   isFlannelVxlanName,
   type Link,
   MAIN_TABLE,
+  networkOf,
   nodeAddressOf,
   type Operation,
   operation,
+  type Route,
   routeText,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, type IPv4, type Prefix, prefix, samePrefix } from "#model/ip/index.js";
+import {
+  contains,
+  formatIPv4,
+  formatPrefix,
+  type IPv4,
+  type Prefix,
+  prefix,
+  samePrefix,
+} from "#model/ip/index.js";
 import { shellQuote } from "#model/text/index.js";
 import type { SceneFact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";
@@ -25,7 +35,9 @@ export const suspectPodNetwork: Suspect = (scene) =>
     const ends = hosts.flatMap(endOf);
     const tunnels = ends.filter(({ tunnel }) => tunnel !== null);
     const isHostGateway = scene.clusters.some(
-      ({ name, backend }) => name === nodes[0].cluster && backend === "host-gw",
+      ({ name, backend }) =>
+        name === nodes[0].cluster &&
+        (backend === "host-gw" || (backend === "none" && areRoutedDirectly(ends))),
     );
     const peers = tunnels.length > 0 || !isHostGateway ? tunnels : ends;
     const gaps = peers.flatMap((holder) =>
@@ -65,6 +77,17 @@ export function endOf(host: Host): readonly End[] {
   const subnet = bridge ? prefix(bridge.ip, bridge.length) : own && prefix(own.ip, 24);
   const address = (tunnel?.type.kind === "vxlan" ? tunnel.type.local : null) ?? nodeAddressOf(host);
   return subnet === undefined || address === null ? [] : [{ host, subnet, address, tunnel }];
+}
+
+/** Whether the nodes share a subnet, and some route another's pods through that node. */
+function areRoutedDirectly(ends: readonly End[]): boolean {
+  const subnets = new Map(ends.map(({ address, subnet }) => [address, formatPrefix(subnet)]));
+  const isDirect = ({ gateway, destination }: Route): boolean =>
+    gateway !== null && subnets.get(gateway) === formatPrefix(destination);
+  const isShared = ends[0]?.host.addresses.some((own) =>
+    ends.every(({ address }) => contains(networkOf(own), address)),
+  );
+  return isShared === true && ends.some(({ host }) => host.routes.some(isDirect));
 }
 
 interface Gap {
