@@ -96,7 +96,7 @@ function findNode(
   const node = { ...lease, link: link.name, address, mtu: link.mtu, source };
   if (nodeIp !== null && nodeIp !== address)
     return { node, issues: [overlayIssue.nodeIpElsewhere(placeOf("node-ip"), host.id, nodeIp, address)] };
-  const other = configuration ? findPreferred(cluster, host, configuration, link.name) : null;
+  const other = findPreferred(cluster, host, link.name, isLive(link.name));
   return {
     node,
     issues: other === null ? [] : [overlayIssue.leaseOutranked(source, host.id, address, other)],
@@ -113,14 +113,9 @@ function explainNoLink(host: Host, named: LinkName | null, source: Source): read
  * A permanent address that the link of a node with a leased address has, or may get. Since 0.28 flannel prefers it (pkg/ip/iface.go,
  * compareAddrs), and the files do not tell the version.
  */
-function findPreferred(
-  cluster: Cluster,
-  host: Host,
-  configuration: HostConfiguration,
-  link: LinkName,
-): IPv4 | null {
+function findPreferred(cluster: Cluster, host: Host, link: LinkName, hasLiveLease: boolean): IPv4 | null {
   const isReserved = host.reserved?.some((each) => each.link === link) === true;
-  if (!isReserved && !hasLeaseSteps(configuration, link)) return null;
+  if (!isReserved && !hasLiveLease) return null;
   const [first, second] = host.addresses.filter((each) => each.link === link && each.scope === "global");
   const { vip } = cluster;
   const mayHold =

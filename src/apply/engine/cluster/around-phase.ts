@@ -67,7 +67,7 @@ export async function clearForRollback(run: RunContext, phase: RunPhase): Promis
  * stay. An agent that does not come back is waited for and noted, but blocks nothing.
  */
 export async function settleAfterRollback(run: RunContext, phase: RunPhase): Promise<string | null> {
-  const trouble = await restartAgain(run, batchesAfterRollback(run, phase), "before");
+  const trouble = await restartAgain(run, batchesAfterRollback(run.program.phases, phase), "before");
   const ill = trouble?.why ?? (await waitForAll(run, "back", () => inspectBatches(run, phase, "before")));
   if (ill !== null && (await inspectBatches(run, withRestartsOf(phase, isServer), "before")).length > 0)
     return say.notAsBefore(phase.number, ill);

@@ -43,15 +43,15 @@ export async function restartAgain(
  * phase 1 is rolled back, or flannel would read the new MTU again.
  */
 export function batchesAfterRollback(
-  { program }: RunContext,
+  phases: readonly RunPhase[],
   { number, turns = [] }: RunPhase,
 ): readonly ClusterBatch[] {
-  const steps = program.phases.flatMap((phase) => phase.steps);
+  const steps = phases.flatMap((phase) => phase.steps);
   const waits = ({ host }: NodeRestart): boolean =>
     steps.some(
       (step) => step.host === host && step.revert.some(([first, , link]) => first === "node-restart" && link),
     );
-  const all = number === 1 ? program.phases.flatMap((phase) => phase.turns ?? []) : [];
+  const all = number === 1 ? phases.flatMap((phase) => phase.turns ?? []) : [];
   return turns.map((batch) => {
     const own = all.filter(({ servers }) => servers[0]?.host === batch.servers[0]?.host);
     const late = own.flatMap(({ restarts }) => restarts).filter(waits);
