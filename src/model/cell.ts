@@ -5,11 +5,23 @@ export interface Cell {
   readonly from: HostId;
   /**
    * An IPv4 or IPv6 address owned by a host of the fleet. With a port, as in `10.0.0.1:6443`, it is a TCP connection; as in `10.0.0.1
-   * with 9000 bytes`, a ping that must not be fragmented. Guarded gates also have the forms of `nameTarget`.
+   * with 9000 bytes`, a ping that must not be fragmented. Gates also have the forms of `nameTarget`.
    */
   readonly to: string;
   /** `any`: the kernel is free to choose, or something on the path is not modelled; it is measured but never disagrees. */
   readonly expected: "delivered" | "lost" | "any";
+  /** For pods and Services: the servers of their cluster, and the path that worked before the run. */
+  readonly servers?: readonly HostId[];
+  readonly path?: ProbePath;
+}
+
+/** The ends that were looked up for a cell of pods or Services. */
+export interface ProbePath {
+  /** The sending pod's name in /run/netns; missing if the host sends. */
+  readonly namespace?: string;
+  readonly address: string;
+  readonly port?: number;
+  readonly bytes?: number;
 }
 
 /** What was seen of a cell. */
@@ -18,4 +30,8 @@ export interface CellReading {
   readonly observed: "delivered" | "lost" | "not-measured";
   /** Why it was not measured, or which DNS servers were silent; empty otherwise. */
   readonly why: string;
+  /** Where it was delivered, if its ends were looked up. */
+  readonly path?: ProbePath;
+  /** It was not measured because its pods or its Service are gone, which says nothing about the network. */
+  readonly isGone?: true;
 }

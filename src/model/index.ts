@@ -17,7 +17,7 @@
 export { ownersOf } from "./address-owners.js";
 export { attempt, errorCode, errorMessage, need, tryParseJson, tryRead } from "./attempt.js";
 export { ATTRIBUTE_RULES, BOND_MODES } from "./attribute-table.js";
-export type { Cell, CellReading } from "./cell.js";
+export type { Cell, CellReading, ProbePath } from "./cell.js";
 export {
   API_PORT,
   CLUSTER_PORTS,
@@ -274,7 +274,14 @@ export {
   type ProbeKind,
   parseProbe,
 } from "./measurement.js";
-export { type NamedTarget, nameTarget, PUBLIC_DOMAIN, readNamedTarget } from "./named-target.js";
+export {
+  type NamedTarget,
+  nameTarget,
+  PUBLIC_DOMAIN,
+  readNamedTarget,
+  readWorkloadTarget,
+  type WorkloadTarget,
+} from "./named-target.js";
 export { nearestNames } from "./nearest-names.js";
 export { type EtcdOperation, installedRoute, type Operation, operation, type RouteKey } from "./operation.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";

@@ -4,7 +4,17 @@ const FORMS = {
   "to-pod": ["a pod on ", ""],
   /** The same by TCP: ufw and others forward pings even if they forward nothing else. */
   "to-pod-port": ["the ports of a pod on ", ""],
-  /** The subject is an address, which one of the sender's pods pings. */
+  /** The same with packets as large as the pods' MTU. */
+  "to-pod-full": ["a pod on ", " with full-size packets"],
+  /** The subjects are cluster IPs. */
+  api: ["the API at ", ""],
+  "cluster-dns": ["cluster DNS at ", ""],
+  /** The subjects are `NAMESPACE/NAME`. */
+  service: ["Service ", ""],
+  "load-balancer": ["the load balancer of ", ""],
+  /** The subject is `NAMESPACE/NAME on NODE`. */
+  "node-port": ["the node port of ", ""],
+  /** The subject is one of the targets above, or an address to ping. One of the host's pods sends. */
   "from-pod": ["", " from a pod"],
   /** The subject is an address. */
   "dns-server": ["DNS server ", ""],
@@ -22,10 +32,28 @@ export interface NamedTarget {
   readonly subject: string;
 }
 
-const KINDS: readonly NamedTarget["kind"][] = [
+const OF_WORKLOADS = [
+  "to-pod-full",
   "to-pod",
   "to-pod-port",
+  "api",
+  "cluster-dns",
+  "service",
+  "load-balancer",
+  "node-port",
+] as const;
+
+/** A target with a pod or a Service at one of its ends. */
+export interface WorkloadTarget {
+  readonly kind: (typeof OF_WORKLOADS)[number] | "address";
+  readonly subject: string;
+  readonly isFromPod: boolean;
+}
+
+/** A form comes before those that it may contain. */
+const KINDS: readonly NamedTarget["kind"][] = [
   "from-pod",
+  ...OF_WORKLOADS,
   "dns-server",
   "own-dns",
   "gateway",
@@ -48,4 +76,15 @@ export function readNamedTarget(to: string): NamedTarget | null {
       return { kind, subject: to.slice(start.length, to.length - end.length) };
   }
   return null;
+}
+
+/** Reads a cell's `to`; null if no pod and no Service takes part. */
+export function readWorkloadTarget(to: string): WorkloadTarget | null {
+  const named = readNamedTarget(to);
+  if (named === null) return null;
+  const { subject } = named;
+  if (named.kind === "from-pod")
+    return { kind: "address", subject, ...readWorkloadTarget(subject), isFromPod: true };
+  const kind = OF_WORKLOADS.find((each) => each === named.kind);
+  return kind === undefined ? null : { kind, subject, isFromPod: false };
 }

@@ -3,8 +3,9 @@ import { once } from "node:events";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { collectSnapshot, readCollected } from "#hosts/collect/index.js";
-import { askDnsServers, askResolver, measureCells, type SessionOf } from "#hosts/probe/index.js";
+import { askDnsServers, askResolver, type SessionOf } from "#hosts/probe/index.js";
 import { hostId, nameTarget } from "#model/index.js";
+import { buildMeasure } from "../../src/apply/prepare/workloads/measure-workloads.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";
 
 let network: TestNetwork;
@@ -26,6 +27,7 @@ beforeAll(async () => {
     bash: { addresses: ["10.0.0.2/24"] },
     busybox: { addresses: ["10.0.0.3/24"], kind: "busybox" },
     pod: { addresses: [] },
+    next: { addresses: [] },
   });
   // `ip netns exec` mounts this over /etc/resolv.conf.
   mkdirSync(`/etc/netns/${network.namespaceOf("bash")}`, { recursive: true });
@@ -54,8 +56,7 @@ async function useServers(host: string, ...servers: readonly string[]): Promise<
 }
 
 async function observe(from: string, ...targets: readonly string[]): Promise<string> {
-  const readings = await measureCells(
-    sessionOf,
+  const readings = await buildMeasure(sessionOf)(
     targets.map((to) => ({ from: hostId(from), to, expected: "any" })),
   );
   return readings.map(({ observed }) => observed).join(" ");
@@ -143,4 +144,25 @@ it("Pod traffic is lost if the node does not forward it, while the pods' bridge 
   expect(await observe("bash", ...both)).toBe("delivered delivered");
   sh("node", "iptables -A FORWARD -p tcp -j DROP");
   expect(await observe("bash", ...both)).toBe("delivered lost");
+});
+
+it("A loss counts while the pod that worked still runs, and not after the node's last pod has ended", async () => {
+  const measure = buildMeasure(sessionOf);
+  const cell = { from: hostId("bash"), to: nameTarget("to-pod-full", "node"), expected: "any" } as const;
+  const read = async () => (await measure([cell]))[0];
+  expect(await read()).toMatchObject({ observed: "delivered", path: { address: "10.42.0.2", bytes: 1500 } });
+  sh(
+    "node",
+    `ip link add veth1 up master cni0 type veth peer name eth0 netns ${network.namespaceOf("next")}`,
+  );
+  sh("next", "ip link set eth0 up; ip address add 10.42.0.3/24 dev eth0; ip route add default via 10.42.0.1");
+  sh("node", "iptables -A FORWARD -d 10.42.0.2 -m length --length 1500 -j DROP");
+  expect(await read()).toMatchObject({ observed: "lost" });
+  sh("node", "ip link delete veth0");
+  expect(await read()).toMatchObject({ observed: "delivered", path: { address: "10.42.0.3" } });
+  // A smaller path MTU is no loss if the sender is told.
+  sh("node", "ip route add 10.42.0.3 dev cni0 mtu 1300");
+  expect(await read()).toMatchObject({ observed: "delivered" });
+  sh("node", "ip link delete veth1");
+  expect(await read()).toMatchObject({ observed: "not-measured", isGone: true });
 });

@@ -8,7 +8,6 @@ import {
   stateFolderHere,
 } from "#hosts/collect/index.js";
 import { LabError, labReach, labStateFolder, labWords, openLab } from "#hosts/lab/index.js";
-import { measureCells } from "#hosts/probe/index.js";
 import { type DetourOptions, openSshReach, type Reach } from "#hosts/transport/index.js";
 import {
   err,
@@ -31,6 +30,7 @@ import { maskAnswers } from "./mask-answers.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 import type { ApplyRequest, RunReach } from "./request.js";
 import type { PipeTo } from "./systems/copy-system.js";
+import { buildMeasure } from "./workloads/measure-workloads.js";
 
 /** Where the hosts are. */
 export interface HostsRequest {
@@ -68,7 +68,7 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
   return ok({
     reach,
     sessionOf,
-    measure: (cells) => measureCells(sessionOf, cells),
+    measure: buildMeasure(sessionOf),
     hostProgram,
     statusOf: async (host) => {
       const why = failed.get(`probe ${host}`)?.why;

@@ -158,7 +158,7 @@ async function begin(
   const { prepared, checks } = looked;
   const { clusters, ready } = prepared;
   const { sessionOf } = hosts;
-  const fitted = await fitGates(ready, prepared.program, hosts);
+  const fitted = await fitGates(ready, prepared.program, hosts, request.skippedChecks);
   if (!fitted.ok) return fitted;
   const { program: probed } = fitted.value;
   const { program, notes } = request.skippedChecks.includes("baseline")

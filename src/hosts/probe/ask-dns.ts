@@ -115,6 +115,27 @@ export async function askDns(
   return new Map(tests.map(([to, test]) => [to, read(test)]));
 }
 
+/** Whether each of these servers resolves a name. Never throws. */
+export async function askName(
+  sessionOf: SessionOf,
+  host: HostId,
+  name: string,
+  servers: readonly string[],
+): Promise<ReadonlyMap<string, PairReading>> {
+  const replies = await sendQueries(
+    sessionOf,
+    host,
+    servers.map((server) => `${server}/${name}`),
+  );
+  const read = (server: string): PairReading => {
+    if (!replies.ok) return { kind: "not-measured", ...replies.error };
+    return replies.value.get(`${server}/${name}`) === "resolves"
+      ? { kind: "delivered" }
+      : { kind: "lost", why: say.noReply };
+  };
+  return new Map(servers.map((server) => [server, read(server)]));
+}
+
 function buildTest(
   { kind, subject }: NamedTarget,
   resolver: Result<HostResolver, NoAnswer>,

@@ -13,7 +13,12 @@ export interface PingManner {
   readonly intervalMs: number;
   /** The length of an IP packet that must not be fragmented; null for a small one. */
   readonly bytes: number | null;
+  /** The sender adapts to `fragmentation needed`, as TCP does, so that only a silent drop keeps losing such packets. */
+  readonly learnsMtu?: boolean;
 }
+
+/** The ping of a gate. */
+export const SMALL_PING: PingManner = { replyTimeoutMs: 500, intervalMs: 1, bytes: null };
 
 /** Extra time for a slow router to start its processes. */
 export const STARTING_MS = 10_000;
@@ -51,10 +56,10 @@ async function askFamily(
   host: HostId,
   { addresses, manner }: Pings,
 ): Promise<ReadonlyMap<string, PairReading>> {
-  const { replyTimeoutMs, intervalMs, bytes } = manner;
+  const { replyTimeoutMs, intervalMs, bytes, learnsMtu } = manner;
   const seconds = Math.max(1, Math.ceil(replyTimeoutMs / 1000));
   const rounds = Math.ceil(addresses.length / PINGS_AT_ONCE);
-  const data = bytes === null ? "" : String(Math.max(0, bytes - HEADER_BYTES));
+  const data = bytes === null ? "" : `${Math.max(0, bytes - HEADER_BYTES)}${learnsMtu ? "-" : ""}`;
   const answer = await askHost(sessionOf, host, {
     script: PING_SCRIPT,
     words: [String(replyTimeoutMs), String(seconds), String(intervalMs), data, ...addresses],

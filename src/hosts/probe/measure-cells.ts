@@ -12,8 +12,7 @@ import { askConnects } from "./ask-connects.js";
 import { askDns } from "./ask-dns.js";
 import { askGateways } from "./ask-gateways.js";
 import { giveUpOnSilence } from "./ask-host.js";
-import { askPings, type Pings } from "./ask-pings.js";
-import { buildPodProbe } from "./ask-pods.js";
+import { askPings, type Pings, SMALL_PING } from "./ask-pings.js";
 import { inParallel } from "./in-parallel.js";
 import { say } from "./messages.js";
 import type { PairReading } from "./pair-reading.js";
@@ -29,7 +28,6 @@ export interface MeasureOptions {
 
 type Readings = ReadonlyMap<string, PairReading>;
 
-const DEFAULT_REPLY_MS = 500;
 const DEFAULT_PARALLEL = 32;
 
 /**
@@ -42,9 +40,8 @@ export async function measureCells(
   cells: readonly Cell[],
   options: MeasureOptions = {},
 ): Promise<readonly CellReading[]> {
-  const manner = { replyTimeoutMs: options.replyTimeoutMs ?? DEFAULT_REPLY_MS, intervalMs: 1, bytes: null };
+  const manner = { ...SMALL_PING, replyTimeoutMs: options.replyTimeoutMs ?? SMALL_PING.replyTimeoutMs };
   const sessionOf = giveUpOnSilence(sessions);
-  const askPods = buildPodProbe(sessionOf, manner);
   const senders = [...groupBy(cells, ({ from }) => from)];
   const measured = await inParallel(senders, options.parallel ?? DEFAULT_PARALLEL, async ([host, own]) => {
     const ask = async (targets: readonly string[]): Promise<Readings> =>
@@ -52,7 +49,6 @@ export async function measureCells(
         ...(await askOnce(sessionOf, host, { addresses: targets.filter(hasAddress), manner })),
         ...(await askGateways(sessionOf, host, pick(targets, "gateway"))),
         ...(await askDns(sessionOf, host, pick(targets, "dns-server", "own-dns", "names"))),
-        ...(await askPods(host, pick(targets, "to-pod", "to-pod-port", "from-pod"))),
       ]);
     return [host, await askTwice([...new Set(own.map(({ to }) => to))], ask)] as const;
   });

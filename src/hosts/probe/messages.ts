@@ -13,7 +13,6 @@ export const say = {
   noConnector: "the host has neither bash nor nc",
   noDnsTool: "the host has neither bash nor a usable nslookup",
   noResolver: "the host has no resolver settings of its own",
-  noPod: "no pod answers its own node",
   noAddress: (text: string): string => `\`${text}\` is not an IP address`,
   dnsSilent: (servers: readonly string[]): string =>
     servers.length === 0 ? "none is configured" : `no reply from ${fewQuoted(servers)}`,

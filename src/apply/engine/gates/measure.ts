@@ -1,6 +1,6 @@
-import { type Cell, type CellReading, readCellTarget } from "#model/index.js";
+import { type Cell, type CellReading, readCellTarget, readWorkloadTarget } from "#model/index.js";
 import { contains, parseIPv4, parsePrefix } from "#model/ip/index.js";
-import { leaveIfWished, type RunContext } from "../rounds/context.js";
+import { leaveIfWished, note, type RunContext } from "../rounds/context.js";
 import { servicesHeld } from "../rounds/services.js";
 import type { RunPhase } from "../terms/run-program.js";
 import { describeReadings } from "../wording/describe-readings.js";
@@ -63,7 +63,8 @@ const MOST_NAMED = 8;
 
 /**
  * Measures until all cells agree `consecutive` times in a row over at least `settleSeconds`, time runs out, or the operator aborts (if
- * that ends this gate). An unmeasured cell or quorum never agrees; one disagreement resets the count.
+ * that ends this gate). An unmeasured cell or quorum never agrees, unless its pods or its Service are gone. One disagreement resets the
+ * count.
  */
 export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswer> {
   const { clock, emit } = run.ports;
@@ -72,7 +73,7 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
   for (;;) {
     leaveIfWished(run);
     const startedMs = clock.monotonicMs();
-    const { disagreements, what, isChanged } = await inspectOnce(run, ask);
+    const { disagreements, what, isChanged, gone } = await inspectOnce(run, ask);
     const nowMs = clock.monotonicMs();
     agreements = what.length === 0 ? agreements + 1 : 0;
     if (agreements === 1) firstMs = startedMs;
@@ -81,6 +82,7 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
     emit({ kind: "gate", phase, agreements, wanted, disagreements, secondsLeft });
     const isEnough = agreements >= wanted && nowMs - firstMs >= ask.settleSeconds * 1000;
     if (isEnough && isInTime(ask, nowMs)) {
+      await noteGone(run, gone);
       return { passed: true, what: [messages.agreed(agreements)], disagreements };
     }
     const pauseMs = pauseOf(ask);
@@ -93,6 +95,16 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
 
 function endOf({ untilMs, failsAtMs = untilMs }: GateAsk, agreements: number): number {
   return agreements > 0 ? untilMs : Math.min(untilMs, failsAtMs);
+}
+
+/** The operator is told once what the gates no longer test. */
+async function noteGone(run: RunContext, gone: readonly CellReading[]): Promise<void> {
+  if (gone.length === 0) return;
+  const detail = `The gate passed, but ${describeReadings(gone, MOST_NAMED).join("; ")}.`;
+  const isTold = run.ports.journal
+    .entries()
+    .some((entry) => entry.kind === "note" && entry.detail === detail);
+  if (!isTold) await note(run, "workloads-gone", detail);
 }
 
 function isInTime({ untilMs, mayBeLate }: GateAsk, nowMs: number): boolean {
@@ -113,6 +125,7 @@ interface Inspection {
   readonly what: readonly string[];
   /** A host has changed since it applied; `what` reports only that. */
   readonly isChanged: boolean;
+  readonly gone: readonly CellReading[];
 }
 
 async function inspectOnce(run: RunContext, ask: GateAsk): Promise<Inspection> {
@@ -123,11 +136,13 @@ async function inspectOnce(run: RunContext, ask: GateAsk): Promise<Inspection> {
     ask.findChange?.() ?? null,
   ]);
   const disagreements = disagreementsOf(cells, readings);
-  if (change !== null) return { disagreements, what: [change], isChanged: true };
+  const gone = readings.filter(({ isGone }) => isGone);
+  if (change !== null) return { disagreements, gone, what: [change], isChanged: true };
   // Not concurrently with `findChange`: both call the host program, over one session per host.
   const cluster = (await ask.lookAtCluster?.()) ?? [];
   return {
     disagreements,
+    gone,
     isChanged: false,
     what: [
       ...describeReadings(disagreements, MOST_NAMED),
@@ -137,12 +152,16 @@ async function inspectOnce(run: RunContext, ask: GateAsk): Promise<Inspection> {
   };
 }
 
-/** During a full stop with restarts, the pod network is left out: it follows the change only when the cluster starts. */
+/**
+ * Workloads are left out while nodes are stopped. During a full stop with restarts, so is the whole pod network: it follows the change
+ * only when the cluster starts.
+ */
 function findMeasurable(run: RunContext, cells: readonly Cell[]): readonly Cell[] {
   const { starts, podNetworks = [] } = run.program;
-  if (starts === undefined || servicesHeld(run).length === 0) return cells;
-  const networks = podNetworks.flatMap((text) => parsePrefix(text) ?? []);
+  if (servicesHeld(run).length === 0) return cells;
+  const networks = starts === undefined ? [] : podNetworks.flatMap((text) => parsePrefix(text) ?? []);
   return cells.filter(({ to }) => {
+    if (readWorkloadTarget(to) !== null) return false;
     const ip = parseIPv4(readCellTarget(to).address);
     return ip === null || !networks.some((network) => contains(network, ip));
   });
@@ -152,13 +171,14 @@ function findMeasurable(run: RunContext, cells: readonly Cell[]): readonly Cell[
 function disagreementsOf(cells: readonly Cell[], readings: readonly CellReading[]): readonly CellReading[] {
   const byPair = new Map(readings.map((reading) => [pairOf(reading.cell), reading]));
   return cells
-    .map((cell): CellReading => {
+    .map(({ from, to, expected }): CellReading => {
+      const cell = { from, to, expected };
       const reading = byPair.get(pairOf(cell));
       return reading === undefined
         ? { cell, observed: "not-measured", why: messages.noReading() }
         : { ...reading, cell };
     })
-    .filter(({ cell, observed }) => cell.expected !== "any" && cell.expected !== observed);
+    .filter(({ cell, observed, isGone }) => !isGone && cell.expected !== "any" && cell.expected !== observed);
 }
 
 function pairOf({ from, to }: Cell): string {

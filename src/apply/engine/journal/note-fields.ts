@@ -48,6 +48,8 @@ type RunNote =
   | "attempt"
   | "awaited-pod"
   | "baseline-excused"
+  | "workloads"
+  | "workloads-gone"
   | "begins-again"
   | "cordoned"
   | "cordoning"

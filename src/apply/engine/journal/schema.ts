@@ -8,7 +8,22 @@ const host = z
   .min(1)
   .transform((name) => name as HostId);
 const words = z.tuple([z.string()], z.string());
-const cell = z.object({ from: host, to: z.string(), expected: z.enum(["delivered", "lost", "any"]) });
+const probePath = z.object({
+  namespace: z
+    .string()
+    .regex(/^[\w-]+$/)
+    .exactOptional(),
+  address: z.ipv4(),
+  port: z.number().exactOptional(),
+  bytes: z.number().exactOptional(),
+});
+const cell = z.object({
+  from: host,
+  to: z.string(),
+  expected: z.enum(["delivered", "lost", "any"]),
+  servers: z.array(host).exactOptional(),
+  path: probePath.exactOptional(),
+});
 
 const early = { isEarly: z.literal(true).exactOptional() };
 const strings = z.array(z.string());

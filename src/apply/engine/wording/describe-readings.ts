@@ -5,6 +5,7 @@ import {
   nameTarget,
   readCellTarget,
   readNamedTarget,
+  readWorkloadTarget,
 } from "#model/index.js";
 import { fewQuoted, plural } from "#model/text/index.js";
 
@@ -16,7 +17,8 @@ export function describeReadings(readings: readonly CellReading[], most: number)
   );
   const groups = grouped(
     byTarget,
-    (same) => `${sendersOf(same)} ${same[0].observed} ${same[0].why} ${kindOf(same[0])}`,
+    (same) =>
+      `${sendersOf(same)} ${same[0].observed} ${same[0].why} ${kindOf(same[0])} ${kindOf(same[0]) && innerKindOf(same[0].cell.to)}`,
   );
   const lines = groups.slice(0, most).map((group) => {
     const [first] = group[0];
@@ -44,7 +46,9 @@ function basisOf(to: string): string {
   const [named, { address, probe }] = [readNamedTarget(to), readCellTarget(to)];
   if (named?.kind === "own-dns" || named?.kind === "names") return nameTarget("own-dns", "any");
   if (named?.kind === "to-pod-port") return nameTarget("to-pod", named.subject);
-  if (named?.kind === "from-pod") return named.subject;
+  if (named?.kind === "to-pod-full") return nameTarget("to-pod-port", named.subject);
+  if (named?.kind === "from-pod")
+    return innerKindOf(to) === "to-pod-full" ? nameTarget("from-pod", basisOf(named.subject)) : named.subject;
   return probe.kind === "full-size" ? address : to;
 }
 
@@ -53,10 +57,20 @@ function kindOf({ cell, observed }: CellReading): NamedTarget["kind"] | undefine
   return observed === "lost" ? readNamedTarget(cell.to)?.kind : undefined;
 }
 
+/** The kind of target to which a pod sends. */
+function innerKindOf(to: string): NamedTarget["kind"] | undefined {
+  const target = readWorkloadTarget(to);
+  return target?.isFromPod && target.kind !== "address" ? target.kind : undefined;
+}
+
 function describeResult(first: CellReading, targets: readonly string[]): string {
   const kind = kindOf(first);
   if (kind === undefined) return `${RESULTS[first.observed]} ${fewQuoted(targets)}`;
-  const subjects = fewQuoted(targets.flatMap((to) => readNamedTarget(to)?.subject ?? []));
+  const inner = innerKindOf(first.cell.to);
+  const names = fewQuoted(
+    targets.flatMap((to) => (readWorkloadTarget(to) ?? readNamedTarget(to))?.subject ?? []),
+  );
+  const subjects = inner === undefined ? names : nameTarget(inner, names);
   return `${kind === "names" ? "cannot resolve" : RESULTS.lost} ${kind === "own-dns" ? first.cell.to : nameTarget(kind, subjects)}`;
 }
 

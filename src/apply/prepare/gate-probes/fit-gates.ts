@@ -4,6 +4,8 @@ import { surveyFleet } from "../guarded/survey.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
+import { surveyWorkloads, WORKLOADS } from "../workloads/survey-workloads.js";
+import { noteWorkloads } from "../workloads/workload-cells.js";
 import { expectProbed, findGateProbes } from "./gate-probes.js";
 
 /** A run whose gates expect what works before it. The notes name what could not be measured. */
@@ -17,14 +19,19 @@ export async function fitGates(
   ready: ReadyPlan,
   program: RunProgram,
   hosts: OpenedHosts,
+  skipped: readonly string[],
 ): Promise<Result<FittedRun, Failure>> {
   const survey = await surveyFleet(hosts, program);
   if (!survey.ok) return survey;
-  const probes = findGateProbes(ready, program, survey.value);
+  const workloads = skipped.includes(WORKLOADS)
+    ? []
+    : await surveyWorkloads(hosts.sessionOf, ready.plan, program);
+  const probes = findGateProbes(ready, program, survey.value, workloads);
   const cells = probes.flatMap(({ baseline }) => baseline);
   // A fix starts in an outage: silent hosts are expected, and time is short.
   const { readings, notes } = await measureBefore(cells, hosts.measure, program.fix === undefined ? 3 : 1);
-  return ok({ program: expectProbed(program, probes, readings), notes });
+  const probed = expectProbed(program, probes, readings);
+  return ok({ program: probed, notes: workloads.length === 0 ? notes : [...notes, noteWorkloads(probed)] });
 }
 
 /** A cell without a result is in no gate, so it is tried again, and the operator is told if that does not help. */
@@ -39,7 +46,7 @@ export async function measureBefore(
   for (let attempt = 0; attempt < attempts && open.length > 0; attempt += 1) {
     const measured = await measure(open);
     for (const reading of measured) readings.set(nameOfCell(reading.cell), reading);
-    unmeasured = measured.filter(({ observed }) => observed === "not-measured");
+    unmeasured = measured.filter(({ observed, isGone }) => observed === "not-measured" && !isGone);
     open = unmeasured.map(({ cell }) => cell);
   }
   const detail = `The gates leave out what could not be measured before the change: ${describeReadings(unmeasured, 3).join("; ")}.`;

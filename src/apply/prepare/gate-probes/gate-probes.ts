@@ -1,11 +1,13 @@
 import type { RunProgram } from "#apply/engine/index.js";
-import type { CellReading } from "#model/index.js";
+import type { Cell, CellReading } from "#model/index.js";
 import { probeGuarded } from "../guarded/guarded-cells.js";
 import type { FleetSurvey } from "../guarded/survey.js";
 import { type CellEnds, type GateProbe, mapGates, nameOfCell } from "../program/gates.js";
 import { findKeptFlows } from "../program/measured-cells.js";
 import { probeNewVips } from "../program/new-vip.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
+import type { ClusterWorkloads } from "../workloads/survey-workloads.js";
+import { probeWorkloads } from "../workloads/workload-cells.js";
 import { probeFix } from "./fix-cells.js";
 import { probeIpv6, probeIpv6Gateways } from "./ipv6-cells.js";
 import { probeOpenCells } from "./kept-cells.js";
@@ -17,6 +19,7 @@ export function findGateProbes(
   ready: ReadyPlan,
   program: RunProgram,
   survey: FleetSurvey = new Map(),
+  workloads: readonly ClusterWorkloads[] = [],
 ): readonly GateProbe[] {
   return [
     probeOpenCells(ready.states, program, findKeptFlows(ready)),
@@ -26,6 +29,7 @@ export function findGateProbes(
     probePorts(ready, program),
     probeNewVips(ready),
     probeGuarded(ready, program, survey),
+    probeWorkloads(ready, program, workloads),
     probeFix(ready, program),
   ].filter((probe) => probe !== null);
 }
@@ -37,11 +41,16 @@ export function expectProbed(
   readings: readonly CellReading[],
 ): RunProgram {
   const delivered = readings.filter(({ observed }) => observed === "delivered");
-  const names = new Set(delivered.map(({ cell }) => nameOfCell(cell)));
-  const worked = (cell: CellEnds): boolean => names.has(nameOfCell(cell));
-  return probes.reduce(
+  const paths = new Map(delivered.map(({ cell, path }) => [nameOfCell(cell), path]));
+  const worked = (cell: CellEnds): boolean => paths.has(nameOfCell(cell));
+  const withPath = (cell: Cell): Cell => {
+    const path = paths.get(nameOfCell(cell));
+    return path === undefined ? cell : { ...cell, path };
+  };
+  const probed = probes.reduce(
     (run, { gates, expect }) =>
       mapGates(run, (gate) => (gates.includes(gate.kind) ? expect(gate, worked) : gate.cells)),
     program,
   );
+  return mapGates(probed, ({ cells }) => cells.map(withPath));
 }

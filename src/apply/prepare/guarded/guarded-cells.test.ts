@@ -68,8 +68,8 @@ describe("The gate of a guarded phase", () => {
     expect(cellsAt(phase)).toEqual(
       expect.arrayContaining([
         ...["n1 10.0.0.2", "n2 10.0.0.254", "n1 fd00::2", "n2 10.0.0.1:6443", "n1 10.0.0.2:10250"],
-        ...["n1 10.0.0.2 with 1500 bytes", "n2 10.42.1.1 with 1450 bytes", "n1 a pod on n2"],
-        ...["n2 10.42.1.1 from a pod", "n2 any of the DNS servers in use", "n2 names in lan"],
+        ...["n1 10.0.0.2 with 1500 bytes", "n2 10.42.1.1 with 1450 bytes"],
+        ...["n2 10.0.0.254 from a pod", "n2 any of the DNS servers in use", "n2 names in lan"],
         "n2 the default gateway for IPv4",
       ]),
     );

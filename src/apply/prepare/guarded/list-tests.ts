@@ -55,7 +55,7 @@ export function listPairTests(scene: GuardedScene, from: HostId, to: HostId): re
   const isMoving = [from, to].some((host) => givesUp(scene, host).some(({ isIpv6 }) => isIpv6));
   const left = givesUp(scene, from).filter((old) => own.every(({ origin }) => origin !== old.origin));
   const wanted = others.filter((target) => left.every(({ network }) => network !== target.network));
-  const tests = wanted.flatMap((target) => {
+  return wanted.flatMap((target) => {
     const near = own.find(({ network }) => network === target.network);
     const isNew = target.origin === null || (target.isIpv6 && (isMoving || near?.origin === null));
     const origin = target.origin !== null && near?.origin !== null ? target.origin : (known ?? target.origin);
@@ -70,7 +70,6 @@ export function listPairTests(scene: GuardedScene, from: HostId, to: HostId): re
       scene.findStated(from, target.address, to),
     );
   });
-  return from === to ? tests : [...tests, ...listPodTests(scene, from, to)];
 }
 
 function endpointsIn({ endpoints, done }: GuardedScene, host: HostId): readonly Endpoint[] {
@@ -111,18 +110,6 @@ function listPorts(
     `${address}:${number}`,
     `${origin.address}:${number}`,
   ]);
-}
-
-function listPodTests(scene: GuardedScene, from: HostId, to: HostId): readonly GuardedTest[] {
-  const cluster = scene.nodes.get(to)?.cluster;
-  if (cluster === undefined || cluster !== scene.nodes.get(from)?.cluster) return [];
-  const inner = endpointsIn(scene, to).findLast(({ isOfPods, isIpv6 }) => isOfPods && !isIpv6)?.address;
-  const targets = [
-    nameTarget("to-pod", to),
-    nameTarget("to-pod-port", to),
-    ...(inner === undefined ? [] : [nameTarget("from-pod", inner)]),
-  ];
-  return testsOf(from, targets.map(unchanged), scene.findStated(from, inner ?? "", to));
 }
 
 function unchanged(target: string): Targets[number] {

@@ -17,6 +17,7 @@ import { ifupdown2, interfacesNew, uciChanges } from "./checks/pending-changes.j
 import { sessions } from "./checks/sessions.js";
 import { sshAddress } from "./checks/ssh-address.js";
 import { virtualAddress } from "./checks/virtual-address.js";
+import { workloads } from "./checks/workloads.js";
 
 /** All checks, in the order in which they are made: what needs no host first, the matrix last. */
 export const CHECKS: readonly PreflightRule[] = [
@@ -41,6 +42,7 @@ export const CHECKS: readonly PreflightRule[] = [
   virtualAddress,
   newGateway,
   newDns,
+  workloads,
   firstHost,
   baseline,
 ];

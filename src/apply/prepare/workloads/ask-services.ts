@@ -1,0 +1,106 @@
+import { ASK_KUBECTL } from "#hosts/discover/index.js";
+import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import type { HostId } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
+
+/** A Service that has a ready endpoint, with the TCP port on which it is probed. */
+export interface ProbedService {
+  /** `NAMESPACE/NAME`. */
+  readonly name: string;
+  readonly port: number;
+  /** null, like `nodePort`, if only nodes with one of its pods serve it: that pod may move. */
+  readonly clusterIp: string | null;
+  readonly nodePort: number | null;
+  /** null if it is not a LoadBalancer; empty while it waits for an address. */
+  readonly balancers: readonly string[] | null;
+  readonly isDns: boolean;
+}
+
+/** How pods reach the API. */
+export const API_SERVICE = "default/kubernetes";
+
+const SERVICE_FIELDS = [
+  "{.metadata.namespace}/{.metadata.name}",
+  '{range .spec.ports[?(@.protocol=="TCP")]}{.port}:{.targetPort}:{.nodePort} {end}',
+  "{.spec.clusterIPs[*]}",
+  "{.status.loadBalancer.ingress[*].ip}",
+  "{.spec.internalTrafficPolicy}",
+  "{.spec.externalTrafficPolicy}",
+  "{.metadata.labels.k8s-app}",
+  "{.spec.type}",
+];
+
+const SERVICES = `
+ask get services -A -o 'jsonpath={range .items[*]}service|${SERVICE_FIELDS.join("|")}{"\\n"}{end}' &&
+ask get endpointslices -A -o 'jsonpath={range .items[*]}slice|{.metadata.namespace}/{.metadata.labels.kubernetes\\.io/service-name}|{.endpoints[*].conditions.ready}{"\\n"}{end}'`;
+
+/** Calico, Cilium and Antrea have kinds of their own. */
+const POLICIES = `
+kinds=$(ask api-resources --verbs=list -o name | grep '^[a-z]*networkpolicies[.]' | tr '\\n' ,)
+[ -n "$kinds" ] && ask get "\${kinds%,}" -A -o name`;
+
+/** SSH and MySQL servers lock out a client that keeps connecting without logging in. */
+const UNFORGIVING = /^(?:22|2222|3306|.*(?:ssh|mysql|mariadb).*)$/;
+
+/** Web servers are used to connections that send nothing. */
+const WEB_PORTS = [80, 443, 8080, 8443];
+
+/** The Services that can be probed, those with a web port first; null if no server answers. */
+export async function askServices(
+  sessionOf: SessionOf,
+  servers: readonly HostId[],
+): Promise<readonly ProbedService[] | null> {
+  const rows = (await askServers(sessionOf, servers, SERVICES))?.split("\n").map((line) => line.split("|"));
+  if (rows === undefined) return null;
+  const ready = new Set(
+    rows.flatMap(([kind, name, states]) => (kind === "slice" && states?.includes("true") ? name : [])),
+  );
+  return rows
+    .flatMap(([kind, ...fields]) => (kind === "service" && ready.has(fields[0]) ? parseService(fields) : []))
+    .sort(webFirst);
+}
+
+/** False only if the API says that the cluster has no network policy. */
+export async function mayHavePolicies(sessionOf: SessionOf, servers: readonly HostId[]): Promise<boolean> {
+  return (await askServers(sessionOf, servers, POLICIES)) !== "";
+}
+
+async function askServers(
+  sessionOf: SessionOf,
+  servers: readonly HostId[],
+  query: string,
+): Promise<string | null> {
+  const question = { script: `${TOOL_PATH}\n${ASK_KUBECTL}${query}`, words: [], timeoutMs: 25_000 };
+  for (const server of servers) {
+    const answer = await askHost(sessionOf, server, question);
+    if (answer.ok && answer.value.code === 0) return answer.value.stdout;
+  }
+  return null;
+}
+
+function parseService(fields: readonly string[]): readonly ProbedService[] {
+  const [name = "", ports = "", inner = "", outer = "", internal, external, app, type] = fields;
+  const [chosen] = [...ports.matchAll(/(\d+):([\w-]*):(\d*)/g)]
+    .filter(([, port = "", target = ""]) => !UNFORGIVING.test(port) && !UNFORGIVING.test(target))
+    .map(([, port, , nodePort]) => ({ port: Number(port), nodePort: Number(nodePort) || null }))
+    .sort(webFirst);
+  if (chosen === undefined) return [];
+  return [
+    {
+      name,
+      port: chosen.port,
+      clusterIp: internal === "Local" ? null : (addressesIn(inner)[0] ?? null),
+      nodePort: external === "Local" ? null : chosen.nodePort,
+      balancers: type === "LoadBalancer" ? addressesIn(outer) : null,
+      isDns: app === "kube-dns" && chosen.port === 53,
+    },
+  ];
+}
+
+function addressesIn(list: string): readonly string[] {
+  return list.split(" ").filter((word) => parseIPv4(word) !== null);
+}
+
+function webFirst(a: { readonly port: number }, b: { readonly port: number }): number {
+  return Number(WEB_PORTS.includes(b.port)) - Number(WEB_PORTS.includes(a.port));
+}

@@ -1,0 +1,111 @@
+import { type Cell, type HostId, type NamedTarget, nameTarget } from "#model/index.js";
+import type { ClusterWorkloads } from "./survey-workloads.js";
+
+/** A cell of workloads, with what invariants and gaps are matched against. */
+export interface WorkloadTest {
+  readonly cell: Cell;
+  readonly kind: NamedTarget["kind"];
+  /** The destination before the run. */
+  readonly address: string;
+  /** The node at the far end; missing if a Service chooses it. */
+  readonly node?: HostId;
+}
+
+type Target = Omit<WorkloadTest, "cell"> & { readonly subject: string };
+
+/** These bound the work of a gate, whatever the size of the cluster. */
+const MAX = { nodes: 16, unchanged: 4, peers: 4, services: 4, nodePorts: 2, balancers: 16, clients: 2 };
+
+/**
+ * What one gate tests in a cluster. In a large one, most of the nodes that take part are among the `changed`. `outsiders` are the
+ * clients of node ports and load balancers: a node would serve a load balancer's address itself, even if nothing announces it.
+ */
+export function listWorkloadTests(
+  cluster: ClusterWorkloads,
+  changed: ReadonlySet<HostId>,
+  outsiders: readonly HostId[],
+): readonly WorkloadTest[] {
+  const all = [...cluster.nodes.keys()];
+  const moved = spread(
+    all.filter((node) => changed.has(node)),
+    MAX.nodes - MAX.unchanged,
+  );
+  const nodes = all.length <= MAX.nodes ? all : [...new Set([...moved, ...spread(all, MAX.unchanged)])];
+  const exposed = listExposed(cluster, nodes);
+  const clients = [...outsiders.slice(0, MAX.clients), ...all.slice(0, 1)];
+  return [
+    ...nodes.flatMap((node) => listFromNode(cluster, node)),
+    ...clients.flatMap((from) => exposed.map((target) => buildTest(cluster, from, target, false))),
+  ];
+}
+
+/** At most that many, evenly apart. */
+function spread<T>(list: readonly T[], most: number): readonly T[] {
+  const step = Math.max(1, list.length / most);
+  return Array.from({ length: most }, (_, index) => list[Math.floor(index * step)]).filter(
+    (each) => each !== undefined,
+  );
+}
+
+/** The node also probes pods itself, as an API server calls webhooks. It sends everything if none of its pods can. */
+function listFromNode(cluster: ClusterWorkloads, from: HostId): readonly WorkloadTest[] {
+  const hasSender = cluster.nodes.get(from)?.pods.some(({ namespace }) => namespace) ?? true;
+  const peers = listPeers(cluster, from);
+  const toPods = (...kinds: readonly Target["kind"][]): readonly Target[] =>
+    peers.flatMap((node) => {
+      const address = cluster.nodes.get(node)?.pods[0]?.address ?? "";
+      return kinds.map((kind) => ({ kind, subject: node, node, address }));
+    });
+  const ofPods = [
+    ...(hasSender ? toPods("to-pod-port") : []),
+    ...toPods("to-pod-full"),
+    ...listServices(cluster),
+  ];
+  return [
+    ...toPods("to-pod", "to-pod-port").map((target) => buildTest(cluster, from, target, false)),
+    ...ofPods.map((target) => buildTest(cluster, from, target, hasSender)),
+  ];
+}
+
+/** The next nodes that have pods, in a ring. */
+function listPeers({ nodes }: ClusterWorkloads, from: HostId): readonly HostId[] {
+  const ring = [...nodes.keys()];
+  const place = ring.indexOf(from);
+  return [...ring.slice(place + 1), ...ring.slice(0, place)]
+    .filter((node) => nodes.get(node)?.pods.length !== 0)
+    .slice(0, MAX.peers);
+}
+
+function listServices({ api, dns, services }: ClusterWorkloads): readonly Target[] {
+  const target = (kind: Target["kind"], address: string | null, name?: string): readonly Target[] =>
+    address === null ? [] : [{ kind, address, subject: name ?? address }];
+  const others = services.flatMap(({ name, clusterIp }) => target("service", clusterIp, name));
+  return [...target("api", api), ...target("cluster-dns", dns), ...others.slice(0, MAX.services)];
+}
+
+function listExposed({ services, nodes }: ClusterWorkloads, chosen: readonly HostId[]): readonly Target[] {
+  const withPort = services.filter(({ nodePort }) => nodePort !== null).slice(0, MAX.nodePorts);
+  const ports = chosen.flatMap((node) => {
+    const address = nodes.get(node)?.addresses[0] ?? "";
+    return withPort.map(
+      ({ name }): Target => ({ kind: "node-port", subject: `${name} on ${node}`, node, address }),
+    );
+  });
+  const balanced = services.flatMap(({ name, balancers }): readonly Target[] =>
+    balancers?.[0] === undefined ? [] : [{ kind: "load-balancer", subject: name, address: balancers[0] }],
+  );
+  return [...ports, ...balanced.slice(0, MAX.balancers)];
+}
+
+function buildTest(
+  { servers }: ClusterWorkloads,
+  from: HostId,
+  { subject, ...target }: Target,
+  isFromPod: boolean,
+): WorkloadTest {
+  const to = nameTarget(target.kind, subject);
+  return {
+    ...target,
+    cell: { from, to: isFromPod ? nameTarget("from-pod", to) : to, expected: "delivered", servers },
+  };
+}

@@ -1,0 +1,14 @@
+/** Why a probe of workloads has no result, and what the operator is told before a run. */
+export const say = {
+  noApi: "kubectl got no answer on the servers",
+  noBalancer: "it has no address",
+  gone: "the pods or the Service are gone",
+  isolated: "a pod has ended, and a network policy may isolate the others",
+  measured: (kinds: readonly string[], missing: readonly string[]): string =>
+    [
+      ...(kinds.length === 0 ? [] : [`The gates also test ${kinds.join(", ")}.`]),
+      ...(missing.length === 0
+        ? []
+        : [`Not tested, because none was found or works now: ${missing.join(", ")}.`]),
+    ].join(" "),
+} as const;
