@@ -104,6 +104,12 @@ describe.each([
     expect(findFollowers(planned, node, "10.10.0.50")).toEqual(["gw", `n${3 - node}`, "n3"]);
   });
 
+  it("cannot be removed while pods need them", () => {
+    const change = "{ hosts: n1, routes: { remove: [{ to: 10.244.2.0/24 }] } }";
+    const router = FORMATS.netplan.render("10.10.0.1/24", TO_PODS.slice(0, 1));
+    expect(plan({ ...cluster(change), "gw.yaml": router })).toMatchObject({ outcome: { kind: "refused" } });
+  });
+
   it("are added by a command, without a restart", () => {
     const planned = plan(cluster("{ hosts: n1, routes: { add: [{ to: 10.244.9.0/24, via: 10.10.0.12 }] } }"));
     expect(commandsOf(planned).map(({ command }) => command)).toEqual([

@@ -9,6 +9,7 @@
  * - `program`: turns a plan into commands, gates and the lengths of deadlines.
  * - `gate-probes`: what the gates measure besides pings.
  * - `guarded`: the gates of guarded phases, and what a run learns from the first hosts.
+ * - `workloads`: what the gates measure of pods and Services.
  * - `ports`: the interface to the opened hosts.
  * - `preflight`: inspects the hosts before a run; `checks` has one file for each check.
  * - `health`: evaluates etcd, Kubernetes and services.

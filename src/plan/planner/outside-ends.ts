@@ -1,5 +1,5 @@
-import { cached, type Exits, type Flow, isMereDoubt } from "#model/index.js";
-import { UNSPECIFIED } from "#model/ip/index.js";
+import { cached, type Exits, type Flow, type HostId, isMereDoubt, ownedPart } from "#model/index.js";
+import { contains, type IPv4, UNSPECIFIED } from "#model/ip/index.js";
 import {
   evaluateExits,
   type FlowKey,
@@ -12,7 +12,7 @@ import {
 export interface OutsideEnds {
   readonly before: Exits["exits"];
   readonly after: Exits["exits"];
-  /** The sender has a route before and none after: a prefix that becomes on-link is no such loss. */
+  /** The sender has a route before and none after, or none to the node of these pods. A prefix that becomes on-link is no such loss. */
   readonly losesRoute: boolean;
   /** It leaves the sender before, and a rule drops it after. */
   readonly getsFiltered: boolean;
@@ -45,12 +45,25 @@ function exitsAtEnds({ before, after }: Worlds, key: FlowKey, onlyExit: OnlyExit
     return [only === key.host ? "self" : host.id];
   };
   const isRouted = hasRoute(before, key);
+  const [old, next] = [exitsIn(before), [...new Set(after.flatMap(exitsIn))]];
+  const missesPods = old.some(
+    (exit) => exit !== "self" && !next.includes(exit) && hasPods(before, exit, key.to),
+  );
   return {
-    before: exitsIn(before),
-    after: [...new Set(after.flatMap(exitsIn))],
-    losesRoute: isRouted && !after.every((world) => hasRoute(world, key)),
+    before: old,
+    after: next,
+    losesRoute: missesPods || (isRouted && !after.every((world) => hasRoute(world, key))),
     getsFiltered: isRouted && after.some((world) => isFilteredOut(world, key)) && !isFilteredOut(before, key),
   };
+}
+
+/** Where a plan has no pod bridge, a node's own pod subnet ends in a blackhole route of its CNI. */
+function hasPods(world: World, id: HostId, address: IPv4): boolean {
+  const host = world.hosts[world.indexOf.get(id) ?? -1]?.stages[0]?.host;
+  const routes = host?.owners?.podNetworks.some((pods) => contains(pods, address))
+    ? ownedPart(host).routes
+    : [];
+  return routes.some(({ type, destination }) => type === "blackhole" && contains(destination, address));
 }
 
 function hasRoute(world: World, { host, to }: FlowKey): boolean {
