@@ -72,7 +72,7 @@ part == "addresses" {
 }
 part == "routes" {
   if ((" " $0 " ") ~ / (table local|cache) /) next
-  if (is_of_pods($1) && !/ proto static / && !(("named", plain($1)) in set)) next # flannel moves its own when nodes restart
+  if (is_of_pods($1) && !(pod_routes && ($0 ~ / proto static / || ("named", plain($1)) in set))) next # flannel moves its own when nodes restart
   if (of && (" " $0 " ") ~ / (expires|proto ra|proto dhcp|fe80::\/64|ff00::\/8) /) next # managed by routers, DHCP or the kernel
   ours = $1 ~ /^(blackhole|unreachable|prohibit|throw)$/ && (guarded || ("named", plain($2)) in set)
   if (guarded && (/ proto / && !/ proto (kernel|static) / || $1 in passing || ("keep", $1) in set)) next # of routing daemons and virtual addresses
@@ -130,9 +130,10 @@ entries() {
   bridge vlan show dev "$1"
 }
 view() { # [with_virtual]
-  macs='' families='' own_only='' guarded=''
+  macs='' families='' own_only='' pod_routes='' guarded=''
   ! is_guarded || guarded=1
   [ ! -e "$R/own-only" ] || [ -n "${1:-}" ] || own_only=1 # records of older versions include leases and virtual addresses
+  [ ! -e "$R/pod-routes" ] || pod_routes=1 # and they lack static routes to pods
   [ ! -e "$R/macs" ] || macs=1
   [ ! -e "$R/ipv6" ] || families=-6 # records of versions without IPv6 support have no IPv6 facts
   facts=$({
@@ -148,7 +149,7 @@ view() { # [with_virtual]
     done
     [ ! -e "$R/bridges" ] || say "$touched" | while IFS= read -r link; do part entries "$link" && entries "$link"; done
     part end
-  } 2>/dev/null | awk -v macs="$macs" -v own_only="$own_only" -v guarded="$guarded" "$FACTS") || return
+  } 2>/dev/null | awk -v macs="$macs" -v own_only="$own_only" -v pod_routes="$pod_routes" -v guarded="$guarded" "$FACTS") || return
   {
     [ -z "$facts" ] || say "$facts"
     each_line "$R/forward" view_sysctl

@@ -115,7 +115,7 @@ arm() {
 disarm_record() { mv "$R" "$S/arming.$ID" && disarm "$ID"; }
 prepare() {
   trouble='' services=yes
-  for file in persist keep units words links own-only persisted.no; do printf '' >>"$R/$file" || return; done
+  for file in persist keep units words links own-only pod-routes persisted.no; do printf '' >>"$R/$file" || return; done
   cp "$0" "$R/program" && same_text "$0" "$R/program" || return
   last=$( (cd "$S" && set +f && cat records/*/serial history/*/serial 2>/dev/null) | sort -n | tail -n 1)
   say $((${last:-0} + 1)) >"$R/serial" || return
