@@ -274,14 +274,7 @@ export {
   type ProbeKind,
   parseProbe,
 } from "./measurement.js";
-export {
-  type NamedTarget,
-  nameTarget,
-  PUBLIC_DOMAIN,
-  readNamedTarget,
-  readWorkloadTarget,
-  type WorkloadTarget,
-} from "./named-target.js";
+export { type NamedTarget, nameTarget, PUBLIC_DOMAIN, readNamedTarget } from "./named-target.js";
 export { nearestNames } from "./nearest-names.js";
 export { type EtcdOperation, installedRoute, type Operation, operation, type RouteKey } from "./operation.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
@@ -313,3 +306,4 @@ export { TOPICS, type Topic } from "./topic.js";
 export { isUnread } from "./unread.js";
 export { isVrf, VRF_MTU, vrfOf, vrfTableOf } from "./vrf.js";
 export type { WireguardLink, WireguardPeer } from "./wireguard.js";
+export { readWorkloadTarget, type WorkloadTarget } from "./workload-target.js";

@@ -32,7 +32,8 @@ export interface NamedTarget {
   readonly subject: string;
 }
 
-const OF_WORKLOADS = [
+/** The targets that are pods or Services. */
+export const OF_WORKLOADS = [
   "to-pod-full",
   "to-pod",
   "to-pod-port",
@@ -42,13 +43,6 @@ const OF_WORKLOADS = [
   "load-balancer",
   "node-port",
 ] as const;
-
-/** A target with a pod or a Service at one of its ends. */
-export interface WorkloadTarget {
-  readonly kind: (typeof OF_WORKLOADS)[number] | "address";
-  readonly subject: string;
-  readonly isFromPod: boolean;
-}
 
 /** A form comes before those that it may contain. */
 const KINDS: readonly NamedTarget["kind"][] = [
@@ -76,15 +70,4 @@ export function readNamedTarget(to: string): NamedTarget | null {
       return { kind, subject: to.slice(start.length, to.length - end.length) };
   }
   return null;
-}
-
-/** Reads a cell's `to`; null if no pod and no Service takes part. */
-export function readWorkloadTarget(to: string): WorkloadTarget | null {
-  const named = readNamedTarget(to);
-  if (named === null) return null;
-  const { subject } = named;
-  if (named.kind === "from-pod")
-    return { kind: "address", subject, ...readWorkloadTarget(subject), isFromPod: true };
-  const kind = OF_WORKLOADS.find((each) => each === named.kind);
-  return kind === undefined ? null : { kind, subject, isFromPod: false };
 }

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { buildMeasure } from "#apply/prepare/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { type Cell, type CellReading, ok, readWorkloadTarget } from "#model/index.js";
 import { shellQuote } from "#model/text/index.js";
-import { buildMeasure } from "../../src/apply/prepare/workloads/measure-workloads.js";
 import { KubeadmSite } from "./cluster.js";
 
 const site = new KubeadmSite({ name: "wl", servers: 1 });

@@ -2,10 +2,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { buildMeasure } from "#apply/prepare/index.js";
 import { collectSnapshot, readCollected } from "#hosts/collect/index.js";
 import { askDnsServers, askResolver, type SessionOf } from "#hosts/probe/index.js";
 import { hostId, nameTarget } from "#model/index.js";
-import { buildMeasure } from "../../src/apply/prepare/workloads/measure-workloads.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";
 
 let network: TestNetwork;

@@ -80,3 +80,4 @@ export { type LockAnswer, lockHolder, takeLock } from "./store/file-lock.js";
 export { clearRequests } from "./store/requests.js";
 export { createRunFolder, keepText, listRuns, lockFolderOf, type RunFolder } from "./store/run-folder.js";
 export { copySystem } from "./systems/copy-system.js";
+export { buildMeasure } from "./workloads/measure-workloads.js";

@@ -6,9 +6,11 @@ export const say = {
   isolated: "a pod has ended, and a network policy may isolate the others",
   measured: (kinds: readonly string[], missing: readonly string[]): string =>
     [
-      ...(kinds.length === 0 ? [] : [`The gates also test ${kinds.join(", ")}.`]),
+      ...(kinds.length === 0 ? [] : [`The gates cover ${kinds.join(", ")}.`]),
       ...(missing.length === 0
         ? []
-        : [`Not tested, because none was found or works now: ${missing.join(", ")}.`]),
+        : [
+            `Not covered by the gates, because none was found working before the run: ${missing.join(", ")}.`,
+          ]),
     ].join(" "),
 } as const;

@@ -26,7 +26,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   attempt: ["audit", asIs],
   "awaited-pod": ["audit", describeAwaitedPod],
   "baseline-excused": ["warning", asIs],
-  workloads: ["progress", asIs],
+  workloads: ["remark", asIs],
   "workloads-gone": ["warning", asIs],
   "begins-again": ["progress", (why) => `${why}. Rolling that phase back to repeat it`],
   "by-hand-done": ["progress", (by, phase) => `Phase ${phase}: manual steps done${by && ` (${by})`}`],
