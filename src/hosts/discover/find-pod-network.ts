@@ -22,7 +22,7 @@ export function podNetworkOf(
     ? undefined
     : nodes.map(({ flannelBackend }) => flannelBackend).find((text) => text !== "");
   const flannel =
-    told ?? settings.flatMap(({ flannelBackend }) => flannelBackend ?? [])[0] ?? flannelByLinks(hosts);
+    told ?? settings.flatMap(({ flannelBackend }) => flannelBackend ?? [])[0] ?? flannelByLinks(hosts, nodes);
   if (flannel !== null && flannel !== "none")
     return { backend: backendOf(flannel), cni: `flannel, ${flannel}` };
   const cni = hosts.flatMap(({ survey }) => survey.kubernetes.cni ?? [])[0] ?? cniByLinks(hosts);
@@ -37,11 +37,13 @@ function backendOf(text: string): FlannelBackend {
 const CNIS = ["Cilium", "Calico", "Weave Net", "Kube-OVN", "kube-router"] as const;
 
 /** The links that flanneld makes; `host-gw` has only routes. */
-function flannelByLinks(hosts: readonly FoundHost[]): string | null {
+function flannelByLinks(hosts: readonly FoundHost[], nodes: readonly KubernetesNode[]): string | null {
   const names = new Set(hosts.flatMap(({ state }) => linksInUse(state).map(({ name }): string => name)));
   if (names.has("flannel-wg")) return "wireguard";
   if (names.has("flannel.1")) return "vxlan";
-  // flanneld gives its routes no protocol (pkg/backend/hostgw), unlike a network daemon or a routing daemon.
+  // flanneld would have annotated the Nodes.
+  if (nodes.length > 0) return null;
+  // It gives its routes no protocol (pkg/backend/hostgw), unlike a network daemon or a routing daemon.
   return routesBetweenBridges(hosts).some(({ protocol }) => protocol === "boot") ? "host-gw" : null;
 }
 
