@@ -17,6 +17,7 @@ import { renderRehearsal } from "./render-rehearsal.js";
 
 interface RehearseOptions {
   readonly faults?: string;
+  readonly kubernetes: boolean;
   readonly systemd?: true;
   readonly fleet?: string;
   readonly json?: true;
@@ -34,6 +35,7 @@ export function registerRehearse(program: Command, context: CommandContext): voi
     .option("--faults <all|N>", "inject all faults, or N of mixed kinds (default: none)")
     .option("--systemd", "boot the hosts from their config files, with services and etcd (needs `--fleet`)")
     .option("--fleet <file>", "the fleet file that the plan was made for")
+    .option("--no-kubernetes", "boot the hosts of a kubeadm cluster without it")
     .option("--json", "print JSON")
     .addHelpText("after", EXAMPLES)
     .action((plan: string, options: RehearseOptions) => runRehearse(plan, options, context));
@@ -51,6 +53,7 @@ async function runRehearse(path: string, options: RehearseOptions, context: Comm
       fleetFile,
       faults,
       program: [process.execPath, fileURLToPath(PROGRAM)],
+      withoutKubernetes: !options.kubernetes,
       warn: (text) => context.note(`Warning: ${text}\n`),
       onRun: (run) => context.note(progressLine(run)),
     }).finally(unhear),

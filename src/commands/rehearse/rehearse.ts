@@ -33,12 +33,12 @@ import { type Fault, listFaults, pickFaults, type Victim } from "./fault.js";
 import { canSendPings, type WatchedFlow } from "./flow-watch.js";
 import { say } from "./messages.js";
 import type { Rehearsal, RehearsedRun } from "./rehearsal.js";
-import { type Replica, replicaOfBootedHosts, replicaOfNamespaces } from "./replica.js";
+import { type BootOptions, type Replica, replicaOfBootedHosts, replicaOfNamespaces } from "./replica.js";
 import { type PlayedRun, runOnce, type Stage } from "./run-once.js";
 import { standIn } from "./stand-in.js";
 
 /** What to rehearse. */
-export interface RehearseRequest {
+export interface RehearseRequest extends BootOptions {
   readonly planPath: string;
   /** The replica's hosts boot from this fleet's files. If null, they are namespaces with only the network. */
   readonly fleetFile: string | null;
@@ -48,8 +48,6 @@ export interface RehearseRequest {
   readonly program: readonly [string, ...string[]];
   /** Called as each run ends. */
   readonly onRun: (run: RehearsedRun) => void;
-  /** Is told what the replica lacks. */
-  readonly warn?: (text: string) => void;
   /** On abort, the replica is torn down and the runs so far form the result. */
   readonly signal: AbortSignal;
   readonly places?: LabPlaces;
@@ -134,7 +132,7 @@ async function runUnlessStopped(stage: Stage, fault: Fault | null): Promise<Play
 }
 
 async function setStage(
-  { planPath, fleetFile, program, signal, warn = () => {}, places = defaultPlaces() }: RehearseRequest,
+  { planPath, fleetFile, program, signal, places = defaultPlaces(), ...options }: RehearseRequest,
   ready: ReadyPlan,
   folder: string,
 ): Promise<Result<Stage, Failure>> {
@@ -143,7 +141,7 @@ async function setStage(
   const replica =
     fleetFile === null
       ? replicaOfNamespaces(ready, place)
-      : await replicaOfBootedHosts(ready, fleetFile, place, warn);
+      : await replicaOfBootedHosts(ready, fleetFile, place, options);
   if (!replica.ok) return replica;
   let runs = 0;
   return ok({

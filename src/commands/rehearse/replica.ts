@@ -67,12 +67,20 @@ function withIpv6(lab: LabSpecification, ipv6: readonly HostIpv6[], before: Snap
   return { ...lab, hosts };
 }
 
+/** How a replica's hosts boot. */
+export interface BootOptions {
+  /** The hosts of a kubeadm cluster boot without it. */
+  readonly withoutKubernetes?: boolean;
+  /** Is told what the replica lacks. */
+  readonly warn?: (text: string) => void;
+}
+
 /** Hosts that boot from the files that the plan was made from, with services and etcd; what the plan writes is written to their disks. */
 export async function replicaOfBootedHosts(
   { plan, ends }: ReadyPlan,
   fleetFile: string,
   place: ReplicaPlace,
-  warn: (text: string) => void,
+  { withoutKubernetes, warn = () => {} }: BootOptions,
 ): Promise<Result<Replica, Failure>> {
   const loaded = loadFleet(fleetFile);
   if (!loaded.ok) return loaded;
@@ -85,7 +93,7 @@ export async function replicaOfBootedHosts(
     source: treeOf(trees.from),
     kind: "systemd",
     operator: null,
-    kubernetes: proxyModeOf(fleet, ends.before),
+    kubernetes: withoutKubernetes ? "off" : proxyModeOf(fleet, ends.before),
     warn,
   });
   if (!specification.ok) return specification;

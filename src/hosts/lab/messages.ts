@@ -69,7 +69,7 @@ export const say = {
   })),
   noCluster: labError("failed", (host: string, step: string, said: string) => ({
     message: `Cannot start Kubernetes in the lab: step \`${step}\` failed on \`${host}\`.\n${said}`,
-    hint: "Run `pointsman check`, because the nodes must reach each other. To look at the hosts, run `pointsman lab up --systemd --no-kubernetes`.",
+    hint: "Run `pointsman check`, because the nodes must reach each other. To boot only the hosts, add `--no-kubernetes`.",
   })),
   noPower: labError("usage", (host: string) => ({
     message: `\`${host}\` is powered off.`,
