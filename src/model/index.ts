@@ -281,7 +281,7 @@ export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
 export { ownerOfAddress, ownerOfLink } from "./owners/owner.js";
 export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners.js";
-export { placeOnHost, type TreeFile } from "./place-on-host.js";
+export { IS_RESOLV_CONF_GENERATED, placeOnHost, type TreeFile } from "./place-on-host.js";
 export { isPlaceholder, makeUpMac } from "./placeholder-mac.js";
 export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu } from "./pod-mtu.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";

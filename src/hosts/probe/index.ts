@@ -18,7 +18,6 @@ export { askHost, giveUpOnSilence } from "./ask-host.js";
 export type { CellComparison } from "./compare-cells.js";
 export { compareCells } from "./compare-cells.js";
 export { CONNECT_SCRIPT } from "./connect-script.js";
-export { IS_RESOLV_CONF_GENERATED } from "./dns-scripts.js";
 export { findPods, type NodePods, type RunningPod } from "./find-pods.js";
 export { inParallel } from "./in-parallel.js";
 export type { MeasureOptions } from "./measure-cells.js";

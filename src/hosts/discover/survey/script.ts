@@ -1,4 +1,4 @@
-import { IS_RESOLV_CONF_GENERATED } from "#hosts/probe/index.js";
+import { IS_RESOLV_CONF_GENERATED } from "#model/index.js";
 import { ASK_KUBECTL } from "./ask-kubectl.js";
 import { COPY_K3S } from "./copy-k3s.js";
 

@@ -1,4 +1,4 @@
-import { IS_RESOLV_CONF_GENERATED } from "../dns-scripts.js";
+import { IS_RESOLV_CONF_GENERATED } from "#model/index.js";
 import { TOOL_PATH } from "../ping-script.js";
 import { COMPONENTS_SCRIPT } from "./components.js";
 
