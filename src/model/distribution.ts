@@ -34,6 +34,8 @@ export interface DistributionFacts {
   readonly serviceCidr: string;
   /** How root calls kubectl on a server. */
   readonly kubectl: string;
+  /** For scripts, if `kubectl` may be another client that is set to another cluster. */
+  readonly ownKubectl: string | null;
   /** CoreDNS's name in `kube-system`. */
   readonly dnsDeployment: string;
   /** Where snapshots of etcd are looked for, and the command that saves one there. */
@@ -57,6 +59,7 @@ const K3S: DistributionFacts = {
   joinPort: 6443,
   serviceCidr: "10.43.0.0/16",
   kubectl: "kubectl",
+  ownKubectl: "k3s kubectl",
   dnsDeployment: "coredns",
   snapshots: { folder: "/var/lib/rancher/k3s/server/db/snapshots", command: "k3s etcd-snapshot save" },
   etcdTls: { folder: "/var/lib/rancher/k3s/server/tls/etcd", authority: "server-ca", client: "client" },
@@ -70,6 +73,7 @@ const OTHER: DistributionFacts = {
   program: null,
   hasFlannel: false,
   hasServiceLb: false,
+  ownKubectl: null,
   embedsControlPlane: false,
   restartsTwice: false,
   hasSqlite: false,

@@ -1,4 +1,5 @@
-import { formatIPv4 } from "#model/ip/index.js";
+import { type Host, networkOf } from "#model/index.js";
+import { contains, formatIPv4 } from "#model/ip/index.js";
 import { type ClusterView, clustersOf, endpointOf } from "../facts/cluster-view.js";
 import { findStranded } from "../facts/pool-facts.js";
 import { allAddresses } from "../facts/topology.js";
@@ -25,11 +26,17 @@ function checkCluster(input: CheckInput, { name, vip, members, source }: Cluster
     [content["bgp_enable"], content["vip_routingtable"]].includes("true"),
   );
   if (isOfProxy || isRouted) return [];
+  // In a subnet behind a router it may be a load balancer's, unless the servers are leaving that subnet.
+  const isNear = (host: Host | undefined): boolean =>
+    host?.addresses.some((own) => contains(networkOf(own), vip)) === true;
+  const mayBeProxy =
+    [...input.snapshot.hosts.values()].some(isNear) &&
+    !servers.some((host) => isNear(host) || isNear(input.today?.hosts.get(host.id)));
   const address = formatIPv4(vip);
   return [
     {
-      severity: "error",
-      message: `The virtual IP \`${address}\` of \`${name}\` is in no subnet of its servers, and no route leads to it.`,
+      severity: mayBeProxy ? "warning" : "error",
+      message: `The virtual IP \`${address}\` of \`${name}\` is in no subnet of its servers, and no route leads it to them.`,
       host: null,
       source,
       evidence: fewLines(

@@ -27,6 +27,8 @@ interface Scan {
   readonly anchors: ReadonlySet<string>;
   /** The names of all anchors. */
   readonly defined: ReadonlySet<string>;
+  /** The text has a Kubernetes Secret, whose keys have any names. */
+  readonly hasSecretObject: boolean;
   /** The number of open brackets. */
   depth: number;
   scope: Scope | null;
@@ -47,7 +49,17 @@ export function findInYaml(text: string): readonly Span[] {
   const aliases = [...text.matchAll(ALIAS)].filter(({ 1: key = "" }) => evaluateKey(key) === "secret");
   const anchors = new Set(aliases.map(({ 2: anchor }) => `&${anchor}`));
   const defined = new Set(text.match(/(?<=&)[\w-]+/g));
-  const scan: Scan = { text, found: [], anchors, defined, depth: 0, scope: null, keyColumn: 0 };
+  const hasSecretObject = /\bkind["']?: {0,40}["']?Secret\b/.test(text);
+  const scan: Scan = {
+    text,
+    found: [],
+    anchors,
+    defined,
+    hasSecretObject,
+    depth: 0,
+    scope: null,
+    keyColumn: 0,
+  };
   const tokens = new RegExp(TOKEN);
   let [end, lineStart, last] = [0, 0, ":"];
   for (let match = tokens.exec(text); match !== null; match = tokens.exec(text)) {
@@ -119,7 +131,8 @@ function readKey(scan: Scan, { text, column }: Token): void {
     .slice(0, -1)
     .trim()
     .replaceAll(/^["']|["']$/g, "");
-  openScope(scan, name, evaluateKey(name));
+  if (scan.hasSecretObject && /^(?:data|stringData)$/.test(name)) openScope(scan, "secrets", "secret");
+  else openScope(scan, name, evaluateKey(name));
 }
 
 function openScope(scan: Scan, name: string, judgement: NameEvaluation): void {

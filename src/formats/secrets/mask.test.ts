@@ -166,3 +166,11 @@ describe("Masking", () => {
     );
   });
 });
+
+describe("A Kubernetes Secret in a manifest", () => {
+  it("has all its values masked, whatever their keys are called", () => {
+    const text =
+      "data:\n  DATABASE_URL: cG9zdGdyZXM=\nstringData: { a: hunter22 }\nkind: Secret\n---\nip: 10.0.0.5\n";
+    expect(maskSecrets("app.yaml", text).match(/cG9z|hunter|10\.0\.0\.5/g)).toEqual(["10.0.0.5"]);
+  });
+});

@@ -19,17 +19,21 @@ export const AGENT_RESTART: Readonly<Record<"there" | "back", Activation>> = {
   back: { ...RESTART, activate: ": it restarts after the servers" },
 };
 
+/** Finds a closed port before any pod depends on it. The answer may still come by VXLAN, where `ping -I` would not see it. */
+const TRY_PEERS = [
+  `if hash ping; then for peer in $(awk '$2 == "via" && NR <= 20 { print $3 }' "$SAVED/routes"); do`,
+  "ip route replace $peer dev flannel-wg && ping -c 1 -w 8 $peer >/dev/null; code=$?; ip route del $peer dev flannel-wg;",
+  '[ $code = 0 ] || { echo "$peer does not answer through flannel-wg: check UDP 51820 and rp_filter"; exit 1; }; done; fi',
+].join(" ");
+
 /**
  * The routes through `flannel.1` are narrower than the one through `flannel-wg`, so a node sends by VXLAN until they are removed. It
  * still receives on both.
  */
 export const SEND_BY_WIREGUARD: Activation = {
   tool: "flannel",
-  save: inTurn(
-    'ip route show dev flannel.1 >"$SAVED/routes"',
-    `if hash ping; then for peer in $(awk '$2 == "via" && NR <= 20 { print $3 }' "$SAVED/routes"); do ping -c 1 -w 8 -I flannel-wg $peer >/dev/null || { echo "$peer does not answer through flannel-wg: check UDP 51820 and rp_filter"; exit 1; }; done; fi`,
-  ),
-  activate: "ip route flush dev flannel.1",
+  save: 'ip route show dev flannel.1 >"$SAVED/routes"',
+  activate: inTurn(TRY_PEERS, "ip route flush dev flannel.1"),
   undo: `! ${HAS_VXLAN} || sed 's/.*/route replace & dev flannel.1/' "$SAVED/routes" | ip -batch -`,
 };
 

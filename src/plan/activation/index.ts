@@ -11,4 +11,9 @@ export { AGENT_RESTART, EXPECT_WIREGUARD, REMOVE_VXLAN, SEND_BY_WIREGUARD } from
 export { changeObjects, type ObjectChange } from "./kubectl.js";
 export { startKeepalived } from "./services.js";
 export { removesSysctl } from "./sysctl.js";
-export { type AddressPairs, copyVrrpInstance, removeVrrpInstance } from "./vrrp-instance.js";
+export {
+  type AddressPairs,
+  copyVrrpInstance,
+  removeVrrpInstance,
+  testVrrpInstance,
+} from "./vrrp-instance.js";

@@ -31,7 +31,8 @@ export function changeObjects(
     undo: inTurn(...all("undo").toReversed()),
   };
   const { save, activate, undo } = lost.length === 0 ? own : withServices(own, changes, lost);
-  const define = `k() { ${kubectl} "$@"; }`;
+  // sudo may have left these directories out.
+  const define = `unset KUBECONFIG; PATH=$PATH:/usr/local/bin:/opt/bin; k() { ${kubectl} --request-timeout=10s "$@"; }`;
   return {
     tool: "kubectl",
     save: `${define}; ${save}`,

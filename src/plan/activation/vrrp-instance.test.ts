@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import type { Activation } from "#model/index.js";
 import { withFiles } from "../../../test/plan-files.js";
-import { copyVrrpInstance, removeVrrpInstance } from "./vrrp-instance.js";
+import { copyVrrpInstance, removeVrrpInstance, testVrrpInstance } from "./vrrp-instance.js";
 
 const PAIRS = [
   ["10.0.0.10", "10.1.0.10"],
@@ -22,7 +22,7 @@ const instance = (net: string, suffix = "", id = 51): string => `vrrp_instance V
 `;
 
 /** The config that an activation would install; null if it refuses. */
-function edited({ save = "" }: Activation, config: string): string | null {
+function edited({ save = "" }: Pick<Activation, "save">, config: string): string | null {
   return withFiles({ config }, (cwd) => {
     const line = `SAVED=.; systemctl() { :; }; ${save.replaceAll("/etc/keepalived/keepalived.conf", "config")}; cat new`;
     const { status, stdout } = spawnSync("sh", ["-c", line], { cwd, encoding: "utf8" });
@@ -36,6 +36,11 @@ describe("The instance of a virtual IP in keepalived's config", () => {
     const both = OTHERS + script("10.0.0") + newScript + instance("10.0.0") + newInstance;
     expect(edited(copyVrrpInstance(PAIRS), OTHERS + script("10.0.0") + instance("10.0.0"))).toBe(both);
     expect(edited(removeVrrpInstance(PAIRS), both)).toBe(OTHERS + newScript + newInstance);
+  });
+
+  it("is looked for before the run", () => {
+    const test = { save: `${testVrrpInstance("10.0.0.10")}; exit` };
+    expect([instance("10.0.0"), OTHERS].map((config) => edited(test, config))).toEqual(["", null]);
   });
 
   it.each([OTHERS, instance("10.0.0").replace("eth0:1", "eth0:1\n    10.0.0.9")])(

@@ -41,6 +41,12 @@ export function removeVrrpInstance(pairs: AddressPairs): Activation {
   return editConfig(pairs, 'function done() { if (!moves) printf "%s", block }');
 }
 
+/** A line for `sh` that changes nothing, and fails unless keepalived runs and has such an instance. Only root may be able to tell. */
+export function testVrrpInstance(address: string): string {
+  const test = `awk -v pairs='${address} ${address}' 'function done() {} ${EACH_BLOCK}' ${CONFIG}`;
+  return `systemctl -q is-active keepalived && [ -e ${CONFIG} ] && { [ ! -r ${CONFIG} ] || ${test}; }`;
+}
+
 function editConfig(pairs: AddressPairs, edit: string): Activation {
   const [old, young] = ['"$SAVED/old"', '"$SAVED/new"'];
   const install = (file: string): string =>

@@ -73,8 +73,19 @@ describe("A change to an address pool", () => {
     expect(planGuarded(copy).file).toMatchObject({ result: "proved", unreadFiles: { paths: ["lb.yaml"] } });
   });
 
+  it("is not a new workload, whose file is listed as not read", () => {
+    expect(planGuarded(withManifests(OLD, OLD + kubeVip("vip_arp"))).file?.unreadFiles?.paths).toEqual([
+      "lb.yaml",
+    ]);
+  });
+
   it("must leave an address for each Service", () => {
-    expect(planGuarded(withManifests(OLD, ""), OLD + SHOP).outcome.kind).toBe("refused");
+    expect(
+      planGuarded(
+        withManifests(OLD, ""),
+        OLD + SHOP + ofMetalLb("IPAddressPool", `addresses: [${TO}], autoAssign: false`, "reserved"),
+      ).outcome.kind,
+    ).toBe("refused");
   });
 
   it("must take along a Service that requests its address", () => {
@@ -97,7 +108,6 @@ describe("A change to an address pool", () => {
     { name: "a template", after: POOLS.metallb("$RANGE") },
     { name: "a renamed pool", after: POOLS.metallb(FROM, "other") },
     { name: "two versions", after: OLD + NEW },
-    { name: "a new load balancer", after: OLD + kubeVip("vip_arp") },
     { name: "a pool that the cluster lacks", after: NEW, collected: "" },
   ])("cannot be guarded for $name", ({ after, collected }) => {
     expect(planGuarded(withManifests(OLD, after), collected)).toMatchObject({

@@ -120,7 +120,7 @@ function withNamespace(object: BalancerObject): BalancerObject {
   };
 }
 
-/** Services come and go with their applications. Only a new address for one that stays is a change of the network. */
+/** Services, workloads and BGP sessions are deployed by other tools, so only a change to one that stays counts. */
 function compareVersions(
   object: BalancerObject,
   ends: readonly (readonly BalancerObject[])[],
@@ -131,7 +131,8 @@ function compareVersions(
   );
   const [[from = null], [to = null]] = [old, young];
   const staysThere = from !== null && to !== null;
-  if (isSameValue(old, young) || (object.role === "service" && !staysThere)) return ok([]);
+  if (isSameValue(old, young) || (["service", "evidence"].includes(object.role) && !staysThere))
+    return ok([]);
   const files = fewQuoted([...new Set(ends.flat().map(({ source }) => source.file))]);
   const refuse = (why: string, hint = SEPARATELY): Changes =>
     err({ message: `${identify(object)} in ${files} ${why}.`, hint });

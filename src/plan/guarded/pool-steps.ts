@@ -1,4 +1,4 @@
-import { findBalancers } from "#formats/pins/index.js";
+import { findBalancers, valueAt } from "#formats/pins/index.js";
 import { type Cluster, DISTRIBUTIONS, err, groupBy, ok, roleOf } from "#model/index.js";
 import { formatIPv4, ipDistance } from "#model/ip/index.js";
 import {
@@ -7,6 +7,7 @@ import {
   type BalancedService,
   formatRanges,
   isInRange,
+  isSameObject,
   nameObject,
   namePool,
   rangeOfNetwork,
@@ -31,15 +32,17 @@ export function buildPoolWork(ends: NetworkEnds): FoundWork {
 /** Why the new pools would leave a Service without an address, or null. */
 export function findStrandedService(ends: NetworkEnds): string | null {
   const changes = findObjectChanges(ends);
-  const lost = changes.ok ? findLost(changes.value) : [];
+  if (!changes.ok) return null;
+  const lost = findLost(changes.value);
   const [first] = (ends.after.balancers?.services ?? []).flatMap(({ object, requested }) =>
     requested.flatMap((ip) => (lost.some((range) => isInRange(range, ip)) ? { object, ip } : [])),
   );
-  if (first === undefined) return findShortage(lost, ends.after);
+  if (first === undefined) return findShortage(changes.value, ends.after);
   return `Service \`${nameObject(first.object)}\` requests \`${formatIPv4(first.ip)}\`, which the change takes out of its pool. Change the Service's manifest too. Or add the new range, move the Service, and then remove the old range.`;
 }
 
-function findShortage(lost: readonly AddressRange[], { balancers }: Network): string | null {
+function findShortage(changes: readonly ObjectChange[], { balancers }: Network): string | null {
+  const lost = findLost(changes);
   const { pools = [], services = [] } = balancers ?? {};
   const used = [...new Set(services.flatMap(({ assigned }) => assigned))].map((ip) => ({
     first: ip,
@@ -47,8 +50,13 @@ function findShortage(lost: readonly AddressRange[], { balancers }: Network): st
   }));
   const needed = used.filter((address) => shareAddresses([address], lost)).length;
   if (needed === 0) return null;
+  // A pool without `autoAssign` serves only Services that name it, as those in a changed pool may do.
+  const isOpen = ({ object }: AddressPool): boolean =>
+    valueAt(object.content, "spec", "disabled") !== true &&
+    (valueAt(object.content, "spec", "autoAssign") !== false ||
+      changes.some((each) => isSameObject(each.object, object)));
   const ranges: AddressRange[] = [];
-  for (const pool of pools) ranges.push(...subtractRanges(pool.ranges, ranges));
+  for (const pool of pools.filter(isOpen)) ranges.push(...subtractRanges(pool.ranges, ranges));
   const free = subtractRanges(ranges, used).reduce(
     (sum, { first, last }) => sum + ipDistance(first, last) + 1,
     0,
@@ -122,15 +130,10 @@ function buildStep(
   // A Service finds its new pool before it loses the old one.
   const rank = ({ object, from, to }: ObjectChange): number =>
     [from === null, to !== null && object.role !== "service", to !== null, true].indexOf(true);
+  const { kubectl, ownKubectl } = DISTRIBUTIONS[cluster.distribution];
   const ordered = changes.toSorted((a, b) => rank(a) - rank(b));
   return ok({
-    steps: [
-      commandStep(
-        host,
-        "pools",
-        changeObjects(DISTRIBUTIONS[cluster.distribution].kubectl, ordered, findLost(changes)),
-      ),
-    ],
+    steps: [commandStep(host, "pools", changeObjects(ownKubectl ?? kubectl, ordered, findLost(changes)))],
     caveats: [...describeChanges(ordered), ...(after.renumbered ? [POOLS_FOLLOW] : [])].map((message) => ({
       kind: "request",
       message,

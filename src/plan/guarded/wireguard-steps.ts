@@ -27,7 +27,7 @@ export function buildWireguardWork(
   // The model has no pod network in the target, but the nodes keep their addresses in it.
   const own = new Map(written.map(({ addresses: _, ...step }) => [step.host, step]));
   const loweredMtu = Math.min(...nodes.map((node) => findNodeLink(node)?.mtu ?? 1500)) - OVERHEAD;
-  const checks = ["ip link show flannel-wg"];
+  const checksOf = (host: string): string[] => [...(own.get(host)?.checks ?? []), "ip link show flannel-wg"];
   const steps: readonly GuardedStep[] = [
     ...agents.map((host) => commandStep(host, "prepare", EXPECT_WIREGUARD, AGENT_RESTART.back)),
     ...servers
@@ -36,12 +36,12 @@ export function buildWireguardWork(
         ...step,
         pass: "servers" as const,
         activations: [EXPECT_WIREGUARD, ...step.activations],
-        checks,
+        checks: checksOf(step.host),
       })),
     ...agents.map((host) => ({
       ...commandStep(host, "agents", AGENT_RESTART.there),
       ...own.get(host),
-      checks,
+      checks: checksOf(host),
     })),
     ...hosts.map((host) => commandStep(host, "new-tunnel", SEND_BY_WIREGUARD)),
     ...hosts.map((host) => commandStep(host, "old-tunnel", REMOVE_VXLAN)),

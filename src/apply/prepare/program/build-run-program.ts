@@ -11,7 +11,7 @@ import {
   type Result,
 } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
-import { clustersOf, stopsFor } from "#plan/file/index.js";
+import { clustersOf, guardedStepsOf, stopsFor } from "#plan/file/index.js";
 import { findTightClusters, type Strategy } from "#plan/search/index.js";
 import { findBatches, findStarts, touchesNodes } from "./cluster-batches.js";
 import { deadlineBudget } from "./deadline.js";
@@ -36,7 +36,8 @@ export interface BuildRequest extends WriteRequest {
 /** Prepares a proved plan to run: forward and rollback commands, what is written at the end, what is measured in between, and timeouts. */
 export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result<RunProgram, Failure> {
   const { plan, states } = ready;
-  if (request.policy.onFailure === "keep-confirmed" && touchesNodes(ready)) return err(say.noHalfWay());
+  const needsAllNodes = touchesNodes(ready) || guardedStepsOf(plan).some(({ pass }) => pass === "servers");
+  if (request.policy.onFailure === "keep-confirmed" && needsAllNodes) return err(say.noHalfWay());
   const phases = buildPhases(ready, request);
   if (!phases.ok) return phases;
   const activates = phases.value.some(({ steps }) => steps.some((step) => step.guarded !== undefined));

@@ -26,6 +26,9 @@ import type { ReadyPlan } from "./ready-plan.js";
 /** Shorter than the timeout of a proved phase, because a harmful change stays in effect until its gate gives up. */
 export const GUARDED_GATE = { consecutive: 3, settleSeconds: 5, timeoutSeconds: 45 };
 
+/** The rollback of a pool waits for the API server and the controller, and makes two requests for each Service. */
+const POOL_SECONDS = 300;
+
 /** One phase for each guarded batch of a plan. `expected` is what the proved phases leave; the gate probes add to it. */
 export function buildGuardedPhases(
   ready: ReadyPlan,
@@ -93,7 +96,7 @@ function buildStep(
       files,
       activations: planned.activations.map((each) => withSystem(each, system)),
       checks: planned.checks,
-      timeoutSeconds: ACTIVATION_SECONDS,
+      timeoutSeconds: planned.pass === "pools" ? POOL_SECONDS : ACTIVATION_SECONDS,
     },
   });
 }

@@ -1,8 +1,9 @@
 import { type AddressAnswer, askVirtualAddress } from "#hosts/probe/index.js";
-import type { Cluster } from "#model/index.js";
+import { type Cluster, groupBy, hostId } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { testVrrpInstance } from "#plan/activation/index.js";
 import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.js";
-import { failed, fine, notApplicable, warning } from "./finding.js";
+import { askAll, failed, fine, notApplicable, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** Exactly one host answers for each cluster's virtual address, as seen from two or more hosts. */
@@ -13,9 +14,28 @@ export const virtualAddress: PreflightRule = {
       cluster.vip === null ? [] : [{ cluster, vip: cluster.vip }],
     );
     if (addresses.length === 0) return [notApplicable(say.noAddress)];
-    return Promise.all(addresses.map(({ cluster, vip }) => inspect(context, cluster, vip)));
+    const held = await Promise.all(addresses.map(({ cluster, vip }) => inspect(context, cluster, vip)));
+    return [...held, ...(await inspectMoved(context))];
   },
 };
+
+/** A plan assumes that keepalived holds an address that it moves. Its step would find out only after the servers have restarted. */
+async function inspectMoved(context: PreflightContext): Promise<readonly PreflightFinding[]> {
+  const moved = (context.guardedSteps ?? []).flatMap(({ host, movedVip }) =>
+    movedVip ? { host, ...movedVip } : [],
+  );
+  const found = [...groupBy(moved, ({ from }) => from)].map(([address, steps]) =>
+    askAll(context, {
+      hosts: steps.map(({ host }) => hostId(host)),
+      script: testVrrpInstance(address),
+      what: "keepalived's config",
+      kind: "moves a virtual IP",
+      well: `keepalived can move \`${address}\`.`,
+      judge: ({ code }) => (code === 0 ? [] : [failed(say.notMovable(address), say.notMovableHint)]),
+    }),
+  );
+  return (await Promise.all(found)).flat();
+}
 
 async function inspect(context: PreflightContext, cluster: Cluster, vip: IPv4): Promise<PreflightFinding> {
   const address = formatIPv4(vip);
