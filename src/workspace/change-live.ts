@@ -10,6 +10,7 @@ import {
   podNetworkOf,
   type SeededNetwork,
   sharePodRoutes,
+  withoutMovedVips,
 } from "#simulate/boot/index.js";
 import {
   type Conflict,
@@ -42,7 +43,7 @@ export function changeLive(
   collected = openSnapshot(directory),
 ): Result<ChangeEnds, Failure> {
   if (!collected.ok) return collected;
-  const live = carryChange(directory, files, collected.value);
+  const live = carryChange(directory, files, withoutMovedVips(collected.value, files.after));
   const wired = live.ok ? assumeCables(files, live.value) : null;
   return wired === null ? live : changeLive(directory, wired, collected);
 }

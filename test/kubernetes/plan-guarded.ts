@@ -17,12 +17,18 @@ export function withManifests(before: string, after: string): Files {
   };
 }
 
-/** `plan --guarded` from `before` to `change.yaml`, or else to `after`. With `collected`, from a snapshot that has these objects. */
+/**
+ * `plan --guarded` from `before` to `change.yaml`, or else to `after`. With `collected`, from a snapshot that has these objects, and
+ * the state of the config directory `live` if there is one.
+ */
 export function planGuarded(files: Files, collected?: string): PlanResult {
   return withFiles(files, (folder) => {
     const source = (tree: string) =>
       ({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }) as const;
-    const [before, directory] = [orFail(openNetwork(source("before"))), join(folder, "state")];
+    const [before, directory] = [
+      orFail(openNetwork(source("live/s1.yaml" in files ? "live" : "before"))),
+      join(folder, "state"),
+    ];
     writeFiles(directory, {
       ...Object.fromEntries(renderSnapshot(before.snapshot)),
       "hosts/s2/pools.yaml": collected ?? "",

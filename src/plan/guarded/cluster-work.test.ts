@@ -162,6 +162,14 @@ describe("A renumbering", () => {
     expect(tree?.read("s2.yaml")).toBe("server: https://10.1.0.10:6443\ntls-san: [10.1.0.10]\n");
   });
 
+  it("does not take a virtual IP in a snapshot for an address of its holder", () => {
+    const live = controlPlane(WITH_VIP, "live");
+    const holder = { "live/s2.network": `${live["live/s2.network"]}Address=10.0.0.10/32\n` };
+    expect(passesOf(planGuarded({ ...live, ...holder, ...changing(RENUMBER, WITH_VIP) }, ""))).toEqual(
+      OLD_VIP,
+    );
+  });
+
   it("moves the pools and requested addresses that only the cluster has", () => {
     const activate = activateOf(
       planGuarded(changing(RENUMBER, { servers: 3, agents: 0 }), OLD + pinned("10.0.0.241")),

@@ -1,0 +1,32 @@
+import { type Host, mapHosts } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import type { Network } from "./network.js";
+
+/**
+ * Collected state without the virtual IPs that a renumbering takes along. Guarded steps move those, so the proof must neither keep one
+ * reachable nor take it for its holder's own address.
+ */
+export function withoutMovedVips(live: Network, { fleet, renumbered }: Network): Network {
+  const moved = new Set(fleet?.clusters.flatMap(({ oldVip }) => oldVip ?? []));
+  if (renumbered === undefined || moved.size === 0) return live;
+  const { snapshot, measurement } = live;
+  return {
+    ...live,
+    snapshot: mapHosts(snapshot, (host) => withoutAddresses(host, moved)),
+    ...(measurement && {
+      measurement: { ...measurement, pairs: measurement.pairs.filter(({ to }) => !moved.has(to)) },
+    }),
+  };
+}
+
+function withoutAddresses(host: Host, moved: ReadonlySet<IPv4>): Host {
+  if (![...host.addresses, ...host.neighbours].some(({ ip }) => moved.has(ip))) return host;
+  return {
+    ...host,
+    addresses: host.addresses.filter(({ ip }) => !moved.has(ip)),
+    routes: host.routes.filter(
+      ({ type, destination }) => type !== "local" || !moved.has(destination.address),
+    ),
+    neighbours: host.neighbours.filter(({ ip, state }) => state === "permanent" || !moved.has(ip)),
+  };
+}
