@@ -35,7 +35,7 @@ export const KUBE_VIP_VARIABLES = [
 ];
 
 /** What is kept of an object. */
-export type KeptPart = Pick<BalancerObject, "role" | "program" | "content">;
+type KeptPart = Pick<BalancerObject, "role" | "program" | "content">;
 
 /** The part of an object that concerns load balancers, or null. `parse` reads the YAML in a ConfigMap. */
 export function reduceObject(object: unknown, parse: (text: string) => unknown): KeptPart | null {
