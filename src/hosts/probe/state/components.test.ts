@@ -68,6 +68,12 @@ describe.runIf(process.platform === "linux")("the components of a host", () => {
     expect(read(gone("kube-apiserver"))).toContainEqual({ ...api, state: "down" });
   });
 
+  it("are not expected on a host that has moved to k3s", () => {
+    const k3s = { "var/lib/rancher/k3s/agent/etc": "" };
+    expect(read(k3s) ?? []).toEqual([]);
+    expect(read(k3s, "systemctl() { echo enabled; }")).toHaveLength(7);
+  });
+
   it.each<[string, string, Changes, string?]>([
     ["an inactive unit", "kubelet stopped", gone("kubelet")],
     ["a masked unit", "kubelet masked", gone("kubelet"), "systemctl() { echo masked; }"],

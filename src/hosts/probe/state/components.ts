@@ -5,6 +5,7 @@ import { COMPONENT_NAMES, COMPONENT_STATES, type NodeComponent } from "#model/in
  * nothing on other hosts, or if processes are hidden. With the argument `ask` it also sends each a request. Needs no privilege, but
  * without it some causes are only `down`.
  *
+ * - A host that has moved to k3s or RKE2 may still have kubeadm's files.
  * - The kernel cuts a process name at 15 characters. An etcd or API server in another network namespace is a workload.
  * - The kubelet runs each file in `manifests` whose name starts with no dot. Certificates and kubeconfigs outlast a removed manifest.
  * - `mv` sets a file's ctime. Any user can write to /tmp, so only root's files count as moved manifests.
@@ -19,6 +20,7 @@ components() (
     if [ /proc/$pid/net/dev -ef /proc/self/net/dev ]; then echo "$name $letter $pid"; fi
   done)
   exists() { for path; do [ ! -e "$path" ] || return 0; done; return 1; }
+  if exists /var/lib/rancher/k3s/agent /var/lib/rancher/rke2/agent && [ "$(systemctl is-enabled kubelet)" != enabled ]; then exit 0; fi
   find_process() {
     wanted=$(printf '(%.15s)' $1); set -- $processes
     while [ $# -gt 0 ] && [ "$1" != "$wanted" ]; do shift 3; done

@@ -64,7 +64,9 @@ export function findFailedComponents(
   if (cluster !== undefined && membersWithComponents(cluster).length === 0) return [];
   const hosts = nodes.map(({ host }) => host);
   const failed = findNeededComponents(hosts).filter(isFailed);
-  const server = hosts.find((host) => componentOf(host, "kube-apiserver")?.state === "running");
+  // A pod may be missing only because nothing creates or schedules it.
+  const isPlaced = failed.every(({ name }) => name === "kube-proxy");
+  const server = hosts.find((host) => isPlaced && componentOf(host, "kube-apiserver")?.state === "running");
   return hosts.flatMap((host) => {
     const own = failed.filter((each) => each.host === host.id);
     const causeOf = (one: NeededComponent): NeededComponent =>
@@ -146,7 +148,7 @@ function chooseFix(
     };
   const patch = JSON.stringify({ spec: { template: { spec: PLACEMENT } } });
   return run(
-    "Let the DaemonSet run on all nodes again. Its other pods restart, and their rules stay. If it was deleted, use `kubeadm init phase addon kube-proxy` with the cluster's configuration.",
+    "Let the DaemonSet run on all nodes again. This replaces its node selector, affinity and tolerations. Its other pods restart, and their rules stay. If it was deleted, use `kubeadm init phase addon kube-proxy` with the cluster's configuration.",
     `${DISTRIBUTIONS.kubeadm.kubectl} ${shellCommand(["-n", "kube-system", "patch", "daemonset", name, "-p", patch])}`,
     server.id,
   );
