@@ -14,6 +14,10 @@ export const say = {
     message: `\`${path}\` restarts cluster nodes, so its rehearsal needs lab hosts that run systemd.`,
     hint: "Add `--systemd --fleet FILE`.",
   })),
+  noCluster: fails("usage", (path: string) => ({
+    message: `\`${path}\` moves cluster nodes, so its rehearsal needs Kubernetes.`,
+    hint: "Omit `--no-kubernetes`.",
+  })),
   notApplied: fails("refused", (why: string) => ({
     message: "Cannot rehearse a plan that must be applied manually.",
     hint: why,

@@ -18,6 +18,7 @@ import { defaultPlaces, type LabPlaces, labDown } from "#hosts/lab/index.js";
 import {
   err,
   type Failure,
+  factsOfService,
   type Host,
   type HostId,
   hostId,
@@ -76,7 +77,10 @@ export async function rehearse(request: RehearseRequest): Promise<Result<Rehears
   }
 }
 
-function findRefusal(ready: ReadyPlan, { planPath, fleetFile }: RehearseRequest): Failure | null {
+function findRefusal(
+  ready: ReadyPlan,
+  { planPath, fleetFile, withoutKubernetes }: RehearseRequest,
+): Failure | null {
   const { plan, phases, changes, states } = ready;
   if (plan.fix !== undefined) return say.isFix();
   if (plan.guarded !== undefined && fleetFile === null) return say.noTools(planPath);
@@ -88,7 +92,12 @@ function findRefusal(ready: ReadyPlan, { planPath, fleetFile }: RehearseRequest)
   if (refused !== undefined) return say.notApplied(refused.message);
   if (guardedStepsOf(plan).some(({ pass }) => pass === "pools" || pass === "old-vip"))
     return say.noBalancer();
-  return fleetFile === null && touchesNodes(ready) ? say.noNodes(planPath) : null;
+  if (!touchesNodes(ready)) return null;
+  if (fleetFile === null) return say.noNodes(planPath);
+  const needsCluster = [...states[0].hosts.values()].some(
+    ({ owners }) => factsOfService(owners?.service).storesAddresses,
+  );
+  return withoutKubernetes && needsCluster ? say.noCluster(planPath) : null;
 }
 
 async function runAll(request: RehearseRequest, ready: ReadyPlan, stage: Stage): Promise<Rehearsal> {
