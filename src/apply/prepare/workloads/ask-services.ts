@@ -37,7 +37,7 @@ ask get endpointslices -A -o 'jsonpath={range .items[*]}slice|{.metadata.namespa
 /** Calico, Cilium and Antrea have kinds of their own. */
 const POLICIES = `
 kinds=$(ask api-resources --verbs=list -o name | grep '^[a-z]*networkpolicies[.]' | tr '\\n' ,)
-[ -n "$kinds" ] && ask get "\${kinds%,}" -A -o name`;
+[ -n "$kinds" ] && ask get "\${kinds%,}" -A -o 'jsonpath={range .items[*]}policy|{.metadata.namespace}{"\\n"}{end}'`;
 
 /** SSH and MySQL servers lock out a client that keeps connecting without logging in. */
 const UNFORGIVING = /^(?:22|2222|3306|.*(?:ssh|mysql|mariadb).*)$/;
@@ -60,9 +60,13 @@ export async function askServices(
     .sort(webFirst);
 }
 
-/** False only if the API says that the cluster has no network policy. */
-export async function mayHavePolicies(sessionOf: SessionOf, servers: readonly HostId[]): Promise<boolean> {
-  return (await askServers(sessionOf, servers, POLICIES)) !== "";
+/** The namespaces that have network policies, with "" for cluster-wide ones; null if no server answers. */
+export async function askPolicies(
+  sessionOf: SessionOf,
+  servers: readonly HostId[],
+): Promise<ReadonlySet<string> | null> {
+  const text = await askServers(sessionOf, servers, POLICIES);
+  return text === null ? null : new Set(text.split("\n").flatMap((line) => line.split("|")[1] ?? []));
 }
 
 async function askServers(

@@ -10,7 +10,7 @@ import {
   type Result,
   type WorkloadTarget,
 } from "#model/index.js";
-import { askServices, mayHavePolicies } from "./ask-services.js";
+import { askPolicies, askServices } from "./ask-services.js";
 import { say } from "./messages.js";
 
 /** A cell of workloads, with its target read. */
@@ -49,7 +49,7 @@ export function viewWorkloads(sessionOf: SessionOf, cells: readonly WorkloadCell
     podsOn: (node) => cached(pods, node, () => findPods(sessionOf, node, knownOn(node))),
     servicesOf: ({ servers = [] }) => cached(services, `${servers}`, () => askServices(sessionOf, servers)),
     mayIsolate: ({ servers = [] }) =>
-      cached(policies, `${servers}`, () => mayHavePolicies(sessionOf, servers)),
+      cached(policies, `${servers}`, async () => (await askPolicies(sessionOf, servers))?.size !== 0),
   };
 }
 

@@ -17,7 +17,7 @@ type Target = Omit<WorkloadTest, "cell"> & { readonly subject: string };
 const MAX = { nodes: 16, unchanged: 4, peers: 4, services: 4, nodePorts: 2, balancers: 16, clients: 2 };
 
 /**
- * What one gate tests in a cluster. In a large one, most of the nodes that take part are among the `changed`. `outsiders` are the
+ * What one gate tests in a cluster. In a large one, mostly `changed` nodes send, and those that probe them. `outsiders` are the
  * clients of node ports and load balancers: a node would serve a load balancer's address itself, even if nothing announces it.
  */
 export function listWorkloadTests(
@@ -28,15 +28,26 @@ export function listWorkloadTests(
   const all = [...cluster.nodes.keys()];
   const moved = spread(
     all.filter((node) => changed.has(node)),
-    MAX.nodes - MAX.unchanged,
+    (MAX.nodes - MAX.unchanged) / 2,
   );
-  const nodes = all.length <= MAX.nodes ? all : [...new Set([...moved, ...spread(all, MAX.unchanged)])];
-  const exposed = listExposed(cluster, nodes);
+  const callers = moved.flatMap((node) => all.at(all.indexOf(node) - 1) ?? []);
+  const nodes =
+    all.length <= MAX.nodes ? all : [...new Set([...moved, ...callers, ...spread(all, MAX.unchanged)])];
+  const exposed = listExposed(withoutPoliced(cluster), nodes);
   const clients = [...outsiders.slice(0, MAX.clients), ...all.slice(0, 1)];
   return [
     ...nodes.flatMap((node) => listFromNode(cluster, node)),
     ...clients.flatMap((from) => exposed.map((target) => buildTest(cluster, from, target, false))),
   ];
+}
+
+/** A policy always admits a pod's own node, so a probe with a node's source address may work only while it meets a local endpoint. */
+function withoutPoliced(cluster: ClusterWorkloads): ClusterWorkloads {
+  const { services, policed } = cluster;
+  return {
+    ...cluster,
+    services: services.filter(({ name }) => !policed.has("") && !policed.has(name.split("/")[0] ?? "")),
+  };
 }
 
 /** At most that many, evenly apart. */
@@ -59,7 +70,7 @@ function listFromNode(cluster: ClusterWorkloads, from: HostId): readonly Workloa
   const ofPods = [
     ...(hasSender ? toPods("to-pod-port") : []),
     ...toPods("to-pod-full"),
-    ...listServices(cluster),
+    ...listServices(hasSender ? cluster : withoutPoliced(cluster)),
   ];
   return [
     ...toPods("to-pod", "to-pod-port").map((target) => buildTest(cluster, from, target, false)),

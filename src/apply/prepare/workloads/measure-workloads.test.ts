@@ -51,10 +51,10 @@ describe("A Service that a pod has reached", () => {
   it.each<[string, string, Scene]>([
     ["delivered", "a new pod reaches it", { pod: "new", open: "10.43.0.9:80" }],
     ["delivered", "it has a new address", { services: WEB.replace(".9", ".8"), open: "10.43.0.8:80" }],
-    ["lost", "that pod fails, despite policies", { policies: "deny\n" }],
+    ["lost", "that pod fails, despite policies", { policies: "policy|shop\n" }],
     ["lost", "the API is silent too", { services: null }],
     ["lost", "a new pod fails without policies", { pod: "new" }],
-    ["gone", "a new pod fails under policies", { pod: "new", policies: "deny\n" }],
+    ["gone", "a new pod fails under policies", { pod: "new", policies: "policy|shop\n" }],
     ["gone", "it is deleted", { services: "" }],
     ["gone", "it has no ready endpoint", { services: WEB.replace("true", "false") }],
     ["gone", "it now leads to MySQL", { services: WEB.replace("http", "3306") }],

@@ -9,8 +9,6 @@ export const say = {
       ...(kinds.length === 0 ? [] : [`The gates cover ${kinds.join(", ")}.`]),
       ...(missing.length === 0
         ? []
-        : [
-            `Not covered by the gates, because none was found working before the run: ${missing.join(", ")}.`,
-          ]),
+        : [`Not covered by the gates, because no reliable probe was found: ${missing.join(", ")}.`]),
     ].join(" "),
 } as const;

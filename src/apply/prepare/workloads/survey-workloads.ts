@@ -3,7 +3,7 @@ import { findPods, inParallel, type NodePods, type SessionOf } from "#hosts/prob
 import type { HostId } from "#model/index.js";
 import { formatIPv4, offsetIp, type Prefix } from "#model/ip/index.js";
 import { clustersOf, type PlanFile } from "#plan/file/index.js";
-import { API_SERVICE, askServices, type ProbedService } from "./ask-services.js";
+import { API_SERVICE, askPolicies, askServices, type ProbedService } from "./ask-services.js";
 
 /** The name of the pre-flight check. Skipping it leaves workloads out of the gates. */
 export const WORKLOADS = "workloads";
@@ -19,6 +19,8 @@ export interface ClusterWorkloads {
   readonly dns: string | null;
   /** All others. */
   readonly services: readonly ProbedService[];
+  /** The namespaces that are known to have network policies; "" stands for all. */
+  readonly policed: ReadonlySet<string>;
 }
 
 const MAX_SERVERS = 3;
@@ -41,17 +43,20 @@ export function surveyWorkloads(
     const nodes = new Map(found);
     const servers = fix === undefined ? among(cluster.servers).slice(0, MAX_SERVERS) : [];
     const services = await askServices(sessionOf, servers);
+    const sorted = sortServices(services ?? []);
+    const policed = sorted.services.length === 0 ? null : await askPolicies(sessionOf, servers);
     const isDenied = services === null && servers.some((server) => nodes.get(server)?.isRoot === false);
     return {
       servers,
       nodes,
-      ...sortServices(services ?? []),
+      ...sorted,
+      policed: policed ?? new Set<string>(),
       ...(isDenied && usualAddresses(cluster.serviceCidr)),
     };
   });
 }
 
-function sortServices(all: readonly ProbedService[]): Omit<ClusterWorkloads, "servers" | "nodes"> {
+function sortServices(all: readonly ProbedService[]): Pick<ClusterWorkloads, "api" | "dns" | "services"> {
   const api = all.find(({ name }) => name === API_SERVICE);
   const dns = all.find(({ isDns, clusterIp }) => isDns && clusterIp !== null);
   const services = all.filter((service) => service !== api && service !== dns);

@@ -20,6 +20,7 @@ function cluster(size: number, isRoot = true): ClusterWorkloads {
     nodes: new Map(
       numbers.map((node) => [hostId(`n${node}`), { pods: [podOn(node)], addresses: [], isRoot }]),
     ),
+    policed: new Set(),
     api: "10.43.0.1",
     dns: "10.43.0.10",
     services: numbers.map((number) => ({
@@ -36,6 +37,7 @@ function state(address: string): Snapshot {
 interface Given extends Partial<Pick<PlanFile, "invariants">>, Partial<Pick<RunProgram, "strategy">> {
   readonly workloads?: ClusterWorkloads;
   readonly gap?: Partial<Gap>;
+  readonly changed?: string;
   readonly newAddress?: string;
   readonly lost?: RegExp;
 }
@@ -45,7 +47,7 @@ function cellsAt(phase: number, given: Given = {}): readonly string[] {
   const { workloads = cluster(3), strategy = "live", invariants = [], newAddress = "10.0.0.201/24" } = given;
   const gaps = given.gap && [{ kind: "interruption", seconds: null, phase: 1, addresses: [], ...given.gap }];
   const plan = { phases: [{}, {}], invariants, gaps } as unknown as PlanFile;
-  const steps = [{ host: hostId("n2"), forward: [], revert: [], persist: [] }];
+  const steps = [{ host: hostId(given.changed ?? "n2"), forward: [], revert: [], persist: [] }];
   const gate = { consecutive: 1, settleSeconds: 0, timeoutSeconds: 1 };
   const phases = [1, 2].map((number) => ({ number, steps, gate, expected: [] }));
   const program = programWith({ hosts: [...workloads.nodes.keys(), hostId("gw")], phases, strategy });
@@ -90,6 +92,21 @@ describe("The gates of a run on a cluster", () => {
     const large = cellsAt(1, { workloads: cluster(250) });
     expect(large).toHaveLength(cellsAt(1, { workloads: cluster(40) }).length);
     expect(large).toContain("n2 the ports of a pod on n3 from a pod");
+  });
+
+  it("probe the pods on a changed node of a large cluster", () => {
+    expect(cellsAt(1, { workloads: cluster(40), changed: "n8" })).toContain(
+      "n7 the ports of a pod on n8 from a pod",
+    );
+  });
+
+  it("call a Service under network policies only from pods", () => {
+    const callers = (isRoot: boolean): readonly string[] =>
+      cellsAt(1, { workloads: { ...cluster(1, isRoot), policed: new Set(["shop"]) } }).filter((name) =>
+        name.includes("shop/"),
+      );
+    expect(callers(true)).toEqual(["n1 Service shop/web1 from a pod"]);
+    expect(callers(false)).toEqual([]);
   });
 
   it.each<Given>([{ strategy: "full-stop" }, { strategy: "rolling-stop" }, { gap: { cause: "other" } }])(
