@@ -44,7 +44,7 @@ kubeadm_snapshot() {
   said=$(own_api --request-timeout "$(start_seconds)s" -n kube-system exec "etcd-$node_name" -- \
     etcdctl --cacert "$authority" --cert "$client.crt" --key "$client.key" snapshot save "$data/pointsman.db" 2>&1) ||
     { say "cannot save a snapshot of etcd: ${said##*"$NL"}"; return 1; }
-  mv -f "$data/pointsman.db" "$ETCD_SNAPSHOTS/pointsman.db"
+  mv -f "$data/pointsman.db" "$ETCD_SNAPSHOTS/.pointsman" && mv -f "$ETCD_SNAPSHOTS/.pointsman" "$ETCD_SNAPSHOTS/$ID.db"
 }
 
 # kubeadm-certify [ADDRESS]: adds the address to the certificates of the API server and etcd, or restores them. Both read them again
@@ -90,8 +90,9 @@ kubeadm_move() {
   rewrite_files "$1" "$2" || { systemctl start kubelet; return 1; }
   ! grep -qx /etc/hosts "$R/rewritten" || stop_container kube-proxy /var/lib/kube-proxy/ # a container gets a copy at its start
   served=$2
-  systemctl daemon-reload && restart_unit || return
+  systemctl daemon-reload && restart_unit && empty "$R/unsettled" || return # until the API server is back too
   ! has_manifest kube-apiserver || patiently "$(start_seconds)" is_serving || { say "the API server is not ready at $2: ${said##*"$NL"}"; return 1; }
+  [ "$state" != reverting ] || rm -f "$R/unsettled"
   rm -f "$R/rewritten"
 }
 outdated_files() {
@@ -116,16 +117,16 @@ would_detect() {
   ! within "$1" "$(resolve "$node_name")" && ip -o -4 addr show | awk -v own="$2/" 'seen[$2]++ && index($4, own) == 1 { exit 1 }'
 }
 # Copies the text of file $1 with the addresses of $pairs replaced, and fails if it has none. A name such as 10.0.0.1.example stays.
-# Of /etc/hosts, only the line of the control plane's name is the cluster's.
+# So does a line that has both addresses. Of /etc/hosts, only the line of the control plane's name is the cluster's.
 renumber() {
   awk -v pairs="$pairs" -v only="$([ "${1:-}" != /etc/hosts ] || say " $(api_name) ")" '
     BEGIN { for (at = split(pairs, word, " "); at > 0; at -= 2) if (word[at - 1] != word[at]) to[word[at - 1]] = word[at] }
-    { names = $0 " "; gsub(/[ \t\r]+/, " ", names) }
+    { names = $0 " "; gsub(/[^A-Za-z0-9.-]+/, " ", names) }
     only != "" && !index(names, only) { print; next }
     {
       for (text = ""; match($0, /[A-Za-z0-9.-]+/); $0 = substr($0, RSTART + RLENGTH)) {
         token = substr($0, RSTART, RLENGTH)
-        if (token in to) { token = to[token]; found = 1 }
+        if (token in to && !index(" " names, " " to[token] " ")) { token = to[token]; found = 1 }
         text = text substr($0, 1, RSTART - 1) token
       }
       print text $0
@@ -174,7 +175,7 @@ movable() {
     refuse "DNS resolves \`$(api_name)\` to a server that moves: list that name in /etc/hosts on all nodes during the change"
   for server in $(api_hosts | grep -v '[A-Za-z]'; resolve "$(api_name)"); do
     say "$server" | renumber >/dev/null || ! stays_behind "$server" "$1" "$2" ||
-      refuse "its API server at $server stays in the old subnet, so the node would never stop using $1: move that address first"
+      refuse "its API server at $server stays in the old subnet, so the node would never stop using $1: move both, or use the runbook"
   done
   has_manifest kube-apiserver || return 0
   command -v kubectl >/dev/null || refuse 'kubectl is not installed'

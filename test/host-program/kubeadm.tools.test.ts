@@ -51,6 +51,7 @@ describe("A kubeadm node that moves", () => {
       'KUBELET_KUBEADM_ARGS="--node-ip=@.3,fd00::3 10.0.0.30 10.0.0.3.lan"\n',
       {},
     ],
+    ["no line that has both addresses", FLAGS, "A=@.3\nNO_PROXY=10.0.0.3,10.1.0.3\n", {}],
     ["its server, also with CRLF", KUBECONFIG, "server: https://@.1:6443\r\n", {}],
     ["only the API's line in /etc/hosts", "etc/hosts", "@.1\tapi.lan\n10.0.0.1 nfs\n", NAMED],
   ])("updates and restores %s", (_, path, text, more) => {
@@ -79,6 +80,13 @@ describe("A kubeadm node that moves", () => {
     host.boot("second");
     expect([host.run("booted"), host.run("expire run-p1")]).toEqual(["0 booted", "0"]);
     expect(read(host, KUBECONFIG)).toContain("10.0.0.1");
+  });
+
+  it("is not reported as rolled back while its API server is down", () => {
+    const host = openNode({ [API]: "" });
+    host.bring(MOVE, "switch");
+    host.standIn("kubectl", "exit 1");
+    expect(host.run("revert run-p1")).toMatch(/^4 /);
   });
 
   it("is rolled back if its API server does not come up", () => {

@@ -40,7 +40,7 @@ said=$(journalctl -q --no-pager -o cat -u 'k3s*.service' -u 'rke2-*.service' -u 
 [ "$code" -eq 0 ] || { echo 'failed'; exit 0; }
 if [ -d /etc/kubernetes/pki/etcd ] || [ -d /var/lib/rancher/rke2/server ]; then
   lines=$(awk -v since="$(date -d "@$since" +%Y-%m-%dT%T)" '$1 >= since' /var/log/pods/kube-system_etcd-*/etcd/*.log 2>/dev/null) ||
-    [ "$(id -u)" = 0 ] || { echo 'no-pod-log'; exit 0; }
+    [ "$(id -u)" = 0 ] || [ ! -d /etc/kubernetes/pki ] || { echo 'no-pod-log'; exit 0; }
   said="$said
 $lines"
 fi

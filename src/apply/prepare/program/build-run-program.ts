@@ -19,6 +19,7 @@ import { choosePairs, expectCells } from "./expected-cells.js";
 import { findPersist, type Persist, type WriteRequest } from "./find-persist.js";
 import { buildGuardedPhases } from "./guarded-phases.js";
 import { buildHostStep } from "./host-step.js";
+import { lacksFollowers } from "./kubeadm-commands.js";
 import { findManualSteps, isOfPerson } from "./manual-steps.js";
 import { openMeasured } from "./measured-cells.js";
 import { say } from "./messages.js";
@@ -38,6 +39,7 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   const { plan, states } = ready;
   const needsAllNodes = touchesNodes(ready) || guardedStepsOf(plan).some(({ pass }) => pass === "servers");
   if (request.policy.onFailure === "keep-confirmed" && needsAllNodes) return err(say.noHalfWay());
+  if (lacksFollowers(ready)) return err(say.noFollowers());
   const phases = buildPhases(ready, request);
   if (!phases.ok) return phases;
   const activates = phases.value.some(({ steps }) => steps.some((step) => step.guarded !== undefined));
