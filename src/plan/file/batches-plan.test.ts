@@ -162,7 +162,7 @@ describe("The restart batches of a cluster", () => {
       "owner-acts",
       "second-restart",
     ]);
-    expect(restartBatch.at(-1)?.command).toContain("node IP 10.1.0.1");
+    expect(restartBatch.at(-2)?.command).toContain("node IP 10.1.0.1");
   });
 
   it("leave nothing unknown about a `server` that follows the addresses", () => {

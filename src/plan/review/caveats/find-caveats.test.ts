@@ -148,6 +148,7 @@ describe("a proved plan", () => {
     expect(messages(result)).toEqual([
       expect.stringContaining("pins: The hosts were not scanned"),
       "pod-gap: Pod traffic on `n2` may pause briefly when k3s restarts or the primary address changes. The proof covers only the states before and after that moment.",
+      expect.stringMatching(/^policy-gap: .*`n2`/),
     ]);
   });
 
