@@ -7,7 +7,7 @@ import threading
 import time
 from http.client import HTTPConnection, HTTPSConnection
 
-SECONDS = 3
+SECONDS = int(open("/usr/local/lib/request-seconds").read())
 WEB = "10.96.0.80"
 TLS = ssl.create_default_context(cafile="/var/run/secrets/kubernetes.io/serviceaccount/ca.crt")
 QUERY = b"\0\1\1\0\0\1\0\0\0\0\0\0\3web\7default\3svc\7cluster\5local\0\0\1\0\1"

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { DISTRIBUTIONS } from "#model/index.js";
 import { Site } from "../everyday/site.js";
-import { type KubeadmOptions, kubeadmDesign } from "./design.js";
+import { type KubeadmOptions, kubeadmDesign, REQUEST_SECONDS } from "./design.js";
 
 /** The requests of one kind, from the clients on all nodes. */
 interface RequestCount {
@@ -17,13 +17,14 @@ type RequestCounts = Readonly<Record<"service" | "big" | "dns" | "api", RequestC
 
 const KUBECTL = DISTRIBUTIONS.kubeadm.kubectl;
 
-/** A little more than a client waits for an answer. */
-const REQUEST_MS = 3200;
-
 /** A real kubeadm cluster with a Service, and a pod on each node that keeps calling it, DNS and the API. */
 export class KubeadmSite extends Site {
+  /** A little more than a client waits for an answer. */
+  private readonly requestMs: number;
+
   constructor(options: KubeadmOptions) {
     super(kubeadmDesign(options), options.log ?? "/dev/null");
+    this.requestMs = (options.requestSeconds ?? REQUEST_SECONDS) * 1000 + 200;
   }
 
   /** Resolves when all clients get their answers. */
@@ -60,7 +61,7 @@ export class KubeadmSite extends Site {
   /** Counts the requests that began between that `Date.now()` and now. Waits for those in flight. */
   async requests(sinceMs: number): Promise<RequestCounts> {
     const script = `awk '$1 >= ${sinceMs} && $1 < ${Date.now()} ${SUM}' /var/log/requests.log`;
-    await sleep(REQUEST_MS);
+    await sleep(this.requestMs);
     const ofNodes = this.nodes.map(async (node) =>
       (await this.on(node, script)).split("\n").map((line) => [node, ...line.split(" ")]),
     );

@@ -12,9 +12,13 @@ export interface KubeadmOptions {
   readonly proxyMode?: ProxyMode;
   /** Who routes to the pods of other nodes; by default netplan. */
   readonly podRoutes?: "netplan" | "daemon";
+  /** How long a client waits for an answer. */
+  readonly requestSeconds?: number;
   /** The file that gets each command with its output. */
   readonly log?: string;
 }
+
+export const REQUEST_SECONDS = 3;
 
 const ROUTERS = ["gw", "gw2"];
 
@@ -34,7 +38,7 @@ export function kubeadmDesign(options: KubeadmOptions): SiteDesign {
       writeFiles(tree, { "lab.yaml": fleet(servers), ...Object.fromEntries(files) });
       return { file: join(tree, "lab.yaml"), tree };
     },
-    filesOf: (host) => (nodes.includes(host) ? NODE_FILES : []),
+    filesOf: (host) => (nodes.includes(host) ? nodeFiles(options) : []),
     units: Object.fromEntries(nodes.map((node) => [node, "kubelet"])),
     discover: (site) =>
       site.sh(`pointsman init root@10.10.0.11 root@10.50.0.1 root@10.50.0.2 --ssh-config "$SSH_CONFIG"`),
@@ -90,7 +94,8 @@ function fleet(servers: readonly string[]): string {
   });
 }
 
-const NODE_FILES: readonly LabFile[] = [
+const nodeFiles = ({ requestSeconds = REQUEST_SECONDS }: KubeadmOptions): readonly LabFile[] => [
+  { path: "/usr/local/lib/request-seconds", mode: 0o644, text: `${requestSeconds}\n` },
   { path: "/etc/resolv.conf", mode: 0o644, text: "nameserver 10.50.0.1\n" },
   ...["client.py", "workload.yaml"].map((name) => ({
     path: `/usr/local/lib/${name}`,

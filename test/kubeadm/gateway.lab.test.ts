@@ -3,7 +3,8 @@ import { parse } from "yaml";
 import { buildPointsman } from "../repository/built.js";
 import { KubeadmSite } from "./cluster.js";
 
-const site = new KubeadmSite({ name: "gateway", servers: 1 });
+// A busy machine only delays answers. A gap still shows, because DNS queries are sent once.
+const site = new KubeadmSite({ name: "gateway", servers: 1, requestSeconds: 20 });
 
 beforeAll(async () => {
   buildPointsman();
