@@ -9,10 +9,10 @@ const SEED = Number(process.env["POINTSMAN_LAB_SEED"] ?? 1);
 const LABEL = process.env["POINTSMAN_LAB_LABEL"] ?? "harms";
 
 /** How many entries the journals of the first two changes have before `end`. */
-const ENTRIES = [27, 28];
+const ENTRIES = [28, 29];
 
 /** The others are hit between the timer's start and the rollback. */
-const [ARMED, ROLLING_BACK] = [14, 19];
+const [ARMED, ROLLING_BACK] = [15, 20];
 
 let site: GuardedSite;
 let isUp = false;
