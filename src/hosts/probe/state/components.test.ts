@@ -60,6 +60,7 @@ const gone = (name: string): Changes => ({ [statOf(name)]: null });
 const NO_ETCD = { ...gone("etcd"), [`${KUBE}/manifests/etcd.yaml`]: null };
 const RULES = "nft() { echo table ip kube-proxy; }";
 
+// The script is for Linux hosts: it uses `stat -c`.
 describe.runIf(process.platform === "linux")("the components of a host", () => {
   it("have their ports, whether they run or not", () => {
     const api = { name: "kube-apiserver", port: 8443, endpointPort: 443 };
