@@ -31,7 +31,7 @@ const RESTART_BATCH: ClusterBatch = {
 };
 const ABSENT = { code: 0, stdout: "absent\n" };
 const DOWN = { code: 4, stdout: "why kubectl: refused\n" };
-const NO_HEARTBEAT = "Node `one` has not been seen to renew its Lease since the restart";
+const NO_HEARTBEAT = "Node `one` has not renewed its Lease yet";
 
 /** A cluster whose node `one` has moved, and a journal that outlives its controllers. */
 class World {

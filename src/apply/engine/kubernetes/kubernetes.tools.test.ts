@@ -188,7 +188,7 @@ function notes(what: string): readonly string[] {
 describe("With the host program and a real API server,", () => {
   it("a check reports what is stale, and passes once it is renewed", async () => {
     expect(await inspectNodes(run, RESTART_BATCH, "after")).toEqual([
-      "Node `one.example` has not been seen to renew its Lease since the restart",
+      "Node `one.example` has not renewed its Lease yet",
       `Node \`one.example\`: expected \`${NEW}\` as \`flannel.alpha.coreos.com/public-ip\`, found \`${OLD}\``,
       `The \`kubernetes\` endpoints still list \`${OLD}\`, the previous address of \`s1\``,
     ]);

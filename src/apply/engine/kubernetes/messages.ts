@@ -21,8 +21,7 @@ export const messages = {
     `Cannot tell whether the Kubernetes service on \`${host}\` has started: ${why}`,
   notRunning: (host: string): string => `The Kubernetes service on \`${host}\` is not running`,
   notReady: (node: string): string => `Node \`${node}\` is not Ready`,
-  noHeartbeat: (node: string): string =>
-    `Node \`${node}\` has not been seen to renew its Lease since the restart`,
+  noHeartbeat: (node: string): string => `Node \`${node}\` has not renewed its Lease yet`,
   otherAddress: (node: string, fact: string, wanted: string, found: readonly string[]): string =>
     `Node \`${node}\`: expected \`${wanted}\` as \`${fact}\`, found ${quoted(found) || "none"}`,
   endpointStays: (host: string, address: string): string =>
