@@ -103,8 +103,13 @@ outdated_files() {
     printf '%s\n' /root/.kube/config /etc/hosts
     flag config config
     systemctl show -p FragmentPath -p DropInPaths -p EnvironmentFiles --value kubelet | tr ' ' '\n'
-  } | grep '^/' | sort -u | while IFS= read -r file; do [ ! -f "$file" ] || ! renumber "$file" <"$file" >/dev/null || say "$file"; done
+  } | grep '^/' | sort -u | while IFS= read -r file; do
+    [ ! -f "$file" ] || { note_listed "$file" <"$file" && renumber "$file" <"$file" >/dev/null && say "$file"; }
+  done
 }
+# Remembers the lines of $1 that name a new address before the move, such as one of `certSANs`. A rollback leaves them alone.
+note_listed() { [ "$state" = reverting ] || [ -e "$(listed_in "$1")" ] || grep -Fw "$(printf '%.0s%s\n' $pairs)" >"$(listed_in "$1")" || :; }
+listed_in() { say "$R/listed-$(say "$1" | tr / -)"; }
 rewrite_files() {
   for file in $outdated; do ! renumber "$file" <"$file" >/dev/null || filter_file "$file" renumber "$file" || return; done
   [ -e "$R/detects" ] || return 0
@@ -119,8 +124,11 @@ would_detect() {
 # Copies the text of file $1 with the addresses of $pairs replaced, and fails if it has none. A name such as 10.0.0.1.example stays.
 # So does a line that has both addresses. Of /etc/hosts, only the line of the control plane's name is the cluster's.
 renumber() {
-  awk -v pairs="$pairs" -v only="$([ "${1:-}" != /etc/hosts ] || say " $(api_name) ")" '
+  awk -v pairs="$pairs" -v only="$([ "${1:-}" != /etc/hosts ] || say " $(api_name) ")" \
+    -v listed="$([ "${state:-}" != reverting ] || listed_in "${1:-}")" '
     BEGIN { for (at = split(pairs, word, " "); at > 0; at -= 2) if (word[at - 1] != word[at]) to[word[at - 1]] = word[at] }
+    BEGIN { while (listed != "" && (getline line <listed) > 0) stays[line]++ }
+    stays[$0]-- > 0 { print; next }
     { names = $0 " "; gsub(/[^A-Za-z0-9.-]+/, " ", names) }
     only != "" && !index(names, only) { print; next }
     {
@@ -157,7 +165,7 @@ kubeadm_cluster() {
 update_cluster() {
   for map in kube-system/kubeadm-config kube-public/cluster-info kube-system/kube-proxy; do
     said=$(own_api -n "${map%/*}" get configmap "${map#*/}" --ignore-not-found -o yaml 2>&1 >"$R/map") || return
-    text=$(renumber <"$R/map") || continue
+    note_listed "$map" <"$R/map" && text=$(renumber "$map" <"$R/map") || continue
     [ "${map#*/}" != kube-proxy ] || { empty "$R/proxies" && to_disk; } || return
     said=$(say "$text" | own_api replace --validate=false -f - 2>&1) || return
   done
