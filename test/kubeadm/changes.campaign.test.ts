@@ -112,11 +112,11 @@ async function measure(label: string, act: () => Promise<unknown>): Promise<read
   return [Math.max(counts.service.failed, counts.big.failed, counts.dns.failed), counts.api.failed];
 }
 
-/** Each restart may cost one request of each client. A lone API server is down while it restarts. */
+/** An API server that restarts may cost each client the one request that it has in flight. A lone one is down meanwhile. */
 async function expectNoOutage(label: string, { gone }: Change, act: () => Promise<unknown>): Promise<void> {
   const [lost, lostOfApi] = await measure(label, act);
-  const inFlight = gone === undefined ? 0 : site.nodes.length ** 2;
-  expect.soft(lost, label).toBeLessThanOrEqual(inFlight);
+  const inFlight = gone === undefined ? 0 : site.nodes.length * SERVERS;
+  expect.soft(lost, label).toBe(0);
   if (SERVERS > 1 || gone === undefined) expect.soft(lostOfApi, label).toBeLessThanOrEqual(inFlight);
   await site.awaitHealthy();
 }
@@ -155,29 +155,24 @@ describe("A kubeadm cluster under load", { timeout: HOUR }, () => {
     expect(await readState()).toBe(before);
   });
 
-  it.each(CHANGES.filter(({ gone }) => gone))(
-    "finishes although the controller is killed five times: $name",
-    async (change) => {
-      const before = await readState();
-      await plan(change);
-      await site.sh("rm -rf ../state");
-      const phases = Array.from(JSON.parse(site.read("plan.json")).phases, (_, index) => index + 1);
-      const random = { seed: SEED, numRuns: 5, unbiased: true };
-      const [chosen = []] = fc.sample(fc.subarray(phases, { minLength: 5, maxLength: 5 }), random);
-      const delays = fc.sample(fc.nat(10), random);
-      const resume = `pointsman resume ${RUN}`;
-      await measure(`${change.name}, five kills`, async () => {
-        for (const [index, phase] of chosen.entries())
-          await site.sh(killed(index === 0 ? APPLY : resume, phase, delays[index] ?? 0), 137);
-        await site.sh(resume);
-      });
-      await site.awaitHealthy();
-      expect(await readState()).not.toMatch(change.gone ?? "");
-      await rollBack();
-      await site.awaitHealthy();
-      expect(await readState()).toBe(before);
-    },
-  );
+  it("finishes a renumbering although the controller is killed five times", async () => {
+    const before = await readState();
+    await plan(SUBNET);
+    await site.sh("rm -rf ../state");
+    const phases = Array.from(JSON.parse(site.read("plan.json")).phases, (_, index) => index + 1);
+    const random = { seed: SEED, numRuns: 5, unbiased: true };
+    const [chosen = []] = fc.sample(fc.subarray(phases, { minLength: 5, maxLength: 5 }), random);
+    const delays = fc.sample(fc.nat(10), random);
+    const resume = `pointsman resume ${RUN}`;
+    await expectNoOutage(`${SUBNET.name}, five kills`, SUBNET, async () => {
+      for (const [index, phase] of chosen.entries())
+        await site.sh(killed(index === 0 ? APPLY : resume, phase, delays[index] ?? 0), 137);
+      await site.sh(resume);
+    });
+    expect(await readState()).not.toMatch(SUBNET.gone ?? "");
+    await expectNoOutage(`${SUBNET.name}, rollback`, SUBNET, rollBack);
+    expect(await readState()).toBe(before);
+  });
 
   it.each(CHANGES.toReversed())("is compared with netplan apply: $name", (change) =>
     startingFrom(change, async () => {

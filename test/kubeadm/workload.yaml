@@ -25,6 +25,8 @@ spec:
               -c,
               "hostname >/tmp/index.html; head -c 30000 /dev/zero >/tmp/big; exec httpd -f -p 8080 -h /tmp",
             ]
+          # Without a request, a pod gets no CPU for seconds while an API server starts on its node.
+          resources: { requests: { cpu: 200m } }
           readinessProbe: { httpGet: { path: /, port: 8080 }, timeoutSeconds: 5, periodSeconds: 3 }
 ---
 apiVersion: v1
@@ -49,6 +51,7 @@ spec:
         - name: client
           image: localhost/lab/busybox:1
           command: [python3, /usr/local/lib/client.py]
+          resources: { requests: { cpu: 200m } }
           volumeMounts: [{ name: usr, mountPath: /usr, readOnly: true }, { name: log, mountPath: /log }]
       # Python comes from the node.
       volumes: [{ name: usr, hostPath: { path: /usr } }, { name: log, hostPath: { path: /var/log } }]
