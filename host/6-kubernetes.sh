@@ -6,13 +6,13 @@ kube() {
   unit=$3 brand=${3%%-*} what=$4 limit=10
   shift 4
   case $what:$# in
-    started:0 | restart:1 | nodes:0 | pods:[01] | evict:3 | cordon:1 | uncordon:1) ;;
-    *) usage 'expected started, restart START, nodes, pods [NAMESPACE], evict NAMESPACE POD UID, cordon NODE or uncordon NODE' ;;
+    started:0 | proxy:0 | restart:1 | nodes:0 | pods:[01] | evict:3 | cordon:1 | uncordon:1) ;;
+    *) usage 'expected started, proxy, restart START, nodes, pods [NAMESPACE], evict NAMESPACE POD UID, cordon NODE or uncordon NODE' ;;
   esac
   for word; do
     case $word in '' | [.-]* | *[!a-z0-9.-]*) usage "expected a name of lower-case letters, digits, \`.\` and \`-\`, found \`$word\`" ;; esac
   done
-  [ "$what" = started ] || [ "$what" = restart ] || find_kubectl || { say absent && return; }
+  case $what in started | proxy | restart) ;; *) find_kubectl || { say absent && return; } ;; esac
   "kube_$what" "$@"
 }
 # Finds the client for the unit's own cluster, ignoring the environment. If a kubeconfig exists, a missing client is an error.
@@ -49,6 +49,11 @@ kube_list() {
 kube_started() {
   out=$(systemctl show -p InvocationID "$unit.service" 2>&1) || fail "$out"
   say "started ${out##*=}"
+}
+# Runs on the node itself. Prints the other end of each connection of kube-proxy.
+kube_proxy() {
+  out=$(ss -Htnp state established 2>&1) || fail "$out"
+  say "$out" | awk '$5 ~ /"kube-proxy"/ { print "peer", $4 }'
 }
 # Begins a restart if the unit still runs under invocation ID $1, so a repeated request does nothing. Prints the current ID.
 kube_restart() {

@@ -22,8 +22,6 @@ interface Change {
   readonly edit: string;
   /** The addresses that no node may name afterwards. */
   readonly gone?: RegExp;
-  /** What is applied first. */
-  readonly from?: Change;
 }
 
 const MTU_UP: Change = {
@@ -48,7 +46,12 @@ const CHANGES: readonly Change[] = [
   { name: "gateway", entry: "hosts: role=node, gateway: 10.10.0.2", edit: "s/0\\.1$/0.2/" },
   { name: "prefix", entry: "hosts: role=node, prefix: 23", edit: "s,/24],/23]," },
   MTU_UP,
-  { name: "MTU down", entry: MTU_UP.entry.replace("9000", "1500"), edit: "s/9000/1500/", from: MTU_UP },
+  // Below the MTU of the pods.
+  {
+    name: "MTU down",
+    entry: MTU_UP.entry.replace("9000", "1400"),
+    edit: MTU_UP.edit.replace("9000", "1400"),
+  },
 ];
 
 const folder = mkdtempSync(join(tmpdir(), "kubeadm-campaign-"));
@@ -90,7 +93,8 @@ function rollBack(options = ""): Promise<string> {
 async function readState(): Promise<string> {
   const script = `ip -4 -br address show eth0; ip route | grep eth0 | sort; cat /sys/class/net/eth0/mtu ${NETPLAN}
     grep -rs '10\\.[12]0\\.0\\.' /etc/kubernetes /etc/default/kubelet | grep -v initial-cluster= | sort
-    find /etc/kubernetes -type f | sort | xargs sha256sum`;
+    find /etc/kubernetes -type f | sort | xargs sha256sum
+    ss -Htnp state established dport 6443 | awk '/"kube(let|-proxy)"/ { sub(/,.*/, ""); print $4, $5 }' | sort -u`;
   const parts = await Promise.all([
     ...site.nodes.map((node) => site.on(node, script)),
     site.kubectl("get configmaps -A -o yaml | grep '10\\.[12]0\\.0\\.'"),
@@ -121,27 +125,19 @@ async function expectNoOutage(label: string, { gone }: Change, act: () => Promis
   await site.awaitHealthy();
 }
 
-async function startingFrom({ from }: Change, test: () => Promise<void>): Promise<void> {
-  if (from === undefined) return test();
-  await plan(from);
-  await site.sh(`${APPLY} --sync --state ../first`);
-  await test();
-  await rollBack("--sync --state ../first");
-}
-
 describe("A kubeadm cluster under load", { timeout: HOUR }, () => {
-  it.each(CHANGES)("applies and rolls back: $name", (change) =>
-    startingFrom(change, async () => {
-      const before = await readState();
-      await plan(change);
-      await expectNoOutage(change.name, change, () => site.sh(APPLY));
-      const after = await readState();
-      expect(after).not.toBe(before);
-      if (change.gone) expect.soft(after).not.toMatch(change.gone);
-      await expectNoOutage(`${change.name}, rollback`, change, rollBack);
-      expect(await readState()).toBe(before);
-    }),
-  );
+  it.each(CHANGES)("applies and rolls back: $name", async (change) => {
+    const before = await readState();
+    await plan(change);
+    await expectNoOutage(change.name, change, async () =>
+      expect.soft(await site.sh(APPLY)).not.toContain("Manual steps"),
+    );
+    const after = await readState();
+    expect(after).not.toBe(before);
+    if (change.gone) expect.soft(after).not.toMatch(change.gone);
+    await expectNoOutage(`${change.name}, rollback`, change, rollBack);
+    expect(await readState()).toBe(before);
+  });
 
   it("rolls back after a reboot of a control plane that is half moved", async () => {
     const before = await readState();
@@ -174,20 +170,18 @@ describe("A kubeadm cluster under load", { timeout: HOUR }, () => {
     expect(await readState()).toBe(before);
   });
 
-  it.each(CHANGES.toReversed())("is compared with netplan apply: $name", (change) =>
-    startingFrom(change, async () => {
-      const onAll = (script: string) => Promise.all(site.nodes.map((node) => site.on(node, script)));
-      const edit = `cp ${NETPLAN} /root/lan && sed -i '${change.edit}' ${NETPLAN} && ! cmp /root/lan ${NETPLAN}`;
-      const [, lostOfApi] = await measure(`${change.name}, netplan apply`, async () => {
-        await onAll(`${edit} && netplan apply`);
-        await sleep(20_000);
-      });
-      if (change.gone) expect.soft(lostOfApi).toBeGreaterThan(0);
-      // netplan leaves an MTU that its files no longer state.
-      await onAll(`cp /root/lan ${NETPLAN} && ip link set eth0 mtu 1500 && netplan apply`);
-      await site.awaitHealthy(400);
-    }),
-  );
+  it.each(CHANGES.toReversed())("is compared with netplan apply: $name", async (change) => {
+    const onAll = (script: string) => Promise.all(site.nodes.map((node) => site.on(node, script)));
+    const edit = `cp ${NETPLAN} /root/lan && sed -i '${change.edit}' ${NETPLAN} && ! cmp /root/lan ${NETPLAN}`;
+    const [, lostOfApi] = await measure(`${change.name}, netplan apply`, async () => {
+      await onAll(`${edit} && netplan apply`);
+      await sleep(20_000);
+    });
+    if (change.gone) expect.soft(lostOfApi).toBeGreaterThan(0);
+    // netplan leaves an MTU that its files no longer state.
+    await onAll(`cp /root/lan ${NETPLAN} && ip link set eth0 mtu 1500 && netplan apply`);
+    await site.awaitHealthy(400);
+  });
 });
 
 /** A script that kills a command some seconds after it has begun a phase. */

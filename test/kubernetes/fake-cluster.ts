@@ -50,6 +50,7 @@ export class FakeCluster {
   readonly requests: string[] = [];
   readonly evictions: { readonly name: string; readonly atMs: number }[] = [];
   start = "first";
+  proxyPeers = (): string => "";
   goneAfterMs = 3000;
   readyAfterMs = 7000;
   readonly #clock: VirtualClock;
@@ -84,6 +85,7 @@ export class FakeCluster {
     const ended = { kind: "ended", code: 0, stdout: "", stderr: "" } as const;
     if (verb === "claim") return ended;
     if (words[0] === "started") return { ...ended, stdout: `started ${this.start}\n` };
+    if (words[0] === "proxy") return { ...ended, stdout: this.proxyPeers() };
     this.requests.push([host, ...words].join(" "));
     return {
       ...ended,

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { FakeCluster, type FakeNode } from "../../../../test/kubernetes/fake-cluster.js";
 import { Controller, type ControllerOptions, FakeFleet } from "../../../../test/rollout/fake-fleet.js";
-import { programWith } from "../../../../test/run-examples.js";
+import { exampleProgram, programWith } from "../../../../test/run-examples.js";
 import { renewAfterPhase } from "../cluster/around-phase.js";
 import { renderEntry, sealEntry } from "../journal/chain.js";
 import { verifyJournal } from "../journal/verify.js";
@@ -416,6 +416,46 @@ describe("Renewing pods", () => {
       expect(evictions).toEqual(expected);
     },
   );
+});
+
+describe("kube-proxy after the API has moved", () => {
+  const calls = (...pair: string[]) =>
+    ["move", "cluster"].map((name) => [`kubeadm-${name}`, ...pair] as const);
+  const turns = [{ ...RESTART_BATCH, restarts: [{ ...RESTART, before: RESTART.after }] }];
+  const phases = exampleProgram().phases.map((phase) => ({
+    ...phase,
+    turns,
+    steps: phase.steps.map((step) => ({ ...step, forward: calls(OLD, NEW), revert: calls(NEW, OLD) })),
+  }));
+
+  /** `peers` is what the first pod and its replacements connect to. Returns the number of evictions and the problem. */
+  async function renew(side: "before" | "after", index: number, peers: readonly string[]) {
+    const world = new World();
+    world.cluster.pods = [{ name: "proxy", node: "one", owner: "DaemonSet/p", app: "kube-proxy" }];
+    world.cluster.readyAfterMs = world.cluster.goneAfterMs;
+    world.cluster.proxyPeers = () => `peer ${peers[world.evicted.length] ?? peers.at(-1)}:6443\n`;
+    const phase = phases[index] ?? expect.unreachable();
+    const why = await world.work((run) =>
+      renewAfterPhase({ ...run, program: { ...PROGRAM, phases } }, phase, side),
+    );
+    return [world.evicted.length, why];
+  }
+
+  it("is replaced until it has left the former address, in both directions", async () => {
+    expect(await renew("after", 1, [NEW])).toEqual([0, null]);
+    expect(await renew("after", 1, [OLD, NEW])).toEqual([1, null]);
+    expect(await renew("before", 0, [NEW, NEW, OLD])).toEqual([2, null]);
+  });
+
+  it("is left alone until the last node has followed", async () => {
+    expect(await renew("after", 0, [OLD])).toEqual([0, null]);
+    expect(await renew("before", 1, [NEW])).toEqual([0, null]);
+  });
+
+  it("is named if it never follows, or never connects", async () => {
+    expect((await renew("after", 1, [OLD]))[1]).toContain(OLD);
+    expect(await renew("after", 1, [""])).toEqual([0, expect.stringContaining("not connected")]);
+  });
 });
 
 describe("Draining", () => {
