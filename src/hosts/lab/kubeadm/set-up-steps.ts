@@ -53,12 +53,19 @@ exit 1`;
 
 const CONFIGURATION = "/run/kubeadm-lab.yaml";
 
-/** The controller manager would hand out pod subnets in the order of joining, so each node states its own. */
+/**
+ * The controller manager would hand out pod subnets in the order of joining, so each node states its own. `kubeadm join` may end before
+ * the kubelet has created the Node.
+ */
 function kubeadm({ podCidr }: LabNode, command: string): string {
   return `install -m 600 /dev/null ${CONFIGURATION}
 cat >${CONFIGURATION}
 kubeadm ${command} --config ${CONFIGURATION}
-kubectl --kubeconfig /etc/kubernetes/kubelet.conf patch node "$(uname -n | tr A-Z a-z)" -p '{"spec":{"podCIDR":"${podCidr}"}}'`;
+for _ in $(seq 60); do
+  kubectl --kubeconfig /etc/kubernetes/kubelet.conf patch node "$(uname -n | tr A-Z a-z)" -p '{"spec":{"podCIDR":"${podCidr}"}}' && exit
+  sleep 1
+done
+exit 1`;
 }
 
 const { kubectl } = DISTRIBUTIONS.kubeadm;
