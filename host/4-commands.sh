@@ -97,6 +97,7 @@ keep_ipv6() { # the words of `ip link add`
 run_line() {
   case $1:${2:-}:${3:-} in
     ip-batch:*) run_batch "$@" ;;
+    node-cni:*) node_cni "$2" "$3" ;;
     node-* | etcd-*) node_line "$@" ;;
     kubeadm-*) kubeadm_line "$@" ;;
     lease-renew:*) shift && lease_renew "$@" ;;

@@ -8,6 +8,9 @@ node_pods() {
   shift
   # After a full stop, the kubelet may create pods before flannel has rewritten this file.
   [ ! -f "$subnet" ] || grep -qx "FLANNEL_MTU=$mtu" "$subnet" || sed -i "s/^FLANNEL_MTU=.*/FLANNEL_MTU=$mtu/" "$subnet" || return
+  resize_pods "$@"
+}
+resize_pods() {
   pod_ports "$1" | while read -r port peer kind space; do
     resize_pod || ! ip link show dev "$port" >/dev/null 2>&1 || { say "cannot set the MTU of the pod on $port"; exit 1; }
   done || return
@@ -27,4 +30,36 @@ resize_pod() {
   esac
   inner=$(nsenter --net="$space" ip -o link show | sed -n "s/^$peer: \([^@]*\)@.*/\1/p")
   nsenter --net="$space" ip link set dev "$inner" mtu "$mtu" && ip link set dev "$port" mtu "$mtu"
+}
+
+# node-cni MTU BRIDGE: sets the MTU in the config of the plugin `bridge`, which containerd and CRI-O watch, and in the running pods.
+CNI_CONFIGS=/etc/cni/net.d
+BRIDGE_PLUGIN='"type"[[:space:]]*:[[:space:]]*"bridge"'
+CNI_MTU='\("mtu"[[:space:]]*:[[:space:]]*\)[0-9][0-9]*'
+node_cni() {
+  mtu=$1
+  find_cni || { say "$trouble"; return 1; }
+  if [ "$state" != reverting ]; then
+    cp "$cni_file" "$R/cni.old" && with_mtu <"$cni_file" >"$R/cni.new" && to_disk && filter_file "$cni_file" cat "$R/cni.new"
+  elif cmp -s "$cni_file" "$R/cni.new"; then
+    filter_file "$cni_file" cat "$R/cni.old"
+  else # an edit by someone else stays
+    [ ! -e "$R/cni.new" ] || cmp -s "$cni_file" "$R/cni.old" || filter_file "$cni_file" with_mtu
+  fi || { say "cannot write $cni_file"; return 1; }
+  sleep 2 # for pods that are being created from the old config
+  resize_pods "$2"
+}
+with_mtu() { if grep -q "$CNI_MTU" "$cni_file"; then sed "s/$CNI_MTU/\1$mtu/"; else sed "s/$BRIDGE_PLUGIN/&, \"mtu\": $mtu/"; fi; }
+find_cni() { # sets cni_file, the first by name
+  cni_file=$CNI_CONFIGS/$(LC_ALL=C ls "$CNI_CONFIGS" 2>/dev/null | grep -E '[.](conf|conflist|json)$' | head -n 1)
+  grep -qs "$BRIDGE_PLUGIN" "$cni_file" && case $(grep -oi '"mtu"' "$cni_file" | grep -c .):$(grep -c "$CNI_MTU" "$cni_file") in 0:0 | 1:1) return ;; esac
+  trouble="cannot set the MTU of pods: the first config in $CNI_CONFIGS must use the plugin \`bridge\`, and have at most one \`\"mtu\": NUMBER\`"
+  return 1
+}
+checked_cni_line() {
+  services=no
+  empty "$R/node"
+  case $2 in *[!0-9]*) trouble="line $n: \`$2\` is not an MTU"; return 1 ;; esac
+  command -v nsenter >/dev/null || { trouble="line $n: \`nsenter\` is needed to set the MTU of pods"; return 1; }
+  find_cni
 }

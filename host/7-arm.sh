@@ -2,6 +2,7 @@
 
 checked_line() {
   case $1:$# in
+    node-cni:3) checked_cni_line "$@"; return ;;
     node-* | etcd-*) checked_node_line "$@"; return ;;
     kubeadm-*) checked_kubeadm_line "$@"; return ;;
     lease-renew:*) checked_lease_line "$@"; return ;;

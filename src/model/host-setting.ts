@@ -1,5 +1,12 @@
 /** A setting that moves no packet, noted on a host while a plan changes it. `settings/kinds.ts` has a row for each kind. */
-export type HostSetting = BackendSettings | EndpointSettings;
+export type HostSetting = BackendSettings | EndpointSettings | PodMtuSetting;
+
+/** The MTU of a node's running pods, and of new ones in the config of the CNI plugin `bridge`. */
+export interface PodMtuSetting {
+  readonly kind: "pod-mtu";
+  readonly bridge: string;
+  readonly mtu: number;
+}
 
 /** How flannel reaches the pods of other nodes. */
 export interface BackendSettings {

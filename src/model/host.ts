@@ -42,6 +42,8 @@ export interface Host extends FileFacts {
   readonly listening?: readonly number[];
   /** The programs that kubeadm has set up on it; missing if there are none or they were not read. Plans do not store them. */
   readonly components?: readonly NodeComponent[];
+  /** Missing unless its CNI config was read, and is that of a plain bridge. Plans do not store it. */
+  readonly cni?: { readonly bridge: LinkName };
   /** The DNS servers that it used when it was read; missing if they were not queried. Plans do not store them. */
   readonly dnsServers?: readonly DnsServer[];
   /** Missing where there are no such links, or their peers were not read. */

@@ -283,7 +283,7 @@ export { ownerOfAddress, ownerOfLink } from "./owners/owner.js";
 export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { IS_RESOLV_CONF_GENERATED, placeOnHost, type TreeFile } from "./place-on-host.js";
 export { isPlaceholder, makeUpMac } from "./placeholder-mac.js";
-export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu } from "./pod-mtu.js";
+export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu, plannedPodMtu } from "./pod-mtu.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";
 export { readCellTarget, sizedCell } from "./released-cell-target.js";
 export { isPlainPath, type RequestedFile, type RequestedWork } from "./requested-work.js";

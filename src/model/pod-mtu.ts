@@ -11,6 +11,7 @@ import { hasRole, mayHaveRole } from "./link-role.js";
 export function findPodMtu(node: Host): number | null {
   const tunnels = node.links.filter(({ name, isUp }) => isUp && hasRole(name, "pod-gateway"));
   return (
+    plannedPodMtu(node) ??
     node.owners?.podMtu ??
     findPodLinkMtu(node) ??
     findPodBridgeMtu(node) ??
@@ -18,6 +19,11 @@ export function findPodMtu(node: Host): number | null {
     findNodeLink(node)?.mtu ??
     null
   );
+}
+
+/** The MTU of a node's pods in one stage of a plan that changes it; otherwise undefined. */
+export function plannedPodMtu({ owners }: Host): number | undefined {
+  return owners?.settings?.kind === "pod-mtu" ? owners.settings.mtu : undefined;
 }
 
 /** The largest MTU among the links of single pods; null where the host shows none. */

@@ -1,4 +1,13 @@
-import { err, type Failure, type Issue, ipv6Settings, ok, type Result, type Snapshot } from "#model/index.js";
+import {
+  err,
+  type Failure,
+  type Issue,
+  ipv6Settings,
+  ok,
+  type Result,
+  type Snapshot,
+  tellOwners,
+} from "#model/index.js";
 import { findChangedFiles, findUnlistedIpv6 } from "#plan/file/index.js";
 import { renderLine } from "#plan/steps/index.js";
 import {
@@ -9,6 +18,7 @@ import {
   type Network,
   podNetworkOf,
   type SeededNetwork,
+  servicesOf,
   sharePodRoutes,
   withoutMovedVips,
 } from "#simulate/boot/index.js";
@@ -60,7 +70,7 @@ function carryChange(
   const target = bootFiles(joined.snapshot, after, before.configurations);
   const lost = newlyFailed(booted, target);
   const { snapshot, signedByOthers } = claimStated(
-    fillAttributes(notePodMtus(joined.snapshot, collected.snapshot), booted.snapshot),
+    fillAttributes(joined.snapshot, booted.snapshot),
     booted.snapshot,
   );
   const { hosts, conflicts, cutOff } = carryOver(snapshot, {
@@ -93,7 +103,9 @@ function carryChange(
   const { measurement: _, ...rest } = collected;
   const changed = joinLive(rest, after, state);
   const issues = [...changed.issues, ...lost];
-  const start = { ...joined, snapshot, assumptions, liveStart: directory };
+  const told = fleet === null ? snapshot : tellOwners(snapshot, fleet.clusters, servicesOf(fleet));
+  const withPods = notePodMtus(snapshot, collected.snapshot, told);
+  const start = { ...joined, snapshot: withPods, assumptions, liveStart: directory };
   return ok({ before: start, after: { ...changed, issues } });
 }
 

@@ -11,7 +11,7 @@ export const say = {
     hint: "Add `--systemd --fleet FILE`.",
   })),
   noNodes: fails("usage", (path: string) => ({
-    message: `\`${path}\` restarts cluster nodes, so its rehearsal needs lab hosts that run systemd.`,
+    message: `\`${path}\` reconfigures cluster nodes, so its rehearsal needs lab hosts that run systemd.`,
     hint: "Add `--systemd --fleet FILE`.",
   })),
   noCluster: fails("usage", (path: string) => ({

@@ -40,6 +40,7 @@ import { readSysctls } from "./read-sysctl.js";
 import { readWireguard } from "./read-wireguard.js";
 import { type FolderReading, newReading, readJson, readText } from "./reading.js";
 import {
+  cniSchema,
   componentsSchema,
   dnsSchema,
   etcdHealthSchema,
@@ -254,15 +255,17 @@ function readSysctlFile(reading: FolderReading, folder: string): Sysctls {
 function readClusterFiles(
   reading: FolderReading,
   folder: string,
-): Pick<Host, "listening" | "components" | "etcdPeer" | "etcdHealth" | "resolver"> {
+): Pick<Host, "listening" | "components" | "cni" | "etcdPeer" | "etcdHealth" | "resolver"> {
   const listening = readJson(reading, `${folder}/listening.json`, listeningSchema);
   const components = readJson(reading, `${folder}/components.json`, componentsSchema);
+  const cni = readJson(reading, `${folder}/cni.json`, cniSchema);
   const etcd = readJson(reading, `${folder}/etcd.json`, etcdSchema);
   const resolver = readJson(reading, `${folder}/resolver.json`, resolverSchema);
   const etcdHealth = readJson(reading, `${folder}/etcd-health.json`, etcdHealthSchema);
   return {
     ...(listening && { listening: listening.tcp }),
     ...(components && { components }),
+    ...(cni && { cni }),
     ...(etcd && { etcdPeer: etcd.peer }),
     ...(resolver && { resolver }),
     ...(etcdHealth && { etcdHealth }),

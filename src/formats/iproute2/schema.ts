@@ -238,5 +238,8 @@ export const componentsSchema = z.array(
   }),
 );
 
+/** `cni.json`. */
+export const cniSchema = z.object({ bridge: z.string().transform(linkName) });
+
 /** `resolver.json`. */
 export const resolverSchema = z.object({ isGenerated: z.boolean(), text: z.string() });

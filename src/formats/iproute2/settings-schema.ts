@@ -29,4 +29,5 @@ export const hostSettingSchema: z.ZodType<HostSetting> = z.discriminatedUnion("k
     server: word.nullable(),
     holder: holder.nullable(),
   }),
+  z.strictObject({ kind: z.literal("pod-mtu"), bridge: word, mtu: z.int().min(68).max(65535) }),
 ]);

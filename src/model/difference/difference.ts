@@ -5,6 +5,7 @@ import {
   type HostDifference,
   type Operation,
   ownedPart,
+  plannedPodMtu,
   withOwnedPart,
 } from "#model/index.js";
 import { withMacsOf } from "./known-macs.js";
@@ -60,6 +61,9 @@ function goTowards(state: Host, after: Host): Made {
     return applyInAnyOrder(state, [...making, ...breakOperations(state, after, making)]);
   }
   const known = withMacsOf(state, after);
+  // Pods never have a larger MTU than their node, so they shrink before it.
+  if ((plannedPodMtu(after) ?? 0) < (plannedPodMtu(state) ?? 0))
+    return applyInAnyOrder(state, ownerOperations(state, known));
   const target = withOwnedPart(known, ownedPart(state));
   const making = makeOperations(state, target);
   const breaking = breakOperations(state, target, making);

@@ -30,7 +30,13 @@ export interface SettingStage<Setting> {
 }
 
 /** Work that all members of a cluster finish before the next pass begins. */
-export type SettingPass = "address" | "names" | "waiting" | "server" | "agent";
+export type SettingPass =
+  | "address"
+  | "names"
+  | "waiting"
+  | "server"
+  | "agent"
+  | `${"smaller" | "larger"}-pods`;
 
 /** What the gates check while a host has a setting. */
 export interface SettingProbe {

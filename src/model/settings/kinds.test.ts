@@ -17,6 +17,10 @@ const EXAMPLES: Readonly<Record<HostSetting["kind"], readonly [HostSetting, Host
     { kind: "backend", backend: "vxlan", isAgent: true },
     { kind: "backend", backend: "host-gw", isAgent: true },
   ],
+  "pod-mtu": [
+    { kind: "pod-mtu", bridge: "cni0", mtu: 1500 },
+    { kind: "pod-mtu", bridge: "cni0", mtu: 1400 },
+  ],
   endpoint: [endpoint, { ...endpoint, tlsSans: ["api"], server: "https://api" }],
 };
 

@@ -3,10 +3,12 @@ import type { HostSetting, SettingsStep } from "../host-setting.js";
 import { BACKEND } from "./backend.js";
 import { ENDPOINT } from "./endpoint.js";
 import type { SettingKind, SettingProbe } from "./kind.js";
+import { POD_MTU } from "./pod-mtu.js";
 
 const KINDS: { readonly [Setting in HostSetting as Setting["kind"]]: SettingKind<Setting> } = {
   backend: BACKEND,
   endpoint: ENDPOINT,
+  "pod-mtu": POD_MTU,
 };
 
 /** The row of a setting. Its steps have this kind at both ends: the schema of plan files refuses others. */

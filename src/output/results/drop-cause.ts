@@ -87,7 +87,8 @@ function explainMtu({ drop, after, traced, flow, configurations }: Drop): DropCa
   const port = link?.master == null ? "" : `, a port of \`${link.master}\`,`;
   const isTunnelled = traced.hops.some(({ rule }) => rule === HOP_RULE.vxlan || rule === HOP_RULE.wireguard);
   const size =
-    traced.bytes === undefined
+    // The reply to a pod may be larger than the request, whose size this is.
+    traced.bytes === undefined || (flow.keptMtus !== undefined && traced.verdict === "lost-reply")
       ? "larger packets"
       : `packets of ${traced.bytes} bytes${isTunnelled ? " plus tunnel headers" : ""}`;
   return {

@@ -105,6 +105,7 @@ function compareNodeIps(old: Host, next: Host): readonly ValueChange[] {
 
 function settingValues(setting: HostSetting | undefined): Readonly<Record<string, string | null>> {
   if (setting === undefined) return {};
+  if (setting.kind === "pod-mtu") return { "MTU of pods": String(setting.mtu) };
   if (setting.kind === "backend") return { "flannel backend": setting.backend };
   const { tlsSans, server, holder } = setting;
   return {

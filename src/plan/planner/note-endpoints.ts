@@ -15,6 +15,7 @@ import { contains, formatIPv4, prefix } from "#model/ip/index.js";
 import { findChanges } from "#plan/search/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { noteBackends, type SnapshotEnds, withHosts } from "./note-backends.js";
+import { noteResizedPods } from "./note-pod-mtus.js";
 
 /** The two ends of a change, with their files. */
 export interface NetworkEnds {
@@ -23,14 +24,15 @@ export interface NetworkEnds {
 }
 
 /**
- * Annotates both networks with the settings that members restart for: the flannel backend or, if the network itself is unchanged,
+ * Annotates both networks with the settings that members change: the MTU of pods, the flannel backend or, if the network itself is unchanged,
  * `tls-san`, `server` and the holders of a new virtual address. Returns the input if there are none.
  */
 export function noteSettings(ends: NetworkEnds): NetworkEnds {
   const { before, after } = ends;
   const clusters = (after.fleet ?? before.fleet)?.clusters ?? [];
   const plain = { before: before.snapshot, after: after.snapshot };
-  const noted = noteEndpoints(ends, clusters) ?? noteBackends(plain, clusters);
+  const noted =
+    noteEndpoints(ends, clusters) ?? noteResizedPods(plain, clusters) ?? noteBackends(plain, clusters);
   if (noted === plain) return ends;
   return { before: { ...before, snapshot: noted.before }, after: { ...after, snapshot: noted.after } };
 }

@@ -1,11 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { type Snapshot, tellOwners } from "#model/index.js";
+import { linkName, mapHosts, type Snapshot, tellOwners } from "#model/index.js";
 import { reprovePlan } from "#plan/file/index.js";
 import { notePodMtus, withoutPods } from "#simulate/live/index.js";
 import { controlPlane, onServers, storedPlan } from "../../../test/control-plane.js";
 import type { HostSketch } from "../../../test/fleet-builder.js";
 import { planFiles } from "../../../test/plan-files.js";
 import { KUBEADM, node, planCluster, site } from "../../../test/pod-cluster.js";
+import { noteResizedPods } from "./note-pod-mtus.js";
 import type { PlanOutcome } from "./plan-outcome.js";
 
 type Cni = (number: number, podMtu: number) => HostSketch;
@@ -15,14 +16,16 @@ const toPeer = (number: number, rest = ""): readonly string[] => [
   `10.244.${3 - number}.0/24 via 10.0.0.1${3 - number}${rest}`,
 ];
 
+const BRIDGE: Cni = (number, mtu) => ({
+  links: {
+    cni0: { type: { kind: "bridge", isVlanAware: false }, addresses: [`10.244.${number}.1/24`], mtu },
+    veth1234567: { master: "cni0", mtu },
+  },
+  routes: toPeer(number),
+});
+
 const CNIS: Readonly<Record<string, Cni>> = {
-  "a bridge and routes": (number, mtu) => ({
-    links: {
-      cni0: { type: { kind: "bridge", isVlanAware: false }, addresses: [`10.244.${number}.1/24`], mtu },
-      veth1234567: { master: "cni0", mtu },
-    },
-    routes: toPeer(number),
-  }),
+  "a bridge and routes": BRIDGE,
   "Calico without a tunnel": (number, mtu) => ({
     links: { cali0123456789a: { mtu } },
     routes: [...toPeer(number), `10.244.${number}.5/32 dev cali0123456789a`],
@@ -44,7 +47,8 @@ const CNIS: Readonly<Record<string, Cni>> = {
 /** As `plan --snapshot` sees it: without the links of individual pods. */
 function collected(cni: Cni, podMtu: number, [one, two, router]: readonly number[]): Snapshot {
   const whole = site(node(1, cni(1, podMtu), one), node(2, cni(2, podMtu), two), router);
-  return notePodMtus(tellOwners(withoutPods(whole), [KUBEADM]), whole);
+  const bare = withoutPods(whole);
+  return notePodMtus(bare, whole, tellOwners(bare, [KUBEADM]));
 }
 
 function podFlows(outcome: PlanOutcome): readonly string[] {
@@ -75,6 +79,37 @@ describe.each(Object.entries(CNIS))("Running pods behind %s", (_, cni) => {
 
   it("allow a larger MTU", () => {
     expect(planCluster(collected(cni, 1500, []), collected(cni, 1500, [9000, 9000])).kind).toBe("proved");
+  });
+});
+
+describe("Pods on a plain bridge whose config was read", () => {
+  /** The kinds of operation in each phase, without repetitions. */
+  function orderOf(podMtu: number, mtus: readonly number[]): readonly string[] {
+    const read = (each: readonly number[]): Snapshot =>
+      mapHosts(collected(BRIDGE, podMtu, each), (host) => ({ ...host, cni: { bridge: linkName("cni0") } }));
+    const ends = { before: read([]), after: read(mtus) };
+    const { before, after } = noteResizedPods(ends, [KUBEADM]) ?? ends;
+    const outcome = planCluster(before, after);
+    if (outcome.kind !== "proved") return [outcome.kind];
+    const kinds = new Map(
+      outcome.change.changes.map(({ host, operations }) => [host, operations.map(({ kind }) => kind)]),
+    );
+    return outcome.phases.map(({ steps }) =>
+      [
+        ...new Set(
+          steps.flatMap(({ host, fromStage, toStage }) => kinds.get(host)?.slice(fromStage, toStage)),
+        ),
+      ].join(),
+    );
+  }
+
+  it.each([
+    ["shrink before any link", 1500, [1400, 1400, 1400], ["owner-acts", "link-mtu"]],
+    ["shrink on one node", 1500, [1500, 1400], ["owner-acts", "link-mtu"]],
+    ["grow after all links", 1500, [9000, 9000, 9000], ["link-mtu", "owner-acts"]],
+    ["keep a smaller MTU of their own", 1300, [1400, 1400, 1400], ["link-mtu"]],
+  ])("%s", (_, podMtu, mtus, order) => {
+    expect(orderOf(podMtu, mtus)).toEqual(order);
   });
 });
 

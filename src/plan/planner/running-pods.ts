@@ -8,6 +8,7 @@ import {
   type KeptMtus,
   linkOf,
   ownerOfLink,
+  plannedPodMtu,
   type StagedHost,
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
@@ -21,10 +22,15 @@ export function podLifeUnder(strategies: readonly Strategy[]): PodLife {
   return strategies.every((strategy) => strategy === "full-stop") ? "recreated" : "running";
 }
 
-/** The MTU of a node's pods throughout a change. They keep it whatever happens to the node's links; new pods get the bridge's MTU. */
+/**
+ * The MTU of a node's pods throughout a change. They keep it whatever happens to the node's links; new pods get the bridge's MTU. Pods
+ * that the plan resizes count with the smaller MTU: while they have the larger one, the node's own packets are as large.
+ */
 export function podMtuOf({ stages }: StagedHost, life: PodLife): number | null {
   const [first, last] = [stages[0], stages.at(-1)];
   if (first === undefined || last === undefined) return null;
+  const planned = stages.flatMap((stage) => plannedPodMtu(stage) ?? []);
+  if (planned.length > 0) return Math.min(...planned);
   const [old, next] = [findPodBridgeMtu(first), findPodBridgeMtu(last)];
   return life === "recreated" && old !== null && next !== null && next < old ? next : findPodMtu(first);
 }

@@ -15,6 +15,7 @@ import {
 import type { IPv4 } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findUnknownValue, withoutPlaceholders } from "./placeholder-values.js";
+import { podMtuSetBy } from "./pod-resize.js";
 
 /** One line of a step. */
 export type Action =
@@ -25,7 +26,7 @@ export type Action =
       readonly operation: Operation | null;
     }
   | {
-      /** `service`: `apply` does it to a node, keepalived or a DHCP client. `manual`: the operator does it. `automatic`: other software does it unasked. */
+      /** `service`: `apply` does it to a node, its pods, keepalived or a DHCP client. `manual`: the operator does it. `automatic`: other software does it unasked. */
       readonly kind: "service" | "manual" | "automatic";
       readonly operation: Operation;
       /** The host before the step, or the device before this operation. */
@@ -72,7 +73,7 @@ export function shellAction(words: CommandWords): Action {
 
 function kindOn(host: Host, operation: Operation): Actor {
   if (isDevice(host) || isWiringHost(host.id) || findUnknownValue(operation) !== null) return "manual";
-  if (isRenewal(operation) || holderOf(operation)?.isAutomatic) return "service";
+  if (isRenewal(operation) || podMtuSetBy(operation) || holderOf(operation)?.isAutomatic) return "service";
   return isNodeOperation(operation) && isDriven(host) ? "service" : kindOf(operation);
 }
 

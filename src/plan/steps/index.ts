@@ -17,7 +17,7 @@ export {
 } from "./action.js";
 export { forBusybox } from "./busybox.js";
 export { findUnknownValue, withoutPlaceholders } from "./placeholder-values.js";
-export { findPodResize } from "./pod-resize.js";
+export { findPodResize, podMtuSetBy } from "./pod-resize.js";
 export { holderFile } from "./render-holder.js";
 export {
   instructionOf,

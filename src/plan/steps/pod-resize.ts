@@ -1,10 +1,12 @@
 import {
   factsOfService,
   type Host,
+  type HostSetting,
   isFlannelVxlanName,
   type Link,
   type LinkName,
   mayHaveRole,
+  type Operation,
 } from "#model/index.js";
 
 /** The MTU that `apply` gives a node's running pods. */
@@ -12,6 +14,12 @@ export interface PodResize {
   readonly mtu: number;
   /** The pods' bridge, then flannel's tunnel if that gets the same MTU. */
   readonly links: readonly LinkName[];
+}
+
+/** What an operation gives the pods on a plain bridge; null for any other operation. */
+export function podMtuSetBy(operation: Operation | null): Extract<HostSetting, { kind: "pod-mtu" }> | null {
+  const setting = operation?.kind === "owner-acts" ? operation.settings?.to : undefined;
+  return setting?.kind === "pod-mtu" ? setting : null;
 }
 
 /** How the pods of a k3s node follow their bridge when the node's links become `desired`; null if the bridge keeps its MTU. */

@@ -19,6 +19,8 @@ export function describeSettingsStep(
   restart = `systemctl daemon-reload && systemctl restart ${service}`,
 ): string {
   const { from, to } = step;
+  if (to.kind === "pod-mtu")
+    return `set \`"mtu": ${to.mtu}\` for the plugin \`bridge\` in the first file in /etc/cni/net.d, and recreate this node's pods; check that \`ip link show ${to.bridge}\` and \`ip link show master ${to.bridge}\` show only that MTU`;
   if (to.kind === "backend") return describeBackend(to, needsRestart(step) ? restart : null, service);
   const holder = movedHolder(step);
   if (holder !== null) return to.holder === null ? stopHolder(holder) : startHolder(holder);
@@ -35,6 +37,8 @@ export function describeSettingsStep(
 /** The step of a setting as `apply` does it, and what it checks then. */
 export function summarizeSettings(step: SettingsStep): string {
   const { to } = step;
+  if (to.kind === "pod-mtu")
+    return `set MTU ${to.mtu} in /etc/cni/net.d, on ${to.bridge} and in running pods`;
   if (to.kind === "backend")
     return `restart with flannel backend ${to.backend}; wait until the node is Ready and announces that backend`;
   const holder = movedHolder(step);

@@ -30,6 +30,8 @@ export function renderAction(action: Action): string {
   if (kind !== "service") return `# ${LABELS[kind]}: ${instructionOf(action)}`;
   if (operation.kind === "owner-acts" && operation.settings && holderOf(operation))
     return `# keepalived: ${summarizeSettings(operation.settings)}`;
+  if (operation.kind === "owner-acts" && operation.settings?.to.kind === "pod-mtu")
+    return `# CNI: ${summarizeSettings(operation.settings)}`;
   if (isRenewal(operation))
     return "# DHCP: renew the lease; wait for its routes, which the server must offer by then";
   return withDropInOf(host, `# ${host.owners?.service}: ${summarizeNodeStep(host, operation, action.start)}`);

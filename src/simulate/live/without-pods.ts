@@ -2,6 +2,7 @@ import {
   findLeftOvers,
   findLeftRoutes,
   findPodLinkMtu,
+  findPodMtu,
   findSlices,
   type Host,
   hasRole,
@@ -31,13 +32,14 @@ export function withoutPods({ hosts, segments }: Snapshot, podNetworks: readonly
   return { segments, hosts: new Map(pruned.map((host) => [host.id, host])) };
 }
 
-/** Records, on each node of a snapshot without pods, the MTU that its pods have in the full snapshot. */
-export function notePodMtus(bare: Snapshot, whole: Snapshot): Snapshot {
+/** Records the MTU that a node's pods have in the full snapshot, where the one without pods suggests another. `told` has the owners. */
+export function notePodMtus(bare: Snapshot, whole: Snapshot, told: Snapshot): Snapshot {
   return mapHosts(bare, (host) => {
     const podMtu = findPodLinkMtu(whole.hosts.get(host.id) ?? host);
-    return podMtu === null || !host.owners?.podNetworks.length
+    const owners = told.hosts.get(host.id)?.owners;
+    return podMtu === null || podMtu === findPodMtu(host) || !owners?.podNetworks.length
       ? host
-      : { ...host, owners: { ...host.owners, podMtu } };
+      : { ...host, owners: { ...owners, podMtu } };
   });
 }
 

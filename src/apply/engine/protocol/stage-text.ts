@@ -17,6 +17,7 @@ const PROGRAMS: readonly string[] = [
     "node-files",
     "node-restart",
     "node-pods",
+    "node-cni",
     "node-system",
     "node-unit",
     "start-timeout",

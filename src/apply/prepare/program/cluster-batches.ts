@@ -2,14 +2,16 @@ import type { ClusterBatch, NodeRestart } from "#apply/engine/index.js";
 import { type Cluster, type HostId, isRestart, needsRestart, type Operation } from "#model/index.js";
 import { buildRunStep, clustersOf, type RunStep } from "#plan/file/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
-import { isOfNode } from "#plan/steps/index.js";
+import { isOfNode, podMtuSetBy } from "#plan/steps/index.js";
 import { findNewVipOf } from "./new-vip.js";
 import { nodeAddressesAt, peersAt } from "./node-moves.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
-/** Whether a plan restarts a node, or tells etcd something. */
+/** Whether a plan restarts a node, changes its CNI config, or tells etcd something. */
 export function touchesNodes({ changes }: ReadyPlan): boolean {
-  return [...changes.values()].some(({ operations }) => operations.some(isOfNode));
+  return [...changes.values()].some(({ operations }) =>
+    operations.some((each) => isOfNode(each) || podMtuSetBy(each)),
+  );
 }
 
 /**

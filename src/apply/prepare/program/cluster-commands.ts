@@ -1,7 +1,14 @@
 import { type CommandWords, isRestart, type Operation, settingKind } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
-import { type Action, findStartMtus, inRunOrder, isRenewal, lastRestartOf } from "#plan/steps/index.js";
+import {
+  type Action,
+  findStartMtus,
+  inRunOrder,
+  isRenewal,
+  lastRestartOf,
+  podMtuSetBy,
+} from "#plan/steps/index.js";
 import { leaseCommands } from "./lease-commands.js";
 import { moveOf, nodeAddressesAt } from "./node-moves.js";
 
@@ -18,10 +25,12 @@ export interface NodeStep {
   readonly strategy: Strategy | null;
 }
 
-/** What the host program is told for a shell action or a lease; nothing for what other software does. */
+/** What the host program is told for a shell action, a lease or the MTU of pods; nothing for what other software does. */
 export function kernelCommands(action: Action): readonly CommandWords[] {
   if (action.kind === "service" && isRenewal(action.operation))
     return leaseCommands(action.host.routes, action.operation.expected.routes);
+  const pods = podMtuSetBy(action.operation);
+  if (pods !== null) return [["node-cni", String(pods.mtu), pods.bridge]];
   const commands = action.kind === "shell" ? action.commands : [];
   const isPlain = commands.every((words) => words.every((word) => PLAIN_WORD.test(word)));
   if (commands.length < 2 || !isPlain) return commands;

@@ -47,7 +47,7 @@ export const say = {
     hint: "Plan from config directories (`--fleet --from --to`), or pass `--persist never` for a temporary change.",
   })),
   noTrial: fails("refused", () => ({
-    message: `\`--persist never\` cannot be used with this plan. It restarts cluster nodes, which read their config files and store their addresses. ${NOTHING_CHANGED}`,
+    message: `\`--persist never\` cannot be used with this plan. It reconfigures cluster nodes, which read their settings from disk. ${NOTHING_CHANGED}`,
     hint: "To try the plan on a lab copy, run `pointsman rehearse PLAN --systemd --fleet FILE`.",
   })),
   noGuardedTrial: fails("refused", () => ({
@@ -59,7 +59,7 @@ export const say = {
     hint: "Add a third server, or leave these two out of the change.",
   })),
   noHalfWay: fails("usage", () => ({
-    message: `\`--on-failure keep-confirmed\` cannot be used with this plan. It restarts cluster nodes, and their config files are valid only before or after the complete change. ${NOTHING_CHANGED}`,
+    message: `\`--on-failure keep-confirmed\` cannot be used with this plan. It reconfigures cluster nodes, and their config files are valid only before or after the complete change. ${NOTHING_CHANGED}`,
     hint: "Omit the option. To pause between phases, press Ctrl-C once, and continue with `pointsman resume`.",
   })),
   pausesAlone: fails("usage", () => ({

@@ -1,4 +1,5 @@
 import { CLUSTER_PORTS, type Host } from "#model/index.js";
+import { parsePlainBridge } from "./cni.js";
 import { parseComponents } from "./components.js";
 
 /** The files in one host's directory, by name. */
@@ -90,6 +91,8 @@ function fileOf({ head, lines }: Part, ports: readonly number[]): readonly (read
         `${JSON.stringify({ isGenerated: head.endsWith(" generated"), text: asText(lines) })}\n`,
       ],
     ];
+  const bridge = head === "raw cni" ? parsePlainBridge(asText(lines)) : null;
+  if (bridge !== null) return [["cni.json", `${JSON.stringify({ bridge })}\n`]];
   const health = head === "raw etcd" ? readEtcdHealth(lines) : null;
   if (health !== null) return [["etcd-health.json", `${JSON.stringify(health)}\n`]];
   if (head !== "raw listening") return [];

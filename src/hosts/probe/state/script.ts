@@ -1,5 +1,6 @@
 import { IS_RESOLV_CONF_GENERATED } from "#model/index.js";
 import { TOOL_PATH } from "../ping-script.js";
+import { CNI_SCRIPT } from "./cni.js";
 import { COMPONENTS_SCRIPT } from "./components.js";
 
 /**
@@ -134,6 +135,7 @@ case $listening in *:094D\\ *)
   show "$({ if has curl; then curl -fsS --noproxy '*' -m 2 $metrics; else http_proxy= wget -q -T 2 -O - $metrics; fi; } 2>/dev/null |
     grep -E '^etcd_(server_(has|is)_leader|network_active_peers)')" 'raw etcd' ;;
 esac
+${CNI_SCRIPT}
 ${COMPONENTS_SCRIPT}
 show "$(components ask)" 'raw components'
 echo 'end'

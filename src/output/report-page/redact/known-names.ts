@@ -95,7 +95,7 @@ function listApiNames(plan: PlanFile | undefined): readonly string[] {
     .flatMap(({ steps }) => steps.flatMap(({ operations }) => operations))
     .flatMap(({ operation }) => (operation.kind === "owner-acts" ? (operation.settings ?? []) : []))
     .flatMap(({ from, to }) => [from, to])
-    .flatMap((setting) => (setting.kind === "backend" ? [] : setting.tlsSans));
+    .flatMap((setting) => (setting.kind !== "endpoint" ? [] : setting.tlsSans));
 }
 
 /** A paste identifies a host by its address if its name is unknown. */

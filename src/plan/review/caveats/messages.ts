@@ -74,6 +74,10 @@ export const caveat = {
     kind: "mtu",
     message: `Running pods on ${fewQuoted(hosts)} keep their old MTU. Recreate them afterwards (\`kubectl rollout restart\`).`,
   }),
+  podsTooLarge: (hosts: readonly HostId[]): Caveat => ({
+    kind: "mtu",
+    message: `This plan cannot set the MTU of the pods on ${fewQuoted(hosts)}. To avoid an outage, first lower it in the CNI config and recreate the pods, then plan from a new snapshot.`,
+  }),
   podsResized: (hosts: readonly HostId[]): Caveat => ({
     kind: "mtu",
     message: `\`apply\` gives the running pods on ${fewQuoted(hosts)} the new MTU. Recreate those that run in gVisor or a VM, or all if you follow the runbook (\`kubectl rollout restart\`).`,

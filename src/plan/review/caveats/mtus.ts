@@ -1,4 +1,16 @@
-import { DEFAULT_MTU, type HostId, isClusterLink, type LinkName, linkOf, tellOwners } from "#model/index.js";
+import {
+  DEFAULT_MTU,
+  findNodeLink,
+  findNodes,
+  findPodMtu,
+  type Host,
+  type HostId,
+  isClusterLink,
+  type LinkName,
+  linkOf,
+  plannedPodMtu,
+  tellOwners,
+} from "#model/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { findPodResize } from "#plan/steps/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -13,7 +25,11 @@ export function findMtuCaveats(before: Network, after: Network): readonly Caveat
   const kept =
     nodes.length === 0 ? [] : findKeptPodMtus({ snapshot: tellOwners(before.snapshot, clusters) }, after);
   const resized = nodes.filter((node) => !kept.includes(node));
+  const tooLarge = [...findNodes(before.snapshot.hosts, clusters)].flatMap(([id, { host }]) =>
+    !nodes.includes(id) && shrinksBelowPods(host, after.snapshot.hosts.get(id) ?? host) ? id : [],
+  );
   return [
+    ...(tooLarge.length === 0 ? [] : [caveat.podsTooLarge(tooLarge)]),
     ...findUnstatedSwitches(before, after),
     ...(kept.length === 0 ? [] : [caveat.podMtu(kept)]),
     ...(resized.length === 0 ? [] : [caveat.podsResized(resized)]),
@@ -24,8 +40,13 @@ export function findMtuCaveats(before: Network, after: Network): readonly Caveat
 export function findKeptPodMtus(before: State, after: State): readonly HostId[] {
   return findNewPodMtus(before, after).filter((id) => {
     const [old, next] = [before.snapshot.hosts.get(id), after.snapshot.hosts.get(id)];
-    return !(old && next && findPodResize(old, next.links));
+    return !(old && next && (plannedPodMtu(next) ?? findPodResize(old, next.links)));
   });
+}
+
+function shrinksBelowPods(old: Host, next: Host): boolean {
+  const [was = 0, is = was] = [old, next].map((node) => findNodeLink(node)?.mtu);
+  return is < was && is < (plannedPodMtu(next) ?? findPodMtu(old) ?? 0);
 }
 
 function findNewPodMtus(before: State, after: State): readonly HostId[] {

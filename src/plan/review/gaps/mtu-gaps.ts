@@ -11,6 +11,7 @@ import {
   leasesOf,
   linkOf,
   linksBelow,
+  plannedPodMtu,
   type Segment,
   type Snapshot,
   type StagedHost,
@@ -49,7 +50,9 @@ export function findPodMtuGaps(steps: PlannedSteps): readonly Gap[] {
     if (node === undefined || !shrinks(move)) return false;
     const [old = 0, next = old] = [move.first, move.last].map((stage) => findNodeLink(stage)?.mtu);
     return (
-      next < old && next + TAG_BYTES < (findPodMtu(node) ?? 0) && (strategy !== "live" || hasUnlisted(move))
+      next < old &&
+      next + TAG_BYTES < (plannedPodMtu(move.last) ?? findPodMtu(node) ?? 0) &&
+      (strategy !== "live" || hasUnlisted(move))
     );
   };
   return listMoves(steps).flatMap((moves, index) => {

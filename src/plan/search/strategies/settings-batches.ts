@@ -20,9 +20,14 @@ const PASSES = [
   { name: "server", does: "restarts as a server with its new settings", inTurn: true },
   { name: "agent", does: "restarts as an agent with its new settings", inTurn: true },
   { name: "heard", does: "gets the routes of the new backend", inTurn: false },
+  { name: "smaller-pods", does: "lowers the MTU of its pods", inTurn: false },
+  { name: "mtu", does: "changes its own MTU", inTurn: false },
+  { name: "larger-pods", does: "raises the MTU of its pods", inTurn: false },
 ] as const;
 
 type Pass = (typeof PASSES)[number];
+
+const POD_PASSES: readonly Pass["name"][] = ["smaller-pods", "mtu", "larger-pods"];
 
 /** The stages that end the steps of one pass, in the order of the fleet. */
 interface PassStages {
@@ -30,7 +35,7 @@ interface PassStages {
   readonly stages: readonly HostStage[];
 }
 
-/** Whether members of a cluster restart for their settings. */
+/** Whether members of a cluster change their settings. */
 export function changesSettings(cluster: Cluster, changes: readonly HostChange[]): boolean {
   return changes.some(
     ({ host, stages }) => stages[0]?.owners?.settings !== undefined && roleOf(cluster, host) !== null,
@@ -73,7 +78,7 @@ export function checkSettings(
   changes: readonly HostChange[],
 ): string | null {
   const passes = clusters.flatMap((cluster) => findPasses(cluster, changes));
-  if (strategy === "rolling-stop" && passes.length > 0)
+  if (strategy === "rolling-stop" && passes.some(({ pass }) => !POD_PASSES.includes(pass.name)))
     return "no node has to be stopped, because `--strategy live` restarts them one by one";
   return strategy === "full-stop" && passes.some(({ pass }) => pass.name === "address")
     ? "the virtual IP needs a running server"
@@ -89,10 +94,17 @@ function findPasses(cluster: Cluster, changes: readonly HostChange[]): readonly 
       names: passesOf(stages[index] ?? state, state, servers.has(host) ? "server" : "agent"),
     }));
   });
+  const resizesPods = steps.some(({ names }) => names.some((name) => POD_PASSES.includes(name)));
+  if (resizesPods) steps.push(...changes.flatMap(findNewMtus).map((at) => ({ at, names: ["mtu"] as const })));
   return PASSES.map((pass) => ({
     pass,
     stages: steps.filter(({ names }) => names.includes(pass.name)).map(({ at }) => at),
   })).filter(({ stages }) => stages.length > 0);
+}
+
+/** Routers count too: a link drops the packets of larger pods silently, while a node tells the sender that its pods are smaller. */
+function findNewMtus({ host, operations }: HostChange): readonly HostStage[] {
+  return operations.flatMap(({ kind }, index) => (kind === "link-mtu" ? { host, stage: index + 1 } : []));
 }
 
 /**

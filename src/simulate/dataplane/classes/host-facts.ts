@@ -184,6 +184,7 @@ function restText(
     etcdMove,
     etcdHealth: _,
     components: _components,
+    cni: _cni,
     dnsServers: _dnsServers,
     resolver: _resolver,
     filter,

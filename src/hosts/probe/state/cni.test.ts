@@ -1,0 +1,13 @@
+import { expect, it } from "vitest";
+import { parsePlainBridge } from "./cni.js";
+
+it.each([
+  ['{"type": "bridge"}', "cni0"],
+  ['{"plugins": [\r\n{"type": "bridge", "bridge": "cni1", "mtu": 1500}, {"type": "portmap"}]}', "cni1"],
+  ['{"plugins": [{"type": "bridge"}, {"type": "tuning", "mtu": 1450}]}', null],
+  ['{"type": "flannel", "delegate": {"type": "bridge"}}', null],
+  ['{"type": "bridge", "MTU": 1450}', null],
+  ['{"type": "bridge"', null],
+])("The CNI config %j has the plain bridge %s", (text, bridge) => {
+  expect(parsePlainBridge(text)).toBe(bridge);
+});

@@ -1,0 +1,35 @@
+import {
+  type Cluster,
+  factsOfService,
+  findNodeLink,
+  findPodMtu,
+  type Host,
+  isReservedBy,
+  linkOf,
+  tellOwners,
+} from "#model/index.js";
+import { type Pair, type SnapshotEnds, withPairs } from "./note-backends.js";
+
+/**
+ * Annotates both networks with the MTU of pods that follow their node's: those that no longer fit, and those that filled the old one.
+ * Only a plain bridge allows that; the daemons of other CNIs set the MTU themselves. null if no pods follow.
+ */
+export function noteResizedPods(ends: SnapshotEnds, clusters: readonly Cluster[]): SnapshotEnds | null {
+  if (![...ends.before.hosts.values()].some(({ cni }) => cni !== undefined)) return null;
+  const [before, after] = [tellOwners(ends.before, clusters), tellOwners(ends.after, clusters)];
+  const hosts = [...before.hosts.values()];
+  if (hosts.some(({ owners }) => (owners?.moves ?? owners?.settings) !== undefined)) return null;
+  const pairs = hosts.flatMap((old) => noteNode(old, after.hosts.get(old.id) ?? old));
+  return pairs.length === 0 ? null : withPairs(ends, pairs);
+}
+
+function noteNode(old: Host, next: Host): readonly Pair[] {
+  const [bridge, podMtu] = [old.cni?.bridge, findPodMtu(old)];
+  const [was, is] = [findNodeLink(old)?.mtu, findNodeLink(next)?.mtu];
+  if (!bridge || !podMtu || !is || was === is || !(is < podMtu || was === podMtu)) return [];
+  if (!factsOfService(old.owners?.service).hasComponents || !isReservedBy(bridge, "CNI bridge")) return [];
+  const note = (host: Host, mtu: number): Host =>
+    host.owners ? { ...host, owners: { ...host.owners, settings: { kind: "pod-mtu", bridge, mtu } } } : host;
+  const links = next.links.map((link) => (link === linkOf(next, bridge) ? { ...link, mtu: is } : link));
+  return [[note(old, podMtu), note({ ...next, links }, is)]];
+}
