@@ -200,7 +200,7 @@ describe("Between snapshots", () => {
     );
   });
 
-  it("rules and sets of every backend are reported if their address is removed", async () => {
+  it("rules and sets of every backend are reported if their address is removed, but not those of kube-proxy", async () => {
     const table = { family: "inet", table: "t" };
     const test = { op: "==", left: { payload: { protocol: "ip", field: "saddr" } }, right: "@good" };
     const nftables = [
@@ -215,7 +215,8 @@ describe("Between snapshots", () => {
         "-A INPUT -s 10.0.0.0/24 -p tcp -j ACCEPT",
         "-A KUBE-X -s 10.0.0.2/32 -j ACCEPT",
       ),
-      "hosts/h1/ipset.txt": "create s hash:ip\nadd s 10.0.0.2\n",
+      "hosts/h1/ipset.txt":
+        "create s hash:ip\nadd s 10.0.0.2\ncreate f2b-ssh hash:ip\nadd f2b-ssh 10.0.0.2\n",
       "hosts/h1/nft.json": JSON.stringify({ nftables }),
     };
     const young = Object.entries(old).map(([path, text]) => [
@@ -234,7 +235,7 @@ describe("Between snapshots", () => {
           `old/hosts/h1/iptables-legacy.txt:5: \`-s 10.0.0.2/32 -j ACCEPT\` in \`filter INPUT\` ${rest}`,
           `old/hosts/h1/nft.json:1: \`ip saddr @good accept # handle 4\` in \`t in\` ${rest}`,
           `old/hosts/h1/ipset.txt:2: \`10.0.0.2\` in \`ipset s\` ${rest}`,
-          "Rules managed by kube-proxy also use old addresses, until that software regenerates them.",
+          "Rules managed by fail2ban also use old addresses, until that software regenerates them.",
         ].join("\n  - "),
       ),
     );

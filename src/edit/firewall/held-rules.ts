@@ -17,18 +17,25 @@ export interface HeldRule {
   readonly named: readonly (readonly AddressSpan[])[];
 }
 
-/** Software that regenerates its own rules, identified by the names of its tables, chains and sets. */
-const OWNERS: readonly (readonly [string, RegExp])[] = [
+type RuleOwner = readonly [name: string, ofTablesChainsAndSets: RegExp];
+
+/** Their rules follow the addresses of nodes and endpoints by themselves. */
+const OF_CLUSTER: readonly RuleOwner[] = [
   ["kube-router", /^(?:KUBE-(?:ROUTER|POD-FW|NWPLCY|SRC|DST)|kube-router)/],
   ["kube-proxy", /^(?:KUBE-|kube-proxy)/],
   ["the CNI", /^(?:FLANNEL|flannel|CNI-|cni_|cali(?:co|-|\d)|(?:OLD_)?CILIUM|cilium|WEAVE|weave)/],
+];
+
+const OF_HOST: readonly RuleOwner[] = [
   ["Docker", /^(?:DOCKER(?!-USER)|docker-bridges)/],
   ["Tailscale", /^ts-(?:input|forward|postrouting)$/],
   ["fail2ban", /^f2b-/],
 ];
 
-/** Their names, for callers that ask for their rules. */
-export const RULE_OWNERS: readonly string[] = OWNERS.map(([owner]) => owner);
+const OWNERS = [...OF_CLUSTER, ...OF_HOST];
+
+/** The software whose rules keep an old address until something makes it regenerate them. */
+export const RULE_OWNERS: readonly string[] = OF_HOST.map(([owner]) => owner);
 
 /** The rules that this software adds to the host's own chains. */
 const THEIR_LINE =

@@ -68,7 +68,7 @@ export function findPinCaveats(
 const OF_KUBEADM = [
   /^\/etc\/kubernetes\/(?:kubelet|admin|super-admin|controller-manager|scheduler)\.conf$/,
   /^\/etc\/kubernetes\/manifests\/(?:etcd|kube-(?:apiserver|controller-manager|scheduler))\.yaml$/,
-  /^\/(?:var\/lib\/kubelet\/kubeadm-flags\.env|etc\/default\/kubelet|root\/\.kube\/config)$/,
+  /^\/(?:var\/lib\/kubelet\/kubeadm-flags\.env|etc\/(?:default|sysconfig)\/kubelet|root\/\.kube\/config)$/,
   /\bkube-(?:system\/(?:kube-proxy|kubeadm-config)|public\/cluster-info)$/,
 ];
 
