@@ -2,6 +2,9 @@ import { execFileSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { EMPTY_PART } from "#model/index.js";
+import { instructionOf } from "#plan/steps/index.js";
+import { buildHost, ip } from "../fleet-builder.js";
 import { StandInHost } from "./stand-in-host.js";
 
 const FLAGS = "var/lib/kubelet/kubeadm-flags.env";
@@ -127,6 +130,97 @@ describe("A kubeadm node that keeps its address", () => {
     host.bring(FOLLOW, "switch");
     expect(host.log()).toEqual(log);
   });
+});
+
+describe("The runbook", () => {
+  const moveOf = (node: number) => ({ oldIp: ip(`10.0.0.${node}`), newIp: ip(`10.1.0.${node}`) });
+  const acts = {
+    kind: "owner-acts",
+    service: "kubelet",
+    isRestart: true,
+    announced: null,
+    expected: EMPTY_PART,
+  } as const;
+  const [own, stays] = [moveOf(3), { ...moveOf(3), newIp: ip("10.0.0.3") }];
+  const worker = [KUBECONFIG, FLAGS, "root/.kube/config"];
+  const server = [
+    ...worker,
+    API,
+    "etc/kubernetes/scheduler.conf",
+    "etc/kubernetes/manifests/kube-scheduler.yaml",
+  ];
+  const member = [...server, "etc/kubernetes/manifests/etcd.yaml"];
+  const text = 'KUBELET_KUBEADM_ARGS="--node-ip=10.0.0.3"\nhttps://10.0.0.1:6443 10.0.0.12 110.0.0.1\n';
+
+  it.each([
+    ["a worker", worker, { own, servers: [moveOf(1)] }, [{ nodeIp: own.newIp }, { nodeIp: own.oldIp }]],
+    [
+      "a server without etcd",
+      server,
+      { own, servers: [moveOf(1), own] },
+      [{ nodeIp: own.newIp }, { nodeIp: own.oldIp }],
+    ],
+    [
+      "an etcd member",
+      member,
+      { own, servers: [moveOf(1), own] },
+      [{ etcdPeer: own.newIp }, { etcdPeer: own.oldIp }],
+    ],
+    [
+      "a server that stays",
+      member,
+      { own: stays, servers: [moveOf(1)] },
+      [{ serversAt: "new" }, { serversAt: "old" }],
+    ],
+  ] as const)(
+    "leaves the same files as the host program on %s, and restores them",
+    (_, paths, moves, steps) => {
+      const files = Object.fromEntries(paths.map((path) => [path, text]));
+      const [applied, manual] = [openNode(files), openNode(files)];
+      applied.bring(moves.own === stays ? FOLLOW : MOVE, "switch");
+      const owners = { service: "kubelet", podNetworks: [], virtualAddresses: [], announced: null, moves };
+      const host = { ...buildHost("w1", {}, 0), owners };
+      const results = steps.map((step) => {
+        const words = instructionOf({ kind: "manual", host, operation: { ...acts, ...step } });
+        execFileSync("bash", [
+          "-ec",
+          /sed -i[^`]*/.exec(words)?.[0].replaceAll(" /", ` ${manual.root}/`) ?? "false",
+        ]);
+        return paths.map((path) => read(manual, path));
+      });
+      expect(results).toEqual([paths.map((path) => read(applied, path)), Object.values(files)]);
+    },
+  );
+});
+
+describe("The MTU in the CNI's config", () => {
+  const CONFIG = "etc/cni/net.d/10-pods.conflist";
+  const LOWER = { forward: ["node-cni 1400 cni0"], revert: ["node-cni 1500 cni0"] };
+
+  it.each(['{"type":"bridge"}', '{\r\n"mtu" : 1500,\r\n"type": "bridge"}\r\n'])(
+    "is set and restored in %j",
+    (text) => {
+      const host = openNode({ [CONFIG]: text, "etc/cni/net.d/00-old.conf.bak": "" });
+      host.bring(LOWER, "switch");
+      expect(JSON.parse(read(host, CONFIG))).toEqual({ type: "bridge", mtu: 1400 });
+      expect([host.run("revert run-p1")[0], read(host, CONFIG)]).toEqual(["0", text]);
+    },
+  );
+
+  it("is all that a rollback changes in a file that was edited since", () => {
+    const host = openNode({ [CONFIG]: '{"type":"bridge"}' });
+    host.bring(LOWER, "switch");
+    host.write(CONFIG, '{"type":"bridge","mtu":1400,"ipMasq":true}');
+    host.run("revert run-p1");
+    expect(read(host, CONFIG)).toBe('{"type":"bridge","mtu":1500,"ipMasq":true}');
+  });
+
+  it.each(['{"type":"calico"}', '[{"type":"bridge","mtu":1500},{"mtu":1450}]'])(
+    "is not armed for %s",
+    (text) => {
+      expect(openNode({ [CONFIG]: text }).arm(LOWER)).toMatch(/^3 /);
+    },
+  );
 });
 
 describe("The certificate of an API server", () => {

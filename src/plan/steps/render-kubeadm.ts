@@ -1,5 +1,5 @@
-import type { Host, NodeMove, NodeMoves, Operation } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { DISTRIBUTIONS, type Host, type NodeMove, type NodeMoves } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import type { NodeOperation } from "./action.js";
 import { describeUrls, peerUrl } from "./render-etcd.js";
 
@@ -21,66 +21,57 @@ export function summarizeKubeadmStep({ owners }: Host, operation: NodeOperation)
 }
 
 /**
- * The same step without `apply`, as root on the node, and how to verify it; null if it is not part of a
- * renumbering. Each step is undone by another. Based on kubernetes/kubernetes, cmd/kubeadm/app/phases/{certs,etcd}.
+ * The same step without `apply`, as root on the node, and how to verify it; null if it is not part of a renumbering. Each does what
+ * its command in host/6-kubeadm.sh does, and test/host-program/kubeadm.tools.test.ts compares the files that both leave.
  */
-export function describeKubeadmStep(start: Host, operation: Operation): string | null {
+export function describeKubeadmStep(start: Host, operation: NodeOperation): string | null {
   const moves = start.owners?.moves;
-  if (moves === undefined) return null;
-  const steps = stepsOf(start, operation, moves);
-  if (steps === null) return null;
-  const [title, ...deeds] = steps;
+  const [title, ...deeds] = moves === undefined ? [] : stepsOf(operation, moves);
+  if (title === undefined) return null;
   return `${title}: ${deeds.map((deed, index) => `(${index + 1}) ${deed}`).join("; ")}`;
 }
 
 /** A title, followed by the steps in order. */
-type Steps = readonly [string, ...string[]];
+type Steps = readonly string[];
 
-function stepsOf(start: Host, operation: Operation, moves: NodeMoves): Steps | null {
+function stepsOf(operation: NodeOperation, moves: NodeMoves): Steps {
   switch (operation.kind) {
     case "etcd-certificates":
       return operation.names === "both" ? certify(operation) : restoreCertificates(operation);
     case "etcd-urls":
-      return listUrls(start, operation, moves);
+      return listUrls(operation);
     case "etcd-restart":
-      return moveMember(towards(moves.own, operation.ip));
-    case "owner-acts":
-      if (operation.serversAt !== undefined) return follow(operation.serversAt, moves);
-      if (operation.etcdPeer !== undefined) return moveMember(towards(moves.own, operation.etcdPeer));
-      return operation.nodeIp === undefined ? null : moveNode(operation.nodeIp, moves);
-    default:
-      return null;
+      return moveNode(moves, operation.ip === moves.own.oldIp, true);
+    case "owner-acts": {
+      const { serversAt, etcdPeer, nodeIp = etcdPeer } = operation;
+      const isBack = serversAt === "old" || nodeIp === moves.own.oldIp;
+      return (serversAt ?? nodeIp) === undefined ? [] : moveNode(moves, isBack, etcdPeer !== undefined);
+    }
   }
 }
 
 const HOME = "/etc/kubernetes";
 const CONFIG = "/root/kubeadm.yaml";
+const KUBECTL = DISTRIBUTIONS.kubeadm.kubectl;
 const IS_HEALTHY =
   "on every control plane `curl -s 127.0.0.1:2381/metrics | grep -E '^etcd.*(has_leader|active_peers)'` shows 1 for the leader and for each other member";
 
 function certify(move: NodeMove): Steps {
   return [
     `add ${formatIPv4(move.oldIp)} and ${formatIPv4(move.newIp)} to the certificates of this control plane`,
-    ...renewCertificates(move, "stacked"),
+    ...renewCertificates(backupOf(move), true),
     `check that \`openssl x509 -noout -ext subjectAltName -in ${HOME}/pki/etcd/peer.crt\` lists both, and that ${IS_HEALTHY}`,
   ];
 }
 
 /** kubeadm does not renew an existing certificate. etcd reads its files at each handshake; the API server is restarted. */
-function renewCertificates(move: NodeMove, etcd: "stacked" | "external"): readonly string[] {
-  const [keys, files, phases] =
-    etcd === "stacked"
-      ? [
-          "apiServer.certSANs, etcd.local.serverCertSANs and etcd.local.peerCertSANs",
-          "{apiserver,etcd/server,etcd/peer}",
-          "apiserver etcd-server etcd-peer",
-        ]
-      : ["apiServer.certSANs", "apiserver", "apiserver"];
+function renewCertificates(backup: string, hasMember: boolean): Steps {
+  const keys = `apiServer.certSANs${hasMember ? ", etcd.local.serverCertSANs and etcd.local.peerCertSANs" : ""}`;
   return [
-    `\`cp -aT ${HOME}/pki ${backupOf(move)}\``,
-    `\`kubectl --kubeconfig ${HOME}/admin.conf -n kube-system get cm kubeadm-config -o jsonpath='{.data.ClusterConfiguration}' > ${CONFIG}\`, and add both addresses to ${keys} there`,
-    `\`rm ${HOME}/pki/${files}.{crt,key} && for c in ${phases}; do kubeadm init phase certs $c --config ${CONFIG}; done\``,
-    restartPods("apiserver"),
+    `\`cp -aT ${HOME}/pki ${backup}\``,
+    `\`${KUBECTL} -n kube-system get cm kubeadm-config -o jsonpath='{.data.ClusterConfiguration}' > ${CONFIG}\`, and add both addresses to ${keys} there, with any name that only the current certificates have`,
+    `\`for c in apiserver${hasMember ? " etcd-server etcd-peer" : ""}; do rm ${HOME}/pki/\${c/-//}.{crt,key} && kubeadm init phase certs $c --config ${CONFIG}; done\``,
+    stopContainers("kube-apiserver"),
   ];
 }
 
@@ -88,131 +79,83 @@ function restoreCertificates(move: NodeMove): Steps {
   return [
     "restore the old certificates of this control plane",
     `\`cp -aT ${backupOf(move)} ${HOME}/pki\``,
-    restartPods("apiserver"),
+    stopContainers("kube-apiserver"),
     `check that ${IS_HEALTHY}`,
   ];
 }
 
-/** When the old URL is removed, all servers serve at their new addresses. The kubeconfigs, which may name any of them, are updated then. */
-function listUrls(
-  start: Host,
-  operation: Extract<Operation, { kind: "etcd-urls" }>,
-  moves: NodeMoves,
-): Steps {
-  const { oldIp, newIp, names } = operation;
+function listUrls({ oldIp, newIp, names }: Extract<NodeOperation, { kind: "etcd-urls" }>): Steps {
   const urls = { old: [oldIp], both: [oldIp, newIp], new: [newIp] }[names].map(peerUrl).join(",");
-  const isLeaving = names === "both" && start.etcdMove === undefined && start.etcdPeer === newIp;
   const pki = `${HOME}/pki/etcd`;
-  const update = [
+  return [
+    "set the peer URLs of this etcd member",
     `\`e="crictl exec $(crictl ps -q --name '^etcd$') etcdctl --cacert ${pki}/ca.crt --cert ${pki}/peer.crt --key ${pki}/peer.key"\``,
-    `\`$e member update $($e member list | grep -F ${peerUrl(isLeaving ? newIp : oldIp)} | cut -d, -f1) --peer-urls=${urls}\``,
+    `\`$e member update $($e member list | grep -F -e ${peerUrl(oldIp)} -e ${peerUrl(newIp)} | cut -d, -f1) --peer-urls=${urls}\``,
     "check them in `$e member list`",
   ];
-  if (names !== "new" && !isLeaving) return ["set the peer URLs of this etcd member", ...update];
-  const servers = isLeaving ? moves.servers.map(reversed) : moves.servers;
-  return [
-    `set the peer URLs of this etcd member, and point its clients at the ${isLeaving ? "old" : "new"} addresses`,
-    ...update,
-    ...redirectControlPlane(servers),
-    ...(isLastServer(moves) ? redirectCluster(servers) : []),
-  ];
 }
 
-function moveMember(move: NodeMove): Steps {
-  return [
-    `move this control plane to ${formatIPv4(move.newIp)}`,
-    rewriteManifests("etcd.yaml kube-apiserver.yaml", move),
-    rewriteKubelet([move], []),
-    `check that ${IS_HEALTHY}, and that ${isReady(move)}`,
-    RENEW_PODS,
-  ];
-}
-
-/** A worker, or a control plane whose etcd is elsewhere. */
-function moveNode(ip: IPv4, moves: NodeMoves): Steps {
-  const move = towards(moves.own, ip);
-  const isBack = ip === moves.own.oldIp;
-  const servers = isBack ? moves.servers.map(reversed) : moves.servers;
-  const end = [`check that ${isReady(move)}`, RENEW_PODS];
-  if (!moves.servers.some(({ oldIp }) => oldIp === moves.own.oldIp))
+function moveNode({ own, servers }: NodeMoves, isBack: boolean, hasMember: boolean): Steps {
+  const ip = formatIPv4(isBack ? own.oldIp : own.newIp);
+  const script = sedScript([own, ...servers], isBack);
+  const isReady = `check that \`kubectl get nodes -o wide\` shows this node Ready at ${ip}`;
+  if (own.oldIp === own.newIp)
     return [
-      `move this worker to ${formatIPv4(ip)}`,
-      rewriteKubelet([move, ...servers], [`${HOME}/kubelet.conf`]),
-      ...end,
+      `point this node at the ${isBack ? "old" : "new"} addresses of the servers`,
+      ...rewriteFiles(script, API_CLIENTS),
+      isReady,
     ];
+  const place = servers.findIndex(({ oldIp }) => oldIp === own.oldIp);
+  const end = [
+    `${isReady} (if it shows another address, give the kubelet --node-ip)`,
+    ...(place === 0 ? updateCluster(script) : []),
+    "delete this node's kube-proxy and CNI pods",
+  ];
+  if (place < 0) return [`move this worker to ${ip}`, ...rewriteFiles(script, []), ...end];
+  const [title, pods] = [`move this control plane to ${ip}`, [...API_CLIENTS, "kube-apiserver"]];
+  return hasMember
+    ? [title, ...rewriteFiles(script, [...pods, "etcd"]), `check that ${IS_HEALTHY}`, ...end]
+    : [title, ...(isBack ? [] : [CERTIFY_ALL]), ...rewriteFiles(script, pods), ...end];
+}
+
+const API_CLIENTS = ["kube-controller-manager", "kube-scheduler"];
+
+/** Restarts the kubelet and these static pods. The kubelet is stopped meanwhile, because it would run a half-written manifest. */
+function rewriteFiles(script: string, pods: readonly string[]): Steps {
+  const manifests = new Set([...pods, "kube-apiserver"]);
+  const files = [
+    `${HOME}/*.conf /root/.kube/config /var/lib/kubelet/{kubeadm-flags.env,config.yaml}`,
+    "/etc/{default,sysconfig}/kubelet /etc/systemd/system/kubelet.service.d/*.conf",
+    ...(pods.length === 0 ? [] : [`${HOME}/manifests/{${[...manifests]}}.yaml`]),
+  ];
   return [
-    `move this control plane to ${formatIPv4(ip)}`,
-    ...(isBack ? [] : renewCertificates(move, "external")),
-    rewriteManifests("kube-apiserver.yaml", move),
-    rewriteKubelet([move], [`${HOME}/*.conf`]),
-    restartPods("(scheduler|controller-manager)"),
-    ...end,
-    ...(isLastServer(moves) ? redirectCluster(servers) : []),
+    "if /etc/hosts resolves the controlPlaneEndpoint to a server that moves, update that line",
+    `\`systemctl stop kubelet && sed -i --follow-symlinks ${script} $(ls ${files.join(" ")} 2>/dev/null)\``,
+    ...(pods.length === 0 ? [] : [stopContainers(pods.join(" "))]),
+    "`systemctl daemon-reload && systemctl restart kubelet`",
   ];
 }
 
-function follow(serversAt: "old" | "new", { servers }: NodeMoves): Steps {
+/** With external etcd no earlier step has the certificates, and the first server to move may already name another's new address. */
+const CERTIFY_ALL = `before the first control plane moves, give each that will move a certificate for its old and new address: ${renewCertificates("/root/pki-old", false).join(", then ")}`;
+
+function updateCluster(script: string): Steps {
   return [
-    `point this node at the ${serversAt} addresses of the servers`,
-    rewriteKubelet(serversAt === "old" ? servers.map(reversed) : servers, [`${HOME}/*.conf`]),
-    "check that `kubectl get nodes` shows this node Ready",
+    `once per cluster (this also updates controlPlaneEndpoint if it is one of these addresses): \`k="${KUBECTL}"; for m in kube-system/{kube-proxy,kubeadm-config} kube-public/cluster-info; do $k -n \${m%/*} get cm \${m#*/} -o yaml | sed ${script} | $k replace -f -; done && $k -n kube-system rollout restart ds kube-proxy\``,
+    "make the same change in kubeconfigs outside the nodes, and in any load balancer or DNS record used as the controlPlaneEndpoint",
   ];
 }
 
-const RENEW_PODS = "delete this node's kube-proxy and CNI pods";
-
-/** Works outside the directory, because the kubelet treats every file in it as a pod, even a half-written one. */
-function rewriteManifests(files: string, move: NodeMove): string {
-  return `\`cd ${HOME} && for f in ${files}; do cp -p manifests/$f . && ${sed([move])} $f && mv $f manifests/; done\``;
+function stopContainers(names: string): string {
+  return `\`for c in ${names}; do crictl ps -q --name "^$c$" | xargs -r crictl stop; done\` (the kubelet starts them again)`;
 }
 
-function rewriteKubelet(moves: readonly NodeMove[], more: readonly string[]): string {
-  const files = ["/var/lib/kubelet/kubeadm-flags.env", "/etc/{default,sysconfig}/kubelet", ...more];
-  return `\`${sed(moves)} $(ls ${files.join(" ")} 2>/dev/null) && systemctl restart kubelet\``;
-}
-
-function redirectControlPlane(servers: readonly NodeMove[]): readonly string[] {
-  return [
-    `\`${sed(servers)} ${HOME}/*.conf && systemctl restart kubelet\``,
-    restartPods("(scheduler|controller-manager)"),
-    `check that \`kubectl --kubeconfig ${HOME}/admin.conf get nodes\` shows this node Ready`,
-  ];
-}
-
-function redirectCluster(servers: readonly NodeMove[]): readonly string[] {
-  const kubectl = `kubectl --kubeconfig ${HOME}/admin.conf`;
-  return [
-    `once per cluster (this also updates controlPlaneEndpoint if it is one of these addresses): \`k="${kubectl}"; for m in kube-system/{kube-proxy,kubeadm-config} kube-public/cluster-info; do $k -n \${m%/*} get cm \${m#*/} -o yaml | ${sed(servers, "")} | $k replace -f -; done && $k -n kube-system rollout restart ds kube-proxy\``,
-    "make the same change in every other kubeconfig, and in any load balancer or DNS record used as the controlPlaneEndpoint",
-    `check that \`$k get cm -A -o yaml | grep -wF ${servers.map(({ oldIp }) => `-e ${formatIPv4(oldIp)}`).join(" ")}\` prints nothing`,
-  ];
-}
-
-function restartPods(name: string): string {
-  return `\`crictl stop $(crictl ps -q --name '^kube-${name}$')\` (the kubelet restarts it)`;
-}
-
-function sed(moves: readonly NodeMove[], option = "-i "): string {
-  const scripts = moves.map(
-    ({ oldIp, newIp }) => `s/\\b${formatIPv4(oldIp).replaceAll(".", "\\.")}\\b/${formatIPv4(newIp)}/g`,
-  );
-  return `sed ${option}'${scripts.join(";")}'`;
-}
-
-function isLastServer({ own, servers }: NodeMoves): boolean {
-  return servers.at(-1)?.oldIp === own.oldIp;
-}
-
-function towards(move: NodeMove, ip: IPv4): NodeMove {
-  return ip === move.oldIp ? reversed(move) : move;
-}
-
-function reversed({ oldIp, newIp }: NodeMove): NodeMove {
-  return { oldIp: newIp, newIp: oldIp };
-}
-
-function isReady({ newIp }: NodeMove): string {
-  return `\`kubectl get nodes -o wide\` shows this node Ready at ${formatIPv4(newIp)}`;
+function sedScript(moves: readonly NodeMove[], isBack: boolean): string {
+  const scripts = moves.flatMap(({ oldIp, newIp }) => {
+    const [from = "", to] = (isBack ? [newIp, oldIp] : [oldIp, newIp]).map(formatIPv4);
+    return from === to ? [] : `s/\\b${from.replaceAll(".", "\\.")}\\b/${to}/g`;
+  });
+  return `'${[...new Set(scripts)].join(";")}'`;
 }
 
 function backupOf({ oldIp }: NodeMove): string {
