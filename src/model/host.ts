@@ -40,7 +40,7 @@ export interface Host extends FileFacts {
   readonly etcdMove?: EtcdMove;
   /** The cluster ports on which it listens for other hosts; missing if there are none or they were not scanned. */
   readonly listening?: readonly number[];
-  /** The programs that kubeadm has set up on it; missing if there are none or they were not read. Plans do not store them. */
+  /** The programs that kubeadm has set up on it; missing if there are none or they were not read. Plans store them only for unusual ports. */
   readonly components?: readonly NodeComponent[];
   /** Missing unless its CNI config was read, and is that of a plain bridge. Plans do not store it. */
   readonly cni?: { readonly bridge: LinkName };
@@ -125,6 +125,8 @@ export type NodeMove = Pick<EtcdMove, "oldIp" | "newIp">;
 export interface NodeMoves {
   readonly own: NodeMove;
   readonly servers: readonly NodeMove[];
+  /** The operator updates these files, as plans of earlier versions say. Not stored. */
+  readonly isManual?: true;
 }
 
 /** The address of a node in the pod network, and the link that it was the first one on. */

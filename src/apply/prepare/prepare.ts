@@ -72,6 +72,7 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
     policy: request.policy,
     openTree: (): Result<ConfigurationTree, Failure> => openPlannedTree(planned),
     systems: systems.value,
+    skipsSnapshot: request.skippedChecks.includes("etcd-snapshot"),
   });
   if (!program.ok) return program;
   const window = checkWindow(request.window, program.value, request.clock.now());

@@ -1,6 +1,7 @@
 import { hasNoOptions, withoutOptions } from "#formats/iproute2/index.js";
 import { sha256OfJson } from "#model/index.js";
 import { guardedStepsOf } from "./guarded-steps.js";
+import { isOfEarlierVersion } from "./released-plans.js";
 import type { PlanFile } from "./schema.js";
 import { restoreRules } from "./stored-rules.js";
 
@@ -19,7 +20,7 @@ export function comparePlanParts(
   other: PlanFile,
   parts: readonly PlanPart[],
 ): readonly PartDifference[] {
-  const isOlder = [one, other].some(({ clusters }) => clusters.some((each) => !("serviceCidr" in each)));
+  const isOlder = [one, other].some(isOfEarlierVersion);
   const given = isOlder ? [one, other].map(withoutNewFacts) : [one, other];
   const plans = given.some(lacksAttributes) ? given.map(withoutAttributes) : given;
   return parts.flatMap((part) => {

@@ -25,6 +25,7 @@ import {
 import { parseIPv4, parsePrefix, UNSPECIFIED } from "#model/ip/index.js";
 import type { MeasuredFlow } from "#plan/planner/index.js";
 import { say } from "./messages.js";
+import { isOfEarlierVersion, withManualMoves } from "./released-plans.js";
 import { type PlanFile, planFileSchema } from "./schema.js";
 import { completeMatrices } from "./stored-matrices.js";
 import { restoreOverlays } from "./stored-overlays.js";
@@ -197,7 +198,7 @@ function readNetwork(plan: PlanFile, end: "before" | "after"): Result<Snapshot, 
   const { hosts, segments } = reading.value.snapshot;
   const marked = [...hosts.values()].map((host) => markUnmodelled(host, notedOf(unmodelled, host.id)));
   return restoreOverlays(plan.overlays, end, {
-    hosts: new Map(marked.map((host) => [host.id, host])),
+    hosts: new Map(marked.map((host) => [host.id, isOfEarlierVersion(plan) ? withManualMoves(host) : host])),
     segments,
   });
 }

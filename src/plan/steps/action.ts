@@ -111,7 +111,8 @@ export function isNodeOperation(operation: Operation): operation is NodeOperatio
 
 /** Whether `apply` restarts the node of a host: k3s and RKE2 for any reason, kubeadm for new addresses. */
 export function isDriven(host: Host): boolean {
-  return programOf(host) !== null || host.owners?.moves !== undefined;
+  const moves = host.owners?.moves;
+  return programOf(host) !== null || (moves !== undefined && !moves.isManual);
 }
 
 /** The program that runs the whole node of a host, if there is one. */

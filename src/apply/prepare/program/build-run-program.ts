@@ -19,7 +19,6 @@ import { choosePairs, expectCells } from "./expected-cells.js";
 import { findPersist, type Persist, type WriteRequest } from "./find-persist.js";
 import { buildGuardedPhases } from "./guarded-phases.js";
 import { buildHostStep } from "./host-step.js";
-import { lacksFollowers } from "./kubeadm-commands.js";
 import { findManualSteps, isOfPerson } from "./manual-steps.js";
 import { openMeasured } from "./measured-cells.js";
 import { say } from "./messages.js";
@@ -32,6 +31,8 @@ import { withTimeLimits } from "./time-limits.js";
 export interface BuildRequest extends WriteRequest {
   readonly runId: string;
   readonly fleet: Fleet | null;
+  /** The run saves no snapshot of etcd. */
+  readonly skipsSnapshot?: boolean;
 }
 
 /** Prepares a proved plan to run: forward and rollback commands, what is written at the end, what is measured in between, and timeouts. */
@@ -39,7 +40,6 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   const { plan, states } = ready;
   const needsAllNodes = touchesNodes(ready) || guardedStepsOf(plan).some(({ pass }) => pass === "servers");
   if (request.policy.onFailure === "keep-confirmed" && needsAllNodes) return err(say.noHalfWay());
-  if (lacksFollowers(ready)) return err(say.noFollowers());
   const phases = buildPhases(ready, request);
   if (!phases.ok) return phases;
   const activates = phases.value.some(({ steps }) => steps.some((step) => step.guarded !== undefined));
@@ -139,7 +139,7 @@ function buildSteps(
   ready: ReadyPlan,
   index: number,
   persist: Persist,
-  { systems, policy }: BuildRequest,
+  { systems, policy, skipsSnapshot = false }: BuildRequest,
 ): Result<readonly HostStep[], Failure> {
   const steps: HostStep[] = [];
   const outlivesBoot = touchesNodes(ready);
@@ -150,6 +150,7 @@ function buildSteps(
       persist: persist.get(step.host) ?? [],
       system: systems.get(step.host),
       outlivesBoot,
+      skipsSnapshot,
       isTemporary: policy.persist === "never",
     });
     if (!built.ok) return built;

@@ -25,6 +25,7 @@ export interface PlacedStep {
   readonly outlivesBoot: boolean;
   /** The change is not meant to survive a reboot. */
   readonly isTemporary: boolean;
+  readonly skipsSnapshot: boolean;
 }
 
 /**
@@ -83,7 +84,7 @@ function commandsOf(ready: ReadyPlan, placed: PlacedStep, way: Way): readonly Co
     : [];
   const moves = change.stages[0]?.owners?.moves;
   if (moves !== undefined)
-    return kubeadmCommands(placed.step, { moves, unit, heirs, isBack: way === "back" });
+    return kubeadmCommands(placed.step, { ...placed, moves, unit, heirs, isBack: way === "back" });
   const configure = placed.step.hasLastRestart ? configureCommands(placed, unit, way) : [];
   const [from, to] = [change.stages[start], change.stages[target]];
   const pods = from && to && findPodResize(from, to.links);

@@ -13,7 +13,7 @@ afterAll(scratch.remove);
 
 let made = 0;
 
-function programOf(given: Partial<RenumberedCluster>): RunProgram {
+function programOf(given: Partial<RenumberedCluster>, skipsSnapshot = false): RunProgram {
   const folder = join(scratch.path, String(++made));
   const files = renumberedCluster({
     servers: 3,
@@ -29,7 +29,7 @@ function programOf(given: Partial<RenumberedCluster>): RunProgram {
   writeFiles(folder, { ...files, "pointsman.yaml": fleet ?? "" });
   const ready = readReadyPlan(writePlan(folder, planTrees(folder, "before", "after")));
   const openTree = (): ReturnType<typeof openFolderTree> => openFolderTree(join(folder, "after"));
-  const request = { runId: "r", fleet: null, policy: {}, openTree, systems: new Map() };
+  const request = { runId: "r", fleet: null, policy: {}, openTree, systems: new Map(), skipsSnapshot };
   const built = ready.ok ? buildRunProgram(ready.value, request) : ready;
   if (!built.ok) throw new Error(built.error.message);
   return built.value;
@@ -66,6 +66,11 @@ describe("A renumbering of kubeadm", () => {
       "s3: kubeadm-move 10.0.0.3 10.0.0.3 10.0.0.31 10.0.0.1",
       "a1: kubeadm-move 10.0.0.4 10.0.0.4 10.0.0.31 10.0.0.1",
     ]);
+  });
+
+  it("saves no snapshot if that is skipped", () => {
+    const lines = linesOf(programOf({ servers: 1 }, true), "forward");
+    expect(lines.filter((line) => /snapshot|certify/.test(line))).toEqual(["s1: kubeadm-certify 10.1.0.1"]);
   });
 
   it("touches no other node for a worker", () => {

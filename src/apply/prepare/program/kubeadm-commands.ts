@@ -1,15 +1,15 @@
-import { type CommandWords, hostId, isRestart, type NodeMove, type NodeMoves } from "#model/index.js";
+import { type CommandWords, isRestart, type NodeMove, type NodeMoves } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { RunStep } from "#plan/file/index.js";
 import { inRunOrder } from "#plan/steps/index.js";
 import { kernelCommands, urlsCommand } from "./cluster-commands.js";
-import type { ReadyPlan } from "./ready-plan.js";
 
 /** One direction of a step of a kubeadm node. */
 interface KubeadmStep {
   readonly moves: NodeMoves;
   readonly unit: string;
   readonly isBack: boolean;
+  readonly skipsSnapshot: boolean;
   /** The other members of its etcd, in the order in which they are offered the leadership. */
   readonly heirs: readonly string[];
 }
@@ -33,7 +33,7 @@ export function kubeadmCommands(step: RunStep, given: KubeadmStep): readonly Com
   if (isBack) return [...commands, ["kubeadm-certify"]];
   const hasMember = step.change.stages[0]?.etcdPeer !== undefined;
   return [
-    ...(hasMember ? [["kubeadm-snapshot"] as const] : []),
+    ...(hasMember && !given.skipsSnapshot ? [["kubeadm-snapshot"] as const] : []),
     ["kubeadm-certify", formatIPv4(moves.own.newIp)],
     ...commands,
   ];
@@ -45,14 +45,4 @@ function moveCommands({ moves: { own, servers }, isBack }: KubeadmStep): readonl
   const others = servers.filter(({ oldIp }) => oldIp !== own.oldIp);
   const move: CommandWords = ["kubeadm-move", ...[own, ...others].flatMap(pair)];
   return servers[0]?.oldIp === own.oldIp ? [move, ["kubeadm-cluster", ...servers.flatMap(pair)]] : [move];
-}
-
-/** Whether a server moves and some node has no step for that, as in plans of earlier versions. */
-export function lacksFollowers({ plan, states: [{ hosts }] }: ReadyPlan): boolean {
-  return plan.clusters.some(({ servers, agents }) => {
-    const moves = [...servers, ...agents]
-      .flatMap((name) => hosts.get(hostId(name)) ?? [])
-      .map(({ owners }) => owners?.moves);
-    return moves.includes(undefined) && moves.some((each) => each?.servers.length);
-  });
 }

@@ -138,11 +138,6 @@ export const say = {
     topic: "the-plan-needs-its-runbook",
     hint: "Follow the runbook (`pointsman show PLAN --runbook`), or plan again with `--strategy live`.",
   })),
-  noFollowers: fails("refused", () => ({
-    message: `This plan of an earlier version moves a kubeadm server, but does not update the nodes that stay. ${NOTHING_CHANGED}`,
-    topic: "the-plan-needs-its-runbook",
-    hint: "Plan again, or follow the runbook: `pointsman show PLAN --runbook`.",
-  })),
   servicesUnknown: fails("refused", (strategy: string) => ({
     message: `Strategy \`${strategy}\` needs the fleet file to find the hosts whose services must stop. ${NOTHING_CHANGED}`,
     hint: "Pass `--fleet FILE`.",

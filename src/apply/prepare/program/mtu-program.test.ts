@@ -34,6 +34,7 @@ function lastRollback(plan: PlanFile): readonly string[] {
   const index = ready.value.phases.length - 1;
   return (ready.value.steps[index] ?? []).flatMap((step) => {
     const built = buildHostStep(ready.value, {
+      skipsSnapshot: false,
       step,
       index,
       persist: [],
