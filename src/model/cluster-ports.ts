@@ -1,4 +1,5 @@
 import type { IPv4 } from "#model/ip/index.js";
+import { componentOf } from "./components.js";
 import { DISTRIBUTIONS, factsOfService } from "./distribution.js";
 import type { Cluster } from "./fleet.js";
 import { type Host, MAIN_TABLE } from "./host.js";
@@ -13,6 +14,8 @@ export interface ClusterPort {
   readonly purpose: string;
   readonly from: "all" | "servers";
   readonly to: "all" | "servers";
+  /** It may be open only at a virtual address. */
+  readonly isOptional?: true;
 }
 
 export const API_PORT = 6443;
@@ -34,6 +37,30 @@ export const CLUSTER_PORTS: readonly ClusterPort[] = [
   { number: 2379, purpose: "etcd clients", from: "servers", to: "servers" },
   { number: 2380, purpose: "etcd peers", from: "servers", to: "servers" },
 ];
+
+/** The cluster ports as numbered on a host, with that of a load balancer for the API that runs on it. */
+export function clusterPortsOn(host: Host): readonly ClusterPort[] {
+  if (host.components === undefined) return CLUSTER_PORTS;
+  const own = CLUSTER_PORTS.map((port) => ({
+    ...port,
+    number: statedPort(host, port.number) ?? port.number,
+  }));
+  const number = componentOf(host, "kube-apiserver")?.endpointPort ?? 0;
+  return number !== apiPortOf(host) && host.listening?.includes(number)
+    ? [...own, { number, purpose: "the API's load balancer", from: "all", to: "servers", isOptional: true }]
+    : own;
+}
+
+/** The number that a host's settings give in place of a default port, if they were read. */
+export function statedPort(host: Host | undefined, usual: number): number | undefined {
+  if (usual === KUBELET_PORT) return componentOf(host, "kubelet")?.port;
+  return usual === API_PORT ? componentOf(host, "kube-apiserver")?.port : undefined;
+}
+
+/** Where the API server of a host listens. */
+export function apiPortOf(host: Host | undefined): number {
+  return statedPort(host, API_PORT) ?? API_PORT;
+}
 
 /** A host as a node of a cluster. */
 export interface ClusterNode {
@@ -67,7 +94,7 @@ export function portsBetween(
 ): readonly ClusterPort[] {
   if (from === undefined || to === undefined || from === to || from.cluster !== to.cluster) return [];
   const { listening, owners } = to.host;
-  return CLUSTER_PORTS.filter((port) => {
+  return clusterPortsOn(to.host).filter((port) => {
     if (
       (port.from === "servers" && from.isServer === false) ||
       (port.to === "servers" && to.isServer === false)
@@ -144,8 +171,8 @@ function isOfNode(name: string): boolean {
   return isCniLink(name) && name !== "tunl0" && software !== "Open vSwitch" && software !== "Weave Net";
 }
 
-function seemsServer({ listening, etcdPeer }: Host): boolean | null {
-  return etcdPeer !== undefined || (listening?.includes(API_PORT) ?? null);
+function seemsServer(host: Host): boolean | null {
+  return host.etcdPeer !== undefined || (host.listening?.includes(apiPortOf(host)) ?? null);
 }
 
 /** The port of the URL by which members join. */

@@ -20,9 +20,11 @@ export { ATTRIBUTE_RULES, BOND_MODES } from "./attribute-table.js";
 export type { Cell, CellReading, ProbePath } from "./cell.js";
 export {
   API_PORT,
+  apiPortOf,
   CLUSTER_PORTS,
   type ClusterNode,
   type ClusterPort,
+  clusterPortsOn,
   findNodes,
   isClusterLink,
   joinPortOf,
@@ -32,6 +34,7 @@ export {
   portsBetween,
   RKE2_SUPERVISOR,
   SSH_PORT,
+  statedPort,
   WORKLOAD_PORT,
 } from "./cluster-ports.js";
 export { roleOf } from "./cluster-role.js";

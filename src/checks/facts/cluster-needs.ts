@@ -1,5 +1,5 @@
 import {
-  API_PORT,
+  apiPortOf,
   type ClusterNode,
   cached,
   factsOfService,
@@ -50,14 +50,14 @@ export function findUnmetNeeds(input: CheckInput, only?: HostId): readonly Unmet
 export function findUnmetPodNeeds(input: CheckInput): readonly UnmetNeed[] {
   const { world } = topologyOf(input.snapshot);
   const closed = new Set(
-    unmetNeeds(input).flatMap(({ need, node }) => (need.port.number === API_PORT ? [node] : [])),
+    unmetNeeds(input).flatMap(({ need, node }) => (need.port.number === apiPortOf(node) ? [node] : [])),
   );
   const pairs = [
     ...filteredNodes(input).map((node) => [{ ...node }, node] as const),
     ...filteredPairs(input),
   ];
   return pairs.flatMap(([from, to]) => {
-    const need = connections(input, from, to).find(({ port }) => port.number === API_PORT);
+    const need = connections(input, from, to).find(({ port }) => port.number === apiPortOf(to.host));
     if (need === undefined || closed.has(to.host)) return [];
     const pod = somePodOf(world, compileHost(from.host));
     if (pod === null) return [];
@@ -84,7 +84,7 @@ function connections(input: CheckInput, from: ClusterNode, node: ClusterNode): r
     listening?.includes(RKE2_SUPERVISOR) === true ||
     factsOfService(owners?.service).joinPort === RKE2_SUPERVISOR;
   return portsBetween(from, node)
-    .filter(({ number }) => number !== RKE2_SUPERVISOR || hasSupervisor)
+    .filter(({ number, isOptional }) => !isOptional && (number !== RKE2_SUPERVISOR || hasSupervisor))
     .map((port) => ({
       to: (port.from === "servers" ? node.host.etcdPeer : undefined) ?? to,
       port: { protocol: "tcp", number: port.number },

@@ -1,8 +1,11 @@
 import {
+  CLUSTER_PORTS,
+  clusterPortsOn,
   consecutiveRuns,
   type FdbEntry,
   type Host,
   type HostOwners,
+  isSameValue,
   type Link,
   type Neighbour,
   type NextHop,
@@ -56,6 +59,9 @@ function renderHost(host: Host): readonly (readonly [string, string])[] {
     ...(host.listening === undefined
       ? []
       : [["listening.json", renderJson({ tcp: host.listening })] as const]),
+    ...(isSameValue(clusterPortsOn(host), CLUSTER_PORTS)
+      ? []
+      : [["components.json", renderJson(host.components)] as const]),
     ...renderFilters(host),
     ...(host.wireguard === undefined ? [] : [["wireguard.txt", renderWireguard(host.wireguard)] as const]),
     ...(host.routeros === undefined ? [] : [["routeros.json", renderJson(host.routeros)] as const]),

@@ -5,8 +5,8 @@ import {
   componentOf,
   DISTRIBUTIONS,
   type Host,
-  KUBELET_PORT,
   RKE2_SUPERVISOR,
+  statedPort,
 } from "#model/index.js";
 
 /** A cluster port, with the number that it has on one member. */
@@ -33,9 +33,7 @@ export function servedPort(
 
 /** The number that a host uses in place of a default port. */
 export function portOn(host: Host | undefined, usual: number): number {
-  if (usual === KUBELET_PORT) return componentOf(host, "kubelet")?.port ?? usual;
-  if (usual !== API_PORT) return usual;
-  return componentOf(host, "kube-apiserver")?.port ?? findProxiedPort(host) ?? usual;
+  return statedPort(host, usual) ?? (usual === API_PORT ? findProxiedPort(host) : undefined) ?? usual;
 }
 
 /** kube-proxy's rule for the Service `kubernetes` outlasts the API server and its manifest. */

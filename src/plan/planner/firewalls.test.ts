@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { plan } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
-import { hostId } from "#model/index.js";
+import { hostId, mapHosts, type Snapshot } from "#model/index.js";
 import { buildPlanFile, parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { type RulesSketch, twoRouters, withRules } from "../../../test/firewall-builder.js";
 import type { HostSketch, SnapshotSketch } from "../../../test/fleet-builder.js";
@@ -31,6 +31,22 @@ describe("A change that leads flows through another host", () => {
       kind: "refused",
       broken: expect.arrayContaining([expect.objectContaining({ from: "a", to: "10.0.2.2", rule })]),
     });
+  });
+
+  it.each([7443, 8443])("is refused if it drops %i, where the API or its load balancer listens", (number) => {
+    const components = [
+      { name: "kube-apiserver", state: "running", port: 7443, endpointPort: 8443 },
+    ] as const;
+    const serve = (end: Snapshot): Snapshot =>
+      mapHosts(end, (host) => (host.id === "b" ? { ...host, components, listening: [7443, 8443] } : host));
+    const ends = move({ s: [`-A FORWARD -i e0 -p tcp --dport ${number} -j DROP`] });
+    const [before, after] = [serve(ends.before), serve(ends.after)];
+    expect(ends.outcome.kind).toBe("proved");
+    expect(findPlan({ before, after, clusters: [], invariants: [], strategies: ["live"] })).toMatchObject({
+      kind: "refused",
+      broken: [{ from: "a", port: { number } }],
+    });
+    expect(renderSnapshot(before).get("hosts/b/components.json")).toContain(String(number));
   });
 
   it("is refused if only a port of the cluster is dropped", () => {

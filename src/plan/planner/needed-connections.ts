@@ -1,5 +1,5 @@
 import {
-  API_PORT,
+  apiPortOf,
   type ClusterNode,
   cached,
   type HostId,
@@ -46,11 +46,12 @@ export function findNeededConnections(
     if (owner === undefined)
       return pod !== undefined && cached(known, to, isPod) ? [{ port: WORKLOAD_PORT, pod }] : [];
     const ports = portsBetween(nodes.get(from), nodes.get(owner)).map(({ number }) => number);
+    const api = apiPortOf(nodes.get(owner)?.host);
     return [
       ...[...ports, ...(from === operator ? [sshPorts?.get(owner) ?? SSH_PORT] : [])].map((port) => ({
         port,
       })),
-      ...(pod !== undefined && ports.includes(API_PORT) ? [{ port: API_PORT, pod }] : []),
+      ...(pod !== undefined && ports.includes(api) ? [{ port: api, pod }] : []),
     ];
   };
 }

@@ -30,7 +30,7 @@ export function parseHost(stdout: string): HostFiles {
   const components = parseComponents(rawParts(parts).get("components") ?? []);
   const ports = [
     ...CLUSTER_PORTS.map(({ number }) => number),
-    ...components.flatMap(({ port }) => port ?? []),
+    ...components.flatMap(({ port, endpointPort }) => [port ?? [], endpointPort ?? []].flat()),
   ];
   const files = new Map(parts.flatMap((part) => fileOf(part, ports)));
   if (components.length > 0) files.set("components.json", `${JSON.stringify(components)}\n`);

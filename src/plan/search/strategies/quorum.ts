@@ -1,4 +1,4 @@
-import { API_PORT, type Cluster, type HostId, isOfEtcd, isRestart, type Snapshot } from "#model/index.js";
+import { apiPortOf, type Cluster, type HostId, isOfEtcd, isRestart, type Snapshot } from "#model/index.js";
 import type { HostChange, Strategy } from "../phases/plan.js";
 import { hostOfMover } from "./requirements.js";
 
@@ -25,7 +25,9 @@ const PEER_PORT = 2380;
 export function findEtcdMembers({ servers, etcd }: Cluster, { hosts }: Snapshot): readonly HostId[] {
   const isBare = (id: HostId): boolean => {
     const { listening = [], etcdPeer } = hosts.get(id) ?? {};
-    return etcdPeer === undefined && listening.includes(API_PORT) && !listening.includes(PEER_PORT);
+    return (
+      etcdPeer === undefined && listening.includes(apiPortOf(hosts.get(id))) && !listening.includes(PEER_PORT)
+    );
   };
   return etcd?.map(({ host }) => host) ?? servers.map(({ host }) => host).filter((host) => !isBare(host));
 }

@@ -1,5 +1,5 @@
 import {
-  CLUSTER_PORTS,
+  clusterPortsOn,
   type Element,
   type FilterExpression,
   type FilterPattern,
@@ -21,18 +21,18 @@ export interface RuleReach {
 }
 
 /** Conntrack increments a source port if it is taken. */
-const OWN_PORTS = [
-  SSH_PORT,
-  WORKLOAD_PORT,
-  ...CLUSTER_PORTS.map(({ number }) => number),
-  ...[0, 1, 2, 3].map((moved) => SOURCE_PORT + moved),
-];
+const OWN_PORTS = [SSH_PORT, WORKLOAD_PORT, ...[0, 1, 2, 3].map((moved) => SOURCE_PORT + moved)];
 
 /** The packets that these hosts send, before any translation. `ports` are checked in addition to the usual ones. */
 export function buildReach(hosts: readonly Host[], ports: readonly number[]): RuleReach {
   return {
     addresses: new Set(hosts.flatMap(addressesOf)),
-    ports: new Set([...OWN_PORTS, ...ports, ...hosts.flatMap(tunnelPortsOf)]),
+    ports: new Set([
+      ...OWN_PORTS,
+      ...ports,
+      ...hosts.flatMap(clusterPortsOn).map(({ number }) => number),
+      ...hosts.flatMap(tunnelPortsOf),
+    ]),
     isPlain: true,
   };
 }
