@@ -10,6 +10,7 @@ import {
   linkOf,
   linkOfSysctl,
   MAIN_TABLE,
+  parseResolvConf,
   type Route,
   roleOf,
   type Source,
@@ -20,7 +21,6 @@ import { aimedText, type HostAim, isInSubnet, leasesOfAim } from "./host-aim.js"
 import { leaveOut } from "./leased.js";
 import { mistake } from "./messages.js";
 import { requestWork } from "./request-work.js";
-import { parseResolvConf } from "./resolver-files.js";
 import { addressesInScope, linkNames, linksInScope, linkTowards, passesOver } from "./scope.js";
 import { say } from "./setting-messages.js";
 
@@ -178,7 +178,7 @@ function keepLease(granting: Granting, aim: HostAim, address: Address, source: S
     else aim.routes = [...aim.routes, { route: { ...editedRoute(route, link), isOnlink }, was: null }];
   }
   const { servers, search } = parseResolvConf(aim.live?.resolver?.text ?? "");
-  const own = servers.filter((server) => !/^127\.|^::1$/.test(server) && waysTo(aim, server)[0] === link);
+  const own = servers.filter((server) => !/^127\.|^::1$|%/.test(server) && waysTo(aim, server)[0] === link);
   const dns = { servers: own, search: search.length > 0 ? search : null };
   if (own.length > 0) aim.dns.unshift({ ...dns, scope: "lease", links: [{ ...dns, link, usesLease: null }] });
   granting.caveats.push(say.keepFree(aim.host.id, formatIPv4(ip)));

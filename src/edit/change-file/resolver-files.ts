@@ -1,22 +1,5 @@
 import type { DnsSettings } from "#formats/editing/index.js";
 
-/** The servers and search domains of a resolv.conf(5). The last `search` or `domain` line counts. */
-export function parseResolvConf(text: string): Record<keyof DnsSettings, readonly string[]> {
-  const lines = text.split("\n").map((line) =>
-    line
-      .replace(/[#;].*/, "")
-      .trim()
-      .split(/\s+/),
-  );
-  const domains = lines.findLast(([key]) => key === "search" || key === "domain")?.slice(1) ?? [];
-  return {
-    servers: lines.flatMap(([key, server = ""]) =>
-      key === "nameserver" && /^[\da-f.:]+$/i.test(server) ? server : [],
-    ),
-    search: domains.filter((domain) => /^\w[\w.-]*$/.test(domain)),
-  };
-}
-
 /** A resolv.conf(5) with these settings. Other lines stay. */
 export function editResolvConf(text: string, { servers, search }: DnsSettings): string {
   const domains = search && (search.length === 0 ? [] : [`search ${search.join(" ")}`]);

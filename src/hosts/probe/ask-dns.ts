@@ -3,12 +3,13 @@ import {
   type DnsServer,
   err,
   type HostId,
+  isDnsAddress,
   type NamedTarget,
   ok,
   PUBLIC_DOMAIN,
+  parseResolvConf,
   type Result,
 } from "#model/index.js";
-import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { askHost, type NoAnswer } from "./ask-host.js";
 import { STARTING_MS } from "./ask-pings.js";
 import { DNS_SECONDS, QUERY_SCRIPT, RESOLVER_SCRIPT } from "./dns-scripts.js";
@@ -49,31 +50,18 @@ export async function askResolver(
     timeoutMs: STARTING_MS,
   });
   if (!answer.ok) return answer;
-  const [head, ...text] = answer.value.stdout.split("\n");
+  const [head, ...lines] = answer.value.stdout.split("\n");
   if (head !== "by-files") return err({ why: say.noResolver, hasNone: answer.value.code === 0 });
-  // As in libc, a carriage return is part of its word.
-  const lines = text.map((line) => line.replace(/[#;].*/, "").split(/[ \t]+/));
-  const addressesOf = (wanted: string): readonly string[] =>
-    lines.flatMap(([key, value = ""]) => (key === wanted && isServer(value) ? [value] : []));
-  const sources = lines.find(([key]) => key === "hosts") ?? ["dns"];
-  const usesDns = sources.includes("dns") || sources.includes("resolve");
-  const asked = usesDns ? addressesOf("nameserver").slice(0, MAX_ASKED) : [];
-  const [, ...search] = lines.findLast(([key]) => key === "search" || key === "domain") ?? [];
+  const marked = (mark: string): readonly string[] =>
+    lines.flatMap((line) => (line.startsWith(mark) ? line.slice(mark.length) : []));
+  const { servers, search } = parseResolvConf(lines.join("\n"));
+  const upstream = parseResolvConf(marked("upstream ").join("\n")).servers;
+  const [sources = "dns"] = marked("hosts ");
+  const asked = /^[^#]*\b(?:dns|resolve)\b/.test(sources) ? servers.slice(0, MAX_ASKED) : [];
   // Servers that are asked over TLS need not answer on port 53.
-  const isEncrypted = lines.some(([key]) => key === "over-tls");
-  return ok({
-    asked,
-    servers: [
-      ...new Set(
-        asked.flatMap((each) => (STUBS.includes(each) && !isEncrypted ? addressesOf("upstream") : each)),
-      ),
-    ],
-    search: search.flatMap((domain) => /^((?:[\w-]{1,63}\.)*[\w-]{1,63})\.?$/.exec(domain)?.[1] ?? []),
-  });
-}
-
-function isServer(text: string): boolean {
-  return /^\S+$/.test(text) && (parseIPv4(text) ?? parseIPv6(text.replace(/%[\w.-]+$/, ""))) !== null;
+  const isEncrypted = lines.includes("over-tls");
+  const used = asked.flatMap((each) => (STUBS.includes(each) && !isEncrypted ? upstream : each));
+  return ok({ asked, servers: [...new Set(used)], search });
 }
 
 /** The DNS servers that a host uses, and whether each replies to one of two queries; null if that cannot be measured. */
@@ -141,7 +129,7 @@ function buildTest(
   resolver: Result<HostResolver, NoAnswer>,
 ): Result<DnsTest, NoAnswer> {
   if (kind === "dns-server")
-    return isServer(subject) ? ok(testServers([[subject]])) : err({ why: say.noAddress(subject) });
+    return isDnsAddress(subject) ? ok(testServers([[subject]])) : err({ why: say.noAddress(subject) });
   if (!resolver.ok) return resolver;
   const { asked, servers, search } = resolver.value;
   if (kind === "names") {

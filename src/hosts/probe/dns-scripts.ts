@@ -9,7 +9,7 @@ for named in /run/netns/*; do
   if [ "$named" -ef /proc/self/ns/net ] && [ ! -e "/etc/netns/\${named##*/}/resolv.conf" ]; then exit 0; fi
 done
 printf 'by-files\\n%s\\n' "$(cat /etc/resolv.conf 2>/dev/null)"
-sed -n 's/^nameserver/upstream/p' /run/systemd/resolve/resolv.conf 2>/dev/null
+sed 's/^/upstream /' /run/systemd/resolve/resolv.conf 2>/dev/null
 ! grep -qsE '^ *DNSOverTLS *= *(yes|true|on|1)' /etc/systemd/resolved.conf /etc/systemd/resolved.conf.d/*.conf || echo over-tls
 sed -n 's/^[[:space:]]*hosts:/hosts /p' /etc/nsswitch.conf 2>/dev/null
 `;

@@ -1,4 +1,4 @@
-import type { HostId, RequestedFile } from "#model/index.js";
+import { type HostId, parseResolvConf, type RequestedFile } from "#model/index.js";
 import { type AccountedLines, listDnsServers } from "#plan/review/index.js";
 
 /** Whether a file on a host holds only settings of its resolver. */
@@ -13,7 +13,9 @@ export function findNewDnsServers(
   files: readonly RequestedFile[],
 ): readonly string[] {
   const serversIn = (text: string): readonly string[] =>
-    (text.match(/^[ \t]*(?:nameserver[ \t]|DNS[ \t]*=).*/gm) ?? []).flatMap(listDnsServers);
+    [...parseResolvConf(text).servers, ...(text.match(/^[ \t]*DNS[ \t]*=.*/gm) ?? [])].flatMap(
+      listDnsServers,
+    );
   const resolvers = files.filter(isResolverFile);
   const known = resolvers.flatMap(({ old }) => serversIn(old ?? ""));
   return [
