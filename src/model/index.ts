@@ -303,7 +303,7 @@ export { parseServerUrl, type ServerUrl } from "./server-url.js";
 export { addedSans, movedHolder } from "./settings/endpoint.js";
 export { needsFiles, needsRestart, settingKind, settingProbe, settingsBetween } from "./settings/kinds.js";
 export { mapHosts, type Port, type Segment, type Snapshot } from "./snapshot.js";
-export { findSshPorts, type SshPorts } from "./ssh-ports.js";
+export { findSshPorts, type SshPorts, sshTarget } from "./ssh-ports.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
 export { isSysctlOn, linkSysctl, linkSysctlKey, readSysctl, type Sysctls } from "./sysctl.js";
 export { TOPICS, type Topic } from "./topic.js";

@@ -16,3 +16,13 @@ export function findSshPorts(hosts: readonly Pick<FleetHost, "id" | "ssh">[]): S
     }),
   );
 }
+
+/** How ssh(1) is given a destination. OpenSSH 9.2 rejects a URI with an IPv6 address, so its port becomes an option. */
+export function sshTarget(destination: string): {
+  readonly options: readonly string[];
+  readonly name: string;
+} {
+  const [, user = "", address, port] =
+    /^ssh:\/\/((?!-).*@)?\[(?!-)([^\]]+)\](?::(\d+))?\/?$/.exec(destination) ?? [];
+  return { options: port ? ["-p", port] : [], name: address ? user + address : destination };
+}

@@ -3,6 +3,7 @@ import type { HostId, Unreachable } from "#model/index.js";
 import { readSshFailure } from "./failure.js";
 import { say } from "./messages.js";
 import { parseSettings, type SshSettings } from "./settings.js";
+import { destinationWords } from "./ssh-words.js";
 
 const TIMEOUT_MS = 10_000;
 
@@ -54,7 +55,7 @@ async function askOnce(
   // Runs in its own session, like logins: the kernel gives each session a share of a busy machine (sched(7), autogroup), and this
   // process keeps its own. OpenSSH exits if it has no command and the configuration sets `ForkAfterAuthentication yes`, and also if it
   // has two commands.
-  const asking = ["-vv", "-G", "-o", "RemoteCommand=none", "--", destination, "exec sh"];
+  const asking = ["-vv", "-G", "-o", "RemoteCommand=none", ...destinationWords(destination), "exec sh"];
   // The time limit also ends what a `Match exec` of the configuration has started.
   const { code, error, isLate, stdout, stderr } = await runProcess([program, ...rest, ...asking], {
     isDetached: true,

@@ -41,6 +41,12 @@ describe("sshWords", () => {
       expect(words).toContain(option);
   });
 
+  it("gives the port of an IPv6 address as an option, also for a jump host", () => {
+    const words = sshWords([hop("ssh://[fd00::1]:23", null), hop("ssh://ops@[fd00::2]:24", null)], OPTIONS);
+    expect(words.slice(-5, -1)).toEqual(["-p", "24", "--", "ops@fd00::2"]);
+    expect(proxyOf(words)).toContain("'-p' '23' '--' 'fd00::1'");
+  });
+
   it("accepts new keys only if told to, and uses the given configuration", () => {
     const words = sshWords([hop("a", null)], {
       ...OPTIONS,

@@ -1,3 +1,4 @@
+import { sshTarget } from "#model/index.js";
 import { singleQuote } from "#model/text/index.js";
 import { knownAs, type SshSettings } from "./settings.js";
 
@@ -31,7 +32,13 @@ export function sshCommandWords(
   options: SshOptions,
   command: string,
 ): readonly string[] {
-  return [...connectionWords(hops, options), "--", hops.at(-1)?.destination ?? "", command];
+  return [...connectionWords(hops, options), ...destinationWords(hops.at(-1)?.destination ?? ""), command];
+}
+
+/** What comes between the other options and the command. */
+export function destinationWords(destination: string): readonly string[] {
+  const { options, name } = sshTarget(destination);
+  return [...options, "--", name];
 }
 
 /** Options needed for a shell to receive our input. OpenSSH before 8.7 rejects these keywords, so they are set only if it prints them. */
@@ -98,6 +105,6 @@ function proxy(hops: readonly SshHop[], options: SshOptions): readonly string[] 
   const [last, target] = hops.slice(-2);
   if (last === undefined || target === undefined) return [];
   const end = `[${target.address ?? target.settings.hostname}]:${target.settings.port}`;
-  const words = [...connectionWords(before, options), "-W", end, "--", last.destination];
+  const words = [...connectionWords(before, options), "-W", end, ...destinationWords(last.destination)];
   return [`ProxyCommand=${words.map((word) => singleQuote(word.replaceAll("%", "%%"))).join(" ")}`];
 }

@@ -4,7 +4,7 @@ import { describeGuardedSize } from "../guarded-text.js";
 import { escapeMarkdown, markdownItem } from "../markdown.js";
 import { CAVEATS_ARE, caveatLines, describeStrategy, FINDINGS_ARE, findingLines } from "../plan-headline.js";
 import type { PlanView } from "../plan-view.js";
-import { isRoot } from "./logins.js";
+import { isRoot, renderDestination } from "./logins.js";
 import { changedHosts } from "./members.js";
 
 /** What a runbook guarantees, and how to follow it. */
@@ -45,7 +45,7 @@ function howToFollow(plan: PlanView): readonly string[] {
       ? []
       : [
           escapeMarkdown(
-            `If \`sudo\` asks for a password, log in first (\`ssh ${user.ssh ?? user.name}\`, then \`sudo -i\`). Then paste only the lines between the two \`EOF\` markers.`,
+            `If \`sudo\` asks for a password, log in first (\`ssh ${renderDestination(user)}\`, then \`sudo -i\`). Then paste only the lines between the two \`EOF\` markers.`,
           ),
         ]),
   ];

@@ -1,6 +1,6 @@
-import { type Address, hasRole, hostId, isContainerNetworkLink } from "#model/index.js";
+import { type Address, hasRole, hostId, isContainerNetworkLink, sshTarget } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { shellQuote, singleQuote } from "#model/text/index.js";
+import { shellCommand, shellQuote, singleQuote } from "#model/text/index.js";
 import type { MarkedAction } from "#plan/file/index.js";
 import type { Action } from "#plan/steps/index.js";
 import type { HostView, PhaseView, PlanView } from "../plan-view.js";
@@ -131,14 +131,14 @@ export class RunbookLogins {
     return `${this.#isHere(host) ? "" : `${this.#ssh(host)} `}${this.#sudo(host)}sh -e`;
   }
 
-  #ssh({ name, ssh }: HostView, program = "ssh"): string {
-    const destination = ssh ?? name;
-    const at = this.#at.get(name);
-    if (at === undefined) return `${program} ${shellQuote(destination)}`;
-    const [, host = destination, port] =
-      /^(?:ssh:\/\/)?(?:[^@]*@)?([^:/]+)(?::(\d+))?/.exec(destination) ?? [];
-    const alias = port === undefined ? host : `[${host}]:${port}`;
-    return `${program} -o HostName=${at} -o ${shellQuote(`HostKeyAlias=${alias}`)} ${shellQuote(destination)}`;
+  #ssh(host: HostView, program = "ssh"): string {
+    const destination = host.ssh ?? host.name;
+    const at = this.#at.get(host.name);
+    if (at === undefined) return `${program} ${renderDestination(host)}`;
+    const [, ipv6, name = ipv6 ?? destination, port] =
+      /^(?:ssh:\/\/)?(?:[^@]*@)?(?:\[(.+)\]|([^/]*:.*:.*|[^:/]+))(?::(\d+))?/.exec(destination) ?? [];
+    const alias = port === undefined ? name : `[${name}]:${port}`;
+    return `${program} -o HostName=${at} -o ${shellQuote(`HostKeyAlias=${alias}`)} ${renderDestination(host)}`;
   }
 
   /** The login user is known only if the fleet file specifies it. A bare host name must log in as root. */
@@ -150,6 +150,12 @@ export class RunbookLogins {
   #isHere({ name, ssh }: HostView): boolean {
     return ssh === null && name === this.#plan.operator;
   }
+}
+
+/** The words after `ssh` that name a host. */
+export function renderDestination(host: HostView): string {
+  const { options, name } = sshTarget(host.ssh ?? host.name);
+  return shellCommand([...options, name]);
 }
 
 /** Whether the login user is root, according to the fleet file. */
