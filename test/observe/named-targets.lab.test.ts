@@ -123,6 +123,22 @@ it.each([
   expect(await observe("bash", nameTarget("gateway", "IPv4"))).toBe(result);
 });
 
+it("A stale ARP entry counts only if the gateway confirms it", async () => {
+  const mac = sh("node", "cat /sys/class/net/e0/address").trim();
+  sh("node", "sysctl net.ipv4.icmp_echo_ignore_all=1");
+  const observeVia = (host: string, gateway: string): Promise<string> => {
+    sh(
+      host,
+      `ip ntable change name arp_cache dev e0 delay_probe 1200 retrans 200
+      ip route replace default via ${gateway}; ip neigh replace ${gateway} dev e0 lladdr ${mac} nud stale`,
+    );
+    return observe(host, nameTarget("gateway", "IPv4"));
+  };
+  const results = await Promise.all([observeVia("bash", "10.0.0.1"), observeVia("busybox", "10.0.0.7")]);
+  sh("node", "sysctl net.ipv4.icmp_echo_ignore_all=0");
+  expect(results).toEqual(["delivered", "lost"]);
+});
+
 it("Pod traffic is lost if the node does not forward it, while the pods' bridge still answers", async () => {
   sh(
     "node",

@@ -6,7 +6,13 @@ import type { PairReading } from "./pair-reading.js";
 import { TOOL_PATH } from "./ping-script.js";
 import type { SessionOf } from "./session.js";
 
-/** Exits 0 if the first default route has a next hop that exists, or needs none. Many gateways ignore pings, but all tell their MAC address. */
+/** The kernel checks a stale entry 5 s after its next use, with three requests a second apart (arp(7)). This covers two next hops. */
+const CHECK_SECONDS = 16;
+
+/**
+ * Exits 0 if the first default route has a next hop that exists, or needs none. Many gateways ignore pings, but all tell their MAC
+ * address. An entry that the kernel is still checking may be that of a gateway that is gone.
+ */
 const SCRIPT = `
 ${TOOL_PATH}
 ip "$1" route show | awk '
@@ -14,10 +20,17 @@ ip "$1" route show | awk '
   first { for (i = 3; i <= NF; i++) if ($(i - 1) == "dev") { hops++; print $i, (/ via / ? $(i - 2) : "") } }
   # busybox does not show the next hops of a multipath route.
   END { if (seen && !hops) print "hidden" }' | {
+  waited=0
   while read -r link gateway; do
     case $gateway in '') exit 0 ;; fe80:*) zone=%$link ;; *) zone= ;; esac
     ping -c 1 -W 1 "$gateway$zone" >/dev/null 2>&1 </dev/null && exit 0
-    ip neigh show dev "$link" | grep -q "^$gateway .*lladdr" && exit 0
+    while :; do
+      case $(ip neigh show dev "$link" | grep "^$gateway .*lladdr") in
+        '' | *FAILED* | *INCOMPLETE*) break ;;
+        *DELAY* | *PROBE*) [ $((waited += 1)) -le ${CHECK_SECONDS} ] && sleep 1 || break ;;
+        *) exit 0 ;;
+      esac
+    done
   done
   exit 1
 }
@@ -32,7 +45,11 @@ export async function askGateways(
   const readings = new Map<string, PairReading>();
   for (const [to, { subject }] of targets) {
     const words = [subject === "IPv6" ? "-6" : "-4"];
-    const answer = await askHost(sessionOf, host, { script: SCRIPT, words, timeoutMs: STARTING_MS });
+    const answer = await askHost(sessionOf, host, {
+      script: SCRIPT,
+      words,
+      timeoutMs: STARTING_MS + CHECK_SECONDS * 1000,
+    });
     if (!answer.ok) readings.set(to, { kind: "not-measured", ...answer.error });
     else
       readings.set(to, answer.value.code === 0 ? { kind: "delivered" } : { kind: "lost", why: say.noReply });
