@@ -1,17 +1,19 @@
 /** The programs of a node that runs each in a process of its own. Each comes after those that it needs. */
 export const COMPONENT_NAMES = [
   ...["containerd", "crio", "kubelet", "etcd", "kube-apiserver"],
-  ...["kube-controller-manager", "kube-scheduler", "kube-proxy"],
+  ...["kube-controller-manager", "kube-scheduler", "kube-proxy", "coredns"],
 ] as const;
 
 /**
- * - With a process: `running`, `suspended` by a signal, or `hung` if it accepts a connection and does not answer.
+ * - With a process: `running`, `suspended` by a signal, `hung` if it accepts a connection and does not answer, or `disconnected` from the API.
  * - Without one: its unit is `stopped` or `masked`, it has `no-manifest` or `no-pod`, or it is `down` for another reason.
+ * - If its Service has no endpoints: `unready` with a process, and `no-endpoints` on a node that has none of its pods.
  * - `unused`: nothing on this node shows that it should run.
  */
 export const COMPONENT_STATES = [
-  ...["running", "suspended", "hung"],
-  ...["stopped", "masked", "no-manifest", "no-pod", "down", "unused"],
+  ...["running", "suspended", "hung", "disconnected"],
+  ...["stopped", "masked", "no-manifest", "no-pod", "down"],
+  ...["unready", "no-endpoints", "unused"],
 ] as const;
 
 /** One program that is installed on a node. */

@@ -1,13 +1,16 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { DISTRIBUTIONS } from "#model/index.js";
+import { askLogs } from "#apply/prepare/index.js";
+import { DISTRIBUTIONS, hostId } from "#model/index.js";
 import type { Diagnosis } from "#monitor/diagnose/index.js";
 import { KubeadmSite } from "./cluster.js";
+import { consoleSessions } from "./console-sessions.js";
 
 /** A directory that gets the log and the snapshots. */
 const KEPT = process.env["POINTSMAN_KEEP"];
 const REACH = '--ssh-config "$SSH_CONFIG"';
+const KUBECTL = `${DISTRIBUTIONS.kubeadm.kubectl} -n kube-system`;
 const MANIFESTS = "/etc/kubernetes/manifests";
 
 const site = new KubeadmSite({ name: "dg", servers: 3, ...(KEPT && { log: join(KEPT, "log") }) });
@@ -30,46 +33,65 @@ interface Fault {
   readonly works: string;
 }
 
-const FAULTS: readonly Fault[] = [
-  {
-    name: "kubelet",
-    class: "service-down",
-    host: "w1",
-    cause: "systemctl stop kubelet",
-    works: listens(10250),
-  },
-  {
-    ...{ name: "10.244.21.0", class: "route-missing", host: "cp2" },
-    cause: "ip route del 10.244.21.0/24",
-    works: "ping -c 1 -W 1 10.244.21.1",
-  },
-  {
-    ...{ name: "kube-proxy", class: "service-down", host: "w1", from: "cp1" },
-    cause: `${DISTRIBUTIONS.kubeadm.kubectl} -n kube-system patch ds kube-proxy -p '${JSON.stringify({ spec: { updateStrategy: { type: "OnDelete" }, template: { spec: NOT_ON_W1 } } })}'`,
-    works: "ls -d /var/lib/kubelet/pods/*/containers/kube-proxy",
-  },
-  {
-    name: "kube-apiserver",
-    class: "service-down",
-    host: "cp2",
-    cause: moveAway("kube-apiserver", "/root/"),
-    works: listens(6443),
-  },
-  {
-    name: "etcd",
-    class: "etcd-member-down",
-    host: "cp3",
-    cause: moveAway("etcd", "/etc/kubernetes/etcd.off"),
-    works: listens(2380),
-  },
-];
+const stopped = (name: string, host: string): Fault => ({
+  ...{ name, host, class: "service-down" },
+  cause: `systemctl stop ${name}`,
+  works: name === "kubelet" ? listens(10250) : `pidof ${name}`,
+});
 
-function until(host: string, test: string): Promise<string> {
-  const evidence = "journalctl -n 40 -u kubelet; tail /var/log/pods/kube-system_*/*/*.log";
+/** The faults of one round are independent, and happen at once. */
+const ROUNDS: Readonly<Record<string, readonly Fault[]>> = {
+  "kube-proxy, CoreDNS and a missing pod route": [
+    {
+      ...{ name: "kube-proxy", class: "service-down", host: "w1", from: "cp1" },
+      cause: `${KUBECTL} patch ds kube-proxy -p '${JSON.stringify({ spec: { updateStrategy: { type: "OnDelete" }, template: { spec: NOT_ON_W1 } } })}'`,
+      works: "ls -d /var/lib/kubelet/pods/*/containers/kube-proxy",
+    },
+    {
+      ...{ name: "coredns", class: "service-down", host: "cp1" },
+      cause: `${KUBECTL} scale deployment coredns --replicas 0 && ${KUBECTL} delete pods -l k8s-app=kube-dns`,
+      works: "iptables-save | grep -q 'kube-dns:dns ->'",
+    },
+    {
+      ...{ name: "10.244.21.0", class: "route-missing", host: "cp2" },
+      cause: "ip route del 10.244.21.0/24",
+      works: "ping -c 1 -W 1 10.244.21.1",
+    },
+  ],
+  "a kubelet, an etcd member and a wrong pod route": [
+    {
+      ...{ name: "etcd", class: "etcd-member-down", host: "cp3" },
+      cause: moveAway("etcd", "/etc/kubernetes/etcd.off"),
+      works: listens(2380),
+    },
+    stopped("kubelet", "w1"),
+    {
+      ...{ name: "10.244.12.0", class: "route-missing", host: "cp1" },
+      cause: "ip route replace 10.244.12.0/24 via 10.10.0.2",
+      works: "ping -c 1 -W 1 10.244.12.1",
+    },
+  ],
+  "the API server at the cluster's endpoint, and containerd": [
+    {
+      ...{ name: "kube-apiserver", class: "service-down", host: "cp1" },
+      cause: moveAway("kube-apiserver", "/root/"),
+      works: listens(6443),
+    },
+    stopped("containerd", "w1"),
+  ],
+};
+
+function until(host: string, test: string, seconds = 45): Promise<string> {
   return site.on(
     host,
-    `timeout 240 sh <<'END' || { ${evidence}; exit 1; }\nuntil ${test}; do sleep 1; done\nEND`,
+    `timeout ${seconds} sh <<'END' || { journalctl -n 60 -u kubelet; exit 1; }\nuntil ${test}; do sleep 1; done\nEND`,
   );
+}
+
+/** The distress messages on `cp1` since that `Date.now()`. */
+async function distress(sinceMs: number): Promise<readonly string[] | null> {
+  const logs = await askLogs(consoleSessions(site), hostId("cp1"), Math.floor(sinceMs / 1000));
+  return logs.kind === "read" ? [...logs.counts.keys()] : null;
 }
 
 async function diagnose(name: string, code: number): Promise<Diagnosis> {
@@ -93,22 +115,28 @@ describe("on a real kubeadm cluster", { timeout: 600_000 }, () => {
     expect((await diagnose("healthy", 8)).causes).toEqual([]);
   });
 
-  it.each(FAULTS)("diagnose names $name on $host, and its fix runs as printed", async (fault) => {
-    const { name, host, works } = fault;
-    await site.on(fault.from ?? host, fault.cause);
-    await until(host, `! ${works}`);
-    const [{ causes }, verified] = await Promise.all([
-      diagnose(name, 0),
-      site.attempt("operator", `pointsman verify ${REACH}`),
+  it.each(Object.entries(ROUNDS))("diagnose names %s, and its fixes run as printed", async (_, faults) => {
+    const start = Date.now();
+    await Promise.all(faults.map(({ from, host, cause }) => site.on(from ?? host, cause)));
+    await Promise.all(faults.map(({ host, works }) => until(host, `! ${works}`)));
+    const [{ causes }] = await Promise.all([
+      diagnose(faults.map(({ name }) => name).join(), 0),
+      site.sh(`pointsman verify ${REACH}`, 3),
     ]);
-    for (const step of causes[0]?.wayOut?.commands ?? []) await site.on(step.host, step.command);
-    expect(causes[0]).toMatchObject({
-      class: fault.class,
-      hosts: [host],
-      summary: expect.stringContaining(name),
-    });
-    await until(host, works);
-    expect(verified.code).toBe(3);
+    for (const step of causes.flatMap(({ wayOut }) => wayOut?.commands ?? []))
+      await site.on(step.host, step.command);
+    expect.soft(causes).toHaveLength(faults.length);
+    for (const fault of faults)
+      expect.soft(causes.find(({ summary }) => summary.includes(fault.name))).toMatchObject({
+        class: fault.class,
+        hosts: [fault.host],
+      });
+    await Promise.all(faults.map(({ host, works }) => until(host, works)));
+    await until("operator", `pointsman verify ${REACH}`, 120);
+    // The log watch of `apply` reads this.
+    expect((await distress(start))?.includes("lost TCP streaming connection with remote peer")).toBe(
+      faults.some(({ name }) => name === "etcd"),
+    );
   });
 
   it("watch alerts on a suspended API server, whose port is still open", async () => {

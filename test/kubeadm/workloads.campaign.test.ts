@@ -1,9 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildMeasure } from "#apply/prepare/index.js";
-import type { SessionOf } from "#hosts/probe/index.js";
-import { type Cell, type CellReading, ok, readWorkloadTarget } from "#model/index.js";
-import { shellQuote } from "#model/text/index.js";
+import { type Cell, type CellReading, readWorkloadTarget } from "#model/index.js";
 import { KubeadmSite } from "./cluster.js";
+import { consoleSessions } from "./console-sessions.js";
 
 const site = new KubeadmSite({ name: "wl", servers: 1 });
 const APPLY = "pointsman apply plan.json --yes --log-watch 0 --state ../state";
@@ -22,16 +21,7 @@ const ALL = [
 let cells: readonly Cell[] = [];
 
 function measure(some = cells, prefix = ""): Promise<readonly CellReading[]> {
-  const sessionOf: SessionOf = async (host) =>
-    ok({
-      close: async () => {},
-      run: async ({ words }) => {
-        const place = [...site.nodes, "gw", "gw2"].includes(host) ? host : "operator";
-        const { code, stdout, stderr } = await site.attempt(place, prefix + words.map(shellQuote).join(" "));
-        return { kind: "ended", code: code ?? 1, stdout, stderr };
-      },
-    });
-  return buildMeasure(sessionOf)(some);
+  return buildMeasure(consoleSessions(site, prefix))(some);
 }
 
 function kindsThatAre(wanted: CellReading["observed"] | "gone", readings: readonly CellReading[]) {

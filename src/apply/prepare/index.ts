@@ -30,6 +30,7 @@ export { checkStops, fitToOutage } from "./fix-run.js";
 export { fitGates } from "./gate-probes/fit-gates.js";
 export type { HealthBaseline } from "./health/baseline.js";
 export { type ClusterHealth, type HealthRequest, watchHealth } from "./health/cluster-health.js";
+export { askLogs } from "./health/logs.js";
 export { askMember } from "./health/member.js";
 export type { HookWords } from "./hooks/command-hooks.js";
 export { type HookCommand, parseCommandWords } from "./hooks/command-words.js";

@@ -1,6 +1,7 @@
 import {
   CLUSTER_PORTS,
   type Cluster,
+  componentOf,
   type HostId,
   ownersOf,
   type Probe,
@@ -122,9 +123,8 @@ function findListeners(scope: VerifyScope, cluster: Cluster): readonly Listener[
   const own = CLUSTER_PORTS.flatMap((port) =>
     members[port.to].flatMap(({ host }) => {
       const served = scope.targets.includes(host) ? servedPort(cluster, hosts.get(host), port) : null;
-      // Only etcd is for servers alone. It listens at the address of the member, not at that of the node.
-      const address =
-        port.from === "servers" ? (hosts.get(host)?.etcdPeer ?? null) : scope.nodeAddressOf(host);
+      // Only etcd is for servers alone.
+      const address = port.from === "servers" ? etcdAddressOf(scope, host) : scope.nodeAddressOf(host);
       return served === null || address === null ? [] : { ...served, cluster, address, host };
     }),
   );
@@ -132,6 +132,13 @@ function findListeners(scope: VerifyScope, cluster: Cluster): readonly Listener[
   if (address === null) return own;
   const servers = cluster.servers.flatMap(({ host }) => hosts.get(host) ?? []);
   return [...own, { ...virtualPort(cluster, servers), from: "all", cluster, address, host: null }];
+}
+
+/** A member may have another address than its node. One without a process shows none, and refuses connections at any. */
+function etcdAddressOf({ snapshot, nodeAddressOf }: VerifyScope, id: HostId): IPv4 | null {
+  const host = snapshot.hosts.get(id);
+  const member = componentOf(host, "etcd");
+  return host?.etcdPeer ?? (member !== undefined && member.pid === undefined ? nodeAddressOf(id) : null);
 }
 
 function isClient(sender: HostId, { cluster, host, from }: Listener): boolean {

@@ -5,8 +5,8 @@ import { TOOL_PATH } from "../ping-script.js";
 import type { SessionOf } from "../session.js";
 import { COMPONENTS_SCRIPT, parseComponents } from "./components.js";
 
-/** Four components may hang, for four seconds each. */
-const REQUESTS_MS = 16_000;
+/** Six components may hang, for four seconds each. */
+const REQUESTS_MS = 24_000;
 
 /** The Kubernetes components on a host; empty if it has none or does not answer. */
 export async function askComponents(sessionOf: SessionOf, host: HostId): Promise<readonly NodeComponent[]> {

@@ -34,7 +34,8 @@ const FILES = {
   [`${KUBE}/manifests/kube-apiserver.yaml`]: '    - "--secure-port=8443"\n',
 };
 
-const TOOLS = "curl() { :; }; nft() { :; }; iptables_save() { :; }; systemctl() { echo inactive; }";
+const TOOLS =
+  "curl() { :; }; nft() { :; }; iptables() { :; }; iptables_save() { :; }; systemctl() { echo inactive; }";
 
 type Changes = Readonly<Record<string, string | null>>;
 
@@ -59,6 +60,7 @@ function read(changes: Changes, tools = "") {
 const gone = (name: string): Changes => ({ [statOf(name)]: null });
 const NO_ETCD = { ...gone("etcd"), [`${KUBE}/manifests/etcd.yaml`]: null };
 const RULES = "nft() { echo table ip kube-proxy; }";
+const NO_DNS = `iptables() { echo '-m comment --comment "kube-system/kube-dns:dns has no endpoints"'; }`;
 
 // The script is for Linux hosts: it uses `stat -c`.
 describe.runIf(process.platform === "linux")("the components of a host", () => {
@@ -94,6 +96,18 @@ describe.runIf(process.platform === "linux")("the components of a host", () => {
     ["rules without a pod", "kube-proxy no-pod", gone("kube-proxy"), RULES],
     ["Cilium in its place", "", { ...gone("kube-proxy"), "sys/class/net/cilium_host": "" }, RULES],
     ["no sign of kube-proxy", "kube-proxy unused", gone("kube-proxy")],
+    ["a CoreDNS that works", "", { "proc/99/stat": "99 (coredns) S 0\n" }],
+    ["SIGSTOP", "coredns suspended", { "proc/99/stat": "99 (coredns) T 0\n" }, NO_DNS],
+    ["rejected DNS queries", "coredns unready", { "proc/99/stat": "99 (coredns) S 0\n" }, NO_DNS],
+    ["rejected DNS queries", "coredns down", { "var/lib/kubelet/pods/a/containers/coredns": "" }, NO_DNS],
+    ["rejected DNS queries", "coredns no-endpoints", {}, NO_DNS],
+    ["rules that nothing updates", "kube-proxy unused", gone("kube-proxy"), NO_DNS],
+    [
+      "a socket for the kubelet alone",
+      "kube-proxy disconnected",
+      { "proc/3/fd/0": "", "proc/8/fd/0": "" },
+      `sleep() { :; }; ss() { echo 'users:(("kubelet",pid=3,fd=8))'; }`,
+    ],
     ["hidden processes", "", { ...gone("systemd"), ...gone("kubelet") }],
   ])("with %s: %j", (_, expected, changes, tools = "") => {
     const others = read(changes, tools).filter(({ state }) => state !== "running");

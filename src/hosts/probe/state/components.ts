@@ -10,14 +10,16 @@ import { COMPONENT_NAMES, COMPONENT_STATES, type NodeComponent } from "#model/in
  * - The kubelet runs each file in `manifests` whose name starts with no dot. Certificates and kubeconfigs outlast a removed manifest.
  * - `mv` sets a file's ctime. Any user can write to /tmp, so only root's files count as moved manifests.
  * - Cilium, Calico with eBPF, kube-router, Antrea and OVN can replace kube-proxy.
+ * - CoreDNS may run on any node, so it gets a line only if it has failed. kube-proxy's rules show that none of its pods is ready.
+ * - The kubelet and kube-proxy watch the API, so each always has a TCP connection.
  * - curl exits 28 on a timeout. A TLS port answers plain HTTP too, with an error.
  */
 export const COMPONENTS_SCRIPT = String.raw`
 components() (
   kube=/etc/kubernetes mode=$1
   [ -e $kube/kubelet.conf ] && [ -r /proc/1/stat ] || exit 0
-  processes=$(grep -hE '^[0-9]+ \((containerd|crio|etcd|kube[a-z-]*)\) [^Z]' /proc/[0-9]*/stat | while read -r pid name letter rest; do
-    if [ /proc/$pid/net/dev -ef /proc/self/net/dev ]; then echo "$name $letter $pid"; fi
+  processes=$(grep -hE '^[0-9]+ \((containerd|crio|coredns|etcd|kube[a-z-]*)\) [^Z]' /proc/[0-9]*/stat | while read -r pid name letter rest; do
+    if [ "$name" = '(coredns)' ] || [ /proc/$pid/net/dev -ef /proc/self/net/dev ]; then echo "$name $letter $pid"; fi
   done)
   exists() { for path; do [ ! -e "$path" ] || return 0; done; return 1; }
   if exists /var/lib/rancher/k3s/agent /var/lib/rancher/rke2/agent && [ "$(systemctl is-enabled kubelet)" != enabled ]; then exit 0; fi
@@ -27,10 +29,15 @@ components() (
     [ $# -gt 0 ] && letter=$2 pid=$3
   }
   hangs() { [ "$(curl -q -s --noproxy '*' -m 4 -o /dev/null -w '%{num_connects}' http://127.0.0.1:$1/healthz; echo " $?")" = '1 28' ]; }
+  connects() {
+    [ -e /proc/$pid/fd/0 ] && sockets=$(ss -tnp state established) || return 0
+    case $sockets in *pid=$pid,*) ;; *) return 1 ;; esac
+  }
   runs() {
     find_process $1 || return
     case $letter in T) state=suspended ;; *) state=running ;; esac
     if [ "$mode $state" = 'ask running' ] && [ -n "$2" ] && hangs $2; then state=hung; fi
+    case "$mode $state $1" in 'ask running kubelet' | 'ask running kube-proxy') connects || { sleep 1; connects; } || state=disconnected ;; esac
     printf %s "$1 $state pid=$pid"
   }
   unit() {
@@ -49,22 +56,35 @@ components() (
     elif { iptables-save; nft list tables; } | grep -qE '^:KUBE-SERVICES | kube-proxy$'; then echo kube-proxy no-pod
     else echo kube-proxy unused; fi
   }
+  dns_is_rejected() {
+    { iptables -w 1 -S KUBE-SERVICES; nft list map ip kube-proxy no-endpoint-services; } |
+      grep -qE '"kube-system/kube-dns:dns( has no endpoints|" : goto reject)'
+  }
+  dns() {
+    printf '%s\n' "$processes" | sed -n 's/^(coredns) T /coredns suspended pid=/p'
+    [ "$mode" = ask ] && find_process kube-proxy && dns_is_rejected || return
+    if find_process coredns; then echo coredns unready pid=$pid
+    elif exists /var/lib/kubelet/pods/*/containers/coredns; then echo coredns down
+    else echo coredns no-endpoints; fi
+  }
   runs containerd '' || runs crio '' || for name in containerd crio; do systemctl -q is-enabled $name && unit $name && break; done; echo
   runs kubelet 10248 || unit kubelet; echo " port=$(sed -n 's/^port: *//p' /var/lib/kubelet/config.yaml)"
   runs kube-proxy 10249 || proxy; echo
+  dns
   exists $kube/pki/apiserver.crt $kube/manifests/kube-apiserver* || exit 0
   flags=$(if find_process kube-apiserver; then tr '\0' '\n' </proc/$pid/cmdline; else cat $kube/manifests/kube-apiserver*; fi)
   flag() { printf '%s\n' "$flags" | sed -n "s/^[- \"']*--$1=\([^ \"']*\).*/\1/p" | tail -n 1; }
   port=$(flag secure-port)
   runs kube-apiserver "$port" || manifest kube-apiserver
   echo " port=$port endpointPort=$(sed -n 's/^ *server: .*:\([0-9][0-9]*\).*/\1/p' $kube/admin.conf)"
-  for name in kube-controller-manager kube-scheduler; do runs $name '' || manifest $name; echo; done
+  runs kube-controller-manager 10257 || manifest kube-controller-manager; echo
+  runs kube-scheduler 10259 || manifest kube-scheduler; echo
   case $(flag etcd-servers) in '' | *//127.0.0.1:*) stacked=$kube/pki/etcd/peer.crt ;; *) stacked= ;; esac
   runs etcd 2381 || if exists $kube/manifests/etcd.* $stacked; then manifest etcd; fi; echo
 ) 2>/dev/null </dev/null
 `;
 
-/** Parses the lines of `components`. Other lines, and values of another form, are left out. */
+/** Parses the lines of `components`. The first line of each counts. Other lines, and values of another form, are left out. */
 export function parseComponents(lines: readonly string[]): readonly NodeComponent[] {
   return COMPONENT_NAMES.flatMap((name) => {
     const line = lines.find((each) => each.startsWith(`${name} `)) ?? "";

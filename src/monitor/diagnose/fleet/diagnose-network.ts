@@ -29,6 +29,7 @@ export interface Diagnosed {
 }
 
 const MAX_EVIDENCE = 8;
+/** Of those that need a proof. */
 const MAX_FIXES = 3;
 
 /** Explains the flows that should work but do not, using the hypotheses for which the simulator reproduces exactly those losses. */
@@ -40,7 +41,9 @@ export function diagnoseNetwork({ network, answers, tryChange }: NetworkFindings
   const intended = barred.map(([flow, rule]) => ({ ...nameFlow(flow), rule: quoteOf(rule) }));
   const hypotheses = SUSPECTS.flatMap((suspect) => suspect(scene, observed));
   const chosen = choose(weigh(scene.snapshot, hypotheses, observed), symptoms);
-  const tried = chosen.slice(0, MAX_FIXES).map(({ hypothesis }) => findFix(network, hypothesis, tryChange));
+  const tried = chosen.map(({ hypothesis }, place) =>
+    place < MAX_FIXES || hypothesis.manual ? findFix(network, hypothesis, tryChange) : undefined,
+  );
   const causes = chosen.map((cause, place): Cause => {
     const { covered: _, ...fix }: TriedFix = tried[place] ?? { wayOut: null };
     return {

@@ -5,6 +5,7 @@ import { suspectFilters } from "./filters.js";
 import { suspectGateways } from "./gateways.js";
 import type { Suspect } from "./hypothesis.js";
 import { suspectLinks } from "./links.js";
+import { suspectPodBridges } from "./pod-bridge.js";
 import { suspectPodNetwork } from "./pod-network.js";
 import { suspectRoutes } from "./routes.js";
 import { suspectServices } from "./services.js";
@@ -19,6 +20,7 @@ export const SUSPECTS: readonly Suspect[] = [
   suspectFilters,
   suspectServices,
   suspectPodNetwork,
+  suspectPodBridges,
   suspectGateways,
   suspectRoutes,
   suspectUnseen,

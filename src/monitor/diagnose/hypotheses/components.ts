@@ -1,10 +1,13 @@
 import {
   API_PORT,
   type ClusterNode,
+  COMPONENT_NAMES,
   componentOf,
   DISTRIBUTIONS,
+  type Group,
   grouped,
   type Host,
+  type HostId,
   KUBELET_PORT,
 } from "#model/index.js";
 import { shellCommand } from "#model/text/index.js";
@@ -17,12 +20,12 @@ import {
   portOn,
 } from "#monitor/verify/index.js";
 import type { Scene } from "../scene/scene.js";
-import type { Hypothesis } from "./hypothesis.js";
+import { type Hypothesis, some } from "./hypothesis.js";
 
 type Name = NeededComponent["name"];
 
 interface ComponentFacts {
-  /** Without these it exits, or is not started again. */
+  /** Without these it exits, hangs, or is not started again. */
   readonly needs: readonly Name[];
   readonly ports?: readonly number[];
   readonly effect: string;
@@ -53,6 +56,7 @@ const FACTS: Readonly<Record<Name, ComponentFacts>> = {
   },
   "kube-scheduler": { needs: API, effect: "Unless another server runs one, new pods stay Pending." },
   "kube-proxy": { needs: UNITS, effect: "The node's rules for Services no longer follow their pods." },
+  coredns: { needs: [...UNITS, "kube-proxy"], effect: "Pods' DNS queries fail." },
 };
 
 /** The components of a cluster's nodes that do not work. One that is down because of another is part of that one's fault. */
@@ -63,53 +67,76 @@ export function findFailedComponents(
   const cluster = clusters.find(({ name }) => name === nodes[0]?.cluster);
   if (cluster !== undefined && membersWithComponents(cluster).length === 0) return [];
   const hosts = nodes.map(({ host }) => host);
-  const failed = findNeededComponents(hosts).filter(isFailed);
+  const needed = findNeededComponents(hosts);
+  const failed = COMPONENT_NAMES.flatMap((name) =>
+    needed.filter((each) => each.name === name && isFailed(each)),
+  );
   // A pod may be missing only because nothing creates or schedules it.
-  const isPlaced = failed.every(({ name }) => name === "kube-proxy");
+  const isPlaced = failed.every(({ name }) => name === "kube-proxy" || name === "coredns");
   const server = hosts.find((host) => isPlaced && componentOf(host, "kube-apiserver")?.state === "running");
-  return hosts.flatMap((host) => {
-    const own = failed.filter((each) => each.host === host.id);
-    const causeOf = (one: NeededComponent): NeededComponent =>
-      own.find(({ name }) => one.state === "down" && FACTS[one.name].needs.includes(name)) ?? one;
-    return grouped(own, causeOf).map((group) => ({
-      ...describe(host, group[0], group),
-      ...chooseFix(group[0], server),
-    }));
-  });
+  const members = needed.filter(({ name }) => name === "etcd");
+  const hasQuorum = members.filter(isFailed).length * 2 < members.length;
+  const causeOf = (one: NeededComponent): NeededComponent => {
+    const causes = failed.filter((other) => followsFrom(one, other));
+    const cause =
+      causes.find(({ host }) => host === one.host) ??
+      causes.find(({ name }) => name === "etcd" && !hasQuorum && one.state !== "no-manifest");
+    return cause === undefined ? one : causeOf(cause);
+  };
+  return grouped(failed, causeOf).map((group) => ({
+    ...describe(group, hosts),
+    ...(group[0].state === "no-manifest" ? restoreManifests(group, hosts) : chooseFix(group[0], server)),
+  }));
 }
 
-function describe(host: Host, cause: NeededComponent, all: readonly NeededComponent[]): Hypothesis {
-  const { name, state } = cause;
+/** Manifests or connections that are missing together have one cause. */
+function followsFrom({ name, state }: NeededComponent, cause: NeededComponent): boolean {
+  if (!FACTS[name].needs.includes(cause.name)) return false;
+  if (state === "no-manifest" || state === "disconnected") return cause.state === state;
+  return ["down", "hung", "unready"].includes(state);
+}
+
+function describe(all: Group<NeededComponent>, hosts: readonly Host[]): Hypothesis {
+  const [cause, ...others] = all;
+  const { host, name, state } = cause;
   // The kernel still accepts connections for a process that is suspended or hung.
-  const closed = all.flatMap((each) => (each.pid === undefined ? (FACTS[each.name].ports ?? []) : []));
-  const ports = closed.map((port) => portOn(host, port));
+  const closed = hosts.flatMap((node) =>
+    all
+      .flatMap((each) =>
+        each.host === node.id && each.pid === undefined ? (FACTS[each.name].ports ?? []) : [],
+      )
+      .map((port) => `${node.id} ${portOn(node, port)}`),
+  );
+  const also = others.length === 0 ? "" : ` ${some(others.map((each) => each.name))} failed with it.`;
   return {
     class: name === "etcd" ? "etcd-member-down" : "service-down",
-    hosts: [host.id],
+    hosts: [host],
     subject: `${name} ${state}`,
     standing: "fault",
-    summary: `${describeComponent(cause)} ${FACTS[name].effect}`,
-    evidence: all.map(({ name, state, pid }) => [
-      host.id,
+    summary: `${describeComponent(cause)} ${FACTS[name].effect}${also}`,
+    evidence: all.map(({ host, name, state, pid }) => [
+      host,
       "ps",
       pid === undefined ? `no ${name} process` : `${name} (PID ${pid}) is ${state}`,
     ]),
     rival: `${name} was restarting while the hosts were read.`,
     decide: chooseConfirmation(cause),
     loses: ({ probe, owners }) =>
-      probe.kind === "tcp" && owners.includes(host.id) && ports.includes(probe.port),
+      probe.kind === "tcp" && owners.some((owner) => closed.includes(`${owner} ${probe.port}`)),
   };
 }
 
+const KUBECTL = `${DISTRIBUTIONS.kubeadm.kubectl} -n kube-system`;
 const MANIFESTS = "/etc/kubernetes/manifests";
 
 function chooseConfirmation({ name, state, pid }: NeededComponent): NonNullable<Hypothesis["decide"]> {
   if (state === "suspended") return [`grep -E '^(Name|State)' /proc/${pid}/status`, `${name} in state T`];
   if (state === "no-manifest") return [`ls ${MANIFESTS}`, `no \`${name}.yaml\``];
   if (state === "no-pod") return [`pgrep -x ${name}`, "no process, also a minute later"];
+  if (state === "no-endpoints") return [`${KUBECTL} get deployment ${name}`, "no ready pod"];
   const log = UNITS.includes(name)
     ? `journalctl -n 30 -u ${name}`
-    : `tail -n 30 /var/log/pods/kube-system_${name}-*/*/*.log`;
+    : `tail -n 30 /var/log/pods/kube-system_${name}-*/*/*.log || journalctl -n 30 -u kubelet --grep ${name}`;
   return [log, "why it stopped working"];
 }
 
@@ -120,36 +147,80 @@ const PLACEMENT = {
   tolerations: [{ operator: "Exists" }],
 };
 
-function chooseFix(
-  { host, name, state, pid, movedTo }: NeededComponent,
-  server: Host | undefined,
-): Pick<Hypothesis, "manual" | "advice"> {
-  const run = (summary: string, command: string, on = host) => ({
-    manual: { summary, commands: [{ host: on, command }] },
-  });
-  if (state === "suspended") return run("Resume the process.", `kill -CONT ${pid}`);
-  if (state === "stopped") return run("Start the unit.", `systemctl start ${name}`);
+type Fix = Pick<Hypothesis, "manual" | "advice">;
+
+function chooseFix({ host, name, state, pid }: NeededComponent, server: Host | undefined): Fix {
+  if (state === "suspended") return run("Resume the process.", host, `kill -CONT ${pid}`);
+  if (state === "stopped") return run("Start the unit.", host, `systemctl start ${name}`);
   if (state === "masked")
-    return run("Unmask and start the unit.", `systemctl unmask ${name} && systemctl start ${name}`);
-  if (state === "hung" && UNITS.includes(name))
-    return run("Restart the unit. Pods keep running.", `systemctl restart ${name}`);
-  if (movedTo !== undefined)
+    return run("Unmask and start the unit.", host, `systemctl unmask ${name} && systemctl start ${name}`);
+  if (state === "no-pod" || state === "no-endpoints")
+    return server
+      ? restorePods(name, server)
+      : { advice: "Fix the other components first, then run `pointsman diagnose` again." };
+  if (state === "disconnected")
+    return {
+      advice: `Check that this node reaches the \`server\` in ${name === "kubelet" ? "`/etc/kubernetes/kubelet.conf`" : "the ConfigMap `kube-proxy`"}. If that address has changed, restart ${name}.`,
+    };
+  if (!UNITS.includes(name))
+    return {
+      advice:
+        "Fix the cause that its log names. Then restart the kubelet, which otherwise waits up to five minutes. Only a login as root shows a missing manifest or pod.",
+    };
+  return state === "hung"
+    ? run("Restart the unit. Pods keep running.", host, `systemctl restart ${name}`)
+    : { advice: "Its unit keeps failing. Fix the cause that its log names." };
+}
+
+function run(summary: string, host: HostId, ...lines: readonly string[]): Fix {
+  return { manual: { summary, commands: lines.map((command) => ({ host, command })) } };
+}
+
+/**
+ * The kubelet deletes the mirror pod of a removed manifest in its main loop (`HandlePodCleanups`). An API server without etcd lets that
+ * call hang, and meanwhile no pod starts. A restarted kubelet hangs in other calls, so the API server has to end.
+ */
+function restoreManifests(all: Group<NeededComponent>, hosts: readonly Host[]): Fix {
+  const [{ host, name, movedTo }] = all;
+  const api = componentOf(
+    hosts.find(({ id }) => id === host),
+    "kube-apiserver",
+  );
+  const blocks = name === "etcd" && api?.state === "running";
+  const backsOff = all.some((each) => each.host === host && each.state === "down");
+  const then = [
+    blocks ? " Kill the API server there: the kubelet starts no pod while it waits for its answer." : "",
+    backsOff ? " Restart the kubelet to skip the back-off of pods that have crashed." : "",
+  ].join("");
+  if (movedTo === undefined)
+    return {
+      advice: `Restore \`${MANIFESTS}/${name}.yaml\` from a backup, or with \`kubeadm init phase\` and the cluster's configuration.${then}`,
+    };
+  const moves = all.flatMap((each) =>
+    each.movedTo ? shellCommand(["mv", "-n", each.movedTo, `${MANIFESTS}/${each.name}.yaml`]) : [],
+  );
+  return run(
+    `Check that each copy of a manifest is current, then move it back.${then}`,
+    host,
+    ...(moves.length > 1 ? [`mkdir -p ${MANIFESTS}`] : []),
+    ...moves,
+    ...(blocks ? [`kill -KILL ${api.pid}`] : []),
+    ...(backsOff ? ["systemctl restart kubelet"] : []),
+  );
+}
+
+function restorePods(name: Name, { id }: Host): Fix {
+  const ifDeleted = `If it was deleted, use \`kubeadm init phase addon ${name}\` with the cluster's configuration.`;
+  if (name === "coredns")
     return run(
-      "Check that this copy of the manifest is current, then move it back. The kubelet may take over a minute to start the pod.",
-      shellCommand(["mv", "-n", movedTo, `${MANIFESTS}/${name}.yaml`]),
+      `Scale the Deployment up. This fails if it has replicas, whose events then show why they do not start. ${ifDeleted}`,
+      id,
+      `${KUBECTL} scale deployment ${name} --current-replicas 0 --replicas 2`,
     );
-  if (state === "no-manifest")
-    return {
-      advice: `Restore \`${MANIFESTS}/${name}.yaml\` from a backup, or with \`kubeadm init phase\` and the cluster's configuration.`,
-    };
-  if (state !== "no-pod" || server === undefined)
-    return {
-      advice: "Fix the cause that its log names. Only a login as root shows a missing manifest or pod.",
-    };
   const patch = JSON.stringify({ spec: { template: { spec: PLACEMENT } } });
   return run(
-    "Let the DaemonSet run on all nodes again. This replaces its node selector, affinity and tolerations. Its other pods restart, and their rules stay. If it was deleted, use `kubeadm init phase addon kube-proxy` with the cluster's configuration.",
-    `${DISTRIBUTIONS.kubeadm.kubectl} ${shellCommand(["-n", "kube-system", "patch", "daemonset", name, "-p", patch])}`,
-    server.id,
+    `Let the DaemonSet run on all nodes again. This replaces its node selector, affinity and tolerations. Its other pods restart, and their rules stay. ${ifDeleted}`,
+    id,
+    `${KUBECTL} ${shellCommand(["patch", "daemonset", name, "-p", patch])}`,
   );
 }

@@ -14,7 +14,7 @@ export const suspectFilters: Suspect = (scene, { symptoms }) => {
   });
   const keyOf = (drop: Drop): string => `${drop.host.id} ${formatSource(drop.source)} ${classOf(drop)}`;
   return [
-    ...grouped(drops, keyOf).map(describeRule),
+    ...grouped(drops, keyOf).map((same) => describeRule(scene, same)),
     ...scene.hosts.flatMap((host) => findFullTable(scene, host)),
   ];
 };
@@ -37,10 +37,14 @@ function packetsOf({ flow, port, carrying }: Drop): string {
   return carrying === "reply" ? `replies to ${what}` : what;
 }
 
-function describeRule(same: Group<Drop>): Hypothesis {
+function describeRule({ nodes }: Scene, same: Group<Drop>): Hypothesis {
   const [{ host, source, hook, hop }] = same;
   const isNft = source.file.endsWith(".json");
   const lost = new Set(same.map(({ flow }) => flow));
+  // Pod traffic rarely passes a third node, so a route that sends it there is the better explanation.
+  const isAstray =
+    nodes.has(host.id) && same.every(({ flow }) => flow.pod !== undefined && !touches(flow, host.id));
+  const isLost = (flow: SceneFlow): boolean => lost.has(flow);
   return {
     class: classOf(same[0]),
     subject: `${hook} ${[...new Set(same.map(({ port }) => port?.number))].sort()}`,
@@ -52,7 +56,7 @@ function describeRule(same: Group<Drop>): Hypothesis {
     decide: isNft
       ? ["nft monitor trace", "that this rule drops the packets (first mark them with `meta nftrace set 1`)"]
       : ["iptables-save -c", "a rising counter on this rule"],
-    loses: (flow) => lost.has(flow),
+    ...(isAstray ? { mayLose: isLost } : { loses: isLost }),
   };
 }
 

@@ -24,12 +24,12 @@ import {
 } from "#model/ip/index.js";
 import { shellQuote } from "#model/text/index.js";
 import type { SceneFact } from "../scene/fact.js";
-import { touches } from "../scene/flows.js";
+import { type SceneFlow, touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
 import { fixed, type Hypothesis, type Suspect, some } from "./hypothesis.js";
 
 /** Missing entries that flannel should have created on each node for every other node. */
-export const suspectPodNetwork: Suspect = (scene) =>
+export const suspectPodNetwork: Suspect = (scene, { symptoms }) =>
   grouped([...scene.nodes.values()], ({ cluster }) => cluster).flatMap((nodes) => {
     const hosts = nodes.map(({ host }) => host).filter(isRead);
     const ends = hosts.flatMap(endOf);
@@ -37,7 +37,7 @@ export const suspectPodNetwork: Suspect = (scene) =>
     const isHostGateway = scene.clusters.some(
       ({ name, backend }) =>
         name === nodes[0].cluster &&
-        (backend === "host-gw" || (backend === "none" && areRoutedDirectly(ends))),
+        (backend === "host-gw" || (backend === "none" && areRoutedDirectly(scene, ends, symptoms))),
     );
     const peers = tunnels.length > 0 || !isHostGateway ? tunnels : ends;
     const gaps = peers.flatMap((holder) =>
@@ -79,15 +79,28 @@ export function endOf(host: Host): readonly End[] {
   return subnet === undefined || address === null ? [] : [{ host, subnet, address, tunnel }];
 }
 
-/** Whether the nodes share a subnet, and some route another's pods through that node. */
-function areRoutedDirectly(ends: readonly End[]): boolean {
+/** Whether the nodes share a subnet, and some route another's pods through that node, or only pods are cut off and nothing routes to them. */
+function areRoutedDirectly(
+  { hosts, files }: Scene,
+  ends: readonly End[],
+  lost: readonly SceneFlow[],
+): boolean {
   const subnets = new Map(ends.map(({ address, subnet }) => [address, formatPrefix(subnet)]));
   const isDirect = ({ gateway, destination }: Route): boolean =>
     gateway !== null && subnets.get(gateway) === formatPrefix(destination);
   const isShared = ends[0]?.host.addresses.some((own) =>
     ends.every(({ address }) => contains(networkOf(own), address)),
   );
-  return isShared === true && ends.some(({ host }) => host.routes.some(isDirect));
+  if (isShared !== true) return false;
+  if (ends.some(({ host }) => host.routes.some(isDirect))) return true;
+  const isOfPods = (ip: IPv4): boolean => ends.some(({ subnet }) => contains(subnet, ip));
+  const leadsToPods = ({ link, destination }: Route): boolean =>
+    link !== "cni0" && isOfPods(destination.address);
+  return (
+    lost.length > 0 &&
+    lost.every(({ to }) => isOfPods(to)) &&
+    ![...hosts, ...files.values()].some(({ routes }) => routes.some(leadsToPods))
+  );
 }
 
 interface Gap {
@@ -119,8 +132,9 @@ function findGaps(scene: Scene, from: End, peer: End): readonly Gap[] {
   const way = tunnel === null ? { gateway: peer.address } : { gateway: peer.subnet.address, isOnlink: true };
   const route = operation.route({ destination: peer.subnet, link, ...way });
   const isRight =
-    found !== undefined &&
-    (tunnel === null ? scene.ownersOf(found.gateway ?? peer.address).includes(peer.host) : true);
+    found?.type === "unicast" &&
+    (tunnel !== null ||
+      (found.gateway === null ? found.link !== link : scene.ownersOf(found.gateway).includes(peer.host)));
   const text = found === undefined ? `no route to ${formatPrefix(peer.subnet)}` : routeText(found);
   const ofRoute: Gap = {
     kind: "route",

@@ -11,9 +11,11 @@ import {
   nodeAddressOf,
   type Route,
   type Rule,
+  roleOf,
   routeText,
 } from "#model/index.js";
-import { contains, formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import { contains, covers, formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import { shellCommand } from "#model/text/index.js";
 import { isSet } from "#simulate/live/index.js";
 import { FAULTS } from "../catalog/faults.js";
 import { sample, walk } from "../scene/flows.js";
@@ -45,7 +47,7 @@ export const suspectRoutes: Suspect = (scene, observed) => {
         const isStated = files?.routes.some((each) => isSameWay(each, route)) === true;
         return end === undefined || (isStated && isDefaultRoute(route))
           ? []
-          : shadowing(host, route, { end, isStated });
+          : shadowing(scene, host, route, { end, isStated });
       }),
       ...host.routes
         .filter((route) => !isOfPods(route) && isOfOwnNetwork(scene, host, route))
@@ -146,28 +148,26 @@ function gone({ id, routes }: Host, route: Route): Hypothesis {
 const BY_HAND = new Set(["boot", "static", "unspec"]);
 
 function shadowing(
+  { clusters }: Scene,
   { id }: Host,
   route: Route,
   { end, isStated }: { readonly end: IPv4; readonly isStated: boolean },
 ): Hypothesis {
   const { table, destination, type, gateway, link, metric, protocol } = route;
   const isOfDaemon = !isStated && !BY_HAND.has(protocol);
+  // No plan may touch a route that looks like the CNI's.
+  const isManual =
+    !isOfDaemon &&
+    !isStated &&
+    clusters.some((cluster) => roleOf(cluster, id) !== null && covers(cluster.podCidr, destination));
+  const command = shellCommand(["ip", "route", "del", ...routeText(route).split(" ")]);
   const origin = isOfDaemon
     ? ` The route comes from \`${protocol}\`, which restores it if you delete it.`
     : isStated
       ? " The route is in the host's config files."
       : "";
-  const mend = [
-    {
-      host: id,
-      operations: [
-        {
-          kind: "route-delete",
-          route: { table, destination, type, gateway, link, metric, scope: null },
-        } as const,
-      ],
-    },
-  ];
+  const selector = { table, destination, type, gateway, link, metric, scope: null };
+  const mend = [{ host: id, operations: [{ kind: "route-delete", route: selector } as const] }];
   return {
     class: protocol === "dhcp" && isOfDaemon ? "dhcp-route-blackhole" : "route-shadows",
     subject: `${formatPrefix(destination)} ${type} ${protocol}`,
@@ -176,7 +176,8 @@ function shadowing(
     summary: `The route \`${routeText(route)}\` on \`${id}\` captures traffic to ${formatIPv4(end)}, which would be delivered without it.${origin}`,
     evidence: [[id, "ip route", `${routeText(route)} proto ${protocol}`]],
     decide: [`ip route get ${formatIPv4(end)}`, "this route"],
-    ...(isOfDaemon ? { takeOut: (snapshot) => fixed(snapshot, { mend }) } : { mend }),
+    ...(isOfDaemon || isManual ? { takeOut: (snapshot) => fixed(snapshot, { mend }) } : { mend }),
+    ...(isManual && { manual: { summary: "Delete the route.", commands: [{ host: id, command }] } }),
     ...(isStated ? { changes: [{ hosts: id, routes: { remove: [formatPrefix(destination)] } }] } : {}),
   };
 }
