@@ -4,7 +4,7 @@ import { hostId, mapHosts, type Snapshot } from "#model/index.js";
 import { withChange } from "../../../test/control-plane.js";
 import { planChangeFile } from "../../../test/plan-change-file.js";
 import { fleetNetworkOf } from "../lab/fleet-network.js";
-import { proxyModeOf, withLiveSettings } from "./live-settings.js";
+import { findUncopiedAddresses, proxyModeOf, withLiveSettings } from "./live-settings.js";
 
 const planned = planChangeFile(withChange("backend: host-gw", { servers: 1 }));
 if (typeof planned === "string") throw new Error(planned);
@@ -36,6 +36,13 @@ describe("A booted replica", () => {
     ).toMatchObject({
       commands: expect.arrayContaining([expect.arrayContaining(["10.0.0.1/24"])]),
     });
+  });
+
+  it("lacks the addresses of a CNI, unless the stand-in of k3s sets them", () => {
+    const lab = { name: "copy", hosts: [], segments: [], operator: null };
+    const clusters = fleet.clusters.map((each) => ({ ...each, distribution: "kubeadm" as const }));
+    expect(findUncopiedAddresses({ ...fleet, clusters }, lab, network.snapshot)).toContain("10.42.0.0");
+    expect(findUncopiedAddresses(fleet, lab, network.snapshot)).toEqual([]);
   });
 
   it("runs kube-proxy in the mode that fits `route_localnet`", () => {

@@ -1,5 +1,6 @@
 import type { LabSpecification, ProxyMode } from "#hosts/lab/index.js";
-import { type Fleet, type Host, type Snapshot, sysctlValue } from "#model/index.js";
+import { DISTRIBUTIONS, type Fleet, type Host, ownedPart, type Snapshot, sysctlValue } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { specifyNamespace } from "../lab/specify.js";
 
 /** It sorts first, so that each of the host's own files wins. */
@@ -39,4 +40,21 @@ export function proxyModeOf({ clusters }: Fleet, before: Snapshot): ProxyMode {
     .flatMap(({ servers }) => servers)
     .every(({ host }) => before.hosts.get(host)?.sysctls.get("conf.all.route_localnet") === 1);
   return isSet ? "iptables" : "nftables";
+}
+
+/** The addresses that a CNI or the holder of a virtual IP has set on real nodes. A lab's own Kubernetes sets only that of `cni0`. */
+export function findUncopiedAddresses(
+  { clusters }: Fleet,
+  lab: LabSpecification,
+  before: Snapshot,
+): readonly string[] {
+  const running = new Set(lab.clusters?.flatMap(({ nodes }) => nodes.map(({ host }) => host)));
+  const addresses = clusters
+    .filter(({ distribution }) => DISTRIBUTIONS[distribution].runsInLab)
+    .flatMap(({ servers, agents }) => [...servers, ...agents])
+    .flatMap(({ host }) => before.hosts.get(host) ?? [])
+    .flatMap((node) =>
+      ownedPart(node).addresses.filter(({ link }) => link !== "cni0" || !running.has(node.id)),
+    );
+  return [...new Set(addresses.map(({ ip }) => formatIPv4(ip)))];
 }

@@ -13,12 +13,13 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
+import { quoted } from "#model/text/index.js";
 import { type HostIpv6, ipv6Commands } from "#plan/file/index.js";
 import { type FleetSource, loadFleet, locateEnds } from "#workspace/index.js";
 import { installSystems } from "../lab/install-systems.js";
 import { specifyLab } from "../lab/lab.js";
 import { specifyNamespaces } from "../lab/specify.js";
-import { proxyModeOf, withLiveSettings } from "./live-settings.js";
+import { findUncopiedAddresses, proxyModeOf, withLiveSettings } from "./live-settings.js";
 import { say } from "./messages.js";
 import { withStatedRouters } from "./stated-routers.js";
 
@@ -31,6 +32,7 @@ export interface Replica {
 
 /** The `apply` options for any lab. A lab lacks DNS servers, and routers that are in neither the fleet nor the change file. */
 const OF_A_LAB = ["--log-watch", "0", "--skip-check", "new-gateway", "--skip-check", "new-dns"];
+const OF_A_PARTIAL_COPY = ["--skip-check", "baseline", "--skip-check", "virtual-address"];
 
 interface ReplicaPlace {
   readonly name: string;
@@ -99,12 +101,23 @@ export async function replicaOfBootedHosts(
   if (!specification.ok) return specification;
   const whole = withStatedRouters(specification.value, ends.before);
   if (!whole.ok) return err(say.noTwin(whole.error));
+  const uncopied = findUncopiedAddresses(fleet, whole.value, ends.before);
+  if (uncopied.length > 0)
+    warn(
+      `The copy lacks the software that sets ${quoted(uncopied, 3)}. Probes that fail before the change are left out.`,
+    );
   return ok({
     specification: withLiveSettings(whole.value, ends.before, ends.after),
     makeReady: async (signal) => {
       await waitForClusters(fleet.clusters, place, signal);
       const systems = await systemsOf(fleet, treeOf(trees.to), place);
-      return ["--fleet", fleetFile, ...OF_A_LAB, ...systems];
+      return [
+        "--fleet",
+        fleetFile,
+        ...OF_A_LAB,
+        ...(uncopied.length > 0 ? OF_A_PARTIAL_COPY : []),
+        ...systems,
+      ];
     },
   });
 }
