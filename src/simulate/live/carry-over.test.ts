@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Host } from "#model/index.js";
+import { type Host, mapHosts } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../test/fleet-builder.js";
 import { carryOver } from "./carry-over.js";
@@ -36,6 +36,21 @@ const docker = {
 const GATEWAY = "default via 10.0.0.1";
 
 describe("carryOver", () => {
+  it.each([
+    ["etcd", ip("10.0.0.6")],
+    ["kube-apiserver", undefined],
+  ] as const)("gives a server a new etcd peer only if it has a member: %s", (name, etcdPeer) => {
+    const server = (address: string, more: Partial<Host> = { etcdPeer: ip(address) }) =>
+      mapHosts(buildSnapshot({ n: node(`${address}/24`, []) }), (host) => ({ ...host, ...more }));
+    const live = server("10.0.0.5", { components: [{ name, state: "running" }] });
+    const { hosts } = carryOver(live, {
+      before: server("10.0.0.5"),
+      after: server("10.0.0.6"),
+      describe: String,
+    });
+    expect([...hosts.values()].map((host) => host.etcdPeer)).toEqual([etcdPeer]);
+  });
+
   it("changes the default route, and keeps state that is not in the files", () => {
     const learnt = "10.9.0.0/16 via 10.0.0.7 proto bird";
     const { hosts, conflicts } = carry(

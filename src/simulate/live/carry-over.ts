@@ -106,8 +106,13 @@ function carryHost(
   if (drift.length > 0) return err(drift);
   // State that software manages itself, and the address order that it needs, differ between a live host and a boot.
   const isForOwner = difference.operations.some((each) => each.kind === "owner-acts" && each.isRestart);
+  // Files suggest an etcd member on every server. Only the host shows that etcd is external.
+  const hasNoMember = live.etcdPeer === undefined && live.components?.every(({ name }) => name !== "etcd");
   const own = difference.operations.filter(
-    ({ kind }) => kind !== "owner-acts" && !(isForOwner && kind === "address-last"),
+    ({ kind }) =>
+      kind !== "owner-acts" &&
+      !(isForOwner && kind === "address-last") &&
+      !(hasNoMember && kind === "etcd-peer"),
   );
   const carried = carryOut(
     live,
