@@ -94,12 +94,19 @@ keep_ipv6() { # the words of `ip link add`
   done <"$R/ipv6"
   return 0
 }
+# Aborts the TCP connections of removed address $1, so that programs reconnect at once. Without CONFIG_INET_DIAG_DESTROY they time out.
+# Logins stay, because one may be running this.
+reset_connections() {
+  ss -Htnp state established src "$1" | awk '$5 !~ /"(sshd|dropbear)/ { print $3, $4 }' |
+    while read -r near far; do ss -Kt src "$near" dst "$far"; done >/dev/null 2>&1 || :
+}
 run_line() {
   case $1:${2:-}:${3:-} in
     ip-batch:*) run_batch "$@" ;;
     node-cni:*) node_cni "$2" "$3" ;;
     node-* | etcd-*) node_line "$@" ;;
     kubeadm-*) kubeadm_line "$@" ;;
+    reset-connections:*) reset_connections "$2" ;;
     lease-renew:*) shift && lease_renew "$@" ;;
     lease-gateway:*) lease_gateway "$2" "$3" ;;
     repeat-at-boot:* | start-timeout:*) ;;

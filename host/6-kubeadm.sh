@@ -181,6 +181,7 @@ movable() {
   ! say "$node_name" | renumber >/dev/null || refuse "the node's name is its address, and Kubernetes cannot rename a node"
   ! resolve "$(api_name)" | renumber >/dev/null || renumber /etc/hosts </etc/hosts >/dev/null ||
     refuse "DNS resolves \`$(api_name)\` to a server that moves: list that name in /etc/hosts on all nodes during the change"
+  [ $# != 2 ] || has_manifest kube-apiserver || return 0 # where only workers move, `reset-connections` follows
   for server in $(api_hosts | grep -v '[A-Za-z]'; resolve "$(api_name)"); do
     say "$server" | renumber >/dev/null || ! stays_behind "$server" "$1" "$2" ||
       refuse "its API server at $server stays in the old subnet, so the node would never stop using $1: move both, or use the runbook"

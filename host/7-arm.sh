@@ -5,6 +5,7 @@ checked_line() {
     node-cni:3) checked_cni_line "$@"; return ;;
     node-* | etcd-*) checked_node_line "$@"; return ;;
     kubeadm-*) checked_kubeadm_line "$@"; return ;;
+    reset-connections:2) ! are_addresses "$2" || return 0 ;;
     lease-renew:*) checked_lease_line "$@"; return ;;
     lease-gateway:3) link=$2 && find_script_client; return ;;
     repeat-at-boot:1) services=no && empty "$R/repeats"; return ;;

@@ -79,6 +79,16 @@ describe("A kubeadm node that moves", () => {
     expect(read(host, FLAGS)).toBe('KUBELET_KUBEADM_ARGS=""\n');
   });
 
+  it("may leave the subnet of servers that all stay, and then resets its connections but no login", () => {
+    const open =
+      '0 0 10.0.0.3:22 10.0.0.9:5 users:(("sshd"))\n0 0 10.0.0.3:7 10.0.0.1:6443 users:(("kubelet"))\n';
+    const host = openNode({ open });
+    host.standIn("ss", 'case $1 in -K*) echo "$*" >>log ;; *) cat open ;; esac');
+    expect(host.run("movable 10.0.0.3 10.1.0.3")).toBe("0");
+    host.bring({ forward: ["reset-connections 10.0.0.3"] }, "switch");
+    expect(host.log()).toEqual(["-Kt src 10.0.0.3:7 dst 10.0.0.1:6443"]);
+  });
+
   it("is rolled back by its timer after a reboot", () => {
     const host = openNode();
     host.bring(MOVE, "switch");

@@ -18,6 +18,7 @@ import {
   type CheckedChange,
   checkChange,
   describeShrunkTunnel,
+  describeSplitNodes,
   findK3sRefusal,
   findLostPodNetwork,
   findNewWireguard,
@@ -71,7 +72,7 @@ export function searchChange(request: PlanRequest, opened: ChangeEnds): Searched
 function findRefusal({ newErrors }: CheckedChange, { before, after }: ChangeEnds): PlanOutcome | null {
   const why =
     newErrors.length > 0
-      ? `The change would introduce errors.${describeShrunkTunnel(newErrors, before, after)}`
+      ? `The change would introduce errors.${describeShrunkTunnel(newErrors, before, after)}${describeSplitNodes(newErrors, after)}`
       : (findLostPodNetwork(before, after) ??
         findK3sRefusal({ before, after }) ??
         findStrandedService({ before, after }));

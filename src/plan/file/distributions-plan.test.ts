@@ -57,6 +57,19 @@ const SERVER = [
 const AGENT = ["address-add route-replace", "address-last owner-acts", "address-delete"];
 
 describe("New addresses for the nodes", () => {
+  it("are refused if a worker leaves the subnet that static pod routes need", () => {
+    const after = (node: number): string => `10.${node - 1}.0.${node}`;
+    const files = {
+      ...renumberedCluster({ servers: 1, agents: 1, backend: "none", distribution: "kubeadm", after }),
+    };
+    for (const tree of ["before", "after"])
+      files[`${tree}/a1.network`] += "[Route]\nDestination=10.42.0.0/24\nGateway=10.0.0.1\n";
+    expect(planFiles(files).outcome).toMatchObject({
+      kind: "refused",
+      why: expect.stringContaining("one subnet"),
+    });
+  });
+
   it("use the same steps for kubeadm as for k3s", () => {
     const result = planFiles(
       renumberedCluster({ servers: 3, agents: 1, backend: "vxlan", distribution: "kubeadm" }),

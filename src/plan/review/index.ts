@@ -21,7 +21,7 @@ export { type Freeing, findFreeingInvariants } from "./advice/exempt-flows.js";
 export { findRewiredSwitch } from "./advice/open-vswitch.js";
 export { refuseOwnedRoutes } from "./advice/owned-routes.js";
 export { findLostPodNetwork, findNewWireguard, findUnmodelledBackend } from "./advice/pod-network.js";
-export { describeShrunkTunnel } from "./advice/pod-tunnel.js";
+export { describeShrunkTunnel, describeSplitNodes } from "./advice/pod-tunnel.js";
 export { withTriedAdvice } from "./advice/print-advice.js";
 export type { AdviceTrial } from "./advice/try-advice.js";
 export { findUnownedHops, refuseUnownedHops } from "./advice/unowned-hops.js";

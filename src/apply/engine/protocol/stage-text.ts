@@ -21,6 +21,7 @@ const PROGRAMS: readonly string[] = [
     "node-system",
     "node-unit",
     "start-timeout",
+    "reset-connections",
     "lease-renew",
     "lease-gateway",
     "etcd-urls",

@@ -5,7 +5,7 @@ import { guardedStepsOf, type RunStep } from "#plan/file/index.js";
 import { type Action, drivenUnitOf, findPodResize, lastRestartOf } from "#plan/steps/index.js";
 import { findHeirs } from "./cluster-batches.js";
 import { kernelCommands, nodeCommands, settingsCommands } from "./cluster-commands.js";
-import { kubeadmCommands } from "./kubeadm-commands.js";
+import { kubeadmCommands, withResetConnections } from "./kubeadm-commands.js";
 import { findGatewayCheck } from "./lease-commands.js";
 import { say } from "./messages.js";
 import { holderIn, withRenumberedVip } from "./new-vip.js";
@@ -59,7 +59,7 @@ export function buildHostStep(ready: ReadyPlan, placed: PlacedStep): Result<Host
     ...releasedIn(step),
     ...holderIn(ready, step),
   };
-  return ok(withRenumberedVip(ready, built));
+  return ok(withRenumberedVip(ready, withResetConnections(built, step)));
 }
 
 /** A new gateway that is in no file lasts only if a lease provides it. A fix restores what the host had. */

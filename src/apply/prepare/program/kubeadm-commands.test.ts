@@ -73,6 +73,23 @@ describe("A renumbering of kubeadm", () => {
     expect(lines.filter((line) => /snapshot|certify/.test(line))).toEqual(["s1: kubeadm-certify 10.1.0.1"]);
   });
 
+  it.each([
+    [
+      "resets the connections of a worker that leaves the servers' subnet",
+      "10.1.0.4",
+      ["reset-connections 10.0.0.4"],
+    ],
+    ["waits for those of one that stays in it", "10.0.0.31", ["10.0.0.4"]],
+  ])("%s", (_, address, expected) => {
+    const { phases } = programOf({ after: (node) => (node === 4 ? address : `10.0.0.${node}`) });
+    const steps = phases.flatMap((phase) => phase.steps);
+    const resets = steps.flatMap(({ forward }) => forward.filter(([first]) => first === "reset-connections"));
+    expect([
+      ...resets.map((words) => words.join(" ")),
+      ...steps.flatMap(({ released = [] }) => released),
+    ]).toEqual(expected);
+  });
+
   it("touches no other node for a worker", () => {
     expect(linesOf(programOf({ after: only(4) }), "forward")).toEqual([
       "a1: kubeadm-move 10.0.0.4 10.0.0.31",

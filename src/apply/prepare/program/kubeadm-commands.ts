@@ -1,5 +1,6 @@
-import { type CommandWords, isRestart, type NodeMove, type NodeMoves } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import type { HostStep } from "#apply/engine/index.js";
+import { type CommandWords, isRestart, type NodeMove, type NodeMoves, networkOf } from "#model/index.js";
+import { contains, formatIPv4 } from "#model/ip/index.js";
 import type { RunStep } from "#plan/file/index.js";
 import { inRunOrder } from "#plan/steps/index.js";
 import { kernelCommands, urlsCommand } from "./cluster-commands.js";
@@ -45,4 +46,24 @@ function moveCommands({ moves: { own, servers }, isBack }: KubeadmStep): readonl
   const others = servers.filter(({ oldIp }) => oldIp !== own.oldIp);
   const move: CommandWords = ["kubeadm-move", ...[own, ...others].flatMap(pair)];
   return servers[0]?.oldIp === own.oldIp ? [move, ["kubeadm-cluster", ...servers.flatMap(pair)]] : [move];
+}
+
+/**
+ * A worker that leaves its subnet while all servers stay reaches that subnet from its old address for as long as it has it. So the run
+ * cannot wait for those connections to end, and resets them once the address is gone.
+ */
+export function withResetConnections(
+  built: HostStep,
+  {
+    change: {
+      stages: [start],
+    },
+  }: RunStep,
+): HostStep {
+  const moves = start?.owners?.moves;
+  const old = start?.addresses.find(({ ip }) => ip === moves?.own.oldIp);
+  const { released, ...rest } = built;
+  if (!released || !moves || !old || moves.isManual) return built;
+  if (moves.servers.length > 0 || contains(networkOf(old), moves.own.newIp)) return built;
+  return { ...rest, forward: [...built.forward, ["reset-connections", formatIPv4(old.ip)]] };
 }

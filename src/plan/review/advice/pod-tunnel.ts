@@ -1,5 +1,6 @@
 import type { Finding } from "#checks/index.js";
-import { findNodeLink, findNodes } from "#model/index.js";
+import { findNodeLink, findNodes, networkOf, nodeAddressOf } from "#model/index.js";
+import { contains } from "#model/ip/index.js";
 import { LOWER_PODS_FIRST } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
@@ -16,4 +17,19 @@ export function describeShrunkTunnel(errors: readonly Finding[], before: Network
     return next < old;
   });
   return shrinks ? ` Running pods and their tunnel keep their MTU. ${LOWER_PODS_FIRST}` : "";
+}
+
+/** The same if nodes with static routes to each other's pods no longer share a subnet. */
+export function describeSplitNodes(errors: readonly Finding[], { snapshot, fleet }: Network): string {
+  const nodes = findNodes(snapshot.hosts, fleet?.clusters ?? []);
+  const isSplit = errors.some(({ rule, host: id }) => {
+    const node = rule === "next-hop-not-onlink" && id !== null ? nodes.get(id) : undefined;
+    if (node?.host.owners?.statedPodRoutes === undefined) return false;
+    return [...nodes.values()]
+      .flatMap(({ host, cluster }) => (cluster === node.cluster ? (nodeAddressOf(host) ?? []) : []))
+      .some((peer) => !node.host.addresses.some((own) => contains(networkOf(own), peer)));
+  });
+  return isSplit
+    ? " The static routes to pods need all nodes in one subnet. Move all nodes together, or first route the pod subnets through the router."
+    : "";
 }
