@@ -1,7 +1,4 @@
-import type { Distribution } from "./fleet.js";
-
-/** A program that runs a whole node from the settings in `/etc/rancher`. RKE2 has the code of k3s, and its files under another name. */
-export type NodeProgram = "k3s" | "rke2";
+import type { Distribution, NodeProgram } from "./fleet.js";
 
 /** All that differs between Kubernetes distributions. Other code decides by these fields, never by the name. */
 export interface DistributionFacts {

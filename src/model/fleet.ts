@@ -94,8 +94,8 @@ export interface ConfigurationFile {
   readonly path: string;
   /** The absolute path on the host; missing: where its platform looks for it by default. */
   readonly at?: string;
-  /** A file in the `k3s` config format on an RKE2 member, which keeps it in its own directory. */
-  readonly isOfRke2?: true;
+  /** The program that reads a file in the `k3s` config format, from its own directory; missing: k3s. */
+  readonly program?: NodeProgram;
   /** Whose file it is. */
   readonly host?: HostFacts;
   readonly source: Source;
@@ -180,3 +180,6 @@ export interface GuestSource {
 
 /** To which addresses: all that a host owns, those of a prefix (one address is a /32), or all that the fleet owns. */
 export type FlowTarget = FlowSource | { readonly kind: "prefix"; readonly prefix: Prefix };
+
+/** A program that runs a whole node from the settings in `/etc/rancher`. RKE2 has the code of k3s, and its files under another name. */
+export type NodeProgram = "k3s" | "rke2";

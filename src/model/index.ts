@@ -91,7 +91,6 @@ export {
   factsOfService,
   KNOWN_DISTRIBUTIONS,
   k3sUnitOf,
-  type NodeProgram,
   serviceOfRole,
 } from "./distribution.js";
 export type { Failure, FailureKind } from "./failure.js";
@@ -149,6 +148,7 @@ export type {
   FlowTarget,
   HostRole,
   Invariant,
+  NodeProgram,
   Zone,
 } from "./fleet.js";
 export { FLANNEL_BACKENDS } from "./fleet.js";

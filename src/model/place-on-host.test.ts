@@ -15,7 +15,7 @@ it.each(["config.yaml", "k3s.yaml"])(
 it.each(["config.yaml", "rke2.yaml"])("An RKE2 configuration named %s is in its own directory", (name) => {
   const path = `s1/${name}`;
   const source = { file: "pointsman.yaml", line: 1, column: 1 };
-  const entry = { dialect: "k3s", path, isOfRke2: true, source } as const;
+  const entry = { dialect: "k3s", path, program: "rke2", source } as const;
   expect(placeOnHost({ os: "debian" }, entry, { path, isFolder: false })).toBe(
     "/etc/rancher/rke2/config.yaml",
   );

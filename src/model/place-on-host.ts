@@ -35,7 +35,10 @@ export function placeOnHost(
 }
 
 /** Each platform's default location for its files; for a directory entry, the directory. */
-function defaultPlace({ dialect, path, isOfRke2 }: ConfigurationFile, isFolder: boolean): string | null {
+function defaultPlace(
+  { dialect, path, program = "k3s" }: ConfigurationFile,
+  isFolder: boolean,
+): string | null {
   const name = namesOf(path).at(-1) ?? "";
   const inside = (folder: string): string => (isFolder ? folder : `${folder}/${name}`);
   switch (dialect) {
@@ -57,7 +60,7 @@ function defaultPlace({ dialect, path, isOfRke2 }: ConfigurationFile, isFolder: 
     case "networkmanager":
       return inside("/etc/NetworkManager/system-connections");
     case "k3s":
-      return isFolder && name !== "config.yaml.d" ? null : placeOfSettings(name, isOfRke2 ? "rke2" : "k3s");
+      return isFolder && name !== "config.yaml.d" ? null : placeOfSettings(name, program);
   }
 }
 

@@ -45,7 +45,7 @@ export function convertFleet(
   const issues: Issue[] = [];
   const clusters = convertEach(document.clusters, (name, cluster) => convertCluster(name, cluster, tree));
   const hosts = convertEach(document.hosts, (name, host) =>
-    markRke2Files(convertHost(name, host, tree), clusters),
+    withNodeProgram(convertHost(name, host, tree), clusters),
   );
   const known = hosts.map((host) => host.id);
   const segments = convertEach(document.segments, (name, segment) => convertSegment(name, segment, tree));
@@ -117,10 +117,13 @@ function convertConfiguration(
 }
 
 /** The `k3s` config format covers RKE2 files too; only the cluster shows which they are. */
-function markRke2Files(host: FleetHost, clusters: readonly Cluster[]): FleetHost {
-  if (!clusters.some((each) => each.distribution === "rke2" && roleOf(each, host.id) !== null)) return host;
+function withNodeProgram(host: FleetHost, clusters: readonly Cluster[]): FleetHost {
+  const [program] = clusters
+    .filter((each) => roleOf(each, host.id) !== null)
+    .flatMap((each) => DISTRIBUTIONS[each.distribution].program ?? []);
+  if (program === undefined) return host;
   const configuration = host.configuration.map((file) =>
-    file.dialect === "k3s" ? { ...file, isOfRke2: true as const } : file,
+    file.dialect === "k3s" ? { ...file, program } : file,
   );
   return { ...host, configuration };
 }

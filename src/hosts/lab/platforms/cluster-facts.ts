@@ -1,5 +1,6 @@
 import {
   type Cluster,
+  DISTRIBUTIONS,
   type Host,
   type HostId,
   roleOf,
@@ -22,7 +23,9 @@ import type { PlatformHost } from "./platform-host.js";
 /** The host's cluster, if the lab has a stand-in for its distribution. */
 export function clusterOf({ fleet, host }: PlatformHost): Cluster | null {
   const isMember = (cluster: Cluster): boolean => roleOf(cluster, host.id) !== null;
-  return fleet.clusters.find((each) => ["k3s", "rke2"].includes(each.distribution) && isMember(each)) ?? null;
+  return (
+    fleet.clusters.find((each) => DISTRIBUTIONS[each.distribution].program !== null && isMember(each)) ?? null
+  );
 }
 
 /**

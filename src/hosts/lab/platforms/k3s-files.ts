@@ -1,5 +1,12 @@
 import { CONFIG_FORMATS } from "#formats/index.js";
-import { type ConfigurationFile, cached, placeOnHost, roleOf, serviceOfRole } from "#model/index.js";
+import {
+  type ConfigurationFile,
+  cached,
+  DISTRIBUTIONS,
+  placeOnHost,
+  roleOf,
+  serviceOfRole,
+} from "#model/index.js";
 import { clusterFacts, clusterOf, moduleFlags } from "./cluster-facts.js";
 import { folderName } from "./copied-files.js";
 import { type LabFile, plainFile, programFile } from "./lab-file.js";
@@ -35,8 +42,8 @@ export function k3sFiles(
   if (cluster === null || facts === null) return [];
   const { distribution } = cluster;
   const role = roleOf(cluster, host.host.id) ?? "server";
-  const name = `${isNixos && distribution === "k3s" ? "k3s" : serviceOfRole(distribution, role)}.service`;
-  const program = `${FOLDER}/${distribution}`;
+  const name = `${serviceOfRole(distribution, role, isNixos ? "nixos" : undefined)}.service`;
+  const program = `${FOLDER}/${DISTRIBUTIONS[distribution].program}`;
   const started = programOfUnit(copied.find(({ path }) => path === unitPath(name)));
   return [
     started === null
@@ -54,7 +61,8 @@ export function k3sFiles(
 export function standinUnit(host: PlatformHost): string {
   const cluster = clusterOf(host);
   const role = (cluster && roleOf(cluster, host.host.id)) ?? "server";
-  return unit([`${FOLDER}/${cluster?.distribution}`, role, ...moduleFlags(host)].join(" "));
+  const program = cluster && DISTRIBUTIONS[cluster.distribution].program;
+  return unit([`${FOLDER}/${program}`, role, ...moduleFlags(host)].join(" "));
 }
 
 /** What k3s reads together with the file of an entry: its drop-ins, and the files that a unit names. */
@@ -71,7 +79,7 @@ export function filesReadWith({ host, tree }: PlatformHost, entry: Configuration
 
 /** Rewrites a `k3s` or `rke2` command to find the stand-in, which is not on the host's PATH. Other commands are unchanged. */
 export function findStandIn(words: readonly [string, ...string[]]): readonly [string, ...string[]] {
-  if (!["k3s", "rke2"].includes(words[0])) return words;
+  if (!Object.values(DISTRIBUTIONS).some(({ program }) => program === words[0])) return words;
   return ["sh", "-c", `PATH=$PATH:${FOLDER} && exec "$@"`, "sh", ...words];
 }
 

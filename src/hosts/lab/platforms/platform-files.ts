@@ -71,7 +71,7 @@ function formatFiles(host: PlatformHost, file: ConfigurationFile): readonly LabF
     case "k3s":
       return [
         ...copiedFiles(host, file, {
-          folder: `/etc/rancher/${file.isOfRke2 ? "rke2" : "k3s"}`,
+          folder: `/etc/rancher/${file.program ?? "k3s"}`,
           mode: 0o600,
         }),
         ...filesReadWith(host, file),
