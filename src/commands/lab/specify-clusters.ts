@@ -4,6 +4,7 @@ import {
   type LabCluster,
   type LabNode,
   type LabSpecification,
+  missingPodControllers,
   NODE_INIT,
   nodeFiles,
   type ProxyMode,
@@ -51,6 +52,9 @@ async function addCluster(
     return err(`\`${bare.host}\` is only a namespace, because it is the operator or has an unknown \`os\``);
   if (!canHaveKubernetes())
     return err("`micromamba`, which installs it from conda-forge, is not on the PATH");
+  const missing = missingPodControllers();
+  if (missing.length > 0)
+    return err(`this machine lacks cgroup controllers that the kubelet needs: ${missing.join(", ")}`);
   const root = await ensureRoot("kubernetes");
   const hosts = lab.hosts.map((host) => {
     const node = cluster.nodes.find((each) => each.host === host.id);

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { errorMessage } from "#model/index.js";
 import { say } from "./messages.js";
 import { within } from "./wait.js";
 
@@ -32,6 +33,21 @@ function findHierarchies(): Hierarchies {
     .map((name) => join(MOUNT, name))
     .filter((folder) => existsSync(join(folder, "cgroup.procs")));
   return { main, ofHosts: [main, ...others], all, cpu: hasCpu ? { folder: cpu, version: 1 } : null };
+}
+
+/** A kubelet does not start without these. */
+const POD_CONTROLLERS = ["cpu", "cpuset", "memory", "pids"];
+
+/** The controllers that a kubelet needs and that this machine has in neither version. */
+export function missingPodControllers(): readonly string[] {
+  const { main } = findHierarchies();
+  return POD_CONTROLLERS.filter((name) =>
+    main === MOUNT ? !controllersOf(main).includes(name) : !existsSync(join(MOUNT, name, "cgroup.procs")),
+  );
+}
+
+function controllersOf(group: string): readonly string[] {
+  return readFileSync(join(group, "cgroup.controllers"), "utf8").split(/\s/);
 }
 
 /** The cgroups of one lab. Every lab process is in one of them, so processes can be killed without being tracked. */
@@ -69,7 +85,7 @@ export class ControlGroups {
   make(host: number, runsPods: boolean): void {
     for (const hierarchy of runsPods ? this.#at.all : this.#at.ofHosts)
       makeGroup(join(hierarchy, this.#lab, `h${host}`, "console"));
-    if (runsPods) this.#delegate(["cpu", "cpuset", "memory", "pids"]);
+    if (runsPods) this.#delegate(POD_CONTROLLERS);
     mkdirSync(join(this.supervisors, `h${host}`), { recursive: true });
   }
 
@@ -139,11 +155,10 @@ export class ControlGroups {
   /** In version 2, a host has a controller only if every group above it delegates that. */
   #delegate(controllers: readonly string[]): void {
     let above = this.#at.main;
-    const present = readFileSync(join(above, "cgroup.controllers"), "utf8").split(/\s/);
+    const present = controllersOf(above);
     for (const part of ["", ...this.#lab.split("/")]) {
       above = join(above, part);
-      for (const name of controllers.filter((each) => present.includes(each)))
-        writeFileSync(join(above, "cgroup.subtree_control"), `+${name}`);
+      for (const name of controllers.filter((each) => present.includes(each))) handOn(above, name);
     }
   }
 
@@ -165,6 +180,14 @@ export class ControlGroups {
   static labsOf(label: string): readonly string[] {
     const folders = findHierarchies().all.map((hierarchy) => join(hierarchy, label));
     return [...new Set(folders.flatMap(foldersIn))];
+  }
+}
+
+function handOn(group: string, controller: string): void {
+  try {
+    writeFileSync(join(group, "cgroup.subtree_control"), `+${controller}`);
+  } catch (cause) {
+    throw say.notDelegated(group, controller, errorMessage(cause));
   }
 }
 

@@ -13,6 +13,7 @@
  * - `root`: the root file systems that lab hosts share.
  */
 
+export { missingPodControllers } from "./control-groups.js";
 export { type Direction, type LabCable, labCut, labHeal, labLoss, labSlow } from "./impair.js";
 export {
   type LabCluster,

@@ -15,6 +15,10 @@ export const say = {
     message: "cgroup v2 is not mounted at `/sys/fs/cgroup` or `/sys/fs/cgroup/unified`.",
     hint: "Mount it: `mount -t cgroup2 cgroup2 /sys/fs/cgroup/unified`.",
   })),
+  notDelegated: labError("not-possible", (group: string, controller: string, reason: string) => ({
+    message: `Cannot enable the cgroup controller \`${controller}\` below \`${group}\` (${reason}).`,
+    hint: "In a container, first move all processes of that cgroup into a subgroup.",
+  })),
   badLabel: labError("usage", (label: string) => ({
     message: `Expected a label of 2 to 8 lower-case letters, found \`${label}\`.`,
     hint: "Change or unset `POINTSMAN_LAB_LABEL`.",
