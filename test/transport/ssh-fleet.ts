@@ -125,6 +125,7 @@ const SERVER_LINES = `PidFile none
 SetEnv HOME=/nonexistent
 StrictModes no
 UsePAM no
+KexAlgorithms curve25519-sha256
 PasswordAuthentication no
 KbdInteractiveAuthentication no
 PermitRootLogin yes

@@ -233,6 +233,8 @@ export class SshNetwork {
       "PidFile none",
       "StrictModes no",
       "UsePAM no",
+      // The default takes many times the CPU.
+      "KexAlgorithms curve25519-sha256",
       "PasswordAuthentication no",
       "KbdInteractiveAuthentication no",
       "PermitRootLogin yes",

@@ -10,6 +10,7 @@ import { within } from "./wait.js";
 
 /** The boot timeout: ten times the boot time when four hosts boot at once on two CPUs. */
 const BOOT_MS = 60_000;
+const BOOT_POLL_MS = 100;
 /** Port 22 as /proc/net/tcp writes it, with the state LISTEN; include/net/tcp_states.h. */
 const SSH_LISTENS = /^\s*\d+: [0-9A-F]+:0016 [0-9A-F]+:0000 0A /m;
 
@@ -34,10 +35,13 @@ export async function bootHost(paths: LabPaths, host: LabRecord): Promise<void> 
 
 /** Resolves when a host responds on SSH with a boot id other than the given one. */
 export async function awaitBoot(paths: LabPaths, host: LabRecord, before: string | null): Promise<void> {
-  const isUp = await within(BOOT_MS, async () => {
-    const leader = await leaderOf(paths, host);
+  let leader: number | null = null;
+  const hasBooted = async (): Promise<boolean> => {
+    // Asking starts processes, which would take the CPU from the boot.
+    if (leader === null || bootIdOf(leader) === null) leader = await leaderOf(paths, host);
     return leader !== null && bootIdOf(leader) !== before && answersSsh(leader);
-  });
+  };
+  const isUp = await within(BOOT_MS, hasBooted, BOOT_POLL_MS);
   if (!isUp) throw say.notReady(host.id, BOOT_MS / 1000, endOfConsole(paths, host));
 }
 

@@ -81,6 +81,8 @@ function configurationText(hosts: readonly SystemdHost[], folder: string): strin
   StrictHostKeyChecking yes
   UpdateHostKeys no
   BatchMode yes
+  # The default takes many times the CPU, and this traffic stays on one machine.
+  KexAlgorithms curve25519-sha256
 `;
 }
 
