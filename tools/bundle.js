@@ -6,7 +6,7 @@ import { rolldown } from "rolldown";
 import { ROOT } from "./spawn.js";
 
 /**
- * Bundles the command line and its imports into one file and has V8 compile it, because Node.js takes a second and a half to find and
+ * Bundles the command line and the library into one file each, and has V8 compile the first, because Node.js takes seconds to find and
  * read some 1,000 modules. The argument is tsc's output directory.
  */
 const [folder = ""] = process.argv.slice(2);
@@ -18,24 +18,15 @@ const manifest = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 const MINIFY = { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } };
 
 await bundleProgram();
-await bundleStart();
+await bundleModule("commands/cli/main.js", "pointsman.js");
+await bundleModule("commands/index.js", "library.js");
 writeLicences();
 await writeCache();
 
 /** The function that `src/commands/cli/load-program.ts` calls. */
 async function bundleProgram() {
-  const ofThisBuild = {
-    name: "of-this-build",
-    /**
-     * Node.js resolves `#model/ip/index.js` to dist/model/ip/index.js. Here it resolves into the directory that will become dist/.
-     *
-     * @param {string} specifier
-     */
-    resolveId: (specifier) => (specifier.startsWith("#") ? join(folder, specifier.slice(1)) : null),
-    ...placedBy("folderOfBuild"),
-  };
   const input = join(folder, "commands", "cli", "run-command-line.js");
-  const build = await rolldown({ input, platform: "node", plugins: [ofThisBuild] });
+  const build = await rolldown({ input, platform: "node", plugins: [ofThisBuild("folderOfBuild")] });
   const { output } = await build.generate({
     format: "cjs",
     codeSplitting: false,
@@ -47,23 +38,31 @@ async function bundleProgram() {
   writeFileSync(join(folder, "program.cjs"), text);
 }
 
-async function bundleStart() {
-  const plugins = [{ name: "of-this-build", ...placedBy("import.meta.url") }];
+/**
+ * @param {string} entry
+ * @param {string} file
+ */
+async function bundleModule(entry, file) {
   const build = await rolldown({
-    input: join(folder, "commands", "cli", "main.js"),
+    input: join(folder, entry),
     platform: "node",
-    plugins,
+    external: Object.keys(manifest.dependencies),
+    plugins: [ofThisBuild("import.meta.url")],
   });
-  await build.write({ file: join(folder, "pointsman.js"), format: "esm" });
+  await build.write({ file: join(folder, file), format: "esm", comments: false, minify: MINIFY });
 }
 
 /**
- * Package files are resolved relative to a module's original location, not to the bundle.
+ * `#model/ip/index.js` resolves into the directory that will become dist/. Package files are resolved
+ * relative to a module's original location, not to the bundle.
  *
  * @param {string} base An expression for the build directory.
  */
-function placedBy(base) {
+function ofThisBuild(base) {
   return {
+    name: "of-this-build",
+    resolveId: (/** @type {string} */ specifier) =>
+      specifier.startsWith("#") ? join(folder, specifier.slice(1)) : null,
     transform: (/** @type {string} */ code, /** @type {string} */ module) =>
       code.replaceAll("import.meta.url", `new URL("${relative(folder, module)}", ${base})`),
   };

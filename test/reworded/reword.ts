@@ -36,7 +36,7 @@ export function buildReworded(scratch: string): string {
   for (const name of ["package.json", "bin", "dist", "host", "standin"])
     cpSync(join(ROOT, name), join(home, name), {
       recursive: true,
-      filter: (path) => !path.endsWith(".d.ts"),
+      filter: (path) => !path.endsWith(".d.ts") && path !== join(ROOT, "dist", "library.js"),
     });
   // The copy has no source for vitest's condition to find.
   rewrite(home, /^package\.json$/, (text) => text.replace(/"source": .*/, ""));

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
  * @type {import("./kill-controller.js").ControllerOrder}
  */
 const { verb, request, kill, home } = JSON.parse(process.argv[2] ?? "");
-const { apply, resume, rollback, openFileJournals } = await import(`${home}/dist/commands/index.js`);
+const { apply, resume, rollback, openFileJournals } = await import(`${home}/dist/library.js`);
 
 const clock = {
   now: () => new Date().toISOString(),
