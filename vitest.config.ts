@@ -40,29 +40,43 @@ const BETTER_WITH_NIX = [
 /** Tests of the checkout itself: documentation and every command in it, examples, schemas, the package, conventions. */
 const REPOSITORY = "test/repository/**/*.test.ts";
 
-/** Files that take minutes, the longest first. */
+/** Files that take a minute or more. Those that keep the CPUs busy are spread among those that mostly wait. */
 const LONG = [
-  "kubeadm/gateway.lab.test.ts",
-  "host-program/daemons.lab.test.ts",
-  "openwrt/openwrt.lab.test.ts",
-  "host-program/systemd.lab.test.ts",
+  "repository/docs-commands.test.ts",
+  "scenarios/scenarios.test.ts",
+  "reworded/reworded.tools.test.ts",
+  "repository/release.tools.test.ts",
   "rollout-lab/rollout.lab.test.ts",
-  "first-day/first-day.lab.test.ts",
-  "renumber-lab/renumber.lab.test.ts",
-  "host-program/busy-hosts.lab.test.ts",
   "small-home/few-logins.lab.test.ts",
+  "openwrt/openwrt.lab.test.ts",
+  "rollout/host-program-contract.lab.test.ts",
+  "host-program/daemons.lab.test.ts",
+  "host-program/systemd.lab.test.ts",
+  "host-program/subcommands.lab.test.ts",
+  "kubeadm/gateway.lab.test.ts",
+  "host-program/busy-hosts.lab.test.ts",
+  "host-program/races.lab.test.ts",
+  "first-day/first-day.lab.test.ts",
+  "transport/sessions.lab.test.ts",
+  "guarded/guarded.lab.test.ts",
+  "first-day/tutorial.lab.test.ts",
+  "renumber-lab/renumber.lab.test.ts",
+  "run/apply.lab.test.ts",
   "small-home/runbook.lab.test.ts",
   "host-program/nixos.lab.test.ts",
-  "host-program/rolling-back.lab.test.ts",
-  "lab-hosts/systemd.lab.test.ts",
-  "host-program/subcommands.lab.test.ts",
-  "run/apply.lab.test.ts",
+  "incident-lab/incident.lab.test.ts",
   "rehearse/rehearse.lab.test.ts",
-  "rollout/host-program-contract.lab.test.ts",
-  "test/ipv6/ipv6.lab.test.ts",
-  "transport/sessions.lab.test.ts",
-  "host-program/races.lab.test.ts",
+  "host-program/rolling-back.lab.test.ts",
   "rollout-lab/rollback.lab.test.ts",
+  "lab-hosts/crash.lab.test.ts",
+  "transport/ssh.lab.test.ts",
+  "lab-hosts/namespaces.lab.test.ts",
+  "ipv6/ipv6.lab.test.ts",
+  "lab-platforms/plan-fits.lab.test.ts",
+  "host-program/files.lab.test.ts",
+  "run/devices.lab.test.ts",
+  "lab-hosts/systemd.lab.test.ts",
+  "renumber-lab/plain-way.lab.test.ts",
 ];
 
 /** Starts the long files first, since a run lasts until its last file ends. vitest sorts by file size, which does not predict duration. */
@@ -70,16 +84,13 @@ class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
     const long = LONG.flatMap((path) => sorted.filter(({ moduleId }) => moduleId.endsWith(path)));
-    return [...long, ...sorted.filter((file) => !long.includes(file))];
+    const ordered = [...new Set([...long, ...sorted])];
+    // A worker is kept only if the next file is of its project, and a new one imports everything again.
+    return ordered.sort((a, b) => a.project.name.localeCompare(b.project.name));
   }
 }
 
-/** `source` makes `#model/ip/index.js` mean src/model/ip/index.ts, as in tsconfig.json and .dependency-cruiser.cjs. */
-const conditions = ["source"];
-
 export default defineConfig({
-  resolve: { conditions },
-  ssr: { resolve: { conditions } },
   test: {
     // Only catches hangs. Speed is measured in bench/, and a busy machine is not a failure.
     testTimeout: 300_000,
@@ -87,6 +98,10 @@ export default defineConfig({
     expect: { poll: { timeout: 30_000 } },
     // No test replaces a module: files of one worker share what they import.
     isolate: false,
+    // tools/typescript.js loads the modules instead.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+    // The planner makes much short-lived garbage.
+    execArgv: ["--max-semi-space-size=64", "--import", new URL("tools/typescript.js", import.meta.url).href],
     setupFiles: ["test/property-seed.ts", "test/own-environment.ts"],
     sequence: { sequencer: LongFirst },
     // One more than vitest's default, because its main process mostly waits.
@@ -144,11 +159,13 @@ export default defineConfig({
         test: {
           name: "hosts",
           include: HOSTS,
-          globalSetup: "test/lab-hosts/make-roots.ts",
+          globalSetup: "test/lab-hosts/make-roots.mjs",
           testTimeout: 600_000,
           hookTimeout: 600_000,
           disableConsoleIntercept: true,
-          maxWorkers: 3,
+          maxWorkers: 4,
+          // Node.js would parse these certificates at every start of the program.
+          env: { NODE_EXTRA_CA_CERTS: "" },
           // Their rollback timers and timeouts are real. A CI machine may stall for longer than one of them, but hardly twice. Retried
           // tests are printed with `retry`.
           retry: process.env["CI"] === "true" ? 1 : 0,

@@ -4,8 +4,8 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { createViteServer } from "vitest/node";
 import { ROOT } from "./spawn.js";
+import { importTypeScript } from "./typescript.js";
 
 /** @param {string} checkout */
 async function prepare(checkout) {
@@ -47,17 +47,5 @@ function ensureLayer(name, cache) {
 // So that the handlers of `exit` run.
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(130));
 
-// The checker is written in TypeScript; vitest provides the loader.
-const server = await createViteServer({
-  root: ROOT,
-  configFile: false,
-  logLevel: "error",
-  server: { middlewareMode: true, hmr: false, ws: false, watch: null },
-  optimizeDeps: { noDiscovery: true },
-});
-try {
-  const { main } = await server.ssrLoadModule("/test/plans/main.ts");
-  process.exitCode = await main(process.argv.slice(2), prepare);
-} finally {
-  await server.close();
-}
+const { main } = await importTypeScript("test/plans/main.ts");
+process.exitCode = await main(process.argv.slice(2), prepare);

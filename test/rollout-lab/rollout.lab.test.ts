@@ -23,8 +23,8 @@ beforeAll(async () => {
     floor.learn("one-phase", IS_NEW["one-phase"]),
     floor.learn("two-phases", IS_NEW["two-phases"]),
   ]);
-}, 120_000);
-afterAll(() => floor.close(), 120_000);
+});
+afterAll(() => floor.close());
 
 async function problemsOf(trials: readonly Promise<Trial>[]): Promise<readonly string[]> {
   const ended = await Promise.all(trials);

@@ -1,0 +1,49 @@
+import { existsSync, readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { transformSync } from "rolldown/utils";
+
+const SOURCE = new URL("../src/", import.meta.url);
+
+/** vitest adds a query to import a file again. */
+const TYPESCRIPT = /[.]ts(?:$|[?])/;
+
+let usesBuild = false;
+
+/** @param {{ readonly usesBuild: boolean }} [options] `usesBuild`: `#model/index.js` stays in dist/, for benchmarks. */
+export function initialize(options) {
+  usesBuild = options?.usesBuild ?? false;
+}
+
+/**
+ * Finds `x.ts` for `./x.js`, and src/model/index.ts for `#model/index.js`.
+ *
+ * @type {import("node:module").ResolveHook}
+ */
+export function resolve(specifier, context, next) {
+  const { parentURL = "" } = context;
+  const isSource = specifier.startsWith("#") && !usesBuild && TYPESCRIPT.test(parentURL);
+  const isOwn = /^[.].*[.]js$/.test(specifier) && !parentURL.includes("/node_modules/");
+  if (!isSource && !isOwn) return next(specifier, context);
+  const path = specifier.replace(/js$/, "ts");
+  const url = isSource ? new URL(path.slice(1), SOURCE) : new URL(path, parentURL);
+  return existsSync(url) ? { url: url.href, shortCircuit: true } : next(specifier, context);
+}
+
+/**
+ * Removes the types, which Node.js 20 cannot do by itself.
+ *
+ * @type {import("node:module").LoadHook}
+ */
+export function load(url, context, next) {
+  if (!TYPESCRIPT.test(url)) return next(url, context);
+  const file = fileURLToPath(url);
+  const { code, map, errors } = transformSync(file, readFileSync(file, "utf8"), {
+    sourcemap: true,
+    tsconfig: false,
+    typescript: { onlyRemoveTypeImports: true },
+  });
+  if (errors.length > 0) throw new SyntaxError(errors.map(({ message }) => message).join("\n"));
+  const encoded = Buffer.from(JSON.stringify({ ...map, sourcesContent: undefined })).toString("base64");
+  const source = `${code}\n//# sourceMappingURL=data:application/json;base64,${encoded}`;
+  return { format: "module", source, shortCircuit: true };
+}
