@@ -1,34 +1,46 @@
-import { existsSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { isInstalled, ROOT, runOrExit } from "./spawn.js";
+import { ROOT } from "./spawn.js";
 
-/** The Kubernetes binaries, which Debian lacks. Any that are already installed take precedence. */
-const FOLDER = join(ROOT, "node_modules", ".cache", "pointsman", "kubernetes");
+/** Links to the lab's Kubernetes, for the tests that run an API server without a cluster. */
+const FOLDER = join(ROOT, "node_modules", ".cache", "pointsman", "kubernetes", "bin");
 
-const PACKAGE_OF_PROGRAM = new Map([
-  ["kube-apiserver", "kubernetes-server"],
-  ["kubectl", "kubernetes-client"],
-]);
+/** Where a node has each program. The API server is only in its image. */
+const FOLDER_OF_PROGRAM = { kubectl: "usr/bin", "kube-apiserver": "var/lib/containerd" };
 
-/** Installs the programs for tests with a real API server, or prints what to install and exits 1. */
-export function installKubernetes() {
-  const missing = [...PACKAGE_OF_PROGRAM].filter(
-    ([program]) => !isInstalled(program) && !existsSync(join(FOLDER, "bin", program)),
-  );
-  if (missing.length === 0) return;
-  const programs = missing.map(([program]) => `\`${program}\``).join(" and ");
-  if (!isInstalled("micromamba")) {
-    process.stderr.write(
-      `The tests need ${programs}. Put them on the PATH, or install micromamba, then try again.\n`,
-    );
+/** Links to the Kubernetes in the lab's roots. */
+export async function installKubernetes() {
+  const root = await buildRoots();
+  rmSync(FOLDER, { recursive: true, force: true });
+  mkdirSync(FOLDER, { recursive: true });
+  for (const [program, folder] of Object.entries(FOLDER_OF_PROGRAM)) {
+    const files = readdirSync(join(root, folder), { recursive: true, withFileTypes: true });
+    const file = files.find(({ name }) => name === program);
+    if (file === undefined) throw new Error(`\`${join(root, folder)}\` has no \`${program}\`.`);
+    symlinkSync(join(file.parentPath, program), join(FOLDER, program));
+  }
+}
+
+/**
+ * Builds the lab's roots unless they are cached. Without `micromamba`, says so and exits 1.
+ *
+ * @returns {Promise<string>} The root with Kubernetes.
+ */
+async function buildRoots() {
+  // Not at the top, since it needs node_modules.
+  const { importTypeScript } = await import("./typescript.js");
+  const { canHaveKubernetes, ensureRoot } = await importTypeScript("src/hosts/lab/root/index.ts");
+  if (!canHaveKubernetes()) {
+    process.stderr.write("The tests need Kubernetes from conda-forge. Install micromamba, then try again.\n");
     process.exit(1);
   }
-  process.stdout.write(`Installing ${programs} from conda-forge.\n`);
-  const packages = missing.map(([, name]) => name);
-  runOrExit("micromamba", ["create", "-y", "-q", "-p", FOLDER, "-c", "conda-forge", ...packages]);
+  process.stdout.write("Preparing the lab's roots. The first time takes about three minutes.\n");
+  return ensureRoot("kubernetes");
 }
 
-/** @returns {string} The PATH on which these programs are found. */
+/** @returns {string} The PATH on which these programs come first. */
 export function pathWithKubernetes() {
-  return [process.env["PATH"] ?? "", join(FOLDER, "bin")].join(delimiter);
+  return [FOLDER, process.env["PATH"] ?? ""].join(delimiter);
 }
+
+if (process.argv[1] === import.meta.filename) await buildRoots();

@@ -17,5 +17,5 @@ if (process.getuid?.() !== 0) {
 }
 installNodePackages();
 installSystemPackages();
-installKubernetes();
+await installKubernetes();
 process.exitCode = runTests(["tools", "kernel", "hosts"], process.argv.slice(2), SHARE);
