@@ -21,7 +21,7 @@ open_kubeadm() {
 checked_kubeadm_line() {
   services=no trouble="line $n: \`$*\` is not a node command"
   empty "$R/node"
-  case $1:$# in kubeadm-snapshot:1 | kubeadm-certify:[12]) ;; *:1) return 1 ;; kubeadm-move:*[13579] | kubeadm-cluster:*[13579]) ;; *) return 1 ;; esac
+  case $1:$# in kubeadm-snapshot:1 | kubeadm-certify:[123]) ;; *:1) return 1 ;; kubeadm-move:*[13579] | kubeadm-cluster:*[13579]) ;; *) return 1 ;; esac
   shift
   are_addresses "$@" && trouble=''
 }
@@ -47,13 +47,13 @@ kubeadm_snapshot() {
   mv -f "$data/pointsman.db" "$ETCD_SNAPSHOTS/.pointsman" && mv -f "$ETCD_SNAPSHOTS/.pointsman" "$ETCD_SNAPSHOTS/$ID.db"
 }
 
-# kubeadm-certify [ADDRESS]: adds the address to the certificates of the API server and etcd, or restores them. Both read them again
+# kubeadm-certify [ADDRESS [VIRTUAL]]: adds the addresses to the certificates of the API server and etcd, or restores them. Both read them again
 # without a restart. kubeadm would replace key and certificate, which is not atomic, and drop names that its configuration lacks.
 kubeadm_certify() {
   for leaf in $(leaves); do
     file=$KUBE/pki/$leaf.crt kept=$R/${leaf#*/}
-    if [ $# = 1 ]; then
-      cp "$file" "$kept.old" && sign_again "$KUBE/pki/$leaf" "$1" >"$kept.new" && to_disk && filter_file "$file" cat "$kept.new" ||
+    if [ $# != 0 ]; then
+      cp "$file" "$kept.old" && sign_again "$KUBE/pki/$leaf" "$*" >"$kept.new" && to_disk && filter_file "$file" cat "$kept.new" ||
         { say "cannot add $1 to $file"; return 1; }
     elif cmp -s "$file" "$kept.new"; then # one that was renewed since has another key
       filter_file "$file" cat "$kept.old" || return
@@ -63,13 +63,14 @@ kubeadm_certify() {
 }
 leaves() { say apiserver && { ! has_manifest etcd || say etcd/server etcd/peer; }; }
 is_serving() { said=$(own_api --tls-server-name "$served" --request-timeout 3s get --raw /readyz 2>&1) || { sleep 1; return 1; }; }
-# Prints certificate $1 with the same key, subject and dates, and address $2. OpenSSL before 3.0 signs only self-signed certificates.
+# Prints certificate $1 with the same key, subject and dates, and the addresses in $2. OpenSSL before 3.0 signs only self-signed certificates.
 sign_again() {
-  openssl x509 -in "$1.crt" -noout -ext subjectAltName,extendedKeyUsage | awk -v new="IP:$2" '
+  openssl x509 -in "$1.crt" -noout -ext subjectAltName,extendedKeyUsage | awk -v new="$2" '
     BEGIN { print "keyUsage=critical,digitalSignature,keyEncipherment\nbasicConstraints=critical,CA:FALSE\nauthorityKeyIdentifier=keyid" }
     /^X509v3/ { are_names = /Alternative/; next }
     !are_names { print "extendedKeyUsage=" $0; next }
-    { gsub(/IP Address/, "IP"); print "subjectAltName=" $0 (index($0 ",", new ",") ? "" : "," new); found = 1 }
+    { gsub(/IP Address/, "IP"); for (at = split(new, ip); at; at--) if (!index($0 ",", "IP:" ip[at] ",")) $0 = $0 ",IP:" ip[at] }
+    { print "subjectAltName=" $0; found = 1 }
     END { exit !found }' >"$R/extensions" || return
   openssl x509 -in "$1.crt" -signkey "$1.key" -clrext -preserve_dates |
     openssl x509 -CA "${1%/*}/ca.crt" -CAkey "${1%/*}/ca.key" -set_serial "0x$(openssl rand -hex 16)" -clrext -preserve_dates -extfile "$R/extensions"

@@ -29,8 +29,8 @@ export interface EndpointSettings {
   readonly holder: AddressHolder | null;
 }
 
-/** The programs that can keep a virtual address on one server at a time. */
-export const HOLDER_PROGRAMS = ["keepalived", "kube-vip"] as const;
+/** The programs that can keep a virtual address on one server at a time. `other` is the operator's, such as a load balancer. */
+export const HOLDER_PROGRAMS = ["keepalived", "kube-vip", "other"] as const;
 
 /** One server's part in keeping the virtual address; addresses are dotted quads. */
 export interface AddressHolder {

@@ -300,7 +300,7 @@ export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
 export { ruleText } from "./rule-text.js";
 export { withNicsOf } from "./same-hardware.js";
 export { parseServerUrl, type ServerUrl } from "./server-url.js";
-export { addedSans, movedHolder } from "./settings/endpoint.js";
+export { addedSans, movedEndpoint, movedHolder } from "./settings/endpoint.js";
 export { needsFiles, needsRestart, settingKind, settingProbe, settingsBetween } from "./settings/kinds.js";
 export { mapHosts, type Port, type Segment, type Snapshot } from "./snapshot.js";
 export { findSshPorts, type SshPorts, sshTarget } from "./ssh-ports.js";

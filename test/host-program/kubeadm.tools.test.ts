@@ -234,7 +234,7 @@ describe("The MTU in the CNI's config", () => {
 });
 
 describe("The certificate of an API server", () => {
-  const CERTIFY = { forward: ["kubeadm-certify 10.1.0.3"], revert: ["kubeadm-certify"] };
+  const CERTIFY = { forward: ["kubeadm-certify 10.1.0.3 10.1.0.9"], revert: ["kubeadm-certify"] };
   const LEAF = `${PKI}/apiserver.crt`;
 
   function openServer(): StandInHost {
@@ -248,7 +248,7 @@ describe("The certificate of an API server", () => {
     return host;
   }
 
-  it("gains the new address, keeps all else, and comes back", () => {
+  it("gains the new addresses, keeps all else, and comes back", () => {
     const host = openServer();
     const old = new X509Certificate(read(host, LEAF));
     host.bring(CERTIFY, "switch");
@@ -261,7 +261,7 @@ describe("The certificate of an API server", () => {
       one.publicKey.export({ format: "jwk" }),
     ];
     expect(kept(signed)).toEqual(kept(old));
-    expect(signed.subjectAltName).toBe(`${old.subjectAltName}, IP Address:10.1.0.3`);
+    expect(signed.subjectAltName).toBe(`${old.subjectAltName}, IP Address:10.1.0.9, IP Address:10.1.0.3`);
     expect(signed.verify(new X509Certificate(read(host, `${PKI}/ca.crt`)).publicKey)).toBe(true);
     host.run("revert run-p1");
     expect([read(host, LEAF), host.log()]).toEqual([old.toString(), []]);

@@ -23,7 +23,10 @@ export function balancedService(name: string, more = ""): string {
 
 /** kube-vip's DaemonSet, with these variables switched on. */
 export function kubeVip(...names: readonly string[]): string {
-  const env = [...names.map((name) => ({ name, value: "true" })), { name: "bgp_peerpass", value: SECRET }];
+  const env = [
+    ...names.map((each) => each.split("=")).map(([name, value = "true"]) => ({ name, value })),
+    { name: "bgp_peerpass", value: SECRET },
+  ];
   const template = {
     metadata: { labels: { app: "vip" } },
     spec: { containers: [{ name: "c", image: "c", env }] },

@@ -100,9 +100,16 @@ describe("A pool that cannot be read", () => {
 });
 
 describe("A virtual IP outside the servers' subnet", () => {
+  it("is only a warning if the router may lead to a load balancer, and kube-vip does not claim it", () => {
+    const given = { ofCluster: "vip: 10.9.0.1" };
+    for (const files of [site(given), withRouter("Gateway=10.0.0.2", given)])
+      expect(found("", files)).toEqual(["warning vip-outside-subnets"]);
+    expect(found(kubeVip("address=10.9.0.1"), site(given))).toEqual(["error vip-outside-subnets"]);
+  });
+
   it("is an error, unless BGP announces it or another host has it", () => {
     const given = { ofCluster: "vip: 10.9.0.1" };
-    expect(found("", site(given))).toEqual(["error vip-outside-subnets"]);
+    expect(found("", withRouter("", given))).toEqual(["error vip-outside-subnets"]);
     expect(found(kubeVip("bgp_enable"), site(given))).toEqual([]);
     expect(found("", withRouter("Address=10.9.0.1/32", given))).toEqual([]);
   });

@@ -1,5 +1,5 @@
-import { type Host, networkOf } from "#model/index.js";
-import { contains, formatIPv4 } from "#model/ip/index.js";
+import { type Host, isDescribedByFacts, networkOf, type Route } from "#model/index.js";
+import { contains, formatIPv4, type IPv4 } from "#model/ip/index.js";
 import { type ClusterView, clustersOf, endpointOf } from "../facts/cluster-view.js";
 import { findStranded } from "../facts/pool-facts.js";
 import { allAddresses } from "../facts/topology.js";
@@ -26,17 +26,22 @@ function checkCluster(input: CheckInput, { name, vip, members, source }: Cluster
     [content["bgp_enable"], content["vip_routingtable"]].includes("true"),
   );
   if (isOfProxy || isRouted) return [];
-  // In a subnet behind a router it may be a load balancer's, unless the servers are leaving that subnet.
+  const address = formatIPv4(vip);
   const isNear = (host: Host | undefined): boolean =>
     host?.addresses.some((own) => contains(networkOf(own), vip)) === true;
-  const mayBeProxy =
-    [...input.snapshot.hosts.values()].some(isNear) &&
-    !servers.some((host) => isNear(host) || isNear(input.today?.hosts.get(host.id)));
-  const address = formatIPv4(vip);
+  const isOfServers =
+    servers.some((host) => isNear(host) || isNear(input.today?.hosts.get(host.id))) ||
+    input.balancers?.objects.some(
+      ({ content }) => (content["address"] ?? content["vip_address"]) === address,
+    );
+  const mayBeProxy = !isOfServers && servers.every((host) => isRoutedOn(input, host, vip));
+  const rest = mayBeProxy
+    ? "so it works only if a load balancer behind their router has it"
+    : "and no route leads it to them";
   return [
     {
       severity: mayBeProxy ? "warning" : "error",
-      message: `The virtual IP \`${address}\` of \`${name}\` is in no subnet of its servers, and no route leads it to them.`,
+      message: `The virtual IP \`${address}\` of \`${name}\` is in no subnet of its servers, ${rest}.`,
       host: null,
       source,
       evidence: fewLines(
@@ -48,4 +53,13 @@ function checkCluster(input: CheckInput, { name, vip, members, source }: Cluster
         "Keep its subnet until a change file with `vip` has moved it. If a router or a load balancer serves it, add that device and its route to the fleet file.",
     },
   ];
+}
+
+/** Whether a server's router has a route to an address, or may have one. */
+function isRoutedOn({ snapshot }: CheckInput, server: Host, ip: IPv4): boolean {
+  const leads = ({ type, destination }: Route): boolean => type === "unicast" && contains(destination, ip);
+  return server.routes.filter(leads).some(({ gateway }) => {
+    const router = allAddresses(snapshot).find(({ address }) => address.ip === gateway)?.host;
+    return router === undefined || isDescribedByFacts(router) || router.routes.some(leads);
+  });
 }

@@ -10,10 +10,10 @@ import {
   findRemovedSysctls,
   foreseeObjects,
   isResolverFile,
-  isSettledByClusterSteps,
   isSettledByDnsSteps,
   type Obstacle,
   offerCoreDnsRestart,
+  withoutMovedPins,
 } from "#plan/guarded/index.js";
 import { planIntent } from "#plan/planner/index.js";
 import { evaluateHosts } from "#plan/review/index.js";
@@ -187,9 +187,7 @@ function planGuarded(
   if (!hasFile(proved.outcome)) return { ...proved, file: null };
   const caveats = [
     ...work.caveats,
-    ...proved.caveats.filter(
-      (caveat) => !isSettledByDnsSteps(caveat, steps) && !isSettledByClusterSteps(caveat, steps),
-    ),
+    ...withoutMovedPins(proved.caveats, steps).filter((caveat) => !isSettledByDnsSteps(caveat, steps)),
     ...offerCoreDnsRestart(steps, planIntent(before, after).clusters, whole.lines),
     ...findIgnoredDns(steps, whole.lines, before.snapshot),
     ...findRemovedSysctls(steps),

@@ -2,6 +2,7 @@ import { findRunbookOnly } from "#apply/prepare/index.js";
 import { evaluateRules } from "#edit/firewall/index.js";
 import { findPinCaveats } from "#edit/pins/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
+import { findRemainingVips } from "#plan/guarded/index.js";
 import { findBadState, type PlanIntent, type PlanOutcome, planIntent } from "#plan/planner/index.js";
 import {
   admitEndedLeases,
@@ -47,6 +48,7 @@ export function reviewChange(change: SearchedChange, isGuarded = false): Omit<Pl
   const files = hasFile(outcome) ? findChangedFiles(before, after) : [];
   const caveats = [
     ...(after.caveats ?? []).map((message) => ({ kind: "request", message }) as const),
+    ...(outcome.kind === "proved" ? findRemainingVips(change) : []),
     ...[...ends, ...findUnknownRules(checked.findings)].filter(isAbout(outcome)),
     ...ofRules,
     ...findDnsCaveats(outcome, lines, isGuarded),

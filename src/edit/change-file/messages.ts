@@ -125,6 +125,10 @@ export const vipMistake = {
     message: `A virtual IP needs at least two servers, but cluster \`${cluster}\` has one.`,
     hint: "Add more servers first.",
   })),
+  noEndpoint: error("no-vip", (cluster: string) => ({
+    message: `Cluster \`${cluster}\` has no virtual IP, and on kubeadm only an existing one can be replaced.`,
+    hint: "If its `controlPlaneEndpoint` is one, set it as `vip` in the fleet file.",
+  })),
   unread: error("no-k3s", (cluster: string, hosts: readonly string[]) => ({
     message: `No k3s or RKE2 config was found for these nodes of \`${cluster}\`: ${listed(hosts)}.`,
     hint: "Add the file to each host's `configuration` in the fleet file.",
@@ -135,7 +139,7 @@ export const vipMistake = {
   })),
   offLink: error("vip-off-link", (address: string, hosts: readonly string[]) => ({
     message: `\`${address}\` is not a usable address in any subnet of ${listed(hosts)}.`,
-    hint: "Choose one in the subnet that all servers share.",
+    hint: "Choose one in the subnet that all servers share. For a load balancer or BGP, add `vipHolder: other`.",
   })),
 } as const;
 
@@ -160,8 +164,10 @@ export const note = {
     `${host}: make sure that \`${link}\` supports MTU ${mtu}. The MTU of a device without a login is not checked.`,
   fleetVip: (cluster: string, address: string): string =>
     `After the change, add \`vip: ${address}\` under \`${cluster}\` in the fleet file. Make sure that the address is unused outside the fleet, and not in a DHCP pool.`,
-  oldVip: (address: string, holder: string): string =>
-    `The old virtual IP \`${address}\` stays up. Move kubeconfigs and DNS records to the new one, and then remove it from ${holder}.`,
+  nixosVip: (address: string): string =>
+    `On NixOS, each restart activates the planned system, which lacks a keepalived that you configure meanwhile. Better add \`${address}\` to \`services.keepalived.vrrpInstances\`, deploy that, and plan again with \`vipHolder: other\`.`,
+  vipStays: (address: string): string =>
+    `The virtual IP \`${address}\` stays in the old subnet. To move it first, bring up another, and plan with \`vip\` and \`vipHolder: other\`.`,
   fleetBackend: (cluster: string, backend: string): string =>
     `The fleet file has (or defaults to) \`backend: ${backend}\` for \`${cluster}\`. Update it along with these edits.`,
   /** The assumptions about a router, as a sentence for the operator. */

@@ -1,9 +1,16 @@
 import type { ChangeEntry } from "#formats/change/index.js";
 import { moveAddress } from "#formats/pins/index.js";
-import { type Cluster, type Fleet, type Issue, joinPortOf, parseServerUrl } from "#model/index.js";
+import {
+  type Cluster,
+  DISTRIBUTIONS,
+  type Fleet,
+  type Issue,
+  joinPortOf,
+  parseServerUrl,
+} from "#model/index.js";
 import { broadcastOf, contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
 import type { SubnetMove } from "#model/pools/index.js";
-import { hasNixos } from "#plan/guarded/index.js";
+import { hasNixos } from "#plan/planner/index.js";
 import type { ChangeContext } from "./granting.js";
 import type { HostAim } from "./host-aim.js";
 import { note, vipMistake } from "./messages.js";
@@ -23,14 +30,14 @@ export function applyVip(context: ChangeContext, cluster: Cluster, entry: VipEnt
   }
   const address = formatIPv4(entry.ip);
   for (const aim of cluster.servers.flatMap(({ host }) => byHost.get(host) ?? []))
-    aim.newSan = aim.configuration.k3s?.tlsSans.includes(address) === true ? null : address;
+    aim.newSan = aim.configuration.k3s?.tlsSans.includes(address) === false ? address : null;
   for (const aim of [...cluster.servers, ...cluster.agents].flatMap(({ host }) => byHost.get(host) ?? []))
     if (aim.server !== null)
       aim.server = `https://${address}:${parseServerUrl(aim.server)?.port ?? joinPortOf(cluster)}`;
   if (cluster.vip === entry.ip) return;
   setVip(context, { ...cluster, newHolder: entry.holder }, entry.ip);
-  if (cluster.vip !== null && (entry.holder === "kube-vip" || hasNixos(cluster, context.fleet)))
-    context.caveats.push(note.oldVip(formatIPv4(cluster.vip), entry.holder));
+  if (entry.holder === "keepalived" && hasNixos(cluster, context.fleet))
+    context.caveats.push(note.nixosVip(address));
 }
 
 /**
@@ -41,9 +48,13 @@ export function renumberVips(context: ChangeContext, move: SubnetMove): readonly
   const { fleet, byHost } = context;
   return fleet.clusters.flatMap((cluster) => {
     const { vip } = cluster;
-    if (vip === null || !contains(move.from, vip) || hasNixos(cluster, fleet)) return [];
+    if (vip === null || !contains(move.from, vip)) return [];
     const isStated = [...byHost.values()].some(({ addresses }) => addresses.some(({ ip }) => ip === vip));
-    if (isStated || findUnread(byHost, cluster).length > 0) return [];
+    if (isStated) return [];
+    if (hasNixos(cluster, fleet) || findUnread(byHost, cluster).length > 0) {
+      context.caveats.push(note.vipStays(formatIPv4(vip)));
+      return [];
+    }
     const young = moveAddress(vip, [move]);
     setVip(context, cluster, young);
     return [[vip, young]];
@@ -64,20 +75,33 @@ export function withVips(fleet: Fleet, changed: ChangeContext["withNewVip"]): Fl
 
 function checkCluster(byHost: Aims, cluster: Cluster, { source }: VipEntry): Issue | null {
   const { name, servers, vip } = cluster;
+  if (vip === null && DISTRIBUTIONS[cluster.distribution].storesAddresses)
+    return vipMistake.noEndpoint(source, name);
   if (servers.length < 2 && vip === null) return vipMistake.oneServer(source, name);
   const silent = findUnread(byHost, cluster);
   return silent.length === 0 ? null : vipMistake.unread(source, name, silent);
 }
 
-function findUnread(byHost: Aims, { servers, agents }: Cluster): readonly string[] {
+function findUnread(byHost: Aims, { servers, agents, distribution }: Cluster): readonly string[] {
+  if (DISTRIBUTIONS[distribution].storesAddresses) return [];
   return [...servers, ...agents]
     .map(({ host }) => host)
     .filter((host) => (byHost.get(host)?.configuration.k3s ?? null) === null);
 }
 
-/** The address fails over by ARP, so it must be on-link for every server. */
-function checkAddress(byHost: Aims, { servers }: Cluster, { ip, source }: VipEntry): Issue | null {
+/** The address fails over by ARP, so it must be on-link for every server. A load balancer may have it already, and anywhere. */
+function checkAddress(
+  byHost: Aims,
+  { servers, agents }: Cluster,
+  { ip, holder, source }: VipEntry,
+): Issue | null {
   const address = formatIPv4(ip);
+  if (holder === "other") {
+    const node = [...servers, ...agents].find(({ host }) =>
+      byHost.get(host)?.addresses.some((own) => own.ip === ip),
+    );
+    return node === undefined ? null : vipMistake.taken(source, address, node.host);
+  }
   const user = [...byHost.values()].find(
     ({ booted }) =>
       booted.addresses.some((one) => one.ip === ip) || booted.routes.some(({ gateway }) => gateway === ip),

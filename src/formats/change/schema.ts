@@ -104,7 +104,7 @@ const entry = z.strictObject({
   vipHolder: z
     .enum(HOLDER_PROGRAMS)
     .optional()
-    .describe("The program that holds the virtual IP. Defaults to keepalived."),
+    .describe("What holds the virtual IP. Defaults to keepalived, unless kube-vip has the old one."),
 });
 
 const forwarded = text(

@@ -1,5 +1,7 @@
 import { isSameValue } from "../compare/same-value.js";
+import type { NodeMove } from "../host.js";
 import type { AddressHolder, EndpointSettings, SettingsStep } from "../host-setting.js";
+import { parseServerUrl } from "../server-url.js";
 import type { SettingKind, SettingPass } from "./kind.js";
 
 type Step = SettingsStep<EndpointSettings>;
@@ -12,7 +14,7 @@ export const ENDPOINT: SettingKind<EndpointSettings> = {
   needsFiles: ({ from, to }) => !isSameValue({ ...from, holder: to.holder, earlySans: to.earlySans }, to),
   commands: () => [],
   passes,
-  probe: ({ holder }) => (holder === null ? {} : { vip: holder }),
+  probe: ({ holder }) => (holder === null || holder.program === "other" ? {} : { vip: holder }),
 };
 
 /** A server that gets both new names and another URL restarts twice: the URL may lead to a server that lacks the names until then. */
@@ -39,6 +41,14 @@ export function addedSans({ from, to }: SettingsStep): readonly string[] {
   if (from.kind !== "endpoint" || to.kind !== "endpoint") return [];
   const known = new Set([...from.tlsSans, ...from.earlySans]);
   return [...to.tlsSans, ...to.earlySans].filter((name) => !known.has(name));
+}
+
+/** The addresses in a member's URL before and after a step; null unless they differ. */
+export function movedEndpoint({ from, to }: SettingsStep): NodeMove | null {
+  const [oldIp = null, newIp = null] = [from, to].map((end) =>
+    end.kind === "endpoint" ? parseServerUrl(end.server)?.ip : null,
+  );
+  return oldIp === null || newIp === null || oldIp === newIp ? null : { oldIp, newIp };
 }
 
 /** The holder that a step starts or stops, or null. */

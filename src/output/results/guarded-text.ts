@@ -51,12 +51,12 @@ export function listGuardedEntries({ guarded }: GuardedPlan, hasContext: boolean
     lines: listCommands(step),
   }));
   const starts = steps.flatMap(({ host, movedVip: vip }) => {
-    if (vip?.start === undefined) return [];
-    const lines = listCommands({ activations: [vip.start.activation], checks: [] });
+    if (vip === undefined) return [];
+    const lines = listCommands({ activations: [vip.start], checks: [] });
     return {
       kind: "commands" as const,
       host,
-      name: `bring ${vip.to} up in the phase that adds the new addresses, as root`,
+      name: `bring ${vip.to} up ${vip.beside ? "with the new addresses" : "in phase 1"}, as root`,
       lines,
     };
   });

@@ -32,11 +32,9 @@ export function listHolderCommands({ phases }: Pick<PlanView, "phases">): readon
     .flatMap(({ host, forward }) =>
       forward.flatMap(({ operation }) => holderOf(operation) ?? []).map((holder) => ({ host, holder })),
     )
-    .filter(({ holder }) => holder.isAutomatic);
-  if (started[0] === undefined) return [];
-  const lines = listCommands({ activations: [startKeepalived(started[0].holder)], checks: [] }).map(
-    (line) => `  ${line}`,
-  );
+    .filter(({ holder }) => holder.isAutomatic && holder.replaces === undefined);
+  if (started.length === 0) return [];
+  const lines = listCommands({ activations: [startKeepalived()], checks: [] }).map((line) => `  ${line}`);
   return [
     { title: `keepalived on ${hostList(started.map(({ host }) => host))}, as root:`, text: lines.join("\n") },
   ];

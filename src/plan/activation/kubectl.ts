@@ -15,7 +15,13 @@ export interface ObjectChange {
 type Lines = Readonly<Record<"save" | "activate" | "undo", string>>;
 
 /** Waits for a controller, or for an API server that is starting. */
-const RETRY = 'retry() { for i in $(seq 25); do "$@" >/dev/null 2>&1 && return; sleep 1; done; "$@"; }';
+export const RETRY =
+  'retry() { for i in $(seq 25); do "$@" >/dev/null 2>&1 && return; sleep 1; done; "$@"; }';
+
+/** Defines `k`. sudo may have left its directory out. */
+export function defineKubectl(kubectl: string): string {
+  return `unset KUBECONFIG; PATH=$PATH:/usr/local/bin:/opt/bin; k() { ${kubectl} --request-timeout=10s "$@"; }`;
+}
 
 /** Changes objects in this order, and waits until no Service has one of the `lost` addresses any more. */
 export function changeObjects(
@@ -31,8 +37,7 @@ export function changeObjects(
     undo: inTurn(...all("undo").toReversed()),
   };
   const { save, activate, undo } = lost.length === 0 ? own : withServices(own, changes, lost);
-  // sudo may have left these directories out.
-  const define = `unset KUBECONFIG; PATH=$PATH:/usr/local/bin:/opt/bin; k() { ${kubectl} --request-timeout=10s "$@"; }`;
+  const define = defineKubectl(kubectl);
   return {
     tool: "kubectl",
     save: `${define}; ${save}`,

@@ -1,4 +1,4 @@
-import type { Activation, AddressHolder } from "#model/index.js";
+import type { Activation } from "#model/index.js";
 import { type ActivatedFile, changesMatches, writtenPaths } from "./activated-file.js";
 import {
   fail,
@@ -12,7 +12,6 @@ import {
   withLog,
   withoutWarnings,
 } from "./shell-lines.js";
-import { copyVrrpInstance } from "./vrrp-instance.js";
 
 /** resolved cannot reload before systemd 256. Its warning about a bad server or domain names no file. */
 export function resolved(files: readonly ActivatedFile[]): Activation {
@@ -80,12 +79,8 @@ export function keepalived(files: readonly ActivatedFile[]): Activation {
   };
 }
 
-/**
- * Brings a virtual IP up. For a cluster's first, keepalived starts with a generated config, whose health check needs curl. One that runs
- * already would lose its addresses.
- */
-export function startKeepalived({ address, replaces }: AddressHolder): Activation {
-  if (replaces !== undefined) return copyVrrpInstance([[replaces, address]]);
+/** Starts keepalived for a cluster's first virtual IP. The generated config needs curl. One that runs already would lose its addresses. */
+export function startKeepalived(): Activation {
   const { save = "", ...rest } = keepalived([]);
   const refusal = fail(
     "keepalived already runs: add the address to its config, and set vip in the fleet file",

@@ -46,8 +46,10 @@ export const GUARDED_PASSES = [
 const movedVip = z.strictObject({
   from: z.ipv4(),
   to: z.ipv4(),
-  /** Brings the new one up during a renumbering, in the proved step that gives the host this address. */
-  start: z.strictObject({ address: z.ipv4(), activation }).exactOptional(),
+  /** Brings the new one up, within a proved step. */
+  start: activation,
+  /** In a renumbering, that is the step that gives the host this address. */
+  beside: z.ipv4().exactOptional(),
 });
 
 const guardedStep = z.strictObject({

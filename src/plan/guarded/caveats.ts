@@ -76,14 +76,29 @@ export function isSettledByDnsSteps({ pins }: Caveat, steps: readonly GuardedSte
   );
 }
 
+/** Drops the hard-coded addresses that steps on the cluster move. The note that follows them says when to update one, if any is left. */
+export function withoutMovedPins(
+  caveats: readonly Caveat[],
+  steps: readonly GuardedStep[],
+): readonly Caveat[] {
+  const left = caveats.filter((caveat) => !isSettledByClusterSteps(caveat, steps));
+  const needsBoth = ({ pins }: Caveat): boolean => pins?.when === "both-held";
+  if (left.some(needsBoth) || !caveats.some(needsBoth)) return left;
+  const note = caveats.find(({ kind, pins }) => kind === "pins" && pins === undefined);
+  return left.filter((caveat) => caveat !== note);
+}
+
 /** Whether a caveat only names pools or a virtual IP that the steps move. A manifest on a host is not among those. */
-export function isSettledByClusterSteps({ pins }: Caveat, steps: readonly GuardedStep[]): boolean {
+function isSettledByClusterSteps({ pins }: Caveat, steps: readonly GuardedStep[]): boolean {
   if (pins?.kind === "metallb")
     return steps.some(({ pass }) => pass === "pools") && pins.places.every(({ hosts }) => hosts.length === 0);
   const moved = new Set(steps.flatMap(({ movedVip }) => movedVip?.from ?? []));
-  const names = pins?.kind === "keepalived" ? pins.places.flatMap((place) => place.names) : [];
+  const names =
+    pins?.kind === "keepalived" || pins?.kind === "kube-vip"
+      ? pins.places.flatMap((place) => place.names)
+      : [];
   return (
     names.some(({ old }) => moved.has(old)) &&
-    names.every((name) => moved.has(name.old) || name.new !== undefined)
+    names.every((name) => moved.has(name.old) || (pins?.kind === "keepalived" && name.new !== undefined))
   );
 }

@@ -122,6 +122,7 @@ const WITH_VIP = {
   joinBy: "10.0.0.10",
   settings: onServers("tls-san: [10.0.0.10]\n"),
 };
+const RENUMBER = "hosts: all, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 }";
 const OLD_VIP = ["old-vip s1", "old-vip s2", "old-vip s3"];
 
 describe("A new value for the virtual IP", () => {
@@ -141,25 +142,49 @@ describe("A new value for the virtual IP", () => {
     expect(read.plan.gaps).toMatchObject([{ cause: "vip-moves", addresses: ["10.0.0.10"], phase: 8 }]);
   });
 
-  it("gets a second kube-vip, and leaves the first to the operator", () => {
+  it.each(["cluster: c, vip: 10.0.0.20", RENUMBER])(
+    "gets a copy of a kube-vip that uses ARP: %s",
+    (entry) => {
+      const result = planGuarded(changing(entry, WITH_VIP), kubeVip("address=10.0.0.10", "vip_arp"));
+      expect(guardedStepsOf(storedPlan(result).plan)).toMatchObject([
+        { host: "s1", movedVip: { start: { tool: "kubectl" } } },
+      ]);
+    },
+  );
+
+  it("is left to the operator if kube-vip uses BGP, and then stops a renumbering", () => {
+    const kindOf = (entry: string) =>
+      planGuarded(changing(entry, WITH_VIP), kubeVip("address=10.0.0.10", "bgp_enable")).outcome.kind;
+    expect(["cluster: c, vip: 10.0.0.20", RENUMBER].map(kindOf)).toEqual(["proved", "unknown"]);
+  });
+
+  it("gets a second kube-vip, and leaves an unknown first one to the operator", () => {
     const { plan } = storedPlan(planChangeFile(withChange("vip: 10.0.0.20, vipHolder: kube-vip", WITH_VIP)));
     expect([plan.result, plan.caveats?.[0]?.kind]).toEqual(["proved", "request"]);
   });
 });
 
 describe("A renumbering", () => {
-  const RENUMBER = "hosts: all, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 }";
-
   it("takes the virtual IP and the pools of manifests along, without an option", () => {
     const result = planChangeFile({ ...changing(RENUMBER, WITH_VIP, "."), "lb.yaml": POOLS.legacy(FROM) });
     expect(passesOf(result)).toEqual(["pools s1", ...OLD_VIP]);
     expect(guardedStepsOf(storedPlan(result).plan)[2]?.movedVip).toMatchObject({
       to: "10.1.0.10",
-      start: { address: "10.1.0.12" },
+      beside: "10.1.0.12",
     });
     const tree = typeof result === "string" ? null : result.after.tree;
     expect(tree?.readOriginal("lb.yaml")).toBe(POOLS.legacy("10.1.0.240-10.1.0.250"));
     expect(tree?.read("s2.yaml")).toBe("server: https://10.1.0.10:6443\ntls-san: [10.1.0.10]\n");
+  });
+
+  it("leaves no advice on a kube-vip that it moves", () => {
+    const files = {
+      ...changing(RENUMBER, WITH_VIP, "."),
+      "kube-vip.yaml": kubeVip("address=10.0.0.10", "vip_arp"),
+    };
+    const advice = (given: Files) =>
+      storedPlan(planChangeFile(given)).plan.caveats?.filter(({ kind }) => kind === "pins");
+    expect(advice(files)).toEqual(advice(changing(RENUMBER, WITH_VIP, ".")));
   });
 
   it("does not take a virtual IP in a snapshot for an address of its holder", () => {

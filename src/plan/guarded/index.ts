@@ -10,14 +10,14 @@ export {
   findGuardedCaveats,
   findIgnoredDns,
   findRemovedSysctls,
-  isSettledByClusterSteps,
   isSettledByDnsSteps,
   offerCoreDnsRestart,
+  withoutMovedPins,
 } from "./caveats.js";
 export { isResolverFile } from "./dns-servers.js";
 export { findObjectChanges, foreseeObjects, listCoveredManifests } from "./object-changes.js";
 export { findLooseFiles, findPathInTree, readPlacedFiles } from "./places.js";
 export { findStrandedService } from "./pool-steps.js";
 export { MAX_GUARDED_BYTES, type Obstacle, refuseFile, refuseHost } from "./refusals.js";
-export { findMovedVips, hasNixos } from "./vip-steps.js";
+export { findMovedVips, findRemainingVips } from "./vip-steps.js";
 export type { PlannedWork } from "./work.js";

@@ -1,58 +1,65 @@
 import { moveAddress } from "#formats/pins/index.js";
-import { type Cluster, err, type Fleet, type HostId, ok } from "#model/index.js";
+import { type Activation, type Cluster, DISTRIBUTIONS, err, type HostId, ok } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { type AddressPairs, copyVrrpInstance, removeVrrpInstance } from "#plan/activation/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
+import {
+  type AddressPairs,
+  copyKubeVip,
+  copyVrrpInstance,
+  removeVrrpInstance,
+  retireKubeVip,
+} from "#plan/activation/index.js";
+import type { Caveat, GuardedGap } from "#plan/file/index.js";
+import { findVipHolding, type NetworkEnds, type VipHolding } from "#plan/planner/index.js";
 import { commandStep, type FoundWork, joinWork } from "./work.js";
 
 /** A cluster whose virtual IP a change file replaces. */
-interface MovedVip {
+interface MovedVip extends VipHolding {
   readonly cluster: Cluster;
   readonly from: string;
   readonly to: string;
 }
 
-/** The virtual IPs that Pointsman itself has to move. With kube-vip and on NixOS the operator does. */
-export function findMovedVips({ after }: NetworkEnds): readonly MovedVip[] {
+/** The virtual IPs that Pointsman itself has to move. A renumbering has no manual step for one. */
+export function findMovedVips(ends: NetworkEnds): readonly MovedVip[] {
+  return findReplaced(ends).filter(({ isAutomatic }) => isAutomatic || ends.after.renumbered !== undefined);
+}
+
+/** Names the old virtual IPs that the operator has to take down. */
+export function findRemainingVips(ends: NetworkEnds): readonly Caveat[] {
+  return findReplaced(ends)
+    .filter(({ isAutomatic }) => !isAutomatic && ends.after.renumbered === undefined)
+    .map(({ from }) => ({
+      kind: "request",
+      message: `The old virtual IP \`${from}\` stays up. Move kubeconfigs and DNS records to the new one, and then remove it.`,
+    }));
+}
+
+/** The proved phases move the members to the new virtual IP. Then the servers give up the old one. */
+export function buildVipWork(ends: NetworkEnds, isLive: boolean): FoundWork {
+  return joinWork(
+    findMovedVips(ends).map((moved) => {
+      if (moved.isAutomatic && isLive) return buildSteps(moved, ends);
+      const message = moved.isAutomatic
+        ? `The virtual IP \`${moved.from}\` moves only in a proved plan that stops no node.`
+        : `The kube-vip that holds \`${moved.from}\` cannot be copied: it needs ARP, and a DaemonSet or a static pod of kubeadm.`;
+      return err({ message, hint: ends.after.renumbered === undefined ? "" : MOVE_FIRST });
+    }),
+  );
+}
+
+const MOVE_FIRST = "Move it out of the subnet first, with `vip` and `vipHolder: other` in a change file.";
+
+function findReplaced({ before, after }: NetworkEnds): readonly MovedVip[] {
   return (after.fleet?.clusters ?? []).flatMap((cluster) => {
-    const { oldVip, vip, newHolder } = cluster;
-    const isManual = newHolder === "kube-vip" || hasNixos(cluster, after.fleet);
-    return oldVip === undefined || vip === null || isManual
+    const { oldVip, vip } = cluster;
+    return oldVip === undefined || vip === null
       ? []
-      : { cluster, from: formatIPv4(oldVip), to: formatIPv4(vip) };
+      : { cluster, from: formatIPv4(oldVip), to: formatIPv4(vip), ...findVipHolding(cluster, before) };
   });
 }
 
-/** The proved phases move the members to the new virtual IP. Then each server gives up the old one. */
-export function buildVipWork(ends: NetworkEnds, isLive: boolean): FoundWork {
-  return joinWork(
-    findMovedVips(ends).map((moved) => refuseMove(moved, ends, isLive) ?? buildSteps(moved, ends)),
-  );
-}
-
-/** Whether a server runs NixOS, where only a module can change keepalived. */
-export function hasNixos({ servers }: Cluster, fleet: Fleet | null): boolean {
-  return servers.some(({ host }) => fleet?.hosts.find(({ id }) => id === host)?.os === "nixos");
-}
-
-function refuseMove({ from }: MovedVip, { before, after }: NetworkEnds, isLive: boolean): FoundWork | null {
-  const isOfKubeVip = before.balancers?.objects.some(
-    ({ content }) => (content["address"] ?? content["vip_address"]) === from,
-  );
-  const hint =
-    after.renumbered === undefined
-      ? ""
-      : "Renumber the hosts by name, which leaves it in place, and keep its subnet on the router. Then move it with `vip`.";
-  if (isOfKubeVip)
-    return err({
-      message: `kube-vip holds the virtual IP \`${from}\`.`,
-      hint: hint || "Add `vipHolder: kube-vip`.",
-    });
-  if (isLive) return null;
-  return err({ message: `The virtual IP \`${from}\` moves only in a proved plan that stops no node.`, hint });
-}
-
-function buildSteps({ cluster, from, to }: MovedVip, { before, after }: NetworkEnds): FoundWork {
+function buildSteps(moved: MovedVip, { before, after }: NetworkEnds): FoundWork {
+  const { cluster, from, to, daemonSet } = moved;
   const hosts = cluster.servers.map(({ host }) => host);
   const pairsOf = (host: HostId): AddressPairs =>
     (before.snapshot.hosts.get(host)?.addresses ?? []).flatMap(({ ip, length }) => {
@@ -61,27 +68,33 @@ function buildSteps({ cluster, from, to }: MovedVip, { before, after }: NetworkE
         ? []
         : [[formatIPv4(ip), formatIPv4(next)] as const];
     });
-  const pairs: AddressPairs = [[from, to], ...hosts.flatMap(pairsOf)];
-  const steps = hosts.map((host) => {
-    const address = pairsOf(host)[0]?.[1];
-    const start = address !== undefined && { start: { address, activation: copyVrrpInstance(pairs) } };
-    return { ...commandStep(host, "old-vip", removeVrrpInstance(pairs)), movedVip: { from, to, ...start } };
+  const [start, stop] = chooseActivations(moved, hosts.flatMap(pairsOf));
+  const steps = (daemonSet === null ? hosts : hosts.slice(0, 1)).map((host) => {
+    const beside = pairsOf(host)[0]?.[1];
+    return {
+      ...commandStep(host, "old-vip", stop),
+      movedVip: { from, to, start, ...(beside && { beside }) },
+    };
   });
-  const message = `The virtual IP ${from} stops answering, after the nodes have moved to ${to}. Update kubeconfigs, DNS records and your copies of keepalived.conf.`;
-  const along = `The virtual IP moves too. keepalived must hold it, and ${to} must be unused. \`pointsman apply\` adds it to the certificates and brings it up before the nodes move; a runbook lacks those steps. The old one fails over when its holder moves.`;
-  return ok({
-    steps,
-    caveats: after.renumbered === undefined ? [] : [{ kind: "request", message: along }],
-    gaps: [
-      {
-        kind: "interruption",
-        cause: "vip-moves",
-        pass: "old-vip",
-        hosts,
-        addresses: [from],
-        seconds: null,
-        message,
-      },
-    ],
-  });
+  const gap: GuardedGap = {
+    ...{ kind: "interruption", cause: "vip-moves", pass: "old-vip" },
+    ...{ hosts, addresses: [from], seconds: null },
+    message: `The virtual IP ${from} stops answering, after the nodes have moved to ${to}. Update kubeconfigs, DNS records and your copies of ${moved.program}'s config.`,
+  };
+  const caveats = explain(moved, after.renumbered !== undefined);
+  return ok({ steps, gaps: [gap], caveats: caveats.map((message) => ({ kind: "request", message })) });
+}
+
+function chooseActivations(moved: MovedVip, servers: AddressPairs): readonly [Activation, Activation] {
+  const pairs: AddressPairs = [[moved.from, moved.to], ...servers];
+  if (moved.program === "keepalived") return [copyVrrpInstance(pairs), removeVrrpInstance(pairs)];
+  const { kubectl, ownKubectl } = DISTRIBUTIONS[moved.cluster.distribution];
+  const move = { ...moved, kubectl: ownKubectl ?? kubectl };
+  return [copyKubeVip(move), retireKubeVip(move)];
+}
+
+function explain({ program, to }: MovedVip, isRenumbered: boolean): readonly string[] {
+  const along = `The virtual IP moves too. ${program} must hold it, and ${to} must be unused. \`pointsman apply\` certifies it, brings it up and points the nodes at it; a runbook lacks those steps. The old one fails over when its holder moves, and a rollback interrupts both for one election. Update the backends of a proxy behind it yourself.`;
+  const copy = `A copy of kube-vip (0.6.1 or later) holds ${to}, without the metrics port. The original is removed, or restarts with only its Services, whose addresses then fail over. If Helm, Flux or k3s deploys it, do the same in its source. Do not give it ${to} while the copy runs.`;
+  return [...(isRenumbered ? [along] : []), ...(program === "kube-vip" ? [copy] : [])];
 }

@@ -45,3 +45,4 @@ export { settleEnds } from "./settle-ends.js";
 export { surveyUnknown } from "./survey-unknown.js";
 export { tryLeases } from "./try-leases.js";
 export { isRollback, revertCommands, revertOperations } from "./undo-step.js";
+export { findVipHolding, hasNixos, type VipHolding } from "./vip-holding.js";

@@ -2,20 +2,23 @@ import { hostSettingSchema } from "#formats/iproute2/index.js";
 import {
   type AddressHolder,
   type Cluster,
+  DISTRIBUTIONS,
   type EndpointSettings,
   type Host,
   type HostId,
   isSameValue,
   joinPortOf,
   parseServerUrl,
+  roleOf,
   type Snapshot,
   tellOwners,
 } from "#model/index.js";
-import { contains, formatIPv4, prefix } from "#model/ip/index.js";
+import { contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
 import { findChanges } from "#plan/search/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { noteBackends, type SnapshotEnds, withHosts } from "./note-backends.js";
 import { noteResizedPods } from "./note-pod-mtus.js";
+import { findVipHolding } from "./vip-holding.js";
 
 /** The two ends of a change, with their files. */
 export interface NetworkEnds {
@@ -63,18 +66,31 @@ function noteEndpoints(ends: NetworkEnds, clusters: readonly Cluster[]): Snapsho
 
 function noteCluster(cluster: Cluster, { before, after }: NetworkEnds): readonly Noted[] {
   if (cluster.distribution === "other") return [];
-  const holders = findHolders(cluster, after);
+  const holders = findHolders(cluster, { before, after });
   return [...cluster.servers, ...cluster.agents].flatMap(({ host }) => {
-    const [old, next] = [settingsOf(before, host, null), settingsOf(after, host, holders.get(host) ?? null)];
-    return old === null || next === null || isSameValue(old, next) ? [] : { host, before: old, after: next };
+    const [old, next] = DISTRIBUTIONS[cluster.distribution].storesAddresses
+      ? [storedSettings(cluster, host, cluster.oldVip ?? null), storedSettings(cluster, host, cluster.vip)]
+      : [settingsOf(before, host), settingsOf(after, host)];
+    if (old === null || next === null) return [];
+    const held = { ...next, holder: holders.get(host) ?? null };
+    return isSameValue(old, held) ? [] : { host, before: old, after: held };
   });
 }
 
-function settingsOf(network: Network, host: HostId, holder: AddressHolder | null): EndpointSettings | null {
+function settingsOf(network: Network, host: HostId): EndpointSettings | null {
   const k3s = network.configurations.get(host)?.k3s ?? null;
   if (k3s === null) return null;
   const tlsSans = [...new Set(k3s.tlsSans)].sort();
-  return { kind: "endpoint", tlsSans, earlySans: [], server: k3s.server, holder };
+  return { kind: "endpoint", tlsSans, earlySans: [], server: k3s.server, holder: null };
+}
+
+/** No reader sees kubeadm's certificates and kubeconfigs, so they are taken to name the virtual IP, with any port. Certificates keep the old one. */
+function storedSettings(cluster: Cluster, host: HostId, vip: IPv4 | null): EndpointSettings | null {
+  if (vip === null) return null;
+  const names = new Set([cluster.oldVip ?? vip, vip].map(formatIPv4));
+  const tlsSans = roleOf(cluster, host) === "server" ? [...names].sort() : [];
+  const server = `https://${formatIPv4(vip)}`;
+  return { kind: "endpoint", tlsSans, earlySans: [], server, holder: null };
 }
 
 /** No member is pointed at an address that no host has, and a member that joins by URL is not left without one. */
@@ -93,23 +109,25 @@ function canRestart(
   return ip === null || clusters.some(({ vip, servers }) => vip === ip || servers.some(isHeld));
 }
 
-/** keepalived is started on each server; kube-vip's pods are created for all servers from the first. */
-function findHolders(cluster: Cluster, { snapshot, fleet }: Network): ReadonlyMap<HostId, AddressHolder> {
-  const { vip, oldVip, newHolder: program, servers } = cluster;
-  if (vip === null || program === undefined) return new Map();
+/** keepalived and static pods are started on each server; anything else is started once, from the first. */
+function findHolders(cluster: Cluster, { before, after }: NetworkEnds): ReadonlyMap<HostId, AddressHolder> {
+  const { vip, oldVip, newHolder, servers } = cluster;
+  if (vip === null || newHolder === undefined) return new Map();
+  const { program, isAutomatic, daemonSet } = findVipHolding(cluster, before);
   const places = servers.flatMap(({ host }) => {
-    const state = snapshot.hosts.get(host);
-    const address = state?.addresses.find(({ ip, length }) => contains(prefix(ip, length), vip));
+    const address = after.snapshot.hosts
+      .get(host)
+      ?.addresses.find(({ ip, length, scope }) =>
+        program === "other" ? scope === "global" : contains(prefix(ip, length), vip),
+      );
     return address === undefined ? [] : { host, link: address.link, own: formatIPv4(address.ip) };
   });
   const old = oldVip !== undefined && { replaces: formatIPv4(oldVip) };
-  const isShared = program === "keepalived" || places.every(({ link }) => link === places[0]?.link);
+  const isOnEach = program === "keepalived" || (isAutomatic && daemonSet === null);
+  const isShared = isOnEach || places.every(({ link }) => link === places[0]?.link);
   return new Map(
-    places.slice(0, program === "keepalived" ? undefined : 1).map(({ host, link, own }) => {
+    places.slice(0, isOnEach ? undefined : 1).map(({ host, link, own }) => {
       const peers = places.filter((other) => other.host !== host).map((other) => other.own);
-      // On NixOS, only a module can add a service.
-      const isAutomatic =
-        program === "keepalived" && fleet?.hosts.find(({ id }) => id === host)?.os !== "nixos";
       const place = { link: isShared ? link : null, own, peers, ...(isAutomatic && { isAutomatic }) };
       return [host, { program, address: formatIPv4(vip), port: joinPortOf(cluster), ...place, ...old }];
     }),

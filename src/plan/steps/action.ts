@@ -111,8 +111,10 @@ export function isNodeOperation(operation: Operation): operation is NodeOperatio
 
 /** Whether `apply` restarts the node of a host: k3s and RKE2 for any reason, kubeadm for new addresses. */
 export function isDriven(host: Host): boolean {
-  const moves = host.owners?.moves;
-  return programOf(host) !== null || (moves !== undefined && !moves.isManual);
+  const { moves, settings } = host.owners ?? {};
+  return (
+    programOf(host) !== null || (moves !== undefined && !moves.isManual) || settings?.kind === "endpoint"
+  );
 }
 
 /** The program that runs the whole node of a host, if there is one. */

@@ -8,6 +8,7 @@ interface HolderFile {
 
 /** The configuration by which a server takes part in keeping the virtual address, ready to use; null if its own is edited instead. */
 export function holderFile(holder: AddressHolder): HolderFile | null {
+  if (holder.program === "other" || (holder.isAutomatic && holder.replaces !== undefined)) return null;
   if (holder.program === "kube-vip")
     return { name: `${nameKubeVip(holder)}.yaml`, text: renderKubeVip(holder) };
   return holder.replaces === undefined

@@ -1,15 +1,25 @@
-import { DISTRIBUTIONS, type Host, type NodeMove, type NodeMoves } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import {
+  addedSans,
+  DISTRIBUTIONS,
+  type Host,
+  movedEndpoint,
+  type NodeMove,
+  type NodeMoves,
+  type SettingsStep,
+} from "#model/index.js";
+import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
 import type { NodeOperation } from "./action.js";
 import { describeUrls, peerUrl } from "./render-etcd.js";
 
-/** What `apply` does to a kubeadm node in one step of a renumbering. */
+/** What `apply` does to a kubeadm node in one step towards new addresses. */
 export function summarizeKubeadmStep({ owners }: Host, operation: NodeOperation): string {
   if (operation.kind === "etcd-urls") return `set the ${describeUrls(operation)}; check the member list`;
   if (operation.kind === "etcd-certificates")
     return operation.names === "both"
       ? `save an etcd snapshot; add ${formatIPv4(operation.newIp)} to the certificates, without a restart`
       : "restore the old certificates";
+  if (operation.kind === "owner-acts" && operation.settings !== undefined)
+    return summarizeEndpoint(operation.settings);
   if (operation.kind === "owner-acts" && operation.serversAt !== undefined)
     return `if a kubeconfig names a server that moves, write its ${operation.serversAt} address and restart`;
   const ip = operation.kind === "etcd-restart" ? operation.ip : (operation.etcdPeer ?? operation.nodeIp);
@@ -20,13 +30,22 @@ export function summarizeKubeadmStep({ owners }: Host, operation: NodeOperation)
   return `update manifests, flags and kubeconfigs and restart the control plane${at}${cluster}; wait until the node is Ready`;
 }
 
+function summarizeEndpoint(step: SettingsStep): string {
+  const [move, [name]] = [movedEndpoint(step), addedSans(step)];
+  if (move !== null)
+    return `write ${formatIPv4(move.newIp)} into the kubeconfigs (on the first server also the ConfigMaps) and restart; wait until the node is Ready`;
+  return name === undefined
+    ? "restore the old certificates"
+    : `add ${name} to the certificates, without a restart`;
+}
+
 /**
- * The same step without `apply`, as root on the node, and how to verify it; null if it is not part of a renumbering. Each does what
+ * The same step without `apply`, as root on the node, and how to verify it; null if it is not about addresses. Each does what
  * its command in host/6-kubeadm.sh does, and test/host-program/kubeadm.tools.test.ts compares the files that both leave.
  */
 export function describeKubeadmStep(start: Host, operation: NodeOperation): string | null {
   const moves = start.owners?.moves;
-  const [title, ...deeds] = moves === undefined ? [] : stepsOf(operation, moves);
+  const [title, ...deeds] = moves === undefined ? changeEndpoint(operation) : stepsOf(operation, moves);
   if (title === undefined) return null;
   return `${title}: ${deeds.map((deed, index) => `(${index + 1}) ${deed}`).join("; ")}`;
 }
@@ -118,6 +137,32 @@ function moveNode({ own, servers }: NodeMoves, isBack: boolean, hasMember: boole
     : [title, ...(isBack ? [] : [CERTIFY_ALL]), ...rewriteFiles(script, pods), ...end];
 }
 
+/** For a new virtual IP. Only a control plane has names in its settings. */
+function changeEndpoint(operation: NodeOperation): Steps {
+  const { from, to } = (operation.kind === "owner-acts" && operation.settings) || {};
+  if (from?.kind !== "endpoint" || to?.kind !== "endpoint") return [];
+  const move = movedEndpoint({ from, to });
+  if (move !== null) {
+    const script = sedScript([move], false);
+    return [
+      `point this node at ${formatIPv4(move.newIp)}`,
+      ...(to.tlsSans.length > 0
+        ? [...rewriteFiles(script, API_CLIENTS), ...updateCluster(script)]
+        : rewriteFiles(script, [])),
+      "check that `kubectl get nodes` shows this node Ready",
+    ];
+  }
+  const names = [...from.tlsSans, ...from.earlySans, ...to.earlySans];
+  const [oldIp, newIp] = names.flatMap((name) => parseIPv4(name) ?? []);
+  if (oldIp === undefined || newIp === undefined) return [];
+  return to.earlySans.length === 0
+    ? restoreCertificates({ oldIp, newIp })
+    : [
+        `add ${names.join(" and ")} to this API server's certificate`,
+        ...renewCertificates(backupOf({ oldIp, newIp }), false),
+      ];
+}
+
 const API_CLIENTS = ["kube-controller-manager", "kube-scheduler"];
 
 /** Restarts the kubelet and these static pods. The kubelet is stopped meanwhile, because it would run a half-written manifest. */
@@ -129,7 +174,7 @@ function rewriteFiles(script: string, pods: readonly string[]): Steps {
     ...(pods.length === 0 ? [] : [`${HOME}/manifests/{${[...manifests]}}.yaml`]),
   ];
   return [
-    "if /etc/hosts resolves the controlPlaneEndpoint to a server that moves, update that line",
+    "if /etc/hosts resolves the controlPlaneEndpoint to an address that moves, update that line",
     `\`systemctl stop kubelet && sed -i --follow-symlinks ${script} $(ls ${files.join(" ")} 2>/dev/null)\``,
     ...(pods.length === 0 ? [] : [stopContainers(pods.join(" "))]),
     "`systemctl daemon-reload && systemctl restart kubelet`",

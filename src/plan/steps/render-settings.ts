@@ -79,8 +79,13 @@ function editDropIn({ earlySans }: EndpointSettings, isThere: boolean, service: 
 }
 
 function startHolder(holder: AddressHolder): string {
+  if (holder.program === "other")
+    return `make ${holder.address} lead to all servers, and keep the current endpoint; check on each node that \`curl -k https://${holder.address}:${holder.port}\` gets an answer (use your endpoint's port)`;
   const name = holderFile(holder)?.name;
-  const copy = `copy keepalived's instance of ${holder.replaces} with ${holder.address} and another virtual_router_id, and reload keepalived`;
+  const copy =
+    holder.program === "kube-vip"
+      ? `start a copy of kube-vip's manifest with another name, vip_leasename and prometheus_server, the address ${holder.address}, and svc_enable off`
+      : `copy keepalived's instance of ${holder.replaces} with ${holder.address} and another virtual_router_id, and reload keepalived`;
   const start =
     holder.program === "keepalived"
       ? `install keepalived and curl, write ${name} as shown in the plan for this host, and run \`systemctl enable keepalived && systemctl restart keepalived\``
@@ -90,6 +95,8 @@ function startHolder(holder: AddressHolder): string {
 
 function stopHolder(holder: AddressHolder): string {
   const name = holderFile(holder)?.name;
+  if (name === undefined && holder.program !== "keepalived")
+    return `remove what you added for ${holder.address}`;
   if (name === undefined) return `remove keepalived's instance of ${holder.address}, and reload keepalived`;
   const stop =
     holder.program === "keepalived" ? "systemctl disable --now keepalived" : `kubectl delete -f ${name}`;

@@ -28,8 +28,9 @@ export function renderAction(action: Action): string {
     return `# ${action.unit}: restart again once the Node shows ${formatIPv4(action.nodeIp)}, to enforce network policies`;
   const { kind, host, operation } = action;
   if (kind !== "service") return `# ${LABELS[kind]}: ${instructionOf(action)}`;
-  if (operation.kind === "owner-acts" && operation.settings && holderOf(operation))
-    return `# keepalived: ${summarizeSettings(operation.settings)}`;
+  const holder = holderOf(operation);
+  if (operation.kind === "owner-acts" && operation.settings && holder)
+    return `# ${holder.program}: ${summarizeSettings(operation.settings)}`;
   if (operation.kind === "owner-acts" && operation.settings?.to.kind === "pod-mtu")
     return `# CNI: ${summarizeSettings(operation.settings)}`;
   if (isRenewal(operation))

@@ -59,12 +59,15 @@ export function findSystemPart(change: HostChange): NodeStart["system"] {
 }
 
 /** An agent gets the flannel backend from the servers, a lease comes from its server, and the files of holders and of kubeadm are generated. */
-export function needsNoFiles({ operations }: HostChange): boolean {
+export function needsNoFiles({ operations, stages }: HostChange): boolean {
+  const { storesAddresses } = factsOfService(stages[0]?.owners?.service);
   return operations.every(
     (each) =>
       isRenewal(each) ||
       (each.kind === "owner-acts" && each.serversAt !== undefined) ||
-      (each.kind === "owner-acts" && each.settings !== undefined && !needsFiles(each.settings)),
+      (each.kind === "owner-acts" &&
+        each.settings !== undefined &&
+        (storesAddresses || !needsFiles(each.settings))),
   );
 }
 

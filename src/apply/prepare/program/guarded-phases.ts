@@ -91,6 +91,8 @@ function buildStep(
     host,
     forward: [],
     revert: [],
+    // In a renumbering, the nodes have closed such connections before they gave up their own addresses.
+    ...(planned.movedVip && !planned.movedVip.beside && { released: [planned.movedVip.from] }),
     persist: system === null ? [] : [{ kind: "nixos-system", system }],
     guarded: {
       files,

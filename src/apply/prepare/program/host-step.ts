@@ -8,7 +8,7 @@ import { kernelCommands, nodeCommands, settingsCommands } from "./cluster-comman
 import { kubeadmCommands, withResetConnections } from "./kubeadm-commands.js";
 import { findGatewayCheck } from "./lease-commands.js";
 import { say } from "./messages.js";
-import { holderIn, withRenumberedVip } from "./new-vip.js";
+import { endpointCommands, holderIn, withRenumberedVip } from "./new-vip.js";
 import { moveOf } from "./node-moves.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
@@ -79,6 +79,8 @@ function commandsOf(ready: ReadyPlan, placed: PlacedStep, way: Way): readonly Co
     way === "there" ? [forward, fromStage, toStage] : [rollback, toStage, fromStage];
   const unit = drivenUnitOf(change);
   if (unit === null) return actions.filter(({ operation }) => operation !== null).flatMap(kernelCommands);
+  if (factsOfService(unit).storesAddresses && change.stages[0]?.owners?.settings?.kind === "endpoint")
+    return endpointCommands(ready, actions);
   const heirs = actions.some(({ kind }) => kind === "service")
     ? findHeirs(ready, { host, index: placed.index, way })
     : [];

@@ -1,9 +1,18 @@
 import type { HostStep } from "#apply/engine/index.js";
-import { type Cell, type CommandWords, type Host, hostId, settingProbe } from "#model/index.js";
+import {
+  addedSans,
+  type Cell,
+  type CommandWords,
+  type Host,
+  hostId,
+  movedEndpoint,
+  nodeAddressOf,
+  settingProbe,
+} from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { startKeepalived } from "#plan/activation/index.js";
 import { type GuardedStep, guardedStepsOf, type RunStep } from "#plan/file/index.js";
-import { holderFile, holderOf } from "#plan/steps/index.js";
+import { type Action, holderFile, holderOf } from "#plan/steps/index.js";
 import type { GateProbe } from "./gates.js";
 import { ACTIVATION_SECONDS } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
@@ -46,7 +55,7 @@ export function holderIn(
   { host, forward, change, fromStage, toStage }: RunStep,
 ): Pick<HostStep, "guarded"> {
   const [holder] = forward.flatMap(({ operation }) => holderOf(operation) ?? []);
-  const activation = holder ? startKeepalived(holder) : findRenumberedVip(ready, host)?.start?.activation;
+  const activation = findMovedVip(ready, [host])?.start ?? (holder && startKeepalived());
   if (
     activation === undefined ||
     findNewVipOf(ready, change.stages[fromStage]) === findNewVipOf(ready, change.stages[toStage])
@@ -59,30 +68,52 @@ export function holderIn(
 
 /** The new virtual address that a server takes part in at one of its stages. */
 export function findNewVipOf(ready: ReadyPlan, stage: Host | undefined): string | undefined {
-  const moved = stage && findRenumberedVip(ready, stage.id);
-  return stage?.addresses.some(({ ip }) => formatIPv4(ip) === moved?.start?.address)
+  const moved = stage && findMovedVip(ready, [stage.id]);
+  return stage?.addresses.some(({ ip }) => formatIPv4(ip) === moved?.beside)
     ? moved?.to
     : settingProbe(stage).vip?.address;
 }
 
+/** The commands of a kubeadm node for a new virtual address alone. All servers are certified by the time that the first updates the cluster. */
+export function endpointCommands({ plan }: ReadyPlan, actions: readonly Action[]): readonly CommandWords[] {
+  return actions.flatMap((action): readonly CommandWords[] => {
+    if (action.kind !== "service" || action.operation.kind !== "owner-acts") return [];
+    const { host, operation } = action;
+    if (operation.settings === undefined || holderOf(operation) !== null) return [];
+    const move = movedEndpoint(operation.settings);
+    if (move === null) return [["kubeadm-certify", ...addedSans(operation.settings)]];
+    const own = formatIPv4(nodeAddressOf(host) ?? move.newIp);
+    const pair = [move.oldIp, move.newIp].map(formatIPv4);
+    const isFirst = plan.clusters.some(({ servers }) => servers[0] === host.id);
+    return [["kubeadm-move", own, own, ...pair], ...(isFirst ? [["kubeadm-cluster", ...pair] as const] : [])];
+  });
+}
+
 /**
- * Fits a server's commands to a renumbering that moves the virtual address. Members join through both, so its temporary settings put
- * both in the certificate. And when its own address moves to the end of the link, the virtual one of that subnet must not become the
- * first, which flannel announces. That one is removed, and keepalived elects a holder again.
+ * Fits a member's commands to a renumbering that moves the virtual address. Members join through both, so the certificates get both,
+ * and kubeadm's files get the new one with those of the servers. And when a server's own address moves to the end of the link, the virtual
+ * one of that subnet must not become the first, which flannel and the kubelet take. That one is removed, and its holder adds it again.
  */
 export function withRenumberedVip(ready: ReadyPlan, step: HostStep): HostStep {
-  const moved = findRenumberedVip(ready, step.host);
-  if (moved === undefined) return step;
-  const adapt = (words: CommandWords, left: string): readonly CommandWords[] => {
+  const { servers = [] } =
+    ready.plan.clusters.find((each) => [...each.servers, ...each.agents].includes(step.host)) ?? {};
+  const moved = findMovedVip(ready, servers);
+  if (moved?.beside === undefined) return step;
+  const isServer = servers.includes(step.host);
+  const adapt = (words: CommandWords, left: string, next: string): readonly CommandWords[] => {
+    if (words[0] === "kubeadm-move" || words[0] === "kubeadm-cluster") return [[...words, left, next]];
+    if (!isServer) return [words];
+    if (words[0] === "kubeadm-certify" && words.length > 1) return [[...words, next]];
     if (words[0] === "node-settings" && words.length > 2) return [[...words, moved.from, moved.to]];
     const link =
       words.slice(0, 3).join(" ") === "ip-batch addr del" ? words[words.indexOf("dev") + 1] : undefined;
     return link === undefined ? [words] : [words, ["ip", "addr", "flush", "dev", link, "to", `${left}/32`]];
   };
+  const restart = isServer && step.released && moved.start.tool === "keepalived" ? RESTART : [];
   return {
     ...step,
-    forward: step.forward.flatMap((words) => adapt(words, moved.from)),
-    revert: [...step.revert.flatMap((words) => adapt(words, moved.to)), ...(step.released ? RESTART : [])],
+    forward: step.forward.flatMap((words) => adapt(words, moved.from, moved.to)),
+    revert: [...step.revert.flatMap((words) => adapt(words, moved.to, moved.from)), ...restart],
   };
 }
 
@@ -92,6 +123,6 @@ const RESTART: readonly CommandWords[] = [
   ["service-start", "keepalived"],
 ];
 
-function findRenumberedVip({ plan }: ReadyPlan, host: string): GuardedStep["movedVip"] {
-  return guardedStepsOf(plan).find((step) => step.host === host && step.movedVip?.start)?.movedVip;
+function findMovedVip({ plan }: ReadyPlan, hosts: readonly string[]): GuardedStep["movedVip"] {
+  return guardedStepsOf(plan).find(({ host, movedVip }) => movedVip && hosts.includes(host))?.movedVip;
 }

@@ -187,3 +187,79 @@ describe("The run of a renumbering that moves a virtual address", () => {
     expect(release?.revert.at(-1)).toEqual(["service-start", "keepalived"]);
   });
 });
+
+describe("The run that moves the virtual address of kubeadm", () => {
+  function filesOf(entry: string, vip = "vip: 10.0.0.10"): Readonly<Record<string, string>> {
+    const files = withChange("", { ofCluster: `distribution: kubeadm, backend: none, ${vip}` });
+    return {
+      ...files,
+      "pointsman.yaml": files["pointsman.yaml"]?.replace(/, \{ k3s: \S+ \}/g, "") ?? "",
+      "change.yaml": `version: 1\nchanges: [{ ${entry} }]`,
+    };
+  }
+
+  function linesOf({ phases }: RunProgram, way: "forward" | "revert", hosts = /s1|a1/): readonly string[] {
+    return phases
+      .flatMap(({ steps }) => steps.filter(({ host }) => hosts.test(host)))
+      .flatMap((step) => [
+        ...step[way]
+          .filter(([first]) => /^(?:kubeadm-[cm]|node|service)/.test(first))
+          .map((words) => words.join(" ")),
+        ...(step.guarded?.activations.map(({ tool }) => tool) ?? []),
+      ]);
+  }
+
+  const clients = (pair: string): readonly string[] => [
+    `kubeadm-move 10.0.0.11 10.0.0.11 ${pair}`,
+    `kubeadm-cluster ${pair}`,
+    `kubeadm-move 10.0.0.14 10.0.0.14 ${pair}`,
+  ];
+
+  it.each([
+    ["keepalived", "keepalived"],
+    ["kube-vip", "kubectl"],
+  ])("keeps the old one on %s until no client uses it", (holder, tool) => {
+    const program = programFor(filesOf(`cluster: c, vip: 10.0.0.20, vipHolder: ${holder}`));
+    expect(linesOf(program, "forward")).toEqual([
+      tool,
+      "kubeadm-certify 10.0.0.20",
+      ...clients("10.0.0.10 10.0.0.20"),
+      tool,
+    ]);
+    expect(linesOf(program, "revert")).toEqual([
+      tool,
+      "kubeadm-certify",
+      ...clients("10.0.0.20 10.0.0.10"),
+      tool,
+    ]);
+    expect(program.phases.at(-1)?.steps[0]?.released).toEqual(["10.0.0.10"]);
+    expect(program.phases.filter(({ handwork }) => handwork)).toEqual([]);
+  });
+
+  it("asks once for a load balancer, and expects its address on no server", () => {
+    const program = programFor(filesOf("cluster: c, vip: 10.9.0.1, vipHolder: other"));
+    expect(linesOf(program, "forward")).toEqual([
+      "kubeadm-certify 10.9.0.1",
+      ...clients("10.0.0.10 10.9.0.1"),
+    ]);
+    expect(
+      program.phases.filter(({ handwork, turns }) => handwork || turns?.[0]?.virtualAddress),
+    ).toMatchObject([{ number: 1 }]);
+  });
+
+  it("adds it to the commands of a renumbering", () => {
+    const program = programFor(filesOf("hosts: all, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 }"));
+    expect(linesOf(program, "forward").slice(0, 2)).toEqual([
+      "kubeadm-certify 10.1.0.11 10.1.0.10",
+      "keepalived",
+    ]);
+    expect(linesOf(program, "forward").filter((line) => line.endsWith(" 10.0.0.10 10.1.0.10"))).toHaveLength(
+      3,
+    );
+    expect(linesOf(program, "revert", /a1/)).toEqual([expect.stringMatching(/ 10.1.0.10 10.0.0.10$/)]);
+  });
+
+  it("is refused if there is none", () => {
+    expect(planChangeFile(filesOf("cluster: c, vip: 10.0.0.20", ""))).toContain("has no virtual IP");
+  });
+});

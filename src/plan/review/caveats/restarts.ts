@@ -1,4 +1,4 @@
-import { type HostId, isRestart, type Operation } from "#model/index.js";
+import { factsOfService, type HostId, isRestart, type Operation } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
@@ -15,7 +15,10 @@ export function findRestartStepCaveats(
     strategy === "live" ? changes.filter(({ operations }) => operations.some(laysPodNetwork)) : [];
   const moved = changes.filter((change) => addressLeftBy(change) !== undefined);
   const bare = moved.filter((change) => strategy !== "live" || !startsWithOldAddress(change));
-  const kubelets = changes.filter(({ stages }) => stages[0]?.owners?.moves !== undefined);
+  const kubelets = changes.filter(({ stages }) => {
+    const { moves, settings, service } = stages[0]?.owners ?? {};
+    return moves !== undefined || (settings?.kind === "endpoint" && factsOfService(service).storesAddresses);
+  });
   const about = (
     some: readonly HostChange[],
     say: (hosts: readonly HostId[]) => Caveat,

@@ -73,7 +73,7 @@ export const say = {
   sshAddressHint: "Remove `ListenAddress` from sshd_config and restart sshd.",
   notMovable: (address: string) => `keepalived is not running, or has no instance for \`${address}\` alone.`,
   notMovableHint:
-    "Give it an instance of its own. If kube-vip holds it, run `pointsman collect` and plan again.",
+    "Give it an instance of its own. If kube-vip holds it, run `pointsman collect` and plan again. For any other holder, move it alone, with `vip` and `vipHolder: other`.",
   keepalivedWell: "keepalived runs on no host that loses an address.",
   keepalived: "keepalived releases its virtual addresses when its source address or prefix length changes.",
   keepalivedHint: "Expect them to be down for one election: 4 s with `advert_int 1`.",

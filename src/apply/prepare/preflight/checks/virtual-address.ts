@@ -22,7 +22,7 @@ export const virtualAddress: PreflightRule = {
 /** A plan assumes that keepalived holds an address that it moves. Its step would find out only after the servers have restarted. */
 async function inspectMoved(context: PreflightContext): Promise<readonly PreflightFinding[]> {
   const moved = (context.guardedSteps ?? []).flatMap(({ host, movedVip }) =>
-    movedVip ? { host, ...movedVip } : [],
+    movedVip?.start.tool === "keepalived" ? { host, ...movedVip } : [],
   );
   const found = [...groupBy(moved, ({ from }) => from)].map(([address, steps]) =>
     askAll(context, {

@@ -1,0 +1,168 @@
+import { appendFileSync, mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
+import { EXIT } from "#output/terminal/index.js";
+import { KubeadmSite } from "./cluster.js";
+
+const SERVERS = Number(process.env["POINTSMAN_SERVERS"] ?? 1);
+const HOUR = 3_600_000;
+const VIP = "10.10.0.100";
+const RUN = '--yes --state ../state --ssh-config "$SSH_CONFIG"';
+const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
+
+const log = join(mkdtempSync(join(tmpdir(), "kubeadm-vip-")), "commands.log");
+const site = new KubeadmSite({ name: "kv", servers: SERVERS, log });
+const servers = site.nodes.slice(0, SERVERS);
+
+const KEEPALIVED = `global_defs {
+  script_user root
+  enable_script_security
+}
+vrrp_script api {
+  script "/usr/bin/curl -skm 3 -o /dev/null https://localhost:6443/healthz"
+  interval 2
+  timeout 4
+  weight -20
+}
+vrrp_instance endpoint {
+  interface eth0
+  virtual_router_id 51
+  virtual_ipaddress {
+    ${VIP}
+  }
+  track_script {
+    api
+  }
+}`;
+
+/** A stand-in that always wins the election: it has its address from its start to SIGTERM (kube-vip, pkg/cluster). */
+const KUBE_VIP = `apiVersion: v1
+kind: Pod
+metadata: { name: kube-vip, namespace: kube-system }
+spec:
+  hostNetwork: true
+  containers:
+    - name: kube-vip
+      image: localhost/lab/busybox:1
+      command:
+        - sh
+        - -c
+        - trap "ip addr del $address/32 dev eth0; exit" TERM; while sleep 1; do ip addr add $address/32 dev eth0; done
+      securityContext: { capabilities: { add: [NET_ADMIN] } }
+      env:
+        - { name: address, value: ${VIP} }
+        - { name: cp_enable, value: "true" }
+        - { name: vip_arp, value: "true" }`;
+
+function onEach(hosts: readonly string[], script: string): Promise<readonly string[]> {
+  return Promise.all(hosts.map((host) => site.on(host, script)));
+}
+
+function awaitVip(): Promise<string> {
+  const answers = `curl -sm 2 --cacert /etc/kubernetes/pki/ca.crt https://${VIP}:6443/livez`;
+  return site.on("w1", `timeout 70 sh -c 'until ${answers}; do sleep 1; done'`);
+}
+
+/** Leaves the cluster as if it had been created with the virtual address as its `controlPlaneEndpoint`. */
+beforeAll(async () => {
+  await site.boot();
+  const edit = `sed -E 's,//10.10.0.11:,//${VIP}:,; /controlPlaneEndpoint/d; s/^( *)clusterName.*/&\\n\\1controlPlaneEndpoint: ${VIP}:6443/'`;
+  for (const map of ["system kubeadm-config", "system kube-proxy", "public cluster-info"])
+    await site.kubectl(`get configmap -n kube-${map} -o yaml | ${edit} | ${KUBECTL} replace -f -`);
+  await onEach(
+    servers,
+    `set -e; echo '${KEEPALIVED}' >/etc/keepalived/keepalived.conf; systemctl start keepalived
+    ${KUBECTL} get configmap -n kube-system kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' >/root/cluster.yaml
+    rm /etc/kubernetes/pki/apiserver.*; kubeadm init phase certs apiserver --config /root/cluster.yaml`,
+  );
+  await awaitVip();
+  await onEach(
+    site.nodes,
+    `sed -i -E 's,//10.10.0.1.:,//${VIP}:,' $(ls /etc/kubernetes/*admin.conf /etc/kubernetes/kubelet.conf) && systemctl restart kubelet`,
+  );
+  await site.kubectl("-n kube-system rollout restart daemonset/kube-proxy");
+  await onEach(
+    ["gw", "gw2"],
+    "sed -i -E 's,10.10(.0../24),&\\, 10.20\\1,' /etc/netplan/50-lan.yaml && netplan apply",
+  );
+  await site.sh(`sed -i -E 's/10.10(.0.[12][1-9])/&,10.20\\1/' "$KNOWN_HOSTS"`);
+  await site.kubectl("-n kube-system rollout status daemonset/kube-proxy --timeout 90s");
+}, HOUR);
+
+afterEach(async ({ task }) => {
+  await onEach(servers, "journalctl -n 150 -u keepalived");
+  if (task.result?.state === "fail") await site.dump();
+}, HOUR);
+
+afterAll(() => site.remove(), HOUR);
+
+/** The addresses that nodes have, and those in their files and in ConfigMaps. A member ignores `--initial-cluster` once it has joined. */
+async function readState(): Promise<string> {
+  const held = await onEach(site.nodes, "ip -o -4 address show eth0 | awk '{ print $4 }'");
+  const files = await onEach(
+    site.nodes,
+    `find /etc/kubernetes /etc/keepalived -type f | sort | xargs sha256sum
+    grep -rE '10[.][12]0[.]0[.]' /etc/kubernetes /etc/keepalived | grep -v initial-cluster= | sort`,
+  );
+  const maps = await site.kubectl("get configmaps -A -o yaml | grep -E '10[.][12]0[.]0[.]'");
+  return [...held.flatMap((each) => each.split("\n")).sort(), ...files, maps].join("\n");
+}
+
+/** Returns how many requests of the pods failed. */
+async function run(command: string, code = 0): Promise<Readonly<Record<string, number>>> {
+  const start = Date.now();
+  await site.sh(`pointsman ${command} ${RUN}`, code);
+  const counts = await site.requests(start);
+  appendFileSync(log, `${JSON.stringify(counts)}\n`);
+  await site.awaitHealthy();
+  return Object.fromEntries(Object.entries(counts).map(([kind, { failed }]) => [kind, failed]));
+}
+
+async function moveAndRollBack(entry: string, to: string, lost: object): Promise<void> {
+  await site.awaitHealthy();
+  await site.init();
+  const before = await readState();
+  site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry} }\n`);
+  expect(await site.sh("pointsman plan --change change.yaml -o plan.json")).not.toContain("# by hand");
+  expect.soft(await run("apply plan.json --log-watch 1")).toMatchObject(lost);
+  const after = await readState();
+  expect.soft(after).not.toContain(VIP);
+  expect.soft(after).toContain(`controlPlaneEndpoint: ${to}:6443`);
+  expect.soft(after.split("\n").filter((line) => line === `${to}/32`)).toHaveLength(1);
+  await expectProxiesAt(to);
+  expect.soft(await run("rollback", EXIT.rolledBack)).toMatchObject(lost);
+  expect(await readState()).toBe(before);
+  await expectProxiesAt(VIP);
+}
+
+/** A kube-proxy that has lost its API server stays Ready. */
+async function expectProxiesAt(address: string): Promise<void> {
+  const peers = await onEach(site.nodes, "ss -Htnp state established | awk '/kube-proxy/ { print $4 }'");
+  for (const each of peers) expect.soft(each).toContain(`${address}:6443`);
+}
+
+const NONE = { service: 0, big: 0, dns: 0 };
+const moveAlone = (): Promise<void> =>
+  moveAndRollBack("cluster: kubeadm, vip: 10.10.0.101", "10.10.0.101", { ...NONE, api: 0 });
+
+it("keepalived's address moves and comes back", moveAlone, HOUR);
+
+it("A renumbering takes it along, and back", { timeout: HOUR }, () =>
+  moveAndRollBack(
+    "hosts: role=node, renumber: { from: 10.10.0.0/24, to: 10.20.0.0/24 }, gateway: 10.20.0.1",
+    "10.20.0.100",
+    NONE,
+  ),
+);
+
+// The stand-in holds no election.
+it.runIf(SERVERS === 1)("A static pod's address moves and comes back", { timeout: HOUR }, async () => {
+  await site.on(
+    "cp1",
+    `systemctl stop keepalived; rm /etc/keepalived/keepalived.conf; echo '${KUBE_VIP}' >/etc/kubernetes/manifests/kube-vip.yaml`,
+  );
+  await awaitVip();
+  await site.kubectl("-n kube-system wait --for=create pod/kube-vip-cp1 --timeout 120s");
+  await moveAlone();
+});
