@@ -2,7 +2,7 @@
 # --- guarded changes: files and shell commands whose effect is not known in advance
 
 is_guarded() { [ -e "$R/guarded" ]; }
-time_limit() { sed -n "s/^guarded$TAB//p" "$R/persist"; }
+time_limit() { cat "$R/activation-timeout" 2>/dev/null || sed -n "s/^guarded$TAB//p" "$R/persist"; }
 
 # --- what may be changed, and by whom
 

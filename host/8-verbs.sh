@@ -150,6 +150,17 @@ extend() {
   case $state in armed | switching | switched) ;; *) refuse "record $ID is $state" ;; esac
   say "extended $ID deadline $((up + $1)) boot $boot"
 }
+# allow START [ACTIVATION]: replaces the time limits of a record, also of a released one.
+allow() {
+  for word; do case $word in '' | 0* | *[!0-9]* | ???????*) usage "expected seconds, found \`$word\`" ;; esac; done
+  [ -d "$R" ] || R=$S/history/$ID
+  [ -d "$R" ] || refuse "no record \`$ID\` on this host"
+  for name in start ${2:+activation}; do
+    { say "$1" >"$R/timeout.new" && mv -f "$R/timeout.new" "$R/$name-timeout"; } 2>/dev/null || refuse 'the new limit cannot be written'
+    shift
+  done
+  say "allowed $ID"
+}
 # Claims the host for run $ID and controller $by. $*: the controllers of the same run that it replaces, or `any`.
 claim() {
   lock "$S/claims"

@@ -21,19 +21,19 @@ case $verb:$# in
   node:2 | connections:2 | holds:2) "$verb" "$2"; exit ;;
   movable:*) shift && movable "$@"; exit ;;
   status:1 | flush:1 | uninstall:1 | booted:1 | restore:1 | guardable:1) ;;
-  kube:[4-7] | claim:* | unclaim:2 | stage:3 | stage:4 | arm:3 | switch:2 | extend:3 | check:3 | confirm:2 | revert:2 | recall:2 | release:2 | expire:2 | watch:3)
+  kube:[4-7] | claim:* | unclaim:2 | stage:3 | stage:4 | arm:3 | switch:2 | extend:3 | allow:[34] | check:3 | confirm:2 | revert:2 | recall:2 | release:2 | expire:2 | watch:3)
     case $ID$by in '' | -* | *[!A-Za-z0-9-]*) usage "expected letters, digits and \`-\` as the name, found \`$2\`" ;; esac
     [ "${#ID}" -le 100 ] && [ "${#by}" -le 100 ] || usage 'expected a name of at most 100 characters' ;;
-  *) usage 'expected version, status, node, connections, holds, flush, guardable, uninstall, claim, unclaim, stage, arm, switch, check, extend, confirm, revert, recall or release, with arguments' ;;
+  *) usage 'expected version, status, node, connections, holds, flush, guardable, uninstall, claim, unclaim, stage, arm, switch, check, extend, allow, confirm, revert, recall or release, with arguments' ;;
 esac
 mkdir -p "$S/records" "$S/staged" "$S/history" "$S/claims" 2>/dev/null || [ -d "$S/records" ] || refuse "the state directory \`$S\` cannot be created"
 [ -O "$S" ] || refuse "the state directory \`$S\` is owned by another user"
 chmod 700 "$S" 2>/dev/null
 heard
 case $verb in
-  claim)
+  claim | allow)
     shift 2
-    claim "$@" ;;
+    "$verb" "$@" ;;
   unclaim)
     lock "$S/claims"
     claim=$(readlink "$S/claim" 2>/dev/null) || claim=$ID

@@ -63,19 +63,33 @@ describe("A node that a change has restarted", () => {
 });
 
 describe("A unit that is ready after 250 s", () => {
-  it.each([
-    [[], /^4 .*--restart-timeout`; rolled back$/],
-    [["start-timeout 400"], /^0 switched/],
-  ])("needs a longer limit, except in a rollback: %j", (limit, answer) => {
-    const host = new StandInHost();
-    host.bring({ forward: [RESTART, ...limit], revert: [RESTART] });
+  function slowDown(host: StandInHost): void {
     const now = "IFS=. read -r up _ <proc/uptime";
     host.standIn("sleep", `${now}; echo "$((up + 50)).00 0" >proc/uptime`);
     host.precede(
       "systemctl",
       `${now}; case $1 in restart) echo $((up + 250)) >ready ;; is-active) [ "$2" != k3s ] || [ $up -ge $(cat ready) ] || exec echo activating ;; esac`,
     );
+  }
+
+  it.each([
+    [[], /^4 .*--restart-timeout`; rolled back$/],
+    [["start-timeout 400"], /^0 switched/],
+  ])("needs a longer limit, except in a rollback: %j", (limit, answer) => {
+    const host = new StandInHost();
+    host.bring({ forward: [RESTART, ...limit], revert: [RESTART] });
+    slowDown(host);
     expect(host.run("switch run-p1")).toMatch(answer);
+  });
+
+  it("is rolled back once the limit of its record is raised", () => {
+    const host = new StandInHost();
+    host.bring({ forward: [RESTART, "start-timeout 30"], revert: [RESTART] }, "switch", "confirm");
+    slowDown(host);
+    expect(host.run("revert run-p1")).toMatch(/^4 .*--restart-timeout/);
+    expect(host.run("allow run-p1 soon")).toMatch(/^64 /);
+    expect(host.run("allow run-p1 400")).toBe("0 allowed run-p1");
+    expect(host.run("revert run-p1")).toMatch(/^0 reverted/);
   });
 });
 

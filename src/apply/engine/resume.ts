@@ -23,7 +23,7 @@ import { append, endRun, note, type RunContext, standingOf, whoWorks } from "./r
 import { halt } from "./rounds/halt.js";
 import { askEach } from "./rounds/round.js";
 import type { RunOutcome } from "./terms/outcome.js";
-import type { RunPhase } from "./terms/run-program.js";
+import type { RunPhase, RunProgram } from "./terms/run-program.js";
 import { messages } from "./wording/messages.js";
 
 /**
@@ -31,12 +31,17 @@ import { messages } from "./wording/messages.js";
  * is rolled back and restarted; a decided one is completed. A run that has ended is left alone.
  *
  * @param entries the verified journal, the same as in `ports.journal`.
+ * @param limited the journal's program with other time limits.
  */
-export async function resumeRun(entries: readonly JournalEntry[], ports: RunPorts): Promise<RunOutcome> {
+export async function resumeRun(
+  entries: readonly JournalEntry[],
+  ports: RunPorts,
+  limited?: RunProgram,
+): Promise<RunOutcome> {
   const standing = whereItStood(entries);
   if (standing === null) return noRun();
   if (standing.ended !== null && !isLeft(standing)) return standing.ended;
-  const { program } = await withTexts(standing.program, ports.persistText ?? (async () => null));
+  const { program } = await withTexts(limited ?? standing.program, ports.persistText ?? (async () => null));
   return conduct(program, ports, async (run) => {
     const strange = await compareHosts(run, standing);
     if (strange !== null) return strange;

@@ -12,6 +12,7 @@ import { goRound } from "./rounds/round.js";
 import { isRefusedAs } from "./terms/host-reply.js";
 import type { RunOutcome } from "./terms/outcome.js";
 import { placeOf } from "./terms/record-id.js";
+import type { RunProgram } from "./terms/run-program.js";
 import { messages } from "./wording/messages.js";
 
 /**
@@ -20,15 +21,20 @@ import { messages } from "./wording/messages.js";
  * of the run is locked out, so this is the fix if it is unknown who has the current journal.
  *
  * @param entries the verified journal, the same as in `ports.journal`.
+ * @param limited the journal's program with other time limits.
  */
-export async function rollbackRun(entries: readonly JournalEntry[], ports: RunPorts): Promise<RunOutcome> {
+export async function rollbackRun(
+  entries: readonly JournalEntry[],
+  ports: RunPorts,
+  limited?: RunProgram,
+): Promise<RunOutcome> {
   const standing = whereItStood(entries);
   if (standing === null) return noRun();
   const { ended, phases, program } = standing;
   const isOld = ended?.kind === "rolled-back" || ended?.kind === "refused" || ended?.kind === "locked";
   if (isOld && phases.size === 0) return ended;
   if (ended?.kind === "rolled-back") return ended;
-  return conduct(program, ports, (run) => rollBackAll(run, standing), "any");
+  return conduct(limited ?? program, ports, (run) => rollBackAll(run, standing), "any");
 }
 
 async function rollBackAll(run: RunContext, standing: Standing): Promise<RunOutcome> {

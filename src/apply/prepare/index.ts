@@ -57,6 +57,7 @@ export { persistItems } from "./program/persist-items.js";
 export { DEFAULT_POLICY } from "./program/policy.js";
 export { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
 export { findRunbookOnly } from "./program/runbook-only.js";
+export { changeTimeLimits, type TimeLimits } from "./program/time-limits.js";
 export type {
   ApplyRequest,
   ContinueRequest,

@@ -9,6 +9,7 @@ import type {
 } from "#apply/engine/index.js";
 import type { HookWords } from "./hooks/command-hooks.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
+import type { TimeLimits } from "./program/time-limits.js";
 
 /** How the hosts are reached, in a form that can be stored. */
 export type NamedReach =
@@ -89,6 +90,8 @@ export interface ContinueRequest extends RunSurroundings, RunSelection {
   readonly reach: RunReach | null;
   /** Truncates an incomplete last line of the journal. */
   readonly repairsJournal: boolean;
+  /** Replace those of the run, for this request only. */
+  readonly limits?: TimeLimits;
 }
 
 /** What `status` is asked. */

@@ -1,8 +1,8 @@
 import type { Command } from "commander";
-import type { RunPolicy } from "#apply/engine/index.js";
+import type { TimeLimits } from "#apply/prepare/index.js";
 import { usageFailure } from "#output/terminal/index.js";
 
-type Time = readonly [option: string, key: keyof RunPolicy, least: number, help: string];
+type Time = readonly [option: string, key: keyof TimeLimits, least: number, help: string];
 
 const TIMES = [
   ["deadline", "deadlineSeconds", 1, "the length of the rollback timer (default: computed from the plan)"],
@@ -51,14 +51,18 @@ const TIMES = [
 /** The options that take seconds, as they were typed. */
 export type TimeOptions = { readonly [option in (typeof TIMES)[number][0]]?: string };
 
-/** Adds these options to a command. */
-export function addTimeOptions(command: Command): Command {
-  for (const [option, , , help] of TIMES) command.option(`--${nameOf(option)} <seconds>`, help);
+/** Adds these options to a command. A run that has begun has its own defaults. */
+export function addTimeOptions(command: Command, run: "new" | "begun" = "new"): Command {
+  for (const [option, , , help] of TIMES)
+    command.option(
+      `--${nameOf(option)} <seconds>`,
+      run === "new" ? help : "as for `apply` (default: the run's)",
+    );
   return command;
 }
 
 /** The part of a policy that these options set. */
-export function readTimes(options: TimeOptions): Partial<RunPolicy> {
+export function readTimes(options: TimeOptions): TimeLimits {
   return Object.fromEntries(
     TIMES.flatMap(([option, key, least]) => {
       const text = options[option];

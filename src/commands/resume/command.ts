@@ -15,12 +15,13 @@ import {
   usageFailure,
   type WatchOptions,
 } from "#output/terminal/index.js";
+import { addTimeOptions, readTimes, type TimeOptions } from "../apply/time-options.js";
 import { runStatus } from "../status/status.js";
 import { syncAfterRun } from "../sync/command.js";
 import { resume } from "./resume.js";
 
 /** The options for resuming or rolling back a run. */
-export interface ContinueOptions extends WatchOptions {
+export interface ContinueOptions extends WatchOptions, TimeOptions {
   readonly repairJournal?: true;
   readonly yes?: true;
 }
@@ -43,7 +44,7 @@ export function registerResume(program: Command, context: CommandContext): void 
 
 /** Adds the options shared by `resume` and `rollback`. */
 export function addContinueOptions(command: Command): Command {
-  return addWatchOptions(addReachOptions(command)).option(
+  return addTimeOptions(addWatchOptions(addReachOptions(command)), "begun").option(
     "--repair-journal",
     "remove an incomplete last line from the journal",
   );
@@ -65,6 +66,7 @@ export async function continueRun(
 ): Promise<void> {
   const selection = readSelection(run, options);
   const reach = readReach(options);
+  const limits = readTimes(options);
   const found = await runStatus({ ...selection, reach: null, asksHosts: false });
   if (!found.ok && found.error.kind === "usage") orFail(found);
   const known = found.ok ? found.value : null;
@@ -85,6 +87,7 @@ export async function continueRun(
     ...selection,
     run: known?.runId ?? selection.run,
     reach,
+    limits,
     repairsJournal: options.repairJournal === true,
   };
   const result = await watch.carryOut(async () => {

@@ -1,15 +1,10 @@
 import { join } from "node:path";
-import {
-  type JournalEntry,
-  type RunOutcome,
-  type RunPorts,
-  type RunReport,
-  resumeRun,
-} from "#apply/engine/index.js";
+import { type RunReport, resumeRun } from "#apply/engine/index.js";
 import {
   attemptRun,
   type ContinueRequest,
   carryOut,
+  changeTimeLimits,
   clearRequests,
   cutTornTail,
   hostsOfRun,
@@ -35,7 +30,7 @@ export function resume(request: ContinueRequest): Promise<Result<RunReport, Fail
 }
 
 interface Continuation {
-  readonly work: (entries: readonly JournalEntry[], ports: RunPorts) => Promise<RunOutcome>;
+  readonly work: typeof resumeRun;
   readonly mayHaveEnded: boolean;
 }
 
@@ -61,8 +56,11 @@ async function continueLocked(
   if (request.repairsJournal) cutTornTail(join(folder.path, JOURNAL));
   const run = readRun(folder);
   if (!run.ok) return run;
-  const { program, summary, entries } = run.value;
+  const { summary, entries } = run.value;
   if (!mayHaveEnded && !summary.canResume) return err(say.ended(folder.runId, summary.ended?.kind ?? "done"));
+  const limited = changeTimeLimits(run.value.program, request.limits ?? {});
+  if (!limited.ok) return limited;
+  const program = limited.value;
   const reached = hostsOfRun(run.value, request);
   if (!reached.ok) return reached;
   return closeAfter(openHosts(reached.value.request), async (hosts) => {
@@ -77,7 +75,7 @@ async function continueLocked(
       journal,
       checks: [],
     };
-    const report = await carryOut(ready, request, (ports) => work(entries, ports));
+    const report = await carryOut(ready, request, (ports) => work(entries, ports, program));
     // A refused attempt also leaves the journal unchanged.
     const isIdle = report.entries.length === entries.length && report.outcome.kind === summary.ended?.kind;
     return ok(isIdle ? { ...report, notes: [...report.notes, say.nothingLeft()] } : report);

@@ -1,4 +1,4 @@
-import type { HostId } from "#model/index.js";
+import { type HostId, isSameValue } from "#model/index.js";
 import { recordOf, revert } from "../host-client/subcommands.js";
 import {
   confirmedHosts,
@@ -11,7 +11,8 @@ import { note, type RunContext, standingOf } from "../rounds/context.js";
 import { waitForRollbackTimers } from "../rounds/rollback-timers.js";
 import { askEach, failuresOf, goRound, hostsWith } from "../rounds/round.js";
 import { holdServices, startServices, stoppedIn } from "../rounds/services.js";
-import { patienceMsOf } from "../terms/restart-time.js";
+import { patienceMsOf, startSecondsOf } from "../terms/restart-time.js";
+import type { RunProgram } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
 
 /** Hosts that are not restored: `failed` ones reported it, `silent` ones did not answer. */
@@ -97,6 +98,7 @@ async function askBack(
 ): Promise<readonly HostId[]> {
   const phase = run.program.phases.find(({ number }) => number === record.phase);
   const patienceMs = phase === undefined ? undefined : patienceMsOf(phase);
+  await sendLimits(run, record, hosts);
   const replies = await goRound(run, {
     verb: "revert",
     record: record.id,
@@ -109,6 +111,21 @@ async function askBack(
     }
   }
   return hostsWith(replies, ["unknown", "unreachable"]);
+}
+
+/** A record keeps the time limits that it was armed with. A host that does not take the new ones still rolls back, with those. */
+async function sendLimits(run: RunContext, record: RecordStanding, hosts: readonly HostId[]): Promise<void> {
+  const limitsOf = ({ phases }: RunProgram, host: HostId): readonly string[] => {
+    const step = phases
+      .find(({ number }) => number === record.phase)
+      ?.steps.find((each) => each.host === host);
+    return [step && startSecondsOf(step), step?.guarded?.timeoutSeconds].filter(Boolean).map(String);
+  };
+  const begun = standingOf(run).program;
+  const outdated = hosts.filter((host) => !isSameValue(limitsOf(begun, host), limitsOf(run.program, host)));
+  await askEach(run, outdated, ({ client }) =>
+    client.tell(["allow", record.id, ...limitsOf(run.program, client.host)]),
+  );
 }
 
 /** Only a confirmed record must still be there: any other may not have been created in time. */

@@ -34,13 +34,18 @@ interface TimedPhase {
 export function waitSecondsOf({ steps }: TimedPhase): number {
   return steps.reduce((longest, { forward, revert, guarded }) => {
     const names = new Set([...forward, ...revert].map(([first]) => first));
-    const start = Number(forward.find(([first]) => first === "start-timeout")?.[1] ?? START_SECONDS);
+    const start = startSecondsOf({ forward });
     const waits = WAITS.filter(({ commands }) => commands.some((name) => names.has(name)));
     return Math.max(
       longest,
       waits.reduce((sum, { seconds }) => sum + seconds(start), guarded?.timeoutSeconds ?? 0),
     );
   }, 0);
+}
+
+/** How long a unit may take to be ready in a step. */
+export function startSecondsOf({ forward }: Pick<HostStep, "forward">): number {
+  return Number(forward.find(([first]) => first === "start-timeout")?.[1] ?? START_SECONDS);
 }
 
 /** How long hosts may take to apply or roll back a phase; undefined: as long as any request. */

@@ -8,7 +8,7 @@ import { fleetFiles, type RenumberCase, USUAL } from "../../../../test/renumber-
 import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";
 import { buildRunProgram } from "./build-run-program.js";
 import { readReadyPlan } from "./ready-plan.js";
-import { withTimeLimits } from "./time-limits.js";
+import { changeTimeLimits, withTimeLimits } from "./time-limits.js";
 
 const scratch = makeScratch();
 afterAll(scratch.remove);
@@ -75,6 +75,18 @@ describe("The run of a renumbering", () => {
     const phase = phases.find(({ steps }) => steps[0]?.host === "s2");
     expect(phase?.steps[0]?.forward.find(([first]) => first === "start-timeout")?.[1]).toBe(start);
     expect([phase?.gate.timeoutSeconds, policy.healthTimeoutSeconds, policy.deadlineSeconds]).toEqual(limits);
+  });
+
+  it.each([
+    [{ hookSeconds: 5 }, { healthTimeoutSeconds: 720, deadlineSeconds: 1680, restartSeconds: 600 }],
+    [{ restartSeconds: 1800 }, { healthTimeoutSeconds: 1920, deadlineSeconds: 4680 }],
+    [{ gateSeconds: 1660 }, { healthTimeoutSeconds: 720, deadlineSeconds: 2680 }],
+    [{ deadlineSeconds: 5 }, null],
+  ])("changes only the limits that follow from %j once it has begun", (given, policy) => {
+    const begun = withTimeLimits(program, {}, new Map([[hostId("s2"), 200]]));
+    expect(changeTimeLimits(begun, given)).toMatchObject(
+      policy ? { value: { policy } } : { error: { kind: "usage" } },
+    );
   });
 
   it("restarts a server with both addresses in its certificates, and without them on rollback", () => {

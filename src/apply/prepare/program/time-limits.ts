@@ -8,8 +8,12 @@ import {
   START_SECONDS,
   waitSecondsOf,
 } from "#apply/engine/index.js";
-import type { HostId } from "#model/index.js";
+import { err, type Failure, type HostId, ok, type Result } from "#model/index.js";
 import { deadlineBudget } from "./deadline.js";
+import { say } from "./messages.js";
+
+/** The times in a policy. */
+export type TimeLimits = Partial<Pick<RunPolicy, Extract<keyof RunPolicy, `${string}${"Seconds" | "Ms"}`>>>;
 
 /** The cloud controller of k3s writes a node's address once a minute. */
 const REGISTER_SECONDS = 60;
@@ -48,6 +52,25 @@ export function withTimeLimits(
     ...given,
   };
   return { ...program, phases, policy };
+}
+
+/** Gives a run that has begun other time limits. Those that follow from them grow too, and the rest stay. */
+export function changeTimeLimits(program: RunProgram, given: TimeLimits): Result<RunProgram, Failure> {
+  if (Object.keys(given).length === 0) return ok(program);
+  const old = program.policy;
+  const wanted = { ...old, ...given };
+  const { phases } = withTimeLimits(program, wanted);
+  const { least, patient } = deadlineBudget(phases, wanted);
+  const grown = old.deadlineSeconds + patient - deadlineBudget(program.phases, old).patient;
+  const recovery = given.restartSeconds === undefined ? 0 : given.restartSeconds + RECOVER_SECONDS;
+  const policy = {
+    ...old,
+    healthTimeoutSeconds: Math.max(old.healthTimeoutSeconds, recovery),
+    deadlineSeconds: Math.max(old.deadlineSeconds, Math.min(grown, LONGEST_DEADLINE_SECONDS)),
+    ...given,
+  };
+  if (policy.deadlineSeconds < least) return err(say.deadlineTooShort(policy.deadlineSeconds, least));
+  return ok({ ...program, phases, policy });
 }
 
 /** The hosts whose node may start in a run. */
