@@ -6,13 +6,13 @@ kube() {
   unit=$3 brand=${3%%-*} what=$4 limit=10
   shift 4
   case $what:$# in
-    started:0 | proxy:0 | restart:1 | nodes:0 | pods:[01] | evict:3 | cordon:1 | uncordon:1) ;;
-    *) usage 'expected started, proxy, restart START, nodes, pods [NAMESPACE], evict NAMESPACE POD UID, cordon NODE or uncordon NODE' ;;
+    started:0 | proxy:0 | restart:1 | disconnect:1 | nodes:0 | pods:[01] | evict:3 | cordon:1 | uncordon:1) ;;
+    *) usage 'expected started, proxy, restart START, disconnect ADDRESS, nodes, pods [NAMESPACE], evict NAMESPACE POD UID, cordon NODE or uncordon NODE' ;;
   esac
   for word; do
     case $word in '' | [.-]* | *[!a-z0-9.-]*) usage "expected a name of lower-case letters, digits, \`.\` and \`-\`, found \`$word\`" ;; esac
   done
-  case $what in started | proxy | restart) ;; *) find_kubectl || { say absent && return; } ;; esac
+  case $what in started | proxy | restart | disconnect) ;; *) find_kubectl || { say absent && return; } ;; esac
   "kube_$what" "$@"
 }
 # Finds the client for the unit's own cluster, ignoring the environment. If a kubeconfig exists, a missing client is an error.
@@ -63,6 +63,13 @@ kube_restart() {
     out=$({ [ -z "$heirs" ] || etcd_hand_over $heirs; } && systemctl restart --no-block "$unit" 2>&1) || fail "$out"
   fi
   kube_started
+}
+# Resets the connections to this node's API server at address $1, and counts them. It needs a kernel with CONFIG_INET_DIAG_DESTROY.
+kube_disconnect() {
+  say "$1" | grep -Eqx '[1-9][0-9]*(\.[0-9]+){3}' || usage "expected an address, found \`$1\`"
+  open_node "$unit"
+  port=$({ say 6443 && manifest_flag kube-apiserver secure-port && stated https-listen-port https-listen-port; } | grep -Ex '[1-9][0-9]*' | tail -n 1)
+  say "closed $(ss -HKtn state established src "$1:$port" 2>/dev/null | grep -c .)"
 }
 kube_nodes() {
   limit=4 at=.metadata.annotations

@@ -43,6 +43,8 @@ class Cluster {
   readonly fleet = new FakeFleet(PROGRAM);
   readonly down = new Set<string>();
   connections = "";
+  /** The addresses at which a pod is connected to the API. */
+  readonly apiClients = new Set<string>();
   nodeIp = "";
   readonly starts: string[] = [];
   /** Nodes that have started only once at their address. */
@@ -92,7 +94,8 @@ class Cluster {
     else if (host === this.fragile) this.down.delete(host);
   }
 
-  #kube(host: HostId, [what, start]: readonly string[]): string {
+  #kube(host: HostId, [what, start = ""]: readonly string[]): string {
+    if (what === "disconnect") return `closed ${Number(this.apiClients.delete(start))}\n`;
     const current = (): string => String(this.starts.lastIndexOf(host) + 1);
     if (what === "restart" && start === current()) this.#restart(host, true);
     return what === "started" || what === "restart" ? `started ${current()}\n` : "absent\n";
@@ -104,6 +107,8 @@ class Cluster {
   }
 
   #inspection(host: HostId, verb: string): string | null {
+    if (verb === "connections" && this.apiClients.has(oldOf(host)))
+      return `connection ${oldOf(host)}:6443 10.42.0.5:40000 kube-apiserver\n`;
     if (verb === "connections") return host === "h2" ? this.connections : "";
     if (verb !== "node") return null;
     if (this.down.has(host)) return "unit activating\n";
@@ -195,6 +200,15 @@ describe("A run that restarts servers", () => {
       why: expect.stringContaining("the phases before phase 2 are still applied"),
     });
     expect([cluster.moved, cluster.restartedBeside]).toEqual([["h1"], []]);
+  });
+
+  it("makes the API's clients leave the address that goes, in both directions", async () => {
+    const cluster = new Cluster();
+    cluster.apiClients.add("10.10.0.2").add("10.20.0.2");
+    expect([await cluster.run("apply"), ...cluster.apiClients]).toEqual([{ kind: "done" }, "10.20.0.2"]);
+    cluster.apiClients.add("10.10.0.2");
+    await cluster.run("rollback");
+    expect([...cluster.apiClients]).toEqual(["10.10.0.2"]);
   });
 
   it("keeps the old addresses while a connection uses one", async () => {

@@ -7,6 +7,7 @@ import { waitForAll } from "../rounds/keep-trying.js";
 import { stoppedIn } from "../rounds/services.js";
 import { type BatchSide, type ClusterBatch, isMove } from "../terms/cluster-batch.js";
 import type { HostStep, RunPhase } from "../terms/run-program.js";
+import { disconnectApiClients } from "./api-clients.js";
 import { inspectBatches, inspectMembers } from "./inspect-batches.js";
 import { say } from "./messages.js";
 import { batchesAfterRollback, restartAgain } from "./restart-again.js";
@@ -22,6 +23,8 @@ export async function clearForPhase(run: RunContext, phase: RunPhase): Promise<s
     run.program.strategy === "live" && !phase.isGuarded ? inspectEtcd(run, phase) : inspectSpare(run, phase),
   );
   if (ill !== null) return say.notBegun(phase.number, ill);
+  const released = phase.steps.flatMap((step) => step.released ?? []);
+  await disconnectApiClients(run, "before", ({ before }) => released.includes(before.address));
   const used = await waitForAll(run, "forward", async () =>
     (await Promise.all(phase.steps.map((step) => inspectConnections(run, step)))).flat(),
   );
@@ -75,6 +78,8 @@ export async function settleAfterRollback(run: RunContext, phase: RunPhase): Pro
     return say.notAsBefore(phase.number, ill);
   const left = ill ?? (await renewAfterPhase(run, phase, "before"));
   if (left !== null) await note(run, "pods-left", left);
+  const firstMove = run.program.phases.find(({ turns = [] }) => turns.some(hasMoves));
+  if (firstMove?.number === phase.number) await disconnectApiClients(run, "after");
   return null;
 }
 

@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import { quotedWith } from "#model/text/index.js";
+import { plural, quotedWith } from "#model/text/index.js";
 import type { HealthReading } from "../ports/ports.js";
 import type { NodeRestart } from "../terms/cluster-batch.js";
 
@@ -27,6 +27,8 @@ export const say = {
     `etcd could lose quorum without ${quoted(down)}: ${quorum.kind === "unhealthy" ? quorum.what.join(" ") : quorum.why}`,
   connection: (host: HostId, local: string, remote: string, program: string): string =>
     `${program === "-" ? "the kernel" : `\`${program}\``} on \`${host}\` from ${local} to ${remote}`,
+  disconnected: (address: string, count: number): string =>
+    `Reset ${plural(count, "connection")} to the API at \`${address}\`, which is about to be removed`,
   holders: (address: string, hosts: readonly HostId[]): string =>
     hosts.length === 0
       ? `no server has the virtual address \`${address}\``

@@ -53,6 +53,7 @@ type RunNote =
   | "begins-again"
   | "cordoned"
   | "cordoning"
+  | "disconnected"
   | "evicted"
   | "evicting"
   | "files-not-written"

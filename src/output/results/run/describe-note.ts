@@ -38,6 +38,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   "cluster-on-way-back": ["progress", asIs],
   cordoned: ["progress", (node) => `Cordoned node \`${node}\``],
   cordoning: ["audit", (node) => `Cordoning node \`${node}\``],
+  disconnected: ["progress", asIs],
   evicted: ["progress", (pod) => `Evicted pod ${pod}`],
   evicting: ["audit", (pod) => `Evicting pod ${pod}`],
   "files-not-written": ["warning", (detail) => `These files were not written: ${detail}`],
