@@ -20,3 +20,17 @@ it.each(["config.yaml", "rke2.yaml"])("An RKE2 configuration named %s is in its 
     "/etc/rancher/rke2/config.yaml",
   );
 });
+
+it.each([
+  ["config.yaml", "/etc/rancher/k3s/config.yaml"],
+  ["config.yaml.d/a.yml", "/etc/rancher/k3s/config.yaml.d/a.yml"],
+  ["k3s.service.env", "/etc/systemd/system/k3s.service.env"],
+  ["k3s.env", null],
+])("%s in a directory of k3s files belongs at %s", (name, at) => {
+  const entry = {
+    dialect: "k3s",
+    path: "s1/k3s",
+    source: { file: "pointsman.yaml", line: 1, column: 1 },
+  } as const;
+  expect(placeOnHost({ os: "debian" }, entry, { path: `s1/k3s/${name}`, isFolder: true })).toBe(at);
+});

@@ -26,10 +26,11 @@ export function placeOnHost(
   // On NixOS, files below /etc come from the store and are not written there, except k3s's own file.
   const isOwned = os === "nixos" && entry.dialect !== "k3s";
   const at = entry.at ?? (isOwned ? null : defaultPlace(entry, isFolder));
-  if (at === null) return null;
   const [own, file] = [namesOf(entry.path), namesOf(path)];
   const folder = isFolder ? own : own.slice(0, -1);
   if (folder.some((name, index) => file[index] !== name)) return null;
+  if (at === null)
+    return entry.dialect === "k3s" ? placeInMixedFolder(entry, file.slice(folder.length)) : null;
   if (file.join("/") === own.join("/")) return at;
   return `/${[...namesOf(isFolder ? at : `${at}/..`), ...file.slice(folder.length)].join("/")}`;
 }
@@ -62,6 +63,15 @@ function defaultPlace(
     case "k3s":
       return isFolder && name !== "config.yaml.d" ? null : placeOfSettings(name, program);
   }
+}
+
+/** A directory may hold both a node's settings and its unit, which have different places. */
+function placeInMixedFolder(
+  { program = "k3s" }: ConfigurationFile,
+  [first = "", ...rest]: readonly string[],
+): string | null {
+  if (!/^config\.yaml(?:\.d)?$|\.service(?:\.d|\.env)?$/.test(first)) return null;
+  return [placeOfSettings(first, program), ...rest].join("/");
 }
 
 function placeOfSettings(name: string, program: "k3s" | "rke2"): string {

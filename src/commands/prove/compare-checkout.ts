@@ -162,8 +162,9 @@ function hasNewTexts({ files }: PlanFile, { fleetFile, from }: PlannedTree): boo
 }
 
 /** Only the search can tell which part of a change is proved, so a guarded plan is made again. */
-function storeAgain({ guarded, strategy }: PlanFile, ends: ChangeEnds): PlanFile {
-  if (guarded === undefined) return storeEnds(ends);
+function storeAgain(plan: PlanFile, ends: ChangeEnds): PlanFile {
+  const { guarded, strategy } = plan;
+  if (guarded === undefined) return storeEnds(plan, ends);
   for (const overridesChecks of [false, true]) {
     const again = planAgain({
       ...asSources(ends),
@@ -173,15 +174,22 @@ function storeAgain({ guarded, strategy }: PlanFile, ends: ChangeEnds): PlanFile
     });
     if (again.ok && again.value.file !== null) return again.value.file;
   }
-  return storeEnds(ends);
+  return storeEnds(plan, ends);
 }
 
 /** If hosts are added or removed, a plan has the target on both sides, and the files of the remaining hosts. */
-function storeEnds(ends: ChangeEnds): PlanFile {
+function storeEnds(plan: PlanFile, ends: ChangeEnds): PlanFile {
   const others = findOtherHosts(ends.before, ends.after);
   const { before, after } = noteSettings(noteMoves(forgetLeaving(shareNics(others?.staying ?? ends))));
   const described = others === null ? describeEnds(before, after) : describeEnds(others.after, others.after);
-  return store({ ...described, files: findChangedFiles(before, after) });
+  // Older plans have no place for the files of a k3s directory.
+  const unplaced = plan.files.flatMap(({ dialect, at, path }) =>
+    dialect === "k3s" && at === null ? path : [],
+  );
+  const files = findChangedFiles(before, after).map((file) =>
+    unplaced.includes(file.path) ? { ...file, at: null } : file,
+  );
+  return store({ ...described, files });
 }
 
 /** The fleet file with the plan's own networks, from which the implicit invariants are derived. */

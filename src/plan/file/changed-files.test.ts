@@ -74,7 +74,7 @@ describe("The files that a change writes", () => {
       at: "/etc/systemd/network/e0.network.d/1.conf",
     },
     { entry: "{ k3s: n1/k3s.service }", path: "n1/k3s.service", at: "/etc/systemd/system/k3s.service" },
-    { entry: "{ k3s: n1 }", path: "n1/config.yaml", at: null },
+    { entry: "{ k3s: n1 }", path: "n1/config.yaml", at: "/etc/rancher/k3s/config.yaml" },
     { entry: "{ k3s: n1, at: /srv/k3s }", path: "n1/config.yaml", at: "/srv/k3s/config.yaml" },
     { entry: "{ uci: r/network, at: /tmp/net }", path: "r/network", at: "/tmp/net" },
   ])("are located where the platform of $entry expects $path", ({ entry, path, at }) => {
