@@ -62,7 +62,7 @@ function gatewayEdit(aimed: AimedDefault): Edit {
 function flagEdits({ nodeIp, backend, server, newSan, configuration }: HostAim): readonly Edit[] {
   const flags = { ...flagsOf(configuration.k3s), "tls-san": null };
   const edit = (subject: FlagEdit["subject"], to: string | null): readonly Edit[] =>
-    to === null ? [] : [{ subject, link: null, from: flags[subject], to }];
+    to === null ? [] : [{ subject, link: null, from: flags[subject] ?? null, to }];
   return [
     ...edit("node-ip", nodeIp === null ? null : formatIPv4(nodeIp)),
     ...edit("flannel-backend", backend),
@@ -75,7 +75,7 @@ function flagEdits({ nodeIp, backend, server, newSan, configuration }: HostAim):
 function addressFlagEdits({ configuration, moved }: HostAim): readonly Edit[] {
   return ADDRESS_FLAGS.flatMap((subject) => {
     const names = namesOfFlag(configuration.k3s, subject);
-    return [...new Set(names)].flatMap((from) => {
+    return names.flatMap((from) => {
       const ip = parseIPv4(from);
       const to = ip === null ? undefined : moved.get(ip);
       return to === undefined || names.includes(formatIPv4(to))

@@ -42,7 +42,7 @@ function makeEdit(
   const flags = flagsOf(k3s);
   if (isMade(flags, edit)) return ok(overlay);
   // The old value may come from another file of the host.
-  const own = isAddressFlag(subject) ? edit : { ...edit, from: flags[subject] };
+  const own = isAddressFlag(subject) ? edit : { ...edit, from: flags[subject] ?? null };
   // A flag with an unknown value is still present: adding another would not replace it.
   const unknown =
     subject === "tls-san" ? k3s.unknownSan : k3s.unread?.find(({ flag }) => flag === subject)?.source;

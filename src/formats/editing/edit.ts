@@ -34,8 +34,25 @@ export type GatewayEdit = EditOf<
 /** A flag of k3s, with its values as they are written. For the `ADDRESS_FLAGS` they are one item of the list. */
 export type FlagEdit = EditOf<"node-ip" | "flannel-backend" | "server" | AddressFlag, string, null>;
 
+/** The flags that k3s passes on to its components. Each address in their values is one item, even if it is repeated. */
+export const ARGUMENT_FLAGS = [
+  "etcd-arg",
+  "kube-apiserver-arg",
+  "kube-cloud-controller-manager-arg",
+  "kube-controller-manager-arg",
+  "kube-proxy-arg",
+  "kube-scheduler-arg",
+  "kubelet-arg",
+] as const;
+
 /** The k3s flags other than `node-ip` and `server` that contain node addresses; each may hold several. */
-export const ADDRESS_FLAGS = ["advertise-address", "bind-address", "node-external-ip", "tls-san"] as const;
+export const ADDRESS_FLAGS = [
+  "advertise-address",
+  "bind-address",
+  "node-external-ip",
+  "tls-san",
+  ...ARGUMENT_FLAGS,
+] as const;
 
 /** One of them. */
 export type AddressFlag = (typeof ADDRESS_FLAGS)[number];

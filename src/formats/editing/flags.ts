@@ -1,9 +1,9 @@
-import type { K3sConfiguration } from "#model/index.js";
+import { type K3sConfiguration, opaqueSetting } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { ADDRESS_FLAGS, type AddressFlag, type FlagEdit } from "./edit.js";
+import { ADDRESS_FLAGS, type AddressFlag, ARGUMENT_FLAGS, type FlagEdit } from "./edit.js";
 
 /** The values of the editable k3s flags, as written; null if the files set none. */
-export type Flags = Record<FlagEdit["subject"], string | null>;
+export type Flags = Partial<Record<FlagEdit["subject"], string | null>>;
 
 /** Whether a flag holds a list of addresses or names. */
 export function isAddressFlag(flag: string): flag is AddressFlag {
@@ -17,27 +17,33 @@ export function flagsOf(k3s: K3sConfiguration | null): Flags {
     "node-ip": nodeIp === null ? null : formatIPv4(nodeIp),
     "flannel-backend": flannelBackend,
     server,
-    "advertise-address": joinNames(namesOfFlag(k3s, "advertise-address")),
-    "bind-address": joinNames(namesOfFlag(k3s, "bind-address")),
-    "node-external-ip": joinNames(namesOfFlag(k3s, "node-external-ip")),
-    "tls-san": joinNames(namesOfFlag(k3s, "tls-san")),
+    ...Object.fromEntries(ADDRESS_FLAGS.map((flag) => [flag, joinNames(namesOfFlag(k3s, flag))])),
   };
 }
 
 /** The addresses and names that the files give one such flag. */
 export function namesOfFlag(k3s: K3sConfiguration | null, flag: AddressFlag): readonly string[] {
-  if (flag === "tls-san") return k3s?.tlsSans ?? [];
+  if (flag === "tls-san") return [...new Set(k3s?.tlsSans)];
   const values = (k3s?.otherSettings ?? []).filter(({ key }) => key === flag);
-  return values.flatMap(({ value }) => value.split(",").map((name) => name.trim()));
+  if (!ARGUMENT_FLAGS.some((each) => each === flag))
+    return [...new Set(values.flatMap(({ value }) => value.split(",").map((name) => name.trim())))];
+  const hidden = (k3s?.opaque ?? []).filter(({ name }) => name.split(" ")[0] === `--${flag}`);
+  // A node keeps its name, even if that is its old address.
+  return [...hidden, ...values.map(({ value, source }) => opaqueSetting(value, value, source))]
+    .filter(({ name }) => !name.includes("hostname-override"))
+    .flatMap(({ addresses }) => addresses);
 }
 
 /** The flags once an edit is made: in a list one item is added or replaced, else the whole value. */
 export function withFlag(flags: Flags, { subject, from, to }: FlagEdit): Flags {
   const names = flags[subject]?.split(",") ?? [];
-  const edited = from === null ? [...names, to] : names.map((name) => (name === from ? to : name));
+  const edited =
+    from === null
+      ? [...new Set([...names, to])]
+      : names.map((name, at) => (at === names.indexOf(from) ? to : name));
   return { ...flags, [subject]: isAddressFlag(subject) ? joinNames(edited) : to };
 }
 
 function joinNames(names: readonly string[]): string | null {
-  return names.length === 0 ? null : [...new Set(names)].sort().join(",");
+  return names.length === 0 ? null : names.toSorted().join(",");
 }

@@ -37,9 +37,9 @@ import { readNixos } from "./read.js";
  */
 export const editNixos: ConfigurationEditor = (tree, path, edits) => {
   const before = readNixos(tree, path);
-  const hasNodeIp = edits.some(({ subject }) => subject === "node-ip");
+  // An address that a `let` gives to a link and to k3s changes for both at once.
   const read = (from: ConfigurationTree, file: string): HostConfiguration =>
-    plainGateways(hasNodeIp ? withoutNodeIp(readNixos(from, file)) : readNixos(from, file));
+    plainGateways({ ...readNixos(from, file), ...(edits.some(isFlagEdit) && { k3s: null }) });
   const seen = read(tree, path);
   const asked = edits.filter((edit) => !isFlagEdit(edit)).map((edit) => reachable(edit, seen));
   const mixesDhcp = edits.some(
@@ -57,12 +57,6 @@ export const editNixos: ConfigurationEditor = (tree, path, edits) => {
   const refusal = differenceOf(edits, before, readNixos(edited, path));
   return refusal === null ? ok(changedFiles(edited)) : err(refusal);
 };
-
-/** An address that a `let` gives to a link and to k3s changes for both at once. */
-function withoutNodeIp(configuration: HostConfiguration): HostConfiguration {
-  const { k3s } = configuration;
-  return k3s === null ? configuration : { ...configuration, k3s: { ...k3s, nodeIp: null } };
-}
 
 /**
  * `defaultGateway` with an `interface` makes two routes: one to the gateway, which is thereby on-link, and the default route. For

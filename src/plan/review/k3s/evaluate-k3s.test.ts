@@ -200,18 +200,41 @@ describe("a drop-in with `tls-san`", () => {
   });
 });
 
-describe("an old address in a setting that is not edited", () => {
+describe("an old address in a setting that is not modelled", () => {
+  const planWith = (line: string): PlanResult =>
+    planChange({ "a1/config.yaml": JOINS, "s1/config.yaml": `${SERVER}${line}\n` });
+
   it.each([
-    ["kubelet-arg: [node-ip=10.1.0.1]", "--kubelet-arg node-ip"],
-    [
-      "etcd-arg: ['--listen-metrics-urls=http://127.0.0.1:2381,http://10.1.0.1:2381']",
-      "--etcd-arg listen-metrics-urls",
-    ],
-    ["kube-proxy-arg: metrics-bind-address=10.1.0.1:10249", "--kube-proxy-arg"],
-  ])("refuses the target: %s", (line, name) => {
-    const said = verdict(planChange({ "a1/config.yaml": JOINS, "s1/config.yaml": `${SERVER}${line}\n` }));
+    "kubelet-arg: [node-ip=10.1.0.1, address=10.1.0.1]",
+    "etcd-arg: ['--listen-metrics-urls=http://127.0.0.1:2381,http://10.1.0.1:2381']",
+    "kube-proxy-arg: [metrics-bind-address=10.1.0.1:10249, nodeport-addresses=10.0.0.0/8]",
+  ])("follows its node in %s", (line) => {
+    const result = planWith(line);
+    expect(verdict(result)).toBe("proved: ");
+    expect(result.after.tree?.read("s1/config.yaml")).toContain(line.replaceAll("10.1.0.1", "10.2.0.1"));
+  });
+
+  it("follows a binding that a NixOS module shares with the interface", () => {
+    const result = planChange({
+      "pointsman.yaml": fleet("", "{ nixos: a1.nix }").replace(/(?<=a1: .*)debian/, "nixos"),
+      "a1.nix": `let ip = "10.1.0.2"; in {
+  networking.useDHCP = false;
+  networking.firewall.enable = false;
+  networking.interfaces.eth0.ipv4.addresses = [ { address = ip; prefixLength = 24; } ];
+  networking.defaultGateway = "10.1.0.254";
+  services.k3s = { enable = true; role = "agent"; serverAddr = "https://10.1.0.1:6443"; extraFlags = "--kubelet-arg=address=\${ip}"; };
+}`,
+    });
+    expect(verdict(result)).toBe("proved: ");
+  });
+
+  it.each([
+    ["apiserver-bind-address: 10.1.0.1", "`10.1.0.1` in `--apiserver-bind-address` on `s1`"],
+    ["kube-proxy-arg: nodeport-addresses=127.0.0.0/8,10.1.0.0/24", "`nodeport-addresses`"],
+  ])("refuses the target: %s", (line, named) => {
+    const said = verdict(planWith(line));
     expect(said).toMatch(/^refused: /);
-    expect(said).toContain(`\`10.1.0.1\` in \`${name}\` on \`s1\``);
+    expect(said).toContain(named);
   });
 });
 

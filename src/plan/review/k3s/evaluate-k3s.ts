@@ -1,4 +1,5 @@
 import { type K3sOpaque, opaqueSetting } from "#model/index.js";
+import { contains, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { type NetworkEnds, type PlanOutcome, unproved } from "#plan/planner/index.js";
 import { findUnprovedSettings } from "../caveats/k3s-settings.js";
 import { findRestarted } from "../caveats/restarts.js";
@@ -9,7 +10,7 @@ import { findUnreadSettings, findUnstatedIpv6 } from "./unread-settings.js";
 
 /** Why k3s cannot run with the target, whatever the order of the steps, or null. */
 export function findK3sRefusal(ends: NetworkEnds): string | null {
-  return findFixedNetwork(ends) ?? findStaleAddresses(ends);
+  return findFixedNetwork(ends) ?? findStaleAddresses(ends) ?? findClosedNodePorts(ends);
 }
 
 /**
@@ -55,6 +56,22 @@ function findStaleAddresses(ends: NetworkEnds): string | null {
     );
   });
   return stale.length === 0 ? null : refusal.stale(stale);
+}
+
+/** kube-proxy opens node ports only on addresses in the networks of `nodeport-addresses`. */
+function findClosedNodePorts(ends: NetworkEnds): string | null {
+  for (const { host, k3s } of membersOf(ends.after)) {
+    const networks = (k3s.otherSettings ?? [])
+      .flatMap(({ value }) => /^-*nodeport-addresses=(.*)/.exec(value)?.[1]?.split(",") ?? [])
+      .flatMap((text) => parsePrefix(text) ?? []);
+    const isOpen = (address: string): boolean => {
+      const ip = parseIPv4(address);
+      return ip !== null && !address.startsWith("127.") && networks.some((each) => contains(each, ip));
+    };
+    if (findRemoved(ends, host).some(isOpen) && !addressesOf(ends.after, host).some(isOpen))
+      return refusal.nodePorts(host);
+  }
+  return null;
 }
 
 /** These need the address on the host itself: it does not help that another host takes it over. */

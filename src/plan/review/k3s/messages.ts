@@ -19,6 +19,8 @@ export const refusal = {
     `The Service CIDR of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. Restarting k3s is not enough. Services, including \`kubernetes\` and \`kube-dns\`, keep their addresses until recreated, and running pods keep using those two. Keep \`service-cidr\`, or recreate every Service and then every pod in a maintenance window. ${OVERRIDE}`,
   dns: (cluster: string, from: string, to: string): string =>
     `The DNS address of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. Services keep their addresses until they are recreated, so new pods would query an address that \`kube-dns\` does not have. Keep \`cluster-dns\`, or delete the Service \`kube-dns\`, restart k3s on all nodes and recreate every pod in a maintenance window. ${OVERRIDE}`,
+  nodePorts: (host: HostId): string =>
+    `\`${host}\` would lose its node ports: \`nodeport-addresses\` in its \`kube-proxy-arg\` covers none of its new addresses. Add the new network there first, as a guarded change of its own.`,
   stale: (all: readonly Stale[]): string => {
     const each = all.map(
       ({ host, name, address, source }) =>
