@@ -69,7 +69,7 @@ export const say = {
   systemsMissing: fails("refused", (hosts: readonly HostId[]) => ({
     message: `The plan changes NixOS modules on ${list(hosts)}, but no new NixOS system was given. ${NOTHING_CHANGED}`,
     topic: "a-nixos-system-is-missing",
-    hint: `Pass \`--system ${hosts[0] ?? "HOST"}=/nix/store/...\` for each host; in a lab, \`pointsman lab build\` prints the paths. For a temporary change, pass \`--persist never\`.`,
+    hint: `Pass \`--system ${hosts[0] ?? "HOST"}=/nix/store/...\` for each host; in a lab, \`pointsman lab build\` prints the paths.`,
   })),
   brokenByRules: (flow: string, when: string, rule: string | undefined): string =>
     `${flow} breaks ${when}${rule === undefined ? "" : `; ${rule}`}`,
@@ -91,7 +91,7 @@ export const say = {
   placeUnknown: fails("refused", ({ host, path }: ChangedFile) => ({
     message: `The plan has no destination path for \`${path}\` on \`${host}\`. ${NOTHING_CHANGED}`,
     topic: "the-new-files-cannot-be-written",
-    hint: "Add `at: /path/on/the/host` to its entry in the fleet file and plan again, or pass `--persist never`.",
+    hint: "Add `at: /path/on/the/host` to its entry in the fleet file and plan again.",
   })),
   alteredPlan: fails("altered", (path: string) => ({
     message: `The plan file was modified: its digest does not match its content. ${NOTHING_CHANGED}`,

@@ -3,7 +3,7 @@ import { plural, quoted } from "#model/text/index.js";
 
 const NOTHING_CHANGED = "Nothing was changed.";
 const OTHER_WAYS =
-  "pass your own builder with `--build-with COMMAND`. For a system that is already on its host, pass `--system HOST=/nix/store/...`. For a temporary change, pass `--persist never`.";
+  "pass your own builder with `--build-with COMMAND`. For a system that is already on its host, pass `--system HOST=/nix/store/...`.";
 
 function refused(message: string, hint: string, more: readonly string[] = []): Failure {
   return {
