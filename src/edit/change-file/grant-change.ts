@@ -1,5 +1,5 @@
 import type { ChangeEntry, ChangeScope, HostSelector, RequestedChange } from "#formats/change/index.js";
-import type { Cluster, Fleet, Snapshot, Source } from "#model/index.js";
+import { type Cluster, DISTRIBUTIONS, type Fleet, type Snapshot, type Source } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { applyRequest } from "./apply-requests.js";
@@ -106,7 +106,9 @@ function applyBackend(context: ChangeContext, entry: Extract<ChangeEntry, { kind
   if (cluster === null) return;
   const aims = backendAims(context, cluster);
   const silent = aims.filter(({ configuration }) => configuration.k3s === null).map(({ host }) => host.id);
-  if (silent.length > 0) issues.push(mistake.noServers(source, cluster.name, silent));
+  const { title, units, hasFlannel } = DISTRIBUTIONS[cluster.distribution];
+  if (units !== null && !hasFlannel) issues.push(mistake.noFlannel(source, cluster.name, title));
+  else if (silent.length > 0) issues.push(mistake.noServers(source, cluster.name, silent));
   for (const aim of aims) {
     settle(context, aim, { what: "the flannel backend", value: backend, source });
     aim.backend = backend;

@@ -86,6 +86,10 @@ export const mistake = {
     message: `This entry conflicts with ${formatSource(first)}: both set ${what}.`,
     hint: "Remove one of the two, or select other hosts.",
   })),
+  noFlannel: error("no-flannel", (cluster: string, title: string) => ({
+    message: `\`flannelBackend\` has no effect on \`${cluster}\`: ${title} has no built-in flannel.`,
+    hint: "Change the backend in the manifest or Helm values of the cluster's CNI.",
+  })),
   noServers: error("no-k3s", (cluster: string, hosts: readonly string[]) => ({
     message: `No k3s config was found for these servers of \`${cluster}\`: ${listed(hosts)}.`,
     hint: "Add the file that starts k3s to each host's `configuration` in the fleet file.",

@@ -356,3 +356,13 @@ describe("an IPv6 address that the target removes", () => {
     expect(verdict(planTrees(OLD, NEW))).toBe("proved: ");
   });
 });
+
+it("RKE2 gets no flannel backend, which would leave its pods' traffic as it is", () => {
+  const files = {
+    "pointsman.yaml": fleet().replace("servers:", "distribution: rke2, servers:"),
+    "a1/config.yaml": JOINS,
+  };
+  expect(() => planChange(files, "{ cluster: c, flannelBackend: wireguard-native }")).toThrow(
+    "`flannelBackend`",
+  );
+});
