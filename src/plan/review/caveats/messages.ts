@@ -123,7 +123,7 @@ export const caveat = {
   }),
   startWithoutOld: (hosts: readonly HostId[]): Caveat => ({
     kind: "failed-starts",
-    message: `k3s on ${fewQuoted(hosts)} starts without its old address. Since v1.32.6 it exits until a running server has updated its Node, which may never happen if no other server runs.`,
+    message: `k3s on ${fewQuoted(hosts)} starts without its old address. Since v1.32.6 it exits until a running server has updated its Node, which may never happen if no other server runs. A node with \`flannel-iface\` needs \`node-ip\` to hold both addresses.`,
   }),
   podGap: (hosts: readonly HostId[]): Caveat => ({
     kind: "pod-gap",
