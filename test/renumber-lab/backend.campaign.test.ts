@@ -47,6 +47,34 @@ it.each([
   },
 );
 
+it("A lone server without `config.yaml` gets its new backend in a drop-in, and keeps its unit", async () => {
+  const unit =
+    "[Unit]\nAfter=network-online.target\n[Service]\nType=notify\nNotifyAccess=all\nRestart=always\nExecStart=/usr/local/bin/k3s server";
+  const lab = await RenumberLab.boot({
+    ...{ name: "dropin", places, servers: 1, agents: 1, datastore: "sqlite" },
+    alter: ({ "before/s1/config.yaml": _, ...files }) => ({
+      ...files,
+      "before/s1/k3s.service": `${unit}\n`,
+      "pointsman.yaml": files["pointsman.yaml"]?.replace("s1/config.yaml", "s1/k3s.service") ?? "",
+    }),
+  });
+  const settings = (): Promise<string> =>
+    lab.sh("s1", "cat /etc/systemd/system/k3s.service; grep -rs '' /etc/rancher || :");
+  try {
+    const { path } = await planEntry(lab, "flannelBackend: host-gw");
+    expectSuccess(await lab.apply(hurry(path), "--log-watch", "0").ended);
+    expect(await settings()).toBe(
+      `${unit}\n/etc/rancher/k3s/config.yaml.d/unit-k3s.yaml:flannel-backend: host-gw`,
+    );
+    expect([await podLinks(lab), await silentPods(lab)]).toEqual([["eth0"], []]);
+    expectSuccess(await lab.rollback().ended, EXIT.rolledBack);
+    expect(await settings()).toBe(unit);
+    await expect.poll(() => podLinks(lab)).toEqual(["flannel.1"]);
+  } finally {
+    await lab.remove();
+  }
+});
+
 it("Two etcd members change backend and MTU in one full stop, and back", async () => {
   const lab = await RenumberLab.boot({ name: "stop", places, servers: 2, agents: 0 });
   try {

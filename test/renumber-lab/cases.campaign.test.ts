@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from "vitest";
 import { testPlaces } from "../lab-hosts/places.js";
 import { RenumberLab, type RenumberOptions } from "./renumber-lab.js";
-import { expectAt, expectSuccess, quickPlan, ROLLED_BACK } from "./trials.js";
+import { controlUntil, expectAt, expectSuccess, quickPlan, ROLLED_BACK } from "./trials.js";
 import { startWriters } from "./writers.js";
 
 const { places, remove } = testPlaces("recas");
@@ -39,6 +39,43 @@ describe("A cluster is renumbered and rolled back", () => {
     }
   });
 });
+
+it.each([
+  ["k3s", ["restarting-again", "restarted-again"]],
+  ["rke2", []],
+] as const)(
+  "A lone %s server outlives kills after its move, and a client that stays at its old address",
+  async (distribution, notes) => {
+    const lab = await RenumberLab.boot({ name: "lone", places, distribution, servers: 1, agents: 1 });
+    const connect = (tree: "before" | "after"): Promise<string> =>
+      lab.sh(
+        "gw",
+        'systemd-run -q -u "client-$1" sh -c "echo null | openssl s_client -quiet -connect $2:6443"',
+        tree,
+        lab.node("s1")[tree],
+      );
+    const clients = (): Promise<string> => lab.sh("gw", "ss -Htn state established dport = 6443 | wc -l");
+    try {
+      const moved = { entry: "result", like: '"verb":"confirm","record":"[^"]*-p3"', when: "after" } as const;
+      expect(await controlUntil(lab, { planPath: await quickPlan(lab) }, moved)).toEqual({ kind: "killed" });
+      for (const like of notes)
+        expect(await controlUntil(lab, "resume", { entry: "note", like, when: "after" })).toEqual({
+          kind: "killed",
+        });
+      await Promise.all([connect("before"), connect("after")]);
+      await expect.poll(clients, { timeout: 30_000 }).toBe("2");
+      expectSuccess(await lab.resume("--health-timeout", "90").ended);
+      await expectAt(lab, "after");
+      expect(await clients()).toBe("1");
+
+      expectSuccess(await lab.rollback("--restart-timeout", "400").ended, ROLLED_BACK);
+      await expectAt(lab, "before");
+      expect(await lab.sh("s1", "cat /var/lib/pointsman/history/*-p3/start-timeout")).toBe("400");
+    } finally {
+      await lab.remove();
+    }
+  },
+);
 
 it("Network policies return after a late cloud controller, and a slow start raises the time limits", async () => {
   const api = { cloudControllerSeconds: 8 };
