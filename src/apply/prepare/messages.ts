@@ -132,11 +132,14 @@ export const say = {
     const [first, ...rest] = checks;
     const hints = [...new Set(checks.map(({ hint }) => hint))].filter((hint) => hint !== "");
     const skips = checks.map(({ name }) => `--skip-check ${name}`).join(" ");
+    // A host checks its guarded change again when it is armed.
+    if (checks.every(({ name }) => name !== "guarded"))
+      hints.push(`To apply anyway, pass \`${skips}\`; the journal records this.`);
     return {
       message: `Pre-flight check failed: ${first?.detail ?? ""} ${NOTHING_CHANGED}`,
       more: rest.map(({ detail }) => detail),
       topic: "a-pre-flight-check-fails",
-      hint: `${hints.join(" ")} To apply anyway, pass \`${skips}\`; the journal records this.`.trim(),
+      hint: hints.join(" "),
     };
   }),
   inspectsHosts: (hosts: number): string => `Reading the live state of ${plural(hosts, "host")}.`,
