@@ -4,6 +4,9 @@ import { transformSync } from "rolldown/utils";
 
 const SOURCE = new URL("../src/", import.meta.url);
 
+/** The code that people write. Builds and packages keep their imports. */
+const WRITTEN = ["src", "test", "tools", "bench"].map((name) => new URL(`../${name}/`, import.meta.url).href);
+
 /** vitest adds a query to import a file again. */
 const TYPESCRIPT = /[.]ts(?:$|[?])/;
 
@@ -21,9 +24,9 @@ export function initialize(options) {
  */
 export function resolve(specifier, context, next) {
   const { parentURL = "" } = context;
-  const isSource = specifier.startsWith("#") && !usesBuild && TYPESCRIPT.test(parentURL);
-  const isOwn = /^[.].*[.]js$/.test(specifier) && !parentURL.includes("/node_modules/");
-  if (!isSource && !isOwn) return next(specifier, context);
+  const isWritten = WRITTEN.some((folder) => parentURL.startsWith(folder));
+  const isSource = specifier.startsWith("#") && !usesBuild;
+  if (!isWritten || !(isSource || /^[.].*[.]js$/.test(specifier))) return next(specifier, context);
   const path = specifier.replace(/js$/, "ts");
   const url = isSource ? new URL(path.slice(1), SOURCE) : new URL(path, parentURL);
   return existsSync(url) ? { url: url.href, shortCircuit: true } : next(specifier, context);
