@@ -38,7 +38,7 @@ export function buildReworded(scratch: string): string {
       recursive: true,
       filter: (path) => !path.endsWith(".d.ts") && path !== join(ROOT, "dist", "library.js"),
     });
-  // The copy has no source for vitest's condition to find.
+  // The copy has no source for the mutation tests' condition to find.
   rewrite(home, /^package\.json$/, (text) => text.replace(/"source": .*/, ""));
   symlinkSync(join(ROOT, "node_modules"), join(home, "node_modules"));
   let mark = FIRST_MARK;
