@@ -91,7 +91,7 @@ function rollBack(options = ""): Promise<string> {
 
 /** Everything in which a change or its rollback must show. A member ignores `--initial-cluster` once it has joined. */
 async function readState(): Promise<string> {
-  const script = `ip -4 -br address show eth0; ip route | grep eth0 | sort; cat /sys/class/net/eth0/mtu ${NETPLAN}
+  const script = `ip -4 -br address show eth0; ip route | grep eth0 | sort; cat /sys/class/net/eth0/mtu /sys/class/net/cni0/mtu /etc/cni/net.d/* ${NETPLAN}
     grep -rs '10\\.[12]0\\.0\\.' /etc/kubernetes /etc/default/kubelet | grep -v initial-cluster= | sort
     find /etc/kubernetes -type f | sort | xargs sha256sum
     ss -Htnp state established dport 6443 | awk '/"kube(let|-proxy)"/ { sub(/,.*/, ""); print $4, $5 }' | sort -u`;
