@@ -50,10 +50,10 @@ kube_started() {
   out=$(systemctl show -p InvocationID "$unit.service" 2>&1) || fail "$out"
   say "started ${out##*=}"
 }
-# Runs on the node itself. Prints the other end of each connection of kube-proxy.
+# Runs on the node itself. Prints the other end of each connection of kube-proxy, except those to its metrics and health ports.
 kube_proxy() {
   out=$(ss -Htnp state established 2>&1) || fail "$out"
-  say "$out" | awk '$5 ~ /"kube-proxy"/ { print "peer", $4 }'
+  say "$out" | awk '$5 ~ /"kube-proxy"/ && $3 !~ /:(10249|10256)$/ { print "peer", $4 }'
 }
 # Begins a restart if the unit still runs under invocation ID $1, so a repeated request does nothing. Prints the current ID.
 kube_restart() {

@@ -39,9 +39,8 @@ export const messages = {
     `Static or unmanaged pods were not evicted: ${named(pods, pods.length)}. They may keep \`${address}\` until you recreate them`,
   proxyUnknown: (host: string, why: string): string =>
     `Cannot tell which API server kube-proxy on \`${host}\` uses: ${why}`,
-  proxyNotConnected: (host: string): string => `kube-proxy on \`${host}\` is not connected to an API server`,
-  proxyStays: (host: string, address: string): string =>
-    `kube-proxy on \`${host}\` still uses the API server at \`${address}\``,
+  proxyBehind: (host: string, address: string | undefined): string =>
+    `kube-proxy on \`${host}\` ${address === undefined ? "is not connected to an API server" : `still uses the API server at \`${address}\``}`,
   noController: (pods: readonly Named[]): string =>
     `Cannot drain: no controller would recreate ${named(pods)}. Move or delete these pods first`,
   notUncordoned: (node: string, why: string): string =>

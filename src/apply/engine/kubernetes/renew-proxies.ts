@@ -1,20 +1,20 @@
 import type { RunContext } from "../rounds/context.js";
-import { waitForAll } from "../rounds/keep-trying.js";
-import type { BatchSide, ClusterBatch, NodeRestart } from "../terms/cluster-batch.js";
+import { keepTrying, type RetryWay, waitFor } from "../rounds/keep-trying.js";
+import type { BatchSide, ClusterBatch, ClusterUnit } from "../terms/cluster-batch.js";
 import type { RunPhase } from "../terms/run-program.js";
 import { askHost, askNodes, askPods } from "./ask-cluster.js";
-import { hasEnded } from "./evict.js";
 import { findNode } from "./find-node.js";
 import { messages } from "./messages.js";
-import type { KubePod } from "./parse-objects.js";
 import { replacePod } from "./replace-pod.js";
 
-/** The nodes of a cluster, and the addresses that its API has left. */
+/** A kube-proxy that has no connection after so many checks may be dialing an address that is gone. */
+const CHECKS_TO_CONNECT = 5;
+
+/** A cluster, and the addresses that its API has left. */
 interface MovedApi {
   readonly batch: ClusterBatch;
-  readonly nodes: readonly NodeRestart[];
   readonly left: readonly string[];
-  readonly side: BatchSide;
+  readonly way: RetryWay;
 }
 
 /**
@@ -43,40 +43,39 @@ export async function renewProxies(
     .flatMap((phase) => callsOf(phase, "kubeadm-cluster"))
     .flatMap(([, ...pairs]) => pairs.filter((_, index) => index % 2 === 0));
   if (left.length === 0 || phases.at(side === "after" ? -1 : 0)?.number !== number) return null;
-  const nodes = phases.flatMap(batchesOf).flatMap(({ restarts }) => restarts);
-  return waitForAll(run, wayTo(side), () => renewOnce(run, { batch, nodes, left, side }));
-}
-
-async function renewOnce(run: RunContext, api: MovedApi): Promise<readonly string[]> {
-  const cluster = await askNodes(run, api.batch);
-  if (!cluster.ok) return [cluster.error];
-  if (cluster.value === null) return [];
-  const pods = await askPods(run, api.batch, "kube-system");
-  if (!pods.ok) return [pods.error];
-  const proxies = pods.value.filter((pod) => pod.app === "kube-proxy" && !pod.isMirror && !hasEnded(pod));
-  const problems: string[] = [];
-  for (const node of api.nodes) {
-    const name = findNode(cluster.value.nodes, node)?.name;
-    const pod = proxies.find((each) => each.node === name);
-    const problem = pod && (await renewProxy(run, api, node, pod));
-    if (problem) problems.push(problem);
+  const way = side === "after" ? "forward" : "back";
+  const cluster = await keepTrying(run, way, () => askNodes(run, batch));
+  if (!cluster.ok) return cluster.error;
+  const problems: (string | null)[] = [];
+  for (const member of phases.flatMap(batchesOf).flatMap(({ restarts }) => restarts)) {
+    const node = findNode(cluster.value?.nodes ?? [], member)?.name;
+    if (node !== undefined) problems.push(await renewProxy(run, { batch, left, way }, member, node));
   }
-  return problems;
+  return problems.filter((why) => why !== null).join("; ") || null;
 }
 
-/** Returns null only for a kube-proxy that is seen to be right. Its replacement may get the old ConfigMap too. */
-async function renewProxy(
+/** Waits until the kube-proxy of a node is seen to be right, because its replacement may get the old ConfigMap too. */
+function renewProxy(
   run: RunContext,
-  api: MovedApi,
-  node: NodeRestart,
-  pod: KubePod,
+  { batch, left, way }: MovedApi,
+  member: ClusterUnit,
+  node: string,
 ): Promise<string | null> {
-  const answer = await askHost(run, node, ["proxy"]);
-  if (!answer.ok) return messages.proxyUnknown(node.host, answer.error);
-  const peers = [...answer.value.matchAll(/^peer (\S+):\d+$/gm)].map(([, address = ""]) => address);
-  const former = peers.find((address) => api.left.includes(address));
-  if (former === undefined) return peers.length > 0 ? null : messages.proxyNotConnected(node.host);
-  return (await replacePod(run, api.batch, wayTo(api.side), pod)) ?? messages.proxyStays(node.host, former);
+  let silentChecks = 0;
+  return waitFor(run, way, async () => {
+    const answer = await askHost(run, member, ["proxy"]);
+    if (!answer.ok) return messages.proxyUnknown(member.host, answer.error);
+    const peers = [...answer.value.matchAll(/^peer (\S+):\d+$/gm)].map(([, address = ""]) => address);
+    const former = peers.find((address) => left.includes(address));
+    if (former === undefined && peers.length > 0) return null;
+    const pods = await askPods(run, batch, "kube-system");
+    if (!pods.ok) return pods.error;
+    const pod = pods.value.find((each) => each.node === node && each.app === "kube-proxy" && !each.isMirror);
+    if (pod === undefined) return null;
+    if (former === undefined) silentChecks += 1;
+    const isDue = former !== undefined || silentChecks === CHECKS_TO_CONNECT;
+    return (
+      (isDue ? await replacePod(run, batch, way, pod) : null) ?? messages.proxyBehind(member.host, former)
+    );
+  });
 }
-
-const wayTo = (side: BatchSide) => (side === "after" ? "forward" : "back");
