@@ -20,7 +20,7 @@ export function membersWithComponents({ distribution, servers, agents }: Cluster
 
 /**
  * What the nodes of one cluster should run. A component that a node shows no sign of counts only if another node runs it. The clients
- * of a failed API server are not at fault.
+ * of a failed API server are left out.
  */
 export function findNeededComponents(
   nodes: readonly Pick<Host, "id" | "components">[],
@@ -35,10 +35,10 @@ export function findNeededComponents(
   // Every node sees that the Service has no endpoints. Those with one of its pods know more.
   const ofDns = all.filter(({ name }) => name === "coredns");
   const witness = ofDns.find(({ state }) => state !== "no-endpoints") ?? ofDns[0];
-  const isApiWell = !all.some((each) => isFailed(each) && ["etcd", "kube-apiserver"].includes(each.name));
+  const isApiWell = !all.some((each) => each.name === "kube-apiserver" && isFailed(each));
   return all
     .filter((each) => each.state !== "no-endpoints" || each === witness)
-    .map((each) => (each.state === "disconnected" && !isApiWell ? { ...each, state: "running" } : each));
+    .filter(({ state }) => state !== "disconnected" || isApiWell);
 }
 
 /** Whether it does not work. */

@@ -11,7 +11,7 @@ import { COMPONENT_NAMES, COMPONENT_STATES, type NodeComponent } from "#model/in
  * - `mv` sets a file's ctime. Any user can write to /tmp, so only root's files count as moved manifests.
  * - Cilium, Calico with eBPF, kube-router, Antrea and OVN can replace kube-proxy.
  * - CoreDNS may run on any node, so it gets a line only if it has failed. kube-proxy's rules show that none of its pods is ready.
- * - The kubelet and kube-proxy watch the API, so each always has a TCP connection.
+ * - The kubelet and kube-proxy watch the API, so each always has a TCP connection. Those to their own ports do not count.
  * - curl exits 28 on a timeout. A TLS port answers plain HTTP too, with an error.
  */
 export const COMPONENTS_SCRIPT = String.raw`
@@ -30,7 +30,7 @@ components() (
   }
   hangs() { [ "$(curl -q -s --noproxy '*' -m 4 -o /dev/null -w '%{num_connects}' http://127.0.0.1:$1/healthz; echo " $?")" = '1 28' ]; }
   connects() {
-    [ -e /proc/$pid/fd/0 ] && sockets=$(ss -tnp state established) || return 0
+    [ -e /proc/$pid/fd/0 ] && sockets=$(ss -tnp state established '( sport < :10248 or sport > :10256 )') || return 0
     case $sockets in *pid=$pid,*) ;; *) return 1 ;; esac
   }
   runs() {

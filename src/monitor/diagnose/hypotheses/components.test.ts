@@ -163,6 +163,11 @@ describe("On a kubeadm cluster", () => {
     expect(causes).toMatchObject([{ hosts: ["cp2"], sure: "certain", explains: { symptoms: 2 } }]);
   });
 
+  it("a failed etcd member does not hide a client that has lost the API", () => {
+    const { causes } = examine({ "cp2 etcd": DOWN, "w1 kube-proxy": CUT_OFF });
+    expect(causes.map(({ hosts }) => hosts)).toEqual([["cp2"], ["w1"]]);
+  });
+
   it("ports alone show that all kubelets are down", () => {
     const { causes, counts } = examine({ kubelet: DOWN, etcd: null }, ({ components: _, ...host }) => host);
     expect(counts.differs).toBe(6);

@@ -75,7 +75,7 @@ export function findFailedComponents(
   const isPlaced = failed.every(({ name }) => name === "kube-proxy" || name === "coredns");
   const server = hosts.find((host) => isPlaced && componentOf(host, "kube-apiserver")?.state === "running");
   const members = needed.filter(({ name }) => name === "etcd");
-  const hasQuorum = members.filter(isFailed).length * 2 < members.length;
+  const hasQuorum = members.filter(isFailed).length * 2 < (cluster?.servers ?? members).length;
   const causeOf = (one: NeededComponent): NeededComponent => {
     const causes = failed.filter((other) => followsFrom(one, other));
     const cause =
