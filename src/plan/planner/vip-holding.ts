@@ -22,7 +22,7 @@ export function findVipHolding(cluster: Cluster, { balancers, fleet }: Network):
   const own = (balancers?.objects ?? []).filter(
     ({ content }) => (content["address"] ?? content["vip_address"]) === old,
   );
-  if (newHolder === "other" || own.some(({ content }) => content["vip_arp"] !== "true"))
+  if (newHolder === "other" || own.some(({ content }) => !/^(?:1|t|true)$/i.test(String(content["vip_arp"]))))
     return { program: "other", isAutomatic: false, daemonSet: null };
   if (newHolder === "keepalived" && own.length === 0)
     return { program: newHolder, isAutomatic: !hasNixos(cluster, fleet), daemonSet: null };

@@ -26,7 +26,7 @@ export async function clearForPhase(run: RunContext, phase: RunPhase): Promise<s
   const released = phase.steps.flatMap((step) => step.released ?? []);
   await disconnectApiClients(run, "before", ({ before }) => released.includes(before.address));
   const used = await waitForAll(run, "forward", async () =>
-    (await Promise.all(phase.steps.map((step) => inspectConnections(run, step)))).flat(),
+    (await Promise.all(releasedIn(run, phase).map((step) => inspectConnections(run, step)))).flat(),
   );
   if (used !== null) return say.stillUsed(phase.number, used);
   return forDrained(run, phase, (restartBatch) => drainNodes(run, restartBatch));
@@ -117,9 +117,21 @@ function downIn(run: RunContext, phase: RunPhase): readonly HostId[] {
   return [...new Set([...restartedIn(phase), ...stopped])];
 }
 
+type Release = Pick<HostStep, "host" | "released">;
+
+/** A guarded step gives up a virtual address, which any server may have. */
+function releasedIn({ program }: RunContext, { steps, isGuarded }: RunPhase): readonly Release[] {
+  if (!isGuarded) return steps;
+  const batches = program.phases.flatMap(({ turns = [] }) => turns);
+  return steps.flatMap(({ host, released = [] }) => {
+    const servers = batches.find((batch) => isServer(host, batch))?.servers ?? [{ host }];
+    return servers.map((server) => ({ host: server.host, released }));
+  });
+}
+
 async function inspectConnections(
   run: RunContext,
-  { host, released = [] }: HostStep,
+  { host, released = [] }: Release,
 ): Promise<readonly string[]> {
   const found: string[] = [];
   for (const address of released) {
