@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { findBalancers, readManifest } from "#formats/pins/index.js";
 import { CLUSTER_PINS_SCRIPT, parsePools } from "#hosts/discover/index.js";
 import { formatRanges } from "#model/pools/index.js";
+import { copyKubeVip, retireKubeVip } from "#plan/activation/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
 import { storedPlan } from "../control-plane.js";
 import { SECRET } from "../pinning-files.js";
@@ -103,4 +104,32 @@ it("A plan from files alone stops before it changes a pool that differs, or stra
   expect(saveFrom(6)).toContain("is not as the plan expects");
   sh("kubectl annotate service/shop metallb.io/loadBalancerIPs=10.0.0.27");
   expect(saveFrom(2)).toContain("Service default/shop requests");
+});
+
+it.each([
+  ["true", "holder true true"],
+  ["false", ""],
+])("A copy of kube-vip takes over the control plane, with svc_enable %s", (hasServices, left) => {
+  const original = kubeVip("address=10.0.0.10", "cp_enable", "vip_arp", `svc_enable=${hasServices}`);
+  sh(
+    "kubectl create --validate=false -f -",
+    original.replace("kube-vip-ds", "holder").replace("kube-system", "default"),
+  );
+  const move = {
+    from: "10.0.0.10",
+    to: "10.0.0.20",
+    kubectl: "kubectl",
+    daemonSet: { name: "holder", namespace: "default" },
+  };
+  const [copy, retire] = [copyKubeVip(move), retireKubeVip(move)];
+  const values = ["address", "vip_arp", "svc_enable"].map((name) => `{..env[?(@.name=="${name}")].value}`);
+  const list = (): string =>
+    sh(
+      `kubectl get daemonsets -o 'jsonpath={range .items[*]}{.metadata.name} ${values.join(" ")} {end}' | xargs`,
+    ).trim();
+  sh(`(${copy.save}) && (${copy.activate}) && (${retire.save}) && (${retire.activate})`);
+  expect(list()).toBe(`${left} kube-vip-10-0-0-20 10.0.0.20 true false`.trim());
+  sh(`(${retire.undo}) && (${copy.undo})`);
+  expect(list()).toBe(`holder 10.0.0.10 true ${hasServices}`);
+  sh("kubectl delete daemonset/holder");
 });
