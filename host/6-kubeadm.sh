@@ -158,11 +158,14 @@ have_ended() { for pid in $pids; do [ ! -e "/proc/$pid/exe" ] || return; done; }
 # kubeadm-cluster FROM TO...: replaces the servers' addresses in the ConfigMaps that kube-proxy and joining nodes read.
 kubeadm_cluster() {
   [ "$state" != reverting ] || [ -e "$R/cluster" ] || return 0
+  [ "$state" = reverting ] || patiently $(($(start_seconds) / 3)) endpoint_answers ||
+    { say "the API does not answer at its new address: ${said##*"$NL"}"; return 1; }
   empty "$R/cluster" && to_disk || return
   patiently $(($(start_seconds) / 3)) update_cluster || { say "cannot update the ConfigMaps: ${said##*"$NL"}"; return 1; }
   # A large cluster takes longer, which is harmless: a node keeps its rules, and an address stays while it has connections.
   own_api --request-timeout 0 -n kube-system rollout status --timeout "$(($(start_seconds) / 2))s" daemonset/kube-proxy >/dev/null 2>&1 || :
 }
+endpoint_answers() { said=$(kubectl --kubeconfig "$KUBE/admin.conf" --request-timeout 3s get --raw /readyz 2>&1); }
 update_cluster() {
   for map in kube-system/kubeadm-config kube-public/cluster-info kube-system/kube-proxy; do
     said=$(own_api -n "${map%/*}" get configmap "${map#*/}" --ignore-not-found -o yaml 2>&1 >"$R/map") || return
@@ -190,9 +193,8 @@ movable() {
   has_manifest kube-apiserver || return 0
   command -v kubectl >/dev/null || refuse 'kubectl is not installed'
   case $(manifest_flag kube-apiserver bind-address) in '' | 0.0.0.0 | ::) ;; *) refuse 'the API server must listen on all addresses: remove its `--bind-address`' ;; esac
-  [ "$1" != "$2" ] || return 0
   command -v openssl >/dev/null || refuse 'openssl is not installed'
-  has_manifest etcd || [ -z "$(ss -Hltn 'sport = :2380')" ] || refuse 'its etcd member is not a static pod of kubeadm'
+  [ "$1" = "$2" ] || has_manifest etcd || [ -z "$(ss -Hltn 'sport = :2380')" ] || refuse 'its etcd member is not a static pod of kubeadm'
   for leaf in $(leaves); do
     leaf=$KUBE/pki/$leaf
     for file in "$leaf.crt" "$leaf.key" "${leaf%/*}/ca.key"; do [ -f "$file" ] || refuse "its certificates cannot be signed without $file"; done

@@ -233,6 +233,21 @@ describe("The MTU in the CNI's config", () => {
   );
 });
 
+describe("A control plane whose virtual address moves", () => {
+  it("is refused beforehand without the CA's key", () => {
+    const host = openNode({ [API]: "", [`${PKI}/apiserver.crt`]: "", [`${PKI}/apiserver.key`]: "" });
+    expect(host.run("movable 10.0.0.3 10.0.0.3 10.0.0.1 10.1.0.1")).toMatch(/^3 why .*ca.key/);
+  });
+
+  it("does not point kube-proxy at an address that does not answer", () => {
+    const host = openNode({ [API]: "" });
+    host.standIn("kubectl", 'echo "$*" >>calls; case $* in *127.0.0.1*) ;; *) exit 1 ;; esac');
+    host.bring({ forward: ["kubeadm-cluster 10.0.0.1 10.1.0.1"] });
+    expect(host.run("switch run-p1")).toMatch(/^4 .*does not answer/);
+    expect(read(host, "calls")).not.toContain("configmap");
+  });
+});
+
 describe("The certificate of an API server", () => {
   const CERTIFY = { forward: ["kubeadm-certify 10.1.0.3 10.1.0.9"], revert: ["kubeadm-certify"] };
   const LEAF = `${PKI}/apiserver.crt`;
