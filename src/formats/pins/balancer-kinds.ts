@@ -29,6 +29,9 @@ export const ADDRESS_ANNOTATIONS = [
   ...["lbipam.cilium.io/ips", "io.cilium/lb-ipam-ips"],
 ];
 
+/** Those by which it asks for a pool. */
+export const POOL_ANNOTATIONS = ["metallb.io/address-pool", "metallb.universe.tf/address-pool"];
+
 /** The variables that say what kube-vip announces, and how. */
 export const KUBE_VIP_VARIABLES = [
   ...["address", "vip_address", "svc_enable", "lb_class_only", "vip_arp", "bgp_enable", "vip_routingtable"],
@@ -71,7 +74,12 @@ export const KUBE_VIP_KEY = "^(cidr|range|allow-share|interface|search|skip)-";
 function reduceService(object: unknown): KeptPart | null {
   if (textAt(object, "spec", "type") !== "LoadBalancer") return null;
   const content = {
-    metadata: { annotations: pick(valueAt(object, "metadata", "annotations"), ADDRESS_ANNOTATIONS) },
+    metadata: {
+      annotations: pick(valueAt(object, "metadata", "annotations"), [
+        ...ADDRESS_ANNOTATIONS,
+        ...POOL_ANNOTATIONS,
+      ]),
+    },
     spec: pick(valueAt(object, "spec"), ["loadBalancerIP"]),
     status: pick(valueAt(object, "status"), ["loadBalancer"]),
   };

@@ -12,6 +12,7 @@ export {
   BALANCER_RESOURCES,
   KUBE_VIP_KEY,
   KUBE_VIP_VARIABLES,
+  POOL_ANNOTATIONS,
   POOLS_FILE,
 } from "./balancer-kinds.js";
 export { FILE_SOURCES, type FileSource, kindOfKey, sourceOfPath } from "./files.js";

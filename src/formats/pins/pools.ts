@@ -10,6 +10,7 @@ import {
   rangeOfNetwork,
   type UnreadPool,
 } from "#model/pools/index.js";
+import { POOL_ANNOTATIONS } from "./balancer-kinds.js";
 import { fieldsAt, listAt, textAt, valueAt } from "./json-values.js";
 import type { BalancerManifest } from "./manifests.js";
 
@@ -21,7 +22,9 @@ interface WrittenPool {
   readonly protocol?: string;
 }
 
-/** The pools and Services of some objects, and who announces each pool. IPv6 is left out. */
+const IPV6 = /^[\da-f]*:[\da-f:./ -]+$/i;
+
+/** The pools and Services of some objects, and who announces each pool. */
 export function findBalancers({ objects, unread }: BalancerManifest): Balancers {
   const written = objects.flatMap((object) => listPools(object).map((pool) => ({ ...pool, object })));
   const pools = written.map(({ name, object, words, protocol = "" }): AddressPool => {
@@ -32,12 +35,13 @@ export function findBalancers({ objects, unread }: BalancerManifest): Balancers 
       name,
       object,
       ranges: ranges.filter(({ last }) => !isZeroIPv4(last)),
+      ipv6: words.filter((word) => IPV6.test(word)),
       ...findAnnouncers(object, protocol, near),
     };
   });
   const invalid = written.flatMap(({ object: { source }, words }): readonly UnreadPool[] =>
     words
-      .filter((word) => parseRange(word) === null && !/^[\da-f]*:[\da-f:./ -]+$/i.test(word))
+      .filter((word) => parseRange(word) === null && !IPV6.test(word))
       .map((word) => ({
         why: `\`${word.slice(0, 60)}\` is not a CIDR or an ascending range`,
         digest: sha256Of(word),
@@ -160,6 +164,8 @@ function readService(object: BalancerObject): BalancedService {
   return {
     object,
     assigned: parse(listAt(status, "loadBalancer", "ingress").map((each) => valueAt(each, "ip"))),
-    requested: parse([valueAt(spec, "loadBalancerIP"), ...Object.values(fieldsAt(metadata, "annotations"))]),
+    // For kube-vip, the annotation counts if there are both.
+    requested: parse([...Object.values(fieldsAt(metadata, "annotations")), valueAt(spec, "loadBalancerIP")]),
+    pool: POOL_ANNOTATIONS.map((key) => textAt(metadata, "annotations", key)).find(Boolean) ?? "",
   };
 }

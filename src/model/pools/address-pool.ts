@@ -34,6 +34,8 @@ export interface AddressPool {
   readonly name: string;
   readonly object: BalancerObject;
   readonly ranges: readonly AddressRange[];
+  /** Its IPv6 ranges, as written. */
+  readonly ipv6: readonly string[];
   /** The programs that answer ARP for its addresses. */
   readonly announcers: readonly BalancerProgram[];
   /** BGP or a routing daemon announces it, so it needs no subnet. */
@@ -45,6 +47,18 @@ export interface BalancedService {
   readonly object: BalancerObject;
   readonly assigned: readonly IPv4[];
   readonly requested: readonly IPv4[];
+  /** The MetalLB pool that it asks for; empty if any will do. */
+  readonly pool: string;
+}
+
+/** What a change does to the addresses of Services. */
+export interface ServiceMoves {
+  /** The addresses that leave their pools. */
+  readonly lost: readonly AddressRange[];
+  /** A Service in such a range is to get its old address plus the offset, which may be 0. */
+  readonly carried: readonly { readonly range: AddressRange; readonly offset: number }[];
+  /** The Services that change too, as "web/shop", with the addresses that they request. */
+  readonly edited: readonly { readonly name: string; readonly from: IPv4 | null; readonly to: IPv4 | null }[];
 }
 
 /** A pool, or a document with one, that could not be read. */

@@ -18,6 +18,7 @@ export {
   nameObject,
   namePool,
   rangeOfNetwork,
+  type ServiceMoves,
   type SubnetMove,
   shareAddresses,
   subtractRanges,

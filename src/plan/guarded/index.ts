@@ -17,7 +17,7 @@ export {
 export { isResolverFile } from "./dns-servers.js";
 export { findObjectChanges, foreseeObjects, listCoveredManifests } from "./object-changes.js";
 export { findLooseFiles, findPathInTree, readPlacedFiles } from "./places.js";
-export { findStrandedService } from "./pool-steps.js";
 export { MAX_GUARDED_BYTES, type Obstacle, refuseFile, refuseHost } from "./refusals.js";
+export { findStrandedService } from "./service-moves.js";
 export { findMovedVips, findRemainingVips } from "./vip-steps.js";
 export type { PlannedWork } from "./work.js";

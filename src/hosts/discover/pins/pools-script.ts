@@ -3,6 +3,7 @@ import {
   BALANCER_RESOURCES,
   KUBE_VIP_KEY,
   KUBE_VIP_VARIABLES,
+  POOL_ANNOTATIONS,
 } from "#formats/pins/index.js";
 
 const NEWLINE = '{"\\n"}';
@@ -23,7 +24,9 @@ function manifests(filter: string, ...lines: readonly string[]): string {
 const SERVICES = manifests(
   '?(@.spec.type=="LoadBalancer")',
   "  annotations:",
-  ...ADDRESS_ANNOTATIONS.map((key) => `    ${key}: "{.metadata.annotations.${key.replaceAll(".", "\\.")}}"`),
+  ...[...ADDRESS_ANNOTATIONS, ...POOL_ANNOTATIONS].map(
+    (key) => `    ${key}: "{.metadata.annotations.${key.replaceAll(".", "\\.")}}"`,
+  ),
   ...["spec:", "  type: LoadBalancer", '  loadBalancerIP: "{.spec.loadBalancerIP}"'],
   ...["status:", "  loadBalancer: {.status.loadBalancer}"],
 );

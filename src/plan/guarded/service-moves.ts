@@ -1,0 +1,170 @@
+import { findBalancers, valueAt } from "#formats/pins/index.js";
+import { isSameValue } from "#model/index.js";
+import { formatIPv4, type IPv4, ipDistance, offsetIp } from "#model/ip/index.js";
+import {
+  type AddressPool,
+  type AddressRange,
+  type BalancedService,
+  type Balancers,
+  formatRanges,
+  isInRange,
+  isSameObject,
+  nameObject,
+  namePool,
+  type ServiceMoves,
+  shareAddresses,
+  subtractRanges,
+} from "#model/pools/index.js";
+import { fewQuoted, plural } from "#model/text/index.js";
+import type { ObjectChange } from "#plan/activation/index.js";
+import type { NetworkEnds } from "#plan/planner/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { findObjectChanges } from "./object-changes.js";
+import type { PlannedWork } from "./work.js";
+
+/** The pools and Services of changed objects, before or after the change. */
+export function balancersAt(end: "from" | "to", changes: readonly ObjectChange[]): Balancers {
+  const objects = changes.flatMap(({ object, [end]: content }) =>
+    content === null ? [] : { ...object, content },
+  );
+  return findBalancers({ objects, unread: [] });
+}
+
+/** The addresses of those pools. */
+export function rangesAt(end: "from" | "to", changes: readonly ObjectChange[]): readonly AddressRange[] {
+  return balancersAt(end, changes).pools.flatMap(({ ranges }) => ranges);
+}
+
+/** What changed objects do to the addresses of Services. */
+export function findServiceMoves(changes: readonly ObjectChange[]): ServiceMoves {
+  const enforced = changes.filter(isEnforced);
+  const lost = subtractRanges(rangesAt("from", enforced), rangesAt("to", enforced));
+  const edited = changes
+    .filter(({ object }) => object.role === "service")
+    .map((change) => {
+      const request = (end: "from" | "to") => balancersAt(end, [change]).services[0]?.requested[0] ?? null;
+      return { name: nameObject(change.object), from: request("from"), to: request("to") };
+    });
+  const shifted = enforced
+    .flatMap(findShifts)
+    .filter(({ range, offset }) =>
+      edited.every(
+        ({ from, to }) =>
+          to === null || from === offsetIp(to, -offset) || !isInRange(range, offsetIp(to, -offset)),
+      ),
+    );
+  const held = subtractRanges(changes.flatMap(findRebuiltBlocks), lost);
+  return { lost, carried: [...held.map((range) => ({ range, offset: 0 })), ...shifted], edited };
+}
+
+/** kube-vip writes an address into its Service, and never looks at the pool again (syncLoadBalancer). */
+function isEnforced({ object }: ObjectChange): boolean {
+  return object.program !== "kube-vip";
+}
+
+/** The ranges that only move to another subnet, so that each Service can keep its host number. */
+function findShifts(change: ObjectChange): ServiceMoves["carried"] {
+  const [old, young] = [rangesAt("from", [change]), rangesAt("to", [change])];
+  return old.flatMap((range, index) => {
+    const next = young[index];
+    if (next === undefined || shareAddresses([range], young) || shareAddresses([next], old)) return [];
+    const offset = ipDistance(range.first, next.first);
+    return offset % 256 === 0 && offset === ipDistance(range.last, next.last) ? { range, offset } : [];
+  });
+}
+
+/** Cilium takes back all addresses of a block whose bounds change, even if it grows (operator/pkg/lbipam, handlePoolModified). */
+function findRebuiltBlocks(change: ObjectChange): readonly AddressRange[] {
+  if (change.object.program !== "Cilium") return [];
+  const young = rangesAt("to", [change]);
+  return rangesAt("from", [change]).filter((range) => !young.some((each) => isSameValue(each, range)));
+}
+
+/** Why the new pools would leave a Service without an address, or null. */
+export function findStrandedService(ends: NetworkEnds): string | null {
+  const changes = findObjectChanges(ends);
+  if (!changes.ok) return null;
+  const { lost } = findServiceMoves(changes.value);
+  const { services = [], isCollected = false } = ends.after.balancers ?? {};
+  const kept = balancersAt("to", changes.value).pools.map(namePool);
+  const removed = balancersAt("from", changes.value).pools.filter((pool) => !kept.includes(namePool(pool)));
+  for (const { object, requested, pool } of services) {
+    if (isCollected && object.server === null) continue;
+    const ip = requested.find((each) => lost.some((range) => isInRange(range, each)));
+    if (ip !== undefined)
+      return `Service \`${nameObject(object)}\` requests \`${formatIPv4(ip)}\`, which the change takes out of its pool. Change the Service's manifest too. Or add the new range, move the Service, and then remove the old range.`;
+    if (removed.some(({ name }) => name === pool))
+      return `Service \`${nameObject(object)}\` requests the pool \`${pool}\`, which the change removes. Change the Service's annotation too.`;
+  }
+  return findShortage(changes.value, ends.after);
+}
+
+function findShortage(changes: readonly ObjectChange[], { balancers }: Network): string | null {
+  const { lost } = findServiceMoves(changes);
+  const { pools = [], services = [] } = balancers ?? {};
+  const used = [...new Set(services.flatMap(({ assigned }) => assigned))].map((ip) => ({
+    first: ip,
+    last: ip,
+  }));
+  const needed = used.filter((address) => shareAddresses([address], lost)).length;
+  if (needed === 0) return null;
+  // A pool without `autoAssign` serves only Services that name it, as those in a changed pool may do.
+  const isOpen = ({ object }: AddressPool): boolean =>
+    valueAt(object.content, "spec", "disabled") !== true &&
+    (valueAt(object.content, "spec", "autoAssign") !== false ||
+      changes.some((each) => isSameObject(each.object, object)));
+  const ranges: AddressRange[] = [];
+  for (const pool of pools.filter(isOpen)) ranges.push(...subtractRanges(pool.ranges, ranges));
+  const free = subtractRanges(ranges, used).reduce(
+    (sum, { first, last }) => sum + ipDistance(first, last) + 1,
+    0,
+  );
+  return free >= needed
+    ? null
+    : `The change takes ${plural(needed, "address", "addresses")} from Services, but the pools would have only ${free} free. Make the new pool larger.`;
+}
+
+/** What the clients of Services notice. `services` is null if the cluster was not read. */
+export function findServiceGaps(
+  host: string,
+  changes: readonly ObjectChange[],
+  services: readonly BalancedService[] | null,
+): PlannedWork["gaps"] {
+  const moves = findServiceMoves(changes);
+  const edited = moves.edited.map(({ name }) => name);
+  const gap = (ranges: readonly AddressRange[], named: readonly string[], effect: string) => {
+    const isHit = (ip: IPv4): boolean => ranges.some((range) => isInRange(range, ip));
+    const hit = (services ?? []).filter(({ object, assigned }) =>
+      assigned.some((ip) => isHit(ip) || named.includes(nameObject(object))),
+    );
+    const names = services === null ? named : hit.map(({ object }) => nameObject(object));
+    const isOpen = services === null && ranges.length > 0;
+    if (names.length === 0 && !isOpen) return [];
+    const addresses = [...new Set(hit.flatMap(({ assigned }) => assigned.map(formatIPv4)))];
+    const which = isOpen ? `in ${formatRanges(ranges)}` : `(${fewQuoted(names)})`;
+    return [{ addresses, message: `Services ${which} ${effect}` }];
+  };
+  const held = moves.carried.flatMap(({ range, offset }) => (offset === 0 ? range : []));
+  const ipv6At = (end: "from" | "to") =>
+    balancersAt(end, changes.filter(isEnforced)).pools.flatMap(({ ipv6 }) => ipv6);
+  const lostIpv6 = ipv6At("from").filter((word) => !ipv6At("to").includes(word));
+  return [
+    ...gap(moves.lost, edited, MOVED),
+    ...gap(held, [], HELD),
+    ...lostIpv6.map((word) => ({ addresses: [], message: `Services in ${word} ${UNWATCHED}` })),
+  ].map((own) => ({
+    kind: "interruption",
+    cause: "pool-changes",
+    pass: "pools",
+    hosts: [host],
+    seconds: null,
+    ...own,
+  }));
+}
+
+const MOVED =
+  "get new addresses, and the old ones stop answering. Update their DNS records and port forwards. To move them one by one instead, add a pool, move the Services, and then remove the old pool.";
+const HELD =
+  "may be down for a moment, because Cilium reassigns a block whose bounds change. They get their addresses back, unless they are dual-stack. A new block would leave them alone.";
+const UNWATCHED =
+  "may get new addresses, with MetalLB in both families. IPv6 pools are not checked, and a rollback may not return the same addresses.";
