@@ -1,6 +1,12 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { type BalancerManifest, findBalancers, POOLS_FILE, readManifest } from "#formats/pins/index.js";
+import { dirname, join } from "node:path";
+import {
+  type BalancerManifest,
+  findBalancers,
+  POOLS_FILE,
+  readManifest,
+  readManifestTree,
+} from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import { attempt, type ConfigurationTree, type Fleet, ok } from "#model/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -10,34 +16,46 @@ import { pathOnDisk } from "./stored-path.js";
 
 /** A network with the load balancers of its snapshot and of the manifests in its config directory; the same one if there are none. */
 export function withBalancers(network: Network): Network {
-  const { tree, fleet } = network;
-  const stated = tree === null ? [] : [...readYamlFiles(originalTree(tree), fleet)];
+  const stated = readManifestTree(readOwnFiles(network));
   const collected = readCollected(network);
-  const read = [...collected, ...stated.map(([path, text]) => readManifest(text, path))];
+  const read = [...collected, stated];
   const [objects, unread] = [read.flatMap((each) => each.objects), read.flatMap((each) => each.unread)];
   return objects.length + unread.length === 0
     ? network
-    : { ...network, balancers: { ...findBalancers({ objects, unread }), isCollected: collected.length > 0 } };
+    : {
+        ...network,
+        balancers: { ...stated, ...findBalancers({ objects, unread }), isCollected: collected.length > 0 },
+      };
 }
 
 /** The manifests with such objects. A copy of the config directory without some of them would remove those. */
-export function readBalancerFiles({ tree, fleet }: Network): ReadonlyMap<string, string> {
-  const files = tree === null ? [] : [...readYamlFiles(originalTree(tree), fleet)];
-  return new Map(files.filter(([path, text]) => Object.values(readManifest(text, path)).flat().length > 0));
+export function readBalancerFiles(network: Network): ReadonlyMap<string, string> {
+  const files = readOwnFiles(network);
+  const { objects, unread, unreadVariables, valueLines } = readManifestTree(files);
+  const sources = [...objects, ...unread, ...unreadVariables].map(({ source }) => source);
+  const paths = new Set([...sources, ...valueLines].map(({ file }) => file));
+  return new Map([...files].filter(([path]) => paths.has(path)));
 }
 
-/** The texts of the files that may be manifests. One that cannot be opened must not stop a command that does not need it. */
-export function readYamlFiles(tree: ConfigurationTree, fleet: Fleet | null): ReadonlyMap<string, string> {
+function readOwnFiles({ tree, fleet }: Network): ReadonlyMap<string, string> {
+  return tree === null ? new Map() : readManifestFiles(originalTree(tree), fleet);
+}
+
+const MAY_HAVE_POOLS = /\.(?:ya?ml|json|j2|tpl|env|tf|tfvars)$/;
+
+/** The texts of the files that may be manifests or their values. One that cannot be opened must not stop a command that does not need it. */
+export function readManifestFiles(tree: ConfigurationTree, fleet: Fleet | null): ReadonlyMap<string, string> {
   const listed = attempt(() => ok(listFiles(tree, [])));
   const paths = listed.ok ? listed.value : [];
-  const known = new Set([
-    ...(fleet?.hosts ?? []).flatMap(({ configuration }) => configuration.map(({ path }) => path)),
-    ...paths.flatMap((path) => (path.endsWith("/addr.json") ? path.replace(/[^/]+$/, POOLS_FILE) : [])),
-  ]);
+  const known = new Set(fleet?.hosts.flatMap(({ configuration }) => configuration.map(({ path }) => path)));
+  const ofSnapshots = new Set(paths.filter((path) => path.endsWith("/addr.json")).map(dirname));
   return new Map(
     paths.flatMap((path) => {
-      const text = /\.ya?ml$/.test(path) && !known.has(path) ? attempt(() => ok(tree.read(path))) : null;
-      return text?.ok && text.value !== null ? [[path, text.value]] : [];
+      if (!MAY_HAVE_POOLS.test(path) || known.has(path) || ofSnapshots.has(dirname(path))) return [];
+      const text = attempt(() => ok(tree.read(path)));
+      if (!text.ok || text.value === null) return [];
+      // Other JSON, such as a plan, may quote a pool.
+      return path.endsWith(".json") && !text.value.includes('"apiVersion"') ? [] : [[path, text.value]];
     }),
   );
 }

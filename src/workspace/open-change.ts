@@ -5,7 +5,7 @@ import { attempt, err, type Failure, failureOfIssues, ok, type Result, type Snap
 import { readingOnce, readNamedFile } from "./folder-tree.js";
 import { loadFleet } from "./load-fleet.js";
 import { nameTrees } from "./name-trees.js";
-import { readYamlFiles } from "./open-balancers.js";
+import { readManifestFiles } from "./open-balancers.js";
 import type { FleetSource } from "./open-network.js";
 import { buildFileReader } from "./read-nixos-file.js";
 import { readSources } from "./read-sources.js";
@@ -65,7 +65,7 @@ export function openEdits(
       placeOf: (source) => (source.file === change ? source : placeInTree(source)),
       loaded: withStatePorts(loaded.value, live ?? from.state),
       tree: readingOnce(tree.value),
-      readManifests: () => readYamlFiles(tree.value, loaded.value.fleet),
+      readManifests: () => readManifestFiles(tree.value, loaded.value.fleet),
       live,
     }),
   );

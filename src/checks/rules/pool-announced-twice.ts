@@ -3,7 +3,7 @@ import { formatIPv4 } from "#model/ip/index.js";
 import { type AddressPool, isSameObject, nameObject, namePool, shareAddresses } from "#model/pools/index.js";
 import { list } from "#model/text/index.js";
 import type { ClusterView } from "../facts/cluster-view.js";
-import { clustersOfPool, describePool, distinctPools } from "../facts/pool-facts.js";
+import { clustersOfPool, describePool, distinctPools, findDoubt } from "../facts/pool-facts.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -17,13 +17,17 @@ export const poolAnnouncedTwice = defineRule({
 });
 
 function check(input: CheckInput): readonly Found[] {
-  const pools = input.balancers?.pools ?? [];
+  const pools = input.balancers?.pools.filter(({ object }) => object.role !== "values") ?? [];
   const overlaps = pools.flatMap((pool, index) =>
-    pools.slice(0, index).flatMap((other) => (compete(pool, other) ? describeOverlap(pool, other) : [])),
+    pools
+      .slice(0, index)
+      .flatMap((other) => (compete(pool, other) ? describeOverlap(input, pool, other) : [])),
   );
   const rivals = distinctPools(input).flatMap((pool) => {
     const [cluster, second] = clustersOfPool(input, pool);
-    return second === undefined ? [...checkAnnouncers(pool), ...checkServiceLb(input, pool, cluster)] : [];
+    return second === undefined
+      ? [...checkAnnouncers(input, pool), ...checkServiceLb(input, pool, cluster)]
+      : [];
   });
   return [...new Map(overlaps.map((found) => [found.subject, found])).values(), ...rivals];
 }
@@ -33,14 +37,25 @@ function compete(one: AddressPool, other: AddressPool): boolean {
   return (
     (one.object.server === null) === (other.object.server === null) &&
     !(one.name === other.name && isSameObject(one.object, other.object)) &&
+    !hides(one, other) &&
+    !hides(other, one) &&
     shareAddresses(one.ranges, other.ranges)
   );
 }
 
-function describeOverlap(pool: AddressPool, other: AddressPool): Found {
+/** kube-vip looks at a range only if no CIDR applies (discoverPool). */
+function hides(one: AddressPool, { object, name }: AddressPool): boolean {
+  return (
+    one.object === object &&
+    name.startsWith("range-") &&
+    ["cidr-global", name.replace("range", "cidr")].includes(one.name)
+  );
+}
+
+function describeOverlap(input: CheckInput, pool: AddressPool, other: AddressPool): Found {
   const names = [pool, other].map(describePool).sort();
   return {
-    severity: "error",
+    severity: [pool, other].some((each) => findDoubt(input, each) !== null) ? "warning" : "error",
     subject: names.join(),
     message: `The ${names.join(" overlaps the ")}.`,
     host: null,
@@ -52,11 +67,14 @@ function describeOverlap(pool: AddressPool, other: AddressPool): Found {
   };
 }
 
-function checkAnnouncers(pool: AddressPool): readonly Found[] {
+function checkAnnouncers(input: CheckInput, pool: AddressPool): readonly Found[] {
   if (pool.announcers.length < 2) return [];
+  // The cluster's own copy comes first. It knows nothing of announcers that were never deployed.
+  const { announcers } =
+    input.balancers?.pools.find((each) => describePool(each) === describePool(pool)) ?? pool;
   return [
     {
-      severity: "error",
+      severity: announcers.length > 1 && findDoubt(input, pool) === null ? "error" : "warning",
       message: `The ${namePool(pool)} is announced by ${list(pool.announcers)}.`,
       host: null,
       source: pool.object.source,

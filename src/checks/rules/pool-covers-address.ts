@@ -27,12 +27,16 @@ function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
   );
   const uses = [...covered.map(([ip, user]) => `\`${formatIPv4(ip)}\`, ${user}`), ...leased];
   if (uses.length === 0) return [];
-  // The only node of a cluster may share its address on purpose: no other can answer for it.
-  const [node, second] = clustersOfPool(input, pool).flatMap(({ members }) => members);
+  // Nodes may share their addresses on purpose if no other node answers for them: there is none, or nothing announces single addresses.
+  const nodes = clustersOfPool(input, pool).flatMap(({ members }) => members);
+  const isSilent =
+    pool.announcers.length === 0 &&
+    pool.object.program !== "kube-vip" &&
+    pool.ranges.every(({ first, last }) => first === last);
   const isShared =
-    second === undefined &&
+    (nodes.length === 1 || isSilent) &&
     leased.length === 0 &&
-    covered.every(([ip]) => node?.host.addresses.some((own) => own.ip === ip));
+    covered.every(([ip]) => nodes.some(({ host }) => host.addresses.some((own) => own.ip === ip)));
   return [
     {
       severity: isShared ? "warning" : "error",

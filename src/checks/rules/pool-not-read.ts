@@ -5,7 +5,7 @@ export const poolNotRead = defineRule({
   name: "pool-not-read",
   title: "An address pool could not be read",
   explanation:
-    "Templates and variables in manifests are not expanded, so the addresses of such a pool are not checked.",
+    "Templates are not rendered, and a variable is filled in only if the files give it exactly one value. The addresses of other pools are not checked.",
   check: ({ balancers }) =>
     (balancers?.unread ?? []).map(({ why, source }) => ({
       severity: balancers?.isCollected ? "note" : "warning",

@@ -1,5 +1,6 @@
-import { type AddressPool, formatRanges, isSameObject } from "#model/pools/index.js";
-import { clustersOfPool, describePool, distinctPools, findStranded } from "../facts/pool-facts.js";
+import { ipv4 } from "#model/ip/index.js";
+import { type AddressPool, formatRanges, rangeOfNetwork, shareAddresses } from "#model/pools/index.js";
+import { clustersOfPool, describePool, distinctPools, findDoubt, findStranded } from "../facts/pool-facts.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Addresses for Services that no packet from outside the cluster can reach. */
@@ -11,6 +12,13 @@ export const poolOutsideSubnets = defineRule({
   check: (input) => distinctPools(input).flatMap((pool) => (pool.isRouted ? [] : checkPool(input, pool))),
 });
 
+/** RFC 1918. */
+const PRIVATE = [
+  rangeOfNetwork(ipv4(0x0a000000), 8),
+  rangeOfNetwork(ipv4(0xac100000), 12),
+  rangeOfNetwork(ipv4(0xc0a80000), 16),
+];
+
 function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
   const nodes = clustersOfPool(input, pool).flatMap(({ members }) => members.map(({ host }) => host));
   const stranded = findStranded(
@@ -19,21 +27,18 @@ function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
     pool.ranges,
   );
   if (stranded.length === 0) return [];
-  const { object } = pool;
-  const manifests =
-    input.balancers?.objects.filter((each) => each.server === null && isSameObject(each, object)) ?? [];
-  const mayBeForeign = object.server === null && manifests.length > 1;
+  const doubt =
+    findDoubt(input, pool) ??
+    (shareAddresses(stranded, PRIVATE) ? null : "a provider may route public addresses to the nodes");
   return [
     {
-      severity: mayBeForeign ? "warning" : "error",
+      severity: doubt === null ? "error" : "warning",
       message: `The ${describePool(pool)} has addresses outside every subnet of the nodes.`,
       host: null,
-      source: object.source,
+      source: pool.object.source,
       evidence: [
         `no BGP advertisement or route was found for \`${formatRanges(stranded)}\``,
-        ...(mayBeForeign
-          ? ["several manifests define this pool, so this one may be for another cluster"]
-          : []),
+        ...(doubt === null ? [] : [doubt]),
       ],
       wayOut:
         "Move the pool into the nodes' subnet. If a router forwards it to the nodes, add that route to its entry in the fleet file.",

@@ -1,5 +1,5 @@
 import type { NewAddress, Wish } from "#formats/change/index.js";
-import { moveManifest } from "#formats/pins/index.js";
+import { moveManifests } from "#formats/pins/index.js";
 import {
   contains,
   covers,
@@ -132,9 +132,6 @@ export function renumberManifests(
   { texts }: EditedTexts,
 ): Pick<Network, "renumbered"> {
   if (renumbered.length === 0) return {};
-  for (const [path, text] of readManifests()) {
-    const moved = moveManifest(text, renumbered);
-    if (moved !== text) texts.set(path, moved);
-  }
+  for (const [path, text] of moveManifests(readManifests(), renumbered)) texts.set(path, text);
   return { renumbered };
 }

@@ -29,8 +29,9 @@ export {
   scanJsonSchema,
   type UnreadPlace,
 } from "./look.js";
+export { readManifestTree } from "./manifest-tree.js";
 export { type BalancerManifest, readManifest, splitDocuments } from "./manifests.js";
-export { moveAddress, moveManifest, moveObject, withoutBalancers } from "./move-addresses.js";
+export { moveAddress, moveManifests, moveObject, withoutBalancers } from "./move-addresses.js";
 export { kindOfObject, OBJECT_RESOURCES, OBJECT_SYNTAX } from "./objects.js";
-export { findBalancers } from "./pools.js";
+export { findBalancers, replaceRanges } from "./pools.js";
 export { type AddressNaming, PATTERNS, type Syntax, scanText } from "./scan.js";

@@ -30,16 +30,23 @@ export interface BalancerManifest {
 
 /** Most YAML in a repository is about something else, and is not parsed. */
 const MAY_MATTER = /metallb|cilium\.io|BGPPeer|kube-?vip|svclb-|address-pools|LoadBalancer/;
-const HAS_POOL =
+
+/** Whether a document defines a pool, even as a template. */
+export const HAS_POOL =
   /^"?kind"?: *["']?(?:(?:IP)?AddressPool|CiliumLoadBalancerIPPool)\b|^ +(?:address-pools|(?:cidr|range)-global):/m;
 
-/** Reads a manifest, or the objects that `server` reported. Never throws. */
-export function readManifest(text: string, file: string, server: HostId | null = null): BalancerManifest {
+/** Reads a manifest, or the objects that `server` reported. `above` lines of the file precede the text. Never throws. */
+export function readManifest(
+  text: string,
+  file: string,
+  server: HostId | null = null,
+  above = 0,
+): BalancerManifest {
   const [objects, unread]: [BalancerObject[], UnreadPool[]] = [[], []];
   for (const document of splitDocuments(withoutMark(withOwnMark(text)))) {
-    if (!MAY_MATTER.test(document.text)) continue;
+    if (!MAY_MATTER.test(document.text) || /^kind: CustomResourceDefinition/m.test(document.text)) continue;
     const { tree, problems } = parseYaml(document.text, file);
-    const at = (line: number) => ({ file, line: document.above + line, column: 1 });
+    const at = (line: number) => ({ file, line: above + document.above + line, column: 1 });
     const found = itemsOf(tree).flatMap((item) =>
       readObject(toJson(item), { server, source: at(item.source.line) }),
     );

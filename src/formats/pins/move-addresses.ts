@@ -1,6 +1,8 @@
+import { groupBy } from "#model/index.js";
 import { contains, formatIPv4, hostPart, type IPv4, offsetIp, parseIPv4 } from "#model/ip/index.js";
 import type { BalancerObject, SubnetMove } from "#model/pools/index.js";
 import { fieldsAt } from "./json-values.js";
+import { readManifestTree } from "./manifest-tree.js";
 import { readManifest, splitDocuments } from "./manifests.js";
 
 const ADDRESS = /(?<![\w.])\d+(?:\.\d+){3}(?![\w.])/g;
@@ -19,16 +21,33 @@ export function moveObject(object: BalancerObject, moves: readonly SubnetMove[])
   return { ...object, content: { ...object.content, ...fieldsAt(moved) } };
 }
 
-/** The same for the text of a manifest. Its other addresses stay. */
-export function moveManifest(text: string, moves: readonly SubnetMove[]): string {
-  return splitDocuments(text)
-    .map((document) => replaceAddresses(document.text, (word) => moveWord(word, moves)))
-    .join("");
+/** The same for manifests, values and variables in YAML; returns the files that change. Their other addresses stay. */
+export function moveManifests(
+  files: ReadonlyMap<string, string>,
+  moves: readonly SubnetMove[],
+): ReadonlyMap<string, string> {
+  const move = (word: string): string => moveWord(word, moves);
+  const byFile = groupBy(readManifestTree(files).valueLines, ({ file }) => file);
+  return new Map(
+    [...files].flatMap(([file, text]) => {
+      // SOPS rejects a file whose plain values were edited.
+      if (!/\.(?:ya?ml|json)$/.test(file) || /^sops:/m.test(text)) return [];
+      const numbers = new Set(byFile.get(file)?.map(({ line }) => line));
+      const moved = splitDocuments(text)
+        .map((document) => replaceAddresses(document.text, move))
+        .join("")
+        .split("\n")
+        .map((line, index) => (numbers.has(index + 1) ? line.replace(ADDRESS, move) : line))
+        .join("\n");
+      return moved === text ? [] : [[file, moved]];
+    }),
+  );
 }
 
 /** What is left of a manifest without the objects and addresses that a plan can change. */
-export function withoutBalancers(text: string): string {
-  return splitDocuments(text)
+export function withoutBalancers(text: string, valueLines: readonly number[]): string {
+  const lines = text.split("\n").filter((_, index) => !valueLines.includes(index + 1));
+  return splitDocuments(lines.join("\n"))
     .filter((document) => !readManifest(document.text, "").objects.some(({ role }) => role === "setting"))
     .map((document) => replaceAddresses(document.text, () => ""))
     .join("");

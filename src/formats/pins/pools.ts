@@ -1,5 +1,5 @@
-import { sha256Of } from "#model/index.js";
-import { type IPv4, isZeroIPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
+import { isSameValue, sha256Of } from "#model/index.js";
+import { type IPv4, isZeroIPv4, offsetIp, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import {
   type AddressPool,
   type AddressRange,
@@ -11,7 +11,7 @@ import {
   type UnreadPool,
 } from "#model/pools/index.js";
 import { POOL_ANNOTATIONS } from "./balancer-kinds.js";
-import { fieldsAt, listAt, textAt, valueAt } from "./json-values.js";
+import { fieldsAt, hasFields, listAt, textAt, valueAt } from "./json-values.js";
 import type { BalancerManifest } from "./manifests.js";
 
 /** A pool as its object writes it. */
@@ -29,7 +29,7 @@ export function findBalancers({ objects, unread }: BalancerManifest): Balancers 
   const written = objects.flatMap((object) => listPools(object).map((pool) => ({ ...pool, object })));
   const pools = written.map(({ name, object, words, protocol = "" }): AddressPool => {
     const near = objects.filter(({ server }) => object.server === null || server === object.server);
-    const ranges = words.flatMap((word) => parseRange(word) ?? []);
+    const ranges = words.flatMap((word) => parseUsable(word, object) ?? []);
     // kube-vip takes 0.0.0.0 as a request for a DHCP lease.
     return {
       name,
@@ -52,6 +52,35 @@ export function findBalancers({ objects, unread }: BalancerManifest): Balancers 
   return { objects, pools, services, unread: [...unread, ...invalid] };
 }
 
+/** An object's content, with the ranges of one pool of values replaced by those of another. */
+export function replaceRanges(
+  content: BalancerObject["content"],
+  old: AddressPool,
+  next: AddressPool,
+): BalancerObject["content"] {
+  const words = listPools(next.object).flatMap((pool) => pool.words);
+  const isOld = (item: unknown): boolean =>
+    old.ranges.some((range) =>
+      isSameValue(range, parseRange(hasFields(item) ? wordOfBlock(item) : textAt(item))),
+    );
+  const replace = (items: readonly unknown[]): readonly unknown[] => {
+    const first = items.findIndex(isOld);
+    if (first < 0) return items;
+    return items
+      .filter((item) => !isOld(item))
+      .toSpliced(first, 0, ...(hasFields(items[first]) ? words.map(blockOfWord) : words));
+  };
+  return JSON.parse(JSON.stringify(content), (key, value) => {
+    if (Array.isArray(value)) return replace(value);
+    return /^(?:cidr|range)-/.test(key) ? replace(textAt(value).split(",")).join() : value;
+  });
+}
+
+function blockOfWord(word: string): object {
+  const [start, stop] = word.split(/ *- */);
+  return stop === undefined ? { cidr: word } : { start, stop };
+}
+
 function listPools({ kind, name, role, content }: BalancerObject): readonly WrittenPool[] {
   const ofMetalLb = (pool: unknown): WrittenPool => ({
     name: textAt(pool, "name") || name,
@@ -59,6 +88,7 @@ function listPools({ kind, name, role, content }: BalancerObject): readonly Writ
     protocol: textAt(pool, "protocol"),
   });
   if (role === "legacy-config") return listAt(content, "address-pools").map(ofMetalLb);
+  if (role === "values") return [ofMetalLb(content)];
   if (kind.endsWith("AddressPool")) return [ofMetalLb(content["spec"])];
   if (kind === "CiliumLoadBalancerIPPool")
     return [
@@ -70,7 +100,7 @@ function listPools({ kind, name, role, content }: BalancerObject): readonly Writ
           name: key,
           words: textAt(value)
             .split(",")
-            .map((word) => word.trim()),
+            .flatMap((word) => word.trim() || []),
         }
       : [],
   );
@@ -79,6 +109,15 @@ function listPools({ kind, name, role, content }: BalancerObject): readonly Writ
 function wordOfBlock(block: unknown): string {
   const start = textAt(block, "start");
   return textAt(block, "cidr") || `${start}-${textAt(block, "stop") || start}`;
+}
+
+/** Cilium and kube-vip can leave out the first and last address of a CIDR. */
+function parseUsable(word: string, { content }: BalancerObject): AddressRange | null {
+  const range = parseRange(word);
+  const skipsEnds =
+    textAt(content, "spec", "allowFirstLastIPs") === "No" || isOn(content["data"], "skip-end-ips-in-cidr");
+  if (range === null || !skipsEnds || (parseCidr(word)?.length ?? 32) > 30) return range;
+  return { first: offsetIp(range.first, 1), last: offsetIp(range.last, -1) };
 }
 
 function parseRange(word: string): AddressRange | null {

@@ -7,8 +7,8 @@ export type BalancerProgram = "MetalLB" | "kube-vip" | "Cilium" | "ServiceLB";
 
 /** A Kubernetes object that decides the addresses of such Services, reduced to the keys that do. None of those holds a secret. */
 export interface BalancerObject {
-  /** A `setting` is read in full, and a plan may write it. Of the others, only a part is known. */
-  readonly role: "setting" | "legacy-config" | "service" | "evidence";
+  /** A `setting` is read in full, and a plan may write it. Of the others, only a part is known, and of `values` for Helm or kustomize just the ranges. */
+  readonly role: "setting" | "values" | "legacy-config" | "service" | "evidence";
   /** null if it belongs to none, as a Service does. */
   readonly program: BalancerProgram | null;
   readonly apiVersion: string;
@@ -75,6 +75,12 @@ export interface Balancers {
   readonly pools: readonly AddressPool[];
   readonly services: readonly BalancedService[];
   readonly unread: readonly UnreadPool[];
+  /** The variables of pools that could not be filled in. */
+  readonly unreadVariables?: readonly UnreadPool[];
+  /** The lines outside manifests from which addresses were taken. */
+  readonly valueLines?: readonly Source[];
+  /** A template or Helm values set up BGP, for unknown pools. */
+  readonly hasBgp?: boolean;
   /** A server was asked, so an object that none reported does not exist. */
   readonly isCollected?: boolean;
 }
@@ -122,7 +128,7 @@ export function formatRanges(ranges: readonly AddressRange[]): string {
 
 /** "MetalLB pool `lan`". */
 export function namePool({ object, name }: AddressPool): string {
-  return `${object.program} pool \`${name}\``;
+  return `${object.program} pool ${object.role === "values" ? "in " : ""}\`${name}\``;
 }
 
 /** "web/shop". */

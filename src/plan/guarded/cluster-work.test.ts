@@ -50,6 +50,47 @@ describe("A change to an address pool", () => {
     ).toBeUndefined();
   });
 
+  it("declares a gap if a block of Cilium's grows, or an IPv6 range goes", () => {
+    const [small, large] = [POOLS.cilium(FROM), POOLS.cilium("10.0.0.230-10.0.0.250")];
+    expect(planGuarded(withManifests(small, large), small + SHOP).file?.gaps).toMatchObject([
+      { addresses: ["10.0.0.241"] },
+    ]);
+    expect(
+      planGuarded(withManifests(POOLS.metallb("fd00::/120"), POOLS.metallb("fd01::/120"))).file?.gaps,
+    ).toHaveLength(1);
+  });
+
+  it("is refused if a Service names the pool that goes", () => {
+    const named = SHOP.replace("spec:", "  annotations: { metallb.io/address-pool: lan }\nspec:");
+    expect(planGuarded(withManifests(OLD, POOLS.metallb(TO, "next")), OLD + named).outcome.kind).toBe(
+      "refused",
+    );
+  });
+
+  it("updates kube-vip's copy of a Service's request", () => {
+    const [old, next] = [pinned("10.0.0.241"), pinned("10.0.0.242")];
+    const held = old.replace("spec:", "  annotations: { kube-vip.io/loadbalancerIPs: 10.0.0.241 }\nspec:");
+    expect(activateOf(planGuarded(withManifests(old, next), held))).toContain(
+      'loadbalancerIPs":"10.0.0.242"',
+    );
+  });
+
+  it("is checked if a change file copies its manifest", () => {
+    const entry =
+      "hosts: s1, files: [{ from: lb.yaml, to: /etc/lb.yaml }], activate: kubectl apply -f /etc/lb.yaml";
+    const copy = (text: string) => planChangeFile({ ...changing(entry, {}, "."), "lb.yaml": text });
+    expect([NEW, POOLS.metallb("10.0.0.8/29")].map(copy)).toMatchObject([
+      { outcome: { kind: "guarded" } },
+      { outcome: { kind: "refused" } },
+    ]);
+  });
+
+  it("is named in a caveat if both sides have it, but the cluster does not", () => {
+    expect(planGuarded(withManifests(NEW, NEW), OLD).caveats).toMatchObject([
+      { message: expect.stringContaining(TO) },
+    ]);
+  });
+
   it("is nothing to do if only its spelling changes, or if the cluster has it already", () => {
     expect(planGuarded(withManifests(OLD, `# LAN\n${OLD.replaceAll('"', "")}`)).outcome.kind).toBe(
       "nothing-to-do",

@@ -15,7 +15,8 @@ export {
   withoutMovedPins,
 } from "./caveats.js";
 export { isResolverFile } from "./dns-servers.js";
-export { findObjectChanges, foreseeObjects, listCoveredManifests } from "./object-changes.js";
+export { foreseeObjects } from "./foresee-objects.js";
+export { findObjectChanges, listCoveredManifests } from "./object-changes.js";
 export { findLooseFiles, findPathInTree, readPlacedFiles } from "./places.js";
 export { MAX_GUARDED_BYTES, type Obstacle, refuseFile, refuseHost } from "./refusals.js";
 export { findStrandedService } from "./service-moves.js";

@@ -1,8 +1,8 @@
 import {
   applyMergePatch,
-  findBalancers,
   findMergePatch,
   moveObject,
+  valueAt,
   withoutBalancers,
 } from "#formats/pins/index.js";
 import { err, grouped, isSameValue, ok, type Result } from "#model/index.js";
@@ -13,10 +13,9 @@ import { findChangedFiles } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { Obstacle } from "./refusals.js";
+import { addValueChanges, SEPARATELY } from "./value-changes.js";
 
 type Changes = Result<readonly ObjectChange[], Obstacle>;
-
-const SEPARATELY = "Deploy that file separately.";
 
 /** What edited manifests or a renumbering do to the objects of load balancers. If the cluster was read, its objects are the start. */
 export function findObjectChanges({ before, after }: NetworkEnds): Changes {
@@ -29,6 +28,16 @@ export function findObjectChanges({ before, after }: NetworkEnds): Changes {
         .map((object) => ({ object, from: object.content, to: moveObject(object, renumbered).content }))
         .filter(differs),
     );
+  if (
+    after.tree === null &&
+    live !== null &&
+    after.balancers?.isCollected &&
+    !haveSameSettings(live, after.balancers.objects)
+  )
+    return err({
+      message: "The two snapshots have different address pools.",
+      hint: "Plan that change from manifests.",
+    });
   if (lacksManifests({ before, after })) return ok([]);
   const unread = findNewlyUnread(after, before) ?? findNewlyUnread(before, after);
   if (unread !== null) return err(unread);
@@ -37,7 +46,7 @@ export function findObjectChanges({ before, after }: NetworkEnds): Changes {
     [...(after.requested?.values() ?? [])].flatMap(({ files }) => files.map(({ path }) => path)),
   );
   const [old = [], young = []] = [before, after].map((end) =>
-    statedIn(end).filter(({ source }) => !copied.has(source.file)),
+    statedIn(end).filter(({ role, source }) => role !== "values" && !copied.has(source.file)),
   );
   const changes: ObjectChange[] = [];
   const both = [...young, ...old];
@@ -47,34 +56,19 @@ export function findObjectChanges({ before, after }: NetworkEnds): Changes {
     if (!found.ok) return found;
     changes.push(...found.value);
   }
-  return ok(changes);
-}
-
-/** The target with the cluster's objects as the change leaves them, so that the checks judge those. */
-export function foreseeObjects(ends: NetworkEnds): NetworkEnds {
-  const { balancers } = ends.after;
-  const changes = findObjectChanges(ends);
-  if (balancers === undefined || !changes.ok) return ends;
-  const objects = balancers.objects.flatMap((object) => {
-    const change = changes.value.find((each) => object.server !== null && isSameObject(each.object, object));
-    if (change === undefined) return object;
-    return change.to === null ? [] : { ...object, content: change.to };
-  });
-  const created = changes.value.flatMap(({ object, from }) =>
-    from === null && object.server !== null ? object : [],
-  );
-  const foreseen = findBalancers({ objects: [...created, ...objects], unread: [] });
-  return {
-    ...ends,
-    after: { ...ends.after, balancers: { ...balancers, ...foreseen, unread: balancers.unread } },
-  };
+  return addValueChanges(changes, { before, after }, copied);
 }
 
 /** The manifests that differ in nothing but what is read of load balancers. */
 export function listCoveredManifests({ before, after }: NetworkEnds): readonly string[] {
   if (lacksManifests({ before, after })) return [];
-  const paths = new Set([before, after].flatMap(statedIn).map(({ source }) => source.file));
-  const rest = ({ tree }: Network, path: string): string => withoutBalancers(tree?.readOriginal(path) ?? "");
+  const sources = [before, after].flatMap(statedIn).map(({ source }) => source);
+  const paths = new Set([...sources, ...(after.balancers?.valueLines ?? [])].map(({ file }) => file));
+  const rest = ({ tree, balancers }: Network, path: string): string =>
+    withoutBalancers(
+      tree?.readOriginal(path) ?? "",
+      balancers?.valueLines?.flatMap(({ file, line }) => (file === path ? line : [])) ?? [],
+    );
   return [...paths].filter((path) => rest(before, path) === rest(after, path));
 }
 
@@ -84,13 +78,26 @@ function lacksManifests({ before, after }: NetworkEnds): boolean {
   return count(before) > 0 && count(after) === 0 && findChangedFiles(before, after).length > 0;
 }
 
+function haveSameSettings(...ends: readonly (readonly BalancerObject[])[]): boolean {
+  const [old, young] = ends.map((all) =>
+    all.flatMap(({ role, server, name, content }) =>
+      server === null || role === "service" || role === "evidence" ? [] : { name, content },
+    ),
+  );
+  return isSameValue(old, young);
+}
+
 function differs({ from, to }: ObjectChange): boolean {
   return !isSameValue(from, to);
 }
 
 function findNewlyUnread(one: Network, other: Network): Obstacle | null {
-  const known = new Set(other.balancers?.unread.map(({ digest }) => digest));
-  const found = one.balancers?.unread.find(({ digest }) => !known.has(digest));
+  const listUnread = ({ balancers }: Network) => [
+    ...(balancers?.unread ?? []),
+    ...(balancers?.unreadVariables ?? []),
+  ];
+  const known = new Set(listUnread(other).map(({ digest }) => digest));
+  const found = listUnread(one).find(({ digest }) => !known.has(digest));
   if (found === undefined) return null;
   return {
     message: `A pool in \`${found.source.file}\` cannot be read: ${found.why}.`,
@@ -126,20 +133,21 @@ function compareVersions(
   ends: readonly (readonly BalancerObject[])[],
   live: readonly BalancerObject[] | null,
 ): Changes {
-  const [old = [], young = []] = ends.map((all) =>
+  const [was = [], is = []] = ends.map((all) =>
     grouped(all, ({ content }) => JSON.stringify(content)).map(([{ content }]) => content),
   );
+  const [old, young] = [leaveOut(was, is), leaveOut(is, was)];
   const [[from = null], [to = null]] = [old, young];
-  const staysThere = from !== null && to !== null;
+  const staysThere = was.length > 0 && is.length > 0;
   if (isSameValue(old, young) || (["service", "evidence"].includes(object.role) && !staysThere))
     return ok([]);
   const files = fewQuoted([...new Set(ends.flat().map(({ source }) => source.file))]);
   const refuse = (why: string, hint = SEPARATELY): Changes =>
     err({ message: `${identify(object)} in ${files} ${why}.`, hint });
-  if (object.role === "evidence" || (object.role === "legacy-config" && !staysThere))
-    return refuse("is not an object that `pointsman apply` deploys");
   const [held, second] = (live ?? []).filter((each) => isSameObject(each, object));
-  if (old.length > 1 || young.length > 1 || second !== undefined)
+  const unwritable = explainUnwritable({ object, from, to });
+  if (unwritable !== null) return refuse(unwritable);
+  if (second !== undefined || (Math.max(was.length, is.length) > 1 && !isInEffect([old, young], held)))
     return refuse("has several versions, and it is unknown which one is meant");
   if (held !== undefined) return ok([rebase({ object, from, to }, held)].filter(differs));
   if (live === null) return ok([{ object: withNamespace(object), from, to }]);
@@ -147,21 +155,48 @@ function compareVersions(
   return ok(to === null ? [] : [{ object: placeAmong(object, live), from, to }]);
 }
 
-/** The cluster's object also has defaults, which stay. */
+function explainUnwritable({ object: { role }, from, to }: ObjectChange): string | null {
+  if (role === "evidence" || (role === "legacy-config" && (from === null || to === null)))
+    return "is not an object that `pointsman apply` deploys";
+  const written = JSON.stringify(findMergePatch(from ?? {}, to ?? {}));
+  return /\$\{|\{\{/.test(written) ? "uses a variable whose value is unknown" : null;
+}
+
+/** Whether just one version among a base and its overlays is edited, and the cluster has that one. */
+function isInEffect(
+  ends: readonly (readonly BalancerObject["content"][])[],
+  held: BalancerObject | undefined,
+): boolean {
+  return (
+    held !== undefined &&
+    ends.every(({ length }) => length === 1) &&
+    ends.flat().some((content) => isSameValue(applyMergePatch(held.content, content), held.content))
+  );
+}
+
+function leaveOut<T>(all: readonly T[], others: readonly T[]): readonly T[] {
+  return all.filter((one) => !others.some((other) => isSameValue(one, other)));
+}
+
+const KUBE_VIP_REQUEST = "kube-vip.io/loadbalancerIPs";
+
+/** The cluster's object also has defaults, which stay. kube-vip copies a Service's request to an annotation once, and then reads only that. */
 function rebase({ from, to }: ObjectChange, held: BalancerObject): ObjectChange {
-  return {
-    object: held,
-    from: held.content,
-    to: to && applyMergePatch(held.content, findMergePatch(from ?? {}, to)),
-  };
+  const patch = findMergePatch(from ?? {}, to ?? {});
+  const ip = valueAt(patch, "spec", "loadBalancerIP");
+  const hasCopy = ip !== null && valueAt(held.content, "metadata", "annotations", KUBE_VIP_REQUEST) !== null;
+  const copy = hasCopy ? { metadata: { annotations: { [KUBE_VIP_REQUEST]: ip } } } : {};
+  return { object: held, from: held.content, to: to && applyMergePatch(held.content, { ...copy, ...patch }) };
 }
 
 /** A new object goes where its program's other objects are. */
 function placeAmong(object: BalancerObject, live: readonly BalancerObject[]): BalancerObject {
-  const [only, second] = grouped(
-    live.filter(({ program }) => program === object.program),
-    ({ server }) => `${server}`,
-  );
+  const own = live.filter(({ program }) => program === object.program);
+  const [only, second] = grouped(own.length > 0 ? own : live, ({ server }) => `${server}`);
   if (only === undefined || second !== undefined) return withNamespace(object);
-  return { ...object, server: only[0].server, namespace: object.namespace || only[0].namespace };
+  return withNamespace({
+    ...object,
+    server: only[0].server,
+    namespace: object.namespace || (own[0]?.namespace ?? ""),
+  });
 }
