@@ -31,6 +31,7 @@ function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
   const nodes = clustersOfPool(input, pool).flatMap(({ members }) => members);
   const isSilent =
     pool.announcers.length === 0 &&
+    pool.object.role !== "values" &&
     pool.object.program !== "kube-vip" &&
     pool.ranges.every(({ first, last }) => first === last);
   const isShared =

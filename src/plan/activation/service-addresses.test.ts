@@ -56,6 +56,17 @@ describe("While pools change, a Service", () => {
     expect(run("activate", { carried: [{ range: POOL, offset: 0 }] }, same, same)).toEqual([0]);
   });
 
+  it("must leave a lost range even if its edit names no address", () => {
+    expect(run("activate", { lost, edited: [{ name: "web/a", from: null, to: null }] }, OLD, OLD)[0]).toBe(1);
+  });
+
+  it.each(["a - - ClusterIP", "a 192.168.1.9 192.168.1.9"])(
+    "is left alone once the operator has changed it: %s",
+    (now) => {
+      expect(run("activate", { lost }, OLD, now)).toEqual([0, "service/a 192.0.2.255"]);
+    },
+  );
+
   it("requests its old address in a rollback", () => {
     expect(run("undo", { lost }, OLD, "a 192.168.0.200 -").slice(0, 2)).toEqual([
       0,

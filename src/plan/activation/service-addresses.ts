@@ -59,7 +59,8 @@ function fillTable({ lost, carried, edited }: ServiceMoves): string {
     // ServiceLB ignores requests, so a Service that lacks its old one is not expected to get the new one.
     ...edited.map(({ name, from, to }) => {
       const isHonoured = from === null ? "" : ` && (want || ip == "${formatIPv4(from)}")`;
-      return `$1 "/" $2 == "${name}"${isHonoured} { edited = 1; want = "${to === null ? "any" : formatIPv4(to)}" }`;
+      const want = to === null ? 'want && want != ip ? "new" : "any"' : `"${formatIPv4(to)}"`;
+      return `$1 "/" $2 == "${name}"${isHonoured} { edited = 1; want = ${want} }`;
     }),
     'want && !free && !edited { print "Service " $1 "/" $2 " requests an address that leaves its pool"; exit 1 }',
     `want { print $1, $2, want, (edited ? "-" : want == "new" ? "${PARKED}" : want),`,
@@ -75,13 +76,16 @@ function fillTable({ lost, carried, edited }: ServiceMoves): string {
 /** `request on` sets the requests, and `request` removes them. `settled` tests the exact addresses, and `settled all` the others too. */
 function defineSteering(column: 3 | 5): string {
   const join = `FILENAME ~ /moved$/ { rows[$1, $2] = $0; next } !split(rows[$1, $2], row) { next } { want = row[${column}]; ask = row[${column + 1}]; kept = $3 == row[7] }`;
+  // A rollback may come days later, when a Service has another type or a request of its own.
+  const skip =
+    '$5 ~ /^(ClusterIP|NodePort|ExternalName)$/ || ask != "-" && $4 != "<none>" && $4 != row[4] && $4 != row[6] { next }';
   const isDue = 'ask != "-" && (mode ? $4 != ask && !(want == "any" && kept) : $4 != "<none>")';
   const lacks =
     '(want ~ /[.]/ ? !index("," $3 ",", "," want ",") : mode && ($3 == "<none>" || want == "new" && kept))';
   const report = 'print "Service " $1 "/" $2 " has the address " $3 " (expected: " want ")"';
   const patch = `k patch service/$name -n $space -p '{"spec":{"loadBalancerIP":"'\${1:+$ip}'"}}'`;
   return [
-    `each() { ${listServices()} && awk -v mode="$1" '${join} '"$2" ${TABLE} ${NOW}; }`,
+    `each() { ${listServices("spec.type")} && awk -v mode="$1" '${join} ${skip} '"$2" ${TABLE} ${NOW}; }`,
     `request() { each "\${1-}" '${isDue} { print $1, $2, ask }' >"$SAVED/due" && while read -r space name ip; do ${patch} || return; done <"$SAVED/due"; }`,
     `settled() { each "\${1-}" '${lacks} { ${report}; failed = 1 } END { exit failed }'; }`,
   ].join("; ");

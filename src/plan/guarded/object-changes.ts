@@ -186,7 +186,11 @@ function rebase({ from, to }: ObjectChange, held: BalancerObject): ObjectChange 
   const ip = valueAt(patch, "spec", "loadBalancerIP");
   const hasCopy = ip !== null && valueAt(held.content, "metadata", "annotations", KUBE_VIP_REQUEST) !== null;
   const copy = hasCopy ? { metadata: { annotations: { [KUBE_VIP_REQUEST]: ip } } } : {};
-  return { object: held, from: held.content, to: to && applyMergePatch(held.content, { ...copy, ...patch }) };
+  return {
+    object: held,
+    from: held.content,
+    to: to && applyMergePatch(applyMergePatch(held.content, copy), patch),
+  };
 }
 
 /** A new object goes where its program's other objects are. */
