@@ -148,18 +148,25 @@ export function findServiceGaps(
   const ipv6At = (end: "from" | "to") =>
     balancersAt(end, changes.filter(isEnforced)).pools.flatMap(({ ipv6 }) => ipv6);
   const lostIpv6 = ipv6At("from").filter((word) => !ipv6At("to").includes(word));
-  return [
+  const parts = [
     ...gap(moves.lost, edited, MOVED),
     ...gap(held, [], HELD),
     ...lostIpv6.map((word) => ({ addresses: [], message: `Services in ${word} ${UNWATCHED}` })),
-  ].map((own) => ({
-    kind: "interruption",
-    cause: "pool-changes",
-    pass: "pools",
-    hosts: [host],
-    seconds: null,
-    ...own,
-  }));
+  ];
+  if (parts.length === 0) return [];
+  const addresses = [...new Set(parts.flatMap((part) => part.addresses))];
+  const message = parts.map((part) => part.message).join(" ");
+  return [
+    {
+      kind: "interruption",
+      cause: "pool-changes",
+      pass: "pools",
+      hosts: [host],
+      addresses,
+      seconds: null,
+      message,
+    },
+  ];
 }
 
 const MOVED =
