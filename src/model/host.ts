@@ -43,7 +43,7 @@ export interface Host extends FileFacts {
   /** The programs that kubeadm has set up on it; missing if there are none or they were not read. Plans store them only for unusual ports. */
   readonly components?: readonly NodeComponent[];
   /** Missing unless its CNI config was read, and is that of a plain bridge. Plans do not store it. */
-  readonly cni?: { readonly bridge: LinkName };
+  readonly cni?: { readonly bridge: LinkName; readonly mtu?: number };
   /** The DNS servers that it used when it was read; missing if they were not queried. Plans do not store them. */
   readonly dnsServers?: readonly DnsServer[];
   /** Missing where there are no such links, or their peers were not read. */

@@ -239,7 +239,7 @@ export const componentsSchema = z.array(
 );
 
 /** `cni.json`. */
-export const cniSchema = z.object({ bridge: z.string().transform(linkName) });
+export const cniSchema = z.object({ bridge: z.string().transform(linkName), mtu: z.int().exactOptional() });
 
 /** `resolver.json`. */
 export const resolverSchema = z.object({ isGenerated: z.boolean(), text: z.string() });

@@ -111,6 +111,24 @@ describe("Pods on a plain bridge whose config was read", () => {
   ])("%s", (_, podMtu, mtus, order) => {
     expect(orderOf(podMtu, mtus)).toEqual(order);
   });
+
+  it.each([
+    [1500, 9000, 9000],
+    [1400, 9000, undefined],
+    [1400, 1450, 1400],
+    [1400, 1300, 1300],
+  ])("with %i in it, on a node that goes from 1500 to %i, are set to %s", (mtu, next, expected) => {
+    const read = (each: readonly number[]): Snapshot =>
+      mapHosts(collected(BRIDGE, 1500, each), (host) => ({
+        ...host,
+        cni: { bridge: linkName("cni0"), mtu },
+      }));
+    const noted = noteResizedPods({ before: read([]), after: read([next, next, next]) }, [KUBEADM]);
+    const [settings] = [...(noted?.after.hosts.values() ?? [])].flatMap(
+      ({ owners }) => owners?.settings ?? [],
+    );
+    expect(settings).toEqual(expected && { kind: "pod-mtu", bridge: "cni0", mtu: expected });
+  });
 });
 
 describe("Pods that the model does not show", () => {

@@ -13,9 +13,10 @@ const plugin = z.object({
 });
 const list = z.object({ plugins: z.tuple([plugin], z.unknown()) }).transform(({ plugins }) => plugins[0]);
 
-/** The bridge of a CNI config in which the plugin `bridge` alone decides the MTU of pods; otherwise null. */
-export function parsePlainBridge(text: string): string | null {
+/** The bridge and MTU of a CNI config in which the plugin `bridge` alone decides the MTU of pods; otherwise null. */
+export function parsePlainBridge(text: string): { readonly bridge: string; readonly mtu?: number } | null {
   const first = list.or(plugin).safeParse(tryParseJson(text)).data;
   const mtus = text.match(/"mtu"/gi)?.length ?? 0;
-  return first !== undefined && mtus === (first.mtu === undefined ? 0 : 1) ? first.bridge : null;
+  if (first === undefined || mtus !== (first.mtu === undefined ? 0 : 1)) return null;
+  return { bridge: first.bridge, ...(first.mtu ? { mtu: first.mtu } : {}) };
 }

@@ -91,8 +91,8 @@ function fileOf({ head, lines }: Part, ports: readonly number[]): readonly (read
         `${JSON.stringify({ isGenerated: head.endsWith(" generated"), text: asText(lines) })}\n`,
       ],
     ];
-  const bridge = head === "raw cni" ? parsePlainBridge(asText(lines)) : null;
-  if (bridge !== null) return [["cni.json", `${JSON.stringify({ bridge })}\n`]];
+  const cni = head === "raw cni" ? parsePlainBridge(asText(lines)) : null;
+  if (cni !== null) return [["cni.json", `${JSON.stringify(cni)}\n`]];
   const health = head === "raw etcd" ? readEtcdHealth(lines) : null;
   if (health !== null) return [["etcd-health.json", `${JSON.stringify(health)}\n`]];
   if (head !== "raw listening") return [];
