@@ -94,11 +94,14 @@ keep_ipv6() { # the words of `ip link add`
   done <"$R/ipv6"
   return 0
 }
-# Aborts the TCP connections of removed address $1, so that programs reconnect at once. Without CONFIG_INET_DIAG_DESTROY they time out.
-# Logins stay, because one may be running this.
+# Aborts the TCP connections of removed address $1, so that programs reconnect at once. Logins stay, because one may be running this.
+# Without CONFIG_INET_DIAG_DESTROY they time out, which takes too long for a node to stay ready, so its own programs restart.
 reset_connections() {
   ss -Htnp state established src "$1" | awk '$5 !~ /"(sshd|dropbear)/ { print $3, $4 }' |
-    while read -r near far; do ss -Kt src "$near" dst "$far"; done >/dev/null 2>&1 || :
+    while read -r near far; do ss -Kt src "$near" dst "$far"; done >/dev/null 2>&1
+  hanging=$(ss -Htnp state established src "$1") || hanging='"kube-proxy" "kubelet"'
+  case $hanging in *'"kube-proxy"'*) stop_container kube-proxy /var/lib/kube-proxy/ ;; esac
+  case $hanging in *'"kubelet"'*) systemctl restart --no-block kubelet ;; esac
 }
 run_line() {
   case $1:${2:-}:${3:-} in

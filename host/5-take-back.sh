@@ -110,7 +110,7 @@ added_again() { sed -n "s/^ip${TAB}link${TAB}add.*${TAB}name$TAB\([^$TAB]*\).*/\
 node_again() {
   case $1 in
     ip-batch) try_line "$@" || : ;;
-    node-* | etcd-* | kubeadm-*) try_line "$@" ;;
+    node-* | etcd-* | kubeadm-* | reset-connections) try_line "$@" ;;
   esac
 }
 of_family() { # OBJECT add|del [-6] with arguments

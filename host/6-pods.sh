@@ -37,17 +37,24 @@ CNI_CONFIGS=/etc/cni/net.d
 BRIDGE_PLUGIN='"type"[[:space:]]*:[[:space:]]*"bridge"'
 CNI_MTU='\("mtu"[[:space:]]*:[[:space:]]*\)[0-9][0-9]*'
 node_cni() {
-  mtu=$1
-  find_cni || { say "$trouble"; return 1; }
-  if [ "$state" != reverting ]; then
-    cp "$cni_file" "$R/cni.old" && with_mtu <"$cni_file" >"$R/cni.new" && to_disk && filter_file "$cni_file" cat "$R/cni.new"
-  elif cmp -s "$cni_file" "$R/cni.new"; then
+  mtu=$1 trouble=''
+  if [ "$state" = reverting ]; then restore_cni; else edit_cni; fi || trouble=${trouble:-cannot write $cni_file}
+  sleep 2 # for pods that are being created from the old config
+  [ -z "$trouble" ] || { say "$trouble" && [ "$state" = reverting ]; } || return
+  resize_pods "$2" && [ -z "$trouble" ]
+}
+edit_cni() {
+  find_cni && cp "$cni_file" "$R/cni.old" && with_mtu <"$cni_file" >"$R/cni.new" && say "$mtu $cni_file" >"$R/cni" && to_disk &&
+    filter_file "$cni_file" cat "$R/cni.new"
+}
+restore_cni() {
+  [ -e "$R/cni" ] && read -r cni_mtu cni_file <"$R/cni" && [ -e "$cni_file" ] && ! cmp -s "$cni_file" "$R/cni.old" || return 0
+  if cmp -s "$cni_file" "$R/cni.new"; then
     filter_file "$cni_file" cat "$R/cni.old"
   else # an edit by someone else stays
-    [ ! -e "$R/cni.new" ] || cmp -s "$cni_file" "$R/cni.old" || filter_file "$cni_file" with_mtu
-  fi || { say "cannot write $cni_file"; return 1; }
-  sleep 2 # for pods that are being created from the old config
-  resize_pods "$2"
+    old_mtu=$(sed -n 's/.*"mtu"[[:space:]:]*\([0-9]*\).*/\1/p' "$R/cni.old")
+    filter_file "$cni_file" sed -E "s/(\"mtu\"[[:space:]:]*)$cni_mtu([^0-9]|\$)/\1${old_mtu:-$mtu}\2/"
+  fi
 }
 with_mtu() { if grep -q "$CNI_MTU" "$cni_file"; then sed "s/$CNI_MTU/\1$mtu/"; else sed "s/$BRIDGE_PLUGIN/&, \"mtu\": $mtu/"; fi; }
 find_cni() { # sets cni_file, the first by name

@@ -83,10 +83,29 @@ describe("A kubeadm node that moves", () => {
     const open =
       '0 0 10.0.0.3:22 10.0.0.9:5 users:(("sshd"))\n0 0 10.0.0.3:7 10.0.0.1:6443 users:(("kubelet"))\n';
     const host = openNode({ open });
-    host.standIn("ss", 'case $1 in -K*) echo "$*" >>log ;; *) cat open ;; esac');
+    host.standIn("ss", 'case $1 in -K*) echo "$*" >>log; sed -i "/$3/d" open ;; *) cat open ;; esac');
     expect(host.run("movable 10.0.0.3 10.1.0.3")).toBe("0");
     host.bring({ forward: ["reset-connections 10.0.0.3"] }, "switch");
     expect(host.log()).toEqual(["-Kt src 10.0.0.3:7 dst 10.0.0.1:6443"]);
+  });
+
+  it.each([
+    ["kubelet", ["restart kubelet"]],
+    ["iscsid", []],
+  ])("answers a connection of %s that cannot be reset with %j", (program, log) => {
+    const host = openNode({ open: `0 0 10.0.0.3:7 10.0.0.1:8 users:(("${program}"))\n` });
+    host.standIn("ss", "case $1 in -K*) exit 1 ;; *) cat open ;; esac");
+    host.bring({ forward: ["reset-connections 10.0.0.3"] }, "switch");
+    expect(host.log()).toEqual(log);
+  });
+
+  it("resets connections in a rollback whose earlier line fails", () => {
+    const host = openNode();
+    host.standIn("ss", 'case $1 in -K*) echo "$*" >>log ;; *) echo 0 0 10.1.0.3:7 10.0.0.1:8 ;; esac');
+    host.precede("ip", '[ "$2" != del ] || exit 2');
+    const revert = ["ip addr del 10.1.0.3/24 dev e0", "reset-connections 10.1.0.3"];
+    host.bring({ forward: ["ip addr add 10.1.0.3/24 dev e0"], revert }, "switch", "revert");
+    expect(host.log()).toContain("-Kt src 10.1.0.3:7 dst 10.0.0.1:8");
   });
 
   it("is rolled back by its timer after a reboot", () => {
@@ -220,9 +239,21 @@ describe("The MTU in the CNI's config", () => {
   it("is all that a rollback changes in a file that was edited since", () => {
     const host = openNode({ [CONFIG]: '{"type":"bridge"}' });
     host.bring(LOWER, "switch");
-    host.write(CONFIG, '{"type":"bridge","mtu":1400,"ipMasq":true}');
+    host.write(CONFIG, '{"type":"bridge","mtu":1400,\n"next":{"mtu":1300}}');
     host.run("revert run-p1");
-    expect(read(host, CONFIG)).toBe('{"type":"bridge","mtu":1500,"ipMasq":true}');
+    expect(read(host, CONFIG)).toBe('{"type":"bridge","mtu":1500,\n"next":{"mtu":1300}}');
+  });
+
+  it.each([
+    ["another file comes first", "etc/cni/net.d/00-multus.conf", "{}", ["0", 1500]],
+    ["the file cannot be written", "bin/cp", "#!/bin/sh\nexit 1", ["4", 1400]],
+  ])("does not keep a rollback from the pods if %s", (_, path, text, expected) => {
+    const host = openNode({ [CONFIG]: '{"type":"bridge","mtu":1500}' });
+    host.bring(LOWER, "switch");
+    host.write(path, text);
+    host.precede("ip", `[ "$*" != '-o link show dev cni0' ] || echo '3: cni0: <UP> mtu 1400 '`);
+    expect([host.run("revert run-p1")[0], JSON.parse(read(host, CONFIG)).mtu]).toEqual(expected);
+    expect(host.log()).toContain("ip link set dev cni0 mtu 1500");
   });
 
   it.each(['{"type":"calico"}', '[{"type":"bridge","mtu":1500},{"mtu":1450}]'])(

@@ -90,6 +90,14 @@ describe("A renumbering of kubeadm", () => {
     ]).toEqual(expected);
   });
 
+  it("resets the connections of a worker's new address once a rollback has removed it", () => {
+    const { phases } = programOf({ after: (node) => (node === 4 ? "10.1.0.4" : `10.0.0.${node}`) });
+    const reverts = phases.flatMap(({ steps }) => steps.map(({ revert }) => revert.flat().join(" ")));
+    expect(reverts.filter((text) => text.includes("reset-connections"))).toEqual([
+      expect.stringMatching(/ del 10.1.0.4.* reset-connections 10.1.0.4$/),
+    ]);
+  });
+
   it("touches no other node for a worker", () => {
     expect(linesOf(programOf({ after: only(4) }), "forward")).toEqual([
       "a1: kubeadm-move 10.0.0.4 10.0.0.31",

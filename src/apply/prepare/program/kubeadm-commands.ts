@@ -1,6 +1,6 @@
 import type { HostStep } from "#apply/engine/index.js";
 import { type CommandWords, isRestart, type NodeMove, type NodeMoves, networkOf } from "#model/index.js";
-import { contains, formatIPv4 } from "#model/ip/index.js";
+import { contains, formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { RunStep } from "#plan/file/index.js";
 import { inRunOrder } from "#plan/steps/index.js";
 import { kernelCommands, urlsCommand } from "./cluster-commands.js";
@@ -50,20 +50,22 @@ function moveCommands({ moves: { own, servers }, isBack }: KubeadmStep): readonl
 
 /**
  * A worker that leaves its subnet while all servers stay reaches that subnet from its old address for as long as it has it. So the run
- * cannot wait for those connections to end, and resets them once the address is gone.
+ * cannot wait for those connections to end, and resets them once the address is gone. A rollback does the same for the new address.
  */
-export function withResetConnections(
-  built: HostStep,
-  {
-    change: {
-      stages: [start],
-    },
-  }: RunStep,
-): HostStep {
-  const moves = start?.owners?.moves;
-  const old = start?.addresses.find(({ ip }) => ip === moves?.own.oldIp);
-  const { released, ...rest } = built;
-  if (!released || !moves || !old || moves.isManual) return built;
-  if (moves.servers.length > 0 || contains(networkOf(old), moves.own.newIp)) return built;
-  return { ...rest, forward: [...built.forward, ["reset-connections", formatIPv4(old.ip)]] };
+export function withResetConnections(built: HostStep, { change, fromStage, toStage }: RunStep): HostStep {
+  const addressAt = (stage: number, wanted: IPv4) =>
+    change.stages[stage]?.addresses.find(({ ip }) => ip === wanted);
+  const moves = change.stages[0]?.owners?.moves;
+  if (!moves || moves.isManual || moves.servers.length > 0) return built;
+  const { oldIp, newIp } = moves.own;
+  const old = addressAt(0, oldIp);
+  if (!old || contains(networkOf(old), newIp)) return built;
+  const reset = (ip: IPv4, from: number, to: number): readonly CommandWords[] =>
+    addressAt(from, ip) && !addressAt(to, ip) ? [["reset-connections", formatIPv4(ip)]] : [];
+  const { released: _, ...rest } = built;
+  return {
+    ...rest,
+    forward: [...built.forward, ...reset(oldIp, fromStage, toStage)],
+    revert: [...built.revert, ...reset(newIp, toStage, fromStage)],
+  };
 }
