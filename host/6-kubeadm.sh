@@ -124,11 +124,13 @@ would_detect() {
 }
 # Copies the text of file $1 with the addresses of $pairs replaced, and fails if it has none. A name such as 10.0.0.1.example stays.
 # So does a line that has both addresses. Of /etc/hosts, only the line of the control plane's name is the cluster's.
+# Identities stay too, or existing tokens would be rejected. kubeadm-config may have a flag's value on the line after its `name:`.
 renumber() {
   awk -v pairs="$pairs" -v only="$([ "${1:-}" != /etc/hosts ] || say " $(api_name) ")" \
     -v listed="$([ "${state:-}" != reverting ] || listed_in "${1:-}")" '
     BEGIN { for (at = split(pairs, word, " "); at > 0; at -= 2) if (word[at - 1] != word[at]) to[word[at - 1]] = word[at] }
     BEGIN { while (listed != "" && (getline line <listed) > 0) stays[line]++ }
+    /account-issuer|oidc-issuer|api-audiences|providerID/ { print; if (/name:/ && (getline) > 0) print; next }
     stays[$0]-- > 0 { print; next }
     { names = $0 " "; gsub(/[^A-Za-z0-9.-]+/, " ", names) }
     only != "" && !index(names, only) { print; next }

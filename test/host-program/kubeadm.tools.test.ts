@@ -57,6 +57,12 @@ describe("A kubeadm node that moves", () => {
     ["no line that has both addresses", FLAGS, "A=@.3\nNO_PROXY=10.0.0.3,10.1.0.3\n", {}],
     ["no line that had the new address before", FLAGS, "A=@.3\nNO_PROXY=10.1.0.3\n", {}],
     ["only one of two lines that become equal", KUBECONFIG, "- 10.1.0.1\n- @.1\n", {}],
+    [
+      "no identity",
+      API,
+      "- --api-audiences=10.0.0.1\n- name: service-account-issuer\n  value: https://10.0.0.1\n- @.1\n",
+      {},
+    ],
     ["its server, also with CRLF", KUBECONFIG, "server: https://@.1:6443\r\n", {}],
     ["only the API's line in /etc/hosts", "etc/hosts", "@.1\tapi.lan\n10.0.0.1 nfs\n", NAMED],
   ])("updates and restores %s", (_, path, text, more) => {

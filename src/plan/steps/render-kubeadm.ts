@@ -195,12 +195,15 @@ function stopContainers(names: string): string {
   return `\`for c in ${names}; do crictl ps -q --name "^$c$" | xargs -r crictl stop; done\` (the kubelet starts them again)`;
 }
 
+/** Existing tokens name their issuer and audience. kubeadm-config may have a flag's value on the line after its `name:`. */
+const SKIP_IDENTITIES = "/account-issuer\\|oidc-issuer\\|api-audiences\\|providerID/{/name:/n;b}";
+
 function sedScript(moves: readonly NodeMove[], isBack: boolean): string {
   const scripts = moves.flatMap(({ oldIp, newIp }) => {
     const [from = "", to] = (isBack ? [newIp, oldIp] : [oldIp, newIp]).map(formatIPv4);
     return from === to ? [] : `s/\\b${from.replaceAll(".", "\\.")}\\b/${to}/g`;
   });
-  return `'${[...new Set(scripts)].join(";")}'`;
+  return `'${[SKIP_IDENTITIES, ...new Set(scripts)].join(";")}'`;
 }
 
 function backupOf({ oldIp }: NodeMove): string {
