@@ -123,16 +123,19 @@ describe.each(SHELLS)("The host program under $name", (shell) => {
   });
 
   it("rolls back by itself at the deadline, whether armed or applied", async () => {
-    const host = await armed(5);
+    const host = await armed(600);
     const before = await host.dump();
     expect((await host.run(["switch", "run-p1"])).code).toBe(0);
+    // On a busy machine the timer fires before `extend` answers, so its exit code may be either.
+    await host.run(["extend", "run-p1", "3"]);
     await until(async () => /reverted/.test(JSON.stringify(await stateOf(host, "run-p1"))));
     expect(await host.dump()).toBe(before);
     expect(readFileSync(join(host.dir, "interfaces"), "utf8")).toBe("old\n");
     expect(await host.run(["confirm", "run-p1"])).toEqual(refusal("record run-p1 is reverted"));
     await host.run(["release", "run-p1"]);
     await host.stage("run-p2", WIDEN);
-    expect((await host.run(["arm", "run-p2", "3"])).code).toBe(0);
+    expect((await host.run(["arm", "run-p2", "600"])).code).toBe(0);
+    await host.run(["extend", "run-p2", "3"]);
     await until(async () => /reverted/.test(JSON.stringify(await stateOf(host, "run-p2"))));
     expect(await host.dump()).toBe(before);
     await until(() => host.processes().length === 0);
