@@ -13,7 +13,7 @@ import {
 } from "#model/index.js";
 import { broadcastOf, formatIPv4, ipDistance, LIMITED_BROADCAST } from "#model/ip/index.js";
 import { companionSteps } from "./address-companions.js";
-import { isAddressFlag } from "./flags.js";
+import { isAddressFlag, isFixedArgument } from "./flags.js";
 
 /** The editable values of a configuration, independent of its format. */
 export interface ConfigurationFacts {
@@ -60,15 +60,16 @@ export function otherFacts(
     text,
     key: fingerprint(value),
   });
-  // These follow an edited flag, or a variable that they share with it.
-  const following = hasFlagEdits ? [] : [...(k3s?.dualStack ?? []), ...(k3s?.opaque ?? [])];
+  const { dualStack = [], opaque = [] } = k3s ?? {};
+  // The others follow an edited flag, or a variable that they share with it.
+  const fixed = hasFlagEdits ? opaque.filter(isFixedArgument) : [...dualStack, ...opaque];
   return [
     ...steps.flatMap((about) => otherStep(about).map((text) => ({ about, text }))),
     ...dynamicLinks.map((one) => fact("leases", `${one.protocol} on ${one.link} ${one.metric ?? ""}`, one)),
     ...ipv6.map((one) => fact("ipv6", `IPv6 ${one.kind} ${one.text} on ${one.link ?? "no link"}`, one)),
     ...dhcpRanges.map((range) => fact("dhcp-ranges", rangeText(range))),
     ...k3sTexts(k3s).map((text) => fact("k3s", text)),
-    ...following.map((one) =>
+    ...fixed.map((one) =>
       fact(
         "k3s",
         `k3s ${"key" in one ? `${one.key} ${one.value}` : [one.name, ...one.addresses].join(" ")}`,

@@ -1,4 +1,4 @@
-import { type K3sConfiguration, opaqueSetting } from "#model/index.js";
+import { type K3sConfiguration, type K3sOpaque, opaqueSetting } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { ADDRESS_FLAGS, type AddressFlag, ARGUMENT_FLAGS, type FlagEdit } from "./edit.js";
 
@@ -8,6 +8,14 @@ export type Flags = Partial<Record<FlagEdit["subject"], string | null>>;
 /** Whether a flag holds a list of addresses or names. */
 export function isAddressFlag(flag: string): flag is AddressFlag {
   return ADDRESS_FLAGS.some((each) => each === flag);
+}
+
+/** The arguments that say where a component listens or connects. Any other may be an identity, such as the issuer of tokens. */
+const ADDRESS_ARGUMENT = /(?:^|[ -])(?:node-ip|address|etcd-servers|(?:listen|advertise)-[a-z-]+-urls)$/;
+
+/** Whether a setting is a component's argument that no edit may change, even through a variable. */
+export function isFixedArgument({ name }: K3sOpaque): boolean {
+  return name.includes("-arg ") && !ADDRESS_ARGUMENT.test(name);
 }
 
 /** The values that the files give these flags. */
@@ -28,9 +36,11 @@ export function namesOfFlag(k3s: K3sConfiguration | null, flag: AddressFlag): re
   if (!ARGUMENT_FLAGS.some((each) => each === flag))
     return [...new Set(values.flatMap(({ value }) => value.split(",").map((name) => name.trim())))];
   const hidden = (k3s?.opaque ?? []).filter(({ name }) => name.split(" ")[0] === `--${flag}`);
-  // A node keeps its name, even if that is its old address.
-  return [...hidden, ...values.map(({ value, source }) => opaqueSetting(value, value, source))]
-    .filter(({ name }) => !name.includes("hostname-override"))
+  return [
+    ...hidden,
+    ...values.map(({ value, source }) => opaqueSetting(value.split("=")[0] ?? "", value, source)),
+  ]
+    .filter(({ name }) => ADDRESS_ARGUMENT.test(name))
     .flatMap(({ addresses }) => addresses);
 }
 

@@ -229,6 +229,8 @@ describe("an old address in a setting that is not modelled", () => {
   });
 
   it.each([
+    ["kube-apiserver-arg: [service-account-issuer=https://10.1.0.1:6443]", "service-account-issuer`"],
+    ["kube-apiserver-arg: [api-audiences=10.1.0.1, bind-address=10.1.0.1]", "api-audiences`"],
     ["apiserver-bind-address: 10.1.0.1", "`10.1.0.1` in `--apiserver-bind-address` on `s1`"],
     ["kube-proxy-arg: nodeport-addresses=127.0.0.0/8,10.1.0.0/24", "`nodeport-addresses`"],
   ])("refuses the target: %s", (line, named) => {
