@@ -372,6 +372,20 @@ describe("Proving a guarded plan", () => {
     expect(JSON.parse((await run("prove plan.json --json")).stdout).result).toBe("refuted");
   });
 
+  it("accepts an older one that has no place for a k3s file", async () => {
+    const { plan, run, folder } = site({
+      ...edited("a1", OFFLOAD),
+      ...edited("a2", ROUTE),
+      [k3sOf("a2")]: `# An agent.\n${k3s("a2")}`,
+    });
+    const made = await plan("--guarded");
+    const files = made.files.map((file) => (file.dialect === "k3s" ? { ...file, at: null } : file));
+    expect(files).not.toEqual(made.files);
+    const older = { ...made, files };
+    writeFileSync(join(folder, "plan.json"), JSON.stringify({ ...older, digest: digestOf(older) }));
+    expect(await run("prove plan.json --fleet pointsman.yaml")).toMatchObject({ code: 0 });
+  });
+
   it.each([
     ["x", "512", "1"],
     ["change.yaml", "probe-a", "probe-b"],

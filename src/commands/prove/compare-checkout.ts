@@ -161,10 +161,19 @@ function hasNewTexts({ files }: PlanFile, { fleetFile, from }: PlannedTree): boo
   return found.ok && found.value;
 }
 
-/** Only the search can tell which part of a change is proved, so a guarded plan is made again. */
+/** Older plans have no place for the files of a k3s directory. */
 function storeAgain(plan: PlanFile, ends: ChangeEnds): PlanFile {
-  const { guarded, strategy } = plan;
-  if (guarded === undefined) return storeEnds(plan, ends);
+  const again = makeAgain(plan, ends);
+  const unplaced = plan.files.flatMap(({ dialect, at, path }) =>
+    dialect === "k3s" && at === null ? path : [],
+  );
+  const files = again.files.map((file) => (unplaced.includes(file.path) ? { ...file, at: null } : file));
+  return { ...again, files };
+}
+
+/** Only the search can tell which part of a change is proved, so a guarded plan is made again. */
+function makeAgain({ guarded, strategy }: PlanFile, ends: ChangeEnds): PlanFile {
+  if (guarded === undefined) return storeEnds(ends);
   for (const overridesChecks of [false, true]) {
     const again = planAgain({
       ...asSources(ends),
@@ -174,22 +183,15 @@ function storeAgain(plan: PlanFile, ends: ChangeEnds): PlanFile {
     });
     if (again.ok && again.value.file !== null) return again.value.file;
   }
-  return storeEnds(plan, ends);
+  return storeEnds(ends);
 }
 
 /** If hosts are added or removed, a plan has the target on both sides, and the files of the remaining hosts. */
-function storeEnds(plan: PlanFile, ends: ChangeEnds): PlanFile {
+function storeEnds(ends: ChangeEnds): PlanFile {
   const others = findOtherHosts(ends.before, ends.after);
   const { before, after } = noteSettings(noteMoves(forgetLeaving(shareNics(others?.staying ?? ends))));
   const described = others === null ? describeEnds(before, after) : describeEnds(others.after, others.after);
-  // Older plans have no place for the files of a k3s directory.
-  const unplaced = plan.files.flatMap(({ dialect, at, path }) =>
-    dialect === "k3s" && at === null ? path : [],
-  );
-  const files = findChangedFiles(before, after).map((file) =>
-    unplaced.includes(file.path) ? { ...file, at: null } : file,
-  );
-  return store({ ...described, files });
+  return store({ ...described, files: findChangedFiles(before, after) });
 }
 
 /** The fleet file with the plan's own networks, from which the implicit invariants are derived. */
