@@ -38,6 +38,26 @@ describe("A rollback over several phases", () => {
     },
   );
 
+  it("sends the run's time limits again to a host whose rollback failed", async () => {
+    const program = buildProgram({ phases: 1 });
+    const fleet = new FakeFleet(program);
+    await new Controller(fleet).run((ports) => runProgram(program, ports));
+    const { records } = fleet.host("h1");
+    const hidden: typeof records = [];
+    const allowed: string[] = [];
+    fleet.fault = (host, verb) => {
+      if (verb === "allow") allowed.push(host);
+      if (verb === "revert" && hidden.length === 0) hidden.push(...records.splice(0));
+      return "none";
+    };
+    const rollBack = () => new Controller(fleet).run((ports) => rollbackRun(fleet.disk, ports));
+    expect(await rollBack()).not.toMatchObject({ kind: "rolled-back" });
+    expect(allowed).toEqual([]);
+    records.push(...hidden);
+    expect(await rollBack()).toMatchObject({ kind: "rolled-back" });
+    expect(allowed).toEqual(["h1"]);
+  });
+
   it("waits once for a network that does not come back, then goes on without waiting, and says so", async () => {
     const program = buildProgram({ phases: 3 });
     const fleet = new FakeFleet(program);

@@ -122,7 +122,12 @@ async function sendLimits(run: RunContext, record: RecordStanding, hosts: readon
     return [step && startSecondsOf(step), step?.guarded?.timeoutSeconds].filter(Boolean).map(String);
   };
   const begun = standingOf(run).program;
-  const outdated = hosts.filter((host) => !isSameValue(limitsOf(begun, host), limitsOf(run.program, host)));
+  // A rollback that failed may have left lower limits on the host.
+  const mayBeLower = (host: HostId): boolean =>
+    ["failed", "refused"].includes(record.hosts.get(host)?.get("revert") ?? "");
+  const outdated = hosts.filter(
+    (host) => mayBeLower(host) || !isSameValue(limitsOf(begun, host), limitsOf(run.program, host)),
+  );
   await askEach(run, outdated, ({ client }) =>
     client.tell(["allow", record.id, ...limitsOf(run.program, client.host)]),
   );
