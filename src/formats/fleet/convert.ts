@@ -116,7 +116,8 @@ function convertConfiguration(
   });
 }
 
-const RELEASED_MARKS = { k3s: {}, rke2: { isOfRke2: true } } as const;
+/** k3s is the default, so its files have no mark. */
+const MARKS = { k3s: {}, rke2: { program: "rke2", isOfRke2: true } } as const;
 
 /** The `k3s` config format covers RKE2 files too; only the cluster shows which they are. */
 function withNodeProgram(host: FleetHost, clusters: readonly Cluster[]): FleetHost {
@@ -125,7 +126,7 @@ function withNodeProgram(host: FleetHost, clusters: readonly Cluster[]): FleetHo
     .flatMap((each) => DISTRIBUTIONS[each.distribution].program ?? []);
   if (program === undefined) return host;
   const configuration = host.configuration.map((file) =>
-    file.dialect === "k3s" ? { ...file, program, ...RELEASED_MARKS[program] } : file,
+    file.dialect === "k3s" ? { ...file, ...MARKS[program] } : file,
   );
   return { ...host, configuration };
 }
