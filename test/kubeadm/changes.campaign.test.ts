@@ -22,6 +22,8 @@ interface Change {
   readonly edit: string;
   /** The addresses that no node may name afterwards. */
   readonly gone?: RegExp;
+  /** Whether it deletes an address that stays. The kernel then forgets the masqueraded connections, such as those of pods to the API. */
+  readonly resets?: true;
 }
 
 const MTU_UP: Change = {
@@ -44,7 +46,7 @@ const CHANGES: readonly Change[] = [
     gone: /10\.10\.0\.11/,
   },
   { name: "gateway", entry: "hosts: role=node, gateway: 10.10.0.2", edit: "s/0\\.1$/0.2/" },
-  { name: "prefix", entry: "hosts: role=node, prefix: 23", edit: "s,/24],/23]," },
+  { name: "prefix", entry: "hosts: role=node, prefix: 23", edit: "s,/24],/23],", resets: true },
   MTU_UP,
   // Below the MTU of the pods.
   {
@@ -80,9 +82,10 @@ afterAll(async () => {
   await site.remove();
 }, HOUR);
 
-async function plan({ entry }: Change): Promise<void> {
+async function plan({ entry, resets }: Change): Promise<void> {
   site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry} }\n`);
   expect(await site.sh("pointsman plan --change change.yaml -o plan.json")).not.toContain("# by hand");
+  if (resets) expect(site.read("plan.json")).toContain('"masquerade-reset"');
 }
 
 function rollBack(options = ""): Promise<string> {
@@ -116,10 +119,14 @@ async function measure(label: string, act: () => Promise<unknown>): Promise<read
   return [Math.max(counts.service.failed, counts.big.failed, counts.dns.failed), counts.api.failed];
 }
 
-/** An API server that restarts may cost each client the one request that it has in flight. A lone one is down meanwhile. */
-async function expectNoOutage(label: string, { gone }: Change, act: () => Promise<unknown>): Promise<void> {
+/** A restart or a reset may cost each client the one API request that it has in flight. A lone API server is down while it restarts. */
+async function expectNoOutage(
+  label: string,
+  { gone, resets }: Change,
+  act: () => Promise<unknown>,
+): Promise<void> {
   const [lost, lostOfApi] = await measure(label, act);
-  const inFlight = gone === undefined ? 0 : site.nodes.length * SERVERS;
+  const inFlight = site.nodes.length * ((gone ? SERVERS : 0) + (resets ? 1 : 0));
   expect.soft(lost, label).toBe(0);
   if (SERVERS > 1 || gone === undefined) expect.soft(lostOfApi, label).toBeLessThanOrEqual(inFlight);
   await site.awaitHealthy();
