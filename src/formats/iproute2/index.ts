@@ -6,6 +6,7 @@
  * Law: no input makes the reader throw; what it does not understand is an issue; reading what was written gives the same snapshot.
  */
 
+export { parsePlainBridge } from "./cni.js";
 export { hasNoOptions, withoutOptions } from "./link-attributes.js";
 export { withoutRoutesOf } from "./messages.js";
 export { readIpv6Addresses } from "./read-host.js";

@@ -1,5 +1,5 @@
+import { parsePlainBridge } from "#formats/iproute2/index.js";
 import { CLUSTER_PORTS, type Host } from "#model/index.js";
-import { parsePlainBridge } from "./cni.js";
 import { parseComponents } from "./components.js";
 
 /** The files in one host's directory, by name. */
