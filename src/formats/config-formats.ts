@@ -1,5 +1,5 @@
 import { editDnsmasq, parseDnsmasqStatements, readDnsmasq } from "#formats/dnsmasq/index.js";
-import type { ConfigurationEditor, DnsWriter } from "#formats/editing/index.js";
+import type { ConfigurationEditor, DnsWriter, LinkWriter } from "#formats/editing/index.js";
 import {
   editIfupdown,
   parseInterfacesStatements,
@@ -83,3 +83,6 @@ export const DNS_WRITERS: Readonly<Partial<Record<ConfigFormat, DnsWriter>>> = {
   networkd: writeNetworkdDns,
   networkmanager: writeKeyfileDns,
 };
+
+/** The config formats whose VLANs, bonds and bridges can be edited. */
+export const LINK_WRITERS: Readonly<Partial<Record<ConfigFormat, LinkWriter>>> = {};

@@ -9,6 +9,7 @@
 
 export { changeEditor, type EditObstacle, type EditorRequest, type Proposed } from "./change-editor.js";
 export { compareEdited, type FactDifference } from "./compare-edited.js";
+export { compareLinks, formatVlans } from "./compare-links.js";
 export {
   type ConfigurationFacts,
   configurationFacts,
@@ -34,6 +35,7 @@ export {
   type ValueEdit,
 } from "./edit.js";
 export { editFlags } from "./edit-flags.js";
+export { editLinks } from "./edit-links.js";
 export {
   addItem,
   addLines,
@@ -61,6 +63,14 @@ export {
   formatRoute,
   givenKeys,
 } from "./keys.js";
+export {
+  formatLinkEdit,
+  type LinkEdit,
+  type LinkEditOf,
+  type LinkWays,
+  type LinkWriter,
+  linkWriter,
+} from "./link-edit.js";
 export { type AddressWays, networkEditor, type Old, type RouteWays } from "./network-editor.js";
 export { changedFiles, overlayOf, type TreeOverlay, withProposal } from "./overlay.js";
 export { halvesOf, splitEdits } from "./pairs.js";

@@ -3,6 +3,8 @@ import type { FactDifference } from "./compare-edited.js";
 import type { DhcpEdit, Edit, EditRefusal, FlagEdit, ValueEdit } from "./edit.js";
 import { linkOfOperation, mtuOfLink, stepsOf } from "./facts.js";
 
+const BY_HAND = "Edit the files yourself, and run `pointsman plan` on the result.";
+
 /** Why an edit is refused. */
 export const say = {
   /** A kind of edit that this config format cannot express. */
@@ -79,6 +81,26 @@ export const say = {
     hint: given.hint,
     source: given.source,
   }),
+  /** The format's writer cannot make one step of a change to VLANs, bonds or bridges. */
+  linkObstacle: (
+    what: string,
+    given: { readonly found: string; readonly source: Source | null },
+  ): EditRefusal => ({
+    message: `Cannot ${what} automatically: found ${given.found}.`,
+    hint: BY_HAND,
+    source: given.source,
+  }),
+  /** The files were read again after those steps, and mean something else. */
+  otherLinks: (differences: readonly FactDifference[]): EditRefusal => {
+    const told = differences
+      .slice(0, 3)
+      .map(({ kind, text }) => `${kind === "missing" ? "lack" : "have"} \`${text}\``);
+    return {
+      message: `Cannot safely edit the interfaces: the result would ${told.join(" and ")}.`,
+      hint: BY_HAND,
+      source: null,
+    };
+  },
   /** These files do not configure k3s. */
   noK3s: (path: string): EditRefusal => ({
     message: `\`${path}\` has no k3s settings.`,
