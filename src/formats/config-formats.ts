@@ -7,7 +7,13 @@ import {
   writeInterfacesDns,
 } from "#formats/ifupdown/index.js";
 import { editK3s, readK3s } from "#formats/k3s/index.js";
-import { editNetplan, parseNetplanStatements, readNetplan, writeNetplanDns } from "#formats/netplan/index.js";
+import {
+  editNetplan,
+  parseNetplanStatements,
+  readNetplan,
+  writeNetplanDns,
+  writeNetplanLinks,
+} from "#formats/netplan/index.js";
 import {
   editNetworkd,
   parseNetworkdStatements,
@@ -85,4 +91,6 @@ export const DNS_WRITERS: Readonly<Partial<Record<ConfigFormat, DnsWriter>>> = {
 };
 
 /** The config formats whose VLANs, bonds and bridges can be edited. */
-export const LINK_WRITERS: Readonly<Partial<Record<ConfigFormat, LinkWriter>>> = {};
+export const LINK_WRITERS: Readonly<Partial<Record<ConfigFormat, LinkWriter>>> = {
+  netplan: writeNetplanLinks,
+};

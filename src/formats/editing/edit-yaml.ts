@@ -1,6 +1,7 @@
 import {
   isCollection,
   isMap,
+  isNode,
   isPair,
   isScalar,
   type Pair,
@@ -45,7 +46,7 @@ export function mapAt(file: YamlFile, keys: readonly string[]): YAMLMap | null {
 /** The start offset of a node; -1 if it has no position. */
 export function startOf(node: unknown): number {
   if (isPair(node)) return startOf(node.key);
-  return (isCollection(node) || isScalar(node)) && node.range ? node.range[0] : -1;
+  return isNode(node) && node.range ? node.range[0] : -1;
 }
 
 /** Replaces the text of a scalar, keeping its quotes. */
@@ -56,22 +57,24 @@ export function setScalar(file: YamlFile, scalar: Scalar, after: string): readon
 }
 
 /** The end of a node, excluding trailing comments and line breaks; an absent value ends where the preceding text does. */
-function endOf(node: unknown, before = startOf(node)): number {
+export function endOf(node: unknown, before = startOf(node)): number {
   if (isPair(node)) return endOf(node.value, endOf(node.key, 0) + 1);
-  if (!isCollection(node)) return isScalar(node) && node.range ? Math.max(node.range[1], before) : before;
+  if (!isCollection(node)) return isNode(node) && node.range ? Math.max(node.range[1], before) : before;
   return node.flow === true ? (node.range?.[1] ?? before) : endOf(node.items.at(-1), startOf(node) + 1);
 }
 
-function lineOf(text: string, offset: number): number {
+/** The line of an offset, counted from 1. */
+export function lineOf(text: string, offset: number): number {
   return text.slice(0, offset).split("\n").length;
 }
 
-function columnOf(text: string, offset: number): number {
+/** The column of an offset, counted from 0. */
+export function columnOf(text: string, offset: number): number {
   return offset - Math.max(text.lastIndexOf("\n", offset - 1) + 1, markLength(text));
 }
 
 /** The number of the line in which a node's text ends. */
-function lastLineOf(file: YamlFile, end: number): number {
+export function lastLineOf(file: YamlFile, end: number): number {
   const isBehindBreak = end > 0 && file.text[end - 1] === "\n";
   return lineOf(file.text, isBehindBreak ? end - 1 : end);
 }
@@ -82,10 +85,11 @@ export function addItem(file: YamlFile, list: YAMLSeq, item: YamlValue): readonl
   return addLines(file, list, (indent) => itemLines(indent, item));
 }
 
-/** What is written: a scalar, a list, or a mapping of scalars. */
-export type YamlValue = string | readonly YamlValue[] | { readonly [key: string]: string };
+/** What is written: a scalar, a list, or a mapping. */
+export type YamlValue = string | readonly YamlValue[] | { readonly [key: string]: YamlValue };
 
-function isList(value: YamlValue): value is readonly YamlValue[] {
+/** Whether a value is a list. */
+export function isList(value: unknown): value is readonly YamlValue[] {
   return Array.isArray(value);
 }
 
@@ -94,14 +98,14 @@ export function flowText(value: YamlValue): string {
   if (typeof value === "string") return value;
   if (isList(value)) return `[${value.map(flowText).join(", ")}]`;
   return `{${Object.entries(value)
-    .map(([key, text]) => `${key}: ${text}`)
+    .map(([key, text]) => `${key}: ${flowText(text)}`)
     .join(", ")}}`;
 }
 
 function itemLines(indent: string, item: YamlValue): readonly string[] {
   if (typeof item === "string" || isList(item)) return [`${indent}- ${flowText(item)}`];
   return Object.entries(item).map(
-    ([key, text], index) => `${indent}${index === 0 ? "-" : " "} ${key}: ${text}`,
+    ([key, text], index) => `${indent}${index === 0 ? "-" : " "} ${key}: ${flowText(text)}`,
   );
 }
 

@@ -74,6 +74,7 @@ export {
 export { type AddressWays, networkEditor, type Old, type RouteWays } from "./network-editor.js";
 export { changedFiles, overlayOf, type TreeOverlay, withProposal } from "./overlay.js";
 export { halvesOf, splitEdits } from "./pairs.js";
+export { keyOf, linesOfPair, patchYaml, valueOfNode, type YamlPatch, yamlWord } from "./patch-yaml.js";
 export { bareEntries, followBroadcast, formatLength, replaceAddress } from "./section-address.js";
 export {
   type Anchor,
@@ -90,6 +91,7 @@ export {
   setEntry,
   setKeys,
 } from "./sections.js";
+export { type Rewrites, stepwiseWriter } from "./stepwise-writer.js";
 export {
   applySplices,
   type EditedFile,

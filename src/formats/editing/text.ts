@@ -130,3 +130,20 @@ export function applySplices(text: string, splices: Proposal): string | null {
   }
   return parts.join("") + text.slice(at);
 }
+
+/** The lines from first to last inclusive, without their line breaks. */
+export function linesOf(text: string, firstLine: number, lastLine: number): readonly string[] {
+  return text
+    .slice(markLength(text))
+    .split(/\r?\n/)
+    .slice(firstLine - 1, lastLine);
+}
+
+/** The first of the comment lines that are directly above a line and indented like it; the line itself if there are none. */
+export function commentsAbove(text: string, line: number): number {
+  const lines = linesOf(text, 1, line);
+  const comment = new RegExp(`^${indentOf(lines.at(-1) ?? "")}[#;]`);
+  const other = lines.slice(0, -1).findLastIndex((above) => !comment.test(above));
+  // Comments at the very top are about the whole file.
+  return other === -1 ? line : other + 2;
+}

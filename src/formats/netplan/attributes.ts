@@ -1,6 +1,6 @@
-import { type AttributeKeys, statedAttributes } from "#formats/reading/index.js";
+import { type AttributeKeys, optionsFor, statedAttributes } from "#formats/reading/index.js";
 import { timeSpanIn } from "#formats/systemd/index.js";
-import { type LinkAttributes, wordOf } from "#model/index.js";
+import { type LinkAttributes, type LinkName, linkName, wordOf } from "#model/index.js";
 import type { NetplanDevice } from "./document.js";
 import { type Fields, fieldsOf, textOf, textsOf } from "./fields.js";
 import type { Master } from "./ports.js";
@@ -68,6 +68,16 @@ export function attributesOf(
   if (kind === "bonds") return statedAttributes(BOND, text);
   if (kind !== "bridges" || !fields.has("parameters")) return {};
   return { "bridge.stp_state": "1", ...statedAttributes(BRIDGE, text) };
+}
+
+/** The `parameters` that set some attributes; `idOf` gives the id of a link. */
+export function parametersOf(
+  attributes: Readonly<Record<string, string | null>>,
+  idOf: (link: LinkName) => string,
+): Readonly<Record<string, string | null>> {
+  const primary = attributes["bond.primary"];
+  const parameters = optionsFor({ mode: "bond.mode", ...BOND, ...BRIDGE }, attributes);
+  return primary ? { ...parameters, primary: idOf(linkName(primary)) } : parameters;
 }
 
 const BY_PORT: AttributeKeys = { "path-cost": "bridge_slave.cost", "port-priority": "bridge_slave.priority" };

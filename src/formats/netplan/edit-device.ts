@@ -15,25 +15,25 @@ import {
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, cached, groupBy, type LinkName, type Source } from "#model/index.js";
 import { convertManaged } from "./convert-managed.js";
-import type { NetplanDevice } from "./document.js";
+import type { NetplanDevice, NetplanDocument } from "./document.js";
 import { type NetplanNames, nameDevices } from "./names.js";
 import { parseNetplan } from "./parse.js";
 import { filesAt } from "./read.js";
 
 /** A host's files and their merged content. */
-export interface NetplanDevices {
+export interface NetplanDevices extends Pick<NetplanDocument, "devices" | "renderer"> {
   readonly files: readonly YamlFile[];
-  readonly devices: readonly NetplanDevice[];
   readonly names: NetplanNames;
 }
 
 /** Reads the files again, to edit them. */
 export function openDevices(tree: ConfigurationTree, path: string): NetplanDevices {
   const files = filesAt(tree, path);
-  const { devices } = parseNetplan(tree, files);
+  const { devices, renderer } = parseNetplan(tree, files);
   return {
     files: files.flatMap((file) => openYaml(file, tree.read(file) ?? "") ?? []),
     devices,
+    renderer,
     names: convertManaged(devices, nameDevices(devices, tree.host, []), tree.host).names,
   };
 }

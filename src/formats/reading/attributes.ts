@@ -17,6 +17,27 @@ export function statedAttributes(
   );
 }
 
+/** The reverse: the options that set some attributes. null stays null, and an attribute without an option is left out. */
+export function optionsFor(
+  keys: AttributeKeys,
+  attributes: Readonly<Record<string, string | null>>,
+): Readonly<Record<string, string | null>> {
+  const meanings = Object.entries(keys).map(([key, meaning]) =>
+    typeof meaning === "string"
+      ? { key, name: meaning, unit: 1 }
+      : { key, name: meaning[0], unit: Number(meaning[1]("1")) },
+  );
+  return Object.fromEntries(
+    Object.entries(attributes).flatMap(([attribute, value]): [string, string | null][] => {
+      const { key, unit = 1 } = meanings.find(({ name }) => name === attribute) ?? {};
+      if (key === undefined) return [];
+      if (value === null || value === "") return [[key, null]];
+      if (attribute === "bridge.stp_state") return [[key, String(value !== "0")]];
+      return [[key, unit === 1 ? value : String(Number(value) / unit)]];
+    }),
+  );
+}
+
 /** Converts seconds to the hundredths that a bridge uses; any other text is unchanged. */
 export function hundredths(seconds: string): string {
   return /^\d{1,8}(?:\.\d{1,6})?$/.test(seconds) ? String(Math.round(Number(seconds) * 100)) : seconds;

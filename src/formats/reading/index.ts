@@ -6,7 +6,13 @@
  * Law: never throws; an invalid value returns null.
  */
 
-export { type AttributeKeys, attributeSteps, hundredths, statedAttributes } from "./attributes.js";
+export {
+  type AttributeKeys,
+  attributeSteps,
+  hundredths,
+  optionsFor,
+  statedAttributes,
+} from "./attributes.js";
 export { type ConfigurationDraft, newDraft } from "./draft.js";
 export { baseName, filesIn } from "./files.js";
 export { isPattern, matchesGlob } from "./glob.js";

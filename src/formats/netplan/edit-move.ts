@@ -1,0 +1,67 @@
+import { isMap, type Pair } from "yaml";
+import {
+  keyOf,
+  type LinkEditOf,
+  linesOfPair,
+  pairOf,
+  type Rewrites,
+  valueOfNode,
+  type YamlPatch,
+} from "#formats/editing/index.js";
+import { wordSet } from "#formats/reading/index.js";
+import type { NetplanDevice } from "./document.js";
+import { dropKeys, fileFor, patchDevice, withDevices } from "./edit-definition.js";
+import { type DevicePart, type NetplanDevices, partsOf } from "./edit-device.js";
+import { booleanOf } from "./fields.js";
+
+const MOVED =
+  wordSet(`addresses gateway4 gateway6 routes routing-policy nameservers dhcp4 dhcp6 dhcp4-overrides
+  dhcp6-overrides dhcp-identifier critical optional-addresses ra-overrides ipv6-privacy ipv6-mtu
+  ipv6-address-generation ipv6-address-token`);
+
+/** Without these, the old interface would start to configure IPv6 by itself. */
+const COPIED = wordSet("accept-ra link-local");
+
+/** Moves the IP settings of a definition with their comments. Those of several files are merged as netplan merges them. */
+export function moveSettings(now: () => NetplanDevices, { link, to }: LinkEditOf<"move">): Rewrites {
+  return withDevices(now(), [link, to], function* (from, target) {
+    const parts = partsOf(now(), link);
+    const moved = parts.flatMap(({ map }) => map.items.filter((pair) => isMoved(from, keyOf(pair))));
+    for (const part of parts) {
+      const { file, map } = part;
+      const isNew = (key: string): boolean => COPIED.has(key) && !target.fields.has(key);
+      const pairs = map.items.filter((pair) => moved.includes(pair) || isNew(keyOf(pair)));
+      const written = pairs.map((pair) => [keyOf(pair), linesOfPair(file, pair)] as const);
+      if (written.some(([, lines]) => lines.some((line) => /^[^#]*[:-] +&\S/.test(line))))
+        yield { found: "a YAML anchor among its settings", source: from.source };
+      const patch = patchOf(pairs, passedOn(part), ({ value }) => valueOfNode(file, value));
+      yield patchDevice(fileFor(now(), to), target, patch, map.flow === true ? [] : written);
+    }
+    yield dropKeys(
+      now(),
+      link,
+      from,
+      patchOf(moved, parts.flatMap(passedOn), () => null),
+    );
+  });
+}
+
+function isMoved({ fields }: NetplanDevice, key: string): boolean {
+  return MOVED.has(key) && !(/^dhcp[46]$/.test(key) && booleanOf(fields, key) === false);
+}
+
+/** The IP settings that go to NetworkManager as they are. */
+function passedOn({ map }: DevicePart): readonly Pair[] {
+  const passthrough = pairOf(pairOf(map, "networkmanager")?.value, "passthrough")?.value;
+  return isMap(passthrough) ? passthrough.items.filter((pair) => /^ipv[46]\./.test(keyOf(pair))) : [];
+}
+
+function patchOf(
+  own: readonly Pair[],
+  passed: readonly Pair[],
+  valueFor: (pair: Pair) => YamlPatch[string],
+): YamlPatch {
+  const keysOf = (pairs: readonly Pair[]) =>
+    Object.fromEntries(pairs.map((pair) => [keyOf(pair), valueFor(pair)]));
+  return { ...keysOf(own), networkmanager: { passthrough: keysOf(passed) } };
+}
