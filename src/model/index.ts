@@ -116,6 +116,7 @@ export {
   TCP_FLAG,
   WRITTEN_IPSETS,
 } from "./filter-rule.js";
+export { findPlug, indexSockets, type Plug, plugText, type Sockets } from "./find-plug.js";
 export type {
   BaseChain,
   FilterChain,
@@ -249,7 +250,7 @@ export {
   withAttributes,
   wordOf,
 } from "./link-attributes.js";
-export { addressesOfLink, linkOf, portsOfLink, topLinkOf, vlansOfLink } from "./link-lookup.js";
+export { addressesOfLink, isSpareNic, linkOf, portsOfLink, topLinkOf, vlansOfLink } from "./link-lookup.js";
 export {
   hasRole,
   isCniLink,

@@ -50,3 +50,11 @@ function finderBy<T>(
       ? (cached(indexes, list, index).get(key) ?? [])
       : list.filter((value) => keyOf(value) === key);
 }
+
+/** Whether a NIC carries nothing, so that no neighbour shows where it is plugged in. One that is up without a carrier is unplugged. */
+export function isSpareNic(host: Host | undefined, name: LinkName): boolean {
+  const link = host === undefined ? null : linkOf(host, name);
+  if (host === undefined || link?.type.kind !== "ethernet") return false;
+  const uses = addressesOfLink(host, name).length + vlansOfLink(host, name).length;
+  return !link.isUp || (link.hasCarrier && link.master === null && uses === 0);
+}

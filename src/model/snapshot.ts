@@ -5,6 +5,8 @@ import type { HostId, LinkName, SegmentId } from "./identifiers.js";
 export interface Port {
   readonly host: HostId;
   readonly link: LinkName;
+  /** The VLAN that the switch carries without a tag on this port, while other ports have it tagged. */
+  readonly vlan?: number | undefined;
 }
 
 /** One layer-2 broadcast domain between hosts: a frame sent into it by one port reaches all the others. */

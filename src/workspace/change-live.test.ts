@@ -393,6 +393,28 @@ describe("A NIC that is down and in no segment", () => {
     ]);
   });
 
+  it("is guessed at too if it is up but unused", () => {
+    expect(cablesOf({ "n2.yaml": withNic("n2", "mtu: 1500") }, "addresses: [10.8.0.12/24]")).toEqual([
+      1,
+      "net-10-8-0-0-24: n1,n2",
+    ]);
+  });
+
+  it("is taken to be cabled like the other port of its new bond", () => {
+    const bonded = (ports: string): string =>
+      `network: {version: 2, ethernets: {${ports.replaceAll(/e\d/g, "$&: {}")}}, bonds: {b0: {interfaces: [${ports}], addresses: [10.0.0.11/24]}}}`;
+    writeFiles(folder, { "pointsman.yaml": fleet, "n1.yaml": bonded("e0") });
+    const open = () => need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml") }));
+    const [directory, before] = [collect((host) => host), open()];
+    writeFiles(folder, { "n1.yaml": bonded("e0, e1") });
+    const { snapshot, caveats } = need(changeLive(directory, { before, after: open() })).after;
+    expect(snapshot.segments.find(({ id }) => id === "lan")?.ports).toContainEqual({
+      host: "n1",
+      link: "e1",
+    });
+    expect(caveats).toHaveLength(1);
+  });
+
   it("is not guessed at if a route would send other traffic through it", () => {
     expect(cablesOf({}, "addresses: [10.8.0.12/24], routes: [{to: 10.9.0.0/16, via: 10.8.0.11}]")).toEqual([
       0,

@@ -34,6 +34,7 @@ export { neighbourNotOwner } from "./neighbour-not-owner.js";
 export { nextHopDoesNotForward } from "./next-hop-does-not-forward.js";
 export { nextHopNotOnlink } from "./next-hop-not-onlink.js";
 export { nextHopUnowned } from "./next-hop-unowned.js";
+export { nicsSwapped } from "./nics-swapped.js";
 export { nodeIpAmbiguous } from "./node-ip-ambiguous.js";
 export { nodeIpLeased } from "./node-ip-leased.js";
 export { oneMacManyAddresses } from "./one-mac-many-addresses.js";

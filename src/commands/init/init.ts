@@ -22,7 +22,6 @@ import {
   err,
   type Failure,
   hostId,
-  linkName,
   ok,
   type Result,
   type Segment,
@@ -210,17 +209,12 @@ function copyFiles({ fleet }: SearchResult): readonly CopiedFile[] {
  */
 function renderState({ states, silent }: SearchResult, fleetText: string): ReadonlyMap<string, string> {
   const opened = openFleetFile(fleetText);
-  const known = opened.ok
-    ? opened.value.known
-    : { hosts: [], segments: new Map<string, readonly string[]>() };
+  const known = opened.ok ? opened.value.known : { hosts: [], segments: new Map<string, Segment["ports"]>() };
   const missing = known.hosts.filter(({ name, isDevice }) => !isDevice && !states.has(hostId(name)));
   const segments = [...known.segments].map(
     ([name, ports]): Segment => ({
       id: segmentId(name),
-      ports: ports
-        .map((port) => port.split(" "))
-        .map(([host = "", link = ""]) => ({ host: hostId(host), link: linkName(link) }))
-        .filter(({ host }) => states.has(host)),
+      ports: ports.filter(({ host }) => states.has(host)),
     }),
   );
   return new Map([

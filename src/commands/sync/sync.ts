@@ -7,7 +7,7 @@ import {
   readCheckoutNote,
 } from "#apply/prepare/index.js";
 import { type FleetChange, openFleetFile } from "#hosts/discover/index.js";
-import { type Fleet, type Port, type Segment, sha256Of } from "#model/index.js";
+import { type Fleet, isSpareNic, type Port, type Segment, sha256Of } from "#model/index.js";
 import { addOutputFiles, orFail } from "#output/terminal/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
 import {
@@ -95,7 +95,16 @@ async function updateFleetFile(
       hosts: Object.fromEntries(moved.map((login) => [login.host, { ssh: login[side] }])),
       segments: Object.fromEntries(
         side === "now"
-          ? cabled.map(({ id, ports }) => [id, { ports: ports.map(({ host, link }) => ({ host, link })) }])
+          ? cabled.map(({ id, ports }) => [
+              id,
+              {
+                ports: ports.map(({ host, link, vlan }) => ({
+                  host,
+                  link,
+                  ...(vlan === undefined ? {} : { vlan }),
+                })),
+              },
+            ])
           : cabled.flatMap(({ id }) =>
               fleet.segments.some((own) => own.id === id) ? [[id, { ports: [] }]] : [],
             ),
@@ -122,14 +131,15 @@ async function updateFleetFile(
   return changes;
 }
 
-/** The NICs that the run has brought up, by segment, if the fleet file does not list them. */
+/** The NICs that the run has put to use, by segment, if the fleet file does not list them. */
 function findAssumedPorts(fleet: Fleet, { before, after }: ReadPlan): readonly Segment[] {
   const listed = new Set(
     fleet.segments.flatMap(({ ports }) => ports.map(({ host, link }) => `${host} ${link}`)),
   );
   const isAssumed = ({ host, link }: Port): boolean =>
     !listed.has(`${host} ${link}`) &&
-    before.hosts.get(host)?.links.find(({ name }) => name === link)?.isUp === false;
+    isSpareNic(before.hosts.get(host), link) &&
+    !isSpareNic(after.hosts.get(host), link);
   return (listed.size === 0 ? [] : after.segments)
     .map(({ id, ports }) => ({ id, ports: ports.filter(isAssumed) }))
     .filter(({ ports }) => ports.length > 0);

@@ -6,17 +6,19 @@ import {
   type Fleet,
   type FleetHost,
   type FleetSegment,
+  findPlug,
   type HostId,
   hostId,
   type Issue,
+  indexSockets,
   type LinkName,
   linkName,
   mostFrequent,
+  plugText,
   type Segment,
   type SegmentId,
 } from "#model/index.js";
 import { formatIPv4, type IPv4, samePrefix } from "#model/ip/index.js";
-import { findPlug, indexSockets, plugText } from "#simulate/boot/index.js";
 import { aimedRoutes, type HostAim, isDynamic, isInSubnet } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 

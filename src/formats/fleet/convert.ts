@@ -137,6 +137,7 @@ function convertSegment(
   tree: YamlTree,
 ): FleetSegment {
   const ports: readonly Port[] = segment.ports.map((port) => ({
+    ...port,
     host: hostId(port.host),
     link: linkName(port.link),
   }));

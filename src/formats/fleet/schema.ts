@@ -118,7 +118,13 @@ const host = z.strictObject({
 
 const segment = z.strictObject({
   mtu: z.int().min(68).max(65535).optional().describe("The MTU that the switches support."),
-  ports: z.array(z.strictObject({ host: name, link })),
+  ports: z.array(
+    z.strictObject({
+      host: name,
+      link,
+      vlan: z.int().min(1).max(4094).optional().describe("The VLAN that is untagged on this switch port."),
+    }),
+  ),
 });
 
 const member = z.union([name, z.strictObject({ host: name, podCidr: network.optional() })]);

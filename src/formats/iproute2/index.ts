@@ -15,4 +15,5 @@ export { readSnapshot } from "./read-snapshot.js";
 export { ipv6Words } from "./render-ipv6.js";
 export { operationCommands, operationWords, renderOperation } from "./render-operation.js";
 export { renderSnapshot } from "./render-snapshot.js";
+export { wiringSchema } from "./schema.js";
 export { hostSettingSchema } from "./settings-schema.js";

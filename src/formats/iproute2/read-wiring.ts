@@ -16,7 +16,9 @@ import { wiringSchema } from "./schema.js";
 /** `wiring.json` with the text that its messages point into. */
 export interface SnapshotWiring {
   readonly text: string;
-  readonly segments: Readonly<Record<string, readonly (readonly [string, string])[]>>;
+  readonly segments: Readonly<
+    Record<string, readonly (readonly [host: string, link: string, vlan?: number | undefined])[]>
+  >;
 }
 
 const FILE = "wiring.json";
@@ -50,7 +52,7 @@ export function readSegments(
   const seen = new Map<string, string>();
   return Object.entries(wiring.segments).map(([name, ports]) => ({
     id: segmentId(name),
-    ports: ports.map(([host, link], index) => {
+    ports: ports.map(([host, link, vlan], index) => {
       const at = (...part: number[]): Source =>
         sourceOfPath(FILE, wiring.text, ["segments", name, index, ...part]);
       const owner = hosts.get(hostId(host));
@@ -63,7 +65,7 @@ export function readSegments(
       const first = seen.get(key);
       if (first !== undefined) reading.errors.push(say.portTwice(at(), { host, link }, first));
       seen.set(key, first ?? name);
-      return { host: hostId(host), link: linkName(link) };
+      return { host: hostId(host), link: linkName(link), ...(vlan === undefined ? {} : { vlan }) };
     }),
   }));
 }

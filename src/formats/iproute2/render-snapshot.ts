@@ -35,7 +35,10 @@ export function renderSnapshot(snapshot: Snapshot): ReadonlyMap<string, string> 
 function wiringOf(segments: readonly Segment[]): unknown {
   return {
     segments: Object.fromEntries(
-      segments.map(({ id, ports }) => [id, ports.map(({ host, link }) => [host, link])]),
+      segments.map(({ id, ports }) => [
+        id,
+        ports.map(({ host, link, vlan }) => (vlan === undefined ? [host, link] : [host, link, vlan])),
+      ]),
     ),
   };
 }

@@ -135,7 +135,10 @@ export const portVlansSchema = z.object({
 
 /** `wiring.json`. */
 export const wiringSchema = z.object({
-  segments: z.record(z.string(), z.array(z.tuple([z.string(), z.string()]))),
+  segments: z.record(
+    z.string(),
+    z.array(z.tuple([z.string(), z.string(), z.int().min(1).max(4094).optional()])),
+  ),
 });
 
 function parsedText<T>(parse: (text: string) => T | null, message: string): z.ZodType<T, string> {

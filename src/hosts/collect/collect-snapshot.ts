@@ -123,6 +123,12 @@ function withoutOthers(segments: readonly Segment[], asked: ReadonlySet<HostId>)
 
 /** Writes `wiring.json`. */
 export function renderWiring(segments: readonly Segment[]): string {
-  const ports = segments.map(({ id, ports }) => [id, ports.map(({ host, link }) => [host, link])] as const);
+  const ports = segments.map(
+    ({ id, ports }) =>
+      [
+        id,
+        ports.map(({ host, link, vlan }) => (vlan === undefined ? [host, link] : [host, link, vlan])),
+      ] as const,
+  );
   return `${JSON.stringify({ segments: Object.fromEntries(ports) }, null, 1)}\n`;
 }

@@ -9,6 +9,7 @@ import {
   roleOfLink,
 } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
+import type { FoundHost } from "./found.js";
 import type { HostSurvey } from "./survey/host-survey.js";
 
 /** Names that container networks and hypervisors give to the host's end of a guest's link. */
@@ -24,6 +25,11 @@ export function cablesOf(host: Host, survey: Pick<HostSurvey, "hardware">): read
   const plain = host.links.filter(({ type }) => type.kind === "ethernet");
   const hard = plain.filter(({ name }) => survey.hardware.has(name));
   return hard.length > 0 ? hard : plain.filter(({ name }) => !isVirtual(name));
+}
+
+/** The names of {@link cablesOf}. */
+export function cableNames({ state, survey }: Pick<FoundHost, "state" | "survey">): ReadonlySet<LinkName> {
+  return new Set(cablesOf(state, survey).map(({ name }) => name));
 }
 
 /**
@@ -60,11 +66,17 @@ export function cablesBelow(host: Host, name: LinkName, cables: ReadonlySet<Link
   }
 }
 
-/** The VLAN tag of a link's frames on the cable, including for a bridge on top of a VLAN link; 0 if untagged. */
-export function tagOf(host: Host, name: LinkName): number {
-  const type = linkOf(host, name)?.type;
-  const types = type?.kind === "bridge" ? portsOfLink(host, name).map((port) => port.type) : [type];
-  return types.find((each) => each?.kind === "vlan")?.id ?? 0;
+/** The VLAN tag on the cable of frames that a link sends with `tag`; 0 if untagged. */
+export function tagOf(host: Host, name: LinkName, cables: ReadonlySet<LinkName>, tag = 0): number {
+  const link = linkOf(host, name);
+  if (link?.type.kind === "vlan") return tagOf(host, link.type.lower, cables, link.type.id);
+  const uplinks = portsOfLink(host, name).filter((port) => cablesBelow(host, port.name, cables).length > 0);
+  if (link?.type.kind !== "bridge" || !link.type.isVlanAware)
+    return Math.max(0, ...uplinks.map((port) => tagOf(host, port.name, cables, tag))) || tag;
+  const vlan = tag || (link.bridgeVlans?.pvid ?? 0);
+  if (uplinks.some(({ bridgeVlans }) => bridgeVlans?.tagged.includes(vlan))) return vlan;
+  const untagged = uplinks.find(({ bridgeVlans }) => bridgeVlans?.untagged.includes(vlan));
+  return untagged === undefined ? tag : tagOf(host, untagged.name, cables);
 }
 
 /** The permanent MAC address of each cable's NIC, and of any other plain link whose address appears in a copied file. */

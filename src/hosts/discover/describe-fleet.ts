@@ -1,10 +1,12 @@
 import {
   type ConfigFormat,
   factsOfService,
-  grouped,
+  groupBy,
   type HostFacts,
   type HostId,
   type HostRole,
+  isSpareNic,
+  type Link,
 } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { cablesOf } from "./cables.js";
@@ -32,7 +34,7 @@ export function describeFleet(found: FoundFleet, known: KnownFleet, name: string
   const members = new Set(clusters.flatMap(hostsOf));
   const wiring = findSegments(found);
   const segments = nameGroups(wiring.segments, portsOf, {
-    known: known.segments,
+    known: new Map([...known.segments].map(([id, ports]) => [id, portsOf({ ports })])),
     names: segmentNames(found),
   });
   const named = nameGroups(clusters, hostsOf, {
@@ -119,14 +121,19 @@ function notesOfHost(
   missed: readonly MissedNode[],
 ): readonly TreeComment[] {
   const { notes } = chooseConfiguration(survey);
-  const idle = cablesOf(state, survey).filter(({ hasCarrier }) => !hasCarrier);
-  const words = grouped(idle, ({ isUp }) => String(isUp)).map(
-    (same) =>
-      `${same[0].isUp ? "No carrier" : "Down, so the cabling is unknown"}: ${same.map(({ name }) => name).join(", ")}.`,
+  const idle = cablesOf(state, survey).filter(
+    ({ name, hasCarrier }) => !hasCarrier || isSpareNic(state, name),
+  );
+  const words = [...groupBy(idle, whyIdle)].map(
+    ([why, same]) => `${why}: ${same.map(({ name }) => name).join(", ")}.`,
   );
   const cluster = missed.flatMap((one) => (one.id === id ? [one.text] : []));
   const text = [...notes, ...words, ...cluster].join("\n");
   return text === "" ? [] : [{ path: ["hosts", id], text }];
+}
+
+function whyIdle({ isUp, hasCarrier }: Link): string {
+  return isUp && !hasCarrier ? "No carrier" : `${isUp ? "Unused" : "Down"}, so the cabling is unknown`;
 }
 
 function portsOf({ ports }: FoundSegment): readonly string[] {
@@ -146,7 +153,7 @@ function segmentNames({ hosts }: FoundFleet): (segment: FoundSegment) => string 
 }
 
 function describeSegment({ ports }: FoundSegment): TreeMap {
-  return { ports: ports.map(({ host, link }): Tree => ({ host, link })) };
+  return { ports: ports.map(({ host, link, vlan }) => compact({ host, link, vlan })) };
 }
 
 function describeCluster(cluster: FoundCluster): TreeMap {

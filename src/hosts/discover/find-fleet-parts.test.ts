@@ -55,7 +55,7 @@ function device(name: string, mac: string, address: string): FoundDevice {
 
 function wiring(hosts: readonly FoundHost[], devices: readonly FoundDevice[] = []): readonly string[] {
   return findSegments({ hosts, devices }).segments.map(({ ports }) =>
-    ports.map(({ host, link }) => `${host} ${link}`).join(", "),
+    ports.map(({ host, link, vlan }) => `${host} ${link}${vlan ? ` in ${vlan}` : ""}`).join(", "),
   );
 }
 
@@ -122,23 +122,67 @@ describe("Segment discovery", () => {
     expect(wiring(hosts)).toEqual(["r lan1, a eth0", "r lan2, b eth0"]);
   });
 
-  it("reports a switch that changes the VLAN tag, instead of joining ports that cannot reach each other", () => {
-    const vlan = {
-      type: { kind: "vlan", id: 20, lower: linkName("eth0") },
-      addresses: ["10.20.0.1/24"],
-    } as const;
+  const vlan = (id: number, address: string, lower = "eth0") =>
+    ({ type: { kind: "vlan", id, lower: linkName(lower) }, addresses: [address] }) as const;
+  const sees = (address: string, end: string, link: string): string =>
+    `${address} lladdr 02:00:00:00:${end} dev ${link} nud reachable`;
+  const AWARE = { kind: "bridge", isVlanAware: true } as const;
+
+  it("finds access ports, also those that only another access port has seen", () => {
+    const hosts = found({
+      a: { links: { eth0: {}, v: vlan(20, "10.20.0.1/24") }, neighbours: [sees("10.20.0.2", "01:01", "v")] },
+      b: {
+        links: { eth0: { addresses: ["10.20.0.2/24"] } },
+        neighbours: [sees("10.20.0.9", "09:09", "eth0")],
+      },
+    });
+    expect(wiring(hosts, [device("nas", "02:00:00:00:09:09", "10.20.0.9")])).toEqual([
+      "a eth0, b eth0 in 20, nas lan in 20",
+    ]);
+    expect(findSegments({ hosts, devices: [] }).notes).toEqual([expect.stringMatching(/^Guessed/)]);
+  });
+
+  it("gives a router on a trunk a link in each VLAN", () => {
     const hosts = found({
       a: {
-        links: { eth0: {}, "eth0.20": vlan },
-        neighbours: ["10.20.0.2 lladdr 02:00:00:00:01:01 dev eth0.20 nud reachable"],
+        links: { eth0: { addresses: ["10.0.0.2/24"] }, v: vlan(20, "10.20.0.2/24") },
+        neighbours: [sees("10.0.0.1", "09:09", "eth0"), sees("10.20.0.1", "09:09", "v")],
+      },
+    });
+    const addresses = ["10.0.0.1", "10.20.0.1"].map((one) => ({ ip: ip(one), length: 24 }));
+    const router = { ...device("gw", "02:00:00:00:09:09", "10.0.0.1"), addresses };
+    expect(wiring(hosts, [router])).toEqual(["a eth0, gw lan, gw vlan20 in 20"]);
+  });
+
+  it("knows that a bridge's VLAN leaves untagged if its uplink says so", () => {
+    const eth0 = { master: "br0", bridgeVlans: { pvid: 20, untagged: [20], tagged: [] } };
+    const hosts = found({
+      a: {
+        links: { eth0, br0: { type: AWARE }, v: vlan(20, "10.20.0.1/24", "br0") },
+        neighbours: [sees("10.20.0.2", "01:01", "v")],
       },
       b: { links: { eth0: { addresses: ["10.20.0.2/24"] } } },
     });
+    expect(wiring(hosts)).toEqual(["a eth0, b eth0"]);
+  });
+
+  it("places a bonded trunk without an address by what its bridge has learnt", () => {
+    const bridgeVlans = { pvid: 1, untagged: [1], tagged: [20] };
+    const bond0 = { type: { kind: "bond", mode: "active-backup" }, master: "br0", bridgeVlans } as const;
+    const a = { links: { e1: { master: "bond0" }, e2: { master: "bond0" }, bond0, br0: { type: AWARE } } };
+    const b = { links: { eth0: {}, v: { ...vlan(20, "10.20.0.2/24"), mac: "02:00:00:00:01:01" } } };
+    const fdb = [{ ...learnt("02:00:00:00:01:01", "bond0", "br0"), vlan: 20 }];
+    expect(wiring(found({ a, b }))).toEqual(["a e1, a e2", "b eth0"]);
+    expect(wiring(found({ a: { ...a, fdb }, b }))).toEqual(["a e1, a e2, b eth0"]);
+  });
+
+  it("reports a switch that changes the VLAN tag, instead of joining ports that cannot reach each other", () => {
+    const hosts = found({
+      a: { links: { eth0: {}, v: vlan(20, "10.20.0.1/24") }, neighbours: [sees("10.20.0.2", "01:01", "v")] },
+      b: { links: { eth0: {}, v: { ...vlan(30, "10.20.0.2/24"), mac: "02:00:00:00:01:01" } } },
+    });
     const { segments, notes } = findSegments({ hosts, devices: [] });
-    expect([segments.length, notes]).toEqual([
-      2,
-      [expect.stringMatching(/b in VLAN 20.*without a VLAN tag/)],
-    ]);
+    expect([segments.length, notes]).toEqual([2, [expect.stringMatching(/b in VLAN 20.*in VLAN 30/)]]);
   });
 });
 
@@ -175,11 +219,13 @@ describe("A guest whose frames its hypervisor tags", () => {
   it.each([
     ["a VLAN-aware bridge", aware],
     ["a bridge for the VLAN", apart],
-  ])("gets a segment and a router link separate from the LAN, behind %s", (_, hv) => {
+  ])("is in that VLAN, with a link of the router, behind %s", (_, hv) => {
     const addresses = ["10.0.0.1", "10.20.0.1"].map((one) => ({ ip: ip(one), length: 24 }));
     const router = { ...device("gw", ROUTER, "10.0.0.1"), addresses };
     const fleet = { hosts: found({ hv, guest }), devices: [router], operator: null };
-    expect(wiring(fleet.hosts, fleet.devices)).toEqual(["hv eno1, gw lan", "guest eth0, gw vlan20"]);
+    expect(wiring(fleet.hosts, fleet.devices)).toEqual([
+      "hv eno1, guest eth0 in 20, gw lan, gw vlan20 in 20",
+    ]);
     expect(describeFleet(fleet, readKnownFleet({}), "f").tree).toMatchObject({
       hosts: { gw: { device: { links: { lan: ["10.0.0.1/24"], vlan20: ["10.20.0.1/24"] } } } },
     });
@@ -193,8 +239,7 @@ describe("A guest whose frames its hypervisor tags", () => {
       },
     };
     const hosts = found({ hv: aware, guest, gw });
-    expect(wiring(hosts)).toEqual(["hv eno1, gw eth0", "guest eth0"]);
-    expect(findSegments({ hosts, devices: [] }).notes).toEqual([]);
+    expect(wiring(hosts)).toEqual(["hv eno1, guest eth0 in 20, gw eth0"]);
   });
 });
 

@@ -1,20 +1,25 @@
-import { addressesOfLink, groupBy, grouped, type HostId, type LinkName, linkOf } from "#model/index.js";
+import {
+  addressesOfLink,
+  groupBy,
+  grouped,
+  type HostId,
+  isSpareNic,
+  type LinkName,
+  linkOf,
+  type Port,
+} from "#model/index.js";
 import type { IPv4, Mac } from "#model/ip/index.js";
-import { cablesBelow, cablesOf, tagOf } from "./cables.js";
+import { cableNames, cablesBelow, cablesOf, tagOf } from "./cables.js";
 import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
 import { deviceLinkOf, findGuestTags, type GuestTags } from "./guest-tags.js";
+import { type Contact, joinPorts, type TaggedEnd } from "./join-ports.js";
 
 /** Ports that receive each other's frames. */
 export interface FoundSegment {
-  readonly ports: readonly FoundPort[];
+  readonly ports: readonly Port[];
 }
 
-export interface FoundPort {
-  readonly host: HostId;
-  readonly link: LinkName;
-}
-
-/** The wiring, and the observations that it cannot express. */
+/** The wiring, with its guesses and the observations that it cannot express. */
 export interface FoundWiring {
   /** The largest first. */
   readonly segments: readonly FoundSegment[];
@@ -25,8 +30,8 @@ export interface FoundWiring {
 interface Speaker {
   readonly host: HostId;
   readonly mac: Mac;
-  /** The VLAN tag of its frames: 0 if untagged, null if unknown. */
-  readonly tag: number | null;
+  /** The VLAN tag of its frames: 0 if untagged. A device gets an untagged link in each of its VLANs. */
+  readonly tag: number;
   /** Several links of a host may share the MAC address: these tell which one is meant. */
   readonly ips: readonly IPv4[];
   /** The cable that leads to a MAC address according to the forwarding table, or else all candidates. */
@@ -41,42 +46,42 @@ export function findSegments({ hosts, devices }: Pick<FoundFleet, "hosts" | "dev
   const guests = findGuestTags(hosts);
   const speakers = indexSpeakers(hosts, devices, guests);
   const isApart = buildApart(hosts);
-  const groups = new Groups();
-  const notes = new Set<string>();
-  for (const host of hosts) {
-    for (const port of usedCables(host)) groups.add(port);
-    for (const { own, other } of hearings(host, speakers)) {
-      const isSameTag = (other.tag ?? 0) === own.tag;
-      if (!isSameTag && tagOnCable(own, guests) !== tagOnCable(other, guests))
-        notes.add(say.otherTag(own, other));
-      if (isSameTag && !isApart(own, other))
-        groups.join([
-          ...own.portsTo(other.mac).map((link) => ({ host: own.host, link })),
-          ...other.portsTo(own.mac).map((link) => ({ host: other.host, link })),
-        ]);
-    }
-  }
+  const heard = hosts
+    .flatMap((host) => [...hearings(host, speakers), ...overhearings(host, speakers)])
+    .filter(({ own, other }) => !isApart(own, other))
+    .map(({ own, other }) => ({ own: endOf(own, other.mac), other: endOf(other, own.mac) }));
+  const tagged = [...guests.ofMac].flatMap(([mac, own]) => {
+    const guest = speakers.get(mac)?.find(({ tag }) => tag === 0);
+    return guest === undefined ? [] : [{ own, other: endOf(guest, mac) }];
+  });
+  const uplinks = hosts.flatMap(usedUplinks);
+  const { segments, unexplained } = joinPorts(uplinks, [...heard, ...tagged]);
   const order = new Map([...hosts, ...devices].map(({ id }, index) => [id, index]));
-  const placeOf = ({ host }: FoundPort): number => order.get(host) ?? 0;
-  const segments = groups.all().map(({ ports }) => ({
-    ports: [...ports].sort((a, b) => placeOf(a) - placeOf(b)),
-  }));
-  return { segments: segments.sort((a, b) => b.ports.length - a.ports.length), notes: [...notes] };
+  const placeOf = ({ host }: Port): number => order.get(host) ?? 0;
+  return {
+    segments: segments
+      .map((ports) => ({ ports: [...ports].sort((a, b) => placeOf(a) - placeOf(b)) }))
+      .sort((a, b) => b.ports.length - a.ports.length),
+    notes: [
+      ...(uplinks.some((ports) => ports.length > 1) ? [say.bonds] : []),
+      ...(segments.flat().some(({ vlan }) => vlan !== undefined) ? [say.vlans] : []),
+      ...new Set(unexplained.map(say.otherTag)),
+    ],
+  };
 }
 
-/** A hypervisor that tags its guest's frames explains why two neighbours disagree. The model learns this from live state. */
-function tagOnCable({ tag, mac, ips }: Speaker, { ofMac, ofNeighbour }: GuestTags): number {
-  if (tag === null) return ips.flatMap((ip) => ofNeighbour.get(ip) ?? [])[0] ?? 0;
-  return tag === 0 ? (ofMac.get(mac) ?? 0) : tag;
+function endOf({ host, tag, portsTo }: Speaker, towards: Mac): TaggedEnd {
+  return { ports: portsTo(towards).map((link) => ({ host, link })), tag };
 }
 
 const say = {
-  otherTag: (own: Speaker, other: Speaker): string =>
-    `${own.host} sees ${other.host} ${tagWords(own)}, but ${other.host} sends ${tagWords(other)}. A switch changes the tag, which \`segments\` cannot describe.`,
+  bonds: "Guessed: all ports of a bond lead to the same segment.",
+  vlans: "Guessed: a port with `vlan` has that VLAN untagged, because other hosts see it with that tag.",
+  otherTag: ({ own, other }: Contact): string =>
+    `${own.ports[0]?.host} sees ${other.ports[0]?.host} ${tagWords(own)}, but it sends ${tagWords(other)}. Either VLANs are swapped, or a switch changes the tag, which \`segments\` cannot describe.`,
 } as const;
 
-function tagWords({ tag }: Speaker): string {
-  if (tag === null) return "with unknown tagging";
+function tagWords({ tag }: TaggedEnd): string {
   return tag === 0 ? "without a VLAN tag" : `in VLAN ${tag}`;
 }
 
@@ -100,16 +105,16 @@ function speakersOfDevice(device: FoundDevice, guests: GuestTags): readonly Spea
   return addresses.map(({ ip }) => ({
     host: id,
     mac,
-    tag: null,
+    tag: 0,
     ips: [ip],
     portsTo: () => [deviceLinkOf(device, ip, guests)],
   }));
 }
 
 function speakerOf(host: FoundHost, name: LinkName): Speaker | null {
-  const { id, state, survey } = host;
+  const { id, state } = host;
   const mac = linkOf(state, name)?.mac ?? null;
-  const cables = new Set(cablesOf(state, survey).map((cable) => cable.name));
+  const cables = cableNames(host);
   const below = cablesBelow(state, name, cables);
   if (mac === null || below.length === 0) return null;
   const portsTo = (other: Mac): readonly LinkName[] => {
@@ -118,17 +123,18 @@ function speakerOf(host: FoundHost, name: LinkName): Speaker | null {
       .flatMap((entry) => cablesBelow(state, entry.link, cables));
     const learnt = ports.filter((port) => below.includes(port));
     if (learnt.length > 0) return learnt;
-    return isBonded(host, below) ? below : below.slice(0, 1);
+    return byUplink(host, below)[0] ?? [];
   };
   const ips = addressesOfLink(state, name).map(({ ip }) => ip);
-  return { host: id, mac, tag: tagOf(state, name), ips, portsTo };
+  return { host: id, mac, tag: tagOf(state, name, cables), ips, portsTo };
 }
 
-/** All slaves of a bond share one wire, whereas each bridge port has its own. */
-function isBonded({ state }: FoundHost, ports: readonly LinkName[]): boolean {
-  const masters = new Set(ports.map((port) => linkOf(state, port)?.master ?? null));
-  const [master = null] = masters;
-  return masters.size === 1 && master !== null && linkOf(state, master)?.type.kind === "bond";
+/** Groups cables: all ports of a bond share one wire, whereas each bridge port has its own. */
+function byUplink({ state }: FoundHost, cables: Iterable<LinkName>): readonly (readonly LinkName[])[] {
+  return grouped(cables, (name) => {
+    const master = linkOf(state, name)?.master ?? null;
+    return master !== null && linkOf(state, master)?.type.kind === "bond" ? master : name;
+  });
 }
 
 interface Hearing {
@@ -150,6 +156,26 @@ function* hearings(host: FoundHost, speakers: ReadonlyMap<Mac, readonly Speaker[
   }
 }
 
+/** A trunk that carries only guests has no neighbours. One sender that its bridge has learnt there, with the same tag, places it. */
+function overhearings(host: FoundHost, speakers: ReadonlyMap<Mac, readonly Speaker[]>): readonly Hearing[] {
+  const { id, state } = host;
+  const cables = cableNames(host);
+  const addressed = new Set(state.addresses.flatMap(({ link }) => cablesBelow(state, link, cables)));
+  const all = state.fdb.flatMap(({ mac, link, master, vlan, isPermanent }) => {
+    const [cable] = cablesBelow(state, link, cables);
+    if (master === null || isPermanent || cable === undefined || addressed.has(cable)) return [];
+    const [own, tag] = [
+      speakerOf(host, link),
+      tagOf(state, vlan === null ? link : master, cables, vlan ?? 0),
+    ];
+    // A bridge that is not VLAN-aware does not record the tag, so the sender must have only one.
+    const senders = speakers.get(mac)?.filter((one) => one.host !== id && one.ips.length > 0) ?? [];
+    const other = vlan === null && senders.length > 1 ? undefined : senders.find((one) => one.tag === tag);
+    return own === null || other === undefined ? [] : [{ cable, own: { ...own, tag }, other }];
+  });
+  return grouped(all, ({ cable }) => cable).map(([first]) => first);
+}
+
 /** Whether two hosts are on different cables of a third host's bridge. They then reach each other through it but share no wire. */
 function buildApart(hosts: readonly FoundHost[]): (one: Speaker, other: Speaker) => boolean {
   const tables = hosts.map(({ id, state, survey }) => {
@@ -168,40 +194,12 @@ function buildApart(hosts: readonly FoundHost[]): (one: Speaker, other: Speaker)
     });
 }
 
-/** Cables that are plugged in and carry an address of the host, or a bridge. */
-function usedCables({ id, state, survey }: FoundHost): readonly FoundPort[] {
-  const cables = cablesOf(state, survey);
-  const names = new Set(cables.map(({ name }) => name));
-  const addressed = new Set(state.addresses.flatMap(({ link }) => cablesBelow(state, link, names)));
-  return cables
-    .filter(({ name, hasCarrier, master }) => hasCarrier && (addressed.has(name) || master !== null))
-    .map(({ name }) => ({ host: id, link: name }));
-}
-
-/** A union-find over ports, used to compute a single wiring. */
-class Groups {
-  readonly #ports = new Map<string, FoundPort>();
-  readonly #parents = new Map<string, string>();
-
-  add(port: FoundPort): string {
-    const key = `${port.host} ${port.link}`;
-    this.#ports.set(key, port);
-    return key;
-  }
-
-  join(ports: readonly FoundPort[]): void {
-    const [first, ...rest] = ports.map((port) => this.#find(this.add(port)));
-    if (first === undefined) return;
-    for (const root of rest) if (root !== first) this.#parents.set(root, first);
-  }
-
-  all(): FoundSegment[] {
-    const groups = grouped(this.#ports, ([key]) => this.#find(key));
-    return groups.map((group) => ({ ports: group.map(([, port]) => port) }));
-  }
-
-  #find(key: string): string {
-    const parent = this.#parents.get(key);
-    return parent === undefined ? key : this.#find(parent);
-  }
+/** Cables that are plugged in and carry an address of the host, a bridge or a VLAN; those of a bond together. */
+function usedUplinks(host: FoundHost): readonly (readonly Port[])[] {
+  const { id, state } = host;
+  const isUsed = (name: LinkName): boolean =>
+    linkOf(state, name)?.hasCarrier === true && !isSpareNic(state, name);
+  return byUplink(host, cableNames(host))
+    .filter((names) => names.some(isUsed))
+    .map((names) => names.map((link) => ({ host: id, link })));
 }

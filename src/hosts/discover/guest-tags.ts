@@ -1,41 +1,44 @@
 import { type FdbEntry, type LinkName, linkName, linkOf, portsOfLink } from "#model/index.js";
 import type { IPv4, Mac } from "#model/ip/index.js";
-import { cablesBelow, cablesOf, tagOf } from "./cables.js";
+import { cableNames, cablesBelow, tagOf } from "./cables.js";
 import type { FoundDevice, FoundHost } from "./found.js";
+import type { TaggedEnd } from "./join-ports.js";
 
-/** The VLAN tags that hypervisors put on the frames of their guests, which the guests never see. */
+/** The VLAN tags that guests and devices do not tell themselves. */
 export interface GuestTags {
-  /** By the guest's MAC address; an untagged guest is missing. */
-  readonly ofMac: ReadonlyMap<Mac, number>;
-  /** Keyed by the addresses of those guests' neighbours. */
+  /** Where and with which tag a guest's frames leave its hypervisor, by the guest's MAC address; an untagged guest is missing. */
+  readonly ofMac: ReadonlyMap<Mac, TaggedEnd>;
+  /** Keyed by the addresses of the neighbours of those guests and of VLAN interfaces. */
   readonly ofNeighbour: ReadonlyMap<IPv4, number>;
 }
 
-/** Reads the tags from what the bridges of the hosts have learnt. */
+/** Reads the tags from what the bridges and neighbour tables of the hosts have learnt. */
 export function findGuestTags(hosts: readonly FoundHost[]): GuestTags {
   const ofMac = new Map(
     hosts.flatMap((host) => {
-      const cables = new Set(cablesOf(host.state, host.survey).map(({ name }) => name));
+      const cables = cableNames(host);
       return host.state.fdb.flatMap((entry) => {
-        const tag = tagOfEntry(host, entry, cables);
-        return tag === 0 ? [] : [[entry.mac, tag] as const];
+        const exit = exitOfEntry(host, entry, cables);
+        return exit === null || exit.tag === 0 ? [] : [[entry.mac, exit] as const];
       });
     }),
   );
   const ofNeighbour = new Map(
-    hosts.flatMap(({ state }) =>
-      state.neighbours.flatMap(({ ip, link, mac }) => {
-        const own = linkOf(state, link)?.mac ?? null;
-        const tag = own === null || mac === null || tagOf(state, link) !== 0 ? undefined : ofMac.get(own);
+    hosts.flatMap((host) => {
+      const cables = cableNames(host);
+      return host.state.neighbours.flatMap(({ ip, link, mac }) => {
+        const own = linkOf(host.state, link)?.mac ?? null;
+        const tag =
+          own === null || mac === null ? undefined : tagOf(host.state, link, cables) || ofMac.get(own)?.tag;
         return tag === undefined ? [] : [[ip, tag] as const];
-      }),
-    ),
+      });
+    }),
   );
   return { ofMac, ofNeighbour };
 }
 
 /**
- * The name of the device link that has an address. The real names are unknown, so the device gets one link per guest VLAN that it
+ * The name of the device link that has an address. The real names are unknown, so the device gets one link per VLAN that it
  * serves.
  */
 export function deviceLinkOf({ addresses }: FoundDevice, ip: IPv4, { ofNeighbour }: GuestTags): LinkName {
@@ -44,18 +47,21 @@ export function deviceLinkOf({ addresses }: FoundDevice, ip: IPv4, { ofNeighbour
   return linkName(tag !== undefined && isInSeveral ? `vlan${tag}` : "lan");
 }
 
-/** The tag with which the frames of a guest leave its hypervisor; 0 for an entry of any other kind. */
-function tagOfEntry(
-  { state }: FoundHost,
+/** null for an entry that is not a guest's, and for a guest that tags its frames itself or has no way out. */
+function exitOfEntry(
+  { id, state }: FoundHost,
   { link, master, vlan, isPermanent }: FdbEntry,
   cables: ReadonlySet<LinkName>,
-): number {
-  const leadsOut = (name: LinkName): boolean => cablesBelow(state, name, cables).length > 0;
-  if (master === null || isPermanent || leadsOut(link)) return 0;
-  if (vlan === null) return tagOf(state, master);
-  if (vlan !== linkOf(state, link)?.bridgeVlans?.pvid) return 0;
-  const isTagged = portsOfLink(state, master).some(
-    ({ name, bridgeVlans }) => bridgeVlans?.tagged.includes(vlan) === true && leadsOut(name),
-  );
-  return isTagged ? vlan : 0;
+): TaggedEnd | null {
+  if (master === null || isPermanent || cablesBelow(state, link, cables).length > 0) return null;
+  if (vlan !== null && vlan !== linkOf(state, link)?.bridgeVlans?.pvid) return null;
+  const below = portsOfLink(state, master)
+    .filter(({ bridgeVlans }) => vlan === null || bridgeVlans?.tagged.includes(vlan))
+    .map(({ name }) => cablesBelow(state, name, cables))
+    .find((names) => names.length > 0);
+  if (below === undefined) return null;
+  return {
+    ports: below.map((name) => ({ host: id, link: name })),
+    tag: vlan ?? tagOf(state, master, cables),
+  };
 }

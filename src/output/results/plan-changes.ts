@@ -1,7 +1,7 @@
 import { grouped, type Host, type HostSetting, isSameValue, linkOf } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { few, hostList, table } from "#model/text/index.js";
-import { type HostChange, PLUG, segmentOfLink, wiringPartOf } from "#plan/search/index.js";
+import { type HostChange, PLUG, placeOfLink, wiringPartOf } from "#plan/search/index.js";
 import { changed, listHostChanges, type ValueChange } from "./host-changes.js";
 import { wrap } from "./layout.js";
 import type { PlanView } from "./plan-view.js";
@@ -87,7 +87,9 @@ function on(host: string, changes: readonly ValueChange[]): readonly OwnChange[]
 
 function segmentOf(port: Host): string {
   const bridge = linkOf(port, PLUG)?.master ?? null;
-  return bridge === null ? "unplugged" : `segment ${segmentOfLink(bridge)}`;
+  if (bridge === null) return "unplugged";
+  const { segment, vlan } = placeOfLink(bridge);
+  return `segment ${segment}${vlan === undefined ? "" : `, VLAN ${vlan}`}`;
 }
 
 function cableState({ links }: Host): string {

@@ -1,5 +1,4 @@
-import { z } from "zod";
-import { readSnapshot } from "#formats/iproute2/index.js";
+import { readSnapshot, wiringSchema } from "#formats/iproute2/index.js";
 import { withoutMark } from "#formats/reading/index.js";
 import {
   type Cluster,
@@ -202,8 +201,6 @@ function readNetwork(plan: PlanFile, end: "before" | "after"): Result<Snapshot, 
     segments,
   });
 }
-
-const wiringSchema = z.object({ segments: z.record(z.string(), z.array(z.tuple([z.string(), z.string()]))) });
 
 type Files = Readonly<Record<string, unknown>>;
 

@@ -61,4 +61,4 @@ export {
 } from "./strategies/requirements.js";
 export type { AskFlow, TemporaryEffort } from "./temporary-settings/temporary-setting-search.js";
 export { isWiringHost, joinWiring, resolveWiring } from "./wiring/wiring.js";
-export { PLUG, segmentOfLink, type WiringPart, wiringPartOf } from "./wiring/wiring-hosts.js";
+export { PLUG, placeOfLink, type WiringPart, wiringPartOf } from "./wiring/wiring-hosts.js";

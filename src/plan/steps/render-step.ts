@@ -2,7 +2,7 @@ import { renderOperation } from "#formats/iproute2/index.js";
 import { type Host, isDevice, isOfEtcd, type Operation } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
-import { segmentOfLink, type WiringPart, wiringPartOf } from "#plan/search/index.js";
+import { placeOfLink, type WiringPart, wiringPartOf } from "#plan/search/index.js";
 import { type Action, actionsOf, holderOf, isRenewal, kindOf } from "./action.js";
 import { deviceWords } from "./device-words.js";
 import { findUnknownValue } from "./placeholder-values.js";
@@ -82,13 +82,13 @@ function wordsOf(part: WiringPart, operation: Operation): string | null {
     case "port": {
       if (operation.kind !== "link-master") return null;
       const port = `\`${part.link}\` on \`${part.host}\``;
-      return operation.master === null
-        ? `unplug ${port}`
-        : `move the switch port of ${port} to segment \`${segmentOfLink(operation.master)}\``;
+      if (operation.master === null) return `unplug ${port}`;
+      const { segment, vlan } = placeOfLink(operation.master);
+      return `move the switch port of ${port} to segment \`${segment}\`${vlan === undefined ? "" : `, with VLAN ${vlan} untagged`}`;
     }
     case "cable": {
       if (operation.kind !== "link-up" && operation.kind !== "link-down") return null;
-      const other = segmentOfLink(operation.link);
+      const other = placeOfLink(operation.link).segment;
       const one = part.joint.slice(0, -(other.length + 1));
       return operation.kind === "link-up"
         ? `connect segment \`${other}\` to segment \`${one}\``

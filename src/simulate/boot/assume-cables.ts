@@ -1,11 +1,19 @@
 import {
   type FleetSegment,
   groupBy,
+  grouped,
   type Host,
+  indexSockets,
+  isSpareNic,
   linkOf,
   linksBelow,
   networkOf,
+  type Plug,
   type Port,
+  plugText,
+  portsOfLink,
+  type Segment,
+  type Sockets,
   segmentId,
 } from "#model/index.js";
 import { contains, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
@@ -18,39 +26,75 @@ type Ends = Readonly<Record<"before" | "after", Network>>;
 interface Member {
   readonly port: Port;
   readonly network: Prefix;
+  readonly tag: number | null;
+}
+
+/** Spare NICs, the segment that they are taken to be on, and the assumption in words. */
+interface Guess extends Segment {
+  readonly assumption: string;
 }
 
 /**
- * Nobody can see where a NIC that is down is plugged in. If a change gives it an address, it is taken to be connected to the other
- * hosts of that network, unless existing traffic could come to depend on that guess.
+ * No host can see where a spare NIC is plugged in. If a change adds it to a bond, it is taken to be connected like the bond's other
+ * ports. If it gets an address, it is taken to reach the other hosts of that network, unless existing traffic could come to depend on
+ * that guess.
  *
- * @returns `files` with one more such network in their fleets and a caveat; null if there is none.
+ * @returns `files` with one more such guess in their fleets and a caveat; null if there is none.
  */
 export function assumeCables(files: Ends, live: Ends): Ends | null {
   const segments = files.after.fleet?.segments ?? [];
-  const wired = new Map(
-    [...(files.before.fleet?.segments ?? []), ...segments].flatMap((segment) =>
-      segment.ports.map((port) => [nameOf(port), segment] as const),
-    ),
+  const source = segments[0]?.source;
+  const sockets = indexSockets([...(files.before.fleet?.segments ?? []), ...segments]);
+  const isSpare = ({ host, link }: Port): boolean =>
+    !sockets.has(`${host} ${link}`) && isSpareNic(live.before.snapshot.hosts.get(host), link);
+  const guess = guessByBond(live, sockets, isSpare) ?? guessByNetwork(live, sockets, isSpare);
+  if (guess === null || source === undefined) return null;
+  const added = { id: guess.id, ports: guess.ports, mtu: null, source };
+  const caveat = `The cabling of ${fewQuoted(guess.ports.map(nameOf))} is unknown. The plan assumes that ${guess.assumption} share a segment. If they do not, edit \`segments\` in the fleet file.`;
+  const after = { ...files.after, caveats: [...(files.after.caveats ?? []), caveat] };
+  return { before: withPorts(files.before, added), after: withPorts(after, added) };
+}
+
+function guessByBond({ after }: Ends, sockets: Sockets, isSpare: (port: Port) => boolean): Guess | null {
+  const joining = [...after.snapshot.hosts.values()].flatMap((host) =>
+    host.links.flatMap(({ name, type }) => {
+      const nics = type.kind === "bond" ? portsOfLink(host, name) : [];
+      const plug = onlyPlug(nics.flatMap((nic) => sockets.get(`${host.id} ${nic.name}`) ?? []));
+      const spare = nics.map((nic) => ({ host: host.id, link: nic.name })).filter(isSpare);
+      return plug === null ? [] : spare.map((port) => ({ id: plug.segment, port: inVlan(port, plug.vlan) }));
+    }),
   );
-  const isSpare = (port: Port): boolean => {
-    const host = live.before.snapshot.hosts.get(port.host);
-    return !wired.has(nameOf(port)) && host !== undefined && linkOf(host, port.link)?.isUp === false;
-  };
+  const [same] = grouped(joining, ({ id }) => id);
+  if (same === undefined) return null;
+  return { id: same[0].id, ports: same.map(({ port }) => port), assumption: "the ports of a bond" };
+}
+
+function guessByNetwork(live: Ends, sockets: Sockets, isSpare: (port: Port) => boolean): Guess | null {
   const all = [...live.after.snapshot.hosts.values()].flatMap(listMembers);
   for (const [network, members] of groupBy(all, (member) => formatPrefix(member.network))) {
-    const ports = [...new Map(members.map(({ port }) => [nameOf(port), port])).values()];
-    const spare = ports.filter(isSpare);
-    const [home, ...others] = new Set(ports.flatMap((port) => wired.get(nameOf(port)) ?? []));
-    const source = segments[0]?.source;
-    if (source === undefined || spare.length === 0 || others.length > 0 || isInUse(members, live)) continue;
-    const id = home?.id ?? segmentId(`net-${network.replaceAll(/\D/g, "-")}`);
-    const added = { id, ports: spare, mtu: null, source };
-    const caveat = `The cabling of ${fewQuoted(spare.map(nameOf))} is unknown. The plan assumes that the hosts of ${network} share a segment. If they do not, edit \`segments\` in the fleet file.`;
-    const after = { ...files.after, caveats: [...(files.after.caveats ?? []), caveat] };
-    return { before: withPorts(files.before, added), after: withPorts(after, added) };
+    const nics = [...new Map(members.map((member) => [nameOf(member.port), member])).values()];
+    const spare = nics.filter(({ port }) => isSpare(port));
+    const plugs = nics.flatMap(({ port, tag }) => {
+      const socket = sockets.get(`${port.host} ${port.link}`);
+      return socket === undefined ? [] : [{ ...socket, vlan: tag ?? socket.vlan }];
+    });
+    const home = onlyPlug(plugs);
+    if (spare.length === 0 || (home === null && plugs.length > 0) || isInUse(members, live)) continue;
+    return {
+      id: home?.segment ?? segmentId(`net-${network.replaceAll(/\D/g, "-")}`),
+      ports: spare.map(({ port, tag }) => (tag === null ? inVlan(port, home?.vlan ?? null) : port)),
+      assumption: `the hosts of ${network}`,
+    };
   }
   return null;
+}
+
+function onlyPlug(plugs: readonly Plug[]): Plug | null {
+  return new Set(plugs.map(plugText)).size === 1 ? (plugs[0] ?? null) : null;
+}
+
+function inVlan(port: Port, vlan: number | null): Port {
+  return vlan === null ? port : { ...port, vlan };
 }
 
 function nameOf({ host, link }: Port): string {
@@ -65,7 +109,12 @@ function listMembers(host: Host): readonly Member[] {
     const nics = stack.filter(({ type }) => type.kind === "ethernet");
     const bond = stack.find(({ type }) => type.kind === "bond");
     if (nics.length > 1 && nics.some(({ master }) => master !== bond?.name)) return [];
-    return nics.map(({ name }) => ({ port: { host: host.id, link: name }, network: networkOf(address) }));
+    const [tag = null] = stack.flatMap(({ type }) => (type.kind === "vlan" ? [type.id] : []));
+    return nics.map(({ name }) => ({
+      port: { host: host.id, link: name },
+      network: networkOf(address),
+      tag,
+    }));
   });
 }
 
@@ -79,7 +128,7 @@ function isInUse(members: readonly Member[], { before, after }: Ends): boolean {
       host.routes.some(({ gateway }) => isInside(gateway)) ||
       host.links.some(({ type }) => type.kind === "vxlan" && isInside(type.local)) ||
       isInside(nodeAddressOf(after, host.id)) ||
-      (linkOf(old, port.link)?.isUp === false && old.addresses.some(({ ip }) => isInside(ip)))
+      (isSpareNic(old, port.link) && old.addresses.some(({ ip }) => isInside(ip)))
     );
   });
 }

@@ -10,7 +10,6 @@ export { assumeCables } from "./assume-cables.js";
 export { assume } from "./assumptions.js";
 export { deriveSeeded, type SeededNetwork } from "./derive-seeded.js";
 export { tellEtcdMembers } from "./etcd-members.js";
-export { findPlug, indexSockets, plugText, type Sockets } from "./find-plug.js";
 export { deriveFirewalls } from "./firewalls.js";
 export { forgetLeaving } from "./forget-leaving.js";
 export { joinLive } from "./join-live.js";

@@ -1,3 +1,4 @@
+import { hostId, linkName, type Port } from "#model/index.js";
 import { type Mac, parseMac } from "#model/ip/index.js";
 
 /** A host that the fleet file has already. */
@@ -16,8 +17,8 @@ export interface KnownHost {
 export interface KnownFleet {
   readonly hosts: readonly KnownHost[];
   readonly operator: string | null;
-  /** The ports of each segment, as `HOST LINK`. */
-  readonly segments: ReadonlyMap<string, readonly string[]>;
+  /** The ports of each segment, by its name. */
+  readonly segments: ReadonlyMap<string, readonly Port[]>;
   /** The hosts of each cluster. */
   readonly clusters: ReadonlyMap<string, readonly string[]>;
 }
@@ -44,7 +45,11 @@ export function readKnownFleet(value: unknown): KnownFleet {
       };
     }),
     operator: typeof fleet["operator"] === "string" ? fleet["operator"] : null,
-    segments: listsOf(fleet["segments"], ["ports"], (port) => `${port["host"]} ${port["link"]}`),
+    segments: listsOf(fleet["segments"], ["ports"], ({ host, link, vlan }) => ({
+      host: hostId(String(host)),
+      link: linkName(String(link)),
+      ...(typeof vlan === "number" ? { vlan } : {}),
+    })),
     clusters: listsOf(fleet["clusters"], ["servers", "agents"], (member) => String(member["host"])),
   };
 }
@@ -53,18 +58,18 @@ function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value) ? { ...value } : {};
 }
 
-function listsOf(
+function listsOf<Item>(
   value: unknown,
   keys: readonly string[],
-  nameOf: (item: Readonly<Record<string, unknown>>) => string,
-): ReadonlyMap<string, readonly string[]> {
+  read: (item: Readonly<Record<string, unknown>>) => Item,
+): ReadonlyMap<string, readonly Item[]> {
   return new Map(
     Object.entries(fieldsOf(value)).map(([name, entry]) => {
       const items = keys.flatMap((key): readonly unknown[] => {
         const list = fieldsOf(entry)[key];
         return Array.isArray(list) ? list : [];
       });
-      return [name, items.map((item) => (typeof item === "string" ? item : nameOf(fieldsOf(item))))];
+      return [name, items.map((item) => read(typeof item === "string" ? { host: item } : fieldsOf(item)))];
     }),
   );
 }

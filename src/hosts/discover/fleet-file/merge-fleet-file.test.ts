@@ -22,10 +22,12 @@ const host = fc
 
 /** Findings for the given number of hosts, each with a port on one of three segments. */
 function fleet(count: number, hasCluster: boolean): fc.Arbitrary<TreeMap> {
-  const one = fc.tuple(host, fc.constantFrom("lan", "dmz", "wan"));
+  const one = fc.tuple(host, fc.constantFrom("lan", "dmz", "wan"), maybe(fc.constantFrom(20, 30)));
   return fc.array(one, { minLength: count, maxLength: count }).map((hosts) => {
     const ports = (name: string): readonly TreeMap[] =>
-      hosts.flatMap(([, segment], index) => (segment === name ? [{ host: `h${index}`, link: "eth0" }] : []));
+      hosts.flatMap(([, segment, vlan], index) =>
+        segment === name ? [compact({ host: `h${index}`, link: "eth0", vlan })] : [],
+      );
     return compact({
       version: 1,
       hosts: Object.fromEntries(hosts.map(([facts], index) => [`h${index}`, facts])),

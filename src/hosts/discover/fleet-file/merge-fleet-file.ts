@@ -130,9 +130,10 @@ class Merging {
       : addLines(this.#file, map, (indent) => renderMap(added, { path, indent, comments }));
   }
 
-  /** Rewrites an entire flow-style mapping or list. */
+  /** Rewrites an entire mapping or list in flow style. */
   #replace(node: YAMLMap | YAMLSeq, path: readonly string[], now: Tree): void {
-    const [start, end] = node.range ?? [0, 0];
+    const [start, last] = node.range ?? [0, 0];
+    const end = start + this.#file.text.slice(start, last).trimEnd().length;
     this.splices.push({ path: this.#file.path, start, end, text: renderInline(now) });
     this.#note("changed", path, { from: short(plain(node)), to: short(now) });
   }
@@ -202,6 +203,18 @@ class Merging {
       if (index === -1 || after.has(keyOf(item)) || !this.#isKnownNow(item)) continue;
       this.removals.push({ path, index });
       this.#note("removed", path, { from: short(item), to: "" });
+    }
+    if (path[0] === "segments") this.#mergePorts(list, path, { last, now });
+  }
+
+  /** A port that stays in its segment may be in another VLAN now. */
+  #mergePorts(list: YAMLSeq, path: readonly string[], { last = [], now }: Both<readonly Tree[]>): void {
+    const [ours, found] = [new Set(last.map(canonical)), new Map(now.map((port) => [keyOf(port), port]))];
+    for (const node of list.items) {
+      const port = found.get(keyOf(plain(node)));
+      if (port === undefined || ours.has(canonical(port)) || isSame(plain(node), port)) continue;
+      if (isMap(node) && ours.has(canonical(plain(node)))) this.#replace(node, path, port);
+      else this.#note("kept", path, { from: short(plain(node)), to: short(port) });
     }
   }
 

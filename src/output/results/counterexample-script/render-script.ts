@@ -22,6 +22,8 @@ export function renderWitnessScript(state: BadState): Result<string, string> {
     return err(`the fleet has ${state.histories.size} hosts, and the limit for a script is ${MAX_HOSTS}`);
   if (restsOnRedirect(state))
     return err("the counterexample depends on a cached ICMP redirect, which a script cannot create");
+  if (state.segments.some(({ ports }) => ports.some(({ vlan }) => vlan !== undefined)))
+    return err("a port in `segments` has a `vlan`, which the script's switch does not support");
   const hosts = [...state.histories];
   const numbers = new Map(hosts.map(([id], index) => [id, index + 1]));
   const lasts = lastStages(state);

@@ -1,4 +1,14 @@
-import { type Address, type Host, type HostId, isDescribedByFacts, type Snapshot } from "#model/index.js";
+import {
+  type Address,
+  findPlug,
+  type Host,
+  type HostId,
+  indexSockets,
+  isDescribedByFacts,
+  plugText,
+  type Snapshot,
+  type Sockets,
+} from "#model/index.js";
 import {
   contains,
   formatIPv4,
@@ -10,7 +20,7 @@ import {
 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { routeTo } from "#plan/planner/index.js";
-import { findPlug, indexSockets, type Network, plugText, type Sockets } from "#simulate/boot/index.js";
+import type { Network } from "#simulate/boot/index.js";
 import { type CompiledHost, compileHost } from "#simulate/dataplane/index.js";
 import { caveat } from "./messages.js";
 

@@ -1,8 +1,10 @@
 import {
   type Address,
+  findPlug,
   groupBy,
   type Host,
   type HostId,
+  indexSockets,
   type Link,
   type LinkName,
   MAIN_TABLE,
@@ -94,9 +96,9 @@ function joinDomains(ends: readonly Host[], segments: readonly Segment[]): Domai
     const parent = parents.get(name);
     return parent === undefined ? name : root(parent);
   };
-  const wires = new Map<string, string>();
-  for (const { id, ports } of segments) for (const { host, link } of ports) wires.set(`${host} ${link}`, id);
-  const portOf = (host: HostId, link: LinkName): string | undefined => wires.get(`${host} ${link}`);
+  const sockets = indexSockets(segments);
+  const portOf = (host: HostId, link: LinkName): string | undefined =>
+    sockets.get(`${host} ${link}`)?.segment;
   for (const host of ends) {
     for (const { name, master } of host.links) {
       const port = portOf(host.id, name);
@@ -108,7 +110,8 @@ function joinDomains(ends: readonly Host[], segments: readonly Segment[]): Domai
   return (host, link) => {
     const vlan = link.type.kind === "vlan" ? link.type : null;
     const base = vlan?.lower ?? link.name;
-    const tag = vlan === null ? "" : `#${vlan.id}`;
+    const id = vlan?.id ?? findPlug(host, link.name, sockets)?.vlan ?? null;
+    const tag = id === null ? "" : `#${id}`;
     const isBridge = host.links.some(({ master }) => master === base);
     const port = isBridge ? `${host.id} ${base}` : portOf(host.id, base);
     return port === undefined ? null : `${root(port)}${tag}`;

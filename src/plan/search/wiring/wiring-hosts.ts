@@ -9,7 +9,6 @@ import {
   linkName,
   operation,
   type Segment,
-  type SegmentId,
   segmentId,
 } from "#model/index.js";
 import { type Mac, mac } from "#model/ip/index.js";
@@ -46,27 +45,38 @@ export const PLUG = linkName("plug");
 const BRIDGE_NAME = "segment ";
 const PORT_NAME = "to ";
 
-/** The segment that a bridge of a port's host, or a port of a cable's host, stands for. */
-export function segmentOfLink(link: LinkName): SegmentId {
-  return segmentId(link.slice(link.startsWith(BRIDGE_NAME) ? BRIDGE_NAME.length : PORT_NAME.length));
+/** A segment, and the VLAN that is untagged on a port of it. */
+type Place = Pick<WiredPlug, "segment" | "vlan">;
+
+const IN_VLAN = ", VLAN ";
+
+/** The place that a bridge of a port's host, or a port of a cable's host, stands for. */
+export function placeOfLink(link: LinkName): Place {
+  const start = link.startsWith(BRIDGE_NAME) ? BRIDGE_NAME.length : PORT_NAME.length;
+  const [segment = "", vlan] = link.slice(start).split(IN_VLAN);
+  return { segment: segmentId(segment), ...(vlan === undefined ? {} : { vlan: Number(vlan) }) };
 }
 
-/** A port that moves: a switch that has one bridge for each of its two segments, and the plug as a port of either. */
+function nameOf(prefix: string, { segment, vlan }: Place): LinkName {
+  return linkName(`${prefix}${segment}${vlan === undefined ? "" : `${IN_VLAN}${vlan}`}`);
+}
+
+/** A port that moves: a switch that has one bridge for each of its two places, and the plug as a port of either. */
 export function buildPortHost(port: MatchedPort, nextMac: () => Mac): WiringHost {
   const id = hostId(`port:${port.host}/${port.link}`);
-  const places = [port.before, port.after].filter((segment) => segment !== null);
-  const bridges = places.flatMap((segment) => [
-    buildLink(`${BRIDGE_NAME}${segment}`, BRIDGE, { mac: nextMac() }),
-    buildLink(`${PORT_NAME}${segment}`, ETHERNET, { master: linkName(`${BRIDGE_NAME}${segment}`) }),
+  const before = port.before === null ? null : { segment: port.before, vlan: port.vlanBefore };
+  const after = port.after === null ? null : { segment: port.after, vlan: port.vlan };
+  const places = [before, after].filter((place) => place !== null);
+  const bridges = places.flatMap((place) => [
+    buildLink(nameOf(BRIDGE_NAME, place), BRIDGE, { mac: nextMac() }),
+    buildLink(nameOf(PORT_NAME, place), ETHERNET, { master: nameOf(BRIDGE_NAME, place) }),
   ]);
-  const at = (segment: SegmentId | null): Host => {
-    const master = segment === null ? null : linkName(`${BRIDGE_NAME}${segment}`);
-    return buildHost(id, [buildLink(PLUG, ETHERNET, { master }), ...bridges]);
-  };
+  const at = (place: Place | null): Host =>
+    buildHost(id, [buildLink(PLUG, ETHERNET, { master: place && nameOf(BRIDGE_NAME, place) }), ...bridges]);
   return {
-    before: at(port.before),
-    after: at(port.after),
-    plugs: places.map((segment) => ({ host: id, link: linkName(`${PORT_NAME}${segment}`), segment })),
+    before: at(before),
+    after: at(after),
+    plugs: places.map((place) => ({ host: id, link: nameOf(PORT_NAME, place), ...place })),
     own: [
       {
         id: segmentId(id),

@@ -11,6 +11,8 @@ export interface MatchedWiring {
 export interface MatchedPort extends Port {
   readonly before: SegmentId | null;
   readonly after: SegmentId | null;
+  /** `vlan` is the one after the change. */
+  readonly vlanBefore?: number | undefined;
 }
 
 /** What joins two segments at one end of the change and not at the other: a cable between two switches, or a VLAN on a trunk. */
@@ -115,12 +117,14 @@ interface Naming {
 }
 
 function matchPorts(old: Plugs, next: Plugs, name: Naming): readonly MatchedPort[] {
-  return [...new Map([...old, ...next])].map(([key, { host, link }]) => {
+  return [...new Map([...old, ...next])].map(([key, { host, link, vlan }]) => {
     const from = old.get(key)?.segment ?? null;
     const to = next.get(key)?.segment ?? null;
     return {
       host,
       link,
+      vlan,
+      vlanBefore: from === null ? vlan : old.get(key)?.vlan,
       before: from === null ? null : name.old(from, to),
       after: to === null ? null : name.next(to, from),
     };

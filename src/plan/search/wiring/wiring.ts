@@ -14,7 +14,7 @@ import {
   buildPortHost,
   freeMacs,
   PLUG,
-  segmentOfLink,
+  placeOfLink,
   type WiringHost,
   wiringPartOf,
 } from "./wiring-hosts.js";
@@ -61,15 +61,17 @@ export function haveSameWiring(one: Snapshot, other: Snapshot): boolean {
 export function describeWiring({ segments }: Snapshot): string {
   return segments
     .map(({ id, ports }) => {
-      const names = ports.map(({ host, link }) => `${host}/${link}`).sort();
+      const names = ports
+        .map(({ host, link, vlan }) => `${host}/${link}${vlan ? ` (VLAN ${vlan})` : ""}`)
+        .sort();
       return `${id}: ${names.join(" ")}`;
     })
     .sort()
     .join("; ");
 }
 
-function isMoving({ before, after }: MatchedPort): boolean {
-  return before !== after;
+function isMoving({ before, after, vlanBefore, vlan }: MatchedPort): boolean {
+  return before !== after || vlanBefore !== vlan;
 }
 
 /** A link that exists on one side only is created or deleted by its host; its place in the segment is reserved for it. */
@@ -92,12 +94,16 @@ function buildSegments({ segments, ports }: MatchedWiring, parts: readonly Wirin
     ...segments.map((id) => ({
       id,
       ports: [
-        ...staying.filter((port) => port.before === id).map(({ host, link }) => ({ host, link })),
-        ...plugs.filter((plug) => plug.segment === id).map(({ host, link }) => ({ host, link })),
+        ...staying.filter((port) => port.before === id).map(barePort),
+        ...plugs.filter((plug) => plug.segment === id).map(barePort),
       ],
     })),
     ...parts.flatMap((part) => part.own),
   ];
+}
+
+function barePort({ host, link, vlan }: Port): Port {
+  return vlan === undefined ? { host, link } : { host, link, vlan };
 }
 
 /** Appended after the fleet's hosts, which keep their indices. */
@@ -145,12 +151,13 @@ function placesOf({ id, links }: Host): readonly { readonly port: Port; readonly
   const part = wiringPartOf(id);
   const master = links.find(({ name }) => name === PLUG)?.master ?? null;
   if (part?.kind !== "port" || master === null) return [];
-  return [{ port: { host: part.host, link: part.link }, segment: segmentOfLink(master) }];
+  const { segment, vlan } = placeOfLink(master);
+  return [{ port: barePort({ ...part, vlan }), segment }];
 }
 
 function jointsOf({ id, links }: Host): readonly { readonly one: SegmentId; readonly other: SegmentId }[] {
   if (wiringPartOf(id)?.kind !== "cable") return [];
   const [one, other] = links.filter(({ master }) => master !== null);
   const isJoined = one?.isUp === true && other?.isUp === true;
-  return isJoined ? [{ one: segmentOfLink(one.name), other: segmentOfLink(other.name) }] : [];
+  return isJoined ? [{ one: placeOfLink(one.name).segment, other: placeOfLink(other.name).segment }] : [];
 }

@@ -50,6 +50,7 @@ export interface DomainMarks {
 export class DomainGraph {
   readonly #parents = new Map<string, string>();
   readonly #wires = new Map<string, string>();
+  readonly #untagged = new Map<string, number>();
   readonly #edges = new Map<string, DomainEdge[]>();
   readonly #unknown = new Map<string, string>();
   readonly #fog = new Map<string, string>();
@@ -59,6 +60,7 @@ export class DomainGraph {
     this.#hosts = hosts;
     for (const segment of segments) {
       for (const port of segment.ports) this.#wires.set(`${port.host} ${port.link}`, segment.id);
+      for (const { host, link, vlan } of segment.ports) if (vlan) this.#untagged.set(`${host} ${link}`, vlan);
     }
   }
 
@@ -153,8 +155,10 @@ export class DomainGraph {
   }
 
   #wire(host: number, name: LinkName, tag: number): string {
-    const segment = this.#wires.get(`${this.#hosts[host]?.host.id} ${name}`);
-    return segment === undefined ? `unwired ${host} ${name} ${tag}` : `segment ${segment} ${tag}`;
+    const port = `${this.#hosts[host]?.host.id} ${name}`;
+    const [segment, untagged] = [this.#wires.get(port), this.#untagged.get(port)];
+    if (segment === undefined || tag === untagged) return `unwired ${host} ${name} ${tag}`;
+    return `segment ${segment} ${tag || (untagged ?? 0)}`;
   }
 
   #stacked(host: number, name: LinkName, tag: number): string {
@@ -281,7 +285,7 @@ export class DomainGraph {
         ...(bridgeVlans?.pvid == null ? [] : [bridgeVlans.pvid]),
       ]),
     );
-    return [...new Set([0, ...ids])];
+    return [...new Set([0, ...ids, ...this.#untagged.values()])];
   }
 }
 

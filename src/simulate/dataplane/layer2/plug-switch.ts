@@ -43,7 +43,8 @@ export function findPlugSwitches(
       (port) => port.host !== own.id || port.link !== plug.name,
     );
     const end = other === undefined ? undefined : indexOf.get(other.host);
-    if (other === undefined || more !== undefined || end === undefined || end === host) return [];
+    if (other === undefined || other.vlan || more !== undefined || end === undefined || end === host)
+      return [];
     const hasMore = (stage: CompiledHost): boolean => {
       const link = stage.linkByName.get(other.link)?.link;
       return link !== undefined && (!isPlain(stage, link) || drawn.has(link.mac ?? NO_MAC));

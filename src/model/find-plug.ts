@@ -1,4 +1,6 @@
-import type { Host, LinkName, Segment, SegmentId } from "#model/index.js";
+import type { Host } from "./host.js";
+import type { LinkName, SegmentId } from "./identifiers.js";
+import type { Segment } from "./snapshot.js";
 
 /** Where a link's frames go: a segment and its VLAN, which is null for untagged frames. */
 export interface Plug {
@@ -11,13 +13,15 @@ export function plugText({ segment, vlan }: Plug): string {
   return `${segment} ${vlan}`;
 }
 
-/** The segment of each directly wired link, by `HOST LINK`. */
-export type Sockets = ReadonlyMap<string, SegmentId>;
+/** Where the untagged frames of each directly wired link go, by `HOST LINK`. */
+export type Sockets = ReadonlyMap<string, Plug>;
 
 /** Finds what is plugged in where, once for all links. */
 export function indexSockets(segments: readonly Segment[]): Sockets {
   return new Map(
-    segments.flatMap(({ id, ports }) => ports.map((port) => [`${port.host} ${port.link}`, id] as const)),
+    segments.flatMap(({ id, ports }) =>
+      ports.map((port) => [`${port.host} ${port.link}`, { segment: id, vlan: port.vlan ?? null }] as const),
+    ),
   );
 }
 
@@ -29,8 +33,8 @@ export function findPlug(host: Host, link: LinkName, sockets: Sockets): Plug | n
     const { name, vlan } = next;
     if (seen.has(name)) continue;
     seen.add(name);
-    const segment = sockets.get(`${host.id} ${name}`);
-    if (segment !== undefined) return { segment, vlan };
+    const socket = sockets.get(`${host.id} ${name}`);
+    if (socket !== undefined) return { ...socket, vlan: vlan ?? socket.vlan };
     const type = host.links.find((one) => one.name === name)?.type;
     if (type?.kind === "vlan") waiting.push({ name: type.lower, vlan: type.id });
     waiting.push(
