@@ -76,6 +76,8 @@ export interface LinkSketch {
   readonly type?: LinkType;
   /** The VLANs of a port of a VLAN-aware bridge, or of the bridge itself. */
   readonly bridgeVlans?: PortVlans | undefined;
+  readonly attributes?: Link["attributes"];
+  readonly bondState?: Link["bondState"];
 }
 
 /** Builds the snapshot with every local, connected and broadcast route that the kernel makes of the addresses. */
@@ -184,6 +186,8 @@ function buildLink(from: {
     master: given.master === undefined ? null : linkName(given.master),
     isNoArp: false,
     ...(given.bridgeVlans === undefined ? {} : { bridgeVlans: given.bridgeVlans }),
+    ...(given.attributes && { attributes: given.attributes }),
+    ...(given.bondState && { bondState: given.bondState }),
     source: lines(),
   };
   const addresses: Address[] = [];

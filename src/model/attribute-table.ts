@@ -176,7 +176,7 @@ const BRIDGE_PORT = {
   neigh_suppress: filter(toggle("off")),
   group_fwd_mask: number(0, 0, 65535),
   vlan_tunnel: filter(toggle("off")),
-  isolated: filter(toggle("off")),
+  isolated: toggle("off"),
   locked: filter(toggle("off")),
 } satisfies Rules;
 

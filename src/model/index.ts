@@ -244,6 +244,7 @@ export {
   differingAttributes,
   fitsMode,
   inKernelOrder,
+  isIsolated,
   isOfPort,
   readAttributes,
   scopeOf,

@@ -51,6 +51,11 @@ export function attributeOf(
   return attributes?.[name] ?? ATTRIBUTE_RULES.get(name)?.usual ?? null;
 }
 
+/** Whether a bridge port exchanges no frames with other isolated ports. */
+export function isIsolated({ attributes }: Link): boolean {
+  return attributes?.["bridge_slave.isolated"] === "on";
+}
+
 /** The link with these attributes in place of its own; defaults are left out. */
 export function withAttributes({ attributes: _, ...link }: Link, attributes: LinkAttributes): Link {
   const own = Object.entries(attributes).filter(

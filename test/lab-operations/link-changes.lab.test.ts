@@ -150,7 +150,7 @@ function differences(
   );
   return diffHosts({ ...real, links }, other ?? expect.unreachable(), {
     kinds: ["order", "sysctl", "rule", "cluster"],
-    fields: { link: ["hasCarrier", "permanentMac"], route: ["isDead"] },
+    fields: { link: ["hasCarrier", "permanentMac", "bondState"], route: ["isDead"] },
   }).map(describeHostDifference);
 }
 

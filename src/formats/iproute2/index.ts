@@ -7,7 +7,7 @@
  */
 
 export { parsePlainBridge } from "./cni.js";
-export { hasNoOptions, withoutOptions } from "./link-attributes.js";
+export { hasNoOptions, withoutBondState, withoutOptions } from "./link-attributes.js";
 export { withoutRoutesOf } from "./messages.js";
 export { readIpv6Addresses } from "./read-host.js";
 export type { SnapshotReading } from "./read-snapshot.js";

@@ -115,7 +115,8 @@ function textOf(value: unknown): string {
 export function renderAttributes(link: Link): Readonly<Record<"top" | "own" | "port", Fields>> {
   const { kind } = link.type;
   const proof = link.hasUnreadAttributes ? undefined : PROOF[kind];
-  const port = attributesWhere(link, isOfPort);
+  const state = link.bondState && { "bond_slave.state": link.bondState.toUpperCase() };
+  const port = { ...attributesWhere(link, isOfPort), ...state };
   const [first] = Object.keys(port);
   const inScope = (scope: string): Fields =>
     fieldsOf(attributesWhere(link, (name) => scopeOf(name) === scope));
@@ -156,6 +157,15 @@ export function withoutOptions(element: unknown): unknown {
     Object.fromEntries(Object.entries(fields).filter(([key]) => NO_ATTRIBUTES[scope]?.has(key) ?? true));
   const { info_kind: kind = "", info_data: own } = raw.linkinfo ?? {};
   return { ...kept("link", raw), link: kind === "vlan" ? raw.link : null, linkinfo: [kind, kept(kind, own)] };
+}
+
+/** An element of `addr.json` as it is rendered if the state of a bond's port is not known. */
+export function withoutBondState(element: unknown): unknown {
+  const linkinfo = linkSchema.safeParse(element).data?.linkinfo;
+  const { info_slave_kind: master, info_slave_data: { state, ...port } = {}, ...own } = linkinfo ?? {};
+  if (master !== "bond" || state === undefined) return element;
+  const rest = Object.keys(port).length === 0 ? own : { ...linkinfo, info_slave_data: port };
+  return { ...Object(element), linkinfo: Object.keys(rest).length === 0 ? undefined : rest };
 }
 
 /** The `ip link` arguments that set an attribute of a link. */

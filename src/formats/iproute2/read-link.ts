@@ -42,10 +42,16 @@ export function findPairs(
   });
 }
 
+const BOND_STATES = new Map<unknown, Link["bondState"]>([
+  ["ACTIVE", "active"],
+  ["BACKUP", "backup"],
+]);
+
 /** One element of `ip -j addr show` as a link of the model. */
 export function readLink(raw: RawLink, surroundings: LinkSurroundings, source: Source): Link {
   const type = linkType(raw, surroundings);
   const permanentMac = parseMac(raw.permaddr ?? raw.linkinfo?.info_slave_data?.perm_hwaddr ?? "");
+  const bondState = BOND_STATES.get(raw.linkinfo?.info_slave_data?.["state"]);
   const link: Link = {
     name: linkName(raw.ifname),
     type,
@@ -55,6 +61,7 @@ export function readLink(raw: RawLink, surroundings: LinkSurroundings, source: S
     isUp: raw.flags.includes("UP"),
     hasCarrier: raw.flags.includes("LOWER_UP"),
     master: raw.master === undefined ? null : linkName(raw.master),
+    ...(bondState === undefined ? {} : { bondState }),
     isNoArp: raw.flags.includes("NOARP"),
     source,
   };

@@ -16,7 +16,7 @@ import { withMacsOf } from "./known-macs.js";
 export const NOT_PLANNED = {
   kinds: ["order"],
   fields: {
-    link: ["hasCarrier", "permanentMac", "isNoArp"],
+    link: ["hasCarrier", "permanentMac", "bondState", "isNoArp"],
     address: ["isSecondary", "broadcast", "hasNoPrefixRoute"],
     route: ["isDead"],
     fdb: ["isPermanent", "isStatic", "isSticky"],

@@ -14,6 +14,7 @@ import {
 import type { Operation } from "../operation.js";
 import { setVlanFiltering } from "./bridge-vlans.js";
 import { type Draft, findLink, portsOf, replaceLink } from "./draft.js";
+import { forgetBondStates } from "./link-state.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
 
@@ -27,14 +28,23 @@ export function setAttribute(draft: Draft, { link: name, attribute, value }: Lin
   if (refusal !== null) return refusal;
   if (attribute === "bridge.vlan_filtering") setVlanFiltering(draft, link, value === "1");
   else replaceLink(draft, withValue(link, attribute, value));
+  if (RESELECTING.includes(attribute)) forgetBondStates(draft, link);
   return null;
 }
+
+/** The options that make a running bond choose its active port again. */
+const RESELECTING = ["bond.primary", "bond.primary_reselect", "bond_slave.prio"];
 
 /**
  * A link as `ip link add` makes it with the options of its kind. Those that the kernel would refuse are left out, as the tools of the
  * platforms do and as its command does.
  */
-export function asCreated({ attributes = {}, hasUnreadAttributes: _, ...bare }: Link): Link {
+export function asCreated({
+  attributes = {},
+  hasUnreadAttributes: _,
+  bondState: _state,
+  ...bare
+}: Link): Link {
   const start = bare.type.kind === "bond" ? withValue(bare, "bond.mode", bare.type.mode) : bare;
   return Object.entries(attributes)
     .filter(([attribute]) => scopeOf(attribute) === bare.type.kind)

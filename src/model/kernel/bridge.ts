@@ -4,7 +4,7 @@ import { DEFAULT_MTU, type Link } from "../link.js";
 import { attributeOf, attributesWhere, isOfPort, withAttributes } from "../link-attributes.js";
 import { forgetVlans, giveVlans } from "./bridge-vlans.js";
 import { changeLink, type Draft, findLink, portsOf, replaceLink } from "./draft.js";
-import { refreshCarrier, setLinkDown, setLinkUp, vlansOn } from "./link-state.js";
+import { forgetBondStates, refreshCarrier, setLinkDown, setLinkUp, vlansOn } from "./link-state.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
 import { keepRows } from "./rows.js";
@@ -84,6 +84,7 @@ function leaveBond(draft: Draft, { name, permanentMac }: Link, bond: Link): void
 
 /** Takes a port out of its bridge, bond or VRF; what was learnt on it, and its options as a port, are forgotten. */
 export function releasePort(draft: Draft, link: Link): void {
+  if (isInBond(draft, link)) forgetBondStates(draft, link);
   const before = portsOf(draft, link.master);
   const port = findLink(draft, link.name) ?? link;
   const own = attributesWhere(port, (name) => !isOfPort(name));

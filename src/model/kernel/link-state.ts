@@ -4,7 +4,7 @@ import type { LinkName } from "../identifiers.js";
 import type { Link } from "../link.js";
 import { addAddress, addAddressRoutes } from "./addresses.js";
 import { disableIp } from "./disable-ip.js";
-import { addressesOn, changeLink, type Draft, findLink, portsOf } from "./draft.js";
+import { addressesOn, changeLink, type Draft, findLink, portsOf, replaceLink } from "./draft.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
 import { keepRows, rowsBy } from "./rows.js";
@@ -24,6 +24,7 @@ export function setLinkUp(draft: Draft, name: LinkName): Refusal | null {
     addAddress(draft, loopbackAddress(link));
   for (const address of addressesOn(draft, name)) addAddressRoutes(draft, { ...link, isUp: true }, address);
   for (const vlan of vlansOn(draft, name)) setLinkUp(draft, vlan.name);
+  forgetBondStates(draft, link);
   refreshCarrier(draft, link.master);
   return null;
 }
@@ -52,8 +53,16 @@ export function setLinkDown(draft: Draft, name: LinkName): Refusal | null {
   changeLink(draft, name, { isUp: false, hasCarrier: false });
   disableIp(draft, name, "link-down");
   keepRows(draft.fdb, (entry) => entry.isPermanent || entry.link !== name);
+  forgetBondStates(draft, link);
   refreshCarrier(draft, link.master);
   return null;
+}
+
+/** After an event on a bond or on one of its ports, the bond may use other ports than the snapshot shows. */
+export function forgetBondStates(draft: Draft, link: Link): void {
+  const bond = link.type.kind === "bond" ? link : findLink(draft, link.master);
+  if (bond?.type.kind !== "bond") return;
+  for (const { bondState, ...port } of portsOf(draft, bond.name)) if (bondState) replaceLink(draft, port);
 }
 
 /** The VLAN links whose lower link this is. */

@@ -1,4 +1,4 @@
-import { hasNoOptions, withoutOptions } from "#formats/iproute2/index.js";
+import { hasNoOptions, withoutBondState, withoutOptions } from "#formats/iproute2/index.js";
 import { sha256OfJson } from "#model/index.js";
 import { guardedStepsOf } from "./guarded-steps.js";
 import { isOfEarlierVersion } from "./released-plans.js";
@@ -119,9 +119,10 @@ function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[
   ];
 }
 
-/** A fleet's files contain neither learnt entries nor route options, and older plans differ in both. */
+/** A fleet's files contain no learnt entries, route options or states of bonds, and older plans differ in these. */
 function statedPart(path: string, entries: unknown): unknown {
   if (!Array.isArray(entries)) return entries;
+  if (path.endsWith("/addr.json")) return entries.map(withoutBondState);
   if (path.endsWith("/route.json"))
     return entries.map((route) => (route?.metrics === undefined ? route : withoutMetrics(route)));
   return path.endsWith("/neigh.json")

@@ -74,6 +74,7 @@ const link = z.strictObject({
   isUp: z.boolean(),
   hasCarrier: z.boolean(),
   master: name.nullable(),
+  bondState: z.enum(["active", "backup"]).exactOptional(),
   isNoArp: z.boolean(),
   bridgeVlans: portVlans.exactOptional(),
   attributes: z.record(z.string(), z.string()).exactOptional(),

@@ -2,6 +2,7 @@ import {
   DEFAULT_PORT_VLANS,
   type Host,
   isClusterLink,
+  isIsolated,
   type Link,
   type LinkName,
   linkOf,
@@ -69,7 +70,7 @@ interface Frame {
 function receive(trace: Trace, link: Link, frame: Frame): void {
   if (!link.isUp) return;
   const [{ tag }, mtu] = [frame, Math.min(frame.mtu, link.mtu)];
-  const vlan = vlansOfLink(trace.host, link.name).find(({ type }) => type.kind === "vlan" && type.id === tag);
+  const vlan = vlanOn(trace, link, tag);
   const master = link.master === null ? null : linkOf(trace.host, link.master);
   if (vlan !== undefined) receive(trace, vlan, { tag: 0, mtu });
   else if (master?.type.kind === "bridge") forward(trace, { bridge: master, from: link }, { tag, mtu });
@@ -89,9 +90,9 @@ function forward(
   const ports = [bridge, ...portsOfLink(trace.host, bridge.name)];
   for (const port of ports.filter((each) => each !== from && !isGuestPort(trace, each))) {
     const tag = isVlanAware(bridge) ? tagAt(port, vlan) : vlan;
-    if (tag === null) continue;
+    if (tag === null || (isIsolated(from) && isIsolated(port))) continue;
     if (port === bridge) receive(trace, bridge, { tag, mtu });
-    else send(trace, port, { tag, mtu }, port.name);
+    else sendFromPort(trace, port, { tag, mtu }, port.name);
   }
 }
 
@@ -105,6 +106,15 @@ function vlanIn(bridge: Link, port: Link, tag: number): number | null {
   return vlan === null || tagAt(port, vlan) === null ? null : vlan;
 }
 
+/** No reply gets back to the port's bridge or bond if a VLAN link on the port takes it. */
+function sendFromPort(trace: Trace, port: Link, frame: Frame, uplink: LinkName): void {
+  if (vlanOn(trace, port, frame.tag) === undefined) send(trace, port, frame, uplink);
+}
+
+function vlanOn({ host }: Trace, { name }: Link, tag: number): Link | undefined {
+  return vlansOfLink(host, name).find(({ type }) => type.kind === "vlan" && type.id === tag);
+}
+
 function send(trace: Trace, link: Link, frame: Frame, uplink: LinkName): void {
   if (!isLive(link)) return;
   const [{ tag }, mtu] = [frame, Math.min(frame.mtu, link.mtu)];
@@ -113,7 +123,7 @@ function send(trace: Trace, link: Link, frame: Frame, uplink: LinkName): void {
   if (segment !== undefined) leave(trace, `segment ${segment}`, { tag, mtu }, uplink);
   else if (type.kind === "vlan" && tag === 0) sendTagged(trace, type.lower, { tag: type.id, mtu });
   else if (type.kind !== "bond") leave(trace, `the network at ${name}`, { tag, mtu }, uplink);
-  else for (const port of portsOfLink(trace.host, name)) send(trace, port, { tag, mtu }, name);
+  else for (const port of portsOfLink(trace.host, name)) sendFromPort(trace, port, { tag, mtu }, name);
 }
 
 function sendTagged(trace: Trace, name: LinkName, frame: Frame): void {

@@ -120,7 +120,7 @@ function walkStage(world: World, { handing, stage, link }: Staged, walked: Walke
   return true;
 }
 
-/** null if rules may see the frame on a bridge between the two. */
+/** null if rules may see the frame on a bridge between the two, or if it may take several paths. */
 function land(
   world: World,
   domain: Domain | null,
@@ -131,6 +131,7 @@ function land(
   const ports = legsOf(from).flatMap((one) =>
     legsOf(to).flatMap((other) => domain?.portsBetween(one, other) ?? []),
   );
+  if (ports.some(({ forks }) => forks !== undefined)) return null;
   if (ports.length > 0 && (world.hasRules || world.hasFilteredBridges)) return null;
   const mtus = [...ports.flatMap((port) => mtusOf(world, port)), ...mtusBelow(world, to)];
   return { host: to.host, link: to.link, narrowest: Math.min(...mtus) };

@@ -202,7 +202,8 @@ function restText(
 
 type ReadApart = keyof OwnedPart | "id" | "sysctls" | "unmodelled" | "firewall" | "wireguard";
 
-function linkText(words: FactWords, { type, mac, source: _, ...rest }: Link): string {
+/** No frame carries `permanentMac`, except in a stage in which it is the link's `mac`. */
+function linkText(words: FactWords, { type, mac, permanentMac: _own, source: _, ...rest }: Link): string {
   const ends = `${typeText(words, type)} ${mac === null ? "-" : words.ordered(mac)}`;
   return `${ends} ${JSON.stringify(rest)}`;
 }

@@ -8,9 +8,9 @@ import { HOP_RULE } from "../routing/stop.js";
 import { firstTo } from "../walk/header.js";
 import type { Packet } from "../walk/packet.js";
 import { domainOf, note, stateOf, type Walk } from "../walk/walk.js";
-import { sendUnicast } from "./frame.js";
+import { dropsIsolated, sendUnicast } from "./frame.js";
 import { carryIpip, isOpenIpip } from "./ipip.js";
-import { dropsTooLong } from "./mtu.js";
+import { doubtLength, dropsTooLong } from "./mtu.js";
 import { receiveAddress } from "./receive-peer.js";
 import { type Egress, ownLeg, resolveNeighbour } from "./resolve-neighbour.js";
 import { type Carried, type SendUnderlay, sendOuter } from "./tunnel.js";
@@ -65,14 +65,15 @@ function deliverFrame(walk: Walk, egress: Egress, mac: Mac): Carried {
   const own = ownLeg(domain, egress.host, egress.link);
   const takers = own === null ? [] : sendUnicast(walk, domain, own, mac);
   const receiver = takers[walk.chooser.choose(takers.length)];
-  if (receiver === undefined) {
+  if (own === null || receiver === undefined) {
     if (domain.fog !== null) return { kind: "unknown", why: domain.fog };
     return dropped(walk, egress, "no such MAC", whyNobody(domain, mac));
   }
+  if (dropsIsolated(walk, domain, own, receiver)) return { kind: "lost" };
   const link = stateOf(walk, receiver.host).linkByName.get(receiver.link);
-  const unsure = link === undefined ? null : unsureOfSize(walk, link);
+  const unsure = (link && unsureOfSize(walk, link)) ?? doubtLength(walk, domain, own, receiver);
   if (unsure !== null) return unsure;
-  if (own !== null && dropsTooLong(walk, domain, own, receiver)) return { kind: "lost" };
+  if (dropsTooLong(walk, domain, own, receiver)) return { kind: "lost" };
   return { kind: "arrived", host: receiver.host, link: receiver.link };
 }
 

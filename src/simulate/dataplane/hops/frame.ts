@@ -1,8 +1,9 @@
 import type { Mac } from "#model/ip/index.js";
+import { findIsolation } from "../layer2/isolation.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import type { SwitchPlace, Wiring } from "../layer2/wiring.js";
-import type { Walk } from "../walk/walk.js";
+import { note, type Walk } from "../walk/walk.js";
 
 /** A broadcast leaves a leg: every switch and bridge of the domain now knows where its address is. */
 export function sendBroadcast(walk: Walk, domain: Domain, from: Leg): void {
@@ -30,6 +31,16 @@ export function sendUnicast(walk: Walk, domain: Domain, from: Leg, mac: Mac): re
       : takersOf(walk, domain, mac);
   speak(walk, domain, from);
   return takers.filter((leg) => leg.host !== from.host || leg.link !== from.link);
+}
+
+/** Whether a bridge between two legs drops their frames, because both of its ports on the path are isolated. */
+export function dropsIsolated(walk: Walk, domain: Domain, from: Leg, to: Leg): boolean {
+  const ports = findIsolation(domain, from, to);
+  if (ports === null) return false;
+  const [first, { host, link }] = ports;
+  const why = `the bridge forwards nothing from \`${first.link}\` to \`${link}\`: both ports are isolated`;
+  note(walk, host, { link, decision: "drop", rule: "isolated port", why });
+  return true;
 }
 
 function takersOf(walk: Walk, domain: Domain, mac: Mac): readonly Leg[] {

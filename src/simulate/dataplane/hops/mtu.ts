@@ -4,6 +4,7 @@ import { PING_BYTES } from "../layer2/domain-graph.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
+import type { UnknownWay } from "../routing/stop.js";
 import { errorAbout } from "../walk/header.js";
 import type { Packet, Place } from "../walk/packet.js";
 import { note, type Send, stateOf, type Walk } from "../walk/walk.js";
@@ -47,6 +48,17 @@ export function dropsTooLong(walk: Walk, domain: Domain, from: Leg, to: Leg): bo
   const last = receivingLink(stateOf(walk, to.host), to.link);
   const places: readonly Place[] = [...domain.portsBetween(from, to), { host: to.host, link: last }];
   return places.some(({ host, link }) => isTooLong(walk, host, link));
+}
+
+/** The outcome is unknown if the frame fits behind only some of the cables that a bond may use. */
+export function doubtLength(walk: Walk, domain: Domain, from: Leg, to: Leg): UnknownWay | null {
+  if (walk.measured === null) return null;
+  const fits = ({ host, link }: Place): boolean =>
+    walk.packetBytes <= (stateOf(walk, host).linkByName.get(link)?.link.mtu ?? 0) + TAG_BYTES;
+  const port = domain.portsBetween(from, to).find(({ forks }) => forks?.some(fits) && !forks.every(fits));
+  if (port === undefined) return null;
+  const name = walk.world.hosts[port.host]?.id;
+  return { kind: "unknown", why: `the cables of a bond on \`${name}\` lead to ports with different MTUs` };
 }
 
 function isTooLong(walk: Walk, host: number, name: LinkName): boolean {

@@ -17,7 +17,7 @@ import {
   stateOf,
   type Walk,
 } from "../walk/walk.js";
-import { sendBroadcast, sendUnicast } from "./frame.js";
+import { dropsIsolated, sendBroadcast, sendUnicast } from "./frame.js";
 
 /** A packet about to leave: by which link, to which neighbour, and the source that an ARP request may carry. */
 export interface Egress {
@@ -78,13 +78,13 @@ function askArp(walk: Walk, egress: Egress): Resolution {
   sendBroadcast(walk, domain, own);
   const received = collectAnswers(walk, { domain, own, sender, target: nextHop });
   if (received.kind === "unknown") return received;
-  const meanwhile = received.answers.length === 0 ? overheard(walk, domain, nextHop) : null;
+  const meanwhile = received.answers.length === 0 ? overheard(walk, domain, own, nextHop) : null;
   const isRepeated = received.answers.length === 0 && meanwhile === null;
   if (sender !== UNSPECIFIED) {
     walk.announcements.push({
       domain,
       ip: sender,
-      mac: own.mac,
+      from: own,
       isRepeated,
       withheldBy: received.withheldBy,
     });
@@ -192,11 +192,12 @@ function unknownAnswer(walk: Walk, asked: number, target: IPv4): Answers {
 }
 
 /** Sends the request to one leg. A host that replies caches the sender. */
-function answerOn(walk: Walk, leg: Leg, { own, sender, target }: Question): ArpAnswer {
+function answerOn(walk: Walk, leg: Leg, { domain, own, sender, target }: Question): ArpAnswer {
   if (leg === own) return "silent";
   const state = stateOf(walk, leg.host);
   const link = state.linkByName.get(leg.link);
-  if (link === undefined || leg.mac !== link.link.mac) return "silent";
+  if (link === undefined || leg.mac !== link.link.mac || dropsIsolated(walk, domain, own, leg))
+    return "silent";
   const known = state.hasUnknownSysctls ? "unknown" : answerArp(state, { link, sender, target });
   // A reply depends on the host's routes, so a host that is not fully understood cannot be assumed silent.
   const as = (known === "silent" || known === "withheld") && state.isUncertain ? "unknown" : known;

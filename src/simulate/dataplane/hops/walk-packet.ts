@@ -1,4 +1,5 @@
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import type { Leg } from "../layer2/leg.js";
 import { release } from "../netfilter/hold.js";
 import { neighbourKey } from "../routing/compiled-host.js";
 import { isBroadcastAddress } from "../routing/route-lookup.js";
@@ -7,6 +8,7 @@ import { noteStop } from "../walk/note-stop.js";
 import { ended, MAX_HOPS, type Packet, type PacketWay, type Place, type Sending } from "../walk/packet.js";
 import { domainOf, note, type Send, stateOf, type Walk } from "../walk/walk.js";
 import { departPacket } from "./depart.js";
+import { dropsIsolated } from "./frame.js";
 import { type HandedOver, handOver, leavePod } from "./hand-over.js";
 import { aside, dropsTooLong, fitLink, noteTunnelMtu, sayTooLong } from "./mtu.js";
 import { podAt } from "./pods.js";
@@ -163,10 +165,13 @@ function isBroadcastHop(walk: Walk, { host, link, nextHop }: Egress): boolean {
 /** All hosts on the segment receive it, none forwards it (net/ipv4/ip_forward.c), and its owner accepts it. */
 function receiveBroadcast(walk: Walk, egress: Egress, packet: Packet): CarriedPacket {
   const domain = domainOf(walk, egress.host, egress.link.name);
-  const own = domain === null ? null : ownLeg(domain, egress.host, egress.link);
-  for (const leg of domain?.legs ?? []) {
+  if (domain === null) return { kind: "lost" };
+  const own = ownLeg(domain, egress.host, egress.link);
+  const isDropped = (leg: Leg): boolean =>
+    own !== null && (dropsIsolated(walk, domain, own, leg) || dropsTooLong(walk, domain, own, leg));
+  for (const leg of domain.legs) {
     if (leg.host === egress.host && leg.link === egress.link.name) continue;
-    if (domain !== null && own !== null && dropsTooLong(walk, domain, own, leg)) continue;
+    if (isDropped(leg)) continue;
     const received = receivePacket(walk, leg, packet);
     if (received.kind === "end" && received.end === "accepted")
       return {

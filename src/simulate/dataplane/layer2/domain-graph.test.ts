@@ -3,11 +3,13 @@ import { linkName } from "#model/index.js";
 import { buildSnapshot, type SnapshotSketch } from "../../../../test/fleet-builder.js";
 import { compileHost } from "../routing/compiled-host.js";
 import { DomainGraph } from "./domain-graph.js";
+import { joinBridges } from "./join-bridges.js";
 
 function graphOf(sketch: SnapshotSketch): DomainGraph {
   const { hosts, segments } = buildSnapshot(sketch);
-  const graph = new DomainGraph([...hosts.values()].map(compileHost), segments);
-  graph.joinPorts();
+  const states = [...hosts.values()].map(compileHost);
+  const graph = new DomainGraph(states, segments);
+  joinBridges(states, graph);
   return graph;
 }
 

@@ -1,11 +1,10 @@
 import {
   cached,
-  type Host,
   type HostId,
+  isIsolated,
   type Link,
   type LinkName,
   linksBelow,
-  portsOfLink,
   type Segment,
   standsOnPorts,
   VXLAN_BYTES,
@@ -22,25 +21,20 @@ export const PING_BYTES = 84;
 /** The largest packet of a flow: the request inside a tunnel. */
 export const TUNNEL_BYTES = PING_BYTES + VXLAN_BYTES;
 
-const FRAME_TUNNELS: ReadonlySet<string> = new Set([
-  "batadv",
-  "gretap",
-  "grev6tap",
-  "tap",
-  "vxlan",
-  "vxlan6",
-]);
-
 /** An edge between two places where frames meet; `port` is the bridge port that it uses. */
 export interface DomainEdge {
   readonly to: string;
   readonly port: LinkName | null;
+  readonly isIsolated?: true;
+  /** The places behind a bond's other ports, if a frame may take those instead. */
+  readonly forks?: readonly string[];
 }
 
 /** The unknowns of each domain, keyed by the root of its places. */
 export interface DomainMarks {
   readonly unknown: ReadonlyMap<string, string>;
   readonly fog: ReadonlyMap<string, string>;
+  readonly guessed: ReadonlySet<string>;
 }
 
 /**
@@ -49,19 +43,22 @@ export interface DomainMarks {
  */
 export class DomainGraph {
   readonly #parents = new Map<string, string>();
-  readonly #wires = new Map<string, string>();
+  readonly #wires = new Map<string, Segment>();
   readonly #untagged = new Map<string, number>();
   readonly #edges = new Map<string, DomainEdge[]>();
   readonly #unknown = new Map<string, string>();
   readonly #fog = new Map<string, string>();
+  readonly #guessed: string[] = [];
   readonly #hosts: HostStates;
+  readonly tags: readonly number[];
 
   constructor(hosts: HostStates, segments: readonly Segment[]) {
     this.#hosts = hosts;
     for (const segment of segments) {
-      for (const port of segment.ports) this.#wires.set(`${port.host} ${port.link}`, segment.id);
+      for (const port of segment.ports) this.#wires.set(`${port.host} ${port.link}`, segment);
       for (const { host, link, vlan } of segment.ports) if (vlan) this.#untagged.set(`${host} ${link}`, vlan);
     }
+    this.tags = this.#tags();
   }
 
   find(node: string): string {
@@ -77,19 +74,24 @@ export class DomainGraph {
 
   readonly isWired = (host: HostId, link: LinkName): boolean => this.#wires.has(`${host} ${link}`);
 
+  segmentOf(host: HostId, link: LinkName): Segment | undefined {
+    return this.#wires.get(`${host} ${link}`);
+  }
+
   readonly edgesOf = (node: string): readonly DomainEdge[] => this.#edges.get(node) ?? [];
 
   marks(): DomainMarks {
     const byRoot = (marks: ReadonlyMap<string, string>): ReadonlyMap<string, string> =>
       new Map([...marks].map(([node, why]) => [this.find(node), why]));
-    return { unknown: byRoot(this.#unknown), fog: byRoot(this.#fog) };
+    const guessed = new Set(this.#guessed.map((node) => this.find(node)));
+    return { unknown: byRoot(this.#unknown), fog: byRoot(this.#fog), guessed };
   }
 
   /** Where frames sent on the link with this VLAN tag (0: none) go; null if nowhere. */
   plugOf(host: number, name: LinkName, tag = 0): string | null {
     const link = this.#hosts[host]?.linkByName.get(name)?.link;
     if (link === undefined || !link.isUp || !link.hasCarrier) return null;
-    if (this.#isPlugged(host, link)) return this.#wire(host, name, tag);
+    if (this.isPlugged(host, link)) return this.#wire(host, name, tag);
     switch (link.type.kind) {
       case "bridge":
         return link.type.isVlanAware ? this.#plugOfAware(host, link, tag) : `bridge ${host} ${name} ${tag}`;
@@ -108,44 +110,22 @@ export class DomainGraph {
     }
   }
 
-  joinPorts(): void {
-    const tags = this.#tags();
-    this.#hosts.forEach((host, index) => {
-      const tagsByBridge = new Map<Link, readonly number[]>();
-      const tagsAt = (bridge: Link): readonly number[] =>
-        cached(tagsByBridge, bridge, () => (this.#seesTags(host.host, bridge) ? tags : [0]));
-      for (const { link } of host.links) {
-        const master = link.master === null ? undefined : host.linkByName.get(link.master)?.link;
-        // It is unknown which of its ports has the cable, and the others lead nowhere.
-        if (master === undefined || this.#isPlugged(index, master)) continue;
-        if (master.type.kind === "bond") this.#joinBond(index, { port: link, bond: master, tags });
-        if (master.type.kind === "bridge")
-          this.#joinBridge(index, { port: link, bridge: master, tags: tagsAt(master) });
-      }
-    });
-  }
-
   /**
-   * Whether a tagged frame can reach a bridge. It cannot if the bridge connects VLAN links to guests that have no VLAN links
-   * themselves.
+   * The place from which a port's bridge or bond gets frames with this tag. A VLAN link on the port takes its frames first, and drops
+   * them while it is down; net/8021q/vlan_core.c, vlan_do_receive.
    */
-  #seesTags(host: Host, bridge: Link): boolean {
-    const isEnd = ({ name, type }: Link): boolean =>
-      (type.kind === "vlan" || type.kind === "ethernet") && !this.isWired(host.id, name);
-    const ports = portsOfLink(host, bridge.name);
-    const isPlain = bridge.type.kind === "bridge" && !bridge.type.isVlanAware && bridge.master === null;
-    return (
-      !isPlain ||
-      !ports.every(isEnd) ||
-      [bridge, ...ports].some(({ name }) => vlansOfLink(host, name).length > 0)
-    );
+  behindPort(host: number, port: LinkName, tag: number): string | null {
+    const own = this.#hosts[host]?.host;
+    const vlans = own === undefined || tag === 0 ? [] : vlansOfLink(own, port);
+    const isTaken = vlans.some(({ type }) => type.kind === "vlan" && type.id === tag);
+    return isTaken ? null : this.plugOf(host, port, tag);
   }
 
   /** A bridge, bond or VLAN listed in a segment is a port of that segment, unless the wiring lists a host port that it may represent. */
-  #isPlugged(index: number, link: Link): boolean {
+  isPlugged(index: number, link: Link): boolean {
     const host = this.#hosts[index]?.host;
     if (host === undefined || !standsOnPorts(link)) return false;
-    const segmentOf = ({ name }: Link): string | undefined => this.#wires.get(`${host.id} ${name}`);
+    const segmentOf = ({ name }: Link): string | undefined => this.segmentOf(host.id, name)?.id;
     const own = segmentOf(link);
     return (
       own !== undefined &&
@@ -158,7 +138,7 @@ export class DomainGraph {
     const port = `${this.#hosts[host]?.host.id} ${name}`;
     const [segment, untagged] = [this.#wires.get(port), this.#untagged.get(port)];
     if (segment === undefined || tag === untagged) return `unwired ${host} ${name} ${tag}`;
-    return `segment ${segment} ${tag || (untagged ?? 0)}`;
+    return `segment ${segment.id} ${tag || (untagged ?? 0)}`;
   }
 
   #stacked(host: number, name: LinkName, tag: number): string {
@@ -177,95 +157,30 @@ export class DomainGraph {
     const vlan = tag === 0 ? bridgeVlans.pvid : tag;
     if (vlan === null || tagOf(bridgeVlans, vlan) === "none") return null;
     const node = `bridge ${host} ${name} ${vlan}`;
-    if (tagOf(bridgeVlans, vlan) !== tag) this.#unknown.set(node, oneWayVlan(name, vlan));
-    return node;
+    if (tagOf(bridgeVlans, vlan) === tag) return node;
+    const apart = `one-way ${host} ${name} ${tag}`;
+    this.markUnknown(apart, oneWayVlan(name, vlan));
+    for (const place of [node, apart]) this.cloud(place, oneWayVlan(name, vlan));
+    return apart;
   }
 
-  #joinBridge(host: number, { port, bridge, tags }: Joining & { readonly bridge: Link }): void {
-    this.#markUnmodelled(host, { port, bridge, tags });
-    if (bridge.type.kind === "bridge" && bridge.type.isVlanAware) {
-      this.#joinAware(host, { port, bridge, tags });
-      return;
-    }
-    if (port.mtu < TUNNEL_BYTES) {
-      this.#unknown.set(`bridge ${host} ${bridge.name} 0`, `port \`${port.name}\` has an MTU of ${port.mtu}`);
-    }
-    const taken = this.#ownTags(host, port);
-    for (const tag of tags) {
-      const inside = this.plugOf(host, bridge.name, tag);
-      if (inside === null) continue;
-      if (taken.has(tag)) {
-        this.#unknown.set(inside, `\`${port.name}\` has its own VLAN interface for tag ${tag}`);
-        continue;
-      }
-      this.join(inside, this.plugOf(host, port.name, tag), port.name);
-    }
+  /** No frame of the place's domain can be followed. */
+  markUnknown(node: string, why: string): void {
+    this.#unknown.set(node, why);
   }
 
-  /** A mesh or layer 2 tunnel adds receivers to a bridge, and removes none. */
-  #markUnmodelled(host: number, { port, bridge, tags }: Joining & { readonly bridge: Link }): void {
-    const why = `port \`${port.name}\` of \`${bridge.name}\` is not modelled`;
-    if (port.type.kind === "other" && FRAME_TUNNELS.has(port.type.name)) {
-      for (const tag of tags) this.#cloud(`bridge ${host} ${bridge.name} ${tag}`, why);
-    } else if (port.type.kind === "vxlan" || port.type.kind === "other") {
-      this.#unknown.set(`bridge ${host} ${bridge.name} 0`, why);
-      // A VLAN-aware bridge has a place for each VLAN.
-      for (const tag of tags)
-        if (port.bridgeVlans !== undefined && tagOf(port.bridgeVlans, tag) !== "none")
-          this.#cloud(`bridge ${host} ${bridge.name} ${tag}`, why);
-    }
-  }
-
-  /**
-   * Frames with these tags go to the port's own VLAN links, so its bridge does not see them (net/core/dev.c, vlan_do_receive comes
-   * first).
-   */
-  #ownTags(host: number, port: Link): ReadonlySet<number> {
-    const own = this.#hosts[host]?.host;
-    const vlans = own === undefined ? [] : vlansOfLink(own, port.name);
-    return new Set(vlans.flatMap(({ type, isUp }) => (type.kind === "vlan" && isUp ? [type.id] : [])));
-  }
-
-  #joinAware(host: number, { port, bridge, tags }: Joining & { readonly bridge: Link }): void {
-    const vlans = port.bridgeVlans;
-    if (vlans === undefined || bridge.bridgeVlans === undefined) {
-      for (const tag of tags) this.#cloud(this.plugOf(host, port.name, tag), unknownVlans(bridge.name));
-      return;
-    }
-    if (!bridge.isUp) return;
-    for (const vlan of new Set([...vlans.untagged, ...tags.filter((tag) => vlans.tagged.includes(tag))])) {
-      const tag = tagOf(vlans, vlan);
-      const inside = `bridge ${host} ${bridge.name} ${vlan}`;
-      if (tag === "one-way" || tag === "none") {
-        this.#unknown.set(inside, oneWayVlan(port.name, vlan));
-        this.#cloud(this.plugOf(host, port.name), oneWayVlan(port.name, vlan));
-      } else {
-        this.join(inside, this.plugOf(host, port.name, tag), port.name);
-      }
-      if (port.mtu < TUNNEL_BYTES)
-        this.#unknown.set(inside, `port \`${port.name}\` has an MTU of ${port.mtu}`);
-    }
-  }
-
-  #cloud(node: string | null, why: string): void {
+  /** The place's domain may have further receivers. */
+  cloud(node: string | null, why: string): void {
     if (node !== null) this.#fog.set(node, why);
   }
 
-  /** A bond does not forward between slaves. Two slaves on one segment are one leg; on two segments, the active one is unknown. */
-  #joinBond(host: number, { port, bond, tags }: Joining & { readonly bond: Link }): void {
-    for (const tag of tags) {
-      const [inside, outside] = [this.plugOf(host, bond.name, tag), this.plugOf(host, port.name, tag)];
-      if (inside === null || outside === null) continue;
-      const joined = this.#edges.get(inside)?.find((edge) => edge.port !== null)?.to;
-      if (joined === undefined) this.join(inside, outside, port.name);
-      else if (joined !== outside) {
-        const why = `\`${bond.name}\` has ports on several segments`;
-        for (const node of [inside, outside]) this.#unknown.set(node, why);
-      }
-    }
+  /** The edges of the place's domain are not all the real ones. */
+  markGuessed(node: string): void {
+    this.#guessed.push(node);
   }
 
-  join(inside: string, outside: string | null, port: LinkName): void {
+  join(inside: string, outside: string | null, link: Link, forks?: readonly string[]): void {
+    const port = link.name;
     if (outside === null) return;
     const [from, to] = [this.find(inside), this.find(outside)];
     if (from === to) {
@@ -273,8 +188,9 @@ export class DomainGraph {
       return;
     }
     this.#parents.set(from, to);
-    cached(this.#edges, inside, (): DomainEdge[] => []).push({ to: outside, port });
-    cached(this.#edges, outside, (): DomainEdge[] => []).push({ to: inside, port: null });
+    const traits = { ...(isIsolated(link) && { isIsolated: true as const }), ...(forks && { forks }) };
+    cached(this.#edges, inside, (): DomainEdge[] => []).push({ to: outside, port, ...traits });
+    cached(this.#edges, outside, (): DomainEdge[] => []).push({ to: inside, port: null, ...traits });
   }
 
   /** The tags that some host sends with; a trunk may carry all 4094. */
@@ -287,9 +203,4 @@ export class DomainGraph {
     );
     return [...new Set([0, ...ids, ...this.#untagged.values()])];
   }
-}
-
-interface Joining {
-  readonly port: Link;
-  readonly tags: readonly number[];
 }

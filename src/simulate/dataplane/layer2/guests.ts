@@ -1,4 +1,14 @@
-import { type FdbEntry, groupBy, type HostId, type Link, type LinkName } from "#model/index.js";
+import {
+  type FdbEntry,
+  groupBy,
+  type HostId,
+  isIsolated,
+  type Link,
+  type LinkName,
+  linkOf,
+  type Segment,
+  segmentId,
+} from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { DomainGraph, HostStates } from "./domain-graph.js";
 
@@ -15,19 +25,36 @@ interface Guest {
  * Joins each guest's domain with its tap's, if the segments leave them separate. Segments cannot express that a hypervisor tags a
  * guest's frames, or that a guest is on a bridge without a cable. Only the first tap joins two domains, so a frame's path between them
  * is a guess.
- *
- * @returns the roots of the joined domains.
  */
-export function joinGuests(hosts: HostStates, graph: DomainGraph): ReadonlySet<string> {
-  const joined = findGuests(hosts, graph.isWired).flatMap(({ hypervisor, tap, host, links }) => {
+export function joinGuests(hosts: HostStates, graph: DomainGraph): void {
+  for (const { hypervisor, tap, host, links } of findGuests(hosts, graph.isWired)) {
     const [plug, other] = links.flatMap((link) => graph.plugOf(host, link) ?? []);
     const bridge = graph.edgesOf(graph.plugOf(hypervisor, tap) ?? "")[0]?.to;
-    if (plug === undefined || other !== undefined || bridge === undefined) return [];
-    if (graph.find(plug) === graph.find(bridge)) return [];
-    graph.join(bridge, plug, tap);
-    return [plug];
-  });
-  return new Set(joined.map((place) => graph.find(place)));
+    const port = hosts[hypervisor]?.linkByName.get(tap)?.link;
+    if (plug === undefined || other !== undefined || bridge === undefined || port === undefined) continue;
+    if (graph.find(plug) === graph.find(bridge)) continue;
+    graph.join(bridge, plug, port);
+    graph.markGuessed(plug);
+  }
+}
+
+/** A cable from each isolated tap to its guest. The segments put a guest next to its hypervisor, where its frames would miss the tap. */
+export function cableIsolatedGuests(hosts: HostStates, segments: readonly Segment[]): readonly Segment[] {
+  if (!hosts.some(({ host }) => host.links.some(isIsolated))) return [];
+  const wired = new Set(segments.flatMap(({ ports }) => ports.map(({ host, link }) => `${host} ${link}`)));
+  return findGuests(hosts, (host, link) => wired.has(`${host} ${link}`)).flatMap(
+    ({ hypervisor, tap, host, links }) => {
+      const [outer, inner] = [hosts[hypervisor]?.host, hosts[host]?.host];
+      const port = outer && linkOf(outer, tap);
+      const link = inner && links.find((name) => linkOf(inner, name)?.type.kind === "ethernet");
+      if (!port || !link || !isIsolated(port)) return [];
+      const ports = [
+        { host: outer.id, link: tap },
+        { host: inner.id, link },
+      ];
+      return [{ id: segmentId(`${outer.id} ${tap}`), ports }];
+    },
+  );
 }
 
 /** The guests among these hosts, by their indexes. The list may have holes. */

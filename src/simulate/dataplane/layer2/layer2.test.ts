@@ -123,17 +123,6 @@ describe("buildLayer2", () => {
       null,
     ]);
   });
-
-  it("is unknown if the slaves of a bond are on two segments", () => {
-    const bond = {
-      links: {
-        bond0: { type: { kind: "bond", mode: "active-backup" } as const },
-        e0: { on: "s", master: "bond0" },
-        e1: { on: "t", master: "bond0" },
-      },
-    };
-    expect(domainOf({ a: A, b: B, h: bond })?.unknown).toBe("`bond0` has ports on several segments");
-  });
 });
 
 describe("VLANs", () => {
@@ -174,7 +163,7 @@ describe("VLANs", () => {
     };
     const a = { links: { e0: { on: "s" }, v10: on10 } };
     expect(receivedBy({ a, h: host }, "v10")).toEqual(["a v10", "h v10"]);
-    expect(domainOf({ h: host }, "b10")?.unknown).toBe("`e0` has its own VLAN interface for tag 10");
+    expect(receivedBy({ h: host, a }, "b10")).toEqual(["h b10"]);
   });
 
   it("is unknown for a VLAN inside a VLAN link", () => {
@@ -240,9 +229,9 @@ describe("a VLAN-aware bridge", () => {
     expect(receivedBy({ a: plain("s"), h: { links: { ...h.links, v10 } } })).toEqual(["a e0", "h v10"]);
   });
 
-  it("is unknown if a port receives a VLAN untagged and sends it tagged", () => {
+  it("may have more receivers if a port receives a VLAN untagged and sends it tagged", () => {
     const h = aware(vlans(1), [["s", { pvid: 1, untagged: [], tagged: [1] }]]);
-    expect(domainOf({ h }, "br0")?.unknown).toBe("`e0` tags VLAN 1 differently on ingress and egress");
+    expect(domainOf({ h }, "br0")?.fog).toBe("`e0` tags VLAN 1 differently on ingress and egress");
   });
 
   it("is unknown if its VLANs are, and makes the adjacent segments uncertain", () => {

@@ -1,8 +1,22 @@
-import { cached, groupBy, type LinkName, type LinkType, type Segment } from "#model/index.js";
+import {
+  attributeOf,
+  cached,
+  groupBy,
+  type Host,
+  isIsolated,
+  type Link,
+  type LinkName,
+  type LinkType,
+  linksBelow,
+  type Segment,
+} from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
+import { readBondEnd } from "./bond-ends.js";
 import { DomainGraph, type HostStates, TUNNEL_BYTES } from "./domain-graph.js";
-import { joinGuests } from "./guests.js";
+import { cableIsolatedGuests, joinGuests } from "./guests.js";
+import { joinBonds } from "./join-bonds.js";
+import { joinBridges } from "./join-bridges.js";
 import type { Leg } from "./leg.js";
 import { buildPortPaths, type PortOnWay } from "./port-paths.js";
 import { buildWiring, type Wiring } from "./wiring.js";
@@ -56,10 +70,17 @@ export function layer2Shape({ links, host }: CompiledHost): string {
         [link.name, link.type, link.mac, link.isUp, link.hasCarrier, link.master],
         link.bridgeVlans,
         link.mtu < TUNNEL_BYTES,
+        isIsolated(link),
+        link.type.kind === "bond" && bondShape(host, link),
       ]),
     );
   const entries = host.fdb.filter((entry) => entry.master !== null).map((entry) => JSON.stringify(entry));
   return [...shapes, ...entries].join();
+}
+
+function bondShape(host: Host, bond: Link): unknown {
+  const { ports, usesAll, isObserved } = readBondEnd(host, bond);
+  return [ports.map(({ name }) => name), usesAll, isObserved, attributeOf(bond, "bond.ad_lacp_active")];
 }
 
 /** Whether layer 2 may differ between stages of a host. */
@@ -78,9 +99,11 @@ export function isOfOneLayer2([first, ...others]: readonly CompiledHost[]): bool
  * a bridge, is unknown.
  */
 export function buildLayer2(hosts: HostStates, segments: readonly Segment[]): Layer2 {
-  const graph = new DomainGraph(hosts, segments);
-  graph.joinPorts();
-  const domains = collect(hosts, graph, joinGuests(hosts, graph));
+  const graph = new DomainGraph(hosts, [...segments, ...cableIsolatedGuests(hosts, segments)]);
+  joinBridges(hosts, graph);
+  joinBonds(hosts, graph);
+  joinGuests(hosts, graph);
+  const domains = collect(hosts, graph);
   const known = new Map<number, Map<LinkName, Domain | null>>();
   const fogged = new Set(
     [...domains.values()].flatMap(({ fog, legs }) => (fog === null ? [] : legs.map(({ host }) => host))),
@@ -122,17 +145,13 @@ function haveSameLinks(some: HostStates, others: HostStates): boolean {
   return some.length === others.length && some.every(isSame);
 }
 
-function collect(
-  hosts: HostStates,
-  graph: DomainGraph,
-  guessed: ReadonlySet<string>,
-): ReadonlyMap<string, Domain> {
+function collect(hosts: HostStates, graph: DomainGraph): ReadonlyMap<string, Domain> {
   const members = new Map<string, { readonly legs: Leg[]; readonly plugs: Map<Leg, string> }>();
   hosts.forEach((host, index) => {
-    for (const link of host.links) {
-      const leg = legOf(host, index, link);
-      const plug = leg === null ? null : graph.plugOf(index, leg.link);
-      if (leg === null || plug === null) continue;
+    const legs = host.links.flatMap((link) => legOf(host, index, link) ?? []);
+    for (const leg of [...legs, ...balancedLegs(host, legs)]) {
+      const plug = graph.plugOf(index, leg.link);
+      if (plug === null) continue;
       const root = graph.find(plug);
       const found = cached(members, root, () => ({ legs: [], plugs: new Map() }));
       found.legs.push(leg);
@@ -144,7 +163,7 @@ function collect(
     [...members].map(([root, { legs, plugs }]) => {
       const unknown = marks.unknown.get(root) ?? null;
       const domain = { ...indexLegs(legs), unknown, fog: marks.fog.get(root) ?? null };
-      const given = { domain, plugs, hosts, edgesOf: graph.edgesOf, isGuessed: guessed.has(root) };
+      const given = { domain, plugs, hosts, edgesOf: graph.edgesOf, isGuessed: marks.guessed.has(root) };
       const wiring = unknown === null ? buildWiring(given) : null;
       return [root, { ...domain, wiring, portsBetween: buildPortPaths(plugs, graph.edgesOf) }];
     }),
@@ -162,6 +181,19 @@ function legOf(host: CompiledHost, index: number, { link }: CompiledLink): Leg |
   if (master.type.kind !== "bridge") return own;
   if (link.mac === master.mac || !link.isUp || !link.hasCarrier) return null;
   return { host: index, link: master.name, mac: link.mac, port: link.name };
+}
+
+/** A `balance-alb` bond gives some neighbours the address of another of its ports; drivers/net/bonding/bond_alb.c, rlb_arp_xmit. */
+function balancedLegs({ host: { links }, linkByName }: CompiledHost, legs: readonly Leg[]): readonly Leg[] {
+  const bonds = links.filter(({ type }) => type.kind === "bond" && type.mode === "balance-alb");
+  return bonds.flatMap((bond) =>
+    legs.flatMap((leg) => {
+      const top = leg.mac === bond.mac ? linkByName.get(leg.link)?.link : undefined;
+      return (top === undefined ? [] : linksBelow(links, top)).flatMap(({ master, mac, hasCarrier }) =>
+        master === bond.name && hasCarrier && mac !== null && mac !== leg.mac ? [{ ...leg, mac }] : [],
+      );
+    }),
+  );
 }
 
 function indexLegs(legs: readonly Leg[]): Pick<Domain, "legs" | "byMac" | "byHost"> {

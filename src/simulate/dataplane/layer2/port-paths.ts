@@ -8,6 +8,9 @@ export interface PortOnWay extends Pick<Leg, "host" | "link"> {
   readonly isIncoming: boolean;
   /** The frame has a VLAN tag outside the port. */
   readonly isTagged: boolean;
+  readonly isIsolated: boolean;
+  /** For a bond whose cables end on separate switch ports: those, and the ports between them. A frame crosses only some. */
+  readonly forks?: readonly PortOnWay[];
 }
 
 /** Between two neighbouring places, the bridge or bond port that joins them, as seen from the parent. */
@@ -39,13 +42,31 @@ function growTree(
   edgesOf: (place: string) => readonly DomainEdge[],
 ): ReadonlyMap<string, Branch> {
   const tree = new Map<string, Branch>([[root, { parent: null, depth: 0, port: null }]]);
+  const forked: Fork[] = [];
   for (const [place, { depth }] of tree) {
-    for (const { to, port } of edgesOf(place)) {
+    for (const { to, port, isIsolated = false, forks } of edgesOf(place)) {
       if (tree.has(to)) continue;
       const [inner, outer] = port === null ? [to, place] : [place, to];
       const name = port ?? edgesOf(to).find((edge) => edge.to === place)?.port ?? null;
-      tree.set(to, { parent: place, depth: depth + 1, port: portOf({ inner, outer }, name, port === null) });
+      tree.set(to, {
+        parent: place,
+        depth: depth + 1,
+        port: portOf({ inner, outer }, name, { isIncoming: port === null, isIsolated }),
+      });
+      if (forks !== undefined) forked.push([to, outer, forks]);
     }
+  }
+  return addForks(tree, forked);
+}
+
+/** The place whose branch is a bond's port, the place behind that port, and those behind the bond's other ports. */
+type Fork = readonly [place: string, from: string, others: readonly string[]];
+
+function addForks(tree: Map<string, Branch>, forked: readonly Fork[]): ReadonlyMap<string, Branch> {
+  for (const [place, from, others] of forked) {
+    const branch = tree.get(place);
+    const forks = others.flatMap((other) => climb(tree, from, other));
+    if (branch?.port) tree.set(place, { ...branch, port: { ...branch.port, forks } });
   }
   return tree;
 }
@@ -54,11 +75,11 @@ function growTree(
 function portOf(
   { inner, outer }: Readonly<Record<"inner" | "outer", string>>,
   link: LinkName | null,
-  isIncoming: boolean,
+  traits: Pick<PortOnWay, "isIncoming" | "isIsolated">,
 ): PortOnWay | null {
   return link === null
     ? null
-    : { host: Number(inner.split(" ")[1]), link, isIncoming, isTagged: !outer.endsWith(" 0") };
+    : { host: Number(inner.split(" ")[1]), link, ...traits, isTagged: !outer.endsWith(" 0") };
 }
 
 function climb(tree: ReadonlyMap<string, Branch>, start: string, end: string): readonly PortOnWay[] {

@@ -38,7 +38,7 @@ interface Given {
   readonly plugs: ReadonlyMap<Leg, string>;
   readonly hosts: HostStates;
   readonly edgesOf: (place: string) => readonly DomainEdge[];
-  /** The domain was joined through a guest's tap. Its topology is not the real one, so learnt bridge entries do not match it. */
+  /** The domain was joined through a guest's tap, or one of a bond's cables. Its topology is not the real one, so learnt bridge entries do not match it. */
   readonly isGuessed: boolean;
 }
 

@@ -36,7 +36,7 @@ function announce(
   if (domain === null || own === undefined) throw new RangeError("expected a leg of `b`");
   const withheldBy = options.isDeaf === true ? (domain.byHost.get(0) ?? []) : [];
   const isRepeated = options.isRepeated ?? false;
-  walk.announcements.push({ domain, ip: NEIGHBOUR, mac: own.mac, isRepeated, withheldBy });
+  walk.announcements.push({ domain, ip: NEIGHBOUR, from: own, isRepeated, withheldBy });
 }
 
 describe("cachedMac", () => {
@@ -90,11 +90,12 @@ describe("overheard", () => {
   it("ends a wait with a repeated or concurrent request", () => {
     const { walk } = started("failed");
     const domain = domainOf(walk, 0, E0);
-    if (domain === null) throw new RangeError("expected a domain");
+    const own = domain?.byHost.get(0)?.[0];
+    if (domain === null || own === undefined) throw new RangeError("expected a leg of `a`");
     announce(walk);
-    expect(overheard(walk, domain, NEIGHBOUR)).toBeNull();
+    expect(overheard(walk, domain, own, NEIGHBOUR)).toBeNull();
     announce(walk, { isRepeated: true });
-    expect(overheard(walk, domain, NEIGHBOUR)).toBe("02:00:00:00:00:0b");
+    expect(overheard(walk, domain, own, NEIGHBOUR)).toBe("02:00:00:00:00:0b");
   });
 });
 

@@ -1,6 +1,7 @@
 import { cached, isUnstatedWay, type LinkName, type Recollection, type WireguardPeer } from "#model/index.js";
 import type { IPv4, Mac } from "#model/ip/index.js";
 import { PING_BYTES } from "../layer2/domain-graph.js";
+import { findIsolation } from "../layer2/isolation.js";
 import type { Domain, Layer2 } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import type { AskedNeighbour, AskedNextHop, Recalled } from "../memory/recollection.js";
@@ -93,13 +94,13 @@ export interface Measured {
   readonly mayFragment: boolean;
 }
 
-/** An ARP request that an entire domain received. */
+/** An ARP request that a domain received, except behind isolated ports. */
 export interface ArpAnnouncement {
   /** There was no reply, so the request is repeated. */
   isRepeated: boolean;
   readonly domain: Domain;
   readonly ip: IPv4;
-  readonly mac: Mac;
+  readonly from: Leg;
   /** Legs whose host owns the target address but does not reply. It learns nothing from the request either. */
   readonly withheldBy: readonly Leg[];
 }
@@ -246,23 +247,26 @@ export function isInFog(walk: Walk, host: number): boolean {
 function received(walk: Walk, host: number, link: CompiledLink, ip: IPv4): Mac | null {
   if (walk.announcements.length === 0) return null;
   const domain = domainOf(walk, host, link.name);
-  const isDeaf = ({ withheldBy }: ArpAnnouncement): boolean =>
-    withheldBy.some((leg) => leg.host === host && leg.link === link.name);
+  const isOwn = (leg: Leg): boolean => leg.host === host && leg.link === link.name;
+  const isDeaf = ({ withheldBy, from }: ArpAnnouncement): boolean =>
+    withheldBy.some(isOwn) ||
+    domain?.byHost.get(host)?.some((leg) => isOwn(leg) && findIsolation(domain, from, leg) !== null) === true;
   return (
-    walk.announcements.findLast((said) => said.ip === ip && said.domain === domain && !isDeaf(said))?.mac ??
-    null
+    walk.announcements.findLast((said) => said.ip === ip && said.domain === domain && !isDeaf(said))?.from
+      .mac ?? null
   );
 }
 
 /** The address of an awaited neighbour that meanwhile sends its own ARP request, which ends the wait. */
-export function overheard(walk: Walk, domain: Domain, ip: IPv4): Mac | null {
+export function overheard(walk: Walk, domain: Domain, own: Leg, ip: IPv4): Mac | null {
   const said = walk.announcements.findLast(
     (announcement, index) =>
       announcement.ip === ip &&
       announcement.domain === domain &&
-      (announcement.isRepeated || index >= walk.concurrentFrom),
+      (announcement.isRepeated || index >= walk.concurrentFrom) &&
+      findIsolation(domain, announcement.from, own) === null,
   );
-  return said?.mac ?? null;
+  return said?.from.mac ?? null;
 }
 
 function stageIndex(walk: Walk, host: number): number {

@@ -1,0 +1,109 @@
+import { describe, expect, it } from "vitest";
+import { hostId, linkName } from "#model/index.js";
+import { buildSnapshot, ip, type LinkSketch, type SnapshotSketch } from "../../../../test/fleet-builder.js";
+import { evaluateFlow } from "../flows/flow.js";
+import { buildSnapshotWorld } from "../walk/world.js";
+
+type Links = Readonly<Record<string, LinkSketch>>;
+
+const [ACTIVE, BACKUP] = [{ bondState: "active" }, { bondState: "backup" }] as const;
+const DEAD = { hasCarrier: false };
+
+function bond(mode: string, [e0, e1]: readonly LinkSketch[] = [], attributes = {}): Links {
+  return {
+    bond0: { type: { kind: "bond", mode }, attributes: { "bond.miimon": "100", ...attributes } },
+    e0: { on: "c0", master: "bond0", ...e0 },
+    e1: { on: "c1", master: "bond0", ...e1 },
+  };
+}
+
+const plain = (e1: LinkSketch = { master: "br0" }): Links => ({
+  e0: { on: "c0", master: "br0" },
+  e1: { on: "c1", ...e1 },
+});
+
+/** The verdict from `a` to a host with a bond, through a switch. `a` must reach its neighbour `b` in any case. */
+function verdict(host: Links, far: Links, size?: number): string {
+  const sketch: SnapshotSketch = {
+    a: { links: { e0: { on: "lan", addresses: ["10.0.0.1/24"] } } },
+    b: { links: { e0: { on: "lan", addresses: ["10.0.0.2/24"] } } },
+    h: { links: { ...host, bond0: { ...host["bond0"], addresses: ["10.0.0.3/24"] } } },
+    sw: {
+      links: {
+        br0: { type: { kind: "bridge", isVlanAware: false } },
+        lan: { on: "lan", master: "br0" },
+        ...far,
+        ...(far["bond0"] && { bond0: { ...far["bond0"], master: "br0" } }),
+      },
+    },
+  };
+  const world = buildSnapshotWorld(buildSnapshot(sketch));
+  const ask = (to: string): string =>
+    evaluateFlow(
+      world,
+      { host: world.indexOf.get(hostId("a")) ?? -1, to: ip(to), ...(size && { size }) },
+      true,
+    ).verdict;
+  expect(ask("10.0.0.2")).toBe("delivered");
+  return ask("10.0.0.3");
+}
+
+describe("a bond with two cables", () => {
+  it.each(["active-backup", "802.3ad", "balance-xor", "balance-alb"])(
+    "works in mode %s on two ports of one LAN",
+    (mode) => {
+      expect(verdict(bond(mode), plain())).toBe("delivered");
+    },
+  );
+
+  it("uses the port that the snapshot shows, else its primary, else an unknown one", () => {
+    const primary = { "bond.primary": "e1" };
+    expect(verdict(bond("active-backup", [ACTIVE, BACKUP], primary), plain({}))).toBe("delivered");
+    expect(verdict(bond("active-backup", [], primary), plain({}))).toBe("lost");
+    expect(verdict(bond("active-backup"), plain({}))).toBe("unknown");
+  });
+
+  it("leaves a failed port only if it has a monitor", () => {
+    const ports = [{ ...ACTIVE, ...DEAD }, BACKUP];
+    expect(verdict(bond("active-backup", ports), plain())).toBe("delivered");
+    expect(verdict(bond("active-backup", ports, { "bond.miimon": "0" }), plain())).toBe("lost");
+  });
+
+  it.each([
+    ["802.3ad", "802.3ad", "delivered"],
+    ["balance-rr", "balance-xor", "delivered"],
+    ["active-backup", "802.3ad", "unknown"],
+    ["802.3ad", "balance-xor", "unknown"],
+    ["active-backup", "balance-xor", "unknown"],
+  ])("in mode %s against %s is %s, also if one segment lists both cables", (own, far, expected) => {
+    const bundle = [{}, { on: "c0" }];
+    expect(verdict(bond(own), bond(far))).toBe(expected);
+    expect(verdict(bond(own, bundle), bond(far, bundle))).toBe(expected);
+  });
+
+  it("works against another mode exactly if both ends have chosen the same cable", () => {
+    const own = bond("active-backup", [ACTIVE, BACKUP]);
+    expect(verdict(own, bond("802.3ad", [ACTIVE, BACKUP]))).toBe("delivered");
+    expect(verdict(own, bond("802.3ad", [BACKUP, ACTIVE]))).toBe("lost");
+  });
+
+  it("negotiates LACP over crossed cables, but not between passive ends or below `min_links`", () => {
+    const passive = bond("802.3ad", [], { "bond.ad_lacp_active": "off" });
+    expect(verdict(passive, bond("802.3ad", [{ on: "c1" }, { on: "c0" }]))).toBe("delivered");
+    expect(verdict(passive, passive)).toBe("unknown");
+    expect(verdict(bond("802.3ad", [DEAD], { "bond.min_links": "2" }), bond("802.3ad", [DEAD]))).toBe("lost");
+  });
+
+  it("is unknown for a packet that fits only one of the switch's ports", () => {
+    const far = plain({ master: "br0", mtu: 1400 });
+    expect([1400, 1500].map((size) => verdict(bond("active-backup"), far, size))).toEqual([
+      "delivered",
+      "unknown",
+    ]);
+  });
+
+  it("keeps its untagged frames if a port has a VLAN interface", () => {
+    const v9 = { type: { kind: "vlan", id: 9, lower: linkName("e0") } } as const;
+    expect(verdict({ ...bond("active-backup"), v9 }, plain())).toBe("delivered");
+  });
+});

@@ -1,0 +1,148 @@
+import { addTo, attributeOf, cached, type Host, type Link, type Segment } from "#model/index.js";
+import { type BondEnd, readBondEnd } from "./bond-ends.js";
+import type { DomainGraph, HostStates } from "./domain-graph.js";
+
+/** A bond with its host, and the segment of each of its `ports`. */
+interface Placed extends BondEnd {
+  readonly index: number;
+  readonly host: Host;
+  readonly segments: readonly (Segment | undefined)[];
+}
+
+/** The bonds that may use each segment. */
+type Users = ReadonlyMap<Segment | undefined, readonly Placed[]>;
+
+/**
+ * Joins each bond to the place behind one of its ports: a bond never forwards between them. The switch of a segment is taken to suit
+ * its bonds. If the outcome depends on a hash or on which port came up first, the bond is joined to nothing, and only frames that
+ * would need it are unknown. Bridges must be joined already.
+ */
+export function joinBonds(hosts: HostStates, graph: DomainGraph): void {
+  const ends = hosts.flatMap(({ host }, index) =>
+    host.links.flatMap((link): readonly Placed[] => {
+      if (link.type.kind !== "bond" || !link.isUp || graph.isPlugged(index, link)) return [];
+      const end = readBondEnd(host, link);
+      return [{ ...end, index, host, segments: end.ports.map(({ name }) => graph.segmentOf(host.id, name)) }];
+    }),
+  );
+  const users = new Map<Segment | undefined, Placed[]>();
+  for (const end of ends)
+    for (const segment of new Set(end.segments)) if (segment) addTo(users, segment, end);
+  const mirrored = new Map<string, boolean>();
+  const uplinks = ends.map((end): Uplink => {
+    if (new Set(end.segments).size <= 1)
+      return {
+        end,
+        agreed: end.segments[0] ? end.ports : end.ports.slice(0, 1),
+        clash: findClash(end, users),
+      };
+    const isGroup = end.usesAll && cached(mirrored, cablesOf(end), () => isMirrored(end, users));
+    return { end, agreed: negotiate(end, users) ?? (isGroup ? inCableOrder(end) : null), clash: null };
+  });
+  // Whether separate cables lead to one domain may depend on the bonds between switches.
+  uplinks.sort((a, b) => Number(a.agreed === null) - Number(b.agreed === null));
+  for (const uplink of uplinks) for (const tag of graph.tags) joinUplink(graph, uplink, tag);
+}
+
+interface Uplink {
+  readonly end: Placed;
+  /** The ports, if the other end treats them alike. Both ends list the same cable first. */
+  readonly agreed: readonly Link[] | null;
+  readonly clash: string | null;
+}
+
+/** A segment with nothing but the ports of two bonds may be a bundle of cables, in an unknown order. */
+function findClash(end: Placed, users: Users): string | null {
+  const [segment] = end.segments;
+  const [one, other, more] = users.get(segment) ?? [];
+  if (!segment || !one || !other || more || one.host.id === other.host.id) return null;
+  const pair = [one, other];
+  const isBundle = pair.every((each) => {
+    const count = countPorts(each, segment);
+    return count > 1 && count * 2 === segment.ports.length;
+  });
+  // LACP uses several ports only if it has a partner, which must then be a switch in between.
+  const hasSwitch =
+    pair.every(({ isObserved }) => isObserved) &&
+    pair.some(({ grouping, ports }) => grouping === "lacp" && ports.length > 1);
+  if (!isBundle || hasSwitch || one.grouping === other.grouping) return null;
+  return `the modes of ${describe(one)} and ${describe(other)} do not match`;
+}
+
+function countPorts({ host, bond }: Placed, { ports }: Segment): number {
+  const own = new Set(host.links.flatMap(({ name, master }) => (master === bond.name ? [name] : [])));
+  return ports.filter((port) => port.host === host.id && own.has(port.link)).length;
+}
+
+function describe({ host, bond }: Placed): string {
+  return `\`${bond.name}\` on \`${host.id}\` (${attributeOf(bond, "bond.mode")})`;
+}
+
+function cablesOf({ segments }: Placed): string {
+  return JSON.stringify(segments.map((segment) => segment?.id).sort());
+}
+
+/** Whether only bonds that receive on all of these segments are on any of them, so that it does not matter which one a frame takes. */
+function isMirrored(end: Placed, users: Users): boolean {
+  const cables = cablesOf(end);
+  return end.segments.every((segment) => {
+    const alike = (users.get(segment) ?? []).filter((each) => each.usesAll && cablesOf(each) === cables);
+    return new Set(alike.map(({ host }) => host.id)).size === segment?.ports.length;
+  });
+}
+
+/** The ports on which an LACP bond finds its one partner, or null. It prefers them to others; bond_3ad.c, ad_agg_selection_test. */
+function negotiate(end: Placed, users: Users): readonly Link[] | null {
+  const isPartner = (other: Placed): boolean =>
+    other.host.id !== end.host.id &&
+    [end, other].every(({ grouping }) => grouping === "lacp") &&
+    [end, other].some(({ bond }) => attributeOf(bond, "bond.ad_lacp_active") === "on");
+  const partners = end.segments.map((segment) =>
+    segment?.ports.length === 2 ? users.get(segment)?.find(isPartner) : undefined,
+  );
+  if (new Set(partners.flatMap((partner) => (partner ? describe(partner) : []))).size !== 1) return null;
+  return inCableOrder(end).filter((port) => partners[end.ports.indexOf(port)] !== undefined);
+}
+
+function inCableOrder({ ports, segments }: Placed): readonly Link[] {
+  const cableOf = (port: Link): string => segments[ports.indexOf(port)]?.id ?? "";
+  return ports.toSorted((a, b) => (cableOf(a) < cableOf(b) ? -1 : 1));
+}
+
+function joinUplink(graph: DomainGraph, uplink: Uplink, tag: number): void {
+  const { end, agreed } = uplink;
+  const ports = agreed ?? end.ports;
+  const inside = graph.plugOf(end.index, end.bond.name, tag);
+  const places = ports.flatMap(({ name }) => graph.behindPort(end.index, name, tag) ?? []);
+  const [[port], [outside, ...others]] = [ports, places];
+  if (inside === null || port === undefined || outside === undefined) return;
+  // Ports of one segment may still differ in their untagged VLAN.
+  const isAgreed = agreed !== null && new Set(places).size <= new Set(end.segments).size;
+  const isAlike = places.length === ports.length && (isAgreed || leadAlike(graph, end, places));
+  const why =
+    uplink.clash ??
+    (isAlike
+      ? null
+      : `it is unknown which port of ${describe(end)} carries a frame, and the other end treats them differently`);
+  if (why !== null) for (const place of [inside, ...places]) graph.cloud(place, why);
+  else if (isAgreed) graph.join(inside, outside, port);
+  else {
+    graph.join(inside, outside, port, others);
+    graph.markGuessed(inside);
+  }
+}
+
+/**
+ * Whether separate cables are interchangeable. A switch floods a bond's broadcasts back to its other ports; if they receive, a bridge
+ * above the bond learns its own guests on the uplink.
+ */
+function leadAlike(graph: DomainGraph, { host, bond, usesAll }: Placed, places: readonly string[]): boolean {
+  const isBridged = host.links.some(
+    ({ name, type, master }) => master !== null && (type.kind === "vlan" ? type.lower : name) === bond.name,
+  );
+  return (
+    !(usesAll && isBridged) &&
+    new Set(places.map((place) => graph.find(place))).size === 1 &&
+    !places.some((place) => graph.edgesOf(place).some(({ isIsolated }) => isIsolated))
+  );
+}
