@@ -5,6 +5,7 @@ import {
   parseInterfacesStatements,
   readIfupdown,
   writeInterfacesDns,
+  writeInterfacesLinks,
 } from "#formats/ifupdown/index.js";
 import { editK3s, readK3s } from "#formats/k3s/index.js";
 import {
@@ -92,5 +93,6 @@ export const DNS_WRITERS: Readonly<Partial<Record<ConfigFormat, DnsWriter>>> = {
 
 /** The config formats whose VLANs, bonds and bridges can be edited. */
 export const LINK_WRITERS: Readonly<Partial<Record<ConfigFormat, LinkWriter>>> = {
+  ifupdown: writeInterfacesLinks,
   netplan: writeNetplanLinks,
 };

@@ -1,13 +1,16 @@
 import type { Wish } from "#formats/change/index.js";
-import type { LinkName, Source } from "#model/index.js";
-import { contains, formatIPv4, formatPrefix } from "#model/ip/index.js";
+import type { Source } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { useNic } from "./apply-links.js";
+import { applyMtu } from "./apply-mtu.js";
+import { applyNetwork } from "./apply-network.js";
 import { addRoute, removeRoute, setGateway } from "./apply-route-requests.js";
 import { applySetting } from "./apply-settings.js";
 import { type Granting, settle } from "./granting.js";
-import { aimedText, type HostAim, isDynamic } from "./host-aim.js";
+import { aimedText, type HostAim } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 import { renumberNetwork } from "./renumber.js";
-import { addressesInScope, linksInScope, linkTowards, passesOver, portsOf, scopeText } from "./scope.js";
+import { addressesInScope, linksInScope, linkTowards, passesOver, scopeText } from "./scope.js";
 
 /** Applies one request to each host that the entry selects. */
 export function applyRequest(granting: Granting, request: Wish): void {
@@ -19,6 +22,9 @@ export function applyRequest(granting: Granting, request: Wish): void {
       return;
     case "renumber":
       renumberNetwork(granting, request);
+      return;
+    case "network":
+      applyNetwork(granting, request);
       return;
     case "prefix":
       applyPrefix(granting, request);
@@ -82,6 +88,7 @@ function addAddress(granting: Granting, { address, source }: Extract<Wish, { kin
   const { address: ip, length } = address;
   const link = linkTowards(granting, aim, { ip, what: `for \`${text}\``, source });
   if (link === null) return;
+  useNic(granting, aim, link, source);
   const isThere = aim.addresses.some(
     (each) => each.link === link && each.ip === ip && each.length === length,
   );
@@ -100,38 +107,4 @@ function removeAddress(
   aim.addresses = aim.addresses.filter((each) => !removed.includes(each));
   if (removed.length === 0)
     granting.notes.push(note.nothingToRemove(aim.host.id, `address \`${formatIPv4(ip)}\``));
-}
-
-function applyMtu(granting: Granting, aim: HostAim, { mtu, source }: Extract<Wish, { kind: "mtu" }>): void {
-  const selected = linksForMtu(granting, aim, source);
-  const ports = granting.scope.links === null ? selected.flatMap((link) => narrowPorts(aim, link, mtu)) : [];
-  for (const link of [...selected, ...ports]) {
-    settle(granting, aim, { what: `the MTU of \`${link}\``, value: String(mtu), source });
-    aim.mtus.set(link, mtu);
-  }
-}
-
-/** Unlike a bond, a bridge does not pass its MTU on to its ports, and a port drops frames that exceed its own. */
-function narrowPorts({ booted: { links } }: HostAim, bridge: LinkName, desired: number): readonly LinkName[] {
-  if (!links.some(({ name, type }) => name === bridge && type.kind === "bridge")) return [];
-  return links.flatMap(({ name, master, mtu }) => (master === bridge && mtu < desired ? name : []));
-}
-
-/** A segment selects the link that is plugged into it: links stacked on that one have their own MTU or inherit it. */
-function linksForMtu(granting: Granting, aim: HostAim, source: Source): readonly LinkName[] {
-  const { fleet, scope } = granting;
-  if (scope.segment !== null) {
-    const ports = portsOf(fleet, scope.segment.name, aim);
-    return ports.filter((port) => scope.links?.names.includes(port) ?? true);
-  }
-  const links = linksInScope(granting, aim);
-  if (links !== null) return [...links];
-  const { within } = scope;
-  const leased = aim.booted.addresses.filter(
-    ({ link, ip }) => isDynamic(aim, link) && (within === null || contains(within, ip)),
-  );
-  const addressed = [...new Set([...addressesInScope(granting, aim), ...leased].map(({ link }) => link))];
-  if (within !== null || addressed.length === 1) return addressed;
-  const link = linkTowards(granting, aim, { ip: null, what: "for the MTU", source });
-  return link === null ? [] : [link];
 }

@@ -18,9 +18,10 @@ export function setGateway(
   if (isItself(granting, aim, gateway, source) || isFarDevice(granting, aim, request)) return;
   settle(granting, aim, { what: "the gateway", value: `${text} ${isOnlink}`, source });
   const links = linksInScope(granting, aim);
-  const candidates = aim.defaults.filter(
-    ({ link, gateway: own }) => own !== null && (links === null || links.has(link)),
-  );
+  const all = aim.defaults.filter((each) => each.gateway !== null);
+  const own = all.filter(({ link }) => links === null || links.has(link));
+  // The gateway of a new interface replaces the host's.
+  const candidates = own.length === 0 && gateway !== null && granting.subjects !== undefined ? all : own;
   if (candidates.length > 1) {
     granting.issues.push(mistake.severalDefaults(source, aim.host.id, candidates.map(defaultText)));
     return;

@@ -16,23 +16,20 @@ import {
   type Source,
 } from "#model/index.js";
 import { formatIPv4, parseIPv4, samePrefix } from "#model/ip/index.js";
+import { useNic } from "./apply-links.js";
 import { type Granting, settle } from "./granting.js";
 import { aimedText, type HostAim, isInSubnet, leasesOfAim } from "./host-aim.js";
 import { leaveOut } from "./leased.js";
 import { mistake } from "./messages.js";
 import { requestWork } from "./request-work.js";
-import { addressesInScope, linkNames, linksInScope, linkTowards, passesOver } from "./scope.js";
+import { addressesInScope, linkNames, linkTowards, namedLinks, withoutPassedOver } from "./scope.js";
 import { say } from "./setting-messages.js";
 
 type Request<Kind> = Extract<Wish, { kind: Kind }>;
 
 /** Applies `dns`, `dhcp` or one sysctl to each host of an entry that can take it. */
 export function applySetting(granting: Granting, request: Request<"dns" | "dhcp" | "sysctl">): void {
-  const aims = granting.aims.filter(
-    (aim) => !passesOver(granting) || namedLinks(granting, aim)?.length !== 0,
-  );
-  if (aims.length === 0) granting.issues.push(say.nobodyInScope(request.source));
-  const able = leaveOut({ ...granting, aims }, (aim) => {
+  const able = leaveOut(withoutPassedOver(granting, request.source), (aim) => {
     if (hasNoLogin(aim.host)) return say.noLogin(request.source);
     return request.kind === "dns" ? findDnsObstacle(aim, request) : null;
   });
@@ -42,15 +39,6 @@ export function applySetting(granting: Granting, request: Request<"dns" | "dhcp"
     else if (request.kind === "sysctl") setSysctl(granting, aim, request);
     else (request.isOn ? startDhcp : endDhcp)(granting, aim, request.source);
   }
-}
-
-/** The interfaces that an entry is limited to, or null. */
-function namedLinks(granting: Granting, aim: HostAim): readonly LinkName[] | null {
-  const [links, { within }] = [linksInScope(granting, aim), granting.scope];
-  if (within === null) return links && [...links];
-  return [...aim.addresses, ...aim.booted.addresses].flatMap(({ link, ip }) =>
-    isInSubnet({ ip: within.address, length: within.length }, ip) && (links?.has(link) ?? true) ? link : [],
-  );
 }
 
 function uses({ host }: HostAim, format: ConfigFormat): boolean {
@@ -213,6 +201,7 @@ function startDhcp(granting: Granting, aim: HostAim, source: Source): void {
   const link = within?.link ?? linkTowards(granting, aim, { ip: null, what: "for DHCP", source });
   if (link === null) return;
   settle(granting, aim, { what: `DHCP on \`${link}\``, value: "on", source });
+  useNic(granting, aim, link, source);
   const old = addressesInScope(granting, aim).filter((address) => address.link === link);
   if (old.length > 1) granting.issues.push(mistake.severalAddresses(source, aim.host.id, old.map(aimedText)));
   aim.dhcp.set(link, true);

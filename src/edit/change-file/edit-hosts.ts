@@ -10,6 +10,7 @@ import {
   isAddressFlag,
   isFlagEdit,
   isItemEdit,
+  type LinkEdit,
   namesOfFlag,
   splitEdits,
   stepsOf,
@@ -39,6 +40,9 @@ import { refusal } from "./messages.js";
 /** The edits that one host's files need. */
 export interface HostEdits {
   readonly host: FleetHost;
+  readonly linkEdits: readonly LinkEdit[];
+  /** Its files after those, which `edits` build on. */
+  readonly linked: FileTexts;
   readonly edits: readonly Edit[];
 }
 
@@ -69,16 +73,23 @@ export function editHosts(
   { read, editors }: FileTools,
 ): EditedTexts {
   const edited: EditedTexts = { texts: new Map(), editors: new Map(), refusals: [] };
+  const linked = new Map<string, string | null>();
   for (const each of all) {
-    const recording = recordingTree(tree);
-    const entries = each.host.configuration.map((file) => ({ file, configuration: read(recording, file) }));
-    const parts = joinK3sEntries(each.host, tree, entries);
-    const result = editHost(overlayTree(tree, edited.texts), each, parts, editors);
-    if (result.ok) keep(edited, each.host.id, result.value, recording.opened);
-    else {
-      const alone = editHost(tree, each, parts, editors);
-      const conflict = alone.ok ? findConflict(each.host.id, alone.value, edited) : null;
-      edited.refusals.push({ host: each.host.id, ...(conflict ?? result.error) });
+    const { host } = each;
+    const own = overlayTree(tree, each.linked);
+    const recording = recordingTree(own);
+    const entries = host.configuration.map((file) => ({ file, configuration: read(recording, file) }));
+    const parts = joinK3sEntries(host, own, entries);
+    const fresh = new Map([...each.linked].filter(([path, text]) => linked.get(path) !== text));
+    const clash = findConflict(host.id, fresh, edited);
+    const result = clash ? err(clash) : editHost(overlayTree(own, edited.texts), each, parts, editors);
+    if (result.ok) {
+      keep(edited, host.id, new Map([...fresh, ...result.value]), recording.opened);
+      for (const [path, text] of fresh) linked.set(path, text);
+    } else {
+      const alone = editHost(own, each, parts, editors);
+      const conflict = alone.ok ? findConflict(host.id, alone.value, edited) : null;
+      edited.refusals.push({ host: host.id, ...(conflict ?? result.error) });
     }
   }
   return edited;
@@ -108,7 +119,9 @@ function editHost(
   const sorted = sortByFile(host, edits, parts);
   if (!sorted.ok) return sorted;
   for (const [{ file }, own] of sorted.value) {
-    const result = editFile(editors[file.dialect], overlayTree(tree, texts), file, own);
+    const result = editFile(overlayTree(tree, texts), file, (given) =>
+      editors[file.dialect](given, file.path, own),
+    );
     if (!result.ok) return result;
     for (const { path, text } of result.value) {
       const unwritable = refuseEncoding(tree, { path, text });
@@ -128,14 +141,13 @@ export function refuseEncoding(tree: ConfigurationTree, { path, text }: EditedFi
 }
 
 /** An editor writes working files, so it gets the unmasked text. A refusal may quote the text, so it is computed from the masked one. */
-function editFile(
-  editor: ConfigurationEditor,
+export function editFile(
   tree: ConfigurationTree,
   { dialect, path, host }: ConfigurationFile,
-  edits: readonly Edit[],
+  editor: (tree: ConfigurationTree) => ReturnType<ConfigurationEditor>,
 ): Result<readonly EditedFile[], EditRefusal> {
   const edit = (given: ConfigurationTree): ReturnType<ConfigurationEditor> =>
-    editor({ ...watchSavedFiles(given, dialect).tree, host }, path, edits);
+    editor({ ...watchSavedFiles(given, dialect).tree, host });
   const real = edit(tree);
   if (real.ok) return real;
   const masked = edit(maskTree(tree));

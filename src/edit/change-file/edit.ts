@@ -33,7 +33,7 @@ import {
 import { changeDevices } from "./device-aims.js";
 import { editHosts, type FileTools, type HostEdits, type HostRefusal } from "./edit-hosts.js";
 import { editSettings } from "./edit-settings.js";
-import { findEdits } from "./find-edits.js";
+import { findHostEdits } from "./find-edits.js";
 import { grantChange } from "./grant-change.js";
 import type { SourceFiles } from "./granting.js";
 import { type ConfigurationEdit, listEdits } from "./listed-edits.js";
@@ -148,9 +148,7 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
   if (!before.ok) return before;
   const granted = grantChange(change, loaded.fleet, withLive(before.value, loaded, live), opened);
   if (granted.issues.length > 0) return err(failureOfIssues(granted.issues, ""));
-  const wanted = granted.aims
-    .map((aim) => ({ host: aim.host, edits: findEdits(aim) }))
-    .filter(({ edits }) => edits.length > 0);
+  const wanted = granted.aims.flatMap((aim) => findHostEdits(aim) ?? []);
   const refused = new Set(granted.refusals.map(({ host }) => host));
   const editable = wanted.filter(({ host }) => host.device === undefined && !refused.has(host.id));
   const edited = editHosts(tree, editable, opened);
@@ -161,7 +159,7 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
     ...{ aims: granted.aims, wiring: live?.segments ?? [] },
   });
   if (fleets.issues.length > 0) return err(failureOfIssues(fleets.issues, ""));
-  proveEdits(tree, edited, { fleet: loaded.fleet, before: before.value.configurations, wanted, read });
+  proveEdits(tree, edited, { aims: granted.aims, before: before.value.configurations, wanted, read });
   const settings = editSettings(granted, tree, edited);
   const caveats = [...new Set(granted.caveats)];
   const requested = placeWork(granted, tree, edited);
@@ -200,7 +198,7 @@ function listHosts(
   wanted: readonly HostEdits[],
   settings: ReturnType<typeof editSettings>,
 ): readonly EditedHost[] {
-  const editsOf = new Map(wanted.map(({ host, edits }) => [host, listEdits(edits)]));
+  const editsOf = new Map(wanted.map(({ host, linkEdits, edits }) => [host, listEdits(edits, linkEdits)]));
   return hosts
     .map((host) => ({ host, edits: [...(editsOf.get(host) ?? []), ...(settings.get(host) ?? [])] }))
     .filter(({ edits }) => edits.length > 0);

@@ -1,18 +1,28 @@
 import {
   ADDRESS_FLAGS,
+  changedFiles,
   type Edit,
   type FlagEdit,
   flagsOf,
   type GatewayEdit,
   namesOfFlag,
 } from "#formats/editing/index.js";
-import { isSameValue } from "#model/index.js";
+import { isSameValue, type LinkName, linkOf, linksBelow } from "#model/index.js";
 import { type Cidr, formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import type { HostEdits } from "./edit-hosts.js";
 import type { AimedAddress, AimedDefault, HostAim } from "./host-aim.js";
 
-/** The edits that bring a host's files to the desired state, removals before additions. */
+/** The edits that bring a host's files to the desired state; null if they are there. */
+export function findHostEdits(aim: HostAim): HostEdits | null {
+  const { host, linkEdits, tree } = aim;
+  const edits = findEdits(aim);
+  const linked = new Map(changedFiles(tree).map(({ path, text }) => [path, text]));
+  return edits.length + linked.size === 0 ? null : { host, linkEdits, linked, edits };
+}
+
+/** The edits of single values, removals before additions. */
 export function findEdits(aim: HostAim): readonly Edit[] {
-  const { routes, original, discards, mtus, facts, defaults } = aim;
+  const { routes, original, discards, defaults } = aim;
   const routeFor = new Map([
     ...routes.map(({ was, route }) => [was, route] as const),
     ...discards.map((route) => [route, route] as const),
@@ -23,9 +33,7 @@ export function findEdits(aim: HostAim): readonly Edit[] {
     ),
     ...[...aim.dhcp].map(([link, to]): Edit => ({ subject: "dhcp", link, from: !to, to })),
     ...addressEdits(aim),
-    ...[...mtus].map(
-      ([link, to]): Edit => ({ subject: "mtu", link, from: facts.mtus.get(link) ?? null, to }),
-    ),
+    ...mtuEdits(aim),
     ...defaults.map(gatewayEdit),
     ...routes
       .filter(({ was }) => was === null)
@@ -34,6 +42,21 @@ export function findEdits(aim: HostAim): readonly Edit[] {
     ...addressFlagEdits(aim),
   ];
   return edits.filter(({ from, to }) => !isSameValue(from, to));
+}
+
+/** From the top of a stack down, so that each interface gets its own line before it could inherit the value. */
+function mtuEdits({ mtus, keptMtus, facts, booted }: HostAim): readonly Edit[] {
+  const height = (name: LinkName): number => {
+    const link = linkOf(booted, name);
+    return link === null ? 0 : linksBelow(booted.links, link).length;
+  };
+  const changed = [...mtus]
+    .filter(([link, to]) => facts.mtus.get(link) !== to)
+    .sort(([a], [b]) => height(b) - height(a));
+  return [
+    ...changed.map(([link, to]): Edit => ({ subject: "mtu", link, from: facts.mtus.get(link) ?? null, to })),
+    ...[...keptMtus].map(([link, to]): Edit => ({ subject: "mtu", link, from: null, to })),
+  ];
 }
 
 function addressEdits({ addresses, originalAddresses }: HostAim): readonly Edit[] {
@@ -59,13 +82,21 @@ function gatewayEdit(aimed: AimedDefault): Edit {
   return { subject: "gateway", link: aimed.link, from: value(aimed.was), to: value(aimed) };
 }
 
-function flagEdits({ nodeIp, backend, server, newSan, configuration }: HostAim): readonly Edit[] {
+function flagEdits({
+  nodeIp,
+  backend,
+  flannelLink,
+  server,
+  newSan,
+  configuration,
+}: HostAim): readonly Edit[] {
   const flags = { ...flagsOf(configuration.k3s), "tls-san": null };
   const edit = (subject: FlagEdit["subject"], to: string | null): readonly Edit[] =>
     to === null ? [] : [{ subject, link: null, from: flags[subject] ?? null, to }];
   return [
     ...edit("node-ip", nodeIp === null ? null : formatIPv4(nodeIp)),
     ...edit("flannel-backend", backend),
+    ...edit("flannel-iface", flannelLink),
     ...edit("tls-san", newSan),
     ...edit("server", server),
   ];

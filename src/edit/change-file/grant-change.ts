@@ -1,9 +1,18 @@
 import type { ChangeEntry, ChangeScope, HostSelector, RequestedChange } from "#formats/change/index.js";
-import { type Cluster, DISTRIBUTIONS, type Fleet, type Snapshot, type Source } from "#model/index.js";
+import { overlayOf } from "#formats/editing/index.js";
+import {
+  type Cluster,
+  type ConfigurationTree,
+  DISTRIBUTIONS,
+  type Fleet,
+  type Snapshot,
+  type Source,
+} from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import { applyLinks } from "./apply-links.js";
 import { applyRequest } from "./apply-requests.js";
-import { type ChangeContext, type Granting, type SourceFiles, settle } from "./granting.js";
+import { type ChangeContext, type Granting, settle } from "./granting.js";
 import { type AimedAddress, aimedRoutes, type HostAim, isInSubnet, startAim } from "./host-aim.js";
 import { withoutLeased } from "./leased.js";
 import { mistake, note } from "./messages.js";
@@ -27,20 +36,27 @@ export function grantChange(
   change: RequestedChange,
   fleet: Fleet,
   before: Network,
-  { sources, live }: { readonly sources: SourceFiles; readonly live: Snapshot | undefined },
+  {
+    sources,
+    read,
+    live,
+    tree,
+  }: Pick<ChangeContext, "sources" | "read"> & {
+    readonly live: Snapshot | undefined;
+    readonly tree: ConfigurationTree;
+  },
 ): GrantedChange {
   const byHost = new Map(
     fleet.hosts.flatMap((host) => {
       const booted = before.snapshot.hosts.get(host.id);
       const configuration = before.configurations.get(host.id);
+      const state = { live: live?.hosts.get(host.id) ?? null, tree: overlayOf(tree, []) };
       const isKnown = booted !== undefined && configuration !== undefined;
-      return isKnown
-        ? [[host.id, startAim(host, booted, configuration, live?.hosts.get(host.id) ?? null)] as const]
-        : [];
+      return isKnown ? [[host.id, startAim(host, booted, configuration, state)] as const] : [];
     }),
   );
   const context: ChangeContext = {
-    ...{ fleet, byHost, sources, renumbered: [], withNewVip: new Map() },
+    ...{ fleet, byHost, sources, read, renumbered: [], withNewVip: new Map() },
     ...{ issues: [], notes: [], caveats: [], refusals: [], settled: new Map(), work: new Map() },
   };
   for (const entry of change.entries) applyEntry(context, entry);
@@ -51,12 +67,9 @@ export function grantChange(
 
 function applyEntry(context: ChangeContext, entry: ChangeEntry): void {
   switch (entry.kind) {
-    case "hosts": {
-      const granting = grantingOf(context, entry.hosts, entry.scope, entry.source);
-      if (granting !== null)
-        for (const request of entry.wishes) applyRequest(withoutLeased(granting, request), request);
+    case "hosts":
+      applyToHosts(context, entry);
       return;
-    }
     case "renumber-hosts": {
       const selectors = entry.hosts.map(
         ({ host, source }) => ({ kind: "host", name: host, source }) as const,
@@ -78,6 +91,16 @@ function applyEntry(context: ChangeContext, entry: ChangeEntry): void {
       return;
     }
   }
+}
+
+function applyToHosts(context: ChangeContext, entry: Extract<ChangeEntry, { kind: "hosts" }>): void {
+  let granting = grantingOf(context, entry.hosts, entry.scope, entry.source);
+  if (granting === null) return;
+  for (const request of entry.links ?? []) {
+    granting = applyLinks(granting, request);
+    if (granting.aims.length === 0) return;
+  }
+  for (const request of entry.wishes) applyRequest(withoutLeased(granting, request), request);
 }
 
 /** Reports an issue and returns null if the entry's hosts or scope are invalid. */

@@ -1,6 +1,16 @@
 import type { ChangeScope } from "#formats/change/index.js";
-import type { Cluster, Fleet, HostId, Issue, RequestedFile, RequestedWork, Source } from "#model/index.js";
+import type {
+  Cluster,
+  Fleet,
+  HostId,
+  Issue,
+  LinkName,
+  RequestedFile,
+  RequestedWork,
+  Source,
+} from "#model/index.js";
 import type { SubnetMove } from "#model/pools/index.js";
+import type { FileReader } from "#simulate/boot/index.js";
 import type { HostRefusal } from "./edit-hosts.js";
 import type { HostAim } from "./host-aim.js";
 import { mistake } from "./messages.js";
@@ -22,6 +32,7 @@ export interface ChangeContext {
   readonly notes: string[];
   /** Notes that belong under the verdict of a plan. */
   readonly caveats: string[];
+  readonly read: FileReader;
   readonly sources: SourceFiles;
   readonly work: Map<HostId, HostRequest[]>;
   readonly renumbered: SubnetMove[];
@@ -37,6 +48,8 @@ export interface ChangeContext {
 export interface Granting extends ChangeContext {
   readonly aims: readonly HostAim[];
   readonly scope: ChangeScope;
+  /** The VLAN, bond or bridge that the entry has set up on each host. It replaces the interfaces of the scope. */
+  readonly subjects?: ReadonlyMap<HostAim, LinkName>;
 }
 
 /** Records a request; a second one for the same subject with a different value is a conflict. */

@@ -5,6 +5,8 @@ import {
   type EditedRoute,
   editedRoute,
   type LinkDns,
+  type LinkEdit,
+  type TreeOverlay,
 } from "#formats/editing/index.js";
 import {
   type DynamicLink,
@@ -24,28 +26,34 @@ import { contains, formatIPv4, type IPv4, samePrefix } from "#model/ip/index.js"
 /** A host's desired configuration, starting from its files; the requests of a change file are applied to it. */
 export interface HostAim {
   readonly host: FleetHost;
+  /** The current files: those of the fleet, after `linkEdits`. All other edits are written later. */
+  tree: TreeOverlay;
+  readonly linkEdits: LinkEdit[];
   /** The host after a cold boot with the current files. */
-  readonly booted: Host;
+  booted: Host;
   /** null without live state. */
   readonly live: Host | null;
-  readonly configuration: HostConfiguration;
-  readonly facts: ConfigurationFacts;
+  configuration: HostConfiguration;
+  facts: ConfigurationFacts;
   addresses: readonly AimedAddress[];
-  readonly originalAddresses: readonly AimedAddress[];
+  originalAddresses: readonly AimedAddress[];
   defaults: readonly AimedDefault[];
   routes: readonly AimedRoute[];
   /** The static routes in the current files. */
-  readonly original: readonly EditedRoute[];
+  original: readonly EditedRoute[];
   /** Routes of the files that lead to no link, such as `blackhole`, and are not to be removed. */
   discards: readonly EditedRoute[];
-  readonly mtus: Map<LinkName, number>;
+  mtus: Map<LinkName, number>;
+  /** VLANs that need a line for their present MTU, because that of their parent rises. */
+  readonly keptMtus: Map<LinkName, number>;
   /** The links whose DHCP client is turned on or off. */
-  readonly dhcp: Map<LinkName, boolean>;
+  dhcp: Map<LinkName, boolean>;
   /** Written in this order. */
-  readonly dns: AimedDns[];
+  dns: AimedDns[];
   readonly sysctls: Map<string, string>;
   nodeIp: IPv4 | null;
   backend: FlannelBackend | null;
+  flannelLink: LinkName | null;
   server: string | null;
   /** A name that must be added to its certificate. */
   newSan: string | null;
@@ -87,7 +95,7 @@ export function startAim(
   host: FleetHost,
   booted: Host,
   configuration: HostConfiguration,
-  live: Host | null,
+  { live, tree }: Pick<HostAim, "live" | "tree">,
 ): HostAim {
   const facts = configurationFacts(configuration);
   const plain = facts.routes
@@ -119,10 +127,11 @@ export function startAim(
     original: [...original, ...discards],
     discards,
     mtus: new Map(facts.mtus),
-    ...{ dhcp: new Map(), dns: [], sysctls: new Map() },
+    ...{ tree, linkEdits: [], keptMtus: new Map(), dhcp: new Map(), dns: [], sysctls: new Map() },
     nodeIp: configuration.k3s?.nodeIp ?? null,
     backend: configuration.k3s?.flannelBackend ?? null,
     server: configuration.k3s?.server ?? null,
+    flannelLink: configuration.k3s?.flannelLink ?? null,
     newSan: null,
     moved: new Map(),
   };

@@ -4,6 +4,7 @@ import {
   type Edit,
   type EditedRoute,
   type FlagEdit,
+  type LinkEdit,
   splitEdits,
 } from "#formats/editing/index.js";
 import { FLANNEL_BACKENDS, type FlannelBackend, type LinkName } from "#model/index.js";
@@ -43,6 +44,9 @@ export type ConfigurationEdit =
   | { readonly kind: "dns-renumber" }
   | { readonly kind: "sysctl"; readonly key: string; readonly value: string }
   | { readonly kind: "flannel-backend"; readonly backend: FlannelBackend }
+  | { readonly kind: "flannel-iface"; readonly name: string }
+  /** One step of a change to VLANs, bonds and bridges. */
+  | { readonly kind: "link"; readonly step: LinkEdit }
   /** The address that k3s gives its node (`--node-ip`). */
   | { readonly kind: "node-ip"; readonly ip: IPv4 }
   /** The URL by which a node of k3s joins its cluster (`--server`). */
@@ -53,8 +57,14 @@ export type ConfigurationEdit =
   | { readonly kind: "tls-san"; readonly name: string };
 
 /** Lists edits in their public form, in which a replaced address or route is a removal and an addition. */
-export function listEdits(edits: readonly Edit[]): readonly ConfigurationEdit[] {
-  return splitEdits(edits).flatMap((edit) => listEdit(edit) ?? []);
+export function listEdits(
+  edits: readonly Edit[],
+  steps: readonly LinkEdit[] = [],
+): readonly ConfigurationEdit[] {
+  return [
+    ...steps.map((step) => ({ kind: "link", step }) as const),
+    ...splitEdits(edits).flatMap((edit) => listEdit(edit) ?? []),
+  ];
 }
 
 function listEdit(edit: Edit): ConfigurationEdit | null {
@@ -93,6 +103,7 @@ function listFlag({ subject, from, to }: FlagEdit): ConfigurationEdit | null {
   const backend = FLANNEL_BACKENDS.find((each) => each === to);
   if (subject === "server") return { kind: "k3s-server", url: to };
   if (subject === "flannel-backend") return backend === undefined ? null : { kind: subject, backend };
+  if (subject === "flannel-iface") return { kind: subject, name: to };
   if (subject === "node-ip") return ip === null ? null : { kind: subject, ip };
   return old === null || ip === null
     ? { kind: "tls-san", name: to }

@@ -1,8 +1,9 @@
 import { compareEdited, type FactDifference, splitEdits } from "#formats/editing/index.js";
-import type { ConfigurationTree, Fleet, FleetHost, HostConfiguration, HostId } from "#model/index.js";
+import type { ConfigurationTree, HostConfiguration, HostId } from "#model/index.js";
 import { overlayTree } from "#model/index.js";
 import { type FileReader, readHost, recordingTree } from "#simulate/boot/index.js";
 import type { EditedTexts, HostEdits } from "./edit-hosts.js";
+import type { HostAim } from "./host-aim.js";
 import { refusal } from "./messages.js";
 
 /** The maximum number of differences reported per host. */
@@ -10,7 +11,8 @@ const MOST_TOLD = 4;
 
 /** The hosts' previous configurations and the requested edits. */
 interface Asked {
-  readonly fleet: Fleet;
+  /** Their configurations include the changes to VLANs, bonds and bridges, which are already checked. */
+  readonly aims: readonly HostAim[];
   readonly before: ReadonlyMap<HostId, HostConfiguration>;
   readonly wanted: readonly HostEdits[];
   readonly read: FileReader;
@@ -24,8 +26,9 @@ export function proveEdits(tree: ConfigurationTree, edited: EditedTexts, given: 
   const editsOf = new Map(given.wanted.map(({ host, edits }) => [host.id, splitEdits(edits)]));
   for (let isSettled = false; !isSettled; ) {
     isSettled = true;
-    for (const host of given.fleet.hosts)
-      if (!proveHost(tree, edited, { ...given, host, asked: editsOf.get(host.id) ?? [] })) isSettled = false;
+    for (const aim of given.aims)
+      if (!proveHost(tree, edited, { ...given, aim, asked: editsOf.get(aim.host.id) ?? [] }))
+        isSettled = false;
   }
 }
 
@@ -33,16 +36,19 @@ export function proveEdits(tree: ConfigurationTree, edited: EditedTexts, given: 
 function proveHost(
   tree: ConfigurationTree,
   edited: EditedTexts,
-  given: Asked & { readonly host: FleetHost; readonly asked: HostEdits["edits"] },
+  given: Asked & { readonly aim: HostAim; readonly asked: HostEdits["edits"] },
 ): boolean {
-  const { host, asked, read } = given;
+  const { aim, asked, read } = given;
+  const { host } = aim;
   const before = given.before.get(host.id);
   if (before === undefined || host.configuration.length === 0) return true;
   const recording = recordingTree(overlayTree(tree, edited.texts));
   const after = readHost(host, recording, read);
   const isRefused = edited.refusals.some((each) => each.host === host.id);
   const edits = isRefused ? [] : asked;
-  const differences = compareEdited(before, edits, after).slice(0, MOST_TOLD).map(describeDifference);
+  const differences = describeDifferences(
+    compareEdited(isRefused ? before : aim.configuration, edits, after),
+  );
   if (differences.length === 0) return true;
   // A deleted file is only opened in the old file tree.
   const old = recordingTree(tree);
@@ -62,6 +68,9 @@ function proveHost(
   return paths.length === 0;
 }
 
-function describeDifference({ kind, text }: FactDifference): string {
-  return `${kind === "missing" ? "no longer" : "now"} \`${text}\``;
+/** The first differences, for a message. */
+export function describeDifferences(differences: readonly FactDifference[]): readonly string[] {
+  return differences
+    .slice(0, MOST_TOLD)
+    .map(({ kind, text }) => `${kind === "missing" ? "no longer" : "now"} \`${text}\``);
 }

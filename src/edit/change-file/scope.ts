@@ -1,9 +1,12 @@
+import { hasNicStanza } from "#formats/ifupdown/index.js";
 import {
   type Fleet,
   isFlannelLink,
+  isTransientLink,
   isUnstatedWay,
   type LinkName,
   linkOf,
+  operation,
   type Source,
 } from "#model/index.js";
 import { contains, formatPrefix, type IPv4 } from "#model/ip/index.js";
@@ -11,9 +14,15 @@ import { quoted } from "#model/text/index.js";
 import type { Granting } from "./granting.js";
 import { type AimedAddress, type HostAim, isDynamic, isInSubnet, leasesOfAim } from "./host-aim.js";
 import { mistake } from "./messages.js";
+import { say } from "./setting-messages.js";
 
 /** The links of a host that match `link` and `segment`, or null if the entry has neither. */
-export function linksInScope({ fleet, scope }: Granting, aim: HostAim): ReadonlySet<LinkName> | null {
+export function linksInScope(
+  { fleet, scope, subjects }: Granting,
+  aim: HostAim,
+): ReadonlySet<LinkName> | null {
+  const subject = subjects?.get(aim);
+  if (subject !== undefined) return new Set([subject]);
   if (scope.links === null && scope.segment === null) return null;
   const named = scope.links === null ? null : new Set(scope.links.names);
   const plugged = scope.segment === null ? null : new Set(segmentLinks(fleet, scope.segment.name, aim));
@@ -62,6 +71,40 @@ export function passesOver({ scope }: Granting): boolean {
   return scope.within !== null || scope.segment !== null;
 }
 
+/** The interfaces that an entry is limited to, or null. */
+export function namedLinks(granting: Granting, aim: HostAim): readonly LinkName[] | null {
+  const [links, { within }] = [linksInScope(granting, aim), granting.scope];
+  if (within === null || granting.subjects !== undefined) return links && [...links];
+  return [...aim.addresses, ...aim.booted.addresses].flatMap(({ link, ip }) =>
+    isInSubnet({ ip: within.address, length: within.length }, ip) && (links?.has(link) ?? true) ? link : [],
+  );
+}
+
+/** Goes on without the hosts that have nothing in the entry's network or segment. */
+export function withoutPassedOver(granting: Granting, source: Source): Granting {
+  const aims = granting.aims.filter(
+    (aim) => !passesOver(granting) || namedLinks(granting, aim)?.length !== 0,
+  );
+  if (aims.length === 0) granting.issues.push(say.nobodyInScope(source));
+  return { ...granting, aims };
+}
+
+/** Lets a request name NICs that no boot touches and no segment lists, if the live host or an idle stanza has them. */
+export function addSpareNics(aim: HostAim, names: readonly LinkName[]): void {
+  const { host, booted, live, tree } = aim;
+  const exists = (name: LinkName): boolean =>
+    live === null
+      ? host.configuration.some(
+          ({ dialect, path }) => dialect === "ifupdown" && hasNicStanza(tree, path, name),
+        )
+      : linkOf(live, name)?.type.kind === "ethernet" && !isTransientLink(name);
+  const spare = names.filter((name) => linkOf(booted, name) === null && exists(name));
+  aim.booted = {
+    ...booted,
+    links: [...booted.links, ...spare.map((name) => operation.link({ name, type: { kind: "ethernet" } }))],
+  };
+}
+
 /** `in 10.0.0.0/8 on eth0`: what was looked for, for a message. */
 export function scopeText({ scope }: Granting): string {
   const parts = [
@@ -84,6 +127,7 @@ export function checkScope({ fleet, scope, issues, aims }: Granting): void {
   }
   if (links === null) return;
   for (const aim of aims) {
+    if (links.names.every((name) => linkOf(aim.booted, name) === null)) addSpareNics(aim, links.names);
     const known = linkNames(aim);
     if (links.names.some((name) => known.includes(name))) continue;
     issues.push(mistake.unknownLink(links.source, aim.host.id, links.names, known));

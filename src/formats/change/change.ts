@@ -4,6 +4,7 @@ import type {
   FlannelBackend,
   GuardedCommands,
   HostRole,
+  LinkAttributes,
   LinkName,
   RouteKey,
   Source,
@@ -41,6 +42,8 @@ export type ChangeEntry =
       readonly kind: "hosts";
       readonly hosts: readonly HostSelector[];
       readonly scope: ChangeScope;
+      /** They come before the wishes, which are then about the resulting interface. Missing if there are none. */
+      readonly links?: readonly LinkRequest[];
       /** In execution order, which differs from file order. */
       readonly wishes: readonly Wish[];
       readonly source: Source;
@@ -111,6 +114,13 @@ export type Wish =
   | (DnsSettings & { readonly kind: "dns"; readonly source: Source })
   | { readonly kind: "sysctl"; readonly key: string; readonly value: string; readonly source: Source }
   | { readonly kind: "renumber"; readonly from: Prefix; readonly to: Prefix; readonly source: Source }
+  /** `replaces`: the interface leaves its old network. */
+  | {
+      readonly kind: "network";
+      readonly network: Prefix;
+      readonly replaces: boolean;
+      readonly source: Source;
+    }
   | { readonly kind: "prefix"; readonly length: number; readonly source: Source }
   | {
       readonly kind: "address-remove";
@@ -138,4 +148,32 @@ export interface NewRoute {
   readonly link: LinkName | null;
   readonly metric: number | null;
   readonly isOnlink: boolean;
+}
+
+/** A request for a VLAN, bond or bridge. */
+export type LinkRequest =
+  | MasterRequest
+  | {
+      readonly kind: "vlan";
+      readonly id: number;
+      readonly name: LinkName | null;
+      readonly moves: boolean;
+      readonly source: Source;
+    }
+  | {
+      readonly kind: "remove";
+      readonly name: LinkName;
+      readonly moveTo: LinkName | null;
+      readonly source: Source;
+    };
+
+/** A new or changed bond or bridge. null leaves a value as it is. */
+export interface MasterRequest {
+  readonly kind: "bond" | "bridge";
+  readonly name: LinkName;
+  readonly ports: readonly LinkName[] | null;
+  readonly options: LinkAttributes;
+  readonly isVlanAware: boolean | null;
+  readonly vlans: readonly number[] | null;
+  readonly source: Source;
 }

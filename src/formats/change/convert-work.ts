@@ -19,7 +19,7 @@ export function withWork(
   const request = convertWork(entry);
   if (request === null) return [edits];
   const work = { kind: "work", hosts: edits.hosts, source: edits.source, ...request } as const;
-  if (edits.wishes.length > 0) return [edits, work];
+  if (edits.wishes.length > 0 || edits.links !== undefined) return [edits, work];
   for (const key of ["link", "segment", "within"] as const)
     if (entry.document[key] !== undefined)
       entry.issues.push(say.misplaced(entry.valueAt(key), key, "`files` or `activate`"));

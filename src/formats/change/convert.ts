@@ -10,6 +10,7 @@ import {
 import { type HostRole, type Issue, linkName, MAIN_TABLE, type Route, type Source } from "#model/index.js";
 import { type IPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { ChangeEntry, ChangeScope, HostSelector, NewAddress, RequestedChange, Wish } from "./change.js";
+import { convertLinks } from "./convert-links.js";
 import { convertRouters } from "./convert-routers.js";
 import { convertSettings } from "./convert-settings.js";
 import { withWork } from "./convert-work.js";
@@ -52,6 +53,7 @@ function convertEntry(entry: Entry): readonly ChangeEntry[] {
   }
   if (document.renumber !== undefined && !isNetworks(document.renumber))
     return convertNewAddresses(entry, document.renumber);
+  const links = convertLinks(entry);
   const wishes = convertRequests(entry);
   if (document.hosts === undefined) issues.push(say.noHosts(keyAt()));
   if (!ACTIONS.some((action) => document[action] !== undefined)) issues.push(say.noAction(keyAt()));
@@ -66,6 +68,7 @@ function convertEntry(entry: Entry): readonly ChangeEntry[] {
     kind: "hosts",
     hosts: selectors,
     scope: convertScope(entry),
+    ...(links.length > 0 && { links }),
     wishes,
     source: keyAt(),
   });
@@ -137,6 +140,7 @@ function convertRequests(entry: Entry): readonly Wish[] {
   return [
     ...(dhcp === undefined ? [] : [{ kind: "dhcp", isOn: dhcp, source: keyAt("dhcp") } as const]),
     ...convertRenumber(entry),
+    ...convertNetwork(entry),
     ...(prefix === undefined ? [] : [{ kind: "prefix", length: prefix, source: keyAt("prefix") } as const]),
     ...(document.addresses?.remove ?? []).map((text, index) => {
       const source = valueAt("addresses", "remove", index);
@@ -170,6 +174,14 @@ function convertRenumber({ document, issues, keyAt, valueAt }: Entry): readonly 
   const source = keyAt("renumber");
   if (from.length !== to.length) issues.push(say.unequalNetworks(source, renumber.from, renumber.to));
   return [{ kind: "renumber", from, to, source }];
+}
+
+function convertNetwork({ document: { network, vlan, moveTo, renumber }, keyAt }: Entry): readonly Wish[] {
+  if (network === undefined) return [];
+  const replaces = (vlan?.move === true || moveTo !== undefined) && renumber === undefined;
+  return [
+    { kind: "network", network: parseChecked(parseNetwork, network), replaces, source: keyAt("network") },
+  ];
 }
 
 function convertGateway({ document, keyAt }: Entry): readonly Wish[] {

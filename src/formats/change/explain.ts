@@ -9,9 +9,6 @@ import { fold, itemsOf, parseLength, single, textOf } from "./spellings.js";
 const INTERFACE = /^(?:eth|en[ops])\d[\w.]*$/;
 
 const UNSUPPORTED: readonly (readonly [key: RegExp, what: string])[] = [
-  [/^vlan|^vid$/, "VLAN settings"],
-  [/^bond|^linkaggregation$/, "bond settings"],
-  [/^bridge/, "bridge settings"],
   [/^mac(?:address)?$/, "MAC addresses"],
   [/^(?:routingpolicy|routerules|rules)$/, "routing rules"],
   [/^ipv6|6$/, "IPv6"],
@@ -84,6 +81,10 @@ function explainValue({ key, value, source }: YamlEntry, written: string, entry:
   switch (key) {
     case "gateway":
       return explainGateway(value);
+    case "network":
+      return explainNetwork(value, entry);
+    case "remove":
+      return addressesIn(value).length === 0 ? null : say.foreignKey(source, key, hintForList(key, value));
     case "prefix":
       return explainPrefix(value);
     case "addresses":
@@ -134,6 +135,12 @@ function explainPrefix(value: YamlTree): Issue | null {
   if (typeof plainValue(value) === "number") return null;
   const hint = networkHint(textOf(value)) ?? "Write it like `prefix: 16` or `netmask: 255.255.0.0`.";
   return say.wrongValue(value.source, "a prefix length or netmask", plainValue(value), hint);
+}
+
+function explainNetwork(value: YamlTree, { entries }: YamlMap): Issue | null {
+  if (entries.some(({ key }) => /^(?:link|segment|vlan|bond|bridge|moveTo)$/.test(key))) return null;
+  const hint = `${networkHint(textOf(value)) ?? ""} To add a network, say where with \`link\` or \`vlan\`.`;
+  return say.ambiguous(value.source, "`network` without an interface", hint.trim());
 }
 
 function networkHint(text: string): string | null {
@@ -194,11 +201,9 @@ function renumberHint(to: string, entry: YamlMap): string {
   return `write an entry with only ${showKeys({ renumber: { [host]: to } })}`;
 }
 
-function findUnsupported({ key, value, source }: YamlEntry): Issue | null {
+function findUnsupported({ key, source }: YamlEntry): Issue | null {
   const [, what] = UNSUPPORTED.find(([pattern]) => pattern.test(fold(key))) ?? [];
   if (what !== undefined && !INTERFACE.test(key)) return say.unsupported(source, key, what);
-  if (key === "remove" && addressesIn(value).length === 0)
-    return say.unsupported(source, key, "removing interfaces");
   return null;
 }
 
@@ -242,6 +247,9 @@ const KEY_HINTS: readonly (readonly [key: RegExp, hint: string])[] = [
   ],
   [/^(?:become|gatherfacts|serial|type)$/, "Remove it."],
   [/^netipv|forward|^rpfilter/, `Write it like \`sysctls: ${EXAMPLES.sysctls}\`.`],
+  [/^bridge|^vlanaware$|^stp$/, `Write it like \`bridge: ${EXAMPLES.bridge}\`.`],
+  [/^bond|^(?:ports|slaves)$/, `Write it like \`bond: ${EXAMPLES.bond}\`.`],
+  [/^vlan|^move$/, `Write it like \`vlan: ${EXAMPLES.vlan}\`.`],
   [/^metric$/, "Put it in a route, like `routes: { add: [10.20.0.0/16 via 10.0.0.1 metric 100] }`."],
   [/^routers$/, "Move it to the top level, next to `changes`."],
 ];

@@ -10,6 +10,8 @@ export type {
   ChangeScope,
   ForwardedNetwork,
   HostSelector,
+  LinkRequest,
+  MasterRequest,
   NewAddress,
   NewRoute,
   RequestedChange,

@@ -3,6 +3,7 @@ import { err, type Issue, ok, type Result } from "#model/index.js";
 import { parseCidr, parseIPv4 } from "#model/ip/index.js";
 import { explainEntry, explainLayout } from "./explain.js";
 import { say } from "./messages.js";
+import { normalizeLink } from "./normalize-links.js";
 import { normalizeRoutes } from "./normalize-routes.js";
 import { DNS_KEYS, joinDns, normalizeSysctls, parseDhcp } from "./normalize-settings.js";
 import { ENTRY_KEYS } from "./schema.js";
@@ -29,6 +30,8 @@ const KEYS: KeySpellings = {
   dns: DNS_KEYS.servers,
   sysctls: /^sysctl$/,
   dhcp: /^(?:dhcpv?4|usedhcp|(?:ipv4)?method4?|bootproto)$/,
+  vlan: /^(?:vlanid|vid)$/,
+  bond: /^(?:bonding|linkaggregation)$/,
   mtu: /^mtubytes$/,
   flannelBackend: /^backend$/,
 };
@@ -87,6 +90,10 @@ function normalizeValue(key: string, value: YamlTree, issues: Issue[]): YamlTree
       if (value.kind === "list" || (value.kind === "scalar" && value.hasTag))
         issues.push(say.unquotedCommand(value.source, key));
       return asText(value);
+    case "vlan":
+    case "bond":
+    case "bridge":
+      return normalizeLink(key, one, issues);
     case "prefix":
       return orSame(parseLength(textOf(one)));
     case "sysctls":

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { DOTTED_QUAD, LENGTH, text, VALUES } from "#formats/document/index.js";
-import { FLANNEL_BACKENDS, HOLDER_PROGRAMS } from "#model/index.js";
+import { BOND_MODES, FLANNEL_BACKENDS, HOLDER_PROGRAMS } from "#model/index.js";
 import { parseCidr, parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { parseForwarded } from "./forwarded-network.js";
 import { EXPECTED } from "./messages.js";
@@ -60,6 +60,54 @@ const sysctls = z
   .record(name, z.union([z.string(), z.int()]))
   .refine((value) => Object.keys(value).length > 0, { error: EXPECTED.sysctls });
 
+/** The IDs in `10` or `20-29`; none if that is not a range of VLANs. */
+export function parseVlanRange(range: string): readonly number[] {
+  const [first = 0, last = first] = /^\d+(?:-\d+)?$/.test(range) ? range.split("-").map(Number) : [];
+  return first < 1 || last > 4094 ? [] : Array.from({ length: last - first + 1 }, (_, at) => first + at);
+}
+
+const newName = matching(/^[A-Za-z][\w.-]{0,14}$/, EXPECTED.newName);
+const vlanId = z.int().min(1).max(4094);
+const milliseconds = z.int().min(0).max(600_000).optional();
+
+const vlan = z.strictObject({
+  id: vlanId,
+  name: newName.optional().describe("Defaults to PARENT.ID, or vlanID if that is too long."),
+  move: z.boolean().optional().describe("Whether the addresses and routes move onto the VLAN."),
+});
+
+const bond = z.strictObject({
+  name: newName,
+  ports: z.array(link).min(1).max(64).optional().describe("All its ports. Required for a new bond."),
+  mode: z.enum(BOND_MODES).optional().describe("Defaults to active-backup for a new bond."),
+  miimon: milliseconds.describe("Milliseconds between carrier checks. Defaults to 100 for a new bond."),
+  upDelay: milliseconds,
+  downDelay: milliseconds,
+  primary: link.optional(),
+  hashPolicy: z.enum(["layer2", "layer2+3", "layer3+4", "encap2+3", "encap3+4"]).optional(),
+  lacpRate: z.enum(["slow", "fast"]).optional(),
+  minLinks: z.int().min(0).max(64).optional(),
+});
+
+const vlanRange = text((value) => parseVlanRange(value).length > 0, EXPECTED.vlans, "^[0-9]+(-[0-9]+)?$");
+
+const bridge = z.strictObject({
+  name: newName,
+  ports: z
+    .array(link)
+    .max(1024)
+    .optional()
+    .describe("All its ports, except guests. Required for a new bridge."),
+  vlanAware: z.boolean().optional(),
+  vlans: z
+    .array(z.union([vlanId, vlanRange]))
+    .min(1)
+    .max(1024)
+    .optional()
+    .describe("The tagged VLANs of its ports. Defaults to 2-4094 when it becomes VLAN-aware."),
+  stp: z.boolean().optional().describe("Defaults to false for a new bridge."),
+});
+
 const entry = z.strictObject({
   hosts: oneOrMore(name)
     .optional()
@@ -72,6 +120,12 @@ const entry = z.strictObject({
   link: oneOrMore(link).optional().describe("Only these interfaces of each host."),
   segment: name.optional().describe("Only each host's interface on this segment."),
   within: network.optional().describe("Only the addresses of each host that are in this network."),
+  vlan: vlan.optional().describe("A VLAN on the selected interface, or on that of the default route."),
+  bond: bond.optional().describe("Creates or changes a bond, which takes over from its ports."),
+  bridge: bridge.optional().describe("Creates or changes a bridge, which gets the addresses of its ports."),
+  remove: link.optional().describe("A VLAN, bond or bridge to remove."),
+  moveTo: link.optional().describe("The interface that takes over from the removed one. Requires remove."),
+  network: network.optional().describe("A network for the interface. Each host keeps its host number."),
   renumber: renumber.optional().describe("New addresses: from one network into another, or host by host."),
   prefix: z.int().min(1).max(32).optional().describe("The prefix length of the addresses."),
   addresses: z

@@ -256,7 +256,7 @@ function bootOrder(steps: readonly BootStep[], resized: ReadonlyMap<LinkName, nu
   return steps.flatMap((about) => {
     const { operation, unit, onRefusal } = about;
     const text = `${operation.kind} ${linkOfOperation(operation) ?? ""}`.trimEnd();
-    return operation.kind === "link-mtu" && resized.has(operation.link)
+    return operation.kind === "link-mtu" && resized.size > 0
       ? []
       : { about, text, key: onRefusal === "continue" ? text : `${text} ${unit}` };
   });

@@ -29,7 +29,8 @@ import type { LinkEdit, LinkEditOf } from "./link-edit.js";
 /** The properties of each interface by name. A missing one has its default, and `ANY` is left to the platform. */
 type Properties = Map<LinkName, Values>;
 
-type Values = Record<string, string | undefined> & { readonly vids?: string; readonly pvid?: string };
+type Values = Record<string, string | undefined> &
+  Partial<Record<"vids" | "pvid" | "parent" | "master", string | undefined>>;
 
 const ANY = "*";
 
@@ -52,11 +53,16 @@ function isLinkStep({ operation: { kind } }: BootStep): boolean {
   return kind.startsWith("link-") || kind.startsWith("bridge-vlan-");
 }
 
-function propertiesOf(configuration: HostConfiguration): Properties {
-  const { links } = bootHost({
+/** The interfaces that a configuration mentions, as the kernel has them after a boot. */
+export function bootLinks(configuration: HostConfiguration): readonly Link[] {
+  return bootHost({
     ...{ id: hostId("edited"), hardware: [], sysctls: new Map() },
     configuration: { ...emptyConfiguration(), steps: configuration.steps.filter(isLinkStep) },
-  }).host;
+  }).host.links;
+}
+
+function propertiesOf(configuration: HostConfiguration): Properties {
+  const links = bootLinks(configuration);
   const properties: Properties = new Map(links.map((link) => [link.name, describeLink(link)]));
   for (const { operation: step } of writtenSteps(configuration)) {
     if (step.kind === "link-mac") set(properties, step.link, { address: step.mac });
@@ -106,6 +112,10 @@ function expectEdit(wanted: Properties, edit: LinkEdit, found: Properties): void
       break;
     }
     case "remove":
+      // A parent may have been up, or a member of the VLAN, only for it.
+      for (const name of wanted.keys())
+        if (name === wanted.get(link)?.parent && wanted.get(name)?.master === undefined)
+          set(wanted, name, { vids: ANY, state: ANY });
       wanted.delete(link);
       break;
     case "options":

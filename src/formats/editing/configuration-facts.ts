@@ -163,6 +163,7 @@ const K3S_APART: ReadonlySet<string> = new Set<keyof K3sConfiguration>([
   "role",
   "nodeIp",
   "flannelBackend",
+  "flannelLink",
   "server",
   "tlsSans",
   "otherSettings",

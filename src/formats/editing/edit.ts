@@ -32,7 +32,11 @@ export type GatewayEdit = EditOf<
 >;
 
 /** A flag of k3s, with its values as they are written. For the `ADDRESS_FLAGS` they are one item of the list. */
-export type FlagEdit = EditOf<"node-ip" | "flannel-backend" | "server" | AddressFlag, string, null>;
+export type FlagEdit = EditOf<
+  "node-ip" | "flannel-backend" | "flannel-iface" | "server" | AddressFlag,
+  string,
+  null
+>;
 
 /** The flags that k3s passes on to its components. Each editable address in them is one item, even if it is repeated. */
 export const ARGUMENT_FLAGS = [

@@ -20,10 +20,11 @@ export function isFixedArgument({ name }: K3sOpaque): boolean {
 
 /** The values that the files give these flags. */
 export function flagsOf(k3s: K3sConfiguration | null): Flags {
-  const { nodeIp = null, flannelBackend = null, server = null } = k3s ?? {};
+  const { nodeIp = null, flannelBackend = null, flannelLink = null, server = null } = k3s ?? {};
   return {
     "node-ip": nodeIp === null ? null : formatIPv4(nodeIp),
     "flannel-backend": flannelBackend,
+    "flannel-iface": flannelLink,
     server,
     ...Object.fromEntries(ADDRESS_FLAGS.map((flag) => [flag, joinNames(namesOfFlag(k3s, flag))])),
   };

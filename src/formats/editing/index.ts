@@ -9,7 +9,7 @@
 
 export { changeEditor, type EditObstacle, type EditorRequest, type Proposed } from "./change-editor.js";
 export { compareEdited, type FactDifference } from "./compare-edited.js";
-export { compareLinks, formatVlans } from "./compare-links.js";
+export { bootLinks, compareLinks, formatVlans } from "./compare-links.js";
 export {
   type ConfigurationFacts,
   configurationFacts,
@@ -51,7 +51,7 @@ export {
   type YamlFile,
   type YamlValue,
 } from "./edit-yaml.js";
-export { isRouteToGateway, mentionsLink, stepsOf, stepsOfLink } from "./facts.js";
+export { isRouteToGateway, mentionsLink, mtuSteps, stepsOf, stepsOfLink } from "./facts.js";
 export { flagsOf, isAddressFlag, namesOfFlag } from "./flags.js";
 export {
   asGatewayKey,
@@ -97,10 +97,12 @@ export {
   type EditedFile,
   indentOf,
   insertAt,
+  insertLines,
   lineAt,
   lineCount,
   offsetOf,
   type Proposal,
+  removeLines,
   replaceAt,
   type Splice,
   type TextFile,

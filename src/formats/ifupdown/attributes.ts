@@ -2,7 +2,7 @@ import { type AttributeKeys, attributeSteps, hundredths, statedAttributes } from
 import { type LinkAttributes, type LinkType, linkName } from "#model/index.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption, Word } from "./document.js";
-import { addStep } from "./draft.js";
+import { addStep, type Flavour } from "./draft.js";
 import { type Interface, optionOf } from "./interfaces.js";
 
 const BOND: AttributeKeys = {
@@ -73,6 +73,16 @@ const IFUPDOWN2: typeof CLASSIC = {
     "bridge-vlan-stats": "bridge.vlan_stats_enabled",
   },
 };
+
+/** The key that sets an option of a bond or bridge; undefined if the tool has none. */
+export function keyOfAttribute(flavour: Flavour, attribute: string): string | undefined {
+  const keys = Object.values(flavour === "ifupdown2" ? IFUPDOWN2 : CLASSIC).flatMap((own) =>
+    Object.entries(own),
+  );
+  return attribute === "bond.mode"
+    ? "bond-mode"
+    : keys.find(([, rule]) => [rule].flat()[0] === attribute)?.[0];
+}
 
 /** The options that the stanzas of a bond or bridge create it with. */
 export function attributesOf({ draft, interfaces }: Boot, name: string, { kind }: LinkType): LinkAttributes {

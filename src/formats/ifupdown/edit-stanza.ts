@@ -1,4 +1,5 @@
 import {
+  type Anchor,
   type EditObstacle,
   entriesOf,
   indentOf,
@@ -9,9 +10,9 @@ import {
   type TextFile,
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, cached, type Source } from "#model/index.js";
-import type { IfaceStanza, InterfaceOption } from "./document.js";
+import type { IfaceStanza, InterfaceOption, Stanza } from "./document.js";
 import type { Flavour } from "./draft.js";
-import { detectFlavour } from "./flavour.js";
+import { detectFlavour, isNextGeneration } from "./flavour.js";
 import { canonicalName } from "./interfaces.js";
 import { joinSources } from "./sources.js";
 
@@ -24,7 +25,12 @@ export interface EditedStanza extends Section {
 /** The stanzas of a host's files. */
 export interface Stanzas {
   readonly stanzas: readonly EditedStanza[];
+  /** The `auto` lines and their like. */
+  readonly lists: readonly (Extract<Stanza, { kind: "names" }> & { readonly file: TextFile })[];
+  /** The start of the main file. */
+  readonly top: Anchor;
   readonly flavour: Flavour;
+  readonly isNextGeneration: boolean;
 }
 
 /** A line of a stanza. */
@@ -35,11 +41,20 @@ export function openStanzas(tree: ConfigurationTree, path: string): Stanzas {
   const document = joinSources(tree, path);
   const all = document.stanzas.filter((stanza) => stanza.kind === "iface");
   const files = new Map<string, InterfacesFile>();
-  const stanzas = all.map((stanza) => {
-    const file = cached(files, stanza.source.file, (name) => openFile(tree, name, all));
-    return openStanza(file, stanza);
-  });
-  return { stanzas, flavour: detectFlavour(document) };
+  const fileOf = (name: string): InterfacesFile => cached(files, name, () => openFile(tree, name, all));
+  return {
+    stanzas: all.map((stanza) => openStanza(fileOf(stanza.source.file), stanza)),
+    lists: document.stanzas.flatMap((each) =>
+      each.kind === "names" ? { ...each, file: fileOf(each.source.file) } : [],
+    ),
+    top: {
+      file: fileOf(document.stanzas[0]?.source.file ?? path),
+      lastLine: 0,
+      writeEntry: (key, value) => `\t${key} ${value}`,
+    },
+    flavour: detectFlavour(document),
+    isNextGeneration: isNextGeneration(document),
+  };
 }
 
 interface InterfacesFile extends TextFile {

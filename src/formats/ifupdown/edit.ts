@@ -10,6 +10,7 @@ import {
 } from "#formats/editing/index.js";
 import { ADDRESS_WAYS } from "./edit-address.js";
 import { proposeDhcp } from "./edit-dns-dhcp.js";
+import { writeStanza } from "./edit-layout.js";
 import { ROUTE_WAYS } from "./edit-route.js";
 import { isIPv4Stanza, openStanzas, type StanzaLine, type Stanzas, setByCommand } from "./edit-stanza.js";
 import { readIfupdown } from "./read.js";
@@ -45,6 +46,5 @@ function proposeMtu(files: Stanzas, { link, to: mtu }: MtuEdit, line: StanzaLine
   }
   const own = files.stanzas.filter(({ name }) => name === link);
   const stanza = own.find(isIPv4Stanza) ?? own[0];
-  if (stanza === undefined) return { found: `no stanza for \`${link}\``, source: null };
-  return [addEntries(stanza, { mtu })];
+  return [stanza === undefined ? writeStanza(files, link, { mtu }) : addEntries(stanza, { mtu })];
 }

@@ -1,5 +1,5 @@
 import type { ConfigurationEdit, HostRefusal } from "#edit/change-file/index.js";
-import { formatRoute } from "#formats/editing/index.js";
+import { formatLinkEdit, formatRoute } from "#formats/editing/index.js";
 import { formatSource, grouped, type HostId } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { few, hostList, plural } from "#model/text/index.js";
@@ -134,6 +134,10 @@ function describe(edit: ConfigurationEdit): string {
       return `${edit.key} = ${edit.value}`;
     case "flannel-backend":
       return `k3s --flannel-backend=${edit.backend}`;
+    case "flannel-iface":
+      return `k3s --flannel-iface=${edit.name}`;
+    case "link":
+      return formatLinkEdit(edit.step).replaceAll("`", "");
     case "k3s-address":
       return `k3s --${edit.flag}=${formatIPv4(edit.to)} in place of ${formatIPv4(edit.from)}`;
     case "tls-san":

@@ -27,6 +27,7 @@ import { type BootedEnds, findUnlisted, keepAttributes, withPortsDown } from "./
 import { keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
 import { findDrift, isSet } from "./drift.js";
 import { followOwners } from "./follow-owners.js";
+import { raiseGuestPorts } from "./guest-mtus.js";
 
 /** Live state with a change of files applied. */
 export interface CarriedChange {
@@ -123,7 +124,8 @@ function carryHost(
     return err(
       refused.map(({ operation, refusal }) => `\`${describe(operation)}\`: ${refusal.kernelMessage}`),
     );
-  const restored = bringBack(keepAttributes(carried.host, live, { was, is }), live, { was, is }, own);
+  const { host } = carryOut(carried.host, raiseGuestPorts(live, { was, is }));
+  const restored = bringBack(keepAttributes(host, live, { was, is }), live, { was, is }, own);
   const whole = keepRouteAttributes(restored, live, was, leased);
   return ok({ ...(isOverlayLost ? whole : followOwners(whole, { was, is })), ...news });
 }

@@ -1,0 +1,107 @@
+import type { Wish } from "#formats/change/index.js";
+import { mtuSteps } from "#formats/editing/index.js";
+import {
+  type Link,
+  type LinkName,
+  linkOf,
+  linksBelow,
+  portsOfLink,
+  type Source,
+  vlansOfLink,
+} from "#model/index.js";
+import { contains } from "#model/ip/index.js";
+import { useNic } from "./apply-links.js";
+import { type Granting, settle } from "./granting.js";
+import { type HostAim, isDynamic } from "./host-aim.js";
+import { hasIp } from "./link-draft.js";
+import { linkCaveat } from "./link-messages.js";
+import { addressesInScope, linksInScope, linkTowards, portsOf } from "./scope.js";
+
+/** Sets the MTU of the selected interfaces, raises what carries them, and lowers what they carry. */
+export function applyMtu(
+  granting: Granting,
+  aim: HostAim,
+  { mtu, source }: Extract<Wish, { kind: "mtu" }>,
+): void {
+  const names = linksForMtu(granting, aim, source);
+  for (const name of names) {
+    settle(granting, aim, { what: `the MTU of \`${name}\``, value: String(mtu), source });
+    useNic(granting, aim, name, source);
+  }
+  const raised = setStack(aim, names, mtu);
+  granting.caveats.push(
+    ...raised.flatMap(({ name }) => (hasIp(aim, name) ? linkCaveat.raised(name, mtu) : [])),
+  );
+}
+
+/** Returns the interfaces that had to be raised too. Their other VLANs keep their MTU. */
+function setStack(aim: HostAim, names: readonly LinkName[], mtu: number): readonly Link[] {
+  const { links } = aim.booted;
+  const named = links.filter(({ name }) => names.includes(name));
+  const selected = new Set(named.flatMap((link) => [link, bondOf(aim, link) ?? link]));
+  const below = [...selected].flatMap((link) => linksBelow(links, link));
+  const raised = below.filter((link) => !selected.has(link) && !bondOf(aim, link) && mtuOf(aim, link) < mtu);
+  const lowered = links.filter(
+    (link) =>
+      mtuOf(aim, link) > mtu &&
+      (link.type.kind === "bridge" || isStated(aim, link)) &&
+      linksBelow(links, link).some((each) => selected.has(each)),
+  );
+  const changed = new Set([...selected, ...raised, ...lowered]);
+  // A bond passes its MTU on to its ports, unless a line of theirs sets another.
+  for (const port of links) {
+    const bond = bondOf(aim, port);
+    if (bond !== null && changed.has(bond) && isStated(aim, port)) changed.add(port);
+  }
+  for (const vlan of raised.flatMap(({ name }) => vlansOfLink(aim.booted, name)))
+    if (!isStated(aim, vlan)) aim.keptMtus.set(vlan.name, vlan.mtu);
+  for (const { name } of changed) {
+    aim.mtus.set(name, mtu);
+    aim.keptMtus.delete(name);
+  }
+  return raised;
+}
+
+function bondOf({ booted }: HostAim, { master }: Link): Link | null {
+  const link = master && linkOf(booted, master);
+  return link?.type.kind === "bond" ? link : null;
+}
+
+/** After the requests so far. */
+function mtuOf({ mtus, facts }: HostAim, { name, mtu }: Link): number {
+  return mtus.get(name) === facts.mtus.get(name) ? mtu : (mtus.get(name) ?? mtu);
+}
+
+function isStated(aim: HostAim, link: Link): boolean {
+  return mtuOf(aim, link) !== link.mtu || mtuSteps(aim.configuration, link.name).length > 0;
+}
+
+/** A bond stands for its ports. A bridge counts too, unless it also leads elsewhere. */
+function withMasters(aim: HostAim, ports: readonly LinkName[]): readonly LinkName[] {
+  const lowest = aim.booted.links.flatMap((link) =>
+    ports.includes(link.name) ? (bondOf(aim, link) ?? link) : [],
+  );
+  const bridges = aim.booted.links.filter(({ name, type }) => {
+    const own = type.kind === "bridge" ? portsOfLink(aim.booted, name) : [];
+    return own.length > 0 && own.every((port) => lowest.includes(port));
+  });
+  return [...new Set([...lowest, ...bridges])].map(({ name }) => name);
+}
+
+function linksForMtu(granting: Granting, aim: HostAim, source: Source): readonly LinkName[] {
+  const { fleet, scope } = granting;
+  if (scope.segment !== null && granting.subjects === undefined) {
+    const ports = portsOf(fleet, scope.segment.name, aim);
+    return scope.links?.names.filter((name) => ports.includes(name)) ?? withMasters(aim, ports);
+  }
+  const links = linksInScope(granting, aim);
+  if (links !== null) return [...links];
+  const { within } = scope;
+  const leased = aim.booted.addresses.filter(
+    ({ link, ip }) => isDynamic(aim, link) && (within === null || contains(within, ip)),
+  );
+  const addressed = [...new Set([...addressesInScope(granting, aim), ...leased].map(({ link }) => link))];
+  if (within !== null || addressed.length === 1) return addressed;
+  const link = linkTowards(granting, aim, { ip: null, what: "for the MTU", source });
+  return link === null ? [] : [link];
+}

@@ -1,0 +1,173 @@
+import type { MasterRequest } from "#formats/change/index.js";
+import {
+  attributeOf,
+  fitsMode,
+  isPlaceholder,
+  type Link,
+  type LinkAttributes,
+  linkOf,
+  linksBelow,
+  portsOfLink,
+  vlansOfLink,
+} from "#model/index.js";
+import type { Mac } from "#model/ip/index.js";
+import type { HostAim } from "./host-aim.js";
+import {
+  addLink,
+  hasIp,
+  isVlanAware,
+  type LinkDraft,
+  moveIp,
+  moveVlans,
+  replacePort,
+  setVlans,
+  startNic,
+  statedMtu,
+} from "./link-draft.js";
+import { linkMistake } from "./link-messages.js";
+
+/** What Proxmox VE gives a bridge that becomes VLAN-aware, so that every tag keeps passing. */
+const ALL_VLANS = Array.from({ length: 4093 }, (_, index) => index + 2);
+
+/** The only mode that needs nothing from the switch. */
+const USUAL_MODE = "active-backup";
+
+/** Drafts a new bond or bridge, or the changes to an existing one. All its ports are known to exist. */
+export function draftMaster(draft: LinkDraft, request: MasterRequest): void {
+  const { aim, edits, issues, source } = draft;
+  const { kind, name } = request;
+  const old = linkOf(aim.booted, name);
+  if (old !== null && old.type.kind !== kind) issues.push(linkMistake.nameTaken(source, aim.host.id, name));
+  if (old === null && request.ports === null)
+    issues.push(linkMistake.noPorts(source, aim.host.id, kind, name));
+  if (issues.length > 0) return;
+  const had = portsOfLink(aim.booted, name);
+  const ports = request.ports?.flatMap((port) => linkOf(aim.booted, port) ?? []) ?? had;
+  // The first port gives its MAC address, and is the active one of a bond.
+  const joining = ports
+    .filter((port) => !had.includes(port))
+    .sort((a, b) => Number(isInUse(aim, b)) - Number(isInUse(aim, a)));
+  if (kind === "bond") checkBond(draft, request, old, ports);
+  for (const port of joining) startNic(draft, port.name);
+  if (old === null) addMaster(draft, request, joining[0]);
+  else setOptions(draft, old, request.options, ports);
+  for (const port of joining) joinMaster(draft, request, port);
+  for (const port of had.filter((each) => !ports.includes(each)))
+    edits.push({ subject: "leave", link: port.name, master: name });
+  if (kind === "bridge") filterVlans(draft, request, old, ports);
+}
+
+function isInUse(aim: HostAim, { name, master }: Link): boolean {
+  return master !== null || hasIp(aim, name) || vlansOfLink(aim.booted, name).length > 0;
+}
+
+function checkBond(
+  { aim, issues, source }: LinkDraft,
+  { options }: MasterRequest,
+  old: Link | null,
+  ports: readonly Link[],
+): void {
+  const mode = options["bond.mode"] ?? (old && attributeOf(old, "bond.mode")) ?? USUAL_MODE;
+  const unfit = Object.keys(options).find((option) => !fitsMode({ kind: "bond", mode }, option));
+  if (unfit !== undefined) issues.push(linkMistake.otherMode(source, unfit, mode));
+  const primary = options["bond.primary"];
+  if (primary !== undefined && !ports.some(({ name }) => name === primary))
+    issues.push(linkMistake.strayPrimary(source, aim.host.id, primary));
+}
+
+/** Without `miimon` a bond never fails over, and with STP a bridge blocks each new port for 30 s. */
+function addMaster(draft: LinkDraft, { kind, name, options }: MasterRequest, first: Link | undefined): void {
+  const { "bond.mode": mode = USUAL_MODE, ...rest } = options;
+  const plain =
+    options["bridge.stp_state"] === "1" ? {} : { "bridge.stp_state": "0", "bridge.forward_delay": "0" };
+  addLink(draft, name, {
+    type: kind === "bond" ? { kind, mode } : { kind, isVlanAware: false },
+    attributes: { ...(kind === "bond" ? { "bond.miimon": "100" } : plain), ...rest },
+    mac: first !== undefined && isInUse(draft.aim, first) ? macOf(draft.aim, first) : null,
+    mtu: statedMtu(first),
+  });
+}
+
+/** udev gives a new bond or bridge a MAC address of its own, which leases and neighbours do not know. */
+function macOf({ live, host }: HostAim, { name, mac }: Link): Mac | null {
+  const known = (live && linkOf(live, name)?.mac) ?? mac ?? host.macs.get(name) ?? null;
+  return isPlaceholder(known) ? null : known;
+}
+
+/** Options go if the kernel would refuse them from now on. */
+function setOptions({ edits }: LinkDraft, old: Link, options: LinkAttributes, ports: readonly Link[]): void {
+  const mode = options["bond.mode"];
+  const isStale = ([name, value]: readonly [string, string]): boolean =>
+    (mode !== undefined && !fitsMode({ kind: "bond", mode }, name)) ||
+    (name === "bond.primary" && !ports.some((port) => port.name === value)) ||
+    (name === "bridge.forward_delay" && options["bridge.stp_state"] === "1" && Number(value) < 200);
+  const changed = [
+    ...Object.entries(old.attributes ?? {})
+      .filter(isStale)
+      .map(([name]) => [name, null]),
+    ...Object.entries(options).filter(([name, value]) => attributeOf(old, name) !== value),
+  ];
+  if (changed.length > 0) edits.push({ subject: "options", link: old.name, to: Object.fromEntries(changed) });
+}
+
+/** A bond takes over all that stands on its port. The VLANs of a bridge's port keep working where they are. */
+function joinMaster(draft: LinkDraft, { kind, name }: MasterRequest, port: Link): void {
+  const { aim, edits, issues, source } = draft;
+  const master = port.master && linkOf(aim.booted, port.master);
+  const isAbove = linksBelow(aim.booted.links, port).some((link) => link.name === name);
+  if (isAbove || port.type.kind === "bridge" || (kind === "bond" && port.type.kind !== "ethernet"))
+    issues.push(linkMistake.unfitPort(source, aim.host.id, port.name, name));
+  else if (master && (kind === "bridge" || master.type.kind !== "bridge"))
+    issues.push(linkMistake.isPort(source, aim.host.id, port.name, master.name));
+  if (issues.length > 0) return;
+  moveIp(draft, port.name, name);
+  replacePort(draft, port, name);
+  edits.push({ subject: "join", link: port.name, master: name });
+  if (kind === "bond") moveVlans(draft, port.name, name);
+}
+
+/** A new port carries what the others do. An access port keeps its one VLAN. */
+function filterVlans(
+  draft: LinkDraft,
+  request: MasterRequest,
+  old: Link | null,
+  ports: readonly Link[],
+): void {
+  const { name, vlans } = request;
+  const wasAware = isVlanAware(old);
+  if (!(request.isVlanAware ?? wasAware)) {
+    if (wasAware) endFiltering(draft, request);
+    return;
+  }
+  const had = wasAware ? portsOfLink(draft.aim.booted, name) : [];
+  const tagged =
+    vlans ?? (had.length === 0 ? ALL_VLANS : had.flatMap(({ bridgeVlans }) => bridgeVlans?.tagged ?? []));
+  const changed = ports.filter((port) => !had.includes(port) || (vlans !== null && isTrunk(port)));
+  if (!wasAware || changed.length > 0 || vlans !== null)
+    setVlans(
+      draft,
+      name,
+      changed.map((port) => port.name),
+      tagged,
+    );
+}
+
+/** Whether a port of a VLAN-aware bridge is not limited to one VLAN of its own. */
+export function isTrunk({ bridgeVlans }: Link): boolean {
+  return bridgeVlans === undefined || bridgeVlans.pvid === 1 || bridgeVlans.tagged.length > 0;
+}
+
+function endFiltering({ aim, edits, issues, source }: LinkDraft, { name }: MasterRequest): void {
+  const guests = portsOfLink(aim.live ?? aim.booted, name).filter(
+    (port) => !isTrunk(port) && linkOf(aim.booted, port.name) === null,
+  );
+  if (guests.length > 0)
+    issues.push(
+      linkMistake.taggedGuests(
+        source,
+        aim.host.id,
+        guests.map((port) => port.name),
+      ),
+    );
+  edits.push({ subject: "vlans", link: name, isVlanAware: false, ports: [], tagged: [], own: [] });
+}

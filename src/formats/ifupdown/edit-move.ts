@@ -1,0 +1,88 @@
+import {
+  dropEntry,
+  type EditObstacle,
+  insertLines,
+  type LinkEditOf,
+  lineAt,
+  type Proposal,
+  replaceAt,
+  type SectionEntry,
+} from "#formats/editing/index.js";
+import { setMethod } from "./edit-address.js";
+import { dropStanzas, isStarted, mainStanza, startAtBoot, withComments } from "./edit-layout.js";
+import { type EditedStanza, isIPv4Stanza, type Stanzas, stanzasOf } from "./edit-stanza.js";
+import { isLinkName } from "./interfaces.js";
+
+const OF_DEVICE =
+  /^(?:(?:bridge|bond|vlan|vxlan|mstpctl|link|ethernet|ethtool|offload|hardware|wpa|wireless|wifi)-.*|.*-offload|mtu|hwaddress|hw-mac-address|txqueuelen|alias|requires)$/;
+const HOOK = /^(?:pre-|post-)?(?:up|down)$/;
+const DEVICE_COMMAND =
+  /\b(?:ethtool|mii-tool|tc|brctl|bridge|ifenslave|iw|ip l(?:ink)?) |\/sys\/class\/net\//;
+
+/** Moves the lines about IP from the stanzas of one interface to another's. Further stanzas and aliases move as stanzas. */
+export function moveSettings(files: Stanzas, edit: LinkEditOf<"move">): Proposal | EditObstacle {
+  const { link, to } = edit;
+  const [main, target] = [mainStanza(files, link), mainStanza(files, to)];
+  if (target === undefined) return { found: `no stanza for \`${to}\``, source: null };
+  const stanzas = stanzasOf(files, link);
+  const nameOf = ({ name }: EditedStanza): string => to + name.slice(link.length);
+  const long = stanzas.find((stanza) => !isLinkName(nameOf(stanza).replace(":", "-")));
+  if (long !== undefined)
+    return { found: `an alias that would be too long as \`${nameOf(long)}\``, source: long.source };
+  const headOf = (stanza: EditedStanza): string =>
+    ["iface", nameOf(stanza), stanza.parsed.family, stanza.parsed.method].filter(Boolean).join(" ");
+  const linesOf = (stanza: EditedStanza): readonly string[] =>
+    stanza.entries.filter(isAboutIp).flatMap((entry) => copyLines(entry, edit));
+  const merged = stanzas.find((stanza) => stanza.name === link && isIPv4Stanza(stanza));
+  const further = stanzas.flatMap((stanza) => {
+    const auto = stanza.name !== link && isStarted(files, stanza.name) ? [`auto ${nameOf(stanza)}`] : [];
+    return stanza === merged ? [] : ["", ...auto, headOf(stanza), ...linesOf(stanza)];
+  });
+  const emptied = stanzas.filter((stanza) => stanza !== main && stanza.entries.every(isAboutIp));
+  return [
+    ...startAtBoot(files, to),
+    ...(merged === undefined ? [] : fillStanza(target, headOf(merged), linesOf(merged))),
+    ...insertLines(target.file, withComments(target).lastLine, further),
+    ...dropStanzas(files, emptied),
+    ...stanzas
+      .filter((stanza) => !emptied.includes(stanza))
+      .flatMap((stanza) => [
+        ...setMethod(stanza, "manual"),
+        ...stanza.entries.filter(isAboutIp).flatMap(dropEntry),
+      ]),
+  ];
+}
+
+function fillStanza(
+  { file, source, lastLineOfHead }: EditedStanza,
+  head: string,
+  lines: readonly string[],
+): Proposal {
+  const before = lineAt(file.text, source.line)?.text.trim() ?? "";
+  return [
+    ...replaceAt(file.text, source, { before, after: head }),
+    ...insertLines(file, lastLineOfHead, lines),
+  ];
+}
+
+function isAboutIp({ key, value }: SectionEntry): boolean {
+  if (key === "use") return /^(?:dhcp|static|ipv6-ra|forward)$/.test(value);
+  return HOOK.test(key) ? !DEVICE_COMMAND.test(value) : !OF_DEVICE.test(key);
+}
+
+/** A command gets the new name in its arguments and sysctls, but not in the names of files. */
+function copyLines(
+  { file, key, firstLine, lastLine }: SectionEntry,
+  { link, to }: LinkEditOf<"move">,
+): readonly string[] {
+  const lines = file.text.split(/\r?\n/).slice(firstLine - 1, lastLine);
+  if (!HOOK.test(key)) return lines;
+  const dotted = (name: string): string => `.${name.replaceAll(".", "/")}.`;
+  const rename = (word: string): string => {
+    if (word.includes("net/ipv")) return word.replace(`/${link}/`, `/${to}/`);
+    if (word.startsWith("net.ipv"))
+      return word.replace(/\.\$\{?IFACE\}?\./, dotted(link)).replace(dotted(link), dotted(to));
+    return word === link || word.startsWith(`${link}:`) ? to + word.slice(link.length) : word;
+  };
+  return lines.map((line) => line.replace(/[^\s"';]+/g, rename));
+}
