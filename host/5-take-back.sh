@@ -242,7 +242,9 @@ take_back() {
   }
   case $1 in
     armed) ;;
-    switched | confirmed) each_line "$R/revert" try_line && ipv6_back && settled || level=2 ;;
+    switched | confirmed)
+      [ ! -s "$R/persist" ] || (set +f && set -- "${R%-p[0-9]*}"-p*/forward "${R%-p[0-9]*}"-p*/revert && set -f && hide_ports "$@") 2>/dev/null
+      each_line "$R/revert" try_line && ipv6_back && settled || level=2 ;;
     *) level=2 ;;
   esac
   [ "$level" = 1 ] || { second_level && { each_line "$R/revert" node_again || problem=$out; }; }

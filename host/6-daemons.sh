@@ -23,13 +23,12 @@ trial_of() {
   case $target in
     /etc/netplan/*.yaml) place=/run/netplan/${target##*/} ;;
     */NetworkManager/system-connections/*) place=${target##*/} && place=$PROFILES/pointsman-${place%.nmconnection}.nmconnection ;;
-    */systemd/network/*.network) whole=${target##*/} && place=$N/${whole%.network}.0pointsman.network ;;
-    */systemd/network/*.network.d/*.conf)
-      whole=${target%.d/*} && whole=${whole##*/}
-      place=$N/${whole%.network}.0pointsman.network.d/${target##*/} ;;
+    */systemd/network/*.network | */systemd/network/*.netdev) copy_of "$target" && place=$copy ;;
+    */systemd/network/*.network.d/*.conf | */systemd/network/*.netdev.d/*.conf) copy_of "${target%.d/*}" && place=$copy.d/${target##*/} ;;
     *) return 1 ;;
   esac
 }
+copy_of() { whole=${1##*/} && copy=$N/${whole%.*}.0pointsman.${whole##*.}; }
 is_not_hidden() {
   trial_of || return 0
   case $place in "$PROFILES"/*) is_loaded; return ;; esac
@@ -44,7 +43,7 @@ lay_trial() {
     /run/netplan/*)
       mkdir -p /run/netplan
       [ "$kind" = file ] || { say 'network: {version: 2}' >"$place" && return; } ;;
-    *) lay_whole "$whole" "$N/${whole%.network}.0pointsman.network" && set_aside "$whole" ;;
+    *) lay_whole "$whole" "$copy" && set_aside "$whole" ;;
   esac
   if [ "$kind" = file ]; then cp -p "$new" "$place"; else rm -f "$place"; fi
 }
@@ -64,7 +63,7 @@ drop_trial() {
   trial_of || return 0
   case $place in
     /run/netplan/* | "$PROFILES"/*) rm -f "$place" ;;
-    *) rm -rf "$N/${whole%.network}.0pointsman.network" "$N/${whole%.network}.0pointsman.network.d" "$N/$whole.d/zz-pointsman-trial.conf" ;;
+    *) rm -rf "$copy" "$copy.d" "$N/$whole.d/zz-pointsman-trial.conf" ;;
   esac
 }
 # Until the next boot, networkd keeps what other software adds to its links: virtual addresses, CNI routes, VPN rules.
@@ -104,9 +103,31 @@ read_again() {
   metrics=$(address_metrics; grep -s /leases/ "$R/metrics") # a renewal since the last restart has dropped them again
   [ -e "$R/metrics" ] || store metrics "$metrics"
   systemctl reset-failed systemd-networkd # it may have been started often in the last seconds
-  trouble=$(systemctl restart systemd-networkd 2>&1) || { trouble="networkd failed to start: $trouble"; return 1; }
+  trouble=$(restart_networkd 2>&1) || { trouble="networkd failed to start: $trouble"; return 1; }
   until_calm
   each_fact "$(say "$metrics" | sort -u)" metric_back
+}
+# Older versions take the ports of a bond down at each start, even if they have joined already (networkd-setlink.c). So networkd is told
+# to leave them and the links in $hidden alone, until it next reads its files.
+restart_networkd() {
+  ports=$(ip -o link show type bond_slave 2>/dev/null | awk -F ': |@' '/[<,]SLAVE[,>]/ { print $2 }')
+  [ -z "$ports" ] || networkctl --version | awk '{ exit $2 >= 257 }' || ports=''
+  set -- $ports ${hidden:-}
+  [ $# != 0 ] || [ -e "$N/00-0pointsman.network" ] || { systemctl restart systemd-networkd; return; }
+  mkdir -p "$N" && printf '[Match]\nName=%s\n[Link]\nUnmanaged=yes\n' "${*:-none}" >"$N/00-0pointsman.network"
+  systemctl restart systemd-networkd
+  code=$?
+  rm -f "$N/00-0pointsman.network"
+  return "$code"
+}
+# A port's carrier goes and returns when it joins or leaves a bond, and networkd would then put it back as its files have it. So it lets
+# go of the links that the commands in the files $@ both move and take down. The kernel must still match its files.
+hide_ports() {
+  moving=$(awk -F "$TAB" '{ for (i = 1; i < NF; i++) if ($i $(i + 1) == "setdev") { if ($(i + 3) == "down") down[$(i + 2)]; if ($(i + 3) ~ /master$/) port[$(i + 2)] } }
+    END { for (link in port) if (link in down) print link }' "$@")
+  [ -n "$moving" ] && is_own_systemd && systemctl is-active -q systemd-networkd || return 0
+  { empty "$R/hides"; } 2>/dev/null
+  (umask 022 && daemon=networkd hidden=$moving && read_again) || note 'networkd failed to restart: it may undo the change of a bond'
 }
 until_calm() { # daemons answer before they are done
   calm=0 tries=0 seen=''
@@ -171,4 +192,7 @@ daemon_back() {
     trouble=$(ID=$run-p$n R=$S/records/$run-p$n && touched=$(cat "$R/touched") && { tell_daemon drop_trial >/dev/null || say "$trouble"; })
     [ -z "$trouble" ] || return
   done
+  # A run without files has not restarted networkd, which must get its ports back.
+  (set +f && set -- "$S/records/$run"-p*/hides && [ -e "$1" ] && ! grep -qs . "$S/records/$run"-p*/persist && set -f &&
+    umask 022 && daemon=networkd && read_again) || :
 }

@@ -9,6 +9,7 @@ switch() {
   now
   [ "$up" -lt "$deadline" ] || refuse "the rollback timer of $ID has expired; nothing was changed"
   spare_from_networkd
+  hide_ports "$R/forward" "$R/revert"
   ! is_guarded || { touched=$({ say "$touched" && own_links; } | sort -u) && save_state before && store touched "$touched"; } || refuse "$trouble; nothing was changed"
   save_view before && before=$(saved before) # differences since `arm` are not part of the change
   become armed switching || refuse "record $ID is no longer armed"
