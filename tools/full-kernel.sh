@@ -1,14 +1,16 @@
 #!/bin/sh
-# tools/full-kernel.sh COMMAND...: runs COMMAND as root under Debian's user-mode Linux, which has the VLANs, VLAN-aware
+# tools/full-kernel.sh [COMMAND...]: runs COMMAND, or else a shell, as root under Debian's user-mode Linux, which has the VLANs, VLAN-aware
 # bridges and bonds that the kernels of many test machines lack. It has neither WireGuard nor nftables of the family `ip`.
 #
-# The guest has no network device and no standard input. It sees this machine's files, but only writes to the shared directory are kept. It
+# `pointsman lab kernel` runs this script. COMMAND has no standard input.
+# The guest has no network of its own. It sees this machine's files, but only writes to the shared directory are kept. It
 # may not see later changes outside that directory. Output and exit code are those of COMMAND; 125 means that the guest itself failed.
 # Starting a process is slow in the guest: use `ip -batch`, and plan outside.
 #
 #   FULL_KERNEL_SHARE    the directory that the guest may write to; default: the working directory
-#   FULL_KERNEL_TIMEOUT  seconds until the guest is ended; default: 3600
+#   FULL_KERNEL_TIMEOUT  seconds until the guest is ended; default: 3600; 0 for no limit
 #   FULL_KERNEL_CPU      which of this process's CPUs it runs on, counted from 0; default: any one
+#   FULL_KERNEL_TAP      a tap of this network namespace; the guest's eth0 is its other end
 set -eu
 
 kernel=${POINTSMAN_LAB_CACHE:-/var/cache/pointsman-lab}/full-kernel
@@ -17,12 +19,20 @@ share=$(realpath "${FULL_KERNEL_SHARE:-$PWD}")
 fail() { echo "full-kernel: $*" >&2; exit 125; }
 quote() { printf "'%s'" "$(printf %s "$1" | sed "s/'/'\\\\''/g")"; }
 
-[ $# -gt 0 ] || { echo "usage: full-kernel.sh COMMAND..." >&2; exit 64; }
 [ "$(id -u)" = 0 ] || fail "needs root, to read all files of this machine"
-[ "$share" != / ] || fail "will not share / for writing: set FULL_KERNEL_SHARE"
+[ "$share" != / ] || fail "will not share / for writing: change to another directory"
+command -v apt-get >/dev/null && [ "$(uname -m)" = x86_64 ] || fail "needs Debian on x86-64: use a virtual machine instead"
 for tool in cpio depmod; do
-  command -v $tool >/dev/null || fail "$tool is missing: run \`node tools/install.js --system\`"
+  command -v $tool >/dev/null || fail "$tool is missing: run \`apt-get install cpio kmod\`"
 done
+
+terminal=
+if [ $# = 0 ] && [ -t 0 ]; then
+  terminal=$(stty -g)
+  set -- sh -c 'exec setsid -wc env PS1="full-kernel:\w# " bash --norc <>/dev/tty1 >&0 2>&0'
+elif [ $# = 0 ]; then
+  set -- sh -c "$(cat)"
+fi
 
 # Both packages are unpacked, not installed: busybox-static would replace this machine's busybox.
 unpack_kernel() {
@@ -41,14 +51,14 @@ mkdir -p "${kernel%/*}"
 
 run=$(mktemp -d)
 guest=
-trap '[ -z "$guest" ] || kill "$guest" 2>/dev/null; rm -rf "$run"' EXIT
+trap '[ -z "$guest" ] || kill "$guest" 2>/dev/null; [ -z "$terminal" ] || stty "$terminal"; rm -rf "$run"' EXIT
 trap 'exit 130' INT TERM HUP
 cp -r "$kernel/early" "$run/early"
 mkdir "$run/result" "$run/memory"
 touch "$run/result/out" "$run/result/err"
 
 {
-  for name in $(env | sed -n 's/^\(POINTSMAN_[A-Z_]*\)=.*/\1/p') PATH HOME LANG CI; do
+  for name in $(env | sed -n 's/^\(POINTSMAN_[A-Z_]*\)=.*/\1/p') PATH HOME LANG TERM CI; do
     if value=$(printenv "$name"); then echo "export $name=$(quote "$value")"; fi
   done
   echo "cd $(quote "$PWD") || exit 125"
@@ -107,11 +117,12 @@ chmod +x "$run/early/init"
 # Each guest system call is a context switch between two host processes, which is far cheaper on one CPU.
 cpu=$(taskset -cp $$ | sed 's/.*: //' | tr , '\n' | while IFS=- read -r first last; do seq "$first" "${last:-$first}"; done |
   sed -n "$((${FULL_KERNEL_CPU:-$$} % $(nproc) + 1))p")
+[ -z "$terminal" ] || exec 3<&0 4>&1
 # The guest's memory is a file in TMPDIR. User-mode Linux ends its whole process group, so it gets its own session.
 TMPDIR=$run/memory setsid unshare --mount sh -c 'mount -t tmpfs -o size=2g memory "$TMPDIR" && exec "$@"' sh \
   timeout -k 5 "${FULL_KERNEL_TIMEOUT:-3600}" taskset -c "$cpu" "$kernel/usr/bin/linux.uml" mem=2000M \
   "initrd=$run/initrd" "uml_dir=$run" con=null con0=null,fd:1 quiet panic=-1 mitigations=off audit=0 init_on_alloc=0 \
-  </dev/null >"$run/console" 2>&1 &
+  ${terminal:+con1=fd:3,fd:4} ${FULL_KERNEL_TAP:+"eth0=tuntap,$FULL_KERNEL_TAP"} </dev/null >"$run/console" 2>&1 &
 guest=$!
 tail -c +1 -s 0.2 -f --pid "$guest" "$run/result/out" &
 tail -c +1 -s 0.2 -f --pid "$guest" "$run/result/err" >&2 &

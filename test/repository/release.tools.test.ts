@@ -48,7 +48,9 @@ describe.each([
     const packages = readdirSync(join(home, "node_modules")).filter((name) => !name.startsWith("."));
     expect(packages).toEqual(["commander", "diff", "get-east-asian-width", "pointsman", "yaml", "zod"]);
     const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
-    expect(files.filter((path) => /[.]test[.]|^(?:src|test|tools)\//.test(path))).toEqual([]);
+    expect(files.filter((path) => /[.]test[.]|^(?:src|test|tools)\//.test(path))).toEqual([
+      "tools/full-kernel.sh",
+    ]);
   });
 
   it("plans the incident's change, proves it again and writes its page", () => {

@@ -54,7 +54,7 @@ export { GUARDED_GATE } from "./program/guarded-phases.js";
 export { evaluateLiveFilters } from "./program/live-filters.js";
 export { isOfPerson } from "./program/manual-steps.js";
 export { persistItems } from "./program/persist-items.js";
-export { DEFAULT_POLICY } from "./program/policy.js";
+export { ACTIVATION_SECONDS, DEFAULT_POLICY } from "./program/policy.js";
 export { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
 export { findRunbookOnly } from "./program/runbook-only.js";
 export { changeTimeLimits, type TimeLimits } from "./program/time-limits.js";

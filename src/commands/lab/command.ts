@@ -15,6 +15,7 @@ import {
 import { registerLabBuild } from "./build-command.js";
 import { execInLab } from "./exec.js";
 import { registerLabFaults } from "./fault-commands.js";
+import { registerLabKernel } from "./kernel-command.js";
 import { buildLab, listLabs, removeLab } from "./lab.js";
 import { readTree, type TreeOptions } from "./tree-option.js";
 
@@ -67,6 +68,7 @@ export function registerLab(program: Command, context: CommandContext): void {
       runExec({ name, host }, words, context),
     );
   registerLabFaults(lab);
+  registerLabKernel(lab, context);
 }
 
 function registerUp(lab: Command, context: CommandContext): void {

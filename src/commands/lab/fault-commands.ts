@@ -1,7 +1,8 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
+import { type LabChannel, labChannel, labCutVlan } from "#hosts/lab/index.js";
 import { orFail, usageFailure } from "#output/terminal/index.js";
 import { doToHost, loseFrames, slowHost } from "./faults.js";
-import { cutCable, healCable } from "./lab.js";
+import { asResult, cutCable, healCable } from "./lab.js";
 
 const DIRECTIONS = ["both", "in", "out"] as const;
 
@@ -21,11 +22,10 @@ export function registerLabFaults(lab: Command): void {
     );
   onCable(lab, "cut")
     .option("--direction <which>", `${DIRECTIONS.join(", ")}: \`in\` is traffic to the host`, "both")
+    .addOption(new Option("--vlan <id>", "drop only the frames with this tag").conflicts("direction"))
     .summary("unplug a cable")
-    .description("Unplugs a cable, or silently drops the frames of one direction.")
-    .action(async (name: string, host: string, link: string, { direction }: { readonly direction: string }) =>
-      orFail(await cutCable({ lab: name, host, link }, readDirection(direction))),
-    );
+    .description("Unplugs a cable, or silently drops the frames of one direction or VLAN.")
+    .action(runCut);
   onCable(lab, "loss")
     .argument("<percent>", "percent of frames (1 to 100)")
     .summary("drop random frames on a cable")
@@ -39,6 +39,33 @@ export function registerLabFaults(lab: Command): void {
     .action(async (name: string, host: string, link: string) =>
       orFail(await healCable({ lab: name, host, link })),
     );
+  onHost(lab, "channel")
+    .argument("<links...>", "physical interfaces of the host")
+    .addOption(
+      new Option("--mode <mode>", "the kind of channel").choices(["lacp", "static", "off"]).default("lacp"),
+    )
+    .summary("bundle switch ports for a bond")
+    .description("Makes the switch ports of these cables one channel, or separates them again.")
+    .action(
+      async (name: string, host: string, links: string[], { mode }: { readonly mode: LabChannel | "off" }) =>
+        orFail(await asResult(() => labChannel({ lab: name, host, links }, mode === "off" ? null : mode))),
+    );
+}
+
+async function runCut(
+  lab: string,
+  host: string,
+  link: string,
+  { direction, vlan }: { readonly direction: string; readonly vlan?: string },
+): Promise<void> {
+  const cable = { lab, host, link };
+  if (vlan === undefined) return orFail(await cutCable(cable, readDirection(direction)));
+  if (!/^[1-9]\d*$/.test(vlan) || Number(vlan) > 4094)
+    throw usageFailure(
+      `Expected a VLAN ID from 1 to 4094, found \`${vlan}\`.`,
+      "Write one number, such as `20`.",
+    );
+  orFail(await asResult(() => labCutVlan(cable, Number(vlan))));
 }
 
 const DEEDS = [

@@ -14,11 +14,14 @@ import {
   labList,
   labUp,
   type ProxyMode,
+  requireDrivers,
 } from "#hosts/lab/index.js";
 import { err, type Failure, type FailureKind, failure, hostId, ok, type Result } from "#model/index.js";
-import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
+import { type LiveSource, type NetworkSource, openWholeNetwork } from "#workspace/index.js";
 import { say } from "../trace/messages.js";
+import { findDrivers } from "./find-drivers.js";
 import { fleetNetworkOf } from "./fleet-network.js";
+import { withLiveCables } from "./live-cables.js";
 import { say as sayOfLab } from "./messages.js";
 import { findMissingAddresses } from "./missing-addresses.js";
 import { specifyNamespaces } from "./specify.js";
@@ -59,6 +62,7 @@ export async function buildLab(request: LabRequest): Promise<Result<Lab, Failure
 export async function specifyLab(request: LabRequest): Promise<Result<LabSpecification, Failure>> {
   const { source, name, kubernetes = "iptables" } = request;
   const isBooted = request.kind === "systemd";
+  if (isBooted && source.kind === "live") return specifyWithGuests(request, source);
   if (isBooted && source.kind !== "fleet") return err(sayOfLab.needsFleet());
   const network = openWholeNetwork(source);
   if (!network.ok) return network;
@@ -67,6 +71,9 @@ export async function specifyLab(request: LabRequest): Promise<Result<LabSpecifi
   if (wanted !== null && !snapshot.hosts.has(wanted))
     return err(say.unknownHost(wanted, [...snapshot.hosts.keys()]));
   const operator = wanted ?? fleet?.operator ?? null;
+  const drivers = findDrivers(snapshot.hosts.values(), snapshot.segments);
+  const supported = await asResult(() => requireDrivers(drivers, request.kind));
+  if (!supported.ok) return supported;
   if (!isBooted) return asFailure(specifyNamespaces(snapshot, { name, operator }, fleet?.segments));
   const opened = fleetNetworkOf(network.value);
   const made = await asResult(async () => {
@@ -76,6 +83,17 @@ export async function specifyLab(request: LabRequest): Promise<Result<LabSpecifi
       : lab;
   });
   return made.ok ? asFailure(made.value) : made;
+}
+
+/** The hosts boot from their files, and the snapshot adds their guests' ports. */
+async function specifyWithGuests(
+  request: LabRequest,
+  source: LiveSource,
+): Promise<Result<LabSpecification, Failure>> {
+  const live = openWholeNetwork(source);
+  if (!live.ok) return live;
+  const lab = await specifyLab({ ...request, source: source.fleet });
+  return lab.ok ? ok(withLiveCables(lab.value, live.value.snapshot)) : lab;
 }
 
 /** Removes a lab, or all labs on this machine if given null. Returns their names. */

@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { readMatchedMacs } from "#formats/netplan/index.js";
 import {
   ensureRoot,
@@ -7,19 +6,11 @@ import {
   platformFiles,
   rootKindOf,
 } from "#hosts/lab/index.js";
-import {
-  err,
-  type Fleet,
-  type FleetHost,
-  type Host,
-  hasNoLogin,
-  isVrf,
-  ok,
-  type Result,
-} from "#model/index.js";
+import { err, type Fleet, type FleetHost, type Host, hasNoLogin, ok, type Result } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { type FleetNetwork, platformHostOf } from "./fleet-network.js";
-import { reachAddress, specifyLinks, specifyNamespace, specifySegments } from "./specify.js";
+import { reachAddress, specifyLinks, specifyNamespace } from "./specify.js";
+import { specifySegments } from "./specify-segments.js";
 
 /**
  * Specifies a fleet as hosts that boot from their files, with systemd, SSH and their own root. The operator's host is a plain
@@ -34,10 +25,6 @@ export async function specifyFleet(
   for (const fleetHost of fleet.hosts) {
     const state = network.snapshot.hosts.get(fleetHost.id);
     if (state === undefined) return err(`the network configuration of \`${fleetHost.id}\` is unknown`);
-    if (state.links.some(isVrf) && !hasVrfDriver())
-      return err(
-        `\`${fleetHost.id}\` has a VRF, and this kernel has no VRF driver loaded (\`modprobe vrf\`)`,
-      );
     const made = isBooted(fleet, fleetHost)
       ? ok(await bootedHost(given, fleetHost, state))
       : specifyNamespace(state);
@@ -50,11 +37,6 @@ export async function specifyFleet(
     segments: specifySegments(network.snapshot, fleet.segments),
     operator: fleet.operator,
   });
-}
-
-/** Without the driver, a booted host's routes would not match its files. */
-function hasVrfDriver(): boolean {
-  return existsSync("/sys/module/vrf") || existsSync("/proc/sys/net/vrf");
 }
 
 function isBooted(fleet: Fleet, host: FleetHost): boolean {

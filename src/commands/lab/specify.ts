@@ -1,10 +1,11 @@
 import { operationWords } from "#formats/iproute2/index.js";
-import type { LabLink, LabSegment, LabSpecification, NamespaceHost } from "#hosts/lab/index.js";
+import type { LabLink, LabSpecification, NamespaceHost } from "#hosts/lab/index.js";
 import {
   err,
   type FleetSegment,
   type Host,
   type HostId,
+  linksBelow,
   ok,
   type Result,
   type Snapshot,
@@ -12,6 +13,7 @@ import {
 } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { isHardware, operationsToReach } from "#simulate/boot/index.js";
+import { specifySegments } from "./specify-segments.js";
 
 /** A fleet's state as one namespace per host, or a message explaining why that is impossible. */
 export function specifyNamespaces(
@@ -39,11 +41,14 @@ export function specifyNamespace(host: Host): Result<NamespaceHost, string> {
   return ok({ kind: "netns", id: host.id, links: specifyLinks(host), commands });
 }
 
-/** The cables of a host. */
+/** The cables of a host. The port of a bond starts with its own MAC address. */
 export function specifyLinks(host: Host): readonly LabLink[] {
-  return host.links.filter(isHardware).map(({ name, mac, mtu, hasCarrier, isUp }) => ({
+  const bonds = new Set<string | null>(
+    host.links.flatMap(({ name, type }) => (type.kind === "bond" ? name : [])),
+  );
+  return host.links.filter(isHardware).map(({ name, mac, permanentMac, master, mtu, hasCarrier, isUp }) => ({
     name,
-    mac: mac ?? unknownMac(host.id, name),
+    mac: (bonds.has(master) ? permanentMac : null) ?? mac ?? unknownMac(host.id, name),
     mtu,
     isPlugged: hasCarrier || !isUp,
   }));
@@ -55,30 +60,10 @@ function unknownMac(host: HostId, link: string): string {
   return `02:70:6d:${digest.slice(0, 2)}:${digest.slice(2, 4)}:${digest.slice(4, 6)}`;
 }
 
-/** The switches, with the ports that have a cable; each with the MTU that the fleet file has `stated`. */
-export function specifySegments(
-  { hosts, segments }: Snapshot,
-  stated: readonly FleetSegment[] = [],
-): readonly LabSegment[] {
-  const mtus = new Map(stated.map(({ id, mtu }) => [id, mtu]));
-  return segments.map(({ id, ports }) => ({
-    id,
-    ports: ports.filter(
-      ({ host, link }) =>
-        hosts.get(host)?.links.some((candidate) => candidate.name === link && isHardware(candidate)) === true,
-    ),
-    mtu: mtus.get(id) ?? null,
-  }));
-}
-
-/** The address at which others reach a host: its first on a cable, or on a bridge or VLAN on top of one. */
+/** The address at which others reach a host: its first on a cable, or on a bond, bridge or VLAN on top of one. */
 export function reachAddress(host: Host): string | null {
-  const hardware = new Set(host.links.filter(isHardware).map(({ name }) => name));
   const above = host.links.filter(
-    ({ name, type }) =>
-      hardware.has(name) ||
-      (type.kind === "vlan" && hardware.has(type.lower)) ||
-      host.links.some(({ name: port, master }) => master === name && hardware.has(port)),
+    (link) => isHardware(link) || linksBelow(host.links, link).some(isHardware),
   );
   const names = new Set(above.map(({ name }) => name));
   const found = host.addresses.find(

@@ -1,3 +1,4 @@
+import { slowness } from "#hosts/lab/index.js";
 import { collectText, runProcessSync, type StartedProcess, startProcess } from "#hosts/process/index.js";
 import { type CommandWords, grouped, type HostId } from "#model/index.js";
 import { type PingGaps, readPingLog } from "./ping-log.js";
@@ -63,14 +64,14 @@ function startSender(flows: readonly WatchedFlow[], words: CommandWords): FlowWa
   return {
     stop: async () => {
       await interrupt(sender);
-      const gaps = readPingLog(printed(), PACE_MS);
+      const gaps = readPingLog(printed(), PACE_MS * slowness());
       return flows.map((flow) => ({ ...flow, gaps: gaps.get(flow.to) ?? null }));
     },
   };
 }
 
 function pingWords(flows: readonly WatchedFlow[]): CommandWords {
-  const pace = ["-p", String(PACE_MS), "-i", "1", "-t", String(TOO_LATE_MS)];
+  const pace = ["-p", String(PACE_MS * slowness()), "-i", "1", "-t", String(TOO_LATE_MS * slowness())];
   return ["fping", "-l", "-D", ...pace, ...flows.map(({ to }) => to)];
 }
 

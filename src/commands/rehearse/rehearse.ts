@@ -14,7 +14,7 @@ import {
   readReadyPlan,
   touchesNodes,
 } from "#apply/prepare/index.js";
-import { defaultPlaces, type LabPlaces, labDown } from "#hosts/lab/index.js";
+import { defaultPlaces, type LabPlaces, labDown, requireDrivers, slowness } from "#hosts/lab/index.js";
 import {
   err,
   type Failure,
@@ -28,6 +28,7 @@ import {
 } from "#model/index.js";
 import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
+import { findDrivers } from "../lab/find-drivers.js";
 import { asResult } from "../lab/lab.js";
 import { observeReplica } from "./evaluate-replica.js";
 import { type Fault, listFaults, pickFaults, type Victim } from "./fault.js";
@@ -67,6 +68,12 @@ export async function rehearse(request: RehearseRequest): Promise<Result<Rehears
   const refusal = findRefusal(ready.value, request);
   if (refusal !== null) return err(refusal);
   if (!canSendPings()) return err(say.noSender());
+  const { before, after } = ready.value.ends;
+  const drivers = findDrivers([...before.hosts.values(), ...after.hosts.values()], before.segments);
+  const supported = await asResult(() =>
+    requireDrivers(drivers, request.fleetFile === null ? "netns" : "systemd"),
+  );
+  if (!supported.ok) return supported;
   const folder = mkdtempSync(join(tmpdir(), "pointsman-rehearsal-"));
   try {
     const stage = await setStage(request, ready.value, folder);
@@ -173,9 +180,9 @@ async function setStage(
 /** Allows for gates that do not pass on the first attempt. */
 const SLACK_SECONDS = 30;
 
-/** Short, since faults are waited out. A stand-in restarts within the slack, but a real control plane may not. */
+/** Short, since faults are waited out. A stand-in restarts within the slack, but a real control plane or a slow kernel may not. */
 function deadlineOf(ready: ReadyPlan, { specification }: Replica): number | null {
-  if (specification.clusters !== undefined && touchesNodes(ready)) return null;
+  if (slowness() > 1 || (specification.clusters !== undefined && touchesNodes(ready))) return null;
   const isGuarded = ready.plan.guarded !== undefined;
   const gates = [...ready.plan.phases.map(({ gate }) => gate), ...(isGuarded ? [GUARDED_GATE] : [])];
   const phases = gates.map((gate) => ({ gate, steps: [] }));

@@ -1,4 +1,5 @@
-import { type LabPlaces, labDown, labNetworkWords, labUp } from "#hosts/lab/index.js";
+import { ACTIVATION_SECONDS, DEFAULT_POLICY } from "#apply/prepare/index.js";
+import { type LabPlaces, labDown, labNetworkWords, labUp, slowness } from "#hosts/lab/index.js";
 import type { HostId } from "#model/index.js";
 import { type Controller, startController } from "./controller.js";
 import type { EvaluateReplica } from "./evaluate-replica.js";
@@ -61,7 +62,7 @@ async function play(stage: Stage, fault: Fault | null, options: readonly string[
   const begun = performance.now();
   try {
     const deadline = stage.deadlineSeconds === null ? [] : ["--deadline", String(stage.deadlineSeconds)];
-    const apply = ["apply", stage.planPath, "--yes", ...deadline, ...options];
+    const apply = ["apply", stage.planPath, "--yes", ...deadline, ...longerLimits(), ...options];
     const first = await carryOut(stage, apply, state, fault);
     stage.signal.throwIfAborted();
     if (fault !== null && fault.kind !== "controller-killed") await lift(fault, name, places);
@@ -84,6 +85,14 @@ async function play(stage: Stage, fault: Fault | null, options: readonly string[
   } finally {
     await watch.stop();
   }
+}
+
+function longerLimits(): readonly string[] {
+  const factor = slowness();
+  const seconds = { request: DEFAULT_POLICY.requestTimeoutMs / 1000, activation: ACTIVATION_SECONDS };
+  return factor === 1
+    ? []
+    : Object.entries(seconds).map(([name, usual]) => `--${name}-timeout=${usual * factor}`);
 }
 
 interface CarriedOut {

@@ -6,6 +6,7 @@ import type { LabRecord } from "./lab.js";
 import { say } from "./messages.js";
 import type { LabPaths } from "./places.js";
 import { type ProgramResult, requireSuccess, runWords } from "./run-words.js";
+import { slowness } from "./slowness.js";
 import { within } from "./wait.js";
 
 /** The boot timeout: ten times the boot time when four hosts boot at once on two CPUs. */
@@ -41,8 +42,9 @@ export async function awaitBoot(paths: LabPaths, host: LabRecord, before: string
     if (leader === null || bootIdOf(leader) === null) leader = await leaderOf(paths, host);
     return leader !== null && bootIdOf(leader) !== before && answersSsh(leader);
   };
-  const isUp = await within(BOOT_MS, hasBooted, BOOT_POLL_MS);
-  if (!isUp) throw say.notReady(host.id, BOOT_MS / 1000, endOfConsole(paths, host));
+  const limitMs = BOOT_MS * slowness();
+  const isUp = await within(limitMs, hasBooted, BOOT_POLL_MS * slowness());
+  if (!isUp) throw say.notReady(host.id, limitMs / 1000, endOfConsole(paths, host));
 }
 
 /** The command that runs the lab script for one host; see `HOST_SCRIPT`. */

@@ -18,7 +18,7 @@ link set dev lo up
 addr add 10.0.0.1/8 dev eth0
 END
 echo 2 >/proc/sys/net/ipv4/conf/eth0.100/rp_filter || return 1
-bridge fdb append 02:00:00:00:00:01 dev flannel.1 || return 1
+bridge -n ns fdb append 02:00:00:00:00:01 dev flannel.1 || return 1
 ip -n ns -batch - <<'END' || return 1
 route add default via 10.0.0.2
 END

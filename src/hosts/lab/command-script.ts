@@ -9,15 +9,15 @@ const PLAIN = /^[A-Za-z0-9_@%+=:,./-]+$/;
  * A shell script, to be sourced, that runs commands in order. At the first one that the kernel refuses, it reports the failure on
  * standard error and returns 1. Consecutive `ip` commands share one process; sysctls are written without starting any.
  *
- * @param namespace the namespace for `ip`; null: the one in which the script runs.
+ * @param namespace the namespace for `ip` and `bridge`; null: the one in which the script runs.
  */
 export function commandScript(commands: readonly Words[], namespace: string | null = null): string {
   const lines: string[] = [];
   const batch: string[] = [];
-  const ip = namespace === null ? ["ip"] : ["ip", "-n", namespace];
+  const place = namespace === null ? [] : ["-n", namespace];
   const endBatch = (): void => {
     if (batch.length > 0)
-      lines.push(`${shellCommand(ip)} -batch - <<'END' || return 1`, ...batch.splice(0), "END");
+      lines.push(`${shellCommand(["ip", ...place])} -batch - <<'END' || return 1`, ...batch.splice(0), "END");
   };
   for (const words of commands) {
     const [program = "", ...rest] = words;
@@ -28,7 +28,10 @@ export function commandScript(commands: readonly Words[], namespace: string | nu
       continue;
     }
     endBatch();
-    lines.push(`${program === "ip" ? shellCommand([...ip, ...rest]) : writtenAlone(words)} || return 1`);
+    const isIproute2 = program === "ip" || program === "bridge";
+    lines.push(
+      `${isIproute2 ? shellCommand([program, ...place, ...rest]) : writtenAlone(words)} || return 1`,
+    );
   }
   endBatch();
   return `${lines.join("\n")}\n`;

@@ -5,9 +5,13 @@ import { ControlGroups } from "./control-groups.js";
 import type { LabPort } from "./lab.js";
 import { type OpenedHost, openHost } from "./lab-exec.js";
 import { hasPower } from "./lab-list.js";
+import { readRecord } from "./lab-record.js";
 import { say } from "./messages.js";
 import type { LabPaths, LabPlaces } from "./places.js";
+import { legNames } from "./plug.js";
+import { portOf, readSegments } from "./rewire.js";
 import { requireSuccess, runWords } from "./run-words.js";
+import { planSwitch } from "./switch-plan.js";
 
 /** Which frames on a cable are affected: those the host receives, those it sends, or both, as when the cable is pulled. */
 export type Direction = "both" | "in" | "out";
@@ -56,11 +60,19 @@ export async function labLoss(cable: LabCable, percent: number): Promise<void> {
     for (const direction of ["in", "out"] as const) await setVerdict(found, direction, "drop");
     return;
   }
-  const chain = `loss${percent}`;
+  await dropMatching(found, `loss${percent}`, `numgen random mod 100 < ${percent}`);
+}
+
+/** Takes a tagged VLAN off a cable's switch port, until `labHeal`. */
+export async function labCutVlan(cable: LabCable, vlan: number): Promise<void> {
+  await dropMatching(find(cable), `vlan${vlan}`, `vlan id ${vlan}`);
+}
+
+async function dropMatching(found: FoundCable, chain: string, match: string): Promise<void> {
   await nft(found.paths, [
     `add chain bridge ${TABLE} ${chain}`,
     `flush chain bridge ${TABLE} ${chain}`,
-    `add rule bridge ${TABLE} ${chain} numgen random mod 100 < ${percent} drop`,
+    `add rule bridge ${TABLE} ${chain} ${match} drop`,
   ]);
   for (const direction of ["in", "out"] as const) await setVerdict(found, direction, `jump ${chain}`);
 }
@@ -85,14 +97,14 @@ export async function labSlow(
   if (!isLimited) throw say.refused("a CPU limit", "no cpu cgroup", "Nothing was changed.");
 }
 
-type FoundCable = OpenedHost & LabPort;
+/** Rules see a frame only on its `legs`, so they treat the cables of a channel alike. */
+type FoundCable = OpenedHost & LabPort & { readonly legs: readonly string[] };
 
 function find({ lab, host, link, places }: LabCable): FoundCable {
   const opened = openHost(lab, host, places);
-  const ports = new Map<string, LabPort>(opened.record.links.map((port) => [port.link, port]));
-  const port = ports.get(link);
-  if (port === undefined) throw say.unknownLink(host, link, [...ports.keys()]);
-  return { ...opened, ...port };
+  const port = portOf(opened.record, link);
+  const own = planSwitch(readSegments(opened.paths), readRecord(opened.paths).hosts).plugs.get(port.port);
+  return { ...opened, ...port, legs: [...new Set([port.port, ...(own ? legNames(own) : [])])] };
 }
 
 /** The state is stored in a file, because the port is recreated each time the host boots. */
@@ -108,13 +120,16 @@ async function plug({ paths, record, port, isPlugged }: FoundCable, wanted: bool
 
 async function setVerdict(found: FoundCable, direction: "in" | "out", verdict: string): Promise<void> {
   await clearVerdict(found, direction);
-  await nft(found.paths, [`add element bridge ${TABLE} ${direction} { "${found.port}" : ${verdict} }`]);
+  await nft(
+    found.paths,
+    found.legs.map((leg) => `add element bridge ${TABLE} ${direction} { "${leg}" : ${verdict} }`),
+  );
 }
 
-async function clearVerdict({ paths, port }: FoundCable, direction: "in" | "out"): Promise<void> {
-  const line = `delete element bridge ${TABLE} ${direction} { "${port}" }`;
+async function clearVerdict({ paths, legs }: FoundCable, direction: "in" | "out"): Promise<void> {
   // This fails if there is nothing to delete, which is fine.
-  await runWords(nftWords(paths), { input: `${line}\n` });
+  for (const leg of legs)
+    await runWords(nftWords(paths), { input: `delete element bridge ${TABLE} ${direction} { "${leg}" }\n` });
 }
 
 async function nft(paths: LabPaths, lines: readonly string[]): Promise<void> {

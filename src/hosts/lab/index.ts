@@ -14,7 +14,7 @@
  */
 
 export { missingPodControllers } from "./control-groups.js";
-export { type Direction, type LabCable, labCut, labHeal, labLoss, labSlow } from "./impair.js";
+export { type Direction, type LabCable, labCut, labCutVlan, labHeal, labLoss, labSlow } from "./impair.js";
 export {
   type LabCluster,
   type LabNode,
@@ -35,8 +35,10 @@ export {
 } from "./lab-exec.js";
 export { type LabSummary, labList, openLab } from "./lab-list.js";
 export { labUp } from "./lab-up.js";
+export { type LabDriver, requireDrivers, requireRoot } from "./machine.js";
 export { defaultPlaces, type LabPlaces } from "./places.js";
 export {
+  guestPortFiles,
   hasStore,
   type InstallCommand,
   installSystem,
@@ -48,13 +50,17 @@ export {
 export { findStandIn } from "./platforms/k3s-files.js";
 export type { RootKind } from "./platforms/platform-files.js";
 export { labFreeze, labKill, labReboot, labStart, labThaw } from "./power.js";
+export { labChannel } from "./rewire.js";
 export { canHaveKubernetes, ensureRoot } from "./root/index.js";
 export { LabError, type LabErrorCode } from "./root/lab-error.js";
+export { slowness } from "./slowness.js";
 export type {
+  LabChannel,
   LabHost,
   LabLink,
   LabSegment,
   LabSpecification,
+  LabSwitchPort,
   NamespaceHost,
   SystemdHost,
 } from "./specification.js";

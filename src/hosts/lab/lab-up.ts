@@ -16,6 +16,7 @@ import { requireMachine } from "./machine.js";
 import { say } from "./messages.js";
 import { checkPlaces, defaultPlaces, type LabPaths, type LabPlaces, labPaths } from "./places.js";
 import { prepareHost } from "./prepare-host.js";
+import { awaitChannels, writeSegments } from "./rewire.js";
 import { requireSuccess, runWords } from "./run-words.js";
 import type { LabSpecification } from "./specification.js";
 import { makeKeys } from "./ssh-files.js";
@@ -44,6 +45,7 @@ export async function labUp(
   register(places, paths);
   try {
     const lab = await build(specification, paths, places, signal);
+    await awaitChannels(paths);
     await startClusters(specification, places, signal);
     signal.throwIfAborted();
     return lab;
@@ -76,6 +78,7 @@ async function build(
   };
   writeFileSync(join(paths.folder, "lab-host"), HOST_SCRIPT, { mode: 0o700 });
   writeRecord(paths, lab);
+  writeSegments(paths, specification.segments);
   await makeRooms(paths);
   groups.makeFirst(hosts.length);
   await makeSwitch(paths, plan, groups.supervisors);
@@ -92,7 +95,7 @@ async function build(
       paths,
       host,
       record,
-      ports: plan.ports,
+      plan,
       groups,
       runsPods,
       moreFiles: keys.filesOf.get(host.id) ?? [],
@@ -186,15 +189,15 @@ function checkSpecification(specification: LabSpecification): void {
   const cables = checkCables(specification);
   const used = new Set<string>();
   for (const { id, ports } of segments) {
-    for (const { host, link } of ports) {
+    for (const { host, link, tag } of ports) {
       const key = cableKey(host, link);
-      if (used.has(key))
+      if (used.has(`${key} ${tag}`))
         throw say.badSpecification(`\`${link}\` on \`${host}\` is connected to a second segment, \`${id}\`.`);
       if (!cables.has(key))
         throw say.badSpecification(
           `\`${link}\` on \`${host}\` is listed in segment \`${id}\`, but is not a physical interface.`,
         );
-      used.add(key);
+      used.add(`${key} ${tag}`);
     }
   }
 }

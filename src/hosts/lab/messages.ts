@@ -11,6 +11,17 @@ export const say = {
     message: `A lab needs commands that are not installed: ${quoted(commands)}.`,
     hint: "Install them: `apt-get install iproute2 util-linux nftables systemd-container openssh-client`.",
   })),
+  noDrivers: labError(
+    "not-possible",
+    (kinds: readonly string[], modules: readonly string[], options: string) => ({
+      message: `The lab needs interfaces that this kernel cannot create: ${kinds.join(", ")}.`,
+      hint: `Run \`pointsman lab kernel${options}\` and repeat the command in its shell, or use a machine whose kernel has ${quoted(modules)}.`,
+    }),
+  ),
+  notOneSwitch: labError("usage", (host: string, links: readonly string[]) => ({
+    message: `No segment has all of these cables of \`${host}\`: ${quoted(links)}.`,
+    hint: "List them in one segment of the fleet file, and build the lab again.",
+  })),
   noControlGroups: labError("not-possible", () => ({
     message: "cgroup v2 is not mounted at `/sys/fs/cgroup` or `/sys/fs/cgroup/unified`.",
     hint: "Mount it: `mount -t cgroup2 cgroup2 /sys/fs/cgroup/unified`.",
@@ -65,7 +76,7 @@ export const say = {
   })),
   refused: labError("failed", (what: string, words: string, state: string) => ({
     message: `Cannot set up ${what}: ${words.trim() === "" ? "no error message" : `\`${words.trim()}\``}. ${state}`,
-    hint: "Check that this kernel supports the interface type (some lack VLAN, bond or dummy). Otherwise try again.",
+    hint: "Check that this kernel supports the interface type. Otherwise try again.",
   })),
   notReady: labError("timed-out", (host: string, seconds: number, console: string) => ({
     message: `\`${host}\` did not answer on SSH within ${seconds} s. Its last console output: \`${console}\`.`,

@@ -8,15 +8,16 @@ import type { LabRecord } from "./lab.js";
 import { placeFiles } from "./place-files.js";
 import type { LabPaths } from "./places.js";
 import type { LabFile } from "./platforms/index.js";
+import { writePlugScripts } from "./rewire.js";
 import type { LabHost } from "./specification.js";
-import type { PluggedPort } from "./switch-plan.js";
+import type { SwitchPlan } from "./switch-plan.js";
 
 /** What a host is prepared from. */
 export interface HostPreparation {
   readonly paths: LabPaths;
   readonly host: LabHost;
   readonly record: LabRecord;
-  readonly ports: ReadonlyMap<string, PluggedPort>;
+  readonly plan: SwitchPlan;
   readonly groups: ControlGroups;
   readonly runsPods: boolean;
   /** On top of the host's own files. */
@@ -35,8 +36,7 @@ export function prepareHost(preparation: HostPreparation): void {
   write("settings", settings(preparation));
   write("boot-id", `${randomUUID()}\n`);
   write("cables", cableScript(preparation));
-  write("plug", plugScript(preparation));
-  write("unplug", record.links.map(({ port }) => `link del dev ${port}\n`).join(""));
+  writePlugScripts(paths, record, preparation.plan);
   if (host.kind === "netns") {
     write("commands", commandScript([...NAMESPACE_COMMANDS, ...host.commands]));
     return;
@@ -81,7 +81,7 @@ export function isHostName(name: string): boolean {
 const NO_OFFLOAD = ["gso_max_segs", "1"];
 
 /** A cable has its MAC address from the start, because peers remember it even across a reboot of the host. */
-function cableScript({ host, record, paths, ports }: HostPreparation): string {
+function cableScript({ host, record, paths, plan }: HostPreparation): string {
   const namespace = paths.namespaceOf(record.number);
   const cables = host.links.map(({ name, mac, mtu }, index) => {
     const port = record.links[index]?.port ?? "";
@@ -92,7 +92,7 @@ function cableScript({ host, record, paths, ports }: HostPreparation): string {
       "name",
       port,
       "mtu",
-      String(ports.get(port)?.mtu ?? mtu),
+      String(plan.plugs.get(port)?.mtu ?? mtu),
       "netns",
       paths.switch,
     ];
@@ -113,13 +113,4 @@ function cableScript({ host, record, paths, ports }: HostPreparation): string {
     ];
   });
   return commandScript(cables);
-}
-
-function plugScript({ record, paths, ports }: HostPreparation): string {
-  const commands = record.links.flatMap(({ port, isPlugged }) => {
-    const bridge = ports.get(port)?.bridge ?? null;
-    const set = ["ip", "link", "set", "dev", port];
-    return [...(bridge === null ? [] : [[...set, "master", bridge]]), ...(isPlugged ? [[...set, "up"]] : [])];
-  });
-  return commandScript(commands, paths.switch);
 }

@@ -1,4 +1,4 @@
-import type { HostId, LinkName, SegmentId } from "#model/index.js";
+import type { HostId, LinkName, Port, SegmentId } from "#model/index.js";
 import type { LabCluster } from "./kubeadm/index.js";
 import type { LabFile } from "./platforms/index.js";
 
@@ -60,7 +60,20 @@ export interface LabLink {
 /** One switch. */
 export interface LabSegment {
   readonly id: SegmentId;
-  readonly ports: readonly { readonly host: HostId; readonly link: LinkName }[];
+  readonly ports: readonly LabSwitchPort[];
   /** Bytes of payload that it carries, or null for whatever the hosts send. */
   readonly mtu: number | null;
 }
+
+/** The switch's end of a cable: a trunk that carries every VLAN. */
+export interface LabSwitchPort extends Port {
+  /** Only the frames with this tag belong to the segment, where they are untagged. */
+  readonly tag?: number;
+  /** A host's ports with the same channel act as one. */
+  readonly channel?: { readonly kind: LabChannel; readonly name: string };
+  /** It forwards LACP, as a cable does and a switch does not. */
+  readonly passesLacp?: true;
+}
+
+/** How a switch bundles ports: as agreed with the host, or unconditionally. */
+export type LabChannel = "lacp" | "static";

@@ -1,5 +1,6 @@
-import type { HostId } from "#model/index.js";
+import { grouped, type HostId } from "#model/index.js";
 import type { Lab, LabPort } from "./lab.js";
+import { type Leg, type Plug, plugCommands } from "./plug.js";
 import type { LabSegment, LabSpecification } from "./specification.js";
 
 /** The kernel gives a bridge 1023 ports (net/bridge/br_private.h, BR_PORT_BITS); some are for the cables between bridges of one segment. */
@@ -11,14 +12,8 @@ const LARGEST_MTU = 65_535;
 export interface SwitchPlan {
   /** Commands in the namespace of the switch. */
   readonly commands: readonly (readonly string[])[];
-  readonly ports: ReadonlyMap<string, PluggedPort>;
-}
-
-/** Where the other end of a host's cable goes. */
-export interface PluggedPort {
-  /** null: nowhere. */
-  readonly bridge: string | null;
-  readonly mtu: number;
+  /** By port. The ports of a channel share one. */
+  readonly plugs: ReadonlyMap<string, Plug>;
 }
 
 /** Numbers all links of all hosts, so that port names are short and independent of host and link names. */
@@ -40,22 +35,32 @@ export function planSwitch(segments: readonly LabSegment[], hosts: Lab["hosts"])
   const portOf = new Map(
     hosts.flatMap(({ id, links }) => links.map(({ link, port }) => [cableKey(id, link), port] as const)),
   );
-  const commands: string[][] = [];
-  const ports = new Map<string, PluggedPort>();
+  const commands: (readonly string[])[] = [];
+  const plugs = new Map<string, Plug>();
+  for (const port of portOf.values())
+    plugs.set(port, { ports: [port], channel: null, mtu: LARGEST_MTU, legs: [] });
   for (const [index, segment] of segments.entries()) {
     const mtu = segment.mtu ?? LARGEST_MTU;
-    const used = segment.ports.flatMap(({ host, link }) => portOf.get(cableKey(host, link)) ?? []);
-    const names = bridgeNames(index + 1, Math.ceil(used.length / PORTS_OF_BRIDGE));
-    commands.push(...names.flatMap((name) => bridgeCommands(name, mtu)));
-    commands.push(
-      ...names.slice(1).flatMap((name, before) => chainCommands(names[before] ?? name, name, mtu)),
-    );
-    for (const [position, port] of used.entries())
-      ports.set(port, { bridge: names[Math.floor(position / PORTS_OF_BRIDGE)] ?? null, mtu });
+    const isVlanAware = segment.ports.some(({ vlan }) => vlan !== undefined);
+    const legAt = (position: number): Leg => ({ bridge: bridgeName(index + 1, position), isVlanAware });
+    commands.push(...bridgeCommands(legAt(0), mtu));
+    for (let first = PORTS_OF_BRIDGE; first < segment.ports.length; first += PORTS_OF_BRIDGE)
+      commands.push(
+        ...bridgeCommands(legAt(first), mtu),
+        ...chainCommands(legAt(first - 1), legAt(first), mtu),
+      );
+    for (const group of grouped(segment.ports, ({ host, link, channel }) =>
+      cableKey(host, channel?.name ?? link),
+    )) {
+      const { host: _host, link: _link, channel, ...settings } = group[0];
+      const ports = group.flatMap(({ host, link }) => portOf.get(cableKey(host, link)) ?? []);
+      const leg = { ...settings, ...legAt(segment.ports.indexOf(group[0])) };
+      const legs = [...(plugs.get(ports[0] ?? "")?.legs ?? []), leg];
+      const plug = { ports, channel: channel?.kind ?? null, mtu, legs };
+      for (const port of ports) plugs.set(port, plug);
+    }
   }
-  const left = [...portOf.values()].filter((port) => !ports.has(port));
-  for (const port of left) ports.set(port, { bridge: null, mtu: LARGEST_MTU });
-  return { commands, ports };
+  return { commands, plugs };
 }
 
 /** One string for a host's link; neither part has a line break in it. */
@@ -63,40 +68,29 @@ export function cableKey(host: HostId, link: string): string {
   return `${host}\n${link}`;
 }
 
-function bridgeNames(segment: number, count: number): readonly string[] {
-  return Array.from({ length: Math.max(count, 1) }, (_, index) =>
-    index === 0 ? `s${segment}` : `s${segment}x${index}`,
-  );
+function bridgeName(segment: number, position: number): string {
+  const index = Math.floor(position / PORTS_OF_BRIDGE);
+  return index === 0 ? `s${segment}` : `s${segment}x${index}`;
 }
 
 /** A plain switch: no spanning tree, no snooping, ports that forward at once. */
-function bridgeCommands(name: string, mtu: number): string[][] {
+function bridgeCommands({ bridge, isVlanAware }: Leg, mtu: number): SwitchPlan["commands"] {
+  const options = `stp_state 0 mcast_snooping 0 forward_delay 0${isVlanAware ? " vlan_filtering 1" : ""}`;
   return [
-    [
-      "ip",
-      "link",
-      "add",
-      "name",
-      name,
-      "type",
-      "bridge",
-      "stp_state",
-      "0",
-      "mcast_snooping",
-      "0",
-      "forward_delay",
-      "0",
-    ],
-    ["ip", "link", "set", "dev", name, "mtu", String(mtu), "up"],
+    `ip link add name ${bridge} type bridge ${options}`.split(" "),
+    `ip link set dev ${bridge} mtu ${mtu} up`.split(" "),
   ];
 }
 
-function chainCommands(first: string, second: string, mtu: number): string[][] {
-  const ends = [`${second}a`, `${second}b`] as const;
-  const size = String(mtu);
+function chainCommands(first: Leg, second: Leg, mtu: number): SwitchPlan["commands"] {
+  const [near, far] = [`${second.bridge}a`, `${second.bridge}b`];
+  const connect = (port: string, leg: Leg): SwitchPlan["commands"] => [
+    ...plugCommands({ ports: [port], channel: null, mtu, legs: [leg] }),
+    ["ip", "link", "set", "dev", port, "up"],
+  ];
   return [
-    ["ip", "link", "add", "name", ends[0], "mtu", size, "type", "veth", "peer", "name", ends[1], "mtu", size],
-    ["ip", "link", "set", "dev", ends[0], "master", first, "up"],
-    ["ip", "link", "set", "dev", ends[1], "master", second, "up"],
+    `ip link add name ${near} mtu ${mtu} type veth peer name ${far} mtu ${mtu}`.split(" "),
+    ...connect(near, first),
+    ...connect(far, second),
   ];
 }

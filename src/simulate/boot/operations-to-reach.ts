@@ -28,7 +28,7 @@ export function operationsToReach(told: readonly Host[]): Result<readonly Operat
   const first = history[0];
   const last = history.at(-1);
   if (first === undefined || last === undefined) return ok([]);
-  const strange = last.links.find(({ type }) => ["other", "bond", "vrf"].includes(type.kind));
+  const strange = last.links.find(({ type }) => ["other", "vrf"].includes(type.kind));
   if (strange !== undefined)
     return err(`\`${strange.name}\` on \`${last.id}\` is a type of interface that a script cannot create`);
   const direct = difference(bareHost(last), last);

@@ -16,8 +16,27 @@ export function ifupdownFiles(host: PlatformHost, file: ConfigurationFile): read
     enabledUnit("networking.service", "network.target", "/lib/systemd/system/networking.service"),
     enabledUnit("networking.service", "multi-user.target", "/lib/systemd/system/networking.service"),
     plainFile(unitPath("networking.service.d/order.conf"), NETWORKING_ORDER),
+    programFile(SYSFS_PROGRAM, WRITABLE_INTERFACES),
+    plainFile(
+      "/usr/lib/systemd/system/networking.service.d/lab.conf",
+      `[Service]\nExecStartPre=${SYSFS_PROGRAM}\n`,
+    ),
   ];
 }
+
+const SYSFS_PROGRAM = "/usr/local/lib/pointsman-lab-sysfs";
+
+/**
+ * ifupdown2 sets MTUs and some bond options through /sys. These two directories contain only the interfaces of the network namespace that
+ * mounts them (network_namespaces(7)). The rest belongs to this machine, and stays read-only.
+ */
+const WRITABLE_INTERFACES = `#!/bin/sh -e
+[ ! -w /sys/class/net/lo/mtu ] || exit 0
+mount --mkdir -t sysfs -o ro sysfs /run/lab-sysfs
+trap 'umount /run/lab-sysfs' EXIT
+mount -o remount,rw /run/lab-sysfs
+for part in class/net devices/virtual/net; do mount --bind "/run/lab-sysfs/$part" "/sys/$part"; done
+`;
 
 /** The top-level ifupdown2 file, if the fleet provides none. It includes the others. */
 export function firstInterfaces(host: PlatformHost): readonly LabFile[] {

@@ -6,6 +6,8 @@
  * Not for: creating namespaces or processes.
  * Law: the same host yields byte-identical files; nothing here runs anything.
  */
+
+export { guestPortFiles } from "./guest-ports.js";
 export { type LabFile, plainFile, programFile } from "./lab-file.js";
 export type { InstallCommand } from "./nixos-files.js";
 export { installSystem } from "./nixos-files.js";

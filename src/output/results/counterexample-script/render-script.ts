@@ -29,6 +29,10 @@ export function renderWitnessScript(state: BadState): Result<string, string> {
   const lasts = lastStages(state);
   const built: string[] = [];
   for (const [id, history] of hosts) {
+    // Its switches are plain bridges, with no partner for LACP.
+    const bond = history.at(-1)?.links.find(({ type }) => type.kind === "bond");
+    if (bond !== undefined)
+      return err(`\`${bond.name}\` on \`${id}\` is a bond, which a script cannot create`);
     const operations = operationsToReach(history.map((stage) => writeOut(stage, lasts)));
     if (!operations.ok) return operations;
     const commands = operations.value.map((each) => `at ${numbers.get(id) ?? 0} ${renderOperation(each)}`);
