@@ -3,6 +3,7 @@ import { cpus } from "node:os";
 import { join } from "node:path";
 import { plan } from "#commands/index.js";
 import { CHANGE_KINDS, writeCluster } from "./fleets/cluster.js";
+import { LINK_KINDS, writeLinkChange } from "./fleets/link-changes.js";
 import { inScratchFolder, timeMedian } from "./parts/command.js";
 import { growthOf } from "./parts/measure.js";
 
@@ -11,9 +12,9 @@ import { growthOf } from "./parts/measure.js";
  * a subset.
  */
 const BARS = [
-  { nodes: 30, maxMs: 3_000, runs: 3 },
+  { nodes: 30, maxMs: 2_000, runs: 3 },
   { nodes: 200, maxMs: 10_000, maxMiB: 512, runs: 3 },
-  { nodes: 1_000, maxMs: 60_000, runs: 1 },
+  { nodes: 1_000, maxMs: 20_000, runs: 1 },
 ];
 /** From 200 nodes on. */
 const MAX_EXPONENT = 1.3;
@@ -25,7 +26,9 @@ const sizes = IS_SMOKE
   : BARS.filter(({ nodes }) => wanted?.includes(nodes) !== false);
 const kinds = IS_SMOKE
   ? CHANGE_KINDS.slice(0, 1)
-  : CHANGE_KINDS.filter((kind) => process.env["KINDS"]?.split(",").includes(kind) !== false);
+  : [...CHANGE_KINDS, ...LINK_KINDS].filter(
+      (kind) => process.env["KINDS"]?.split(",").includes(kind) !== false,
+    );
 const document = {
   id: "B13",
   bench: "cluster",
@@ -37,10 +40,14 @@ process.stdout.write(`${JSON.stringify(document, null, 2)}\n`);
 /** @param {string} backend */
 function measure(backend) {
   const all = sizes.flatMap((bar) =>
-    inScratchFolder((folder) => {
-      writeCluster(folder, { nodes: bar.nodes, backend, kinds });
-      return kinds.map((change) => ({ change, ...measureOne(folder, change, bar) }));
-    }),
+    kinds.map((change) =>
+      inScratchFolder((folder) => {
+        const cluster = { nodes: bar.nodes, backend };
+        if (LINK_KINDS.includes(change)) writeLinkChange(folder, { ...cluster, kind: change });
+        else writeCluster(folder, { ...cluster, kinds: CHANGE_KINDS.filter((kind) => kind === change) });
+        return { change, ...measureOne(folder, change, bar) };
+      }),
+    ),
   );
   return kinds.map((change) => {
     const runs = all.filter((each) => each.change === change).map(({ change: _, ...rest }) => rest);

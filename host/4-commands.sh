@@ -112,7 +112,8 @@ run_line() {
     reset-connections:*) reset_connections "$2" ;;
     lease-renew:*) shift && lease_renew "$@" ;;
     lease-gateway:*) lease_gateway "$2" "$3" ;;
-    repeat-at-boot:* | start-timeout:*) ;;
+    cutover-end:*) shift && announce "$@" ;;
+    cutover-begin:* | repeat-at-boot:* | start-timeout:*) ;;
     sysctl:*)
       case $3 in net.ipv6.conf.*) [ -d /proc/sys/net/ipv6 ] || return 0 ;; esac # under ipv6.disable=1 there is nothing to set
       sysctl_path "${3%%=*}" && say "${3#*=}" >"$path" ;;

@@ -109,7 +109,7 @@ added_again() { sed -n "s/^ip${TAB}link${TAB}add.*${TAB}name$TAB\([^$TAB]*\).*/\
 # Facts record neither address order nor the node. These lines run after the facts are restored, and are idempotent.
 node_again() {
   case $1 in
-    ip-batch) try_line "$@" || : ;;
+    ip-batch | cutover-end) try_line "$@" || : ;;
     node-* | etcd-* | kubeadm-* | reset-connections) try_line "$@" ;;
   esac
 }
@@ -244,7 +244,7 @@ take_back() {
     armed) ;;
     switched | confirmed)
       [ ! -s "$R/persist" ] || (set +f && set -- "${R%-p[0-9]*}"-p*/forward "${R%-p[0-9]*}"-p*/revert && set -f && hide_ports "$@") 2>/dev/null
-      each_line "$R/revert" try_line && ipv6_back && settled || level=2 ;;
+      run_lines "$R/revert" && ipv6_back && settled || level=2 ;;
     *) level=2 ;;
   esac
   [ "$level" = 1 ] || { second_level && { each_line "$R/revert" node_again || problem=$out; }; }

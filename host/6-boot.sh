@@ -60,7 +60,7 @@ booted() {
   say booted
 }
 has_addresses_of_before() { [ -z "$(missing "$before" "$(view)" | grep "^2$TAB")" ]; }
-repeat_line() { case $1 in ip | ip-batch | bridge | sysctl | node-unit) try_line "$@" || say "note $out" ;; esac; }
+repeat_line() { case $1 in ip | ip-batch | cutover-end | bridge | sysctl | node-unit) try_line "$@" || say "note $out" ;; esac; }
 # networkd also gets the new configuration only in the last step. Until then, it would drop the steps' additions whenever the carrier
 # returns. So tell it once to keep them, while the kernel still matches its files.
 spare_from_networkd() {

@@ -8,6 +8,8 @@ checked_line() {
     reset-connections:2) ! are_addresses "$2" || return 0 ;;
     lease-renew:*) checked_lease_line "$@"; return ;;
     lease-gateway:3) link=$2 && find_script_client; return ;;
+    cutover-begin:1) return 0 ;;
+    cutover-end:*) case $* in */*) ;; *) return 0 ;; esac ;;
     repeat-at-boot:1) services=no && empty "$R/repeats"; return ;;
     start-timeout:2)
       case $2 in 0* | *[!0-9]* | ??????*) trouble="line $n: expected seconds from 1 to 99999, found \`$2\`"; return 1 ;; esac

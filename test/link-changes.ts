@@ -67,17 +67,7 @@ export const CARDS = { e0: "02:00:00:00:00:10", e1: "02:00:00:00:00:11", e2: "02
 
 /** A fleet of `node` and `desk`, which stay connected by `e0` whatever else the stanzas say. */
 export function filesOf(before: readonly string[], after: readonly string[], role = "node"): Files {
-  const text = (stanzas: readonly string[]): string =>
-    stanzas
-      .map((stanza) => {
-        const [name, lines = ""] = stanza.split(": ");
-        return `auto ${name}\niface ${name}\n${lines
-          .split("; ")
-          .map((line) => `  ${line}\n`)
-          .join("")}`;
-      })
-      .join("");
-  const [own, desk] = ["e0: address 10.0.1.11/24", text(["e0: address 10.0.1.2/24"])];
+  const [own, desk] = ["e0: address 10.0.1.11/24", interfacesOf(["e0: address 10.0.1.2/24"])];
   return {
     "pointsman.yaml": `version: 1
 name: links
@@ -89,8 +79,8 @@ invariants:
   - { flow: { from: any, to: node }, expect: free, why: a gap is fine }
   - { flow: { from: node, to: any }, expect: free, why: a gap is fine }
 `,
-    "before/node": text([own, ...before]),
-    "after/node": text([own, ...after]),
+    "before/node": interfacesOf([own, ...before]),
+    "after/node": interfacesOf([own, ...after]),
     "before/desk": desk,
     "after/desk": desk,
   };
@@ -100,4 +90,17 @@ invariants:
 export function planLinkChange(name: keyof typeof LINK_CHANGES): PlanResult {
   const [before, after] = LINK_CHANGES[name];
   return planFiles(filesOf(before, after));
+}
+
+/** An `interfaces` file from stanzas of the form `NAME: LINE; LINE`. */
+export function interfacesOf(stanzas: readonly string[]): string {
+  return stanzas
+    .map((stanza) => {
+      const [name, lines = ""] = stanza.split(": ");
+      return `auto ${name}\niface ${name}\n${lines
+        .split("; ")
+        .map((line) => `  ${line}\n`)
+        .join("")}`;
+    })
+    .join("");
 }

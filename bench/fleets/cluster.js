@@ -2,7 +2,14 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** A node's settings before any change. The router has all of these gateway addresses. */
-const BEFORE = { network: 10, length: 20, gateway: 1, mtu: 1500, hasOtherBackend: false, isBridged: false };
+export const BEFORE = {
+  network: 10,
+  length: 20,
+  gateway: 1,
+  mtu: 1500,
+  hasOtherBackend: false,
+  isBridged: false,
+};
 
 /** The settings after each kind of change. */
 const CHANGES = {
@@ -54,7 +61,7 @@ function routerText({ mtu }) {
  * @param {number} index
  * @param {typeof BEFORE} facts
  */
-function addressOf(index, { network }) {
+export function addressOf(index, { network }) {
   const place = index + 10;
   return `10.${network}.${Math.floor(place / 250)}.${(place % 250) + 1}`;
 }
@@ -84,7 +91,7 @@ function nodeText(index, facts) {
  * @param {typeof BEFORE} facts
  * @param {string} backend
  */
-function k3sText(index, facts, backend) {
+export function k3sText(index, facts, backend) {
   const joins = index === 0 ? "cluster-init: true" : `server: https://${addressOf(0, facts)}:6443`;
   const other = backend === "vxlan" ? "host-gw" : "vxlan";
   const ofServer = index < SERVERS ? `flannel-backend: ${facts.hasOtherBackend ? other : backend}\n` : "";
@@ -95,7 +102,7 @@ function k3sText(index, facts, backend) {
  * @param {readonly string[]} names
  * @param {string} backend
  */
-function fleetText(names, backend) {
+export function fleetText(names, backend) {
   const hosts = names.map(
     (name) =>
       `  ${name}:\n    role: node\n    os: ubuntu\n    configuration:\n      - netplan: ${name}.yaml\n      - k3s: ${name}-k3s.yaml\n`,

@@ -38,6 +38,8 @@ export interface Host extends FileFacts {
   readonly etcdHealth?: EtcdHealth;
   /** Only in the stages of a plan in which that member is moving to a new address. */
   readonly etcdMove?: EtcdMove;
+  /** Only in the stages of a plan that lie in a declared gap. */
+  readonly isInCutover?: true;
   /** The cluster ports on which it listens for other hosts; missing if there are none or they were not scanned. */
   readonly listening?: readonly number[];
   /** The programs that kubeadm has set up on it; missing if there are none or they were not read. Plans store them only for unusual ports. */

@@ -219,6 +219,7 @@ export { type BootResult, bootHost } from "./kernel/boot.js";
 export { isLeasedDefault, isMereDoubt } from "./kernel/boot-leases.js";
 export { sayWay } from "./kernel/boot-messages.js";
 export { areDefaultVlans, DEFAULT_PORT_VLANS, vlansUnder } from "./kernel/bridge-vlans.js";
+export { isOfCutover } from "./kernel/cutover.js";
 export { isOfEtcd, isRestart } from "./kernel/etcd-member.js";
 export { lookUpGateway } from "./kernel/fib-check.js";
 export { scopeNumber } from "./kernel/fib-lookup.js";

@@ -83,6 +83,7 @@ export type Operation =
       readonly isSelf: boolean;
     }
   | EtcdOperation
+  | CutoverOperation
   /** An address goes behind all others of its link, and the routes that go with it come back: one batch, so that it is away for a moment only. */
   | { readonly kind: "address-last"; readonly address: Address; readonly routes: readonly Route[] }
   /**
@@ -108,6 +109,12 @@ export type Operation =
     }
   /** `sysctl -w net.ipv4.KEY=VALUE`; the key is written without `net.ipv4.`. */
   | { readonly kind: "sysctl"; readonly key: string; readonly value: number };
+
+/** The operations between these two cut the host off, and therefore run as one batch. */
+export type CutoverOperation =
+  | { readonly kind: "cutover-begin" }
+  /** `links` announce their addresses by gratuitous ARP. `awaitsOwner`: the gap of the pods lasts until the next `owner-acts`. */
+  | { readonly kind: "cutover-end"; readonly links: readonly LinkName[]; readonly awaitsOwner: boolean };
 
 /** What the operator does to a host's etcd member; it changes no packet's path. */
 export type EtcdOperation =

@@ -118,7 +118,8 @@ function bootOf({ ends: { before }, plan }: ReadyPlan): readonly Words[] {
 }
 
 /** A process costs 50 ms there. */
-function inBatches(commands: readonly Words[]): string {
+function inBatches(lines: readonly Words[]): string {
+  const commands = lines.filter(([program]) => !program?.startsWith("cutover-"));
   const isPlain = (words: Words | undefined): boolean => words?.[0] === "ip" && words[1] !== "-6";
   return commands
     .map((words, at) => {

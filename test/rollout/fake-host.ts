@@ -30,7 +30,17 @@ export interface FakeAnswer {
 /** State added by other software. It blocks no change and survives all of them. */
 export const JOINED = "net.test.joined";
 
-const PROGRAMS = ["ip", "ip-batch", "repeat-at-boot", "bridge", "sysctl", "service-stop", "service-start"];
+const PROGRAMS = [
+  "ip",
+  "ip-batch",
+  "cutover-begin",
+  "cutover-end",
+  "repeat-at-boot",
+  "bridge",
+  "sysctl",
+  "service-stop",
+  "service-start",
+];
 const RECORD_VERBS = ["switch", "check", "extend", "confirm", "revert", "recall", "release"];
 const LIVE: readonly RecordState[] = ["armed", "switching", "switched"];
 

@@ -76,6 +76,8 @@ function describeOperation(operation: Operation): string {
       return `neighbour-delete ${formatIPv4(operation.ip)} dev ${operation.link}`;
     case "neighbour-flush":
       return `neighbour-flush ${operation.link ?? "all"}`;
+    case "cutover-begin":
+    case "cutover-end":
     case "route-cache-flush":
       return operation.kind;
     case "fdb-flush":

@@ -1,6 +1,7 @@
 import {
   type EtcdOperation,
   type FdbEntry,
+  isOfCutover,
   isOfEtcd,
   type LinkName,
   type Neighbour,
@@ -37,7 +38,7 @@ function batchOf({ address, routes }: Extract<Operation, { kind: "address-last" 
 }
 
 /** Operations that do not map to exactly one command. */
-type Special = EtcdOperation["kind"] | "owner-acts" | "address-last";
+type Special = EtcdOperation["kind"] | "owner-acts" | "address-last" | `cutover-${string}`;
 
 /**
  * The arguments of the same command, for running it without a shell; null if the operation is not a single command.
@@ -47,6 +48,7 @@ type Special = EtcdOperation["kind"] | "owner-acts" | "address-last";
 export function operationWords(operation: Operation): readonly [string, ...string[]] | null {
   if (isOfEtcd(operation) || operation.kind === "owner-acts" || operation.kind === "address-last")
     return null;
+  if (isOfCutover(operation)) return null;
   const [program = "ip", ...rest] = wordsOf(operation).map(String);
   return [program, ...rest];
 }
@@ -55,8 +57,22 @@ export function operationWords(operation: Operation): readonly [string, ...strin
 export function operationCommands(operation: Operation): readonly (readonly [string, ...string[]])[] {
   if (operation.kind === "address-last")
     return batchOf(operation).map(([, ...rest]) => ["ip", ...rest.map(String)]);
+  if (operation.kind === "cutover-end") return operation.links.flatMap(announce);
   const words = operationWords(operation);
   return words === null ? [] : [words];
+}
+
+/**
+ * Gratuitous ARP without `arping`: setting the broadcast address counts as a new MAC address, which `arp_notify` announces
+ * (net/core/rtnetlink.c, do_setlink; net/ipv4/devinet.c, inetdev_event).
+ */
+function announce(link: string): readonly (readonly [string, ...string[]])[] {
+  const key = `net.ipv4.conf.${link.replaceAll(".", "/")}.arp_notify`;
+  return [
+    ["sysctl", "-w", `${key}=1`],
+    ["ip", "link", "set", "dev", link, "broadcast", "ff:ff:ff:ff:ff:ff"],
+    ["sysctl", "-w", `${key}=0`],
+  ];
 }
 
 function wordsOf(operation: Exclude<Operation, { kind: Special }>): Words {

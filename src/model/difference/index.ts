@@ -6,6 +6,7 @@
  * Law: the operations, applied to the first state, give the second.
  */
 
+export { type CutoverSpan, cutoverOf, findCutLinks, withCutover } from "./cutover.js";
 export { type Difference, findDifference } from "./difference.js";
 export { findWay, findWayBetween } from "./etcd-operations.js";
 export { findIpv6Difference, type Ipv6Side } from "./ipv6-difference.js";

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
+import { isOfCutover } from "#model/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { renderAction } from "#plan/steps/index.js";
 import { filesOf, planLinkChange } from "../../../test/link-changes.js";
@@ -9,9 +10,11 @@ import { viewOf } from "../../../test/plan-view.js";
 function commandsOf({ file, outcome }: PlanResult, way: "forward" | "back" = "forward"): readonly string[] {
   if (file === null) return ["why" in outcome ? `${outcome.kind}: ${outcome.why}` : outcome.kind];
   const steps = viewOf(file).phases.flatMap((phase) => phase.steps);
-  return way === "back"
-    ? steps.toReversed().flatMap(({ rollback }) => rollback.map(renderAction))
-    : steps.flatMap(({ forward }) => forward.map(renderAction));
+  const actions =
+    way === "back"
+      ? steps.toReversed().flatMap(({ rollback }) => rollback)
+      : steps.flatMap(({ forward }) => forward);
+  return actions.filter(({ operation }) => !isOfCutover(operation)).map(renderAction);
 }
 
 describe("A bond", () => {

@@ -101,7 +101,7 @@ function stopStp(state: Host, after: Host): readonly Operation[] {
 
 function changeLink(state: Host, after: Host, { old, link }: Pair): LinkPlan {
   const { name, mac, master } = link;
-  if (changesBond(state, after, name)) return leaveBond(after, { old, link });
+  if (changesBond(state, after, name)) return leaveBond(state, after, { old, link });
   const kept = attributesWhere(old, (attribute) => old.master === master || !isOfPort(attribute));
   const attributes = setAttributes(withAttributes(old, kept), link);
   const own: readonly Operation[] = [
@@ -131,11 +131,15 @@ function stayingPorts(state: Host, after: Host, bond: LinkName): readonly LinkNa
 }
 
 /** The kernel restores the MTU that the port joined with, which no state shows, so the desired MTU is always set. */
-function leaveBond(after: Host, { old, link }: Pair): LinkPlan {
+function leaveBond(state: Host, after: Host, { old, link }: Pair): LinkPlan {
   const { name, master, mtu } = link;
   // Joining its new bond takes care of it.
   if (bondOf(after, name) !== null) return NOTHING;
+  const bond = old.master === null ? null : linkOf(state, old.master);
+  // With both the port and the rest of its bond, the bridge would have a loop.
+  const givesWay = master !== null && bond?.master === master && linkOf(after, bond.name)?.master !== master;
   const first: readonly Operation[] = [
+    ...(givesWay ? [{ kind: "link-master", link: bond.name, master: null } as const] : []),
     { kind: "link-master", link: name, master: null },
     { kind: "link-mtu", link: name, mtu },
     ...(master === null ? [] : [{ kind: "link-master", link: name, master } as const]),

@@ -1,11 +1,12 @@
 import type { Host } from "../host.js";
 import { linkOf } from "../link-lookup.js";
-import type { EtcdOperation, Operation } from "../operation.js";
+import type { CutoverOperation, EtcdOperation, Operation } from "../operation.js";
 import { err, ok, type Result } from "../result.js";
 import { addAddress, deleteAddress } from "./addresses.js";
 import { setAttribute } from "./attributes.js";
 import { setMaster } from "./bridge.js";
 import { addVlans, deleteVlans } from "./bridge-vlans.js";
+import { isOfCutover, leaveCutover, markCutover } from "./cutover.js";
 import { addressesOn, type Draft, draftOf, hostOf } from "./draft.js";
 import { isOfEtcd, moveMember, restartMember } from "./etcd-member.js";
 import { appendFdbEntry, deleteFdbEntry, flushFdb } from "./fdb.js";
@@ -25,10 +26,11 @@ import { writeSysctl } from "./sysctls.js";
  */
 export function applyOperation(host: Host, operation: Operation): Result<Host, Refusal> {
   if (isOfEtcd(operation)) return moveMember(host, operation);
+  if (isOfCutover(operation)) return markCutover(host, operation);
   if (operation.kind === "owner-acts") {
     const moved = operation.etcdPeer === undefined ? ok(host) : restartMember(host, operation.etcdPeer);
     const started = moved.ok ? startNode(moved.value, operation.nodeIp) : moved;
-    return started.ok ? letOwnerAct(started.value, operation) : started;
+    return started.ok ? letOwnerAct(leaveCutover(started.value), operation) : started;
   }
   const draft = draftOf(host);
   const refusal = carryOut(draft, operation);
@@ -44,7 +46,7 @@ export function tryOperation(host: Host, operation: Operation): Host {
 /** Changes a draft by one operation of the kernel, or gives its refusal. */
 export function carryOut(
   draft: Draft,
-  operation: Exclude<Operation, EtcdOperation | { kind: "owner-acts" }>,
+  operation: Exclude<Operation, EtcdOperation | CutoverOperation | { kind: "owner-acts" }>,
 ): Refusal | null {
   switch (operation.kind) {
     case "link-add":

@@ -10,6 +10,7 @@ import { hasNetwork, networkOf } from "./address-network.js";
 import { applyOperation, carryOut } from "./apply.js";
 import { describeLeases, findUplinks, hangsOnLease, leavesByLease } from "./boot-leases.js";
 import { sayOfBoot } from "./boot-messages.js";
+import { isOfCutover } from "./cutover.js";
 import { appendLink, changeLink, type Draft, draftOf, findLink, hostOf, setSysctl } from "./draft.js";
 import { isOfEtcd } from "./etcd-member.js";
 import { linksNamed } from "./operation-links.js";
@@ -140,7 +141,12 @@ function noteRefusal(boot: Boot, step: BootStep, refusal: Refusal): void {
 
 /** All steps work on one draft, except those that need a whole host, or may be refused halfway. */
 function runOperation(boot: Boot, operation: Operation): Refusal | null {
-  if (!isOfEtcd(operation) && operation.kind !== "owner-acts" && operation.kind !== "address-last")
+  if (
+    !isOfEtcd(operation) &&
+    !isOfCutover(operation) &&
+    operation.kind !== "owner-acts" &&
+    operation.kind !== "address-last"
+  )
     return carryOut(boot.draft, operation);
   const applied = applyOperation(hostOf(boot.draft), operation);
   if (!applied.ok) return applied.error;

@@ -43,6 +43,8 @@ export function linksNamed(operation: Operation): readonly LinkName[] {
     case "etcd-certificates":
     case "etcd-urls":
     case "etcd-restart":
+    case "cutover-begin":
+    case "cutover-end":
     case "owner-acts":
     case "address-last":
     case "sysctl":

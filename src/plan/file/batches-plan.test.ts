@@ -137,16 +137,10 @@ describe("The restart batches of a cluster", () => {
     },
   );
 
-  it("are used for a bridge without first searching for temporary settings, unless `live` is requested", () => {
-    const tried = (strategy: Strategy | "auto"): unknown => {
-      const { outcome } = planFiles(bridged(1), strategy);
-      return "tried" in outcome && outcome.tried.map((each) => [each.outcome, each.helped !== null]);
-    };
-    expect(tried("auto")).toEqual([
-      ["gave-up", false],
-      ["proved", false],
-    ]);
-    expect(tried("live")).toEqual([["impossible", true]]);
+  it("are the turns of nodes that are cut off, in a live plan that the file alone proves", () => {
+    const read = planOf(bridged(3, 1), "live");
+    expect(read.plan.phases.map(({ steps }) => steps.length)).toEqual([1, 1, 1, 1]);
+    expect(reprovePlan(read).kind).toBe("proved");
   });
 
   it("are refused if two of three servers have etcd", () => {

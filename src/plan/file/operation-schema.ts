@@ -214,6 +214,8 @@ const simulated = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("neighbour-delete"), link: name, ip, isProxy: z.boolean() }),
   z.strictObject({ kind: z.literal("neighbour-flush"), link: name.nullable() }),
   z.strictObject({ kind: z.literal("route-cache-flush") }),
+  z.strictObject({ kind: z.literal("cutover-begin") }),
+  z.strictObject({ kind: z.literal("cutover-end"), links: z.array(name), awaitsOwner: z.boolean() }),
   z.strictObject({ kind: z.literal("fdb-append"), entry: fdbEntry }),
   z.strictObject({ kind: z.literal("fdb-delete"), entry: fdbEntry }),
   z.strictObject({ kind: z.literal("fdb-flush"), link: name }),

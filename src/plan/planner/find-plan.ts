@@ -43,6 +43,7 @@ import { describeClusterLosses, isOfCluster, needsFullStop } from "./refuse-for-
 import { podLifeUnder } from "./running-pods.js";
 import { settleEnds } from "./settle-ends.js";
 import { findTouchedLease } from "./settle-leases.js";
+import { takeTurns } from "./take-turns.js";
 import { tryLeases } from "./try-leases.js";
 
 /** A change between two networks that both passed their checks. */
@@ -96,8 +97,14 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
   const others = findOtherCni(found.changes);
   if (others.length > 0) return refused(describeOtherCni(others));
   const change: NetworkChange = { before, after, changes: found.changes, measured: task.measured ?? [] };
+  return takeTurns(change, task, (each) => orderChange(task, each));
+}
+
+/** Rates the flows of a change, and searches for its phases. */
+function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
+  const { before, after } = change;
   const pods = podLifeUnder(task.strategies);
-  const asked = { ...task, before, after, target: task.after, changes: found.changes, pods };
+  const asked = { ...task, before, after, target: task.after, changes: change.changes, pods };
   const rated = rateMeasured(asked);
   const atEnds = refuseEnds(asked, rated);
   if (atEnds !== null)
@@ -114,7 +121,7 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
   const tried = planChange({
     ...task,
     before,
-    changes: found.changes,
+    changes: change.changes,
     rate: rated.rate,
     prove: observed(buildProve(rated, budget)),
     foresee: buildForesee(rated),

@@ -94,6 +94,7 @@ function answer(
     connectionsOf,
     clusterFlows,
     mayOverstate,
+    mayPause: (flow) => rated.rate(flow).stated !== "delivered",
     labels: moved,
     ...(rated.moves.byOldIp.size === 0 ? {} : { hostFlowsOf: (flow) => findHostFlows(rated, flow) }),
     ...(classes === null ? {} : { classes }),

@@ -144,5 +144,5 @@ function goBack(host: HostId, forward: readonly Host[]): HostChange | null {
 function isSame(host: Host, other: Host): boolean {
   const order = ({ addresses }: Host): string =>
     addresses.map(({ link, ip, isSecondary }) => `${link} ${ip} ${isSecondary}`).join();
-  return order(host) === order(other) && holdsTarget(host, other);
+  return !host.isInCutover && !other.isInCutover && order(host) === order(other) && holdsTarget(host, other);
 }

@@ -1,5 +1,6 @@
-import { findWayBetween, keepSecondaries } from "#model/difference/index.js";
+import { findWayBetween, keepSecondaries, withCutover } from "#model/difference/index.js";
 import {
+  applyAll,
   applyOperation,
   cached,
   factsOfService,
@@ -120,10 +121,22 @@ function leave(ways: readonly Way[], stages: readonly Host[], place: number): Le
   for (const find of ways)
     for (let to = place - 1; to >= 0; to -= 1) {
       const earlier = stages[to];
-      const operations = from && earlier && find(from, earlier);
-      if (operations) return { operations, to };
+      const operations = from && earlier && !earlier.isInCutover && find(from, earlier);
+      if (!operations) continue;
+      const hasGap = stages.slice(to, place).some(({ isInCutover }) => isInCutover);
+      return { operations: hasGap ? asCutover(from, operations) : operations, to };
     }
   return null;
+}
+
+const CUTOVERS = new WeakMap<readonly Operation[], readonly Operation[]>();
+
+/** A cutover is rolled back by another one, straight to the stage before it. */
+function asCutover(from: Host, operations: readonly Operation[]): readonly Operation[] {
+  return cached(CUTOVERS, operations, () => {
+    const stages = [from, ...(applyAll(from, operations) ?? [])];
+    return withCutover({ operations, stages }).operations;
+  });
 }
 
 /** Cached, because the rollback proof and the plan file need the same steps. */

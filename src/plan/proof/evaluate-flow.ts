@@ -1,9 +1,11 @@
 import type { Recollection, Requirement } from "#model/index.js";
 import {
+  type FlowKey,
   type FlowKind,
   type FlowOutcome,
   startWalk,
   type Verdict,
+  type Walk,
   type World,
   walkFlow,
 } from "#simulate/dataplane/index.js";
@@ -12,6 +14,7 @@ import { enumerateFlow, type ProofBudget } from "./enumerate.js";
 import { buildGrade, type Grade, gradeVerdict, isExit } from "./grade.js";
 import { narrowWorld } from "./graph/narrow-world.js";
 import { isShownByEnds, type OverApproximation } from "./graph/over-approximation.js";
+import type { PhaseProblem } from "./phase.js";
 import type { Relation } from "./relation.js";
 import { isDeliveredByUnion } from "./union-graph.js";
 
@@ -19,6 +22,7 @@ import { isDeliveredByUnion } from "./union-graph.js";
 export interface Related {
   readonly world: World;
   readonly relation: Relation | null;
+  readonly mayPause?: PhaseProblem["mayPause"] | undefined;
 }
 
 /** One flow's outcomes in all states. */
@@ -122,8 +126,8 @@ function evaluateByWalks(
 
 /** Visits outcomes up to the budget, and keeps the hazard with the fewest stages from the first thousand walks. */
 function enumerateVerdicts(
-  { world, relation }: Related,
-  { key: asked, demand }: FlowKind<Requirement>,
+  { world, relation, mayPause }: Related,
+  { key: asked, demand, flow }: FlowKind<Requirement>,
   budget: ProofBudget,
 ): EvaluatedFlow & { readonly left: number } {
   const verdicts = new Set<Verdict>();
@@ -134,12 +138,15 @@ function enumerateVerdicts(
   const relate = (outcome: FlowOutcome): FlowOutcome | null => relation?.relate(asked, outcome) ?? null;
   const known = relation === null ? (outcome: FlowOutcome): FlowOutcome => outcome : relate;
   const grade = buildGrade(world, key, demand);
+  const mayStop = demand !== "lost" && world.layer2Varying.length > 0 && mayPause?.(flow) === true;
+  const gradeWalk = (walk: Walk, outcome: FlowOutcome): Grade =>
+    mayStop && isInGap(walk, asked, outcome) ? "good" : grade(outcome);
   const isComplete = enumerateFlow(world, key, budget, (walked, walk) => {
     const outcome = known(walked);
     if (outcome === null) return false;
     verdicts.add(outcome.verdict);
     const memories = [...walk.recalled.values()].filter((memory) => memory !== null);
-    const graded = isForgiven(demand, memories) ? "good" : grade(outcome);
+    const graded = isForgiven(demand, memories) ? "good" : gradeWalk(walk, outcome);
     if (graded === "good" || (graded === "unknown" && unknown !== null)) return false;
     const stages = new Map(walk.support.map((host) => [host, walk.stageOf[host] ?? 0]));
     const { verdict } = outcome;
@@ -157,6 +164,19 @@ function enumerateVerdicts(
  */
 function isForgiven(requirement: Requirement, memories: readonly Recollection[]): boolean {
   return requirement === "free" && memories.length > 0;
+}
+
+/**
+ * Whether a cutover explains the outcome. A host's gap may lose any packet that needs the host. But it does not excuse a loop or an
+ * unknown between other hosts, as when its bridge has two uplinks for a moment.
+ */
+function isInGap({ world, support, stageOf }: Walk, { to }: FlowKey, outcome: FlowOutcome): boolean {
+  const { verdict, path, back } = outcome;
+  const isCutOff = (host: number): boolean =>
+    world.hosts[host]?.stages[stageOf[host] ?? 0]?.host.isInCutover === true;
+  const cutOff = support.filter(isCutOff);
+  if (verdict !== "loop" && verdict !== "unknown") return cutOff.length > 0;
+  return [...path, ...back, ...(world.owners.get(to) ?? [])].some((host) => cutOff.includes(host));
 }
 
 /** Measures how hard a counterexample is to read. One without memories is also easier to avoid. */

@@ -15,6 +15,8 @@ export interface PhaseProblem {
    * deterministic.
    */
   readonly demandOf: (flow: Flow) => Requirement | null;
+  /** Whether a flow may be lost while a host that it depends on is in a cutover. By default none may. */
+  readonly mayPause?: (flow: Flow) => boolean;
   /** Destinations that no host owns; each represents all addresses in the same prefixes. */
   readonly outside?: readonly IPv4[];
   /** Also checks flows with full-size packets; needed if MTUs differ. */

@@ -1,4 +1,4 @@
-import { findWay } from "#model/difference/index.js";
+import { cutoverOf, findWay } from "#model/difference/index.js";
 import type { Cluster, HostId, Snapshot } from "#model/index.js";
 import type { Foresee, HostChange, PhaseCounterexample, Prove, Search, Strategy } from "./phases/plan.js";
 import { planPeerBatches, withPeers } from "./strategies/etcd-peers.js";
@@ -9,7 +9,7 @@ import { buildEndRequirements, type RateFlow, stageChange } from "./strategies/r
 import { planBatches } from "./strategies/rolling-batches.js";
 import { checkSettings } from "./strategies/settings-batches.js";
 import { startLast } from "./strategies/start-last.js";
-import { enslavesOnlyLink } from "./temporary-settings/only-link.js";
+import { orderTurns } from "./strategies/turns.js";
 import { searchLegs } from "./temporary-settings/search-legs.js";
 import { seekTemporarySettings } from "./temporary-settings/seek-temporary-settings.js";
 import type {
@@ -108,8 +108,8 @@ function tryStrategy<P, W extends WalkedCounterexample>(
   const search = searchStrategy(problem, strategy, changes, evaluator);
   const plain = { strategy, refusal: null, search: admitGaps(search, strategy), helped: null };
   if (search.kind !== "impossible" || helpers === undefined) return plain;
-  if (isLeftToNext(problem, strategy))
-    return { ...plain, search: { ...search, kind: "gave-up", why: NO_SECOND_WAY } };
+  // Temporary settings are for changes without a gap.
+  if (changes.some(cutoverOf)) return plain;
   const sought = seekTemporarySettings({
     before,
     changes,
@@ -120,20 +120,6 @@ function tryStrategy<P, W extends WalkedCounterexample>(
   });
   const helped = sought.effort;
   return { ...plain, search: sought.search ?? admitCut(plain.search, helped), helped };
-}
-
-const NO_SECOND_WAY =
-  "no order is safe while a host's only interface joins a bridge or bond; `--strategy live` also tries temporary settings";
-
-/** The search for temporary settings would exhaust its budget on such a change, so it runs only if no other strategy is left. */
-function isLeftToNext<P, W extends WalkedCounterexample>(
-  problem: PlanProblem<P, W>,
-  strategy: Strategy,
-): boolean {
-  const { strategies, changes, before } = problem;
-  if (strategy !== "live" || !enslavesOnlyLink(changes, before.segments)) return false;
-  const later = strategies.slice(strategies.indexOf(strategy) + 1);
-  return later.some((next) => refuseStrategy(problem, next) === null);
 }
 
 /** If suggested temporary settings remain untried, finding no order does not mean that no plan exists. */
@@ -172,7 +158,8 @@ function searchStrategy<P, W extends WalkedCounterexample>(
       const restartBatches =
         strategy === "rolling-stop" ? planBatches(own, clusters) : { clauses: [], phases: 1 };
       const peers = strategy === "full-stop" ? [] : planPeerBatches(own, clusters, strategy);
-      return { given: [...restartBatches.clauses, ...peers], minPhases: restartBatches.phases };
+      const turns = orderTurns({ before, clusters, strategy, changes: own }).map((each) => [each]);
+      return { given: [...restartBatches.clauses, ...peers, ...turns], minPhases: restartBatches.phases };
     },
     prove: withPeers(evaluator.prove, { clusters, strategy, rate: evaluator.rate }),
     foresee,

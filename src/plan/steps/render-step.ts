@@ -23,6 +23,8 @@ export function renderSteps(start: Host, operations: readonly Operation[]): read
  * @example renderAction(move) // "# by hand: move the switch port of `eth0` on `n1` to segment `infra`"
  */
 export function renderAction(action: Action): string {
+  if (action.kind === "shell" && action.commands.length === 0)
+    return `# cutover: the batch ${action.operation?.kind === "cutover-begin" ? "begins" : "ends"}`;
   if (action.kind === "shell") return action.commands.map(shellCommand).join(" && ");
   if (action.kind === "second-restart")
     return `# ${action.unit}: restart again once the Node shows ${formatIPv4(action.nodeIp)}, to enforce network policies`;

@@ -7,5 +7,8 @@ after:
     links:
       e0: { master: br0, addresses: [] }
       br0: { type: bridge, mac: "02:00:00:00:00:01", addresses: [10.0.0.2/24] }
+invariants:
+  - { from: a, to: 10.0.0.2, expect: delivered, why: no gap is allowed }
 helpers: []
+strategies: [live]
 expect: { result: impossible, witness: { hosts: [h] } }

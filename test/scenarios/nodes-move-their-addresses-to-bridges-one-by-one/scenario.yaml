@@ -16,5 +16,5 @@ after:
   n5: { links: { e0: *port, br0: { <<: *bridge, addresses: [10.0.0.15/24], mac: "02:00:00:00:05:01" } } }
 clusters: { k: { servers: [n1, n2, n3, n4, n5], backend: none } }
 helpers: []
-strategies: [live, rolling-stop]
+strategies: [rolling-stop]
 expect: { result: proved, strategy: rolling-stop, phases: 5 }

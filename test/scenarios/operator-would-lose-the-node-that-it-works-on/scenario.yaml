@@ -9,6 +9,8 @@ after:
       br0: { type: bridge, mac: "02:00:00:00:00:01", addresses: [10.0.0.2/24] }
 clusters: { k: { servers: [h], backend: none } }
 operator: desk
+invariants:
+  - { from: desk, to: 10.0.0.2, expect: delivered, why: no gap is allowed }
 helpers: []
 strategies: [full-stop]
 expect: { result: impossible, witness: { flow: desk 10.0.0.2, hosts: [h] } }

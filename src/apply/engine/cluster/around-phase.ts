@@ -114,7 +114,10 @@ async function inspectSpare(run: RunContext, phase: RunPhase): Promise<readonly 
 function downIn(run: RunContext, phase: RunPhase): readonly HostId[] {
   if (phase.isGuarded) return phase.steps.map(({ host }) => host);
   const stopped = run.program.strategy === "rolling-stop" ? stoppedIn(run, phase) : [];
-  return [...new Set([...restartedIn(phase), ...stopped])];
+  const cutOff = phase.steps.filter(({ forward }) =>
+    forward.some(([program]) => program === "cutover-begin"),
+  );
+  return [...new Set([...restartedIn(phase), ...stopped, ...cutOff.map(({ host }) => host)])];
 }
 
 type Release = Pick<HostStep, "host" | "released">;

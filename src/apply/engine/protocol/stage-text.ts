@@ -29,6 +29,7 @@ const PROGRAMS: readonly string[] = [
     "etcd-certified",
   ],
   ...["kubeadm-snapshot", "kubeadm-certify", "kubeadm-move", "kubeadm-cluster"],
+  ...["cutover-begin", "cutover-end"],
 ];
 
 /**

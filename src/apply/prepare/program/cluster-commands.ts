@@ -29,6 +29,8 @@ export interface NodeStep {
 export function kernelCommands(action: Action): readonly CommandWords[] {
   if (action.kind === "service" && isRenewal(action.operation))
     return leaseCommands(action.host.routes, action.operation.expected.routes);
+  if (action.operation?.kind === "cutover-begin") return [["cutover-begin"]];
+  if (action.operation?.kind === "cutover-end") return [["cutover-end", ...action.operation.links]];
   const pods = podMtuSetBy(action.operation);
   if (pods !== null) return [["node-cni", String(pods.mtu), pods.bridge]];
   const commands = action.kind === "shell" ? action.commands : [];

@@ -1,4 +1,11 @@
-import { type Address, hasRole, hostId, isContainerNetworkLink, sshTarget } from "#model/index.js";
+import {
+  type Address,
+  hasRole,
+  hostId,
+  isContainerNetworkLink,
+  isOfCutover,
+  sshTarget,
+} from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { shellCommand, shellQuote, singleQuote } from "#model/text/index.js";
 import type { MarkedAction } from "#plan/file/index.js";
@@ -80,7 +87,8 @@ export class RunbookLogins {
   /** Records a host's commands and splits them into sessions. If an address is removed, the remaining commands use a different one. */
   carryOut(host: HostView, commands: readonly MarkedAction[], phase: PhaseView | null): readonly LoginPart[] {
     const shell = this.rootShell(host);
-    const whole = [{ shell, commands, endsItself: false }];
+    const hasCutover = commands.some(({ operation }) => isOfCutover(operation));
+    const whole = [{ shell, commands, endsItself: hasCutover }];
     const before = this.#held.get(host.name) ?? new Set();
     const after = addressesAfter(before, commands);
     this.#held.set(host.name, after);
@@ -97,7 +105,7 @@ export class RunbookLogins {
     const added = commands.findIndex(
       ({ operation }) => operation?.kind === "address-add" && formatIPv4(operation.address.ip) === next,
     );
-    if (added > removed) return [{ shell, commands, endsItself: true }];
+    if (added > removed || hasCutover) return [{ shell, commands, endsItself: true }];
     return [
       { shell, commands: commands.slice(0, removed), endsItself: false },
       { shell: this.rootShell(host), commands: commands.slice(removed), endsItself: false },
@@ -174,13 +182,13 @@ function addressesAfter(before: ReadonlySet<string>, actions: readonly Action[])
 }
 
 /** An address that is moved to the end disappears briefly and will soon be removed, so the login stops using it too. */
-function deletedBy(operation: Action["operation"]): readonly Pick<Address, "ip" | "length">[] {
+function deletedBy(operation: Action["operation"]): readonly Pick<Address, "ip" | "length" | "link">[] {
   if (operation?.kind === "address-last") return [operation.address];
   return operation?.kind === "address-delete" ? [operation] : [];
 }
 
-function cidrOf({ ip, length }: Pick<Address, "ip" | "length">): string {
-  return `${formatIPv4(ip)}/${length}`;
+function cidrOf({ ip, length, link }: Pick<Address, "ip" | "length" | "link">): string {
+  return `${formatIPv4(ip)}/${length} ${link}`;
 }
 
 function ipsOf(addresses: ReadonlySet<string>): ReadonlySet<string> {

@@ -1,10 +1,11 @@
 import { oneLine } from "#model/text/index.js";
-import { orderSteps, type RunStep } from "#plan/file/index.js";
+import { type MarkedAction, orderSteps, type RunStep } from "#plan/file/index.js";
 import { type Action, forBusybox, inRunOrder, renderAction, shellAction } from "#plan/steps/index.js";
 import { placedInstruction } from "../manual-steps.js";
 import { escapeMarkdown } from "../markdown.js";
 import type { HostView, PhaseView, PlanView } from "../plan-view.js";
 import { commentTemporarySetting } from "../temporary-setting-text.js";
+import { renderLines } from "./cutover.js";
 import type { LoginPart, RunbookPage } from "./logins.js";
 import { hostOf, unitOf } from "./members.js";
 import { renumberedServers } from "./renumbering.js";
@@ -63,7 +64,7 @@ function renderStep({ plan, logins }: RunbookPage, { step, phase, index, isStopp
     isRolling ? [service("stop"), ...actions, service("start")] : actions;
   const parts = logins.carryOut(host, inRunOrder(step.forward, plan.strategy), phase);
   const timer = (actions: readonly Action[], phases: number): readonly string[] => {
-    const lines = around(actions).map((action) => renderOn(host, action));
+    const lines = renderLines(host, around(actions), (action) => renderOn(host, action), true);
     return planRollback(lines, index + 1, phases * MINUTES_A_PHASE * 60);
   };
   if (step.forward.every(isOfSettings)) return renderScripts(plan, step, parts, []);
@@ -120,17 +121,19 @@ function renderScripts(
 ): string {
   const host = hostOf(plan, step.host);
   const parts: string[] = [];
+  const render = (action: MarkedAction): string =>
+    `${renderOn(host, action)}${commentTemporarySetting(action, plan.helpers)}`;
   let head = first;
   for (const { shell, commands, endsItself } of logins) {
-    let script = head;
+    let actions: MarkedAction[] = [];
     const endScript = (): void => {
+      const script = [...head, ...renderLines(host, actions, render)];
       if (script.length > 0) parts.push(block(hereDocument(shell, endsItself ? goOnAlone(script) : script)));
-      script = [];
+      [head, actions] = [[], []];
     };
-    head = [];
     for (const command of commands) {
       if (isScripted(command)) {
-        script = [...script, `${renderOn(host, command)}${commentTemporarySetting(command, plan.helpers)}`];
+        actions.push(command);
         continue;
       }
       endScript();

@@ -1,5 +1,6 @@
 import type { Gap } from "#plan/file/index.js";
 import { findMasqueradeGaps, findRemovedAddressGaps } from "./address-gaps.js";
+import { findCutoverGaps } from "./cutover-gaps.js";
 import { findDnsGaps } from "./dns-gaps.js";
 import { findGuestGaps } from "./guest-gaps.js";
 import { findMtuGaps, findPodMtuGaps } from "./mtu-gaps.js";
@@ -9,6 +10,7 @@ import { findStpGaps } from "./stp-gaps.js";
 
 /** One function for each cause. */
 const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
+  findCutoverGaps,
   findMtuGaps,
   findPodMtuGaps,
   findRemovedAddressGaps,

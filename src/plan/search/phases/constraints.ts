@@ -5,6 +5,8 @@ import { type Arrow, Schedule } from "./schedule.js";
 export interface Mover {
   readonly host: HostId;
   readonly operations: number;
+  /** The operations from stage `from` to stage `to` share a phase. */
+  readonly together?: Omit<HostRange, "host"> | null;
 }
 
 /** A host in a stage. */
@@ -73,7 +75,12 @@ export function solve(given: {
   readonly maxSteps: number;
 }): Layering | "impossible" | "gave-up" {
   const starts = numberOperations(given.movers);
-  const numberOf = ({ host, stage }: HostStage): number => (starts.get(host) ?? 0) + stage - 1;
+  const together = new Map(given.movers.map((mover) => [mover.host, mover.together]));
+  // An operation that waits for nothing is in the phase of the one before it, so the first can stand for all.
+  const numberOf = ({ host, stage }: HostStage): number => {
+    const span = together.get(host);
+    return (starts.get(host) ?? 0) + (span && span.from < stage && stage <= span.to ? span.from : stage - 1);
+  };
   const clauses = given.clauses.map((clause) =>
     clause.map(({ first, second }): Arrow => [numberOf(first), numberOf(second)]),
   );

@@ -1,3 +1,4 @@
+import { cutoverOf } from "#model/difference/index.js";
 import type { HostId } from "#model/index.js";
 import { type HostRange, type Layering, type Mover, type Precedence, solve } from "../phases/constraints.js";
 import type {
@@ -50,7 +51,11 @@ function searchAround<P, W extends PhaseCounterexample>(
   unknowns: W[],
 ): Search<P, W> {
   const movers = problem.changes.map(
-    ({ host, operations }): Mover => ({ host, operations: operations.length }),
+    ({ host, operations, stages }): Mover => ({
+      host,
+      operations: operations.length,
+      together: cutoverOf({ stages }),
+    }),
   );
   const { minPhases } = problem;
   const maxPhases = Math.max(minPhases, countOperations(movers));

@@ -6,6 +6,7 @@ import { findRenumberings, type Milestones, type Renumbering } from "./renumberi
 import { checkTakenAddresses } from "./renumbering-batches.js";
 import { hostOfMover } from "./requirements.js";
 import { checkSettings, findEarlyPass } from "./settings-batches.js";
+import { checkTurns } from "./turns.js";
 
 /** Phases that are claimed to be a plan. */
 export interface ClaimedBatches extends QuorumQuestion {
@@ -20,7 +21,7 @@ export interface ClaimedBatches extends QuorumQuestion {
 export function checkBatches(claimed: ClaimedBatches): string | null {
   const { clusters, strategy, changes } = claimed;
   const renumberings = findRenumberings(changes, clusters);
-  const quorum = checkSettings(clusters, strategy, changes) ?? checkQuorum(claimed);
+  const quorum = checkSettings(clusters, strategy, changes) ?? checkQuorum(claimed) ?? checkTurns(claimed);
   if (quorum !== null || strategy === "full-stop") return quorum;
   const timeline = buildTimeline(claimed);
   const broken = [

@@ -1,4 +1,12 @@
-import { apiPortOf, type Cluster, type HostId, isOfEtcd, isRestart, type Snapshot } from "#model/index.js";
+import {
+  apiPortOf,
+  type Cluster,
+  type HostId,
+  isOfCutover,
+  isOfEtcd,
+  isRestart,
+  type Snapshot,
+} from "#model/index.js";
 import type { HostChange, Strategy } from "../phases/plan.js";
 import { hostOfMover } from "./requirements.js";
 
@@ -86,11 +94,14 @@ function refuseCluster(cluster: Cluster, question: QuorumQuestion): string | nul
   // A restart makes the API unavailable anyway; without a restart, `full-stop` better describes stopping this server.
   if (findLoneServer(cluster, question) !== null)
     return own.some(isRestart) ? null : "stopping its only server would take the cluster down";
-  if (findAway(members, question).length === 0) return null;
+  const isCutOff = question.changes.some(
+    ({ host, operations }) => members.length > 1 && members.includes(host) && operations.some(isOfCutover),
+  );
+  if (!isCutOff && findAway(members, question).length === 0) return null;
   const majority = majorityOf(members.length);
   if (members.length - 1 >= majority) return findIllness(members, question.before);
-  const away =
-    question.strategy === "live" ? `restarts${isMoved ? " for its new peer address" : ""}` : "is stopped";
+  const running = isCutOff ? "is cut off" : `restarts${isMoved ? " for its new peer address" : ""}`;
+  const away = question.strategy === "live" ? running : "is stopped";
   return `etcd would lose quorum while one of its ${members.length} members ${away} (${members.length - 1} left, ${majority} needed)`;
 }
 

@@ -12,6 +12,8 @@ export function describeWay({ operations, starts }: StagedWay): string {
       case "neighbour-flush":
       case "fdb-flush":
         return [`${index} ${operation.kind} ${operation.link}`];
+      case "cutover-end":
+        return [`${index} ${operation.kind} ${operation.links.join()}`];
       case "route-cache-flush":
         return [`${index} ${operation.kind}`];
       default:

@@ -32,6 +32,8 @@ function forgetsNeighbour(
     }
     case "neighbour-delete":
       return operation.isProxy !== true && operation.link === link && operation.ip === ip;
+    case "cutover-end":
+      return operation.links.includes(link);
     case "link-mac":
       return operation.link === link;
     default:

@@ -1,4 +1,4 @@
-import { cached, type Recollection } from "#model/index.js";
+import { cached, type LinkName, type Recollection } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import { keepingOf, stageAtStart } from "./ages.js";
@@ -31,6 +31,7 @@ export function recallNeighbours(known: Known, asked: AskedNeighbour, stageOf: S
     const { mac, stage, host: of } = claim;
     const isPast = stage <= stageOf(of) && stage >= stageAtStart(known.ages, of, keeping.phase);
     if (present.has(mac) || !isPast || (kept.get(mac)?.stage ?? -1) >= stage) continue;
+    if (isCorrected(known, claim, asked, stageOf(of))) continue;
     if (cached(met, claim.by, () => known.past.haveMet(asked, claim.by, span))) kept.set(mac, claim);
   }
   return [...kept.values()].map(({ mac, stage, host: of }) => ({
@@ -41,6 +42,27 @@ export function recallNeighbours(known: Known, asked: AskedNeighbour, stageOf: S
     stage,
     entry: { kind: "neighbour", link, ip, mac },
   }));
+}
+
+/** Whether the claim's host has since sent gratuitous ARP for the address, from a link in the asker's domain. */
+function isCorrected(
+  { ages }: Known,
+  { host, stage }: AddressClaim,
+  asked: AskedNeighbour,
+  now: number,
+): boolean {
+  const isHeard = (link: LinkName): boolean =>
+    asked
+      .domain()
+      ?.byHost.get(host)
+      ?.some((leg) => leg.link === link) === true;
+  return (ages.ways[host]?.operations ?? []).some((operation, at) => {
+    if (operation.kind !== "cutover-end" || at < stage || at >= now) return false;
+    const addresses = ages.stages[host]?.[at]?.host.addresses ?? [];
+    return addresses.some(
+      ({ ip, link }) => ip === asked.ip && operation.links.includes(link) && isHeard(link),
+    );
+  });
 }
 
 function recallGivenNeighbour(known: Known, asked: AskedNeighbour, stageOf: StageOf): Recalled {

@@ -1,0 +1,134 @@
+import {
+  applyAll,
+  type Host,
+  isDevice,
+  isOfEtcd,
+  isSameList,
+  type Link,
+  type LinkName,
+  linkOf,
+  linksBelow,
+  mayHaveRole,
+  type Operation,
+  ownerOfLink,
+  portsOfLink,
+} from "#model/index.js";
+import { holdsTarget } from "./sameness.js";
+
+/** Operations, with the host before the first and after each. */
+interface Way {
+  readonly operations: readonly Operation[];
+  readonly stages: readonly Host[];
+}
+
+/** Stage `from` is the last before a gap, and `to` the first after it. */
+export interface CutoverSpan {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Where the stages have a cutover, or null. */
+export function cutoverOf({ stages }: Pick<Way, "stages">): CutoverSpan | null {
+  const first = stages.findIndex(({ isInCutover }) => isInCutover);
+  if (first < 0) return null;
+  return { from: first - 1, to: stages.findLastIndex(({ isInCutover }) => isInCutover) + 1 };
+}
+
+/**
+ * If the way cuts the host off, makes a cutover of the operations on the links concerned. Software that builds on these links acts
+ * right after the batch. Returns the input if there is no gap, or if the operations cannot run as one batch.
+ */
+export function withCutover<T extends Way>(way: T): T {
+  const { operations, stages } = way;
+  const [first, last] = [stages[0], stages.at(-1)];
+  const cut = findCutLinks(stages);
+  if (cut.length === 0 || first === undefined || last === undefined || isDevice(first)) return way;
+  const stack = stackOf(stages, cut);
+  const facts = stages.map((stage) => factsOn(stage, stack));
+  const concerns = (_: Operation, at: number): boolean => !isSameList(facts[at] ?? [], facts[at + 1] ?? []);
+  const from = operations.findIndex(concerns);
+  const to = operations.findLastIndex((each, at) => concerns(each, at) || each.kind === "owner-acts") + 1;
+  const batch = operations.slice(from, to).filter(({ kind }) => kind !== "owner-acts");
+  const acts = operations.slice(from, to).findLast(({ kind }) => kind === "owner-acts");
+  if (batch.some(isOfEtcd)) return way;
+  const links = [...stack].filter((link) => canAnnounce(last, link));
+  const marked: readonly Operation[] = [
+    ...operations.slice(0, from),
+    { kind: "cutover-begin" },
+    ...batch,
+    { kind: "cutover-end", links, awaitsOwner: acts !== undefined },
+    ...(acts === undefined ? [] : [withRestartOf(operations.slice(from, to), acts)]),
+    ...operations.slice(to),
+  ];
+  const later = applyAll(first, marked);
+  if (later === null || !holdsTarget(later.at(-1) ?? first, last)) return way;
+  return { ...way, operations: marked, stages: [first, ...later] };
+}
+
+/**
+ * The links that lose their way to the wire in between, although the first and the last stage have one: those with an address that
+ * stays, and bridges, which may have guests.
+ */
+export function findCutLinks(stages: readonly Host[]): readonly LinkName[] {
+  const [first, last] = [stages[0], stages.at(-1)];
+  if (first === undefined || last === undefined || stages.every(({ links }) => links === first.links))
+    return [];
+  const isCut = (works: (stage: Host) => boolean): boolean =>
+    works(first) && works(last) && !stages.every(works);
+  const addressed = first.addresses.flatMap(({ ip }) => {
+    const holders = ({ addresses }: Host): readonly LinkName[] =>
+      addresses.flatMap((address) => (address.ip === ip ? address.link : []));
+    const works = (stage: Host): boolean =>
+      (holders(stage).length > 0 ? holders(stage) : holders(first)).every((link) => receives(stage, link));
+    return holders(last).length > 0 && isCut(works) ? [...holders(first), ...holders(last)] : [];
+  });
+  const bridges = first.links.flatMap(({ name, type }) =>
+    type.kind === "bridge" && isCut((stage) => receives(stage, name)) ? name : [],
+  );
+  return [...new Set([...addressed, ...bridges])];
+}
+
+/** A bridge or bond takes all frames of its ports. */
+function receives(host: Host, name: LinkName): boolean {
+  const link = linkOf(host, name);
+  const above = link?.master ? linkOf(host, link.master)?.type.kind : undefined;
+  return above !== "bridge" && above !== "bond" && reachesWire(host, link);
+}
+
+/** Real stacks are a few links high; the limit stops on damaged input. */
+function reachesWire(host: Host, link: Link | null, depth = 8): boolean {
+  if (link === null || !link.isUp || !link.hasCarrier || depth === 0) return false;
+  const { type, name } = link;
+  if (type.kind === "ethernet")
+    return ownerOfLink(link) === null && !mayHaveRole(name, "pod", "veth", "guest", "guest-firewall");
+  const below = type.kind === "vlan" ? [linkOf(host, type.lower)] : portsOfLink(host, name);
+  return below.some((lower) => reachesWire(host, lower, depth - 1));
+}
+
+function stackOf(stages: readonly Host[], tops: readonly LinkName[]): ReadonlySet<LinkName> {
+  const below = [stages[0], stages.at(-1)].flatMap(
+    (end) =>
+      end?.links.flatMap((link) => (tops.includes(link.name) ? linksBelow(end.links, link) : [])) ?? [],
+  );
+  return new Set([...tops, ...below.map(({ name }) => name)]);
+}
+
+function factsOn(host: Host, stack: ReadonlySet<LinkName | null>): readonly unknown[] {
+  return [
+    ...host.links.filter(({ name }) => stack.has(name)),
+    ...[...host.addresses, ...host.routes, ...host.neighbours].filter(({ link }) => stack.has(link)),
+  ];
+}
+
+/** The announcement would delete the link's permanent neighbours. */
+function canAnnounce({ addresses, neighbours }: Host, name: LinkName): boolean {
+  return (
+    addresses.some(({ link }) => link === name) &&
+    !neighbours.some(({ link, state }) => link === name && state === "permanent")
+  );
+}
+
+/** Software that would have acted twice acts once. */
+function withRestartOf(all: readonly Operation[], last: Operation): Operation {
+  return all.findLast((each) => each.kind === "owner-acts" && each.isRestart) ?? last;
+}

@@ -1,0 +1,52 @@
+import { attributeOf, linkOf } from "#model/index.js";
+import { fewQuoted } from "#model/text/index.js";
+import type { Gap } from "#plan/file/index.js";
+import { listMoves, type PhaseMove } from "./moves.js";
+import type { PlannedSteps } from "./planned-steps.js";
+
+/** The batch takes milliseconds, but an ARP request that it loses is repeated only after a second. */
+const BATCH_SECONDS = 2;
+/** An allowance for a NIC that was down to negotiate its speed, and LACP. */
+const CARRIER_SECONDS = 10;
+/** An allowance for the node to restart, or for flannel to notice that its routes are gone. */
+const POD_SECONDS = 60;
+
+/** The gap of each turn, and the longer one of pods whose network is set up again after it. */
+export function findCutoverGaps(steps: PlannedSteps): readonly Gap[] {
+  return listMoves(steps).flatMap((moves, index) => {
+    const cut = moves.filter(({ operations }) => operations.some(({ kind }) => kind === "cutover-begin"));
+    const waiting = cut.filter(({ operations }) =>
+      operations.some((each) => each.kind === "cutover-end" && each.awaitsOwner),
+    );
+    const gapOf = (own: readonly PhaseMove[], cause: CutoverCause, seconds: number): readonly Gap[] => {
+      const hosts = own.map(({ host }) => host);
+      const message = CUTOVER_MESSAGES[cause](fewQuoted(hosts), seconds);
+      const fields = { cause, hosts, addresses: [], phase: index + 1, seconds, message };
+      return hosts.length === 0 ? [] : [{ kind: "interruption", ...fields }];
+    };
+    return [
+      ...gapOf(cut, "cutover", Math.max(...cut.map(secondsOf))),
+      ...gapOf(steps.strategy === "full-stop" ? [] : waiting, "cutover-pods", POD_SECONDS),
+    ];
+  });
+}
+
+type CutoverCause = keyof typeof CUTOVER_MESSAGES;
+
+const CUTOVER_MESSAGES = {
+  cutover: (hosts: string, seconds: number) =>
+    `Traffic over the changed interfaces of ${hosts} stops for up to ${seconds} s, and again in a rollback.`,
+  "cutover-pods": (hosts: string, seconds: number) =>
+    `Pods on ${hosts} do not reach other nodes until the pod network is set up again, for up to ${seconds} s.`,
+};
+
+function secondsOf({ stages, first, last }: PhaseMove): number {
+  const goesDown = first.links.some(
+    ({ name, isUp, type }) =>
+      isUp &&
+      (type.kind === "ethernet" || type.kind === "bond") &&
+      stages.some((stage) => linkOf(stage, name)?.isUp === false),
+  );
+  const delays = [...first.links, ...last.links].map((link) => Number(attributeOf(link, "bond.updelay")));
+  return goesDown ? CARRIER_SECONDS + Math.ceil(Math.max(...delays) / 1000) : BATCH_SECONDS;
+}

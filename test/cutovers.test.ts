@@ -1,0 +1,139 @@
+import { describe, expect, it } from "vitest";
+import type { PlanResult } from "#commands/index.js";
+import { applyAll, type Operation } from "#model/index.js";
+import { clustersOf } from "#plan/file/index.js";
+import { type ClaimedBatches, checkBatches } from "#plan/search/index.js";
+import { interfacesOf } from "./link-changes.js";
+import { type Files, planFiles } from "./plan-files.js";
+
+const OWN = "address 10.0.1.@/24";
+const BOND = "bond0: bond-slaves e0 e1; bond-miimon 100; bond-mode";
+const NIC = [`e0: ${OWN}`];
+const BRIDGE = [`br0: ${OWN}; bridge-ports e0; bridge-stp off`];
+const BONDED = [`${BOND} active-backup; ${OWN}`];
+const STACKED = [`${BOND} active-backup`, `br0: ${OWN}; bridge-ports bond0; bridge-stp off`];
+
+type Stanzas = readonly string[];
+
+/** `desk` and the hosts `h1`, `h2` and so on, each with two NICs on one segment. `@` is a host's number. */
+function site(before: Stanzas, after: Stanzas, { count = 2, more = "" } = {}): Files {
+  const names = Array.from({ length: count }, (_, index) => `h${index + 1}`);
+  const nics = [...before, ...after].join().includes("e1") ? ["e0", "e1"] : ["e0"];
+  const ports = names.flatMap((host) => nics.map((link) => ({ host, link })));
+  const files = Object.entries({ before, after }).flatMap(([tree, stanzas]) => [
+    [`${tree}/desk`, interfacesOf(["e0: address 10.0.1.200/24"])],
+    ...names.map((name, at) => [`${tree}/${name}`, interfacesOf(stanzas).replaceAll("@", `${at + 11}`)]),
+  ]);
+  return {
+    ...Object.fromEntries(files),
+    "pointsman.yaml": `version: 1
+name: site
+operator: desk
+hosts:
+${["desk", ...names].map((name) => `  ${name}: { os: debian, configuration: [{ ifupdown: ${name} }] }`).join("\n")}
+segments: { lan: { ports: ${JSON.stringify([{ host: "desk", link: "e0" }, ...ports])} } }
+${more}
+`,
+  };
+}
+
+function turnsOf({ file, outcome }: PlanResult): readonly (readonly string[])[] {
+  expect(outcome.kind).toBe("proved");
+  return file?.gaps?.flatMap(({ cause, hosts }) => (cause === "cutover" ? [hosts] : [])) ?? [];
+}
+
+it.each<readonly [string, Stanzas, Stanzas]>([
+  ["the NIC joins a bridge", NIC, BRIDGE],
+  ["the NIC leaves a bridge", BRIDGE, NIC],
+  ["the NIC joins a bridge with another MAC address", NIC, [`${BRIDGE}; hwaddress 02:00:00:00:07:@`]],
+  ["the NIC joins a bond", NIC, BONDED],
+  ["the NIC leaves a bond", BONDED, NIC],
+  ["a bond goes below a bridge", BRIDGE, STACKED],
+  ["a bond joins a bridge", BONDED, STACKED],
+  ["a bond changes its mode", BONDED, [`${BOND} balance-tlb; ${OWN}`]],
+  [
+    "a VLAN is recreated on another NIC",
+    [...NIC, "e1: mtu 1500", "san: address 10.0.30.@/24; vlan-raw-device e0; vlan-id 30"],
+    [...NIC, "e1: mtu 1500", "san: address 10.0.30.@/24; vlan-raw-device e1; vlan-id 30"],
+  ],
+])("Hosts take turns, each with one batch in both directions, if %s.", (_, before, after) => {
+  const planned = planFiles(site(before, after));
+  expect(turnsOf(planned)).toEqual([["h1"], ["h2"]]);
+  expect([planned.file?.strategy, planned.file?.caveats?.filter(({ kind }) => kind !== "ipv6")]).toEqual([
+    "live",
+    [],
+  ]);
+  const step = planned.file?.phases.at(-1)?.steps[0];
+  const begin = step?.operations.find(({ operation }) => operation.kind === "cutover-begin");
+  expect(step?.revert).toContain(begin?.command);
+});
+
+it.each<readonly [string, Stanzas, Stanzas]>([
+  ["a bridge becomes VLAN-aware", BRIDGE, [`${BRIDGE}; bridge-vlan-aware yes; bridge-vids 20`]],
+  [
+    "a bond gains a port",
+    [`bond0: bond-slaves e0; bond-miimon 100; bond-mode active-backup; ${OWN}`],
+    BONDED,
+  ],
+  ["an unused NIC joins a bridge", NIC, [...NIC, "br1: bridge-ports e1; bridge-stp off"]],
+])("There is no gap if %s.", (_, before, after) => {
+  expect(turnsOf(planFiles(site(before, after)))).toEqual([]);
+});
+
+it("A large fleet starts with one host, and goes on in growing groups of at most a fifth.", () => {
+  const turns = turnsOf(planFiles(site(NIC, BRIDGE, { count: 30 })));
+  expect(turns.map(({ length }) => length)).toEqual([1, 4, 6, 6, 6, 6, 1]);
+});
+
+it("Only flows of the host whose turn it is may be lost.", () => {
+  const [first] = planFiles(site(NIC, BRIDGE)).file?.phases ?? [];
+  const lossy = first?.expected.filter(({ during }) => String(during) !== "delivered") ?? [];
+  expect(lossy.length).toBeGreaterThan(0);
+  expect(lossy.filter(({ from, to }) => from !== "h1" && to !== "10.0.1.11")).toEqual([]);
+  expect(lossy.filter(({ after }) => String(after) !== "delivered")).toEqual([]);
+});
+
+it("An invariant forbids the gap.", () => {
+  const more = "invariants: [{ flow: { from: desk, to: h2 }, expect: delivered, why: monitoring }]";
+  expect(planFiles(site(NIC, BONDED, { more })).outcome.kind).toBe("refused");
+});
+
+describe("The check of a plan's turns", () => {
+  const more = "clusters: { c: { servers: [h1, h2, h3], agents: [h4, h5] } }";
+  const claim = (): ClaimedBatches => {
+    const { outcome, file } = planFiles(site(BRIDGE, STACKED, { count: 5, more }));
+    if (outcome.kind !== "proved" || file === null) throw new Error(outcome.kind);
+    return { ...outcome, ...outcome.change, clusters: clustersOf(file) };
+  };
+  const joined = ({ phases }: ClaimedBatches, from: number): ClaimedBatches["phases"] =>
+    phases.toSpliced(from, 2, { steps: phases.slice(from, from + 2).flatMap(({ steps }) => steps) });
+
+  it("rejects two servers, or too many other hosts, in one turn.", () => {
+    const claimed = claim();
+    expect(checkBatches(claimed)).toBeNull();
+    expect(checkBatches({ ...claimed, phases: joined(claimed, -5) })).toContain("`h1` and `h2`");
+    expect(checkBatches({ ...claimed, phases: joined(claimed, claimed.phases.length - 2) })).toContain(
+      "2 hosts",
+    );
+  });
+
+  it("rejects a gate inside a cutover.", () => {
+    const claimed = claim();
+    const phases = claimed.phases.map(({ steps }) => ({
+      steps: steps.map((step) => ({ ...step, toStage: step.toStage - 1 })),
+    }));
+    expect(checkBatches({ ...claimed, phases })).toContain("while `h1` is cut off");
+  });
+
+  it("rejects a cutover around commands that need none.", () => {
+    const claimed = claim();
+    const start = claimed.changes[0]?.stages[0] ?? expect.unreachable();
+    const operations: readonly Operation[] = [
+      { kind: "cutover-begin" },
+      { kind: "route-cache-flush" },
+      { kind: "cutover-end", links: [], awaitsOwner: false },
+    ];
+    const changes = [{ host: start.id, operations, stages: [start, ...(applyAll(start, operations) ?? [])] }];
+    expect(checkBatches({ ...claimed, changes })).toContain("cutover of `h1`");
+  });
+});
