@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { z } from "zod";
 import { maskSecrets } from "#formats/secrets/index.js";
 import { attempt, type ConfigurationTree, ok, sha256Of, tryParseJson, tryRead } from "#model/index.js";
+import { findWorkingState } from "./find-working-state.js";
 import { openTree } from "./tree-reference.js";
 
-/** The file in a snapshot that was taken at the end of a run. */
-export const APPLIED_FILE = "applied.json";
+const APPLIED_FILE = "applied.json";
 
 const schema = z.object({
   /** The digests of the config files that the hosts have, by path in the checkout. */
@@ -33,6 +33,18 @@ export function findUnsynced(snapshot: string, fleetFile: string): AppliedFiles[
   if (!tree?.ok) return [];
   const found = attempt(() => ok(unsynced.filter(({ path, old }) => maskedDigest(tree.value, path) === old)));
   return found.ok ? found.value : [];
+}
+
+/** Its file in a snapshot. */
+export function renderAppliedFiles(applied: AppliedFiles): ReadonlyMap<string, string> {
+  return new Map([[APPLIED_FILE, `${JSON.stringify({ schemaVersion: 1, ...applied }, null, 1)}\n`]]);
+}
+
+/** What a new snapshot takes over from the newest one. Without it, a change that the checkout still lacks would look like a fault. */
+export function inheritUnsynced(fleetFile: string): ReadonlyMap<string, string> {
+  const { snapshot } = findWorkingState(dirname(fleetFile));
+  const unsynced = snapshot === null ? [] : findUnsynced(snapshot.directory, fleetFile);
+  return unsynced.length === 0 ? new Map() : renderAppliedFiles({ digests: {}, unsynced });
 }
 
 /** The digest of a file without its secrets; null if it is missing. */

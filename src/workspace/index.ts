@@ -7,11 +7,12 @@
  */
 
 export {
-  APPLIED_FILE,
   type AppliedFiles,
   findUnsynced,
+  inheritUnsynced,
   maskedDigest,
   readAppliedFiles,
+  renderAppliedFiles,
 } from "./applied-files.js";
 export { type ChangeEnds, changeLive } from "./change-live.js";
 export { type FoundSource, findSource, type SourceSearch } from "./find-source.js";

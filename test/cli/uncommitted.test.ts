@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { sha256Of } from "#model/index.js";
 import { addOutputFiles, orFail } from "#output/terminal/index.js";
-import { findWorkingState, openNetwork } from "#workspace/index.js";
+import { findWorkingState, inheritUnsynced, openNetwork } from "#workspace/index.js";
 import { makeScratch } from "../run/incident-plan.js";
 import { runHere } from "./in-process.js";
 import { writeFiles } from "./snapshot-files.js";
@@ -32,9 +32,9 @@ function checkout(script = `git init -q && ${COMMIT}`) {
   const write = (files: Record<string, string>) => writeFiles(home, files);
   write({ "pointsman.yaml": FLEET, "a/1.yaml": OLD, "b/1.yaml": netplan("addresses: [10.0.0.2/24]") });
   execSync(script, { cwd: path });
-  const collect = (): Promise<void> => {
+  const collect = (folder = SNAPSHOT): Promise<void> => {
     const { snapshot } = orFail(openNetwork({ kind: "fleet", file: join(home, "pointsman.yaml") }));
-    return addOutputFiles(join(home, SNAPSHOT), renderSnapshot(snapshot));
+    return addOutputFiles(join(home, folder), renderSnapshot(snapshot));
   };
   return { home, write, collect, run: (...words: string[]) => runHere(home, words) };
 }
@@ -101,6 +101,19 @@ it("While the checkout is behind a run, `check` reads the files as the hosts hav
   const { stderr } = await run("plan");
   expect(stderr).toContain("another version of `a/1.yaml`");
   expect(stderr).not.toContain("sync r1");
+});
+
+it("A later snapshot takes over the files that the checkout still lacks, and only those", async () => {
+  const { home, write, collect, run } = checkout();
+  const [later, fleet] = ["snapshots/20210101T000000Z", join(home, "pointsman.yaml")];
+  await collect();
+  const unsynced = [{ path: "a/1.yaml", run: "r1", old: sha256Of(OLD), text: NEW }];
+  write({ [`${SNAPSHOT}/applied.json`]: JSON.stringify({ digests: {}, unsynced }) });
+  await addOutputFiles(join(home, later), inheritUnsynced(fleet));
+  await collect(later);
+  expect((await run("check")).stderr).toMatch(/20210101T.*sync r1/s);
+  write({ "a/1.yaml": NEW });
+  expect(inheritUnsynced(fleet).size).toBe(0);
 });
 
 it("No command finds a snapshot that is still being written", async () => {

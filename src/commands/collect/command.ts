@@ -11,7 +11,7 @@ import {
   topicsOfCollected,
   writeOutputTree,
 } from "#output/terminal/index.js";
-import { newSnapshotFolder } from "#workspace/index.js";
+import { inheritUnsynced, newSnapshotFolder } from "#workspace/index.js";
 import { addMeasureOption, keepMeasurement } from "../verify/keep-measurement.js";
 import { collect, isComplete } from "./collect.js";
 import { renderCollectJson, renderCollectText } from "./render-collect.js";
@@ -47,7 +47,7 @@ async function runCollect(options: CollectOptions, context: CommandContext): Pro
   // Reports an unwritable directory before any host is contacted.
   await writeOutputTree(out, new Map());
   const result = orFail(await collect({ fleetPath, reach }));
-  await writeOutputTree(out, result.files);
+  await writeOutputTree(out, new Map([...result.files, ...inheritUnsynced(fleetPath)]));
   context.exitWith(isComplete(result) ? EXIT.done : EXIT.notMeasured);
   const text =
     options.json === true ? renderCollectJson(result, out) : renderCollectText(result, out, context.style);

@@ -25,6 +25,7 @@ import {
   decodePaste,
   FLEET_FILE,
   type FleetSource,
+  inheritUnsynced,
   isSnapshotFolder,
   loadFleet,
   MAX_PASTE,
@@ -159,7 +160,7 @@ async function ask(
   orFail(loadFleet(fleet.file));
   const directory = options.out ?? newSnapshotFolder(fleet.file, Date.now());
   // Reports an unwritable directory before any host is contacted.
-  await writeOutputTree(directory, new Map());
+  await writeOutputTree(directory, inheritUnsynced(fleet.file));
   const source = { kind: "live", directory, fleet } as const;
   context.note(
     `Reading and pinging the hosts in \`${fleet.file}\`. Saving the snapshot to \`${directory}\`.\n`,

@@ -4,7 +4,7 @@ import { type HostsRequest, openHosts } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
 import { type Fleet, ok } from "#model/index.js";
 import { writeOutputTree } from "#output/terminal/index.js";
-import { APPLIED_FILE, type AppliedFiles, newSnapshotFolder } from "#workspace/index.js";
+import { type AppliedFiles, newSnapshotFolder, renderAppliedFiles } from "#workspace/index.js";
 import { collectFrom, isComplete } from "../collect/collect.js";
 
 /**
@@ -23,8 +23,7 @@ export async function refreshSnapshot(
   );
   if (!collected.ok || !isComplete(collected.value)) return null;
   const directory = newSnapshotFolder(fleetFile, startMs);
-  const text = `${JSON.stringify({ schemaVersion: 1, ...applied }, null, 1)}\n`;
-  await writeOutputTree(directory, new Map([...collected.value.files, [APPLIED_FILE, text]]));
+  await writeOutputTree(directory, new Map([...collected.value.files, ...renderAppliedFiles(applied)]));
   await passSecond(startMs);
   return directory;
 }
