@@ -20,19 +20,21 @@ import {
   parseNetworkdStatements,
   readNetworkd,
   writeNetworkdDns,
+  writeNetworkdLinks,
 } from "#formats/networkd/index.js";
 import {
   editNetworkManager,
   parseKeyfileStatements,
   readNetworkManager,
   writeKeyfileDns,
+  writeKeyfileLinks,
 } from "#formats/networkmanager/index.js";
-import { editNixos, readNixos, writeNixosDns } from "#formats/nixos/index.js";
+import { editNixos, readNixos, writeNixosDns, writeNixosLinks } from "#formats/nixos/index.js";
 import { parseFirewallStatements, readProxmox, refuseNetworkEdits } from "#formats/proxmox/index.js";
 import type { StatementParser } from "#formats/reading/index.js";
 import { editRouteros, parseExportStatements, readRouteros } from "#formats/routeros/index.js";
 import { parseSysctlStatements, readSysctlFiles, refuseOtherEdits } from "#formats/sysctl/index.js";
-import { editUci, parseUciStatements, readUci, writeUciDns } from "#formats/uci/index.js";
+import { editUci, parseUciStatements, readUci, writeUciDns, writeUciLinks } from "#formats/uci/index.js";
 import type { ConfigFormat, ConfigurationTree, HostConfiguration } from "#model/index.js";
 
 /** Reads one config file or directory of a host and returns its effect on a cold boot; never throws. */
@@ -95,4 +97,8 @@ export const DNS_WRITERS: Readonly<Partial<Record<ConfigFormat, DnsWriter>>> = {
 export const LINK_WRITERS: Readonly<Partial<Record<ConfigFormat, LinkWriter>>> = {
   ifupdown: writeInterfacesLinks,
   netplan: writeNetplanLinks,
+  nixos: writeNixosLinks,
+  uci: writeUciLinks,
+  networkmanager: writeKeyfileLinks,
+  networkd: writeNetworkdLinks,
 };

@@ -145,6 +145,8 @@ function expectVlans(wanted: Properties, edit: LinkEditOf<"vlans">, found: Prope
   set(wanted, link, {
     "bridge.vlan_filtering": isVlanAware ? "1" : "0",
     vids: hasOwn || !isVlanAware ? ANY : formatVlans(own),
+    // netifd gives a bridge no untagged VLAN of its own.
+    pvid: ANY,
   });
   for (const [port, { master }] of wanted)
     if (!isVlanAware && master === link) set(wanted, port, { vids: ANY, pvid: ANY });

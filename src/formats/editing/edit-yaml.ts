@@ -12,7 +12,7 @@ import {
 } from "yaml";
 import { parseYaml } from "#formats/yaml/index.js";
 import { cached } from "#model/index.js";
-import { insertLines, lineAt, markLength, removeLines, type Splice, type TextFile } from "./text.js";
+import { insertLines, lineAt, lineOf, markLength, removeLines, type Splice, type TextFile } from "./text.js";
 
 /** One YAML text with the nodes that it is made of, each with its range. */
 export interface YamlFile extends TextFile {
@@ -61,11 +61,6 @@ export function endOf(node: unknown, before = startOf(node)): number {
   if (isPair(node)) return endOf(node.value, endOf(node.key, 0) + 1);
   if (!isCollection(node)) return isNode(node) && node.range ? Math.max(node.range[1], before) : before;
   return node.flow === true ? (node.range?.[1] ?? before) : endOf(node.items.at(-1), startOf(node) + 1);
-}
-
-/** The line of an offset, counted from 1. */
-export function lineOf(text: string, offset: number): number {
-  return text.slice(0, offset).split("\n").length;
 }
 
 /** The column of an offset, counted from 0. */

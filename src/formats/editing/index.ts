@@ -72,6 +72,7 @@ export {
   linkWriter,
 } from "./link-edit.js";
 export { type AddressWays, networkEditor, type Old, type RouteWays } from "./network-editor.js";
+export { newFile, sectionLines } from "./new-file.js";
 export { changedFiles, overlayOf, type TreeOverlay, withProposal } from "./overlay.js";
 export { halvesOf, splitEdits } from "./pairs.js";
 export { keyOf, linesOfPair, patchYaml, valueOfNode, type YamlPatch, yamlWord } from "./patch-yaml.js";
@@ -83,6 +84,7 @@ export {
   countingEntry,
   dropEntry,
   dropSection,
+  dropWritten,
   entriesOf,
   findEntry,
   type PlacedEntry,
@@ -90,16 +92,20 @@ export {
   type SectionEntry,
   setEntry,
   setKeys,
+  writtenLines,
 } from "./sections.js";
-export { type Rewrites, stepwiseWriter } from "./stepwise-writer.js";
+export { type Rewrites, type StepwiseWays, stepwiseWriter } from "./stepwise-writer.js";
 export {
   applySplices,
+  commentsAbove,
   type EditedFile,
   indentOf,
   insertAt,
   insertLines,
   lineAt,
   lineCount,
+  lineOf,
+  linesOf,
   offsetOf,
   type Proposal,
   removeLines,

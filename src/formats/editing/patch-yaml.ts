@@ -6,14 +6,22 @@ import {
   flowText,
   isList,
   lastLineOf,
-  lineOf,
   pairOf,
   setScalar,
   startOf,
   type YamlFile,
   type YamlValue,
 } from "./edit-yaml.js";
-import { commentsAbove, indentOf, insertLines, lineAt, linesOf, removeLines, type Splice } from "./text.js";
+import {
+  commentsAbove,
+  indentOf,
+  insertLines,
+  lineAt,
+  lineOf,
+  linesOf,
+  removeLines,
+  type Splice,
+} from "./text.js";
 
 /** Changes to a mapping: null removes a key, a text replaces its value, and a list is appended. */
 export interface YamlPatch {

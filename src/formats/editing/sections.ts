@@ -1,6 +1,15 @@
 import { formatSource, type Source } from "#model/index.js";
 import { type EditedKeys, givenKeys } from "./keys.js";
-import { insertLines, lineAt, type Proposal, removeLines, replaceAt, type TextFile } from "./text.js";
+import {
+  commentsAbove,
+  insertLines,
+  lineAt,
+  linesOf,
+  type Proposal,
+  removeLines,
+  replaceAt,
+  type TextFile,
+} from "./text.js";
 
 /** An insertion point: new lines go after the last line of a block, in that block's style. */
 export interface Anchor {
@@ -102,6 +111,19 @@ export function dropSection(section: Section, sides: readonly ("above" | "below"
       .map((side) => (side === "above" ? source.line - 1 : lastLine + 1))
       .find((line) => line > 0 && lineAt(file.text, line)?.text.trim() === "") ?? lastLine;
   return removeLines(file, Math.min(source.line, blank), Math.max(lastLine, blank));
+}
+
+/** The lines of a section or entry, with the comments directly above it. */
+export function writtenLines({ file, source, lastLine }: Section | SectionEntry): readonly string[] {
+  return linesOf(file.text, commentsAbove(file.text, source.line), lastLine);
+}
+
+/** Takes those lines out, with the blank line above a section. */
+export function dropWritten(part: Section | SectionEntry): Proposal {
+  const line = commentsAbove(part.file.text, part.source.line);
+  return "entries" in part
+    ? dropSection({ ...part, source: { ...part.source, line } }, ["above"])
+    : dropEntry({ ...part, firstLine: line });
 }
 
 function writeEntries({ writeEntry }: Anchor, keys: EditedKeys): readonly string[] {

@@ -147,3 +147,8 @@ export function commentsAbove(text: string, line: number): number {
   // Comments at the very top are about the whole file.
   return other === -1 ? line : other + 2;
 }
+
+/** The line of an offset, counted from 1. */
+export function lineOf(text: string, offset: number): number {
+  return text.slice(0, offset).split("\n").length;
+}

@@ -9,6 +9,7 @@ import {
 import type { LinkName } from "#model/index.js";
 import type { NetplanDevice } from "./document.js";
 import { type NetplanDevices, partsOf } from "./edit-device.js";
+import { fieldsOf, textOf } from "./fields.js";
 
 /** What a definition says if it has nothing to say. */
 export const BARE = { dhcp4: "false" };
@@ -75,4 +76,14 @@ export function dropKeys(
     const isEmptied = map.items.length > 0 && map.items.every((pair) => Object.hasOwn(patch, keyOf(pair)));
     return patchDevice(file, device, index === 0 && isEmptied ? { ...patch, ...BARE } : patch);
   });
+}
+
+/** Says whether a link is meant to have no address: netplan would let NetworkManager give it a link-local one (nm.c). */
+export function setUnaddressed(opened: NetplanDevices, link: LinkName, isUnaddressed: boolean): Proposal {
+  const device = deviceOf(opened, link);
+  if (device?.renderer !== "NetworkManager") return [];
+  const patch = { networkmanager: { passthrough: { "ipv4.method": isUnaddressed ? "disabled" : null } } };
+  if (isUnaddressed) return patchDevice(fileFor(opened, link), device, patch);
+  const method = textOf(fieldsOf(fieldsOf(device.fields, "networkmanager"), "passthrough"), "ipv4.method");
+  return method?.value === "disabled" ? dropKeys(opened, link, device, patch) : [];
 }

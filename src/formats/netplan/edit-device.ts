@@ -13,7 +13,14 @@ import {
   type YamlFile,
   type YamlValue,
 } from "#formats/editing/index.js";
-import { type ConfigurationTree, cached, groupBy, type LinkName, type Source } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  cached,
+  groupBy,
+  type HostConfiguration,
+  type LinkName,
+  type Source,
+} from "#model/index.js";
 import { convertManaged } from "./convert-managed.js";
 import type { NetplanDevice, NetplanDocument } from "./document.js";
 import { type NetplanNames, nameDevices } from "./names.js";
@@ -24,17 +31,25 @@ import { filesAt } from "./read.js";
 export interface NetplanDevices extends Pick<NetplanDocument, "devices" | "renderer"> {
   readonly files: readonly YamlFile[];
   readonly names: NetplanNames;
+  /** What the definitions for NetworkManager do. */
+  readonly managed: HostConfiguration;
 }
 
 /** Reads the files again, to edit them. */
 export function openDevices(tree: ConfigurationTree, path: string): NetplanDevices {
   const files = filesAt(tree, path);
   const { devices, renderer } = parseNetplan(tree, files);
+  const { names, configuration: managed } = convertManaged(
+    devices,
+    nameDevices(devices, tree.host, []),
+    tree.host,
+  );
   return {
     files: files.flatMap((file) => openYaml(file, tree.read(file) ?? "") ?? []),
     devices,
     renderer,
-    names: convertManaged(devices, nameDevices(devices, tree.host, []), tree.host).names,
+    names,
+    managed,
   };
 }
 

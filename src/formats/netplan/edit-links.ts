@@ -13,7 +13,15 @@ import {
 import { type LinkName, linkName } from "#model/index.js";
 import { parametersOf } from "./attributes.js";
 import type { NetplanDevice } from "./document.js";
-import { BARE, deviceOf, dropKeys, fileFor, patchDevice, withDevices } from "./edit-definition.js";
+import {
+  BARE,
+  deviceOf,
+  dropKeys,
+  fileFor,
+  patchDevice,
+  setUnaddressed,
+  withDevices,
+} from "./edit-definition.js";
 import { type NetplanDevices, openDevices, partsOf } from "./edit-device.js";
 import { moveSettings } from "./edit-move.js";
 import { fieldsOf } from "./fields.js";
@@ -24,14 +32,18 @@ const SECTIONS = { ethernet: "ethernets", vlan: "vlans", bond: "bonds", bridge: 
 
 /** Writes `vlans`, `bonds` and `bridges`. The files stay valid after each step, because only then are their interfaces known. */
 export const writeNetplanLinks: LinkWriter = stepwiseWriter(openDevices, {
-  add,
+  add: function* (now, edit) {
+    yield* add(now, edit);
+    yield setUnaddressed(now(), edit.link, true);
+  },
   remove: (now, { link }) =>
     withDevices(now(), [link], (device) => now().files.map((file) => patchDevice(file, device, null))),
   options,
   join: (now, { link, master }) =>
-    withDevices(now(), [master, link], (device, port) => [
-      patchDevice(fileFor(now(), master, link), device, { interfaces: [yamlWord(port.id)] }),
-    ]),
+    withDevices(now(), [master, link], function* (device, port) {
+      yield patchDevice(fileFor(now(), master, link), device, { interfaces: [yamlWord(port.id)] });
+      yield setUnaddressed(now(), link, false);
+    }),
   leave: (now, edit) =>
     withDevices(now(), [edit.master, edit.link], (master, port) => leave(now, edit, master, port)),
   parent: (now, { link, to }) =>
@@ -142,4 +154,5 @@ function* leave(now: Now, edit: LinkEditOf<"leave">, master: NetplanDevice, port
     "port-mac-learning": null,
     "neigh-suppress": null,
   });
+  yield setUnaddressed(now(), edit.link, true);
 }

@@ -5,12 +5,14 @@ import {
   linesOfPair,
   pairOf,
   type Rewrites,
+  stepsOfLink,
   valueOfNode,
   type YamlPatch,
 } from "#formats/editing/index.js";
 import { wordSet } from "#formats/reading/index.js";
+import type { LinkName } from "#model/index.js";
 import type { NetplanDevice } from "./document.js";
-import { dropKeys, fileFor, patchDevice, withDevices } from "./edit-definition.js";
+import { dropKeys, fileFor, patchDevice, setUnaddressed, withDevices } from "./edit-definition.js";
 import { type DevicePart, type NetplanDevices, partsOf } from "./edit-device.js";
 import { booleanOf } from "./fields.js";
 
@@ -27,10 +29,12 @@ export function moveSettings(now: () => NetplanDevices, { link, to }: LinkEditOf
   return withDevices(now(), [link, to], function* (from, target) {
     const parts = partsOf(now(), link);
     const moved = parts.flatMap(({ map }) => map.items.filter((pair) => isMoved(from, keyOf(pair))));
+    const metric = metricOf(now(), link);
+    yield dropKeys(now(), to, target, Object.fromEntries([...COPIED].map((key) => [key, null])));
+    yield setUnaddressed(now(), to, false);
     for (const part of parts) {
       const { file, map } = part;
-      const isNew = (key: string): boolean => COPIED.has(key) && !target.fields.has(key);
-      const pairs = map.items.filter((pair) => moved.includes(pair) || isNew(keyOf(pair)));
+      const pairs = map.items.filter((pair) => moved.includes(pair) || COPIED.has(keyOf(pair)));
       const written = pairs.map((pair) => [keyOf(pair), linesOfPair(file, pair)] as const);
       if (written.some(([, lines]) => lines.some((line) => /^[^#]*[:-] +&\S/.test(line))))
         yield { found: "a YAML anchor among its settings", source: from.source };
@@ -43,7 +47,20 @@ export function moveSettings(now: () => NetplanDevices, { link, to }: LinkEditOf
       from,
       patchOf(moved, parts.flatMap(passedOn), () => null),
     );
+    yield setUnaddressed(now(), link, true);
+    if (metric === undefined || metric === metricOf(now(), to)) return;
+    const passthrough = { "ipv4.route-metric": `"${metric}"` };
+    yield patchDevice(fileFor(now(), to), target, { networkmanager: { passthrough } });
   });
+}
+
+/** NetworkManager gives each type of interface another metric, so another default route could win after a move. */
+function metricOf({ managed }: NetplanDevices, link: LinkName): number | undefined {
+  const routes = stepsOfLink(managed, link).flatMap(({ operation }) =>
+    "route" in operation ? operation.route : [],
+  );
+  const connected = routes.find((route) => "protocol" in route && route.protocol === "kernel");
+  return (connected ?? managed.dynamicLinks.find((lease) => lease.link === link))?.metric ?? undefined;
 }
 
 function isMoved({ fields }: NetplanDevice, key: string): boolean {

@@ -13,6 +13,7 @@ import {
 } from "#formats/editing/index.js";
 import type { ConfigurationTree, HostConfiguration, LinkName } from "#model/index.js";
 import { type Cidr, formatPrefix } from "#model/ip/index.js";
+import { setUnaddressed } from "./edit-definition.js";
 import {
   addListItem,
   dropNode,
@@ -66,7 +67,9 @@ function readWritten(tree: ConfigurationTree, path: string): HostConfiguration {
 
 function addAddress(devices: NetplanDevices, link: LinkName, address: Cidr): Proposed {
   const part = homeOf(partsOf(devices, link), "addresses");
-  return part === null ? [] : [addListItem(part, "addresses", formatPrefix(address))];
+  return part === null
+    ? []
+    : [[...setUnaddressed(devices, link, false), ...addListItem(part, "addresses", formatPrefix(address))]];
 }
 
 /** NetworkManager writes an address with its gateway into `passthrough`, and once more into `addresses`. */

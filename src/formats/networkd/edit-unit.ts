@@ -24,6 +24,9 @@ interface EditedUnit extends TextFile {
 
 /** The files of a host, and which of them is for which link. */
 export interface EditedUnits {
+  readonly tree: ConfigurationTree;
+  readonly path: string;
+  readonly documents: readonly NetworkDocument[];
   readonly units: readonly EditedUnit[];
   readonly networks: ReadonlyMap<string, NetworkDocument>;
   readonly netdevs: readonly NetdevDocument[];
@@ -39,6 +42,7 @@ export function openUnits(tree: ConfigurationTree, path: string): EditedUnits {
   );
   const assignments = assignFiles(documents, surroundings, []);
   return {
+    ...{ tree, path, documents: documents.networks },
     units: paths.flatMap((file) =>
       [file, ...dropInsOf(tree, file)].map((each) => openUnit(each, tree.read(each) ?? "")),
     ),
@@ -78,9 +82,14 @@ function writeEntry(key: string, value: string): string {
   return `${key}=${value}`;
 }
 
-/** The file that configures a link, followed by its drop-ins. */
-export function unitsOf({ units, networks }: EditedUnits, link: LinkName): readonly EditedUnit[] {
-  const file = networks.get(link)?.source.file;
+/** The file that configures or creates a link, followed by its drop-ins. */
+export function unitsOf(
+  { units, networks, netdevs }: EditedUnits,
+  link: LinkName,
+  kind: "network" | "netdev" = "network",
+): readonly EditedUnit[] {
+  const file = (kind === "network" ? networks.get(link) : netdevs.find(({ name }) => name === link))?.source
+    .file;
   return units.filter(({ path }) => file !== undefined && (path === file || path.startsWith(`${file}.d/`)));
 }
 

@@ -10,6 +10,7 @@ import {
 } from "#formats/editing/index.js";
 import { ADDRESS_WAYS } from "./edit-address.js";
 import { proposeDhcp } from "./edit-dns-dhcp.js";
+import { isShared, ownNetwork } from "./edit-own-unit.js";
 import { ROUTE_WAYS } from "./edit-route.js";
 import { anchorIn, type EditedUnits, findInUnits, openUnits, unitsOf } from "./edit-unit.js";
 import { readNetworkd } from "./read.js";
@@ -41,6 +42,8 @@ export const editNetworkd: ConfigurationEditor = networkEditor({
 
 /** The `.network` file wins if both it and the `.netdev` file set an MTU; a bridge keeps only an MTU from the `.network` file. */
 function proposeMtu(units: EditedUnits, { link, to: mtu }: MtuEdit): readonly Proposal[] {
+  const copy = isShared(units, link) && ownNetwork(units, link, ["", "[Link]", `MTUBytes=${mtu}`]);
+  if (copy && !("found" in copy)) return [copy];
   const netdev = units.netdevs.find(({ name }) => name === link);
   const written = units.networks.get(link)?.mtu ?? netdev?.mtu ?? null;
   const placed = written === null ? null : findInUnits(units, written.source);

@@ -7,7 +7,18 @@
  */
 export { editNetworkd } from "./edit.js";
 export { writeNetworkdDns } from "./edit-dns-dhcp.js";
+export { writeNetworkdLinks } from "./edit-links.js";
 export { isHarmlessSection, SECTION_NAMES } from "./known-keys.js";
 export { readNetworkd, readUnits } from "./read.js";
 export type { NetworkdFile } from "./settings.js";
 export { parseNetworkdStatements } from "./statements.js";
+export {
+  COPIED_KEYS,
+  IP_KEYS,
+  IP_SECTIONS,
+  prefixBefore,
+  type UnitPlace,
+  type UnitVlans,
+  type UnitWriter,
+  unitWays,
+} from "./unit-writer.js";

@@ -1,4 +1,4 @@
-import { type AttributeKeys, statedAttributes } from "#formats/reading/index.js";
+import { type AttributeKeys, optionsFor, statedAttributes } from "#formats/reading/index.js";
 import { readBoolean, timeSpanIn } from "#formats/systemd/index.js";
 import type { LinkAttributes } from "#model/index.js";
 import { joinedSettings, type OpenFile, type Settings, takeAll, takeText } from "./settings.js";
@@ -72,6 +72,17 @@ export function parseNetdevAttributes(file: OpenFile, kind: string): LinkAttribu
           .map(({ value }) => value)
           .join(" ") || null
       : takeText(settings, key)?.value,
+  );
+}
+
+/** The keys of `[Bond]` or `[Bridge]` that set some attributes. */
+export function netdevOptions(
+  attributes: Readonly<Record<string, string | null>>,
+): Readonly<Record<string, string | null>> {
+  const options = Object.entries(optionsFor({ Mode: "bond.mode", ...BOND, ...BRIDGE }, attributes));
+  const withUnit = (seconds: string): string => `${Math.round(Number(seconds) * 1000)}ms`;
+  return Object.fromEntries(
+    options.map(([key, value]) => [key, value?.replace(/^\d+\.\d+$/, withUnit) ?? null]),
   );
 }
 

@@ -50,6 +50,9 @@ export function convertProfiles(activations: readonly ActiveProfile[]): HostConf
     ],
     dynamicLinks: links.flatMap(({ ranked }) => dynamicLinkOf(ranked, links)),
     ipv6: activations.flatMap(({ link, profile }) => profile.ipv6.map((fact) => ({ ...fact, link }))),
+    ipv6Switches: activations.flatMap(({ link, profile: { withoutIpv6: source } }) =>
+      source === undefined ? [] : ({ link, feature: "link-local", isOn: false, source } as const),
+    ),
     dhcpRanges: shared.flatMap(({ link, address }) => sharedRange(link, address)),
     ...(rules.length === 0 ? {} : { rules }),
     issues: [

@@ -11,6 +11,7 @@ import {
 import type { LinkName } from "#model/index.js";
 import { type Cidr, formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { addKeys, groupOf, listIn, splitAddress } from "./edit-profile.js";
+import { rankLinks } from "./metrics.js";
 import { splitItem } from "./parse-list.js";
 import type { Profiles } from "./read.js";
 
@@ -23,7 +24,11 @@ function add(profiles: Profiles, link: LinkName, address: Cidr): Proposed {
   const method = group === null ? null : countingEntry(group, "method");
   const keys = { [nextKey]: formatPrefix(address), method: group === null ? "auto" : null };
   const added = addKeys(profiles, { link, name: "ipv4" }, keys, entries);
-  return [method?.value === "disabled" ? [...added, ...setEntry(method, "manual")] : added];
+  if (method?.value !== "disabled") return [added];
+  const first = [...added, ...setEntry(method, "manual")];
+  // An automatic metric could shift those of other interfaces.
+  const metric = Math.max(...rankLinks(profiles.activations).map((ranked) => ranked.metric)) + 1;
+  return [first, [...first, ...addKeys(profiles, { link, name: "ipv4" }, { "route-metric": metric })]];
 }
 
 /** A gateway written after the address is kept as a separate key. */

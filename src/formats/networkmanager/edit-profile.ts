@@ -18,7 +18,8 @@ export function profileOf({ activations }: Profiles, link: LinkName): Profile | 
   return activations.find((one) => one.link === link)?.profile ?? null;
 }
 
-function fileOf(profiles: Profiles, link: LinkName): Keyfile | null {
+/** The file of that profile. */
+export function fileOf(profiles: Profiles, link: LinkName): Keyfile | null {
   const path = profileOf(profiles, link)?.source.file;
   return profiles.files.find((file) => file.path === path) ?? null;
 }

@@ -7,6 +7,7 @@
  */
 export { editNetworkManager } from "./edit.js";
 export { writeKeyfileDns } from "./edit-dns-dhcp.js";
+export { writeKeyfileLinks } from "./edit-links.js";
 export { readNetworkManager } from "./read.js";
 export { readWrittenProfiles, type WrittenProfile } from "./read-settings.js";
 export { parseKeyfileStatements } from "./statements.js";

@@ -3,6 +3,7 @@ import {
   baseName,
   hundredths,
   MAX_U32,
+  optionsFor,
   statedAttributes,
   wordSet,
 } from "#formats/reading/index.js";
@@ -160,11 +161,17 @@ function parseIp(
   type: string,
   controller: Placed<string> | null,
   gaps: Issue[],
-): Pick<Profile, "ipv4" | "ipv6" | "ipv6Metric"> {
+): Pick<Profile, "ipv4" | "ipv6" | "ipv6Metric" | "withoutIpv6"> {
   const [ipv4, ipv6] = [settings("ipv4"), settings("ipv6")];
   const usual = type === "wireguard" || type === "dummy" || type === "loopback" ? "disabled" : "auto";
+  const method = textOf(ipv6, "method");
   if (controller === null)
-    return { ipv4: parseIpv4(ipv4, usual, gaps), ipv6: parseIpv6(ipv6), ipv6Metric: parseIpv6Metric(ipv6) };
+    return {
+      ipv4: parseIpv4(ipv4, usual, gaps),
+      ipv6: parseIpv6(ipv6),
+      ipv6Metric: parseIpv6Metric(ipv6),
+      ...(method?.value === "disabled" && { withoutIpv6: method.source }),
+    };
   const [address] = parseIpv4(ipv4, usual, []).addresses;
   parseIpv6(ipv6);
   if (address !== undefined) ipv4.issues.push(say.portAddress(address.source, controller.value));
@@ -200,6 +207,13 @@ const BRIDGE: AttributeKeys = {
   "vlan-protocol": "bridge.vlan_protocol",
   "vlan-stats-enabled": "bridge.vlan_stats_enabled",
 };
+
+/** The keys of `[bond]` or `[bridge]` that set some attributes. */
+export function profileOptions(
+  attributes: Readonly<Record<string, string | null>>,
+): Readonly<Record<string, string | null>> {
+  return optionsFor({ mode: "bond.mode", stp: "bridge.stp_state", ...BOND, ...BRIDGE }, attributes);
+}
 
 /** The bits of `vlan.flags`, from the lowest. */
 const VLAN_FLAGS = ["vlan.reorder_hdr", "vlan.gvrp", "vlan.loose_binding", "vlan.mvrp"];

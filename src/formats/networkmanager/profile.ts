@@ -28,6 +28,8 @@ export interface Profile {
   readonly portVlans: readonly Placed<VlanRange>[];
   readonly ipv4: Ipv4Setting;
   readonly ipv6: readonly Omit<Ipv6Fact, "link">[];
+  /** Where IPv6 is disabled, if it is. */
+  readonly withoutIpv6?: Source;
   /** Whether IPv6 takes one of the automatic metrics; `perhaps` if that depends on a router. */
   readonly ipv6Metric: "counted" | "perhaps" | "none";
   /** Unmodelled settings, which matter only if the profile is active. */

@@ -6,7 +6,7 @@ import {
   type WrittenStatement,
 } from "#formats/reading/index.js";
 import { parseKeyfile } from "./keyfile.js";
-import { shortName } from "./settings.js";
+import { settingOf, shortName, textOf } from "./settings.js";
 
 /** `nmcli` writes the empty keys and the defaults of IPv6 into every profile; nm-settings-keyfile(5). */
 const effectOf = effectTable({
@@ -28,6 +28,8 @@ export function parseKeyfileStatements(text: string, file: string): readonly Wri
   if (!parsed.ok) return parseLineStatements(text, file);
   const lines = text.split("\n");
   const scope = baseName(file);
+  // An interface without addresses only carries others, and `ignore` leaves it as the kernel has it.
+  const isBare = textOf(settingOf(parsed.value, "ipv4", []), "method")?.value === "disabled";
   return parsed.value.groups.flatMap((group) =>
     group.entries.map(({ key: name, value, source }): WrittenStatement => {
       const key = `${shortName(group.name)}.${name}`;
@@ -39,7 +41,7 @@ export function parseKeyfileStatements(text: string, file: string): readonly Wri
         key,
         value: value.replace(/;$/, ""),
         source,
-        effect: effectOf(key, value),
+        effect: isBare && key === "ipv6.method" && value === "ignore" ? "none" : effectOf(key, value),
         write,
       };
     }),

@@ -6,13 +6,19 @@ import { readNixos, recordingTree } from "./read.js";
 
 /** The files that the reader opens for a module. */
 export function readFiles(tree: ConfigurationTree, path: string): readonly NixSource[] {
+  return readWithFiles(tree, path).sources;
+}
+
+/** Those files, and what they mean. */
+export function readWithFiles(tree: ConfigurationTree, path: string) {
   const texts = new Map<string, string>();
-  readNixos(recordingTree(tree, texts), path);
+  const configuration = readNixos(recordingTree(tree, texts), path);
   const system = findSystem(tree, path);
-  return [...texts].map(([file, text]) => {
+  const sources: readonly NixSource[] = [...texts].map(([file, text]) => {
     const source = readSource(file, text);
     return file === system?.file ? seenByHost(source, system.host) : source;
   });
+  return { sources, configuration };
 }
 
 /** In a flake or hive, new options go next to those under the host's name; their paths start at its module. */

@@ -75,7 +75,8 @@ function namesAround(source: NixSource, binding: NixBinding): number {
   return around.reduce((longest, each) => Math.max(longest, each.path.length), 0);
 }
 
-function writeName(name: string): string {
+/** Writes one name of a binding, in quotes if it needs them. */
+export function writeName(name: string): string {
   return /^[a-zA-Z_][a-zA-Z0-9_'-]*$/.test(name) ? name : writeString(name);
 }
 

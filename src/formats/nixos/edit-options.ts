@@ -7,7 +7,8 @@ import type { NixSource } from "./edit-source.js";
 import { linkOptions } from "./edit-style.js";
 import { readNixos } from "./read.js";
 
-type Option = readonly string[];
+/** The names that lead to an option. */
+export type Option = readonly string[];
 
 /** Writes the DNS options of an interface's networkd unit if it has them, otherwise `networking.nameservers` and `networking.search`. */
 export const writeNixosDns: DnsWriter = (tree, path, dns) => {
@@ -88,7 +89,7 @@ function setOption(sources: readonly NixSource[], option: Option, value: string)
 }
 
 /** Replaces the value of each definition, and keeps its priority. */
-function replaceOption(sources: readonly NixSource[], option: Option, value: string): Proposal {
+export function replaceOption(sources: readonly NixSource[], option: Option, value: string): Proposal {
   return sources.flatMap(({ path, text, bindings }) =>
     bindings
       .filter((binding) => isSameList(binding.path, option))

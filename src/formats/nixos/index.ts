@@ -7,6 +7,7 @@
  * Law: a value that the files do not provide is an issue, never a guess; no input throws or runs forever.
  */
 export { editNixos } from "./edit.js";
+export { writeNixosLinks } from "./edit-links.js";
 export { writeNixosDns, writeNixosSysctl } from "./edit-options.js";
 export { findSystem, type SystemFile } from "./host-modules.js";
 export { say as sayOfNixos } from "./messages.js";

@@ -1,4 +1,4 @@
-import { type AttributeKeys, hundredths, statedAttributes } from "#formats/reading/index.js";
+import { type AttributeKeys, hundredths, optionsFor, statedAttributes } from "#formats/reading/index.js";
 import type { LinkAttributes } from "#model/index.js";
 import { optionValue, optionWords, type UciSection } from "./document.js";
 
@@ -72,6 +72,22 @@ export function bondAttributes(section: UciSection): LinkAttributes {
     ...(mode === "balance-tlb" && { "bond.tlb_dynamic_lb": "0" }),
     ...read(keys, section),
   };
+}
+
+/** The options of a `device` section that set some attributes. */
+export function deviceOptions(
+  attributes: Readonly<Record<string, string | null>>,
+): Readonly<Record<string, string | null>> {
+  const keys = {
+    policy: "bond.mode",
+    monitor_interval: "bond.miimon",
+    ...PRIMARY,
+    ...DELAYS,
+    ...LACP,
+    ...BRIDGE,
+  };
+  const stp = attributes["bridge.stp_state"];
+  return { ...optionsFor(keys, attributes), ...(stp && { stp }) };
 }
 
 const BALANCED: AttributeKeys = {

@@ -25,7 +25,7 @@ import { say } from "./messages.js";
 import { protocolOf } from "./protocols.js";
 
 /** Options of a device section that are sysctls, with the words netifd knows (system-linux.c, system_if_apply_settings). */
-const SYSCTLS: ReadonlyMap<string, string> = new Map([
+export const SYSCTLS: ReadonlyMap<string, string> = new Map([
   ["rpfilter", "rp_filter"],
   ["acceptlocal", "accept_local"],
   ["sendredirects", "send_redirects"],

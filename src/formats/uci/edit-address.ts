@@ -76,8 +76,8 @@ function drop(old: OldAddress): Proposed {
 }
 
 /** Removes one of several words from a value, with the space before or after it. */
-function takeWord(entry: SectionEntry): Proposal {
-  const word = entry.value.replaceAll(".", "\\.");
+export function takeWord(entry: SectionEntry): Proposal {
+  const word = entry.value.replace(/[^\w/:-]/g, "\\$&");
   const withBlank = new RegExp(`[ \\t]+${word}(?=[\\s'"]|$)|(?<=^['"]?)${word}[ \\t]+`);
   return rewriteRaw(entry, (raw) => raw.replace(withBlank, ""));
 }
@@ -104,7 +104,7 @@ function addressOption({ parsed }: EditedSection): UciOption | undefined {
 }
 
 /** Changes a whole value as it is written, with its quotes. */
-function rewriteRaw({ file, source }: SectionEntry, rewrite: (raw: string) => string): Proposal {
+export function rewriteRaw({ file, source }: SectionEntry, rewrite: (raw: string) => string): Proposal {
   const before = rawWord(file.text, offsetOf(file.text, source) ?? 0);
   const after = rewrite(before);
   return after === before ? [] : replaceAt(file.text, source, { before, after });

@@ -5,6 +5,7 @@ import {
   type EditedKeys,
   indentOf,
   type Proposal,
+  type Rewrites,
   type Section,
   type SectionEntry,
   type TextFile,
@@ -23,6 +24,7 @@ export interface EditedSection extends Section {
 
 /** The sections of a file. */
 export interface Sections {
+  readonly tree: ConfigurationTree;
   readonly document: UciDocument;
   readonly sections: readonly EditedSection[];
   /** After the last command. */
@@ -56,7 +58,7 @@ export function openSections(tree: ConfigurationTree, path: string): Sections {
     }),
   );
   const lastLine = [...lastLines.values()].at(-1) ?? 0;
-  return { document, sections, end: { file, lastLine, writeEntry: writeLike(file, models.at(-1)) } };
+  return { tree, document, sections, end: { file, lastLine, writeEntry: writeLike(file, models.at(-1)) } };
 }
 
 function isAlone(line: string, above = ""): boolean {
@@ -77,27 +79,29 @@ function findLastLines(text: string): ReadonlyMap<number, number> {
   return lastLines;
 }
 
-/** One value of `ipaddr` may hold several addresses: each is an entry. */
+/** One value of `ipaddr` may hold several addresses, and one of `ports` several ports: each is an entry. */
 function openEntries(
   file: UciFile,
   section: UciSection,
   { name, values }: UciOption,
 ): readonly SectionEntry[] {
-  return (name === "ipaddr" ? optionValues(section, name) : values).map(({ text, source }) => {
-    const parts = rawWord(file.lines[source.line - 1] ?? "", source.column - 1).split(/([\s'"]+)/);
-    const at = parts.indexOf(text);
-    const column = source.column + parts.slice(0, at).join("").length;
-    return {
-      file,
-      source,
-      key: name,
-      value: text,
-      valueSource: at !== -1 && at === parts.lastIndexOf(text) ? { ...source, column } : null,
-      firstLine: source.line,
-      lastLine: source.line,
-      isSharingLines: !file.isAlone[source.line - 1],
-    };
-  });
+  return (/^(?:ipaddr|ports|ifname)$/.test(name) ? optionValues(section, name) : values).map(
+    ({ text, source }) => {
+      const parts = rawWord(file.lines[source.line - 1] ?? "", source.column - 1).split(/([\s'"]+)/);
+      const at = parts.indexOf(text);
+      const column = source.column + parts.slice(0, at).join("").length;
+      return {
+        file,
+        source,
+        key: name,
+        value: text,
+        valueSource: at !== -1 && at === parts.lastIndexOf(text) ? { ...source, column } : null,
+        firstLine: source.line,
+        lastLine: source.line,
+        isSharingLines: !file.isAlone[source.line - 1],
+      };
+    },
+  );
 }
 
 /** Indents and quotes lines like an existing option. */
@@ -107,7 +111,7 @@ function writeLike({ lines }: UciFile, model: UciOption | undefined): Anchor["wr
   const first = value === undefined ? "'" : lines[value.line - 1]?.[value.column - 1];
   const quote = first === "'" || first === '"' ? first : "";
   return (key, text) =>
-    `${indent}${/^(?:ipaddr|dns|dns_search)$/.test(key) ? "list" : "option"} ${key} ${quote}${text}${quote}`;
+    `${indent}${/^(?:ipaddr|dns|dns_search|ports)$/.test(key) ? "list" : "option"} ${key} ${quote}${text}${quote}`;
 }
 
 /** Single quotes are literal, while double quotes and bare words support backslash escapes; none spans lines. */
@@ -136,4 +140,28 @@ export function protoOf(section: Section): string {
 /** Adds an unnamed section after the last one of its type, else at the end of the file. */
 export function addConfig({ sections, end }: Sections, type: string, keys: EditedKeys): Proposal {
   return addSection(sections.findLast(({ name }) => name === type) ?? end, `config ${type}`, keys);
+}
+
+/** The sections of a type in which an option has this value. */
+export function sectionsWith(
+  { sections }: Sections,
+  type: string,
+  key: string,
+  value: string,
+): readonly EditedSection[] {
+  return sections.filter((section) => section.name === type && countingEntry(section, key)?.value === value);
+}
+
+/** Rewrites the `device` section that creates a link. Older files create bridges and bonds in their interfaces, which is an obstacle. */
+export function withDevice(
+  files: Sections,
+  link: LinkName,
+  rewrite: (device: EditedSection) => Rewrites,
+): Rewrites {
+  const device = sectionsWith(files, "device", "name", link).at(-1);
+  if (device !== undefined) return rewrite(device);
+  const source = interfacesOf(files, link)[0]?.source ?? null;
+  return [
+    { found: `the syntax before OpenWrt 21.02, in which \`${link}\` has no \`device\` section`, source },
+  ];
 }
