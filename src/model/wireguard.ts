@@ -14,6 +14,8 @@ export interface WireguardLink {
 
 export interface WireguardPeer {
   readonly key: string;
+  /** Older snapshots show one for every peer. */
+  readonly hasPresharedKey: boolean;
   /** Where its last packet came from; null: it has to send first. */
   readonly endpoint: { readonly address: IPv4; readonly port: number } | "ipv6" | null;
   /** `PersistentKeepalive`: packets go to it all the time. */

@@ -36,7 +36,7 @@ export function renderWireguard(links: readonly WireguardLink[]): string {
     ...peers.map((peer) => [
       name,
       peer.key,
-      "(hidden)",
+      peer.hasPresharedKey ? "(hidden)" : "(none)",
       renderEndpoint(peer),
       peer.allowed.map(formatPrefix).join() || "(none)",
       0,
@@ -48,12 +48,13 @@ export function renderWireguard(links: readonly WireguardLink[]): string {
   return lines.map((words) => `${words.join("\t")}\n`).join("");
 }
 
-function parsePeer([key = "", , place = "", allowed = "", ...rest]: readonly string[]): WireguardPeer {
+function parsePeer([key = "", shared, place = "", allowed = "", ...rest]: readonly string[]): WireguardPeer {
   const [text = "", port] = place.split(":");
   const address = parseIPv4(text);
   const other = place === "(none)" ? null : "ipv6";
   return {
     key,
+    hasPresharedKey: shared !== "(none)",
     endpoint: address === null ? other : { address, port: Number(port) },
     isKeptAlive: Number(rest.at(-1)) > 0,
     allowed: allowed.split(",").flatMap((network) => parsePrefix(network) ?? []),

@@ -105,7 +105,7 @@ settings conntrack.txt netfilter nf_conntrack_count nf_conntrack_max nf_conntrac
 if [ -e /proc/net/ip_vs ]; then rules ipvs.txt cat /proc/net/ip_vs; fi
 peers() {
   dump=$(wg show all dump) || return
-  printf '%s\\n' "$dump" | awk 'NF == 5 { $2 = "(hidden)"; print } NF == 9 { $3 = "(hidden)"; $6 = $7 = $8 = 0; print }'
+  printf '%s\\n' "$dump" | awk 'NF == 5 { $2 = "(hidden)"; print } NF == 9 { if ($3 != "(none)") $3 = "(hidden)"; $6 = $7 = $8 = 0; print }'
 }
 links=$(ip -d -o link show 2>/dev/null)
 if has wg; then case $links in *' wireguard '* | *' tun '* | '') rules wireguard.txt peers ;; esac

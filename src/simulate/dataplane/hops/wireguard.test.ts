@@ -7,6 +7,8 @@ interface Tunnel {
   /** Endpoint and allowed addresses of each one's peer; null: not read. */
   readonly a?: string | null;
   readonly b?: string | null;
+  /** The hosts that have no preshared key. */
+  readonly bare?: string;
   readonly keepalive?: string;
   readonly rules?: RulesSketch;
   /** The kind of `wg0`. */
@@ -24,6 +26,7 @@ function tunnel({
   a = "10.0.0.2:51820\t10.8.0.0/24",
   b = "10.0.0.1:51820\t10.8.0.1/32,fd00::/64",
   rules = [],
+  bare = "",
   keepalive = "off",
   kind = "wireguard",
 }: Tunnel): Snapshot {
@@ -46,7 +49,7 @@ function tunnel({
     if (peer !== null)
       files.set(
         `hosts/${own}/wireguard.txt`,
-        `wg0\tsecret\tkey-${own}\t51820\toff\nwg0\tkey-${other}\tsecret\t${peer}\t0\t0\t0\t${keepalive}\n`,
+        `wg0\tsecret\tkey-${own}\t51820\toff\nwg0\tkey-${other}\t${bare.includes(`${own}`) ? "(none)" : "secret"}\t${peer}\t0\t0\t0\t${keepalive}\n`,
       );
   }
   return read(files);
@@ -57,6 +60,8 @@ const ANSWERS = ["-A INPUT -i e0 -m conntrack --ctstate NEW -j DROP"];
 describe("A WireGuard link", () => {
   it.each<[string, Tunnel, string]>([
     ["peers that allow each other", {}, "delivered"],
+    ["no preshared key", { bare: "ab" }, "delivered"],
+    ["a preshared key on one side", { bare: "b" }, "lost"],
     ["a program in user space behind it", { kind: "tun" }, "delivered"],
     ["a destination that no peer is allowed", { a: "10.0.0.2:51820\t10.8.0.3/32" }, "lost"],
     ["a source that its peer is not allowed", { b: "10.0.0.1:51820\t10.8.0.3/32" }, "lost"],

@@ -126,6 +126,8 @@ function receive(
       other.name,
       `\`${formatIPv4(packet.source)}\` is not in the AllowedIPs of the sending peer`,
     );
+  if (sender.hasPresharedKey !== peer.hasPresharedKey)
+    return drop(walk, host, other.name, "the handshake fails: only one of the two peers has a preshared key");
   walk.heardPeers.push({ host, peer: sender, outer });
   return { kind: "arrived", host, link: other.name, mark: 0 };
 }
