@@ -2,10 +2,10 @@ import { cached, DEFAULT_MTU, DEFAULT_PORT_VLANS, linkName, operation, VRF_MTU }
 import { attributesOf, setPortAttributes } from "./attributes.js";
 import type { Boot } from "./boot-state.js";
 import { setBridgeForwarding } from "./bridge-forwarding.js";
-import { addBridgeToVlan, addPortVlans, hasOwnPvid } from "./bridge-vlans.js";
+import { addBridgeToVlan, addPortVlans } from "./bridge-vlans.js";
 import type { Word } from "./document.js";
 import { addStep } from "./draft.js";
-import { statedFlavour } from "./flavour.js";
+import { isIgnoredBondLine, statedFlavour } from "./flavour.js";
 import { type Interface, isLinkName, optionOf, unitOf } from "./interfaces.js";
 import { followPorts, setLink, setLowerMtus } from "./link-settings.js";
 import { implicitPlan, type LinkPlan, planLink } from "./links.js";
@@ -170,9 +170,7 @@ function makeLink(boot: Boot, { text: name, source }: Word, unit: string, plan: 
   boot.mtus.set(name, mtu);
   const attributes = attributesOf(boot, name, plan.type);
   const link = operation.link({ name: linkName(name), type: plan.type, mtu, attributes, source });
-  const iface = boot.interfaces.byName.get(name);
-  const hasKnownVlans = isVlanAware(plan) && iface !== undefined && !hasOwnPvid(iface);
-  const made = hasKnownVlans ? { ...link, bridgeVlans: DEFAULT_PORT_VLANS } : link;
+  const made = isVlanAware(plan) ? { ...link, bridgeVlans: DEFAULT_PORT_VLANS } : link;
   addStep(boot.draft, { kind: "link-add", link: made }, { unit, source });
   const lower = plan.lower === null ? undefined : boot.interfaces.byName.get(plan.lower.text);
   if (
@@ -221,6 +219,7 @@ function joinMaster(boot: Boot, iface: Interface, unit: string): void {
   for (const name of ["bond-master", "ovs-bridge", ...(boot.draft.flavour === "ifupdown2" ? ["vrf"] : [])]) {
     const option = optionOf(iface.options, name);
     if (option === null || !isLinkName(option.value.text) || option.value.text === "none") continue;
+    if (isIgnoredBondLine(option, boot.draft.host)) continue;
     const master = boot.interfaces.byName.get(option.value.text);
     if (master !== undefined && !boot.open.has(option.value.text)) bringUp(boot, master);
     const port = { text: iface.link, source: option.value.source };

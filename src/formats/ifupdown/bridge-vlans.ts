@@ -22,18 +22,9 @@ export function isVlanOption(option: InterfaceOption): boolean {
 }
 
 /**
- * Whether the bridge itself has the kernel's default VLANs. ifupdown2 releases differ in how they apply `bridge-pvid` to the bridge
- * itself.
- */
-export function hasOwnPvid({ options }: Interface): boolean {
-  const pvid = optionOf(options, "bridge-pvid");
-  return pvid !== null && pvid.value.text !== String(KERNEL_VLAN);
-}
-
-/**
  * The VLANs of a port of a VLAN-aware bridge, in ifupdown2's order (addons/bridge.py, _apply_bridge_vids_and_pvid): remove the kernel's
  * default if it is not desired, add the tagged VLANs, then the PVID. The bridge's `bridge-vids` and `bridge-pvid` are the defaults for
- * its ports; `bridge-access` is one untagged VLAN.
+ * its ports, and leave the bridge itself in VLAN 1; `bridge-access` is one untagged VLAN.
  */
 export function addPortVlans(boot: Boot, port: Word, bridge: Interface, unit: string): void {
   const own = boot.interfaces.byName.get(port.text)?.options ?? [];

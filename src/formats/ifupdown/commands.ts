@@ -1,6 +1,7 @@
 import { baseName } from "#formats/reading/index.js";
 import { err, MAIN_TABLE, type Operation, ok } from "#model/index.js";
 import { readArp } from "./arp.js";
+import { readBridge } from "./bridge-command.js";
 import { type CommandReading, withState } from "./command-context.js";
 import type { IfupdownDraft } from "./draft.js";
 import { isHarmlessCommand, isHarmlessFile } from "./harmless-commands.js";
@@ -26,6 +27,8 @@ export function readCommand(command: ShellCommand, place: CommandPlace): Command
       return readIfconfig(words, place.draft);
     case "arp":
       return readArp(words, place.draft);
+    case "bridge":
+      return readBridge(words);
     case "brctl":
       return readBrctl(words);
     case "vconfig":

@@ -2,19 +2,12 @@ import { type BootStep, type HostConfiguration, isVrf } from "#model/index.js";
 import { bringUp, planOf } from "./boot.js";
 import { bootNames } from "./boot-names.js";
 import { type Boot, newBoot } from "./boot-state.js";
-import { hasOwnPvid, isVlanOption } from "./bridge-vlans.js";
+import { isVlanOption } from "./bridge-vlans.js";
 import type { InterfaceOption, Stanza } from "./document.js";
 import { addressedLinks, addStep, type Flavour, finishDraft, type IfupdownDraft, newDraft } from "./draft.js";
-import { isNextGeneration } from "./flavour.js";
+import { isIgnoredBondLine, isNextGeneration } from "./flavour.js";
 import { rewriteIfupdownNg } from "./ifupdown-ng.js";
-import {
-  canonicalName,
-  type Interface,
-  type Interfaces,
-  joinInterfaces,
-  linkOfName,
-  unitOf,
-} from "./interfaces.js";
+import { type Interface, type Interfaces, joinInterfaces, linkOfName, unitOf } from "./interfaces.js";
 import { planLink } from "./links.js";
 import { INVISIBLE, say } from "./messages.js";
 import { rewriteOpenVswitch, type Switch } from "./open-vswitch.js";
@@ -98,19 +91,26 @@ function reportOption(boot: Boot, iface: Interface, option: InterfaceOption): vo
   if (isVlanOption(option)) reportVlans(boot, iface, option);
   else if (isUnmodelledVlanOption(option)) reportBridge(boot, iface, option);
   else if (isUnmodelledOption(option)) issues.push(say.unknownOption(option));
+  else if (isIgnoredBondLine(option, boot.draft.host)) reportBondLine(boot, iface, option);
   else if (isIgnoredVrf(boot, option)) issues.push(say.ignoredVrf(source, text));
   else if (!isKnownOption(option) && text.search(INVISIBLE) === -1)
     issues.push(say.unreadOption(source, text));
 }
 
-/** The VLANs of a VLAN-aware bridge and its ports are modelled, except the bridge's own untagged VLAN. */
+/** `bond-master` does no harm if the bond lists the port too. */
+function reportBondLine(
+  { draft, masters }: Boot,
+  { link }: Interface,
+  { name, value }: InterfaceOption,
+): void {
+  if (masters.get(link) !== value.text) draft.issues.push(say.ignoredBondLine(name.source, name.text, link));
+}
+
 function reportVlans(boot: Boot, iface: Interface, option: InterfaceOption): void {
   const bridge = boot.interfaces.byName.get(boot.masters.get(iface.link) ?? iface.link);
   const type = bridge === undefined ? null : planOf(boot, bridge).type;
   if (type?.kind !== "bridge" || !type.isVlanAware || boot.draft.flavour === "ifupdown")
     boot.draft.issues.push(say.ignoredVlans(option.name.source, option.name.text, iface.link));
-  else if (bridge === iface && canonicalName(option) === "bridge-pvid" && hasOwnPvid(iface))
-    boot.draft.issues.push(say.bridgeVlan(option, iface.link));
 }
 
 function reportBridge(boot: Boot, { link }: Interface, { name }: InterfaceOption): void {

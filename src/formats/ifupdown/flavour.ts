@@ -1,5 +1,5 @@
 import type { HostFacts } from "#model/index.js";
-import type { IfaceStanza } from "./document.js";
+import type { IfaceStanza, InterfaceOption } from "./document.js";
 import type { Flavour } from "./draft.js";
 import { isOfIfupdownNg } from "./ifupdown-ng.js";
 import { linesOf } from "./interfaces.js";
@@ -24,6 +24,17 @@ export function detectFlavour(document: JoinedDocument): Flavour {
 /** Whether the file is for ifupdown-ng, which is read as a variant of Debian's ifupdown. */
 export function isNextGeneration({ host, stanzas }: JoinedDocument): boolean {
   return statedFlavour(host) === null && host?.os !== "proxmox" && isOfIfupdownNg(stanzas);
+}
+
+/**
+ * Whether a line names a bond's ports in a way that only the other tool knows (ifupdown2, addons/bond.py; ifenslave). If the tool is
+ * only guessed, the file is assumed to work. Proxmox VE wrote `slaves` while it still had ifenslave.
+ */
+export function isIgnoredBondLine({ name }: InterfaceOption, host: HostFacts | undefined): boolean {
+  const stated = statedFlavour(host);
+  if (stated === "ifupdown") return /^bond[-_]ports$/.test(name.text);
+  if (name.text === "slaves") return stated === "ifupdown2";
+  return /^bond[-_]master$/.test(name.text) && (stated === "ifupdown2" || host?.os === "proxmox");
 }
 
 function isIfupdown2Stanza(stanza: IfaceStanza): boolean {

@@ -154,7 +154,7 @@ describe("readIfupdown: VLANs of bridge ports", () => {
     expect(vlans(given)).toEqual(["vmbr0: vlan 7 self"]);
   });
 
-  it("does not guess the bridge's own VLAN if it has its own PVID", () => {
+  it("gives the bridge's PVID to its ports alone", () => {
     const given = bridge(" bridge-pvid 7");
     expect(vlans(given)).toEqual([
       "eno1: no vlan 1",
@@ -162,7 +162,13 @@ describe("readIfupdown: VLANs of bridge ports", () => {
       "eno2: no vlan 1",
       "eno2: vlan 7 pvid untagged",
     ]);
-    expect(codes(given)).toEqual(["ifupdown/bridge-vlan"]);
+    expect(codes(given)).toEqual([]);
+  });
+
+  it("reads `bridge vlan` commands, but no words that it does not know", () => {
+    const given = bridge(" up bridge vlan add vid 7-9 dev vmbr0 self\n up bridge vlan del dev eno1 vid 1");
+    expect([vlans(given), codes(given)]).toEqual([["vmbr0: vlan 7-9 self", "eno1: no vlan 1"], []]);
+    expect(codes(bridge(" up bridge vlan add dev eno1 vid 7 tunnel_info id 7"))).toHaveLength(1);
   });
 
   it("reports an invalid VLAN once, however many ports use it", () => {

@@ -25,7 +25,7 @@ export interface Interfaces {
 export function canonicalName(option: InterfaceOption): string {
   const text = option.name.text.replaceAll("_", "-");
   const name = /^(?:bridge|bond|vlan|ovs|wpa|wireless|dns)-/i.test(text) ? text.toLowerCase() : text;
-  return name === "slaves" ? "bond-slaves" : name;
+  return name === "slaves" || name === "bond-ports" ? "bond-slaves" : name;
 }
 
 /** The first line of that canonical name, or null. */

@@ -104,11 +104,6 @@ export const say = {
     message: `Cannot tell which ports \`${shorten(option.value.text)}\` matches in \`${shorten(option.name.text)}\`.`,
     hint: "The matches depend on the hardware. List the ports by name, or run `pointsman collect`.",
   })),
-  bridgeVlan: warning.located("bridge-vlan", (option: InterfaceOption, link: string) => ({
-    source: option.value.source,
-    message: `\`${shorten(option.name.text)}\` is \`${shorten(option.value.text)}\` on \`${link}\`, but only VLAN 1 is modelled. Results for traffic through this bridge are unknown.`,
-    hint: "Set `bridge-pvid` on each port, or run `pointsman collect`.",
-  })),
   linkType: unmodelled.located("link-type", (name: Word, type: string) => ({
     source: name.source,
     message: `The interface \`${shorten(name.text)}\` has type \`${type}\`, which is not modelled.`,
@@ -197,6 +192,10 @@ export const say = {
   ignoredAddress: tool.warning("ignored-address", (port: string, master: string) => ({
     message: `\`${port}\` is a port of \`${master}\`, so ifupdown2 ignores its address.`,
     hint: "Move it to the bridge or bond.",
+  })),
+  ignoredBondLine: tool.warning("ignored-bond-line", (option: string, link: string) => ({
+    message: `This host's \`ifup\` ignores \`${option}\` on \`${link}\`, so the line adds no port to the bond.`,
+    hint: "List the ports under `bond-slaves` in the bond's stanza.",
   })),
   dhcpMtu: tool.warning("dhcp-mtu", (link: string) => ({
     message: `Debian's ifupdown ignores \`mtu\` in the \`dhcp\` stanza for \`${link}\`. It only works in static and manual stanzas.`,

@@ -16,7 +16,7 @@ const SILENT =
 
 /** Options of helpers that add routes, or links elsewhere. */
 const OF_HOST = /^(?:mstpctl-ports|veth-peer-name|multi-.*|openvpn|routes?|use|requires|point-to-point)$/;
-const OF_BRIDGE = /^bridge-(?:port-p?vids|vlan-vni-map)$/;
+const OF_BRIDGE = /^bridge-(?:port-p?vids|port-isolation|vlan-vni-map)$/;
 
 /** Options of ifupdown2's addons, of ifupdown-ng and of Debian's packages with scripts in `if-up.d`, by the kind of link that they make. */
 const OF_KIND: readonly (readonly [RegExp, string])[] = [

@@ -1,5 +1,6 @@
 import type { Word } from "./document.js";
 import type { IfupdownDraft } from "./draft.js";
+import { isIgnoredBondLine } from "./flavour.js";
 import { type Interface, isLinkName, linesOf } from "./interfaces.js";
 import { say } from "./messages.js";
 
@@ -10,7 +11,7 @@ const MAX_PORTS = 1024;
 export function portsOf(iface: Interface, name: string, draft: IfupdownDraft): readonly Word[] {
   const known = draft.host?.ports.map((port) => port.name).filter((port) => port !== iface.link) ?? [];
   const ports = new Map<string, Word>();
-  for (const option of linesOf(iface, name)) {
+  for (const option of linesOf(iface, name).filter((each) => !isIgnoredBondLine(each, draft.host))) {
     const { text: line, source } = option.value;
     const names = expandPorts(
       line.replace(/^all\b/, name === "bond-slaves" ? ALL_SLAVES : ALL_PORTS),

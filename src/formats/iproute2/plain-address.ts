@@ -43,13 +43,23 @@ function readDetail(link: RawLink, words: WordCursor): void {
     link.link_type = key.slice("link/".length);
     link.address = words.take();
     Object.assign(link, parsePermanent(words));
-  } else if (key === "bond_slave") Object.assign(link, parsePermanent(words));
+  } else if (key === "bond_slave" || key === "bridge_slave") readPort(link, key, words);
   else if (key === "inet" || key === "inet6") link.addr_info.push(parseAddress(key, words));
   else if (KINDS.has(key)) link.linkinfo = parseKind(key, words);
 }
 
+/** Of the details of a port, those that decide where frames go. */
+function readPort(link: RawLink, kind: string, words: WordCursor): void {
+  const port: Record<string, string> = {};
+  while (words.peek() !== "") {
+    const key = words.take();
+    if (key === "state" || key === "isolated" || key === "perm_hwaddr") port[key] = words.take();
+  }
+  link.linkinfo = { ...link.linkinfo, info_slave_kind: kind.replace("_slave", ""), info_slave_data: port };
+}
+
 function parsePermanent(words: WordCursor): Pick<RawLink, "permaddr"> {
-  while (words.peek() !== "") if (/^perm(?:_hw)?addr$/.test(words.take())) return { permaddr: words.take() };
+  while (words.peek() !== "") if (words.take() === "permaddr") return { permaddr: words.take() };
   return {};
 }
 

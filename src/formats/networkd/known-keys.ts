@@ -54,9 +54,9 @@ export const DHCP_SERVER_KEYS = {
 
 export const BRIDGE_PORT_KEYS = {
   harmless:
-    wordSet(`HairPin UseBPDU FastLeave AllowPortToBeRoot UnicastFlood MulticastFlood MulticastToUnicast MulticastRouter Learning Cost Priority
+    wordSet(`Isolated HairPin UseBPDU FastLeave AllowPortToBeRoot UnicastFlood MulticastFlood MulticastToUnicast MulticastRouter Learning Cost Priority
     MACAuthenticationBypass`),
-  unmodelled: wordSet("Isolated ProxyARP ProxyARPWiFi NeighborSuppression Locked VLANTunnel"),
+  unmodelled: wordSet("ProxyARP ProxyARPWiFi NeighborSuppression Locked VLANTunnel"),
 } as const;
 
 /** For a section all of whose keys are read. */

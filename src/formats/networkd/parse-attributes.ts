@@ -94,6 +94,7 @@ function opposite(text: string): string {
 const PORT: AttributeKeys = {
   Cost: "bridge_slave.cost",
   Priority: "bridge_slave.priority",
+  Isolated: "bridge_slave.isolated",
   HairPin: "bridge_slave.hairpin",
   UseBPDU: ["bridge_slave.guard", opposite],
   AllowPortToBeRoot: ["bridge_slave.root_block", opposite],

@@ -25,6 +25,8 @@ export interface Device {
   readonly hasSection: boolean;
   /** `option enabled '0'` makes netifd treat it as absent. */
   readonly isPresent: boolean;
+  /** `option isolate`, which applies if it is a port of a bridge. */
+  readonly isIsolated?: boolean;
   /** It is up without an interface of this file, as a built-in switch is. */
   readonly isAlwaysUp?: true;
   readonly source: Source;

@@ -117,6 +117,7 @@ function readSection(
     sysctls: readSysctls(section, draft),
     hasSection: true,
     isPresent: !isFalse(section, "enabled"),
+    isIsolated: isTrue(section, "isolate"),
     source: section.source,
   };
 }

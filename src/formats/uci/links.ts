@@ -82,6 +82,8 @@ function addPorts(links: Links, bridge: Device, unit: string, add: AddStep): voi
     // A port has to be down to join a bond, which sets it up again; system-linux.c, system_bonding_set_port.
     if (bridge.type?.kind === "bond") add({ kind: "link-down", link }, port.source);
     add({ kind: "link-master", link, master: linkName(bridge.name) }, port.source);
+    if (bridge.type?.kind === "bridge" && links.devices.get(port.text)?.isIsolated)
+      add({ kind: "link-set", link, attribute: "bridge_slave.isolated", value: "on" }, port.source);
     addPortToVlans(add, port, bridge.vlans ?? []);
   }
 }

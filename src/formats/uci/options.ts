@@ -33,9 +33,8 @@ const KNOWN: ReadonlyMap<string, ReadonlySet<string>> = new Map([
  * that start with `_` are notes from other tools, and other protocols and bonds have their own options.
  */
 export function reportOptions({ sections }: UciDocument, draft: ConfigurationDraft): void {
-  const isolated = sections.filter(isIsolatedPort);
   for (const section of sections) {
-    for (const name of unmodelledOptions(section, isolated.length)) {
+    for (const name of unmodelledOptions(section)) {
       const value = optionValue(section, name);
       if (value !== null) draft.issues.push(say.unmodelledOption(section, name, value));
     }
@@ -43,17 +42,9 @@ export function reportOptions({ sections }: UciDocument, draft: ConfigurationDra
   }
 }
 
-/** An isolated port receives frames from all ports except other isolated ones. */
-function unmodelledOptions(section: UciSection, isolatedPorts: number): readonly string[] {
+function unmodelledOptions(section: UciSection): readonly string[] {
   if (section.type !== "device") return section.type === "bridge-vlan" ? ["alias"] : [];
-  const isCutOff = isolatedPorts > 1 && isIsolatedPort(section);
-  return ["vlan", ...(isTrue(section, "auth") ? ["auth"] : []), ...(isCutOff ? ["isolate"] : [])];
-}
-
-function isIsolatedPort(section: UciSection): boolean {
-  return (
-    section.type === "device" && optionValue(section, "type")?.text !== "bridge" && isTrue(section, "isolate")
-  );
+  return ["vlan", ...(isTrue(section, "auth") ? ["auth"] : [])];
 }
 
 function reportUnknown(section: UciSection, draft: ConfigurationDraft): void {

@@ -152,3 +152,27 @@ config interface 'lan'
     },
   });
 });
+
+const BRIDGED = "auto br0\niface br0 inet manual\n  bridge_ports e1 e2\n";
+
+it.each<[string, Files, string?]>([
+  ["ifupdown", { interfaces: `${BRIDGED}  up bridge link set dev e2 isolated on\n` }],
+  ["ifupdown", { interfaces: `${BRIDGED}  up ip link set e2 type bridge_slave isolated on\n` }],
+  [
+    "networkd",
+    {
+      "n/b.netdev": "[NetDev]\nName=br0\nKind=bridge\n",
+      "n/e.network": "[Match]\nName=e2\n[Network]\nBridge=br0\n[Bridge]\nIsolated=yes\n",
+    },
+    "n",
+  ],
+  [
+    "uci",
+    {
+      network: `config device\n option name br0\n option type bridge\n list ports e2
+config device\n option name e2\n option isolate 1\nconfig interface lan\n option device br0\n option proto none\n`,
+    },
+  ],
+])("%s isolates a port.", (format, files, path) => {
+  expect(attributesOf(format, files, path)).toMatchObject({ e2: { "bridge_slave.isolated": "on" } });
+});

@@ -65,6 +65,9 @@ export function parseLinkCommand(words: readonly string[]): ParsedCommand {
 
 /** One `ip link set` is applied in the kernel's order: MAC address, MTU, master, flags (net/core/rtnetlink.c, do_setlink). */
 function readSet(words: readonly string[]): ParsedCommand {
+  const [, port, value] = /^(?:dev )?(\S+) type bridge_slave isolated (on|off)$/.exec(words.join(" ")) ?? [];
+  if (port !== undefined && value !== undefined)
+    return ok([{ kind: "link-set", link: linkName(port), attribute: "bridge_slave.isolated", value }]);
   const read = readKeywords(words, SET_KEYWORDS);
   if (!read.ok) return read;
   const values = read.value;

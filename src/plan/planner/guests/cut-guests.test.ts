@@ -245,3 +245,29 @@ describe("The gaps of guests", () => {
     expect(gapsOf(AWARE, { ...AWARE, e0: { on: "lan", master: "br0", ...trunk(20, 30, 40) } })).toEqual([]);
   });
 });
+
+describe("A change beside a guest's bridge", () => {
+  it.each([true, false])(
+    "is refused if a VLAN interface on the uplink takes the guest's tag (up: %s)",
+    (isUp) => {
+      const beside = (id: number): PlanOutcome =>
+        planOf(
+          site(AWARE),
+          site({ ...AWARE, v: { type: { kind: "vlan", id, lower: linkName("e0") }, isUp } }),
+        );
+      expect(lossesOf(beside(20))).toEqual([expect.stringContaining("VLAN 20")]);
+      expect(beside(30).kind).toBe("proved");
+    },
+  );
+
+  it("may isolate the uplink only if the guest is not isolated", () => {
+    const isolate = (links: Links, port: string): Links => ({
+      ...links,
+      [port]: { ...links[port], attributes: { "bridge_slave.isolated": "on" } },
+    });
+    const kinds = [PLAIN, isolate(PLAIN, "tap1")].map(
+      (links) => planOf(site(links), site(isolate(links, "e0"))).kind,
+    );
+    expect(kinds).toEqual(["proved", "refused"]);
+  });
+});
