@@ -46,7 +46,7 @@ const NARROWER = {
   "hosts/process": { to: ["model"], why: "How a program is started does not depend on what it is for." },
   "hosts/transport": { to: ["model", "hosts/process"], why: "A session does not know who asks, or why." },
   "apply/engine": {
-    to: ["model", "plan/search", "plan/proof"],
+    to: ["model", "plan/search", "plan/proof", "plan/steps"],
     why: "It gets hosts, clock and disk as ports.",
   },
   "output/results": { to: [...PURE, "apply/engine"], why: "It opens no file and reaches no host." },

@@ -107,6 +107,8 @@ export interface ConfigurationFile {
 export interface FleetSegment {
   readonly id: SegmentId;
   readonly ports: readonly Port[];
+  /** What the switches call these ports, if stated. */
+  readonly switchPorts?: readonly (Port & { readonly name: string })[];
   /** Bytes of payload that the switches carry, or null where it is not stated. */
   readonly mtu: number | null;
   readonly source: Source;

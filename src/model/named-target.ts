@@ -24,6 +24,10 @@ const FORMS = {
   gateway: ["the default gateway for ", ""],
   /** The subject is a domain. */
   names: ["names in ", ""],
+  /** The subject is `ADDRESS%INTERFACE`, optionally with a size. */
+  neighbour: ["the neighbour ", ""],
+  /** The subject is a bond. */
+  lacp: ["an LACP partner on each port of ", ""],
 } as const;
 
 /** What a cell tests if that is more than a packet from a host to a fixed address. */
@@ -52,6 +56,8 @@ const KINDS: readonly NamedTarget["kind"][] = [
   "own-dns",
   "gateway",
   "names",
+  "neighbour",
+  "lacp",
 ];
 
 /** Stands for all names on the internet; RFC 2606 reserves it. */

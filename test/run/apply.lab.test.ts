@@ -24,6 +24,7 @@ import { writeFiles } from "../cli/snapshot-files.js";
 import { buildPointsman } from "../repository/built.js";
 import { buildReworded } from "../reworded/reword.js";
 import { startController } from "../rollout-lab/kill-controller.js";
+import { stanza } from "../switch-sites.js";
 import { makeScratch, planIncident, planSnapshots, planTrees, writePlan } from "./incident-plan.js";
 
 /** A label and a directory that no other lab on this machine uses. */
@@ -298,13 +299,67 @@ describe("A run that gives two hosts jumbo frames", () => {
   afterAll(() => removeLab(NAME));
 
   it("rolls back if the switch drops them, even though small packets pass", async () => {
-    const { outcome } = await grow("small", { ...QUICK, deadlineSeconds: 40 });
+    const { outcome } = await grow("small", { ...QUICK, gateSeconds: 5 });
     expect(outcome.kind).toBe("rolled-back");
     expect(JSON.stringify(outcome)).toContain("10.0.0.2 with 9000 bytes");
+    expect(JSON.stringify(outcome)).toContain("`h1:small`, `h2:small`");
     expect((await labExec(NAME, "h1", ["ip", "link", "show", "small"])).stdout).toContain("mtu 1500");
   });
 
   it("completes if the switch carries them", async () => {
     expect((await grow("large", TRIAL)).outcome.kind).toBe("done");
+  });
+});
+
+describe("A run that gives three hosts a storage network on a second NIC", () => {
+  const NAME = "san";
+  const HOSTS = [2, 3, 4];
+  const folder = join(scratch.path, NAME);
+  const plain = (host: number): string => stanza("eth0", `address 10.1.0.${host}/24`);
+
+  async function run(mtu: number): Promise<RunReport["outcome"]> {
+    const given = { planPath: writePlan(folder, planTrees(folder, "before", String(mtu))) };
+    const policy = { ...TRIAL, gateSeconds: 5 };
+    return reportOf(await apply(request({ ...given, reach: { kind: "lab", name: NAME }, policy }))).outcome;
+  }
+
+  beforeAll(async () => {
+    const ports = (link: string) =>
+      HOSTS.map((host) => ({ host: `h${host}`, link, switchPort: `Gi0/${host}` }));
+    const fleet = (mtu?: number): string =>
+      JSON.stringify({
+        version: 1,
+        name: NAME,
+        hosts: Object.fromEntries(
+          HOSTS.map((n) => [`h${n}`, { os: "debian", configuration: [{ ifupdown: `h${n}` }] }]),
+        ),
+        segments: { lan: { ports: ports("eth0") }, san: { mtu, ports: ports("eth1") } },
+      });
+    const trees = HOSTS.flatMap((host) => [
+      [`before/h${host}`, plain(host)],
+      ...[1500, 9000].map((mtu) => [
+        `${mtu}/h${host}`,
+        plain(host) + stanza("eth1", `address 10.30.0.${host}/24`, `mtu ${mtu}`),
+      ]),
+    ]);
+    writeFiles(folder, { ...Object.fromEntries(trees), "pointsman.yaml": fleet(), "lab.yaml": fleet(1500) });
+    const source = { kind: "fleet", file: join(folder, "lab.yaml"), tree: join(folder, "before") } as const;
+    const lab = await buildLab({ name: NAME, source, kind: "netns", operator: null });
+    if (!lab.ok) throw new Error(describeFailure(lab.error));
+  });
+
+  afterAll(() => removeLab(NAME));
+
+  it("stops in the trial if the switch drops jumbo frames, and names its ports", async () => {
+    expect(await run(9000)).toMatchObject({
+      kind: "rolled-back",
+      why: expect.stringMatching(/^Phase 1 .*MTU 9000.*`h2:eth1` \(`Gi0\/2`\)/),
+    });
+  });
+
+  it("asks nothing if the switch is ready, and leaves no temporary address", async () => {
+    expect((await run(1500)).kind).toBe("done");
+    const { stdout } = await labExec(NAME, "h2", ["ip", "-4", "addr", "show", "eth1"]);
+    expect(stdout.match(/inet \S+/g)).toEqual(["inet 10.30.0.2/24"]);
   });
 });

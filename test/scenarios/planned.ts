@@ -35,7 +35,7 @@ export function foundOf(scenario: Scenario, outcome: PlanOutcome): Scenario["exp
 }
 
 function kindsOf({ helpers }: Extract<PlanOutcome, { readonly kind: "proved" }>): TemporaryKind[] {
-  return [...new Set(helpers.map(({ kind }) => kind))].sort();
+  return [...new Set(helpers.flatMap(({ kind }) => (kind === "trial" ? [] : kind)))].sort();
 }
 
 /** The expected words if the message contains them, else the entire message. */

@@ -73,6 +73,7 @@ export type {
   RunPhase,
   RunPolicy,
   RunProgram,
+  SwitchTest,
 } from "./terms/run-program.js";
 export { stateFolderOf } from "./terms/state-folder.js";
 export { type FilePatch, filesOf, patchFiles, type StepFile, textOf } from "./terms/step-files.js";

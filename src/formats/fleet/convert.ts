@@ -136,14 +136,18 @@ function convertSegment(
   segment: NonNullable<FleetDocument["segments"]>[string],
   tree: YamlTree,
 ): FleetSegment {
-  const ports: readonly Port[] = segment.ports.map((port) => ({
+  const ports: readonly Port[] = segment.ports.map(({ switchPort: _, ...port }) => ({
     ...port,
     host: hostId(port.host),
     link: linkName(port.link),
   }));
+  const switchPorts = segment.ports.flatMap(({ host, link, switchPort }) =>
+    switchPort === undefined ? [] : { host: hostId(host), link: linkName(link), name: String(switchPort) },
+  );
   return {
     id: segmentId(name),
     ports,
+    ...(switchPorts.length > 0 && { switchPorts }),
     mtu: segment.mtu ?? null,
     source: keySourceAt(tree, ["segments", name]),
   };

@@ -123,6 +123,10 @@ const segment = z.strictObject({
       host: name,
       link,
       vlan: z.int().min(1).max(4094).optional().describe("The VLAN that is untagged on this switch port."),
+      switchPort: z
+        .union([z.string().min(1), z.int()])
+        .optional()
+        .describe("Its name on the switch, for messages."),
     }),
   ),
 });

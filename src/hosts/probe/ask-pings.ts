@@ -24,7 +24,7 @@ export const SMALL_PING: PingManner = { replyTimeoutMs: 500, intervalMs: 1, byte
 export const STARTING_MS = 10_000;
 
 /** The size of a ping's IPv4 and ICMP headers. */
-const HEADER_BYTES = 28;
+export const HEADER_BYTES = 28;
 
 /** The pings for one host to send. */
 export interface Pings {

@@ -13,6 +13,7 @@ import { askDns } from "./ask-dns.js";
 import { askGateways } from "./ask-gateways.js";
 import { giveUpOnSilence } from "./ask-host.js";
 import { askPings, type Pings, SMALL_PING } from "./ask-pings.js";
+import { askSwitch } from "./ask-switch.js";
 import { inParallel } from "./in-parallel.js";
 import { say } from "./messages.js";
 import type { PairReading } from "./pair-reading.js";
@@ -48,6 +49,7 @@ export async function measureCells(
       new Map([
         ...(await askOnce(sessionOf, host, { addresses: targets.filter(hasAddress), manner })),
         ...(await askGateways(sessionOf, host, pick(targets, "gateway"))),
+        ...(await askSwitch(sessionOf, host, pick(targets, "neighbour", "lacp"))),
         ...(await askDns(sessionOf, host, pick(targets, "dns-server", "own-dns", "names"))),
       ]);
     return [host, await askTwice([...new Set(own.map(({ to }) => to))], ask)] as const;

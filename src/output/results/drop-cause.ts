@@ -1,14 +1,18 @@
 import { type CheckInput, sourceOfMtu } from "#checks/index.js";
 import {
+  findPlug,
   type Host,
   type HostId,
+  indexSockets,
+  type LinkName,
   linkOf,
+  networkOf,
   type Route,
   routeText,
   type Snapshot,
   type Source,
 } from "#model/index.js";
-import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { contains, type IPv4, parseIPv4 } from "#model/ip/index.js";
 import { list } from "#model/text/index.js";
 import { type BrokenFlow, routeTo } from "#plan/planner/index.js";
 import { compileHost, type FlowResult, HOP_RULE, type Hop, topologyOf } from "#simulate/dataplane/index.js";
@@ -202,8 +206,28 @@ function explainLayer2({ drop, before, after }: Drop, owner: Host): DropCause | 
     ...(changes.every(({ host }) => host === first.host) && { host: first.host.id }),
     source: first.host.links.find(({ name }) => name === (first.interfaces[0] ?? drop.link))?.source,
     text: `${list(changes.map(describeLayer2), 3)}. After that, \`${drop.host}\` and \`${owner.id}\` are not on the same segment or VLAN.`,
-    fix: "Both ends, and every port between them, must be up and carry the same VLAN in the same bridge.",
+    fix:
+      adviseOnTags(sender, owner, after) ??
+      "Both ends, and every port between them, must be up and carry the same VLAN in the same bridge.",
   };
+}
+
+/** The ways out if one of two hosts has its address on a VLAN that the other, or its own switch port, does not tag. */
+function adviseOnTags(one: Host, other: Host, { segments }: Snapshot): string | null {
+  const sockets = indexSockets(segments);
+  const vlanOf = (host: Host, link: LinkName): number | null => findPlug(host, link, sockets)?.vlan ?? null;
+  const advise = (host: Host, peer: Host): readonly string[] =>
+    host.addresses.flatMap((address) => {
+      const type = linkOf(host, address.link)?.type;
+      const near = peer.addresses.find(({ ip }) => contains(networkOf(address), ip));
+      if (type?.kind !== "vlan" || near === undefined) return [];
+      if (vlanOf(host, type.lower) === type.id)
+        return `The switch port of \`${host.id}\` carries VLAN ${type.id} untagged, so host and port would have to change at the same moment. Keep it as the trunk's native VLAN, or move to another tag.`;
+      return vlanOf(peer, near.link) === null
+        ? `Move \`${peer.id}\` to VLAN ${type.id} in the same change, or give the VLAN its own subnet and gateway. If the switch carries this network as VLAN ${type.id} already, keep it as the trunk's native VLAN.`
+        : [];
+    });
+  return [...advise(one, other), ...advise(other, one)][0] ?? null;
 }
 
 interface Layer2Change extends ValueChange {

@@ -1,6 +1,13 @@
-import { capitalize } from "#model/text/index.js";
+import { grouped } from "#model/index.js";
+import { capitalize, few, fewQuoted } from "#model/text/index.js";
 import type { RunStep } from "#plan/file/index.js";
-import { type Action, instructionOf } from "#plan/steps/index.js";
+import {
+  type Action,
+  describeSwitchStep,
+  instructionOf,
+  type SwitchStep,
+  wordSwitchStep,
+} from "#plan/steps/index.js";
 import type { PlanView } from "./plan-view.js";
 
 /** A plan's manual steps with their phases: on devices without a login, on switches, and for etcd members. */
@@ -18,4 +25,30 @@ export function listManualSteps({ phases }: Pick<PlanView, "phases">): readonly 
 export function placedInstruction({ host, place }: RunStep, action: Action): string {
   const where = { host: `For \`${host}\`: `, switch: "At the switch: ", device: "" }[place];
   return `${where}${capitalize(instructionOf(action))}.`;
+}
+
+const MOST_PORTS = 6;
+
+/** What the switches must do, when, and how `apply` finds out. Steps that differ only in their host and phase are listed once. */
+export function listSwitchSteps({ switchSteps = [] }: PlanView, isVerbose: boolean): readonly string[] {
+  const groups = grouped(switchSteps, (step) => (isVerbose || step.bond === undefined ? step : step.need));
+  return groups.map(([step, ...others]) => {
+    const turns = others.map(({ ports, beforePhase }) => `\`${ports[0]?.host}\` before phase ${beforePhase}`);
+    return [
+      `Before phase ${step.beforePhase}, ${describeSwitchStep(step, "do", isVerbose ? undefined : MOST_PORTS)}.`,
+      ...(turns.length === 0 ? [] : [`Do the same for ${few(turns)}.`]),
+      describeTest(step),
+      ...(isVerbose ? [`Rollback: ${wordSwitchStep(step).undo} the same ports.`] : []),
+    ].join(" ");
+  });
+}
+
+function describeTest({ need, ports, probes }: SwitchStep): string {
+  if (need === "jumbo") return "`apply` tests this with full-size pings.";
+  if (need === "lacp" || need === "no-lacp") return "`apply` tells you when, unless the switch is ready.";
+  if (need === "static-lag" || need === "no-static-lag") return "`apply` tells you when.";
+  const tested = new Set(probes.flatMap(({ host, peer }) => [host, peer]));
+  const untested = [...new Set(ports.flatMap(({ host }) => (tested.has(host) ? [] : host)))];
+  if (probes.length === 0) return "Check this yourself: the plan cannot test it before it is used.";
+  return `Phase 1 tests this before any traffic depends on it${untested.length === 0 ? "" : `, except for ${fewQuoted(untested)}`}.`;
 }

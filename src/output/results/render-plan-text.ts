@@ -4,7 +4,7 @@ import { type ChangedFile, type PlannedText, provedFilesOf } from "#plan/file/in
 import { renderGuardedText } from "./guarded-text.js";
 import { listHolderCommands, listHolderFiles } from "./holder-files.js";
 import { bulletList, countedList, wrap } from "./layout.js";
-import { listManualSteps } from "./manual-steps.js";
+import { listManualSteps, listSwitchSteps } from "./manual-steps.js";
 import { listPlanChanges, renderPlanChanges } from "./plan-changes.js";
 import { renderCommands } from "./plan-commands.js";
 import { type ListedFinding, listNewFindings } from "./plan-findings.js";
@@ -49,6 +49,7 @@ export function renderPlanText(plan: PlanView, style: TextStyle = PLAIN, details
     ...listNewFindings(plan.findings ?? [], style, isVerbose),
     ...countedList(CAVEATS_ARE, caveatLines(plan), style),
     ...listDetails(details, style),
+    ...countedList("At the switch", listSwitchSteps(plan, isVerbose), style),
     ...countedList("Manual steps", listManualSteps(plan), style),
     ...countedList(`Temporary settings, ${TEMPORARY_SETTINGS_ARE}`, listTemporary(plan, isVerbose), style),
     ...plan.phases.map((phase) => renderPhase(phase, plan, style, isVerbose)),
@@ -93,7 +94,8 @@ function joinNotes(notes: readonly string[]): readonly string[] {
 
 function listTemporary({ helpers }: PlanView, isVerbose: boolean): readonly string[] {
   if (isVerbose) return helpers.map(describeTemporarySetting);
-  return grouped(helpers, ({ kind }) => kind).map(([first, ...others]) => {
+  const lasting = helpers.filter(({ kind }) => kind !== "trial");
+  return grouped(lasting, ({ kind }) => kind).map(([first, ...others]) => {
     const hosts = hostList([...new Set(others.map(({ host }) => host))], MAX_LISTED);
     return `${describeTemporarySetting(first)}${others.length === 0 ? "" : ` (${others.length} more on ${hosts})`}`;
   });
@@ -110,9 +112,16 @@ function renderPhase(phase: PhaseView, plan: PlanView, style: TextStyle, isVerbo
   ];
   return [
     `${title}${steps.length > 1 ? " (hosts in any order, or in parallel)" : ""}`,
+    ...describeSwitchPart(phase, plan),
     ...renderCommands(phase, plan, style, isVerbose),
     ...(isVerbose ? statistics.map((line) => wrap(line, style)) : []),
   ].join("\n");
+}
+
+function describeSwitchPart(phase: PhaseView, { phases, switchSteps = [] }: PlanView): readonly string[] {
+  if (phase.isTrial) return ["  # Tests the switch. No traffic moves yet."];
+  const isDue = switchSteps.some(({ bond, beforePhase }) => bond && phases[beforePhase - 1] === phase);
+  return isDue ? ["  # First change the channel at the switch, as listed above."] : [];
 }
 
 /** The size of the proof of one phase. */

@@ -56,7 +56,10 @@ export function replayPlan({ plan, before, after, missing: lost }: ReadPlan): Re
     if (problem !== undefined) stuck ??= { host, problem };
     return { host, fromStage, toStage: way.operations.length };
   };
-  const phases = plan.phases.map(({ steps }) => ({ steps: steps.map(replayStep) }));
+  const phases = plan.phases.map(({ steps, isTrial }) => ({
+    steps: steps.map(replayStep),
+    ...(isTrial && { isTrial }),
+  }));
   return { ends: { before, after }, joined, changes, phases, stuck: stuck ?? findShort(joined, changes) };
 }
 

@@ -42,6 +42,7 @@ import {
 } from "./read.js";
 import { type Replay, replayPlan, simulatedIn } from "./replay.js";
 import type { PlanFilePhase } from "./schema.js";
+import { findUntrueSwitchStep } from "./switch-steps.js";
 import { findUntrueMark } from "./temporary-setting-marks.js";
 
 /** The result of proving a plan file again from its own text alone. */
@@ -207,7 +208,10 @@ function compareEffort(phase: PlanFilePhase | undefined, { states, flows }: Effo
 
 /** Operators and machines run the commands, so these must match the operations. A comment only has to remain a comment. */
 function findUntrueClaim({ plan, ...ends }: ReadPlan, { changes, phases }: Replay): Reproof | null {
-  const mark = findUntrueMark(plan) ?? findUntrueIpv6(plan, { ends, changes, phases });
+  const mark =
+    findUntrueMark(plan) ??
+    findUntrueIpv6(plan, { ends, changes, phases }) ??
+    findUntrueSwitchStep(plan.switchSteps ?? [], ends.before, { changes, phases });
   if (mark !== null) return refuted(mark);
   for (const [index, phase] of plan.phases.entries()) {
     for (const [position, step] of phase.steps.entries()) {

@@ -8,6 +8,7 @@ import { leaseSchema, operationSchema } from "./operation-schema.js";
 import { pinGroup } from "./pins.js";
 import { storedOverlaysSchema, storedPartSchema } from "./stored-overlays.js";
 import { storedRulesSchema } from "./stored-rules.js";
+import { switchStepSchema } from "./switch-steps.js";
 
 const verdicts = z.array(z.enum(["delivered", "unknown", "lost-reply", "lost", "loop"]));
 const strategy = z.enum(["live", "rolling-stop", "full-stop"]);
@@ -48,6 +49,8 @@ const gate = z.strictObject({
 });
 
 const phase = z.strictObject({
+  /** Its gate runs the probes of `switchSteps`. */
+  isTrial: z.literal(true).exactOptional(),
   steps: z.array(step),
   gate,
   proof: z.strictObject({ states: z.string().regex(/^\d+$/), flows: count, classes: count, walks: count }),
@@ -58,7 +61,7 @@ const phase = z.strictObject({
 
 /** Settings that a host has only during the change. */
 const temporarySetting = z.strictObject({
-  kind: z.enum(TEMPORARY_KINDS),
+  kind: z.enum([...TEMPORARY_KINDS, "trial"]),
   host: z.string().min(1),
   why: z.string(),
 });
@@ -231,6 +234,8 @@ export const planFileSchema = z.strictObject({
   /** Temporary settings; missing in plans that predate them. */
   helpers: z.array(temporarySetting).default([]),
   phases: z.array(phase),
+  /** Missing if the change needs nothing of a switch, and in older plans. */
+  switchSteps: z.array(switchStepSchema).exactOptional(),
   /** Only if the result is `guarded`. */
   guarded: guardedSchema.exactOptional(),
   /** Only in plans from `diagnose`. */

@@ -24,7 +24,8 @@ export function markOf(
 
 /**
  * Returns a false claim that a plan file makes about its temporary settings, or null. Each host must add its own before the operations
- * of the change, and remove them once all hosts have finished those operations. A flush may appear anywhere and is not undone.
+ * of the change, and remove them once all hosts have finished those operations. A flush may appear anywhere and is not undone. A trial
+ * comes before all of that.
  */
 export function findUntrueMark({ helpers, phases }: Pick<PlanFile, "helpers" | "phases">): string | null {
   const isFlush = (mark: TemporaryMark | undefined): boolean =>
@@ -43,11 +44,14 @@ export function findUntrueMark({ helpers, phases }: Pick<PlanFile, "helpers" | "
     -1,
     ...marked.filter(({ helper }) => helper === undefined).map(({ phase }) => phase),
   );
-  const early = marked.find(({ helper, phase }) => helper?.does === "unmake" && phase <= lastOwn);
+  const ordered = marked.filter(({ helper, phase }) =>
+    helper === undefined ? !phases[phase]?.isTrial : helpers[helper.place]?.kind !== "trial",
+  );
+  const early = ordered.find(({ helper, phase }) => helper?.does === "unmake" && phase <= lastOwn);
   if (early !== undefined)
     return `Host \`${early.host}\`: \`${early.command}\` removes a temporary setting in phase ${early.phase + 1}, before the change is complete.`;
-  const late = marked.find(({ host, helper }, index) => {
-    const before = marked.slice(0, index).filter((other) => other.host === host);
+  const late = ordered.find(({ host, helper }, index) => {
+    const before = ordered.slice(0, index).filter((other) => other.host === host);
     return (
       helper?.does === "make" &&
       !isFlush(helper) &&

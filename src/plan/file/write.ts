@@ -37,6 +37,7 @@ import {
 import { completeMatrices, markDifferences, shortenMatrices } from "./stored-matrices.js";
 import { buildOverlayWriter, type OverlayWriter } from "./stored-overlays.js";
 import { storeRules } from "./stored-rules.js";
+import { storeSwitchSteps, TRIAL_GATE } from "./switch-steps.js";
 import { markOf } from "./temporary-setting-marks.js";
 
 /** What a plan is made of besides the phases. */
@@ -111,10 +112,7 @@ export function buildPlanFile(
       ssh: host.ssh,
       ...(hasNoLogin(host) ? { device: true } : {}),
     })),
-    helpers: isProved ? outcome.helpers.map(({ kind, host, why }) => ({ kind, host, why })) : [],
-    phases: isProved
-      ? shortenMatrices(markLongPlan(outcome)).map((phase) => encodePhase(phase, outcome, overlays))
-      : [],
+    ...(isProved ? encodeWork(outcome, context.fleet, overlays) : { helpers: [], phases: [] }),
     files: context.files ?? [],
     ...encodeIpv6(outcome, context),
     network: { before: encodeSnapshot(before), after: encodeSnapshot(after) },
@@ -123,6 +121,18 @@ export function buildPlanFile(
     unmodelled: { before: encodeUnmodelled(before), after: encodeUnmodelled(after) },
   };
   return seal({ ...body, ...encodeGuarded(context, { plan: body, before }, body.phases.length) });
+}
+
+function encodeWork(
+  outcome: ProvedOutcome,
+  fleet: Fleet | null,
+  overlays: OverlayWriter,
+): Record<"helpers" | "phases", readonly object[]> {
+  return {
+    helpers: outcome.helpers.map(({ kind, host, why }) => ({ kind, host, why })),
+    phases: shortenMatrices(markLongPlan(outcome)).map((phase) => encodePhase(phase, outcome, overlays)),
+    ...storeSwitchSteps(outcome.switchSteps ?? [], fleet),
+  };
 }
 
 function encodeGuarded(context: PlanContext, facts: OrderFacts, proved: number): object {
@@ -216,6 +226,7 @@ function encodePhase(
 ): object {
   const changes = new Map(change.changes.map((each) => [each.host, each]));
   return {
+    ...(phase.isTrial && { isTrial: true }),
     steps: phase.steps.map(({ host, fromStage, toStage }) => {
       const own = changes.get(host);
       const operations = (own?.operations ?? []).slice(fromStage, toStage);
@@ -236,7 +247,7 @@ function encodePhase(
         revert: revertCommands(own?.stages.slice(fromStage, toStage + 1) ?? []),
       };
     }),
-    gate: { consecutive: 3, settleSeconds: 5, timeoutSeconds: 120 },
+    gate: phase.isTrial ? TRIAL_GATE : { consecutive: 3, settleSeconds: 5, timeoutSeconds: 120 },
     proof: phase.effort,
     expected: phase.expected.map(({ count, ...flow }) => (count === 1 ? flow : { ...flow, count })),
     ...(phase.expectedIsDifference === true ? { expectedIsDifference: true } : {}),

@@ -200,7 +200,7 @@ describe("findPlan, with a cluster", () => {
     expect(outcome.kind).toBe("gave-up");
     const pair = plan(vlans({ a: 7, b: 7 }), vlans({ a: 8, b: 8 }), { agents: ["a", "b"] });
     expect(pair).toMatchObject({ kind: "proved", strategy: "rolling-stop" });
-    expect(phases(pair).map((phase) => phase.length)).toEqual([1, 1]);
+    expect(phases(pair).map((phase) => phase.length)).toEqual([2, 1, 1]);
   });
 
   it("stops the whole cluster if nothing less will do", () => {

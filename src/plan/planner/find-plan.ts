@@ -19,6 +19,7 @@ import { expectFlows } from "./expected-flows.js";
 import { findLostAttribute, findLostRouteOption } from "./find-lost-attribute.js";
 import { findRefusedPeer } from "./find-refused-peer.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
+import { involveSwitches } from "./involve-switches.js";
 import { noteBackends } from "./note-backends.js";
 import {
   type BrokenFlow,
@@ -136,7 +137,7 @@ function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
       classOf: (host) => rated.labels.get(host) ?? host,
     },
   });
-  return admitRefusedPeer(admitTouchedLease(conclude(change, tried), asked), task.clusters);
+  return admitRefusedPeer(admitTouchedLease(conclude(change, tried, asked), asked), task.clusters);
 }
 
 /** A refusal that follows from the start and target alone, or null. */
@@ -203,12 +204,18 @@ function isImpossible(tried: readonly TriedStrategy[]): boolean {
 
 type TriedHere = Tried<ProvedPhaseProof, PlanCounterexample>;
 
-function conclude(change: NetworkChange, tried: readonly TriedHere[]): PlanOutcome {
+function conclude(
+  change: NetworkChange,
+  tried: readonly TriedHere[],
+  asked: MeasuredChange & Pick<PlanTask, "helpers">,
+): PlanOutcome {
   const summary = tried.map(summarise);
   const last = tried.at(-1);
   if (last?.search?.kind === "proved") {
-    const proved = { ...change, changes: last.search.changes };
-    const phases = expectPhases(proved, last.search.phases);
+    const mayTry = asked.helpers?.length !== 0;
+    const order = involveSwitches({ ...asked, strategy: last.strategy, mayTry }, last.search);
+    const proved = { ...change, changes: order.changes };
+    const phases = expectPhases(proved, order.phases);
     const helpers = proved.changes.flatMap((each) => each.helpers ?? []);
     const { attempts } = last.search;
     return {
@@ -217,6 +224,7 @@ function conclude(change: NetworkChange, tried: readonly TriedHere[]): PlanOutco
       strategy: last.strategy,
       phases,
       helpers,
+      switchSteps: order.switchSteps,
       attempts,
       tried: summary,
     };

@@ -7,6 +7,7 @@
  *
  * Folders:
  * - `guests`: what a host's unlisted guests can reach, and what they lose in a change.
+ * - `switch`: what a change needs of the switches, and the trial that tests it first.
  */
 
 export { buildStraightEvaluator } from "#plan/proof/index.js";

@@ -8,6 +8,7 @@ import type {
   Strategy,
   TemporaryEffort,
 } from "#plan/search/index.js";
+import type { SwitchStep } from "#plan/steps/index.js";
 import type { FormattedFlow, Verdict } from "#simulate/dataplane/index.js";
 import type { PlanCounterexample, ProvedPhaseProof } from "./proof.js";
 import type { MeasuredFlow } from "./rate-measured.js";
@@ -87,6 +88,7 @@ export type PlanOutcome =
       readonly phases: readonly PlannedPhase[];
       /** Settings that hosts have only during the change; empty if ordering the steps is enough. */
       readonly helpers: readonly PlacedTemporarySetting[];
+      readonly switchSteps?: readonly SwitchStep[];
       /** How many orders the successful search proposed. */
       readonly attempts: number;
       readonly tried: readonly TriedStrategy[];

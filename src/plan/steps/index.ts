@@ -37,3 +37,13 @@ export {
   lastRestartOf,
   needsNoFiles,
 } from "./restarts.js";
+export {
+  describeSwitchPorts,
+  describeSwitchStep,
+  listTrialAddresses,
+  SWITCH_NEEDS,
+  type SwitchPort,
+  type SwitchStep,
+  type TrialProbe,
+  wordSwitchStep,
+} from "./switch-step.js";

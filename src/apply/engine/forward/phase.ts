@@ -4,7 +4,7 @@ import { inspectBatches } from "../cluster/inspect-batches.js";
 import { restartAgain } from "../cluster/restart-again.js";
 import { passTrial } from "../gates/gate.js";
 import { awaitHealth } from "../gates/health.js";
-import { type GateAnswer, passGate } from "../gates/measure.js";
+import { agreeOnce, type GateAnswer, passGate } from "../gates/measure.js";
 import { isManualStepsDone } from "../journal/manual-steps.js";
 import { askForIt } from "../rounds/ask-by-hand.js";
 import { flushAll } from "../rounds/claims.js";
@@ -116,7 +116,8 @@ async function doManualSteps(run: RunContext, phase: RunPhase): Promise<Halt | n
   const { handwork, number } = phase;
   if (handwork === undefined) return null;
   let differs: readonly string[] = [];
-  for (let isAsked = isManualStepsDone(run.ports.journal.entries(), number); ; isAsked = false) {
+  const isDone = isManualStepsDone(run.ports.journal.entries(), number) || (await showsSigns(run, phase));
+  for (let isAsked = isDone; ; isAsked = false) {
     if (!isAsked) {
       const question = { phase: number, way: "there", steps: handwork.steps, differs } as const;
       if (!(await askForIt(run, question))) return whyNot(run, phase);
@@ -128,6 +129,15 @@ async function doManualSteps(run: RunContext, phase: RunPhase): Promise<Halt | n
   }
 }
 
+/** LACP partners find each other within 3 s. */
+const SIGN_SECONDS = 4;
+
+async function showsSigns(run: RunContext, { number, handwork }: RunPhase): Promise<boolean> {
+  if (handwork?.signs === undefined) return false;
+  const ask = { phase: number, cells: handwork.signs, withinSeconds: SIGN_SECONDS };
+  return (await agreeOnce(run, { ...ask, withQuorum: false, endsOnAbort: true })).passed;
+}
+
 function whyNot(run: RunContext, { number }: RunPhase): Halt {
   return isAborted(run) ? ABORTED : halt(messages.notDoneByHand(number));
 }
@@ -135,7 +145,7 @@ function whyNot(run: RunContext, { number }: RunPhase): Halt {
 async function measureIt(
   run: RunContext,
   phase: RunPhase,
-  { expected, hosts }: ManualSteps,
+  { expected, hosts, signs = [] }: ManualSteps,
 ): Promise<GateAnswer> {
   const { consecutive, settleSeconds, timeoutSeconds } = phase.gate;
   const isOnNodes = hosts.some((host) => run.program.hosts.includes(host));
@@ -143,7 +153,8 @@ async function measureIt(
   const seconds = run.program.policy.manualSeconds ?? usual;
   const answer = await passGate(run, {
     phase: phase.number,
-    cells: expected,
+    // A partner that has gone is remembered for 90 s.
+    cells: [...expected, ...signs.filter((sign) => sign.expected === "delivered")],
     consecutive,
     settleSeconds,
     untilMs: run.ports.clock.monotonicMs() + seconds * 1000,

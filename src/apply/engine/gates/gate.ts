@@ -21,6 +21,7 @@ import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
 import { strategyIn } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
+import { blameSwitch } from "./blame-switch.js";
 import { explainFailure, findSoakSeconds, forgetNeighbours, inspectGuarded } from "./guarded.js";
 import { type GateAnswer, passGate } from "./measure.js";
 
@@ -43,7 +44,9 @@ interface Agreement {
 }
 
 async function gateOnce(run: RunContext, trial: RoundTrial, often: Agreement): Promise<Halt | null> {
-  return recordGate(run, trial, await measure(run, trial, often));
+  const { passed, what, disagreements } = await measure(run, trial, often);
+  const ports = blameSwitch(trial.phase.switchTests ?? [], disagreements);
+  return recordGate(run, trial, { passed, what: [...ports, ...what] });
 }
 
 /** The hosts' real state is read even after a failure, because it may show the cause. */

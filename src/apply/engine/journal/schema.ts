@@ -92,6 +92,15 @@ const restartBatch = z.object({
   peers: z.array(z.object({ host, before: strings, after: strings })).exactOptional(),
 });
 
+const switchTest = z.object({
+  fix: z.string(),
+  segment: z.string(),
+  ports: z.array(z.object({ host, link: z.string(), name: z.string().exactOptional() })),
+  probes: z.array(
+    z.object({ from: host, to: z.string(), peer: z.string(), unless: z.string().exactOptional() }),
+  ),
+});
+
 const phase = z.object({
   number: z.int().positive(),
   steps: z.array(step),
@@ -103,9 +112,12 @@ const phase = z.object({
       steps: z.array(z.string()),
       undo: z.array(z.string()),
       expected: z.array(cell),
+      signs: z.array(cell).exactOptional(),
     })
     .exactOptional(),
   turns: z.array(restartBatch).exactOptional(),
+  isTrial: z.literal(true).exactOptional(),
+  switchTests: z.array(switchTest).exactOptional(),
   isGuarded: z.literal(true).exactOptional(),
 });
 

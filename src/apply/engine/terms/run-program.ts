@@ -1,5 +1,6 @@
 import type { Cell, CommandWords, GuardedCommands, HostId } from "#model/index.js";
 import type { Strategy } from "#plan/search/index.js";
+import type { SwitchPort } from "#plan/steps/index.js";
 import type { ClusterBatch } from "./cluster-batch.js";
 
 /** The unit of a node reads the file at its start: the command `node-files` writes it, before the confirm. */
@@ -69,6 +70,22 @@ export interface ManualSteps {
   readonly undo: readonly string[];
   /** What hosts measure when it is done and the rest of the phase is not. */
   readonly expected: readonly Cell[];
+  /** If these agree, the steps are done already and the operator is not asked. */
+  readonly signs?: readonly Cell[];
+}
+
+/** Probes that must pass certain switch ports. */
+export interface SwitchTest {
+  /** What to do to a port that fails, as a fragment that the port follows. */
+  readonly fix: string;
+  readonly segment: string;
+  readonly ports: readonly SwitchPort[];
+  readonly probes: readonly (Pick<Cell, "from" | "to"> & {
+    /** The host that answers, or its address if it is not in the fleet. */
+    readonly peer: string;
+    /** The probe says nothing if the sender does not reach this target either. */
+    readonly unless?: string;
+  })[];
 }
 
 /** Hosts that change together, and what must be measured before the next phase. */
@@ -89,11 +106,15 @@ export interface RunPhase {
   readonly turns?: readonly ClusterBatch[];
   /** No proof covers it, so any of its hosts may go down, and only measurements decide. */
   readonly isGuarded?: true;
+  /** It only prepares a test of the switch. */
+  readonly isTrial?: true;
+  /** The cells of `expected` that depend on a step at the switch. */
+  readonly switchTests?: readonly SwitchTest[];
 }
 
-/** Guarded phases follow the proved ones with the cluster running, because their gates measure it. */
+/** Guarded phases follow the proved ones with the cluster running, because their gates measure it. A trial needs no stop. */
 export function strategyIn({ strategy }: RunProgram, phase: RunPhase | undefined): Strategy {
-  return phase?.isGuarded ? "live" : strategy;
+  return phase?.isGuarded || phase?.isTrial ? "live" : strategy;
 }
 
 /** Units that are stopped on a host while its network changes. */

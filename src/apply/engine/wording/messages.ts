@@ -1,4 +1,4 @@
-import { capitalize, plural, quoted } from "#model/text/index.js";
+import { capitalize, fewQuoted, plural, quoted } from "#model/text/index.js";
 import type { ManualStepsQuestion } from "../journal/manual-steps.js";
 import type { HealthReading } from "../ports/ports.js";
 import type { HostRecord } from "../terms/host-record.js";
@@ -104,6 +104,10 @@ export const messages = {
     `The connectivity test passed again after the change was reapplied on ${quoted(hosts)}`,
   gateFailed: (phase: number, what: readonly string[]): string =>
     `Phase ${phase} failed its connectivity test: ${what.join("; ")}`,
+  switchNotReady: (fix: string, ports: readonly string[], others: readonly string[]): string =>
+    `the switch is not ready: ${fix} ${[...ports, ...(others.length === 0 ? [] : [`the path to ${fewQuoted(others)}`])].join(", and on ")}`,
+  switchesApart: (fix: string, hosts: readonly string[]): string =>
+    `the switches are not ready: ${fix} the trunks between the switches of ${fewQuoted(hosts)}`,
   tooLateToConfirm: (left: number, margin: number): string =>
     `Too late to confirm: the first rollback timer expires in ${Math.round(left)} s, and confirming needs a margin of ${margin} s`,
   deadMen: (hosts: readonly string[]): string => `the rollback timer on ${quoted(hosts)} has not expired yet`,

@@ -7,6 +7,7 @@ import type { ReadyPlan } from "../program/ready-plan.js";
 import { surveyWorkloads, WORKLOADS } from "../workloads/survey-workloads.js";
 import { noteWorkloads } from "../workloads/workload-cells.js";
 import { expectProbed, findGateProbes } from "./gate-probes.js";
+import { nameSwitchPorts, withSwitchSteps } from "./switch-gates.js";
 
 /** A run whose gates expect what works before it. The notes name what could not be measured. */
 interface FittedRun {
@@ -30,7 +31,9 @@ export async function fitGates(
   const cells = probes.flatMap(({ baseline }) => baseline);
   // A fix starts in an outage: silent hosts are expected, and time is short.
   const { readings, notes } = await measureBefore(cells, hosts.measure, program.fix === undefined ? 3 : 1);
-  const probed = expectProbed(program, probes, readings);
+  const steps = await nameSwitchPorts(ready.plan.switchSteps ?? [], program.hosts, hosts.sessionOf);
+  const target = ready.states.at(-1) ?? ready.states[0];
+  const probed = withSwitchSteps(expectProbed(program, probes, readings), steps, target);
   return ok({ program: probed, notes: workloads.length === 0 ? notes : [...notes, noteWorkloads(probed)] });
 }
 

@@ -21,6 +21,8 @@ interface Growth {
   readonly phase: number;
   readonly cell: Cell;
   readonly bytes: number;
+  /** The pair cannot be tried before the run, so only its sender is. */
+  readonly isNew: boolean;
 }
 
 /**
@@ -30,7 +32,8 @@ interface Growth {
 export function probeSizes(ready: ReadyPlan, program: RunProgram): GateProbe | null {
   const growths = findGrowths(ready, program);
   if (growths.length === 0) return null;
-  const trialOf = ({ cell }: Growth): Cell => sizedCell({ ...cell, expected: "any" }, TRIAL_BYTES);
+  const trialOf = ({ cell: { from, to }, isNew }: Growth): Cell =>
+    sizedCell({ from, to: isNew ? "127.0.0.1" : to, expected: "any" }, TRIAL_BYTES);
   return {
     baseline: [...new Map(growths.map(trialOf).map((cell) => [nameOfCell(cell), cell])).values()],
     gates: ["phase"],
@@ -52,8 +55,10 @@ function findGrowths({ states }: ReadyPlan, { phases }: RunProgram): readonly Gr
       const [host, to] = [state.hosts.get(cell.from), parseIPv4(cell.to)];
       if (cell.expected === "lost" || host === undefined || to === null || !isNeighbour(host, to)) return [];
       const bytes = largestPing(is, host, to);
-      const isLarger = bytes > Math.max(largestPing(was, host, to), TRIAL_BYTES);
-      return isLarger ? { phase: number, cell: { ...cell, expected: "delivered" as const }, bytes } : [];
+      const old = largestPing(was, host, to);
+      if (bytes <= Math.max(old, TRIAL_BYTES)) return [];
+      const isNew = old === 0 && cell.expected === "delivered";
+      return { phase: number, cell: { ...cell, expected: "delivered" as const }, bytes, isNew };
     });
   });
 }

@@ -98,11 +98,13 @@ function buildPhases(ready: ReadyPlan, request: BuildRequest): Result<readonly R
     const turns = findBatches(ready, index);
     const stopsTightMember =
       plan.strategy === "rolling-stop" &&
+      !planned.isTrial &&
       turns.length === 0 &&
       steps.value.some(({ host }) => tight.has(host) && ready.changes.has(host));
     phases.push({
       ...(handwork === null ? {} : { handwork }),
       ...(turns.length === 0 ? {} : { turns }),
+      ...(planned.isTrial && { isTrial: true }),
       number: index + 1,
       steps: steps.value,
       gate: stopsTightMember ? tighten(planned.gate) : planned.gate,

@@ -10,6 +10,7 @@ import {
 import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
 import type { PlanFile } from "#plan/file/index.js";
 import { isWiringHost } from "#plan/search/index.js";
+import { listTrialAddresses } from "#plan/steps/index.js";
 import { findFarAddresses } from "#simulate/boot/index.js";
 import { buildSnapshotWorld, evaluateFlow, ownedAddresses, type Verdict } from "#simulate/dataplane/index.js";
 
@@ -34,7 +35,10 @@ export function choosePairs(plan: PlanFile, states: readonly Snapshot[]): readon
   const all = states.flatMap((state) => [...state.hosts.values()]);
   const outside = findFarAddresses(all, states[0]?.segments ?? []);
   const left = new Set(all.flatMap((host) => tunnelEndsThatMayStay(host, states)));
-  const targets = ownedAddresses(all).filter((ip) => !outside.has(ip) && !left.has(ip));
+  const lent = listTrialAddresses(plan.switchSteps);
+  const targets = ownedAddresses(all).filter(
+    (ip) => !outside.has(ip) && !left.has(ip) && !lent.has(formatIPv4(ip)),
+  );
   if (hosts.length * targets.length <= MAX_PAIRS)
     return hosts.flatMap((from) => targets.map((to) => ({ from, to })));
   const owned = new Set(targets);

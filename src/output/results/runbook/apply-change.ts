@@ -11,6 +11,7 @@ import { hostOf, restarted } from "./members.js";
 import { DISARM, isGuarded, isOfSettings, MINUTES_A_PHASE, renderSteps } from "./phase.js";
 import { checkConnections, introduceRenumbering, renumberedServers } from "./renumbering.js";
 import { renderStart, renderStop } from "./services.js";
+import { renderSwitchSteps, renderTrial } from "./switch.js";
 import { block } from "./words.js";
 
 /** Step 4 of the runbook: the phases, each with its gate. */
@@ -53,7 +54,8 @@ function introduce(plan: PlanView): readonly string[] {
 const BY_RESTARTS =
   "Each node gets its new files in the phase that restarts it. Restarts are never rolled back automatically. The other commands are, unless you reach Step 8 first.";
 
-function temporarySettings({ helpers }: PlanView): readonly string[] {
+function temporarySettings(plan: PlanView): readonly string[] {
+  const helpers = plan.helpers.filter(({ kind }) => kind !== "trial");
   if (helpers.length === 0) return [];
   return [
     `No order is safe without these temporary settings, which are ${TEMPORARY_SETTINGS_ARE}:`,
@@ -81,7 +83,15 @@ function renderPhase(page: RunbookPage, index: number, isRenumbering: boolean): 
   const kept = isRenumbering && !isLast ? keepSteps(page, phase) : [];
   const head = [`### Phase ${index + 1} of ${plan.phases.length}`, "", ...checkConnections(plan, phase)];
   const start = isRolling && !isLast ? renderStart(page, phase) : [];
-  const work = [...stop, ...flush, ...files, ...loadUnits(page, phase), ...steps].join("\n\n");
+  const work = [
+    ...stop,
+    ...renderSwitchSteps(plan, index, "do"),
+    ...flush,
+    ...files,
+    ...loadUnits(page, phase),
+    ...steps,
+    ...(phase.isTrial ? renderTrial(page) : []),
+  ].join("\n\n");
   return [[...head, work, "", ...end, ...kept].join("\n"), ...start].join("\n\n");
 }
 

@@ -1,20 +1,22 @@
 import { type Host, hostId, type LinkName, type Snapshot } from "#model/index.js";
 import { contains, parseIPv4, prefix } from "#model/ip/index.js";
 import { oneLine } from "#model/text/index.js";
+import { listTrialAddresses } from "#plan/steps/index.js";
 import type { HostView, PhaseView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
 import type { RunbookPage } from "./logins.js";
 import { block } from "./words.js";
 
 /** The IPv4 and ICMP headers of a ping. */
-const HEADER_BYTES = 28;
+export const HEADER_BYTES = 28;
 
 /** ARP gives up after 3 s, and the ping after 2 s. A login in between gets "No route to host", even if the address exists by then. */
 const AWAIT_ARP = "sleep 2";
 
 /** One command per host that pings all others, including cells that must fail. If MTUs change, repeats this with full-size packets. */
 export function measureMatrix({ plan, facts, logins }: RunbookPage, phase: PhaseView): string {
-  const { expected } = phase;
+  const lent = listTrialAddresses(plan.switchSteps);
+  const expected = phase.expected.filter(({ to }) => !lent.has(to));
   // Only the last phase ends with the MTUs of the target.
   const isLast = phase === plan.phases.at(-1);
   const asking = plan.hosts.filter(

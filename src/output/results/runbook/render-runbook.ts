@@ -24,6 +24,7 @@ import { DISARM, renderRollback } from "./phase.js";
 import { listPins } from "./pins.js";
 import { concludeRenumbering } from "./renumbering.js";
 import { clusterHealth, renderStart, renderStop } from "./services.js";
+import { renderSwitchSteps } from "./switch.js";
 import { block, checkbox } from "./words.js";
 
 const STEPS = [
@@ -235,6 +236,7 @@ function rollBackPhase(page: RunbookPage, phase: PhaseView, index: number): stri
     ...restoredIn(page.plan, [phase]).flatMap((host) => restoreFiles(page, host)),
     ...loadUnits(page, phase),
     ...orderSteps(phase.steps, "rollback").map((step) => renderRollback(page, step)),
+    ...renderSwitchSteps(page.plan, index, "undo"),
     flushCaches(page),
     ...(page.plan.strategy === "rolling-stop" ? renderStart(page, phase) : []),
     ...(earlier === undefined ? [] : [ROLLBACK_GATE, measureMatrix(page, earlier)]),

@@ -7,7 +7,7 @@ import { block } from "./words.js";
 
 /** The members whose services are stopped while a phase is applied or rolled back. */
 export function stoppedIn(plan: PlanView, phase: PhaseView | undefined): readonly HostView[] {
-  const isStopped = stopsFor(plan.strategy, phase?.steps ?? []);
+  const isStopped = stopsFor(plan.strategy, phase?.isTrial ? [] : (phase?.steps ?? []));
   return membersOf(plan).filter(({ name }) => isStopped(hostId(name)));
 }
 

@@ -32,6 +32,8 @@ export interface Step {
 
 /** Steps that may run in any order or at the same time. */
 export interface Phase {
+  /** It only prepares a test of the switch, so no strategy stops anything for it. */
+  readonly isTrial?: true;
   readonly steps: readonly Step[];
 }
 

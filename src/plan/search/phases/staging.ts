@@ -16,6 +16,8 @@ export interface StagedChange extends Staging {
   readonly segments: readonly Segment[];
   /** What must hold in a phase, given the hosts that move in it. */
   readonly demands: (moving: ReadonlySet<HostId>) => RequirementOf;
+  /** What must hold in a trial instead. */
+  readonly trialDemands?: RequirementOf;
 }
 
 /** Completed phases, with the changes that they belong to. */
@@ -57,12 +59,13 @@ export function allowedStages(
 
 /** Gives the question of a phase by its index. */
 export function askPhases(change: StagedChange, phases: readonly Phase[]): (index: number) => PhaseQuestion {
-  const { segments, demands } = change;
+  const { segments, demands, trialDemands } = change;
   const whole = wholeStages(change);
   return (index) => {
     const moving = new Set(phases[index]?.steps.map(({ host }) => host));
     const hosts = allowedStages(change, phases, index);
-    return { hosts, segments, demandOf: demands(moving), moving, whole };
+    const demandOf = (phases[index]?.isTrial && trialDemands) || demands(moving);
+    return { hosts, segments, demandOf, moving, whole };
   };
 }
 

@@ -46,7 +46,9 @@ export interface OperationRange {
 }
 
 /** A temporary setting with its position among its host's operations. */
-export interface PlacedTemporarySetting extends TemporarySetting {
+export interface PlacedTemporarySetting extends Omit<TemporarySetting, "kind"> {
+  /** `trial`: it serves a test of the switch, and is removed in its host's next step. */
+  readonly kind: TemporaryKind | "trial";
   readonly made: OperationRange;
   readonly unmade: OperationRange;
 }

@@ -58,7 +58,8 @@ function buildTimeline({ changes, phases }: ClaimedBatches): Timeline {
 
 /** A member is stopped even if only its switch port moves. */
 function findJointStop({ clusters, phases }: ClaimedBatches): string | null {
-  for (const [index, { steps }] of phases.entries()) {
+  for (const [index, { steps, isTrial }] of phases.entries()) {
+    if (isTrial) continue;
     const stopped = [...new Set(steps.map(({ host }) => hostOfMover(host)))].filter((host) =>
       clusters.some((cluster) => roleOf(cluster, host) !== null),
     );

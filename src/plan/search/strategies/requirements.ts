@@ -56,7 +56,9 @@ export function stageChange(change: ChangeByStrategy, rate: RateFlow): StagedCha
   const { before, changes, clusters, operator, strategy } = change;
   const hosts = [...before.hosts.values()];
   const members = collectMembers(clusters, [...hosts, ...changes.flatMap(({ stages }) => stages)], operator);
-  return { hosts, segments: before.segments, changes, demands: buildRequirements(rate, strategy, members) };
+  const demands = buildRequirements(rate, strategy, members);
+  const live = strategy === "live" ? demands : buildRequirements(rate, "live", members);
+  return { hosts, segments: before.segments, changes, demands, trialDemands: live(new Set()) };
 }
 
 /**

@@ -1,0 +1,185 @@
+import { describe, expect, it } from "vitest";
+import { buildRunbook } from "#commands/index.js";
+import { mapHosts, type Snapshot } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import {
+  type PlanFile,
+  parsePlanFile,
+  type ReadPlan,
+  renderPlanFile,
+  replayPlan,
+  reprovePlan,
+} from "#plan/file/index.js";
+import { buildSnapshotWorld, evaluateFlow, ownedAddresses } from "#simulate/dataplane/index.js";
+import { on, planSite, type SwitchSite, stanza } from "../../../test/switch-sites.js";
+
+const bridge = (ports: string): readonly string[] => [
+  `bridge-ports ${ports}`,
+  "bridge-stp off",
+  "bridge-fd 0",
+];
+const AWARE = [...bridge("eth0"), "bridge-vlan-aware yes", "bridge-vids 10 20"];
+const plain = (host: number): string => on("eth0", 1, host);
+const moved = (network: number) => (host: number) => stanza("eth0") + on("eth0.20", network, host);
+const storage = (link: string, host: number, ...options: readonly string[]): string =>
+  stanza(link, `address 10.30.0.${host}/24`, ...options);
+const withRouter = (router: string, others: (host: number) => string) => (host: number) =>
+  host === 1 ? router : others(host);
+const SERVING = plain(1) + on("eth0.20", 20, 1);
+const BRIDGING = stanza("eth0") + stanza("eth0.20") + on("br0", 1, 1, ...bridge("eth0 eth0.20"));
+const clusters = { c: { distribution: "k3s", servers: ["h2"], agents: ["h3"] } };
+const SAME_SUBNET: SwitchSite = { hosts: [1, 2, 3], after: moved(1) };
+const STORAGE: SwitchSite = { hosts: [2, 3], after: (host) => plain(host) + storage("eth0.30", host) };
+const AGENTS = { hosts: [1, 2, 3], clusters: { c: { servers: ["h1"], agents: ["h2", "h3"] } } };
+const RING = ["h1:eth0.20 h2 1500", "h2:eth0.20 h3 1500", "h3:eth0.20 h1 1500"];
+
+const SITES: readonly (readonly [string, SwitchSite, readonly string[]])[] = [
+  ["the router moves too, in the same subnet", SAME_SUBNET, RING],
+  ["nodes with flannel do so", { ...SAME_SUBNET, clusters }, RING],
+  [
+    "the router serves the new subnet",
+    { hosts: [1, 2], before: withRouter(SERVING, plain), after: withRouter(SERVING, moved(20)) },
+    ["h2:eth0.20 h1 1500"],
+  ],
+  [
+    "the router bridges the tag",
+    { hosts: [1, 2], before: withRouter(BRIDGING, plain), after: withRouter(BRIDGING, moved(1)) },
+    ["h2:eth0.20 h1 1500"],
+  ],
+  [
+    "the only peer is a device",
+    {
+      hosts: [2],
+      after: moved(20),
+      device: {
+        links: { lan: ["10.1.0.1/24"], servers: ["10.20.0.1/24"] },
+        ports: [
+          { host: "gw", link: "lan" },
+          { host: "gw", link: "servers", vlan: 20 },
+        ],
+      },
+    },
+    ["h2:eth0.20 gw null"],
+  ],
+  ["the gateway is not in the fleet", { hosts: [2], after: moved(20) }, ["h2:eth0.20 10.20.0.1 null"]],
+  [
+    "a VLAN-aware bridge lacks the tag",
+    {
+      hosts: [2, 3],
+      before: (host) => stanza("eth0") + on("vmbr0", 1, host, ...AWARE),
+      after: (host) =>
+        stanza("eth0") +
+        on("vmbr0", 1, host, ...AWARE).replace("10 20", "10 20 30") +
+        storage("vmbr0.30", host),
+    },
+    ["h2:vmbr0.30 h3 1500", "h3:vmbr0.30 h2 1500"],
+  ],
+  [
+    "the VLAN needs a larger MTU than its NIC has yet",
+    {
+      hosts: [2, 3],
+      after: (host) => on("eth0", 1, host, "mtu 9000") + storage("eth0.30", host, "mtu 9000"),
+    },
+    ["h2:trial0.30 h3 1500", "h3:trial0.30 h2 1500"],
+  ],
+  [
+    "a second NIC gets jumbo frames",
+    { hosts: [2, 3], second: "san", after: (host) => plain(host) + storage("eth1", host, "mtu 9000") },
+    ["h2:eth1 h3 9000", "h3:eth1 h2 9000"],
+  ],
+  [
+    "nodes stop in turn",
+    { ...AGENTS, after: withRouter(plain(1), STORAGE.after), strategy: "rolling-stop" },
+    ["h2:eth0.30 h3 1500", "h3:eth0.30 h2 1500"],
+  ],
+];
+
+function read(plan: PlanFile): ReadPlan {
+  const file = parsePlanFile(renderPlanFile(plan), "plan.json");
+  if (!file.ok) throw new Error(JSON.stringify(file.error));
+  return file.value;
+}
+
+function listWorking(state: Snapshot): readonly string[] {
+  const world = buildSnapshotWorld(state);
+  return [...state.hosts.keys()].flatMap((from, host) =>
+    ownedAddresses([...state.hosts.values()]).flatMap((to) =>
+      evaluateFlow(world, { host, to }, false).verdicts.join() === "delivered"
+        ? `${from} ${formatIPv4(to)}`
+        : [],
+    ),
+  );
+}
+
+/** The network after phase 1 if the switch is not ready: each new VLAN has a tag of its own, and `san` is unplugged. */
+function withDeafSwitch(file: ReadPlan): Snapshot {
+  const { changes, phases } = replayPlan(file);
+  let id = 100;
+  const { hosts, segments } = mapHosts(file.before, (start) => {
+    const step = phases[0]?.steps.find(({ host }) => host === start.id);
+    const host = changes.get(start.id)?.stages[step?.toStage ?? 0] ?? start;
+    const links = host.links.map((link) =>
+      link.type.kind === "vlan" && start.links.every(({ name }) => name !== link.name)
+        ? { ...link, type: { ...link.type, id: id++ } }
+        : link,
+    );
+    return { ...host, links };
+  });
+  return { hosts, segments: segments.filter((segment) => segment.id !== "san") };
+}
+
+describe("A plan that uses a new VLAN or segment", () => {
+  it.each(SITES)("tests it first, at no risk, if %s", (_, site, probes) => {
+    const file = read(planSite(site));
+    const found = file.plan.switchSteps?.flatMap((step) => step.probes);
+    expect(found?.map(({ host, link, peer, to, bytes }) => `${host}:${link} ${peer ?? to} ${bytes}`)).toEqual(
+      probes,
+    );
+    expect(listWorking(withDeafSwitch(file))).toEqual(expect.arrayContaining([...listWorking(file.before)]));
+    expect(reprovePlan(file)).toMatchObject({ kind: "proved" });
+  });
+
+  it("has a step without probes if no neighbour could answer", () => {
+    const { switchSteps, phases } = planSite({ ...STORAGE, hosts: [2] });
+    const ports = [{ host: "h2", link: "eth0", name: "Gi0/2" }];
+    expect(switchSteps).toEqual([
+      { need: "vlan", vlan: 30, segment: "lan", beforePhase: 1, ports, probes: [] },
+    ]);
+    expect(phases).toHaveLength(1);
+  });
+
+  it("needs nothing of the switch if the NIC already uses the tag", () => {
+    expect(planSite({ hosts: [1, 2], before: moved(1), after: moved(20) }).switchSteps).toBeUndefined();
+  });
+
+  it("is refuted if a probe would pass over the old interface", () => {
+    const file = read(planSite(STORAGE));
+    for (const probe of file.plan.switchSteps?.[0]?.probes ?? []) probe.link = "eth0";
+    expect(reprovePlan(file).kind).toBe("refuted");
+  });
+
+  it("has the step, its test and its rollback in the runbook, in this order", () => {
+    expect(JSON.stringify(buildRunbook(planSite(STORAGE), "pointsman.yaml"))).toMatch(
+      /Allow tagged VLAN 30.*Gi0\/3.*-I eth0\.30 -s 1472 169\.254\.64\.2.*Phase 2 of 2.*Roll back phase 1.*Remove VLAN 30/,
+    );
+  });
+});
+
+describe("A plan that changes the mode of bonds", () => {
+  const bond = (mode: string) => (host: number) =>
+    stanza("eth0") + stanza("eth1") + on("bond0", 1, host, "bond-slaves eth0 eth1", `bond-mode ${mode}`);
+
+  it.each([
+    ["active-backup", "802.3ad", "lacp", 1],
+    ["802.3ad", "active-backup", "no-lacp", 0],
+    ["active-backup", "balance-xor", "static-lag", 1],
+  ])("from %s to %s has the step %s next to each host's turn", (from, to, need, later) => {
+    const ends = { before: withRouter(plain(1), bond(from)), after: withRouter(plain(1), bond(to)) };
+    const plan = planSite({ ...AGENTS, second: "lan", strategy: "rolling-stop", ...ends });
+    const turns = plan.phases.flatMap(({ steps }, index) =>
+      steps.map(({ host }) => ({ need, beforePhase: index + 1 + later, ports: [{ host }, { host }] })),
+    );
+    expect(plan.switchSteps).toMatchObject(turns);
+    expect(reprovePlan(read(plan))).toMatchObject({ kind: "proved" });
+  });
+});
