@@ -23,6 +23,7 @@ import {
   moveIp,
   moveVlans,
   nameVlan,
+  passMtu,
   replacePort,
   setVlans,
   startNic,
@@ -45,11 +46,18 @@ export function applyLinks(granting: Granting, request: LinkRequest): Granting {
   const subjects = new Map<HostAim, LinkName>();
   for (const aim of aims) {
     const draft: LinkDraft = { aim, source, edits: [], issues: [] };
+    const isBlind = mayCutOffGuests(aim, request);
     const subject = draftRequest(granting, draft, request);
     if (writeLinks(granting, draft) && subject !== null) subjects.set(aim, subject);
-    if (aim.linkEdits.length > 0) requestWork(granting, aim.host, { source });
+    if (aim.linkEdits.length > 0 && !isBlind) requestWork(granting, aim.host, { source });
   }
   return { ...granting, aims: [...subjects.keys()], subjects };
+}
+
+/** Files do not list guests, and no gate would miss them. So such a change is not guarded unless the operator asks for that. */
+function mayCutOffGuests({ live, host, booted }: HostAim, request: LinkRequest): boolean {
+  const isBridge = request.kind === "remove" && linkOf(booted, request.name)?.type.kind === "bridge";
+  return isBridge && live === null && (host.role === "hypervisor" || host.os === "proxmox");
 }
 
 /** Defines a NIC that is about to get its first setting. */
@@ -166,6 +174,7 @@ function draftRemoval(draft: LinkDraft, old: Link, heir: Link | null): void {
   if (heir !== null) {
     if (heir.type.kind === "ethernet" && !hasIp(aim, heir.name))
       addLink(draft, heir.name, { mtu: statedMtu(heir) });
+    passMtu(aim, old, heir.name);
     moveIp(draft, name, heir.name);
     replacePort(draft, old, heir.name);
     moveVlans(draft, name, heir.name);

@@ -12,7 +12,7 @@ import {
 import { contains } from "#model/ip/index.js";
 import { useNic } from "./apply-links.js";
 import { type Granting, settle } from "./granting.js";
-import { type HostAim, isDynamic } from "./host-aim.js";
+import { type HostAim, isDynamic, mtuOf } from "./host-aim.js";
 import { hasIp } from "./link-draft.js";
 import { linkCaveat } from "./link-messages.js";
 import { addressesInScope, linksInScope, linkTowards, portsOf } from "./scope.js";
@@ -65,11 +65,6 @@ function setStack(aim: HostAim, names: readonly LinkName[], mtu: number): readon
 function bondOf({ booted }: HostAim, { master }: Link): Link | null {
   const link = master && linkOf(booted, master);
   return link?.type.kind === "bond" ? link : null;
-}
-
-/** After the requests so far. */
-function mtuOf({ mtus, facts }: HostAim, { name, mtu }: Link): number {
-  return mtus.get(name) === facts.mtus.get(name) ? mtu : (mtus.get(name) ?? mtu);
 }
 
 function isStated(aim: HostAim, link: Link): boolean {

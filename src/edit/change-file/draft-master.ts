@@ -11,7 +11,7 @@ import {
   vlansOfLink,
 } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
-import type { HostAim } from "./host-aim.js";
+import { type HostAim, mtuOf } from "./host-aim.js";
 import {
   addLink,
   hasIp,
@@ -19,6 +19,7 @@ import {
   type LinkDraft,
   moveIp,
   moveVlans,
+  passMtu,
   replacePort,
   setVlans,
   startNic,
@@ -48,13 +49,22 @@ export function draftMaster(draft: LinkDraft, request: MasterRequest): void {
     .filter((port) => !had.includes(port))
     .sort((a, b) => Number(isInUse(aim, b)) - Number(isInUse(aim, a)));
   if (kind === "bond") checkBond(draft, request, old, ports);
-  for (const port of joining) startNic(draft, port.name);
+  for (const port of joining) preparePort(draft, request, port, old ?? joining[0]);
   if (old === null) addMaster(draft, request, joining[0]);
   else setOptions(draft, old, request.options, ports);
   for (const port of joining) joinMaster(draft, request, port);
   for (const port of had.filter((each) => !ports.includes(each)))
     edits.push({ subject: "leave", link: port.name, master: name });
   if (kind === "bridge") filterVlans(draft, request, old, ports);
+}
+
+/** Unlike a bond, a bridge does not pass its MTU on, and a port drops frames that exceed its own. */
+function preparePort(draft: LinkDraft, { kind }: MasterRequest, port: Link, model: Link | undefined): void {
+  const bridge = kind === "bridge" ? model : undefined;
+  const { aim } = draft;
+  startNic(draft, port.name, statedMtu(bridge));
+  if (bridge !== undefined && mtuOf(aim, port) < mtuOf(aim, bridge))
+    aim.mtus.set(port.name, mtuOf(aim, bridge));
 }
 
 function isInUse(aim: HostAim, { name, master }: Link): boolean {
@@ -80,6 +90,7 @@ function addMaster(draft: LinkDraft, { kind, name, options }: MasterRequest, fir
   const { "bond.mode": mode = USUAL_MODE, ...rest } = options;
   const plain =
     options["bridge.stp_state"] === "1" ? {} : { "bridge.stp_state": "0", "bridge.forward_delay": "0" };
+  if (first !== undefined) passMtu(draft.aim, first, name);
   addLink(draft, name, {
     type: kind === "bond" ? { kind, mode } : { kind, isVlanAware: false },
     attributes: { ...(kind === "bond" ? { "bond.miimon": "100" } : plain), ...rest },
@@ -126,7 +137,7 @@ function joinMaster(draft: LinkDraft, { kind, name }: MasterRequest, port: Link)
   if (kind === "bond") moveVlans(draft, port.name, name);
 }
 
-/** A new port carries what the others do. An access port keeps its one VLAN. */
+/** A new port carries what the others do. An access port keeps its one VLAN, and trunks keep those of the host's own interfaces. */
 function filterVlans(
   draft: LinkDraft,
   request: MasterRequest,
@@ -142,13 +153,16 @@ function filterVlans(
   const had = wasAware ? portsOfLink(draft.aim.booted, name) : [];
   const tagged =
     vlans ?? (had.length === 0 ? ALL_VLANS : had.flatMap(({ bridgeVlans }) => bridgeVlans?.tagged ?? []));
+  const own = vlansOfLink(draft.aim.booted, name).flatMap(({ type }) =>
+    type.kind === "vlan" ? type.id : [],
+  );
   const changed = ports.filter((port) => !had.includes(port) || (vlans !== null && isTrunk(port)));
   if (!wasAware || changed.length > 0 || vlans !== null)
     setVlans(
       draft,
       name,
       changed.map((port) => port.name),
-      tagged,
+      [...tagged, ...own],
     );
 }
 

@@ -16,6 +16,7 @@ import {
   type HostConfiguration,
   isDefaultRoute,
   isUnstatedWay,
+  type Link,
   type LinkName,
   linkName,
   MAIN_TABLE,
@@ -199,4 +200,9 @@ export function isDynamic({ configuration }: HostAim, link: LinkName | null): bo
 /** Whether `ip` is in the subnet of an address. */
 export function isInSubnet(own: Pick<AimedAddress, "ip" | "length">, ip: IPv4 | null): boolean {
   return ip !== null && contains({ address: own.ip, length: own.length }, ip);
+}
+
+/** The MTU of a link after the requests so far. */
+export function mtuOf({ mtus, facts }: HostAim, { name, mtu }: Link): number {
+  return mtus.get(name) === facts.mtus.get(name) ? mtu : (mtus.get(name) ?? mtu);
 }

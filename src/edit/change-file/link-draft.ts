@@ -1,4 +1,4 @@
-import { type LinkEdit, type LinkEditOf, mentionsLink } from "#formats/editing/index.js";
+import { type LinkEdit, type LinkEditOf, mentionsLink, stepsOfLink } from "#formats/editing/index.js";
 import {
   attributesWhere,
   DEFAULT_MTU,
@@ -10,9 +10,11 @@ import {
   linkOf,
   type Source,
   vlansOfLink,
+  vrfOf,
 } from "#model/index.js";
-import type { HostAim } from "./host-aim.js";
+import { type HostAim, mtuOf } from "./host-aim.js";
 import { linkMistake } from "./link-messages.js";
+import { mistake } from "./messages.js";
 
 /** The steps that one request needs on one host. They are written only if there is no issue. */
 export interface LinkDraft {
@@ -48,6 +50,11 @@ export function statedMtu(link: Link | null | undefined): number | null {
   return link && link.mtu !== DEFAULT_MTU ? link.mtu : null;
 }
 
+/** An MTU that an earlier request has asked for goes to the interface that takes over. */
+export function passMtu(aim: HostAim, old: Link, heir: LinkName): void {
+  if (mtuOf(aim, old) !== old.mtu) aim.mtus.set(heir, mtuOf(aim, old));
+}
+
 /** Defines an interface. */
 export function addLink({ edits }: LinkDraft, link: LinkName, given: Partial<LinkEditOf<"add">>): void {
   edits.push({
@@ -62,15 +69,17 @@ export function addLink({ edits }: LinkDraft, link: LinkName, given: Partial<Lin
 }
 
 /** Defines a NIC that the files leave alone. */
-export function startNic(draft: LinkDraft, name: LinkName): void {
+export function startNic(draft: LinkDraft, name: LinkName, mtu: number | null = null): void {
   const { booted, configuration } = draft.aim;
   if (linkOf(booted, name)?.type.kind === "ethernet" && !mentionsLink(configuration, name))
-    addLink(draft, name, {});
+    addLink(draft, name, { mtu });
 }
 
 /** Moves the IP settings of an interface, if it has any. */
 export function moveIp({ aim, edits, issues, source }: LinkDraft, link: LinkName, to: LinkName): void {
   if (!hasIp(aim, link)) return;
+  if (vrfOf(aim.booted, linkOf(aim.booted, link)) !== null)
+    issues.push(mistake.routeInVrf(source, aim.host.id, link));
   const rival = hasIp(aim, to) ? to : edits.find((edit) => edit.subject === "move" && edit.to === to)?.link;
   if (rival === undefined) edits.push({ subject: "move", link, to });
   else issues.push(linkMistake.bothAddressed(source, aim.host.id, [link, rival]));
@@ -124,7 +133,15 @@ export function moveVlans(draft: LinkDraft, from: LinkName, to: LinkName): void 
     }
     const heir = nameVlan(to, type.id);
     const isInherited = mtu === linkOf(draft.aim.booted, from)?.mtu;
-    addLink(draft, heir, { type: { ...type, lower: to }, attributes, mtu: isInherited ? null : mtu });
+    const [mac = null] = stepsOfLink(draft.aim.configuration, name).flatMap(({ operation }) =>
+      operation.kind === "link-mac"
+        ? operation.mac
+        : operation.kind === "link-add"
+          ? (operation.link.mac ?? [])
+          : [],
+    );
+    passMtu(draft.aim, vlan, heir);
+    addLink(draft, heir, { type: { ...type, lower: to }, attributes, mac, mtu: isInherited ? null : mtu });
     moveIp(draft, name, heir);
     replacePort(draft, vlan, heir);
     moveVlans(draft, name, heir);

@@ -93,11 +93,8 @@ export function withoutPassedOver(granting: Granting, source: Source): Granting 
 export function addSpareNics(aim: HostAim, names: readonly LinkName[]): void {
   const { host, booted, live, tree } = aim;
   const exists = (name: LinkName): boolean =>
-    live === null
-      ? host.configuration.some(
-          ({ dialect, path }) => dialect === "ifupdown" && hasNicStanza(tree, path, name),
-        )
-      : linkOf(live, name)?.type.kind === "ethernet" && !isTransientLink(name);
+    (live !== null && linkOf(live, name)?.type.kind === "ethernet" && !isTransientLink(name)) ||
+    host.configuration.some(({ dialect, path }) => dialect === "ifupdown" && hasNicStanza(tree, path, name));
   const spare = names.filter((name) => linkOf(booted, name) === null && exists(name));
   aim.booted = {
     ...booted,

@@ -332,6 +332,20 @@ describe("Before a run", () => {
     expect(await inspection(name, { fleet: fleetOf(host), sessionOf: printing(stdout) })).toEqual([expected]);
   });
 
+  it("warns if ifupdown lacks the package for a new bond", async () => {
+    const usual = program();
+    const forward = [["ip", "link", "add", "name", "bond0", "type", "bond"]] as const;
+    const phases = usual.phases.map((phase) => ({
+      ...phase,
+      steps: phase.steps.map((step) => ({ ...step, forward })),
+    }));
+    const fleet = fleetOf("{ configuration: [{ ifupdown: i }] }");
+    const sessionOf = printing("/sbin/ifup\nno-bond\nno-bridge\n");
+    expect(await inspection("ifupdown2", { fleet, sessionOf, program: { ...usual, phases } })).toEqual([
+      expect.stringMatching(/^warning: .*`ifenslave`/),
+    ]);
+  });
+
   it.each([
     ["", /^ok: /],
     ["nocloud\n", /^warning: On `h1`: cloud-init.*config: disabled/],

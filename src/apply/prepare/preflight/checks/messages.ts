@@ -78,6 +78,8 @@ export const say = {
   keepalived: "keepalived releases its virtual addresses when its source address or prefix length changes.",
   keepalivedHint: "Expect them to be down for one election: 4 s with `advert_int 1`.",
   noIfupdown: "neither ifupdown nor ifupdown2 is installed, so nothing would read the changed files at boot.",
+  noHelper: (kind: string): string => `ifupdown cannot create the new ${kind} at the next boot.`,
+  helperHint: (name: string): string => `Install the package \`${name}\`.`,
   ifupdownHint:
     "List the host's real config files in the fleet file, or pass `--persist never` and edit them yourself.",
   ifupdown: "ifupdown is installed on every changed host that needs it.",

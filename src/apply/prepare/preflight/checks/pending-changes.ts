@@ -1,5 +1,5 @@
 import type { PreflightRule } from "./check.js";
-import { askAll, changedHostsThat, failed } from "./finding.js";
+import { askAll, changedHostsThat, commandsOf, failed, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** No Proxmox host has a network file staged: pvenetcommit.service puts it in place at the next boot. */
@@ -34,6 +34,12 @@ export const uciChanges: PreflightRule = {
     }),
 };
 
+/** Only Debian's ifupdown leaves bonds and bridges to the hooks of other packages. */
+const IFUP_SCRIPT = `command -v ifup || ls /sbin/ifup /usr/sbin/ifup 2>/dev/null || { echo none; exit 0; }
+if command -v ifreload || [ -d /usr/libexec/ifupdown-ng ] || [ ! -e /etc/debian_version ]; then exit 0; fi
+[ -e /etc/network/if-pre-up.d/ifenslave ] || echo no-bond
+[ -e /etc/network/if-pre-up.d/bridge ] || echo no-bridge`;
+
 /** Each ifupdown host that changes its files has a program that reads them: ifupdown2, or the older one. Neither is started by a change. */
 export const ifupdown2: PreflightRule = {
   name: "ifupdown2",
@@ -44,11 +50,19 @@ export const ifupdown2: PreflightRule = {
     );
     return askAll(context, {
       hosts: isAsked || hosts === null ? hosts : [],
-      script: "command -v ifup || ls /sbin/ifup /usr/sbin/ifup 2>/dev/null || echo none",
+      script: IFUP_SCRIPT,
       what: "whether ifupdown is installed",
       kind: "gets new ifupdown files",
       well: say.ifupdown,
-      judge: ({ stdout }) => (stdout.trim() === "none" ? [failed(say.noIfupdown, say.ifupdownHint)] : []),
+      judge: ({ stdout }, host) => {
+        if (stdout.trim() === "none") return [failed(say.noIfupdown, say.ifupdownHint)];
+        const made = commandsOf(context, host).flatMap((words) =>
+          words[2] === "add" ? words[words.indexOf("type") + 1] : [],
+        );
+        return Object.entries({ bond: "ifenslave", bridge: "bridge-utils" })
+          .filter(([kind]) => made.includes(kind) && stdout.split("\n").includes(`no-${kind}`))
+          .map(([kind, name]) => warning(say.noHelper(kind), say.helperHint(name)));
+      },
     });
   },
 };

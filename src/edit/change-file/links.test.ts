@@ -1,0 +1,235 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { type Host, hostId, linkName, linkOf, mapHosts, operation } from "#model/index.js";
+import { ipv4, parseMac } from "#model/ip/index.js";
+import { carryOver } from "#simulate/live/index.js";
+import { edit, openNetwork } from "#workspace/index.js";
+import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
+import { type Files, withFiles } from "../../../test/plan-files.js";
+
+const STYLES: Readonly<Record<string, { os: string; text: string; jobs: readonly string[] }>> = parse(
+  readFileSync(new URL("fixtures/link-jobs.yaml", import.meta.url), "utf8"),
+);
+const FILE = "a/etc/network/interfaces";
+const MOVE = "vlan: { id: 20, move: true }";
+const BOND = "bond: { name: bond0, ports: [eno1, eno2] }";
+
+function site(style: string, entries = (id: string) => `{ ifupdown: ${id}/etc/network/interfaces }`): Files {
+  const { os, text = "" } = STYLES[style] ?? {};
+  const hosts = ["a", "b"].map((id) => `${id}: { os: ${os}, configuration: [${entries(id)}] }`);
+  const ports = (link: string) => ["a", "b"].map((id) => `{ host: ${id}, link: ${link} }`);
+  return {
+    "pointsman.yaml": `version: 1\nname: home\nhosts: { ${hosts} }\nsegments:\n  lan: { ports: [${ports("eno1")}, ${ports("eno2")}] }\n  san: { ports: [${ports("eno3")}] }\n`,
+    [FILE]: text.replace(/\bN\b/g, "11"),
+    "b/etc/network/interfaces": text.replace(/\bN\b/g, "12"),
+  };
+}
+
+const [PLAIN, BONDED, DEBIAN] = [site("Proxmox with one NIC"), site("Proxmox with a bond"), site("Debian")];
+
+function withChange(files: Files, entries: readonly string[]): Files {
+  const lines = entries.map(
+    (entry) => `  - { ${entry.startsWith("hosts") ? "" : "hosts: all, "}${entry} }\n`,
+  );
+  return { ...files, "change.yaml": `version: 1\nchanges:\n${lines.join("")}` };
+}
+
+/** `toLive` makes live hosts out of the booted ones. */
+function run(files: Files, entries: readonly string[], toLive?: (host: Host) => Host) {
+  return withFiles(withChange(files, entries), (folder) => {
+    const from = { kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null, nix: "never" } as const;
+    const booted = toLive && openNetwork(from);
+    const live = toLive && booted?.ok && { live: mapHosts(booted.value.snapshot, toLive) };
+    const result = edit({ from, change: join(folder, "change.yaml"), ...live });
+    const edited = result.ok ? result.value : null;
+    const texts: Files = Object.fromEntries(edited?.files.map(({ path, after }) => [path, after]) ?? []);
+    return { edited, texts, why: (result.ok ? result.value.refusals[0] : result.error)?.message };
+  });
+}
+
+function withLinks(host: Host, masters: Readonly<Record<string, string | null>>, more = {}): Host {
+  const links = Object.entries(masters).map(([name, master]) =>
+    operation.link({
+      name: linkName(name),
+      ...(master === null
+        ? { type: { kind: "bridge", isVlanAware: false } }
+        : { type: { kind: "ethernet" }, master: linkName(master) }),
+      ...more,
+    }),
+  );
+  return { ...host, links: [...host.links, ...links] };
+}
+
+describe("VLANs, bonds and bridges in a change file", () => {
+  it("are written once, also into files with CRLF", async () => {
+    const results = Object.entries(STYLES).flatMap(([style, { jobs }]) =>
+      jobs.map((job) => {
+        const files = site(style);
+        const { texts, why } = run(files, [job]);
+        expect(why, job).toBeUndefined();
+        expect(run({ ...files, ...texts }, [job]).edited?.hosts, job).toEqual([]);
+        const saved = run({ ...files, [FILE]: files[FILE]?.replaceAll("\n", "\r\n") ?? "" }, [job]);
+        expect(saved.texts[FILE] ?? saved.why, job).toBe(texts[FILE]?.replaceAll("\n", "\r\n"));
+        return `=== ${style}: ${job}\n${texts[FILE]}`;
+      }),
+    );
+    await expect(results.join("\n")).toMatchFileSnapshot("fixtures/link-jobs.txt");
+  });
+
+  it.each([
+    ["link: eno1, prefix: 16, within: 10.0.0.0/24", MOVE],
+    ["link: eno1, gateway: 10.0.0.2, routes: { remove: [10.8.0.0/16] }", BOND],
+    ["link: eno1, dns: [10.0.0.53]", MOVE],
+    ["link: eno1, mtu: 9000", BOND],
+    ["link: eno3, mtu: 9000", "bridge: { name: br0, ports: [eno3, eno2] }"],
+    ["link: eno1.30, prefix: 25", "remove: eno1.30"],
+    ["link: eno3, network: 10.40.0.0/24", "bridge: { name: br1, ports: [eno3] }"],
+    [BOND, "link: bond0.30, mtu: 9000"],
+    [BOND, "remove: bond0, moveTo: eno1"],
+    [MOVE, "remove: eno1.20, moveTo: eno1"],
+  ])("give the same host for `%s` and `%s` in one change as in two", (first, second) => {
+    const stateOf = ({ edited, why }: ReturnType<typeof run>) => {
+      expect(why).toBeUndefined();
+      const {
+        links = [],
+        addresses = [],
+        routes = [],
+      } = edited?.after?.snapshot.hosts.get(hostId("a")) ?? {};
+      return [...links, ...addresses, ...routes]
+        .map((each) => JSON.stringify({ ...each, source: null }))
+        .sort();
+    };
+    expect(stateOf(run(DEBIAN, [first, second]))).toEqual(
+      stateOf(run({ ...DEBIAN, ...run(DEBIAN, [first]).texts }, [second])),
+    );
+  });
+
+  it.each(["network: 10.20.0.0/24", "renumber: 10.0.0.0/24 -> 10.20.0.0/24"])(
+    "take k3s and sysctls along with `%s`",
+    (subnet) => {
+      const files = {
+        ...site(
+          "Proxmox with one NIC",
+          (id) => `{ ifupdown: ${id}/etc/network/interfaces }, { k3s: ${id}/config.yaml }`,
+        ),
+        "a/config.yaml": "node-ip: 10.0.0.11\nflannel-iface: vmbr0\n",
+        "b/config.yaml": "server: https://10.0.0.11:6443\n",
+        "a/etc/sysctl.d/ra.conf": "net.ipv6.conf.vmbr0.accept_ra = 2\n",
+      };
+      expect(run(files, [`${MOVE}, ${subnet}, gateway: 10.20.0.1`]).texts).toMatchObject({
+        [FILE]: expect.stringContaining(
+          "iface vmbr0.20 inet static\n  address 10.20.0.11/24\n  gateway 10.20.0.1\n",
+        ),
+        "a/config.yaml": "node-ip: 10.20.0.11\nflannel-iface: vmbr0.20\n",
+        "b/config.yaml": "server: https://10.20.0.11:6443\n",
+        "a/etc/sysctl.d/zz-pointsman.conf": "net.ipv6.conf.vmbr0/20.accept_ra = 2\n",
+      });
+    },
+  );
+
+  it("use the live host's NICs and MAC address", () => {
+    const mac = parseMac("52:54:00:00:00:01");
+    const nic = operation.link({ name: linkName("enx525400aabbcc"), type: { kind: "ethernet" } });
+    const toLive = (host: Host) => ({
+      ...host,
+      links: [...host.links.map((link) => (link.name === "eno1" ? { ...link, mac } : link)), nic],
+    });
+    const text = run(PLAIN, [BOND, `link: ${nic.name}, vlan: 30`], toLive).texts[FILE];
+    expect(text).toContain(`hwaddress ${mac}`);
+    expect(text).toContain(`iface vlan30 inet manual\n  vlan-raw-device ${nic.name}`);
+  });
+
+  it("change a shared file only for all its hosts", () => {
+    const files = site("Debian with DHCP", () => `{ ifupdown: ${FILE} }`);
+    expect(Object.keys(run(files, [BOND]).texts)).toEqual([FILE]);
+    expect(run(files, [`hosts: a, ${BOND}`]).edited).toMatchObject({ files: [], refusals: [{ host: "a" }] });
+    expect(run(files, ["hosts: a, vlan: 20", "hosts: b, vlan: 30"]).edited?.files).toEqual([]);
+  });
+
+  it("raise the ports of guests with their bridge", () => {
+    const { before, after } = run(PLAIN, ["mtu: 9000"]).edited ?? {};
+    if (!before || !after) throw new Error("expected an edit");
+    const guests = {
+      tap100i0: "vmbr0",
+      fwpr101p0: "vmbr0",
+      fwbr101i0: null,
+      fwln101i0: "fwbr101i0",
+      veth101i0: "fwbr101i0",
+    };
+    const live = mapHosts(before.snapshot, (host) =>
+      withLinks(withLinks(host, guests), { tap102i0: "vmbr0" }, { mtu: 1400 }),
+    );
+    const host = carryOver(live, {
+      before: before.snapshot,
+      after: after.snapshot,
+      describe: String,
+    }).hosts.get(hostId("a"));
+    const mtus = [...Object.keys(guests), "vmbr0", "tap102i0"].map(
+      (name) => host && linkOf(host, linkName(name))?.mtu,
+    );
+    expect(mtus).toEqual([9000, 9000, 9000, 9000, 9000, 9000, 1400]);
+  });
+
+  it("are proved from files and from live hosts", () => {
+    const files = withChange(PLAIN, [
+      "bridge: { name: vmbr0, vlanAware: true }",
+      "link: eno3, vlan: 30, network: 10.30.0.0/24",
+    ]);
+    for (const plan of [planChangeFile, planLiveChange])
+      expect(plan(files)).toMatchObject({ outcome: { kind: "proved" } });
+  });
+});
+
+describe("a request that cannot be met", () => {
+  it.each([
+    ["vlan: 4095", "4094"],
+    ["vlan: { id: 5, name: a-very-long-name }", "at most 15"],
+    ["vlan: { id: 5, name: vmbr0.6 }", "mistaken"],
+    ["vlan: { id: 5, name: bond0 }", "already has a different"],
+    ["vlan: { id: 30, name: ceph }", "as `vmbr0.30`"],
+    ["vlan: { id: 30, move: true }", "both have IP settings"],
+    ["link: eno1, vlan: 5", "port of `bond0`"],
+    [`link: eno3, ${MOVE}`, "no address to move"],
+    ["bond: { name: bond1 }", "no bond `bond1`"],
+    ["bond: { name: bond1, ports: [eno9] }", "no interface `eno9`"],
+    ["bond: { name: bond1, ports: [eno1] }", "port of `bond0`"],
+    ["bond: { name: bond1, ports: eno3 eno3 }", "twice"],
+    ["bond: { name: bond0, lacpRate: fast }", "has no `lacp_rate`"],
+    ["bond: { name: bond0, primary: eno3 }", "not a port"],
+    ["bridge: { name: vmbr0, ports: [vmbr0.30] }", "cannot be a port"],
+    ["bridge: { name: vmbr0, vlans: [30-20] }", "`30-20`"],
+    ["bridge: { name: vmbr0, vlanAware: no, vlans: 5 }", "Only a VLAN-aware"],
+    ["remove: eno3", "not a VLAN"],
+    ["remove: vmbr0", "also delete"],
+    ["moveTo: eno3", "has no `remove`"],
+    ["network: 10.9.0.0/24", "ambiguous"],
+    ["link: bond0, network: 10.9.0.0/24", "port of `vmbr0`"],
+    ["link: eno3, network: 10.9.0.0/30", "not a host address"],
+    ["link: eno3, network: 10.30.0.0/24", "belongs to `a`"],
+  ])("is explained: %s", (entry, words) => {
+    expect(run(BONDED, [entry]).why).toContain(words);
+  });
+
+  it("names the line that ties a firewall or keepalived to the interface", () => {
+    const rule = (link: string) => `  up iptables -A INPUT -i ${link} -p tcp --dport 111 -j DROP\n`;
+    const placeOf = (files: Files) =>
+      run({ ...PLAIN, ...files }, [MOVE]).edited?.refusals.map(({ source }) => source?.line);
+    expect(placeOf({ [FILE]: PLAIN[FILE] + rule("vmbr0") })).toEqual([19]);
+    expect(placeOf({ [FILE]: PLAIN[FILE] + rule("vmbr0") + rule("vmbr0.20") })).toEqual([]);
+    expect(
+      placeOf({ "a/etc/keepalived/keepalived.conf": "vrrp_instance a {\n  interface vmbr0\n}\n" }),
+    ).toEqual([2]);
+  });
+
+  it("names what only the live host has", () => {
+    const vip = operation.address({ link: linkName("vmbr0"), ip: ipv4(0x0a000064), length: 32 });
+    expect(run(PLAIN, [MOVE], (host) => ({ ...host, addresses: [...host.addresses, vip] })).why).toContain(
+      "`10.0.0.100`",
+    );
+    const tagged = (host: Host) =>
+      withLinks(host, { tap100i0: "vmbr0" }, { bridgeVlans: { pvid: 30, untagged: [30], tagged: [] } });
+    expect(run(BONDED, ["bridge: { name: vmbr0, vlanAware: false }"], tagged).why).toContain("`tap100i0`");
+  });
+});
