@@ -2,6 +2,7 @@ import { attributeSteps } from "#formats/reading/index.js";
 import {
   bootSteps,
   type DeclaredLink,
+  fitVlans,
   followPorts,
   IPV6_MTU,
   networkdAddress,
@@ -54,13 +55,16 @@ export function convertNetplan(document: NetplanDocument, host: HostFacts | unde
   const rules = links.flatMap((link) =>
     link.device.rules.map((rule) => convertRule(rule, ruleTableOf(link))),
   );
-  const declared = links.map((link) => convertLink(link, names));
+  const createdWith = new Map(devices.map(({ id, mtu }) => [id, mtu?.value]));
+  const { links: declared, issues: ofVlans } = fitVlans(
+    links.map((link) => convertLink(link, names)),
+    { createdWith, isPinned: ({ mtu }) => mtu !== null, issue: say.vlanMtu },
+  );
   const steps = bootSteps({
     links: declared,
     rules: rankRules(rules),
     sysctls: [],
   });
-  const createdWith = new Map(devices.map(({ id, mtu }) => [id, mtu?.value]));
   const ofBridges = followPorts(declared, { createdWith, issue: say.bridgeMtu });
   const own = {
     ...emptyConfiguration(),
@@ -68,7 +72,7 @@ export function convertNetplan(document: NetplanDocument, host: HostFacts | unde
     dynamicLinks: links.flatMap(dynamicLinks),
     ipv6: links.flatMap(convertIpv6),
     ipv6Switches: links.flatMap(convertSwitches),
-    issues: [...issues, ...ofBridges.issues],
+    issues: [...issues, ...ofVlans, ...ofBridges.issues],
   };
   return mergeConfigurations([own, convertManaged(devices, names, host).configuration]);
 }

@@ -126,6 +126,10 @@ export const say = {
     message: `The pattern in \`${id}\` also matches the virtual interface \`${link}\` and overrides its definition.`,
     hint: "Narrow the pattern, or give its definition an ID that sorts later.",
   })),
+  vlanMtu: warning("vlan-mtu", (vlan: string, parent: string, most: number) => ({
+    message: `\`${vlan}\` is not created at boot, because its MTU exceeds the \`${most}\` of \`${parent}\`.`,
+    hint: "Set the same `mtu` on the parent and on its ports.",
+  })),
   bridgeMtu: warning("bridge-mtu", (bridge: string, own: number, least: number) => ({
     message: `The bridge \`${bridge}\` sets MTU \`${own}\`, but inherits \`${least}\` from its ports at boot.`,
     hint: "Set the same `mtu` on the bridge and all its ports.",

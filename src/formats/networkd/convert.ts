@@ -3,6 +3,7 @@ import {
   bootSteps,
   type DeclaredLink,
   type DeclaredRoute,
+  fitVlans,
   followPorts,
   IPV6_MTU,
   networkdAddress,
@@ -65,13 +66,17 @@ export function convertNetworkd(written: Documents, surroundings: UnitSurroundin
   const ipv6Switches = configured.flatMap(({ link, network }) =>
     network.ipv6Switches.map((each) => ({ ...each, link: linkName(link) })),
   );
-  const links = assignments.flatMap((assignment) => convertLink(assignment, converting) ?? []);
+  const createdWith = new Map(given.netdevs.map(({ name, mtu }) => [name, mtu?.value]));
+  const pinned = new Set(configured.flatMap(({ link, network }) => (network.mtu === null ? [] : link)));
+  const { links, issues: ofVlans } = fitVlans(
+    assignments.flatMap((assignment) => convertLink(assignment, converting) ?? []),
+    { createdWith, isPinned: ({ name }) => pinned.has(name), issue: say.vlanMtu },
+  );
   const steps = bootSteps({
     links,
     rules: rankRules(networks.flatMap((network) => network.rules)),
     sysctls: switchSysctls("ip_forward", converting.switches.ofHost),
   });
-  const createdWith = new Map(given.netdevs.map(({ name, mtu }) => [name, mtu?.value]));
   const ofBridges = followPorts(links, { createdWith, issue: say.bridgeMtu });
   return {
     ...emptyConfiguration(),
@@ -86,7 +91,7 @@ export function convertNetworkd(written: Documents, surroundings: UnitSurroundin
     dhcpRanges: servers.map(({ range }) => range),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
     ...(rules.length === 0 ? {} : { rules }),
-    issues: [...issues, ...ofBridges.issues],
+    issues: [...issues, ...ofVlans, ...ofBridges.issues],
   };
 }
 

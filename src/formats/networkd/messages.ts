@@ -122,6 +122,10 @@ export const say = {
     message: `This interface is a port of the bond \`${bond}\`, so networkd ignores its addresses, routes and DHCP settings.`,
     hint: "Move them to the bond's file.",
   })),
+  vlanMtu: warning("vlan-mtu", (vlan: string, parent: string, most: number) => ({
+    message: `\`${vlan}\` is not created at boot, because its MTU exceeds the \`${most}\` of \`${parent}\`.`,
+    hint: "Set the same `MTUBytes=` on the parent and on its ports.",
+  })),
   bridgeMtu: warning("bridge-mtu", (bridge: string, own: number, least: number) => ({
     message: `The bridge \`${bridge}\` is created with MTU \`${own}\`, but then inherits \`${least}\` from its ports.`,
     hint: "Set the same `MTUBytes=` on the ports.",

@@ -31,6 +31,7 @@ export function linkSteps(activations: readonly ActiveProfile[]): readonly BootS
   return [
     ...ordered.flatMap((one) => makingSteps(one, byLink)),
     ...ordered.flatMap(masterSteps),
+    ...ordered.filter((one) => hasLateMtu(one, byLink)).flatMap(mtuSteps),
     ...ordered.flatMap((one) => portSteps(one, byLink)),
     ...ordered.flatMap((one) => vlanSteps(one, byLink.get(one.controller ?? one.link))),
     ...ordered.flatMap((one) => upSteps(one, byLink)),
@@ -41,9 +42,9 @@ type ByLink = ReadonlyMap<LinkName, ActiveProfile>;
 
 function makingSteps(activation: ActiveProfile, byLink: ByLink): readonly BootStep[] {
   const { link, lower, profile } = activation;
-  const { mtu, clonedMac, attributes, source } = profile;
+  const { clonedMac, attributes, source } = profile;
   const type = typeOf(activation);
-  const inherited = lower === null ? null : (byLink.get(lower)?.profile.mtu?.value ?? null);
+  const inherited = lower === null ? null : parentMtu(lower, byLink);
   const steps: BootStep[] = [];
   if (type !== null) {
     const all = { ...attributes, ...defaultVlanOf(profile.device) };
@@ -53,8 +54,28 @@ function makingSteps(activation: ActiveProfile, byLink: ByLink): readonly BootSt
   }
   if (clonedMac !== null)
     steps.push(stepOf({ kind: "link-mac", link, mac: clonedMac.value }, clonedMac.source));
-  if (mtu !== null) steps.push(stepOf({ kind: "link-mtu", link, mtu: mtu.value }, mtu.source));
-  return steps;
+  return hasLateMtu(activation, byLink) ? steps : [...steps, ...mtuSteps(activation)];
+}
+
+/** A bridge without an MTU has the lowest of its ports. */
+function parentMtu(parent: LinkName, byLink: ByLink): number | null {
+  const { mtu = null, device } = byLink.get(parent)?.profile ?? {};
+  if (mtu !== null || device?.kind !== "bridge") return mtu?.value ?? null;
+  const ports = [...byLink.values()].filter(({ controller }) => controller === parent);
+  return ports.length === 0
+    ? null
+    : Math.min(...ports.map(({ profile }) => profile.mtu?.value ?? DEFAULT_MTU));
+}
+
+/** A bond's port gets its MTU after it has joined, and a bridge's VLAN after the bridge has its ports. */
+function hasLateMtu({ controller, lower }: ActiveProfile, byLink: ByLink): boolean {
+  const kindOf = (link: LinkName | null): string | undefined =>
+    link === null ? undefined : byLink.get(link)?.profile.device.kind;
+  return kindOf(controller) === "bond" || kindOf(lower) === "bridge";
+}
+
+function mtuSteps({ link, profile: { mtu } }: ActiveProfile): readonly BootStep[] {
+  return mtu === null ? [] : [stepOf({ kind: "link-mtu", link, mtu: mtu.value }, mtu.source)];
 }
 
 function defaultVlanOf(device: ProfileDevice): LinkAttributes {

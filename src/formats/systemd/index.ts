@@ -37,4 +37,5 @@ export {
 } from "./unit-file.js";
 export { readBoolean, readSize, timeSpanIn } from "./values.js";
 export { expandVariables } from "./variables.js";
+export { fitVlans } from "./vlan-mtu.js";
 export { splitWords, type UnitWord } from "./words.js";
