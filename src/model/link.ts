@@ -24,7 +24,7 @@ export interface Link {
   readonly hasCarrier: boolean;
   /** The bridge, bond or VRF that this link is a port of. */
   readonly master: LinkName | null;
-  /** Whether its bond uses this port. Only a snapshot shows that, and it holds until a command makes the bond choose again. */
+  /** Whether this is an active port of its bond. Only a snapshot shows that, and it holds until a command makes the bond choose again. */
   readonly bondState?: "active" | "backup";
   /** IFF_NOARP: the link resolves no neighbours. */
   readonly isNoArp: boolean;

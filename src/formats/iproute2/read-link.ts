@@ -9,6 +9,8 @@ export interface LinkSurroundings {
   /** The output has the details of `-d`; without them a link's type is a guess or unknown. */
   readonly hasDetails: boolean;
   readonly masters: ReadonlySet<string>;
+  /** The `active_slave` of each bond that has one. */
+  readonly activePorts: ReadonlyMap<string | undefined, unknown>;
   /** Links that wiring.json plugs into a segment. */
   readonly wired: ReadonlySet<string>;
 }
@@ -18,6 +20,7 @@ export function surroundingsOf(raw: readonly RawLink[], wired: ReadonlySet<strin
   return {
     hasDetails: raw.some((link) => link.promiscuity !== undefined || link.linkinfo !== undefined),
     masters: new Set(raw.flatMap((link) => (link.master === undefined ? [] : [link.master]))),
+    activePorts: new Map(raw.map((link) => [link.ifname, link.linkinfo?.info_data?.["active_slave"]])),
     wired,
   };
 }
@@ -42,16 +45,11 @@ export function findPairs(
   });
 }
 
-const BOND_STATES = new Map<unknown, Link["bondState"]>([
-  ["ACTIVE", "active"],
-  ["BACKUP", "backup"],
-]);
-
 /** One element of `ip -j addr show` as a link of the model. */
 export function readLink(raw: RawLink, surroundings: LinkSurroundings, source: Source): Link {
   const type = linkType(raw, surroundings);
   const permanentMac = parseMac(raw.permaddr ?? raw.linkinfo?.info_slave_data?.perm_hwaddr ?? "");
-  const bondState = BOND_STATES.get(raw.linkinfo?.info_slave_data?.["state"]);
+  const bondState = bondStateOf(raw, surroundings);
   const link: Link = {
     name: linkName(raw.ifname),
     type,
@@ -66,6 +64,16 @@ export function readLink(raw: RawLink, surroundings: LinkSurroundings, source: S
     source,
   };
   return addAttributes(link, raw);
+}
+
+/** In the modes `balance-tlb` and `balance-alb` every port is `ACTIVE`, and only the bond names the one that gets broadcasts. */
+function bondStateOf(
+  { ifname, master, linkinfo }: RawLink,
+  { activePorts }: LinkSurroundings,
+): Link["bondState"] {
+  const state = linkinfo?.info_slave_data?.["state"];
+  if (state !== "ACTIVE" && state !== "BACKUP") return undefined;
+  return state === "ACTIVE" && (activePorts.get(master) ?? ifname) === ifname ? "active" : "backup";
 }
 
 function linkType(raw: RawLink, surroundings: LinkSurroundings): LinkType {

@@ -1,5 +1,6 @@
-import type { LinkName } from "#model/index.js";
+import { type LinkName, linkOf } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
+import { readBondEnd } from "../layer2/bond-ends.js";
 import { PING_BYTES } from "../layer2/domain-graph.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
@@ -50,22 +51,52 @@ export function dropsTooLong(walk: Walk, domain: Domain, from: Leg, to: Leg): bo
   return places.some(({ host, link }) => isTooLong(walk, host, link));
 }
 
-/** The outcome is unknown if the frame fits behind only some of the cables that a bond may use. */
+/** The outcome is unknown if the frame fits through only some of the cables that bonds may use. */
 export function doubtLength(walk: Walk, domain: Domain, from: Leg, to: Leg): UnknownWay | null {
-  if (walk.measured === null) return null;
-  const fits = ({ host, link }: Place): boolean =>
-    walk.packetBytes <= (stateOf(walk, host).linkByName.get(link)?.link.mtu ?? 0) + TAG_BYTES;
-  const port = domain.portsBetween(from, to).find(({ forks }) => forks?.some(fits) && !forks.every(fits));
-  if (port === undefined) return null;
-  const name = walk.world.hosts[port.host]?.id;
-  return { kind: "unknown", why: `the cables of a bond on \`${name}\` lead to ports with different MTUs` };
+  const ports = walk.measured === null ? [] : domain.portsBetween(from, to);
+  if (!ports.some(({ forks }) => forks)) return null;
+  const narrow = (path: readonly Place[]): readonly string[] =>
+    path.flatMap((place) =>
+      exceededMtu(walk, place) === null ? [] : `\`${walk.world.hosts[place.host]?.id}:${place.link}\``,
+    );
+  let paths = [narrow([...ports, { host: to.host, link: receivingLink(stateOf(walk, to.host), to.link) }])];
+  for (const { forks = [], ...port } of ports) {
+    const isNeeded = isOnlyReceiver(stateOf(walk, port.host), port.link);
+    paths = paths.flatMap((path) =>
+      isNeeded && path.length > 0 ? [path] : [path, ...forks.map((fork) => reroute(path, narrow(fork)))],
+    );
+  }
+  const [port] = paths.flat();
+  if (port === undefined || paths.every((path) => path.length > 0)) return null;
+  return { kind: "unknown", why: `the frame exceeds the MTU of ${port}, but a bond may send it another way` };
+}
+
+/** A `balance-tlb` bond receives on its active port alone, so either a request or its reply has to fit there. */
+function isOnlyReceiver({ host }: CompiledHost, port: LinkName): boolean {
+  const master = linkOf(host, port)?.master;
+  const bond = master ? linkOf(host, master) : null;
+  return (
+    bond?.type.kind === "bond" &&
+    bond.type.mode === "balance-tlb" &&
+    readBondEnd(host, bond).main?.name === port
+  );
+}
+
+/** In a tree, moving one end of a path along another path leaves the ports that only one of the two has. */
+function reroute(path: readonly string[], fork: readonly string[]): readonly string[] {
+  return [...path, ...fork].filter((port) => path.includes(port) !== fork.includes(port));
+}
+
+function exceededMtu(walk: Walk, { host, link: name }: Place): number | null {
+  const link = stateOf(walk, host).linkByName.get(name)?.link;
+  if (link === undefined || link.type.kind === "bridge" || link.mtu === 0) return null;
+  return walk.packetBytes > link.mtu + TAG_BYTES ? link.mtu : null;
 }
 
 function isTooLong(walk: Walk, host: number, name: LinkName): boolean {
-  const link = stateOf(walk, host).linkByName.get(name)?.link;
-  if (link === undefined || link.type.kind === "bridge" || link.mtu === 0) return false;
-  if (walk.packetBytes <= link.mtu + TAG_BYTES) return false;
-  const why = `a frame of ${walk.packetBytes} bytes exceeds the MTU of ${link.mtu} on \`${name}\` and is dropped silently`;
+  const mtu = exceededMtu(walk, { host, link: name });
+  if (mtu === null) return false;
+  const why = `a frame of ${walk.packetBytes} bytes exceeds the MTU of ${mtu} on \`${name}\` and is dropped silently`;
   note(walk, host, { link: name, decision: "drop", rule: "MTU", why });
   return true;
 }

@@ -114,7 +114,8 @@ function chooseAnswer(walk: Walk, egress: Egress, { answers, domain, sender }: R
   const mac = macs[walk.chooser.choose(macs.length)];
   const chosen = answers.find((answer) => answer.mac === mac);
   if (mac === undefined || chosen === undefined) {
-    if (domain.fog !== null) return { kind: "unknown", why: domain.fog };
+    if (domain.fog !== null && mayHideAnswer(walk, domain, nextHop))
+      return { kind: "unknown", why: domain.fog };
     const asked = formatIPv4(nextHop);
     const tenant = walk.world.owners.has(nextHop) ? undefined : findTenant(walk, domain, host);
     if (tenant !== undefined)
@@ -125,6 +126,10 @@ function chooseAnswer(walk: Walk, egress: Egress, { answers, domain, sender }: R
   describeAnswer(walk, egress, chosen, macs.length);
   learn(walk, host, link.name, { ip: nextHop, mac });
   return { kind: "resolved", mac };
+}
+
+function mayHideAnswer(walk: Walk, { mayHide }: Domain, target: IPv4): boolean {
+  return mayHide === undefined || [...candidates(walk, target), ...walk.world.tenants].some(mayHide);
 }
 
 /** Another host on the wire whose address there is unknown. A plan checks that case separately. */
@@ -158,7 +163,11 @@ function collectAnswers(walk: Walk, question: Question): Answers {
   const asked: Asked[] = [];
   for (const candidate of candidates(walk, target)) {
     const legs = domain.byHost.get(candidate) ?? [];
-    if (legs.length === 0 && domain.fog !== null && isInFog(walk, candidate)) {
+    if (
+      legs.length === 0 &&
+      domain.fog !== null &&
+      (domain.mayHide?.(candidate) ?? isInFog(walk, candidate))
+    ) {
       return { kind: "unknown", why: domain.fog };
     }
     asked.push(...legs.map((leg) => ({ leg, as: answerOn(walk, leg, question) })));

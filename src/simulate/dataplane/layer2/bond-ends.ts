@@ -10,6 +10,8 @@ export interface BondEnd {
   readonly ports: readonly Link[];
   /** All of them receive, and any may send. Otherwise only one is sure to work, and it is not known which. */
   readonly usesAll: boolean;
+  /** The one of them that carries broadcasts in the modes `balance-tlb` and `balance-alb`, if known. It is listed first. */
+  readonly main?: Link;
   /** A snapshot shows the state of the ports. */
   readonly isObserved: boolean;
 }
@@ -30,7 +32,10 @@ export function readBondEnd(host: Host, bond: Link): BondEnd {
     const hasEnough = ports.length >= Number(attributeOf(bond, "bond.min_links"));
     return { ...end, grouping: "lacp", ports: hasEnough ? ports : [], usesAll: isObserved };
   }
-  if (mode !== "active-backup") return end;
+  if (mode !== "active-backup") {
+    const [main, other] = live.filter(isActive);
+    return hearsAll || !main || other ? end : { ...end, main, ports: [...new Set([main, ...live])] };
+  }
   const ports = findActive(bond, all);
   return hearsAll && ports.every(isLive) ? { ...end, usesAll: true } : { ...end, ports };
 }

@@ -11,6 +11,7 @@ import {
   vlansOfLink,
 } from "#model/index.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
+import { groupLeaks, type Leak } from "./leaks.js";
 import { oneWayVlan, tagOf, unknownVlans } from "./port-tag.js";
 
 /** The hosts in index order, each in one state. */
@@ -34,6 +35,8 @@ export interface DomainEdge {
 export interface DomainMarks {
   readonly unknown: ReadonlyMap<string, string>;
   readonly fog: ReadonlyMap<string, string>;
+  /** For fog that comes from leaks alone: the domains that they connect. */
+  readonly leaking: ReadonlyMap<string, readonly string[]>;
   readonly guessed: ReadonlySet<string>;
 }
 
@@ -48,6 +51,7 @@ export class DomainGraph {
   readonly #edges = new Map<string, DomainEdge[]>();
   readonly #unknown = new Map<string, string>();
   readonly #fog = new Map<string, string>();
+  readonly #leaks: Leak[] = [];
   readonly #guessed: string[] = [];
   readonly #hosts: HostStates;
   readonly tags: readonly number[];
@@ -81,10 +85,17 @@ export class DomainGraph {
   readonly edgesOf = (node: string): readonly DomainEdge[] => this.#edges.get(node) ?? [];
 
   marks(): DomainMarks {
-    const byRoot = (marks: ReadonlyMap<string, string>): ReadonlyMap<string, string> =>
+    const byRoot = (marks: ReadonlyMap<string, string>): Map<string, string> =>
       new Map([...marks].map(([node, why]) => [this.find(node), why]));
     const guessed = new Set(this.#guessed.map((node) => this.find(node)));
-    return { unknown: byRoot(this.#unknown), fog: byRoot(this.#fog), guessed };
+    const [unknown, fog] = [byRoot(this.#unknown), byRoot(this.#fog)];
+    const leaking = new Map<string, readonly string[]>();
+    const leaks = this.#leaks.map(({ from, to, why }) => ({ from: this.find(from), to: this.find(to), why }));
+    for (const { places, why } of groupLeaks(leaks)) {
+      if (!places.some((root) => fog.has(root))) for (const root of places) leaking.set(root, places);
+      for (const root of places) fog.set(root, fog.get(root) ?? why);
+    }
+    return { unknown, fog, leaking, guessed };
   }
 
   /** Where frames sent on the link with this VLAN tag (0: none) go; null if nowhere. */
@@ -160,7 +171,8 @@ export class DomainGraph {
     if (tagOf(bridgeVlans, vlan) === tag) return node;
     const apart = `one-way ${host} ${name} ${tag}`;
     this.markUnknown(apart, oneWayVlan(name, vlan));
-    for (const place of [node, apart]) this.cloud(place, oneWayVlan(name, vlan));
+    this.leak(node, apart, oneWayVlan(name, vlan));
+    this.leak(apart, node, oneWayVlan(name, vlan));
     return apart;
   }
 
@@ -172,6 +184,10 @@ export class DomainGraph {
   /** The place's domain may have further receivers. */
   cloud(node: string | null, why: string): void {
     if (node !== null) this.#fog.set(node, why);
+  }
+
+  leak(from: string | null, to: string | null, why: string): void {
+    if (from !== null && to !== null) this.#leaks.push({ from, to, why });
   }
 
   /** The edges of the place's domain are not all the real ones. */

@@ -22,7 +22,7 @@ const plain = (e1: LinkSketch = { master: "br0" }): Links => ({
   e1: { on: "c1", ...e1 },
 });
 
-/** The verdict from `a` to a host with a bond, through a switch. `a` must reach its neighbour `b` in any case. */
+/** The verdict from `a` to a host with a bond, through a switch. Its other flows must have a verdict in any case. */
 function verdict(host: Links, far: Links, size?: number): string {
   const sketch: SnapshotSketch = {
     a: { links: { e0: { on: "lan", addresses: ["10.0.0.1/24"] } } },
@@ -44,7 +44,7 @@ function verdict(host: Links, far: Links, size?: number): string {
       { host: world.indexOf.get(hostId("a")) ?? -1, to: ip(to), ...(size && { size }) },
       true,
     ).verdict;
-  expect(ask("10.0.0.2")).toBe("delivered");
+  expect([ask("10.0.0.2"), ask("10.0.0.9")]).toEqual(["delivered", "lost"]);
   return ask("10.0.0.3");
 }
 
@@ -100,6 +100,12 @@ describe("a bond with two cables", () => {
       "delivered",
       "unknown",
     ]);
+  });
+
+  it("needs its active port in mode balance-tlb, and may use the other", () => {
+    const ends = [bond("balance-tlb", [BACKUP, ACTIVE]), bond("balance-tlb", [ACTIVE, BACKUP])];
+    for (const far of [plain({}), plain({ master: "br0", mtu: 1400 })])
+      expect(ends.map((end) => verdict(end, far, 1500))).toEqual(["lost", "unknown"]);
   });
 
   it("keeps its untagged frames if a port has a VLAN interface", () => {

@@ -119,16 +119,22 @@ function joinUplink(graph: DomainGraph, uplink: Uplink, tag: number): void {
   // Ports of one segment may still differ in their untagged VLAN.
   const isAgreed = agreed !== null && new Set(places).size <= new Set(end.segments).size;
   const isAlike = places.length === ports.length && (isAgreed || leadAlike(graph, end, places));
-  const why =
-    uplink.clash ??
-    (isAlike
-      ? null
-      : `it is unknown which port of ${describe(end)} carries a frame, and the other end treats them differently`);
-  if (why !== null) for (const place of [inside, ...places]) graph.cloud(place, why);
+  if (uplink.clash !== null || !isAlike) leakUplink(graph, uplink, tag);
   else if (isAgreed) graph.join(inside, outside, port);
   else {
     graph.join(inside, outside, port, others);
     graph.markGuessed(inside);
+  }
+}
+
+function leakUplink(graph: DomainGraph, { end, clash }: Uplink, tag: number): void {
+  const why =
+    clash ??
+    `the cables of ${describe(end)} lead to ports that differ, and it is unknown which one a frame takes`;
+  const inside = graph.plugOf(end.index, end.bond.name, tag);
+  for (const { name } of end.main ? [end.main] : end.ports) {
+    graph.leak(inside, graph.plugOf(end.index, name, tag), why);
+    graph.leak(graph.behindPort(end.index, name, tag), inside, why);
   }
 }
 

@@ -73,11 +73,19 @@ function joinAware(graph: DomainGraph, { host, port, bridge, tags }: Joining): v
     const tag = tagOf(vlans, vlan);
     const inside = `bridge ${host} ${bridge.name} ${vlan}`;
     if (typeof tag === "number") graph.join(inside, graph.behindPort(host, port.name, tag), port);
-    else
-      for (const place of [inside, graph.plugOf(host, port.name), graph.plugOf(host, port.name, vlan)])
-        graph.cloud(place, oneWayVlan(port.name, vlan));
+    else leakOneWay(graph, { host, port, bridge, tags }, vlan);
     markNarrow(graph, inside, port);
   }
+}
+
+/** A port accepts each of its VLANs with a tag. Here its PVID leaves with a tag, or another VLAN without one. */
+function leakOneWay(graph: DomainGraph, { host, port, bridge }: Joining, vlan: number): void {
+  const inside = `bridge ${host} ${bridge.name} ${vlan}`;
+  const [plain, tagged] = [graph.plugOf(host, port.name), graph.plugOf(host, port.name, vlan)];
+  const [isPvid, why] = [vlan === port.bridgeVlans?.pvid, oneWayVlan(port.name, vlan)];
+  graph.leak(tagged, inside, why);
+  graph.leak(inside, isPvid ? tagged : plain, why);
+  if (isPvid) graph.leak(plain, inside, why);
 }
 
 function joinPlain(graph: DomainGraph, { host, port, bridge, tags }: Joining): void {

@@ -30,6 +30,8 @@ export interface Domain {
   readonly unknown: string | null;
   /** Why the domain may have unknown receivers, or null. A frame that no known leg accepts may then still arrive. */
   readonly fog: string | null;
+  /** Whether a host may be such a receiver; missing if any may. */
+  readonly mayHide?: ((host: number) => boolean) | undefined;
   /** The paths of frames between bridges; null if every frame reaches the owner of its MAC anyway. */
   readonly wiring: Wiring | null;
   /** The ports of bridges and bonds that a frame goes through from leg to leg. */
@@ -79,8 +81,14 @@ export function layer2Shape({ links, host }: CompiledHost): string {
 }
 
 function bondShape(host: Host, bond: Link): unknown {
-  const { ports, usesAll, isObserved } = readBondEnd(host, bond);
-  return [ports.map(({ name }) => name), usesAll, isObserved, attributeOf(bond, "bond.ad_lacp_active")];
+  const { ports, main, usesAll, isObserved } = readBondEnd(host, bond);
+  return [
+    ports.map(({ name }) => name),
+    main?.name,
+    usesAll,
+    isObserved,
+    attributeOf(bond, "bond.ad_lacp_active"),
+  ];
 }
 
 /** Whether layer 2 may differ between stages of a host. */
@@ -165,7 +173,14 @@ function collect(hosts: HostStates, graph: DomainGraph): ReadonlyMap<string, Dom
       const domain = { ...indexLegs(legs), unknown, fog: marks.fog.get(root) ?? null };
       const given = { domain, plugs, hosts, edgesOf: graph.edgesOf, isGuessed: marks.guessed.has(root) };
       const wiring = unknown === null ? buildWiring(given) : null;
-      return [root, { ...domain, wiring, portsBetween: buildPortPaths(plugs, graph.edgesOf) }];
+      const others = marks.leaking.get(root);
+      const mayHide =
+        others &&
+        ((host: number) =>
+          others.some(
+            (other) => other !== root && members.get(other)?.legs.some((leg) => leg.host === host),
+          ));
+      return [root, { ...domain, mayHide, wiring, portsBetween: buildPortPaths(plugs, graph.edgesOf) }];
     }),
   );
 }

@@ -9,8 +9,8 @@ export interface PortOnWay extends Pick<Leg, "host" | "link"> {
   /** The frame has a VLAN tag outside the port. */
   readonly isTagged: boolean;
   readonly isIsolated: boolean;
-  /** For a bond whose cables end on separate switch ports: those, and the ports between them. A frame crosses only some. */
-  readonly forks?: readonly PortOnWay[];
+  /** For a bond whose cables end on separate switch ports: the path from this cable to each of the others. */
+  readonly forks?: readonly (readonly PortOnWay[])[];
 }
 
 /** Between two neighbouring places, the bridge or bond port that joins them, as seen from the parent. */
@@ -65,7 +65,7 @@ type Fork = readonly [place: string, from: string, others: readonly string[]];
 function addForks(tree: Map<string, Branch>, forked: readonly Fork[]): ReadonlyMap<string, Branch> {
   for (const [place, from, others] of forked) {
     const branch = tree.get(place);
-    const forks = others.flatMap((other) => climb(tree, from, other));
+    const forks = others.map((other) => climb(tree, from, other));
     if (branch?.port) tree.set(place, { ...branch, port: { ...branch.port, forks } });
   }
   return tree;
