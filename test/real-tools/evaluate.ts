@@ -43,7 +43,11 @@ export async function evaluate(tool: RealTool, trial: Trial): Promise<Evaluation
     : { kind: "different", lines: [...lines, ...said, real.log] };
 }
 
-function bootFiles(tool: RealTool, trial: Trial): { readonly host: Host; readonly issues: readonly Issue[] } {
+/** What the reader and a boot make of the files. */
+export function bootFiles(
+  tool: Pick<RealTool, "dialect" | "entry" | "host">,
+  trial: Trial,
+): { readonly host: Host; readonly issues: readonly Issue[] } {
   const id = hostId("h");
   const ports = trial.ports.map((name, index) => ({
     name: linkName(name),
