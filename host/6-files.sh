@@ -94,12 +94,18 @@ has_room() {
     return 1
   done
 }
-failing() { ifquery -c -a 2>/dev/null | grep '\[fail\]' | sort -u; }
+# `bridge-ports` fails as soon as a guest has a port. An `iface` line repeats the failures below it, so it counts only if there are none.
+failing() {
+  ifquery -c -a 2>/dev/null | awk '
+    /^iface / { if (stanza) print stanza; stanza = /\[fail\]/ ? $0 : ""; next }
+    /\[fail\]/ { stanza = ""; if ($1 != "bridge-ports") print }
+    END { if (stanza) print stanza }' | sort -u
+}
 check_files() {
   case $1 in
     ifupdown2)
       command -v ifquery >/dev/null && [ -e "$R/failing" ] || { unchecked="$unchecked $1"; return 0; }
-      # A guest's port always fails, so only new failures count.
+      # Only new failures count.
       trouble=$(missing "$(failing)" "$(cat "$R/failing")")
       [ -z "$trouble" ] || { trouble="ifquery: $trouble"; return 1; } ;;
     netplan)
