@@ -12,7 +12,9 @@ import { specifySegments } from "./specify-segments.js";
 function boot(mode: string, ...segments: readonly string[]): Snapshot {
   const scratch = makeScratch();
   const host = "{ os: proxmox, configuration: [{ ifupdown: interfaces }] }";
-  const wiring = segments.map((ports, index) => `s${index}: { ports: [${ports.replace(/(\w):(\S+)/g, "{ host: $1, link: $2 },")}] }`);
+  const wiring = segments.map(
+    (ports, index) => `s${index}: { ports: [${ports.replace(/(\w):(\S+)/g, "{ host: $1, link: $2 },")}] }`,
+  );
   writeFiles(scratch.path, {
     "pointsman.yaml": `version: 1\nname: x\nhosts: { a: ${host}, b: ${host} }\nsegments: { ${wiring.join()} }\n`,
     interfaces: `auto bond0 tap100i0 vmbr0 vmbr0.20
@@ -69,7 +71,16 @@ describe("A hypervisor in a lab", () => {
   });
 
   it("gets its guests' ports from the live state, and connects them at boot", () => {
-    const a = { kind: "systemd", id: hostId("a"), links: [], root: "", files: [], init: null, address: null, sshNames: [] } as const;
+    const a = {
+      kind: "systemd",
+      id: hostId("a"),
+      links: [],
+      root: "",
+      files: [],
+      init: null,
+      address: null,
+      sshNames: [],
+    } as const;
     const lab = withLiveCables({ name: "x", operator: null, hosts: [a], segments: [] }, live);
     expect(lab.segments).toEqual(specifySegments(live));
     const script = JSON.stringify(lab.hosts);

@@ -1,8 +1,9 @@
 import { readQuestion } from "#apply/engine/index.js";
 import { isOfPerson, type ReadyPlan, requestConfirm } from "#apply/prepare/index.js";
 import { operationWords } from "#formats/iproute2/index.js";
-import { type LabPlaces, labExec } from "#hosts/lab/index.js";
+import { type LabChannel, type LabPlaces, labChannel, labExec } from "#hosts/lab/index.js";
 import { revertOperations } from "#plan/planner/index.js";
+import type { SwitchStep } from "#plan/steps/index.js";
 
 /** Where the operator's manual steps on devices are simulated. */
 export interface StandInPlace {
@@ -14,13 +15,17 @@ export interface StandInPlace {
 }
 
 /**
- * Receives the events of a run on a replica, performs the requested manual steps on its devices and reports them as done. Ignores other
- * events. Resolves when all steps requested so far are done.
+ * Receives the events of a run on a replica, performs the requested manual steps on its switches and devices, and reports them as done.
+ * Ignores other events. Resolves when all steps requested so far are done.
  */
 export async function standIn(event: unknown, place: StandInPlace): Promise<void> {
   const question = readQuestion(event);
   if (question === null) return;
   const { ready, lab, places, stateFolder } = place;
+  const switchSteps = (ready.plan.switchSteps ?? []).filter(
+    ({ beforePhase }) => beforePhase === question.phase,
+  );
+  for (const step of switchSteps) await changeChannel(step, question.way, place);
   for (const { host, fromStage, toStage } of ready.phases[question.phase - 1]?.steps ?? []) {
     if (!isOfPerson(ready.states[0], host)) continue;
     const { operations = [], stages = [] } = ready.changes.get(host) ?? {};
@@ -34,4 +39,22 @@ export async function standIn(event: unknown, place: StandInPlace): Promise<void
     }
   }
   await requestConfirm({ stateFolder, fleetPath: null, run: null });
+}
+
+/** What the ports are after a step, and after its rollback. A replica's switch has all tags and jumbo frames from the start. */
+const CHANNELS: Partial<Record<SwitchStep["need"], Record<"there" | "back", LabChannel | null>>> = {
+  lacp: { there: "lacp", back: null },
+  "no-lacp": { there: null, back: "lacp" },
+  "static-lag": { there: "static", back: null },
+  "no-static-lag": { there: null, back: "static" },
+};
+
+async function changeChannel(
+  { need, ports }: SwitchStep,
+  way: "there" | "back",
+  { lab, places }: StandInPlace,
+): Promise<void> {
+  const [kind, host] = [CHANNELS[need]?.[way], ports[0]?.host];
+  if (kind !== undefined && host !== undefined)
+    await labChannel({ lab, places, host, links: ports.map(({ link }) => link) }, kind);
 }
