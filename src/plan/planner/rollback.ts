@@ -86,8 +86,8 @@ export function describeBackProblem({ phase, kind, witness, isBrief }: BackProbl
 }
 
 /**
- * Hosts that are equivalent in all stages of the change remain so in a rollback through the same stages. If one rolls back through
- * different stages, the proof compares them again.
+ * Hosts that are equivalent in all stages of the change remain so in a rollback through the same stages, or by a cutover between
+ * them. If one rolls back through different stages, the proof compares them again.
  */
 function alikeBack(
   { staged, classes }: RatedChange["alike"],
@@ -95,7 +95,7 @@ function alikeBack(
 ): RatedChange["alike"] {
   const isSameWay = hosts.every(({ stages }, index) => {
     const known = new Set(staged[index]?.stages);
-    return stages.every((stage) => known.has(stage));
+    return stages.every((stage) => known.has(stage) || stage.isInCutover);
   });
   const travelled = hosts.map(({ id, stages, way }) => ({ id, stages: [...(way?.left ?? []), ...stages] }));
   return { staged: isSameWay ? travelled : [], classes };
@@ -132,8 +132,9 @@ function goBack(host: HostId, forward: readonly Host[]): HostChange | null {
     const last = stages.at(-1);
     const next = last === undefined ? null : applyOperation(last, operation);
     if (next?.ok !== true) return null;
-    const seen = forward[forward.length - 1 - stages.length];
-    stages.push(seen !== undefined && isSame(next.value, seen) ? seen : next.value);
+    // A cutover has another length on the way back, so the stages before it are counted from the start.
+    const seen = [forward.length - 1, operations.length].map((end) => forward[end - stages.length]);
+    stages.push(seen.find((each) => each !== undefined && isSame(next.value, each)) ?? next.value);
   }
   const [first, last] = [forward[0], stages.at(-1)];
   const isBack = first !== undefined && last !== undefined && holdsTarget(last, first);

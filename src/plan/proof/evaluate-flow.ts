@@ -1,6 +1,5 @@
 import type { Recollection, Requirement } from "#model/index.js";
 import {
-  type FlowKey,
   type FlowKind,
   type FlowOutcome,
   startWalk,
@@ -10,6 +9,7 @@ import {
   walkFlow,
 } from "#simulate/dataplane/index.js";
 import type { RawCounterexample } from "./counterexample.js";
+import { isInGap, viewAroundGaps } from "./cutovers.js";
 import { enumerateFlow, type ProofBudget } from "./enumerate.js";
 import { buildGrade, type Grade, gradeVerdict, isExit } from "./grade.js";
 import { narrowWorld } from "./graph/narrow-world.js";
@@ -19,10 +19,9 @@ import type { Relation } from "./relation.js";
 import { isDeliveredByUnion } from "./union-graph.js";
 
 /** A world, and what it is compared with if it contains unknown firewalls. */
-export interface Related {
+export interface Related extends Pick<PhaseProblem, "mayPause" | "mayOverstate"> {
   readonly world: World;
   readonly relation: Relation | null;
-  readonly mayPause?: PhaseProblem["mayPause"] | undefined;
 }
 
 /** One flow's outcomes in all states. */
@@ -53,7 +52,7 @@ export function evaluateFlowOverStates(
   budget: ProofBudget,
 ): EvaluatedFlow {
   const { bound } = kind;
-  if (bound?.verdicts == null) return evaluateByWalks(given, kind, budget, null);
+  if (bound?.verdicts == null) return evaluateAroundGaps(given, kind, budget);
   const isGood = isGoodOverApproximation(given.world, kind, bound);
   if (isGood && isShownByEnds(bound)) return { ...DELIVERED, verdicts: new Set(bound.verdicts) };
   const world = narrowWorld(given.world, bound.trail);
@@ -106,6 +105,28 @@ function widen(hazard: RawCounterexample, narrow: World, whole: World): RawCount
   return { ...hazard, stages, shown: new Map([...still.map((host) => [host, 0] as const), ...stages]) };
 }
 
+/**
+ * Any outcome is allowed while an end of the flow is in its cutover, and these are most states. They are searched only for one loss,
+ * so that the plan can tell which flows the gap concerns.
+ */
+function evaluateAroundGaps(given: Related, kind: FlowKind<Requirement>, budget: ProofBudget): EvaluatedFlow {
+  const views = mayStop(given, kind) ? viewAroundGaps(given.world, kind) : null;
+  if (views === null) return evaluateByWalks(given, kind, budget, null);
+  const outside = evaluateByWalks({ ...given, world: views.outside }, kind, budget, null);
+  if (given.mayOverstate || outside.hazard !== null || !outside.verdicts.has("delivered")) return outside;
+  const verdicts = new Set(outside.verdicts);
+  const key = given.relation === null ? kind.key : { ...kind.key, followsFilters: true as const };
+  const isComplete = enumerateFlow(views.lossFirst, key, budget, ({ verdict }) => {
+    if (verdict !== "delivered") verdicts.add("lost");
+    return verdict !== "delivered";
+  });
+  return { ...outside, verdicts, isComplete: isComplete && outside.isComplete };
+}
+
+function mayStop({ world, mayPause }: Related, { flow, demand }: FlowKind<Requirement>): boolean {
+  return world.layer2Varying.length > 0 && demand !== "lost" && mayPause?.(flow) === true;
+}
+
 /** An already known hazard is used if the first walks find none. */
 function evaluateByWalks(
   given: Related,
@@ -126,10 +147,11 @@ function evaluateByWalks(
 
 /** Visits outcomes up to the budget, and keeps the hazard with the fewest stages from the first thousand walks. */
 function enumerateVerdicts(
-  { world, relation, mayPause }: Related,
-  { key: asked, demand, flow }: FlowKind<Requirement>,
+  given: Related,
+  kind: FlowKind<Requirement>,
   budget: ProofBudget,
 ): EvaluatedFlow & { readonly left: number } {
+  const [{ world, relation }, { key: asked, demand }] = [given, kind];
   const verdicts = new Set<Verdict>();
   const limit = budget.left - FEW_DEPENDENCIES_WALKS;
   let hazard: RawCounterexample | null = null;
@@ -138,9 +160,8 @@ function enumerateVerdicts(
   const relate = (outcome: FlowOutcome): FlowOutcome | null => relation?.relate(asked, outcome) ?? null;
   const known = relation === null ? (outcome: FlowOutcome): FlowOutcome => outcome : relate;
   const grade = buildGrade(world, key, demand);
-  const mayStop = demand !== "lost" && world.layer2Varying.length > 0 && mayPause?.(flow) === true;
   const gradeWalk = (walk: Walk, outcome: FlowOutcome): Grade =>
-    mayStop && isInGap(walk, asked, outcome) ? "good" : grade(outcome);
+    isInGap(walk, asked, outcome) && mayStop(given, kind) ? "good" : grade(outcome);
   const isComplete = enumerateFlow(world, key, budget, (walked, walk) => {
     const outcome = known(walked);
     if (outcome === null) return false;
@@ -164,19 +185,6 @@ function enumerateVerdicts(
  */
 function isForgiven(requirement: Requirement, memories: readonly Recollection[]): boolean {
   return requirement === "free" && memories.length > 0;
-}
-
-/**
- * Whether a cutover explains the outcome. A host's gap may lose any packet that needs the host. But it does not excuse a loop or an
- * unknown between other hosts, as when its bridge has two uplinks for a moment.
- */
-function isInGap({ world, support, stageOf }: Walk, { to }: FlowKey, outcome: FlowOutcome): boolean {
-  const { verdict, path, back } = outcome;
-  const isCutOff = (host: number): boolean =>
-    world.hosts[host]?.stages[stageOf[host] ?? 0]?.host.isInCutover === true;
-  const cutOff = support.filter(isCutOff);
-  if (verdict !== "loop" && verdict !== "unknown") return cutOff.length > 0;
-  return [...path, ...back, ...(world.owners.get(to) ?? [])].some((host) => cutOff.includes(host));
 }
 
 /** Measures how hard a counterexample is to read. One without memories is also easier to avoid. */

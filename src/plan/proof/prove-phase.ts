@@ -44,7 +44,7 @@ export function provePhase(problem: PhaseProblem): PhaseProof {
   const isGraphed = folded.kinds.length >= world.hosts.length;
   const bounds = isGraphed ? openBounds({ world, hosts: problem.hosts }, problem.segments) : null;
   settle(folded, { world, bounds }, problem.mayOverstate === true);
-  const evaluated = evaluateAll({ world, relation, mayPause: problem.mayPause }, folded, budget);
+  const evaluated = evaluateAll({ ...problem, world, relation }, folded, budget);
   const bad = evaluated.hazard ?? evaluated.unknown;
   if (bad !== null) {
     const witness = reduceCounterexample(problem, bad, alikeBy(problem.hosts, classes.names));

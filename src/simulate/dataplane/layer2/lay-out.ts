@@ -1,7 +1,8 @@
 import { cached, type Segment } from "#model/index.js";
 import type { CompiledHost, WorldHost } from "../routing/compiled-host.js";
+import { findLeaves, type Leaves } from "./find-leaves.js";
 import { type Layer2, shareLayer2 } from "./layer2.js";
-import { buildTrunk, findLeaves, hangLeaves } from "./leaf-hosts.js";
+import { buildTrunk, hangLeaves } from "./leaf-hosts.js";
 import { findPlugSwitches, plugIn, readPlugs } from "./plug-switch.js";
 
 /** The broadcast domains with each varying host in the given stage (by host index). */
@@ -12,12 +13,13 @@ export function layOut(
   hosts: readonly WorldHost[],
   segments: readonly Segment[],
   varying: readonly number[],
+  leavesOf = (): Leaves => findLeaves(hosts, segments, varying),
 ): Layout {
   const askAll = perStages(hosts, varying, (states) => shareLayer2(states, segments));
   const switches = new Map(
     findPlugSwitches(hosts, segments, varying).map((each) => [each.host, each] as const),
   );
-  if (switches.size === 0) return askLeavesLate(hosts, segments, varying, askAll);
+  if (switches.size === 0) return askLeavesLate(hosts, segments, varying, { askAll, leavesOf });
   const others = varying.filter((host) => !switches.has(host));
   const unpluggedAt = perStages(hosts, others, (states) => {
     const pulled = states.map((state, host) => switches.get(host)?.unplugged ?? state);
@@ -29,21 +31,26 @@ export function layOut(
   };
 }
 
-/** Returns `askAll` itself if there are too few leaves to save any walk. */
+/** The domains of so few hosts are quickly built again for each stage of one of them. */
+const FEW_HOSTS = 16;
+
+/** Returns `askAll` itself if leaves would save nothing. */
 function askLeavesLate(
   hosts: readonly WorldHost[],
   segments: readonly Segment[],
   varying: readonly number[],
-  askAll: Layout,
+  { askAll, leavesOf }: { readonly askAll: Layout; readonly leavesOf: () => Leaves },
 ): Layout {
-  const leaves = varying.length < 2 ? [] : findLeaves(hosts, segments, varying);
-  if (leaves.length === 0) return askAll;
-  const others = new Set(varying);
-  for (const { host } of leaves) others.delete(host);
-  const trunkAt = perStages(hosts, [...others], (states) => buildTrunk(states, segments, leaves));
+  if (varying.length < (hosts.length > FEW_HOSTS ? 1 : 2)) return askAll;
+  const leaves = leavesOf();
+  if (leaves.hosts.size === 0) return askAll;
+  const others = varying.filter((host) => !leaves.hosts.has(host));
+  const trunkAt = perStages(hosts, others, (states) => buildTrunk(states, segments, leaves));
+  const isVarying = new Set(varying);
   return (stageOf) => {
     const trunk = trunkAt(stageOf);
-    return trunk === null ? askAll(stageOf) : hangLeaves(trunk, stageOf);
+    if (trunk === null) return askAll(stageOf);
+    return hangLeaves(trunk, (host) => (isVarying.has(host) ? stageOf(host) : 0));
   };
 }
 

@@ -64,20 +64,43 @@ export interface Layer2 {
 const RECEIVES_NOTHING: ReadonlySet<LinkType["kind"]> = new Set(["loopback", "dummy", "vxlan"]);
 
 /** The part of a host that layer 2 depends on, as a comparison key. Addresses and routes do not affect it. */
-export function layer2Shape({ links, host }: CompiledHost): string {
-  const shapes = links
-    .filter(({ link }) => link.master !== null || !RECEIVES_NOTHING.has(link.type.kind))
-    .map(({ link }) =>
-      JSON.stringify([
-        [link.name, link.type, link.mac, link.isUp, link.hasCarrier, link.master],
-        link.bridgeVlans,
-        link.mtu < TUNNEL_BYTES,
-        isIsolated(link),
-        link.type.kind === "bond" && bondShape(host, link),
-      ]),
-    );
+export function layer2Shape({ host }: CompiledHost): string {
+  const macs = host.links.filter(isOfLayer2).map(({ mac }) => mac);
   const entries = host.fdb.filter((entry) => entry.master !== null).map((entry) => JSON.stringify(entry));
-  return [...shapes, ...entries].join();
+  return `${linksShape(host)} ${macs} ${entries}`;
+}
+
+/** The stages of a host share most of their links, and often all. */
+const SHAPES = new WeakMap<Link | readonly Link[], string>();
+
+/** The same without MAC addresses and forwarding entries. */
+export function linksShape(host: Host): string {
+  const shapeOf = (link: Link): string =>
+    cached(SHAPES, link, () => {
+      const { name, type, isUp, hasCarrier, master, bridgeVlans, mtu } = link;
+      return JSON.stringify([
+        name,
+        type,
+        isUp,
+        hasCarrier,
+        master,
+        bridgeVlans,
+        mtu < TUNNEL_BYTES,
+        isIsolated(link),
+      ]);
+    });
+  return cached(SHAPES, host.links, () =>
+    host.links
+      .filter(isOfLayer2)
+      .map((link) =>
+        link.type.kind === "bond" ? `${shapeOf(link)} ${bondShape(host, link)}` : shapeOf(link),
+      )
+      .join(),
+  );
+}
+
+function isOfLayer2({ master, type }: Link): boolean {
+  return master !== null || !RECEIVES_NOTHING.has(type.kind);
 }
 
 function bondShape(host: Host, bond: Link): unknown {
@@ -93,11 +116,14 @@ function bondShape(host: Host, bond: Link): unknown {
 
 /** Whether layer 2 may differ between stages of a host. */
 export function variesInLayer2(stages: readonly CompiledHost[]): boolean {
-  return !isOfOneLayer2(stages) && new Set(stages.map(layer2Shape)).size > 1;
+  const [first] = stages;
+  if (first === undefined || isOfOneLayer2(stages)) return false;
+  const shape = linksShape(first.host);
+  return stages.some(({ host }) => linksShape(host) !== shape) || new Set(stages.map(layer2Shape)).size > 1;
 }
 
 /** Most stages of most hosts share their links and forwarding entries, and nothing else affects layer 2. */
-export function isOfOneLayer2([first, ...others]: readonly CompiledHost[]): boolean {
+function isOfOneLayer2([first, ...others]: readonly CompiledHost[]): boolean {
   return others.every(({ host }) => host.links === first?.host.links && host.fdb === first?.host.fdb);
 }
 

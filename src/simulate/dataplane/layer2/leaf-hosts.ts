@@ -1,223 +1,131 @@
-import { cached, groupBy, type HostId, type Link, type LinkName, type Segment } from "#model/index.js";
+import { cached, type Segment } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
-import type { CompiledHost, WorldHost } from "../routing/compiled-host.js";
 import type { HostStates } from "./domain-graph.js";
-import { findGuests } from "./guests.js";
-import { buildLayer2, type Domain, indexBy, type Layer2, shareLayer2 } from "./layer2.js";
+import type { Leaves } from "./find-leaves.js";
+import { type Domain, indexBy, type Layer2 } from "./layer2.js";
 import type { Leg } from "./leg.js";
+import { type Outlet, type Probed, probeLayer2 } from "./probe-host.js";
 
-/** A host with one wired link that, in all its stages, has no effect on frames between other hosts. */
-export interface Leaf {
-  readonly host: number;
-  readonly link: LinkName;
-  readonly stages: readonly Inside[];
-}
-
-/** One stage of a leaf, alone on a segment with its stub. */
-interface Inside {
-  readonly layer2: Layer2;
-  /** The host with nothing but its wired link, which is up. */
-  readonly stub: CompiledHost;
-  readonly segment: Domain;
-  /** The leg of the stub: where the rest of the fleet would be. */
-  readonly outside: Leg;
-}
-
-/** The leaves among the hosts whose layer 2 varies. */
-export function findLeaves(
-  hosts: readonly WorldHost[],
-  segments: readonly Segment[],
-  varying: readonly number[],
-): readonly Leaf[] {
-  const ports = segments.flatMap((segment) => segment.ports.map((port) => ({ segment, port })));
-  const wired = groupBy(ports, ({ port }) => port.host);
-  const isWired = (host: HostId, link: LinkName): boolean =>
-    wired.get(host)?.some(({ port }) => port.link === link) === true;
-  const guests = findGuests(
-    hosts.flatMap(({ stages }) => stages.slice(0, 1)),
-    isWired,
-  );
-  const joining = new Set(guests.flatMap(({ host, hypervisor }) => [host, hypervisor]));
-  return varying.flatMap((host) => {
-    const own = joining.has(host) ? undefined : hosts[host];
-    const [only, more] = (own && wired.get(own.id)) ?? [];
-    if (own === undefined || only === undefined || more !== undefined) return [];
-    const { link } = only.port;
-    const alone = [{ ...only.segment, ports: [only.port] }];
-    const stages = own.stages.flatMap((state) => {
-      const known = cached(insides, state, () => new Map<string, Inside | null>());
-      return cached(known, `${host} ${link}`, () => inspectInside(state, { host, link }, alone)) ?? [];
-    });
-    return stages.length === own.stages.length ? [{ host, link, stages }] : [];
-  });
-}
-
-const insides = new WeakMap<CompiledHost, Map<string, Inside | null>>();
-
-function inspectInside(
-  state: CompiledHost,
-  { host, link }: Pick<Leaf, "host" | "link">,
-  segments: readonly Segment[],
-): Inside | null {
-  const wired = state.linkByName.get(link);
-  if (wired?.link.type.kind !== "ethernet" || !isPlain(state, wired.link)) return null;
-  const bare = { ...wired, link: { ...wired.link, master: null, isUp: true, hasCarrier: true } };
-  const stub: CompiledHost = {
-    ...state,
-    host: { ...state.host, links: [bare.link], fdb: [] },
-    links: [bare],
-    linkByName: new Map([[link, bare]]),
-  };
-  // Holes before the host preserve its index in its legs and ports.
-  const states: CompiledHost[] = [];
-  states[host] = state;
-  states[host + 1] = stub;
-  const layer2 = buildLayer2(states, segments);
-  const segment = layer2.domainOf(host + 1, link);
-  const outside = segment?.byHost.get(host + 1)?.[0];
-  return segment === null || outside === undefined || !isClear(segment)
-    ? null
-    : { layer2, stub, segment, outside };
-}
-
-/** It sends with no tag, and the bridge above its wired link has no entries for the addresses of others. */
-function isPlain({ host: { links, fdb } }: CompiledHost, wired: Link): boolean {
-  const hasTags = links.some(
-    ({ type, bridgeVlans }) =>
-      type.kind === "vlan" || (type.kind === "bridge" && type.isVlanAware) || bridgeVlans?.pvid != null,
-  );
-  const above = links.find(({ name }) => name === wired.master);
-  if (hasTags || above === undefined) return !hasTags;
-  const isOwn = (mac: Mac): boolean => mac === wired.mac || mac === above.mac;
-  return (
-    above.type.kind === "bridge" &&
-    above.master === null &&
-    links.every((other) => other.master !== above.name || other.name === wired.name) &&
-    fdb.every(({ master, mac }) => master !== above.name || isOwn(mac))
-  );
-}
-
-function isClear({ unknown, fog, wiring }: Domain): boolean {
-  return unknown === null && fog === null && wiring === null;
-}
-
-/** The fleet with a stub in the place of each leaf. */
-export interface Trunk {
-  readonly layer2: Layer2;
-  readonly byHost: ReadonlyMap<number, Hung>;
-  /** The leaves that have a MAC address in some stage. */
-  readonly byMac: ReadonlyMap<Mac, readonly Hung[]>;
-  /** The domains that have a leaf attached. */
-  readonly withLeaves: ReadonlySet<Domain>;
-}
-
-/** A leaf, with the domain and the leg of its stub. */
-interface Hung extends Leaf {
-  readonly domain: Domain;
-  readonly anchor: Leg;
+/** The fleet without its leaves. */
+export interface Trunk extends Probed {
+  readonly leaves: Leaves;
+  readonly hosts: ReadonlySet<number>;
+  /** The domains to which leaves may be attached, with the keys of their outlets. */
+  readonly keys: ReadonlyMap<Domain, readonly string[]>;
 }
 
 /** Returns null if frame paths may depend on the leaves. Every host must then be queried up front. */
-export function buildTrunk(
-  states: HostStates,
-  segments: readonly Segment[],
-  leaves: readonly Leaf[],
-): Trunk | null {
-  const stubs = new Map(leaves.map(({ host, stages }) => [host, stages[0]?.stub]));
-  const stubbed = states.map((state, host) => stubs.get(host) ?? state);
-  const layer2 = shareLayer2(stubbed, segments);
-  const byHost = new Map<number, Hung>();
-  const byMac = new Map<Mac, Hung[]>();
-  for (const leaf of leaves) {
-    const domain = layer2.domainOf(leaf.host, leaf.link);
-    const anchor = domain?.byHost.get(leaf.host)?.[0];
-    if (domain === null || anchor === undefined || !isClear(domain)) return null;
-    const hung = { ...leaf, domain, anchor };
-    byHost.set(leaf.host, hung);
-    for (const mac of new Set(leaf.stages.flatMap(({ segment }) => segment.legs.map((leg) => leg.mac))))
-      cached(byMac, mac, () => []).push(hung);
-  }
-  const isDrawn = stubbed.some(({ host }) =>
-    host.fdb.some(({ master, mac }) => master !== null && byMac.has(mac)),
+export function buildTrunk(states: HostStates, segments: readonly Segment[], leaves: Leaves): Trunk | null {
+  const own = new Map([...states.entries()].filter(([host]) => !leaves.hosts.has(host)));
+  const probed = probeLayer2(own, segments, ({ id }) => leaves.tags.get(id));
+  const keys = new Map<Domain, string[]>();
+  for (const [key, { domain }] of probed.outlets) cached(keys, domain, () => []).push(key);
+  const isDrawn = [...own.values()].some(({ host }) =>
+    host.fdb.some(({ master, mac }) => master !== null && leaves.withMac(mac).length > 0),
   );
-  const withLeaves = new Set([...byHost.values()].map(({ domain }) => domain));
-  return isDrawn ? null : { layer2, byHost, byMac, withLeaves };
+  if (isDrawn || [...keys.keys()].some(({ wiring }) => wiring !== null)) return null;
+  return { ...probed, leaves, hosts: new Set(own.keys()), keys };
 }
+
+type InsideOf = (host: number) => Probed | undefined;
 
 /** The domains of one walk. A leaf's stage is queried only when its legs are needed. */
 export function hangLeaves(trunk: Trunk, stageOf: (host: number) => number): Layer2 {
+  const { leaves, outlets } = trunk;
   const known = new Map<Domain, Domain>();
-  const insideOf = (host: number): Inside | undefined => trunk.byHost.get(host)?.stages[stageOf(host)];
+  const insideOf: InsideOf = (host) =>
+    leaves.hosts.has(host) ? leaves.insideOf(host, stageOf(host)) : undefined;
   const full = (domain: Domain | null): Domain | null =>
-    domain !== null && trunk.withLeaves.has(domain)
+    domain !== null && trunk.keys.has(domain)
       ? cached(known, domain, () => new FilledDomain(domain, trunk, insideOf))
       : domain;
   return {
     domainOf: (host, link) => {
-      const [leaf, inside] = [trunk.byHost.get(host), insideOf(host)];
-      if (leaf === undefined || inside === undefined) return full(trunk.layer2.domainOf(host, link));
+      const inside = insideOf(host);
+      if (inside === undefined) return full(trunk.layer2.domainOf(host, link));
       const own = inside.layer2.domainOf(host, link);
-      return own === inside.segment ? full(leaf.domain) : own;
+      for (const [key, { domain }] of inside.outlets)
+        if (domain === own) return full(outlets.get(key)?.domain ?? null);
+      return own;
     },
-    isInFog: (host) => (insideOf(host) ?? trunk).layer2.isInFog(host),
+    isInFog: (host) =>
+      (insideOf(host) ?? trunk).layer2.isInFog(host) ||
+      [...(insideOf(host)?.outlets ?? [])].some(
+        ([key, { domain }]) => domain.byHost.has(host) && outlets.get(key)?.domain.fog != null,
+      ),
   };
+}
+
+/** Where a leg of a leaf meets the trunk. */
+interface Joint extends Outlet {
+  readonly anchor: Leg;
 }
 
 /** A class, since each walk makes one: a literal with a getter keeps its walk alive until a full collection. */
 class FilledDomain implements Domain {
-  readonly unknown = null;
-  readonly fog = null;
+  readonly unknown: string | null;
+  readonly fog: string | null;
   readonly wiring = null;
   readonly byHost = indexBy((host: number) => this.#legsOfHost(host));
   readonly byMac = indexBy((mac: Mac) => this.#legsOfMac(mac));
   readonly #bare: Domain;
   readonly #trunk: Trunk;
-  readonly #insideOf: (host: number) => Inside | undefined;
+  readonly #keys: readonly string[];
+  readonly #insideOf: InsideOf;
 
-  /** `bare` has a leaf, and so is fully known. */
-  constructor(bare: Domain, trunk: Trunk, insideOf: (host: number) => Inside | undefined) {
+  constructor(bare: Domain, trunk: Trunk, insideOf: InsideOf) {
+    this.unknown = bare.unknown;
+    this.fog = bare.fog;
     this.#bare = bare;
     this.#trunk = trunk;
+    this.#keys = trunk.keys.get(bare) ?? [];
     this.#insideOf = insideOf;
   }
 
   get legs(): readonly Leg[] {
-    return this.#join(
-      this.#bare.legs,
-      [...this.#trunk.byHost.values()].flatMap((leaf) => this.#legsOf(leaf)),
-    );
+    const { hosts, leaves } = this.#trunk;
+    return [...hosts, ...leaves.hosts].sort((a, b) => a - b).flatMap((host) => this.#legsOfHost(host));
   }
 
   readonly portsBetween: Domain["portsBetween"] = (from, to) => {
-    const [start, end] = [this.#insideOf(from.host), this.#insideOf(to.host)];
-    if (start !== undefined && from.host === to.host) return start.segment.portsBetween(from, to);
-    const anchorOf = (leg: Leg): Leg => this.#trunk.byHost.get(leg.host)?.anchor ?? leg;
+    const [start, end] = [this.#jointOf(from), this.#jointOf(to)];
+    if (start !== undefined && start.domain === end?.domain) return start.domain.portsBetween(from, to);
+    // A port that still has an address sends without being a leg, and the full fleet has no path for it either.
+    if ((!start && !this.#trunk.hosts.has(from.host)) || (!end && !this.#trunk.hosts.has(to.host))) return [];
     return [
-      ...(start?.segment.portsBetween(from, start.outside) ?? []),
-      ...this.#bare.portsBetween(anchorOf(from), anchorOf(to)),
-      ...(end?.segment.portsBetween(end.outside, to) ?? []),
+      ...(start?.domain.portsBetween(from, start.leg) ?? []),
+      ...this.#bare.portsBetween(start?.anchor ?? from, end?.anchor ?? to),
+      ...(end?.domain.portsBetween(end.leg, to) ?? []),
     ];
   };
 
-  #legsOf({ domain, host }: Hung): readonly Leg[] {
-    return (domain === this.#bare ? this.#insideOf(host)?.segment.byHost.get(host) : undefined) ?? [];
+  #jointOf(leg: Leg): Joint | undefined {
+    const inside = this.#insideOf(leg.host);
+    for (const key of this.#keys) {
+      const [own, anchor] = [inside?.outlets.get(key), this.#trunk.outlets.get(key)?.leg];
+      if (anchor && own?.domain.legs.includes(leg)) return { domain: own.domain, leg: own.leg, anchor };
+    }
+    return undefined;
   }
 
   #legsOfHost(host: number): readonly Leg[] {
-    const leaf = this.#trunk.byHost.get(host);
-    return leaf === undefined ? (this.#bare.byHost.get(host) ?? []) : this.#legsOf(leaf);
+    const inside = this.#insideOf(host);
+    if (inside === undefined) return this.#bare.byHost.get(host) ?? [];
+    const legs: Leg[] = [];
+    for (const key of this.#keys) legs.push(...(inside.outlets.get(key)?.domain.byHost.get(host) ?? []));
+    return legs;
   }
 
   #legsOfMac(mac: Mac): readonly Leg[] {
-    const hung = (this.#trunk.byMac.get(mac) ?? []).flatMap((leaf) => this.#legsOf(leaf));
-    return this.#join(
-      this.#bare.byMac.get(mac) ?? [],
-      hung.filter((leg) => leg.mac === mac),
-    );
+    const legs = (this.#bare.byMac.get(mac) ?? []).filter(({ host }) => this.#trunk.hosts.has(host));
+    for (const host of this.#trunk.leaves.withMac(mac))
+      for (const leg of this.#legsOfHost(host)) if (leg.mac === mac && this.#isReached(leg)) legs.push(leg);
+    return legs.length < 2 ? legs : legs.sort((a, b) => a.host - b.host);
   }
 
-  #join(fixed: readonly Leg[], hung: readonly Leg[]): readonly Leg[] {
-    const others = fixed.filter(({ host }) => !this.#trunk.byHost.has(host));
-    return [...others, ...hung].sort((a, b) => a.host - b.host);
+  /** A bridge accepts a port's address only from that port, and a leaf's bridge hears other hosts through a single one. */
+  #isReached(leg: Leg): boolean {
+    const joint = leg.port === null ? undefined : this.#jointOf(leg);
+    return joint?.domain.portsBetween(joint.leg, leg).some(({ link }) => link === leg.port) ?? true;
   }
 }

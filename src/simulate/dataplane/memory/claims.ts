@@ -5,7 +5,7 @@ import type { CompiledHost } from "../routing/compiled-host.js";
 import { indexOwners, mayAnswerForOthers } from "../routing/owners.js";
 import { isLocalAddress } from "../routing/route-lookup.js";
 import type { Ages, HostAge } from "./ages.js";
-import type { LinkOf } from "./past-layer2.js";
+import type { LinkOf, PastLayer2 } from "./past-layer2.js";
 
 /** A host that, in one of its stages, gives its link's MAC address to others that resolve an IP address. */
 export interface AddressClaim extends HostAge {
@@ -23,8 +23,8 @@ export interface Claims {
   readonly all: (asker: number, ip: IPv4) => readonly AddressClaim[];
 }
 
-/** Indexes the claims. `isMoving` means that links may have changed domains, so any claim may come from another domain. */
-export function buildClaims({ stages }: Ages, isMoving: boolean): Claims {
+/** Indexes the claims. If links may have changed domains, any claim may come from another domain. */
+export function buildClaims({ stages }: Ages, past: PastLayer2): Claims {
   const owners = indexOwners(stages);
   const proxies = stages.flatMap((own, host) => (own.some(mayAnswerForOthers) ? [host] : []));
   const volatile = new Map<IPv4, boolean>();
@@ -38,14 +38,16 @@ export function buildClaims({ stages }: Ages, isMoving: boolean): Claims {
     // Without proxies, the requester does not matter.
     const key = proxies.length === 0 ? String(ip) : `${asker} ${ip}`;
     const found = cached(known, key, () =>
-      collect(stages, { asker, ip, hosts: new Set([...(owners.get(ip) ?? []), ...proxies]) }),
+      collect(stages, { asker, ip, hosts: new Set([...(owners.get(ip) ?? []), ...proxies]) }).filter(
+        ({ by }) => !past.isInner(by),
+      ),
     );
     const isOwn = ({ host }: AddressClaim): boolean => host === asker;
     return found.some(isOwn) ? found.filter((claim) => !isOwn(claim)) : found;
   };
   return {
     all,
-    of: (asker, ip) => (isMoving || hasVaryingProxies || isVolatile(ip) ? all(asker, ip) : []),
+    of: (asker, ip) => (past.isVarying || hasVaryingProxies || isVolatile(ip) ? all(asker, ip) : []),
   };
 }
 

@@ -29,7 +29,7 @@ export function buildMemory(
   if (only === null ? !hasPast : only.length === 0) return null;
   const ages = collectAges(staged);
   const past = buildPastLayer2(ages, segments);
-  const known: Known = { ages, past, claims: buildClaims(ages, past.isVarying), only };
+  const known: Known = { ages, past, claims: buildClaims(ages, past), only };
   return {
     neighbours: (asked, stageOf) => recallNeighbours(known, asked, stageOf),
     redirects: (asked, stageOf) => recallRedirects(known, asked, stageOf),

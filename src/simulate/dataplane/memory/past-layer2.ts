@@ -1,13 +1,15 @@
 import { cached, type LinkName, type Segment } from "#model/index.js";
+import { findLeaves, type Leaves } from "../layer2/find-leaves.js";
 import { type Layout, layOut } from "../layer2/lay-out.js";
-import { buildLayer2, isOfOneLayer2, type Layer2, layer2Shape } from "../layer2/layer2.js";
-import { findLeaves } from "../layer2/leaf-hosts.js";
+import { buildLayer2, type Layer2, layer2Shape, variesInLayer2 } from "../layer2/layer2.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
 import type { Ages } from "./ages.js";
 
 /** The broadcast domains as they may have been. */
 export interface PastLayer2 {
   readonly isVarying: boolean;
+  /** Whether a link is known never to have reached another host. */
+  readonly isInner: (link: LinkOf) => boolean;
   /** Whether two links may have shared a domain while each host was in one of its stages `from(host)` to `to(host)`. */
   readonly haveMet: (one: LinkOf, other: LinkOf, span: StageSpan) => boolean;
 }
@@ -32,9 +34,11 @@ const MAX_COMBINATIONS = 64;
 
 /** Builds the past domains, once for each combination of stages. */
 export function buildPastLayer2({ ids, stages }: Ages, segments: readonly Segment[]): PastLayer2 {
-  const shapes = stages.map((own) => (isOfOneLayer2(own) ? own.map(() => "") : own.map(layer2Shape)));
-  const varying = shapes.flatMap((own, host) => (new Set(own).size > 1 ? [host] : []));
+  const varying = [...stages.keys()].filter((host) => variesInLayer2(stages[host] ?? []));
   const isVarying = new Set(varying);
+  const shaped = new Map<number, readonly string[]>();
+  const shapes: Shaped["shapes"] = (host) =>
+    cached(shaped, host, () => stages[host]?.map(isVarying.has(host) ? layer2Shape : () => "") ?? []);
   let joined: ReturnType<typeof joinAll> | null = null;
   const couldMeet = (one: LinkOf, other: LinkOf): boolean => {
     joined ??= joinAll({ stages, shapes, segments });
@@ -42,22 +46,20 @@ export function buildPastLayer2({ ids, stages }: Ages, segments: readonly Segmen
   };
   let joining: readonly number[] | null = null;
   const hosts = ids.map((id, host) => ({ id, stages: stages[host] ?? [] }));
-  const findJoining = (): readonly number[] => {
-    if (varying.length === 0) return [];
-    const leaves = new Set(findLeaves(hosts, segments, varying).map(({ host }) => host));
-    return varying.filter((host) => !leaves.has(host));
-  };
+  let leaves: Leaves | null = null;
+  const leavesOf = (): Leaves => (leaves ??= findLeaves(hosts, segments, varying));
   let layout: Layout | null = null;
   /** The domains with some hosts in the chosen stages, and all others in their first. */
   const layer2Of = (chosen: ReadonlyMap<number, number>): Layer2 => {
-    layout ??= layOut(hosts, segments, varying);
+    layout ??= layOut(hosts, segments, varying, leavesOf);
     return layout((host) => chosen.get(host) ?? 0);
   };
   const known = new Map<string, boolean>();
   return {
     isVarying: varying.length > 0,
+    isInner: ({ host, link }) => varying.length > 0 && leavesOf().isInner(host, link),
     haveMet: (one, other, span) => {
-      joining ??= findJoining();
+      joining ??= varying.filter((host) => !leavesOf().hosts.has(host));
       if (joining.length > 0 && !couldMeet(one, other)) return false;
       // A leaf joins no links of other hosts.
       const ends = [one.host, other.host].filter((host) => isVarying.has(host));
@@ -76,7 +78,7 @@ export function buildPastLayer2({ ids, stages }: Ages, segments: readonly Segmen
 
 interface Shaped {
   readonly stages: Ages["stages"];
-  readonly shapes: readonly (readonly string[])[];
+  readonly shapes: (host: number) => readonly string[];
   readonly segments: readonly Segment[];
 }
 
@@ -87,7 +89,7 @@ function combine(
 ): readonly ReadonlyMap<number, number>[] | null {
   let all: readonly ReadonlyMap<number, number>[] = [new Map()];
   for (const host of varying) {
-    const own = shapes[host] ?? [];
+    const own = shapes(host);
     const distinct = new Map(own.slice(from(host), to(host) + 1).map((shape) => [shape, own.indexOf(shape)]));
     if (all.length * distinct.size > MAX_COMBINATIONS) return null;
     all = all.flatMap((chosen) => [...distinct.values()].map((stage) => new Map([...chosen, [host, stage]])));
@@ -100,7 +102,7 @@ function joinAll({ stages, shapes, segments }: Shaped): (one: LinkOf, other: Lin
   const numbers: number[][] = [];
   const states: CompiledHost[] = [];
   stages.forEach((own, host) => {
-    const distinct = new Map((shapes[host] ?? []).map((shape, stage) => [shape, own[stage]]));
+    const distinct = new Map(shapes(host).map((shape, stage) => [shape, own[stage]]));
     for (const state of distinct.values()) {
       if (state === undefined) continue;
       numbers[host] = [...(numbers[host] ?? []), states.length];

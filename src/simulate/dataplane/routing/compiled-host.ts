@@ -54,6 +54,8 @@ export interface CompiledHost {
 export interface WorldHost {
   readonly id: HostId;
   readonly stages: readonly CompiledHost[];
+  /** If given, walks choose only among the stages with these numbers, in this order. */
+  readonly only?: readonly number[];
 }
 
 /** A cache entry that is used without an ARP request. */

@@ -273,7 +273,9 @@ function stageIndex(walk: Walk, host: number): number {
   const known = walk.stageOf[host] ?? 0;
   if (known >= 0) return known;
   const count = walk.world.hosts[host]?.stages.length ?? 0;
-  const chosen = walk.chooser.choose(count);
+  const only = walk.world.hosts[host]?.only;
+  const chosen =
+    only === undefined ? walk.chooser.choose(count) : (only[walk.chooser.choose(only.length)] ?? 0);
   walk.stageOf[host] = chosen;
   if (count > 1) walk.support.push(host);
   return chosen;
