@@ -100,7 +100,8 @@ function hasOneHop({ nextHops }: Route): boolean {
   return nextHops === undefined;
 }
 
-function deleteRoute(route: Route): Operation {
+/** The operation that deletes exactly this route. */
+export function deleteRoute(route: Route): Operation {
   const { table, destination, type, gateway, link, metric, scope } = route;
   return { kind: "route-delete", route: { table, destination, type, gateway, link, metric, scope } };
 }

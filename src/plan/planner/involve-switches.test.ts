@@ -36,6 +36,8 @@ const RING = ["h1:eth0.20 h2 1500", "h2:eth0.20 h3 1500", "h3:eth0.20 h1 1500"];
 const SITES: readonly (readonly [string, SwitchSite, readonly string[]])[] = [
   ["the router moves too, in the same subnet", SAME_SUBNET, RING],
   ["nodes with flannel do so", { ...SAME_SUBNET, clusters }, RING],
+  ["their `rp_filter` is strict", { ...SAME_SUBNET, sysctls: { "net.ipv4.conf.all.rp_filter": 1 } }, RING],
+  ["their `rp_filter` is loose", { ...SAME_SUBNET, sysctls: { "net.ipv4.conf.all.rp_filter": 2 } }, RING],
   [
     "the router serves the new subnet",
     { hosts: [1, 2], before: withRouter(SERVING, plain), after: withRouter(SERVING, moved(20)) },

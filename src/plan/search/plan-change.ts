@@ -12,6 +12,7 @@ import { startLast } from "./strategies/start-last.js";
 import { orderTurns } from "./strategies/turns.js";
 import { searchLegs } from "./temporary-settings/search-legs.js";
 import { seekTemporarySettings } from "./temporary-settings/seek-temporary-settings.js";
+import { keepSideBySide } from "./temporary-settings/side-by-side.js";
 import type {
   TemporaryEffort,
   TemporaryEvaluator,
@@ -102,6 +103,9 @@ function tryStrategy<P, W extends WalkedCounterexample>(
   const { before, helpers } = problem;
   const arrange = (own: readonly HostChange[]): readonly HostChange[] =>
     strategy === "rolling-stop" ? own.map(startLast) : own;
+  const both = strategy === "live" && helpers ? keepSideBySide(problem.changes, helpers.kinds) : null;
+  const kept = both && helpers && searchStrategy(problem, strategy, both, helpers.judge(both));
+  if (kept?.kind === "proved") return { strategy, refusal: null, search: kept, helped: null };
   const changes = arrange(problem.changes);
   const isAsGiven = changes.every((change, index) => change === problem.changes[index]);
   const evaluator = isAsGiven || helpers === undefined ? problem : helpers.judge(changes);
