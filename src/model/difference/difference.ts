@@ -13,6 +13,7 @@ import { changeMtus } from "./link-mtus.js";
 import { changeLinks, removeLinks } from "./link-operations.js";
 import { areOwnersTold, ownerOperations } from "./owner-operations.js";
 import { addPortVlans, changesOfUnknownVlans, removePortVlans } from "./port-vlans.js";
+import { precedesRebinding } from "./rebinding.js";
 import { addRoutes, removeRoutes } from "./route-operations.js";
 import { describeDifference, holdsTarget, NOT_PLANNED } from "./sameness.js";
 import { changeSysctls } from "./sysctl-operations.js";
@@ -68,12 +69,13 @@ function goTowards(state: Host, after: Host): Made {
   const making = makeOperations(state, target);
   const breaking = breakOperations(state, target, making);
   if (ownerOperations(state, known).length === 0) return applyInAnyOrder(state, [...making, ...breaking]);
-  const made = applyInAnyOrder(state, making);
+  const early = breaking.filter((removal) => precedesRebinding(removal, state, after));
+  const made = applyInAnyOrder(state, [...making, ...early]);
   const between = made.stages.at(-1) ?? state;
   const acted = applyInAnyOrder(between, ownerOperations(between, withMacsOf(between, after)));
   const rest = applyInAnyOrder(acted.stages.at(-1) ?? between, [
     ...made.waiting,
-    ...breaking,
+    ...breaking.filter((removal) => !early.includes(removal)),
     ...acted.waiting,
   ]);
   return {

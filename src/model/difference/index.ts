@@ -13,6 +13,7 @@ export { findIpv6Difference, type Ipv6Side } from "./ipv6-difference.js";
 export { findDisturbedLinks, findIpv6Steps, type Ipv6Step } from "./ipv6-steps.js";
 export { isOtherType } from "./link-operations.js";
 export { findOrderedDifference } from "./primary-order.js";
+export { rebindingOf } from "./rebinding.js";
 export { deleteRoute, findDisturbedRoutes } from "./route-operations.js";
 export { describeDifference, holdsTarget, NOT_PLANNED } from "./sameness.js";
 export { keepSecondaries } from "./sysctl-operations.js";

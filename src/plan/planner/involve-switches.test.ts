@@ -167,6 +167,30 @@ describe("A plan that uses a new VLAN or segment", () => {
   });
 });
 
+describe("A node whose flannel follows the default route to a VLAN", () => {
+  const outranked = (host: number): string => stanza("eth0") + on("eth0.20", 1, host, "metric 400");
+
+  it.each<readonly [string, SwitchSite]>([
+    ["in the same subnet", SAME_SUBNET],
+    [
+      "in a new subnet",
+      { hosts: [1, 2, 3], before: withRouter(SERVING, plain), after: withRouter(SERVING, moved(20)) },
+    ],
+    ["with a higher metric", { ...SAME_SUBNET, after: withRouter(moved(1)(1), outranked) }],
+  ])("%s restarts right after that route changes, in both directions", (_, site) => {
+    const steps = planSite({ ...site, clusters }).phases.flatMap((phase) => phase.steps);
+    const routed = steps.filter(({ revert }) => revert.some((line) => /default.* dev eth0( |$)/.test(line)));
+    expect(routed.map(({ host }) => host)).toEqual(["h2", "h3"]);
+    for (const lines of routed.flatMap((step) => [
+      step.operations.map(({ command }) => command),
+      step.revert,
+    ]))
+      expect(lines.findIndex((line) => line.startsWith("# k3s"))).toBeGreaterThan(
+        lines.findLastIndex((line) => line.includes("default")),
+      );
+  });
+});
+
 describe("A plan that changes the mode of bonds", () => {
   const bond = (mode: string) => (host: number) =>
     stanza("eth0") + stanza("eth1") + on("bond0", 1, host, "bond-slaves eth0 eth1", `bond-mode ${mode}`);

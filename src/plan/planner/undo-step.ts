@@ -1,4 +1,4 @@
-import { findWayBetween, keepSecondaries, withCutover } from "#model/difference/index.js";
+import { findWayBetween, keepSecondaries, rebindingOf, withCutover } from "#model/difference/index.js";
 import {
   applyAll,
   applyOperation,
@@ -28,8 +28,8 @@ export function revertCommands(stages: readonly Host[]): readonly string[] {
  * Whether these commands are the rollback of a step, ignoring comments. `ends`: the plan's networks.
  *
  * Older versions wrote none if a host could not roll back stage by stage, which is not a false claim. They also assumed that a restart
- * restores an MTU under `host-gw`, treated bond ports like bridge ports, and gave an empty bridge the zero address. In these cases
- * `apply` uses the current rollback.
+ * restores an MTU under `host-gw`, treated bond ports like bridge ports, gave an empty bridge the zero address, and restarted a node
+ * before its default route was back. In these cases `apply` uses the current rollback.
  */
 export function isRollback(
   commands: readonly string[],
@@ -45,8 +45,10 @@ export function isRollback(
   const older = olderBonds(last, ends);
   const counts = (command: string): boolean =>
     !older.has(/^ip link set dev (\S+) (?:up|down|mtu \d+|address \S+)$/.exec(command)?.[1] ?? "");
-  return [WAYS, PLAIN_WAYS].some((ways) => {
-    const desired = renderSteps(last, revertBy(ways, stages)).map(withoutComment);
+  return [null, WAYS, PLAIN_WAYS].some((ways) => {
+    const desired = renderSteps(last, ways ? revertBy(ways, stages) : revertOperations(stages)).map(
+      withoutComment,
+    );
     return isSameValue(stated.filter(counts), desired.filter(counts));
   });
 }
@@ -78,7 +80,8 @@ function findStageByStage(stages: readonly Host[]): readonly Operation[] | null 
  * Unreachable stages are skipped.
  */
 export function revertOperations(stages: readonly Host[]): readonly Operation[] {
-  return revertBy(WAYS, stages);
+  const span = stages.some(({ isInCutover }) => isInCutover) ? null : rebindingOf(stages);
+  return revertBy(WAYS, span === null ? stages : stages.toSpliced(span.from + 1, span.to - span.from - 1));
 }
 
 type Way = (from: Host, to: Host) => readonly Operation[] | null;

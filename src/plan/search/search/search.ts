@@ -1,4 +1,4 @@
-import { cutoverOf } from "#model/difference/index.js";
+import { cutoverOf, rebindingOf } from "#model/difference/index.js";
 import type { HostId } from "#model/index.js";
 import { type HostRange, type Layering, type Mover, type Precedence, solve } from "../phases/constraints.js";
 import type {
@@ -54,7 +54,7 @@ function searchAround<P, W extends PhaseCounterexample>(
     ({ host, operations, stages }): Mover => ({
       host,
       operations: operations.length,
-      together: cutoverOf({ stages }),
+      together: cutoverOf({ stages }) ?? rebindingOf(stages),
     }),
   );
   const { minPhases } = problem;

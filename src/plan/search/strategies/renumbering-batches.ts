@@ -1,3 +1,4 @@
+import { rebindingOf } from "#model/difference/index.js";
 import { type Cluster, DISTRIBUTIONS, type HostId } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { HostStage, Precedence } from "../phases/constraints.js";
@@ -118,7 +119,8 @@ function firstAfterCertificates({ certified, operations }: Milestones): number |
 
 /** What a member does before its restart batch, before it learns of the others' batches, and before anything is removed. */
 function lastOfPreparation({ begun }: Milestones, change: HostChange | undefined): number | null {
-  const own = change?.operations.slice(0, begun === null ? undefined : begun - 1) ?? [];
+  const early = change?.operations.slice(0, rebindingOf(change.stages)?.from) ?? [];
+  const own = early.slice(0, begun === null ? undefined : begun - 1);
   const end = own.findIndex(({ kind }) => kind === "owner-acts" || kind.endsWith("-delete"));
   return (end < 0 ? own.length : end) || null;
 }
