@@ -30,8 +30,11 @@ export function mostFrequent<T>(values: readonly T[]): T | null {
 
 /** First and last of each run of consecutive numbers, in ascending order. */
 export function consecutiveRuns(ids: readonly number[]): readonly (readonly [number, number])[] {
-  const sorted = [...new Set(ids)].sort((a, b) => a - b);
-  const starts = sorted.filter((id, index) => sorted[index - 1] !== id - 1);
-  const ends = sorted.filter((id, index) => sorted[index + 1] !== id + 1);
-  return starts.map((first, index) => [first, ends[index] ?? first]);
+  const runs: [number, number][] = [];
+  for (const id of Float64Array.from(ids).sort()) {
+    const last = runs.at(-1);
+    if (last !== undefined && id <= last[1] + 1) last[1] = id;
+    else runs.push([id, id]);
+  }
+  return runs;
 }

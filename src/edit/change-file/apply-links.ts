@@ -1,4 +1,4 @@
-import type { LinkRequest } from "#formats/change/index.js";
+import type { HostSelector, LinkRequest } from "#formats/change/index.js";
 import {
   grouped,
   hasNoLogin,
@@ -13,7 +13,7 @@ import {
 } from "#model/index.js";
 import { draftMaster, isTrunk } from "./draft-master.js";
 import type { Granting } from "./granting.js";
-import type { HostAim } from "./host-aim.js";
+import { type HostAim, isInSubnet } from "./host-aim.js";
 import { leaveOut } from "./leased.js";
 import {
   addLink,
@@ -30,7 +30,7 @@ import {
   statedMtu,
 } from "./link-draft.js";
 import { linkMistake, linkRefusal } from "./link-messages.js";
-import { note } from "./messages.js";
+import { mistake, note } from "./messages.js";
 import { requestWork } from "./request-work.js";
 import { addSpareNics, linkNames, linkTowards, namedLinks, withoutPassedOver } from "./scope.js";
 import { writeLinks } from "./write-links.js";
@@ -38,10 +38,19 @@ import { writeLinks } from "./write-links.js";
 type Request<Kind> = Extract<LinkRequest, { kind: Kind }>;
 
 /** Applies `bond`, `bridge`, `vlan` or `remove`. The rest of the entry is about the resulting interface of each host. */
-export function applyLinks(granting: Granting, request: LinkRequest): Granting {
+export function applyLinks(
+  granting: Granting,
+  request: LinkRequest,
+  selectors: readonly HostSelector[],
+): Granting {
   const { source } = request;
-  const { aims } = leaveOut(withoutPassedOver(granting, source), ({ host }) =>
-    hasNoLogin(host) ? linkRefusal.noLogin(source) : null,
+  const takesPart = (aim: HostAim): boolean =>
+    aim.device !== null && request.kind === "vlan"
+      ? selectors.some((each) => each.kind === "host" && each.name === aim.host.id) ||
+        (request.moves && findNearLinks(granting, aim).length > 0)
+      : !hasNoLogin(aim.host);
+  const { aims } = leaveOut(withoutPassedOver(granting, source), (aim) =>
+    takesPart(aim) ? null : linkRefusal.noLogin(source),
   );
   const subjects = new Map<HostAim, LinkName>();
   for (const aim of aims) {
@@ -49,7 +58,8 @@ export function applyLinks(granting: Granting, request: LinkRequest): Granting {
     const isBlind = mayCutOffGuests(aim, request);
     const subject = draftRequest(granting, draft, request);
     if (writeLinks(granting, draft) && subject !== null) subjects.set(aim, subject);
-    if (aim.linkEdits.length > 0 && !isBlind) requestWork(granting, aim.host, { source });
+    if (aim.linkEdits.length > 0 && aim.device === null && !isBlind)
+      requestWork(granting, aim.host, { source });
   }
   return { ...granting, aims: [...subjects.keys()], subjects };
 }
@@ -88,15 +98,31 @@ function draftRequest(granting: Granting, draft: LinkDraft, request: LinkRequest
   return request.kind === "remove" ? request.moveTo : request.name;
 }
 
+/** A router's default route leads away from the fleet, so its main interfaces are those that the selected hosts use. */
+function findNearLinks({ aims }: Granting, { addresses }: HostAim): readonly LinkName[] {
+  const hosts = aims.filter(({ device }) => device === null);
+  const gateways = addresses.filter(({ ip }) =>
+    hosts.some(({ defaults }) => defaults.some(({ gateway }) => gateway === ip)),
+  );
+  const near = addresses.filter((own) =>
+    hosts.some(({ booted }) => booted.addresses.some(({ ip }) => isInSubnet(own, ip))),
+  );
+  return (gateways.length > 0 ? gateways : near).map(({ link }) => link);
+}
+
 function hasId({ type }: Link, id: number): boolean {
   return type.kind === "vlan" && type.id === id;
 }
 
 /** The interface that the entry selects, else the host's main one. Once the VLAN exists, it may be what makes that choice unclear. */
 function findBase(granting: Granting, { aim, issues, source }: LinkDraft, id: number): Link | null {
-  const named = namedLinks(granting, aim) ?? [];
+  const named = namedLinks(granting, aim) ?? (aim.device === null ? [] : findNearLinks(granting, aim));
   const [only, second] = new Set(named.length > 1 ? named.map((link) => topLinkOf(aim.booted, link)) : named);
   if (only !== undefined && second === undefined) return linkOf(aim.booted, only);
+  if (aim.device !== null) {
+    issues.push(mistake.severalLinks(source, aim.host.id, `for VLAN ${id}`, linkNames(aim)));
+    return null;
+  }
   const made = only === undefined ? aim.booted.links.find((link) => hasId(link, id)) : undefined;
   const main = linkTowards({ ...granting, issues: made ? [] : issues }, aim, {
     ip: null,

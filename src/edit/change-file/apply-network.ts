@@ -39,7 +39,7 @@ export function applyNetwork(granting: Granting, request: Request): void {
     if (model === null) continue;
     const ip = numberIn(network, model);
     claim(granting, owners, { ...request, ip, host: aim.host.id });
-    requestWork(granting, aim.host, { source });
+    if (aim.device === null) requestWork(granting, aim.host, { source });
     useNic(granting, aim, link, source);
     const { length } = network;
     const from = prefix(model.ip, Math.max(length, model.length));
@@ -102,7 +102,7 @@ function findModel(
   const uplink = (aim.defaults[0] ?? aim.booted.routes.find(isDefaultRoute))?.link;
   const model =
     all.find(({ ip }) => ip === aim.nodeIp) ??
-    all.find((own) => own.link === uplink) ??
+    all.find((own) => own.link === uplink && aim.device === null) ??
     (new Set(all.map((own) => numberIn(network, own))).size === 1 ? all[0] : undefined);
   if (model === undefined) issues.push(linkMistake.noHostNumber(source, aim.host.id, all.map(aimedText)));
   return model ?? null;

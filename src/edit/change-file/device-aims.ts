@@ -1,7 +1,8 @@
+import type { LinkEdit } from "#formats/editing/index.js";
 import { renderDevice } from "#formats/fleet/index.js";
-import type { DeviceFacts, DeviceRoute, Fleet, FleetHost } from "#model/index.js";
+import type { DeviceFacts, DeviceRoute, Fleet, FleetHost, Source } from "#model/index.js";
 import { DEFAULT_PREFIX } from "#model/ip/index.js";
-import { findEdits } from "./find-edits.js";
+import { findHostEdits } from "./find-edits.js";
 import type { HostAim } from "./host-aim.js";
 import { note } from "./messages.js";
 
@@ -15,8 +16,8 @@ export interface ChangedDevices {
 export function changeDevices(fleet: Fleet, aims: readonly HostAim[]): ChangedDevices {
   const changed = new Map(
     aims.flatMap((aim) => {
-      const { device } = aim.host;
-      if (device === undefined || findEdits(aim).length === 0) return [];
+      const { device } = aim;
+      if (device === null || findHostEdits(aim) === null) return [];
       return [[aim.host.id, { aim, device: factsOf(aim, device) }] as const];
     }),
   );
@@ -32,6 +33,25 @@ export function changeDevices(fleet: Fleet, aims: readonly HostAim[]): ChangedDe
       .map(([link, mtu]) => note.deviceMtu(host, link, mtu)),
   ]);
   return { fleet: { ...fleet, hosts }, notes };
+}
+
+/** A device's facts after one step of a change to its VLANs. */
+export function withVlanEdit(device: DeviceFacts, edit: LinkEdit, source: Source): DeviceFacts {
+  const { links, routes } = device;
+  if (edit.subject === "add" && edit.type.kind === "vlan") {
+    const { id, lower } = edit.type;
+    return { ...device, links: [...links, { name: edit.link, addresses: [], vlan: { id, lower }, source }] };
+  }
+  if (edit.subject !== "move") return device;
+  const moved = new Map([
+    [edit.link, []],
+    [edit.to, links.find(({ name }) => name === edit.link)?.addresses],
+  ]);
+  return {
+    ...device,
+    links: links.map((link) => ({ ...link, addresses: moved.get(link.name) ?? link.addresses })),
+    routes: routes.map((route) => (route.link === edit.link ? { ...route, link: edit.to } : route)),
+  };
 }
 
 function factsOf(aim: HostAim, device: DeviceFacts): DeviceFacts {

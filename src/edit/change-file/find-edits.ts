@@ -17,11 +17,12 @@ export function findHostEdits(aim: HostAim): HostEdits | null {
   const { host, linkEdits, tree } = aim;
   const edits = findEdits(aim);
   const linked = new Map(changedFiles(tree).map(({ path, text }) => [path, text]));
-  return edits.length + linked.size === 0 ? null : { host, linkEdits, linked, edits };
+  const isSame = edits.length + linked.size === 0 && aim.device === (host.device ?? null);
+  return isSame ? null : { host, linkEdits, linked, edits };
 }
 
 /** The edits of single values, removals before additions. */
-export function findEdits(aim: HostAim): readonly Edit[] {
+function findEdits(aim: HostAim): readonly Edit[] {
   const { routes, original, discards, defaults } = aim;
   const routeFor = new Map([
     ...routes.map(({ was, route }) => [was, route] as const),

@@ -97,7 +97,7 @@ function applyToHosts(context: ChangeContext, entry: Extract<ChangeEntry, { kind
   let granting = grantingOf(context, entry.hosts, entry.scope, entry.source);
   if (granting === null) return;
   for (const request of entry.links ?? []) {
-    granting = applyLinks(granting, request);
+    granting = applyLinks(granting, request, entry.hosts);
     if (granting.aims.length === 0) return;
   }
   for (const request of entry.wishes) applyRequest(withoutLeased(granting, request), request);

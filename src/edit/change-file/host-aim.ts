@@ -9,6 +9,7 @@ import {
   type TreeOverlay,
 } from "#formats/editing/index.js";
 import {
+  type DeviceFacts,
   type DynamicLink,
   type FlannelBackend,
   type FleetHost,
@@ -29,6 +30,8 @@ export interface HostAim {
   readonly host: FleetHost;
   /** The current files: those of the fleet, after `linkEdits`. All other edits are written later. */
   tree: TreeOverlay;
+  /** The same for the facts of a device. */
+  device: DeviceFacts | null;
   readonly linkEdits: LinkEdit[];
   /** The host after a cold boot with the current files. */
   booted: Host;
@@ -133,6 +136,7 @@ export function startAim(
     backend: configuration.k3s?.flannelBackend ?? null,
     server: configuration.k3s?.server ?? null,
     flannelLink: configuration.k3s?.flannelLink ?? null,
+    device: host.device ?? null,
     newSan: null,
     moved: new Map(),
   };

@@ -86,7 +86,7 @@ export const linkMistake = {
 export const linkRefusal = {
   noLogin: (source: Source): EditRefusal => ({
     message: "Pointsman cannot change the interfaces of a device without a login.",
-    hint: "Change them manually, and update the device in the fleet file.",
+    hint: "Change them manually. For a VLAN on a device of the fleet file, list it by name in `hosts`.",
     source,
   }),
   noFormat: (source: Source): EditRefusal => ({

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { type Host, hostId, linkName, linkOf, mapHosts, operation } from "#model/index.js";
-import { ipv4, parseMac } from "#model/ip/index.js";
+import { formatIPv4, ipv4, parseMac } from "#model/ip/index.js";
 import { carryOver } from "#simulate/live/index.js";
 import { edit, openNetwork } from "#workspace/index.js";
 import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
@@ -139,6 +139,29 @@ describe("VLANs, bonds and bridges in a change file", () => {
     const text = run(PLAIN, [BOND, `link: ${nic.name}, vlan: 30`], toLive).texts[FILE];
     expect(text).toContain(`hwaddress ${mac}`);
     expect(text).toContain(`iface vlan30 inet manual\n  vlan-raw-device ${nic.name}`);
+  });
+
+  it("move a router's LAN side with its hosts", () => {
+    const gw =
+      "gw: { device: { links: { lan: [10.0.0.1/24], wan: [192.0.2.2/24] }, routes: [default via 192.0.2.1] } }";
+    const fleet = (PLAIN["pointsman.yaml"] ?? "")
+      .replace("hosts: { ", `$&${gw}, `)
+      .replace("ports: [", "$&{ host: gw, link: lan }, ");
+    const linksAfter = (entry: string) => {
+      const { edited, why } = run({ ...PLAIN, "pointsman.yaml": fleet }, [entry]);
+      return (
+        why ??
+        edited?.after?.fleet?.hosts[0]?.device?.links.map(({ name, addresses }) =>
+          [name, ...addresses.map(({ ip }) => formatIPv4(ip))].join(" "),
+        )
+      );
+    };
+    expect(linksAfter(`${MOVE}, network: 10.20.0.0/24`)).toEqual([
+      "lan",
+      "wan 192.0.2.2",
+      "lan.20 10.20.0.1",
+    ]);
+    expect(linksAfter("vlan: 30, network: 10.30.0.0/24")).toEqual(["lan 10.0.0.1", "wan 192.0.2.2"]);
   });
 
   it("change a shared file only for all its hosts", () => {

@@ -10,6 +10,7 @@ import {
   mentionsLink,
   overlayOf,
 } from "#formats/editing/index.js";
+import { deviceConfiguration } from "#formats/fleet/index.js";
 import { LINK_WRITERS } from "#formats/index.js";
 import {
   type ConfigurationFile,
@@ -22,6 +23,7 @@ import {
   type Result,
 } from "#model/index.js";
 import { readFormat, readHost } from "#simulate/boot/index.js";
+import { withVlanEdit } from "./device-aims.js";
 import { editFile, refuseEncoding } from "./edit-hosts.js";
 import type { ChangeContext } from "./granting.js";
 import type { HostAim } from "./host-aim.js";
@@ -57,6 +59,11 @@ function checkNames({ aim: { host, booted }, edits, source }: LinkDraft): readon
 
 function write(context: ChangeContext, draft: LinkDraft): EditRefusal | null {
   const { aim } = draft;
+  if (aim.device !== null) {
+    aim.device = draft.edits.reduce((device, edit) => withVlanEdit(device, edit, draft.source), aim.device);
+    continueAim(aim, deviceConfiguration(aim.device, aim.host.source), draft.edits);
+    return null;
+  }
   const entry = findEntry(context, draft);
   if (entry === undefined) return linkRefusal.noFormat(draft.source);
   const edits = draft.edits.map((edit) =>
@@ -69,7 +76,10 @@ function write(context: ChangeContext, draft: LinkDraft): EditRefusal | null {
   const [unwritable] = changedFiles(tree).flatMap((file) => refuseEncoding(tree.below, file) ?? []);
   if (unwritable !== undefined) return unwritable;
   const configuration = readHost(aim.host, tree, context.read);
-  const differences = compareLinks(withoutSysctls(aim.configuration), edits, withoutSysctls(configuration));
+  const hasOthers = aim.host.configuration.some((other) => other !== entry && other.dialect !== "k3s");
+  const differences = hasOthers
+    ? compareLinks(withoutSysctls(aim.configuration), edits, withoutSysctls(configuration))
+    : [];
   if (differences.length > 0) return refusal.otherMeaning(aim.host.id, describeDifferences(differences));
   moveUsers(context, { ...draft, edits }, entry);
   aim.tree = tree;

@@ -15,6 +15,8 @@ export const DEFAULT_PORT_VLANS: PortVlans = { pvid: 1, untagged: [1], tagged: [
 /** The highest VLAN identifier; 4095 is reserved (IEEE 802.1Q, table 9-2). */
 const LAST_VLAN = 4094;
 
+const ALL_IDS = Array.from({ length: LAST_VLAN + 1 }, (_, id) => id);
+
 /** `bridge vlan add`: a VLAN that is there gets the new flags, and a new PVID takes the place of the old one, which stays a VLAN of the port. */
 export function addVlans(draft: Draft, operation: VlanAdd): Refusal | null {
   const { vlan, lastVlan, isPvid, isUntagged } = operation;
@@ -23,9 +25,14 @@ export function addVlans(draft: Draft, operation: VlanAdd): Refusal | null {
   if (isPvid && lastVlan > vlan) return refuse.vlanRange();
   if (found.vlans === undefined) return null;
   const isAdded = (id: number): boolean => id >= vlan && id <= lastVlan;
-  const added = Array.from({ length: lastVlan - vlan + 1 }, (_, index) => vlan + index);
   const list = (old: readonly number[], more: boolean): readonly number[] =>
-    [...old.filter((id) => !isAdded(id)), ...(more ? added : [])].sort((a, b) => a - b);
+    old
+      .filter((id) => id < vlan)
+      .concat(
+        more ? ALL_IDS.slice(vlan, lastVlan + 1) : [],
+        old.filter((id) => id > lastVlan),
+      )
+      .sort((a, b) => a - b);
   const { pvid, untagged, tagged } = found.vlans;
   const keptPvid = pvid !== null && isAdded(pvid) ? null : pvid;
   setVlans(draft, operation.link, {
