@@ -105,7 +105,7 @@ function setSysctl(granting: Granting, aim: HostAim, { key, value, source }: Req
   const isForwarding = /^net\.ipv4\.(?:ip_forward|conf\.all\.forwarding)$/.test(key);
   settle(granting, aim, { what: isForwarding ? "forwarding" : `\`${key}\``, value, source });
   const link = linkOfSysctl(sysctlOperation(key, value)?.key ?? "");
-  if (link !== null && linkOf(aim.live ?? aim.booted, link) === null)
+  if (link !== null && (linkOf(aim.live ?? aim.booted, link) ?? linkOf(aim.booted, link)) === null)
     granting.issues.push(mistake.unknownLink(source, id, [link], linkNames(aim)));
   if (
     isForwarding &&

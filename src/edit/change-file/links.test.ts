@@ -143,7 +143,7 @@ describe("VLANs, bonds and bridges in a change file", () => {
 
   it("move a router's LAN side with its hosts", () => {
     const gw =
-      "gw: { device: { links: { lan: [10.0.0.1/24], wan: [192.0.2.2/24] }, routes: [default via 192.0.2.1] } }";
+      "gw: { device: { links: { lan: [10.0.0.1/24], wan: [192.0.2.2/24] }, routes: { default: 192.0.2.1 } } }";
     const fleet = (PLAIN["pointsman.yaml"] ?? "")
       .replace("hosts: { ", `$&${gw}, `)
       .replace("ports: [", "$&{ host: gw, link: lan }, ");
@@ -193,6 +193,25 @@ describe("VLANs, bonds and bridges in a change file", () => {
       (name) => host && linkOf(host, linkName(name))?.mtu,
     );
     expect(mtus).toEqual([9000, 9000, 9000, 9000, 9000, 9000, 1400]);
+  });
+
+  it("are proved with the restarts for a new `flannel-iface`", () => {
+    const files = site(
+      "Proxmox with one NIC",
+      (id) => `{ ifupdown: ${id}/etc/network/interfaces }, { k3s: ${id}/config.yaml }`,
+    );
+    const cluster =
+      "clusters:\n  home: { backend: vxlan, podCidr: 10.42.0.0/16, servers: [a], agents: [b] }\n";
+    const plan = planChangeFile({
+      ...withChange(files, [MOVE]),
+      "pointsman.yaml": files["pointsman.yaml"] + cluster,
+      "a/config.yaml": "flannel-iface: vmbr0\n",
+      "b/config.yaml": "flannel-iface: vmbr0\nserver: https://10.0.0.11:6443\n",
+    });
+    expect(typeof plan === "string" ? plan : [plan.outcome.kind, plan.file?.guarded]).toEqual([
+      "proved",
+      undefined,
+    ]);
   });
 
   it("are proved from files and from live hosts", () => {

@@ -70,13 +70,13 @@ function isAboutIp({ key, value }: SectionEntry): boolean {
   return HOOK.test(key) ? !DEVICE_COMMAND.test(value) : !OF_DEVICE.test(key);
 }
 
-/** A command gets the new name in its arguments and sysctls, but not in the names of files. */
+/** A command gets the new name in its arguments and sysctls, but not in the names of files or in firewall rules. */
 function copyLines(
-  { file, key, firstLine, lastLine }: SectionEntry,
+  { file, key, value, firstLine, lastLine }: SectionEntry,
   { link, to }: LinkEditOf<"move">,
 ): readonly string[] {
   const lines = file.text.split(/\r?\n/).slice(firstLine - 1, lastLine);
-  if (!HOOK.test(key)) return lines;
+  if (!HOOK.test(key) || /\b(?:ip6?tables|nft)\b/.test(value)) return lines;
   const dotted = (name: string): string => `.${name.replaceAll(".", "/")}.`;
   const rename = (word: string): string => {
     if (word.includes("net/ipv")) return word.replace(`/${link}/`, `/${to}/`);

@@ -81,12 +81,18 @@ function isCarriedOut(flag: string, value: string | undefined, host: Host | unde
   return flag !== "server" || addressIn(value ?? "") !== null;
 }
 
-/** Whether a flag only gives the target address of the host itself, of a server in its cluster, or of a virtual IP that moves. */
+/** Whether a flag only gives the target address (or its interface) of the host itself, of a server in its cluster, or of a virtual IP that moves. */
 function followsAddresses(
   { host, flag, value }: { readonly host: HostId; readonly flag: string; readonly value: string | undefined },
   after: Network,
 ): boolean {
   if (flag === "tls-san" || flag === "node-ip") return true;
+  if (flag === "flannel-iface") {
+    const own = nodeAddressOf(after, host);
+    return (
+      after.snapshot.hosts.get(host)?.addresses.some(({ link, ip }) => link === value && ip === own) ?? false
+    );
+  }
   const address = addressIn(value ?? "");
   if (address === null) return false;
   if (flag === "advertise-address") return address === nodeAddressOf(after, host);
