@@ -88,8 +88,12 @@ function checkBond(
 /** Without `miimon` a bond never fails over, and with STP a bridge blocks each new port for 30 s. */
 function addMaster(draft: LinkDraft, { kind, name, options }: MasterRequest, first: Link | undefined): void {
   const { "bond.mode": mode = USUAL_MODE, ...rest } = options;
+  // Without STP the delay has no effect, but ifup waits for it.
+  const waits = draft.aim.host.configuration.some(({ dialect }) => dialect === "ifupdown");
   const plain =
-    options["bridge.stp_state"] === "1" ? {} : { "bridge.stp_state": "0", "bridge.forward_delay": "0" };
+    options["bridge.stp_state"] === "1"
+      ? {}
+      : { "bridge.stp_state": "0", ...(waits && { "bridge.forward_delay": "0" }) };
   if (first !== undefined) passMtu(draft.aim, first, name);
   addLink(draft, name, {
     type: kind === "bond" ? { kind, mode } : { kind, isVlanAware: false },

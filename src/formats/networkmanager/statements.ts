@@ -18,6 +18,8 @@ const effectOf = effectTable({
     String.raw`ipv6\.method=auto`,
     // The group of that name says the same.
     String.raw`connection\.type=(?:ethernet|vlan|bond|bridge)`,
+    // So does the profile of the controller.
+    String.raw`connection\.(?:slave|port)-type=(?:bond|bridge)`,
   ],
   dns: [String.raw`ipv[46]\.(?:dns(?:-search|-options|-priority|-data)?|ignore-auto-dns)`],
 });

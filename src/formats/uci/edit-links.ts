@@ -56,10 +56,11 @@ export const writeUciLinks: LinkWriter = stepwiseWriter(openSections, {
   move,
 });
 
-/** Without `use_carrier`, netifd makes a bond poll the MII registers, which virtual NICs lack. */
+/** The name `PARENT.ID` alone makes a VLAN. Without `use_carrier`, netifd makes a bond poll the MII registers, which virtual NICs lack. */
 function* add(now: Now, { link, type, attributes, mac, mtu }: LinkEditOf<"add">): Rewrites {
   yield setDevice(now(), link, {
-    ...(type.kind === "vlan" && { type: "8021q", ifname: type.lower, vid: type.id }),
+    ...(type.kind === "vlan" &&
+      link !== `${type.lower}.${type.id}` && { type: "8021q", ifname: type.lower, vid: type.id }),
     ...(type.kind === "bond" && { type: "bonding", policy: type.mode, use_carrier: 1 }),
     ...(type.kind === "bridge" && { type: "bridge" }),
     ...{ ...deviceOptions(attributes), enabled: null },

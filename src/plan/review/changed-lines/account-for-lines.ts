@@ -23,7 +23,7 @@ import {
   type TriedStatement,
 } from "./changed-readings.js";
 import { type ChangedStatement, compareStatements } from "./compare-statements.js";
-import { findAddedServers } from "./dns-servers.js";
+import { findAddedServers, followsAddresses } from "./dns-servers.js";
 import { findFlippedSwitches } from "./flipped-switches.js";
 import { isModelled } from "./is-modelled.js";
 import { findInstalledRoutes, findRouteMetrics, findStartedStanzas, mayHaveMetrics } from "./redone-lines.js";
@@ -93,7 +93,7 @@ function accountForFiles(
   const reported = readers.flatMap((reader) => findReportedLines(reader, statements, accounting));
   return {
     unmodelled: [...lines, ...reported.filter(({ key }) => !named.has(key))],
-    dns: linesOf(ofDns, readers),
+    dns: followsAddresses(ofDns, first.host.id, accounting) ? [] : linesOf(ofDns, readers),
     newDnsServers: findAddedServers(statements).flatMap((address) =>
       readers.map(({ host }) => ({ host: host.id, address })),
     ),

@@ -2,9 +2,10 @@ import type { CheckInput } from "#checks/index.js";
 import { STATEMENT_PARSERS } from "#formats/index.js";
 import { listNixosStatements } from "#formats/nixos/index.js";
 import type { FileStatement } from "#formats/reading/index.js";
-import { attempt, type ConfigurationFile, type ConfigurationTree, ok } from "#model/index.js";
+import { attempt, type ConfigurationFile, type ConfigurationTree, type HostId, ok } from "#model/index.js";
 import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { type Network, readFormat, recordingTree } from "#simulate/boot/index.js";
+import type { ChangedStatement } from "./compare-statements.js";
 
 /** Whether a statement names servers that the host itself asks, unlike those that it hands out by DHCP or announces as a router. */
 export function namesServers({ effect, key }: FileStatement): boolean {
@@ -60,4 +61,28 @@ export function filesOfEntry(tree: ConfigurationTree, entry: ConfigurationFile):
   const recording = recordingTree(tree);
   readFormat(recording, entry);
   return [...recording.opened];
+}
+
+/** Whether the same DNS settings only go along as an interface gives up its addresses. The host's daemon reads them with that change. */
+export function followsAddresses(
+  changed: readonly ChangedStatement<FileStatement>[],
+  id: HostId,
+  ends: Readonly<Record<"before" | "after", Network>>,
+): boolean {
+  const settingsOf = (wanted: "before" | "after"): string =>
+    changed
+      .flatMap(({ side, statement: { key, value } }) =>
+        side === wanted ? `${key.split(".").at(-1)}=${value}` : [],
+      )
+      .sort(byKey)
+      .join("\n");
+  const linksOf = ({ snapshot }: Network) => snapshot.hosts.get(id)?.addresses.map(({ link }) => link) ?? [];
+  const [old, now] = [linksOf(ends.before), linksOf(ends.after)];
+  const isMove = old.some((link) => !now.includes(link)) && now.some((link) => !old.includes(link));
+  return isMove && settingsOf("before") === settingsOf("after");
+}
+
+/** The order of one key's values matters. */
+function byKey(a: string, b: string): number {
+  return a.replace(/=.*/, "").localeCompare(b.replace(/=.*/, ""), "en");
 }
