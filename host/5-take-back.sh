@@ -240,6 +240,7 @@ take_back() {
     [ "$1" != switched ] || each_line "$R/revert" try_line
     fail 'the network cannot be read, because no process can be started'
   }
+  [ "$1" = armed ] || borrow_links
   case $1 in
     armed) ;;
     switched | confirmed)

@@ -184,7 +184,8 @@ daemon_back() {
   for n in $phases; do
     [ "$run-p$n" = "$ID" ] || ! (R=$S/records/$run-p$n && state_of && case $state in armed | reverted) exit 1 ;; esac) || {
       # Remove its trial files anyway: the phase may be retried, and a daemon restart must not apply them.
-      (umask 022 && find_daemon && each_item drop_trial && { ! uses netplan || netplan generate; } && has_profiles && nmcli connection reload) >/dev/null 2>&1
+      (umask 022 && find_daemon && each_item drop_trial && { ! uses netplan || netplan generate; } && has_profiles &&
+        nmcli connection reload && hand_back_early) >/dev/null 2>&1
       return 0
     }
   done

@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFailed } from "vitest";
 import { buildPointsman } from "../repository/built.js";
 import { ROOT } from "../repository/root.js";
 import { SmallHome } from "../small-home/small-home.js";
@@ -189,6 +189,17 @@ async function switchAll(id: string): Promise<void> {
   for (const network of await ownNetworks()) expect(network).toMatch(/^(?!.*10\.88\.).*10\.89\./s);
 }
 
+const BRIDGES = `version: 1
+changes:
+  - { hosts: [n1, n2], bridge: { name: br0, ports: [eth0] } }
+  - { hosts: n3, remove: br0, moveTo: eth0 }
+`;
+
+/** The routes of each host, and the profile that is active on each link. */
+function wiring(): Promise<readonly string[]> {
+  return onAll(() => "ip -4 route | sort; nmcli -t -f DEVICE,STATE,CON-UUID device | grep -v ^lo: | sort");
+}
+
 describe("Hosts with NetworkManager", () => {
   let old: readonly string[] = [];
 
@@ -252,9 +263,32 @@ describe("Hosts with NetworkManager", () => {
     expect(await ownNetworks()).toEqual(old);
   });
 
-  it("refuse a new keyfile, and one that NetworkManager does not read", async () => {
+  it("gain or lose a bridge for good, with its profile, and roll that back", async () => {
+    onTestFailed(async () => {
+      process.stdout.write(
+        (await onAll(() => "journalctl -b -o cat -u NetworkManager | tail -n 150; ip addr")).join("\n"),
+      );
+    });
+    // NetworkManager sets this through /sys, which is read-only in the lab.
+    await home.on("n3", "ip link set eth0 type bridge_slave cost 100");
+    const before = await wiring();
+    writeFileSync(join(home.desk, "change.yaml"), BRIDGES);
+    await plan();
+    await must("apply", "plan.json", "--log-watch", "0", "--sync", "--yes", "--ssh-config", home.sshConfig);
+    const after = await wiring();
+    expect(after.map((text) => /default via \S+ dev (\w+)/.exec(text)?.[1])).toEqual(["br0", "br0", "eth0"]);
+    expect(await home.on("n1", `stat -c %a ${KEYFILES}/br0.nmconnection`)).toBe("600");
+    const synced = HOSTS.filter((host) => existsSync(join(home.desk, host, "keyfiles/br0.nmconnection")));
+    expect(synced).toEqual(["n1"]);
+    await TROUBLES[2]?.[1]();
+    expect(await wiring()).toEqual(after);
+    await must("rollback", "--yes", "--ssh-config", home.sshConfig);
+    expect(await wiring()).toEqual(before);
+  });
+
+  it("refuse a new keyfile without a UUID, and one that NetworkManager does not read", async () => {
     const added = { kind: "file", path: `${KEYFILES}/new.nmconnection`, before: null, text: "" } as const;
-    expect((await arm("n1", "other-p1", [added])).stdout).toContain("would be added or deleted");
+    expect((await arm("n1", "other-p1", [added])).stdout).toContain("needs a `uuid`");
     await home.on("n1", `chmod 644 '${PATHS.n1}'; nmcli connection reload`);
     expect((await arm("n1", "other-p2")).stdout).toContain("it needs owner root, mode 0600");
   });
