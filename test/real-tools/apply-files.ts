@@ -5,9 +5,14 @@ import { dirname, join } from "node:path";
 import { ensureRoot } from "#hosts/lab/index.js";
 import type { Host } from "#model/index.js";
 import { readState, SHOW } from "../lab-operations/kernel-host.js";
+import { ROOT } from "../repository/root.js";
 import { portMac, type RealTool, type Trial } from "./trial.js";
 
 const LIMIT_MS = 120_000;
+
+/** NetworkManager sets the options of bonds and bridges through /sys. */
+const WRITABLE_LINKS = `mount --mkdir -t sysfs -o ro sysfs memory/sys && mount -o remount,rw memory/sys
+for part in class/net devices/virtual/net; do mount --bind "memory/sys/$part" "$root/sys/$part"; done`;
 
 /**
  * Lets the tool apply the files, and reads the kernel's state and what the tool printed. It runs in an overlay of the lab's root, in
@@ -28,11 +33,12 @@ export async function applyFiles(
       writeFileSync(join(folder, path), text, { mode: text.startsWith("#!") ? 0o755 : 0o644 });
     }
     const words = ["--net", "--mount", "--uts", "--ipc", "--pid", "--mount-proc", "--kill-child"];
-    const { status, stdout, stderr } = spawnSync("unshare", [...words, "sh", "host.sh", root], {
+    const kernel = trial.hasFullKernel ? join(ROOT, "tools/full-kernel.sh") : "env";
+    const { status, stdout, stderr } = spawnSync(kernel, ["unshare", ...words, "sh", "host.sh", root], {
       cwd: folder,
       encoding: "utf8",
       timeout: LIMIT_MS,
-      killSignal: "SIGKILL",
+      killSignal: trial.hasFullKernel ? "SIGTERM" : "SIGKILL",
     });
     if (status !== 0) throw new Error(`${trial.name}: the host ended with ${status}: ${stderr}`);
     return { host: readState(stdout), log: stderr };
@@ -67,6 +73,7 @@ mount -t proc proc "$root/proc"
 mount --bind "$root/proc/sys" "$root/proc/sys" && mount --bind "$root/proc/sys/net" "$root/proc/sys/net"
 mount -o remount,bind,ro "$root/proc/sys"
 mount -t sysfs -o ${tool.hasReadOnlySys === true ? "ro" : "rw"} sysfs "$root/sys"
+${trial.hasFullKernel ? WRITABLE_LINKS : ""}
 for node in null zero random urandom; do touch "$root/dev/$node"; mount --bind "/dev/$node" "$root/dev/$node"; done
 ${cables(trial.ports)}
 env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin container=lab chroot "$root" sh /start.sh </dev/null >&2 || echo "start ended with $?" >&2

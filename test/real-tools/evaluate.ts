@@ -28,7 +28,7 @@ export async function evaluate(tool: RealTool, trial: Trial): Promise<Evaluation
   const said = issues.map(({ severity, code, message }) => `${severity} ${code}: ${message}`);
   const kinds = host.links.map(({ type }) => (type.kind === "other" ? type.name : type.kind));
   if (host.links.some(({ type }) => type.kind === "bridge" && type.isVlanAware)) kinds.push("vlan-aware");
-  if (kinds.some(isLacking)) return { kind: "lacks-link", lines: [] };
+  if (!trial.hasFullKernel && kinds.some(isLacking)) return { kind: "lacks-link", lines: [] };
   if (host.unmodelled.some(({ code }) => code !== "boot/dynamic-address"))
     return { kind: "unknown", lines: said };
   const real = await applyFiles(tool, trial);

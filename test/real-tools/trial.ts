@@ -27,6 +27,8 @@ export interface Trial {
   readonly files: Readonly<Record<string, string>>;
   /** Ethernet links, down, with a carrier once they are up. The first has `02:00:00:00:00:01`, and so on. */
   readonly ports: readonly string[];
+  /** It runs under `tools/full-kernel.sh`, which has VLANs and bonds. */
+  readonly hasFullKernel?: boolean;
 }
 
 /** The MAC address of a trial's port, by index. */

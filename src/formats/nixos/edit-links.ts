@@ -131,6 +131,6 @@ function* move(now: Modules, { link, to }: LinkEditOf<"move">): Rewrites {
   yield* moveBindings(now, moved, interfaceOf(to));
   for (const option of gatewaysOn(now, link)) yield putOption(now, [...option, "interface"], writeString(to));
   yield* setInterface(now, link, { useDHCP: "false" });
-  if (configuration.dynamicLinks.some((lease) => lease.link === link))
+  if (configuration.dynamicLinks.some((lease) => lease.link === link && lease.protocol === "dhcp"))
     yield* setInterface(now, to, { useDHCP: "true" });
 }
