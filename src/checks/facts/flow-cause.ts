@@ -4,6 +4,7 @@ import { quoted } from "#model/text/index.js";
 import {
   compileHost,
   type FlowResult,
+  HOP_RULE,
   type Hop,
   lookupRoute,
   topologyOf,
@@ -28,6 +29,7 @@ const DELIBERATE: ReadonlySet<string> = new Set([
   "unreachable",
   "prohibit",
   "icmp_echo_ignore_all",
+  HOP_RULE.isolated,
 ]);
 
 const failures = new WeakMap<CheckInput, readonly FailedFlow[]>();

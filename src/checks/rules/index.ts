@@ -10,6 +10,7 @@ export { addressIsBroadcast } from "./address-is-broadcast.js";
 export { addressOutsideZone } from "./address-outside-zone.js";
 export { asymmetricPath } from "./asymmetric-path.js";
 export { blackHole } from "./black-hole.js";
+export { bondModesDiffer } from "./bond-modes-differ.js";
 export { bootRefused } from "./boot-refused.js";
 export { clusterPortClosed } from "./cluster-port-closed.js";
 export { configurationNotInForce } from "./configuration-not-in-force.js";

@@ -47,6 +47,7 @@ export { TAG_BYTES } from "./hops/mtu.js";
 export { podAt, somePodOf } from "./hops/pods.js";
 export { receivePacket } from "./hops/receive.js";
 export { carryPacket } from "./hops/walk-packet.js";
+export { areMismatched, readBondEnd } from "./layer2/bond-ends.js";
 export type { Domain, Layer2 } from "./layer2/layer2.js";
 export type { Leg } from "./layer2/leg.js";
 export { describeWay, narrow } from "./memory/ages.js";

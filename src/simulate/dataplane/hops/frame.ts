@@ -3,6 +3,7 @@ import { findIsolation } from "../layer2/isolation.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import type { SwitchPlace, Wiring } from "../layer2/wiring.js";
+import { HOP_RULE } from "../routing/stop.js";
 import { note, type Walk } from "../walk/walk.js";
 
 /** A broadcast leaves a leg: every switch and bridge of the domain now knows where its address is. */
@@ -39,7 +40,7 @@ export function dropsIsolated(walk: Walk, domain: Domain, from: Leg, to: Leg): b
   if (ports === null) return false;
   const [first, { host, link }] = ports;
   const why = `the bridge forwards nothing from \`${first.link}\` to \`${link}\`: both ports are isolated`;
-  note(walk, host, { link, decision: "drop", rule: "isolated port", why });
+  note(walk, host, { link, decision: "drop", rule: HOP_RULE.isolated, why });
   return true;
 }
 

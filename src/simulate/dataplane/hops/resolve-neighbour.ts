@@ -1,4 +1,5 @@
 import { formatIPv4, type IPv4, type Mac, UNSPECIFIED } from "#model/ip/index.js";
+import { findIsolation } from "../layer2/isolation.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import { type ArpAnswer, answerArp, arpSender } from "../routing/arp-answer.js";
@@ -93,7 +94,7 @@ function askArp(walk: Walk, egress: Egress): Resolution {
     learn(walk, host, link.name, { ip: nextHop, mac: meanwhile });
     return { kind: "resolved", mac: meanwhile };
   }
-  return chooseAnswer(walk, egress, { answers: received.answers, domain, sender });
+  return chooseAnswer(walk, egress, { answers: received.answers, domain, own, sender });
 }
 
 /** The link as a leg of its domain, with the link's own address. */
@@ -104,11 +105,12 @@ export function ownLeg(domain: Domain, host: number, { name, link }: CompiledLin
 interface Received {
   readonly answers: readonly Answer[];
   readonly domain: Domain;
+  readonly own: Leg;
   readonly sender: IPv4;
 }
 
 /** The kernel uses the first reply, and any may arrive first. */
-function chooseAnswer(walk: Walk, egress: Egress, { answers, domain, sender }: Received): Resolution {
+function chooseAnswer(walk: Walk, egress: Egress, { answers, domain, own, sender }: Received): Resolution {
   const { host, link, nextHop } = egress;
   const macs = [...new Set(answers.map((answer) => answer.mac))];
   const mac = macs[walk.chooser.choose(macs.length)];
@@ -120,6 +122,8 @@ function chooseAnswer(walk: Walk, egress: Egress, { answers, domain, sender }: R
     const tenant = walk.world.owners.has(nextHop) ? undefined : findTenant(walk, domain, host);
     if (tenant !== undefined)
       return { kind: "unknown", why: `\`${tenant}\` may have \`${asked}\` from DHCP`, cause: "lease" };
+    const owners = (walk.world.owners.get(nextHop) ?? []).flatMap((owner) => domain.byHost.get(owner) ?? []);
+    if (owners.some((leg) => dropsIsolated(walk, domain, own, leg))) return { kind: "failed" };
     const why = `no ARP reply for \`${asked}\` (requested by \`${formatIPv4(sender)}\`)`;
     return failed(walk, egress, { why, unanswered: asked });
   }
@@ -205,8 +209,7 @@ function answerOn(walk: Walk, leg: Leg, { domain, own, sender, target }: Questio
   if (leg === own) return "silent";
   const state = stateOf(walk, leg.host);
   const link = state.linkByName.get(leg.link);
-  if (link === undefined || leg.mac !== link.link.mac || dropsIsolated(walk, domain, own, leg))
-    return "silent";
+  if (link === undefined || leg.mac !== link.link.mac || findIsolation(domain, own, leg)) return "silent";
   const known = state.hasUnknownSysctls ? "unknown" : answerArp(state, { link, sender, target });
   // A reply depends on the host's routes, so a host that is not fully understood cannot be assumed silent.
   const as = (known === "silent" || known === "withheld") && state.isUncertain ? "unknown" : known;

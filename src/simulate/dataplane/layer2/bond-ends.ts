@@ -40,6 +40,12 @@ export function readBondEnd(host: Host, bond: Link): BondEnd {
   return hearsAll && ports.every(isLive) ? { ...end, usesAll: true } : { ...end, ports };
 }
 
+/** Whether two bonds that face each other disagree. LACP uses several ports only with a partner, which is then a switch in between. */
+export function areMismatched(one: BondEnd, other: BondEnd): boolean {
+  const hasPartner = [one, other].some(({ grouping, ports }) => grouping === "lacp" && ports.length > 1);
+  return one.grouping !== other.grouping && !(one.isObserved && other.isObserved && hasPartner);
+}
+
 /** A bond without a monitor stays on a port that has failed. Without a primary, the port that came up first wins. */
 function findActive(bond: Link, all: readonly Link[]): readonly Link[] {
   const isMonitored = ["bond.miimon", "bond.arp_interval"].some((name) => attributeOf(bond, name) !== "0");

@@ -37,7 +37,12 @@ it("A guest on an isolated port reaches all but other isolated guests", () => {
   expect(verdicts(site(true))).toEqual(["lost", "delivered", "delivered"]);
 });
 
-it("That holds if the segments put the guests on the LAN, and only the bridge knows their ports", () => {
+it("Its trace ends at the bridge", () => {
+  const { hops } = evaluateFlow(buildSnapshotWorld(site(true)), { host: 0, to: ip("10.0.0.2") }, true);
+  expect(hops.at(-1)).toMatchObject({ host: "pve", link: "tap2", decision: "drop" });
+});
+
+it("Isolation holds if the segments put the guests on the LAN, and only the bridge knows their ports", () => {
   const fdb = [1, 2].map((number) => ({
     mac: macOf(number),
     link: linkName(`tap${number}`),

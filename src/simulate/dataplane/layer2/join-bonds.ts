@@ -1,5 +1,5 @@
 import { addTo, attributeOf, cached, type Host, type Link, type Segment } from "#model/index.js";
-import { type BondEnd, readBondEnd } from "./bond-ends.js";
+import { areMismatched, type BondEnd, readBondEnd } from "./bond-ends.js";
 import type { DomainGraph, HostStates } from "./domain-graph.js";
 
 /** A bond with its host, and the segment of each of its `ports`. */
@@ -56,16 +56,11 @@ function findClash(end: Placed, users: Users): string | null {
   const [segment] = end.segments;
   const [one, other, more] = users.get(segment) ?? [];
   if (!segment || !one || !other || more || one.host.id === other.host.id) return null;
-  const pair = [one, other];
-  const isBundle = pair.every((each) => {
+  const isBundle = [one, other].every((each) => {
     const count = countPorts(each, segment);
     return count > 1 && count * 2 === segment.ports.length;
   });
-  // LACP uses several ports only if it has a partner, which must then be a switch in between.
-  const hasSwitch =
-    pair.every(({ isObserved }) => isObserved) &&
-    pair.some(({ grouping, ports }) => grouping === "lacp" && ports.length > 1);
-  if (!isBundle || hasSwitch || one.grouping === other.grouping) return null;
+  if (!isBundle || !areMismatched(one, other)) return null;
   return `the modes of ${describe(one)} and ${describe(other)} do not match`;
 }
 

@@ -6,6 +6,7 @@ export const HOP_RULE = {
   unreadFilter: "packet filter",
   noRoute: "no route",
   noNeighbour: "no neighbour",
+  isolated: "isolated port",
   notLocal: "not local",
   neighbourCache: "neighbour cache",
   vxlan: "vxlan fdb",
