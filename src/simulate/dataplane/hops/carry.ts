@@ -1,5 +1,6 @@
 import { findPeer, type Host, isUnstatedWay, type OverlayNode, peersOf, VXLAN_BYTES } from "#model/index.js";
 import { BROADCAST_MAC, formatIPv4, type IPv4, type Mac } from "#model/ip/index.js";
+import { doubtIsolation } from "../layer2/isolation.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { isWayOut } from "../routing/leased-route.js";
@@ -71,7 +72,10 @@ function deliverFrame(walk: Walk, egress: Egress, mac: Mac): Carried {
   }
   if (dropsIsolated(walk, domain, own, receiver)) return { kind: "lost" };
   const link = stateOf(walk, receiver.host).linkByName.get(receiver.link);
-  const unsure = (link && unsureOfSize(walk, link)) ?? doubtLength(walk, domain, own, receiver);
+  const unsure =
+    (link && unsureOfSize(walk, link)) ??
+    doubtIsolation(domain, own, receiver) ??
+    doubtLength(walk, domain, own, receiver);
   if (unsure !== null) return unsure;
   if (dropsTooLong(walk, domain, own, receiver)) return { kind: "lost" };
   return { kind: "arrived", host: receiver.host, link: receiver.link };

@@ -241,3 +241,17 @@ describe("a packet of a given size in a tunnel", () => {
     );
   });
 });
+
+it("A VLAN that is a bridge's port receives what its parent does", () => {
+  const v9 = { type: { kind: "vlan", id: 9, lower: linkName("e0") } } as const;
+  const br0 = {
+    type: { kind: "bridge", isVlanAware: false },
+    mtu: 1300,
+    addresses: ["10.0.0.2/24"],
+  } as const;
+  const sketch = {
+    a: { links: { e0: { on: "s" }, v9: { ...v9, addresses: ["10.0.0.1/24"] } } },
+    b: { links: { e0: { on: "s", mtu: 1400 }, v9: { ...v9, mtu: 1300, master: "br0" }, br0 } },
+  };
+  expect(verdicts(sketch, ["a", "10.0.0.2"], [1400, 1500])).toBe("1400 delivered, 1500 lost");
+});

@@ -4,6 +4,7 @@ import { readBondEnd } from "../layer2/bond-ends.js";
 import { PING_BYTES } from "../layer2/domain-graph.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
+import { listPaths, type PortOnWay } from "../layer2/port-paths.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
 import type { UnknownWay } from "../routing/stop.js";
 import { errorAbout } from "../walk/header.js";
@@ -46,32 +47,36 @@ function longestFragment(mtu: number): number {
  */
 export function dropsTooLong(walk: Walk, domain: Domain, from: Leg, to: Leg): boolean {
   if (walk.measured === null) return false;
-  const last = receivingLink(stateOf(walk, to.host), to.link);
-  const places: readonly Place[] = [...domain.portsBetween(from, to), { host: to.host, link: last }];
-  return places.some(({ host, link }) => isTooLong(walk, host, link));
+  return listChecking(walk, domain.portsBetween(from, to), to).some(({ host, link }) =>
+    isTooLong(walk, host, link),
+  );
+}
+
+/** The links that check a frame's length: each port that sends it, but of those that receive it only a host's lowest. */
+function listChecking(walk: Walk, ports: readonly PortOnWay[], to: Leg): readonly Place[] {
+  return [...ports, { ...to, isIncoming: true }].flatMap(({ host, link, isIncoming }, at) => {
+    if (!isIncoming) return { host, link };
+    return ports[at - 1]?.isIncoming ? [] : { host, link: receivingLink(stateOf(walk, host), link) };
+  });
 }
 
 /** The outcome is unknown if the frame fits through only some of the cables that bonds may use. */
 export function doubtLength(walk: Walk, domain: Domain, from: Leg, to: Leg): UnknownWay | null {
   const ports = walk.measured === null ? [] : domain.portsBetween(from, to);
   if (!ports.some(({ forks }) => forks)) return null;
-  const narrow = (path: readonly Place[]): readonly string[] =>
-    path.flatMap((place) =>
-      exceededMtu(walk, place) === null ? [] : `\`${walk.world.hosts[place.host]?.id}:${place.link}\``,
-    );
-  let paths = [narrow([...ports, { host: to.host, link: receivingLink(stateOf(walk, to.host), to.link) }])];
-  for (const { forks = [], ...port } of ports) {
-    const isNeeded = isOnlyReceiver(stateOf(walk, port.host), port.link);
-    paths = paths.flatMap((path) =>
-      isNeeded && path.length > 0 ? [path] : [path, ...forks.map((fork) => reroute(path, narrow(fork)))],
-    );
-  }
-  const [port] = paths.flat();
-  if (port === undefined || paths.every((path) => path.length > 0)) return null;
-  return { kind: "unknown", why: `the frame exceeds the MTU of ${port}, but a bond may send it another way` };
+  const open = ports.map((port) =>
+    port.isIncoming && isOnlyReceiver(stateOf(walk, port.host), port.link) ? { ...port, forks: [] } : port,
+  );
+  const narrow = listPaths(open).map((path) =>
+    listChecking(walk, path, to).find((place) => exceededMtu(walk, place) !== null),
+  );
+  const port = narrow.find((place) => place !== undefined);
+  if (port === undefined || !narrow.includes(undefined)) return null;
+  const name = `\`${port.link}\` on \`${walk.world.hosts[port.host]?.id}\``;
+  return { kind: "unknown", why: `the frame exceeds the MTU of ${name}, but a bond may send it another way` };
 }
 
-/** A `balance-tlb` bond receives on its active port alone, so either a request or its reply has to fit there. */
+/** A `balance-tlb` bond receives on its active port alone. */
 function isOnlyReceiver({ host }: CompiledHost, port: LinkName): boolean {
   const master = linkOf(host, port)?.master;
   const bond = master ? linkOf(host, master) : null;
@@ -80,11 +85,6 @@ function isOnlyReceiver({ host }: CompiledHost, port: LinkName): boolean {
     bond.type.mode === "balance-tlb" &&
     readBondEnd(host, bond).main?.name === port
   );
-}
-
-/** In a tree, moving one end of a path along another path leaves the ports that only one of the two has. */
-function reroute(path: readonly string[], fork: readonly string[]): readonly string[] {
-  return [...path, ...fork].filter((port) => path.includes(port) !== fork.includes(port));
 }
 
 function exceededMtu(walk: Walk, { host, link: name }: Place): number | null {

@@ -1,11 +1,31 @@
+import type { UnknownWay } from "../routing/stop.js";
 import type { Domain } from "./layer2.js";
 import type { Leg } from "./leg.js";
-import type { PortOnWay } from "./port-paths.js";
+import { listPaths, type PortOnWay } from "./port-paths.js";
 
-/** The two isolated ports of one bridge that lie between two legs, or null; net/bridge/br_forward.c, should_deliver. */
-export function findIsolation(domain: Domain, from: Leg, to: Leg): readonly [PortOnWay, PortOnWay] | null {
+type IsolatedPair = readonly [PortOnWay, PortOnWay];
+
+/** Two isolated ports of one bridge between two legs, if every path has such a pair; otherwise null. */
+export function findIsolation(domain: Domain, from: Leg, to: Leg): IsolatedPair | null {
+  const ports = domain.portsBetween(from, to);
+  const pair = findPair(ports);
+  return pair !== null && listPaths(ports).every(findPair) ? pair : null;
+}
+
+/** The outcome for legs that `findIsolation` does not separate is unknown if a bond may choose a path with such a pair. */
+export function doubtIsolation(domain: Domain, from: Leg, to: Leg): UnknownWay | null {
+  const [one, other] = listPaths(domain.portsBetween(from, to)).flatMap((path) => findPair(path) ?? []);
+  if (one === undefined || other === undefined) return null;
+  return {
+    kind: "unknown",
+    why: `\`${one.link}\` and \`${other.link}\` are isolated, but a bond may send the frame another way`,
+  };
+}
+
+/** net/bridge/br_forward.c, should_deliver. */
+function findPair(path: readonly PortOnWay[]): IsolatedPair | null {
   let last: PortOnWay | undefined;
-  for (const port of domain.portsBetween(from, to)) {
+  for (const port of path) {
     if (last?.isIsolated && last.isIncoming && port.isIsolated && !port.isIncoming) return [last, port];
     last = port;
   }

@@ -108,6 +108,21 @@ describe("a bond with two cables", () => {
       expect(ends.map((end) => verdict(end, far, 1500))).toEqual(["lost", "unknown"]);
   });
 
+  it("is cut off by isolation only if that holds for both of the switch's ports", () => {
+    const port = (on: string): LinkSketch => ({
+      on,
+      master: "br0",
+      attributes: { "bridge_slave.isolated": "on" },
+    });
+    const one = plain(port("c1"));
+    const switches = [one, { ...one, lan: port("lan") }, { ...one, lan: port("lan"), e0: port("c0") }];
+    expect(switches.map((far) => verdict(bond("active-backup"), far))).toEqual([
+      "delivered",
+      "unknown",
+      "lost",
+    ]);
+  });
+
   it("keeps its untagged frames if a port has a VLAN interface", () => {
     const v9 = { type: { kind: "vlan", id: 9, lower: linkName("e0") } } as const;
     expect(verdict({ ...bond("active-backup"), v9 }, plain())).toBe("delivered");

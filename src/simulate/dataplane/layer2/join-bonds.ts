@@ -141,9 +141,5 @@ function leadAlike(graph: DomainGraph, { host, bond, usesAll }: Placed, places: 
   const isBridged = host.links.some(
     ({ name, type, master }) => master !== null && (type.kind === "vlan" ? type.lower : name) === bond.name,
   );
-  return (
-    !(usesAll && isBridged) &&
-    new Set(places.map((place) => graph.find(place))).size === 1 &&
-    !places.some((place) => graph.edgesOf(place).some(({ isIsolated }) => isIsolated))
-  );
+  return !(usesAll && isBridged) && new Set(places.map((place) => graph.find(place))).size === 1;
 }

@@ -37,6 +37,32 @@ export function buildPortPaths(
   };
 }
 
+/** The path itself, and each other one that its bonds may choose. */
+export function listPaths(ports: readonly PortOnWay[]): readonly (readonly PortOnWay[])[] {
+  const at = ports.findIndex(({ forks }) => forks !== undefined);
+  const found = ports[at];
+  if (found === undefined) return [ports];
+  const { forks = [], ...port } = found;
+  return [[], ...forks].flatMap((fork) => {
+    const there = fork.map(({ forks: _, ...each }) => each);
+    const back = there.map((each) => ({ ...each, isIncoming: !each.isIncoming })).reverse();
+    return listPaths(
+      shorten(ports.toSpliced(at, 1, ...(port.isIncoming ? [...there, port] : [port, ...back]))),
+    );
+  });
+}
+
+/** Leaves out each port that a path crosses only to come straight back. */
+function shorten(path: readonly PortOnWay[]): readonly PortOnWay[] {
+  const kept: PortOnWay[] = [];
+  for (const port of path) {
+    const last = kept.at(-1);
+    if (last?.host === port.host && last.link === port.link) kept.pop();
+    else kept.push(port);
+  }
+  return kept;
+}
+
 function growTree(
   root: string,
   edgesOf: (place: string) => readonly DomainEdge[],
