@@ -99,6 +99,25 @@ describe.each([{ isAlone: true }, { isAlone: false }])("A manual step ($isAlone)
     expect(isNew(fleet, program, 2)).toBe(!shape.isAlone);
   });
 
+  it.each([true, false])(
+    "is skipped both ways only if its signs show that it is done (%s)",
+    async (isSetUp) => {
+      const others = (cells: readonly Cell[]): readonly Cell[] => cells.filter(({ to }) => to !== BEHIND);
+      const phases = program.phases.map(({ handwork, ...phase }) => ({
+        ...phase,
+        expected: others(phase.expected),
+        ...(handwork && { handwork: { ...handwork, signs: handwork.expected.slice(-1) } }),
+      }));
+      const signed = { ...program, baseline: others(program.baseline), phases };
+      const [fleet, operator] = [new FakeFleet(signed), new Operator()];
+      operator.isSetUp = isSetUp;
+      expect(await go(fleet, operator, (ports) => runProgram(signed, ports))).toEqual({ kind: "done" });
+      const outcome = await go(fleet, operator, (ports) => rollbackRun(fleet.disk, ports));
+      expect(outcome).toMatchObject({ kind: "rolled-back" });
+      expect(operator.asked.map(({ way }) => way)).toEqual(isSetUp ? [] : ["there", "back"]);
+    },
+  );
+
   it("is requested again, with the measurements, if it was wrongly reported as done", async () => {
     const [fleet, operator] = [new FakeFleet(program), new Operator()];
     operator.slips = 1;

@@ -60,7 +60,7 @@ export function describeNext(
       ? next("Add `--runbook runbook.md`, then follow the steps in that file.")
       : `Next:   pointsman show ${files} --runbook`;
   }
-  const isManual = listManualSteps(plan).length > 0;
+  const isManual = listManualSteps(plan).length > 0 || plan.switchSteps?.some(({ bond }) => bond);
   if (output !== undefined)
     return `Next:   pointsman apply ${files}${isManual ? "  # waits for you at each manual step" : ""}`;
   return next(

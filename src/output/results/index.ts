@@ -18,7 +18,7 @@ export { gapLines } from "./gap-text.js";
 export { describeGuardedOrder, listGuardedEntries, renderGuardedText } from "./guarded-text.js";
 export { editJsonSchema, noPlanJsonSchema, planJsonSchema, proofJsonSchema } from "./json-schemas.js";
 export { wrap } from "./layout.js";
-export { listManualSteps } from "./manual-steps.js";
+export { listManualSteps, listSwitchSteps } from "./manual-steps.js";
 export { codeBlock, escapeMarkdown, markdownCell, markdownItem, splitValues } from "./markdown.js";
 export { type ChangeGroup, listPlanChanges, renderPlanChanges } from "./plan-changes.js";
 export {

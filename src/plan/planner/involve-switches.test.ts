@@ -154,6 +154,11 @@ describe("A plan that uses a new VLAN or segment", () => {
     expect(planSite({ hosts: [1, 2], before: moved(1), after: moved(20) }).switchSteps).toBeUndefined();
   });
 
+  it("warns of unlisted neighbours, and of a CNI that it does not restart", () => {
+    const plan = planSite({ ...SAME_SUBNET, clusters: { c: { ...clusters.c, distribution: "kubeadm" } } });
+    expect(plan.caveats?.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["outside", "restart"]));
+  });
+
   it("is refuted if a probe would pass over the old interface", () => {
     const file = read(planSite(STORAGE));
     for (const probe of file.plan.switchSteps?.[0]?.probes ?? []) probe.link = "eth0";

@@ -18,6 +18,7 @@ export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
       return `${changed.length} of ${servers.length} etcd members${plan.clusters.length > 1 ? ` of ${name}` : ""}`;
     }),
     ...(gateways.size === 0 ? [] : [`gateway changes on ${plural(gateways.size, "host")}`]),
+    ...(plan.switchSteps ? [`${plural(plan.switchSteps.length, "step")} at the switch`] : []),
     ...(restarts > 0
       ? [`restarts on ${plural(restarts, "node")}, one server at a time`]
       : describeStops(plan)),

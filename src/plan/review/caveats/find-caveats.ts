@@ -25,6 +25,7 @@ import { listMoves } from "../gaps/moves.js";
 import { findFreedFlows } from "./freed-flows.js";
 import { findSettingCaveats } from "./k3s-settings.js";
 import { caveat } from "./messages.js";
+import { findMovedAddressCaveats } from "./moved-addresses.js";
 import { findMtuCaveats } from "./mtus.js";
 import { findOnLinkCaveats } from "./on-link.js";
 import { findOutsideCaveats } from "./outside.js";
@@ -51,6 +52,7 @@ export function compareEnds(before: Network, after: Network, outcome: PlanOutcom
     ...findOnLinkCaveats(before, after),
     ...findUnusedRoutes(before, after),
     ...(outcome.kind === "proved" ? findMtuCaveats(before, after) : []),
+    ...(outcome.kind === "proved" ? findMovedAddressCaveats(before, after, restarted) : []),
     ...findIpv6Caveats(before, after),
     ...findUnmodelledCaveats(before, after),
   ];

@@ -62,6 +62,14 @@ export const caveat = {
     kind: "outside",
     message: `${fewQuoted(hosts)} will treat \`${network}\` as on-link, but \`${by.owner}\` has it on a different segment. Machines there that are not in the fleet become unreachable. To keep them, add \`routes: { add: [${network} via ${by.gateway}] }\`.`,
   }),
+  leftBehind: (hosts: readonly HostId[], network: string): Caveat => ({
+    kind: "outside",
+    message: `\`${network}\` moves to another VLAN or segment on ${fewQuoted(hosts)}. Machines and guests in it that are not in the fleet must move too, unless a bridge joins the two.`,
+  }),
+  boundCni: (hosts: readonly HostId[]): Caveat => ({
+    kind: "restart",
+    message: `The CNI on ${fewQuoted(hosts)} may stay bound to the old interface. Restart its pods after the run, before the switch stops carrying the old network.`,
+  }),
   unusedRoute: (hosts: readonly HostId[], route: string, first: string): Caveat => ({
     kind: "unused-route",
     message: `\`${route}\` has no effect on ${fewQuoted(hosts)}: the existing \`${first}\` takes precedence. Remove that route in the same change, or give the preferred one a lower metric.`,
