@@ -127,7 +127,7 @@ prepare() {
   each_line "$R/forward" checked_line && each_line "$R/revert" checked_line || return
   [ ! -s "$R/persist" ] || services=no
   say "$services" >"$R/services" || return
-  trouble=$(for other in $(names "$S/records" ''); do rival "$other"; done)
+  trouble=$(new=$R/forward && for other in $(names "$S/records" ''); do rival "$other" "$new"; done)
   [ -z "$trouble" ] || return
   ! is_guarded || prepare_guarded || return
   sort -u "$R/links" | while IFS= read -r link; do is_cni "$link" || say "$link"; done >"$R/touched"
@@ -145,11 +145,13 @@ prepare() {
   [ -z "$trouble" ] || return
   empty "$R/state.armed"
 }
-# Reports a conflict with an active record of the same kind. Services are stopped in a separate record while the network changes.
+# Reports a conflict with an active record of the same kind. Services are stopped in separate records while the network changes,
+# and those conflict only over the same unit. $2: the commands of the new record.
 rival() {
   ID=$1 R=$S/records/$1
   state_of || return
   settle_boot
+  [ "$services" = no ] || [ ! -s "${2:-}" ] || grep -qxFf "$2" "$R/forward" || return 0
   ! over && [ "$(cat "$R/services")" = "$services" ] && say "record $ID is $state: revert or confirm it first"
 }
 over() { # nothing is left to do in the record

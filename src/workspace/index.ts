@@ -37,6 +37,7 @@ export {
   openNetwork,
   openWholeNetwork,
 } from "./open-network.js";
+export { withQuorums } from "./open-quorums.js";
 export { openScans } from "./open-scans.js";
 export { readMarkedCopies, readPlannedTexts } from "./planned-texts.js";
 export { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";

@@ -77,5 +77,6 @@ export type {
 } from "./terms/run-program.js";
 export { stateFolderOf } from "./terms/state-folder.js";
 export { type FilePatch, filesOf, patchFiles, type StepFile, textOf } from "./terms/step-files.js";
+export type { QuorumWatch, WatchedQuorum } from "./terms/watched-quorum.js";
 export { describeReadings } from "./wording/describe-readings.js";
 export { OUTCOME_WORDS, RECORD_STATES } from "./wording/states.js";

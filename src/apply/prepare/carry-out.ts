@@ -16,6 +16,7 @@ import { watchHealth } from "./health/cluster-health.js";
 import { commandHooks, HOOK_SECONDS } from "./hooks/command-hooks.js";
 import { openWebhook } from "./hooks/webhook.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
+import { watchQuorums } from "./quorums/watch-quorums.js";
 import { receiveRequests } from "./received-control.js";
 import type { RunSurroundings } from "./request.js";
 import { readPlanOfRun } from "./run-hosts.js";
@@ -98,6 +99,7 @@ function portsOf(run: ReadyRun, surroundings: RunSurroundings, emit: (event: Run
     journal,
     measure: hosts.measure,
     health: healthFor(program, health.measure),
+    ...(program.quorums && { quorums: watchQuorums(program.quorums, sessionOf) }),
     clock: surroundings.clock,
     control: receiveRequests(surroundings.control, { folder, journal, clock: surroundings.clock }),
     hooks: commandHooks({

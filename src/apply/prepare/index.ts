@@ -13,6 +13,7 @@
  * - `ports`: the interface to the opened hosts.
  * - `preflight`: inspects the hosts before a run; `checks` has one file for each check.
  * - `health`: evaluates etcd, Kubernetes and services.
+ * - `quorums`: asks corosync and Ceph, and decides where Proxmox HA stops.
  * - `hooks`: the operator's commands, webhooks and maintenance windows.
  * - `store`: the directory of a run: journal, locks and requests.
  * - `systems`: builds and copies NixOS systems.
@@ -58,6 +59,7 @@ export { ACTIVATION_SECONDS, DEFAULT_POLICY } from "./program/policy.js";
 export { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
 export { findRunbookOnly } from "./program/runbook-only.js";
 export { changeTimeLimits, type TimeLimits } from "./program/time-limits.js";
+export { surveyQuorums } from "./quorums/survey-quorums.js";
 export type {
   ApplyRequest,
   ContinueRequest,

@@ -15,7 +15,10 @@ import { findClaims } from "./run-at-work.js";
 
 /** What is known before a run. */
 export interface InspectionRequest
-  extends Pick<PreflightContext, "program" | "fleet" | "clusters" | "configurationFolder" | "skipped"> {
+  extends Pick<
+    PreflightContext,
+    "program" | "fleet" | "clusters" | "configurationFolder" | "skipped" | "ofQuorums"
+  > {
   readonly ready: Pick<ReadyPlan, "changes" | "states" | "plan">;
   /** ISO 8601, UTC. */
   readonly now: () => string;
@@ -24,13 +27,13 @@ export interface InspectionRequest
 /**
  * Whether the hosts are still in the state the plan was made for; differences are reported per host, as commands. Changes nothing.
  *
- * @returns the hosts as they are
+ * @returns the hosts as they are, and the files that say so
  */
 export async function checkLiveState(
   program: RunProgram,
   ready: ReadyPlan,
   hosts: OpenedHosts,
-): Promise<Result<Snapshot, Failure>> {
+): Promise<Result<{ readonly snapshot: Snapshot; readonly files: ReadonlyMap<string, string> }, Failure>> {
   const way = ready.states;
   const [planned] = way;
   const { ipv6 = [] } = ready.plan;
@@ -53,7 +56,7 @@ export async function checkLiveState(
     ...findUnplannedIpv6(collected, ipv6, changes),
     ...findUnplannedRouteOptions(reading.value.snapshot, changes),
   ];
-  if (misfits.length === 0) return ok(reading.value.snapshot);
+  if (misfits.length === 0) return ok({ snapshot, files: collected.files });
   // A change that another run has armed must be rolled back by that run, not by hand.
   const [other] = await findClaims(program.hosts, hosts);
   if (other !== undefined) return err(say.leftBehind(other));

@@ -38,6 +38,7 @@ import {
   renderStartNote,
   START_NOTE,
   say,
+  surveyQuorums,
   watchHealth,
   withFleetLock,
   withNotes,
@@ -139,14 +140,23 @@ async function inspection(
   request.tell?.(say.inspectsHosts(program.hosts.length));
   const fits = await checkLiveState(program, ready, hosts);
   if (!fits.ok) return fits;
-  const evaluated = evaluateLiveFilters(given, fits.value);
+  const evaluated = evaluateLiveFilters(given, fits.value.snapshot);
   if (!evaluated.ok) return evaluated;
   const files = await fitFiles(evaluated.value.program, hosts.sessionOf, given.markedCopies);
   if (!files.ok) return files;
-  const prepared = { ...given, ...evaluated.value, program: files.value.program };
+  const quorums = await surveyQuorums({
+    ready,
+    program: files.value.program,
+    files: fits.value.files,
+    sessionOf: hosts.sessionOf,
+  });
+  const prepared = { ...given, ...evaluated.value, program: quorums.program };
   request.tell?.(say.inspectionsBefore());
   const { skippedChecks: skipped, clock } = request;
-  const checks = await inspectBefore({ ...prepared, skipped, now: clock.now }, hosts);
+  const checks = await inspectBefore(
+    { ...prepared, skipped, ofQuorums: quorums.findings, now: clock.now },
+    hosts,
+  );
   return checks.ok ? ok({ prepared, checks: [...checks.value, ...files.value.checks] }) : checks;
 }
 

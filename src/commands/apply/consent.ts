@@ -82,7 +82,15 @@ async function askDigest(digest: string, watch: ConsentOptions["watch"]): Promis
 }
 
 /** Caveats that the approver must know and may not have read in the plan. */
-const TOLD: readonly string[] = ["rules", "pins", "unsupported", "policy-gap", "failed-starts"];
+const TOLD: readonly string[] = [
+  "rules",
+  "pins",
+  "unsupported",
+  "policy-gap",
+  "failed-starts",
+  "ha",
+  "quorum-moves",
+];
 
 function sayCaveats(shown: ReturnType<typeof loadPlan>, { progress }: ConsentOptions["watch"]): void {
   if (!shown.ok) return;

@@ -80,7 +80,8 @@ function holdMoreHosts(whole: SearchedChange, suspects: readonly HostId[]): Resu
   for (const [...held] of choices.filter(({ size }, index) => size > (choices[index - 1]?.size ?? 0))) {
     const rest = holdHosts(whole.opened, held);
     if (!rest.ok) return err({ kind: "unguardable", obstacle: { message: rest.error.message, hint: "" } });
-    const part = searchChange(whole.request, rest.value);
+    const before = { ...rest.value.before, quorums: whole.before.quorums };
+    const part = searchChange(whole.request, { ...rest.value, before });
     if (isProved(part)) return ok(part);
     if (part.outcome.kind === "impossible") return err({ kind: "refused", part });
     if (part.outcome.kind === "refused") {

@@ -18,11 +18,12 @@ import {
 import { planIntent } from "#plan/planner/index.js";
 import { evaluateHosts } from "#plan/review/index.js";
 import { findOtherHosts, type OtherHosts } from "#simulate/boot/index.js";
-import { type ChangeEnds, openWholeNetwork, withBalancers } from "#workspace/index.js";
+import { type ChangeEnds, openWholeNetwork, withBalancers, withQuorums } from "#workspace/index.js";
 import { findChangedRules, findStrandedIpv6, type Guarding, guardChange } from "./guard-change.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
 import { reviewChange } from "./review-change.js";
 import { type SearchedChange, searchChange } from "./search-change.js";
+import { settleQuorums } from "./settle-quorums.js";
 import { fileOf, hasFile, namingOf } from "./store-plan.js";
 
 /** Reads both networks, checks the target, finds and proves a plan, and builds the plan file. */
@@ -33,7 +34,7 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
   if (!to.ok) return to;
   const ends = foreseeObjects({ before: withBalancers(from.value), after: withBalancers(to.value) });
   const others = findOtherHosts(ends.before, ends.after);
-  return ok(others === null ? planSameHosts(request, ends) : planOtherHosts(request, others));
+  return ok(others === null ? planSameHosts(request, withQuorums(ends)) : planOtherHosts(request, others));
 }
 
 /** Such a plan has no steps. Its file has the target on both sides: the network after the operator has done the rest. */
@@ -165,7 +166,8 @@ function adviseOnGuarding(guarding: Guarding, isWanted: boolean): string {
   return ` It cannot be guarded. ${guarding.obstacle.message} ${guarding.obstacle.hint}`.trimEnd();
 }
 
-function withFile(request: PlanRequest, result: Omit<PlanResult, "file">): PlanResult {
+function withFile(request: PlanRequest, reviewed: Omit<PlanResult, "file">): PlanResult {
+  const result = settleQuorums(reviewed);
   const { before, after } = result;
   return {
     ...result,
@@ -183,7 +185,7 @@ function planGuarded(
 ): PlanResult {
   const { request, before, after, checked } = whole;
   const { steps } = work;
-  const proved = reviewChange(part, true);
+  const proved = settleQuorums(reviewChange(part, true), steps, after);
   if (!hasFile(proved.outcome)) return { ...proved, file: null };
   const caveats = [
     ...work.caveats,

@@ -9,6 +9,7 @@ import {
   wrap,
 } from "#output/results/index.js";
 import type { CommandContext } from "#output/terminal/index.js";
+import { renderQuorumPhase } from "#plan/steps/index.js";
 
 /** The files that the next command needs. */
 interface SavedFiles {
@@ -60,7 +61,9 @@ export function describeNext(
       ? next("Add `--runbook runbook.md`, then follow the steps in that file.")
       : `Next:   pointsman show ${files} --runbook`;
   }
-  const isManual = listManualSteps(plan).length > 0 || plan.switchSteps?.some(({ bond }) => bond);
+  const isManual =
+    listManualSteps(plan).length > renderQuorumPhase(plan, null, "forward").length ||
+    plan.switchSteps?.some(({ bond }) => bond);
   if (output !== undefined)
     return `Next:   pointsman apply ${files}${isManual ? "  # waits for you at each manual step" : ""}`;
   return next(

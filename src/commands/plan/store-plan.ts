@@ -53,6 +53,7 @@ export function fileOf(
     ...(request.commits === undefined ? {} : { commits: request.commits }),
     assumptions: assumptions.map(naming.reword),
     caveats,
+    quorums: before.quorums?.found,
     gaps:
       outcome.kind === "proved"
         ? findGaps({ ...outcome, ...outcome.change, clusters, files, guarded, ipv6: ends.ipv6 })

@@ -8,7 +8,7 @@ import { byHosts } from "./by-hosts.js";
 import { findNewlyClosed } from "./closed-ports.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
 import { evaluateLogins, type Planned } from "./evaluate-logins.js";
-import { findLostFlows, findLostPings, MAX_COMPARED_HOSTS } from "./lost-flows.js";
+import { findLostFlows, findLostLinks, findLostPings, MAX_COMPARED_HOSTS } from "./lost-flows.js";
 import { findLostLogins } from "./lost-logins.js";
 import { say } from "./messages.js";
 import { findRenumbering } from "./moves.js";
@@ -86,11 +86,16 @@ function findRefusal({ before, after }: PlannedChange, load: Load): PlanOutcome 
   if (closed.length > 0) return { kind: "refused", why: say.closesPorts(closed), findings: [], broken: [] };
   if (before.snapshot.hosts.size > MAX_COMPARED_HOSTS) return null;
   const reloaded = load(after, after);
-  const lost = findLostPings(load(after, before), reloaded, planIntent(before, after).invariants);
+  const [current, { invariants, quorums = [] }] = [load(after, before), planIntent(before, after)];
+  const lost = [
+    ...findLostLinks(current, reloaded, quorums),
+    ...findLostPings(current, reloaded, invariants),
+  ];
   const broken = lost.filter((flow) => !flow.after.includes("unknown"));
+  const why = broken[0]?.port === undefined ? say.dropsFlows : say.cutsQuorum;
   return broken.length === 0
     ? null
-    : { kind: "refused", why: say.dropsFlows, findings: [], broken, reloaded: reloaded.snapshot };
+    : { kind: "refused", why, findings: [], broken, reloaded: reloaded.snapshot };
 }
 
 const MAX_PINS = 40;

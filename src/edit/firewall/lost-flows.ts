@@ -1,8 +1,14 @@
-import type { Invariant } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
-import { type BrokenFlow, findInvariant, findRule, isDelivered } from "#plan/planner/index.js";
+import type { Flow, Invariant } from "#model/index.js";
+import { hostsOfQuorum, type Quorum } from "#model/quorum/index.js";
+import {
+  type BrokenFlow,
+  findInvariant,
+  findQuorumFlows,
+  findRule,
+  isDelivered,
+} from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { buildSnapshotWorld, evaluateFlow } from "#simulate/dataplane/index.js";
+import { buildSnapshotWorld, evaluateFlow, formatFlow } from "#simulate/dataplane/index.js";
 import { findNewlyClosed } from "./closed-ports.js";
 
 /** Every pair is walked. */
@@ -33,19 +39,46 @@ export function findLostPings(
   other: Network,
   invariants: readonly Invariant[],
 ): readonly BrokenFlow[] {
-  const [first, second] = [buildSnapshotWorld(own.snapshot), buildSnapshotWorld(other.snapshot)];
   const owners = new Map(
     [...own.snapshot.hosts.values()].flatMap(({ id, addresses }) =>
       addresses.flatMap(({ ip, scope }) => (scope === "global" ? [[ip, id] as const] : [])),
     ),
   );
-  return first.hosts.flatMap(({ id: from }, host) =>
-    [...owners.keys()].flatMap((to): readonly BrokenFlow[] => {
-      const after = evaluateFlow(second, { host, to }, false).verdicts;
-      if (isDelivered(after) || !isDelivered(evaluateFlow(first, { host, to }, false).verdicts)) return [];
-      if ((findInvariant(invariants, { from, to }, owners)?.expect ?? "delivered") !== "delivered") return [];
-      const rule = findRule([second], { from, to });
-      return [{ from, to: formatIPv4(to), before: ["delivered"], after, why: null, ...(rule && { rule }) }];
-    }),
+  const pings = [...own.snapshot.hosts.keys()].flatMap((from) =>
+    [...owners.keys()].map((to) => ({ from, to })),
   );
+  return findLost(
+    own,
+    other,
+    pings.filter((flow) => (findInvariant(invariants, flow, owners)?.expect ?? "delivered") === "delivered"),
+  );
+}
+
+/** The lost connections of corosync and Ceph, each with its rule. */
+export function findLostLinks(
+  own: Network,
+  other: Network,
+  quorums: readonly Quorum[],
+): readonly BrokenFlow[] {
+  return quorums.flatMap((quorum) => {
+    const { portsOf } = findQuorumFlows([quorum], other.snapshot, true);
+    const addresses = new Set(
+      (quorum.target ?? quorum.links).flatMap(({ ends }) => ends.flatMap(({ ip }) => ip ?? [])),
+    );
+    const flows = hostsOfQuorum(quorum).flatMap((from) =>
+      [...addresses].flatMap((to) => portsOf({ from, to }).map((port) => ({ from, to, port }))),
+    );
+    return findLost(own, other, flows);
+  });
+}
+
+function findLost(own: Network, other: Network, flows: readonly Flow[]): readonly BrokenFlow[] {
+  const [first, second] = [buildSnapshotWorld(own.snapshot), buildSnapshotWorld(other.snapshot)];
+  return flows.flatMap((flow): readonly BrokenFlow[] => {
+    const key = { ...flow, host: first.indexOf.get(flow.from) ?? 0 };
+    const after = evaluateFlow(second, key, false).verdicts;
+    if (isDelivered(after) || !isDelivered(evaluateFlow(first, key, false).verdicts)) return [];
+    const rule = findRule([second], flow);
+    return [{ ...formatFlow(flow), before: ["delivered"], after, why: null, ...(rule && { rule }) }];
+  });
 }

@@ -45,6 +45,8 @@ export const say = {
   notCompared: "The fleet is too large to check the effect of the new rules.",
   betterFirst: `Until then, traffic with the new addresses may be blocked. To avoid that, load the rules first (${FIRST}), ${AGAIN}.`,
   onlyRules: "Only firewall rules change, and loading them cannot be proved.",
+  cutsQuorum:
+    "The new firewall rules would cut a link of corosync or Ceph. Allow its ports between the members.",
   dropsFlows: "The new firewall rules drop flows that are allowed now, and no invariant exempts them.",
   endsSsh: (hasOperator: boolean): string => `After the change a firewall drops ${whoseSsh(hasOperator)}`,
   endsSshLater: (hasOperator: boolean): string =>

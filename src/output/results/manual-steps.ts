@@ -5,20 +5,23 @@ import {
   type Action,
   describeSwitchStep,
   instructionOf,
+  renderQuorumPhase,
   type SwitchStep,
   wordSwitchStep,
 } from "#plan/steps/index.js";
 import type { PlanView } from "./plan-view.js";
 
-/** A plan's manual steps with their phases: on devices without a login, on switches, and for etcd members. */
-export function listManualSteps({ phases }: Pick<PlanView, "phases">): readonly string[] {
-  return phases.flatMap(({ steps }, index) =>
-    steps.flatMap((step) =>
+/** A plan's manual steps with their phases: on devices without a login, on switches, and for etcd, corosync and Ceph. */
+export function listManualSteps(plan: Pick<PlanView, "phases" | "quorums">): readonly string[] {
+  const during = plan.phases.flatMap(({ steps }, index) => [
+    ...renderQuorumPhase(plan, index + 1, "forward").map((step) => `Phase ${index + 1}: ${step}`),
+    ...steps.flatMap((step) =>
       step.forward
         .filter(({ kind }) => kind === "manual")
         .map((action) => `Phase ${index + 1}: ${placedInstruction(step, action)}`),
     ),
-  );
+  ]);
+  return [...during, ...renderQuorumPhase(plan, null, "forward").map((step) => `Afterwards: ${step}`)];
 }
 
 /** One manual step and where to perform it. An instruction for a device already names the device. */

@@ -1,10 +1,11 @@
 import { grouped, type HostId, hostId, type Snapshot } from "#model/index.js";
+import { hostsOfQuorum } from "#model/quorum/index.js";
 import { GUARDED_PASSES, type GuardedStep } from "./guarded-schema.js";
 import type { PlanFile } from "./schema.js";
 
 /** What decides the order of guarded steps. A plan file holds all of it. */
 export interface OrderFacts {
-  readonly plan: Pick<PlanFile, "operator"> & {
+  readonly plan: Pick<PlanFile, "operator" | "quorums"> & {
     readonly hosts: readonly Pick<PlanFile["hosts"][number], "name" | "role" | "os">[];
     readonly clusters: readonly Pick<PlanFile["clusters"][number], "servers" | "agents">[];
   };
@@ -94,7 +95,10 @@ function checkBatchSize(size: number, rank: number, passed = 0): string | null {
 
 function buildRanking({ plan, before }: OrderFacts): (step: GuardedStep) => RankedStep {
   const hosts = new Map(plan.hosts.map((host) => [host.name, host]));
-  const servers = new Set(plan.clusters.flatMap((cluster) => cluster.servers));
+  const servers = new Set([
+    ...plan.clusters.flatMap((cluster) => cluster.servers),
+    ...(plan.quorums ?? []).flatMap(hostsOfQuorum),
+  ]);
   const agents = new Set(plan.clusters.flatMap((cluster) => cluster.agents));
   const gateways = new Set(
     [...before.hosts.values()].flatMap(({ routes }) =>

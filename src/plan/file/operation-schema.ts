@@ -4,7 +4,7 @@ import { canSet, linkName, type Operation, ROUTE_TYPES, type Source } from "#mod
 import { formatIPv4, formatPrefix, parseIPv4, parseMac, parsePrefix } from "#model/ip/index.js";
 
 /** A model value stored as text. A value that is already text is written unchanged. */
-function asText<T>(
+export function asText<T>(
   what: string,
   parse: (text: string) => T | null,
   format: (value: T) => string = String,

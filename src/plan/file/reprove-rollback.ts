@@ -11,7 +11,13 @@ export function reproveRollback(read: ReadPlan): readonly string[] {
   const { joined, phases, stuck, ...replay } = replayPlan(read);
   if (stuck !== null) return [];
   const changes = [...replay.changes.values()];
-  const own = { clusters: clustersOf(plan), operator: operatorOf(plan), sshPorts: sshPortsOf(plan), changes };
+  const own = {
+    clusters: clustersOf(plan),
+    operator: operatorOf(plan),
+    sshPorts: sshPortsOf(plan),
+    quorums: plan.quorums,
+    changes,
+  };
   const ends = { ...joined, target: read.after, invariants: invariantsOf(plan), measured: measuredOf(plan) };
   const strategy = plan.strategy ?? "live";
   const rated = rateMeasured({ ...own, ...ends, pods: podLifeUnder([strategy]) });

@@ -110,13 +110,14 @@ function provePhases(read: JoinedPlan, changes: readonly HostChange[], phases: r
     clusters,
     operator,
     sshPorts: sshPortsOf(read.plan),
+    quorums: read.plan.quorums,
     invariants: invariantsOf(read.plan),
     measured: measuredOf(read.plan),
     pods: podLifeUnder([read.plan.strategy ?? "live"]),
   };
   const rated = rateMeasured(asked);
   const strategy = read.plan.strategy ?? "live";
-  const claimed = { clusters, strategy, changes, phases, before };
+  const claimed = { ...asked, strategy, phases };
   const quorum = checkBatches(claimed) ?? findRefusedPeer(claimed);
   if (quorum !== null) return refuted(`${quorum}.`);
   const [cut] = findCutGuests(asked, asked.invariants);
@@ -251,6 +252,7 @@ function findMovedStep({ plan, before, after }: ReadPlan, replay: Replay): strin
     clusters: clustersOf(plan),
     operator: operatorOf(plan),
     sshPorts: sshPortsOf(plan),
+    quorums: plan.quorums,
     invariants: invariantsOf(plan),
     measured: measuredOf(plan),
     strategies: [plan.strategy ?? "live"],

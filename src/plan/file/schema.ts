@@ -6,6 +6,7 @@ import { guardedSchema } from "./guarded-schema.js";
 import { hostIpv6Schema } from "./ipv6-schema.js";
 import { leaseSchema, operationSchema } from "./operation-schema.js";
 import { pinGroup } from "./pins.js";
+import { quorumSchema } from "./quorum-schema.js";
 import { storedOverlaysSchema, storedPartSchema } from "./stored-overlays.js";
 import { storedRulesSchema } from "./stored-rules.js";
 import { switchStepSchema } from "./switch-steps.js";
@@ -152,6 +153,8 @@ const caveat = z.strictObject({
     "mtu",
     "dns",
     "request",
+    "ha",
+    "quorum-moves",
   ]),
   message: z.string().min(1),
   /** For kind `pins`: all locations. The message names only the first. */
@@ -228,6 +231,8 @@ export const planFileSchema = z.strictObject({
   /** The host that the operator works from, if it is in the fleet. */
   operator: z.string().min(1).nullable(),
   clusters: z.array(member),
+  /** Corosync and Ceph; missing if none was found. */
+  quorums: z.array(quorumSchema).exactOptional(),
   invariants: z.array(invariant),
   /** Missing if nothing was measured, or all measurements match the model. */
   measured: z.array(measuredFlow).exactOptional(),

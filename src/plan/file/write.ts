@@ -13,6 +13,7 @@ import {
   type UnknownFilter,
 } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import type { Quorum } from "#model/quorum/index.js";
 import {
   type MeasuredFlow,
   type PlannedPhase,
@@ -50,6 +51,7 @@ export interface PlanContext {
   readonly after: Snapshot;
   readonly assumptions: readonly string[];
   readonly caveats?: readonly Caveat[];
+  readonly quorums?: readonly Quorum[] | undefined;
   readonly gaps?: readonly Gap[];
   readonly findings?: Readonly<NonNullable<PlanFile["findings"]>>;
   readonly unmended?: readonly string[];
@@ -163,6 +165,7 @@ function encodeRemarks(context: PlanContext): object {
   return {
     ...(caveats === undefined ? {} : { caveats }),
     ...(gaps.length === 0 ? {} : { gaps }),
+    ...(context.quorums?.length ? { quorums: context.quorums } : {}),
     ...(findings.length === 0 ? {} : { findings }),
     ...(unmended.length === 0 ? {} : { unmended }),
     ...(Object.keys(commits).length === 0 ? {} : { commits }),

@@ -1,5 +1,7 @@
-import type { Flow, HostId, Invariant, StagedHost } from "#model/index.js";
+import type { Cluster, Flow, HostId, Invariant, StagedHost } from "#model/index.js";
 import { contains, type IPv4 } from "#model/ip/index.js";
+import type { QuorumFlows } from "./quorum-flows.js";
+import { serviceInvariants } from "./service-routes.js";
 
 /** The owner of each address in any stage; the first if there are several. */
 export function indexOwners(staged: readonly StagedHost[]): ReadonlyMap<IPv4, HostId> {
@@ -44,4 +46,24 @@ function isFrom(from: Invariant["from"], host: HostId): boolean {
 function isTo(to: Invariant["to"], address: IPv4, owner: HostId | undefined): boolean {
   if (to.kind === "prefix") return contains(to.prefix, address);
   return to.kind === "any" || to.host === owner;
+}
+
+/** Finds the invariant that applies to each flow of a change. None exempts a flow that a quorum needs. */
+export function buildInvariantOf(
+  {
+    clusters,
+    invariants,
+  }: { readonly clusters: readonly Cluster[]; readonly invariants: readonly Invariant[] },
+  staged: readonly StagedHost[],
+  quorums: QuorumFlows,
+): (flow: Flow) => Invariant | null {
+  const ownerOf = indexOwners(staged);
+  return (flow) => {
+    const found = findInvariant(
+      flow.isService ? serviceInvariants(clusters, invariants) : invariants,
+      flow,
+      ownerOf,
+    );
+    return found === null || found.expect === "delivered" || quorums.neededBy(flow) === null ? found : null;
+  };
 }

@@ -104,9 +104,7 @@ export function findHostFlows(rated: Rated, { from, to }: Flow): readonly Flow[]
 const HOST_FLOWS = new WeakMap<RateFlow, Map<string, readonly Flow[]>>();
 
 function followAll(rated: Rated, ping: Flow): readonly Flow[] {
-  const connections = (rated.connectionsOf?.(ping) ?? []).map(
-    (each): Flow => ({ ...ping, ...each, port: { protocol: "tcp", number: each.port } }),
-  );
+  const connections = (rated.connectionsOf?.(ping) ?? []).map((each): Flow => ({ ...ping, ...each }));
   return [ping, ...(rated.isSized ? [{ ...ping, size: "full" } as const] : []), ...connections]
     .flatMap((flow) => followHost(rated, flow) ?? [])
     .filter(({ after }) => after.length === 1 && after[0] === "delivered")

@@ -7,21 +7,24 @@ import {
   isClusterLink,
   linkOf,
   portsBetween,
+  type ServicePort,
   SSH_PORT,
   type SshPorts,
   WORKLOAD_PORT,
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import { type ConnectionsOf, podAt, somePodOf, type World } from "#simulate/dataplane/index.js";
+import type { QuorumFlows } from "./quorum-flows.js";
 
 /**
  * The connections that a change has to keep: the ports of a cluster between its nodes, at each address that a node may be known by; those of
- * pods to the API and to each other; and the operator's SSH.
+ * pods to the API and to each other; the operator's SSH; and those of corosync and Ceph.
  */
 export function findNeededConnections(
   world: World,
   nodes: ReadonlyMap<HostId, ClusterNode>,
   { operator, sshPorts }: { readonly operator?: HostId | null; readonly sshPorts?: SshPorts },
+  quorums: QuorumFlows,
 ): ConnectionsOf {
   const owners = indexOuterAddresses(world);
   const endsOf = (id: HostId) =>
@@ -44,16 +47,21 @@ export function findNeededConnections(
   return ({ from, to }) => {
     const [owner, pod] = [owners.get(to), pods.get(from)];
     if (owner === undefined)
-      return pod !== undefined && cached(known, to, isPod) ? [{ port: WORKLOAD_PORT, pod }] : [];
+      return pod !== undefined && cached(known, to, isPod) ? [{ port: tcp(WORKLOAD_PORT), pod }] : [];
     const ports = portsBetween(nodes.get(from), nodes.get(owner)).map(({ number }) => number);
     const api = apiPortOf(nodes.get(owner)?.host);
     return [
       ...[...ports, ...(from === operator ? [sshPorts?.get(owner) ?? SSH_PORT] : [])].map((port) => ({
-        port,
+        port: tcp(port),
       })),
-      ...(pod !== undefined && ports.includes(api) ? [{ port: api, pod }] : []),
+      ...quorums.portsOf({ from, to }).map((port) => ({ port })),
+      ...(pod !== undefined && ports.includes(api) ? [{ port: tcp(api), pod }] : []),
     ];
   };
+}
+
+function tcp(number: number): ServicePort {
+  return { protocol: "tcp", number };
 }
 
 function indexOuterAddresses({ hosts }: World): ReadonlyMap<IPv4, HostId> {

@@ -9,12 +9,14 @@ import {
   type SshPorts,
 } from "#model/index.js";
 import { covers, overlaps, type Prefix } from "#model/ip/index.js";
+import type { Quorum } from "#model/quorum/index.js";
 import { type Network, tellEtcdMembers } from "#simulate/boot/index.js";
 import { clusterNetwork } from "./cluster-needs.js";
 
 /** The requirements of a change besides its target: which services run where, and the constraints on flows. */
 export interface PlanIntent {
   readonly clusters: readonly Cluster[];
+  readonly quorums?: readonly Quorum[] | undefined;
   readonly operator: HostId | null;
   readonly sshPorts: SshPorts;
   readonly invariants: readonly Invariant[];
@@ -26,6 +28,7 @@ export function planIntent(before: Network, after: Network): PlanIntent {
   return {
     clusters:
       fleet?.clusters.map((cluster) => tellServiceNetwork(tellEtcdMembers(cluster, before), before)) ?? [],
+    quorums: before.quorums?.found,
     operator: fleet?.operator ?? null,
     sshPorts: findSshPorts(fleet?.hosts ?? []),
     invariants: [...(fleet?.invariants ?? []), ...findIdleAnswers(before, after)],

@@ -12,6 +12,7 @@ import {
   type StagedHost,
 } from "#model/index.js";
 import type { IPv4, Prefix } from "#model/ip/index.js";
+import type { Quorum } from "#model/quorum/index.js";
 import { buildRelation } from "#plan/proof/index.js";
 import {
   type FlowRating,
@@ -40,15 +41,15 @@ import {
 } from "#simulate/dataplane/index.js";
 import { findClusterNeeds } from "./cluster-needs.js";
 import { type BothEnds, evaluateEnds, findDoubt, findRule } from "./evaluate-at-end.js";
-import { findInvariant, indexOwners, namedBy } from "./invariants.js";
+import { buildInvariantOf, namedBy } from "./invariants.js";
 import { keepFilters } from "./keep-filters.js";
 import { type AddressMoves, findAddressMoves } from "./moving-hosts.js";
 import { findNeededConnections } from "./needed-connections.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import type { OutsideEnds } from "./outside-ends.js";
+import { findQuorumFlows, type QuorumFlows } from "./quorum-flows.js";
 import type { PodLife } from "./running-pods.js";
 import { holdsTheSame } from "./same-host.js";
-import { serviceInvariants } from "./service-routes.js";
 
 /** The start and target of a change, with a rating for every flow. */
 export interface RatedChange {
@@ -104,6 +105,7 @@ export interface ChangeToRate {
   /** The target network with its own wiring, if that differs from the shared wiring of both ends. */
   readonly target?: Snapshot;
   readonly clusters: readonly Cluster[];
+  readonly quorums?: readonly Quorum[] | undefined;
   /** The host that the operator works from, if it is in the fleet. */
   readonly operator?: HostId | null;
   /** The hosts whose SSH port is not 22. */
@@ -127,13 +129,12 @@ export function rateFlows(given: ChangeToRate): RatedChange {
   const reaches = findReached(staged, change.after);
   const world = buildWorld(staged, before.segments);
   const nodes = world.hasRules ? findNodes(before.hosts, clusters) : null;
-  const connectionsOf = nodes && findNeededConnections(world, nodes, change);
+  const quorums = findQuorumFlows(change.quorums ?? [], before, world.hasRules);
+  const connectionsOf = nodes && findNeededConnections(world, nodes, change, quorums);
   const clusterFlows = findClusterNeeds(change, staged);
-  const classes = clusterFlows.tellApart(classify(change, staged, reaches, nodes));
+  const classes = clusterFlows.tellApart(classify(change, staged, reaches, { nodes, quorums }));
   const outside = findOutsideAddresses(staged, prefixesOf(invariants));
-  const ownerOf = indexOwners(staged);
-  const invariantOf = (flow: Flow): Invariant | null =>
-    findInvariant(flow.isService ? serviceInvariants(clusters, invariants) : invariants, flow, ownerOf);
+  const invariantOf = buildInvariantOf(change, staged, quorums);
   const isUnstated = findUnstatedFlows(staged, before.segments);
   const isLeftOut = (flow: Flow): boolean => isUnstated(flow) && invariantOf(flow) === null;
   const small = foldFlows({
@@ -169,7 +170,8 @@ export function rateFlows(given: ChangeToRate): RatedChange {
     clusterFlows,
     ruleOf: (flow) => findRule(ends.after, flow),
     doubtOf: (flow) => findDoubt([...ends.after, ends.before], flow),
-    rate: (flow) => rateEnds(verdicts(flow), statedOf(flow, invariantOf(flow))),
+    rate: (flow) =>
+      rateEnds(verdicts(flow), statedOf(flow, invariantOf(flow)), quorums.neededBy(flow) !== null),
   };
 }
 
@@ -181,7 +183,7 @@ function completeChange(given: ChangeToRate): ChangeToRate {
   return { ...given, after, ...(kept === undefined ? {} : { target: kept }), invariants };
 }
 
-function rateEnds(own: EndVerdicts | null, stated: FlowRating["stated"]): FlowRating {
+function rateEnds(own: EndVerdicts | null, stated: FlowRating["stated"], isOfQuorum: boolean): FlowRating {
   return {
     worksBefore: isDelivered(own?.before),
     worksAfter: isDelivered(own?.after),
@@ -189,6 +191,7 @@ function rateEnds(own: EndVerdicts | null, stated: FlowRating["stated"]): FlowRa
     loopsBefore: own?.before.includes("loop") === true,
     exits: own === null || own.exits === null ? null : [...own.exits.before, ...own.exits.after],
     stated,
+    isOfQuorum,
   };
 }
 
@@ -208,7 +211,7 @@ function classify(
   { before, after, clusters, invariants, operator, sshPorts = new Map(), changes, unlike }: ChangeToRate,
   staged: readonly StagedHost[],
   reaches: ReadonlySet<HostId>,
-  nodes: ReadonlyMap<HostId, ClusterNode> | null,
+  { nodes, quorums }: { nodes: ReadonlyMap<HostId, ClusterNode> | null; quorums: QuorumFlows },
 ): FleetClasses {
   const operationsOf = new Map(changes.map(({ host, operations }) => [host, operations]));
   const withTarget = staged.map(({ id, stages }) => {
@@ -224,10 +227,10 @@ function classify(
     const node = nodes?.get(host.id);
     return [
       host.id,
-      `${namedBy(invariants, host)} ${part} ${node?.cluster} ${node?.isServer} ${sshPorts.get(host.id)}`,
+      `${namedBy(invariants, host)} ${part} ${node?.cluster} ${node?.isServer} ${sshPorts.get(host.id)}${quorums.labelOf(host.id)}`,
     ];
   });
-  const classes = classifyHosts(withTarget, before.segments, [...new Set(sshPorts.values())]);
+  const classes = classifyHosts(withTarget, before.segments, [...sshPorts.values(), ...quorums.ports]);
   return labelClasses(classes, staged, new Map(parts));
 }
 

@@ -1,8 +1,10 @@
 import type { HostId } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
+import { QUORUM_NAMES } from "#model/quorum/index.js";
 import type { Strategy } from "#plan/search/index.js";
 import { findBrokenFlows } from "./broken-flows.js";
 import type { BrokenFlow, PlanOutcome } from "./plan-outcome.js";
+import { findQuorumFlows } from "./quorum-flows.js";
 import { type MeasuredChange, rateMeasured } from "./rate-measured.js";
 import { describeLostServices } from "./service-routes.js";
 
@@ -15,7 +17,7 @@ export function isOfCluster({ keptMtus, isService }: BrokenFlow): boolean {
   return (keptMtus ?? isService) !== undefined;
 }
 
-/** What broken flows mean for pods and Services, each with what works instead. */
+/** What broken flows mean for pods, Services and quorums, each with what works instead. */
 export function describeClusterLosses(
   broken: readonly BrokenFlow[],
   change: MeasuredChange,
@@ -31,7 +33,26 @@ export function describeClusterLosses(
   return [
     ...(ofPods.length === 0 ? [] : [describeDroppedPods(ofPods, change)]),
     ...(service === null ? [] : [describeLostServices(change.clusters, service)]),
+    ...describeCutQuorums(broken, change),
   ];
+}
+
+function describeCutQuorums(
+  broken: readonly BrokenFlow[],
+  { quorums = [], before }: MeasuredChange,
+): readonly string[] {
+  const { neededBy } = findQuorumFlows(
+    quorums,
+    before,
+    broken.some(({ port }) => port !== undefined),
+  );
+  const kinds = broken.flatMap(({ from, to: address, port }) => {
+    const to = parseIPv4(address);
+    return to === null ? [] : (neededBy({ from, to, ...(port && { port }) })?.kind ?? []);
+  });
+  return [...new Set(kinds)].map(
+    (kind) => `It cuts a link of ${QUORUM_NAMES[kind]}, which no invariant can exempt.`,
+  );
 }
 
 /**

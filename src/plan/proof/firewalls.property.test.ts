@@ -79,7 +79,7 @@ function prove(network: StagedNetwork): (flow: Flow) => readonly Verdict[] | und
   const proof = provePhase({
     ...network,
     demandOf: () => "any",
-    connectionsOf: () => [{ port: PORT.number }],
+    connectionsOf: () => [{ port: PORT }],
     labels: new Map(),
     maxWalks: 1e7,
   });

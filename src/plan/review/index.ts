@@ -12,6 +12,7 @@
  * - `changed-lines`: compares files statement by statement, and asks the readers which changes the model covers.
  * - `k3s`: the k3s settings that block a plan: unread, changed, or naming a removed address.
  * - `hosts`: checks added and removed hosts, for which there are no steps.
+ * - `quorums`: when corosync and Ceph move, and whether Proxmox HA must stop.
  * - `cilium`: the manual steps from flannel to Cilium, for which there is no plan.
  */
 
@@ -58,3 +59,6 @@ export { evaluateHosts } from "./hosts/evaluate-hosts.js";
 export { findUnknownMac } from "./hosts/unknown-mac.js";
 export { findUnlistedGuests } from "./hosts/unlisted-guests.js";
 export { admitK3sDoubts, findK3sRefusal } from "./k3s/evaluate-k3s.js";
+export { aimQuorum } from "./quorums/aim-quorum.js";
+export { findSpareRings, findTouchedLinks, type QuorumWork } from "./quorums/exposure.js";
+export { reviewQuorums } from "./quorums/review-quorums.js";

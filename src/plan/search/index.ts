@@ -33,6 +33,7 @@ export {
   askPhases,
   type StagedChange,
   type Staging,
+  statesOf,
   wholeStages,
 } from "./phases/staging.js";
 export {
@@ -50,9 +51,9 @@ export {
   findEtcdMembers,
   findLoneServer,
   findTightClusters,
-  majorityOf,
   type QuorumQuestion,
 } from "./strategies/quorum.js";
+export { carriersOf, findMemberTurn, touchesLink } from "./strategies/quorum-links.js";
 export {
   buildEndRequirements,
   type FlowRating,

@@ -1,9 +1,11 @@
 import { cutoverOf, findWay } from "#model/difference/index.js";
 import type { Cluster, HostId, Snapshot } from "#model/index.js";
+import type { Quorum } from "#model/quorum/index.js";
 import type { Foresee, HostChange, PhaseCounterexample, Prove, Search, Strategy } from "./phases/plan.js";
 import { planPeerBatches, withPeers } from "./strategies/etcd-peers.js";
 import { checkBackend } from "./strategies/pod-network.js";
 import { checkQuorum } from "./strategies/quorum.js";
+import { orderQuorumMoves } from "./strategies/quorum-links.js";
 import { checkBothAddresses } from "./strategies/renumbering-batches.js";
 import { buildEndRequirements, type RateFlow, stageChange } from "./strategies/requirements.js";
 import { planBatches } from "./strategies/rolling-batches.js";
@@ -70,6 +72,7 @@ export interface PlanProblem<P, W extends WalkedCounterexample> {
   readonly before: Snapshot;
   readonly changes: readonly HostChange[];
   readonly clusters: readonly Cluster[];
+  readonly quorums?: readonly Quorum[] | undefined;
   /** The host that the operator works from, if it is in the fleet. */
   readonly operator?: HostId | null;
   readonly rate: RateFlow;
@@ -151,7 +154,7 @@ function refuseStrategy<P, W extends WalkedCounterexample>(
 }
 
 function searchStrategy<P, W extends WalkedCounterexample>(
-  { before, clusters, operator = null, helpers, foresee }: PlanProblem<P, W>,
+  { before, clusters, quorums = [], operator = null, helpers, foresee }: PlanProblem<P, W>,
   strategy: Strategy,
   changes: readonly HostChange[],
   evaluator: TemporaryEvaluator<P, W>,
@@ -162,7 +165,10 @@ function searchStrategy<P, W extends WalkedCounterexample>(
       const restartBatches =
         strategy === "rolling-stop" ? planBatches(own, clusters) : { clauses: [], phases: 1 };
       const peers = strategy === "full-stop" ? [] : planPeerBatches(own, clusters, strategy);
-      const turns = orderTurns({ before, clusters, strategy, changes: own }).map((each) => [each]);
+      const turns = [
+        ...orderTurns({ before, clusters, quorums, strategy, changes: own }),
+        ...orderQuorumMoves(own, quorums),
+      ].map((each) => [each]);
       return { given: [...restartBatches.clauses, ...peers, ...turns], minPhases: restartBatches.phases };
     },
     prove: withPeers(evaluator.prove, { clusters, strategy, rate: evaluator.rate }),

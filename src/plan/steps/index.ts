@@ -19,6 +19,7 @@ export { forBusybox } from "./busybox.js";
 export { findUnknownValue, withoutPlaceholders } from "./placeholder-values.js";
 export { findPodResize, podMtuSetBy } from "./pod-resize.js";
 export { holderFile } from "./render-holder.js";
+export { renderQuorumPhase, renderQuorumSteps } from "./render-quorum.js";
 export {
   instructionOf,
   manualLine,

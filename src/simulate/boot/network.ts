@@ -1,3 +1,4 @@
+import type { QuorumReading } from "#formats/quorum/index.js";
 import { type MaskedTree, maskTree, originalColumn, SECRET_MARK } from "#formats/secrets/index.js";
 import {
   attempt,
@@ -41,6 +42,8 @@ export interface Network {
   readonly measurement?: Measurement;
   /** Missing if there are none, or if the command does not need them. */
   readonly balancers?: Balancers;
+  /** For the start of a change: its corosync and Ceph clusters; missing if there are none. */
+  readonly quorums?: QuorumReading | undefined;
   /** The snapshot directory that the state was read from; missing if it is derived from files. */
   readonly directory?: string;
   /** null for a snapshot directory. */

@@ -22,7 +22,8 @@ export async function clearForPhase(run: RunContext, phase: RunPhase): Promise<s
   const ill = await waitForAll(run, "forward", () =>
     run.program.strategy === "live" && !phase.isGuarded ? inspectEtcd(run, phase) : inspectSpare(run, phase),
   );
-  if (ill !== null) return say.notBegun(phase.number, ill);
+  const fault = ill ?? (await waitForAll(run, "forward", async () => run.ports.quorums?.findFaults(0) ?? []));
+  if (fault !== null) return say.notBegun(phase.number, fault);
   const released = phase.steps.flatMap((step) => step.released ?? []);
   await disconnectApiClients(run, "before", ({ before }) => released.includes(before.address));
   const used = await waitForAll(run, "forward", async () =>
@@ -57,9 +58,11 @@ export async function uncordon(run: RunContext, phase: RunPhase): Promise<string
 
 /**
  * Called before a confirmed phase is rolled back. Returns null if the cluster can spare the members that go down for it, or has no
- * quorum to lose; otherwise the reason.
+ * quorum to lose, and if corosync and Ceph use none of its addresses; otherwise the reason.
  */
 export async function clearForRollback(run: RunContext, phase: RunPhase): Promise<string | null> {
+  const used = (await run.ports.quorums?.findNeeded(phase.number)) ?? [];
+  if (used.length > 0) return say.notTakenBack(phase.number, say.moveBack(used));
   const ill = await waitForAll(run, "back", async () => {
     const needed = await inspectSpare(run, phase);
     return needed.length > 0 && (await run.ports.health("quorum")).kind === "unhealthy" ? [] : needed;

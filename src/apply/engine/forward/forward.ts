@@ -15,7 +15,7 @@ import {
   standingOf,
 } from "../rounds/context.js";
 import { ABORTED, type Halt, halt } from "../rounds/halt.js";
-import { servicesHeld, startServices } from "../rounds/services.js";
+import { servicesHeld, startServices, withHaStarted } from "../rounds/services.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import type { RunPhase } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
@@ -62,7 +62,8 @@ export async function goForward(run: RunContext, from: number): Promise<RunOutco
   }
   const halted = await finish(run);
   if (halted !== null) return rollbackSteps(run, halted);
-  return giveBackAndEnd(run, { kind: "done" });
+  const outcome = await withHaStarted(run, { kind: "done" });
+  return outcome.kind === "done" ? giveBackAndEnd(run, outcome) : endRun(run, outcome);
 }
 
 /** A state between phases is consistent unless services are stopped for it; then only the old state is consistent. */
@@ -70,7 +71,7 @@ async function stopBefore(run: RunContext, phase: RunPhase): Promise<RunOutcome>
   const why = messages.stoppedBeforePhase(phase.number);
   if (servicesHeld(run).length > 0) return rollbackSteps(run, { why, scope: "all" });
   if (standingOf(run).phases.size === 0) return refuseRun(run, why, messages.nothingChangedHint());
-  return endRun(run, { kind: "left", armed: [] });
+  return endRun(run, await withHaStarted(run, { kind: "left", armed: [] }));
 }
 
 /** After the last phase: services run, the cluster is healthy, and the matrix is as the plan says. */

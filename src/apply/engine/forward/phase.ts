@@ -10,7 +10,7 @@ import { askForIt } from "../rounds/ask-by-hand.js";
 import { flushAll } from "../rounds/claims.js";
 import { append, isAborted, note, type RunContext, standingOf } from "../rounds/context.js";
 import { ABORTED, type Halt, halt, haltFor } from "../rounds/halt.js";
-import { holdServices, startServices, stoppedIn } from "../rounds/services.js";
+import { holdHa, holdServices, startServices, stoppedIn } from "../rounds/services.js";
 import { RunLeft } from "../rounds/stopped.js";
 import type { RoundTrial } from "../rounds/trial.js";
 import { type ManualSteps, type RunPhase, strategyIn } from "../terms/run-program.js";
@@ -123,7 +123,8 @@ async function doManualSteps(run: RunContext, phase: RunPhase): Promise<Halt | n
       if (!(await askForIt(run, question))) return whyNot(run, phase);
     }
     const answer = await measureIt(run, phase, handwork);
-    if (answer.passed) return null;
+    const active = await holdHa(run);
+    if (answer.passed || active !== null) return haltFor(active);
     if (run.ports.control.wish() !== "go-on") return whyNot(run, phase);
     differs = answer.what;
   }

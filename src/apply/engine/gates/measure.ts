@@ -19,7 +19,7 @@ export interface GateAsk {
   readonly failsAtMs?: number;
   /** Whether agreement reached after `untilMs` counts. By default it does not, since a rollback timer is running. */
   readonly mayBeLate?: true;
-  /** Whether etcd must have its quorum each time. */
+  /** Whether etcd, corosync and Ceph must have their quorums each time. */
   readonly withQuorum: boolean;
   /** Whether an abort request ends it. During rollback that request is already being honoured, and the network needs time. */
   readonly endsOnAbort: boolean;
@@ -130,9 +130,10 @@ interface Inspection {
 
 async function inspectOnce(run: RunContext, ask: GateAsk): Promise<Inspection> {
   const cells = findMeasurable(run, ask.cells);
-  const [readings, quorum, change] = await Promise.all([
+  const [readings, quorum, faults = [], change] = await Promise.all([
     cells.length === 0 ? [] : run.ports.measure(cells),
     ask.withQuorum ? run.ports.health("quorum") : ({ kind: "healthy" } as const),
+    ask.withQuorum ? run.ports.quorums?.findFaults(ask.phase) : [],
     ask.findChange?.() ?? null,
   ]);
   const disagreements = disagreementsOf(cells, readings);
@@ -147,7 +148,7 @@ async function inspectOnce(run: RunContext, ask: GateAsk): Promise<Inspection> {
     what: [
       ...describeReadings(disagreements, MOST_NAMED),
       ...(quorum.kind === "healthy" ? [] : [messages.noQuorum(quorum)]),
-      ...cluster.slice(0, MOST_NAMED),
+      ...[...faults, ...cluster].slice(0, MOST_NAMED),
     ],
   };
 }

@@ -142,6 +142,17 @@ const policy = z.object({
   activationSeconds: z.number().exactOptional(),
 });
 
+const phasedAddresses = z.array(z.object({ phase: z.int(), address: z.string() }));
+
+const quorum = z.object({
+  kind: z.enum(["corosync", "ceph"]),
+  hosts: z.array(host),
+  votes: z.int(),
+  down: strings,
+  leaves: phasedAddresses,
+  gains: phasedAddresses,
+});
+
 const program = z.object({
   runId: z.string().regex(/^[A-Za-z0-9-]+$/),
   fleet: z.string(),
@@ -155,6 +166,8 @@ const program = z.object({
   movingAddresses: z.array(z.string()),
   podNetworks: strings.exactOptional(),
   tightClusters: strings.exactOptional(),
+  quorums: z.array(quorum).exactOptional(),
+  haHosts: z.array(host).exactOptional(),
   policy,
   fix: z.object({ keepsQuorum: z.boolean() }).exactOptional(),
   stateFolders: z.array(z.object({ host, folder: z.string() })).exactOptional(),

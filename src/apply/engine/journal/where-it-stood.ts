@@ -1,6 +1,6 @@
 import type { HostId } from "#model/index.js";
 import type { RunOutcome } from "../terms/outcome.js";
-import { placeOf } from "../terms/record-id.js";
+import { placeOf, type RecordPlace } from "../terms/record-id.js";
 import type { RunProgram } from "../terms/run-program.js";
 import type { HostSubcommand, JournalEntry } from "./entry.js";
 import { readAnswer } from "./manual-steps.js";
@@ -14,11 +14,8 @@ export type Said = "sent" | Extract<JournalEntry, { kind: "result" }>["hosts"][n
 export type HostWords = ReadonlyMap<HostSubcommand, Said>;
 
 /** One record, on all hosts that it was announced for. */
-export interface RecordStanding {
+export interface RecordStanding extends RecordPlace {
   readonly id: string;
-  /** null: stopped services. */
-  readonly phase: number | null;
-  readonly attempt: number;
   readonly hosts: ReadonlyMap<HostId, HostWords>;
   /** Whether the last decision to confirm its phase came after it was armed: then it may be confirmed without another gate. */
   readonly isCovered: boolean;

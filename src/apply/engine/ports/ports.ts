@@ -2,6 +2,7 @@ import type { Cell, CellReading, HostId, HostReach } from "#model/index.js";
 import type { JournalEntry, NewJournalEntry } from "../journal/entry.js";
 import type { ManualStepsQuestion } from "../journal/manual-steps.js";
 import type { RunPhase } from "../terms/run-program.js";
+import type { QuorumWatch } from "../terms/watched-quorum.js";
 import type { RunEvent } from "./run-event.js";
 
 /** A run's clock. Decisions use only `monotonicMs`; `now` is for display. */
@@ -77,6 +78,8 @@ export interface RunPorts {
   readonly journal: Journal;
   readonly measure: MeasureCells;
   readonly health: MeasureHealth;
+  /** Missing if the run has neither corosync nor Ceph to watch. */
+  readonly quorums?: QuorumWatch;
   /** Prepares `learn`, and returns the reasons why a guarded phase must not begin. */
   readonly beforeGuarded?: (phase: RunPhase) => Promise<readonly string[]>;
   /** Reads the real state of a guarded phase's hosts, and returns the faults that it shows or predicts for the hosts that follow. */

@@ -14,7 +14,7 @@ import {
 import { giveBack, refuseRun, releaseRecord } from "../rounds/claims.js";
 import { append, endRun, isAborted, note, type RunContext, standingOf } from "../rounds/context.js";
 import { ABORTED, type Halt } from "../rounds/halt.js";
-import { servicesHeld, startServices } from "../rounds/services.js";
+import { servicesHeld, startHa, startServices, withHaStarted } from "../rounds/services.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import { messages } from "../wording/messages.js";
 import { leavePhase } from "./leave-phase.js";
@@ -39,8 +39,9 @@ export async function rollbackSteps(run: RunContext, reason: Halt): Promise<RunO
   const back = { why: halted.why, numbers, trouble: noTrouble() };
   const blocked = await leavePhases(run, back);
   if (blocked !== null) return stopOnTheWay(run, back, blocked);
-  const outcome = await evaluate(run, back);
+  const evaluated = await evaluate(run, back);
   if (numbers.length < standing.phases.size && isAborted(run)) return rollbackSteps(run, ABORTED);
+  const outcome = await withHaStarted(run, evaluated);
   if (outcome.kind === "rolled-back" || outcome.kind === "kept") await putAway(run);
   return endRun(run, outcome);
 }
@@ -66,6 +67,7 @@ async function uncordonNext(run: RunContext): Promise<void> {
 /** Everything possible has been rolled back; the rest waits for `resume`. */
 async function stopOnTheWay(run: RunContext, back: Back, blocked: string): Promise<RunOutcome> {
   await startServices(run);
+  await startHa(run);
   return endRun(run, byTrouble(back) ?? incomplete(messages.backIncomplete(back.why, blocked), []));
 }
 

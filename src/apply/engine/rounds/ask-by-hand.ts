@@ -1,7 +1,7 @@
 import { answerName, type ManualStepsQuestion, questionName } from "../journal/manual-steps.js";
 import { messages } from "../wording/messages.js";
 import { leaveIfWished, note, type RunContext } from "./context.js";
-import { extendServices, servicesHeld } from "./services.js";
+import { extendServices } from "./services.js";
 
 /** Nothing is armed while the operator walks to a device; a day is always enough. */
 const PATIENCE_SECONDS = 86_400;
@@ -33,7 +33,7 @@ async function waitForIt(run: RunContext, question: ManualStepsQuestion, detail:
     const nowMs = clock.monotonicMs();
     if (nowMs >= untilMs || (question.way === "there" && control.wish() === "abort")) return false;
     emit({ kind: "waiting", for: detail, secondsLeft: Math.round((untilMs - nowMs) / 1000) });
-    if (nowMs - extendedMs > run.program.policy.deadlineSeconds * 500 && servicesHeld(run).length > 0) {
+    if (nowMs - extendedMs > run.program.policy.deadlineSeconds * 500) {
       await extendServices(run);
       extendedMs = nowMs;
     }

@@ -1,6 +1,8 @@
 import type { HostId } from "#model/index.js";
+import { HA_UNITS } from "#model/quorum/index.js";
 import { applyPhase, arm, revert } from "../host-client/subcommands.js";
-import { holders, hostsThat, recordsOf } from "../journal/where-it-stood.js";
+import { holders, hostsThat, type RecordStanding, recordsOf } from "../journal/where-it-stood.js";
+import type { RunOutcome } from "../terms/outcome.js";
 import { servicesRecord } from "../terms/record-id.js";
 import {
   type HostServices,
@@ -15,6 +17,9 @@ import { note, type RunContext, standingOf } from "./context.js";
 import { extendTimers, setTimers } from "./rollback-timers.js";
 import { failuresOf, firstFailure, goRound, hostsWith } from "./round.js";
 
+/** Kubernetes stops as the strategy says, and Proxmox HA for the whole run. */
+type ServiceOwner = "cluster" | "ha";
+
 /** The services' timers outlast the phase's rollback timers, so the network is restored before services start automatically. */
 const LIVES = 2;
 
@@ -28,16 +33,59 @@ export function servicesSeconds({ restartSeconds = 0 }: RunPolicy): number {
 
 /**
  * Stops the services of these hosts and extends their rollback timers. Stopped services stay stopped; if a timer has started some
- * meanwhile, all are started and stopped again.
+ * meanwhile, all are started and stopped again. Proxmox HA comes first.
  *
  * @returns null if all are stopped; otherwise the reason.
  */
 export async function holdServices(run: RunContext, hosts: readonly HostId[]): Promise<string | null> {
+  const active = await holdHa(run);
+  if (active !== null) return active;
   const wanted = run.program.services.filter(({ host, units }) => hosts.includes(host) && units.length > 0);
   if (wanted.length === 0) return null;
   if (await isHeld(run, wanted)) return null;
   const left = await startServices(run);
-  return left ?? (await stopServices(run, wanted));
+  return left ?? (await stopServices(run, wanted, "cluster"));
+}
+
+/**
+ * Stops each service of Proxmox HA on all nodes before the next, or extends their timers. Only a node whose record has lapsed starts
+ * over: the others must not arm their watchdogs in the middle of a change.
+ *
+ * @returns null if HA is stopped, or need not be; otherwise the reason.
+ */
+export async function holdHa(run: RunContext): Promise<string | null> {
+  const { haHosts } = run.program;
+  if (haHosts === undefined) return null;
+  const expired = await extendServices(run, servicesHeld(run, "ha"));
+  const stopped = stoppedBy(run, "ha");
+  const lapsed = haHosts.filter(
+    (host) => expired.includes(host) || stopped.filter((each) => each === host).length < HA_UNITS.length,
+  );
+  if (lapsed.length === 0) return null;
+  let why = await startHa(run, lapsed);
+  for (const unit of HA_UNITS)
+    why ??= await stopServices(
+      run,
+      lapsed.map((host) => ({ host, units: [unit] })),
+      "ha",
+    );
+  return why;
+}
+
+/** Starts Proxmox HA in the reverse order. Returns like `startServices`. */
+export function startHa(run: RunContext, among = run.program.hosts): Promise<string | null> {
+  const held = servicesHeld(run, "ha").map(({ record, hosts }) => ({
+    record,
+    hosts: hosts.filter((host) => among.includes(host)),
+  }));
+  return startServices(run, held.reverse());
+}
+
+/** Starts Proxmox HA at the end of a run. A run that would be over is `unknown` if a node does not acknowledge that. */
+export async function withHaStarted(run: RunContext, outcome: RunOutcome): Promise<RunOutcome> {
+  const why = await startHa(run);
+  if (why === null || "hosts" in outcome) return outcome;
+  return { kind: "unknown", why, hosts: [...new Set(servicesHeld(run, "ha").flatMap(({ hosts }) => hosts))] };
 }
 
 /** Hosts whose services are stopped while a phase runs. */
@@ -55,25 +103,43 @@ export function stoppedIn(run: RunContext, phase: RunPhase): readonly HostId[] {
 /** Whether all of them are stopped by records of this run, and will stay so for a while. */
 async function isHeld(run: RunContext, wanted: readonly HostServices[]): Promise<boolean> {
   const held = new Set(servicesHeld(run).flatMap(({ hosts }) => hosts));
-  const records = recordsOf(standingOf(run), null);
-  const applied = hostsThat(records, (words) => words.get("switch") === "done" && !words.has("revert"));
+  const applied = stoppedBy(run, "cluster");
   if (!wanted.every(({ host }) => held.has(host) && applied.includes(host))) return false;
-  return (await extendServices(run)).length === 0;
+  return (await extendServices(run, servicesHeld(run))).length === 0;
+}
+
+/** A host is listed once for each record. */
+function stoppedBy(run: RunContext, owner: ServiceOwner): readonly HostId[] {
+  return hostsThat(
+    serviceRecords(run, owner),
+    (words) => words.get("switch") === "done" && !words.has("revert"),
+  );
+}
+
+function serviceRecords(run: RunContext, owner: ServiceOwner): readonly RecordStanding[] {
+  return recordsOf(standingOf(run), null).filter(({ isHa }) => (isHa ? "ha" : "cluster") === owner);
 }
 
 /** Extends the rollback timers of stopped services. Returns the hosts that did not acknowledge. */
-export async function extendServices(run: RunContext): Promise<readonly HostId[]> {
+export async function extendServices(
+  run: RunContext,
+  held: ReturnType<typeof servicesHeld> = [...servicesHeld(run, "ha"), ...servicesHeld(run)],
+): Promise<readonly HostId[]> {
   const left: HostId[] = [];
-  for (const { record, hosts } of servicesHeld(run)) {
+  for (const { record, hosts } of held) {
     const replies = await extendTimers(run, record, hosts, secondsOf(run));
     left.push(...failuresOf(replies).map(({ host }) => host));
   }
   return left;
 }
 
-async function stopServices(run: RunContext, wanted: readonly HostServices[]): Promise<string | null> {
+async function stopServices(
+  run: RunContext,
+  wanted: readonly HostServices[],
+  owner: ServiceOwner,
+): Promise<string | null> {
   const attempt = recordsOf(standingOf(run), null).length;
-  const record = servicesRecord(run.program.runId, attempt);
+  const record = servicesRecord(run.program.runId, attempt, owner === "ha");
   const units = new Map(wanted.map((services) => [services.host, services.units]));
   const hosts = wanted.map(({ host }) => host);
   const armed = await setTimers(run, {
@@ -108,13 +174,13 @@ function stepOf(units: readonly string[]): Pick<HostStep, "forward" | "revert" |
 }
 
 /**
- * Starts every service that the run has stopped and not yet started. Uses each record's own revert, so it may be repeated.
+ * Starts every service of the cluster that the run has stopped and not yet started. Uses each record's own revert, so it may be repeated.
  *
  * @returns null if all are running; otherwise the hosts that did not acknowledge.
  */
-export async function startServices(run: RunContext): Promise<string | null> {
+export async function startServices(run: RunContext, held = servicesHeld(run)): Promise<string | null> {
   const left: HostId[] = [];
-  for (const { record, hosts } of servicesHeld(run)) {
+  for (const { record, hosts } of held) {
     const replies = await goRound(run, {
       verb: "revert",
       record,
@@ -132,8 +198,9 @@ export async function startServices(run: RunContext): Promise<string | null> {
 /** Records of stopped services that are not yet rolled back, with the hosts that may hold them. */
 export function servicesHeld(
   run: RunContext,
+  owner: ServiceOwner = "cluster",
 ): readonly { readonly record: string; readonly hosts: readonly HostId[] }[] {
-  return recordsOf(standingOf(run), null)
+  return serviceRecords(run, owner)
     .map((record) => ({ record: record.id, hosts: holders(record) }))
     .filter(({ hosts }) => hosts.length > 0);
 }

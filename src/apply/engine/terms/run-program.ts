@@ -2,6 +2,7 @@ import type { Cell, CommandWords, GuardedCommands, HostId } from "#model/index.j
 import type { Strategy } from "#plan/search/index.js";
 import type { SwitchPort } from "#plan/steps/index.js";
 import type { ClusterBatch } from "./cluster-batch.js";
+import type { WatchedQuorum } from "./watched-quorum.js";
 
 /** The unit of a node reads the file at its start: the command `node-files` writes it, before the confirm. */
 interface Early {
@@ -181,6 +182,10 @@ export interface RunProgram {
   readonly podNetworks?: readonly string[];
   /** Clusters that lose quorum if another member fails while one is down; missing: none. */
   readonly tightClusters?: readonly string[];
+  /** The corosync and Ceph clusters that answered before the run; missing: none. */
+  readonly quorums?: readonly WatchedQuorum[];
+  /** Where Proxmox HA is stopped for the whole run, and for its rollback; missing: nowhere. */
+  readonly haHosts?: readonly HostId[];
   readonly policy: RunPolicy;
   /** Set if the run starts from a broken network. It needs no healthy cluster, but must keep a quorum that it found. */
   readonly fix?: { readonly keepsQuorum: boolean };

@@ -9,6 +9,7 @@ import {
   portsBetween,
 } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { hostsOfQuorum, type Quorum } from "#model/quorum/index.js";
 import { clustersOf } from "#plan/file/index.js";
 import { isLost } from "#plan/planner/index.js";
 import { buildSnapshotWorld, evaluateFlow, type World } from "#simulate/dataplane/index.js";
@@ -26,7 +27,10 @@ interface Connection {
  * the plan loses them.
  */
 export function probePorts(ready: ReadyPlan, program: RunProgram): GateProbe | null {
-  const connections = chooseConnections(ready, program);
+  const connections = [
+    ...chooseConnections(ready, program),
+    ...(ready.plan.quorums ?? []).flatMap((quorum) => chooseOfQuorum(quorum, program)),
+  ];
   if (connections.length === 0) return null;
   return {
     baseline: connections.map((each) => cellOf(each, "any")),
@@ -61,6 +65,18 @@ function chooseConnections(
       ? []
       : portsBetween(from, node).map(({ number }) => ({ from: from.host.id, to, port: number }));
   });
+}
+
+/** Ceph takes longer than a gate to notice a closed port. Each is tried from the next member. Daemons that move listen elsewhere. */
+function chooseOfQuorum(quorum: Quorum, { hosts }: RunProgram): readonly Connection[] {
+  const members = hostsOfQuorum(quorum).filter((host) => hosts.includes(host));
+  return (quorum.movesIn === undefined ? quorum.links : []).flatMap(({ ends, ports }) =>
+    ends.flatMap(({ host, ip: to }) => {
+      const from = (host && members[members.indexOf(host) + 1]) ?? members[0];
+      if (from === undefined || to === null) return [];
+      return ports.flatMap(({ protocol, number }) => (protocol === "tcp" ? { from, to, port: number } : []));
+    }),
+  );
 }
 
 function cellOf({ from, to, port }: Connection, expected: Cell["expected"]): Cell {

@@ -1,6 +1,6 @@
 import type { HealthReading } from "#apply/engine/index.js";
 import type { Cluster, HostId } from "#model/index.js";
-import { majorityOf } from "#plan/search/index.js";
+import { majorityOf } from "#model/quorum/index.js";
 import type { MemberHealth } from "./member.js";
 import { say } from "./messages.js";
 

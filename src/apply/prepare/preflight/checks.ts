@@ -37,6 +37,7 @@ export const CHECKS: readonly PreflightRule[] = [
   networkManager,
   sshAddress,
   keepalived,
+  { name: "quorums", look: async ({ ofQuorums = [] }) => ofQuorums },
   etcdMembers,
   etcdSnapshot,
   virtualAddress,

@@ -83,6 +83,7 @@ function findProblems({ plan, states, phases, changes: byHost }: ReadyPlan): rea
     clusters,
     operator,
     sshPorts: sshPortsOf(plan),
+    quorums: plan.quorums,
     invariants: invariantsOf(plan),
     measured: measuredOf(plan),
     pods: podLifeUnder([plan.strategy ?? "live"]),

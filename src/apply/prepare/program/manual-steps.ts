@@ -1,8 +1,9 @@
 import type { ManualSteps } from "#apply/engine/index.js";
 import type { HostId, Snapshot } from "#model/index.js";
+import { hostsOfQuorum } from "#model/quorum/index.js";
 import { capitalize } from "#model/text/index.js";
 import { orderSteps, placeOf, type RunStep } from "#plan/file/index.js";
-import { type Action, instructionOf } from "#plan/steps/index.js";
+import { type Action, instructionOf, renderQuorumPhase } from "#plan/steps/index.js";
 import { expectCells, type GatePair } from "./expected-cells.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
@@ -18,11 +19,20 @@ export function findManualSteps(
   pairs: readonly GatePair[],
 ): ManualSteps | null {
   const steps = (ready.steps[index] ?? []).filter(({ isManual }) => isManual);
-  if (steps.length === 0) return null;
+  const members = (ready.plan.quorums ?? [])
+    .filter(({ movesIn }) => movesIn === index + 1)
+    .flatMap(hostsOfQuorum);
+  if (steps.length + members.length === 0) return null;
   return {
-    hosts: steps.map(({ host }) => host),
-    steps: orderSteps(steps, "forward").flatMap((step) => instruct(step, step.forward)),
-    undo: orderSteps(steps, "rollback").flatMap((step) => instruct(step, step.rollback)),
+    hosts: [...new Set([...members, ...steps.map(({ host }) => host)])],
+    steps: [
+      ...renderQuorumPhase(ready.plan, index + 1, "forward"),
+      ...orderSteps(steps, "forward").flatMap((step) => instruct(step, step.forward)),
+    ],
+    undo: [
+      ...orderSteps(steps, "rollback").flatMap((step) => instruct(step, step.rollback)),
+      ...renderQuorumPhase(ready.plan, index + 1, "rollback"),
+    ],
     expected: expectCells(afterManualSteps(ready, index), pairs),
   };
 }

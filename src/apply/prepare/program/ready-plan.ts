@@ -2,7 +2,6 @@ import {
   err,
   type Failure,
   type Host,
-  type HostId,
   ok,
   ownedPart,
   type Result,
@@ -19,7 +18,7 @@ import {
   reprovePlan,
   type Ways,
 } from "#plan/file/index.js";
-import type { HostChange, Phase } from "#plan/search/index.js";
+import { type HostChange, statesOf } from "#plan/search/index.js";
 import { renderLine, withoutPlaceholders } from "#plan/steps/index.js";
 import { MAX_SNAPSHOT_BYTES, readNamedFile } from "#workspace/index.js";
 import { say } from "./messages.js";
@@ -67,24 +66,6 @@ function parseExpected(text: string, path: string, digest: string | undefined): 
   const { plan, isIntact } = read.value;
   if (!isIntact) return err(say.alteredPlan(path));
   return plan.digest === digest ? read : err(say.otherDigest(path, digest, plan.digest));
-}
-
-function statesOf(
-  before: Snapshot,
-  phases: readonly Phase[],
-  changes: ReadonlyMap<HostId, HostChange>,
-): readonly [Snapshot, ...Snapshot[]] {
-  const states: [Snapshot, ...Snapshot[]] = [before];
-  let hosts = before.hosts;
-  for (const { steps } of phases) {
-    const moved = steps.flatMap(({ host, toStage }) => {
-      const stage = changes.get(host)?.stages[toStage];
-      return stage === undefined ? [] : [[host, stage] as const];
-    });
-    hosts = new Map([...hosts, ...moved]);
-    states.push({ hosts, segments: before.segments });
-  }
-  return states;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { QUORUM_SCRIPT } from "#formats/quorum/index.js";
 import { IS_RESOLV_CONF_GENERATED } from "#model/index.js";
 import { ASK_KUBECTL } from "./ask-kubectl.js";
 import { COPY_K3S } from "./copy-k3s.js";
@@ -26,6 +27,7 @@ const VIP = '{.env[?(@.name=="address")].value} {.env[?(@.name=="vip_address")].
  * - netplan and ifupdown2 do not always print their version, so the package is queried.
  * - NetworkManager's loaded keyfiles are copied, except for VPNs and unused Wi-Fi networks.
  * - ifupdown records active links in `/run/network/ifstate`, ifupdown2 in `ifstatenew`.
+ * - Excerpts get a path of their own, so that no plan takes one for the host's file.
  * - Other distributions set their networks in control plane flags: static pods, or the MicroK8s argument files.
  */
 export const SURVEY_SCRIPT = `
@@ -84,6 +86,10 @@ if [ ! -e /etc/NIXOS ] && [ ! -d /etc/nixos ]; then
   for file in /etc/systemd/resolved.conf /etc/systemd/resolved.conf.d/*.conf; do ! grep -qsE '^ *(DNS|Domains) *=' "$file" || copy "$file"; done
 fi
 copy /etc/pve/firewall/*.fw /etc/pve/local/host.fw
+${QUORUM_SCRIPT}
+copy_output() { ! out=$($1 2>/dev/null) || { fact file "/excerpts/$2"; fact "$out" | sed 's/^/ /'; echo; }; }
+[ ! -d /etc/corosync ] || { copy_output corosync_conf corosync.conf; copy_output ha_resources resources.cfg; }
+[ ! -d /etc/ceph ] || copy_output ceph_conf ceph.conf
 copy $(sed -n 's|^[^#]*iptables-restore[^/]*\\(/etc/[A-Za-z0-9_./-]*\\).*|\\1|p' /etc/network/interfaces /etc/network/interfaces.d/* 2>/dev/null | sort -u)
 [ ! -d /etc/nixos ] || find /etc/nixos/ -name '*.nix' 2>/dev/null | head -n 500 | while read -r file; do copy "$file"; done
 ${COPY_K3S}for file in /tmp/dhcp.leases /var/lib/misc/dnsmasq.leases; do

@@ -1,3 +1,4 @@
+import { QUORUM_SCRIPT } from "#formats/quorum/index.js";
 import { IS_RESOLV_CONF_GENERATED } from "#model/index.js";
 import { TOOL_PATH } from "../ping-script.js";
 import { CNI_SCRIPT } from "./cni.js";
@@ -135,6 +136,10 @@ case $listening in *:094D\\ *)
   show "$({ if has curl; then curl -fsS --noproxy '*' -m 2 $metrics; else http_proxy= wget -q -T 2 -O - $metrics; fi; } 2>/dev/null |
     grep -E '^etcd_(server_(has|is)_leader|network_active_peers)')" 'raw etcd' ;;
 esac
+${QUORUM_SCRIPT}
+if [ -d /etc/corosync ] || [ -d /etc/ceph ]; then
+  for part in corosync_conf ceph_conf ha_resources; do ! out=$($part 2>/dev/null) || show "$out" "file \${part%_*}.txt"; done
+fi
 ${CNI_SCRIPT}
 ${COMPONENTS_SCRIPT}
 show "$(components ask)" 'raw components'

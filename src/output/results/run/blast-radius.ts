@@ -30,9 +30,10 @@ export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
 }
 
 /** A guarded command may stop anything. */
-function describeStops({ strategy, guarded }: PlanView): readonly string[] {
+function describeStops({ strategy, guarded, quorums = [] }: PlanView): readonly string[] {
   const used = strategy ?? "live";
-  return used === "live" && guarded !== undefined ? [] : [STILL[used] ?? ""];
+  const ha = quorums.some(({ stopsHa }) => stopsHa) ? ["Proxmox HA is stopped"] : [];
+  return used === "live" && (guarded !== undefined || ha.length > 0) ? ha : [STILL[used] ?? "", ...ha];
 }
 
 function changesGateway({ operation }: Action): boolean {

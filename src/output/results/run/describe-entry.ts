@@ -41,7 +41,8 @@ export function describeEntry(
 export function nameRecord(record: string): string {
   const phase = phaseOfRecord(record);
   if (phase !== null) return `Phase ${phase}`;
-  return isServicesRecord(record) ? "Services" : "Run";
+  if (!isServicesRecord(record)) return "Run";
+  return record.includes("-ha-services") ? "Proxmox HA" : "Services";
 }
 
 function describeGateEntry(entry: Extract<NewJournalEntry, { readonly kind: "gate" }>): string {

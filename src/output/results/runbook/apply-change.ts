@@ -1,4 +1,5 @@
 import { quoted } from "#model/text/index.js";
+import { renderQuorumPhase } from "#plan/steps/index.js";
 import { listHolderFiles } from "../holder-files.js";
 import { codeBlock, escapeMarkdown, markdownItem } from "../markdown.js";
 import type { PhaseView, PlanView } from "../plan-view.js";
@@ -12,7 +13,7 @@ import { DISARM, isGuarded, isOfSettings, MINUTES_A_PHASE, renderSteps } from ".
 import { checkConnections, introduceRenumbering, renumberedServers } from "./renumbering.js";
 import { renderStart, renderStop } from "./services.js";
 import { renderSwitchSteps, renderTrial } from "./switch.js";
-import { block } from "./words.js";
+import { block, checkbox } from "./words.js";
 
 /** Step 4 of the runbook: the phases, each with its gate. */
 export function applyChange(page: RunbookPage): string {
@@ -84,6 +85,7 @@ function renderPhase(page: RunbookPage, index: number, isRenumbering: boolean): 
   const head = [`### Phase ${index + 1} of ${plan.phases.length}`, "", ...checkConnections(plan, phase)];
   const start = isRolling && !isLast ? renderStart(page, phase) : [];
   const work = [
+    ...renderQuorumPhase(plan, index + 1, "forward").map(checkbox),
     ...stop,
     ...renderSwitchSteps(plan, index, "do"),
     ...flush,

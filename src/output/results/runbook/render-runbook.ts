@@ -1,6 +1,7 @@
 import { DISTRIBUTIONS } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
 import { orderSteps, provedFilesOf } from "#plan/file/index.js";
+import { renderQuorumPhase } from "#plan/steps/index.js";
 import { escapeMarkdown } from "../markdown.js";
 import { caveatLines, hasOtherHosts, isClusterEvaluated, ONLY_OTHER_HOSTS } from "../plan-headline.js";
 import type { HostView, PhaseView, PlanView } from "../plan-view.js";
@@ -22,6 +23,7 @@ import {
 } from "./members.js";
 import { DISARM, renderRollback } from "./phase.js";
 import { listPins } from "./pins.js";
+import { concludeQuorums, prepareQuorums } from "./quorums.js";
 import { concludeRenumbering } from "./renumbering.js";
 import { clusterHealth, renderStart, renderStop } from "./services.js";
 import { renderSwitchSteps } from "./switch.js";
@@ -56,8 +58,10 @@ export function renderRunbook(plan: PlanView, facts: RunbookFacts = NO_FACTS): s
     ...(facts.warning === undefined ? [] : [`> **Warning:** ${escapeMarkdown(facts.warning)}`]),
     introduction(plan),
     ...listPins(plan),
+    ...prepareQuorums(page),
     ...(hasProof ? STEPS.map((step) => step(page)) : []),
     ...renderGuardedSteps(page),
+    ...concludeQuorums(page),
     ...(hasProof ? [rollback(page)] : []),
   ];
   return `${sections.join("\n\n")}\n`;
@@ -237,6 +241,7 @@ function rollBackPhase(page: RunbookPage, phase: PhaseView, index: number): stri
     ...loadUnits(page, phase),
     ...orderSteps(phase.steps, "rollback").map((step) => renderRollback(page, step)),
     ...renderSwitchSteps(page.plan, index, "undo"),
+    ...renderQuorumPhase(page.plan, index + 1, "rollback").map(checkbox),
     flushCaches(page),
     ...(page.plan.strategy === "rolling-stop" ? renderStart(page, phase) : []),
     ...(earlier === undefined ? [] : [ROLLBACK_GATE, measureMatrix(page, earlier)]),

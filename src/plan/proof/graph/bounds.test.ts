@@ -98,7 +98,10 @@ describe("A proof by graphs", () => {
       [router()],
       [{ ...TARGET, sysctls: { icmp_echo_ignore_all: 1 } }],
     ]);
-    const proof = prove(network, { demandOf: () => "free", connectionsOf: () => [{ port: 6443 }] });
+    const proof = prove(network, {
+      demandOf: () => "free",
+      connectionsOf: () => [{ port: { protocol: "tcp", number: 6443 } }],
+    });
     const flows = [FLOW, { ...FLOW, port: { protocol: "tcp", number: 6443 } } as const];
     expect(flows.map((flow) => proof.kind === "proved" && proof.lookup(flow)?.verdicts)).toEqual([
       ["lost-reply"],

@@ -1,11 +1,11 @@
 import type { Cluster } from "#model/index.js";
+import { majorityOf } from "#model/quorum/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import {
   findAway,
   findEtcdMembers,
   findLoneServer,
   findTightClusters,
-  majorityOf,
   type QuorumQuestion,
 } from "#plan/search/index.js";
 import { caveat } from "./messages.js";

@@ -41,7 +41,9 @@ export function listUnreadPaths(
     .sort();
   if (others.length === 0) return [];
   const read = new Set([...listOpenedFiles(start), ...listOpenedFiles(target)].map(withoutDots));
-  const unread = others.filter((path) => !read.has(path));
+  // Manual steps change these.
+  const moved = start.quorums?.found.flatMap(({ kind, target }) => (target ? `${kind}.conf` : [])) ?? [];
+  const unread = others.filter((path) => !read.has(path) && !moved.includes(path.replace(/.*\//s, "")));
   const isOwn = (path: string): boolean =>
     path.endsWith(".json") && OWN_OUTPUT.test(textOf(after.has(path) ? young : old, path) ?? "");
   return [

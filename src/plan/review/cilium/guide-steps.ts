@@ -1,5 +1,5 @@
+import { majorityOf } from "#model/quorum/index.js";
 import { quoted } from "#model/text/index.js";
-import { majorityOf } from "#plan/search/index.js";
 
 /** Manual steps for a change that has no plan. */
 export interface Guide {

@@ -1,4 +1,4 @@
-import { addTo, type Host, type HostId, type Segment, type StagedWay } from "#model/index.js";
+import { addTo, type Host, type HostId, type Segment, type Snapshot, type StagedWay } from "#model/index.js";
 import type { HostRange } from "./constraints.js";
 import type { HostChange, Phase, PhaseQuestion, RequirementOf } from "./plan.js";
 
@@ -138,4 +138,23 @@ function indexStarts(phases: readonly Phase[]): (host: HostId, offset: number) =
     for (const [phase, toStage] of steps.get(host) ?? []) starts.fill(offset + toStage, phase + 1);
     return starts;
   };
+}
+
+/** The network before the first phase, and after each. */
+export function statesOf(
+  before: Snapshot,
+  phases: readonly Phase[],
+  changes: ReadonlyMap<HostId, HostChange>,
+): readonly [Snapshot, ...Snapshot[]] {
+  const states: [Snapshot, ...Snapshot[]] = [before];
+  let hosts = before.hosts;
+  for (const { steps } of phases) {
+    const moved = steps.flatMap(({ host, toStage }) => {
+      const stage = changes.get(host)?.stages[toStage];
+      return stage === undefined ? [] : [[host, stage] as const];
+    });
+    hosts = new Map([...hosts, ...moved]);
+    states.push({ hosts, segments: before.segments });
+  }
+  return states;
 }

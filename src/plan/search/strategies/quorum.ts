@@ -7,12 +7,15 @@ import {
   isRestart,
   type Snapshot,
 } from "#model/index.js";
+import { majorityOf, type Quorum } from "#model/quorum/index.js";
 import type { HostChange, Strategy } from "../phases/plan.js";
 import { hostOfMover } from "./requirements.js";
 
 /** The parts of a change that take servers down. */
 export interface QuorumQuestion {
   readonly clusters: readonly Cluster[];
+  /** Corosync and Ceph. */
+  readonly quorums?: readonly Quorum[] | undefined;
   readonly strategy: Strategy;
   readonly changes: readonly Pick<HostChange, "host" | "operations">[];
   readonly before: Snapshot;
@@ -38,11 +41,6 @@ export function findEtcdMembers({ servers, etcd }: Cluster, { hosts }: Snapshot)
     );
   };
   return etcd?.map(({ host }) => host) ?? servers.map(({ host }) => host).filter((host) => !isBare(host));
-}
-
-/** The quorum for this many members. */
-export function majorityOf(members: number): number {
-  return Math.floor(members / 2) + 1;
 }
 
 /** The clusters in which a member is stopped or restarts while the others are a bare majority: one more failure then ends the quorum. */

@@ -27,6 +27,8 @@ export interface FlowRating {
   readonly exits: Exits["exits"] | null;
   /** What an invariant of the fleet says of the flow, else null. */
   readonly stated: "delivered" | "lost" | "free" | null;
+  /** Corosync or Ceph needs it, and they run while Kubernetes is stopped. */
+  readonly isOfQuorum?: boolean;
 }
 
 /** Rates any flow of the fleet. */
@@ -88,7 +90,12 @@ export function buildRequirements(
       if (wiringPartOf(flow.from) !== null || isOfStoppedPods(flow, strategy)) return null;
       const desired = flow.follows === undefined ? desiredOf(rate(flow)) : "delivered";
       const isDemanded = desired === "delivered" || typeof desired === "object";
-      const isFreed = isDemanded && strategy !== "live" && !isOperators(flow, members) && isHit(flow);
+      const isFreed =
+        isDemanded &&
+        strategy !== "live" &&
+        !isOperators(flow, members) &&
+        isHit(flow) &&
+        !rate(flow).isOfQuorum;
       const requirement = isFreed ? "free" : desired;
       return isAsked(flow, requirement) ? requirement : null;
     };

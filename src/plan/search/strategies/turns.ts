@@ -1,9 +1,11 @@
 import { type CutoverSpan, cutoverOf, findCutLinks } from "#model/difference/index.js";
 import { groupBy, type HostId, isOfCutover, isOfEtcd, linkOf, type Snapshot } from "#model/index.js";
+import { hostsOfQuorum } from "#model/quorum/index.js";
 import type { Precedence } from "../phases/constraints.js";
 import type { HostChange, Phase } from "../phases/plan.js";
 import { agentsAtOnce, isLeader, leaderLast } from "./batch-order.js";
 import type { QuorumQuestion } from "./quorum.js";
+import { findMemberTurn } from "./quorum-links.js";
 import { allBefore } from "./renumbering-batches.js";
 
 /** A change in which hosts may have to take turns. */
@@ -26,6 +28,7 @@ const GROWTH = 4;
  */
 export function orderTurns(question: TurnQuestion): readonly Precedence[] {
   const stopped = new Set(question.strategy === "rolling-stop" ? listNodes(question) : []);
+  for (const member of question.quorums?.flatMap(hostsOfQuorum) ?? []) stopped.delete(member);
   const turns = listTurns(question).filter(({ host }) => !stopped.has(host));
   if (turns.length < 2) return [];
   const voters = new Set(quorumsOf(question).flat());
@@ -48,7 +51,7 @@ export function orderTurns(question: TurnQuestion): readonly Precedence[] {
 export function checkTurns(question: TurnQuestion & { readonly phases: readonly Phase[] }): string | null {
   const turns = new Map(listTurns(question).map((turn) => [turn.host, turn]));
   if (turns.size === 0) return null;
-  const untrue = [...turns.values()].find((turn) => !isTrueCutover(turn));
+  const untrue = [...turns.values()].find(({ change }) => !isTrueCutover(change));
   if (untrue !== undefined) return `The cutover of \`${untrue.host}\` is not one batch around a gap`;
   const quorums = quorumsOf(question);
   const stoppable = question.strategy === "rolling-stop" ? question.clusters : [];
@@ -71,10 +74,14 @@ export function checkTurns(question: TurnQuestion & { readonly phases: readonly 
   return null;
 }
 
-function listTurns({ changes }: TurnQuestion): readonly Turn[] {
+function listTurns({ changes, quorums = [] }: TurnQuestion): readonly Turn[] {
   return changes.flatMap((change) => {
-    const span = cutoverOf(change);
-    return span === null ? [] : { ...span, host: change.host, change };
+    const spans = [cutoverOf(change), findMemberTurn(change, quorums)].filter((span) => span !== null);
+    const [from, to] = [
+      Math.min(...spans.map((span) => span.from)),
+      Math.max(...spans.map((span) => span.to)),
+    ];
+    return spans.length === 0 ? [] : { from, to, host: change.host, change };
   });
 }
 
@@ -83,11 +90,12 @@ function listNodes({ clusters }: TurnQuestion): readonly HostId[] {
 }
 
 /** Sets of hosts of which only one may be cut off at a time. */
-function quorumsOf({ clusters, before }: TurnQuestion): readonly (readonly HostId[])[] {
-  return clusters.map(({ servers }) => {
-    const members = servers.map(({ host }) => host);
-    return [...new Set([...members, ...findHypervisors(before, members)])];
-  });
+function quorumsOf({ clusters, quorums = [], before }: TurnQuestion): readonly (readonly HostId[])[] {
+  const all = [
+    ...clusters.map(({ servers }) => servers.map(({ host }) => host)),
+    ...quorums.map(hostsOfQuorum),
+  ];
+  return all.map((members) => [...new Set([...members, ...findHypervisors(before, members)])]);
 }
 
 /** The hosts that may have one of these as a guest: a bridge has learnt it on a port without a cable, or joins two segments. */
@@ -110,7 +118,10 @@ function findHypervisors({ hosts, segments }: Snapshot, guests: readonly HostId[
 }
 
 /** The proof forgives losses in a cutover, so a file must not call anything else one. */
-function isTrueCutover({ change: { operations, stages }, from, to }: Turn): boolean {
+function isTrueCutover(change: HostChange): boolean {
+  const span = cutoverOf(change);
+  if (span === null) return true;
+  const [{ operations, stages }, { from, to }] = [change, span];
   const marks = operations.slice(from, to).flatMap((each) => {
     return isOfCutover(each) || isOfEtcd(each) || each.kind === "owner-acts" ? each.kind : [];
   });

@@ -1,9 +1,9 @@
-import type { Flow, HostId } from "#model/index.js";
+import type { Flow, HostId, ServicePort } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { FlowKind, FoldedFlows } from "./fold.js";
 
-/** The TCP ports to check between the ends of a flow, from its host or one of its pods. Must not distinguish hosts of one class. */
-export type ConnectionsOf = (flow: Flow) => readonly { readonly port: number; readonly pod?: IPv4 }[];
+/** The ports to check between the ends of a flow, from its host or one of its pods. Must not distinguish hosts of one class. */
+export type ConnectionsOf = (flow: Flow) => readonly { readonly port: ServicePort; readonly pod?: IPv4 }[];
 
 /** Adds those connections to the flows, because firewall rules may treat them differently from a ping. */
 export function addConnections<D>(
@@ -12,8 +12,7 @@ export function addConnections<D>(
   requirementOf: (flow: Flow) => D | null,
 ): FoldedFlows<D> {
   const twinsOf = (kind: FlowKind<D>): readonly FlowKind<D>[] =>
-    (kind.flow.size === undefined ? connectionsOf(kind.flow) : []).flatMap((connection) => {
-      const packets = { ...connection, port: { protocol: "tcp", number: connection.port } } as const;
+    (kind.flow.size === undefined ? connectionsOf(kind.flow) : []).flatMap((packets) => {
       const flow = { ...kind.flow, ...packets };
       const demand = requirementOf(flow);
       return demand === null ? [] : [{ ...kind, flow, key: { ...kind.key, ...packets }, demand }];

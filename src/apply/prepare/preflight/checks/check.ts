@@ -26,6 +26,8 @@ export interface PreflightContext {
   readonly gatewaySwaps?: readonly GatewaySwap[];
   /** Missing: none. */
   readonly guardedSteps?: readonly GuardedStep[];
+  /** What was found when corosync and Ceph were asked. Missing: nothing. */
+  readonly ofQuorums?: readonly PreflightFinding[];
   /** A local directory with the new configuration; null for a git revision, or if nothing is written. */
   readonly configurationFolder: string | null;
   /** Milliseconds since 1970 of this machine. */

@@ -1,0 +1,97 @@
+import { z } from "zod";
+import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import { type HostId, tryParseJson } from "#model/index.js";
+import type { Quorum } from "#model/quorum/index.js";
+import { say } from "./messages.js";
+
+/** What one member says of its cluster. */
+export interface QuorumStatus {
+  readonly host: HostId;
+  readonly votes: number;
+  /** `ring` is set for a link of corosync. */
+  readonly down: readonly { readonly id: string; readonly message: string; readonly ring?: string }[];
+  /** Those that its daemons listen on. */
+  readonly addresses: readonly string[];
+}
+
+/** Without quorum, `ceph` would wait for minutes. */
+const SCRIPTS = {
+  corosync: "corosync-quorumtool -s; corosync-cfgtool -s",
+  ceph: 'ask() { timeout 10 ceph --connect-timeout 5 --format json "$@"; }; ask quorum_status && echo && ask osd dump',
+};
+const TIMEOUT_MS = 25_000;
+
+/** The answers of those hosts that give one. Never throws. */
+export async function askQuorum(
+  sessionOf: SessionOf,
+  kind: Quorum["kind"],
+  hosts: readonly HostId[],
+): Promise<readonly QuorumStatus[]> {
+  const question = { script: `${TOOL_PATH}\n${SCRIPTS[kind]}`, words: [], timeoutMs: TIMEOUT_MS };
+  const answers = await inParallel(hosts, 16, async (host) => {
+    const answer = await askHost(sessionOf, host, question);
+    return answer.ok ? (kind === "ceph" ? parseCeph : parseCorosync)(host, answer.value.stdout) : null;
+  });
+  return answers.filter((status) => status !== null);
+}
+
+function parseCorosync(host: HostId, text: string): QuorumStatus | null {
+  const [, quorate] = /^Quorate: +(Yes|No)/m.exec(text) ?? [];
+  if (quorate === undefined) return null;
+  const links = text
+    .split(/^LINK ID /m)
+    .slice(1)
+    .flatMap((part) => {
+      const ring = part.charAt(0);
+      return [
+        ...part.matchAll(/nodeid:? +(\d+):\s+(?:disconnected|link enabled:\d\s+link connected:0)/g),
+      ].map(([, node = ""]) => ({
+        id: `${host}/${ring}/${node}`,
+        ring,
+        message: say.linkDown(host, ring, node),
+      }));
+    });
+  return {
+    host,
+    votes: Number(/^Total votes: +(\d+)/m.exec(text)?.[1] ?? 0),
+    down: [...(quorate === "Yes" ? [] : [{ id: host, message: say.notQuorate(host) }]), ...links],
+    addresses: [...text.matchAll(/^\taddr\t= (\S+)/gm)].map(([, address = ""]) => address),
+  };
+}
+
+const cephAnswers = z.tuple([
+  z.object({
+    quorum_names: z.array(z.string()),
+    monmap: z.object({ mons: z.array(z.object({ name: z.string(), addr: z.string() })) }),
+  }),
+  z.object({
+    osds: z.array(
+      z.object({ osd: z.number(), up: z.number(), public_addr: z.string(), cluster_addr: z.string() }),
+    ),
+  }),
+]);
+
+function parseCeph(host: HostId, text: string): QuorumStatus | null {
+  const parsed = cephAnswers.safeParse(
+    text
+      .split("\n")
+      .filter((line) => line.startsWith("{"))
+      .map(tryParseJson),
+  );
+  if (!parsed.success) return null;
+  const [{ quorum_names: voters, monmap }, { osds }] = parsed.data;
+  const down = [
+    ...monmap.mons.flatMap(({ name }) => (voters.includes(name) ? [] : `mon.${name}`)),
+    ...osds.flatMap(({ osd, up }) => (up ? [] : `osd.${osd}`)),
+  ];
+  const sockets = [
+    ...monmap.mons.map(({ addr }) => addr),
+    ...osds.flatMap((osd) => (osd.up ? [osd.public_addr, osd.cluster_addr] : [])),
+  ];
+  return {
+    host,
+    votes: voters.length,
+    down: down.map((id) => ({ id, message: say.daemonDown(id) })),
+    addresses: sockets.flatMap((socket) => /\d+(?:\.\d+){3}/.exec(socket)?.[0] ?? []),
+  };
+}
