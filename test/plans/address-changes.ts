@@ -186,6 +186,7 @@ function setStorageMtu(
 ): ReturnType<ChangeKind> {
   const links = linksOn(hosts, "storage");
   if (links.every((link) => (link.mtu ?? 1500) === mtu)) return null;
-  for (const link of links) link.mtu = mtu;
-  return { safety, entries: [{ hosts: namesOf(hosts), link: "eth4", mtu }] };
+  for (const host of hosts) for (const link of linksOn([host], "storage")) setMtu(host, link, mtu);
+  const link = [...new Set(links.flatMap(({ name, lower }) => [name, ...lower]))];
+  return { safety, entries: [{ hosts: namesOf(hosts), link, mtu }] };
 }

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { randomSource } from "../lab/random-source.js";
-import { type Case, hasBondsOrVlans } from "./case.js";
+import { type Case, hasBondsOrVlans, hasKnownOrder } from "./case.js";
 import { type Files, openSite, readFiles, type Verdict, writeFiles } from "./evaluate.js";
 import type { BenchOf, Jobs } from "./jobs.js";
 import { randomChanges } from "./random-changes.js";
@@ -96,7 +96,7 @@ export function saveCase({ change, violations, files }: Tried, folder: string): 
 
 /** A violation, or a safe change without a plan. */
 export function isFinding({ violations, change, answer }: Omit<Tried, "files">): boolean {
-  return violations.length > 0 || (change.safety === "safe" && answer !== "proved");
+  return violations.length > 0 || (hasKnownOrder(change) && answer !== "proved");
 }
 
 export function needsFullKernel({ before, after }: Case): boolean {

@@ -24,7 +24,15 @@ const host = z.strictObject({
   /** What reads its files; a device has none. */
   tool: z.enum(["ifupdown", "ifupdown2", "networkd", "netplan", "device"]),
   hasBusybox: z.boolean().exactOptional(),
-  ports: z.array(z.strictObject({ name: z.string(), segment: z.string(), mac: z.string() })),
+  /** `vlan` makes it an access port. */
+  ports: z.array(
+    z.strictObject({
+      name: z.string(),
+      segment: z.string(),
+      mac: z.string(),
+      vlan: z.number().exactOptional(),
+    }),
+  ),
   links: z.array(link),
   /** No file names them. Each talks to the other guests of its VLAN, and to a neighbour at the switch. */
   guests: z.array(
@@ -52,10 +60,11 @@ export const caseSchema = z.strictObject({
   note: z.string().exactOptional(),
   kind: z.string(),
   /**
-   * Known by construction. `safe`: some order keeps every flow, except open connections of a removed address. `disruptive`: the target
-   * works, but the change may need a gap. `unsafe`: the target breaks a flow on most sites. The probes decide, not this label.
+   * Known by construction. `safe`: some order keeps every flow, except open connections of a removed address. `cutover`: the same,
+   * but for one batch on each host. `disruptive`: the target works, but the change may need a gap. `unsafe`: the target breaks a flow on
+   * most sites. The probes decide, not this label.
    */
-  safety: z.enum(["safe", "disruptive", "unsafe"]),
+  safety: z.enum(["safe", "cutover", "disruptive", "unsafe"]),
   before: site,
   after: site,
   /** The entries of a change file that says the same; without them the files are edited. */
@@ -79,11 +88,22 @@ export type Route = Link["routes"][number];
 
 /** Whether the site needs the full kernel. */
 export function hasBondsOrVlans({ hosts }: Site): boolean {
-  return hosts.some(({ links }) =>
-    links.some(
-      ({ kind, options }) => kind === "bond" || kind === "vlan" || options?.["vlan-aware"] === "yes",
-    ),
+  return hosts.some(
+    ({ links, ports }) =>
+      ports.some(({ vlan }) => vlan !== undefined) ||
+      links.some(
+        ({ kind, options }) => kind === "bond" || kind === "vlan" || options?.["vlan-aware"] === "yes",
+      ),
   );
+}
+
+/** Whether the planner has no excuse for refusing it. */
+export function hasKnownOrder({ safety }: Case): boolean {
+  return safety === "safe" || safety === "cutover";
+}
+
+export function vlansOn({ links }: Host, { name }: Link): readonly Link[] {
+  return links.filter(({ kind, lower }) => kind === "vlan" && lower.includes(name));
 }
 
 export function nodesOf(site: Site): readonly Host[] {

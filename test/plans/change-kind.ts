@@ -1,5 +1,5 @@
 import type { RandomSource } from "../lab/random-source.js";
-import { type Case, type Host, isIPv6, type Link, withoutLength } from "./case.js";
+import { type Case, type Host, isIPv6, type Link, vlansOn, withoutLength } from "./case.js";
 
 /** What a kind of change works on: a copy of the site, which it edits in place. */
 export interface Draft {
@@ -55,8 +55,7 @@ export function setGateway(link: Link, via: string | null): void {
  */
 export function setMtu(host: Host, link: Link, mtu: number): void {
   link.mtu = mtu;
-  const vlans = host.links.filter(({ kind, lower }) => kind === "vlan" && lower.includes(link.name));
-  for (const vlan of host.tool === "ifupdown2" ? vlans : []) vlan.mtu = mtu;
+  for (const vlan of host.tool === "ifupdown2" ? vlansOn(host, link) : []) vlan.mtu = mtu;
   for (const lower of host.links.filter(({ name }) => link.lower.includes(name))) setMtu(host, lower, mtu);
 }
 

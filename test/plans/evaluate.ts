@@ -5,15 +5,15 @@ import { z } from "zod";
 import type { collectSnapshot } from "#hosts/collect/index.js";
 import { randomSource } from "../lab/random-source.js";
 import { type Case, isInside, managedHosts, type Site } from "./case.js";
-import { candidateFlows, type Flow, leftToApply, protectedFlows } from "./flows.js";
+import { addedFlows, candidateFlows, type Flow, leftToApply, protectedFlows } from "./flows.js";
 import { addressesOf, type HostState } from "./host-state.js";
 import type { Kernel } from "./kernel.js";
-import { machinesOf, type Roots, SERVICE, withGuests } from "./machines.js";
+import { machinesOf, type Roots, SERVICE, trunkOf, withGuests } from "./machines.js";
 import { type Plan, planSchema } from "./plan-file.js";
 import type { Planner } from "./planner.js";
 import { buildScript } from "./script.js";
 import { renderFleet, renderTree } from "./site-files.js";
-import { findViolations, type Violation } from "./violations.js";
+import { findUnasked, findViolations, type Violation } from "./violations.js";
 
 /** One job's test equipment. `folder` contains the files of its current case. */
 export interface Bench {
@@ -51,47 +51,66 @@ const offerSchema = z.object({
 export async function openSite(site: Site, bench: Bench): Promise<(change: Case) => Promise<Verdict>> {
   const { kernel, folder, roots } = bench;
   const tree = renderTree(site);
-  const boot = (): Promise<Readonly<Record<string, HostState>>> => kernel.boot(machinesOf(site, tree, roots));
+  const boot = (): Promise<Readonly<Record<string, HostState>>> =>
+    kernel.boot(machinesOf(site, tree, roots), trunkOf(site));
   let before = await boot();
   let isRestored = true;
   const working = await findWorking(site, kernel);
   rmSync(folder, { recursive: true, force: true });
   writeFiles(join(folder, "before"), tree);
   writeFiles(join(folder, "snapshot"), await collect(site, bench));
-  const coldStarts = new Map<string, HostState | undefined>();
+  const coldStart = buildColdStart(tree, bench);
 
   return async (change) => {
     const planned = await findPlan(change, bench);
     if (!("plan" in planned)) return planned;
     const target = readFiles(join(folder, "after"));
-    const after = { ...before };
-    for (const host of managedHosts(change.after)) {
-      const filesOf = (files: Files): string =>
-        JSON.stringify(
-          Object.entries(files)
-            .filter(([path]) => path.startsWith(`${host.name}/`))
-            .sort(),
-        );
-      const key = filesOf(target);
-      if (key === filesOf(tree)) continue;
-      const machines = withGuests(host, { site: change.after, tree: target, roots });
-      if (!coldStarts.has(key)) coldStarts.set(key, (await kernel.coldStart(machines))[host.name]);
-      Object.assign(after, { [host.name]: coldStarts.get(key) });
-    }
+    const after = { ...before, ...(await coldStart(change.after, target)) };
     if (!isRestored) before = await boot();
     const addresses = new Map(Object.entries(after).map(([name, state]) => [name, addressesOf(state)]));
     const freed = [...planned.freed, ...leftToApply(change.after, planned.plan)];
     const flows = {
       kept: protectedFlows(working, { freed }, addresses),
       working,
+      added: addedFlows(change),
       hosts: Object.keys(before),
     };
     const script = buildScript(planned.plan, flows, randomSource(change.order));
     isRestored = false;
     const played = await kernel.play(script.flows, script.actions);
-    const violations = findViolations(script, played, { before, after, target });
+    const violations = [
+      ...findViolations(script, played, { before, after, target }),
+      ...findUnasked(change, planned.plan, after),
+    ];
     isRestored = !violations.some(({ spoilsSite }) => spoilsSite);
     return { answer: planned.plan.result, why: "", isExecuted: true, violations };
+  };
+}
+
+/** The function gives the states of the hosts whose files differ from `tree`. The same files are started only once. */
+function buildColdStart(tree: Files, { kernel, roots }: Bench) {
+  const known = new Map<string, HostState>();
+  const filesOf = (name: string, files: Files): string =>
+    JSON.stringify(
+      Object.entries(files)
+        .filter(([path]) => path.startsWith(`${name}/`))
+        .sort(),
+    );
+  return async (site: Site, target: Files): Promise<Readonly<Record<string, HostState>>> => {
+    const changed = managedHosts(site).filter(({ name }) => filesOf(name, target) !== filesOf(name, tree));
+    const machines = changed
+      .filter(({ name }) => !known.has(filesOf(name, target)))
+      .flatMap((host) => withGuests(host, { site, tree: target, roots }))
+      // Of guests only their ports matter here, and each command costs a process.
+      .map((machine) => (machine.tool === undefined ? { ...machine, commands: [] } : machine));
+    const started = machines.length === 0 ? {} : await kernel.coldStart(machines);
+    for (const [name, state] of Object.entries(started)) known.set(filesOf(name, target), state);
+    return Object.fromEntries(
+      changed.flatMap(({ name }) => {
+        const state = known.get(filesOf(name, target));
+        return state === undefined ? [] : [[name, state]];
+      }),
+    );
   };
 }
 
@@ -158,6 +177,7 @@ async function findPlan(change: Case, bench: Bench): Promise<Planned> {
   if (printed === null) return withoutPlan("out-of-time", "");
   writeFileSync(at("plan.json"), printed.stdout);
   if (printed.code === 0) {
+    if (JSON.parse(printed.stdout).result === "guarded") return withoutPlan("guarded", "");
     const edited =
       change.entries === undefined
         ? printed

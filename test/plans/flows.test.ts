@@ -10,7 +10,15 @@ const service: Flow = { ...ping, from: "b", to: "services", address: "10.43.0.1"
 function planWith(rest: Partial<Plan>): Plan {
   const phaseOf = (host: string) => ({ steps: [{ host, operations: [], revert: [] }], expected: [] });
   return {
-    ...{ result: "proved", strategy: "live", operator: null, caveats: [], gaps: [], ipv6: [] },
+    ...{
+      result: "proved",
+      strategy: "live",
+      operator: null,
+      caveats: [],
+      gaps: [],
+      ipv6: [],
+      switchSteps: [],
+    },
     clusters: [{ servers: ["b"], agents: ["c"] }],
     phases: ["c", "b", "c"].map(phaseOf),
     ...rest,

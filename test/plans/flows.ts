@@ -1,4 +1,13 @@
-import { type Case, type Host, isInside, isIPv6, nodesOf, type Site, withoutLength } from "./case.js";
+import {
+  type Case,
+  type Host,
+  hasKnownOrder,
+  isInside,
+  isIPv6,
+  nodesOf,
+  type Site,
+  withoutLength,
+} from "./case.js";
 import { guestAddress, INTERNET, neighbourName, podAddress, SERVICE } from "./machines.js";
 import type { Plan } from "./plan-file.js";
 
@@ -9,8 +18,11 @@ export interface Flow {
   /** null: whichever address it has at the time. */
   readonly address: string | null;
   readonly version: 4 | 6;
-  /** A ping; a new TCP connection with full-size packets; the same over one that stays open; whether there is a route. */
-  readonly probe: "small" | "full" | "open" | "route";
+  /** A ping; a new TCP connection with full-size packets; the same over one that stays open; whether there is a route; ARP on `link`. */
+  readonly probe: "small" | "full" | "open" | "route" | "arp";
+  readonly link?: string;
+  /** Addresses that do not count for a flow without an address. */
+  readonly except?: readonly string[];
   /** Where an `open` flow comes from. */
   readonly source?: string;
 }
@@ -83,6 +95,15 @@ export function protectedFlows(
   return [...new Map(following.map((flow) => [JSON.stringify(flow), flow])).values()];
 }
 
+/** The flows to new IPv4 addresses, which must work at the end of a change that is known to be good. */
+export function addedFlows(change: Case): readonly Flow[] {
+  const [old, all] = [change.before, change.after].map(({ hosts }) => hosts.flatMap(addressesOf));
+  const added = all?.filter((address) => !isIPv6(address) && !old?.includes(address));
+  return candidateFlows(change.after).filter(
+    ({ address }) => hasKnownOrder(change) && added?.includes(address ?? ""),
+  );
+}
+
 /** No snapshot says whether a gateway outside the fleet exists. The plan has to say so, and `apply` pings it before the change. */
 export function leftToApply({ hosts }: Site, { caveats }: Pick<Plan, "caveats">): Case["freed"] {
   if (!caveats.some(({ kind }) => kind === "outside")) return [];
@@ -113,10 +134,20 @@ export function isExcused(flow: Flow, plan: Plan, phase: number): boolean {
   return phases.some(isStopped) || plan.gaps.some((gap) => isInGap(flow, gap, phase));
 }
 
+/** A cutover's gap excuses only flows of its hosts, and only while they are in their batch. */
+export function isCutOff(flow: Flow, { gaps }: Plan, phase: number, inBatch: readonly string[]): boolean {
+  const declared = gaps.flatMap((gap) => (gap.cause === "cutover" && gap.phase === phase ? gap.hosts : []));
+  return inBatch.some((host) => declared.includes(host) && endsAt(flow, host));
+}
+
 export function describeFlow({ from, to, address, version, probe }: Flow): string {
-  const what = { small: "ping", full: "full-size packets", open: "the open connection", route: "the route" }[
-    probe
-  ];
+  const what = {
+    small: "ping",
+    full: "full-size packets",
+    open: "the open connection",
+    route: "the route",
+    arp: "ARP",
+  }[probe];
   return `${what} from ${from} to ${to} (${address ?? `any IPv${version} address`})`;
 }
 
@@ -136,6 +167,8 @@ export function subjectOf({ from, to, address, version, probe }: Flow): string {
 function isInGap(flow: Flow, gap: Plan["gaps"][number], phase: number): boolean {
   const hasBegun = gap.phase !== null && gap.phase <= phase;
   if (!hasBegun || !gap.hosts.some((host) => endsAt(flow, host))) return false;
+  if (gap.cause === "cutover") return false;
+  if (gap.cause === "cutover-pods" && !subjectOf(flow).startsWith("pod")) return false;
   if (gap.cause === "guests-cut-off" && !subjectOf(flow).startsWith("guest")) return false;
   if (gap.cause === "pods-keep-mtu" && !/^pod-(full|open)$/.test(subjectOf(flow))) return false;
   const isNamed =

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { compareStates, type HostState } from "./host-state.js";
 
-function withBond(attributes: object, rest: object = {}): HostState {
+function withBond(attributes: Record<string, unknown>, rest: object = {}): HostState {
   const link = {
     ifname: "bond0",
     addr_info: [],

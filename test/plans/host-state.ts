@@ -7,6 +7,7 @@ export const hostStateSchema = z.object({
   links: z.array(
     z.looseObject({
       ifname: z.string(),
+      linkinfo: z.looseObject({ info_data: attributes.optional() }).optional(),
       addr_info: z.array(z.looseObject({ local: z.string(), prefixlen: z.number(), scope: z.string() })),
     }),
   ),

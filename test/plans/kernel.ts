@@ -36,7 +36,7 @@ type States = Readonly<Record<string, HostState>>;
 /** A worker under one kernel, with at most one site. It takes one request at a time. */
 export interface Kernel {
   /** Starts a site in place of the one before; gives the states that the tools left. */
-  readonly boot: (machines: readonly Machine[]) => Promise<States>;
+  readonly boot: (machines: readonly Machine[], trunk: readonly number[] | null) => Promise<States>;
   /** The same for short-lived machines, alongside the site. */
   readonly coldStart: (machines: readonly Machine[]) => Promise<States>;
   readonly run: (host: string, words: readonly string[]) => Promise<z.infer<typeof ran>>;
@@ -66,7 +66,7 @@ export function openKernel(folder: string, fullKernelCpu: number | null): Kernel
     env: {
       ...process.env,
       FULL_KERNEL_SHARE: folder,
-      FULL_KERNEL_CPU: `${fullKernelCpu}`,
+      FULL_KERNEL_CPU: `${Number(process.env["FULL_KERNEL_CPU"] ?? 0) + (fullKernelCpu ?? 0)}`,
       FULL_KERNEL_TIMEOUT: "86400",
     },
   });
@@ -89,7 +89,7 @@ export function openKernel(folder: string, fullKernelCpu: number | null): Kernel
     return value;
   };
   return {
-    boot: async (machines) => states.parse(await ask({ do: "boot", machines })),
+    boot: async (machines, trunk) => states.parse(await ask({ do: "boot", machines, trunk })),
     coldStart: async (machines) => states.parse(await ask({ do: "cold_start", machines })),
     run: async (host, words) => ran.parse(await ask({ do: "run", host, words })),
     play: async (flows, actions) => played.parse(await ask({ do: "play", flows, actions })),

@@ -1,8 +1,8 @@
-import { type Host, type Link, linkOn, newLink } from "./case.js";
+import { type Host, type Link, linkOn, newLink, vlansOn } from "./case.js";
 import { type ChangeKind, type Draft, freeing, type Made, numberOf } from "./change-kind.js";
 import { BRIDGE_OPTIONS, bondOptions, stack } from "./random-site.js";
 
-/** Changes of bridges. A change file cannot express them, so their files are edited. */
+/** Changes of bridges, as edited files. */
 export const BRIDGE_CHANGES: Readonly<Record<string, ChangeKind>> = {
   // No flow uses the new links.
   "new-bridge": ({ some }) => {
@@ -25,7 +25,7 @@ export const BRIDGE_CHANGES: Readonly<Record<string, ChangeKind>> = {
   },
   "into-bridge": (draft) => {
     const { host, lan, site } = draft;
-    if (lan.kind === "bridge" || host.hasBusybox || hasVlanOn(host, lan)) return null;
+    if (lan.kind === "bridge" || host.hasBusybox || vlansOn(host, lan).length > 0) return null;
     if (host.role === "node" && site.cluster?.distribution !== "k3s") return null;
     stack(host, lan, { name: "br0", kind: "bridge", options: BRIDGE_OPTIONS, ...macOf(host) });
     return awayForAMoment(draft);
@@ -33,7 +33,7 @@ export const BRIDGE_CHANGES: Readonly<Record<string, ChangeKind>> = {
   // No flow is exempted: temporary settings can route the storage network over the LAN meanwhile.
   "storage-into-bridge": ({ host }) => {
     const storage = linkOn(host, "storage");
-    if (storage === undefined || host.hasBusybox) return null;
+    if (storage?.kind !== "ethernet" || host.hasBusybox) return null;
     const mac = host.ports.find(({ name }) => name === storage.name)?.mac;
     stack(host, storage, { name: "br2", kind: "bridge", options: BRIDGE_OPTIONS, ...(mac && { mac }) });
     return { safety: "disruptive", strategy: "live" };
@@ -48,7 +48,7 @@ export const BRIDGE_CHANGES: Readonly<Record<string, ChangeKind>> = {
   },
   // The guests have to move, and no file knows them.
   "rename-bridge": (draft) => {
-    if (draft.lan.kind !== "bridge") return null;
+    if (draft.lan.kind !== "bridge" || vlansOn(draft.host, draft.lan).length > 0) return null;
     draft.lan.name = "vmbr1";
     for (const guest of draft.host.guests) guest.bridge = "vmbr1";
     return awayForAMoment(draft);
@@ -56,7 +56,7 @@ export const BRIDGE_CHANGES: Readonly<Record<string, ChangeKind>> = {
   "remove-bridge": (draft) => {
     const { host, lan } = draft;
     const port = host.links.find(({ name }) => lan.lower.includes(name));
-    if (lan.kind !== "bridge" || port === undefined) return null;
+    if (lan.kind !== "bridge" || port === undefined || vlansOn(host, lan).length > 0) return null;
     Object.assign(port, { network: "lan", addresses: lan.addresses, routes: lan.routes });
     host.links = host.links.filter((link) => link !== lan);
     host.guests = [];
@@ -68,7 +68,7 @@ export const BRIDGE_CHANGES: Readonly<Record<string, ChangeKind>> = {
 export const BOND_AND_VLAN_CHANGES: Readonly<Record<string, ChangeKind>> = {
   // No flow uses the new links.
   "new-bond": ({ host, random }) => {
-    if (host.links.some(({ name }) => name === "eth3")) return null;
+    if (host.links.some(({ name }) => name === "eth2" || name === "eth3")) return null;
     const balanced = { mode: "balance-xor", miimon: "100", "xmit-hash-policy": "layer3+4" };
     const options = random.chance(0.3) ? balanced : bondOptions(random);
     addSpare(host, { name: "bond1", kind: "bond", lower: ["eth2", "eth3"], options });
@@ -87,40 +87,6 @@ export const BOND_AND_VLAN_CHANGES: Readonly<Record<string, ChangeKind>> = {
     bond.lower = ["eth0"];
     return { safety: "disruptive" };
   },
-  "into-bond": (draft) => {
-    const { host, lan, random } = draft;
-    const port = host.links.find(({ name }) => name === "eth0");
-    if (port === undefined || host.links.some(({ kind }) => kind === "bond") || hasVlanOn(host, port))
-      return null;
-    host.links.unshift(newLink("eth1"));
-    const bond = {
-      name: "bond0",
-      kind: "bond" as const,
-      lower: ["eth0", "eth1"],
-      options: bondOptions(random),
-    };
-    if (lan === port) stack(host, port, bond);
-    else {
-      host.links.splice(host.links.indexOf(lan), 0, newLink("bond0", bond));
-      lan.lower = ["bond0"];
-    }
-    return awayForAMoment(draft);
-  },
-  // No flow uses the new links.
-  "new-vlan": ({ some }) => {
-    for (const host of some) {
-      const lan = linkOn(host, "lan") ?? newLink("eth0");
-      const addresses = [`10.50.0.${numberOf(lan)}/24`];
-      host.links.push(newLink(`${lan.name}.50`, { kind: "vlan", lower: [lan.name], vlan: 50, addresses }));
-    }
-    return { safety: "safe" };
-  },
-  // Any order: the hosts keep the LAN.
-  "remove-vlan": ({ servers }) => {
-    if (vlansOf(servers).length === 0) return null;
-    for (const host of servers) host.links = host.links.filter(({ kind }) => kind !== "vlan");
-    return { safety: "safe" };
-  },
   "other-vlan-id": ({ servers }) => {
     const vlans = vlansOf(servers);
     for (const link of vlans) Object.assign(link, { name: link.name.replace(/40$/, "41"), vlan: 41 });
@@ -131,13 +97,6 @@ export const BOND_AND_VLAN_CHANGES: Readonly<Record<string, ChangeKind>> = {
     if (link === undefined || other === undefined) return null;
     Object.assign(link, { name: link.name.replace(/40$/, "41"), vlan: 41 });
     return { safety: "unsafe" };
-  },
-  "vlan-aware": (draft) => {
-    const { host, lan, random } = draft;
-    if (lan.kind !== "bridge" || host.tool !== "ifupdown2" || lan.options?.["vlan-aware"] === "yes")
-      return null;
-    lan.options = { ...lan.options, "vlan-aware": "yes", vids: "2-100" };
-    return random.chance(0.5) ? awayForAMoment(draft) : { safety: "safe" };
   },
   // The uplink no longer carries the VLAN of a guest.
   "fewer-bridge-vlans": ({ lan }) => {
@@ -165,10 +124,6 @@ function awayForAMoment({ host, site }: Draft): Made {
 
 function macOf({ ports }: Host): Pick<Link, "mac"> {
   return ports[0] === undefined ? {} : { mac: ports[0].mac };
-}
-
-function hasVlanOn({ links }: Host, { name }: Link): boolean {
-  return links.some(({ kind, lower }) => kind === "vlan" && lower.includes(name));
 }
 
 function vlansOf(hosts: readonly Host[]): readonly Link[] {

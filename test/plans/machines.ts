@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { type Host, nodesOf, type Site } from "./case.js";
+import { type Host, hasBondsOrVlans, nodesOf, type Site } from "./case.js";
 import { PLATFORMS } from "./site-files.js";
 
 /** The lab's Debian root, and a layer with ifupdown, which that root lacks because it has ifupdown2. */
@@ -13,7 +13,7 @@ export interface Machine {
   readonly name: string;
   readonly forwards: boolean;
   readonly ports: readonly ({ name: string; mac: string } & (
-    | { segment: string }
+    | { segment: string; vlan?: number }
     | { host: string; link: string }
   ))[];
   /** Run after the cold start. */
@@ -57,6 +57,14 @@ export function machinesOf(
     ...(hasWan ? [internet()] : []),
     ...[...vlans].map(neighbour),
   ];
+}
+
+/** The VLANs that the switch carries from the start; others need a step of the plan. null: it cannot filter under this kernel. */
+export function trunkOf(site: Site): readonly number[] | null {
+  const tags = site.hosts.flatMap(({ links, guests }) =>
+    [...links, ...guests].flatMap(({ vlan }) => vlan ?? []),
+  );
+  return hasBondsOrVlans(site) ? [...new Set(tags)] : null;
 }
 
 /** A host, followed by its guests. */

@@ -14,7 +14,7 @@ const USAGE = `Executes proved plans of random changes on real kernels. It needs
   --full N          how many of them with bonds or VLANs (default: a fifth)
   --seed S          default: from the clock
   --jobs J          sites at a time (default: two for each processor)
-  --only KIND       only changes of this kind; may be repeated
+  --only KIND       only changes of this kind, or of all in \`layer2\`; may be repeated
   --checkout DIR    judge the planner of another built checkout
   --plan-seconds T  processor time for one plan (default 6)
   --keep DIR        where violations and safe changes without a plan are saved

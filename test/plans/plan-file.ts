@@ -30,9 +30,34 @@ export const planSchema = z.object({
           revert: commands,
         }),
       ),
-      expected: z.array(z.object({ from: z.string(), to: z.string(), after: z.array(z.string()) })),
+      expected: z.array(
+        z.object({
+          from: z.string(),
+          to: z.string(),
+          during: z.array(z.string()).default([]),
+          after: z.array(z.string()),
+        }),
+      ),
     }),
   ),
+  switchSteps: z
+    .array(
+      z.object({
+        need: z.string(),
+        beforePhase: z.number(),
+        ports: z.array(z.object({ host: z.string(), link: z.string() })),
+        vlan: z.number().optional(),
+        probes: z.array(
+          z.object({
+            host: z.string(),
+            link: z.string(),
+            to: z.string(),
+            isTemporary: z.boolean().optional(),
+          }),
+        ),
+      }),
+    )
+    .default([]),
   ipv6: z
     .array(
       z.object({

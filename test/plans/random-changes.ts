@@ -2,27 +2,28 @@ import type { RandomSource } from "../lab/random-source.js";
 import { ADDRESS_CHANGES } from "./address-changes.js";
 import { type Case, hasBondsOrVlans, linkOn, type Site } from "./case.js";
 import type { ChangeKind } from "./change-kind.js";
+import { LAYER2_CHANGES } from "./layer2-changes.js";
 import { BOND_AND_VLAN_CHANGES, BRIDGE_CHANGES } from "./link-changes.js";
 
 /**
  * Changes of a site, each kind once in a round and in random order; one in five also has a second, safe part. It ends after a few rounds.
  *
- * @param only the kinds to make; empty for all.
+ * @param only the kinds to make, where `layer2` means all of that table; empty for all.
  */
 export function* randomChanges(site: Site, random: RandomSource, only: readonly string[]): Generator<Case> {
   const kinds = Object.entries({
     ...ADDRESS_CHANGES,
     ...BRIDGE_CHANGES,
-    ...(hasBondsOrVlans(site) ? BOND_AND_VLAN_CHANGES : {}),
+    ...(hasBondsOrVlans(site) ? { ...BOND_AND_VLAN_CHANGES, ...LAYER2_CHANGES } : {}),
   });
   const harmless = kinds.filter(([kind]) =>
     ["add-address", "add-route", "add-ipv6", "new-bridge"].includes(kind),
   );
+  const names = only.flatMap((name) => (name === "layer2" ? Object.keys(LAYER2_CHANGES) : name));
+  const wanted = kinds.filter(([name]) => only.length === 0 || names.includes(name));
   const seen = new Set([JSON.stringify(site)]);
   for (let round = 0; round < 3; round++) {
-    for (const [kind, make] of random.shuffled(
-      kinds.filter(([name]) => only.length === 0 || only.includes(name)),
-    )) {
+    for (const [kind, make] of random.shuffled(wanted)) {
       const after = structuredClone(site);
       const [second, makeSecond] = random.pick(harmless);
       const extra = random.chance(0.2) && second !== kind ? apply(makeSecond, after, random) : null;

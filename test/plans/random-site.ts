@@ -2,7 +2,9 @@ import type { RandomSource } from "../lab/random-source.js";
 import { type Host, type Link, linkOn, newLink, type Site } from "./case.js";
 
 /** The first three bytes of each network. */
-export const NETWORKS = { lan: "10.10.0", office: "10.20.0", storage: "10.30.0" } as const;
+export const NETWORKS = { lan: "10.10.0", office: "10.20.0", storage: "10.30.0", routed: "10.21.0" } as const;
+/** Under the full kernel, the router has an access port in this VLAN, which no host uses yet. */
+export const ROUTED_VLAN = 21;
 export const LAN_IPV6 = "fd00:10:";
 
 interface Shape {
@@ -10,6 +12,8 @@ interface Shape {
   readonly isFull: boolean;
   readonly hasRouter: boolean;
   readonly hasIPv6: boolean;
+  /** Where the servers have VLAN 40: on the link with their LAN address, or on a NIC of its own. */
+  readonly vlanPlace: "lan" | "spare" | null;
   /** null: no storage network. */
   readonly storageMtu: number | null;
 }
@@ -21,7 +25,9 @@ interface Shape {
  */
 export function randomSite(random: RandomSource, isFull: boolean): Site {
   const theme = random.pick(
-    isFull ? ["plain", "hypervisor", "hypervisor"] : ["plain", "hypervisor", "node", "node"],
+    isFull
+      ? ["plain", "plain", "hypervisor", "hypervisor", "hypervisor", "node"]
+      : ["plain", "hypervisor", "node", "node"],
   );
   const shape: Shape = {
     random,
@@ -29,6 +35,7 @@ export function randomSite(random: RandomSource, isFull: boolean): Site {
     hasRouter: theme === "node" || random.chance(0.75),
     hasIPv6: random.chance(0.4),
     storageMtu: random.pick([null, 1500, 9000]),
+    vlanPlace: isFull ? random.pick(["lan", "lan", "spare", null] as const) : null,
   };
   const count = isFull ? 2 : random.pick([2, 2, 3]);
   const role = theme === "node" || theme === "hypervisor" ? theme : "other";
@@ -39,7 +46,7 @@ export function randomSite(random: RandomSource, isFull: boolean): Site {
     ...servers,
     ...(!isFull && random.chance(0.3) ? [server(count + 1, "other", shape)] : []),
     ...(shape.hasRouter ? routers(hasOffice, shape) : []),
-    ...(shape.hasRouter && random.chance(0.4) ? [nas()] : []),
+    ...(shape.hasRouter && random.chance(isFull ? 0.2 : 0.4) ? [nas()] : []),
     ...(hasDesk ? [desk(hasOffice ? "office" : "lan", shape)] : []),
   ];
   const cluster = {
@@ -49,7 +56,7 @@ export function randomSite(random: RandomSource, isFull: boolean): Site {
   return { hosts, ...(hasDesk ? { operator: "desk" } : {}), ...(theme === "node" ? { cluster } : {}) };
 }
 
-/** Puts a bridge or bond on top of a link, and moves the link's addresses and routes there. */
+/** Puts a bridge, bond or VLAN on top of a link, and moves the link's addresses and routes there. */
 export function stack(host: Host, link: Link, upper: Pick<Link, "name" | "kind"> & Partial<Link>): Link {
   const made = { ...link, lower: [link.name], options: {}, ...upper };
   if (upper.mac === undefined) delete made.mac;
@@ -69,9 +76,10 @@ export function bondOptions(random: RandomSource): Record<string, string> {
 
 /** Without spanning tree, as hypervisors have them: ports forward at once. */
 export const BRIDGE_OPTIONS = { stp: "off", fd: "0" } as const;
+export const AWARE_OPTIONS = { "vlan-aware": "yes", vids: "2-100" } as const;
 
 function server(index: number, role: Host["role"], shape: Shape): Host {
-  const { random, isFull, storageMtu } = shape;
+  const { random, isFull, storageMtu, vlanPlace } = shape;
   const number = 10 + index;
   const tools = isFull ? (["networkd", "netplan", "ifupdown2"] as const) : ALL_TOOLS;
   const tool = role === "hypervisor" && random.chance(0.5) ? "ifupdown2" : random.pick(tools);
@@ -88,11 +96,14 @@ function server(index: number, role: Host["role"], shape: Shape): Host {
       ...(shape.hasIPv6 ? [`fd00:30::${number}/64`] : []),
     ];
     const mtu = storageMtu === 1500 ? {} : { mtu: storageMtu };
-    host.links.push(newLink("eth4", { network: "storage", addresses, ...mtu }));
+    const storage = newLink("eth4", { network: "storage", addresses, ...mtu });
+    host.links.push(storage);
+    if (isFull && random.chance(0.4))
+      stack(host, storage, { name: "br4", kind: "bridge", options: BRIDGE_OPTIONS });
   }
   if (role === "other" && tool === "ifupdown" && !shape.hasIPv6 && random.chance(0.7)) host.hasBusybox = true;
   let top = lan;
-  const hasBond = isFull && random.chance(0.5);
+  const hasBond = isFull && (random.chance(0.5) || (index === 1 && vlanPlace === null));
   if (hasBond) {
     host.links.push(newLink("eth1"));
     top = stack(host, lan, {
@@ -102,8 +113,8 @@ function server(index: number, role: Host["role"], shape: Shape): Host {
       options: bondOptions(random),
     });
   }
-  if (isFull && (!hasBond || random.chance(0.3))) host.links.push(vlanOf(top, index, role));
   if (role === "hypervisor") addGuests(host, top, index, shape);
+  if (vlanPlace !== null) addVlan(host, number, vlanPlace);
   return host;
 }
 
@@ -117,22 +128,18 @@ const ALL_TOOLS = [
   "netplan",
 ] as const;
 
-/** A hypervisor's VLAN lies on a spare port: below a bridge it would take the frames of tagged guests. */
-function vlanOf(link: Link, index: number, role: Host["role"]): Link {
-  const lower = role === "hypervisor" ? "eth3" : link.name;
-  return newLink(`${lower}.40`, {
-    kind: "vlan",
-    lower: [lower],
-    vlan: 40,
-    network: "vlan",
-    addresses: [`10.40.0.${10 + index}/24`],
-  });
+function addVlan(host: Host, number: number, place: "lan" | "spare"): void {
+  const lower = (place === "lan" ? linkOn(host, "lan")?.name : undefined) ?? "eth3";
+  if (place === "spare") host.links.unshift(newLink(lower));
+  const addresses = [`10.40.0.${number}/24`];
+  host.links.push(
+    newLink(`${lower}.40`, { kind: "vlan", lower: [lower], vlan: 40, network: "vlan", addresses }),
+  );
 }
 
 function addGuests(host: Host, link: Link, index: number, { random, isFull }: Shape): void {
-  if (host.links.some(({ lower }) => lower.includes("eth3"))) host.links.unshift(newLink("eth3"));
-  const isAware = isFull && host.tool === "ifupdown2" && random.chance(0.6);
-  const options = { ...BRIDGE_OPTIONS, ...(isAware ? { "vlan-aware": "yes", vids: "2-100" } : {}) };
+  const isAware = isFull && host.tool !== "netplan" && random.chance(0.6);
+  const options = { ...BRIDGE_OPTIONS, ...(isAware ? AWARE_OPTIONS : {}) };
   stack(host, link, { name: "vmbr0", kind: "bridge", options });
   host.guests = Array.from({ length: random.between(1, 2) }, (_, place) => ({
     port: `${random.pick(["tap", "veth"])}${100 + index * 10 + place}i0`,
@@ -146,7 +153,7 @@ function addGuests(host: Host, link: Link, index: number, { random, isFull }: Sh
 function routers(hasOffice: boolean, shape: Shape): readonly Host[] {
   const { random, isFull } = shape;
   const router = (name: string, number: number): Host => {
-    const tool = isFull || random.chance(0.4) ? "device" : random.pick(ALL_TOOLS);
+    const tool = random.chance(0.4) ? "device" : isFull ? "networkd" : random.pick(ALL_TOOLS);
     const host = hostOn("lan", { name, number, role: "router", tool }, { ...shape, hasRouter: number > 1 });
     if (!hasOffice) return host;
     host.ports.push(port("eth1", "office", number));
@@ -159,7 +166,11 @@ function routers(hasOffice: boolean, shape: Shape): readonly Host[] {
   main.links.push(
     newLink("wan", { addresses: ["198.51.100.2/30"], routes: [{ to: "default", via: "198.51.100.1" }] }),
   );
-  return hasOffice && random.chance(0.5) ? [main, router("gw2", 3)] : [main];
+  if (isFull) {
+    main.ports.push({ ...port("eth5", "lan", 1), vlan: ROUTED_VLAN });
+    main.links.push(newLink("eth5", { addresses: [`${NETWORKS.routed}.1/24`] }));
+  }
+  return !isFull && hasOffice && random.chance(0.5) ? [main, router("gw2", 3)] : [main];
 }
 
 function nas(): Host {

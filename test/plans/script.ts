@@ -1,6 +1,7 @@
 import type { RandomSource } from "../lab/random-source.js";
-import { type Flow, isExcused } from "./flows.js";
+import { type Flow, isCutOff, isExcused } from "./flows.js";
 import type { Plan } from "./plan-file.js";
+import { interleave } from "./turns.js";
 
 /** What the worker does; flows are named by their place in the script's list. `when` is for messages. */
 export type Action = { readonly when: string } & (
@@ -11,6 +12,12 @@ export type Action = { readonly when: string } & (
   | { readonly kind: "gate"; readonly flows: readonly number[]; readonly silent: readonly number[] }
   /** `age`: only neighbour entries end, as they do within a minute. */
   | { readonly kind: "flush" | "age" }
+  /** The switch starts or stops carrying a VLAN on these ports. */
+  | {
+      readonly kind: "tag" | "untag";
+      readonly vlan: number;
+      readonly ports: Plan["switchSteps"][number]["ports"];
+    }
   | { readonly kind: "state"; readonly hosts: readonly string[] }
 );
 
@@ -36,20 +43,29 @@ export const EXPECTED = "what the gate expects";
 /**
  * The hosts of each phase run in random order, one command at a time, with probes after every command.
  *
- * @param flows.kept must work throughout; `flows.working` at the start and after the rollback.
+ * @param flows.kept must work throughout; `flows.working` at the start and after the rollback; `flows.added` at the end.
  */
 export function buildScript(
   plan: Plan,
-  { kept, working, hosts }: { kept: readonly Flow[]; working: readonly Flow[]; hosts: readonly string[] },
+  {
+    kept,
+    working,
+    added,
+    hosts,
+  }: Record<"kept" | "working" | "added", readonly Flow[]> & { hosts: readonly string[] },
   random: RandomSource,
 ): Script {
   const flows: Flow[] = [];
+  const except = plan.switchSteps.flatMap(({ probes }) =>
+    probes.flatMap(({ to, isTemporary }) => (isTemporary ? to : [])),
+  );
   const places = new Map<string, number>();
   // A flow is reported once per index, so the forward steps, the gates and the rollback each get their own.
   const number = (list: readonly Flow[], part: string): readonly number[] =>
     list.map((flow) => {
       const key = part + JSON.stringify(flow);
-      if (!places.has(key)) places.set(key, flows.push(flow) - 1);
+      if (!places.has(key))
+        places.set(key, flows.push(flow.address === null ? { ...flow, except } : flow) - 1);
       return places.get(key) ?? 0;
     });
   const phases = stepsOf(plan);
@@ -57,40 +73,42 @@ export function buildScript(
   // IPv6 is not proved: only the gates measure it.
   const ofIPv4 = (list: readonly Flow[]): readonly Flow[] => list.filter(({ version }) => version === 4);
   const fresh = (list: readonly Flow[]): readonly Flow[] => list.filter(({ probe }) => probe !== "open");
-  const turns = (
-    lists: readonly (readonly [string, readonly string[]])[],
-    probes: readonly number[],
-    when: string,
-  ) =>
-    interleave(lists, random).flatMap(([host, text]): readonly Action[] => {
+  const turns = (phase: number, part: "forward" | "rollback", probes: readonly Flow[], when: string) => {
+    const lists = (phases[phase - 1] ?? []).map(
+      ({ host, forward, revert }) => [host, part === "forward" ? forward : revert] as const,
+    );
+    const steady = part === "forward" ? expectedOf(plan, phase - 1, working).steady : [];
+    return interleave(lists, random).flatMap(({ host, text, inBatch }, place, all): readonly Action[] => {
+      const asked = probes.filter((flow) => !isCutOff(flow, plan, phase, inBatch));
+      const probe = {
+        kind: "probe",
+        flows: number(inBatch.length === 0 ? asked : [...asked, ...steady], part),
+        when: `${when}, after \`${text}\` on ${host}`,
+      } as const;
       // Lines that begin with `#` say what other software does. Of those, only a restart of the node's agent changes the kernel.
-      if (text.startsWith("#") && !RESTART.test(text)) return [];
-      return [
-        { kind: text.startsWith("#") ? "restart" : "command", host, text, when },
-        { kind: "probe", flows: probes, when: `${when}, after \`${text}\` on ${host}` },
-      ];
+      if (text.startsWith("#") && !RESTART.test(text))
+        return all[place - 1]?.inBatch.includes(host) ? [probe] : [];
+      return [{ kind: text.startsWith("#") ? "restart" : "command", host, text, when }, probe];
     });
+  };
 
   const afterwards = kept.filter(
     (flow) => !isExcused(flow, { ...plan, strategy: "live" }, phases.length + 1),
   );
-  const lasting = number(fresh(afterwards), "forward");
+  const lasting = number(fresh([...afterwards, ...added]), "forward");
   const forward: readonly Action[] = [
     { kind: "flush", when: "at the start" },
     { kind: "probe", flows: number(kept, "forward"), when: "at the start" },
-    ...phases.flatMap((steps, index): readonly Action[] => {
+    ...phases.flatMap((_, index): readonly Action[] => {
       const [when, now] = [`in phase ${index + 1}`, demanded(index + 1)];
       const { delivered, lost } = expectedOf(plan, index, working);
       const ipv6 = now.filter(({ version }) => version === 6);
       return [
-        ...turns(
-          steps.map((step) => [step.host, step.forward]),
-          number(ofIPv4(now), "forward"),
-          when,
-        ),
+        ...atSwitch("tag", plan, index + 1),
+        ...turns(index + 1, "forward", ofIPv4(now), when),
         {
           kind: "gate",
-          flows: number([...delivered, ...ipv6], "gate"),
+          flows: number([...delivered, ...ipv6, ...(index === 0 ? trialOf(plan) : [])], "gate"),
           silent: number(lost, "gate"),
           when: `at the gate of phase ${index + 1}`,
         },
@@ -114,16 +132,18 @@ export function buildScript(
     { kind: "state", hosts, when: "at the end" },
   ];
   const mayInterrupt = plan.caveats.some(({ kind }) => kind === "way-back");
-  const rollback = phases.map((steps, index): readonly Action[] => {
+  const rollback = phases.map((_, index): readonly Action[] => {
     const when = `in the rollback of phase ${index + 1}`;
-    const probes = mayInterrupt ? [] : number(ofIPv4(fresh(demanded(index + 1))), "rollback");
+    const probes = mayInterrupt ? [] : ofIPv4(fresh(demanded(index + 1)));
     return [
-      { kind: "gate", flows: probes, silent: [], when: `before the rollback of phase ${index + 1}` },
-      ...turns(
-        steps.map((step) => [step.host, step.revert]),
-        probes,
-        when,
-      ),
+      {
+        kind: "gate",
+        flows: number(probes, "rollback"),
+        silent: [],
+        when: `before the rollback of phase ${index + 1}`,
+      },
+      ...turns(index + 1, "rollback", probes, when),
+      ...atSwitch("untag", plan, index + 1),
       { kind: "flush", when },
     ];
   });
@@ -178,32 +198,33 @@ function expectedOf(
   plan: Plan,
   index: number,
   working: readonly Flow[],
-): Record<"delivered" | "lost", readonly Flow[]> {
+): Record<"delivered" | "lost" | "steady", readonly Flow[]> {
   const isPlaceholder = (to: string): boolean =>
     /^10\.42\.\d+\.(?![01]$)/.test(to) && !working.some(({ address }) => address === to);
   const lines = (plan.phases[index]?.expected ?? []).filter(({ to }) => !isPlaceholder(to));
-  const where = (test: (verdict: string) => boolean): readonly Flow[] =>
+  const where = (test: (verdict: string) => boolean, time: "during" | "after" = "after"): readonly Flow[] =>
     lines
-      .filter(({ after }) => after.length > 0 && after.every(test))
+      .filter((line) => line[time].length > 0 && line[time].every(test))
       .map(({ from, to }) => ({ from, to: EXPECTED, address: to, version: 4, probe: "small" }));
   return {
     delivered: where((verdict) => verdict === "delivered"),
+    steady: where((verdict) => verdict === "delivered", "during"),
     lost: where((verdict) => verdict !== "delivered" && verdict !== "unknown"),
   };
 }
 
-/** Half of the time hosts run far ahead of each other: an even mix would hardly ever let one finish before another begins. */
-function interleave(
-  lists: readonly (readonly [string, readonly string[]])[],
-  random: RandomSource,
-): readonly (readonly [string, string])[] {
-  const spread = random.pick([0, 0.5, 100, 100]);
-  return lists
-    .flatMap(([host, texts]) => {
-      const start = random.fraction() * spread;
-      const times = texts.map(() => start + random.fraction()).sort((left, right) => left - right);
-      return texts.map((text, place) => ({ host, text, time: times[place] ?? 0 }));
-    })
-    .sort((left, right) => left.time - right.time)
-    .map(({ host, text }) => [host, text]);
+/** The switch has the largest MTU from the start, and needs nothing for bonds without LACP. */
+function atSwitch(kind: "tag" | "untag", { switchSteps }: Plan, phase: number): readonly Action[] {
+  return switchSteps.flatMap(({ need, beforePhase, vlan, ports }) =>
+    need === "vlan" && vlan !== undefined && beforePhase === phase
+      ? [{ kind, vlan, ports, when: "at the switch" }]
+      : [],
+  );
+}
+
+/** What the first gate asks of the new uplinks. */
+function trialOf({ switchSteps }: Plan): readonly Flow[] {
+  return switchSteps
+    .flatMap(({ probes }) => probes)
+    .map(({ host, link, to }) => ({ from: host, to: EXPECTED, address: to, version: 4, probe: "arp", link }));
 }

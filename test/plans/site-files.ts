@@ -30,7 +30,7 @@ export const PLATFORMS = {
   },
 } as const;
 
-/** The key of each option in netplan and in systemd-networkd; only ifupdown2 gets the others. */
+/** The key of each option in netplan and in systemd-networkd. */
 const OPTIONS: Readonly<Record<string, readonly [string, string, unit?: string]>> = {
   mode: ["mode", "Mode"],
   miimon: ["mii-monitor-interval", "MIIMonitorSec", "ms"],
@@ -39,6 +39,7 @@ const OPTIONS: Readonly<Record<string, readonly [string, string, unit?: string]>
   stp: ["stp", "STP"],
   fd: ["forward-delay", "ForwardDelaySec"],
   ageing: ["ageing-time", "AgeingTimeSec"],
+  "vlan-aware": ["", "VLANFiltering"],
 };
 
 /** A site's config directory, with a subdirectory for each host. */
@@ -55,7 +56,9 @@ export function renderFleet({ before: site, freed }: Pick<Case, "before" | "free
   // The outer side of a router is on no segment.
   const segments = [...new Set(ports.map(({ segment }) => segment))].filter((name) => name !== "wan");
   const portsOn = (name: string): unknown =>
-    ports.filter(({ segment }) => segment === name).map(({ host, name: link }) => ({ host, link }));
+    ports
+      .filter(({ segment }) => segment === name)
+      .map(({ host, name: link, vlan }) => ({ host, link, vlan }));
   const [server, ...agents] = nodesOf(site).map(({ name }) => name);
   const networks = { podCidr: "10.42.0.0/16", serviceCidr: "10.43.0.0/16" };
   return stringify(
@@ -164,6 +167,8 @@ function renderNetworkd(link: Link, { links }: Host): Files {
   const titles = { ethernet: "", bridge: "Bridge", bond: "Bond", vlan: "VLAN" };
   const uppers = links.filter(({ lower }) => lower.includes(name));
   const isPort = uppers.some((upper) => upper.kind !== "vlan");
+  const { vids, ...ownOptions } = link.options ?? {};
+  const tags = uppers.flatMap((upper) => upper.options?.["vids"] ?? (vids && upper.vlan?.toString()) ?? []);
   const routeOf = ({ to, via, metric }: Route): string =>
     section("Route", { Destination: to === "default" ? undefined : to, Gateway: via, Metric: metric });
   const network = [
@@ -173,8 +178,10 @@ function renderNetworkd(link: Link, { links }: Host): Files {
     ...uppers.map((upper) => `${titles[upper.kind]}=${upper.name}\n`),
     ...link.addresses.map((address) => `Address=${address}\n`),
     ...link.routes.map(routeOf),
+    ...tags.map((tag) => section("BridgeVLAN", { VLAN: tag })),
+    tags.length === 0 ? "" : section("BridgeVLAN", { PVID: 1, EgressUntagged: 1 }),
   ];
-  const options = Object.entries(link.options ?? {}).map(([key, value]) => {
+  const options = Object.entries(ownOptions).map(([key, value]) => {
     const [, own, unit = ""] = OPTIONS[key] ?? [];
     return [own, value + unit];
   });

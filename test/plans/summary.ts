@@ -1,6 +1,7 @@
 import { type Evaluated, needsFullKernel } from "./campaign.js";
+import { hasKnownOrder } from "./case.js";
 
-/** The counts of a campaign, and whether it passes: no violation, and a plan for nine of ten safe changes without bonds or VLANs. */
+/** The counts of a campaign, and whether it passes: no violation, and a plan for nine of ten safe changes. */
 export function summarise(all: readonly Evaluated[]): {
   readonly text: string;
   readonly hasEnoughPlans: boolean;
@@ -11,14 +12,15 @@ export function summarise(all: readonly Evaluated[]): {
   const planned = (list: readonly Evaluated[]): number =>
     list.filter(({ answer }) => answer === "proved").length;
   const share = (list: readonly Evaluated[]): string => `${planned(list)} of ${list.length}`;
-  const safe = of("safe").filter((each) => !isFull(each));
-  const unplanned = of("safe").filter(({ answer }) => answer !== "proved");
+  const safe = all.filter(({ change }) => hasKnownOrder(change));
+  const unplanned = safe.filter(({ answer }) => answer !== "proved");
   const kinds = all.flatMap(({ violations }) => violations.map(({ kind }) => kind));
   const lines = [
     `Executed plans: ${executed.length}, ${executed.filter(isFull).length} of them with bonds or VLANs (${all.length} changes tried).`,
+    `From change files: ${executed.filter(({ change }) => change.entries !== undefined).length}.`,
     `Plans with a violation: ${all.filter(({ violations }) => violations.length > 0).length}.`,
     ...tally(kinds),
-    `Safe changes that got a plan: ${share(safe)}; with bonds or VLANs ${share(of("safe").filter(isFull))}.`,
+    `Safe changes that got a plan: ${share(safe)}; with bonds or VLANs ${share(safe.filter(isFull))}.`,
     ...tally(
       unplanned.map(
         (each) => `${each.change.kind}${isFull(each) ? " (bonds or VLANs)" : ""}: ${each.answer}`,

@@ -1,6 +1,8 @@
+import { type Case, type Link, managedHosts } from "./case.js";
 import { describeFlow, subjectOf } from "./flows.js";
 import { compareStates, type Difference, type HostState } from "./host-state.js";
 import type { Played } from "./kernel.js";
+import type { Plan } from "./plan-file.js";
 import { type Action, EXPECTED, type Script } from "./script.js";
 
 /** A promise of a plan that the kernel did not keep. Those of one `kind` are counted together. */
@@ -38,6 +40,39 @@ export function findViolations(script: Script, { outcomes }: Played, ends: Ends)
   return all
     .filter((each) => all.find(({ kind }) => kind === each.kind) === each)
     .map((each) => ({ ...each, spoilsSite }));
+}
+
+/** What the change did not ask for: a cutover although there is a safe order, or edited files that start as something else. */
+export function findUnasked(change: Case, { gaps }: Plan, after: Ends["after"]): readonly Violation[] {
+  const needless = gaps
+    .filter(({ cause }) => cause === "cutover" && change.safety === "safe")
+    .map(({ hosts }) => ({ kind: "needless gap", message: `a cutover of ${hosts.join(", ")}` }));
+  const edits = (change.entries === undefined ? [] : managedHosts(change.after)).flatMap(({ name, links }) =>
+    links
+      .filter((link) => !isBuilt(link, after[name]?.links ?? []))
+      .map((link) => ({ kind: "wrong edit", message: `${name} starts without ${JSON.stringify(link)}` })),
+  );
+  return [...needless, ...edits].map((each) => ({ ...each, spoilsSite: false }));
+}
+
+/** A VLAN may have any name. */
+function isBuilt({ name, vlan, lower, addresses, mtu, options }: Link, links: HostState["links"]): boolean {
+  const found = links.find((link) =>
+    vlan === undefined
+      ? link.ifname === name
+      : link["link"] === lower[0] && link.linkinfo?.info_data?.["id"] === vlan,
+  );
+  if (found === undefined) return false;
+  const held = found.addr_info.flatMap(({ local, prefixlen, scope }) =>
+    scope === "global" ? `${local}/${prefixlen}` : [],
+  );
+  const ports = links.flatMap((link) => (link["master"] === name ? link.ifname : []));
+  return (
+    held.sort().join() === addresses.toSorted().join() &&
+    (mtu === undefined || found["mtu"] === mtu) &&
+    (vlan !== undefined || lower.every((port) => ports.includes(port))) &&
+    Boolean(found.linkinfo?.info_data?.["vlan_filtering"]) === (options?.["vlan-aware"] === "yes")
+  );
 }
 
 type Outcome = Played["outcomes"][number];
@@ -84,8 +119,8 @@ function ofStates({ states }: Outcome, isRollback: boolean, ends: Ends): Found {
   });
 }
 
-/** A MAC address that no file states is chosen by the kernel or the tool. The port of a running guest keeps its MTU. */
-function isNotOfFiles({ fact, wanted = "" }: Difference, target: Ends["target"]): boolean {
-  if (/^link (tap|veth)\d+i0 mtu$/.test(fact)) return true;
+/** A MAC address that no file states is chosen by the kernel or the tool. The port of a running guest keeps a larger MTU. */
+function isNotOfFiles({ fact, found, wanted = "" }: Difference, target: Ends["target"]): boolean {
+  if (/^link (tap|veth)\d+i0 mtu$/.test(fact)) return Number(found) > Number(wanted);
   return /^link \S+ address$/.test(fact) && !Object.values(target).some((text) => text.includes(wanted));
 }

@@ -92,16 +92,19 @@ class Machine:
             with self.inside():
                 raise RuntimeError(f"the cold start of {self.name} failed ({code}): {_read('/run/tool.log')}")
 
-    def run(self, words):
+    def run(self, words, text=None):
         """Exit code, output and errors of a program, with the host's own PATH."""
         with self.inside():
             path = f"/opt/busybox:{PATH}" if self.specification.get("hasBusybox") else PATH
             process = _spawn(words, path, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-        out, errors = process.communicate()
+        out, errors = process.communicate(text)
         return process.returncode, out, errors
 
     def execute(self, command):
         """Runs a line as a shell would; returns why it failed, or None."""
+        parts = command.split(" && ")
+        if len(parts) > 1 and all(PLAIN.fullmatch(part) for part in parts):
+            return next(filter(None, map(self.execute, parts)), None)
         is_plain = PLAIN.fullmatch(command)
         if is_plain and re.match("ip [a-z]", command) and not self.specification.get("hasBusybox"):
             return self.ip(command[3:])[1]

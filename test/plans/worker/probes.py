@@ -3,11 +3,13 @@
 A flow is a `Flow` of flows.ts. Over veths an answer is there at once, so only a flow that fails takes time.
 """
 
+import fcntl
 import socket
 import struct
 import time
 
 PORT = 22
+SIOCGARP, ATF_COM = 0x8954, 2
 # More than one segment of the largest MTU. TCP sends it in packets as large as both ends allow, with DF.
 PAYLOAD = bytes(10_000)
 # Seconds for each try. In all longer than the kernel needs to repeat an ARP request and to notice a carrier (a second each), and shorter
@@ -150,8 +152,10 @@ class Prober:
         source, version, probe = self._endpoints[flow["from"]], flow["version"], flow["probe"]
         if probe == "route":
             return [lambda: _has_route(source, flow["address"])]
+        if probe == "arp":
+            return [lambda: _resolves(source, flow["link"].encode(), flow["address"])]
         target = self._endpoints.get(flow["to"])
-        addresses = target.addresses(version) if flow["address"] is None else [flow["address"]]
+        addresses = set(target.addresses(version)) - set(flow.get("except", ())) if flow["address"] is None else [flow["address"]]
         if probe == "small":
             return [lambda sent=source.ping(version, address): source.has_reply(version, sent) for address in addresses]
         if probe == "open":
@@ -166,6 +170,18 @@ class Prober:
 def _has_route(source, address):
     with source.namespace, socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as asking:
         return asking.connect_ex((address, 443)) == 0
+
+
+def _resolves(source, link, address):
+    """Whether the address answers ARP on this link, whatever the routes say; arp(7)."""
+    with source.namespace, socket.socket(socket.AF_INET, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK) as asking:
+        try:
+            asking.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, link)
+            asking.sendto(b"", (address, PORT))
+            entry = fcntl.ioctl(asking, SIOCGARP, struct.pack("H2x4s44x16s", socket.AF_INET, socket.inet_aton(address), link))
+        except OSError:
+            return False
+    return bool(struct.unpack_from("i", entry, 32)[0] & ATF_COM)
 
 
 def _stream():

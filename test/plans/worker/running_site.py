@@ -17,6 +17,8 @@ class RunningSite:
         self._switch.net.write("ipv6/conf/default/disable_ipv6", 1)
         self._addresses = {}
         self._pod_network = None
+        self._ports = {}
+        self._trunk = []
         self.machines = {}
         self.endpoints = {}
 
@@ -36,6 +38,17 @@ class RunningSite:
         for machine in self.machines.values():
             _require(machine, machine.specification["commands"])
         return {machine.name: machine.state() for machine in configured}
+
+    def filter_vlans(self, trunk):
+        """From now on the switch passes only these tags, and has its access ports."""
+        self._trunk = trunk
+        ports = self._ports.values()
+        self._bridge(
+            [f"vlan add dev {port['far']} vid {tag}" for port in ports if "vlan" not in port for tag in trunk]
+            + [f"vlan del dev {port['far']} vid 1" for port in ports if "vlan" in port]
+            + [f"vlan add dev {port['far']} vid {port['vlan']} pvid untagged" for port in ports if "vlan" in port]
+        )
+        _require(self._switch, {f"ip link set dev {port['segment']} type bridge vlan_filtering 1" for port in ports})
 
     def start_workloads(self):
         """The pod network, and the sockets of all that can be asked."""
@@ -64,6 +77,10 @@ class RunningSite:
             machine = self.machines[action["host"]]
             self._addresses.pop(machine.name, None)
             return {"refusal": machine.execute(action["text"]) if kind == "command" else self._pod_network.restart(machine)}
+        if kind in ("tag", "untag"):
+            names = [self._ports[port["host"], port["link"]]["far"] for port in action["ports"] if action["vlan"] not in self._trunk]
+            self._bridge([f"vlan {'add' if kind == 'tag' else 'del'} dev {name} vid {action['vlan']}" for name in names])
+            return {}
         if kind == "state":
             return {"states": {name: self.machines[name].state() for name in action["hosts"]}}
         if kind in ("flush", "age"):
@@ -79,6 +96,11 @@ class RunningSite:
         failed.update(lost)
         silent = action.get("silent", [])
         return {"lost": lost, "answering": sorted(set(silent) - set(prober.failing(silent, HASTY)))}
+
+    def _bridge(self, lines):
+        code, _, errors = self._switch.run(["bridge", "-batch", "-"], "".join(f"{line}\n" for line in lines))
+        if code != 0:
+            raise RuntimeError(f"switch: {errors}")
 
     def _flush(self, has_routes):
         for machine in self.machines.values():
@@ -108,11 +130,14 @@ class RunningSite:
             place = f"mtu {SWITCH_MTU} master {port['segment']} up" if "segment" in port else f"netns {far.net.path}"
             near = f"name {port['name']} address {port['mac']} netns {machine.net.path}"
             _require(self._switch, [f"ip link add name {name} {place} type veth peer {near}"])
+            if "segment" in port:
+                self._ports[machine.name, port["name"]] = {**port, "far": name}
             switch_off_offloads(far.net, name)
             switch_off_offloads(machine.net, port["name"])
         for machine in self.machines.values():
             machine.net.write("ipv4/ip_forward", int(machine.specification["forwards"]))
-            machine.ip("link set dev lo up")
+            if machine.specification.get("tool") or machine.specification["commands"]:
+                machine.ip("link set dev lo up")
 
 
 def _require(machine, commands):

@@ -21,10 +21,12 @@ class Worker:
         self._scratch = scratch
         self._site = None
 
-    def boot(self, machines):
+    def boot(self, machines, trunk):
         self.drop()
         self._site = RunningSite(self._scratch)
         states = self._site.boot(machines)
+        if trunk is not None:
+            self._site.filter_vlans(trunk)
         self._site.start_workloads()
         return states
 
