@@ -1,5 +1,5 @@
 import { renderOperation } from "#formats/iproute2/index.js";
-import { type Host, isDevice, isOfEtcd, type Operation } from "#model/index.js";
+import { type Host, isDevice, isOfEtcd, type LinkName, type Operation } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { placeOfLink, type WiringPart, wiringPartOf } from "#plan/search/index.js";
@@ -65,7 +65,8 @@ export function instructionOf(action: Action): string {
   const { host, operation } = action;
   if (isDevice(host)) return deviceWords(host, operation);
   const part = wiringPartOf(host.id);
-  const own = part === null ? describeNodeStep(host, operation, action.start) : wordsOf(part, operation);
+  const own =
+    part === null ? describeNodeStep(host, operation, action.start) : wordsOf(host, part, operation);
   const together = action.start?.isDeferred && host.etcdPeer !== undefined ? `; ${TOGETHER}` : "";
   return withDropInOf(host, `${own ?? describe(operation)}${together}`);
 }
@@ -79,14 +80,13 @@ function describe(operation: Operation): string {
 }
 
 /** null if the operation is not a wiring change: an edited plan file may contain anything. */
-function wordsOf(part: WiringPart, operation: Operation): string | null {
+function wordsOf(host: Host, part: WiringPart, operation: Operation): string | null {
   switch (part.kind) {
     case "port": {
       if (operation.kind !== "link-master") return null;
       const port = `\`${part.link}\` on \`${part.host}\``;
       if (operation.master === null) return `unplug ${port}`;
-      const { segment, vlan } = placeOfLink(operation.master);
-      return `move the switch port of ${port} to segment \`${segment}\`${vlan === undefined ? "" : `, with VLAN ${vlan} untagged`}`;
+      return `move the switch port of ${port} to ${placeWords(host, operation.master)}`;
     }
     case "cable": {
       if (operation.kind !== "link-up" && operation.kind !== "link-down") return null;
@@ -97,4 +97,12 @@ function wordsOf(part: WiringPart, operation: Operation): string | null {
         : `disconnect segment \`${other}\` from segment \`${one}\``;
     }
   }
+}
+
+/** A port's host has links for its old place and its new one. */
+function placeWords({ links }: Host, bridge: LinkName): string {
+  const { segment, vlan } = placeOfLink(bridge);
+  const [old] = links.flatMap(({ name }) => placeOfLink(name).vlan ?? []);
+  if (vlan !== undefined) return `segment \`${segment}\`, with VLAN ${vlan} untagged`;
+  return `segment \`${segment}\`${old === undefined ? "" : `, with the default VLAN untagged instead of VLAN ${old}`}`;
 }
