@@ -36,7 +36,7 @@ export interface Ipv6Route {
 /** A value below `net.ipv6.conf.LINK`. */
 export interface Ipv6Sysctl {
   readonly kind: "sysctl";
-  readonly key: "accept_ra" | "autoconf" | "forwarding";
+  readonly key: "accept_ra" | "autoconf" | "disable_ipv6" | "forwarding";
   readonly value: number;
 }
 

@@ -19,11 +19,15 @@ export function findIpv6Difference(before: Ipv6Side, after: Ipv6Side): readonly 
   const fresh = now.filter((setting) => !had.has(textOf(setting)));
   const gone = old.filter((setting) => !has.has(textOf(setting)) && after.links.has(setting.link));
   const addresses = changeAddresses(gone.filter(isAddress), fresh.filter(isAddress));
+  const sysctls = fresh.flatMap((setting) =>
+    setting.kind === "sysctl" ? [{ kind: setting.kind, setting }] : [],
+  );
   return [
+    ...sysctls.filter(({ setting }) => setting.key === "disable_ipv6"),
     ...addresses.made,
     ...changeRoutes(old.filter(isRoute), now.filter(isRoute), after.links),
     ...addresses.unmade,
-    ...fresh.flatMap((setting) => (setting.kind === "sysctl" ? [{ kind: setting.kind, setting }] : [])),
+    ...sysctls.filter(({ setting }) => setting.key !== "disable_ipv6"),
   ];
 }
 

@@ -50,7 +50,22 @@ function settingsOf(id: HostId, own: Network, other: Network): Ipv6Setting[] {
     ...routingBridges(id, own, other).map(
       (link) => ({ kind: "sysctl", key: "forwarding", value: 1, link }) as const,
     ),
+    ...freedPorts(id, own, other).map(
+      (link) => ({ kind: "sysctl", key: "disable_ipv6", value: 0, link }) as const,
+    ),
   ];
+}
+
+/** The links with IPv6 settings that the other side has in a bridge, where ifupdown2 turns IPv6 off (addons/bridge.py, handle_ipv6). */
+function freedPorts(id: HostId, own: Network, other: Network): readonly LinkName[] {
+  if (!other.configurations.get(id)?.steps.some(({ habitOf }) => habitOf === "ifupdown2")) return [];
+  const isPort = ({ snapshot }: Network, name: LinkName): boolean => {
+    const host = snapshot.hosts.get(id);
+    const master = host && linkOf(host, name)?.master;
+    return Boolean(master && linkOf(host, master)?.type.kind === "bridge");
+  };
+  const links = new Set(ipv6Settings(own.configurations.get(id) ?? { ipv6: [] }).map(({ link }) => link));
+  return [...links].filter((link) => isPort(other, link) && !isPort(own, link));
 }
 
 /** The bridges that the other side lacks and on which ifupdown2 turns forwarding on: it does so for IPv4 and IPv6 at once. */

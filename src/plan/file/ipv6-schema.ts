@@ -22,7 +22,7 @@ const setting = z.discriminatedUnion("kind", [
   z.strictObject({
     kind: z.literal("sysctl"),
     link,
-    key: z.enum(["accept_ra", "autoconf", "forwarding"]),
+    key: z.enum(["accept_ra", "autoconf", "disable_ipv6", "forwarding"]),
     value: count,
   }),
 ]);
