@@ -46,6 +46,11 @@ it.each<readonly [string, Stanzas, Stanzas]>([
   ["the NIC joins a bridge", NIC, BRIDGE],
   ["the NIC leaves a bridge", BRIDGE, NIC],
   ["the NIC joins a bridge with another MAC address", NIC, [`${BRIDGE}; hwaddress 02:00:00:00:07:@`]],
+  [
+    "the NIC joins a bridge with its VLAN",
+    [...NIC, "e0.30: address 10.0.30.@/24"],
+    [...BRIDGE, "br0.30: address 10.0.30.@/24"],
+  ],
   ["the NIC joins a bond", NIC, BONDED],
   ["the NIC leaves a bond", BONDED, NIC],
   ["a bond goes below a bridge", BRIDGE, STACKED],

@@ -110,7 +110,20 @@ function stackOf(stages: readonly Host[], tops: readonly LinkName[]): ReadonlySe
     (end) =>
       end?.links.flatMap((link) => (tops.includes(link.name) ? linksBelow(end.links, link) : [])) ?? [],
   );
-  return new Set([...tops, ...below.map(({ name }) => name)]);
+  const stack = new Set([...tops, ...below.map(({ name }) => name)]);
+  return new Set([...stack, ...findMovedVlans(stages, stack)]);
+}
+
+/** The VLANs that move from one link of the stack to another. While both interfaces exist, the lower one takes all frames. */
+function findMovedVlans(stages: readonly Host[], stack: ReadonlySet<LinkName>): readonly LinkName[] {
+  const [old = [], now = []] = [stages[0], stages.at(-1)].map((end) =>
+    end?.links.flatMap(({ name, type }) =>
+      type.kind === "vlan" && stack.has(type.lower) ? { name, ...type } : [],
+    ),
+  );
+  return old.flatMap(({ name, id, lower }) =>
+    now.flatMap((heir) => (heir.id === id && heir.lower !== lower ? [name, heir.name] : [])),
+  );
 }
 
 function factsOn(host: Host, stack: ReadonlySet<LinkName | null>): readonly unknown[] {
