@@ -222,7 +222,7 @@ function adviseOnTags(one: Host, other: Host, { segments }: Snapshot): string | 
       const near = peer.addresses.find(({ ip }) => contains(networkOf(address), ip));
       if (type?.kind !== "vlan" || near === undefined) return [];
       if (vlanOf(host, type.lower) === type.id)
-        return `The switch port of \`${host.id}\` carries VLAN ${type.id} untagged, so host and port would have to change at the same moment. Keep it as the trunk's native VLAN, or move to another tag.`;
+        return `The switch port of \`${host.id}\` carries VLAN ${type.id} untagged, so host and port would have to change at the same moment. Make the port a trunk with native VLAN ${type.id} instead, which needs no change on the host, or move to another tag.`;
       return vlanOf(peer, near.link) === null
         ? `Move \`${peer.id}\` to VLAN ${type.id} in the same change, or give the VLAN its own subnet and gateway. If the switch carries this network as VLAN ${type.id} already, keep it as the trunk's native VLAN.`
         : [];

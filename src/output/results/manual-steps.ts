@@ -1,5 +1,5 @@
 import { grouped } from "#model/index.js";
-import { capitalize, few, fewQuoted } from "#model/text/index.js";
+import { capitalize, few } from "#model/text/index.js";
 import type { RunStep } from "#plan/file/index.js";
 import {
   type Action,
@@ -46,12 +46,9 @@ export function listSwitchSteps({ switchSteps = [] }: PlanView, isVerbose: boole
   });
 }
 
-function describeTest({ need, ports, probes }: SwitchStep): string {
+function describeTest({ need, probes }: SwitchStep): string {
   if (need === "jumbo") return "`apply` tests this with full-size pings.";
   if (need === "lacp" || need === "no-lacp") return "`apply` tells you when, unless the switch is ready.";
   if (need === "static-lag" || need === "no-static-lag") return "`apply` tells you when.";
-  const tested = new Set(probes.flatMap(({ host, peer }) => [host, peer]));
-  const untested = [...new Set(ports.flatMap(({ host }) => (tested.has(host) ? [] : host)))];
-  if (probes.length === 0) return "Check this yourself: the plan cannot test it before it is used.";
-  return `Phase 1 tests this before any traffic depends on it${untested.length === 0 ? "" : `, except for ${fewQuoted(untested)}`}.`;
+  return `Keep the current VLANs.${probes.length === 0 ? "" : " Phase 1 tests this before any traffic depends on it."}`;
 }

@@ -44,6 +44,7 @@ import { describeClusterLosses, isOfCluster, needsFullStop } from "./refuse-for-
 import { podLifeUnder } from "./running-pods.js";
 import { settleEnds } from "./settle-ends.js";
 import { findTouchedLease } from "./settle-leases.js";
+import { findLeftGateway } from "./switch/left-gateway.js";
 import { takeTurns } from "./take-turns.js";
 import { tryLeases } from "./try-leases.js";
 
@@ -149,6 +150,8 @@ function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | nu
   const broken = findBrokenFlows(rated, asked.after);
   if (broken.length > 0)
     return { kind: "refused", why: describeAll(broken, asked), findings: [], broken, labels: rated.labels };
+  const left = findLeftGateway(asked.before, asked.after);
+  if (left !== null) return refused(left);
   const risk = tryLeases(asked, null);
   return risk === null ? null : unproved(risk.why, risk.flows);
 }

@@ -142,12 +142,13 @@ describe("A plan that uses a new VLAN or segment", () => {
   });
 
   it("has a step without probes if no neighbour could answer", () => {
-    const { switchSteps, phases } = planSite({ ...STORAGE, hosts: [2] });
+    const { switchSteps, phases, caveats } = planSite({ ...STORAGE, hosts: [2] });
     const ports = [{ host: "h2", link: "eth0", name: "Gi0/2" }];
     expect(switchSteps).toEqual([
       { need: "vlan", vlan: 30, segment: "lan", beforePhase: 1, ports, probes: [] },
     ]);
     expect(phases).toHaveLength(1);
+    expect(caveats).toMatchObject([{ kind: "outside" }]);
   });
 
   it("needs nothing of the switch if the NIC already uses the tag", () => {
@@ -157,6 +158,11 @@ describe("A plan that uses a new VLAN or segment", () => {
   it("warns of unlisted neighbours, and of a CNI that it does not restart", () => {
     const plan = planSite({ ...SAME_SUBNET, clusters: { c: { ...clusters.c, distribution: "kubeadm" } } });
     expect(plan.caveats?.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["outside", "restart"]));
+  });
+
+  it("is refused if the router has another subnet there, even if it would answer ARP", () => {
+    const ends = { before: withRouter(SERVING, plain), after: withRouter(SERVING, moved(1)) };
+    expect(() => planSite({ hosts: [1, 2], ...ends })).toThrow(/^refused/);
   });
 
   it("is refuted if a probe would pass over the old interface", () => {

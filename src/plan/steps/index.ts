@@ -42,6 +42,7 @@ export {
   describeSwitchPorts,
   describeSwitchStep,
   listTrialAddresses,
+  listUntestedPorts,
   SWITCH_NEEDS,
   type SwitchPort,
   type SwitchStep,

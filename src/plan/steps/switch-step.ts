@@ -53,6 +53,12 @@ export function listTrialAddresses(steps: readonly SwitchStep[] = []): ReadonlyS
   );
 }
 
+/** The ports that get a new VLAN or segment, and that no probe passes. */
+export function listUntestedPorts({ need, ports, probes }: SwitchStep): readonly SwitchPort[] {
+  const tested = new Set(probes.flatMap(({ host, peer }) => [host, peer]));
+  return need === "vlan" || need === "untagged" ? ports.filter(({ host }) => !tested.has(host)) : [];
+}
+
 /** What to do to the ports and how to undo it, as fragments that the ports follow. */
 export function wordSwitchStep({ need, vlan, mtu = 0 }: SwitchStep): { do: string; undo: string } {
   const channel = need.endsWith("lacp") ? "LACP (802.3ad) channel" : "static channel (LAG)";

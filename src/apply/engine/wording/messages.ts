@@ -105,7 +105,7 @@ export const messages = {
   gateFailed: (phase: number, what: readonly string[]): string =>
     `Phase ${phase} failed its connectivity test: ${what.join("; ")}`,
   switchNotReady: (fix: string, ports: readonly string[], others: readonly string[]): string =>
-    `the switch is not ready: ${fix} ${[...ports, ...(others.length === 0 ? [] : [`the path to ${fewQuoted(others)}`])].join(", and on ")}`,
+    `the switch is not ready: ${fix} ${[...ports, ...(others.length === 0 ? [] : [`the path to ${fewQuoted(others)}`])].join(", and on ")}, and keep the current VLANs`,
   switchesApart: (fix: string, hosts: readonly string[]): string =>
     `the switches are not ready: ${fix} the trunks between the switches of ${fewQuoted(hosts)}`,
   tooLateToConfirm: (left: number, margin: number): string =>

@@ -19,7 +19,7 @@ import {
   rateMeasured,
 } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
-import { actionsOf, instructionOf } from "#plan/steps/index.js";
+import { actionsOf, describeSwitchPorts, instructionOf, listUntestedPorts } from "#plan/steps/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { listMoves } from "../gaps/moves.js";
 import { findFreedFlows } from "./freed-flows.js";
@@ -98,6 +98,12 @@ export function findStepCaveats(
     ...findDownCaveats({ ...outcome.change, clusters: given.clusters, strategy: outcome.strategy }),
     ...findRestartStepCaveats(changes, outcome.strategy),
     ...findFreedFlows(outcome, given),
+    ...(outcome.switchSteps ?? []).flatMap((step) => {
+      const ports = listUntestedPorts(step);
+      return ports.length === 0
+        ? []
+        : caveat.untestedPorts(describeSwitchPorts({ ...step, ports }, 3), step.vlan);
+    }),
     ...(first === undefined ? [] : [caveat.byHand(byHand.length, instructionOf(first))]),
     ...findBackProblems(outcome, given).map((problem) => caveat.wayBack(describeBackProblem(problem))),
   ];

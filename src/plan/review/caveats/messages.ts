@@ -66,6 +66,10 @@ export const caveat = {
     kind: "outside",
     message: `\`${network}\` moves to another VLAN or segment on ${fewQuoted(hosts)}. Machines and guests in it that are not in the fleet must move too, unless a bridge joins the two.`,
   }),
+  untestedPorts: (ports: string, vlan: number | undefined): Caveat => ({
+    kind: "outside",
+    message: `The plan cannot test ${vlan === undefined ? "untagged traffic" : `VLAN ${vlan}`} on ${ports} before it is used. Check the switch yourself.`,
+  }),
   boundCni: (hosts: readonly HostId[]): Caveat => ({
     kind: "restart",
     message: `The CNI on ${fewQuoted(hosts)} may stay bound to the old interface. Restart its pods after the run, before the switch stops carrying the old network.`,
