@@ -121,10 +121,11 @@ restart_networkd() {
   return "$code"
 }
 # A port's carrier goes and returns when it joins or leaves a bond, and networkd would then put it back as its files have it. So it lets
-# go of the links that the commands in the files $@ both move and take down. The kernel must still match its files.
+# go of the ports that the commands in the files $@ move, if they take a link down. The kernel must still match its files.
 hide_ports() {
-  moving=$(awk -F "$TAB" '{ for (i = 1; i < NF; i++) if ($i $(i + 1) == "setdev") { if ($(i + 3) == "down") down[$(i + 2)]; if ($(i + 3) ~ /master$/) port[$(i + 2)] } }
-    END { for (link in port) if (link in down) print link }' "$@")
+  moving=$(awk -F "$TAB" '
+    $2 $3 == "linkset" { if ($6 == "down") flaps = 1; if ($6 ~ /master$/) ports[$5] }
+    END { if (flaps) for (port in ports) print port }' "$@")
   [ -n "$moving" ] && is_own_systemd && systemctl is-active -q systemd-networkd || return 0
   { empty "$R/hides"; } 2>/dev/null
   (umask 022 && daemon=networkd hidden=$moving && read_again) || note 'networkd failed to restart: it may undo the change of a bond'
