@@ -123,9 +123,12 @@ addresses() { # of link $1, in their order: primary|secondary ADDRESS and the wo
   { part touched && say "$1" && part addresses && ip -o -4 addr show dev "$1"; part end; } 2>/dev/null | awk -v ranked=1 "$FACTS"
 }
 # Prints forwarding entries that are not learnt. Multicast groups are skipped, because they come and go. On a tunnel, `permanent` and
-# `static` are equivalent, and plans use only `static`.
+# `static` are equivalent, and plans use only `static`. The kernel lists the host's own MAC addresses under the bridge or a port,
+# depending on which had them first; only records of older versions include those.
 entries() {
-  bridge fdb show dev "$1" | grep -E 'permanent|static' |
+  own_macs=''
+  [ ! -s "$R/bridges" ] || own_macs=$(ip -o link show | sed -n 's,.* link/ether \([^ ]*\).*,\1,p')
+  bridge fdb show dev "$1" | OWN=$own_macs awk '/static/ || /permanent/ && !index(ENVIRON["OWN"], $1)' |
     sed -e '/^33:33:[0-9a-f:]* self/d' -e '/^01:00:5e:[0-9a-f:]* self/d' -e 's/ self permanent/ self static/'
   bridge vlan show dev "$1"
 }

@@ -226,9 +226,17 @@ second_level() {
   [ -z "$problem" ]
 }
 first() { say "${1:-nothing}" | head -n 1; }
+# The port of a guest that has stopped or moved away cannot be restored, and need not be.
+forget_guests() {
+  for link in $touched; do
+    case $link in tap[0-9]* | vnet[0-9]* | fw??[0-9]*) ;; *) continue ;; esac
+    [ -d "/proc/sys/net/ipv4/conf/$link" ] || touched=$(missing "$touched" "$link") before=$(say "$before" | grep -vF "$TAB$link$TAB")
+  done
+}
 # Rolls back from state $1 (the record is `reverting`) to `reverted` or `failed`. Only a fully applied change uses its own rollback lines.
 take_back() {
   level=1 problem='' on_disk='' bare='' stay='' lost='' theirs='' present='' complaints=''
+  forget_guests
   [ ! -e "$R/ipv6" ] || bare=$(say "$touched" | while IFS= read -r link; do has_ipv6 "$link" || say "$link"; done)
   persisted_of
   # A host that booted from its old files has nothing to roll back.

@@ -24,7 +24,7 @@ checked_line() {
   case $*:${4:-} in "ip -6 addr"*:?* | "ip -6 route "*:?* | "ip -6 rule "*:?*) shift 2 && set -- ip "$@" ;; esac
   case $1:${2:-}:${3:-} in
     ip:addr:?* | ip:address:?* | ip:link:?* | ip:route:?* | ip:rule:?* | ip:neigh:?* | ip:neighbour:?*) services=no ;;
-    bridge:fdb:?* | bridge:vlan:?* | bridge:link:?*) services=no && empty "$R/bridges" ;;
+    bridge:fdb:?* | bridge:vlan:?* | bridge:link:?*) services=no && say without-local >"$R/bridges" ;;
     sysctl:-w:net[./]*=*)
       services=no
       sysctl_path "${3%%=*}" || { link=${3#net.ipv[46].conf.}; [ "$link" != "$3" ] && grep -q "^ip${TAB}link${TAB}add$TAB" "$R/forward" "$R/revert"; } ||

@@ -84,6 +84,22 @@ describe.each(SHELLS_OF_LONG_TESTS)("Forwarding entries under $name", (shell) =>
     expect(await host.sh(shown)).toBe(before);
   });
 
+  it("are rolled back although a guest has stopped, and a port has a new MAC address", async () => {
+    const host = await open();
+    await host.sh("ip link add tap100i0 master br1 type veth");
+    const before = await forwarding(host);
+    const mtu = (bytes: string): Words => ["ip", "link", "set", "dev", "tap100i0", "mtu", bytes];
+    await host.stage("run-p1", {
+      forward: [...CHANGE.forward, mtu("9000")],
+      revert: [mtu("1500"), ...CHANGE.revert],
+    });
+    await must(host, "arm", "run-p1", "60");
+    for (const subcommand of ["switch", "confirm"]) await must(host, subcommand, "run-p1");
+    await host.sh("ip link del tap100i0; ip link set e1 address 02:00:00:00:00:99");
+    await must(host, "revert", "run-p1");
+    expect(await forwarding(host)).toBe(before);
+  });
+
   it("are added and removed as requested, and rolled back by their own commands", async () => {
     const host = await open();
     const before = await forwarding(host);
