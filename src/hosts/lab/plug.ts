@@ -3,16 +3,16 @@ import type { LabChannel, LabSwitchPort } from "./specification.js";
 type Commands = readonly (readonly string[])[];
 
 /** How the switch connects one of its ports, or several as a channel. */
-export interface Plug {
+export interface SwitchPlug {
   readonly ports: readonly string[];
   readonly channel: LabChannel | null;
   readonly mtu: number;
   /** One for each segment that it belongs to. */
-  readonly legs: readonly Leg[];
+  readonly legs: readonly BridgeLeg[];
 }
 
 /** A port of a segment's bridge. */
-export interface Leg extends Pick<LabSwitchPort, "vlan" | "tag" | "passesLacp"> {
+export interface BridgeLeg extends Pick<LabSwitchPort, "vlan" | "tag" | "passesLacp"> {
   readonly bridge: string;
   readonly isVlanAware: boolean;
 }
@@ -26,7 +26,7 @@ const BOND_OPTIONS: Readonly<Record<LabChannel, string>> = {
 };
 
 /** The commands for the switch's namespace. The ports must be down, and a channel sets them up. */
-export function plugCommands(plug: Plug): Commands {
+export function plugCommands(plug: SwitchPlug): Commands {
   const { ports, channel, mtu, legs } = plug;
   const name = nameOf(plug);
   const bond =
@@ -40,7 +40,7 @@ export function plugCommands(plug: Plug): Commands {
 }
 
 /** Undoes `plugCommands`, and leaves the ports down. */
-export function unplugCommands(plug: Plug): Commands {
+export function unplugCommands(plug: SwitchPlug): Commands {
   const added = new Set([...legNames(plug), nameOf(plug)].filter((name) => !plug.ports.includes(name)));
   return [
     ...[...added].map((name) => ["ip", "link", "del", "dev", name]),
@@ -49,19 +49,19 @@ export function unplugCommands(plug: Plug): Commands {
 }
 
 /** The interfaces on which the bridges see its frames. */
-export function legNames(plug: Plug): readonly string[] {
+export function legNames(plug: SwitchPlug): readonly string[] {
   return plug.legs.map((leg) => legName(nameOf(plug), leg));
 }
 
-function nameOf({ ports, channel }: Plug): string {
+function nameOf({ ports, channel }: SwitchPlug): string {
   return `${ports[0]}${channel === null ? "" : "c"}`;
 }
 
-function legName(lower: string, { tag }: Leg): string {
+function legName(lower: string, { tag }: BridgeLeg): string {
   return tag === undefined ? lower : `${lower}.${tag}`;
 }
 
-function legLines(lower: string, leg: Leg): readonly string[] {
+function legLines(lower: string, leg: BridgeLeg): readonly string[] {
   const { bridge, tag, vlan = UNTAGGED } = leg;
   const name = legName(lower, leg);
   return [

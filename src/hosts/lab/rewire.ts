@@ -8,7 +8,7 @@ import { hasPower } from "./lab-list.js";
 import { requireDrivers } from "./machine.js";
 import { say } from "./messages.js";
 import type { LabPaths, LabPlaces } from "./places.js";
-import { type Plug, plugCommands, unplugCommands } from "./plug.js";
+import { plugCommands, type SwitchPlug, unplugCommands } from "./plug.js";
 import { requireSuccess, runWords } from "./run-words.js";
 import type { LabChannel, LabSegment, LabSwitchPort } from "./specification.js";
 import { planSwitch, type SwitchPlan } from "./switch-plan.js";
@@ -99,7 +99,7 @@ export async function awaitChannels(paths: LabPaths): Promise<void> {
 /** include/uapi/linux/if_bonding.h, LACP_STATE_DISTRIBUTING. */
 const DISTRIBUTING = 0x20;
 
-function plugsOf({ links }: LabRecord, { plugs }: SwitchPlan): readonly Plug[] {
+function plugsOf({ links }: LabRecord, { plugs }: SwitchPlan): readonly SwitchPlug[] {
   return [...new Set(links.flatMap(({ port }) => plugs.get(port) ?? []))];
 }
 
@@ -110,10 +110,10 @@ function setPort({ port, isPlugged }: LabPort): readonly string[] {
 async function replug(
   paths: LabPaths,
   record: LabRecord,
-  old: readonly Plug[],
-  plugs: readonly Plug[],
+  old: readonly SwitchPlug[],
+  plugs: readonly SwitchPlug[],
 ): Promise<void> {
-  const notIn = (others: readonly Plug[]) => (plug: Plug) =>
+  const notIn = (others: readonly SwitchPlug[]) => (plug: SwitchPlug) =>
     !others.some((other) => isSameValue(plug, other));
   const isCut = ({ port }: LabPort): boolean =>
     existsSync(join(paths.folderOf(record.number), "unplugged", port));

@@ -1,6 +1,6 @@
 import { grouped, type HostId } from "#model/index.js";
 import type { Lab, LabPort } from "./lab.js";
-import { type Leg, type Plug, plugCommands } from "./plug.js";
+import { type BridgeLeg, plugCommands, type SwitchPlug } from "./plug.js";
 import type { LabSegment, LabSpecification } from "./specification.js";
 
 /** The kernel gives a bridge 1023 ports (net/bridge/br_private.h, BR_PORT_BITS); some are for the cables between bridges of one segment. */
@@ -13,7 +13,7 @@ export interface SwitchPlan {
   /** Commands in the namespace of the switch. */
   readonly commands: readonly (readonly string[])[];
   /** By port. The ports of a channel share one. */
-  readonly plugs: ReadonlyMap<string, Plug>;
+  readonly plugs: ReadonlyMap<string, SwitchPlug>;
 }
 
 /** Numbers all links of all hosts, so that port names are short and independent of host and link names. */
@@ -36,13 +36,13 @@ export function planSwitch(segments: readonly LabSegment[], hosts: Lab["hosts"])
     hosts.flatMap(({ id, links }) => links.map(({ link, port }) => [cableKey(id, link), port] as const)),
   );
   const commands: (readonly string[])[] = [];
-  const plugs = new Map<string, Plug>();
+  const plugs = new Map<string, SwitchPlug>();
   for (const port of portOf.values())
     plugs.set(port, { ports: [port], channel: null, mtu: LARGEST_MTU, legs: [] });
   for (const [index, segment] of segments.entries()) {
     const mtu = segment.mtu ?? LARGEST_MTU;
     const isVlanAware = segment.ports.some(({ vlan }) => vlan !== undefined);
-    const legAt = (position: number): Leg => ({ bridge: bridgeName(index + 1, position), isVlanAware });
+    const legAt = (position: number): BridgeLeg => ({ bridge: bridgeName(index + 1, position), isVlanAware });
     commands.push(...bridgeCommands(legAt(0), mtu));
     for (let first = PORTS_OF_BRIDGE; first < segment.ports.length; first += PORTS_OF_BRIDGE)
       commands.push(
@@ -74,7 +74,7 @@ function bridgeName(segment: number, position: number): string {
 }
 
 /** A plain switch: no spanning tree, no snooping, ports that forward at once. */
-function bridgeCommands({ bridge, isVlanAware }: Leg, mtu: number): SwitchPlan["commands"] {
+function bridgeCommands({ bridge, isVlanAware }: BridgeLeg, mtu: number): SwitchPlan["commands"] {
   const options = `stp_state 0 mcast_snooping 0 forward_delay 0${isVlanAware ? " vlan_filtering 1" : ""}`;
   return [
     `ip link add name ${bridge} type bridge ${options}`.split(" "),
@@ -82,9 +82,9 @@ function bridgeCommands({ bridge, isVlanAware }: Leg, mtu: number): SwitchPlan["
   ];
 }
 
-function chainCommands(first: Leg, second: Leg, mtu: number): SwitchPlan["commands"] {
+function chainCommands(first: BridgeLeg, second: BridgeLeg, mtu: number): SwitchPlan["commands"] {
   const [near, far] = [`${second.bridge}a`, `${second.bridge}b`];
-  const connect = (port: string, leg: Leg): SwitchPlan["commands"] => [
+  const connect = (port: string, leg: BridgeLeg): SwitchPlan["commands"] => [
     ...plugCommands({ ports: [port], channel: null, mtu, legs: [leg] }),
     ["ip", "link", "set", "dev", port, "up"],
   ];

@@ -16,19 +16,22 @@ export function ifupdownFiles(host: PlatformHost, file: ConfigurationFile): read
     enabledUnit("networking.service", "network.target", "/lib/systemd/system/networking.service"),
     enabledUnit("networking.service", "multi-user.target", "/lib/systemd/system/networking.service"),
     plainFile(unitPath("networking.service.d/order.conf"), NETWORKING_ORDER),
+    ...writableInterfaces("networking.service"),
+  ];
+}
+
+function writableInterfaces(unit: string): readonly LabFile[] {
+  return [
     programFile(SYSFS_PROGRAM, WRITABLE_INTERFACES),
-    plainFile(
-      "/usr/lib/systemd/system/networking.service.d/lab.conf",
-      `[Service]\nExecStartPre=${SYSFS_PROGRAM}\n`,
-    ),
+    plainFile(`/usr/lib/systemd/system/${unit}.d/lab.conf`, `[Service]\nExecStartPre=+${SYSFS_PROGRAM}\n`),
   ];
 }
 
 const SYSFS_PROGRAM = "/usr/local/lib/pointsman-lab-sysfs";
 
 /**
- * ifupdown2 sets MTUs and some bond options through /sys. These two directories contain only the interfaces of the network namespace that
- * mounts them (network_namespaces(7)). The rest belongs to this machine, and stays read-only.
+ * ifupdown2 and NetworkManager set MTUs and options through /sys. These two directories contain only the interfaces of the network
+ * namespace that mounts them (network_namespaces(7)). The rest belongs to this machine, and stays read-only.
  */
 const WRITABLE_INTERFACES = `#!/bin/sh -e
 [ ! -w /sys/class/net/lo/mtu ] || exit 0
@@ -84,6 +87,7 @@ function networkManagerUnits(): readonly LabFile[] {
     enabledUnit("NetworkManager.service", "multi-user.target", `${unit}.service`),
     enabledUnit("NetworkManager-wait-online.service", "network-online.target", `${unit}-wait-online.service`),
     plainFile("/etc/NetworkManager/conf.d/lab.conf", "[main]\nno-auto-default=*\n"),
+    ...writableInterfaces("NetworkManager.service"),
   ];
 }
 
