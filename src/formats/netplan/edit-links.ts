@@ -33,8 +33,10 @@ const SECTIONS = { ethernet: "ethernets", vlan: "vlans", bond: "bonds", bridge: 
 /** Writes `vlans`, `bonds` and `bridges`. The files stay valid after each step, because only then are their interfaces known. */
 export const writeNetplanLinks: LinkWriter = stepwiseWriter(openDevices, {
   add: function* (now, edit) {
+    const { devices, renderer } = now();
     yield* add(now, edit);
-    yield setUnaddressed(now(), edit.link, true);
+    if ([renderer?.value, ...devices.map((device) => device.renderer)].includes("NetworkManager"))
+      yield setUnaddressed(now(), edit.link, true);
   },
   remove: (now, { link }) =>
     withDevices(now(), [link], (device) => now().files.map((file) => patchDevice(file, device, null))),
@@ -42,7 +44,7 @@ export const writeNetplanLinks: LinkWriter = stepwiseWriter(openDevices, {
   join: (now, { link, master }) =>
     withDevices(now(), [master, link], function* (device, port) {
       yield patchDevice(fileFor(now(), master, link), device, { interfaces: [yamlWord(port.id)] });
-      yield setUnaddressed(now(), link, false);
+      if (port.renderer === "NetworkManager") yield setUnaddressed(now(), link, false);
     }),
   leave: (now, edit) =>
     withDevices(now(), [edit.master, edit.link], (master, port) => leave(now, edit, master, port)),

@@ -1,8 +1,9 @@
-import { isMap, type Pair } from "yaml";
+import { isCollection, isMap, isNode, isPair, type Pair } from "yaml";
 import {
   keyOf,
   type LinkEditOf,
   linesOfPair,
+  type Proposal,
   pairOf,
   type Rewrites,
   stepsOfLink,
@@ -29,24 +30,22 @@ export function moveSettings(now: () => NetplanDevices, { link, to }: LinkEditOf
   return withDevices(now(), [link, to], function* (from, target) {
     const parts = partsOf(now(), link);
     const moved = parts.flatMap(({ map }) => map.items.filter((pair) => isMoved(from, keyOf(pair))));
+    if (moved.some(({ value }) => hasAnchor(value)))
+      yield { found: "a YAML anchor among its settings", source: from.source };
     const metric = metricOf(now(), link);
     yield dropKeys(now(), to, target, Object.fromEntries([...COPIED].map((key) => [key, null])));
     yield setUnaddressed(now(), to, false);
-    for (const part of parts) {
+    const copy = (part: DevicePart): Proposal => {
       const { file, map } = part;
       const pairs = map.items.filter((pair) => moved.includes(pair) || COPIED.has(keyOf(pair)));
       const written = pairs.map((pair) => [keyOf(pair), linesOfPair(file, pair)] as const);
-      if (written.some(([, lines]) => lines.some((line) => /^[^#]*[:-] +&\S/.test(line))))
-        yield { found: "a YAML anchor among its settings", source: from.source };
       const patch = patchOf(pairs, passedOn(part), ({ value }) => valueOfNode(file, value));
-      yield patchDevice(fileFor(now(), to), target, patch, map.flow === true ? [] : written);
-    }
-    yield dropKeys(
-      now(),
-      link,
-      from,
-      patchOf(moved, parts.flatMap(passedOn), () => null),
-    );
+      return patchDevice(fileFor(now(), to), target, patch, map.flow === true ? [] : written);
+    };
+    for (const part of parts.slice(0, -1)) yield copy(part);
+    const dropped = patchOf(moved, parts.flatMap(passedOn), () => null);
+    yield [...parts.slice(-1).flatMap(copy), ...dropKeys(now(), link, from, dropped)];
+    if (from.renderer === "networkd") return;
     yield setUnaddressed(now(), link, true);
     if (metric === undefined || metric === metricOf(now(), to)) return;
     const passthrough = { "ipv4.route-metric": `"${metric}"` };
@@ -61,6 +60,12 @@ function metricOf({ managed }: NetplanDevices, link: LinkName): number | undefin
   );
   const connected = routes.find((route) => "protocol" in route && route.protocol === "kernel");
   return (connected ?? managed.dynamicLinks.find((lease) => lease.link === link))?.metric ?? undefined;
+}
+
+/** It could end up behind its aliases. */
+function hasAnchor(node: unknown): boolean {
+  if (isPair(node)) return hasAnchor(node.value);
+  return (isNode(node) && node.anchor !== undefined) || (isCollection(node) && node.items.some(hasAnchor));
 }
 
 function isMoved({ fields }: NetplanDevice, key: string): boolean {

@@ -8,7 +8,8 @@ import {
   type Rewrites,
   removeLines,
 } from "#formats/editing/index.js";
-import { type HostConfiguration, isSameList } from "#model/index.js";
+import { isSameList } from "#model/index.js";
+import type { OpenedModules } from "./edit-files.js";
 import {
   insertItemInto,
   insertOption,
@@ -17,14 +18,11 @@ import {
   writeName,
   writeString,
 } from "./edit-insert.js";
-import { type Option, replaceOption } from "./edit-options.js";
+import { type OptionNames, replaceOption } from "./edit-options.js";
 import type { NixBinding, NixSource } from "./edit-source.js";
 
 /** A host's modules as a writer has left them so far. */
-export type Modules = () => {
-  readonly sources: readonly NixSource[];
-  readonly configuration: HostConfiguration;
-};
+export type Modules = () => OpenedModules;
 
 /** A value as it is written in Nix, or a set of such values. */
 export type NixText = string | { readonly [name: string]: NixText };
@@ -37,7 +35,7 @@ export interface BoundOption extends NixBinding {
 /** The outermost bindings at or below an option, among those whose remaining names pass a test. */
 export function bindingsOf(
   now: Modules,
-  option: Option,
+  option: OptionNames,
   isWanted: (rest: NixBinding["path"]) => boolean = () => true,
 ): readonly BoundOption[] {
   return now().sources.flatMap((source) => {
@@ -55,14 +53,14 @@ function encloses(outer: NixBinding, inner: NixBinding): boolean {
 }
 
 /** Sets an option; null removes it. */
-export function putOption(now: Modules, option: Option, value: NixText | null): Proposal {
+export function putOption(now: Modules, option: OptionNames, value: NixText | null): Proposal {
   if (value === null) return bindingsOf(now, option).flatMap((one) => dropBinding(one));
   const replaced = replaceOption(now().sources, option, writeValue(value)(null));
   return replaced.length > 0 ? replaced : insert(now, option, writeValue(value));
 }
 
 /** A new option goes beside its siblings, else into the first module with interfaces: other hosts may import the rest. */
-function insert(now: Modules, option: Option, value: ValueText): Proposal {
+function insert(now: Modules, option: OptionNames, value: ValueText): Proposal {
   const [kind, depth] =
     option[0] === "networking" ? [["networking", "interfaces"], 3] : [["systemd", "network"], 4];
   const [near] = [option.slice(0, depth), kind].flatMap((prefix) => bindingsOf(now, prefix));
@@ -105,7 +103,7 @@ function commentsOf({ source: { text }, start, semicolon }: BoundOption) {
 }
 
 /** Adds a string to a list, or removes it. A computed list is an obstacle. */
-export function* putItem(now: Modules, option: Option, item: string, isListed: boolean): Rewrites {
+export function* putItem(now: Modules, option: OptionNames, item: string, isListed: boolean): Rewrites {
   const [lists, written] = [bindingsOf(now, option), writeString(item)];
   const [first] = lists;
   if (first === undefined) return yield isListed ? putOption(now, option, `[ ${written} ]`) : [];
@@ -129,11 +127,11 @@ export function textOf({ source, valueStart, semicolon }: BoundOption): string {
 export function* moveBindings(
   now: Modules,
   moved: readonly BoundOption[],
-  to: Option,
+  to: OptionNames,
   rewrite = (text: string): string => text,
 ): Rewrites {
   yield moved.flatMap(dropBinding);
-  const optionOf = ({ path }: BoundOption): Option => [...to, ...path.slice(to.length).map(String)];
+  const optionOf = ({ path }: BoundOption): OptionNames => [...to, ...path.slice(to.length).map(String)];
   for (const binding of moved) yield putOption(now, optionOf(binding), null);
   for (const binding of moved) {
     const [option, { indent, above, behind }] = [optionOf(binding), commentsOf(binding)];

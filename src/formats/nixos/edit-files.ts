@@ -1,4 +1,4 @@
-import type { ConfigurationTree } from "#model/index.js";
+import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
 import { type NixSource, readSource } from "./edit-source.js";
 import { findSystem } from "./host-modules.js";
 import { ROOT_OPTIONS } from "./option-types.js";
@@ -10,11 +10,17 @@ export function readFiles(tree: ConfigurationTree, path: string): readonly NixSo
 }
 
 /** Those files, and what they mean. */
-export function readWithFiles(tree: ConfigurationTree, path: string) {
+export interface OpenedModules {
+  readonly sources: readonly NixSource[];
+  readonly configuration: HostConfiguration;
+}
+
+/** Reads both at once. */
+export function readWithFiles(tree: ConfigurationTree, path: string): OpenedModules {
   const texts = new Map<string, string>();
   const configuration = readNixos(recordingTree(tree, texts), path);
   const system = findSystem(tree, path);
-  const sources: readonly NixSource[] = [...texts].map(([file, text]) => {
+  const sources = [...texts].map(([file, text]) => {
     const source = readSource(file, text);
     return file === system?.file ? seenByHost(source, system.host) : source;
   });

@@ -21,7 +21,7 @@ import {
 } from "./edit-bindings.js";
 import { readWithFiles } from "./edit-files.js";
 import { writeString } from "./edit-insert.js";
-import type { Option } from "./edit-options.js";
+import type { OptionNames } from "./edit-options.js";
 import { linkOptions } from "./edit-style.js";
 import { nixosUnits } from "./edit-units.js";
 import { readNixos } from "./read.js";
@@ -61,11 +61,11 @@ const writeScripted = stepwiseWriter(readWithFiles, {
   move,
 });
 
-function interfaceOf(link: LinkName): Option {
+function interfaceOf(link: LinkName): OptionNames {
   return ["networking", "interfaces", link];
 }
 
-function netdevOf(now: Modules, link: LinkName): Option {
+function netdevOf(now: Modules, link: LinkName): OptionNames {
   const kind = bootLinks(now().configuration).find(({ name }) => name === link)?.type.kind;
   return ["networking", `${kind}s`, link];
 }
@@ -112,7 +112,7 @@ function* options(now: Modules, { link, to }: Omit<LinkEditOf<"options">, "subje
 }
 
 /** The options of the default gateways that name an interface. */
-function gatewaysOn(now: Modules, link: LinkName): readonly Option[] {
+function gatewaysOn(now: Modules, link: LinkName): readonly OptionNames[] {
   return ["defaultGateway", "defaultGateway6"]
     .map((name) => ["networking", name])
     .filter((option) =>

@@ -8,7 +8,7 @@ import { linkOptions } from "./edit-style.js";
 import { readNixos } from "./read.js";
 
 /** The names that lead to an option. */
-export type Option = readonly string[];
+export type OptionNames = readonly string[];
 
 /** Writes the DNS options of an interface's networkd unit if it has them, otherwise `networking.nameservers` and `networking.search`. */
 export const writeNixosDns: DnsWriter = (tree, path, dns) => {
@@ -82,14 +82,14 @@ export function proposeDhcp(
 }
 
 /** A new option goes into the host's first module, because other hosts may import the rest. */
-function setOption(sources: readonly NixSource[], option: Option, value: string): Proposal {
+function setOption(sources: readonly NixSource[], option: OptionNames, value: string): Proposal {
   const replaced = replaceOption(sources, option, value);
   if (replaced.length > 0) return replaced;
   return [sources.slice(0, 1), sources].flatMap((some) => insertOption(some, option, () => value))[0] ?? [];
 }
 
 /** Replaces the value of each definition, and keeps its priority. */
-export function replaceOption(sources: readonly NixSource[], option: Option, value: string): Proposal {
+export function replaceOption(sources: readonly NixSource[], option: OptionNames, value: string): Proposal {
   return sources.flatMap(({ path, text, bindings }) =>
     bindings
       .filter((binding) => isSameList(binding.path, option))

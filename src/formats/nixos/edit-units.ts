@@ -19,7 +19,7 @@ import {
   textOf,
 } from "./edit-bindings.js";
 import { writeString } from "./edit-insert.js";
-import type { Option } from "./edit-options.js";
+import type { OptionNames } from "./edit-options.js";
 import { linkOptions } from "./edit-style.js";
 
 const NETWORKS = ["systemd", "network", "networks"];
@@ -47,17 +47,17 @@ export function nixosUnits(now: Modules): UnitWriter {
 }
 
 /** The unit that has exactly this name in `matchConfig` or `netdevConfig`. */
-function unitNaming(now: Modules, kind: Option, link: LinkName): Option | null {
+function unitNaming(now: Modules, kind: OptionNames, link: LinkName): OptionNames | null {
   const names = bindingsOf(now, kind, (rest) => /^name$/i.test(rest.at(-1) ?? ""));
   const unit = names.find((one) => textOf(one) === writeString(link))?.path[kind.length];
   return unit ? [...kind, unit] : null;
 }
 
-function netdevOf(now: Modules, link: LinkName): Option {
+function netdevOf(now: Modules, link: LinkName): OptionNames {
   return unitNaming(now, NETDEVS, link) ?? [...NETDEVS, `20-${link}`];
 }
 
-function networkOf(now: Modules, link: LinkName): Option {
+function networkOf(now: Modules, link: LinkName): OptionNames {
   const { base, isNetworkd } = linkOptions(now().configuration, link);
   if (isNetworkd) return base;
   const loose = bindingsOf(
@@ -107,7 +107,7 @@ function* set(now: Modules, [link, kind, section]: UnitPlace, keys: EditedKeys |
   }
 }
 
-function* stack(now: Modules, unit: Option, vlan: LinkName, isOn: boolean): Rewrites {
+function* stack(now: Modules, unit: OptionNames, vlan: LinkName, isOn: boolean): Rewrites {
   const options = [
     [...unit, "vlan"],
     [...unit, "networkConfig", "VLAN"],

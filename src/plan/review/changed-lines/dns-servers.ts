@@ -72,7 +72,7 @@ export function followsAddresses(
   const settingsOf = (wanted: "before" | "after"): string =>
     changed
       .flatMap(({ side, statement: { key, value } }) =>
-        side === wanted ? `${key.split(".").at(-1)}=${value}` : [],
+        side === wanted ? `${key.split(/[. ]/).at(-1)}=${value}` : [],
       )
       .sort(byKey)
       .join("\n");
