@@ -209,13 +209,19 @@ function compareLists(wanted: readonly BootStep[], found: readonly BootStep[]): 
   return differences.map((each) => ({ kind: "unasked", about: "order", text: describeHostDifference(each) }));
 }
 
-/** A stacked link inherits the new MTU unless it has its own. */
+/** A stacked link inherits the new MTU unless it has its own, also through a bridge that follows its port. */
 function newMtus(after: HostConfiguration, edits: readonly Edit[]): ReadonlyMap<LinkName, number> {
   const asked = new Map(edits.flatMap(({ subject, link, to }) => (subject === "mtu" ? [[link, to]] : [])));
+  const ofPorts = new Map(
+    after.steps.flatMap(({ operation: step }) =>
+      step.kind === "link-master" && asked.has(step.link) ? [[step.master, asked.get(step.link)]] : [],
+    ),
+  );
   for (const { operation } of after.steps) {
     if (operation.kind !== "link-add") continue;
     const { name, type, mtu } = operation.link;
-    const below = "lower" in type && type.lower !== null ? asked.get(type.lower) : undefined;
+    const below =
+      "lower" in type && type.lower !== null ? (asked.get(type.lower) ?? ofPorts.get(type.lower)) : undefined;
     const follows = mtu === below || (type.kind === "vxlan" && mtu + VXLAN_BYTES === below);
     if (follows && !asked.has(name) && mtuSteps(after, name).length === 0) asked.set(name, mtu);
   }
