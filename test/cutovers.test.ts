@@ -1,10 +1,12 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { applyAll, type Operation } from "#model/index.js";
+import { renderRunbook } from "#output/results/index.js";
 import { clustersOf } from "#plan/file/index.js";
 import { type ClaimedBatches, checkBatches } from "#plan/search/index.js";
 import { interfacesOf } from "./link-changes.js";
 import { type Files, planFiles } from "./plan-files.js";
+import { viewOf } from "./plan-view.js";
 
 const OWN = "address 10.0.1.@/24";
 const BOND = "bond0: bond-slaves e0 e1; bond-miimon 100; bond-mode";
@@ -96,6 +98,12 @@ it("Only flows of the host whose turn it is may be lost.", () => {
   expect(lossy.length).toBeGreaterThan(0);
   expect(lossy.filter(({ from, to }) => from !== "h1" && to !== "10.0.1.11")).toEqual([]);
   expect(lossy.filter(({ after }) => String(after) !== "delivered")).toEqual([]);
+});
+
+it("The runbook runs a cutover as one detached batch, which is rolled back if it fails.", () => {
+  const script = renderRunbook(viewOf(planFiles(site(NIC, BRIDGE)).file ?? expect.unreachable()));
+  expect(script).toMatch(/^ip -batch - <<'BATCH'\nlink add name br0 .*\n(?:(?:link|addr) .*\n){4}BATCH$/m);
+  expect(script).toContain("sh -e /var/run/change || sh /var/run/way-back-*)");
 });
 
 it("An invariant forbids the gap.", () => {

@@ -7,7 +7,7 @@ const MAIN = "address @10; gateway 10.10.0.1";
 const PLAIN = [`eth0: ${MAIN}`];
 const BOND = "bond-slaves eth0 eth1; bond-mode active-backup; bond-miimon 100";
 const BRIDGE = `br0: ${MAIN}; bridge-ports bond0; bridge-stp off`;
-const AWARE = `${BRIDGE}; bridge-vlan-aware yes; bridge-vids 20 30`;
+const AWARE = `${BRIDGE}; bridge-vlan-aware yes; bridge-vids 2-4094`;
 const STACK = [`bond0: ${BOND}`, AWARE, "br0.30: address @30"];
 const ROUTER = ["eth0: address 10.10.0.1/20", "eth0.20: address 10.20.0.1/20"];
 const JUMBO = (/** @type {string} */ stanza) => `${stanza}; mtu 9000`;

@@ -290,6 +290,7 @@ export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export { isPlaceholder, makeUpMac } from "./placeholder-mac.js";
 export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu, plannedPodMtu } from "./pod-mtu.js";
+export { vlansKey } from "./port-vlans.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";
 export { readCellTarget, sizedCell } from "./released-cell-target.js";
 export { isPlainPath, type RequestedFile, type RequestedWork } from "./requested-work.js";

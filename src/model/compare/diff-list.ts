@@ -1,5 +1,6 @@
 import type { Link } from "../link.js";
 import { groupBy } from "../maps.js";
+import { vlansKey } from "../port-vlans.js";
 import { counts, type Ignored, type ItemDifference, type Listed } from "./host-difference.js";
 import { addressKey, routeSlot } from "./keys.js";
 import { differingFields, hasSameFields, isSameValue } from "./same-value.js";
@@ -67,17 +68,13 @@ function fieldsOf(
 ): readonly string[] {
   if (hasSameFields(before, after, skipped)) return [];
   if (!("mtu" in before && "mtu" in after)) return differingFields(before, after, skipped);
-  const fields = differingFields(withSortedVlans(before), withSortedVlans(after), skipped);
+  const fields = differingFields(withVlansKey(before), withVlansKey(after), skipped);
   const isUnread = before.hasUnreadAttributes ?? after.hasUnreadAttributes;
   return isUnread
     ? fields.filter((field) => field !== "attributes" && field !== "hasUnreadAttributes")
     : fields;
 }
 
-/** The VLANs of a port are a set. */
-function withSortedVlans(link: Link): Link {
-  if (link.bridgeVlans === undefined) return link;
-  const sorted = (ids: readonly number[]): readonly number[] => ids.toSorted((a, b) => a - b);
-  const { pvid, untagged, tagged } = link.bridgeVlans;
-  return { ...link, bridgeVlans: { pvid, untagged: sorted(untagged), tagged: sorted(tagged) } };
+function withVlansKey(link: Link): object {
+  return link.bridgeVlans === undefined ? link : { ...link, bridgeVlans: vlansKey(link.bridgeVlans) };
 }

@@ -46,23 +46,30 @@ export function withCutover<T extends Way>(way: T): T {
   const stack = stackOf(stages, cut);
   const facts = stages.map((stage) => factsOn(stage, stack));
   const concerns = (_: Operation, at: number): boolean => !isSameList(facts[at] ?? [], facts[at + 1] ?? []);
-  const from = operations.findIndex(concerns);
+  const start = operations.findIndex(concerns);
+  // Sysctls that only prepare the batch would otherwise cost the host a step in another's turn.
+  const from = operations.slice(0, start).every(({ kind }) => kind === "sysctl") ? 0 : start;
   const to = operations.findLastIndex((each, at) => concerns(each, at) || each.kind === "owner-acts") + 1;
   const batch = operations.slice(from, to).filter(({ kind }) => kind !== "owner-acts");
   const acts = operations.slice(from, to).findLast(({ kind }) => kind === "owner-acts");
   if (batch.some(isOfEtcd)) return way;
   const links = [...stack].filter((link) => canAnnounce(last, link));
-  const marked: readonly Operation[] = [
-    ...operations.slice(0, from),
-    { kind: "cutover-begin" },
-    ...batch,
-    { kind: "cutover-end", links, awaitsOwner: acts !== undefined },
-    ...(acts === undefined ? [] : [withRestartOf(operations.slice(from, to), acts)]),
-    ...operations.slice(to),
-  ];
-  const later = applyAll(first, marked);
-  if (later === null || !holdsTarget(later.at(-1) ?? first, last)) return way;
-  return { ...way, operations: marked, stages: [first, ...later] };
+  // Deleting a link takes longer than all the rest, so it comes last if it can.
+  const isSlow = ({ kind }: Operation): number => Number(kind === "link-delete");
+  for (const ordered of [batch.toSorted((a, b) => isSlow(a) - isSlow(b)), batch]) {
+    const marked: readonly Operation[] = [
+      ...operations.slice(0, from),
+      { kind: "cutover-begin" },
+      ...ordered,
+      { kind: "cutover-end", links, awaitsOwner: acts !== undefined },
+      ...(acts === undefined ? [] : [withRestartOf(operations.slice(from, to), acts)]),
+      ...operations.slice(to),
+    ];
+    const later = applyAll(first, marked);
+    if (later !== null && holdsTarget(later.at(-1) ?? first, last))
+      return { ...way, operations: marked, stages: [first, ...later] };
+  }
+  return way;
 }
 
 /**

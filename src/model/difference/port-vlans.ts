@@ -1,5 +1,6 @@
 import {
   attributeOf,
+  cached,
   consecutiveRuns,
   type Host,
   type Link,
@@ -49,16 +50,12 @@ export function changesOfUnknownVlans(before: Host, after: Host): readonly strin
  */
 function changeVlans(state: Host, after: Host): readonly Operation[] {
   return pairs(state, after).flatMap(({ link, old, next }) => {
-    const had = new Set([...old.untagged, ...old.tagged]);
-    const fresh = next.tagged.filter((vlan) => !had.has(vlan) && vlan !== next.pvid);
-    const wrong = [...had].filter((vlan) => flagsOf(old, vlan) !== flagsOf(next, vlan));
-    const leaving = wrong.filter((vlan) => isPlain(old, vlan) && !isMember(next, vlan));
-    const demoted = wrong.filter(
-      (vlan) => isPlain(old, vlan) && isMember(next, vlan) && !isPlain(next, vlan),
-    );
-    const promoted = [...next.untagged, ...next.tagged].filter(
-      (vlan) => isPlain(next, vlan) && flagsOf(old, vlan) !== flagsOf(next, vlan),
-    );
+    const fresh = next.tagged.filter((vlan) => !isMember(old, vlan) && vlan !== next.pvid);
+    const differs = (vlan: number): boolean => flagsOf(old, vlan) !== flagsOf(next, vlan);
+    const wrong = plainOf(old).filter(differs);
+    const leaving = wrong.filter((vlan) => !isMember(next, vlan));
+    const demoted = wrong.filter((vlan) => isMember(next, vlan) && !isPlain(next, vlan));
+    const promoted = plainOf(next).filter(differs);
     return [
       ...add(link, fresh, next),
       ...remove(link, leaving),
@@ -100,8 +97,18 @@ function vlansIn(host: Host, link: Link): PortVlans | undefined {
   return bridge?.type.kind === "bridge" ? vlansUnder(bridge, link) : undefined;
 }
 
-function isMember({ untagged, tagged }: PortVlans, vlan: number): boolean {
-  return untagged.includes(vlan) || tagged.includes(vlan);
+const MEMBERS = new WeakMap<PortVlans, ReadonlySet<number>>();
+
+function isMember(vlans: PortVlans, vlan: number): boolean {
+  return cached(MEMBERS, vlans, listMembers).has(vlan);
+}
+
+function listMembers({ untagged, tagged }: PortVlans): ReadonlySet<number> {
+  return new Set([...untagged, ...tagged]);
+}
+
+function plainOf({ pvid, untagged, tagged }: PortVlans): readonly number[] {
+  return pvid !== null && tagged.includes(pvid) ? [...untagged, pvid] : untagged;
 }
 
 /** Whether the VLAN carries untagged frames in either direction. */

@@ -1,6 +1,7 @@
 import type { LinkName } from "../identifiers.js";
 import type { Link, PortVlans } from "../link.js";
 import { attributeOf } from "../link-attributes.js";
+import { cached } from "../maps.js";
 import type { Operation } from "../operation.js";
 import { changeLink, type Draft, findLink, portsOf, replaceLink } from "./draft.js";
 import { refuse } from "./messages.js";
@@ -24,6 +25,24 @@ export function addVlans(draft: Draft, operation: VlanAdd): Refusal | null {
   if ("kernelMessage" in found) return found;
   if (isPvid && lastVlan > vlan) return refuse.vlanRange();
   if (found.vlans === undefined) return null;
+  const { vlans } = found;
+  const known = cached(ADDED, vlans, () => new Map());
+  const key = `${vlan} ${lastVlan} ${isPvid} ${isUntagged}`;
+  setVlans(
+    draft,
+    operation.link,
+    cached(known, key, () => withVlans(vlans, operation)),
+  );
+  return null;
+}
+
+/** A trunk lists thousands of VLANs, so the ports that get the same ones share them. */
+const ADDED = new WeakMap<PortVlans, Map<string, PortVlans>>();
+
+function withVlans(
+  { pvid, untagged, tagged }: PortVlans,
+  { vlan, lastVlan, isPvid, isUntagged }: VlanAdd,
+): PortVlans {
   const isAdded = (id: number): boolean => id >= vlan && id <= lastVlan;
   const list = (old: readonly number[], more: boolean): readonly number[] =>
     old
@@ -33,14 +52,12 @@ export function addVlans(draft: Draft, operation: VlanAdd): Refusal | null {
         old.filter((id) => id > lastVlan),
       )
       .sort((a, b) => a - b);
-  const { pvid, untagged, tagged } = found.vlans;
   const keptPvid = pvid !== null && isAdded(pvid) ? null : pvid;
-  setVlans(draft, operation.link, {
+  return {
     pvid: isPvid ? vlan : keptPvid,
     untagged: list(untagged, isUntagged),
     tagged: list(tagged, !isUntagged),
-  });
-  return null;
+  };
 }
 
 /** `bridge vlan del`; the PVID goes with its VLAN, and frames without a tag are dropped from then on. */

@@ -1,6 +1,7 @@
 import { NOT_PLANNED } from "#model/difference/index.js";
 import {
   type Address,
+  cached,
   destinationText,
   differingAttributes,
   diffHosts,
@@ -141,13 +142,17 @@ function describeType({ type }: Link): string {
   return type.kind === "bridge" && type.isVlanAware ? "VLAN-aware bridge" : type.kind;
 }
 
+const VLAN_LISTS = new WeakMap<readonly number[], string>();
+
 function describeVlans({ bridgeVlans }: Link): string {
   if (bridgeVlans === undefined) return "default";
   const { pvid, untagged, tagged } = bridgeVlans;
   const parts = Object.entries({ PVID: pvid === null ? [] : [pvid], untagged, tagged });
   return (
     parts
-      .flatMap(([name, ids]) => (ids.length === 0 ? [] : `${name} ${hostList(ids.map(String))}`))
+      .flatMap(([name, ids]) =>
+        ids.length === 0 ? [] : `${name} ${cached(VLAN_LISTS, ids, () => hostList(ids.map(String)))}`,
+      )
       .join("; ") || "none"
   );
 }

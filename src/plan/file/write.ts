@@ -1,4 +1,3 @@
-import { z } from "zod";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import {
   type Fleet,
@@ -22,6 +21,7 @@ import {
   settleEnds,
 } from "#plan/planner/index.js";
 import { findSecondRestart, renderAction, renderSteps } from "#plan/steps/index.js";
+import { besideMatrices, encodePlan, type WithMatrices } from "./encode-plan.js";
 import type { PlanFix } from "./fix-schema.js";
 import type { Gap } from "./gaps.js";
 import { type OrderFacts, orderGuarded } from "./guarded-order.js";
@@ -176,20 +176,14 @@ function encodeRemarks(context: PlanContext): object {
   };
 }
 
-/** Ranges and patterns are checked when a plan is read. To check them here, zod would encode each operation twice. */
-function encodePlan(plan: object): object {
-  const context: z.core.ParseContextInternal<z.core.$ZodIssue> = { skipChecks: true };
-  return z.encode<z.ZodType<object, object>>(planFileSchema, plan, context);
-}
-
 /** Scripts have always been given full matrices for `rolling-stop`. */
 function markLongPlan({ strategy, phases }: ProvedOutcome): ReturnType<typeof markDifferences<PlannedPhase>> {
   return strategy === "rolling-stop" ? phases : markDifferences(phases);
 }
 
-function seal(body: object): PlanFile {
+function seal<T extends WithMatrices>(body: T): PlanFile {
   const json = encodePlan({ ...body, digest: digestOf({}) });
-  const stored = planFileSchema.parse({ ...json, digest: digestOf(json) });
+  const stored = besideMatrices(json, (rest) => planFileSchema.parse({ ...rest, digest: digestOf(json) }));
   const phases = completeMatrices(stored.phases);
   if (!phases.ok) throw new RangeError(`cannot store the plan: ${phases.error}`);
   return { ...stored, phases: phases.value };
@@ -252,7 +246,9 @@ function encodePhase(
     }),
     gate: phase.isTrial ? TRIAL_GATE : { consecutive: 3, settleSeconds: 5, timeoutSeconds: 120 },
     proof: phase.effort,
-    expected: phase.expected.map(({ count, ...flow }) => (count === 1 ? flow : { ...flow, count })),
+    expected: phase.expected.map(({ from, to, count, during, after }) =>
+      count === 1 ? { from, to, during, after } : { from, to, count, during, after },
+    ),
     ...(phase.expectedIsDifference === true ? { expectedIsDifference: true } : {}),
   };
 }

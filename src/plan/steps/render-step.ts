@@ -24,7 +24,9 @@ export function renderSteps(start: Host, operations: readonly Operation[]): read
  */
 export function renderAction(action: Action): string {
   if (action.kind === "shell" && action.commands.length === 0)
-    return `# cutover: the batch ${action.operation?.kind === "cutover-begin" ? "begins" : "ends"}`;
+    return action.operation?.kind === "cutover-begin"
+      ? "# cutover: a batch begins, which cuts the host off; never type it line by line over SSH"
+      : "# cutover: the batch ends";
   if (action.kind === "shell") return action.commands.map(shellCommand).join(" && ");
   if (action.kind === "second-restart")
     return `# ${action.unit}: restart again once the Node shows ${formatIPv4(action.nodeIp)}, to enforce network policies`;

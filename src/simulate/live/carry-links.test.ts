@@ -77,10 +77,12 @@ const GUEST: Edit = (links) => links.push(added("tap100i0", { master: "br0" }));
 const VLAN: Stanzas = [["lan: vlan-raw-device e1; vlan-id 20"], ["lan: vlan-raw-device e1; vlan-id 30"]];
 
 describe("From a snapshot", () => {
-  it("a bridge with a guest becomes VLAN-aware in place.", () => {
+  it("a bridge with a guest becomes VLAN-aware in place, and the guest keeps its tags.", () => {
     expect(planLive([[BRIDGE], [`${BRIDGE}; bridge-vlan-aware yes`]], GUEST).split("\n")).toEqual([
+      "bridge vlan add dev tap100i0 vid 2-4094",
       "ip link set dev br0 type bridge vlan_filtering 1",
       "back: ip link set dev br0 type bridge vlan_filtering 0",
+      "back: bridge vlan del dev tap100i0 vid 2-4094",
     ]);
   });
 

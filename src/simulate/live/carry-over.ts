@@ -28,6 +28,7 @@ import { keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
 import { findDrift, isSet } from "./drift.js";
 import { followOwners } from "./follow-owners.js";
 import { raiseGuestPorts } from "./guest-mtus.js";
+import { trunkGuestPorts } from "./guest-vlans.js";
 
 /** Live state with a change of files applied. */
 export interface CarriedChange {
@@ -124,7 +125,10 @@ function carryHost(
     return err(
       refused.map(({ operation, refusal }) => `\`${describe(operation)}\`: ${refusal.kernelMessage}`),
     );
-  const { host } = carryOut(carried.host, raiseGuestPorts(live, { was, is }));
+  const { host } = carryOut(
+    carried.host,
+    [raiseGuestPorts, trunkGuestPorts].flatMap((follow) => follow(live, { was, is })),
+  );
   const restored = bringBack(keepAttributes(host, live, { was, is }), live, { was, is }, own);
   const whole = keepRouteAttributes(restored, live, was, leased);
   return ok({ ...(isOverlayLost ? whole : followOwners(whole, { was, is })), ...news });

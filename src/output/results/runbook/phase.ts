@@ -1,3 +1,4 @@
+import { isOfCutover } from "#model/index.js";
 import { oneLine } from "#model/text/index.js";
 import { type MarkedAction, orderSteps, type RunStep } from "#plan/file/index.js";
 import { type Action, forBusybox, inRunOrder, renderAction, shellAction } from "#plan/steps/index.js";
@@ -128,7 +129,8 @@ function renderScripts(
     let actions: MarkedAction[] = [];
     const endScript = (): void => {
       const script = [...head, ...renderLines(host, actions, render)];
-      if (script.length > 0) parts.push(block(hereDocument(shell, endsItself ? goOnAlone(script) : script)));
+      if (script.length > 0)
+        parts.push(block(hereDocument(shell, endsItself ? goOnAlone(script, actions) : script)));
       [head, actions] = [[], []];
     };
     for (const command of commands) {
@@ -151,10 +153,12 @@ function renderOn({ os }: HostView, action: Action): string {
 }
 
 /** The commands would cut off their own session, so they start detached, after a short delay. */
-function goOnAlone(script: readonly string[]): readonly string[] {
+function goOnAlone(script: readonly string[], actions: readonly Action[]): readonly string[] {
   const file = "/var/run/change";
+  // Half a cutover leaves the host unreachable, so it does not wait for its timer.
+  const orElse = actions.some(({ operation }) => isOfCutover(operation)) ? ` || sh ${ROLLBACK}-*` : "";
   return [
     ...hereDocument(`cat > ${file}`, script, "CHANGE"),
-    `(trap '' HUP; sleep 1; sh -e ${file}) </dev/null >${file}.log 2>&1 &`,
+    `(trap '' HUP; sleep 1; sh -e ${file}${orElse}) </dev/null >${file}.log 2>&1 &`,
   ];
 }

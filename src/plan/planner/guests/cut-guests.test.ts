@@ -226,12 +226,12 @@ describe("The gaps of guests", () => {
     const outcome = planOf(site(before), site(after), invariants);
     if (outcome.kind !== "proved") throw new Error(outcome.kind);
     const gaps = findGaps({ ...outcome, ...outcome.change, clusters: [], files: [] });
-    return gaps.filter(({ cause }) => cause === "guests-cut-off");
+    return gaps.filter(({ cause }) => cause === "guests-cut-off" || cause === "cutover");
   };
 
   it("include the moment between two uplinks", () => {
     expect(gapsOf(PLAIN, { ...UNPLUGGED, e1: { on: "lan", master: "br0" } })).toMatchObject([
-      { kind: "interruption", hosts: ["pve"], phase: 1, seconds: 5 },
+      { kind: "interruption", cause: "cutover", hosts: ["pve"], phase: 1, seconds: 2 },
     ]);
   });
 

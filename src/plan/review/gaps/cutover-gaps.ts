@@ -31,11 +31,13 @@ export function findCutoverGaps(steps: PlannedSteps): readonly Gap[] {
   });
 }
 
+const SLOW_PORT = " A switch port without PortFast may block for another 30 s.";
+
 type CutoverCause = keyof typeof CUTOVER_MESSAGES;
 
 const CUTOVER_MESSAGES = {
   cutover: (hosts: string, seconds: number) =>
-    `Traffic over the changed interfaces of ${hosts} stops for up to ${seconds} s, and again in a rollback.`,
+    `Traffic over the changed interfaces of ${hosts} stops for up to ${seconds} s, also for guests, and again in a rollback.${seconds > BATCH_SECONDS ? SLOW_PORT : ""}`,
   "cutover-pods": (hosts: string, seconds: number) =>
     `Pods on ${hosts} do not reach other nodes until the pod network is set up again, for up to ${seconds} s.`,
 };

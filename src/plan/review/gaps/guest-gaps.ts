@@ -25,9 +25,10 @@ export function findGuestGaps(steps: PlannedSteps): readonly Gap[] {
       const start = steps.before.hosts.get(host);
       const findLosses = start && cached(watchers, start, () => watchGuests(wire(start), steps.before));
       if (!findLosses) return [];
-      const byStage = stages.map((stage) =>
-        findLosses(wire(stage)).filter((loss) => !isLasting.has(nameOf(loss))),
-      );
+      // A cutover declares its own gap.
+      const byStage = stages
+        .filter(({ isInCutover }) => !isInCutover)
+        .map((stage) => findLosses(wire(stage)).filter((loss) => !isLasting.has(nameOf(loss))));
       if (byStage.every(({ length }) => length === 0)) return [];
       const isBrief = byStage[0]?.length === 0 && byStage.at(-1)?.length === 0;
       const how = isBrief ? "briefly, and again in a rollback" : "beyond the end of this phase";

@@ -11,6 +11,7 @@ import {
   type OwnedPart,
   type Rule,
   type StagedHost,
+  vlansKey,
   type WireguardLink,
 } from "#model/index.js";
 import { type FactsContext, FactWords, type Mention, word } from "./fact-words.js";
@@ -203,9 +204,12 @@ function restText(
 type ReadApart = keyof OwnedPart | "id" | "sysctls" | "unmodelled" | "firewall" | "wireguard";
 
 /** No frame carries `permanentMac`, except in a stage in which it is the link's `mac`. */
-function linkText(words: FactWords, { type, mac, permanentMac: _own, source: _, ...rest }: Link): string {
+function linkText(
+  words: FactWords,
+  { type, mac, bridgeVlans, permanentMac: _own, source: _, ...rest }: Link,
+): string {
   const ends = `${typeText(words, type)} ${mac === null ? "-" : words.ordered(mac)}`;
-  return `${ends} ${JSON.stringify(rest)}`;
+  return `${ends} ${vlansKey(bridgeVlans)} ${JSON.stringify(rest)}`;
 }
 
 function typeText(words: FactWords, type: LinkType): string {

@@ -9,6 +9,7 @@ import {
   type LinkType,
   linksBelow,
   type Segment,
+  vlansKey,
 } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
@@ -84,7 +85,7 @@ export function linksShape(host: Host): string {
         isUp,
         hasCarrier,
         master,
-        bridgeVlans,
+        vlansKey(bridgeVlans),
         mtu < TUNNEL_BYTES,
         isIsolated(link),
       ]);

@@ -18,7 +18,7 @@ export interface Walk {
   readonly world: World;
   readonly chooser: Chooser;
   /** Chosen stage by host index; -1 if the host has not been queried. */
-  readonly stageOf: Int32Array;
+  readonly stageOf: number[];
   /** Hosts with several stages, in the order in which they were queried. */
   readonly support: number[];
   readonly learnt: Map<string, Mac>;
@@ -110,7 +110,7 @@ export function startWalk(world: World, chooser: Chooser, isTraced: boolean): Wa
   return {
     world,
     chooser,
-    stageOf: new Int32Array(world.hosts.length).fill(-1),
+    stageOf: new Array<number>(world.hosts.length).fill(-1),
     support: [],
     learnt: new Map(),
     lastSpeaker: new Map(),
