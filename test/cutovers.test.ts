@@ -54,8 +54,11 @@ it.each<readonly [string, Stanzas, Stanzas]>([
     [...BRIDGE, "br0.30: address 10.0.30.@/24"],
   ],
   ["the NIC joins a bond", NIC, BONDED],
+  ["the NIC joins a bond with another MAC address", NIC, [`${BONDED}; hwaddress 02:00:00:00:07:@`]],
   ["the NIC leaves a bond", BONDED, NIC],
   ["a bond goes below a bridge", BRIDGE, STACKED],
+  ["a bridge gets another uplink", BRIDGE, [`br0: ${OWN}; bridge-ports e1; bridge-stp off`]],
+  ["the NIC joins a bond with another address", NIC, [`${BOND} active-backup; address 10.0.1.1@/24`]],
   ["a bond joins a bridge", BONDED, STACKED],
   ["a bond changes its mode", BONDED, [`${BOND} balance-tlb; ${OWN}`]],
   [

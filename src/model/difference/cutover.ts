@@ -74,7 +74,7 @@ export function withCutover<T extends Way>(way: T): T {
 
 /**
  * The links that lose their way to the wire in between, although the first and the last stage have one: those with an address that
- * stays, and bridges, which may have guests.
+ * stays or is replaced, and bridges, which may have guests.
  */
 export function findCutLinks(stages: readonly Host[]): readonly LinkName[] {
   const [first, last] = [stages[0], stages.at(-1)];
@@ -82,12 +82,16 @@ export function findCutLinks(stages: readonly Host[]): readonly LinkName[] {
     return [];
   const isCut = (works: (stage: Host) => boolean): boolean =>
     works(first) && works(last) && !stages.every(works);
+  const old = new Set(first.addresses.map(({ ip }) => ip));
+  const heirs = last.addresses.flatMap(({ ip, link }) => (old.has(ip) ? [] : link));
   const addressed = first.addresses.flatMap(({ ip }) => {
     const holders = ({ addresses }: Host): readonly LinkName[] =>
       addresses.flatMap((address) => (address.ip === ip ? address.link : []));
     const works = (stage: Host): boolean =>
       (holders(stage).length > 0 ? holders(stage) : holders(first)).every((link) => receives(stage, link));
-    return holders(last).length > 0 && isCut(works) ? [...holders(first), ...holders(last)] : [];
+    if (holders(last).length > 0) return isCut(works) ? [...holders(first), ...holders(last)] : [];
+    const endsEarly = works(first) && stages.some((stage) => holders(stage).length > 0 && !works(stage));
+    return endsEarly && heirs.length > 0 ? [...holders(first), ...heirs] : [];
   });
   const bridges = first.links.flatMap(({ name, type }) =>
     type.kind === "bridge" && isCut((stage) => receives(stage, name)) ? name : [],

@@ -8,6 +8,7 @@ import {
   type Host,
   isOfPort,
   isSameValue,
+  isTransientLink,
   type Link,
   type LinkName,
   linkOf,
@@ -25,11 +26,28 @@ export function changeLinks(state: Host, after: Host): readonly Operation[] {
     const isSame = old === link && link.type.kind !== "bond";
     return isSame || isOtherType(old, link) ? NOTHING : changeLink(state, after, { old, link });
   });
+  const making = plans.flatMap(({ first }) => first);
+  const leaving = releaseReplacedPorts(state, after);
   return [
     ...stopStp(state, after),
-    ...plans.flatMap(({ first }) => first),
+    ...leaving,
+    ...making.filter((each) => !leaving.some((done) => isSameValue(done, each))),
     ...plans.flatMap(({ later }) => later),
   ];
+}
+
+/** With both an old uplink and its successor, a bridge may have a loop. A port that joins a bond goes down before the bond is up. */
+function releaseReplacedPorts(state: Host, after: Host): readonly Operation[] {
+  const onlyIn = (one: Host, other: Host): readonly Link[] =>
+    one.links.filter(
+      ({ name, master }) =>
+        master !== null && linkOf(other, name)?.master !== master && !isTransientLink(name),
+    );
+  const gaining = new Set(onlyIn(after, state).map(({ master }) => master));
+  return onlyIn(state, after)
+    .filter(({ master }) => master && gaining.has(master) && linkOf(state, master)?.type.kind === "bridge")
+    .filter(({ name }) => bondOf(after, name) === null)
+    .map(({ name }) => ({ kind: "link-master", link: name, master: null }));
 }
 
 /** Deletes links, or sets them down. */
@@ -101,7 +119,7 @@ function stopStp(state: Host, after: Host): readonly Operation[] {
 
 function changeLink(state: Host, after: Host, { old, link }: Pair): LinkPlan {
   const { name, mac, master } = link;
-  if (changesBond(state, after, name)) return leaveBond(state, after, { old, link });
+  if (changesBond(state, after, name)) return leaveBond(after, { old, link });
   const kept = attributesWhere(old, (attribute) => old.master === master || !isOfPort(attribute));
   const attributes = setAttributes(withAttributes(old, kept), link);
   const own: readonly Operation[] = [
@@ -131,15 +149,11 @@ function stayingPorts(state: Host, after: Host, bond: LinkName): readonly LinkNa
 }
 
 /** The kernel restores the MTU that the port joined with, which no state shows, so the desired MTU is always set. */
-function leaveBond(state: Host, after: Host, { old, link }: Pair): LinkPlan {
+function leaveBond(after: Host, { old, link }: Pair): LinkPlan {
   const { name, master, mtu } = link;
   // Joining its new bond takes care of it.
   if (bondOf(after, name) !== null) return NOTHING;
-  const bond = old.master === null ? null : linkOf(state, old.master);
-  // With both the port and the rest of its bond, the bridge would have a loop.
-  const givesWay = master !== null && bond?.master === master && linkOf(after, bond.name)?.master !== master;
   const first: readonly Operation[] = [
-    ...(givesWay ? [{ kind: "link-master", link: bond.name, master: null } as const] : []),
     { kind: "link-master", link: name, master: null },
     { kind: "link-mtu", link: name, mtu },
     ...(master === null ? [] : [{ kind: "link-master", link: name, master } as const]),

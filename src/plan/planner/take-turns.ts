@@ -23,11 +23,16 @@ export function takeTurns(
   const changes = change.changes.map((each) => (isWiringHost(each.host) ? each : withCutover(each)));
   if (!changes.some(cutoverOf)) return order(change);
   const inTurns = order({ ...change, changes });
+  const forbidden = findForbiddenGap(inTurns, { ...change, changes }, invariants);
   // The search for temporary settings rarely avoids such a gap, and takes long, so it has to be asked for.
-  const forbidden =
-    strategies.length > 1 ? findForbiddenGap(inTurns, { ...change, changes }, invariants) : null;
-  if (forbidden !== null) return refused(forbidden);
-  return inTurns.kind === "proved" || inTurns.kind === "refused" ? inTurns : order(change);
+  if (forbidden !== null && strategies.length > 1) return refused(forbidden);
+  if (inTurns.kind === "proved" || inTurns.kind === "refused") return inTurns;
+  const plain = order(change);
+  if (forbidden !== null || (plain.kind !== "impossible" && plain.kind !== "gave-up")) return plain;
+  // The gap is allowed, so the obstacle is the one that the turns met.
+  return inTurns.kind === "impossible" && plain.kind === "gave-up"
+    ? { ...plain, tried: inTurns.tried }
+    : inTurns;
 }
 
 function findForbiddenGap(

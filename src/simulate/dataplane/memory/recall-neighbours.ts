@@ -31,8 +31,11 @@ export function recallNeighbours(known: Known, asked: AskedNeighbour, stageOf: S
     const { mac, stage, host: of } = claim;
     const isPast = stage <= stageOf(of) && stage >= stageAtStart(known.ages, of, keeping.phase);
     if (present.has(mac) || !isPast || (kept.get(mac)?.stage ?? -1) >= stage) continue;
-    if (isCorrected(known, claim, asked, stageOf(of))) continue;
-    if (cached(met, claim.by, () => known.past.haveMet(asked, claim.by, span))) kept.set(mac, claim);
+    const since = announcedAt(known, of, asked, stageOf(of));
+    if (stage < since) continue;
+    const from = (other: number): number => Math.max(span.from(other), other === of ? since : 0);
+    if (cached(met, claim.by, () => known.past.haveMet(asked, claim.by, { ...span, from })))
+      kept.set(mac, claim);
   }
   return [...kept.values()].map(({ mac, stage, host: of }) => ({
     host: nameOf(known, host),
@@ -44,25 +47,23 @@ export function recallNeighbours(known: Known, asked: AskedNeighbour, stageOf: S
   }));
 }
 
-/** Whether the claim's host has since sent gratuitous ARP for the address, from a link in the asker's domain. */
-function isCorrected(
-  { ages }: Known,
-  { host, stage }: AddressClaim,
-  asked: AskedNeighbour,
-  now: number,
-): boolean {
+/** The stage from which a host's last gratuitous ARP for the address has replaced all that the asker knew of it; 0 if there was none. */
+function announcedAt({ ages }: Known, host: number, asked: AskedNeighbour, now: number): number {
   const isHeard = (link: LinkName): boolean =>
     asked
       .domain()
       ?.byHost.get(host)
       ?.some((leg) => leg.link === link) === true;
-  return (ages.ways[host]?.operations ?? []).some((operation, at) => {
-    if (operation.kind !== "cutover-end" || at < stage || at >= now) return false;
-    const addresses = ages.stages[host]?.[at]?.host.addresses ?? [];
-    return addresses.some(
-      ({ ip, link }) => ip === asked.ip && operation.links.includes(link) && isHeard(link),
-    );
-  });
+  return (
+    1 +
+    (ages.ways[host]?.operations ?? []).findLastIndex((operation, at) => {
+      if (operation.kind !== "cutover-end" || at >= now) return false;
+      const addresses = ages.stages[host]?.[at]?.host.addresses ?? [];
+      return addresses.some(
+        ({ ip, link }) => ip === asked.ip && operation.links.includes(link) && isHeard(link),
+      );
+    })
+  );
 }
 
 function recallGivenNeighbour(known: Known, asked: AskedNeighbour, stageOf: StageOf): Recalled {
