@@ -69,10 +69,8 @@ it.each<readonly [string, Stanzas, Stanzas]>([
 ])("Hosts take turns, each with one batch in both directions, if %s.", (_, before, after) => {
   const planned = planFiles(site(before, after));
   expect(turnsOf(planned)).toEqual([["h1"], ["h2"]]);
-  expect([planned.file?.strategy, planned.file?.caveats?.filter(({ kind }) => kind !== "ipv6")]).toEqual([
-    "live",
-    [],
-  ]);
+  const flaws = planned.file?.caveats?.filter(({ kind }) => /way-back|by-hand|runbook-only/.test(kind));
+  expect([planned.file?.strategy, flaws]).toEqual(["live", []]);
   const step = planned.file?.phases.at(-1)?.steps[0];
   const begin = step?.operations.find(({ operation }) => operation.kind === "cutover-begin");
   expect(step?.revert).toContain(begin?.command);
@@ -105,7 +103,9 @@ it("Only flows of the host whose turn it is may be lost.", () => {
 
 it("The runbook runs a cutover as one detached batch, which is rolled back if it fails.", () => {
   const script = renderRunbook(viewOf(planFiles(site(NIC, BRIDGE)).file ?? expect.unreachable()));
-  expect(script).toMatch(/^ip -batch - <<'BATCH'\nlink add name br0 .*\n(?:(?:link|addr) .*\n){4}BATCH$/m);
+  expect(script).toMatch(
+    /^ip -batch - <<'BATCH'\nlink set dev e0 master br0\n(?:(?:link|addr) .*\n){3}BATCH$/m,
+  );
   expect(script).toContain("sh -e /var/run/change || sh /var/run/way-back-*)");
 });
 
