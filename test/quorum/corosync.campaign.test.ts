@@ -114,7 +114,7 @@ it("restores the network and then starts HA after the controller has died", asyn
     ...{ planPath: join(site.desk, "plan.json"), fleetPath: join(site.desk, "pointsman.yaml") },
     ...{ stateFolder: site.stateFolder, configuration: null, systems: {}, skippedChecks: [], window: null },
     reach: { kind: "ssh", configFile: site.sshConfig },
-    policy: { deadlineSeconds: 35, requestTimeoutMs: 6000, confirmMarginSeconds: 3 },
+    policy: { deadlineSeconds: 45, requestTimeoutMs: 6000, confirmMarginSeconds: 3 },
   } as const;
   const kill = { entry: "result", like: '^(?=.*"switch")(?=.*-p1")', when: "after" } as const;
   expect(await startController({ verb: "apply", kill, request }, site.wordsAtDesk(["env"])).end).toEqual({

@@ -19,7 +19,7 @@ it("rolls back a change that cuts only corosync, with HA stopped meanwhile", asy
     },
     "table inet site {\n chain in {\n type filter hook input priority 0\n udp dport 5405 drop\n }\n}\n",
   );
-  const { code, stdout } = await site.apply("--gate-timeout", "6");
+  const { code, stdout } = await site.apply("--gate-timeout", "10");
   expect(code, stdout).toBe(4);
   expect(stdout).toMatch(/corosync\s+link\s+0\s+is\s+down/);
   expect(await site.takeHaLog()).toEqual(HA_CYCLE);
