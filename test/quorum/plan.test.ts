@@ -157,7 +157,8 @@ describe("New addresses", () => {
       "Remove 0",
     ],
   ])("%s", (_, files, edited, ...expected) => {
-    const { quorum, steps } = stored(planSite(files, edited));
+    const { plan, quorum, steps } = stored(planSite(files, edited));
+    expect(plan.caveats?.filter(({ pins }) => pins)).toEqual([]);
     expect([quorum?.movesIn, edits(steps)]).toEqual(expected);
   });
 

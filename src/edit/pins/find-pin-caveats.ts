@@ -49,8 +49,10 @@ export function findPinCaveats(
   const named = [...searched, { host: null, found: findDnsServers(after) }];
   const pins = findPins(named, { losses, files, tree: after.tree && originalTree(after.tree) });
   const ofKinds = PIN_KINDS.flatMap((kind): readonly Caveat[] => {
-    const places = pins.get(kind)?.map((pin) => placePin(pin, before));
-    if (places === undefined) return [];
+    const places = (pins.get(kind) ?? [])
+      .filter((pin) => !hasSteps(pin, before))
+      .map((pin) => placePin(pin, before));
+    if (places.length === 0) return [];
     const { what, when, advice } = ADVICE[kind];
     return [{ kind: "pins", message: say.pins(kind, places), pins: { kind, what, when, advice, places } }];
   });
@@ -62,6 +64,16 @@ export function findPinCaveats(
     ...nameUnlooked(before, scans),
   ];
   return [...ofKinds, ...notes.map((message) => ({ kind: "pins" as const, message }))];
+}
+
+/** The files and sockets of corosync and Ceph need no general advice if the plan has steps for them. */
+function hasSteps({ place, key = "" }: Pin, { quorums }: Network): boolean {
+  return (quorums?.found ?? []).some(
+    ({ kind, target }) =>
+      target &&
+      (place.endsWith(`${kind}.conf`) ||
+        /^(corosync|ceph)(?:-(?:mon|osd|mgr|mds))?$/.exec(key)?.[1] === kind),
+  );
 }
 
 /** The places that `apply` updates on a kubeadm node; see host/6-kubeadm.sh. */
