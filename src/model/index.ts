@@ -95,25 +95,23 @@ export {
 } from "./distribution.js";
 export type { Failure, FailureKind } from "./failure.js";
 export { fails, failure, failureOfIssues, firstProblems, InputError } from "./failure.js";
-export type {
-  Element,
-  FilterExpression,
-  FilterPattern,
-  FilterRule,
-  FilterValue,
-  PacketField,
-  RouteQuestion,
-  RuleVerdict,
-  Statement,
-  Test,
-  Translate,
-} from "./filter-rule.js";
 export {
   CONNECTION_STATE,
   CONNECTION_STATUS,
+  type Element,
   ETHER_TYPE,
+  type FilterExpression,
+  type FilterPattern,
+  type FilterRule,
+  type FilterValue,
+  type PacketField,
   PROTOCOL,
+  type RouteQuestion,
+  type RuleVerdict,
+  type Statement,
   TCP_FLAG,
+  type Test,
+  type Translate,
   WRITTEN_IPSETS,
 } from "./filter-rule.js";
 export { findPlug, indexSockets, type Plug, plugText, type Sockets } from "./find-plug.js";
@@ -234,7 +232,7 @@ export {
   linksInUse,
 } from "./left-overs.js";
 export type { Link, LinkAttributes, LinkType, PortVlans } from "./link.js";
-export { DEFAULT_MTU, VXLAN_BYTES } from "./link.js";
+export { DEFAULT_MTU, VXLAN_BYTES, vlansKey } from "./link.js";
 export {
   type AttributeDifference,
   attributeOf,
@@ -290,7 +288,6 @@ export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export { isPlaceholder, makeUpMac } from "./placeholder-mac.js";
 export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu, plannedPodMtu } from "./pod-mtu.js";
-export { vlansKey } from "./port-vlans.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";
 export { readCellTarget, sizedCell } from "./released-cell-target.js";
 export { isPlainPath, type RequestedFile, type RequestedWork } from "./requested-work.js";

@@ -1,6 +1,8 @@
 import type { IPv4, Mac } from "#model/ip/index.js";
 import type { LinkName } from "./identifiers.js";
 import type { Source } from "./issue.js";
+import { consecutiveRuns } from "./lists.js";
+import { cached } from "./maps.js";
 
 /** The MTU that Ethernet interfaces, bridges and bonds start with; include/uapi/linux/if_ether.h, ETH_DATA_LEN. */
 export const DEFAULT_MTU = 1500;
@@ -76,3 +78,15 @@ export type LinkType =
   | { readonly kind: "vrf"; readonly table: number }
   /** Known to be there, not modelled (`wireguard`, `tun`, a `vrf` of unknown table, ...): its traffic is `unknown`. */
   | { readonly kind: "other"; readonly name: string };
+
+const KEYS = new WeakMap<PortVlans, string>();
+
+/** A short key for the VLANs of a port, which are sets, and may be thousands. */
+export function vlansKey(vlans: PortVlans | undefined): string {
+  if (vlans === undefined) return "";
+  return cached(
+    KEYS,
+    vlans,
+    ({ pvid, untagged, tagged }) => `${pvid}/${consecutiveRuns(untagged)}/${consecutiveRuns(tagged)}`,
+  );
+}

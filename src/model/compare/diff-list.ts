@@ -1,6 +1,5 @@
-import type { Link } from "../link.js";
+import { type Link, vlansKey } from "../link.js";
 import { groupBy } from "../maps.js";
-import { vlansKey } from "../port-vlans.js";
 import { counts, type Ignored, type ItemDifference, type Listed } from "./host-difference.js";
 import { addressKey, routeSlot } from "./keys.js";
 import { differingFields, hasSameFields, isSameValue } from "./same-value.js";

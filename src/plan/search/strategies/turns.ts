@@ -24,13 +24,13 @@ const GROWTH = 4;
 
 /**
  * Puts the hosts that have a gap into phases of their own. Those on which a quorum depends go first, one by one, as they do for
- * restarts. The others follow in growing groups of at most a fifth. `rolling-stop` has its own order for the nodes that it stops.
+ * restarts. The others follow in growing groups of at most a fifth. `rolling-stop` has its own order, which suffices for nodes alone.
  */
 export function orderTurns(question: TurnQuestion): readonly Precedence[] {
   const stopped = new Set(question.strategy === "rolling-stop" ? listNodes(question) : []);
   for (const member of question.quorums?.flatMap(hostsOfQuorum) ?? []) stopped.delete(member);
-  const turns = listTurns(question).filter(({ host }) => !stopped.has(host));
-  if (turns.length < 2) return [];
+  const turns = listTurns(question);
+  if (turns.length < 2 || turns.every(({ host }) => stopped.has(host))) return [];
   const voters = new Set(quorumsOf(question).flat());
   const alone = turns.filter(({ host }) => voters.has(host));
   const others = turns.filter(({ host }) => !voters.has(host));
