@@ -7,6 +7,7 @@ import {
   linksBelow,
   portsOfLink,
   type Source,
+  standsOnPorts,
   vlansOfLink,
 } from "#model/index.js";
 import { contains } from "#model/ip/index.js";
@@ -44,10 +45,10 @@ function setStack(aim: HostAim, names: readonly LinkName[], mtu: number): readon
   const lowered = links.filter(
     (link) =>
       mtuOf(aim, link) > mtu &&
-      (link.type.kind === "bridge" || isStated(aim, link)) &&
+      standsOnPorts(link) &&
       linksBelow(links, link).some((each) => selected.has(each)),
   );
-  const changed = new Set([...selected, ...raised, ...lowered]);
+  const changed = new Set([...selected, ...raised, ...lowered, ...findHeirs(aim, [...selected], mtu)]);
   // A bond passes its MTU on to its ports, unless a line of theirs sets another.
   for (const port of links) {
     const bond = bondOf(aim, port);
@@ -60,6 +61,14 @@ function setStack(aim: HostAim, names: readonly LinkName[], mtu: number): readon
     aim.keptMtus.delete(name);
   }
   return raised;
+}
+
+/** A VLAN without an MTU follows its parent. ifupdown2 does that only on some boots, so there it gets a line. */
+function findHeirs(aim: HostAim, parents: readonly Link[], mtu: number): readonly Link[] {
+  if (!aim.host.configuration.some(({ dialect }) => dialect === "ifupdown")) return [];
+  return parents
+    .flatMap((parent) => (parent.mtu < mtu ? vlansOfLink(aim.booted, parent.name) : []))
+    .filter((vlan) => !isStated(aim, vlan) && !aim.keptMtus.has(vlan.name));
 }
 
 function bondOf({ booted }: HostAim, { master }: Link): Link | null {

@@ -45,15 +45,15 @@ function findEdits(aim: HostAim): readonly Edit[] {
   return edits.filter(({ from, to }) => !isSameValue(from, to));
 }
 
-/** From the top of a stack down, so that each interface gets its own line before it could inherit the value. */
+/** In the order that the kernel needs: MTUs fall from the top of a stack down, and rise from its bottom up. */
 function mtuEdits({ mtus, keptMtus, facts, booted }: HostAim): readonly Edit[] {
-  const height = (name: LinkName): number => {
+  const rank = ([name, mtu]: readonly [LinkName, number]): number => {
     const link = linkOf(booted, name);
-    return link === null ? 0 : linksBelow(booted.links, link).length;
+    return link === null ? 0 : linksBelow(booted.links, link).length * Math.sign(mtu - link.mtu);
   };
   const changed = [...mtus]
     .filter(([link, to]) => facts.mtus.get(link) !== to)
-    .sort(([a], [b]) => height(b) - height(a));
+    .sort((a, b) => rank(a) - rank(b));
   return [
     ...changed.map(([link, to]): Edit => ({ subject: "mtu", link, from: facts.mtus.get(link) ?? null, to })),
     ...[...keptMtus].map(([link, to]): Edit => ({ subject: "mtu", link, from: null, to })),

@@ -275,3 +275,57 @@ describe("a request that cannot be met", () => {
     expect(run(BONDED, ["bridge: { name: vmbr0, vlanAware: false }"], tagged).why).toContain("`tap100i0`");
   });
 });
+
+describe.each([
+  ["ifupdown", "interfaces", "auto eno1\niface eno1 inet static\n  address 10.0.0.11/24\n"],
+  ["ifupdown", "interfaces2", "auto eno1\niface eno1\n  address 10.0.0.11/24\n"],
+  [
+    "netplan",
+    "net/50.yaml",
+    "network:\n  version: 2\n  ethernets:\n    eno1:\n      addresses: [10.0.0.11/24]\n",
+  ],
+  ["networkd", "net/eno1.network", "[Match]\nName=eno1\n\n[Network]\nAddress=10.0.0.11/24\n"],
+  [
+    "networkmanager",
+    "net/eno1.nmconnection",
+    "[connection]\nid=eno1\ntype=ethernet\ninterface-name=eno1\n\n[ipv4]\nmethod=manual\naddress1=10.0.0.11/24\n",
+  ],
+  [
+    "nixos",
+    "host.nix",
+    '{\n  networking.useDHCP = false;\n  networking.interfaces.eno1.ipv4.addresses = [{ address = "10.0.0.11"; prefixLength = 24; }];\n}\n',
+  ],
+  [
+    "uci",
+    "network",
+    "config interface 'lan'\n\toption device 'eno1'\n\toption proto 'static'\n\toption ipaddr '10.0.0.11/24'\n",
+  ],
+])("an MTU under %s in %s", (format, path, text) => {
+  const bridge = (port: string) => `bridge: { name: br0, ports: [${port}] }`;
+  it.each([
+    ["eno1", "link: eno1"],
+    ["br0", bridge("eno1")],
+    ["br0", `${BOND}, ${bridge("bond0")}`],
+  ])("rises and falls through the stack below %s, after `%s`", (top, stack) => {
+    let files: Files = {
+      "pointsman.yaml": `version: 1\nname: home\nhosts: { a: { configuration: [{ ${format}: a/${path.split("/")[0]} }] } }\nsegments: { lan: { ports: [{ host: a, link: eno1 }, { host: a, link: eno2 }] } }\n`,
+      [`a/${path}`]: text,
+    };
+    const mtusAfter = (...entries: readonly string[]) => {
+      const { edited, texts, why } = run(files, entries);
+      files = { ...files, ...texts };
+      const links = edited?.after?.snapshot.hosts.get(hostId("a"))?.links;
+      return (
+        why ??
+        ["eno1", top, `${top}.30`, `${top}.40`]
+          .map((each) => links?.find(({ name }) => name === each)?.mtu)
+          .join(" ")
+      );
+    };
+    expect(mtusAfter(`${stack}, vlan: 40`, "vlan: 30, network: 10.30.0.0/24, mtu: 9000")).toBe(
+      "9000 9000 9000 1500",
+    );
+    expect(mtusAfter("segment: lan, mtu: 1400")).toBe("1400 1400 1400 1400");
+    expect(mtusAfter(`link: ${top}.40, mtu: 1500`)).toBe("1500 1500 1400 1500");
+  });
+});

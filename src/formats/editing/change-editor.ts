@@ -88,7 +88,9 @@ export function changeEditor(dialect: EditableFormat): ConfigurationEditor {
       last: [],
     };
     const editing: Editing = { ...start };
+    const mtus = edits.filter((edit) => edit.subject === "mtu");
     for (const edit of leftByBatches(editing, orderForDhcp(reuseLines(edits), dialect))) {
+      if (edit.subject === "mtu") setTogether(editing, mtus.splice(0));
       const refusal = carryOut(editing, edit);
       if (refusal === null) continue;
       const placed = editing.overlay === start.overlay ? refusal : carryOut(start, edit);
@@ -139,6 +141,24 @@ function gatherBatch(editing: Editing, edits: readonly Edit[], lastOfLinks: Read
     if (splices === null || !joinBatch(batch, request.value.edit, splices, lastOfLinks.has(edit))) break;
   }
   return batch;
+}
+
+/** The MTUs of a stack limit and follow each other, so its files may be right only with all of them. What is left is tried one by one. */
+function setTogether(editing: Editing, edits: readonly ValueEdit[]): void {
+  const requests = edits.flatMap((edit) => {
+    const request = requestFor(editing, edit);
+    return (request.ok && request.value) || [];
+  });
+  if (requests.length < 2) return;
+  const splices = requests.flatMap((request) => firstSplices(editing.dialect, request) ?? []);
+  keep(
+    editing,
+    tryProposal(
+      editing,
+      splices,
+      requests.map(({ edit }) => edit),
+    ),
+  );
 }
 
 function firstSplices({ propose }: EditableFormat, request: EditorRequest): readonly Splice[] | null {

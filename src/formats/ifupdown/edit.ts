@@ -1,5 +1,6 @@
 import {
   addEntries,
+  addSection,
   type ConfigurationEditor,
   findEntry,
   formatRoute,
@@ -10,7 +11,7 @@ import {
 } from "#formats/editing/index.js";
 import { ADDRESS_WAYS } from "./edit-address.js";
 import { proposeDhcp } from "./edit-dns-dhcp.js";
-import { writeStanza } from "./edit-layout.js";
+import { placeStanza, writeStanza } from "./edit-layout.js";
 import { ROUTE_WAYS } from "./edit-route.js";
 import { isIPv4Stanza, openStanzas, type StanzaLine, type Stanzas, setByCommand } from "./edit-stanza.js";
 import { readIfupdown } from "./read.js";
@@ -46,5 +47,8 @@ function proposeMtu(files: Stanzas, { link, to: mtu }: MtuEdit, line: StanzaLine
   }
   const own = files.stanzas.filter(({ name }) => name === link);
   const stanza = own.find(isIPv4Stanza) ?? own[0];
-  return [stanza === undefined ? writeStanza(files, link, { mtu }) : addEntries(stanza, { mtu })];
+  if (stanza !== undefined) return [addEntries(stanza, { mtu })];
+  // Debian's bridge sets the MTU of its ports itself, and ifupdown2 runs a port's stanza without `auto`.
+  const idle = addSection(placeStanza(files, { level: 2 }), `iface ${link} inet manual`, { mtu });
+  return [files.flavour === "ifupdown2" ? idle : [], writeStanza(files, link, { mtu })];
 }
