@@ -25,11 +25,11 @@ export function useLiveMacs(
   const real = new Map<Mac, Mac>();
   const stated = new Set<Link>();
   for (const host of derived.hosts.values()) {
-    const links = new Map(live.hosts.get(host.id)?.links.map((link) => [link.name, link.mac]));
+    const links = new Map(live.hosts.get(host.id)?.links.map((link) => [link.name, link]));
     const set = findSetMacs(files.configurations.get(host.id));
     const values = new Set(set.values());
     for (const link of host.links) {
-      const [{ name, mac }, found = null] = [link, links.get(link.name)];
+      const [{ name, mac }, found] = [link, liveMacOf(link, links)];
       if (mac === null) continue;
       // The link may inherit the address from its upper or lower link, unless it already existed with a NIC's address.
       const isInherited = values.has(mac) && (found === null || !ofNics.has(mac));
@@ -39,6 +39,13 @@ export function useLiveMacs(
   }
   const tables = new Map<OverlayTable, OverlayTable>();
   return mapHosts(derived, (host) => translate(host, { real, stated, tables }));
+}
+
+/** A NIC that leaves its bond gets its own address back. */
+function liveMacOf({ name, master }: Link, live: ReadonlyMap<string, Link>): Mac | null {
+  const link = live.get(name);
+  const leavesBond = link?.master !== master && live.get(link?.master ?? "")?.type.kind === "bond";
+  return (leavesBond ? link?.permanentMac : null) ?? link?.mac ?? null;
 }
 
 /** By the name of the link. */

@@ -107,7 +107,12 @@ class Machine:
             return next(filter(None, map(self.execute, parts)), None)
         is_plain = PLAIN.fullmatch(command)
         if is_plain and re.match("ip [a-z]", command) and not self.specification.get("hasBusybox"):
-            return self.ip(command[3:])[1]
+            failure = self.ip(command[3:])[1]
+            if command.startswith("ip link del") and self._ip is not None:
+                # It would remember the indexes of the VLANs that went with the link.
+                self._ip.communicate()
+                self._ip = None
+            return failure
         code, _, errors = self.run(command.split() if is_plain else ["sh", "-c", command])
         return None if code == 0 else errors.strip() or f"exit code {code}"
 
