@@ -18,6 +18,7 @@ import { leaveOut } from "./leased.js";
 import {
   addLink,
   hasIp,
+  inheritedMtu,
   isVlanAware,
   type LinkDraft,
   moveIp,
@@ -158,7 +159,7 @@ function addVlan(draft: LinkDraft, name: LinkName, parent: Link, id: number): vo
   if (ports.length > 0 && ports.every(({ type }) => type.kind === "vlan"))
     issues.push(linkMistake.twoTags(source, aim.host.id, parent.name));
   startNic(draft, parent.name);
-  addLink(draft, name, { type: { kind: "vlan", id, lower: parent.name } });
+  addLink(draft, name, { type: { kind: "vlan", id, lower: parent.name }, mtu: inheritedMtu(aim, parent) });
   if (!isVlanAware(parent)) return;
   const tagsOf = ({ bridgeVlans }: Link): readonly number[] => bridgeVlans?.tagged ?? [];
   const trunks = ports.filter(isTrunk);

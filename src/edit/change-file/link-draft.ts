@@ -50,6 +50,12 @@ export function statedMtu(link: Link | null | undefined): number | null {
   return link && link.mtu !== DEFAULT_MTU ? link.mtu : null;
 }
 
+/** The MTU to state for a VLAN that is to have its parent's. At boot, ifupdown2 sometimes gives it the one that the parent had before. */
+export function inheritedMtu(aim: HostAim, parent: Link): number | null {
+  const isIfupdown = aim.host.configuration.some(({ dialect }) => dialect === "ifupdown");
+  return isIfupdown && mtuOf(aim, parent) === parent.mtu ? statedMtu(parent) : null;
+}
+
 /** An MTU that an earlier request has asked for goes to the interface that takes over. */
 export function passMtu(aim: HostAim, old: Link, heir: LinkName): void {
   if (mtuOf(aim, old) !== old.mtu) aim.mtus.set(heir, mtuOf(aim, old));
@@ -141,7 +147,12 @@ export function moveVlans(draft: LinkDraft, from: LinkName, to: LinkName): void 
           : [],
     );
     passMtu(draft.aim, vlan, heir);
-    addLink(draft, heir, { type: { ...type, lower: to }, attributes, mac, mtu: isInherited ? null : mtu });
+    addLink(draft, heir, {
+      type: { ...type, lower: to },
+      attributes,
+      mac,
+      mtu: isInherited ? inheritedMtu(draft.aim, vlan) : mtu,
+    });
     moveIp(draft, name, heir);
     replacePort(draft, vlan, heir);
     moveVlans(draft, name, heir);

@@ -171,6 +171,11 @@ describe("VLANs, bonds and bridges in a change file", () => {
     expect(run(files, ["hosts: a, vlan: 20", "hosts: b, vlan: 30"]).edited?.files).toEqual([]);
   });
 
+  it("state the MTU of a new VLAN, which ifupdown2 does not always pass up", () => {
+    const jumbo = { ...PLAIN, ...run(PLAIN, ["mtu: 9000"]).texts };
+    expect(run(jumbo, [MOVE]).texts[FILE]).toMatch(/iface vmbr0\.20 .*\n(\s+\w.*\n)*?\s+mtu 9000/);
+  });
+
   it("raise the ports of guests with their bridge", () => {
     const { before, after } = run(PLAIN, ["mtu: 9000"]).edited ?? {};
     if (!before || !after) throw new Error("expected an edit");
