@@ -48,7 +48,9 @@ export function deriveGaps(read: ReadPlan): readonly Gap[] {
   const steps = replaySteps(read);
   return joinGaps(
     read.plan.gaps ?? [],
-    steps === null ? [] : findGaps({ ...steps, guarded: guardedStepsOf(read.plan) }),
+    steps === null
+      ? []
+      : findGaps({ ...steps, guarded: guardedStepsOf(read.plan), switchSteps: read.plan.switchSteps }),
   );
 }
 

@@ -13,6 +13,7 @@ import {
   type HostDifference,
   isDefaultRoute,
   type Link,
+  linkOfSysctl,
   type Neighbour,
   type Route,
   routeSlot,
@@ -51,11 +52,17 @@ export function listHostChanges(old: Host, next: Host): readonly ValueChange[] {
   const differences = diffHosts(ownPart(old), ownPart(next), NOT_PLANNED);
   const addresses = differences.filter((each) => each.kind === "address");
   const routes = differences.filter((each) => each.kind === "route");
+  // networkd sets this on each interface that it creates.
+  const isRoutine = (each: HostDifference): boolean => {
+    const link =
+      each.kind === "sysctl" && each.key.endsWith(".promote_secondaries") && linkOfSysctl(each.key);
+    return Boolean(link) && old.links.every(({ name }) => name !== link);
+  };
   return [
     ...differences.flatMap((each) => (each.kind === "link" ? compareLinks(each.before, each.after) : [])),
     ...pairUp(addresses, [({ ip }) => formatIPv4(ip), ({ link }) => link]).flatMap(compareAddresses),
     ...compareRoutes(pairUp(routes, [routeSlot])),
-    ...differences.flatMap(describeOther),
+    ...differences.filter((each) => !isRoutine(each)).flatMap(describeOther),
   ];
 }
 

@@ -217,6 +217,8 @@ describe("A plan that changes the mode of bonds", () => {
       steps.map(({ host }) => ({ need, beforePhase: index + 1 + later, ports: [{ host }, { host }] })),
     );
     expect(plan.switchSteps).toMatchObject(turns);
+    const gaps = plan.gaps?.filter(({ cause }) => cause === "switch-channel");
+    expect(gaps?.map(({ phase }) => phase)).toEqual(turns.map(({ beforePhase }) => beforePhase));
     expect(reprovePlan(read(plan))).toMatchObject({ kind: "proved" });
   });
 });

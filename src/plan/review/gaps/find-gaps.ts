@@ -1,5 +1,6 @@
 import type { Gap } from "#plan/file/index.js";
 import { findMasqueradeGaps, findRemovedAddressGaps } from "./address-gaps.js";
+import { findChannelGaps } from "./channel-gaps.js";
 import { findCutoverGaps } from "./cutover-gaps.js";
 import { findDnsGaps } from "./dns-gaps.js";
 import { findGuestGaps } from "./guest-gaps.js";
@@ -11,6 +12,7 @@ import { findStpGaps } from "./stp-gaps.js";
 /** One function for each cause. */
 const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
   findCutoverGaps,
+  findChannelGaps,
   findMtuGaps,
   findPodMtuGaps,
   findRemovedAddressGaps,

@@ -28,6 +28,11 @@ export const gap = {
     kind: "interruption",
     message: `Running pods on ${fewQuoted(hosts)} keep a larger MTU than their node. Until they get a smaller one, they miss large packets from hosts with a larger MTU.`,
   }),
+  switchChannel: (hosts: readonly HostId[], phase: number): Gap => ({
+    ...ofHosts("switch-channel", hosts, phase),
+    kind: "interruption",
+    message: `Traffic of ${fewQuoted(hosts)} may stop while you change the channel at the switch, and again in a rollback.`,
+  }),
   addressRemoved: (addresses: readonly HostAddress[], phase: number): Gap => ({
     ...ofAddresses("address-removed", addresses, phase),
     message: `Open connections to and from ${place(addresses)} hang once the address is removed, and must reconnect.`,

@@ -1,6 +1,7 @@
 import type { Cluster } from "#model/index.js";
 import type { ChangedFile, GuardedStep, HostIpv6 } from "#plan/file/index.js";
 import type { ClaimedBatches } from "#plan/search/index.js";
+import type { SwitchStep } from "#plan/steps/index.js";
 
 /** What gaps are derived from. A plan file holds all of it, so `plan`, `prove` and `apply` find the same ones. */
 export interface PlannedSteps extends ClaimedBatches {
@@ -9,4 +10,5 @@ export interface PlannedSteps extends ClaimedBatches {
   readonly files: readonly ChangedFile[];
   readonly ipv6?: readonly HostIpv6[] | undefined;
   readonly guarded?: readonly GuardedStep[];
+  readonly switchSteps?: readonly SwitchStep[] | undefined;
 }
