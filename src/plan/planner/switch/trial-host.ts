@@ -7,6 +7,7 @@ import {
   type LinkName,
   linkName,
   linkOf,
+  linkSysctlKey,
   linksBelow,
   type Operation,
   operation,
@@ -38,12 +39,12 @@ export function lendAddress(host: TrialHost, address: Pick<Address, "link" | "ip
   );
 }
 
-function lend(host: TrialHost, make: Operation, unmake: Operation): void {
+function lend(host: TrialHost, make: Operation, ...unmake: readonly Operation[]): void {
   const [next] = applyAll(host.state, [make]) ?? [];
   if (next === undefined) return;
   host.state = next;
   host.make.push(make);
-  host.unmake.unshift(unmake);
+  host.unmake.unshift(...unmake);
 }
 
 /**
@@ -90,6 +91,10 @@ function lendVlan(host: TrialHost, top: Link, { nic, tag }: Uplink): void {
   const own = vlansOfLink(state, top.name).find((link) => link.type.kind === "vlan" && link.type.id === tag);
   const count = host.make.filter(({ kind }) => kind === "link-add").length;
   const link = own ?? operation.link({ name: linkName(`trial${count}.${tag}`), type, mtu: top.mtu });
-  if (own === undefined) lend(host, { kind: "link-add", link }, { kind: "link-delete", link: link.name });
+  if (own === undefined) {
+    lend(host, { kind: "link-add", link }, { kind: "link-delete", link: link.name });
+    // Neighbours must not learn it as the way to the host's other addresses.
+    lend(host, { kind: "sysctl", key: linkSysctlKey(link.name, "arp_ignore"), value: 1 });
+  }
   if (!link.isUp) lend(host, { kind: "link-up", link: link.name }, { kind: "link-down", link: link.name });
 }
