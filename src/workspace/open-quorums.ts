@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isQuorumFile, listCollected, type QuorumFile, readQuorums } from "#formats/quorum/index.js";
-import { homesOf, isSameValue, tryRead } from "#model/index.js";
+import { homesOf, isSameValue, ownersOf, tryRead } from "#model/index.js";
 import { aimQuorum } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { ChangeEnds } from "./change-live.js";
@@ -25,9 +25,12 @@ export function withQuorums(ends: ChangeEnds): ChangeEnds {
   // A copy may be stale, so it counts only if the edit changes its links.
   const unedited = readQuorums(stated, after.snapshot, proxmox).found;
   const changed = edited.found.filter(({ links }) => !unedited.some((old) => isSameValue(old.links, links)));
+  // A file with none of the hosts' addresses describes another site, or another time.
+  const owners = ownersOf(before.snapshot);
+  const current = found.filter(({ links }) => links[0]?.ends.some(({ ip }) => ip === null || owners.has(ip)));
   const snapshots = { before: before.snapshot, after: after.snapshot };
   const quorums = {
-    found: found.map((quorum) => aimQuorum(quorum, snapshots, changed)),
+    found: current.map((quorum) => aimQuorum(quorum, snapshots, changed)),
     unread: [...unread, ...edited.unread],
   };
   return { before: { ...before, quorums }, after };

@@ -95,6 +95,11 @@ describe("The links of a quorum", () => {
     expect(planSite(files, tagged, FREE).outcome).toMatchObject(refusal("cuts a link of corosync"));
   });
 
+  it("are not taken from a backup, or from a file with none of the hosts' addresses", () => {
+    const files = { "backup/corosync.conf": corosyncConf({ 0: 8 }), "corosync.conf": corosyncConf({ 0: 5 }) };
+    expect(stored(planSite(files, JUMBO)).quorum).toBeUndefined();
+  });
+
   it("are reported if their file is damaged", () => {
     const { caveats } = planSite({ "corosync.conf": "totem {\n" }, JUMBO);
     expect(caveats).toContainEqual({ kind: "quorum", message: expect.stringContaining("corosync.conf") });

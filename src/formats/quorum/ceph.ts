@@ -52,7 +52,7 @@ function parseSettings(text: string): ReadonlyMap<string, string> {
   const settings = new Map<string, string>();
   let section = "global";
   for (const raw of text.replace(/\\\r?\n/g, "").split("\n")) {
-    const line = raw.replace(/[#;].*/s, "").trim();
+    const line = raw.replace(/("[^"]*")|[#;].*/gs, "$1").trim();
     const [key = "", value] = line.split("=");
     if (line.startsWith("[")) section = line.slice(1, -1).trim();
     else if (value !== undefined) settings.set(`${section} ${key.trim().replace(/[\s-]+/g, "_")}`, value);

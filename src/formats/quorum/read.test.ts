@@ -62,6 +62,7 @@ describe("corosync.conf", () => {
 it.each([
   "[global]\nmon host = one, 10.8.0.12 ; two of them",
   "\ufeff[global]\r\n\tmon_host = [v2:10.8.0.11:3300/0,v1:10.8.0.11:6789/0] \\\r\n [v2:10.8.0.12:3300,v1:10.8.0.12:6789]\r\n",
+  '[global]\nmon_host = "one;10.8.0.12" # quoted',
   "[mon.a]\npublic_addr = 10.8.0.11\n[mon.b]\nmon addr = 10.8.0.12:6789",
 ])("ceph.conf names its monitors in several ways (%#)", (text) => {
   expect(links({ "ceph.conf": text, hosts: HOSTS })).toEqual([
@@ -70,6 +71,7 @@ it.each([
 });
 
 it.each([
+  ["ceph", '[global]\nmon_host = "one;10.8.0.12" ; SECRET\n'],
   ["corosync", CONF.replace("10.8.0.11", "one").replace("version: 2", "key: SECRET\n# SECRET")],
   [
     "ceph",

@@ -20,9 +20,9 @@ export interface QuorumReading {
 
 const NAMES = /(?:^|\/)(corosync\.conf|ceph\.conf|resources\.cfg|hosts)$/;
 
-/** Whether `readQuorums` uses a file of this name. */
+/** Whether `readQuorums` uses this file of a config directory. Samples and old copies describe no running cluster. */
 export function isQuorumFile(path: string): boolean {
-  return NAMES.test(path);
+  return NAMES.test(path) && !/(?:^|\/)(?:examples?|backups?|templates?|docs?|old)\//.test(path);
 }
 
 /** A snapshot has other names, so that one in a config directory is not taken for a part of it. */

@@ -14,7 +14,9 @@ excerpt() {
       for (i = 2; i <= NF; i++) if ($1 !~ /:/ && !($i in ip)) ip[$i] = $1
     }
   }
-  { sub(/\\r$/, ""); while (sub(/\\\\\\r?$/, "") && (getline more) > 0) $0 = $0 more; sub(/[#;].*/, "") }
+  { sub(/\\r$/, ""); while (sub(/\\\\\\r?$/, "") && (getline more) > 0) $0 = $0 more }
+  match($0, /^[^#;"]*"[^"]*"/) { $0 = substr($0, 1, RLENGTH); gsub(/;/, ",") }
+  { sub(/[#;].*/, "") }
   $0 ~ "^[ \\t]*(" plain ")" { print; next }
   match($0, "^[ \\t]*(" named ")[ \\t]*[:=]") {
     line = substr($0, 1, RLENGTH); rest = substr($0, RLENGTH + 1)

@@ -23,8 +23,7 @@ export const say = {
     `the etcd member on \`${host}\` serves at ${quoted(found)}, which is not its node's address`,
   complains: (host: HostId, complaints: readonly string[]): string =>
     `the log on \`${host}\` contains ${quoted(complaints)}`,
-  moveBack: (uses: readonly string[]): string =>
-    `${uses.join("; ")}. Move it back to the old addresses first`,
+  moveBack: (uses: readonly string[]): string => `${uses.join("; ")}. It must run at its old addresses first`,
   noSpare: (down: readonly HostId[], quorum: Exclude<HealthReading, { kind: "healthy" }>): string =>
     `etcd could lose quorum without ${quoted(down)}: ${quorum.kind === "unhealthy" ? quorum.what.join(" ") : quorum.why}`,
   connection: (host: HostId, local: string, remote: string, program: string): string =>

@@ -14,7 +14,7 @@ import {
 import { giveBack, refuseRun, releaseRecord } from "../rounds/claims.js";
 import { append, endRun, isAborted, note, type RunContext, standingOf } from "../rounds/context.js";
 import { ABORTED, type Halt } from "../rounds/halt.js";
-import { servicesHeld, startHa, startServices, withHaStarted } from "../rounds/services.js";
+import { servicesHeld, startServices, withHaStarted } from "../rounds/services.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import { messages } from "../wording/messages.js";
 import { leavePhase } from "./leave-phase.js";
@@ -67,7 +67,6 @@ async function uncordonNext(run: RunContext): Promise<void> {
 /** Everything possible has been rolled back; the rest waits for `resume`. */
 async function stopOnTheWay(run: RunContext, back: Back, blocked: string): Promise<RunOutcome> {
   await startServices(run);
-  await startHa(run);
   return endRun(run, byTrouble(back) ?? incomplete(messages.backIncomplete(back.why, blocked), []));
 }
 

@@ -73,7 +73,7 @@ export async function holdHa(run: RunContext): Promise<string | null> {
 }
 
 /** Starts Proxmox HA in the reverse order. Returns like `startServices`. */
-export function startHa(run: RunContext, among = run.program.hosts): Promise<string | null> {
+function startHa(run: RunContext, among = run.program.hosts): Promise<string | null> {
   const held = servicesHeld(run, "ha").map(({ record, hosts }) => ({
     record,
     hosts: hosts.filter((host) => among.includes(host)),
@@ -83,8 +83,10 @@ export function startHa(run: RunContext, among = run.program.hosts): Promise<str
 
 /** Starts Proxmox HA at the end of a run. A run that would be over is `unknown` if a node does not acknowledge that. */
 export async function withHaStarted(run: RunContext, outcome: RunOutcome): Promise<RunOutcome> {
+  // Hosts may still be cut off, so HA is left to its timers, which outlast theirs.
+  if (outcome.kind === "unknown" || outcome.kind === "rollback-incomplete") return outcome;
   const why = await startHa(run);
-  if (why === null || "hosts" in outcome) return outcome;
+  if (why === null) return outcome;
   return { kind: "unknown", why, hosts: [...new Set(servicesHeld(run, "ha").flatMap(({ hosts }) => hosts))] };
 }
 

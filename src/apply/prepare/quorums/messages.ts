@@ -24,6 +24,9 @@ export const say = {
     `${TOOLS[kind]} gets no answer on any member, so the gates cannot ask it.`,
   removes: ({ kind }: Kind, addresses: readonly string[]): string =>
     `The plan removes ${few(addresses)}, which ${QUORUM_NAMES[kind]} uses.`,
+  haLeft: "Proxmox HA is not stopped after all: the hosts show no active HA, or a spare corosync link.",
+  haInFix:
+    "This fix touches corosync's links, and does not stop Proxmox HA. A node that loses quorum reboots.",
   haUnplanned:
     "Proxmox HA is active, and the plan neither stops it nor leaves a working corosync link alone. A node that loses quorum would reboot.",
   haBeyond: (names: readonly string[]): string =>

@@ -51,6 +51,7 @@ describe("The gates", () => {
       CEPH,
       [say.fewerVotes(ceph, 2, 3), say.daemonDown("mon.pve3")],
     ],
+    ["no OSD that is out", { ...ceph, votes: 2, down: ["mon.pve3"] }, CEPH.replace('"in":1', '"in":0'), []],
     ["a tool that times out", ceph, "", [say.silent(ceph, ["n1"])]],
     [
       "an address that should be given up",
@@ -60,6 +61,11 @@ describe("The gates", () => {
     ],
   ])("report %s", async (_, quorum, answer, faults) => {
     expect(await watchQuorums([quorum], answering(answer)).findFaults(2)).toEqual(faults);
+  });
+
+  it("keep new addresses if a cluster that was to move does not answer", async () => {
+    const { findNeeded } = watchQuorums([{ ...ceph, gains: own, leaves: own }], answering(""));
+    expect(await findNeeded(2)).toEqual([say.silent(ceph, ["n1"])]);
   });
 
   it("keep the phase that added an address which is in use", async () => {

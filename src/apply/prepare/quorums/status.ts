@@ -66,7 +66,13 @@ const cephAnswers = z.tuple([
   }),
   z.object({
     osds: z.array(
-      z.object({ osd: z.number(), up: z.number(), public_addr: z.string(), cluster_addr: z.string() }),
+      z.object({
+        osd: z.number(),
+        up: z.number(),
+        in: z.number(),
+        public_addr: z.string(),
+        cluster_addr: z.string(),
+      }),
     ),
   }),
 ]);
@@ -82,7 +88,7 @@ function parseCeph(host: HostId, text: string): QuorumStatus | null {
   const [{ quorum_names: voters, monmap }, { osds }] = parsed.data;
   const down = [
     ...monmap.mons.flatMap(({ name }) => (voters.includes(name) ? [] : `mon.${name}`)),
-    ...osds.flatMap(({ osd, up }) => (up ? [] : `osd.${osd}`)),
+    ...osds.flatMap(({ osd, up, in: hasData }) => (up || !hasData ? [] : `osd.${osd}`)),
   ];
   const sockets = [
     ...monmap.mons.map(({ addr }) => addr),

@@ -30,13 +30,12 @@ interface Surveyed {
 
 /**
  * Asks corosync and Ceph before a run, whether or not its plan knew of them. Returns the program with what the gates must keep and where
- * HA stops, and the findings of the check `quorums`. A fix starts from an outage, so it is left as it is.
+ * HA stops, and the findings of the check `quorums`. A fix starts from an outage, in which HA cannot be stopped, so it only gets a warning.
  */
 export async function surveyQuorums(
   request: SurveyRequest,
 ): Promise<{ readonly program: RunProgram; readonly findings: readonly PreflightFinding[] }> {
   const { program, ready, files, sessionOf } = request;
-  if (program.fix !== undefined) return { program, findings: [] };
   const { plan, states, changes } = ready;
   const work = {
     before: states[0],
@@ -46,16 +45,22 @@ export async function surveyQuorums(
   };
   const collected = listCollected(program.hosts, (host, name) => files.get(`hosts/${host}/${name}`));
   const proxmox = new Set(plan.hosts.flatMap(({ name, os }) => (os === "proxmox" ? name : [])));
+  const { found } = readQuorums(collected, work.before, proxmox);
+  if (program.fix !== undefined) {
+    const isRisky = found.some((quorum) => isFenceable({ quorum, hosts: [], answers: [] }, work));
+    return { program, findings: isRisky ? [warning(say.haInFix, "")] : [] };
+  }
   const all = await Promise.all(
-    joinPlanned(readQuorums(collected, work.before, proxmox).found, plan.quorums ?? []).map(
-      async (quorum): Promise<Surveyed> => {
-        const hosts = hostsOfQuorum(quorum).filter((host) => program.hosts.includes(host));
-        const voters = hosts.filter((host) =>
-          quorum.members.some((member) => member.host === host && member.votes > 0),
-        );
-        return { quorum, hosts, answers: await askQuorum(sessionOf, quorum.kind, voters) };
-      },
-    ),
+    joinPlanned(found, plan.quorums ?? []).map(async (quorum): Promise<Surveyed> => {
+      const hosts = hostsOfQuorum(quorum).filter((host) => program.hosts.includes(host));
+      const voters = hosts.filter((host) =>
+        quorum.members.some((member) => member.host === host && member.votes > 0),
+      );
+      const answers = await askQuorum(sessionOf, quorum.kind, voters);
+      // Hosts with neither its file nor its daemon, as in a lab, have no HA either.
+      const isAbsent = answers.length === 0 && plan.quorums?.includes(quorum);
+      return { quorum: isAbsent ? { ...quorum, hasHa: false } : quorum, hosts, answers };
+    }),
   );
   const quorums = all.filter(({ answers }) => answers.length > 0).map((each) => noteBaseline(each, states));
   const haHosts = all.flatMap((each) => (isFenceable(each, work) ? each.hosts : []));
@@ -69,13 +74,12 @@ export async function surveyQuorums(
   };
 }
 
-/** Hosts without a `corosync.conf`, as in a lab, have no HA either. */
 function joinPlanned(live: readonly Quorum[], planned: readonly Quorum[]): readonly Quorum[] {
   const isSame = (one: Quorum) => (other: Quorum) =>
     one.kind === other.kind && hostsOfQuorum(one).some((host) => hostsOfQuorum(other).includes(host));
   return [
     ...live.map((quorum) => ({ ...planned.find(isSame(quorum)), ...quorum })),
-    ...planned.flatMap((quorum) => (live.some(isSame(quorum)) ? [] : { ...quorum, hasHa: false })),
+    ...planned.filter((quorum) => !live.some(isSame(quorum))),
   ];
 }
 
@@ -151,7 +155,7 @@ function isFenceable({ quorum, answers }: Surveyed, work: QuorumWork): boolean {
 
 function checkHa(surveyed: Surveyed, work: QuorumWork): readonly PreflightFinding[] {
   const { quorum, hosts } = surveyed;
-  if (!isFenceable(surveyed, work)) return [];
+  if (!isFenceable(surveyed, work)) return quorum.stopsHa ? [warning(say.haLeft, "")] : [];
   const beyond = quorum.members.flatMap(({ name, host }) =>
     host !== null && hosts.includes(host) ? [] : name,
   );

@@ -28,7 +28,11 @@ export function watchQuorums(quorums: readonly WatchedQuorum[], sessionOf: Sessi
       const gained = ({ gains }: WatchedQuorum) => gains.filter((each) => each.phase === phase);
       return inspect(
         quorums.filter((quorum) => gained(quorum).length > 0),
-        (quorum, answers) => findUsed(quorum, answers, gained(quorum)),
+        // One that was meant to move may have done so.
+        (quorum, answers) =>
+          answers.length === 0 && quorum.leaves.length > 0
+            ? [say.silent(quorum, quorum.hosts)]
+            : findUsed(quorum, answers, gained(quorum)),
       );
     },
   };
