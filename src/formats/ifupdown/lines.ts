@@ -1,7 +1,7 @@
 import type { Issue, Source } from "#model/index.js";
 import type { Template, Word } from "./document.js";
 import { say } from "./messages.js";
-import { linksOfTemplate } from "./templates.js";
+import { linksOfTemplate } from "./template-links.js";
 
 /** One line as ifupdown reads it: continuations joined, white space around it gone. */
 export interface InterfacesLine {
