@@ -80,7 +80,7 @@ function advance(way: Way, stored: StoredOperation, readPart: PartReader): strin
   way.stages.push(result.ok ? result.value : state);
   if (!whole.ok) return whole.error;
   if (result.ok) return null;
-  return `the kernel would reject command ${way.operations.length} (${operation.kind}): ${result.error.kernelMessage}`;
+  return `the kernel would reject command ${way.operations.length} (${operation.kind}): ${result.error.kernelMessage.replace(/\.$/, "")}`;
 }
 
 function withOverlay(
