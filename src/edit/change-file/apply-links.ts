@@ -19,12 +19,14 @@ import {
   addLink,
   hasIp,
   inheritedMtu,
+  isIpOnly,
   isVlanAware,
   type LinkDraft,
   moveIp,
   moveVlans,
   nameVlan,
   passMtu,
+  passVlanMtu,
   replacePort,
   setVlans,
   startNic,
@@ -141,12 +143,12 @@ function draftVlan(draft: LinkDraft, request: Request<"vlan">, base: Link): Link
   const name = request.name ?? old?.name ?? nameVlan(parent.name, request.id);
   if (old === undefined) addVlan(draft, name, parent, request.id);
   else if (old.name !== name) issues.push(linkMistake.vlanExists(source, aim.host.id, old.name));
+  if (old === undefined) passVlanMtu(aim, request.moves ? base : parent, name);
   const home = topLinkOf(aim.booted, name);
   if (!request.moves || base.name === name) return home;
   if (!hasIp(aim, base.name) && !hasIp(aim, home))
     issues.push(linkMistake.nothingToMove(source, aim.host.id, base.name));
   moveIp(draft, base.name, home);
-  if (old === undefined && base.mtu !== parent.mtu) aim.mtus.set(name, base.mtu);
   return home;
 }
 
@@ -155,6 +157,7 @@ function addVlan(draft: LinkDraft, name: LinkName, parent: Link, id: number): vo
   const master = parent.master && linkOf(aim.booted, parent.master);
   if (master?.type.kind === "bond")
     issues.push(linkMistake.isPort(source, aim.host.id, parent.name, master.name));
+  if (isIpOnly(parent)) issues.push(linkMistake.unfitParent(source, aim.host.id, parent.name));
   const ports = portsOfLink(aim.booted, parent.name);
   if (ports.length > 0 && ports.every(({ type }) => type.kind === "vlan"))
     issues.push(linkMistake.twoTags(source, aim.host.id, parent.name));

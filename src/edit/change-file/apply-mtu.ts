@@ -60,7 +60,17 @@ function setStack(aim: HostAim, names: readonly LinkName[], mtu: number): readon
     aim.mtus.set(name, mtu);
     aim.keptMtus.delete(name);
   }
+  for (const link of selected) if (wouldRise(aim, link)) aim.keptMtus.set(link.name, mtu);
   return raised;
+}
+
+/** Whether a VLAN has no line and gets none, while an earlier entry has raised what carries it. */
+function wouldRise(aim: HostAim, link: Link): boolean {
+  return (
+    link.type.kind === "vlan" &&
+    !isStated(aim, link) &&
+    linksBelow(aim.booted.links, link).some((each) => mtuOf(aim, each) > each.mtu)
+  );
 }
 
 /** A VLAN without an MTU follows its parent. ifupdown2 does that only on some boots, so there it gets a line. */

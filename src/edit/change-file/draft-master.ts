@@ -1,4 +1,5 @@
 import type { MasterRequest } from "#formats/change/index.js";
+import { readMatchedMacs } from "#formats/netplan/index.js";
 import {
   attributeOf,
   fitsMode,
@@ -15,6 +16,7 @@ import { type HostAim, mtuOf } from "./host-aim.js";
 import {
   addLink,
   hasIp,
+  isIpOnly,
   isVlanAware,
   type LinkDraft,
   moveIp,
@@ -32,6 +34,7 @@ const ALL_VLANS = Array.from({ length: 4093 }, (_, index) => index + 2);
 
 /** The only mode that needs nothing from the switch. */
 const USUAL_MODE = "active-backup";
+const USUAL_MIIMON = "100";
 
 /** Drafts a new bond or bridge, or the changes to an existing one. All its ports are known to exist. */
 export function draftMaster(draft: LinkDraft, request: MasterRequest): void {
@@ -80,6 +83,9 @@ function checkBond(
   const mode = options["bond.mode"] ?? (old && attributeOf(old, "bond.mode")) ?? USUAL_MODE;
   const unfit = Object.keys(options).find((option) => !fitsMode({ kind: "bond", mode }, option));
   if (unfit !== undefined) issues.push(linkMistake.otherMode(source, unfit, mode));
+  const miimon = Number(options["bond.miimon"] ?? (old ? attributeOf(old, "bond.miimon") : USUAL_MIIMON));
+  for (const delay of [options["bond.updelay"], options["bond.downdelay"]].map(Number))
+    if (delay > 0 && delay % miimon !== 0) issues.push(linkMistake.oddDelay(source, delay, miimon));
   const primary = options["bond.primary"];
   if (primary !== undefined && !ports.some(({ name }) => name === primary))
     issues.push(linkMistake.strayPrimary(source, aim.host.id, primary));
@@ -97,16 +103,18 @@ function addMaster(draft: LinkDraft, { kind, name, options }: MasterRequest, fir
   if (first !== undefined) passMtu(draft.aim, first, name);
   addLink(draft, name, {
     type: kind === "bond" ? { kind, mode } : { kind, isVlanAware: false },
-    attributes: { ...(kind === "bond" ? { "bond.miimon": "100" } : plain), ...rest },
+    attributes: { ...(kind === "bond" ? { "bond.miimon": USUAL_MIIMON } : plain), ...rest },
     mac: first !== undefined && isInUse(draft.aim, first) ? macOf(draft.aim, first) : null,
     mtu: statedMtu(first),
   });
 }
 
 /** udev gives a new bond or bridge a MAC address of its own, which leases and neighbours do not know. */
-function macOf({ live, host }: HostAim, { name, mac }: Link): Mac | null {
+function macOf({ live, host, tree }: HostAim, { name, mac }: Link): Mac | null {
   const known = (live && linkOf(live, name)?.mac) ?? mac ?? host.macs.get(name) ?? null;
-  return isPlaceholder(known) ? null : known;
+  if (known !== null && !isPlaceholder(known)) return known;
+  const netplan = host.configuration.find(({ dialect }) => dialect === "netplan");
+  return (netplan && readMatchedMacs(tree, netplan.path, netplan.host).get(name)) ?? null;
 }
 
 /** Options go if the kernel would refuse them from now on. */
@@ -130,7 +138,12 @@ function joinMaster(draft: LinkDraft, { kind, name }: MasterRequest, port: Link)
   const { aim, edits, issues, source } = draft;
   const master = port.master && linkOf(aim.booted, port.master);
   const isAbove = linksBelow(aim.booted.links, port).some((link) => link.name === name);
-  if (isAbove || port.type.kind === "bridge" || (kind === "bond" && port.type.kind !== "ethernet"))
+  if (
+    isAbove ||
+    isIpOnly(port) ||
+    port.type.kind === "bridge" ||
+    (kind === "bond" && port.type.kind !== "ethernet")
+  )
     issues.push(linkMistake.unfitPort(source, aim.host.id, port.name, name));
   else if (master && (kind === "bridge" || master.type.kind !== "bridge"))
     issues.push(linkMistake.isPort(source, aim.host.id, port.name, master.name));

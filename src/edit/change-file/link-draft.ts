@@ -1,4 +1,10 @@
-import { type LinkEdit, type LinkEditOf, mentionsLink, stepsOfLink } from "#formats/editing/index.js";
+import {
+  type LinkEdit,
+  type LinkEditOf,
+  mentionsLink,
+  mtuSteps,
+  stepsOfLink,
+} from "#formats/editing/index.js";
 import {
   attributesWhere,
   DEFAULT_MTU,
@@ -61,6 +67,20 @@ export function passMtu(aim: HostAim, old: Link, heir: LinkName): void {
   if (mtuOf(aim, old) !== old.mtu) aim.mtus.set(heir, mtuOf(aim, old));
 }
 
+/** The same for a new VLAN, which must not rise with its parent where the old one would not have. */
+export function passVlanMtu(aim: HostAim, old: Link, heir: LinkName): void {
+  const isFixed = aim.keptMtus.has(old.name) || mtuSteps(aim.configuration, old.name).length > 0;
+  const parent = old.type.kind === "vlan" ? linkOf(aim.booted, old.type.lower) : null;
+  const mtu = mtuOf(aim, old);
+  if (mtu !== (parent ?? old).mtu || mtu !== old.mtu) aim.mtus.set(heir, mtu);
+  else if (isFixed && mtuOf(aim, parent ?? old) > mtu) aim.keptMtus.set(heir, mtu);
+}
+
+/** Whether an interface carries IP packets without Ethernet frames, so that it can have no VLAN and join no bridge. */
+export function isIpOnly({ type }: Link): boolean {
+  return /^(?:vrf|wireguard|ppp|ipip|sit|gre)$/.test(type.kind === "other" ? type.name : type.kind);
+}
+
 /** Defines an interface. */
 export function addLink({ edits }: LinkDraft, link: LinkName, given: Partial<LinkEditOf<"add">>): void {
   edits.push({
@@ -82,12 +102,17 @@ export function startNic(draft: LinkDraft, name: LinkName, mtu: number | null = 
 }
 
 /** Moves the IP settings of an interface, if it has any. */
-export function moveIp({ aim, edits, issues, source }: LinkDraft, link: LinkName, to: LinkName): void {
+export function moveIp(
+  { aim, edits, issues, source }: LinkDraft,
+  link: LinkName,
+  to: LinkName,
+  isRenamed = false,
+): void {
   if (!hasIp(aim, link)) return;
   if (vrfOf(aim.booted, linkOf(aim.booted, link)) !== null)
     issues.push(mistake.routeInVrf(source, aim.host.id, link));
   const rival = hasIp(aim, to) ? to : edits.find((edit) => edit.subject === "move" && edit.to === to)?.link;
-  if (rival === undefined) edits.push({ subject: "move", link, to });
+  if (rival === undefined) edits.push({ subject: "move", link, to, ...(isRenamed && { isRenamed }) });
   else issues.push(linkMistake.bothAddressed(source, aim.host.id, [link, rival]));
 }
 
@@ -146,14 +171,14 @@ export function moveVlans(draft: LinkDraft, from: LinkName, to: LinkName): void 
           ? (operation.link.mac ?? [])
           : [],
     );
-    passMtu(draft.aim, vlan, heir);
+    passVlanMtu(draft.aim, vlan, heir);
     addLink(draft, heir, {
       type: { ...type, lower: to },
       attributes,
       mac,
       mtu: isInherited ? inheritedMtu(draft.aim, vlan) : mtu,
     });
-    moveIp(draft, name, heir);
+    moveIp(draft, name, heir, true);
     replacePort(draft, vlan, heir);
     moveVlans(draft, name, heir);
     draft.edits.push({ subject: "remove", link: name });

@@ -36,6 +36,14 @@ export const linkMistake = {
     message: `\`${port}\` on \`${host}\` cannot be a port of \`${master}\`.`,
     hint: "A bond takes NICs. A bridge also takes bonds, and VLANs of other interfaces.",
   })),
+  unfitParent: error("unfit-port", (host: HostId, link: string) => ({
+    message: `\`${link}\` on \`${host}\` cannot carry a VLAN.`,
+    hint: "Set `link` to a NIC, bond or bridge.",
+  })),
+  oddDelay: error("bond-option", (delay: number, miimon: number) => ({
+    message: `The bond's delay of ${delay} ms is not a multiple of its \`miimon\`, which is ${miimon}.`,
+    hint: "Change the delay or `miimon`.",
+  })),
   portOptions: error("port-options", (host: HostId, port: string, options: readonly string[]) => ({
     message: `\`${port}\` on \`${host}\` has port options that cannot be moved: ${quoted(options.map(wordOf))}.`,
     hint: "Edit the config files, and plan with `--to`.",
@@ -74,7 +82,7 @@ export const linkMistake = {
   })),
   noHostNumber: error("host-number", (host: HostId, addresses: readonly string[]) => ({
     message: `Cannot tell the host number of \`${host}\`: it has ${addresses.length === 0 ? "no known address" : fewQuoted(addresses)}.`,
-    hint: "Select one address with `within:`, or assign the new one with `addresses: { add: [...] }`.",
+    hint: `${addresses.length === 0 ? "If it uses DHCP, make its lease static with `dhcp: false` first" : "Select one address with `within:`"}, or assign the new address with \`addresses: { add: [...] }\`.`,
   })),
   unusableNumber: error("host-number", (host: HostId, address: string, owner: HostId | null) => ({
     message: `\`${host}\` would get \`${address}\`, which ${owner === null ? "is not a host address" : `belongs to \`${owner}\``}.`,

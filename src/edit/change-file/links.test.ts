@@ -87,6 +87,10 @@ describe("VLANs, bonds and bridges in a change file", () => {
     ["link: eno1.30, prefix: 25", "remove: eno1.30"],
     ["link: eno3, network: 10.40.0.0/24", "bridge: { name: br1, ports: [eno3] }"],
     [BOND, "link: bond0.30, mtu: 9000"],
+    ["vlan: 40, mtu: 9000", "remove: eno1.30"],
+    ["vlan: 40, mtu: 9000", BOND],
+    ["vlan: 40, mtu: 9000", "vlan: 50"],
+    ["vlan: 40, mtu: 9000", `link: eno1.30, ${MOVE}`],
     [BOND, "remove: bond0, moveTo: eno1"],
     [MOVE, "remove: eno1.20, moveTo: eno1"],
   ])("give the same host for `%s` and `%s` in one change as in two", (first, second) => {
@@ -139,6 +143,27 @@ describe("VLANs, bonds and bridges in a change file", () => {
     const text = run(PLAIN, [BOND, `link: ${nic.name}, vlan: 30`], toLive).texts[FILE];
     expect(text).toContain(`hwaddress ${mac}`);
     expect(text).toContain(`iface vlan30 inet manual\n  vlan-raw-device ${nic.name}`);
+  });
+
+  it("use the MAC address that netplan matches", () => {
+    const mac = 'macaddress: "bc:24:11:00:00:01"';
+    const files = {
+      ...site("Debian", (id) =>
+        id === "a" ? "{ netplan: a/net }" : "{ ifupdown: b/etc/network/interfaces }",
+      ),
+      "a/net/50.yaml": `network:\n  ethernets:\n    eno1: { match: { ${mac} }, set-name: eno1, dhcp4: true }\n`,
+    };
+    const { texts, why } = run(files, [BOND]);
+    expect(why ?? texts["a/net/50.yaml"]?.split("bond0:")[1]).toContain(mac);
+  });
+
+  it("keep the hooks and comments of a renamed VLAN, and leave a NIC its own", () => {
+    const ofNic = "  up ifconfig eno1 txqueuelen 5000\n  up ethtool\t-K eno1 gro off\n";
+    const ofVlan = (link: string) => `  # for backups\n  up tc qdisc add dev ${link} root fq\n`;
+    const text = DEBIAN[FILE]?.replace("  pre-up", `${ofNic}$&`) + ofVlan("eno1.30");
+    const { texts, why } = run({ ...DEBIAN, [FILE]: text }, [BOND]);
+    expect(why ?? texts[FILE]).toContain(`iface eno1 inet manual\n${ofNic}`);
+    expect(texts[FILE]).toContain(`address 10.30.0.11/24\n${ofVlan("bond0.30")}`);
   });
 
   it("move a router's LAN side with its hosts", () => {
@@ -248,6 +273,8 @@ describe("a request that cannot be met", () => {
     ["bridge: { name: vmbr0, ports: [vmbr0.30] }", "cannot be a port"],
     ["bridge: { name: vmbr0, vlans: [30-20] }", "`30-20`"],
     ["bridge: { name: vmbr0, vlanAware: no, vlans: 5 }", "Only a VLAN-aware"],
+    ["bond: { name: bond0, miimon: 0, upDelay: 200 }", "not a multiple"],
+    ["bond: { name: bond0, downDelay: 250 }", "not a multiple"],
     ["remove: eno3", "not a VLAN"],
     ["remove: vmbr0", "also delete"],
     ["moveTo: eno3", "has no `remove`"],
@@ -268,6 +295,13 @@ describe("a request that cannot be met", () => {
     expect(
       placeOf({ "a/etc/keepalived/keepalived.conf": "vrrp_instance a {\n  interface vmbr0\n}\n" }),
     ).toEqual([2]);
+  });
+
+  it("names a tunnel that carries no frames", () => {
+    const tunnel = "auto wg0\niface wg0 inet manual\n  pre-up ip link add wg0 type wireguard\n";
+    const files = { ...DEBIAN, [FILE]: DEBIAN[FILE] + tunnel };
+    expect(run(files, ["hosts: a, link: wg0, vlan: 5"]).why).toContain("cannot carry");
+    expect(run(files, ["hosts: a, bridge: { name: br0, ports: [wg0] }"]).why).toContain("cannot be a port");
   });
 
   it("names what only the live host has", () => {
@@ -327,6 +361,14 @@ describe.each([
           .join(" ")
       );
     };
+    const start = files;
+    for (const entries of [
+      [`${stack}, vlan: 30, mtu: 9000`, "vlan: 40, mtu: 1500"],
+      [`${stack}, vlan: 40`, "mtu: 9000", "vlan: 30", `link: ${top}.40, mtu: 1500`],
+    ]) {
+      expect(mtusAfter(...entries), entries.join("; ")).toBe("9000 9000 9000 1500");
+      files = start;
+    }
     expect(mtusAfter(`${stack}, vlan: 40`, "vlan: 30, network: 10.30.0.0/24, mtu: 9000")).toBe(
       "9000 9000 9000 1500",
     );

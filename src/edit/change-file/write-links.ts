@@ -148,6 +148,7 @@ function continueAim(aim: HostAim, configuration: HostConfiguration, edits: read
     if (edit.subject !== "remove") continue;
     relink(aim, edit.link, null);
     aim.mtus.delete(edit.link);
+    aim.keptMtus.delete(edit.link);
   }
 }
 

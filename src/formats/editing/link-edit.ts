@@ -42,9 +42,10 @@ export type LinkEdit = { readonly link: LinkName } & (
     }
   /**
    * Moves all IP settings to an interface that has none: addresses, DHCP, routes and rules of both families, DNS, sysctls and hooks. The
-   * old interface stays up, and keeps its MTU, MAC address, ports and hardware settings.
+   * old interface stays up, and keeps its MTU, MAC address, ports and hardware settings. `isRenamed`: a VLAN gives way to the same VLAN
+   * under a new name, so the hooks about the device go along too.
    */
-  | { readonly subject: "move"; readonly to: LinkName }
+  | { readonly subject: "move"; readonly to: LinkName; readonly isRenamed?: true }
 );
 
 /** The steps with one subject. */

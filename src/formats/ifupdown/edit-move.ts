@@ -1,5 +1,5 @@
 import {
-  dropEntry,
+  dropWritten,
   type EditObstacle,
   insertLines,
   type LinkEditOf,
@@ -7,6 +7,7 @@ import {
   type Proposal,
   replaceAt,
   type SectionEntry,
+  writtenLines,
 } from "#formats/editing/index.js";
 import { setMethod } from "./edit-address.js";
 import { dropStanzas, isStarted, mainStanza, startAtBoot, withComments } from "./edit-layout.js";
@@ -17,7 +18,8 @@ const OF_DEVICE =
   /^(?:(?:bridge|bond|vlan|vxlan|mstpctl|link|ethernet|ethtool|offload|hardware|wpa|wireless|wifi)-.*|.*-offload|mtu|hwaddress|hw-mac-address|txqueuelen|alias|requires)$/;
 const HOOK = /^(?:pre-|post-)?(?:up|down)$/;
 const DEVICE_COMMAND =
-  /\b(?:ethtool|mii-tool|tc|brctl|bridge|ifenslave|iw|ip l(?:ink)?) |\/sys\/class\/net\//;
+  /\b(?:ethtool|mii-tool|tc|brctl|bridge|ifenslave|iw|ip\s+l(?:ink)?)\s|\bifconfig\s+\S+\s+(?:txqueuelen|promisc|mtu)\b|\/sys\/class\/net\//;
+const MAKING_COMMAND = /\bip\s+l(?:ink)?\s+(?:add|del)/;
 
 /** Moves the lines about IP from the stanzas of one interface to another's. Further stanzas and aliases move as stanzas. */
 export function moveSettings(files: Stanzas, edit: LinkEditOf<"move">): Proposal | EditObstacle {
@@ -32,7 +34,9 @@ export function moveSettings(files: Stanzas, edit: LinkEditOf<"move">): Proposal
   const headOf = (stanza: EditedStanza): string =>
     ["iface", nameOf(stanza), stanza.parsed.family, stanza.parsed.method].filter(Boolean).join(" ");
   const linesOf = (stanza: EditedStanza): readonly string[] =>
-    stanza.entries.filter(isAboutIp).flatMap((entry) => copyLines(entry, edit));
+    stanza.entries
+      .filter((entry) => isAboutIp(entry) || (edit.isRenamed && outlivesName(entry)))
+      .flatMap((entry) => copyLines(entry, edit));
   const merged = stanzas.find((stanza) => stanza.name === link && isIPv4Stanza(stanza));
   const further = stanzas.flatMap((stanza) => {
     const auto = stanza.name !== link && isStarted(files, stanza.name) ? [`auto ${nameOf(stanza)}`] : [];
@@ -48,7 +52,7 @@ export function moveSettings(files: Stanzas, edit: LinkEditOf<"move">): Proposal
       .filter((stanza) => !emptied.includes(stanza))
       .flatMap((stanza) => [
         ...setMethod(stanza, "manual"),
-        ...stanza.entries.filter(isAboutIp).flatMap(dropEntry),
+        ...stanza.entries.filter(isAboutIp).flatMap(dropWritten),
       ]),
   ];
 }
@@ -70,16 +74,17 @@ function isAboutIp({ key, value }: SectionEntry): boolean {
   return HOOK.test(key) ? !DEVICE_COMMAND.test(value) : !OF_DEVICE.test(key);
 }
 
+function outlivesName({ key, value }: SectionEntry): boolean {
+  return HOOK.test(key) ? !MAKING_COMMAND.test(value) : /^(?:alias|txqueuelen)$|offload/.test(key);
+}
+
 /** A command gets the new name in its arguments and sysctls, but not in the names of files or in firewall rules. */
-function copyLines(
-  { file, key, value, firstLine, lastLine }: SectionEntry,
-  { link, to }: LinkEditOf<"move">,
-): readonly string[] {
-  const lines = file.text.split(/\r?\n/).slice(firstLine - 1, lastLine);
+function copyLines(entry: SectionEntry, { link, to }: LinkEditOf<"move">): readonly string[] {
+  const [{ key, value }, lines] = [entry, writtenLines(entry)];
   if (!HOOK.test(key) || /\b(?:ip6?tables|nft)\b/.test(value)) return lines;
   const dotted = (name: string): string => `.${name.replaceAll(".", "/")}.`;
   const rename = (word: string): string => {
-    if (word.includes("net/ipv")) return word.replace(`/${link}/`, `/${to}/`);
+    if (/net\/ipv|\/sys\/class\/net\//.test(word)) return word.replace(`/${link}/`, `/${to}/`);
     if (word.startsWith("net.ipv"))
       return word.replace(/\.\$\{?IFACE\}?\./, dotted(link)).replace(dotted(link), dotted(to));
     return word === link || word.startsWith(`${link}:`) ? to + word.slice(link.length) : word;
