@@ -20,6 +20,10 @@ export const linkMistake = {
     message: `\`${host}\` already has a different interface named \`${name}\`.`,
     hint: "Choose another `name`.",
   })),
+  reservedName: error("link-name", (name: string) => ({
+    message: `The interface name \`${name}\` is reserved.`,
+    hint: "Choose another `name`.",
+  })),
   misleadingName: error("link-name", (name: string) => ({
     message: `The name \`${name}\` would be mistaken for a different VLAN.`,
     hint: "Use `PARENT.ID` and `vlanID` only for the VLAN with that parent and ID.",

@@ -275,6 +275,7 @@ describe("a request that cannot be met", () => {
     ["bridge: { name: vmbr0, vlanAware: no, vlans: 5 }", "Only a VLAN-aware"],
     ["bond: { name: bond0, miimon: 0, upDelay: 200 }", "not a multiple"],
     ["bond: { name: bond0, downDelay: 250 }", "not a multiple"],
+    ["vlan: { id: 5, name: default }", "reserved"],
     ["remove: eno3", "not a VLAN"],
     ["remove: vmbr0", "also delete"],
     ["moveTo: eno3", "has no `remove`"],

@@ -46,12 +46,16 @@ export function writeLinks(context: ChangeContext, draft: LinkDraft): boolean {
   return refused === null;
 }
 
+/** The kernel has these names itself, and `none` is an empty list of ports. */
+const RESERVED_NAME = /^(?:all|default|lo|none)$/;
+
 /** Several tools take a name with a dot, or `vlanID`, for that VLAN. */
 function checkNames({ aim: { host, booted }, edits, source }: LinkDraft): readonly Issue[] {
   return edits.flatMap((edit) => {
     if (edit.subject !== "add" || edit.type.kind === "ethernet") return [];
     const { link, type } = edit;
     if (linkOf(booted, link) !== null) return linkMistake.nameTaken(source, host.id, link);
+    if (RESERVED_NAME.test(link)) return linkMistake.reservedName(source, link);
     const own = type.kind === "vlan" ? [`${type.lower}.${type.id}`, `vlan${type.id}`] : [];
     return /\.|^vlan\d+$/.test(link) && !own.includes(link) ? linkMistake.misleadingName(source, link) : [];
   });
