@@ -119,8 +119,14 @@ function ofStates({ states }: Outcome, isRollback: boolean, ends: Ends): Found {
   });
 }
 
-/** A MAC address that no file states is chosen by the kernel or the tool. The port of a running guest keeps a larger MTU. */
+const ALL_TAGS = ',{"vlan":2,"vlanEnd":4094,"flags":[]}';
+
+/**
+ * A MAC address that no file states is chosen by the kernel or the tool. The port of a running guest keeps a larger MTU, and all tags
+ * when its bridge starts to filter.
+ */
 function isNotOfFiles({ fact, found, wanted = "" }: Difference, target: Ends["target"]): boolean {
   if (/^link (tap|veth)\d+i0 mtu$/.test(fact)) return Number(found) > Number(wanted);
+  if (/^link (tap|veth)\d+i0 vlans$/.test(fact)) return found?.replace(ALL_TAGS, "") === wanted;
   return /^link \S+ address$/.test(fact) && !Object.values(target).some((text) => text.includes(wanted));
 }
