@@ -10,8 +10,6 @@ export interface Sites {
   readonly links: Command[];
   readonly vlans: Command[];
   readonly failures: Command[];
-  /** The sites in which a bond spreads frames over cables that the other end does not treat as one group. */
-  readonly spreading: Set<number>;
   readonly cells: {
     readonly from: string;
     readonly owner: string;
@@ -49,7 +47,7 @@ const MISMATCHED: readonly Modes[] = [
 
 /** Each site has two switches, two hypervisors with two guests each, two nodes, three VLANs and some faults. */
 export function randomSites(seed: number, count: number): Sites {
-  const sites: Sites = { cables: [], links: [], vlans: [], failures: [], spreading: new Set(), cells: [] };
+  const sites: Sites = { cables: [], links: [], vlans: [], failures: [], cells: [] };
   const random = randomSource(seed);
   for (let number = 1; number <= count; number++) new Site(sites, random, number).draw();
   return sites;
@@ -91,7 +89,6 @@ class Site {
       return near;
     }
     const [own, other] = pick(chance(0.2) ? MISMATCHED : matching);
-    if (own.startsWith("balance") !== (other === "balance-xor")) this.#sites.spreading.add(this.#number);
     const cables = [this.#cable(host, home), this.#cable(host, other === null ? pick(switches) : home)];
     const far = cables.map(([, end]) => end);
     for (const end of other === null ? far : [this.#bond(home, far, other)]) this.#trunk(end);

@@ -8,7 +8,7 @@ import { DAEMONS, STACKS, tabulate } from "./stacks.js";
 
 const RECORDED = join(ROOT, "test/layer2-kernel/recorded");
 
-it("The model agrees with the kernel on recorded sites with bonds and VLANs", () => {
+it("No verdict is wrong on the recorded sites with bonds and VLANs", () => {
   const { collected, unobserved } = compareRecording(join(RECORDED, "sites.json.gz"));
   expect([collected.wrong, unobserved.wrong]).toEqual([[], []]);
   expect([collected.unknown.length, Object.values(collected).flat().length]).toEqual([30, 1204]);

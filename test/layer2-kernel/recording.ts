@@ -52,13 +52,9 @@ export function record(sites: Sites, path: string): void {
 /** The cells of a recording, by how the model's verdict compares with the kernel. `delivered` and `lost` are right. */
 export type Tally = Readonly<Record<"delivered" | "lost" | "unknown" | "wrong", string[]>>;
 
-/** Compares the model with a recording: as collected, and without what config files cannot show. `skipped` are sites. */
-export function compareRecording(
-  path: string,
-  skipped: ReadonlySet<number> = new Set(),
-): Readonly<Record<"collected" | "unobserved", Tally>> {
-  const { files, cells: all } = recording.parse(JSON.parse(gunzipSync(readFileSync(path)).toString()));
-  const cells = all.filter(({ to }) => !skipped.has(Number(to.split(".")[1])));
+/** Compares the model with a recording: as collected, and without what config files cannot show. */
+export function compareRecording(path: string): Readonly<Record<"collected" | "unobserved", Tally>> {
+  const { files, cells } = recording.parse(JSON.parse(gunzipSync(readFileSync(path)).toString()));
   const read = readSnapshot(treeOf(new Map(files)));
   if (!read.ok) throw new Error(JSON.stringify(read.error));
   const unobserved = mapHosts(read.value.snapshot, (host) => ({

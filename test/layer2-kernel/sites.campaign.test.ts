@@ -14,14 +14,13 @@ it(`The model agrees with the kernel on ${SITES} sites with bonds and VLANs (see
   const folder = process.env["POINTSMAN_RECORDINGS"] ?? scratch.path;
   const path = join(folder, `${SEED}-${SITES}.json.gz`);
   mkdirSync(folder, { recursive: true });
-  const sites = randomSites(SEED, SITES);
-  if (!existsSync(path)) record(sites, path);
-  const views = { ...compareRecording(path), unhashed: compareRecording(path, sites.spreading).collected };
+  if (!existsSync(path)) record(randomSites(SEED, SITES), path);
+  const views = compareRecording(path);
   for (const [view, tally] of Object.entries(views)) {
     const counts = Object.entries(tally).map(([kind, cells]) => `${cells.length} ${kind}`);
     process.stdout.write(`${view}: ${counts.join(", ")}\n`);
   }
-  const { collected, unobserved, unhashed } = views;
+  const { collected, unobserved } = views;
   expect([collected.wrong, unobserved.wrong]).toEqual([[], []]);
-  expect(unhashed.unknown.length / Object.values(unhashed).flat().length).toBeLessThanOrEqual(0.02);
+  expect(collected.unknown.length / Object.values(collected).flat().length).toBeLessThanOrEqual(0.02);
 }, 3_600_000);
