@@ -1,4 +1,4 @@
-import { cached, type Route } from "#model/index.js";
+import { cached, linkOf, portsOfLink, type Route } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import {
   buildChooser,
@@ -131,7 +131,7 @@ function land(
   const ports = legsOf(from).flatMap((one) =>
     legsOf(to).flatMap((other) => domain?.portsBetween(one, other) ?? []),
   );
-  if (ports.some(({ forks }) => forks !== undefined)) return null;
+  if (ports.some(({ forks, doubt }) => forks ?? doubt)) return null;
   if (ports.length > 0 && (world.hasRules || world.hasFilteredBridges)) return null;
   const mtus = [...ports.flatMap((port) => mtusOf(world, port)), ...mtusBelow(world, to)];
   return { host: to.host, link: to.link, narrowest: Math.min(...mtus) };
@@ -141,8 +141,13 @@ function linksOf(world: World, { host, link }: Place): readonly CompiledLink[] {
   return (world.hosts[host]?.stages ?? []).flatMap((stage) => stage.linkByName.get(link) ?? []);
 }
 
+/** A port of a bond stands for all of them. */
 function mtusOf(world: World, place: Place): readonly number[] {
-  return linksOf(world, place).map(({ link }) => link.mtu);
+  return (world.hosts[place.host]?.stages ?? []).flatMap(({ host }) => {
+    const link = linkOf(host, place.link);
+    if (!link?.master || linkOf(host, link.master)?.type.kind !== "bond") return link?.mtu ?? [];
+    return portsOfLink(host, link.master).map(({ mtu }) => mtu);
+  });
 }
 
 /** Bridges and VLANs do not check incoming frames against their own MTU. */

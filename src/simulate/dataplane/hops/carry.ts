@@ -1,6 +1,5 @@
 import { findPeer, type Host, isUnstatedWay, type OverlayNode, peersOf, VXLAN_BYTES } from "#model/index.js";
 import { BROADCAST_MAC, formatIPv4, type IPv4, type Mac } from "#model/ip/index.js";
-import { doubtIsolation } from "../layer2/isolation.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { isWayOut } from "../routing/leased-route.js";
@@ -9,9 +8,9 @@ import { HOP_RULE } from "../routing/stop.js";
 import { firstTo } from "../walk/header.js";
 import type { Packet } from "../walk/packet.js";
 import { domainOf, note, stateOf, type Walk } from "../walk/walk.js";
-import { dropsIsolated, sendUnicast } from "./frame.js";
+import { doubtFrame, dropsIsolated, sendUnicast } from "./frame.js";
 import { carryIpip, isOpenIpip } from "./ipip.js";
-import { doubtLength, dropsTooLong } from "./mtu.js";
+import { dropsTooLong } from "./mtu.js";
 import { receiveAddress } from "./receive-peer.js";
 import { type Egress, ownLeg, resolveNeighbour } from "./resolve-neighbour.js";
 import { type Carried, type SendUnderlay, sendOuter } from "./tunnel.js";
@@ -72,10 +71,7 @@ function deliverFrame(walk: Walk, egress: Egress, mac: Mac): Carried {
   }
   if (dropsIsolated(walk, domain, own, receiver)) return { kind: "lost" };
   const link = stateOf(walk, receiver.host).linkByName.get(receiver.link);
-  const unsure =
-    (link && unsureOfSize(walk, link)) ??
-    doubtIsolation(domain, own, receiver) ??
-    doubtLength(walk, domain, own, receiver);
+  const unsure = (link && unsureOfSize(walk, link)) ?? doubtFrame(walk, domain, own, receiver);
   if (unsure !== null) return unsure;
   if (dropsTooLong(walk, domain, own, receiver)) return { kind: "lost" };
   return { kind: "arrived", host: receiver.host, link: receiver.link };

@@ -1,10 +1,12 @@
 import type { Mac } from "#model/ip/index.js";
-import { findIsolation } from "../layer2/isolation.js";
+import { doubtIsolation, findIsolation } from "../layer2/isolation.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
+import { doubtBonds, listPaths, type PortOnWay } from "../layer2/port-paths.js";
 import type { SwitchPlace, Wiring } from "../layer2/wiring.js";
-import { HOP_RULE } from "../routing/stop.js";
-import { note, type Walk } from "../walk/walk.js";
+import { HOP_RULE, type UnknownWay } from "../routing/stop.js";
+import { note, stateOf, type Walk } from "../walk/walk.js";
+import { doubtLength } from "./mtu.js";
 
 /** A broadcast leaves a leg: every switch and bridge of the domain now knows where its address is. */
 export function sendBroadcast(walk: Walk, domain: Domain, from: Leg): void {
@@ -42,6 +44,34 @@ export function dropsIsolated(walk: Walk, domain: Domain, from: Leg, to: Leg): b
   const why = `the bridge forwards nothing from \`${first.link}\` to \`${link}\`: both ports are isolated`;
   note(walk, host, { link, decision: "drop", rule: HOP_RULE.isolated, why });
   return true;
+}
+
+/** Why a frame's fate between two legs depends on the cables that bonds choose, or null. */
+export function doubtFrame(walk: Walk, domain: Domain, from: Leg, to: Leg): UnknownWay | null {
+  const ports = domain.portsBetween(from, to);
+  if (ports.length === 0) return null;
+  return (
+    doubtBonds(ports) ??
+    doubtFirewalls(walk, ports) ??
+    doubtIsolation(domain, from, to) ??
+    doubtLength(walk, domain, from, to)
+  );
+}
+
+/** Firewalls are asked about one path only. */
+function doubtFirewalls(walk: Walk, ports: readonly PortOnWay[]): UnknownWay | null {
+  const paths = listPaths(ports);
+  if (paths.length === 1) return null;
+  for (const { host, link } of paths.flat()) {
+    if (paths.every((path) => path.some((port) => port.host === host && port.link === link))) continue;
+    const { id, filter, firewall } = stateOf(walk, host).host;
+    if (filter?.seesBridged || (walk.world.hasRules && firewall))
+      return {
+        kind: "unknown",
+        why: `the firewall of \`${id}\` may see the frame on \`${link}\`, but a bond may send it another way`,
+      };
+  }
+  return null;
 }
 
 function takersOf(walk: Walk, domain: Domain, mac: Mac): readonly Leg[] {

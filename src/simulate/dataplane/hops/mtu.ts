@@ -1,4 +1,4 @@
-import { type LinkName, linkOf } from "#model/index.js";
+import { type Host, type Link, type LinkName, linkOf } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { readBondEnd } from "../layer2/bond-ends.js";
 import { PING_BYTES } from "../layer2/domain-graph.js";
@@ -63,23 +63,37 @@ function listChecking(walk: Walk, ports: readonly PortOnWay[], to: Leg): readonl
 /** The outcome is unknown if the frame fits through only some of the cables that bonds may use. */
 export function doubtLength(walk: Walk, domain: Domain, from: Leg, to: Leg): UnknownWay | null {
   const ports = walk.measured === null ? [] : domain.portsBetween(from, to);
-  if (!ports.some(({ forks }) => forks)) return null;
+  if (ports.length === 0) return null;
   const open = ports.map((port) =>
     port.isIncoming && isOnlyReceiver(stateOf(walk, port.host), port.link) ? { ...port, forks: [] } : port,
   );
-  const narrow = listPaths(open).map((path) =>
-    listChecking(walk, path, to).find((place) => exceededMtu(walk, place) !== null),
+  const isNarrow = (place: Place): boolean => exceededMtu(walk, place) !== null;
+  const paths = listPaths(open).map((path) =>
+    listChecking(walk, path, to).map((place) => withSiblings(walk, place)),
   );
-  const port = narrow.find((place) => place !== undefined);
-  if (port === undefined || !narrow.includes(undefined)) return null;
+  const port = paths.flat(2).find(isNarrow);
+  if (port === undefined || paths.every((path) => path.some((choices) => choices.every(isNarrow))))
+    return null;
   const name = `\`${port.link}\` on \`${walk.world.hosts[port.host]?.id}\``;
   return { kind: "unknown", why: `the frame exceeds the MTU of ${name}, but a bond may send it another way` };
 }
 
+/** A path names one port of each bond, but each port has an MTU of its own. */
+function withSiblings(walk: Walk, place: Place): readonly Place[] {
+  const { host } = stateOf(walk, place.host);
+  const bond = masterOf(host, place.link);
+  if (bond?.type.kind !== "bond") return [place];
+  return [place, ...readBondEnd(host, bond).ports.map(({ name }) => ({ host: place.host, link: name }))];
+}
+
+function masterOf(host: Host, port: LinkName): Link | null {
+  const master = linkOf(host, port)?.master;
+  return master ? linkOf(host, master) : null;
+}
+
 /** A `balance-tlb` bond receives on its active port alone. */
 function isOnlyReceiver({ host }: CompiledHost, port: LinkName): boolean {
-  const master = linkOf(host, port)?.master;
-  const bond = master ? linkOf(host, master) : null;
+  const bond = masterOf(host, port);
   return (
     bond?.type.kind === "bond" &&
     bond.type.mode === "balance-tlb" &&

@@ -8,7 +8,7 @@ import { noteStop } from "../walk/note-stop.js";
 import { ended, MAX_HOPS, type Packet, type PacketWay, type Place, type Sending } from "../walk/packet.js";
 import { domainOf, note, type Send, stateOf, type Walk } from "../walk/walk.js";
 import { departPacket } from "./depart.js";
-import { dropsIsolated } from "./frame.js";
+import { doubtFrame, dropsIsolated } from "./frame.js";
 import { type HandedOver, handOver, leavePod } from "./hand-over.js";
 import { aside, dropsTooLong, fitLink, noteTunnelMtu, sayTooLong } from "./mtu.js";
 import { podAt } from "./pods.js";
@@ -52,8 +52,9 @@ export type CarriedPacket = HandedOver | ({ readonly kind: "heard"; readonly pac
 
 /** The second half of a hop. */
 export function carryPacket(walk: Walk, egress: Egress, packet: Packet): CarriedPacket {
-  if (isBroadcastHop(walk, egress)) return receiveBroadcast(walk, egress, packet);
-  const carried = handOver(walk, egress, packet, sendUnderlay);
+  const carried = isBroadcastHop(walk, egress)
+    ? receiveBroadcast(walk, egress, packet)
+    : handOver(walk, egress, packet, sendUnderlay);
   if (carried.kind === "unknown") noteStop(walk, egress.host, egress.link.name, carried);
   return carried;
 }
@@ -169,17 +170,20 @@ function receiveBroadcast(walk: Walk, egress: Egress, packet: Packet): CarriedPa
   const own = ownLeg(domain, egress.host, egress.link);
   const isDropped = (leg: Leg): boolean =>
     own !== null && (dropsIsolated(walk, domain, own, leg) || dropsTooLong(walk, domain, own, leg));
-  for (const leg of domain.legs) {
-    if (leg.host === egress.host && leg.link === egress.link.name) continue;
-    if (isDropped(leg)) continue;
+  const others = domain.legs.filter(({ host, link }) => host !== egress.host || link !== egress.link.name);
+  for (const leg of others) {
+    const doubt = own && doubtFrame(walk, domain, own, leg);
+    if (doubt === null && isDropped(leg)) continue;
     const received = receivePacket(walk, leg, packet);
     if (received.kind === "end" && received.end === "accepted")
-      return {
-        kind: "heard",
-        host: leg.host,
-        link: leg.link,
-        packet: received.held === undefined ? packet : release(received.held),
-      };
+      return (
+        doubt ?? {
+          kind: "heard",
+          host: leg.host,
+          link: leg.link,
+          packet: received.held === undefined ? packet : release(received.held),
+        }
+      );
   }
   return { kind: "lost" };
 }

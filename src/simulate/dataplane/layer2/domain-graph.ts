@@ -11,7 +11,7 @@ import {
   vlansOfLink,
 } from "#model/index.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
-import { groupLeaks, type Leak } from "./leaks.js";
+import { groupLeaks, type Leak, type LeakGroup } from "./leaks.js";
 import { oneWayVlan, tagOf, unknownVlans } from "./port-tag.js";
 
 /** The hosts in index order, each in one state. */
@@ -29,14 +29,21 @@ export interface DomainEdge {
   readonly isIsolated?: true;
   /** The places behind a bond's other ports, if a frame may take those instead. */
   readonly forks?: readonly string[];
+  readonly doubt?: BondDoubt;
+}
+
+/** The frames that may be lost at a bond: those that it sends, or those that its host bridges. */
+export interface BondDoubt {
+  readonly frames: "sent" | "bridged";
+  readonly why: string;
 }
 
 /** The unknowns of each domain, keyed by the root of its places. */
 export interface DomainMarks {
   readonly unknown: ReadonlyMap<string, string>;
   readonly fog: ReadonlyMap<string, string>;
-  /** For fog that comes from leaks alone: the domains that they connect. */
-  readonly leaking: ReadonlyMap<string, readonly string[]>;
+  /** For fog that comes from leaks alone: finds the domains that they lead to. */
+  readonly leaking: ReadonlyMap<string, LeakGroup["reach"]>;
   readonly guessed: ReadonlySet<string>;
 }
 
@@ -59,8 +66,12 @@ export class DomainGraph {
   constructor(hosts: HostStates, segments: readonly Segment[]) {
     this.#hosts = hosts;
     for (const segment of segments) {
-      for (const port of segment.ports) this.#wires.set(`${port.host} ${port.link}`, segment);
-      for (const { host, link, vlan } of segment.ports) if (vlan) this.#untagged.set(`${host} ${link}`, vlan);
+      for (const { host, link, vlan } of segment.ports) {
+        this.#wires.set(`${host} ${link}`, segment);
+        // A guest's cable to its tap replaces its place in an earlier segment.
+        if (vlan) this.#untagged.set(`${host} ${link}`, vlan);
+        else this.#untagged.delete(`${host} ${link}`);
+      }
     }
     this.tags = this.#tags();
   }
@@ -89,10 +100,12 @@ export class DomainGraph {
       new Map([...marks].map(([node, why]) => [this.find(node), why]));
     const guessed = new Set(this.#guessed.map((node) => this.find(node)));
     const [unknown, fog] = [byRoot(this.#unknown), byRoot(this.#fog)];
-    const leaking = new Map<string, readonly string[]>();
+    const leaking = new Map<string, LeakGroup["reach"]>();
     const leaks = this.#leaks.map(({ from, to, why }) => ({ from: this.find(from), to: this.find(to), why }));
-    for (const { places, why } of groupLeaks(leaks)) {
-      if (!places.some((root) => fog.has(root))) for (const root of places) leaking.set(root, places);
+    // A bond never forwards between its ports.
+    const isEnd = (place: string): boolean => place.startsWith("bond ") && !this.#edges.has(place);
+    for (const { places, reach, why } of groupLeaks(leaks, isEnd)) {
+      if (!places.some((root) => fog.has(root))) for (const root of places) leaking.set(root, reach);
       for (const root of places) fog.set(root, fog.get(root) ?? why);
     }
     return { unknown, fog, leaking, guessed };
@@ -195,7 +208,7 @@ export class DomainGraph {
     this.#guessed.push(node);
   }
 
-  join(inside: string, outside: string | null, link: Link, forks?: readonly string[]): void {
+  join(inside: string, outside: string | null, link: Link, bond?: Pick<DomainEdge, "forks" | "doubt">): void {
     const port = link.name;
     if (outside === null) return;
     const [from, to] = [this.find(inside), this.find(outside)];
@@ -204,7 +217,7 @@ export class DomainGraph {
       return;
     }
     this.#parents.set(from, to);
-    const traits = { ...(isIsolated(link) && { isIsolated: true as const }), ...(forks && { forks }) };
+    const traits = { ...(isIsolated(link) && { isIsolated: true as const }), ...bond };
     cached(this.#edges, inside, (): DomainEdge[] => []).push({ to: outside, port, ...traits });
     cached(this.#edges, outside, (): DomainEdge[] => []).push({ to: inside, port: null, ...traits });
   }

@@ -42,7 +42,7 @@ it("Its trace ends at the bridge", () => {
   expect(hops.at(-1)).toMatchObject({ host: "pve", link: "tap2", decision: "drop" });
 });
 
-it("Isolation holds if the segments put the guests on the LAN, and only the bridge knows their ports", () => {
+it.each([undefined, 20])("Isolation holds if the segments put the guests on the LAN (VLAN %s)", (vlan) => {
   const fdb = [1, 2].map((number) => ({
     mac: macOf(number),
     link: linkName(`tap${number}`),
@@ -52,5 +52,9 @@ it("Isolation holds if the segments put the guests on the LAN, and only the brid
     isPermanent: false,
   }));
   const learnt = mapHosts(site(false), (host) => (host.id === "pve" ? { ...host, fdb } : host));
-  expect(verdicts(learnt)).toEqual(["lost", "delivered", "delivered"]);
+  const segments = learnt.segments.map((each) => ({
+    ...each,
+    ports: each.ports.map((port) => ({ ...port, vlan })),
+  }));
+  expect(verdicts({ ...learnt, segments })).toEqual(["lost", "delivered", "delivered"]);
 });

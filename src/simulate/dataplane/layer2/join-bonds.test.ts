@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hostId, linkName } from "#model/index.js";
+import { type Host, hostId, linkName, mapHosts } from "#model/index.js";
 import { buildSnapshot, ip, type LinkSketch, type SnapshotSketch } from "../../../../test/fleet-builder.js";
 import { evaluateFlow } from "../flows/flow.js";
 import { buildSnapshotWorld } from "../walk/world.js";
@@ -7,7 +7,9 @@ import { buildSnapshotWorld } from "../walk/world.js";
 type Links = Readonly<Record<string, LinkSketch>>;
 
 const [ACTIVE, BACKUP] = [{ bondState: "active" }, { bondState: "backup" }] as const;
+const BRIDGE = { type: { kind: "bridge", isVlanAware: false } } as const;
 const DEAD = { hasCarrier: false };
+const ISSUE = { code: "test", severity: "unmodelled", message: "rules", source: null, hint: "" } as const;
 
 function bond(mode: string, [e0, e1]: readonly LinkSketch[] = [], attributes = {}): Links {
   return {
@@ -30,7 +32,7 @@ function verdict(host: Links, far: Links, size?: number): string {
     h: { links: { ...host, bond0: { ...host["bond0"], addresses: ["10.0.0.3/24"] } } },
     sw: {
       links: {
-        br0: { type: { kind: "bridge", isVlanAware: false } },
+        br0: BRIDGE,
         lan: { on: "lan", master: "br0" },
         ...far,
         ...(far["bond0"] && { bond0: { ...far["bond0"], master: "br0" } }),
@@ -46,6 +48,14 @@ function verdict(host: Links, far: Links, size?: number): string {
     ).verdict;
   expect([ask("10.0.0.2"), ask("10.0.0.9")]).toEqual(["delivered", "lost"]);
   return ask("10.0.0.3");
+}
+
+const node = (on: string, number: number) => ({ links: { e0: { on, addresses: [`10.0.0.${number}/24`] } } });
+
+/** From the first host to the second and third address. */
+function verdictsOf(sketch: SnapshotSketch, change = (host: Host) => host): readonly string[] {
+  const world = buildSnapshotWorld(mapHosts(buildSnapshot(sketch), change));
+  return [2, 3].map((to) => evaluateFlow(world, { host: 0, to: ip(`10.0.0.${to}`) }, true).verdict);
 }
 
 describe("a bond with two cables", () => {
@@ -106,6 +116,67 @@ describe("a bond with two cables", () => {
     const ends = [bond("balance-tlb", [BACKUP, ACTIVE]), bond("balance-tlb", [ACTIVE, BACKUP])];
     for (const far of [plain({}), plain({ master: "br0", mtu: 1400 })])
       expect(ends.map((end) => verdict(end, far, 1500))).toEqual(["lost", "unknown"]);
+  });
+
+  it("is unknown for a packet that fits only one of its own ports", () => {
+    const [wide, narrow] = [{}, { mtu: 1400 }];
+    const ends = [
+      [wide, narrow],
+      [narrow, wide],
+      [narrow, narrow],
+    ];
+    expect(ends.map((ports) => verdict(bond("802.3ad", ports), bond("802.3ad"), 1500))).toEqual([
+      "unknown",
+      "unknown",
+      "lost",
+    ]);
+  });
+
+  it("loses what is too long for its active port in mode balance-tlb, wherever the other leads", () => {
+    const far = { e0: { on: "c0", master: "br0", mtu: 1400 } };
+    expect(verdict(bond("balance-tlb", [ACTIVE, BACKUP]), far, 1500)).toBe("lost");
+  });
+
+  it("does not connect the segments of its ports", () => {
+    const links = bond("balance-rr");
+    expect(
+      verdictsOf({
+        a: node("c0", 1),
+        b: node("c1", 2),
+        h: { links: { ...links, bond0: { ...links["bond0"], addresses: ["10.0.0.3/24"] } } },
+      }),
+    ).toEqual(["lost", "unknown"]);
+  });
+
+  it("serves its bridge on ungrouped ports, but perhaps not the guests", () => {
+    const links = bond("balance-rr");
+    const h = {
+      ...links,
+      bond0: { ...links["bond0"], master: "br0" },
+      br0: { ...BRIDGE, addresses: ["10.0.0.3/24"] },
+      tap0: { on: "tap", master: "br0" },
+    };
+    const sw = { br0: BRIDGE, lan: { on: "lan", master: "br0" }, ...plain() };
+    expect(verdictsOf({ a: node("lan", 1), b: node("tap", 2), h: { links: h }, sw: { links: sw } })).toEqual([
+      "unknown",
+      "delivered",
+    ]);
+  });
+
+  it("is unknown if only its second cable crosses a firewall", () => {
+    const links = bond("active-backup", [{ on: "lan" }]);
+    const sketch = {
+      a: node("lan", 1),
+      b: node("lan", 2),
+      h: { links: { ...links, bond0: { ...links["bond0"], addresses: ["10.0.0.3/24"] } } },
+      sw: { links: { br0: BRIDGE, lan: { on: "lan", master: "br0" }, ...plain() } },
+    };
+    const filter = { issue: ISSUE, seesBridged: true };
+    expect(verdictsOf(sketch)).toEqual(["delivered", "delivered"]);
+    expect(verdictsOf(sketch, (host) => (host.id === "sw" ? { ...host, filter } : host))).toEqual([
+      "delivered",
+      "unknown",
+    ]);
   });
 
   it("is cut off by isolation only if that holds for both of the switch's ports", () => {

@@ -1,6 +1,6 @@
 import { addTo, attributeOf, cached, type Host, type Link, type Segment } from "#model/index.js";
 import { areMismatched, type BondEnd, readBondEnd } from "./bond-ends.js";
-import type { DomainGraph, HostStates } from "./domain-graph.js";
+import type { BondDoubt, DomainGraph, HostStates } from "./domain-graph.js";
 
 /** A bond with its host, and the segment of each of its `ports`. */
 interface Placed extends BondEnd {
@@ -14,8 +14,8 @@ type Users = ReadonlyMap<Segment | undefined, readonly Placed[]>;
 
 /**
  * Joins each bond to the place behind one of its ports: a bond never forwards between them. The switch of a segment is taken to suit
- * its bonds. If the outcome depends on a hash or on which port came up first, the bond is joined to nothing, and only frames that
- * would need it are unknown. Bridges must be joined already.
+ * its bonds. If the outcome depends on a hash or on which port came up first, only frames that would need the bond
+ * are unknown. Bridges must be joined already.
  */
 export function joinBonds(hosts: HostStates, graph: DomainGraph): void {
   const ends = hosts.flatMap(({ host }, index) =>
@@ -113,33 +113,38 @@ function joinUplink(graph: DomainGraph, uplink: Uplink, tag: number): void {
   if (inside === null || port === undefined || outside === undefined) return;
   // Ports of one segment may still differ in their untagged VLAN.
   const isAgreed = agreed !== null && new Set(places).size <= new Set(end.segments).size;
-  const isAlike = places.length === ports.length && (isAgreed || leadAlike(graph, end, places));
-  if (uplink.clash !== null || !isAlike) leakUplink(graph, uplink, tag);
+  const isAlike =
+    places.length === ports.length &&
+    (isAgreed || new Set(places.map((place) => graph.find(place))).size === 1);
+  if (uplink.clash !== null || !isAlike) joinUnlike(graph, uplink, tag);
   else if (isAgreed) graph.join(inside, outside, port);
   else {
-    graph.join(inside, outside, port, others);
+    graph.join(inside, outside, port, { forks: others, ...(end.usesAll && { doubt: doubtEcho(end) }) });
     graph.markGuessed(inside);
   }
 }
 
-function leakUplink(graph: DomainGraph, { end, clash }: Uplink, tag: number): void {
+/** A `balance-tlb` bond receives on its active port alone, but chooses a port to send on by load; bond_alb.c, tlb_choose_channel. */
+function joinUnlike(graph: DomainGraph, { end, clash }: Uplink, tag: number): void {
   const why =
     clash ??
     `the cables of ${describe(end)} lead to ports that differ, and it is unknown which one a frame takes`;
   const inside = graph.plugOf(end.index, end.bond.name, tag);
+  if (inside && !clash && end.main && attributeOf(end.bond, "bond.mode") === "balance-tlb") {
+    graph.join(inside, graph.behindPort(end.index, end.main.name, tag), end.main, {
+      doubt: { frames: "sent", why },
+    });
+    graph.markGuessed(inside);
+    return;
+  }
   for (const { name } of end.main ? [end.main] : end.ports) {
     graph.leak(inside, graph.plugOf(end.index, name, tag), why);
     graph.leak(graph.behindPort(end.index, name, tag), inside, why);
   }
 }
 
-/**
- * Whether separate cables are interchangeable. A switch floods a bond's broadcasts back to its other ports; if they receive, a bridge
- * above the bond learns its own guests on the uplink.
- */
-function leadAlike(graph: DomainGraph, { host, bond, usesAll }: Placed, places: readonly string[]): boolean {
-  const isBridged = host.links.some(
-    ({ name, type, master }) => master !== null && (type.kind === "vlan" ? type.lower : name) === bond.name,
-  );
-  return !(usesAll && isBridged) && new Set(places.map((place) => graph.find(place))).size === 1;
+/** A switch floods a bond's broadcasts back to its other ports. A bridge above then learns its guests on the uplink, but never itself. */
+function doubtEcho(end: Placed): BondDoubt {
+  const why = `the switch does not group the ports of ${describe(end)}, so the bridge above it may misdirect frames`;
+  return { frames: "bridged", why };
 }

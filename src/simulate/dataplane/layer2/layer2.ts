@@ -200,13 +200,11 @@ function collect(hosts: HostStates, graph: DomainGraph): ReadonlyMap<string, Dom
       const domain = { ...indexLegs(legs), unknown, fog: marks.fog.get(root) ?? null };
       const given = { domain, plugs, hosts, edgesOf: graph.edgesOf, isGuessed: marks.guessed.has(root) };
       const wiring = unknown === null ? buildWiring(given) : null;
-      const others = marks.leaking.get(root);
+      const reach = marks.leaking.get(root);
       const mayHide =
-        others &&
+        reach &&
         ((host: number) =>
-          others.some(
-            (other) => other !== root && members.get(other)?.legs.some((leg) => leg.host === host),
-          ));
+          reach(root).some((other) => members.get(other)?.legs.some((leg) => leg.host === host)));
       return [root, { ...domain, mayHide, wiring, portsBetween: buildPortPaths(plugs, graph.edgesOf) }];
     }),
   );

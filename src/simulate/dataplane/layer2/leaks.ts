@@ -1,4 +1,4 @@
-import { groupBy } from "#model/index.js";
+import { cached, groupBy } from "#model/index.js";
 
 /** Some frames may get from one place to another that it is not joined to. */
 export interface Leak {
@@ -8,24 +8,33 @@ export interface Leak {
 }
 
 /** Places that may all reach each other through leaks. */
-interface LeakGroup {
+export interface LeakGroup {
   readonly places: readonly string[];
+  /** The others that a single frame from one of them may reach. */
+  readonly reach: (from: string) => readonly string[];
   readonly why: string;
 }
 
-/** A leak matters only if others lead back: without a reply to ARP, no packet follows. */
-export function groupLeaks(leaks: readonly Leak[]): readonly LeakGroup[] {
+/** A leak matters only if others lead back: without a reply to ARP, no packet follows. An end passes no frame on. */
+export function groupLeaks(leaks: readonly Leak[], isEnd: (place: string) => boolean): readonly LeakGroup[] {
   const [leaving, entering] = [groupBy(leaks, ({ from }) => from), groupBy(leaks, ({ to }) => to)];
   const seen = new Set<string>();
+  const known = new Map<string, readonly string[]>();
+  const next = (place: string): readonly string[] => leaving.get(place)?.map(({ to }) => to) ?? [];
   return [...leaving].flatMap(([start, own]) => {
     if (seen.has(start)) return [];
-    const ahead = spread(start, (place) => leaving.get(place)?.map(({ to }) => to));
+    const ahead = spread(start, next);
     const places = spread(start, (place) =>
       entering.get(place)?.flatMap(({ from }) => (ahead.has(from) ? from : [])),
     );
     for (const place of places) seen.add(place);
     const why = own.find(({ to }) => to !== start && places.has(to))?.why;
-    return why === undefined ? [] : { places: [...places], why };
+    const reach: LeakGroup["reach"] = (from) =>
+      cached(known, from, () => {
+        const reached = spread(from, (place) => (place !== from && isEnd(place) ? [] : next(place)));
+        return [...reached].filter((place) => place !== from && places.has(place));
+      });
+    return why === undefined ? [] : { places: [...places], reach, why };
   });
 }
 

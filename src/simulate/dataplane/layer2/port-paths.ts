@@ -1,5 +1,6 @@
 import type { LinkName } from "#model/index.js";
-import type { DomainEdge } from "./domain-graph.js";
+import type { UnknownWay } from "../routing/stop.js";
+import type { BondDoubt, DomainEdge } from "./domain-graph.js";
 import type { Leg } from "./leg.js";
 
 /** A port as a frame goes through it. */
@@ -11,6 +12,7 @@ export interface PortOnWay extends Pick<Leg, "host" | "link"> {
   readonly isIsolated: boolean;
   /** For a bond whose cables end on separate switch ports: the path from this cable to each of the others. */
   readonly forks?: readonly (readonly PortOnWay[])[];
+  readonly doubt?: BondDoubt;
 }
 
 /** Between two neighbouring places, the bridge or bond port that joins them, as seen from the parent. */
@@ -52,6 +54,19 @@ export function listPaths(ports: readonly PortOnWay[]): readonly (readonly PortO
   });
 }
 
+/** The outcome is unknown if a bond on one of the paths may lose the frame. */
+export function doubtBonds(ports: readonly PortOnWay[]): UnknownWay | null {
+  const doubt = listPaths(ports).flatMap((path) => path.filter(mayLose))[0]?.doubt;
+  return doubt === undefined ? null : { kind: "unknown", why: doubt.why };
+}
+
+function mayLose({ doubt, isIncoming }: PortOnWay, at: number, path: readonly PortOnWay[]): boolean {
+  if (doubt === undefined) return false;
+  if (doubt.frames === "sent") return !isIncoming;
+  const above = isIncoming ? path.slice(at) : path.slice(0, at);
+  return above.some((port) => port.isIncoming !== isIncoming);
+}
+
 /** Leaves out each port that a path crosses only to come straight back. */
 function shorten(path: readonly PortOnWay[]): readonly PortOnWay[] {
   const kept: PortOnWay[] = [];
@@ -70,14 +85,18 @@ function growTree(
   const tree = new Map<string, Branch>([[root, { parent: null, depth: 0, port: null }]]);
   const forked: Fork[] = [];
   for (const [place, { depth }] of tree) {
-    for (const { to, port, isIsolated = false, forks } of edgesOf(place)) {
+    for (const { to, port, isIsolated = false, forks, doubt } of edgesOf(place)) {
       if (tree.has(to)) continue;
       const [inner, outer] = port === null ? [to, place] : [place, to];
       const name = port ?? edgesOf(to).find((edge) => edge.to === place)?.port ?? null;
       tree.set(to, {
         parent: place,
         depth: depth + 1,
-        port: portOf({ inner, outer }, name, { isIncoming: port === null, isIsolated }),
+        port: portOf({ inner, outer }, name, {
+          isIncoming: port === null,
+          isIsolated,
+          ...(doubt && { doubt }),
+        }),
       });
       if (forks !== undefined) forked.push([to, outer, forks]);
     }
@@ -101,7 +120,7 @@ function addForks(tree: Map<string, Branch>, forked: readonly Fork[]): ReadonlyM
 function portOf(
   { inner, outer }: Readonly<Record<"inner" | "outer", string>>,
   link: LinkName | null,
-  traits: Pick<PortOnWay, "isIncoming" | "isIsolated">,
+  traits: Pick<PortOnWay, "isIncoming" | "isIsolated" | "doubt">,
 ): PortOnWay | null {
   return link === null
     ? null
