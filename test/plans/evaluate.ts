@@ -162,10 +162,18 @@ async function findPlan(change: Case, bench: Bench): Promise<Planned> {
   writeFiles(folder, { "pointsman.yaml": renderFleet(change) });
   if (change.entries === undefined) writeFiles(at("after"), renderTree(change.after));
   else writeFiles(folder, { "change.yaml": stringify({ version: 1, changes: change.entries }) });
-  const start = ["--fleet", at("pointsman.yaml"), "--from", at("before"), "--snapshot", at("snapshot")];
+  const start = ["--fleet", at("pointsman.yaml"), "--from", at("before")];
   const target = change.entries === undefined ? ["--to", at("after")] : ["--change", at("change.yaml")];
   const strategy = ["--strategy", change.strategy ?? "auto"];
-  const printed = await planner.run(["plan", ...start, ...target, ...strategy, "--json"]);
+  const printed = await planner.run([
+    "plan",
+    ...start,
+    ...target,
+    ...strategy,
+    "--snapshot",
+    at("snapshot"),
+    "--json",
+  ]);
   if (printed === null) return withoutPlan("out-of-time", "");
   writeFileSync(at("plan.json"), printed.stdout);
   if (printed.code === 0) {
