@@ -58,7 +58,9 @@ export async function openSite(site: Site, bench: Bench): Promise<(change: Case)
   const working = await findWorking(site, kernel);
   rmSync(folder, { recursive: true, force: true });
   writeFiles(join(folder, "before"), tree);
-  writeFiles(join(folder, "snapshot"), await collect(site, bench));
+  const snapshot = await collect(site, bench);
+  // `edit` has no option for a snapshot, but finds one where `collect` puts it.
+  for (const place of ["snapshot", "snapshots/20260101T000000Z"]) writeFiles(join(folder, place), snapshot);
   const coldStart = buildColdStart(tree, bench);
 
   return async (change) => {
@@ -165,7 +167,7 @@ async function findPlan(change: Case, bench: Bench): Promise<Planned> {
   const start = ["--fleet", at("pointsman.yaml"), "--from", at("before")];
   const target = change.entries === undefined ? ["--to", at("after")] : ["--change", at("change.yaml")];
   const strategy = ["--strategy", change.strategy ?? "auto"];
-  const printed = await planner.run([
+  const printed = await planner.run(folder, [
     "plan",
     ...start,
     ...target,
@@ -181,7 +183,7 @@ async function findPlan(change: Case, bench: Bench): Promise<Planned> {
     const edited =
       change.entries === undefined
         ? printed
-        : await planner.run(["edit", ...start, ...target, "-o", at("after")]);
+        : await planner.run(folder, ["edit", "--from", at("before"), ...target, "-o", at("after")]);
     if (edited?.code !== 0) return failed(`\`edit\` fails where \`plan\` does not: ${edited?.stderr}`);
     return { plan: planSchema.parse(JSON.parse(printed.stdout)), freed: change.freed };
   }

@@ -9,7 +9,8 @@ const cli = existsSync(new URL("cli", dist)) ? "cli" : "commands/cli";
 const { loadProgram } = await import(new URL(`${cli}/load-program.js`, dist).href);
 const { runCommandLine } = loadProgram(dist);
 
-process.on("message", async (/** @type {string[]} */ args) => {
+process.on("message", async (/** @type {string[]} */ [folder = ".", ...args]) => {
+  process.chdir(folder);
   const printed = { stdout: "", stderr: "" };
   /** @param {"stdout" | "stderr"} name */
   const stream = (name) =>

@@ -10,8 +10,8 @@ const V8_FLAGS = ["--max-inlined-bytecode-size-cumulative=300", "--max-semi-spac
 
 /** The command line of the checkout under test. */
 export interface Planner {
-  /** Returns null if it used up its CPU time. */
-  readonly run: (args: readonly string[]) => Promise<z.infer<typeof printed> | null>;
+  /** Runs it in a directory. Returns null if it used up its CPU time. */
+  readonly run: (folder: string, args: readonly string[]) => Promise<z.infer<typeof printed> | null>;
   readonly close: () => void;
 }
 
@@ -19,7 +19,7 @@ export interface Planner {
 export function openPlanner(checkout: string, limitSeconds: number): Planner {
   let child: ChildProcess | null = null;
   let last: Promise<unknown> = Promise.resolve();
-  const runNow: Planner["run"] = async (args) => {
+  const runNow: Planner["run"] = async (folder, args) => {
     if (child === null) {
       child = fork(new URL("planner-process.mjs", import.meta.url), [checkout], { execArgv: V8_FLAGS });
       await nextMessage(child);
@@ -27,7 +27,7 @@ export function openPlanner(checkout: string, limitSeconds: number): Planner {
     const running = child;
     const limit = secondsUsed(running) + limitSeconds;
     const watch = setInterval(() => secondsUsed(running) > limit && running.kill("SIGKILL"), 200);
-    running.send(args);
+    running.send([folder, ...args]);
     try {
       return printed.parse(await nextMessage(running));
     } catch (error) {
@@ -39,8 +39,8 @@ export function openPlanner(checkout: string, limitSeconds: number): Planner {
     }
   };
   return {
-    run: (args) => {
-      const result = last.then(() => runNow(args));
+    run: (folder, args) => {
+      const result = last.then(() => runNow(folder, args));
       last = result.catch(() => null);
       return result;
     },
