@@ -119,7 +119,11 @@ describe("findPlan, strategy live", () => {
       ["full-stop", "refused"],
     ]);
     const [counterexample] = outcome.tried[0]?.witnesses ?? [];
-    expect(counterexample?.stages).toHaveLength(1);
+    // The gap of `a` itself is allowed. The obstacle is that `a` has finished while `b` has not begun.
+    expect(counterexample?.stages).toMatchObject([
+      { host: "a", stage: 6 },
+      { host: "b", stage: 0 },
+    ]);
     expect(counterexample?.verdict).toBe("lost");
   });
 
