@@ -240,7 +240,8 @@ take_back() {
   [ ! -e "$R/ipv6" ] || bare=$(say "$touched" | while IFS= read -r link; do has_ipv6 "$link" || say "$link"; done)
   persisted_of
   # A host that booted from its old files has nothing to roll back.
-  case $1:$rebooted:$persisted in confirmed:yes:no) lasts || booted_with_guarded || set -- armed ;; confirmed:yes:failed) set -- partly ;; esac
+  case $1:$rebooted:$persisted in confirmed:yes:no) lasts || booted_with_later || set -- armed ;; confirmed:yes:failed) set -- partly ;; esac
+  [ "$rebooted" = no ] || [ "$persisted" = no ] || is_guarded || { say "$boot" >"$R/goal-boot"; } 2>/dev/null
   [ -z "$unwritable" ] || set -- partly # an earlier attempt could not have been recorded
   # A guarded change has not begun before the last part of the state is saved.
   if is_guarded; then [ "$1" != armed ] && [ -e "$R/leases-before" ] && undo || set -- armed; fi

@@ -77,8 +77,8 @@ choose_goal() {
   store firewall-before "$old_rules"
   rm -f "$R/was-confirmed" 2>/dev/null
 }
-# Whether this boot began with the files of a later, guarded phase of the run, which also held the change of this record.
-booted_with_guarded() { (cd "$S" && set +f && grep -qsx "$boot" ./*/"${ID%-p[0-9]*}"-p*/goal-boot); }
+# Whether this boot began with the files of a later phase of the run, which also held the change of this record.
+booted_with_later() { (cd "$S" && set +f && grep -qsx "$boot" ./*/"${ID%-p[0-9]*}"-p*/goal-boot); }
 # The host has booted from its old files, and the saved state is that of another boot. Only what the undo has removed of it is put back.
 accept_boot() { before=$(without_change "$before" '' "$(view)"); }
 # Prints the facts $3 without the change that led from $1 to $2.

@@ -291,6 +291,28 @@ describe.each(SHELLS_OF_LONG_TESTS)("Files under $name", (shell) => {
     expect((await host.run(["status"])).stdout).toMatch(/^record run-p1 reverted /m);
   });
 
+  it("of the last phase carry the earlier ones through a reboot, so those are rolled back too", async () => {
+    const host = await open(shell);
+    const before = await host.dump();
+    await host.stage("run-p1", WIDEN);
+    await host.stage("run-p2", {
+      forward: [],
+      revert: [],
+      persist: [file(join(host.dir, "network"), "new\n", null)],
+    });
+    for (const id of ["run-p1", "run-p2"]) {
+      for (const words of [
+        ["arm", id, "60"],
+        ["switch", id],
+        ["confirm", id],
+      ])
+        expect(await host.run(words)).toMatchObject({ code: 0 });
+      writeFileSync(join(host.dir, "state/records", id, "boot"), "another-boot\n");
+    }
+    for (const id of ["run-p2", "run-p1"]) expect(await host.run(["revert", id])).toMatchObject({ code: 0 });
+    expect(await host.dump()).toBe(before);
+  });
+
   it("are not written either if power failed between the confirm and the first file", async () => {
     const host = await open(shell);
     const path = join(host.dir, "network");
