@@ -30,7 +30,7 @@ function writableInterfaces(unit: string): readonly LabFile[] {
 const SYSFS_PROGRAM = "/usr/local/lib/pointsman-lab-sysfs";
 
 /**
- * ifupdown2 and NetworkManager set MTUs and options through /sys. These two directories contain only the interfaces of the network
+ * ifupdown2 sets MTUs and options through /sys. These two directories contain only the interfaces of the network
  * namespace that mounts them (network_namespaces(7)). The rest belongs to this machine, and stays read-only.
  */
 const WRITABLE_INTERFACES = `#!/bin/sh -e
@@ -87,7 +87,6 @@ function networkManagerUnits(): readonly LabFile[] {
     enabledUnit("NetworkManager.service", "multi-user.target", `${unit}.service`),
     enabledUnit("NetworkManager-wait-online.service", "network-online.target", `${unit}-wait-online.service`),
     plainFile("/etc/NetworkManager/conf.d/lab.conf", "[main]\nno-auto-default=*\n"),
-    ...writableInterfaces("NetworkManager.service"),
   ];
 }
 
