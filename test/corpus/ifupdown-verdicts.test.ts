@@ -49,7 +49,8 @@ describe("an internal port of Open vSwitch", () => {
     ["trunks=0,5-7", "tag=1", "e0", "lost-reply"],
     ["trunks=5-7", "", "e0", "lost"],
     ["trunks=5,6", "tag=7", "e0.7", "lost"],
-    ["tag=7 vlan_mode=native-tagged", "tag=7", "e0", "unknown"],
+    ["tag=7 vlan_mode=native-tagged", "tag=7", "e0", "lost"],
+    ["tag=7 vlan_mode=native-tagged", "tag=7", "e0.7", "unknown"],
     ["vlan_mode=dot1q-tunnel tag=7", "tag=7", "e0", "unknown"],
   ])("behind a port with `%s`, with `%s` itself, from %s: %s", (outer, inner, link, expected) => {
     expect(verdict(openVswitch(outer, inner), OWN, link)).toBe(expected);
