@@ -26,7 +26,7 @@ import type { IPv4 } from "#model/ip/index.js";
 import { type BootedEnds, findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
 import { keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
 import { findDrift, isSet } from "./drift.js";
-import { followOwners } from "./follow-owners.js";
+import { followOwners, withRemadeLinks } from "./follow-owners.js";
 import { raiseGuestPorts } from "./guest-mtus.js";
 import { trunkGuestPorts } from "./guest-vlans.js";
 
@@ -126,7 +126,7 @@ function carryHost(
       refused.map(({ operation, refusal }) => `\`${describe(operation)}\`: ${refusal.kernelMessage}`),
     );
   const { host } = carryOut(
-    carried.host,
+    isOverlayLost ? carried.host : withRemadeLinks(carried.host, live, is),
     [raiseGuestPorts, trunkGuestPorts].flatMap((follow) => follow(live, { was, is })),
   );
   const restored = bringBack(keepAttributes(host, live, { was, is }), live, { was, is }, own);

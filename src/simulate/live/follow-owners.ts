@@ -7,6 +7,7 @@ import {
   isSameValue,
   type Link,
   type LinkName,
+  linkOf,
   type Neighbour,
   type OwnedPart,
   ownedPart,
@@ -34,6 +35,24 @@ export function followOwners(host: Host, { was, is }: { readonly was: Host; read
     rules: follow<Rule>(host.rules, old.rules, next.rules, JSON.stringify),
     neighbours: follow(host.neighbours, old.neighbours, next.neighbours, neighbourKey),
     fdb: follow(host.fdb, old.fdb, next.fdb, entryKey),
+  };
+}
+
+/** A tunnel is deleted with the interface below it. This restores those that their software makes again, as the live host had them. */
+export function withRemadeLinks(host: Host, live: Host, is: Host): Host {
+  const links = ownedPart(is).links.flatMap(({ name }) =>
+    linkOf(host, name) ? [] : (linkOf(live, name) ?? []),
+  );
+  if (links.length === 0) return host;
+  const isOnThem = ({ link }: { readonly link: LinkName | null }): boolean =>
+    links.some(({ name }) => name === link);
+  return {
+    ...host,
+    links: [...host.links, ...links],
+    addresses: [...host.addresses, ...live.addresses.filter(isOnThem)],
+    routes: [...host.routes, ...live.routes.filter(isOnThem)].sort(compareRoutes),
+    neighbours: [...host.neighbours, ...live.neighbours.filter(isOnThem)],
+    fdb: [...host.fdb, ...live.fdb.filter(isOnThem)],
   };
 }
 
