@@ -12,9 +12,9 @@ import { noteStop } from "../walk/note-stop.js";
 import { ended, type Packet, type PacketWay, type Sending } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
 import { selectDefault } from "./default-route.js";
+import type { Egress } from "./egress.js";
 import { chooseNextHop, choosePath } from "./next-hop.js";
 import { receiveGateways } from "./receive-peer.js";
-import type { Egress } from "./resolve-neighbour.js";
 import { ask } from "./unread-filters.js";
 import { doubtOwn, doubtRules } from "./vrf-doubts.js";
 

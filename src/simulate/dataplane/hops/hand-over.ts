@@ -6,8 +6,8 @@ import { passLink } from "../netfilter/link-hooks.js";
 import type { Arrived, Packet, Place } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
 import { carry } from "./carry.js";
+import type { Egress } from "./egress.js";
 import { type Pod, podBehind } from "./pods.js";
-import type { Egress } from "./resolve-neighbour.js";
 import type { Carried, SendUnderlay } from "./tunnel.js";
 import { askBridges, askOfBridge, portsOnWay } from "./unread-filters.js";
 

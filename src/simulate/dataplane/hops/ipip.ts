@@ -2,7 +2,7 @@ import type { Link } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { Header } from "../walk/header.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
-import type { Egress } from "./resolve-neighbour.js";
+import type { Egress } from "./egress.js";
 import { type Carried, type SendUnderlay, sendOuter } from "./tunnel.js";
 
 /** RFC 2003. */

@@ -10,7 +10,7 @@ import type { UnknownWay } from "../routing/stop.js";
 import { errorAbout } from "../walk/header.js";
 import type { Packet, Place } from "../walk/packet.js";
 import { note, type Send, stateOf, type Walk } from "../walk/walk.js";
-import type { Egress } from "./resolve-neighbour.js";
+import type { Egress } from "./egress.js";
 
 /** Frames may be this much longer than MTU and Ethernet header: room for a VLAN tag, used or not; include/linux/netdevice.h, is_skb_forwardable. */
 export const TAG_BYTES = 4;

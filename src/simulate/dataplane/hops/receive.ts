@@ -16,9 +16,9 @@ import { noteStop } from "../walk/note-stop.js";
 import type { Arrived, Packet, Place } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
 import { departBalanced } from "./depart.js";
+import type { Egress } from "./egress.js";
 import { chooseNextHop, choosePath } from "./next-hop.js";
 import { receiveGateways } from "./receive-peer.js";
-import type { Egress } from "./resolve-neighbour.js";
 import { ask, undoMasquerade } from "./unread-filters.js";
 import { doubtRules, doubtSocket } from "./vrf-doubts.js";
 

@@ -6,7 +6,6 @@ import { type ArpAnswer, answerArp, arpSender } from "../routing/arp-answer.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { HOP_RULE, type UnknownWay } from "../routing/stop.js";
 import type { Hop } from "../walk/explanation.js";
-import type { Held } from "../walk/held.js";
 import {
   cachedMac,
   domainOf,
@@ -18,17 +17,8 @@ import {
   stateOf,
   type Walk,
 } from "../walk/walk.js";
+import type { Egress } from "./egress.js";
 import { dropsIsolated, sendBroadcast, sendUnicast } from "./frame.js";
-
-/** A packet about to leave: by which link, to which neighbour, and the source that an ARP request may carry. */
-export interface Egress {
-  readonly host: number;
-  readonly link: CompiledLink;
-  readonly nextHop: IPv4;
-  readonly packetSource: IPv4;
-  /** The packet's netfilter state, if the host has rules. */
-  readonly held?: Held | null;
-}
 
 export type Resolution =
   | { readonly kind: "resolved"; readonly mac: Mac }

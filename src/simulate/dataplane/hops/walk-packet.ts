@@ -8,13 +8,14 @@ import { noteStop } from "../walk/note-stop.js";
 import { ended, MAX_HOPS, type Packet, type PacketWay, type Place, type Sending } from "../walk/packet.js";
 import { domainOf, note, type Send, stateOf, type Walk } from "../walk/walk.js";
 import { departPacket } from "./depart.js";
+import type { Egress } from "./egress.js";
 import { doubtFrame, dropsIsolated } from "./frame.js";
 import { type HandedOver, handOver, leavePod } from "./hand-over.js";
 import { aside, dropsTooLong, fitLink, noteTunnelMtu, sayTooLong } from "./mtu.js";
 import { podAt } from "./pods.js";
 import { type Received, receivePacket } from "./receive.js";
 import { redirect } from "./redirect.js";
-import { type Egress, ownLeg } from "./resolve-neighbour.js";
+import { ownLeg } from "./resolve-neighbour.js";
 import type { Carried } from "./tunnel.js";
 import { undoMasquerade } from "./unread-filters.js";
 

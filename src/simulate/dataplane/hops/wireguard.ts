@@ -4,8 +4,8 @@ import { HOP_RULE } from "../routing/stop.js";
 import { firstTo } from "../walk/header.js";
 import type { Packet } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
+import type { Egress } from "./egress.js";
 import { aside } from "./mtu.js";
-import type { Egress } from "./resolve-neighbour.js";
 import { type Carried, type SendUnderlay, sendOuter } from "./tunnel.js";
 
 /** IP, UDP, and WireGuard's header and tag. */
