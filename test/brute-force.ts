@@ -1,5 +1,5 @@
 import type { Host, HostId, Segment, StagedHost } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import {
   buildWorld,
   evaluateExits,
@@ -17,9 +17,9 @@ export type Evaluator = (state: readonly StagedHost[]) => string | null;
 export interface Evaluated {
   readonly staged: readonly StagedHost[];
   readonly segments: readonly Segment[];
-  readonly outside: readonly IPv4[];
+  readonly outside: readonly Ip[];
   /** Flows that may break during the change. They still must not loop. */
-  readonly isFree?: (from: HostId, to: IPv4) => boolean;
+  readonly isFree?: (from: HostId, to: Ip) => boolean;
 }
 
 /** Returns what is wrong in a state. Implements the relational invariant literally, without classes, folding or shared walks. */
@@ -86,7 +86,7 @@ export function followHosts(
   const senders = staged.flatMap(({ id }) => asked.sizes.map((size) => ({ from: id, size })));
   const owed = moves.flatMap(({ host, ip, successors }) =>
     senders.flatMap(({ from, size }) => {
-      const works = (verdicts: typeof first) => (to: IPv4) =>
+      const works = (verdicts: typeof first) => (to: Ip) =>
         isDelivered(verdicts?.get(flowName(from, to, size)) ?? []);
       const next =
         successors.map((group) => group.filter(works(last))).find(({ length }) => length > 0) ?? [];
@@ -113,9 +113,8 @@ export function followHosts(
 /** Addresses that their only holder removes. Their successors are the link's new addresses, else all new addresses, else all addresses. */
 function listMoves(
   staged: readonly StagedHost[],
-): readonly { host: HostId; ip: IPv4; successors: readonly (readonly IPv4[])[] }[] {
-  const has = (host: Host | undefined, ip: IPv4): boolean =>
-    globalAddresses(host).some((one) => one.ip === ip);
+): readonly { host: HostId; ip: Ip; successors: readonly (readonly Ip[])[] }[] {
+  const has = (host: Host | undefined, ip: Ip): boolean => globalAddresses(host).some((one) => one.ip === ip);
   return staged.flatMap(({ id, stages }) => {
     const held = globalAddresses(stages.at(-1));
     const added = held.filter(({ ip }) => !has(stages[0], ip));
@@ -147,7 +146,7 @@ function worldOf(state: readonly StagedHost[], segments: readonly Segment[]): Wo
 function exitsOf(
   state: readonly StagedHost[],
   segments: readonly Segment[],
-  outside: readonly IPv4[],
+  outside: readonly Ip[],
 ): ReadonlyMap<string, { readonly exits: readonly string[]; readonly isLoop: boolean }> {
   const world = worldOf(state, segments);
   return new Map(
@@ -168,7 +167,7 @@ function isDelivered(verdicts: readonly Verdict[]): boolean {
 function evaluateState(
   state: readonly StagedHost[],
   segments: readonly Segment[],
-  { targets, sizes }: { readonly targets: readonly IPv4[]; readonly sizes: readonly Size[] },
+  { targets, sizes }: { readonly targets: readonly Ip[]; readonly sizes: readonly Size[] },
 ): ReadonlyMap<string, readonly Verdict[]> {
   const world = worldOf(state, segments);
   return new Map(
@@ -186,7 +185,7 @@ function evaluateState(
 type Size = "small" | "full";
 const SIZES: readonly Size[] = ["small", "full"];
 
-function flowName(from: HostId, to: IPv4, size: Size): string {
+function flowName(from: HostId, to: Ip, size: Size): string {
   return size === "small" ? `${from} ${to}` : `${from} ${to} in full size`;
 }
 

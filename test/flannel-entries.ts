@@ -1,8 +1,8 @@
 import { compareRoutes, type Host, type HostId, type OverlayNode, operation } from "#model/index.js";
-import { contains, type IPv4, prefix } from "#model/ip/index.js";
+import { contains, type Ip, prefix } from "#model/ip/index.js";
 
 /** Which address a host holds for a peer that announces this one. */
-export type Heard = (holder: HostId, peer: HostId, announced: IPv4) => IPv4;
+export type Heard = (holder: HostId, peer: HostId, announced: Ip) => Ip;
 
 /**
  * The hosts of one state with a route, a neighbour and a forwarding entry for each pair of nodes, as flanneld writes them. Shares no
@@ -20,7 +20,7 @@ export function withEntries(state: readonly Host[], heard: Heard = (_, __, now) 
   });
 }
 
-function withPeer(host: Host, link: Host["links"][number]["name"], peer: OverlayNode, remote: IPv4): Host {
+function withPeer(host: Host, link: Host["links"][number]["name"], peer: OverlayNode, remote: Ip): Host {
   const { subnet: destination, mac } = peer;
   if (mac === null) {
     const isOnLink = host.addresses.some(

@@ -24,16 +24,16 @@ import {
 import {
   broadcastOf,
   hostPrefix,
-  type IPv4,
+  type Ip,
   ipv4,
   type Mac,
   mac,
   type Prefix,
   parseCidr,
-  parseIPv4,
   parseIPv6Cidr,
+  parseIp,
+  parseIpPrefix,
   parseMac,
-  parsePrefix,
   prefix,
 } from "#model/ip/index.js";
 
@@ -107,7 +107,7 @@ export function buildHost(name: string, sketch: HostSketch, index = 0): Host {
     id: hostId(name),
     links,
     addresses,
-    ...(six.length > 0 && { ipv6: buildIpv6(Object.fromEntries(six)) }),
+    ...(six.length > 0 && { measuredIpv6: buildIpv6(Object.fromEntries(six)) }),
     routes: [
       ...kernelRoutes,
       ...(sketch.routes ?? []).map((text) => withLink(readRoute(text, lines()), kernelRoutes)),
@@ -142,13 +142,13 @@ export function buildIpv6(links: Readonly<Record<string, readonly string[]>>): I
 }
 
 /** An address or a RangeError: for test data only. */
-export function ip(text: string): IPv4 {
-  return found(parseIPv4(text), text);
+export function ip(text: string): Ip {
+  return found(parseIp(text), text);
 }
 
 /** A network or a RangeError: for test data only. */
 export function net(text: string): Prefix {
-  return found(parsePrefix(text), text);
+  return found(parseIpPrefix(text), text);
 }
 
 function ethernet(text: string): Mac {

@@ -1,5 +1,5 @@
 import type { Host, LinkName, Neighbour, Segment, StagedHost } from "#model/index.js";
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import type { Evaluator } from "./brute-force.js";
 
@@ -15,7 +15,7 @@ export interface Ordering {
 interface Entry {
   readonly host: number;
   readonly link: LinkName;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly mac: Mac;
 }
 

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import type { Host, Operation, Segment, StagedHost } from "#model/index.js";
-import { type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
+import { type Ip, isLoopbackIp } from "#model/ip/index.js";
 import { type HostSketch, ip, type LinkSketch } from "./fleet-builder.js";
 import { buildStaged } from "./random-network.js";
 
@@ -11,7 +11,7 @@ export interface Rerouted {
   readonly whole: readonly StagedHost[];
   readonly phases: readonly (readonly StagedHost[])[];
   /** All addresses of all stages, and one of no host. */
-  readonly targets: readonly IPv4[];
+  readonly targets: readonly Ip[];
 }
 
 /** An address behind the default routes. */
@@ -33,7 +33,7 @@ export function reroutedNetwork(seed: number): Rerouted {
   const owned = whole.flatMap(({ stages }) =>
     stages.flatMap(({ addresses }) => addresses.map(({ ip }) => ip)),
   );
-  const targets = [...new Set(owned.filter((address) => !isLoopbackIPv4(address))), OUTSIDE];
+  const targets = [...new Set(owned.filter((address) => !isLoopbackIp(address))), OUTSIDE];
   return { segments: staged.segments, whole, phases: cutPhases(whole, roll), targets };
 }
 

@@ -1,5 +1,5 @@
 import type { Host, Port, Segment, Snapshot } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import {
   buildSnapshotWorld,
@@ -80,7 +80,7 @@ function plugIn({ before, after }: WiringChange, moved: readonly Port[]): readon
 /** Returns what is wrong with an intermediate network, or null: the relational invariant in its simplest form. */
 export function buildWiringEvaluator(
   { before, after }: WiringChange,
-  given: { readonly last: Snapshot; readonly hosts: readonly Host[]; readonly outside: readonly IPv4[] },
+  given: { readonly last: Snapshot; readonly hosts: readonly Host[]; readonly outside: readonly Ip[] },
 ): (network: Snapshot) => string | null {
   const targets = ownedAddresses(given.hosts);
   const evaluate = (network: Snapshot): ReadonlyMap<string, string> => evaluateAll(network, targets);
@@ -105,7 +105,7 @@ export function buildWiringEvaluator(
   };
 }
 
-function evaluateAll(network: Snapshot, targets: readonly IPv4[]): ReadonlyMap<string, string> {
+function evaluateAll(network: Snapshot, targets: readonly Ip[]): ReadonlyMap<string, string> {
   const world = buildSnapshotWorld(network);
   return new Map(
     [...network.hosts.keys()].flatMap((id, host) =>
@@ -114,7 +114,7 @@ function evaluateAll(network: Snapshot, targets: readonly IPv4[]): ReadonlyMap<s
   );
 }
 
-function exitsOf(network: Snapshot, outside: readonly IPv4[]): ReadonlyMap<string, readonly string[]> {
+function exitsOf(network: Snapshot, outside: readonly Ip[]): ReadonlyMap<string, readonly string[]> {
   const world = buildSnapshotWorld(network);
   return new Map(
     [...network.hosts.keys()].flatMap((id, host) =>

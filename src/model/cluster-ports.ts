@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { componentOf } from "./components.js";
 import { DISTRIBUTIONS, factsOfService } from "./distribution.js";
 import type { Cluster } from "./fleet.js";
@@ -131,7 +131,7 @@ export function pairNodes(
 }
 
 /** The address that the other nodes know a host by, as far as its state tells: that of etcd, its service or the pod network, else the first beside its default route. */
-export function nodeAddressOf(host: Host): IPv4 | null {
+export function nodeAddressOf(host: Host): Ip | null {
   const { etcdPeer, owners, links, routes, addresses } = host;
   const outer = new Set(
     links.flatMap((link) =>

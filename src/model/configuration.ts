@@ -1,4 +1,4 @@
-import { formatIPv6Network, type IPv4, type Mac, type Prefix, parseIPv6Cidr } from "#model/ip/index.js";
+import { formatIPv6Network, type Ip, type Mac, type Prefix, parseIPv6Cidr } from "#model/ip/index.js";
 import type { FlannelBackend } from "./fleet.js";
 import type { Host } from "./host.js";
 import type { LinkName } from "./identifiers.js";
@@ -92,8 +92,8 @@ export interface Ipv6Switch {
 export interface DhcpRange {
   readonly link: LinkName | null;
   readonly network: Prefix | null;
-  readonly first: IPv4;
-  readonly last: IPv4;
+  readonly first: Ip;
+  readonly last: Ip;
   readonly source: Source;
 }
 
@@ -101,20 +101,20 @@ export interface DhcpRange {
 export interface DhcpReservation {
   readonly macs: readonly Mac[];
   readonly name: string | null;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   /** The mask that comes with it; missing: that of the server's own address in this network. */
   readonly length?: number;
   /** The router that comes with it; missing: the server's own address in this network; null: none. */
-  readonly gateway?: IPv4 | null;
+  readonly gateway?: Ip | null;
   /** Classless static routes (RFC 3442), with which a client takes no router; `unread` where the server sends some that were not read. */
-  readonly routes?: readonly { readonly destination: Prefix; readonly gateway: IPv4 | null }[] | "unread";
+  readonly routes?: readonly { readonly destination: Prefix; readonly gateway: Ip | null }[] | "unread";
   readonly source: Source;
 }
 
 /** What the files say of k3s; a key that is not set is null and the k3s default applies. */
 export interface K3sConfiguration {
   readonly role: "server" | "agent" | null;
-  readonly nodeIp: IPv4 | null;
+  readonly nodeIp: Ip | null;
   readonly flannelBackend: FlannelBackend | null;
   readonly flannelLink: LinkName | null;
   readonly podCidr: Prefix | null;
@@ -186,7 +186,7 @@ export function knownIpv6(
   host: Host | undefined,
   files: HostConfiguration | undefined,
 ): readonly HostIpv6Address[] {
-  return host?.ipv6?.addresses ?? (files ? statedIpv6(files) : []);
+  return host?.measuredIpv6?.addresses ?? (files ? statedIpv6(files) : []);
 }
 
 /** Merges the configurations of one host's files in order; each k3s key comes from the first file that sets it. */

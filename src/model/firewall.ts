@@ -1,5 +1,5 @@
 import type { Element, FilterRule } from "#model/filter/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { LinkName } from "./identifiers.js";
 import type { Source } from "./issue.js";
 
@@ -86,11 +86,11 @@ export interface ServicePort {
 
 /** A service of IPVS with the servers that may get a new connection. */
 export interface VirtualServer {
-  readonly address: IPv4;
+  readonly address: Ip;
   readonly port: ServicePort;
   /** `isTranslated`: reached by NAT, as kube-proxy has it; direct routing and tunnels are not followed. */
   readonly servers: readonly {
-    readonly address: IPv4;
+    readonly address: Ip;
     readonly port: number;
     readonly isTranslated: boolean;
   }[];

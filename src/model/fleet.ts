@@ -1,4 +1,4 @@
-import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
+import type { Ip, Mac, Prefix } from "#model/ip/index.js";
 import type { HostFacts, OperatingSystem } from "./host-facts.js";
 import type { AddressHolder } from "./host-setting.js";
 import type { HostId, LinkName, SegmentId } from "./identifiers.js";
@@ -73,7 +73,7 @@ export interface DeviceFacts {
 /** One link of a device, by any name that the fleet file gives it. */
 export interface DeviceLink {
   readonly name: LinkName;
-  readonly addresses: readonly { readonly ip: IPv4; readonly length: number }[];
+  readonly addresses: readonly { readonly ip: Ip; readonly length: number }[];
   /** For frames of one VLAN on another link; missing: the link is a port. */
   readonly vlan?: { readonly id: number; readonly lower: LinkName };
   readonly source: Source;
@@ -83,7 +83,7 @@ export interface DeviceLink {
 export interface DeviceRoute {
   readonly destination: Prefix;
   /** null: the destination answers directly on the link, as on a dial-up line. */
-  readonly gateway: IPv4 | null;
+  readonly gateway: Ip | null;
   readonly link: LinkName;
   readonly source: Source;
 }
@@ -129,11 +129,11 @@ export interface Cluster {
   readonly backend: FlannelBackend;
   readonly podCidr: Prefix;
   readonly serviceCidr: Prefix;
-  readonly vip: IPv4 | null;
+  readonly vip: Ip | null;
   /** The program that will hold `vip`; only in the target of a change that brings it up. */
   readonly newHolder?: AddressHolder["program"];
   /** The address that `vip` replaces; only in the target of a change file. */
-  readonly oldVip?: IPv4;
+  readonly oldVip?: Ip;
   readonly source: Source;
 }
 
@@ -141,7 +141,7 @@ export interface Cluster {
 export interface EtcdMember {
   readonly host: HostId;
   /** The addresses that its configuration puts into its certificates, beside the one at which it runs. */
-  readonly certified: readonly IPv4[];
+  readonly certified: readonly Ip[];
 }
 
 /** A host as a member of a cluster. */

@@ -1,17 +1,17 @@
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { ServicePort } from "./firewall.js";
 import type { HostId } from "./identifiers.js";
 
 /** A flow, named as an operator would: from a host to an address. */
 export interface Flow {
   readonly from: HostId;
-  readonly to: IPv4;
+  readonly to: Ip;
   /** Packets as large as both ends send them; missing: small ones. */
   readonly size?: "full";
   /** A connection to this port; missing: a ping. */
   readonly port?: ServicePort;
   /** The pod of that host which opens it; missing: the host itself. */
-  readonly pod?: IPv4;
+  readonly pod?: Ip;
   /** With `size`: the ends size their packets by these MTUs, as running pods do; missing: by those of their links. */
   readonly keptMtus?: KeptMtus;
   /** With `port`: the address is that of a Service, and the flow counts as delivered if the sender has a route to it. */
@@ -23,7 +23,7 @@ export interface Flow {
 /** A host whose address changes, with the old one and then the new ones at which a flow may reach it. */
 export interface MovingHost {
   readonly host: HostId;
-  readonly addresses: readonly IPv4[];
+  readonly addresses: readonly Ip[];
 }
 
 /** The MTUs that the two ends of a flow keep while links change; null: that end follows its link. */

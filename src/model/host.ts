@@ -1,5 +1,6 @@
-import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
+import type { Ip, Mac, Prefix } from "#model/ip/index.js";
 import type { NodeComponent } from "./components.js";
+import type { EtcdHealth, EtcdMove } from "./etcd-state.js";
 import type { FileFacts } from "./file-facts.js";
 import type { Firewall } from "./firewall.js";
 import type { HostSetting } from "./host-setting.js";
@@ -26,7 +27,15 @@ export interface Host extends FileFacts {
   /** Its `ip` prints no route protocols, like busybox's; if its files state a route, they are more reliable. */
   readonly hasGuessedProtocols?: true;
   /** As the host was read, also in the states that follow from it; missing if it was not read. Plans do not store it. */
-  readonly ipv6?: Ipv6State;
+  readonly measuredIpv6?: Ipv6State;
+  /**
+   * Missing if it was not read, or no file states any.
+   *
+   * @internal
+   */
+  readonly ipv6?: Ipv6Stack;
+  /** This value comes from `viewOf`: its addresses, routes and so on are those of IPv6. Otherwise they are IPv4's. */
+  readonly isIpv6View?: true;
   readonly rules: readonly Rule[];
   readonly neighbours: readonly Neighbour[];
   readonly fdb: readonly FdbEntry[];
@@ -36,7 +45,7 @@ export interface Host extends FileFacts {
   /** The settings of its resolv.conf, with the servers behind a local stub, and whether a program writes that file; missing if not read. */
   readonly resolver?: { readonly isGenerated: boolean; readonly text: string };
   /** The address at which the other members connect to this host's etcd member; missing if there is none or it is unknown. */
-  readonly etcdPeer?: IPv4;
+  readonly etcdPeer?: Ip;
   /** That member's own report when the host was read; missing if it was not asked or did not answer. */
   readonly etcdHealth?: EtcdHealth;
   /** Only in the stages of a plan in which that member is moving to a new address. */
@@ -66,27 +75,28 @@ export interface Host extends FileFacts {
   readonly unmodelled: readonly Issue[];
 }
 
+/**
+ * What a host has once more for IPv6. Routes have the scope that IPv4 would give them, and one row for each next hop. The kernel's
+ * multicast and anycast routes are left out. `unmodelled` adds to the host's.
+ */
+export type Ipv6Stack = Pick<
+  Host,
+  | "addresses"
+  | "routes"
+  | "rules"
+  | "neighbours"
+  | "sysctls"
+  | "overlay"
+  | "firewall"
+  | "filter"
+  | "unmodelled"
+>;
+
 /** A DNS server that a host uses, and whether it replied to that host. */
 export interface DnsServer {
   /** IPv4 or IPv6. */
   readonly address: string;
   readonly answers: boolean;
-}
-
-/** The metrics `etcd_server_has_leader`, `etcd_server_is_leader` and `etcd_network_active_peers` of a member. */
-export interface EtcdHealth {
-  readonly hasLeader: boolean;
-  readonly isLeader: boolean;
-  /** How many other members it is connected to. */
-  readonly activePeers: number;
-}
-
-/** An etcd member between two addresses: its certificates name both, and it runs at the one that `etcdPeer` says. */
-export interface EtcdMove {
-  readonly oldIp: IPv4;
-  readonly newIp: IPv4;
-  /** Both are its peer URLs, so that it can start at either; else the old one alone is. */
-  readonly isListed: boolean;
 }
 
 /** Rules that may drop, translate or mark packets, or that were not read: only packets that meet them are uncertain. */
@@ -106,11 +116,11 @@ export interface HostOwners {
   /** The destinations in these networks to which the host's files state a route, before or after a change. No CNI manages those. */
   readonly statedPodRoutes?: readonly Prefix[];
   /** Addresses that move from host to host. */
-  readonly virtualAddresses: readonly IPv4[];
+  readonly virtualAddresses: readonly Ip[];
   /** Where the other nodes send traffic for this host's pods, as announced at the last start; null if nothing is announced. */
   readonly announced: AnnouncedAddress | null;
   /** The node address that its service was started with, where a change alters it and neither etcd nor flannel has it. */
-  readonly nodeIp?: IPv4;
+  readonly nodeIp?: Ip;
   /** Of a kubeadm node in a renumbering. */
   readonly moves?: NodeMoves;
   /** Of such a node that keeps its own address: which addresses of the servers its kubeconfigs name. */
@@ -137,7 +147,7 @@ export interface NodeMoves {
 /** The address of a node in the pod network, and the link that it was the first one on. */
 export interface AnnouncedAddress {
   readonly link: LinkName;
-  readonly ip: IPv4;
+  readonly ip: Ip;
 }
 
 export type Scope = "global" | "site" | "link" | "host" | "nowhere";
@@ -145,16 +155,22 @@ export type Scope = "global" | "site" | "link" | "host" | "nowhere";
 /** An address on a link, as `ip addr` prints it. */
 export interface Address {
   readonly link: LinkName;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly length: number;
   /** The other end of a point-to-point address (`peer`), else null. */
-  readonly peer: IPv4 | null;
-  readonly broadcast: IPv4 | null;
+  readonly peer: Ip | null;
+  readonly broadcast: Ip | null;
   readonly scope: Scope;
   /** IFA_F_SECONDARY: another address of the same network on this link came first. */
   readonly isSecondary: boolean;
   /** IFA_F_NOPREFIXROUTE: no connected route comes with it. */
   readonly hasNoPrefixRoute: boolean;
+  /** IPv6 only; missing: static. `kernel`: its own link-local or ::1. `dynamic`: by advertisement or DHCPv6. `temporary`: RFC 8981. */
+  readonly origin?: "kernel" | "dynamic" | "temporary";
+  /** IPv6 only: it cannot be used, because duplicate address detection is running or has found another host. */
+  readonly dad?: "tentative" | "failed";
+  /** IPv6 only: its preferred lifetime is over, so it is a source only as a last resort. */
+  readonly isDeprecated?: true;
   readonly source: Source | null;
 }
 
@@ -175,7 +191,7 @@ export type RouteType = (typeof ROUTE_TYPES)[number];
 
 /** One of several next hops of a route. */
 export interface NextHop {
-  readonly gateway: IPv4 | null;
+  readonly gateway: Ip | null;
   readonly link: LinkName | null;
   readonly isOnlink: boolean;
 }
@@ -185,14 +201,14 @@ export interface Route {
   readonly table: number;
   readonly type: RouteType;
   readonly destination: Prefix;
-  readonly gateway: IPv4 | null;
+  readonly gateway: Ip | null;
   /** null for types that name no device (blackhole and its siblings). */
   readonly link: LinkName | null;
   /** Priority; lower wins among routes of one prefix. */
   readonly metric: number;
   readonly scope: Scope;
   /** The preferred source address (`src`). */
-  readonly preferredSource: IPv4 | null;
+  readonly preferredSource: Ip | null;
   /** All next hops, where there are several: a hash of the packet chooses. */
   readonly nextHops?: readonly NextHop[];
   /** RTNH_F_ONLINK: the gateway is taken to be a neighbour on the link. */
@@ -257,7 +273,7 @@ function lookupRule(priority: number, table: number): Rule {
 /** One entry of the neighbour (ARP) cache. */
 export interface Neighbour {
   readonly link: LinkName;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   /** null if resolution failed or has not finished. */
   readonly mac: Mac | null;
   /** `permanent`, `noarp`, `reachable`, `stale`, `delay`, `probe`, `failed`, `incomplete`, in lower case. */
@@ -275,7 +291,7 @@ export interface FdbEntry {
   readonly master: LinkName | null;
   readonly vlan: number | null;
   /** The remote VTEP of a VXLAN entry. */
-  readonly remote: IPv4 | null;
+  readonly remote: Ip | null;
   /** `permanent` or `static`: it does not age. */
   readonly isPermanent: boolean;
   /** `static`: forwarded to the port. A `permanent` entry of a bridge is an address of the bridge itself, and so is one without this. */

@@ -94,8 +94,10 @@ export {
   k3sUnitOf,
   serviceOfRole,
 } from "./distribution.js";
+export type { EtcdMove } from "./etcd-state.js";
 export type { Failure, FailureKind } from "./failure.js";
 export { fails, failure, failureOfIssues, firstProblems, InputError } from "./failure.js";
+export { familyOfHost, inFamily, operationIn, snapshotIn, viewOf, withView } from "./family-view.js";
 export { findPlug, indexSockets, type Plug, plugText, type Sockets } from "./find-plug.js";
 export type {
   BaseChain,
@@ -136,13 +138,13 @@ export { FLANNEL_BACKENDS } from "./fleet.js";
 export type { Exits, Flow, KeptMtus, MovingHost, Requirement } from "./flow.js";
 export { FOREIGN_RULES } from "./foreign-rules.js";
 export { ACTIVATION_TOOLS, type Activation, type GuardedCommands, inUndoOrder } from "./guarded.js";
+export type { Ipv6Stack } from "./host.js";
 export {
   type Address,
   type AnnouncedAddress,
   DEFAULT_RULES,
   DEFAULT_TABLE,
   type DnsServer,
-  type EtcdMove,
   type FdbEntry,
   type Host,
   type HostOwners,
@@ -195,7 +197,7 @@ export type { K3sOpaque, K3sStart, K3sUnread, MissingEnvironment } from "./k3s-s
 export { K3S_DROP_IN, opaqueSetting, unreadConfigFile } from "./k3s-start.js";
 export { networkOf } from "./kernel/address-network.js";
 export { localRoutes } from "./kernel/address-routes.js";
-export { applyAll, applyOperation, tryOperation } from "./kernel/apply.js";
+export { applyAll, applyOperation, startIpv6, tryOperation } from "./kernel/apply.js";
 export { asCreated } from "./kernel/attributes.js";
 export { type BootResult, bootHost } from "./kernel/boot.js";
 export { isLeasedDefault, isMereDoubt } from "./kernel/boot-leases.js";
@@ -205,6 +207,7 @@ export { isOfCutover } from "./kernel/cutover.js";
 export { isOfEtcd, isRestart } from "./kernel/etcd-member.js";
 export { lookUpGateway } from "./kernel/fib-check.js";
 export { scopeNumber } from "./kernel/fib-lookup.js";
+export { isBalanced } from "./kernel/ipv6-routes.js";
 export type { Refusal } from "./kernel/refusal.js";
 export { isOfIpv4, type Lease, type LeasedRoute, leasesOf, type ReservedLease } from "./lease.js";
 export {
@@ -264,6 +267,7 @@ export {
 } from "./measurement.js";
 export { type NamedTarget, nameTarget, PUBLIC_DOMAIN, readNamedTarget } from "./named-target.js";
 export { nearestNames } from "./nearest-names.js";
+export type { StackOperation } from "./operation.js";
 export { type EtcdOperation, installedRoute, type Operation, operation, type RouteKey } from "./operation.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";

@@ -1,4 +1,4 @@
-import { covers, type IPv4, type Prefix, prefix } from "#model/ip/index.js";
+import { covers, type Ip, type Prefix, prefix } from "#model/ip/index.js";
 import { type Host, MAIN_TABLE, type Route } from "./host.js";
 import type { LinkName } from "./identifiers.js";
 import type { Link } from "./link.js";
@@ -6,7 +6,7 @@ import { hasRole, isReservedBy } from "./link-role.js";
 import { cached } from "./maps.js";
 
 /** The pod networks of the existing nodes, by their first address. */
-export type Slices = ReadonlyMap<IPv4, Prefix>;
+export type Slices = ReadonlyMap<Ip, Prefix>;
 
 /** flanneld names its links after the VNI or its backend; flannel, pkg/backend/vxlan/vxlan.go and wireguard/wireguard.go. */
 const VXLAN = /^flannel(?:-v6)?[.]\d+$/;

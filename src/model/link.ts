@@ -1,4 +1,4 @@
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import type { LinkName } from "./identifiers.js";
 import type { Source } from "./issue.js";
 import { consecutiveRuns } from "./lists.js";
@@ -68,7 +68,7 @@ export type LinkType =
   | {
       readonly kind: "vxlan";
       readonly id: number;
-      readonly local: IPv4 | null;
+      readonly local: Ip | null;
       readonly lower: LinkName | null;
       /** UDP destination port; 8472 for flannel. */
       readonly port: number;

@@ -1,4 +1,4 @@
-import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
+import { familyOf, type Ip, type Mac, type Prefix } from "#model/ip/index.js";
 import type {
   Address,
   AnnouncedAddress,
@@ -27,37 +27,9 @@ export type Operation =
   | { readonly kind: "link-master"; readonly link: LinkName; readonly master: LinkName | null }
   /** One of `Link.attributes`, or `bond.mode` or `bridge.vlan_filtering`, changed in place. */
   | { readonly kind: "link-set"; readonly link: LinkName; readonly attribute: string; readonly value: string }
-  /** `ip addr add`; `isSecondary` of the address is ignored, the kernel decides it. */
-  | { readonly kind: "address-add"; readonly address: Address }
-  /** `ip addr del IP/LENGTH`; an address that has a peer is found only with it. */
-  | {
-      readonly kind: "address-delete";
-      readonly link: LinkName;
-      readonly ip: IPv4;
-      readonly length: number;
-      readonly peer?: IPv4 | null;
-    }
-  /** `ip route add`: refused where a route of this prefix, table and metric is there. */
-  | { readonly kind: "route-add"; readonly route: Route }
-  /** `ip route append`: behind the routes of this prefix, table and metric. */
-  | { readonly kind: "route-append"; readonly route: Route }
-  /** `ip route replace`: takes the place of the first route of this prefix, table and metric in one step. */
-  | { readonly kind: "route-replace"; readonly route: Route }
-  | { readonly kind: "route-delete"; readonly route: RouteKey }
-  | { readonly kind: "rule-add"; readonly rule: Rule }
-  | { readonly kind: "rule-delete"; readonly rule: Rule }
-  | { readonly kind: "neighbour-replace"; readonly neighbour: Neighbour }
-  /** `ip neigh del`, or `ip neigh del proxy`. */
-  | {
-      readonly kind: "neighbour-delete";
-      readonly link: LinkName;
-      readonly ip: IPv4;
-      readonly isProxy?: boolean;
-    }
-  /** `ip neigh flush [dev LINK]`: permanent and noarp entries stay. */
-  | { readonly kind: "neighbour-flush"; readonly link: LinkName | null }
-  /** `ip route flush cache`: what redirects and path MTU messages taught is forgotten; no route changes. */
-  | { readonly kind: "route-cache-flush" }
+  | StackOperation
+  /** The same for IPv6: `ip -6`, or a sysctl below `net.ipv6.`. */
+  | { readonly kind: "ipv6"; readonly operation: StackOperation }
   | { readonly kind: "fdb-append"; readonly entry: FdbEntry }
   | { readonly kind: "fdb-delete"; readonly entry: FdbEntry }
   /** `ip link set dev BRIDGE type bridge fdb_flush`: permanent and static entries stay. */
@@ -97,16 +69,54 @@ export type Operation =
       readonly isRestart: boolean;
       readonly isLease?: true;
       /** The same restart is an `etcd-restart` at this address. */
-      readonly etcdPeer?: IPv4;
+      readonly etcdPeer?: Ip;
       /** The node address that the service starts with, where `owners.nodeIp` notes one. */
-      readonly nodeIp?: IPv4;
+      readonly nodeIp?: Ip;
       /** The same for `owners.serversAt`. */
       readonly serversAt?: "old" | "new";
       /** It acts because its settings change. */
       readonly settings?: SettingsStep;
       readonly announced: AnnouncedAddress | null;
       readonly expected: OwnedPart;
+    };
+
+/** What exists once for each family. It acts on the family of the host value that it is applied to; see `viewOf`. */
+export type StackOperation =
+  /** `ip addr add`; `isSecondary` of the address is ignored, the kernel decides it. IPv6 gets `nodad` unless `dad` is set. */
+  | { readonly kind: "address-add"; readonly address: Address }
+  /** `ip addr del IP/LENGTH`; an address that has a peer is found only with it. */
+  | {
+      readonly kind: "address-delete";
+      readonly link: LinkName;
+      readonly ip: Ip;
+      readonly length: number;
+      readonly peer?: Ip | null;
     }
+  /** `ip route add`: refused where a route of this prefix, table and metric is there. */
+  | { readonly kind: "route-add"; readonly route: Route }
+  /** `ip route append`: behind the routes of this prefix, table and metric. */
+  | { readonly kind: "route-append"; readonly route: Route }
+  /** `ip route replace`: takes the place of the first route of this prefix, table and metric in one step. */
+  | { readonly kind: "route-replace"; readonly route: Route }
+  | { readonly kind: "route-delete"; readonly route: RouteKey }
+  | { readonly kind: "rule-add"; readonly rule: Rule }
+  | { readonly kind: "rule-delete"; readonly rule: Rule }
+  | { readonly kind: "neighbour-replace"; readonly neighbour: Neighbour }
+  /** `ip neigh del`, or `ip neigh del proxy`. */
+  | {
+      readonly kind: "neighbour-delete";
+      readonly link: LinkName;
+      readonly ip: Ip;
+      readonly isProxy?: boolean;
+    }
+  /** `ip neigh flush [dev LINK]`: permanent and noarp entries stay. */
+  | { readonly kind: "neighbour-flush"; readonly link: LinkName | null }
+  /** `ip route flush cache`: what redirects and path MTU messages taught is forgotten; no route changes. */
+  | { readonly kind: "route-cache-flush" }
+  /** IPv6 only: waits until duplicate address detection has passed, and fails if it does not. */
+  | { readonly kind: "address-wait"; readonly link: LinkName; readonly ip: Ip }
+  /** IPv6 only: `ip addr change`, which sets `isDeprecated` and `hasNoPrefixRoute`, and makes the address static. */
+  | { readonly kind: "address-change"; readonly address: Address }
   /** `sysctl -w net.ipv4.KEY=VALUE`; the key is written without `net.ipv4.`. */
   | { readonly kind: "sysctl"; readonly key: string; readonly value: number };
 
@@ -119,30 +129,30 @@ export type CutoverOperation =
 /** What the operator does to a host's etcd member; it changes no packet's path. */
 export type EtcdOperation =
   /** It gets a new peer address at once (`etcdctl member update`, and a restart): outside k3s, and in plan files of older versions. */
-  | { readonly kind: "etcd-peer"; readonly ip: IPv4 }
+  | { readonly kind: "etcd-peer"; readonly ip: Ip }
   /** k3s restarts at `oldIp`, told to name these addresses in its certificates (`tls-san`). */
   | {
       readonly kind: "etcd-certificates";
-      readonly oldIp: IPv4;
-      readonly newIp: IPv4;
+      readonly oldIp: Ip;
+      readonly newIp: Ip;
       readonly names: "old" | "both";
     }
   /** These addresses become its peer URLs (MemberUpdate), without a restart. */
   | {
       readonly kind: "etcd-urls";
-      readonly oldIp: IPv4;
-      readonly newIp: IPv4;
+      readonly oldIp: Ip;
+      readonly newIp: Ip;
       readonly names: "old" | "both" | "new";
     }
   /** k3s restarts with this `node-ip`. */
-  | { readonly kind: "etcd-restart"; readonly ip: IPv4 };
+  | { readonly kind: "etcd-restart"; readonly ip: Ip };
 
 /** What `ip route del` matches: null selectors match any; the first route that fits is removed (net/ipv4/fib_trie.c, fib_table_delete). */
 export interface RouteKey {
   readonly table: number;
   readonly destination: Prefix;
   readonly type: Route["type"] | null;
-  readonly gateway: IPv4 | null;
+  readonly gateway: Ip | null;
   readonly link: LinkName | null;
   readonly metric: number | null;
   readonly scope: Scope | null;
@@ -191,7 +201,7 @@ function buildRoute(given: Pick<Route, "destination"> & Partial<Route>): Route {
     type,
     gateway: null,
     link: null,
-    metric: 0,
+    metric: familyOf(given.destination.address).defaultMetric,
     scope: isDirect ? "link" : "global",
     preferredSource: null,
     isOnlink: false,

@@ -1,4 +1,4 @@
-import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
+import type { Ip, Mac, Prefix } from "#model/ip/index.js";
 import type { HostId, LinkName } from "./identifiers.js";
 import type { Source } from "./issue.js";
 
@@ -16,7 +16,7 @@ export interface OverlayNode {
   /** Of its VXLAN link; null under `host-gw`. */
   readonly mac: Mac | null;
   /** What it announced when the table was made. While a change runs, what its stage announces counts. */
-  readonly address: IPv4;
+  readonly address: Ip;
 }
 
 /** A host's part in a table: it holds flannel's route, neighbour and forwarding entry for each other node, though its lists do not. */

@@ -1,4 +1,4 @@
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import type { HostId, LinkName } from "./identifiers.js";
 
 /**
@@ -17,12 +17,12 @@ export interface Recollection {
 
 /** What is remembered: the address of a neighbour, or the next hop that a redirect gave for a destination. */
 export type RememberedEntry =
-  | { readonly kind: "neighbour"; readonly link: LinkName; readonly ip: IPv4; readonly mac: Mac }
+  | { readonly kind: "neighbour"; readonly link: LinkName; readonly ip: Ip; readonly mac: Mac }
   | {
       readonly kind: "redirect";
       readonly link: LinkName;
       /** The next hop of the route that it is about. */
-      readonly gateway: IPv4;
-      readonly destination: IPv4;
-      readonly nextHop: IPv4;
+      readonly gateway: Ip;
+      readonly destination: Ip;
+      readonly nextHop: Ip;
     };

@@ -1,4 +1,4 @@
-import { DEFAULT_PREFIX, formatIPv4, formatPrefix, type Prefix, samePrefix } from "#model/ip/index.js";
+import { DEFAULT_PREFIX, formatIp, formatPrefix, type Prefix, samePrefix } from "#model/ip/index.js";
 import { MAIN_TABLE, type Route, type RouteType, type Scope } from "./host.js";
 
 /** Whether a route is the default route of the main table. */
@@ -15,11 +15,11 @@ export function routeText(route: Route): string {
   return [
     type !== "unicast" && type,
     destinationText(destination),
-    gateway !== null && `via ${formatIPv4(gateway)}`,
+    gateway !== null && `via ${formatIp(gateway)}`,
     link !== null && `dev ${link}`,
     table !== MAIN_TABLE && `table ${table}`,
     metric !== 0 && `metric ${metric}`,
-    preferredSource !== null && `src ${formatIPv4(preferredSource)}`,
+    preferredSource !== null && `src ${formatIp(preferredSource)}`,
     scope !== usualScope && `scope ${scope}`,
     isOnlink && "onlink",
   ]

@@ -1,4 +1,4 @@
-import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { type Ip, parseIPv4 } from "#model/ip/index.js";
 
 /** The `server` of k3s or RKE2: where a member joins its cluster. */
 export interface ServerUrl {
@@ -6,7 +6,7 @@ export interface ServerUrl {
   /** The host part; an IPv6 address keeps its brackets. */
   readonly name: string;
   /** null unless the host part is an IPv4 address. */
-  readonly ip: IPv4 | null;
+  readonly ip: Ip | null;
   readonly port: number | null;
 }
 

@@ -10,6 +10,9 @@ const CONF_DEFAULTS: Readonly<Record<string, number>> = {
   send_redirects: 1,
   secure_redirects: 1,
   shared_media: 1,
+  // Only below `net.ipv6.`; net/ipv6/addrconf.c, ipv6_devconf_dflt.
+  accept_ra: 1,
+  autoconf: 1,
 };
 
 /** One value of `net.ipv4.KEY`, or the kernel's default (0 for what is not listed). */

@@ -1,4 +1,4 @@
-import type { IPv4, Prefix } from "#model/ip/index.js";
+import type { Ip, Prefix } from "#model/ip/index.js";
 import type { LinkName } from "./identifiers.js";
 
 /** A link of WireGuard, without its secrets. */
@@ -17,7 +17,7 @@ export interface WireguardPeer {
   /** Older snapshots show one for every peer. */
   readonly hasPresharedKey: boolean;
   /** Where its last packet came from; null: it has to send first. */
-  readonly endpoint: { readonly address: IPv4; readonly port: number } | "ipv6" | null;
+  readonly endpoint: { readonly address: Ip; readonly port: number } | "ipv6" | null;
   /** `PersistentKeepalive`: packets go to it all the time. */
   readonly isKeptAlive: boolean;
   /** The destinations routed to it, and the sources accepted from it. */

@@ -112,7 +112,7 @@ function carryChange(
 function findLostIpv6(live: Network, changed: Snapshot["hosts"]): readonly Conflict[] {
   return [...live.snapshot.hosts.values()].flatMap((host) => {
     const target = changed.get(host.id) ?? host;
-    const stages = staticIpv6(host.ipv6?.addresses).length > 0 ? findLinkStages(host, target) : null;
+    const stages = staticIpv6(host.measuredIpv6?.addresses).length > 0 ? findLinkStages(host, target) : null;
     if (stages === null) return [];
     const listed = ipv6Settings(live.configurations.get(host.id) ?? { ipv6: [] });
     const reasons = findUnlistedIpv6(host, stages, listed);

@@ -21,7 +21,7 @@ import {
   hostId,
   overlayTree,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { openFolderTree } from "./folder-tree.js";
 import { buildNixosReader } from "./read-nixos-file.js";
 
@@ -125,7 +125,7 @@ function read(tree: ConfigurationTree, host = "a", path = "site/flake.nix"): Hos
 
 function told({ steps, issues }: HostConfiguration): readonly string[] {
   const addresses = steps.flatMap(({ operation: op, source }) =>
-    op.kind === "address-add" ? `${formatIPv4(op.address.ip)} ${formatSource(source)}` : [],
+    op.kind === "address-add" ? `${formatIp(op.address.ip)} ${formatSource(source)}` : [],
   );
   return [...addresses, ...issues.map(({ severity, message }) => `${severity}: ${message}`)];
 }

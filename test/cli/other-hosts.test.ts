@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { findOtherHosts, keepPodSlices } from "#simulate/boot/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { ROOT } from "../repository/root.js";
@@ -201,7 +201,7 @@ describe("A change that removes a host", () => {
     );
     const change = now?.ok && next?.ok ? findOtherHosts(now.value, next.value) : null;
     const { addresses = [] } = (change && keepPodSlices(change).hosts.get(hostId("a1"))) ?? {};
-    expect(addresses.map(({ ip }) => formatIPv4(ip))).toContain("10.42.3.1");
+    expect(addresses.map(({ ip }) => formatIp(ip))).toContain("10.42.3.1");
   });
 
   it("is refused for a bridge between hosts that stay", async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type PlanOutcome, planSnapshots } from "#commands/index.js";
 import type { Host, StagedHost } from "#model/index.js";
-import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { type Ip, ipv4 } from "#model/ip/index.js";
 import { provePhase } from "#plan/proof/index.js";
 import { allowedStages, type Phase, wholeStages } from "#plan/search/index.js";
 import { buildEvaluator } from "../brute-force.js";
@@ -94,7 +94,7 @@ describe.each(["vxlan", "host-gw"] as const)("New addresses for the nodes of %s"
         { steps: [{ host, fromStage, toStage: operations.length }] },
       ];
       const hosts = allowedStages({ hosts: [...before.hosts.values()], changes: own }, phases, 1);
-      const demandOf = ({ from, to }: { readonly from: string; readonly to: IPv4 }) =>
+      const demandOf = ({ from, to }: { readonly from: string; readonly to: Ip }) =>
         from === "s1" && to === ipv4(0x0a2a0401) ? ("delivered" as const) : null;
       return provePhase({
         hosts,

@@ -1,7 +1,7 @@
 import { diffArrays } from "diff";
 import type { ConfigurationEditor, Edit, EditedRoute } from "#formats/editing/index.js";
 import { formatSource, linkName } from "#model/index.js";
-import { type IPv4, ipv4, parseCidr, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { type Ip, ipv4, parseCidr, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { type Files, treeOf, withEdits } from "./files.js";
 
 /** Shorthand for edits in tests. */
@@ -55,7 +55,7 @@ function cidr(text: string): NonNullable<ReturnType<typeof parseCidr>> {
   return parseCidr(text) ?? { address: ipv4(0), length: 0 };
 }
 
-function ip(text: string): IPv4 {
+function ip(text: string): Ip {
   return parseIPv4(text) ?? ipv4(0);
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { emptyConfiguration, linkName, operation } from "#model/index.js";
-import { formatIPv4, ipv4 } from "#model/ip/index.js";
+import { formatIp, ipv4 } from "#model/ip/index.js";
 import { misplaced } from "../../tools/corpus/check-places.js";
 import { checkExpectation } from "../../tools/corpus/check-row.js";
 import { describeFacts } from "../../tools/corpus/describe-facts.js";
@@ -147,7 +147,7 @@ describe("describeFacts and misplaced", () => {
 
   it("writes one line for each fact", () => {
     expect(describeFacts(configuration)).toEqual([
-      `address ${formatIPv4(ipv4(0x0a000001))}/24 dev e`,
+      `address ${formatIp(ipv4(0x0a000001))}/24 dev e`,
       "dynamic e dhcp metric 10",
     ]);
   });

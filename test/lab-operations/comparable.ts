@@ -1,5 +1,5 @@
 import { compareRoutes, type Host, linkSysctl, type Operation, readSysctl } from "#model/index.js";
-import { bitsOf, formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { bitsOf, formatIp, formatPrefix } from "#model/ip/index.js";
 
 /** A host's state as lines in canonical order, so that equal lines mean equal states. */
 export function comparable(host: Host): readonly string[] {
@@ -41,17 +41,17 @@ function links(host: Host): string[] {
 
 function addresses(host: Host): string[] {
   return host.addresses.map((address) => {
-    const peer = address.peer === null ? "" : ` peer ${formatIPv4(address.peer)}`;
-    const broadcast = address.broadcast === null ? "" : ` brd ${formatIPv4(address.broadcast)}`;
+    const peer = address.peer === null ? "" : ` peer ${formatIp(address.peer)}`;
+    const broadcast = address.broadcast === null ? "" : ` brd ${formatIp(address.broadcast)}`;
     const flags = `${address.isSecondary ? " secondary" : ""}${address.hasNoPrefixRoute ? " noprefixroute" : ""}`;
-    return `address ${address.link} ${formatIPv4(address.ip)}/${address.length}${peer}${broadcast} ${address.scope}${flags}`;
+    return `address ${address.link} ${formatIp(address.ip)}/${address.length}${peer}${broadcast} ${address.scope}${flags}`;
   });
 }
 
 function routes(host: Host): string[] {
   return [...host.routes].sort(compareRoutes).map((route) => {
-    const gateway = route.gateway === null ? "" : ` via ${formatIPv4(route.gateway)}`;
-    const source = route.preferredSource === null ? "" : ` src ${formatIPv4(route.preferredSource)}`;
+    const gateway = route.gateway === null ? "" : ` via ${formatIp(route.gateway)}`;
+    const source = route.preferredSource === null ? "" : ` src ${formatIp(route.preferredSource)}`;
     const rest = `${route.protocol} scope ${route.scope} metric ${route.metric} onlink ${route.isOnlink}`;
     return `route ${route.table} ${route.type} ${formatPrefix(route.destination)}${gateway} dev ${route.link}${source} ${rest}`;
   });
@@ -70,7 +70,7 @@ function neighbours(host: Host): string[] {
     .filter((entry) => bitsOf(entry.ip) >>> 24 === 10)
     .map(
       (entry) =>
-        `neighbour ${entry.link} ${formatIPv4(entry.ip)} ${entry.mac} ${entry.state} proxy ${entry.isProxy}`,
+        `neighbour ${entry.link} ${formatIp(entry.ip)} ${entry.mac} ${entry.state} proxy ${entry.isProxy}`,
     )
     .sort();
 }

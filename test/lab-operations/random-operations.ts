@@ -11,15 +11,7 @@ import {
   type Route,
   type Rule,
 } from "#model/index.js";
-import {
-  bitsOf,
-  broadcastOf,
-  type IPv4,
-  type Mac,
-  parseIPv4,
-  parseMac,
-  parsePrefix,
-} from "#model/ip/index.js";
+import { bitsOf, broadcastOf, type Ip, type Mac, parseIPv4, parseMac, parsePrefix } from "#model/ip/index.js";
 
 /** A source of numbers in [0, 1) that a seed decides. */
 export type Random = () => number;
@@ -46,7 +38,7 @@ function must<T>(value: T | null): T {
   return value;
 }
 
-const ip = (text: string): IPv4 => must(parseIPv4(text));
+const ip = (text: string): Ip => must(parseIPv4(text));
 const mac = (text: string): Mac => must(parseMac(text));
 
 /** Few values, so that operations collide. */

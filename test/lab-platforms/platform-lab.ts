@@ -19,7 +19,7 @@ import {
   type LinkName,
   withAttributes,
 } from "#model/index.js";
-import { formatIPv4, type Mac } from "#model/ip/index.js";
+import { formatIp, type Mac } from "#model/ip/index.js";
 
 /** The part of a fleet that a test uses: the hosts that it boots, and their initial state. */
 export interface PlatformLab {
@@ -72,7 +72,7 @@ async function labHost(host: PlatformHost, network: Network): Promise<LabHost> {
     root: await ensureRoot(rootKindOf(host.host)),
     files: platformFiles(host),
     init: null,
-    address: address === null ? null : formatIPv4(address),
+    address: address === null ? null : formatIp(address),
     sshNames: host.host.ssh === null ? [] : [host.host.ssh.replace(/^.*@/, "")],
   };
 }

@@ -5,7 +5,7 @@ import { z } from "zod";
 import { readSnapshot } from "#formats/iproute2/index.js";
 import { COLLECT_SCRIPT, parseHost } from "#hosts/probe/index.js";
 import { hostId } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import {
   buildChooser,
   buildSnapshotWorld,
@@ -98,5 +98,5 @@ function describe({ protocol }: RowFlow, { verdict, accepted, questions }: FlowO
   if (verdict === "unknown" || questions.some(isOpen)) return "unknown";
   if (accepted === null || (protocol === "tcp" && verdict !== "delivered")) return "lost";
   const port = protocol === "icmp" ? "" : `:${accepted.header?.destinationPort}`;
-  return `${verdict === "delivered" ? verdict : "lost-reply"} ${formatIPv4(accepted.source)} > ${formatIPv4(accepted.destination)}${port}`;
+  return `${verdict === "delivered" ? verdict : "lost-reply"} ${formatIp(accepted.source)} > ${formatIp(accepted.destination)}${port}`;
 }

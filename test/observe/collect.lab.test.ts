@@ -122,7 +122,7 @@ describe("Collecting from real hosts", () => {
     expect(facts.neighbours.length).toBeGreaterThanOrEqual(2);
     expect(facts.fdb.some(({ remote }) => remote === parseIPv4("10.0.0.2"))).toBe(true);
     expect(facts.rules).toHaveLength(4);
-    expect(facts.ipv6?.addresses).toMatchObject([{ ip: "fd00::1", length: 64, link: "e0" }]);
+    expect(facts.measuredIpv6?.addresses).toMatchObject([{ ip: "fd00::1", length: 64, link: "e0" }]);
     for (const [key, value] of expected) expect([key, sysctls.get(key)]).toEqual([key, value]);
     expect(sysctls.get("conf.flannel/1.rp_filter")).toBe(1);
   });
@@ -207,7 +207,9 @@ function asFromText(link: Host["links"][number]): unknown {
 function withoutLearnt(host: Host): Host {
   return {
     ...host,
-    ...(host.ipv6 && { ipv6: { ...host.ipv6, addresses: staticIpv6(host.ipv6.addresses) } }),
+    ...(host.measuredIpv6 && {
+      measuredIpv6: { ...host.measuredIpv6, addresses: staticIpv6(host.measuredIpv6.addresses) },
+    }),
     neighbours: host.neighbours.filter(({ state, isProxy }) => isProxy || state === "permanent"),
     fdb: host.fdb.filter(({ isPermanent, mac }) => isPermanent || mac === "02:0b:00:00:00:98"),
   };

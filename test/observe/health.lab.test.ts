@@ -3,7 +3,7 @@ import type { HealthReading } from "#apply/engine/index.js";
 import { collectSnapshot, PREFLIGHT_CHECKS, preflight, readCollected, watchHealth } from "#commands/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { type Cluster, err, hostId } from "#model/index.js";
-import { formatIPv4, parseIPv4, prefix } from "#model/ip/index.js";
+import { formatIp, parseIPv4, prefix } from "#model/ip/index.js";
 import { programWith } from "../run-examples.js";
 import { type EtcdMembers, openEtcdMembers } from "./etcd-members.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";
@@ -120,7 +120,7 @@ describe("The health of a real etcd", () => {
     const peers = reading.ok
       ? [...reading.value.snapshot.hosts.values()].map(({ etcdPeer }) => etcdPeer)
       : [];
-    expect(peers.map((peer) => (peer === undefined ? null : formatIPv4(peer)))).toEqual([
+    expect(peers.map((peer) => (peer === undefined ? null : formatIp(peer)))).toEqual([
       "10.0.0.1",
       "10.0.0.2",
       "10.0.0.3",

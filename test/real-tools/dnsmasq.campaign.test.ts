@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { readDnsmasq } from "#formats/dnsmasq/index.js";
 import type { DhcpReservation, HostConfiguration } from "#model/index.js";
-import { formatIPv4, formatPrefix, ipv4 } from "#model/ip/index.js";
+import { formatIp, formatPrefix, ipv4 } from "#model/ip/index.js";
 import { CLIENTS, randomFiles } from "./dnsmasq-files.js";
 
 /** Debian's dnsmasq serves busybox's client in a namespace that ends with its shell. The package is only unpacked. */
@@ -65,17 +65,17 @@ function reservationOf(
   { mac, name, network }: (typeof CLIENTS)[number],
   text: string,
 ): DhcpReservation | undefined {
-  const near = dhcpReservations.filter(({ ip }) => formatIPv4(ip).startsWith(`10.0.${network}.`));
+  const near = dhcpReservations.filter(({ ip }) => formatIp(ip).startsWith(`10.0.${network}.`));
   const isListed = [mac, mac.replaceAll(":0", ":")].some((spelt) => text.includes(spelt));
   return near.find((each) => (isListed ? each.macs.some((own) => own === mac) : each.name === name));
 }
 
 function leaseOf({ ip, length = 24, gateway, routes = [] }: DhcpReservation, network: number): string {
-  const address = `lease ${formatIPv4(ip)}/${length}`;
+  const address = `lease ${formatIp(ip)}/${length}`;
   if (routes === "unread") return address;
-  const router = gateway === undefined ? `10.0.${network}.1` : gateway && formatIPv4(gateway);
+  const router = gateway === undefined ? `10.0.${network}.1` : gateway && formatIp(gateway);
   const ways = routes.map(
-    (route) => `${formatPrefix(route.destination)} ${formatIPv4(route.gateway ?? ipv4(0))}`,
+    (route) => `${formatPrefix(route.destination)} ${formatIp(route.gateway ?? ipv4(0))}`,
   );
   return `${address} via ${router ?? ""} routes ${ways.join(" ")}`.trim();
 }

@@ -1,7 +1,7 @@
 import { appendFileSync, cpSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { bitsOfIPv6, isIPv6, parseIp } from "#model/ip/index.js";
+import { isIPv6, parseIp, wideBitsOf } from "#model/ip/index.js";
 import { runHere } from "../cli/in-process.js";
 import { ROOT } from "../repository/root.js";
 import { makeScratch } from "../run/incident-plan.js";
@@ -25,7 +25,7 @@ function redactLines(lines: readonly string[], hides: readonly string[] = []): r
 function sharedBits(texts: readonly string[]): readonly number[] {
   const bits = texts
     .map(parseIp)
-    .map((ip) => (ip !== null && isIPv6(ip) ? bitsOfIPv6(ip) : BigInt(Number(ip ?? -1))));
+    .map((ip) => (ip !== null && isIPv6(ip) ? wideBitsOf(ip) : BigInt(Number(ip ?? -1))));
   return bits.flatMap((one) => bits.map((other) => (one === other ? 0 : (one ^ other).toString(2).length)));
 }
 

@@ -1,6 +1,6 @@
 import type { PlanOutcome } from "#commands/index.js";
 import type { HostId, Snapshot, StagedHost } from "#model/index.js";
-import { contains, type IPv4 } from "#model/ip/index.js";
+import { contains, type Ip } from "#model/ip/index.js";
 import { allowedStages, type HostChange, wholeStages, wiringPartOf } from "#plan/search/index.js";
 import { buildEvaluator, type Evaluator, hasSafeOrder } from "../brute-force.js";
 import { randomSource } from "../lab/random-source.js";
@@ -72,7 +72,7 @@ export function evaluatorOf(scenario: Scenario, change: EvaluatedChange): Evalua
   });
 }
 
-type IsFree = (from: HostId, to: IPv4) => boolean;
+type IsFree = (from: HostId, to: Ip) => boolean;
 
 /** Flows that an invariant exempts, or that have a stopped endpoint. */
 function freedBy(scenario: Scenario, { outcome, moving }: EvaluatedChange): IsFree {

@@ -1,6 +1,6 @@
 import { findDifference } from "#model/difference/index.js";
 import { applyOperation, type Host, type Link, type Segment, type Snapshot } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { type HostChange, isWiringHost } from "#plan/search/index.js";
 import { renderLine } from "#plan/steps/index.js";
 import { withEntries } from "../flannel-entries.js";
@@ -115,7 +115,7 @@ function caches({ neighbours, fdb }: Host): Pick<HostSpecification, "neighbours"
   return {
     neighbours: neighbours
       .filter(({ isProxy, mac, state }) => !isProxy && mac !== null && !lasting.has(state))
-      .map(({ ip, mac, link, state }) => `${formatIPv4(ip)} lladdr ${mac} dev ${link} nud ${state}`),
+      .map(({ ip, mac, link, state }) => `${formatIp(ip)} lladdr ${mac} dev ${link} nud ${state}`),
     fdb: fdb
       .filter(({ master, isPermanent, isStatic }) => master !== null && (!isPermanent || isStatic === true))
       .map((entry) => {

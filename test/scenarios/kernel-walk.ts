@@ -1,6 +1,6 @@
 import type { PlanOutcome } from "#commands/index.js";
 import { type Host, hostId } from "#model/index.js";
-import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip, parseIPv4 } from "#model/ip/index.js";
 import {
   buildSnapshotWorld,
   evaluateFlow,
@@ -80,7 +80,7 @@ export async function walkScenario(
 interface Walk {
   readonly laboratory: Laboratory;
   readonly change: KernelChange;
-  readonly targets: readonly IPv4[];
+  readonly targets: readonly Ip[];
   readonly questions: readonly FlowQuestion[];
   /** Probed at each stop, before the random flows. */
   readonly first: readonly FlowQuestion[];
@@ -213,11 +213,11 @@ function simulate(
 /** Each fleet host to each address of any stage, and to one address in each outside network; also with full-size packets if MTUs differ. */
 function questionsOf(
   { hosts, segments, changes }: KernelChange,
-  targets: readonly IPv4[],
+  targets: readonly Ip[],
 ): readonly FlowQuestion[] {
   const small = hosts
     .filter((host) => !isWiring(host))
-    .flatMap((host) => targets.map((to): FlowQuestion => ({ from: host.id, to: formatIPv4(to) })));
+    .flatMap((host) => targets.map((to): FlowQuestion => ({ from: host.id, to: formatIp(to) })));
   const staged = [
     ...hosts.map((host) => ({ id: host.id, stages: [host] })),
     ...changes.map(({ host, stages }) => ({ id: host, stages })),
@@ -226,7 +226,7 @@ function questionsOf(
   return [...small, ...small.map((question): FlowQuestion => ({ ...question, size: "full" }))];
 }
 
-function targetsOf({ hosts, changes }: KernelChange): readonly IPv4[] {
+function targetsOf({ hosts, changes }: KernelChange): readonly Ip[] {
   const stages = [...hosts, ...changes.flatMap((change) => change.stages)];
   return [...ownedAddresses(stages), ...outsideOf(stages)];
 }
@@ -242,7 +242,7 @@ function counterexampleOf({ changes }: KernelChange, outcome: PlanOutcome): Witn
     numbers: changes.map(({ host }) => places.get(host) ?? 0),
     question: {
       from: counterexample.flow.from,
-      to: formatIPv4(counterexample.flow.to),
+      to: formatIp(counterexample.flow.to),
       ...(counterexample.flow.size === undefined ? {} : { size: counterexample.flow.size }),
     },
     to: counterexample.flow.to,
@@ -252,5 +252,5 @@ function counterexampleOf({ changes }: KernelChange, outcome: PlanOutcome): Witn
 interface Witnessed {
   readonly numbers: StageNumbers;
   readonly question: FlowQuestion;
-  readonly to: IPv4;
+  readonly to: Ip;
 }

@@ -1,12 +1,12 @@
 import type { Host } from "#model/index.js";
-import { contains, type IPv4, ipv4, offsetIp, type Prefix } from "#model/ip/index.js";
+import { contains, type Ip, ipv4, offsetIp, type Prefix } from "#model/ip/index.js";
 import { withEntries } from "../flannel-entries.js";
 
 /**
  * For each network that one of these host states routes via a gateway: an unowned address in it that no more specific route covers, if
  * any. Computed independently, so that brute force does not reuse the planner's choice.
  */
-export function outsideOf(hosts: readonly Host[]): readonly IPv4[] {
+export function outsideOf(hosts: readonly Host[]): readonly Ip[] {
   const routes = hosts.flatMap((host) => withEntries([host])[0]?.routes ?? []);
   const owned = new Set(hosts.flatMap((host) => host.addresses.map(({ ip }) => ip)));
   const routed = new Map(
@@ -25,7 +25,7 @@ export function outsideOf(hosts: readonly Host[]): readonly IPv4[] {
 }
 
 /** Some addresses of a network, excluding multicast and 127.0.0.0/8. */
-function placesIn({ address, length }: Prefix): readonly IPv4[] {
+function placesIn({ address, length }: Prefix): readonly Ip[] {
   if (length === 0) return [ipv4(0xcb007107), ipv4(0xc6336407)];
   const size = 2 ** (32 - length);
   return [0.9, 0.7, 0.55, 0.4, 0.3, 0.15, 0].map((part) =>

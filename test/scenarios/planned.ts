@@ -1,5 +1,5 @@
 import { type PlanOutcome, planSnapshots } from "#commands/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { TEMPORARY_KINDS, type TemporaryKind } from "#plan/search/index.js";
 import { newErrors } from "./findings.js";
 import type { Scenario } from "./scenario.js";
@@ -55,7 +55,7 @@ function foundCounterexample(outcome: PlanOutcome, expected: ExpectedCounterexam
   if (found === null) return {};
   const { flow, verdict, stages } = found;
   return {
-    ...(expected.flow === undefined ? {} : { flow: `${flow.from} ${formatIPv4(flow.to)}` }),
+    ...(expected.flow === undefined ? {} : { flow: `${flow.from} ${formatIp(flow.to)}` }),
     ...(expected.verdict === undefined ? {} : { verdict }),
     ...(expected.hosts === undefined ? {} : { hosts: stages.map(({ host }) => String(host)).sort() }),
   };

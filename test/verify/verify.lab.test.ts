@@ -13,7 +13,7 @@ import {
 import { parseMeasurement } from "#formats/measured/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { type Cluster, err, type Fleet, hostId, linkName, segmentId } from "#model/index.js";
-import { formatIPv4, ipv4, parseIPv4, prefix } from "#model/ip/index.js";
+import { formatIp, ipv4, parseIPv4, prefix } from "#model/ip/index.js";
 import { renderVerifyText } from "#output/results/index.js";
 import { openNetwork, type TestNetwork } from "../observe/namespaces.js";
 
@@ -136,7 +136,7 @@ function differing({ pairs }: VerifyResult): readonly string[] {
   return pairs
     .filter(({ outcome }) => outcome === "differs")
     .map(({ from, to, probe, observed, why }) =>
-      `${from} ${formatIPv4(to)} ${probe.kind} ${observed} ${why}`.trim(),
+      `${from} ${formatIp(to)} ${probe.kind} ${observed} ${why}`.trim(),
     );
 }
 

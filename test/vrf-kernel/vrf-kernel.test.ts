@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parseIpCommand } from "#formats/commands/index.js";
 import { applyOperation, type Host, LOCAL_TABLE, MAIN_TABLE } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { buildSnapshotWorld, evaluateFlow } from "#simulate/dataplane/index.js";
 import { buildSnapshot, ip } from "../fleet-builder.js";
 
@@ -50,7 +50,7 @@ function routesOf({ routes }: Host): readonly string[] {
         names.get(table) ?? table,
         type,
         formatPrefix(destination),
-        gateway === null ? "-" : formatIPv4(gateway),
+        gateway === null ? "-" : formatIp(gateway),
         link ?? "-",
       ].join(" "),
     )

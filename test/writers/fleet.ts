@@ -10,7 +10,7 @@ import type {
   Invariant,
   Zone,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 
 /** A mapping in the order of its writing; undefined values are left out. */
 type Entries = readonly (readonly [string, unknown])[];
@@ -111,7 +111,7 @@ function renderCluster(cluster: Cluster): ReadonlyMap<string, unknown> {
     ["backend", cluster.backend],
     ["podCidr", formatPrefix(cluster.podCidr)],
     ["serviceCidr", formatPrefix(cluster.serviceCidr)],
-    ["vip", cluster.vip === null ? undefined : formatIPv4(cluster.vip)],
+    ["vip", cluster.vip === null ? undefined : formatIp(cluster.vip)],
   ]);
 }
 

@@ -12,7 +12,7 @@ import {
   operation,
   type Snapshot,
 } from "#model/index.js";
-import { DEFAULT_PREFIX, formatIPv4, type IPv4, ipv4, offsetIp, prefix } from "#model/ip/index.js";
+import { DEFAULT_PREFIX, formatIp, type Ip, ipv4, offsetIp, prefix } from "#model/ip/index.js";
 import { deriveSnapshot, readFormat } from "#simulate/boot/index.js";
 import { buildSnapshotWorld, evaluateFlow } from "#simulate/dataplane/index.js";
 
@@ -30,8 +30,8 @@ export type Standing =
 
 /** The neighbour on one of the host's LANs. It leases `own` to the host on request. */
 interface Lan {
-  readonly own: IPv4;
-  readonly other: IPv4;
+  readonly own: Ip;
+  readonly other: Ip;
   readonly length: number;
 }
 
@@ -92,7 +92,7 @@ function lansOf(host: Host): readonly Lan[] {
   return [...(leasesOf(host).length > 0 ? [LEASED] : []), ...stated.slice(0, 4)];
 }
 
-function findFree(host: Host, from: IPv4): IPv4 {
+function findFree(host: Host, from: Ip): Ip {
   return host.addresses.some(({ ip }) => ip === from) ? findFree(host, offsetIp(from, 1)) : from;
 }
 
@@ -144,7 +144,7 @@ function neighbourOf({ vlan, lan }: Wiring): HostConfiguration {
     { kind: "address-add", address: operation.address({ link, ip: lan.other, length: lan.length }) },
     { kind: "route-add", route: operation.route({ destination: DEFAULT_PREFIX, link }) },
   ];
-  const source = { file: formatIPv4(lan.other), line: 1, column: 1 };
+  const source = { file: formatIp(lan.other), line: 1, column: 1 };
   return {
     ...emptyConfiguration(),
     steps: operations.map((each) => ({ operation: each, source, unit: "neighbour", onRefusal: "continue" })),

@@ -7,7 +7,7 @@ import type {
   Route,
   Rule,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 
 /** The facts of a configuration as text, one a line, in their order. What is only reported is in the issues, not here. */
 export function describeFacts(configuration: HostConfiguration): readonly string[] {
@@ -22,7 +22,7 @@ export function describeFacts(configuration: HostConfiguration): readonly string
     ),
     ...configuration.dhcpRanges.map(
       ({ link, network, first, last }) =>
-        `dhcp-range ${formatIPv4(first)}-${formatIPv4(last)}${network === null ? "" : ` in ${formatPrefix(network)}`}${link === null ? "" : ` dev ${link}`}`,
+        `dhcp-range ${formatIp(first)}-${formatIp(last)}${network === null ? "" : ` in ${formatPrefix(network)}`}${link === null ? "" : ` dev ${link}`}`,
     ),
     ...(configuration.k3s === null ? [] : describeK3s(configuration.k3s)),
   ];
@@ -51,7 +51,11 @@ function describeOperation(operation: Operation): string {
     case "address-delete":
       return `address-delete ${formatPrefix({ address: operation.ip, length: operation.length })} dev ${operation.link}`;
     case "etcd-peer":
-      return `etcd-peer ${formatIPv4(operation.ip)}`;
+      return `etcd-peer ${formatIp(operation.ip)}`;
+    case "ipv6":
+      return `ipv6 ${describeOperation(operation.operation)}`;
+    case "address-wait":
+    case "address-change":
     case "etcd-certificates":
     case "etcd-urls":
     case "etcd-restart":
@@ -59,7 +63,7 @@ function describeOperation(operation: Operation): string {
     case "owner-acts":
       return `owner-acts ${operation.service ?? "unknown"}`;
     case "address-last":
-      return `address-last ${formatIPv4(operation.address.ip)}`;
+      return `address-last ${formatIp(operation.address.ip)}`;
     case "route-add":
     case "route-append":
     case "route-replace":
@@ -71,9 +75,9 @@ function describeOperation(operation: Operation): string {
     case "rule-delete":
       return `rule-delete ${describeRule(operation.rule)}`;
     case "neighbour-replace":
-      return `neighbour ${formatIPv4(operation.neighbour.ip)} dev ${operation.neighbour.link} mac ${operation.neighbour.mac ?? "none"}`;
+      return `neighbour ${formatIp(operation.neighbour.ip)} dev ${operation.neighbour.link} mac ${operation.neighbour.mac ?? "none"}`;
     case "neighbour-delete":
-      return `neighbour-delete ${formatIPv4(operation.ip)} dev ${operation.link}`;
+      return `neighbour-delete ${formatIp(operation.ip)} dev ${operation.link}`;
     case "neighbour-flush":
       return `neighbour-flush ${operation.link ?? "all"}`;
     case "cutover-begin":
@@ -106,7 +110,7 @@ function describeType(type: LinkType): string {
     case "bond":
       return `bond mode ${type.mode}`;
     case "vxlan":
-      return `vxlan id ${type.id} port ${type.port}${type.local === null ? "" : ` local ${formatIPv4(type.local)}`}${type.lower === null ? "" : ` on ${type.lower}`}`;
+      return `vxlan id ${type.id} port ${type.port}${type.local === null ? "" : ` local ${formatIp(type.local)}`}${type.lower === null ? "" : ` on ${type.lower}`}`;
     case "vrf":
       return `vrf table ${type.table}`;
     case "other":
@@ -115,8 +119,8 @@ function describeType(type: LinkType): string {
 }
 
 function describeAddress(address: Address): string {
-  const peer = address.peer === null ? "" : ` peer ${formatIPv4(address.peer)}/${address.length}`;
-  return `address ${formatIPv4(address.ip)}/${address.length}${peer} dev ${address.link}`;
+  const peer = address.peer === null ? "" : ` peer ${formatIp(address.peer)}/${address.length}`;
+  return `address ${formatIp(address.ip)}/${address.length}${peer} dev ${address.link}`;
 }
 
 function describeRoute(route: Route): string {
@@ -124,12 +128,12 @@ function describeRoute(route: Route): string {
     "route",
     route.type === "unicast" ? "" : route.type,
     route.destination.length === 0 ? "default 0.0.0.0/0" : formatPrefix(route.destination),
-    route.gateway === null ? "" : `via ${formatIPv4(route.gateway)}`,
+    route.gateway === null ? "" : `via ${formatIp(route.gateway)}`,
     route.link === null ? "" : `dev ${route.link}`,
     route.isOnlink ? "onlink" : "",
     route.metric === 0 ? "" : `metric ${route.metric}`,
     route.table === 254 ? "" : `table ${route.table}`,
-    route.preferredSource === null ? "" : `src ${formatIPv4(route.preferredSource)}`,
+    route.preferredSource === null ? "" : `src ${formatIp(route.preferredSource)}`,
   ]
     .filter((part) => part !== "")
     .join(" ");
@@ -156,7 +160,7 @@ function describeRule(rule: Rule): string {
 function describeK3s(k3s: K3sConfiguration): readonly string[] {
   return [
     `k3s role ${k3s.role ?? "not stated"}`,
-    k3s.nodeIp === null ? "" : `k3s node-ip ${formatIPv4(k3s.nodeIp)}`,
+    k3s.nodeIp === null ? "" : `k3s node-ip ${formatIp(k3s.nodeIp)}`,
     k3s.flannelBackend === null ? "" : `k3s flannel-backend ${k3s.flannelBackend}`,
     k3s.flannelLink === null ? "" : `k3s flannel-iface ${k3s.flannelLink}`,
     k3s.podCidr === null ? "" : `k3s cluster-cidr ${formatPrefix(k3s.podCidr)}`,

@@ -3,7 +3,7 @@ import { z } from "zod";
 import type { FileEdit } from "#edit/change-file/index.js";
 import { maskSecrets, withSecretsOf } from "#formats/secrets/index.js";
 import { type Fleet, tryParseJson } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { isChangeFile, openEdits, type PlannedTree, placeOfTree } from "#workspace/index.js";
 import { type RunFolder, readRunFile } from "./store/run-folder.js";
 
@@ -54,7 +54,7 @@ export function buildCheckoutNote(planned: PlannedTree): CheckoutNote | null {
 
 function vipsOf(fleet: Fleet | null): readonly (readonly [string, string])[] {
   return (fleet?.clusters ?? []).flatMap(({ name, vip }) =>
-    vip === null ? [] : [[name, formatIPv4(vip)] as const],
+    vip === null ? [] : [[name, formatIp(vip)] as const],
   );
 }
 

@@ -1,7 +1,7 @@
 import type { PreflightCheck, RunProgram } from "#apply/engine/index.js";
 import { readCollected } from "#hosts/collect/index.js";
 import { err, type Failure, isUnread, mapHosts, ok, type Result, type Snapshot } from "#model/index.js";
-import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, parseIPv4 } from "#model/ip/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
 import { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
 import { findIpv6Misfits, findUnplannedIpv6 } from "./live-ipv6.js";
@@ -69,7 +69,7 @@ function asDiagnosed(live: Snapshot, planned: Snapshot, { hasPinned }: OpenedHos
   const read = [...live.hosts].filter(([id, host]) => !isUnread(planned.hosts.get(id) ?? host));
   return mapHosts({ ...live, hosts: new Map(read) }, (host) => ({
     ...host,
-    neighbours: host.neighbours.filter(({ ip }) => !hasPinned?.(host.id, formatIPv4(ip))),
+    neighbours: host.neighbours.filter(({ ip }) => !hasPinned?.(host.id, formatIp(ip))),
   }));
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId, linkName, type Snapshot } from "#model/index.js";
-import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { type Ip, parseIPv4 } from "#model/ip/index.js";
 import { buildHost, type HostSketch } from "../../../test/fleet-builder.js";
 import { findMisfits } from "./live-fit.js";
 
@@ -17,7 +17,7 @@ function snapshot(host: Host): Snapshot {
 }
 
 function misfits(live: Host, moving: readonly string[] = []): readonly string[] {
-  const addresses = new Set(moving.map((text) => parseIPv4(text) as IPv4));
+  const addresses = new Set(moving.map((text) => parseIPv4(text) as Ip));
   const found = findMisfits(snapshot(live), snapshot(PLANNED), addresses);
   return found.flatMap(({ lines }) => lines);
 }
@@ -40,7 +40,7 @@ describe("Live state that fits the plan", () => {
         ...PLANNED.neighbours,
         {
           link: linkName("e0"),
-          ip: parseIPv4("10.0.0.7") as IPv4,
+          ip: parseIPv4("10.0.0.7") as Ip,
           mac: null,
           state: "stale",
           isProxy: false,

@@ -21,7 +21,7 @@ import {
   withOwnedPart,
   withoutRouteOptions,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { renderLine, withoutPlaceholders } from "#plan/steps/index.js";
 import { findUnplannedLinks, withTouchedAttributes } from "./touched-attributes.js";
@@ -57,7 +57,7 @@ const DECIDING =
 export function findMisfits(
   live: Snapshot,
   planned: Snapshot,
-  moving: ReadonlySet<IPv4>,
+  moving: ReadonlySet<Ip>,
   way: readonly Snapshot[] = [],
 ): readonly Misfit[] {
   return [...planned.hosts.values()].flatMap((wanted) => {
@@ -153,7 +153,7 @@ function settingsOf(operations: readonly Operation[], { sysctls }: Host): Readon
 function comparable(
   found: Host,
   wanted: Host,
-  moving: ReadonlySet<IPv4>,
+  moving: ReadonlySet<Ip>,
   promotion: ReadonlySet<string>,
 ): Host {
   const kept = keptLinks(found, wanted);
@@ -182,7 +182,7 @@ function comparable(
 }
 
 /** Removes moving addresses from either side; etcd's peer address is not kernel state. */
-function plain(host: Host, moving: ReadonlySet<IPv4>): Host {
+function plain(host: Host, moving: ReadonlySet<Ip>): Host {
   const { etcdPeer: _, etcdMove: _move, ...rest } = host;
   return {
     ...rest,
@@ -237,7 +237,7 @@ function findPromotionKeys(
   link: LinkName,
   start: Host,
   later: readonly Host[],
-  moving: ReadonlySet<IPv4>,
+  moving: ReadonlySet<Ip>,
 ): readonly string[] {
   const own = `conf.${link.replaceAll(".", "/")}.${NAME}`;
   const held = [...new Set([start, ...later].map(({ addresses }) => addresses))]

@@ -14,7 +14,7 @@ export function findIpv6Misfits(
   end: "before" | "after",
 ): readonly Misfit[] {
   return hosts.flatMap((each) => {
-    const read = live.hosts.get(hostId(each.host))?.ipv6;
+    const read = live.hosts.get(hostId(each.host))?.measuredIpv6;
     if (read === undefined || each.commands.length === 0) return [];
     const held = new Set(read.addresses.map(({ ip, length, link }) => `${ip}/${length} ${link}`));
     const [wanted, other] = end === "before" ? [each.before, each.after] : [each.after, each.before];

@@ -22,7 +22,7 @@ import {
   STATE_FOLDER,
   type Unreachable,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { changedIpv6Addresses, guardedStepsOf, operatorOf, type PlanFile } from "#plan/file/index.js";
 import { readHostProgram } from "./host-program.js";
 import { comesAndGoes } from "./live-fit.js";
@@ -192,5 +192,5 @@ export function reachableAddresses(hosts: readonly Host[]): readonly string[] {
   const addresses = hosts.flatMap(({ addresses: own }) =>
     own.filter(({ link, scope }) => scope === "global" && !comesAndGoes(link)),
   );
-  return [...new Set(addresses.map(({ ip }) => formatIPv4(ip)))];
+  return [...new Set(addresses.map(({ ip }) => formatIp(ip)))];
 }

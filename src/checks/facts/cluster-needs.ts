@@ -12,13 +12,13 @@ import {
   RKE2_SUPERVISOR,
   type ServicePort,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { compileHost, type FlowResult, somePodOf, topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { evaluateUndelivered, filteredNodes, filteredPairs } from "./filtered-flows.js";
 
 interface Need {
-  readonly to: IPv4;
+  readonly to: Ip;
   readonly port: ServicePort;
   readonly purpose: string;
   /** false if only servers must provide it, and the servers are not known. */

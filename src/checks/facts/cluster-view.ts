@@ -13,7 +13,7 @@ import {
   type Source,
   sourceOfFlag,
 } from "#model/index.js";
-import { covers, type IPv4, type Prefix, parsePrefix, prefix } from "#model/ip/index.js";
+import { covers, type Ip, type Prefix, parsePrefix, prefix } from "#model/ip/index.js";
 import type { CheckInput } from "../findings/rule.js";
 
 /** A cluster as it will run: the fleet file's values, overridden by the servers' configuration. */
@@ -24,7 +24,7 @@ export interface ClusterView {
   readonly podCidr: Prefix;
   /** null if the cluster is known only from live links. */
   readonly serviceCidr: Prefix | null;
-  readonly vip: IPv4 | null;
+  readonly vip: Ip | null;
   readonly source: Source | null;
 }
 

@@ -1,5 +1,5 @@
 import { type ClusterNode, findNodes, type HostId, pairNodes } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import {
   evaluateFlow,
   type FlowKey,
@@ -36,7 +36,7 @@ export function evaluateUndelivered(
   from: HostId,
   asked: Omit<FlowKey, "host">,
 ): FlowResult | null {
-  if (input.isExempt?.(from, formatIPv4(asked.to))) return null;
+  if (input.isExempt?.(from, formatIp(asked.to))) return null;
   const { world } = topologyOf(input.snapshot);
   const key = { ...asked, host: world.indexOf.get(from) ?? 0 };
   return evaluateFlow(world, key, false).verdict === "delivered" ? null : evaluateFlow(world, key, true);

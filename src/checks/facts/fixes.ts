@@ -1,5 +1,5 @@
 import type { Fleet, HostId, LinkName } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 
 /** Whether a device's link is connected to no segment, and so leads out of the fleet. */
 export function isFix(fleet: Fleet | null, host: HostId, link: LinkName): boolean {
@@ -9,7 +9,7 @@ export function isFix(fleet: Fleet | null, host: HostId, link: LinkName): boolea
 }
 
 /** The external addresses of devices. The fleet does not control how the outside world routes to them. */
-export function addressesOutside(fleet: Fleet | null): readonly IPv4[] {
+export function addressesOutside(fleet: Fleet | null): readonly Ip[] {
   return (fleet?.hosts ?? []).flatMap(({ id, device }) =>
     (device?.links ?? [])
       .filter(({ name }) => isFix(fleet, id, name))

@@ -1,5 +1,5 @@
 import { type HostId, isClusterLink, type Route } from "#model/index.js";
-import { contains, type IPv4, parseIPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { contains, type Ip, parseIPv4, UNSPECIFIED } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import {
   compileHost,
@@ -17,7 +17,7 @@ import { privateAddresses } from "./private-links.js";
 /** A flow that is meant to work and may fail, with the hop that ends it. */
 export interface FailedFlow {
   readonly flow: FlowResult;
-  readonly to: IPv4;
+  readonly to: Ip;
   /** The sender's route for the destination. */
   readonly route: Route;
   readonly drop: Hop;
@@ -70,7 +70,7 @@ export function severityOfLoss(flows: readonly FailedFlow[]): FindingSeverity {
 }
 
 /** A host's unicast route to an address, or null if it has none or keeps the packet. */
-export function unicastRoute(input: CheckInput, from: HostId, to: IPv4): Route | null {
+export function unicastRoute(input: CheckInput, from: HostId, to: Ip): Route | null {
   const host = input.snapshot.hosts.get(from);
   if (host === undefined) return null;
   const key = { source: UNSPECIFIED, destination: to, incoming: null, outgoing: null };
@@ -90,7 +90,7 @@ export function flowLine(input: CheckInput, flow: FlowResult): string {
  * Pod and service addresses, and addresses on links that a cluster creates, are only for its members. A router's external addresses are
  * for the outside world.
  */
-function foreignToClusters(input: CheckInput): (from: HostId, to: IPv4) => boolean {
+function foreignToClusters(input: CheckInput): (from: HostId, to: Ip) => boolean {
   const clusters = clustersOf(input).map(({ members, podCidr, serviceCidr }) => ({
     members: new Set(members.map((member) => member.host.id)),
     networks: serviceCidr === null ? [podCidr] : [podCidr, serviceCidr],

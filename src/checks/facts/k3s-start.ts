@@ -1,10 +1,10 @@
 import type { Host, K3sConfiguration } from "#model/index.js";
 import {
-  formatIPv4,
-  type IPv4,
-  isLinkLocalIPv4,
-  isLoopbackIPv4,
-  isMulticastIPv4,
+  formatIp,
+  type Ip,
+  isLinkLocalIp,
+  isLoopbackIp,
+  isMulticastIp,
   UNSPECIFIED,
 } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
@@ -18,11 +18,11 @@ export function whyK3sDoesNotStart(host: Host, k3s: K3sConfiguration): string | 
   if (flannelLink === null || nodeIp !== null) return null;
   const addresses = host.addresses.filter(({ link, ip }) => link === flannelLink && isGlobalUnicast(ip));
   if (addresses.length < 2) return null;
-  const found = quoted(addresses.map(({ ip }) => formatIPv4(ip)));
+  const found = quoted(addresses.map(({ ip }) => formatIp(ip)));
   return `\`--flannel-iface\` is \`${flannelLink}\`, which has ${addresses.length} addresses (${found}), and \`--node-ip\` is not set`;
 }
 
 /** Like Go's net.IP.IsGlobalUnicast: private addresses count; loopback, link-local and multicast ones do not. */
-function isGlobalUnicast(ip: IPv4): boolean {
-  return ip !== UNSPECIFIED && !isLoopbackIPv4(ip) && !isLinkLocalIPv4(ip) && !isMulticastIPv4(ip);
+function isGlobalUnicast(ip: Ip): boolean {
+  return ip !== UNSPECIFIED && !isLoopbackIp(ip) && !isLinkLocalIp(ip) && !isMulticastIp(ip);
 }

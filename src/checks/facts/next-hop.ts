@@ -8,7 +8,7 @@ import {
   type Route,
   type Snapshot,
 } from "#model/index.js";
-import { compareIps, contains, formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import { compareIps, contains, formatIp, formatPrefix, type Ip } from "#model/ip/index.js";
 import { compileHost, topologyOf } from "#simulate/dataplane/index.js";
 import { addressesOf, type PlacedAddress } from "./topology.js";
 
@@ -16,7 +16,7 @@ import { addressesOf, type PlacedAddress } from "./topology.js";
 export interface GatewayRoute {
   readonly host: Host;
   readonly route: Route;
-  readonly gateway: IPv4;
+  readonly gateway: Ip;
   readonly link: LinkName;
 }
 
@@ -52,7 +52,7 @@ function findConnected(routes: readonly Route[]): Connected {
 }
 
 /** Whether the kernel would currently accept the gateway without `onlink`. */
-export function isGatewayOnlink(host: Host, link: LinkName | null, gateway: IPv4): boolean {
+export function isGatewayOnlink(host: Host, link: LinkName | null, gateway: Ip): boolean {
   return connectedRoutes(host, link).some((route) => contains(route.destination, gateway));
 }
 
@@ -67,7 +67,7 @@ export function connectedLine(host: Host): string {
 }
 
 /** Addresses of forwarding neighbours inside the host's connected prefixes; those of the owner of `instead` first. */
-export function alternatives(snapshot: Snapshot, host: Host, instead: IPv4): readonly PlacedAddress[] {
+export function alternatives(snapshot: Snapshot, host: Host, instead: Ip): readonly PlacedAddress[] {
   const topology = topologyOf(snapshot);
   const owners = new Set(topology.ownersOf(instead).map((owner) => owner.id));
   const found = host.links.flatMap((link) =>
@@ -87,5 +87,5 @@ export function forwardsOn(host: Host, link: LinkName): boolean {
 /** `10.0.0.0/16 via 10.0.0.1`, using the kernel's word `default`. */
 export function routeText(route: Route): string {
   const destination = destinationText(route.destination);
-  return route.gateway === null ? destination : `${destination} via ${formatIPv4(route.gateway)}`;
+  return route.gateway === null ? destination : `${destination} via ${formatIp(route.gateway)}`;
 }

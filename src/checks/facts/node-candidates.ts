@@ -7,7 +7,7 @@ import {
   type LinkName,
   networkOf,
 } from "#model/index.js";
-import { contains, formatIPv4, type IPv4, parsePrefix } from "#model/ip/index.js";
+import { contains, formatIp, type Ip, parsePrefix } from "#model/ip/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import type { MemberView } from "./cluster-view.js";
 import { addressesOf, type PlacedAddress } from "./topology.js";
@@ -36,7 +36,7 @@ export function nodeCandidates(input: CheckInput, { host }: MemberView): NodeCan
 const SHARED_SPACE = parsePrefix("100.64.0.0/10");
 
 /** Whether a VPN may provide an address that a member uses and that is in no file. A snapshot would show it. */
-export function mayBeOfVpn({ booted }: CheckInput, { host, k3s }: MemberView, ip: IPv4): boolean {
+export function mayBeOfVpn({ booted }: CheckInput, { host, k3s }: MemberView, ip: Ip): boolean {
   if (booted !== null || host.addresses.some((own) => contains(networkOf(own), ip))) return false;
   return isMadeByVpn(host, k3s?.flannelLink ?? null) || (SHARED_SPACE !== null && contains(SHARED_SPACE, ip));
 }
@@ -44,7 +44,7 @@ export function mayBeOfVpn({ booted }: CheckInput, { host, k3s }: MemberView, ip
 /** The candidates that k3s may choose by accident. Some addresses are used only if set explicitly. */
 export function withoutSpecial(
   { placed, leased }: NodeCandidates,
-  isSpecial: (ip: IPv4) => boolean,
+  isSpecial: (ip: Ip) => boolean,
 ): NodeCandidates {
   return { placed: placed.filter(({ address }) => !isSpecial(address.ip)), leased };
 }
@@ -57,9 +57,7 @@ export function countCandidates({ placed, leased }: NodeCandidates): number {
 /** One line for each. */
 export function candidateLines({ placed, leased }: NodeCandidates): readonly string[] {
   return [
-    ...placed.map(
-      ({ link, address }) => `\`${formatIPv4(address.ip)}/${address.length}\` on \`${link.name}\``,
-    ),
+    ...placed.map(({ link, address }) => `\`${formatIp(address.ip)}/${address.length}\` on \`${link.name}\``),
     ...leased.map(({ link, protocol }) => `a dynamic address (\`${protocol}\`) on \`${link}\``),
   ];
 }

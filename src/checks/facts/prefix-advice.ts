@@ -2,8 +2,8 @@ import { type Address, type Group, type HostId, networkOf, type Operation, opera
 import {
   broadcastOf,
   contains,
-  formatIPv4,
-  type IPv4,
+  formatIp,
+  type Ip,
   offsetIp,
   overlaps,
   type Prefix,
@@ -23,8 +23,8 @@ export function adviseLengths(odd: PlacedAddress, usual: Group<PlacedAddress>): 
   const name = `\`${odd.host.id}\``;
   const isAmong = usual.some((other) => contains(networkOf(other.address), odd.address.ip));
   const beside = isAmong ? null : freeAddress(networkOf(first.address), [odd, ...usual]);
-  const addAddress = (ip: IPv4): Advice => ({
-    words: `On ${name}, add \`${formatIPv4(ip)}/${length}\` to \`${odd.link.name}\` and change the prefix length of \`${formatIPv4(odd.address.ip)}\` to /${length}.`,
+  const addAddress = (ip: Ip): Advice => ({
+    words: `On ${name}, add \`${formatIp(ip)}/${length}\` to \`${odd.link.name}\` and change the prefix length of \`${formatIp(odd.address.ip)}\` to /${length}.`,
     steps: [{ host: odd.host.id, operations: [addressAdd(odd, ip, length), ...changeLength(odd, length)] }],
   });
   return [
@@ -72,7 +72,7 @@ function changeLength(placed: Pick<PlacedAddress, "address">, length: number): r
 
 function addressAdd(
   { address: { link, broadcast } }: Pick<PlacedAddress, "address">,
-  ip: IPv4,
+  ip: Ip,
   length: number,
 ): Operation {
   const last = broadcastOf(ip, length);
@@ -81,7 +81,7 @@ function addressAdd(
 }
 
 /** The first address of a network that is not in `taken`; null if the first few are all taken. */
-function freeAddress(network: Prefix, taken: readonly PlacedAddress[]): IPv4 | null {
+function freeAddress(network: Prefix, taken: readonly PlacedAddress[]): Ip | null {
   const owned = new Set(taken.map(({ address }) => address.ip));
   for (let offset = 1; offset < 255; offset++) {
     const candidate = offsetIp(network.address, offset);

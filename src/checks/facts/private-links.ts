@@ -11,18 +11,18 @@ import {
   portsOfLink,
   type Snapshot,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 
 /** Addresses that exist only on private links, or that are one end of a point-to-point connection. */
-export function privateAddresses(snapshot: Snapshot): ReadonlySet<IPv4> {
+export function privateAddresses(snapshot: Snapshot): ReadonlySet<Ip> {
   return cached(known, snapshot, findPrivate);
 }
 
-const known = new WeakMap<Snapshot, ReadonlySet<IPv4>>();
+const known = new WeakMap<Snapshot, ReadonlySet<Ip>>();
 
-function findPrivate(snapshot: Snapshot): ReadonlySet<IPv4> {
-  const open = new Set<IPv4>();
-  const hidden = new Set<IPv4>();
+function findPrivate(snapshot: Snapshot): ReadonlySet<Ip> {
+  const open = new Set<Ip>();
+  const hidden = new Set<Ip>();
   for (const host of snapshot.hosts.values()) {
     const own = new Set(
       host.links.filter((link) => isPrivateLink(snapshot, host, link)).map(({ name }) => name),

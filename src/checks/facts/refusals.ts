@@ -9,7 +9,7 @@ import {
   installedRoute,
   type Route,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { isGatewayOnlink } from "./next-hop.js";
 
@@ -109,7 +109,7 @@ function indexSteps(input: CheckInput): ReadonlyMap<string, readonly PlacedStep[
   return groupBy(all, ({ step }) => placeKey(step));
 }
 
-const routesByAddress = new WeakMap<Host, ReadonlyMap<IPv4, readonly Route[]>>();
+const routesByAddress = new WeakMap<Host, ReadonlyMap<Ip, readonly Route[]>>();
 
 function holdsRoute(host: Host, { operation }: BootStep): boolean {
   if (operation.kind !== "route-add" && operation.kind !== "route-append") return false;

@@ -9,7 +9,7 @@ import {
   type Segment,
   type Snapshot,
 } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import {
   classifyHosts,
   evaluateFlow,
@@ -31,7 +31,7 @@ export type BuildEvaluator = (world: World, segments: readonly Segment[]) => (ke
 export function allFlows(snapshot: Snapshot, buildEvaluator: BuildEvaluator | null): readonly FlowResult[] {
   const left = findLeftAddresses(snapshot);
   if (buildEvaluator === null) {
-    const texts = new Set([...left].map(formatIPv4));
+    const texts = new Set([...left].map(formatIp));
     return evaluateMatrix(snapshot).filter(({ to }) => !texts.has(to));
   }
   const { world } = topologyOf(snapshot);
@@ -62,7 +62,7 @@ export function representativeFlows(
 }
 
 /** Addresses that exist only on links left over from an earlier pod network. */
-function findLeftAddresses({ hosts }: Snapshot): ReadonlySet<IPv4> {
+function findLeftAddresses({ hosts }: Snapshot): ReadonlySet<Ip> {
   const slices = findSlices(hosts.values());
   const all = [...hosts.values()].flatMap((host) => {
     const links = findLeftOvers(host, slices);

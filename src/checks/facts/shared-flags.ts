@@ -1,5 +1,5 @@
 import { type Cluster, type K3sConfiguration, valuesOfFlag } from "#model/index.js";
-import { formatIPv4, formatPrefix, offsetIp, type Prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, offsetIp, type Prefix } from "#model/ip/index.js";
 import { DEFAULT_POD_CIDR, DEFAULT_SERVICE_CIDR } from "./cluster-view.js";
 
 /** A flag that must be the same on all servers of a cluster. */
@@ -55,5 +55,5 @@ function kept(name: string, byDefault: string): SharedFlag {
 }
 
 function tenthOf({ address, length }: Prefix): string {
-  return formatIPv4(length > 28 ? address : offsetIp(address, 10));
+  return formatIp(length > 28 ? address : offsetIp(address, 10));
 }

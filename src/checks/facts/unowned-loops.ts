@@ -1,5 +1,5 @@
 import { type Host, type HostId, rowOf } from "#model/index.js";
-import { addressCount, type IPv4, ipv4, offsetIp, type Prefix } from "#model/ip/index.js";
+import { addressCount, type Ip, ipv4, offsetIp, type Prefix } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { unicastRoute } from "./flow-cause.js";
@@ -7,7 +7,7 @@ import { forwardsOn, gatewayRoutes } from "./next-hop.js";
 
 /** Hosts that forward packets for an unowned address in a loop. */
 export interface UnownedLoop {
-  readonly to: IPv4;
+  readonly to: Ip;
   readonly hosts: readonly HostId[];
 }
 
@@ -26,7 +26,7 @@ export function unownedLoops(input: CheckInput): readonly UnownedLoop[] {
     const subnet = overlay?.table.backend === "host-gw" ? rowOf(overlay.table, id)?.subnet : undefined;
     if (subnet !== undefined) networks.delete(`${subnet.address}/${subnet.length}`);
   }
-  const isFree = (address: IPv4): boolean => ownersOf(address).length === 0;
+  const isFree = (address: Ip): boolean => ownersOf(address).length === 0;
   return [...networks.values()].flatMap((network) => {
     const to = strangerOf(network, isFree);
     return to === null ? [] : loopsTo(input, to).map((hosts) => ({ to, hosts }));
@@ -34,7 +34,7 @@ export function unownedLoops(input: CheckInput): readonly UnownedLoop[] {
 }
 
 /** TEST-NET-1 (RFC 5737) for the default route, else the highest free host address among the last few. */
-function strangerOf(network: Prefix, isFree: (address: IPv4) => boolean): IPv4 | null {
+function strangerOf(network: Prefix, isFree: (address: Ip) => boolean): Ip | null {
   if (network.length === 0) return ipv4(0xc0000201);
   const size = addressCount(network.length);
   for (let offset = size - 2; offset > 0 && offset > size - 18; offset--) {
@@ -45,7 +45,7 @@ function strangerOf(network: Prefix, isFree: (address: IPv4) => boolean): IPv4 |
 }
 
 /** Each host has at most one next host, so walking from every unvisited host finds each loop once. */
-function loopsTo(input: CheckInput, to: IPv4): readonly (readonly HostId[])[] {
+function loopsTo(input: CheckInput, to: Ip): readonly (readonly HostId[])[] {
   const loops: (readonly HostId[])[] = [];
   const seen = new Set<HostId>();
   for (const start of input.snapshot.hosts.values()) {
@@ -62,7 +62,7 @@ function loopsTo(input: CheckInput, to: IPv4): readonly (readonly HostId[])[] {
   return loops;
 }
 
-function nextHost(input: CheckInput, host: Host, to: IPv4): Host | null {
+function nextHost(input: CheckInput, host: Host, to: Ip): Host | null {
   const route = unicastRoute(input, host.id, to);
   if (route === null || route.gateway === null || route.link === null) return null;
   const topology = topologyOf(input.snapshot);

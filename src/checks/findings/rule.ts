@@ -8,7 +8,7 @@ import type {
   Snapshot,
   Source,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Balancers } from "#model/pools/index.js";
 import type { FlowResult } from "#simulate/dataplane/index.js";
 
@@ -58,7 +58,7 @@ export interface Advice {
   readonly words: string;
   readonly steps: readonly { readonly host: HostId; readonly operations: readonly Operation[] }[];
   /** In addition to these steps, a cluster gets this virtual address, as if from a change file. */
-  readonly virtualAddress?: { readonly cluster: string; readonly ip: IPv4 };
+  readonly virtualAddress?: { readonly cluster: string; readonly ip: Ip };
 }
 
 /** Everything that rules may inspect; built by `buildCheckInput`. */
@@ -78,7 +78,7 @@ export interface CheckInput {
   /** Missing if there are none, or if they were not looked for. */
   readonly balancers?: Balancers | undefined;
   /** The DNS servers that config files name; missing if they were not looked for. */
-  readonly statedDns?: readonly { readonly host: HostId; readonly ip: IPv4; readonly source: Source }[];
+  readonly statedDns?: readonly { readonly host: HostId; readonly ip: Ip; readonly source: Source }[];
   /** Whether a firewall is meant to block traffic from a host to an address; missing: never. */
   readonly isExempt?: (from: HostId, to: string) => boolean;
   /** Every host to every address owned in the snapshot, in large fleets one pair of each kind; computed on first use and then shared. */

@@ -1,5 +1,5 @@
 import type { Address, Host } from "#model/index.js";
-import { broadcastOf, formatIPv4 } from "#model/ip/index.js";
+import { broadcastOf, formatIp } from "#model/ip/index.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
 /** An address that is the last one of its own prefix. */
@@ -21,7 +21,7 @@ function isBroadcast({ ip, length, peer }: Address): boolean {
 }
 
 function describe(host: Host, { ip, length, link, source }: Address): Found {
-  const address = `${formatIPv4(ip)}/${length}`;
+  const address = `${formatIp(ip)}/${length}`;
   return {
     severity: "warning",
     message: `\`${address}\` on \`${host.id}\` is the broadcast address of its subnet.`,

@@ -8,7 +8,7 @@ import {
   type Route,
   type Source,
 } from "#model/index.js";
-import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, parseIPv4 } from "#model/ip/index.js";
 import { plural } from "#model/text/index.js";
 import { describeRoute, HOP_RULE, topologyOf } from "#simulate/dataplane/index.js";
 import { type FailedFlow, failedFlows, flowLine, severityOfLoss, unicastRoute } from "../facts/flow-cause.js";
@@ -112,7 +112,7 @@ function findDeadLink({ snapshot }: CheckInput, { drop }: FailedFlow): DeadLink 
 /** The route whose next hop does not answer. For a packet in a tunnel, or a reply, it is not the route to the flow's address. */
 function routeToSilent(input: CheckInput, { drop, to }: FailedFlow): Route | undefined {
   const leadsThere = ({ link, gateway }: Route): boolean =>
-    link === drop.link && gateway !== null && formatIPv4(gateway) === drop.unanswered;
+    link === drop.link && gateway !== null && formatIp(gateway) === drop.unanswered;
   const routes = [
     unicastRoute(input, drop.host, to) ?? [],
     input.snapshot.hosts.get(drop.host)?.routes ?? [],

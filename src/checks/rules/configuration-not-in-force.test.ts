@@ -64,7 +64,7 @@ describe("configuration-not-in-force with IPv6", () => {
     const booted = buildSnapshot({ a: { links: { eth0: {} } } });
     const snapshot = mapHosts(buildSnapshot({ a: { links: { eth0 } } }), (own) => ({
       ...own,
-      ...(live && { ipv6: live }),
+      ...(live && { measuredIpv6: live }),
     }));
     const configurations = new Map([[hostId("a"), { ...emptyConfiguration(), ipv6: [ipv6] }]]);
     const input = buildCheckInput({ snapshot, booted, configurations, fleet: null, issues: [] });

@@ -84,7 +84,7 @@ function isConfigured(host: Host, expected: Host, name: LinkName): boolean {
 }
 
 function missingIpv6Addresses(host: Host, ipv6: readonly Ipv6Fact[]): readonly Found[] {
-  const addresses = host.ipv6?.addresses;
+  const addresses = host.measuredIpv6?.addresses;
   if (addresses === undefined) return [];
   return statedIpv6({ ipv6 }).flatMap((wanted) => {
     const held = addresses.filter(({ link }) => link === wanted.link);
@@ -100,8 +100,8 @@ function missingIpv6Addresses(host: Host, ipv6: readonly Ipv6Fact[]): readonly F
 
 /** A route with the same destination counts only if it has the same gateway: no other check covers IPv6 routes. */
 function missingIpv6Routes(host: Host, ipv6: readonly Ipv6Fact[]): readonly Found[] {
-  const routes = groupBy(host.ipv6?.routes ?? [], ({ destination }) => destination);
-  return (host.ipv6?.routes ? ipv6 : []).flatMap((fact) => {
+  const routes = groupBy(host.measuredIpv6?.routes ?? [], ({ destination }) => destination);
+  return (host.measuredIpv6?.routes ? ipv6 : []).flatMap((fact) => {
     const wanted = statedIpv6Route(fact);
     if (wanted === null) return [];
     const held = (routes.get(wanted.destination) ?? []).filter(

@@ -1,5 +1,5 @@
 import type { DhcpRange, Host } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
@@ -62,17 +62,17 @@ function hears(input: CheckInput, server: Host, range: DhcpRange, placed: Placed
 }
 
 function describe(server: Host, range: DhcpRange, inRange: readonly PlacedAddress[]): Found {
-  const span = `\`${formatIPv4(range.first)}\` to \`${formatIPv4(range.last)}\``;
+  const span = `\`${formatIp(range.first)}\` to \`${formatIp(range.last)}\``;
   const count = inRange.length === 1 ? "one static address" : `${inRange.length} static addresses`;
   return {
     severity: "error",
-    subject: `${formatIPv4(range.first)}-${formatIPv4(range.last)}`,
+    subject: `${formatIp(range.first)}-${formatIp(range.last)}`,
     message: `The DHCP range ${span} on \`${server.id}\` includes ${count}.`,
     host: server.id,
     source: range.source,
     evidence: fewLines(
       inRange.map(
-        ({ host, link, address }) => `\`${host.id}\`: \`${formatIPv4(address.ip)}\` on \`${link.name}\``,
+        ({ host, link, address }) => `\`${host.id}\`: \`${formatIp(address.ip)}\` on \`${link.name}\``,
       ),
     ),
     wayOut: "Change the range, move these hosts out of it, or reserve their addresses for them.",

@@ -1,5 +1,5 @@
 import type { Host } from "#model/index.js";
-import { contains, formatIPv4 } from "#model/ip/index.js";
+import { contains, formatIp } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { evaluateUndelivered } from "../facts/filtered-flows.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -44,7 +44,7 @@ function findUnreachable(input: CheckInput): readonly Found[] {
     if (isRouted && topologyOf(input.snapshot).ownersOf(ip).length === 0) return [];
     const flow = evaluateUndelivered(input, id, { to: ip, port: { protocol: "udp", number: 53 } });
     if (!flow?.verdicts.every((verdict) => verdict.startsWith("lost"))) return [];
-    const subject = formatIPv4(ip);
+    const subject = formatIp(ip);
     return [
       {
         severity: "warning",

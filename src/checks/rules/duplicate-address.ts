@@ -1,5 +1,5 @@
 import { type Group, grouped, type Snapshot } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { findDuplicateAddresses } from "../facts/conflicts.js";
@@ -33,7 +33,7 @@ function describe(placed: Group<Heard>, current: Snapshot | undefined): Found {
   const other = rest.find((one) => one.host.id !== first.host.id) ?? first;
   const isOnOneSegment = grouped(placed, ({ domain }) => domain).flatMap(findDuplicateAddresses).length > 0;
   const blamed = [other, ...placed].find((one) => isNew(one, current)) ?? other;
-  const ip = formatIPv4(other.address.ip);
+  const ip = formatIp(other.address.ip);
   const owners = [...new Set(placed.map((one) => one.host.id))];
   return {
     severity: isOnOneSegment ? "error" : "warning",

@@ -1,5 +1,5 @@
 import { factsOfService, isMadeByVpn, type LinkName } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { whyK3sDoesNotStart } from "../facts/k3s-start.js";
@@ -21,7 +21,7 @@ export const flannelLinkAmbiguous = defineRule({
     "Without `--flannel-iface` or `--node-ip`, flannel uses the interface of the default route. If that route moves, the tunnel address changes at the next restart while peers still send to the old one.",
   check: (input) => {
     const hidden = privateAddresses(input.snapshot);
-    const isSpecial = (ip: IPv4): boolean => hidden.has(ip);
+    const isSpecial = (ip: Ip): boolean => hidden.has(ip);
     return clustersOf(input).flatMap(({ members }) =>
       members.flatMap((member) => checkMember(input, member, isSpecial)),
     );
@@ -31,7 +31,7 @@ export const flannelLinkAmbiguous = defineRule({
 function checkMember(
   input: CheckInput,
   member: MemberView,
-  isSpecial: (ip: IPv4) => boolean,
+  isSpecial: (ip: Ip) => boolean,
 ): readonly Found[] {
   const { host, k3s, backend } = member;
   // RKE2 has no `flannel-iface`: its pod network is a chart with settings of its own.

@@ -9,7 +9,7 @@ import {
   linkName,
   linksInUse,
 } from "#model/index.js";
-import { contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
+import { contains, formatIp, type Ip, prefix } from "#model/ip/index.js";
 import { clustersOf, isFlannelVxlan, isOfNodeLink } from "../facts/cluster-view.js";
 import { atLinkLeftDown } from "../facts/link-left-down.js";
 import { hostOf } from "../facts/refusals.js";
@@ -61,14 +61,14 @@ function checkLive(input: CheckInput): readonly Found[] {
       return isInUse && members.has(host.id)
         ? checkNode(host, ["other nodes in the cluster have a flannel interface"])
         : [];
-    const sends = ({ id }: Host): string => `\`${id}\` sends to the tunnel endpoint \`${formatIPv4(end)}\``;
+    const sends = ({ id }: Host): string => `\`${id}\` sends to the tunnel endpoint \`${formatIp(end)}\``;
     return checkNode(host, fewLines(ends.get(end)?.map(sends) ?? []));
   });
 }
 
 /** The nodes that send to each end of a tunnel. */
-function tunnelEnds(hosts: readonly Host[]): ReadonlyMap<IPv4, readonly Host[]> {
-  const ends = new Map<IPv4, Host[]>();
+function tunnelEnds(hosts: readonly Host[]): ReadonlyMap<Ip, readonly Host[]> {
+  const ends = new Map<Ip, Host[]>();
   for (const host of hosts) {
     const tunnels = new Set(
       linksInUse(host)
@@ -119,7 +119,7 @@ function findFault(host: Host, { name: link, isUp, type }: Link): Fault | null {
     return { link, what: "has no address: flannel did not finish starting" };
   const local = type.kind === "vxlan" ? type.local : null;
   if (local === null || host.addresses.some(({ ip }) => ip === local)) return null;
-  return { link, what: `sends from \`${formatIPv4(local)}\`, which the host no longer has` };
+  return { link, what: `sends from \`${formatIp(local)}\`, which the host no longer has` };
 }
 
 /** The node's pod bridge. The CNI plugin refuses new pods if its network differs from that of the tunnel endpoint. */
@@ -132,6 +132,6 @@ function findBridgeFault(host: Host, tunnel: Link): Fault | null {
   if (own.some(({ ip, length }) => contains(prefix(ip, length), end))) return null;
   return {
     link: BRIDGE,
-    what: `is in a different pod subnet from \`${tunnel.name}\` (\`${formatIPv4(end)}\`): new pods cannot get an address`,
+    what: `is in a different pod subnet from \`${tunnel.name}\` (\`${formatIp(end)}\`): new pods cannot get an address`,
   };
 }

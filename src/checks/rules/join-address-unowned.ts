@@ -1,5 +1,5 @@
 import { grouped, ownersOf } from "#model/index.js";
-import { contains, formatIPv4, parseIPv4, prefix } from "#model/ip/index.js";
+import { contains, formatIp, parseIPv4, prefix } from "#model/ip/index.js";
 import { clustersOf, endpointOf } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -36,7 +36,7 @@ function check(input: CheckInput): readonly Found[] {
       return [
         {
           severity: "warning",
-          message: `\`${host.id}\` joins cluster \`${cluster.name}\` through \`${formatIPv4(ip)}\`, but no known host has that address.`,
+          message: `\`${host.id}\` joins cluster \`${cluster.name}\` through \`${formatIp(ip)}\`, but no known host has that address.`,
           host: host.id,
           source: k3s?.serverSource ?? source,
           evidence: fewLines(

@@ -1,5 +1,5 @@
 import { type Group, grouped, type HostId, type Source } from "#model/index.js";
-import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip, parseIPv4 } from "#model/ip/index.js";
 import { quotedWith } from "#model/text/index.js";
 import type { FlowResult } from "#simulate/dataplane/index.js";
 import { unicastRoute } from "../facts/flow-cause.js";
@@ -80,14 +80,14 @@ function describeUnowned(input: CheckInput, loops: Group<UnownedLoop>): Found {
   const isByDefault = hosts.every((host) => unicastRoute(input, host, to)?.destination.length === 0);
   return {
     severity: "error",
-    message: `Packets to the unused address \`${formatIPv4(to)}\` loop: ${round(hosts)}.`,
+    message: `Packets to the unused address \`${formatIp(to)}\` loop: ${round(hosts)}.`,
     host: hosts[0] ?? null,
     source: sourceOf(input, hosts, to),
     evidence: fewLines(
       loops.flatMap((loop) =>
         loop.hosts.map((host) => {
           const gateway = unicastRoute(input, host, loop.to)?.gateway ?? null;
-          return `\`${host}\` sends \`${formatIPv4(loop.to)}\` to ${gateway === null ? "the local segment" : `\`${formatIPv4(gateway)}\``}`;
+          return `\`${host}\` sends \`${formatIp(loop.to)}\` to ${gateway === null ? "the local segment" : `\`${formatIp(gateway)}\``}`;
         }),
       ),
     ),
@@ -101,6 +101,6 @@ function round(hosts: readonly HostId[]): string {
   return quotedWith([...hosts, ...hosts.slice(0, 1)], " -> ");
 }
 
-function sourceOf(input: CheckInput, [start]: readonly HostId[], to: IPv4): Source | null {
+function sourceOf(input: CheckInput, [start]: readonly HostId[], to: Ip): Source | null {
   return start === undefined ? null : (unicastRoute(input, start, to)?.source ?? null);
 }

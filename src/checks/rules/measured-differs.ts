@@ -1,5 +1,5 @@
 import { type HostId, mostFrequent } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { buildSnapshotWorld } from "#simulate/dataplane/index.js";
 import { type ModelledPing, modelPings } from "../facts/measured-pings.js";
 import { fewLines } from "../findings/evidence.js";
@@ -61,7 +61,7 @@ function groupByHost(all: readonly ModelledPing[]): readonly HostGroup[] {
 function describe({ host, pairs }: HostGroup, at: string): Found {
   const [{ from, to, observed }] = pairs;
   const [flows, them] = pairs.length === 1 ? ["1 flow", "it"] : [`${pairs.length} flows`, "them"];
-  const trace = `\`pointsman trace ${from} ${formatIPv4(to)}\``;
+  const trace = `\`pointsman trace ${from} ${formatIp(to)}\``;
   const { expected, wayOut } = TEXTS[observed];
   return {
     severity: "warning",
@@ -89,5 +89,5 @@ const TEXTS = {
 
 function lineOf({ from, to, owner, probe, observed, why }: ModelledPing): string {
   const size = probe.kind === "full-size" ? ` with ${probe.bytes} bytes` : "";
-  return `\`${from}\` to \`${formatIPv4(to)}\` (\`${owner}\`)${size}: ${observed}${why === "" ? "" : `, ${why}`}`;
+  return `\`${from}\` to \`${formatIp(to)}\` (\`${owner}\`)${size}: ${observed}${why === "" ? "" : `, ${why}`}`;
 }

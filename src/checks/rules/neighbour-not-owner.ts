@@ -1,5 +1,5 @@
 import { type Host, isPlaceholder, isUnread, type Neighbour } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { checkNeighbourMac } from "../facts/conflicts.js";
 import { isInUse } from "../facts/neighbour-state.js";
@@ -45,7 +45,7 @@ function describe(
   legs: readonly DomainMember[],
   members: readonly DomainMember[],
 ): Found {
-  const ip = formatIPv4(entry.ip);
+  const ip = formatIp(entry.ip);
   const holder = members.find((member) => member.link.mac === entry.mac);
   const who = holder === undefined ? "an unknown host" : `\`${holder.host.id}\``;
   const command = (link: string): string =>

@@ -1,5 +1,5 @@
 import { type Group, grouped, type Host } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { compileHost, topologyOf } from "#simulate/dataplane/index.js";
 import { forwardsOn, type GatewayRoute, gatewayRoutes, routeText } from "../facts/next-hop.js";
 import { fewLines } from "../findings/evidence.js";
@@ -48,7 +48,7 @@ function describe(uses: Group<GatewayRoute & { readonly owner: Host }>): Found {
   const { owner } = first;
   return {
     severity: "error",
-    message: `Gateway \`${formatIPv4(first.gateway)}\` (\`${owner.id}\`) does not forward packets.`,
+    message: `Gateway \`${formatIp(first.gateway)}\` (\`${owner.id}\`) does not forward packets.`,
     host: first.host.id,
     source: first.route.source,
     evidence: [

@@ -1,5 +1,5 @@
 import type { Host, Route, Source } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { alternatives, connectedLine, gatewayRoutes, isGatewayOnlink, routeText } from "../facts/next-hop.js";
 import { isGatewayNotOnlink, refusalsOf, refusedRoute } from "../facts/refusals.js";
 import { type CheckInput, defineRule, type Found, foundOfIssue } from "../findings/rule.js";
@@ -35,14 +35,14 @@ function check(input: CheckInput): readonly Found[] {
 interface Case {
   readonly host: Host;
   readonly route: Route;
-  readonly gateway: IPv4;
+  readonly gateway: Ip;
   readonly source: Source | null;
   /** The boot's error, or null if the route still exists. */
   readonly refusal: string | null;
 }
 
 function describe(input: CheckInput, { host, route, gateway, source, refusal }: Case): Found {
-  const cause = `Gateway \`${formatIPv4(gateway)}\` is not in any subnet of \`${host.id}\``;
+  const cause = `Gateway \`${formatIp(gateway)}\` is not in any subnet of \`${host.id}\``;
   const effect =
     refusal === null ? "will be lost at the next reboot or link flap" : "will be rejected at boot";
   return {
@@ -55,18 +55,18 @@ function describe(input: CheckInput, { host, route, gateway, source, refusal }: 
       refusal ?? "the route is active, but adding it again would fail with `Nexthop has invalid gateway`",
     ],
     shared: {
-      fault: `Gateway \`${formatIPv4(gateway)}\` is not in a connected subnet, so these routes ${effect}.`,
+      fault: `Gateway \`${formatIp(gateway)}\` is not in a connected subnet, so these routes ${effect}.`,
       cells: [routeText(route)],
     },
     wayOut: fix(input, host, gateway),
   };
 }
 
-function fix(input: CheckInput, host: Host, gateway: IPv4): string {
+function fix(input: CheckInput, host: Host, gateway: Ip): string {
   const snapshot = input.booted ?? input.snapshot;
-  const onlink = `Add \`onlink\` to the route via \`${formatIPv4(gateway)}\``;
+  const onlink = `Add \`onlink\` to the route via \`${formatIp(gateway)}\``;
   const [best] = alternatives(snapshot, host, gateway);
   if (best !== undefined)
-    return `${onlink}, or use a gateway in a connected subnet, such as \`${formatIPv4(best.address.ip)}\` (\`${best.host.id}\`).`;
+    return `${onlink}, or use a gateway in a connected subnet, such as \`${formatIp(best.address.ip)}\` (\`${best.host.id}\`).`;
   return `${onlink}, or give a router an address in a connected subnet and use that as the gateway.`;
 }

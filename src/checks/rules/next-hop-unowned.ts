@@ -1,5 +1,5 @@
 import { type Group, grouped } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { isFix } from "../facts/fixes.js";
@@ -34,7 +34,7 @@ function describe(input: CheckInput, routes: Group<GatewayRoute>): Found {
   const isAmongOthers = routes.some(({ host, link }) =>
     topology.neighboursOf(host, link).some((member) => member.host.id !== host.id),
   );
-  const gateway = formatIPv4(first.gateway);
+  const gateway = formatIp(first.gateway);
   return {
     severity: isAmongOthers ? "warning" : "note",
     parts: hosts.map((host) => `${host} ${gateway}`),

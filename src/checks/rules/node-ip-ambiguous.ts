@@ -1,4 +1,4 @@
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { few } from "#model/text/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { atLinkLeftDown } from "../facts/link-left-down.js";
@@ -32,7 +32,7 @@ export const nodeIpAmbiguous = defineRule({
 function checkMember(
   input: CheckInput,
   member: MemberView,
-  isSpecial: (ip: IPv4) => boolean,
+  isSpecial: (ip: Ip) => boolean,
 ): readonly Found[] {
   const { host, k3s } = member;
   if (k3s === null) return [];
@@ -40,7 +40,7 @@ function checkMember(
   if (k3s.nodeIp !== null) {
     const isOwn = candidates.placed.some(({ address }) => address.ip === k3s.nodeIp);
     if (isOwn || host.unmodelled.length > 0 || mayBeOfVpn(input, member, k3s.nodeIp)) return [];
-    const wanted = formatIPv4(k3s.nodeIp);
+    const wanted = formatIp(k3s.nodeIp);
     const found = notOwn(member, wanted, candidates);
     return [atLinkLeftDown(input, found, wanted)];
   }
@@ -82,5 +82,5 @@ function notOwn(member: MemberView, wanted: string, candidates: NodeCandidates):
 }
 
 function first({ placed: [placed] }: NodeCandidates): string {
-  return placed === undefined ? "ADDRESS" : formatIPv4(placed.address.ip);
+  return placed === undefined ? "ADDRESS" : formatIp(placed.address.ip);
 }

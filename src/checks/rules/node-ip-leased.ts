@@ -1,5 +1,5 @@
 import { isOfIpv4, k3sSettingOf } from "#model/index.js";
-import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, parseIPv4 } from "#model/ip/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { mayBeOfVpn, nodeCandidates } from "../facts/node-candidates.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -31,7 +31,7 @@ function checkMember(input: CheckInput, member: MemberView): readonly Found[] {
   return [
     {
       severity: isServer ? "warning" : "note",
-      message: `\`--${flag}\` on \`${host.id}\` is \`${formatIPv4(ip)}\`, but \`${lease.link}\` gets its address from a lease.`,
+      message: `\`--${flag}\` on \`${host.id}\` is \`${formatIp(ip)}\`, but \`${lease.link}\` gets its address from a lease.`,
       host: host.id,
       source: placeOfFlag(member, flag),
       evidence: ["no config file assigns or reserves this address"],

@@ -1,5 +1,5 @@
 import { grouped, type Host, type Neighbour } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import { compileHost, type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { isInUse } from "../facts/neighbour-state.js";
@@ -37,7 +37,7 @@ function checkMac(input: CheckInput, host: Host, entries: readonly Neighbour[]):
   const who = holder === undefined ? "an unknown host" : `\`${holder.link.name}\` on \`${holder.host.id}\``;
   const answerer = holder === undefined ? null : answererAt(holder, owned);
   const line = ({ ip }: Neighbour): string =>
-    `\`${formatIPv4(ip)}\` belongs to ${quoted(ownersOf(ip).map(({ id }) => id))}`;
+    `\`${formatIp(ip)}\` belongs to ${quoted(ownersOf(ip).map(({ id }) => id))}`;
   const evidence = [...fewLines(owned.map(line))];
   if (holder !== undefined && answerer === "program")
     evidence.push(

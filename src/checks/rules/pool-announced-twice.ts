@@ -1,5 +1,5 @@
 import { DISTRIBUTIONS, valuesOfFlag } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { type AddressPool, isSameObject, nameObject, namePool, shareAddresses } from "#model/pools/index.js";
 import { list } from "#model/text/index.js";
 import type { ClusterView } from "../facts/cluster-view.js";
@@ -100,7 +100,7 @@ function checkServiceLb(
   const taken = (input.balancers?.services ?? []).flatMap(({ object, assigned }) =>
     assigned
       .filter((ip) => own.has(ip))
-      .map((ip) => `Service \`${nameObject(object)}\` has the node address \`${formatIPv4(ip)}\``),
+      .map((ip) => `Service \`${nameObject(object)}\` has the node address \`${formatIp(ip)}\``),
   );
   return [
     {

@@ -1,4 +1,4 @@
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { type AddressPool, formatRanges, isInRange, shareAddresses } from "#model/pools/index.js";
 import { clustersOf } from "../facts/cluster-view.js";
 import { clustersOfPool, describePool, distinctPools } from "../facts/pool-facts.js";
@@ -25,7 +25,7 @@ function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
       .filter((range) => shareAddresses([range], pool.ranges))
       .map((range) => `the DHCP range \`${formatRanges([range])}\` of \`${host}\``),
   );
-  const uses = [...covered.map(([ip, user]) => `\`${formatIPv4(ip)}\`, ${user}`), ...leased];
+  const uses = [...covered.map(([ip, user]) => `\`${formatIp(ip)}\`, ${user}`), ...leased];
   if (uses.length === 0) return [];
   // Nodes may share their addresses on purpose if no other node answers for them: there is none, or nothing announces single addresses.
   const nodes = clustersOfPool(input, pool).flatMap(({ members }) => members);
@@ -51,7 +51,7 @@ function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
 }
 
 /** What each known address is used for. The later, more exact description counts. */
-function listUsers(input: CheckInput, pool: AddressPool): ReadonlyMap<IPv4, string> {
+function listUsers(input: CheckInput, pool: AddressPool): ReadonlyMap<Ip, string> {
   const { snapshot, configurations, balancers } = input;
   const assigned = new Set(balancers?.services.flatMap((service) => service.assigned));
   // kube-vip and kube-proxy's IPVS mode put the addresses of Services on the nodes.

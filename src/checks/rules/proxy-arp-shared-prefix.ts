@@ -1,5 +1,5 @@
 import type { Host } from "#model/index.js";
-import { contains, formatIPv4, prefix } from "#model/ip/index.js";
+import { contains, formatIp, prefix } from "#model/ip/index.js";
 import { type CompiledLink, compileHost, lookupRoute, topologyOf } from "#simulate/dataplane/index.js";
 import { addressesOf, allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
@@ -65,7 +65,7 @@ function describe(host: Host, link: CompiledLink, answers: readonly Answer[]): F
     evidence: fewLines(
       answers.map(
         ({ target, isContested }) =>
-          `\`${formatIPv4(target.address.ip)}\` (\`${target.host.id}\`)${isContested ? " is on the same segment: the first reply wins" : ""}`,
+          `\`${formatIp(target.address.ip)}\` (\`${target.host.id}\`)${isContested ? " is on the same segment: the first reply wins" : ""}`,
       ),
     ),
     wayOut: `Bridge the segments, or give each its own subnet and routes. Until then, keep proxy ARP enabled for \`${link.name}\` on \`${host.id}\`: hosts depend on it.`,

@@ -9,7 +9,7 @@ import {
   type Route,
   routeText,
 } from "#model/index.js";
-import { contains, formatIPv4, formatPrefix, type IPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { contains, formatIp, formatPrefix, type Ip, UNSPECIFIED } from "#model/ip/index.js";
 import { few } from "#model/text/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";
@@ -31,8 +31,8 @@ function check({ snapshot }: CheckInput): readonly Found[] {
   const targets = allAddresses(snapshot).flatMap(({ link, address: { ip } }) =>
     isClusterLink(link) || hidden.has(ip) ? [] : ip,
   );
-  const known = new Map<string, readonly IPv4[]>();
-  const targetsOf = ({ destination }: Route): readonly IPv4[] =>
+  const known = new Map<string, readonly Ip[]>();
+  const targetsOf = ({ destination }: Route): readonly Ip[] =>
     cached(known, formatPrefix(destination), () => targets.filter((ip) => contains(destination, ip)));
   return [...snapshot.hosts.values()].flatMap((host) => {
     // A route for one address is deliberate, as when a CNI encrypts the traffic between nodes.
@@ -59,23 +59,23 @@ function isOfVpn({ link }: Pick<Route, "link">): boolean {
   return hasRole(link, "vpn", "mesh-vpn");
 }
 
-function isOnLan({ addresses }: Host, ip: IPv4): boolean {
+function isOnLan({ addresses }: Host, ip: Ip): boolean {
   return addresses.some((own) => !isOfPods(own) && !isOfVpn(own) && contains(networkOf(own), ip));
 }
 
-function routeTo(host: Host, destination: IPv4): Route | null {
+function routeTo(host: Host, destination: Ip): Route | null {
   const key = { source: UNSPECIFIED, destination, incoming: null, outgoing: null };
   const found = lookupRoute(compileHost(host), key);
   return found.kind === "found" ? found.route : null;
 }
 
-function describe({ id }: Host, route: Route, captured: readonly IPv4[]): Found {
+function describe({ id }: Host, route: Route, captured: readonly Ip[]): Found {
   const isPods = isOfPods(route);
   return {
     // The other end of a VPN may send the traffic back to the LAN.
     severity: isPods ? "error" : "warning",
     subject: `${id} ${routeText(route)}`,
-    message: `\`${id}\` sends traffic for ${few(captured.map(formatIPv4))} into ${isPods ? "the pod network" : "a VPN"} on \`${route.link}\` instead of the LAN.`,
+    message: `\`${id}\` sends traffic for ${few(captured.map(formatIp))} into ${isPods ? "the pod network" : "a VPN"} on \`${route.link}\` instead of the LAN.`,
     host: id,
     source: route.source,
     evidence: [`the best route is \`${routeText(route)}\``],

@@ -1,5 +1,5 @@
 import { destinationText, type Group, groupBy, type Host, isClusterLink, type Route } from "#model/index.js";
-import { formatIPv4, formatPrefix, UNSPECIFIED } from "#model/ip/index.js";
+import { formatIp, formatPrefix, UNSPECIFIED } from "#model/ip/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";
 import { allAddresses, type PlacedAddress } from "../facts/topology.js";
@@ -49,7 +49,7 @@ function describe(input: CheckInput, host: Host, route: Route, covered: Group<Pl
   const [first] = covered;
   const who =
     covered.length === 1
-      ? `\`${formatIPv4(first.address.ip)}\` (\`${first.host.id}\`)`
+      ? `\`${formatIp(first.address.ip)}\` (\`${first.host.id}\`)`
       : `${covered.length} addresses of ${owners.size === 1 ? `\`${first.host.id}\`` : `${owners.size} hosts`}`;
   const isWritten = isConfigured(input, host, route);
   return {
@@ -60,7 +60,7 @@ function describe(input: CheckInput, host: Host, route: Route, covered: Group<Pl
     source: route.source,
     evidence: [
       isWritten ? "the route is in the host's config files" : `protocol \`${route.protocol}\``,
-      ...fewLines(covered.map((one) => `\`${formatIPv4(one.address.ip)}\` belongs to \`${one.host.id}\``)),
+      ...fewLines(covered.map((one) => `\`${formatIp(one.address.ip)}\` belongs to \`${one.host.id}\``)),
     ],
     wayOut: isWritten
       ? "If this is not intended, narrow the route or add a more specific route to the host."

@@ -3,8 +3,8 @@ import {
   broadcastOf,
   compareIps,
   contains,
-  formatIPv4,
-  type IPv4,
+  formatIp,
+  type Ip,
   offsetIp,
   parseIPv4,
   prefix,
@@ -83,7 +83,7 @@ function adviseVip(
     ]),
   );
   const ranges = [...configurations.values()].flatMap(({ dhcpRanges }) => dhcpRanges);
-  const isFree = (ip: IPv4): boolean =>
+  const isFree = (ip: Ip): boolean =>
     !taken.has(ip) &&
     !ranges.some(({ first, last }) => first <= ip && ip <= last) &&
     own.every((one) => contains(prefix(one.ip, one.length), ip) && ip !== broadcastOf(one.ip, one.length));
@@ -94,6 +94,6 @@ function adviseVip(
       .at(-1) ?? UNSPECIFIED;
   const ip = Array.from({ length: MAX_DISTANCE }, (_, index) => offsetIp(last, index + 1)).find(isFree);
   if (ip === undefined) return [];
-  const words = `Give the control plane a virtual IP: put \`changes: [{ cluster: ${name}, vip: ${formatIPv4(ip)} }]\` in a change file and run \`pointsman plan --change FILE\`. No known host has that address, but check that it is unused.`;
+  const words = `Give the control plane a virtual IP: put \`changes: [{ cluster: ${name}, vip: ${formatIp(ip)} }]\` in a change file and run \`pointsman plan --change FILE\`. No known host has that address, but check that it is unused.`;
   return [{ words, steps: [], virtualAddress: { cluster: name, ip } }];
 }

@@ -1,5 +1,5 @@
 import { opaqueSetting, statedIpv6 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { clustersOf, type MemberView } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -30,7 +30,7 @@ function checkMember(
   const configuration = input.configurations.get(host.id);
   if (k3s === null || configuration === undefined) return [];
   const ipv6 = statedIpv6(configuration).map(({ ip }) => ip);
-  const own = [...host.addresses.map(({ ip }) => formatIPv4(ip)), ...ipv6];
+  const own = [...host.addresses.map(({ ip }) => formatIp(ip)), ...ipv6];
   // Without a static address, or with a lease, the files do not say which IPv6 addresses a host has.
   const isIpv6Known =
     ipv6.length > 0 && !configuration.dynamicLinks.some(({ protocol }) => LEASED.test(protocol));

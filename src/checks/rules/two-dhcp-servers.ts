@@ -1,5 +1,5 @@
 import type { DhcpRange, Host } from "#model/index.js";
-import { contains, formatIPv4, prefix } from "#model/ip/index.js";
+import { contains, formatIp, prefix } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { addressesOf } from "../facts/topology.js";
@@ -48,14 +48,13 @@ function describe(served: readonly Served[]): readonly Found[] {
   return [
     {
       severity: "warning",
-      subject: formatIPv4(last.range.first),
+      subject: formatIp(last.range.first),
       message: `${quotedAnd(servers)} run DHCP servers on the same segment: ${overlaps ? "an address can be leased twice, and " : ""}clients use the gateway of whichever replies first.`,
       host: last.host.id,
       source: last.range.source,
       evidence: fewLines(
         served.map(
-          ({ host, range }) =>
-            `\`${host.id}\`: \`${formatIPv4(range.first)}\` to \`${formatIPv4(range.last)}\``,
+          ({ host, range }) => `\`${host.id}\`: \`${formatIp(range.first)}\` to \`${formatIp(range.last)}\``,
         ),
       ),
       wayOut:

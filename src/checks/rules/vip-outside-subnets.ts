@@ -1,5 +1,5 @@
 import { type Host, isDescribedByFacts, networkOf, type Route } from "#model/index.js";
-import { contains, formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { contains, formatIp, type Ip } from "#model/ip/index.js";
 import { type ClusterView, clustersOf, endpointOf } from "../facts/cluster-view.js";
 import { findStranded } from "../facts/pool-facts.js";
 import { allAddresses } from "../facts/topology.js";
@@ -26,7 +26,7 @@ function checkCluster(input: CheckInput, { name, vip, members, source }: Cluster
     [content["bgp_enable"], content["vip_routingtable"]].includes("true"),
   );
   if (isOfProxy || isRouted) return [];
-  const address = formatIPv4(vip);
+  const address = formatIp(vip);
   const isNear = (host: Host | undefined): boolean =>
     host?.addresses.some((own) => contains(networkOf(own), vip)) === true;
   const isOfServers =
@@ -56,7 +56,7 @@ function checkCluster(input: CheckInput, { name, vip, members, source }: Cluster
 }
 
 /** Whether a server's router has a route to an address, or may have one. */
-function isRoutedOn({ snapshot }: CheckInput, server: Host, ip: IPv4): boolean {
+function isRoutedOn({ snapshot }: CheckInput, server: Host, ip: Ip): boolean {
   const leads = ({ type, destination }: Route): boolean => type === "unicast" && contains(destination, ip);
   return server.routes.filter(leads).some(({ gateway }) => {
     const router = allAddresses(snapshot).find(({ address }) => address.ip === gateway)?.host;

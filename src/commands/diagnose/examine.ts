@@ -27,7 +27,7 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import { formatIPv4, parseMac } from "#model/ip/index.js";
+import { formatIp, parseMac } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import { chooseArpQuestions } from "#monitor/diagnose/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -114,7 +114,7 @@ async function askArp(sessionOf: SessionOf, network: Network): Promise<ArpAnswer
     const [{ observer }] = questions;
     const programs = await askArpPrograms(sessionOf, observer);
     const received = await inParallel(questions, 1, async ({ ip }) => {
-      const [answer] = await askVirtualAddress(sessionOf, formatIPv4(ip), [observer]);
+      const [answer] = await askVirtualAddress(sessionOf, formatIp(ip), [observer]);
       return answer?.kind === "heard"
         ? [{ observer, ip, macs: answer.macs.flatMap((mac) => parseMac(mac) ?? []) }]
         : [];

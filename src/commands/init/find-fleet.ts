@@ -17,7 +17,7 @@ import {
 } from "#hosts/discover/index.js";
 import { inParallel, measureCells } from "#hosts/probe/index.js";
 import type { HostId, NoSession } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import type { InitLogins } from "./logins.js";
 import { askMachine, inspect, type Machine, withPins } from "./machine.js";
 import { say } from "./messages.js";
@@ -166,7 +166,7 @@ class Search {
     const like = this.machines[0]?.destination;
     if (asked.length === 0 || like === undefined) return new Map();
     const addresses = asked.map((one) => one.addresses.map(({ ip }) => ip));
-    note(say.asking(addresses.flatMap((ips) => ips.slice(0, 1).map(formatIPv4))));
+    note(say.asking(addresses.flatMap((ips) => ips.slice(0, 1).map(formatIp))));
     const before = this.machines.length;
     const reasons = await this.enter(
       await inParallel(addresses, AT_ONCE, (ips) => logins.waysTo([], ips, like)),
@@ -184,7 +184,7 @@ class Search {
     const cells = machines.flatMap((machine) =>
       addressesToAsk(machine, known).map((ip) => ({
         from: machine.key,
-        to: formatIPv4(ip),
+        to: formatIp(ip),
         expected: "any" as const,
       })),
     );
@@ -211,7 +211,7 @@ function nameAll(
   );
   const hosts = machines.map((machine) => ({ ...machine, macs: realMacs(machine.state, machine.survey) }));
   const nodes = machines.flatMap(({ survey }) => survey.kubernetes.nodes);
-  const nodeNameOf = (ips: readonly IPv4[]): readonly string[] =>
+  const nodeNameOf = (ips: readonly Ip[]): readonly string[] =>
     nodes.flatMap(({ name, addresses }) => (addresses.some((ip) => ips.includes(ip)) ? [name] : []));
   const ids = chooseNames(
     [

@@ -5,7 +5,7 @@ import { destinationLike, type SshDestination } from "#hosts/discover/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { askHostName, openSshReach, type Reach } from "#hosts/transport/index.js";
 import { type Failure, type HostId, hostId, type Result } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 
 /** Connections to hosts that are not yet in a fleet file. Each destination keeps a single session until `close`. */
 export interface InitLogins {
@@ -19,13 +19,13 @@ export interface InitLogins {
    */
   readonly waysTo: (
     names: readonly string[],
-    addresses: readonly IPv4[],
+    addresses: readonly Ip[],
     like: SshDestination,
   ) => Promise<readonly SshDestination[]>;
   /** The destination to write in the fleet file; null in a lab and for this machine, which need none. */
   readonly sshOf: (destination: SshDestination) => string | null;
   /** Whether an address belongs to this machine. */
-  readonly isHere: (ip: IPv4) => boolean;
+  readonly isHere: (ip: Ip) => boolean;
   readonly close: () => Promise<void>;
 }
 
@@ -65,7 +65,7 @@ function sshLogins({ configFile, acceptsNewHostKeys }: Extract<CollectReach, { k
   const own = new Set(
     Object.values(networkInterfaces()).flatMap((list) => list?.map(({ address }) => address)),
   );
-  const isHere = (ip: IPv4): boolean => own.has(formatIPv4(ip));
+  const isHere = (ip: Ip): boolean => own.has(formatIp(ip));
   return {
     sessionOf: (host) => all.open(host, "probe"),
     isHere,
@@ -77,7 +77,7 @@ function sshLogins({ configFile, acceptsNewHostKeys }: Extract<CollectReach, { k
       return id;
     },
     waysTo: async (names, addresses, like) => {
-      const texts = addresses.map(formatIPv4);
+      const texts = addresses.map(formatIp);
       const leading: string[] = [];
       for (const name of names) if (await leadsTo(name, texts, configFile)) leading.push(name);
       const ways = [...leading.slice(0, 1), ...texts.slice(0, 1)].map((host) => destinationLike(like, host));

@@ -1,6 +1,6 @@
 import { type FoundFleet, type OpenFleetFile, parseDestination } from "#hosts/discover/index.js";
 import type { LoginFailure } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { SearchResult } from "./find-fleet.js";
 import { say } from "./messages.js";
 
@@ -24,7 +24,7 @@ export function setSilentHostsAside(
     .map(({ name, ssh }) => {
       const seen = found.devices.find(({ id }) => id === name)?.addresses ?? [];
       const login = reasons.find((one) => one.name === (ssh ?? name))?.login;
-      return explain({ name, ssh: ssh ?? name, login, seenAt: seen.map(({ ip }) => formatIPv4(ip)) });
+      return explain({ name, ssh: ssh ?? name, login, seenAt: seen.map(({ ip }) => formatIp(ip)) });
     });
   const hints = [...told.map(({ line }) => line), ...new Set(told.flatMap(({ next }) => next))];
   return { fleet: { ...found, devices }, hints };

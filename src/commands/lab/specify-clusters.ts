@@ -22,7 +22,7 @@ import {
   roleOf,
   type Snapshot,
 } from "#model/index.js";
-import { covers, formatIPv4, formatPrefix, type Prefix } from "#model/ip/index.js";
+import { covers, formatIp, formatPrefix, type Prefix } from "#model/ip/index.js";
 import { assignLeases } from "#simulate/boot/index.js";
 import type { FleetNetwork } from "./fleet-network.js";
 
@@ -119,7 +119,7 @@ function findUplink(host: Host): Pick<LabNode, "address" | "hasDefaultRoute" | "
   const address = usable.find(({ link }) => link === route?.link) ?? usable[0];
   const link = address && linkOf(host, address.link);
   if (!address || !link) return null;
-  return { address: formatIPv4(address.ip), hasDefaultRoute: link.name === route?.link, mtu: link.mtu };
+  return { address: formatIp(address.ip), hasDefaultRoute: link.name === route?.link, mtu: link.mtu };
 }
 
 function hasRoute({ routes }: Host, subnet: Prefix, { podCidr }: Cluster): boolean {

@@ -7,7 +7,7 @@ import {
   rootKindOf,
 } from "#hosts/lab/index.js";
 import { err, type Fleet, type FleetHost, type Host, hasNoLogin, ok, type Result } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { type FleetNetwork, platformHostOf } from "./fleet-network.js";
 import { reachAddress, specifyLinks, specifyNamespace } from "./specify.js";
 import { specifySegments } from "./specify-segments.js";
@@ -57,7 +57,7 @@ async function bootedHost(given: FleetNetwork, fleetHost: FleetHost, state: Host
     init: null,
     files: platformFiles(platformHostOf(given, fleetHost)),
     address: reachAddress(state),
-    keyAddresses: state.addresses.flatMap(({ ip, scope }) => (scope === "global" ? [formatIPv4(ip)] : [])),
+    keyAddresses: state.addresses.flatMap(({ ip, scope }) => (scope === "global" ? [formatIp(ip)] : [])),
     sshNames: sshName(fleetHost),
   };
 }

@@ -11,7 +11,7 @@ import {
   type Snapshot,
   sha256Of,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { isHardware, operationsToReach } from "#simulate/boot/index.js";
 import { specifySegments } from "./specify-segments.js";
 
@@ -69,5 +69,5 @@ export function reachAddress(host: Host): string | null {
   const found = host.addresses.find(
     ({ link, scope, isSecondary }) => names.has(link) && scope === "global" && !isSecondary,
   );
-  return found === undefined ? null : formatIPv4(found.ip);
+  return found === undefined ? null : formatIp(found.ip);
 }

@@ -9,7 +9,7 @@ import {
   ownersOf,
   type Result,
 } from "#model/index.js";
-import { contains, formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { contains, formatIp, type Ip, parseIPv4 } from "#model/ip/index.js";
 import type { FlowDestination, MatrixHosts } from "#output/results/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import {
@@ -44,7 +44,7 @@ export interface MatrixRequest extends AskedPackets {
 
 /** Evaluates the flows from every host to every address owned in the network, and to each requested one. */
 export function matrix(request: MatrixRequest): Result<Matrix, Failure> {
-  const extra: IPv4[] = [];
+  const extra: Ip[] = [];
   for (const text of request.to ?? []) {
     const address = parseIPv4(text);
     if (address === null) return err(say.notAnAddress(text));
@@ -67,7 +67,7 @@ export function matrix(request: MatrixRequest): Result<Matrix, Failure> {
 
 function* evaluateAll(
   network: Network,
-  targets: readonly IPv4[],
+  targets: readonly Ip[],
   packets: Pick<FlowKey, "size" | "port">,
   { isBrief = false }: MatrixRequest,
 ): Generator<FlowResult, void> {
@@ -82,10 +82,7 @@ function* evaluateAll(
 }
 
 /** Returns each address's owners and its role in the fleet's clusters. */
-function describeTargets(
-  { snapshot, fleet }: Network,
-  addresses: readonly IPv4[],
-): readonly FlowDestination[] {
+function describeTargets({ snapshot, fleet }: Network, addresses: readonly Ip[]): readonly FlowDestination[] {
   const clusters = fleet?.clusters ?? [];
   const nodes = new Set(
     clusters.flatMap(({ servers, agents }) => [...servers, ...agents].map(({ host }) => host)),
@@ -94,11 +91,11 @@ function describeTargets(
   return addresses.map((address) => {
     const owners = ownersByAddress.get(address) ?? [];
     const kind = kindInCluster(address, clusters) ?? kindByOwners(owners, nodes);
-    return { address: formatIPv4(address), kind, owners };
+    return { address: formatIp(address), kind, owners };
   });
 }
 
-function kindInCluster(address: IPv4, clusters: readonly Cluster[]): FlowDestination["kind"] | null {
+function kindInCluster(address: Ip, clusters: readonly Cluster[]): FlowDestination["kind"] | null {
   if (clusters.some(({ vip }) => vip === address)) return "vip";
   if (clusters.some(({ serviceCidr }) => contains(serviceCidr, address))) return "service";
   return clusters.some(({ podCidr }) => contains(podCidr, address)) ? "pod-network" : null;

@@ -1,6 +1,6 @@
 import type { LabSpecification, ProxyMode } from "#hosts/lab/index.js";
 import { DISTRIBUTIONS, type Fleet, type Host, ownedPart, type Snapshot, sysctlValue } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { specifyNamespace } from "../lab/specify.js";
 
 /** It sorts first, so that each of the host's own files wins. */
@@ -56,5 +56,5 @@ export function findUncopiedAddresses(
     .flatMap((node) =>
       ownedPart(node).addresses.filter(({ link }) => link !== "cni0" || !running.has(node.id)),
     );
-  return [...new Set(addresses.map(({ ip }) => formatIPv4(ip)))];
+  return [...new Set(addresses.map(({ ip }) => formatIp(ip)))];
 }

@@ -26,7 +26,7 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip, parseIPv4 } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findDrivers } from "../lab/find-drivers.js";
 import { asResult } from "../lab/lab.js";
@@ -208,13 +208,13 @@ function chooseFlows({ plan, states, changes }: ReadyPlan): readonly WatchedFlow
   const flows = [...before.hosts.keys()].flatMap((from) =>
     kept
       .filter(({ owner, to }) => owner !== from && works(from, to))
-      .map(({ owner, to }): WatchedFlow => ({ from, to: formatIPv4(to), owner })),
+      .map(({ owner, to }): WatchedFlow => ({ from, to: formatIp(to), owner })),
   );
   const weight = ({ from, owner }: WatchedFlow): number => Number(isMoving(from)) + Number(isMoving(owner));
   return flows.toSorted((one, other) => weight(other) - weight(one)).slice(0, MAX_FLOWS);
 }
 
-function keptAddresses(host: Host, after: Snapshot): readonly IPv4[] {
+function keptAddresses(host: Host, after: Snapshot): readonly Ip[] {
   const later = new Set(after.hosts.get(host.id)?.addresses.map(({ ip }) => ip));
   return reachableAddresses([host])
     .flatMap((text) => parseIPv4(text) ?? [])
@@ -224,14 +224,14 @@ function keptAddresses(host: Host, after: Snapshot): readonly IPv4[] {
 /** Whether the model predicts that a pair works both before and after the change. Other pairs have nothing to lose. */
 function workingAt(
   states: readonly Snapshot[],
-  targets: readonly { readonly to: IPv4 }[],
-): (from: HostId, to: IPv4) => boolean {
+  targets: readonly { readonly to: Ip }[],
+): (from: HostId, to: Ip) => boolean {
   const delivered = states.map((state) => {
     const pairs = [...state.hosts.keys()].flatMap((from) => targets.map(({ to }) => ({ from, to })));
     const cells = expectCells(state, pairs).filter(({ expected }) => expected === "delivered");
     return new Set(cells.map(({ from, to }) => `${from} ${to}`));
   });
-  return (from, to) => delivered.every((pairs) => pairs.has(`${from} ${formatIPv4(to)}`));
+  return (from, to) => delivered.every((pairs) => pairs.has(`${from} ${formatIp(to)}`));
 }
 
 function victimsOf({ plan, phases, states }: ReadyPlan): readonly Victim[] {

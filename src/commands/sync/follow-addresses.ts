@@ -3,8 +3,8 @@ import { destinationLike, isAddress, parseDestination } from "#hosts/discover/in
 import { findKnownKeys } from "#hosts/transport/index.js";
 import { type Fleet, type HostId, hasNoLogin } from "#model/index.js";
 import {
-  formatIPv4,
   formatIPv6Network,
+  formatIp,
   formatPrefix,
   parseIPv6,
   parseIPv6Cidr,
@@ -52,7 +52,7 @@ function addressesAt(read: ReadPlan, id: HostId, end: RunEnd): readonly HeldAddr
   const reachable = reachableAddresses([host]);
   const proved = [
     ...host.addresses
-      .map(({ ip, link }) => ({ address: formatIPv4(ip), link }))
+      .map(({ ip, link }) => ({ address: formatIp(ip), link }))
       .filter(({ address }) => reachable.includes(address)),
     ...(read.plan.ipv6?.find((each) => each.host === id)?.[end] ?? []).filter(
       (each) => each.kind === "address",

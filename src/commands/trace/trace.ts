@@ -10,7 +10,7 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import { formatIPv4, type IPv4, isLoopbackIPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip, isLoopbackIp, parseIPv4 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import {
   buildSnapshotWorld,
@@ -74,7 +74,7 @@ export function trace(request: TraceRequest): Result<Trace, Failure> {
 /** The packet reaches a segment on which no host of the fleet answers for its address. */
 function findExit(
   { hosts }: Snapshot,
-  address: IPv4,
+  address: Ip,
   { hops, verdicts, routing }: FlowResult,
 ): TraceExit | null {
   const isOwned = [...hosts.values()].some((host) => host.addresses.some(({ ip }) => ip === address));
@@ -92,7 +92,7 @@ const POD_OF = "pod@";
 
 interface Sender {
   readonly host: HostId;
-  readonly pod?: IPv4;
+  readonly pod?: Ip;
 }
 
 function findSender(snapshot: Snapshot, world: World, name: string): Result<Sender, Failure> {
@@ -126,7 +126,7 @@ function findPod(snapshot: Snapshot, world: World, name: string): Result<Require
 }
 
 interface Target {
-  readonly address: IPv4;
+  readonly address: Ip;
   readonly target: Trace["target"];
 }
 
@@ -144,9 +144,9 @@ function findTarget(snapshot: Snapshot, world: World, name: string): Result<Targ
 
 /** The first global address, which other hosts have in their tables and DNS servers. */
 function addressOf(host: Host): Result<Target, Failure> {
-  const own = host.addresses.filter((address) => !isLoopbackIPv4(address.ip));
+  const own = host.addresses.filter((address) => !isLoopbackIp(address.ip));
   const chosen = own.find((address) => address.scope === "global") ?? own[0];
   if (chosen === undefined) return err(say.noAddress(host.id));
-  const others = own.filter((address) => address.ip !== chosen.ip).map((address) => formatIPv4(address.ip));
+  const others = own.filter((address) => address.ip !== chosen.ip).map((address) => formatIp(address.ip));
   return ok({ address: chosen.ip, target: { host: host.id, others } });
 }

@@ -1,5 +1,5 @@
 import { errorMessage, type Fleet, type HostId, loginsOf } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import {
   type Baseline,
   type BaselinePair,
@@ -200,7 +200,7 @@ export class BaselineKeeper {
 /** Drops anything that was removed from the fleet file. */
 function withinFleet(baseline: Baseline, fleet: Fleet): Baseline {
   const logins = new Set(loginsOf(fleet));
-  const virtual = fleet.clusters.flatMap(({ vip }) => (vip === null ? [] : [formatIPv4(vip)]));
+  const virtual = fleet.clusters.flatMap(({ vip }) => (vip === null ? [] : [formatIp(vip)]));
   const targets = new Set([...fleet.hosts.map(({ id }) => id), ...virtual]);
   return {
     ...baseline,

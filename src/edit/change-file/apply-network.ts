@@ -3,10 +3,10 @@ import { type HostId, isDefaultRoute, type LinkName, linkOf, topLinkOf } from "#
 import {
   broadcastOf,
   contains,
-  formatIPv4,
+  formatIp,
   formatPrefix,
   hostPart,
-  type IPv4,
+  type Ip,
   offsetIp,
   type Prefix,
   prefix,
@@ -53,20 +53,20 @@ export function applyNetwork(granting: Granting, request: Request): void {
 }
 
 /** A smaller network keeps as many bits of the host number as it has room for. */
-function numberIn(network: Prefix, { ip, length }: AimedAddress): IPv4 {
+function numberIn(network: Prefix, { ip, length }: AimedAddress): Ip {
   return offsetIp(network.address, hostPart(ip, Math.max(length, network.length)));
 }
 
 function claim(
   { issues }: Granting,
-  owners: Map<IPv4, HostId>,
-  { network, source, ip, host }: Request & { readonly ip: IPv4; readonly host: HostId },
+  owners: Map<Ip, HostId>,
+  { network, source, ip, host }: Request & { readonly ip: Ip; readonly host: HostId },
 ): void {
   const isReserved =
     network.length < 31 && (ip === network.address || ip === broadcastOf(ip, network.length));
-  if (owners.get(ip) === host) issues.push(linkMistake.hasNumber(source, host, formatIPv4(ip)));
+  if (owners.get(ip) === host) issues.push(linkMistake.hasNumber(source, host, formatIp(ip)));
   else if (isReserved || owners.has(ip))
-    issues.push(linkMistake.unusableNumber(source, host, formatIPv4(ip), owners.get(ip) ?? null));
+    issues.push(linkMistake.unusableNumber(source, host, formatIp(ip), owners.get(ip) ?? null));
   owners.set(ip, host);
 }
 

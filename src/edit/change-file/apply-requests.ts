@@ -1,6 +1,6 @@
 import type { Wish } from "#formats/change/index.js";
 import type { Source } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { useNic } from "./apply-links.js";
 import { applyMtu } from "./apply-mtu.js";
 import { applyNetwork } from "./apply-network.js";
@@ -69,7 +69,7 @@ function setLength(granting: Granting, aim: HostAim, length: number, source: Sou
     return;
   }
   for (const { ip, link } of candidates) {
-    const what = `the prefix length of \`${formatIPv4(ip)}\` on \`${link}\``;
+    const what = `the prefix length of \`${formatIp(ip)}\` on \`${link}\``;
     settle(granting, aim, { what, value: String(length), source });
   }
   aim.addresses = aim.addresses.map((each) => (candidates.includes(each) ? { ...each, length } : each));
@@ -106,5 +106,5 @@ function removeAddress(
   );
   aim.addresses = aim.addresses.filter((each) => !removed.includes(each));
   if (removed.length === 0)
-    granting.notes.push(note.nothingToRemove(aim.host.id, `address \`${formatIPv4(ip)}\``));
+    granting.notes.push(note.nothingToRemove(aim.host.id, `address \`${formatIp(ip)}\``));
 }

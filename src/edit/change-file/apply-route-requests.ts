@@ -1,7 +1,7 @@
 import type { NewRoute, Wish } from "#formats/change/index.js";
 import { type EditedRoute, formatRoute } from "#formats/editing/index.js";
 import { type LinkName, linkOf, type RouteKey, type Source, vrfOf } from "#model/index.js";
-import { formatIPv4, formatPrefix, type IPv4, samePrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Ip, samePrefix } from "#model/ip/index.js";
 import { type Granting, settle } from "./granting.js";
 import { type AimedDefault, type HostAim, isInSubnet } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
@@ -14,7 +14,7 @@ export function setGateway(
   request: Extract<Wish, { kind: "gateway" }>,
 ): void {
   const { gateway, isOnlink, source } = request;
-  const text = gateway === null ? "none" : formatIPv4(gateway);
+  const text = gateway === null ? "none" : formatIp(gateway);
   if (isItself(granting, aim, gateway, source) || isFarDevice(granting, aim, request)) return;
   settle(granting, aim, { what: "the gateway", value: `${text} ${isOnlink}`, source });
   const links = linksInScope(granting, aim);
@@ -45,12 +45,12 @@ export function setGateway(
 function isItself(
   { aims, issues, notes }: Granting,
   aim: HostAim,
-  gateway: IPv4 | null,
+  gateway: Ip | null,
   source: Source,
 ): boolean {
   const own = [...aim.addresses, ...aim.booted.addresses];
   if (gateway === null || !own.some(({ ip }) => ip === gateway)) return false;
-  const text = formatIPv4(gateway);
+  const text = formatIp(gateway);
   if (aims.length > 1) notes.push(note.isGateway(aim.host.id, text));
   else issues.push(mistake.ownGateway(source, aim.host.id, text));
   return true;
@@ -60,11 +60,11 @@ function isItself(
 function isFarDevice(
   { aims, notes }: Granting,
   { host, addresses }: HostAim,
-  { gateway, isOnlink }: { readonly gateway: IPv4 | null; readonly isOnlink: boolean | null },
+  { gateway, isOnlink }: { readonly gateway: Ip | null; readonly isOnlink: boolean | null },
 ): boolean {
   if (host.device === undefined || aims.length === 1 || gateway === null || isOnlink) return false;
   if (addresses.some((own) => isInSubnet(own, gateway))) return false;
-  notes.push(`${host.id}: skipped, because ${formatIPv4(gateway)} is in none of this device's subnets.`);
+  notes.push(`${host.id}: skipped, because ${formatIp(gateway)} is in none of this device's subnets.`);
   return true;
 }
 
@@ -134,7 +134,7 @@ function removeDefault(granting: Granting, aim: HostAim, key: RouteKey, source: 
 }
 
 function defaultText({ gateway, link }: AimedDefault): string {
-  return `default via ${gateway === null ? "" : formatIPv4(gateway)} dev ${link}`;
+  return `default via ${gateway === null ? "" : formatIp(gateway)} dev ${link}`;
 }
 
 function matches(route: EditedRoute, key: RouteKey): boolean {

@@ -15,7 +15,7 @@ import {
   roleOf,
   type Source,
 } from "#model/index.js";
-import { formatIPv4, parseIPv4, samePrefix } from "#model/ip/index.js";
+import { formatIp, parseIPv4, samePrefix } from "#model/ip/index.js";
 import { useNic } from "./apply-links.js";
 import { type Granting, settle } from "./granting.js";
 import { aimedText, type HostAim, isInSubnet, leasesOfAim } from "./host-aim.js";
@@ -48,7 +48,7 @@ function uses({ host }: HostAim, format: ConfigFormat): boolean {
 function findDnsObstacle(aim: HostAim, { servers, source }: Request<"dns">) {
   const lease = leasesOfAim(aim).find(({ protocol }) => protocol === "dhcp");
   if (uses(aim, "ifupdown") && lease !== undefined) return say.dhclient(lease.link, lease.source);
-  const own = aim.addresses.map(({ ip }) => formatIPv4(ip)).find((ip) => servers?.includes(ip));
+  const own = aim.addresses.map(({ ip }) => formatIp(ip)).find((ip) => servers?.includes(ip));
   return uses(aim, "uci") && own !== undefined ? say.ownForwarder(own, source) : null;
 }
 
@@ -169,7 +169,7 @@ function keepLease(granting: Granting, aim: HostAim, address: Address, source: S
   const own = servers.filter((server) => !/^127\.|^::1$|%/.test(server) && waysTo(aim, server)[0] === link);
   const dns = { servers: own, search: search.length > 0 ? search : null };
   if (own.length > 0) aim.dns.unshift({ ...dns, scope: "lease", links: [{ ...dns, link, usesLease: null }] });
-  granting.caveats.push(say.keepFree(aim.host.id, formatIPv4(ip)));
+  granting.caveats.push(say.keepFree(aim.host.id, formatIp(ip)));
 }
 
 /** Without the host routes that networkd adds for the gateway and for DNS and NTP servers: other routes cover those. */
@@ -209,5 +209,5 @@ function startDhcp(granting: Granting, aim: HostAim, source: Source): void {
   aim.defaults = aim.defaults.map((way) => (way.link === link ? { ...way, gateway: null } : way));
   const none = { servers: [], search: [] };
   aim.dns.unshift({ ...none, scope: "lease", links: [{ ...none, link, usesLease: true }] });
-  granting.caveats.push(...old.map(({ ip }) => say.mayMove(aim.host.id, formatIPv4(ip))));
+  granting.caveats.push(...old.map(({ ip }) => say.mayMove(aim.host.id, formatIp(ip))));
 }

@@ -12,7 +12,7 @@ import {
   overlayTree,
   sysctlValue,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { dnsStatements, filesOfEntry, namesServers } from "#plan/review/index.js";
 import { moveDnsServers, writeDns } from "./edit-dns.js";
 import { type EditedTexts, refuseEncoding } from "./edit-hosts.js";
@@ -63,7 +63,7 @@ export function editSettings(
 function findMoves(aims: readonly HostAim[]): ReadonlyMap<string, string> {
   const gone = givenUp(aims);
   const moves = aims.flatMap(({ addresses }) =>
-    addresses.flatMap(({ ip, was }) => (was === null ? [] : [[formatIPv4(was.ip), formatIPv4(ip)] as const])),
+    addresses.flatMap(({ ip, was }) => (was === null ? [] : [[formatIp(was.ip), formatIp(ip)] as const])),
   );
   return new Map(moves.filter(([from]) => gone.has(from)));
 }

@@ -8,7 +8,7 @@ import {
   namesOfFlag,
 } from "#formats/editing/index.js";
 import { isSameValue, type LinkName, linkOf, linksBelow } from "#model/index.js";
-import { type Cidr, formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { type Cidr, formatIp, parseIPv4 } from "#model/ip/index.js";
 import type { HostEdits } from "./edit-hosts.js";
 import type { AimedAddress, AimedDefault, HostAim } from "./host-aim.js";
 
@@ -95,7 +95,7 @@ function flagEdits({
   const edit = (subject: FlagEdit["subject"], to: string | null): readonly Edit[] =>
     to === null ? [] : [{ subject, link: null, from: flags[subject] ?? null, to }];
   return [
-    ...edit("node-ip", nodeIp === null ? null : formatIPv4(nodeIp)),
+    ...edit("node-ip", nodeIp === null ? null : formatIp(nodeIp)),
     ...edit("flannel-backend", backend),
     ...edit("flannel-iface", flannelLink),
     ...edit("tls-san", newSan),
@@ -110,9 +110,9 @@ function addressFlagEdits({ configuration, moved }: HostAim): readonly Edit[] {
     return names.flatMap((from) => {
       const ip = parseIPv4(from);
       const to = ip === null ? undefined : moved.get(ip);
-      return to === undefined || names.includes(formatIPv4(to))
+      return to === undefined || names.includes(formatIp(to))
         ? []
-        : [{ subject, link: null, from, to: formatIPv4(to) }];
+        : [{ subject, link: null, from, to: formatIp(to) }];
     });
   });
 }

@@ -8,7 +8,7 @@ import {
   type Snapshot,
   type Source,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { applyLinks } from "./apply-links.js";
 import { applyRequest } from "./apply-requests.js";
@@ -168,13 +168,13 @@ function leftBehind(aims: readonly HostAim[]): readonly string[] {
     const { id } = aim.host;
     const { server, nodeIp } = aim;
     const joined = server === null ? null : (/\d+\.\d+\.\d+\.\d+/.exec(server)?.[0] ?? null);
-    const node = nodeIp === null ? "" : formatIPv4(nodeIp);
-    const followed = new Set([...aim.moved.keys()].map(formatIPv4));
+    const node = nodeIp === null ? "" : formatIp(nodeIp);
+    const followed = new Set([...aim.moved.keys()].map(formatIp));
     const names = (aim.configuration.k3s?.tlsSans ?? []).filter(
       (name) => gone.has(name) && !followed.has(name),
     );
     const gateways = aimedRoutes(aim).flatMap(({ gateway }) =>
-      gateway !== null && gone.has(formatIPv4(gateway)) ? [formatIPv4(gateway)] : [],
+      gateway !== null && gone.has(formatIp(gateway)) ? [formatIp(gateway)] : [],
     );
     return [
       ...(server !== null && joined !== null && gone.has(joined) ? [note.oldServer(id, server, joined)] : []),
@@ -191,7 +191,7 @@ function findLeftGateways({ defaults, addresses, facts }: HostAim): readonly str
   return defaults.flatMap(({ gateway }) => {
     const isNear = (own: Pick<AimedAddress, "ip" | "length">): boolean => isInSubnet(own, gateway);
     return gateway !== null && facts.addresses.some(isNear) && !addresses.some(isNear)
-      ? formatIPv4(gateway)
+      ? formatIp(gateway)
       : [];
   });
 }

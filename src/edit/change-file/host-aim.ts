@@ -23,7 +23,7 @@ import {
   MAIN_TABLE,
   type Route,
 } from "#model/index.js";
-import { contains, formatIPv4, type IPv4, samePrefix } from "#model/ip/index.js";
+import { contains, formatIp, type Ip, samePrefix } from "#model/ip/index.js";
 
 /** A host's desired configuration, starting from its files; the requests of a change file are applied to it. */
 export interface HostAim {
@@ -55,14 +55,14 @@ export interface HostAim {
   /** Written in this order. */
   dns: AimedDns[];
   readonly sysctls: Map<string, string>;
-  nodeIp: IPv4 | null;
+  nodeIp: Ip | null;
   backend: FlannelBackend | null;
   flannelLink: LinkName | null;
   server: string | null;
   /** A name that must be added to its certificate. */
   newSan: string | null;
   /** Maps an address in the files to its new address. Other k3s flags are updated to match. */
-  moved: ReadonlyMap<IPv4, IPv4>;
+  moved: ReadonlyMap<Ip, Ip>;
 }
 
 /** DNS settings, and each interface's share of them. */
@@ -75,15 +75,15 @@ export interface AimedDns extends DnsSettings {
 /** `was` is null for a new address. */
 export interface AimedAddress {
   readonly link: LinkName;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly length: number;
-  readonly was: { readonly ip: IPv4; readonly length: number } | null;
+  readonly was: { readonly ip: Ip; readonly length: number } | null;
 }
 
 /** The default route of a link; a null gateway removes it. A host route to the gateway also makes it on-link. */
 export interface AimedDefault {
   readonly link: LinkName;
-  readonly gateway: IPv4 | null;
+  readonly gateway: Ip | null;
   readonly isOnlink: boolean;
   readonly was: Omit<AimedDefault, "was"> | null;
 }
@@ -178,7 +178,7 @@ function aimedDefault(route: Route, link: LinkName, all: readonly Route[]): Aime
 
 /** Writes an address for a message. */
 export function aimedText({ ip, length, link }: AimedAddress): string {
-  return `${formatIPv4(ip)}/${length} on ${link}`;
+  return `${formatIp(ip)}/${length} on ${link}`;
 }
 
 /** The host's desired default routes and static routes. */
@@ -202,7 +202,7 @@ export function isDynamic({ configuration }: HostAim, link: LinkName | null): bo
 }
 
 /** Whether `ip` is in the subnet of an address. */
-export function isInSubnet(own: Pick<AimedAddress, "ip" | "length">, ip: IPv4 | null): boolean {
+export function isInSubnet(own: Pick<AimedAddress, "ip" | "length">, ip: Ip | null): boolean {
   return ip !== null && contains({ address: own.ip, length: own.length }, ip);
 }
 

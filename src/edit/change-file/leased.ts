@@ -1,7 +1,7 @@
 import type { Wish } from "#formats/change/index.js";
 import type { EditRefusal } from "#formats/editing/index.js";
 import { type DynamicLink, grouped, isDefaultRoute } from "#model/index.js";
-import { contains, formatIPv4 } from "#model/ip/index.js";
+import { contains, formatIp } from "#model/ip/index.js";
 import type { Granting } from "./granting.js";
 import { type HostAim, isDynamic, isInSubnet, leasesOfAim } from "./host-aim.js";
 import { refusal } from "./messages.js";
@@ -69,7 +69,7 @@ function leaseOf(granting: Granting, aim: HostAim, request: Wish): Lease | null 
   );
   if (held === undefined) return network === null && !passesOver(granting) ? leaseAs(first, null) : null;
   const own = leased.find(({ link }) => link === held.link) ?? first;
-  return leaseAs(own, `${formatIPv4(held.ip)}/${held.length}`);
+  return leaseAs(own, `${formatIp(held.ip)}/${held.length}`);
 }
 
 /** Whether the lease already provides the requested value. */

@@ -9,7 +9,7 @@ import {
   linkSysctlKey,
   roleOf,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { ChangeContext } from "./granting.js";
 import { type HostAim, isDynamic, isInSubnet } from "./host-aim.js";
 import type { LinkDraft } from "./link-draft.js";
@@ -69,7 +69,7 @@ function findUnlisted(aim: HostAim, move: Move): EditRefusal | null {
       scope === "global" && ![...aim.facts.addresses, ...aim.addresses].some((own) => own.ip === ip),
   );
   const other = unlisted[Number(isDynamic(aim, move.link))];
-  return other === undefined ? null : linkRefusal.unlisted(move, formatIPv4(other.ip));
+  return other === undefined ? null : linkRefusal.unlisted(move, formatIp(other.ip));
 }
 
 /** Lets `flannel-iface` and sysctls follow the addresses, and notes what only the operator can check. */
@@ -97,7 +97,7 @@ export function moveUsers(
     if (isDynamic(aim, move.link)) caveats.push(linkCaveat.lease(move.to));
     const vip = fleet.clusters.find((cluster) => roleOf(cluster, aim.host.id) === "server")?.vip ?? null;
     if (vip !== null && addressesOfLink(aim.booted, move.link).some((own) => isInSubnet(own, vip)))
-      caveats.push(linkCaveat.vip(formatIPv4(vip), move));
+      caveats.push(linkCaveat.vip(formatIp(vip), move));
   }
 }
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { type Host, hostId, linkName, linkOf, mapHosts, operation } from "#model/index.js";
-import { formatIPv4, ipv4, parseMac } from "#model/ip/index.js";
+import { formatIp, ipv4, parseMac } from "#model/ip/index.js";
 import { carryOver } from "#simulate/live/index.js";
 import { edit, openNetwork } from "#workspace/index.js";
 import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
@@ -200,7 +200,7 @@ describe("VLANs, bonds and bridges in a change file", () => {
       return (
         why ??
         edited?.after?.fleet?.hosts[0]?.device?.links.map(({ name, addresses }) =>
-          [name, ...addresses.map(({ ip }) => formatIPv4(ip))].join(" "),
+          [name, ...addresses.map(({ ip }) => formatIp(ip))].join(" "),
         )
       );
     };

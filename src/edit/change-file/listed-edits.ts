@@ -8,7 +8,7 @@ import {
   splitEdits,
 } from "#formats/editing/index.js";
 import { FLANNEL_BACKENDS, type FlannelBackend, type LinkName } from "#model/index.js";
-import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { type Ip, parseIPv4 } from "#model/ip/index.js";
 
 /** An edit as the library and the output list it. */
 export type ConfigurationEdit =
@@ -16,17 +16,17 @@ export type ConfigurationEdit =
   | {
       readonly kind: "address-length";
       readonly link: LinkName;
-      readonly ip: IPv4;
+      readonly ip: Ip;
       /** The current value in the file; an address may be listed with two lengths. */
       readonly from: number;
       readonly to: number;
     }
-  | { readonly kind: "address-add"; readonly link: LinkName; readonly ip: IPv4; readonly length: number }
-  | { readonly kind: "address-remove"; readonly link: LinkName; readonly ip: IPv4; readonly length: number }
+  | { readonly kind: "address-add"; readonly link: LinkName; readonly ip: Ip; readonly length: number }
+  | { readonly kind: "address-remove"; readonly link: LinkName; readonly ip: Ip; readonly length: number }
   /** The default gateway; null takes the default route away. */
   | {
       readonly kind: "gateway";
-      readonly gateway: IPv4 | null;
+      readonly gateway: Ip | null;
       readonly link: LinkName;
       readonly isOnlink: boolean;
     }
@@ -48,11 +48,11 @@ export type ConfigurationEdit =
   /** One step of a change to VLANs, bonds and bridges. */
   | { readonly kind: "link"; readonly step: LinkEdit }
   /** The address that k3s gives its node (`--node-ip`). */
-  | { readonly kind: "node-ip"; readonly ip: IPv4 }
+  | { readonly kind: "node-ip"; readonly ip: Ip }
   /** The URL by which a node of k3s joins its cluster (`--server`). */
   | { readonly kind: "k3s-server"; readonly url: string }
   /** Another address in the place of one that a further flag of k3s names. */
-  | { readonly kind: "k3s-address"; readonly flag: AddressFlag; readonly from: IPv4; readonly to: IPv4 }
+  | { readonly kind: "k3s-address"; readonly flag: AddressFlag; readonly from: Ip; readonly to: Ip }
   /** One more name in the certificate of a server (`--tls-san`). */
   | { readonly kind: "tls-san"; readonly name: string };
 

@@ -8,7 +8,7 @@ import {
   nearestNames,
   type Source,
 } from "#model/index.js";
-import { formatIPv4, type IPv4, type Prefix } from "#model/ip/index.js";
+import { formatIp, type Ip, type Prefix } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 
 const { error } = issuesOf("change");
@@ -96,14 +96,14 @@ export const mistake = {
   })),
 
   // Errors found when a router in a change file is compared with the fleet.
-  unusedRouter: error.located("unused-router", (router: StatedRouter, hops: readonly IPv4[]) => ({
+  unusedRouter: error.located("unused-router", (router: StatedRouter, hops: readonly Ip[]) => ({
     source: router.source,
-    message: `No host uses the router \`${formatIPv4(router.ip)}\` after the change${hops.length === 0 ? "" : `. Next hops in use: ${listed(hops.map(formatIPv4))}`}.`,
+    message: `No host uses the router \`${formatIp(router.ip)}\` after the change${hops.length === 0 ? "" : `. Next hops in use: ${listed(hops.map(formatIp))}`}.`,
     hint: "Fix the address, or remove it from `routers`.",
   })),
   ownFiles: error.located("known-router", (router: StatedRouter, host: HostId) => ({
     source: router.source,
-    message: `\`${formatIPv4(router.ip)}\` belongs to \`${host}\`, but \`routers\` is only for routers without a login.`,
+    message: `\`${formatIp(router.ip)}\` belongs to \`${host}\`, but \`routers\` is only for routers without a login.`,
     hint: `Remove it from \`routers\`. The routes of \`${host}\` are read from the host itself.`,
   })),
   otherNextHop: error.located("other-next-hop", (router: StatedRouter, network: Prefix, host: HostId) => ({
@@ -113,12 +113,12 @@ export const mistake = {
   })),
   noNetwork: error.located("router-without-network", (router: StatedRouter) => ({
     source: router.source,
-    message: `The router \`${formatIPv4(router.ip)}\` is outside the subnets of the hosts that use it.`,
-    hint: `Add the router's prefix length, for example \`${formatIPv4(router.ip)}/8\`.`,
+    message: `The router \`${formatIp(router.ip)}\` is outside the subnets of the hosts that use it.`,
+    hint: `Add the router's prefix length, for example \`${formatIp(router.ip)}/8\`.`,
   })),
   noWiring: error.located("router-without-segment", (router: StatedRouter) => ({
     source: router.source,
-    message: `The hosts that use the router \`${formatIPv4(router.ip)}\` are not on any segment.`,
+    message: `The hosts that use the router \`${formatIp(router.ip)}\` are not on any segment.`,
     hint: "List their interfaces under `segments` in the fleet file.",
   })),
 } as const;
@@ -177,7 +177,7 @@ export const note = {
   /** The assumptions about a router, as a sentence for the operator. */
   statedRouter: ({ ip, forwards, source }: StatedRouter): string => {
     const networks = listed(forwards.map(({ destination }) => destinationText(destination)));
-    return `\`${formatIPv4(ip)}\` forwards ${networks} and the replies (declared in \`${formatSource(source)}\`, not checked).`;
+    return `\`${formatIp(ip)}\` forwards ${networks} and the replies (declared in \`${formatSource(source)}\`, not checked).`;
   },
 } as const;
 

@@ -3,10 +3,10 @@ import { moveManifests } from "#formats/pins/index.js";
 import {
   contains,
   covers,
-  formatIPv4,
+  formatIp,
   formatPrefix,
   hostPart,
-  type IPv4,
+  type Ip,
   offsetIp,
   type Prefix,
   parseIPv4,
@@ -22,7 +22,7 @@ import { renumberVips } from "./virtual-address.js";
 /** Moves the addresses of the hosts from one network into another, keeping their host parts; gateways, next hops and node addresses among them follow. */
 export function renumberNetwork(granting: Granting, request: Extract<Wish, { kind: "renumber" }>): void {
   const { from, to, source } = request;
-  const moved = new Map<IPv4, IPv4>();
+  const moved = new Map<Ip, Ip>();
   for (const aim of granting.aims) {
     for (const { ip } of addressesInScope(granting, aim))
       if (contains(from, ip)) moved.set(ip, offsetIp(to.address, hostPart(ip, from.length)));
@@ -41,7 +41,7 @@ export function renumberNetwork(granting: Granting, request: Extract<Wish, { kin
 }
 
 /** Whether a subnet has nodes, and all of them move. */
-function leavesSubnet({ fleet, byHost }: Granting, subnet: Prefix, moved: ReadonlyMap<IPv4, IPv4>): boolean {
+function leavesSubnet({ fleet, byHost }: Granting, subnet: Prefix, moved: ReadonlyMap<Ip, Ip>): boolean {
   const inside = fleet.clusters
     .flatMap(({ servers, agents }) => [...servers, ...agents])
     .flatMap(({ host }) => byHost.get(host)?.addresses ?? [])
@@ -51,7 +51,7 @@ function leavesSubnet({ fleet, byHost }: Granting, subnet: Prefix, moved: Readon
 
 /** Gives single hosts new addresses. */
 export function renumberHosts(granting: Granting, requests: readonly NewAddress[]): void {
-  const moved = new Map<IPv4, IPv4>();
+  const moved = new Map<Ip, Ip>();
   for (const request of requests) {
     const aim = granting.aims.find(({ host }) => host.id === request.host);
     if (aim !== undefined) planMove(granting, aim, request, moved);
@@ -66,7 +66,7 @@ export function renumberHosts(granting: Granting, requests: readonly NewAddress[
   followNodes(granting, moved);
 }
 
-function planMove(granting: Granting, aim: HostAim, request: NewAddress, moved: Map<IPv4, IPv4>): void {
+function planMove(granting: Granting, aim: HostAim, request: NewAddress, moved: Map<Ip, Ip>): void {
   const candidates = addressesInScope(granting, aim);
   if (candidates.some(({ ip }) => ip === request.ip)) return;
   const [only] = candidates;
@@ -80,10 +80,10 @@ function planMove(granting: Granting, aim: HostAim, request: NewAddress, moved: 
 }
 
 /** Updates a host's references to a moved address: its own addresses, its gateways and next hops, and its k3s addresses. */
-function follow(granting: Granting, aim: HostAim, moved: ReadonlyMap<IPv4, IPv4>): void {
+function follow(granting: Granting, aim: HostAim, moved: ReadonlyMap<Ip, Ip>): void {
   const own = new Set(addressesInScope(granting, aim));
-  const next = (ip: IPv4): IPv4 => moved.get(ip) ?? ip;
-  const withGateway = <T extends { readonly gateway: IPv4 | null }>(route: T): T =>
+  const next = (ip: Ip): Ip => moved.get(ip) ?? ip;
+  const withGateway = <T extends { readonly gateway: Ip | null }>(route: T): T =>
     route.gateway === null ? route : { ...route, gateway: next(route.gateway) };
   aim.addresses = aim.addresses.map((each) => (own.has(each) ? { ...each, ip: next(each.ip) } : each));
   aim.defaults = aim.defaults.map(withGateway);
@@ -95,7 +95,7 @@ function follow(granting: Granting, aim: HostAim, moved: ReadonlyMap<IPv4, IPv4>
 }
 
 /** A route to pods or Services is meant for a node, so it follows that node also on hosts that the entry does not select. */
-function followNodes({ fleet, byHost, aims }: Granting, moved: ReadonlyMap<IPv4, IPv4>): void {
+function followNodes({ fleet, byHost, aims }: Granting, moved: ReadonlyMap<Ip, Ip>): void {
   const networks = fleet.clusters.flatMap(({ podCidr, serviceCidr }) => [podCidr, serviceCidr ?? podCidr]);
   const selected = new Set(aims);
   for (const aim of byHost.values()) {
@@ -110,10 +110,10 @@ function followNodes({ fleet, byHost, aims }: Granting, moved: ReadonlyMap<IPv4,
 
 const DOTTED_QUAD = /(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?![\w.])/;
 
-function movedText(text: string, moved: ReadonlyMap<IPv4, IPv4>): string {
+function movedText(text: string, moved: ReadonlyMap<Ip, Ip>): string {
   const ip = parseIPv4(text);
   const next = ip === null ? undefined : moved.get(ip);
-  return next === undefined ? text : formatIPv4(next);
+  return next === undefined ? text : formatIp(next);
 }
 
 /** Addresses that a change gives up: a host had them, and none has them any more. One that is left to DHCP may come back. */
@@ -122,7 +122,7 @@ export function givenUp(aims: readonly HostAim[]): ReadonlySet<string> {
   const had = aims.flatMap((aim) =>
     aim.facts.addresses.flatMap(({ ip, link }) => (aim.dhcp.get(link) ? [] : ip)),
   );
-  return new Set(had.filter((ip) => !kept.has(ip)).map(formatIPv4));
+  return new Set(had.filter((ip) => !kept.has(ip)).map(formatIp));
 }
 
 /** Moves the pools and Services of manifests with their subnet. The result tells the plan to do the same in the cluster. */

@@ -9,7 +9,7 @@ import {
   operation,
   type Source,
 } from "#model/index.js";
-import { contains, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import { contains, formatPrefix, type Ip } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import type { Granting } from "./granting.js";
 import { type AimedAddress, type HostAim, isDynamic, isInSubnet, leasesOfAim } from "./host-aim.js";
@@ -150,7 +150,7 @@ export function checkScope({ fleet, scope, issues, aims }: Granting): void {
 export function linkTowards(
   granting: Granting,
   aim: HostAim,
-  given: { readonly ip: IPv4 | null; readonly what: string; readonly source: Source },
+  given: { readonly ip: Ip | null; readonly what: string; readonly source: Source },
 ): LinkName | null {
   const { ip, what, source } = given;
   const links = linksInScope(granting, aim);
@@ -170,7 +170,7 @@ export function linkTowards(
 }
 
 /** Dynamically configured links whose subnet contains the address. */
-function leasedLinks(aim: HostAim, ip: IPv4): readonly LinkName[] {
+function leasedLinks(aim: HostAim, ip: Ip): readonly LinkName[] {
   return namesOf(aim.booted.addresses.filter((own) => isDynamic(aim, own.link) && isInSubnet(own, ip)));
 }
 

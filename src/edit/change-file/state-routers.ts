@@ -18,7 +18,7 @@ import {
   type Segment,
   type SegmentId,
 } from "#model/index.js";
-import { formatIPv4, type IPv4, samePrefix } from "#model/ip/index.js";
+import { formatIp, type Ip, samePrefix } from "#model/ip/index.js";
 import { aimedRoutes, type HostAim, isDynamic, isInSubnet } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 
@@ -115,7 +115,7 @@ function place(router: StatedRouter, before: Fleet, aims: readonly HostAim[]): A
 
 function freeName({ ip }: StatedRouter, { hosts }: Fleet): HostId {
   const taken = new Set<string>(hosts.map(({ id }) => id));
-  let name = `router-${formatIPv4(ip)}`;
+  let name = `router-${formatIp(ip)}`;
   while (taken.has(name)) name = `${name}-stated`;
   return hostId(name);
 }
@@ -194,17 +194,17 @@ function findPlace(
   return plug === undefined ? mistake.noWiring(router) : { ...plug, port: linkName("lan"), length };
 }
 
-function linksTo(ip: IPv4, aim: HostAim): readonly LinkName[] {
+function linksTo(ip: Ip, aim: HostAim): readonly LinkName[] {
   // Routes that come with a lease are in no file.
   const ways = [...aimedRoutes(aim), ...aim.booted.routes.filter(({ link }) => isDynamic(aim, link))];
   return [...new Set(ways.flatMap(({ gateway, link }) => (gateway === ip && link !== null ? [link] : [])))];
 }
 
-function nextHops(aims: readonly HostAim[]): readonly IPv4[] {
+function nextHops(aims: readonly HostAim[]): readonly Ip[] {
   return [...new Set(aims.flatMap(aimedRoutes).flatMap(({ gateway }) => gateway ?? []))];
 }
 
-function lengthAt(ip: IPv4, aim: HostAim, link: LinkName): number | undefined {
+function lengthAt(ip: Ip, aim: HostAim, link: LinkName): number | undefined {
   return [...aim.addresses, ...aim.booted.addresses].find((own) => own.link === link && isInSubnet(own, ip))
     ?.length;
 }

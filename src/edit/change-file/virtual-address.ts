@@ -8,7 +8,7 @@ import {
   joinPortOf,
   parseServerUrl,
 } from "#model/index.js";
-import { broadcastOf, contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
+import { broadcastOf, contains, formatIp, type Ip, prefix } from "#model/ip/index.js";
 import type { SubnetMove } from "#model/pools/index.js";
 import { hasNixos } from "#plan/planner/index.js";
 import type { ChangeContext } from "./granting.js";
@@ -28,7 +28,7 @@ export function applyVip(context: ChangeContext, cluster: Cluster, entry: VipEnt
     issues.push(mistaken);
     return;
   }
-  const address = formatIPv4(entry.ip);
+  const address = formatIp(entry.ip);
   for (const aim of cluster.servers.flatMap(({ host }) => byHost.get(host) ?? []))
     aim.newSan = aim.configuration.k3s?.tlsSans.includes(address) === false ? address : null;
   for (const aim of [...cluster.servers, ...cluster.agents].flatMap(({ host }) => byHost.get(host) ?? []))
@@ -44,7 +44,7 @@ export function applyVip(context: ChangeContext, cluster: Cluster, entry: VipEnt
  * Takes the virtual IPs of a subnet along, and returns each with its successor. One stays if a host's files state it, or if the members'
  * settings or keepalived's cannot be edited.
  */
-export function renumberVips(context: ChangeContext, move: SubnetMove): readonly (readonly [IPv4, IPv4])[] {
+export function renumberVips(context: ChangeContext, move: SubnetMove): readonly (readonly [Ip, Ip])[] {
   const { fleet, byHost } = context;
   return fleet.clusters.flatMap((cluster) => {
     const { vip } = cluster;
@@ -52,7 +52,7 @@ export function renumberVips(context: ChangeContext, move: SubnetMove): readonly
     const isStated = [...byHost.values()].some(({ addresses }) => addresses.some(({ ip }) => ip === vip));
     if (isStated) return [];
     if (hasNixos(cluster, fleet) || findUnread(byHost, cluster).length > 0) {
-      context.caveats.push(note.vipStays(formatIPv4(vip)));
+      context.caveats.push(note.vipStays(formatIp(vip)));
       return [];
     }
     const young = moveAddress(vip, [move]);
@@ -61,9 +61,9 @@ export function renumberVips(context: ChangeContext, move: SubnetMove): readonly
   });
 }
 
-function setVip({ withNewVip, notes }: ChangeContext, cluster: Cluster, vip: IPv4): void {
+function setVip({ withNewVip, notes }: ChangeContext, cluster: Cluster, vip: Ip): void {
   withNewVip.set(cluster.name, { ...cluster, vip, ...(cluster.vip !== null && { oldVip: cluster.vip }) });
-  notes.push(note.fleetVip(cluster.name, formatIPv4(vip)));
+  notes.push(note.fleetVip(cluster.name, formatIp(vip)));
 }
 
 /** The target fleet, with its new virtual IPs. */
@@ -95,7 +95,7 @@ function checkAddress(
   { servers, agents }: Cluster,
   { ip, holder, source }: VipEntry,
 ): Issue | null {
-  const address = formatIPv4(ip);
+  const address = formatIp(ip);
   if (holder === "other") {
     const node = [...servers, ...agents].find(({ host }) =>
       byHost.get(host)?.addresses.some((own) => own.ip === ip),
@@ -111,7 +111,7 @@ function checkAddress(
   return far.length === 0 ? null : vipMistake.offLink(source, address, far);
 }
 
-function isOnLink(aim: HostAim | undefined, ip: IPv4): boolean {
+function isOnLink(aim: HostAim | undefined, ip: Ip): boolean {
   return (aim?.booted.addresses ?? []).some(({ ip: own, length, scope }) => {
     const network = prefix(own, length);
     return (

@@ -1,5 +1,5 @@
 import { type ConfigurationTree, findNodes, formatSource } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { type FileReader, type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { byHosts } from "./by-hosts.js";
 import { type ClosedPort, findClosed, findNewlyClosed } from "./closed-ports.js";
@@ -92,7 +92,7 @@ function* propose(files: EditableRuleFiles, closed: ClosedPort, after: Network):
     .flatMap(([id, { cluster }]) =>
       cluster === nodes.get(closed.to)?.cluster ? (nodeAddressOf(after, id) ?? []) : [],
     )
-    .map(formatIPv4);
+    .map(formatIp);
   for (const lines of proposeOpening(configFormat, linesOf(files, path), { ...closed, members })) {
     const edited = withLines(files, path, lines);
     if (edited !== null) yield edited;

@@ -7,7 +7,7 @@ import {
   type Snapshot,
   SSH_PORT,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Ip } from "#model/ip/index.js";
 import {
   type BrokenFlow,
   findInvariant,
@@ -77,13 +77,13 @@ function evaluateLogin(
   { sshPorts, invariants }: PlanIntent,
 ): BrokenFlow | "open" | "no-loss" {
   const port = { protocol: "tcp", number: sshPorts.get(host.id) ?? SSH_PORT } as const;
-  const evaluate = (world: World, to: IPv4) => {
+  const evaluate = (world: World, to: Ip) => {
     const index = world.indexOf.get(from);
     return index === undefined ? [] : evaluateFlow(world, { host: index, to, port }, false).verdicts;
   };
   const addresses = ownAddresses(host).map(({ ip }) => ip);
   if (addresses.some((to) => !isLost(evaluate(second, to)))) return "open";
-  const isOwed = (to: IPv4): boolean =>
+  const isOwed = (to: Ip): boolean =>
     (findInvariant(invariants, { from, to }, new Map([[to, host.id]]))?.expect ?? "delivered") ===
     "delivered";
   const oldIp = ownAddresses(old).find(({ ip }) => isOwed(ip) && isDelivered(evaluate(first, ip)))?.ip;
@@ -92,10 +92,10 @@ function evaluateLogin(
     const flow: Flow = { from, to, port };
     const rule = findRule([second], flow);
     if (rule === null) continue;
-    const moved = to === oldIp ? {} : { follows: { host: host.id, addresses: [oldIp, to].map(formatIPv4) } };
+    const moved = to === oldIp ? {} : { follows: { host: host.id, addresses: [oldIp, to].map(formatIp) } };
     return {
       from,
-      to: formatIPv4(oldIp),
+      to: formatIp(oldIp),
       port,
       ...moved,
       rule,

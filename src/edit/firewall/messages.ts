@@ -1,5 +1,5 @@
 import { grouped, type HostId, type OperatingSystem, type Source } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { few, fewQuoted } from "#model/text/index.js";
 import type { ClosedPort } from "./closed-ports.js";
 import type { RuleDifference } from "./differences.js";
@@ -33,8 +33,8 @@ export const say = {
       ? []
       : [`The effect of the new rules on these flows is unknown: ${few(unknown)}.`]),
   ],
-  shutIn: (hosts: readonly HostId[], ip: IPv4): string =>
-    `The new rules block outbound traffic that is allowed now: they drop a ping from ${names(hosts)} to \`${formatIPv4(ip)}\` (a sample internet address).`,
+  shutIn: (hosts: readonly HostId[], ip: Ip): string =>
+    `The new rules block outbound traffic that is allowed now: they drop a ping from ${names(hosts)} to \`${formatIp(ip)}\` (a sample internet address).`,
   untranslated: (
     hosts: readonly HostId[],
     { text, source }: Pick<RuleDifference, "text" | "source">,
@@ -81,7 +81,7 @@ export const say = {
 } as const;
 
 function moved({ host, from, to }: MovedAddress): string {
-  return `\`${formatIPv4(from)}\` of \`${host}\`${to === null ? "" : ` (new: \`${formatIPv4(to)}\`)`}`;
+  return `\`${formatIp(from)}\` of \`${host}\`${to === null ? "" : ` (new: \`${formatIp(to)}\`)`}`;
 }
 
 function place({ file, line }: Source): string {

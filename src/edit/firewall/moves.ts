@@ -3,10 +3,10 @@ import { type Address, type Host, type HostId, isClusterLink, type Snapshot } fr
 import {
   addressCount,
   bitsOf,
-  formatIPv4,
+  formatIp,
   formatPrefix,
   hostPart,
-  type IPv4,
+  type Ip,
   ipDistance,
   ipv4,
   prefix,
@@ -16,9 +16,9 @@ import type { AddressSpan } from "./held-rules.js";
 /** An address that a host gives up. */
 export interface MovedAddress {
   readonly host: HostId;
-  readonly from: IPv4;
+  readonly from: Ip;
   /** Its replacement; null if there is none, or if it is ambiguous. */
-  readonly to: IPv4 | null;
+  readonly to: Ip | null;
   /** The prefix length of the new address. */
   readonly length: number;
 }
@@ -27,7 +27,7 @@ export interface MovedAddress {
 export interface MovedAddresses {
   readonly moves: readonly MovedAddress[];
   /** All addresses that hosts have after the change. */
-  readonly held: readonly IPv4[];
+  readonly held: readonly Ip[];
 }
 
 /** An address, network or range as files and rules write it. */
@@ -64,12 +64,12 @@ function without(all: readonly Address[], others: readonly Address[]): readonly 
 }
 
 /** Whether an address is in a span. */
-export function holds({ from, to }: AddressSpan, ip: IPv4 | null): boolean {
+export function holds({ from, to }: AddressSpan, ip: Ip | null): boolean {
   return ip !== null && from <= bitsOf(ip) && bitsOf(ip) <= to;
 }
 
 /** Whether a host moves out of a span. An address without a successor counts if no host is left in the span. */
-export function leaves(span: AddressSpan, { from, to }: MovedAddress, held: readonly IPv4[]): boolean {
+export function leaves(span: AddressSpan, { from, to }: MovedAddress, held: readonly Ip[]): boolean {
   return holds(span, from) && !(to === null ? held : [to]).some((ip) => holds(span, ip));
 }
 
@@ -88,5 +88,5 @@ export function successorsOf(word: string, { moves }: MovedAddresses): readonly 
   const isWhole = start !== undefined && others.length === 0 && start % addressCount(length) === 0;
   return isWhole && word.includes("/") && leaving.every((move) => move.length <= length)
     ? [formatPrefix(prefix(ipv4(start), length))]
-    : leaving.map(({ to }) => formatIPv4(to));
+    : leaving.map(({ to }) => formatIp(to));
 }

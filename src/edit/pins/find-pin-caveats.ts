@@ -1,7 +1,7 @@
 import { PIN_KINDS, type Scan } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import { type Host, type HostId, hasNoLogin } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { Caveat, ChangedFile, Pin } from "#plan/file/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import { findStatedServers } from "#plan/review/index.js";
@@ -87,7 +87,7 @@ const OF_KUBEADM = [
 function withoutUpdated(scan: Scan, host: Host | undefined): Scan {
   const moves = host?.owners?.moves;
   if (moves === undefined) return scan;
-  const updated = new Set([moves.own, ...moves.servers].map(({ oldIp }) => formatIPv4(oldIp)));
+  const updated = new Set([moves.own, ...moves.servers].map(({ oldIp }) => formatIp(oldIp)));
   const found = scan.found.map((one) =>
     OF_KUBEADM.some((pattern) => pattern.test(one.place))
       ? {
@@ -132,7 +132,7 @@ function tellWhen(
 function findDnsServers(network: Network): Searched["found"] {
   return findStatedServers(network).map(({ ip, source: { file, line } }) => ({
     place: file,
-    lines: [{ kind: "resolver", line, addresses: [formatIPv4(ip)] }],
+    lines: [{ kind: "resolver", line, addresses: [formatIp(ip)] }],
   }));
 }
 

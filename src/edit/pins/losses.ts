@@ -1,7 +1,7 @@
 import { type AddressSpan, findRenumbering, holds, leaves, type MovedAddress } from "#edit/firewall/index.js";
 import { parseAddresses } from "#formats/netfilter/index.js";
 import { cached, type HostId } from "#model/index.js";
-import { bitsOf, type IPv4, ipv4, parseIPv4, prefix, spanOf } from "#model/ip/index.js";
+import { bitsOf, type Ip, ipv4, parseIPv4, prefix, spanOf } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /** A subnet in which some hosts have no address after the change. */
@@ -14,7 +14,7 @@ interface LeftSubnet extends AddressSpan {
 /** What a change takes away. */
 export interface Losses {
   /** By old address. Excludes an address that merely moves to another host. */
-  readonly moves: ReadonlyMap<IPv4, MovedAddress>;
+  readonly moves: ReadonlyMap<Ip, MovedAddress>;
   /** Whether an address, network or range, as written in a file, becomes stale. */
   readonly isLost: (word: string) => boolean;
   /** The same for a value that must be in a subnet of its host, such as a virtual address; null means any host. */
@@ -28,7 +28,7 @@ export function findLosses(before: Network, after: Network): Losses {
   const virtual = new Set(before.fleet?.clusters.map(({ vip }) => vip));
   const held = renumbering.held.filter((ip) => !virtual.has(ip));
   const stays = new Set(renumbering.held);
-  const moves = new Map<IPv4, MovedAddress>(
+  const moves = new Map<Ip, MovedAddress>(
     renumbering.moves
       .filter(({ from, to }) => to !== null || !stays.has(from))
       .map((move) => [move.from, move]),
@@ -57,7 +57,7 @@ export function findLosses(before: Network, after: Network): Losses {
 function findLeftSubnets(
   moves: readonly MovedAddress[],
   { before, after }: Record<"before" | "after", Network>,
-  held: readonly IPv4[],
+  held: readonly Ip[],
 ): readonly LeftSubnet[] {
   const subnets = new Map<string, LeftSubnet>();
   const isHeld = new Set(held);

@@ -9,7 +9,7 @@ import type {
   RouteKey,
   Source,
 } from "#model/index.js";
-import type { Cidr, IPv4, Prefix } from "#model/ip/index.js";
+import type { Cidr, Ip, Prefix } from "#model/ip/index.js";
 
 /** The changes that an operator requests, in file order. */
 export interface RequestedChange {
@@ -20,7 +20,7 @@ export interface RequestedChange {
 
 /** What a router forwards, as an operator states it. */
 export interface StatedRouter {
-  readonly ip: IPv4;
+  readonly ip: Ip;
   /** null: the same as on the neighbouring hosts. */
   readonly length: number | null;
   readonly forwards: readonly ForwardedNetwork[];
@@ -32,7 +32,7 @@ export interface StatedRouter {
 /** One destination that a router forwards to; `gateway` is null if the packets leave the fleet there. */
 export interface ForwardedNetwork {
   readonly destination: Prefix;
-  readonly gateway: IPv4 | null;
+  readonly gateway: Ip | null;
   readonly source: Source;
 }
 
@@ -65,7 +65,7 @@ export type ChangeEntry =
       readonly kind: "vip";
       readonly cluster: string;
       readonly clusterSource: Source;
-      readonly ip: IPv4;
+      readonly ip: Ip;
       readonly holder: AddressHolder["program"];
       readonly source: Source;
     };
@@ -103,7 +103,7 @@ export interface ChangeScope {
 /** The new address of one host; null keeps the prefix length. */
 export interface NewAddress {
   readonly host: string;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly length: number | null;
   readonly source: Source;
 }
@@ -124,7 +124,7 @@ export type Wish =
   | { readonly kind: "prefix"; readonly length: number; readonly source: Source }
   | {
       readonly kind: "address-remove";
-      readonly ip: IPv4;
+      readonly ip: Ip;
       readonly length: number | null;
       readonly source: Source;
     }
@@ -132,7 +132,7 @@ export type Wish =
   | {
       readonly kind: "gateway";
       /** null removes the default route. */
-      readonly gateway: IPv4 | null;
+      readonly gateway: Ip | null;
       /** null leaves it as it is. */
       readonly isOnlink: boolean | null;
       readonly source: Source;
@@ -144,7 +144,7 @@ export type Wish =
 /** A route as the file writes it; a missing link is found from the gateway. */
 export interface NewRoute {
   readonly destination: Prefix;
-  readonly gateway: IPv4 | null;
+  readonly gateway: Ip | null;
   readonly link: LinkName | null;
   readonly metric: number | null;
   readonly isOnlink: boolean;

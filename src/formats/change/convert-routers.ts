@@ -1,6 +1,6 @@
 import { keySourceAt, type ParsedDocument, sourceAt } from "#formats/document/index.js";
 import { destinationText, type Issue } from "#model/index.js";
-import { type IPv4, parseCidr, parseIPv4, samePrefix } from "#model/ip/index.js";
+import { type Ip, parseCidr, parseIPv4, samePrefix } from "#model/ip/index.js";
 import type { StatedRouter } from "./change.js";
 import { parseForwarded } from "./forwarded-network.js";
 import { say } from "./messages.js";
@@ -11,7 +11,7 @@ export function convertRouters(
   { document, tree }: ParsedDocument<ChangeDocument>,
   issues: Issue[],
 ): readonly StatedRouter[] {
-  const addresses = new Set<IPv4>();
+  const addresses = new Set<Ip>();
   return Object.entries(document.routers ?? {}).flatMap(([text, router]) => {
     const source = keySourceAt(tree, ["routers", text]);
     const cidr = parseCidr(text);

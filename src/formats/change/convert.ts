@@ -8,7 +8,7 @@ import {
   sourceAt,
 } from "#formats/document/index.js";
 import { type HostRole, type Issue, linkName, MAIN_TABLE, type Route, type Source } from "#model/index.js";
-import { type IPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
+import { type Ip, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { ChangeEntry, ChangeScope, HostSelector, NewAddress, RequestedChange, Wish } from "./change.js";
 import { convertLinks } from "./convert-links.js";
 import { convertRouters } from "./convert-routers.js";
@@ -204,7 +204,7 @@ function convertRoutes(
   });
 }
 
-function maybeLength(text: string): { readonly ip: IPv4; readonly length: number | null } {
+function maybeLength(text: string): { readonly ip: Ip; readonly length: number | null } {
   const ip = parseIPv4(text);
   if (ip !== null) return { ip, length: null };
   const { address, length } = parseChecked(parseCidr, text);

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatSource, type Issue } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { parseChange, type RequestedChange } from "./index.js";
 
 function read(entries: string): RequestedChange {
@@ -82,7 +82,7 @@ describe("parseChange", () => {
 `).entries;
     expect(
       hosts?.kind === "renumber-hosts" &&
-        hosts.hosts.map((each) => [each.host, formatIPv4(each.ip), each.length]),
+        hosts.hosts.map((each) => [each.host, formatIp(each.ip), each.length]),
     ).toEqual([
       ["a", "10.0.0.7", null],
       ["b", "10.0.0.8", 24],
@@ -107,7 +107,7 @@ describe("parseChange: routers without a login", () => {
     expect(first?.forwards).toMatchObject([{ destination: { length: 0 }, gateway: null }]);
     expect(second).toMatchObject({ length: 8, answers: false });
     const [, vpn] = second?.forwards ?? [];
-    expect(vpn?.gateway && [formatPrefix(vpn.destination), formatIPv4(vpn.gateway)]).toEqual([
+    expect(vpn?.gateway && [formatPrefix(vpn.destination), formatIp(vpn.gateway)]).toEqual([
       "10.9.0.0/16",
       "10.7.0.9",
     ]);

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Operation } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { whyOfCommand } from "./ip/network.js";
 import { parseIpCommand } from "./ip-command.js";
@@ -20,7 +20,7 @@ function routeOf(line: string) {
   return {
     kind: first.kind,
     to: formatPrefix(route.destination),
-    via: route.gateway === null ? null : formatIPv4(route.gateway),
+    via: route.gateway === null ? null : formatIp(route.gateway),
     link: route.link,
     type: route.type,
     scope: route.scope,
@@ -129,8 +129,8 @@ describe("parseIpCommand: addresses, links, rules and neighbours", () => {
   it("computes the broadcast address of `brd +` and keeps the host bits", () => {
     const [add] = read("ip addr add 10.10.0.2/16 brd + dev eth0 label eth0:1");
     if (add?.kind !== "address-add") throw new Error("no address");
-    expect(formatIPv4(add.address.ip)).toBe("10.10.0.2");
-    expect(formatIPv4(add.address.broadcast ?? add.address.ip)).toBe("10.10.255.255");
+    expect(formatIp(add.address.ip)).toBe("10.10.0.2");
+    expect(formatIp(add.address.broadcast ?? add.address.ip)).toBe("10.10.255.255");
     expect(add.address).toMatchObject({ link: "eth0", length: 16, scope: "global", peer: null });
   });
 

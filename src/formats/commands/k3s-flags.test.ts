@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { type K3sFlagWord, readK3sFlags } from "./index.js";
 
 function words(text: string): K3sFlagWord[] {
@@ -17,7 +17,7 @@ describe("readK3sFlags", () => {
     );
     expect(issues).toEqual([]);
     expect(k3s.role).toBe("server");
-    expect(k3s.nodeIp === null ? null : formatIPv4(k3s.nodeIp)).toBe("10.10.0.2");
+    expect(k3s.nodeIp === null ? null : formatIp(k3s.nodeIp)).toBe("10.10.0.2");
     expect(k3s.flannelBackend).toBe("host-gw");
     expect(k3s.flannelLink).toBe("enp1s0");
     expect(k3s.podCidr === null ? null : formatPrefix(k3s.podCidr)).toBe("10.128.0.0/16");

@@ -11,7 +11,7 @@ import {
   linkName,
   opaqueSetting,
 } from "#model/index.js";
-import { type IPv4, type Prefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { type Ip, type Prefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { type K3sCommand, type K3sFlagWord, type K3sValue, readK3sCommand } from "./k3s-command.js";
 import {
   HARMLESS_ARGUMENT,
@@ -204,7 +204,7 @@ function readCidr(text: string): Prefix | null {
 }
 
 /** The first IPv4 value of a dual-stack list. IPv6 parts are separate facts; anything else is unmodelled. */
-function firstIPv4<T extends IPv4 | Prefix>(
+function firstIPv4<T extends Ip | Prefix>(
   settings: readonly K3sValue[],
   parse: (text: string) => T | null,
   issues: Issue[],

@@ -1,5 +1,5 @@
 import type { Issue, Source } from "#model/index.js";
-import { contains, type IPv4, type Mac, parseIPv4, parseMac, parseNetmask, prefix } from "#model/ip/index.js";
+import { contains, type Ip, type Mac, parseIPv4, parseMac, parseNetmask, prefix } from "#model/ip/index.js";
 import { type DnsmasqSetting, refuse } from "./parse.js";
 
 /** The tags that a line requires, each optionally with `!`, and those that it sets. */
@@ -11,9 +11,9 @@ export interface Tagged {
 
 /** A `dhcp-range` of IPv4. */
 export interface DnsmasqRange extends Tagged {
-  readonly first: IPv4;
+  readonly first: Ip;
   /** null: the range serves only reservations. */
-  readonly last: IPv4 | null;
+  readonly last: Ip | null;
   /** null: the prefix length of the server's own address. */
   readonly length: number | null;
 }
@@ -22,7 +22,7 @@ export interface DnsmasqRange extends Tagged {
 export interface Client extends Tagged {
   readonly macs: readonly Mac[];
   readonly name: string | null;
-  readonly ip: IPv4 | null;
+  readonly ip: Ip | null;
   readonly isIgnored: boolean;
 }
 

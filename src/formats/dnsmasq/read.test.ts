@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type HostConfiguration, linkName } from "#model/index.js";
-import { formatIPv4, formatPrefix, ipv4 } from "#model/ip/index.js";
+import { formatIp, formatPrefix, ipv4 } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { editDnsmasq, readDnsmasq } from "./index.js";
 
@@ -19,9 +19,8 @@ function leasesOf({ dhcpReservations = [], issues }: HostConfiguration): readonl
   const leases = dhcpReservations.map(({ ip, length, gateway, routes }) => {
     const ways =
       routes === "unread" ? [routes] : (routes ?? []).map(({ destination }) => formatPrefix(destination));
-    const router =
-      gateway === undefined ? [] : [gateway === null ? "no router" : `via ${formatIPv4(gateway)}`];
-    return [`${formatIPv4(ip)}${length === undefined ? "" : `/${length}`}`, ...router, ...ways].join(" ");
+    const router = gateway === undefined ? [] : [gateway === null ? "no router" : `via ${formatIp(gateway)}`];
+    return [`${formatIp(ip)}${length === undefined ? "" : `/${length}`}`, ...router, ...ways].join(" ");
   });
   return [...leases, ...issues.map(({ code }) => code.replace("dnsmasq/", ""))];
 }
@@ -36,7 +35,7 @@ describe("The DHCP server of dnsmasq", () => {
       issues: [],
       dhcpReservations: [{ macs: ["52:54:00:00:00:01"], name: "n1" }],
     });
-    expect(configuration.dhcpRanges.map(({ first, last }) => [first, last].map(formatIPv4))).toEqual([
+    expect(configuration.dhcpRanges.map(({ first, last }) => [first, last].map(formatIp))).toEqual([
       ["10.0.0.100", "10.0.0.199"],
     ]);
   });

@@ -6,7 +6,7 @@ import {
   type HostConfiguration,
   type Issue,
 } from "#model/index.js";
-import { formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
+import { formatIp, type Ip, prefix } from "#model/ip/index.js";
 import { type Client, type DnsmasqRange, parseClient, parseOption, parseRange } from "./entries.js";
 import { loadSettings } from "./files.js";
 import { say } from "./messages.js";
@@ -41,14 +41,14 @@ export function readDnsmasq(tree: ConfigurationTree, path: string): HostConfigur
 }
 
 function readClients(settings: readonly DnsmasqSetting[], issues: Issue[]): readonly Client[] {
-  const taken = new Set<IPv4>();
+  const taken = new Set<Ip>();
   return settings.flatMap((setting) => {
     const client = parseClient(setting, issues);
     if (client === null || client.ip === null) return client ?? [];
     const isTaken = taken.has(client.ip);
     taken.add(client.ip);
     if (isTaken)
-      issues.push(refuse(setting, "an address that no other `dhcp-host` uses", formatIPv4(client.ip)));
+      issues.push(refuse(setting, "an address that no other `dhcp-host` uses", formatIp(client.ip)));
     return isTaken ? [] : client;
   });
 }

@@ -2,8 +2,8 @@ import { addTo, type DhcpReservation, type Issue } from "#model/index.js";
 import {
   commonLength,
   contains,
-  formatIPv4,
-  type IPv4,
+  formatIp,
+  type Ip,
   parseCidr,
   parseIPv4,
   parseNetmask,
@@ -36,8 +36,8 @@ export function findReservations(server: Server, issues: Issue[]): readonly Dhcp
     const keys = keysOf(client).filter((key) => isChosen(server, client, byKey.get(key) ?? []) !== false);
     const isSure = keys.every((key) => isChosen(server, client, byKey.get(key) ?? []));
     const offer = isSure ? offerOf(server, client, ranges) : null;
-    if (ranges.length === 0) issues.push(say.outsideRanges(source, formatIPv4(ip)));
-    else if (offer === null) issues.push(say.unsureReservation(source, formatIPv4(ip)));
+    if (ranges.length === 0) issues.push(say.outsideRanges(source, formatIp(ip)));
+    else if (offer === null) issues.push(say.unsureReservation(source, formatIp(ip)));
     if (!offer || keys.length === 0) return [];
     return { macs: client.macs.filter((mac) => keys.includes(mac)), name: client.name, ip, ...offer, source };
   });
@@ -53,7 +53,7 @@ function nameOf({ name }: Client): readonly string[] {
 }
 
 /** The ranges in an address's network. Without a netmask, membership is known only inside a range or in the /24 of either end. */
-function rangesOf({ ranges }: Server, ip: IPv4): readonly DnsmasqRange[] {
+function rangesOf({ ranges }: Server, ip: Ip): readonly DnsmasqRange[] {
   const masked = ranges.filter(({ first, length }) => length !== null && contains(prefix(first, length), ip));
   const shared = ({ first, last }: DnsmasqRange): number =>
     Math.max(commonLength(first, ip), commonLength(last ?? first, ip));
@@ -63,7 +63,7 @@ function rangesOf({ ranges }: Server, ip: IPv4): readonly DnsmasqRange[] {
   return masked.length > 0 ? masked.toReversed() : near.sort((a, b) => shared(b) - shared(a));
 }
 
-function isWithin({ first, last }: DnsmasqRange, ip: IPv4): boolean {
+function isWithin({ first, last }: DnsmasqRange, ip: Ip): boolean {
   return last !== null && first <= ip && ip <= last;
 }
 

@@ -11,7 +11,7 @@ import {
 import {
   DEFAULT_PREFIX,
   hostPrefix,
-  type IPv4,
+  type Ip,
   ipv4,
   parseIPv4,
   parsePrefix,
@@ -25,7 +25,7 @@ import { formatRoute } from "./keys.js";
 const eth0 = linkName("eth0");
 const source = { file: "f", line: 1, column: 1 };
 
-function address(text: string): IPv4 {
+function address(text: string): Ip {
   return parseIPv4(text) ?? ipv4(0);
 }
 

@@ -11,7 +11,7 @@ import {
   routeText,
   type Source,
 } from "#model/index.js";
-import { broadcastOf, formatIPv4, ipDistance, LIMITED_BROADCAST } from "#model/ip/index.js";
+import { broadcastOf, formatIp, ipDistance, LIMITED_BROADCAST } from "#model/ip/index.js";
 import { companionSteps } from "./address-companions.js";
 import { isAddressFlag, isFixedArgument } from "./flags.js";
 
@@ -96,9 +96,9 @@ function onceEach<T>(facts: readonly T[], textOf: (fact: T) => string): readonly
 export function addressText(address: Address): string {
   const { ip, length, link, peer, broadcast, scope, hasNoPrefixRoute } = address;
   return [
-    `${formatIPv4(ip)}/${length} dev ${link}`,
-    peer !== null && `peer ${formatIPv4(peer)}`,
-    !isUsualBroadcast(address) && `brd ${formatIPv4(broadcast ?? ip)}`,
+    `${formatIp(ip)}/${length} dev ${link}`,
+    peer !== null && `peer ${formatIp(peer)}`,
+    !isUsualBroadcast(address) && `brd ${formatIp(broadcast ?? ip)}`,
     scope !== "global" && `scope ${scope}`,
     hasNoPrefixRoute && "noprefixroute",
   ]
@@ -153,7 +153,7 @@ export function fingerprint(fact: unknown): string {
 
 /** A range moves with its network; the file specifies its offset in that network. */
 function rangeText({ link, network, first, last }: DhcpRange): string {
-  const start = network === null ? formatIPv4(first) : `+${ipDistance(network.address, first)}`;
+  const start = network === null ? formatIp(first) : `+${ipDistance(network.address, first)}`;
   return `DHCP range of ${ipDistance(first, last) + 1} from ${start} on ${link ?? "no link"}`;
 }
 

@@ -1,5 +1,5 @@
 import type { ConfigurationTree, LinkName, Result, Route, Source } from "#model/index.js";
-import type { Cidr, IPv4, Prefix } from "#model/ip/index.js";
+import type { Cidr, Ip, Prefix } from "#model/ip/index.js";
 import type { EditedFile } from "./text.js";
 
 /** The replacement of one value in a host's files, in any config format. `from` is null for an addition, `to` for a removal. */
@@ -28,7 +28,7 @@ export type DhcpEdit = EditOf<"dhcp", boolean>;
 /** The default route, with the host route that makes its gateway on-link. */
 export type GatewayEdit = EditOf<
   "gateway",
-  { readonly link: LinkName; readonly gateway: IPv4; readonly isOnlink: boolean } | null
+  { readonly link: LinkName; readonly gateway: Ip; readonly isOnlink: boolean } | null
 >;
 
 /** A flag of k3s, with its values as they are written. For the `ADDRESS_FLAGS` they are one item of the list. */
@@ -70,7 +70,7 @@ export interface EditedRoute {
   readonly type?: Route["type"];
   readonly destination: Prefix;
   /** null for a network that is on the link itself. */
-  readonly gateway: IPv4 | null;
+  readonly gateway: Ip | null;
   readonly link: LinkName;
   /** null if the file sets none. */
   readonly metric: number | null;

@@ -8,7 +8,7 @@ import {
   type Operation,
   type Route,
 } from "#model/index.js";
-import { hostPrefix, type IPv4, samePrefix } from "#model/ip/index.js";
+import { hostPrefix, type Ip, samePrefix } from "#model/ip/index.js";
 import { addressOfStep, mtusOf, routeOfStep } from "./configuration-facts.js";
 import type { AddressEdit, EditedRoute, RouteEdit } from "./edit.js";
 
@@ -35,9 +35,9 @@ function routeSteps({ steps }: HostConfiguration, route: EditedRoute): readonly 
   return plain.length > 0 ? plain : ofMetric(route.metric);
 }
 
-const byDestination = new WeakMap<readonly BootStep[], ReadonlyMap<IPv4 | null, readonly BootStep[]>>();
+const byDestination = new WeakMap<readonly BootStep[], ReadonlyMap<Ip | null, readonly BootStep[]>>();
 
-function indexRoutes(steps: readonly BootStep[]): ReadonlyMap<IPv4 | null, readonly BootStep[]> {
+function indexRoutes(steps: readonly BootStep[]): ReadonlyMap<Ip | null, readonly BootStep[]> {
   return groupBy(steps, ({ operation }) =>
     "route" in operation ? operation.route.destination.address : null,
   );

@@ -1,5 +1,5 @@
 import { type K3sConfiguration, type K3sOpaque, opaqueSetting } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { ADDRESS_FLAGS, type AddressFlag, ARGUMENT_FLAGS, type FlagEdit } from "./edit.js";
 
 /** The values of the editable k3s flags, as written; null if the files set none. */
@@ -22,7 +22,7 @@ export function isFixedArgument({ name }: K3sOpaque): boolean {
 export function flagsOf(k3s: K3sConfiguration | null): Flags {
   const { nodeIp = null, flannelBackend = null, flannelLink = null, server = null } = k3s ?? {};
   return {
-    "node-ip": nodeIp === null ? null : formatIPv4(nodeIp),
+    "node-ip": nodeIp === null ? null : formatIp(nodeIp),
     "flannel-backend": flannelBackend,
     "flannel-iface": flannelLink,
     server,

@@ -1,5 +1,5 @@
 import { destinationText } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import type { EditedRoute, ValueEdit } from "./edit.js";
 
 /** Values by key, in the order in which they are written; null for a key that must be absent. */
@@ -28,7 +28,7 @@ export function formatDestination({ destination }: EditedRoute): string {
 
 /** Formats the gateway of a route; null if it has none. */
 export function formatGateway({ gateway }: EditedRoute): string | null {
-  return gateway === null ? null : formatIPv4(gateway);
+  return gateway === null ? null : formatIp(gateway);
 }
 
 /** The value for a format's default-gateway key, which may or may not imply on-link; null if that key cannot express the route. */

@@ -1,4 +1,4 @@
-import { broadcastOf, type Cidr, formatIPv4, maskOf, parseIPv4 } from "#model/ip/index.js";
+import { broadcastOf, type Cidr, formatIp, maskOf, parseIPv4 } from "#model/ip/index.js";
 import type { Old } from "./network-editor.js";
 import {
   countingEntry,
@@ -12,7 +12,7 @@ import type { Proposal } from "./text.js";
 
 /** Writes a prefix length as `like` is written: a dotted netmask, or a number. */
 export function formatLength(length: number, like: string): string {
-  return like.includes(".") ? formatIPv4(maskOf(length)) : String(length);
+  return like.includes(".") ? formatIp(maskOf(length)) : String(length);
 }
 
 /** The entries of a key that hold an address without a length: they take the `netmask` of their section. */
@@ -38,7 +38,7 @@ export function replaceAddress(
   const staysBare = netmask !== null && bare.includes(entry) && (!isResized || bare.length === 1);
   const hasNewMask = netmask !== null && isResized && (staysBare || form.isMaskRead);
   return [
-    ...setEntry(entry, staysBare ? formatIPv4(to.address) : form.withLength),
+    ...setEntry(entry, staysBare ? formatIp(to.address) : form.withLength),
     ...(hasNewMask ? setEntry(netmask, formatLength(to.length, netmask.value)) : []),
     ...followBroadcast(old, to, "broadcast"),
   ];
@@ -46,7 +46,7 @@ export function replaceAddress(
 
 /** Updates the broadcast address if it matched the old address and the new address has one (up to /30). */
 export function followBroadcast({ section, from }: Old<PlacedEntry, Cidr>, to: Cidr, key: string): Proposal {
-  const textOf = ({ address, length }: Cidr): string => formatIPv4(broadcastOf(address, length));
+  const textOf = ({ address, length }: Cidr): string => formatIp(broadcastOf(address, length));
   return entriesOf(section, key)
     .filter(({ value }) => value === textOf(from) && to.length <= 30)
     .flatMap((entry) => setEntry(entry, textOf(to)));

@@ -8,7 +8,7 @@ import {
   linkName,
   type Source,
 } from "#model/index.js";
-import { contains, type IPv4, parseIPv4, prefix } from "#model/ip/index.js";
+import { contains, type Ip, parseIPv4, prefix } from "#model/ip/index.js";
 import { parseHostAddress } from "./host-address.js";
 import type { DeviceDocument, HostDocument } from "./schema.js";
 
@@ -51,7 +51,7 @@ export function convertDevice(
 export function findWay(
   links: readonly Pick<DeviceLink, "name" | "addresses">[],
   by: string,
-): { readonly gateway: IPv4 | null; readonly link: LinkName } | null {
+): { readonly gateway: Ip | null; readonly link: LinkName } | null {
   const named = links.find(({ name }) => name === by);
   if (named !== undefined) return { gateway: null, link: named.name };
   const gateway = parseIPv4(by);

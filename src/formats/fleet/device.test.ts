@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type FleetHost, formatSource } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { parseFleet } from "./index.js";
 
 const HOME = `version: 1
@@ -41,13 +41,13 @@ describe("A device in the fleet file", () => {
     expect(
       device?.links.map(({ name, addresses }) => [
         name,
-        ...addresses.map(({ ip, length }) => `${formatIPv4(ip)}/${length}`),
+        ...addresses.map(({ ip, length }) => `${formatIp(ip)}/${length}`),
       ]),
     ).toEqual([["lan", "10.0.0.1/24"], ["wan", "198.51.100.2/30"], ["7"]]);
     expect(
       device?.routes.map(({ destination, gateway, link }) => [
         formatPrefix(destination),
-        gateway === null ? null : formatIPv4(gateway),
+        gateway === null ? null : formatIp(gateway),
         link,
       ]),
     ).toEqual([

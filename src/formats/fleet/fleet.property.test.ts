@@ -11,7 +11,7 @@ import {
   linkName,
   segmentId,
 } from "#model/index.js";
-import { formatIPv4, ipv4, mac, prefix } from "#model/ip/index.js";
+import { formatIp, ipv4, mac, prefix } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { renderFleet } from "../../../test/writers/fleet.js";
 import { findContradictions } from "./contradictions.js";
@@ -337,7 +337,7 @@ describe("No text makes the reader of fleet files throw", () => {
           fc.boolean(),
           fc.double(),
           fc.string(),
-          ip.map(formatIPv4),
+          ip.map(formatIp),
           fc.constantFrom(...KEYS),
         ),
         fc.array(tie("node"), { maxLength: 4 }),

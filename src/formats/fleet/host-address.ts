@@ -1,11 +1,11 @@
-import { type IPv4, networkPart, parseCidr } from "#model/ip/index.js";
+import { type Ip, networkPart, parseCidr } from "#model/ip/index.js";
 
 /**
  * Reads an address of a link, such as `10.0.0.1/24`.
  *
  * @returns null also for `10.0.0.0/24`: the network address is not a host address, unless the network is too small to reserve it.
  */
-export function parseHostAddress(text: string): { readonly ip: IPv4; readonly length: number } | null {
+export function parseHostAddress(text: string): { readonly ip: Ip; readonly length: number } | null {
   const cidr = parseCidr(text);
   if (cidr === null) return null;
   const { address: ip, length } = cidr;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Fleet, formatSource, type Issue } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { parseFleet } from "./index.js";
 
 const FILE = "pointsman.yaml";
@@ -107,7 +107,7 @@ describe("A fleet file", () => {
     expect(cluster).toMatchObject({ name: "home", distribution: "k3s", backend: "host-gw", agents: [] });
     expect(cluster && formatPrefix(cluster.podCidr)).toBe("10.42.0.0/16");
     expect(cluster && formatPrefix(cluster.serviceCidr)).toBe("10.43.0.0/16");
-    expect(cluster?.vip && formatIPv4(cluster.vip)).toBe("10.10.0.100");
+    expect(cluster?.vip && formatIp(cluster.vip)).toBe("10.10.0.100");
     expect(cluster?.servers.map(({ host, podCidr }) => [host, podCidr && formatPrefix(podCidr)])).toEqual([
       ["nl-k8s-01", null],
       ["nl-k8s-02", "10.42.1.0/24"],

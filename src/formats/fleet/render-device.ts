@@ -1,19 +1,19 @@
 import { stringify } from "yaml";
 import { type DeviceFacts, destinationText } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 
 /** Formats a device's facts on one line, as written after `device:`. */
 export function renderDevice(device: DeviceFacts): string {
   const links = new Map(
     device.links.map(({ name, addresses }) => [
       name,
-      addresses.map(({ ip, length }) => `${formatIPv4(ip)}/${length}`),
+      addresses.map(({ ip, length }) => `${formatIp(ip)}/${length}`),
     ]),
   );
   const routes = new Map(
     device.routes.map(({ destination, gateway, link }) => [
       destinationText(destination),
-      gateway === null ? link : formatIPv4(gateway),
+      gateway === null ? link : formatIp(gateway),
     ]),
   );
   const { forwards, answers } = device;

@@ -6,8 +6,8 @@ import {
   type Cidr,
   classfulLength,
   DEFAULT_PREFIX,
-  type IPv4,
-  isLoopbackIPv4,
+  type Ip,
+  isLoopbackIp,
   parseCidr,
   parseIPv4,
   UNSPECIFIED,
@@ -77,7 +77,7 @@ export function readNumber(
 }
 
 /** Reads a line that is an IPv4 address, or reports it. */
-export function readIPv4(option: InterfaceOption | null, draft: IfupdownDraft): IPv4 | null {
+export function readIPv4(option: InterfaceOption | null, draft: IfupdownDraft): Ip | null {
   const address = option === null ? null : parseIPv4(option.value.text);
   if (option !== null && address === null) draft.issues.push(say.badValue(option, "an IPv4 address"));
   return address;
@@ -105,7 +105,7 @@ function addAddress(
     peer: peer?.address ?? readIPv4(pointopoint, draft),
     broadcast: readBroadcast(broadcast, cidr, draft),
     scope:
-      scope === null && isLoopbackIPv4(ip) && draft.flavour === "ifupdown" ? "host" : readScope(scope, draft),
+      scope === null && isLoopbackIp(ip) && draft.flavour === "ifupdown" ? "host" : readScope(scope, draft),
     source,
   });
   addStep(draft, { kind: "address-add", address: added }, { unit: place.unit, source });
@@ -139,7 +139,7 @@ function readBroadcast(
   option: InterfaceOption | null,
   { address, length }: Cidr,
   draft: IfupdownDraft,
-): IPv4 | null {
+): Ip | null {
   if (option === null && draft.flavour === "ifupdown")
     return broadcastOf(address, length === 31 ? 0 : length);
   const text = option?.value.text ?? "-";

@@ -16,7 +16,7 @@ import {
   replaceAt,
   setEntry,
 } from "#formats/editing/index.js";
-import { type Cidr, formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
+import { type Cidr, formatIp, formatPrefix, prefix } from "#model/ip/index.js";
 import {
   addressLines,
   type EditedStanza,
@@ -59,7 +59,7 @@ function insertFirst(stanza: EditedStanza, to: Cidr): Proposal {
 function appendStanza(stanza: EditedStanza, to: Cidr): Proposal {
   const netmask = countingEntry(stanza, "netmask");
   return addSection(stanza, `iface ${stanza.name} inet static`, {
-    address: netmask === null ? formatPrefix(to) : formatIPv4(to.address),
+    address: netmask === null ? formatPrefix(to) : formatIp(to.address),
     netmask: netmask === null ? null : formatLength(to.length, netmask.value),
   });
 }
@@ -88,7 +88,7 @@ export function setMethod({ file, source, parsed: { method } }: EditedStanza, af
 /** ifupdown always reads the netmask. The old `network` line is updated with the address if it was correct before. */
 function replace(old: Old<StanzaLine, Cidr>, to: Cidr, { flavour }: Stanzas): Proposed {
   if (old.entry.key !== "address") return setByCommand(old);
-  const networkOf = ({ address, length }: Cidr): string => formatIPv4(prefix(address, length).address);
+  const networkOf = ({ address, length }: Cidr): string => formatIp(prefix(address, length).address);
   const networks = entriesOf(old.section, "network")
     .filter(({ value }) => value === networkOf(old.from) && addressLines(old.section).length === 1)
     .flatMap((entry) => setEntry(entry, networkOf(to)));

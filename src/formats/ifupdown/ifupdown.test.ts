@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { BootStep, ConfigurationTree, HostConfiguration, Operation } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { renderInterfaces } from "../../../test/writers/ifupdown.js";
 import { type Flavour, parseInterfaces, readIfupdown } from "./index.js";
 
@@ -21,9 +21,9 @@ function read(text: string, flavour?: Flavour): HostConfiguration {
 function describeOperation(one: Operation): string {
   switch (one.kind) {
     case "address-add":
-      return `address ${formatIPv4(one.address.ip)}/${one.address.length} brd ${one.address.broadcast === null ? "none" : formatIPv4(one.address.broadcast)} dev ${one.address.link}`;
+      return `address ${formatIp(one.address.ip)}/${one.address.length} brd ${one.address.broadcast === null ? "none" : formatIp(one.address.broadcast)} dev ${one.address.link}`;
     case "route-add":
-      return `route ${formatPrefix(one.route.destination)} via ${one.route.gateway === null ? "none" : formatIPv4(one.route.gateway)} dev ${one.route.link ?? "none"}${one.route.isOnlink ? " onlink" : ""} proto ${one.route.protocol}`;
+      return `route ${formatPrefix(one.route.destination)} via ${one.route.gateway === null ? "none" : formatIp(one.route.gateway)} dev ${one.route.link ?? "none"}${one.route.isOnlink ? " onlink" : ""} proto ${one.route.protocol}`;
     case "link-add":
       return `add ${one.link.name} ${one.link.type.kind}`;
     case "link-up":

@@ -3,7 +3,7 @@ import { err, type LinkName, linkName, type Operation, ok, operation, type Resul
 import {
   broadcastOf,
   classfulLength,
-  type IPv4,
+  type Ip,
   parseCidr,
   parseIPv4,
   parseNetmask,
@@ -123,7 +123,7 @@ function readAddress(link: LinkName, values: ReadonlyMap<string, string>): Comma
   return ok([{ kind: "address-add", address: operation.address({ link, ip, length, broadcast }) }]);
 }
 
-function lengthOf(ip: IPv4, mask: string | undefined, written: number | undefined): number | null {
+function lengthOf(ip: Ip, mask: string | undefined, written: number | undefined): number | null {
   return mask === undefined ? (written ?? classfulLength(ip)) : parseNetmask(mask);
 }
 

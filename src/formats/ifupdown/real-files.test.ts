@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { bootHost, type HostFacts, hostId, linkName, MAIN_TABLE, operation } from "#model/index.js";
-import { formatIPv4, formatPrefix, parseMac } from "#model/ip/index.js";
+import { formatIp, formatPrefix, parseMac } from "#model/ip/index.js";
 import { isHarmlessLine } from "./harmless-commands.js";
 import { readIfupdown } from "./index.js";
 
@@ -38,11 +38,11 @@ function boot(platform: Platform, text: string, more: Files = {}): readonly stri
       .map(({ name, mtu, master }) => `${name} ${mtu}${master === null ? "" : ` in ${master}`}`),
     ...host.addresses
       .filter(({ link }) => link !== "lo")
-      .map(({ link, ip, length }) => `${link} ${formatIPv4(ip)}/${length}`),
+      .map(({ link, ip, length }) => `${link} ${formatIp(ip)}/${length}`),
     ...host.routes.flatMap(({ destination, gateway, table }) =>
       gateway === null
         ? []
-        : `${formatPrefix(destination)} via ${formatIPv4(gateway)}${table === MAIN_TABLE ? "" : ` table ${table}`}`,
+        : `${formatPrefix(destination)} via ${formatIp(gateway)}${table === MAIN_TABLE ? "" : ` table ${table}`}`,
     ),
     ...configuration.dynamicLinks.map(({ link, protocol, metric, hasNoDefault }) =>
       `${link} ${protocol} ${metric ?? ""}`.trim().concat(hasNoDefault ? " without default" : ""),

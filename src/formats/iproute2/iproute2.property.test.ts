@@ -14,7 +14,7 @@ import {
   type Snapshot,
   segmentId,
 } from "#model/index.js";
-import { broadcastOf, type IPv4, ipv4, mac, prefix } from "#model/ip/index.js";
+import { broadcastOf, type Ip, ipv4, mac, prefix } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { readSnapshot, renderSnapshot } from "./index.js";
 import { scanJson } from "./json-position.js";
@@ -27,7 +27,7 @@ function treeOf(files: ReadonlyMap<string, string>): ConfigurationTree {
 }
 
 const links = fc.constantFrom("e0", "e1", "br0", "vx0").map(linkName);
-const ips: fc.Arbitrary<IPv4> = fc.integer({ min: 0x0a000001, max: 0x0a00ffff }).map(ipv4);
+const ips: fc.Arbitrary<Ip> = fc.integer({ min: 0x0a000001, max: 0x0a00ffff }).map(ipv4);
 const lengths = fc.constantFrom(8, 16, 24, 30, 31, 32);
 const macs = fc.integer({ min: 1, max: 255 }).map((last) => mac([2, 0, 0, 0, 0, last]));
 
@@ -141,7 +141,10 @@ describe("a snapshot directory", () => {
           segments: [{ id: segmentId("main"), ports: [{ host: host.id, link: linkName("e0") }] }],
         };
         const reading = readSnapshot(treeOf(renderSnapshot(snapshot)));
-        const read = mapHosts(snapshot, (each) => ({ ...each, ipv6: { addresses: [], routes: null } }));
+        const read = mapHosts(snapshot, (each) => ({
+          ...each,
+          measuredIpv6: { addresses: [], routes: null },
+        }));
         expect(reading.ok && sourceless(reading.value.snapshot)).toEqual(sourceless(read));
       }),
     );

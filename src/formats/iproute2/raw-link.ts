@@ -1,5 +1,5 @@
 import { type Address, addressesOfLink, type Host, type Link } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { renderAttributes } from "./link-attributes.js";
 
 /** A link with its addresses as `ip -d -j addr` prints it. */
@@ -70,7 +70,7 @@ function linkInfo({ type }: Link, isFiltered: boolean): LinkInfo {
         info_kind: "vxlan",
         info_data: {
           id: type.id,
-          ...(type.local === null ? {} : { local: formatIPv4(type.local) }),
+          ...(type.local === null ? {} : { local: formatIp(type.local) }),
           ...(type.lower === null ? {} : { link: type.lower }),
           port: type.port,
           learning: type.isLearning,
@@ -86,10 +86,10 @@ function linkInfo({ type }: Link, isFiltered: boolean): LinkInfo {
 function rawAddress(address: Address): unknown {
   return {
     family: "inet",
-    local: formatIPv4(address.ip),
-    ...(address.peer === null ? {} : { address: formatIPv4(address.peer) }),
+    local: formatIp(address.ip),
+    ...(address.peer === null ? {} : { address: formatIp(address.peer) }),
     prefixlen: address.length,
-    ...(address.broadcast === null ? {} : { broadcast: formatIPv4(address.broadcast) }),
+    ...(address.broadcast === null ? {} : { broadcast: formatIp(address.broadcast) }),
     scope: address.scope,
     ...(address.isSecondary ? { secondary: true } : {}),
     ...(address.hasNoPrefixRoute ? { noprefixroute: true } : {}),

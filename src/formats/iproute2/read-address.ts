@@ -1,7 +1,7 @@
 import { parseScope } from "#formats/reading/index.js";
 import type { Address, Scope, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
-import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { type Ip, parseIPv4 } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import type { FolderReading } from "./reading.js";
 import type { RawAddress, RawLink } from "./schema.js";
@@ -52,7 +52,7 @@ function readAddress(reading: FolderReading, link: string, raw: RawAddress, sour
 }
 
 /** An IPv4 address; null if there is no text, or after an error was noted. */
-export function readIPv4(reading: FolderReading, text: string | undefined, source: Source): IPv4 | null {
+export function readIPv4(reading: FolderReading, text: string | undefined, source: Source): Ip | null {
   if (text === undefined) return null;
   const ip = parseIPv4(text);
   if (ip === null) reading.errors.push(say.badValue(source, "an IPv4 address", text));

@@ -109,7 +109,7 @@ export function readHost(reading: FolderReading, name: string, wired: ReadonlySe
     addresses,
     routes: [...settled.routes].sort(compareRoutes),
     ...guessed,
-    ...(raw.length > 0 && { ipv6: { addresses: readIpv6Addresses(raw), routes: ipv6Routes } }),
+    ...(raw.length > 0 && { measuredIpv6: { addresses: readIpv6Addresses(raw), routes: ipv6Routes } }),
     rules: settled.rules,
     neighbours: readNeighbourFiles(reading, folder),
     fdb,

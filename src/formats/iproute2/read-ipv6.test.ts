@@ -14,7 +14,7 @@ function read(files: Readonly<Record<string, string>>): Ipv6State | undefined {
   const own = Object.entries(files).map(([name, text]) => [`hosts/a/${name}`, text] as const);
   const reading = readSnapshot(treeOf(new Map([["wiring.json", '{"segments": {}}'], ...own])));
   if (!reading.ok) throw new Error(reading.error[0]?.message);
-  return reading.value.snapshot.hosts.get(hostId("a"))?.ipv6;
+  return reading.value.snapshot.hosts.get(hostId("a"))?.measuredIpv6;
 }
 
 it("reads the origin and state of each IPv6 address", () => {

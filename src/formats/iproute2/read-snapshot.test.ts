@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ConfigurationTree, Host, Issue, Link } from "#model/index.js";
 import { hostId } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { readSnapshot } from "./index.js";
 
 const LINK = {
@@ -387,7 +387,7 @@ describe("links", () => {
   it("of kind vxlan, as flannel makes it", () => {
     const info_data = { id: 1, local: "10.0.0.1", link: "e0", port: 8472, learning: false };
     const type = typeOf({ ...LINK, linkinfo: { info_kind: "vxlan", info_data } });
-    expect(type?.kind === "vxlan" && { ...type, local: formatIPv4(type.local ?? (0 as never)) }).toEqual({
+    expect(type?.kind === "vxlan" && { ...type, local: formatIp(type.local ?? (0 as never)) }).toEqual({
       kind: "vxlan",
       id: 1,
       local: "10.0.0.1",

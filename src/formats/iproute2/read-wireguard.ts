@@ -1,5 +1,5 @@
 import { type Host, linkName, type WireguardLink, type WireguardPeer } from "#model/index.js";
-import { formatIPv4, formatPrefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import { type FolderReading, readText } from "./reading.js";
 
@@ -63,5 +63,5 @@ function parsePeer([key = "", shared, place = "", allowed = "", ...rest]: readon
 
 function renderEndpoint({ endpoint }: WireguardPeer): string {
   if (endpoint === null) return "(none)";
-  return endpoint === "ipv6" ? "[::]:0" : `${formatIPv4(endpoint.address)}:${endpoint.port}`;
+  return endpoint === "ipv6" ? "[::]:0" : `${formatIp(endpoint.address)}:${endpoint.port}`;
 }

@@ -8,7 +8,7 @@ import {
   type Operation,
   scopeOf,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { attributeWords } from "./link-attributes.js";
 import type { Words } from "./render-words.js";
 
@@ -65,7 +65,7 @@ function typeWords(type: LinkType): Words {
         "vxlan",
         "id",
         type.id,
-        ...(type.local === null ? [] : ["local", formatIPv4(type.local)]),
+        ...(type.local === null ? [] : ["local", formatIp(type.local)]),
         ...(type.lower === null ? [] : ["dev", type.lower]),
         "dstport",
         type.port,

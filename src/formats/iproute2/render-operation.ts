@@ -6,8 +6,9 @@ import {
   type LinkName,
   type Neighbour,
   type Operation,
+  type StackOperation,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { linkAddWords, linkSetWords } from "./render-link.js";
 import {
@@ -99,17 +100,35 @@ function wordsOf(operation: Exclude<Operation, { kind: Special }>): Words {
       return setLink(operation.link, linkSetWords(operation));
     case "sysctl":
       return ["sysctl", "-w", `net.ipv4.${operation.key}=${operation.value}`];
+    case "ipv6":
+      return wordsOfIpv6(operation.operation);
     default:
       return wordsOfLayer3(operation);
   }
 }
 
-type Layer3 = Exclude<Operation, { kind: `link-${string}` | "sysctl" | Special }>;
+function wordsOfIpv6(operation: StackOperation): Words {
+  if (operation.kind === "sysctl") return ["sysctl", "-w", `net.ipv6.${operation.key}=${operation.value}`];
+  const words = wordsOfLayer3(operation);
+  return words[0] === "ip" ? words.toSpliced(1, 0, "-6") : words;
+}
+
+/** `ip` cannot wait. An address that another host has stays tentative, so the command then fails. */
+function waitWords({ link, ip }: Extract<Operation, { kind: "address-wait" }>): Words {
+  const show = shellCommand(["ip", "-6", "addr", "show", "dev", link, "to", formatIp(ip)]);
+  return ["timeout", 10, "sh", "-c", `while ${show} | grep -q tentative; do sleep 1; done`];
+}
+
+type Layer3 = Exclude<Operation, { kind: `link-${string}` | "sysctl" | "ipv6" | Special }>;
 
 function wordsOfLayer3(operation: Layer3): Words {
   switch (operation.kind) {
     case "address-add":
       return ["ip", "addr", "add", ...addressWords(operation.address)];
+    case "address-change":
+      return ["ip", "addr", "change", ...addressWords(operation.address)];
+    case "address-wait":
+      return waitWords(operation);
     case "address-delete":
       return ["ip", "addr", "del", ...addressKeyWords(operation), "dev", operation.link];
     case "route-add":
@@ -139,7 +158,7 @@ function wordsOfLayer2(operation: Layer2): Words {
       return ["ip", "neigh", "replace", ...neighbourWords(operation.neighbour)];
     case "neighbour-delete": {
       const proxy = operation.isProxy === true ? ["proxy"] : [];
-      return ["ip", "neigh", "del", ...proxy, formatIPv4(operation.ip), "dev", operation.link];
+      return ["ip", "neigh", "del", ...proxy, formatIp(operation.ip), "dev", operation.link];
     }
     case "neighbour-flush":
       return ["ip", "neigh", "flush", ...(operation.link === null ? ["all"] : ["dev", operation.link])];
@@ -169,7 +188,7 @@ function setLink(link: LinkName, words: Words): Words {
 }
 
 function neighbourWords(neighbour: Neighbour): Words {
-  const ip = formatIPv4(neighbour.ip);
+  const ip = formatIp(neighbour.ip);
   if (neighbour.isProxy) return ["proxy", ip, "dev", neighbour.link];
   const mac = neighbour.mac === null ? [] : ["lladdr", neighbour.mac];
   return [ip, ...mac, "dev", neighbour.link, "nud", neighbour.state];
@@ -186,7 +205,7 @@ function selfWords({ isSelf }: VlanOperation): Words {
 }
 
 function fdbWords(entry: FdbEntry): Words {
-  const remote = entry.remote === null ? [] : ["dst", formatIPv4(entry.remote)];
+  const remote = entry.remote === null ? [] : ["dst", formatIp(entry.remote)];
   const vlan = entry.vlan === null ? [] : ["vlan", entry.vlan];
   return [entry.mac, "dev", entry.link, ...remote, ...vlan, entry.master === null ? "self" : "master"];
 }

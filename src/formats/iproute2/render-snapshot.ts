@@ -19,7 +19,7 @@ import {
   tryParseJson,
   writeOutSnapshot,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, type Prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Prefix } from "#model/ip/index.js";
 import { rawLink } from "./raw-link.js";
 import { renderWireguard } from "./read-wireguard.js";
 import { tableName } from "./render-words.js";
@@ -59,7 +59,7 @@ function renderHost(host: Host): readonly (readonly [string, string])[] {
     ["sysctl.txt", renderSysctls(host.sysctls)],
     ...(host.etcdPeer === undefined
       ? []
-      : [["etcd.json", renderJson({ peer: formatIPv4(host.etcdPeer) })] as const]),
+      : [["etcd.json", renderJson({ peer: formatIp(host.etcdPeer) })] as const]),
     ...(host.resolver === undefined ? [] : [["resolver.json", renderJson(host.resolver)] as const]),
     ...(host.etcdHealth === undefined ? [] : [["etcd-health.json", renderJson(host.etcdHealth)] as const]),
     ...(host.listening === undefined
@@ -97,9 +97,9 @@ function rawOwners(owners: HostOwners): unknown {
     service: owners.service,
     podNetworks: podNetworks.map(formatPrefix),
     statedPodRoutes: owners.statedPodRoutes?.map(formatPrefix),
-    virtualAddresses: virtualAddresses.map(formatIPv4),
-    announced: announced === null ? null : { link: announced.link, ip: formatIPv4(announced.ip) },
-    nodeIp: nodeIp === undefined ? undefined : formatIPv4(nodeIp),
+    virtualAddresses: virtualAddresses.map(formatIp),
+    announced: announced === null ? null : { link: announced.link, ip: formatIp(announced.ip) },
+    nodeIp: nodeIp === undefined ? undefined : formatIp(nodeIp),
     podMtu: owners.podMtu,
     moves: moves && { own: rawMove(moves.own), servers: moves.servers.map(rawMove) },
     serversAt: owners.serversAt,
@@ -109,7 +109,7 @@ function rawOwners(owners: HostOwners): unknown {
 }
 
 function rawMove({ oldIp, newIp }: NodeMove): unknown {
-  return { oldIp: formatIPv4(oldIp), newIp: formatIPv4(newIp) };
+  return { oldIp: formatIp(oldIp), newIp: formatIp(newIp) };
 }
 
 function renderJson(value: unknown): string {
@@ -126,12 +126,12 @@ function rawRoute(route: Route): unknown {
   return {
     type: route.type,
     dst: prefixText(route.destination),
-    ...(route.gateway === null ? {} : { gateway: formatIPv4(route.gateway) }),
+    ...(route.gateway === null ? {} : { gateway: formatIp(route.gateway) }),
     ...(route.link === null ? {} : { dev: route.link }),
     table: tableName(route.table),
     protocol: route.protocol,
     scope: route.scope,
-    ...(route.preferredSource === null ? {} : { prefsrc: formatIPv4(route.preferredSource) }),
+    ...(route.preferredSource === null ? {} : { prefsrc: formatIp(route.preferredSource) }),
     ...(route.metric === 0 ? {} : { metric: route.metric }),
     ...(route.nextHops === undefined ? {} : { nexthops: route.nextHops.map(rawHop) }),
     ...(route.options === undefined ? {} : { metrics: [route.options] }),
@@ -141,7 +141,7 @@ function rawRoute(route: Route): unknown {
 
 function rawHop({ gateway, link, isOnlink }: NextHop): unknown {
   return {
-    ...(gateway === null ? {} : { gateway: formatIPv4(gateway) }),
+    ...(gateway === null ? {} : { gateway: formatIp(gateway) }),
     ...(link === null ? {} : { dev: link }),
     flags: isOnlink ? ["onlink"] : [],
   };
@@ -149,7 +149,7 @@ function rawHop({ gateway, link, isOnlink }: NextHop): unknown {
 
 function prefixText(network: Prefix): string {
   if (network.length === 0) return "default";
-  return network.length === 32 ? formatIPv4(network.address) : formatPrefix(network);
+  return network.length === 32 ? formatIp(network.address) : formatPrefix(network);
 }
 
 function rawRule(rule: Rule): unknown {
@@ -158,10 +158,8 @@ function rawRule(rule: Rule): unknown {
   return {
     priority: rule.priority,
     ...(rule.isInverted ? { not: null } : {}),
-    ...(rule.from === null
-      ? { src: "all" }
-      : { src: formatIPv4(rule.from.address), srclen: rule.from.length }),
-    ...(rule.to === null ? {} : { dst: formatIPv4(rule.to.address), dstlen: rule.to.length }),
+    ...(rule.from === null ? { src: "all" } : { src: formatIp(rule.from.address), srclen: rule.from.length }),
+    ...(rule.to === null ? {} : { dst: formatIp(rule.to.address), dstlen: rule.to.length }),
     ...(rule.incoming === null ? {} : { iif: rule.incoming }),
     ...(rule.outgoing === null ? {} : { oif: rule.outgoing }),
     ...(rule.mark === null ? {} : { fwmark: hex(rule.mark.value), fwmask: hex(rule.mark.mask) }),
@@ -190,7 +188,7 @@ function hex(value: number): string {
 
 function rawNeighbour(entry: Neighbour): unknown {
   return {
-    dst: formatIPv4(entry.ip),
+    dst: formatIp(entry.ip),
     dev: entry.link,
     ...(entry.mac === null ? {} : { lladdr: entry.mac }),
     state: [entry.state.toUpperCase()],
@@ -198,14 +196,14 @@ function rawNeighbour(entry: Neighbour): unknown {
 }
 
 function rawProxy(entry: Neighbour): unknown {
-  return { dst: formatIPv4(entry.ip), dev: entry.link, proxy: null };
+  return { dst: formatIp(entry.ip), dev: entry.link, proxy: null };
 }
 
 function rawFdbEntry(entry: FdbEntry): unknown {
   return {
     mac: entry.mac,
     ifname: entry.link,
-    ...(entry.remote === null ? {} : { dst: formatIPv4(entry.remote) }),
+    ...(entry.remote === null ? {} : { dst: formatIp(entry.remote) }),
     ...(entry.vlan === null ? {} : { vlan: entry.vlan }),
     flags: [...(entry.master === null ? ["self"] : []), ...(entry.isSticky === true ? ["sticky"] : [])],
     ...(entry.master === null ? {} : { master: entry.master }),

@@ -13,7 +13,7 @@ import {
   routeOptions,
   type Scope,
 } from "#model/index.js";
-import { broadcastOf, formatIPv4, formatPrefix, isLoopbackIPv4 } from "#model/ip/index.js";
+import { broadcastOf, formatIp, formatPrefix, isIPv6, isLoopbackIp } from "#model/ip/index.js";
 
 /** The words of a command. */
 export type Words = readonly (string | number)[];
@@ -24,25 +24,36 @@ type AddressDelete = Extract<Operation, { kind: "address-delete" }>;
 export function addressWords(address: Address): Words {
   const scope = address.scope === defaultAddressScope(address) ? [] : ["scope", address.scope];
   const flag = address.hasNoPrefixRoute ? ["noprefixroute"] : [];
+  if (isIPv6(address.ip)) {
+    const lifetime = address.isDeprecated ? ["preferred_lft", 0] : [];
+    return [
+      ...addressKeyWords(address),
+      "dev",
+      address.link,
+      ...lifetime,
+      ...flag,
+      ...(address.dad ? [] : ["nodad"]),
+    ];
+  }
   return [...addressKeyWords(address), ...broadcastWords(address), "dev", address.link, ...scope, ...flag];
 }
 
 /** An address with its prefix length, which belongs to the peer if it has one. */
 export function addressKeyWords({ ip, length, peer = null }: Omit<AddressDelete, "kind">): Words {
   if (peer === null) return [formatPrefix({ address: ip, length })];
-  return [formatIPv4(ip), "peer", formatPrefix({ address: peer, length })];
+  return [formatIp(ip), "peer", formatPrefix({ address: peer, length })];
 }
 
 function broadcastWords(address: Address): Words {
   if (address.broadcast === null) return [];
   const isUsual =
     address.length < 31 && address.broadcast === broadcastOf(address.peer ?? address.ip, address.length);
-  return ["brd", isUsual ? "+" : formatIPv4(address.broadcast)];
+  return ["brd", isUsual ? "+" : formatIp(address.broadcast)];
 }
 
 /** The default scope of `ip addr add` (ip/ipaddress.c, default_scope). */
 function defaultAddressScope(address: Address): Scope {
-  return isLoopbackIPv4(address.ip) ? "host" : "global";
+  return isLoopbackIp(address.ip) ? "host" : "global";
 }
 
 /** What follows `ip route add`, `append` and `replace`. */
@@ -54,7 +65,7 @@ export function routeWords(route: Route): Words {
     ...(route.protocol === "boot" ? [] : ["proto", route.protocol]),
     ...(isUsualScope ? [] : ["scope", route.scope]),
     ...(route.metric === 0 ? [] : ["metric", route.metric]),
-    ...(route.preferredSource === null ? [] : ["src", formatIPv4(route.preferredSource)]),
+    ...(route.preferredSource === null ? [] : ["src", formatIp(route.preferredSource)]),
     ...routeOptions(route, "settable").flatMap((option) => option.split(" ")),
     ...(route.isOnlink ? ["onlink"] : []),
   ];
@@ -75,7 +86,7 @@ function pathWords({ destination, gateway, link, table, type }: RouteKey): Words
   const isLocalType = type === "local" || type === "broadcast" || type === "anycast";
   return [
     destinationText(destination),
-    ...(gateway === null ? [] : ["via", formatIPv4(gateway)]),
+    ...(gateway === null ? [] : ["via", formatIp(gateway)]),
     ...(link === null ? [] : ["dev", link]),
     ...(table === (isLocalType ? LOCAL_TABLE : MAIN_TABLE) ? [] : ["table", tableName(table)]),
   ];

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RULES, linkName, type Operation, operation, type Route } from "#model/index.js";
-import { type IPv4, mac, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { type Ip, mac, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { renderLine } from "#plan/steps/index.js";
 import { operationWords, renderOperation } from "./index.js";
 
 const E0 = linkName("eth0");
 const MAC = mac([2, 0, 0, 0, 0, 9]);
 
-function ip(text: string): IPv4 {
+function ip(text: string): Ip {
   const parsed = parseIPv4(text);
   if (parsed === null) throw new Error(text);
   return parsed;

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compareEdited, type Edit } from "#formats/editing/index.js";
 import type { ConfigurationTree } from "#model/index.js";
-import { formatIPv4, ipv4 } from "#model/ip/index.js";
+import { formatIp, ipv4 } from "#model/ip/index.js";
 import { withEdits } from "../../../test/contract/files.js";
 import { runs } from "../../../test/property-runs.js";
 import { editK3s, readK3s } from "./index.js";
@@ -44,7 +44,7 @@ Restart=always
 const edit: fc.Arbitrary<Edit> = fc.oneof(
   fc
     .integer({ min: 0x0a000000, max: 0x0affffff })
-    .map((ip) => ({ subject: "node-ip", link: null, from: null, to: formatIPv4(ipv4(ip)) }) as const),
+    .map((ip) => ({ subject: "node-ip", link: null, from: null, to: formatIp(ipv4(ip)) }) as const),
   fc
     .constantFrom("vxlan" as const, "host-gw" as const, "wireguard-native" as const, "none" as const)
     .map((backend) => ({ subject: "flannel-backend", link: null, from: null, to: backend }) as const),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatSource, type HostConfiguration } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { readK3s } from "./index.js";
 
 function read(files: Readonly<Record<string, string>>, path: string): HostConfiguration {
@@ -122,7 +122,7 @@ describe("readK3s: config.yaml", () => {
     const { k3s } = yaml("<<: &base {flannel-backend: host-gw, node-ip: 10.0.0.1}\nnode-ip: 10.0.0.2\n");
     expect([
       k3s?.flannelBackend,
-      k3s?.nodeIp === undefined || k3s.nodeIp === null ? null : formatIPv4(k3s.nodeIp),
+      k3s?.nodeIp === undefined || k3s.nodeIp === null ? null : formatIp(k3s.nodeIp),
     ]).toEqual(["host-gw", "10.0.0.2"]);
   });
 

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { withoutMark } from "#formats/reading/index.js";
 import { type ArpAnswers, err, hostId, type Issue, ok, type Result, tryParseJson } from "#model/index.js";
-import { formatIPv4, parseIPv4, parseMac } from "#model/ip/index.js";
+import { formatIp, parseIPv4, parseMac } from "#model/ip/index.js";
 import { say } from "./messages.js";
 
 const program = z.object({
@@ -28,7 +28,7 @@ const schema = z.object({
 export function renderArpAnswers({ heard, programs }: ArpAnswers): string {
   const document: z.infer<typeof schema> = {
     version: 1,
-    heard: heard.map(({ observer, ip, macs }) => ({ observer, address: formatIPv4(ip), macs: [...macs] })),
+    heard: heard.map(({ observer, ip, macs }) => ({ observer, address: formatIp(ip), macs: [...macs] })),
     programs: [...programs],
   };
   return `${JSON.stringify(document, null, 1)}\n`;

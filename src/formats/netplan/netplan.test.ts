@@ -9,7 +9,7 @@ import {
   linkName,
   type Operation,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, parseMac } from "#model/ip/index.js";
+import { formatIp, formatPrefix, parseMac } from "#model/ip/index.js";
 import { readNetplan } from "./index.js";
 
 function read(
@@ -53,7 +53,7 @@ function text(operation: Operation): string {
       return `address ${formatPrefix({ address: operation.address.ip, length: operation.address.length })} ${operation.address.link}`;
     case "route-append": {
       const { type, destination, gateway, link, metric, table, isOnlink } = operation.route;
-      const via = gateway === null ? "" : ` via ${formatIPv4(gateway)}`;
+      const via = gateway === null ? "" : ` via ${formatIp(gateway)}`;
       return `${type} ${formatPrefix(destination)}${via} ${link ?? "-"} metric ${metric} table ${table}${isOnlink ? " onlink" : ""}`;
     }
     case "rule-add":

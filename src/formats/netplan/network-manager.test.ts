@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Edit } from "#formats/editing/index.js";
 import { type ConfigurationTree, hostId, linkName } from "#model/index.js";
-import { formatIPv4, formatPrefix, ipv4 } from "#model/ip/index.js";
+import { formatIp, formatPrefix, ipv4 } from "#model/ip/index.js";
 import { editNetplan, readNetplan } from "./index.js";
 
 const ETH0 = linkName("eth0");
@@ -25,7 +25,7 @@ function factsOf(network: string, netplan?: string): readonly string[] {
     if (operation.kind === "rule-add") return `rule ${operation.rule.priority}`;
     if (operation.kind !== "route-append") return [];
     const { destination, gateway, link, metric } = operation.route;
-    return `${formatPrefix(destination)} ${gateway === null ? "-" : formatIPv4(gateway)} ${link} ${metric}`;
+    return `${formatPrefix(destination)} ${gateway === null ? "-" : formatIp(gateway)} ${link} ${metric}`;
   });
   return [...facts, ...issues.map(({ code }) => code)];
 }

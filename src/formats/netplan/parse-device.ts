@@ -1,6 +1,6 @@
 import { type DeclaredIpv6, type DeclaredRoute, ipv6Gateway } from "#formats/systemd/index.js";
 import type { Issue } from "#model/index.js";
-import { DEFAULT_PREFIX, formatIPv4, isZeroIPv4, parseIPv4, parseMac } from "#model/ip/index.js";
+import { DEFAULT_PREFIX, formatIp, isZeroIp, parseIPv4, parseMac } from "#model/ip/index.js";
 import type { Definition, NetplanDevice, NetplanDynamic, NetplanMatch } from "./document.js";
 import {
   booleanOf,
@@ -91,8 +91,8 @@ function parseDynamic({ kind, fields }: Definition): readonly NetplanDynamic[] {
 function parseGateway(fields: Fields, issues: Issue[]): readonly DeclaredRoute[] {
   const gateway = parsedOf(fields, "gateway4", parseIPv4);
   if (gateway === null) return [];
-  const written = formatIPv4(gateway.value);
+  const written = formatIp(gateway.value);
   issues.push(say.gateway4Deprecated(gateway.source, written));
-  const via = isZeroIPv4(gateway.value) ? null : gateway.value;
+  const via = isZeroIp(gateway.value) ? null : gateway.value;
   return [{ destination: DEFAULT_PREFIX, gateway: via, source: gateway.source }];
 }

@@ -2,7 +2,7 @@ import { ipv6SettingOf, parseRouteType } from "#formats/reading/index.js";
 import type { DeclaredIpv6, DeclaredRoute, Placed } from "#formats/systemd/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
 import { type Issue, readIpv6Route, routeMtuIssue, type Scope, type Source } from "#model/index.js";
-import { type IPv4, isZeroIPv4, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { type Ip, isZeroIp, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import type { NetplanRule } from "./document.js";
 import { booleanOf, type Fields, itemsOf, joinFields, numberOf, parsedOf, textOf } from "./fields.js";
 import { say } from "./messages.js";
@@ -77,9 +77,9 @@ function isIgnored(fields: Fields, strict: Strict, what: string, issues: Issue[]
 }
 
 /** networkd treats `0.0.0.0` as no address; cloud-init writes it as the gateway of an on-link route. */
-function addressOf(fields: Fields, key: string): IPv4 | null {
+function addressOf(fields: Fields, key: string): Ip | null {
   const address = parseIPv4(said(fields, key));
-  return address === null || isZeroIPv4(address) ? null : address;
+  return address === null || isZeroIp(address) ? null : address;
 }
 
 function parseRoute(fields: Fields, source: Source, issues: Issue[]): DeclaredRoute | null {

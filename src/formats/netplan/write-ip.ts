@@ -1,5 +1,5 @@
 import { MAIN_TABLE, type Source } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { lacksFamily } from "./check-renderer.js";
 import type { NetplanDevice, NetplanRule } from "./document.js";
 import { booleanOf, fieldsOf, numberOf, textOf, textsOf } from "./fields.js";
@@ -37,7 +37,7 @@ export function ipSettings(
     ...addresses.map(
       ({ ip, length, source }, index): WrittenSetting => [
         `ipv4.address${index + 1}`,
-        `${formatIPv4(ip)}/${length}`,
+        `${formatIp(ip)}/${length}`,
         source,
       ],
     ),

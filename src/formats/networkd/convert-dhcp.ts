@@ -7,7 +7,7 @@ import {
   linkName,
   MAIN_TABLE,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, isZeroIPv4, overlaps, prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, isZeroIp, overlaps, prefix } from "#model/ip/index.js";
 import type { NetworkDocument } from "./document.js";
 import { say } from "./messages.js";
 
@@ -54,7 +54,7 @@ export function convertServer(
   const { server, addresses, dynamic } = network;
   if (server === null) return null;
   const own = server.address ?? addresses.find(({ scope }) => (scope ?? "global") === "global");
-  if (own === undefined || isZeroIPv4(own.ip)) {
+  if (own === undefined || isZeroIp(own.ip)) {
     if (!dynamic.some(({ protocol }) => protocol === "address-pool"))
       issues.push(say.poolWithoutAddress(server.source));
     return null;
@@ -73,7 +73,7 @@ export function convertServer(
   };
   const reservations = server.leases.flatMap(({ value: { ip, mac }, source: place }) => {
     if (overlaps(subnet, prefix(ip, 32))) return [{ macs: [mac], name: null, ip, ...told, source: place }];
-    issues.push(say.leaseOutside(place, formatPrefix(subnet), formatIPv4(ip)));
+    issues.push(say.leaseOutside(place, formatPrefix(subnet), formatIp(ip)));
     return [];
   });
   return { range: { link: linkName(link), network: subnet, ...pool, source }, reservations };

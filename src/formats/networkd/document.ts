@@ -6,7 +6,7 @@ import type {
   UnrankedRule,
 } from "#formats/systemd/index.js";
 import type { DynamicLink, HostFacts, Ipv6Switch, LinkAttributes, LinkType, Source } from "#model/index.js";
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 
 /** One host's parsed files, each kind in file name order. */
 export interface Documents {
@@ -103,14 +103,14 @@ export interface NetworkDocument {
   readonly forwarding: Forwarding;
   readonly server: DhcpServer | null;
   readonly vlans: BridgeVlans | null;
-  readonly neighbours: readonly Placed<{ readonly ip: IPv4; readonly mac: Mac }>[];
+  readonly neighbours: readonly Placed<{ readonly ip: Ip; readonly mac: Mac }>[];
   /** Where a VXLAN link sends frames. */
   readonly remotes: readonly Remote[];
   readonly ipv6: readonly DeclaredIpv6[];
 }
 
 /** The remote end of a VXLAN link for one MAC address, or for all if the address is zero. */
-export type Remote = Placed<{ readonly ip: IPv4; readonly mac: Mac }>;
+export type Remote = Placed<{ readonly ip: Ip; readonly mac: Mac }>;
 
 /** The IPv4 forwarding settings of a `.network` file. */
 export interface Forwarding {
@@ -136,9 +136,9 @@ export interface DhcpServer {
   readonly size: number;
   readonly address: DeclaredAddress | null;
   /** The router that it advertises. */
-  readonly router: IPv4 | "itself" | "none";
+  readonly router: Ip | "itself" | "none";
   readonly sendsRoutes: boolean;
-  readonly leases: readonly Placed<{ readonly ip: IPv4; readonly mac: Mac }>[];
+  readonly leases: readonly Placed<{ readonly ip: Ip; readonly mac: Mac }>[];
   readonly source: Source;
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type BootStep, formatSource, type HostConfiguration, type Operation } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { readNetworkd } from "./index.js";
 
 const FOLDER = "etc/systemd/network";
@@ -41,11 +41,11 @@ function text(operation: Operation): string {
       return `mac ${operation.link} ${operation.mac}`;
     case "address-add": {
       const { ip, length, peer, link } = operation.address;
-      return `address ${formatPrefix({ address: ip, length })}${peer === null ? "" : ` peer ${formatIPv4(peer)}`} ${link}`;
+      return `address ${formatPrefix({ address: ip, length })}${peer === null ? "" : ` peer ${formatIp(peer)}`} ${link}`;
     }
     case "route-append": {
       const { type, destination, gateway, link, metric, table, isOnlink } = operation.route;
-      const via = gateway === null ? "" : ` via ${formatIPv4(gateway)}`;
+      const via = gateway === null ? "" : ` via ${formatIp(gateway)}`;
       return `${type} ${formatPrefix(destination)}${via} ${link ?? "-"} metric ${metric} table ${table}${isOnlink ? " onlink" : ""}`;
     }
     case "rule-add": {
@@ -174,8 +174,8 @@ describe("readNetworkd: a .network file", () => {
     );
     expect(
       configuration.dhcpRanges.map(({ first, last, link, source }) => [
-        formatIPv4(first),
-        formatIPv4(last),
+        formatIp(first),
+        formatIp(last),
         link,
         source.line,
       ]),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { bootHost, type Host, type HostConfiguration, hostId, linkName, operation } from "#model/index.js";
-import { formatIPv4, formatPrefix, isLoopbackIPv4, parseMac } from "#model/ip/index.js";
+import { formatIp, formatPrefix, isLoopbackIp, parseMac } from "#model/ip/index.js";
 import { readNetworkd } from "./index.js";
 
 type Files = Readonly<Record<string, string>>;
@@ -50,8 +50,8 @@ function boot(
 const eth0 = (text: string): Files => ({ "10.network": `[Match]|Name=eth0|${text}` });
 const addresses = ({ addresses: all }: Host): readonly string[] =>
   all
-    .filter(({ ip }) => !isLoopbackIPv4(ip))
-    .map(({ link, ip, length }) => `${link} ${formatIPv4(ip)}/${length}`);
+    .filter(({ ip }) => !isLoopbackIp(ip))
+    .map(({ link, ip, length }) => `${link} ${formatIp(ip)}/${length}`);
 const routes = ({ routes: all }: Host): readonly string[] =>
   all
     .filter(({ table }) => table !== 255)

@@ -1,7 +1,7 @@
 import { ipv6SettingOf, parseScope } from "#formats/reading/index.js";
 import { type DeclaredAddress, type DeclaredIpv6, type Placed, readBoolean } from "#formats/systemd/index.js";
 import { readIpv6Address, type Scope, type Source } from "#model/index.js";
-import { classfulLength, type IPv4, isZeroIPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
+import { classfulLength, type Ip, isZeroIp, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { NetworkAddress } from "./document.js";
 import { ADDRESS_KEYS } from "./known-keys.js";
 import { listSections } from "./list-sections.js";
@@ -53,7 +53,7 @@ function withoutDuplicates(addresses: readonly NetworkAddress[]): NetworkAddress
 
 function addIpv4({ ipv4, chosen }: Addresses, address: NetworkAddress | null): void {
   if (address === null) return;
-  if (isZeroIPv4(address.ip)) chosen.push(address.source);
+  if (isZeroIp(address.ip)) chosen.push(address.source);
   else ipv4.push(address);
 }
 
@@ -93,7 +93,7 @@ function parseIpv4(settings: Settings): NetworkAddress | null {
 }
 
 interface End {
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly length: number | null;
   readonly text: string;
 }

@@ -1,6 +1,6 @@
 import { readBoolean } from "#formats/systemd/index.js";
 import { MAIN_TABLE } from "#model/index.js";
-import { type IPv4, isZeroIPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
+import { type Ip, isZeroIp, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { DhcpServer, NetworkDocument } from "./document.js";
 import { DHCP_CLIENT_KEYS, DHCP_SERVER_KEYS } from "./known-keys.js";
 import { say } from "./messages.js";
@@ -95,12 +95,12 @@ export function parseServer(file: OpenFile, network: Settings | null): DhcpServe
   return isOn?.value === true && !isRelay ? { ...server, source: settings?.source ?? isOn.source } : null;
 }
 
-function takeRouter(settings: Settings | null): IPv4 | "itself" | "none" {
+function takeRouter(settings: Settings | null): Ip | "itself" | "none" {
   const router = takeParsed(settings, "Router", "an IPv4 address", (text) =>
     text === "_server_address" ? "itself" : parseIPv4(text),
   );
   if (takeBoolean(settings, "EmitRouter")?.value === false) return "none";
-  return router === null || router.value === "itself" || isZeroIPv4(router.value) ? "itself" : router.value;
+  return router === null || router.value === "itself" || isZeroIp(router.value) ? "itself" : router.value;
 }
 
 function parseLease(settings: Settings): DhcpServer["leases"] {

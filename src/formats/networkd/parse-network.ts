@@ -1,5 +1,5 @@
 import type { Ipv6Switch, Source } from "#model/index.js";
-import { isZeroIPv4 } from "#model/ip/index.js";
+import { isZeroIp } from "#model/ip/index.js";
 import type { Forwarding, NamedLink, NetworkDocument } from "./document.js";
 import {
   BRIDGE_PORT_KEYS,
@@ -97,7 +97,7 @@ function parseAddressing(file: OpenFile, network: Settings | null): Addressing {
   const server = parseServer(file, network);
   // `ServerAddress=` is an address of the link too.
   const own = server?.address ?? null;
-  if (own !== null && isZeroIPv4(own.ip)) chosen.push(own.source);
+  if (own !== null && isZeroIp(own.ip)) chosen.push(own.source);
   else if (own !== null && !ipv4.some(({ ip, length }) => ip === own.ip && length === own.length))
     ipv4.push(own);
   const routes = parseRoutes(file, file.hasGaps || ipv4.length + chosen.length + ofAddresses.length > 0);

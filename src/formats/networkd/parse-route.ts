@@ -4,9 +4,9 @@ import { linkName, type NextHop, ROUTE_TYPES, readIpv6Route, routeMtuIssue } fro
 import {
   DEFAULT_PREFIX,
   formatPrefix,
-  type IPv4,
+  type Ip,
   ipv4,
-  isZeroIPv4,
+  isZeroIp,
   parseIPv4,
   parsePrefix,
   prefix,
@@ -137,7 +137,7 @@ function parseIpv4Route(settings: Settings, hasAddress: boolean): DeclaredRoute 
   return isUsable(settings, whole) ? whole : null;
 }
 
-function takeGateway(settings: Settings): IPv4 | null {
+function takeGateway(settings: Settings): Ip | null {
   const text = takeText(settings, "Gateway");
   if (text === null || isLeased(text.value)) return null;
   if (text.value.includes(":")) {
@@ -148,8 +148,8 @@ function takeGateway(settings: Settings): IPv4 | null {
   return unlessZero(takeParsed(settings, "Gateway", "an address", parseIPv4)?.value);
 }
 
-function unlessZero(address: IPv4 | undefined): IPv4 | null {
-  return address === undefined || isZeroIPv4(address) ? null : address;
+function unlessZero(address: Ip | undefined): Ip | null {
+  return address === undefined || isZeroIp(address) ? null : address;
 }
 
 /** /etc/iproute2/rt_protos. */

@@ -9,7 +9,7 @@ import {
   setEntry,
 } from "#formats/editing/index.js";
 import type { LinkName } from "#model/index.js";
-import { type Cidr, formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { type Cidr, formatIp, formatPrefix } from "#model/ip/index.js";
 import { addKeys, groupOf, listIn, splitAddress } from "./edit-profile.js";
 import { rankLinks } from "./metrics.js";
 import { splitItem } from "./parse-list.js";
@@ -45,5 +45,5 @@ function drop({ section, entry }: Old<PlacedEntry, Cidr>): Proposed {
 function replace({ entry }: Old<PlacedEntry, Cidr>, to: Cidr): Proposed {
   const { own, rest } = splitAddress(entry);
   if (entry.key === "method") return [];
-  return [setEntry(entry, `${formatIPv4(to.address)}${splitItem(own)[1] ?? "/"}${to.length}${rest}`)];
+  return [setEntry(entry, `${formatIp(to.address)}${splitItem(own)[1] ?? "/"}${to.length}${rest}`)];
 }

@@ -7,7 +7,7 @@ import {
   type Issue,
   lookUpGateway,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, hostPrefix, type IPv4 } from "#model/ip/index.js";
+import { formatIp, formatPrefix, hostPrefix, type Ip } from "#model/ip/index.js";
 import { type IpSteps, implicitDefaultStep, type PlacedRoute, type Ranked, routeStep } from "./convert-ip.js";
 import { stepOf } from "./convert-links.js";
 import { say } from "./messages.js";
@@ -43,14 +43,14 @@ export function findDoubtfulRoutes(links: readonly ConfiguredProfile[]): readonl
 }
 
 function findForeignSources(links: readonly ConfiguredProfile[]): readonly Issue[] {
-  const has = ({ ranked }: ConfiguredProfile, ip: IPv4 | null): boolean =>
+  const has = ({ ranked }: ConfiguredProfile, ip: Ip | null): boolean =>
     ranked.profile.ipv4.addresses.some(({ value }) => value.address === ip);
   return links.flatMap((link) =>
     link.ranked.profile.ipv4.routes.flatMap(({ preferredSource: ip, source }) => {
       const owner = ip === null || has(link, ip) ? undefined : links.find((other) => has(other, ip));
       return ip === null || owner === undefined
         ? []
-        : [say.sourceOrder(source, link.ranked.link, formatIPv4(ip), owner.ranked.link)];
+        : [say.sourceOrder(source, link.ranked.link, formatIp(ip), owner.ranked.link)];
     }),
   );
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { renderOperation } from "#formats/iproute2/index.js";
 import { bootHost, type HostConfiguration, hostId, linkName } from "#model/index.js";
-import { formatIPv4, parseMac } from "#model/ip/index.js";
+import { formatIp, parseMac } from "#model/ip/index.js";
 import { treeOf } from "../../../test/contract/files.js";
 import { readNetworkManager } from "./index.js";
 
@@ -88,7 +88,7 @@ describe("The addresses and routes of a profile", () => {
   it("are those of a router with DHCP and NAT if the link is shared", () => {
     const shared = read([`${ETH0}[ipv4]\nmethod=shared\n`]);
     expect(commands(shared).join()).toMatch(/ip_forward=1.*10.42.0.1\/24/);
-    expect(shared.dhcpRanges.flatMap(({ first, last }) => [first, last].map(formatIPv4))).toEqual([
+    expect(shared.dhcpRanges.flatMap(({ first, last }) => [first, last].map(formatIp))).toEqual([
       "10.42.0.10",
       "10.42.0.254",
     ]);

@@ -1,6 +1,6 @@
 import { parseRouteType, parseScope, parseUnsigned } from "#formats/reading/index.js";
 import { type Issue, routeMtuIssue } from "#model/index.js";
-import { type IPv4, parseIPv4, prefix } from "#model/ip/index.js";
+import { type Ip, parseIPv4, prefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import type { ListItem } from "./parse-list.js";
 import type { ProfileRoute } from "./profile.js";
@@ -12,7 +12,7 @@ const NUMBERS = /^(?:table|tos|scope|weight|mtu|advmss|cwnd|initcwnd|initrwnd|wi
 const OTHERS = /^(?:onlink|quickack|lock-.*|src|from|type)$/;
 
 /** Reads a route with its `routeN_options`. */
-export function parseRoute(setting: Setting, item: ListItem<IPv4>, gaps: Issue[]): ProfileRoute {
+export function parseRoute(setting: Setting, item: ListItem<Ip>, gaps: Issue[]): ProfileRoute {
   const { source, key } = item.entry;
   const options = parseOptions(setting, `${key}_options`);
   const mtu = options.get("mtu");

@@ -1,6 +1,6 @@
 import type { Placed } from "#formats/systemd/index.js";
 import type { Ipv6Fact, Issue, LinkAttributes, Route, Rule, Source } from "#model/index.js";
-import type { Cidr, IPv4, Mac } from "#model/ip/index.js";
+import type { Cidr, Ip, Mac } from "#model/ip/index.js";
 
 /** One profile that NetworkManager accepts, as it has normalised it. */
 export interface Profile {
@@ -73,7 +73,7 @@ export interface VlanRange {
 export interface Ipv4Setting {
   readonly method: Placed<string>;
   readonly addresses: readonly Placed<Cidr>[];
-  readonly gateway: Placed<IPv4> | null;
+  readonly gateway: Placed<Ip> | null;
   readonly routes: readonly ProfileRoute[];
   readonly rules: readonly Placed<Rule>[];
   readonly metric: number | null;

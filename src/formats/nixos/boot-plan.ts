@@ -1,6 +1,6 @@
 import { type ConfigurationDraft, newDraft } from "#formats/reading/index.js";
 import { type BootStep, cached, MAIN_TABLE, type Operation, type Source } from "#model/index.js";
-import { formatIPv4, formatPrefix, type Prefix, prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Prefix, prefix } from "#model/ip/index.js";
 
 /** The boot sequence of one host under construction; the converters append to it in boot order. */
 export interface BootPlan extends Omit<ConfigurationDraft, "issues"> {
@@ -56,7 +56,7 @@ export function pushStep(plan: BootPlan, step: BootStep): void {
 function existenceKeys(operation: Operation): readonly string[] {
   if (operation.kind === "address-add") {
     const { link, ip, length } = operation.address;
-    return [`address ${link} ${formatIPv4(ip)}/${length}`, routeKey(MAIN_TABLE, prefix(ip, length), 0)];
+    return [`address ${link} ${formatIp(ip)}/${length}`, routeKey(MAIN_TABLE, prefix(ip, length), 0)];
   }
   if (operation.kind !== "route-add" && operation.kind !== "route-append") return [];
   const { table, destination, metric } = operation.route;

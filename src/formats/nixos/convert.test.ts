@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type ConfigurationTree, type HostConfiguration, hostId, linkName } from "#model/index.js";
-import { formatIPv4, formatPrefix, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, formatPrefix, parseIPv4 } from "#model/ip/index.js";
 import { editNixos, readNixos } from "./index.js";
 
 const ETH0 = 'networking.interfaces.eth0.ipv4.addresses = [ { address = "10.0.0.2"; prefixLength = 24; } ];';
@@ -27,7 +27,7 @@ function leases(...texts: readonly string[]): readonly string[] {
 
 function facts({ steps }: HostConfiguration): readonly string[] {
   return steps.flatMap(({ operation: op }) => {
-    if (op.kind === "address-add") return `${op.address.link} ${formatIPv4(op.address.ip)}`;
+    if (op.kind === "address-add") return `${op.address.link} ${formatIp(op.address.ip)}`;
     if (!("route" in op)) return [];
     return `${op.route.link} to ${formatPrefix(op.route.destination)}${"isOnlink" in op.route && op.route.isOnlink ? " onlink" : ""}`;
   });
@@ -280,7 +280,7 @@ it("`services.k3s.nodeIP` is read and edited like `--node-ip`", () => {
   if (ip === null) throw new Error("no address");
   expect(read(text).k3s).toMatchObject({ nodeIp: from, otherSettings: [{ key: "node-external-ip" }] });
   const edited = editNixos(treeOf(text), "0.nix", [
-    { subject: "node-ip", link: null, from: null, to: formatIPv4(ip) },
+    { subject: "node-ip", link: null, from: null, to: formatIp(ip) },
   ]);
   expect(edited.ok && edited.value[0]?.text).toBe(`{ ${text.replace('IP = "10.0.0.2', 'IP = "10.0.0.3')} }`);
 });

@@ -9,7 +9,7 @@ import {
   stepsOfLink,
 } from "#formats/editing/index.js";
 import { cached, type HostConfiguration, isDefaultRoute, isSameList, type Source } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { truncate } from "#model/text/index.js";
 import { NETWORKD_UNIT } from "./boot-plan.js";
 import { readFiles } from "./edit-files.js";
@@ -94,7 +94,7 @@ function addressWays(work: Work, { from, to, link }: AddressEdit): Iterable<Prop
   if (to === null) return [removePiece(near)];
   const whole: LiteralChange = { kind: "word", from: formatPrefix(from), to: formatPrefix(to) };
   const parts: readonly LiteralChange[] = [
-    { kind: "word", from: formatIPv4(from.address), to: formatIPv4(to.address) },
+    { kind: "word", from: formatIp(from.address), to: formatIp(to.address) },
     { kind: "integer", from: String(from.length), to: String(to.length) },
   ];
   return chained(literalWays(sources, [whole], near), literalWays(sources, parts, near));
@@ -119,7 +119,7 @@ function routeWays(work: Work, { from, to }: RouteEdit): Iterable<Proposal> {
   if (to === null) return [removePiece(near)];
   const words: LiteralChange[] = [{ kind: "word", from: from.link, to: to.link }];
   if (from.gateway !== null && to.gateway !== null)
-    words.unshift({ kind: "word", from: formatIPv4(from.gateway), to: formatIPv4(to.gateway) });
+    words.unshift({ kind: "word", from: formatIp(from.gateway), to: formatIp(to.gateway) });
   const start = near.binding?.valueStart ?? near.start;
   const again = { path: near.path, start, end: near.end, text: writeRoute(to, options, false).value };
   if (!isDefault || !needsItem(work, to)) return chained(literalWays(sources, words, near), [[again]]);

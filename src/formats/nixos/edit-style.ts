@@ -1,6 +1,6 @@
 import { type EditedRoute, stepsOfLink } from "#formats/editing/index.js";
 import { type HostConfiguration, linkName } from "#model/index.js";
-import { type Cidr, formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { type Cidr, formatIp, formatPrefix } from "#model/ip/index.js";
 import { writeString } from "./edit-insert.js";
 
 /** The options with which the modules configure a link: those of `networking`, or those of a systemd-networkd unit. */
@@ -34,7 +34,7 @@ export function linkOptions(configuration: HostConfiguration, link: string): Lin
 /** Formats an address as an item of the address list; `like` is the text of an existing item. */
 export function writeAddress(address: Cidr, options: LinkOptions, like: string): string {
   const { address: ip, length } = address;
-  if (!options.isNetworkd) return `{ address = "${formatIPv4(ip)}"; prefixLength = ${length}; }`;
+  if (!options.isNetworkd) return `{ address = "${formatIp(ip)}"; prefixLength = ${length}; }`;
   const text = writeString(formatPrefix(address));
   if (!like.startsWith("{")) return text;
   return like.includes("addressConfig") ? `{ addressConfig.Address = ${text}; }` : `{ Address = ${text}; }`;
@@ -54,7 +54,7 @@ export function writeRoute(
 
 function defaultGateway({ gateway, link, metric }: EditedRoute): string {
   const parts = [
-    ...(gateway === null ? [] : [`address = "${formatIPv4(gateway)}";`]),
+    ...(gateway === null ? [] : [`address = "${formatIp(gateway)}";`]),
     `interface = ${writeString(link)};`,
     ...(metric === null || metric === 0 ? [] : [`metric = ${metric};`]),
   ];
@@ -63,8 +63,8 @@ function defaultGateway({ gateway, link, metric }: EditedRoute): string {
 
 function scriptedRoute({ destination, gateway, metric, isOnlink }: EditedRoute): string {
   const parts = [
-    `address = "${formatIPv4(destination.address)}"; prefixLength = ${destination.length};`,
-    ...(gateway === null ? [] : [`via = "${formatIPv4(gateway)}";`]),
+    `address = "${formatIp(destination.address)}"; prefixLength = ${destination.length};`,
+    ...(gateway === null ? [] : [`via = "${formatIp(gateway)}";`]),
     ...(metric === null || metric === 0 ? [] : [`options.metric = "${metric}";`]),
     ...(isOnlink ? ['options.onlink = "";'] : []),
   ];
@@ -74,7 +74,7 @@ function scriptedRoute({ destination, gateway, metric, isOnlink }: EditedRoute):
 function unitRoute({ destination, gateway, metric, isOnlink }: EditedRoute): string {
   const parts = [
     ...(destination.length === 0 ? [] : [`Destination = "${formatPrefix(destination)}";`]),
-    ...(gateway === null ? [] : [`Gateway = "${formatIPv4(gateway)}";`]),
+    ...(gateway === null ? [] : [`Gateway = "${formatIp(gateway)}";`]),
     ...(metric === null || metric === 0 ? [] : [`Metric = ${metric};`]),
     ...(isOnlink ? ["GatewayOnLink = true;"] : []),
   ];

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { Edit, EditedRoute, EditRefusal } from "#formats/editing/index.js";
 import { type ConfigurationTree, linkName } from "#model/index.js";
-import { type IPv4, ipv4, type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
+import { type Ip, ipv4, type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
 import { addRoute, removeRoute } from "../../../test/contract/edits.js";
 import { editNixos } from "./index.js";
 
@@ -11,7 +11,7 @@ const NETWORKING = readFileSync(`${FOLDER}/networking.nix`, "utf8");
 const K3S = readFileSync(`${FOLDER}/k3s.nix`, "utf8");
 const link = linkName("enp1s0");
 
-function address(text: string): IPv4 {
+function address(text: string): Ip {
   return parseIPv4(text) ?? ipv4(0);
 }
 

@@ -21,7 +21,7 @@ import {
   type Operation,
   ok,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { NETWORKD_UNIT } from "./boot-plan.js";
 import { proposeFlags } from "./edit-flags.js";
 import { proposeDhcp } from "./edit-options.js";
@@ -133,7 +133,7 @@ function hintFor(edit: ValueEdit): string {
     case "address":
       return edit.to === null
         ? `Remove ${formatEdit(edit)} manually, or make the value a literal and try again.`
-        : `Set \`{ address = "${formatIPv4(edit.to.address)}"; prefixLength = ${edit.to.length}; }\` on \`${edit.link}\` manually, or make the value a literal and try again.`;
+        : `Set \`{ address = "${formatIp(edit.to.address)}"; prefixLength = ${edit.to.length}; }\` on \`${edit.link}\` manually, or make the value a literal and try again.`;
     case "route":
       return edit.to === null
         ? `Remove the route ${formatEdit(edit)} manually, or make its values literals and try again.`

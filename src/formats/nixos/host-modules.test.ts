@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type ConfigurationTree, formatSource, hostId, linkName } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { editNixos, readNixos } from "./index.js";
 
 type Files = Readonly<Record<string, string>>;
@@ -17,7 +17,7 @@ function treeOf(files: Files, host = "a"): ConfigurationTree {
 function read(files: Files, host = "a"): readonly string[] {
   const { steps, issues } = readNixos(treeOf(files, host), Object.keys(files)[0] ?? "");
   const addresses = steps.flatMap(({ operation: op }) =>
-    op.kind === "address-add" ? formatIPv4(op.address.ip) : [],
+    op.kind === "address-add" ? formatIp(op.address.ip) : [],
   );
   return [...addresses, ...issues.map(({ message }) => message)];
 }

@@ -1,6 +1,6 @@
 import { ipv6SettingOf } from "#formats/reading/index.js";
 import { type Ipv6Fact, linkName, readIpv6Address, readIpv6Route } from "#model/index.js";
-import { type Cidr, type IPv4, type Prefix, parseIPv4, prefix } from "#model/ip/index.js";
+import { type Cidr, type Ip, type Prefix, parseIPv4, prefix } from "#model/ip/index.js";
 import type { BootPlan } from "./boot-plan.js";
 import { child, type NixFact, readInteger, readText, wrongType } from "./fact.js";
 
@@ -43,7 +43,7 @@ export function readNetworkPair(fact: NixFact): Prefix | null {
 }
 
 /** Reads an IPv4 address from text; reports an invalid one. */
-export function readIPv4(fact: NixFact | null): IPv4 | null {
+export function readIPv4(fact: NixFact | null): Ip | null {
   const text = readText(fact);
   if (fact === null || text === null || text === "") return null;
   return parseIPv4(text) ?? wrongType(fact, "an IPv4 address");

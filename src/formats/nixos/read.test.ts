@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type BootStep, type ConfigurationTree, formatSource, type HostConfiguration } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { readNixos } from "./index.js";
 
 function treeOf(files: Readonly<Record<string, string>>): ConfigurationTree {
@@ -16,7 +16,7 @@ function line({ operation: op, unit, onRefusal }: BootStep): string {
   const text = ((): string => {
     switch (op.kind) {
       case "address-add":
-        return `addr ${formatIPv4(op.address.ip)}/${op.address.length} dev ${op.address.link}`;
+        return `addr ${formatIp(op.address.ip)}/${op.address.length} dev ${op.address.link}`;
       case "route-add":
       case "route-append":
       case "route-replace": {
@@ -24,11 +24,11 @@ function line({ operation: op, unit, onRefusal }: BootStep): string {
           op.route;
         const parts = [op.kind, formatPrefix(destination)];
         if (type !== "unicast") parts.push(type);
-        if (gateway !== null) parts.push("via", formatIPv4(gateway));
+        if (gateway !== null) parts.push("via", formatIp(gateway));
         if (link !== null) parts.push("dev", link);
         if (metric !== 0) parts.push("metric", String(metric));
         if (table !== 254) parts.push("table", String(table));
-        if (preferredSource !== null) parts.push("src", formatIPv4(preferredSource));
+        if (preferredSource !== null) parts.push("src", formatIp(preferredSource));
         if (isOnlink) parts.push("onlink");
         if (scope !== "global") parts.push("scope", scope);
         return parts.join(" ");
@@ -420,9 +420,9 @@ describe("readNixos with systemd.network and k3s", () => {
       "route-append 10.1.0.0/16 via 10.0.0.9 dev e metric 5 onlink",
     ]);
     expect(found.dynamicLinks.map(({ link, protocol }) => `${link} ${protocol}`)).toEqual(["v dhcp"]);
-    expect(
-      found.dhcpRanges.map(({ link, first, last }) => [link, formatIPv4(first), formatIPv4(last)]),
-    ).toEqual([["br", "10.7.0.10", "10.7.0.14"]]);
+    expect(found.dhcpRanges.map(({ link, first, last }) => [link, formatIp(first), formatIp(last)])).toEqual([
+      ["br", "10.7.0.10", "10.7.0.14"],
+    ]);
     expect(found.ipv6.map(({ text }) => text)).toEqual(["fd00::1/64"]);
     expect(found.issues.map(({ message }) => message)).toEqual([
       "Cannot tell which interface matches `en*`. Using the name `en*`.",

@@ -1,5 +1,5 @@
 import { groupBy } from "#model/index.js";
-import { contains, formatIPv4, hostPart, type IPv4, offsetIp, parseIPv4 } from "#model/ip/index.js";
+import { contains, formatIp, hostPart, type Ip, offsetIp, parseIPv4 } from "#model/ip/index.js";
 import type { BalancerObject, SubnetMove } from "#model/pools/index.js";
 import { fieldsAt } from "./json-values.js";
 import { readManifestTree } from "./manifest-tree.js";
@@ -8,7 +8,7 @@ import { readManifest, splitDocuments } from "./manifests.js";
 const ADDRESS = /(?<![\w.])\d+(?:\.\d+){3}(?![\w.])/g;
 
 /** An address after some renumberings. It keeps its host number. */
-export function moveAddress(ip: IPv4, moves: readonly SubnetMove[]): IPv4 {
+export function moveAddress(ip: Ip, moves: readonly SubnetMove[]): Ip {
   return moves.reduce(
     (now, { from, to }) => (contains(from, now) ? offsetIp(to.address, hostPart(now, from.length)) : now),
     ip,
@@ -66,5 +66,5 @@ function writableText({ role, content: { status: _, ...written } }: BalancerObje
 
 function moveWord(word: string, moves: readonly SubnetMove[]): string {
   const ip = parseIPv4(word);
-  return ip === null ? word : formatIPv4(moveAddress(ip, moves));
+  return ip === null ? word : formatIp(moveAddress(ip, moves));
 }

@@ -1,5 +1,5 @@
 import { isSameValue, sha256Of } from "#model/index.js";
-import { type IPv4, isZeroIPv4, offsetIp, parseCidr, parseIPv4 } from "#model/ip/index.js";
+import { type Ip, isZeroIp, offsetIp, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import {
   type AddressPool,
   type AddressRange,
@@ -34,7 +34,7 @@ export function findBalancers({ objects, unread }: BalancerManifest): Balancers 
     return {
       name,
       object,
-      ranges: ranges.filter(({ last }) => !isZeroIPv4(last)),
+      ranges: ranges.filter(({ last }) => !isZeroIp(last)),
       ipv6: words.filter((word) => IPV6.test(word)),
       ...findAnnouncers(object, protocol, near),
     };
@@ -195,7 +195,7 @@ function matches(selector: unknown, labels: unknown): boolean {
 
 function readService(object: BalancerObject): BalancedService {
   const { spec, metadata, status } = object.content;
-  const parse = (values: readonly unknown[]): readonly IPv4[] => [
+  const parse = (values: readonly unknown[]): readonly Ip[] => [
     ...new Set(
       values.flatMap((value) => textAt(value).split(",")).flatMap((word) => parseIPv4(word.trim()) ?? []),
     ),

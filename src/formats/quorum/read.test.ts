@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { Files } from "../../../test/plan-files.js";
 import { corosyncConf, planSite } from "../../../test/quorum/files.js";
 import { saveFiles } from "../../../test/saved-fleet.js";
@@ -23,7 +23,7 @@ function links(files: Files): readonly string[] {
   return read(files).found.flatMap((quorum) =>
     quorum.links.map(
       ({ id, ports, ends }) =>
-        `${id} ${ports.map(({ number }) => number)} ${ends.map(({ host, ip }) => `${host}=${ip && formatIPv4(ip)}`)}`,
+        `${id} ${ports.map(({ number }) => number)} ${ends.map(({ host, ip }) => `${host}=${ip && formatIp(ip)}`)}`,
     ),
   );
 }

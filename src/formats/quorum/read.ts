@@ -1,5 +1,5 @@
 import { distinctBy, grouped, type HostId, isDevice, ownersOf, type Snapshot } from "#model/index.js";
-import { type IPv4, isLoopbackIPv4, parseIPv4 } from "#model/ip/index.js";
+import { type Ip, isLoopbackIp, parseIPv4 } from "#model/ip/index.js";
 import { hostsOfQuorum, type Quorum } from "#model/quorum/index.js";
 import { readCeph } from "./ceph.js";
 import { readCorosync } from "./corosync.js";
@@ -85,13 +85,13 @@ function versionOf({ text }: QuorumFile): number {
 }
 
 /** Each host may call itself 127.0.1.1, which tells the others nothing. */
-function parseHosts(files: readonly QuorumFile[]): ReadonlyMap<string, IPv4> {
+function parseHosts(files: readonly QuorumFile[]): ReadonlyMap<string, Ip> {
   const entries = files
     .flatMap(({ text }) => text.split("\n"))
     .flatMap((line) => {
       const [address = "", ...names] = line.replace(/#.*/s, "").trim().split(/\s+/);
       const ip = parseIPv4(address);
-      return ip === null || isLoopbackIPv4(ip) ? [] : names.map((name) => [name, ip] as const);
+      return ip === null || isLoopbackIp(ip) ? [] : names.map((name) => [name, ip] as const);
     });
   return new Map(entries.reverse());
 }
@@ -99,12 +99,12 @@ function parseHosts(files: readonly QuorumFile[]): ReadonlyMap<string, IPv4> {
 function buildLocator(
   snapshot: Snapshot,
   owners: ReturnType<typeof ownersOf>,
-  names: ReadonlyMap<string, IPv4>,
+  names: ReadonlyMap<string, Ip>,
 ): Omit<QuorumSite, "mayRunCeph"> {
   const ids = new Map<string | undefined, HostId>([...snapshot.hosts.keys()].map((id) => [id, id]));
   const locate: QuorumSite["locate"] = (address, name) => {
     const resolved = parseIPv4(address) ?? names.get(address) ?? null;
-    const ip = resolved !== null && isLoopbackIPv4(resolved) ? null : resolved;
+    const ip = resolved !== null && isLoopbackIp(resolved) ? null : resolved;
     const byName = ids.get(name ?? address) ?? ids.get((name ?? address).split(".")[0]);
     const host = (ip === null ? null : owners.get(ip)?.[0]) ?? byName ?? null;
     return { name: name ?? host ?? address, host, ip };

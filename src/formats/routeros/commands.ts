@@ -7,7 +7,7 @@ import {
   type Operation,
   type Route,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, networkPart } from "#model/ip/index.js";
+import { formatIp, formatPrefix, networkPart } from "#model/ip/index.js";
 import { linkCommands } from "./link-commands.js";
 import { renderValue } from "./parse.js";
 import { indexNames, type RouterNames, RUN_TIME } from "./router-names.js";
@@ -120,7 +120,7 @@ function addressEntry({ ip, length, peer, hasNoPrefixRoute }: Address, name: str
   return {
     menu: "/ip address",
     slot: `address ${ip} ${name}`,
-    values: `address=${address} interface=${name} network=${formatIPv4(peer ?? networkPart(ip, length))}`,
+    values: `address=${address} interface=${name} network=${formatIp(peer ?? networkPart(ip, length))}`,
     query: `address="${address}" and actual-interface=${name}`,
     isOdd: hasNoPrefixRoute,
   };
@@ -132,10 +132,10 @@ function routeEntry(route: Route, { major, tables }: RouterNames, name: string):
   const tableName = table === MAIN_TABLE ? "main" : tables.get(String(table));
   const place = `${major === 6 ? "routing-mark" : "routing-table"}=${renderValue(tableName ?? String(table))}`;
   const discard = major === 6 ? `type=${type}` : "blackhole";
-  const way = type === "unicast" ? `gateway=${gateway === null ? name : formatIPv4(gateway)}` : discard;
+  const way = type === "unicast" ? `gateway=${gateway === null ? name : formatIp(gateway)}` : discard;
   const more = [
     ...(table === MAIN_TABLE ? [] : [place]),
-    ...(preferredSource === null ? [] : [`pref-src=${formatIPv4(preferredSource)}`]),
+    ...(preferredSource === null ? [] : [`pref-src=${formatIp(preferredSource)}`]),
   ];
   const inTable = major === 6 && table === MAIN_TABLE ? "!routing-mark" : place;
   return {
@@ -158,7 +158,7 @@ function isOddRoute({ metric, isOnlink, link, nextHops, protocol, type }: Route)
 }
 
 function neighbourEntry({ ip, mac, isProxy }: Neighbour, name: string): Entry {
-  const address = `address=${formatIPv4(ip)}`;
+  const address = `address=${formatIp(ip)}`;
   return {
     menu: "/ip arp",
     slot: `neighbour ${ip} ${name} ${isProxy}`,

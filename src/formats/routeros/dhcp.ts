@@ -3,8 +3,8 @@ import { type DhcpReservation, type LinkName, MAIN_TABLE } from "#model/index.js
 import {
   bitsOf,
   contains,
-  formatIPv4,
-  type IPv4,
+  formatIp,
+  type Ip,
   ipv4,
   type Mac,
   type Prefix,
@@ -51,7 +51,7 @@ export function convertDhcpServers(router: RouterOsDevice): void {
       return network === null ? [] : [{ item, network }];
     })
     .sort((a, b) => b.network.length - a.network.length);
-  const networkOf = (ip: IPv4): Network | undefined => networks.find(({ network }) => contains(network, ip));
+  const networkOf = (ip: Ip): Network | undefined => networks.find(({ network }) => contains(network, ip));
   for (const server of servers) addRanges(router, server, networkOf);
   for (const item of enabledIn(router.document, "ip dhcp-server lease")) {
     const [ip, mac] = [parseIPv4(textOf(item, "address")), macOf(item)];
@@ -59,7 +59,7 @@ export function convertDhcpServers(router: RouterOsDevice): void {
     if (ip === null || mac === null || server === undefined || textOf(item, "block-access") === "yes")
       continue;
     const network = networkOf(ip);
-    if (network === undefined) router.draft.issues.push(say.leaseWithoutNetwork(item.source, formatIPv4(ip)));
+    if (network === undefined) router.draft.issues.push(say.leaseWithoutNetwork(item.source, formatIp(ip)));
     else {
       const options = optionsOf(router, network, [item, server.item, network.item]);
       router.draft.dhcpReservations.push({ macs: [mac], name: null, ip, ...options, source: item.source });
@@ -86,7 +86,7 @@ function isRelayed({ item }: Running): boolean {
 function addRanges(
   router: RouterOsDevice,
   server: Running,
-  networkOf: (ip: IPv4) => Network | undefined,
+  networkOf: (ip: Ip) => Network | undefined,
 ): void {
   const pools = new Map(enabledIn(router.document, "ip pool").map((item) => [textOf(item, "name"), item]));
   const link = isRelayed(server) ? null : server.link;
@@ -120,7 +120,7 @@ function macOf(lease: Item): Mac | null {
   return parseMac(textOf(lease, "mac-address").replace("00:00:00:00:00:00", "") || (id ?? ""));
 }
 
-function serves({ addresses }: RouterOsDevice, server: Running, lease: Item, ip: IPv4): boolean {
+function serves({ addresses }: RouterOsDevice, server: Running, lease: Item, ip: Ip): boolean {
   const isNamed = ["", "all", textOf(server.item, "name")].includes(textOf(lease, "server"));
   const isNear = addresses.some(
     (own) => own.link === server.link && contains(prefix(own.ip, own.length), ip),
@@ -142,7 +142,7 @@ function optionsOf(
 type Routes = NonNullable<DhcpReservation["routes"]>;
 
 /** The classless routes of the first holder that has any; null if none does. A custom mask or router option is not read. */
-function routesOf(document: ExportDocument, holders: readonly Item[], gateway: IPv4 | null): Routes | null {
+function routesOf(document: ExportDocument, holders: readonly Item[], gateway: Ip | null): Routes | null {
   const named = (menu: string, name: string): readonly Item[] =>
     enabledIn(document, menu).filter((item) => textOf(item, "name") === name);
   const options = holders
@@ -159,8 +159,8 @@ function routesOf(document: ExportDocument, holders: readonly Item[], gateway: I
 }
 
 /** A value is a sequence of `0x0a00`, `'10.0.0.1'` and `$(NETWORK_GATEWAY)`; anything else leaves a non-digit character. */
-function toHex(value: string, gateway: IPv4 | null): string {
-  const digits = (ip: IPv4 | null): string => (ip === null ? "?" : bitsOf(ip).toString(16).padStart(8, "0"));
+function toHex(value: string, gateway: Ip | null): string {
+  const digits = (ip: Ip | null): string => (ip === null ? "?" : bitsOf(ip).toString(16).padStart(8, "0"));
   return value.replace(
     /0x((?:(?!0x)[\da-f]{2})+)|'([\d.]+)'|(\$\(NETWORK_GATEWAY\))|./gis,
     (_, hex, dotted, own) => String(hex ?? digits(own === undefined ? parseIPv4(String(dotted)) : gateway)),
@@ -171,7 +171,7 @@ function toHex(value: string, gateway: IPv4 | null): string {
 function parseRoutes(hex: string): Routes {
   if (!/^(?:[\da-f]{2})+$/i.test(hex)) return "unread";
   const routes: Exclude<Routes, "unread">[number][] = [];
-  const numberAt = (start: number, end: number): IPv4 =>
+  const numberAt = (start: number, end: number): Ip =>
     ipv4(Number.parseInt(hex.slice(start, end).padEnd(8, "0"), 16));
   for (let at = 0; at < hex.length; ) {
     const length = Number.parseInt(hex.slice(at, at + 2), 16);

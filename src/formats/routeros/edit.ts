@@ -15,7 +15,7 @@ import {
   type TextFile,
 } from "#formats/editing/index.js";
 import { err, type HostConfiguration, isDefaultRoute, type LinkName, ok, type Source } from "#model/index.js";
-import { type Cidr, DEFAULT_PREFIX, formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
+import { type Cidr, DEFAULT_PREFIX, formatIp, formatPrefix, prefix } from "#model/ip/index.js";
 import { type ExportDocument, type Item, readDocument } from "./document.js";
 import { findInterfaces } from "./interfaces.js";
 import { say } from "./messages.js";
@@ -70,7 +70,7 @@ function propose(file: Export, edit: Edit): Proposal {
 type Values = Readonly<Record<string, string>>;
 
 function addressValues(cidr: Cidr): Values {
-  return { address: formatPrefix(cidr), network: formatIPv4(prefix(cidr.address, cidr.length).address) };
+  return { address: formatPrefix(cidr), network: formatIp(prefix(cidr.address, cidr.length).address) };
 }
 
 function itemsOf(
@@ -91,7 +91,7 @@ function addRoute(
   file: Export,
   { destination, gateway, link, metric }: Omit<EditedRoute, "isOnlink">,
 ): Proposal {
-  const way = gateway === null ? nameOf(file, link) : formatIPv4(gateway);
+  const way = gateway === null ? nameOf(file, link) : formatIp(gateway);
   const values = { distance: String(metric ?? 1), "dst-address": formatPrefix(destination), gateway: way };
   return append(file, "ip route", `add ${write(values)}`);
 }
@@ -105,7 +105,7 @@ function setGateway(file: Export, { link, to }: GatewayEdit): Proposal {
   );
   if (to === null) return old === undefined ? [] : drop(file, old);
   const { gateway } = to;
-  if (old !== undefined) return set(file, old, { gateway: formatIPv4(gateway) });
+  if (old !== undefined) return set(file, old, { gateway: formatIp(gateway) });
   return addRoute(file, { destination: DEFAULT_PREFIX, gateway, link, metric: null });
 }
 

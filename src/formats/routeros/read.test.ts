@@ -9,7 +9,7 @@ import {
   linkName,
   routeText,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, formatPrefix, parseIPv4 } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { readRouteros } from "./index.js";
 
@@ -30,7 +30,7 @@ function boot(configuration: HostConfiguration): Host {
 
 function addressesOf(configuration: HostConfiguration): readonly string[] {
   const own = boot(configuration).addresses.filter(({ scope }) => scope === "global");
-  return own.map(({ ip, length, link }) => `${formatIPv4(ip)}/${length} ${link}`);
+  return own.map(({ ip, length, link }) => `${formatIp(ip)}/${length} ${link}`);
 }
 
 function routesOf(configuration: HostConfiguration): readonly string[] {
@@ -265,7 +265,7 @@ add address=10.0.0.14 mac-address=52:54:00:00:00:0D server=other
 
   it("hands out its pools", () => {
     const ranges = read(SERVER).dhcpRanges.map(
-      ({ link, first, last }) => `${link} ${formatIPv4(first)} ${formatIPv4(last)}`,
+      ({ link, first, last }) => `${link} ${formatIp(first)} ${formatIp(last)}`,
     );
     expect(ranges).toEqual(["ether2 10.0.0.100 10.0.0.149", "ether2 10.0.0.200 10.0.0.200"]);
     expect(read(SERVER, "6.48").dhcpRanges).toEqual([]);
@@ -285,7 +285,7 @@ add address=10.0.0.14 mac-address=52:54:00:00:00:0D server=other
     ]);
     const routes = second?.routes === "unread" ? [] : (second?.routes ?? []);
     expect(
-      routes.map(({ destination, gateway }) => [formatPrefix(destination), gateway && formatIPv4(gateway)]),
+      routes.map(({ destination, gateway }) => [formatPrefix(destination), gateway && formatIp(gateway)]),
     ).toEqual([
       ["10.8.0.0/16", "10.0.0.2"],
       ["0.0.0.0/0", "10.0.0.254"],

@@ -8,7 +8,7 @@ import {
   type Route,
   type Source,
 } from "#model/index.js";
-import { contains, formatPrefix, type IPv4, ipv4, type Prefix, parseIPv4, prefix } from "#model/ip/index.js";
+import { contains, formatPrefix, type Ip, ipv4, type Prefix, parseIPv4, prefix } from "#model/ip/index.js";
 import { parseAddress } from "./addresses.js";
 import { enabledIn, type Item, isVersion6, listOf, textOf } from "./document.js";
 import { say } from "./messages.js";
@@ -158,7 +158,7 @@ function scopeOf({ item }: StaticRoute): number {
   return Math.min(Number(textOf(item, "scope") || 30), 255);
 }
 
-function resolveBehind(lookup: Lookup, route: StaticRoute, gateway: IPv4, depth: number): readonly NextHop[] {
+function resolveBehind(lookup: Lookup, route: StaticRoute, gateway: Ip, depth: number): readonly NextHop[] {
   const most = Number(textOf(route.item, "target-scope") || 10);
   const hops = [...lookup.byScope]
     .flatMap(([scope, routes]) =>

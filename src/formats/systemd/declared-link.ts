@@ -11,7 +11,7 @@ import type {
   Scope,
   Source,
 } from "#model/index.js";
-import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
+import type { Ip, Mac, Prefix } from "#model/ip/index.js";
 
 /** A value and its source location. */
 export interface Placed<T> {
@@ -60,7 +60,7 @@ export interface DeclaredAddress
   extends Pick<Address, "ip" | "length">,
     Partial<Pick<Address, "peer" | "hasNoPrefixRoute">> {
   /** `none` stands for `Broadcast=no`. */
-  readonly broadcast?: IPv4 | "default" | "none";
+  readonly broadcast?: Ip | "default" | "none";
   readonly scope?: Scope | null;
   readonly source: Source;
 }

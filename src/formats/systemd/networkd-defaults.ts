@@ -12,14 +12,7 @@ import {
   readIpv6Route,
   type Scope,
 } from "#model/index.js";
-import {
-  addressCount,
-  broadcastOf,
-  type IPv4,
-  isLoopbackIPv4,
-  networkPart,
-  offsetIp,
-} from "#model/ip/index.js";
+import { addressCount, broadcastOf, type Ip, isLoopbackIp, networkPart, offsetIp } from "#model/ip/index.js";
 import type { DeclaredAddress, DeclaredIpv6, DeclaredRoute, Placed } from "./declared-link.js";
 
 /** The longest prefix for which networkd sets a broadcast address. */
@@ -37,7 +30,7 @@ export function networkdAddress(given: DeclaredAddress, link: LinkName): Address
     ...given,
     link,
     broadcast: typeof broadcast === "number" ? broadcast : ownBroadcast,
-    scope: given.scope ?? (isLoopbackIPv4(ip) ? "host" : "global"),
+    scope: given.scope ?? (isLoopbackIp(ip) ? "host" : "global"),
   });
 }
 
@@ -84,11 +77,11 @@ export function networkdIpv6(fact: Ipv6Fact, ownTable: number | null): Ipv6Fact 
  * @returns null where the pool does not fit between the network and the broadcast address: the server does not start then.
  */
 export function networkdPool(given: {
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly length: number;
   readonly offset: number;
   readonly size: number;
-}): { readonly first: IPv4; readonly last: IPv4 } | null {
+}): { readonly first: Ip; readonly last: Ip } | null {
   const hostCount = addressCount(given.length);
   const network = networkPart(given.ip, given.length);
   const offset = Math.max(given.offset, 1);

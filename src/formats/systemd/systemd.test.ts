@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { isPattern, matchesGlob } from "#formats/reading/index.js";
 import { type LinkType, linkName, operation, type Source } from "#model/index.js";
-import { formatIPv4, ipv4, type Prefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { formatIp, ipv4, type Prefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import {
   bootSteps,
   type DeclaredLink,
@@ -147,7 +147,7 @@ describe("networkdAddress", () => {
     ["an address with a peer", { length: 24, peer: ipv4(0x0a0a0003) }, null],
   ])("sets the broadcast address of %s as networkd does", (_, more, broadcast) => {
     const address = networkdAddress({ ...base, ...more }, base.link);
-    expect(address.broadcast === null ? null : formatIPv4(address.broadcast)).toBe(broadcast);
+    expect(address.broadcast === null ? null : formatIp(address.broadcast)).toBe(broadcast);
   });
 
   it("omits it if the file disables it, and uses an explicit one", () => {
@@ -188,7 +188,7 @@ describe("networkdPool", () => {
     ["a size that leaves the network", 250, 10, null],
   ])("gives the pool of %s", (_, offset, size, expected) => {
     const pool = networkdPool({ ip: parseIPv4("192.168.200.1") ?? ipv4(0), length: 24, offset, size });
-    expect(pool === null ? null : `${formatIPv4(pool.first)}-${formatIPv4(pool.last)}`).toBe(expected);
+    expect(pool === null ? null : `${formatIp(pool.first)}-${formatIp(pool.last)}`).toBe(expected);
   });
 });
 

@@ -4,7 +4,7 @@ import {
   broadcastOf,
   type Cidr,
   formatPrefix,
-  type IPv4,
+  type Ip,
   LIMITED_BROADCAST,
   type Prefix,
   parseIPv4,
@@ -15,10 +15,10 @@ import { say } from "./messages.js";
 
 /** One IPv4 address of an interface. */
 export interface InterfaceAddress {
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly length: number;
-  readonly broadcast: IPv4;
-  readonly peer: IPv4 | null;
+  readonly broadcast: Ip;
+  readonly peer: Ip | null;
   readonly source: Source;
 }
 
@@ -109,6 +109,6 @@ function parseAddress(text: string, netmask: number | null): Cidr | null {
 }
 
 /** netifd's interface-ip.c, interface_update_proto_addr: /31 and /32 get 255.255.255.255. */
-function defaultBroadcast(ip: IPv4, length: number): IPv4 {
+function defaultBroadcast(ip: Ip, length: number): Ip {
   return length >= 31 ? LIMITED_BROADCAST : broadcastOf(ip, length);
 }

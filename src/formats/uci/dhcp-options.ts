@@ -1,7 +1,7 @@
 import { matchesGlob } from "#formats/reading/index.js";
 import type { DhcpReservation } from "#model/index.js";
 import {
-  type IPv4,
+  type Ip,
   type Mac,
   parseCidr,
   parseIPv4,
@@ -134,7 +134,7 @@ function routesOf(sent: ReadonlyMap<number, readonly string[]>): LeaseOptions["r
   const routes = [];
   for (let at = 0; at < words.length; at += 2) {
     const network = parseCidr(words[at] ?? "");
-    const gateway: IPv4 | null = parseIPv4(words[at + 1] ?? "");
+    const gateway: Ip | null = parseIPv4(words[at + 1] ?? "");
     if (network === null || gateway === null) return "unread";
     routes.push({
       destination: prefix(network.address, network.length),

@@ -1,12 +1,12 @@
 import { parseLength } from "#formats/reading/index.js";
 import { type HostFacts, isAtLeast, type LinkName } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { isTrue, optionValue, optionWords, type UciSection } from "./document.js";
 
 /** The static address of an interface of the `network` file. */
 export interface ServerAddress {
   readonly link: LinkName;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly length: number;
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type DhcpReservation, type HostConfiguration, hostId } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { readUci } from "./index.js";
 
 const NETWORK = `config interface lan; option device eth1; option proto static; option ipaddr 10.0.0.1/16
@@ -16,12 +16,12 @@ function read(dhcp: string, openwrt = "23.05.3"): HostConfiguration {
 
 function describeReservation({ ip, length, macs, name, gateway, routes = [] }: DhcpReservation): string {
   const via = (next: typeof gateway): string =>
-    next === undefined ? "" : ` via ${next === null ? "none" : formatIPv4(next)}`;
+    next === undefined ? "" : ` via ${next === null ? "none" : formatIp(next)}`;
   const sent =
     routes === "unread"
       ? [", unread"]
       : routes.map((one) => `, ${formatPrefix(one.destination)}${via(one.gateway)}`);
-  return `${formatIPv4(ip)}${length === undefined ? "" : `/${length}`} for ${macs.join(" ") || name}${via(gateway)}${sent.join("")}`;
+  return `${formatIp(ip)}${length === undefined ? "" : `/${length}`} for ${macs.join(" ") || name}${via(gateway)}${sent.join("")}`;
 }
 
 describe("a host section of dhcp", () => {
@@ -107,8 +107,6 @@ describe("a pool", () => {
 
   it("may start at a dotted offset", () => {
     const ranges = read(`${POOL}; option start 10.0.2.1; option limit 10`).dhcpRanges;
-    expect(ranges.map(({ first, last }) => [first, last].map(formatIPv4))).toEqual([
-      ["10.0.2.1", "10.0.2.10"],
-    ]);
+    expect(ranges.map(({ first, last }) => [first, last].map(formatIp))).toEqual([["10.0.2.1", "10.0.2.10"]]);
   });
 });

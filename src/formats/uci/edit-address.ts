@@ -18,7 +18,7 @@ import {
   setKeys,
 } from "#formats/editing/index.js";
 import type { LinkName } from "#model/index.js";
-import { type Cidr, formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { type Cidr, formatIp, formatPrefix } from "#model/ip/index.js";
 import type { UciOption } from "./document.js";
 import { type EditedSection, interfacesOf, protoOf, rawWord, type Sections } from "./edit-section.js";
 
@@ -86,14 +86,14 @@ export function takeWord(entry: SectionEntry): Proposal {
 function replace(old: OldAddress, to: Cidr): Proposed {
   const entry = wordOf(old);
   if (entry === undefined) return [];
-  const withLength = `${formatIPv4(to.address)}/${formatLength(to.length, entry.value.split("/")[1] ?? "")}`;
+  const withLength = `${formatIp(to.address)}/${formatLength(to.length, entry.value.split("/")[1] ?? "")}`;
   return [replaceAddress({ ...old, entry }, to, { withLength, isMaskRead: false })];
 }
 
 /** The word that contains the address: all words of a value share one location. */
 function wordOf({ section, from }: OldAddress): SectionEntry | undefined {
   const netmask = countingEntry(section, "netmask")?.value ?? "32";
-  const ip = formatIPv4(from.address);
+  const ip = formatIp(from.address);
   const fits = new Set([formatPrefix(from), `${ip}/${formatLength(from.length, ".")}`]);
   if (formatLength(from.length, netmask) === netmask) fits.add(ip);
   return entriesOf(section, "ipaddr").find(({ value }) => fits.has(value));

@@ -17,7 +17,7 @@ import {
   setEntry,
   setKeys,
 } from "#formats/editing/index.js";
-import { formatIPv4, formatPrefix, maskOf } from "#model/ip/index.js";
+import { formatIp, formatPrefix, maskOf } from "#model/ip/index.js";
 import { addConfig, type EditedSection, interfacesOf, protoOf, type Sections } from "./edit-section.js";
 
 /** A route is a `route` section, or the `gateway` of an interface, which netifd adds without onlink. */
@@ -64,7 +64,7 @@ function replace(
 /** The target has one of two forms: with a length, or with a netmask beside it. */
 function targetKeys({ destination }: EditedRoute, hasMask: boolean): EditedKeys {
   if (!hasMask) return { target: formatPrefix(destination) };
-  return { target: formatIPv4(destination.address), netmask: formatIPv4(maskOf(destination.length)) };
+  return { target: formatIp(destination.address), netmask: formatIp(maskOf(destination.length)) };
 }
 
 function hopKeys(route: EditedRoute): EditedKeys {

@@ -1,5 +1,5 @@
 import { combine, openChain, ruleWord } from "#formats/netfilter/index.js";
-import { type Cidr, contains, formatIPv4, formatPrefix, parseIPv4, prefix } from "#model/ip/index.js";
+import { type Cidr, contains, formatIp, formatPrefix, parseIPv4, prefix } from "#model/ip/index.js";
 import { isFalse, isTrue, type UciSection } from "./document.js";
 import type { FirewallZone, Fw4 } from "./firewall-reading.js";
 import { isZone } from "./firewall-rules.js";
@@ -101,7 +101,7 @@ function reflect(
   { name, addresses }: FirewallZone,
 ): void {
   const stated = wordsOf(section, "src_dip");
-  const outside = stated.length > 0 ? stated : outer.addresses.map(({ address }) => formatIPv4(address));
+  const outside = stated.length > 0 ? stated : outer.addresses.map(({ address }) => formatIp(address));
   const own = addresses.find(holdsServer(section)) ?? addresses[0];
   if (own === undefined || outside[0] === undefined) return;
   const inside = listTest(
@@ -115,7 +115,7 @@ function reflect(
     "--dport",
     wordsOf(section, textOf(section, "dest_port") === "" ? "src_dport" : "dest_port"),
   );
-  const seen = textOf(section, "reflection_src") === "external" ? outside[0] : formatIPv4(own.address);
+  const seen = textOf(section, "reflection_src") === "external" ? outside[0] : formatIp(own.address);
   const server = listTest("-d", wordsOf(section, "dest_ip"));
   const target = `-j SNAT --to-source ${ruleWord(seen)}`;
   add(fw4, section, `srcnat_${name}`, inside, server, protocolTests(section, port), target);

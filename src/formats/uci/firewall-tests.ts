@@ -1,5 +1,5 @@
 import { combine, ruleWord, unreadTest } from "#formats/netfilter/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { optionValue, optionValues, type UciSection } from "./document.js";
 import type { Fw4 } from "./firewall-reading.js";
 
@@ -38,7 +38,7 @@ export function addressTest(
       const addresses = networks.get(word.slice(sign.length))?.addresses ?? [];
       return addresses.length === 0
         ? word
-        : addresses.map(({ address, length }) => `${sign}${formatIPv4(address)}/${length}`);
+        : addresses.map(({ address, length }) => `${sign}${formatIp(address)}/${length}`);
     });
   return own.length === 0 && words.length > 0 ? [] : [listTest(option, own)];
 }

@@ -1,6 +1,6 @@
 import type { ConfigurationDraft } from "#formats/reading/index.js";
 import { type LinkName, MAIN_TABLE, operation } from "#model/index.js";
-import { hostPrefix, isLoopbackIPv4, prefix } from "#model/ip/index.js";
+import { hostPrefix, isLoopbackIp, prefix } from "#model/ip/index.js";
 import type { InterfaceAddress } from "./addresses.js";
 import type { UciSection } from "./document.js";
 import { addStep } from "./draft.js";
@@ -36,7 +36,7 @@ export function addAddresses(
   draft: ConfigurationDraft,
 ): void {
   for (const address of addresses) {
-    if (up.link === "lo" && isLoopbackIPv4(address.ip)) continue;
+    if (up.link === "lo" && isLoopbackIp(address.ip)) continue;
     const added = operation.address({ link: up.link, ...address });
     addStep(draft, up.unit, { kind: "address-add", address: added }, address.source);
     if (up.metric !== 0 || up.table !== MAIN_TABLE) moveSubnetRoute(up, address, draft);

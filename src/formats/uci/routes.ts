@@ -1,6 +1,6 @@
 import { type ConfigurationDraft, hasNoLink, parseRouteType } from "#formats/reading/index.js";
 import { type Route, routeMtuIssue, type Source } from "#model/index.js";
-import { formatIPv4, formatPrefix, parseIPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { formatIp, formatPrefix, parseIPv4, UNSPECIFIED } from "#model/ip/index.js";
 import { optionReader, readIPv4, readNetwork, readNumber } from "./addresses.js";
 import { isTrue, optionValue, type UciSection } from "./document.js";
 import { say } from "./messages.js";
@@ -48,7 +48,7 @@ export function readRoute(
     ...place,
     ...(hasNoLink(type) ? { link: null } : {}),
   };
-  const facts = `\`${formatPrefix(destination)}\`${gateway === null ? "" : ` via \`${formatIPv4(gateway)}\``}`;
+  const facts = `\`${formatPrefix(destination)}\`${gateway === null ? "" : ` via \`${formatIp(gateway)}\``}`;
   return { section, interfaceName: optionValue(section, "interface")?.text ?? null, route, facts };
 }
 

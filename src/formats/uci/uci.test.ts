@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ConfigurationTree, HostConfiguration, Operation } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { renderUci } from "../../../test/writers/uci.js";
 import { parseUci, readUci } from "./index.js";
 
@@ -16,9 +16,9 @@ function network(text: string): HostConfiguration {
 function describeOperation(one: Operation): string {
   switch (one.kind) {
     case "address-add":
-      return `address ${formatIPv4(one.address.ip)}/${one.address.length} dev ${one.address.link}`;
+      return `address ${formatIp(one.address.ip)}/${one.address.length} dev ${one.address.link}`;
     case "route-replace":
-      return `route ${formatPrefix(one.route.destination)}${one.route.gateway === null ? "" : ` via ${formatIPv4(one.route.gateway)}`} dev ${one.route.link} metric ${one.route.metric} table ${one.route.table}${one.route.isOnlink ? " onlink" : ""}`;
+      return `route ${formatPrefix(one.route.destination)}${one.route.gateway === null ? "" : ` via ${formatIp(one.route.gateway)}`} dev ${one.route.link} metric ${one.route.metric} table ${one.route.table}${one.route.isOnlink ? " onlink" : ""}`;
     case "route-delete":
       return `no route ${formatPrefix(one.route.destination)} dev ${one.route.link}`;
     case "link-add":
@@ -384,7 +384,7 @@ describe("readUci: dhcp", () => {
   function ranges(dhcp: string): readonly string[] {
     const read = readUci(treeOf({ "r/network": lan, "r/dhcp": dhcp }), "r/dhcp");
     return [
-      ...read.dhcpRanges.map((range) => `${range.link} ${formatIPv4(range.first)}-${formatIPv4(range.last)}`),
+      ...read.dhcpRanges.map((range) => `${range.link} ${formatIp(range.first)}-${formatIp(range.last)}`),
       ...codes(read),
     ];
   }

@@ -12,7 +12,7 @@ import {
   networkOf,
   type Snapshot,
 } from "#model/index.js";
-import { contains, formatIPv4, linkLocalOf, type Mac } from "#model/ip/index.js";
+import { contains, formatIp, linkLocalOf, type Mac } from "#model/ip/index.js";
 
 const MAX_NEIGHBOURS = 8;
 const MAX_ADDRESSES = 2;
@@ -92,11 +92,11 @@ function detoursVia(via: Host, { addresses, macsOf }: Whereabouts): readonly Det
   const tried = (near.length > 0 ? near : addresses).slice(0, MAX_ADDRESSES);
   const pins = tried.flatMap((each) => {
     const link = findLeg(via, each)?.link;
-    return link === undefined ? [] : macsOf(each).map((mac) => ({ link, mac, address: formatIPv4(each.ip) }));
+    return link === undefined ? [] : macsOf(each).map((mac) => ({ link, mac, address: formatIp(each.ip) }));
   });
   const linkLocal = new Set(pins.map(({ mac, link }) => `${linkLocalOf(mac)}%${link}`));
   return [
-    { via: via.id, addresses: [...tried.map(({ ip }) => formatIPv4(ip)), ...linkLocal] },
+    { via: via.id, addresses: [...tried.map(({ ip }) => formatIp(ip)), ...linkLocal] },
     ...pins.map((pin) => ({ via: via.id, addresses: [pin.address], pin })),
   ];
 }

@@ -1,12 +1,12 @@
 import { type HostId, hostId } from "#model/index.js";
-import { formatIPv4, type IPv4, type Mac, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip, type Mac, parseIPv4 } from "#model/ip/index.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 
 /** Candidate names for a host, best first, and the data needed to find its existing name. */
 export interface Nameable {
   readonly names: readonly string[];
   readonly macs: readonly Mac[];
-  readonly ip: IPv4 | null;
+  readonly ip: Ip | null;
   readonly isDevice: boolean;
 }
 
@@ -31,7 +31,7 @@ export function chooseNames(all: readonly Nameable[], known: KnownFleet): readon
 }
 
 function firstFree({ names, ip, isDevice }: Nameable, taken: ReadonlySet<string>): string {
-  const fallback = `${isDevice ? "device" : "host"}${ip === null ? "" : `-${formatIPv4(ip).replaceAll(".", "-")}`}`;
+  const fallback = `${isDevice ? "device" : "host"}${ip === null ? "" : `-${formatIp(ip).replaceAll(".", "-")}`}`;
   const good = names.flatMap((name) => plainName(name) ?? []);
   const free = good.find((name) => !taken.has(name));
   if (free !== undefined) return free;

@@ -1,5 +1,5 @@
 import { groupBy } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { compact, type TreeMap } from "./fleet-file/described.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundDevice } from "./found.js";
@@ -23,7 +23,7 @@ export function describeDevice(
   const { id, mac, addresses, answers, isGateway } = device;
   const stated = known.hosts.find(({ name }) => name === id)?.addresses ?? [];
   const textOf = ({ ip, length }: FoundDevice["addresses"][number]): string => {
-    const text = formatIPv4(ip);
+    const text = formatIp(ip);
     return stated.find((address) => address.startsWith(`${text}/`)) ?? `${text}/${length}`;
   };
   const links = [...groupBy(addresses, ({ ip }) => deviceLinkOf(device, ip, guests))];

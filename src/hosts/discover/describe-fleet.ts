@@ -8,7 +8,7 @@ import {
   isSpareNic,
   type Link,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { cablesOf } from "./cables.js";
 import { type ChosenFile, chooseConfiguration } from "./choose-configuration.js";
 import { describeDevice, noteOfDevice } from "./describe-device.js";
@@ -165,7 +165,7 @@ function describeCluster(cluster: FoundCluster): TreeMap {
     backend: backend ?? undefined,
     podCidr: podCidr === null ? undefined : formatPrefix(podCidr),
     serviceCidr: serviceCidr === null ? undefined : formatPrefix(serviceCidr),
-    vip: vip === null ? undefined : formatIPv4(vip),
+    vip: vip === null ? undefined : formatIp(vip),
   });
 }
 

@@ -1,5 +1,5 @@
 import { DEFAULT_MTU, destinationText, MAIN_TABLE, type Route, staticIpv6 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { cablesBelow, cablesOf } from "./cables.js";
 import type { FoundHost } from "./found.js";
 
@@ -13,19 +13,19 @@ export function describeState({ state, survey }: FoundHost): readonly string[] {
     link !== null && cablesBelow(state, link, cables).length > 0;
   const addresses = state.addresses
     .filter(({ link, scope }) => scope === "global" && isWired(link))
-    .map(({ ip, length, link }) => `${formatIPv4(ip)}/${length} on ${link}`);
+    .map(({ ip, length, link }) => `${formatIp(ip)}/${length} on ${link}`);
   // ifupdown2 marks a host's gateway route as a kernel route.
   const isKernels = ({ protocol, gateway }: Route): boolean => protocol === "kernel" && gateway === null;
   const routes = state.routes
     .filter((route) => route.table === MAIN_TABLE && !isKernels(route) && isWired(route.link))
     .map(({ destination, gateway, link }) => {
       const to = destinationText(destination);
-      return `${to} ${gateway === null ? "" : `via ${formatIPv4(gateway)} `}on ${link}`;
+      return `${to} ${gateway === null ? "" : `via ${formatIp(gateway)} `}on ${link}`;
     });
   const mtus = state.links
     .filter(({ name, mtu }) => mtu !== DEFAULT_MTU && isWired(name))
     .map(({ name, mtu }) => `mtu ${mtu} on ${name}`);
-  const addresses6 = staticIpv6(state.ipv6?.addresses)
+  const addresses6 = staticIpv6(state.measuredIpv6?.addresses)
     .filter(({ link }) => isWired(link))
     .map(({ ip, length, link }) => `${ip}/${length} on ${link}`);
   return [...new Set([...addresses, ...addresses6, ...routes, ...mtus])].sort();

@@ -1,5 +1,5 @@
 import { isDefaultRoute, mostFrequent } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { TreeMap } from "./fleet-file/described.js";
 import type { FoundFleet } from "./found.js";
 
@@ -10,7 +10,7 @@ export function renderExampleChange({ hosts }: Pick<FoundFleet, "hosts">, tree: 
     .flatMap(({ state }) => state.routes.filter(isDefaultRoute))
     .flatMap(({ gateway }) => gateway ?? []);
   const found = mostFrequent(gateways);
-  const gateway = found === null ? "10.0.0.1" : formatIPv4(found);
+  const gateway = found === null ? "10.0.0.1" : formatIp(found);
   return `# An example change. Copy it to change.yaml, edit it, and run
 #   pointsman plan --change change.yaml
 # Unedited, it sets the gateway that the hosts already have.

@@ -9,7 +9,7 @@ import {
   parseServerUrl,
   treeOf,
 } from "#model/index.js";
-import { covers, type IPv4, type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
+import { covers, type Ip, type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
 import { chooseConfiguration } from "./choose-configuration.js";
 import { podNetworkOf } from "./find-pod-network.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
@@ -30,7 +30,7 @@ export interface FoundCluster {
   readonly cni: string;
   readonly podCidr: Prefix | null;
   readonly serviceCidr: Prefix | null;
-  readonly vip: IPv4 | null;
+  readonly vip: Ip | null;
   readonly etcd: readonly HostId[];
   /** Guesses, by fleet file key; `cluster` applies to the entire cluster. */
   readonly notes: Readonly<Partial<Record<"cluster" | "podCidr" | "serviceCidr" | "vip", string>>>;
@@ -185,7 +185,7 @@ function vipOf(
   hosts: readonly FoundHost[],
   nodes: readonly KubernetesNode[],
   settings: readonly K3sConfiguration[],
-): { readonly ip: IPv4 | null; readonly isGuess: boolean } {
+): { readonly ip: Ip | null; readonly isGuess: boolean } {
   const set = hosts.flatMap(({ survey }) => survey.kubernetes.vips)[0];
   if (set !== undefined) return { ip: set, isGuess: false };
   const nodeAddresses = new Set(nodes.flatMap(({ addresses }) => addresses));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type FdbEntry, hostId, linkName } from "#model/index.js";
-import { formatIPv4, formatPrefix, mac, parseMac } from "#model/ip/index.js";
+import { formatIp, formatPrefix, mac, parseMac } from "#model/ip/index.js";
 import { buildHost, type HostSketch, ip } from "../../../test/fleet-builder.js";
 import { realMacs } from "./cables.js";
 import { describeFleet } from "./describe-fleet.js";
@@ -266,7 +266,7 @@ describe("Neighbours", () => {
     const [a] = hosts;
     const asked =
       a === undefined ? [] : addressesToAsk(a, [ip("192.168.1.3"), ip("172.16.0.1"), ip("10.99.0.2")]);
-    expect(asked.map(formatIPv4)).toEqual([
+    expect(asked.map(formatIp)).toEqual([
       "192.168.1.1",
       "192.168.1.7",
       "192.168.1.8",
@@ -343,7 +343,7 @@ describe("Clusters", () => {
     const vipOf = (server: string): unknown => {
       const hosts = found({ a: holder, b: { ...links("10.0.0.2"), survey: config(server) } });
       const [cluster] = findClusters({ hosts, devices: [] });
-      return [formatIPv4(cluster?.vip ?? ip("0.0.0.0")), cluster?.notes.vip !== undefined];
+      return [formatIp(cluster?.vip ?? ip("0.0.0.0")), cluster?.notes.vip !== undefined];
     };
     expect(vipOf("10.0.0.100")).toEqual(["10.0.0.100", false]);
     expect(vipOf("10.0.0.1")).toEqual(["10.0.0.100", true]);

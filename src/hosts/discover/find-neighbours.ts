@@ -2,9 +2,9 @@ import { type Address, type Host, isDefaultRoute, type LinkName } from "#model/i
 import {
   bitsOf,
   contains,
-  formatIPv4,
-  type IPv4,
-  isMulticastIPv4,
+  formatIp,
+  type Ip,
+  isMulticastIp,
   type Mac,
   type Prefix,
   parsePrefix,
@@ -27,7 +27,7 @@ export interface Stranger extends Omit<FoundDevice, "id" | "mac" | keyof NoLogin
  * The neighbours and next hops that a host's tables list on its cables, plus those of `others` (addresses of known hosts) that are in
  * its networks. No network is scanned.
  */
-export function addressesToAsk({ state, survey }: Seen, others: readonly IPv4[]): readonly IPv4[] {
+export function addressesToAsk({ state, survey }: Seen, others: readonly Ip[]): readonly Ip[] {
   const wired = wiredLinks({ state, survey });
   const own = new Set(state.addresses.map(({ ip }) => ip));
   const networks = state.addresses.filter(({ link }) => wired.has(link)).map(networkOf);
@@ -38,7 +38,7 @@ export function addressesToAsk({ state, survey }: Seen, others: readonly IPv4[])
     ),
     ...others.filter((ip) => networks.some((network) => contains(network, ip))),
   ];
-  return [...new Set(named)].filter((ip) => !own.has(ip) && !isMulticastIPv4(ip));
+  return [...new Set(named)].filter((ip) => !own.has(ip) && !isMulticastIp(ip));
 }
 
 function wiredLinks({ state, survey }: Seen): ReadonlySet<LinkName> {
@@ -75,7 +75,7 @@ function strangersOf(host: Seen, answered: ReadonlySet<string>): readonly Strang
   const wired = wiredLinks(host);
   const gateways = new Set(host.state.routes.filter(isDefaultRoute).map(({ gateway }) => gateway));
   return host.state.neighbours.flatMap(({ ip, mac, link, isProxy, state }): readonly Stranger[] => {
-    const answers = answered.has(formatIPv4(ip));
+    const answers = answered.has(formatIp(ip));
     const isGateway = gateways.has(ip);
     const isThere = state !== "failed" && !isProxy && wired.has(link) && (answers || isGateway);
     if (mac === null || !isThere) return [];
@@ -85,7 +85,7 @@ function strangersOf(host: Seen, answered: ReadonlySet<string>): readonly Strang
 }
 
 /** The prefix length of the host's network that contains this neighbour. The neighbour's own length is unknown. */
-function lengthAt({ addresses }: Host, link: LinkName, ip: IPv4): number {
+function lengthAt({ addresses }: Host, link: LinkName, ip: Ip): number {
   const near = addresses.filter((one) => one.link === link && contains(networkOf(one), ip));
   return Math.max(0, ...near.map(({ length }) => length)) || 32;
 }
@@ -126,6 +126,6 @@ const PRIVATE: readonly Prefix[] = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/
 );
 
 /** Whether an address is in a private network, where a login may be tried on a neighbour that the operator has not listed. */
-function isPrivate(ip: IPv4): boolean {
+function isPrivate(ip: Ip): boolean {
   return PRIVATE.some((network) => contains(network, ip));
 }

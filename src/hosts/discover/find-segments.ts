@@ -8,7 +8,7 @@ import {
   linkOf,
   type Port,
 } from "#model/index.js";
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import { cableNames, cablesBelow, cablesOf, tagOf } from "./cables.js";
 import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
 import { deviceLinkOf, findGuestTags, type GuestTags } from "./guest-tags.js";
@@ -33,7 +33,7 @@ interface Speaker {
   /** The VLAN tag of its frames: 0 if untagged. A device gets an untagged link in each of its VLANs. */
   readonly tag: number;
   /** Several links of a host may share the MAC address: these tell which one is meant. */
-  readonly ips: readonly IPv4[];
+  readonly ips: readonly Ip[];
   /** The cable that leads to a MAC address according to the forwarding table, or else all candidates. */
   readonly portsTo: (mac: Mac) => readonly LinkName[];
 }

@@ -1,5 +1,5 @@
 import type { Host, HostId, LinkName, NoSession } from "#model/index.js";
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import type { HostSurvey } from "./survey/host-survey.js";
 
 /** A host that was logged in to. */
@@ -30,7 +30,7 @@ export interface FoundDevice extends NoLogin {
   readonly id: HostId;
   /** null if only its IP address is known. */
   readonly mac: Mac | null;
-  readonly addresses: readonly { readonly ip: IPv4; readonly length: number }[];
+  readonly addresses: readonly { readonly ip: Ip; readonly length: number }[];
   readonly answers: boolean;
   /** Hosts use it as their default gateway. */
   readonly isGateway: boolean;

@@ -1,5 +1,5 @@
 import { type FdbEntry, type LinkName, linkName, linkOf, portsOfLink } from "#model/index.js";
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import { cableNames, cablesBelow, tagOf } from "./cables.js";
 import type { FoundDevice, FoundHost } from "./found.js";
 import type { TaggedEnd } from "./join-ports.js";
@@ -9,7 +9,7 @@ export interface GuestTags {
   /** Where and with which tag a guest's frames leave its hypervisor, by the guest's MAC address; an untagged guest is missing. */
   readonly ofMac: ReadonlyMap<Mac, TaggedEnd>;
   /** Keyed by the addresses of the neighbours of those guests and of VLAN interfaces. */
-  readonly ofNeighbour: ReadonlyMap<IPv4, number>;
+  readonly ofNeighbour: ReadonlyMap<Ip, number>;
 }
 
 /** Reads the tags from what the bridges and neighbour tables of the hosts have learnt. */
@@ -41,7 +41,7 @@ export function findGuestTags(hosts: readonly FoundHost[]): GuestTags {
  * The name of the device link that has an address. The real names are unknown, so the device gets one link per VLAN that it
  * serves.
  */
-export function deviceLinkOf({ addresses }: FoundDevice, ip: IPv4, { ofNeighbour }: GuestTags): LinkName {
+export function deviceLinkOf({ addresses }: FoundDevice, ip: Ip, { ofNeighbour }: GuestTags): LinkName {
   const tag = ofNeighbour.get(ip);
   const isInSeveral = addresses.some((other) => ofNeighbour.get(other.ip) !== tag);
   return linkName(tag !== undefined && isInSeveral ? `vlan${tag}` : "lan");

@@ -1,5 +1,5 @@
 import { grouped, isCniLink, lastingIpv6, subnetOfIpv6 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { list, plural, table, truncate } from "#model/text/index.js";
 import { chooseConfiguration } from "./choose-configuration.js";
 import { hasUnknownKey, shortReason } from "./describe-device.js";
@@ -106,7 +106,7 @@ function stoppedLines(host: FoundHost, known: KnownFleet["clusters"]): readonly 
 
 function keyLine({ id, addresses }: FoundDevice): string {
   const [first] = addresses;
-  return `${id}${first === undefined ? "" : ` (${formatIPv4(first.ip)})`}: connect once by hand, or run this again with --accept-new-host-keys`;
+  return `${id}${first === undefined ? "" : ` (${formatIp(first.ip)})`}: connect once by hand, or run this again with --accept-new-host-keys`;
 }
 
 function hasDeviceName({ id }: FoundHost): boolean {
@@ -129,7 +129,7 @@ function deviceRow(device: FoundDevice): Row {
   const { id, addresses } = device;
   return [
     id,
-    `device: ${addresses.map(({ ip }) => formatIPv4(ip)).join(", ")}`,
+    `device: ${addresses.map(({ ip }) => formatIp(ip)).join(", ")}`,
     `no login: ${truncate(shortReason(device))}`,
   ];
 }
@@ -141,7 +141,7 @@ function clusterLine({ installer: { title }, version, servers, agents, cni }: Fo
 function ipv6Lines(hosts: readonly FoundHost[]): readonly string[] {
   const subnets = hosts.flatMap(({ state }) => [
     ...new Set(
-      lastingIpv6(state.ipv6?.addresses).flatMap((own) =>
+      lastingIpv6(state.measuredIpv6?.addresses).flatMap((own) =>
         isCniLink(own.link) || (own.length === 128 && own.origin === "static") ? [] : subnetOfIpv6(own),
       ),
     ),

@@ -1,5 +1,5 @@
 import { DEFAULT_MTU, type HostId, hasRole, ok, type Result, roleOfLink } from "#model/index.js";
-import { formatIPv4, offsetIp, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, offsetIp, parseIPv4 } from "#model/ip/index.js";
 import { askHost, type NoAnswer } from "./ask-host.js";
 import { askPings, SMALL_PING, STARTING_MS } from "./ask-pings.js";
 import { PINGS_AT_ONCE, TOOL_PATH } from "./ping-script.js";
@@ -127,6 +127,6 @@ function listNeighbours(lines: readonly string[]): readonly string[] {
   const seen = own.flatMap((line) => /^([\d.]+) .*(?:lladdr|scope link)/.exec(line)?.[1] ?? []);
   const guessed = own
     .flatMap((line) => parseIPv4(/ src (\S+)/.exec(line)?.[1] ?? "") ?? [])
-    .flatMap((bridge) => [1, 2, 3, 4].map((offset) => formatIPv4(offsetIp(bridge, offset))));
+    .flatMap((bridge) => [1, 2, 3, 4].map((offset) => formatIp(offsetIp(bridge, offset))));
   return [...new Set([...seen.sort(), ...guessed])].slice(0, 4 * PINGS_AT_ONCE);
 }

@@ -1,4 +1,4 @@
-import { formatIPv4, ipv4 } from "#model/ip/index.js";
+import { formatIp, ipv4 } from "#model/ip/index.js";
 import type { Address, FdbEntry, Neighbour, Rule } from "../host.js";
 import type { Link } from "../link.js";
 import { attributeText, differingAttributes } from "../link-attributes.js";
@@ -26,7 +26,7 @@ export function describeHostDifference(difference: HostDifference): string {
 
 /** An address as a command has it, with its link. */
 export function addressText({ ip, length, peer, link }: Address): string {
-  return `${formatIPv4(ip)}/${length} dev ${link}${peer === null ? "" : ` peer ${formatIPv4(peer)}`}`;
+  return `${formatIp(ip)}/${length} dev ${link}${peer === null ? "" : ` peer ${formatIp(peer)}`}`;
 }
 
 const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
@@ -44,9 +44,9 @@ const NAMES: { readonly [Kind in keyof Listed]: (item: Listed[Kind]) => string }
     `route ${routeText(route)}${route.nextHops === undefined ? "" : ` with ${route.nextHops.length} next hops`}`,
   rule: (rule: Rule) => `rule ${rule.priority} ${ruleText(rule)}`,
   neighbour: ({ ip, link, isProxy }: Neighbour) =>
-    `neighbour ${isProxy ? "proxy " : ""}${formatIPv4(ip)} dev ${link}`,
+    `neighbour ${isProxy ? "proxy " : ""}${formatIp(ip)} dev ${link}`,
   fdb: ({ mac, link, remote }: FdbEntry) =>
-    `fdb entry ${mac} dev ${link}${remote === null ? "" : ` dst ${formatIPv4(remote)}`}`,
+    `fdb entry ${mac} dev ${link}${remote === null ? "" : ` dst ${formatIp(remote)}`}`,
 };
 
 function describeItem<Kind extends keyof Listed>({
@@ -81,7 +81,7 @@ const ADDRESS_FIELDS: ReadonlySet<string> = new Set(["broadcast", "local"]);
 
 function show(item: object, field: string): string {
   const readable = (name: string, value: unknown): unknown =>
-    ADDRESS_FIELDS.has(name) && typeof value === "number" ? formatIPv4(ipv4(value)) : value;
+    ADDRESS_FIELDS.has(name) && typeof value === "number" ? formatIp(ipv4(value)) : value;
   const value = readable(field, Reflect.get(item, field) ?? "none");
   return typeof value === "object" ? JSON.stringify(value, readable) : String(value);
 }

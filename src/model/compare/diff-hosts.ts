@@ -1,4 +1,4 @@
-import { isMulticastIPv4 } from "#model/ip/index.js";
+import { isMulticastIp } from "#model/ip/index.js";
 import { areOverlaysAlike } from "../flannel/alike.js";
 import { writeOutPart } from "../flannel/write-out.js";
 import type { FdbEntry, Host, Neighbour, OwnedPart } from "../host.js";
@@ -42,7 +42,7 @@ export function diffLists(
 /** Entries that stay until they are removed. The kernel makes its own for loopback, multicast and broadcast (net/ipv4/arp.c, arp_constructor). */
 function isConfigured({ link, ip, mac, state, isProxy }: Neighbour): boolean {
   if (state !== "noarp") return isProxy || state === "permanent";
-  return link !== "lo" && !isMulticastIPv4(ip) && mac !== "ff:ff:ff:ff:ff:ff";
+  return link !== "lo" && !isMulticastIp(ip) && mac !== "ff:ff:ff:ff:ff:ff";
 }
 
 /** Entries that were set, not learnt. */

@@ -5,7 +5,7 @@ import {
   type Host,
   type Operation,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { type Difference, findDifference } from "./difference.js";
 import { putNodeFirst } from "./owner-operations.js";
 import { findOrderedDifference } from "./primary-order.js";
@@ -101,12 +101,12 @@ function weave({ operations, stages }: Found, member: readonly Operation[]): rea
   ];
 }
 
-function orderFor(host: Host | undefined, oldIp: IPv4 | undefined, newIp: IPv4): readonly Operation[] {
+function orderFor(host: Host | undefined, oldIp: Ip | undefined, newIp: Ip): readonly Operation[] {
   if (host === undefined || oldIp === undefined) return [];
   return putNodeFirst(host, { oldIp, newIp }, host.owners?.announced ?? null);
 }
 
-function holds(host: Host | undefined, ip: IPv4): boolean {
+function holds(host: Host | undefined, ip: Ip): boolean {
   return host?.addresses.some((address) => address.ip === ip) === true;
 }
 

@@ -1,4 +1,4 @@
-import { buildLongestPrefixMatch, compareIps, type IPv4, type LongestPrefixMatch } from "#model/ip/index.js";
+import { buildLongestPrefixMatch, compareIps, type Ip, type LongestPrefixMatch } from "#model/ip/index.js";
 import type { FdbEntry, Neighbour, Route } from "../host.js";
 import type { HostId, LinkName } from "../identifiers.js";
 import { cached } from "../maps.js";
@@ -25,7 +25,7 @@ export function peersOf(self: HostId, { table, apart }: Overlay): readonly Overl
 }
 
 /** The peer with the longest pod network that contains an address, or null. Of two equal ones, the later has replaced the other. */
-export function findPeer(self: HostId, { table, apart }: Overlay, address: IPv4): OverlayNode | null {
+export function findPeer(self: HostId, { table, apart }: Overlay, address: Ip): OverlayNode | null {
   let found: OverlayNode | null = null;
   indexOf(table).bySubnet.search(address, (nodes) => {
     found = nodes.findLast(({ host }) => host !== self && !apart.includes(host)) ?? null;

@@ -1,4 +1,4 @@
-import { type IPv4, type Prefix, prefix } from "#model/ip/index.js";
+import { type Ip, type Prefix, prefix } from "#model/ip/index.js";
 import { type Host, MAIN_TABLE, type Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import { findLeftOvers, findSlices } from "../left-overs.js";
@@ -55,7 +55,7 @@ function lengthOfRoutes({ routes }: Host, link: LinkName): number {
 }
 
 /** flannel announces the first address of the link by which it routes to the pods of others. */
-function gatewayEnd(host: Host, subnets: ReadonlyMap<IPv4, Prefix>): OverlayEnd | null {
+function gatewayEnd(host: Host, subnets: ReadonlyMap<Ip, Prefix>): OverlayEnd | null {
   const subnet = bridgeNetworkOf(host);
   if (subnet === null) return null;
   const leadsToPods = ({ table, gateway, destination }: Route): boolean =>

@@ -1,4 +1,4 @@
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import { type FdbEntry, type Host, MAIN_TABLE, type Neighbour, type Route } from "../host.js";
 import type { HostId } from "../identifiers.js";
 import { cached, type Group, groupBy, grouped } from "../maps.js";
@@ -92,8 +92,8 @@ type Entry = Route | Neighbour | FdbEntry;
 /** What a host has in the places of flannel's entries. */
 interface HeldEntries {
   readonly link: OverlayEnd["link"];
-  readonly routes: ReadonlyMap<IPv4, Group<Route>>;
-  readonly neighbours: ReadonlyMap<IPv4, Group<Neighbour>>;
+  readonly routes: ReadonlyMap<Ip, Group<Route>>;
+  readonly neighbours: ReadonlyMap<Ip, Group<Neighbour>>;
   readonly fdb: ReadonlyMap<Mac, Group<FdbEntry>>;
 }
 

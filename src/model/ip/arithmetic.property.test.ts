@@ -6,13 +6,13 @@ import {
   classfulLength,
   commonLength,
   compareIps,
-  formatIPv4,
+  formatIp,
   hostPart,
   ipDistance,
   ipv4,
   networkPart,
   offsetIp,
-} from "./ipv4.js";
+} from "./index.js";
 import { hostsDownward, prefix, prefixKey, prefixOfKey, spanOf } from "./prefix.js";
 
 const addresses = fc.integer({ min: 0, max: 0xffffffff }).map(ipv4);
@@ -23,8 +23,8 @@ describe("the arithmetic of addresses", () => {
     fc.assert(
       fc.property(addresses, addresses, lengths, (a, b, length) => {
         const network = new BlockList();
-        network.addSubnet(formatIPv4(a), length);
-        expect(commonLength(a, b) >= length).toBe(network.check(formatIPv4(b)));
+        network.addSubnet(formatIp(a), length);
+        expect(commonLength(a, b) >= length).toBe(network.check(formatIp(b)));
       }),
     );
   });
@@ -36,7 +36,7 @@ describe("the arithmetic of addresses", () => {
         expect(offsetIp(networkPart(ip, length), hostPart(ip, length))).toBe(ip);
         expect(hostPart(ip, length)).toBeLessThan(addressCount(length));
         expect(to - from + 1).toBe(addressCount(length));
-        expect(prefixOfKey(prefixKey(prefix(ip, length)))).toEqual(prefix(ip, length));
+        expect(prefixOfKey(+prefixKey(prefix(ip, length)))).toEqual(prefix(ip, length));
       }),
     );
   });
@@ -48,7 +48,7 @@ describe("the arithmetic of addresses", () => {
   });
 
   it("lists the hosts of a network without its first and last address", () => {
-    const hosts = (length: number) => [...hostsDownward(prefix(ipv4(0x0a000004), length))].map(formatIPv4);
+    const hosts = (length: number) => [...hostsDownward(prefix(ipv4(0x0a000004), length))].map(formatIp);
     expect([30, 31, 32].map(hosts)).toEqual([["10.0.0.6", "10.0.0.5"], [], []]);
   });
 

@@ -1,3 +1,5 @@
+import type { IPv6 } from "./ipv6.js";
+
 declare const brand: unique symbol;
 
 interface Opaque {
@@ -13,13 +15,17 @@ interface Opaque {
  */
 export type IPv4 = ("isOpaque" extends keyof Opaque ? Opaque : number) & { readonly [brand]: "IPv4" };
 
+/** An address of either family. Published values keep IPv6 under keys of its own, so their declarations have only IPv4 here. */
+export type Ip = IPv4 | ("isOpaque" extends keyof Opaque ? IPv6 : never);
+
 /** Brands an unsigned 32-bit number; the caller vouches for the range (it is folded into it). */
 export function ipv4(value: number): IPv4 {
   return (value >>> 0) as unknown as IPv4;
 }
 
-/** The 32 bits, for code that treats an address as a plain number: a packet field, or a key of a sorted index. */
-export function bitsOf(address: IPv4): number {
+/** The 32 bits of an IPv4 address. Like the rest of this file's arithmetic, it throws a RangeError for IPv6: see `wideBitsOf`. */
+export function bitsOf(address: Ip): number {
+  if (typeof address === "string") throw new RangeError(`${address} is not an IPv4 address`);
   return address as unknown as number;
 }
 
@@ -76,64 +82,18 @@ export function parseNetmask(text: string): number | null {
 }
 
 /** The directed broadcast address of the network that holds `address`; RFC 919. */
-export function broadcastOf(address: IPv4, length: number): IPv4 {
+export function broadcastOf(address: Ip, length: number): IPv4 {
   return ipv4(bitsOf(address) | ~bitsOf(maskOf(length)));
 }
 
-/** 127.0.0.0/8; RFC 1122, 3.2.1.3. */
-export function isLoopbackIPv4(address: IPv4): boolean {
-  return bitsOf(address) >>> 24 === 127;
-}
-
-/** 169.254.0.0/16; RFC 3927. */
-export function isLinkLocalIPv4(address: IPv4): boolean {
-  return bitsOf(address) >>> 16 === 0xa9fe;
-}
-
-/** 224.0.0.0/4; RFC 5771. */
-export function isMulticastIPv4(address: IPv4): boolean {
-  return bitsOf(address) >>> 28 === 0xe;
-}
-
-/** 0.0.0.0/8, "this network"; RFC 1122, 3.2.1.3. */
-export function isZeroIPv4(address: IPv4): boolean {
-  return bitsOf(address) >>> 24 === 0;
-}
-
-/** Neither zero, loopback nor multicast and above: RFC 1122, 3.2.1.3, and RFC 5771. */
-export function isUnicastIPv4(address: IPv4): boolean {
-  const first = bitsOf(address) >>> 24;
-  return first > 0 && first < 224 && first !== 127;
-}
-
-/** For `sort`: the lower address first. */
-export function compareIps(a: IPv4, b: IPv4): number {
-  return bitsOf(a) - bitsOf(b);
-}
-
-/** The address `count` places higher, or lower if negative. It wraps around at the ends. */
-export function offsetIp(address: IPv4, count: number): IPv4 {
-  return ipv4(bitsOf(address) + count);
-}
-
 /** The inverse of `offsetIp`: how many places `to` is above `from`. */
-export function ipDistance(from: IPv4, to: IPv4): number {
+export function ipDistance(from: Ip, to: Ip): number {
   return bitsOf(to) - bitsOf(from);
 }
 
-/** The first address of the network of `length` bits that holds the address. */
-export function networkPart(address: IPv4, length: number): IPv4 {
-  return ipv4(bitsOf(address) & bitsOf(maskOf(length)));
-}
-
 /** The number of the address within its network of `length` bits: 5 for 10.0.0.5/24. */
-export function hostPart(address: IPv4, length: number): number {
-  return ipDistance(networkPart(address, length), address);
-}
-
-/** The length of the longest prefix that holds both addresses. */
-export function commonLength(a: IPv4, b: IPv4): number {
-  return Math.clz32(bitsOf(a) ^ bitsOf(b));
+export function hostPart(address: Ip, length: number): number {
+  return bitsOf(address) % addressCount(length);
 }
 
 /** How many addresses a prefix of this length holds. */
@@ -142,6 +102,6 @@ export function addressCount(length: number): number {
 }
 
 /** The prefix length of class A, B or C (RFC 791); anything above counts as C. */
-export function classfulLength(address: IPv4): number {
+export function classfulLength(address: Ip): number {
   return [8, 16][Math.clz32(~bitsOf(address))] ?? 24;
 }

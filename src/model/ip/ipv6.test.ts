@@ -2,7 +2,6 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { runs } from "../../../test/property-runs.js";
 import {
-  bitsOfIPv6,
   formatIPv6Network,
   type IPv6,
   ipv6,
@@ -10,7 +9,8 @@ import {
   isRoutableIPv6,
   parseIPv6,
   parseIPv6Cidr,
-} from "./ipv6.js";
+  wideBitsOf,
+} from "./index.js";
 
 describe("parseIPv6", () => {
   it.each([
@@ -42,7 +42,7 @@ describe("parseIPv6", () => {
   it("reads back the address of any 128 bits", () => {
     fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 2n ** 128n - 1n }), (value) => {
-        expect([parseIPv6(ipv6(value)), bitsOfIPv6(ipv6(value))]).toEqual([ipv6(value), value]);
+        expect([parseIPv6(ipv6(value)), wideBitsOf(ipv6(value))]).toEqual([ipv6(value), value]);
       }),
       { numRuns: runs(500) },
     );

@@ -47,9 +47,21 @@ export function ipv6(bits: bigint): IPv6 {
   );
 }
 
-/** The 128 bits of an address. */
-export function bitsOfIPv6(address: IPv6): bigint {
-  return (readGroups(address) ?? []).reduce((sum, group) => (sum << 16n) | BigInt(group), 0n);
+/** Walks compare the same few addresses millions of times. */
+const PARSED = new Map<IPv6, { readonly groups: readonly number[]; readonly bits: bigint }>();
+
+/** `watch` meets new addresses for as long as it runs. */
+const MAX_PARSED = 65_536;
+
+/** The eight groups and the 128 bits of an address. */
+export function numbersOf(address: IPv6): { readonly groups: readonly number[]; readonly bits: bigint } {
+  const known = PARSED.get(address);
+  if (known !== undefined) return known;
+  if (PARSED.size >= MAX_PARSED) PARSED.clear();
+  const groups = readGroups(address) ?? [];
+  const parsed = { groups, bits: groups.reduce((sum, group) => (sum << 16n) | BigInt(group), 0n) };
+  PARSED.set(address, parsed);
+  return parsed;
 }
 
 /** The longest run of zero groups is `::`; RFC 5952, 4.2. */
@@ -86,7 +98,7 @@ export function parseIPv6Cidr(text: string): IPv6Cidr | null {
 /** Writes the network that an address is in, `fd00::/64`. */
 export function formatIPv6Network({ address, length }: IPv6Cidr): string {
   const below = BigInt(128 - length);
-  return `${ipv6((bitsOfIPv6(address) >> below) << below)}/${length}`;
+  return `${ipv6((numbersOf(address).bits >> below) << below)}/${length}`;
 }
 
 /** fe80::/10; RFC 4291, 2.5.6. */

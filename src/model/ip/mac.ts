@@ -1,3 +1,5 @@
+import { type IPv6, ipv6 } from "./ipv6.js";
+
 declare const brand: unique symbol;
 
 /** A MAC address, lower case with colons: `54:e1:ad:a5:1d:0f`. */
@@ -26,7 +28,7 @@ export function mac(octets: readonly number[]): Mac {
 export const BROADCAST_MAC: Mac = mac([255, 255, 255, 255, 255, 255]);
 
 /** The IPv6 link-local address that the kernel derives from a MAC address by default (RFC 4291, appendix A). */
-export function linkLocalOf(address: Mac): string {
-  const [a = "", b, c, d, e, f] = address.split(":");
-  return `fe80::${(Number.parseInt(a, 16) ^ 2).toString(16)}${b}:${c}ff:fe${d}:${e}${f}`;
+export function linkLocalOf(address: Mac): IPv6 {
+  const digits = address.replaceAll(":", "");
+  return ipv6(BigInt(`0xfe80000000000000${digits.slice(0, 6)}fffe${digits.slice(6)}`) ^ (2n << 56n));
 }

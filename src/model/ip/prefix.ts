@@ -1,37 +1,28 @@
-import {
-  addressCount,
-  bitsOf,
-  broadcastOf,
-  commonLength,
-  formatIPv4,
-  type IPv4,
-  ipv4,
-  networkPart,
-  offsetIp,
-  parseIPv4,
-  UNSPECIFIED,
-} from "./ipv4.js";
+import { type Family, familyOf, IPV4 } from "./family.js";
+import { commonLength, compareIps, formatIp, isIPv6, networkPart, offsetIp, wideBitsOf } from "./ip.js";
+import { bitsOf, broadcastOf, type Ip, ipv4, parseIPv4, UNSPECIFIED } from "./ipv4.js";
+import { parseIPv6Cidr } from "./ipv6.js";
 
-/** A network: `address` has no bit set below `length` (0 to 32). */
+/** A network: `address` has no bit set below `length`. */
 export interface Prefix {
-  readonly address: IPv4;
+  readonly address: Ip;
   readonly length: number;
 }
 
 /** An address with a prefix length, host bits kept, as `ip addr add` takes it. */
 export interface Cidr {
-  readonly address: IPv4;
+  readonly address: Ip;
   readonly length: number;
 }
 
 /** The network of `length` bits that holds `address`; host bits are cleared. */
-export function prefix(address: IPv4, length: number): Prefix {
+export function prefix(address: Ip, length: number): Prefix {
   return { address: networkPart(address, length), length };
 }
 
-/** The /32 of one address. */
-export function hostPrefix(address: IPv4): Prefix {
-  return { address, length: 32 };
+/** The /32 or /128 of one address. */
+export function hostPrefix(address: Ip): Prefix {
+  return { address, length: familyOf(address).bits };
 }
 
 /** 0.0.0.0/0. */
@@ -65,13 +56,30 @@ export function parsePrefix(text: string): Prefix | null {
   return cidr === null ? null : prefix(cidr.address, cidr.length);
 }
 
+/** As `parseCidr`, for either family. */
+export function parseIpCidr(text: string): Cidr | null {
+  return parseCidr(text) ?? (text.includes("/") ? parseIPv6Cidr(text) : null);
+}
+
+/** As `parsePrefix`, for either family. The family only says what `default` means. */
+export function parseIpPrefix(text: string, family: Family = IPV4): Prefix | null {
+  if (text === "default") return defaultPrefix(family);
+  const cidr = text.includes(":") ? parseIPv6Cidr(text) : null;
+  return cidr === null ? parsePrefix(text) : prefix(cidr.address, cidr.length);
+}
+
+/** 0.0.0.0/0 or ::/0. */
+export function defaultPrefix({ unspecified }: Family): Prefix {
+  return { address: unspecified, length: 0 };
+}
+
 /** Writes `10.0.0.0/16`. */
 export function formatPrefix(network: Prefix | Cidr): string {
-  return `${formatIPv4(network.address)}/${network.length}`;
+  return `${formatIp(network.address)}/${network.length}`;
 }
 
 /** Whether the address lies in the network. */
-export function contains(network: Prefix, address: IPv4): boolean {
+export function contains(network: Prefix, address: Ip): boolean {
   return commonLength(address, network.address) >= network.length;
 }
 
@@ -90,12 +98,17 @@ export function samePrefix(a: Prefix, b: Prefix): boolean {
   return a.length === b.length && a.address === b.address;
 }
 
-/** A number below 2^38 that only this network has: a key for maps. */
-export function prefixKey({ address, length }: Prefix): number {
-  return bitsOf(address) * 64 + length;
+/** For `sort`: by address, then the wider network first. */
+export function comparePrefixes(a: Prefix, b: Prefix): number {
+  return compareIps(a.address, b.address) || a.length - b.length;
 }
 
-/** The inverse of `prefixKey`. */
+/** A key for maps that only this network has: a number below 2^38 for IPv4, the text for IPv6. */
+export function prefixKey({ address, length }: Prefix): number | string {
+  return isIPv6(address) ? `${address}/${length}` : bitsOf(address) * 64 + length;
+}
+
+/** The inverse of `prefixKey` for IPv4. */
 export function prefixOfKey(key: number): Prefix {
   return { address: ipv4(Math.floor(key / 64)), length: key % 64 };
 }
@@ -105,7 +118,14 @@ export function spanOf({ address, length }: Prefix): { readonly from: number; re
   return { from: bitsOf(address), to: bitsOf(broadcastOf(address, length)) };
 }
 
-/** The addresses between the network's own and its broadcast address, the highest first. */
-export function* hostsDownward({ address, length }: Prefix): Generator<IPv4, void> {
-  for (let place = addressCount(length) - 2; place > 0; place -= 1) yield offsetIp(address, place);
+/** The `wideBitsOf` its first and its last address. */
+export function wideSpanOf({ address, length }: Prefix): { readonly from: bigint; readonly to: bigint } {
+  const from = wideBitsOf(address);
+  return { from, to: from | ((1n << BigInt(familyOf(address).bits - length)) - 1n) };
+}
+
+/** The addresses between the network's first and its last one, the highest first. */
+export function* hostsDownward(network: Prefix): Generator<Ip, void> {
+  const { from, to } = wideSpanOf(network);
+  for (let place = to - from - 1n; place > 0n; place -= 1n) yield offsetIp(network.address, place);
 }

@@ -1,8 +1,16 @@
-import { broadcastOf, commonLength, type IPv4, isZeroIPv4, type Prefix, prefix } from "#model/ip/index.js";
+import {
+  broadcastOf,
+  commonLength,
+  familyOf,
+  type Ip,
+  isZeroIp,
+  type Prefix,
+  prefix,
+} from "#model/ip/index.js";
 import type { Address } from "../host.js";
 
 /** ifa_address of the kernel: the peer where there is one, else the address itself. */
-function farEnd(address: Address): IPv4 {
+function farEnd(address: Address): Ip {
   return address.peer ?? address.ip;
 }
 
@@ -17,12 +25,15 @@ export function isSameNetwork(a: Address, b: Address): boolean {
 }
 
 /** The highest address of the network. */
-export function networkBroadcast(address: Address): IPv4 {
+export function networkBroadcast(address: Address): Ip {
   return broadcastOf(farEnd(address), address.length);
 }
 
 /** Whether a connected route comes with the address as far as its network goes (net/ipv4/fib_frontend.c, fib_add_ifaddr). */
 export function hasNetwork(address: Address): boolean {
   const network = networkOf(address);
-  return !isZeroIPv4(network.address) && (network.address !== address.ip || address.length < 32);
+  return (
+    !isZeroIp(network.address) &&
+    (network.address !== address.ip || address.length < familyOf(address.ip).bits)
+  );
 }

@@ -1,4 +1,4 @@
-import { hostPrefix, type IPv4, LIMITED_BROADCAST, type Prefix } from "#model/ip/index.js";
+import { hostPrefix, type Ip, LIMITED_BROADCAST, type Prefix } from "#model/ip/index.js";
 import { type Address, LOCAL_TABLE, MAIN_TABLE, type Route, type RouteType } from "../host.js";
 import type { Link } from "../link.js";
 import { groupBy, grouped } from "../maps.js";
@@ -11,7 +11,7 @@ export function magicRoute(given: {
   readonly type: RouteType;
   readonly destination: Prefix;
   readonly link: Link;
-  readonly preferredSource: IPv4;
+  readonly preferredSource: Ip;
   readonly vrfTable: number | null;
 }): Route {
   return {

@@ -52,7 +52,7 @@ export function addAddressRoutes(draft: Draft, link: Link, address: Address): vo
 }
 
 /** Which address `ip addr del` means. */
-type AddressKey = Omit<Extract<Operation, { readonly kind: "address-delete" }>, "kind">;
+export type AddressKey = Omit<Extract<Operation, { readonly kind: "address-delete" }>, "kind">;
 
 /** `ip addr del IP/LENGTH` (net/ipv4/devinet.c, inet_rtm_deladdr and __inet_del_ifa). */
 export function deleteAddress(draft: Draft, key: AddressKey): Refusal | null {

@@ -9,15 +9,7 @@ import {
   linkName,
   type Route,
 } from "#model/index.js";
-import {
-  formatIPv4,
-  formatPrefix,
-  type IPv4,
-  type Mac,
-  mac,
-  parseIPv4,
-  parsePrefix,
-} from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Ip, type Mac, mac, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { type Operation, operation } from "../operation.js";
 
 const E0 = linkName("e0");
@@ -25,7 +17,7 @@ const E1 = linkName("e1");
 const LO = linkName("lo");
 const BR0 = linkName("br0");
 
-function ip(text: string): IPv4 {
+function ip(text: string): Ip {
   const parsed = parseIPv4(text);
   if (parsed === null) throw new Error(text);
   return parsed;
@@ -106,8 +98,8 @@ function main(host: Host): string[] {
   return host.routes
     .filter(({ table }) => table === 254)
     .map((entry) => {
-      const gateway = entry.gateway === null ? "" : ` via ${formatIPv4(entry.gateway)}`;
-      const source = entry.preferredSource === null ? "" : ` src ${formatIPv4(entry.preferredSource)}`;
+      const gateway = entry.gateway === null ? "" : ` via ${formatIp(entry.gateway)}`;
+      const source = entry.preferredSource === null ? "" : ` src ${formatIp(entry.preferredSource)}`;
       return `${formatPrefix(entry.destination)}${gateway} dev ${entry.link}${source}`;
     });
 }
@@ -115,13 +107,13 @@ function main(host: Host): string[] {
 function local(host: Host): string[] {
   return host.routes
     .filter(({ table, link }) => table === 255 && link !== LO)
-    .map((entry) => `${entry.type} ${formatIPv4(entry.destination.address)} dev ${entry.link}`);
+    .map((entry) => `${entry.type} ${formatIp(entry.destination.address)} dev ${entry.link}`);
 }
 
 function own(host: Host): string[] {
   return host.addresses
     .filter(({ link }) => link !== LO)
-    .map((entry) => `${formatIPv4(entry.ip)}/${entry.length}${entry.isSecondary ? " secondary" : ""}`);
+    .map((entry) => `${formatIp(entry.ip)}/${entry.length}${entry.isSecondary ? " secondary" : ""}`);
 }
 
 describe("an address", () => {

@@ -1,3 +1,4 @@
+import { EMPTY_IPV6 } from "../family-view.js";
 import type { Host } from "../host.js";
 import { linkOf } from "../link-lookup.js";
 import type { CutoverOperation, EtcdOperation, Operation } from "../operation.js";
@@ -7,18 +8,18 @@ import { setAttribute } from "./attributes.js";
 import { setMaster } from "./bridge.js";
 import { addVlans, deleteVlans } from "./bridge-vlans.js";
 import { isOfCutover, leaveCutover, markCutover } from "./cutover.js";
-import { addressesOn, type Draft, draftOf, hostOf } from "./draft.js";
+import { addressesOn, type Draft, draftOf, draftWith, hostOf } from "./draft.js";
 import { isOfEtcd, moveMember, restartMember } from "./etcd-member.js";
 import { appendFdbEntry, deleteFdbEntry, flushFdb } from "./fdb.js";
-import { deleteRoute, insertRoute } from "./fib-table.js";
+import { insertRoute } from "./fib-table.js";
+import { followLink, startLink } from "./ipv6-links.js";
 import { setLinkDown, setLinkUp } from "./link-state.js";
 import { addLink, deleteLink, setMac, setMtu } from "./links.js";
 import { refuse } from "./messages.js";
-import { deleteNeighbour, flushNeighbours, replaceNeighbour } from "./neighbours.js";
 import { letOwnerAct, startNode } from "./owner-acts.js";
 import type { Refusal } from "./refusal.js";
-import { addRule, deleteRule } from "./rules.js";
-import { writeSysctl } from "./sysctls.js";
+import { addRule } from "./rules.js";
+import { changeStack, NET_IPV4, NET_IPV6 } from "./stack.js";
 
 /**
  * Applies one operation as the Linux kernel would. Returns the new host, sharing all that did not change, or the refusal with the
@@ -56,35 +57,13 @@ export function carryOut(
     case "link-mtu":
     case "link-mac":
     case "link-master":
-    case "link-set":
-      return changeLinks(draft, operation);
-    case "address-add":
-      return addAddress(draft, operation.address);
-    case "address-delete":
-      return deleteAddress(draft, operation);
+    case "link-set": {
+      const refusal = changeLinks(draft, operation);
+      for (const event of draft.linkEvents.splice(0)) followLink(ipv6Of(draft), event);
+      return refusal;
+    }
     case "address-last":
       return putAddressLast(draft, operation);
-    case "route-add":
-      return insertRoute(draft, operation.route, "add");
-    case "route-append":
-      return insertRoute(draft, operation.route, "append");
-    case "route-replace":
-      return insertRoute(draft, operation.route, "replace");
-    case "route-delete":
-      return deleteRoute(draft, operation.route);
-    case "rule-add":
-      return addRule(draft, operation.rule);
-    case "rule-delete":
-      return deleteRule(draft, operation.rule);
-    case "neighbour-replace":
-      return replaceNeighbour(draft, operation.neighbour);
-    case "neighbour-delete":
-      return deleteNeighbour(draft, operation);
-    case "neighbour-flush":
-      return flushNeighbours(draft, operation.link);
-    case "route-cache-flush":
-      // Next-hop exceptions are in no snapshot: `dataplane` determines what they may contain.
-      return null;
     case "fdb-append":
       return appendFdbEntry(draft, operation.entry);
     case "fdb-delete":
@@ -95,9 +74,28 @@ export function carryOut(
       return addVlans(draft, operation);
     case "bridge-vlan-delete":
       return deleteVlans(draft, operation);
-    case "sysctl":
-      return writeSysctl(draft, operation.key, operation.value);
+    case "ipv6":
+      return changeStack(ipv6Of(draft), operation.operation, NET_IPV6);
+    default:
+      return draft.host.isIpv6View
+        ? changeStack(ipv6Of(draft), operation, NET_IPV6)
+        : changeStack(draft, operation, NET_IPV4);
   }
+}
+
+/** The host with the IPv6 that the kernel sets up by itself, unless its IPv6 is known. The first IPv6 operation does the same. */
+export function startIpv6(host: Host): Host {
+  const draft = draftOf(host);
+  ipv6Of(draft);
+  return hostOf(draft);
+}
+
+function ipv6Of(draft: Draft): Draft {
+  if (draft.ipv6 !== null) return draft.ipv6;
+  draft.ipv6 = draftWith(draft, EMPTY_IPV6);
+  for (const rule of draft.rules) if (rule.action.kind === "l3mdev") addRule(draft.ipv6, rule);
+  for (const link of draft.links.list) startLink(draft.ipv6, link);
+  return draft.ipv6;
 }
 
 function changeLinks(

@@ -1,4 +1,4 @@
-import { formatIPv4, formatPrefix, type Prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Prefix } from "#model/ip/index.js";
 import { list, quoted } from "#model/text/index.js";
 import type { BootStep, DynamicLink } from "../configuration.js";
 import type { Route } from "../host.js";
@@ -44,7 +44,7 @@ export const sayOfBoot = {
 
 /** Where a route leads and by which gateway, in backticks. */
 export function sayWay({ destination, gateway }: Pick<Route, "destination" | "gateway">): string {
-  return `\`${formatPrefix(destination)}${gateway === null ? "" : ` via ${formatIPv4(gateway)}`}\``;
+  return `\`${formatPrefix(destination)}${gateway === null ? "" : ` via ${formatIp(gateway)}`}\``;
 }
 
 function issue(

@@ -10,12 +10,12 @@ import {
   linkName,
   type Route,
 } from "#model/index.js";
-import { type IPv4, mac, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { type Ip, mac, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { type Operation, operation } from "../operation.js";
 
 const E0 = linkName("e0");
 
-function ip(text: string): IPv4 {
+function ip(text: string): Ip {
   const parsed = parseIPv4(text);
   if (parsed === null) throw new Error(text);
   return parsed;

@@ -1,4 +1,4 @@
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { BootStep, DynamicLink, HostConfiguration } from "../configuration.js";
 import { DEFAULT_RULES, type Host, type Route } from "../host.js";
 import { type HostId, type LinkName, linkName } from "../identifiers.js";
@@ -181,7 +181,7 @@ function hintFor(draft: Draft, { operation }: BootStep, refusal: Refusal): strin
     const connected = draft.addresses.list.filter(
       (address) => hasNetwork(address) && address.link !== LOOPBACK.name,
     );
-    return sayOfBoot.gatewayHint(connected.map(networkOf), formatIPv4(operation.route.gateway));
+    return sayOfBoot.gatewayHint(connected.map(networkOf), formatIp(operation.route.gateway));
   }
   return HINTS[refusal.kind] ?? "Correct or remove the line. The host boots without it.";
 }

@@ -1,3 +1,4 @@
+import { EMPTY_IPV6 } from "../family-view.js";
 import type { Address, FdbEntry, Host, Neighbour, Route, Rule } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import type { Link } from "../link.js";
@@ -19,40 +20,63 @@ export interface Draft {
   sysctls: ReadonlyMap<string, number>;
   /** The same sysctls, once they are a private copy. */
   ownSysctls: Map<string, number> | null;
+  /** The same for IPv6, with the same `links` and `fdb`; null if the host has none. In the draft of an IPv6 view, IPv4 is empty. */
+  ipv6: Draft | null;
+  /** The changes of links that IPv6 has yet to follow. `now` is null for a deleted link. */
+  readonly linkEvents: { readonly old: Link; readonly now: Link | null }[];
 }
+
+type Lists = Pick<Host, "addresses" | "routes" | "rules" | "neighbours" | "sysctls">;
 
 /** A draft with no changes yet. */
 export function draftOf(host: Host): Draft {
+  const shared = { host, links: rowsOf(host.links), fdb: rowsOf(host.fdb) };
+  const draft = draftWith(shared, host.isIpv6View ? EMPTY_IPV6 : host);
+  const ipv6 = host.isIpv6View ? host : host.ipv6;
+  if (ipv6 !== undefined) draft.ipv6 = draftWith(shared, ipv6);
+  return draft;
+}
+
+/** A draft of one family's lists. */
+export function draftWith({ host, links, fdb }: Pick<Draft, "host" | "links" | "fdb">, lists: Lists): Draft {
   return {
     host,
-    links: rowsOf(host.links),
-    addresses: rowsOf(host.addresses),
-    routes: rowsOf(host.routes),
-    rules: host.rules,
-    neighbours: rowsOf(host.neighbours),
-    fdb: rowsOf(host.fdb),
-    sysctls: host.sysctls,
+    links,
+    addresses: rowsOf(lists.addresses),
+    routes: rowsOf(lists.routes),
+    rules: lists.rules,
+    neighbours: rowsOf(lists.neighbours),
+    fdb,
+    sysctls: lists.sysctls,
     ownSysctls: null,
+    ipv6: null,
+    linkEvents: [],
   };
 }
 
 /** The draft as a host, which ends the draft; the same value where nothing has changed. */
 export function hostOf(draft: Draft): Host {
-  const { host, rules, sysctls } = draft;
-  const links = draft.links.list;
+  const [links, fdb] = [draft.links.list, draft.fdb.list];
+  const host =
+    links === draft.host.links && fdb === draft.host.fdb ? draft.host : { ...draft.host, links, fdb };
+  if (draft.ipv6 === null) return withLists(host, draft);
+  if (host.isIpv6View) return withLists(host, draft.ipv6);
+  const ipv6 = withLists(host.ipv6 ?? EMPTY_IPV6, draft.ipv6);
+  return withLists(ipv6 === host.ipv6 ? host : { ...host, ipv6 }, draft);
+}
+
+function withLists<T extends Lists>(old: T, draft: Draft): T {
+  const { rules, sysctls } = draft;
   const addresses = draft.addresses.list;
   const routes = draft.routes.list;
   const neighbours = draft.neighbours.list;
-  const fdb = draft.fdb.list;
   const isSame =
-    links === host.links &&
-    addresses === host.addresses &&
-    routes === host.routes &&
-    rules === host.rules &&
-    neighbours === host.neighbours &&
-    fdb === host.fdb &&
-    sysctls === host.sysctls;
-  return isSame ? host : { ...host, links, addresses, routes, rules, neighbours, fdb, sysctls };
+    addresses === old.addresses &&
+    routes === old.routes &&
+    rules === old.rules &&
+    neighbours === old.neighbours &&
+    sysctls === old.sysctls;
+  return isSame ? old : { ...old, addresses, routes, rules, neighbours, sysctls };
 }
 
 /** The link of that name, or null. */
@@ -97,7 +121,10 @@ export function changeLink(draft: Draft, name: LinkName, change: Partial<Link>):
 
 /** Puts a link in the place of the one that has its name. */
 export function replaceLink(draft: Draft, link: Link): void {
-  setRow(draft.links, placeOfLink(draft, link.name), link);
+  const place = placeOfLink(draft, link.name);
+  const old = draft.links.list[place];
+  if (draft.ipv6 !== null && old !== undefined) draft.linkEvents.push({ old, now: link });
+  setRow(draft.links, place, link);
 }
 
 /** The addresses of one link, in the kernel's order. */
@@ -143,4 +170,13 @@ export function setSysctl(draft: Draft, key: string, value: number): void {
   if (draft.sysctls.get(key) === value) return;
   draft.ownSysctls ??= new Map(draft.sysctls);
   draft.sysctls = draft.ownSysctls.set(key, value);
+}
+
+/** Removes the sysctls of one link. */
+export function forgetSysctls(draft: Draft, name: LinkName): void {
+  const prefix = `conf.${name.replaceAll(".", "/")}.`;
+  const kept = [...draft.sysctls].filter(([key]) => !key.startsWith(prefix));
+  if (kept.length === draft.sysctls.size) return;
+  draft.ownSysctls = new Map(kept);
+  draft.sysctls = draft.ownSysctls;
 }

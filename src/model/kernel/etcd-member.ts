@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Host } from "../host.js";
 import type { EtcdOperation, Operation } from "../operation.js";
 import { err, ok, type Result } from "../result.js";
@@ -57,7 +57,7 @@ function list(
 }
 
 /** k3s serves only once the member list has its `node-ip` (k3s, pkg/etcd/etcd.go, Test), and etcd binds to that address. */
-export function restartMember(host: Host, ip: IPv4): Result<Host, Refusal> {
+export function restartMember(host: Host, ip: Ip): Result<Host, Refusal> {
   const { etcdMove, addresses } = host;
   if (etcdMove?.isListed !== true || (ip !== etcdMove.oldIp && ip !== etcdMove.newIp))
     return err(refuse.notListed());

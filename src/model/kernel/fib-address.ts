@@ -1,4 +1,4 @@
-import { hostPrefix, type IPv4, isZeroIPv4 } from "#model/ip/index.js";
+import { hostPrefix, type Ip, isZeroIp } from "#model/ip/index.js";
 import { type Address, LOCAL_TABLE, MAIN_TABLE } from "../host.js";
 import type { Link } from "../link.js";
 import { hasNetwork, isSameNetwork, networkBroadcast, networkOf } from "./address-network.js";
@@ -51,12 +51,12 @@ export function removeAddressRoutes(draft: Draft, link: Link, leaving: Leaving):
   if (isGone) flushRoutesFrom(draft, address.ip, vrfTable);
 }
 
-function flushRoutesFrom(draft: Draft, source: IPv4, vrfTable: number | null): void {
+function flushRoutesFrom(draft: Draft, source: Ip, vrfTable: number | null): void {
   if (addressType(draft, source, vrfTable ?? LOCAL_TABLE) === "local") return;
   flushRoutes(draft, (route) => route.table === (vrfTable ?? MAIN_TABLE) && route.preferredSource === source);
 }
 
-function broadcastsToRemove(address: Address, hasConnected: boolean, needed: Needed): readonly IPv4[] {
+function broadcastsToRemove(address: Address, hasConnected: boolean, needed: Needed): readonly Ip[] {
   const own = needed.broadcast || address.broadcast === null ? [] : [address.broadcast];
   if (!hasConnected || address.length >= 31) return own;
   const high = needed.networkBroadcast ? [] : [networkBroadcast(address)];
@@ -98,7 +98,7 @@ function note(needed: Needed, address: Address, other: Address): void {
   needed.broadcast ||= address.broadcast === other.broadcast;
   needed.networkBroadcast ||= high === other.broadcast;
   needed.networkAddress ||= low === other.broadcast;
-  if (other.isSecondary || other.length >= 31 || isZeroIPv4(networkOf(other).address)) return;
+  if (other.isSecondary || other.length >= 31 || isZeroIp(networkOf(other).address)) return;
   const own = [networkBroadcast(other), networkOf(other).address];
   needed.broadcast ||= address.broadcast !== null && own.includes(address.broadcast);
   needed.networkBroadcast ||= own.includes(high);

@@ -1,8 +1,9 @@
-import { type IPv4, isZeroIPv4 } from "#model/ip/index.js";
+import { type Ip, isIPv6, isZeroIp } from "#model/ip/index.js";
 import { type Host, LOCAL_TABLE, MAIN_TABLE, type Route } from "../host.js";
 import { err, ok, type Result } from "../result.js";
 import { type Draft, draftOf, findLink, vrfTableIn } from "./draft.js";
 import { addressType, isDiscard, isLinkUp, lookUp, lookUpTable, scopeNumber } from "./fib-lookup.js";
+import { findGateway6 } from "./ipv6-routes.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
 
@@ -53,7 +54,7 @@ function checkDirect(draft: Draft, route: Route): Result<Route, Refusal> {
 }
 
 /** The first half of fib_check_nh_v4_gw: an on-link gateway only must not be a local or broadcast address of this host. */
-function checkOnlink(draft: Draft, route: Route, gateway: IPv4): Result<Route, Refusal> {
+function checkOnlink(draft: Draft, route: Route, gateway: Ip): Result<Route, Refusal> {
   if (scopeNumber(route.scope) >= LINK_SCOPE) return err(refuse.gatewayScope());
   if (route.link === null) return err(refuse.onlinkWithoutLink());
   if (!isLinkUp(draft, route.link)) return err(refuse.onlinkLinkIsDown());
@@ -62,11 +63,14 @@ function checkOnlink(draft: Draft, route: Route, gateway: IPv4): Result<Route, R
 }
 
 /** What the kernel finds when it is given a route with this gateway: a route to it, one that discards or a rule that does (`error`), or nothing. */
-export function lookUpGateway(host: Host, route: Route, gateway: IPv4): Route | "error" | null {
-  return findGateway(draftOf(host), route, gateway);
+export function lookUpGateway(host: Host, route: Route, gateway: Ip): Route | "error" | null {
+  const draft = draftOf(host);
+  return draft.ipv6 && isIPv6(gateway)
+    ? findGateway6(draft.ipv6, route, gateway)
+    : findGateway(draft, route, gateway);
 }
 
-function findGateway(draft: Draft, route: Route, gateway: IPv4): Route | "error" | null {
+function findGateway(draft: Draft, route: Route, gateway: Ip): Route | "error" | null {
   const scope = Math.max(scopeNumber(route.scope) + 1, LINK_SCOPE);
   const query = { address: gateway, scope, link: route.link };
   const own = route.table === MAIN_TABLE ? null : lookUpTable(draft, route.table, query);
@@ -74,7 +78,7 @@ function findGateway(draft: Draft, route: Route, gateway: IPv4): Route | "error"
 }
 
 /** The second half of fib_check_nh_v4_gw: the gateway must be reachable by a route of nearer scope, first in the route's own table. */
-function checkGateway(draft: Draft, route: Route, gateway: IPv4): Result<Route, Refusal> {
+function checkGateway(draft: Draft, route: Route, gateway: Ip): Result<Route, Refusal> {
   const found = findGateway(draft, route, gateway);
   if (found === null || found === "error") return err(refuse.invalidGateway());
   if (found.type !== "unicast" && found.type !== "local") return err(refuse.invalidGateway());
@@ -87,7 +91,7 @@ function isSourceValid(draft: Draft, route: Route): boolean {
   const source = route.preferredSource;
   if (source === null) return true;
   const makesItself =
-    route.type === "local" && !isZeroIPv4(route.destination.address) && route.destination.address === source;
+    route.type === "local" && !isZeroIp(route.destination.address) && route.destination.address === source;
   if (makesItself) return true;
   const table = route.table === MAIN_TABLE ? LOCAL_TABLE : route.table;
   if (addressType(draft, source, table) === "local") return true;

@@ -1,11 +1,4 @@
-import {
-  contains,
-  type IPv4,
-  isMulticastIPv4,
-  isZeroIPv4,
-  LIMITED_BROADCAST,
-  UNSPECIFIED,
-} from "#model/ip/index.js";
+import { contains, familyOf, type Ip, isMulticastIp, isZeroIp, LIMITED_BROADCAST } from "#model/ip/index.js";
 import {
   DEFAULT_RULES,
   DEFAULT_TABLE,
@@ -22,7 +15,7 @@ import { routesAround } from "./route-rows.js";
 
 /** A FIB lookup that the kernel makes for itself, not for a packet. */
 export interface FibQuery {
-  readonly address: IPv4;
+  readonly address: Ip;
   /** Routes of a wider scope than this do not count. */
   readonly scope: number;
   /** Only routes by this link, or any. */
@@ -116,7 +109,7 @@ function lookUpVrf(draft: Draft, query: FibQuery): Outcome {
 
 function matches(rule: Rule, query: FibQuery): boolean {
   const isMatch =
-    (rule.from === null || contains(rule.from, UNSPECIFIED)) &&
+    (rule.from === null || contains(rule.from, familyOf(query.address).unspecified)) &&
     (rule.to === null || contains(rule.to, query.address)) &&
     (rule.incoming === null || rule.incoming === "lo") &&
     (rule.outgoing === null || rule.outgoing === query.link) &&
@@ -130,9 +123,9 @@ function hasCustomRules(rules: readonly Rule[]): boolean {
 }
 
 /** What an address is to this host by one table, `local` unless another is named (net/ipv4/fib_frontend.c, inet_addr_type_table). */
-export function addressType(draft: Draft, address: IPv4, table: number = LOCAL_TABLE): RouteType {
-  if (isZeroIPv4(address) || address === LIMITED_BROADCAST) return "broadcast";
-  if (isMulticastIPv4(address)) return "multicast";
+export function addressType(draft: Draft, address: Ip, table: number = LOCAL_TABLE): RouteType {
+  if (isZeroIp(address) || address === LIMITED_BROADCAST) return "broadcast";
+  if (isMulticastIp(address)) return "multicast";
   const found = lookUpTable(draft, table, { address, scope: 0, link: null });
   return found === null || found === "error" ? "unicast" : found.type;
 }

@@ -6,7 +6,15 @@ import { asCreated } from "./attributes.js";
 import { adjustBridgeMtu, releasePort, setMaster } from "./bridge.js";
 import { forgetVlans, giveVlans } from "./bridge-vlans.js";
 import { disableIp } from "./disable-ip.js";
-import { addressesOn, appendLink, changeLink, type Draft, findLink, portsOf } from "./draft.js";
+import {
+  addressesOn,
+  appendLink,
+  changeLink,
+  type Draft,
+  findLink,
+  forgetSysctls,
+  portsOf,
+} from "./draft.js";
 import { removeAddressRoutes } from "./fib-address.js";
 import { setLinkDown, vlansOn } from "./link-state.js";
 import { refuse } from "./messages.js";
@@ -64,6 +72,7 @@ export function deleteLink(draft: Draft, name: LinkName): Refusal | null {
   disableIp(draft, name, "forced");
   keepRows(draft.fdb, (entry) => entry.link !== name && entry.master !== name);
   forgetSysctls(draft, name);
+  if (draft.ipv6 !== null) draft.linkEvents.push({ old: link, now: null });
   keepRows(draft.links, (other) => other.name !== name);
   return null;
 }
@@ -71,14 +80,6 @@ export function deleteLink(draft: Draft, name: LinkName): Refusal | null {
 function uppersOn(draft: Draft, lower: LinkName): readonly Link[] {
   const tunnels = draft.links.list.filter(({ type }) => type.kind === "vxlan" && type.lower === lower);
   return [...vlansOn(draft, lower), ...tunnels];
-}
-
-function forgetSysctls(draft: Draft, name: LinkName): void {
-  const prefix = `conf.${name.replaceAll(".", "/")}.`;
-  const kept = [...draft.sysctls].filter(([key]) => !key.startsWith(prefix));
-  if (kept.length === draft.sysctls.size) return;
-  draft.ownSysctls = new Map(kept);
-  draft.sysctls = draft.ownSysctls;
 }
 
 /** IPv4's minimum MTU (RFC 791) and the maximum of a header's length field. */

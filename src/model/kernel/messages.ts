@@ -68,6 +68,7 @@ export const refuse = {
     refusal("no-such-address", "its node address would not be assigned to the host"),
   addressExists: (): Refusal => refusal("address-exists", "Error: ipv4: Address already assigned."),
   addressScope: (): Refusal => refusal("invalid-value", "Error: ipv4: Invalid scope value."),
+  onlyForIpv6: (): Refusal => refusal("invalid-value", "this step needs an IPv6 address"),
   noSuchAddress: (): Refusal => refusal("no-such-address", "Error: ipv4: Address not found."),
   routeExists: (): Refusal => refusal("route-exists", "RTNETLINK answers: File exists"),
   noSuchRoute: (): Refusal => refusal("no-such-route", "RTNETLINK answers: No such process"),
@@ -101,9 +102,30 @@ export const refuse = {
   vlanRange: (): Refusal => refusal("invalid-value", "RTNETLINK answers: Invalid argument"),
   noSuchVlan: (): Refusal => refusal("no-such-vlan", "RTNETLINK answers: No such file or directory"),
   notABridgePort: (): Refusal => refusal("invalid-value", "RTNETLINK answers: Operation not supported"),
-  noSuchSysctl: (key: string): Refusal =>
+  noSuchSysctl: (key: string, family = "ipv4"): Refusal =>
     refusal(
       "invalid-value",
-      `sysctl: cannot stat /proc/sys/net/ipv4/${key.replaceAll(/[./]/g, (sign) => (sign === "." ? "/" : "."))}: No such file or directory`,
+      `sysctl: cannot stat /proc/sys/net/${family}/${key.replaceAll(/[./]/g, (sign) => (sign === "." ? "/" : "."))}: No such file or directory`,
     ),
+} as const;
+
+/** The same where IPv6 has other words. */
+export const refuse6 = {
+  mtuTooSmall: (): Refusal => refusal("invalid-value", "RTNETLINK answers: Invalid argument"),
+  disabled: (): Refusal => refusal("invalid-value", "Error: ipv6: IPv6 is disabled on this device."),
+  notAssignable: (): Refusal =>
+    refusal("invalid-value", "RTNETLINK answers: Cannot assign requested address"),
+  addressExists: (): Refusal => refusal("address-exists", "Error: ipv6: address already assigned."),
+  noSuchAddress: (): Refusal => refusal("no-such-address", "Error: ipv6: address not found."),
+  staysTentative: (): Refusal => refusal("link-is-down", "duplicate address detection cannot pass"),
+  gatewayIsOwn: (): Refusal => refusal("invalid-gateway", "Error: Gateway can not be a local address."),
+  gatewayNotUnicast: (): Refusal => refusal("invalid-gateway", "Error: Invalid gateway address."),
+  gatewayNotOnLink: (): Refusal => refusal("invalid-gateway", "RTNETLINK answers: No route to host"),
+  gatewayElsewhere: (): Refusal =>
+    refusal("invalid-gateway", "Error: Nexthop has invalid gateway or device mismatch."),
+  gatewayWithoutLink: (): Refusal => refusal("no-link", "Error: Egress device not specified."),
+  gatewayOnLoopback: (): Refusal =>
+    refusal("invalid-gateway", "Error: Egress device can not be loopback device for this route."),
+  routeLinkIsDisabled: (): Refusal => refusal("invalid-value", "Error: IPv6 is disabled on nexthop device."),
+  sourceNotOwn: (): Refusal => refusal("source-not-own", "Error: Invalid source address."),
 } as const;

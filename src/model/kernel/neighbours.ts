@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Neighbour } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import { type Draft, findLink } from "./draft.js";
@@ -28,7 +28,7 @@ const NEEDS_MAC: ReadonlySet<string> = new Set([
   "delay",
 ]);
 
-function ipOf({ ip }: Neighbour): IPv4 {
+function ipOf({ ip }: Neighbour): Ip {
   return ip;
 }
 
@@ -39,7 +39,7 @@ function isSameEntry(a: Neighbour, b: Pick<Neighbour, "link" | "ip" | "isProxy">
 /** `ip neigh del`. */
 export function deleteNeighbour(
   draft: Draft,
-  key: { readonly link: LinkName; readonly ip: IPv4; readonly isProxy?: boolean },
+  key: { readonly link: LinkName; readonly ip: Ip; readonly isProxy?: boolean },
 ): Refusal | null {
   if (findLink(draft, key.link) === null) return refuse.noSuchLink(key.link);
   const isProxy = key.isProxy ?? false;

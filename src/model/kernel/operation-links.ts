@@ -15,6 +15,8 @@ export function linksNamed(operation: Operation): readonly LinkName[] {
     case "link-mac":
     case "link-set":
       return [operation.link];
+    case "ipv6":
+      return linksNamed(operation.operation);
     case "address-add":
       return [operation.address.link];
     case "route-add":
@@ -30,6 +32,8 @@ export function linksNamed(operation: Operation): readonly LinkName[] {
     case "link-down":
     case "link-delete":
     case "address-delete":
+    case "address-wait":
+    case "address-change":
     case "route-delete":
     case "rule-add":
     case "rule-delete":

@@ -1,4 +1,4 @@
-import { contains, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import { contains, formatPrefix, type Ip } from "#model/ip/index.js";
 import { routeSlot } from "../compare/keys.js";
 import { isSameValue } from "../compare/same-value.js";
 import type { AnnouncedAddress, Host, OwnedPart, Route } from "../host.js";
@@ -48,7 +48,7 @@ function refuseSettings(
 }
 
 /** The host once its service has started with a node address, which it has to hold by then. */
-export function startNode(host: Host, nodeIp: IPv4 | undefined): Result<Host, Refusal> {
+export function startNode(host: Host, nodeIp: Ip | undefined): Result<Host, Refusal> {
   if (nodeIp === undefined || host.owners === undefined) return ok(host);
   return host.addresses.some(({ ip }) => ip === nodeIp)
     ? ok({ ...host, owners: { ...host.owners, nodeIp } })

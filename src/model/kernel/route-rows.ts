@@ -1,4 +1,4 @@
-import { compareIps, type IPv4, networkPart } from "#model/ip/index.js";
+import { compareIps, familyOf, type Ip, networkPart } from "#model/ip/index.js";
 import type { Route } from "../host.js";
 import { firstPlace } from "../lists.js";
 import { compareRoutes, isSameDestination } from "../route-order.js";
@@ -14,11 +14,11 @@ export function routesTo({ routes }: Draft, key: Pick<Route, "table" | "destinat
 }
 
 /** A superset of the routes in these tables that contain the address; those of one prefix are in order. */
-export function routesAround({ routes }: Draft, tables: readonly number[], address: IPv4): readonly Route[] {
+export function routesAround({ routes }: Draft, tables: readonly number[], address: Ip): readonly Route[] {
   if (!canHalve(routes, compareRoutes)) return routes.list;
   const found: Route[] = [];
-  let last: IPv4 | null = null;
-  for (let length = 0; length <= 32; length += 1) {
+  let last: Ip | null = null;
+  for (let length = 0; length <= familyOf(address).bits; length += 1) {
     const network = networkPart(address, length);
     if (network === last) continue;
     last = network;
@@ -28,7 +28,7 @@ export function routesAround({ routes }: Draft, tables: readonly number[], addre
   return found;
 }
 
-function startingAt(routes: readonly Route[], table: number, address: IPv4): readonly Route[] {
+function startingAt(routes: readonly Route[], table: number, address: Ip): readonly Route[] {
   const distance = (route: Route | undefined): number =>
     route === undefined ? 1 : route.table - table || compareIps(route.destination.address, address);
   const start = firstPlace(routes, (route) => distance(route) >= 0);

@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { firstPlace } from "../lists.js";
 
 import { addTo, cached } from "../maps.js";
@@ -20,7 +20,7 @@ export interface Rows<T> {
 
 /** A key function for rows; an index is kept for each one, so it must be a constant. */
 type KeyOf<T> = (row: T) => Key | null;
-type Key = string | number | IPv4;
+type Key = string | number | Ip;
 
 /** About as many scans as it takes to make an index. */
 const FEW_QUESTIONS = 24;

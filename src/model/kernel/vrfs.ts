@@ -13,8 +13,9 @@ const RULE_PRIORITY = 1000;
 export function prepareVrf(draft: Draft, table: number): Refusal | null {
   if (table === 0) return refuse.vrfTable();
   if (draft.links.list.some(({ type }) => type.kind === "vrf")) return null;
-  for (const rule of DEFAULT_RULES.slice(0, 1))
-    addRule(draft, { ...rule, priority: RULE_PRIORITY, action: { kind: "l3mdev" } });
+  for (const stack of draft.ipv6 === null ? [draft] : [draft, draft.ipv6])
+    for (const rule of DEFAULT_RULES.slice(0, 1))
+      addRule(stack, { ...rule, priority: RULE_PRIORITY, action: { kind: "l3mdev" } });
   return null;
 }
 

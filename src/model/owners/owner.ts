@@ -48,7 +48,7 @@ export function ownerOfRoute(
   return PROTOCOLS.get(protocol) ?? ifRunning(TABLES.get(table), host);
 }
 
-const STATED = new WeakMap<readonly Prefix[], ReadonlySet<number>>();
+const STATED = new WeakMap<readonly Prefix[], ReadonlySet<number | string>>();
 
 /** Whether a destination is in a pod network, and the host's files state no route to it. */
 export function isRoutedByCni(destination: Prefix, owners: HostOwners | undefined): boolean {

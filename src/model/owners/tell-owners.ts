@@ -1,4 +1,4 @@
-import { type Prefix, prefix, prefixKey } from "#model/ip/index.js";
+import { comparePrefixes, type Prefix, prefix, prefixKey } from "#model/ip/index.js";
 import { roleOf } from "../cluster-role.js";
 import { serviceOfRole } from "../distribution.js";
 import { rowOf } from "../flannel/entries.js";
@@ -31,7 +31,7 @@ export function claimPodRoutes(host: Host, destinations: readonly Prefix[]): Hos
   const claimed = destinations.filter((destination) => isRoutedByCni(destination, host.owners));
   if (host.owners === undefined || claimed.length === 0) return host;
   const all = distinctBy([...(host.owners.statedPodRoutes ?? []), ...claimed], prefixKey);
-  const owners = { ...host.owners, statedPodRoutes: all.toSorted((a, b) => prefixKey(a) - prefixKey(b)) };
+  const owners = { ...host.owners, statedPodRoutes: all.toSorted(comparePrefixes) };
   return { ...host, owners: { ...owners, announced: announcedBy(host, owners, findLeftOvers(host)) } };
 }
 

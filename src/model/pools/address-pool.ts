@@ -1,4 +1,4 @@
-import { broadcastOf, formatIPv4, type IPv4, networkPart, offsetIp, type Prefix } from "#model/ip/index.js";
+import { broadcastOf, formatIp, type Ip, networkPart, offsetIp, type Prefix } from "#model/ip/index.js";
 import type { HostId } from "../identifiers.js";
 import type { Source } from "../issue.js";
 
@@ -25,8 +25,8 @@ export interface BalancerObject {
 
 /** Consecutive addresses, including both ends. */
 export interface AddressRange {
-  readonly first: IPv4;
-  readonly last: IPv4;
+  readonly first: Ip;
+  readonly last: Ip;
 }
 
 /** The IPv4 addresses that a program may give to Services. */
@@ -45,8 +45,8 @@ export interface AddressPool {
 /** A Service of type LoadBalancer. */
 export interface BalancedService {
   readonly object: BalancerObject;
-  readonly assigned: readonly IPv4[];
-  readonly requested: readonly IPv4[];
+  readonly assigned: readonly Ip[];
+  readonly requested: readonly Ip[];
   /** The MetalLB pool that it asks for; empty if any will do. */
   readonly pool: string;
 }
@@ -58,7 +58,7 @@ export interface ServiceMoves {
   /** A Service in such a range is to get its old address plus the offset, which may be 0. */
   readonly carried: readonly { readonly range: AddressRange; readonly offset: number }[];
   /** The Services that change too, as "web/shop", with the addresses that they request. */
-  readonly edited: readonly { readonly name: string; readonly from: IPv4 | null; readonly to: IPv4 | null }[];
+  readonly edited: readonly { readonly name: string; readonly from: Ip | null; readonly to: Ip | null }[];
 }
 
 /** A pool, or a document with one, that could not be read. */
@@ -92,7 +92,7 @@ export interface SubnetMove {
 }
 
 /** Whether a range contains an address. */
-export function isInRange({ first, last }: AddressRange, ip: IPv4): boolean {
+export function isInRange({ first, last }: AddressRange, ip: Ip): boolean {
   return first <= ip && ip <= last;
 }
 
@@ -117,13 +117,13 @@ export function subtractRanges(
 }
 
 /** All addresses of the network that holds an address. */
-export function rangeOfNetwork(ip: IPv4, length: number): AddressRange {
+export function rangeOfNetwork(ip: Ip, length: number): AddressRange {
   return { first: networkPart(ip, length), last: broadcastOf(ip, length) };
 }
 
 /** "10.0.0.5, 10.0.0.240-10.0.0.250". */
 export function formatRanges(ranges: readonly AddressRange[]): string {
-  return ranges.map(({ first, last }) => [...new Set([first, last])].map(formatIPv4).join("-")).join(", ");
+  return ranges.map(({ first, last }) => [...new Set([first, last])].map(formatIp).join("-")).join(", ");
 }
 
 /** "MetalLB pool `lan`". */

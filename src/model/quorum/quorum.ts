@@ -1,5 +1,5 @@
 import type { HostId, ServicePort } from "#model/index.js";
-import type { IPv4, Prefix } from "#model/ip/index.js";
+import type { Ip, Prefix } from "#model/ip/index.js";
 
 /** A corosync or Ceph cluster with members in the fleet. */
 export interface Quorum {
@@ -43,14 +43,14 @@ export interface QuorumLink {
 export interface QuorumEnd {
   readonly name: string;
   readonly host: HostId | null;
-  readonly ip: IPv4 | null;
+  readonly ip: Ip | null;
 }
 
 /** An address that a link gives up. `to` is null if nothing replaces it. */
 export interface QuorumMove extends QuorumEnd {
   readonly link: string;
-  readonly ip: IPv4;
-  readonly to: IPv4 | null;
+  readonly ip: Ip;
+  readonly to: Ip | null;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { contains, formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { contains, formatIp, parseIPv4 } from "#model/ip/index.js";
 import { confirmOnBusybox, OPENWRT_BRIDGE } from "./busybox.js";
 import { FAULTS } from "./catalog/faults.js";
 import type { Evidence } from "./paste/evidence.js";
@@ -26,7 +26,7 @@ export function withCommand(cause: WeighedCause, evidence: Evidence): Confirmabl
   const candidates = distinct(suspicion.runOn?.map(nameOf) ?? (hosts.length > 0 ? hosts : quoted));
   const given = (name: string): string | undefined => {
     const value = suspicion.values?.[name];
-    return value == null ? undefined : typeof value === "string" ? value : formatIPv4(value);
+    return value == null ? undefined : typeof value === "string" ? value : formatIp(value);
   };
   const commands = candidates.slice(0, MAX_HOSTS).map((host) =>
     commandFor(host, suspicion.command ?? FAULTS[fault].decide[0], evidence).replace(

@@ -1,6 +1,6 @@
 import { maskOutput } from "#formats/secrets/index.js";
 import { type Group, grouped } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { FAULTS } from "./catalog/faults.js";
 import { type ConfirmableCause, withCommand } from "./confirm.js";
 import { type Cause, type Diagnosis, type Quote, SURE, type Symptom } from "./diagnosis.js";
@@ -129,7 +129,7 @@ function findLostPings(evidence: Evidence): readonly Symptom[] {
   const lost = evidence.failures.flatMap(({ line: { text, piece }, ip }): readonly Symptom[] => {
     const isPing = /^(?:ping |$)/.test(piece.command) && /\b100(?:\.0)?% packet loss/.test(text);
     if (piece.isTold || !isPing) return [];
-    const address = formatIPv4(ip);
+    const address = formatIp(ip);
     const probe = / -\w*s ?\d{4}/.test(piece.command) ? "full-size ping" : "ping";
     const to = ownerOf(evidence, ip) ?? address;
     return [{ from: piece.host, to, address, probe, expected: "delivered", observed: "lost" }];

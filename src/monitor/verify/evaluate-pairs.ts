@@ -1,5 +1,5 @@
 import type { DnsServer, HostId, MeasuredPair } from "#model/index.js";
-import type { IPv4, IPv6, Ip } from "#model/ip/index.js";
+import type { IPv6, Ip } from "#model/ip/index.js";
 import type { NeededComponent } from "./components.js";
 import type { ExpectedPair } from "./expect-pairs.js";
 
@@ -7,12 +7,12 @@ import type { ExpectedPair } from "./expect-pairs.js";
 export type Outcome = "as-expected" | "differs" | "nothing-expected" | "not-measured";
 
 /** One pair with what was expected and what was seen. */
-export interface EvaluatedPair<To extends Ip = IPv4> extends ExpectedPair<To>, MeasuredPair<To> {
+export interface EvaluatedPair<To extends Ip | IPv6 = Ip> extends ExpectedPair<To>, MeasuredPair<To> {
   readonly outcome: Outcome;
 }
 
 /** All pairs in the order in which they were measured, and how many there are of each outcome. */
-export interface EvaluatedPairs<To extends Ip = IPv4> {
+export interface EvaluatedPairs<To extends Ip | IPv6 = Ip> {
   readonly pairs: readonly EvaluatedPair<To>[];
   readonly counts: Readonly<Record<Outcome, number>>;
 }

@@ -9,7 +9,7 @@ import {
   type MeasuredPair,
   subnetOfIpv6,
 } from "#model/index.js";
-import type { IPv4, IPv6 } from "#model/ip/index.js";
+import type { IPv6, Ip } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { ExpectedPair } from "./expect-pairs.js";
 import type { VerifyScope } from "./verify-scope.js";
@@ -20,14 +20,14 @@ export interface Ipv6Scope extends Pick<VerifyScope, "senders" | "targets"> {
   /** The addresses of the hosts that have just reported them. */
   readonly now?: ReadonlyMap<HostId, readonly HostIpv6Address[]>;
   /** Whether a ping over IPv4 is answered. */
-  readonly reaches: (from: HostId, to: IPv4) => boolean;
+  readonly reaches: (from: HostId, to: Ip) => boolean;
 }
 
 interface Owned extends HostIpv6Address {
   readonly host: HostId;
   readonly subnet: string;
   /** Those of the same link. */
-  readonly ipv4: readonly IPv4[];
+  readonly ipv4: readonly Ip[];
 }
 
 /**

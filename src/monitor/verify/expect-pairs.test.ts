@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Cluster, hostId, type Snapshot } from "#model/index.js";
-import { formatIPv4, parsePrefix, prefix } from "#model/ip/index.js";
+import { formatIp, parsePrefix, prefix } from "#model/ip/index.js";
 import { at, buildSnapshot, ip } from "../../../test/fleet-builder.js";
 import { expectPairs } from "./expect-pairs.js";
 import type { VerifyScope } from "./verify-scope.js";
@@ -17,7 +17,7 @@ function lines(given: VerifyScope): readonly string[] {
   return expectPairs(given).map(({ from, to, probe, expected }) => {
     const way = { echo: "ping", "full-size": "", tcp: "tcp" }[probe.kind];
     const size = probe.kind === "full-size" ? probe.bytes : probe.kind === "tcp" ? ` ${probe.port}` : "";
-    return `${from} ${formatIPv4(to)} ${way}${size} ${expected}`;
+    return `${from} ${formatIp(to)} ${way}${size} ${expected}`;
   });
 }
 

@@ -8,7 +8,7 @@ import {
   type ProbedPair,
   roleOf,
 } from "#model/index.js";
-import type { IPv4, Ip } from "#model/ip/index.js";
+import type { IPv6, Ip } from "#model/ip/index.js";
 import {
   buildSnapshotWorld,
   evaluateFlow,
@@ -24,7 +24,7 @@ import type { VerifyScope } from "./verify-scope.js";
 export type Expectation = "delivered" | "lost" | "any";
 
 /** One pair to probe, with its expected result. */
-export interface ExpectedPair<To extends Ip = IPv4> extends ProbedPair<To> {
+export interface ExpectedPair<To extends Ip | IPv6 = Ip> extends ProbedPair<To> {
   /** The hosts that own the address; empty if no host in the snapshot does. */
   readonly owners: readonly HostId[];
   readonly expected: Expectation;
@@ -62,11 +62,11 @@ export function expectPairs(scope: VerifyScope): readonly ExpectedPair[] {
 
 interface Evaluation {
   readonly world: World;
-  readonly owners: ReadonlyMap<IPv4, readonly HostId[]>;
+  readonly owners: ReadonlyMap<Ip, readonly HostId[]>;
   readonly hasSizes: boolean;
 }
 
-function expectPings(evaluation: Evaluation, from: HostId, to: IPv4): readonly ExpectedPair[] {
+function expectPings(evaluation: Evaluation, from: HostId, to: Ip): readonly ExpectedPair[] {
   const small = expectPair(evaluation, { from, to, probe: { kind: "echo" } });
   if (!evaluation.hasSizes || small.expected === "lost" || small.owners.includes(from)) return [small];
   const host = evaluation.world.indexOf.get(from) ?? 0;
@@ -112,7 +112,7 @@ function expectConnection(
 /** A TCP port that nodes of a cluster connect to. */
 interface Listener extends Pick<ServedPort, "number" | "from" | "isNeeded"> {
   readonly cluster: Cluster;
-  readonly address: IPv4;
+  readonly address: Ip;
   /** null at the virtual address. */
   readonly host: HostId | null;
 }
@@ -135,7 +135,7 @@ function findListeners(scope: VerifyScope, cluster: Cluster): readonly Listener[
 }
 
 /** A member may have another address than its node. One without a process shows none, and refuses connections at any. */
-function etcdAddressOf({ snapshot, nodeAddressOf }: VerifyScope, id: HostId): IPv4 | null {
+function etcdAddressOf({ snapshot, nodeAddressOf }: VerifyScope, id: HostId): Ip | null {
   const host = snapshot.hosts.get(id);
   const member = componentOf(host, "etcd");
   return host?.etcdPeer ?? (member !== undefined && member.pid === undefined ? nodeAddressOf(id) : null);
@@ -147,6 +147,6 @@ function isClient(sender: HostId, { cluster, host, from }: Listener): boolean {
 }
 
 /** The virtual address of a cluster; null if there is none, or if none of its possible holders is a target. */
-function virtualAddressOf({ vip, servers }: Cluster, { targets }: VerifyScope): IPv4 | null {
+function virtualAddressOf({ vip, servers }: Cluster, { targets }: VerifyScope): Ip | null {
   return servers.some(({ host }) => targets.includes(host)) ? vip : null;
 }

@@ -1,5 +1,5 @@
 import type { Cluster, HostId, Snapshot } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 
 /** The network and the part of it to check. */
 export interface VerifyScope {
@@ -10,7 +10,7 @@ export interface VerifyScope {
   /** Whether full-size packets are sent although the MTUs of the hosts are all the same: a switch may have another one. */
   readonly hasFullSize?: boolean;
   /** The address at which the other nodes of its cluster reach a node; null if unknown. */
-  readonly nodeAddressOf: (host: HostId) => IPv4 | null;
+  readonly nodeAddressOf: (host: HostId) => Ip | null;
   /** Hosts that can send probes. */
   readonly senders: readonly HostId[];
   /** Hosts whose addresses are probed. */

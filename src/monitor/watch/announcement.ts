@@ -9,7 +9,7 @@ import {
   tellOwners,
   writeOut,
 } from "#model/index.js";
-import { formatIPv4, formatIp } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { EventFlow } from "./event.js";
 import { factsOf, findAllDifferences, type WatchDifference } from "./facts.js";
 import { textOf, type WatchFinding, wordsOf } from "./finding.js";
@@ -88,7 +88,7 @@ function findChanges(
 ): readonly (WatchDifference & { host: HostId })[] {
   const [first] = states;
   if (first === undefined) return [];
-  const stated = states.flatMap(({ addresses }) => addresses.map(({ ip }) => formatIPv4(ip)));
+  const stated = states.flatMap(({ addresses }) => addresses.map(({ ip }) => formatIp(ip)));
   const [before = {}, ...later] = states.map((state) => {
     const told = tellOwners({ hosts: new Map([[state.id, writeOut(state)]]), segments: [] }, clusters);
     return factsOf(told.hosts.get(state.id) ?? state, { ...PLAIN, stated });

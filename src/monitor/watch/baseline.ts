@@ -99,7 +99,7 @@ function askedAddresses(host: Host, lens: Lens): readonly (readonly [Ip, boolean
   ];
 }
 
-function isIpv6Read({ ipv6 }: Host): boolean {
+function isIpv6Read({ measuredIpv6: ipv6 }: Host): boolean {
   return ipv6 !== undefined && (ipv6.routes !== null || lastingIpv6(ipv6.addresses).length === 0);
 }
 

@@ -14,7 +14,7 @@ import {
   routeText,
   ruleText,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { ipv6Facts } from "./ipv6-facts.js";
 import { type Lens, steadyPart } from "./steady-part.js";
 
@@ -45,7 +45,7 @@ export function factsOf(host: Host, lens: Lens): Facts {
   const all: readonly Fact[] = [
     ...part.links.flatMap(linkFacts),
     ...part.addresses.map(({ ip, length, link }): Fact => {
-      return [`address ${formatIPv4(ip)} dev ${link}`, `${formatIPv4(ip)}/${length}`];
+      return [`address ${formatIp(ip)} dev ${link}`, `${formatIp(ip)}/${length}`];
     }),
     ...part.routes.flatMap((route) => routeFacts(route, lens)),
     ...ipv6Facts(host, part.links, lens),
@@ -83,7 +83,7 @@ function linkFacts({ name, type, isUp, hasCarrier, master, mtu }: Link): readonl
     ...(master === null ? [] : [`master ${master}`]),
     ...(type.kind === "vlan" ? [`vlan ${type.id} on ${type.lower}`] : []),
     ...(type.kind === "vxlan" ? [`vxlan ${type.id} port ${type.port}`] : []),
-    ...(type.kind === "vxlan" && type.local !== null ? [`local ${formatIPv4(type.local)}`] : []),
+    ...(type.kind === "vxlan" && type.local !== null ? [`local ${formatIp(type.local)}`] : []),
   ];
   return [
     [`link ${name}`, words.join(" ")],
@@ -100,7 +100,7 @@ function routeFacts(route: Route, { uplinks }: Lens): readonly Fact[] {
     return isDefaultRoute(route) ? [[subject, `default dev ${link}`]] : [];
   const more = nextHops
     .slice(1)
-    .map((hop) => ` nexthop${hop.gateway === null ? "" : ` via ${formatIPv4(hop.gateway)}`} dev ${hop.link}`);
+    .map((hop) => ` nexthop${hop.gateway === null ? "" : ` via ${formatIp(hop.gateway)}`} dev ${hop.link}`);
   return [[subject, `${routeText(route)}${more.join("")}`]];
 }
 
@@ -109,9 +109,9 @@ function neighbourFacts({ links, neighbours, fdb }: OwnedPart): readonly Fact[] 
   const tunnels = new Set(links.flatMap(({ name, type }) => (type.kind === "vxlan" ? [name] : [])));
   const ends = groupBy(fdb, ({ link, mac }) => `${link} ${mac}`);
   const endsOf = ({ link, mac }: Neighbour): readonly string[] =>
-    (ends.get(`${link} ${mac}`) ?? []).flatMap(({ remote }) => (remote === null ? [] : [formatIPv4(remote)]));
+    (ends.get(`${link} ${mac}`) ?? []).flatMap(({ remote }) => (remote === null ? [] : [formatIp(remote)]));
   return neighbours.map((entry): Fact => {
-    const place = `${formatIPv4(entry.ip)} dev ${entry.link}`;
+    const place = `${formatIp(entry.ip)} dev ${entry.link}`;
     if (entry.isProxy) return [`neighbour ${place}`, "proxy"];
     if (!tunnels.has(entry.link)) return [`neighbour ${place}`, `lladdr ${entry.mac}`];
     return [`vtep ${place}`, `at ${endsOf(entry).join(", ") || "no address"}`];

@@ -1,5 +1,5 @@
 import { type Cluster, cached, groupBy, type HostId, roleOf, type Segment } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import {
   describeComponent,
   findNeededComponents,
@@ -130,7 +130,7 @@ function findDuplicates(
   seen: readonly HostSight[],
   { clusters, ignored }: StateQuestion,
 ): readonly WatchFinding[] {
-  const named = clusters.flatMap(({ vip }) => (vip === null ? [] : [formatIPv4(vip)]));
+  const named = clusters.flatMap(({ vip }) => (vip === null ? [] : [formatIp(vip)]));
   const moving = seen.flatMap(({ network }) =>
     [...network.addresses].flatMap(([address, place]) => (place === "moving" ? [address] : [])),
   );
@@ -157,7 +157,7 @@ function findHolders(
   seen: readonly HostSight[],
   { ignored }: StateQuestion,
 ): readonly WatchFinding[] {
-  const address = cluster.vip === null ? null : formatIPv4(cluster.vip);
+  const address = cluster.vip === null ? null : formatIp(cluster.vip);
   if (address === null || mentions(address, ignored)) return [];
   const holders = seen.filter((one) => isHolder(one, address));
   if (holders.length > 1) return [held("vip", address, holders, say.holders(address, hostsOf(holders)))];

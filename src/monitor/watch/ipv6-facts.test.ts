@@ -18,7 +18,7 @@ it("keeps of IPv6 what the operator has set, and whether a router is advertised"
     ...["fd00::/64 - e0 static", "fd22::/48 - lo static", "fd07::/48 fd00::7 e0 boot"],
   ].map(route);
   const lens = { plugged: [], uplinks: ["wan"], stated: ["fd00::53"] };
-  const facts = ipv6Facts({ ...HOST, ipv6: { ...buildIpv6(addresses), routes } }, HOST.links, lens);
+  const facts = ipv6Facts({ ...HOST, measuredIpv6: { ...buildIpv6(addresses), routes } }, HOST.links, lens);
   expect(Object.fromEntries(facts)).toEqual({
     "address fd00::1 dev e0": "fd00::1/64",
     "address fd00::53 dev e0": "fd00::53/128",

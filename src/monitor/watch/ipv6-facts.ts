@@ -38,8 +38,8 @@ export function ipv6Facts(
     const [name, value] = origin === "dynamic" ? [subnetOfIpv6(own), origin] : [ip, `${ip}/${length}`];
     return [[`address ${name} dev ${link}`, state === "duplicate" ? `${value} dadfailed` : value] as const];
   });
-  const subnets = new Set(host.ipv6?.addresses.map(subnetOfIpv6));
-  const routes = (host.ipv6?.routes ?? []).filter(
+  const subnets = new Set(host.measuredIpv6?.addresses.map(subnetOfIpv6));
+  const routes = (host.measuredIpv6?.routes ?? []).filter(
     (route) =>
       isWatched(route.link) && isSteady(route) && !(route.gateway === null && subnets.has(route.destination)),
   );
@@ -67,7 +67,10 @@ function routeFact({
 }
 
 /** Without the addresses of uplinks, and further single ones that are in no file, which is how kube-vip and keepalived hold theirs. */
-export function steadyIpv6({ ipv6 }: Host, { uplinks, stated }: Lens): readonly HostIpv6Address[] {
+export function steadyIpv6(
+  { measuredIpv6: ipv6 }: Host,
+  { uplinks, stated }: Lens,
+): readonly HostIpv6Address[] {
   const all = lastingIpv6(ipv6?.addresses);
   const isMoving = ({ link, length, origin }: HostIpv6Address): boolean =>
     length === 128 && origin === "static" && all.some((other) => other.link === link && other.length < 128);

@@ -1,5 +1,5 @@
 import { groupBy } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { RoundQuestion, WatchStanding } from "./evaluate-round.js";
 import { isHolder, membersOf } from "./find-in-state.js";
 import type { WatchFinding } from "./finding.js";
@@ -144,7 +144,7 @@ function clusterMetrics({ question }: WatchView): readonly MetricFamily[] {
   const holders = question.clusters.flatMap(({ name, vip }): readonly MetricSample[] =>
     vip === null
       ? []
-      : [[{ cluster: name }, [...sights.values()].filter((one) => isHolder(one, formatIPv4(vip))).length]],
+      : [[{ cluster: name }, [...sights.values()].filter((one) => isHolder(one, formatIp(vip))).length]],
   );
   const clusters = question.clusters
     .map((cluster) => ({

@@ -1,5 +1,5 @@
 import { type Host, type HostId, lastingIpv6 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { type Facts, factsOf } from "./facts.js";
 import { isMoving, type Lens, steadyPart } from "./steady-part.js";
 
@@ -56,23 +56,20 @@ export function networkSightOf(host: Host, lens: Lens): NetworkSight {
         const kind = links.get(address.link)?.type.kind;
         const place = kind !== undefined && isMoving(address, host, lens) ? "moving" : "other";
         const where = steady.has(address) ? "steady" : place;
-        return [
-          formatIPv4(address.ip),
-          kind === "loopback" || kind === "dummy" ? "loopback" : where,
-        ] as const;
+        return [formatIp(address.ip), kind === "loopback" || kind === "dummy" ? "loopback" : where] as const;
       }),
-      ...lastingIpv6(host.ipv6?.addresses).map(({ ip }) => [ip, "other"] as const),
+      ...lastingIpv6(host.measuredIpv6?.addresses).map(({ ip }) => [ip, "other"] as const),
     ]),
     macs: host.links.flatMap(({ mac }) => mac ?? []),
     tunnelEnds: new Map(
       part.addresses.flatMap(({ ip, link }) => {
         const mac = tunnelOf(link);
-        return mac === null ? [] : [[formatIPv4(ip), mac]];
+        return mac === null ? [] : [[formatIp(ip), mac]];
       }),
     ),
     tunnelPeers: new Map(
       part.neighbours.flatMap(({ ip, link, mac }) =>
-        mac === null || tunnelOf(link) === null ? [] : [[formatIPv4(ip), mac]],
+        mac === null || tunnelOf(link) === null ? [] : [[formatIp(ip), mac]],
       ),
     ),
   };

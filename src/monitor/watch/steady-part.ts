@@ -11,7 +11,7 @@ import {
   roleOfLink,
   statedIpv6,
 } from "#model/index.js";
-import { covers, formatIPv4, formatIp } from "#model/ip/index.js";
+import { covers, formatIp } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /** The context, beyond a host's own state, needed to tell which of its parts should stay constant. */
@@ -100,7 +100,7 @@ export function steadyPart(host: Host, lens: Lens): OwnedPart {
 /** A virtual address, or an additional /32 on an Ethernet link that is in no file, which is how kube-vip and keepalived hold theirs. */
 export function isMoving({ ip, length, link }: Address, host: Host, lens: Lens): boolean {
   if (host.owners?.virtualAddresses.includes(ip) === true) return true;
-  if (length !== 32 || lens.stated.includes(formatIPv4(ip))) return false;
+  if (length !== 32 || lens.stated.includes(formatIp(ip))) return false;
   const kind = host.links.find(({ name }) => name === link)?.type.kind;
   if (kind === "loopback" || kind === "dummy" || kind === "vrf" || kind === "other") return false;
   return host.addresses.some((other) => other.link === link && other.length < 32);

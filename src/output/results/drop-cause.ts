@@ -12,7 +12,7 @@ import {
   type Snapshot,
   type Source,
 } from "#model/index.js";
-import { contains, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { contains, type Ip, parseIPv4 } from "#model/ip/index.js";
 import { list } from "#model/text/index.js";
 import { type BrokenFlow, routeTo } from "#plan/planner/index.js";
 import { compileHost, type FlowResult, HOP_RULE, type Hop, topologyOf } from "#simulate/dataplane/index.js";
@@ -134,13 +134,13 @@ function explainNoRoute({ drop: { host }, before, after, traced, flow }: Drop): 
   };
 }
 
-function routeOn({ hosts }: Snapshot, id: HostId, to: IPv4): Route | null {
+function routeOn({ hosts }: Snapshot, id: HostId, to: Ip): Route | null {
   const host = hosts.get(id);
   return host === undefined ? null : routeTo(compileHost(host), to);
 }
 
 /** An ARP request has no answer. */
-function explainSilence(found: Drop, asked: IPv4): DropCause {
+function explainSilence(found: Drop, asked: Ip): DropCause {
   const { drop, before, after } = found;
   const [[owner], [former]] = [topologyOf(after).ownersOf(asked), topologyOf(before).ownersOf(asked)];
   const address = `\`${drop.unanswered}\``;

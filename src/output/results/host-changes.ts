@@ -22,7 +22,7 @@ import {
   withoutPodNetwork,
   wordOf,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, prefix } from "#model/ip/index.js";
 import { hostList, list } from "#model/text/index.js";
 
 /** One value that a host gains (`before` is null), loses (`after` is null) or changes. */
@@ -60,7 +60,7 @@ export function listHostChanges(old: Host, next: Host): readonly ValueChange[] {
   };
   return [
     ...differences.flatMap((each) => (each.kind === "link" ? compareLinks(each.before, each.after) : [])),
-    ...pairUp(addresses, [({ ip }) => formatIPv4(ip), ({ link }) => link]).flatMap(compareAddresses),
+    ...pairUp(addresses, [({ ip }) => formatIp(ip), ({ link }) => link]).flatMap(compareAddresses),
     ...compareRoutes(pairUp(routes, [routeSlot])),
     ...differences.filter((each) => !isRoutine(each)).flatMap(describeOther),
   ];
@@ -171,11 +171,11 @@ function compareAddresses(pair: Pair<Address>): readonly ValueChange[] {
   if (!isMoved && before?.ip === after?.ip && before?.length !== after?.length)
     return compare("prefix length", pair, ({ length }) => `/${length}`, ...links);
   const rest = ({ link, peer, scope }: Address): string =>
-    `${peer === null ? "" : ` peer ${formatIPv4(peer)}`}${scope === "global" ? "" : ` scope ${scope}`}${isMoved ? ` on ${link}` : ""}`;
+    `${peer === null ? "" : ` peer ${formatIp(peer)}`}${scope === "global" ? "" : ` scope ${scope}`}${isMoved ? ` on ${link}` : ""}`;
   const within = (one: Address | null): string | null =>
     one && `one in ${formatPrefix(prefix(one.ip, one.length))}${rest(one)}`;
   const summary = { before: within(before), after: within(after) };
-  return compare("address", pair, (one) => `${formatIPv4(one.ip)}/${one.length}${rest(one)}`, ...links).map(
+  return compare("address", pair, (one) => `${formatIp(one.ip)}/${one.length}${rest(one)}`, ...links).map(
     (change) => ({ ...change, summary }),
   );
 }
@@ -222,7 +222,7 @@ function describeNextHops({ before, after }: Pair<Route>): readonly [string | nu
         .filter((word) => word !== destinationText(route.destination)),
       ...(route.nextHops ?? [])
         .slice(1)
-        .map(({ gateway, link }) => `and ${gateway === null ? link : formatIPv4(gateway)}`),
+        .map(({ gateway, link }) => `and ${gateway === null ? link : formatIp(gateway)}`),
       ...Object.entries(route.options ?? {}).flat(),
       ...(differs("protocol") && before?.gateway === after?.gateway ? ["proto", route.protocol] : []),
     ].join(" ");
@@ -250,9 +250,9 @@ function describeOther(difference: HostDifference): readonly ValueChange[] {
 }
 
 function describeNeighbour({ ip, mac, isProxy }: Neighbour): string {
-  return isProxy ? `proxy ${formatIPv4(ip)}` : `${formatIPv4(ip)} lladdr ${mac}`;
+  return isProxy ? `proxy ${formatIp(ip)}` : `${formatIp(ip)} lladdr ${mac}`;
 }
 
 function describeFdbEntry({ mac, link, remote }: FdbEntry): string {
-  return `${mac} dev ${link}${remote === null ? "" : ` dst ${formatIPv4(remote)}`}`;
+  return `${mac} dev ${link}${remote === null ? "" : ` dst ${formatIp(remote)}`}`;
 }

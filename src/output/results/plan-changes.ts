@@ -1,5 +1,5 @@
 import { grouped, type Host, type HostSetting, isSameValue, linkOf } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { few, hostList, table } from "#model/text/index.js";
 import { type HostChange, PLUG, placeOfLink, wiringPartOf } from "#plan/search/index.js";
 import { changed, listHostChanges, type ValueChange } from "./host-changes.js";
@@ -102,7 +102,7 @@ function compareNodeIps(old: Host, next: Host): readonly ValueChange[] {
   );
   if (was === undefined || is === undefined) return [];
   const summary = { before: "old address", after: "new address" };
-  return changed("node IP", formatIPv4(was), formatIPv4(is)).map((change) => ({ ...change, summary }));
+  return changed("node IP", formatIp(was), formatIp(is)).map((change) => ({ ...change, summary }));
 }
 
 function settingValues(setting: HostSetting | undefined): Readonly<Record<string, string | null>> {

@@ -1,5 +1,5 @@
 import { grouped, type HostId, type Snapshot } from "#model/index.js";
-import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip, parseIPv4 } from "#model/ip/index.js";
 import { sentence } from "#model/text/index.js";
 import { type BrokenFlow, isLost, keepFilters } from "#plan/planner/index.js";
 import {
@@ -52,7 +52,7 @@ export function sampleLostFlows(
   const targets = [...after.hosts.values()].flatMap(({ addresses }) =>
     addresses.flatMap(({ ip, scope }) => (scope === "global" ? ip : [])),
   );
-  const verdictIn = (state: Snapshot, from: HostId, to: IPv4): Verdict => {
+  const verdictIn = (state: Snapshot, from: HostId, to: Ip): Verdict => {
     const { world } = topologyOf(state);
     const host = world.indexOf.get(from);
     return host === undefined ? "unknown" : evaluateFlow(world, { host, to }, false).verdict;
@@ -62,7 +62,7 @@ export function sampleLostFlows(
       .flatMap((to): readonly BrokenFlow[] => {
         const verdict = verdictIn(after, from, to);
         if (!isLost([verdict]) || verdictIn(before, from, to) !== "delivered") return [];
-        return [{ from, to: formatIPv4(to), before: ["delivered"], after: [verdict], why: null }];
+        return [{ from, to: formatIp(to), before: ["delivered"], after: [verdict], why: null }];
       })
       .slice(0, MAX_FLOWS_EACH),
   );

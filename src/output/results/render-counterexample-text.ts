@@ -1,4 +1,4 @@
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { plural } from "#model/text/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { wrap } from "./layout.js";
@@ -15,7 +15,7 @@ export function renderCounterexample(
   hasPath = true,
 ): string {
   const size = describePackets(counterexample.flow);
-  const flow = `${counterexample.flow.from} to ${formatIPv4(counterexample.flow.to)}${size}`;
+  const flow = `${counterexample.flow.from} to ${formatIp(counterexample.flow.to)}${size}`;
   const lines = [
     `Counterexample: ${style.bold(flow)} (${style.red(counterexample.verdict)}: ${VERDICT_TEXT[counterexample.verdict].words})`,
     ...describeExits(counterexample),

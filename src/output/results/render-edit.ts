@@ -1,7 +1,7 @@
 import type { ConfigurationEdit, HostRefusal } from "#edit/change-file/index.js";
 import { formatLinkEdit, formatRoute } from "#formats/editing/index.js";
 import { formatSource, grouped, type HostId } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { few, hostList, plural } from "#model/text/index.js";
 import { bulletList, wrap } from "./layout.js";
 import { type DiffedFile, renderDiff } from "./render-diff.js";
@@ -109,15 +109,15 @@ function describeAll({ edits, hasRuleEdits }: Omit<EditView["hosts"][number], "h
 function describe(edit: ConfigurationEdit): string {
   switch (edit.kind) {
     case "address-length":
-      return `${formatIPv4(edit.ip)}/${edit.from} on ${edit.link} -> /${edit.to}`;
+      return `${formatIp(edit.ip)}/${edit.from} on ${edit.link} -> /${edit.to}`;
     case "address-add":
-      return `+ ${formatIPv4(edit.ip)}/${edit.length} on ${edit.link}`;
+      return `+ ${formatIp(edit.ip)}/${edit.length} on ${edit.link}`;
     case "address-remove":
-      return `- ${formatIPv4(edit.ip)}/${edit.length} on ${edit.link}`;
+      return `- ${formatIp(edit.ip)}/${edit.length} on ${edit.link}`;
     case "gateway":
       return edit.gateway === null
         ? `no default gateway on ${edit.link}`
-        : `default gateway ${formatIPv4(edit.gateway)} on ${edit.link}${edit.isOnlink ? ", on-link" : ""}`;
+        : `default gateway ${formatIp(edit.gateway)} on ${edit.link}${edit.isOnlink ? ", on-link" : ""}`;
     case "route-add":
       return `+ route ${formatRoute(edit.route)}`;
     case "route-remove":
@@ -139,12 +139,12 @@ function describe(edit: ConfigurationEdit): string {
     case "link":
       return formatLinkEdit(edit.step).replaceAll("`", "");
     case "k3s-address":
-      return `k3s --${edit.flag}=${formatIPv4(edit.to)} in place of ${formatIPv4(edit.from)}`;
+      return `k3s --${edit.flag}=${formatIp(edit.to)} in place of ${formatIp(edit.from)}`;
     case "tls-san":
       return `k3s --tls-san=${edit.name}`;
     case "k3s-server":
       return `k3s --server=${edit.url}`;
     case "node-ip":
-      return `k3s --node-ip=${formatIPv4(edit.ip)}`;
+      return `k3s --node-ip=${formatIp(edit.ip)}`;
   }
 }

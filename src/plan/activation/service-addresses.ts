@@ -1,5 +1,5 @@
 import { ADDRESS_ANNOTATIONS } from "#formats/pins/index.js";
-import { bitsOf, formatIPv4 } from "#model/ip/index.js";
+import { bitsOf, formatIp } from "#model/ip/index.js";
 import type { AddressRange, ServiceMoves } from "#model/pools/index.js";
 import { inTurn } from "./shell-lines.js";
 
@@ -58,8 +58,8 @@ function fillTable({ lost, carried, edited }: ServiceMoves): string {
     ),
     // ServiceLB ignores requests, so a Service that lacks its old one is not expected to get the new one.
     ...edited.map(({ name, from, to }) => {
-      const isHonoured = from === null ? "" : ` && (want || ip == "${formatIPv4(from)}")`;
-      const want = to === null ? 'want && want != ip ? "new" : "any"' : `"${formatIPv4(to)}"`;
+      const isHonoured = from === null ? "" : ` && (want || ip == "${formatIp(from)}")`;
+      const want = to === null ? 'want && want != ip ? "new" : "any"' : `"${formatIp(to)}"`;
       return `$1 "/" $2 == "${name}"${isHonoured} { edited = 1; want = ${want} }`;
     }),
     'want && !free && !edited { print "Service " $1 "/" $2 " requests an address that leaves its pool"; exit 1 }',

@@ -1,4 +1,4 @@
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import type { ExpectedFlow } from "#plan/planner/index.js";
 import type { PlanFilePhase } from "./schema.js";
 import { isSameLine, nameFlow } from "./stored-matrices.js";
@@ -9,7 +9,7 @@ type Claimed = PlanFilePhase["expected"];
 export type CompareExpected = (claimed: Claimed, found: readonly ExpectedFlow[]) => string | null;
 
 /** Compares one phase at a time, skipping lines that both sides share with the previous phase. */
-export function buildCompareExpected(outside: readonly IPv4[]): CompareExpected {
+export function buildCompareExpected(outside: readonly Ip[]): CompareExpected {
   let last: Pairing | null = null;
   return (claimed, found) => {
     const next = { claimed, found, places: last?.places ?? [] };
@@ -44,10 +44,10 @@ function isTrue({ claimed, found, places }: Pairing, last: Pairing | null): bool
 function compareByName(
   lines: Claimed,
   found: readonly ExpectedFlow[],
-  outside: readonly IPv4[],
+  outside: readonly Ip[],
 ): string | null {
   // No gate probes these, and older plans list pods as lost.
-  const unasked = new Set(outside.map(formatIPv4));
+  const unasked = new Set(outside.map(formatIp));
   const claimed = new Map(lines.map((flow) => [nameFlow(flow), flow]));
   for (const flow of found) {
     const claim = claimed.get(nameFlow(flow));

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { edit, type PlanResult, plan } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { nodeAddressOf, ok, writeOutSnapshot } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { changeLive } from "#workspace/index.js";
 import { type Files, planFiles, withFiles } from "../../../test/plan-files.js";
 import { renumberedCluster } from "../../../test/renumbered-cluster.js";
@@ -98,7 +98,7 @@ clusters: { c: { servers: [s1] } }
       "address-add address-last owner-acts second-restart address-delete",
     );
     const stages = result.outcome.kind === "proved" ? (result.outcome.change.changes[0]?.stages ?? []) : [];
-    const addresses = stages.flatMap((stage) => nodeAddressOf(stage) ?? []).map(formatIPv4);
+    const addresses = stages.flatMap((stage) => nodeAddressOf(stage) ?? []).map(formatIp);
     expect(addresses).toEqual(["10.0.0.1", "10.0.0.1", "10.0.0.1", "10.1.0.1", "10.1.0.1"]);
   });
 

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { hostSettingSchema } from "#formats/iproute2/index.js";
 import { canSet, linkName, type Operation, ROUTE_TYPES, type Source } from "#model/index.js";
-import { formatIPv4, formatPrefix, parseIPv4, parseMac, parsePrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, parseIp, parseIpPrefix, parseMac } from "#model/ip/index.js";
 
 /** A model value stored as text. A value that is already text is written unchanged. */
 export function asText<T>(
@@ -20,8 +20,8 @@ export function asText<T>(
   });
 }
 
-const ip = asText("an IPv4 address", parseIPv4, formatIPv4);
-const network = asText("a prefix", parsePrefix, formatPrefix);
+const ip = asText("an IP address", parseIp, formatIp);
+const network = asText("a prefix", parseIpPrefix, formatPrefix);
 const macAddress = asText("a MAC address", parseMac);
 const name = asText("an interface name", (text) => (text === "" ? null : linkName(text)));
 const count = z.number().int().min(0);
@@ -85,12 +85,15 @@ const link = z.strictObject({
 const address = z.strictObject({
   link: name,
   ip,
-  length: count.max(32),
+  length: count.max(128),
   peer: ip.nullable(),
   broadcast: ip.nullable(),
   scope,
   isSecondary: z.boolean(),
   hasNoPrefixRoute: z.boolean(),
+  origin: z.enum(["kernel", "dynamic", "temporary"]).exactOptional(),
+  dad: z.enum(["tentative", "failed"]).exactOptional(),
+  isDeprecated: z.literal(true).exactOptional(),
   source,
 });
 
@@ -181,6 +184,30 @@ const ownedPart = z.strictObject({
   fdb: z.array(fdbEntry),
 });
 
+const ofStack = z.discriminatedUnion("kind", [
+  z.strictObject({ kind: z.literal("address-add"), address }),
+  z.strictObject({
+    kind: z.literal("address-delete"),
+    link: name,
+    ip,
+    length: count.max(128),
+    peer: ip.nullable(),
+  }),
+  z.strictObject({ kind: z.literal("route-add"), route }),
+  z.strictObject({ kind: z.literal("route-append"), route }),
+  z.strictObject({ kind: z.literal("route-replace"), route }),
+  z.strictObject({ kind: z.literal("route-delete"), route: routeKey }),
+  z.strictObject({ kind: z.literal("rule-add"), rule }),
+  z.strictObject({ kind: z.literal("rule-delete"), rule }),
+  z.strictObject({ kind: z.literal("neighbour-replace"), neighbour }),
+  z.strictObject({ kind: z.literal("neighbour-delete"), link: name, ip, isProxy: z.boolean() }),
+  z.strictObject({ kind: z.literal("neighbour-flush"), link: name.nullable() }),
+  z.strictObject({ kind: z.literal("route-cache-flush") }),
+  z.strictObject({ kind: z.literal("address-wait"), link: name, ip }),
+  z.strictObject({ kind: z.literal("address-change"), address }),
+  z.strictObject({ kind: z.literal("sysctl"), key: z.string().min(1), value: z.number().int() }),
+]);
+
 /** Reads and writes one kernel operation in a plan file: addresses and prefixes as text, no source locations. */
 const simulated = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("link-add"), link }),
@@ -196,24 +223,8 @@ const simulated = z.discriminatedUnion("kind", [
       ({ attribute, value }) => canSet(attribute, value),
       "no command sets this attribute to this value",
     ),
-  z.strictObject({ kind: z.literal("address-add"), address }),
-  z.strictObject({
-    kind: z.literal("address-delete"),
-    link: name,
-    ip,
-    length: count.max(32),
-    peer: ip.nullable(),
-  }),
-  z.strictObject({ kind: z.literal("route-add"), route }),
-  z.strictObject({ kind: z.literal("route-append"), route }),
-  z.strictObject({ kind: z.literal("route-replace"), route }),
-  z.strictObject({ kind: z.literal("route-delete"), route: routeKey }),
-  z.strictObject({ kind: z.literal("rule-add"), rule }),
-  z.strictObject({ kind: z.literal("rule-delete"), rule }),
-  z.strictObject({ kind: z.literal("neighbour-replace"), neighbour }),
-  z.strictObject({ kind: z.literal("neighbour-delete"), link: name, ip, isProxy: z.boolean() }),
-  z.strictObject({ kind: z.literal("neighbour-flush"), link: name.nullable() }),
-  z.strictObject({ kind: z.literal("route-cache-flush") }),
+  ...ofStack.options,
+  z.strictObject({ kind: z.literal("ipv6"), operation: ofStack }),
   z.strictObject({ kind: z.literal("cutover-begin") }),
   z.strictObject({ kind: z.literal("cutover-end"), links: z.array(name), awaitsOwner: z.boolean() }),
   z.strictObject({ kind: z.literal("fdb-append"), entry: fdbEntry }),
@@ -262,7 +273,6 @@ const simulated = z.discriminatedUnion("kind", [
     announced: announced.nullable(),
     expected: ownedPart,
   }),
-  z.strictObject({ kind: z.literal("sysctl"), key: z.string().min(1), value: z.number().int() }),
 ]) satisfies z.ZodType<Operation>;
 
 /** Listed for readers of the file. It follows from the other operations, so a run also does it for a plan that predates it. */

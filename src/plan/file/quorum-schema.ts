@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { hostId } from "#model/index.js";
-import { formatIPv4, formatPrefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Ip, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { asText } from "./operation-schema.js";
 
 const count = z.number().int().min(0);
@@ -12,7 +12,9 @@ const links = z
       id: z.string(),
       ports: z.array(z.strictObject({ protocol: z.enum(["tcp", "udp"]), number: count })).readonly(),
       ends: z
-        .array(z.strictObject({ ...named, ip: asText("an IPv4 address", parseIPv4, formatIPv4).nullable() }))
+        .array(
+          z.strictObject({ ...named, ip: asText<Ip>("an IPv4 address", parseIPv4, formatIp).nullable() }),
+        )
         .readonly(),
       networks: z
         .array(asText("a prefix", parsePrefix, formatPrefix))

@@ -196,7 +196,7 @@ function readNetwork(plan: PlanFile, end: "before" | "after"): Result<Snapshot, 
   if (!reading.ok) return err(reading.error[0]?.message.replace(/[.]$/, "") ?? "it cannot be read");
   const { hosts, segments } = reading.value.snapshot;
   // The stored lists of addresses leave IPv6 out, which must not read as having none.
-  const marked = [...hosts.values()].map(({ ipv6: _, ...host }) =>
+  const marked = [...hosts.values()].map(({ measuredIpv6: _, ...host }) =>
     markUnmodelled(host, notedOf(unmodelled, host.id)),
   );
   return restoreOverlays(plan.overlays, end, {

@@ -1,5 +1,5 @@
 import { type Host, hostId, type Snapshot } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import {
   buildProve,
   expectFlows,
@@ -197,7 +197,7 @@ function describeCounterexample(counterexample: Counterexample, phase: number): 
     ({ host, stage }) => `\`${host}\` has run ${stage} of its commands`,
   );
   const state = stages.length === 0 ? "in every state" : `when ${stages.join(" and ")}`;
-  return `Phase ${phase + 1}: ${state}, the flow from \`${counterexample.flow.from}\` to \`${formatIPv4(counterexample.flow.to)}\`${describePackets(counterexample.flow)} is ${counterexample.verdict}.`;
+  return `Phase ${phase + 1}: ${state}, the flow from \`${counterexample.flow.from}\` to \`${formatIp(counterexample.flow.to)}\`${describePackets(counterexample.flow)} is ${counterexample.verdict}.`;
 }
 
 /** An older plan may have been proved for fewer flows than are now protected. */

@@ -14,7 +14,7 @@ export function findUnlistedIpv6(
   const known = new Set(
     listed.flatMap((each) => (each.kind === "address" ? `${each.address}/${each.length}` : [])),
   );
-  return staticIpv6(live?.ipv6?.addresses).flatMap(({ ip, length, link }) =>
+  return staticIpv6(live?.measuredIpv6?.addresses).flatMap(({ ip, length, link }) =>
     disturbed.has(link) && !known.has(`${ip}/${length}`)
       ? `the change would remove \`${ip}/${length}\` from \`${link}\`, and no command restores it`
       : [],

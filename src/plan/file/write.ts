@@ -11,7 +11,7 @@ import {
   tellOwners,
   type UnknownFilter,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import {
   type MeasuredFlow,
@@ -100,7 +100,7 @@ export function buildPlanFile(
       agents: agents.map((member) => member.host),
       serviceCidr: formatPrefix(serviceCidr),
       ...(etcd && {
-        etcd: etcd.map(({ host, certified }) => ({ host, certified: certified.map(formatIPv4) })),
+        etcd: etcd.map(({ host, certified }) => ({ host, certified: certified.map(formatIp) })),
       }),
     })),
     invariants: (context.fleet?.invariants ?? []).map(encodeInvariant),
@@ -213,7 +213,7 @@ function encodeInvariant({ from, to, expect, why }: Invariant): PlanFile["invari
 }
 
 function encodeMeasured({ from, to, size, observed }: MeasuredFlow): object {
-  return { from, to: formatIPv4(to), ...(size === undefined ? {} : { size }), observed };
+  return { from, to: formatIp(to), ...(size === undefined ? {} : { size }), observed };
 }
 
 function encodePhase(

@@ -1,5 +1,5 @@
 import { type HostId, ipv6Settings, isClusterLink, linkOf } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
@@ -29,7 +29,7 @@ function addressesOf(id: HostId, { snapshot, configurations }: Network): readonl
   return [
     ...addresses
       .filter(({ scope, link }) => scope === "global" && !ofPods.has(link))
-      .map(({ ip, length }) => `${formatIPv4(ip)}/${length}`),
+      .map(({ ip, length }) => `${formatIp(ip)}/${length}`),
     ...ipv6Settings(configurations.get(id) ?? { ipv6: [] }).flatMap((setting) =>
       setting.kind === "address" ? `${setting.address}/${setting.length}` : [],
     ),

@@ -1,6 +1,6 @@
 import { findBalancers, valueAt } from "#formats/pins/index.js";
 import { isSameValue } from "#model/index.js";
-import { formatIPv4, type IPv4, ipDistance, offsetIp } from "#model/ip/index.js";
+import { formatIp, type Ip, ipDistance, offsetIp } from "#model/ip/index.js";
 import {
   type AddressPool,
   type AddressRange,
@@ -92,7 +92,7 @@ export function findStrandedService(ends: NetworkEnds): string | null {
     if (isCollected && object.server === null) continue;
     const ip = requested.find((each) => lost.some((range) => isInRange(range, each)));
     if (ip !== undefined)
-      return `Service \`${nameObject(object)}\` requests \`${formatIPv4(ip)}\`, which the change takes out of its pool. Change the Service's manifest too. Or add the new range, move the Service, and then remove the old range.`;
+      return `Service \`${nameObject(object)}\` requests \`${formatIp(ip)}\`, which the change takes out of its pool. Change the Service's manifest too. Or add the new range, move the Service, and then remove the old range.`;
     if (removed.some(({ name }) => name === pool))
       return `Service \`${nameObject(object)}\` requests the pool \`${pool}\`, which the change removes. Change the Service's annotation too.`;
   }
@@ -133,14 +133,14 @@ export function findServiceGaps(
   const moves = findServiceMoves(changes);
   const edited = moves.edited.map(({ name }) => name);
   const gap = (ranges: readonly AddressRange[], named: readonly string[], effect: string) => {
-    const isHit = (ip: IPv4): boolean => ranges.some((range) => isInRange(range, ip));
+    const isHit = (ip: Ip): boolean => ranges.some((range) => isInRange(range, ip));
     const hit = (services ?? []).filter(({ object, assigned }) =>
       assigned.some((ip) => isHit(ip) || named.includes(nameObject(object))),
     );
     const names = services === null ? named : hit.map(({ object }) => nameObject(object));
     const isOpen = services === null && ranges.length > 0;
     if (names.length === 0 && !isOpen) return [];
-    const addresses = [...new Set(hit.flatMap(({ assigned }) => assigned.map(formatIPv4)))];
+    const addresses = [...new Set(hit.flatMap(({ assigned }) => assigned.map(formatIp)))];
     const which = isOpen ? `in ${formatRanges(ranges)}` : `(${fewQuoted(names)})`;
     return [{ addresses, message: `Services ${which} ${effect}` }];
   };

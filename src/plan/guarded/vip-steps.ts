@@ -1,6 +1,6 @@
 import { moveAddress } from "#formats/pins/index.js";
 import { type Activation, type Cluster, DISTRIBUTIONS, err, type HostId, ok } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import {
   type AddressPairs,
   copyKubeVip,
@@ -54,7 +54,7 @@ function findReplaced({ before, after }: NetworkEnds): readonly MovedVip[] {
     const { oldVip, vip } = cluster;
     return oldVip === undefined || vip === null
       ? []
-      : { cluster, from: formatIPv4(oldVip), to: formatIPv4(vip), ...findVipHolding(cluster, before) };
+      : { cluster, from: formatIp(oldVip), to: formatIp(vip), ...findVipHolding(cluster, before) };
   });
 }
 
@@ -66,7 +66,7 @@ function buildSteps(moved: MovedVip, { before, after }: NetworkEnds): FoundWork 
       const next = moveAddress(ip, after.renumbered ?? []);
       return next === ip || ip === cluster.oldVip || length === 32
         ? []
-        : [[formatIPv4(ip), formatIPv4(next)] as const];
+        : [[formatIp(ip), formatIp(next)] as const];
     });
   const [start, stop] = chooseActivations(moved, hosts.flatMap(pairsOf));
   const steps = (daemonSet === null ? hosts : hosts.slice(0, 1)).map((host) => {

@@ -6,7 +6,7 @@ import {
   type Snapshot,
   type StagedHost,
 } from "#model/index.js";
-import { formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import { formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type ClusterFlows, type FleetClasses, labelClasses } from "#simulate/dataplane/index.js";
 import { buildPodMtusOf, type PodLife, podMtuOf } from "./running-pods.js";
@@ -38,8 +38,8 @@ export function findClusterNeeds(
   }
   const networks = serviceNetworks(clusters);
   const stagesOf = new Map(staged.map(({ id, stages }) => [id, stages]));
-  const samples = new Map<HostId, readonly IPv4[]>();
-  const sample = (host: HostId, network: Prefix): readonly IPv4[] => {
+  const samples = new Map<HostId, readonly Ip[]>();
+  const sample = (host: HostId, network: Prefix): readonly Ip[] => {
     const stages = stagesOf.get(host) ?? [];
     // Whether a route exists depends only on the node.
     return stages.length < 2 ? [] : sampleServices(network, [...stages, after.hosts.get(host) ?? []].flat());

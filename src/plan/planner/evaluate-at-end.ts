@@ -1,5 +1,5 @@
 import type { Flow, HostId, Segment } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { type Bounds, type OverApproximation, openBounds, type Relation } from "#plan/proof/index.js";
 import {
   evaluateFlow,
@@ -38,7 +38,7 @@ interface Outcomes {
 
 interface Asked {
   readonly kinds: readonly FlowKind<true>[];
-  readonly isOutside: ReadonlySet<IPv4>;
+  readonly isOutside: ReadonlySet<Ip>;
   readonly segments: readonly Segment[];
 }
 

@@ -1,5 +1,5 @@
 import { cached, type Flow, type Segment, type StagedHost } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { buildRelation, Watch } from "#plan/proof/index.js";
 import {
   buildWorld,
@@ -29,7 +29,7 @@ export function expectFlows(
   const expected = expectModelled(proof, hosts, segments);
   if (measured.length === 0) return expected;
   const small = measured.filter(({ size }) => size === undefined);
-  const open = new Set(small.map(({ from, to }) => `${from} ${formatIPv4(to)}`));
+  const open = new Set(small.map(({ from, to }) => `${from} ${formatIp(to)}`));
   return expected.map((flow) =>
     open.has(`${flow.from} ${flow.to}`) ? { ...flow, during: ["unknown"], after: ["unknown"] } : flow,
   );
@@ -98,7 +98,7 @@ function listRows(proof: ProvedPhaseProof, hosts: readonly StagedHost[], world: 
   const last = lastListed.get(proof.placeOf);
   if (last?.targets === name) return last;
   const keys: FlowKey[] = [];
-  const texts = new Map<IPv4, string>();
+  const texts = new Map<Ip, string>();
   const endOf = new Map<number, number>();
   const rows: Row[] = [];
   const addRow = (place: number, { from, to }: Flow, count: number): void => {
@@ -106,7 +106,7 @@ function listRows(proof: ProvedPhaseProof, hosts: readonly StagedHost[], world: 
     if (flow === undefined || (flow.size ?? flow.port) !== undefined) return;
     const end = endOf.get(place) ?? keys.push({ host: world.indexOf.get(flow.from) ?? 0, to: flow.to }) - 1;
     endOf.set(place, end);
-    rows.push({ place, end, from, to: cached(texts, to, formatIPv4), count, expected: null });
+    rows.push({ place, end, from, to: cached(texts, to, formatIp), count, expected: null });
   };
   if (hosts.length * targets.length > MAX_LISTED)
     for (const [place, { flow, count }] of proof.flows.entries()) addRow(place, flow, count);

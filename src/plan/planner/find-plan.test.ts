@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Cluster, hostId, type Invariant, type Snapshot } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { Strategy } from "#plan/search/index.js";
 import { at, buildSnapshot, net, type SnapshotSketch } from "../../../test/fleet-builder.js";
 import { findPlan } from "./find-plan.js";
@@ -309,7 +309,7 @@ describe("The matrix that a phase expects", () => {
     expect(first?.expected).toHaveLength(3 * 6);
     expect(first?.expected.every(({ count }) => count === 1)).toBe(true);
     expect(
-      first?.expected.find((flow) => flow.from === "b" && flow.to === formatIPv4(net("10.50.0.1").address)),
+      first?.expected.find((flow) => flow.from === "b" && flow.to === formatIp(net("10.50.0.1").address)),
     ).toMatchObject({
       during: ["delivered"],
       after: ["delivered"],

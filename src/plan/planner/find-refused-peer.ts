@@ -1,5 +1,5 @@
 import type { Cluster, Host, HostId, StagedHost } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { allowedStages, type ClaimedBatches, findEtcdMembers } from "#plan/search/index.js";
 import { compileHost, routeOutput } from "#simulate/dataplane/index.js";
 
@@ -48,8 +48,8 @@ function findInCluster(
 interface Connection {
   readonly from: HostId;
   readonly to: HostId;
-  readonly peer: IPv4;
-  readonly source: IPv4;
+  readonly peer: Ip;
+  readonly source: Ip;
 }
 
 function listConnections(members: readonly StagedHost[]): readonly Connection[] {
@@ -65,6 +65,6 @@ function listConnections(members: readonly StagedHost[]): readonly Connection[] 
 }
 
 function describe({ from, to, peer, source }: Connection): string {
-  const address = `\`${formatIPv4(source)}\``;
-  return `etcd on \`${to}\` would reject \`${from}\`, which connects to \`${formatIPv4(peer)}\` from ${address}. That address is not in its certificates. Add ${address} to \`tls-san\` on \`${from}\` and restart it first`;
+  const address = `\`${formatIp(source)}\``;
+  return `etcd on \`${to}\` would reject \`${from}\`, which connects to \`${formatIp(peer)}\` from ${address}. That address is not in its certificates. Add ${address} to \`tls-san\` on \`${from}\` and restart it first`;
 }

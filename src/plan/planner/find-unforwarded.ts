@@ -1,5 +1,5 @@
 import { destinationText, foldOverlays, type Invariant, ownersOf, type Snapshot } from "#model/index.js";
-import { contains, formatIPv4, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import { contains, formatIp, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
 import { findInvariant } from "./invariants.js";
@@ -29,13 +29,13 @@ export function findUnforwarded(
     );
     const isFree = findInvariant(invariants, { from, to }, new Map())?.expect === "free";
     if (isFree || isForwarded(network, way)) return [];
-    const why = sayUnforwarded(router, network, owner?.id ?? formatIPv4(was.gateway));
+    const why = sayUnforwarded(router, network, owner?.id ?? formatIp(was.gateway));
     return [{ from, to: formatPrefix(network), before: ["delivered"], after: ["lost"], why }];
   });
   return [...new Map(lost.map((flow) => [`${flow.from} ${flow.to}`, flow])).values()];
 }
 
-function outsideOf(before: Snapshot, after: Snapshot, invariants: readonly Invariant[]): readonly IPv4[] {
+function outsideOf(before: Snapshot, after: Snapshot, invariants: readonly Invariant[]): readonly Ip[] {
   const [old, young] = [foldOverlays(before), foldOverlays(after)];
   // Traffic that flannel routes does not go through a router.
   const staged = [...old.hosts.values()].map((host) => ({
@@ -55,6 +55,6 @@ function isForwarded(network: Prefix, { to, stated }: MovedWay): boolean {
 }
 
 /** Explains the loss of a flow that the old next hop forwards and the new one is not declared to forward. */
-function sayUnforwarded(router: IPv4, network: Prefix, old: string): string {
-  return `\`${formatIPv4(router)}\` is not known to forward \`${destinationText(network)}\`, which is now routed via \`${old}\``;
+function sayUnforwarded(router: Ip, network: Prefix, old: string): string {
+  return `\`${formatIp(router)}\` is not known to forward \`${destinationText(network)}\`, which is now routed via \`${old}\``;
 }

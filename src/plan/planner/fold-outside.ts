@@ -1,10 +1,10 @@
 import { cached, distinctBy, type Host, type Route, type StagedHost } from "#model/index.js";
-import { buildLongestPrefixMatch, hostPrefix, type IPv4, type Prefix, prefixKey } from "#model/ip/index.js";
+import { buildLongestPrefixMatch, hostPrefix, type Ip, type Prefix, prefixKey } from "#model/ip/index.js";
 
 /** An outside address, and the network that it represents. */
 export interface Inside {
   readonly network: Prefix;
-  readonly address: IPv4;
+  readonly address: Ip;
 }
 
 /** The known facts about one network, as a key that is equal for indistinguishable networks. */

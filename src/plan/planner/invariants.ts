@@ -1,11 +1,11 @@
 import type { Cluster, Flow, HostId, Invariant, StagedHost } from "#model/index.js";
-import { contains, type IPv4 } from "#model/ip/index.js";
+import { contains, type Ip } from "#model/ip/index.js";
 import type { QuorumFlows } from "./quorum-flows.js";
 import { serviceInvariants } from "./service-routes.js";
 
 /** The owner of each address in any stage; the first if there are several. */
-export function indexOwners(staged: readonly StagedHost[]): ReadonlyMap<IPv4, HostId> {
-  const owners = new Map<IPv4, HostId>();
+export function indexOwners(staged: readonly StagedHost[]): ReadonlyMap<Ip, HostId> {
+  const owners = new Map<Ip, HostId>();
   for (const { id, stages } of staged) {
     for (const { ip } of stages.flatMap((stage) => stage.addresses)) {
       if (!owners.has(ip)) owners.set(ip, id);
@@ -18,7 +18,7 @@ export function indexOwners(staged: readonly StagedHost[]): ReadonlyMap<IPv4, Ho
 export function findInvariant(
   invariants: readonly Invariant[],
   flow: Flow,
-  ownerOf: ReadonlyMap<IPv4, HostId>,
+  ownerOf: ReadonlyMap<Ip, HostId>,
 ): Invariant | null {
   return (
     invariants.find(({ from, to }) => isFrom(from, flow.from) && isTo(to, flow.to, ownerOf.get(flow.to))) ??
@@ -43,7 +43,7 @@ function isFrom(from: Invariant["from"], host: HostId): boolean {
   return from.kind === "any" || (from.kind === "host" && from.host === host);
 }
 
-function isTo(to: Invariant["to"], address: IPv4, owner: HostId | undefined): boolean {
+function isTo(to: Invariant["to"], address: Ip, owner: HostId | undefined): boolean {
   if (to.kind === "prefix") return contains(to.prefix, address);
   return to.kind === "any" || to.host === owner;
 }

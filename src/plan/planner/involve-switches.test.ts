@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { buildRunbook } from "#commands/index.js";
 import { hostId, mapHosts, type Snapshot } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import {
   type PlanFile,
   parsePlanFile,
@@ -108,7 +108,7 @@ function listWorking(state: Snapshot): readonly string[] {
   return [...state.hosts.keys()].flatMap((from, host) =>
     ownedAddresses([...state.hosts.values()]).flatMap((to) =>
       evaluateFlow(world, { host, to }, false).verdicts.join() === "delivered"
-        ? `${from} ${formatIPv4(to)}`
+        ? `${from} ${formatIp(to)}`
         : [],
     ),
   );

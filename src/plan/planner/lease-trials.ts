@@ -12,7 +12,7 @@ import {
 import {
   contains,
   formatPrefix,
-  type IPv4,
+  type Ip,
   ipv4,
   offsetIp,
   type Prefix,
@@ -27,9 +27,9 @@ import { compileHost } from "#simulate/dataplane/index.js";
 export interface LeaseSample {
   readonly host: HostId;
   readonly link: LinkName;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly length: number;
-  readonly router: IPv4 | null;
+  readonly router: Ip | null;
 }
 
 /** One sample for each lease that is tried. */
@@ -62,9 +62,9 @@ export function findTrials(before: Snapshot, staged: readonly StagedHost[]): rea
   const trials: LeaseTrial[] = [];
   while (leases.some(({ left }) => left.size > 0)) {
     if (trials.length === MAX_TRIALS) return null;
-    const taken = new Set<IPv4>();
+    const taken = new Set<Ip>();
     const trial = leases.flatMap(({ host, link, offers, left }) => {
-      const isFree = (ip: IPv4): boolean => !taken.has(ip);
+      const isFree = (ip: Ip): boolean => !taken.has(ip);
       const offer = [...left, ...offers].find(({ addresses }) => addresses.some(isFree));
       const ip = offer?.addresses.find(isFree);
       if (offer === undefined || ip === undefined) return [];
@@ -90,13 +90,13 @@ function prefixesOf({ routes, rules }: Host): readonly Prefix[] {
 
 interface Known {
   readonly before: Snapshot;
-  readonly owned: ReadonlySet<IPv4>;
-  readonly gateways: ReadonlySet<IPv4>;
+  readonly owned: ReadonlySet<Ip>;
+  readonly gateways: ReadonlySet<Ip>;
   readonly prefixes: readonly Prefix[];
 }
 
 interface Offer extends Pick<LeaseSample, "length" | "router"> {
-  readonly addresses: readonly IPv4[];
+  readonly addresses: readonly Ip[];
 }
 
 /** A changing host may also be a gateway that the fleet knows only by address. */
@@ -122,7 +122,7 @@ function findOffers(hearers: readonly Hearer[], fleet: Known, isMoving: boolean)
 }
 
 /** The neighbours' default gateways, and the neighbours that forward and have no gateway there. */
-function findRouters(hearers: readonly Hearer[], network: Prefix, { before }: Known): readonly IPv4[] {
+function findRouters(hearers: readonly Hearer[], network: Prefix, { before }: Known): readonly Ip[] {
   const found = hearers.flatMap(({ host: id, link, addresses }) => {
     const host = before.hosts.get(id);
     if (host === undefined) return [];
@@ -139,7 +139,7 @@ function findRouters(hearers: readonly Hearer[], network: Prefix, { before }: Kn
 const MAX_SAMPLES = 1024;
 
 /** The free addresses of a network, the highest first, in groups that lie in the same prefixes. */
-function splitNetwork(network: Prefix, { prefixes, owned, gateways }: Known): readonly (readonly IPv4[])[] {
+function splitNetwork(network: Prefix, { prefixes, owned, gateways }: Known): readonly (readonly Ip[])[] {
   const inner = prefixes.filter(
     ({ address, length }) => length > network.length && contains(network, address),
   );
@@ -149,7 +149,7 @@ function splitNetwork(network: Prefix, { prefixes, owned, gateways }: Known): re
     .flatMap(({ from, to }) => [from, to + 1])
     .filter((at) => at > low && at < high);
   const cuts = [...new Set([low, high, ...edges])].sort((one, other) => other - one);
-  const groups = new Map<string, IPv4[]>();
+  const groups = new Map<string, Ip[]>();
   for (const [index, start] of cuts.slice(1).entries()) {
     const end = cuts[index] ?? start;
     const key = inner

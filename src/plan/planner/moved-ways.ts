@@ -1,17 +1,17 @@
 import type { Host, HostId, Route, Snapshot } from "#model/index.js";
-import { type IPv4, type Prefix, UNSPECIFIED } from "#model/ip/index.js";
+import { type Ip, type Prefix, UNSPECIFIED } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type CompiledHost, compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 
 /** Traffic that a change moves from another next hop to a router whose forwarded networks are declared. */
 export interface MovedWay {
   readonly from: HostId;
-  readonly to: IPv4;
-  readonly router: IPv4;
+  readonly to: Ip;
+  readonly router: Ip;
   /** The networks that the router is declared to forward, including its own. */
   readonly stated: readonly Prefix[];
   /** The sender's current route. */
-  readonly was: Route & { readonly gateway: IPv4 };
+  readonly was: Route & { readonly gateway: Ip };
   /** The destination of its desired route. */
   readonly wanted: Prefix;
 }
@@ -20,7 +20,7 @@ export interface MovedWay {
 export function findMovedWays(
   before: Network,
   after: Network,
-  addressesOf: () => readonly IPv4[],
+  addressesOf: () => readonly Ip[],
 ): readonly MovedWay[] {
   const routers = findStated(after);
   const movers = findMovers(before.snapshot, after.snapshot, routers);
@@ -30,13 +30,13 @@ export function findMovedWays(
 }
 
 /** The route by which a host sends to an address, or null. */
-export function routeTo(host: CompiledHost, destination: IPv4): Route | null {
+export function routeTo(host: CompiledHost, destination: Ip): Route | null {
   const found = lookupRoute(host, { source: UNSPECIFIED, destination, incoming: null, outgoing: null });
   return found.kind === "found" ? found.route : null;
 }
 
 /** The networks that each stated router forwards, by its addresses. */
-type Stated = ReadonlyMap<IPv4, readonly Prefix[]>;
+type Stated = ReadonlyMap<Ip, readonly Prefix[]>;
 
 function findStated({ fleet }: Network): Stated {
   const devices = (fleet?.hosts ?? []).flatMap(({ device }) => device ?? []);
@@ -75,7 +75,7 @@ function findMovers(before: Snapshot, after: Snapshot, routers: Stated): readonl
   });
 }
 
-function moveOf({ id, old, young }: Mover, to: IPv4, routers: Stated): MovedWay | null {
+function moveOf({ id, old, young }: Mover, to: Ip, routers: Stated): MovedWay | null {
   const was = routeTo(old, to);
   const is = routeTo(young, to);
   if (!was?.gateway || !is?.gateway || was.gateway === is.gateway) return null;

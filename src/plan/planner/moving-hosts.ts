@@ -10,33 +10,33 @@ import {
   ownerOfLink,
   type StagedHost,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { RateFlow } from "#plan/search/index.js";
 import { type ConnectionsOf, sortVerdicts, type Verdict } from "#simulate/dataplane/index.js";
 
 /** An address that a host gives up. */
 export interface AddressMove {
   readonly host: HostId;
-  readonly oldIp: IPv4;
+  readonly oldIp: Ip;
   /** Where others may find the host afterwards, the likeliest first: the new addresses of the same link, all new ones, all that it has. */
-  readonly successors: readonly (readonly IPv4[])[];
+  readonly successors: readonly (readonly Ip[])[];
 }
 
 /** The addresses that hosts give up. */
 export interface AddressMoves {
-  readonly byOldIp: ReadonlyMap<IPv4, AddressMove>;
+  readonly byOldIp: ReadonlyMap<Ip, AddressMove>;
   /** All moves of the hosts that have this address at either end. */
-  readonly byAnyIp: ReadonlyMap<IPv4, readonly AddressMove[]>;
+  readonly byAnyIp: ReadonlyMap<Ip, readonly AddressMove[]>;
 }
 
 /** Finds the addresses that hosts give up. An address that two hosts share at the start identifies neither. */
 export function findAddressMoves(staged: readonly StagedHost[]): AddressMoves {
-  const holders = new Map<IPv4, number>();
+  const holders = new Map<Ip, number>();
   for (const { stages } of staged)
     for (const ip of new Set(stages[0]?.addresses.map(({ ip }) => ip)))
       holders.set(ip, (holders.get(ip) ?? 0) + 1);
-  const byOldIp = new Map<IPv4, AddressMove>();
-  const byAnyIp = new Map<IPv4, readonly AddressMove[]>();
+  const byOldIp = new Map<Ip, AddressMove>();
+  const byAnyIp = new Map<Ip, readonly AddressMove[]>();
   for (const { id, stages } of staged.filter(({ stages }) => stages.length > 1)) {
     const [was, is] = [ownAddresses(stages[0]), ownAddresses(stages.at(-1))];
     const added = missingIn(was, is);
@@ -68,7 +68,7 @@ function missingIn(have: readonly Address[], asked: readonly Address[]): readonl
   return asked.filter(({ ip }) => !known.has(ip));
 }
 
-function ipsOf(addresses: readonly Address[]): readonly IPv4[] {
+function ipsOf(addresses: readonly Address[]): readonly Ip[] {
   return [...new Set(addresses.map(({ ip }) => ip))];
 }
 
@@ -118,9 +118,9 @@ function followAll(rated: Rated, ping: Flow): readonly Flow[] {
 export function followHost({ moves, rate, verdicts }: Rated, flow: Flow): HostFlow | null {
   const move = moves.byOldIp.get(flow.to);
   if (move === undefined || move.host === flow.from) return null;
-  const isFreed = (to: IPv4): boolean => ["free", "lost"].includes(rate({ ...flow, to }).stated ?? "");
+  const isFreed = (to: Ip): boolean => ["free", "lost"].includes(rate({ ...flow, to }).stated ?? "");
   if (!rate(flow).worksBefore || isFreed(flow.to) || move.successors[0]?.every(isFreed) === true) return null;
-  const following = (ips: readonly IPv4[], after: readonly Verdict[]): HostFlow => ({
+  const following = (ips: readonly Ip[], after: readonly Verdict[]): HostFlow => ({
     flow: { ...flow, follows: { host: move.host, addresses: [flow.to, ...ips] } },
     after,
     successor: { ...flow, to: ips[0] ?? flow.to },
@@ -132,8 +132,8 @@ export function followHost({ moves, rate, verdicts }: Rated, flow: Flow): HostFl
     );
     if (working.length > 0) return isKept ? null : following(working, ["delivered"]);
   }
-  const afterOf = (to: IPv4): readonly Verdict[] => verdicts({ ...flow, to })?.after ?? [];
-  const isUnknown = (to: IPv4): boolean => afterOf(to).includes("unknown");
+  const afterOf = (to: Ip): readonly Verdict[] => verdicts({ ...flow, to })?.after ?? [];
+  const isUnknown = (to: Ip): boolean => afterOf(to).includes("unknown");
   const unknown = move.successors.flat().find(isUnknown);
   if (unknown !== undefined) return following([unknown], ["unknown"]);
   const [likeliest] = move.successors;

@@ -12,7 +12,7 @@ import {
   type SshPorts,
   WORKLOAD_PORT,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { type ConnectionsOf, podAt, somePodOf, type World } from "#simulate/dataplane/index.js";
 import type { QuorumFlows } from "./quorum-flows.js";
 
@@ -31,7 +31,7 @@ export function findNeededConnections(
     world.hosts[world.indexOf.get(id) ?? -1]?.stages.filter(
       (_, stage, all) => stage === 0 || stage === all.length - 1,
     ) ?? [];
-  const keepsPod = (id: HostId, address: IPv4): boolean =>
+  const keepsPod = (id: HostId, address: Ip): boolean =>
     endsOf(id).every((state) => podAt(world, state, address) !== null);
   const pods = new Map(
     [...nodes.keys()].map((id) => [
@@ -41,8 +41,8 @@ export function findNeededConnections(
         .find((address) => keepsPod(id, address)),
     ]),
   );
-  const known = new Map<IPv4, boolean>();
-  const isPod = (address: IPv4): boolean =>
+  const known = new Map<Ip, boolean>();
+  const isPod = (address: Ip): boolean =>
     !world.owners.has(address) && [...nodes.keys()].some((id) => keepsPod(id, address));
   return ({ from, to }) => {
     const [owner, pod] = [owners.get(to), pods.get(from)];
@@ -64,8 +64,8 @@ function tcp(number: number): ServicePort {
   return { protocol: "tcp", number };
 }
 
-function indexOuterAddresses({ hosts }: World): ReadonlyMap<IPv4, HostId> {
-  const owners = new Map<IPv4, HostId>();
+function indexOuterAddresses({ hosts }: World): ReadonlyMap<Ip, HostId> {
+  const owners = new Map<Ip, HostId>();
   for (const { host } of hosts.flatMap(({ stages }) => stages)) {
     for (const { ip, link, scope } of host.addresses) {
       const own = linkOf(host, link);

@@ -13,7 +13,7 @@ import {
   type Snapshot,
   tellOwners,
 } from "#model/index.js";
-import { contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
+import { contains, formatIp, type Ip, prefix } from "#model/ip/index.js";
 import { findChanges } from "#plan/search/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { noteBackends, type SnapshotEnds, withHosts } from "./note-backends.js";
@@ -85,11 +85,11 @@ function settingsOf(network: Network, host: HostId): EndpointSettings | null {
 }
 
 /** No reader sees kubeadm's certificates and kubeconfigs, so they are taken to name the virtual IP, with any port. Certificates keep the old one. */
-function storedSettings(cluster: Cluster, host: HostId, vip: IPv4 | null): EndpointSettings | null {
+function storedSettings(cluster: Cluster, host: HostId, vip: Ip | null): EndpointSettings | null {
   if (vip === null) return null;
-  const names = new Set([cluster.oldVip ?? vip, vip].map(formatIPv4));
+  const names = new Set([cluster.oldVip ?? vip, vip].map(formatIp));
   const tlsSans = roleOf(cluster, host) === "server" ? [...names].sort() : [];
-  const server = `https://${formatIPv4(vip)}`;
+  const server = `https://${formatIp(vip)}`;
   return { kind: "endpoint", tlsSans, earlySans: [], server, holder: null };
 }
 
@@ -120,16 +120,16 @@ function findHolders(cluster: Cluster, { before, after }: NetworkEnds): Readonly
       ?.addresses.find(({ ip, length, scope }) =>
         program === "other" ? scope === "global" : contains(prefix(ip, length), vip),
       );
-    return address === undefined ? [] : { host, link: address.link, own: formatIPv4(address.ip) };
+    return address === undefined ? [] : { host, link: address.link, own: formatIp(address.ip) };
   });
-  const old = oldVip !== undefined && { replaces: formatIPv4(oldVip) };
+  const old = oldVip !== undefined && { replaces: formatIp(oldVip) };
   const isOnEach = program === "keepalived" || (isAutomatic && daemonSet === null);
   const isShared = isOnEach || places.every(({ link }) => link === places[0]?.link);
   return new Map(
     places.slice(0, isOnEach ? undefined : 1).map(({ host, link, own }) => {
       const peers = places.filter((other) => other.host !== host).map((other) => other.own);
       const place = { link: isShared ? link : null, own, peers, ...(isAutomatic && { isAutomatic }) };
-      return [host, { program, address: formatIPv4(vip), port: joinPortOf(cluster), ...place, ...old }];
+      return [host, { program, address: formatIp(vip), port: joinPortOf(cluster), ...place, ...old }];
     }),
   );
 }

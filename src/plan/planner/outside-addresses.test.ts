@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { StagedHost } from "#model/index.js";
-import { bitsOf, contains, formatIPv4, type IPv4, type Prefix, parsePrefix } from "#model/ip/index.js";
+import { bitsOf, contains, formatIp, type Ip, type Prefix, parsePrefix } from "#model/ip/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 
@@ -21,7 +21,7 @@ describe("findOutsideAddresses", () => {
     expect(found.filter((address) => isIn(address, "10.10.0.0/16"))).toHaveLength(0);
     expect(
       found.every((address) => bitsOf(address) >>> 24 < 224),
-      found.map(formatIPv4).join(),
+      found.map(formatIp).join(),
     ).toBe(true);
   });
 
@@ -49,7 +49,7 @@ describe("findOutsideAddresses", () => {
   it("finds the last free address of a nearly full network", () => {
     const halves = ["10.20.0.0/25", "10.20.0.128/26", "10.20.0.192/27", "10.20.0.232/29", "10.20.0.240/28"];
     const found = findOutsideAddresses(routedTo([...halves, "10.20.0.0/24"], () => "10.10.0.1"));
-    expect(found.map(formatIPv4)).toContain("10.20.0.224");
+    expect(found.map(formatIp)).toContain("10.20.0.224");
     expect(found).toHaveLength(halves.length + 1);
   });
 });
@@ -68,7 +68,7 @@ function routedTo(networks: readonly string[], via: (index: number) => string): 
   return [...hosts.values()].map((host) => ({ id: host.id, stages: [host] }));
 }
 
-function isIn(address: IPv4, text: string): boolean {
+function isIn(address: Ip, text: string): boolean {
   const network: Prefix | null = parsePrefix(text);
   return network !== null && contains(network, address);
 }

@@ -11,9 +11,9 @@ import {
 import {
   addressCount,
   buildLongestPrefixMatch,
-  type IPv4,
+  type Ip,
   ipv4,
-  isUnicastIPv4,
+  isUnicastIp,
   type LongestPrefixMatch,
   offsetIp,
   type Prefix,
@@ -35,7 +35,7 @@ const FEW = 64;
 export function findOutsideAddresses(
   staged: readonly StagedHost[],
   named: readonly Prefix[] = [],
-): readonly IPv4[] {
+): readonly Ip[] {
   const { networks, routed, owned, pods } = collectNetworks(staged);
   const table = buildLongestPrefixMatch([...networks.values()].map((prefix) => ({ prefix, value: prefix })));
   const found = [...routed.values()].flatMap((network): readonly Inside[] => {
@@ -49,19 +49,19 @@ export function findOutsideAddresses(
 
 interface Networks {
   /** The destinations of all unicast routes to more than one address. */
-  readonly networks: ReadonlyMap<number, Prefix>;
+  readonly networks: ReadonlyMap<number | string, Prefix>;
   /** The subset that is routed via a gateway. */
-  readonly routed: ReadonlyMap<number, Prefix>;
+  readonly routed: ReadonlyMap<number | string, Prefix>;
   /** Addresses that are treated differently from the rest of their network. */
-  readonly owned: ReadonlySet<IPv4>;
+  readonly owned: ReadonlySet<Ip>;
   /** The subnets of overlay nodes; each leads to a different host. */
   readonly pods: readonly Prefix[];
 }
 
 function collectNetworks(staged: readonly StagedHost[]): Networks {
-  const networks = new Map<number, Prefix>();
-  const withGateway = new Set<number>();
-  const owned = new Set<IPv4>();
+  const networks = new Map<number | string, Prefix>();
+  const withGateway = new Set<number | string>();
+  const owned = new Set<Ip>();
   const tables = new Set<OverlayTable>();
   for (const stage of staged.flatMap(({ stages }) => stages)) {
     for (const { ip } of stage.addresses) owned.add(ip);
@@ -93,27 +93,23 @@ function routesOf({ routes, overlay }: Host, met: Set<OverlayTable>): readonly R
 }
 
 /** An address for which this network is the longest match. Tries the middle and the ends first, where most networks have room. */
-function pickInside(
-  prefix: Prefix,
-  owned: ReadonlySet<IPv4>,
-  table: LongestPrefixMatch<Prefix>,
-): IPv4 | null {
+function pickInside(prefix: Prefix, owned: ReadonlySet<Ip>, table: LongestPrefixMatch<Prefix>): Ip | null {
   const size = addressCount(prefix.length);
   const offsets = [0.93, 0.77, 0.61, 0.5, 0.37, 0.21, 0.09].map((part) => Math.floor(size * part) | 1);
   const candidates = offsets.map((offset) => offsetIp(prefix.address, offset));
-  const isOwn = (address: IPv4): boolean => table.lookup(address)?.[0] === prefix;
-  const found = candidates.find((address) => isUnicastIPv4(address) && !owned.has(address) && isOwn(address));
+  const isOwn = (address: Ip): boolean => table.lookup(address)?.[0] === prefix;
+  const found = candidates.find((address) => isUnicastIp(address) && !owned.has(address) && isOwn(address));
   return found ?? findRoom(prefix, owned, table);
 }
 
 /** The network's first address that is unowned and in no longer prefix; null if there is none. */
-function findRoom(prefix: Prefix, owned: ReadonlySet<IPv4>, table: LongestPrefixMatch<Prefix>): IPv4 | null {
+function findRoom(prefix: Prefix, owned: ReadonlySet<Ip>, table: LongestPrefixMatch<Prefix>): Ip | null {
   const { from, to } = spanOf(prefix);
   for (let at = from; at <= to; ) {
     const address = ipv4(at);
     const longest = table.lookup(address)?.[0] ?? prefix;
     if (longest !== prefix) at = spanOf(longest).to + 1;
-    else if (!isUnicastIPv4(address)) at = (Math.floor(at / 2 ** 24) + 1) * 2 ** 24;
+    else if (!isUnicastIp(address)) at = (Math.floor(at / 2 ** 24) + 1) * 2 ** 24;
     else if (owned.has(address)) at += 1;
     else return address;
   }

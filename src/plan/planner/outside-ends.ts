@@ -1,5 +1,5 @@
 import { cached, type Exits, type Flow, type HostId, isMereDoubt, ownedPart } from "#model/index.js";
-import { contains, type IPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { contains, type Ip, UNSPECIFIED } from "#model/ip/index.js";
 import {
   evaluateExits,
   type FlowKey,
@@ -58,7 +58,7 @@ function exitsAtEnds({ before, after }: Worlds, key: FlowKey, onlyExit: OnlyExit
 }
 
 /** Where a plan has no pod bridge, a node's own pod subnet ends in a blackhole route of its CNI. */
-function hasPods(world: World, id: HostId, address: IPv4): boolean {
+function hasPods(world: World, id: HostId, address: Ip): boolean {
   const host = world.hosts[world.indexOf.get(id) ?? -1]?.stages[0]?.host;
   const routes = host?.owners?.podNetworks.some((pods) => contains(pods, address))
     ? ownedPart(host).routes

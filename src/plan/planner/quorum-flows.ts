@@ -1,5 +1,5 @@
 import { addTo, type Flow, type Host, type HostId, type ServicePort, type Snapshot } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { hostsOfQuorum, type Quorum, type QuorumLink } from "#model/quorum/index.js";
 
 /** What corosync and Ceph need of the flows of a change. */
@@ -25,7 +25,7 @@ export function findQuorumFlows(
   { hosts }: Snapshot,
   hasRules: boolean,
 ): QuorumFlows {
-  const listeners = new Map<IPv4 | null, Listener[]>();
+  const listeners = new Map<Ip | null, Listener[]>();
   const labels = new Map<HostId | null, string[]>();
   for (const [index, quorum] of quorums.entries()) {
     const { kind, links, target = links } = quorum;

@@ -11,7 +11,7 @@ import {
   type SshPorts,
   type StagedHost,
 } from "#model/index.js";
-import type { IPv4, Prefix } from "#model/ip/index.js";
+import type { Ip, Prefix } from "#model/ip/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import { buildRelation } from "#plan/proof/index.js";
 import {
@@ -63,7 +63,7 @@ export interface RatedChange {
   /** One flow of each kind, with how many it stands for. */
   readonly kinds: readonly FlowKind<true>[];
   /** Unowned destinations that represent the outside world. */
-  readonly outside: readonly IPv4[];
+  readonly outside: readonly Ip[];
   /** The addresses that hosts give up. `followHost` determines what is required of flows to them. */
   readonly moves: AddressMoves;
   /** Hosts with different labels differ at some point during the change. */

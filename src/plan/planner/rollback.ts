@@ -1,6 +1,6 @@
 import { holdsTarget } from "#model/difference/index.js";
 import { applyOperation, everyStage, groupBy, type Host, type HostId } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import {
   askPhases,
   type ClaimedBatches,
@@ -89,7 +89,7 @@ export function describeBackProblem({ phase, kind, witness, isBrief }: BackProbl
   const back = `Rolling back phase ${phase + 1}`;
   if (witness === null) return `${back} is not proved safe: there are too many states to check.`;
   const { flow, verdict } = witness;
-  const said = `the flow from \`${flow.from}\` to \`${formatIPv4(flow.to)}\`${describePackets(flow)}`;
+  const said = `the flow from \`${flow.from}\` to \`${formatIp(flow.to)}\`${describePackets(flow)}`;
   if (verdict === "unknown") return `${back} is not proved safe: the effect on ${said} is unknown.`;
   return isBrief
     ? `${back} interrupts some traffic until all hosts have flushed their caches, which \`pointsman apply\` does right afterwards. For example, ${said} fails (${verdict}).`

@@ -11,7 +11,7 @@ import {
   plannedPodMtu,
   type StagedHost,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Strategy } from "#plan/search/index.js";
 
 /** Whether the pods that run now go on running, or all are recreated before the cluster is used again. */
@@ -77,7 +77,7 @@ function isNarrow({ stages }: StagedHost, podMtu: number): boolean {
 }
 
 /** The node's addresses on the pod bridge or tunnel or, if the model has neither, on the interface that pods use. */
-function podSideAddresses(node: Host): readonly IPv4[] {
+function podSideAddresses(node: Host): readonly Ip[] {
   const laid = node.addresses.filter(({ link }) => {
     const own = linkOf(node, link);
     return own !== null && own.type.kind !== "dummy" && ownerOfLink(own) === "pod network";

@@ -1,5 +1,5 @@
 import type { Flow, Host, HostId, StagedHost } from "#model/index.js";
-import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { type Ip, UNSPECIFIED } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { holdsTheSame } from "./same-host.js";
@@ -63,14 +63,14 @@ function hasPlainRules({ rules }: Host): boolean {
 }
 
 /** A packet has no source yet while its sender is selecting one. */
-function leadsAlike(now: Host, then: Host, source: IPv4, destination: IPv4): boolean {
+function leadsAlike(now: Host, then: Host, source: Ip, destination: Ip): boolean {
   return [UNSPECIFIED, source].every((from) => {
     const way = wayOf(now, from, destination);
     return way !== null && way === wayOf(then, from, destination);
   });
 }
 
-function wayOf(host: Host, source: IPv4, destination: IPv4): string | null {
+function wayOf(host: Host, source: Ip, destination: Ip): string | null {
   const found = lookupRoute(compileHost(host), { source, destination, incoming: null, outgoing: null });
   switch (found.kind) {
     case "unknown":

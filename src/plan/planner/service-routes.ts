@@ -5,7 +5,7 @@ import {
   contains,
   covers,
   formatPrefix,
-  type IPv4,
+  type Ip,
   offsetIp,
   type Prefix,
 } from "#model/ip/index.js";
@@ -24,7 +24,7 @@ export function serviceNetworks(clusters: readonly Cluster[]): ReadonlyMap<HostI
  * One address for each part of a Service network that a node's routes and rules distinguish in any stage, the API's address first.
  * Empty under IPVS, where every Service address is local.
  */
-export function sampleServices(network: Prefix, stages: readonly Host[]): readonly IPv4[] {
+export function sampleServices(network: Prefix, stages: readonly Host[]): readonly Ip[] {
   if (stages[0]?.links.some(({ name }) => name === "kube-ipvs0")) return [];
   const parts = stages
     .flatMap(({ routes, rules }) => [
@@ -49,7 +49,7 @@ export function serviceInvariants(
 }
 
 /** Explains why a target that leaves a node without a route to this Service address is refused, and how to fix it. */
-export function describeLostServices(clusters: readonly Cluster[], address: IPv4): string {
+export function describeLostServices(clusters: readonly Cluster[], address: Ip): string {
   const network = clusters.find(({ serviceCidr }) => contains(serviceCidr, address))?.serviceCidr;
   const name = network === undefined ? "" : formatPrefix(network);
   return `A node would have no route to the Service network ${name}, so its host-network pods could not connect to Services. Keep a route via any gateway: \`routes: { add: [${name} via GATEWAY] }\`. No blackhole route or rule may override it.`;

@@ -1,5 +1,5 @@
 import { foldOverlays, type Host, type HostId, type Snapshot, tellOwners } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { findChanges, findOtherCni, joinWiring } from "#plan/search/index.js";
 import { findBrokenFlows } from "./broken-flows.js";
 import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
@@ -46,7 +46,7 @@ export function surveyUnknown(task: Omit<PlanTask, "strategies">): Survey {
   if (guests.length > 0) return { hosts, refusal: refused(CUTS_GUESTS, guests) };
   // A lease may give a host the address that it has now.
   const addressesIn = (end: Snapshot): readonly string[] =>
-    [...leased].flatMap((host) => end.hosts.get(host)?.addresses.map(({ ip }) => formatIPv4(ip)) ?? []);
+    [...leased].flatMap((host) => end.hosts.get(host)?.addresses.map(({ ip }) => formatIp(ip)) ?? []);
   const kept = new Set(addressesIn(ends.after));
   const open = new Set(addressesIn(ends.before).filter((address) => !kept.has(address)));
   const broken = findBrokenFlows(rateMeasured(asked), ends.after).filter(

@@ -1,6 +1,6 @@
 import { cutoverOf, withCutover } from "#model/difference/index.js";
 import type { Invariant } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { findNativeUsers, findRetaggedPorts } from "#model/stack/index.js";
 import { isWiringHost, type Strategy } from "#plan/search/index.js";
 import { findInvariant, indexOwners } from "./invariants.js";
@@ -59,7 +59,7 @@ function findForbiddenGap(
     );
     const invariant = cut && findInvariant(invariants, flow, indexOwners(stageHosts(before, changes)));
     if (cut && invariant?.expect === "delivered")
-      return `\`${cut.host}\` would be cut off for a moment, but an invariant requires the flow from \`${flow.from}\` to \`${formatIPv4(flow.to)}\` at all times (${invariant.why}). Remove the invariant to accept the gap, or pass \`--strategy live\` to search for a temporary second path.`;
+      return `\`${cut.host}\` would be cut off for a moment, but an invariant requires the flow from \`${flow.from}\` to \`${formatIp(flow.to)}\` at all times (${invariant.why}). Remove the invariant to accept the gap, or pass \`--strategy live\` to search for a temporary second path.`;
   }
   return null;
 }

@@ -10,7 +10,7 @@ import {
   operation,
   tryOperation,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, prefix } from "#model/ip/index.js";
 import {
   askEnd,
   askPhases,
@@ -142,7 +142,7 @@ function findHarm(change: MeasuredChange, rated: RatedChange, { phases, strategy
     if (answer.kind === "proved") continue;
     if (answer.kind === "gave-up") return { what: answer.why };
     const { flow, verdict } = answer.witness;
-    const to = formatIPv4(flow.to);
+    const to = formatIp(flow.to);
     const named = `the flow from \`${flow.from}\` to \`${to}\`${describePackets(flow)}`;
     return {
       from: flow.from,
@@ -154,9 +154,9 @@ function findHarm(change: MeasuredChange, rated: RatedChange, { phases, strategy
 }
 
 function describe(trial: LeaseTrial, { what, from, to }: Harm): string {
-  const sample = trial.find(({ host, ip }) => host === from || formatIPv4(ip) === to) ?? trial[0];
+  const sample = trial.find(({ host, ip }) => host === from || formatIp(ip) === to) ?? trial[0];
   if (sample === undefined) return UNKNOWN_FLOWS;
   const { host, ip, length, router } = sample;
-  const by = router === null ? "" : ` with the gateway \`${formatIPv4(router)}\``;
-  return `If \`${host}\` has leased \`${formatIPv4(ip)}/${length}\`${by}, ${what}. ${FIX}`;
+  const by = router === null ? "" : ` with the gateway \`${formatIp(router)}\``;
+  return `If \`${host}\` has leased \`${formatIp(ip)}/${length}\`${by}, ${what}. ${FIX}`;
 }

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Flow, StagedHost } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import {
   buildWorld,
   classifyHosts,
@@ -34,12 +34,12 @@ const RULES = [
 
 /** Mostly the same rules on every host, each with its own addresses, so that hosts stay equivalent. `more` is prepended. */
 function withFirewalls(network: StagedNetwork, seed: number, more: readonly string[] = []): StagedNetwork {
-  const addresses = ownedAddresses(network.hosts.flatMap(({ stages }) => stages)).map(formatIPv4);
+  const addresses = ownedAddresses(network.hosts.flatMap(({ stages }) => stages)).map(formatIp);
   const hosts = network.hosts.map((host, index): StagedHost => {
     const random = randomSource(seed % 4 === 0 ? seed + index : seed);
     const names = {
       addresses,
-      own: [...ownedAddresses(host.stages).map(formatIPv4), "10.9.9.9"],
+      own: [...ownedAddresses(host.stages).map(formatIp), "10.9.9.9"],
       links: [],
       ports: [],
       macs: [],

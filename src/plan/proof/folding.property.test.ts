@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { HostId, StagedHost } from "#model/index.js";
-import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { type Ip, ipv4 } from "#model/ip/index.js";
 import {
   buildWorld,
   classifyHosts,
@@ -19,7 +19,7 @@ import { type PhaseProof, provePhase } from "./index.js";
 const RUNS = runs(150);
 
 /** Unowned addresses: one outside all networks, and one among each node's pods. */
-function outsideOf({ hosts }: StagedNetwork): readonly IPv4[] {
+function outsideOf({ hosts }: StagedNetwork): readonly Ip[] {
   return [ipv4(0x09090909), ...hosts.map((_, node) => ipv4(0x0a2a0000 + node * 256 + 77))];
 }
 
@@ -95,7 +95,7 @@ function bruteForce(network: StagedNetwork): ReadonlyMap<string, ReadonlySet<Ver
 function evaluateState(
   { segments }: StagedNetwork,
   state: readonly StagedHost[],
-  { targets, seen }: { readonly targets: readonly IPv4[]; readonly seen: Map<string, Set<Verdict>> },
+  { targets, seen }: { readonly targets: readonly Ip[]; readonly seen: Map<string, Set<Verdict>> },
 ): void {
   const world = buildWorld(state, segments);
   for (const [host, { id }] of state.entries()) {

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Flow, Host, HostId, LinkName, Neighbour, StagedHost } from "#model/index.js";
-import { type IPv4, ipv4, isLoopbackIPv4, type Mac } from "#model/ip/index.js";
+import { type Ip, ipv4, isLoopbackIp, type Mac } from "#model/ip/index.js";
 import {
   buildWorld,
   compileHost,
@@ -95,7 +95,7 @@ function bruteForce(given: RememberingNetwork): Expected | null {
       );
       for (const [host, { id }] of network.hosts.entries()) {
         for (const to of targets) {
-          if (isLoopbackIPv4(to)) continue;
+          if (isLoopbackIp(to)) continue;
           const key = `${id} ${to}`;
           const verdicts = results.get(key) ?? new Set();
           results.set(key, verdicts);
@@ -110,7 +110,7 @@ function bruteForce(given: RememberingNetwork): Expected | null {
 interface Place {
   readonly host: number;
   readonly link: LinkName;
-  readonly ip: IPv4;
+  readonly ip: Ip;
 }
 
 /** Enumerates all states that may have come earlier, with no flush since. */
@@ -175,7 +175,7 @@ function claimsIn(
           if (other === host || segmentOf(network, owner.id, port.name) !== segment || port.mac === null)
             continue;
           for (const ip of all) {
-            if (isLoopbackIPv4(ip) || !mayTeach({ owner, link: port.name, ip, asker: network.hosts[host] }))
+            if (isLoopbackIp(ip) || !mayTeach({ owner, link: port.name, ip, asker: network.hosts[host] }))
               continue;
             const name = `${host} ${link} ${ip}`;
             const found = claims.get(name) ?? { place: { host, link, ip }, macs: new Set() };
@@ -196,7 +196,7 @@ function segmentOf({ segments }: RememberingNetwork, host: HostId, link: LinkNam
 interface Teaching {
   readonly owner: Host;
   readonly link: LinkName;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly asker: StagedHost | undefined;
 }
 
@@ -214,7 +214,7 @@ function isProxied({ owner, link, ip, asker }: Teaching): boolean {
     ({ addresses }) => addresses,
   );
   const own = new Set(owner.addresses.map((address) => address.ip));
-  const isAnswered = senders.some((sender) => !isLoopbackIPv4(sender.ip) && !own.has(sender.ip));
+  const isAnswered = senders.some((sender) => !isLoopbackIp(sender.ip) && !own.has(sender.ip));
   const zero = ipv4(0);
   const route = lookupRoute(compileHost(owner), {
     source: zero,

@@ -1,5 +1,5 @@
 import type { Flow, HostId, Recollection, Requirement, Segment, StagedHost } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { ClusterFlows, ConnectionsOf, FleetClasses, Hop, Verdict } from "#simulate/dataplane/index.js";
 
 /** One phase to prove: every host in any of its stages, independently of the others. */
@@ -18,7 +18,7 @@ export interface PhaseProblem {
   /** Whether a flow may be lost while a host that it depends on is in a cutover. By default none may. */
   readonly mayPause?: (flow: Flow) => boolean;
   /** Destinations that no host owns; each represents all addresses in the same prefixes. */
-  readonly outside?: readonly IPv4[];
+  readonly outside?: readonly Ip[];
   /** Also checks flows with full-size packets; needed if MTUs differ. */
   readonly isSized?: boolean;
   /** Also checks connections to these ports; needed if hosts have rules. */

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Flow, HostId } from "#model/index.js";
-import { ipv4, isLoopbackIPv4 } from "#model/ip/index.js";
+import { ipv4, isLoopbackIp } from "#model/ip/index.js";
 import { buildWorld, evaluateFlow, type Verdict } from "#simulate/dataplane/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { type StagedNetwork, stagedNetwork } from "../../../test/random-network.js";
@@ -84,7 +84,7 @@ function bruteForceStates(network: StagedNetwork): ReadonlyMap<string, readonly 
         stages.flatMap((stage) => stage.addresses.map((address) => address.ip)),
       ),
     ),
-  ].filter((ip) => !isLoopbackIPv4(ip));
+  ].filter((ip) => !isLoopbackIp(ip));
   for (const state of combinations(network)) {
     const world = buildWorld(state.hosts, state.segments);
     for (const [host, { id }] of network.hosts.entries()) {

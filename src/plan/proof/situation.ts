@@ -1,5 +1,5 @@
 import { cached, type HostId, type Requirement } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { describeWay, type FleetClasses, type FlowKey, type FlowKind } from "#simulate/dataplane/index.js";
 import type { Crowd, PhaseProblem } from "./phase.js";
 
@@ -20,7 +20,7 @@ export function buildSituations(phase: CrowdedPhase): (kind: FlowKind<Requiremen
       const end = ends.findIndex((host) => hosts[host]?.id === id);
       return end < 0 ? id : `end ${end}`;
     };
-    const addressText = (ip: IPv4): string => {
+    const addressText = (ip: Ip): string => {
       const home = classes.homes.homeOf(ip);
       return home !== null && ends.includes(home.host) ? `${ends.indexOf(home.host)}@${home.place}` : `${ip}`;
     };
@@ -44,7 +44,7 @@ export function buildSituations(phase: CrowdedPhase): (kind: FlowKind<Requiremen
 /** The sender, and the hosts that the flow's addresses belong to. */
 export function endsOf({ homes }: FleetClasses, { host, to, pod, follows }: FlowKey): readonly number[] {
   const ends = [host];
-  const add = (ip: IPv4): void => {
+  const add = (ip: Ip): void => {
     const owner = homes.homeOf(ip)?.host;
     if (owner !== undefined && !ends.includes(owner)) ends.push(owner);
   };

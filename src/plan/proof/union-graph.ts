@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import {
   buildChooser,
   carryPacket,
@@ -59,8 +59,8 @@ function exploreBothWays(world: World, key: FlowKey, exploring: Exploring): bool
 
 interface Sending {
   readonly host: number;
-  readonly source: IPv4 | null;
-  readonly destination: IPv4;
+  readonly source: Ip | null;
+  readonly destination: Ip;
 }
 
 /** A place, with the stage in which the host was consulted on the path; -1 if it was not. */
@@ -70,13 +70,13 @@ interface Node extends Place {
 
 interface Explored {
   readonly accepted: ReadonlySet<number>;
-  readonly sources: ReadonlySet<IPv4>;
+  readonly sources: ReadonlySet<Ip>;
 }
 
 /** All paths of one packet over all stages; null if any path fails or the folded graph is not short and acyclic. */
 function explore(world: World, sending: Sending, exploring: Exploring): Explored | null {
   const accepted = new Set<number>();
-  const sources = new Set<IPv4>();
+  const sources = new Set<Ip>();
   const edges: Edges = new Map();
   const open: { readonly node: Node; readonly packet: Packet }[] = [];
   const seen = new Set<string>();

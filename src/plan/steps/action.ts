@@ -12,7 +12,7 @@ import {
   type Operation,
   settingKind,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findUnknownValue, withoutPlaceholders } from "./placeholder-values.js";
 import { podMtuSetBy } from "./pod-resize.js";
@@ -40,7 +40,7 @@ export interface SecondRestart {
   readonly kind: "second-restart";
   readonly operation: null;
   readonly unit: string;
-  readonly nodeIp: IPv4;
+  readonly nodeIp: Ip;
 }
 
 type Actor = Exclude<Action, SecondRestart>["kind"];

@@ -1,7 +1,7 @@
 import { renderOperation } from "#formats/iproute2/index.js";
 import { describeRouterosStep } from "#formats/routeros/index.js";
 import type { Address, Host, Operation, Route } from "#model/index.js";
-import { formatIPv4, formatPrefix, type Prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Prefix } from "#model/ip/index.js";
 import { stateAfter } from "./action.js";
 
 /**
@@ -55,14 +55,14 @@ type LinkAddress = Pick<Address, "link" | "ip" | "length">;
 function addAddress(state: Host, { link, ip, length }: LinkAddress): string {
   const old = twinOf(state, { link, ip, length });
   if (old === null) return `add the address \`${formatPrefix({ address: ip, length })}\` to \`${link}\``;
-  return `change the prefix length of \`${formatIPv4(ip)}\` on \`${link}\` from /${old} to /${length}`;
+  return `change the prefix length of \`${formatIp(ip)}\` on \`${link}\` from /${old} to /${length}`;
 }
 
 function deleteAddress(state: Host, { link, ip, length }: LinkAddress): string {
   const left = twinOf(state, { link, ip, length });
   if (left === null)
     return `remove the address \`${formatPrefix({ address: ip, length })}\` from \`${link}\``;
-  return `make sure that \`${formatIPv4(ip)}\` on \`${link}\` has only the prefix length /${left}, not /${length}`;
+  return `make sure that \`${formatIp(ip)}\` on \`${link}\` has only the prefix length /${left}, not /${length}`;
 }
 
 function twinOf({ addresses }: Host, { link, ip, length }: LinkAddress): number | null {
@@ -81,7 +81,7 @@ function destinationText(destination: Prefix): string {
 }
 
 function byText({ gateway, link }: Way): string {
-  return gateway === null ? `through \`${link ?? ""}\`` : `via \`${formatIPv4(gateway)}\``;
+  return gateway === null ? `through \`${link ?? ""}\`` : `via \`${formatIp(gateway)}\``;
 }
 
 /** Describes settings by the names that router UIs use. */

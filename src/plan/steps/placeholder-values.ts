@@ -1,5 +1,5 @@
 import { isPlaceholder, type Operation } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 
 /** The operation without the model's placeholder MAC addresses, if they can be omitted: the kernel assigns one to a new link. */
 export function withoutPlaceholders(operation: Operation): Operation {
@@ -12,14 +12,14 @@ export function findUnknownValue(operation: Operation): string | null {
   switch (operation.kind) {
     case "neighbour-replace": {
       const { ip, mac } = operation.neighbour;
-      return isPlaceholder(mac) ? ask(`that has ${formatIPv4(ip)}`, "ip -br link") : null;
+      return isPlaceholder(mac) ? ask(`that has ${formatIp(ip)}`, "ip -br link") : null;
     }
     case "link-mac":
       return isPlaceholder(operation.mac) ? ask("itself", `ip link show dev ${operation.link}`) : null;
     case "fdb-append":
     case "fdb-delete": {
       const { mac, remote } = operation.entry;
-      const owner = remote === null ? `behind ${operation.entry.link}` : `that has ${formatIPv4(remote)}`;
+      const owner = remote === null ? `behind ${operation.entry.link}` : `that has ${formatIp(remote)}`;
       return isPlaceholder(mac) ? ask(owner, "ip -br link") : null;
     }
     default:

@@ -7,7 +7,7 @@ import {
   type Operation,
   serviceOfRole,
 } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 
 const IS_HEALTHY = "every etcd member has a leader and sees all others";
 
@@ -26,9 +26,9 @@ export function describeEtcdStep(operation: EtcdOperation, program: NodeProgram)
 }
 
 /** The restart of a server at a new address; `announced`: the address that flannel announces to the other nodes from then on. */
-export function describeMove(ip: IPv4, announced: IPv4 | null, program: NodeProgram = "k3s"): string {
-  const address = formatIPv4(ip);
-  const flannel = announced === null ? "" : ` and flannel's public-ip ${formatIPv4(announced)}`;
+export function describeMove(ip: Ip, announced: Ip | null, program: NodeProgram = "k3s"): string {
+  const address = formatIp(ip);
+  const flannel = announced === null ? "" : ` and flannel's public-ip ${formatIp(announced)}`;
   return `install the config files for this step, set \`node-ip: ${address}\` in ${dropInOf(program)}, ${restartOf(program)}; check that ${IS_HEALTHY}, and that the node is Ready with InternalIP ${address}${flannel}`;
 }
 
@@ -37,7 +37,7 @@ function describeCertificates(
   program: NodeProgram,
 ): string {
   if (names === "old") return `remove ${dropInOf(program)}, ${restartOf(program)}; check that ${IS_HEALTHY}`;
-  const [old, next] = [formatIPv4(oldIp), formatIPv4(newIp)];
+  const [old, next] = [formatIp(oldIp), formatIp(newIp)];
   return `write \`node-ip: ${old}\` and \`tls-san+: [${old}, ${next}]\` to ${dropInOf(program)}, ${restartOf(program)}; check that /var/lib/rancher/${program}/server/tls/etcd/peer-server-client.crt lists both addresses, and that ${IS_HEALTHY}`;
 }
 
@@ -75,6 +75,6 @@ function restartOf(program: NodeProgram): string {
 }
 
 /** The URL that other members connect to. */
-export function peerUrl(ip: IPv4): string {
-  return `https://${formatIPv4(ip)}:2380`;
+export function peerUrl(ip: Ip): string {
+  return `https://${formatIp(ip)}:2380`;
 }

@@ -7,7 +7,7 @@ import {
   type NodeMoves,
   type SettingsStep,
 } from "#model/index.js";
-import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, parseIPv4 } from "#model/ip/index.js";
 import type { NodeOperation } from "./action.js";
 import { describeUrls, peerUrl } from "./render-etcd.js";
 
@@ -16,14 +16,14 @@ export function summarizeKubeadmStep({ owners }: Host, operation: NodeOperation)
   if (operation.kind === "etcd-urls") return `set the ${describeUrls(operation)}; check the member list`;
   if (operation.kind === "etcd-certificates")
     return operation.names === "both"
-      ? `save an etcd snapshot; add ${formatIPv4(operation.newIp)} to the certificates, without a restart`
+      ? `save an etcd snapshot; add ${formatIp(operation.newIp)} to the certificates, without a restart`
       : "restore the old certificates";
   if (operation.kind === "owner-acts" && operation.settings !== undefined)
     return summarizeEndpoint(operation.settings);
   if (operation.kind === "owner-acts" && operation.serversAt !== undefined)
     return `if a kubeconfig names a server that moves, write its ${operation.serversAt} address and restart`;
   const ip = operation.kind === "etcd-restart" ? operation.ip : (operation.etcdPeer ?? operation.nodeIp);
-  const at = ip === undefined ? "" : ` with node IP ${formatIPv4(ip)}`;
+  const at = ip === undefined ? "" : ` with node IP ${formatIp(ip)}`;
   const place = owners?.moves?.servers.findIndex(({ oldIp }) => oldIp === owners.moves?.own.oldIp) ?? -1;
   if (place < 0) return `update flags and kubeconfig and restart${at}; wait until the node is Ready`;
   const cluster = place === 0 ? "; update the ConfigMaps and kube-proxy" : "";
@@ -33,7 +33,7 @@ export function summarizeKubeadmStep({ owners }: Host, operation: NodeOperation)
 function summarizeEndpoint(step: SettingsStep): string {
   const [move, [name]] = [movedEndpoint(step), addedSans(step)];
   if (move !== null)
-    return `write ${formatIPv4(move.newIp)} into the kubeconfigs (on the first server also the ConfigMaps) and restart; wait until the node is Ready`;
+    return `write ${formatIp(move.newIp)} into the kubeconfigs (on the first server also the ConfigMaps) and restart; wait until the node is Ready`;
   return name === undefined
     ? "restore the old certificates"
     : `add ${name} to the certificates, without a restart`;
@@ -77,7 +77,7 @@ const IS_HEALTHY =
 
 function certify(move: NodeMove): Steps {
   return [
-    `add ${formatIPv4(move.oldIp)} and ${formatIPv4(move.newIp)} to the certificates of this control plane`,
+    `add ${formatIp(move.oldIp)} and ${formatIp(move.newIp)} to the certificates of this control plane`,
     ...renewCertificates(backupOf(move), true),
     `check that \`openssl x509 -noout -ext subjectAltName -in ${HOME}/pki/etcd/peer.crt\` lists both, and that ${IS_HEALTHY}`,
   ];
@@ -115,7 +115,7 @@ function listUrls({ oldIp, newIp, names }: Extract<NodeOperation, { kind: "etcd-
 }
 
 function moveNode({ own, servers }: NodeMoves, isBack: boolean, hasMember: boolean): Steps {
-  const ip = formatIPv4(isBack ? own.oldIp : own.newIp);
+  const ip = formatIp(isBack ? own.oldIp : own.newIp);
   const script = sedScript([own, ...servers], isBack);
   const isReady = `check that \`kubectl get nodes -o wide\` shows this node Ready at ${ip}`;
   if (own.oldIp === own.newIp)
@@ -145,7 +145,7 @@ function changeEndpoint(operation: NodeOperation): Steps {
   if (move !== null) {
     const script = sedScript([move], false);
     return [
-      `point this node at ${formatIPv4(move.newIp)}`,
+      `point this node at ${formatIp(move.newIp)}`,
       ...(to.tlsSans.length > 0
         ? [...rewriteFiles(script, API_CLIENTS), ...updateCluster(script)]
         : rewriteFiles(script, [])),
@@ -200,12 +200,12 @@ const SKIP_IDENTITIES = "/account-issuer\\|oidc-issuer\\|api-audiences\\|provide
 
 function sedScript(moves: readonly NodeMove[], isBack: boolean): string {
   const scripts = moves.flatMap(({ oldIp, newIp }) => {
-    const [from = "", to] = (isBack ? [newIp, oldIp] : [oldIp, newIp]).map(formatIPv4);
+    const [from = "", to] = (isBack ? [newIp, oldIp] : [oldIp, newIp]).map(formatIp);
     return from === to ? [] : `s/\\b${from.replaceAll(".", "\\.")}\\b/${to}/g`;
   });
   return `'${[SKIP_IDENTITIES, ...new Set(scripts)].join(";")}'`;
 }
 
 function backupOf({ oldIp }: NodeMove): string {
-  return `/root/pki-${formatIPv4(oldIp)}`;
+  return `/root/pki-${formatIp(oldIp)}`;
 }

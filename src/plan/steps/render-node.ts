@@ -1,5 +1,5 @@
 import { DISTRIBUTIONS, factsOfService, type Host, type NodeProgram, type Operation } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { isNodeOperation, type NodeOperation, type NodeStart, programOf } from "./action.js";
 import { findPodResize } from "./pod-resize.js";
@@ -41,7 +41,7 @@ const SEES_ALL = "every etcd member sees all others";
 function summarize(operation: NodeOperation, program: NodeProgram): string {
   switch (operation.kind) {
     case "etcd-certificates": {
-      const names = `${formatIPv4(operation.oldIp)} and ${formatIPv4(operation.newIp)}`;
+      const names = `${formatIp(operation.oldIp)} and ${formatIp(operation.newIp)}`;
       return operation.names === "both"
         ? `restart with ${names} in the certificates (${dropInOf(program)}); wait until they list both and ${SEES_ALL}`
         : `restart without ${dropInOf(program)}; wait until ${SEES_ALL}`;
@@ -62,9 +62,9 @@ function summarize(operation: NodeOperation, program: NodeProgram): string {
   }
 }
 
-function summarizeRestart(ip: IPv4 | undefined, checks: readonly string[], announced: IPv4 | null): string {
-  const at = ip === undefined ? "" : ` with node IP ${formatIPv4(ip)}`;
-  const flannel = announced === null ? [] : [`flannel announces ${formatIPv4(announced)}`];
+function summarizeRestart(ip: Ip | undefined, checks: readonly string[], announced: Ip | null): string {
+  const at = ip === undefined ? "" : ` with node IP ${formatIp(ip)}`;
+  const flannel = announced === null ? [] : [`flannel announces ${formatIp(announced)}`];
   const checked = [...checks, "the node is Ready", ...flannel];
   return `update the config and restart${at}; wait until ${checked.join(" and ")}`;
 }
@@ -88,7 +88,7 @@ function instructRestart(
 ): string | null {
   if (etcdPeer !== undefined) return describeMove(etcdPeer, announced?.ip ?? null, program);
   if (nodeIp === undefined) return null;
-  return `install the config files for this step, and run \`systemctl restart ${service}\`; check that the node is Ready with InternalIP ${formatIPv4(nodeIp)}`;
+  return `install the config files for this step, and run \`systemctl restart ${service}\`; check that the node is Ready with InternalIP ${formatIp(nodeIp)}`;
 }
 
 /** Describes, for the operator, what no Pointsman command does. */
@@ -106,7 +106,7 @@ export function describeOwnerActs({
     return "make sure that the DHCP server offers the routes for this step, then renew the DHCP lease";
   if (!isRestart)
     return `${service ?? "the CNI"} learns the routes to the other nodes' pods; wait until it has them`;
-  const told = announced === null ? "" : ` and announces ${formatIPv4(announced.ip)} to the other nodes`;
+  const told = announced === null ? "" : ` and announces ${formatIp(announced.ip)} to the other nodes`;
   const restart =
     service === null
       ? "restart the software that manages part of this host's network (CNI, VPN, DHCP client)"

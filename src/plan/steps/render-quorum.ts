@@ -1,4 +1,4 @@
-import { formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Ip } from "#model/ip/index.js";
 import { movesOfQuorum, type Quorum, type QuorumLink, ringsOf } from "#model/quorum/index.js";
 import { quoted } from "#model/text/index.js";
 
@@ -41,7 +41,7 @@ function renderCorosync(quorum: Moving): readonly string[] {
     ...[...removed, ...temporary].map(removeRing),
     ...moves.flatMap(({ link, to }) =>
       link === "qdevice" && to !== null
-        ? `Set the quorum device's \`host\` to ${formatIPv4(to)}. Then restart \`corosync-qdevice\` on one node at a time.`
+        ? `Set the quorum device's \`host\` to ${formatIp(to)}. Then restart \`corosync-qdevice\` on one node at a time.`
         : [],
     ),
   ];
@@ -109,6 +109,6 @@ function replaceMonitor({ file, spareVotes }: Quorum, name: string, address: str
     : `Replace the monitor on \`${name}\`: add one at ${address}, wait until it joins the quorum, remove the old one, and update \`mon_host\`.`;
 }
 
-function renderIp(ip: IPv4 | null): string {
-  return ip === null ? "its address" : formatIPv4(ip);
+function renderIp(ip: Ip | null): string {
+  return ip === null ? "its address" : formatIp(ip);
 }

@@ -1,6 +1,6 @@
 import { renderOperation } from "#formats/iproute2/index.js";
 import { type Host, isDevice, isOfEtcd, type LinkName, type Operation } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { placeOfLink, type WiringPart, wiringPartOf } from "#plan/search/index.js";
 import { type Action, actionsOf, holderOf, isRenewal, kindOf } from "./action.js";
@@ -29,7 +29,7 @@ export function renderAction(action: Action): string {
       : "# cutover: the batch ends";
   if (action.kind === "shell") return action.commands.map(shellCommand).join(" && ");
   if (action.kind === "second-restart")
-    return `# ${action.unit}: restart again once the Node shows ${formatIPv4(action.nodeIp)}, to enforce network policies`;
+    return `# ${action.unit}: restart again once the Node shows ${formatIp(action.nodeIp)}, to enforce network policies`;
   const { kind, host, operation } = action;
   if (kind !== "service") return `# ${LABELS[kind]}: ${instructionOf(action)}`;
   const holder = holderOf(operation);
@@ -63,7 +63,7 @@ export function withoutComment(line: string): string {
 export function instructionOf(action: Action): string {
   if (action.kind === "shell") return `run \`${renderAction(action)}\``;
   if (action.kind === "second-restart")
-    return `wait until the Node (and for a server, the \`kubernetes\` endpoints) shows ${formatIPv4(action.nodeIp)}, then run \`systemctl restart ${action.unit}\` again, or the node enforces no network policy`;
+    return `wait until the Node (and for a server, the \`kubernetes\` endpoints) shows ${formatIp(action.nodeIp)}, then run \`systemctl restart ${action.unit}\` again, or the node enforces no network policy`;
   const { host, operation } = action;
   if (isDevice(host)) return deviceWords(host, operation);
   const part = wiringPartOf(host.id);

@@ -17,7 +17,7 @@ import {
   type Sockets,
   segmentId,
 } from "#model/index.js";
-import { contains, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import { contains, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { type Network, nodeAddressOf } from "./network.js";
 import { shareNics } from "./share-nics.js";
@@ -140,7 +140,7 @@ function listMembers(host: Host): readonly Member[] {
 /** Whether the network has a gateway, a tunnel's end or a node's address, or an address that moves to another NIC. */
 function isInUse(members: readonly Member[], { before, after }: Ends): boolean {
   return members.some(({ port, network }) => {
-    const isInside = (ip: IPv4 | null): boolean => ip !== null && contains(network, ip);
+    const isInside = (ip: Ip | null): boolean => ip !== null && contains(network, ip);
     const [old, host] = [before, after].map(({ snapshot }) => snapshot.hosts.get(port.host));
     if (old === undefined || host === undefined) return true;
     return (

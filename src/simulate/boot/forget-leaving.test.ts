@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
 import { forgetLeaving } from "./forget-leaving.js";
 import type { Network } from "./network.js";
@@ -19,7 +19,7 @@ function withRouter(addresses: readonly string[], mac = "02:00:00:00:00:01"): Ne
 }
 
 function knownTo({ snapshot }: Network): readonly string[] | undefined {
-  return snapshot.hosts.get(hostId("a"))?.neighbours.map(({ ip }) => formatIPv4(ip));
+  return snapshot.hosts.get(hostId("a"))?.neighbours.map(({ ip }) => formatIp(ip));
 }
 
 it("Both ends forget the learnt entry of a gateway that is removed, and no other.", () => {

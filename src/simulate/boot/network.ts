@@ -18,7 +18,7 @@ import {
   type Snapshot,
   type Source,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Balancers, SubnetMove } from "#model/pools/index.js";
 import { nodeAddress } from "./overlay-nodes.js";
 import { type FileReader, readHosts } from "./read-configurations.js";
@@ -119,7 +119,7 @@ export function wholeNetwork(opened: Result<Network, Failure>): Result<Network, 
 }
 
 /** The address that k3s gives its node at startup: `--node-ip`, else that of the link it chooses; null if unknown. */
-export function nodeAddressOf({ snapshot, configurations }: Network, id: HostId): IPv4 | null {
+export function nodeAddressOf({ snapshot, configurations }: Network, id: HostId): Ip | null {
   const host = snapshot.hosts.get(id);
   const k3s = configurations.get(id)?.k3s ?? null;
   return k3s?.nodeIp ?? (host === undefined ? null : nodeAddress(host, k3s));

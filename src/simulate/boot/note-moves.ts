@@ -12,7 +12,7 @@ import {
   tellOwners,
   withoutPodNetwork,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Network } from "./network.js";
 import { findPodEnds, sharePodRoutes } from "./pod-routes.js";
 import { servicesOf } from "./services.js";
@@ -90,7 +90,7 @@ function withHosts(network: Network, noted: readonly Host[]): Network {
   return { ...changed, measurement: { ...measurement, pairs } };
 }
 
-function addressesOf(hosts: Snapshot["hosts"]): ReadonlySet<IPv4> {
+function addressesOf(hosts: Snapshot["hosts"]): ReadonlySet<Ip> {
   return new Set([...hosts.values()].flatMap(({ addresses }) => addresses.map(({ ip }) => ip)));
 }
 
@@ -113,11 +113,11 @@ function findMoves(cluster: Cluster, told: Ends<Snapshot>, files: Ends<Network>)
 }
 
 /** A snapshot directory has no files, so those of the other end are used. */
-function statedAddress(host: HostId, own: Network, other: Network): IPv4 | null {
+function statedAddress(host: HostId, own: Network, other: Network): Ip | null {
   return (own.configurations.get(host) ?? other.configurations.get(host))?.k3s?.nodeIp ?? null;
 }
 
-function addressOf(host: Host, stated: IPv4 | null): IPv4 | null {
+function addressOf(host: Host, stated: Ip | null): Ip | null {
   return host.addresses.some(({ ip }) => ip === stated) ? stated : nodeAddressOf(host);
 }
 
@@ -153,7 +153,7 @@ function noteMember(member: Member, servers: readonly NodeMove[] | null): Member
   const { before, after, move } = member;
   if (move === null) return servers?.length ? noteFollower(member, servers) : member;
   const moves = servers === null ? {} : { moves: { own: move, servers } };
-  const note = (host: Host, nodeIp: IPv4): Host =>
+  const note = (host: Host, nodeIp: Ip): Host =>
     host.owners === undefined
       ? host
       : { ...host, owners: { ...host.owners, ...moves, ...(isTold(member) ? {} : { nodeIp }) } };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { planFiles } from "../../../test/plan-files.js";
 import { findFarAddresses } from "./outside-addresses.js";
 
@@ -21,7 +21,7 @@ segments:
     "before/h": interfaces,
     "after/h": interfaces,
   }).before;
-  return [...findFarAddresses([...snapshot.hosts.values()], snapshot.segments)].map(formatIPv4);
+  return [...findFarAddresses([...snapshot.hosts.values()], snapshot.segments)].map(formatIp);
 }
 
 const manual = (name: string, option = ""): string =>

@@ -11,21 +11,21 @@ import {
   readSysctl,
   type Segment,
 } from "#model/index.js";
-import { contains, type IPv4 } from "#model/ip/index.js";
+import { contains, type Ip } from "#model/ip/index.js";
 
 /**
  * The fleet's outward-facing addresses: a device's addresses on a link that leads to no segment and, if a forwarding device has a
  * default route, other hosts' addresses on such a link with a default route. The outside world may or may not route to them.
  */
-export function findFarAddresses(hosts: readonly Host[], segments: readonly Segment[]): ReadonlySet<IPv4> {
+export function findFarAddresses(hosts: readonly Host[], segments: readonly Segment[]): ReadonlySet<Ip> {
   const plugged = new Set(segments.flatMap(({ ports }) => ports.map(({ host, link }) => `${host} ${link}`)));
   const hasOtherWay = hosts.some((host) => isDescribedByFacts(host) && leadsOut(host));
   const isShared = ({ id }: Host, address: Address): boolean =>
     hosts.some(
       (other) => other.id !== id && other.addresses.some(({ ip }) => contains(networkOf(address), ip)),
     );
-  const outside = new Set<IPv4>();
-  const inside = new Set<IPv4>();
+  const outside = new Set<Ip>();
+  const inside = new Set<Ip>();
   for (const host of hosts) {
     const uplinks = uplinksOf(host);
     const isFar = (address: Address): boolean => {

@@ -10,7 +10,7 @@ import {
   type Refusal,
   type Source,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 
 const { error, warning, unmodelled } = issuesOf("overlay");
 
@@ -58,12 +58,12 @@ export const overlayIssue = {
     message: `flannel uses \`${link}\` on \`${host}\`, which has no global address.`,
     hint: "Give the interface an address, or set `flannel-iface` to a different one.",
   })),
-  nodeIpElsewhere: warning("node-ip-elsewhere", (host: HostId, nodeIp: IPv4, used: IPv4) => ({
-    message: `flannel on \`${host}\` uses \`${formatIPv4(used)}\`, the first address of its interface, instead of the node address \`${formatIPv4(nodeIp)}\`.`,
+  nodeIpElsewhere: warning("node-ip-elsewhere", (host: HostId, nodeIp: Ip, used: Ip) => ({
+    message: `flannel on \`${host}\` uses \`${formatIp(used)}\`, the first address of its interface, instead of the node address \`${formatIp(nodeIp)}\`.`,
     hint: "Set `flannel-iface` to the interface with the node address, and list that address first.",
   })),
-  leaseOutranked: warning("lease-outranked", (host: HostId, leased: IPv4, other: IPv4) => ({
-    message: `flannel 0.28 and later may announce \`${formatIPv4(other)}\` for \`${host}\` instead of \`${formatIPv4(leased)}\`: it prefers a permanent address to a DHCP lease.`,
+  leaseOutranked: warning("lease-outranked", (host: HostId, leased: Ip, other: Ip) => ({
+    message: `flannel 0.28 and later may announce \`${formatIp(other)}\` for \`${host}\` instead of \`${formatIp(leased)}\`: it prefers a permanent address to a DHCP lease.`,
     hint: "Make the node's address static (`dhcp: false` in a change file) before k3s restarts.",
   })),
   refused: error("refused", (host: HostId, what: string, refusal: Refusal) => ({

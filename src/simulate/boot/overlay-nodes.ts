@@ -15,7 +15,7 @@ import {
   roleOf,
   type Source,
 } from "#model/index.js";
-import { contains, type IPv4, type Prefix } from "#model/ip/index.js";
+import { contains, type Ip, type Prefix } from "#model/ip/index.js";
 import { hasLeaseSteps } from "#simulate/live/index.js";
 import { overlayIssue } from "./overlay-issues.js";
 import type { PodLease } from "./pod-leases.js";
@@ -24,7 +24,7 @@ import type { PodLease } from "./pod-leases.js";
 export interface StartedNode extends PodLease {
   /** The link and address by which the other nodes reach it. */
   readonly link: LinkName;
-  readonly address: IPv4;
+  readonly address: Ip;
   readonly mtu: number;
   readonly source: Source;
 }
@@ -113,7 +113,7 @@ function explainNoLink(host: Host, named: LinkName | null, source: Source): read
  * A permanent address that the link of a node with a leased address has, or may get. Since 0.28 flannel prefers it (pkg/ip/iface.go,
  * compareAddrs), and the files do not tell the version.
  */
-function findPreferred(cluster: Cluster, host: Host, link: LinkName, hasLiveLease: boolean): IPv4 | null {
+function findPreferred(cluster: Cluster, host: Host, link: LinkName, hasLiveLease: boolean): Ip | null {
   const isReserved = host.reserved?.some((each) => each.link === link) === true;
   if (!isReserved && !hasLiveLease) return null;
   const [first, second] = host.addresses.filter((each) => each.link === link && each.scope === "global");
@@ -124,7 +124,7 @@ function findPreferred(cluster: Cluster, host: Host, link: LinkName, hasLiveLeas
 }
 
 /** The first global address of the link that a node chooses, or null. */
-export function nodeAddress(host: Host, k3s: K3sConfiguration | null): IPv4 | null {
+export function nodeAddress(host: Host, k3s: K3sConfiguration | null): Ip | null {
   if (findLeasedLink(host, k3s) !== null) return null;
   const name = k3s?.flannelLink ?? defaultLink(host);
   return host.addresses.find((each) => each.link === name && each.scope === "global")?.ip ?? null;

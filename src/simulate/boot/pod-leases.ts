@@ -1,5 +1,5 @@
 import type { Cluster, ClusterMember, HostId, Issue } from "#model/index.js";
-import { addressCount, covers, type IPv4, offsetIp, type Prefix, prefix } from "#model/ip/index.js";
+import { addressCount, covers, type Ip, offsetIp, type Prefix, prefix } from "#model/ip/index.js";
 import { overlayIssue } from "./overlay-issues.js";
 
 /** The slice of the pod network that one node has. */
@@ -34,7 +34,7 @@ export function assignLeases(cluster: Cluster, podCidr: Prefix): Leases {
   return { leases, isGuessed: leases.length > stated.length, issues };
 }
 
-function* freeSubnets(podCidr: Prefix, taken: ReadonlySet<IPv4>): Generator<Prefix, undefined> {
+function* freeSubnets(podCidr: Prefix, taken: ReadonlySet<Ip>): Generator<Prefix, undefined> {
   const length = Math.max(NODE_LENGTH, podCidr.length);
   const size = addressCount(length);
   for (let place = 0; place < addressCount(podCidr.length); place += size) {

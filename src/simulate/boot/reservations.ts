@@ -13,7 +13,7 @@ import {
   type ReservedLease,
   sayWay,
 } from "#model/index.js";
-import { contains, DEFAULT_PREFIX, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
+import { contains, DEFAULT_PREFIX, formatIp, type Ip, prefix } from "#model/ip/index.js";
 import { hasLeaseSteps, withLeaseSteps } from "#simulate/live/index.js";
 import type { Hearer, HearersOf } from "./leases.js";
 
@@ -29,7 +29,7 @@ interface Offer {
   readonly server: HostId;
   readonly reservation: DhcpReservation;
   readonly length: number;
-  readonly gateway: IPv4 | null;
+  readonly gateway: Ip | null;
 }
 
 /**
@@ -43,7 +43,7 @@ export function buildReserve(
   const indexes = new Map<HostId, ReturnType<typeof indexReservations>>();
   const isServer = ({ host, link, addresses }: Hearer): boolean => {
     const { dhcpRanges = [], dhcpReservations = [] } = configurations.get(host) ?? {};
-    const isHere = (ip: IPv4): boolean => addresses.some((own) => contains(prefix(own.ip, own.length), ip));
+    const isHere = (ip: Ip): boolean => addresses.some((own) => contains(prefix(own.ip, own.length), ip));
     return (
       dhcpRanges.some((range) => range.link === link || isHere(range.first)) ||
       dhcpReservations.some(({ ip }) => isHere(ip))
@@ -135,11 +135,11 @@ function describeLease(
   { server, reservation, length, gateway }: Offer,
 ): ReservedLease {
   const { routes = [] } = reservation;
-  const router = gateway === null ? "no router" : `the router \`${formatIPv4(gateway)}\``;
+  const router = gateway === null ? "no router" : `the router \`${formatIp(gateway)}\``;
   const by =
     routes === "unread" || routes.length === 0 ? router : `the routes ${routes.map(sayWay).join(", ")}`;
   return {
     link,
-    message: `Interface \`${link}\` gets \`${formatIPv4(reservation.ip)}/${length}\` and ${by} from a DHCP reservation on \`${server}\`.`,
+    message: `Interface \`${link}\` gets \`${formatIp(reservation.ip)}/${length}\` and ${by} from a DHCP reservation on \`${server}\`.`,
   };
 }

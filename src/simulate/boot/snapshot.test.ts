@@ -9,7 +9,7 @@ import {
   mergeConfigurations,
   writeOutSnapshot,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { evaluateMatrix } from "#simulate/dataplane/index.js";
 import { type DerivedNetwork, deriveSnapshot } from "./snapshot.js";
 
@@ -89,7 +89,7 @@ function routes(of: Host): readonly string[] {
     .filter((route) => route.table === 254)
     .map(
       ({ destination, gateway, link, isOnlink }) =>
-        `${formatPrefix(destination)} ${gateway === null ? "-" : formatIPv4(gateway)} ${link}${isOnlink ? " onlink" : ""}`,
+        `${formatPrefix(destination)} ${gateway === null ? "-" : formatIp(gateway)} ${link}${isOnlink ? " onlink" : ""}`,
     );
 }
 
@@ -103,7 +103,7 @@ describe("The pod network of a derived snapshot", () => {
       isUp: true,
       type: { kind: "vxlan", id: 1, port: 8472, lower: "eth0", isLearning: false },
     });
-    expect(n1.addresses.map(({ link, ip, length }) => `${link} ${formatIPv4(ip)}/${length}`)).toEqual([
+    expect(n1.addresses.map(({ link, ip, length }) => `${link} ${formatIp(ip)}/${length}`)).toEqual([
       "lo 127.0.0.1/8",
       "eth0 10.0.0.1/24",
       "flannel.1 10.42.0.0/32",
@@ -119,11 +119,11 @@ describe("The pod network of a derived snapshot", () => {
     const macs = ["n2", "n3"].map(
       (name) => host(network, name).links.find((link) => link.name === "flannel.1")?.mac,
     );
-    expect(n1.neighbours.map(({ ip, mac, state }) => [formatIPv4(ip), mac, state])).toEqual([
+    expect(n1.neighbours.map(({ ip, mac, state }) => [formatIp(ip), mac, state])).toEqual([
       ["10.42.1.0", macs[0], "permanent"],
       ["10.42.2.0", macs[1], "permanent"],
     ]);
-    expect(n1.fdb.map(({ mac, remote }) => [mac, remote === null ? "" : formatIPv4(remote)])).toEqual([
+    expect(n1.fdb.map(({ mac, remote }) => [mac, remote === null ? "" : formatIp(remote)])).toEqual([
       [macs[0], "10.0.0.2"],
       [macs[1], "10.0.0.3"],
     ]);
@@ -175,7 +175,7 @@ describe("The pod network of a derived snapshot", () => {
       files: { n1: two },
       k3s: { n1: "flannel-iface: dummy7\nnode-ip: 10.0.0.1\n" },
     });
-    expect(host(network, "n2").fdb.map(({ remote }) => remote !== null && formatIPv4(remote))).toContain(
+    expect(host(network, "n2").fdb.map(({ remote }) => remote !== null && formatIp(remote))).toContain(
       "10.5.0.1",
     );
     expect(network.issues.map(({ code }) => code)).toContain("overlay/node-ip-elsewhere");

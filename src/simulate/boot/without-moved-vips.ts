@@ -1,5 +1,5 @@
 import { type Host, mapHosts } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Network } from "./network.js";
 
 /**
@@ -19,7 +19,7 @@ export function withoutMovedVips(live: Network, { fleet, renumbered }: Network):
   };
 }
 
-function withoutAddresses(host: Host, moved: ReadonlySet<IPv4>): Host {
+function withoutAddresses(host: Host, moved: ReadonlySet<Ip>): Host {
   if (![...host.addresses, ...host.neighbours].some(({ ip }) => moved.has(ip))) return host;
   return {
     ...host,

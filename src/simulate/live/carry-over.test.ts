@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Host, mapHosts } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../test/fleet-builder.js";
 import { carryOver } from "./carry-over.js";
 
@@ -19,13 +19,12 @@ function carry(live: HostSketch, was: HostSketch, is: HostSketch) {
 
 function factsOf(hosts: ReadonlyMap<unknown, Host>): readonly string[] {
   const [host] = [...hosts.values()];
-  const addresses =
-    host?.addresses.map(({ ip, length, link }) => `${formatIPv4(ip)}/${length} ${link}`) ?? [];
+  const addresses = host?.addresses.map(({ ip, length, link }) => `${formatIp(ip)}/${length} ${link}`) ?? [];
   const routes = host?.routes.filter(({ table }) => table === 254) ?? [];
   return [
     ...addresses.filter((text) => !text.endsWith(" lo")),
     ...routes.map(({ destination, gateway, link }) =>
-      [formatPrefix(destination), gateway === null ? link : formatIPv4(gateway)].join(" via "),
+      [formatPrefix(destination), gateway === null ? link : formatIp(gateway)].join(" via "),
     ),
   ].sort();
 }

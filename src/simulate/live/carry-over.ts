@@ -22,7 +22,7 @@ import {
   type Snapshot,
   withNicsOf,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { type BootedEnds, findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
 import { keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
 import { findDrift, isSet } from "./drift.js";
@@ -208,7 +208,7 @@ function bringBack(host: Host, live: Host, { was, is }: BootedEnds, ran: readonl
   const [known, held] = [was, host].map(({ addresses }) => new Set(addresses.map(addressText)));
   const isNew = (address: Address): boolean =>
     known?.has(addressText(address)) === false && held?.has(addressText(address)) === false;
-  const byAddress = new Map<Host, ReadonlyMap<IPv4, readonly Route[]>>();
+  const byAddress = new Map<Host, ReadonlyMap<Ip, readonly Route[]>>();
   const has = (holder: Host, route: Route): boolean =>
     cached(byAddress, holder, ({ routes }) => groupBy(routes, ({ destination }) => destination.address))
       .get(route.destination.address)

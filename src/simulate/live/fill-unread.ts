@@ -10,7 +10,7 @@ import {
   type Snapshot,
   writeOut,
 } from "#model/index.js";
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import type { JoinedState } from "./join-state.js";
 
 /**
@@ -50,7 +50,7 @@ export function fillUnread({ snapshot, issues }: JoinedState, fleet: Fleet, boot
  * The MAC address that all caches agree on for each address of these hosts, unless it is another host's or is cached for several of
  * them.
  */
-function learntMacs({ hosts }: Snapshot, unread: readonly Host[]): ReadonlyMap<IPv4, Mac> {
+function learntMacs({ hosts }: Snapshot, unread: readonly Host[]): ReadonlyMap<Ip, Mac> {
   const entries = [...hosts.values()]
     .flatMap(({ neighbours }) => neighbours)
     .filter(({ mac, isProxy }) => mac !== null && !isProxy);
@@ -73,7 +73,7 @@ function learntMacs({ hosts }: Snapshot, unread: readonly Host[]): ReadonlyMap<I
 }
 
 /** A device may have been replaced since the fleet file was written. A host that is unexpectedly silent keeps its stated address. */
-function withMacs(host: Host, learnt: ReadonlyMap<IPv4, Mac>, isDescribed: boolean): Host {
+function withMacs(host: Host, learnt: ReadonlyMap<Ip, Mac>, isDescribed: boolean): Host {
   const isOpen = ({ mac, type }: Link): boolean =>
     isDescribed || mac === null || isPlaceholder(mac) || type.kind !== "ethernet";
   const macOf = ({ name, mac }: Link): Mac | null =>

@@ -9,7 +9,7 @@ import {
   type Snapshot,
   withOwnedPart,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { Conflict } from "./carry-over.js";
 import { isSet } from "./drift.js";
 
@@ -40,7 +40,7 @@ function unheldAddresses(host: Host, files: Host): readonly string[] {
     )
     .map((address) => {
       const others = host.addresses.filter(({ link, scope }) => link === address.link && scope === "global");
-      const found = others.map(({ ip, length }) => `${formatIPv4(ip)}/${length}`).join("`, `");
+      const found = others.map(({ ip, length }) => `${formatIp(ip)}/${length}`).join("`, `");
       return `its config files set \`${addressText(address)}\`, but the interface has ${found === "" ? "no address" : `\`${found}\``}`;
     });
 }

@@ -11,7 +11,7 @@ import {
   type Snapshot,
   subnetOfIpv6,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { invariantsOf } from "#plan/file/index.js";
 import { wiringPartOf } from "#plan/search/index.js";
 import { mayStop, readInvariants } from "../guarded/intent.js";
@@ -80,7 +80,7 @@ function pairUp(subnet: readonly Kept[]): readonly Pair[] {
 
 /** An interface loses its IPv6 if it goes down or joins a master. It may be left behind if it loses a port or its IPv4, and pods' come and go. */
 function listKept({ plan, changes, states }: ReadyPlan, live: Snapshot, host: HostId): readonly Kept[] {
-  const addresses = lastingIpv6(live.hosts.get(host)?.ipv6?.addresses);
+  const addresses = lastingIpv6(live.hosts.get(host)?.measuredIpv6?.addresses);
   if (addresses.length === 0) return [];
   const stages = changes.get(host)?.stages ?? [];
   const [start, target] = [stages[0], stages.at(-1)];
@@ -92,7 +92,7 @@ function listKept({ plan, changes, states }: ReadyPlan, live: Snapshot, host: Ho
     );
     const ipv4 = states.map(({ hosts }) => {
       const state = hosts.get(host);
-      return state === undefined ? [] : addressesOfLink(state, own.link).map(({ ip }) => formatIPv4(ip));
+      return state === undefined ? [] : addressesOfLink(state, own.link).map(({ ip }) => formatIp(ip));
     });
     const isLeft = start && target && isLinkLeft(own.link, start, target);
     if (was !== is || isLeft || disturbed.has(own.link) || isCniLink(own.link)) return [];

@@ -8,7 +8,7 @@ import {
   pairNodes,
   portsBetween,
 } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { hostsOfQuorum, type Quorum } from "#model/quorum/index.js";
 import { clustersOf } from "#plan/file/index.js";
 import { isLost } from "#plan/planner/index.js";
@@ -18,7 +18,7 @@ import type { ReadyPlan } from "../program/ready-plan.js";
 
 interface Connection {
   readonly from: HostId;
-  readonly to: IPv4;
+  readonly to: Ip;
   readonly port: number;
 }
 
@@ -55,7 +55,7 @@ function chooseConnections(
   { hosts, strategy }: RunProgram,
 ): readonly Connection[] {
   if (strategy !== "live") return [];
-  const addressOf = ({ id }: Host): IPv4 | null => {
+  const addressOf = ({ id }: Host): Ip | null => {
     const [first = null, ...others] = states.flatMap((state) => state.hosts.get(id) ?? []).map(nodeAddressOf);
     return others.every((address) => address === first) ? first : null;
   };
@@ -80,5 +80,5 @@ function chooseOfQuorum(quorum: Quorum, { hosts }: RunProgram): readonly Connect
 }
 
 function cellOf({ from, to, port }: Connection, expected: Cell["expected"]): Cell {
-  return { from, to: `${formatIPv4(to)}:${port}`, expected };
+  return { from, to: `${formatIp(to)}:${port}`, expected };
 }

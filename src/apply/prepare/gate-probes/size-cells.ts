@@ -8,7 +8,7 @@ import {
   type Snapshot,
   sizedCell,
 } from "#model/index.js";
-import { contains, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { contains, type Ip, parseIPv4 } from "#model/ip/index.js";
 import { buildSnapshotWorld, evaluateFlow, type World } from "#simulate/dataplane/index.js";
 import { type GateProbe, nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
@@ -70,7 +70,7 @@ function hasLargerLink(start: Snapshot, state: Snapshot): boolean {
   });
 }
 
-function isNeighbour({ addresses, links }: Host, to: IPv4): boolean {
+function isNeighbour({ addresses, links }: Host, to: Ip): boolean {
   const wired = new Set(links.flatMap((link) => (isClusterLink(link) ? [] : link.name)));
   return (
     addresses.every(({ ip }) => ip !== to) &&
@@ -79,7 +79,7 @@ function isNeighbour({ addresses, links }: Host, to: IPv4): boolean {
 }
 
 /** 0 if no size is known to get a reply. */
-function largestPing(world: World, { id }: Host, to: IPv4): number {
+function largestPing(world: World, { id }: Host, to: Ip): number {
   const host = world.indexOf.get(id);
   if (host === undefined) return 0;
   const { verdicts, routing, bytes = 0 } = evaluateFlow(world, { host, to, size: "full" }, false);

@@ -9,7 +9,7 @@ import {
   readCellTarget,
   type Snapshot,
 } from "#model/index.js";
-import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, parseIPv4 } from "#model/ip/index.js";
 import { capitalize } from "#model/text/index.js";
 import { describeSwitchStep, type SwitchStep, wordSwitchStep } from "#plan/steps/index.js";
 import { withSwitchTurn } from "../program/manual-steps.js";
@@ -49,9 +49,7 @@ export function withSwitchSteps(
 ): RunProgram {
   if (steps.length === 0) return program;
   const owners = new Map(
-    [...target.hosts.values()].flatMap(({ id, addresses }) =>
-      addresses.map(({ ip }) => [formatIPv4(ip), id]),
-    ),
+    [...target.hosts.values()].flatMap(({ id, addresses }) => addresses.map(({ ip }) => [formatIp(ip), id])),
   );
   const phases = program.phases.map((phase, index) => {
     const switchTests = steps

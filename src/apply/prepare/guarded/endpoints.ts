@@ -12,8 +12,8 @@ import {
   linkOf,
 } from "#model/index.js";
 import {
-  formatIPv4,
   formatIPv6Network,
+  formatIp,
   formatPrefix,
   isLinkLocalIPv6,
   parseIPv4,
@@ -52,7 +52,7 @@ export function followEndpoints(
   const ipv6 = plan.ipv6?.find(({ host }) => host === id);
   const planned = endpointsOf(first, staticAddresses(ipv6?.before));
   const proved = endpointsOf(last, staticAddresses(ipv6?.after));
-  const held = lastingIpv6(live?.state.ipv6?.addresses).map(
+  const held = lastingIpv6(live?.state.measuredIpv6?.addresses).map(
     ({ ip, length, link }) => `${ip}/${length} ${link}`,
   );
   const now = live === undefined ? planned : endpointsOf(live.state, held);
@@ -91,7 +91,7 @@ function staticAddresses(settings: readonly Ipv6Setting[] = []): readonly string
 function endpointsOf(host: Host | undefined, ipv6: readonly string[]): readonly Endpoint[] {
   if (host === undefined) return [];
   const ipv4 = host.addresses.flatMap(({ ip, length, link, scope }) =>
-    scope === "global" ? `${formatIPv4(ip)}/${length} ${link}` : [],
+    scope === "global" ? `${formatIp(ip)}/${length} ${link}` : [],
   );
   return [...ipv4, ...ipv6].flatMap((text) => {
     const [cidr = "", link = ""] = text.split(" ");

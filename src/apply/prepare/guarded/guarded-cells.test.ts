@@ -53,7 +53,10 @@ function cellsAt(
   const survey = new Map(
     [...states[0].hosts].map(([id, state]) => [
       id,
-      { state: { ...state, ipv6: buildIpv6({ e0: [`fd00::${id.slice(1)}/64`, "fe80::1/64"] }) }, resolver },
+      {
+        state: { ...state, measuredIpv6: buildIpv6({ e0: [`fd00::${id.slice(1)}/64`, "fe80::1/64"] }) },
+        resolver,
+      },
     ]),
   );
   const probe = probeGuarded({ plan, states }, programWith({ hosts, movingAddresses: [] }), survey);

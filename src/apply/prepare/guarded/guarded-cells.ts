@@ -1,6 +1,6 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import { type Cell, findNodes, type HostId, hostId, readCellTarget, readNamedTarget } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { changesIpv6, clustersOf, type GuardedStep, guardedStepsOf, invariantsOf } from "#plan/file/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findFarAddresses } from "#simulate/boot/index.js";
@@ -120,7 +120,7 @@ function buildScene(ready: Planned, { movingAddresses }: RunProgram, survey: Fle
   const { plan, states } = ready;
   const state = states.at(-1) ?? states[0];
   const steps = joinByHost(guardedStepsOf(plan));
-  const far = [...findFarAddresses([...state.hosts.values()], state.segments)].map(formatIPv4);
+  const far = [...findFarAddresses([...state.hosts.values()], state.segments)].map(formatIp);
   const skipped = new Set([...far, ...movingAddresses]);
   const isProbed = ({ address }: Endpoint): boolean => !skipped.has(address);
   const endpoints = [...state.hosts.keys()]
@@ -140,7 +140,7 @@ function buildScene(ready: Planned, { movingAddresses }: RunProgram, survey: Fle
     endpoints: new Map(endpoints),
     virtualAddresses: followVips(movingAddresses, [...steps.values()]),
     named: invariants.flatMap(({ to }) =>
-      to.kind === "prefix" && to.prefix.length === 32 ? formatIPv4(to.prefix.address) : [],
+      to.kind === "prefix" && to.prefix.length === 32 ? formatIp(to.prefix.address) : [],
     ),
     movesIpv6,
     findStated: readInvariants(invariants, state),

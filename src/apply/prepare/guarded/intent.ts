@@ -1,5 +1,5 @@
 import { type HostId, hasRole, type Invariant, networkOf, ownersOf, type Snapshot } from "#model/index.js";
-import { contains, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { contains, type Ip, parseIPv4 } from "#model/ip/index.js";
 
 /** What the first invariant that matches traffic from a host or its pods expects, if any does. `owner` is looked up if it is missing. */
 export type FindStated = (from: HostId, address: string, owner?: HostId) => Invariant["expect"] | undefined;
@@ -13,7 +13,7 @@ export function readInvariants(invariants: readonly Invariant[], state: Snapshot
       hasRole(address.link, "pod-bridge") ? { id, network: networkOf(address) } : [],
     ),
   );
-  const ownerOf = (ip: IPv4 | null): HostId | undefined =>
+  const ownerOf = (ip: Ip | null): HostId | undefined =>
     ip === null
       ? undefined
       : (owners.get(ip)?.[0] ?? slices.find(({ network }) => contains(network, ip))?.id);

@@ -9,7 +9,7 @@ import {
   type Snapshot,
   sizedCell,
 } from "#model/index.js";
-import { contains, formatIPv4, parsePrefix } from "#model/ip/index.js";
+import { contains, formatIp, parsePrefix } from "#model/ip/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import type { Endpoint, HostEndpoints } from "./endpoints.js";
 import { type FindStated, mayStop } from "./intent.js";
@@ -105,7 +105,7 @@ function listPorts(
 ): Targets {
   const node = scene.nodes.get(to);
   const ip = node === undefined ? null : nodeAddressOf(node.host);
-  if (ip === null || origin?.address !== formatIPv4(ip)) return [];
+  if (ip === null || origin?.address !== formatIp(ip)) return [];
   return portsBetween(scene.nodes.get(from), node).map(({ number }) => [
     `${address}:${number}`,
     `${origin.address}:${number}`,
@@ -163,7 +163,7 @@ function listGateways(scene: GuardedScene, from: HostId): readonly string[] {
   );
   return [...new Set(widestFirst.flatMap(({ gateway }) => gateway ?? []))]
     .slice(0, MAX_GATEWAYS)
-    .map(formatIPv4);
+    .map(formatIp);
 }
 
 function listDnsTests(

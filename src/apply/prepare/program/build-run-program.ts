@@ -10,7 +10,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { clustersOf, guardedStepsOf, stopsFor } from "#plan/file/index.js";
 import { findTightClusters, type Strategy } from "#plan/search/index.js";
 import { findBatches, findStarts, touchesNodes } from "./cluster-batches.js";
@@ -64,7 +64,7 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     phases: all,
     services: services.value,
     movingAddresses: [
-      ...(request.fleet?.clusters ?? []).flatMap(({ vip }) => (vip === null ? [] : formatIPv4(vip))),
+      ...(request.fleet?.clusters ?? []).flatMap(({ vip }) => (vip === null ? [] : formatIp(vip))),
       ...findNewVips(ready),
     ],
     ...clusterFacts(ready),

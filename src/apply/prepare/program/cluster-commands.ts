@@ -1,5 +1,5 @@
 import { type CommandWords, isRestart, type Operation, settingKind } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
 import {
   type Action,
@@ -85,7 +85,7 @@ export function urlsCommand(
   { oldIp, newIp, names }: Extract<Operation, { kind: "etcd-urls" }>,
   unit: string,
 ): CommandWords {
-  return ["etcd-urls", unit, ...{ old: [oldIp], both: [oldIp, newIp], new: [newIp] }[names].map(formatIPv4)];
+  return ["etcd-urls", unit, ...{ old: [oldIp], both: [oldIp, newIp], new: [newIp] }[names].map(formatIp)];
 }
 
 function restartCommands(
@@ -112,5 +112,5 @@ function settingsAt(change: HostChange, stage: number): readonly string[] {
 function certifiedAt({ operations }: HostChange, stage: number): readonly string[] {
   return operations
     .slice(0, stage)
-    .flatMap((each) => (each.kind === "etcd-certificates" ? [each.oldIp, each.newIp].map(formatIPv4) : []));
+    .flatMap((each) => (each.kind === "etcd-certificates" ? [each.oldIp, each.newIp].map(formatIp) : []));
 }

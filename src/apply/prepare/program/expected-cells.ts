@@ -7,7 +7,7 @@ import {
   isFlannelVxlanName,
   type Snapshot,
 } from "#model/index.js";
-import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip, parseIPv4 } from "#model/ip/index.js";
 import type { PlanFile } from "#plan/file/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { listTrialAddresses } from "#plan/steps/index.js";
@@ -17,7 +17,7 @@ import { buildSnapshotWorld, evaluateFlow, ownedAddresses, type Verdict } from "
 /** One directed pair that is measured all along a run. */
 export interface GatePair {
   readonly from: HostId;
-  readonly to: IPv4;
+  readonly to: Ip;
 }
 
 /** Beyond this many pairs those of the plan's own matrix are measured, one for each kind of flow. */
@@ -37,7 +37,7 @@ export function choosePairs(plan: PlanFile, states: readonly Snapshot[]): readon
   const left = new Set(all.flatMap((host) => tunnelEndsThatMayStay(host, states)));
   const lent = listTrialAddresses(plan.switchSteps);
   const targets = ownedAddresses(all).filter(
-    (ip) => !outside.has(ip) && !left.has(ip) && !lent.has(formatIPv4(ip)),
+    (ip) => !outside.has(ip) && !left.has(ip) && !lent.has(formatIp(ip)),
   );
   if (hosts.length * targets.length <= MAX_PAIRS)
     return hosts.flatMap((from) => targets.map((to) => ({ from, to })));
@@ -56,7 +56,7 @@ export function choosePairs(plan: PlanFile, states: readonly Snapshot[]): readon
 function tunnelEndsThatMayStay(
   { id, owners, overlay, addresses }: Host,
   states: readonly Snapshot[],
-): readonly IPv4[] {
+): readonly Ip[] {
   const isSame = [states[0], states.at(-1)].every(
     (end) => end?.hosts.get(id)?.overlay?.table.backend === overlay?.table.backend,
   );
@@ -71,7 +71,7 @@ export function expectCells(state: Snapshot, pairs: readonly GatePair[]): readon
     const host = world.indexOf.get(from);
     if (host === undefined) return [];
     const { verdicts } = evaluateFlow(world, { host, to }, false);
-    return [{ from, to: formatIPv4(to), expected: expectationOf(verdicts) }];
+    return [{ from, to: formatIp(to), expected: expectationOf(verdicts) }];
   });
 }
 

@@ -1,6 +1,6 @@
 import type { HostStep, PersistItem } from "#apply/engine/index.js";
 import { type CommandWords, err, type Failure, factsOfService, ok, type Result } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { guardedStepsOf, type RunStep } from "#plan/file/index.js";
 import { type Action, drivenUnitOf, findPodResize, lastRestartOf } from "#plan/steps/index.js";
 import { findHeirs } from "./cluster-batches.js";
@@ -138,6 +138,6 @@ function closingOf(step: RunStep): Pick<HostStep, "forward" | "revert"> {
 function releasedIn({ change, fromStage, toStage }: RunStep): Pick<HostStep, "released"> {
   const old = lastRestartOf(change) <= fromStage ? moveOf(change)?.from : undefined;
   const holds = (stage: number): boolean =>
-    change.stages[stage]?.addresses.some(({ ip }) => formatIPv4(ip) === old) === true;
+    change.stages[stage]?.addresses.some(({ ip }) => formatIp(ip) === old) === true;
   return old !== undefined && holds(fromStage) && !holds(toStage) ? { released: [old] } : {};
 }

@@ -1,6 +1,6 @@
 import type { HostStep } from "#apply/engine/index.js";
 import { type CommandWords, isRestart, type NodeMove, type NodeMoves, networkOf } from "#model/index.js";
-import { contains, formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { contains, formatIp, type Ip } from "#model/ip/index.js";
 import type { RunStep } from "#plan/file/index.js";
 import { inRunOrder } from "#plan/steps/index.js";
 import { kernelCommands, urlsCommand } from "./cluster-commands.js";
@@ -35,14 +35,14 @@ export function kubeadmCommands(step: RunStep, given: KubeadmStep): readonly Com
   const hasMember = step.change.stages[0]?.etcdPeer !== undefined;
   return [
     ...(hasMember && !given.skipsSnapshot ? [["kubeadm-snapshot"] as const] : []),
-    ["kubeadm-certify", formatIPv4(moves.own.newIp)],
+    ["kubeadm-certify", formatIp(moves.own.newIp)],
     ...commands,
   ];
 }
 
 function moveCommands({ moves: { own, servers }, isBack }: KubeadmStep): readonly CommandWords[] {
   const pair = ({ oldIp, newIp }: NodeMove): readonly string[] =>
-    (isBack ? [newIp, oldIp] : [oldIp, newIp]).map(formatIPv4);
+    (isBack ? [newIp, oldIp] : [oldIp, newIp]).map(formatIp);
   const others = servers.filter(({ oldIp }) => oldIp !== own.oldIp);
   const move: CommandWords = ["kubeadm-move", ...[own, ...others].flatMap(pair)];
   return servers[0]?.oldIp === own.oldIp ? [move, ["kubeadm-cluster", ...servers.flatMap(pair)]] : [move];
@@ -53,15 +53,15 @@ function moveCommands({ moves: { own, servers }, isBack }: KubeadmStep): readonl
  * cannot wait for those connections to end, and resets them once the address is gone. A rollback does the same for the new address.
  */
 export function withResetConnections(built: HostStep, { change, fromStage, toStage }: RunStep): HostStep {
-  const addressAt = (stage: number, wanted: IPv4) =>
+  const addressAt = (stage: number, wanted: Ip) =>
     change.stages[stage]?.addresses.find(({ ip }) => ip === wanted);
   const moves = change.stages[0]?.owners?.moves;
   if (!moves || moves.isManual || moves.servers.length > 0) return built;
   const { oldIp, newIp } = moves.own;
   const old = addressAt(0, oldIp);
   if (!old || contains(networkOf(old), newIp)) return built;
-  const reset = (ip: IPv4, from: number, to: number): readonly CommandWords[] =>
-    addressAt(from, ip) && !addressAt(to, ip) ? [["reset-connections", formatIPv4(ip)]] : [];
+  const reset = (ip: Ip, from: number, to: number): readonly CommandWords[] =>
+    addressAt(from, ip) && !addressAt(to, ip) ? [["reset-connections", formatIp(ip)]] : [];
   const { released: _, ...rest } = built;
   return {
     ...rest,

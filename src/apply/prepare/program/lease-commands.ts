@@ -1,6 +1,6 @@
 import { holdsTarget } from "#model/difference/index.js";
 import { type CommandWords, type Host, isDefaultRoute, type Route } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 
 /** Renews the lease of each link whose leased routes differ. Each command lists the routes to wait for, as `ip route` prints them. */
 export function leaseCommands(held: readonly Route[], desired: readonly Route[]): readonly CommandWords[] {
@@ -15,7 +15,7 @@ function leasedWords(routes: readonly Route[], name: string): readonly string[] 
   return routes.flatMap(({ protocol, link, destination, gateway }) => {
     if (protocol !== "dhcp" || link !== name || gateway === null) return [];
     const to = destination.length === 0 ? "default" : formatPrefix(destination).replace(/\/32$/, "");
-    return [to, formatIPv4(gateway)];
+    return [to, formatIp(gateway)];
   });
 }
 
@@ -31,7 +31,7 @@ export function findGatewayCheck(stages: readonly Host[]): CommandWords | null {
       last.routes.find((route) => mayBeLeased(route) && route.link === old.link) ?? old;
     if (link === null || gateway === null || gateway === old.gateway) continue;
     const routes = first.routes.map((route) => (route === old ? { ...old, gateway } : route));
-    if (holdsTarget({ ...first, routes }, last)) return ["lease-gateway", link, formatIPv4(gateway)];
+    if (holdsTarget({ ...first, routes }, last)) return ["lease-gateway", link, formatIp(gateway)];
   }
   return null;
 }

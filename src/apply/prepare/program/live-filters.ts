@@ -9,7 +9,7 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, parseIPv4 } from "#model/ip/index.js";
 import { clustersOf, invariantsOf, measuredOf, operatorOf, sshPortsOf } from "#plan/file/index.js";
 import { buildProve, findBrokenFlows, podLifeUnder, rateMeasured } from "#plan/planner/index.js";
 import { askPhases, stageChange } from "#plan/search/index.js";
@@ -111,7 +111,7 @@ function findProblems({ plan, states, phases, changes: byHost }: ReadyPlan): rea
     const last = hops.at(-1);
     return [
       say.brokenByRules(
-        `\`${flow.from}\` to \`${formatIPv4(flow.to)}\`${describePackets(flow)}`,
+        `\`${flow.from}\` to \`${formatIp(flow.to)}\`${describePackets(flow)}`,
         `in phase ${index + 1}`,
         last && `${last.host}: ${last.rule}`,
       ),

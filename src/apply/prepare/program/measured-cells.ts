@@ -1,5 +1,5 @@
 import type { RunProgram } from "#apply/engine/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { measuredOf } from "#plan/file/index.js";
 import { findOtherTreatment, stageHosts } from "#plan/planner/index.js";
 import { mapGates, nameOfCell } from "./gates.js";
@@ -9,7 +9,7 @@ import type { ReadyPlan } from "./ready-plan.js";
 export function openMeasured(program: RunProgram, { plan }: Pick<ReadyPlan, "plan">): RunProgram {
   const flows = measuredOf(plan).filter(({ size }) => size === undefined);
   if (flows.length === 0) return program;
-  const names = new Set(flows.map(({ from, to }) => `${from} ${formatIPv4(to)}`));
+  const names = new Set(flows.map(({ from, to }) => `${from} ${formatIp(to)}`));
   return mapGates(program, ({ cells }) =>
     cells.map((cell) => (names.has(nameOfCell(cell)) ? { ...cell, expected: "any" } : cell)),
   );
@@ -26,5 +26,5 @@ export function findKeptFlows({ plan, states, changes }: ReadyPlan): ReadonlySet
   if (working.length === 0) return new Set();
   const findOther = findOtherTreatment(stageHosts(states[0], [...changes.values()]));
   const kept = working.filter((flow) => findOther(flow) === null);
-  return new Set(kept.map(({ from, to }) => `${from} ${formatIPv4(to)}`));
+  return new Set(kept.map(({ from, to }) => `${from} ${formatIp(to)}`));
 }

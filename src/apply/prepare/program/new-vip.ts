@@ -9,7 +9,7 @@ import {
   nodeAddressOf,
   settingProbe,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { startKeepalived } from "#plan/activation/index.js";
 import { type GuardedStep, guardedStepsOf, type RunStep } from "#plan/file/index.js";
 import { type Action, holderFile, holderOf } from "#plan/steps/index.js";
@@ -69,7 +69,7 @@ export function holderIn(
 /** The new virtual address that a server takes part in at one of its stages. */
 export function findNewVipOf(ready: ReadyPlan, stage: Host | undefined): string | undefined {
   const moved = stage && findMovedVip(ready, [stage.id]);
-  return stage?.addresses.some(({ ip }) => formatIPv4(ip) === moved?.beside)
+  return stage?.addresses.some(({ ip }) => formatIp(ip) === moved?.beside)
     ? moved?.to
     : settingProbe(stage).vip?.address;
 }
@@ -82,8 +82,8 @@ export function endpointCommands({ plan }: ReadyPlan, actions: readonly Action[]
     if (operation.settings === undefined || holderOf(operation) !== null) return [];
     const move = movedEndpoint(operation.settings);
     if (move === null) return [["kubeadm-certify", ...addedSans(operation.settings)]];
-    const own = formatIPv4(nodeAddressOf(host) ?? move.newIp);
-    const pair = [move.oldIp, move.newIp].map(formatIPv4);
+    const own = formatIp(nodeAddressOf(host) ?? move.newIp);
+    const pair = [move.oldIp, move.newIp].map(formatIp);
     const isFirst = plan.clusters.some(({ servers }) => servers[0] === host.id);
     return [["kubeadm-move", own, own, ...pair], ...(isFirst ? [["kubeadm-cluster", ...pair] as const] : [])];
   });

@@ -1,6 +1,6 @@
 import type { NodeAddresses } from "#apply/engine/index.js";
 import { type Host, nodeAddressOf, settingProbe } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { lastRestartOf } from "#plan/steps/index.js";
 
@@ -15,8 +15,8 @@ export function nodeAddressesAt(change: HostChange, stage: number): NodeAddresse
   const { backend } = settingProbe(change.stages[stage]);
   return {
     ...(backend === undefined ? {} : { backend }),
-    address: address === null ? "" : formatIPv4(address),
-    announced: announced === undefined ? null : formatIPv4(announced),
+    address: address === null ? "" : formatIp(address),
+    announced: announced === undefined ? null : formatIp(announced),
   };
 }
 
@@ -30,5 +30,5 @@ export function moveOf(change: HostChange): { readonly from: string; readonly to
 /** The addresses in a member's peer URLs; empty if the host has no member. */
 export function peersAt({ etcdPeer, etcdMove }: Host): readonly string[] {
   const listed = etcdMove?.isListed === true ? [etcdMove.oldIp, etcdMove.newIp] : [etcdPeer];
-  return listed.flatMap((ip) => (ip === undefined ? [] : formatIPv4(ip)));
+  return listed.flatMap((ip) => (ip === undefined ? [] : formatIp(ip)));
 }

@@ -2,7 +2,7 @@ import type { RunProgram, WatchedQuorum } from "#apply/engine/index.js";
 import { listCollected, readQuorums } from "#formats/quorum/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import type { HostId, Snapshot } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { hostsOfQuorum, type Quorum, ringsOf } from "#model/quorum/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
 import { findSpareRings, findTouchedLinks, type QuorumWork } from "#plan/review/index.js";
@@ -116,7 +116,7 @@ function findOnlyIn(
   hosts: readonly HostId[],
 ): readonly string[] {
   const [own = [], others = []] = [state, other].map((each) =>
-    hosts.flatMap((host) => each?.hosts.get(host)?.addresses.map(({ ip }) => formatIPv4(ip)) ?? []),
+    hosts.flatMap((host) => each?.hosts.get(host)?.addresses.map(({ ip }) => formatIp(ip)) ?? []),
   );
   return own.filter((address) => !others.includes(address));
 }

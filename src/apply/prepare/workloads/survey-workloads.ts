@@ -1,7 +1,7 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import { findPods, inParallel, type NodePods, type SessionOf } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
-import { formatIPv4, offsetIp, type Prefix } from "#model/ip/index.js";
+import { formatIp, offsetIp, type Prefix } from "#model/ip/index.js";
 import { clustersOf, type PlanFile } from "#plan/file/index.js";
 import { API_SERVICE, askPolicies, askServices, type ProbedService } from "./ask-services.js";
 
@@ -66,6 +66,6 @@ function sortServices(all: readonly ProbedService[]): Pick<ClusterWorkloads, "ap
 /** For a login that may not use kubectl: the API has the first address of the Service network, and DNS usually the tenth. */
 function usualAddresses(network: Prefix | null): Pick<ClusterWorkloads, "api" | "dns"> {
   const at = (offset: number): string | null =>
-    network === null || network.length === 32 ? null : formatIPv4(offsetIp(network.address, offset));
+    network === null || network.length === 32 ? null : formatIp(offsetIp(network.address, offset));
   return { api: at(1), dns: at(10) };
 }

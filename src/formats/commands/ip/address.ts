@@ -1,5 +1,5 @@
 import { err, linkName, ok, operation, type Result, type Scope } from "#model/index.js";
-import { broadcastOf, type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
+import { broadcastOf, type Ip, isLoopbackIp } from "#model/ip/index.js";
 import {
   type KeywordValues,
   keywordTable,
@@ -77,7 +77,7 @@ function readDelete(words: readonly string[]): ParsedCommand {
 interface Place {
   readonly values: KeywordValues;
   readonly dev: string;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly length: number;
 }
 
@@ -97,20 +97,20 @@ function readPlace(words: readonly string[]): Result<Place, string> {
 function readPeer(
   text: string | undefined,
   length: number,
-): Result<{ readonly address: IPv4 | null; readonly length: number }, string> {
+): Result<{ readonly address: Ip | null; readonly length: number }, string> {
   if (text === undefined) return ok({ address: null, length });
   const parsed = parseAddressWord(text);
   if (!parsed.ok) return parsed;
   return ok({ address: parsed.value.address, length: text.includes("/") ? parsed.value.length : length });
 }
 
-function readBroadcast(text: string | undefined, base: IPv4, length: number): Result<IPv4 | null, string> {
+function readBroadcast(text: string | undefined, base: Ip, length: number): Result<Ip | null, string> {
   if (text === undefined || text === "-") return ok(null);
   if (text === "+") return ok(length <= 30 ? broadcastOf(base, length) : null);
   return parseGatewayWord(text);
 }
 
 /** iproute2's ip/ipaddress.c, default_scope: 127.0.0.0/8 is of scope host. */
-function defaultScope(ip: IPv4): Scope {
-  return isLoopbackIPv4(ip) ? "host" : "global";
+function defaultScope(ip: Ip): Scope {
+  return isLoopbackIp(ip) ? "host" : "global";
 }

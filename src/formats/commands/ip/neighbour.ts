@@ -1,5 +1,5 @@
 import { err, type LinkName, linkName, ok, type Result } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import {
   type KeywordValues,
   keywordTable,
@@ -54,7 +54,7 @@ function readReplace(words: readonly string[]): ParsedCommand {
 
 function readPlace(
   words: readonly string[],
-): Result<{ readonly link: LinkName; readonly ip: IPv4; readonly values: KeywordValues }, string> {
+): Result<{ readonly link: LinkName; readonly ip: Ip; readonly values: KeywordValues }, string> {
   const read = readKeywords(words, KEYWORDS);
   if (!read.ok) return read;
   const values = read.value;

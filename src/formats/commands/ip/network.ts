@@ -3,7 +3,7 @@ import { err, ok, type Result, type Scope } from "#model/index.js";
 import {
   DEFAULT_PREFIX,
   hostPart,
-  type IPv4,
+  type Ip,
   type Mac,
   type Prefix,
   parseIPv4,
@@ -35,7 +35,7 @@ export function parseNetworkWord(text: string): Result<Prefix, CommandError> {
 }
 
 /** Reads a full dotted quad. */
-export function parseGatewayWord(text: string): Result<IPv4, string> {
+export function parseGatewayWord(text: string): Result<Ip, string> {
   const address = parseIPv4(text);
   return address === null ? err(notAnAddress(text)) : ok(address);
 }
@@ -67,7 +67,7 @@ export function parseNumberWord(name: string, text: string | undefined): Result<
   return number === null ? err(`${name} \`${text}\` is not a number`) : ok(number);
 }
 
-function parsePadded(text: string): IPv4 | null {
+function parsePadded(text: string): Ip | null {
   const parts = text.split(".", 5);
   if (parts.length > 4 || text === "") return null;
   while (parts.length < 4) parts.push("0");

@@ -1,5 +1,5 @@
 import type { HostFacts } from "#model/index.js";
-import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
+import type { Ip, Mac, Prefix } from "#model/ip/index.js";
 
 /** What a host reported about itself, apart from its kernel state. */
 export interface HostSurvey {
@@ -36,7 +36,7 @@ export interface HostSurvey {
 /** An address that a DHCP server on the host has leased. */
 export interface SurveyedLease {
   readonly mac: Mac;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly name: string;
 }
 
@@ -44,7 +44,7 @@ export interface SurveyedLease {
 export interface KubernetesSurvey {
   readonly nodes: readonly KubernetesNode[];
   /** Virtual addresses of the API server that kube-vip is set to. */
-  readonly vips: readonly IPv4[];
+  readonly vips: readonly Ip[];
   readonly podNetworks: readonly Prefix[];
   readonly serviceNetworks: readonly Prefix[];
   /** A description such as `cilium, vxlan`; null if neither Cilium nor Calico reports one. */
@@ -54,7 +54,7 @@ export interface KubernetesSurvey {
 /** One node as reported by the API server. */
 export interface KubernetesNode {
   readonly name: string;
-  readonly addresses: readonly IPv4[];
+  readonly addresses: readonly Ip[];
   readonly podCidr: Prefix | null;
   readonly version: string;
   /** The flannel backend: `vxlan`, `host-gw` or `wireguard`; empty without flannel. */

@@ -9,9 +9,9 @@ import {
   writeOut,
 } from "#model/index.js";
 import {
-  formatIPv4,
+  formatIp,
   formatPrefix,
-  type IPv4,
+  type Ip,
   type Mac,
   offsetIp,
   type Prefix,
@@ -51,7 +51,7 @@ export function clusterFacts(platform: PlatformHost): string | null {
 export function moduleFlags({ host, configuration: { k3s } }: PlatformHost): readonly string[] {
   if (k3s === null || host.configuration.some(({ dialect }) => dialect === "k3s")) return [];
   const flags = [
-    ["node-ip", k3s.nodeIp === null ? null : formatIPv4(k3s.nodeIp)],
+    ["node-ip", k3s.nodeIp === null ? null : formatIp(k3s.nodeIp)],
     ["flannel-backend", k3s.flannelBackend],
     ["flannel-iface", k3s.flannelLink],
     ["server", k3s.server],
@@ -67,14 +67,14 @@ function serverLines({ servers }: Cluster, snapshot: Snapshot): readonly string[
     const server = snapshot.hosts.get(host);
     const link = server?.routes.find(({ destination }) => destination.length === 0)?.link;
     const ip = server?.etcdPeer ?? server?.addresses.find((each) => each.link === link)?.ip;
-    return ip === undefined ? [] : [`server ${formatIPv4(ip)}`];
+    return ip === undefined ? [] : [`server ${formatIp(ip)}`];
   });
 }
 
 function etcdLines({ servers }: Cluster, state: Host, snapshot: Snapshot): readonly string[] {
   const members = servers.flatMap(({ host }) => {
     const peer = snapshot.hosts.get(host)?.etcdPeer;
-    return peer === undefined ? [] : [`member ${memberName(host)} ${formatIPv4(peer)}`];
+    return peer === undefined ? [] : [`member ${memberName(host)} ${formatIp(peer)}`];
   });
   return [`name ${memberName(state.id)}`, ...members];
 }
@@ -100,17 +100,17 @@ function overlayLines(cluster: Cluster, state: Host, snapshot: Snapshot): readon
     `pod ${cidr(offsetIp(bridge.address, 1), bridge.subnet)}`,
     ...peers.flatMap(({ subnet, remote, mac }) => {
       if (remote === null) return [];
-      return [`peer ${formatPrefix(subnet)} ${formatIPv4(remote)}${mac === null ? "" : ` ${mac}`}`];
+      return [`peer ${formatPrefix(subnet)} ${formatIp(remote)}${mac === null ? "" : ` ${mac}`}`];
     }),
   ];
 }
 
-function cidr(address: IPv4, { length }: Prefix): string {
+function cidr(address: Ip, { length }: Prefix): string {
   return formatPrefix({ address, length });
 }
 
 interface PodBridge {
-  readonly address: IPv4;
+  readonly address: Ip;
   readonly subnet: Prefix;
   readonly mac: Mac;
 }
@@ -128,7 +128,7 @@ function vtepOf(state: Host): Mac | null {
 
 /** How a node sends to the pods of another: to a tunnel end, or to a gateway on a link. */
 interface PodWay {
-  readonly remote: IPv4 | null;
+  readonly remote: Ip | null;
   readonly mac: Mac | null;
 }
 

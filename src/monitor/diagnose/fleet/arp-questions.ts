@@ -1,12 +1,12 @@
 import { grouped, type HostId } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { buildScene, isRead } from "../scene/scene.js";
 
 /** A request for a host to find out which hosts answer ARP for an address. */
 export interface ArpQuestion {
   readonly observer: HostId;
-  readonly ip: IPv4;
+  readonly ip: Ip;
 }
 
 /** A host that answers for others does not receive its own replies, so two hosts probe. */

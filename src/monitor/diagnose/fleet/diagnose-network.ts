@@ -1,5 +1,5 @@
 import type { ArpAnswers, Host } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { confirmOnBusybox, hasBusybox } from "../busybox.js";
 import type { Cause, Diagnosis, Quote, Symptom } from "../diagnosis.js";
@@ -135,7 +135,7 @@ function findUntried(
 }
 
 function nameFlow(flow: SceneFlow): Omit<Symptom, "expected" | "observed"> {
-  const address = formatIPv4(flow.to);
+  const address = formatIp(flow.to);
   return { from: flow.from, to: flow.owners[0] ?? address, address, probe: probeText(flow) };
 }
 

@@ -1,5 +1,5 @@
 import { err, isDevice, ok, type Result, type Snapshot, sizedCell } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import {
   buildPlanFile,
   type PlanContext,
@@ -105,7 +105,7 @@ function isRestored(after: Snapshot, flow: SceneFlow): boolean {
 }
 
 function targetOf({ from, to, probe }: SceneFlow): string {
-  const cell = { from, to: formatIPv4(to), expected: "delivered" } as const;
+  const cell = { from, to: formatIp(to), expected: "delivered" } as const;
   if (probe.kind === "tcp") return `${cell.to}:${probe.port}`;
   return probe.kind === "echo" ? cell.to : sizedCell(cell, probe.bytes).to;
 }

@@ -6,7 +6,7 @@ import {
   type Operation,
   tryOperation,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { shellQuote } from "#model/text/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import { revertOperations } from "#plan/planner/index.js";
@@ -55,7 +55,7 @@ function stopUnit(stop: UnitStop): readonly Work[] {
 
 /** Pings may pass although the wrong replies go on, so a host that received one checks that they have ended. */
 function askAgain({ mac, observer: { host, link, ip, hasArping } }: UnitStop): Work {
-  const [address, device] = [formatIPv4(ip), shellQuote(link)];
+  const [address, device] = [formatIp(ip), shellQuote(link)];
   const entry = `to ${address} dev ${device}`;
   const replies = hasArping ? `arping -c 2 -I ${device} ${address}` : `ip neigh show ${entry}`;
   return {

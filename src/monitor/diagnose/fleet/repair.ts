@@ -10,7 +10,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
-import { formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
+import { formatIp, type Ip, prefix } from "#model/ip/index.js";
 import { findPlan, type PlanOutcome, planIntent } from "#plan/planner/index.js";
 import { checkChange } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -87,7 +87,7 @@ function search(before: Network, after: Network, faults: readonly Hypothesis[]):
   if (disputed.length > 0)
     return plan(
       [...disputed.map(exemptAddress), ...intent.invariants],
-      `traffic to ${disputed.map(formatIPv4).join(", ")} may be interrupted briefly`,
+      `traffic to ${disputed.map(formatIp).join(", ")} may be interrupted briefly`,
     );
   const strict = plan(intent.invariants, null);
   const shared = faults.flatMap(({ hosts, parts }) => (parts === undefined ? [] : exemptPairs(hosts)));
@@ -99,7 +99,7 @@ function search(before: Network, after: Network, faults: readonly Hypothesis[]):
   );
 }
 
-function exemptAddress(address: IPv4): Invariant {
+function exemptAddress(address: Ip): Invariant {
   const to = { kind: "prefix", prefix: prefix(address, 32) } as const;
   return { from: { kind: "any" }, to, expect: "free", why: "Two hosts have the address.", source: SOURCE };
 }

@@ -9,7 +9,7 @@ import {
   isClusterLink,
   type Operation,
 } from "#model/index.js";
-import { broadcastOf, contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
+import { broadcastOf, contains, formatIp, type Ip, prefix } from "#model/ip/index.js";
 import { shellQuote } from "#model/text/index.js";
 import { isSet } from "#simulate/live/index.js";
 import type { SceneFact } from "../scene/fact.js";
@@ -67,7 +67,7 @@ function findPrefixes(scene: Scene, lan: readonly PlacedAddress[]): readonly Hyp
       stated === undefined && address.length === 32 && addressesOfLink(host, address.link).length > 1;
     if (isVirtual || !contains(prefix(ip, length), address.ip)) return [];
     const found = otherPrefix(scene, placed, { length, fact: factOf(model), isDrift: false });
-    const within = `${formatIPv4(address.ip)}/32`;
+    const within = `${formatIp(address.ip)}/32`;
     return stated === undefined ? found : { ...found, changes: [{ hosts: host.id, within, prefix: length }] };
   });
 }
@@ -122,9 +122,9 @@ function double(scene: Scene, all: Group<PlacedAddress>): Hypothesis {
     hosts: ordered,
     runOn: [all[0].host.id],
     standing: "fault",
-    summary: `${some(ordered)} have ${isVirtual ? "the virtual IP " : ""}${formatIPv4(ip)} on the same segment. Traffic goes to whichever host answers ARP.${owner}`,
+    summary: `${some(ordered)} have ${isVirtual ? "the virtual IP " : ""}${formatIp(ip)} on the same segment. Traffic goes to whichever host answers ARP.${owner}`,
     evidence: holders.map(factOf),
-    decide: [`arping -D -c 2 -I ${shellQuote(link)} ${formatIPv4(ip)}`, "a reply from another host"],
+    decide: [`arping -D -c 2 -I ${shellQuote(link)} ${formatIp(ip)}`, "a reply from another host"],
     shown: scene.answers.heard.some((heard) => heard.ip === ip && heard.macs.length > 1)
       ? "Both hosts replied to the same ARP request."
       : undefined,
@@ -167,7 +167,7 @@ function findGone(scene: Scene, host: Host): readonly Hypothesis[] {
         [host.id, "configuration", addressText(address)],
         ...held.map((each) => factOf({ host, address: each })),
       ],
-      values: { ADDRESS: formatIPv4(address.ip) },
+      values: { ADDRESS: formatIp(address.ip) },
       mend: [
         {
           host: host.id,
@@ -180,7 +180,7 @@ function findGone(scene: Scene, host: Host): readonly Hypothesis[] {
 
 /** Virtual addresses with no holder. A host that did not answer may hold one. */
 function findOrphans(scene: Scene): readonly Hypothesis[] {
-  const isOrphan = (ip: IPv4 | null): ip is IPv4 => ip !== null && scene.ownersOf(ip).length === 0;
+  const isOrphan = (ip: Ip | null): ip is Ip => ip !== null && scene.ownersOf(ip).length === 0;
   return scene.clusters.flatMap(({ vip, servers, name }) => {
     if (!isOrphan(vip)) return [];
     const hosts = servers.map(({ host }) => host);
@@ -189,9 +189,9 @@ function findOrphans(scene: Scene): readonly Hypothesis[] {
       cluster: name,
       hosts,
       standing: "oddity",
-      summary: `No server in cluster \`${name}\` holds the virtual IP ${formatIPv4(vip)}.`,
+      summary: `No server in cluster \`${name}\` holds the virtual IP ${formatIp(vip)}.`,
       evidence: scene.hosts.flatMap(({ id }): readonly SceneFact[] =>
-        hosts.includes(id) ? [[id, "ip address", `no ${formatIPv4(vip)}`]] : [],
+        hosts.includes(id) ? [[id, "ip address", `no ${formatIp(vip)}`]] : [],
       ),
       loses: ({ to }) => to === vip,
     } satisfies Hypothesis;

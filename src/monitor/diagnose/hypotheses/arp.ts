@@ -10,7 +10,7 @@ import {
   type Operation,
   readSysctl,
 } from "#model/index.js";
-import { formatIPv4, type Mac } from "#model/ip/index.js";
+import { formatIp, type Mac } from "#model/ip/index.js";
 import { shellQuote } from "#model/text/index.js";
 import { answerArp, compileHost } from "#simulate/dataplane/index.js";
 import type { SceneFact } from "../scene/fact.js";
@@ -58,7 +58,7 @@ function explainLearnt(scene: Scene, lan: readonly PlacedAddress[], astray: Grou
 }
 
 function factOf({ holder, owner, mac, entry }: Astray): SceneFact {
-  const ip = formatIPv4(owner.address.ip);
+  const ip = formatIp(owner.address.ip);
   return entry === null
     ? [holder.id, `arping ${ip}`, `reply from ${mac}`]
     : [holder.id, "ip neigh", `${ip} dev ${entry.link} lladdr ${mac} ${entry.state.toUpperCase()}`];
@@ -84,12 +84,12 @@ function shownBy(astray: readonly Astray[]): string | undefined {
   const heard = astray.find(({ entry }) => entry === null);
   return (
     heard &&
-    `\`${heard.holder.id}\` sent a new ARP request for ${formatIPv4(heard.owner.address.ip)}, and ${heard.mac} replied.`
+    `\`${heard.holder.id}\` sent a new ARP request for ${formatIp(heard.owner.address.ip)}, and ${heard.mac} replied.`
   );
 }
 
 function addressesText(astray: readonly Astray[]): string {
-  return some(astray.map(({ owner }) => formatIPv4(owner.address.ip)));
+  return some(astray.map(({ owner }) => formatIp(owner.address.ip)));
 }
 
 function ask(
@@ -98,7 +98,7 @@ function ask(
 ): Pick<Hypothesis, "decide" | "runOn"> {
   return {
     runOn: [holder.id],
-    decide: [`arping -b -c 3 -I ${shellQuote(via)} ${formatIPv4(owner.address.ip)}`, shows],
+    decide: [`arping -b -c 3 -I ${shellQuote(via)} ${formatIp(owner.address.ip)}`, shows],
   };
 }
 
@@ -149,11 +149,11 @@ function proxying(
     class: "host-answers-for-others",
     hosts: [host.id],
     standing: "fault",
-    summary: `Proxy ARP is enabled for \`${link.name}\` on \`${host.id}\`. It answers for ${some(answered.map(({ address }) => formatIPv4(address.ip)))} with ${link.mac}, competing with the real owners.`,
+    summary: `Proxy ARP is enabled for \`${link.name}\` on \`${host.id}\`. It answers for ${some(answered.map(({ address }) => formatIp(address.ip)))} with ${link.mac}, competing with the real owners.`,
     evidence: [
       ...keys.map((key): SceneFact => [host.id, "sysctl", `net.ipv4.${key} = 1`]),
       ...entries.map(
-        ({ ip }): SceneFact => [host.id, "ip neigh show proxy", `${formatIPv4(ip)} dev ${link.name} proxy`],
+        ({ ip }): SceneFact => [host.id, "ip neigh show proxy", `${formatIp(ip)} dev ${link.name} proxy`],
       ),
       ...evidenceOf(astray),
     ],
@@ -238,7 +238,7 @@ function stranger(astray: Group<Astray>): Hypothesis {
     evidence: evidenceOf(astray),
     rival: "The ARP entries are left over from a machine that used to have the address.",
     decide: [
-      `arping -D -c 2 -I ${shellQuote(owner.link.name)} ${formatIPv4(owner.address.ip)}`,
+      `arping -D -c 2 -I ${shellQuote(owner.link.name)} ${formatIp(owner.address.ip)}`,
       `a reply from ${mac} (look up its port on the switch)`,
     ],
     shown: shownBy(astray),
@@ -253,11 +253,11 @@ function foreign(astray: Group<Astray>): Hypothesis {
     class: "foreign-neighbour",
     hosts: holders,
     standing: "fault",
-    summary: `The ${entry?.state === "permanent" ? "permanent " : ""}ARP entry for ${formatIPv4(owner.address.ip)} on ${some(holders)} points to ${mac} instead of \`${owner.host.id}\`.`,
+    summary: `The ${entry?.state === "permanent" ? "permanent " : ""}ARP entry for ${formatIp(owner.address.ip)} on ${some(holders)} points to ${mac} instead of \`${owner.host.id}\`.`,
     evidence: evidenceOf(astray),
-    subject: formatIPv4(owner.address.ip),
+    subject: formatIp(owner.address.ip),
     runOn: [holder.id],
-    values: { INTERFACE: via, ADDRESS: formatIPv4(owner.address.ip), HOST: owner.host.id },
+    values: { INTERFACE: via, ADDRESS: formatIp(owner.address.ip), HOST: owner.host.id },
     mend: forget(astray),
   };
 }
@@ -270,7 +270,7 @@ function stale({ virtualAddresses }: Scene, astray: Group<Astray>): Hypothesis {
     class: isVirtual ? "stale-neighbour-after-failover" : "mac-moved",
     hosts: [...new Set([owner.host.id, ...holders])],
     standing: "fault",
-    summary: `${formatIPv4(owner.address.ip)} is now at ${owner.link.mac} (\`${owner.host.id}\`), but the ARP entry on ${some(holders)} still points to ${mac}. Packets are lost until the entry is refreshed.`,
+    summary: `${formatIp(owner.address.ip)} is now at ${owner.link.mac} (\`${owner.host.id}\`), but the ARP entry on ${some(holders)} still points to ${mac}. Packets are lost until the entry is refreshed.`,
     evidence: evidenceOf(astray),
     rival: `A second machine (${mac}) has the same IP address.`,
     ...ask(astray[0], `replies from ${owner.link.mac} only`),

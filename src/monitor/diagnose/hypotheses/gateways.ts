@@ -1,5 +1,5 @@
 import { grouped, type Host, isDefaultRoute, type Route, routeText } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { isRead } from "../scene/scene.js";
 import type { Hypothesis, Suspect } from "./hypothesis.js";
 
@@ -22,7 +22,7 @@ export const suspectGateways: Suspect = (scene) =>
       const found = otherGateway(host, route, model);
       return stated === undefined
         ? found
-        : { ...found, changes: [{ hosts: host.id, gateway: formatIPv4(usual) }] };
+        : { ...found, changes: [{ hosts: host.id, gateway: formatIp(usual) }] };
     });
   });
 

@@ -1,5 +1,5 @@
 import { type Host, type HostId, type Operation, type Snapshot, tryOperation } from "#model/index.js";
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import { quoted, quotedAnd, shellQuote } from "#model/text/index.js";
 import { FAULTS, type FaultClass, type FaultDescription } from "../catalog/faults.js";
 import type { SceneFact } from "../scene/fact.js";
@@ -47,7 +47,7 @@ export interface Hypothesis {
   /** What to do instead, if there are no steps. */
   readonly advice?: string;
   /** An address whose traffic goes to the wrong host. Restoring it causes a brief loss. */
-  readonly disputed?: IPv4;
+  readonly disputed?: Ip;
   /** Removes the fault if no kernel operation can. */
   readonly takeOut?: (snapshot: Snapshot) => Snapshot;
   /** For a fault not visible in the state: adds it to the state. */
@@ -75,7 +75,7 @@ export interface UnitStop {
   readonly observer: {
     readonly host: HostId;
     readonly link: string;
-    readonly ip: IPv4;
+    readonly ip: Ip;
     readonly hasArping: boolean;
   };
 }

@@ -1,5 +1,5 @@
 import { hasRole, linkOf, MAIN_TABLE, networkOf } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import type { Hypothesis, Suspect } from "./hypothesis.js";
 
@@ -16,7 +16,7 @@ export const suspectPodBridges: Suspect = ({ hosts }) =>
         const subnet = formatPrefix(networkOf(address));
         const isUp = linkOf(host, link)?.isUp !== false;
         const words = isUp
-          ? ["route", "replace", subnet, "dev", link, "proto", "kernel", "src", formatIPv4(ip)]
+          ? ["route", "replace", subnet, "dev", link, "proto", "kernel", "src", formatIp(ip)]
           : ["link", "set", link, "up"];
         const commands = [{ host: host.id, command: shellCommand(["ip", ...words]) }];
         return {

@@ -15,9 +15,9 @@ import {
 } from "#model/index.js";
 import {
   contains,
-  formatIPv4,
+  formatIp,
   formatPrefix,
-  type IPv4,
+  type Ip,
   type Prefix,
   prefix,
   samePrefix,
@@ -63,7 +63,7 @@ export const suspectPodNetwork: Suspect = (scene, { symptoms }) =>
 export interface End {
   readonly host: Host;
   readonly subnet: Prefix;
-  readonly address: IPv4;
+  readonly address: Ip;
   readonly tunnel: Link | null;
 }
 
@@ -93,7 +93,7 @@ function areRoutedDirectly(
   );
   if (isShared !== true) return false;
   if (ends.some(({ host }) => host.routes.some(isDirect))) return true;
-  const isOfPods = (ip: IPv4): boolean => ends.some(({ subnet }) => contains(subnet, ip));
+  const isOfPods = (ip: Ip): boolean => ends.some(({ subnet }) => contains(subnet, ip));
   const leadsToPods = ({ link, destination }: Route): boolean =>
     link !== "cni0" && isOfPods(destination.address);
   return (
@@ -144,7 +144,7 @@ function findGaps(scene: Scene, from: End, peer: End): readonly Gap[] {
     operations: [{ kind: "route-replace", route }],
     ...(tunnel === null &&
       !factsOfService(scene.unitOf(holder.id)).hasFlannel && {
-        command: `ip route replace ${formatPrefix(peer.subnet)} via ${formatIPv4(peer.address)}`,
+        command: `ip route replace ${formatPrefix(peer.subnet)} via ${formatIp(peer.address)}`,
       }),
   };
   // Without its route flannel has no entries either, and with `DirectRouting` it needs none.
@@ -166,7 +166,7 @@ function findVtepGap(holder: Host, { name: link }: Link, peer: End): readonly Ga
     ({ remote }) => remote !== null && peer.host.addresses.some((own) => own.ip === remote),
   );
   if (neighbour?.mac === mac && isKnown) return [];
-  const remotes = entries.flatMap(({ remote }) => (remote === null ? [] : formatIPv4(remote)));
+  const remotes = entries.flatMap(({ remote }) => (remote === null ? [] : formatIp(remote)));
   const fact: SceneFact =
     neighbour?.mac === mac
       ? [
@@ -174,7 +174,7 @@ function findVtepGap(holder: Host, { name: link }: Link, peer: End): readonly Ga
           "bridge fdb",
           remotes.length === 0 ? `no entry for ${mac}` : `${mac} dev ${link} dst ${remotes.join(" ")}`,
         ]
-      : [holder.id, "ip neigh", `${formatIPv4(ip)} dev ${link} lladdr ${neighbour?.mac ?? "(none)"}`];
+      : [holder.id, "ip neigh", `${formatIp(ip)} dev ${link} lladdr ${neighbour?.mac ?? "(none)"}`];
   const operations: readonly Operation[] = [
     { kind: "neighbour-replace", neighbour: { link, ip, mac, state: "permanent", isProxy: false } },
     ...entries.map((entry) => ({ kind: "fdb-delete", entry }) as const),
@@ -253,7 +253,7 @@ function describe(culprit: Host, gaps: Group<Gap>, server = culprit): Hypothesis
 function tunnelFacts({ host, tunnel, address }: End): readonly SceneFact[] {
   return tunnel === null
     ? []
-    : [[host.id, "ip -d link", `${tunnel.name} has MAC ${tunnel.mac}, local ${formatIPv4(address)}`]];
+    : [[host.id, "ip -d link", `${tunnel.name} has MAC ${tunnel.mac}, local ${formatIp(address)}`]];
 }
 
 function lacksTunnel({ id }: Host, others: readonly End[]): Hypothesis {

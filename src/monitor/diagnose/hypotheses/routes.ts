@@ -14,7 +14,7 @@ import {
   roleOf,
   routeText,
 } from "#model/index.js";
-import { contains, covers, formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import { contains, covers, formatIp, formatPrefix, type Ip } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { isSet } from "#simulate/live/index.js";
 import { FAULTS } from "../catalog/faults.js";
@@ -65,8 +65,8 @@ export const suspectRoutes: Suspect = (scene, observed) => {
 };
 
 /** For each host on the path of a flow that is also lost in the model, the addresses that it must route. */
-function findMet(scene: Scene, { symptoms }: Observed): ReadonlyMap<string, ReadonlySet<IPv4>> {
-  const met = new Map<string, Set<IPv4>>();
+function findMet(scene: Scene, { symptoms }: Observed): ReadonlyMap<string, ReadonlySet<Ip>> {
+  const met = new Map<string, Set<Ip>>();
   for (const flow of sample(symptoms, 100)) {
     const { verdict, hops } = walk(scene.snapshot, flow, true);
     const sender = scene.snapshot.hosts.get(flow.from);
@@ -104,17 +104,17 @@ function isOfOwnNetwork({ neighboursOf, world }: Scene, host: Host, route: Route
   return isLocal && table === MAIN_TABLE && type === "unicast" && !isSet(route);
 }
 
-function overlapping({ id }: Host, route: Route, end: IPv4): Hypothesis {
+function overlapping({ id }: Host, route: Route, end: Ip): Hypothesis {
   const isOthers = (other: Route): boolean => !isSameWay(other, route);
   return {
     class: mayHaveRole(route.link, "container-bridge") ? "docker-bridge-overlaps-route" : "route-shadows",
     subject: formatPrefix(route.destination),
     hosts: [id],
     standing: "oddity",
-    summary: `\`${route.link}\` on \`${id}\` uses ${formatPrefix(route.destination)}, so it captures traffic to ${formatIPv4(end)}, which is another host. Change the subnet in the software that creates this interface.`,
+    summary: `\`${route.link}\` on \`${id}\` uses ${formatPrefix(route.destination)}, so it captures traffic to ${formatIp(end)}, which is another host. Change the subnet in the software that creates this interface.`,
     evidence: [[id, "ip route", routeText(route)]],
     rival: "The interface should lead to that host, but is not connected.",
-    decide: [`ip route get ${formatIPv4(end)}`, `\`dev ${route.link}\``],
+    decide: [`ip route get ${formatIp(end)}`, `\`dev ${route.link}\``],
     takeOut: (snapshot) =>
       withHost(snapshot, id, (host) => ({ ...host, routes: host.routes.filter(isOthers) })),
   };
@@ -151,7 +151,7 @@ function shadowing(
   { clusters }: Scene,
   { id }: Host,
   route: Route,
-  { end, isStated }: { readonly end: IPv4; readonly isStated: boolean },
+  { end, isStated }: { readonly end: Ip; readonly isStated: boolean },
 ): Hypothesis {
   const { table, destination, type, gateway, link, metric, protocol } = route;
   const isOfDaemon = !isStated && !BY_HAND.has(protocol);
@@ -173,9 +173,9 @@ function shadowing(
     subject: `${formatPrefix(destination)} ${type} ${protocol}`,
     hosts: [id],
     standing: "oddity",
-    summary: `The route \`${routeText(route)}\` on \`${id}\` captures traffic to ${formatIPv4(end)}, which would be delivered without it.${origin}`,
+    summary: `The route \`${routeText(route)}\` on \`${id}\` captures traffic to ${formatIp(end)}, which would be delivered without it.${origin}`,
     evidence: [[id, "ip route", `${routeText(route)} proto ${protocol}`]],
-    decide: [`ip route get ${formatIPv4(end)}`, "this route"],
+    decide: [`ip route get ${formatIp(end)}`, "this route"],
     ...(isOfDaemon || isManual ? { takeOut: (snapshot) => fixed(snapshot, { mend }) } : { mend }),
     ...(isManual && { manual: { summary: "Delete the route.", commands: [{ host: id, command }] } }),
     ...(isStated ? { changes: [{ hosts: id, routes: { remove: [formatPrefix(destination)] } }] } : {}),
@@ -195,7 +195,7 @@ function ruleGone({ id }: Host, rule: Rule): Hypothesis {
   };
 }
 
-function ruleWins({ id }: Host, rule: Rule, end: IPv4): Hypothesis {
+function ruleWins({ id }: Host, rule: Rule, end: Ip): Hypothesis {
   return {
     class: "policy-rule-shadows-main",
     subject: ruleText(rule),
@@ -204,7 +204,7 @@ function ruleWins({ id }: Host, rule: Rule, end: IPv4): Hypothesis {
     summary: `The policy rule \`${ruleText(rule)}\` on \`${id}\` captures traffic that the main table would deliver.`,
     evidence: [[id, "ip rule", ruleText(rule)]],
     rival: "The rule is intentional, but a route is missing from its table.",
-    decide: [`ip route get ${formatIPv4(end)}`, "a table other than main, or an error"],
+    decide: [`ip route get ${formatIp(end)}`, "a table other than main, or an error"],
     mend: [{ host: id, operations: [{ kind: "rule-delete", rule }] }],
   };
 }

@@ -1,6 +1,6 @@
 import type { PlacedAddress } from "#checks/index.js";
 import { grouped, type Host, type HostId, type Link, nodeAddressOf, type Snapshot } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { SceneFact } from "../scene/fact.js";
 import { flowText, type SceneFlow, touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
@@ -86,7 +86,7 @@ function cutOff(scene: Scene, host: Host, flows: readonly SceneFlow[]): Hypothes
       ? { decide: ["ip -br link", "an interface that is down or has no carrier (use the console)"] }
       : {
           runOn: [neighbour.host.id],
-          values: { INTERFACE: neighbour.link.name, ADDRESS: formatIPv4(address) },
+          values: { INTERFACE: neighbour.link.name, ADDRESS: formatIp(address) },
         }),
     putIn: (snapshot) => ({
       ...snapshot,
@@ -151,7 +151,7 @@ function narrow({ world }: Scene, { id }: Host, flows: readonly SceneFlow[]): re
       evidence: factsOf(large),
       runOn: [first.from],
       rival: "A firewall drops large pings.",
-      decide: [`tracepath -n ${formatIPv4(first.to)}`, `a \`pmtu\` below ${first.probe.bytes}, or no reply`],
+      decide: [`tracepath -n ${formatIp(first.to)}`, `a \`pmtu\` below ${first.probe.bytes}, or no reply`],
       putIn: withLinks(id, (link) =>
         world.isWired(id, link.name) ? { ...link, mtu: Math.min(link.mtu, NARROW) } : link,
       ),

@@ -1,4 +1,4 @@
-import { type Cidr, isLinkLocalIPv4, isLoopbackIPv4, prefix } from "#model/ip/index.js";
+import { type Cidr, isLinkLocalIp, isLoopbackIp, prefix } from "#model/ip/index.js";
 import { type GatewayFact, parseDeclared, parseGateways } from "./files.js";
 import { type DropFact, parseDrops, parseFirewalls } from "./firewalls.js";
 import { kindOfLink, type LinkFact, type NetworkFact, parseLinks } from "./links.js";
@@ -56,7 +56,7 @@ export function buildEvidence(pieces: readonly Piece[]): Evidence {
   ];
   const wired = networks.filter(
     ({ link, prefix: { address } }) =>
-      kindOfLink(link) === "wire" && !isLoopbackIPv4(address) && !isLinkLocalIPv4(address),
+      kindOfLink(link) === "wire" && !isLoopbackIp(address) && !isLinkLocalIp(address),
   );
   const last = <T>(parse: (piece: Piece) => readonly T[]): readonly T[] =>
     pieces.flatMap((piece) => (piece.isGood ? [] : parse(piece))).slice(-MAX_FOUND);

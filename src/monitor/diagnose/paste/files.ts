@@ -1,4 +1,4 @@
-import { type IPv4, parseCidr, parseIPv4, parseNetmask, prefix, UNSPECIFIED } from "#model/ip/index.js";
+import { type Ip, parseCidr, parseIPv4, parseNetmask, prefix, UNSPECIFIED } from "#model/ip/index.js";
 import type { NetworkFact } from "./links.js";
 import type { Line, Piece } from "./pieces.js";
 
@@ -12,7 +12,7 @@ const MASK = /^(?:option )?(?:net\w+|mask|subnet.mask.*?|prefix\d?)[ =:]+["']?(2
 /** Parses the addresses that ifupdown, ifcfg, netplan, networkd, NetworkManager or a DHCP lease assigns to a link. */
 export function parseDeclared({ command, lines }: Piece): readonly NetworkFact[] {
   let link = /ifcfg-(\S+)/.exec(command)?.[1] ?? "";
-  let own: IPv4 | null = null;
+  let own: Ip | null = null;
   let length: number | null = null;
   return lines.flatMap((line) => {
     const text = withPlainKey(line.text);
@@ -41,7 +41,7 @@ function lengthOf(mask: string): number | null {
 /** A gateway that a file, a lease or a command names. */
 export interface GatewayFact {
   readonly line: Line;
-  readonly ip: IPv4;
+  readonly ip: Ip;
 }
 
 const GATEWAY =

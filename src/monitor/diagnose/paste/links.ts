@@ -1,7 +1,7 @@
 import { type LinkRole, roleOfLink } from "#model/index.js";
 import {
   type Cidr,
-  type IPv4,
+  type Ip,
   type Mac,
   type Prefix,
   parseCidr,
@@ -25,7 +25,7 @@ export interface NetworkFact {
   readonly line: Line;
   readonly link: string;
   readonly prefix: Prefix;
-  readonly own: IPv4 | null;
+  readonly own: Ip | null;
 }
 
 const HEADS = [

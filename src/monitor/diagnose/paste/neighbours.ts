@@ -1,11 +1,11 @@
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import type { Line, Piece } from "./pieces.js";
 import { addressesIn, behind, macsIn } from "./words.js";
 
 /** A host's mapping for an address, from its cache or from a reply that it has just received. */
 export interface NeighbourFact {
   readonly line: Line;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   /** null if there was no reply. */
   readonly mac: Mac | null;
   readonly link: string;
@@ -23,7 +23,7 @@ const MASKED =
 /** A neighbour whose MAC address the operator has fully or partly masked, so two that appear equal may differ. */
 export interface MaskedFact {
   readonly line: Line;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly mac: string;
 }
 

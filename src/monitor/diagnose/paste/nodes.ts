@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Line, Piece } from "./pieces.js";
 import { addressesIn } from "./words.js";
 
@@ -6,7 +6,7 @@ import { addressesIn } from "./words.js";
 export interface NodeFact {
   readonly line: Line;
   readonly name: string;
-  readonly ip: IPv4;
+  readonly ip: Ip;
 }
 
 /**

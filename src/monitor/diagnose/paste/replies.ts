@@ -1,4 +1,4 @@
-import { formatIPv4, type IPv4, isLoopbackIPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip, isLoopbackIp, parseIPv4 } from "#model/ip/index.js";
 import type { Line, Piece } from "./pieces.js";
 import { addressesIn, hostAddressesIn } from "./words.js";
 
@@ -20,7 +20,7 @@ export function parseRedirects({ lines }: Piece): readonly RedirectFact[] {
       )
     )
       return [];
-    const all = addressesIn(line.text).map(formatIPv4);
+    const all = addressesIn(line.text).map(formatIp);
     const [from, nextHop] = [all[0], all.at(-1)];
     if (from === undefined || nextHop === undefined || all.length < 2) return [];
     return {
@@ -35,7 +35,7 @@ export function parseRedirects({ lines }: Piece): readonly RedirectFact[] {
 /** An address that could not be reached. */
 export interface FailureFact {
   readonly line: Line;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly port: string | null;
 }
 
@@ -68,7 +68,7 @@ export function parseFailures({ command, lines, isTold }: Piece): readonly Failu
       port = /\d[: ](\d{2,5})(?:\/|$)/.exec(command)?.[1] ?? null,
     ] = CONTACTED.map((each) => each.exec(line.text)).find((found) => found !== null) ?? [];
     const ip = parseIPv4(address);
-    return ip === null || isLoopbackIPv4(ip) ? [] : [{ line, ip, port }];
+    return ip === null || isLoopbackIp(ip) ? [] : [{ line, ip, port }];
   });
 }
 

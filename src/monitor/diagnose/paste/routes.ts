@@ -1,4 +1,4 @@
-import { type IPv4, type Prefix, parseIPv4, parseNetmask, parsePrefix, prefix } from "#model/ip/index.js";
+import { type Ip, type Prefix, parseIPv4, parseNetmask, parsePrefix, prefix } from "#model/ip/index.js";
 import type { Line, Piece } from "./pieces.js";
 import { behind } from "./words.js";
 
@@ -6,9 +6,9 @@ import { behind } from "./words.js";
 export interface RouteFact {
   readonly line: Line;
   readonly to: Prefix;
-  readonly via: IPv4 | null;
+  readonly via: Ip | null;
   readonly link: string;
-  readonly source: IPv4 | null;
+  readonly source: Ip | null;
   readonly metric: number;
   readonly table: string;
 }

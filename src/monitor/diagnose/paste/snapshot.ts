@@ -1,4 +1,4 @@
-import { contains, type IPv4, type Mac } from "#model/ip/index.js";
+import { contains, type Ip, type Mac } from "#model/ip/index.js";
 import type { LinkFact, NetworkFact } from "./links.js";
 import type { Line } from "./pieces.js";
 
@@ -16,7 +16,7 @@ export interface PartialSnapshot {
 
 /** An address with the line that shows it. */
 export interface PastedAddress extends Pasted<NetworkFact> {
-  readonly address: { readonly ip: IPv4; readonly length: number };
+  readonly address: { readonly ip: Ip; readonly length: number };
 }
 
 interface Pasted<Fact> {

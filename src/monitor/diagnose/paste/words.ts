@@ -1,6 +1,6 @@
 import {
   commonLength,
-  type IPv4,
+  type Ip,
   LIMITED_BROADCAST,
   type Mac,
   type Prefix,
@@ -18,14 +18,14 @@ export function behind(keyword: string, text: string): string | null {
 }
 
 /** The IPv4 addresses in a text, in order, including those followed by a port or prefix length. */
-export function addressesIn(text: string): readonly IPv4[] {
+export function addressesIn(text: string): readonly Ip[] {
   return (text.match(/(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?!\d)/g) ?? []).flatMap(
     (each) => parseIPv4(each) ?? [],
   );
 }
 
 /** The same without those that stand for a network or a mask. */
-export function hostAddressesIn(text: string): readonly IPv4[] {
+export function hostAddressesIn(text: string): readonly Ip[] {
   return addressesIn(text.replace(/\.\d+\/\d+/g, "")).filter(
     (ip) => ip !== UNSPECIFIED && commonLength(ip, LIMITED_BROADCAST) < 8,
   );

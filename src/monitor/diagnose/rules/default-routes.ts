@@ -1,5 +1,5 @@
 import { type Group, grouped, hasRole } from "#model/index.js";
-import { contains, type IPv4, isLinkLocalIPv4, isLoopbackIPv4, parseIPv4, prefix } from "#model/ip/index.js";
+import { contains, type Ip, isLinkLocalIp, isLoopbackIp, parseIPv4, prefix } from "#model/ip/index.js";
 import { type AddressFact, type Evidence, logged } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import { isWhole } from "../paste/pieces.js";
@@ -139,8 +139,8 @@ export const unusableSource: PasteRule = (evidence) => {
 /** A default route, or what `ip route get` prints. */
 type Way = Pick<RouteFact, "line" | "via" | "link" | "source">;
 
-function whyUnusable({ line, link: own }: Way, source: IPv4 | undefined, link: string): string | null {
-  const isLocal = source !== undefined && (isLinkLocalIPv4(source) || isLoopbackIPv4(source));
+function whyUnusable({ line, link: own }: Way, source: Ip | undefined, link: string): string | null {
+  const isLocal = source !== undefined && (isLinkLocalIp(source) || isLoopbackIp(source));
   if (isLocal || /docker|pods|tunnel/.test(kindOfLink(link)) || hasRole(link, "service"))
     return `the source address is ${named(source)}${naming(" from", [link])}`;
   if (/docker|pods/.test(kindOfLink(own))) return "that is a container interface without a LAN address";
@@ -148,7 +148,7 @@ function whyUnusable({ line, link: own }: Way, source: IPv4 | undefined, link: s
 }
 
 interface Around {
-  readonly source: IPv4 | undefined;
+  readonly source: Ip | undefined;
   /** The default route that comes second. */
   readonly next: Way | undefined;
   /** The addresses of the route's link. */

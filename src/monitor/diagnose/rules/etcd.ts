@@ -1,5 +1,5 @@
 import { groupBy } from "#model/index.js";
-import { contains, formatIPv4, type IPv4, isLoopbackIPv4, LOCALHOST, prefix } from "#model/ip/index.js";
+import { contains, formatIp, type Ip, isLoopbackIp, LOCALHOST, prefix } from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import { ownerOf } from "../paste/owners.js";
@@ -66,7 +66,7 @@ const ALL = /\b(?:all|every|both|three|addresses|IPs)\b/i;
  */
 function findUneven(members: readonly Member[]): readonly Member[] {
   const uneven = members.filter(({ line, ip }) =>
-    hostAddressesIn(line.text).some((each) => each !== ip && !isLoopbackIPv4(each)),
+    hostAddressesIn(line.text).some((each) => each !== ip && !isLoopbackIp(each)),
   );
   return uneven.length < members.length ? uneven : [];
 }
@@ -87,9 +87,9 @@ function describeNoMember(line: Line): Suspicion {
 interface Member {
   readonly line: Line;
   readonly name: string;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   /** Its host's addresses, if they do not include the one in its peer URL. */
-  readonly now: readonly { readonly line: Line; readonly ip: IPv4 }[];
+  readonly now: readonly { readonly line: Line; readonly ip: Ip }[];
 }
 
 /** The rows of `etcdctl member list`. k3s appends eight digits to the host name. */
@@ -155,7 +155,7 @@ export const memberDown: PasteRule = (evidence) => {
   const sockets = logged(evidence, /\bLISTEN\b/, /:2380 /);
   const contacted = all.dialled.slice(0, MAX_CONTACTED).filter((ip) => !listensAt(ip, sockets, evidence));
   const dials = all.dials.filter(({ text }) =>
-    contacted.some((ip) => text.includes(`dial tcp ${formatIPv4(ip)}:`)),
+    contacted.some((ip) => text.includes(`dial tcp ${formatIp(ip)}:`)),
   );
   const owners = contacted.map((ip) => ownerOf(evidence, ip));
   const isRefused = dials.some(({ text }) => text.includes("connection refused"));
@@ -163,7 +163,7 @@ export const memberDown: PasteRule = (evidence) => {
     basis: isRefused ? "fault" : "sign",
     summary: `The etcd member at ${namedAll(contacted)}${aside(owners)} does not respond on port 2380.`,
     lines: dials,
-    hosts: contacted.map(formatIPv4),
+    hosts: contacted.map(formatIp),
     ...(isRefused ? { against: "The host is reachable and refuses the connection." } : {}),
   }));
 };
@@ -171,18 +171,18 @@ export const memberDown: PasteRule = (evidence) => {
 const MAX_CONTACTED = 20;
 
 /** Whether `ss` or `netstat` shows the port open at that address, or at all addresses of its host. */
-function listensAt(ip: IPv4, sockets: readonly Line[], evidence: Evidence): boolean {
+function listensAt(ip: Ip, sockets: readonly Line[], evidence: Evidence): boolean {
   const owner = ownerOf(evidence, ip);
   return sockets.some(
     ({ text, piece }) =>
-      text.includes(` ${formatIPv4(ip)}:2380 `) ||
+      text.includes(` ${formatIp(ip)}:2380 `) ||
       (piece.host === owner && / (?:\*|0\.0\.0\.0|\[?::\]?):2380 /.test(text)),
   );
 }
 
 function findDials(evidence: Evidence): {
   readonly dials: readonly Line[];
-  readonly dialled: readonly IPv4[];
+  readonly dialled: readonly Ip[];
 } {
   // Members fail to connect to each other at every start, and the prober repeats its last error, so only a peer's last state counts.
   const peerOf = ({ piece, text }: Line): string =>

@@ -1,4 +1,4 @@
-import { contains, formatIPv4 } from "#model/ip/index.js";
+import { contains, formatIp } from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import type { DropFact } from "../paste/firewalls.js";
 import { kindOfLink } from "../paste/links.js";
@@ -139,7 +139,7 @@ function endOf({ to, port }: DropFact): string {
 
 function contactedBy({ text, piece }: Line): readonly string[] {
   if (text.includes("failed to get CA certs")) return ["SERVER:6443"];
-  if (text.includes("BGP not established")) return addressesIn(text).map((ip) => `${formatIPv4(ip)}:179`);
+  if (text.includes("BGP not established")) return addressesIn(text).map((ip) => `${formatIp(ip)}:179`);
   const [, host, port] =
     /((?:\d+\.){3}\d+|(?<=\/\/|to )[a-z][\w.-]*)(?::| port | )(\d{2,5})\b(?!\S*@)/.exec(
       `${text} ${piece.command}`,

@@ -1,6 +1,6 @@
 import { findDuplicateAddresses } from "#checks/index.js";
 import { type Group, grouped } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import type { Line } from "../paste/pieces.js";
 import type { PastedAddress } from "../paste/snapshot.js";
@@ -18,7 +18,7 @@ export const SPLIT =
 /** A host announces to its neighbours that it holds an address. */
 export interface PastedAnnouncement {
   readonly line: Line;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly link: string | undefined;
 }
 
@@ -69,7 +69,7 @@ export function findMasters(evidence: Evidence): readonly Line[] {
 }
 
 /** The addresses that the operator calls a VIP. */
-export function findToldVips(evidence: Evidence): readonly IPv4[] {
+export function findToldVips(evidence: Evidence): readonly Ip[] {
   return captured(described(evidence, /\bVIP\b/), /\bVIP\b(?: is| address)?\W{1,3}([\d.]+)/).flatMap(
     addressesIn,
   );

@@ -1,4 +1,4 @@
-import { contains, covers, formatIPv4, type IPv4, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { contains, covers, formatIp, type Ip, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { type Evidence, logged } from "../paste/evidence.js";
 import { kindOfLink, type NetworkFact } from "../paste/links.js";
 import type { RouteFact } from "../paste/routes.js";
@@ -99,7 +99,7 @@ function evaluate(shadow: Shadow, { evidence, wired, lookups }: Context): readon
   const { route, segment, table } = shadow;
   const host = hostOf(route);
   const longer = table.filter(({ to }) => to.length > route.to.length && covers(route.to, to));
-  const isTaken = (ip: IPv4 | null): boolean =>
+  const isTaken = (ip: Ip | null): boolean =>
     ip !== null && ip !== segment.own && contains(route.to, ip) && !longer.some(({ to }) => contains(to, ip));
   const peers = distinct(
     wired.filter((each) => hostOf(each) !== host && isTaken(each.own) && covers(each.prefix, segment.prefix)),
@@ -125,7 +125,7 @@ function evaluate(shadow: Shadow, { evidence, wired, lookups }: Context): readon
       summary: `${describe(shadow)} Traffic to${naming("", cut)}${aside([...names])} is not delivered directly.`,
       lines: linesOf([route, segment, ...seen, ...peers.slice(0, 2), ...lost.slice(0, 4)]),
       hosts: [host],
-      command: `ip route get ${formatIPv4(cut[0] ?? route.to.address)}`,
+      command: `ip route get ${formatIp(cut[0] ?? route.to.address)}`,
       ...(peers.length > 0 ? { against: "The route covers a directly connected host." } : {}),
     },
   ];

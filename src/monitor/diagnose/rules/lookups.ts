@@ -1,4 +1,4 @@
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { type Evidence, logged } from "../paste/evidence.js";
 import { behind } from "../paste/words.js";
 import type { Suspicion } from "./rule.js";
@@ -7,12 +7,12 @@ import type { Suspicion } from "./rule.js";
 interface Taken {
   readonly host: string;
   readonly link: string | undefined;
-  readonly ip: IPv4;
+  readonly ip: Ip;
 }
 
 /** A finding that `ip route get` can confirm. Adds the address to that command, and its output if the paste contains it. */
 export function withLookup(finding: Suspicion, evidence: Evidence, { host, link, ip }: Taken): Suspicion {
-  const address = formatIPv4(ip);
+  const address = formatIp(ip);
   const command = `ip route get ${address}`;
   const answer = logged(evidence, /^[\d.]+ .*\bdev /).findLast(
     ({ text, piece }) =>

@@ -1,4 +1,4 @@
-import { type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
+import { type Ip, isLoopbackIp } from "#model/ip/index.js";
 import { described, type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
@@ -32,7 +32,7 @@ export const nodeAddressChanged: PasteRule = (evidence) => {
   ).filter(
     ({ text }) =>
       moves.length + restarts.length > 0 &&
-      !addressesIn(text).some((ip) => isLoopbackIPv4(ip) || held.includes(ip)),
+      !addressesIn(text).some((ip) => isLoopbackIp(ip) || held.includes(ip)),
   );
   const old = [...stale.map(by("ip")), ...gathered(unreached.slice(0, 1), addressesIn)];
   const kept = [...linesOf(stale), ...unreached];
@@ -68,7 +68,7 @@ export function findMoves(evidence: Evidence): readonly Line[] {
 }
 
 /** The address that the cluster or a flag has for a host, if the host's links have a different one. */
-function findStaleSettings(evidence: Evidence): readonly { readonly line: Line; readonly ip: IPv4 }[] {
+function findStaleSettings(evidence: Evidence): readonly { readonly line: Line; readonly ip: Ip }[] {
   const flags = settingsOf(
     evidence,
     /^(?:node-ip|(?:apiserver-)?advertise-address|advertiseAddress|listen-peer-urls)$/,

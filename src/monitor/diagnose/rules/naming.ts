@@ -1,10 +1,10 @@
-import { formatIPv4, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 
 const MAX_NAMED = 6;
 
 /** Values missing from the paste are omitted. */
-type Named = string | IPv4 | Prefix | null | undefined;
+type Named = string | Ip | Prefix | null | undefined;
 
 /** A value in backticks. */
 export function named(value: Named): string {
@@ -30,7 +30,7 @@ export function aside(values: readonly Named[]): string {
   return all === "" ? "" : ` (${all})`;
 }
 
-function textOf(value: string | IPv4 | Prefix): string {
+function textOf(value: string | Ip | Prefix): string {
   if (typeof value === "string") return value || "an interface";
-  return typeof value === "object" && "length" in value ? formatPrefix(value) : formatIPv4(value);
+  return typeof value === "object" && "length" in value ? formatPrefix(value) : formatIp(value);
 }

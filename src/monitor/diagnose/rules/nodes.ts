@@ -1,5 +1,5 @@
 import { type Group, groupBy, grouped } from "#model/index.js";
-import { commonLength, type IPv4, ipv4, networkPart } from "#model/ip/index.js";
+import { commonLength, type Ip, ipv4, networkPart } from "#model/ip/index.js";
 import { type AddressFact, described, type Evidence, logged, settingsOf } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { NodeFact } from "../paste/nodes.js";
@@ -33,7 +33,7 @@ export const wrongNodeAddress: PasteRule = (evidence) => {
   );
   // A single node is assumed to be the server, which is in the same network as its own API.
   const bits = nodes.length === 1 ? 8 : 16;
-  const isDoubted = (ip: IPv4): boolean =>
+  const isDoubted = (ip: Ip): boolean =>
     failing.has(ip) ||
     around.doubted.length > 0 ||
     (around.advertised.length > 0 && !around.advertised.some((each) => commonLength(each, ip) >= 32 - bits));
@@ -61,13 +61,13 @@ export const wrongNodeAddress: PasteRule = (evidence) => {
 };
 
 interface Surroundings {
-  readonly holders: ReadonlyMap<IPv4, Group<AddressFact>>;
+  readonly holders: ReadonlyMap<Ip, Group<AddressFact>>;
   /** By host, the addresses on links that lead to other hosts. */
   readonly addresses: ReadonlyMap<string, Group<AddressFact>>;
   /** An InternalIP of the /24 that most nodes are in. */
-  readonly usual: IPv4 | undefined;
+  readonly usual: Ip | undefined;
   /** Where the API server is said to be. */
-  readonly advertised: readonly IPv4[];
+  readonly advertised: readonly Ip[];
   /** The lines in which the operator expected a different address. */
   readonly doubted: readonly Line[];
 }
@@ -95,7 +95,7 @@ function buildSurroundings(evidence: Evidence): Surroundings {
 
 /** The node has a link in the other nodes' network but did not choose it, or chose a private NAT link. */
 function isOutside({ name, ip }: NodeFact, { usual, addresses }: Surroundings): boolean {
-  const isUsual = (each: IPv4): boolean => usual !== undefined && commonLength(each, usual) >= 24;
+  const isUsual = (each: Ip): boolean => usual !== undefined && commonLength(each, usual) >= 24;
   const own = addresses.get(name)?.slice(0, 8) ?? [];
   return !isUsual(ip) && (ip === GUEST_NAT || own.some(({ cidr }) => isUsual(cidr.address)));
 }

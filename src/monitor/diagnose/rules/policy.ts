@@ -1,5 +1,5 @@
 import { grouped } from "#model/index.js";
-import { type IPv4, networkPart } from "#model/ip/index.js";
+import { type Ip, networkPart } from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { isWhole, type Line } from "../paste/pieces.js";
 import type { PolicyFact } from "../paste/routes.js";
@@ -93,7 +93,7 @@ function findNeededTables(evidence: Evidence): readonly Pick<PolicyFact, "line" 
 }
 
 /** If a CNI creates a rule per pod: the nearby addresses that have no rule, and that either fail or have one in the CNI's log. */
-function findUnruled(rules: readonly PolicyFact[], evidence: Evidence): readonly { line: Line; ip: IPv4 }[] {
+function findUnruled(rules: readonly PolicyFact[], evidence: Evidence): readonly { line: Line; ip: Ip }[] {
   const ruled = new Set(rules.flatMap(({ selector }) => hostAddressesIn(selector)));
   const networks = new Set([...ruled].map((ip) => networkPart(ip, 16)));
   const announced = logged(evidence, /Added \w+ rule for/).flatMap((line) =>

@@ -5,8 +5,8 @@ import {
   commonLength,
   contains,
   covers,
-  formatIPv4,
-  type IPv4,
+  formatIp,
+  type Ip,
   maskOf,
   overlaps,
   type Prefix,
@@ -81,7 +81,7 @@ function findOtherThanMeant(evidence: Evidence): readonly Suspicion[] {
     ];
     return given(around.some((each) => samePrefix(each.prefix, network)) ? [] : around, (meant) => ({
       basis: "fault",
-      summary: `${describeLength(held)}, but ${files.length > 0 ? "its config file sets" : "its network is"} ${named(meant.prefix)} (${formatIPv4(maskOf(meant.prefix.length))})${naming(
+      summary: `${describeLength(held)}, but ${files.length > 0 ? "its config file sets" : "its network is"} ${named(meant.prefix)} (${formatIp(maskOf(meant.prefix.length))})${naming(
         ". The connected route covers the cluster's",
         cluster.map(by("prefix")).filter((each) => covers(network, each)),
       )}.`,
@@ -134,7 +134,7 @@ function segmentsIn({ text, piece }: Line): readonly Prefix[] {
 }
 
 /** The operator may also name a site with many segments, and a cloud assigns /32 addresses from such a site. */
-function isMeant({ line, prefix: meant }: Stated, own: IPv4, held: Prefix): boolean {
+function isMeant({ line, prefix: meant }: Stated, own: Ip, held: Prefix): boolean {
   const isSegment =
     !line.piece.isTold ||
     meant.length >= Math.min(held.length, 22) ||
@@ -143,8 +143,8 @@ function isMeant({ line, prefix: meant }: Stated, own: IPv4, held: Prefix): bool
 }
 
 function describeLength({ link, own, prefix: network }: NetworkFact): string {
-  const address = own === null ? "" : ` has \`${formatIPv4(own)}/${network.length}\` and`;
-  return `${link === "" ? "An interface" : named(link)}${address} treats ${named(network)} (${formatIPv4(maskOf(network.length))}) as local`;
+  const address = own === null ? "" : ` has \`${formatIp(own)}/${network.length}\` and`;
+  return `${link === "" ? "An interface" : named(link)}${address} treats ${named(network)} (${formatIp(maskOf(network.length))}) as local`;
 }
 
 /** Without a mask an address gets its classful length, so the host searches its own segment for addresses beyond the gateway. */

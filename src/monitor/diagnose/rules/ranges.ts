@@ -1,5 +1,5 @@
 import { grouped, roleOfLink } from "#model/index.js";
-import { covers, type IPv4, ipDistance, overlaps, type Prefix, prefix, samePrefix } from "#model/ip/index.js";
+import { covers, type Ip, ipDistance, overlaps, type Prefix, prefix, samePrefix } from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink, type NetworkFact } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
@@ -23,7 +23,7 @@ interface Range {
   readonly line: Line;
   readonly prefix: Prefix;
   readonly link?: string;
-  readonly own?: IPv4 | null;
+  readonly own?: Ip | null;
 }
 
 /** The pods' network hides one that the hosts need. */

@@ -1,5 +1,5 @@
 import { grouped } from "#model/index.js";
-import { contains, covers, isLinkLocalIPv4 } from "#model/ip/index.js";
+import { contains, covers, isLinkLocalIp } from "#model/ip/index.js";
 import { described, type Evidence, logged } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
@@ -52,7 +52,7 @@ export const dhcpRoute: PasteRule = (evidence) => {
     );
     const harmful = leased
       .slice(0, 20)
-      .filter(({ to }) => isLinkLocalIPv4(to.address) || [...failing].some((ip) => contains(to, ip)));
+      .filter(({ to }) => isLinkLocalIp(to.address) || [...failing].some((ip) => contains(to, ip)));
     return given([...harmful, ...leased], (route) => ({
       basis: harmful.length > 0 ? "fault" : "sign",
       summary: `DHCP on ${named(route.link)} installed a route to ${named(route.to)}${naming(" via", [route.via]) || " without a gateway"}. It overrides the default route${naming(" on", [usual?.link])}, whatever the metric.`,

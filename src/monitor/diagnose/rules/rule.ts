@@ -1,5 +1,5 @@
 import { type Group, groupBy, grouped } from "#model/index.js";
-import { contains, type IPv4, type Prefix } from "#model/ip/index.js";
+import { contains, type Ip, type Prefix } from "#model/ip/index.js";
 import type { Evidence } from "../paste/evidence.js";
 import type { Line } from "../paste/pieces.js";
 import { addressesIn } from "../paste/words.js";
@@ -25,7 +25,7 @@ export interface Suspicion {
   /** What that command shows, if it differs from the catalogue's. */
   readonly shows?: string;
   /** Values for the command's placeholders. Interfaces are filled in from the host's own output. */
-  readonly values?: Readonly<Record<string, IPv4 | string | null | undefined>>;
+  readonly values?: Readonly<Record<string, Ip | string | null | undefined>>;
   /** The hosts to run the command on. Defaults to the hosts of the fault. */
   readonly runOn?: readonly string[];
 }
@@ -72,7 +72,7 @@ export function suspect<T extends Fact>(facts: readonly T[]): readonly T[] {
 }
 
 /** The first few facts whose address is in a network. */
-export function within<T extends { readonly ip: IPv4 }>(network: Prefix, facts: readonly T[]): readonly T[] {
+export function within<T extends { readonly ip: Ip }>(network: Prefix, facts: readonly T[]): readonly T[] {
   return facts.filter(({ ip }) => contains(network, ip)).slice(0, 3);
 }
 
@@ -133,7 +133,7 @@ export function gathered<T>(lines: readonly Line[], read: (text: string) => read
 }
 
 /** Each line with its first address, or with the first one from where a pattern matches. Lines without one are left out. */
-export function withAddress(lines: readonly Line[], from = /^/): readonly (Fact & { readonly ip: IPv4 })[] {
+export function withAddress(lines: readonly Line[], from = /^/): readonly (Fact & { readonly ip: Ip })[] {
   return lines.flatMap((line) => {
     const [ip] = addressesIn(line.text.slice(line.text.search(from)));
     return ip === undefined ? [] : { line, ip };

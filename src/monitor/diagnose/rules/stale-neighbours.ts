@@ -1,6 +1,6 @@
 import { checkNeighbourMac } from "#checks/index.js";
 import { grouped } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { described, type Evidence, logged } from "../paste/evidence.js";
 import { kindOfLink, type LinkFact } from "../paste/links.js";
 import { addressesIn, hostAddressesIn, macsIn } from "../paste/words.js";
@@ -37,7 +37,7 @@ function findStaleEntries(evidence: Evidence): readonly Suspicion[] {
       .filter((all) => byHost(all).size === 1)
       .map(([first]) => [first.cidr.address, first]),
   );
-  const heard = new Map<IPv4, Pick<LinkFact, "line" | "mac">>([
+  const heard = new Map<Ip, Pick<LinkFact, "line" | "mac">>([
     ...[...findToldHolders(evidence), ...findAnnouncements(evidence)].flatMap(({ line, ip }) =>
       macsIn(line.text).map((mac) => [ip, { line, mac }] as const),
     ),

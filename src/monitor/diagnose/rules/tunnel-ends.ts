@@ -1,5 +1,5 @@
 import { groupBy } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
 import { kindOfLink, type LinkFact } from "../paste/links.js";
 import type { NeighbourFact } from "../paste/neighbours.js";
@@ -75,8 +75,8 @@ export const vtepMismatch: PasteRule = (evidence) => {
 /** A node has a different MAC address in a peer's `bridge fdb` or flannel log, or in the single queried entry of any address family. */
 function findStaleForwarding(evidence: Evidence, ends: readonly LinkFact[]): readonly Suspicion[] {
   const hosts = new Map([
-    ...evidence.nodes.map(({ ip, name }) => [formatIPv4(ip), name] as const),
-    ...evidence.addresses.map((each) => [formatIPv4(each.cidr.address), hostOf(each)] as const),
+    ...evidence.nodes.map(({ ip, name }) => [formatIp(ip), name] as const),
+    ...evidence.addresses.map((each) => [formatIp(each.cidr.address), hostOf(each)] as const),
     ...logged(evidence, /^vxlan id /).map(
       ({ text, piece }) => [behind("local", text) ?? "", piece.host] as const,
     ),
@@ -164,7 +164,7 @@ export const wrongTunnelSource: PasteRule = (evidence) => {
 /** The tunnel's own address is a guest's NAT address, a virtual one or a container bridge's. */
 function findUnfitEnds(
   evidence: Evidence,
-  ends: readonly { line: Line; ip: IPv4; link: string | undefined }[],
+  ends: readonly { line: Line; ip: Ip; link: string | undefined }[],
 ): readonly Suspicion[] {
   const sent = withAddress(
     said(evidence, /vxlan|flannel|\bOTV\b|\.(?:8472|4789):/i, /^[\da-f:]{17} .*dst | > \S+\.(?:8472|4789):/),

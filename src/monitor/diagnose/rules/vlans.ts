@@ -1,5 +1,5 @@
 import { grouped, mayHaveRole } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { type AddressFact, described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
@@ -25,7 +25,7 @@ export const vlanTagMismatch: PasteRule = (evidence) => {
     const [ip] = addressesIn(line.text);
     return [{ line, tag, ip, isReply: line.text.includes("Reply") }];
   });
-  const untagged = new Map<IPv4 | undefined, AddressFact>(
+  const untagged = new Map<Ip | undefined, AddressFact>(
     evidence.addresses
       .filter(({ link }) => /^(?:eth|en)\w+$/.test(link))
       .map((each) => [each.cidr.address, each]),

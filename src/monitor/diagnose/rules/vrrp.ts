@@ -1,5 +1,5 @@
 import { grouped } from "#model/index.js";
-import { isMulticastIPv4 } from "#model/ip/index.js";
+import { isMulticastIp } from "#model/ip/index.js";
 import { described, logged, said } from "../paste/evidence.js";
 import type { Line } from "../paste/pieces.js";
 import { addressesIn, behind } from "../paste/words.js";
@@ -106,7 +106,7 @@ export const vridCollision: PasteRule = (evidence) => {
     basis: lines.every(({ text }) => /passwd|interval|version|bogus|auth type/.test(text)) ? "sign" : "fault",
     summary: `Another VRRP group on the segment uses the same VRID${naming(", `virtual_router_id`", numbered.slice(0, 1))}. keepalived receives advertisements from outside its group${naming(" on", captured(foreign, /received on (\S+)/))}${naming(", for its instance", captured(foreign, /(?:Instance| )\(([\w.-]+)\)/))}${naming(
       ". They mention",
-      gathered([...foreign, ...clashing], addressesIn).filter((ip) => !isMulticastIPv4(ip)),
+      gathered([...foreign, ...clashing], addressesIn).filter((ip) => !isMulticastIp(ip)),
     )}.`,
     lines,
   }));

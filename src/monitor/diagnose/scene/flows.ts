@@ -7,7 +7,7 @@ import {
   type ProbedPair,
   type Snapshot,
 } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import {
   buildSnapshotWorld,
   evaluateFlow,
@@ -21,7 +21,7 @@ export interface SceneFlow extends ProbedPair {
   /** The hosts that have the address. */
   readonly owners: readonly HostId[];
   /** The sending pod on that host; absent if the host itself sends. */
-  readonly pod?: IPv4;
+  readonly pod?: Ip;
   readonly isMeasured: boolean;
   /** The reason that the host reported for a loss. */
   readonly why: string;
@@ -76,7 +76,7 @@ export function probeText({ probe, pod, isMeasured }: SceneFlow): string {
 
 /** "ping from `a` to 10.0.0.2". */
 export function flowText(flow: SceneFlow): string {
-  return `${probeText(flow)} from \`${flow.from}\` to ${formatIPv4(flow.to)}`;
+  return `${probeText(flow)} from \`${flow.from}\` to ${formatIp(flow.to)}`;
 }
 
 /** An evenly spaced sample of limited size. */

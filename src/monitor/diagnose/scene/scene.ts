@@ -17,7 +17,7 @@ import {
   type Snapshot,
   writeOutSnapshot,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { type Network, servicesOf } from "#simulate/boot/index.js";
 import { type DomainMember, type Topology, topologyOf } from "#simulate/dataplane/index.js";
 
@@ -39,7 +39,7 @@ export interface Scene extends Topology {
   readonly nodes: ReadonlyMap<HostId, ClusterNode>;
   /** The systemd unit that runs a node; null if unknown. */
   readonly unitOf: (host: HostId) => string | null;
-  readonly virtualAddresses: ReadonlySet<IPv4>;
+  readonly virtualAddresses: ReadonlySet<Ip>;
   /** The addresses of each broadcast domain, without those of the pod network. */
   readonly lans: readonly (readonly PlacedAddress[])[];
   readonly answers: ArpAnswers;

@@ -1,5 +1,5 @@
 import { type ClusterNode, type Host, type Measurement, nodeAddressOf, pairNodes } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { compileHost, somePodOf } from "#simulate/dataplane/index.js";
 import { buildIsDesired, findBarrier } from "./desired.js";
 import type { SceneFact } from "./fact.js";
@@ -20,7 +20,7 @@ const MAX_SYMPTOMS = 400;
 
 /** Without a measurement, the model's result is used. That always applies to pods, which are never probed. */
 export function observe(scene: Scene, measurement: Measurement | undefined): Observed {
-  const ownersOf = (to: IPv4): SceneFlow["owners"] => scene.ownersOf(to).map(({ id }) => id);
+  const ownersOf = (to: Ip): SceneFlow["owners"] => scene.ownersOf(to).map(({ id }) => id);
   const measured = (measurement?.pairs ?? []).map((pair) => ({
     ...{ ...pair, isMeasured: true },
     owners: ownersOf(pair.to),

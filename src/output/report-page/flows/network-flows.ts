@@ -9,7 +9,7 @@ import {
   type ProbeKind,
   type Snapshot,
 } from "#model/index.js";
-import { contains, formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { contains, formatIp, type Ip } from "#model/ip/index.js";
 import { findUnstatedFlows, type Network } from "#simulate/boot/index.js";
 import {
   buildSnapshotWorld,
@@ -100,7 +100,7 @@ function besideMeasurement(
         ? []
         : evaluateFlow(world, { host, to, ...packetsOf(probe) }, false).verdicts;
     const expected = verdicts.length > 1 && verdicts.includes("delivered") ? "unknown" : outcomeOf(verdicts);
-    const address = formatIPv4(to);
+    const address = formatIp(to);
     // A flow that the state itself breaks is part of the problem, even though the model predicts it.
     const tone =
       observed === "lost" && fails(expected) && !isWanted(from, to) ? "bad" : compare(expected, observed);
@@ -121,14 +121,14 @@ export function packetsOf(probe: ProbeKind): Pick<FlowKey, "size" | "port"> {
  * Identifies flows whose loss does not matter: an invariant exempts them, they go from a host without pods to the pod network, or they
  * leave the fleet.
  */
-function findWantedLosses({ snapshot, fleet }: Network): (from: HostId, to: IPv4) => boolean {
+function findWantedLosses({ snapshot, fleet }: Network): (from: HostId, to: Ip) => boolean {
   const ofPods = [...snapshot.hosts.values()].flatMap(({ id, addresses }) =>
     addresses.flatMap(({ link, ip }) => (isContainerNetworkLink(link) ? [{ id, ip }] : [])),
   );
   const [nodes, podAddresses] = [new Set(ofPods.map(({ id }) => id)), new Set(ofPods.map(({ ip }) => ip))];
   const owners = ownersOf(snapshot);
   const leavesFleet = findLeaving(snapshot);
-  const leadsTo = ({ to: end }: Invariant, to: IPv4): boolean =>
+  const leadsTo = ({ to: end }: Invariant, to: Ip): boolean =>
     end.kind === "any" ||
     (end.kind === "host" ? owners.get(to)?.includes(end.host) === true : contains(end.prefix, to));
   return (from, to) => {
@@ -146,7 +146,7 @@ function findWantedLosses({ snapshot, fleet }: Network): (from: HostId, to: IPv4
  * Flows that no plan has to preserve and that end at a device other than the owner of their address. Nothing beyond that device is
  * modelled.
  */
-function findLeaving(snapshot: Snapshot): (from: HostId, to: IPv4) => boolean {
+function findLeaving(snapshot: Snapshot): (from: HostId, to: Ip) => boolean {
   const hosts = [...snapshot.hosts.values()];
   const staged = hosts.map((host) => ({ id: host.id, stages: [host] }));
   const isUnstated = findUnstatedFlows(staged, snapshot.segments);

@@ -1,5 +1,5 @@
 import { sha256Of } from "#model/index.js";
-import { bitsOf, bitsOfIPv6, formatIPv4, ipv4, ipv6, parseIPv4, parseIPv6 } from "#model/ip/index.js";
+import { bitsOf, formatIp, ipv4, ipv6, parseIPv4, parseIPv6, wideBitsOf } from "#model/ip/index.js";
 import { mapTexts } from "../document/map-texts.js";
 import type { Page } from "../document/page.js";
 import type { Subjects } from "../subjects/subjects.js";
@@ -146,7 +146,7 @@ function replaceAddress(found: string, redactor: Redactor): string {
   const [bare = "", length] = found.split("/");
   const four = parseIPv4(bare);
   const six = parseIPv6(bare);
-  const bits = four === null ? six && bitsOfIPv6(six) : BigInt(bitsOf(four));
+  const bits = four === null ? six && wideBitsOf(six) : BigInt(bitsOf(four));
   if (bits === null) return replaceParts(found, redactor);
   const address: SeenAddress = {
     width: four === null ? 128 : 32,
@@ -156,7 +156,7 @@ function replaceAddress(found: string, redactor: Redactor): string {
   if (isUniversal(address)) return found;
   const hidden = redactor.hide(address);
   // Flipping bits of an address yields a valid address.
-  const text = four === null ? ipv6(hidden) : formatIPv4(ipv4(Number(hidden)));
+  const text = four === null ? ipv6(hidden) : formatIp(ipv4(Number(hidden)));
   return text + found.slice(bare.length);
 }
 

@@ -1,5 +1,5 @@
 import { groupBy, grouped, hostId, isContainerNetworkLink } from "#model/index.js";
-import { bitsOf, formatIPv4, type IPv4, isLoopbackIPv4, parseIPv4 } from "#model/ip/index.js";
+import { bitsOf, formatIp, type Ip, isLoopbackIp, parseIPv4 } from "#model/ip/index.js";
 import type { Block, Box } from "../document/page.js";
 import { folded, someOf, table, value } from "../document/words.js";
 import { groupHosts, type HostGroup, placesOf } from "../flows/hosts.js";
@@ -52,13 +52,13 @@ function describeGroup({ hosts: names }: HostGroup, story: Story): string {
 /** Pod addresses come last. Otherwise the nearest to the failing flow comes first. */
 function addressesOf(host: string, { hosts, way }: Story): readonly string[] {
   const target = parseIPv4(way?.flow.address ?? "");
-  const distance = (ip: IPv4): number => (target === null ? 0 : (bitsOf(ip) ^ bitsOf(target)) >>> 0);
+  const distance = (ip: Ip): number => (target === null ? 0 : (bitsOf(ip) ^ bitsOf(target)) >>> 0);
   const addresses = hosts.snapshot?.hosts.get(hostId(host))?.addresses ?? [];
   const isOfPods = (link: string): number => Number(isContainerNetworkLink(link));
   return addresses
-    .filter(({ ip }) => !isLoopbackIPv4(ip))
+    .filter(({ ip }) => !isLoopbackIp(ip))
     .sort((a, b) => isOfPods(a.link) - isOfPods(b.link) || distance(a.ip) - distance(b.ip))
-    .map(({ ip, length }) => `${formatIPv4(ip)}/${length}`);
+    .map(({ ip, length }) => `${formatIp(ip)}/${length}`);
 }
 
 function partOf({ hosts }: HostGroup, { way, cause, changing }: Story): Pick<Box, "label" | "tone"> {

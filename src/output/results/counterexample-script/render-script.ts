@@ -1,6 +1,6 @@
 import { renderOperation } from "#formats/iproute2/index.js";
 import { err, type Host, type HostId, ok, type Result, writeOut } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { plural, shellCommand } from "#model/text/index.js";
 import type { BadState } from "#plan/planner/index.js";
 import { isHardware, operationsToReach } from "#simulate/boot/index.js";
@@ -56,7 +56,7 @@ function headerLines({ flow, verdict, stages }: BadState): readonly string[] {
   return [
     "#!/bin/sh",
     "# Counterexample: reproduces a failing flow in network namespaces on this machine.",
-    `# Flow: ${comment(flow.from)} to ${formatIPv4(flow.to)}${describePackets(flow)}. Expected: ${expected}.`,
+    `# Flow: ${comment(flow.from)} to ${formatIp(flow.to)}${describePackets(flow)}. Expected: ${expected}.`,
     ...whereLines(stages),
     "# Run as root. Exits 0 if the failure is reproduced, 1 if it is not, and 2 if the setup fails.",
   ];
@@ -112,7 +112,7 @@ function flowLines(state: BadState, numbers: ReadonlyMap<HostId, number>): reado
   return [
     "",
     `sender=${sender}`,
-    `destination=${formatIPv4(flow.to)}`,
+    `destination=${formatIp(flow.to)}`,
     `size='${sizeOptions(state)}'`,
     list("owners", ownersOf(state, flow.to)),
     `expected=${verdict}`,
@@ -137,7 +137,7 @@ function lastStages({ histories }: Pick<BadState, "histories">): ReadonlyMap<Hos
   return new Map([...histories].flatMap(([id, history]) => history.slice(-1).map((last) => [id, last])));
 }
 
-function ownersOf(state: BadState, address: IPv4): readonly HostId[] {
+function ownersOf(state: BadState, address: Ip): readonly HostId[] {
   const holds = (host: Host): boolean => host.addresses.some(({ ip }) => ip === address);
   return [...lastStages(state)].filter(([, host]) => holds(host)).map(([id]) => id);
 }

@@ -6,7 +6,7 @@ import {
   isOfCutover,
   sshTarget,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { shellCommand, shellQuote, singleQuote } from "#model/text/index.js";
 import type { MarkedAction } from "#plan/file/index.js";
 import type { Action } from "#plan/steps/index.js";
@@ -100,10 +100,10 @@ export class RunbookLogins {
     if (next === null) return [{ shell, commands, endsItself: true }];
     this.#move(host, next);
     const removed = commands.findIndex(({ operation }) =>
-      deletedBy(operation).some(({ ip }) => lost.includes(formatIPv4(ip))),
+      deletedBy(operation).some(({ ip }) => lost.includes(formatIp(ip))),
     );
     const added = commands.findIndex(
-      ({ operation }) => operation?.kind === "address-add" && formatIPv4(operation.address.ip) === next,
+      ({ operation }) => operation?.kind === "address-add" && formatIp(operation.address.ip) === next,
     );
     if (added > removed || hasCutover) return [{ shell, commands, endsItself: true }];
     return [
@@ -188,7 +188,7 @@ function deletedBy(operation: Action["operation"]): readonly Pick<Address, "ip" 
 }
 
 function cidrOf({ ip, length, link }: Pick<Address, "ip" | "length" | "link">): string {
-  return `${formatIPv4(ip)}/${length} ${link}`;
+  return `${formatIp(ip)}/${length} ${link}`;
 }
 
 function ipsOf(addresses: ReadonlySet<string>): ReadonlySet<string> {

@@ -1,4 +1,4 @@
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { PhaseView, PlanView } from "../plan-view.js";
 import { ETCD_SCRIPT_PATH, etcdScript } from "./etcd-script.js";
 import type { RunbookLogins } from "./logins.js";
@@ -102,7 +102,7 @@ export function checkConnections({ phases }: PlanView, { steps }: PhaseView): re
       .filter((ip) => old.includes(ip))
       .map((ip) =>
         checkbox(
-          `On \`${host}\`, check that \`ss -Htn state established src ${formatIPv4(ip)}\` shows no connection that you still need.`,
+          `On \`${host}\`, check that \`ss -Htn state established src ${formatIp(ip)}\` shows no connection that you still need.`,
         ),
       ),
   );

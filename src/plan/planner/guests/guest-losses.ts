@@ -13,7 +13,7 @@ import {
   type Segment,
   type Snapshot,
 } from "#model/index.js";
-import { covers, formatIPv4, type Mac } from "#model/ip/index.js";
+import { covers, formatIp, type Mac } from "#model/ip/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
 import {
   findGuestPorts,
@@ -159,13 +159,13 @@ function compareHost(
 ): readonly Loss[] {
   const addresses = was.addresses.filter((address) => address.link === link && address.scope === "global");
   return addresses.flatMap((old): readonly Loss[] => {
-    const lost = `gateway ${formatIPv4(old.ip)}`;
+    const lost = `gateway ${formatIp(old.ip)}`;
     const kept = reach.locals.find((local) =>
       is.addresses.some((each) => each.link === local.link && standsFor(each, old)),
     );
     if (kept === undefined)
       return [
-        { lost, why: `the host no longer has ${formatIPv4(old.ip)}/${old.length} on the guest's bridge` },
+        { lost, why: `the host no longer has ${formatIp(old.ip)}/${old.length} on the guest's bridge` },
       ];
     if (routesFor(was, link) && !routesFor(is, kept.link))
       return [{ lost: `networks behind ${lost}`, why: "the host no longer forwards the guest's packets" }];

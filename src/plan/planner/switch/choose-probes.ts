@@ -15,8 +15,8 @@ import {
 import {
   addressCount,
   contains,
-  formatIPv4,
-  type IPv4,
+  formatIp,
+  type Ip,
   ipv4,
   offsetIp,
   overlaps,
@@ -50,14 +50,14 @@ export interface TrialSite {
 }
 
 interface Site extends TrialSite {
-  readonly held: ReadonlySet<IPv4>;
-  readonly heldLater: ReadonlySet<IPv4>;
+  readonly held: ReadonlySet<Ip>;
+  readonly heldLater: ReadonlySet<Ip>;
   readonly taken: Prefix[];
 }
 
 /** An address that answers without any help. */
 interface Resident {
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly member: DomainMember | null;
 }
 
@@ -135,7 +135,7 @@ function probeResidents(
 }
 
 /** The next hops of the host's own routes; those to pods are other nodes. */
-function gatewaysOf({ routes, owners }: Host, link: LinkName): readonly IPv4[] {
+function gatewaysOf({ routes, owners }: Host, link: LinkName): readonly Ip[] {
   const own = routes.filter(
     (route) =>
       route.link === link && !owners?.podNetworks.some((pods) => contains(pods, route.destination.address)),
@@ -158,7 +158,7 @@ function findPartner(
 function probeRing(ring: readonly Newcomer[], site: Site): readonly UplinkProbe[] {
   const network = ring.length < 2 ? null : takeNetwork(ring.length, site.taken);
   if (network === null) return [];
-  const addressAt = (place: number): IPv4 => offsetIp(network.address, (place % ring.length) + 1);
+  const addressAt = (place: number): Ip => offsetIp(network.address, (place % ring.length) + 1);
   return ring.map((sender, place) => {
     const next = ring[(place + 1) % ring.length] ?? sender;
     lendAddress(sender.host, { link: sender.link, ip: addressAt(place), length: network.length });
@@ -179,10 +179,10 @@ function takeNetwork(hosts: number, taken: Prefix[]): Prefix | null {
   return null;
 }
 
-function probeOf(sender: Newcomer, to: IPv4, peer: HostId | null, mtu: number | null): UplinkProbe {
+function probeOf(sender: Newcomer, to: Ip, peer: HostId | null, mtu: number | null): UplinkProbe {
   const { host, link, uplink } = sender;
   const bytes = mtu === null ? null : Math.min(mtu, mtuOf(sender));
-  return { uplink, probe: { host: host.state.id, link, to: formatIPv4(to), peer, bytes } };
+  return { uplink, probe: { host: host.state.id, link, to: formatIp(to), peer, bytes } };
 }
 
 /** A temporary interface may allow more than the final one needs. */

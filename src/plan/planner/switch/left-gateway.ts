@@ -1,5 +1,5 @@
 import type { Host, LinkName, Snapshot } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 
 /**
@@ -15,20 +15,20 @@ export function findLeftGateway(before: Snapshot, after: Snapshot): string | nul
       const oldLink = old.get(gateway) ?? link;
       const router = oldLink === link ? undefined : findDistantOwner(after, host, link, gateway);
       if (router !== undefined && findDistantOwner(before, start, oldLink, gateway) === undefined)
-        return `\`${host.id}\` moves to \`${link}\`, but its gateway \`${formatIPv4(gateway)}\` stays on the old network, so replies would still arrive on \`${oldLink}\`. Move that address of \`${router.id}\` too, or give \`${host.id}\` an address and a gateway in the subnet that \`${router.id}\` has there.`;
+        return `\`${host.id}\` moves to \`${link}\`, but its gateway \`${formatIp(gateway)}\` stays on the old network, so replies would still arrive on \`${oldLink}\`. Move that address of \`${router.id}\` too, or give \`${host.id}\` an address and a gateway in the subnet that \`${router.id}\` has there.`;
     }
   }
   return null;
 }
 
-function linksByGateway({ routes }: Host): ReadonlyMap<IPv4, LinkName> {
+function linksByGateway({ routes }: Host): ReadonlyMap<Ip, LinkName> {
   return new Map(
     routes.flatMap(({ gateway, link }) => (gateway === null || link === null ? [] : [[gateway, link]])),
   );
 }
 
 /** A neighbour on this link that has the address only on another wire. */
-function findDistantOwner(state: Snapshot, host: Host, link: LinkName, ip: IPv4): Host | undefined {
+function findDistantOwner(state: Snapshot, host: Host, link: LinkName, ip: Ip): Host | undefined {
   const { neighboursOf, ownersOf } = topologyOf(state);
   const domain = neighboursOf(host, link);
   const isElsewhere = (owner: Host): boolean =>

@@ -1,4 +1,4 @@
-import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { type Ip, ipv4 } from "#model/ip/index.js";
 import { type FlowKey, MAX_HOPS, type Place } from "#simulate/dataplane/index.js";
 import type { Graphs } from "./graphs.js";
 import { profileOf, type Router } from "./router.js";
@@ -39,8 +39,8 @@ export function findBadWays(
 
 interface Search {
   readonly graphs: Graphs;
-  readonly to: IPv4;
-  readonly source: IPv4;
+  readonly to: Ip;
+  readonly source: Ip;
   readonly isBadEnd: (host: number) => boolean;
   /** The passages already expanded. */
   readonly seen: Set<string>;
@@ -68,7 +68,7 @@ function goOn(search: Search, { way, at }: Path): readonly Path[] {
   });
 }
 
-function leave(search: Search, way: readonly Passage[], exit: Exit, source: IPv4): readonly Path[] {
+function leave(search: Search, way: readonly Passage[], exit: Exit, source: Ip): readonly Path[] {
   const router = search.graphs.routers[way.at(-1)?.host ?? -1];
   const crossed = router && search.graphs.crossingOf(router, exit, source).crossed;
   if (crossed === undefined || crossed.isOdd || crossed.isDecidedBy !== null) return [];
@@ -90,7 +90,7 @@ interface Treated {
 }
 
 /** The runs of stages that give the same treatment to packets to one address, and to packets from another. */
-function passagesOf({ host, stages }: Router, [to, source]: readonly [IPv4, IPv4?]): readonly Treated[] {
+function passagesOf({ host, stages }: Router, [to, source]: readonly [Ip, Ip?]): readonly Treated[] {
   const names = stages.map((stage) => {
     const refusing = source === undefined ? [] : treatmentOf(stage, source).refusing;
     return `${treatmentOf(stage, to).name}\n${refusing}\n${profileOf(stage)}`;

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import {
   buildWorld,
   type FlowKey,
@@ -68,7 +68,7 @@ describe("the graphs' over-approximations against the enumeration of all states 
   });
 });
 
-function keysOf(world: World, targets: readonly IPv4[]): readonly FlowKey[] {
+function keysOf(world: World, targets: readonly Ip[]): readonly FlowKey[] {
   return [...world.hosts.keys()].flatMap((host) =>
     targets.flatMap((to): readonly FlowKey[] => [
       { host, to },

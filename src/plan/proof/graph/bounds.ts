@@ -1,5 +1,5 @@
 import type { Segment } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { FlowKey } from "#simulate/dataplane/index.js";
 import { Graphs, type View } from "./graphs.js";
 import { findOverApproximation, type OverApproximation } from "./over-approximation.js";
@@ -36,7 +36,7 @@ export function openBounds(view: View, segments: readonly Segment[]): Bounds | n
 interface Kept {
   readonly graphs: Graphs;
   /** By destination, then the small and the full-size flow of each host. */
-  readonly bounds: Map<IPv4, (OverApproximation | undefined)[]>;
+  readonly bounds: Map<Ip, (OverApproximation | undefined)[]>;
 }
 
 const shared = new WeakMap<readonly Segment[], Kept>();

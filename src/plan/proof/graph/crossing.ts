@@ -1,5 +1,5 @@
 import { cached, linkOf, portsOfLink, type Route } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import {
   buildChooser,
   type CompiledLink,
@@ -13,8 +13,8 @@ import {
 
 /** A packet leaving a link; `source` is 0.0.0.0 if the packet is not the host's own. */
 export interface Handing extends Place {
-  readonly nextHop: IPv4;
-  readonly source: IPv4;
+  readonly nextHop: Ip;
+  readonly source: Ip;
 }
 
 /** All possible outcomes, in any stages, with anything that the host has cached or learnt from the flow itself. */
@@ -159,10 +159,10 @@ function mtusBelow(world: World, place: Place): readonly number[] {
   });
 }
 
-const broadcasts = new WeakMap<readonly Route[], ReadonlySet<IPv4>>();
+const broadcasts = new WeakMap<readonly Route[], ReadonlySet<Ip>>();
 
-function findBroadcasts(routes: readonly Route[]): ReadonlySet<IPv4> {
-  const found = new Set<IPv4>();
+function findBroadcasts(routes: readonly Route[]): ReadonlySet<Ip> {
+  const found = new Set<Ip>();
   for (const { type, destination } of routes) if (type === "broadcast") found.add(destination.address);
   return found;
 }

@@ -1,5 +1,5 @@
 import { isSameList, type StagedHost } from "#model/index.js";
-import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { type Ip, UNSPECIFIED } from "#model/ip/index.js";
 import { compileHost, type World } from "#simulate/dataplane/index.js";
 import { cross, type Handing } from "./crossing.js";
 import { buildRecall, type RecallExits } from "./old-redirects.js";
@@ -24,7 +24,7 @@ export interface View {
 
 /** The graph of one address: a cell for each host that a packet to it or from it has met. */
 export interface Graph {
-  readonly address: IPv4;
+  readonly address: Ip;
   readonly cells: (GraphCell | undefined)[];
   /** The readers for packets to the address, and for packets from it. */
   readers: Reader[];
@@ -45,7 +45,7 @@ export class Graphs {
   readonly routers: readonly Router[];
   /** The numbers of all trails that have become stale, in that order. */
   readonly spoilt: number[] = [];
-  readonly #graphs = new Map<IPv4, Graph>();
+  readonly #graphs = new Map<Ip, Graph>();
   #view: View;
   #numbers = 0;
   #recall: RecallExits = () => null;
@@ -79,7 +79,7 @@ export class Graphs {
     return this.#numbers;
   }
 
-  graphOf(address: IPv4): Graph {
+  graphOf(address: Ip): Graph {
     const known = this.#graphs.get(address);
     if (known !== undefined) return known;
     const graph = { address, cells: new Array<undefined>(this.routers.length), readers: [], senders: [] };
@@ -95,7 +95,7 @@ export class Graphs {
     return cell;
   }
 
-  crossingOf(router: Router, { link, nextHop }: Pick<Handing, "link" | "nextHop">, source: IPv4): Crossing {
+  crossingOf(router: Router, { link, nextHop }: Pick<Handing, "link" | "nextHop">, source: Ip): Crossing {
     const name = `${link} ${nextHop} ${source}`;
     const crossing = router.crossings.get(name) ?? this.#cross({ host: router.host, link, nextHop, source });
     router.crossings.set(name, crossing);
@@ -103,7 +103,7 @@ export class Graphs {
   }
 
   /** The crossing of a host's own packet by an edge. */
-  ownCrossingOf(edge: Edge, source: IPv4): Crossing {
+  ownCrossingOf(edge: Edge, source: Ip): Crossing {
     const known = edge.own.get(source);
     if (known !== undefined) return known;
     const crossing = this.crossingOf(edge.out.router, edge, source);
@@ -111,7 +111,7 @@ export class Graphs {
     return crossing;
   }
 
-  #findCell(router: Router, address: IPv4): GraphCell {
+  #findCell(router: Router, address: Ip): GraphCell {
     const treatments = router.stages.map((stage) => treatmentOf(stage, address));
     const cell = cellOf(router, treatments, null);
     const recalled = router.isLearner && !cell.isOdd ? this.#recall(router, address, cell.edges) : null;

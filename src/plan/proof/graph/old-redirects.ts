@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import {
   buildChooser,
   type Domain,
@@ -11,7 +11,7 @@ import type { Router } from "./router.js";
 import { type Exit, exitOf, treatmentOf } from "./treatment.js";
 
 /** The exits that a router may take for an address if it has cached a redirect; null if it cannot have one. */
-export type RecallExits = (router: Router, address: IPv4, exits: readonly Exit[]) => readonly Exit[] | null;
+export type RecallExits = (router: Router, address: Ip, exits: readonly Exit[]) => readonly Exit[] | null;
 
 /**
  * Queries a world's memory, but only if a host could have sent a redirect: in some stage, a host on the segment forwards packets for
@@ -21,7 +21,7 @@ export function buildRecall(world: World, routers: readonly Router[]): RecallExi
   if (world.memory === null) return () => null;
   const isRewired = routers.some(hasChangedLinks);
   const teachersOf = indexTeachers(routers);
-  const mayBeTaught = (router: Router, address: IPv4, { link }: Exit): boolean => {
+  const mayBeTaught = (router: Router, address: Ip, { link }: Exit): boolean => {
     const domain = world.layer2(() => 0).domainOf(router.host, link);
     const teachers = domain === null ? [] : teachersOf(domain, address);
     return teachers.some(({ life }) => life.length > 1 || router.life.length > 1);
@@ -39,17 +39,17 @@ function hasChangedLinks({ life: [first, ...others] }: Router): boolean {
 
 interface Segment {
   readonly redirecting: readonly Leg[];
-  readonly teachers: Map<IPv4, readonly Router[]>;
+  readonly teachers: Map<Ip, readonly Router[]>;
 }
 
-function indexTeachers(routers: readonly Router[]): (domain: Domain, address: IPv4) => readonly Router[] {
+function indexTeachers(routers: readonly Router[]): (domain: Domain, address: Ip) => readonly Router[] {
   const segments = new Map<Domain, Segment>();
   const redirects = ({ host, link }: Leg): boolean =>
     (routers[host]?.life ?? []).some(({ linkByName }) => {
       const own = linkByName.get(link);
       return own?.forwards === true && own.sendsRedirects;
     });
-  const handsBack = ({ host, link }: Leg, address: IPv4): boolean =>
+  const handsBack = ({ host, link }: Leg, address: Ip): boolean =>
     (routers[host]?.life ?? []).some((stage) => {
       const { kind, exits } = treatmentOf(stage, address);
       return kind === "odd" || exits.some((exit) => exit.link === link);
@@ -68,7 +68,7 @@ function indexTeachers(routers: readonly Router[]): (domain: Domain, address: IP
   };
 }
 
-function recall(world: World, { host }: Router, destination: IPv4): readonly Exit[] | null {
+function recall(world: World, { host }: Router, destination: Ip): readonly Exit[] | null {
   const exits: Exit[] = [];
   let hasMemories = false;
   const chooser = buildChooser();

@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { sortVerdicts, type Verdict } from "#simulate/dataplane/index.js";
 import type { Graphs } from "./graphs.js";
 import type { GraphPort, Router } from "./router.js";
@@ -18,7 +18,7 @@ export interface OverApproximation {
 /** A ping from a router to an address. */
 export interface GraphPing {
   readonly from: Router;
-  readonly to: IPv4;
+  readonly to: Ip;
   readonly isFullSize: boolean;
 }
 
@@ -66,8 +66,8 @@ interface Found {
 interface Exchange {
   readonly trail: Trail;
   readonly from: Router;
-  readonly to: IPv4;
-  readonly source: IPv4;
+  readonly to: Ip;
+  readonly source: Ip;
   readonly found: Found;
 }
 

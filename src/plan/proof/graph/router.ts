@@ -1,5 +1,5 @@
 import { type Host, isSameList, type LinkName, LOCAL_TABLE, type Route } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { CompiledHost } from "#simulate/dataplane/index.js";
 import type { Crossed, Handing } from "./crossing.js";
 import { type Exit, nameExit, type Treatment } from "./treatment.js";
@@ -58,7 +58,7 @@ export interface GraphCell {
   /** An old redirect may choose its next hop. */
   readonly isRecalled: boolean;
   readonly edges: readonly Edge[];
-  readonly sources: readonly IPv4[];
+  readonly sources: readonly Ip[];
   /** The links that refuse packets from the address, and whether they do so in all stages; null if there are none. */
   readonly refusing: ReadonlyMap<LinkName, boolean> | null;
 }
@@ -69,7 +69,7 @@ export interface Edge extends Exit {
   /** For forwarded packets; computed on first use. */
   crossing: Crossing | null;
   /** For the host's own packets, by source. */
-  readonly own: Map<IPv4, Crossing>;
+  readonly own: Map<Ip, Crossing>;
 }
 
 /** One hop over a segment, and the ports of its landings in their order. */

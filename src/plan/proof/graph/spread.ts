@@ -1,4 +1,4 @@
-import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { type Ip, ipv4 } from "#model/ip/index.js";
 import { MAX_HOPS } from "#simulate/dataplane/index.js";
 import type { Arrival, Crossing, Edge, GraphPort, Router } from "./router.js";
 import { Reading, type Trail } from "./trail.js";
@@ -6,8 +6,8 @@ import { Reading, type Trail } from "./trail.js";
 /** A packet that a host originates. */
 export interface Sent {
   readonly from: Router;
-  readonly to: IPv4;
-  readonly source: IPv4;
+  readonly to: Ip;
+  readonly source: Ip;
   /** The host selected the source, and thus the exits that yield it; otherwise it is replying from that address. */
   readonly isChosen: boolean;
   /** 0 for a packet that fits every link. */

@@ -1,5 +1,5 @@
 import type { HostId, Segment } from "#model/index.js";
-import { formatIPv4, type IPv4, ipv4 } from "#model/ip/index.js";
+import { formatIp, type Ip, ipv4 } from "#model/ip/index.js";
 import {
   buildChooser,
   carryPacket,
@@ -29,7 +29,7 @@ export function buildStraightEvaluator(
 ): (key: FlowKey) => FlowResult {
   const bounds = openBounds({ world, hosts: [] }, segments);
   const expiries = new Map<GraphPort, Hop | undefined>();
-  const texts = new Map<IPv4, string>();
+  const texts = new Map<Ip, string>();
   return (key) => {
     const straight = bounds && followPing(bounds.enter(), key);
     const from = world.hosts[key.host]?.id;
@@ -37,7 +37,7 @@ export function buildStraightEvaluator(
     const { verdict, path, back, last } = straight;
     const drop = last.end === "accepted" ? null : findDrop(world, key, last, expiries);
     if (drop === undefined) return evaluateFlow(world, key, true);
-    const to = texts.get(key.to) ?? formatIPv4(key.to);
+    const to = texts.get(key.to) ?? formatIp(key.to);
     texts.set(key.to, to);
     const hops = drop === null ? [] : [drop];
     return {
@@ -65,8 +65,8 @@ interface Straight {
 
 /** A packet's only path. */
 interface Run {
-  readonly source: IPv4;
-  readonly destination: IPv4;
+  readonly source: Ip;
+  readonly destination: Ip;
   readonly path: HostId[];
   end: "accepted" | "lost" | "expired";
   /** The last host that has it, and where it came in; null at its sender. */
@@ -94,7 +94,7 @@ function followPing(graphs: Graphs, { host, to, size, port, pod }: FlowKey): Str
 function follow(
   graphs: Graphs,
   router: Router,
-  sent: { readonly source: IPv4 | null; readonly destination: IPv4 },
+  sent: { readonly source: Ip | null; readonly destination: Ip },
 ): Run | null {
   const { destination } = sent;
   const to = graphs.graphOf(destination);

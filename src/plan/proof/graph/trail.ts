@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Graph, Graphs, Reader } from "./graphs.js";
 import { type Crossing, cellOf, type GraphCell, type Router } from "./router.js";
 import { treatmentOf } from "./treatment.js";
@@ -36,7 +36,7 @@ export class Reading implements Reader {
   readonly source: Graph | null;
   readonly number: number;
 
-  constructor(trail: Trail, to: IPv4, source: IPv4 | null) {
+  constructor(trail: Trail, to: Ip, source: Ip | null) {
     const { graphs } = trail;
     this.trail = trail;
     this.to = graphs.graphOf(to);

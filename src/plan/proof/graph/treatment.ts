@@ -1,5 +1,5 @@
 import { cached, type LinkName } from "#model/index.js";
-import { type IPv4, ipv4, isUnicastIPv4 } from "#model/ip/index.js";
+import { type Ip, ipv4, isUnicastIp } from "#model/ip/index.js";
 import {
   buildChooser,
   buildWorld,
@@ -20,7 +20,7 @@ export interface Treatment {
   /** More than one if a packet hash selects the exit. */
   readonly exits: readonly Exit[];
   /** The sources that the host gives its own packets. */
-  readonly sources: readonly IPv4[];
+  readonly sources: readonly Ip[];
   /** The links on which it refuses packets from the address. */
   readonly refusing: readonly LinkName[];
 }
@@ -28,19 +28,19 @@ export interface Treatment {
 /** An exit from a host, with the source address that its own packets use there. */
 export interface Exit {
   readonly link: LinkName;
-  readonly nextHop: IPv4;
-  readonly source: IPv4;
+  readonly nextHop: Ip;
+  readonly source: Ip;
 }
 
 /**
  * Evaluates a stage with empty caches; the result is kept for the stage's lifetime. A host is plain if it routes by destination alone,
  * identically for its own and forwarded packets, and no firewall sees them.
  */
-export function treatmentOf(stage: CompiledHost, address: IPv4): Treatment {
+export function treatmentOf(stage: CompiledHost, address: Ip): Treatment {
   const asked = askedStages.get(stage) ?? beginAsking(stage);
   const known = asked.treatments.get(address);
   if (known !== undefined) return known;
-  const found = asked.walk !== null && isUnicastIPv4(address) ? treat(asked.walk, stage, address) : ODD;
+  const found = asked.walk !== null && isUnicastIp(address) ? treat(asked.walk, stage, address) : ODD;
   const shared = asked.byName.get(found.name) ?? found;
   asked.byName.set(shared.name, shared);
   asked.treatments.set(address, shared);
@@ -55,7 +55,7 @@ export function nameExit({ link, nextHop, source }: Exit): string {
 interface Asked {
   /** A walk in a world of this stage alone; null if the stage is not plain. */
   readonly walk: Walk | null;
-  readonly treatments: Map<IPv4, Treatment>;
+  readonly treatments: Map<Ip, Treatment>;
   readonly byName: Map<string, Treatment>;
 }
 
@@ -90,7 +90,7 @@ export function hasCompetingDefaults({ host }: CompiledHost): boolean {
   return new Set(defaults.map((route) => `${route.table} ${route.metric}`)).size < defaults.length;
 }
 
-function treat(walk: Walk, stage: CompiledHost, address: IPv4): Treatment {
+function treat(walk: Walk, stage: CompiledHost, address: Ip): Treatment {
   const exits: Exit[] = [];
   const ends: ReturnType<typeof departPacket>[] = [];
   do {
@@ -119,14 +119,14 @@ export function exitOf({
 const allLinks = new WeakMap<CompiledHost, readonly LinkName[]>();
 
 /** A local address is a martian source on every link. */
-function own(stage: CompiledHost, address: IPv4, source: IPv4): Treatment {
+function own(stage: CompiledHost, address: Ip, source: Ip): Treatment {
   if (!stage.ownAddresses.has(address)) return ODD;
   const refusing = cached(allLinks, stage, ({ links }) => links.map(({ name }) => name));
   return { name: `own ${source}`, kind: "own", exits: [], sources: [source], refusing };
 }
 
 /** A packet also ends at its sender if it is for a broadcast address, or for a local address without a loopback link. */
-function isUnrouted(stage: CompiledHost, destination: IPv4): boolean {
+function isUnrouted(stage: CompiledHost, destination: Ip): boolean {
   const { kind } = lookupRoute(stage, { source: ipv4(0), destination, incoming: null, outgoing: null });
   return kind === "none" || kind === "refused";
 }
@@ -135,7 +135,7 @@ function isUnrouted(stage: CompiledHost, destination: IPv4): boolean {
  * Without policy rules, source validation does not depend on the destination, so one local address represents all. null if there is
  * none.
  */
-function findRefusing(walk: Walk, stage: CompiledHost, source: IPv4): readonly LinkName[] | null {
+function findRefusing(walk: Walk, stage: CompiledHost, source: Ip): readonly LinkName[] | null {
   const validating = stage.links.filter(
     ({ rpFilter, link }) => rpFilter !== 0 && link.type.kind !== "loopback",
   );
@@ -150,8 +150,8 @@ function findRefusing(walk: Walk, stage: CompiledHost, source: IPv4): readonly L
   return validating.map(({ name }) => name).filter(isRefused);
 }
 
-function treatsAsOwn(stage: CompiledHost, destination: IPv4): boolean {
-  if (!isUnicastIPv4(destination)) return false;
+function treatsAsOwn(stage: CompiledHost, destination: Ip): boolean {
+  if (!isUnicastIp(destination)) return false;
   const found = lookupRoute(stage, { source: ipv4(0), destination, incoming: null, outgoing: null });
   return found.kind === "found" && found.route.type === "local";
 }

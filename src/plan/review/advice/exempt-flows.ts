@@ -3,10 +3,10 @@ import type { HostId, Invariant, Snapshot } from "#model/index.js";
 import {
   commonLength,
   DEFAULT_PREFIX,
-  formatIPv4,
+  formatIp,
   formatPrefix,
   hostPrefix,
-  type IPv4,
+  type Ip,
   type Prefix,
   parseCidr,
   parseIPv4,
@@ -67,7 +67,7 @@ const INTERNET = formatPrefix(DEFAULT_PREFIX);
 
 function invariantsFor(broken: readonly BrokenFlow[], isWide: boolean): readonly Invariant[] {
   const lost = broken.filter(({ guest }) => guest === undefined);
-  const targets = new Map<HostId, Set<IPv4>>();
+  const targets = new Map<HostId, Set<Ip>>();
   for (const { from, to } of lost) {
     const address = parseIPv4(to);
     if (address !== null) targets.set(from, (targets.get(from) ?? new Set()).add(address));
@@ -106,7 +106,7 @@ const WHY = "allowed to break in this change";
 function explainSample(freeing: Invariant, lost: readonly BrokenFlow[], { hosts }: Snapshot): Invariant {
   const { from, to } = freeing;
   if (from.kind !== "host" || to.kind !== "prefix" || to.prefix.length !== 32) return freeing;
-  const sample = formatIPv4(to.prefix.address);
+  const sample = formatIp(to.prefix.address);
   const { outsideLoss } = lost.find((flow) => flow.from === from.host && flow.to === sample) ?? {};
   const host = outsideLoss === undefined ? undefined : hosts.get(from.host);
   const route = host === undefined ? null : routeTo(compileHost(host), to.prefix.address);
@@ -119,7 +119,7 @@ function explainSample(freeing: Invariant, lost: readonly BrokenFlow[], { hosts 
   };
 }
 
-function smallestCover(addresses: readonly IPv4[]): Prefix {
+function smallestCover(addresses: readonly Ip[]): Prefix {
   const [first = UNSPECIFIED] = addresses;
   const length = addresses.reduce((least, address) => Math.min(least, commonLength(address, first)), 32);
   return prefix(first, length);

@@ -9,7 +9,7 @@ import {
   roleOf,
   type Snapshot,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { findPlan, noteSettings, planIntent } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { checkChange } from "./checked-change.js";
@@ -64,7 +64,7 @@ function withAdvisedVip(network: Network, { cluster: name, ip }: Desired): Netwo
   const old = fleet?.clusters.find((each) => each.name === name);
   if (fleet === null || old === undefined) return network;
   const cluster: Cluster = { ...old, vip: ip, newHolder: "keepalived" };
-  const address = formatIPv4(ip);
+  const address = formatIp(ip);
   const edited = (k3s: K3sConfiguration, isServer: boolean): K3sConfiguration => ({
     ...k3s,
     tlsSans: isServer ? [...k3s.tlsSans, address] : k3s.tlsSans,

@@ -1,6 +1,6 @@
 import { type Finding, isOfUnknownRule } from "#checks/index.js";
 import { DISTRIBUTIONS, type HostId, hostId, type Snapshot } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import {
   type Caveat,
   changesIpv6,
@@ -164,7 +164,7 @@ function findRestartCaveats(
       const moves = [...servers, ...agents].flatMap(({ host }) => {
         const [old, young] = [nodeAddressOf(before, host), nodeAddressOf(after, host)];
         if (restarted.has(host) || old === young || old === null || young === null) return [];
-        return [`\`${host}\` (\`${formatIPv4(old)}\` to \`${formatIPv4(young)}\`)`];
+        return [`\`${host}\` (\`${formatIp(old)}\` to \`${formatIp(young)}\`)`];
       });
       return moves.length === 0 ? [] : [caveat.restart(name, moves)];
     }) ?? []

@@ -10,7 +10,7 @@ import {
   type Snapshot,
   type StagedHost,
 } from "#model/index.js";
-import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { type Ip, parseIPv4 } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import {
@@ -58,7 +58,7 @@ export function findFreedFlows(
   const ownerOf = indexOwners(staged);
   const isLeftOut = findLeftOut(staged, change.before.segments);
   const world = buildSnapshotWorld(change.before);
-  const worksNow = (from: HostId, to: IPv4): boolean => {
+  const worksNow = (from: HostId, to: Ip): boolean => {
     const host = world.indexOf.get(from);
     return host !== undefined && isDelivered(evaluateFlow(world, { host, to }, false).verdicts);
   };

@@ -9,7 +9,7 @@ import {
   opaqueSetting,
   valuesOfFlag,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /** A k3s setting of one host that differs between the two sides. */
@@ -100,7 +100,7 @@ function settingsOf(k3s: K3sConfiguration | null, real: readonly K3sOpaque[]): R
 function flagsOf(k3s: K3sConfiguration): ReadonlyMap<string, string> {
   const { nodeIp, flannelBackend, flannelLink, podCidr, serviceCidr, server, tlsSans, isClusterInit } = k3s;
   const values: readonly (readonly [string, string | null])[] = [
-    ["node-ip", nodeIp === null ? null : formatIPv4(nodeIp)],
+    ["node-ip", nodeIp === null ? null : formatIp(nodeIp)],
     ["flannel-backend", flannelBackend],
     ["flannel-iface", flannelLink],
     ["cluster-cidr", podCidr === null ? null : formatPrefix(podCidr)],
@@ -133,7 +133,7 @@ function findMoves(before: Network, after: Network): AreAlike {
   const [had, has] = [before, after].map(({ snapshot }) => {
     const owners = new Map<string, HostId[]>();
     for (const { id, addresses } of snapshot.hosts.values())
-      for (const { ip } of addresses) addTo(owners, formatIPv4(ip), id);
+      for (const { ip } of addresses) addTo(owners, formatIp(ip), id);
     return owners;
   });
   const isOn = (owners: typeof had, address: string, host: HostId): boolean =>

@@ -9,7 +9,7 @@ import {
   roleOf,
   settingKind,
 } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
@@ -102,7 +102,7 @@ function followsAddresses(
   return isMovedVip || cluster.servers.some((server) => nodeAddressOf(after, server.host) === address);
 }
 
-function addressIn(url: string): IPv4 | null {
+function addressIn(url: string): Ip | null {
   return parseServerUrl(url)?.ip ?? null;
 }
 
@@ -135,5 +135,5 @@ function unownedEndpoint(url: string, { snapshot, fleet }: Network): string | nu
   const isOwned = [...snapshot.hosts.values()].some((host) =>
     host.addresses.some(({ ip }) => ip === address),
   );
-  return isOwned ? null : formatIPv4(address);
+  return isOwned ? null : formatIp(address);
 }

@@ -1,5 +1,5 @@
 import { type Cluster, roleOf } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import {
   type DifferingFlow,
@@ -47,5 +47,5 @@ export function assumeMeasured({ measurement }: Network): readonly string[] {
 }
 
 function nameFlow({ from, to, size }: DifferingFlow): string {
-  return `\`${from}\` to \`${formatIPv4(to)}\`${size === undefined ? "" : " with full-size packets"}`;
+  return `\`${from}\` to \`${formatIp(to)}\`${size === undefined ? "" : " with full-size packets"}`;
 }

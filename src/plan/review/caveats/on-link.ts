@@ -11,10 +11,10 @@ import {
 } from "#model/index.js";
 import {
   contains,
-  formatIPv4,
+  formatIp,
   formatPrefix,
   hostsDownward,
-  type IPv4,
+  type Ip,
   type Prefix,
   prefix,
 } from "#model/ip/index.js";
@@ -40,7 +40,7 @@ export function findOnLinkCaveats(before: Network, after: Network): readonly Cav
     const swallowed = movers.flatMap((mover) => gatewayLost(mover, far, sockets) ?? []);
     const [first] = swallowed;
     if (first === undefined) return [];
-    const by = { owner: far.owner, gateway: formatIPv4(first.gateway) };
+    const by = { owner: far.owner, gateway: formatIp(first.gateway) };
     return [
       caveat.onLink(
         swallowed.map(({ host }) => host),
@@ -75,7 +75,7 @@ interface FarNetwork {
   /** The wire that it is on; null if no other fleet host is on it. */
   readonly wire: string | null;
   /** An address there that no host of the fleet has. */
-  readonly stranger: IPv4;
+  readonly stranger: Ip;
 }
 
 /** The distinct networks on wires. A host's networks for its own pods or containers are not on a wire. */
@@ -95,7 +95,7 @@ function findNetworks({ hosts }: Snapshot, sockets: Sockets): readonly FarNetwor
   });
 }
 
-function findStranger(network: Prefix, owned: ReadonlySet<IPv4>): IPv4 | null {
+function findStranger(network: Prefix, owned: ReadonlySet<Ip>): Ip | null {
   for (const address of hostsDownward(network)) if (!owned.has(address)) return address;
   return null;
 }
@@ -105,7 +105,7 @@ function gatewayLost(
   { host, was, is }: Mover,
   { network, wire, stranger }: FarNetwork,
   sockets: Sockets,
-): { readonly host: HostId; readonly gateway: IPv4 } | null {
+): { readonly host: HostId; readonly gateway: Ip } | null {
   const isCovered = host.addresses.some(
     (own) => own.length < network.length && contains(networkOf(own), network.address),
   );

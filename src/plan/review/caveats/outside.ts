@@ -1,28 +1,28 @@
 import { addTo, type Host, type HostId, isDefaultRoute } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
 
 /** Hosts that send outbound traffic via a new next hop, whose onward routes only the operator knows. */
 export function findOutsideCaveats(before: Network, after: Network): readonly Caveat[] {
-  const users = new Map<IPv4, HostId[]>();
+  const users = new Map<Ip, HostId[]>();
   for (const host of after.snapshot.hosts.values()) {
     const old = before.snapshot.hosts.get(host.id);
     const known = new Set(old === undefined ? [] : defaultGateways(old));
     for (const gateway of defaultGateways(host)) if (!known.has(gateway)) addTo(users, gateway, host.id);
   }
   return [...users].flatMap(([gateway, hosts]) =>
-    isKnown(after, gateway) ? [] : [caveat.outside(hosts, formatIPv4(gateway))],
+    isKnown(after, gateway) ? [] : [caveat.outside(hosts, formatIp(gateway))],
   );
 }
 
-function defaultGateways({ routes }: Host): readonly IPv4[] {
+function defaultGateways({ routes }: Host): readonly Ip[] {
   return [...new Set(routes.filter(isDefaultRoute).flatMap(({ gateway }) => gateway ?? []))];
 }
 
 /** Whether the address belongs to a host whose routes were read or are declared. */
-function isKnown({ snapshot, fleet }: Network, address: IPv4): boolean {
+function isKnown({ snapshot, fleet }: Network, address: Ip): boolean {
   const described = new Set(
     fleet?.hosts.flatMap(({ id, device }) => (device?.routes.length === 0 ? [id] : [])),
   );

@@ -1,5 +1,5 @@
 import { factsOfService, type HostId, isRestart, type Operation } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
 import { findSecondRestart, lastRestartOf } from "#plan/steps/index.js";
@@ -32,7 +32,7 @@ export function findRestartStepCaveats(
 }
 
 /** Only for a node that restarts twice. */
-function addressLeftBy(change: HostChange): IPv4 | undefined {
+function addressLeftBy(change: HostChange): Ip | undefined {
   return findSecondRestart(change, { fromStage: 0, toStage: change.operations.length }, "rollback")[0]
     ?.nodeIp;
 }

@@ -1,6 +1,6 @@
 import { KEPT_K3S_FLAGS } from "#formats/commands/index.js";
 import { addTo, type DhcpRange, type DynamicLink, type HostId, type Issue } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
@@ -69,7 +69,7 @@ function clientOf({ source: _, ...client }: DynamicLink): Fact {
 
 function rangeOf({ link, first, last }: DhcpRange): Fact {
   const place = link === null ? "" : ` on \`${link}\``;
-  const text = `a DHCP range from \`${formatIPv4(first)}\` to \`${formatIPv4(last)}\`${place}`;
+  const text = `a DHCP range from \`${formatIp(first)}\` to \`${formatIp(last)}\`${place}`;
   return thingOf({ link, first, last }, text);
 }
 

@@ -9,7 +9,7 @@ import {
   networkOf,
   type Route,
 } from "#model/index.js";
-import { contains, covers, type IPv4, ipv4, type Prefix } from "#model/ip/index.js";
+import { contains, covers, type Ip, ipv4, type Prefix } from "#model/ip/index.js";
 import type { Gap } from "#plan/file/index.js";
 import { routeTo } from "#plan/planner/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
@@ -47,7 +47,7 @@ function listRemovals(steps: PlannedSteps): readonly Removal[] {
   const ends = listEnds(steps);
   return listMoves(steps).flatMap((moves, index) =>
     moves.flatMap(({ host, first, last }) => {
-      const goes = (ip: IPv4): boolean =>
+      const goes = (ip: Ip): boolean =>
         has(steps.before.hosts.get(host), ip) && !has(last, ip) && !has(ends.get(host), ip);
       const own = first.addresses.filter((address) => isOwn(first, address) && goes(address.ip));
       const networks = new Map(own.map((address) => [address.ip, networkOf(address)]));
@@ -106,7 +106,7 @@ const INTERNET = ipv4(0xc6336401);
  * The addresses of the interfaces that lose a destination to another interface. A new connected network counts only if it currently
  * contains a host.
  */
-function listRerouted({ first, last }: PhaseMove, fleet: readonly IPv4[]): readonly Address[] {
+function listRerouted({ first, last }: PhaseMove, fleet: readonly Ip[]): readonly Address[] {
   if (first.routes === last.routes) return [];
   const samples = [...listOnlyIn(first, last), ...listOnlyIn(last, first)].flatMap(
     ({ destination, gateway }) => {
@@ -136,7 +136,7 @@ function listOwnRoutes({ routes, owners }: Host): readonly Route[] {
   );
 }
 
-function has(host: Host | undefined, ip: IPv4): boolean {
+function has(host: Host | undefined, ip: Ip): boolean {
   return host?.addresses.some((address) => address.ip === ip) === true;
 }
 

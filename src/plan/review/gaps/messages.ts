@@ -1,12 +1,12 @@
 import type { HostId } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { few, fewQuoted } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
 
 /** An address of a host. */
 export interface HostAddress {
   readonly host: HostId;
-  readonly ip: IPv4;
+  readonly ip: Ip;
 }
 
 /** Messages for the gaps of open connections and running pods; each returns one gap. */
@@ -57,10 +57,10 @@ function ofAddresses(cause: string, addresses: readonly HostAddress[], phase: nu
   const hosts = addresses.map(({ host }) => host);
   return {
     ...ofHosts(cause, hosts, phase),
-    addresses: [...new Set(addresses.map(({ ip }) => formatIPv4(ip)))],
+    addresses: [...new Set(addresses.map(({ ip }) => formatIp(ip)))],
   };
 }
 
 function place(addresses: readonly HostAddress[]): string {
-  return few(addresses.map(({ host, ip }) => `${formatIPv4(ip)} (\`${host}\`)`));
+  return few(addresses.map(({ host, ip }) => `${formatIp(ip)} (\`${host}\`)`));
 }

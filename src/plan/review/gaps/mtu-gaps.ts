@@ -16,7 +16,7 @@ import {
   type Snapshot,
   type StagedHost,
 } from "#model/index.js";
-import { contains, type IPv4, prefix } from "#model/ip/index.js";
+import { contains, type Ip, prefix } from "#model/ip/index.js";
 import type { Gap } from "#plan/file/index.js";
 import { stageHosts } from "#plan/planner/index.js";
 import { buildChooser, buildWorld, startWalk, TAG_BYTES, walkFlow } from "#simulate/dataplane/index.js";
@@ -71,7 +71,7 @@ interface Hang {
 function findHangs(start: Snapshot, phases: readonly (readonly PhaseMove[])[]): readonly (readonly Hang[])[] {
   if (!phases.some((moves) => moves.some(shrinks))) return [];
   const state = new Map(start.hosts);
-  const agreed = new Map<HostId, Map<IPv4, number>>();
+  const agreed = new Map<HostId, Map<Ip, number>>();
   const hasUnlisted = buildUnlistedTest(start);
   return phases.map((moves) => {
     for (const { host, stages, last } of moves) {
@@ -105,11 +105,11 @@ function shrinks({ first, last }: PhaseMove): boolean {
   );
 }
 
-function noteMtus(agreed: Map<IPv4, number>, stages: readonly Host[]): void {
+function noteMtus(agreed: Map<Ip, number>, stages: readonly Host[]): void {
   for (const [ip, mtu] of stages.flatMap(listMtus)) agreed.set(ip, Math.max(mtu, agreed.get(ip) ?? 0));
 }
 
-function listShrunk(host: Host | undefined, agreed: ReadonlyMap<IPv4, number>): readonly Shrunk[] {
+function listShrunk(host: Host | undefined, agreed: ReadonlyMap<Ip, number>): readonly Shrunk[] {
   if (host === undefined) return [];
   return listMtus(host).flatMap(([ip, mtu]) => {
     const agreedMtu = agreed.get(ip) ?? 0;
@@ -117,7 +117,7 @@ function listShrunk(host: Host | undefined, agreed: ReadonlyMap<IPv4, number>): 
   });
 }
 
-function listMtus(host: Host): readonly (readonly [IPv4, number])[] {
+function listMtus(host: Host): readonly (readonly [Ip, number])[] {
   return host.addresses.flatMap(({ ip, link: name }) => {
     const link = linkOf(host, name);
     return link === null || isClusterLink(link) ? [] : [[ip, link.mtu] as const];
@@ -136,7 +136,7 @@ function hostsOf(list: readonly { readonly host: HostId }[]): readonly HostId[] 
 /** An address whose interface has a smaller MTU than its open connections negotiated. */
 interface Shrunk {
   readonly host: HostId;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly agreedMtu: number;
   readonly mtu: number;
 }
@@ -178,7 +178,7 @@ function buildDropTest(
  * taken to have its old MTU. A gateway that is not in the fleet is taken to have 1500.
  */
 function buildUnlistedTest({ hosts }: Snapshot): (move: PhaseMove) => boolean {
-  const owners = new Map<IPv4, HostId>();
+  const owners = new Map<Ip, HostId>();
   for (const { id, addresses } of hosts.values()) for (const { ip } of addresses) owners.set(ip, id);
   return ({ first, last }) =>
     first.links.some((nic) => {
@@ -189,7 +189,7 @@ function buildUnlistedTest({ hosts }: Snapshot): (move: PhaseMove) => boolean {
 }
 
 /** The largest MTU of any unlisted peer behind a NIC; 0 if there is no sign of one. */
-function unlistedMtu(host: Host, nic: Link, owners: ReadonlyMap<IPv4, HostId>): number {
+function unlistedMtu(host: Host, nic: Link, owners: ReadonlyMap<Ip, HostId>): number {
   const above = host.links.filter((link) => link === nic || linksBelow(host.links, link).includes(nic));
   const isAbove = ({ link }: { readonly link: string | null }): boolean =>
     above.some(({ name }) => name === link);
@@ -204,9 +204,9 @@ function unlistedMtu(host: Host, nic: Link, owners: ReadonlyMap<IPv4, HostId>): 
 }
 
 function hasOtherOwner(
-  owners: ReadonlyMap<IPv4, HostId>,
+  owners: ReadonlyMap<Ip, HostId>,
   host: HostId,
-  isDesired: (ip: IPv4) => boolean,
+  isDesired: (ip: Ip) => boolean,
 ): boolean {
   for (const [ip, owner] of owners) if (owner !== host && isDesired(ip)) return true;
   return false;

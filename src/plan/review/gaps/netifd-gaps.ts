@@ -1,5 +1,5 @@
 import { type Host, hostId, type Link, type LinkName, linkOf, linksBelow } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Gap, HostIpv6 } from "#plan/file/index.js";
 import type { PlannedSteps } from "./planned-steps.js";
@@ -79,6 +79,6 @@ function placeOf(
   ends: Ends,
 ): Pick<Gap, "cause" | "hosts" | "addresses" | "phase"> {
   const held = ends.flatMap(({ addresses }) => addresses.filter(({ link }) => links.includes(link)));
-  const addresses = [...new Set(held.map(({ ip }) => formatIPv4(ip)))];
+  const addresses = [...new Set(held.map(({ ip }) => formatIp(ip)))];
   return { cause: "netifd-reload", hosts: [ends[0].id], addresses, phase: null };
 }

@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 
@@ -11,10 +11,10 @@ export const say = {
     `The change adds or removes ${names(coming)}, and also changes ${changed.length > 0 ? names(changed) : "the remaining hosts or their wiring"}. Split it: add hosts first, then change the others, and remove hosts last.`,
   checked: "The desired state fails a check.",
   breaks: "The change breaks flows that work now or that an invariant requires.",
-  gateway: (host: HostId, ip: IPv4, users: Hosts): string =>
-    `Cannot remove \`${host}\`: its address \`${formatIPv4(ip)}\` is a next hop for ${names(users)}. Change that next hop first, in a separate change.`,
-  otherGateway: (host: HostId, ip: IPv4): string =>
-    `A different host takes over the next hop \`${formatIPv4(ip)}\` from \`${host}\`, and may not reach the same networks. To have that checked, keep the name \`${host}\`.`,
+  gateway: (host: HostId, ip: Ip, users: Hosts): string =>
+    `Cannot remove \`${host}\`: its address \`${formatIp(ip)}\` is a next hop for ${names(users)}. Change that next hop first, in a separate change.`,
+  otherGateway: (host: HostId, ip: Ip): string =>
+    `A different host takes over the next hop \`${formatIp(ip)}\` from \`${host}\`, and may not reach the same networks. To have that checked, keep the name \`${host}\`.`,
   joined: (host: HostId, users: Hosts): string =>
     `Cannot remove \`${host}\`: it is the \`server\` of ${names(users)}. Point them at a different server first, in a separate change.`,
   leases: (host: HostId, users: Hosts): string =>
@@ -29,10 +29,10 @@ export const say = {
     `\`${host}\` has \`cluster-init\` but no \`server\`, so it would start a new cluster. Point \`server\` at a server of \`${cluster}\`.`,
   otherBackend: (cluster: string): string =>
     `Adding or removing these servers changes the \`flannel-backend\` of cluster \`${cluster}\`. Use the same value on every server.`,
-  takesVip: (host: HostId, ip: IPv4, cluster: string): string =>
-    `\`${host}\` uses \`${formatIPv4(ip)}\`, the virtual IP of cluster \`${cluster}\`. Give the host a different address.`,
-  apart: (cluster: string, from: HostId, to: IPv4): string =>
-    `\`${from}\` cannot reach \`${formatIPv4(to)}\`, which it needs as a node of cluster \`${cluster}\`. Check the new host's address, prefix, gateway and segment.`,
+  takesVip: (host: HostId, ip: Ip, cluster: string): string =>
+    `\`${host}\` uses \`${formatIp(ip)}\`, the virtual IP of cluster \`${cluster}\`. Give the host a different address.`,
+  apart: (cluster: string, from: HostId, to: Ip): string =>
+    `\`${from}\` cannot reach \`${formatIp(to)}\`, which it needs as a node of cluster \`${cluster}\`. Check the new host's address, prefix, gateway and segment.`,
   mayBeApart: (cluster: string, host: HostId): string =>
     `Connectivity between \`${host}\` and the other nodes of cluster \`${cluster}\` depends on something that is not modelled, such as a DHCP lease. Run \`pointsman matrix\` for details.`,
   strangeServer: (host: HostId, cluster: string): string =>

@@ -1,8 +1,8 @@
 import { groupBy, valuesOfFlag } from "#model/index.js";
 import {
   covers,
-  formatIPv4,
   formatIPv6Network,
+  formatIp,
   formatPrefix,
   offsetIp,
   parseIPv6Cidr,
@@ -68,5 +68,5 @@ function serviceNetworkOf({ k3s, cluster }: K3sMember): K3sMember["cluster"]["se
 /** Without the flag k3s takes the tenth address of the Service network. */
 function dnsOf(server: K3sMember): string {
   const stated = valuesOfFlag(server.k3s, "cluster-dns").join();
-  return stated === "" ? formatIPv4(offsetIp(serviceNetworkOf(server).address, 10)) : stated;
+  return stated === "" ? formatIp(offsetIp(serviceNetworkOf(server).address, 10)) : stated;
 }

@@ -1,5 +1,5 @@
 import { type Cluster, type HostId, type K3sConfiguration, statedIpv6 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
@@ -25,7 +25,7 @@ export function membersOf({ fleet, configurations }: Network): readonly K3sMembe
 export function addressesOf({ snapshot, configurations }: Network, host: HostId): readonly string[] {
   const configuration = configurations.get(host);
   return [
-    ...(snapshot.hosts.get(host)?.addresses ?? []).map(({ ip }) => formatIPv4(ip)),
+    ...(snapshot.hosts.get(host)?.addresses ?? []).map(({ ip }) => formatIp(ip)),
     ...(configuration === undefined ? [] : statedIpv6(configuration).map(({ ip }) => ip)),
   ];
 }

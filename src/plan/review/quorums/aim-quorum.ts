@@ -1,5 +1,5 @@
 import { distinctBy, type HostId, networkOf, type Snapshot } from "#model/index.js";
-import { contains, hostPart, type IPv4, type Prefix, prefixKey } from "#model/ip/index.js";
+import { contains, hostPart, type Ip, type Prefix, prefixKey } from "#model/ip/index.js";
 import { movesOfQuorum, type Quorum, type QuorumEnd, type QuorumLink } from "#model/quorum/index.js";
 
 interface Ends {
@@ -38,7 +38,7 @@ function addressesOf({ hosts }: Snapshot, host: HostId | null) {
 }
 
 /** The address itself if it stays; else the only new one on its interface, with its host number, or at all. */
-function findSuccessor(end: QuorumEnd, { before, after }: Ends): IPv4 | null {
+function findSuccessor(end: QuorumEnd, { before, after }: Ends): Ip | null {
   const old = addressesOf(before, end.host).find(({ ip }) => ip === end.ip);
   if (old === undefined || holdsEnd(after, end)) return end.ip;
   const added = addressesOf(after, end.host).filter(({ ip }) => !holdsEnd(before, { ...end, ip }));

@@ -1,11 +1,11 @@
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { QUORUM_NAMES, type Quorum, type QuorumEnd } from "#model/quorum/index.js";
 import { capitalize, fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 
 const subject = ({ kind }: Quorum): string => capitalize(QUORUM_NAMES[kind]);
 const at = ({ name, host, ip }: QuorumEnd): string =>
-  `${ip === null ? "an address" : formatIPv4(ip)} on \`${host ?? name}\``;
+  `${ip === null ? "an address" : formatIp(ip)} on \`${host ?? name}\``;
 
 /** Why corosync or Ceph rules out a plan. */
 export const refusal = {

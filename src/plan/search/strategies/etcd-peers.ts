@@ -7,7 +7,7 @@ import {
   isRestart,
   type Snapshot,
 } from "#model/index.js";
-import { hostPrefix, type IPv4 } from "#model/ip/index.js";
+import { hostPrefix, type Ip } from "#model/ip/index.js";
 import type { HostStage, Precedence } from "../phases/constraints.js";
 import type {
   HostChange,
@@ -198,8 +198,8 @@ function hasWorked({ worksBefore, worksAfter }: FlowRating): boolean {
 }
 
 /** Maps each peer address in any stage of the phase to its member, for members whose peer address the whole change alters. */
-function indexPeers({ hosts, whole }: PhaseQuestion): ReadonlyMap<IPv4, HostId> {
-  const peersOf = (stages: readonly Host[]): ReadonlySet<IPv4> =>
+function indexPeers({ hosts, whole }: PhaseQuestion): ReadonlyMap<Ip, HostId> {
+  const peersOf = (stages: readonly Host[]): ReadonlySet<Ip> =>
     new Set(stages.flatMap(({ etcdPeer }) => (etcdPeer === undefined ? [] : [etcdPeer])));
   const moving = new Set(whole.flatMap(({ id, stages }) => (peersOf(stages).size > 1 ? [id] : [])));
   return new Map(
@@ -221,7 +221,7 @@ function areTogether(clusters: readonly Cluster[], one: HostId, other: HostId): 
 function tieToPeer<P, W extends PhaseCounterexample & { readonly flow: Flow }>(
   answer: PhaseAnswer<P, W>,
   { hosts }: PhaseQuestion,
-  contacted: ReadonlyMap<IPv4, HostId>,
+  contacted: ReadonlyMap<Ip, HostId>,
 ): PhaseAnswer<P, W> {
   if (answer.kind !== "hazard" || answer.witness.flow.follows !== undefined) return answer;
   const { witness } = answer;

@@ -1,5 +1,5 @@
 import { type Host, type HostId, isSameValue, type Link, linksBelow, type Operation } from "#model/index.js";
-import { contains, type IPv4 } from "#model/ip/index.js";
+import { contains, type Ip } from "#model/ip/index.js";
 import { hostsOfQuorum, movesOfQuorum, type Quorum, type QuorumLink } from "#model/quorum/index.js";
 import type { HostStage, Precedence } from "../phases/constraints.js";
 import type { HostChange } from "../phases/plan.js";
@@ -41,7 +41,7 @@ export function touchesLink(
   return later.some((facts) => !isSameValue(facts, first));
 }
 
-function routesTo({ routes }: Host, ip: IPv4): Host["routes"] {
+function routesTo({ routes }: Host, ip: Ip): Host["routes"] {
   const covering = routes.filter(({ destination }) => contains(destination, ip));
   return covering.filter(
     ({ table, destination }) =>
@@ -84,7 +84,7 @@ export function orderQuorumMoves(
   quorums: readonly Quorum[],
 ): readonly Precedence[] {
   const byHost = new Map<HostId | null, HostChange>(changes.map((change) => [change.host, change]));
-  const findLastFlip = (host: HostId | null, ip: IPv4 | null, isHeld: boolean): readonly HostStage[] => {
+  const findLastFlip = (host: HostId | null, ip: Ip | null, isHeld: boolean): readonly HostStage[] => {
     const held = byHost.get(host)?.stages.map((stage) => isUsable(stage, ip)) ?? [];
     const isFlipped = host !== null && held[0] === !isHeld && held.at(-1) === isHeld;
     return isFlipped ? [{ host, stage: held.lastIndexOf(!isHeld) + 1 }] : [];
@@ -101,7 +101,7 @@ export function orderQuorumMoves(
   });
 }
 
-function isUsable({ addresses, links }: Host, address: IPv4 | null): boolean {
+function isUsable({ addresses, links }: Host, address: Ip | null): boolean {
   return addresses.some(
     ({ ip, link }) => ip === address && links.some(({ name, isUp }) => name === link && isUp),
   );

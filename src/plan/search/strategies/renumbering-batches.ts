@@ -1,6 +1,6 @@
 import { rebindingOf } from "#model/difference/index.js";
 import { type Cluster, DISTRIBUTIONS, type HostId } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { HostStage, Precedence } from "../phases/constraints.js";
 import type { HostChange, Strategy } from "../phases/plan.js";
 import { isWiringHost } from "../wiring/wiring.js";
@@ -173,7 +173,7 @@ function findTakenAddress(members: readonly HostChange[]): string | null {
   for (const { host, stages } of members) {
     const taken = stages.at(-1)?.addresses.find(({ ip }) => owners.has(ip));
     if (taken !== undefined)
-      return `\`${host}\` gets \`${formatIPv4(taken.ip)}\`, which \`${owners.get(taken.ip)}\` must keep until all nodes have restarted. Use two plans, with an unused address in between`;
+      return `\`${host}\` gets \`${formatIp(taken.ip)}\`, which \`${owners.get(taken.ip)}\` must keep until all nodes have restarted. Use two plans, with an unused address in between`;
   }
   return null;
 }

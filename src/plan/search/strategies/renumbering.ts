@@ -1,5 +1,5 @@
 import { type Cluster, type HostId, isRestart, nodeAddressOf, type Operation } from "#model/index.js";
-import { contains, type IPv4, prefix } from "#model/ip/index.js";
+import { contains, type Ip, prefix } from "#model/ip/index.js";
 import type { HostChange } from "../phases/plan.js";
 import { agentsAtOnce, isLeader } from "./batch-order.js";
 
@@ -64,7 +64,7 @@ export function findRenumberings(
 }
 
 /** The address at which a server ran before: that of its etcd member, else that of its node. */
-function findAddressLeft({ stages, operations }: HostChange): IPv4 | null {
+function findAddressLeft({ stages, operations }: HostChange): Ip | null {
   const move = stages.find(({ etcdMove }) => etcdMove)?.etcdMove;
   if (move !== undefined) return move.oldIp;
   const [old, next] = [stages[0], stages.at(-1)].map(
@@ -77,7 +77,7 @@ function findAddressLeft({ stages, operations }: HostChange): IPv4 | null {
 type Deletion = Extract<Operation, { readonly kind: "address-delete" }>;
 
 /** The addresses by which the cluster knows a member before the change, and which it does not have after it. */
-export function oldNodeAddresses({ stages }: HostChange): readonly IPv4[] {
+export function oldNodeAddresses({ stages }: HostChange): readonly Ip[] {
   const [first, last] = [stages[0], stages.at(-1)];
   if (first === undefined || last === undefined) return [];
   return [first.etcdPeer, nodeAddressOf(first)]

@@ -10,7 +10,7 @@ import {
   type Requirement,
   type Snapshot,
 } from "#model/index.js";
-import { contains, type IPv4, type Prefix, prefixKey } from "#model/ip/index.js";
+import { contains, type Ip, type Prefix, prefixKey } from "#model/ip/index.js";
 import type { HostChange, RequirementOf, Strategy } from "../phases/plan.js";
 import type { StagedChange } from "../phases/staging.js";
 import { wiringPartOf } from "../wiring/wiring-hosts.js";
@@ -37,7 +37,7 @@ export type RateFlow = (flow: Flow) => FlowRating;
 /** The cluster members as the strategies see them. */
 export interface StrategyMembers {
   readonly hosts: ReadonlySet<HostId>;
-  readonly owners: ReadonlyMap<IPv4, HostId>;
+  readonly owners: ReadonlyMap<Ip, HostId>;
   /** The networks of the members' pods. */
   readonly podNetworks: readonly Prefix[];
   /** The operator must be able to reach every host from here at all times, even while services are stopped. */

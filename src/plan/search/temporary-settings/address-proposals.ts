@@ -9,10 +9,10 @@ import {
   operation,
 } from "#model/index.js";
 import {
-  formatIPv4,
+  formatIp,
   formatPrefix,
   hostsDownward,
-  type IPv4,
+  type Ip,
   type Prefix,
   prefixKey,
   samePrefix,
@@ -32,7 +32,7 @@ export const proposeBothPrefixes: Propose = (ask) =>
             kind: "both-prefixes",
             host,
             make: [addAddress(leg.link.name, ip, length)],
-            why: `\`${formatIPv4(ip)}/${length}\` in addition to \`${othersOf(leg, ip)}\``,
+            why: `\`${formatIp(ip)}/${length}\` in addition to \`${othersOf(leg, ip)}\``,
             shape: `${leg.link.name} address ${place} /${length}`,
           }),
         ),
@@ -40,14 +40,14 @@ export const proposeBothPrefixes: Propose = (ask) =>
     ),
   );
 
-function othersOf({ addresses }: HostLeg, ip: IPv4): string {
+function othersOf({ addresses }: HostLeg, ip: Ip): string {
   return addresses
     .filter((address) => address.ip === ip)
     .map(({ length }) => `/${length}`)
     .join("`, `");
 }
 
-function lengthsOf({ near }: TemporarySurroundings, leg: HostLeg, ip: IPv4): readonly number[] {
+function lengthsOf({ near }: TemporarySurroundings, leg: HostLeg, ip: Ip): readonly number[] {
   const own = leg.addresses.filter((address) => address.ip === ip).map(({ length }) => length);
   const others = [leg, ...near(leg)].flatMap(({ addresses }) =>
     addresses.filter((address) => address.length > 0).map(({ length }) => length),
@@ -57,7 +57,7 @@ function lengthsOf({ near }: TemporarySurroundings, leg: HostLeg, ip: IPv4): rea
   return all.filter((length) => !own.includes(length)).sort((a, b) => b - a);
 }
 
-function addAddress(link: LinkName, ip: IPv4, length: number): TemporaryProposal["make"][number] {
+function addAddress(link: LinkName, ip: Ip, length: number): TemporaryProposal["make"][number] {
   return { kind: "address-add", address: operation.address({ link, ip, length }) };
 }
 
@@ -76,7 +76,7 @@ export const proposeSecondAddress: Propose = (ask) =>
             kind: "second-address",
             host,
             make: [addAddress(leg.link.name, ip, subnet.length)],
-            why: `the unused address \`${formatIPv4(ip)}\`, to reach \`${formatPrefix(subnet)}\` directly`,
+            why: `the unused address \`${formatIp(ip)}\`, to reach \`${formatPrefix(subnet)}\` directly`,
             shape: `${leg.link.name} ${formatPrefix(subnet)}`,
           },
         ];
@@ -99,7 +99,7 @@ function hasAddressIn(end: Host, link: LinkName, subnet: Prefix): boolean {
 }
 
 /** From the top of the subnet, a different one for each host. */
-function pickFree({ hosts, ownersOf }: TemporarySurroundings, host: HostId, subnet: Prefix): IPv4 | null {
+function pickFree({ hosts, ownersOf }: TemporarySurroundings, host: HostId, subnet: Prefix): Ip | null {
   let rank = hosts.indexOf(host);
   for (const address of hostsDownward(subnet)) {
     if (ownersOf(address).length > 0) continue;
@@ -128,7 +128,7 @@ export const proposeGatewayAddress: Propose = (ask) => {
   );
 };
 
-function holdersOf({ around }: Ask, asking: HostLeg, gateway: IPv4): readonly TemporaryProposal[] {
+function holdersOf({ around }: Ask, asking: HostLeg, gateway: Ip): readonly TemporaryProposal[] {
   const held = around.ownersOf(gateway);
   const length = lengthOf(around, gateway);
   return around
@@ -139,12 +139,12 @@ function holdersOf({ around }: Ask, asking: HostLeg, gateway: IPv4): readonly Te
       kind: "gateway-address",
       host,
       make: [addAddress(link.name, gateway, length)],
-      why: `a copy of the gateway address \`${formatIPv4(gateway)}\`${held.length === 0 ? "" : ` of ${quoted(held)}`}`,
-      shape: `${formatIPv4(gateway)} on ${link.name}`,
+      why: `a copy of the gateway address \`${formatIp(gateway)}\`${held.length === 0 ? "" : ` of ${quoted(held)}`}`,
+      shape: `${formatIp(gateway)} on ${link.name}`,
     }));
 }
 
-function lengthOf({ ownersOf, legsOf }: TemporarySurroundings, gateway: IPv4): number {
+function lengthOf({ ownersOf, legsOf }: TemporarySurroundings, gateway: Ip): number {
   const own = ownersOf(gateway)
     .flatMap(legsOf)
     .flatMap(({ addresses }) => addresses)

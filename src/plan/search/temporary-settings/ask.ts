@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { TemporaryProposal } from "../phases/temporary-setting.js";
 import type { TemporarySurroundings } from "./surroundings.js";
 import type { FlowWalk } from "./temporary-setting-search.js";
@@ -18,7 +18,7 @@ export type Propose = (ask: Ask) => readonly TemporaryProposal[];
 /** A host that routes a packet of the flow, and that packet's destination. */
 export interface Decision {
   readonly host: HostId;
-  readonly destination: IPv4;
+  readonly destination: Ip;
   /** `request` or `reply`, with the position on the path. */
   readonly place: string;
 }

@@ -1,5 +1,5 @@
 import { distinctBy, type HostId, isPlaceholder } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import type { TemporaryProposal } from "../phases/temporary-setting.js";
 import { type Ask, decisionsOf, type Propose } from "./ask.js";
 import { routeTo } from "./surroundings.js";
@@ -17,8 +17,8 @@ export const proposePinnedNeighbour: Propose = (ask) =>
             kind: "pinned-neighbour",
             host,
             make: [{ kind: "neighbour-replace", neighbour }],
-            why: `a static ARP entry for \`${formatIPv4(target)}\` that points to \`${other.host}\` (${isPlaceholder(mac) ? `look up the MAC address of its \`${other.link.name}\`` : `\`${mac}\``})`,
-            shape: `${formatIPv4(target)} on ${leg.link.name} is ${other.host} ${other.link.name}`,
+            why: `a static ARP entry for \`${formatIp(target)}\` that points to \`${other.host}\` (${isPlaceholder(mac) ? `look up the MAC address of its \`${other.link.name}\`` : `\`${mac}\``})`,
+            shape: `${formatIp(target)} on ${leg.link.name} is ${other.host} ${other.link.name}`,
           },
         ];
       }),
@@ -26,7 +26,7 @@ export const proposePinnedNeighbour: Propose = (ask) =>
   );
 
 /** The addresses that each host on the path resolves: its old or new gateway, or the destination itself. */
-function targetsOf(ask: Ask): readonly { readonly host: HostId; readonly target: IPv4 }[] {
+function targetsOf(ask: Ask): readonly { readonly host: HostId; readonly target: Ip }[] {
   const all = decisionsOf(ask).flatMap(({ host, destination }) => {
     const gateways = ask.around
       .endsOf(host)

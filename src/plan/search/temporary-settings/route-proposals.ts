@@ -2,10 +2,10 @@ import { distinctBy, type Host, type LinkName, MAIN_TABLE, networkOf, operation 
 import {
   addressCount,
   contains,
-  formatIPv4,
+  formatIp,
   formatPrefix,
   hostPrefix,
-  type IPv4,
+  type Ip,
   offsetIp,
   type Prefix,
   prefix,
@@ -19,7 +19,7 @@ import { forwards, type HostLeg, routeTo } from "./surroundings.js";
 /** A next hop, with the reason for choosing it. */
 interface Way {
   readonly link: LinkName;
-  readonly gateway: IPv4 | null;
+  readonly gateway: Ip | null;
   readonly label: string;
 }
 
@@ -102,7 +102,7 @@ function buildRoutes(
   const { link, gateway, label } = way;
   const isOnlink = gateway !== null && !ends.every((end) => isCovered(end, link, gateway));
   const names = parts.map(formatPrefix).join(" and ");
-  const goal = gateway === null ? `directly on \`${link}\`` : `via \`${formatIPv4(gateway)}\``;
+  const goal = gateway === null ? `directly on \`${link}\`` : `via \`${formatIp(gateway)}\``;
   return [
     {
       kind: isOnlink ? "gateway-route" : "host-route",
@@ -137,7 +137,7 @@ function isTaken(ends: readonly Host[], network: Prefix): boolean {
   );
 }
 
-function isCovered(end: Host, link: LinkName, gateway: IPv4): boolean {
+function isCovered(end: Host, link: LinkName, gateway: Ip): boolean {
   return end.routes.some(
     (route) =>
       route.table === MAIN_TABLE &&

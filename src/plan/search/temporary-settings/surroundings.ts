@@ -12,7 +12,7 @@ import {
   type Segment,
   type Snapshot,
 } from "#model/index.js";
-import { contains, type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
+import { contains, type Ip, isLoopbackIp } from "#model/ip/index.js";
 import { wiringPartOf } from "../wiring/wiring-hosts.js";
 
 /** The fleet before and after the change, as far as proposals need it. Proposals may be wrong about it; the proof is not. */
@@ -21,15 +21,15 @@ export interface TemporarySurroundings {
   /** Before and after. */
   readonly endsOf: (host: HostId) => readonly Host[];
   /** The owners of an address before or after the change. */
-  readonly ownersOf: (address: IPv4) => readonly HostId[];
+  readonly ownersOf: (address: Ip) => readonly HostId[];
   /** A host's addresses before or after the change, excluding loopback. */
-  readonly addressesOf: (host: HostId) => readonly IPv4[];
+  readonly addressesOf: (host: HostId) => readonly Ip[];
   /** Its links that frames can reach at either end, with their broadcast domains. */
   readonly legsOf: (host: HostId) => readonly HostLeg[];
   /** Other hosts' legs in the same broadcast domain; only the first few of many equivalent hosts. */
   readonly near: (leg: HostLeg) => readonly HostLeg[];
   /** The legs of an address's owners in the same broadcast domain. */
-  readonly ownersNear: (leg: HostLeg, address: IPv4) => readonly HostLeg[];
+  readonly ownersNear: (leg: HostLeg, address: Ip) => readonly HostLeg[];
 }
 
 /** A host's link in a broadcast domain. */
@@ -64,7 +64,7 @@ export function survey(
     hosts.flatMap((host) => ownAddresses(ends(host)).map((ip) => ({ host, ip }))),
     ({ ip }) => ip,
   );
-  const ownersOf = (address: IPv4): readonly HostId[] => [
+  const ownersOf = (address: Ip): readonly HostId[] => [
     ...new Set((owners.get(address) ?? []).map(({ host }) => host)),
   ];
   const legsOf = (host: HostId): readonly HostLeg[] => byHost.get(host) ?? [];
@@ -82,9 +82,9 @@ export function survey(
   };
 }
 
-function ownAddresses(ends: readonly Host[]): readonly IPv4[] {
+function ownAddresses(ends: readonly Host[]): readonly Ip[] {
   const all = ends.flatMap((end) => end.addresses.map(({ ip }) => ip));
-  return [...new Set(all)].filter((ip) => !isLoopbackIPv4(ip));
+  return [...new Set(all)].filter((ip) => !isLoopbackIp(ip));
 }
 
 type DomainOf = (host: Host, link: Link) => string | null;
@@ -138,7 +138,7 @@ function collectLegs(ends: readonly Host[], domainOf: DomainOf): readonly HostLe
 }
 
 /** A host's route to a destination in the main table, ignoring policy rules; null if there is none. */
-export function routeTo(host: Host | undefined, destination: IPv4): Route | null {
+export function routeTo(host: Host | undefined, destination: Ip): Route | null {
   let best: Route | null = null;
   for (const route of host?.routes ?? []) {
     if (route.table !== MAIN_TABLE || !contains(route.destination, destination)) continue;

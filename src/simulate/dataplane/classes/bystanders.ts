@@ -1,5 +1,5 @@
 import { cached, everyStage, rowOf, type Segment, type StagedHost } from "#model/index.js";
-import { isLoopbackIPv4 } from "#model/ip/index.js";
+import { isLoopbackIp } from "#model/ip/index.js";
 import { findLeaves } from "../layer2/find-leaves.js";
 import { type CompiledHost, compileHost } from "../routing/compiled-host.js";
 import { indexOwners } from "../routing/owners.js";
@@ -23,7 +23,7 @@ export function findBystanders(
     const subnets = tables.flatMap((table) => rowOf(table, host.id)?.subnet ?? []);
     return (
       subnets.every((subnet) => isOwn(networkName(subnet)) && isOwn(subnet.address)) &&
-      [...indexOwners([stages]).keys()].every((ip) => isLoopbackIPv4(ip) || isOwn(ip)) &&
+      [...indexOwners([stages]).keys()].every((ip) => isLoopbackIp(ip) || isOwn(ip)) &&
       stages.every((stage) => keepsToItself(stage, isOwn)) &&
       findLeaves([{ id: host.id, stages }], segments, []).hosts.size > 0
     );

@@ -1,5 +1,5 @@
 import { type Flow, groupBy, type HostId, type KeptMtus } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { HostIndex } from "../walk/world.js";
 import type { FleetClasses } from "./classes.js";
 import type { FlowKind, FoldedFlows } from "./fold.js";
@@ -7,7 +7,7 @@ import type { FlowKind, FoldedFlows } from "./fold.js";
 /** What cluster nodes need in addition to their flows as hosts. Neither function may distinguish hosts of one class. */
 export interface ClusterFlows {
   /** The Service addresses that a host needs a route to. */
-  readonly servicesOf: (host: HostId) => readonly IPv4[];
+  readonly servicesOf: (host: HostId) => readonly Ip[];
   /** The MTUs of the running pods at the ends of a flow; null if their packets behave like the hosts'. */
   readonly podMtusOf: (flow: Flow) => KeptMtus | null;
 }

@@ -1,7 +1,7 @@
 import { everyStage, type Host, leasesOf, type StagedHost } from "#model/index.js";
 import {
   buildLongestPrefixMatch,
-  type IPv4,
+  type Ip,
   ipv4,
   type LongestPrefixMatch,
   type Prefix,
@@ -37,7 +37,7 @@ export function findFixedNetworks(
 }
 
 /** The narrowest fixed network that contains the name's address or network; 0 if none does. */
-export function narrowestAround(fixed: FixedNetworks, name: IPv4 | number): Name {
+export function narrowestAround(fixed: FixedNetworks, name: Ip | number): Name {
   const { address, length } = prefixOfName(name);
   let narrowest: Name = 0;
   fixed.search(address, ([found], foundLength) => {

@@ -1,9 +1,9 @@
 import type { Flow, HostId, ServicePort } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import type { FlowKind, FoldedFlows } from "./fold.js";
 
 /** The ports to check between the ends of a flow, from its host or one of its pods. Must not distinguish hosts of one class. */
-export type ConnectionsOf = (flow: Flow) => readonly { readonly port: ServicePort; readonly pod?: IPv4 }[];
+export type ConnectionsOf = (flow: Flow) => readonly { readonly port: ServicePort; readonly pod?: Ip }[];
 
 /** Adds those connections to the flows, because firewall rules may treat them differently from a ping. */
 export function addConnections<D>(
@@ -56,12 +56,10 @@ export function formatFlow(flow: Flow): FormattedFlow {
   const { pod, follows, ...packets } = packetsOf(flow);
   return {
     from: flow.from,
-    to: formatIPv4(flow.to),
+    to: formatIp(flow.to),
     ...packets,
-    ...(pod === undefined ? {} : { pod: formatIPv4(pod) }),
-    ...(follows === undefined
-      ? {}
-      : { follows: { ...follows, addresses: follows.addresses.map(formatIPv4) } }),
+    ...(pod === undefined ? {} : { pod: formatIp(pod) }),
+    ...(follows === undefined ? {} : { follows: { ...follows, addresses: follows.addresses.map(formatIp) } }),
   };
 }
 
@@ -74,7 +72,7 @@ export function describePackets({
   isService,
   follows,
 }: Packets | Pick<FormattedFlow, keyof Packets>): string {
-  const addresses = follows?.addresses.map((ip) => (typeof ip === "string" ? ip : formatIPv4(ip)));
+  const addresses = follows?.addresses.map((ip) => (typeof ip === "string" ? ip : formatIp(ip)));
   const host = follows === undefined ? "" : ` (${follows.host}, at ${addresses?.join(" or ")})`;
   if (isService) return " (a Service address)";
   if (keptMtus !== undefined) return `${host} with full-size packets of running pods (MTU ${keptMtus.from})`;

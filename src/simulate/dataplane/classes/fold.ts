@@ -1,5 +1,5 @@
 import { cached, distinctBy, type Flow, groupBy, type HostId } from "#model/index.js";
-import { type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
+import { type Ip, isLoopbackIp } from "#model/ip/index.js";
 import type { FlowKey } from "../flows/flow.js";
 import type { HostIndex } from "../walk/world.js";
 import type { FleetClasses } from "./classes.js";
@@ -26,7 +26,7 @@ export interface FoldInput<D> {
   readonly world: HostIndex;
   readonly classes: FleetClasses;
   /** Destinations that no host owns: each is a group of its own. */
-  readonly outside?: readonly IPv4[];
+  readonly outside?: readonly Ip[];
   /** null: the flow is left out. Must not tell hosts of one class apart. */
   readonly demandOf: (flow: Flow) => D | null;
 }
@@ -70,7 +70,7 @@ export function foldFlows<D>({ world, classes, outside = [], demandOf }: FoldInp
 
 /** A destination address. Equivalent addresses have the same `group`. */
 interface Target {
-  readonly to: IPv4;
+  readonly to: Ip;
   readonly group: string;
   /** The host that the address moves with in an exchange, and its class; null if exchanges do not affect the address. */
   readonly owner: number | null;
@@ -81,16 +81,16 @@ interface Target {
 function nameTargets(
   world: HostIndex,
   { names, homes }: FleetClasses,
-  outside: ReadonlySet<IPv4>,
-): (to: IPv4) => Target | null {
-  const name = (to: IPv4): Target | null => {
-    if ((!world.owners.has(to) && !outside.has(to)) || isLoopbackIPv4(to)) return null;
+  outside: ReadonlySet<Ip>,
+): (to: Ip) => Target | null {
+  const name = (to: Ip): Target | null => {
+    if ((!world.owners.has(to) && !outside.has(to)) || isLoopbackIp(to)) return null;
     const home = homes.homeOf(to);
     if (home === null) return { to, group: `address ${to}`, owner: null, class: null };
     const own = names[home.host] ?? "";
     return { to, group: `${home.place} of ${own}`, owner: home.host, class: own };
   };
-  const known = new Map<IPv4, Target | null>();
+  const known = new Map<Ip, Target | null>();
   return (to) => cached(known, to, name);
 }
 

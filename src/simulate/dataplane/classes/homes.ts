@@ -4,8 +4,8 @@ import {
   broadcastOf,
   buildLongestPrefixMatch,
   ipDistance,
-  isLoopbackIPv4,
-  isUnicastIPv4,
+  isLoopbackIp,
+  isUnicastIp,
   LIMITED_BROADCAST,
   type LongestPrefixMatch,
   type Prefix,
@@ -106,7 +106,7 @@ function claimLinks({ links }: Host, claim: (name: Name) => void): void {
 
 function claimAddresses({ addresses }: Host, claim: (name: Name) => void): void {
   for (const { ip, length, broadcast } of addresses) {
-    if (isLoopbackIPv4(ip) || ip === UNSPECIFIED) continue;
+    if (isLoopbackIp(ip) || ip === UNSPECIFIED) continue;
     claim(ip);
     if (broadcast !== null && broadcast !== LIMITED_BROADCAST) claim(broadcast);
     if (length >= 32) continue;
@@ -152,7 +152,7 @@ function keepOwnNetworks(claims: ReadonlyMap<Name, Claim>): OwnNetworks | null {
 
 /** Wider networks and special-use ones contain addresses that have a meaning everywhere; RFC 6890. */
 function isOrdinary({ address, length }: Prefix): boolean {
-  return length >= 8 && isUnicastIPv4(address);
+  return length >= 8 && isUnicastIp(address);
 }
 
 /** Tells whether every claimed address of a network is claimed by one host alone. */

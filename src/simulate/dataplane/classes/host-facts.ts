@@ -195,7 +195,9 @@ function restText(
     components: _components,
     cni: _cni,
     dnsServers: _dnsServers,
+    measuredIpv6: _measured,
     ipv6: _ipv6,
+    isIpv6View: _isIpv6View,
     resolver: _resolver,
     filter,
     owners,
@@ -235,6 +237,9 @@ const ADDRESS_FIELDS: FieldKinds<Address> = {
   scope: "rest",
   isSecondary: "rest",
   hasNoPrefixRoute: "rest",
+  origin: "rest",
+  dad: "rest",
+  isDeprecated: "rest",
   source: "origin",
 };
 

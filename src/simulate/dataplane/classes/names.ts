@@ -1,25 +1,17 @@
-import {
-  hostPrefix,
-  type IPv4,
-  ipv4,
-  type Mac,
-  type Prefix,
-  prefixKey,
-  prefixOfKey,
-} from "#model/ip/index.js";
+import { hostPrefix, type Ip, ipv4, type Mac, type Prefix, prefixKey, prefixOfKey } from "#model/ip/index.js";
 
 /**
  * An address, network or MAC address as one key. Keys are equal exactly if their values are. An address and its /32 network are the
  * same name.
  */
-export type Name = IPv4 | number | Mac;
+export type Name = Ip | number | Mac;
 
 /** Addresses are below this value; networks start here, by `prefixKey`. */
 const NETWORKS = 2 ** 40;
 
 /** The name of a network. */
 export function networkName(network: Prefix): Name {
-  return network.length === 32 ? network.address : NETWORKS + prefixKey(network);
+  return network.length === 32 ? network.address : NETWORKS + Number(prefixKey(network));
 }
 
 /** The network that a name stands for; null for an address or a MAC. */

@@ -1,5 +1,5 @@
 import { type HostId, hostId, type KeptMtus, type MovingHost, type ServicePort } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { HOP_RULE } from "../routing/stop.js";
 import { isOpen, type Question } from "../walk/asked.js";
 import { buildChooser } from "../walk/chooser.js";
@@ -30,7 +30,7 @@ export interface FlowOutcome {
   /** The final packet size, if sizes are checked. */
   readonly bytes?: number;
   /** The address that was tried, if the flow follows a host. */
-  readonly to?: IPv4;
+  readonly to?: Ip;
 }
 
 /** The verdict of one flow in one state of the fleet: everything that the kernel may decide; its public form is docs/matrix.md. */
@@ -138,7 +138,7 @@ function summarisePlain(world: World, key: FlowKey, { outcome, walk }: Walked): 
   const back = outcome.back.map(name);
   return {
     from: name(key.host),
-    to: formatIPv4(key.to),
+    to: formatIp(key.to),
     verdict,
     verdicts: [verdict],
     path,
@@ -164,7 +164,7 @@ function summarise(world: World, key: FlowKey, outcomes: readonly Walked[]): Flo
   ];
   return {
     from: name(key.host),
-    to: formatIPv4(key.to),
+    to: formatIp(key.to),
     ...describeEnds(key, outcomes),
     verdict,
     verdicts,
@@ -206,11 +206,11 @@ function describeEnds(
   const endpoints = outcomes.flatMap(({ outcome: { accepted } }) => {
     const number = port && accepted?.header?.destinationPort;
     if (accepted === null || (accepted.destination === to && number === port?.number)) return [];
-    return [`${formatIPv4(accepted.destination)}${number === undefined ? "" : `:${number}`}`];
+    return [`${formatIp(accepted.destination)}${number === undefined ? "" : `:${number}`}`];
   });
   return {
     ...(port === undefined ? {} : { port }),
-    ...(pod === undefined ? {} : { pod: formatIPv4(pod) }),
+    ...(pod === undefined ? {} : { pod: formatIp(pod) }),
     ...(endpoints.length === 0 ? {} : { endpoints: [...new Set(endpoints)] }),
   };
 }

@@ -1,5 +1,5 @@
 import type { MovingHost } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { startWalk, stateOf, type Walk } from "../walk/walk.js";
 import type { Verdict } from "./ping.js";
 
@@ -14,13 +14,13 @@ interface Attempt {
  */
 export function walkToHost<O extends Attempt>(
   walk: Walk,
-  { to, follows }: { readonly to: IPv4; readonly follows: MovingHost },
-  walkTo: (attempt: Walk, address: IPv4) => O,
-): O & { readonly to: IPv4 } {
+  { to, follows }: { readonly to: Ip; readonly follows: MovingHost },
+  walkTo: (attempt: Walk, address: Ip) => O,
+): O & { readonly to: Ip } {
   const owner = walk.world.indexOf.get(follows.host) ?? -1;
   const { addresses } = stateOf(walk, owner).host;
   const [first = to, ...others] = follows.addresses.filter((ip) => addresses.some((own) => own.ip === ip));
-  const attempt = (address: IPv4): { readonly own: Walk; readonly outcome: O & { readonly to: IPv4 } } => {
+  const attempt = (address: Ip): { readonly own: Walk; readonly outcome: O & { readonly to: Ip } } => {
     const own = retry(walk);
     const outcome = walkTo(own, address);
     const isMisled = outcome.verdict === "delivered" && outcome.path.at(-1) !== owner;

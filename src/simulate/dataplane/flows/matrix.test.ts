@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
 import { evaluateMatrix, evaluateOne, ownedAddresses } from "./matrix.js";
 
@@ -48,6 +48,6 @@ describe("ownedAddresses", () => {
       a: { links: { e0: { addresses: ["10.0.0.9/24", "10.0.0.1/24"] } } },
       b: { links: { e0: { addresses: ["10.0.0.1/24"] } } },
     }).hosts;
-    expect(ownedAddresses(hosts.values()).map(formatIPv4)).toEqual(["10.0.0.1", "10.0.0.9"]);
+    expect(ownedAddresses(hosts.values()).map(formatIp)).toEqual(["10.0.0.1", "10.0.0.9"]);
   });
 });

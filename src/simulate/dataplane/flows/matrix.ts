@@ -1,5 +1,5 @@
 import type { Host, HostId, Snapshot } from "#model/index.js";
-import { compareIps, type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
+import { compareIps, type Ip, isLoopbackIp } from "#model/ip/index.js";
 import { buildSnapshotWorld, type World } from "../walk/world.js";
 import { evaluateFlow, type FlowResult } from "./flow.js";
 import type { FlowSize } from "./sized-flow.js";
@@ -7,7 +7,7 @@ import type { FlowSize } from "./sized-flow.js";
 /** Which flows to evaluate, and in how much detail. */
 export interface MatrixOptions {
   /** Destinations besides the addresses that hosts own. */
-  readonly extra?: readonly IPv4[];
+  readonly extra?: readonly Ip[];
   readonly isTraced?: boolean;
 }
 
@@ -21,7 +21,7 @@ export function evaluateMatrix(snapshot: Snapshot, options: MatrixOptions = {}):
 }
 
 /** One flow there and back. Throws a RangeError for a host that is not in the snapshot: the caller checks names. */
-export function evaluateOne(snapshot: Snapshot, from: HostId, to: IPv4, size?: FlowSize): FlowResult {
+export function evaluateOne(snapshot: Snapshot, from: HostId, to: Ip, size?: FlowSize): FlowResult {
   const world: World = buildSnapshotWorld(snapshot);
   const host = world.indexOf.get(from);
   if (host === undefined) throw new RangeError(`no host \`${from}\` in the snapshot`);
@@ -29,11 +29,11 @@ export function evaluateOne(snapshot: Snapshot, from: HostId, to: IPv4, size?: F
 }
 
 /** The addresses of the hosts in order, without 127.0.0.0/8. */
-export function ownedAddresses(hosts: Iterable<Host>): readonly IPv4[] {
-  const owned = new Set<IPv4>();
+export function ownedAddresses(hosts: Iterable<Host>): readonly Ip[] {
+  const owned = new Set<Ip>();
   for (const host of hosts) {
     for (const address of host.addresses) {
-      if (!isLoopbackIPv4(address.ip)) owned.add(address.ip);
+      if (!isLoopbackIp(address.ip)) owned.add(address.ip);
     }
   }
   return [...owned].sort(compareIps);

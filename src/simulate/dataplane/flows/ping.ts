@@ -1,5 +1,5 @@
 import type { ServicePort } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { beginPacket } from "../hops/mtu.js";
 import { walkPacket } from "../hops/walk-packet.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
@@ -13,11 +13,11 @@ export type Verdict = "delivered" | "unknown" | "lost-reply" | "lost" | "loop";
 /** The sender and destination; hosts are given by index. */
 export interface Asking {
   readonly host: number;
-  readonly to: IPv4;
+  readonly to: Ip;
   /** A TCP handshake, or a UDP datagram and its reply, assuming a listener; missing for a ping. */
   readonly port?: ServicePort;
   /** The sending pod on that host; missing if the host itself sends. */
-  readonly pod?: IPv4;
+  readonly pod?: Ip;
 }
 
 /** One request and its reply, as host indices, for one combination of choices. */
@@ -96,7 +96,7 @@ function conclude(walk: Walk, asking: Asking, exchange: Exchange): Verdict {
     packet.source === asking.to && (asking.port === undefined || packet.destination === request.source);
   if (hasPorts && isExpected)
     return header.type === "syn" ? acknowledge(walk, asking, exchange) : "delivered";
-  const why = `the reply from \`${formatIPv4(packet.source)}\` does not match the request to \`${formatIPv4(asking.to)}\`: NAT was not reversed`;
+  const why = `the reply from \`${formatIp(packet.source)}\` does not match the request to \`${formatIp(asking.to)}\`: NAT was not reversed`;
   if (hasPorts && asking.port === undefined) {
     walk.findings.add(`${why}; ping accepts this, but TCP would not`);
     return "delivered";

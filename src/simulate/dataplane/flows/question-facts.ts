@@ -1,5 +1,5 @@
 import { cached } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { isBroadcastAddress, isLocalAddress, lookupRoute, preferLink } from "../routing/route-lookup.js";
 import { selectAddress, sourceFor } from "../routing/source-address.js";
@@ -28,9 +28,9 @@ export function describeQuestion(question: Question): string {
 }
 
 interface Asked {
-  readonly address: IPv4;
+  readonly address: Ip;
   /** The other address of the packet. */
-  readonly other: IPv4;
+  readonly other: Ip;
   readonly incoming: CompiledLink | null;
   readonly outgoing: CompiledLink | null;
 }
@@ -50,7 +50,7 @@ function factsOf(state: CompiledHost, { address, other, incoming, outgoing }: As
   return `${type} ${isOf(incoming)} ${isOf(outgoing)} ${routeFacts(state, other, address)}`;
 }
 
-function routeFacts(state: CompiledHost, source: IPv4, destination: IPv4): string {
+function routeFacts(state: CompiledHost, source: Ip, destination: Ip): string {
   const found = lookupRoute(state, {
     source,
     destination,
@@ -63,7 +63,7 @@ function routeFacts(state: CompiledHost, source: IPv4, destination: IPv4): strin
   const { type, link, preferredSource } = found.route;
   const out = link === null ? undefined : state.linkByName.get(link);
   const own = out === undefined ? preferredSource : sourceFor(state, found.route, out);
-  return `${type} ${[link, ...others]} ${own === null ? "-" : formatIPv4(own)}`;
+  return `${type} ${[link, ...others]} ${own === null ? "-" : formatIp(own)}`;
 }
 
 /** Whether a mark that a firewall may set would change the packet's path, because one of the host's rules matches on it. */

@@ -1,4 +1,4 @@
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { routeOwnPacket } from "../hops/depart.js";
 import { firstTo } from "../walk/header.js";
 import { noteStop } from "../walk/note-stop.js";
@@ -22,7 +22,7 @@ function lookUp(walk: Walk, { host, to, port = { protocol: "tcp", number: 443 } 
     return "unknown";
   }
   if (route.kind !== "drop") return "delivered";
-  const why = `${route.why}, so kube-proxy never sees a packet for \`${formatIPv4(to)}\``;
+  const why = `${route.why}, so kube-proxy never sees a packet for \`${formatIp(to)}\``;
   noteStop(walk, host, null, { ...route, why });
   return "lost";
 }

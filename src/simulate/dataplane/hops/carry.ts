@@ -1,5 +1,5 @@
 import { findPeer, type Host, isUnstatedWay, type OverlayNode, peersOf, VXLAN_BYTES } from "#model/index.js";
-import { BROADCAST_MAC, formatIPv4, type IPv4, type Mac } from "#model/ip/index.js";
+import { BROADCAST_MAC, formatIp, type Ip, type Mac } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { isWayOut } from "../routing/leased-route.js";
@@ -41,7 +41,7 @@ export function carry(walk: Walk, egress: Egress, packet: Packet, sendUnderlay: 
 
 function sayUnmodelled({ link: { name, link }, nextHop }: Egress): string {
   if (isUnstatedWay(link))
-    return `this device has no known route to \`${formatIPv4(nextHop)}\`: add one under its \`routes:\` in the fleet file`;
+    return `this device has no known route to \`${formatIp(nextHop)}\`: add one under its \`routes:\` in the fleet file`;
   return `${link.type.kind === "vrf" ? "a route into the VRF" : "interface"} \`${name}\` is not modelled`;
 }
 
@@ -114,7 +114,7 @@ function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Car
       walk,
       egress,
       HOP_RULE.noNeighbour,
-      `there is no ARP entry for \`${formatIPv4(nextHop)}\`, and ARP requests on \`${link.name}\` reach no host`,
+      `there is no ARP entry for \`${formatIp(nextHop)}\`, and ARP requests on \`${link.name}\` reach no host`,
     );
   }
   const remote = remoteOf(walk, egress, mac, peer);
@@ -129,7 +129,7 @@ function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Car
     link: link.name,
     decision: "send",
     rule: HOP_RULE.vxlan,
-    why: `${mac} is at tunnel endpoint \`${formatIPv4(remote)}\`: encapsulated with source \`${formatIPv4(type.local)}\``,
+    why: `${mac} is at tunnel endpoint \`${formatIp(remote)}\`: encapsulated with source \`${formatIp(type.local)}\``,
   });
   // encap_bypass_if_local: a packet to a local address never leaves the host, and the inner MAC address is not checked.
   if (isLocalAddress(stateOf(walk, host), remote)) return { kind: "arrived", host, link: link.name };
@@ -147,13 +147,13 @@ function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Car
 }
 
 /** The node of the overlay whose VXLAN link has this address, or null. */
-function peerAt({ id, overlay }: Host, link: CompiledLink, address: IPv4): OverlayNode | null {
+function peerAt({ id, overlay }: Host, link: CompiledLink, address: Ip): OverlayNode | null {
   const peer = overlay?.link === link.name ? findPeer(id, overlay, address) : null;
   return peer?.subnet.address === address ? peer : null;
 }
 
 /** The host's own entries take precedence over its overlay table, which also resolves the peer that a wrong neighbour entry points to. */
-function remoteOf(walk: Walk, { host, link }: Egress, mac: Mac, usual: OverlayNode | null): IPv4 | null {
+function remoteOf(walk: Walk, { host, link }: Egress, mac: Mac, usual: OverlayNode | null): Ip | null {
   const { id, fdb, overlay } = stateOf(walk, host).host;
   const own = fdb.find((entry) => entry.link === link.name && entry.mac === mac && entry.remote !== null);
   if (own !== undefined || overlay?.link !== link.name) return own?.remote ?? null;
@@ -230,7 +230,7 @@ function leavesFleet(walk: Walk, { host, link, nextHop }: Egress): boolean {
     rule: "out of the fleet",
     why: isUplink
       ? `the packet leaves through the uplink \`${link.name}\``
-      : `no known host has \`${formatIPv4(nextHop)}\``,
+      : `no known host has \`${formatIp(nextHop)}\``,
   });
   return true;
 }

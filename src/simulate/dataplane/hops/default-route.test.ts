@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
 import { buildChooser } from "../walk/chooser.js";
 import { learn, startWalk } from "../walk/walk.js";
@@ -27,7 +27,7 @@ function chosen(cached: readonly string[], choices = 1): readonly string[] {
       learn(walk, 0, linkName("e0"), { ip: ip(gateway), mac: "02:00:00:00:00:99" as never });
     }
     const each = Array.from({ length: choices }, () =>
-      formatIPv4(selectDefault(walk, 0, COMPETITORS)?.gateway ?? ip("0.0.0.0")),
+      formatIp(selectDefault(walk, 0, COMPETITORS)?.gateway ?? ip("0.0.0.0")),
     );
     seen.push(each.join(" then "));
   } while (chooser.advance());

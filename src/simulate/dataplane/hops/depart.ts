@@ -1,5 +1,5 @@
 import { PROTOCOL } from "#model/filter/index.js";
-import { formatIPv4, type IPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { formatIp, type Ip, UNSPECIFIED } from "#model/ip/index.js";
 import { hold, release } from "../netfilter/hold.js";
 import { passHook } from "../netfilter/hook.js";
 import { askAboutSocket, passLink } from "../netfilter/link-hooks.js";
@@ -25,10 +25,10 @@ export type Departure =
       readonly kind: "leaves";
       readonly egress: Egress;
       readonly packet: Packet /** Before any rule changed it. */;
-      readonly source: IPv4;
+      readonly source: Ip;
     };
 
-type Usable = Extract<OutputRoute, { readonly source: IPv4 }>;
+type Usable = Extract<OutputRoute, { readonly source: Ip }>;
 
 /**
  * The first half of a hop: route, source address, rules and next hop for a locally generated packet. Without a route, no rule is
@@ -123,7 +123,7 @@ function leave(walk: Walk, routed: Routed): Departure {
   const { out } = route;
   const { destination } = routed.packet;
   if (walk.hops !== null) {
-    const why = `\`${formatIPv4(destination)}\` from \`${formatIPv4(routed.packet.source)}\`${held?.mark ? ` with mark 0x${held.mark.toString(16)}` : ""}`;
+    const why = `\`${formatIp(destination)}\` from \`${formatIp(routed.packet.source)}\`${held?.mark ? ` with mark 0x${held.mark.toString(16)}` : ""}`;
     note(walk, host, { link: out.name, decision: "send", rule: describeRoute(route.route), why });
   }
   const nextHop = chooseNextHop(walk, host, route.route, destination);

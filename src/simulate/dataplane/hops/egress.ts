@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import type { Held } from "../walk/held.js";
 
@@ -6,8 +6,8 @@ import type { Held } from "../walk/held.js";
 export interface Egress {
   readonly host: number;
   readonly link: CompiledLink;
-  readonly nextHop: IPv4;
-  readonly packetSource: IPv4;
+  readonly nextHop: Ip;
+  readonly packetSource: Ip;
   /** The packet's netfilter state, if the host has rules. */
   readonly held?: Held | null;
 }

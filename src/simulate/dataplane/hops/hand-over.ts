@@ -1,4 +1,4 @@
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import type { BridgePass, BridgePort } from "../netfilter/bridge.js";
 import { crossBridges, type Frame, findPasses } from "../netfilter/crossing.js";
 import { hold } from "../netfilter/hold.js";
@@ -15,7 +15,7 @@ import { askBridges, askOfBridge, portsOnWay } from "./unread-filters.js";
 export type HandedOver =
   | Exclude<Carried, { readonly kind: "arrived" }>
   | ({ readonly kind: "arrived"; readonly packet: Packet } & Arrived)
-  | ({ readonly kind: "pod"; readonly packet: Packet; readonly pod: IPv4 } & Place);
+  | ({ readonly kind: "pod"; readonly packet: Packet; readonly pod: Ip } & Place);
 
 const LOST = { kind: "lost" } as const;
 
@@ -43,7 +43,7 @@ export function handOver(walk: Walk, egress: Egress, packet: Packet, sendUnderla
 
 /** A pod sends directly to neighbours on its bridge, and everything else to its node. */
 export function leavePod(walk: Walk, host: number, pod: Pod, packet: Packet): HandedOver {
-  const why = `\`${formatIPv4(packet.destination)}\` from \`${formatIPv4(packet.source)}\``;
+  const why = `\`${formatIp(packet.destination)}\` from \`${formatIp(packet.source)}\``;
   note(walk, host, { link: pod.link.name, decision: "send", rule: "a pod", why });
   const other = podBehind(walk.world, stateOf(walk, host), pod.link, packet.destination);
   const passes = other?.address === pod.address ? [] : podPasses(host, pod, other);
@@ -82,7 +82,7 @@ function reachPod(walk: Walk, host: number, { address, link }: Pod, frame: Frame
   const isOwn = packet.source === address && (frame.held !== null || frame.passes.length > 0);
   const why = isOwn
     ? "the packet comes back to the pod with its own address as the source"
-    : `\`${formatIPv4(address)}\` is assumed to be a running pod`;
+    : `\`${formatIp(address)}\` is assumed to be a running pod`;
   note(walk, host, { link: link.name, decision: isOwn ? "drop" : "accept", rule: "a pod", why });
   return isOwn ? LOST : { kind: "pod", host, link: link.name, pod: address, packet };
 }

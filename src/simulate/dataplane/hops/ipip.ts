@@ -1,5 +1,5 @@
 import type { Link } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { Header } from "../walk/header.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
 import type { Egress } from "./egress.js";
@@ -20,7 +20,7 @@ export function carryIpip(walk: Walk, { host, link, nextHop, held }: Egress, sen
     link: link.name,
     decision: "send",
     rule: "ipip",
-    why: `encapsulated and sent to \`${formatIPv4(nextHop)}\``,
+    why: `encapsulated and sent to \`${formatIp(nextHop)}\``,
   });
   const outer = sendOuter(
     walk,

@@ -1,5 +1,5 @@
 import { type Host, type Link, type LinkName, linkOf } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { readBondEnd } from "../layer2/bond-ends.js";
 import { PING_BYTES } from "../layer2/domain-graph.js";
 import type { Domain } from "../layer2/layer2.js";
@@ -129,7 +129,7 @@ export function sayTooLong(
   const isReceived = way.end === "accepted" && way.at?.host === walk.measured?.sender;
   if (isReceived) learnPathMtu(walk, link.link.mtu);
   const name = walk.world.hosts[host]?.id ?? "";
-  const source = formatIPv4(packet.source);
+  const source = formatIp(packet.source);
   walk.findings.add(
     isReceived
       ? `\`${name}\` reports a path MTU of ${link.link.mtu} to \`${source}\``

@@ -1,5 +1,5 @@
 import type { Route } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { nextHopGateway, nextHopOf } from "../routing/source-address.js";
 import { chooseOnce, note, recallNextHop, stateOf, type Walk } from "../walk/walk.js";
 
@@ -7,7 +7,7 @@ import { chooseOnce, note, recallNextHop, stateOf, type Walk } from "../walk/wal
  * The next hop for a packet on this route: the route's own, or the one that a redirect substituted. Lookups for source validation or
  * for sending a redirect ignore the substitute; net/ipv4/route.c, rt_set_nexthop and __mkroute_input.
  */
-export function chooseNextHop(walk: Walk, host: number, route: Route, destination: IPv4): IPv4 {
+export function chooseNextHop(walk: Walk, host: number, route: Route, destination: Ip): Ip {
   const state = stateOf(walk, host);
   const gateway = nextHopGateway(state, route);
   if (gateway === null || route.link === null) return nextHopOf(state, route, destination);
@@ -17,7 +17,7 @@ export function chooseNextHop(walk: Walk, host: number, route: Route, destinatio
     link: route.link,
     decision: "resolve",
     rule: "old redirect",
-    why: `a cached redirect from \`${old.of}\` still sends traffic for \`${formatIPv4(destination)}\` to \`${formatIPv4(old.entry.nextHop)}\``,
+    why: `a cached redirect from \`${old.of}\` still sends traffic for \`${formatIp(destination)}\` to \`${formatIp(old.entry.nextHop)}\``,
   });
   return old.entry.nextHop;
 }
@@ -25,7 +25,7 @@ export function chooseNextHop(walk: Walk, host: number, route: Route, destinatio
 /** A hash with a per-host seed chooses among several next hops. Any is possible, but one address pair always gets the same. */
 export function choosePath(
   walk: Walk,
-  { host, source, destination }: { readonly host: number; readonly source: IPv4; readonly destination: IPv4 },
+  { host, source, destination }: { readonly host: number; readonly source: Ip; readonly destination: Ip },
   paths: readonly Route[],
 ): Route | undefined {
   return paths[chooseOnce(walk, `${host} ${source} ${destination} of ${paths.length}`, paths.length)];

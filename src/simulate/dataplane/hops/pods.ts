@@ -2,7 +2,7 @@ import { hasRole, mayHaveRole } from "#model/index.js";
 import {
   broadcastOf,
   contains,
-  type IPv4,
+  type Ip,
   offsetIp,
   type Prefix,
   prefix,
@@ -14,7 +14,7 @@ import type { World } from "../walk/world.js";
 
 /** A pod or container: not a fleet host, but an address behind a host's link that replies and has no firewall rules. */
 export interface Pod {
-  readonly address: IPv4;
+  readonly address: Ip;
   /** The node's link to it: the bridge of all its pods, or the pod's own. */
   readonly link: CompiledLink;
   /** A port of that bridge, which represents the pod's port. */
@@ -25,7 +25,7 @@ export interface Pod {
  * The pod that a node reaches over this link, or null. Any address in a pod bridge's network counts as a pod while the bridge has a
  * carrier.
  */
-export function podBehind(world: World, state: CompiledHost, link: CompiledLink, address: IPv4): Pod | null {
+export function podBehind(world: World, state: CompiledHost, link: CompiledLink, address: Ip): Pod | null {
   if (world.owners.has(address) || !isAlive(link)) return null;
   const leadsOut = (each: CompiledLink): boolean =>
     each.link.type.kind === "ethernet" && isAlive(each) && !world.isWired(state.host.id, each.name);
@@ -59,7 +59,7 @@ export function podBehind(world: World, state: CompiledHost, link: CompiledLink,
 }
 
 /** The pod of a node that has this address, or null. */
-export function podAt(world: World, state: CompiledHost, address: IPv4): Pod | null {
+export function podAt(world: World, state: CompiledHost, address: Ip): Pod | null {
   const found = lookupRoute(state, {
     source: UNSPECIFIED,
     destination: address,
@@ -74,7 +74,7 @@ export function podAt(world: World, state: CompiledHost, address: IPv4): Pod | n
 }
 
 /** Cilium routes the pods of all nodes into its own link; those of this node are in the network of that link's address. */
-function ciliumPod(world: World, link: CompiledLink, address: IPv4, network: Prefix): Pod | null {
+function ciliumPod(world: World, link: CompiledLink, address: Ip, network: Prefix): Pod | null {
   return !world.owners.has(address) && link.addresses.some(({ ip }) => contains(network, ip))
     ? { address, link, port: null }
     : null;
@@ -84,7 +84,7 @@ function ciliumPod(world: World, link: CompiledLink, address: IPv4, network: Pre
  * The address of some pod on a node, or null. On a bridge it is the network's last address, which is allocated last and so appears in
  * no policy.
  */
-export function somePodOf(world: World, state: CompiledHost): IPv4 | null {
+export function somePodOf(world: World, state: CompiledHost): Ip | null {
   const candidates = state.host.routes.flatMap(({ type, link, destination: { address, length } }) => {
     if (type !== "unicast" || hasRole(link, "container-bridge", "guest-bridge")) return [];
     return [length === 32 ? address : offsetIp(broadcastOf(address, length), -1)];

@@ -1,10 +1,10 @@
 import type { OverlayNode } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { type Receive, takesGateway } from "../routing/peer-route.js";
 import { chooseOnce, stateOf, type Walk } from "../walk/walk.js";
 
 /** The address that a host has for an overlay peer: any that the peer has announced in this phase, fixed for the entire flow. */
-export function receiveAddress(walk: Walk, host: number, peer: OverlayNode): IPv4 {
+export function receiveAddress(walk: Walk, host: number, peer: OverlayNode): Ip {
   const other = walk.world.indexOf.get(peer.host);
   if (other === undefined) return peer.address;
   const { isMoving, byStage } = walk.world.announced(other);

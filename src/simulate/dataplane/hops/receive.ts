@@ -1,5 +1,5 @@
 import type { Route } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { passUp } from "../netfilter/bridge.js";
 import { hold, release } from "../netfilter/hold.js";
 import { passHook } from "../netfilter/hook.js";
@@ -183,13 +183,13 @@ function noteForward(
     link: route.link,
     decision: "forward",
     rule: describeRoute(route),
-    why: `\`${formatIPv4(packet.destination)}\` from \`${formatIPv4(packet.source)}\` arrived on \`${place.link}\``,
+    why: `\`${formatIp(packet.destination)}\` from \`${formatIp(packet.source)}\` arrived on \`${place.link}\``,
   });
   const incoming = stateOf(walk, place.host).linkByName.get(place.link);
   if (route.link === place.link && isDirectSource && incoming?.sendsRedirects === true) {
     const name = stateOf(walk, place.host).host.id;
-    const better = formatIPv4(route.gateway ?? packet.destination);
-    const text = `\`${name}\` sends a redirect to \`${formatIPv4(packet.source)}\`: new next hop \`${better}\` for \`${formatIPv4(packet.destination)}\``;
+    const better = formatIp(route.gateway ?? packet.destination);
+    const text = `\`${name}\` sends a redirect to \`${formatIp(packet.source)}\`: new next hop \`${better}\` for \`${formatIp(packet.destination)}\``;
     walk.findings.add(text);
     walk.redirects.push({ host: name, text });
   }

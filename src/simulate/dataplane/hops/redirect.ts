@@ -1,4 +1,4 @@
-import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { type Ip, UNSPECIFIED } from "#model/ip/index.js";
 import { routeOutput } from "../routing/output-route.js";
 import { acceptsRedirect } from "../routing/redirect-rules.js";
 import { nextHopGateway } from "../routing/source-address.js";
@@ -9,8 +9,8 @@ import { resolveNeighbour } from "./resolve-neighbour.js";
 
 interface Redirection {
   readonly host: number;
-  readonly packet: { readonly source: IPv4; readonly destination: IPv4 };
-  readonly gateway: IPv4;
+  readonly packet: { readonly source: Ip; readonly destination: Ip };
+  readonly gateway: Ip;
 }
 
 /**

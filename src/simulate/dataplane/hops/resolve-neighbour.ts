@@ -1,4 +1,4 @@
-import { formatIPv4, type IPv4, type Mac, UNSPECIFIED } from "#model/ip/index.js";
+import { formatIp, type Ip, type Mac, UNSPECIFIED } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import type { SpreadFrame } from "../layer2/spread-frames.js";
@@ -43,7 +43,7 @@ function noteCached(walk: Walk, { host, link, nextHop }: Egress, mac: Mac): void
   if (walk.hops === null) return;
   const old = recallNeighbour(walk, { host, link: link.name, ip: nextHop });
   const isOld = old?.entry.kind === "neighbour" && old.entry.mac === mac;
-  const why = `\`${formatIPv4(nextHop)}\` is at ${mac}`;
+  const why = `\`${formatIp(nextHop)}\` is at ${mac}`;
   note(walk, host, {
     link: link.name,
     decision: "resolve",
@@ -98,7 +98,7 @@ interface Received {
   readonly answers: readonly Answer[];
   readonly domain: Domain;
   readonly own: Leg;
-  readonly sender: IPv4;
+  readonly sender: Ip;
 }
 
 /** The kernel uses the first reply, and any may arrive first. */
@@ -121,14 +121,14 @@ function explainSilence(walk: Walk, egress: Egress, { domain, own, sender }: Rec
   const { host, nextHop } = egress;
   if (domain.fog !== null && mayHideAnswer(walk, domain, nextHop))
     return { kind: "unknown", why: domain.fog };
-  const asked = formatIPv4(nextHop);
+  const asked = formatIp(nextHop);
   const tenant = walk.world.owners.has(nextHop) ? undefined : findTenant(walk, domain, host);
   if (tenant !== undefined)
     return { kind: "unknown", why: `\`${tenant}\` may have \`${asked}\` from DHCP`, cause: "lease" };
   const owners = (walk.world.owners.get(nextHop) ?? []).flatMap((owner) => domain.byHost.get(owner) ?? []);
   if (owners.some((leg) => dropsIsolated(walk, domain, own, leg))) return { kind: "failed" };
   if (listExchanges(own, owners).some((frame) => dropsSpread(walk, domain, frame))) return { kind: "failed" };
-  const why = `no ARP reply for \`${asked}\` (requested by \`${formatIPv4(sender)}\`)`;
+  const why = `no ARP reply for \`${asked}\` (requested by \`${formatIp(sender)}\`)`;
   return failed(walk, egress, { why, unanswered: asked });
 }
 
@@ -139,7 +139,7 @@ function listExchanges(own: Leg, asked: readonly Leg[]): readonly SpreadFrame[] 
   ]);
 }
 
-function mayHideAnswer(walk: Walk, { mayHide }: Domain, target: IPv4): boolean {
+function mayHideAnswer(walk: Walk, { mayHide }: Domain, target: Ip): boolean {
   return mayHide === undefined || [...candidates(walk, target), ...walk.world.tenants].some(mayHide);
 }
 
@@ -160,8 +160,8 @@ function findTenant(walk: Walk, domain: Domain, asker: number): string | undefin
 interface Question {
   readonly domain: Domain;
   readonly own: Leg;
-  readonly sender: IPv4;
-  readonly target: IPv4;
+  readonly sender: Ip;
+  readonly target: Ip;
 }
 
 type Answers =
@@ -206,9 +206,9 @@ function isReceived(walk: Walk, { domain, own }: Question, { leg, mac }: Answer)
   return mac !== own.mac && takers.includes(own);
 }
 
-function unknownAnswer(walk: Walk, asked: number, target: IPv4): Answers {
+function unknownAnswer(walk: Walk, asked: number, target: Ip): Answers {
   const { host, doubt } = stateOf(walk, asked);
-  const why = `it is unknown whether \`${host.id}\` answers ARP for \`${formatIPv4(target)}\``;
+  const why = `it is unknown whether \`${host.id}\` answers ARP for \`${formatIp(target)}\``;
   return doubt?.why ? { ...doubt, why: `${why}: ${doubt.why}` } : { kind: "unknown", why };
 }
 
@@ -227,7 +227,7 @@ function answerOn(walk: Walk, leg: Leg, { domain, own, sender, target }: Questio
 }
 
 /** Only hosts that own the address in some stage, or may answer for others, can reply. No other host is queried. */
-function candidates(walk: Walk, target: IPv4): Iterable<number> {
+function candidates(walk: Walk, target: Ip): Iterable<number> {
   const owners = walk.world.owners.get(target) ?? [];
   return walk.world.proxies.length === 0 ? owners : new Set([...owners, ...walk.world.proxies]);
 }
@@ -245,7 +245,7 @@ function failed(walk: Walk, egress: Egress, cause: Pick<Hop, "why" | "unanswered
 function describeAnswer(walk: Walk, egress: Egress, answer: Answer, choices: number): void {
   if (walk.hops === null) return;
   const name = walk.world.hosts[answer.leg.host]?.id ?? "";
-  const target = formatIPv4(egress.nextHop);
+  const target = formatIp(egress.nextHop);
   const role = answer.as === "proxy" ? "as a proxy" : "as its owner";
   const others = choices > 1 ? `, one of ${choices} competing replies` : "";
   note(walk, egress.host, {

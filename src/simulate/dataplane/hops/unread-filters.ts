@@ -1,4 +1,4 @@
-import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { type Ip, UNSPECIFIED } from "#model/ip/index.js";
 import type { PortOnWay } from "../layer2/port-paths.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { selectAddress } from "../routing/source-address.js";
@@ -15,7 +15,7 @@ type Asked = Pick<Question, "hook" | "source" | "destination"> & Partial<Questio
  *
  * @returns the packet's source from here on
  */
-export function ask(walk: Walk, host: number, asked: Asked): IPv4 {
+export function ask(walk: Walk, host: number, asked: Asked): Ip {
   const state = stateOf(walk, host);
   const { filter } = state.host;
   if (filter === undefined) return asked.source;
@@ -49,7 +49,7 @@ export function ask(walk: Walk, host: number, asked: Asked): IPv4 {
  * If all firewall behaviours are explored, a request may leave with an address of the forwarding host: the outgoing link's first
  * primary address whose subnet contains the next hop; net/netfilter/nf_nat_masquerade.c. Only a flow's first packet is evaluated.
  */
-function offerMasquerade(walk: Walk, state: CompiledHost, asked: Asked): IPv4 | null {
+function offerMasquerade(walk: Walk, state: CompiledHost, asked: Asked): Ip | null {
   const { source, outgoing, nextHop } = asked;
   const isNew = walk.followsFilters && walk.carrying === "request" && asked.hook !== "own";
   if (!isNew || outgoing === undefined || outgoing === null) return null;

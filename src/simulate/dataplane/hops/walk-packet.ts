@@ -1,4 +1,4 @@
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import type { Leg } from "../layer2/leg.js";
 import { release } from "../netfilter/hold.js";
 import { neighbourKey } from "../routing/compiled-host.js";
@@ -32,7 +32,7 @@ export function walkPacket(walk: Walk, sending: Sending): PacketWay {
 function walkFromPod(
   walk: Walk,
   { host, destination, header = ECHO_REQUEST }: Sending,
-  source: IPv4,
+  source: Ip,
 ): PacketWay {
   const pod = podAt(walk.world, stateOf(walk, host), source);
   if (pod === null) {
@@ -40,7 +40,7 @@ function walkFromPod(
       link: null,
       decision: "drop",
       rule: "a pod",
-      why: `the host has no interface to a pod at \`${formatIPv4(source)}\``,
+      why: `the host has no interface to a pod at \`${formatIp(source)}\``,
     });
     return ended("lost");
   }
@@ -66,7 +66,7 @@ interface Travel extends Pick<PacketWay, "source" | "out"> {
   readonly seen: Set<string>;
 }
 
-function follow(walk: Walk, first: CarriedPacket, source: IPv4, out: PacketWay["out"]): PacketWay {
+function follow(walk: Walk, first: CarriedPacket, source: Ip, out: PacketWay["out"]): PacketWay {
   const travel: Travel = { source, out, path: [], seen: new Set() };
   let at: CarriedPacket | PacketWay = first;
   while ("kind" in at) at = advance(walk, at, travel);
@@ -90,7 +90,7 @@ function advance(
   if (!("packet" in carried)) return end(carried.kind);
   const place = { host: carried.host, link: carried.link };
   const { packet } = carried;
-  const accept = (taken: Packet, mark = 0, pod?: IPv4): PacketWay => ({
+  const accept = (taken: Packet, mark = 0, pod?: Ip): PacketWay => ({
     end: "accepted",
     path,
     at: place,
@@ -149,7 +149,7 @@ function answerAt({ link }: Place): Send {
  * ARP for the redirect runs while the packet itself waits for its neighbour. The redirect's path is omitted from the explanation; the
  * redirect is listed in the findings.
  */
-function sendRedirect(walk: Walk, place: Place, packet: Packet, gateway: IPv4): void {
+function sendRedirect(walk: Walk, place: Place, packet: Packet, gateway: Ip): void {
   const from = walk.announcements.length;
   const asked = walk.questions.length;
   aside(walk, () => redirect(walk, { host: place.host, packet, gateway }, answerAt(place)));

@@ -1,5 +1,5 @@
 import type { LinkName, WireguardLink, WireguardPeer } from "#model/index.js";
-import { contains, formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { contains, formatIp, type Ip } from "#model/ip/index.js";
 import { HOP_RULE } from "../routing/stop.js";
 import { firstTo } from "../walk/header.js";
 import type { Packet } from "../walk/packet.js";
@@ -24,7 +24,7 @@ export function carryWireguard(
       kind: "unknown",
       why: `the peers of \`${link.name}\` were not read: \`wireguard.txt\` is missing`,
     };
-  const destination = formatIPv4(packet.destination);
+  const destination = formatIp(packet.destination);
   const peer = peerFor(own, packet.destination);
   if (peer === null) return drop(walk, host, own.name, `no peer has \`${destination}\` in its AllowedIPs`);
   const heard =
@@ -41,7 +41,7 @@ export function carryWireguard(
     );
   if (endpoint === "ipv6")
     return { kind: "unknown", why: `the peer of \`${destination}\` is reached over IPv6` };
-  const at = `\`${formatIPv4(endpoint.address)}:${endpoint.port}\``;
+  const at = `\`${formatIp(endpoint.address)}:${endpoint.port}\``;
   note(walk, host, {
     link: own.name,
     decision: "send",
@@ -124,7 +124,7 @@ function receive(
       walk,
       host,
       other.name,
-      `\`${formatIPv4(packet.source)}\` is not in the AllowedIPs of the sending peer`,
+      `\`${formatIp(packet.source)}\` is not in the AllowedIPs of the sending peer`,
     );
   if (sender.hasPresharedKey !== peer.hasPresharedKey)
     return drop(walk, host, other.name, "the handshake fails: only one of the two peers has a preshared key");
@@ -133,12 +133,12 @@ function receive(
 }
 
 /** A fleet peer that is known by a different address is reached through a NAT mapping that its own packets keep alive. */
-function isBehindNat(walk: Walk, peer: WireguardPeer, address: IPv4): boolean {
+function isBehindNat(walk: Walk, peer: WireguardPeer, address: Ip): boolean {
   const holder = holderOf(walk, peer);
   return holder >= 0 && walk.world.owners.get(address)?.includes(holder) !== true;
 }
 
-function peerFor({ peers }: WireguardLink, address: IPv4): WireguardPeer | null {
+function peerFor({ peers }: WireguardLink, address: Ip): WireguardPeer | null {
   const matches = peers.flatMap((peer) =>
     peer.allowed.flatMap((network) => (contains(network, address) ? [{ peer, length: network.length }] : [])),
   );

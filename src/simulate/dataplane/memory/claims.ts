@@ -1,5 +1,5 @@
 import { cached, type LinkName } from "#model/index.js";
-import { type IPv4, isLoopbackIPv4, type Mac } from "#model/ip/index.js";
+import { type Ip, isLoopbackIp, type Mac } from "#model/ip/index.js";
 import { answerArp, mayClaim } from "../routing/arp-answer.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
 import { indexOwners, mayAnswerForOthers } from "../routing/owners.js";
@@ -18,23 +18,23 @@ export interface AddressClaim extends HostAge {
 /** What others may have learnt of an address. */
 export interface Claims {
   /** All claims that the host may have received, in any stage and on any segment; empty if they cannot have changed. */
-  readonly of: (asker: number, ip: IPv4) => readonly AddressClaim[];
+  readonly of: (asker: number, ip: Ip) => readonly AddressClaim[];
   /** The same, whether or not they changed. */
-  readonly all: (asker: number, ip: IPv4) => readonly AddressClaim[];
+  readonly all: (asker: number, ip: Ip) => readonly AddressClaim[];
 }
 
 /** Indexes the claims. If links may have changed domains, any claim may come from another domain. */
 export function buildClaims({ stages }: Ages, past: PastLayer2): Claims {
   const owners = indexOwners(stages);
   const proxies = stages.flatMap((own, host) => (own.some(mayAnswerForOthers) ? [host] : []));
-  const volatile = new Map<IPv4, boolean>();
-  const isVolatile = (ip: IPv4): boolean =>
+  const volatile = new Map<Ip, boolean>();
+  const isVolatile = (ip: Ip): boolean =>
     cached(volatile, ip, () =>
       (owners.get(ip) ?? []).some((host) => isClaimedInChange(stages[host] ?? [], ip)),
     );
   const hasVaryingProxies = proxies.some((host) => (stages[host]?.length ?? 0) > 1);
   const known = new Map<string, readonly AddressClaim[]>();
-  const all = (asker: number, ip: IPv4): readonly AddressClaim[] => {
+  const all = (asker: number, ip: Ip): readonly AddressClaim[] => {
     // Without proxies, the requester does not matter.
     const key = proxies.length === 0 ? String(ip) : `${asker} ${ip}`;
     const found = cached(known, key, () =>
@@ -53,7 +53,7 @@ export function buildClaims({ stages }: Ages, past: PastLayer2): Claims {
 
 interface Asked {
   readonly asker: number;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly hosts: ReadonlySet<number>;
 }
 
@@ -66,7 +66,7 @@ function collect(stages: Ages["stages"], { asker, ip, hosts }: Asked): readonly 
       state.links.flatMap((link): readonly AddressClaim[] => {
         const { mac } = link.link;
         if (mac === null) return [];
-        const isProxy = (sender: IPv4): boolean => answerArp(state, { link, sender, target: ip }) === "proxy";
+        const isProxy = (sender: Ip): boolean => answerArp(state, { link, sender, target: ip }) === "proxy";
         const isClaiming = mayClaim(state, link, ip) || (state.mayAnswerForOthers && senders.some(isProxy));
         if (!isClaiming) return [];
         const by = cached(links, `${host} ${link.name}`, () => ({ host, link: link.name }));
@@ -77,16 +77,16 @@ function collect(stages: Ages["stages"], { asker, ip, hosts }: Asked): readonly 
 }
 
 /** Whether a host's claim to the address differs between its stages. */
-function isClaimedInChange(stages: readonly CompiledHost[], ip: IPv4): boolean {
+function isClaimedInChange(stages: readonly CompiledHost[], ip: Ip): boolean {
   return (
-    stages.length > 1 && !isLoopbackIPv4(ip) && new Set(stages.map((stage) => claimOf(stage, ip))).size > 1
+    stages.length > 1 && !isLoopbackIp(ip) && new Set(stages.map((stage) => claimOf(stage, ip))).size > 1
   );
 }
 
 /** For stages that may announce any own address on any link, as by default; null for others. */
 const commonClaims = new WeakMap<CompiledHost, string | null>();
 
-function claimOf(stage: CompiledHost, ip: IPv4): string {
+function claimOf(stage: CompiledHost, ip: Ip): string {
   const own = (): string =>
     stage.links.map((link) => (mayClaim(stage, link, ip) ? `${link.name} ${link.link.mac}` : "")).join();
   if (!isLocalAddress(stage, ip)) return own();

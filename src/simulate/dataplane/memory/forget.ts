@@ -1,9 +1,9 @@
 import type { LinkName, Operation } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 
 /** A cache, or one requested entry in it. */
 export type Cache =
-  | { readonly kind: "neighbour"; readonly link: LinkName; readonly ip: IPv4 }
+  | { readonly kind: "neighbour"; readonly link: LinkName; readonly ip: Ip }
   | { readonly kind: "redirect"; readonly link: LinkName };
 
 /**

@@ -1,5 +1,5 @@
 import type { Recollection } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { type HostAge, keepingOf, mayHaveMet } from "./ages.js";
 import {
   type AskedNextHop,
@@ -30,7 +30,7 @@ export function recallRedirects(known: Known, asked: AskedNextHop, stageOf: Stag
         mayHaveMet(known.ages, keeping.phase, [{ host, stage: own }, other]),
     ) &&
     known.past.haveMet({ host, link }, { host: teacher.host, link: teacher.link }, span);
-  const kept = new Map<IPv4, Recollection>();
+  const kept = new Map<Ip, Recollection>();
   for (const lesson of lessons) {
     const { nextHop, own } = lesson;
     const teacher = causeOf(known, lesson, stageOf);
@@ -72,7 +72,7 @@ function taughtNow(
   lessons: readonly RedirectLesson[],
   { host }: AskedNextHop,
   stageOf: StageOf,
-): ReadonlySet<IPv4> {
+): ReadonlySet<Ip> {
   const isNow = ({ own, teacher, peer }: RedirectLesson): boolean =>
     own === stageOf(host) && [teacher, peer ?? teacher].every((other) => other.stage === stageOf(other.host));
   return new Set(lessons.filter(isNow).map(({ nextHop }) => nextHop));

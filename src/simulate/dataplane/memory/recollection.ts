@@ -1,5 +1,5 @@
 import type { HostId, LinkName, Recollection, RememberedEntry } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import { type Ages, type Keeping, stageAtStart } from "./ages.js";
 import type { Claims } from "./claims.js";
@@ -9,7 +9,7 @@ import type { PastLayer2, StageSpan } from "./past-layer2.js";
 export interface AskedNeighbour {
   readonly host: number;
   readonly link: LinkName;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly domain: () => Domain | null;
 }
 
@@ -17,8 +17,8 @@ export interface AskedNeighbour {
 export interface AskedNextHop {
   readonly host: number;
   readonly link: LinkName;
-  readonly gateway: IPv4;
-  readonly destination: IPv4;
+  readonly gateway: Ip;
+  readonly destination: Ip;
 }
 
 /** The stage that a host is in, by its index; stages are numbered over the whole change. */

@@ -1,5 +1,5 @@
 import { cached, findPeer, type Route } from "#model/index.js";
-import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { type Ip, UNSPECIFIED } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { routeInput } from "../routing/input-route.js";
 import { routeOutput } from "../routing/output-route.js";
@@ -15,7 +15,7 @@ import type { AskedNextHop, Known } from "./recollection.js";
 export interface RedirectLesson {
   readonly own: number;
   readonly teacher: AddressClaim;
-  readonly nextHop: IPv4;
+  readonly nextHop: Ip;
   /** The `host-gw` node, in a stage in which it announces this next hop to the redirect's sender; missing if there is none. */
   readonly peer?: HostAge;
 }
@@ -67,7 +67,7 @@ export function changingLessons(known: Known, asked: AskedNextHop): readonly Red
   return isStopped ? [] : found;
 }
 
-function taughtBy(known: Known, asked: AskedNextHop, by: IPv4): readonly RedirectLesson[] {
+function taughtBy(known: Known, asked: AskedNextHop, by: Ip): readonly RedirectLesson[] {
   const { ages, claims } = known;
   const owners = claims.all(asked.host, by);
   return (ages.stages[asked.host] ?? []).flatMap((state, own) => {
@@ -94,7 +94,7 @@ interface Hearing extends Pick<RedirectLesson, "peer"> {
 function hearings(
   ages: Known["ages"],
   { host: { id, overlay } }: CompiledHost,
-  destination: IPv4,
+  destination: Ip,
 ): readonly Hearing[] {
   const node = overlay?.table.backend === "host-gw" ? findPeer(id, overlay, destination) : null;
   const host = node === null ? -1 : ages.ids.indexOf(node.host);
@@ -121,17 +121,17 @@ interface Teaching {
   readonly incoming: CompiledLink;
   readonly gateway: CompiledHost;
   readonly on: AddressClaim;
-  readonly by: IPv4;
-  readonly destination: IPv4;
+  readonly by: Ip;
+  readonly destination: Ip;
   readonly hear: Receive | undefined;
 }
 
 /** The gateway's response to packets from any of the host's addresses. */
-function taught({ state, incoming, gateway, on, by, destination, hear }: Teaching): readonly IPv4[] {
+function taught({ state, incoming, gateway, on, by, destination, hear }: Teaching): readonly Ip[] {
   const link = gateway.linkByName.get(on.link);
   if (link === undefined || !mayTeach(gateway, link, destination) || !isLocalAddress(gateway, by, link))
     return [];
-  const nextHops = [...state.ownAddresses].flatMap((source): readonly IPv4[] => {
+  const nextHops = [...state.ownAddresses].flatMap((source): readonly Ip[] => {
     const input = routeInput(gateway, { incoming: link, source, destination, isArp: false, hear });
     if (input.kind !== "forward" || !input.isDirectSource) return [];
     if (!isRedirecting(link, input.out, source, nextHopGateway(gateway, input.route))) return [];
@@ -144,7 +144,7 @@ function taught({ state, incoming, gateway, on, by, destination, hear }: Teachin
 }
 
 /** Whether the packet may leave by its incoming link. If no rule matches on sources, one lookup covers them all. */
-function mayTeach(gateway: CompiledHost, link: CompiledLink, destination: IPv4): boolean {
+function mayTeach(gateway: CompiledHost, link: CompiledLink, destination: Ip): boolean {
   if (!link.sendsRedirects || !link.forwards) return false;
   if (gateway.needsFullSourceCheck) return true;
   const found = lookupRoute(gateway, { source: UNSPECIFIED, destination, incoming: link, outgoing: null });
@@ -152,7 +152,7 @@ function mayTeach(gateway: CompiledHost, link: CompiledLink, destination: IPv4):
 }
 
 /** A redirect is taken when the new next hop is a known neighbour; net/ipv4/route.c, __ip_do_redirect. */
-function isFound({ ages, claims }: Known, host: number, nextHop: IPv4): boolean {
+function isFound({ ages, claims }: Known, host: number, nextHop: Ip): boolean {
   const isSet =
     ages.stages[host]?.some((state) => state.host.neighbours.some(({ ip }) => ip === nextHop)) === true;
   return isSet || claims.all(host, nextHop).some((claim) => claim.host !== host);

@@ -6,7 +6,7 @@ import {
   type Statement,
   type Translate,
 } from "#model/filter/index.js";
-import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { type Ip, ipv4 } from "#model/ip/index.js";
 import type { Inspection } from "../walk/held.js";
 import { findElement } from "./elements.js";
 import { readValue, readValues } from "./expression.js";
@@ -17,7 +17,7 @@ import { evaluateTest } from "./truth.js";
 export interface Binding {
   readonly kind: "translate";
   readonly side: Translate["side"];
-  readonly address: IPv4 | "own" | null;
+  readonly address: Ip | "own" | null;
   readonly port: number | null;
 }
 

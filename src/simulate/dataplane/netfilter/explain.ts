@@ -1,6 +1,6 @@
 import { CONNECTION_STATE } from "#model/filter/index.js";
 import type { Source } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import type { Question } from "../walk/asked.js";
 import type { Hop } from "../walk/explanation.js";
 import { portOf, type Tuple } from "../walk/header.js";
@@ -112,8 +112,8 @@ export function describePlace({ file, line }: Source): string {
 /** Both ends of a packet. */
 export function describeTuple(tuple: Tuple): string {
   const protocol = portOf(tuple)?.protocol;
-  const end = (address: IPv4, port: number): string =>
-    `${formatIPv4(address)}${protocol === undefined ? "" : `:${port}`}`;
+  const end = (address: Ip, port: number): string =>
+    `${formatIp(address)}${protocol === undefined ? "" : `:${port}`}`;
   return `\`${protocol ?? "icmp"} ${end(tuple.source, tuple.sourcePort)} > ${end(tuple.destination, tuple.destinationPort)}\``;
 }
 

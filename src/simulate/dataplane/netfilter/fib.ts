@@ -1,5 +1,5 @@
 import type { FilterExpression, RouteQuestion } from "#model/filter/index.js";
-import { isMulticastIPv4, LIMITED_BROADCAST, UNSPECIFIED } from "#model/ip/index.js";
+import { isMulticastIp, LIMITED_BROADCAST, UNSPECIFIED } from "#model/ip/index.js";
 import { lookupRoute, preferLink, routeInLocalTable } from "../routing/route-lookup.js";
 import type { Inspection } from "../walk/held.js";
 import { type FieldReading, unknown } from "./fields.js";
@@ -11,7 +11,7 @@ export function readAddressType(
 ): FieldReading {
   const address = held.tuple[of];
   if (address === UNSPECIFIED || address === LIMITED_BROADCAST) return "broadcast";
-  if (isMulticastIPv4(address)) return "multicast";
+  if (isMulticastIp(address)) return "multicast";
   const route = routeInLocalTable(held.state, address);
   const only = link === null ? null : station[link];
   return route === null || (only !== null && route.link !== only.name) ? "unicast" : route.type;

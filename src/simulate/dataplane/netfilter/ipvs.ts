@@ -1,5 +1,5 @@
 import { linkName, type VirtualServer } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { portOf } from "../walk/header.js";
 import type { TrackedConnection } from "../walk/held.js";
 import { askAbout, describePlace, describeTuple, type FirewallPassage, noteAt } from "./explain.js";
@@ -24,7 +24,7 @@ export function balance(passage: FirewallPassage): "passed" | "dropped" | "balan
   ) {
     askAbout(passage, {
       rule: "IPVS",
-      what: `\`${formatIPv4(tuple.destination)}\` is an address of \`${SERVICE_LINK}\`, and \`ipvs.txt\` is missing or is not /proc/net/ip_vs`,
+      what: `\`${formatIp(tuple.destination)}\` is an address of \`${SERVICE_LINK}\`, and \`ipvs.txt\` is missing or is not /proc/net/ip_vs`,
     });
   }
   const service = firewall.virtualServers?.find(

@@ -1,5 +1,5 @@
 import { CONNECTION_STATUS } from "#model/filter/index.js";
-import { type IPv4, LOCALHOST } from "#model/ip/index.js";
+import { type Ip, LOCALHOST } from "#model/ip/index.js";
 import { selectAddress } from "../routing/source-address.js";
 import { isSameTuple, reverse, type Tuple } from "../walk/header.js";
 import type { Held, Station, TrackedConnection } from "../walk/held.js";
@@ -14,7 +14,7 @@ export function sideAt({ hook }: Station): Side {
 }
 
 /** The address that masquerade and redirect use, or null, which drops the packet; nf_nat_masquerade.c and nf_nat_redirect.c. */
-export function ownAddressAt({ state }: Held, { hook, incoming, outgoing, nextHop }: Station): IPv4 | null {
+export function ownAddressAt({ state }: Held, { hook, incoming, outgoing, nextHop }: Station): Ip | null {
   if (hook === "output") return LOCALHOST;
   if (outgoing === null) return incoming?.addresses[0]?.ip ?? null;
   return selectAddress(state, outgoing, nextHop ?? null, "global") || null;
@@ -25,7 +25,7 @@ export function bindConnection(
   walk: Walk,
   connection: TrackedConnection,
   side: Side,
-  to: { readonly address: IPv4 | null; readonly port: number | null },
+  to: { readonly address: Ip | null; readonly port: number | null },
 ): void {
   connection.isBound[side] = true;
   let { reply } = connection;
@@ -60,7 +60,7 @@ export function rewrite(held: Held, side: Side): boolean {
   return true;
 }
 
-function withEnd(tuple: Tuple, side: Side, address: IPv4, port: number): Tuple {
+function withEnd(tuple: Tuple, side: Side, address: Ip, port: number): Tuple {
   return side === "source"
     ? { ...tuple, source: address, sourcePort: port }
     : { ...tuple, destination: address, destinationPort: port };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { buildHost, type HostSketch, ip } from "../../../../test/fleet-builder.js";
 import { answerArp, arpSender } from "./arp-answer.js";
 import { type CompiledHost, type CompiledLink, compileHost } from "./compiled-host.js";
@@ -112,7 +112,7 @@ describe("answerArp", () => {
 describe("arpSender", () => {
   const sender = (mode: number, packetSource: string, target = "10.0.0.9"): string => {
     const { host, link } = compiled({ sysctls: { "conf.e0.arp_announce": mode } });
-    return formatIPv4(arpSender(host, link, ip(target), ip(packetSource)));
+    return formatIp(arpSender(host, link, ip(target), ip(packetSource)));
   };
 
   it("with arp_announce 0 is the packet's own source, on whatever link that is", () => {

@@ -1,5 +1,5 @@
 import { scopeNumber } from "#model/index.js";
-import { type IPv4, isLoopbackIPv4, isMulticastIPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { type Ip, isLoopbackIp, isMulticastIp, UNSPECIFIED } from "#model/ip/index.js";
 import { type CompiledHost, type CompiledLink, neighbourKey } from "./compiled-host.js";
 import { routeInput } from "./input-route.js";
 import { routeOutput } from "./output-route.js";
@@ -12,8 +12,8 @@ export type ArpAnswer = "own" | "proxy" | "withheld" | "silent" | "unknown";
 /** An ARP request as a link receives it. */
 export interface ArpRequest {
   readonly link: CompiledLink;
-  readonly sender: IPv4;
-  readonly target: IPv4;
+  readonly sender: Ip;
+  readonly target: Ip;
 }
 
 /** net/ipv4/arp.c, arp_process: the target is routed as a packet from the sender, so source validation comes before the answer. */
@@ -23,7 +23,7 @@ export function answerArp(host: CompiledHost, request: ArpRequest): ArpAnswer {
 }
 
 /** Such a link receives what its lower link receives, and the model does not know which link that is. */
-function isOfMacvlan({ links }: CompiledHost, target: IPv4): boolean {
+function isOfMacvlan({ links }: CompiledHost, target: Ip): boolean {
   return links.some(
     ({ link: { type }, addresses }) =>
       type.kind === "other" && type.name === "macvlan" && addresses.some(({ ip }) => ip === target),
@@ -32,8 +32,8 @@ function isOfMacvlan({ links }: CompiledHost, target: IPv4): boolean {
 
 function answerOnLink(host: CompiledHost, request: ArpRequest): ArpAnswer {
   const { link, sender, target } = request;
-  if (link.link.isNoArp || isMulticastIPv4(target)) return "silent";
-  if (isLoopbackIPv4(target) && !link.routesLocalnet) return "silent";
+  if (link.link.isNoArp || isMulticastIp(target)) return "silent";
+  if (isLoopbackIp(target) && !link.routesLocalnet) return "silent";
   if (sender === UNSPECIFIED)
     return isLocalAddress(host, target, link) && !ignores(host, request) ? "own" : "silent";
   const input = routeInput(host, {
@@ -59,7 +59,7 @@ function answerOnLink(host: CompiledHost, request: ArpRequest): ArpAnswer {
  * Whether others on the link may learn this local address from the host, through its replies or as the sender of its requests. Its
  * routes to the requester are ignored.
  */
-export function mayClaim(host: CompiledHost, link: CompiledLink, address: IPv4): boolean {
+export function mayClaim(host: CompiledHost, link: CompiledLink, address: Ip): boolean {
   if (link.link.isNoArp || link.link.mac === null || !isOwnOn(host, link, address)) return false;
   return (
     !ignores(host, { link, sender: UNSPECIFIED, target: address }) ||
@@ -69,12 +69,12 @@ export function mayClaim(host: CompiledHost, link: CompiledLink, address: IPv4):
 }
 
 /** Rules may lead a request on a VRF's port to table `local` as well. */
-function isOwnOn(host: CompiledHost, link: CompiledLink, address: IPv4): boolean {
+function isOwnOn(host: CompiledHost, link: CompiledLink, address: Ip): boolean {
   return isLocalAddress(host, address) || (link.vrf !== null && isLocalAddress(host, address, link));
 }
 
 /** The sender address of a host's own request; net/ipv4/arp.c, arp_solicit. `packetSource` is the source of the packet that waits. */
-export function arpSender(host: CompiledHost, link: CompiledLink, target: IPv4, packetSource: IPv4): IPv4 {
+export function arpSender(host: CompiledHost, link: CompiledLink, target: Ip, packetSource: Ip): Ip {
   const isOwn = isLocalAddress(host, packetSource, link);
   if (link.arpAnnounce === 0 && isOwn) return packetSource;
   if (link.arpAnnounce === 1 && isOwn && isOnlink(link, target, packetSource)) return packetSource;
@@ -98,7 +98,7 @@ function ignores(host: CompiledHost, { link, sender, target }: ArpRequest): bool
 }
 
 /** net/ipv4/devinet.c, confirm_addr_indev, for a given local address. */
-function confirmsAddress(link: CompiledLink, peer: IPv4 | null, local: IPv4, limit: number): boolean {
+function confirmsAddress(link: CompiledLink, peer: Ip | null, local: Ip, limit: number): boolean {
   const isHere = link.addresses.some((address) => address.ip === local && localScope(address, link) <= limit);
   const isSame = link.addresses.some(
     (address) => matches(address, local) && (peer === null || peer === UNSPECIFIED || matches(address, peer)),

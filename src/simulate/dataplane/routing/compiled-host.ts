@@ -15,8 +15,8 @@ import {
 } from "#model/index.js";
 import {
   buildLongestPrefixMatch,
-  type IPv4,
-  isLoopbackIPv4,
+  type Ip,
+  isLoopbackIp,
   type LongestPrefixMatch,
   type Mac,
 } from "#model/ip/index.js";
@@ -34,7 +34,7 @@ export interface CompiledHost {
   readonly rules: readonly Rule[];
   /** Whether the rules or the local table differ from the kernel's defaults. If so, it validates sources with a full lookup. */
   readonly needsFullSourceCheck: boolean;
-  readonly ownAddresses: ReadonlySet<IPv4>;
+  readonly ownAddresses: ReadonlySet<Ip>;
   /** Usable cache entries by `neighbourKey`. */
   readonly neighbours: ReadonlyMap<string, CachedNeighbour>;
   readonly proxyEntries: ReadonlySet<string>;
@@ -73,7 +73,7 @@ export function compileHost(host: Host): CompiledHost {
 }
 
 /** The key of a neighbour entry. */
-export function neighbourKey(link: LinkName, ip: IPv4): string {
+export function neighbourKey(link: LinkName, ip: Ip): string {
   return `${ip} ${link}`;
 }
 
@@ -86,7 +86,7 @@ class LazyHost implements CompiledHost {
   #tables: ReadonlyMap<number, LongestPrefixMatch<Route>> | null = null;
   #rules: readonly Rule[] | null = null;
   #needsFullSourceCheck: boolean | null = null;
-  #ownAddresses: ReadonlySet<IPv4> | null = null;
+  #ownAddresses: ReadonlySet<Ip> | null = null;
   #neighbours: ReadonlyMap<string, CachedNeighbour> | null = null;
   #proxyEntries: ReadonlySet<string> | null = null;
   #mayAnswerForOthers: boolean | null = null;
@@ -122,7 +122,7 @@ class LazyHost implements CompiledHost {
     return this.#needsFullSourceCheck;
   }
 
-  get ownAddresses(): ReadonlySet<IPv4> {
+  get ownAddresses(): ReadonlySet<Ip> {
     this.#ownAddresses ??= new Set(this.host.addresses.map((address) => address.ip));
     return this.#ownAddresses;
   }
@@ -173,7 +173,7 @@ class LazyHost implements CompiledHost {
 
 function isLocalNetwork({ type, table, destination }: Route): boolean {
   const isOneAddress = destination.length === 32 && table === LOCAL_TABLE;
-  return type === "local" && !isOneAddress && !isLoopbackIPv4(destination.address);
+  return type === "local" && !isOneAddress && !isLoopbackIp(destination.address);
 }
 
 function compileTables(host: Host): ReadonlyMap<number, LongestPrefixMatch<Route>> {

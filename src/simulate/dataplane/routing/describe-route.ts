@@ -1,5 +1,5 @@
 import { cached, type Route } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 
 const known = new WeakMap<Route, string>();
 
@@ -10,7 +10,7 @@ export function describeRoute(route: Route): string {
 
 function renderRoute(route: Route): string {
   const type = route.type === "unicast" ? "" : `${route.type} `;
-  const via = route.gateway === null ? "" : ` via ${formatIPv4(route.gateway)}`;
+  const via = route.gateway === null ? "" : ` via ${formatIp(route.gateway)}`;
   const dev = route.link === null ? "" : ` dev ${route.link}`;
   const metric = route.metric === 0 ? "" : ` metric ${route.metric}`;
   const table = route.table === 254 ? "" : ` table ${route.table === 255 ? "local" : route.table}`;

@@ -1,11 +1,5 @@
 import { isLeasedDefault, type Route } from "#model/index.js";
-import {
-  type IPv4,
-  isLoopbackIPv4,
-  isMulticastIPv4,
-  isZeroIPv4,
-  LIMITED_BROADCAST,
-} from "#model/ip/index.js";
+import { type Ip, isLoopbackIp, isMulticastIp, isZeroIp, LIMITED_BROADCAST } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
 import { type Lookup, type LookupKey, lookupRoute, preferLink } from "./route-lookup.js";
@@ -15,8 +9,8 @@ import { type Dropped, drop, dropRefused, HOP_RULE, NO_ROUTE, stopAtIssue, type 
 /** A packet, or an ARP request treated as a packet from its sender to its target. */
 export interface PacketArrival extends Pick<LookupKey, "mark" | "pick" | "hear"> {
   readonly incoming: CompiledLink;
-  readonly source: IPv4;
-  readonly destination: IPv4;
+  readonly source: Ip;
+  readonly destination: Ip;
   readonly isArp: boolean;
 }
 
@@ -75,13 +69,13 @@ function routeLeased(host: CompiledHost, arrival: PacketArrival, found: Leased):
 /** Martian sources and destinations; net/ipv4/route.c. */
 function checkMartian(arrival: PacketArrival): InputRoute | null {
   const { source, destination, incoming } = arrival;
-  if (isMulticastIPv4(source) || source === LIMITED_BROADCAST || isZeroIPv4(source)) {
+  if (isMulticastIp(source) || source === LIMITED_BROADCAST || isZeroIp(source)) {
     return drop("martian source", "the source is a multicast, broadcast or zero address");
   }
-  if (isZeroIPv4(destination) || isMulticastIPv4(destination) || destination === LIMITED_BROADCAST) {
+  if (isZeroIp(destination) || isMulticastIp(destination) || destination === LIMITED_BROADCAST) {
     return drop("martian destination", "the destination is not a unicast address");
   }
-  if ((isLoopbackIPv4(destination) || isLoopbackIPv4(source)) && !incoming.routesLocalnet) {
+  if ((isLoopbackIp(destination) || isLoopbackIp(source)) && !incoming.routesLocalnet) {
     return drop("martian loopback", "a loopback address arrived on an interface without `route_localnet`");
   }
   return null;

@@ -7,7 +7,7 @@ import {
   operation,
   type Route,
 } from "#model/index.js";
-import { contains, type IPv4 } from "#model/ip/index.js";
+import { contains, type Ip } from "#model/ip/index.js";
 import type { CompiledHost } from "./compiled-host.js";
 import { type CompiledLink, compileLink } from "./compiled-link.js";
 import type { UnknownWay } from "./stop.js";
@@ -22,7 +22,7 @@ export interface Leased extends UnknownWay {
 
 interface Asked {
   readonly table: number;
-  readonly destination: IPv4;
+  readonly destination: Ip;
   readonly outgoing: LinkName | null;
   /** Routes of a shorter prefix do not count. */
   readonly shortest: number;
@@ -59,7 +59,7 @@ export function findLeased(
 }
 
 /** The lease whose own rule may match a packet for a network on its wire before the rule with this priority; otherwise null. */
-export function findLeasedRule({ leases }: CompiledHost, priority: number, destination: IPv4): Leased | null {
+export function findLeasedRule({ leases }: CompiledHost, priority: number, destination: Ip): Leased | null {
   for (const lease of leases) {
     const { networkRule: rule, kind, routes } = lease;
     if (rule === undefined || rule.priority > priority || kind !== "wired") continue;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4 } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { buildHost, type HostSketch, ip } from "../../../../test/fleet-builder.js";
 import { compileHost } from "./compiled-host.js";
 import { routeOutput } from "./output-route.js";
@@ -18,9 +18,9 @@ function output(to: string, source: string | null = null, sketch: HostSketch = B
   switch (result.kind) {
     case "out":
     case "broadcast":
-      return `${result.kind} ${result.out.name} from ${formatIPv4(result.source)}`;
+      return `${result.kind} ${result.out.name} from ${formatIp(result.source)}`;
     case "local":
-      return `local from ${formatIPv4(result.source)}`;
+      return `local from ${formatIp(result.source)}`;
     case "drop":
       return result.rule;
     case "unknown":

@@ -1,11 +1,5 @@
 import type { Link, Route } from "#model/index.js";
-import {
-  type IPv4,
-  isLoopbackIPv4,
-  isMulticastIPv4,
-  LIMITED_BROADCAST,
-  UNSPECIFIED,
-} from "#model/ip/index.js";
+import { type Ip, isLoopbackIp, isMulticastIp, LIMITED_BROADCAST, UNSPECIFIED } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
 import { type LookupKey, lookupRoute } from "./route-lookup.js";
@@ -13,17 +7,17 @@ import { sourceFor } from "./source-address.js";
 import { type Dropped, drop, dropRefused, HOP_RULE, NO_ROUTE, type UnknownWay } from "./stop.js";
 
 export type OutputRoute =
-  | { readonly kind: "local"; readonly source: IPv4; readonly route: Route }
+  | { readonly kind: "local"; readonly source: Ip; readonly route: Route }
   | {
       readonly kind: "out";
-      readonly source: IPv4;
+      readonly source: Ip;
       readonly route: Route;
       readonly out: CompiledLink;
     }
   /** Only what the host answers of itself (a source is given) may go to a broadcast address. */
   | {
       readonly kind: "broadcast";
-      readonly source: IPv4;
+      readonly source: Ip;
       readonly route: Route;
       readonly out: CompiledLink;
     }
@@ -39,8 +33,8 @@ interface Choices extends Pick<LookupKey, "mark" | "pick" | "hear" | "vrf"> {
 /** Where a packet of the host itself goes; net/ipv4/route.c, ip_route_output_key_hash_rcu. `source` null: the kernel chooses. */
 export function routeOutput(
   host: CompiledHost,
-  source: IPv4 | null,
-  destination: IPv4,
+  source: Ip | null,
+  destination: Ip,
   { select, pick, hear, vrf, mark = 0 }: Choices = {},
 ): OutputRoute {
   const refusal = refuseOutput(host, source, destination, vrf);
@@ -64,14 +58,14 @@ export function routeOutput(
 
 function refuseOutput(
   host: CompiledHost,
-  source: IPv4 | null,
-  destination: IPv4,
+  source: Ip | null,
+  destination: Ip,
   vrf: Choices["vrf"],
 ): OutputRoute | null {
   if (source !== null && !host.ownAddresses.has(source)) {
     return drop("source not own", "the source address is no longer an address of this host");
   }
-  if (destination === UNSPECIFIED || destination === LIMITED_BROADCAST || isMulticastIPv4(destination)) {
+  if (destination === UNSPECIFIED || destination === LIMITED_BROADCAST || isMulticastIp(destination)) {
     return drop("no unicast address", "the destination is not a unicast address");
   }
   return vrf?.isUp === false ? vrfIsDown(vrf) : null;
@@ -83,14 +77,14 @@ export function vrfIsDown({ name }: Link): OutputRoute {
 }
 
 /** The leased address is unknown. A different address of the host represents it, since no reply reaches either. */
-function followLease(host: CompiledHost, found: Leased, source: IPv4 | null): OutputRoute {
+function followLease(host: CompiledHost, found: Leased, source: Ip | null): OutputRoute {
   if (isUnrouted(found)) return NO_ROUTE;
   const way = findWayOut(host, found);
   if (way === null) return found;
   return { kind: "out", source: source ?? sourceFor(host, way.route, way.out), ...way };
 }
 
-function follow(host: CompiledHost, route: Route, source: IPv4 | null, destination: IPv4): OutputRoute {
+function follow(host: CompiledHost, route: Route, source: Ip | null, destination: Ip): OutputRoute {
   if (route.type === "local") {
     return {
       kind: "local",
@@ -113,7 +107,7 @@ function follow(host: CompiledHost, route: Route, source: IPv4 | null, destinati
       why: `a route of type ${route.type} is not modelled`,
     };
   }
-  if (source !== null && isLoopbackIPv4(source) && !out.routesLocalnet) {
+  if (source !== null && isLoopbackIp(source) && !out.routesLocalnet) {
     return drop(
       "martian loopback",
       "a loopback address cannot be used on an interface without `route_localnet`",

@@ -1,12 +1,10 @@
 import { type Host, LOCAL_TABLE, type Route } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { CompiledHost } from "./compiled-host.js";
 
 /** Maps each address to the indexes of the hosts that own it in any stage, as an address or through a local /32 route. */
-export function indexOwners(
-  hosts: readonly (readonly CompiledHost[])[],
-): ReadonlyMap<IPv4, readonly number[]> {
-  const owners = new Map<IPv4, number[]>();
+export function indexOwners(hosts: readonly (readonly CompiledHost[])[]): ReadonlyMap<Ip, readonly number[]> {
+  const owners = new Map<Ip, number[]>();
   hosts.forEach((stages, index) => {
     eachLocalAddress(stages, (address) => {
       const known = owners.get(address);
@@ -18,7 +16,7 @@ export function indexOwners(
 }
 
 /** An address may be visited several times. */
-function eachLocalAddress(stages: readonly CompiledHost[], visit: (address: IPv4) => void): void {
+function eachLocalAddress(stages: readonly CompiledHost[], visit: (address: Ip) => void): void {
   let last: Host | null = null;
   for (const { host } of stages) {
     if (host.addresses !== last?.addresses) for (const { ip } of host.addresses) visit(ip);
@@ -31,7 +29,7 @@ function isOwnAddress({ table, type, destination }: Route): boolean {
   return table === LOCAL_TABLE && type === "local" && destination.length === 32;
 }
 
-function visitRoutes(routes: readonly Route[], visit: (address: IPv4) => void): void {
+function visitRoutes(routes: readonly Route[], visit: (address: Ip) => void): void {
   for (const route of routes) if (isOwnAddress(route)) visit(route.destination.address);
 }
 

@@ -1,5 +1,5 @@
 import { writeOut } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { isBroadcastAddress, isLocalAddress } from "./route-lookup.js";
 import { isOnlink } from "./source-address.js";
@@ -8,19 +8,14 @@ import { isOnlink } from "./source-address.js";
 export function isRedirecting(
   incoming: CompiledLink,
   out: CompiledLink,
-  source: IPv4,
-  gateway: IPv4 | null,
+  source: Ip,
+  gateway: Ip | null,
 ): boolean {
   return incoming === out && out.sendsRedirects && (out.hasSharedMedia || isOnlink(out, source, gateway));
 }
 
 /** net/ipv4/route.c, __ip_do_redirect: whether a host takes a new next hop from a gateway. */
-export function acceptsRedirect(
-  state: CompiledHost,
-  incoming: CompiledLink,
-  gateway: IPv4,
-  by: IPv4,
-): boolean {
+export function acceptsRedirect(state: CompiledHost, incoming: CompiledLink, gateway: Ip, by: Ip): boolean {
   if (!incoming.acceptsRedirects) return false;
   if (incoming.hasSharedMedia) return !isLocalAddress(state, gateway) && !isBroadcastAddress(state, gateway);
   if (!isOnlink(incoming, gateway, by)) return false;

@@ -1,5 +1,5 @@
 import { type Link, LOCAL_TABLE, MAIN_TABLE, type Route, type Rule } from "#model/index.js";
-import { contains, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import { contains, formatPrefix, type Ip } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findLeased, findLeasedRule, type Leased } from "./leased-route.js";
 import { findPeerRoute, type Receive } from "./peer-route.js";
@@ -7,8 +7,8 @@ import type { UnknownWay } from "./stop.js";
 
 /** The input of a lookup; `source` is 0.0.0.0 if a new packet has none yet. */
 export interface LookupKey {
-  readonly source: IPv4;
-  readonly destination: IPv4;
+  readonly source: Ip;
+  readonly destination: Ip;
   /** null for a packet of the host itself (the rules see `lo`). */
   readonly incoming: CompiledLink | null;
   /** If given, only routes out of this link match. */
@@ -67,17 +67,17 @@ export function lookupRoute(host: CompiledHost, key: LookupKey): Lookup {
  * Checks an address's type in the local table only, or in the table of the link's VRF; net/ipv4/fib_frontend.c,
  * inet_addr_type_dev_table.
  */
-export function isLocalAddress(host: CompiledHost, address: IPv4, link?: CompiledLink): boolean {
+export function isLocalAddress(host: CompiledHost, address: Ip, link?: CompiledLink): boolean {
   return routeInLocalTable(host, address, link)?.type === "local";
 }
 
 /** As `isLocalAddress`, for a broadcast address of some link. */
-export function isBroadcastAddress(host: CompiledHost, address: IPv4, link?: CompiledLink): boolean {
+export function isBroadcastAddress(host: CompiledHost, address: Ip, link?: CompiledLink): boolean {
   return routeInLocalTable(host, address, link)?.type === "broadcast";
 }
 
 /** An address's route in the local table only, or in the table of the link's VRF. */
-export function routeInLocalTable(host: CompiledHost, address: IPv4, link?: CompiledLink): Route | null {
+export function routeInLocalTable(host: CompiledHost, address: Ip, link?: CompiledLink): Route | null {
   const type = link?.vrf?.type;
   const found = lookupTable(host, type?.kind === "vrf" ? type.table : LOCAL_TABLE, {
     source: address,

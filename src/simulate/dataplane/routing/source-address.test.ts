@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { linkName, type Scope } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { buildHost, type HostSketch, ip } from "../../../../test/fleet-builder.js";
 import { type CompiledHost, type CompiledLink, compileHost } from "./compiled-host.js";
 import { isDirect, isOnlink, nextHopGateway, nextHopOf, selectAddress, sourceFor } from "./source-address.js";
@@ -17,7 +17,7 @@ function linkOf(host: CompiledHost, name: string): CompiledLink {
 
 function selected(links: HostSketch["links"], target: string | null, scope: Scope = "global"): string {
   const host = compiled({ links: links ?? {} });
-  return formatIPv4(selectAddress(host, linkOf(host, "e0"), target === null ? null : ip(target), scope));
+  return formatIp(selectAddress(host, linkOf(host, "e0"), target === null ? null : ip(target), scope));
 }
 
 describe("selectAddress", () => {
@@ -85,7 +85,7 @@ describe("a gateway that is the link's own address", () => {
 describe("isOnlink", () => {
   it("requires one prefix that contains both", () => {
     const link = linkOf(compiled({ links: { e0: { addresses: ["10.1.0.1/24", "10.2.0.1/24"] } } }), "e0");
-    const both = (a: string, b: string): boolean => isOnlink(link, ip(a), ip(b) as IPv4 | null);
+    const both = (a: string, b: string): boolean => isOnlink(link, ip(a), ip(b) as Ip | null);
     expect([both("10.1.0.5", "10.1.0.6"), both("10.1.0.5", "10.2.0.6")]).toEqual([true, false]);
   });
 });

@@ -1,22 +1,17 @@
 import { type Address, type LinkName, type Route, type Scope, scopeNumber } from "#model/index.js";
-import { commonLength, type IPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { commonLength, type Ip, UNSPECIFIED } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 
 /** The source of a new packet on this route: its `src`, else a choice among the link's addresses; net/ipv4/fib_semantics.c, fib_result_prefsrc. */
-export function sourceFor(host: CompiledHost, route: Route, out: CompiledLink): IPv4 {
+export function sourceFor(host: CompiledHost, route: Route, out: CompiledLink): Ip {
   if (route.preferredSource !== null) return route.preferredSource;
   return selectAddress(host, out, route.gateway, route.scope);
 }
 
 /** The address that the kernel would use towards `target` on this link, or 0.0.0.0 if it has none; net/ipv4/devinet.c, inet_select_addr. */
-export function selectAddress(
-  host: CompiledHost,
-  out: CompiledLink,
-  target: IPv4 | null,
-  scope: Scope,
-): IPv4 {
+export function selectAddress(host: CompiledHost, out: CompiledLink, target: Ip | null, scope: Scope): Ip {
   const limit = scopeNumber(scope);
-  let first: IPv4 | null = null;
+  let first: Ip | null = null;
   for (const address of out.addresses) {
     if (address.isSecondary || localScope(address, out) > limit) continue;
     if (target === null || target === UNSPECIFIED || matches(address, target)) return address.ip;
@@ -26,14 +21,14 @@ export function selectAddress(
 }
 
 /** net/ipv4/devinet.c, inet_addr_onlink: whether one address of the link has both in its network. */
-export function isOnlink(link: CompiledLink, a: IPv4, b: IPv4 | null): boolean {
+export function isOnlink(link: CompiledLink, a: Ip, b: Ip | null): boolean {
   return link.addresses.some(
     (address) => matches(address, a) && (b === null || b === UNSPECIFIED || matches(address, b)),
   );
 }
 
 /** net/ipv4/devinet.c, inet_ifa_match: the network of an address with a peer is the peer's. */
-export function matches(address: Address, other: IPv4): boolean {
+export function matches(address: Address, other: Ip): boolean {
   return commonLength(address.peer ?? address.ip, other) >= address.length;
 }
 
@@ -46,12 +41,12 @@ export function localScope(address: Address, link: CompiledLink): number {
  * The next hop of a packet on this route. A gateway that is this link's own address makes it a device route: its next hop has scope
  * host, and only one with scope link is resolved; net/ipv4/route.c, rt_set_nexthop.
  */
-export function nextHopOf(host: CompiledHost, route: Route, destination: IPv4): IPv4 {
+export function nextHopOf(host: CompiledHost, route: Route, destination: Ip): Ip {
   return isDirect(host, route) ? destination : (route.gateway ?? destination);
 }
 
 /** The gateway that is actually resolved, or null. */
-export function nextHopGateway(host: CompiledHost, route: Route): IPv4 | null {
+export function nextHopGateway(host: CompiledHost, route: Route): Ip | null {
   return isDirect(host, route) ? null : route.gateway;
 }
 
@@ -63,7 +58,7 @@ export function isDirect(host: CompiledHost, route: Route): boolean {
 }
 
 /** Only links of the same VRF, or of none, lend an address; a VRF itself comes before its ports. */
-function selectElsewhere(host: CompiledHost, { vrf }: CompiledLink, limit: number): IPv4 {
+function selectElsewhere(host: CompiledHost, { vrf }: CompiledLink, limit: number): Ip {
   const first = vrf === null ? undefined : host.linkByName.get(vrf.name);
   for (const link of first === undefined ? host.links : [first, ...host.links]) {
     if (link.vrf !== vrf) continue;

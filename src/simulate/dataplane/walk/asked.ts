@@ -1,5 +1,5 @@
 import type { LinkName } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 
 /** The role of the current packet: a `tunnel` packet carries another one, and an `error` reports on one. */
@@ -15,16 +15,16 @@ export interface Question {
   readonly state: CompiledHost;
   readonly hook: "own" | "out" | "in" | "forward" | "bridge";
   readonly carrying: Carrying;
-  readonly source: IPv4;
-  readonly destination: IPv4;
+  readonly source: Ip;
+  readonly destination: Ip;
   readonly incoming: CompiledLink | null;
   readonly outgoing: CompiledLink | null;
   /** The next hop, if the packet leaves. */
-  readonly nextHop: IPv4 | null;
+  readonly nextHop: Ip | null;
   /** Bridge ports, in path order. */
   readonly ports: readonly LinkName[];
   /** The source that `MASQUERADE` would give the packet; null if it would change nothing, or is not explored. */
-  readonly offered: IPv4 | null;
+  readonly offered: Ip | null;
   /** The firewall is assumed to masquerade it. */
   readonly isTranslated: boolean;
   /** The rule that is not understood, or the file that is missing. */
@@ -43,7 +43,7 @@ export function isOpen({ answer }: Question): boolean {
 /** A request whose source a host has changed. */
 export interface Translation {
   readonly host: number;
-  readonly source: IPv4;
-  readonly masquerade: IPv4;
-  readonly destination: IPv4;
+  readonly source: Ip;
+  readonly masquerade: Ip;
+  readonly destination: Ip;
 }

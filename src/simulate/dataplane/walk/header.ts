@@ -1,6 +1,6 @@
 import { PROTOCOL } from "#model/filter/index.js";
 import type { ServicePort } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 
 /** Identifies a flow above IP. A ping uses its identifier as the requester's port, and 0 as the other. */
 export interface Ports {
@@ -11,8 +11,8 @@ export interface Ports {
 
 /** One direction of a connection. */
 export interface Tuple extends Ports {
-  readonly source: IPv4;
-  readonly destination: IPv4;
+  readonly source: Ip;
+  readonly destination: Ip;
 }
 
 /** What follows the IP header. */
@@ -68,7 +68,7 @@ export function answerTo({ type, protocol, sourcePort, destinationPort }: Header
 /** An ICMP error that quotes a packet. */
 export function errorAbout(
   type: "too-long" | "redirect",
-  quoted: { readonly source: IPv4; readonly destination: IPv4; readonly header?: Header },
+  quoted: { readonly source: Ip; readonly destination: Ip; readonly header?: Header },
 ): Header {
   const { source, destination, header = ECHO_REQUEST } = quoted;
   return { ...ECHO_REQUEST, type, about: reverse({ ...header, source, destination }) };

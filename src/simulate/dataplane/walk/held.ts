@@ -1,5 +1,5 @@
 import type { Firewall, Hook, LinkName } from "#model/index.js";
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import type { Header, Tuple } from "./header.js";
 
@@ -59,7 +59,7 @@ export interface Station {
   readonly incoming: CompiledLink | null;
   readonly outgoing: CompiledLink | null;
   /** The next hop, in POSTROUTING. */
-  readonly nextHop?: IPv4;
+  readonly nextHop?: Ip;
   /** Reroutes a locally generated packet in OUTPUT; false if there is no route. */
   readonly reroute?: () => boolean;
 }

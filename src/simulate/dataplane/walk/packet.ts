@@ -1,5 +1,5 @@
 import type { LinkName } from "#model/index.js";
-import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { type Ip, UNSPECIFIED } from "#model/ip/index.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import type { Header } from "./header.js";
 import type { Held } from "./held.js";
@@ -11,7 +11,7 @@ export interface PacketWay {
   /** The host and link that accepted it; the sender itself for an own address. */
   readonly at: Place | null;
   /** The source that its sender gave it. */
-  readonly source: IPv4;
+  readonly source: Ip;
   readonly isLocal: boolean;
   /** The link by which it left its sender, or null if it never did. */
   readonly out: CompiledLink | null;
@@ -19,7 +19,7 @@ export interface PacketWay {
   readonly packet?: Packet;
   readonly mark?: number;
   /** The pod behind that link which accepted it. */
-  readonly pod?: IPv4 | undefined;
+  readonly pod?: Ip | undefined;
 }
 
 /** The path of a packet that never left. */
@@ -41,8 +41,8 @@ export interface Arrived extends Place {
 /** A packet to send; `source` is null if the kernel chooses it. */
 export interface Sending {
   readonly host: number;
-  readonly source: IPv4 | null;
-  readonly destination: IPv4;
+  readonly source: Ip | null;
+  readonly destination: Ip;
   /** An ICMP error: no redirect is sent about it. */
   readonly isError?: boolean;
   /** Missing for a ping. */
@@ -53,7 +53,7 @@ export interface Sending {
   /** The tunnel whose outer packet it is. */
   readonly tunnel?: CompiledLink;
   /** The pod of the host that sends it. */
-  readonly pod?: IPv4 | undefined;
+  readonly pod?: Ip | undefined;
 }
 
 /** Hops that a packet with the usual TTL of 64 makes before a router drops it; net/ipv4/ip_forward.c. */
@@ -61,8 +61,8 @@ export const MAX_HOPS = 64;
 
 /** A packet in transit. */
 export interface Packet {
-  readonly source: IPv4;
-  readonly destination: IPv4;
+  readonly source: Ip;
+  readonly destination: Ip;
   readonly isError: boolean;
   /** Missing for a ping. */
   readonly header?: Header;

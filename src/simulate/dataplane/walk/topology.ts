@@ -1,5 +1,5 @@
 import { addTo, cached, type Host, type Link, type LinkName, linkOf, type Snapshot } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import { buildSnapshotWorld, type World } from "./world.js";
 
@@ -18,7 +18,7 @@ export interface Topology {
   readonly neighboursOf: (host: Host, link: LinkName) => readonly DomainMember[];
   /** Whether all receivers of this link's frames are known. */
   readonly isClear: (host: Host, link: LinkName) => boolean;
-  readonly ownersOf: (address: IPv4) => readonly Host[];
+  readonly ownersOf: (address: Ip) => readonly Host[];
 }
 
 const known = new WeakMap<Snapshot, Topology>();

@@ -1,5 +1,5 @@
 import { cached, isUnstatedWay, type LinkName, type Recollection, type WireguardPeer } from "#model/index.js";
-import type { IPv4, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import { PING_BYTES } from "../layer2/domain-graph.js";
 import { findIsolation } from "../layer2/isolation.js";
 import type { Domain, Layer2 } from "../layer2/layer2.js";
@@ -100,7 +100,7 @@ export interface ArpAnnouncement {
   /** There was no reply, so the request is repeated. */
   isRepeated: boolean;
   readonly domain: Domain;
-  readonly ip: IPv4;
+  readonly ip: Ip;
   readonly from: Leg;
   /** Legs whose host owns the target address but does not reply. It learns nothing from the request either. */
   readonly withheldBy: readonly Leg[];
@@ -168,7 +168,7 @@ export function domainOf(walk: Walk, host: number, link: LinkName): Domain | nul
 }
 
 /** A host's cache entry for an address: learnt in this walk, received since, or from the snapshot. */
-export function cachedMac(walk: Walk, host: number, link: CompiledLink, ip: IPv4): Mac | null {
+export function cachedMac(walk: Walk, host: number, link: CompiledLink, ip: Ip): Mac | null {
   const key = neighbourKey(link.name, ip);
   const entry = stateOf(walk, host).neighbours.get(key);
   if (entry?.isPermanent === true) return entry.mac;
@@ -223,7 +223,7 @@ export function learn(
   walk: Walk,
   host: number,
   link: LinkName,
-  entry: { readonly ip: IPv4; readonly mac: Mac },
+  entry: { readonly ip: Ip; readonly mac: Mac },
 ): void {
   const key = `${host} ${neighbourKey(link, entry.ip)}`;
   if (walk.learnt.get(key) === entry.mac) return;
@@ -245,7 +245,7 @@ export function isInFog(walk: Walk, host: number): boolean {
 }
 
 /** A broadcast request corrects the entries that others already have for its sender; net/ipv4/arp.c, "Update our ARP tables". */
-function received(walk: Walk, host: number, link: CompiledLink, ip: IPv4): Mac | null {
+function received(walk: Walk, host: number, link: CompiledLink, ip: Ip): Mac | null {
   if (walk.announcements.length === 0) return null;
   const domain = domainOf(walk, host, link.name);
   const isOwn = (leg: Leg): boolean => leg.host === host && leg.link === link.name;
@@ -259,7 +259,7 @@ function received(walk: Walk, host: number, link: CompiledLink, ip: IPv4): Mac |
 }
 
 /** The address of an awaited neighbour that meanwhile sends its own ARP request, which ends the wait. */
-export function overheard(walk: Walk, domain: Domain, own: Leg, ip: IPv4): Mac | null {
+export function overheard(walk: Walk, domain: Domain, own: Leg, ip: Ip): Mac | null {
   const said = walk.announcements.findLast(
     (announcement, index) =>
       announcement.ip === ip &&

@@ -9,7 +9,7 @@ import {
   type Snapshot,
   type StagedHost,
 } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { isStaticBond } from "../layer2/bond-ends.js";
 import { type Layout, layOut } from "../layer2/lay-out.js";
 import { variesInLayer2 } from "../layer2/layer2.js";
@@ -22,7 +22,7 @@ export interface HostIndex {
   readonly hosts: readonly WorldHost[];
   readonly indexOf: ReadonlyMap<HostId, number>;
   /** Hosts that have the address as a local one in some stage. */
-  readonly owners: ReadonlyMap<IPv4, readonly number[]>;
+  readonly owners: ReadonlyMap<Ip, readonly number[]>;
 }
 
 /** Hosts with their possible states and an index of who may own or answer for what; shared by all walks through it. */
@@ -116,7 +116,7 @@ interface AnnouncedAddresses {
   /** Its announcement differs between its stages, including past ones. */
   readonly isMoving: boolean;
   /** For each possible stage: its current announcement, and its others in this phase, since peers receive them with a delay. */
-  readonly byStage: ReadonlyMap<Host, readonly IPv4[]>;
+  readonly byStage: ReadonlyMap<Host, readonly Ip[]>;
 }
 
 /** Returns a lookup by host index. Each host is inspected when a walk first needs it. */
@@ -139,6 +139,6 @@ function readAnnounced(host: StagedHost | undefined): AnnouncedAddresses {
   return { isMoving: all.some((address) => address !== all[0]), byStage: new Map(byStage) };
 }
 
-function announcedIn({ owners }: Host): IPv4 | null {
+function announcedIn({ owners }: Host): Ip | null {
   return owners?.announced?.ip ?? null;
 }

@@ -1,5 +1,5 @@
 import { type HostId, networkOf, type Route, type Snapshot } from "#model/index.js";
-import { contains, formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { contains, formatIp, type Ip } from "#model/ip/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { ownedAddresses } from "#simulate/dataplane/index.js";
 import type { GatewaySwap, PreflightRule } from "./check.js";
@@ -38,7 +38,7 @@ export function findGatewaySwaps(
 ): readonly GatewaySwap[] {
   const swaps = [...changes].flatMap(swapsOf);
   if (swaps.length === 0) return [];
-  const owned = new Set(ownedAddresses(states.flatMap(({ hosts }) => [...hosts.values()])).map(formatIPv4));
+  const owned = new Set(ownedAddresses(states.flatMap(({ hosts }) => [...hosts.values()])).map(formatIp));
   const outside = swaps.filter(({ next }) => !owned.has(next));
   return [...new Map(outside.map((swap) => [`${swap.host} ${swap.old} ${swap.next}`, swap])).values()];
 }
@@ -51,13 +51,13 @@ function swapsOf({ host, stages: [first], operations }: HostChange): readonly Ga
   const stated = routes.filter(({ protocol }) => protocol !== "dhcp");
   const gateways = new Map(stated.toReversed().map((route) => [keyOf(route), route.gateway]));
   const used = new Set(routes.map(({ gateway }) => gateway));
-  const isOnLink = (ip: IPv4): boolean => addresses.some((address) => contains(networkOf(address), ip));
+  const isOnLink = (ip: Ip): boolean => addresses.some((address) => contains(networkOf(address), ip));
   return operations.flatMap((operation) => {
     const { kind } = operation;
     if (kind !== "route-add" && kind !== "route-append" && kind !== "route-replace") return [];
     const [old = null, next] = [gateways.get(keyOf(operation.route)), operation.route.gateway];
     if (old === null || next === null || used.has(next)) return [];
-    return { host, old: formatIPv4(old), next: formatIPv4(next), isOnLink: isOnLink(next) };
+    return { host, old: formatIp(old), next: formatIp(next), isOnLink: isOnLink(next) };
   });
 }
 

@@ -1,6 +1,6 @@
 import { type AddressAnswer, askVirtualAddress } from "#hosts/probe/index.js";
 import { type Cluster, groupBy, hostId } from "#model/index.js";
-import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { testVrrpInstance } from "#plan/activation/index.js";
 import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.js";
 import { askAll, failed, fine, notApplicable, warning } from "./finding.js";
@@ -37,8 +37,8 @@ async function inspectMoved(context: PreflightContext): Promise<readonly Preflig
   return (await Promise.all(found)).flat();
 }
 
-async function inspect(context: PreflightContext, cluster: Cluster, vip: IPv4): Promise<PreflightFinding> {
-  const address = formatIPv4(vip);
+async function inspect(context: PreflightContext, cluster: Cluster, vip: Ip): Promise<PreflightFinding> {
+  const address = formatIp(vip);
   const observers = [...cluster.servers, ...cluster.agents].map(({ host }) => host);
   return evaluateHolders(address, await askVirtualAddress(context.sessionOf, address, observers));
 }

@@ -1,0 +1,89 @@
+import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
+import { DEFAULT_RULES, type Host, type Ipv6Stack } from "./host.js";
+import type { Issue } from "./issue.js";
+import { cached } from "./maps.js";
+import type { Operation, StackOperation } from "./operation.js";
+import { mapHosts, type Snapshot } from "./snapshot.js";
+
+/** The IPv6 of a new namespace, which has no table `default`. */
+export const EMPTY_IPV6: Ipv6Stack = {
+  addresses: [],
+  routes: [],
+  rules: DEFAULT_RULES.slice(0, 2),
+  neighbours: [],
+  sysctls: new Map(),
+  unmodelled: [],
+};
+
+const NOT_READ: Issue = {
+  code: "ipv6/not-read",
+  severity: "unmodelled",
+  message: "The IPv6 settings of this host were not read.",
+  source: null,
+  hint: "Take a new snapshot with `pointsman collect`.",
+};
+
+const UNREAD_IPV6: Ipv6Stack = { ...EMPTY_IPV6, unmodelled: [NOT_READ] };
+
+/** The family whose addresses and routes this value lists. */
+export function familyOfHost(host: Pick<Host, "isIpv6View">): Family {
+  return host.isIpv6View ? IPV6 : IPV4;
+}
+
+const VIEWS = new WeakMap<Host, Host>();
+
+/**
+ * The host as packets of one family see it, so that one kernel model, walk and proof serve both. For IPv4 that is the host itself. For
+ * IPv6 it has the same links, and the lists of `ipv6` in place of its own. One host value always gives the same view.
+ */
+export function viewOf(host: Host, family: Family): Host {
+  return family === IPV4 || host.isIpv6View ? host : cached(VIEWS, host, buildView);
+}
+
+function buildView(host: Host): Host {
+  const {
+    ipv6 = UNREAD_IPV6,
+    overlay: _overlay,
+    firewall: _firewall,
+    filter: _filter,
+    reserved: _reserved,
+    ...shared
+  } = host;
+  const general = host.unmodelled.filter(({ concerns }) => concerns === undefined);
+  const unmodelled = general.length === 0 ? ipv6.unmodelled : [...general, ...ipv6.unmodelled];
+  return { ...shared, ...ipv6, unmodelled, isIpv6View: true };
+}
+
+/** The inverse of `viewOf`: the host with the addresses, routes and so on of a changed view. For IPv6, its links stay as they are. */
+export function withView(host: Host, view: Host): Host {
+  if (!view.isIpv6View || host.isIpv6View) return view;
+  if (view === VIEWS.get(host)) return host;
+  const { addresses, routes, rules, neighbours, sysctls, overlay, firewall, filter } = view;
+  const unmodelled = view.unmodelled.filter((issue) => !host.unmodelled.includes(issue));
+  const optional = { ...(overlay && { overlay }), ...(firewall && { firewall }), ...(filter && { filter }) };
+  return { ...host, ipv6: { addresses, routes, rules, neighbours, sysctls, unmodelled, ...optional } };
+}
+
+const SNAPSHOTS = new WeakMap<Snapshot, Snapshot>();
+
+/** `viewOf` each host. */
+export function snapshotIn(snapshot: Snapshot, family: Family): Snapshot {
+  if (family === IPV4) return snapshot;
+  return cached(SNAPSHOTS, snapshot, () => mapHosts(snapshot, (host) => viewOf(host, family)));
+}
+
+/** Whether an operation exists once for each family. */
+export function isOfStack(operation: Operation): operation is StackOperation {
+  return /^(?:address-(?!last)|route-|rule-|neighbour-|sysctl)/.test(operation.kind);
+}
+
+/** An operation of a whole host as one of its view; null if it belongs to the other family. */
+export function operationIn(operation: Operation, family: Family): Operation | null {
+  if (operation.kind === "ipv6") return family === IPV6 ? operation.operation : null;
+  return family === IPV6 && (isOfStack(operation) || operation.kind === "address-last") ? null : operation;
+}
+
+/** The inverse of `operationIn`: an operation of a view as one of the whole host. */
+export function inFamily(operation: Operation, family: Family): Operation {
+  return family === IPV6 && isOfStack(operation) ? { kind: "ipv6", operation } : operation;
+}
