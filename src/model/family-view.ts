@@ -15,7 +15,8 @@ export const EMPTY_IPV6: Ipv6Stack = {
   unmodelled: [],
 };
 
-const NOT_READ: Issue = {
+/** Marks a stack of which at most the addresses and routes are known, as in the snapshots of earlier versions. */
+export const IPV6_NOT_READ: Issue = {
   code: "ipv6/not-read",
   severity: "unmodelled",
   message: "The IPv6 settings of this host were not read.",
@@ -23,7 +24,13 @@ const NOT_READ: Issue = {
   hint: "Take a new snapshot with `pointsman collect`.",
 };
 
-const UNREAD_IPV6: Ipv6Stack = { ...EMPTY_IPV6, unmodelled: [NOT_READ] };
+const UNREAD_IPV6: Ipv6Stack = { ...EMPTY_IPV6, unmodelled: [IPV6_NOT_READ] };
+
+/** Whether enough of a host's IPv6 is known to simulate it. */
+export function isIpv6Read(host: Host): boolean {
+  const stack = host.isIpv6View ? host : host.ipv6;
+  return stack?.unmodelled.every(({ code }) => code !== IPV6_NOT_READ.code) === true;
+}
 
 /** The family whose addresses and routes this value lists. */
 export function familyOfHost(host: Pick<Host, "isIpv6View">): Family {

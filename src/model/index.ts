@@ -97,7 +97,16 @@ export {
 export type { EtcdMove } from "./etcd-state.js";
 export type { Failure, FailureKind } from "./failure.js";
 export { fails, failure, failureOfIssues, firstProblems, InputError } from "./failure.js";
-export { familyOfHost, inFamily, operationIn, snapshotIn, viewOf, withView } from "./family-view.js";
+export {
+  familyOfHost,
+  IPV6_NOT_READ,
+  inFamily,
+  isIpv6Read,
+  operationIn,
+  snapshotIn,
+  viewOf,
+  withView,
+} from "./family-view.js";
 export { findPlug, indexSockets, type Plug, plugText, type Sockets } from "./find-plug.js";
 export type {
   BaseChain,
