@@ -160,6 +160,11 @@ export function emptyConfiguration(): HostConfiguration {
   return { steps: [], dynamicLinks: [], ipv6: [], dhcpRanges: [], k3s: null, issues: [] };
 }
 
+/** Whether the files use IPv6. Sysctls alone do not count, since fleets without IPv6 have them too. */
+export function statesIpv6({ steps }: HostConfiguration): boolean {
+  return steps.some(({ operation }) => operation.kind === "ipv6" && operation.operation.kind !== "sysctl");
+}
+
 /** The IPv6 settings of a boot, without duplicates. */
 export function ipv6Settings({ ipv6 }: Pick<HostConfiguration, "ipv6">): readonly Ipv6Setting[] {
   const settings = ipv6.flatMap(({ link, settings: values = [] }) =>

@@ -72,6 +72,7 @@ export {
   mergeConfigurations,
   sourceOfFlag,
   statedIpv6,
+  statesIpv6,
   valuesOfFlag,
 } from "./configuration.js";
 export type { ConfigurationTree, FileTexts } from "./configuration-tree.js";

@@ -1,5 +1,5 @@
 import { formatIp } from "#model/ip/index.js";
-import type { BootStep, DynamicLink, HostConfiguration } from "../configuration.js";
+import { type BootStep, type DynamicLink, type HostConfiguration, statesIpv6 } from "../configuration.js";
 import { DEFAULT_RULES, type Host, type Route } from "../host.js";
 import { type HostId, type LinkName, linkName } from "../identifiers.js";
 import type { Issue, Severity } from "../issue.js";
@@ -7,7 +7,7 @@ import { isOfIpv4 } from "../lease.js";
 import { DEFAULT_MTU, type Link } from "../link.js";
 import type { Operation } from "../operation.js";
 import { hasNetwork, networkOf } from "./address-network.js";
-import { applyOperation, carryOut } from "./apply.js";
+import { applyOperation, carryOut, startIpv6 } from "./apply.js";
 import { describeLeases, findUplinks, hangsOnLease, leavesByLease } from "./boot-leases.js";
 import { sayOfBoot } from "./boot-messages.js";
 import { isOfCutover } from "./cutover.js";
@@ -28,6 +28,8 @@ interface BootInput {
   /** Physical links before any configuration: down, with their MAC addresses. */
   readonly hardware: readonly Link[];
   readonly sysctls: ReadonlyMap<string, number>;
+  /** Whether the host gets an IPv6 stack; without one, IPv6 steps are left out. Missing: if its own files use IPv6. */
+  readonly hasIpv6?: boolean;
 }
 
 /** A boot in progress. `stopped` maps each unit that ended early to the step that ended it. */
@@ -81,7 +83,7 @@ export function bootHost(given: BootInput): BootResult {
 
 function bareHost(given: BootInput): Draft {
   const hasLoopback = given.hardware.some((link) => link.type.kind === "loopback");
-  const draft = draftOf({
+  const bare: Host = {
     id: given.id,
     links: hasLoopback ? given.hardware : [LOOPBACK, ...given.hardware],
     addresses: [],
@@ -91,7 +93,8 @@ function bareHost(given: BootInput): Draft {
     fdb: [],
     sysctls: new Map(),
     unmodelled: [],
-  });
+  };
+  const draft = draftOf((given.hasIpv6 ?? statesIpv6(given.configuration)) ? startIpv6(bare) : bare);
   carryOut(draft, { kind: "link-up", link: LOOPBACK.name });
   for (const [key, value] of given.sysctls) {
     // A sysctl of a link that is yet to be made waits in the table: the kernel has no such file, the platform writes it later.
@@ -113,6 +116,7 @@ const LOOPBACK: Link = {
 };
 
 function runStep(boot: Boot, step: BootStep): void {
+  if (step.operation.kind === "ipv6" && boot.draft.ipv6 === null) return;
   const stoppedBy = boot.stopped.get(step.unit);
   if (stoppedBy !== undefined) {
     boot.issues.push(sayOfBoot.skipped(step, stoppedBy));
@@ -134,8 +138,10 @@ function runStep(boot: Boot, step: BootStep): void {
 function noteRefusal(boot: Boot, step: BootStep, refusal: Refusal): void {
   // A refused implicit default is not a mistake in the configuration.
   if (step.habitOf !== undefined) return;
-  const way = { severity: severityOf(refusal, step), hint: hintFor(boot.draft, step, refusal) };
-  boot.issues.push(sayOfBoot.refused(step, refusal, way));
+  const bare = step.operation.kind === "ipv6" ? { ...step, operation: step.operation.operation } : step;
+  const draft = bare === step ? boot.draft : (boot.draft.ipv6 ?? boot.draft);
+  const way = { severity: severityOf(refusal, bare), hint: hintFor(draft, bare, refusal) };
+  boot.issues.push(sayOfBoot.refused(bare, refusal, way));
   if (step.onRefusal === "stop-unit") boot.stopped.set(step.unit, step);
 }
 

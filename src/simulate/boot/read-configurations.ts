@@ -21,6 +21,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
+import { withIpv6Steps } from "./ipv6-steps.js";
 import { joinK3sEntries } from "./k3s-entries.js";
 import { say } from "./messages.js";
 import { readMasked } from "./read-masked.js";
@@ -82,7 +83,7 @@ export function readHost(host: FleetHost, tree: ConfigurationTree, readFile: Fil
   }));
   const listed = joinK3sEntries(host, tree, entries).map(({ configuration }) => configuration);
   // ufw starts before the network.
-  const network = mergeConfigurations([readUfw(host, tree), ...listed]);
+  const network = withIpv6Steps(mergeConfigurations([readUfw(host, tree), ...listed]));
   const sysctls = hostEntries(host).find(({ dialect }) => dialect === "sysctl");
   return sysctls === undefined ? network : withSysctls(network, readFile(tree, sysctls));
 }

@@ -17,6 +17,7 @@ import {
   mapHosts,
   roleOf,
   type Snapshot,
+  statesIpv6,
   tellOwners,
   tryOperation,
 } from "#model/index.js";
@@ -40,15 +41,16 @@ export interface DerivedNetwork {
 
 /**
  * Derives a fleet's snapshot after a cold boot with these configurations: platform defaults, the kernel's own work, then the pod
- * networks that flannel sets up when k3s starts. A pure function.
+ * networks that flannel sets up when k3s starts. Either all hosts get an IPv6 stack, or none does. A pure function.
  */
 export function deriveSnapshot(
   fleet: Fleet,
   configurations: ReadonlyMap<HostId, HostConfiguration>,
+  hasIpv6 = [...configurations.values()].some(statesIpv6),
 ): DerivedNetwork {
   const macOf = buildMacSource(fleet.hosts.flatMap((host) => [...host.macs.values()]));
   const segments = fleet.segments.map(({ id, ports }) => ({ id, ports }));
-  const booted = bootAll(fleet, segments, { configurations, macOf });
+  const booted = bootAll(fleet, segments, { configurations, macOf, hasIpv6 });
   let hosts: ReadonlyMap<HostId, Host> = new Map(booted.map(({ host }) => [host.id, host]));
   const issues = booted.flatMap((each) => [...each.issues]);
   const devices = fleet.hosts.filter(({ device }) => device !== undefined && !device.isStatedByChange);
@@ -94,6 +96,7 @@ function claimBootedRoutes(told: Snapshot, booted: readonly BootResult[]): Snaps
 interface Booting {
   readonly configurations: ReadonlyMap<HostId, HostConfiguration>;
   readonly macOf: MacSource;
+  readonly hasIpv6: boolean;
 }
 
 /** DHCP clients boot again once it is known which hosts receive their requests, and what is reserved for them there. */
@@ -123,6 +126,7 @@ function boot(fleet: Fleet, host: FleetHost, given: Booting): BootResult {
     ),
     hardware,
     sysctls: platformSysctls(host),
+    hasIpv6: given.hasIpv6,
   });
   const unread = configuration.issues.filter(
     (issue) => issue.severity === "error" && !result.host.unmodelled.includes(issue),
