@@ -22,6 +22,12 @@ describe("Canonical JSON", () => {
     expect(canonicalJson(value)).toBe('[{"a":3,"b":{"b":1,"c":2}},{"b":4},{},{"10":0,"9":0}]');
   });
 
+  it("writes repeated and nested values of one key", () => {
+    const list = ["x"];
+    const value = [{ a: list }, { a: list }, { a: { a: list } }, { a: 1 }, { a: "1" }, { a: list }];
+    expect(canonicalJson(value)).toBe(JSON.stringify(value));
+  });
+
   it("escapes every character as JSON.stringify does", () => {
     const texts = Array.from({ length: 0x10000 }, (_, code) => String.fromCharCode(code));
     expect(texts.filter((text) => canonicalJson(text) !== JSON.stringify(text))).toEqual([]);

@@ -46,14 +46,23 @@ function writeJson(value: unknown, write: (piece: string) => void): void {
     } else visitObject(lead, item);
   };
   const visitObject = (lead: string, item: object): void => {
-    let isEmpty = true;
-    for (const { key, first, later } of shapeOf(Object.keys(item), shapes).fields) {
-      const field: unknown = Reflect.get(item, key);
-      if (field === undefined) continue;
-      visit(isEmpty ? lead + first : later, field);
-      isEmpty = false;
+    let text = `${lead}{`;
+    let comma = "";
+    for (const field of shapeOf(Object.keys(item), shapes).fields) {
+      const own: unknown = Reflect.get(item, field.key);
+      if (own === undefined) continue;
+      if (own !== field.value) {
+        field.value = own;
+        field.text = renderShort(field.name, own);
+      }
+      if (field.text !== null) text += comma + field.text;
+      else {
+        visit(text + comma + field.name, own);
+        text = "";
+      }
+      comma = ",";
     }
-    write(isEmpty ? `${lead}{}` : "}");
+    write(`${text}}`);
   };
   visit("", value);
 }
@@ -61,20 +70,34 @@ function writeJson(value: unknown, write: (piece: string) => void): void {
 /** An object's keys as it has them, and sorted with the text that precedes each value. */
 interface Shape {
   readonly keys: readonly string[];
-  readonly fields: readonly Readonly<Record<"key" | "first" | "later", string>>[];
+  readonly fields: readonly Field[];
+}
+
+/** The lines of a matrix repeat most values, so a key keeps its last value and their text. */
+interface Field {
+  readonly key: string;
+  readonly name: string;
+  value: unknown;
+  text: string | null;
 }
 
 /** Most objects have the keys of the last one that began with the same key. */
 function shapeOf(keys: readonly string[], shapes: Map<string | undefined, Shape>): Shape {
   const known = shapes.get(keys[0]);
   if (known !== undefined && isSameList(known.keys, keys)) return known;
-  const fields = keys.toSorted().map((key) => {
-    const name = renderScalar(key);
-    return { key, first: `{${name}:`, later: `,${name}:` };
-  });
+  const fields = keys
+    .toSorted()
+    .map((key) => ({ key, name: `${renderScalar(key)}:`, value: undefined, text: null }));
   const shape = { keys, fields };
   shapes.set(keys[0], shape);
   return shape;
+}
+
+/** A key with a scalar or a few strings; null for other values. */
+function renderShort(name: string, value: unknown): string | null {
+  if (value === null || typeof value !== "object") return name + renderScalar(value);
+  const isShort = Array.isArray(value) && value.length < 8 && value.every((each) => typeof each === "string");
+  return isShort ? name + JSON.stringify(value) : null;
 }
 
 /** Anything but the printable ASCII that JSON writes as it is. */

@@ -248,10 +248,15 @@ export function isFilteredOut(world: World, key: FlowKey): boolean {
   return false;
 }
 
-/** The distinct verdicts, the worst last. */
+const SORTED: (readonly Verdict[])[] = [];
+
+/** The distinct verdicts, the worst last. Equal lists are one value. */
 export function sortVerdicts(verdicts: Iterable<Verdict>): readonly Verdict[] {
-  const present = new Set(verdicts);
-  return SEVERITY.filter((verdict) => present.has(verdict));
+  let bits = 0;
+  for (const verdict of verdicts) bits |= 1 << SEVERITY.indexOf(verdict);
+  const sorted = SORTED[bits] ?? SEVERITY.filter((_, at) => bits & (1 << at));
+  SORTED[bits] = sorted;
+  return sorted;
 }
 
 function distinct(paths: readonly (readonly HostId[])[]): readonly (readonly HostId[])[] {
