@@ -1,4 +1,4 @@
-import type { Flow, StagedHost } from "#model/index.js";
+import { cached, type Flow, type StagedHost } from "#model/index.js";
 import type { Foreseen } from "#plan/proof/index.js";
 import type { Foresee } from "#plan/search/index.js";
 import {
@@ -27,6 +27,7 @@ export function foreseeMoves(
   if (rated.moves.byOldIp.size === 0) return [];
   const world = buildWorld(whole, segments, []);
   const waiting = whole.flatMap(findWaiting);
+  const known = new Map<string, boolean>();
   return [...rated.moves.byOldIp.values()].flatMap(({ host, oldIp }) => {
     const stages = whole[world.indexOf.get(host) ?? -1]?.stages ?? [];
     const from = stages.findLastIndex(({ addresses }) => addresses.some(({ ip }) => ip === oldIp)) + 1;
@@ -38,7 +39,14 @@ export function foreseeMoves(
       const flow = followHost(rated, { from: early.host, to: oldIp })?.flow;
       if (flow === undefined || demandOf(flow) !== "delivered") return false;
       tries += 1;
-      return isLostIn(world, flow, [early, gone]);
+      const kind = [
+        rated.labels.get(early.host),
+        early.to,
+        rated.labels.get(host),
+        from,
+        early.host === host,
+      ];
+      return cached(known, kind.join(), () => isLostIn(world, flow, [early, gone]));
     });
     return sender === undefined ? [] : [[sender, gone]];
   });

@@ -13,13 +13,22 @@ function countFor(agents: number): number {
   const renumbering = {
     cluster: "c",
     distribution: "k3s" as const,
-    servers: hosts("s", 5, { operations: 8, certified: 1, begun: 4, restarted: 6, closed: 7, released: 8 }),
+    servers: hosts("s", 5, {
+      operations: 8,
+      certified: 1,
+      begun: 4,
+      restarted: 6,
+      closed: 7,
+      unrouted: null,
+      released: 8,
+    }),
     agents: hosts("a", agents, {
       operations: 5,
       certified: null,
       begun: 3,
       restarted: 4,
       closed: null,
+      unrouted: null,
       released: 5,
     }),
     agentsAtOnce: agents / 10,

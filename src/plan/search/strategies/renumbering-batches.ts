@@ -47,6 +47,7 @@ export function orderRenumbering(
   const closed = at(late, ({ closed }) => closed);
   const agentsDone = at(following, ({ restarted }) => restarted);
   const released = at([...members, ...others], ({ released }) => released);
+  const unrouted = at(members, ({ unrouted }) => unrouted);
   const prepared = at(members, (member) => lastOfPreparation(member, changes.get(member.host)));
   return [
     ...certificates,
@@ -59,6 +60,7 @@ export function orderRenumbering(
       agentsAtOnce,
     ),
     ...allBefore(agentsDone, closed),
+    ...allBefore([...restarted, ...agentsDone].slice(-1), unrouted),
     ...(closed.length > 0
       ? allBefore(closed.slice(-1), released)
       : afterAll([...restarted.slice(-1), ...agentsDone], released)),

@@ -1,4 +1,12 @@
-import { type Cluster, type HostId, isRestart, nodeAddressOf, type Operation } from "#model/index.js";
+import { deleteRoute } from "#model/difference/index.js";
+import {
+  type Cluster,
+  type HostId,
+  isRestart,
+  isSameValue,
+  nodeAddressOf,
+  type Operation,
+} from "#model/index.js";
 import { contains, type Ip, prefix } from "#model/ip/index.js";
 import type { HostChange } from "../phases/plan.js";
 import { agentsAtOnce, isLeader } from "./batch-order.js";
@@ -17,6 +25,8 @@ export interface Milestones {
   readonly restarted: number | null;
   /** Its new address becomes its only peer URL. */
   readonly closed: number | null;
+  /** Under `host-gw`, the first operation after these that removes a route which it had only to reach peers during the move. */
+  readonly unrouted: number | null;
   /** The first operation that takes an address away which others may still use. */
   readonly released: number | null;
 }
@@ -106,6 +116,16 @@ function milestonesOf(change: HostChange, isUsed: (deletion: Deletion) => boolea
     ),
     restarted: numbered(operations.findLastIndex(isBatch)),
     closed: numbered(operations.findLastIndex((each) => each.kind === "etcd-urls" && each.names === "new")),
+    unrouted: numbered(findUnrouting(change)),
     released: numbered(operations.findIndex((each) => each.kind === "address-delete" && isUsed(each))),
   };
+}
+
+function findUnrouting({ operations, stages }: HostChange): number {
+  if (stages[0]?.overlay?.table.backend !== "host-gw") return -1;
+  const moved = operations.findLastIndex((each) => isRestart(each) || each.kind === "etcd-urls");
+  const removals = operations.flatMap((each, at) =>
+    at < moved && each.kind === "route-add" && each.route.scope === "link" ? deleteRoute(each.route) : [],
+  );
+  return operations.findIndex((each, at) => at > moved && removals.some((other) => isSameValue(each, other)));
 }
