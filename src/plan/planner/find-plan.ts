@@ -5,7 +5,7 @@ import {
   findChanges,
   findOtherCni,
   joinWiring,
-  type ProvedPhase,
+  type PlanProblem,
   planChange,
   type Strategy,
   TEMPORARY_KINDS,
@@ -16,16 +16,16 @@ import { adviseOnMoves } from "./advise-on-moves.js";
 import { askFlow } from "./ask-flow.js";
 import { findBrokenFlows, findUnknownFlows, UNKNOWN_FLOWS } from "./broken-flows.js";
 import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
+import { proveDraft } from "./draft-order.js";
 import { expectFlows } from "./expected-flows.js";
 import { findLostAttribute, findLostRouteOption } from "./find-lost-attribute.js";
 import { findRefusedPeer } from "./find-refused-peer.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
-import { involveSwitches } from "./involve-switches.js";
+import { involveSwitches, type SwitchedOrder } from "./involve-switches.js";
 import { noteBackends } from "./note-backends.js";
 import {
   type BrokenFlow,
   type NetworkChange,
-  type PlannedPhase,
   type PlanOutcome,
   refused,
   type TriedStrategy,
@@ -106,6 +106,14 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
   );
 }
 
+const PROVED_LIVE: TriedStrategy = {
+  strategy: "live",
+  why: null,
+  witnesses: [],
+  helped: null,
+  outcome: "proved",
+};
+
 /** Rates the flows of a change, and searches for its phases. */
 function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
   const { before, after } = change;
@@ -124,7 +132,7 @@ function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
       task.observe?.(proofs++, all - budget.left);
       return prove(question);
     };
-  const tried = planChange({
+  const problem: PlanProblem<ProvedPhaseProof, PlanCounterexample> = {
     ...task,
     before,
     changes: change.changes,
@@ -141,8 +149,13 @@ function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
       askFlow,
       classOf: (host) => rated.labels.get(host) ?? host,
     },
-  });
-  return admitRefusedPeer(admitTouchedLease(conclude(change, tried, asked), asked), task.clusters);
+  };
+  // A crowd keeps its proved flows, so that a draft that fails costs little.
+  const draft = rated.alike.crowd && proveDraft(asked, problem);
+  const outcome = draft
+    ? buildProved(change, { ...draft, strategy: "live", tried: [PROVED_LIVE] })
+    : conclude(change, planChange(problem), asked);
+  return admitRefusedPeer(admitTouchedLease(outcome, asked), task.clusters);
 }
 
 /** A refusal that follows from the start and target alone, or null. */
@@ -221,20 +234,12 @@ function conclude(
   if (last?.search?.kind === "proved") {
     const mayTry = asked.helpers?.length !== 0;
     const order = involveSwitches({ ...asked, strategy: last.strategy, mayTry }, last.search);
-    const proved = { ...change, changes: order.changes };
-    const phases = expectPhases(proved, order.phases);
-    const helpers = proved.changes.flatMap((each) => each.helpers ?? []);
-    const { attempts } = last.search;
-    return {
-      kind: "proved",
-      change: proved,
+    return buildProved(change, {
+      ...order,
       strategy: last.strategy,
-      phases,
-      helpers,
-      switchSteps: order.switchSteps,
-      attempts,
+      attempts: last.search.attempts,
       tried: summary,
-    };
+    });
   }
   if (summary.every((each) => each.outcome === "refused")) return refuseAll(summary);
   const unknown = summary.find((each) => each.outcome === "unknown");
@@ -260,15 +265,23 @@ function summarise({ strategy, search, refusal, helped }: TriedHere): TriedStrat
   return { ...tried, witnesses: counterexamples.map(inWholeChange) };
 }
 
-function expectPhases(
-  change: NetworkChange,
-  phases: readonly ProvedPhase<ProvedPhaseProof>[],
-): readonly PlannedPhase[] {
-  const { hosts, segments } = change.before;
-  const problem = { hosts: [...hosts.values()], changes: change.changes };
-  return phases.map((phase, index) => ({
-    ...phase,
-    expected: expectFlows(phase.proof, allowedStages(problem, phases, index), segments, change.measured),
-    effort: phase.proof.effort,
-  }));
+type SearchRecord = Pick<Extract<PlanOutcome, { kind: "proved" }>, "strategy" | "attempts" | "tried">;
+
+function buildProved(
+  ends: NetworkChange,
+  { changes, phases, ...found }: SwitchedOrder & SearchRecord,
+): PlanOutcome {
+  const { hosts, segments } = ends.before;
+  const problem = { hosts: [...hosts.values()], changes };
+  return {
+    ...found,
+    kind: "proved",
+    change: { ...ends, changes },
+    helpers: changes.flatMap((each) => each.helpers ?? []),
+    phases: phases.map((phase, index) => ({
+      ...phase,
+      expected: expectFlows(phase.proof, allowedStages(problem, phases, index), segments, ends.measured),
+      effort: phase.proof.effort,
+    })),
+  };
 }

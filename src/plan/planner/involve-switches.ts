@@ -13,14 +13,19 @@ import {
 import type { SwitchStep } from "#plan/steps/index.js";
 import { buildProve, type ProvedPhaseProof } from "./proof.js";
 import { type MeasuredChange, rateMeasured } from "./rate-measured.js";
-import { addTrial, type TriedChange } from "./switch/add-trial.js";
+import { addTrial, type PhasedChange, type TriedChange } from "./switch/add-trial.js";
 import { findSwitchSteps } from "./switch/switch-steps.js";
-import { findNewUplinks } from "./switch/uplinks.js";
+import { findNewUplinks, type NewUplink } from "./switch/uplinks.js";
 
 /** Proved phases, with the changes that they divide up. */
 interface ProvedOrder {
   readonly changes: readonly HostChange[];
   readonly phases: readonly ProvedPhase<ProvedPhaseProof>[];
+}
+
+/** The same, with what the switches must do for them. */
+export interface SwitchedOrder extends ProvedOrder {
+  readonly switchSteps: readonly SwitchStep[];
 }
 
 interface Asked extends MeasuredChange {
@@ -32,28 +37,43 @@ interface Asked extends MeasuredChange {
  * The model's switches carry every tag and size, and suit every bond. This lists what real ones must do for a plan, and gives the plan a
  * trial that tests them before any host depends on them. If no trial can be proved, the steps have no probes.
  */
-export function involveSwitches(
-  asked: Asked,
-  proved: ProvedOrder,
-): ProvedOrder & { readonly switchSteps: readonly SwitchStep[] } {
-  const [before, after] = [resolveWiring(asked.before), resolveWiring(asked.after)];
-  const uplinks = proved.changes.flatMap(({ host }) => findNewUplinks(before, after, host));
-  const plain: TriedChange = { ...asked, ...proved, probes: [] };
-  const tried = asked.mayTry && uplinks.length > 0 ? addTrial(plain, uplinks) : null;
-  for (const plan of tried === null ? [plain] : [tried, plain]) {
-    const switchSteps = findSwitchSteps(plan, uplinks);
-    // A step after the last host needs a gate too.
-    const closing = switchSteps.some(({ beforePhase }) => beforePhase > plan.phases.length)
-      ? [{ steps: [] }]
-      : [];
-    if (plan === plain && closing.length === 0) return { ...proved, switchSteps };
-    const phases = proveAgain({ ...asked, ...plan, phases: [...plan.phases, ...closing] });
-    if (phases !== null) return { changes: plan.changes, phases, switchSteps };
-  }
-  throw new RangeError("a proved plan fails in a phase without steps");
+export function involveSwitches(asked: Asked, proved: ProvedOrder): SwitchedOrder {
+  const uplinks = listUplinks(asked, proved.changes);
+  const plain = { ...asked, ...proved, probes: [] };
+  const order = proveWithTrial(plain, uplinks) ?? addSwitchSteps(plain, uplinks, proved.phases);
+  if (order === null) throw new RangeError("a proved plan fails in a phase without steps");
+  return order;
 }
 
-function proveAgain(plan: Asked & TriedChange): ProvedOrder["phases"] | null {
+/** The uplinks that these hosts start to depend on. */
+export function listUplinks(ends: MeasuredChange, changes = ends.changes): readonly NewUplink[] {
+  const [before, after] = [resolveWiring(ends.before), resolveWiring(ends.after)];
+  return changes.flatMap(({ host }) => findNewUplinks(before, after, host));
+}
+
+/** Puts a trial before the phases, and proves all of them; null if there is no trial or no proof. */
+export function proveWithTrial(
+  plan: Asked & PhasedChange,
+  uplinks: readonly NewUplink[],
+): SwitchedOrder | null {
+  const tried = plan.mayTry && uplinks.length > 0 ? addTrial(plan, uplinks) : null;
+  return tried && addSwitchSteps({ ...plan, ...tried }, uplinks, null);
+}
+
+function addSwitchSteps(
+  plan: Asked & TriedChange,
+  uplinks: readonly NewUplink[],
+  proved: ProvedOrder["phases"] | null,
+): SwitchedOrder | null {
+  const switchSteps = findSwitchSteps(plan, uplinks);
+  // A step after the last host needs a gate too.
+  const phases = switchSteps.some(({ beforePhase }) => beforePhase > plan.phases.length)
+    ? provePhases({ ...plan, phases: [...plan.phases, { steps: [] }] })
+    : (proved ?? provePhases(plan));
+  return phases && { changes: plan.changes, phases, switchSteps };
+}
+
+function provePhases(plan: Asked & TriedChange): ProvedOrder["phases"] | null {
   if (checkBatches(plan) !== null) return null;
   const rated = rateMeasured(plan);
   const staged = stageChange(plan, rated.rate);

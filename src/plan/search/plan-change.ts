@@ -99,6 +99,22 @@ export function planChange<P, W extends WalkedCounterexample>(
   return tried;
 }
 
+/** Only the first search that `planChange` makes, if its strategy is `live`; otherwise null. */
+export function searchFirst<P, W extends WalkedCounterexample>(
+  problem: PlanProblem<P, W>,
+): Search<P, W> | null {
+  if (problem.strategies[0] !== "live" || refuseStrategy(problem, "live") !== null) return null;
+  return searchSideBySide(problem) ?? searchStrategy(problem, "live", problem.changes, problem);
+}
+
+function searchSideBySide<P, W extends WalkedCounterexample>(
+  problem: PlanProblem<P, W>,
+): Search<P, W> | null {
+  const { changes, helpers } = problem;
+  const both = helpers && keepSideBySide(changes, helpers.kinds);
+  return both ? searchStrategy(problem, "live", both, helpers.judge(both)) : null;
+}
+
 function tryStrategy<P, W extends WalkedCounterexample>(
   problem: PlanProblem<P, W>,
   strategy: Strategy,
@@ -106,8 +122,7 @@ function tryStrategy<P, W extends WalkedCounterexample>(
   const { before, helpers } = problem;
   const arrange = (own: readonly HostChange[]): readonly HostChange[] =>
     strategy === "rolling-stop" ? own.map(startLast) : own;
-  const both = strategy === "live" && helpers ? keepSideBySide(problem.changes, helpers.kinds) : null;
-  const kept = both && helpers && searchStrategy(problem, strategy, both, helpers.judge(both));
+  const kept = strategy === "live" ? searchSideBySide(problem) : null;
   if (kept?.kind === "proved") return { strategy, refusal: null, search: kept, helped: null };
   const changes = arrange(problem.changes);
   const isAsGiven = changes.every((change, index) => change === problem.changes[index]);
