@@ -99,6 +99,7 @@ export type { EtcdMove } from "./etcd-state.js";
 export type { Failure, FailureKind } from "./failure.js";
 export { fails, failure, failureOfIssues, firstProblems, InputError } from "./failure.js";
 export {
+  EMPTY_IPV6,
   familyOfHost,
   IPV6_NOT_READ,
   inFamily,
@@ -216,7 +217,7 @@ export { areDefaultVlans, DEFAULT_PORT_VLANS, vlansUnder } from "./kernel/bridge
 export { isOfCutover } from "./kernel/cutover.js";
 export { isOfEtcd, isRestart } from "./kernel/etcd-member.js";
 export { lookUpGateway } from "./kernel/fib-check.js";
-export { scopeNumber } from "./kernel/fib-lookup.js";
+export { isDiscard, scopeNumber } from "./kernel/fib-lookup.js";
 export { isBalanced } from "./kernel/ipv6-routes.js";
 export type { Refusal } from "./kernel/refusal.js";
 export { isOfIpv4, type Lease, type LeasedRoute, leasesOf, type ReservedLease } from "./lease.js";

@@ -73,7 +73,10 @@ function ofKind({ type }: Link, own: Fields): Stated {
   const listed = own["flags"];
   const flags = Array.isArray(listed) ? listed.map((flag) => [String(flag).toLowerCase(), true]) : [];
   const all = { ...own, ...(Array.isArray(listed) && { reorder_hdr: false }), ...Object.fromEntries(flags) };
-  return ofScope(type.kind, all).filter(([name]) => fitsMode(type, name));
+  const isBound = type.kind === "vxlan" && type.local !== null;
+  return ofScope(type.kind, isBound ? { ...all, local6: null } : all).filter(([name]) =>
+    fitsMode(type, name),
+  );
 }
 
 /** The costs that the kernel gives a port by its speed; net/bridge/br_if.c, port_cost. */

@@ -10,13 +10,14 @@ const COMMANDS: Readonly<Record<string, string>> = {
   rule: "ip -j rule show",
   neigh: "ip -j neigh show",
   fdb: "bridge -j fdb show",
-  sysctl: "sysctl -a --pattern net.ipv4",
+  sysctl: "sysctl -a --pattern net.ipv",
 };
 
 const PLAIN_COMMANDS: ReadonlyMap<string, string> = new Map([
   ["addr", "ip addr show"],
   ["route", "ip route show table all"],
   ["rule", "ip rule show"],
+  ["rule6", "ip -6 rule show"],
   ["neigh", "ip neigh show"],
   ["proxy-neigh", "ip neigh show proxy"],
 ]);
@@ -125,8 +126,16 @@ export const say = {
     hint: "Collect this host again. This file must contain only the command's output.",
   })),
   ipv6: unmodelled("ipv6", (texts: readonly string[]) => ({
-    message: `IPv6 addresses are not modelled: ${quoted(texts)}.`,
-    hint: "Only IPv4 is simulated. `pointsman verify` pings these addresses.",
+    message: `The snapshot lacks the IPv6 rules, routes or sysctls of this host, so these addresses are not simulated: ${quoted(texts)}.`,
+    hint: "Take a new snapshot with `pointsman collect`.",
+  })),
+  sourceRoute: unmodelled("source-route", (destination: string, from: string) => ({
+    message: `The route to \`${destination}\` only applies to packets from \`${from}\`, which is not modelled.`,
+    hint: "IPv6 results that depend on this host are unknown. Test them on the live network.",
+  })),
+  noNextHop: unmodelled("no-next-hop", (destination: string) => ({
+    message: `\`ip\` did not print the next hops of the route to \`${destination}\`.`,
+    hint: "IPv6 results that depend on this host are unknown. Install iproute2 on it, and collect it again.",
   })),
   unknownScope: unmodelled("scope", (scope: string) => ({
     message: `Expected scope \`global\`, \`site\`, \`link\`, \`host\` or \`nowhere\`, found \`${scope}\`. Using \`global\`.`,

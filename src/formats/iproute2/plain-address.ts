@@ -89,7 +89,7 @@ function parseAddress(family: string, words: WordCursor): RawAddress {
 function readPeer(address: { address?: string | undefined; prefixlen: number }, text: string): void {
   const [peer = "", length] = text.split("/");
   address.address = peer;
-  address.prefixlen = Number(length ?? 32);
+  address.prefixlen = Number(length ?? (peer.includes(":") ? 128 : 32));
 }
 
 /** Words of a link's kind whose value is kept, by the name that `ip -j` gives them. */

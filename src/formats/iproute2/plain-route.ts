@@ -2,6 +2,7 @@ import { wordSet } from "#formats/reading/index.js";
 import { ROUTE_TYPES } from "#model/index.js";
 import { say } from "./messages.js";
 import { linesOf, parseNumber, type WordCursor, wordsOf } from "./plain-words.js";
+import { isIpv6Route } from "./read-route.js";
 import type { FolderReading } from "./reading.js";
 import { type RawRoute, type RawRule, routeSchema, ruleSchema } from "./schema.js";
 
@@ -20,6 +21,7 @@ const KEPT: ReadonlyMap<string, string> = new Map([
   ["src", "prefsrc"],
   ["tos", "tos"],
   ["pref", "pref"],
+  ["from", "from"],
   ["encap", "encap"],
   ["nhid", "nhid"],
   ["realm", "flow"],
@@ -56,9 +58,19 @@ export function* parsePlainRoutes(
       reading.errors.push(say.badLine(source, "`ip route show` output", line.trim().slice(0, 80)));
       return yield null;
     }
-    routes.push(parsed.data);
+    routes.push(withFamily(parsed.data, routes.at(-1)));
   }
   yield routes;
+}
+
+/** busybox prints no `pref`, which tells the families of `default dev wg0` apart. IPv6 comes last, with metrics and without scopes. */
+function withFamily(route: RawRoute, previous: RawRoute | undefined): RawRoute {
+  const { dst, gateway, prefsrc, pref, scope, metric, nexthops } = route;
+  const isOpen = dst === "default" && (gateway ?? prefsrc ?? pref ?? nexthops[0]) === undefined;
+  const isAmongIpv6 =
+    previous !== undefined &&
+    (previous.type === "broadcast" ? route.type === "unicast" : isIpv6Route(previous));
+  return isOpen && scope === "global" && metric > 0 && isAmongIpv6 ? { ...route, pref: "medium" } : route;
 }
 
 function addHop(route: Record<string, unknown>, words: WordCursor): void {
@@ -85,8 +97,6 @@ function readPairs(words: WordCursor): Record<string, unknown> {
     else if (key === "metric") route["metric"] = parseNumber(words.take());
     else if (key === "via" && words.peek() === "inet6")
       route["via"] = { family: words.take(), host: words.take() };
-    // Only IPv6 routes have a source prefix. busybox prints no `pref`, which else tells their `default` from that of IPv4.
-    else if (key === "from") route["pref"] = "medium";
     else if (kept !== undefined) route[kept] = words.take();
   }
   return route;

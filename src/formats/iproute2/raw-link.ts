@@ -1,9 +1,9 @@
 import { type Address, addressesOfLink, type Host, type Link } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, isIPv6 } from "#model/ip/index.js";
 import { renderAttributes } from "./link-attributes.js";
 
 /** A link with its addresses as `ip -d -j addr` prints it. */
-export function rawLink(link: Link, { addresses, firewall }: Host): unknown {
+export function rawLink(link: Link, { addresses, firewall, ipv6 }: Host): unknown {
   const isPlain = link.type.kind === "loopback" || link.type.kind === "ethernet";
   const { top, own, port } = renderAttributes(link);
   const kind: LinkInfo = isPlain
@@ -27,7 +27,9 @@ export function rawLink(link: Link, { addresses, firewall }: Host): unknown {
     promiscuity: 0,
     ...top,
     ...(Object.keys(linkinfo).length === 0 ? {} : { linkinfo }),
-    addr_info: addressesOfLink({ addresses }, link.name).map(rawAddress),
+    addr_info: [{ addresses }, ...(ipv6 ? [ipv6] : [])]
+      .flatMap((stack) => addressesOfLink(stack, link.name))
+      .map(rawAddress),
   };
 }
 
@@ -70,7 +72,7 @@ function linkInfo({ type }: Link, isFiltered: boolean): LinkInfo {
         info_kind: "vxlan",
         info_data: {
           id: type.id,
-          ...(type.local === null ? {} : { local: formatIp(type.local) }),
+          ...(type.local === null ? {} : { [isIPv6(type.local) ? "local6" : "local"]: formatIp(type.local) }),
           ...(type.lower === null ? {} : { link: type.lower }),
           port: type.port,
           learning: type.isLearning,
@@ -85,7 +87,7 @@ function linkInfo({ type }: Link, isFiltered: boolean): LinkInfo {
 
 function rawAddress(address: Address): unknown {
   return {
-    family: "inet",
+    family: isIPv6(address.ip) ? "inet6" : "inet",
     local: formatIp(address.ip),
     ...(address.peer === null ? {} : { address: formatIp(address.peer) }),
     prefixlen: address.length,
@@ -93,6 +95,16 @@ function rawAddress(address: Address): unknown {
     scope: address.scope,
     ...(address.isSecondary ? { secondary: true } : {}),
     ...(address.hasNoPrefixRoute ? { noprefixroute: true } : {}),
-    label: address.link,
+    ...(isIPv6(address.ip) ? rawLife(address) : { label: address.link }),
+  };
+}
+
+function rawLife({ origin, dad, isDeprecated, scope }: Address): object {
+  return {
+    ...(origin === "kernel" ? { protocol: "kernel_ll" } : origin && { [origin]: true }),
+    ...(origin === undefined && scope !== "global" && { protocol: "static" }),
+    ...(dad && { tentative: true }),
+    ...(dad === "failed" && { dadfailed: true }),
+    ...(isDeprecated && { deprecated: true }),
   };
 }

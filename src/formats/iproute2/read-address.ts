@@ -1,7 +1,16 @@
 import { parseScope } from "#formats/reading/index.js";
 import type { Address, Scope, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
-import { type Ip, parseIPv4 } from "#model/ip/index.js";
+import {
+  commonLength,
+  familyOf,
+  IPV6,
+  type Ip,
+  isLinkLocalIp,
+  isLoopbackIp,
+  networkPart,
+  parseIp,
+} from "#model/ip/index.js";
 import { say } from "./messages.js";
 import type { FolderReading } from "./reading.js";
 import type { RawAddress, RawLink } from "./schema.js";
@@ -14,27 +23,21 @@ export function readScope(reading: FolderReading, text: string, source: Source):
   return "global";
 }
 
-/** The IPv4 addresses of all links; one note lists the IPv6 addresses that are not link-local. */
+/** The addresses of all links, in the family of the reading. */
 export function readAddresses(reading: FolderReading, links: readonly RawLink[], source: Source): Address[] {
-  const addresses: Address[] = [];
-  const ipv6: string[] = [];
-  for (const link of links) {
-    for (const raw of link.addr_info) {
-      if (raw.family === "inet6" && isGlobal(raw)) ipv6.push(`${raw.local}/${raw.prefixlen}`);
-      const address = raw.family === "inet" ? readAddress(reading, link.ifname, raw, source) : null;
-      if (address !== null) addresses.push(address);
-    }
-  }
-  if (ipv6.length > 0) reading.notes.push(say.ipv6(source, ipv6));
-  return addresses;
+  const wanted = reading.family === IPV6 ? "inet6" : "inet";
+  return links.flatMap(({ ifname, addr_info: own }) =>
+    own.flatMap((raw) => (raw.family === wanted && readAddress(reading, ifname, raw, source)) || []),
+  );
 }
 
 function readAddress(reading: FolderReading, link: string, raw: RawAddress, source: Source): Address | null {
-  const ip = readIPv4(reading, raw.local, source);
-  const peer = readIPv4(reading, raw.address, source);
-  const broadcast = readIPv4(reading, raw.broadcast, source);
-  if (!Number.isInteger(raw.prefixlen) || raw.prefixlen < 0 || raw.prefixlen > 32) {
-    reading.errors.push(say.badValue(source, "a prefix length from 0 to 32", String(raw.prefixlen)));
+  const ip = readIp(reading, raw.local, source);
+  const peer = readIp(reading, raw.address, source);
+  const broadcast = readIp(reading, raw.broadcast, source);
+  const { bits } = reading.family;
+  if (!Number.isInteger(raw.prefixlen) || raw.prefixlen < 0 || raw.prefixlen > bits) {
+    reading.errors.push(say.badValue(source, `a prefix length from 0 to ${bits}`, String(raw.prefixlen)));
     return null;
   }
   if (ip === null) return null;
@@ -47,18 +50,38 @@ function readAddress(reading: FolderReading, link: string, raw: RawAddress, sour
     scope: readScope(reading, raw.scope, source),
     isSecondary: raw.secondary,
     hasNoPrefixRoute: raw.noprefixroute,
+    ...(reading.family === IPV6 && readLife(raw, ip)),
     source,
   };
 }
 
-/** An IPv4 address; null if there is no text, or after an error was noted. */
-export function readIPv4(reading: FolderReading, text: string | undefined, source: Source): Ip | null {
-  if (text === undefined) return null;
-  const ip = parseIPv4(text);
-  if (ip === null) reading.errors.push(say.badValue(source, "an IPv4 address", text));
-  return ip;
+function readLife(raw: RawAddress, ip: Ip): Pick<Address, "isSecondary" | "origin" | "dad" | "isDeprecated"> {
+  const origin = originOf(raw, ip);
+  return {
+    isSecondary: false,
+    ...(origin && { origin }),
+    ...((raw.dadfailed || raw.tentative) && { dad: raw.dadfailed ? "failed" : "tentative" }),
+    ...(raw.deprecated && { isDeprecated: true }),
+  };
 }
 
-function isGlobal(raw: RawAddress): boolean {
-  return raw.scope === "global" || raw.scope === "0" || raw.scope === "site";
+/**
+ * busybox calls a temporary address `secondary`: both are the same bit (include/uapi/linux/if_addr.h). A generated link-local address
+ * fills its 64 bits, whether the kernel or NetworkManager made it; people choose short ones, such as `fe80::1`.
+ */
+function originOf({ temporary, secondary, dynamic, protocol }: RawAddress, ip: Ip): Address["origin"] {
+  if (temporary || secondary) return "temporary";
+  if (dynamic) return "dynamic";
+  if (protocol === "static") return undefined;
+  const isGenerated = isLinkLocalIp(ip) && commonLength(ip, networkPart(ip, 64)) < 96;
+  return isGenerated || isLoopbackIp(ip) || protocol === "kernel_ll" ? "kernel" : undefined;
+}
+
+/** An address in the family of the reading; null if there is no text, or after an error was noted. */
+export function readIp(reading: FolderReading, text: string | undefined, source: Source): Ip | null {
+  if (text === undefined) return null;
+  const ip = parseIp(text);
+  if (ip !== null && familyOf(ip) === reading.family) return ip;
+  reading.errors.push(say.badValue(source, `an ${reading.family.name} address`, text));
+  return null;
 }

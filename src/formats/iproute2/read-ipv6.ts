@@ -1,6 +1,14 @@
-import { type HostIpv6Address, type HostIpv6Route, isKeptIpv6Route, linkName } from "#model/index.js";
-import { formatIPv6Network, parseIPv6, parseIPv6Cidr } from "#model/ip/index.js";
-import type { RawAddress, RawLink, RawRoute } from "./schema.js";
+import {
+  destinationText,
+  type HostIpv6Address,
+  type HostIpv6Route,
+  isKeptIpv6Route,
+  linkName,
+  type Route,
+} from "#model/index.js";
+import { parseIPv6, parseIPv6Cidr } from "#model/ip/index.js";
+import { tableName } from "./render-words.js";
+import type { RawAddress, RawLink } from "./schema.js";
 
 /** The IPv6 addresses of all links. */
 export function readIpv6Addresses(links: readonly RawLink[]): readonly HostIpv6Address[] {
@@ -28,19 +36,18 @@ function stateOf({ dadfailed, tentative, deprecated }: RawAddress): HostIpv6Addr
 
 /** Not those of routing daemons, which may be a full table; /etc/iproute2/rt_protos. */
 const PROTOCOLS: readonly string[] = ["kernel", "boot", "static", "ra", "dhcp"];
-const OF_ADDRESSES: readonly string[] = ["local", "anycast", "multicast"];
 
-/** The next hops of an IPv6 route; none if `Ipv6State` leaves it out. */
-export function readIpv6Hops(raw: RawRoute): readonly HostIpv6Route[] {
-  const { dst, protocol, type, nexthops } = raw;
-  if (!PROTOCOLS.includes(protocol) || OF_ADDRESSES.includes(type)) return [];
-  const cidr = parseIPv6Cidr(dst === "default" ? "::/0" : dst);
-  if (cidr === null || !isKeptIpv6Route(dst)) return [];
-  return (nexthops.length === 0 ? [raw] : nexthops).map(({ gateway, dev }) => ({
-    table: raw.table ?? "main",
-    destination: cidr.length === 0 ? "default" : formatIPv6Network(cidr),
-    gateway: parseIPv6(gateway ?? ""),
-    link: dev === undefined ? null : linkName(dev),
-    protocol,
-  }));
+/** The routes that `Ipv6State` has. */
+export function readIpv6Hops(routes: readonly Route[]): readonly HostIpv6Route[] | null {
+  if (routes.length === 0) return null;
+  return routes
+    .filter(({ protocol, type }) => PROTOCOLS.includes(protocol) && type !== "local")
+    .map(({ table, destination, gateway, link, protocol }) => ({
+      table: String(tableName(table)),
+      destination: destinationText(destination),
+      gateway: parseIPv6(String(gateway)),
+      link,
+      protocol,
+    }))
+    .filter(({ destination }) => isKeptIpv6Route(destination));
 }

@@ -1,6 +1,6 @@
 import type { HostId, Link, LinkType, Segment, Source } from "#model/index.js";
 import { linkName, segmentId } from "#model/index.js";
-import { parseIPv4, parseMac } from "#model/ip/index.js";
+import { parseIp, parseMac } from "#model/ip/index.js";
 import { addAttributes } from "./link-attributes.js";
 import type { RawLink } from "./schema.js";
 
@@ -8,6 +8,8 @@ import type { RawLink } from "./schema.js";
 export interface LinkSurroundings {
   /** The output has the details of `-d`; without them a link's type is a guess or unknown. */
   readonly hasDetails: boolean;
+  /** The plan files of earlier versions have no IPv6 addresses, and hold a tunnel's IPv6 end as an attribute. */
+  readonly hasIpv6: boolean;
   readonly masters: ReadonlySet<string>;
   /** The `active_slave` of each bond that has one. */
   readonly activePorts: ReadonlyMap<string | undefined, unknown>;
@@ -19,6 +21,7 @@ export interface LinkSurroundings {
 export function surroundingsOf(raw: readonly RawLink[], wired: ReadonlySet<string>): LinkSurroundings {
   return {
     hasDetails: raw.some((link) => link.promiscuity !== undefined || link.linkinfo !== undefined),
+    hasIpv6: raw.some(({ addr_info: own }) => own.some(({ family }) => family === "inet6")),
     masters: new Set(raw.flatMap((link) => (link.master === undefined ? [] : [link.master]))),
     activePorts: new Map(raw.map((link) => [link.ifname, link.linkinfo?.info_data?.["active_slave"]])),
     wired,
@@ -79,6 +82,7 @@ function bondStateOf(
 function linkType(raw: RawLink, surroundings: LinkSurroundings): LinkType {
   if (raw.link_type === "loopback" || raw.flags.includes("LOOPBACK")) return { kind: "loopback" };
   const kind = raw.linkinfo?.info_kind;
+  if (kind === "vxlan") return vxlanType(raw, surroundings);
   if (kind !== undefined) return typeOfKind(raw, kind);
   if (raw.link_type !== undefined && raw.link_type !== "ether") return { kind: "other", name: raw.link_type };
   return surroundings.hasDetails ? { kind: "ethernet" } : guessType(raw, surroundings);
@@ -103,8 +107,6 @@ function typeOfKind(raw: RawLink, kind: string): LinkType {
       return given.table === undefined ? { kind: "other", name: kind } : { kind, table: given.table };
     case "vlan":
       return vlanType(raw, kind);
-    case "vxlan":
-      return vxlanType(raw, kind);
     default:
       return { kind: "other", name: kind };
   }
@@ -118,13 +120,13 @@ function vlanType(raw: RawLink, kind: string): LinkType {
   return { kind: "vlan", id: given.id, lower: linkName(raw.link) };
 }
 
-function vxlanType(raw: RawLink, kind: string): LinkType {
+function vxlanType(raw: RawLink, { hasIpv6 }: LinkSurroundings): LinkType {
   const given = raw.linkinfo?.info_data;
-  if (given?.id === undefined) return { kind: "other", name: kind };
+  if (given?.id === undefined) return { kind: "other", name: "vxlan" };
   return {
     kind: "vxlan",
     id: given.id,
-    local: parseIPv4(given.local ?? ""),
+    local: parseIp(given.local ?? (hasIpv6 ? given.local6 : null) ?? ""),
     lower: given.link === undefined ? null : linkName(given.link),
     port: given.port ?? 8472,
     isLearning: given.learning ?? true,

@@ -68,7 +68,7 @@ function openList<Raw>(
     parsePlain === null ? "missing" : readText(reading, plainFile, { isInBatches: kind === "route" });
   if (plain === null || plain === "missing") return { file, batches: plain };
   // Every host has kernel routes and rules, so empty output means that the command failed.
-  if (plain.trim() === "" && (kind === "route" || kind === "rule")) {
+  if (plain.trim() === "" && (kind === "route" || kind.startsWith("rule"))) {
     reading.unmodelled.push(say.nothing(plainFile));
     return { file: plainFile, batches: null };
   }

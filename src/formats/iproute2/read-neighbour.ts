@@ -1,21 +1,20 @@
 import type { FdbEntry, Neighbour, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
-import { parseMac } from "#model/ip/index.js";
+import { IPV6, isIPv6, isUnicastIp, parseMac } from "#model/ip/index.js";
 import { say } from "./messages.js";
-import { readIPv4 } from "./read-address.js";
+import { readIp } from "./read-address.js";
 import type { FolderReading } from "./reading.js";
 import type { RawFdbEntry, RawNeighbour } from "./schema.js";
 
-/** The IPv4 entries of `ip -j neigh show` or `ip -j neigh show proxy`. */
+/** Entries of `ip -j neigh show [proxy]` in the family of the reading, without those that IPv6 keeps for multicast groups and `::1`. */
 export function readNeighbours(
   reading: FolderReading,
   raw: readonly RawNeighbour[],
   source: Source,
 ): Neighbour[] {
   return raw.flatMap((entry) => {
-    if (entry.dst.includes(":")) return [];
-    const ip = readIPv4(reading, entry.dst, source);
-    if (ip === null) return [];
+    const ip = readIp(reading, entry.dst, source);
+    if (ip === null || (isIPv6(ip) && !isUnicastIp(ip))) return [];
     const isProxy = entry.proxy !== undefined;
     const state = (entry.state[0] ?? (isProxy ? "permanent" : "none")).toLowerCase();
     return { link: linkName(entry.dev), ip, mac: parseMac(entry.lladdr ?? ""), state, isProxy };
@@ -28,15 +27,14 @@ export function readFdb(reading: FolderReading, raw: readonly RawFdbEntry[], sou
     const mac = parseMac(entry.mac);
     if (mac === null) reading.errors.push(say.badValue(source, "a MAC address", entry.mac));
     if (mac === null || isMulticast(mac)) return [];
-    const isRemoteIPv6 = entry.dst?.includes(":") ?? false;
-    if (isRemoteIPv6) return [];
+    const ofRemote = entry.dst?.includes(":") ? { ...reading, family: IPV6 } : reading;
     return [
       {
         mac,
         link: linkName(entry.ifname),
         master: entry.master === undefined ? null : linkName(entry.master),
         vlan: entry.vlan ?? null,
-        remote: readIPv4(reading, entry.dst, source),
+        remote: readIp(ofRemote, entry.dst, source),
         ...permanence(entry),
       },
     ];

@@ -1,40 +1,65 @@
-import type { NextHop, Route, Source } from "#model/index.js";
-import { linkName, ROUTE_TYPES } from "#model/index.js";
-import { parsePrefix } from "#model/ip/index.js";
+import {
+  defaultRouteScope,
+  isDiscard,
+  linkName,
+  type NextHop,
+  ROUTE_TYPES,
+  type Route,
+  type Source,
+} from "#model/index.js";
+import { familyOf, IPV6, isMulticastIp, parseIpPrefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
-import { readIPv4, readScope } from "./read-address.js";
+import { readIp, readScope } from "./read-address.js";
 import type { FolderReading } from "./reading.js";
 import type { RawRoute } from "./schema.js";
 import type { TableNames } from "./table-names.js";
 
-/** The IPv4 routes of all tables, in order; IPv6 routes are skipped, and unmodelled features are reported. */
-export function readRoutes(
-  reading: FolderReading,
-  raw: readonly RawRoute[],
-  given: { readonly tables: TableNames; readonly source: Source },
-): Route[] {
-  return raw.flatMap((route) => (isIpv6Route(route) ? [] : (readRoute(reading, route, given) ?? [])));
+interface Place {
+  readonly tables: TableNames;
+  readonly source: Source;
+}
+
+/** The routes of all tables, in order, which must be in the family of the reading. Unmodelled features are reported. */
+export function readRoutes(reading: FolderReading, raw: readonly RawRoute[], given: Place): Route[] {
+  return raw.flatMap((route) =>
+    reading.family === IPV6 ? readRows(reading, route, given) : (readRoute(reading, route, given) ?? []),
+  );
+}
+
+/** An IPv6 route as `Ipv6Stack` has it. The kernel prints `dev lo` for one that discards, and no scopes. */
+function readRows(reading: FolderReading, raw: RawRoute, given: Place): Route[] {
+  if (raw.type === "multicast" || raw.type === "anycast") return [];
+  return (raw.nexthops.length === 0 ? [raw] : raw.nexthops).flatMap((hop) => {
+    const route = readRoute(reading, { ...raw, nexthops: [hop] }, given);
+    if (route === null || isMulticastIp(route.destination.address)) return [];
+    const { type, gateway, link } = route;
+    if (link === null && type === "unicast") reading.unmodelled.push(say.noNextHop(given.source, raw.dst));
+    return {
+      ...route,
+      scope: defaultRouteScope(type, gateway !== null),
+      link: isDiscard(type) ? null : link,
+    };
+  });
 }
 
 /** `default` stands for both families: the gateway, or `pref`, which only IPv6 has, tells them apart. */
 export function isIpv6Route(route: RawRoute): boolean {
   return (
     route.dst.includes(":") ||
-    route.pref !== undefined ||
+    (route.pref ?? route.from) !== undefined ||
     (route.gateway ?? "").includes(":") ||
     (route.prefsrc ?? "").includes(":") ||
     (route.dst === "default" && route.nexthops.some((hop) => (hop.gateway ?? "").includes(":")))
   );
 }
 
-function readRoute(
-  reading: FolderReading,
-  raw: RawRoute,
-  { tables, source }: { readonly tables: TableNames; readonly source: Source },
-): Route | null {
-  const destination = parsePrefix(raw.dst);
-  if (destination === null) {
-    reading.errors.push(say.badValue(source, "`default`, an IPv4 address or an IPv4 prefix", raw.dst));
+function readRoute(reading: FolderReading, raw: RawRoute, { tables, source }: Place): Route | null {
+  const destination = parseIpPrefix(raw.dst, reading.family);
+  if (destination === null || familyOf(destination.address) !== reading.family) {
+    const { name } = reading.family;
+    reading.errors.push(
+      say.badValue(source, `\`default\`, an ${name} address or an ${name} prefix`, raw.dst),
+    );
     return null;
   }
   if (!isModelled(reading, raw, source)) return null;
@@ -50,11 +75,11 @@ function readRoute(
     table: tables.numberOf(raw.table ?? defaultTable(raw.type)),
     type,
     destination,
-    gateway: readIPv4(reading, hop.gateway, source),
+    gateway: readIp(reading, hop.gateway, source),
     link: dev === undefined ? null : linkName(dev),
     metric: raw.metric,
     scope: readScope(reading, raw.scope, source),
-    preferredSource: readIPv4(reading, raw.prefsrc, source),
+    preferredSource: readIp(reading, raw.prefsrc, source),
     isOnlink: hop.flags.includes("onlink"),
     ...(isSeveral ? { nextHops: raw.nexthops.map((each) => readHop(reading, each, source)) } : {}),
     isDead: [hop, ...raw.nexthops].every((each) => each.flags.includes("dead")),
@@ -64,9 +89,13 @@ function readRoute(
   };
 }
 
-function readOptions({ metrics, nhid, flow }: RawRoute): Pick<Route, "options"> {
-  if (metrics.length === 0 && nhid === undefined && flow === undefined) return {};
-  const options = [...metrics, { nhid, realms: flow }]
+/** The number of an advertised route's nexthop object is an accident of its daemon. */
+function readOptions(raw: RawRoute): Pick<Route, "options"> {
+  const { metrics, flow, from } = raw;
+  const nhid = raw.protocol === "ra" ? undefined : raw.nhid;
+  const pref = raw.pref === "medium" ? undefined : raw.pref;
+  if (metrics.length === 0 && (nhid ?? flow ?? pref ?? from) === undefined) return {};
+  const options = [...metrics, { nhid, realms: flow, pref, from }]
     .flatMap((each) => Object.entries(each ?? {}))
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => [
@@ -79,7 +108,8 @@ function readOptions({ metrics, nhid, flow }: RawRoute): Pick<Route, "options"> 
 /** Reports what the model omits. @returns false if the entire route must be omitted. */
 function isModelled(reading: FolderReading, raw: RawRoute, source: Source): boolean {
   if (raw.encap !== undefined) reading.unmodelled.push(say.encapsulation(source, raw.dst, raw.encap));
-  if (raw.metrics.length > 0) reading.notes.push(say.routeMetrics(source, raw.dst));
+  if (raw.from !== undefined) reading.unmodelled.push(say.sourceRoute(source, raw.dst, raw.from));
+  if (raw.metrics.length > 0 && raw.protocol !== "ra") reading.notes.push(say.routeMetrics(source, raw.dst));
   if (raw.tos !== undefined && Number(raw.tos) !== 0) {
     reading.notes.push(say.routeTos(source, raw.dst, raw.tos));
     return false;
@@ -93,7 +123,7 @@ function isModelled(reading: FolderReading, raw: RawRoute, source: Source): bool
 
 function readHop(reading: FolderReading, hop: RawRoute["nexthops"][number], source: Source): NextHop {
   return {
-    gateway: readIPv4(reading, hop.gateway, source),
+    gateway: readIp(reading, hop.gateway, source),
     link: hop.dev === undefined ? null : linkName(hop.dev),
     isOnlink: hop.flags.includes("onlink"),
   };

@@ -1,6 +1,6 @@
 import type { Rule, RuleAction, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
-import { type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
+import { familyOf, type Prefix, parseIpPrefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import type { FolderReading } from "./reading.js";
 import type { RawRule } from "./schema.js";
@@ -51,10 +51,11 @@ function readSelector(
   source: Source,
 ): Prefix | null {
   if (text === "all") return null;
-  const address = parseIPv4(text);
-  const network = address === null ? parsePrefix(text) : prefix(address, length ?? 32);
-  if (network === null) reading.errors.push(say.badValue(source, "`all` or an IPv4 prefix", text));
-  return network;
+  const whole = length === undefined || text.includes("/") ? text : `${text}/${length}`;
+  const network = parseIpPrefix(whole, reading.family);
+  if (network !== null && familyOf(network.address) === reading.family) return network;
+  reading.errors.push(say.badValue(source, `\`all\` or an ${reading.family.name} prefix`, text));
+  return null;
 }
 
 function readMark(rule: RawRule): Rule["mark"] {

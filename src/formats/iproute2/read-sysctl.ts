@@ -1,4 +1,4 @@
-import { dottedSysctl } from "#formats/reading/index.js";
+import { dottedSysctl, wordSet } from "#formats/reading/index.js";
 import type { Sysctls } from "#model/index.js";
 import { say } from "./messages.js";
 import { linesOf } from "./plain-words.js";
@@ -8,12 +8,25 @@ const LINE = /^([^=\s]+)\s*=\s*(.*)$/;
 /** Comments, and sysctl(8) errors about unreadable keys that do not affect routing, such as `tcp_fastopen_key`. */
 const PASSED_OVER = /^(?:[#;]|sysctl: .* key ["'](?!net\.ipv4\.(?:conf\.|ip_forward)))/;
 
+/** The keys of `net.ipv6.conf.LINK` that decide which addresses and routes a host gets, and where packets go. */
+export const IPV6_LINK_KEYS: ReadonlySet<string> =
+  wordSet(`accept_dad accept_ra accept_redirects addr_gen_mode autoconf disable_ipv6
+  force_forwarding forwarding ignore_routes_with_linkdown keep_addr_on_down mtu proxy_ndp use_oif_addrs_only use_tempaddr`);
+
+/** The sysctls of both families. */
+export interface BothSysctls {
+  readonly ipv4: Sysctls;
+  /** null if the file does not mention any. */
+  readonly ipv6: Sysctls | null;
+}
+
 /**
  * Reads `sysctl` lines (`net.ipv4.conf.eth0/100.rp_filter = 1`, dots and slashes in either role as sysctl(8) allows) and keeps the
- * numbers below `net.ipv4.`; a key that is not there has the kernel's default.
+ * numbers below `net.ipv4.` and `net.ipv6.`; a key that is not there has the kernel's default.
  */
-export function readSysctls(reading: FolderReading, file: string, text: string): Sysctls {
-  const sysctls = new Map<string, number>();
+export function readSysctls(reading: FolderReading, file: string, text: string): BothSysctls {
+  const [ipv4, ipv6] = [new Map<string, number>(), new Map<string, number>()];
+  const byVersion = new Map<string | undefined, typeof ipv4>().set("4", ipv4).set("6", ipv6);
   for (const { line, source } of linesOf(file, text)) {
     const trimmed = line.trim();
     if (PASSED_OVER.test(trimmed)) continue;
@@ -22,19 +35,18 @@ export function readSysctls(reading: FolderReading, file: string, text: string):
       reading.errors.push(say.badLine(source, "a `key = value` line", trimmed.slice(0, 80)));
       continue;
     }
-    const key = canonicalKey(match[1] ?? "");
-    const value = match[2] ?? "";
-    if (key === null) continue;
-    if (/^-?\d+$/.test(value)) sysctls.set(key, Number(value));
-    else if (isModelled(key)) reading.errors.push(say.badValue(source, "a number", value.slice(0, 80)));
+    const [, name = "", value = ""] = match;
+    const [, version, rest = ""] = /^net\.ipv([46])\.(.+)$/.exec(dottedSysctl(name)) ?? [];
+    const key = canonicalKey(rest);
+    if (/^-?\d+$/.test(value)) byVersion.get(version)?.set(key, Number(value));
+    else if (version === "4" && isModelled(key))
+      reading.errors.push(say.badValue(source, "a number", value.slice(0, 80)));
   }
-  return sysctls;
+  return { ipv4, ipv6: /net.ipv6/.test(text) ? ipv6 : null };
 }
 
-/** The key without `net.ipv4.`, with dots in a link name as slashes; null for other sysctls. */
-function canonicalKey(key: string): string | null {
-  const rest = /^net\.ipv4\.(.+)$/.exec(dottedSysctl(key))?.[1];
-  if (rest === undefined) return null;
+/** Dots in a link name become slashes. */
+function canonicalKey(rest: string): string {
   const perLink = /^(conf|neigh)\.(.+)\.([a-z0-9_]+)$/.exec(rest);
   return perLink === null ? rest : `${perLink[1]}.${(perLink[2] ?? "").replaceAll(".", "/")}.${perLink[3]}`;
 }

@@ -13,6 +13,7 @@ import {
   type Source,
   tryParseJson,
 } from "#model/index.js";
+import { type Family, IPV4 } from "#model/ip/index.js";
 import { jsonBatches } from "./json-batches.js";
 import { scanJson, sourceAt } from "./json-position.js";
 import { say } from "./messages.js";
@@ -27,6 +28,8 @@ export interface FolderReading {
   readonly inner: Segment[];
   readonly rules: RuleCache;
   readonly limits: HostLimits;
+  /** Of the addresses, routes, rules and neighbours that are being read. */
+  readonly family: Family;
 }
 
 const NO_LIMITS: HostLimits = {
@@ -43,7 +46,16 @@ const NOT_TEXT = ["\0", "\ufffd"];
 
 /** A reading that has found nothing yet. */
 export function newReading(tree: ConfigurationTree, limits = NO_LIMITS): FolderReading {
-  return { tree, errors: [], notes: [], unmodelled: [], inner: [], rules: newRuleCache(), limits };
+  return {
+    tree,
+    errors: [],
+    notes: [],
+    unmodelled: [],
+    inner: [],
+    rules: newRuleCache(),
+    limits,
+    family: IPV4,
+  };
 }
 
 /**

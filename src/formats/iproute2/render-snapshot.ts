@@ -6,6 +6,7 @@ import {
   type FdbEntry,
   type Host,
   type HostOwners,
+  isIpv6Read,
   isSameValue,
   type Link,
   type Neighbour,
@@ -19,7 +20,16 @@ import {
   tryParseJson,
   writeOutSnapshot,
 } from "#model/index.js";
-import { formatIp, formatPrefix, type Prefix } from "#model/ip/index.js";
+import {
+  type Family,
+  familyOf,
+  formatIp,
+  formatPrefix,
+  IPV4,
+  IPV6,
+  isIPv6,
+  type Prefix,
+} from "#model/ip/index.js";
 import { rawLink } from "./raw-link.js";
 import { renderWireguard } from "./read-wireguard.js";
 import { tableName } from "./render-words.js";
@@ -48,15 +58,18 @@ function wiringOf(segments: readonly Segment[]): unknown {
 
 function renderHost(host: Host): readonly (readonly [string, string])[] {
   const isProxy = ({ isProxy }: Neighbour): boolean => isProxy;
+  const neighbours = [...host.neighbours, ...(host.ipv6?.neighbours ?? [])];
+  const read = isIpv6Read(host) ? host.ipv6 : undefined;
   return [
     ["addr.json", renderJson(host.links.map((link) => rawLink(link, host)))],
-    ["route.json", renderJson(host.routes.map(rawRoute))],
+    ["route.json", renderJson([...host.routes, ...(host.ipv6?.routes ?? [])].map(rawRoute))],
     ["rule.json", renderJson(host.rules.map(rawRule))],
-    ["neigh.json", renderJson(host.neighbours.filter((entry) => !isProxy(entry)).map(rawNeighbour))],
-    ["proxy-neigh.json", renderJson(host.neighbours.filter(isProxy).map(rawProxy))],
+    ...(read ? [["rule6.json", renderJson(read.rules.map(rawRule))] as const] : []),
+    ["neigh.json", renderJson(neighbours.filter((entry) => !isProxy(entry)).map(rawNeighbour))],
+    ["proxy-neigh.json", renderJson(neighbours.filter(isProxy).map(rawProxy))],
     ["fdb.json", renderJson(host.fdb.map(rawFdbEntry))],
     ...renderPortVlans(host.links),
-    ["sysctl.txt", renderSysctls(host.sysctls)],
+    ["sysctl.txt", renderSysctls(host.sysctls, IPV4) + (read ? renderSysctls(read.sysctls, IPV6) : "")],
     ...(host.etcdPeer === undefined
       ? []
       : [["etcd.json", renderJson({ peer: formatIp(host.etcdPeer) })] as const]),
@@ -116,13 +129,14 @@ function renderJson(value: unknown): string {
   return `${JSON.stringify(value, null, 1)}\n`;
 }
 
-function renderSysctls(sysctls: Host["sysctls"]): string {
+function renderSysctls(sysctls: Host["sysctls"], family: Family): string {
   // An empty file would be read as unknown.
-  if (sysctls.size === 0) return "# none was set\n";
-  return [...sysctls].map(([key, value]) => `net.ipv4.${key} = ${value}\n`).join("");
+  if (sysctls.size === 0) return family === IPV4 ? "# none was set\n" : "# net.ipv6: none was set\n";
+  return [...sysctls].map(([key, value]) => `${family.sysctlPrefix}${key} = ${value}\n`).join("");
 }
 
 function rawRoute(route: Route): unknown {
+  const { pref = "medium", from, ...metrics } = route.options ?? {};
   return {
     type: route.type,
     dst: prefixText(route.destination),
@@ -134,7 +148,8 @@ function rawRoute(route: Route): unknown {
     ...(route.preferredSource === null ? {} : { prefsrc: formatIp(route.preferredSource) }),
     ...(route.metric === 0 ? {} : { metric: route.metric }),
     ...(route.nextHops === undefined ? {} : { nexthops: route.nextHops.map(rawHop) }),
-    ...(route.options === undefined ? {} : { metrics: [route.options] }),
+    ...(Object.keys(metrics).length > 0 && { metrics: [metrics] }),
+    ...(isIPv6(route.destination.address) && { pref, from }),
     flags: [...(route.isOnlink ? ["onlink"] : []), ...(route.isDead ? ["dead"] : [])],
   };
 }
@@ -149,7 +164,9 @@ function rawHop({ gateway, link, isOnlink }: NextHop): unknown {
 
 function prefixText(network: Prefix): string {
   if (network.length === 0) return "default";
-  return network.length === 32 ? formatIp(network.address) : formatPrefix(network);
+  return network.length === familyOf(network.address).bits
+    ? formatIp(network.address)
+    : formatPrefix(network);
 }
 
 function rawRule(rule: Rule): unknown {

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { COMPONENT_NAMES, COMPONENT_STATES, linkName } from "#model/index.js";
-import { parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { parseIp, parseIpPrefix } from "#model/ip/index.js";
 import { hostSettingSchema } from "./settings-schema.js";
 
 /** `ip` prints some numbers as strings, which ones depends on its version. */
@@ -19,6 +19,7 @@ const linkDetails = z.object({
       vlan_filtering: z.number().optional(),
       nf_call_iptables: z.number().optional(),
       local: z.string().optional(),
+      local6: z.string().optional(),
       link: z.string().optional(),
       port: z.number().optional(),
       table: z.number().optional(),
@@ -49,6 +50,8 @@ export const addressSchema = z.object({
   deprecated: z.boolean().optional(),
   tentative: z.boolean().optional(),
   dadfailed: z.boolean().optional(),
+  /** Who added it; only newer versions print that. */
+  protocol: text.optional(),
 });
 
 /** One element of `ip -j -d addr show`; keys that are not named here are kept, because each is one more attribute. */
@@ -86,6 +89,8 @@ export const routeSchema = nextHopSchema.extend({
   metric: z.number().default(0),
   tos: text.optional(),
   pref: z.string().optional(),
+  /** Only IPv6 routes can depend on the source. */
+  from: z.string().optional(),
   encap: z.string().optional(),
   metrics: z.array(z.unknown()).default([]),
   nhid: text.optional(),
@@ -156,8 +161,8 @@ function parsedText<T>(parse: (text: string) => T | null, message: string): z.Zo
   });
 }
 
-const addressText = parsedText(parseIPv4, "expected an IPv4 address");
-const networkText = parsedText(parsePrefix, "expected a network");
+const addressText = parsedText(parseIp, "expected an IP address");
+const networkText = parsedText(parseIpPrefix, "expected a network");
 
 /** etcd.json: facts about an embedded etcd member that iproute2 cannot provide. */
 export const etcdSchema = z.object({

@@ -20,8 +20,10 @@ import {
   type Snapshot,
   type SshPorts,
   tryParseJson,
+  viewOf,
+  withView,
 } from "#model/index.js";
-import { parseIPv4, parsePrefix, UNSPECIFIED } from "#model/ip/index.js";
+import { IPV6, parseIPv4, parsePrefix, UNSPECIFIED } from "#model/ip/index.js";
 import type { MeasuredFlow } from "#plan/planner/index.js";
 import { say } from "./messages.js";
 import { isOfEarlierVersion, withManualMoves } from "./released-plans.js";
@@ -197,7 +199,7 @@ function readNetwork(plan: PlanFile, end: "before" | "after"): Result<Snapshot, 
   const { hosts, segments } = reading.value.snapshot;
   // The stored lists of addresses leave IPv6 out, which must not read as having none.
   const marked = [...hosts.values()].map(({ measuredIpv6: _, ...host }) =>
-    markUnmodelled(host, notedOf(unmodelled, host.id)),
+    markFamilies(host, notedOf(unmodelled, host.id)),
   );
   return restoreOverlays(plan.overlays, end, {
     hosts: new Map(marked.map((host) => [host.id, isOfEarlierVersion(plan) ? withManualMoves(host) : host])),
@@ -232,6 +234,22 @@ function notedOf(unmodelled: Unmodelled, host: HostId): Unmodelled[string] {
   return Object.hasOwn(unmodelled, host) ? (unmodelled[host] ?? []) : [];
 }
 
+function markFamilies(host: Host, noted: Unmodelled[string]): Host {
+  const marked = markUnmodelled(
+    host,
+    noted.filter(({ isIpv6 }) => !isIpv6),
+  );
+  if (host.ipv6 === undefined) return marked;
+  const view = { ...viewOf(marked, IPV6), unmodelled: host.ipv6.unmodelled };
+  return withView(
+    marked,
+    markUnmodelled(
+      view,
+      noted.filter(({ isIpv6 }) => isIpv6),
+    ),
+  );
+}
+
 /**
  * Reservations and firewalls are stored in the notes. A plan that mentions no firewalls was made as if there were none, and is checked
  * that way.
@@ -243,7 +261,7 @@ function markUnmodelled({ filter: _, ...bare }: Host, noted: Unmodelled[string])
   const host = reserved.length === 0 ? bare : { ...bare, reserved };
   const filter = noted.find(({ seesBridged }) => seesBridged !== undefined);
   if (filter === undefined) return markUncertain(host, noted);
-  const { seesBridged = true, ...issue } = filter;
+  const { seesBridged = true, isIpv6: _isIpv6, ...issue } = filter;
   const others = noted.filter((each) => each !== filter);
   return { ...markUncertain(host, others), filter: { issue: toIssue(issue), seesBridged } };
 }

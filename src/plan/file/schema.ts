@@ -112,6 +112,8 @@ const unmodelled = z.record(
     z.strictObject({
       code: z.string(),
       message: z.string(),
+      /** It concerns only the host's IPv6. */
+      isIpv6: z.literal(true).exactOptional(),
       /** Only for unknown firewalls. */
       seesBridged: z.boolean().exactOptional(),
       /** Only for links that get their address at run time; without it, all of the host's behaviour is unknown. */

@@ -2,6 +2,7 @@ import { renderSnapshot } from "#formats/iproute2/index.js";
 import {
   type Fleet,
   foldOverlays,
+  type Host,
   hasNoLogin,
   type Invariant,
   type Operation,
@@ -261,17 +262,24 @@ function encodeOperation(operation: Operation, overlays: OverlayWriter): object 
 
 function encodeUnmodelled(snapshot: Snapshot): Record<string, readonly object[]> {
   return Object.fromEntries(
-    [...snapshot.hosts.values()]
-      .filter((host) => host.unmodelled.length > 0 || (host.filter ?? host.reserved) !== undefined)
-      .map(({ id, unmodelled, filter, reserved = [] }) => [
-        id,
-        [
-          ...unmodelled.map(({ code, message, lease }) => ({ code, message, ...(lease && { lease }) })),
-          ...reserved.map(encodeReserved),
-          ...(filter === undefined ? [] : [encodeFilter(filter)]),
-        ],
-      ]),
+    [...snapshot.hosts.values()].flatMap((host) => {
+      const ofIpv6 = host.ipv6 ? encodeNotes(host.ipv6).map((note) => ({ ...note, isIpv6: true })) : [];
+      const notes = [...encodeNotes(host), ...ofIpv6];
+      return notes.length === 0 ? [] : [[host.id, notes]];
+    }),
   );
+}
+
+function encodeNotes({
+  unmodelled,
+  filter,
+  reserved = [],
+}: Pick<Host, "unmodelled" | "filter" | "reserved">): readonly object[] {
+  return [
+    ...unmodelled.map(({ code, message, lease }) => ({ code, message, ...(lease && { lease }) })),
+    ...reserved.map(encodeReserved),
+    ...(filter === undefined ? [] : [encodeFilter(filter)]),
+  ];
 }
 
 function encodeReserved({ link, message }: ReservedLease): object {

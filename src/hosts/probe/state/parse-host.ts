@@ -1,5 +1,6 @@
 import { parsePlainBridge } from "#formats/iproute2/index.js";
 import { CLUSTER_PORTS, type Host } from "#model/index.js";
+import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import { parseComponents } from "./components.js";
 
 /** The files in one host's directory, by name. */
@@ -33,6 +34,9 @@ export function parseHost(stdout: string): HostFiles {
     ...components.flatMap(({ port, endpointPort }) => [port ?? [], endpointPort ?? []].flat()),
   ];
   const files = new Map(parts.flatMap((part) => fileOf(part, ports)));
+  const ofIpv6 = rawParts(parts).get("sysctl6");
+  if (ofIpv6 && files.get("sysctl.txt"))
+    files.set("sysctl.txt", files.get("sysctl.txt") + renderSysctls(ofIpv6, IPV6));
   if (components.length > 0) files.set("components.json", `${JSON.stringify(components)}\n`);
   const missing = parts.flatMap(({ head }) =>
     head.startsWith("missing ") ? [head.slice("missing ".length)] : [],
@@ -83,7 +87,7 @@ function rawParts(parts: readonly Part[]): ReadonlyMap<string, readonly string[]
 
 function fileOf({ head, lines }: Part, ports: readonly number[]): readonly (readonly [string, string])[] {
   if (head.startsWith("file ")) return [[head.slice("file ".length), asText(lines)]];
-  if (head === "raw sysctl") return [["sysctl.txt", renderSysctls(lines)]];
+  if (head === "raw sysctl") return [["sysctl.txt", renderSysctls(lines, IPV4)]];
   if (head.startsWith("raw resolver "))
     return [
       [
@@ -110,12 +114,12 @@ function asText(lines: readonly string[]): string {
 }
 
 /** Converts `conf/eth0.100/rp_filter:1` to sysctl(8) format, in which a dot in a link name becomes a slash. */
-function renderSysctls(lines: readonly string[]): string {
+function renderSysctls(lines: readonly string[], { sysctlPrefix }: Family): string {
   const settings = lines.flatMap((line) => {
     const match = /^([^:]+):(.*)$/.exec(line);
     if (match === null) return [];
     const key = (match[1] ?? "").replaceAll(/[./]/g, (separator) => (separator === "/" ? "." : "/"));
-    return [`net.ipv4.${key} = ${(match[2] ?? "").trim()}\n`];
+    return [`${sysctlPrefix}${key} = ${(match[2] ?? "").trim()}\n`];
   });
   return settings.sort().join("");
 }

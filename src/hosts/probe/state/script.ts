@@ -1,3 +1,4 @@
+import { IPV6_LINK_KEYS } from "#formats/iproute2/index.js";
 import { QUORUM_SCRIPT } from "#formats/quorum/index.js";
 import { IS_RESOLV_CONF_GENERATED } from "#model/index.js";
 import { TOOL_PATH } from "../ping-script.js";
@@ -11,6 +12,7 @@ import { COMPONENTS_SCRIPT } from "./components.js";
  * - Without `ip -j`, plain output is used, as busybox prints it. Busybox's `ip neigh show proxy` shows other entries and is not run.
  * - iproute2 before 4.17 accepts `-j` but prints JSON only for links.
  * - Sysctls are read as files: unreadable ones (some are secrets) are skipped, and sysctl(8) may be missing.
+ * - A kernel without IPv6 is reported like one on which it is disabled.
  * - `brforward` provides a bridge's forwarding table if bridge(8) is missing: struct __fdb_entry in linux/if_bridge.h.
  * - Only /proc and sysfs show the order of a bond's ports, which its transmit hash indexes.
  * - Only root may read firewall rules; `lacks FILE REASON` explains a missing rules file.
@@ -40,12 +42,14 @@ if [ "\${rules#[}" != "$rules" ]; then
   json addr.json ip -j -d addr show
   json route.json ip -j -d route show table all
   json rule.json ip -j rule show
+  [ ! -d /proc/sys/net/ipv6 ] || json rule6.json ip -6 -j rule show
   json neigh.json ip -j neigh show nud all
   json proxy-neigh.json ip -j neigh show proxy
 else
   if ip -d link >/dev/null 2>&1; then keep addr.txt ip -d addr show; else keep addr.txt ip addr show; fi
   keep route.txt ip route show table all
   keep rule.txt ip rule show
+  [ ! -d /proc/sys/net/ipv6 ] || keep rule6.txt ip -6 rule show
   keep neigh.txt ip neigh show nud all
 fi
 if has bridge; then
@@ -67,6 +71,9 @@ fi
 if [ -d /proc/net/bonding ] && out=$(grep -hs '^Slave Interface:' /proc/net/bonding/*); then show "$out" 'file bonding.txt'; fi
 if cd /proc/sys/net/ipv4 2>/dev/null; then
   show "$(grep -r . conf ip_forward ip_default_ttl icmp_echo_ignore_all icmp_echo_ignore_broadcasts 2>/dev/null)" 'raw sysctl'
+  if cd ../ipv6 2>/dev/null; then
+    show "$(grep -s . ${[...IPV6_LINK_KEYS].map((key) => `conf/*/${key}`).join(" ")} icmp/echo_ignore_all)" 'raw sysctl6'
+  else show '[]' 'file rule6.json'; show "$(printf 'conf/%s/disable_ipv6:1\\n' all default)" 'raw sysctl6'; fi
 else echo 'missing sysctl.txt'; fi
 rules() {
   file=$1; shift
