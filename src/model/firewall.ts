@@ -1,9 +1,9 @@
 import type { Element, FilterRule } from "#model/filter/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { type Family, IPV4, type Ip } from "#model/ip/index.js";
 import type { LinkName } from "./identifiers.js";
 import type { Source } from "./issue.js";
 
-/** What was read of a host's firewall and address translation. */
+/** What was read of a host's firewall and address translation, for the packets of one family. */
 export interface Firewall {
   /** Those of nftables in the order in which they were made. */
   readonly tables: readonly FilterTable[];
@@ -13,7 +13,7 @@ export interface Firewall {
   readonly isTracking: boolean;
   /** `nf_conntrack_tcp_loose`: a connection is picked up without its SYN. */
   readonly isLoose: boolean;
-  /** `bridge-nf-call-iptables`: the IP hooks see bridged frames; null if it was not read. */
+  /** `bridge-nf-call-iptables` or `-ip6tables`: the IP hooks see bridged frames; null if it was not read. */
   readonly seesBridged: boolean | null;
   /** Bridges whose own setting says so. */
   readonly filteredBridges: readonly LinkName[];
@@ -33,7 +33,7 @@ export interface Firewall {
 
 export interface FilterTable {
   readonly backEnd: "iptables-legacy" | "iptables-nft" | "nftables";
-  /** nft's `inet` is `ip` to a packet of IPv4. */
+  /** `ip` stands for nft's `inet` too, and for `ip6` in a firewall for IPv6. */
   readonly family: "ip" | "bridge" | "netdev" | "arp";
   readonly name: string;
   /** In the order in which they were made. */
@@ -95,4 +95,9 @@ export interface VirtualServer {
     readonly isTranslated: boolean;
   }[];
   readonly source: Source;
+}
+
+/** The program for a family's rules. Files and settings are named after it. */
+export function iptablesOf(family: Family): "iptables" | "ip6tables" {
+  return family === IPV4 ? "iptables" : "ip6tables";
 }

@@ -120,6 +120,7 @@ export type {
   ServicePort,
   VirtualServer,
 } from "./firewall.js";
+export { iptablesOf } from "./firewall.js";
 export { areOverlaysAlike, areOverlaysSame, areTablesAlike } from "./flannel/alike.js";
 export { buildOverlayTable, findPeer, peersOf, routeToPeer, rowOf } from "./flannel/entries.js";
 export { foldOverlays } from "./flannel/fold.js";

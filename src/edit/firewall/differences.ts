@@ -59,7 +59,7 @@ function held({ snapshot, placeOf }: Network, id: HostId, list: typeof listRules
   return [...(host === undefined ? [] : list(host, null))]
     .map(({ within, text, source, named }) => ({
       order: within.startsWith("ipset ") ? `${within} ${text}` : within,
-      key: `${within} ${text.replace(/ # handle \d+$/, "")} ${JSON.stringify(named)}`,
+      key: `${within} ${text.replace(/ # handle \d+$/, "")} ${named.map((spans) => spans.map(({ from, to }) => `${from}-${to}`)).join(" ")}`,
       text: `${within} ${text}`,
       source: placeOf(source),
     }))

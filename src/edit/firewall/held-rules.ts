@@ -1,12 +1,9 @@
-import { parseAddresses } from "#formats/netfilter/index.js";
-import type { Element, FilterExpression, Statement, Test } from "#model/filter/index.js";
-import type { FilterTable, Host, Source } from "#model/index.js";
+import { parseAddressRange } from "#formats/netfilter/index.js";
+import type { Element, FilterExpression, FilterRange, Statement, Test } from "#model/filter/index.js";
+import { type FilterTable, familyOfHost, type Host, type Source } from "#model/index.js";
 
 /** An inclusive address range. */
-export interface AddressSpan {
-  readonly from: number;
-  readonly to: number;
-}
+export type AddressSpan = FilterRange;
 
 /** A rule, a policy or a member of an ipset. */
 export interface HeldRule {
@@ -72,7 +69,8 @@ function* listChain(table: FilterTable, name: string, owner: string | null): Ite
 }
 
 /** Members with a timeout come and go by themselves. */
-function* listMembers({ id, firewall }: Host, owner: string | null): Iterable<HeldRule> {
+function* listMembers(host: Host, owner: string | null): Iterable<HeldRule> {
+  const { id, firewall } = host;
   const lines = firewall?.files.get("ipset.txt")?.split("\n") ?? [];
   for (const [index, line] of lines.entries()) {
     const [, set, member = ""] = /^add (\S+) (\S+(?: nomatch)?)/.exec(line) ?? [];
@@ -81,7 +79,7 @@ function* listMembers({ id, firewall }: Host, owner: string | null): Iterable<He
       /^# at (.+):(\d+):\d+$/.exec(lines[index - 1] ?? "") ?? [];
     const named = member
       .split(/[, ]/)
-      .flatMap((part) => parseAddresses(part) ?? [])
+      .flatMap((part) => parseAddressRange(part, familyOfHost(host)) ?? [])
       .map((span) => [span]);
     yield { within: `ipset ${set}`, text: member, source: { file, line: Number(at), column: 1 }, named };
   }
@@ -99,7 +97,7 @@ function namedBy(statement: Statement): HeldRule["named"] {
       : address.kind === "constant"
         ? [address.value]
         : [];
-  return values.map((value) => [{ from: Number(value), to: Number(value) }]);
+  return values.flatMap((value = "") => (typeof value === "string" ? [] : [[{ from: value, to: value }]]));
 }
 
 function testedBy(test: Test): HeldRule["named"] {

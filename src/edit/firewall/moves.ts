@@ -1,15 +1,16 @@
-import { parseAddresses } from "#formats/netfilter/index.js";
+import { parseAddressRange } from "#formats/netfilter/index.js";
+import { valueOfIp, widthOf } from "#model/filter/index.js";
 import { type Address, type Host, type HostId, isClusterLink, type Snapshot } from "#model/index.js";
 import {
-  addressCount,
-  bitsOf,
+  familyOf,
   formatIp,
   formatPrefix,
-  hostPart,
+  IPV4,
+  IPV6,
   type Ip,
-  ipDistance,
-  ipv4,
+  isIPv6,
   prefix,
+  wideBitsOf,
 } from "#model/ip/index.js";
 import type { AddressSpan } from "./held-rules.js";
 
@@ -42,15 +43,25 @@ export function findRenumbering(before: Snapshot, after: Snapshot): MovedAddress
       const onLink = got.filter(({ link }) => link === address.link);
       const isAlone = gone.filter(({ link }) => link === address.link).length === 1;
       const choices = [
-        onLink.filter(({ ip }) => hostPart(ip, 24) === hostPart(address.ip, 24)),
+        onLink.filter(({ ip }) => hostNumberOf(ip) === hostNumberOf(address.ip)),
         isAlone ? onLink : [],
         gone.length === 1 ? got : [],
       ];
       const next = choices.find(({ length }) => length === 1)?.[0];
-      return { host: host.id, from: address.ip, to: next?.ip ?? null, length: next?.length ?? 32 };
+      return {
+        host: host.id,
+        from: address.ip,
+        to: next?.ip ?? null,
+        length: next?.length ?? familyOf(address.ip).bits,
+      };
     });
   });
   return { moves, held: [...after.hosts.values()].flatMap(ownAddresses).map(({ ip }) => ip) };
+}
+
+/** The part of an address that a renumbering usually keeps. */
+function hostNumberOf(ip: Ip): bigint {
+  return BigInt.asUintN(isIPv6(ip) ? 64 : 8, wideBitsOf(ip));
 }
 
 function ownAddresses(host: Host | undefined): readonly Address[] {
@@ -65,7 +76,8 @@ function without(all: readonly Address[], others: readonly Address[]): readonly 
 
 /** Whether an address is in a span. */
 export function holds({ from, to }: AddressSpan, ip: Ip | null): boolean {
-  return ip !== null && from <= bitsOf(ip) && bitsOf(ip) <= to;
+  const value = ip === null ? null : valueOfIp(ip);
+  return value !== null && typeof value === typeof from && from <= value && value <= to;
 }
 
 /** Whether a host moves out of a span. An address without a successor counts if no host is left in the span. */
@@ -78,15 +90,19 @@ export function leaves(span: AddressSpan, { from, to }: MovedAddress, held: read
  * address.
  */
 export function successorsOf(word: string, { moves }: MovedAddresses): readonly string[] {
-  const span = word.includes("-") ? null : parseAddresses(word);
+  const family = word.includes(":") ? IPV6 : IPV4;
+  const span = word.includes("-") ? null : parseAddressRange(word, family);
   if (span === null) return [];
   const leaving = moves.flatMap(({ from, to, length }) =>
     to !== null && holds(span, from) && !holds(span, to) ? [{ from, to, length }] : [],
   );
-  const length = 32 - Math.log2(span.to - span.from + 1);
-  const [start, ...others] = new Set(leaving.map(({ from, to }) => span.from + ipDistance(from, to)));
-  const isWhole = start !== undefined && others.length === 0 && start % addressCount(length) === 0;
+  const size = widthOf(span) + 1;
+  const length = family.bits - Math.round(Math.log2(size));
+  const [start, ...others] = new Set(
+    leaving.map(({ from, to }) => BigInt(span.from) + wideBitsOf(to) - wideBitsOf(from)),
+  );
+  const isWhole = start !== undefined && others.length === 0 && start % BigInt(size) === 0n;
   return isWhole && word.includes("/") && leaving.every((move) => move.length <= length)
-    ? [formatPrefix(prefix(ipv4(start), length))]
+    ? [formatPrefix(prefix(family.fromBits(start), length))]
     : leaving.map(({ to }) => formatIp(to));
 }

@@ -36,10 +36,12 @@ export function findLosses(before: Network, after: Network): Losses {
   const subnets = findLeftSubnets([...moves.values()], { before, after }, held);
   const losesMove = (span: AddressSpan): boolean =>
     span.from === span.to
-      ? moves.has(ipv4(span.from))
+      ? moves.has(ipv4(Number(span.from)))
       : [...moves.values()].some((move) => leaves(span, move, held));
   const around = (span: AddressSpan): readonly LeftSubnet[] =>
-    subnets.filter((subnet) => holds(subnet, ipv4(span.from)) && holds(subnet, ipv4(span.to)));
+    subnets.filter(
+      (subnet) => holds(subnet, ipv4(Number(span.from))) && holds(subnet, ipv4(Number(span.to))),
+    );
   const loses = (span: AddressSpan | null): boolean =>
     span !== null && (losesMove(span) || around(span).some(({ isEmpty }) => isEmpty));
   const known = new Map<string, boolean>();

@@ -1,3 +1,4 @@
+import { renderFirewalls } from "#formats/netfilter/index.js";
 import {
   CLUSTER_PORTS,
   cached,
@@ -81,28 +82,12 @@ function renderHost(host: Host): readonly (readonly [string, string])[] {
     ...(isSameValue(clusterPortsOn(host), CLUSTER_PORTS)
       ? []
       : [["components.json", renderJson(host.components)] as const]),
-    ...renderFilters(host),
+    ...renderFirewalls(host),
     ...(host.wireguard === undefined ? [] : [["wireguard.txt", renderWireguard(host.wireguard)] as const]),
     ...(host.routeros === undefined ? [] : [["routeros.json", renderJson(host.routeros)] as const]),
     ...(host.owners === undefined ? [] : [["owners.json", renderJson(rawOwners(host.owners))] as const]),
   ];
 }
-
-/** If the host has unknown filters, no backend is written as empty, so that they stay unknown. */
-function renderFilters({ firewall, filter }: Host): readonly (readonly [string, string])[] {
-  const files = [...(firewall?.files ?? (filter === undefined ? NO_FILTER : []))];
-  return filter === undefined
-    ? files
-    : files.filter(([name, text]) => name !== "iptables-legacy.txt" || text !== "");
-}
-
-/** The files that record the absence of a firewall. */
-const NO_FILTER = [
-  ["iptables-nft.txt", ""],
-  ["iptables-legacy.txt", ""],
-  ["ipset.txt", ""],
-  ["nft.json", renderJson({ nftables: [] })],
-] as const;
 
 function rawOwners(owners: HostOwners): unknown {
   const { podNetworks, virtualAddresses, announced, nodeIp, moves } = owners;

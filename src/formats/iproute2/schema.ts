@@ -18,6 +18,7 @@ const linkDetails = z.object({
       type: z.string().optional(),
       vlan_filtering: z.number().optional(),
       nf_call_iptables: z.number().optional(),
+      nf_call_ip6tables: z.number().optional(),
       local: z.string().optional(),
       local6: z.string().optional(),
       link: z.string().optional(),

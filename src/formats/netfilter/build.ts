@@ -20,7 +20,7 @@ export function constant(value: FilterValue): FilterExpression {
   return { kind: "constant", value };
 }
 
-/** Arithmetic on 32 bits. */
+/** Arithmetic on 32 bits, or on the 128 of an IPv6 address. */
 export function bits(
   left: FilterExpression,
   operator: "&" | "|" | "^" | "<<" | ">>",
@@ -31,7 +31,7 @@ export function bits(
 
 /** A pattern that matches exactly one value. */
 export function exactly(value: FilterValue): FilterPattern {
-  return typeof value === "number" ? { from: value, to: value } : { name: value, isPrefix: false };
+  return typeof value !== "string" ? { from: value, to: value } : { name: value, isPrefix: false };
 }
 
 /** Whether the key matches one of the patterns; null if any of them could not be read. */
@@ -77,4 +77,10 @@ export function unknownTest(what: string): Test {
 /** Records that the packet modifies the sets identified by these bits. */
 export function writesSets(mask: number): Statement {
   return { kind: "set", field: "written-sets", value: bits(field("written-sets"), "|", mask) };
+}
+
+/** Whether one end of an IPv6 packet is in ff00::/8. */
+export function isMulticast(end: "source" | "destination"): Test {
+  const key = [{ from: 0xffn << 120n, to: (1n << 128n) - 1n }];
+  return { kind: "in", key: field(end), elements: [{ key, value: true }], isNegated: false };
 }

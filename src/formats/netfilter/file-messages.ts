@@ -17,6 +17,7 @@ function blinding(code: string, source: Source, message: string, hint = COLLECT)
 export const sayOfRules = {
   unread: (source: Source, expected: string, found: string): Issue =>
     blinding("unread", source, `Expected ${expected}, found \`${found.trim().slice(0, 120)}\``),
+  ofIpv6: (source: Source): Issue => blinding("unread", source, "The IPv6 rules of this file are not read"),
   cutOff: (source: Source, expected: string): Issue =>
     blinding(
       "cut-off",

@@ -1,8 +1,8 @@
 /**
- * Firewall formats: the output of `iptables-save`, `ipset save` and `nft -j list ruleset`, and the IPVS table.
+ * Firewall formats: the output of `iptables-save`, `ip6tables-save`, `ipset save` and `nft -j list ruleset`, and the IPVS table.
  *
  * For: converting them all to one rule type, shared by snapshots and by the config formats that configure a firewall.
- * Not for: evaluating rules against a packet (`simulate/dataplane`), IPv6.
+ * Not for: evaluating rules against a packet (`simulate/dataplane`).
  * Law: a word that is not understood stays in its rule as `unknown`; a truncated or unrecognised text is reported, never read in part.
  */
 
@@ -17,8 +17,9 @@ export { type RuleFile, readRestore } from "./read-restore.js";
 export type { RuleScript } from "./read-script.js";
 export { isRuleScript, readRuleScript } from "./read-script.js";
 export { UNREAD_LABEL } from "./released-labels.js";
+export { renderFirewalls } from "./rule-files.js";
 export { findRefusedForm } from "./saved-form.js";
-export { parseAddresses } from "./values.js";
+export { parseAddresses, parseAddressRange } from "./values.js";
 export type { ChainWriter, RuleDraft } from "./write-rules.js";
 export {
   combine,

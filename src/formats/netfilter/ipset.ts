@@ -1,10 +1,11 @@
-import { type Element, type FilterPattern, PROTOCOL } from "#model/filter/index.js";
+import { type Element, type FilterPattern, PROTOCOL, widthOf } from "#model/filter/index.js";
 import { cached, err, type IpSet, type Issue, ok, type Result } from "#model/index.js";
+import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import { exactly } from "./build.js";
 import { tidy } from "./iptables-outline.js";
 import type { RuleCache } from "./iptables-save.js";
 import { say } from "./messages.js";
-import { named, parseAddresses, parseIcmp, parsePorts, parseProtocol } from "./values.js";
+import { named, parseAddressRange, parseIcmp, parsePorts, parseProtocol } from "./values.js";
 
 type Dimension = Extract<IpSet, { readonly kind: "elements" }>["dimensions"][number];
 
@@ -12,6 +13,7 @@ interface Known {
   /** Sets that rules add to or take from. */
   readonly written: ReadonlySet<string>;
   readonly cache: RuleCache;
+  readonly family: Family;
 }
 
 /**
@@ -21,7 +23,7 @@ interface Known {
 export function parseIpsets(
   file: string,
   text: string,
-  { written, cache }: Known,
+  known: Known,
 ): Result<ReadonlyMap<string, IpSet>, Issue> {
   const tidied = /\r|\n[ \t]|^[ \t]/.test(text) ? tidy(text) : text;
   const [before = "", ...blocks] = `\n${tidied}`.split("\ncreate ");
@@ -31,8 +33,7 @@ export function parseIpsets(
     const odd = new RegExp(`\\n(?!add ${name.replace(/\W/g, "\\$&")} |#)(.+)`).exec(block)?.[1];
     if (odd !== undefined)
       return err(say.notIpset({ file, line: tidied.split("\n").indexOf(odd) + 1, column: 1 }, odd));
-    if (head !== "")
-      sets.set(name, buildSet({ name, head, body: block.slice(first.length) }, { written, cache }));
+    if (head !== "") sets.set(name, buildSet({ name, head, body: block.slice(first.length) }, known));
   }
   return ok(sets);
 }
@@ -41,7 +42,7 @@ const DIMENSIONS = { ip: "address", net: "address", port: "port", iface: "link" 
 
 function buildSet(
   { name: own, head, body }: Readonly<Record<"name" | "head" | "body", string>>,
-  { written, cache }: Known,
+  { written, cache, family }: Known,
 ): IpSet {
   const lines = (): string[] => body.split("\n").filter((line) => line.startsWith("add "));
   const [type = ""] = head.split(" ");
@@ -60,25 +61,28 @@ function buildSet(
     if (read !== null) return read;
     // The order of a hash differs from host to host.
     const sorted = lines().sort();
-    const key = `${type} ${netmask} ${sorted.join("\n")}`;
-    const parse = (line: string) => parseMember(line.slice(`add ${own} `.length), dimensions, netmask) ?? [];
+    const key = `${family.name} ${type} ${netmask} ${sorted.join("\n")}`;
+    const parse = (line: string) =>
+      parseMember(line.slice(`add ${own} `.length), dimensions, netmask, family) ?? [];
     read = cached(cache.sets, key, () => inOrder(sorted.flatMap(parse), dimensions));
     return read;
   };
   return { kind: "elements", dimensions, elements, isWritten: written.has(own) };
 }
 
-/** null for a member that no simulated packet can match: an IPv6 address or another protocol. */
+/** null for a member that no simulated packet can match: an address of the other family, or another protocol. */
 function parseMember(
   member: string,
   dimensions: readonly Dimension[],
   netmask: string | undefined,
+  family: Family,
 ): Element<boolean> | null {
   const [element = "", ...flags] = member.replace(/ comment ".*"/, "").split(" ");
   const parts = element.split(",");
   const key = dimensions.flatMap((dimension, index): readonly (FilterPattern | null)[] => {
     const part = parts[index] ?? "";
-    if (dimension === "address") return [parseAddresses(netmask === undefined ? part : `${part}/${netmask}`)];
+    if (dimension === "address")
+      return [parseAddressRange(netmask === undefined ? part : `${part}/${netmask}`, family)];
     if (dimension === "link") return [{ name: part, isPrefix: flags.includes("wildcard") }];
     return dimension === "port" ? parseService(part) : [parsePorts(part)];
   });
@@ -90,8 +94,9 @@ function parseService(text: string): readonly (FilterPattern | null)[] {
   const [name = "", port = ""] = text.includes(":") ? text.split(":") : ["tcp", text];
   const protocol = parseProtocol(name);
   if (protocol === null) return [null];
-  if (protocol !== PROTOCOL.icmp) return [exactly(protocol), parsePorts(port)];
-  const icmp = parseIcmp(port);
+  if (protocol !== PROTOCOL.icmp && protocol !== PROTOCOL.icmpv6)
+    return [exactly(protocol), parsePorts(port)];
+  const icmp = parseIcmp(port, protocol === PROTOCOL.icmp ? IPV4 : IPV6);
   return [exactly(protocol), icmp && exactly(icmp.type * 256 + (icmp.code ?? 0))];
 }
 
@@ -108,6 +113,6 @@ function inOrder(
 
 function byWidth(a: Element<boolean>, b: Element<boolean>): number {
   const width = (pattern: FilterPattern | undefined): number =>
-    pattern !== undefined && "from" in pattern ? pattern.to - pattern.from : 0;
+    pattern !== undefined && "from" in pattern ? widthOf(pattern) : 0;
   return a.key.reduce((order, pattern, index) => order || width(pattern) - width(b.key[index]), 0);
 }

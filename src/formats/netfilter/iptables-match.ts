@@ -1,4 +1,5 @@
-import { CONNECTION_STATE, type Test } from "#model/filter/index.js";
+import { CONNECTION_STATE, type FilterExpression, type Test } from "#model/filter/index.js";
+import { IPV4 } from "#model/ip/index.js";
 import {
   ALWAYS,
   all,
@@ -8,6 +9,7 @@ import {
   exactly,
   field,
   hasBits,
+  isMulticast,
   NEVER,
   negate,
   unknownTest,
@@ -20,9 +22,13 @@ import { named } from "./values.js";
 /** The tests of one `-m NAME` with its options. Rate counters are assumed fresh: the packet is the first for a while. */
 export function parseMatch(name: string, options: readonly Option[]): readonly Test[] {
   if (name === "comment" || name === "nfacct" || name === "limit") return [];
+  if (EXTENSION_HEADERS.has(name)) return [NEVER];
   if (BY_OPTION.has(name)) return options.map(parseOption);
   return [named(WHOLE, name)?.(options) ?? unknownMatch(name, options)];
 }
+
+/** These fail for a packet without their header, negated or not; net/ipv6/netfilter/ip6t_rt.c. */
+const EXTENSION_HEADERS = new Set(["rt", "frag", "hbh", "dst", "srh"]);
 
 const BY_OPTION = new Set([
   "",
@@ -30,6 +36,9 @@ const BY_OPTION = new Set([
   "udp",
   "sctp",
   "icmp",
+  "icmp6",
+  "icmpv6",
+  "hl",
   "multiport",
   "iprange",
   "length",
@@ -55,10 +64,10 @@ const WHOLE: Readonly<Record<string, (options: readonly Option[]) => Test | null
     whereThere(equals(field("incoming-port"), "", true), options, all(...options.map(parseOption))),
   recent,
   rpfilter,
-  // A ping belongs to no socket; net/ipv4/netfilter/nf_socket_ipv4.c.
+  // Of ICMP, only errors belong to a socket; net/ipv4/netfilter/nf_socket_ipv4.c.
   socket: (options) =>
     all(
-      negate(any(equals(field("icmp-type"), 0), equals(field("icmp-type"), 8)), true),
+      negate(any(...[0, 8, 128, 129, 135, 136].map((type) => equals(field("icmp-type"), type))), true),
       unknownMatch("socket", options),
     ),
   statistic,
@@ -76,15 +85,35 @@ function whereThere(isThere: Test, options: readonly Option[], test: Test): Test
 function addrtype(options: readonly Option[]): Test {
   const out = wordOf(options, "--limit-iface-out") === null ? null : "outgoing";
   const link = wordOf(options, "--limit-iface-in") === null ? out : "incoming";
-  const tests = options.flatMap(({ name, values: [types = ""], isNegated }) => {
+  const tests = options.flatMap(({ name, values: [types = ""], isNegated, family }) => {
     const of = named({ "--src-type": "source", "--dst-type": "destination" } as const, name);
-    return (
-      (of &&
-        among({ kind: "address-type", of, link }, types.toLowerCase().split(",").map(exactly), isNegated)) ??
-      []
-    );
+    if (of === null) return [];
+    const key = { kind: "address-type", of, link, isOfIptables: true } as const;
+    const names = types.toLowerCase().split(",");
+    return family === IPV4
+      ? (among(key, names.map(exactly), isNegated) ?? [])
+      : negate(hasIpv6Types(key, names), isNegated);
   });
   return all(...tests);
+}
+
+/** The address must have each listed class, and one of the listed kinds of route; net/netfilter/xt_addrtype.c, match_type6. */
+function hasIpv6Types(
+  key: Extract<FilterExpression, { readonly kind: "address-type" }>,
+  names: readonly string[],
+): Test {
+  const classes = {
+    multicast: isMulticast(key.of),
+    unicast: negate(isMulticast(key.of), true),
+    unspec: NEVER,
+  };
+  const routes = names
+    .filter((name) => named(classes, name) === null)
+    .flatMap((name) => (name === "unreachable" ? [name, "blackhole", "prohibit"] : name));
+  return all(
+    ...names.flatMap((name) => named(classes, name) ?? []),
+    routes.length === 0 ? ALWAYS : any(...routes.map((type) => equals(key, type))),
+  );
 }
 
 /** For a packet without a connection, only the state is tested; net/netfilter/xt_conntrack.c, conntrack_mt. */
@@ -111,7 +140,11 @@ function rpfilter(options: readonly Option[]): Test {
   const has = (name: string): boolean => wordOf(options, name) !== null;
   const link = has("--loose") ? null : "incoming";
   const asked = { usesMark: has("--validmark"), acceptsLocal: has("--accept-local") };
-  return equals({ kind: "route-link", of: "source", link, ...asked }, "", !has("--invert"));
+  return equals(
+    { kind: "route-link", of: "source", link, ...asked, isOfIptables: true },
+    "",
+    !has("--invert"),
+  );
 }
 
 function statistic(options: readonly Option[]): Test | null {

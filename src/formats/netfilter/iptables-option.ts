@@ -3,11 +3,12 @@ import {
   CONNECTION_STATUS,
   type FilterExpression,
   type FilterPattern,
+  PACKET_TYPE,
   type PacketField,
   TCP_FLAG,
   type Test,
 } from "#model/filter/index.js";
-import { parseMac } from "#model/ip/index.js";
+import { type Family, IPV4, parseMac } from "#model/ip/index.js";
 import {
   ALWAYS,
   all,
@@ -25,10 +26,11 @@ import { type Option, renderOption } from "./iptables-words.js";
 import { unclear } from "./messages.js";
 import {
   named,
-  parseAddresses,
+  parseAddressRange,
   parseBits,
   parseIcmp,
   parseMasked,
+  parseNumber,
   parsePorts,
   parseProtocol,
 } from "./values.js";
@@ -47,15 +49,15 @@ export function parseMark(key: FilterExpression, { values: [text = ""], isNegate
 type Reader = (option: Option) => Test | null;
 
 const OPTIONS: Readonly<Record<string, Reader>> = {
-  "-s": listOf("source", parseAddresses),
-  "-d": listOf("destination", parseAddresses),
+  "-s": listOf("source", parseAddressRange),
+  "-d": listOf("destination", parseAddressRange),
   "-i": listOf("incoming", parseLink),
   "-o": listOf("outgoing", parseLink),
   "-p": protocol,
   "-f": ({ isNegated }) => negate(NEVER, isNegated),
   "-c": () => ALWAYS,
-  "--src-range": listOf("source", parseAddresses),
-  "--dst-range": listOf("destination", parseAddresses),
+  "--src-range": listOf("source", parseAddressRange),
+  "--dst-range": listOf("destination", parseAddressRange),
   "--sport": listOf("source-port", parsePorts),
   "--dport": listOf("destination-port", parsePorts),
   "--sports": listOf("source-port", parsePorts),
@@ -65,19 +67,23 @@ const OPTIONS: Readonly<Record<string, Reader>> = {
   "--tcp-flags": tcpFlags,
   "--syn": (option) => tcpFlags({ ...option, values: ["FIN,SYN,RST,ACK", "SYN"] }),
   "--icmp-type": icmpType,
+  "--icmpv6-type": icmpType,
+  "--hl-eq": hopLimit((limit) => ({ from: limit, to: limit })),
+  "--hl-lt": hopLimit((limit) => ({ from: 0, to: limit - 1 })),
+  "--hl-gt": hopLimit((limit) => ({ from: limit + 1, to: 255 })),
   "--mark": (option) => parseMark(field("mark"), option),
   "--mac-source": sourceMac,
-  "--pkt-type": ({ values: [type], isNegated }) =>
-    negate(type === "unicast" || type === "host" ? ALWAYS : NEVER, isNegated),
+  "--pkt-type": ({ values: [type = ""], isNegated }) =>
+    equals(field("packet-type"), named(PACKET_TYPE, type) ?? PACKET_TYPE.other, isNegated),
   "--match-set": ipset,
   "--ctstate": state,
   "--ctstatus": status,
   "--ctproto": protocol,
   "--ctdir": ({ values: [direction] }) => equals(field("direction"), direction === "REPLY" ? 1 : 0),
-  "--ctorigsrc": listOf("original-source", parseAddresses),
-  "--ctorigdst": listOf("original-destination", parseAddresses),
-  "--ctreplsrc": listOf("reply-source", parseAddresses),
-  "--ctrepldst": listOf("reply-destination", parseAddresses),
+  "--ctorigsrc": listOf("original-source", parseAddressRange),
+  "--ctorigdst": listOf("original-destination", parseAddressRange),
+  "--ctreplsrc": listOf("reply-source", parseAddressRange),
+  "--ctrepldst": listOf("reply-destination", parseAddressRange),
   "--ctorigsrcport": listOf("original-source-port", parsePorts),
   "--ctorigdstport": listOf("original-destination-port", parsePorts),
   "--ctreplsrcport": listOf("reply-source-port", parsePorts),
@@ -89,8 +95,20 @@ const OPTIONS: Readonly<Record<string, Reader>> = {
   "--physdev-is-bridged": ({ isNegated }) => equals(field("outgoing-port"), "", !isNegated),
 };
 
-function listOf(name: PacketField, parse: (text: string) => FilterPattern | null): Reader {
-  return ({ values, isNegated }) => among(field(name), values.join(" ").split(",").map(parse), isNegated);
+function listOf(name: PacketField, parse: (text: string, family: Family) => FilterPattern | null): Reader {
+  return ({ values, isNegated, family }) =>
+    among(
+      field(name),
+      values
+        .join(" ")
+        .split(",")
+        .map((text) => parse(text, family)),
+      isNegated,
+    );
+}
+
+function hopLimit(toPattern: (limit: number) => FilterPattern): Reader {
+  return listOf("hop-limit", (text) => (parseNumber(text) === null ? null : toPattern(Number(text))));
 }
 
 function parseLink(text: string): FilterPattern | null {
@@ -106,9 +124,9 @@ function protocol({ values: [text = ""], isNegated }: Option): Test | null {
   return /^[\w.+-]+$/.test(text) ? negate(NEVER, isNegated) : null;
 }
 
-function eitherPort({ values, isNegated }: Option): Test {
+function eitherPort({ isNegated, ...option }: Option): Test {
   return negate(
-    any(...["--sports", "--dports"].map((name) => parseOption({ name, values, isNegated: false }))),
+    any(...["--sports", "--dports"].map((name) => parseOption({ ...option, name, isNegated: false }))),
     isNegated,
   );
 }
@@ -120,9 +138,9 @@ function tcpFlags({ values, isNegated }: Option): Test | null {
   return mask === null || set === null ? null : equals(bits(field("tcp-flags"), "&", mask), set, isNegated);
 }
 
-function icmpType({ values: [text = ""], isNegated }: Option): Test | null {
-  if (text === "any" || text === "255") return negate(ALWAYS, isNegated);
-  const icmp = parseIcmp(text);
+function icmpType({ values: [text = ""], isNegated, family }: Option): Test | null {
+  if (text === "any" || (text === "255" && family === IPV4)) return negate(ALWAYS, isNegated);
+  const icmp = parseIcmp(text, family);
   if (icmp === null) return null;
   const code = icmp.code === null ? ALWAYS : equals(field("icmp-code"), icmp.code);
   return negate(all(equals(field("icmp-type"), icmp.type), code), isNegated);

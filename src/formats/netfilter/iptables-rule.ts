@@ -1,4 +1,5 @@
 import type { FilterRule, Statement } from "#model/filter/index.js";
+import type { Family } from "#model/ip/index.js";
 import { parseMatch } from "./iptables-match.js";
 import { parseTarget } from "./iptables-target.js";
 import { type Option, parseOptions } from "./iptables-words.js";
@@ -6,10 +7,10 @@ import { type Option, parseOptions } from "./iptables-words.js";
 /**
  * Reads the text after `-A CHAIN`. A rule that does not affect the packet, such as a logging rule, has no statements.
  *
- * @example parseIptablesRule("-p tcp -m tcp --dport 22 -j ACCEPT")
+ * @example parseIptablesRule("-p tcp -m tcp --dport 22 -j ACCEPT", IPV4)
  */
-export function parseIptablesRule(text: string): FilterRule {
-  const { matches, target } = groupOptions(parseOptions(text));
+export function parseIptablesRule(text: string, family: Family): FilterRule {
+  const { matches, target } = groupOptions(parseOptions(text, family));
   const actions = parseTarget(target);
   if (actions.length === 0) return { text, statements: [] };
   const tests = matches.flatMap(({ name, options }) => parseMatch(name, options));
@@ -37,6 +38,7 @@ const PLAIN = new Set([
   "--syn",
   "--tcp-flags",
   "--icmp-type",
+  "--icmpv6-type",
 ]);
 
 function groupOptions(options: readonly Option[]): Grouped {

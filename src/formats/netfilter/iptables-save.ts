@@ -10,27 +10,33 @@ import {
   type Result,
   type Source,
 } from "#model/index.js";
+import type { Family } from "#model/ip/index.js";
 import { outlineTables, type Stretch, type TableOutline, tidy } from "./iptables-outline.js";
 import { parseIptablesRule } from "./iptables-rule.js";
 import { named } from "./values.js";
 
 /** A cache shared by hosts that are read together: their files differ, but most lines and chains do not. */
 export interface RuleCache {
-  readonly rules: Map<string, FilterRule>;
-  readonly chains: Map<string, readonly FilterRule[]>;
+  readonly rules: Readonly<Record<Family["name"], Map<string, FilterRule>>>;
+  readonly chains: Readonly<Record<Family["name"], Map<string, readonly FilterRule[]>>>;
   readonly sets: Map<string, readonly Element<boolean>[]>;
 }
 
 /** A cache that has seen no line yet. */
 export function newRuleCache(): RuleCache {
-  return { rules: new Map(), chains: new Map(), sets: new Map() };
+  return {
+    rules: { IPv4: new Map(), IPv6: new Map() },
+    chains: { IPv4: new Map(), IPv6: new Map() },
+    sets: new Map(),
+  };
 }
 
-/** The output of one `iptables-save`. */
+/** The output of one `iptables-save` or `ip6tables-save`. */
 export interface Saved {
   readonly file: string;
   readonly text: string;
   readonly backEnd: "iptables-legacy" | "iptables-nft";
+  readonly family: Family;
   readonly cache: RuleCache;
 }
 
@@ -87,16 +93,17 @@ function placeInHook(
 }
 
 function readChain(
-  { text, cache }: Saved,
+  { text, cache, family }: Saved,
   { name, last }: { readonly name: string; readonly last: Stretch | undefined },
   sourceAt: (line: number) => Source,
 ): FilterChain {
   const stretches: Stretch[] = [];
   for (let at = last; at !== undefined; at = at.before) stretches.push(at);
   const parts = stretches.reverse().map(({ start, end }) => text.slice(start, end));
-  const rules = cached(cache.chains, parts.join("\n"), (whole) =>
+  const readRule = (line: string): FilterRule => parseIptablesRule(line.trim(), family);
+  const rules = cached(cache.chains[family.name], parts.join("\n"), (whole) =>
     (whole === "" ? [] : whole.split("\n")).map((line) =>
-      cached(cache.rules, line.slice(`-A ${name} `.length), readRule),
+      cached(cache.rules[family.name], line.slice(`-A ${name} `.length), readRule),
     ),
   );
   let lines: readonly number[] | null = null;
@@ -107,10 +114,6 @@ function readChain(
     return sourceAt(lines[index] ?? 1);
   };
   return { name, rules, sourceOf };
-}
-
-function readRule(text: string): FilterRule {
-  return parseIptablesRule(text.trim());
 }
 
 /** A line below `# at FILE:LINE:COLUMN` was generated from that location in a configuration file. */

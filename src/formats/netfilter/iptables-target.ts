@@ -1,14 +1,16 @@
 import { wordSet } from "#formats/reading/index.js";
 import {
   type FilterExpression,
+  type FilterRange,
   type Statement,
   type Translate,
   WRITTEN_IPSETS,
 } from "#model/filter/index.js";
+import { IPV4 } from "#model/ip/index.js";
 import { bits, constant, field, writesSets } from "./build.js";
 import { type Option, renderOption, wordOf } from "./iptables-words.js";
 import { unclear } from "./messages.js";
-import { named, parseAddresses, parseMasked, parseNumber, parsePorts, type ValueRange } from "./values.js";
+import { named, parseAddressRange, parseMasked, parseNumber, parsePorts } from "./values.js";
 
 /** The effect of `-j` or `-g` with its options; empty if the packet continues unchanged. Any other bare name is treated as a chain. */
 export function parseTarget(words: readonly Option[]): readonly Statement[] {
@@ -22,12 +24,15 @@ export function parseTarget(words: readonly Option[]): readonly Statement[] {
 }
 
 /** One address, or any of a range. */
-export function anyAddressOf({ from, to }: ValueRange): FilterExpression {
+export function anyAddressOf({ from, to }: FilterRange): FilterExpression {
   return from === to ? constant(from) : { kind: "choice", from, to };
 }
 
 /** With a lower TTL a packet may expire on the path, which is not modelled. */
 export const AMPLE_TTL = 32;
+
+/** Neighbour discovery is ignored unless its hop limit is 255; RFC 4861, 7.1. */
+export const NEW_HOP_LIMIT: Statement = { kind: "unknown", what: unclear.hopLimit(), isOfDiscovery: true };
 
 const WITHOUT_EFFECT = wordSet(
   "LOG NFLOG ULOG TRACE AUDIT TCPMSS TCPOPTSTRIP TOS DSCP ECN CHECKSUM CLASSIFY SECMARK CONNSECMARK IDLETIMER RATEEST FLOWOFFLOAD",
@@ -40,10 +45,8 @@ const TARGETS: Readonly<Record<string, (options: readonly Option[]) => Statement
   RETURN: () => ({ kind: "return" }),
   NOTRACK: () => ({ kind: "notrack" }),
   SET: (options) => (wordOf(options, "--map-set") === null ? writesSets(WRITTEN_IPSETS) : null),
-  TTL: (options) =>
-    Number(wordOf(options, "--ttl-set") ?? 64 - Number(wordOf(options, "--ttl-dec"))) >= AMPLE_TTL
-      ? { kind: "continue" }
-      : null,
+  TTL: (options) => (isAmple(options, "--ttl") ? { kind: "continue" } : null),
+  HL: (options) => (isAmple(options, "--hl") ? NEW_HOP_LIMIT : null),
   CT: connectionTemplate,
   MARK: (options) => setMark("mark", options),
   CONNMARK: (options) => copyMark(options) ?? setMark("connection-mark", options),
@@ -53,6 +56,10 @@ const TARGETS: Readonly<Record<string, (options: readonly Option[]) => Statement
   REDIRECT: (options) =>
     translate("destination", "own", wordOf(options, "--to-ports") ?? wordOf(options, "--to")),
 };
+
+function isAmple(options: readonly Option[], name: string): boolean {
+  return Number(wordOf(options, `${name}-set`) ?? 64 - Number(wordOf(options, `${name}-dec`))) >= AMPLE_TTL;
+}
 
 /** Helpers and timeouts do not affect the first packets; zones are not modelled. */
 function connectionTemplate(options: readonly Option[]): Statement | null {
@@ -91,9 +98,12 @@ function copyMark(options: readonly Option[]): Statement | null {
 }
 
 function translateTo(side: Translate["side"], options: readonly Option[]): Statement | null {
-  const [address = "", ports = null] = (wordOf(options, "--to") ?? "").split(":");
+  const [to, family = IPV4] = [wordOf(options, "--to") ?? "", options[0]?.family];
+  // An IPv6 address is in brackets if a port follows.
+  const [, address = to, ports = null] =
+    /^\[(.*)\](?::(.*))?$/.exec(to) ?? /^([^:]*):([^:]*)$/.exec(to) ?? [];
   if (address === "") return ports === null ? null : translate(side, null, ports);
-  const range = parseAddresses(address);
+  const range = parseAddressRange(address.replace("]-[", "-"), family);
   return range && translate(side, anyAddressOf(range), ports);
 }
 

@@ -1,3 +1,4 @@
+import type { Family } from "#model/ip/index.js";
 import { named } from "./values.js";
 
 /** One option of a rule with its arguments. */
@@ -6,10 +7,12 @@ export interface Option {
   readonly name: string;
   readonly values: readonly string[];
   readonly isNegated: boolean;
+  /** Whether it was given to iptables or to ip6tables. */
+  readonly family: Family;
 }
 
 /** Splits a rule into its options: `! -s 10.0.0.0/8 -j DROP` has two. */
-export function parseOptions(text: string): readonly Option[] {
+export function parseOptions(text: string, family: Family): readonly Option[] {
   const options: (Option & { readonly values: string[] })[] = [];
   let isNegated = false;
   for (const word of text.match(WORD) ?? []) {
@@ -17,7 +20,7 @@ export function parseOptions(text: string): readonly Option[] {
     const isText = last?.values.length === 0 && TAKES_TEXT.has(last.name);
     if (word === "!" && !isText) isNegated = true;
     else if (last === undefined || (word.startsWith("-") && !isText)) {
-      options.push({ name: named(SPELLINGS, word) ?? word, values: [], isNegated });
+      options.push({ name: named(SPELLINGS, word) ?? word, values: [], isNegated, family });
       isNegated = false;
     } else last.values.push(/^["']/.test(word) ? word.slice(1, -1) : word);
   }

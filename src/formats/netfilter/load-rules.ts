@@ -1,4 +1,5 @@
 import { cached, formatSource, type Issue, type RuleCommand } from "#model/index.js";
+import { IPV4 } from "#model/ip/index.js";
 import { sayOfRules } from "./file-messages.js";
 import { parseOptions, renderOption } from "./iptables-words.js";
 import { named, parseAddresses, parsePorts } from "./values.js";
@@ -124,7 +125,7 @@ function indexOf(rules: readonly RuleCommand[], { verb, position, text }: RuleCo
 function meaningOf(text: string): string {
   const plain = (word: string): string =>
     JSON.stringify(parseAddresses(word) ?? parsePorts(word) ?? word.split(",").sort());
-  return parseOptions(text)
+  return parseOptions(text, IPV4)
     .filter(({ name, values }) => name !== "-m" || !/^(?:tcp|udp|icmp)$/.test(values.join()))
     .map((option) => renderOption({ ...option, values: option.values.map(plain) }))
     .sort()

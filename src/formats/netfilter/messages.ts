@@ -14,6 +14,10 @@ function unreadable(source: Source, message: string, command: string): Issue {
   };
 }
 
+function saveOf({ file }: Source): string {
+  return /ip6tables-\w+\.txt$/.test(file) ? "ip6tables-save" : "iptables-save";
+}
+
 function beginningOf(text: string): string {
   return JSON.stringify(text.trimStart().slice(0, 60).split("\n")[0]?.trim() ?? "")
     .slice(1, -1)
@@ -33,10 +37,10 @@ export const say = {
     unreadable(
       source,
       `Expected \`*TABLE\`, then chains, rules and \`COMMIT\`, found \`${beginningOf(line)}\``,
-      "iptables-save",
+      saveOf(source),
     ),
   noCommit: (source: Source, table: string): Issue =>
-    unreadable(source, `The file ends without a \`COMMIT\` for the table \`${table}\``, "iptables-save"),
+    unreadable(source, `The file ends without a \`COMMIT\` for the table \`${table}\``, saveOf(source)),
   notIpset: (source: Source, line: string): Issue =>
     unreadable(
       source,
@@ -55,5 +59,6 @@ export const say = {
 export const unclear = {
   word: (text: string): string => `\`${text}\` is not modelled`,
   written: (set: string): string => `the flow itself may have changed the set \`${set}\``,
+  hopLimit: (): string => "it changes the hop limit, and neighbour discovery needs 255",
   tableFlag: (): string => "nft did not print this table's flag, so the table may be `dormant`",
 } as const;

@@ -6,6 +6,7 @@ import {
   type Test,
 } from "#model/filter/index.js";
 import type { FilterTable } from "#model/index.js";
+import { type Family, IPV4 } from "#model/ip/index.js";
 import { any, bits, constant, equals, field, NEVER } from "./build.js";
 import { unclear } from "./messages.js";
 import { fieldsOf, listOf, type NftFields, textOf, unwrap } from "./nft-json.js";
@@ -16,6 +17,8 @@ import { named, parseProtocol } from "./values.js";
 /** The table that contains a statement. */
 export interface NftScope {
   readonly family: FilterTable["family"];
+  /** The packets for which it is read. A rule ends where it reads a header of the other family. */
+  readonly packets: Family;
   /** The elements of named sets and maps, by `@NAME`; maps that rules change are not among them. */
   readonly sets: ReadonlyMap<string, readonly unknown[]>;
   /** The bit of each set that rules change. */
@@ -122,22 +125,33 @@ function typed(name: PacketField, type: ValueType): Typed {
 }
 
 const PAYLOAD = {
-  "ip saddr": typed("source", "address"),
-  "ip daddr": typed("destination", "address"),
+  "ip saddr": typed("source", "IPv4"),
+  "ip daddr": typed("destination", "IPv4"),
+  "ip6 saddr": typed("source", "IPv6"),
+  "ip6 daddr": typed("destination", "IPv6"),
+  "ip6 nexthdr": typed("protocol", "protocol"),
+  "ip6 hoplimit": typed("hop-limit", "number"),
   "ip protocol": typed("protocol", "protocol"),
   "ip length": typed("length", "number"),
   "tcp flags": typed("tcp-flags", "tcp-flags"),
   "icmp type": typed("icmp-type", "icmp-type"),
   "icmp code": typed("icmp-code", "icmp-code"),
+  "icmpv6 type": typed("icmp-type", "icmpv6-type"),
+  "icmpv6 code": typed("icmp-code", "icmpv6-code"),
   "ether saddr": typed("source-mac", "mac"),
   "ether type": typed("ether-type", "ether-type"),
   sport: typed("source-port", "port"),
   dport: typed("destination-port", "port"),
 };
 
-function payload(header: string, name: string, { needs, family }: NftScope): Typed | null {
+/** Whether a header or family of nft is of the IP version that these packets do not have. */
+export function isOfOtherFamily(word: unknown, packets: Family): boolean {
+  return (packets === IPV4 ? ["ip6", "icmpv6"] : ["ip", "icmp", "arp"]).includes(textOf(word));
+}
+
+function payload(header: string, name: string, { needs, family, packets }: NftScope): Typed | null {
   const protocol = parseProtocol(header);
-  if (header === "ip6" || header === "icmpv6") needs.push(NEVER);
+  if (isOfOtherFamily(header, packets)) needs.push(NEVER);
   else if (header === "arp" || (header === "ip" && family !== "ip"))
     needs.push(equals(field("ether-type"), ETHER_TYPE[header]));
   else if (protocol !== null && protocol !== 0) needs.push(equals(field("protocol"), protocol));
@@ -147,7 +161,6 @@ function payload(header: string, name: string, { needs, family }: NftScope): Typ
 const META: Readonly<Record<string, Typed>> = {
   l4proto: typed("protocol", "protocol"),
   protocol: typed("ether-type", "ether-type"),
-  nfproto: { expression: constant(2), types: ["family"] },
   mark: typed("mark", "number"),
   length: typed("length", "number"),
   iif: typed("incoming", "name"),
@@ -156,11 +169,12 @@ const META: Readonly<Record<string, Typed>> = {
   oifname: typed("outgoing", "name"),
 };
 
-function meta(key: string, { needs, family }: NftScope): Typed | null {
+function meta(key: string, { needs, family, packets }: NftScope): Typed | null {
   // A packet that comes in may have its socket already, by early demux.
   if (key === "skuid" || key === "skgid")
     needs.push(any(equals(field("has-owner"), 1), equals(field("outgoing"), "")));
-  if (key === "pkttype" && family === "ip") return { expression: constant(0), types: ["packet-type"] };
+  if (key === "pkttype" && family === "ip") return typed("packet-type", "packet-type");
+  if (key === "nfproto") return { expression: constant(packets === IPV4 ? 2 : 10), types: ["family"] };
   return named(META, key);
 }
 
@@ -179,12 +193,12 @@ const ENDS = {
 } as const;
 
 /** The `bridge` family has its own conntrack, which is not modelled. */
-function connection(key: string, direction: string, { needs, family }: NftScope): Typed | null {
+function connection(key: string, direction: string, { needs, family, packets }: NftScope): Typed | null {
   if (family !== "ip") return null;
-  if (key.startsWith("ip6 ")) needs.push(NEVER);
+  if (isOfOtherFamily(key.split(" ")[0], packets)) needs.push(NEVER);
   if (direction !== "original" && direction !== "reply") return named(CONNECTION, key);
-  const end = named<(typeof ENDS)[keyof typeof ENDS]>(ENDS, key.replace(/^ip /, ""));
-  return end && typed(`${direction}-${end}`, end.endsWith("port") ? "port" : "address");
+  const end = named<(typeof ENDS)[keyof typeof ENDS]>(ENDS, key.replace(/^ip6? /, ""));
+  return end && typed(`${direction}-${end}`, end.endsWith("port") ? "port" : packets.name);
 }
 
 function fib(result: string, flags: readonly unknown[]): Typed | null {

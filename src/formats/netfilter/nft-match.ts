@@ -1,15 +1,31 @@
 import type { Element, Test } from "#model/filter/index.js";
-import { ALWAYS, all, among, any, equals, field, hasBits, NEVER, negate, unknownTest } from "./build.js";
+import { IPV4 } from "#model/ip/index.js";
+import {
+  ALWAYS,
+  all,
+  among,
+  any,
+  equals,
+  field,
+  hasBits,
+  isMulticast,
+  NEVER,
+  negate,
+  unknownTest,
+} from "./build.js";
 import { unclear } from "./messages.js";
 import { elementsOf, type NftScope, parseExpression, type Typed } from "./nft-expression.js";
-import { type NftFields, textOf } from "./nft-json.js";
+import { type NftFields, textOf, unwrap } from "./nft-json.js";
 import { renderNft } from "./nft-text.js";
 import { parseKey, parseValue } from "./nft-value.js";
 import { named } from "./values.js";
 
 /** The test of a `match`; null if it is not understood. */
 export function parseNftMatch(match: NftFields, scope: NftScope): Test | null {
-  const test = parseComparison(match, scope) ?? parseIdiom(renderNft({ match }));
+  // No simulated packet has an extension header, so only `missing` matches.
+  if (unwrap(match["left"])[0] === "exthdr" && scope.packets !== IPV4)
+    return match["right"] === (match["op"] === "!=") ? ALWAYS : NEVER;
+  const test = parseComparison(match, scope) ?? parseIdiom(renderNft({ match }), scope);
   const bit = scope.written.get(textOf(match["right"]));
   if (test === null || bit === undefined) return test;
   const isWritten = hasBits(field("written-sets"), bit);
@@ -20,12 +36,15 @@ export function parseNftMatch(match: NftFields, scope: NftScope): Test | null {
 }
 
 /** Tests on unmodelled fields whose result is the same for every unfragmented packet in a unicast frame, and for ARP. */
-function parseIdiom(words: string): Test | null {
+function parseIdiom(words: string, { packets }: NftScope): Test | null {
   const isNegated = words.includes(" != ");
   const plain = words.replace(" != ", " ");
   if (/^ip frag-off & (?:8191|16383) 0$/.test(plain)) return negate(ALWAYS, isNegated);
   if (/^(?:ether daddr (?:01|33)(?::\w\w){5}|meta pkttype multicast)$/.test(plain))
-    return negate(NEVER, isNegated);
+    return negate(
+      packets === IPV4 ? NEVER : all(isMulticast("destination"), unknownTest(unclear.word(words))),
+      isNegated,
+    );
   if (plain !== "meta iiftype loopback") return null;
   // It reads `skb->dev`, which becomes the outgoing link somewhere on the output path.
   return any(

@@ -1,20 +1,20 @@
 import type {
   FilterExpression,
+  FilterRange,
   FilterRule,
   RuleVerdict,
   Statement,
   Test,
   Translate,
 } from "#model/filter/index.js";
-import { bits, field, NEVER, unknownTest, writesSets } from "./build.js";
-import { AMPLE_TTL, anyAddressOf } from "./iptables-target.js";
+import { bits, constant, field, NEVER, unknownTest, writesSets } from "./build.js";
+import { AMPLE_TTL, anyAddressOf, NEW_HOP_LIMIT } from "./iptables-target.js";
 import { unclear } from "./messages.js";
-import { type NftScope, parseExpression, parseMap } from "./nft-expression.js";
+import { isOfOtherFamily, type NftScope, parseExpression, parseMap } from "./nft-expression.js";
 import { fieldsOf, listOf, type NftFields, textOf, unwrap } from "./nft-json.js";
 import { parseNftMatch } from "./nft-match.js";
 import { renderNft } from "./nft-text.js";
 import { parsePattern, type ValueType } from "./nft-value.js";
-import type { ValueRange } from "./values.js";
 
 /** Reads one `rule` of nft's JSON. Tests after its last action have no effect and are omitted. */
 export function parseNftRule(rule: NftFields, table: Omit<NftScope, "needs">): FilterRule {
@@ -92,12 +92,13 @@ function freshLimit({ inv: isOver }: NftFields): readonly Statement[] {
 
 /** Fields that can be set without changing a packet's path. */
 const HARMLESS =
-  /^(?:tcp option|ip (?:dscp|ecn)|ip6 |meta (?:priority|nftrace|secmark)|ct (?:helper|event|label|secmark))/;
+  /^(?:tcp option|ip6? (?:dscp|ecn|flowlabel)|meta (?:priority|nftrace|secmark)|ct (?:helper|event|label|secmark))/;
 
 function mangle({ key, value }: NftFields, scope: NftScope): readonly Statement[] | null {
   const { expression: target } = parseExpression(key, scope);
-  if (HARMLESS.test(renderNft(key)) || (renderNft(key) === "ip ttl" && Number(textOf(value)) >= AMPLE_TTL))
-    return [];
+  const [name, isAmple] = [renderNft(key), Number(textOf(value)) >= AMPLE_TTL];
+  if (HARMLESS.test(name) || (name === "ip ttl" && isAmple)) return [];
+  if (name === "ip6 hoplimit" && isAmple) return [NEW_HOP_LIMIT];
   if (target.kind !== "field" || (target.field !== "mark" && target.field !== "connection-mark")) return null;
   return [{ kind: "set", field: target.field, value: parseExpression(value, scope).expression }];
 }
@@ -107,6 +108,8 @@ function parseAction(statement: unknown, scope: NftScope): Statement | null {
   switch (name) {
     case "notrack":
       return { kind: name };
+    case "reject":
+      return { kind: isOfOtherFamily(fieldsOf(body)["type"], scope.packets) ? "continue" : name };
     case "vmap": {
       const read = parseMap(fieldsOf(body), scope, parseVerdict);
       return read && { kind: "verdict-map", ...read };
@@ -126,7 +129,7 @@ function parseVerdict(statement: unknown): RuleVerdict | null {
   const [name, body] = unwrap(statement);
   if (name === "jump" || name === "goto")
     return { kind: name, chain: textOf(fieldsOf(body)["target"] ?? body) };
-  const kind = (["accept", "drop", "reject", "return", "continue"] as const).find((each) => each === name);
+  const kind = (["accept", "drop", "return", "continue"] as const).find((each) => each === name);
   return kind === undefined ? null : { kind };
 }
 
@@ -136,23 +139,25 @@ function translate(
   scope: NftScope,
 ): Statement | null {
   const { addr, port, family, flags, type_flags: more } = fields;
-  if (family === "ip6") return { kind: "continue" };
-  const ports = parseRange(port, "port");
+  if (isOfOtherFamily(family, scope.packets)) return { kind: "continue" };
+  const span = parseRange(port, "port");
+  const ports = span && { from: Number(span.from), to: Number(span.to) };
   if (port !== undefined && ports === null) return null;
   const to = (address: Translate["address"]): Statement => ({ kind: "translate", side, address, ports });
   if (isOwn || addr === undefined) return to(isOwn ? "own" : null);
-  const range = parseRange(addr, "address");
-  if (range === null) return to(parseExpression(addr, scope, ["address", "port"]).expression);
+  const range = parseRange(addr, scope.packets.name);
+  if (range === null) return to(parseExpression(addr, scope, [scope.packets.name, "port"]).expression);
   const isMapped = listOf(flags).includes("netmap") || listOf(more).includes("prefix");
   return to(isMapped ? mappedInto(side, range) : anyAddressOf(range));
 }
 
-function parseRange(value: unknown, type: ValueType): ValueRange | null {
+function parseRange(value: unknown, type: ValueType): FilterRange | null {
   const pattern = parsePattern(value, type);
   return pattern !== null && "from" in pattern ? pattern : null;
 }
 
 /** The address mapped into another network. */
-function mappedInto(side: Translate["side"], { from, to }: ValueRange): FilterExpression {
-  return bits(bits(field(side), "&", to - from), "|", from);
+function mappedInto(side: Translate["side"], { from, to }: FilterRange): FilterExpression {
+  const hostBits = bits(constant(from), "^", constant(to));
+  return bits(bits(field(side), "&", hostBits), "|", constant(from));
 }

@@ -7,15 +7,16 @@ import {
   type Hook,
   type Source,
 } from "#model/index.js";
+import type { Family } from "#model/ip/index.js";
 import { unknownTest } from "./build.js";
 import { unclear } from "./messages.js";
-import type { NftScope } from "./nft-expression.js";
+import { isOfOtherFamily, type NftScope } from "./nft-expression.js";
 import { fieldsOf, listOf, type NftFields, textOf } from "./nft-json.js";
 import { entriesOf, type ListedTable, rulesOf } from "./nft-listing.js";
 import { parseNftRule } from "./nft-rule.js";
 import { named } from "./values.js";
 
-const FAMILIES = { ip: "ip", inet: "ip", bridge: "bridge", netdev: "netdev", arp: "arp" } as const;
+const FAMILIES = { ip: "ip", ip6: "ip", inet: "ip", bridge: "bridge", netdev: "netdev", arp: "arp" } as const;
 const HOOKS: readonly Hook[] = [
   "ingress",
   "prerouting",
@@ -26,17 +27,17 @@ const HOOKS: readonly Hook[] = [
   "egress",
 ];
 
-/** A native table; null if it sees no IPv4 packets. nft prints everything on one line, so a rule is identified by its handle. */
-export function buildNftTable(listed: ListedTable, file: string): FilterTable | null {
+/** A native table; null if it sees no such packets. nft prints everything on one line, so a rule is identified by its handle. */
+export function buildNftTable(listed: ListedTable, file: string, packets: Family): FilterTable | null {
   const family = named<FilterTable["family"]>(FAMILIES, listed.family);
   const flags = listOf(entriesOf(listed, "table")[0]?.["flags"]);
-  if (family === null || flags.includes("dormant")) return null;
+  if (family === null || isOfOtherFamily(listed.family, packets) || flags.includes("dormant")) return null;
   const source = { file, line: 1, column: 1 };
   const written = rulesOf(listed);
   const bases = entriesOf(listed, "chain")
     .flatMap((chain) => parseBase(chain, source) ?? [])
     .filter(({ name, policy }) => policy === "drop" || written.get(name)?.length !== 0);
-  const scope = scopeOf(listed, family);
+  const scope = scopeOf(listed, family, packets);
   const mayBeDormant = flags.some((flag) => flag !== "owner" && flag !== "persist");
   const read = new Map<string, FilterChain | null>();
   const build = (name: string): FilterChain | null => {
@@ -79,7 +80,11 @@ function parseBase(
 }
 
 /** What the rules of a table may name. */
-export function scopeOf(listed: ListedTable, family: NftScope["family"]): Omit<NftScope, "needs"> {
+export function scopeOf(
+  listed: ListedTable,
+  family: NftScope["family"],
+  packets: Family,
+): Omit<NftScope, "needs"> {
   const statements = entriesOf(listed, "rule").flatMap(({ expr }) => listOf(expr));
   const changed = (kind: string): ReadonlySet<string> =>
     new Set(
@@ -96,6 +101,7 @@ export function scopeOf(listed: ListedTable, family: NftScope["family"]): Omit<N
   for (const name of changed("map")) sets.delete(name);
   return {
     family,
+    packets,
     sets,
     written: new Map([...changed("set")].map((name, index) => [name, 2 ** (index % 31)])),
     members: new Map(),

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
+import { IPV4 } from "#model/ip/index.js";
 import {
   ask,
   filtersOf,
@@ -108,7 +109,7 @@ describe("Rules are read alike", () => {
   it("and once for all hosts that have them", () => {
     const cache = newRuleCache();
     const [one, other] = [CLOSED, `# another time\n${CLOSED}`].map((text) => {
-      const tables = parseIptablesSave({ file: "f", text, backEnd: "iptables-nft", cache });
+      const tables = parseIptablesSave({ file: "f", text, backEnd: "iptables-nft", family: IPV4, cache });
       return tables.ok ? tables.value[0]?.chain("INPUT") : null;
     });
     expect(one?.rules).toBe(other?.rules);

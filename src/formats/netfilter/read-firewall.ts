@@ -4,15 +4,18 @@ import {
   type Host,
   hasRole,
   type Issue,
+  iptablesOf,
   isReservedBy,
   linkName,
   roleOfLink,
 } from "#model/index.js";
+import { type Family, IPV4 } from "#model/ip/index.js";
 import { parseIpsets } from "./ipset.js";
 import type { RuleCache } from "./iptables-save.js";
 import { parseIpvs } from "./ipvs.js";
 import { say } from "./messages.js";
 import { readTables } from "./read-tables.js";
+import { ipv6NameOf, ruleFilesOf, SHARED_FILES } from "./rule-files.js";
 
 /** The available data about one host's firewall. */
 export interface FirewallInput extends Pick<Firewall, "filteredBridges" | "hairpinPorts"> {
@@ -25,36 +28,33 @@ export interface FirewallInput extends Pick<Firewall, "filteredBridges" | "hairp
   readonly cache: RuleCache;
 }
 
-/** The sources of rules: all must have been read before a packet's outcome is known. */
-const RULES = ["iptables-nft.txt", "iptables-legacy.txt", "nft.json"];
-const FILES = [...RULES, "ipset.txt", "bridge.txt", "conntrack.txt", "ipvs.txt", "bpf.txt"];
-
 /**
- * Reads a host's firewall. An empty file means no rules; a missing or broken file leaves unknown filters in addition to those that were
+ * Reads a host's firewall for one family. An empty file means no rules; a missing or broken file leaves unknown filters in addition to those that were
  * read.
  */
-export function readFirewall(input: FirewallInput): Pick<Host, "firewall" | "filter"> {
+export function readFirewall(input: FirewallInput, family: Family = IPV4): Pick<Host, "firewall" | "filter"> {
   const { folder, cache, filteredBridges, hairpinPorts } = input;
-  const files = readFiles(input);
-  const missing = RULES.filter((name) => !files.has(name));
-  const { tables, native, broken } = readTables({ folder, texts: files, cache });
+  const files = readFiles(input, family);
+  const missing = ruleFilesOf(family).filter((name) => !files.has(name));
+  const { tables, native, broken } = readTables({ folder, texts: files, cache, family });
   if (files.has("nft.json")) files.set("nft.json", native);
   for (const name of broken.keys()) files.delete(name);
-  const sets = readIpsets(input, files);
+  const sets = readIpsets(input, files, family);
   const ipvs = files.get("ipvs.txt");
-  const bridged = settingOf(files.get("bridge.txt"), "bridge-nf-call-iptables");
+  const bridged = settingOf(files.get("bridge.txt"), `bridge-nf-call-${iptablesOf(family)}`);
   const firewall: Firewall = {
     tables,
     ipsets: sets.ipsets,
-    isTracking: needsConntrack(files),
+    isTracking: needsConntrack(files, family),
     isLoose: settingOf(files.get("conntrack.txt"), "nf_conntrack_tcp_loose") !== 0,
     seesBridged: bridged === null ? null : bridged !== 0,
     seesTagged: settingOf(files.get("bridge.txt"), "bridge-nf-filter-vlan-tagged") === 1,
     filteredBridges,
     hairpinPorts,
-    virtualServers: ipvs === undefined ? null : parseIpvs(`${folder}/ipvs.txt`, ipvs),
+    virtualServers: ipvs === undefined ? null : parseIpvs(`${folder}/ipvs.txt`, ipvs, family),
     programmedLinks: findProgrammed(input.links, files.get("bpf.txt")),
-    connections: readConnections(folder, files.get("conntrack.txt")),
+    // Both families share one table.
+    connections: family === IPV4 ? readConnections(folder, files.get("conntrack.txt")) : null,
     files,
   };
   const unread = missing.length === 0 ? null : say.notRead(startOf(`${folder}/${missing[0]}`), missing);
@@ -69,27 +69,39 @@ export function readFirewall(input: FirewallInput): Pick<Host, "firewall" | "fil
   return { ...(isThere ? { firewall } : {}), ...(issue === null ? {} : { filter: { issue, seesBridged } }) };
 }
 
-function readFiles({ read }: FirewallInput): Map<string, string> {
+function readFiles({ read }: FirewallInput, family: Family): Map<string, string> {
   const files = new Map<string, string>();
-  for (const name of FILES) {
-    const text = read(name);
+  for (const name of new Set([...ruleFilesOf(family), ...SHARED_FILES])) {
+    const text = (family === IPV4 ? null : read(ipv6NameOf(name))) ?? read(name);
     if (text !== null) files.set(name, withoutMark(text));
   }
+  // A node's sets are large, and usually all for IPv4.
+  if (
+    family !== IPV4 &&
+    !ruleFilesOf(family)
+      .slice(0, 2)
+      .some((name) => files.get(name)?.includes("-set "))
+  )
+    files.set("ipset.txt", "");
   return files;
 }
 
 function readIpsets(
   { folder, cache }: FirewallInput,
   files: Firewall["files"],
+  family: Family,
 ): Pick<Firewall, "ipsets"> & { readonly issue: Issue | null } {
   const text = files.get("ipset.txt");
   if (text === undefined) return { ipsets: null, issue: null };
   const changes =
     text === ""
       ? []
-      : RULES.flatMap((name) => [...(files.get(name) ?? "").matchAll(/ --(?:add|del)-set (\S+)/g)]);
+      : ruleFilesOf(family).flatMap((name) => [
+          ...(files.get(name) ?? "").matchAll(/ --(?:add|del)-set (\S+)/g),
+        ]);
   const sets = parseIpsets(`${folder}/ipset.txt`, text, {
     cache,
+    family,
     written: new Set(changes.map(([, name = ""]) => name)),
   });
   return sets.ok ? { ipsets: sets.value, issue: null } : { ipsets: null, issue: sets.error };
@@ -101,8 +113,10 @@ const TRACKING =
 const NATIVE_TRACKING =
   /\{"(?:ct|ct count|ct helper|[ds]nat|masquerade|redirect|flow|synproxy)":|"type":"(?:match|target)","name":"(?:conn|state|[DS]NAT|MASQ)/;
 
-function needsConntrack(files: Firewall["files"]): boolean {
-  return RULES.some((name) => (name === "nft.json" ? NATIVE_TRACKING : TRACKING).test(files.get(name) ?? ""));
+function needsConntrack(files: Firewall["files"], family: Family): boolean {
+  return ruleFilesOf(family).some((name) =>
+    (name === "nft.json" ? NATIVE_TRACKING : TRACKING).test(files.get(name) ?? ""),
+  );
 }
 
 /** Links that Cilium and Calico create only to attach their programs to; they reveal those programs if `tc` was not queried. */

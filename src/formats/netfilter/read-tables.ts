@@ -1,8 +1,16 @@
 import { startOf } from "#formats/reading/index.js";
 import type { FilterRule, Statement } from "#model/filter/index.js";
-import { cached, type FilterChain, type FilterTable, type Issue, type Result } from "#model/index.js";
-import { parseIptablesSave, type RuleCache, type Saved } from "./iptables-save.js";
-import type { NftScope } from "./nft-expression.js";
+import {
+  cached,
+  type FilterChain,
+  type FilterTable,
+  type Issue,
+  iptablesOf,
+  type Result,
+} from "#model/index.js";
+import { type Family, IPV4 } from "#model/ip/index.js";
+import { parseIptablesSave, type RuleCache } from "./iptables-save.js";
+import { isOfOtherFamily, type NftScope } from "./nft-expression.js";
 import { listOf, type NftFields, unwrap } from "./nft-json.js";
 import { type ListedTable, parseListing, rulesOf } from "./nft-listing.js";
 import { parseNftRule, parseNftStatement } from "./nft-rule.js";
@@ -14,6 +22,7 @@ export interface RuleFiles {
   readonly folder: string;
   readonly texts: ReadonlyMap<string, string>;
   readonly cache: RuleCache;
+  readonly family: Family;
 }
 
 /** The tables of all backends, without duplicates. */
@@ -29,7 +38,7 @@ export interface FilterTables {
  * iptables-nft tables also appear in `nft.json`, but without their match arguments, so they are taken from the tool that prints them in
  * full.
  */
-export function readTables({ folder, texts, cache }: RuleFiles): FilterTables {
+export function readTables({ folder, texts, cache, family }: RuleFiles): FilterTables {
   const broken = new Map<string, Issue>();
   const read = <T>(
     name: string,
@@ -39,32 +48,38 @@ export function readTables({ folder, texts, cache }: RuleFiles): FilterTables {
     if (!result.ok) broken.set(name, result.error);
     return result.ok ? result.value : [];
   };
-  const saved = (backEnd: Saved["backEnd"]): readonly FilterTable[] =>
-    read(`${backEnd}.txt`, (file, text) => parseIptablesSave({ file, text, backEnd, cache }));
-  const newer = texts.get("iptables-nft.txt") ?? "";
+  const saved = (kind: "nft" | "legacy"): readonly FilterTable[] =>
+    read(`${iptablesOf(family)}-${kind}.txt`, (file, text) =>
+      parseIptablesSave({ file, text, backEnd: `iptables-${kind}`, cache, family }),
+    );
+  const newer = texts.get(`${iptablesOf(family)}-nft.txt`) ?? "";
   const isOlder = isOlderSave(newer);
   const shared = new Set(
     [...newer.matchAll(/# Table `(\w+)' contains incompatible/g)].map(([, name]) => name),
   );
-  const own = new Map(saved("iptables-nft").map((table) => [`ip ${table.name}`, table]));
-  const isWanted = (family: string, name: string, text: string): boolean =>
-    family !== "ip6" &&
-    (isOlder || shared.has(name) || !own.has(`${family} ${name}`) || OF_NFT_ALONE.test(text));
+  const own = new Map(
+    saved("nft").map((table) => [`${family === IPV4 ? "ip" : "ip6"} ${table.name}`, table]),
+  );
+  const isWanted = (kind: string, name: string, text: string): boolean =>
+    !isOfOtherFamily(kind, family) &&
+    (isOlder || shared.has(name) || !own.has(`${kind} ${name}`) || OF_NFT_ALONE.test(text));
   const listing = read("nft.json", (file, text) => parseListing(file, text, isWanted));
   const tablesOf = (listed: ListedTable): readonly FilterTable[] => {
     const table = own.get(`${listed.family} ${listed.name}`);
     own.delete(`${listed.family} ${listed.name}`);
     const native =
-      table === undefined || shared.has(listed.name) ? buildNftTable(listed, `${folder}/nft.json`) : null;
+      table === undefined || shared.has(listed.name)
+        ? buildNftTable(listed, `${folder}/nft.json`, family)
+        : null;
     if (table === undefined) return native === null ? [] : [native];
     return [
-      listed.entries.length > 1 ? fixSave(table, listed, `${folder}/nft.json`) : table,
+      listed.entries.length > 1 ? fixSave(table, listed, `${folder}/nft.json`, family) : table,
       ...(native === null ? [] : [withoutBasesOf(table, native)]),
     ];
   };
   const listed = listing.flatMap(tablesOf);
   return {
-    tables: [...saved("iptables-legacy"), ...listed, ...own.values()].filter(({ bases }) => bases.length > 0),
+    tables: [...saved("legacy"), ...listed, ...own.values()].filter(({ bases }) => bases.length > 0),
     native: `${JSON.stringify({ nftables: listing.flatMap(({ entries }) => entries) })}\n`,
     broken,
   };
@@ -88,11 +103,11 @@ function isOlderSave(text: string): boolean {
  * becomes `-j DROP`.
  */
 const OF_NFT_ALONE =
-  /\{"(?:set|v?map|ct|fib|concat|mangle|[ds]nat|masquerade|redirect|reject|notrack)"|"key": ?"(?!l4proto|[io]ifname|mark)|"field": ?"(?![sd]addr|[sd]port|protocol|flags)/;
+  /\{"(?:set|v?map|ct|fib|concat|mangle|[ds]nat|masquerade|redirect|reject|notrack|exthdr)"|"key": ?"(?!l4proto|[io]ifname|mark)|"field": ?"(?![sd]addr|[sd]port|protocol|flags)/;
 
 /** Completes the table with what nft decodes: both tools list the same rules in the same order. If they do not, nft's list wins. */
-function fixSave(table: FilterTable, listed: ListedTable, file: string): FilterTable {
-  const [native, scope] = [rulesOf(listed), scopeOf(listed, "ip")];
+function fixSave(table: FilterTable, listed: ListedTable, file: string, family: Family): FilterTable {
+  const [native, scope] = [rulesOf(listed), scopeOf(listed, "ip", family)];
   const read = new Map<string, FilterChain | null>();
   const build = (name: string): FilterChain | null => {
     const [saved, duplicates] = [table.chain(name), native.get(name)];

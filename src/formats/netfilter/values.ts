@@ -1,4 +1,14 @@
-import { bitsOf, parseIPv4, parseNetmask, prefix, spanOf } from "#model/ip/index.js";
+import { type FilterRange, valueOfIp } from "#model/filter/index.js";
+import {
+  type Family,
+  familyOf,
+  IPV4,
+  parseIp,
+  parseNetmask,
+  prefix,
+  spanOf,
+  wideSpanOf,
+} from "#model/ip/index.js";
 
 /** An inclusive range of numbers. */
 export interface ValueRange {
@@ -22,20 +32,27 @@ export function parseMasked(text: string): { readonly value: number; readonly ma
   return value === null || mask === null ? null : { value, mask };
 }
 
-/** `A`, `A/24`, `A/255.255.255.0` or `A-B`. */
+/** `parseAddressRange` for IPv4. */
 export function parseAddresses(text: string): ValueRange | null {
-  if (text.includes("-")) return toRange(text.split("-").map(parseAddressBits));
-  const [first = "", mask = "32"] = text.split("/");
-  const address = parseIPv4(first);
-  const length = mask.includes(".") ? parseNetmask(mask) : parseNumber(mask);
-  if (address === null || length === null || length > 32) return null;
-  return spanOf(prefix(address, length));
+  const range = parseAddressRange(text, IPV4);
+  return range && { from: Number(range.from), to: Number(range.to) };
+}
+
+/** `A`, `A/24`, `A/255.255.255.0` or `A-B`; null for addresses of the other family. */
+export function parseAddressRange(text: string, family: Family): FilterRange | null {
+  if (text.includes("-")) return toRange(text.split("-").map((end) => parseAddressBits(end, family)));
+  const [first = "", mask = String(family.bits)] = text.split("/");
+  const address = parseIp(first);
+  const length = mask.includes(".") && family === IPV4 ? parseNetmask(mask) : parseNumber(mask);
+  if (address === null || familyOf(address) !== family || length === null || length > family.bits)
+    return null;
+  return (family === IPV4 ? spanOf : wideSpanOf)(prefix(address, length));
 }
 
 /** One address as the number that rules compare. */
-export function parseAddressBits(text: string): number | null {
-  const address = parseIPv4(text);
-  return address === null ? null : bitsOf(address);
+export function parseAddressBits(text: string, family: Family): number | bigint | null {
+  const address = parseIp(text);
+  return address === null || familyOf(address) !== family ? null : valueOfIp(address);
 }
 
 /** `80`, `80:90`, `80-90`, `:90` or `80:`. */
@@ -55,8 +72,15 @@ export function parseProtocol(text: string): number | null {
 }
 
 /** `8`, `3/4` or a name; `code` is null if any code matches. */
-export function parseIcmp(text: string): { readonly type: number; readonly code: number | null } | null {
-  const [type = null, code = null] = (named(ICMP, text) ?? text).split("/").map(parseNumber);
+export function parseIcmp(
+  text: string,
+  family: Family,
+): { readonly type: number; readonly code: number | null } | null {
+  const [type = null, code = null] = (
+    named(family === IPV4 ? ICMP : ICMPV6, text.replace("neighbor", "neighbour")) ?? text
+  )
+    .split("/")
+    .map(parseNumber);
   return type === null ? null : { type, code };
 }
 
@@ -66,7 +90,10 @@ export function parseBits(table: Readonly<Record<string, number>>, names: readon
   return values.reduce<number | null>((sum, bit) => (sum === null || bit === null ? null : sum | bit), 0);
 }
 
-function toRange([from = null, to = null]: readonly (number | null)[]): ValueRange | null {
+function toRange<T>([from = null, to = null]: readonly (T | null)[]): {
+  readonly from: T;
+  readonly to: T;
+} | null {
   return from === null || to === null ? null : { from, to };
 }
 
@@ -141,4 +168,50 @@ const ICMP = {
   "info-reply": "16",
   "address-mask-request": "17",
   "address-mask-reply": "18",
+};
+
+/** RFC 4443, RFC 4861 and RFC 3810, by the names of the same tools. */
+const ICMPV6 = {
+  "destination-unreachable": "1",
+  "no-route": "1/0",
+  "communication-prohibited": "1/1",
+  "admin-prohibited": "1/1",
+  "beyond-scope": "1/2",
+  "address-unreachable": "1/3",
+  "addr-unreachable": "1/3",
+  "port-unreachable": "1/4",
+  "failed-policy": "1/5",
+  "policy-fail": "1/5",
+  "reject-route": "1/6",
+  "packet-too-big": "2",
+  "time-exceeded": "3",
+  "ttl-exceeded": "3",
+  "ttl-zero-during-transit": "3/0",
+  "ttl-zero-during-reassembly": "3/1",
+  "parameter-problem": "4",
+  "bad-header": "4/0",
+  "unknown-header-type": "4/1",
+  "unknown-option": "4/2",
+  "echo-request": "128",
+  ping: "128",
+  "echo-reply": "129",
+  pong: "129",
+  "mld-listener-query": "130",
+  "mld-listener-report": "131",
+  "mld-listener-done": "132",
+  "mld-listener-reduction": "132",
+  "router-solicitation": "133",
+  "nd-router-solicit": "133",
+  "router-advertisement": "134",
+  "nd-router-advert": "134",
+  "neighbour-solicitation": "135",
+  "nd-neighbour-solicit": "135",
+  "neighbour-advertisement": "136",
+  "nd-neighbour-advert": "136",
+  redirect: "137",
+  "nd-redirect": "137",
+  "router-renumbering": "138",
+  "ind-neighbour-solicit": "141",
+  "ind-neighbour-advert": "142",
+  "mld2-listener-report": "143",
 };

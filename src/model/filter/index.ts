@@ -6,6 +6,7 @@
  * Law: a rule refers to nothing else in the model, so hosts can share it.
  */
 
+export { ipOfValue, valueOfIp, widthOf } from "./address-value.js";
 export {
   CONNECTION_STATE,
   CONNECTION_STATUS,
@@ -13,8 +14,10 @@ export {
   ETHER_TYPE,
   type FilterExpression,
   type FilterPattern,
+  type FilterRange,
   type FilterRule,
   type FilterValue,
+  PACKET_TYPE,
   type PacketField,
   PROTOCOL,
   type RouteQuestion,

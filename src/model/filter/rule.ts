@@ -5,8 +5,14 @@ export interface FilterRule {
   readonly statements: readonly Statement[];
 }
 
-/** Addresses, ports and marks are numbers; links, MAC addresses and address types are names. */
-export type FilterValue = number | string;
+/** IPv4 addresses, ports and marks are numbers, and IPv6 addresses bigints. Links, MAC addresses and address types are names. */
+export type FilterValue = number | bigint | string;
+
+/** An inclusive range. */
+export interface FilterRange {
+  readonly from: number | bigint;
+  readonly to: number | bigint;
+}
 
 /**
  * The packet fields that rules read. If a packet lacks the field (the port of a ping), the rule ends, whether or not its test is
@@ -22,6 +28,9 @@ export type PacketField =
   | "icmp-type"
   | "icmp-code"
   | "length"
+  | "hop-limit"
+  /** A value of `PACKET_TYPE`. */
+  | "packet-type"
   | "mark"
   | "source-mac"
   | "ether-type"
@@ -61,10 +70,20 @@ export const WRITTEN_IPSETS = 2 ** 31;
 /** RFC 9293, section 3.1. */
 export const TCP_FLAG = { fin: 1, syn: 2, rst: 4, psh: 8, ack: 16, urg: 32, ecn: 64, cwr: 128 } as const;
 /** The numbers of the protocols whose packets are followed. */
-export const PROTOCOL = { icmp: 1, tcp: 6, udp: 17 } as const;
+export const PROTOCOL = { icmp: 1, tcp: 6, udp: 17, icmpv6: 58 } as const;
 
 /** include/uapi/linux/if_ether.h */
-export const ETHER_TYPE = { ip: 0x800, arp: 0x806 } as const;
+export const ETHER_TYPE = { ip: 0x800, arp: 0x806, ip6: 0x86dd } as const;
+/** include/uapi/linux/if_packet.h, by the names of iptables and nft. */
+export const PACKET_TYPE = {
+  host: 0,
+  unicast: 0,
+  broadcast: 1,
+  bcast: 1,
+  multicast: 2,
+  mcast: 2,
+  other: 3,
+} as const;
 
 export type FilterExpression =
   | { readonly kind: "field"; readonly field: PacketField }
@@ -77,12 +96,14 @@ export type FilterExpression =
     }
   | { readonly kind: "concat"; readonly parts: readonly FilterExpression[] }
   /** Any number of the range: chance or a hash chooses. */
-  | { readonly kind: "choice"; readonly from: number; readonly to: number }
-  /** What the table `local` says of an address, for one link if it is named: `local`, `broadcast`, `multicast` or `unicast`. */
+  | ({ readonly kind: "choice" } & FilterRange)
+  /** The type of the route to an address, such as `local` or `unicast`, for one link if it is named. IPv4 reads only the table `local`. */
   | {
       readonly kind: "address-type";
       readonly of: "source" | "destination";
       readonly link: "incoming" | "outgoing" | null;
+      /** As in `RouteQuestion`. */
+      readonly isOfIptables?: true;
     }
   | RouteQuestion
   /** The value of the first element that holds the key; without one the rule ends. */
@@ -103,12 +124,12 @@ export interface RouteQuestion {
   readonly usesMark: boolean;
   /** A route of type `local` counts too. */
   readonly acceptsLocal: boolean;
+  /** For IPv6, iptables names the link in its route lookup, and nft does not. */
+  readonly isOfIptables?: true;
 }
 
 /** An inclusive range of numbers, a name, or a name prefix. */
-export type FilterPattern =
-  | { readonly from: number; readonly to: number }
-  | { readonly name: string; readonly isPrefix: boolean };
+export type FilterPattern = FilterRange | { readonly name: string; readonly isPrefix: boolean };
 
 /** An element of a set or map: one pattern for each part of the key. The first that fits counts. */
 export interface Element<T> {
@@ -157,5 +178,5 @@ export type Statement =
     }
   | Translate
   | RuleVerdict
-  /** An action that is not understood: anything may become of the packet. */
-  | { readonly kind: "unknown"; readonly what: string };
+  /** An action that is not understood: anything may become of the packet. A new hop limit is that only for neighbour discovery. */
+  | { readonly kind: "unknown"; readonly what: string; readonly isOfDiscovery?: true };

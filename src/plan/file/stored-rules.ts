@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { renderFirewalls } from "#formats/netfilter/index.js";
 import type { Snapshot } from "#model/index.js";
 
 /** Runs of lines, each as start and count: `0+120 300+1`. */
@@ -18,8 +19,11 @@ export function storeRules(before: Snapshot, after: Snapshot): { readonly rules?
   const numbers = new Map<string, number>();
   const store = ({ hosts }: Snapshot): StoredRules["before"] =>
     Object.fromEntries(
-      [...hosts.values()].flatMap(({ id, firewall }) =>
-        [...(firewall?.files ?? [])].map(([name, text]) => [`hosts/${id}/${name}`, toRuns(text, numbers)]),
+      [...hosts.values()].flatMap((host) =>
+        [...renderFirewalls(host, host.firewall?.files ?? new Map())].map(([name, text]) => [
+          `hosts/${host.id}/${name}`,
+          toRuns(text, numbers),
+        ]),
       ),
     );
   const ends = { before: store(before), after: store(after) };

@@ -290,7 +290,7 @@ function encodeFilter({ issue: { code, message }, seesBridged }: UnknownFilter):
   return { code, message, seesBridged };
 }
 
-const FILTER_FILES = /\/(?:iptables-nft|iptables-legacy|ipset|bridge|conntrack|ipvs|bpf)\.txt$|\/nft\.json$/;
+const FILTER_FILES = /\/(?:ip6?tables-(?:nft|legacy)|ipset|bridge|conntrack|ipvs|bpf)6?\.txt$|\/nft6?\.json$/;
 
 function encodeSnapshot(snapshot: Snapshot): Record<string, unknown> {
   const hosts = new Map([...snapshot.hosts].map(([id, { overlay: _, ...host }]) => [id, host]));

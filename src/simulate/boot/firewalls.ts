@@ -7,6 +7,7 @@ import {
   type RuleDraft,
   readFirewall,
   ruleWord,
+  sayOfRules,
   UNREAD_LABEL,
   unreadTest,
 } from "#formats/netfilter/index.js";
@@ -29,7 +30,7 @@ export function deriveFirewalls(
   clusters: readonly Cluster[],
 ): { readonly hosts: ReadonlyMap<HostId, Host>; readonly issues: readonly Issue[] } {
   if ([...configurations.values()].every(({ rules = [] }) => rules.length === 0))
-    return { hosts: booted, issues: [] };
+    return { hosts: new Map([...booted].map(([id, host]) => [id, blindIpv6(host)])), issues: [] };
   const cache = newRuleCache();
   const issues: Issue[] = [];
   const withRules = (host: Host): Host => {
@@ -56,9 +57,20 @@ export function deriveFirewalls(
   };
   // A part that was not understood may have removed any rule, or inserted one before it.
   const hosts = new Map(
-    [...booted].map(([id, host]) => [id, host.filter === undefined ? withRules(host) : host]),
+    [...booted].map(([id, host]) => [
+      id,
+      blindIpv6(host.filter === undefined ? withRules(host) : host, configurations.get(id)?.rules?.[0]),
+    ]),
   );
   return { hosts, issues };
+}
+
+/** A host with rules has an unknown firewall for IPv6. */
+function blindIpv6(host: Host, rule?: RuleCommand): Host {
+  const issue = host.filter?.issue ?? (rule && sayOfRules.ofIpv6(rule.source));
+  return host.ipv6 && issue
+    ? { ...host, ipv6: { ...host.ipv6, filter: { issue, seesBridged: true } } }
+    : host;
 }
 
 /** If a rule refers to one value and the host has several, the rule may apply to each. */

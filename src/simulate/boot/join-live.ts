@@ -30,7 +30,7 @@ export function joinLive(live: Network, files: Network, state: Snapshot = live.s
 
 /** Rules and pools are read lazily, so their locations are recognised by file name. */
 const COLLECTED_RULES =
-  /^hosts\/[^/]+\/(?:(?:iptables-nft|iptables-legacy|ipset|ipvs|conntrack)\.txt|nft\.json|pools\.yaml)$/;
+  /^hosts\/[^/]+\/(?:(?:ip6?tables-(?:nft|legacy)|ipset|ipvs|conntrack)\.txt|nft\.json|pools\.yaml)$/;
 
 /** Whether an issue is about the files. Predictions about a boot or flannel are irrelevant once the hosts' state is known. */
 function isOfFiles({ code }: Issue): boolean {

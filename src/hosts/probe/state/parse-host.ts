@@ -51,7 +51,7 @@ export function parseHost(stdout: string): HostFiles {
 
 /**
  * `nft` also lists iptables tables. If it shows all their rules in full, the other tool would add nothing. Sets matter only to rules
- * that use them.
+ * that use them. Unread IPv6 rules are reported by the flows that meet them, since many hosts have no such flows.
  */
 function readUnread(parts: readonly Part[], files: Map<string, string>): readonly UnreadRules[] {
   const native = files.get("nft.json");
@@ -60,10 +60,17 @@ function readUnread(parts: readonly Part[], files: Map<string, string>): readonl
   const asksNoSet = ["iptables-nft.txt", "iptables-legacy.txt"].every(
     (name) => files.get(name)?.includes("--match-set") === false,
   );
+  const lacksIpv6 = parts.some(({ head }) => head.startsWith("lacks ip6tables-nft.txt "));
+  if (
+    lacksIpv6 &&
+    native !== undefined &&
+    !native.split('{"rule":').some((rule) => /^ ?\{"family": ?"ip6".*"xt"/.test(rule))
+  )
+    files.set("ip6tables-nft.txt", "");
   if (asksNoSet && !files.has("ipset.txt")) files.set("ipset.txt", "");
   return parts.flatMap(({ head }) => {
     const [kind, file = "", why] = head.split(" ");
-    if (kind !== "lacks" || files.has(file)) return [];
+    if (kind !== "lacks" || files.has(file) || file.startsWith("ip6tables")) return [];
     return [{ file, why: why === "no-root" || why === "no-tool" ? why : "failed" }];
   });
 }

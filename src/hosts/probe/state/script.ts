@@ -82,22 +82,23 @@ rules() {
   elif [ "$(id -u)" != 0 ]; then echo "lacks $file no-root"
   else echo "lacks $file failed"; fi
 }
-saves=$(iptables-save --version 2>/dev/null)
-case $saves in *nf_tables*) newer=iptables-save older=iptables-legacy-save ;; *) newer=iptables-nft-save older=iptables-save ;; esac
-k3s=/var/lib/rancher/k3s/data/current/bin
-has $newer || newer="$k3s/aux/xtables-nft-multi iptables-save"
-has $older || older="$k3s/aux/xtables-legacy-multi iptables-save"
-if has iptables-nft-save; then newer=iptables-nft-save; fi
-if has iptables-legacy-save; then older=iptables-legacy-save; fi
-names=/proc/net/ip_tables_names
-if [ ! -e $names ] || { [ -r $names ] && [ -z "$(cat $names)" ]; }; then show '' 'file iptables-legacy.txt'
-else rules iptables-legacy.txt $older; fi
 has_no_nf_tables() {
   ! grep -qs '^nf_tables ' /proc/modules &&
     [ "$(grep -owE 'netif_receive_skb|nft_do_chain' /proc/kallsyms 2>/dev/null | sort -u)" = netif_receive_skb ]
 }
 nf_rules() { if ! has "$2" && has_no_nf_tables; then show '' "file $1"; else rules "$@"; fi; }
-nf_rules iptables-nft.txt $newer
+k3s=/var/lib/rancher/k3s/data/current/bin
+for ip in ip ip6; do
+  tool=\${ip}tables names=/proc/net/\${ip}_tables_names
+  case $($tool-save --version 2>/dev/null) in *nf_tables*) newer=$tool-save older=$tool-legacy-save ;; *) newer=$tool-nft-save older=$tool-save ;; esac
+  has $newer || newer="$k3s/aux/xtables-nft-multi $tool-save"
+  has $older || older="$k3s/aux/xtables-legacy-multi $tool-save"
+  if has $tool-nft-save; then newer=$tool-nft-save; fi
+  if has $tool-legacy-save; then older=$tool-legacy-save; fi
+  if [ ! -e $names ] || { [ -r $names ] && [ -z "$(cat $names)" ]; }; then show '' "file $tool-legacy.txt"
+  else rules $tool-legacy.txt $older; fi
+  nf_rules $tool-nft.txt $newer
+done
 PATH=$PATH:$k3s/aux:$k3s
 nf_rules nft.json nft -j list ruleset
 rules ipset.txt ipset save
@@ -109,8 +110,9 @@ settings() {
   done
   if [ -n "$out" ]; then show "$out" "file $file"; fi
 }
-if [ -d /proc/sys/net/ipv4 ] && [ ! -e /proc/sys/net/bridge ]; then show 'net.bridge.bridge-nf-call-iptables = 0' 'file bridge.txt'
-else settings bridge.txt bridge bridge-nf-call-iptables bridge-nf-filter-vlan-tagged; fi
+if [ -d /proc/sys/net/ipv4 ] && [ ! -e /proc/sys/net/bridge ]; then show 'net.bridge.bridge-nf-call-iptables = 0
+net.bridge.bridge-nf-call-ip6tables = 0' 'file bridge.txt'
+else settings bridge.txt bridge bridge-nf-call-iptables bridge-nf-call-ip6tables bridge-nf-filter-vlan-tagged; fi
 settings conntrack.txt netfilter nf_conntrack_count nf_conntrack_max nf_conntrack_tcp_loose
 if [ -e /proc/net/ip_vs ]; then rules ipvs.txt cat /proc/net/ip_vs; fi
 peers() {

@@ -1,15 +1,17 @@
-import type {
-  Element,
-  FilterExpression,
-  FilterPattern,
-  RuleVerdict,
-  Statement,
-  Test,
-  Translate,
+import {
+  type Element,
+  type FilterExpression,
+  type FilterPattern,
+  ipOfValue,
+  type RuleVerdict,
+  type Statement,
+  type Test,
+  type Translate,
 } from "#model/filter/index.js";
 import { cached, type FilterTable, type Firewall, type Host } from "#model/index.js";
+import { hostPrefix } from "#model/ip/index.js";
 import { findElement } from "../netfilter/elements.js";
-import type { Name } from "./names.js";
+import { type Name, networkName } from "./names.js";
 import { buildReach, canAct, canFit, namesIn, type Role, type RuleReach, rolesOf } from "./rule-reach.js";
 
 /** A host's rules as they affect flows between hosts: their text without addresses, and the addresses in order. */
@@ -67,7 +69,7 @@ function describeFirewall(firewall: Firewall, reach: RuleReach, lists: Lists): R
     describeTable(table, { firewall, reach, lists, names, chains: new Map() }),
   );
   if (virtualServers?.some(({ port }) => reach.ports.has(port.number))) reach.isPlain = false;
-  return { shape: JSON.stringify([settings, virtualServers === null, described]), names };
+  return { shape: toText([settings, virtualServers === null, described]), names };
 }
 
 function describeTable(table: FilterTable, writing: Writing): unknown {
@@ -155,9 +157,7 @@ function describeSet(
   if (elements.length < LONG || roles.join() !== "address") return describeElements(roles, elements, writing);
   const parts = cached(parted, elements, () => {
     const near = new Set([...reach.addresses].map((address) => findElement(elements, [address])));
-    const text = JSON.stringify(
-      elements.filter((element) => !near.has(element) && canFit(roles, element, reach)),
-    );
+    const text = toText(elements.filter((element) => !near.has(element) && canFit(roles, element, reach)));
     const far = cached(numbers, text, () => numbers.size);
     return { near: elements.filter((element) => near.has(element)), far };
   });
@@ -170,7 +170,7 @@ function describeKey(key: FilterExpression, writing: Writing): unknown {
 }
 
 function describeComputed(expression: FilterExpression, { reach }: Writing): string {
-  const text = JSON.stringify(expression);
+  const text = toText(expression);
   if (/"field":"[\w-]*(?:source|destination|mac)"/.test(text)) reach.isPlain = false;
   return text;
 }
@@ -196,8 +196,12 @@ function describeTranslation(statement: Translate, { reach, names }: Writing): u
   if (ports !== null && side === "destination" && ports.from !== ports.to) reach.isPlain = false;
   if (address === null || address === "own") return statement;
   if (address.kind === "constant") {
-    reach.addresses.add(Number(address.value));
-    names.push(Number(address.value));
+    reach.addresses.add(address.value);
+    names.push(networkName(hostPrefix(ipOfValue(address.value))));
   } else reach.isPlain = false;
   return [side, ports];
+}
+
+function toText(value: unknown): string {
+  return JSON.stringify(value, (_, part: unknown) => (typeof part === "bigint" ? `${part}n` : part));
 }

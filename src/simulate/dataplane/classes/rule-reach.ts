@@ -1,13 +1,21 @@
-import type { Element, FilterExpression, FilterPattern, Statement } from "#model/filter/index.js";
+import {
+  type Element,
+  type FilterExpression,
+  type FilterPattern,
+  type FilterValue,
+  ipOfValue,
+  type Statement,
+  valueOfIp,
+} from "#model/filter/index.js";
 import { clusterPortsOn, type Host, SSH_PORT, WORKLOAD_PORT } from "#model/index.js";
-import { bitsOf, ipv4, parseMac } from "#model/ip/index.js";
+import { familyOf, parseMac } from "#model/ip/index.js";
 import { fits } from "../netfilter/elements.js";
 import { SOURCE_PORT } from "../walk/header.js";
 import { type Name, networkName } from "./names.js";
 
 /** The single addresses and ports that packets between hosts have. */
 export interface RuleReach {
-  readonly addresses: Set<number>;
+  readonly addresses: Set<FilterValue>;
   readonly ports: Set<number>;
   isPlain: boolean;
 }
@@ -29,13 +37,13 @@ export function buildReach(hosts: readonly Host[], ports: readonly number[]): Ru
   };
 }
 
-function addressesOf({ addresses, routes, fdb, links }: Host): readonly number[] {
+function addressesOf({ addresses, routes, fdb, links }: Host): readonly FilterValue[] {
   return [
     ...addresses.map(({ ip }) => ip),
     ...routes.flatMap(({ type, destination }) => (type === "local" ? [destination.address] : [])),
     ...fdb.flatMap(({ remote }) => remote ?? []),
     ...links.flatMap(({ type }) => (type.kind === "vxlan" ? (type.local ?? []) : [])),
-  ].map(bitsOf);
+  ].map(valueOfIp);
 }
 
 function tunnelPortsOf({ links, wireguard = [] }: Host): readonly number[] {
@@ -92,11 +100,13 @@ export function canFit(
 /** An address range becomes the fewest networks that cover it exactly. */
 export function namesIn(pattern: FilterPattern, role: Role | undefined): readonly Name[] {
   if (!("from" in pattern)) return role === "mac" ? [parseMac(pattern.name) ?? []].flat() : [];
+  if (role !== "address") return [];
   const names: Name[] = [];
-  for (let at = pattern.from; role === "address" && at <= Math.min(pattern.to, 0xffffffff); ) {
-    let size = 1;
-    while (at % (2 * size) === 0 && at + 2 * size - 1 <= pattern.to) size *= 2;
-    names.push(networkName({ address: ipv4(at), length: 32 - Math.log2(size) }));
+  const { bits, fromBits } = familyOf(ipOfValue(pattern.from));
+  for (let at = BigInt(pattern.from); at <= pattern.to && at >> BigInt(bits) === 0n; ) {
+    let [size, length] = [1n, Number(bits)];
+    for (; at % (2n * size) === 0n && at + 2n * size - 1n <= pattern.to; length -= 1) size *= 2n;
+    names.push(networkName({ address: fromBits(at), length }));
     at += size;
   }
   return names;

@@ -1,12 +1,14 @@
 import {
   CONNECTION_STATE,
   type FilterRule,
+  ipOfValue,
   PROTOCOL,
   type RuleVerdict,
   type Statement,
   type Translate,
 } from "#model/filter/index.js";
-import { type Ip, ipv4 } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
+import { isDiscovery } from "../walk/header.js";
 import type { Inspection } from "../walk/held.js";
 import { findElement } from "./elements.js";
 import { readValue, readValues } from "./expression.js";
@@ -72,6 +74,8 @@ function act(
     }
     case "translate":
       return bind(inspection, statement);
+    case "unknown":
+      return statement.isOfDiscovery && !isDiscovery(inspection.held) ? null : statement;
     default:
       return statement;
   }
@@ -100,7 +104,7 @@ function bind(inspection: Inspection, statement: Translate): Ruling {
   return {
     kind: "translate",
     side,
-    address: address === null || address === "own" ? address : ipv4(Number(values[0])),
+    address: address === null || address === "own" ? address : ipOfValue(values[0] ?? 0),
     port: typeof port === "number" && inspection.held.tuple.protocol !== PROTOCOL.icmp ? port : null,
   };
 }

@@ -1,3 +1,4 @@
+import { familyOfHost, iptablesOf } from "#model/index.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import type { Held, Station } from "../walk/held.js";
 import type { Walk } from "../walk/walk.js";
@@ -62,7 +63,7 @@ function enterBridge(
     askAbout(
       { walk, held, station },
       {
-        rule: "bridge-nf-call-iptables",
+        rule: `bridge-nf-call-${iptablesOf(familyOfHost(held.state.host))}`,
         what: "`bridge.txt` is missing, so it is unknown whether bridged frames are filtered",
         answer,
       },

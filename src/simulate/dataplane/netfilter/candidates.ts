@@ -1,5 +1,4 @@
-import type { FilterPattern, FilterRule, FilterValue } from "#model/filter/index.js";
-import { bitsOf } from "#model/ip/index.js";
+import { type FilterPattern, type FilterRule, type FilterValue, valueOfIp } from "#model/filter/index.js";
 import type { Tuple } from "../walk/header.js";
 
 /** Scanning a short chain is faster than finding its index. */
@@ -22,8 +21,8 @@ export function findCandidates(
     places = buildPlaces(rules.map(onlyAddressOf));
     indexes.set(rules, places);
   }
-  const to = places.single.get(bitsOf(destination));
-  const from = source === destination ? undefined : places.single.get(bitsOf(source));
+  const to = places.single.get(valueOfIp(destination));
+  const from = source === destination ? undefined : places.single.get(valueOfIp(source));
   return (to ?? from) === undefined
     ? places.others
     : [...(to ?? []), ...(from ?? []), ...places.others].sort((a, b) => a - b);

@@ -1,5 +1,5 @@
 import { CONNECTION_STATE, CONNECTION_STATUS } from "#model/filter/index.js";
-import { isSameTuple, reverse } from "../walk/header.js";
+import { isDiscovery, isSameTuple, reverse } from "../walk/header.js";
 import type { Held, TrackedConnection } from "../walk/held.js";
 import type { Walk } from "../walk/walk.js";
 
@@ -8,6 +8,8 @@ import type { Walk } from "../walk/walk.js";
  * `invalid`.
  */
 export function track(walk: Walk, held: Held): void {
+  // net/netfilter/nf_conntrack_proto_icmpv6.c, noct_valid_new.
+  if (isDiscovery(held)) held.tracked = CONNECTION_STATE.untracked;
   if (held.tracked !== CONNECTION_STATE.invalid) return;
   const tuple = held.about ?? held.tuple;
   // An error that the host itself makes has the connection of the packet that it quotes, translated or not (nf_ct_attach).

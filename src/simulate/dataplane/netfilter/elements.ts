@@ -1,4 +1,10 @@
-import type { Element, FilterPattern, FilterValue } from "#model/filter/index.js";
+import {
+  type Element,
+  type FilterPattern,
+  type FilterRange,
+  type FilterValue,
+  widthOf,
+} from "#model/filter/index.js";
 import { addTo, cached } from "#model/index.js";
 
 /** Up to this many elements are scanned; larger sets are indexed. */
@@ -16,15 +22,16 @@ export function findElement<T>(
   const tryAll = (places: readonly number[] | undefined): void => {
     first = Math.min(first, places?.find((place) => fitsKey(elements[place], values)) ?? first);
   };
-  if (typeof value === "number")
-    for (const [size, blocks] of bySize) tryAll(blocks.get(Math.floor(value / size)));
+  if (value !== undefined && typeof value !== "string")
+    for (const [size, blocks] of bySize) tryAll(blocks.get(blockOf(value, size)));
   tryAll(others);
   return elements[first];
 }
 
 /** Whether a value matches a pattern. */
 export function fits(pattern: FilterPattern, value: FilterValue | undefined): boolean {
-  if ("from" in pattern) return typeof value === "number" && value >= pattern.from && value <= pattern.to;
+  if ("from" in pattern)
+    return value !== undefined && typeof value !== "string" && value >= pattern.from && value <= pattern.to;
   return (
     typeof value === "string" && (pattern.isPrefix ? value.startsWith(pattern.name) : value === pattern.name)
   );
@@ -39,7 +46,7 @@ function fitsKey(element: Element<unknown> | undefined, values: readonly FilterV
  * the unindexed rest.
  */
 interface Index {
-  readonly bySize: Map<number, Map<number, number[]>>;
+  readonly bySize: Map<number, Map<number | bigint, number[]>>;
   readonly others: number[];
 }
 
@@ -54,14 +61,17 @@ function buildIndex(elements: readonly Element<unknown>[]): Index {
   return index;
 }
 
-function addRange(
-  { bySize }: Index,
-  { from, to }: { readonly from: number; readonly to: number },
-  place: number,
-): void {
-  const size = 2 ** (32 - Math.clz32(to - from));
+/** Wide ranges are rounded, and their blocks must not turn out too small. */
+const MARGIN = 1.001;
+
+function addRange({ bySize }: Index, range: FilterRange, place: number): void {
+  const size = 2 ** Math.ceil(Math.log2(Math.max(1, widthOf(range) * MARGIN)));
   const blocks = cached(bySize, size, () => new Map());
-  for (const block of new Set([Math.floor(from / size), Math.floor(to / size)])) {
+  for (const block of new Set([blockOf(range.from, size), blockOf(range.to, size)])) {
     addTo(blocks, block, place);
   }
+}
+
+function blockOf(value: number | bigint, size: number): number | bigint {
+  return typeof value === "number" ? Math.floor(value / size) : value / BigInt(size);
 }

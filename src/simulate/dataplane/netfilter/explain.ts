@@ -1,6 +1,6 @@
 import { CONNECTION_STATE } from "#model/filter/index.js";
 import type { Source } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp, formatUrlHost, type Ip, isIPv6 } from "#model/ip/index.js";
 import type { Question } from "../walk/asked.js";
 import type { Hop } from "../walk/explanation.js";
 import { portOf, type Tuple } from "../walk/header.js";
@@ -113,8 +113,8 @@ export function describePlace({ file, line }: Source): string {
 export function describeTuple(tuple: Tuple): string {
   const protocol = portOf(tuple)?.protocol;
   const end = (address: Ip, port: number): string =>
-    `${formatIp(address)}${protocol === undefined ? "" : `:${port}`}`;
-  return `\`${protocol ?? "icmp"} ${end(tuple.source, tuple.sourcePort)} > ${end(tuple.destination, tuple.destinationPort)}\``;
+    protocol === undefined ? formatIp(address) : `${formatUrlHost(address)}:${port}`;
+  return `\`${protocol ?? (isIPv6(tuple.source) ? "icmpv6" : "icmp")} ${end(tuple.source, tuple.sourcePort)} > ${end(tuple.destination, tuple.destinationPort)}\``;
 }
 
 function sourceOf({ chain }: Base, place: RulePlace | null): Source {

@@ -1,4 +1,4 @@
-import type { FilterExpression, FilterValue } from "#model/filter/index.js";
+import { type FilterExpression, type FilterValue, widthOf } from "#model/filter/index.js";
 import type { Inspection } from "../walk/held.js";
 import { findElement } from "./elements.js";
 import { readAddressType, readRouteLink } from "./fib.js";
@@ -39,10 +39,10 @@ export function readValue(inspection: Inspection, expression: FilterExpression):
         readValue(inspection, expression.right),
       );
     case "choice": {
-      const count = expression.to - expression.from + 1;
-      return count > MAX_CHOICES
-        ? unknown(inspection, `it chooses among more than ${MAX_CHOICES} values`)
-        : expression.from + inspection.choose(count);
+      const [{ from }, count] = [expression, widthOf(expression) + 1];
+      if (count > MAX_CHOICES) return unknown(inspection, `it chooses among more than ${MAX_CHOICES} values`);
+      const chosen = inspection.choose(count);
+      return typeof from === "number" ? from + chosen : from + BigInt(chosen);
     }
     case "address-type":
       return readAddressType(inspection, expression);
@@ -64,6 +64,8 @@ function calculate(
   right: FieldReading,
 ): FieldReading {
   if (left === null || right === null) return null;
+  if (typeof left === "bigint" && typeof right === "bigint" && operator !== "<<" && operator !== ">>")
+    return { "&": left & right, "|": left | right, "^": left ^ right }[operator];
   if (typeof left !== "number" || typeof right !== "number") return UNKNOWN;
   switch (operator) {
     case "&":

@@ -1,8 +1,16 @@
-import { ETHER_TYPE, type FilterValue, type PacketField, PROTOCOL, TCP_FLAG } from "#model/filter/index.js";
+import {
+  ETHER_TYPE,
+  type FilterValue,
+  PACKET_TYPE,
+  type PacketField,
+  PROTOCOL,
+  TCP_FLAG,
+  valueOfIp,
+} from "#model/filter/index.js";
 import { isPlaceholder } from "#model/index.js";
-import { bitsOf } from "#model/ip/index.js";
-import type { Header } from "../walk/header.js";
-import type { Inspection } from "../walk/held.js";
+import { isIPv6, isMulticastIp } from "#model/ip/index.js";
+import { type Header, isDiscovery } from "../walk/header.js";
+import type { Held, Inspection } from "../walk/held.js";
 
 /** The value is unknown. */
 export const UNKNOWN = Symbol("unknown");
@@ -37,20 +45,46 @@ const FLAGS: ByType = { syn: TCP_FLAG.syn, "syn-ack": TCP_FLAG.syn | TCP_FLAG.ac
 const ICMP_TYPES: ByType = { "echo-request": 8, "echo-reply": 0, "too-long": 3, redirect: 5 };
 const ICMP_CODES: ByType = { "echo-request": 0, "echo-reply": 0, "too-long": 4, redirect: 1 };
 
+const ICMPV6_TYPES: ByType = {
+  "echo-request": 128,
+  "echo-reply": 129,
+  "too-long": 2,
+  "neighbour-solicitation": 135,
+  "neighbour-advertisement": 136,
+  redirect: 137,
+};
+
+function icmpTypeOf({ type, tuple }: Held): number | null {
+  return (isIPv6(tuple.source) ? ICMPV6_TYPES : ICMP_TYPES)[type] ?? null;
+}
+
+function icmpCodeOf({ type, tuple }: Held): number | null {
+  return isIPv6(tuple.source) && type in ICMPV6_TYPES ? 0 : (ICMP_CODES[type] ?? null);
+}
+
 const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => FieldReading>> = {
-  source: ({ held }) => bitsOf(held.tuple.source),
-  destination: ({ held }) => bitsOf(held.tuple.destination),
-  protocol: ({ held }) => held.tuple.protocol,
+  source: ({ held }) => valueOfIp(held.tuple.source),
+  destination: ({ held }) => valueOfIp(held.tuple.destination),
+  protocol: ({ held: { tuple } }) =>
+    tuple.protocol === PROTOCOL.icmp && isIPv6(tuple.source) ? PROTOCOL.icmpv6 : tuple.protocol,
   // nft's `th` reads the same bytes in ICMP: type and code, then the checksum, represented here by the identifier.
-  "source-port": ({ held: { tuple, type } }) =>
-    tuple.protocol === PROTOCOL.icmp
-      ? (ICMP_TYPES[type] ?? 0) * 256 + (ICMP_CODES[type] ?? 0)
-      : tuple.sourcePort,
+  "source-port": ({ held }) =>
+    held.tuple.protocol === PROTOCOL.icmp
+      ? (icmpTypeOf(held) ?? 0) * 256 + (icmpCodeOf(held) ?? 0)
+      : held.tuple.sourcePort,
   "destination-port": ({ held: { tuple } }) => tuple.destinationPort || tuple.sourcePort,
   "tcp-flags": ({ held }) => FLAGS[held.type] ?? null,
-  "icmp-type": ({ held }) => ICMP_TYPES[held.type] ?? null,
-  "icmp-code": ({ held }) => ICMP_CODES[held.type] ?? null,
-  "ether-type": ({ held }) => (held.type === "arp" ? ETHER_TYPE.arp : ETHER_TYPE.ip),
+  "icmp-type": ({ held }) => icmpTypeOf(held),
+  "icmp-code": ({ held }) => icmpCodeOf(held),
+  "ether-type": ({ held }) =>
+    held.type === "arp" ? ETHER_TYPE.arp : ETHER_TYPE[isIPv6(held.tuple.source) ? "ip6" : "ip"],
+  "hop-limit": (inspection) =>
+    isDiscovery(inspection.held) || inspection.held.type === "redirect"
+      ? 255
+      : unknown(inspection, "the hop limit of this packet is not known"),
+  // It is set when a frame is received.
+  "packet-type": ({ held }) =>
+    PACKET_TYPE[held.sourceMac !== null && isMulticastIp(held.tuple.destination) ? "multicast" : "host"],
   length: (inspection) =>
     inspection.held.bytes ?? unknown(inspection, "the length of this packet is not known"),
   mark: ({ marks }) => marks.mark,
@@ -71,12 +105,12 @@ const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => FieldRead
   status: ({ held }) => held.connection?.status ?? null,
   direction: ({ held }) => held.connection && Number(held.isReply),
   "connection-mark": ({ held, marks }) => held.connection && marks.connectionMark,
-  "original-source": ({ held }) => held.connection && bitsOf(held.connection.original.source),
-  "original-destination": ({ held }) => held.connection && bitsOf(held.connection.original.destination),
+  "original-source": ({ held }) => held.connection && valueOfIp(held.connection.original.source),
+  "original-destination": ({ held }) => held.connection && valueOfIp(held.connection.original.destination),
   "original-source-port": ({ held }) => held.connection?.original.sourcePort ?? null,
   "original-destination-port": ({ held }) => held.connection?.original.destinationPort ?? null,
-  "reply-source": ({ held }) => held.connection && bitsOf(held.connection.reply.source),
-  "reply-destination": ({ held }) => held.connection && bitsOf(held.connection.reply.destination),
+  "reply-source": ({ held }) => held.connection && valueOfIp(held.connection.reply.source),
+  "reply-destination": ({ held }) => held.connection && valueOfIp(held.connection.reply.destination),
   "reply-source-port": ({ held }) => held.connection?.reply.sourcePort ?? null,
   "reply-destination-port": ({ held }) => held.connection?.reply.destinationPort ?? null,
 };

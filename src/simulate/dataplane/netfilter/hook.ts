@@ -24,11 +24,12 @@ export function passHook(walk: Walk, held: Held, station: Station): HookResult {
   const ranks = ranksAt(held.firewall, station);
   if (ranks.length === 0) return "passed";
   const passage = { walk, held, station };
-  if (
-    walk.isCut &&
-    !held.firewall.isTracking &&
-    (station.hook === "prerouting" || station.hook === "forward")
-  ) {
+  // IPv6 reassembles a packet only after INPUT.
+  const seesFragments =
+    station.hook === "prerouting" ||
+    station.hook === "forward" ||
+    (station.hook === "input" && held.state.host.isIpv6View);
+  if (walk.isCut && !held.firewall.isTracking && seesFragments) {
     askAbout(passage, {
       rule: `the rules of ${station.hook}`,
       what: "without conntrack, each fragment is filtered separately, which is not modelled",

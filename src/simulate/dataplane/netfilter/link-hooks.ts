@@ -62,8 +62,9 @@ export function askAboutSocket(walk: Walk, held: Held, station: Station): void {
     );
 }
 
-/** Neighbour resolution ignores rules. If they may block ARP, the packet gets through only while a cache entry lasts. */
+/** ARP is resolved without rules. If they may block it, the packet gets through only while a cache entry lasts. */
 function askAboutArp(walk: Walk, held: Held, station: Station): void {
+  if (held.state.host.isIpv6View) return;
   const name = (station.outgoing ?? station.incoming)?.name ?? "";
   for (const rank of ranksAt(held.firewall, station)) {
     for (const step of rank[0] ?? []) {

@@ -1,5 +1,4 @@
-import { type FilterValue, PROTOCOL, type Test, WRITTEN_IPSETS } from "#model/filter/index.js";
-import { bitsOf } from "#model/ip/index.js";
+import { type FilterValue, PROTOCOL, type Test, valueOfIp, WRITTEN_IPSETS } from "#model/filter/index.js";
 import type { Inspection } from "../walk/held.js";
 import { findElement, fits } from "./elements.js";
 import { readValue, readValues } from "./expression.js";
@@ -92,9 +91,11 @@ function readDimension(
     held: { tuple },
     station,
   } = inspection;
-  if (dimension === "address") return [bitsOf(tuple[side])];
+  if (dimension === "address") return [valueOfIp(tuple[side])];
   if (dimension === "link") return [station[side === "source" ? "incoming" : "outgoing"]?.name ?? ""];
   if (tuple.protocol === PROTOCOL.icmp)
-    return dimension === "port" ? [tuple.protocol, Number(readField(inspection, "source-port"))] : [""];
+    return dimension === "port"
+      ? [Number(readField(inspection, "protocol")), Number(readField(inspection, "source-port"))]
+      : [""];
   return dimension === "port" ? [tuple.protocol, tuple[`${side}Port`]] : [tuple[`${side}Port`]];
 }

@@ -4,6 +4,7 @@ import type { Ip } from "#model/ip/index.js";
 
 /** Identifies a flow above IP. A ping uses its identifier as the requester's port, and 0 as the other. */
 export interface Ports {
+  /** ICMPv6 has the number of ICMP here. */
   readonly protocol: number;
   readonly sourcePort: number;
   readonly destinationPort: number;
@@ -26,6 +27,8 @@ export interface Header extends Ports {
     | "datagram"
     | "too-long"
     | "redirect"
+    | "neighbour-solicitation"
+    | "neighbour-advertisement"
     | "arp";
   /** For an ICMP error: the reply tuple of the quoted packet. */
   readonly about: Tuple | null;
@@ -72,6 +75,11 @@ export function errorAbout(
 ): Header {
   const { source, destination, header = ECHO_REQUEST } = quoted;
   return { ...ECHO_REQUEST, type, about: reverse({ ...header, source, destination }) };
+}
+
+/** Whether a packet resolves an IPv6 neighbour. */
+export function isDiscovery({ type }: Pick<Header, "type">): boolean {
+  return type === "neighbour-solicitation" || type === "neighbour-advertisement";
 }
 
 /** The other direction. */
