@@ -264,7 +264,7 @@ export {
   roleOfLink,
 } from "./link-role.js";
 export { linksBelow, standsOnPorts } from "./links-below.js";
-export { consecutiveRuns, countBelow, isSameList, mostFrequent } from "./lists.js";
+export { consecutiveRuns, countBelow, firstPlace, isSameList, mostFrequent } from "./lists.js";
 export { addTo, cached, distinctBy, type Group, groupBy, grouped } from "./maps.js";
 export {
   type ArpAnswers,

@@ -2,7 +2,8 @@
  * What the Linux kernel does with a packet: FIB, ARP, bridging, tunnels, netfilter, the walk of a request and its reply, verdicts.
  *
  * For: evaluating a flow in one state (`evaluateFlow`, `evaluateMatrix`) or over every stage a host may be in (`walkFlow` with a chooser).
- * Not for: changing state (`model/kernel`), IPv6, dynamic routing: anything not modelled gives `unknown`.
+ * A world has one family: for IPv6, build it from views (`snapshotIn`). What is named after ARP then stands for neighbour discovery.
+ * Not for: changing state (`model/kernel`), dynamic routing: anything not modelled gives `unknown`.
  * Law: if this and the kernel differ, the kernel is right; `test/lab` compares the two.
  *
  * Folders:
@@ -63,6 +64,7 @@ export {
 } from "./routing/compiled-host.js";
 export { describeRoute } from "./routing/describe-route.js";
 export { routeOutput } from "./routing/output-route.js";
+export { isFlowTarget } from "./routing/owners.js";
 export { lookupRoute } from "./routing/route-lookup.js";
 export { HOP_RULE } from "./routing/stop.js";
 export { isOpen, type Question } from "./walk/asked.js";

@@ -1,7 +1,8 @@
 import { cached, everyStage, rowOf, type Segment, type StagedHost } from "#model/index.js";
-import { isLoopbackIp } from "#model/ip/index.js";
+import { type Ip, isLoopbackIp } from "#model/ip/index.js";
 import { findLeaves } from "../layer2/find-leaves.js";
 import { type CompiledHost, compileHost } from "../routing/compiled-host.js";
+import { anycastRoutesOf } from "../routing/ipv6-anycast.js";
 import { indexOwners } from "../routing/owners.js";
 import type { FleetClasses } from "./classes.js";
 import { type Name, networkName } from "./names.js";
@@ -17,6 +18,7 @@ export function findBystanders(
   { names, homes, named }: FleetClasses,
 ): ReadonlySet<number> {
   const tables = [...findOverlayTables(hosts).tables.keys()];
+  const used = hosts[0]?.stages[0]?.isIpv6View ? findUsed(hosts) : new Set();
   const inspect = (host: StagedHost, index: number): boolean => {
     const isOwn = (name: Name): boolean => homes.homeOf(name)?.host === index;
     const stages = everyStage(host).map(compileHost);
@@ -25,6 +27,9 @@ export function findBystanders(
       subnets.every((subnet) => isOwn(networkName(subnet)) && isOwn(subnet.address)) &&
       [...indexOwners([stages]).keys()].every((ip) => isLoopbackIp(ip) || isOwn(ip)) &&
       stages.every((stage) => keepsToItself(stage, isOwn)) &&
+      stages
+        .flatMap(({ host }) => anycastRoutesOf(host))
+        .every(({ destination: { address } }) => isOwn(address) || !used.has(address)) &&
       findLeaves([{ id: host.id, stages }], segments, []).hosts.size > 0
     );
   };
@@ -33,6 +38,16 @@ export function findBystanders(
     !named.has(index) && cached(known, names[index], () => inspect(host, index)) ? index : [],
   );
   return new Set(found);
+}
+
+/** The addresses that a host may ask its neighbours for. */
+function findUsed(hosts: readonly StagedHost[]): ReadonlySet<Ip | null> {
+  const used = new Set<Ip | null>();
+  for (const { addresses, routes } of hosts.flatMap(everyStage)) {
+    for (const { ip } of addresses) used.add(ip);
+    for (const { gateway } of routes) used.add(gateway);
+  }
+  return used;
 }
 
 /** A bridge entry for another MAC address may be a guest's, and WireGuard finds its peers by key. */

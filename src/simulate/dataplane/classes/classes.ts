@@ -1,4 +1,11 @@
-import { everyStage, grouped, type HostId, type Segment, type StagedHost } from "#model/index.js";
+import {
+  everyStage,
+  familyOfHost,
+  grouped,
+  type HostId,
+  type Segment,
+  type StagedHost,
+} from "#model/index.js";
 import { buildNumbers, type FactsContext } from "./fact-words.js";
 import { findFixedNetworks } from "./fixed-networks.js";
 import { findHomes, type Homes } from "./homes.js";
@@ -42,7 +49,8 @@ export function classifyHosts(
     nodes.map(({ subnet }) => networkName(subnet)),
   );
   const fixed = findFixedNetworks(hosts, homes, [...inRules, ...subnets]);
-  const shared = { homes, rules, overlays, fixed, numberOf: buildNumbers() };
+  const family = familyOfHost(hosts[0]?.stages[0] ?? {});
+  const shared = { family, homes, rules, overlays, fixed, numberOf: buildNumbers() };
   const wiring = indexWiring(segments);
   const first = readFleet(hosts, wiring, { ...shared, constants: null });
   const constants = first.frozen.size === 0 ? null : findSingles(first.facts);

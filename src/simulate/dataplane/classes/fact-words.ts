@@ -1,7 +1,8 @@
 import { cached, type Firewall, type HostId, type OverlayTable } from "#model/index.js";
+import { type Family, IPV6 } from "#model/ip/index.js";
 import type { FixedNetworks } from "./fixed-networks.js";
 import type { Homes } from "./homes.js";
-import type { Name } from "./names.js";
+import { isMacName, type Name } from "./names.js";
 import type { RuleFacts } from "./rule-facts.js";
 
 /** The tables of a fleet's overlays in all stages, each with a number, and the indexes of the hosts that they name. */
@@ -12,6 +13,7 @@ export interface OverlayTables {
 
 /** The context for reading the facts of a fleet's hosts. */
 export interface FactsContext {
+  readonly family: Family;
   readonly homes: Homes;
   readonly fixed: FixedNetworks;
   readonly overlays: OverlayTables;
@@ -54,6 +56,7 @@ export class FactWords {
 
   /** A name in a list whose order matters. Other hosts' names are taken literally. */
   ordered(name: Name): string {
+    if (this.#isForeign(name)) return "foreign";
     const home = this.context.homes.homeOf(name);
     if (home?.host === this.#self) return `@${home.place}`;
     if (home !== null) this.context.freeze(home.host);
@@ -63,11 +66,17 @@ export class FactWords {
   /** A name in an unordered fact; null for none. */
   name(name: Name | null): string {
     if (name === null) return "-";
+    if (this.#isForeign(name)) return "foreign";
     const home = this.context.homes.homeOf(name);
     if (home === null || this.context.constants?.has(home.host) === true) return `${name}`;
     if (home.host === this.#self) return `@${home.place}`;
     this.#other = this.#other === NOBODY || this.#other === home.host ? home.host : SEVERAL;
     return `?${home.place}`;
+  }
+
+  /** No walk follows an address of the other family, such as a tunnel's end. */
+  #isForeign(name: Name): boolean {
+    return (typeof name === "string") !== (this.context.family === IPV6) && !isMacName(name);
   }
 
   /** Finishes a fact and returns which other host it named. */

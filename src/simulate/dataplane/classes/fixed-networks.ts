@@ -1,15 +1,18 @@
 import { everyStage, type Host, leasesOf, type StagedHost } from "#model/index.js";
 import {
   buildLongestPrefixMatch,
-  type Ip,
   ipv4,
   type LongestPrefixMatch,
+  type Mac,
   type Prefix,
+  parseIpPrefix,
   prefix,
   UNSPECIFIED,
 } from "#model/ip/index.js";
+import { LABELLED } from "../routing/ipv6-source.js";
 import type { Homes } from "./homes.js";
 import { type Name, networkName, networkOfName, prefixOfName } from "./names.js";
+import { sourceNetworksOf } from "./source-networks.js";
 
 /** The networks that no exchange of hosts affects. Addresses are distinguished by the narrowest one that contains them. */
 export type FixedNetworks = LongestPrefixMatch<Name>;
@@ -20,7 +23,8 @@ export function findFixedNetworks(
   homes: Homes,
   others: readonly Name[],
 ): FixedNetworks {
-  const names = new Set<Name>([...SPECIAL.map(networkName), ...others]);
+  const special = hosts[0]?.stages[0]?.isIpv6View ? SPECIAL_IPV6 : SPECIAL;
+  const names = new Set<Name>([...special.map(networkName), ...others]);
   for (const host of hosts) {
     let last: Host | null = null;
     for (const stage of everyStage(host)) {
@@ -37,7 +41,7 @@ export function findFixedNetworks(
 }
 
 /** The narrowest fixed network that contains the name's address or network; 0 if none does. */
-export function narrowestAround(fixed: FixedNetworks, name: Ip | number): Name {
+export function narrowestAround(fixed: FixedNetworks, name: Exclude<Name, Mac>): Name {
   const { address, length } = prefixOfName(name);
   let narrowest: Name = 0;
   fixed.search(address, ([found], foundLength) => {
@@ -55,6 +59,9 @@ const SPECIAL: readonly Prefix[] = [
   { address: ipv4(0xe0000000), length: 4 },
 ];
 
+/** Link-local, multicast, and what source selection tells apart. */
+const SPECIAL_IPV6 = LABELLED.concat(["fe80::/10", "ff00::/8"].flatMap((text) => parseIpPrefix(text) ?? []));
+
 /** Anything shared with the previous stage is already collected. */
 function collect(host: Host, last: Host | null, names: Set<Name>): void {
   const { addresses, routes, rules, wireguard, unmodelled } = host;
@@ -67,6 +74,7 @@ function collect(host: Host, last: Host | null, names: Set<Name>): void {
       if (peer !== null) add(prefix(peer, length));
     }
   }
+  sourceNetworksOf(host).forEach(add);
   if (routes !== last?.routes) for (const { destination } of routes) add(destination);
   if (unmodelled !== last?.unmodelled) leasedNetworks(host).forEach(add);
   if (wireguard !== last?.wireguard)

@@ -1,6 +1,7 @@
 import { cached, distinctBy, type Flow, groupBy, type HostId } from "#model/index.js";
-import { type Ip, isLoopbackIp } from "#model/ip/index.js";
+import { type Ip, isIPv6 } from "#model/ip/index.js";
 import type { FlowKey } from "../flows/flow.js";
+import { isFlowTarget } from "../routing/owners.js";
 import type { HostIndex } from "../walk/world.js";
 import type { FleetClasses } from "./classes.js";
 import { buildNumbers } from "./fact-words.js";
@@ -84,7 +85,7 @@ function nameTargets(
   outside: ReadonlySet<Ip>,
 ): (to: Ip) => Target | null {
   const name = (to: Ip): Target | null => {
-    if ((!world.owners.has(to) && !outside.has(to)) || isLoopbackIp(to)) return null;
+    if ((!world.owners.has(to) && !outside.has(to)) || !isTarget(world, to)) return null;
     const home = homes.homeOf(to);
     if (home === null) return { to, group: `address ${to}`, owner: null, class: null };
     const own = names[home.host] ?? "";
@@ -92,6 +93,12 @@ function nameTargets(
   };
   const known = new Map<Ip, Target | null>();
   return (to) => cached(known, to, name);
+}
+
+function isTarget({ hosts, owners }: HostIndex, ip: Ip): boolean {
+  const stages = isIPv6(ip) ? (owners.get(ip) ?? []).flatMap((owner) => hosts[owner]?.stages ?? []) : [];
+  const held = stages.flatMap(({ host }) => host.addresses.filter((address) => address.ip === ip));
+  return held.length === 0 ? isFlowTarget({ ip }) : held.some(isFlowTarget);
 }
 
 interface Sender {

@@ -1,19 +1,22 @@
-import { cached, countBelow, everyStage, type Host, rowOf, type StagedHost } from "#model/index.js";
+import { cached, everyStage, firstPlace, type Host, rowOf, type StagedHost } from "#model/index.js";
 import {
-  bitsOf,
   broadcastOf,
   buildLongestPrefixMatch,
-  ipDistance,
+  compareIps,
+  contains,
+  familyOf,
+  isIPv6,
+  isLinkLocalIp,
   isLoopbackIp,
   isUnicastIp,
   LIMITED_BROADCAST,
   type LongestPrefixMatch,
   type Prefix,
   prefix,
-  spanOf,
   UNSPECIFIED,
+  wideBitsOf,
 } from "#model/ip/index.js";
-import { type Name, networkName, networkOfName, prefixOfName } from "./names.js";
+import { isMacName, type Name, networkName, networkOfName, prefixOfName } from "./names.js";
 
 /** The host that a name belongs to, by index, and which of that host's names it is. */
 export interface Home {
@@ -40,7 +43,7 @@ export function findHomes(hosts: readonly StagedHost[]): Homes {
   const homeOf = (name: Name): Home | null => {
     const claim = claims.get(name);
     if (claim !== undefined) return claim.host === SEVERAL ? null : claim;
-    if (networks === null || typeof name === "string") return null;
+    if (networks === null || isMacName(name)) return null;
     return cached(inside, name, () => lieIn(networks, name));
   };
   return {
@@ -109,10 +112,12 @@ function claimAddresses({ addresses }: Host, claim: (name: Name) => void): void 
     if (isLoopbackIp(ip) || ip === UNSPECIFIED) continue;
     claim(ip);
     if (broadcast !== null && broadcast !== LIMITED_BROADCAST) claim(broadcast);
-    if (length >= 32) continue;
+    if (length >= familyOf(ip).bits) continue;
     const network = prefix(ip, length);
     claim(networkName(network));
-    if (length < 31) claim(broadcastOf(ip, length));
+    // The routers of an IPv6 subnet own its first address.
+    if (isIPv6(ip)) claim(network.address);
+    else if (length < 31) claim(broadcastOf(ip, length));
   }
 }
 
@@ -152,27 +157,26 @@ function keepOwnNetworks(claims: ReadonlyMap<Name, Claim>): OwnNetworks | null {
 
 /** Wider networks and special-use ones contain addresses that have a meaning everywhere; RFC 6890. */
 function isOrdinary({ address, length }: Prefix): boolean {
-  return length >= 8 && isUnicastIp(address);
+  return isUnicastIp(address) && (isIPv6(address) ? length >= 32 && !isLinkLocalIp(address) : length >= 8);
 }
 
 /** Tells whether every claimed address of a network is claimed by one host alone. */
 function indexAddresses(claims: ReadonlyMap<Name, Claim>): (host: number, network: Prefix) => boolean {
   const sorted = [...claims]
     .flatMap(([name, { host }]) =>
-      typeof name === "number" && networkOfName(name) === null ? [{ name, host }] : [],
+      !isMacName(name) && networkOfName(name) === null ? [{ ip: prefixOfName(name).address, host }] : [],
     )
-    .sort((a, b) => a.name - b.name);
+    .sort((a, b) => compareIps(a.ip, b.ip));
   const stretchEnds = new Int32Array(sorted.length);
   for (let at = sorted.length - 1; at >= 0; at -= 1) {
     stretchEnds[at] = sorted[at]?.host === sorted[at + 1]?.host ? (stretchEnds[at + 1] ?? 0) : at;
   }
   return (host, network) => {
-    const at = countBelow(sorted, ({ name }) => name, bitsOf(network.address));
+    const at = firstPlace(sorted, ({ ip }) => compareIps(ip, network.address) >= 0);
     const first = sorted[at];
-    const last = spanOf(network).to;
-    if (first === undefined || first.name > last) return true;
+    if (first === undefined || !contains(network, first.ip)) return true;
     const next = sorted[(stretchEnds[at] ?? 0) + 1];
-    return first.host === host && (next === undefined || next.name > last);
+    return first.host === host && (next === undefined || !contains(network, next.ip));
   };
 }
 
@@ -181,13 +185,16 @@ function indexAddresses(claims: ReadonlyMap<Name, Claim>): (host: number, networ
  * position.
  */
 function lieIn(networks: OwnNetworks, name: Name): Home | null {
-  if (typeof name === "string") return null;
+  if (isMacName(name)) return null;
   const { address, length } = prefixOfName(name);
   let widest: Home | null = null;
   networks.search(address, ([own], ownLength) => {
     if (own === undefined || ownLength > length) return false;
     const { home, network } = own;
-    widest = { host: home.host, place: `${home.place}+${ipDistance(network.address, address)}/${length}` };
+    widest = {
+      host: home.host,
+      place: `${home.place}+${wideBitsOf(address) - wideBitsOf(network.address)}/${length}`,
+    };
     return false;
   });
   return widest;

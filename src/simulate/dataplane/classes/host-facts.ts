@@ -26,8 +26,9 @@ import {
   type ListFacts,
   restFields,
 } from "./list-facts.js";
-import { networkName } from "./names.js";
+import { isMacName, networkName } from "./names.js";
 import { readOverlay, rowsText } from "./overlay-facts.js";
+import { sourceNetworksOf } from "./source-networks.js";
 
 /**
  * Describes a host in all its stages. Two hosts with the same key differ at most in the names homed on them and in the hosts that they
@@ -92,8 +93,8 @@ function readClaims({ homes, fixed }: FactsContext, host: StagedHost): string {
   let text = "";
   eachClaim(host, (name) => {
     if (homes.homeOf(name) === null) text += ` ${name}`;
-    else if (typeof name === "string") text += " mac";
-    else text += ` in ${homes.placeInNetwork(name) ?? narrowestAround(fixed, name)}`;
+    else if (isMacName(name)) text += " mac";
+    else text += ` in ${homes.placeInNetwork(name)} ${narrowestAround(fixed, name)}`;
   });
   return text;
 }
@@ -164,6 +165,7 @@ class HostLists {
       overlay &&
         this.#once(overlay, (list) => this.#take(list, readOverlay(words.context.overlays, overlay))),
       restText(words, rest),
+      sourceNetworksOf(host).map((network) => words.ordered(networkName(network))),
     ].join();
   }
 

@@ -1,5 +1,5 @@
 import { type HostId, hostId, type KeptMtus, type MovingHost, type ServicePort } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp, formatUrlHost, type Ip } from "#model/ip/index.js";
 import { HOP_RULE } from "../routing/stop.js";
 import { isOpen, type Question } from "../walk/asked.js";
 import { buildChooser } from "../walk/chooser.js";
@@ -206,7 +206,11 @@ function describeEnds(
   const endpoints = outcomes.flatMap(({ outcome: { accepted } }) => {
     const number = port && accepted?.header?.destinationPort;
     if (accepted === null || (accepted.destination === to && number === port?.number)) return [];
-    return [`${formatIp(accepted.destination)}${number === undefined ? "" : `:${number}`}`];
+    return [
+      number === undefined
+        ? formatIp(accepted.destination)
+        : `${formatUrlHost(accepted.destination)}:${number}`,
+    ];
   });
   return {
     ...(port === undefined ? {} : { port }),

@@ -1,5 +1,6 @@
 import type { Host, HostId, Snapshot } from "#model/index.js";
-import { compareIps, type Ip, isLoopbackIp } from "#model/ip/index.js";
+import { compareIps, type Ip } from "#model/ip/index.js";
+import { isFlowTarget } from "../routing/owners.js";
 import { buildSnapshotWorld, type World } from "../walk/world.js";
 import { evaluateFlow, type FlowResult } from "./flow.js";
 import type { FlowSize } from "./sized-flow.js";
@@ -11,7 +12,7 @@ export interface MatrixOptions {
   readonly isTraced?: boolean;
 }
 
-/** Every host to every address owned in the snapshot (127.0.0.0/8 left out), and to each extra one. */
+/** Every host to each of `ownedAddresses`, and to each extra one. */
 export function evaluateMatrix(snapshot: Snapshot, options: MatrixOptions = {}): readonly FlowResult[] {
   const world = buildSnapshotWorld(snapshot);
   const targets = [...new Set([...ownedAddresses(snapshot.hosts.values()), ...(options.extra ?? [])])];
@@ -28,12 +29,12 @@ export function evaluateOne(snapshot: Snapshot, from: HostId, to: Ip, size?: Flo
   return evaluateFlow(world, { host, to, ...(size === undefined ? {} : { size }) }, true);
 }
 
-/** The addresses of the hosts in order, without 127.0.0.0/8. */
+/** The addresses of the hosts that flows go to, in order. */
 export function ownedAddresses(hosts: Iterable<Host>): readonly Ip[] {
   const owned = new Set<Ip>();
   for (const host of hosts) {
     for (const address of host.addresses) {
-      if (!isLoopbackIp(address.ip)) owned.add(address.ip);
+      if (isFlowTarget(address)) owned.add(address.ip);
     }
   }
   return [...owned].sort(compareIps);

@@ -52,7 +52,7 @@ export function walkPing(walk: Walk, asking: Asking): Ping {
     note(walk, at.host, {
       link: null,
       decision: "drop",
-      rule: "icmp_echo_ignore_all",
+      rule: walk.world.traits.ignoreEcho,
       why: "the host ignores pings",
     });
     return { verdict: "lost-reply", path, back: [], outs: [out, null], accepted };

@@ -1,5 +1,5 @@
 import { cached } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp, IPV6, type Ip } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { isBroadcastAddress, isLocalAddress, lookupRoute, preferLink } from "../routing/route-lookup.js";
 import { selectAddress, sourceFor } from "../routing/source-address.js";
@@ -18,7 +18,10 @@ export function describeQuestion(question: Question): string {
   const packet = `${host} ${hook} ${carrying} ${source} ${destination} ${links.join(" ")} ${question.seen ?? ""}`;
   const texts = cached(known, state, () => new Map());
   return cached(texts, `${packet} ${nextHop}`, () => {
-    const own = outgoing === null ? "" : selectAddress(state, outgoing, nextHop, "global");
+    const own =
+      outgoing === null
+        ? ""
+        : selectAddress(state, outgoing, state.family === IPV6 ? destination : nextHop, "global");
     const facts = [
       factsOf(state, { address: source, other: destination, incoming, outgoing }),
       factsOf(state, { address: destination, other: source, incoming, outgoing }),
@@ -62,7 +65,7 @@ function routeFacts(state: CompiledHost, source: Ip, destination: Ip): string {
   const others = found.route.nextHops?.map((hop) => hop.link) ?? [];
   const { type, link, preferredSource } = found.route;
   const out = link === null ? undefined : state.linkByName.get(link);
-  const own = out === undefined ? preferredSource : sourceFor(state, found.route, out);
+  const own = out === undefined ? preferredSource : sourceFor(state, found.route, out, destination);
   return `${type} ${[link, ...others]} ${own === null ? "-" : formatIp(own)}`;
 }
 

@@ -19,9 +19,6 @@ export function parseFlowSize(text: string): FlowSize | null {
   return bytes >= LEAST_BYTES && bytes <= MOST_BYTES ? bytes : null;
 }
 
-/** Lower path MTUs are raised to this, and packets may then be fragmented; net/ipv4/route.c, ip_rt_min_pmtu. */
-const LEAST_PATH_MTU = 552;
-
 interface Asked extends Asking {
   readonly size: FlowSize;
   readonly keptMtus?: KeptMtus;
@@ -66,6 +63,7 @@ function walkFull(
   asked: Asking,
   { request, reply }: Sizes,
 ): { readonly echo: Ping; readonly bytes: number } {
+  const { leastPathMtu } = walk.world.traits;
   let bytes = request;
   let mayFragment = false;
   for (;;) {
@@ -75,7 +73,7 @@ function walkFull(
     const echo = walkPing(walk, asked);
     const learnt = walk.pathMtu ?? bytes;
     if (echo.verdict === "delivered" || learnt >= bytes) return { echo, bytes };
-    mayFragment = learnt < LEAST_PATH_MTU;
-    bytes = Math.min(bytes, Math.max(learnt, LEAST_PATH_MTU));
+    mayFragment = learnt < leastPathMtu;
+    bytes = Math.min(bytes, Math.max(learnt, leastPathMtu));
   }
 }

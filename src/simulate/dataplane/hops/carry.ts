@@ -1,5 +1,5 @@
 import { findPeer, type Host, isUnstatedWay, type OverlayNode, peersOf, VXLAN_BYTES } from "#model/index.js";
-import { BROADCAST_MAC, formatIp, type Ip, type Mac } from "#model/ip/index.js";
+import { BROADCAST_MAC, formatIp, type Ip, isIPv6, type Mac } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { isWayOut } from "../routing/leased-route.js";
@@ -24,7 +24,7 @@ export function carry(walk: Walk, egress: Egress, packet: Packet, sendUnderlay: 
   if (leavesFleet(walk, egress)) return { kind: "lost" };
   if (kind === "other" && isWireguard(walk, egress))
     return carryWireguard(walk, egress, sendUnderlay, packet);
-  if (isOpenIpip(egress.link.link)) return carryIpip(walk, egress, sendUnderlay);
+  if (isOpenIpip(egress.link.link) && !isIPv6(egress.nextHop)) return carryIpip(walk, egress, sendUnderlay);
   if (kind === "other" || kind === "vrf") return { kind: "unknown", why: sayUnmodelled(egress) };
   if (!egress.link.link.isUp || kind === "dummy" || kind === "loopback") {
     return dropped(walk, egress, "no carrier", `\`${egress.link.name}\` cannot send packets`);
@@ -105,16 +105,13 @@ function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Car
   const mac = stateOf(walk, host).neighbours.get(`${nextHop} ${link.name}`)?.mac ?? peer?.mac ?? null;
   if (type.kind !== "vxlan") return { kind: "lost" };
   if (mac === null) {
-    if (type.isLearning)
-      return {
-        kind: "unknown",
-        why: `peer learning on \`${link.name}\` is not modelled`,
-      };
+    const { words } = walk.world.traits;
+    if (type.isLearning) return { kind: "unknown", why: `peer learning on \`${link.name}\` is not modelled` };
     return dropped(
       walk,
       egress,
       HOP_RULE.noNeighbour,
-      `there is no ARP entry for \`${formatIp(nextHop)}\`, and ARP requests on \`${link.name}\` reach no host`,
+      `there is no ${words.cache} entry for \`${formatIp(nextHop)}\`, and ${words.request}s on \`${link.name}\` reach no host`,
     );
   }
   const remote = remoteOf(walk, egress, mac, peer);

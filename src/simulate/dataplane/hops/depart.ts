@@ -1,5 +1,5 @@
 import { PROTOCOL } from "#model/filter/index.js";
-import { formatIp, type Ip, UNSPECIFIED } from "#model/ip/index.js";
+import { formatIp, IPV6, type Ip, isLinkLocalIp, UNSPECIFIED } from "#model/ip/index.js";
 import { hold, release } from "../netfilter/hold.js";
 import { passHook } from "../netfilter/hook.js";
 import { askAboutSocket, passLink } from "../netfilter/link-hooks.js";
@@ -48,11 +48,11 @@ export function departPacket(walk: Walk, sending: Sending): Departure {
   return passOutput(walk, held, route);
 }
 
-/** A connecting socket repeats the lookup with the source that it was given; include/net/route.h, ip_route_connect. */
+/** A connecting IPv4 socket repeats the lookup with the source that it was given; include/net/route.h, ip_route_connect. */
 export function routeOwnPacket(walk: Walk, sending: Sending): OutputRoute {
   const { source, header = ECHO_REQUEST } = sending;
   const route = findRoute(walk, sending);
-  const connects = source === null && header.protocol !== PROTOCOL.icmp;
+  const connects = source === null && walk.world.family !== IPV6 && header.protocol !== PROTOCOL.icmp;
   return connects && "source" in route ? findRoute(walk, { ...sending, source: route.source }) : route;
 }
 
@@ -62,10 +62,13 @@ export function departBalanced(walk: Walk, held: Held): Departure {
   return "source" in route ? passOutput(walk, held, route) : stop(walk, held.host, route);
 }
 
-function findRoute(walk: Walk, { host, source, destination, answering, mark = 0 }: Sending): OutputRoute {
+function findRoute(walk: Walk, sending: Sending): OutputRoute {
+  const { host, source, destination, answering, mark = 0 } = sending;
   const state = stateOf(walk, host);
+  const asked = answering === undefined ? undefined : state.linkByName.get(answering);
   const found = routeOutput(state, source, destination, {
-    vrf: answering === undefined ? null : state.linkByName.get(answering)?.vrf,
+    vrf: asked?.vrf,
+    preferred: state.family === IPV6 && namesLink(sending) ? asked : undefined,
     mark,
     select: (competitors) => selectDefault(walk, host, competitors),
     pick: (paths) => choosePath(walk, { host, source: source ?? UNSPECIFIED, destination }, paths),
@@ -74,6 +77,11 @@ function findRoute(walk: Walk, { host, source, destination, answering, mark = 0 
   if (!("source" in found)) return found;
   if (found.kind !== "local") return doubtRules(state, found.out) ?? dropInVrf(found.out) ?? found;
   return (found.route.link && doubtOwn(state.linkByName.get(found.route.link))) || found;
+}
+
+/** Whether an IPv6 answer is routed with the link of the request; icmpv6_echo_reply, ndisc_send_redirect and tcp_v6_init_req. */
+function namesLink({ destination, header }: Sending): boolean {
+  return header?.type === "echo-reply" || header?.type === "redirect" || isLinkLocalIp(destination);
 }
 
 /** A host's own packet passes through the VRF of its link, whichever table led it there; drivers/net/vrf.c, vrf_ip_out. */
@@ -89,7 +97,8 @@ function passOutput(walk: Walk, held: Held, first: Usable): Departure {
     const { source, destination } = held.tuple;
     last.route = findRoute(walk, {
       host,
-      source: state.ownAddresses.has(source) ? source : null,
+      source: state.family === IPV6 || state.ownAddresses.has(source) ? source : null,
+      answering: state.family === IPV6 && first.kind === "out" ? first.out.name : undefined,
       destination,
       mark: held.mark,
     });

@@ -51,17 +51,12 @@ export function dropsIsolated(walk: Walk, domain: Domain, from: Leg, to: Leg): b
 export function dropsSpread(walk: Walk, domain: Domain, frame: SpreadFrame): boolean {
   const loss = askBonds(walk, domain, frame);
   if (loss?.kind !== "lost") return false;
-  const why = `${loss.why}, and its hash puts this ${FRAME_NAMES[frame.kind]} there`;
+  const { request, reply } = walk.world.traits.words;
+  const names = { "arp-request": request, "arp-reply": reply, packet: "packet", broadcast: "broadcast" };
+  const why = `${loss.why}, and its hash puts this ${names[frame.kind]} there`;
   note(walk, loss.host, { link: loss.link, decision: "drop", rule: "bond hash", why });
   return true;
 }
-
-const FRAME_NAMES = {
-  "arp-request": "ARP request",
-  "arp-reply": "ARP reply",
-  packet: "packet",
-  broadcast: "broadcast",
-};
 
 /** Why it is unknown whether a bond does so, or null. */
 export function doubtSpread(walk: Walk, domain: Domain, frame: SpreadFrame): UnknownWay | null {

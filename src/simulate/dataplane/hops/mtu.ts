@@ -1,5 +1,5 @@
 import { type Host, type Link, type LinkName, linkOf } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, IPV4 } from "#model/ip/index.js";
 import { readBondEnd } from "../layer2/bond-ends.js";
 import { PING_BYTES } from "../layer2/domain-graph.js";
 import type { Domain } from "../layer2/layer2.js";
@@ -14,7 +14,6 @@ import type { Egress } from "./egress.js";
 
 /** Frames may be this much longer than MTU and Ethernet header: room for a VLAN tag, used or not; include/linux/netdevice.h, is_skb_forwardable. */
 export const TAG_BYTES = 4;
-const IP_HEADER_BYTES = 20;
 
 /**
  * Whether the current packet may leave by a link, intact or fragmented if that is allowed. If not, a local sender gets an error, and a
@@ -28,7 +27,7 @@ export function fitLink(walk: Walk, { host, link }: Egress): boolean {
     note(walk, host, { link: link.name, decision: "drop", rule: "MTU", why });
     return false;
   }
-  const bytes = longestFragment(mtu);
+  const bytes = longestFragment(mtu, walk.world.traits.fragmentBytes);
   const why = `${walk.packetBytes} bytes are split into fragments of ${bytes}: the MTU is ${mtu}`;
   note(walk, host, { link: link.name, decision: "send", rule: "fragments", why });
   walk.packetBytes = bytes;
@@ -37,8 +36,8 @@ export function fitLink(walk: Walk, { host, link }: Egress): boolean {
 }
 
 /** The payload of every fragment but the last is a multiple of eight bytes; RFC 791. */
-function longestFragment(mtu: number): number {
-  return IP_HEADER_BYTES + Math.floor((mtu - IP_HEADER_BYTES) / 8) * 8;
+function longestFragment(mtu: number, headers: number): number {
+  return headers + Math.floor((mtu - headers) / 8) * 8;
 }
 
 /**
@@ -133,7 +132,7 @@ export function sayTooLong(
   walk.findings.add(
     isReceived
       ? `\`${name}\` reports a path MTU of ${link.link.mtu} to \`${source}\``
-      : `\`${name}\` reports a path MTU of ${link.link.mtu} to \`${source}\`, but the ICMP message is lost`,
+      : `\`${name}\` reports a path MTU of ${link.link.mtu} to \`${source}\`, but the ${walk.world.traits.words.icmp} message is lost`,
   );
   return "lost";
 }
@@ -155,9 +154,7 @@ function learnPathMtu(walk: Walk, mtu: number): void {
   walk.pathMtu = Math.min(walk.pathMtu ?? mtu, mtu);
 }
 
-/** The maximum size of an ICMP error, and the size of its headers before the quoted packet; net/ipv4/icmp.c, icmp_send. */
-const ERROR_BYTES = 576;
-const ERROR_HEADER_BYTES = 28;
+const ICMP_BYTES = 8;
 
 /** Walks an ICMP error that quotes the start of the current packet. It is omitted from the explanation. */
 export function aside<T>(walk: Walk, send: () => T): T {
@@ -165,7 +162,11 @@ export function aside<T>(walk: Walk, send: () => T): T {
   walk.hops = null;
   walk.isCut = false;
   walk.carrying = "error";
-  if (walk.measured !== null) walk.packetBytes = Math.min(packetBytes + ERROR_HEADER_BYTES, ERROR_BYTES);
+  if (walk.measured !== null)
+    walk.packetBytes = Math.min(
+      packetBytes + walk.world.family.headerBytes + ICMP_BYTES,
+      walk.world.traits.errorBytes,
+    );
   walk.mayFragment = true;
   const result = send();
   walk.hops = hops;
@@ -180,6 +181,8 @@ export function aside<T>(walk: Walk, send: () => T): T {
 export function beginPacket(walk: Walk, kind: "request" | "reply"): void {
   walk.carrying = kind;
   walk.isCut = false;
-  walk.packetBytes = (kind === "reply" ? walk.measured?.replyBytes : walk.measured?.bytes) ?? PING_BYTES;
+  walk.packetBytes =
+    (kind === "reply" ? walk.measured?.replyBytes : walk.measured?.bytes) ??
+    PING_BYTES + walk.world.family.headerBytes - IPV4.headerBytes;
   walk.mayFragment = kind === "reply" || walk.measured?.mayFragment !== false;
 }

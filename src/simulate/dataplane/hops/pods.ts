@@ -1,14 +1,7 @@
 import { hasRole, mayHaveRole } from "#model/index.js";
-import {
-  broadcastOf,
-  contains,
-  type Ip,
-  offsetIp,
-  type Prefix,
-  prefix,
-  UNSPECIFIED,
-} from "#model/ip/index.js";
+import { contains, type Ip, type Prefix, prefix, wideBitsOf, wideSpanOf } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
+import { isFlowTarget } from "../routing/owners.js";
 import { lookupRoute } from "../routing/route-lookup.js";
 import type { World } from "../walk/world.js";
 
@@ -36,7 +29,7 @@ export function podBehind(world: World, state: CompiledHost, link: CompiledLink,
       state.host.routes.some(
         (route) =>
           route.link === link.name &&
-          route.destination.length === 32 &&
+          route.destination.length === state.family.bits &&
           route.destination.address === address,
       );
     return isRouted ? { address, link, port: null } : null;
@@ -45,10 +38,8 @@ export function podBehind(world: World, state: CompiledHost, link: CompiledLink,
     mayHaveRole(link.name, "pod-bridge") ||
     hasRole(link.name, "container-bridge", "guest-bridge") ||
     state.host.owners?.podNetworks.some((network) => contains(network, address)) === true;
-  const isInside = link.addresses.some(
-    ({ ip, length }) => address > prefix(ip, length).address && address < broadcastOf(ip, length),
-  );
-  if (!isOfPods || !isInside) return null;
+  if (!isOfPods || !link.addresses.some(({ ip, length }) => isInside(prefix(ip, length), address)))
+    return null;
   const ports = state.links.filter((each) => each.link.master === link.name);
   // Files list no individual pods, and a plan omits them.
   const port =
@@ -58,10 +49,15 @@ export function podBehind(world: World, state: CompiledHost, link: CompiledLink,
   return port === undefined ? null : { address, link, port };
 }
 
+function isInside(network: Prefix, ip: Ip): boolean {
+  if (!contains(network, ip) || !isFlowTarget({ ip })) return false;
+  return ip !== network.address && wideBitsOf(ip) < wideSpanOf(network).to;
+}
+
 /** The pod of a node that has this address, or null. */
 export function podAt(world: World, state: CompiledHost, address: Ip): Pod | null {
   const found = lookupRoute(state, {
-    source: UNSPECIFIED,
+    source: state.family.unspecified,
     destination: address,
     incoming: null,
     outgoing: null,
@@ -87,7 +83,9 @@ function ciliumPod(world: World, link: CompiledLink, address: Ip, network: Prefi
 export function somePodOf(world: World, state: CompiledHost): Ip | null {
   const candidates = state.host.routes.flatMap(({ type, link, destination: { address, length } }) => {
     if (type !== "unicast" || hasRole(link, "container-bridge", "guest-bridge")) return [];
-    return [length === 32 ? address : offsetIp(broadcastOf(address, length), -1)];
+    return [
+      length === state.family.bits ? address : state.family.fromBits(wideSpanOf({ address, length }).to - 1n),
+    ];
   });
   return candidates.find((address) => podAt(world, state, address) !== null) ?? null;
 }

@@ -1,5 +1,5 @@
 import type { Route } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, IPV6 } from "#model/ip/index.js";
 import { passUp } from "../netfilter/bridge.js";
 import { hold, release } from "../netfilter/hold.js";
 import { passHook } from "../netfilter/hook.js";
@@ -176,7 +176,7 @@ function noteForward(
   walk: Walk,
   place: Place,
   packet: Packet,
-  { route, isDirectSource }: Routed["input"],
+  { route, isDirectSource, out }: Routed["input"],
 ): void {
   if (walk.hops === null) return;
   note(walk, place.host, {
@@ -185,8 +185,9 @@ function noteForward(
     rule: describeRoute(route),
     why: `\`${formatIp(packet.destination)}\` from \`${formatIp(packet.source)}\` arrived on \`${place.link}\``,
   });
-  const incoming = stateOf(walk, place.host).linkByName.get(place.link);
-  if (route.link === place.link && isDirectSource && incoming?.sendsRedirects === true) {
+  const sends =
+    walk.world.family === IPV6 ? isRedirecting(out, out, packet.source, route.gateway) : out.sendsRedirects;
+  if (route.link === place.link && isDirectSource && sends) {
     const name = stateOf(walk, place.host).host.id;
     const better = formatIp(route.gateway ?? packet.destination);
     const text = `\`${name}\` sends a redirect to \`${formatIp(packet.source)}\`: new next hop \`${better}\` for \`${formatIp(packet.destination)}\``;

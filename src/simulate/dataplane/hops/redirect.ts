@@ -1,4 +1,4 @@
-import { type Ip, UNSPECIFIED } from "#model/ip/index.js";
+import { IPV6, type Ip, UNSPECIFIED } from "#model/ip/index.js";
 import { routeOutput } from "../routing/output-route.js";
 import { acceptsRedirect } from "../routing/redirect-rules.js";
 import { nextHopGateway } from "../routing/source-address.js";
@@ -25,6 +25,8 @@ export function redirect(walk: Walk, { host, packet, gateway }: Redirection, sen
     isError: true,
     header: errorAbout("redirect", packet),
   });
+  // In IPv6 the source waits for its next packet before it resolves.
+  if (walk.world.family === IPV6) return;
   if (way.end !== "accepted" || way.at === null || way.isLocal || way.pod !== undefined) return;
   const state = stateOf(walk, way.at.host);
   const incoming = state.linkByName.get(way.at.link);

@@ -1,4 +1,4 @@
-import { formatIp, type Ip, type Mac, UNSPECIFIED } from "#model/ip/index.js";
+import { formatIp, IPV6, type Ip, type Mac, UNSPECIFIED } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import type { SpreadFrame } from "../layer2/spread-frames.js";
@@ -35,7 +35,8 @@ export function resolveNeighbour(walk: Walk, egress: Egress): Resolution {
     noteCached(walk, egress, cached);
     return { kind: "resolved", mac: cached };
   }
-  if (link.link.isNoArp) return { kind: "unknown", why: `\`${link.name}\` does not use ARP` };
+  if (link.link.isNoArp)
+    return { kind: "unknown", why: `\`${link.name}\` does not use ${walk.world.traits.words.arp}` };
   return askArp(walk, egress);
 }
 
@@ -49,7 +50,7 @@ function noteCached(walk: Walk, { host, link, nextHop }: Egress, mac: Mac): void
     decision: "resolve",
     rule: isOld ? "stale neighbour" : HOP_RULE.neighbourCache,
     why: isOld
-      ? `${why} (stale): \`${old.of}\` used to have the address, and the ARP cache was not flushed`
+      ? `${why} (stale): \`${old.of}\` used to have the address, and the ${walk.world.traits.words.cache} cache was not flushed`
       : why,
   });
 }
@@ -68,12 +69,17 @@ function askArp(walk: Walk, egress: Egress): Resolution {
     return failed(walk, egress, { why: `\`${link.name}\` is down or has no carrier` });
   if (domain.unknown !== null) return { kind: "unknown", why: domain.unknown };
   const sender = arpSender(stateOf(walk, host), link, nextHop, egress.packetSource);
+  if (sender === IPV6.unspecified)
+    return failed(walk, egress, {
+      why: `\`${link.name}\` has no link-local address from which to ask for \`${formatIp(nextHop)}\``,
+    });
   sendBroadcast(walk, domain, own);
   const received = collectAnswers(walk, { domain, own, sender, target: nextHop });
   if (received.kind === "unknown") return received;
   const meanwhile = received.answers.length === 0 ? overheard(walk, domain, own, nextHop) : null;
   const isRepeated = received.answers.length === 0 && meanwhile === null;
-  if (sender !== UNSPECIFIED) {
+  // Only its target learns from a neighbour solicitation.
+  if (sender !== UNSPECIFIED && walk.world.family !== IPV6) {
     walk.announcements.push({
       domain,
       ip: sender,
@@ -121,14 +127,19 @@ function explainSilence(walk: Walk, egress: Egress, { domain, own, sender }: Rec
   const { host, nextHop } = egress;
   if (domain.fog !== null && mayHideAnswer(walk, domain, nextHop))
     return { kind: "unknown", why: domain.fog };
+  const { words } = walk.world.traits;
   const asked = formatIp(nextHop);
   const tenant = walk.world.owners.has(nextHop) ? undefined : findTenant(walk, domain, host);
   if (tenant !== undefined)
-    return { kind: "unknown", why: `\`${tenant}\` may have \`${asked}\` from DHCP`, cause: "lease" };
+    return {
+      kind: "unknown",
+      why: `\`${tenant}\` may have \`${asked}\` from ${words.lease}`,
+      cause: "lease",
+    };
   const owners = (walk.world.owners.get(nextHop) ?? []).flatMap((owner) => domain.byHost.get(owner) ?? []);
   if (owners.some((leg) => dropsIsolated(walk, domain, own, leg))) return { kind: "failed" };
   if (listExchanges(own, owners).some((frame) => dropsSpread(walk, domain, frame))) return { kind: "failed" };
-  const why = `no ARP reply for \`${asked}\` (requested by \`${formatIp(sender)}\`)`;
+  const why = `no ${words.reply} for \`${asked}\` (requested by \`${formatIp(sender)}\`)`;
   return failed(walk, egress, { why, unanswered: asked });
 }
 
@@ -208,7 +219,7 @@ function isReceived(walk: Walk, { domain, own }: Question, { leg, mac }: Answer)
 
 function unknownAnswer(walk: Walk, asked: number, target: Ip): Answers {
   const { host, doubt } = stateOf(walk, asked);
-  const why = `it is unknown whether \`${host.id}\` answers ARP for \`${formatIp(target)}\``;
+  const why = `it is unknown whether \`${host.id}\` answers ${walk.world.traits.words.arp} for \`${formatIp(target)}\``;
   return doubt?.why ? { ...doubt, why: `${why}: ${doubt.why}` } : { kind: "unknown", why };
 }
 
@@ -229,7 +240,8 @@ function answerOn(walk: Walk, leg: Leg, { domain, own, sender, target }: Questio
 /** Only hosts that own the address in some stage, or may answer for others, can reply. No other host is queried. */
 function candidates(walk: Walk, target: Ip): Iterable<number> {
   const owners = walk.world.owners.get(target) ?? [];
-  return walk.world.proxies.length === 0 ? owners : new Set([...owners, ...walk.world.proxies]);
+  const others = walk.world.proxies.concat(walk.world.anycast(target));
+  return others.length === 0 ? owners : new Set([...owners, ...others]);
 }
 
 function failed(walk: Walk, egress: Egress, cause: Pick<Hop, "why" | "unanswered">): Resolution {
@@ -246,14 +258,15 @@ function describeAnswer(walk: Walk, egress: Egress, answer: Answer, choices: num
   if (walk.hops === null) return;
   const name = walk.world.hosts[answer.leg.host]?.id ?? "";
   const target = formatIp(egress.nextHop);
+  const { arp } = walk.world.traits.words;
   const role = answer.as === "proxy" ? "as a proxy" : "as its owner";
   const others = choices > 1 ? `, one of ${choices} competing replies` : "";
   note(walk, egress.host, {
     link: egress.link.name,
     decision: "resolve",
-    rule: answer.as === "proxy" ? "proxy ARP" : "ARP",
+    rule: answer.as === "proxy" ? `proxy ${arp}` : arp,
     why: `\`${name}\` answers for \`${target}\` ${role} with ${answer.mac}${others}`,
   });
-  if (answer.as === "proxy") walk.findings.add(`\`${name}\` answers ARP for \`${target}\` as a proxy`);
-  if (choices > 1) walk.findings.add(`${choices} hosts answer ARP for \`${target}\``);
+  if (answer.as === "proxy") walk.findings.add(`\`${name}\` answers ${arp} for \`${target}\` as a proxy`);
+  if (choices > 1) walk.findings.add(`${choices} hosts answer ${arp} for \`${target}\``);
 }

@@ -1,4 +1,5 @@
 import type { LinkName } from "#model/index.js";
+import { familyOf, IPV4 } from "#model/ip/index.js";
 import type { UnknownWay } from "../routing/stop.js";
 import type { Packet, Sending } from "../walk/packet.js";
 import type { Walk } from "../walk/walk.js";
@@ -24,10 +25,17 @@ export type SendUnderlay = (walk: Walk, from: Sending) => Carried;
 const MAX_TUNNELS = 8;
 
 /**
- * Walks the outer packet, which is `bytes` longer than the current one. It may be fragmented regardless of the inner packet's flags;
- * vxlan_xmit_one without `df set`.
+ * Walks the outer packet, which over IPv4 is `ipv4Bytes` longer than the current one. It may be fragmented regardless of the inner
+ * packet's flags; vxlan_xmit_one without `df set`.
  */
-export function sendOuter(walk: Walk, send: SendUnderlay, outer: Sending, bytes: number): Carried {
+export function sendOuter(walk: Walk, send: SendUnderlay, outer: Sending, ipv4Bytes: number): Carried {
+  const [inner, family] = [walk.world.family, familyOf(outer.destination)];
+  if (family !== inner)
+    return {
+      kind: "unknown",
+      why: `a tunnel that carries ${inner.name} over ${family.name} is not modelled`,
+    };
+  const bytes = ipv4Bytes + family.headerBytes - IPV4.headerBytes;
   const { packetBytes, mayFragment, carrying, isCut, tunnels } = walk;
   if (tunnels.length >= MAX_TUNNELS) return { kind: "loop" };
   walk.carrying = "tunnel";

@@ -1,4 +1,4 @@
-import { type Ip, UNSPECIFIED } from "#model/ip/index.js";
+import { IPV6, type Ip } from "#model/ip/index.js";
 import type { PortOnWay } from "../layer2/port-paths.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { selectAddress } from "../routing/source-address.js";
@@ -53,8 +53,13 @@ function offerMasquerade(walk: Walk, state: CompiledHost, asked: Asked): Ip | nu
   const { source, outgoing, nextHop } = asked;
   const isNew = walk.followsFilters && walk.carrying === "request" && asked.hook !== "own";
   if (!isNew || outgoing === undefined || outgoing === null) return null;
-  const own = selectAddress(state, outgoing, nextHop ?? null, "global");
-  return own === source || own === UNSPECIFIED ? null : own;
+  const own = selectAddress(
+    state,
+    outgoing,
+    state.family === IPV6 ? asked.destination : (nextHop ?? null),
+    "global",
+  );
+  return own === source || own === state.family.unspecified ? null : own;
 }
 
 /** The packet after the host has reversed its translation of the request. Conntrack does this before the route lookup. */

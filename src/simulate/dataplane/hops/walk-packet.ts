@@ -1,8 +1,9 @@
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp, IPV6, type Ip } from "#model/ip/index.js";
 import type { Leg } from "../layer2/leg.js";
 import { release } from "../netfilter/hold.js";
 import { neighbourKey } from "../routing/compiled-host.js";
-import { isBroadcastAddress } from "../routing/route-lookup.js";
+import { linkLocalOn, selectIpv6Source } from "../routing/ipv6-source.js";
+import { isBroadcastAddress, lookupRoute } from "../routing/route-lookup.js";
 import { ECHO_REQUEST } from "../walk/header.js";
 import { noteStop } from "../walk/note-stop.js";
 import { ended, MAX_HOPS, type Packet, type PacketWay, type Place, type Sending } from "../walk/packet.js";
@@ -118,8 +119,8 @@ function advance(
   note(walk, place.host, {
     link: place.link,
     decision: "drop",
-    rule: "TTL",
-    why: `the TTL expired after ${MAX_HOPS} hops`,
+    rule: walk.world.traits.words.ttl,
+    why: `the ${walk.world.traits.words.ttl} expired after ${MAX_HOPS} hops`,
   });
   return end("lost");
 }
@@ -142,7 +143,20 @@ function forward(
 
 /** An error is sent in the VRF of the link on which the offending packet arrived; net/ipv4/icmp.c, icmp_route_lookup. */
 function answerAt({ link }: Place): Send {
-  return (walk, sending) => walkPacket(walk, { ...sending, answering: link });
+  return (walk, sending) =>
+    walkPacket(walk, { ...sending, source: errorSource(walk, link, sending), answering: link });
+}
+
+/** IPv6 takes an address of that link, unless the route has a `src`; icmp6_send and ndisc_send_redirect. null leaves it to the route. */
+function errorSource(walk: Walk, link: Place["link"], { host, destination, header }: Sending): Ip | null {
+  const state = stateOf(walk, host);
+  const incoming = state.linkByName.get(link);
+  if (state.family !== IPV6 || incoming === undefined) return null;
+  if (header?.type === "redirect") return linkLocalOn(incoming);
+  const back = lookupRoute(state, { source: IPV6.unspecified, destination, incoming: null, outgoing: null });
+  return back.kind === "found" && back.route.preferredSource !== null
+    ? null
+    : selectIpv6Source(state, incoming, destination);
 }
 
 /**

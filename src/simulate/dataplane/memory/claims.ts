@@ -1,8 +1,8 @@
 import { cached, type LinkName } from "#model/index.js";
-import { type Ip, isLoopbackIp, type Mac } from "#model/ip/index.js";
+import { type Ip, isIPv6, isLoopbackIp, type Mac } from "#model/ip/index.js";
 import { answerArp, mayClaim } from "../routing/arp-answer.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
-import { indexOwners, mayAnswerForOthers } from "../routing/owners.js";
+import { findAnycast, indexOwners, mayAnswerForOthers } from "../routing/owners.js";
 import { isLocalAddress } from "../routing/route-lookup.js";
 import type { Ages, HostAge } from "./ages.js";
 import type { LinkOf, PastLayer2 } from "./past-layer2.js";
@@ -26,19 +26,19 @@ export interface Claims {
 /** Indexes the claims. If links may have changed domains, any claim may come from another domain. */
 export function buildClaims({ stages }: Ages, past: PastLayer2): Claims {
   const owners = indexOwners(stages);
+  const anycast = findAnycast(stages);
+  const ownersOf = (ip: Ip): readonly number[] => anycast(ip).concat(owners.get(ip) ?? []);
   const proxies = stages.flatMap((own, host) => (own.some(mayAnswerForOthers) ? [host] : []));
   const volatile = new Map<Ip, boolean>();
   const isVolatile = (ip: Ip): boolean =>
-    cached(volatile, ip, () =>
-      (owners.get(ip) ?? []).some((host) => isClaimedInChange(stages[host] ?? [], ip)),
-    );
+    cached(volatile, ip, () => ownersOf(ip).some((host) => isClaimedInChange(stages[host] ?? [], ip)));
   const hasVaryingProxies = proxies.some((host) => (stages[host]?.length ?? 0) > 1);
   const known = new Map<string, readonly AddressClaim[]>();
   const all = (asker: number, ip: Ip): readonly AddressClaim[] => {
     // Without proxies, the requester does not matter.
     const key = proxies.length === 0 ? String(ip) : `${asker} ${ip}`;
     const found = cached(known, key, () =>
-      collect(stages, { asker, ip, hosts: new Set([...(owners.get(ip) ?? []), ...proxies]) }).filter(
+      collect(stages, { asker, ip, hosts: new Set([...ownersOf(ip), ...proxies]) }).filter(
         ({ by }) => !past.isInner(by),
       ),
     );
@@ -89,7 +89,7 @@ const commonClaims = new WeakMap<CompiledHost, string | null>();
 function claimOf(stage: CompiledHost, ip: Ip): string {
   const own = (): string =>
     stage.links.map((link) => (mayClaim(stage, link, ip) ? `${link.name} ${link.link.mac}` : "")).join();
-  if (!isLocalAddress(stage, ip)) return own();
+  if (isIPv6(ip) || !isLocalAddress(stage, ip)) return own();
   const common = (): string | null => (stage.links.every((link) => link.arpAnnounce === 0) ? own() : null);
   return cached(commonClaims, stage, common) ?? own();
 }

@@ -1,5 +1,5 @@
 import { cached, type LinkName, type Recollection } from "#model/index.js";
-import type { Mac } from "#model/ip/index.js";
+import { isIPv6, type Mac } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import { keepingOf, stageAtStart } from "./ages.js";
 import type { AddressClaim } from "./claims.js";
@@ -49,6 +49,7 @@ export function recallNeighbours(known: Known, asked: AskedNeighbour, stageOf: S
 
 /** The stage from which a host's last gratuitous ARP for the address has replaced all that the asker knew of it; 0 if there was none. */
 function announcedAt({ ages }: Known, host: number, asked: AskedNeighbour, now: number): number {
+  if (isIPv6(asked.ip)) return 0;
   const isHeard = (link: LinkName): boolean =>
     asked
       .domain()

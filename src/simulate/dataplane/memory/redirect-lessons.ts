@@ -1,7 +1,8 @@
 import { cached, findPeer, type Route } from "#model/index.js";
-import { type Ip, UNSPECIFIED } from "#model/ip/index.js";
+import { type Ip, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { routeInput } from "../routing/input-route.js";
+import { linkLocalOn } from "../routing/ipv6-source.js";
 import { routeOutput } from "../routing/output-route.js";
 import type { Receive } from "../routing/peer-route.js";
 import { acceptsRedirect, isRedirecting } from "../routing/redirect-rules.js";
@@ -31,8 +32,9 @@ export function lessonsOf(known: Known, asked: AskedNextHop): readonly RedirectL
   return mayLearn ? rememberLessons(known, asked) : [];
 }
 
-/** Skips the many links that accept no redirects. */
-function isLearning(state: CompiledHost, { link }: AskedNextHop): boolean {
+/** Skips the many links that accept no redirects. In IPv6 they come only from link-local addresses. */
+function isLearning(state: CompiledHost, { link, gateway }: AskedNextHop): boolean {
+  if (isIPv6(gateway) && !isLinkLocalIp(gateway)) return false;
   return state.linkByName.get(link)?.acceptsRedirects === true;
 }
 
@@ -135,24 +137,35 @@ function taught({ state, incoming, gateway, on, by, destination, hear }: Teachin
     const input = routeInput(gateway, { incoming: link, source, destination, isArp: false, hear });
     if (input.kind !== "forward" || !input.isDirectSource) return [];
     if (!isRedirecting(link, input.out, source, nextHopGateway(gateway, input.route))) return [];
-    const back = routeOutput(gateway, null, source, { vrf: link.vrf });
-    if (back.kind !== "out" || back.source !== by) return [];
+    if (redirectSource(gateway, link, source) !== by) return [];
     const nextHop = nextHopOf(gateway, input.route, destination);
     return nextHop !== by && acceptsRedirect(state, incoming, nextHop, by) ? [nextHop] : [];
   });
   return [...new Set(nextHops)];
 }
 
+function redirectSource(gateway: CompiledHost, link: CompiledLink, to: Ip): Ip | null {
+  if (isIPv6(to)) return linkLocalOn(link);
+  const back = routeOutput(gateway, null, to, { vrf: link.vrf });
+  return back.kind === "out" ? back.source : null;
+}
+
 /** Whether the packet may leave by its incoming link. If no rule matches on sources, one lookup covers them all. */
 function mayTeach(gateway: CompiledHost, link: CompiledLink, destination: Ip): boolean {
   if (!link.sendsRedirects || !link.forwards) return false;
   if (gateway.needsFullSourceCheck) return true;
-  const found = lookupRoute(gateway, { source: UNSPECIFIED, destination, incoming: link, outgoing: null });
+  const found = lookupRoute(gateway, {
+    source: gateway.family.unspecified,
+    destination,
+    incoming: link,
+    outgoing: null,
+  });
   return found.kind === "found" && found.route.link === link.name;
 }
 
-/** A redirect is taken when the new next hop is a known neighbour; net/ipv4/route.c, __ip_do_redirect. */
+/** IPv4 takes a redirect only when the new next hop is a known neighbour; net/ipv4/route.c, __ip_do_redirect. */
 function isFound({ ages, claims }: Known, host: number, nextHop: Ip): boolean {
+  if (isIPv6(nextHop)) return true;
   const isSet =
     ages.stages[host]?.some((state) => state.host.neighbours.some(({ ip }) => ip === nextHop)) === true;
   return isSet || claims.all(host, nextHop).some((claim) => claim.host !== host);

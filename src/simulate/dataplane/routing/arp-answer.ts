@@ -1,7 +1,8 @@
 import { scopeNumber } from "#model/index.js";
-import { type Ip, isLoopbackIp, isMulticastIp, UNSPECIFIED } from "#model/ip/index.js";
+import { IPV6, type Ip, isLoopbackIp, isMulticastIp, UNSPECIFIED } from "#model/ip/index.js";
 import { type CompiledHost, type CompiledLink, neighbourKey } from "./compiled-host.js";
 import { routeInput } from "./input-route.js";
+import { answerSolicitation, solicitationSource } from "./ipv6-neighbours.js";
 import { routeOutput } from "./output-route.js";
 import { isLocalAddress, type PickPath, preferLink } from "./route-lookup.js";
 import { isOnlink, localScope, matches, selectAddress } from "./source-address.js";
@@ -9,7 +10,7 @@ import { isOnlink, localScope, matches, selectAddress } from "./source-address.j
 /** Whether and how a host answers an ARP request. `withheld` means that it owns the target address but does not reply. */
 export type ArpAnswer = "own" | "proxy" | "withheld" | "silent" | "unknown";
 
-/** An ARP request as a link receives it. */
+/** An ARP request or neighbour solicitation as a link receives it. */
 export interface ArpRequest {
   readonly link: CompiledLink;
   readonly sender: Ip;
@@ -18,7 +19,10 @@ export interface ArpRequest {
 
 /** net/ipv4/arp.c, arp_process: the target is routed as a packet from the sender, so source validation comes before the answer. */
 export function answerArp(host: CompiledHost, request: ArpRequest): ArpAnswer {
-  const answer = answerOnLink(host, request);
+  const answer =
+    host.family === IPV6
+      ? answerSolicitation(host, request.link, request.target)
+      : answerOnLink(host, request);
   return answer !== "own" && isOfMacvlan(host, request.target) ? "unknown" : answer;
 }
 
@@ -60,6 +64,7 @@ function answerOnLink(host: CompiledHost, request: ArpRequest): ArpAnswer {
  * routes to the requester are ignored.
  */
 export function mayClaim(host: CompiledHost, link: CompiledLink, address: Ip): boolean {
+  if (host.family === IPV6) return answerSolicitation(host, link, address) === "own";
   if (link.link.isNoArp || link.link.mac === null || !isOwnOn(host, link, address)) return false;
   return (
     !ignores(host, { link, sender: UNSPECIFIED, target: address }) ||
@@ -75,6 +80,7 @@ function isOwnOn(host: CompiledHost, link: CompiledLink, address: Ip): boolean {
 
 /** The sender address of a host's own request; net/ipv4/arp.c, arp_solicit. `packetSource` is the source of the packet that waits. */
 export function arpSender(host: CompiledHost, link: CompiledLink, target: Ip, packetSource: Ip): Ip {
+  if (host.family === IPV6) return solicitationSource(link, packetSource);
   const isOwn = isLocalAddress(host, packetSource, link);
   if (link.arpAnnounce === 0 && isOwn) return packetSource;
   if (link.arpAnnounce === 1 && isOwn && isOnlink(link, target, packetSource)) return packetSource;

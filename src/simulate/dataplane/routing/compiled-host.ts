@@ -1,8 +1,11 @@
 import {
   addTo,
   cached,
+  familyOfHost,
+  grouped,
   type Host,
   type HostId,
+  isBalanced,
   isVrf,
   type Lease,
   type LinkName,
@@ -15,24 +18,31 @@ import {
 } from "#model/index.js";
 import {
   buildLongestPrefixMatch,
+  type Family,
+  familyOf,
   type Ip,
+  isLinkLocalIp,
   isLoopbackIp,
   type LongestPrefixMatch,
   type Mac,
+  prefixKey,
 } from "#model/ip/index.js";
 import { type CompiledLink, compileLink, isProxyLink } from "./compiled-link.js";
+import { anycastRoutesOf } from "./ipv6-anycast.js";
 import { stopAtIssue, type UnknownWay } from "./stop.js";
+import { traitsOf } from "./traits.js";
 
 export type { CompiledLink };
 
 /** A host with its tables indexed and its sysctls combined, ready for look-ups; made once for each `Host` value. */
 export interface CompiledHost {
   readonly host: Host;
+  readonly family: Family;
   readonly links: readonly CompiledLink[];
   readonly linkByName: ReadonlyMap<LinkName, CompiledLink>;
   readonly tables: ReadonlyMap<number, LongestPrefixMatch<Route>>;
   readonly rules: readonly Rule[];
-  /** Whether the rules or the local table differ from the kernel's defaults. If so, it validates sources with a full lookup. */
+  /** Whether routes may depend on more than the destination, or the local table has additions. If so, IPv4 validates sources with a full lookup. */
   readonly needsFullSourceCheck: boolean;
   readonly ownAddresses: ReadonlySet<Ip>;
   /** Usable cache entries by `neighbourKey`. */
@@ -80,6 +90,7 @@ export function neighbourKey(link: LinkName, ip: Ip): string {
 /** Each table is built on first use, because walks visit few hosts of a large fleet. */
 class LazyHost implements CompiledHost {
   readonly host: Host;
+  readonly family: Family;
   readonly leases: readonly Lease[];
   #links: readonly CompiledLink[] | null = null;
   #linkByName: ReadonlyMap<LinkName, CompiledLink> | null = null;
@@ -93,6 +104,7 @@ class LazyHost implements CompiledHost {
 
   constructor(host: Host) {
     this.host = host;
+    this.family = familyOfHost(host);
     this.leases = leasesOf(host);
   }
 
@@ -118,12 +130,17 @@ class LazyHost implements CompiledHost {
 
   get needsFullSourceCheck(): boolean {
     this.#needsFullSourceCheck ??=
-      hasCustomRules(this.host) || hasCustomLocalRoutes(this.host) || this.host.links.some(isVrf);
+      hasCustomRules(this.host) ||
+      hasCustomLocalRoutes(this.host) ||
+      this.host.links.some(isVrf) ||
+      hasTiedLinks(this.host);
     return this.#needsFullSourceCheck;
   }
 
   get ownAddresses(): ReadonlySet<Ip> {
-    this.#ownAddresses ??= new Set(this.host.addresses.map((address) => address.ip));
+    this.#ownAddresses ??= new Set(
+      this.host.addresses.filter(({ dad }) => dad === undefined).map(({ ip }) => ip),
+    );
     return this.#ownAddresses;
   }
 
@@ -142,7 +159,7 @@ class LazyHost implements CompiledHost {
   }
 
   get ignoresEcho(): boolean {
-    return readSysctl(this.host.sysctls, "icmp_echo_ignore_all") !== 0;
+    return readSysctl(this.host.sysctls, traitsOf(this.family).ignoreEcho) !== 0;
   }
 
   get isUncertain(): boolean {
@@ -172,13 +189,13 @@ class LazyHost implements CompiledHost {
 }
 
 function isLocalNetwork({ type, table, destination }: Route): boolean {
-  const isOneAddress = destination.length === 32 && table === LOCAL_TABLE;
+  const isOneAddress = destination.length === familyOf(destination.address).bits && table === LOCAL_TABLE;
   return type === "local" && !isOneAddress && !isLoopbackIp(destination.address);
 }
 
 function compileTables(host: Host): ReadonlyMap<number, LongestPrefixMatch<Route>> {
   const byTable = new Map<number, { prefix: Route["destination"]; value: Route }[]>();
-  for (const route of host.routes) {
+  for (const route of host.routes.concat(anycastRoutesOf(host))) {
     if (route.isDead) continue;
     addTo(byTable, route.table, { prefix: route.destination, value: route });
   }
@@ -214,10 +231,23 @@ function hasCustomRules(host: Host): boolean {
     rule.mark === null &&
     rule.action.kind === "lookup" &&
     rule.action.suppressPrefixLength === null;
-  return host.rules.length !== 3 || !host.rules.every(isDefault);
+  return host.rules.length !== traitsOf(familyOfHost(host)).ruleCount || !host.rules.every(isDefault);
 }
 
 /** Set by the kernel when a route of type local is added by hand (net/ipv4/fib_frontend.c, inet_rtm_newroute). */
 function hasCustomLocalRoutes(host: Host): boolean {
   return host.routes.some((route) => route.type === "local" && route.protocol !== "kernel");
+}
+
+/** Among the routes of one prefix, IPv6 may prefer the link on which the packet, or the request for it, arrived. */
+function hasTiedLinks({ isIpv6View, routes }: Host): boolean {
+  if (!isIpv6View) return false;
+  const routed = routes.filter(
+    ({ type, destination }) => type !== "local" && !isLinkLocalIp(destination.address),
+  );
+  return grouped(routed, ({ table, destination }) => `${table} ${prefixKey(destination)}`).some(
+    (rows) =>
+      new Set(rows.map(({ link }) => link)).size > 1 &&
+      (rows.every(({ metric }) => metric === rows[0]?.metric) ? !rows.every(isBalanced) : rows.length > 2),
+  );
 }

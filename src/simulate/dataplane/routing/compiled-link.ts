@@ -10,6 +10,7 @@ import {
   readSysctl,
   vrfOf,
 } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 
 /** A link with its addresses in order and its effective sysctls. */
 export interface CompiledLink extends LinkSettings {
@@ -17,6 +18,7 @@ export interface CompiledLink extends LinkSettings {
   readonly link: Link;
   /** The VRF that it is, or is a port of. */
   readonly vrf: Link | null;
+  /** Without those that duplicate address detection holds back. */
   readonly addresses: readonly Address[];
 }
 
@@ -47,7 +49,7 @@ class LazyLink implements CompiledLink {
   }
 
   get addresses(): readonly Address[] {
-    this.#addresses ??= addressesOfLink(this.#host, this.name);
+    this.#addresses ??= addressesOfLink(this.#host, this.name).filter(({ dad }) => dad === undefined);
     return this.#addresses;
   }
 
@@ -60,8 +62,12 @@ class LazyLink implements CompiledLink {
   }
 
   get #conf(): LinkSettings {
-    this.#settings ??= new LinkSettings(this.#host, this.name);
+    this.#settings ??= new LinkSettings(this.#host, this.link);
     return this.#settings;
+  }
+
+  get isDisabled(): boolean {
+    return this.#conf.isDisabled;
   }
 
   get forwards(): boolean {
@@ -121,6 +127,8 @@ class LazyLink implements CompiledLink {
 class LinkSettings {
   readonly isArpProxy: boolean;
   readonly isPvlanProxy: boolean;
+  /** IPv6 is off, by `disable_ipv6` or an MTU below its minimum. */
+  readonly isDisabled: boolean;
   readonly forwards: boolean;
   readonly rpFilter: number;
   readonly arpIgnore: number;
@@ -135,11 +143,13 @@ class LinkSettings {
   readonly routesLocalnet: boolean;
   readonly validatesByMark: boolean;
 
-  constructor(host: Host, link: LinkName) {
+  constructor(host: Host, { name: link, mtu }: Link) {
     const own = (key: string): number => linkSysctl(host.sysctls, link, key);
     const all = (key: string): number => readSysctl(host.sysctls, `conf.all.${key}`);
     const either = (key: string): boolean => isSysctlOn(host.sysctls, link, key);
     const larger = (key: string): number => Math.max(all(key), own(key));
+    this.isDisabled =
+      host.isIpv6View === true && (own("disable_ipv6") !== 0 || (mtu > 0 && mtu < IPV6.minMtu));
     this.forwards = isForwarding(host, link);
     this.rpFilter = larger("rp_filter");
     this.arpIgnore = larger("arp_ignore");
@@ -150,9 +160,11 @@ class LinkSettings {
     this.mediumId = own("medium_id");
     this.sendsRedirects = either("send_redirects");
     this.hasSharedMedia = either("shared_media");
-    this.acceptsRedirects = this.forwards
-      ? all("accept_redirects") !== 0 && own("accept_redirects") !== 0
-      : either("accept_redirects");
+    // net/ipv6/route.c, rt6_do_redirect.
+    if (host.isIpv6View) this.acceptsRedirects = own("forwarding") === 0 && own("accept_redirects") !== 0;
+    else if (this.forwards)
+      this.acceptsRedirects = all("accept_redirects") !== 0 && own("accept_redirects") !== 0;
+    else this.acceptsRedirects = either("accept_redirects");
     this.hasSecureRedirects = either("secure_redirects");
     this.acceptsLocal = either("accept_local");
     this.routesLocalnet = either("route_localnet");
@@ -160,8 +172,16 @@ class LinkSettings {
   }
 }
 
-/** Only the incoming link's forwarding setting counts; `ip_forward` applies if the link's was never set. */
+/**
+ * In IPv4 only the incoming link's setting counts; `ip_forward` applies if that was never set. In IPv6 only `all` counts, or since
+ * Linux 6.17 the link's `force_forwarding`.
+ */
 function isForwarding(host: Host, link: LinkName): boolean {
+  if (host.isIpv6View)
+    return (
+      readSysctl(host.sysctls, "conf.all.forwarding") !== 0 ||
+      linkSysctl(host.sysctls, link, "force_forwarding") !== 0
+    );
   const own = host.sysctls.get(linkSysctlKey(link, "forwarding"));
   const value = own ?? host.sysctls.get("conf.default.forwarding") ?? host.sysctls.get("ip_forward") ?? 0;
   return value !== 0;

@@ -1,6 +1,17 @@
 import { isLeasedDefault, type Route } from "#model/index.js";
-import { type Ip, isLoopbackIp, isMulticastIp, isZeroIp, LIMITED_BROADCAST } from "#model/ip/index.js";
+import {
+  formatIp,
+  IPV6,
+  type Ip,
+  isIPv6,
+  isLinkLocalIp,
+  isLoopbackIp,
+  isMulticastIp,
+  isZeroIp,
+  LIMITED_BROADCAST,
+} from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
+import { linkLocalOn } from "./ipv6-source.js";
 import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
 import { type Lookup, type LookupKey, lookupRoute, preferLink } from "./route-lookup.js";
 import { isDirect } from "./source-address.js";
@@ -41,8 +52,10 @@ export function routeInput(host: CompiledHost, arrival: PacketArrival): InputRou
     hear,
   });
   if (found.kind === "unknown") return "lease" in found ? routeLeased(host, arrival, found) : found;
-  if (found.kind !== "found") return dropUnrouted(found, incoming);
+  if (found.kind !== "found") return dropUnrouted(found, arrival);
   switch (found.route.type) {
+    case "anycast":
+      return (host.family === IPV6 ? acceptLocal : forward)(host, arrival, found.route);
     case "local":
       return acceptLocal(host, arrival, found.route);
     case "broadcast":
@@ -59,7 +72,7 @@ export function routeInput(host: CompiledHost, arrival: PacketArrival): InputRou
 function routeLeased(host: CompiledHost, arrival: PacketArrival, found: Leased): InputRoute {
   const { incoming } = arrival;
   if (isUnrouted(found) || (found.lease.kind !== "wired" && !incoming.forwards))
-    return dropUnrouted(found, incoming);
+    return dropUnrouted(found, arrival);
   const way = findWayOut(host, found);
   if (way === null) return found;
   const validated = validateSource(host, arrival, way.out);
@@ -69,6 +82,7 @@ function routeLeased(host: CompiledHost, arrival: PacketArrival, found: Leased):
 /** Martian sources and destinations; net/ipv4/route.c. */
 function checkMartian(arrival: PacketArrival): InputRoute | null {
   const { source, destination, incoming } = arrival;
+  if (incoming.isDisabled) return drop("disable_ipv6", `IPv6 is disabled on \`${incoming.name}\``);
   if (isMulticastIp(source) || source === LIMITED_BROADCAST || isZeroIp(source)) {
     return drop("martian source", "the source is a multicast, broadcast or zero address");
   }
@@ -76,13 +90,14 @@ function checkMartian(arrival: PacketArrival): InputRoute | null {
     return drop("martian destination", "the destination is not a unicast address");
   }
   if ((isLoopbackIp(destination) || isLoopbackIp(source)) && !incoming.routesLocalnet) {
-    return drop("martian loopback", "a loopback address arrived on an interface without `route_localnet`");
+    const where = isIPv6(source) ? "from another host" : "on an interface without `route_localnet`";
+    return drop("martian loopback", `a loopback address arrived ${where}`);
   }
   return null;
 }
 
-function dropUnrouted(found: Lookup, incoming: CompiledLink): InputRoute {
-  if (!incoming.forwards) return notForwarded(incoming);
+function dropUnrouted(found: Lookup, arrival: PacketArrival): InputRoute {
+  if (!arrival.incoming.forwards) return notForwarded(arrival);
   return found.kind === "refused" ? dropRefused(found.type) : NO_ROUTE;
 }
 
@@ -95,7 +110,7 @@ function acceptLocal(host: CompiledHost, arrival: PacketArrival, route: Route): 
 function forward(host: CompiledHost, arrival: PacketArrival, route: Route): InputRoute {
   if (!arrival.incoming.forwards) {
     const doubt = host.host.unmodelled.find(({ concerns }) => concerns === "forwarding");
-    return doubt === undefined ? notForwarded(arrival.incoming) : stopAtIssue(doubt);
+    return doubt === undefined ? notForwarded(arrival) : stopAtIssue(doubt);
   }
   const out = route.link === null ? undefined : host.linkByName.get(route.link);
   if (route.type !== "unicast" || out === undefined) {
@@ -113,6 +128,7 @@ type Validation = { readonly kind: "valid"; readonly isDirect: boolean } | Dropp
 
 /** Source validation; net/ipv4/fib_frontend.c, fib_validate_source. `out` is where the packet would leave, null for local delivery. */
 function validateSource(host: CompiledHost, arrival: PacketArrival, out: CompiledLink | null): Validation {
+  if (host.family === IPV6) return validateScope(host, arrival, out);
   const { incoming, source } = arrival;
   const isQuick = incoming.rpFilter === 0 && (out !== incoming || !incoming.sendsRedirects);
   if (isQuick) {
@@ -122,6 +138,27 @@ function validateSource(host: CompiledHost, arrival: PacketArrival, out: Compile
     }
   }
   return validateByRoute(host, arrival, out);
+}
+
+/** IPv6 has no reverse path filter. The way back only decides on a redirect; ip6_forward and ndisc_send_redirect. */
+function validateScope(
+  host: CompiledHost,
+  { incoming, source }: PacketArrival,
+  out: CompiledLink | null,
+): Validation {
+  if (out !== incoming) {
+    if (out === null || !isLinkLocalIp(source)) return { kind: "valid", isDirect: false };
+    return drop(
+      "beyond scope",
+      `the link-local source \`${formatIp(source)}\` is only valid on \`${incoming.name}\``,
+    );
+  }
+  const key = { source: linkLocalOn(incoming), destination: source, incoming: null, outgoing: null };
+  const back = lookupRoute(host, { ...key, preferred: incoming });
+  return {
+    kind: "valid",
+    isDirect: !isZeroIp(key.source) && back.kind === "found" && back.route.gateway === null,
+  };
 }
 
 /** net/ipv4/fib_frontend.c, __fib_validate_source. */
@@ -189,6 +226,9 @@ function ownSource(): Dropped {
   return drop("martian source", "the source is a local or broadcast address of this host");
 }
 
-function notForwarded({ name }: CompiledLink): Dropped {
-  return drop(HOP_RULE.notLocal, `forwarding is disabled on \`${name}\`, and the destination is not local`);
+function notForwarded({ incoming, destination }: PacketArrival): Dropped {
+  const off = isIPv6(destination)
+    ? "`net.ipv6.conf.all.forwarding` is 0"
+    : `forwarding is disabled on \`${incoming.name}\``;
+  return drop(HOP_RULE.notLocal, `${off}, and the destination is not local`);
 }

@@ -7,10 +7,11 @@ import {
   operation,
   type Route,
 } from "#model/index.js";
-import { contains, type Ip } from "#model/ip/index.js";
+import { contains, familyOf, type Ip } from "#model/ip/index.js";
 import type { CompiledHost } from "./compiled-host.js";
 import { type CompiledLink, compileLink } from "./compiled-link.js";
 import type { UnknownWay } from "./stop.js";
+import { traitsOf } from "./traits.js";
 
 /** A lookup whose result depends on a lease. */
 export interface Leased extends UnknownWay {
@@ -71,7 +72,8 @@ export function findLeasedRule({ leases }: CompiledHost, priority: number, desti
 }
 
 function decidedBy(lease: Lease, route: LeasedRoute, isContested: boolean): Leased {
-  const why = `the route depends on the DHCP lease of \`${lease.link}\`, which is not in the config files`;
+  const { words } = traitsOf(familyOf(route.destination.address));
+  const why = `the route depends on the ${words.lease} lease of \`${lease.link}\`, which is not in the config files`;
   return { kind: "unknown", why, cause: "lease", lease, route, isContested };
 }
 

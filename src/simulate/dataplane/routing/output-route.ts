@@ -1,6 +1,15 @@
 import type { Link, Route } from "#model/index.js";
-import { type Ip, isLoopbackIp, isMulticastIp, LIMITED_BROADCAST, UNSPECIFIED } from "#model/ip/index.js";
+import {
+  IPV6,
+  type Ip,
+  isLinkLocalIp,
+  isLoopbackIp,
+  isMulticastIp,
+  isZeroIp,
+  LIMITED_BROADCAST,
+} from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
+import { selectIpv6Source } from "./ipv6-source.js";
 import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
 import { type LookupKey, lookupRoute } from "./route-lookup.js";
 import { sourceFor } from "./source-address.js";
@@ -25,7 +34,7 @@ export type OutputRoute =
   | UnknownWay;
 
 /** The lookup inputs other than addresses. */
-interface Choices extends Pick<LookupKey, "mark" | "pick" | "hear" | "vrf"> {
+interface Choices extends Pick<LookupKey, "mark" | "pick" | "hear" | "vrf" | "preferred"> {
   /** Among default routes of one metric. */
   readonly select?: (alternatives: readonly Route[]) => Route | null;
 }
@@ -35,21 +44,42 @@ export function routeOutput(
   host: CompiledHost,
   source: Ip | null,
   destination: Ip,
-  { select, pick, hear, vrf, mark = 0 }: Choices = {},
+  choices: Choices = {},
 ): OutputRoute {
+  const first = routeOnce(host, source, destination, choices);
+  if (host.family !== IPV6 || source !== null || first.kind === "unknown") return first;
+  // Without a route, IPv6 chooses a source and tries again, so that rules can match it; net/ipv6/ip6_output.c, ip6_dst_lookup_tail.
+  const chosen = first.kind === "drop" ? selectIpv6Source(host, null, destination) : first.source;
+  if (first.kind === "drop") return isZeroIp(chosen) ? first : routeOnce(host, chosen, destination, choices);
+  return isZeroIp(chosen) ? drop("no source address", "the host has no usable IPv6 address") : first;
+}
+
+function routeOnce(
+  host: CompiledHost,
+  source: Ip | null,
+  destination: Ip,
+  { select, pick, hear, vrf, preferred, mark = 0 }: Choices,
+): OutputRoute {
+  if (host.family === IPV6 && preferred === undefined && isLinkLocalIp(destination))
+    return {
+      kind: "unknown",
+      why: "the way to a link-local address depends on the interface that the sender names",
+    };
   const refusal = refuseOutput(host, source, destination, vrf);
   if (refusal !== null) return refusal;
   const found = lookupRoute(host, {
-    source: source ?? UNSPECIFIED,
+    source: source ?? host.family.unspecified,
     destination,
     incoming: null,
     outgoing: null,
     vrf,
+    preferred,
     mark,
     pick,
     hear,
   });
-  if (found.kind === "unknown") return "lease" in found ? followLease(host, found, source) : found;
+  if (found.kind === "unknown")
+    return "lease" in found ? followLease(host, found, source, destination) : found;
   if (found.kind === "refused") return dropRefused(found.type);
   if (found.kind === "none") return NO_ROUTE;
   const route = select?.(found.rivals) ?? found.route;
@@ -62,10 +92,14 @@ function refuseOutput(
   destination: Ip,
   vrf: Choices["vrf"],
 ): OutputRoute | null {
-  if (source !== null && !host.ownAddresses.has(source)) {
+  if (source !== null && host.family !== IPV6 && !host.ownAddresses.has(source)) {
     return drop("source not own", "the source address is no longer an address of this host");
   }
-  if (destination === UNSPECIFIED || destination === LIMITED_BROADCAST || isMulticastIp(destination)) {
+  if (
+    destination === host.family.unspecified ||
+    destination === LIMITED_BROADCAST ||
+    isMulticastIp(destination)
+  ) {
     return drop("no unicast address", "the destination is not a unicast address");
   }
   return vrf?.isUp === false ? vrfIsDown(vrf) : null;
@@ -77,14 +111,17 @@ export function vrfIsDown({ name }: Link): OutputRoute {
 }
 
 /** The leased address is unknown. A different address of the host represents it, since no reply reaches either. */
-function followLease(host: CompiledHost, found: Leased, source: Ip | null): OutputRoute {
+function followLease(host: CompiledHost, found: Leased, source: Ip | null, destination: Ip): OutputRoute {
   if (isUnrouted(found)) return NO_ROUTE;
   const way = findWayOut(host, found);
   if (way === null) return found;
-  return { kind: "out", source: source ?? sourceFor(host, way.route, way.out), ...way };
+  return { kind: "out", source: source ?? sourceFor(host, way.route, way.out, destination), ...way };
 }
 
 function follow(host: CompiledHost, route: Route, source: Ip | null, destination: Ip): OutputRoute {
+  const out = route.link === null ? undefined : host.linkByName.get(route.link);
+  if (host.family === IPV6 && out !== undefined)
+    return followIpv6(route, out, source ?? sourceFor(host, route, out, destination));
   if (route.type === "local") {
     return {
       kind: "local",
@@ -92,7 +129,6 @@ function follow(host: CompiledHost, route: Route, source: Ip | null, destination
       route,
     };
   }
-  const out = route.link === null ? undefined : host.linkByName.get(route.link);
   if (route.type === "broadcast" && source !== null && out !== undefined)
     return { kind: "broadcast", source, route, out };
   if (route.type === "broadcast") {
@@ -115,8 +151,14 @@ function follow(host: CompiledHost, route: Route, source: Ip | null, destination
   }
   return {
     kind: "out",
-    source: source ?? sourceFor(host, route, out),
+    source: source ?? sourceFor(host, route, out, destination),
     route,
     out,
   };
+}
+
+function followIpv6(route: Route, out: CompiledLink, source: Ip): OutputRoute {
+  return route.type === "local" || route.type === "anycast"
+    ? { kind: "local", source, route }
+    : { kind: "out", source, route, out };
 }

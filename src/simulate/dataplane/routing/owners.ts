@@ -1,12 +1,39 @@
-import { type Host, LOCAL_TABLE, type Route } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { type Address, type Host, LOCAL_TABLE, type Route } from "#model/index.js";
+import { familyOf, type Ip, isIPv6, isLinkLocalIp, isLoopbackIp, wideBitsOf } from "#model/ip/index.js";
 import type { CompiledHost } from "./compiled-host.js";
+import { anycastRoutesOf } from "./ipv6-anycast.js";
 
-/** Maps each address to the indexes of the hosts that own it in any stage, as an address or through a local /32 route. */
+/** Maps each address to the indexes of the hosts that own it in any stage, as an address or through a local host route. */
 export function indexOwners(hosts: readonly (readonly CompiledHost[])[]): ReadonlyMap<Ip, readonly number[]> {
+  return indexBy(hosts, eachLocalAddress);
+}
+
+/** The same for the anycast addresses of IPv6 routers. They are kept apart, because all routers of a subnet share one that is rarely used. */
+export function findAnycast(hosts: readonly (readonly CompiledHost[])[]): (address: Ip) => readonly number[] {
+  let routers: ReadonlyMap<Ip, readonly number[]> | null = null;
+  return (address) => {
+    // No such subnet is narrower than a /126.
+    if (!isIPv6(address) || wideBitsOf(address) % 4n !== 0n) return [];
+    routers ??= indexBy(hosts, (stages, visit) => {
+      for (const { host } of stages)
+        for (const { destination } of anycastRoutesOf(host)) visit(destination.address);
+    });
+    return routers.get(address) ?? [];
+  };
+}
+
+/** Whether flows go to an address. Loopback addresses, and IPv6's link-local and temporary ones, name no host to others. */
+export function isFlowTarget({ ip, origin }: Pick<Address, "ip" | "origin">): boolean {
+  return !isLoopbackIp(ip) && origin !== "temporary" && !(isIPv6(ip) && isLinkLocalIp(ip));
+}
+
+function indexBy(
+  hosts: readonly (readonly CompiledHost[])[],
+  each: typeof eachLocalAddress,
+): ReadonlyMap<Ip, readonly number[]> {
   const owners = new Map<Ip, number[]>();
   hosts.forEach((stages, index) => {
-    eachLocalAddress(stages, (address) => {
+    each(stages, (address) => {
       const known = owners.get(address);
       if (known === undefined) owners.set(address, [index]);
       else if (known.at(-1) !== index) known.push(index);
@@ -26,7 +53,9 @@ function eachLocalAddress(stages: readonly CompiledHost[], visit: (address: Ip) 
 }
 
 function isOwnAddress({ table, type, destination }: Route): boolean {
-  return table === LOCAL_TABLE && type === "local" && destination.length === 32;
+  return (
+    table === LOCAL_TABLE && type === "local" && destination.length === familyOf(destination.address).bits
+  );
 }
 
 function visitRoutes(routes: readonly Route[], visit: (address: Ip) => void): void {

@@ -1,11 +1,12 @@
 import { type Link, LOCAL_TABLE, MAIN_TABLE, type Route, type Rule } from "#model/index.js";
-import { contains, formatPrefix, type Ip } from "#model/ip/index.js";
+import { contains, formatPrefix, IPV6, type Ip, isLinkLocalIp } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
+import { avoidsFailedRouters, selectIpv6Routes } from "./ipv6-select.js";
 import { findLeased, findLeasedRule, type Leased } from "./leased-route.js";
 import { findPeerRoute, type Receive } from "./peer-route.js";
 import type { UnknownWay } from "./stop.js";
 
-/** The input of a lookup; `source` is 0.0.0.0 if a new packet has none yet. */
+/** The input of a lookup; `source` is 0.0.0.0 or :: if a new packet has none yet. */
 export interface LookupKey {
   readonly source: Ip;
   readonly destination: Ip;
@@ -13,6 +14,8 @@ export interface LookupKey {
   readonly incoming: CompiledLink | null;
   /** If given, only routes out of this link match. */
   readonly outgoing: CompiledLink | null;
+  /** IPv6 only: the link of the packet that is answered. It wins among equal routes, and is the scope of a link-local destination. */
+  readonly preferred?: CompiledLink | undefined;
   /** The VRF of the lookup; if missing or null, that of the links. */
   readonly vrf?: Link | null | undefined;
   /** The mark of the packet; missing: none was set. */
@@ -90,10 +93,11 @@ export function routeInLocalTable(host: CompiledHost, address: Ip, link?: Compil
 
 function matchesRule(rule: Rule, key: LookupKey): boolean {
   const isMatch =
-    (rule.from === null || contains(rule.from, key.source)) &&
+    (rule.from === null ||
+      (key.source === IPV6.unspecified ? rule.from.length === 0 : contains(rule.from, key.source))) &&
     (rule.to === null || contains(rule.to, key.destination)) &&
     (rule.incoming === null || rule.incoming === (key.incoming?.name ?? "lo")) &&
-    (rule.outgoing === null || rule.outgoing === key.outgoing?.name) &&
+    (rule.outgoing === null || rule.outgoing === (key.outgoing ?? key.preferred)?.name) &&
     (rule.mark === null || isMarked(rule.mark, key.mark ?? 0));
   return isMatch !== rule.isInverted;
 }
@@ -150,20 +154,31 @@ function suppress(found: Lookup | null, length: number | null): Lookup | null {
   return found.route.destination.length <= length ? null : found;
 }
 
-/** The route to a peer's pods takes part in the longest match like one of the host's own. */
+/** IPv6 takes a router that has failed only if the table has no other way; net/ipv6/route.c, fib6_table_lookup. */
 function lookupTable(host: CompiledHost, table: number, key: LookupKey): Lookup | null {
+  const isWary = host.family === IPV6 && avoidsFailedRouters(host);
+  const first = searchTable(host, table, key, isWary);
+  const match = first === "next" && isWary ? searchTable(host, table, key, false) : first;
+  return match === "next" || match === "throw" ? null : match;
+}
+
+type Match = Lookup | "next" | "throw";
+
+/** The route to a peer's pods takes part in the longest match like one of the host's own. */
+function searchTable(host: CompiledHost, table: number, key: LookupKey, avoidsFailed: boolean): Match {
   const { overlay } = host.host;
   const isAsked =
     table === MAIN_TABLE && overlay !== undefined && (key.outgoing?.name ?? overlay.link) === overlay.link;
   const peer = isAsked ? findPeerRoute(host.host, key.destination, key.hear) : null;
-  let result: Lookup | null = peer === null ? null : { kind: "found", route: peer, rivals: [] };
-  host.tables.get(table)?.search(key.destination, (routes) => {
+  let result: Match = peer === null ? "next" : { kind: "found", route: peer, rivals: [] };
+  host.tables.get(table)?.search(key.destination, (rows) => {
+    const routes = host.family === IPV6 ? joinRows(host, rows, key, avoidsFailed) : rows;
     for (const route of routes) {
       if (peer !== null && isBehind(route, peer)) return true;
       const match =
         route.nextHops === undefined ? matchRoute(route, routes, key.outgoing) : matchPaths(host, route, key);
       if (match === "next") continue;
-      result = match === "throw" ? null : match;
+      result = match;
       return true;
     }
     return false;
@@ -171,16 +186,26 @@ function lookupTable(host: CompiledHost, table: number, key: LookupKey): Lookup 
   return result;
 }
 
+/** The IPv6 route that wins among those of one prefix, with all its next hops; empty if none is usable. */
+function joinRows(
+  host: CompiledHost,
+  rows: readonly Route[],
+  key: LookupKey,
+  avoidsFailed: boolean,
+): readonly Route[] {
+  const preferred = key.preferred ?? key.incoming;
+  const outgoing = key.outgoing ?? (isLinkLocalIp(key.destination) ? preferred : null);
+  const nextHops = selectIpv6Routes(host, rows, { outgoing, preferred, avoidsFailed });
+  const [first] = nextHops;
+  return first === undefined || nextHops.length === 1 ? nextHops : [{ ...first, nextHops }];
+}
+
 function isBehind({ destination, metric }: Route, other: Route): boolean {
   const shorter = other.destination.length - destination.length;
   return shorter > 0 || (shorter === 0 && metric > other.metric);
 }
 
-function matchRoute(
-  route: Route,
-  siblings: readonly Route[],
-  outgoing: CompiledLink | null,
-): Lookup | "next" | "throw" {
+function matchRoute(route: Route, siblings: readonly Route[], outgoing: CompiledLink | null): Match {
   switch (route.type) {
     case "blackhole":
     case "unreachable":
@@ -227,6 +252,7 @@ function competitorsOf(route: Route, siblings: readonly Route[]): readonly Route
 
 /** Why a rule's effect on a VRF's packets is unknown, whatever their addresses; otherwise null. */
 function doubtInVrf(host: CompiledHost, rule: Rule, vrf: Link): string | null {
+  if (host.family === IPV6) return `IPv6 in the VRF \`${vrf.name}\` is not modelled`;
   if (rule.action.kind === "l3mdev" && vrf.type.kind !== "vrf")
     return `the table of the VRF \`${vrf.name}\` is not known`;
   const named = [rule.incoming, rule.outgoing].find(

@@ -1,15 +1,25 @@
 import { type Address, type LinkName, type Route, type Scope, scopeNumber } from "#model/index.js";
-import { commonLength, type Ip, UNSPECIFIED } from "#model/ip/index.js";
+import { commonLength, IPV6, type Ip, UNSPECIFIED } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
+import { selectIpv6Source } from "./ipv6-source.js";
 
 /** The source of a new packet on this route: its `src`, else a choice among the link's addresses; net/ipv4/fib_semantics.c, fib_result_prefsrc. */
-export function sourceFor(host: CompiledHost, route: Route, out: CompiledLink): Ip {
+export function sourceFor(
+  host: CompiledHost,
+  route: Route,
+  out: CompiledLink,
+  destination: Ip = route.destination.address,
+): Ip {
   if (route.preferredSource !== null) return route.preferredSource;
-  return selectAddress(host, out, route.gateway, route.scope);
+  return selectAddress(host, out, host.family === IPV6 ? destination : route.gateway, route.scope);
 }
 
-/** The address that the kernel would use towards `target` on this link, or 0.0.0.0 if it has none; net/ipv4/devinet.c, inet_select_addr. */
+/**
+ * The address that the kernel would use towards `target` on this link, or the unspecified one; net/ipv4/devinet.c, inet_select_addr.
+ * IPv4 asks this about the next hop, IPv6 about the destination.
+ */
 export function selectAddress(host: CompiledHost, out: CompiledLink, target: Ip | null, scope: Scope): Ip {
+  if (host.family === IPV6) return selectIpv6Source(host, out, target ?? IPV6.unspecified);
   const limit = scopeNumber(scope);
   let first: Ip | null = null;
   for (const address of out.addresses) {
@@ -53,7 +63,7 @@ export function nextHopGateway(host: CompiledHost, route: Route): Ip | null {
 /** Whether the route's destinations are neighbours themselves (next hop of scope host). */
 export function isDirect(host: CompiledHost, route: Route): boolean {
   const { gateway, link } = route;
-  if (gateway === null) return true;
+  if (gateway === null || host.family === IPV6) return gateway === null;
   return host.linkByName.get(link ?? ("" as LinkName))?.addresses.some(({ ip }) => ip === gateway) === true;
 }
 

@@ -9,13 +9,14 @@ import {
   type Snapshot,
   type StagedHost,
 } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { type Family, IPV4, type Ip } from "#model/ip/index.js";
 import { isStaticBond } from "../layer2/bond-ends.js";
 import { type Layout, layOut } from "../layer2/lay-out.js";
 import { variesInLayer2 } from "../layer2/layer2.js";
 import { buildMemory, type Memory } from "../memory/memory.js";
 import { type CompiledHost, compileHost, type WorldHost } from "../routing/compiled-host.js";
-import { indexOwners, mayAnswerForOthers } from "../routing/owners.js";
+import { findAnycast, indexOwners, mayAnswerForOthers } from "../routing/owners.js";
+import { type Traits, traitsOf } from "../routing/traits.js";
 
 /** Hosts with their possible states, by name and by address. */
 export interface HostIndex {
@@ -27,6 +28,10 @@ export interface HostIndex {
 
 /** Hosts with their possible states and an index of who may own or answer for what; shared by all walks through it. */
 export interface World extends HostIndex {
+  readonly family: Family;
+  readonly traits: Traits;
+  /** The routers that have this as an anycast address in some stage. */
+  readonly anycast: (address: Ip) => readonly number[];
   /** Hosts that have local networks (an address range of type local) or may answer ARP for others in some stage. */
   readonly proxies: readonly number[];
   /** Hosts that have an unknown leased address in some stage. */
@@ -70,7 +75,11 @@ export function buildWorld(
 ): World {
   const { hosts, indexOf, owners } = indexHosts(staged);
   const layer2Varying = hosts.flatMap((host, index) => (variesInLayer2(host.stages) ? [index] : []));
+  const family = hosts[0]?.stages[0]?.family ?? IPV4;
   return {
+    family,
+    traits: traitsOf(family),
+    anycast: findAnycast(hosts.map(({ stages }) => stages)),
     hosts,
     indexOf,
     owners,

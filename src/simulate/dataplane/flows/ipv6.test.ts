@@ -1,0 +1,99 @@
+import { describe, expect, it } from "vitest";
+import { hostId, type Snapshot, snapshotIn } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
+import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { withIpv6 } from "../../../../test/ipv6-builder.js";
+import { classifyHosts } from "../classes/classes.js";
+import { foldFlows } from "../classes/fold.js";
+import { indexHosts } from "../walk/world.js";
+import { evaluateMatrix, evaluateOne } from "./matrix.js";
+
+type Lines = Readonly<Record<string, readonly string[]>>;
+
+/** Each link that a host's lines name is on the segment of that name. */
+function fleet(lines: Lines, mtus: Readonly<Record<string, number>> = {}): Snapshot {
+  const hosts = Object.entries(lines).map(([host, own]) => {
+    const names = own.flatMap((line) => /dev (\w+)/.exec(line)?.[1] ?? []);
+    return [host, { links: Object.fromEntries(names.map((on) => [on, { on, mtu: mtus[on] ?? 1500 }])) }];
+  });
+  return snapshotIn(withIpv6(buildSnapshot(Object.fromEntries(hosts)), lines), IPV6);
+}
+
+function explain(lines: Lines, to: string): string {
+  const { verdict, path, back, hops, findings } = evaluateOne(fleet(lines), hostId("a"), ip(to));
+  return [`${verdict}: ${path} / ${back}`, ...hops.map(({ why }) => why), ...findings].join("\n");
+}
+
+const FORWARDS = "sysctl conf.all.forwarding 1";
+const ROUTED = {
+  a: ["addr fd00:1::a/64 dev e1", "route default via fe80::1 dev e1"],
+  r: [FORWARDS, ...[1, 2].flatMap((n) => [`addr fd00:${n}::1/64 dev e${n}`, `addr fe80::1/64 dev e${n}`])],
+  b: ["addr fd00:2::b/64 dev e2", "route default via fe80::1 dev e2"],
+};
+
+describe("an IPv6 ping", () => {
+  it("crosses a router that is fe80::1 on both segments", () => {
+    expect(explain(ROUTED, "fd00:2::b")).toContain("delivered: r,b / r,a");
+  });
+
+  it("is not forwarded by a link's own setting", () => {
+    const r = ["sysctl conf.e1.forwarding 1", ...ROUTED.r.slice(1)];
+    expect(explain({ ...ROUTED, r }, "fd00:2::b")).toMatch(/^lost: r .*conf.all.forwarding` is 0/s);
+  });
+
+  it("is not forwarded from a link-local source", () => {
+    expect(explain({ ...ROUTED, a: ROUTED.a.slice(1) }, "fd00:2::b")).toMatch(
+      /^lost: r .*only valid on `e1`/s,
+    );
+  });
+
+  it.each(["dev e2", "dev e1 tentative"])("finds no neighbour whose address is `%s`", (where) => {
+    const b = ["addr fd00:1::2/64 dev e1", `addr fd00:1::b/64 ${where}`];
+    expect(explain({ a: ROUTED.a, b }, "fd00:1::b")).toContain("no neighbour advertisement for `fd00:1::b`");
+  });
+
+  it.each([
+    ["the newest of equals", "fd00:1::c/64 dev e1", "fd00:1::c"],
+    ["no deprecated address", "fd00:1::c/64 dev e1 deprecated", "fd00:1::a"],
+    ["no temporary address by default", "fd00:1::c/64 dev e1 temporary", "fd00:1::a"],
+    ["the longer match", "fd00:8::c/64 dev e1", "fd00:1::a"],
+    ["the outgoing link before the longer match", "fd00:3::c/64 dev e3", "fd00:1::a"],
+  ])("takes as its source %s", (_, added, source) => {
+    expect(explain({ ...ROUTED, a: [...ROUTED.a, `addr ${added}`] }, "fd00:2::b")).toContain(
+      `\`fd00:2::b\` from \`${source}\``,
+    );
+  });
+});
+
+describe("classes of IPv6 hosts", () => {
+  function fold(lines: Lines): { readonly names: readonly string[]; readonly flows: number } {
+    const { hosts, segments } = fleet(lines);
+    const staged = [...hosts.values()].map((host) => ({ id: host.id, stages: [host] }));
+    const classes = classifyHosts(staged, segments);
+    const { kinds } = foldFlows({ world: indexHosts(staged), classes, demandOf: () => true });
+    return { names: classes.names, flows: kinds.reduce((sum, { count }) => sum + count, 0) };
+  }
+  const node = (n: number, flag = ""): readonly string[] => [
+    `addr fd00:1::${n}/64 dev e1${flag}`,
+    `addr fd00:2::${n}/64 dev e1`,
+    `addr fd00:2::${n}:9/64 dev e1 temporary`,
+    `addr fd42:0:0:${n}::1/64 dev e2`,
+  ];
+
+  it("ignore own addresses but not their flags, and have no flows to link-local or temporary ones", () => {
+    const lines = { a: node(1), b: node(2), c: node(3), d: node(4, " deprecated") };
+    expect(fold(lines)).toEqual({ names: ["c0", "c0", "c0", "c1"], flows: 48 });
+    expect(evaluateMatrix(fleet(lines))).toHaveLength(48);
+  });
+
+  it("keep apart the hosts for which a third one chooses different sources", () => {
+    const on = (n: number): readonly string[] => [`addr fd00::${n}/64 dev e1`];
+    const a = ["addr fd00::10/128 dev e1", "addr fd00::20/128 dev e1", "route fd00::/64 dev e1"];
+    expect(fold({ a, b: on(11), c: on(12), d: on(21) }).names).toEqual(["c0", "c1", "c1", "c2"]);
+  });
+
+  it("keep apart the hosts whose own networks a third one routes differently", () => {
+    const a = ["route fd42::/62 dev e1"];
+    expect(fold({ a, b: node(1), c: node(2), d: node(4) }).names).toEqual(["c0", "c1", "c1", "c2"]);
+  });
+});

@@ -1,0 +1,64 @@
+import { isBalanced, linkSysctl, type Route, readSysctl } from "#model/index.js";
+import type { CompiledHost, CompiledLink } from "./compiled-host.js";
+
+/** What decides among the IPv6 routes of one prefix. */
+interface Wanted {
+  readonly outgoing: CompiledLink | null;
+  readonly preferred: CompiledLink | null;
+  readonly avoidsFailed: boolean;
+}
+
+/**
+ * The routes of one prefix that a packet may take; net/ipv6/route.c, rt6_select and fib6_select_path. If none with the lowest metric is
+ * usable, the others compete regardless of theirs. Advertised routers that tie are all possible: their order is that of their arrival.
+ */
+export function selectIpv6Routes(
+  host: CompiledHost,
+  routes: readonly Route[],
+  wanted: Wanted,
+): readonly Route[] {
+  const usable = routes.filter((route) => isUsable(host, route, wanted));
+  if (usable.length < 2) return usable;
+  const lowest = usable.filter(({ metric }) => metric === routes[0]?.metric);
+  const score = (route: Route): number =>
+    2 * preferenceOf(route) + Number(route.link === wanted.preferred?.name);
+  const best = (lowest.length > 0 ? lowest : usable).reduce((one, other) =>
+    score(other) > score(one) ? other : one,
+  );
+  if (best.gateway === null) return [best];
+  return usable.filter(
+    (route) =>
+      route.metric === best.metric &&
+      route.gateway !== null &&
+      isBalanced(route) === isBalanced(best) &&
+      (isBalanced(best) || preferenceOf(route) === preferenceOf(best)),
+  );
+}
+
+function isUsable(
+  { host, linkByName }: CompiledHost,
+  { link, gateway, type }: Route,
+  wanted: Wanted,
+): boolean {
+  if (wanted.outgoing !== null && link !== wanted.outgoing.name) return false;
+  if (link === null || type !== "unicast") return true;
+  const isLinkDown = linkByName.get(link)?.link.hasCarrier === false;
+  if (isLinkDown && linkSysctl(host.sysctls, link, "ignore_routes_with_linkdown") !== 0) return false;
+  return !(
+    wanted.avoidsFailed &&
+    host.neighbours.some((entry) => entry.state === "failed" && entry.ip === gateway && entry.link === link)
+  );
+}
+
+/** RFC 4191, 2.1. */
+function preferenceOf({ options: { pref } = {} }: Route): number {
+  return Number(pref === "high") - Number(pref === "low");
+}
+
+/** Whether the host may pass over a router that has not answered. One that forwards never does; ip6_pol_route. */
+export function avoidsFailedRouters({ host }: CompiledHost): boolean {
+  return (
+    host.neighbours.some(({ state }) => state === "failed") &&
+    readSysctl(host.sysctls, "conf.all.forwarding") === 0
+  );
+}
