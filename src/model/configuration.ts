@@ -21,6 +21,8 @@ export interface HostConfiguration {
   readonly ipv6: readonly Ipv6Fact[];
   /** Missing or empty if the files use only the defaults. */
   readonly ipv6Switches?: readonly Ipv6Switch[];
+  /** Missing or empty if no program sends or takes router advertisements. */
+  readonly ipv6Daemons?: readonly Ipv6Daemon[];
   readonly dhcpRanges: readonly DhcpRange[];
   /** Missing or empty where there are none. */
   readonly dhcpReservations?: readonly DhcpReservation[];
@@ -52,7 +54,13 @@ export interface BootStep {
 }
 
 /** The tools that set sysctls or routes on links which their files name, without a line that says so. */
-export type ImplicitDefaultOwner = "ifupdown2" | "systemd-networkd" | "NetworkManager";
+export type ImplicitDefaultOwner =
+  | "device"
+  | "netifd"
+  | "ifupdown"
+  | "ifupdown2"
+  | "systemd-networkd"
+  | "NetworkManager";
 
 /** A link configured by DHCP, RA, PPP or the like. */
 export interface DynamicLink {
@@ -68,6 +76,14 @@ export interface DynamicLink {
   /** Its network is in `table` too, and rules of these priorities lead there: from its address, and to that network. */
   readonly rulePriorities?: { readonly from: number; readonly to: number };
   readonly source: Source;
+}
+
+/**
+ * A program's part in IPv6 autoconfiguration on a link. `advertises`: it sends router advertisements. `listens`: it takes them itself,
+ * whatever the sysctls say. `assigns`: it gives the link addresses from elsewhere, such as a delegated prefix.
+ */
+export interface Ipv6Daemon extends DynamicLink {
+  readonly role: "advertises" | "listens" | "assigns";
 }
 
 /** An IPv6 fact as it is written: it is no part of the data plane. */
@@ -160,9 +176,14 @@ export function emptyConfiguration(): HostConfiguration {
   return { steps: [], dynamicLinks: [], ipv6: [], dhcpRanges: [], k3s: null, issues: [] };
 }
 
-/** Whether the files use IPv6. Sysctls alone do not count, since fleets without IPv6 have them too. */
+/** Whether the files give a static IPv6 address or route. Sysctls, clients and stock prefixes are also in fleets that use only IPv4. */
 export function statesIpv6({ steps }: HostConfiguration): boolean {
-  return steps.some(({ operation }) => operation.kind === "ipv6" && operation.operation.kind !== "sysctl");
+  return steps.some(
+    ({ operation, habitOf }) =>
+      operation.kind === "ipv6" &&
+      habitOf === undefined &&
+      /^(?:address|route)-/.test(operation.operation.kind),
+  );
 }
 
 /** The IPv6 settings of a boot, without duplicates. */
@@ -200,10 +221,12 @@ export function mergeConfigurations(parts: readonly HostConfiguration[]): HostCo
   const dhcpReservations = parts.flatMap((part) => part.dhcpReservations ?? []);
   const noArpLinks = parts.flatMap((part) => part.noArpLinks ?? []);
   const ipv6Switches = parts.flatMap((part) => part.ipv6Switches ?? []);
+  const ipv6Daemons = parts.flatMap((part) => part.ipv6Daemons ?? []);
   const routeros = parts.find((part) => part.routeros !== undefined)?.routeros;
   return {
     ...(noArpLinks.length === 0 ? {} : { noArpLinks }),
     ...(ipv6Switches.length === 0 ? {} : { ipv6Switches }),
+    ...(ipv6Daemons.length === 0 ? {} : { ipv6Daemons }),
     ...(routeros && { routeros }),
     ...(rules.length === 0 ? {} : { rules }),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),

@@ -94,3 +94,8 @@ export function operationIn(operation: Operation, family: Family): Operation | n
 export function inFamily(operation: Operation, family: Family): Operation {
   return family === IPV6 && isOfStack(operation) ? { kind: "ipv6", operation } : operation;
 }
+
+/** An operation without its mark of IPv6. */
+export function bareOperation(operation: Operation): Exclude<Operation, { kind: "ipv6" }> {
+  return operation.kind === "ipv6" ? operation.operation : operation;
+}

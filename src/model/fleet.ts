@@ -53,6 +53,8 @@ export interface FleetHost {
   readonly macs: ReadonlyMap<LinkName, Mac>;
   /** Sysctls of the platform below `net.ipv4.`, before its configuration is applied. */
   readonly sysctls: ReadonlyMap<string, number>;
+  /** The same below `net.ipv6.`; missing if there are none. */
+  readonly ipv6Sysctls?: ReadonlyMap<string, number>;
   /** What is known about a host without a login; missing if its configuration describes it. */
   readonly device?: DeviceFacts;
   readonly source: Source;

@@ -62,6 +62,7 @@ export {
   emptyConfiguration,
   type HostConfiguration,
   type ImplicitDefaultOwner,
+  type Ipv6Daemon,
   type Ipv6Fact,
   type Ipv6Switch,
   ipv6Settings,
@@ -99,6 +100,7 @@ export type { EtcdMove } from "./etcd-state.js";
 export type { Failure, FailureKind } from "./failure.js";
 export { fails, failure, failureOfIssues, firstProblems, InputError } from "./failure.js";
 export {
+  bareOperation,
   EMPTY_IPV6,
   familyOfHost,
   IPV6_NOT_READ,

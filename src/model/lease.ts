@@ -1,5 +1,6 @@
 import type { Prefix } from "#model/ip/index.js";
 import type { LinkName } from "./identifiers.js";
+import { linkSysctl, type Sysctls } from "./sysctl.js";
 
 /** What is unknown about a link that gets its address at run time. All other packets of its host are evaluated as usual. */
 export interface Lease {
@@ -45,4 +46,15 @@ export function leasesOf({
 /** Neither router advertisements nor DHCPv6 give an address or a route of IPv4: RFC 4861, RFC 8415. */
 export function isOfIpv4({ protocol }: { readonly protocol: string }): boolean {
   return !/^(?:dhcpv?6|ra|auto|slaac)$/i.test(protocol);
+}
+
+/** Dial-up lines, modems and VPNs negotiate both families. */
+export function mayGiveIpv6({ protocol }: { readonly protocol: string }): boolean {
+  return !/^(?:dhcp|bootp|ipv4ll|address-pool|wpa-roam|dslite|464xlat|map)$/.test(protocol);
+}
+
+/** Whether the kernel takes router advertisements on a link; include/net/ipv6.h, ipv6_accept_ra. */
+export function acceptsRouters(sysctls: Sysctls, link: LinkName): boolean {
+  const accepts = linkSysctl(sysctls, link, "accept_ra");
+  return linkSysctl(sysctls, link, "forwarding") === 0 ? accepts !== 0 : accepts === 2;
 }

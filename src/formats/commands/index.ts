@@ -7,7 +7,7 @@
  */
 
 export { type CommandError, whyOfCommand } from "./ip/network.js";
-export { parseIpCommand } from "./ip-command.js";
+export { familyOfCommand, parseIpCommand } from "./ip-command.js";
 export { type K3sFlagWord, type K3sValue, readK3sCommand } from "./k3s-command.js";
 export { findConfigFile, readK3sFlags, readK3sValues } from "./k3s-flags.js";
 export { HARMLESS_K3S_FLAGS, isK3sFlag, KEPT_K3S_FLAGS } from "./k3s-known-flags.js";

@@ -1,4 +1,4 @@
-import { DEFAULT_PREFIX, type Prefix, parseCidr, prefix } from "#model/ip/index.js";
+import { DEFAULT_PREFIX, type Prefix, parseIpCidr, prefix } from "#model/ip/index.js";
 
 /**
  * Reads `10.0.0.0/16`.
@@ -6,7 +6,7 @@ import { DEFAULT_PREFIX, type Prefix, parseCidr, prefix } from "#model/ip/index.
  * @returns null if it is not a network, or if host bits are set: we do not guess which was meant.
  */
 export function parseNetwork(text: string): Prefix | null {
-  const cidr = parseCidr(text);
+  const cidr = parseIpCidr(text);
   if (cidr === null) return null;
   const network = prefix(cidr.address, cidr.length);
   return network.address === cidr.address ? network : null;

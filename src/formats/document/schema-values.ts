@@ -9,6 +9,9 @@ export const DOTTED_QUAD = `${OCTET}(\\.${OCTET}){3}`;
 /** The pattern of the length of a prefix. */
 export const LENGTH = "(3[0-2]|[12]?[0-9])";
 
+/** The pattern of an address of either family with a prefix length. */
+export const CIDR = `(${DOTTED_QUAD}/${LENGTH}|[0-9A-Fa-f]*:[0-9A-Fa-f:.]+/[0-9]{1,3})`;
+
 /** Patterns go into the JSON Schema for editors; the accompanying refinement does the validation. */
 export function text(check: (value: string) => boolean, expected: string, pattern: string): z.ZodString {
   return z.string().refine(check, { error: expected }).meta({ pattern });
@@ -21,5 +24,5 @@ const LINK = /^(?!\.{1,2}$)[^\s/:]{1,15}$/;
 export const VALUES = {
   link: text((value) => LINK.test(value), EXPECTED.link, LINK.source),
   address: text((value) => parseIPv4(value) !== null, EXPECTED.address, `^${DOTTED_QUAD}$`),
-  network: text((value) => parseNetwork(value) !== null, EXPECTED.network, `^${DOTTED_QUAD}/${LENGTH}$`),
+  network: text((value) => parseNetwork(value) !== null, EXPECTED.network, `^${CIDR}$`),
 } as const;

@@ -1,4 +1,5 @@
-import { keySourceAt, type PathStep, parseChecked, parseDestination } from "#formats/document/index.js";
+import { keySourceAt, type PathStep, parseChecked } from "#formats/document/index.js";
+import { familyOfText, parseIpOf } from "#formats/reading/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
 import {
   type DeviceFacts,
@@ -8,7 +9,16 @@ import {
   linkName,
   type Source,
 } from "#model/index.js";
-import { contains, type Ip, parseIPv4, prefix } from "#model/ip/index.js";
+import {
+  contains,
+  familyOf,
+  type Ip,
+  isIPv6,
+  isLinkLocalIp,
+  type Prefix,
+  parseIpPrefix,
+  prefix,
+} from "#model/ip/index.js";
 import { parseHostAddress } from "./host-address.js";
 import type { DeviceDocument, HostDocument } from "./schema.js";
 
@@ -29,11 +39,12 @@ export function convertDevice(
     }),
   );
   const routes = Object.entries(device.routes ?? {}).flatMap(([destination, by]): readonly DeviceRoute[] => {
-    const way = findWay(links, by);
+    const to = destinationOf(destination, by);
+    const way = findWay(links, to, by);
     if (way === null) return [];
     return [
       {
-        destination: parseChecked(parseDestination, destination),
+        destination: to,
         ...way,
         source: placeOf("routes", destination),
       },
@@ -47,15 +58,26 @@ export function convertDevice(
   };
 }
 
-/** The next hop with the link that reaches it, or only the link; null if there is neither. */
+/** A route's destination. `default` has the family of its next hop. */
+export function destinationOf(text: string, by: string): Prefix {
+  return parseChecked((each) => parseIpPrefix(each, familyOfText(by)), text);
+}
+
+/** The next hop with the link that reaches it, or only the link; null if there is neither. A link-local one is written `fe80::1%wan`. */
 export function findWay(
   links: readonly Pick<DeviceLink, "name" | "addresses">[],
+  to: Prefix,
   by: string,
 ): { readonly gateway: Ip | null; readonly link: LinkName } | null {
   const named = links.find(({ name }) => name === by);
   if (named !== undefined) return { gateway: null, link: named.name };
-  const gateway = parseIPv4(by);
+  const [text = "", zone] = by.split("%");
+  const gateway = parseIpOf(familyOf(to.address), text);
   if (gateway === null) return null;
+  if (zone !== undefined)
+    return isIPv6(gateway) && isLinkLocalIp(gateway) && links.some(({ name }) => name === zone)
+      ? { gateway, link: linkName(zone) }
+      : null;
   const isOwn = links.some(({ addresses }) => addresses.some(({ ip }) => ip === gateway));
   const near = links
     .flatMap(({ name, addresses }) => addresses.map((address) => ({ name, ...address })))

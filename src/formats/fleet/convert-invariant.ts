@@ -9,7 +9,7 @@ import {
   linkName,
   type Source,
 } from "#model/index.js";
-import { hostPrefix, parseIPv4 } from "#model/ip/index.js";
+import { hostPrefix, parseIp } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import type { InvariantDocument } from "./schema.js";
 
@@ -54,7 +54,7 @@ function guestSource(text: string, known: readonly HostId[]): Invariant["from"] 
 function flowTarget(text: string, known: readonly HostId[]): FlowTarget | null {
   const end = flowSource(text, known);
   if (end !== null) return end;
-  const address = parseIPv4(text);
+  const address = parseIp(text);
   if (address !== null) return { kind: "prefix", prefix: hostPrefix(address) };
   const network = parseNetwork(text);
   return network === null ? null : { kind: "prefix", prefix: network };

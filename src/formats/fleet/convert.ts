@@ -1,4 +1,5 @@
 import { keySourceAt, type PathStep, parseChecked, parseNetwork, sourceAt } from "#formats/document/index.js";
+import { splitSysctl } from "#formats/reading/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
 import {
   type Cluster,
@@ -19,7 +20,7 @@ import {
   segmentId,
   type Zone,
 } from "#model/index.js";
-import { parseIPv4, parseMac } from "#model/ip/index.js";
+import { type Family, IPV4, IPV6, parseIPv4, parseMac } from "#model/ip/index.js";
 import { findContradictions } from "./contradictions.js";
 import { convertDevice, inOrder } from "./convert-device.js";
 import { convertInvariant } from "./convert-invariant.js";
@@ -34,8 +35,6 @@ import {
   type HostDocument,
   type MemberDocument,
 } from "./schema.js";
-
-const SYSCTL_PREFIX = "net.ipv4.";
 
 /** Converts a schema-valid document into a fleet, in file order, and resolves its names. */
 export function convertFleet(
@@ -80,6 +79,7 @@ function convertEach<Entry, Value extends { readonly source: Source }>(
 
 function convertHost(name: string, host: HostDocument, tree: YamlTree): FleetHost {
   const path: readonly PathStep[] = ["hosts", name];
+  const ipv6Sysctls = sysctlsOf(host, IPV6);
   return {
     id: hostId(name),
     role: host.role ?? "other",
@@ -95,14 +95,16 @@ function convertHost(name: string, host: HostDocument, tree: YamlTree): FleetHos
         return mac === null ? [] : [[linkName(link), mac] as const];
       }),
     ),
-    sysctls: new Map(
-      Object.entries(host.sysctls ?? {})
-        .filter(([key]) => key.startsWith(SYSCTL_PREFIX))
-        .map(([key, value]) => [key.slice(SYSCTL_PREFIX.length), value]),
-    ),
+    sysctls: sysctlsOf(host, IPV4),
+    ...(ipv6Sysctls.size > 0 && { ipv6Sysctls }),
     ...(host.device === undefined ? {} : { device: convertDevice(host, host.device, tree, path) }),
     source: keySourceAt(tree, path),
   };
+}
+
+function sysctlsOf({ sysctls = {} }: HostDocument, { sysctlPrefix }: Family): ReadonlyMap<string, number> {
+  const own = Object.entries(sysctls).filter(([key]) => key.startsWith(sysctlPrefix));
+  return new Map(own.map(([key, value]) => [key.slice(sysctlPrefix.length), value]));
 }
 
 function convertConfiguration(
@@ -191,7 +193,7 @@ function convertZone(name: string, zone: NonNullable<FleetDocument["zones"]>[str
 function sysctlIssues(document: FleetDocument, tree: YamlTree): readonly Issue[] {
   return Object.entries(document.hosts).flatMap(([name, host]) =>
     Object.keys(host.sysctls ?? {})
-      .filter((key) => !key.startsWith(SYSCTL_PREFIX))
+      .filter((key) => splitSysctl(key) === null)
       .map((key) => say.sysctlOutside(keySourceAt(tree, ["hosts", name, "sysctls", key]), key)),
   );
 }

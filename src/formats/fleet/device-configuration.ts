@@ -1,3 +1,4 @@
+import { bootOperation, habitStep, ipv6Sysctl } from "#formats/reading/index.js";
 import {
   type BootStep,
   type DeviceFacts,
@@ -11,7 +12,7 @@ import {
   type Source,
   UNSTATED_WAY,
 } from "#model/index.js";
-import { DEFAULT_PREFIX } from "#model/ip/index.js";
+import { DEFAULT_PREFIX, defaultPrefix, IPV6 } from "#model/ip/index.js";
 
 /** Larger than any hand-written metric, so every stated route wins over the catch-all route. */
 const LAST_METRIC = 999_999;
@@ -24,7 +25,7 @@ const LINK = "elsewhere";
  */
 export function deviceConfiguration(device: DeviceFacts, source: Source): HostConfiguration {
   const step = (made: Operation, from: Source): BootStep => ({
-    operation: made,
+    operation: bootOperation(made),
     source: from,
     unit: "device",
     onRefusal: "continue",
@@ -53,8 +54,24 @@ export function deviceConfiguration(device: DeviceFacts, source: Source): HostCo
         return step({ kind: "route-add", route }, from);
       }),
       ...unstatedRoute(unstatedLink(device), source).map((made) => step(made, source)),
+      ...implicitIpv6(device, source).map((made) => habitStep("device", made, { unit: "device", source })),
     ],
   };
+}
+
+/** These do not make a fleet dual stack. */
+function implicitIpv6(device: DeviceFacts, source: Source): readonly Operation[] {
+  const route = operation.route({
+    destination: defaultPrefix(IPV6),
+    link: unstatedLink(device),
+    metric: LAST_METRIC,
+    source,
+  });
+  return [
+    ipv6Sysctl("all", "forwarding", Number(device.forwards)),
+    bootOperation({ kind: "sysctl", key: "icmp.echo_ignore_all", value: Number(!device.answers) }, IPV6),
+    bootOperation({ kind: "route-add", route }),
+  ];
 }
 
 function vlanLink({ name, vlan, source }: DeviceLink): readonly Operation[] {

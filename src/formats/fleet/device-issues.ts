@@ -1,14 +1,8 @@
-import {
-  keySourceAt,
-  type PathStep,
-  parseChecked,
-  parseDestination,
-  sourceAt,
-} from "#formats/document/index.js";
+import { keySourceAt, type PathStep, sourceAt } from "#formats/document/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
 import { type Issue, linkName } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
-import { findWay } from "./convert-device.js";
+import { destinationOf, findWay } from "./convert-device.js";
 import { parseHostAddress } from "./host-address.js";
 import { say } from "./messages.js";
 import type { DeviceDocument, FleetDocument } from "./schema.js";
@@ -75,9 +69,9 @@ function routeIssues({ host, device, tree }: Device): readonly Issue[] {
   });
   return [
     ...routes
-      .filter(({ by }) => findWay(links, by) === null)
+      .filter(({ destination, by }) => findWay(links, destinationOf(destination, by), by) === null)
       .map(({ by, path }) => say.deviceHopOffLink(sourceAt(tree, path), by, host)),
-    ...repeated(routes, ({ destination }) => formatPrefix(parseChecked(parseDestination, destination))).map(
+    ...repeated(routes, ({ destination, by }) => formatPrefix(destinationOf(destination, by))).map(
       ({ destination, path }) => say.deviceSaysTwice(keySourceAt(tree, path), destination),
     ),
   ];

@@ -14,6 +14,7 @@ export const EXPECTED = {
   version: "a version of numbers and dots such as `252` or `24.11`",
   linkAddress: "a host address with a prefix length, such as `10.0.0.1/24`",
   destination: "`default` or a network such as `10.0.0.0/16` with no host bits set",
+  nextHop: "an interface, or a next hop such as `10.0.0.1` or `fe80::1%wan`",
   mac: "a MAC address such as `52:54:00:12:34:56`",
   path: "a path relative to the config directory, without `..`",
   place: "an absolute path on the host, without `..`",
@@ -125,7 +126,7 @@ export const say = {
     hint: "Write `to: any` and `expect: free`, or list the guest as a host.",
   })),
   sysctlOutside: unmodelled("sysctl-outside", (key: string) => ({
-    message: `The sysctl ${showValue(key)} is not modelled: it is outside \`net.ipv4.\`.`,
+    message: `The sysctl ${showValue(key)} is not modelled: it is outside \`net.ipv4.\` and \`net.ipv6.\`.`,
     hint: "Check its effect on traffic yourself.",
   })),
   unpluggedHost: warning("host-without-segment", (host: string) => ({

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { type DeviceFacts, destinationText } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, formatPrefix, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
 
 /** Formats a device's facts on one line, as written after `device:`. */
 export function renderDevice(device: DeviceFacts): string {
@@ -12,8 +12,10 @@ export function renderDevice(device: DeviceFacts): string {
   );
   const routes = new Map(
     device.routes.map(({ destination, gateway, link }) => [
-      destinationText(destination),
-      gateway === null ? link : formatIp(gateway),
+      (isIPv6(destination.address) ? formatPrefix : destinationText)(destination),
+      gateway === null
+        ? link
+        : `${formatIp(gateway)}${isIPv6(gateway) && isLinkLocalIp(gateway) ? `%${link}` : ""}`,
     ]),
   );
   const { forwards, answers } = device;

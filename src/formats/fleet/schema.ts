@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { DOTTED_QUAD, LENGTH, parseDestination, text, VALUES } from "#formats/document/index.js";
+import { CIDR, parseDestination, text, VALUES } from "#formats/document/index.js";
 import { FLANNEL_BACKENDS, PROGRAMS } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
 import { parseHostAddress } from "./host-address.js";
@@ -17,17 +17,17 @@ const ethernet = text(
 );
 
 /** A link's address with its prefix length. */
-const linkAddress = text(
-  (value) => parseHostAddress(value) !== null,
-  EXPECTED.linkAddress,
-  `^${DOTTED_QUAD}/${LENGTH}$`,
-);
+const linkAddress = text((value) => parseHostAddress(value) !== null, EXPECTED.linkAddress, `^${CIDR}$`);
 
 const destination = text(
   (value) => parseDestination(value) !== null,
   EXPECTED.destination,
-  `^(default|${DOTTED_QUAD}/${LENGTH})$`,
+  `^(default|${CIDR})$`,
 );
+
+/** An interface, whose pattern also takes an IPv4 address, or an IPv6 address with an optional interface. */
+const HOP = /^([^\s/:]{1,15}|[0-9A-Fa-f]*:[0-9A-Fa-f:]+(%[^\s/:]{1,15})?)$/;
+const nextHop = text((value) => HOP.test(value), EXPECTED.nextHop, HOP.source);
 
 /** Relative to the config directory and inside it, with forward slashes. */
 const PATH = /^(?!\/)(?!(.*\/)?\.\.(\/|$))[^\\\p{Cc}]+$/u;
@@ -76,7 +76,7 @@ const device = z
       .record(link, z.array(linkAddress))
       .describe("Interfaces (any names), each with its addresses, such as 10.0.0.1/24."),
     routes: z
-      .record(destination, link)
+      .record(destination, nextHop)
       .optional()
       .describe("Maps each destination (a network, or default) to a next hop or an interface."),
     forwards: z.boolean().optional().describe("Whether IP forwarding is on. Defaults to true for a router."),
@@ -112,7 +112,9 @@ const host = z.strictObject({
   sysctls: z
     .record(z.string(), z.int())
     .optional()
-    .describe("Sysctls below net.ipv4. that the platform sets before the configuration is applied."),
+    .describe(
+      "Sysctls below net.ipv4. or net.ipv6. that the platform sets before the configuration is applied.",
+    ),
   device: device.optional(),
 });
 

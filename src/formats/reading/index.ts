@@ -14,6 +14,16 @@ export {
   statedAttributes,
 } from "./attributes.js";
 export { type ConfigurationDraft, newDraft } from "./draft.js";
+export {
+  bootOperation,
+  familyOfText,
+  habitStep,
+  ipv6Sysctl,
+  issueIn,
+  onlyIn,
+  parseIpOf,
+  readIn,
+} from "./families.js";
 export { baseName, filesIn } from "./files.js";
 export { isPattern, matchesGlob } from "./glob.js";
 export { cutIssues, MAX_ISSUES, printable, startOf } from "./issues.js";
@@ -33,7 +43,7 @@ export {
   WHOLE_LINE,
   type WrittenStatement,
 } from "./statements.js";
-export { dottedSysctl, FOLLOWED_SYSCTLS } from "./sysctl-names.js";
+export { dottedSysctl, FOLLOWED_SYSCTLS, isFollowedSysctl, splitSysctl } from "./sysctl-names.js";
 export {
   hasNoLink,
   ipv6SettingOf,

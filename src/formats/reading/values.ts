@@ -9,7 +9,15 @@ import {
   type Rule,
   type Scope,
 } from "#model/index.js";
-import { type Cidr, type Prefix, parseCidr, parseNetmask, prefix } from "#model/ip/index.js";
+import {
+  type Cidr,
+  type Family,
+  IPV4,
+  type Prefix,
+  parseCidr,
+  parseNetmask,
+  prefix,
+} from "#model/ip/index.js";
 
 /** The largest metric, table, priority and mark. */
 export const MAX_U32 = 0xffffffff;
@@ -21,10 +29,10 @@ export function parseUnsigned(text: string): number | null {
   return value <= MAX_U32 ? value : null;
 }
 
-/** Reads the length of a prefix, as a number or as a netmask. */
-export function parseLength(text: string): number | null {
-  if (/^\d{1,2}$/.test(text)) return Number(text) <= 32 ? Number(text) : null;
-  return parseNetmask(text);
+/** Reads the length of a prefix, as a number or as an IPv4 netmask. */
+export function parseLength(text: string, family: Family = IPV4): number | null {
+  if (/^1?\d{1,2}$/.test(text)) return Number(text) <= family.bits ? Number(text) : null;
+  return family === IPV4 ? parseNetmask(text) : null;
 }
 
 const SCOPES: ReadonlyMap<string, Scope> = new Map([

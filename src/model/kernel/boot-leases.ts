@@ -1,11 +1,13 @@
-import { DEFAULT_PREFIX } from "#model/ip/index.js";
-import type { DynamicLink } from "../configuration.js";
+import { defaultPrefix, type Family } from "#model/ip/index.js";
+import type { DynamicLink, Ipv6Daemon } from "../configuration.js";
 import { type Host, MAIN_TABLE, type Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import type { Issue } from "../issue.js";
-import type { LeasedRoute } from "../lease.js";
+import { acceptsRouters, type LeasedRoute } from "../lease.js";
 import type { Link } from "../link.js";
 import { linksBelow, standsOnPorts } from "../links-below.js";
+import { grouped } from "../maps.js";
+import { linkSysctl } from "../sysctl.js";
 import { sayOfBoot } from "./boot-messages.js";
 import { type Draft, findLink, vrfTableIn } from "./draft.js";
 import type { Refusal } from "./refusal.js";
@@ -57,12 +59,32 @@ export function findUplinks(
   return links.flatMap((link) => (unwired.has(link.name) && isUplink(link) ? link.name : []));
 }
 
+/** One lease for each link on which an IPv6 client gets something. DHCPv6 itself gives no route: RFC 8415. */
+export function keepWorkingClients(
+  clients: readonly DynamicLink[],
+  daemons: readonly Ipv6Daemon[],
+  { sysctls }: Draft,
+): readonly DynamicLink[] {
+  const working = clients.flatMap((client): readonly DynamicLink[] => {
+    const { link, protocol, source } = client;
+    if (linkSysctl(sysctls, link, "disable_ipv6") !== 0) return [];
+    if (protocol !== "ra" && protocol !== "dhcpv6") return [client];
+    const daemon = daemons.find((each) => each.link === link && each.role === "listens");
+    if (daemon !== undefined) return [{ ...daemon, protocol, source }];
+    if (acceptsRouters(sysctls, link)) return [{ link, protocol, source }];
+    return protocol === "ra" ? [] : [{ ...client, hasNoDefault: true }];
+  });
+  return grouped(working, ({ link }) => link).map((same) => same.find((one) => !one.hasNoDefault) ?? same[0]);
+}
+
 /** What each lease leaves unknown: its default route, and the configured routes that depend on it. */
 export function describeLeases(
   dynamic: readonly DynamicLink[],
   hanging: readonly Route[],
   draft: Draft,
+  family: Family,
 ): readonly Issue[] {
+  const destination = defaultPrefix(family);
   return dynamic.map((each, place) => {
     const own = hanging.filter(({ link }) => (link === null ? place === 0 : link === each.link));
     const connected = vrfTableIn(draft, findLink(draft, each.link)) ?? MAIN_TABLE;
@@ -70,14 +92,14 @@ export function describeLeases(
     const routes: readonly LeasedRoute[] = [
       ...(each.hasNoDefault === true
         ? []
-        : [{ table, destination: DEFAULT_PREFIX, metric: each.metric ?? 0 }]),
-      { table: connected, destination: DEFAULT_PREFIX, metric: LAST_METRIC },
+        : [{ table, destination, metric: each.metric || family.defaultMetric }]),
+      { table: connected, destination, metric: LAST_METRIC },
       ...own.map((route) => ({ table: route.table, destination: route.destination, metric: route.metric })),
     ];
     const priority = each.rulePriorities?.to;
     const rule = priority === undefined ? {} : { networkRule: { priority, table } };
     return {
-      ...sayOfBoot.dynamicAddress(each, own),
+      ...sayOfBoot.dynamicAddress(each, own, family),
       concerns: "lease",
       lease: { link: each.link, kind: "wired", routes, ...rule },
     };

@@ -1,6 +1,7 @@
-import { formatIp, formatPrefix, type Prefix } from "#model/ip/index.js";
+import { type Family, formatIp, formatPrefix, IPV6, type Prefix } from "#model/ip/index.js";
 import { list, quoted } from "#model/text/index.js";
 import type { BootStep, DynamicLink } from "../configuration.js";
+import { bareOperation } from "../family-view.js";
 import type { Route } from "../host.js";
 import type { Issue, Severity, Source } from "../issue.js";
 import type { Refusal } from "./refusal.js";
@@ -28,17 +29,23 @@ export const sayOfBoot = {
       `Interface \`${link}\` is not a known NIC, and no config file creates it. Assuming that it is unplugged.`,
       "Add the interface to a segment in the fleet file, or correct its name here.",
     ]),
-  dynamicAddress: ({ link, protocol, source }: DynamicLink, hanging: readonly Route[]): Issue =>
+  dynamicAddress: (
+    { link, protocol, source }: DynamicLink,
+    hanging: readonly Route[],
+    family: Family,
+  ): Issue =>
     issue("unmodelled", "boot/dynamic-address", source, [
-      `Interface \`${link}\` uses \`${protocol}\`, so its addresses and routes are not in the config files.${hanging.length === 0 ? "" : ` These routes depend on them: ${list(hanging.map(sayWay), 8)}.`}`,
-      "Only flows through this interface are unknown. To check them, pass `--snapshot`, or list the interface under `macs` and add the DHCP server's config files with a reservation.",
+      `Interface \`${link}\` uses \`${protocol}\`, so its ${family === IPV6 ? "IPv6 " : ""}addresses and routes are not in the config files.${hanging.length === 0 ? "" : ` These routes depend on them: ${list(hanging.map(sayWay), 8)}.`}`,
+      family === IPV6
+        ? "Only IPv6 flows that depend on them are unknown. To check them, pass `--snapshot`."
+        : "Only flows through this interface are unknown. To check them, pass `--snapshot`, or list the interface under `macs` and add the DHCP server's config files with a reservation.",
     ]),
   /** What to do about a gateway that is no neighbour. */
   gatewayHint: (connected: readonly Prefix[], gateway: string): string => {
     const names = quoted(connected.map((network) => formatPrefix(network)));
     const inside =
       names === "" ? "give the interface an address first" : `use a gateway in a connected subnet (${names})`;
-    return `Gateway \`${gateway}\` is not on-link: ${inside}, or add \`onlink\` if the gateway does answer ARP on that interface.`;
+    return `Gateway \`${gateway}\` is not on-link: ${inside}, or add \`onlink\` if the gateway does answer ${gateway.includes(":") ? "" : "ARP "}on that interface.`;
   },
 } as const;
 
@@ -57,12 +64,13 @@ function issue(
 }
 
 function refusalCode({ operation }: BootStep): string {
-  const [subject = "operation"] = operation.kind.split("-");
+  const [subject = "operation"] = bareOperation(operation).kind.split("-");
   return `boot/refused-${subject}`;
 }
 
 /** An operation in a few words, without the detail that its source line has anyway. */
-function describe({ operation }: BootStep): string {
+function describe(step: BootStep): string {
+  const operation = bareOperation(step.operation);
   switch (operation.kind) {
     case "address-add":
       return `address \`${formatPrefix({ address: operation.address.ip, length: operation.address.length })}\` on \`${operation.address.link}\``;

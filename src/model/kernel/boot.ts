@@ -1,14 +1,21 @@
-import { formatIp } from "#model/ip/index.js";
+import { type Family, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
 import { type BootStep, type DynamicLink, type HostConfiguration, statesIpv6 } from "../configuration.js";
+import { bareOperation } from "../family-view.js";
 import { DEFAULT_RULES, type Host, type Route } from "../host.js";
 import { type HostId, type LinkName, linkName } from "../identifiers.js";
 import type { Issue, Severity } from "../issue.js";
-import { isOfIpv4 } from "../lease.js";
+import { isOfIpv4, mayGiveIpv6 } from "../lease.js";
 import { DEFAULT_MTU, type Link } from "../link.js";
-import type { Operation } from "../operation.js";
+import { installedRoute, type Operation } from "../operation.js";
 import { hasNetwork, networkOf } from "./address-network.js";
 import { applyOperation, carryOut, startIpv6 } from "./apply.js";
-import { describeLeases, findUplinks, hangsOnLease, leavesByLease } from "./boot-leases.js";
+import {
+  describeLeases,
+  findUplinks,
+  hangsOnLease,
+  keepWorkingClients,
+  leavesByLease,
+} from "./boot-leases.js";
 import { sayOfBoot } from "./boot-messages.js";
 import { isOfCutover } from "./cutover.js";
 import { appendLink, changeLink, type Draft, draftOf, findLink, hostOf, setSysctl } from "./draft.js";
@@ -28,6 +35,7 @@ interface BootInput {
   /** Physical links before any configuration: down, with their MAC addresses. */
   readonly hardware: readonly Link[];
   readonly sysctls: ReadonlyMap<string, number>;
+  readonly ipv6Sysctls?: ReadonlyMap<string, number> | undefined;
   /** Whether the host gets an IPv6 stack; without one, IPv6 steps are left out. Missing: if its own files use IPv6. */
   readonly hasIpv6?: boolean;
 }
@@ -39,6 +47,13 @@ interface Boot {
   readonly stopped: Map<string, BootStep>;
   /** Links that only the configuration names: no cable leads to them. Each with the issue that says so. */
   readonly unwired: Map<LinkName, Issue>;
+  readonly ipv4: Leases;
+  readonly ipv6: Leases;
+  /** Some IPv6 was not understood, so the real kernel may accept what this one refuses. */
+  readonly isIpv6Open: boolean;
+}
+
+interface Leases {
   readonly dynamic: readonly DynamicLink[];
   /** Routes that only the address of a lease makes possible. */
   readonly hanging: Route[];
@@ -51,34 +66,41 @@ interface Boot {
  * the caller's and are not returned.
  */
 export function bootHost(given: BootInput): BootResult {
+  const { dynamicLinks, ipv6Daemons = [] } = given.configuration;
+  const notUnderstood = given.configuration.issues.filter(({ severity }) => severity === "unmodelled");
+  const assigning = ipv6Daemons.filter(({ role }) => role === "assigns");
   const booted: Boot = {
     draft: bareHost(given),
     issues: [],
     stopped: new Map(),
     unwired: new Map(),
-    dynamic: given.configuration.dynamicLinks.filter(isOfIpv4),
-    hanging: [],
+    ipv4: { dynamic: dynamicLinks.filter(isOfIpv4), hanging: [] },
+    ipv6: { dynamic: [...dynamicLinks.filter(mayGiveIpv6), ...assigning], hanging: [] },
+    isIpv6Open: notUnderstood.some(({ isOfIpv6, concerns }) => isOfIpv6 && concerns === undefined),
   };
   for (const step of given.configuration.steps)
     runStep(booted, step.becomes === undefined ? step : { ...step, operation: step.becomes });
   for (const name of given.configuration.noArpLinks ?? [])
     if (findLink(booted.draft, name) !== null) changeLink(booted.draft, name, { isNoArp: true });
-  const dynamic = describeLeases(booted.dynamic, booted.hanging, booted.draft);
-  const notUnderstood = given.configuration.issues.filter(({ severity }) => severity === "unmodelled");
+  const { draft, ipv4, ipv6, unwired } = booted;
+  const dynamic = describeLeases(ipv4.dynamic, ipv4.hanging, draft, IPV4);
+  const clients = draft.ipv6 === null ? [] : keepWorkingClients(ipv6.dynamic, ipv6Daemons, draft.ipv6);
+  const dynamic6 = describeLeases(clients, ipv6.hanging, draft, IPV6);
   const filter = notUnderstood.find(({ concerns }) => concerns === "packet-filter");
-  const unmodelled = [
-    ...notUnderstood.filter(
-      ({ concerns }) => concerns === undefined || concerns === "route" || concerns === "forwarding",
-    ),
-    ...dynamic,
-  ];
+  const doubts = notUnderstood.filter(
+    ({ concerns }) => concerns === undefined || concerns === "route" || concerns === "forwarding",
+  );
+  const made = withoutCarrier(hostOf(draft), unwired);
   const host = {
-    ...withoutCarrier(hostOf(booted.draft), booted.unwired),
+    ...made,
     ...(filter === undefined ? {} : { filter: { issue: filter, seesBridged: true } }),
-    unmodelled,
+    unmodelled: [...doubts.filter(({ isOfIpv6 }) => !isOfIpv6), ...dynamic],
+    ...(made.ipv6 && {
+      ipv6: { ...made.ipv6, unmodelled: [...doubts.filter(({ isOfIpv6 }) => isOfIpv6), ...dynamic6] },
+    }),
   };
-  const uplinks = new Set(findUplinks(host, booted).map((name) => booted.unwired.get(name)));
-  return { host, issues: [...booted.issues.filter((issue) => !uplinks.has(issue)), ...dynamic] };
+  const uplinks = new Set(findUplinks(host, { ...ipv4, unwired }).map((name) => unwired.get(name)));
+  return { host, issues: [...booted.issues.filter((issue) => !uplinks.has(issue)), ...dynamic, ...dynamic6] };
 }
 
 function bareHost(given: BootInput): Draft {
@@ -96,10 +118,16 @@ function bareHost(given: BootInput): Draft {
   };
   const draft = draftOf((given.hasIpv6 ?? statesIpv6(given.configuration)) ? startIpv6(bare) : bare);
   carryOut(draft, { kind: "link-up", link: LOOPBACK.name });
-  for (const [key, value] of given.sysctls) {
-    // A sysctl of a link that is yet to be made waits in the table: the kernel has no such file, the platform writes it later.
-    if (carryOut(draft, { kind: "sysctl", key, value }) !== null) setSysctl(draft, key, value);
-  }
+  // A sysctl of a link that is yet to be made waits in the table: the kernel has no such file, the platform writes it later.
+  const write = (stack: Draft, family: Family, sysctls: BootInput["ipv6Sysctls"]): void => {
+    for (const [key, value] of sysctls ?? []) {
+      const operation = { kind: "sysctl", key, value } as const;
+      if (carryOut(draft, family === IPV6 ? { kind: "ipv6", operation } : operation) !== null)
+        setSysctl(stack, key, value);
+    }
+  };
+  write(draft, IPV4, given.sysctls);
+  if (draft.ipv6 !== null) write(draft.ipv6, IPV6, given.ipv6Sysctls);
   return draft;
 }
 
@@ -116,31 +144,31 @@ const LOOPBACK: Link = {
 };
 
 function runStep(boot: Boot, step: BootStep): void {
-  if (step.operation.kind === "ipv6" && boot.draft.ipv6 === null) return;
+  const isIpv6 = step.operation.kind === "ipv6";
+  const stack = isIpv6 ? boot.draft.ipv6 : boot.draft;
+  if (stack === null) return;
   const stoppedBy = boot.stopped.get(step.unit);
-  if (stoppedBy !== undefined) {
-    boot.issues.push(sayOfBoot.skipped(step, stoppedBy));
-    return;
-  }
-  const route =
-    "route" in step.operation && step.operation.kind !== "route-delete" ? step.operation.route : null;
-  if (route !== null && leavesByLease(boot.dynamic, route, boot.draft)) {
-    boot.hanging.push(route);
+  if (stoppedBy === undefined) runInStack(boot, step, stack, isIpv6 ? boot.ipv6 : boot.ipv4);
+  else if (step.habitOf === undefined) boot.issues.push(sayOfBoot.skipped(step, stoppedBy));
+}
+
+function runInStack(boot: Boot, step: BootStep, stack: Draft, { dynamic, hanging }: Leases): void {
+  const route = installedRoute(bareOperation(step.operation));
+  if (route !== null && leavesByLease(dynamic, route, stack)) {
+    hanging.push(route);
     return;
   }
   makeMissingLinks(boot, step);
   const refusal = runOperation(boot, step.operation);
-  if (refusal !== null && route !== null && hangsOnLease(boot.dynamic, route, refusal))
-    boot.hanging.push(route);
-  else if (refusal !== null) noteRefusal(boot, step, refusal);
+  if (refusal !== null && route !== null && hangsOnLease(dynamic, route, refusal)) hanging.push(route);
+  else if (refusal !== null) noteRefusal(boot, step, stack, refusal);
 }
 
-function noteRefusal(boot: Boot, step: BootStep, refusal: Refusal): void {
+function noteRefusal(boot: Boot, step: BootStep, stack: Draft, refusal: Refusal): void {
   // A refused implicit default is not a mistake in the configuration.
-  if (step.habitOf !== undefined) return;
-  const bare = step.operation.kind === "ipv6" ? { ...step, operation: step.operation.operation } : step;
-  const draft = bare === step ? boot.draft : (boot.draft.ipv6 ?? boot.draft);
-  const way = { severity: severityOf(refusal, bare), hint: hintFor(draft, bare, refusal) };
+  if (step.habitOf !== undefined || (step.operation.kind === "ipv6" && boot.isIpv6Open)) return;
+  const bare = { ...step, operation: bareOperation(step.operation) };
+  const way = { severity: severityOf(refusal, bare), hint: hintFor(stack, bare, refusal) };
   boot.issues.push(sayOfBoot.refused(bare, refusal, way));
   if (step.onRefusal === "stop-unit") boot.stopped.set(step.unit, step);
 }
@@ -185,7 +213,7 @@ function severityOf({ kind }: Refusal, { operation }: BootStep): Severity {
 function hintFor(draft: Draft, { operation }: BootStep, refusal: Refusal): string {
   if (refusal.kind === "invalid-gateway" && "route" in operation && operation.route.gateway !== null) {
     const connected = draft.addresses.list.filter(
-      (address) => hasNetwork(address) && address.link !== LOOPBACK.name,
+      (address) => hasNetwork(address) && address.link !== LOOPBACK.name && address.origin !== "kernel",
     );
     return sayOfBoot.gatewayHint(connected.map(networkOf), formatIp(operation.route.gateway));
   }

@@ -2,17 +2,21 @@ import {
   type Address,
   addressesOfLink,
   cached,
+  type DynamicLink,
   type Host,
+  type HostConfiguration,
   type HostId,
   type Issue,
+  isDevice,
   isMereDoubt,
   type Lease,
   type LinkName,
   leasesOf,
   MAIN_TABLE,
   type Snapshot,
+  topLinkOf,
 } from "#model/index.js";
-import { formatPrefix, prefix } from "#model/ip/index.js";
+import { formatPrefix, isIPv6, isLinkLocalIp, prefix } from "#model/ip/index.js";
 import { type Topology, topologyOf } from "#simulate/dataplane/index.js";
 
 /** Another host's link in the broadcast domain of a leased link, with its addresses. */
@@ -42,7 +46,7 @@ export function buildWires(snapshot: Snapshot): Wires {
       members.map(({ host, link }) => ({
         host: host.id,
         link: link.name,
-        addresses: addressesOfLink(host, link.name),
+        addresses: addressesOfLink(host, link.name).filter(({ ip }) => !(isIPv6(ip) && isLinkLocalIp(ip))),
       })),
     );
     return all.filter(({ host }) => host !== id);
@@ -78,4 +82,35 @@ function onWire(lease: Lease, hearers: readonly Hearer[]): Lease {
     (destination) => ({ table: lease.networkRule?.table ?? table, destination, metric: 0 }),
   );
   return { ...lease, routes: [...lease.routes, ...routes] };
+}
+
+/** Whether a link of a host sends router advertisements, by its files. */
+export function advertises(configuration: HostConfiguration | undefined, name: LinkName): boolean {
+  return (
+    configuration?.ipv6Daemons?.some(({ role, link }) => role === "advertises" && link === name) === true
+  );
+}
+
+/**
+ * The links of an IPv6 view that depend on a router of the fleet without a line that says so: they hear one, and lack a static address or
+ * their host a default route. The boot decides whether they listen.
+ */
+export function findAdvertised(
+  view: Host,
+  configurations: ReadonlyMap<HostId, HostConfiguration>,
+  { hearersOf }: Wires,
+): readonly DynamicLink[] {
+  const hasDefault = view.routes.some(({ destination }) => destination.length === 0);
+  return (isDevice(view) ? [] : view.links).flatMap(({ name: link, isUp }) => {
+    if (!isUp || topLinkOf(view, link) !== link) return [];
+    if (hasDefault && addressesOfLink(view, link).some(({ scope }) => scope === "global")) return [];
+    const { steps = [], ipv6Switches = [] } = configurations.get(view.id) ?? {};
+    if (ipv6Switches.some((each) => each.link === link && !each.isOn)) return [];
+    const isHeard = hearersOf(view.id, link).some((each) =>
+      advertises(configurations.get(each.host), each.link),
+    );
+    const step =
+      isHeard && steps.find(({ operation }) => operation.kind === "link-up" && operation.link === link);
+    return step ? { link, protocol: "ra", source: step.source } : [];
+  });
 }

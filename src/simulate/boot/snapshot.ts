@@ -1,10 +1,12 @@
 import {
   type BootResult,
   type BootStep,
+  bareOperation,
   bootHost,
   claimPodRoutes,
   DISTRIBUTIONS,
   type Distribution,
+  emptyConfiguration,
   type Fleet,
   type FleetHost,
   type Host,
@@ -17,15 +19,19 @@ import {
   mapHosts,
   roleOf,
   type Snapshot,
+  snapshotIn,
   statesIpv6,
   tellOwners,
   tryOperation,
+  viewOf,
+  withView,
 } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import { assume, assumeOf } from "./assumptions.js";
 import { deriveEtcdMembers } from "./etcd-members.js";
 import { deriveFirewalls } from "./firewalls.js";
 import { deriveHardware, withBridgeMacs } from "./hardware.js";
-import { buildWires, placeLeases } from "./leases.js";
+import { buildWires, findAdvertised, placeLeases } from "./leases.js";
 import { buildMacSource, type MacSource } from "./mac.js";
 import { deriveOverlay, podNetworkOf } from "./overlay.js";
 import { buildReserve } from "./reservations.js";
@@ -63,6 +69,7 @@ export function deriveSnapshot(
     ...assumedFilters(hosts, configurations),
     ...assumedMacs(fleet),
     ...assumedLeases([...hosts.values()]),
+    ...(hasIpv6 ? [assume.advertisements()] : []),
   ];
   for (const cluster of fleet.clusters) {
     const overlay = deriveOverlay({ cluster, hosts, configurations }, macOf);
@@ -99,18 +106,31 @@ interface Booting {
   readonly hasIpv6: boolean;
 }
 
-/** DHCP clients boot again once it is known which hosts receive their requests, and what is reserved for them there. */
+/** Clients boot again once it is known which hosts share their wires: what is reserved for them there, and which routers advertise. */
 function bootAll(fleet: Fleet, segments: Snapshot["segments"], given: Booting): readonly BootResult[] {
   const first = fleet.hosts.map((stated) => ({ stated, ...boot(fleet, stated, given) }));
-  if (first.every(({ host }) => leasesOf(host).length === 0)) return first;
-  const wires = buildWires({ hosts: new Map(first.map(({ host }) => [host.id, host])), segments });
+  const isAdvertised =
+    given.hasIpv6 &&
+    [...given.configurations.values()].some(({ ipv6Daemons }) =>
+      ipv6Daemons?.some(({ role }) => role === "advertises"),
+    );
+  const hasLeases6 = isAdvertised || first.some(({ host }) => host.ipv6 && leasesOf(host.ipv6).length > 0);
+  if (!hasLeases6 && first.every(({ host }) => leasesOf(host).length === 0)) return first;
+  const snapshot = { hosts: new Map(first.map(({ host }) => [host.id, host])), segments };
+  const wires = buildWires(snapshot);
+  const wires6 = hasLeases6 ? buildWires(snapshotIn(snapshot, IPV6)) : null;
   const reserve = buildReserve(given.configurations, wires.hearersOf);
   return first.map((each) => {
     const reserved = reserve(each.host);
-    const configurations = new Map(reserved === null ? [] : [[each.host.id, reserved.configuration]]);
+    const heard = wires6 ? findAdvertised(viewOf(each.host, IPV6), given.configurations, wires6) : [];
+    const own = reserved?.configuration ?? given.configurations.get(each.host.id) ?? emptyConfiguration();
+    const configurations = new Map([
+      [each.host.id, { ...own, dynamicLinks: [...own.dynamicLinks, ...heard] }],
+    ]);
     const { host, issues } =
-      reserved === null ? each : boot(fleet, each.stated, { ...given, configurations });
-    return { host: placeLeases({ ...host, ...(reserved && { reserved: reserved.leases }) }, wires), issues };
+      reserved === null && heard.length === 0 ? each : boot(fleet, each.stated, { ...given, configurations });
+    const placed = placeLeases({ ...host, ...(reserved && { reserved: reserved.leases }) }, wires);
+    return { host: wires6 ? withView(placed, placeLeases(viewOf(placed, IPV6), wires6)) : placed, issues };
   });
 }
 
@@ -126,6 +146,7 @@ function boot(fleet: Fleet, host: FleetHost, given: Booting): BootResult {
     ),
     hardware,
     sysctls: platformSysctls(host),
+    ipv6Sysctls: host.ipv6Sysctls,
     hasIpv6: given.hasIpv6,
   });
   const unread = configuration.issues.filter(
@@ -210,7 +231,10 @@ function hasImplicitDefault(
   configuration: HostConfiguration | undefined,
   owner: ImplicitDefaultOwner,
 ): boolean {
-  return configuration?.steps.some(({ habitOf }) => habitOf === owner) === true;
+  return (
+    configuration?.steps.some(({ habitOf, operation }) => habitOf === owner && operation.kind !== "ipv6") ===
+    true
+  );
 }
 
 /** Whether an interfaces file has a bridge that its reader attributes to Debian's ifupdown. */
@@ -256,8 +280,11 @@ function k3sSysctls(host: FleetHost): readonly Sysctl[] {
 
 /** Removes the tools' implicit defaults for sysctls that the fleet file sets. */
 function withoutStatedImplicitDefaults(host: FleetHost, configuration: HostConfiguration): HostConfiguration {
-  const isAgainst = ({ habitOf, operation }: BootStep): boolean =>
-    habitOf !== undefined && operation.kind === "sysctl" && host.sysctls.has(operation.key);
+  const isAgainst = ({ habitOf, operation }: BootStep): boolean => {
+    const bare = bareOperation(operation);
+    const stated = bare === operation ? host.sysctls : host.ipv6Sysctls;
+    return habitOf !== undefined && bare.kind === "sysctl" && stated?.has(bare.key) === true;
+  };
   return { ...configuration, steps: configuration.steps.filter((step) => !isAgainst(step)) };
 }
 

@@ -1,4 +1,4 @@
-import { type Host, isDevice, isUnstatedWay } from "#model/index.js";
+import { type Host, type Ipv6Stack, isDevice, isUnstatedWay } from "#model/index.js";
 
 /** Adapts a device to run as a namespace, where unstated routes lead nowhere. Any other host is returned unchanged. */
 export function withoutUnstatedWay(host: Host): Host {
@@ -9,11 +9,15 @@ export function withoutUnstatedWay(host: Host): Host {
   );
   const gone = new Set<string>(unreal.map(({ name }) => name));
   const isOfGone = (key: string): boolean => gone.has(/^conf\.(.+)\.[a-z0-9_]+$/.exec(key)?.[1] ?? "");
+  const kept = ({ addresses, routes, sysctls }: Ipv6Stack) => ({
+    addresses: addresses.filter(({ link }) => !gone.has(link)),
+    routes: routes.filter(({ link }) => link === null || !gone.has(link)),
+    sysctls: new Map([...sysctls].filter(([key]) => !isOfGone(key))),
+  });
   return {
     ...plain,
     links: host.links.filter(({ name }) => !gone.has(name)),
-    addresses: host.addresses.filter(({ link }) => !gone.has(link)),
-    routes: host.routes.filter(({ link }) => link === null || !gone.has(link)),
-    sysctls: new Map([...host.sysctls].filter(([key]) => !isOfGone(key))),
+    ...kept(host),
+    ...(host.ipv6 && { ipv6: { ...host.ipv6, ...kept(host.ipv6) } }),
   };
 }

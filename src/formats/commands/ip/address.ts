@@ -1,5 +1,5 @@
 import { err, linkName, ok, operation, type Result, type Scope } from "#model/index.js";
-import { broadcastOf, type Ip, isLoopbackIp } from "#model/ip/index.js";
+import { broadcastOf, type Ip, isIPv6, isLoopbackIp } from "#model/ip/index.js";
 import {
   type KeywordValues,
   keywordTable,
@@ -43,8 +43,9 @@ function readAddress(words: readonly string[]): ParsedCommand {
   const read = readPlace(words);
   if (!read.ok) return read;
   const { values, dev, ip, length } = read.value;
+  const isDeprecated = isIPv6(ip) && values.get("preferred_lft") === "0";
   if (
-    [values.get("valid_lft"), values.get("preferred_lft")].some(
+    [values.get("valid_lft"), isDeprecated ? undefined : values.get("preferred_lft")].some(
       (life) => life !== undefined && life !== "forever",
     )
   )
@@ -63,6 +64,7 @@ function readAddress(words: readonly string[]): ParsedCommand {
     broadcast: broadcast.value,
     scope: scope.value ?? defaultScope(ip),
     hasNoPrefixRoute: values.has("noprefixroute"),
+    ...(isDeprecated && { isDeprecated }),
   });
   return ok([{ kind: "address-add", address }]);
 }
@@ -106,6 +108,7 @@ function readPeer(
 
 function readBroadcast(text: string | undefined, base: Ip, length: number): Result<Ip | null, string> {
   if (text === undefined || text === "-") return ok(null);
+  if (isIPv6(base)) return err("an IPv6 address has no broadcast address");
   if (text === "+") return ok(length <= 30 ? broadcastOf(base, length) : null);
   return parseGatewayWord(text);
 }

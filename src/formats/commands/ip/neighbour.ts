@@ -35,7 +35,9 @@ function readFlush(words: readonly string[]): ParsedCommand {
 
 function readDelete(words: readonly string[]): ParsedCommand {
   const place = readPlace(words);
-  return place.ok ? ok([{ kind: "neighbour-delete", link: place.value.link, ip: place.value.ip }]) : place;
+  if (!place.ok) return place;
+  const { link, ip, values } = place.value;
+  return ok([{ kind: "neighbour-delete", link, ip, ...(values.has("proxy") && { isProxy: true }) }]);
 }
 
 function readReplace(words: readonly string[]): ParsedCommand {

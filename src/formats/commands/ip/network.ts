@@ -1,30 +1,42 @@
-import { parseLength, parseScope, parseTableName, parseUnsigned } from "#formats/reading/index.js";
+import {
+  familyOfText,
+  parseLength,
+  parseScope,
+  parseTableName,
+  parseUnsigned,
+} from "#formats/reading/index.js";
 import { err, ok, type Result, type Scope } from "#model/index.js";
 import {
   DEFAULT_PREFIX,
   hostPart,
+  IPV6,
   type Ip,
+  isIPv6,
   type Mac,
   type Prefix,
   parseIPv4,
+  parseIp,
   parseMac,
+  prefix,
 } from "#model/ip/index.js";
 
-/** Reads an address with or without length; a bare one has 32. iproute2 fills missing octets on the right: `10/8`. */
+/** Reads an address with or without length; a bare one has all its bits. iproute2 fills missing octets on the right: `10/8`. */
 export function parseAddressWord(text: string): Result<Prefix, string> {
   const slash = text.indexOf("/");
-  const address = parsePadded(slash === -1 ? text : text.slice(0, slash));
-  const length = slash === -1 ? 32 : parseLength(text.slice(slash + 1));
+  const family = familyOfText(text);
+  const address = (family === IPV6 ? parseIp : parsePadded)(slash === -1 ? text : text.slice(0, slash));
+  const length = slash === -1 ? family.bits : parseLength(text.slice(slash + 1), family);
   if (address === null || length === null) return err(notAnAddress(text));
   return ok({ address, length });
 }
 
-/** Reads a network as `ip route` and `ip rule` do; host bits are refused, as the kernel does (net/ipv4/fib_trie.c, fib_valid_key_len). */
+/** Reads a network as `ip route` and `ip rule` do; IPv4 host bits are refused, as the kernel does (net/ipv4/fib_trie.c, fib_valid_key_len). */
 export function parseNetworkWord(text: string): Result<Prefix, CommandError> {
   if (text === "default" || text === "any" || text === "all") return ok(DEFAULT_PREFIX);
   const parsed = parseAddressWord(text);
   if (!parsed.ok) return parsed;
   const { address, length } = parsed.value;
+  if (isIPv6(address)) return ok(prefix(address, length));
   const hasHostBits = hostPart(address, length) !== 0;
   return hasHostBits
     ? err({
@@ -34,9 +46,9 @@ export function parseNetworkWord(text: string): Result<Prefix, CommandError> {
     : parsed;
 }
 
-/** Reads a full dotted quad. */
+/** Reads a full address. */
 export function parseGatewayWord(text: string): Result<Ip, string> {
-  const address = parseIPv4(text);
+  const address = parseIp(text);
   return address === null ? err(notAnAddress(text)) : ok(address);
 }
 
@@ -75,9 +87,7 @@ function parsePadded(text: string): Ip | null {
 }
 
 function notAnAddress(text: string): string {
-  return text.includes(":")
-    ? `\`${text}\` is IPv6, which is not modelled`
-    : `\`${text}\` is not an IPv4 address`;
+  return `\`${text}\` is not an ${familyOfText(text).name} address`;
 }
 
 /** A sentence fragment saying why a command is not understood, or an error that the kernel is certain to reject. */

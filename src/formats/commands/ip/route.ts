@@ -11,7 +11,7 @@ import {
   type RouteKey,
   type RouteType,
 } from "#model/index.js";
-import { DEFAULT_PREFIX, UNSPECIFIED } from "#model/ip/index.js";
+import { familyOf } from "#model/ip/index.js";
 import {
   type KeywordValues,
   keywordTable,
@@ -84,7 +84,7 @@ function readRoute(
   const route = operation.route({
     ...place,
     // The kernel treats `via 0.0.0.0` as no gateway, but `ip` has already chosen the scope.
-    gateway: place.gateway === UNSPECIFIED ? null : place.gateway,
+    gateway: place.gateway === familyOf(place.destination.address).unspecified ? null : place.gateway,
     type,
     metric: metric ?? 0,
     scope: scope ?? defaultRouteScope(type, key.gateway !== null),
@@ -122,7 +122,7 @@ function readParts(
   const dev = values.get("dev");
   const key: RouteKey = {
     table: table.value ?? defaultTable(type),
-    destination: network.value.length === 0 ? DEFAULT_PREFIX : network.value,
+    destination: network.value,
     type,
     gateway: gateway.value,
     link: dev === undefined ? null : linkName(dev),
@@ -134,7 +134,7 @@ function readParts(
 
 /** `via inet ADDRESS` gives the gateway's family as a separate word. */
 function withoutFamily(words: readonly string[]): readonly string[] {
-  return words.filter((word, index) => !(word === "inet" && words[index - 1] === "via"));
+  return words.filter((word, index) => !(/^inet6?$/.test(word) && words[index - 1] === "via"));
 }
 
 /** iproute2's ip/iproute.c, iproute_modify: types that belong to the host itself go to table local. */

@@ -1,4 +1,5 @@
 import { etcOf } from "#model/index.js";
+import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import { type LabFile, plainFile } from "./lab-file.js";
 import type { PlatformHost } from "./platform-host.js";
 import { enabledUnit, unitPath } from "./systemd-files.js";
@@ -12,10 +13,10 @@ const LINK_FILE = "/etc/sysctl.d/60-fleet-links.conf";
  * configuration are set once it exists. Normally udev does that (systemd, rules.d/99-systemd.rules), but containers have no udev.
  */
 export function fleetSysctls({ host }: PlatformHost): readonly LabFile[] {
-  const sysctls = [...host.sysctls];
+  const sysctls = [...named(IPV4, host.sysctls), ...named(IPV6, host.ipv6Sysctls ?? [])];
   const ofLinks = sysctls.filter(isOfLink);
   return [
-    ...(sysctls.length === 0 ? [] : [sysctlFile("50-fleet.conf", sysctls)]),
+    ...(sysctls.length === 0 ? [] : [plainFile("/etc/sysctl.d/50-fleet.conf", linesOf(sysctls))]),
     ...(ofLinks.length === 0 ? [] : [plainFile(LINK_FILE, linesOf(ofLinks))]),
     ...(ofLinks.length === 0 || host.os === "openwrt" ? [] : LINK_UNIT),
   ];
@@ -33,15 +34,19 @@ export function copiedSettings({ host, tree }: PlatformHost): readonly LabFile[]
 
 /** A file of sysctl.d(5) with keys below `net.ipv4.`. */
 export function sysctlFile(name: string, values: readonly Sysctl[]): LabFile {
-  return plainFile(`/etc/sysctl.d/${name}`, linesOf(values));
+  return plainFile(`/etc/sysctl.d/${name}`, linesOf(named(IPV4, values)));
+}
+
+function named({ sysctlPrefix }: Family, values: Iterable<Sysctl>): readonly Sysctl[] {
+  return [...values].map(([key, value]) => [sysctlPrefix + key, value]);
 }
 
 function linesOf(values: readonly Sysctl[]): string {
-  return values.map(([key, value]) => `net.ipv4.${key} = ${value}\n`).join("");
+  return values.map(([key, value]) => `${key} = ${value}\n`).join("");
 }
 
 function isOfLink([key]: Sysctl): boolean {
-  return key.startsWith("conf.") && !/^conf\.(?:all|default)\./.test(key);
+  return /^net\.\w+\.conf\.(?!all\.|default\.)/.test(key);
 }
 
 const LINK_UNIT: readonly LabFile[] = [
