@@ -1,4 +1,5 @@
 import {
+  type Address,
   applyAll,
   type Host,
   isDevice,
@@ -10,7 +11,9 @@ import {
   mayHaveRole,
   type Operation,
   ownerOfLink,
+  viewOf,
 } from "#model/index.js";
+import { familyOf } from "#model/ip/index.js";
 import { type StackHop, walkStack } from "#model/stack/index.js";
 import { holdsTarget } from "./sameness.js";
 
@@ -49,7 +52,11 @@ export function withCutover<T extends Way>(way: T, alsoCut: readonly LinkName[] 
   const concerns = (_: Operation, at: number): boolean => !isSameList(facts[at] ?? [], facts[at + 1] ?? []);
   const start = operations.findIndex(concerns);
   // Sysctls that only prepare the batch would otherwise cost the host a step in another's turn.
-  const from = operations.slice(0, start).every(({ kind }) => kind === "sysctl") ? 0 : start;
+  const from = operations
+    .slice(0, start)
+    .every((each) => (each.kind === "ipv6" ? each.operation : each).kind === "sysctl")
+    ? 0
+    : start;
   const to = operations.findLastIndex((each, at) => concerns(each, at) || each.kind === "owner-acts") + 1;
   const batch = operations.slice(from, to).filter(({ kind }) => kind !== "owner-acts");
   const acts = operations.slice(from, to).findLast(({ kind }) => kind === "owner-acts");
@@ -79,15 +86,16 @@ export function withCutover<T extends Way>(way: T, alsoCut: readonly LinkName[] 
  */
 export function findCutLinks(stages: readonly Host[]): readonly LinkName[] {
   const [first, last] = [stages[0], stages.at(-1)];
-  if (first === undefined || last === undefined || stages.every(({ links }) => links === first.links))
-    return [];
+  if (first === undefined || last === undefined) return [];
+  const resized = findResized(first, last);
+  if (stages.every(({ links }) => links === first.links)) return resized;
   const isCut = (works: (stage: Host) => boolean): boolean =>
     works(first) && works(last) && !stages.every(works);
-  const old = new Set(first.addresses.map(({ ip }) => ip));
-  const heirs = last.addresses.flatMap(({ ip, link }) => (old.has(ip) ? [] : link));
-  const addressed = first.addresses.flatMap(({ ip }) => {
-    const holders = ({ addresses }: Host): readonly LinkName[] =>
-      addresses.flatMap((address) => (address.ip === ip ? address.link : []));
+  const old = new Set(ownAddresses(first).map(({ ip }) => ip));
+  const heirs = ownAddresses(last).flatMap(({ ip, link }) => (old.has(ip) ? [] : link));
+  const addressed = [...old].flatMap((ip) => {
+    const holders = (stage: Host): readonly LinkName[] =>
+      viewOf(stage, familyOf(ip)).addresses.flatMap((address) => (address.ip === ip ? address.link : []));
     const works = (stage: Host): boolean =>
       (holders(stage).length > 0 ? holders(stage) : holders(first)).every((link) => receives(stage, link));
     if (holders(last).length > 0) return isCut(works) ? [...holders(first), ...holders(last)] : [];
@@ -97,7 +105,20 @@ export function findCutLinks(stages: readonly Host[]): readonly LinkName[] {
   const bridges = first.links.flatMap(({ name, type }) =>
     type.kind === "bridge" && isCut((stage) => receives(stage, name)) ? name : [],
   );
-  return [...new Set([...addressed, ...bridges])];
+  return [...new Set([...addressed, ...bridges, ...resized])];
+}
+
+function ownAddresses({ addresses, ipv6 }: Host): readonly Address[] {
+  return ipv6 === undefined ? addresses : [...addresses, ...ipv6.addresses.filter(({ origin }) => !origin)];
+}
+
+/** A link cannot have an IPv6 address under two prefix lengths, so the address is gone for a moment. */
+function findResized({ ipv6: old }: Host, { ipv6: next }: Host): readonly LinkName[] {
+  if (old === undefined || next === undefined || old.addresses === next.addresses) return [];
+  const lengths = new Map(next.addresses.map(({ link, ip, length }) => [`${link} ${ip}`, length]));
+  return old.addresses.flatMap(({ link, ip, length }) =>
+    (lengths.get(`${link} ${ip}`) ?? length) === length ? [] : link,
+  );
 }
 
 /** A bridge or bond takes all frames of its ports. */
@@ -141,14 +162,19 @@ function findMovedVlans(stages: readonly Host[], stack: ReadonlySet<LinkName>): 
 function factsOn(host: Host, stack: ReadonlySet<LinkName | null>): readonly unknown[] {
   return [
     ...host.links.filter(({ name }) => stack.has(name)),
-    ...[...host.addresses, ...host.routes, ...host.neighbours].filter(({ link }) => stack.has(link)),
+    ...[host, host.ipv6 ?? []]
+      .flat()
+      .flatMap(({ addresses, routes, neighbours }) =>
+        [...addresses, ...routes, ...neighbours].filter(({ link }) => stack.has(link)),
+      ),
   ];
 }
 
 /** The announcement would delete the link's permanent neighbours. */
-function canAnnounce({ addresses, neighbours }: Host, name: LinkName): boolean {
+function canAnnounce(host: Host, name: LinkName): boolean {
+  const neighbours = [...host.neighbours, ...(host.ipv6?.neighbours ?? [])];
   return (
-    addresses.some(({ link }) => link === name) &&
+    ownAddresses(host).some(({ link }) => link === name) &&
     !neighbours.some(({ link, state }) => link === name && state === "permanent")
   );
 }

@@ -1,23 +1,17 @@
 import {
   applyOperation,
-  diffLists,
   type Host,
-  type HostDifference,
-  type Ignored,
   type Operation,
   ownedPart,
   plannedPodMtu,
   withOwnedPart,
 } from "#model/index.js";
 import { withMacsOf } from "./known-macs.js";
-import { changeMtus } from "./link-mtus.js";
-import { changeLinks, removeLinks } from "./link-operations.js";
+import { listOperations } from "./list-operations.js";
 import { areOwnersTold, ownerOperations } from "./owner-operations.js";
-import { addPortVlans, changesOfUnknownVlans, removePortVlans } from "./port-vlans.js";
+import { changesOfUnknownVlans } from "./port-vlans.js";
 import { precedesRebinding } from "./rebinding.js";
-import { addRoutes, removeRoutes } from "./route-operations.js";
-import { describeDifference, holdsTarget, NOT_PLANNED } from "./sameness.js";
-import { changeSysctls } from "./sysctl-operations.js";
+import { describeDifference, holdsTarget } from "./sameness.js";
 import { changesOfVrfs } from "./vrf-changes.js";
 
 /** The operations that turn one host into another, with every intermediate state. */
@@ -111,88 +105,4 @@ function applyInAnyOrder(start: Host, desired: readonly Operation[]): Made {
     operations.push(...waiting.splice(taken, 1));
   }
   return { operations, stages, refusal: null, waiting: [] };
-}
-
-/** Links and routes are compared apart, since the kernel derives parts of them. */
-const COMPARED_APART: Ignored = { ...NOT_PLANNED, kinds: [...NOT_PLANNED.kinds, "link", "route"] };
-
-function listOperations(state: Host, after: Host): Record<"making" | "breaking", readonly Operation[]> {
-  const differences = diffLists(state, after, COMPARED_APART);
-  const making = makeOperations(state, after, differences);
-  return { making, breaking: breakOperations(state, after, differences, making) };
-}
-
-function makeOperations(state: Host, after: Host, coming: readonly HostDifference[]): readonly Operation[] {
-  const add = (kind: HostDifference["kind"]): readonly Operation[] =>
-    coming.filter((each) => each.kind === kind).flatMap(addItem);
-  return [
-    ...changeSysctls(state, after, "loosen"),
-    ...changeLinks(state, after),
-    ...changeMtus(state, after),
-    ...addPortVlans(state, after),
-    ...add("address"),
-    ...add("fdb"),
-    ...add("neighbour"),
-    ...addRoutes(state, after),
-    ...add("rule"),
-    ...(after.etcdPeer === undefined || after.etcdPeer === state.etcdPeer
-      ? []
-      : [{ kind: "etcd-peer", ip: after.etcdPeer } as const]),
-  ];
-}
-
-function addItem(difference: HostDifference): readonly Operation[] {
-  if (!("fields" in difference) || difference.after === null) return [];
-  switch (difference.kind) {
-    case "address":
-      return [{ kind: "address-add", address: difference.after }];
-    case "fdb":
-      return [{ kind: "fdb-append", entry: difference.after }];
-    case "neighbour":
-      return [{ kind: "neighbour-replace", neighbour: difference.after }];
-    case "rule":
-      return [{ kind: "rule-add", rule: difference.after }];
-    default:
-      return [];
-  }
-}
-
-function removeItem(difference: HostDifference): readonly Operation[] {
-  if (!("fields" in difference) || difference.before === null) return [];
-  switch (difference.kind) {
-    case "address": {
-      const { link, ip, length, peer } = difference.before;
-      return [{ kind: "address-delete", link, ip, length, peer }];
-    }
-    case "fdb":
-      return [{ kind: "fdb-delete", entry: difference.before }];
-    case "neighbour": {
-      const { link, ip, isProxy } = difference.before;
-      return difference.after === null ? [{ kind: "neighbour-delete", link, ip, isProxy }] : [];
-    }
-    case "rule":
-      return [{ kind: "rule-delete", rule: difference.before }];
-    default:
-      return [];
-  }
-}
-
-function breakOperations(
-  state: Host,
-  after: Host,
-  going: readonly HostDifference[],
-  making: readonly Operation[],
-): readonly Operation[] {
-  const remove = (kind: HostDifference["kind"]): readonly Operation[] =>
-    going.filter((each) => each.kind === kind).flatMap(removeItem);
-  return [
-    ...remove("rule"),
-    ...removeRoutes(state, after, making),
-    ...remove("address"),
-    ...remove("neighbour"),
-    ...remove("fdb"),
-    ...removePortVlans(state, after),
-    ...removeLinks(state, after),
-    ...changeSysctls(state, after, "tighten"),
-  ];
 }

@@ -6,6 +6,7 @@
  * Law: the operations, applied to the first state, give the second.
  */
 
+export { awaitedBy, withLifetimes } from "./address-lifetimes.js";
 export { type CutoverSpan, cutoverOf, findCutLinks, withCutover } from "./cutover.js";
 export { type Difference, findDifference } from "./difference.js";
 export { findWay, findWayBetween } from "./etcd-operations.js";

@@ -11,13 +11,14 @@ import {
   withAttributes,
 } from "#model/index.js";
 import { withMacsOf } from "./known-macs.js";
+import { plannedIpv6 } from "./planned-ipv6.js";
 
 /** What a plan has no step for, because the kernel derives it or it moves no packet. Any other difference needs one, or there is no plan. */
 export const NOT_PLANNED = {
   kinds: ["order"],
   fields: {
     link: ["hasCarrier", "permanentMac", "bondState", "isNoArp"],
-    address: ["isSecondary", "broadcast", "hasNoPrefixRoute"],
+    address: ["isSecondary", "broadcast", "hasNoPrefixRoute", "dad"],
     route: ["isDead"],
     fdb: ["isPermanent", "isStatic", "isSticky"],
   },
@@ -27,12 +28,21 @@ export const NOT_PLANNED = {
 
 /** Whether a host holds what the target does, so that no step is left. */
 export function holdsTarget(host: Host, target: Host): boolean {
-  return areHostsSame(host, comparable(host, target), NOT_PLANNED);
+  if (!areHostsSame(host, comparable(host, target), NOT_PLANNED)) return false;
+  const views = plannedIpv6(host, target);
+  return views === null || areHostsSame(views[0], comparable(...views), SHARED_WITH_IPV4);
 }
+
+const SHARED_WITH_IPV4: Ignored = { ...NOT_PLANNED, kinds: [...NOT_PLANNED.kinds, "link", "fdb"] };
 
 /** One line for each thing the host lacks or has extra compared with the target; empty if they match. */
 export function describeDifference(host: Host, target: Host): readonly string[] {
-  return diffHosts(host, comparable(host, target), NOT_PLANNED).map(describeHostDifference);
+  const views = plannedIpv6(host, target);
+  const ofIpv6 = views === null ? [] : diffHosts(views[0], comparable(...views), SHARED_WITH_IPV4);
+  return [
+    ...diffHosts(host, comparable(host, target), NOT_PLANNED).map(describeHostDifference),
+    ...ofIpv6.map((difference) => `${describeHostDifference(difference)} (IPv6)`),
+  ];
 }
 
 /** `holdsTarget` for the part of a host that other software owns. */

@@ -158,7 +158,7 @@ function buildEvaluator({ read, staged, phases, rated }: Evaluation): (index: nu
     const answer = prove(question);
     if (answer.kind === "gave-up") return { kind: "gave-up", problem: answer.why };
     if (answer.kind !== "proved") return notProved(answer.kind, answer.witness, index);
-    const expected = expectFlows(answer.proof, question.hosts, question.segments, measuredOf(read.plan));
+    const { expected } = expectFlows(answer.proof, question.hosts, question.segments, measuredOf(read.plan));
     const claim = compareExpected(read.plan.phases[index]?.expected ?? [], expected);
     if (claim !== null) return refuted(`Phase ${index + 1}: ${claim}.`, index);
     const size = compareEffort(read.plan.phases[index], answer.proof.effort);

@@ -1,4 +1,5 @@
 import type { Requirement } from "#model/index.js";
+import { familyOf } from "#model/ip/index.js";
 import type { AskFlow } from "#plan/search/index.js";
 import {
   buildWorld,
@@ -8,12 +9,13 @@ import {
   type Verdict,
   type World,
 } from "#simulate/dataplane/index.js";
+import { stageIn } from "./one-family.js";
 import { isDelivered, isLost } from "./rate-flows.js";
 
 /** Checks one flow in one state against its requirement, and returns the walk if it fails. */
 export const askFlow: AskFlow = (state, segments, { flow, demand, memories }) => {
   const world = buildWorld(
-    state.map((host) => ({ id: host.id, stages: [host] })),
+    state.map((host) => ({ id: host.id, stages: [stageIn(host, familyOf(flow.to))] })),
     segments,
     memories,
   );

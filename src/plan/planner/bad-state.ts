@@ -1,5 +1,13 @@
-import type { Flow, Host, HostId, Requirement, Segment, Snapshot } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import {
+  type Flow,
+  type Host,
+  type HostId,
+  type Requirement,
+  type Segment,
+  type Snapshot,
+  snapshotIn,
+} from "#model/index.js";
+import { familyOf, parseIp } from "#model/ip/index.js";
 import { resolveWiring } from "#plan/search/index.js";
 import { buildSnapshotWorld, evaluateFlow, packetsOf, type Verdict } from "#simulate/dataplane/index.js";
 import type { BrokenFlow, PlanOutcome } from "./plan-outcome.js";
@@ -54,9 +62,9 @@ function targetState(
   { from, to, pod: _, follows, ...packets }: BrokenFlow,
   { hosts, segments }: Snapshot,
 ): BadState | null {
-  const address = parseIPv4(follows?.addresses.at(-1) ?? to);
+  const address = parseIp(follows?.addresses.at(-1) ?? to);
   if (address === null) return null;
-  const world = buildSnapshotWorld({ hosts, segments });
+  const world = buildSnapshotWorld(snapshotIn({ hosts, segments }, familyOf(address)));
   const flow = { from, to: address, ...packetsOf(packets) };
   const { verdict, path } = evaluateFlow(world, { ...flow, host: world.indexOf.get(from) ?? 0 }, false);
   return {

@@ -1,9 +1,10 @@
-import type { Flow, HostId, Snapshot } from "#model/index.js";
+import { type Flow, type HostId, type Snapshot, snapshotIn } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
 import { formatFlow } from "#simulate/dataplane/index.js";
 import { followHost } from "./moving-hosts.js";
 import type { BrokenFlow } from "./plan-outcome.js";
 import { type EndVerdicts, isDelivered, isLost, type RatedChange } from "./rate-flows.js";
+import { familiesOf } from "./rate-measured.js";
 
 /** Explains why a flow to an outside address counts as broken, although it was not explicitly requested. */
 const OUTSIDE_LOSSES = {
@@ -23,6 +24,10 @@ export const UNKNOWN_FLOWS = "Some traffic depends on settings that are not mode
  * - go to a host that is unreachable at all of its final addresses.
  */
 export function findBrokenFlows(rated: RatedChange, target: Snapshot): readonly BrokenFlow[] {
+  return familiesOf(rated).flatMap(([family, own]) => findBrokenIn(own, snapshotIn(target, family)));
+}
+
+function findBrokenIn(rated: RatedChange, target: Snapshot): readonly BrokenFlow[] {
   const owned = new Set(
     [...target.hosts.values()].flatMap((host) => host.addresses.map((address) => address.ip)),
   );
@@ -78,6 +83,10 @@ function isKept(
 
 /** Flows whose outcome is unknown before or after the change. A plan that depends on them is not proved. */
 export function findUnknownFlows(rated: RatedChange): readonly BrokenFlow[] {
+  return familiesOf(rated).flatMap(([, own]) => findUnknownIn(own));
+}
+
+function findUnknownIn(rated: RatedChange): readonly BrokenFlow[] {
   const toAddresses = findUnknownAddresses(rated);
   // Unknown flows to addresses, if there are any, explain the cause better.
   return toAddresses.length > 0

@@ -1,12 +1,13 @@
 import {
   type Cluster,
   cached,
+  familyOfHost,
   findNodes,
   type HostId,
   type Snapshot,
   type StagedHost,
 } from "#model/index.js";
-import { formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
+import { familyOf, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type ClusterFlows, type FleetClasses, labelClasses } from "#simulate/dataplane/index.js";
 import { buildPodMtusOf, type PodLife, podMtuOf } from "./running-pods.js";
@@ -41,6 +42,7 @@ export function findClusterNeeds(
   const samples = new Map<HostId, readonly Ip[]>();
   const sample = (host: HostId, network: Prefix): readonly Ip[] => {
     const stages = stagesOf.get(host) ?? [];
+    if (stages.some((stage) => familyOfHost(stage) !== familyOf(network.address))) return [];
     // Whether a route exists depends only on the node.
     return stages.length < 2 ? [] : sampleServices(network, [...stages, after.hosts.get(host) ?? []].flat());
   };

@@ -1,5 +1,5 @@
 import { cached, type Flow, type Segment, type StagedHost } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { type Family, formatIp, IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import { buildRelation, Watch } from "#plan/proof/index.js";
 import {
   buildWorld,
@@ -9,7 +9,8 @@ import {
   type World,
 } from "#simulate/dataplane/index.js";
 import { evaluateBounded, openEnd } from "./evaluate-at-end.js";
-import type { ExpectedFlow } from "./plan-outcome.js";
+import { segmentsIn, stagedIn } from "./one-family.js";
+import type { ExpectedFlow, PlannedPhase } from "./plan-outcome.js";
 import type { ProvedPhaseProof } from "./proof.js";
 import type { MeasuredFlow } from "./rate-measured.js";
 
@@ -25,8 +26,16 @@ export function expectFlows(
   hosts: readonly StagedHost[],
   segments: readonly Segment[],
   measured: readonly MeasuredFlow[],
+): Pick<PlannedPhase, "expected" | "expectedIpv6"> {
+  const expect = (own: ProvedPhaseProof, family: Family): readonly ExpectedFlow[] =>
+    withoutMeasured(expectModelled(own, stagedIn(hosts, family), segmentsIn(segments, family)), measured);
+  return { expected: expect(proof, IPV4), ...(proof.ipv6 && { expectedIpv6: expect(proof.ipv6, IPV6) }) };
+}
+
+function withoutMeasured(
+  expected: readonly ExpectedFlow[],
+  measured: readonly MeasuredFlow[],
 ): readonly ExpectedFlow[] {
-  const expected = expectModelled(proof, hosts, segments);
   if (measured.length === 0) return expected;
   const small = measured.filter(({ size }) => size === undefined);
   const open = new Set(small.map(({ from, to }) => `${from} ${formatIp(to)}`));

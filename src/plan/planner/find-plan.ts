@@ -147,7 +147,7 @@ function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
         return { rate: again.rate, prove: observed(buildProve(again, budget)) };
       },
       askFlow,
-      classOf: (host) => rated.labels.get(host) ?? host,
+      classOf: (host) => `${rated.labels.get(host) ?? host} ${rated.ipv6?.labels.get(host)}`,
     },
   };
   // A crowd keeps its proved flows, so that a draft that fails costs little.
@@ -280,7 +280,7 @@ function buildProved(
     helpers: changes.flatMap((each) => each.helpers ?? []),
     phases: phases.map((phase, index) => ({
       ...phase,
-      expected: expectFlows(phase.proof, allowedStages(problem, phases, index), segments, ends.measured),
+      ...expectFlows(phase.proof, allowedStages(problem, phases, index), segments, ends.measured),
       effort: phase.proof.effort,
     })),
   };

@@ -36,6 +36,7 @@ export { type PlanIntent, planIntent } from "./plan-intent.js";
 export type { BrokenFlow, ExpectedFlow, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
 export { refused, unproved } from "./plan-outcome.js";
 export { buildProve, type PlanCounterexample } from "./proof.js";
+export { findIpv6Standing } from "./provable-ipv6.js";
 export { findQuorumFlows } from "./quorum-flows.js";
 export { isDelivered, isLost, type RatedChange, rateFlows, stageHosts } from "./rate-flows.js";
 export { isExplained, type MeasuredFlow, rateMeasured } from "./rate-measured.js";

@@ -7,7 +7,7 @@ import { serviceInvariants } from "./service-routes.js";
 export function indexOwners(staged: readonly StagedHost[]): ReadonlyMap<Ip, HostId> {
   const owners = new Map<Ip, HostId>();
   for (const { id, stages } of staged) {
-    for (const { ip } of stages.flatMap((stage) => stage.addresses)) {
+    for (const { ip } of stages.flatMap(({ addresses, ipv6 }) => addresses.concat(ipv6?.addresses ?? []))) {
       if (!owners.has(ip)) owners.set(ip, id);
     }
   }

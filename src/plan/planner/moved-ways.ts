@@ -1,5 +1,5 @@
 import type { Host, HostId, Route, Snapshot } from "#model/index.js";
-import { type Ip, type Prefix, UNSPECIFIED } from "#model/ip/index.js";
+import { familyOf, type Ip, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type CompiledHost, compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 
@@ -31,7 +31,12 @@ export function findMovedWays(
 
 /** The route by which a host sends to an address, or null. */
 export function routeTo(host: CompiledHost, destination: Ip): Route | null {
-  const found = lookupRoute(host, { source: UNSPECIFIED, destination, incoming: null, outgoing: null });
+  const found = lookupRoute(host, {
+    source: familyOf(destination).unspecified,
+    destination,
+    incoming: null,
+    outgoing: null,
+  });
   return found.kind === "found" ? found.route : null;
 }
 

@@ -9,19 +9,23 @@ import {
   type StagedHost,
 } from "#model/index.js";
 import {
-  addressCount,
   buildLongestPrefixMatch,
+  familyOf,
   type Ip,
-  ipv4,
+  ipv6,
+  isIPv6,
   isUnicastIp,
   type LongestPrefixMatch,
   offsetIp,
   type Prefix,
   prefixKey,
-  spanOf,
   UNSPECIFIED,
+  wideSpanOf,
 } from "#model/ip/index.js";
 import { foldOutside, type Inside } from "./fold-outside.js";
+
+/** 2000::/3; RFC 4291, 2.4. Other addresses would get another source, or be refused. */
+const GLOBAL_UNICAST: Prefix = { address: ipv6(1n << 125n), length: 3 };
 
 /** Below this count, networks are followed individually, because grouping them would cost more. */
 const FEW = 64;
@@ -68,7 +72,7 @@ function collectNetworks(staged: readonly StagedHost[]): Networks {
     for (const { type, destination, gateway } of [...routesOf(stage, tables), ...fixes(stage)]) {
       const key = prefixKey(destination);
       // A host route says nothing about neighbouring addresses, so its address must not represent them.
-      if (destination.length === 32) owned.add(destination.address);
+      if (destination.length === familyOf(destination.address).bits) owned.add(destination.address);
       else if (type === "unicast") networks.set(key, networks.get(key) ?? destination);
       if (gateway !== null) withGateway.add(key);
     }
@@ -94,9 +98,13 @@ function routesOf({ routes, overlay }: Host, met: Set<OverlayTable>): readonly R
 
 /** An address for which this network is the longest match. Tries the middle and the ends first, where most networks have room. */
 function pickInside(prefix: Prefix, owned: ReadonlySet<Ip>, table: LongestPrefixMatch<Prefix>): Ip | null {
-  const size = addressCount(prefix.length);
-  const offsets = [0.93, 0.77, 0.61, 0.5, 0.37, 0.21, 0.09].map((part) => Math.floor(size * part) | 1);
-  const candidates = offsets.map((offset) => offsetIp(prefix.address, offset));
+  const isAll = isIPv6(prefix.address) && prefix.length === 0;
+  const { address: first, length } = isAll ? GLOBAL_UNICAST : prefix;
+  const size = 2 ** (familyOf(first).bits - length);
+  const offsets = [0.93, 0.77, 0.61, 0.5, 0.37, 0.21, 0.09].map(
+    (part) => BigInt(Math.floor(size * part)) | 1n,
+  );
+  const candidates = offsets.map((offset) => offsetIp(first, offset));
   const isOwn = (address: Ip): boolean => table.lookup(address)?.[0] === prefix;
   const found = candidates.find((address) => isUnicastIp(address) && !owned.has(address) && isOwn(address));
   return found ?? findRoom(prefix, owned, table);
@@ -104,13 +112,14 @@ function pickInside(prefix: Prefix, owned: ReadonlySet<Ip>, table: LongestPrefix
 
 /** The network's first address that is unowned and in no longer prefix; null if there is none. */
 function findRoom(prefix: Prefix, owned: ReadonlySet<Ip>, table: LongestPrefixMatch<Prefix>): Ip | null {
-  const { from, to } = spanOf(prefix);
+  const { from, to } = wideSpanOf(prefix);
+  const { bits, fromBits } = familyOf(prefix.address);
   for (let at = from; at <= to; ) {
-    const address = ipv4(at);
+    const address = fromBits(at);
     const longest = table.lookup(address)?.[0] ?? prefix;
-    if (longest !== prefix) at = spanOf(longest).to + 1;
-    else if (!isUnicastIp(address)) at = (Math.floor(at / 2 ** 24) + 1) * 2 ** 24;
-    else if (owned.has(address)) at += 1;
+    if (longest !== prefix) at = wideSpanOf(longest).to + 1n;
+    else if (!isUnicastIp(address)) at = (at | ((1n << BigInt(bits - 8)) - 1n)) + 1n;
+    else if (owned.has(address)) at += 1n;
     else return address;
   }
   return null;

@@ -1,5 +1,5 @@
 import { cached, type Exits, type Flow, type HostId, isMereDoubt, ownedPart } from "#model/index.js";
-import { contains, type Ip, UNSPECIFIED } from "#model/ip/index.js";
+import { contains, familyOf, type Ip } from "#model/ip/index.js";
 import {
   evaluateExits,
   type FlowKey,
@@ -68,7 +68,7 @@ function hasPods(world: World, id: HostId, address: Ip): boolean {
 
 function hasRoute(world: World, { host, to }: FlowKey): boolean {
   const state = world.hosts[host]?.stages[0];
-  const asked = { source: UNSPECIFIED, destination: to, incoming: null, outgoing: null };
+  const asked = { source: familyOf(to).unspecified, destination: to, incoming: null, outgoing: null };
   const found = state && lookupRoute(state, { ...asked, pick: ([first]) => first });
   return found !== undefined && ("lease" in found ? !isMereDoubt(found.route) : found.kind === "found");
 }

@@ -47,6 +47,8 @@ export interface ExpectedFlow {
 /** A proved phase with what its gate expects. */
 export interface PlannedPhase extends ProvedPhase<ProvedPhaseProof> {
   readonly expected: readonly ExpectedFlow[];
+  /** Missing unless IPv6 was proved. Flows that are `unknown` here were unknown before the change, and are not protected. */
+  readonly expectedIpv6?: readonly ExpectedFlow[];
   readonly effort: Effort;
 }
 

@@ -1,7 +1,9 @@
 import { findWayBetween } from "#model/difference/index.js";
 import type { Host, HostId, Segment } from "#model/index.js";
+import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import {
   type Counterexample,
+  countStates,
   findConditions,
   foreseeHazards,
   type PhaseProblem,
@@ -11,12 +13,16 @@ import {
 import type { Foresee, PhaseAnswer, PhaseQuestion, Prove } from "#plan/search/index.js";
 import { renderSteps } from "#plan/steps/index.js";
 import { alikeInPhase } from "./alike-hosts.js";
+import { buildRenumber, inBothFamilies, questionIn } from "./family-question.js";
 import { foreseeMoves } from "./foresee-moves.js";
 import { findHostFlows } from "./moving-hosts.js";
 import type { RatedChange } from "./rate-flows.js";
+import { familiesOf } from "./rate-measured.js";
 
-/** A phase that was proved. */
-export type ProvedPhaseProof = Extract<PhaseProof, { readonly kind: "proved" }>;
+/** A phase that was proved. The flows are those of IPv4, and the effort is that of both families. */
+export interface ProvedPhaseProof extends Extract<PhaseProof, { readonly kind: "proved" }> {
+  readonly ipv6?: ProvedPhaseProof;
+}
 
 /** A counterexample, with the conditions under which it also holds in other phases of the change. */
 export interface PlanCounterexample extends Counterexample {
@@ -59,26 +65,50 @@ export function buildProve(
   rated: Proving,
   budget = newWalkBudget(),
 ): Prove<ProvedPhaseProof, PlanCounterexample> {
-  return (question) => answer(question, rated, budget);
+  const ipv6 = rated.ipv6 && { ...rated.ipv6, mayOverstate: rated.mayOverstate === true };
+  return (question) => {
+    const six = ipv6 && answer(question, IPV6, ipv6, budget);
+    if (six?.kind === "hazard") return six;
+    const four = answer(question, IPV4, rated, budget);
+    if (four.kind !== "proved" || six === undefined) return four;
+    if (six.kind !== "proved") return six;
+    const [one, other] = [four.proof.effort, six.proof.effort];
+    const effort = {
+      states: countStates(question.hosts),
+      flows: one.flows + other.flows,
+      classes: Math.max(one.classes, other.classes),
+      walks: one.walks + other.walks,
+    };
+    return { kind: "proved", proof: { ...four.proof, ipv6: six.proof, effort } };
+  };
 }
 
 /** Predicts a change's hazards from the graphs, if so few hosts are equivalent that the proof builds graphs anyway. */
 export function buildForesee(rated: RatedChange): Foresee {
-  const { kinds, alike } = rated;
-  return (question) => {
-    if (kinds.length < alike.staged.length) return [];
-    const { whole, segments, demandOf } = question;
-    return [...foreseeHazards({ hosts: whole, segments, kinds, demandOf }), ...foreseeMoves(rated, question)];
-  };
+  return (asked) =>
+    familiesOf(rated).flatMap(([family, own]) => {
+      const { kinds, alike } = own;
+      if (kinds.length < alike.staged.length) return [];
+      const question = questionIn({ ...asked, hosts: [], moving: new Set() }, family);
+      const { whole, segments, demandOf } = question;
+      const renumber = buildRenumber(asked.whole, family);
+      const foreseen = [
+        ...foreseeHazards({ hosts: whole, segments, kinds, demandOf }),
+        ...foreseeMoves(own, question),
+      ];
+      return foreseen.map((ranges) => ranges.map(renumber));
+    });
 }
 
 const TOO_MANY = "the proof reached its limit of simulated packets";
 
 function answer(
-  { hosts, segments, demandOf, moving, whole }: PhaseQuestion,
+  asked: PhaseQuestion,
+  family: Family,
   rated: Proving,
   budget: WalkBudget,
 ): PhaseAnswer<ProvedPhaseProof, PlanCounterexample> {
+  const { hosts, segments, demandOf, moving, whole } = questionIn(asked, family);
   const { labels, outside, isSized, connectionsOf, clusterFlows, alike, mayOverstate = false } = rated;
   const moved = new Map(
     [...labels].map(([host, label]) => [host, `${label} ${moving.has(host) ? "moves" : "stays"}`]),
@@ -100,11 +130,14 @@ function answer(
     maxWalks: Math.min(budget.perPhase, budget.left),
   });
   budget.left -= proof.effort.walks;
-  const inChange = (counterexample: Counterexample, conditions: readonly HostId[]): PlanCounterexample => ({
-    ...counterexample,
-    conditions,
-    state: () => ({ histories: historiesOf({ hosts, whole }, counterexample), segments }),
-  });
+  const inChange = (own: Counterexample, conditions: readonly HostId[]): PlanCounterexample => {
+    const found = hosts === asked.hosts ? own : inBothFamilies(own, asked.hosts, family);
+    return {
+      ...found,
+      conditions,
+      state: () => ({ histories: historiesOf(asked, found), segments: asked.segments }),
+    };
+  };
   switch (proof.kind) {
     case "proved":
       return { kind: "proved", proof };

@@ -55,6 +55,8 @@ import { holdsTheSame } from "./same-host.js";
 
 /** The start and target of a change, with a rating for every flow. */
 export interface RatedChange {
+  /** The same for IPv6, if it is proved. `rate` and `verdicts` answer for both families, and the other fields are IPv4's. */
+  readonly ipv6?: RatedChange;
   readonly rate: RateFlow;
   /** A flow's verdicts in the current and the desired network. */
   readonly verdicts: (flow: Flow) => EndVerdicts | null;

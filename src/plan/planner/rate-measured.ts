@@ -1,8 +1,19 @@
-import { cached, type Flow, type HostId, isSameList, isSameValue } from "#model/index.js";
+import {
+  cached,
+  type Flow,
+  type HostId,
+  isSameList,
+  isSameValue,
+  mapHosts,
+  type Snapshot,
+} from "#model/index.js";
+import { type Family, familyOf, IPV4, IPV6, isIPv6 } from "#model/ip/index.js";
 import type { FlowRating } from "#plan/search/index.js";
 import type { Verdict } from "#simulate/dataplane/index.js";
 import { indexOwners } from "./invariants.js";
 import { findTriedHosts } from "./lease-trials.js";
+import { changesIn, segmentsIn, stageIn } from "./one-family.js";
+import { findIpv6Standing } from "./provable-ipv6.js";
 import {
   type ChangeToRate,
   type EndVerdicts,
@@ -28,10 +39,41 @@ export interface MeasuredChange extends ChangeToRate {
  * with no path in the model keeps working only if no host treats it differently; otherwise it is unknown after the change, and no phase
  * is proved for it.
  */
-export function rateMeasured({ measured = [], ...change }: MeasuredChange): RatedChange {
-  if (change.changes.length === 0) return askNothing(rateFlows(change));
+export function rateMeasured(change: MeasuredChange): RatedChange {
+  const ipv4 = rateFamily(changeIn(change, IPV4));
+  if (findIpv6Standing(change) !== "provable") return ipv4;
+  const ipv6 = leaveOutUnknown(rateFamily(changeIn(change, IPV6)), ["before"]);
+  const of = ({ to }: Flow): RatedChange => (isIPv6(to) ? ipv6 : ipv4);
+  return { ...ipv4, ipv6, rate: (flow) => of(flow).rate(flow), verdicts: (flow) => of(flow).verdicts(flow) };
+}
+
+/** The families that a change is proved for, each with its own rating. */
+export function familiesOf(rated: RatedChange): readonly (readonly [Family, RatedChange])[] {
+  return [[IPV4, rated], ...(rated.ipv6 === undefined ? [] : [[IPV6, rated.ipv6] as const])];
+}
+
+const ENDS = { IPv4: new WeakMap<Snapshot, Snapshot>(), IPv6: new WeakMap<Snapshot, Snapshot>() };
+
+function changeIn(change: MeasuredChange, family: Family): MeasuredChange {
+  const endOf = (end: Snapshot): Snapshot =>
+    cached(ENDS[family.name], end, () => ({
+      ...mapHosts(end, (host) => stageIn(host, family)),
+      segments: segmentsIn(end.segments, family),
+    }));
+  return {
+    ...change,
+    before: endOf(change.before),
+    after: endOf(change.after),
+    ...(change.target && { target: endOf(change.target) }),
+    changes: changesIn(change.changes, family),
+    measured: change.measured?.filter(({ to }) => familyOf(to) === family) ?? [],
+  };
+}
+
+function rateFamily({ measured = [], ...change }: MeasuredChange): RatedChange {
+  if (change.changes.length === 0) return askNothing(rateOnce(change));
   const rated = measured.length === 0 ? rateOnce(change) : correctByMeasured(change, measured);
-  return findTriedHosts(change.before).length === 0 ? rated : leaveOutUnknown(rated);
+  return findTriedHosts(change.before).length === 0 ? rated : leaveOutUnknown(rated, ["before", "after"]);
 }
 
 function correctByMeasured(change: ChangeToRate, measured: readonly MeasuredFlow[]): RatedChange {
@@ -62,13 +104,16 @@ function askNothing(rated: RatedChange): RatedChange {
   };
 }
 
-/** If leases are tried, `tryLeases` is responsible for every flow that is unknown without them, whatever the cause. */
-function leaveOutUnknown(rated: RatedChange): RatedChange {
+/**
+ * If leases are tried, `tryLeases` is responsible for every flow that is unknown without them, whatever the cause. IPv6 flows that are
+ * already unknown, as behind a delegated prefix, are left to the gates.
+ */
+function leaveOutUnknown(rated: RatedChange, ends: readonly ("before" | "after")[]): RatedChange {
   return {
     ...rated,
     rate: (flow) => {
-      const { before = [], after = [] } = rated.verdicts(flow) ?? {};
-      const isUnknown = before.includes("unknown") || after.includes("unknown");
+      const verdicts = rated.verdicts(flow);
+      const isUnknown = ends.some((end) => verdicts?.[end].includes("unknown"));
       return isUnknown ? { ...rated.rate(flow), stated: "free", exits: null } : rated.rate(flow);
     },
   };

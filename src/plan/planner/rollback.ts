@@ -13,8 +13,10 @@ import {
 } from "#plan/search/index.js";
 import { classifyHosts, describePackets } from "#simulate/dataplane/index.js";
 import { type AlikeHosts, buildAlikeHosts } from "./alike-hosts.js";
+import { changesIn, stagedIn } from "./one-family.js";
 import { buildProve, newWalkBudget, type PlanCounterexample } from "./proof.js";
 import type { RatedChange } from "./rate-flows.js";
+import { familiesOf } from "./rate-measured.js";
 import { revertOperations } from "./undo-step.js";
 
 /** A proved plan whose rollback is to be checked. */
@@ -43,24 +45,27 @@ export function evaluateRollback(way: ProvedWay): readonly BackProblem[] {
   const forward = stageChange(way, rated.rate);
   const budget = newWalkBudget();
   const stagings = way.phases.map((_, index) => stageBack(way, index));
-  const whole = alikeBack(
-    rated.alike,
-    stagings.flatMap((staging) => staging?.changes ?? []),
-  );
+  const steps = stagings.flatMap((staging) => staging?.changes ?? []);
+  const families = familiesOf(rated).map(([family, own]) => ({
+    family,
+    own,
+    whole: alikeBack(own.alike, changesIn(steps, family)),
+  }));
   return stagings.flatMap((staging, index): readonly BackProblem[] => {
     if (staging === null) return [{ phase: index, kind: "stuck", witness: null, isBrief: false }];
     const question = askBack({ ...forward, ...staging });
-    const alike = {
-      ...whole,
-      staged: question.hosts.map((host) => ({ id: host.id, stages: everyStage(host) })),
-    };
-    const proveWith = (own: AlikeHosts): ReturnType<typeof buildProve> =>
-      withPeers(buildProve({ ...rated, alike: own, mayOverstate: true }, budget), {
-        clusters,
-        strategy,
-        rate: rated.rate,
+    const proveWith = (other: Partial<AlikeHosts>): ReturnType<typeof buildProve> => {
+      const [ipv4 = rated, ipv6] = families.map(({ family, own, whole }) => {
+        const staged = stagedIn(question.hosts, family).map((host) => ({
+          id: host.id,
+          stages: everyStage(host),
+        }));
+        return { ...own, alike: { ...whole, staged, ...other } };
       });
-    const answer = proveWith(alike)(question);
+      const prove = buildProve({ ...ipv4, ...(ipv6 && { ipv6 }), mayOverstate: true }, budget);
+      return withPeers(prove, { clusters, strategy, rate: rated.rate });
+    };
+    const answer = proveWith({})(question);
     if (answer.kind === "proved") return [];
     if (answer.kind === "gave-up")
       return [{ phase: index, kind: answer.kind, witness: null, isBrief: false }];
@@ -68,7 +73,7 @@ export function evaluateRollback(way: ProvedWay): readonly BackProblem[] {
     const flushed = question.hosts.map(({ id, stages }) => ({ id, stages }));
     const isBrief =
       witness.memories.length > 0 &&
-      proveWith({ ...alike, crowd: null })({ ...question, hosts: flushed }).kind === "proved";
+      proveWith({ crowd: null })({ ...question, hosts: flushed }).kind === "proved";
     return [{ phase: index, kind, witness, isBrief }];
   });
 }
@@ -160,7 +165,9 @@ function goBack(host: HostId, forward: readonly Host[]): HostChange | null {
 
 /** Address order determines a host's source address. */
 function isSame(host: Host, other: Host): boolean {
-  const order = ({ addresses }: Host): string =>
-    addresses.map(({ link, ip, isSecondary }) => `${link} ${ip} ${isSecondary}`).join();
+  const order = ({ addresses, ipv6 }: Host): string =>
+    [...addresses, ...(ipv6?.addresses ?? [])]
+      .map(({ link, ip, isSecondary, dad }) => `${link} ${ip} ${isSecondary} ${dad}`)
+      .join();
   return !host.isInCutover && !other.isInCutover && order(host) === order(other) && holdsTarget(host, other);
 }

@@ -1,5 +1,5 @@
 import type { Flow, Host, HostId, StagedHost } from "#model/index.js";
-import { type Ip, UNSPECIFIED } from "#model/ip/index.js";
+import { familyOf, type Ip } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { holdsTheSame } from "./same-host.js";
@@ -64,7 +64,7 @@ function hasPlainRules({ rules }: Host): boolean {
 
 /** A packet has no source yet while its sender is selecting one. */
 function leadsAlike(now: Host, then: Host, source: Ip, destination: Ip): boolean {
-  return [UNSPECIFIED, source].every((from) => {
+  return [familyOf(source).unspecified, source].every((from) => {
     const way = wayOf(now, from, destination);
     return way !== null && way === wayOf(then, from, destination);
   });

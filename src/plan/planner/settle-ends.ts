@@ -1,10 +1,11 @@
-import { joinRouterosNames } from "#model/index.js";
+import { type Host, isIpv6Read, joinRouterosNames, startIpv6, viewOf, withView } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import { type Pair, type SnapshotEnds, withPairs } from "./note-backends.js";
 import { settleLeases } from "./settle-leases.js";
 
 /** Both networks as a plan uses and stores them: leases are settled, and each RouterOS host has the names from both. */
 export function settleEnds(given: SnapshotEnds): SnapshotEnds {
-  const ends = settleLeases(given);
+  const ends = settleLeases(withIpv6OnBothSides(given));
   const pairs: Pair[] = [];
   for (const now of ends.before.hosts.values()) {
     const then = ends.after.hosts.get(now.id);
@@ -16,4 +17,25 @@ export function settleEnds(given: SnapshotEnds): SnapshotEnds {
     ]);
   }
   return withPairs(ends, pairs);
+}
+
+/** Files that state no IPv6 leave the kernel's. That matters if the other side has more. */
+function withIpv6OnBothSides(ends: SnapshotEnds): SnapshotEnds {
+  const pairs = [...ends.before.hosts.values()].flatMap((now): readonly Pair[] => {
+    const then = ends.after.hosts.get(now.id);
+    if (then === undefined || (now.ipv6 === undefined) === (then.ipv6 === undefined)) return [];
+    return isIpv6Read(now) || isIpv6Read(then) ? [[startLike(now, then), startLike(then, now)]] : [];
+  });
+  return withPairs(ends, pairs);
+}
+
+function startLike(host: Host, other: Host): Host {
+  if (host.ipv6 !== undefined) return host;
+  const { firewall, filter } = viewOf(other, IPV6);
+  const started = startIpv6(host);
+  return withView(started, {
+    ...viewOf(started, IPV6),
+    ...(firewall && { firewall }),
+    ...(filter && { filter }),
+  });
 }

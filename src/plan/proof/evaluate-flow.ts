@@ -1,4 +1,5 @@
 import type { Recollection, Requirement, StagedHost } from "#model/index.js";
+import { isIPv6 } from "#model/ip/index.js";
 import {
   type FlowKind,
   type FlowOutcome,
@@ -137,7 +138,9 @@ function evaluateAroundGaps(given: Related, kind: FlowKind<Requirement>, budget:
 }
 
 function mayStop({ world, mayPause }: Related, { flow, demand }: FlowKind<Requirement>): boolean {
-  return world.layer2Varying.length > 0 && demand !== "lost" && mayPause?.(flow) === true;
+  // In IPv4, only a change of links needs a cutover.
+  const mayHaveGap = world.layer2Varying.length > 0 || isIPv6(flow.to);
+  return mayHaveGap && demand !== "lost" && mayPause?.(flow) === true;
 }
 
 /** An already known hazard is used if the first walks find none. */

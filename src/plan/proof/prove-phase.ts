@@ -161,7 +161,8 @@ function settle(
   }
 }
 
-function countStates(hosts: readonly StagedHost[]): string {
+/** The number of ways to pick a stage for each host, in decimal. */
+export function countStates(hosts: readonly StagedHost[]): string {
   return hosts.reduce((product, host) => product * BigInt(host.stages.length), 1n).toString();
 }
 

@@ -1,4 +1,4 @@
-import type { Ip } from "#model/ip/index.js";
+import { type Ip, isIPv6 } from "#model/ip/index.js";
 import {
   buildChooser,
   carryPacket,
@@ -25,6 +25,7 @@ import { hasCompetingDefaults } from "./graph/treatment.js";
  * redirects, several default routes with the same metric), the result is `false`.
  */
 export function isDeliveredByUnion(world: World, key: FlowKey, budget: ProofBudget): boolean {
+  if (isIPv6(key.to)) return false;
   const hasCompetitors = world.hosts.some(({ stages }) => stages.some(hasCompetingDefaults));
   if (hasStaleCaches(world) || hasSharedMac(world) || hasCompetitors) return false;
   const learnable: Learnable = new Map();

@@ -1,8 +1,10 @@
-import { cutoverOf, findWay } from "#model/difference/index.js";
-import type { Cluster, HostId, Snapshot } from "#model/index.js";
+import { cutoverOf, findWay, withLifetimes } from "#model/difference/index.js";
+import { type Cluster, groupBy, type HostId, type Snapshot } from "#model/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import type { Foresee, HostChange, PhaseCounterexample, Prove, Search, Strategy } from "./phases/plan.js";
 import { planPeerBatches, withPeers } from "./strategies/etcd-peers.js";
+import { orderLifetimes } from "./strategies/lifetimes.js";
 import { checkBackend } from "./strategies/pod-network.js";
 import { checkQuorum } from "./strategies/quorum.js";
 import { orderQuorumMoves } from "./strategies/quorum-links.js";
@@ -40,12 +42,20 @@ export function findChanges(before: Snapshot, after: Snapshot): Changes {
   const mismatch = findMismatch(before, after);
   if (mismatch !== null) return { kind: "mismatch", message: mismatch };
   const changes: HostChange[] = [];
+  const isNew = findNewAddresses(before, after);
   for (const host of before.hosts.values()) {
-    const difference = findWay(host, after.hosts.get(host.id) ?? host);
+    const difference = withLifetimes(findWay(host, after.hosts.get(host.id) ?? host), isNew);
     if (difference.kind === "not-found") return { ...difference, host: host.id };
     if (difference.operations.length > 0) changes.push({ host: host.id, ...difference });
   }
   return { kind: "found", changes };
+}
+
+/** The IPv6 addresses that no host has now, and only one interface will have. */
+function findNewAddresses(...ends: readonly [Snapshot, Snapshot]): (ip: Ip) => boolean {
+  const all = ends.flatMap(({ hosts }) => [...hosts.values()].flatMap(({ ipv6 }) => ipv6?.addresses ?? []));
+  const byIp = groupBy(all, ({ ip }) => ip);
+  return (ip) => byIp.get(ip)?.length === 1;
 }
 
 function findMismatch(before: Snapshot, after: Snapshot): string | null {
@@ -183,6 +193,7 @@ function searchStrategy<P, W extends WalkedCounterexample>(
       const turns = [
         ...orderTurns({ before, clusters, quorums, strategy, changes: own }),
         ...orderQuorumMoves(own, quorums),
+        ...(strategy === "live" ? own.flatMap(orderLifetimes) : []),
       ].map((each) => [each]);
       return { given: [...restartBatches.clauses, ...peers, ...turns], minPhases: restartBatches.phases };
     },

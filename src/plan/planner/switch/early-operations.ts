@@ -5,6 +5,7 @@ import {
   type Link,
   type LinkName,
   linkOf,
+  linkOfSysctl,
   linksBelow,
   networkOf,
   type Operation,
@@ -111,6 +112,8 @@ function builtBy(operation: Operation): LinkName | null {
     case "bridge-vlan-add":
     case "bridge-vlan-delete":
       return operation.link;
+    case "ipv6":
+      return operation.operation.kind === "sysctl" ? linkOfSysctl(operation.operation.key) : null;
     default:
       return null;
   }

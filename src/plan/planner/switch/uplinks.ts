@@ -14,7 +14,9 @@ import {
   type SegmentId,
   type Snapshot,
   type Sockets,
+  viewOf,
 } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import { type StackHop, walkStack } from "#model/stack/index.js";
 
 /** Where the frames of an interface leave their host. */
@@ -59,7 +61,11 @@ export function usersOf(host: Host): readonly Link[] {
 }
 
 function isAddressed(host: Host, { name }: Link): boolean {
-  return addressesOfLink(host, name).length > 0 || leasesOf(host).some(({ link }) => link === name);
+  const hasIpv6 =
+    host.ipv6 !== undefined && addressesOfLink(viewOf(host, IPV6), name).some(({ origin }) => !origin);
+  return (
+    hasIpv6 || addressesOfLink(host, name).length > 0 || leasesOf(host).some(({ link }) => link === name)
+  );
 }
 
 /** Follows an interface down to its wired NICs. Of stacked tags, a switch sees only the outer one. */

@@ -13,11 +13,12 @@ export interface Bounds {
 }
 
 /**
- * Opens the graphs of a world; null if they cannot model it, because layer 2 differs between stages or a host answers ARP for others.
+ * Opens the graphs of a world; null if they cannot model it, as for IPv6, layer 2 that differs between stages, or proxy ARP.
  * Worlds with the same segments share their graphs, so a phase costs only as much as its hosts' behaviour changes. No result depends on
  * earlier queries.
  */
 export function openBounds(view: View, segments: readonly Segment[]): Bounds | null {
+  if (view.world.hosts[0]?.stages[0]?.host.isIpv6View) return null;
   if (view.world.proxies.length > 0 || view.world.layer2Varying.length > 0) return null;
   const last = shared.get(segments);
   const kept: Kept =

@@ -7,6 +7,8 @@ export interface Mover {
   readonly operations: number;
   /** The operations from stage `from` to stage `to` share a phase. */
   readonly together?: Omit<HostRange, "host"> | null;
+  /** These operations share a phase with the one before them. */
+  readonly tied?: readonly number[];
 }
 
 /** A host in a stage. */
@@ -75,10 +77,11 @@ export function solve(given: {
   readonly maxSteps: number;
 }): Layering | "impossible" | "gave-up" {
   const starts = numberOperations(given.movers);
-  const together = new Map(given.movers.map((mover) => [mover.host, mover.together]));
+  const movers = new Map(given.movers.map((mover) => [mover.host, mover]));
   // An operation that waits for nothing is in the phase of the one before it, so the first can stand for all.
-  const numberOf = ({ host, stage }: HostStage): number => {
-    const span = together.get(host);
+  const numberOf = ({ host, stage: named }: HostStage): number => {
+    const { together: span, tied } = movers.get(host) ?? {};
+    const stage = tied?.includes(named) ? named - 1 : named;
     return (starts.get(host) ?? 0) + (span && span.from < stage && stage <= span.to ? span.from : stage - 1);
   };
   const clauses = given.clauses.map((clause) =>

@@ -1,4 +1,12 @@
-import { type Host, type HostId, type Operation, type Recollection, tryOperation } from "#model/index.js";
+import {
+  type Host,
+  type HostId,
+  inFamily,
+  type Operation,
+  type Recollection,
+  tryOperation,
+} from "#model/index.js";
+import { familyOf } from "#model/ip/index.js";
 import type { HostChange } from "../phases/plan.js";
 import type { OperationRange } from "../phases/temporary-setting.js";
 
@@ -13,9 +21,9 @@ export interface Flush {
 export function flushOperation({ entry }: Recollection): Operation {
   switch (entry.kind) {
     case "neighbour":
-      return { kind: "neighbour-flush", link: entry.link };
+      return inFamily({ kind: "neighbour-flush", link: entry.link }, familyOf(entry.ip));
     case "redirect":
-      return { kind: "route-cache-flush" };
+      return inFamily({ kind: "route-cache-flush" }, familyOf(entry.destination));
   }
 }
 
@@ -87,7 +95,7 @@ function replay({ operations, stages }: HostChange, at: number, flush: Operation
   const start = stages[at];
   if (start === undefined) return [];
   const flushed = tryOperation(start, flush);
-  if (flushed.neighbours === start.neighbours && flushed.fdb === start.fdb) return stages.slice(at);
+  if (flushed === start) return stages.slice(at);
   const rest = [flushed];
   // The kernel accepts these operations again: a flush never causes a refusal.
   for (const operation of operations.slice(at)) rest.push(tryOperation(rest.at(-1) ?? flushed, operation));

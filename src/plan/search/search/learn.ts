@@ -28,22 +28,19 @@ export function learn(
 ): readonly (readonly Precedence[])[] {
   const movers = new Map(staging.changes.map((change) => [change.host, change.operations.length]));
   const offsets = offsetsOf(staging);
-  const conditions = witness.conditions.flatMap((host) => ranges.get(host) ?? []);
+  const numbers = { movers, offsets, widen: buildWiden(witness, offsets) };
+  const conditions = witness.conditions.flatMap((host) => ranges.get(host) ?? []).map(numbers.widen);
   const stages = witness.stages.map(({ host, stage }): HostRange => {
     const at = stage + (ranges.get(host)?.from ?? 0);
-    return { host, from: at, to: at };
+    return numbers.widen({ host, from: at, to: at });
   });
   const own: Meeting = { stages, memories: witness.memories };
   const clauseOf = (meeting: Meeting): readonly Precedence[] => [
     ...waysToAvoid(
-      [
-        ...meeting.stages,
-        ...conditions,
-        ...meeting.memories.flatMap((memory) => kept(memory, { movers, offsets })),
-      ],
+      [...meeting.stages, ...conditions, ...meeting.memories.flatMap((memory) => kept(memory, numbers))],
       movers,
     ),
-    ...meeting.memories.flatMap((memory) => neverTaught(memory, { movers, offsets })),
+    ...meeting.memories.flatMap((memory) => neverTaught(memory, numbers)),
   ];
   const clause = clauseOf(own);
   return [clause, ...likewise(own, witness, clause.length === 1 || attempts > FEW_ATTEMPTS).map(clauseOf)];
@@ -53,6 +50,16 @@ interface Numbers {
   readonly movers: ReadonlyMap<HostId, number>;
   /** Memories number stages over the whole change; precedences number them from its first open phase. */
   readonly offsets: ReadonlyMap<HostId, number>;
+  readonly widen: (range: HostRange) => HostRange;
+}
+
+function buildWiden({ widen }: PhaseCounterexample, offsets: Numbers["offsets"]): Numbers["widen"] {
+  if (widen === undefined) return (range) => range;
+  return ({ host, from, to }) => {
+    const offset = offsets.get(host) ?? 0;
+    const wide = widen({ host, from: from + offset, to: to + offset });
+    return { host, from: Math.max(0, wide.from - offset), to: wide.to - offset };
+  };
 }
 
 /**
@@ -76,12 +83,12 @@ function kept(
  */
 function neverTaught(
   { host, learntIn, of, stage }: Recollection,
-  { movers, offsets }: Numbers,
+  { movers, offsets, widen }: Numbers,
 ): readonly Precedence[] {
   const [own, others] = [offsets.get(host) ?? 0, offsets.get(of) ?? 0];
   if (stage < others || learntIn.to < own) return [];
   const met: readonly HostRange[] = [
-    { host: of, from: stage - others, to: stage - others },
+    widen({ host: of, from: stage - others, to: stage - others }),
     { host, from: Math.max(0, learntIn.from - own), to: learntIn.to - own },
   ];
   return waysToAvoid(met, movers);

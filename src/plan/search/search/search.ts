@@ -1,7 +1,8 @@
-import { cutoverOf, rebindingOf } from "#model/difference/index.js";
+import { awaitedBy, cutoverOf, rebindingOf } from "#model/difference/index.js";
 import { type HostId, isSameValue } from "#model/index.js";
 import { type HostRange, type Layering, type Mover, type Precedence, solve } from "../phases/constraints.js";
 import type {
+  HostChange,
   Phase,
   PhaseCounterexample,
   Prove,
@@ -50,13 +51,7 @@ function searchAround<P, W extends PhaseCounterexample>(
   problem: SearchProblem<P, W>,
   unknowns: W[],
 ): Search<P, W> {
-  const movers = problem.changes.map(
-    ({ host, operations, stages }): Mover => ({
-      host,
-      operations: operations.length,
-      together: cutoverOf({ stages }) ?? rebindingOf(stages),
-    }),
-  );
+  const movers = problem.changes.map(moverOf);
   const { minPhases } = problem;
   const maxPhases = Math.max(minPhases, countOperations(movers));
   const clauses: (readonly Precedence[])[] = [...problem.given];
@@ -92,6 +87,16 @@ function searchAround<P, W extends PhaseCounterexample>(
     counterexamples,
     MAX_ATTEMPTS,
   );
+}
+
+function moverOf({ host, operations, stages }: HostChange): Mover {
+  return {
+    host,
+    operations: operations.length,
+    together: cutoverOf({ stages }) ?? rebindingOf(stages),
+    // Duplicate address detection ends whether the host waits for it or not.
+    tied: operations.flatMap((operation, index) => (awaitedBy(operation) === null ? [] : index + 1)),
+  };
 }
 
 function isMostlyUnknown<W>(

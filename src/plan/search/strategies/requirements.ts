@@ -9,8 +9,9 @@ import {
   ownerOfLink,
   type Requirement,
   type Snapshot,
+  viewOf,
 } from "#model/index.js";
-import { contains, type Ip, type Prefix, prefixKey } from "#model/ip/index.js";
+import { contains, IPV6, type Ip, type Prefix, prefixKey } from "#model/ip/index.js";
 import type { HostChange, RequirementOf, Strategy } from "../phases/plan.js";
 import type { StagedChange } from "../phases/staging.js";
 import { wiringPartOf } from "../wiring/wiring-hosts.js";
@@ -57,7 +58,9 @@ interface ChangeByStrategy {
 export function stageChange(change: ChangeByStrategy, rate: RateFlow): StagedChange {
   const { before, changes, clusters, operator, strategy } = change;
   const hosts = [...before.hosts.values()];
-  const members = collectMembers(clusters, [...hosts, ...changes.flatMap(({ stages }) => stages)], operator);
+  const all = [...hosts, ...changes.flatMap(({ stages }) => stages)];
+  const views = all.flatMap((host) => (host.ipv6 === undefined ? [] : viewOf(host, IPV6)));
+  const members = collectMembers(clusters, [...all, ...views], operator);
   const demands = buildRequirements(rate, strategy, members);
   const live = strategy === "live" ? demands : buildRequirements(rate, "live", members);
   return { hosts, segments: before.segments, changes, demands, trialDemands: live(new Set()) };

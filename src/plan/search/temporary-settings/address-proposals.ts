@@ -9,6 +9,7 @@ import {
   operation,
 } from "#model/index.js";
 import {
+  familyOf,
   formatIp,
   formatPrefix,
   hostsDownward,
@@ -87,7 +88,7 @@ export const proposeSecondAddress: Propose = (ask) =>
 function subnetsOf({ near, endsOf }: TemporarySurroundings, leg: HostLeg): readonly Prefix[] {
   const all = [leg, ...near(leg)]
     .flatMap(({ addresses }) => addresses)
-    .filter(({ length }) => length > 0 && length < 31)
+    .filter(({ ip, length }) => length > 0 && length < familyOf(ip).bits - 1)
     .map(networkOf);
   const isThroughout = (subnet: Prefix): boolean =>
     endsOf(leg.host).every((end) => hasAddressIn(end, leg.link.name, subnet));
@@ -149,7 +150,7 @@ function lengthOf({ ownersOf, legsOf }: TemporarySurroundings, gateway: Ip): num
     .flatMap(legsOf)
     .flatMap(({ addresses }) => addresses)
     .find(({ ip }) => ip === gateway);
-  return own?.length ?? 32;
+  return own?.length ?? familyOf(gateway).bits;
 }
 
 /** Links with an address in the same network as one being removed: the kernel removes both unless told otherwise. */

@@ -59,6 +59,7 @@ export function changesBuilder(
         after: after.hosts.get(host.id) ?? host,
         helpers: own,
         order,
+        plain: plain.get(host.id)?.operations,
       }),
     );
   };

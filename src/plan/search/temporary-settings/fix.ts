@@ -1,4 +1,5 @@
 import type { Host, HostId, Segment } from "#model/index.js";
+import { type Family, familyOf } from "#model/ip/index.js";
 import type { HostChange } from "../phases/plan.js";
 import type { TemporaryKind } from "../phases/temporary-setting.js";
 import { type Addition, type BuildChanges, draftName, extend, type TemporaryDraft } from "./draft.js";
@@ -13,7 +14,7 @@ export interface Repair {
   readonly build: BuildChanges;
   readonly askFlow: AskFlow;
   readonly segments: readonly Segment[];
-  readonly around: TemporarySurroundings;
+  readonly around: (family: Family) => TemporarySurroundings;
   /** null: only reorder the hosts' operations. */
   readonly kinds: readonly TemporaryKind[] | null;
   readonly alike: (host: HostId) => readonly HostId[];
@@ -90,7 +91,7 @@ function additionsOf(repair: Repair, { changes, witness }: Broken, { walk }: Att
   const { around, kinds, alike } = repair;
   const orders = [...stagesOf(changes, witness)].flatMap(([change, stage]) => proposeOrders(change, stage));
   const others = witness.memories.flatMap(({ host, of }) => [host, of]);
-  const ask = { walk, around, others };
+  const ask = { walk, around: around(familyOf(walk.flow.to)), others };
   const temporarySettings = kinds === null ? [] : proposeTemporarySettings(ask, kinds);
   return [
     ...orders.map((addition): Possible => ({ addition, whole: () => addition })),

@@ -1,4 +1,5 @@
-import type { HostId } from "#model/index.js";
+import { type HostId, inFamily } from "#model/index.js";
+import { familyOf, isIPv6 } from "#model/ip/index.js";
 import { TEMPORARY_KINDS, type TemporaryKind, type TemporaryProposal } from "../phases/temporary-setting.js";
 import {
   proposeBothPrefixes,
@@ -28,19 +29,30 @@ const PROPOSERS: Readonly<Record<TemporaryKind, Propose>> = {
   flush: () => [],
 };
 
+const IPV4_ONLY: readonly TemporaryKind[] = ["kept-secondaries", "loose-filter", "both-prefixes"];
+
 /** Everything that might help a flow, the mildest kinds first; each once. */
 export function proposeTemporarySettings(
   ask: Ask,
   kinds: readonly TemporaryKind[],
 ): readonly TemporaryProposal[] {
-  const desired = TEMPORARY_KINDS.filter((kind) => kinds.includes(kind));
+  const exists = (kind: TemporaryKind): boolean => !isIPv6(ask.walk.flow.to) || !IPV4_ONLY.includes(kind);
+  const desired = TEMPORARY_KINDS.filter((kind) => kinds.includes(kind) && exists(kind));
   const proposers = new Set(desired.map((kind) => PROPOSERS[kind]));
   const isAllowed = ({ kind, host, make }: TemporaryProposal): boolean =>
     kinds.includes(kind) &&
     !make.some((operation) => ask.around.endsOf(host).some((end) => touchesOwned(end, operation)));
-  const all = [...proposers].flatMap((propose) => propose(ask)).filter(isAllowed);
+  const all = [...proposers]
+    .flatMap((propose) => propose(ask))
+    .filter(isAllowed)
+    .map((each) => forWholeHost(ask, each));
   const once = new Map(all.map((each) => [proposalName(each), each] as const).reverse());
   return [...once.values()].reverse().sort((a, b) => desired.indexOf(a.kind) - desired.indexOf(b.kind));
+}
+
+/** Proposers see the hosts in the family of the flow. */
+function forWholeHost({ walk }: Ask, proposal: TemporaryProposal): TemporaryProposal {
+  return { ...proposal, make: proposal.make.map((operation) => inFamily(operation, familyOf(walk.flow.to))) };
 }
 
 /** A key for a proposal, made of its host and operations. */
@@ -57,9 +69,9 @@ export function proposeLikewise(
   return alike.flatMap((other): readonly TemporaryProposal[] => {
     if (other === proposal.host) return [proposal];
     const exchanged = { ...ask, walk: exchange(ask, proposal.host, other) };
-    const same = PROPOSERS[proposal.kind](exchanged).find(
-      ({ host, kind, shape }) => host === other && kind === proposal.kind && shape === proposal.shape,
-    );
+    const same = PROPOSERS[proposal.kind](exchanged)
+      .map((each) => forWholeHost(ask, each))
+      .find(({ host, kind, shape }) => host === other && kind === proposal.kind && shape === proposal.shape);
     return same === undefined ? [] : [same];
   });
 }

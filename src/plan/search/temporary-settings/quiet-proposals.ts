@@ -1,4 +1,5 @@
 import { type Host, type LinkName, linkSysctlKey, type Operation } from "#model/index.js";
+import { isIPv6 } from "#model/ip/index.js";
 import type { TemporaryProposal } from "../phases/temporary-setting.js";
 import { hostsOf, type Propose } from "./ask.js";
 import { forwards } from "./surroundings.js";
@@ -7,7 +8,8 @@ import { forwards } from "./surroundings.js";
 export const proposeSilentRedirects: Propose = (ask) =>
   hostsOf(ask).flatMap((host) => {
     const links = linksOf(ask.around.endsOf(host));
-    const isRouter = forwards(ask.around.endsOf(host));
+    // IPv6 has no such sysctl for routers.
+    const isRouter = forwards(ask.around.endsOf(host)) && !isIPv6(ask.walk.flow.to);
     return [
       ...(isRouter ? [silence(host, links, "send_redirects", "ICMP redirects are not sent")] : []),
       silence(host, links, "accept_redirects", "ICMP redirects are ignored"),

@@ -1,7 +1,7 @@
 import { distinctBy, type Host, type LinkName, MAIN_TABLE, networkOf, operation } from "#model/index.js";
 import {
-  addressCount,
   contains,
+  familyOf,
   formatIp,
   formatPrefix,
   hostPrefix,
@@ -48,7 +48,7 @@ function networksOf({ around }: Ask, { destination }: Decision, ends: readonly H
   const narrow = owners
     .flatMap((owner) => around.legsOf(owner))
     .flatMap((leg) => leg.addresses.filter(({ ip }) => ip === destination).map(networkOf))
-    .filter(({ length }) => length > longest && length < 32);
+    .filter(({ length }) => length > longest && length < familyOf(destination).bits);
   return distinctBy([...narrow, hostPrefix(destination)], prefixKey);
 }
 
@@ -119,12 +119,15 @@ function buildRoutes(
 
 /** Equivalent hosts need routes to each other's addresses, so these are keyed by the decision's position, not by address. */
 function shapeOfNetwork(network: Prefix, { place }: Decision): string {
-  return network.length === 32 ? `the address, ${place}` : `${formatPrefix(network)}, ${place}`;
+  return network.length === familyOf(network.address).bits
+    ? `the address, ${place}`
+    : `${formatPrefix(network)}, ${place}`;
 }
 
 function halve({ address, length }: Prefix): readonly Prefix[] {
-  if (length >= 31) return [];
-  const upper = offsetIp(address, addressCount(length + 1));
+  const { bits } = familyOf(address);
+  if (length >= bits - 1) return [];
+  const upper = offsetIp(address, 1n << BigInt(bits - length - 1));
   return [prefix(address, length + 1), prefix(upper, length + 1)];
 }
 
@@ -132,7 +135,9 @@ function isTaken(ends: readonly Host[], network: Prefix): boolean {
   return ends.some((end) =>
     end.routes.some(
       ({ table, metric, destination }) =>
-        table === MAIN_TABLE && metric === 0 && samePrefix(destination, network),
+        table === MAIN_TABLE &&
+        metric <= familyOf(network.address).defaultMetric &&
+        samePrefix(destination, network),
     ),
   );
 }

@@ -1,4 +1,4 @@
-import { findDifference, findWay, holdsTarget } from "#model/difference/index.js";
+import { awaitedBy, findDifference, findWay, holdsTarget, withLifetimes } from "#model/difference/index.js";
 import { applyAll, cached, type Host, type HostId, type Operation } from "#model/index.js";
 import type { HostChange } from "../phases/plan.js";
 import type { PlacedTemporarySetting, TemporaryProposal } from "../phases/temporary-setting.js";
@@ -11,6 +11,8 @@ export interface Scaffold {
   readonly helpers: readonly TemporaryProposal[];
   /** Operation names (`operationName`) in the desired order; null keeps the order of the difference. */
   readonly order: readonly string[] | null;
+  /** The host's operations without temporary settings. The same addresses are checked for duplicates. */
+  readonly plain?: readonly Operation[] | undefined;
 }
 
 /** Names are asked for again and again, and operations never change. */
@@ -31,12 +33,12 @@ export function operationName(operation: Operation): string {
  * @returns null if the kernel refuses a setting at the start or the target, if one has no effect, or if removing them does not yield
  * the target.
  */
-export function scaffold({ host, before, after, helpers, order }: Scaffold): HostChange | null {
+export function scaffold({ host, before, after, helpers, ...rest }: Scaffold): HostChange | null {
   const make = helpers.flatMap((temporarySetting) => temporarySetting.make);
   const made = applyAll(before, make);
   const held = holdAll(after, helpers);
   if (made === null || held === null) return null;
-  const own = differenceInOrder(made.at(-1) ?? before, held.at(-1) ?? after, order);
+  const own = differenceInOrder(made.at(-1) ?? before, held.at(-1) ?? after, rest);
   if (own === null) return null;
   const unmakes = unmakeAll(own.stages.at(-1) ?? before, held);
   if (unmakes === null) return null;
@@ -69,9 +71,9 @@ function holdAll(after: Host, temporarySettings: readonly TemporaryProposal[]): 
 function differenceInOrder(
   from: Host,
   to: Host,
-  order: readonly string[] | null,
+  { order, plain = [] }: Pick<Scaffold, "order" | "plain">,
 ): Pick<HostChange, "operations" | "stages"> | null {
-  const difference = findWay(from, to);
+  const difference = withLifetimes(findWay(from, to), (ip) => plain.some((each) => awaitedBy(each) === ip));
   if (difference.kind === "not-found") return null;
   if (order === null) return difference;
   const operations = sortBy(difference.operations, order);

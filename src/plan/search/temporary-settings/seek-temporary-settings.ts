@@ -1,10 +1,11 @@
-import { cached, groupBy, type HostId, type Snapshot } from "#model/index.js";
+import { cached, groupBy, type HostId, type Snapshot, snapshotIn } from "#model/index.js";
+import type { Family } from "#model/ip/index.js";
 import type { HostChange, Search } from "../phases/plan.js";
 import type { TemporaryKind } from "../phases/temporary-setting.js";
 import { changesBuilder, draftName, PLAIN_DRAFT, type TemporaryDraft } from "./draft.js";
 import { fix, type Repair } from "./fix.js";
 import { proposalName } from "./propose.js";
-import { survey } from "./surroundings.js";
+import { survey, type TemporarySurroundings } from "./surroundings.js";
 import type {
   TemporaryEffort,
   TemporaryEvaluator,
@@ -72,6 +73,7 @@ function startSeeking<P, W extends WalkedCounterexample>(problem: SeekProblem<P,
   const share = Math.min(1, SMALL_FLEET / before.hosts.size);
   const walks = Math.max(MIN_WALKS, Math.floor(MAX_WALKS * share));
   const alike = alikeBy(before, helpers.classOf);
+  const surveys = new Map<Family, TemporarySurroundings>();
   const build = changesBuilder(before, helpers.after, changes);
   return {
     problem,
@@ -85,7 +87,10 @@ function startSeeking<P, W extends WalkedCounterexample>(problem: SeekProblem<P,
       },
       askFlow: helpers.askFlow,
       segments: before.segments,
-      around: survey(before, helpers.after, alike),
+      around: (family) =>
+        cached(surveys, family, () =>
+          survey(snapshotIn(before, family), snapshotIn(helpers.after, family), alike),
+        ),
       alike,
       budget: { left: walks },
     },

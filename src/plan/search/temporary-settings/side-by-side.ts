@@ -42,7 +42,8 @@ export function keepSideBySide(
     if (first === undefined) return change;
     const helpers = kinds.includes("loose-filter") ? loosen(first, own) : [];
     const ends = { host: change.host, before: first.start, after: first.target };
-    const loose = helpers.length === 0 ? null : scaffold({ ...ends, helpers, order: null });
+    const loose =
+      helpers.length === 0 ? null : scaffold({ ...ends, helpers, order: null, plain: change.operations });
     return own.reduce(leaveRouteFirst, loose ?? change);
   });
 }

@@ -83,7 +83,9 @@ export function survey(
 }
 
 function ownAddresses(ends: readonly Host[]): readonly Ip[] {
-  const all = ends.flatMap((end) => end.addresses.map(({ ip }) => ip));
+  const all = ends.flatMap((end) =>
+    end.addresses.flatMap(({ ip, origin }) => (origin === "kernel" ? [] : ip)),
+  );
   return [...new Set(all)].filter((ip) => !isLoopbackIp(ip));
 }
 
@@ -126,7 +128,9 @@ function collectLegs(ends: readonly Host[], domainOf: DomainOf): readonly HostLe
       const domain = domainOf(end, link);
       if (domain === null) continue;
       const key = `${link.name} ${domain}`;
-      const own = end.addresses.filter((address) => address.link === link.name);
+      const own = end.addresses.filter(
+        (address) => address.link === link.name && address.origin === undefined,
+      );
       const known = legs.get(key);
       const fresh = own.filter(
         ({ ip, length }) => !known?.addresses.some((a) => a.ip === ip && a.length === length),

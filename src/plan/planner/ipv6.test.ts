@@ -1,0 +1,163 @@
+import { describe, expect, it } from "vitest";
+import { renderOperation } from "#formats/iproute2/index.js";
+import { type Host, IPV6_NOT_READ, linkName, mapHosts, type Snapshot } from "#model/index.js";
+import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
+import { withIpv6 } from "../../../test/ipv6-builder.js";
+import { findPlan } from "./find-plan.js";
+import type { PlanOutcome } from "./plan-outcome.js";
+import { rateMeasured } from "./rate-measured.js";
+import { evaluateRollback } from "./rollback.js";
+
+type Lines = Readonly<Record<string, readonly string[]>>;
+type Proved = Extract<PlanOutcome, { kind: "proved" }>;
+
+const lan = (number: number): HostSketch => ({
+  links: { e0: { on: "lan", addresses: [`10.0.0.${number}/24`] } },
+});
+
+function site(prefix: string, own: Lines = {}, sketch = lan, link = "e0"): Snapshot {
+  const node = (number: number): readonly string[] => [
+    `addr ${prefix}${number}/64 dev ${link}`,
+    `route default via ${prefix}1`,
+  ];
+  return withIpv6(buildSnapshot({ r: sketch(1), a: sketch(2), b: sketch(3) }), {
+    r: [`addr ${prefix}1/64 dev ${link}`, "sysctl conf.all.forwarding 1"],
+    a: node(2),
+    b: node(3),
+    ...own,
+  });
+}
+
+function plan(before: Snapshot, after: Snapshot): PlanOutcome {
+  return findPlan({ before, after, clusters: [], invariants: [], strategies: ["live"] });
+}
+
+function proved(before: Snapshot, after: Snapshot): Proved {
+  const outcome = plan(before, after);
+  if (outcome.kind !== "proved") throw new Error(JSON.stringify({ ...outcome, change: null }).slice(0, 2000));
+  return outcome;
+}
+
+/** The commands of a host in each phase in which it has any. */
+function commands({ change, phases }: Proved, id: string): readonly (readonly string[])[] {
+  const all = change.changes.find(({ host }) => host === id)?.operations ?? [];
+  return phases
+    .flatMap(({ steps }) => steps.filter(({ host }) => host === id))
+    .map(({ fromStage, toStage }) => all.slice(fromStage, toStage).map(renderOperation));
+}
+
+function rollbackProblems({ change, phases, strategy }: Proved): unknown {
+  const asked = { ...change, clusters: [], invariants: [], operator: null };
+  return evaluateRollback({ ...asked, phases, strategy, rated: rateMeasured(asked) });
+}
+
+describe("A plan for IPv6", () => {
+  it("rolls out a prefix in the three parts of RFC 4192, and can roll each back", () => {
+    const outcome = proved(site("fd01::"), site("fd02::"));
+    expect(commands(outcome, "a")).toEqual([
+      ["ip -6 addr add fd02::2/64 dev e0 preferred_lft 0", expect.stringContaining("tentative")],
+      [
+        "ip -6 addr change fd02::2/64 dev e0 nodad",
+        "ip -6 route replace default via fd02::1 dev e0 metric 1024",
+        "ip -6 addr change fd01::2/64 dev e0 preferred_lft 0 nodad",
+      ],
+      ["ip -6 addr del fd01::2/64 dev e0"],
+    ]);
+    expect(outcome.phases[0]?.expectedIpv6).toContainEqual(
+      expect.objectContaining({ from: "a", to: "fd02::3", after: ["delivered"] }),
+    );
+    expect(outcome.phases.flatMap(({ expected }) => expected.filter(({ to }) => to.includes(":")))).toEqual(
+      [],
+    );
+    expect(rollbackProblems(outcome)).toEqual([]);
+  });
+
+  it("adds IPv6 to hosts that have none", () => {
+    const outcome = proved(buildSnapshot({ r: lan(1), a: lan(2), b: lan(3) }), site("fd01::"));
+    expect(commands(outcome, "a").flat()).toEqual([
+      "ip -6 addr add fd01::2/64 dev e0",
+      expect.stringContaining("tentative"),
+      "ip -6 route add default via fd01::1 dev e0 metric 1024",
+    ]);
+  });
+
+  it("renumbers both families at once", () => {
+    const moved = (number: number): HostSketch => ({
+      links: { e0: { on: "lan", addresses: [`10.0.1.${number}/24`] } },
+    });
+    const outcome = proved(site("fd01::"), site("fd02::", {}, moved));
+    expect(outcome.phases).toHaveLength(3);
+    expect(rollbackProblems(outcome)).toEqual([]);
+  });
+
+  it("moves a subnet to a VLAN without a gap", () => {
+    const tagged = (number: number): HostSketch => ({
+      links: {
+        e0: { on: "lan" },
+        v20: { type: { kind: "vlan", id: 20, lower: linkName("e0") }, addresses: [`10.0.0.${number}/24`] },
+      },
+    });
+    const outcome = proved(site("fd01::"), site("fd01::", {}, tagged, "v20"));
+    const during = outcome.phases.flatMap(({ expectedIpv6 = [] }) =>
+      expectedIpv6.flatMap((flow) => flow.during),
+    );
+    expect(new Set(during)).toEqual(new Set(["delivered"]));
+    expect(rollbackProblems(outcome)).toEqual([]);
+  });
+
+  it("changes a prefix length in a declared gap, because an interface has an address only once", () => {
+    const outcome = proved(
+      site("fd01::"),
+      site("fd01::", { a: ["addr fd01::2/56 dev e0", "route default via fd01::1"] }),
+    );
+    expect(outcome.change.changes[0]?.operations.map(({ kind }) => kind)).toEqual([
+      "cutover-begin",
+      "ipv6",
+      "ipv6",
+      "cutover-end",
+    ]);
+  });
+
+  it("does not wait for duplicate detection on an address that is handed over", () => {
+    const holding = (host: string, number: number): Snapshot =>
+      site("fd01::", {
+        [host]: [
+          `addr fd01::99/64 dev e0 deprecated`,
+          `addr fd01::${number}/64 dev e0`,
+          "route default via fd01::1",
+        ],
+      });
+    const outcome = proved(holding("a", 2), holding("b", 3));
+    expect(commands(outcome, "b").flat()).toContain(
+      "ip -6 addr add fd01::99/64 dev e0 preferred_lft 0 nodad",
+    );
+  });
+
+  it("refuses a target in which a host is left behind", () => {
+    const outcome = plan(site("fd01::"), site("fd02::", { b: ["addr fd01::3/64 dev e0"] }));
+    expect(outcome).toMatchObject({
+      kind: "refused",
+      broken: expect.arrayContaining([expect.objectContaining({ from: "a", to: "fd01::3" })]),
+    });
+  });
+
+  it("has the commands but no proof if the hosts' IPv6 was not read in full", () => {
+    const unread = (host: Host): Host =>
+      host.ipv6 ? { ...host, ipv6: { ...host.ipv6, unmodelled: [IPV6_NOT_READ] } } : host;
+    const outcome = proved(mapHosts(site("fd01::"), unread), mapHosts(site("fd02::"), unread));
+    expect(commands(outcome, "a")).toHaveLength(3);
+    expect(outcome.phases.filter((phase) => "expectedIpv6" in phase)).toEqual([]);
+  });
+
+  it("leaves alone what routers hand out", () => {
+    const leased = site("fd01::", {
+      a: [
+        "addr fd01::2/64 dev e0",
+        "route default via fd01::1",
+        "addr fd09::2/64 dev e0 dynamic",
+        "route fd08::/48 via fe80::1 dev e0 proto ra",
+      ],
+    });
+    expect(plan(leased, site("fd01::")).kind).toBe("nothing-to-do");
+  });
+});
