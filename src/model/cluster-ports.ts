@@ -1,6 +1,7 @@
-import type { Ip } from "#model/ip/index.js";
+import { IPV6, type Ip } from "#model/ip/index.js";
 import { componentOf } from "./components.js";
 import { DISTRIBUTIONS, factsOfService } from "./distribution.js";
+import { viewOf } from "./family-view.js";
 import type { Cluster } from "./fleet.js";
 import { type Host, MAIN_TABLE } from "./host.js";
 import type { HostId } from "./identifiers.js";
@@ -153,6 +154,14 @@ export function nodeAddressOf(host: Host): Ip | null {
     (own.find(({ link }) => link === uplink?.link) ?? own[0])?.ip ??
     null
   );
+}
+
+/** A node in each family that its cluster uses, the primary one first. */
+export function nodeViewsOf(host: Host): readonly [Host, ...Host[]] {
+  if (host.owners?.ipv6 === undefined) return [host];
+  const view = viewOf(host, IPV6);
+  if (!host.owners.isIpv6First) return [host, view];
+  return host.owners.podNetworks.length === 0 ? [view] : [view, host];
 }
 
 /** Links that the cluster makes for its own networks: their prefixes lie in the pod or service CIDR on purpose. */

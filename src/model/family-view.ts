@@ -1,5 +1,5 @@
-import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
-import { DEFAULT_RULES, type Host, type Ipv6Stack } from "./host.js";
+import { type Family, familyOf, IPV4, IPV6, type Ip } from "#model/ip/index.js";
+import { DEFAULT_RULES, type Host, type HostOwners, type Ipv6Stack } from "./host.js";
 import type { Issue } from "./issue.js";
 import { cached } from "./maps.js";
 import type { Operation, StackOperation } from "./operation.js";
@@ -58,7 +58,12 @@ function buildView(host: Host): Host {
   } = host;
   const general = host.unmodelled.filter(({ concerns }) => concerns === undefined);
   const unmodelled = general.length === 0 ? ipv6.unmodelled : [...general, ...ipv6.unmodelled];
-  return { ...shared, ...ipv6, unmodelled, isIpv6View: true };
+  const owners = host.owners && { owners: ownersInIpv6(host.owners) };
+  return { ...shared, ...ipv6, ...owners, unmodelled, isIpv6View: true };
+}
+
+function ownersInIpv6({ ipv6, statedPodRoutes: _routes, nodeIp: _ip, ...shared }: HostOwners): HostOwners {
+  return { ...shared, podNetworks: [], announced: null, ...ipv6 };
 }
 
 /** The inverse of `viewOf`: the host with the addresses, routes and so on of a changed view. For IPv6, its links stay as they are. */
@@ -69,6 +74,35 @@ export function withView(host: Host, view: Host): Host {
   const unmodelled = view.unmodelled.filter((issue) => !host.unmodelled.includes(issue));
   const optional = { ...(overlay && { overlay }), ...(firewall && { firewall }), ...(filter && { filter }) };
   return { ...host, ipv6: { addresses, routes, rules, neighbours, sysctls, unmodelled, ...optional } };
+}
+
+/** As `withView`, with the view's links, forwarding entries and owners too, which a pod network changes. */
+export function withWholeView(host: Host, view: Host): Host {
+  const changed = withView(host, view);
+  if (changed === view || changed === host) return changed;
+  const whole = { ...changed, links: view.links, fdb: view.fdb };
+  if (host.owners === undefined || !view.owners?.podNetworks.length) return whole;
+  const { podNetworks, statedPodRoutes, announced, nodeIp } = view.owners;
+  const ipv6 = {
+    podNetworks,
+    ...(statedPodRoutes && { statedPodRoutes }),
+    announced,
+    ...(nodeIp && { nodeIp }),
+  };
+  return { ...whole, owners: { ...host.owners, ipv6 } };
+}
+
+/** Changes a host in IPv4, and then in IPv6 if it has a stack. */
+export function changeViews(host: Host, change: (view: Host) => Host): Host {
+  const changed = change(host);
+  return changed.ipv6 === undefined ? changed : withWholeView(changed, change(viewOf(changed, IPV6)));
+}
+
+/** Whether a host has an address of either family, and can use it. */
+export function holdsIp(host: Host, ip: Ip): boolean {
+  return viewOf(host, familyOf(ip)).addresses.some(
+    (address) => address.ip === ip && address.dad === undefined,
+  );
 }
 
 const SNAPSHOTS = new WeakMap<Snapshot, Snapshot>();
@@ -87,7 +121,8 @@ export function isOfStack(operation: Operation): operation is StackOperation {
 /** An operation of a whole host as one of its view; null if it belongs to the other family. */
 export function operationIn(operation: Operation, family: Family): Operation | null {
   if (operation.kind === "ipv6") return family === IPV6 ? operation.operation : null;
-  return family === IPV6 && (isOfStack(operation) || operation.kind === "address-last") ? null : operation;
+  if (operation.kind === "address-last") return familyOf(operation.address.ip) === family ? operation : null;
+  return family === IPV6 && isOfStack(operation) ? null : operation;
 }
 
 /** The inverse of `operationIn`: an operation of a view as one of the whole host. */

@@ -129,8 +129,12 @@ export interface Cluster {
   readonly etcd?: readonly EtcdMember[];
   /** A member's configuration takes precedence over this. */
   readonly backend: FlannelBackend;
+  /** Both are IPv4's, and unused in a cluster without IPv4. */
   readonly podCidr: Prefix;
   readonly serviceCidr: Prefix;
+  /** Only if the cluster uses IPv6: one network for each of its families, the primary one first. */
+  readonly podCidrs?: readonly Prefix[];
+  readonly serviceCidrs?: readonly Prefix[];
   readonly vip: Ip | null;
   /** The program that will hold `vip`; only in the target of a change that brings it up. */
   readonly newHolder?: AddressHolder["program"];
@@ -151,6 +155,8 @@ export interface ClusterMember {
   readonly host: HostId;
   /** The slice of the pod network of this node, or null: then it is taken in the order of members, servers first. */
   readonly podCidr: Prefix | null;
+  /** The same for IPv6. */
+  readonly ipv6PodCidr?: Prefix;
   readonly source: Source;
 }
 

@@ -3,7 +3,7 @@ import type { NodeComponent } from "./components.js";
 import type { EtcdHealth, EtcdMove } from "./etcd-state.js";
 import type { FileFacts } from "./file-facts.js";
 import type { Firewall } from "./firewall.js";
-import type { HostSetting } from "./host-setting.js";
+import type { HostOwners } from "./host-owners.js";
 import type { HostId, LinkName } from "./identifiers.js";
 import type { Ipv6State } from "./ipv6-state.js";
 import type { Issue, Source } from "./issue.js";
@@ -44,7 +44,7 @@ export interface Host extends FileFacts {
   readonly sysctls: Sysctls;
   /** The settings of its resolv.conf, with the servers behind a local stub, and whether a program writes that file; missing if not read. */
   readonly resolver?: { readonly isGenerated: boolean; readonly text: string };
-  /** The address at which the other members connect to this host's etcd member; missing if there is none or it is unknown. */
+  /** Where the other members connect to this host's etcd member, in either family and the same in both views; missing if there is none or it is unknown. */
   readonly etcdPeer?: Ip;
   /** That member's own report when the host was read; missing if it was not asked or did not answer. */
   readonly etcdHealth?: EtcdHealth;
@@ -107,48 +107,7 @@ export interface UnknownFilter {
   readonly seesBridged: boolean;
 }
 
-/** What is known about the software that manages part of a host's network. */
-export interface HostOwners {
-  /** The systemd service that sets up the pod network when it starts, such as `k3s`; null if none is known. */
-  readonly service: string | null;
-  /** The networks of the pods of all clusters that this host is a member of. */
-  readonly podNetworks: readonly Prefix[];
-  /** The destinations in these networks to which the host's files state a route, before or after a change. No CNI manages those. */
-  readonly statedPodRoutes?: readonly Prefix[];
-  /** Addresses that move from host to host. */
-  readonly virtualAddresses: readonly Ip[];
-  /** Where the other nodes send traffic for this host's pods, as announced at the last start; null if nothing is announced. */
-  readonly announced: AnnouncedAddress | null;
-  /** The node address that its service was started with, where a change alters it and neither etcd nor flannel has it. */
-  readonly nodeIp?: Ip;
-  /** Of a kubeadm node in a renumbering. */
-  readonly moves?: NodeMoves;
-  /** Of such a node that keeps its own address: which addresses of the servers its kubeconfigs name. */
-  readonly serversAt?: "old" | "new";
-  /** The largest MTU of the pods that ran when the host was read, where their links are left out. */
-  readonly podMtu?: number;
-  /** The file from which k3s reads its settings, where that is not the usual one. */
-  readonly configFile?: string;
-  /** Only in a plan that restarts the service for them. */
-  readonly settings?: HostSetting;
-}
-
-/** The address of a node before a change, and after it. */
-export type NodeMove = Pick<EtcdMove, "oldIp" | "newIp">;
-
-/** The addresses that a node's files may name: its own, which may stay the same, and those of all servers that move. */
-export interface NodeMoves {
-  readonly own: NodeMove;
-  readonly servers: readonly NodeMove[];
-  /** The operator updates these files, as plans of earlier versions say. Not stored. */
-  readonly isManual?: true;
-}
-
-/** The address of a node in the pod network, and the link that it was the first one on. */
-export interface AnnouncedAddress {
-  readonly link: LinkName;
-  readonly ip: Ip;
-}
+export type { AnnouncedAddress, HostOwners, NodeMove, NodeMoves } from "./host-owners.js";
 
 export type Scope = "global" | "site" | "link" | "host" | "nowhere";
 

@@ -19,6 +19,20 @@ export { attempt, errorCode, errorMessage, need, tryParseJson, tryRead } from ".
 export { ATTRIBUTE_RULES, BOND_MODES } from "./attribute-table.js";
 export type { Cell, CellReading, ProbePath } from "./cell.js";
 export {
+  clustersIn,
+  DEFAULT_IPV6_NETWORKS,
+  familiesOfCluster,
+  networkIn,
+  networksOf,
+  nodeIpIn,
+  nodeIpsOf,
+  podLengthsOf,
+  statedNetworks,
+  tellNetworks,
+  withNetworks,
+  withSlices,
+} from "./cluster-families.js";
+export {
   API_PORT,
   apiPortOf,
   CLUSTER_PORTS,
@@ -30,6 +44,7 @@ export {
   joinPortOf,
   KUBELET_PORT,
   nodeAddressOf,
+  nodeViewsOf,
   pairNodes,
   portsBetween,
   RKE2_SUPERVISOR,
@@ -78,14 +93,7 @@ export {
 } from "./configuration.js";
 export type { ConfigurationTree, FileTexts } from "./configuration-tree.js";
 export { isFromUtf16, overlayTree, treeOf, UTF_16_MARK, withOwnMark } from "./configuration-tree.js";
-export {
-  hasNoLogin,
-  isDescribedByFacts,
-  isDevice,
-  isUnstatedWay,
-  loginsOf,
-  UNSTATED_WAY,
-} from "./device.js";
+export { hasNoLogin, isDescribedByFacts, isDevice, isUnstatedWay, loginsOf, UNSTATED_WAY } from "./device.js";
 export { canonicalJson, fnv1a, sha256Of, sha256OfJson } from "./digest.js";
 export {
   DISTRIBUTIONS,
@@ -101,8 +109,10 @@ export type { Failure, FailureKind } from "./failure.js";
 export { fails, failure, failureOfIssues, firstProblems, InputError } from "./failure.js";
 export {
   bareOperation,
+  changeViews,
   EMPTY_IPV6,
   familyOfHost,
+  holdsIp,
   IPV6_NOT_READ,
   inFamily,
   isIpv6Read,
@@ -110,6 +120,7 @@ export {
   snapshotIn,
   viewOf,
   withView,
+  withWholeView,
 } from "./family-view.js";
 export { findPlug, indexSockets, type Plug, plugText, type Sockets } from "./find-plug.js";
 export type {
@@ -123,8 +134,16 @@ export type {
   VirtualServer,
 } from "./firewall.js";
 export { iptablesOf } from "./firewall.js";
+export { flannelAddress } from "./flannel/address.js";
 export { areOverlaysAlike, areOverlaysSame, areTablesAlike } from "./flannel/alike.js";
-export { buildOverlayTable, findPeer, peersOf, routeToPeer, rowOf } from "./flannel/entries.js";
+export {
+  buildOverlayTable,
+  findPeer,
+  flannelTunnelOf,
+  peersOf,
+  routeToPeer,
+  rowOf,
+} from "./flannel/entries.js";
 export { foldOverlays } from "./flannel/fold.js";
 export { writeOut, writeOutPart, writeOutSnapshot } from "./flannel/write-out.js";
 export type {
@@ -282,10 +301,19 @@ export {
 export { type NamedTarget, nameTarget, PUBLIC_DOMAIN, readNamedTarget } from "./named-target.js";
 export { nearestNames } from "./nearest-names.js";
 export type { StackOperation } from "./operation.js";
-export { type EtcdOperation, installedRoute, type Operation, operation, type RouteKey } from "./operation.js";
+export {
+  type EtcdOperation,
+  installedRoute,
+  type Operation,
+  type OwnerResult,
+  operation,
+  ownerResults,
+  type RouteKey,
+  readdOperations,
+} from "./operation.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
-export { ownerOfAddress, ownerOfLink } from "./owners/owner.js";
+export { isRoutedByCni, ownerOfAddress, ownerOfLink } from "./owners/owner.js";
 export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export { isPlaceholder, makeUpMac } from "./placeholder-mac.js";

@@ -1,4 +1,6 @@
 import { covers, type Ip, type Prefix, prefix } from "#model/ip/index.js";
+import { podLengthsOf } from "./cluster-families.js";
+import { familyOfHost } from "./family-view.js";
 import { type Host, MAIN_TABLE, type Route } from "./host.js";
 import type { LinkName } from "./identifiers.js";
 import type { Link } from "./link.js";
@@ -50,9 +52,12 @@ export function findSlices(hosts: Iterable<Host>): Slices {
   return new Map([...hosts].flatMap((host) => sliceOf(host) ?? []).map((slice) => [slice.address, slice]));
 }
 
-function sliceOf({ addresses }: Host): Prefix | null {
+function sliceOf(host: Host): Prefix | null {
+  const addresses = host.addresses.filter(({ scope }) => scope === "global");
   const own = addresses.find(({ link }) => link === BRIDGE) ?? addresses.find(({ link }) => VXLAN.test(link));
-  return own === undefined ? null : prefix(own.ip, own.link === BRIDGE ? own.length : 24);
+  return own === undefined
+    ? null
+    : prefix(own.ip, own.link === BRIDGE ? own.length : podLengthsOf(familyOfHost(host)).slice);
 }
 
 function isLeftOver(host: Host, { name, hasCarrier, isUp }: Link, slices: Slices): boolean {
@@ -100,7 +105,9 @@ function findWays(host: Host, slices: Slices): readonly LinkName[] {
 export function findPodRoutes(host: Host): readonly Route[] {
   const slice = sliceOf(host);
   if (slice === null) return [];
-  const networks = host.owners?.podNetworks ?? [prefix(slice.address, Math.min(16, slice.length))];
+  const networks = host.owners?.podNetworks ?? [
+    prefix(slice.address, Math.min(podLengthsOf(familyOfHost(host)).network, slice.length)),
+  ];
   const isToPods = ({ destination, link }: Route): boolean =>
     VXLAN.test(link ?? "") ||
     (destination.length === slice.length && networks.some((network) => covers(network, destination)));

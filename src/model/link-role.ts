@@ -1,3 +1,4 @@
+import { type Family, IPV4 } from "#model/ip/index.js";
 /** What an interface is for. */
 export type LinkRole =
   /** The node's end of one pod's interface. */
@@ -145,9 +146,9 @@ export function isFlannelLink(name: string): boolean {
   return roleOfLink(name)?.software === "flannel" || isReservedBy(name, "CNI bridge");
 }
 
-/** Whether this is flannel's VXLAN interface for IPv4, which is named after its VNI; flannel, pkg/backend/vxlan/vxlan.go. */
-export function isFlannelVxlanName(name: string): boolean {
-  return /^flannel\.\d+$/.test(name);
+/** Whether this is flannel's VXLAN interface for a family, which is named after its VNI; flannel, pkg/backend/vxlan/vxlan.go. */
+export function isFlannelVxlanName(name: string, family: Family = IPV4): boolean {
+  return (family === IPV4 ? /^flannel\.\d+$/ : /^flannel-v6\.\d+$/).test(name);
 }
 
 /** Whether a VPN's daemon may create this link, which the files do not show. If they have one like it, the name is a mistake. */

@@ -1,4 +1,4 @@
-import { familyOf, type Ip, type Mac, type Prefix } from "#model/ip/index.js";
+import { familyOf, type Ip, isIPv6, type Mac, type Prefix } from "#model/ip/index.js";
 import type {
   Address,
   AnnouncedAddress,
@@ -56,7 +56,7 @@ export type Operation =
     }
   | EtcdOperation
   | CutoverOperation
-  /** An address goes behind all others of its link, and the routes that go with it come back: one batch, so that it is away for a moment only. */
+  /** An address becomes the newest of its link, which IPv4 lists last and IPv6 first, and its routes come back. It is one batch. */
   | { readonly kind: "address-last"; readonly address: Address; readonly routes: readonly Route[] }
   /**
    * Software lays its own part of the host's network anew, and then it is as `expected` has it: no command does it. `isRestart`: a service
@@ -78,7 +78,22 @@ export type Operation =
       readonly settings?: SettingsStep;
       readonly announced: AnnouncedAddress | null;
       readonly expected: OwnedPart;
+      /** The same for IPv6; missing if that stays as it is. */
+      readonly ipv6?: OwnerResult;
     };
+
+/** What an `owner-acts` leaves in one family. */
+export interface OwnerResult {
+  readonly nodeIp?: Ip;
+  readonly announced: AnnouncedAddress | null;
+  readonly expected: OwnedPart;
+}
+
+/** The results of an `owner-acts`, IPv4's first; empty for other operations. */
+export function ownerResults(step: Operation): readonly OwnerResult[] {
+  if (step.kind !== "owner-acts") return [];
+  return step.ipv6 === undefined ? [step] : [step, step.ipv6];
+}
 
 /** What exists once for each family. It acts on the family of the host value that it is applied to; see `viewOf`. */
 export type StackOperation =
@@ -162,6 +177,16 @@ export interface RouteKey {
 export function installedRoute(step: Operation): Route | null {
   const { kind } = step;
   return kind === "route-add" || kind === "route-append" || kind === "route-replace" ? step.route : null;
+}
+
+/** The commands of an `address-last`. In IPv6 the routes only lose their source address. */
+export function readdOperations(address: Address, routes: readonly Route[]): readonly StackOperation[] {
+  const kind = isIPv6(address.ip) ? "route-replace" : "route-append";
+  return [
+    { kind: "address-delete", ...address },
+    { kind: "address-add", address },
+    ...routes.map((route) => ({ kind, route }) as const),
+  ];
 }
 
 /** Builds the records that have many fields, with the defaults that `ip` gives them. */

@@ -1,11 +1,11 @@
-import { type Ip, parseIPv4 } from "#model/ip/index.js";
+import { type Ip, parseIp } from "#model/ip/index.js";
 
 /** The `server` of k3s or RKE2: where a member joins its cluster. */
 export interface ServerUrl {
   readonly text: string;
   /** The host part; an IPv6 address keeps its brackets. */
   readonly name: string;
-  /** null unless the host part is an IPv4 address. */
+  /** null unless the host part is an address. */
   readonly ip: Ip | null;
   readonly port: number | null;
 }
@@ -15,5 +15,10 @@ export function parseServerUrl(url: string | null | undefined): ServerUrl | null
   const text = url ?? "";
   const [, name, port] = /^(?:[a-z]+:\/\/)?(\[[^\]]*\]|[^:/]+)(?::(\d+))?/i.exec(text) ?? [];
   if (name === undefined) return null;
-  return { text, name, ip: parseIPv4(name), port: port === undefined ? null : Number(port) };
+  return {
+    text,
+    name,
+    ip: parseIp(name.replace(/^\[(.*:.*)\]$/, "$1")),
+    port: port === undefined ? null : Number(port),
+  };
 }

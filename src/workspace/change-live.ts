@@ -3,10 +3,12 @@ import {
   type Failure,
   type Issue,
   ipv6Settings,
+  networksOf,
   ok,
   type Result,
   type Snapshot,
   staticIpv6,
+  tellNetworks,
   tellOwners,
 } from "#model/index.js";
 import { findChangedFiles, findUnlistedIpv6 } from "#plan/file/index.js";
@@ -17,7 +19,6 @@ import {
   deriveSeeded,
   joinLive,
   type Network,
-  podNetworkOf,
   type SeededNetwork,
   servicesOf,
   sharePodRoutes,
@@ -64,7 +65,9 @@ function carryChange(
   collected: Network,
 ): Result<ChangeEnds, Failure> {
   const { configurations, fleet } = before;
-  const podNetworks = (fleet?.clusters ?? []).map((cluster) => podNetworkOf({ cluster, configurations }));
+  const podNetworks = (fleet?.clusters ?? []).flatMap((cluster) =>
+    networksOf(tellNetworks(cluster, configurations), "podCidr"),
+  );
   const joined = joinLive(collected, before, withoutPods(collected.snapshot, podNetworks));
   const booted = bootFiles(joined.snapshot, before);
   const target = bootFiles(joined.snapshot, after, before.configurations);

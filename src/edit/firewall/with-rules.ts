@@ -1,5 +1,5 @@
-import type { Host, HostId, Issue } from "#model/index.js";
-import { deriveFirewalls, type Network, podNetworkOf } from "#simulate/boot/index.js";
+import { type Host, type HostId, type Issue, tellNetworks } from "#model/index.js";
+import { deriveFirewalls, type Network } from "#simulate/boot/index.js";
 
 /** A network in which these hosts have the rules from these files instead of their own. */
 export function withRulesOf(
@@ -17,10 +17,7 @@ export function withRulesOf(
   const chosen = new Map(
     hosts.flatMap((id) => snapshot.hosts.get(id) ?? []).map((host) => [host.id, bare(host)]),
   );
-  const clusters = (fleet?.clusters ?? []).map((cluster) => ({
-    ...cluster,
-    podCidr: podNetworkOf({ cluster, configurations }),
-  }));
+  const clusters = (fleet?.clusters ?? []).map((cluster) => tellNetworks(cluster, configurations));
   const loaded = deriveFirewalls(chosen, configurations, clusters).hosts;
   return { ...network, snapshot: { ...snapshot, hosts: new Map([...snapshot.hosts, ...loaded]) } };
 }

@@ -11,7 +11,7 @@ import {
   linkName,
   opaqueSetting,
 } from "#model/index.js";
-import { type Ip, type Prefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { type Ip, type Prefix, parseIPv4, parseIpPrefix, parsePrefix } from "#model/ip/index.js";
 import { type K3sCommand, type K3sFlagWord, type K3sValue, readK3sCommand } from "./k3s-command.js";
 import {
   HARMLESS_ARGUMENT,
@@ -214,7 +214,8 @@ function firstIPv4<T extends Ip | Prefix>(
     for (const part of commaList(setting.value)) {
       const value = parse(part);
       if (value !== null) found ??= value;
-      else if (!part.includes(":")) issues.push(say.unreadableValue(setting, part));
+      else if (!part.includes(":") || parseIpPrefix(part) === null)
+        issues.push(say.unreadableValue(setting, part));
     }
   }
   return found;

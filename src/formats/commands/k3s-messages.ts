@@ -27,7 +27,7 @@ export const say = {
     }),
   unreadableValue: (setting: K3sValue, part: string): Issue =>
     issue("k3s/unreadable-value", setting, {
-      message: `Expected an IPv4 address or network for \`--${setting.key}\`, found \`${part}\`.`,
+      message: `Expected an address or network for \`--${setting.key}\`, found \`${part}\`.`,
       hint: "Use an address such as `10.0.0.1`, or a network such as `10.42.0.0/16`.",
     }),
 } as const;

@@ -18,9 +18,12 @@ import {
   roleOf,
   type Source,
   segmentId,
+  withNetworks,
+  withSlices,
   type Zone,
 } from "#model/index.js";
 import { type Family, IPV4, IPV6, parseIPv4, parseMac } from "#model/ip/index.js";
+import { parseClusterNetworks } from "./cluster-networks.js";
 import { findContradictions } from "./contradictions.js";
 import { convertDevice, inOrder } from "./convert-device.js";
 import { convertInvariant } from "./convert-invariant.js";
@@ -159,26 +162,27 @@ function convertCluster(name: string, cluster: ClusterDocument, tree: YamlTree):
   const path: readonly PathStep[] = ["clusters", name];
   const members = (list: readonly MemberDocument[] | undefined, key: string): readonly ClusterMember[] =>
     (list ?? []).map((member, index) => convertMember(member, sourceAt(tree, [...path, key, index])));
-  return {
+  const usual: Cluster = {
     name,
     distribution: cluster.distribution ?? "k3s",
     servers: members(cluster.servers, "servers"),
     agents: members(cluster.agents, "agents"),
     backend: cluster.backend ?? "vxlan",
-    podCidr: parseChecked(parseNetwork, cluster.podCidr ?? DEFAULT_POD_CIDR),
-    serviceCidr: parseChecked(
-      parseNetwork,
-      cluster.serviceCidr ?? DISTRIBUTIONS[cluster.distribution ?? "k3s"].serviceCidr,
-    ),
+    podCidr: parseChecked(parseNetwork, DEFAULT_POD_CIDR),
+    serviceCidr: parseChecked(parseNetwork, DISTRIBUTIONS[cluster.distribution ?? "k3s"].serviceCidr),
     vip: cluster.vip === undefined ? null : parseIPv4(cluster.vip),
     source: keySourceAt(tree, path),
   };
+  const withPods = withNetworks(usual, "podCidr", parseClusterNetworks(cluster.podCidr));
+  return withNetworks(withPods, "serviceCidr", parseClusterNetworks(cluster.serviceCidr));
 }
 
 function convertMember(member: MemberDocument, source: Source): ClusterMember {
   if (typeof member === "string") return { host: hostId(member), podCidr: null, source };
-  const podCidr = member.podCidr === undefined ? null : parseChecked(parseNetwork, member.podCidr);
-  return { host: hostId(member.host), podCidr, source };
+  return withSlices(
+    { host: hostId(member.host), podCidr: null, source },
+    parseClusterNetworks(member.podCidr),
+  );
 }
 
 function convertZone(name: string, zone: NonNullable<FleetDocument["zones"]>[string], tree: YamlTree): Zone {

@@ -1,7 +1,8 @@
-import { keySourceAt, type PathStep, parseNetwork, sourceAt } from "#formats/document/index.js";
+import { keySourceAt, type PathStep, sourceAt } from "#formats/document/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
 import { formatSource, type Issue, type Source } from "#model/index.js";
 import { covers } from "#model/ip/index.js";
+import { parseClusterNetworks } from "./cluster-networks.js";
 import { ANY } from "./convert-invariant.js";
 import { DEFAULT_POD_CIDR } from "./defaults.js";
 import { say } from "./messages.js";
@@ -94,8 +95,7 @@ function membersOf(name: string, cluster: ClusterDocument): readonly Member[] {
 
 function sliceIssues(naming: Naming, cluster: ClusterDocument, member: Member): readonly Issue[] {
   const text = cluster.podCidr ?? DEFAULT_POD_CIDR;
-  const whole = parseNetwork(text);
-  const slice = member.podCidr === null ? null : parseNetwork(member.podCidr);
-  if (whole === null || slice === null || covers(whole, slice)) return [];
+  const [wholes, slices] = [parseClusterNetworks(text), parseClusterNetworks(member.podCidr ?? "")];
+  if (slices.every((slice) => wholes.some((whole) => covers(whole, slice)))) return [];
   return [say.podCidrOutside(sourceAt(naming.tree, [...member.path, "podCidr"]), member.podCidr ?? "", text)];
 }

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { CIDR, parseDestination, text, VALUES } from "#formats/document/index.js";
 import { FLANNEL_BACKENDS, PROGRAMS } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
+import { parseClusterNetworks } from "./cluster-networks.js";
 import { parseHostAddress } from "./host-address.js";
 import { EXPECTED } from "./messages.js";
 
@@ -137,15 +138,21 @@ const segment = z.strictObject({
   ),
 });
 
-const member = z.union([name, z.strictObject({ host: name, podCidr: network.optional() })]);
+const networks = text(
+  (value) => parseClusterNetworks(value).length > 0,
+  EXPECTED.clusterNetworks,
+  "^[0-9A-Fa-f:.]+/[0-9]+(, *[0-9A-Fa-f:.]+/[0-9]+)?$",
+);
+
+const member = z.union([name, z.strictObject({ host: name, podCidr: networks.optional() })]);
 
 const cluster = z.strictObject({
   distribution: z.enum(["k3s", "rke2", "kubeadm", "other"]).optional(),
   servers: z.array(member).min(1),
   agents: z.array(member).optional(),
   backend: z.enum(FLANNEL_BACKENDS).optional(),
-  podCidr: network.optional(),
-  serviceCidr: network.optional(),
+  podCidr: networks.optional(),
+  serviceCidr: networks.optional(),
   vip: address.optional(),
 });
 

@@ -1,14 +1,16 @@
 import {
   type EtcdOperation,
   type FdbEntry,
+  inFamily,
   isOfCutover,
   isOfEtcd,
   type LinkName,
   type Neighbour,
   type Operation,
+  readdOperations,
   type StackOperation,
 } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { familyOf, formatIp } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { linkAddWords, linkSetWords } from "./render-link.js";
 import {
@@ -31,11 +33,10 @@ export function renderOperation(operation: Operation): string {
 }
 
 function batchOf({ address, routes }: Extract<Operation, { kind: "address-last" }>): readonly Words[] {
-  return [
-    ["ip", "addr", "del", ...addressKeyWords(address), "dev", address.link],
-    ["ip", "addr", "add", ...addressWords(address)],
-    ...routes.map((route) => ["ip", "route", "append", ...routeWords(route)]),
-  ];
+  // A line of `ip -batch` takes no `-6`, and the addresses tell the family.
+  return readdOperations(address, routes).map((step) =>
+    (operationWords(inFamily(step, familyOf(address.ip))) ?? []).filter((word) => word !== "-6"),
+  );
 }
 
 /** Operations that do not map to exactly one command. */

@@ -90,19 +90,32 @@ function renderHost(host: Host): readonly (readonly [string, string])[] {
 }
 
 function rawOwners(owners: HostOwners): unknown {
-  const { podNetworks, virtualAddresses, announced, nodeIp, moves } = owners;
+  const { virtualAddresses, moves, ipv6 } = owners;
   return {
     service: owners.service,
-    podNetworks: podNetworks.map(formatPrefix),
-    statedPodRoutes: owners.statedPodRoutes?.map(formatPrefix),
+    ...rawOwnersOfFamily(owners),
     virtualAddresses: virtualAddresses.map(formatIp),
-    announced: announced === null ? null : { link: announced.link, ip: formatIp(announced.ip) },
-    nodeIp: nodeIp === undefined ? undefined : formatIp(nodeIp),
     podMtu: owners.podMtu,
     moves: moves && { own: rawMove(moves.own), servers: moves.servers.map(rawMove) },
     serversAt: owners.serversAt,
     configFile: owners.configFile,
     settings: owners.settings,
+    ipv6: ipv6 && rawOwnersOfFamily(ipv6),
+    isIpv6First: owners.isIpv6First,
+  };
+}
+
+function rawOwnersOfFamily({
+  podNetworks,
+  statedPodRoutes,
+  announced,
+  nodeIp,
+}: NonNullable<HostOwners["ipv6"]>): object {
+  return {
+    podNetworks: podNetworks.map(formatPrefix),
+    statedPodRoutes: statedPodRoutes?.map(formatPrefix),
+    announced: announced === null ? null : { link: announced.link, ip: formatIp(announced.ip) },
+    nodeIp: nodeIp === undefined ? undefined : formatIp(nodeIp),
   };
 }
 

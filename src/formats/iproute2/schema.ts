@@ -185,14 +185,18 @@ export const dnsSchema = z.object({
 
 const nodeMove = z.object({ oldIp: addressText, newIp: addressText });
 
+const ownersOfFamily = {
+  podNetworks: z.array(networkText),
+  statedPodRoutes: z.array(networkText).exactOptional(),
+  announced: z.object({ link: z.string().transform(linkName), ip: addressText }).nullable(),
+  nodeIp: addressText.exactOptional(),
+};
+
 /** owners.json: the software that manages parts of this host's network. */
 export const ownersSchema = z.object({
   service: z.string().nullable(),
-  podNetworks: z.array(networkText),
-  statedPodRoutes: z.array(networkText).exactOptional(),
+  ...ownersOfFamily,
   virtualAddresses: z.array(addressText),
-  announced: z.object({ link: z.string().transform(linkName), ip: addressText }).nullable(),
-  nodeIp: addressText.exactOptional(),
   podMtu: z.number().int().positive().exactOptional(),
   moves: z.object({ own: nodeMove, servers: z.array(nodeMove) }).exactOptional(),
   serversAt: z.enum(["old", "new"]).exactOptional(),
@@ -201,6 +205,8 @@ export const ownersSchema = z.object({
     .regex(/^\/[^\n]+$/)
     .exactOptional(),
   settings: hostSettingSchema.exactOptional(),
+  ipv6: z.object(ownersOfFamily).exactOptional(),
+  isIpv6First: z.literal(true).exactOptional(),
 });
 
 /** An array of `element` in which the empty objects of old `ip` versions are left out. */

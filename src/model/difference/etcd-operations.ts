@@ -3,9 +3,11 @@ import {
   distributionOfService,
   type EtcdMove,
   type Host,
+  holdsIp,
   type Operation,
+  viewOf,
 } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { familyOf, type Ip } from "#model/ip/index.js";
 import { type Difference, findDifference } from "./difference.js";
 import { putNodeFirst } from "./owner-operations.js";
 import { findOrderedDifference } from "./primary-order.js";
@@ -103,11 +105,12 @@ function weave({ operations, stages }: Found, member: readonly Operation[]): rea
 
 function orderFor(host: Host | undefined, oldIp: Ip | undefined, newIp: Ip): readonly Operation[] {
   if (host === undefined || oldIp === undefined) return [];
-  return putNodeFirst(host, { oldIp, newIp }, host.owners?.announced ?? null);
+  const view = viewOf(host, familyOf(newIp));
+  return putNodeFirst(view, { oldIp, newIp }, view.owners?.announced ?? null);
 }
 
 function holds(host: Host | undefined, ip: Ip): boolean {
-  return host?.addresses.some((address) => address.ip === ip) === true;
+  return host !== undefined && holdsIp(host, ip);
 }
 
 function carryOut(start: Host, operations: readonly Operation[]): Difference {

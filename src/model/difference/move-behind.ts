@@ -45,6 +45,7 @@ function moveAfter(
 function routesLostWith(host: Host, address: Address): readonly Route[] {
   const bare = applyOperation(host, { kind: "address-last", address, routes: [] });
   if (!bare.ok) return [];
+  if (host.isIpv6View) return host.routes.filter(({ preferredSource }) => preferredSource === address.ip);
   const left = new Set(bare.value.routes.map(routeKey));
   return host.routes.filter(
     (route) =>

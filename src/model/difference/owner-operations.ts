@@ -4,6 +4,8 @@ import {
   addressKey,
   EMPTY_PART,
   type Host,
+  isIpv6Read,
+  isRoutedByCni,
   isSameNode,
   isSameValue,
   type NodeMove,
@@ -11,12 +13,14 @@ import {
   networkOf,
   type Operation,
   type OwnedPart,
+  type OwnerResult,
   ownedPart,
   type Route,
   settingKind,
   settingsBetween,
+  viewOf,
 } from "#model/index.js";
-import { contains } from "#model/ip/index.js";
+import { contains, IPV6 } from "#model/ip/index.js";
 import { moveBehind } from "./move-behind.js";
 import { isSamePart } from "./sameness.js";
 
@@ -36,20 +40,66 @@ export function ownerOperations(host: Host, after: Host): readonly Operation[] {
   const [held, expected] = [ownedPart(host), ownedPart(after)];
   const have = { ...held, routes: withLeaseOf(held.routes, expected.routes) };
   const lease = isSamePart(host, held, have) ? [] : [renewLease(host, have)];
-  return [...lease, ...podNetworkOperations(host, after, { have, expected })];
+  return [...lease, ...podNetworkOperations(host, after, have)];
 }
 
 /** The steps between two stages of a host whose setting changes, in either direction. */
 function settingsOperations(host: Host, after: Host): readonly Operation[] {
   const ends = settingsBetween(host, after);
   if (ends === null) return [];
-  const stages = settingKind(ends.to).difference(ends, ownedPart(host), ownedPart(after));
+  const [stages = [], ipv6 = []] = viewPairs(host, after).map(([old, next]) =>
+    settingKind(ends.to).difference(ends, ownedPart(old), desiredPart(old, next)),
+  );
   const { service = null, announced = null } = host.owners ?? {};
-  return stages.map(({ settings, part }, index): Operation => {
-    const step = { from: stages[index - 1]?.settings ?? ends.from, to: settings };
-    const isRestart = needsRestart(step);
-    return { kind: "owner-acts", service, isRestart, settings: step, announced, expected: part };
+  // Only a family with a table has the last stage, in which the node hears from its peers.
+  return (ipv6.length > stages.length ? ipv6 : stages).map(({ settings }, index, all): Operation => {
+    const step = { from: all[index - 1]?.settings ?? ends.from, to: settings };
+    const expected = (stages[index] ?? stages.at(-1))?.part ?? ownedPart(host);
+    const part = ipv6[index]?.part;
+    const second = part && { announced: host.owners?.ipv6?.announced ?? null, expected: part };
+    return {
+      kind: "owner-acts",
+      service,
+      isRestart: needsRestart(step),
+      settings: step,
+      announced,
+      expected,
+      ...(second && { ipv6: second }),
+    };
   });
+}
+
+/** Both hosts in IPv4, and in IPv6 if the cluster uses it, or if links come and go with their link-local addresses. */
+function viewPairs(host: Host, after: Host): readonly (readonly [Host, Host])[] {
+  const names = (each: Host): readonly string[] =>
+    ownedPart(each)
+      .links.map(({ name }) => name)
+      .sort();
+  const hasIpv6 =
+    isIpv6Read(host) &&
+    isIpv6Read(after) &&
+    ((host.owners?.ipv6 ?? after.owners?.ipv6) !== undefined || !isSameValue(names(host), names(after)));
+  return hasIpv6
+    ? [
+        [host, after],
+        [viewOf(host, IPV6), viewOf(after, IPV6)],
+      ]
+    : [[host, after]];
+}
+
+/** No cluster's service changes what routers advertise. */
+function desiredPart(host: Host, after: Host): OwnedPart {
+  const [held, desired] = [ownedPart(host), ownedPart(after)];
+  if (!host.isIpv6View) return desired;
+  const links = new Set([...held.links, ...desired.links].map(({ name }) => name));
+  const isOfPods = ({ link }: Address | Route): boolean => link !== null && links.has(link);
+  const isRouted = (route: Route): boolean =>
+    isOfPods(route) || isRoutedByCni(route.destination, after.owners);
+  return {
+    ...desired,
+    addresses: [...held.addresses.filter((each) => !isOfPods(each)), ...desired.addresses.filter(isOfPods)],
+    routes: [...held.routes.filter((each) => !isRouted(each)), ...desired.routes.filter(isRouted)],
+  };
 }
 
 /** The routes of a lease belong to the DHCP client alone, whichever software sets up the pod network. */
@@ -63,29 +113,53 @@ function renewLease({ owners }: Host, expected: OwnedPart): Operation {
   return { kind: "owner-acts", service: null, isRestart: false, isLease: true, announced, expected };
 }
 
-function podNetworkOperations(
-  host: Host,
-  after: Host,
-  { have, expected }: { readonly have: OwnedPart; readonly expected: OwnedPart },
-): readonly Operation[] {
-  const announced = after.owners?.announced ?? null;
-  const isTold = isSameValue(host.owners?.announced ?? null, announced) && isSameNode(host, after);
-  if (isTold && isSamePart(host, have, expected)) return [];
-  const ends = ({ links, addresses }: OwnedPart): OwnedPart => ({ ...EMPTY_PART, links, addresses });
-  const isRestart = !isTold || !isSamePart(host, ends(have), ends(expected));
+/** One action covers both families. */
+function podNetworkOperations(host: Host, after: Host, have: OwnedPart): readonly Operation[] {
+  const needs = viewPairs(host, after).map(([old, next]) =>
+    findNeed(old, next, old === host ? have : ownedPart(old)),
+  );
+  const [first, second] = needs;
+  if (first === undefined || needs.every(({ isMet }) => isMet)) return [];
+  const isRestart = needs.some((need) => need.isRestart);
   const serversAt = after.owners?.serversAt;
-  const acts = {
-    kind: "owner-acts",
-    service: after.owners?.service ?? null,
-    isRestart,
-    announced,
-    expected,
-    ...(serversAt && serversAt !== host.owners?.serversAt && { serversAt }),
-  } as const;
-  const first = isRestart && announced !== null ? putFirst(host, announced, after.addresses) : [];
-  const [oldIp, nodeIp] = [host.owners?.nodeIp, after.owners?.nodeIp];
-  if (oldIp === undefined || nodeIp === undefined || oldIp === nodeIp) return [...first, acts];
-  return [...first, ...putNodeFirst(host, { oldIp, newIp: nodeIp }, announced), { ...acts, nodeIp }];
+  return [
+    ...(isRestart ? needs.flatMap(({ reorder }) => reorder()) : []),
+    {
+      kind: "owner-acts",
+      service: after.owners?.service ?? null,
+      isRestart,
+      ...first.result,
+      ...(second && { ipv6: second.result }),
+      ...(serversAt && serversAt !== host.owners?.serversAt && { serversAt }),
+    },
+  ];
+}
+
+/** What one family needs of the software. */
+interface Need {
+  readonly isMet: boolean;
+  readonly isRestart: boolean;
+  readonly result: OwnerResult;
+  /** What must precede a restart, whichever family needs it. */
+  readonly reorder: () => readonly Operation[];
+}
+
+function findNeed(host: Host, after: Host, have: OwnedPart): Need {
+  const [announced, expected] = [after.owners?.announced ?? null, desiredPart(host, after)];
+  const isTold = isSameValue(host.owners?.announced ?? null, announced) && isSameNode(host, after);
+  const isMet = isTold && isSamePart(host, have, expected);
+  const ends = ({ links, addresses }: OwnedPart): OwnedPart => ({ ...EMPTY_PART, links, addresses });
+  const [oldIp, newIp] = [host.owners?.nodeIp, after.owners?.nodeIp];
+  const move = oldIp === undefined || newIp === undefined || oldIp === newIp ? null : { oldIp, newIp };
+  return {
+    isMet,
+    isRestart: !isMet && (!isTold || !isSamePart(host, ends(have), ends(expected))),
+    result: { announced, expected, ...(move && { nodeIp: move.newIp }) },
+    reorder: () => [
+      ...(announced === null ? [] : putFirst(host, announced, after.addresses)),
+      ...(move === null ? [] : putNodeFirst(host, move, announced)),
+    ],
+  };
 }
 
 /**
@@ -105,7 +179,7 @@ export function putNodeFirst(
 
 /**
  * Each address before it is moved after it. The kernel then promotes a secondary address of the same network; those that are secondary
- * in `wanted` are moved too, so that the primary is the same again.
+ * in `wanted` are moved too, so that the primary is the same again. IPv6 lists the newest first, so the address itself is added again.
  */
 function putFirst(
   host: Host,
@@ -114,6 +188,13 @@ function putFirst(
 ): readonly Operation[] {
   const onLink = host.addresses.filter((address) => address.link === link && address.scope === "global");
   const place = onLink.findIndex((address) => address.ip === ip);
+  if (host.isIpv6View)
+    return place > 0
+      ? moveBehind(
+          host,
+          onLink.filter((each) => each.ip === ip && !each.origin && !each.dad),
+        )
+      : [];
   const ahead = onLink.slice(0, Math.max(0, place));
   const secondaries = new Set(desired.filter(({ isSecondary }) => isSecondary).map(addressKey));
   const promoted = onLink

@@ -1,4 +1,13 @@
-import { type Host, isDefaultRoute, type LinkName, MAIN_TABLE, type Operation } from "#model/index.js";
+import {
+  familyOfHost,
+  type Host,
+  isDefaultRoute,
+  type LinkName,
+  MAIN_TABLE,
+  nodeViewsOf,
+  type Operation,
+  operationIn,
+} from "#model/index.js";
 import type { CutoverSpan } from "./cutover.js";
 
 /**
@@ -15,8 +24,9 @@ export function rebindingOf(stages: readonly Host[]): CutoverSpan | null {
 }
 
 /** Whether a removal must precede the node's restart: an old default route with a lower metric would still choose its interface. */
-export function precedesRebinding(removal: Operation, state: Host, after: Host): boolean {
-  if (removal.kind !== "route-delete") return false;
+export function precedesRebinding(operation: Operation, state: Host, after: Host): boolean {
+  const removal = operationIn(operation, familyOfHost(chooserOf(state)));
+  if (removal?.kind !== "route-delete") return false;
   return (
     removal.route.table === MAIN_TABLE && removal.route.destination.length === 0 && rebinds(state, after)
   );
@@ -27,10 +37,21 @@ function rebinds(start: Host, end: Host): boolean {
   return old !== null && next !== null && old !== next && next === defaultLinkOf(end);
 }
 
-function nodeLinkOf({ owners, addresses }: Host): LinkName | null {
+/** With both families, the default route of IPv4 chooses the interface. */
+function chooserOf(host: Host): Host {
+  const views = nodeViewsOf(host);
+  return views.includes(host) ? host : views[0];
+}
+
+function nodeLinkOf(host: Host): LinkName | null {
+  const { owners, addresses } = chooserOf(host);
   return owners?.announced?.link ?? addresses.find(({ ip }) => ip === owners?.nodeIp)?.link ?? null;
 }
 
-function defaultLinkOf({ routes }: Host): LinkName | null {
-  return routes.filter(isDefaultRoute).sort((a, b) => a.metric - b.metric)[0]?.link ?? null;
+function defaultLinkOf(host: Host): LinkName | null {
+  return (
+    chooserOf(host)
+      .routes.filter(isDefaultRoute)
+      .sort((a, b) => a.metric - b.metric)[0]?.link ?? null
+  );
 }

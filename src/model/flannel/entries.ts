@@ -1,9 +1,21 @@
-import { buildLongestPrefixMatch, compareIps, type Ip, type LongestPrefixMatch } from "#model/ip/index.js";
+import {
+  buildLongestPrefixMatch,
+  compareIps,
+  type Family,
+  IPV4,
+  type Ip,
+  type LongestPrefixMatch,
+} from "#model/ip/index.js";
 import type { FdbEntry, Neighbour, Route } from "../host.js";
-import type { HostId, LinkName } from "../identifiers.js";
+import { type HostId, type LinkName, linkName } from "../identifiers.js";
 import { cached } from "../maps.js";
 import { operation } from "../operation.js";
 import type { Overlay, OverlayNode, OverlayTable } from "../overlay.js";
+
+/** The VXLAN link of a family, with the default VNI; flannel, pkg/backend/vxlan/vxlan.go. */
+export function flannelTunnelOf(family: Family): LinkName {
+  return linkName(family === IPV4 ? "flannel.1" : "flannel-v6.1");
+}
 
 /** Makes a table of nodes in any order. */
 export function buildOverlayTable(

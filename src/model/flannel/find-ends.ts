@@ -1,10 +1,12 @@
 import { type Ip, type Prefix, prefix } from "#model/ip/index.js";
+import { familyOfHost } from "../family-view.js";
 import { type Host, MAIN_TABLE, type Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import { findLeftOvers, findSlices } from "../left-overs.js";
 import type { Link } from "../link.js";
 import { isFlannelVxlanName } from "../link-role.js";
 import type { OverlayNode } from "../overlay.js";
+import { flannelAddress } from "./address.js";
 
 /** A host on which flannel runs, with what it would tell the others, and the link of its entries. */
 export interface OverlayEnd {
@@ -24,7 +26,9 @@ export function findEnds(hosts: readonly Host[]): readonly OverlayEnd[] {
   const slices = findSlices(hosts);
   return hosts.flatMap((host) => {
     const left = findLeftOvers(host, slices);
-    const tunnel = host.links.find(({ name }) => isFlannelVxlanName(name) && !left.has(name));
+    const tunnel = host.links.find(
+      ({ name }) => isFlannelVxlanName(name, familyOfHost(host)) && !left.has(name),
+    );
     const isUsed = host.routes.some(({ link, gateway }) => link === tunnel?.name && gateway !== null);
     const routed = isUsed ? null : gatewayEnd(host, subnets);
     const end = routed ?? (tunnel === undefined ? null : tunnelEnd(host, tunnel, usualLength));
@@ -34,7 +38,7 @@ export function findEnds(hosts: readonly Host[]): readonly OverlayEnd[] {
 }
 
 function bridgeNetworkOf(host: Host): Prefix | null {
-  const address = host.addresses.find(({ link }) => link === BRIDGE);
+  const address = host.addresses.find(({ link, scope }) => link === BRIDGE && scope === "global");
   return address === undefined || findLeftOvers(host).has(address.link)
     ? null
     : prefix(address.ip, address.length);
@@ -43,15 +47,18 @@ function bridgeNetworkOf(host: Host): Prefix | null {
 /** A node that has not run a pod has no bridge yet: all pod networks of a cluster have one length. */
 function tunnelEnd(host: Host, { name, type, mac, isUp }: Link, length: number | null): OverlayEnd | null {
   if (type.kind !== "vxlan" || type.isLearning || type.local === null || type.lower === null) return null;
-  const own = host.addresses.find(({ link }) => link === name)?.ip;
+  const own = host.addresses.find(({ link, scope }) => link === name && scope === "global")?.ip;
   if (!isUp || mac === null || own === undefined) return null;
   const subnet = bridgeNetworkOf(host) ?? prefix(own, length ?? lengthOfRoutes(host, name));
   if (subnet.address !== own) return null;
   return { state: host, link: name, node: { host: host.id, subnet, mac, address: type.local } };
 }
 
-function lengthOfRoutes({ routes }: Host, link: LinkName): number {
-  return routes.find((route) => route.link === link && route.gateway !== null)?.destination.length ?? 32;
+function lengthOfRoutes(host: Host, link: LinkName): number {
+  return (
+    host.routes.find((route) => route.link === link && route.gateway !== null)?.destination.length ??
+    familyOfHost(host).bits
+  );
 }
 
 /** flannel announces the first address of the link by which it routes to the pods of others. */
@@ -63,7 +70,7 @@ function gatewayEnd(host: Host, subnets: ReadonlyMap<Ip, Prefix>): OverlayEnd | 
     gateway !== null &&
     subnets.get(destination.address)?.length === destination.length;
   const link = host.routes.find(leadsToPods)?.link;
-  const first = host.addresses.find((address) => address.link === link && address.scope === "global");
+  const first = flannelAddress(host, link);
   if (first === undefined) return null;
   return { state: host, link: first.link, node: { host: host.id, subnet, mac: null, address: first.ip } };
 }

@@ -1,4 +1,5 @@
-import type { Ip, Mac } from "#model/ip/index.js";
+import { FAMILIES, type Family, IPV4, type Ip, type Mac } from "#model/ip/index.js";
+import { familyOfHost, isIpv6Read, viewOf, withWholeView } from "../family-view.js";
 import { type FdbEntry, type Host, MAIN_TABLE, type Neighbour, type Route } from "../host.js";
 import type { HostId } from "../identifiers.js";
 import { cached, type Group, groupBy, grouped } from "../maps.js";
@@ -15,19 +16,24 @@ const FOLDED = new WeakMap<Snapshot["hosts"], Snapshot["hosts"]>();
  * missing, or is not what its peer announces, stays a fact of its host. A snapshot that has tables already comes back as it is.
  */
 export function foldOverlays(snapshot: Snapshot): Snapshot {
-  const hosts = cached(FOLDED, snapshot.hosts, foldHosts);
+  const hosts = cached(FOLDED, snapshot.hosts, (all) => FAMILIES.reduce(foldHosts, all));
   return hosts === snapshot.hosts ? snapshot : { ...snapshot, hosts };
 }
 
-function foldHosts(hosts: Snapshot["hosts"]): Snapshot["hosts"] {
-  const all = [...hosts.values()];
+function foldHosts(hosts: Snapshot["hosts"], family: Family): Snapshot["hosts"] {
+  const all = [...hosts.values()]
+    .filter((host) => family === IPV4 || isIpv6Read(host))
+    .map((host) => viewOf(host, family));
   if (all.some(({ overlay }) => overlay !== undefined)) return hosts;
   const folded = findClusters(findEnds(all)).flatMap((ends) => {
     const table = buildOverlayTable(
       ends[0].node.mac === null ? "host-gw" : "vxlan",
       ends.map(({ node }) => node),
     );
-    return ends.map((end) => [end.state.id, foldEnd(end, table)] as const);
+    return ends.map(
+      (end) =>
+        [end.state.id, withWholeView(hosts.get(end.state.id) ?? end.state, foldEnd(end, table))] as const,
+    );
   });
   return folded.length === 0 ? hosts : new Map([...hosts, ...folded]);
 }
@@ -98,7 +104,9 @@ interface HeldEntries {
 }
 
 function indexEntries({ state, link }: OverlayEnd): HeldEntries {
-  const routes = state.routes.filter(({ table, metric }) => table === MAIN_TABLE && metric === 0);
+  const routes = state.routes.filter(
+    ({ table, metric }) => table === MAIN_TABLE && metric === familyOfHost(state).defaultMetric,
+  );
   const neighbours = state.neighbours.filter((entry) => entry.link === link);
   const fdb = state.fdb.filter((entry) => entry.link === link);
   return {

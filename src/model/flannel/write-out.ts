@@ -1,3 +1,5 @@
+import { familyOf } from "#model/ip/index.js";
+import { changeViews, viewOf } from "../family-view.js";
 import type { Host, OwnedPart } from "../host.js";
 import type { HostId } from "../identifiers.js";
 import type { OverlayNode } from "../overlay.js";
@@ -15,9 +17,11 @@ export function writeOutSnapshot(snapshot: Snapshot): Snapshot {
  * in `others`, else those of the table.
  */
 export function writeOut(host: Host, others?: ReadonlyMap<HostId, Host>): Host {
-  if (host.overlay === undefined) return host;
-  const { overlay: _, ...rest } = host;
-  return { ...rest, ...writeOutPart(host.id, host, others) };
+  return changeViews(host, (view) => {
+    if (view.overlay === undefined) return view;
+    const { overlay: _, ...rest } = view;
+    return { ...rest, ...writeOutPart(view.id, view, others) };
+  });
 }
 
 /** The same of the lists alone. */
@@ -36,6 +40,6 @@ export function writeOutPart(self: HostId, part: OwnedPart, others?: ReadonlyMap
 }
 
 function asAnnounced(peer: OverlayNode, state: Host | undefined): OverlayNode {
-  const address = state?.owners?.announced?.ip ?? peer.address;
+  const address = (state && viewOf(state, familyOf(peer.address)).owners?.announced?.ip) ?? peer.address;
   return address === peer.address ? peer : { ...peer, address };
 }

@@ -1,7 +1,8 @@
+import { isIPv6 } from "#model/ip/index.js";
 import { EMPTY_IPV6 } from "../family-view.js";
 import type { Host } from "../host.js";
 import { linkOf } from "../link-lookup.js";
-import type { CutoverOperation, EtcdOperation, Operation } from "../operation.js";
+import { type CutoverOperation, type EtcdOperation, type Operation, readdOperations } from "../operation.js";
 import { err, ok, type Result } from "../result.js";
 import { addAddress, deleteAddress } from "./addresses.js";
 import { setAttribute } from "./attributes.js";
@@ -16,7 +17,7 @@ import { followLink, startLink } from "./ipv6-links.js";
 import { setLinkDown, setLinkUp } from "./link-state.js";
 import { addLink, deleteLink, setMac, setMtu } from "./links.js";
 import { refuse } from "./messages.js";
-import { letOwnerAct, startNode } from "./owner-acts.js";
+import { letOwnerAct } from "./owner-acts.js";
 import type { Refusal } from "./refusal.js";
 import { addRule } from "./rules.js";
 import { changeStack, NET_IPV4, NET_IPV6 } from "./stack.js";
@@ -30,8 +31,7 @@ export function applyOperation(host: Host, operation: Operation): Result<Host, R
   if (isOfCutover(operation)) return markCutover(host, operation);
   if (operation.kind === "owner-acts") {
     const moved = operation.etcdPeer === undefined ? ok(host) : restartMember(host, operation.etcdPeer);
-    const started = moved.ok ? startNode(moved.value, operation.nodeIp) : moved;
-    return started.ok ? letOwnerAct(leaveCutover(started.value), operation) : started;
+    return moved.ok ? letOwnerAct(leaveCutover(moved.value), operation) : moved;
   }
   const draft = draftOf(host);
   const refusal = carryOut(draft, operation);
@@ -150,6 +150,11 @@ function putAddressLast(
   draft: Draft,
   { address, routes }: Extract<Operation, { readonly kind: "address-last" }>,
 ): Refusal | null {
+  if (isIPv6(address.ip))
+    return readdOperations(address, routes).reduce<Refusal | null>(
+      (refused, step) => refused ?? changeStack(ipv6Of(draft), step, NET_IPV6),
+      null,
+    );
   const others = addressesOn(draft, address.link).length - 1;
   const refusal = deleteAddress(draft, address);
   if (refusal !== null) return refusal;

@@ -1,4 +1,5 @@
 import type { Ip } from "#model/ip/index.js";
+import { holdsIp } from "../family-view.js";
 import type { Host } from "../host.js";
 import type { EtcdOperation, Operation } from "../operation.js";
 import { err, ok, type Result } from "../result.js";
@@ -58,10 +59,8 @@ function list(
 
 /** k3s serves only once the member list has its `node-ip` (k3s, pkg/etcd/etcd.go, Test), and etcd binds to that address. */
 export function restartMember(host: Host, ip: Ip): Result<Host, Refusal> {
-  const { etcdMove, addresses } = host;
+  const { etcdMove } = host;
   if (etcdMove?.isListed !== true || (ip !== etcdMove.oldIp && ip !== etcdMove.newIp))
     return err(refuse.notListed());
-  return addresses.some((address) => address.ip === ip)
-    ? ok({ ...host, etcdPeer: ip })
-    : err(refuse.cannotBind());
+  return holdsIp(host, ip) ? ok({ ...host, etcdPeer: ip }) : err(refuse.cannotBind());
 }

@@ -1,10 +1,12 @@
-import { contains, formatPrefix, type Ip } from "#model/ip/index.js";
+import { contains, formatPrefix, IPV6, type Ip } from "#model/ip/index.js";
 import { routeSlot } from "../compare/keys.js";
 import { isSameValue } from "../compare/same-value.js";
+import { viewOf, withWholeView } from "../family-view.js";
+import { flannelAddress } from "../flannel/address.js";
 import type { AnnouncedAddress, Host, OwnedPart, Route } from "../host.js";
 import type { SettingsStep } from "../host-setting.js";
 import { VXLAN_BYTES } from "../link.js";
-import type { Operation } from "../operation.js";
+import type { Operation, OwnerResult } from "../operation.js";
 import { ownedPart, withOwnedPart } from "../owners/owned-part.js";
 import { ownerOfRoute } from "../owners/owner.js";
 import { err, ok, type Result } from "../result.js";
@@ -21,19 +23,37 @@ export function letOwnerAct(
   host: Host,
   operation: Extract<Operation, { readonly kind: "owner-acts" }>,
 ): Result<Host, Refusal> {
-  const { announced, expected, service, isRestart, isLease, settings, serversAt } = operation;
+  const { isRestart, settings, serversAt, ipv6 } = operation;
+  const refusal = refuseSettings(host, settings, isRestart);
+  if (refusal !== null) return err(refusal);
+  const view = ipv6 && actInFamily(viewOf(host, IPV6), ipv6, operation);
+  if (host.isIpv6View || view?.ok === false) return view ?? ok(host);
+  const acted = actInFamily(host, operation, operation);
+  if (!acted.ok) return acted;
+  const { links, fdb } = acted.value;
+  const laid = view ? withWholeView(acted.value, { ...view.value, links, fdb }) : acted.value;
+  const started = { ...(settings && { settings: settings.to }), ...(serversAt && { serversAt }) };
+  return ok(laid.owners === undefined ? laid : { ...laid, owners: { ...laid.owners, ...started } });
+}
+
+function actInFamily(
+  host: Host,
+  { nodeIp, announced, expected }: OwnerResult,
+  { service, isRestart, isLease }: Extract<Operation, { readonly kind: "owner-acts" }>,
+): Result<Host, Refusal> {
   const laid = withOwnedPart(host, expected);
   const refusal =
-    refuseSettings(host, settings, isRestart) ??
-    refuseFirst(host, announced) ??
+    refuseNodeIp(host, nodeIp) ??
+    (isRestart || !host.isIpv6View ? refuseFirst(host, announced) : null) ??
     refuseLinks(laid, expected) ??
     refuseMtus(host, laid) ??
     refuseRoutes(laid, expected) ??
     (isLease === true || (service === null && isRestart) ? null : refuseLeases(host, expected));
   if (refusal !== null) return err(refusal);
-  const started = { ...(settings && { settings: settings.to }), ...(serversAt && { serversAt }) };
   return ok(
-    host.owners === undefined ? laid : { ...laid, owners: { ...host.owners, announced, ...started } },
+    host.owners === undefined
+      ? laid
+      : { ...laid, owners: { ...host.owners, announced, ...(nodeIp && { nodeIp }) } },
   );
 }
 
@@ -47,18 +67,22 @@ function refuseSettings(
   return needsRestart(step) && !isRestart ? refuse.readAtStart() : null;
 }
 
-/** The host once its service has started with a node address, which it has to hold by then. */
-export function startNode(host: Host, nodeIp: Ip | undefined): Result<Host, Refusal> {
-  if (nodeIp === undefined || host.owners === undefined) return ok(host);
-  return host.addresses.some(({ ip }) => ip === nodeIp)
-    ? ok({ ...host, owners: { ...host.owners, nodeIp } })
-    : err(refuse.notItsAddress());
+/** A service can only start with a node address that its host can use. */
+function refuseNodeIp({ owners, addresses }: Host, nodeIp: Ip | undefined): Refusal | null {
+  if (nodeIp === undefined || owners === undefined) return null;
+  return addresses.some(({ ip, dad }) => ip === nodeIp && dad === undefined) ? null : refuse.notItsAddress();
 }
 
-function refuseFirst({ addresses }: Host, announced: AnnouncedAddress | null): Refusal | null {
+/** The version of flannel is unknown, so a static address must also be the very first, which is all that counted before 0.28. */
+function refuseFirst(host: Host, announced: AnnouncedAddress | null): Refusal | null {
   if (announced === null) return null;
-  const first = addresses.find(({ link, scope }) => link === announced.link && scope === "global");
-  return first?.ip === announced.ip ? null : refuse.notFirst(announced.link);
+  const chosen = flannelAddress(host, announced.link);
+  const first = host.addresses.find(({ link, scope }) => link === announced.link && scope === "global");
+  const isTaken =
+    chosen?.ip === announced.ip &&
+    chosen.dad === undefined &&
+    (chosen === first || chosen.origin !== undefined);
+  return isTaken ? null : refuse.notFirst(announced.link);
 }
 
 function refuseLinks({ links }: Host, expected: OwnedPart): Refusal | null {

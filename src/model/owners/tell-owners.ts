@@ -1,6 +1,9 @@
-import { comparePrefixes, type Prefix, prefix, prefixKey } from "#model/ip/index.js";
+import { comparePrefixes, familyOf, IPV6, type Prefix, prefix, prefixKey } from "#model/ip/index.js";
+import { familiesOfCluster, networkIn, networksOf, podLengthsOf } from "../cluster-families.js";
 import { roleOf } from "../cluster-role.js";
 import { serviceOfRole } from "../distribution.js";
+import { changeViews, familyOfHost, viewOf } from "../family-view.js";
+import { flannelAddress } from "../flannel/address.js";
 import { rowOf } from "../flannel/entries.js";
 import type { Cluster } from "../fleet.js";
 import type { AnnouncedAddress, Host, HostOwners } from "../host.js";
@@ -28,6 +31,10 @@ export function tellOwners(
 
 /** Notes that a host's files state its routes to these destinations. The same host if none of them counted as the CNI's. */
 export function claimPodRoutes(host: Host, destinations: readonly Prefix[]): Host {
+  return changeViews(host, (view) => claimInFamily(view, destinations));
+}
+
+function claimInFamily(host: Host, destinations: readonly Prefix[]): Host {
   const claimed = destinations.filter((destination) => isRoutedByCni(destination, host.owners));
   if (host.owners === undefined || claimed.length === 0) return host;
   const all = distinctBy([...(host.owners.statedPodRoutes ?? []), ...claimed], prefixKey);
@@ -46,22 +53,32 @@ function ownersOf(
   slices: Slices,
 ): HostOwners {
   const own = clusters.filter((cluster) => roleOf(cluster, host.id) !== null);
-  const podNetworks = own.length > 0 ? own.map(({ podCidr }) => podCidr) : usualPodNetworks(host);
   const [first] = own;
-  const owners = {
+  const shared = {
     service: first === undefined ? null : serviceOf(first, host.id),
-    podNetworks,
     virtualAddresses: own.flatMap(({ vip }) => (vip === null ? [] : [vip])),
-    announced: null,
   };
-  const left = findLeftOvers({ ...host, owners }, slices);
-  return { ...owners, announced: announcedBy(host, owners, left) };
+  const tell = (view: Host): Pick<HostOwners, "podNetworks" | "announced"> => {
+    const stated = own.flatMap(
+      (cluster) => networkIn(networksOf(cluster, "podCidr"), familyOfHost(view)) ?? [],
+    );
+    const podNetworks = stated.length > 0 ? stated : usualPodNetworks(view);
+    const owners = { ...shared, podNetworks, announced: null };
+    return { podNetworks, announced: announcedBy(view, owners, findLeftOvers({ ...view, owners }, slices)) };
+  };
+  const [ipv4, ipv6] = [tell(host), host.ipv6 && tell(viewOf(host, IPV6))];
+  if (!ipv6?.podNetworks.length) return { ...shared, ...ipv4 };
+  const isIpv6First = ipv4.podNetworks.length === 0 || (first && familiesOfCluster(first)[0] === IPV6);
+  return { ...shared, ...ipv4, ipv6, ...(isIpv6First && { isIpv6First }) };
 }
 
-/** For a host with flannel's links but no known cluster: flannel's usual network, a /16 of which each node has a part. */
-function usualPodNetworks({ addresses }: Host): readonly Prefix[] {
-  const [first] = addresses.filter(({ link, length }) => isFlannelLink(link) && length > 16);
-  return first === undefined ? [] : [prefix(first.ip, 16)];
+/** For a host with flannel's links but no known network: one of the usual size, of which each node has a part. */
+function usualPodNetworks(host: Host): readonly Prefix[] {
+  const { network } = podLengthsOf(familyOfHost(host));
+  const first = host.addresses.find(
+    ({ link, length, scope }) => isFlannelLink(link) && length > network && scope === "global",
+  );
+  return first === undefined ? [] : [prefix(first.ip, network)];
 }
 
 /** The near end of the tunnel in use; without one the first address on the link by which pods of others are reached. */
@@ -72,12 +89,13 @@ function announcedBy(host: Host, owners: HostOwners, left: ReadonlySet<LinkName>
   for (const link of host.links.filter(({ name }) => !left.has(name))) {
     const { type, name } = link;
     if (ownerOfLink(link) === null || type.kind !== "vxlan" || name !== (overlay?.link ?? name)) continue;
-    if (type.local !== null && type.lower !== null) return { link: type.lower, ip: type.local };
+    if (type.local !== null && type.lower !== null && familyOf(type.local) === familyOfHost(host))
+      return { link: type.lower, ip: type.local };
   }
   const [way] = host.routes.filter(
     ({ destination, gateway, link }) =>
       gateway !== null && isRoutedByCni(destination, owners) && !(link !== null && left.has(link)),
   );
-  const first = host.addresses.find(({ link, scope }) => link === way?.link && scope === "global");
+  const first = flannelAddress(host, way?.link);
   return first === undefined ? null : { link: first.link, ip: first.ip };
 }

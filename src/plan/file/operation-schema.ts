@@ -272,6 +272,9 @@ const simulated = z.discriminatedUnion("kind", [
     settings: settingsStep.exactOptional(),
     announced: announced.nullable(),
     expected: ownedPart,
+    ipv6: z
+      .strictObject({ nodeIp: ip.exactOptional(), announced: announced.nullable(), expected: ownedPart })
+      .exactOptional(),
   }),
 ]) satisfies z.ZodType<Operation>;
 

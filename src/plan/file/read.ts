@@ -3,7 +3,6 @@ import { withoutMark } from "#formats/reading/index.js";
 import {
   type Cluster,
   type ConfigurationTree,
-  type EtcdMember,
   err,
   type Failure,
   type Fleet,
@@ -23,11 +22,12 @@ import {
   viewOf,
   withView,
 } from "#model/index.js";
-import { IPV6, parseIPv4, parsePrefix, UNSPECIFIED } from "#model/ip/index.js";
+import { IPV6, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import type { MeasuredFlow } from "#plan/planner/index.js";
 import { say } from "./messages.js";
 import { isOfEarlierVersion, withManualMoves } from "./released-plans.js";
 import { type PlanFile, planFileSchema } from "./schema.js";
+import { restoreCluster } from "./stored-clusters.js";
 import { completeMatrices } from "./stored-matrices.js";
 import { restoreOverlays } from "./stored-overlays.js";
 import { restoreRules } from "./stored-rules.js";
@@ -100,30 +100,7 @@ export function sshPortsOf({ hosts }: PlanFile): SshPorts {
 
 /** The clusters as far as a plan file knows them. */
 export function clustersOf(plan: PlanFile): readonly Cluster[] {
-  const nowhere = { file: "", line: 1, column: 1 };
-  return plan.clusters.map(({ name, servers, agents, serviceCidr = "", etcd }): Cluster => {
-    const members = (names: readonly string[]): Cluster["servers"] =>
-      names.map((host) => ({ host: hostId(host), podCidr: null, source: nowhere }));
-    return {
-      name,
-      distribution: "other",
-      servers: members(servers),
-      agents: members(agents),
-      ...(etcd && { etcd: etcd.map(readEtcdMember) }),
-      backend: "none",
-      podCidr: { address: UNSPECIFIED, length: 32 },
-      serviceCidr: parsePrefix(serviceCidr) ?? { address: UNSPECIFIED, length: 32 },
-      vip: null,
-      source: nowhere,
-    };
-  });
-}
-
-function readEtcdMember({
-  host,
-  certified,
-}: NonNullable<PlanFile["clusters"][number]["etcd"]>[number]): EtcdMember {
-  return { host: hostId(host), certified: certified.flatMap((text) => parseIPv4(text) ?? []) };
+  return plan.clusters.map(restoreCluster);
 }
 
 /** The invariants of the fleet that the plan was made for. */
@@ -201,7 +178,7 @@ function readNetwork(plan: PlanFile, end: "before" | "after"): Result<Snapshot, 
   const marked = [...hosts.values()].map(({ measuredIpv6: _, ...host }) =>
     markFamilies(host, notedOf(unmodelled, host.id)),
   );
-  return restoreOverlays(plan.overlays, end, {
+  return restoreOverlays(plan, end, {
     hosts: new Map(marked.map((host) => [host.id, isOfEarlierVersion(plan) ? withManualMoves(host) : host])),
     segments,
   });

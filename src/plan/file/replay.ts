@@ -1,19 +1,10 @@
 import { describeDifference } from "#model/difference/index.js";
-import {
-  applyOperation,
-  cached,
-  type Host,
-  type HostId,
-  hostId,
-  type Operation,
-  ok,
-  type Result,
-} from "#model/index.js";
+import { applyOperation, cached, type Host, type HostId, hostId, type Operation } from "#model/index.js";
 import { isWiringHost, joinWiring, type Step } from "#plan/search/index.js";
 import type { Ways } from "./ipv6-phases.js";
 import type { ReadPlan } from "./read.js";
 import type { PlanFilePhase } from "./schema.js";
-import { buildPartReader, type PartReader } from "./stored-overlays.js";
+import { buildOperationReader, type OperationReader } from "./stored-overlays.js";
 
 /** The steps of a plan file, replayed on its starting network. */
 export interface Replay extends Ways {
@@ -50,7 +41,7 @@ function replay({ plan, before, after, missing: lost }: ReadPlan): Replay {
           problem: "a segment or a step refers to this host, but the plan has no state for it",
         };
   const changes = new Map<HostId, Way>();
-  const readPart = buildPartReader(plan.overlays, joined.after);
+  const restore = buildOperationReader(plan, joined.after);
   const replayStep = (step: StoredStep): Step => {
     const host = hostId(step.host);
     const start = joined.before.hosts.get(host);
@@ -60,7 +51,7 @@ function replay({ plan, before, after, missing: lost }: ReadPlan): Replay {
     const way = changes.get(host) ?? { host, operations: [], stages: [first] };
     changes.set(host, way);
     const fromStage = way.operations.length;
-    const [problem] = simulatedIn(step).flatMap((stored) => advance(way, stored, readPart) ?? []);
+    const [problem] = simulatedIn(step).flatMap((stored) => advance(way, stored, restore) ?? []);
     if (problem !== undefined) stuck ??= { host, problem };
     return { host, fromStage, toStage: way.operations.length };
   };
@@ -79,8 +70,8 @@ export function simulatedIn({ operations }: StoredStep): readonly StoredOperatio
   return operations.filter((each): each is StoredOperation => each.operation.kind !== "second-restart");
 }
 
-function advance(way: Way, stored: StoredOperation, readPart: PartReader): string | null {
-  const whole = withOverlay(stored, readPart);
+function advance(way: Way, stored: StoredOperation, restore: OperationReader): string | null {
+  const whole = restore(stored);
   const operation = whole.ok ? whole.value : stored.operation;
   const state = way.stages.at(-1) ?? way.stages[0];
   const result = applyOperation(state, operation);
@@ -89,15 +80,6 @@ function advance(way: Way, stored: StoredOperation, readPart: PartReader): strin
   if (!whole.ok) return whole.error;
   if (result.ok) return null;
   return `the kernel would reject command ${way.operations.length} (${operation.kind}): ${result.error.kernelMessage.replace(/\.$/, "")}`;
-}
-
-function withOverlay(
-  { operation, overlay }: StoredOperation,
-  readPart: PartReader,
-): Result<Operation, string> {
-  if (overlay === undefined || operation.kind !== "owner-acts") return ok(operation);
-  const read = readPart(overlay);
-  return read.ok ? ok({ ...operation, expected: { ...operation.expected, overlay: read.value } }) : read;
 }
 
 type Ends = Pick<ReadPlan, "before" | "after">;

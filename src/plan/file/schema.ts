@@ -7,6 +7,7 @@ import { hostIpv6Schema } from "./ipv6-schema.js";
 import { leaseSchema, operationSchema } from "./operation-schema.js";
 import { pinGroup } from "./pins.js";
 import { quorumSchema } from "./quorum-schema.js";
+import { storedClusterSchema } from "./stored-clusters.js";
 import { storedOverlaysSchema, storedPartSchema } from "./stored-overlays.js";
 import { storedRulesSchema } from "./stored-rules.js";
 import { switchStepSchema } from "./switch-steps.js";
@@ -25,6 +26,7 @@ const step = z.strictObject({
         operation: operationSchema,
         /** The host's table once flannel has acted; `operation.expected` contains the rest. */
         overlay: storedPartSchema.exactOptional(),
+        ipv6Overlay: storedPartSchema.exactOptional(),
         /** Adds or removes the temporary setting at this index in `helpers`; missing for operations of the change itself. */
         helper: z.strictObject({ place: count, does: z.enum(["make", "unmake"]) }).exactOptional(),
       }),
@@ -65,16 +67,6 @@ const temporarySetting = z.strictObject({
   kind: z.enum([...TEMPORARY_KINDS, "trial"]),
   host: z.string().min(1),
   why: z.string(),
-});
-
-const member = z.strictObject({
-  name: z.string(),
-  servers: z.array(z.string()),
-  agents: z.array(z.string()),
-  /** Missing in older plans, whose routes to Services were not checked. */
-  serviceCidr: z.cidrv4().exactOptional(),
-  /** The servers that run an etcd member, with the extra addresses in their certificates; missing if no configuration specifies them. */
-  etcd: z.array(z.strictObject({ host: z.string(), certified: z.array(z.ipv4()) })).exactOptional(),
 });
 
 const end = z.union([
@@ -232,7 +224,7 @@ export const planFileSchema = z.strictObject({
   unmended: z.array(z.string()).exactOptional(),
   /** The host that the operator works from, if it is in the fleet. */
   operator: z.string().min(1).nullable(),
-  clusters: z.array(member),
+  clusters: z.array(storedClusterSchema),
   /** Corosync and Ceph; missing if none was found. */
   quorums: z.array(quorumSchema).exactOptional(),
   invariants: z.array(invariant),
@@ -259,6 +251,7 @@ export const planFileSchema = z.strictObject({
   network: z.strictObject({ before: snapshot, after: snapshot }),
   /** Missing if no host has a flannel table, as in older plans, which list the entries in full. */
   overlays: storedOverlaysSchema.exactOptional(),
+  ipv6Overlays: storedOverlaysSchema.exactOptional(),
   /** Missing if no firewall rules were read. */
   rules: storedRulesSchema.exactOptional(),
   unmodelled: z.strictObject({ before: unmodelled, after: unmodelled }),

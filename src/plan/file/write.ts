@@ -1,11 +1,11 @@
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import {
+  changeViews,
   type Fleet,
   foldOverlays,
   type Host,
   hasNoLogin,
   type Invariant,
-  type Operation,
   type ReservedLease,
   type Snapshot,
   sha256OfJson,
@@ -36,6 +36,7 @@ import {
   type PlanFilePhase,
   planFileSchema,
 } from "./schema.js";
+import { storeCluster } from "./stored-clusters.js";
 import { completeMatrices, markDifferences, shortenMatrices } from "./stored-matrices.js";
 import { buildOverlayWriter, type OverlayWriter } from "./stored-overlays.js";
 import { storeRules } from "./stored-rules.js";
@@ -95,15 +96,7 @@ export function buildPlanFile(
     ...(context.fleet?.assumptions.length ? { fleetAssumptions: context.fleet.assumptions } : {}),
     ...encodeRemarks(context),
     operator: context.fleet?.operator ?? null,
-    clusters: clusters.map(({ name, servers, agents, serviceCidr, etcd }) => ({
-      name,
-      servers: servers.map((member) => member.host),
-      agents: agents.map((member) => member.host),
-      serviceCidr: formatPrefix(serviceCidr),
-      ...(etcd && {
-        etcd: etcd.map(({ host, certified }) => ({ host, certified: certified.map(formatIp) })),
-      }),
-    })),
+    clusters: clusters.map(storeCluster),
     invariants: (context.fleet?.invariants ?? []).map(encodeInvariant),
     ...(isProved && outcome.change.measured.length > 0
       ? { measured: outcome.change.measured.map(encodeMeasured) }
@@ -233,7 +226,7 @@ function encodePhase(
       const simulated = operations.map((operation, index) => {
         const helper = markOf(helpers, host, fromStage + index);
         const command = commands[index] ?? "";
-        return { command, ...encodeOperation(operation, overlays), ...(helper === null ? {} : { helper }) };
+        return { command, ...overlays.encode(operation), ...(helper === null ? {} : { helper }) };
       });
       const again = (own ? findSecondRestart(own, { fromStage, toStage }, "forward") : []).map((action) => ({
         command: renderAction(action),
@@ -252,12 +245,6 @@ function encodePhase(
     ),
     ...(phase.expectedIsDifference === true ? { expectedIsDifference: true } : {}),
   };
-}
-
-function encodeOperation(operation: Operation, overlays: OverlayWriter): object {
-  if (operation.kind !== "owner-acts" || operation.expected.overlay === undefined) return { operation };
-  const { overlay, ...expected } = operation.expected;
-  return { operation: { ...operation, expected }, overlay: overlays.part(overlay) };
 }
 
 function encodeUnmodelled(snapshot: Snapshot): Record<string, readonly object[]> {
@@ -293,7 +280,9 @@ function encodeFilter({ issue: { code, message }, seesBridged }: UnknownFilter):
 const FILTER_FILES = /\/(?:ip6?tables-(?:nft|legacy)|ipset|bridge|conntrack|ipvs|bpf)6?\.txt$|\/nft6?\.json$/;
 
 function encodeSnapshot(snapshot: Snapshot): Record<string, unknown> {
-  const hosts = new Map([...snapshot.hosts].map(([id, { overlay: _, ...host }]) => [id, host]));
+  const hosts = new Map(
+    [...snapshot.hosts].map(([id, host]) => [id, changeViews(host, ({ overlay: _, ...view }) => view)]),
+  );
   // Rules and overlays are stored separately. A host with no firewall simply has no entry for one.
   const written = [...renderSnapshot({ ...snapshot, hosts })].filter(([path]) => !FILTER_FILES.test(path));
   const files = written.map(([path, text]) => [path, path.endsWith(".json") ? JSON.parse(text) : text]);

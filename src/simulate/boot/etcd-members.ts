@@ -2,26 +2,31 @@ import {
   type Cluster,
   DISTRIBUTIONS,
   type EtcdMember,
+  familiesOfCluster,
   type Host,
   type HostId,
   k3sSettingOf,
+  nodeIpsOf,
   runsEtcd,
   type Snapshot,
+  viewOf,
 } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import { IPV4, IPV6, parseIp } from "#model/ip/index.js";
 import { nodeAddress, type OverlayMembers } from "./overlay-nodes.js";
 
-/** The servers that have an etcd member, with the address that peers connect to: `node-ip`, else the node address; k3s, pkg/etcd. */
+/** The servers that have an etcd member, with the address that peers connect to: the first `node-ip`, else the node address; k3s, pkg/etcd. */
 export function deriveEtcdMembers({
   cluster,
   hosts,
   configurations,
 }: OverlayMembers): ReadonlyMap<HostId, Host> {
   if (cluster.distribution === "other") return new Map();
+  // Without `node-ip`, k3s prefers IPv4; pkg/util/net.go (GetHostnameAndIPs).
+  const family = familiesOfCluster(cluster).includes(IPV4) ? IPV4 : IPV6;
   return new Map(
     findServersWithEtcd(cluster, configurations).flatMap((id) => {
       const [host, k3s] = [hosts.get(id), configurations.get(id)?.k3s ?? null];
-      const peer = host === undefined ? null : (k3s?.nodeIp ?? nodeAddress(host, k3s));
+      const peer = host === undefined ? null : (nodeIpsOf(k3s)[0] ?? nodeAddress(viewOf(host, family), k3s));
       return host === undefined || peer === null ? [] : [[id, { ...host, etcdPeer: peer }] as const];
     }),
   );
@@ -39,7 +44,7 @@ export function tellEtcdMembers(
     .filter(({ host }) => stated.includes(host) || snapshot.hosts.get(host)?.etcdPeer !== undefined)
     .map(({ host, k3s }): EtcdMember => {
       const names = [...(k3s?.tlsSans ?? []), k3sSettingOf(k3s, "advertise-address") ?? ""];
-      return { host, certified: names.flatMap((name) => parseIPv4(name) ?? []) };
+      return { host, certified: names.flatMap((name) => parseIp(name) ?? []) };
     });
   return { ...cluster, etcd };
 }

@@ -28,7 +28,7 @@ export { noteMoves } from "./note-moves.js";
 export { isHardware, operationsToReach } from "./operations-to-reach.js";
 export { findOtherHosts, keepPodSlices, type OtherHosts } from "./other-hosts.js";
 export { findFarAddresses } from "./outside-addresses.js";
-export { backendOf, podNetworkOf } from "./overlay.js";
+export { backendOf } from "./overlay.js";
 export { assignLeases } from "./pod-leases.js";
 export { sharePodRoutes } from "./pod-routes.js";
 export { type FileReader, readFormat, readHost, readHosts } from "./read-configurations.js";

@@ -17,6 +17,7 @@ import {
   type Result,
   type Snapshot,
   type Source,
+  tellNetworks,
 } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import type { Balancers, SubnetMove } from "#model/pools/index.js";
@@ -83,12 +84,18 @@ export function networkOf(
   const ofFiles = [...configurations.value.values()].flatMap((configuration) => configuration.issues);
   return ok({
     ...derived,
-    fleet,
+    fleet: withIpv6Networks(fleet, configurations.value),
     tree: maskTree(tree),
     issues: [...issues, ...derived.issues],
     damage: ofFiles.filter((issue) => issue.severity === "error"),
     placeOf: withOriginalColumns(tree, placeOf),
   });
+}
+
+/** Only the servers' settings may show that a cluster uses IPv6. */
+function withIpv6Networks(fleet: Fleet, configurations: Network["configurations"]): Fleet {
+  const clusters = fleet.clusters.map((cluster) => tellNetworks(cluster, configurations));
+  return clusters.some(({ podCidrs }) => podCidrs !== undefined) ? { ...fleet, clusters } : fleet;
 }
 
 /** Readers count columns in the masked text, where a mask may differ in length from its secret. */

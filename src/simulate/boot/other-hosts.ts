@@ -1,6 +1,16 @@
-import type { Cluster, ClusterMember, Fleet, HostId, Snapshot } from "#model/index.js";
+import {
+  type Cluster,
+  type ClusterMember,
+  clustersIn,
+  type Fleet,
+  groupBy,
+  type HostId,
+  type Snapshot,
+  tellNetworks,
+  withSlices,
+} from "#model/index.js";
+import { FAMILIES } from "#model/ip/index.js";
 import type { Network } from "./network.js";
-import { podNetworkOf } from "./overlay.js";
 import { assignLeases } from "./pod-leases.js";
 import { deriveSnapshot } from "./snapshot.js";
 
@@ -57,16 +67,19 @@ function without(network: OfFiles, gone: ReadonlySet<HostId>): Network {
 
 /** The target with each remaining node keeping its slice of the pod network. Unspecified slices are assigned in member order. */
 export function keepPodSlices({ before, after }: OtherHosts): Snapshot {
-  const leases = before.fleet.clusters.flatMap(
-    (cluster) =>
-      assignLeases(cluster, podNetworkOf({ cluster, configurations: before.configurations })).leases,
+  const told = before.fleet.clusters.map((cluster) => tellNetworks(cluster, before.configurations));
+  const leases = FAMILIES.flatMap((family) => clustersIn(told, family)).flatMap(
+    (cluster) => assignLeases(cluster, cluster.podCidr).leases,
   );
-  const slices = new Map(leases.map(({ host, subnet }) => [host, subnet]));
+  const slices = groupBy(leases, ({ host }) => host);
+  const statedFor = ({ podCidr, ipv6PodCidr }: ClusterMember) => [podCidr ?? [], ipv6PodCidr ?? []].flat();
   const keepIn = (cluster: Cluster): Cluster => {
-    const stated = new Set([...cluster.servers, ...cluster.agents].map(({ podCidr }) => podCidr?.address));
+    const stated = new Set(
+      [...cluster.servers, ...cluster.agents].flatMap(statedFor).map(({ address }) => address),
+    );
     const keep = (member: ClusterMember): ClusterMember => {
-      const slice = member.podCidr ?? slices.get(member.host);
-      return slice === undefined || stated.has(slice.address) ? member : { ...member, podCidr: slice };
+      const old = (slices.get(member.host) ?? []).map(({ subnet }) => subnet);
+      return withSlices(member, [...statedFor(member), ...old.filter(({ address }) => !stated.has(address))]);
     };
     return { ...cluster, servers: cluster.servers.map(keep), agents: cluster.agents.map(keep) };
   };

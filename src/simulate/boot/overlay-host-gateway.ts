@@ -10,7 +10,7 @@ import {
   type OverlayTable,
   peersOf,
 } from "#model/index.js";
-import { bitsOf, compareIps, type Prefix, spanOf } from "#model/ip/index.js";
+import { compareIps, type Prefix, wideBitsOf, wideSpanOf } from "#model/ip/index.js";
 import { carryOut, type Laying, podBridge, routeOf, withOverlay } from "./overlay-operations.js";
 
 /**
@@ -18,7 +18,7 @@ import { carryOut, type Laying, podBridge, routeOf, withOverlay } from "./overla
  * is not on-link; flannel, pkg/backend/hostgw/hostgw.go.
  */
 export function setUpHostGateway(host: Host, { node, table, macOf }: Laying): BootResult {
-  const bridge = podBridge(node, { mtu: node.mtu, mac: macOf(node.host, linkName("cni0")) });
+  const bridge = podBridge(host, node, { mtu: node.mtu, mac: macOf(node.host, linkName("cni0")) });
   const bridged = carryOut(host, node, bridge);
   const overlay: Overlay = { table, link: node.link, apart: [], source: node.source };
   const setUp = (peers: readonly OverlayNode[]): BootResult =>
@@ -53,7 +53,7 @@ function findRefused(
   const networks = [...host.routes.map(({ destination }) => destination), ...host.rules.map(({ to }) => to)];
   const bounds = networks
     .flatMap(boundsOf)
-    .map((bound) => countBelow(nodes, ({ address }) => bitsOf(address), bound));
+    .map((bound) => countBelow(nodes, ({ address }) => Number(wideBitsOf(address) - bound), 0));
   const cuts = [...new Set([0, ...bounds, nodes.length])].sort((a, b) => a - b);
   const refused = cuts.flatMap((from, index) => {
     const first = nodes[from];
@@ -64,6 +64,6 @@ function findRefused(
     .sort((a, b) => compareIps(a.subnet.address, b.subnet.address));
 }
 
-function boundsOf(network: Prefix | null): readonly number[] {
-  return network === null ? [] : [spanOf(network).from, spanOf(network).to + 1];
+function boundsOf(network: Prefix | null): readonly bigint[] {
+  return network === null ? [] : [wideSpanOf(network).from, wideSpanOf(network).to + 1n];
 }

@@ -5,12 +5,11 @@ import {
   type Issue,
   issuesOf,
   type LinkName,
-  linkName,
   MAIN_TABLE,
   type Refusal,
   type Source,
 } from "#model/index.js";
-import { formatIp, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Ip, isIPv6, type Prefix } from "#model/ip/index.js";
 
 const { error, warning, unmodelled } = issuesOf("overlay");
 
@@ -41,8 +40,10 @@ export const overlayIssue = {
       { source, podCidr }: { readonly source: Source; readonly podCidr: Prefix },
     ) => ({
       source,
-      message: `The pod network on \`${host}\` is unknown: flannel uses \`${link}\`, which gets its address from DHCP.`,
-      hint: "Pass `--snapshot`, add the DHCP server's config files with a reservation, or set `flannel-iface` to a different interface.",
+      message: `The pod network on \`${host}\` is unknown: flannel uses \`${link}\`, which ${isIPv6(podCidr.address) ? "has no static IPv6 address" : "gets its address from DHCP"}.`,
+      hint: isIPv6(podCidr.address)
+        ? "Pass `--snapshot`, or give the interface a static IPv6 address."
+        : "Pass `--snapshot`, add the DHCP server's config files with a reservation, or set `flannel-iface` to a different interface.",
       concerns: "lease",
       lease: { link, kind: "wired", routes: [{ table: MAIN_TABLE, destination: podCidr, metric: 0 }] },
     }),
@@ -52,8 +53,8 @@ export const overlayIssue = {
     hint: "Pass `--snapshot`. Pods get less than the VPN's MTU (1280 in Tailscale). If the VPN recreates the interface, restart k3s to restore flannel's routes.",
   })),
   /** The other nodes have a route to the pods of an omitted node, but its next hop is unknown. */
-  leasedPeer: (found: Issue): readonly Issue[] =>
-    found.lease === undefined ? [] : [{ ...found, lease: { ...found.lease, link: linkName("flannel.1") } }],
+  leasedPeer: (found: Issue, link: LinkName): readonly Issue[] =>
+    found.lease === undefined ? [] : [{ ...found, lease: { ...found.lease, link } }],
   noNodeAddress: error("no-node-address", (host: HostId, link: LinkName) => ({
     message: `flannel uses \`${link}\` on \`${host}\`, which has no global address.`,
     hint: "Give the interface an address, or set `flannel-iface` to a different one.",

@@ -1,5 +1,8 @@
 import {
   type Cluster,
+  familiesOfCluster,
+  familyOfHost,
+  flannelAddress,
   type Host,
   type HostConfiguration,
   type HostId,
@@ -11,11 +14,13 @@ import {
   type LinkName,
   leasesOf,
   networkOf,
+  nodeIpIn,
   type Route,
   roleOf,
   type Source,
+  viewOf,
 } from "#model/index.js";
-import { contains, type Ip, type Prefix } from "#model/ip/index.js";
+import { contains, familyOf, IPV4, type Ip, type Prefix } from "#model/ip/index.js";
 import { hasLeaseSteps } from "#simulate/live/index.js";
 import { overlayIssue } from "./overlay-issues.js";
 import type { PodLease } from "./pod-leases.js";
@@ -38,7 +43,8 @@ export interface OverlayMembers {
 
 /**
  * Finds the link and address that flannel chooses on each node: `flannel-iface`, else the link of the default route, and that link's
- * first global address; k3s, pkg/agent/flannel (LookupExtInterface). `node-ip` has no effect on this.
+ * first global address; k3s, pkg/agent/flannel (LookupExtInterface). `node-ip` has no effect on this. With both
+ * families, the default route of IPv4 chooses the link.
  */
 export function findOverlayNodes(
   members: OverlayMembers,
@@ -53,10 +59,12 @@ export function findOverlayNodes(
   const leased: Host[] = [];
   const issues: Issue[] = [];
   for (const lease of leases) {
-    const host = members.hosts.get(lease.host);
-    if (host === undefined) continue;
+    const whole = members.hosts.get(lease.host);
+    if (whole === undefined) continue;
+    const host = viewOf(whole, familyOf(podCidr.address));
+    const chooser = familiesOfCluster(members.cluster).includes(IPV4) ? whole : host;
     const configuration = members.configurations.get(lease.host);
-    const found = findNode(members, host, lease, podCidr);
+    const found = findNode(members, { host, chooser }, lease, podCidr);
     if ("node" in found) nodes.push(found.node);
     if (found.issues.some((issue) => issue.lease !== undefined))
       leased.push({ ...host, unmodelled: [...host.unmodelled, ...found.issues] });
@@ -73,7 +81,7 @@ type Found =
 
 function findNode(
   { cluster, configurations }: OverlayMembers,
-  host: Host,
+  { host, chooser }: Readonly<Record<"host" | "chooser", Host>>,
   lease: PodLease,
   podCidr: Prefix,
 ): Found {
@@ -83,16 +91,19 @@ function findNode(
   const isLive = (link: LinkName): boolean =>
     configuration !== undefined && hasLeaseSteps(configuration, link);
   const placeOf = (flag: string): Source => k3s?.flagSources?.[flag] ?? source;
-  const name = k3s?.flannelLink ?? defaultLink(host);
-  const leased = findLeasedLink(host, k3s, isLive);
+  const name = k3s?.flannelLink ?? defaultLink(chooser);
+  const address = flannelAddress(host, name)?.ip;
+  // A router may advertise a prefix, whatever the files say.
+  const mayBeAdvertised =
+    host.isIpv6View && address === undefined && host.links.some((each) => each.name === name);
+  const leased = findLeasedLink(chooser, k3s, isLive) ?? (mayBeAdvertised ? name : null);
   if (leased !== null) return { issues: [overlayIssue.leasedNodeLink(host.id, leased, { source, podCidr })] };
   const link = host.links.find((each) => each.name === name);
   if (link === undefined)
     return { issues: explainNoLink(host, k3s?.flannelLink ?? null, placeOf("flannel-iface")) };
-  const address = host.addresses.find((each) => each.link === link.name && each.scope === "global")?.ip;
   if (address === undefined)
     return { issues: [overlayIssue.noNodeAddress(placeOf("flannel-iface"), host.id, link.name)] };
-  const nodeIp = k3s?.nodeIp ?? null;
+  const nodeIp = nodeIpIn(k3s, familyOfHost(host));
   const node = { ...lease, link: link.name, address, mtu: link.mtu, source };
   if (nodeIp !== null && nodeIp !== address)
     return { node, issues: [overlayIssue.nodeIpElsewhere(placeOf("node-ip"), host.id, nodeIp, address)] };
@@ -115,7 +126,7 @@ function explainNoLink(host: Host, named: LinkName | null, source: Source): read
  */
 function findPreferred(cluster: Cluster, host: Host, link: LinkName, hasLiveLease: boolean): Ip | null {
   const isReserved = host.reserved?.some((each) => each.link === link) === true;
-  if (!isReserved && !hasLiveLease) return null;
+  if (host.isIpv6View || (!isReserved && !hasLiveLease)) return null;
   const [first, second] = host.addresses.filter((each) => each.link === link && each.scope === "global");
   const { vip } = cluster;
   const mayHold =

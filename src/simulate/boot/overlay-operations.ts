@@ -1,10 +1,12 @@
 import {
   applyOperation,
   type BootResult,
+  familyOfHost,
   findPeer,
   type Host,
   type Issue,
   linkName,
+  linkOf,
   MAIN_TABLE,
   type Operation,
   type Overlay,
@@ -30,11 +32,12 @@ const BRIDGE = linkName("cni0");
 
 /** The bridge of a node's pods with the second address of its slice; containernetworking, plugins/main/bridge. */
 export function podBridge(
+  host: Host,
   node: StartedNode,
   { mtu, mac }: { readonly mtu: number; readonly mac: Mac },
 ): readonly Operation[] {
   const { source, subnet } = node;
-  return [
+  const operations: readonly Operation[] = [
     {
       kind: "link-add",
       link: {
@@ -60,6 +63,8 @@ export function podBridge(
     },
     { kind: "link-up", link: BRIDGE },
   ];
+  // Both families share it.
+  return operations.slice(host.isIpv6View && linkOf(host, BRIDGE) !== null ? 1 : 0);
 }
 
 /** The kernel operation that flannel runs for a peer's pods. */
@@ -72,7 +77,7 @@ export function withOverlay(host: Host, overlay: Overlay): Host {
   if (overlay.table.nodes.length < 2) return host;
   const isReplaced = ({ table, metric, destination }: Route): boolean =>
     table === MAIN_TABLE &&
-    metric === 0 &&
+    metric === familyOfHost(host).defaultMetric &&
     findPeer(host.id, overlay, destination.address)?.subnet.length === destination.length;
   return { ...host, routes: host.routes.filter((route) => !isReplaced(route)), overlay };
 }

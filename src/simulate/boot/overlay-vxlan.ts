@@ -1,5 +1,7 @@
 import {
   type BootResult,
+  familyOfHost,
+  flannelTunnelOf,
   type Host,
   type Link,
   type LinkName,
@@ -15,26 +17,32 @@ import type { StartedNode } from "./overlay-nodes.js";
 import { carryOut, type Laying, podBridge, routeOf, withOverlay } from "./overlay-operations.js";
 
 /** flannel's own defaults on Linux; flannel, Documentation/backends.md. */
-export const VXLAN: LinkName = linkName("flannel.1");
 const NETWORK_IDENTIFIER = 1;
 const PORT = 8472;
 
 /**
- * Sets up flannel's VXLAN on one node: `flannel.1` with the first address of the node's slice, `cni0`, and the table of the other
+ * Sets up flannel's VXLAN on one node: its link with the first address of the node's slice, `cni0`, and the table of the other
  * nodes; flannel, pkg/backend/vxlan (vxlan_network.go).
  */
 export function setUpVxlan(host: Host, { node, table, macOf }: Laying): BootResult {
+  const family = familyOfHost(host);
+  const name = flannelTunnelOf(family);
   const ends: readonly Operation[] = [
-    { kind: "link-add", link: vxlanLink(node, macOf(node.host, VXLAN)) },
+    { kind: "link-add", link: vxlanLink(name, node, macOf(node.host, name)) },
     {
       kind: "address-add",
-      address: operation.address({ link: VXLAN, ip: node.subnet.address, length: 32, source: node.source }),
+      address: operation.address({
+        link: name,
+        ip: node.subnet.address,
+        length: family.bits,
+        source: node.source,
+      }),
     },
-    { kind: "link-up", link: VXLAN },
-    ...podBridge(node, { mtu: node.mtu - VXLAN_BYTES, mac: macOf(node.host, linkName("cni0")) }),
+    { kind: "link-up", link: name },
+    ...podBridge(host, node, { mtu: node.mtu - VXLAN_BYTES, mac: macOf(node.host, linkName("cni0")) }),
   ];
   const laid = carryOut(host, node, ends);
-  const overlay: Overlay = { table, link: VXLAN, apart: [], source: node.source };
+  const overlay: Overlay = { table, link: name, apart: [], source: node.source };
   // Only one route is tried; the others are the same in everything that the kernel checks.
   const first = table.nodes.find((peer) => peer.host !== node.host);
   const { issues } = carryOut(laid.host, node, first === undefined ? [] : [routeOf(overlay, first)]);
@@ -42,9 +50,9 @@ export function setUpVxlan(host: Host, { node, table, macOf }: Laying): BootResu
   return { host: withOverlay(laid.host, { ...overlay, apart }), issues: [...laid.issues, ...issues] };
 }
 
-function vxlanLink(node: StartedNode, mac: Mac): Link {
+function vxlanLink(name: LinkName, node: StartedNode, mac: Mac): Link {
   return operation.link({
-    name: VXLAN,
+    name,
     type: {
       kind: "vxlan",
       id: NETWORK_IDENTIFIER,

@@ -1,19 +1,25 @@
 import {
   type BootResult,
   buildOverlayTable,
+  clustersIn,
   DISTRIBUTIONS,
+  distinctBy,
   type FlannelBackend,
+  flannelTunnelOf,
   type Host,
   type HostId,
   type Issue,
+  tellNetworks,
+  viewOf,
+  withWholeView,
 } from "#model/index.js";
-import type { Prefix } from "#model/ip/index.js";
+import { FAMILIES, type Family } from "#model/ip/index.js";
 import { assume } from "./assumptions.js";
 import type { MacSource } from "./mac.js";
 import { setUpHostGateway } from "./overlay-host-gateway.js";
 import { overlayIssue } from "./overlay-issues.js";
 import { findOverlayNodes, type OverlayMembers, type StartedNode } from "./overlay-nodes.js";
-import { setUpVxlan, VXLAN } from "./overlay-vxlan.js";
+import { setUpVxlan } from "./overlay-vxlan.js";
 import { assignLeases } from "./pod-leases.js";
 
 /** The hosts of a cluster with the pod network that flannel makes when k3s starts. */
@@ -35,15 +41,39 @@ export function deriveOverlay(members: OverlayMembers, macOf: MacSource): Booted
     assumptions: [assume.noOverlay(cluster.name, why)],
   });
   if (!DISTRIBUTIONS[cluster.distribution].hasFlannel) return none("the cluster does not run k3s");
-  const [backend, podCidr] = [backendOf(members), podNetworkOf(members)];
+  const backend = backendOf(members);
   if (backend === "none") return none("its flannel backend is `none`");
   if (backend === "wireguard-native") {
     return none("its flannel backend is `wireguard-native`", [overlayIssue.notModelled(cluster, backend)]);
   }
-  const leases = assignLeases(cluster, podCidr);
-  const found = findOverlayNodes(members, leases.leases, podCidr);
-  const laid = setUpAll(members, { nodes: found.nodes, backend, macOf });
-  const doubts = found.issues.flatMap(overlayIssue.leasedPeer).slice(0, 1);
+  const told = tellNetworks(cluster, members.configurations);
+  const hosts = new Map(members.hosts);
+  const halves = FAMILIES.flatMap((family) =>
+    clustersIn([told], family).map((own) => {
+      const half = deriveInFamily({ ...members, hosts, cluster: own }, { backend, macOf, family });
+      for (const [id, view] of half.hosts) hosts.set(id, withWholeView(hosts.get(id) ?? view, view));
+      return half;
+    }),
+  );
+  return {
+    hosts: new Map([...hosts].filter(([id, host]) => host !== members.hosts.get(id))),
+    issues: distinctBy(
+      halves.flatMap(({ issues }) => issues),
+      ({ message }) => message,
+    ),
+    assumptions: [...halves.flatMap(({ assumptions }) => assumptions), assume.podBridge(cluster.name)],
+  };
+}
+
+/** Returns the views of the hosts. */
+function deriveInFamily(members: OverlayMembers, laying: Omit<Laying, "nodes">): BootedOverlay {
+  const { cluster } = members;
+  const leases = assignLeases(cluster, cluster.podCidr);
+  const found = findOverlayNodes(members, leases.leases, cluster.podCidr);
+  const laid = setUpAll(members, { ...laying, nodes: found.nodes });
+  const doubts = found.issues
+    .flatMap((issue) => overlayIssue.leasedPeer(issue, flannelTunnelOf(laying.family)))
+    .slice(0, 1);
   const withDoubt = (host: Host): Host =>
     doubts.length === 0 ? host : { ...host, unmodelled: [...host.unmodelled, ...doubts] };
   return {
@@ -51,10 +81,7 @@ export function deriveOverlay(members: OverlayMembers, macOf: MacSource): Booted
       [...found.leased, ...laid.map(({ host }) => withDoubt(host))].map((host) => [host.id, host]),
     ),
     issues: [...leases.issues, ...found.issues, ...laid.flatMap((each) => each.issues)],
-    assumptions: [
-      ...(leases.isGuessed ? [assume.podLeases(cluster.name, leases.leases)] : []),
-      assume.podBridge(cluster.name),
-    ],
+    assumptions: leases.isGuessed ? [assume.podLeases(cluster.name, leases.leases)] : [],
   };
 }
 
@@ -62,27 +89,25 @@ interface Laying {
   readonly nodes: readonly StartedNode[];
   readonly backend: "vxlan" | "host-gw";
   readonly macOf: MacSource;
+  readonly family: Family;
 }
 
-function setUpAll({ hosts }: OverlayMembers, { backend, nodes, macOf }: Laying): readonly BootResult[] {
+function setUpAll(
+  { hosts }: OverlayMembers,
+  { backend, nodes, macOf, family }: Laying,
+): readonly BootResult[] {
   const rows = nodes.map(({ host, subnet, address }) => {
-    return { host, subnet, mac: backend === "vxlan" ? macOf(host, VXLAN) : null, address };
+    return { host, subnet, mac: backend === "vxlan" ? macOf(host, flannelTunnelOf(family)) : null, address };
   });
   const table = buildOverlayTable(backend, rows);
   const setUp = backend === "vxlan" ? setUpVxlan : setUpHostGateway;
   return nodes.flatMap((node) => {
     const host = hosts.get(node.host);
-    return host === undefined ? [] : [setUp(host, { node, table, macOf })];
+    return host === undefined ? [] : [setUp(viewOf(host, family), { node, table, macOf })];
   });
 }
 
-/** A cluster's pod network, from its servers or else the fleet file. */
-export function podNetworkOf({ cluster, configurations }: Omit<OverlayMembers, "hosts">): Prefix {
-  const [first] = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s?.podCidr ?? []);
-  return first ?? cluster.podCidr;
-}
-
-/** Likewise for flannel's backend, which agents take from the servers. The checks report servers that disagree. */
+/** flannel's backend, from a cluster's servers or else the fleet file. The checks report servers that disagree. */
 export function backendOf({ cluster, configurations }: Omit<OverlayMembers, "hosts">): FlannelBackend {
   const [first] = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s?.flannelBackend ?? []);
   return first ?? cluster.backend;

@@ -1,5 +1,5 @@
-import type { Cluster, ClusterMember, HostId, Issue } from "#model/index.js";
-import { addressCount, covers, type Ip, offsetIp, type Prefix, prefix } from "#model/ip/index.js";
+import { type Cluster, type ClusterMember, type HostId, type Issue, podLengthsOf } from "#model/index.js";
+import { covers, familyOf, type Ip, offsetIp, type Prefix, prefix } from "#model/ip/index.js";
 import { overlayIssue } from "./overlay-issues.js";
 
 /** The slice of the pod network that one node has. */
@@ -7,9 +7,6 @@ export interface PodLease {
   readonly host: HostId;
   readonly subnet: Prefix;
 }
-
-/** The controller manager's default for `--node-cidr-mask-size`. */
-const NODE_LENGTH = 24;
 
 /** The slices of all members, and whether any had to be guessed. */
 export interface Leases {
@@ -35,9 +32,10 @@ export function assignLeases(cluster: Cluster, podCidr: Prefix): Leases {
 }
 
 function* freeSubnets(podCidr: Prefix, taken: ReadonlySet<Ip>): Generator<Prefix, undefined> {
-  const length = Math.max(NODE_LENGTH, podCidr.length);
-  const size = addressCount(length);
-  for (let place = 0; place < addressCount(podCidr.length); place += size) {
+  const family = familyOf(podCidr.address);
+  const length = Math.max(podLengthsOf(family).slice, podCidr.length);
+  const sizeOf = (bits: number): bigint => 1n << BigInt(family.bits - bits);
+  for (let place = 0n; place < sizeOf(podCidr.length); place += sizeOf(length)) {
     const subnet = prefix(offsetIp(podCidr.address, place), length);
     if (!taken.has(subnet.address)) yield subnet;
   }

@@ -4,23 +4,28 @@ import {
   bareOperation,
   bootHost,
   claimPodRoutes,
+  clustersIn,
   DISTRIBUTIONS,
   type Distribution,
   emptyConfiguration,
   type Fleet,
   type FleetHost,
+  familiesOfCluster,
   type Host,
   type HostConfiguration,
   type HostId,
   type ImplicitDefaultOwner,
   type Issue,
+  inFamily,
   KNOWN_DISTRIBUTIONS,
   leasesOf,
   mapHosts,
+  type Route,
   roleOf,
   type Snapshot,
   snapshotIn,
   statesIpv6,
+  tellNetworks,
   tellOwners,
   tryOperation,
   viewOf,
@@ -33,7 +38,7 @@ import { deriveFirewalls } from "./firewalls.js";
 import { deriveHardware, withBridgeMacs } from "./hardware.js";
 import { buildWires, findAdvertised, placeLeases } from "./leases.js";
 import { buildMacSource, type MacSource } from "./mac.js";
-import { deriveOverlay, podNetworkOf } from "./overlay.js";
+import { deriveOverlay } from "./overlay.js";
 import { buildReserve } from "./reservations.js";
 import { servicesOf } from "./services.js";
 
@@ -54,9 +59,14 @@ export function deriveSnapshot(
   configurations: ReadonlyMap<HostId, HostConfiguration>,
   hasIpv6 = [...configurations.values()].some(statesIpv6),
 ): DerivedNetwork {
+  const clusters = fleet.clusters.map((cluster) => tellNetworks(cluster, configurations));
   const macOf = buildMacSource(fleet.hosts.flatMap((host) => [...host.macs.values()]));
   const segments = fleet.segments.map(({ id, ports }) => ({ id, ports }));
-  const booted = bootAll(fleet, segments, { configurations, macOf, hasIpv6 });
+  const booted = bootAll({ ...fleet, clusters }, segments, {
+    configurations,
+    macOf,
+    hasIpv6: hasIpv6 || clustersIn(clusters, IPV6).length > 0,
+  });
   let hosts: ReadonlyMap<HostId, Host> = new Map(booted.map(({ host }) => [host.id, host]));
   const issues = booted.flatMap((each) => [...each.issues]);
   const devices = fleet.hosts.filter(({ device }) => device !== undefined && !device.isStatedByChange);
@@ -71,17 +81,13 @@ export function deriveSnapshot(
     ...assumedLeases([...hosts.values()]),
     ...(hasIpv6 ? [assume.advertisements()] : []),
   ];
-  for (const cluster of fleet.clusters) {
+  for (const cluster of clusters) {
     const overlay = deriveOverlay({ cluster, hosts, configurations }, macOf);
     hosts = new Map([...hosts, ...overlay.hosts]);
     hosts = new Map([...hosts, ...deriveEtcdMembers({ cluster, hosts, configurations })]);
     issues.push(...overlay.issues);
     assumptions.push(...overlay.assumptions);
   }
-  const clusters = fleet.clusters.map((cluster) => ({
-    ...cluster,
-    podCidr: podNetworkOf({ cluster, configurations }),
-  }));
   const filtered = deriveFirewalls(hosts, configurations, clusters);
   issues.push(...filtered.issues);
   const told = tellOwners({ hosts: filtered.hosts, segments }, clusters, servicesOf(fleet));
@@ -90,9 +96,10 @@ export function deriveSnapshot(
 
 /** The routes to pods that a host has from its files are its own, unless flannel has replaced them. */
 function claimBootedRoutes(told: Snapshot, booted: readonly BootResult[]): Snapshot {
-  const stated = new Set(booted.flatMap(({ host }) => host.routes));
+  const routesOf = ({ routes, ipv6 }: Host): readonly Route[] => [...routes, ...(ipv6?.routes ?? [])];
+  const stated = new Set(booted.flatMap(({ host }) => routesOf(host)));
   return mapHosts(told, (host) => {
-    const kept = host.routes.filter((route) => route.protocol !== "kernel" && stated.has(route));
+    const kept = routesOf(host).filter((route) => route.protocol !== "kernel" && stated.has(route));
     return claimPodRoutes(
       host,
       kept.map(({ destination }) => destination),
@@ -154,12 +161,19 @@ function boot(fleet: Fleet, host: FleetHost, given: Booting): BootResult {
   );
   const late = distributionOf(fleet, host.id) !== "other" ? k3sSysctls(host) : [];
   const { routeros } = configuration;
-  const running = late.reduce(writeSysctl, result.host);
+  const running = forwardIpv6(late.reduce(writeSysctl, result.host), fleet);
   return {
     // An unreadable file may contain anything, so verdicts that depend on this host are unknown, not wrong.
     host: { ...running, ...(routeros && { routeros }), unmodelled: [...result.host.unmodelled, ...unread] },
     issues: [...new Set([...configuration.issues, ...result.issues])],
   };
+}
+
+/** Only the nodes of a cluster that uses IPv6 forward it; k3s, pkg/agent/syssetup. */
+function forwardIpv6(host: Host, { clusters }: Fleet): Host {
+  const own = clusters.filter((cluster) => familiesOfCluster(cluster).includes(IPV6));
+  if (distributionOf({ clusters: own }, host.id) === "other") return host;
+  return tryOperation(host, inFamily({ kind: "sysctl", key: "conf.all.forwarding", value: 1 }, IPV6));
 }
 
 /** A sysctl for a missing link is ignored. */
@@ -205,7 +219,7 @@ function assumedLeases(hosts: readonly Host[]): readonly string[] {
   return [...assumeOf(open, assume.leases), ...assumeOf(reserved, assume.reservations)];
 }
 
-function distributionOf({ clusters }: Fleet, id: HostId): Distribution {
+function distributionOf({ clusters }: Pick<Fleet, "clusters">, id: HostId): Distribution {
   const known = clusters.find((cluster) => cluster.distribution !== "other" && roleOf(cluster, id) !== null);
   return known?.distribution ?? "other";
 }
