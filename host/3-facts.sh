@@ -17,22 +17,35 @@ with_words() { # calls $1 with the words of $line
   IFS=$SPACES
   "$step" "$@"
 }
+# For awk: the bits of the network of ADDRESS/LENGTH, after a letter for its family. A network covers those that start with its text.
+NETWORK_BITS='
+function network_bits(text,  cidr, group, count, width, i, j, value, bits, gap) {
+  split(text, cidr, "/")
+  width = text ~ /:/ ? 16 : 8
+  count = split(cidr[1], group, /[.:]/)
+  for (i = 1; i <= count; i++) {
+    if (group[i] == "" && !gap++) for (j = count; j < 8; j++) bits = bits "0000000000000000"
+    value = 0
+    for (j = 1; j <= length(group[i]); j++) value = value * (width == 8 ? 10 : 16) + index("123456789abcdef", substr(group[i], j, 1))
+    for (j = width == 8 ? 128 : 32768; j >= 1; j /= 2) bits = bits "" int(value / j) % 2
+  }
+  return (width == 8 ? "a" : "b") substr(bits, 1, cidr[2])
+}'
 # Converts the output of `ip` to facts in the syntax that `ip` accepts. It makes one pass, because a host may have thousands of routes. Each
 # input section starts with a line of \001 and its name: first the filters, then the output of `ip`. A fact is one of:
 #   1 LINK up|down MTU MASTER MAC   2 LINK ADDRESS...   3 LINK ADDRESS that is the first of its network   4 [-6] RULE...   5 [-6] ROUTE...
 #   6 SYSCTL VALUE   7 LINK NEIGHBOUR MAC|proxy|- permanent|proxy   8 LINK OPTION VALUE   9 LINK ENTRY of a bridge
-FACTS='
+FACTS=$NETWORK_BITS'
 function joined(line, word) { return line "\t" word }
 function plain(address) { sub(/\/(32|128)$/, "", address); return address }
 function is_cni(link) { return link ~ /^(cni|flannel|veth|docker|cali|kube-)|^lo$/ }
 function address_of(text) { sub(/\/.*/, "", text); return text }
-function number_of(text,  octet) { split(address_of(text), octet, "."); return ((octet[1] * 256 + octet[2]) * 256 + octet[3]) * 256 + octet[4] }
 function is_of_pods(to,  network) {
-  if (to ~ /^[0-9.]+\//) for (network in pods) if (number_of(to) >= number_of(network) && number_of(to) < number_of(network) + pods[network]) return 1
+  if (to ~ /\//) for (network in pods) if (index(network_bits(to), network) == 1) return 1
   return 0
 }
 /^\001/ { part = substr($1, 2); of = $2; next }
-part == "keep" && /\// { pods[$0] = 1; for (i = substr($0, index($0, "/") + 1) + 0; i < 32; i++) pods[$0] *= 2; next }
+part == "keep" && /\// { pods[network_bits($0)]; next }
 part == "touched" || part == "keep" || part == "named" { set[part, part == "named" ? plain($0) : $0]; next }
 part == "asked" { asked[$0]; next }
 { gsub(/\\\t/, " ") }
@@ -143,8 +156,8 @@ view() { # [with_virtual]
     part touched && say "$touched" && part keep && say "$keep" && part named && cat "$R/words"
     part asked && cat "$R/neighbours" && each_line "$R/forward" asked_neighbour && each_line "$R/revert" asked_neighbour
     part links && ip -o link show
-    part permanent && ip -4 neigh show
-    part proxy && ip -4 neigh show proxy
+    part permanent && ip neigh show
+    part proxy && ip neigh show proxy
     for family in '' $families; do
       part addresses && ip -o "${family:--4}" addr show
       part routes "$family" && ip -o "${family:--4}" route show table all
@@ -160,8 +173,9 @@ view() { # [with_virtual]
     [ ! -e "$R/options" ] || each_line "$R/options" view_option
   } | sort -u
 }
-neighbours() { case $2 in proxy) ip -4 neigh show proxy dev "$1" | grep -w proxy ;; *) ip -4 neigh show dev "$1" | grep PERMANENT ;; esac 2>/dev/null; }
+neighbours() { case $2 in proxy) ip neigh show proxy dev "$1" | grep -w proxy ;; *) ip neigh show dev "$1" | grep PERMANENT ;; esac 2>/dev/null; }
 asked_neighbour() { # the neighbour entry that a command will change
+  [ "${2:-}" != -6 ] || { shift 2 && set -- ip "$@"; }
   case $1:${2:-}:${3:-} in
     ip:neigh*:flush) ;;
     ip:neigh*:*)

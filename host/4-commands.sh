@@ -103,6 +103,34 @@ reset_connections() {
   case $hanging in *'"kube-proxy"'*) stop_container kube-proxy /var/lib/kube-proxy/ ;; esac
   case $hanging in *'"kubelet"'*) systemctl restart --no-block kubelet ;; esac
 }
+# Waits until duplicate address detection has passed for address $2 on link $1; RFC 4862, 5.4.
+address_wait() {
+  now && wait_until=$((up + 20))
+  while :; do
+    case $(ip -o -6 addr show dev "$1" | grep -F -e " inet6 $2/" -e " inet6 $2 ") in
+      '') say "\`$1\` does not have $2"; return 1 ;;
+      *' dadfailed '* | *' tentative '*'flags 08'*) say "duplicate address: another host on \`$1\` has $2"; return 1 ;;
+      *' tentative '*) ;;
+      *) return 0 ;;
+    esac
+    now && [ "$up" -lt "$wait_until" ] || { say "$2 is still tentative after 20 s: check that \`$1\` has a carrier"; return 1; }
+    pause
+  done
+}
+# busybox lacks `nodad`, so detection is turned off for the link until the address is usable.
+without_detection() {
+  for word; do shift && [ "$word" = nodad ] || set -- "$@" "$word"; done
+  dev_of "$@"
+  detection=/proc/sys/net/ipv6/conf/$dev/accept_dad
+  detected=$(cat "$detection") || return
+  lend "6${TAB}net.ipv6.conf.$dev.accept_dad$TAB$detected"
+  say 0 >"$detection"
+  "$@" && address_wait "$dev" "${5%/*}"
+  code=$?
+  say "$detected" >"$detection"
+  rm -f "$R/lent.$$"
+  return "$code"
+}
 run_line() {
   case $1:${2:-}:${3:-} in
     ip-batch:*) run_batch "$@" ;;
@@ -124,11 +152,11 @@ run_line() {
     service-start:*)
       within "$2" "$(cat "$R/units")" || return 0 # it was not running before
       systemctl start "$2" && systemctl is-active "$2" >/dev/null ;;
+    address-wait:*) address_wait "$2" "$3" ;;
     ip:-6:addr*)
       said=$("$@" 2>&1) && return
-      case $said in *nodad*) ;; *) say "$said"; return 1 ;; esac
-      for word; do shift && [ "$word" = nodad ] || set -- "$@" "$word"; done # busybox lacks `nodad`: the address is usable a second later
-      "$@" ;;
+      case $said in *nodad*) without_detection "$@" ;; *) say "$said"; return 1 ;; esac ;;
+    ip:-6:neigh*) case $4 in del*) shift 2 && run_line ip "$@" ;; *) "$@" ;; esac ;;
     ip:addr*:del*)
       dev_of "$@"
       shift 3

@@ -43,11 +43,11 @@ rivals() {
 # Prints the facts in $1 that no command of the change names by address, destination, rule priority or all of a rule's values. Exact
 # matching is not possible: facts may differ after a reboot, and the effect of an interrupted `switch` is unknown.
 unnamed() {
-  { cat "$R/words" && printf '\001\n' && say "$1"; } | awk -F "$TAB" '
+  { cat "$R/words" && printf '\001\n' && say "$1"; } | awk -F "$TAB" "$NETWORK_BITS"'
     function host(address) { sub(/\/.*/, "", address); return address }
     function is_named(address) { sub(/\/(32|128)$/, "", address); return address in named }
     /^\001$/ { all = 1; next }
-    !all { named[$0]; named[host($0)]; next }
+    !all { named[$0]; named[host($0)]; if (/:.*\//) subnets[network_bits($0)]; next }
     { i = $2 == "-6" ? 3 : 2 }
     /^[23]/ { if (host($3) in named) next }
     /^4/ {
@@ -59,6 +59,7 @@ unnamed() {
     /^5/ {
       if ($i ~ /^(blackhole|unreachable|prohibit|throw)$/) i++
       if (is_named($i) || $(NF - 1) == "src" && $(NF - 2) == "link" && $NF in named) next
+      if ($2 == "-6" && $(i + 1) == "dev" && (network_bits($i) in subnets)) next # it came with an address
     }
     /^9/ { split($3, words, " "); if (words[1] in named && (words[2] != "dst" || words[3] in named)) next }
     { print }'
@@ -137,7 +138,7 @@ add_back() {
     2)
       link=$2 && shift 2
       case $1 in
-        *:*) run_line ip -6 addr add "$@" dev "$link" nodad ;;
+        *:*) run_line ip -6 addr add "$@" dev "$link" nodad || ip -6 addr change "$@" dev "$link" ;; # it may be deprecated
         *) ip addr add "$@" dev "$link" || ! is_guarded || ip addr change "$@" dev "$link" ;; # it may have become a lease
       esac ;;
     3) put_first "$2" "$3" all ;;

@@ -8,6 +8,7 @@ checked_line() {
     reset-connections:2) ! are_addresses "$2" || return 0 ;;
     lease-renew:*) checked_lease_line "$@"; return ;;
     lease-gateway:3) link=$2 && find_script_client; return ;;
+    address-wait:3) case $3 in *[!0-9a-f:.]*) ;; *:*) return 0 ;; esac ;;
     cutover-begin:1) return 0 ;;
     cutover-end:*) case $* in */*) ;; *) return 0 ;; esac ;;
     repeat-at-boot:1) services=no && empty "$R/repeats"; return ;;
@@ -21,7 +22,7 @@ checked_line() {
       each_of_batch checked_line "$@" && trouble=''
       return ;;
   esac
-  case $*:${4:-} in "ip -6 addr"*:?* | "ip -6 route "*:?* | "ip -6 rule "*:?*) shift 2 && set -- ip "$@" ;; esac
+  case $*:${4:-} in "ip -6 addr"*:?* | "ip -6 route "*:?* | "ip -6 rule "*:?* | "ip -6 neigh"*:?*) shift 2 && set -- ip "$@" ;; esac
   case $1:${2:-}:${3:-} in
     ip:addr:?* | ip:address:?* | ip:link:?* | ip:route:?* | ip:rule:?* | ip:neigh:?* | ip:neighbour:?*) services=no ;;
     bridge:fdb:?* | bridge:vlan:?* | bridge:link:?*) services=no && say without-local >"$R/bridges" ;;
@@ -37,7 +38,7 @@ checked_line() {
     *) trouble="line $n: expected \`ip\`, \`bridge\`, \`sysctl\`, \`service-stop\` or \`service-start\` with arguments, found \`$*\`"; return 1 ;;
   esac
   command -v "$1" >/dev/null || [ "$1" = sysctl ] || { trouble="line $n: there is no program \`$1\`"; return 1; }
-  case $* in 'ip neigh'*' replace '* | 'ip neigh'*' add '* | 'ip neigh'*' proxy '* | 'ip link '*' fdb_flush')
+  case $* in 'ip neigh'*' replace '* | 'ip neigh'*' add '* | 'ip neigh'*' proxy '* | 'ip link '*' fdb_flush' | 'ip addr'*' preferred_lft '*)
     has_iproute2 || { trouble="line $n: the \`ip\` of busybox cannot run \`$*\`: install iproute2 (on OpenWrt: ip-full)"; return 1; } ;;
   esac
   case $1:$2:${4:-} in ip:link:dev | ip:link:link | ip:link:name | ip:link:type) ;; ip:link:?*) say "$4" >>"$R/links" ;; esac

@@ -2,7 +2,18 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { whyOf } from "#apply/engine/index.js";
-import { type Change, openHost, SHELLS_OF_LONG_TESTS, type TestHost, until, WIDEN } from "./test-host.js";
+import type { CommandWords } from "#model/index.js";
+import {
+  BUSYBOX,
+  type Change,
+  DASH,
+  openHost,
+  SHELLS_OF_LONG_TESTS,
+  type ShellKind,
+  type TestHost,
+  until,
+  WIDEN,
+} from "./test-host.js";
 
 const opened: TestHost[] = [];
 
@@ -41,15 +52,52 @@ const RENUMBER: Change = {
   ],
 };
 
+const words = (line: string): CommandWords => ["ip", "-6", ...line.split(" ")];
+
+function adding(address: string): Change {
+  return {
+    forward: [words(`addr add ${address}/64 dev e0`), ["address-wait", "e0", address]],
+    revert: [words(`addr del ${address}/64 dev e0`)],
+  };
+}
+
+async function staged(shell: ShellKind, change: Change): Promise<TestHost & { readonly before: string }> {
+  const host = await openHost(shell);
+  opened.push(host);
+  await host.sh(OWN);
+  const before = await host.sh(SHOWN);
+  await host.stage("run-p1", change);
+  return { ...host, before };
+}
+
+describe("A deprecated address", () => {
+  const deprecate = words("addr change fd00::2/64 dev e0 preferred_lft 0 nodad");
+
+  it("is preferred again when a step is cut off, which leaves no neighbour or subnet behind", async () => {
+    const neighbour = words("neigh replace fd00::9 lladdr 02:00:00:00:00:09 dev e0 nud permanent");
+    const host = await staged(DASH, {
+      forward: [deprecate, neighbour, ...adding("fd01::2").forward],
+      revert: [],
+    });
+    await host.sh("echo 99 >/proc/sys/net/ipv6/conf/e0/dad_transmits");
+    await host.run(["arm", "run-p1", "60"]);
+    host.start(["switch", "run-p1"]);
+    await until(async () => /fd01::2.*deprecated/s.test(await host.sh(SHOWN)));
+    expect(await host.run(["revert", "run-p1"])).toMatchObject({ stdout: "reverted run-p1 level 2\n" });
+    expect(await host.sh(`${SHOWN}; ip -6 neigh show nud permanent`)).toBe(host.before);
+  });
+
+  it("is refused under busybox, which has no lifetimes", async () => {
+    const host = await staged(BUSYBOX, { forward: [deprecate], revert: [] });
+    expect(whyOf((await host.run(["arm", "run-p1", "60"])).stdout)).toContain("install iproute2");
+  });
+});
+
 describe.each(SHELLS_OF_LONG_TESTS)("IPv6 under $name", (shell) => {
   async function armed(change: Change): Promise<TestHost & { readonly before: string }> {
-    const host = await openHost(shell);
-    opened.push(host);
-    await host.sh(OWN);
-    const before = await host.sh(SHOWN);
-    await host.stage("run-p1", change);
+    const host = await staged(shell, change);
     expect(await host.run(["arm", "run-p1", "60"])).toMatchObject({ code: 0, stderr: "" });
-    return { ...host, before };
+    return host;
   }
 
   it("is changed, confirmed and rolled back by its own commands", async () => {
@@ -105,6 +153,32 @@ describe.each(SHELLS_OF_LONG_TESTS)("IPv6 under $name", (shell) => {
       expect(await host.run([subcommand, "run-p1"]), subcommand).toMatchObject({ code: 0 });
       expect(await host.sh(`cat ${mode} ${ra}`), subcommand).toBe("1\n0\n");
     }
+  });
+
+  it("waits for a new address, and rolls back if another host has it", async () => {
+    const host = await armed(adding("fd01::2"));
+    await host.sh("ip addr add fd01::2/64 dev p0 nodad noprefixroute");
+    expect(whyOf((await host.run(["switch", "run-p1"])).stdout)).toMatch(
+      /duplicate address: another host on `e0` has fd01::2; rolled back$/,
+    );
+    expect(await host.sh(SHOWN)).toBe(host.before);
+    await host.stage("run-p2", adding("fd01::3"));
+    await host.run(["arm", "run-p2", "60"]);
+    expect(await host.run(["switch", "run-p2"])).toMatchObject({ code: 0 });
+    expect(await host.run(["flush"])).toMatchObject({ code: 0 });
+    expect(await host.sh("ip addr show dev e0 -tentative; ip -6 route")).toMatch(
+      /fd01::3.*default via fd00::1/s,
+    );
+  });
+
+  it("leaves the routes of pods to flannel", async () => {
+    const host = await armed({ ...WIDEN, keep: ["fd42:0:0:100::/56", "10.42.0.0/15"] });
+    await host.sh(
+      `for to in fd42:0:0:1ff::/64 fd42:0:0:200::/64 10.43.1.0/24 10.44.1.0/24; do ip route add $to dev e0; done`,
+    );
+    await host.run(["switch", "run-p1"]);
+    const facts = readFileSync(join(host.dir, "state/records/run-p1/after"), "utf8");
+    expect(facts.match(/(?:fd42:|10\.4)\S+/g)).toEqual(["fd42:0:0:200::/64", "10.44.1.0/24"]);
   });
 
   it("is ignored by a record that predates IPv6 checks", async () => {

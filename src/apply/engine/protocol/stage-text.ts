@@ -11,7 +11,16 @@ export interface StagedPersist {
 
 /** The programs allowed as the first word: the host program refuses any other when it is armed. */
 const PROGRAMS: readonly string[] = [
-  ...["ip", "ip-batch", "bridge", "sysctl", "service-stop", "service-start", "repeat-at-boot"],
+  ...[
+    "ip",
+    "ip-batch",
+    "address-wait",
+    "bridge",
+    "sysctl",
+    "service-stop",
+    "service-start",
+    "repeat-at-boot",
+  ],
   ...[
     "node-settings",
     "node-files",

@@ -27,6 +27,7 @@ const WAITS = [
   { commands: ["node-restart", "kubeadm-move", "kubeadm-certify", "etcd-urls"], seconds: restartSeconds },
   { commands: ["node-system", "kubeadm-cluster"], seconds: (start: number) => start + 60 },
   { commands: ["node-pods", "node-cni", "lease-renew", "lease-gateway"], seconds: () => 60 },
+  { commands: ["address-wait"], seconds: () => 60 },
 ];
 
 interface TimedPhase {

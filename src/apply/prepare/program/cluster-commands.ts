@@ -31,6 +31,8 @@ export function kernelCommands(action: Action): readonly CommandWords[] {
     return leaseCommands(action.host.routes, action.operation.expected.routes);
   if (action.operation?.kind === "cutover-begin") return [["cutover-begin"]];
   if (action.operation?.kind === "cutover-end") return [["cutover-end", ...action.operation.links]];
+  const ofIpv6 = action.operation?.kind === "ipv6" ? action.operation.operation : null;
+  if (ofIpv6?.kind === "address-wait") return [["address-wait", ofIpv6.link, formatIp(ofIpv6.ip)]];
   const pods = podMtuSetBy(action.operation);
   if (pods !== null) return [["node-cni", String(pods.mtu), pods.bridge]];
   const commands = action.kind === "shell" ? action.commands : [];
