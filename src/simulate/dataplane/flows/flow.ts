@@ -109,6 +109,15 @@ interface Walked {
 
 /** Evaluates one flow. Returns all outcomes that the kernel may produce, and explains the worst. */
 export function evaluateFlow(world: World, key: FlowKey, isTraced: boolean): FlowResult {
+  const result = evaluateChoices(world, key, isTraced);
+  if (result.verdict !== "unknown" || result.filters || world.bondPorts === undefined) return result;
+  const best = evaluateChoices({ ...world, hasLuckyBonds: true }, key, isTraced);
+  const isLost = best.verdicts.every((verdict) => verdict === "lost" || verdict === "lost-reply");
+  // With less luck, the request itself may be lost.
+  return isLost ? { ...best, verdict: "lost", verdicts: sortVerdicts([...best.verdicts, "lost"]) } : result;
+}
+
+function evaluateChoices(world: World, key: FlowKey, isTraced: boolean): FlowResult {
   const outcomes: Walked[] = [];
   const chooser = buildChooser();
   do {

@@ -3,10 +3,11 @@ import { doubtIsolation, findIsolation } from "../layer2/isolation.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import { doubtBonds, listPaths, type PortOnWay } from "../layer2/port-paths.js";
-import type { SpreadFrame } from "../layer2/spread-frames.js";
+import type { SpreadFrame, SpreadLoss } from "../layer2/spread-frames.js";
 import type { SwitchPlace, Wiring } from "../layer2/wiring.js";
 import { HOP_RULE, type UnknownWay } from "../routing/stop.js";
 import { askBonds, note, stateOf, type Walk } from "../walk/walk.js";
+import { findEchoLoss } from "./echoed-broadcasts.js";
 import { doubtLength } from "./mtu.js";
 
 /** A broadcast leaves a leg: every switch and bridge of the domain now knows where its address is. */
@@ -47,30 +48,42 @@ export function dropsIsolated(walk: Walk, domain: Domain, from: Leg, to: Leg): b
   return true;
 }
 
-/** Whether a bond is sure to send the frame on a cable that the other end ignores. */
+/** What misconnected bonds do to a frame; null if it passes. */
+export function findBondLoss(walk: Walk, domain: Domain, frame: SpreadFrame): SpreadLoss | null {
+  const [spread, echo] = [askBonds(walk, domain, frame), findEchoLoss(walk, domain, frame)];
+  return echo?.kind === "lost" ? echo : (spread ?? echo);
+}
+
+/** Whether they are sure to lose it. */
 export function dropsSpread(walk: Walk, domain: Domain, frame: SpreadFrame): boolean {
-  const loss = askBonds(walk, domain, frame);
+  const loss = findBondLoss(walk, domain, frame);
   if (loss?.kind !== "lost") return false;
   const { request, reply } = walk.world.traits.words;
   const names = { "arp-request": request, "arp-reply": reply, packet: "packet", broadcast: "broadcast" };
-  const why = `${loss.why}, and its hash puts this ${names[frame.kind]} there`;
-  note(walk, loss.host, { link: loss.link, decision: "drop", rule: "bond hash", why });
+  const cause = loss.isEchoed
+    ? {
+        rule: "bond echo",
+        why: `${loss.why}: it learns the requester on its uplink, and drops the ${reply}`,
+      }
+    : { rule: "bond hash", why: `${loss.why}, and its hash puts this ${names[frame.kind]} there` };
+  note(walk, loss.host, { link: loss.link, decision: "drop", ...cause });
   return true;
 }
 
-/** Why it is unknown whether a bond does so, or null. */
+/** Why it is unknown whether they do, or null. */
 export function doubtSpread(walk: Walk, domain: Domain, frame: SpreadFrame): UnknownWay | null {
-  const loss = askBonds(walk, domain, frame);
-  return loss?.kind === "unknown" ? loss : null;
+  const loss = findBondLoss(walk, domain, frame);
+  return loss?.kind === "unknown" && !walk.world.hasLuckyBonds ? loss : null;
 }
 
 /** Why a frame's fate between two legs depends on the cables that bonds choose, or null. */
 export function doubtFrame(walk: Walk, domain: Domain, from: Leg, to: Leg): UnknownWay | null {
   const ports = domain.portsBetween(from, to);
+  if (walk.world.hasLuckyBonds) return doubtFirewalls(walk, ports);
   if (ports.every(({ forks, doubt, isIsolated }) => !(forks || doubt || isIsolated)))
     return doubtLength(walk, domain, from, to);
   return (
-    doubtBonds(ports) ??
+    doubtBonds(ports, walk.world.bondPorts !== undefined) ??
     doubtFirewalls(walk, ports) ??
     doubtIsolation(domain, from, to) ??
     doubtLength(walk, domain, from, to)

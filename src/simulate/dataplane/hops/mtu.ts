@@ -46,6 +46,7 @@ function longestFragment(mtu: number, headers: number): number {
  */
 export function dropsTooLong(walk: Walk, domain: Domain, from: Leg, to: Leg): boolean {
   if (walk.measured === null) return false;
+  if (walk.world.hasLuckyBonds && doubtLength(walk, domain, from, to) !== null) return false;
   return listChecking(walk, domain.portsBetween(from, to), to).some(({ host, link }) =>
     isTooLong(walk, host, link),
   );

@@ -7,7 +7,6 @@ import type { CompiledLink } from "../routing/compiled-host.js";
 import { HOP_RULE, type UnknownWay } from "../routing/stop.js";
 import type { Hop } from "../walk/explanation.js";
 import {
-  askBonds,
   cachedMac,
   domainOf,
   isInFog,
@@ -20,7 +19,14 @@ import {
   type Walk,
 } from "../walk/walk.js";
 import type { Egress } from "./egress.js";
-import { doubtSpread, dropsIsolated, dropsSpread, sendBroadcast, sendUnicast } from "./frame.js";
+import {
+  doubtSpread,
+  dropsIsolated,
+  dropsSpread,
+  findBondLoss,
+  sendBroadcast,
+  sendUnicast,
+} from "./frame.js";
 
 export type Resolution =
   | { readonly kind: "resolved"; readonly mac: Mac }
@@ -115,7 +121,7 @@ function chooseAnswer(walk: Walk, egress: Egress, received: Received): Resolutio
   const mac = macs[walk.chooser.choose(macs.length)];
   const chosen = answers.find((answer) => answer.mac === mac);
   if (mac === undefined || chosen === undefined) return explainSilence(walk, egress, received);
-  const frames = walk.world.hasStaticBonds ? listExchanges(own, [chosen.leg]) : [];
+  const frames = walk.world.hasStaticBonds || walk.world.bondPorts ? listExchanges(own, [chosen.leg]) : [];
   const [doubt] = frames.flatMap((frame) => doubtSpread(walk, domain, frame) ?? []);
   if (doubt !== undefined) return doubt;
   describeAnswer(walk, egress, chosen, macs.length);
@@ -125,8 +131,7 @@ function chooseAnswer(walk: Walk, egress: Egress, received: Received): Resolutio
 
 function explainSilence(walk: Walk, egress: Egress, { domain, own, sender }: Received): Resolution {
   const { host, nextHop } = egress;
-  if (domain.fog !== null && mayHideAnswer(walk, domain, nextHop))
-    return { kind: "unknown", why: domain.fog };
+  if (domain.fog !== null && mayHideAnswer(walk, domain, egress)) return { kind: "unknown", why: domain.fog };
   const { words } = walk.world.traits;
   const asked = formatIp(nextHop);
   const tenant = walk.world.owners.has(nextHop) ? undefined : findTenant(walk, domain, host);
@@ -150,8 +155,11 @@ function listExchanges(own: Leg, asked: readonly Leg[]): readonly SpreadFrame[] 
   ]);
 }
 
-function mayHideAnswer(walk: Walk, { mayHide }: Domain, target: Ip): boolean {
-  return mayHide === undefined || [...candidates(walk, target), ...walk.world.tenants].some(mayHide);
+function mayHideAnswer(walk: Walk, { mayHide }: Domain, { host, nextHop }: Egress): boolean {
+  return (
+    mayHide === undefined ||
+    [...candidates(walk, nextHop), ...walk.world.tenants].some((other) => mayHide(other, host))
+  );
 }
 
 /** Another host on the wire whose address there is unknown. A plan checks that case separately. */
@@ -188,7 +196,7 @@ function collectAnswers(walk: Walk, question: Question): Answers {
     if (
       legs.length === 0 &&
       domain.fog !== null &&
-      (domain.mayHide?.(candidate) ?? isInFog(walk, candidate))
+      (domain.mayHide?.(candidate, question.own.host) ?? isInFog(walk, candidate))
     ) {
       return { kind: "unknown", why: domain.fog };
     }
@@ -212,7 +220,7 @@ interface Asked {
 
 /** Whether the reply, a separate frame, reaches the requester. One from the requester's own address never does. */
 function isReceived(walk: Walk, { domain, own }: Question, { leg, mac }: Answer): boolean {
-  if (askBonds(walk, domain, { kind: "arp-reply", from: leg, to: own })?.kind === "lost") return false;
+  if (findBondLoss(walk, domain, { kind: "arp-reply", from: leg, to: own })?.kind === "lost") return false;
   const takers = sendUnicast(walk, domain, leg, own.mac);
   return mac !== own.mac && takers.includes(own);
 }

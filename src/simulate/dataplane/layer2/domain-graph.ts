@@ -36,9 +36,12 @@ export interface DomainEdge {
   readonly doubt?: BondDoubt;
 }
 
-/** The frames that may be lost at a bond: the packets that it sends, those that its host bridges, or any that it spreads to a cable that is ignored. */
+/**
+ * The frames that may be lost at a bond: the packets that it sends, those that its host bridges, or any that it spreads to a cable that is
+ * ignored. `echoed` is for a bridge port behind a `bridged` bond.
+ */
 export interface BondDoubt {
-  readonly frames: "sent" | "bridged" | "spread";
+  readonly frames: "sent" | "bridged" | "echoed" | "spread";
   readonly why: string;
 }
 
@@ -68,6 +71,8 @@ export class DomainGraph {
   readonly tags: readonly number[];
   /** The ports that led back into their own domain. */
   readonly loops = new Set<Link>();
+  /** A bridge port also accepts its untagged VLAN with a tag: from the place of such frames to that of the untagged ones. */
+  readonly sameOnIngress = new Map<string | null, string | null>();
 
   constructor(hosts: HostStates, segments: readonly Segment[]) {
     this.#hosts = hosts;
@@ -209,7 +214,7 @@ export class DomainGraph {
     if (node !== null) this.#fog.set(node, why);
   }
 
-  leak(from: string | null, to: string | null, why: string, bond?: Pick<Leak, "enters" | "leaves">): void {
+  leak(from: string | null, to: string | null, why: string, bond?: Omit<Leak, "from" | "to" | "why">): void {
     if (from !== null && to !== null) this.#leaks.push({ from, to, why, ...bond });
   }
 

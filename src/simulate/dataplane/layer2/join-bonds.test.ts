@@ -118,8 +118,38 @@ describe("a bond with two cables", () => {
       expect(ends.map((end) => verdict(end, far, 1500))).toEqual(["lost", "unknown"]);
   });
 
-  it("may do without its active port in mode balance-alb, which also sends ARP on the other", () => {
-    expect(verdict(bond("balance-alb", [BACKUP, ACTIVE]), plain({}))).toBe("unknown");
+  it("hears ARP only on its active port in mode balance-alb, and sends only its host's on the other", () => {
+    const links = bond("balance-alb", [BACKUP, ACTIVE]);
+    const br0 = { ...BRIDGE, addresses: ["10.0.0.3/24"] };
+    const tap = { on: "tap", master: "br0" };
+    const h = { links: { ...links, bond0: { ...links["bond0"], master: "br0" }, br0, tap } };
+    const [guest, peer] = [node("tap", 1), node("c0", 2)];
+    expect(verdictsOf({ a: h, guest, peer })[0]).toBe("unknown");
+    expect(verdictsOf({ a: guest, h, peer })[0]).toBe("lost");
+    expect(verdictsOf({ a: peer, h, guest })[1]).toBe("lost");
+  });
+
+  it("may send a tag in mode balance-tlb that the other port's switch has untagged", () => {
+    const port = (on: string, pvid: number, tagged: readonly number[] = []): LinkSketch => ({
+      on,
+      master: "br0",
+      bridgeVlans: { pvid, untagged: [pvid], tagged },
+    });
+    const br0 = {
+      type: { kind: "bridge", isVlanAware: true },
+      bridgeVlans: { pvid: 1, untagged: [1], tagged: [] },
+    } as const;
+    const v9 = {
+      type: { kind: "vlan", id: 9, lower: linkName("bond0") },
+      addresses: ["10.0.0.2/24"],
+    } as const;
+    const ask = (pvid: number) =>
+      verdictsOf({
+        a: node("lan", 1),
+        h: { links: { ...bond("balance-tlb", [ACTIVE, BACKUP]), v9 } },
+        sw: { links: { br0, lan: port("lan", 9), e0: port("c0", 1, [9]), e1: port("c1", pvid) } },
+      })[0];
+    expect([9, 8].map(ask)).toEqual(["delivered", "unknown"]);
   });
 
   it("is unknown for a packet that fits only one of its own ports", () => {

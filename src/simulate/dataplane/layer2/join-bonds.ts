@@ -55,6 +55,8 @@ export function joinBonds(hosts: HostStates, graph: DomainGraph): void {
   // Whether separate cables lead to one domain may depend on the bonds between switches.
   uplinks.sort((a, b) => Number(a.agreed === null) - Number(b.agreed === null));
   for (const uplink of uplinks) for (const tag of graph.tags) joinUplink(graph, uplink, tag);
+  const split = uplinks.flatMap(({ end, agreed }) => (agreed === null ? end : []));
+  for (const tag of graph.tags) leakEchoes(graph, split, tag);
 }
 
 interface Uplink {
@@ -135,7 +137,7 @@ function joinUplink(graph: DomainGraph, uplink: Uplink, tag: number): void {
   const { end, agreed, doubt } = uplink;
   const ports = agreed ?? end.ports;
   const inside = graph.plugOf(end.index, end.bond.name, tag);
-  const places = ports.flatMap(({ name }) => graph.behindPort(end.index, name, tag) ?? []);
+  const places = ports.flatMap((each) => placeBehind(graph, end, each, tag) ?? []);
   const [[port], [outside, ...others]] = [ports, places];
   if (inside === null || port === undefined || outside === undefined) return;
   // Ports of one segment may still differ in their untagged VLAN.
@@ -156,6 +158,14 @@ function joinUplink(graph: DomainGraph, uplink: Uplink, tag: number): void {
   }
 }
 
+/** The other ports of a `balance-tlb` bond only send, so it does not matter how their switch port would tag a frame. */
+function placeBehind(graph: DomainGraph, end: Placed, port: Link, tag: number): string | null {
+  const place = graph.behindPort(end.index, port.name, tag);
+  const onlySends = end.main && port !== end.main && attributeOf(end.bond, "bond.mode") === "balance-tlb";
+  const isCable = onlySends && graph.segmentOf(end.host.id, port.name)?.ports.length === 2;
+  return (isCable && graph.sameOnIngress.get(place)) || place;
+}
+
 /** A `balance-tlb` bond receives on its active port alone, but chooses a port to send on by load; bond_alb.c, tlb_choose_channel. */
 function joinUnlike(graph: DomainGraph, { end, clash }: Uplink, tag: number): void {
   const why =
@@ -172,10 +182,18 @@ function joinUnlike(graph: DomainGraph, { end, clash }: Uplink, tag: number): vo
   }
   // A bond never forwards between its ports, and its bridge sends nothing back; net/bridge/br_forward.c, should_deliver.
   const entry = attributeOf(end.bond, "bridge_slave.hairpin") === "on" ? {} : { enters: inside };
-  // `balance-alb` may send even its host's ARP requests on another port than the active one; bond_alb.c, rlb_arp_xmit.
+  // The other ports of `balance-alb` send no ARP but their own host's (bond_alb.c, rlb_arp_xmit), and take no broadcasts (bond_main.c,
+  // bond_should_deliver_exact_match).
   for (const { name } of end.ports) {
-    graph.leak(inside, graph.plugOf(end.index, name, tag), why, { leaves: inside });
-    graph.leak(graph.behindPort(end.index, name, tag), inside, why, entry);
+    const isOther = end.main !== undefined && end.main.name !== name;
+    graph.leak(inside, graph.plugOf(end.index, name, tag), why, {
+      leaves: inside,
+      ...(isOther && { askers: [end.index] }),
+    });
+    graph.leak(graph.behindPort(end.index, name, tag), inside, why, {
+      ...entry,
+      ...(isOther && { askers: [] }),
+    });
   }
 }
 
@@ -183,4 +201,19 @@ function joinUnlike(graph: DomainGraph, { end, clash }: Uplink, tag: number): vo
 function doubtEcho(end: Placed): BondDoubt {
   const why = `the switch does not group the ports of ${describe(end)}, so the bridge above it may misdirect frames`;
   return { frames: "bridged", why };
+}
+
+/** A bond that is joined to none of its cables may still hear another bond's echo on one. A dead end stands for that cable. */
+function leakEchoes(graph: DomainGraph, ends: readonly Placed[], tag: number): void {
+  const insideOf = ({ index, bond }: Placed): string => graph.plugOf(index, bond.name, tag) ?? "";
+  const echoes = new Map<string, BondDoubt>();
+  for (const { to, doubt } of ends.map(insideOf).flatMap(graph.edgesOf))
+    if (doubt?.frames === "bridged") echoes.set(graph.find(to), doubt);
+  for (const end of echoes.size === 0 ? [] : ends.filter(insideOf))
+    for (const port of end.ports) {
+      const root = graph.find(graph.behindPort(end.index, port.name, tag) ?? "");
+      const doubt = echoes.get(root);
+      if (doubt && root !== graph.find(insideOf(end)))
+        graph.join(insideOf(end), `echo ${end.index} ${port.name} ${tag}`, port, { forks: [], doubt });
+    }
 }

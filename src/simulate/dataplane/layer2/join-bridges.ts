@@ -74,6 +74,8 @@ function joinAware(graph: DomainGraph, { host, port, bridge, tags }: Joining): v
     const inside = `bridge ${host} ${bridge.name} ${vlan}`;
     if (typeof tag === "number") graph.join(inside, graph.behindPort(host, port.name, tag), port);
     else leakOneWay(graph, { host, port, bridge, tags }, vlan);
+    const tagged = tag === 0 && port.type.kind === "ethernet" && graph.behindPort(host, port.name, vlan);
+    if (tagged) graph.sameOnIngress.set(tagged, graph.plugOf(host, port.name));
     markNarrow(graph, inside, port);
   }
 }

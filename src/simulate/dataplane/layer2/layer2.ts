@@ -31,8 +31,8 @@ export interface Domain {
   readonly unknown: string | null;
   /** Why the domain may have unknown receivers, or null. A frame that no known leg accepts may then still arrive. */
   readonly fog: string | null;
-  /** Whether a host may be such a receiver; missing if any may. */
-  readonly mayHide?: ((host: number) => boolean) | undefined;
+  /** Whether a host may be such a receiver of another's ARP request; missing if any may. */
+  readonly mayHide?: ((host: number, asker: number) => boolean) | undefined;
   /** The paths of frames between bridges; null if every frame reaches the owner of its MAC anyway. */
   readonly wiring: Wiring | null;
   /** The ports of bridges and bonds that a frame goes through from leg to leg. */
@@ -203,8 +203,8 @@ function collect(hosts: HostStates, graph: DomainGraph): ReadonlyMap<string, Dom
       const reach = marks.leaking.get(root);
       const mayHide =
         reach &&
-        ((host: number) =>
-          reach(root).some((other) => members.get(other)?.legs.some((leg) => leg.host === host)));
+        ((host: number, asker: number) =>
+          reach(root, asker).some((other) => members.get(other)?.legs.some((leg) => leg.host === host)));
       return [root, { ...domain, mayHide, wiring, portsBetween: buildPortPaths(plugs, graph.edgesOf) }];
     }),
   );

@@ -8,13 +8,15 @@ export interface Leak {
   /** The place of the bond that they enter or leave here. No frame that enters a bond leaves it next. */
   readonly enters?: string;
   readonly leaves?: string;
+  /** The only hosts whose ARP requests pass; missing if all do. */
+  readonly askers?: readonly number[];
 }
 
 /** Places that may all reach each other through leaks. */
 export interface LeakGroup {
   readonly places: readonly string[];
-  /** The others that a single frame from one of them may reach. */
-  readonly reach: (from: string) => readonly string[];
+  /** The others that a single frame from one of them may reach, or an ARP request of the given host. */
+  readonly reach: (from: string, asker?: number) => readonly string[];
   readonly why: string;
 }
 
@@ -32,9 +34,9 @@ export function groupLeaks(leaks: readonly Leak[]): readonly LeakGroup[] {
     );
     for (const place of places) seen.add(place);
     const why = own.find(({ to }) => to !== start && places.has(to))?.why;
-    const reach: LeakGroup["reach"] = (from) =>
-      cached(known, from, () =>
-        followFrame(from, leaving).filter((place) => place !== from && places.has(place)),
+    const reach: LeakGroup["reach"] = (from, asker) =>
+      cached(known, `${from} ${asker}`, () =>
+        followFrame(from, leaving, asker).filter((place) => place !== from && places.has(place)),
       );
     return why === undefined ? [] : { places: [...places], reach, why };
   });
@@ -46,12 +48,17 @@ function spread(start: string, next: (place: string) => readonly string[] | unde
   return reached;
 }
 
-function followFrame(start: string, leaving: ReadonlyMap<string, readonly Leak[]>): readonly string[] {
+function followFrame(
+  start: string,
+  leaving: ReadonlyMap<string, readonly Leak[]>,
+  asker?: number,
+): readonly string[] {
   // A place that is reached in two ways has no closed exit.
   const closed = new Map<string, string | undefined>([[start, undefined]]);
   const open = [start];
+  const passes = ({ askers }: Leak): boolean => asker === undefined || askers?.includes(asker) !== false;
   for (const place of open)
-    for (const { to, enters, leaves } of leaving.get(place) ?? []) {
+    for (const { to, enters, leaves } of leaving.get(place)?.filter(passes) ?? []) {
       if (leaves !== undefined && leaves === closed.get(place)) continue;
       if (closed.has(to) && [undefined, enters].includes(closed.get(to))) continue;
       closed.set(to, closed.has(to) ? undefined : enters);

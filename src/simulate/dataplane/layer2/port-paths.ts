@@ -55,15 +55,17 @@ export function listPaths(ports: readonly PortOnWay[]): readonly (readonly PortO
   });
 }
 
-/** The outcome is unknown if a bond on one of the paths may lose the frame. `findSpreadLoss` covers ignored cables. */
-export function doubtBonds(ports: readonly PortOnWay[]): UnknownWay | null {
-  const doubt = listPaths(ports).flatMap((path) => path.filter(mayLose))[0]?.doubt;
+/** The outcome is unknown if a bond on one of the paths may lose the frame. `findSpreadLoss` covers ignored cables, and `findEchoLoss` may cover echoes. */
+export function doubtBonds(ports: readonly PortOnWay[], areEchoesFollowed: boolean): UnknownWay | null {
+  const doubt = listPaths(ports)
+    .flatMap((path) => path.filter(mayLose))
+    .find((port) => !areEchoesFollowed || port.doubt?.frames === "sent")?.doubt;
   return doubt === undefined ? null : { kind: "unknown", why: doubt.why };
 }
 
 function mayLose({ doubt, isIncoming }: PortOnWay, at: number, path: readonly PortOnWay[]): boolean {
   if (doubt === undefined || doubt.frames === "spread") return false;
-  if (doubt.frames === "sent") return !isIncoming;
+  if (doubt.frames !== "bridged") return !isIncoming;
   const above = isIncoming ? path.slice(at) : path.slice(0, at);
   return above.some((port) => port.isIncoming !== isIncoming);
 }
@@ -99,45 +101,50 @@ function growTree(
           ...traits,
         }),
       });
-      if (forks !== undefined) forked.push([to, outer, forks]);
+      if (forks !== undefined) forked.push({ ...traits, place: to, inner, outer, others: forks });
     }
   }
-  addEchoes(tree, edgesOf);
+  addEchoes(tree, edgesOf, forked);
   return addForks(tree, forked);
-}
-
-function addEchoes(tree: Map<string, Branch>, edgesOf: (place: string) => readonly DomainEdge[]): void {
-  for (const place of tree.keys())
-    for (const { to, port, doubt } of edgesOf(place))
-      if (port !== null && doubt?.frames === "bridged") doubtEchoed(tree, edgesOf, [to, place], doubt.why);
 }
 
 /**
  * A broadcast that comes back through a bond reaches every bridge behind it, and each learns the sender on the wrong port. So even
  * frames that never cross the bond may miss a port that leads away from it.
  */
-function doubtEchoed(
+function addEchoes(
   tree: Map<string, Branch>,
   edgesOf: (place: string) => readonly DomainEdge[],
-  [from, place]: readonly [string, string],
-  why: string,
+  forked: readonly Fork[],
 ): void {
-  for (const { to, port } of edgesOf(place).filter((edge) => edge.to !== from)) {
-    const child = tree.get(to)?.parent === place ? to : place;
-    const branch = tree.get(child);
-    if (port !== null && place.startsWith("bridge ") && branch?.port)
-      tree.set(child, { ...branch, port: { ...branch.port, doubt: { frames: "sent", why } } });
-    doubtEchoed(tree, edgesOf, [place, to], why);
-  }
+  const seen = new Set<string>();
+  const visit = (from: string, place: string, why: string): void => {
+    if (seen.has(`${from}, ${place}`)) return;
+    seen.add(`${from}, ${place}`);
+    for (const { to, port } of edgesOf(place).filter((edge) => edge.to !== from)) {
+      const child = tree.get(to)?.parent === place ? to : place;
+      const branch = tree.get(child);
+      if (port !== null && place.startsWith("bridge ") && branch?.port)
+        tree.set(child, { ...branch, port: { ...branch.port, doubt: { frames: "echoed", why } } });
+      visit(place, to, why);
+    }
+    // The tree has only the first cable of each bond.
+    for (const { outer, inner } of forked.filter(({ others }) => others.includes(place)))
+      visit(outer, inner, why);
+  };
+  for (const { outer, inner, doubt } of forked)
+    if (doubt?.frames === "bridged") visit(outer, inner, doubt.why);
 }
 
-/** The place whose branch is a bond's port, the place behind that port, and those behind the bond's other ports. */
-type Fork = readonly [place: string, from: string, others: readonly string[]];
+/** The bond at `inner`, with the places behind its first port and its others. The branch of `place` is that port. */
+interface Fork extends Readonly<Record<"place" | "inner" | "outer", string>>, Pick<DomainEdge, "doubt"> {
+  readonly others: readonly string[];
+}
 
 function addForks(tree: Map<string, Branch>, forked: readonly Fork[]): ReadonlyMap<string, Branch> {
-  for (const [place, from, others] of forked) {
+  for (const { place, outer, others } of forked) {
     const branch = tree.get(place);
-    const forks = others.map((other) => climb(tree, from, other));
+    const forks = others.map((other) => climb(tree, outer, other));
     if (branch?.port) tree.set(place, { ...branch, port: { ...branch.port, forks } });
   }
   return tree;

@@ -20,8 +20,10 @@ export interface SpreadFrame {
   readonly to: Leg;
 }
 
-/** A bond sends a frame on an ignored cable, or may do so. */
-export type SpreadLoss = UnknownWay | ({ readonly kind: "lost"; readonly why: string } & Crossed);
+/** A bond sends a frame on an ignored cable or its echo misleads a bridge, or either may happen. */
+export type SpreadLoss =
+  | UnknownWay
+  | ({ readonly kind: "lost"; readonly why: string; readonly isEchoed?: true } & Crossed);
 
 type Crossed = Pick<Leg, "host" | "link">;
 

@@ -46,6 +46,8 @@ export interface World extends HostIndex {
   readonly hasStaticBonds: boolean;
   /** With it, verdicts depend on the digits of MAC addresses, so the hosts of a class are no longer alike. */
   readonly bondPorts?: Snapshot["bondPorts"];
+  /** Each frame that a bond may or may not lose gets through. Only a loss is then certain. */
+  readonly hasLuckyBonds?: true;
   /** Some host has rules that were read. */
   readonly hasRules: boolean;
   /** Whether the wiring lists a link, and so defines what it connects to. */
