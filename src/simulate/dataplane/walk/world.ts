@@ -9,7 +9,7 @@ import {
   type Snapshot,
   type StagedHost,
 } from "#model/index.js";
-import { type Family, IPV4, type Ip } from "#model/ip/index.js";
+import { type Family, IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import { isStaticBond } from "../layer2/bond-ends.js";
 import { type Layout, layOut } from "../layer2/lay-out.js";
 import { variesInLayer2 } from "../layer2/layer2.js";
@@ -66,7 +66,9 @@ export function buildSnapshotWorld(snapshot: Snapshot): World {
     id: host.id,
     stages: [host],
   }));
-  return { ...buildWorld(hosts, snapshot.segments), bondPorts: snapshot.bondPorts };
+  const world = buildWorld(hosts, snapshot.segments);
+  // Neighbour discovery is multicast, so bonds hash it and switches flood it in other ways than ARP.
+  return world.family === IPV6 ? world : { ...world, bondPorts: snapshot.bondPorts };
 }
 
 /** Indexes hosts, each with its possible states. If `only` is given, they remember exactly these entries. */
