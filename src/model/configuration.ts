@@ -56,6 +56,7 @@ export interface BootStep {
 /** The tools that set sysctls or routes on links which their files name, without a line that says so. */
 export type ImplicitDefaultOwner =
   | "device"
+  | "router"
   | "netifd"
   | "ifupdown"
   | "ifupdown2"

@@ -1,5 +1,5 @@
 import { type Family, familyOf, IPV4, IPV6, type Ip } from "#model/ip/index.js";
-import { DEFAULT_RULES, type Host, type HostOwners, type Ipv6Stack } from "./host.js";
+import { type Address, DEFAULT_RULES, type Host, type HostOwners, type Ipv6Stack } from "./host.js";
 import type { Issue } from "./issue.js";
 import { cached } from "./maps.js";
 import type { Operation, StackOperation } from "./operation.js";
@@ -103,6 +103,15 @@ export function holdsIp(host: Host, ip: Ip): boolean {
   return viewOf(host, familyOf(ip)).addresses.some(
     (address) => address.ip === ip && address.dad === undefined,
   );
+}
+
+/** A host's addresses of both families, IPv4 first, without those that the kernel gives every link and the temporary ones. */
+export function configuredAddresses({
+  addresses,
+  ipv6,
+}: Pick<Host, "addresses" | "ipv6">): readonly Address[] {
+  const more = ipv6?.addresses.filter(({ origin }) => origin === undefined || origin === "dynamic") ?? [];
+  return more.length === 0 ? addresses : [...addresses, ...more];
 }
 
 const SNAPSHOTS = new WeakMap<Snapshot, Snapshot>();

@@ -110,6 +110,7 @@ export { fails, failure, failureOfIssues, firstProblems, InputError } from "./fa
 export {
   bareOperation,
   changeViews,
+  configuredAddresses,
   EMPTY_IPV6,
   familyOfHost,
   holdsIp,
@@ -312,6 +313,7 @@ export {
   readdOperations,
 } from "./operation.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
+export { isLeasedAddress, leasedPart, withoutAutomatic } from "./owners/leased.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
 export { isRoutedByCni, ownerOfAddress, ownerOfLink } from "./owners/owner.js";
 export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners.js";

@@ -1,17 +1,17 @@
 import {
   err,
   type Failure,
+  type HostConfiguration,
   type Issue,
-  ipv6Settings,
+  isSameValue,
   networksOf,
   ok,
   type Result,
   type Snapshot,
-  staticIpv6,
   tellNetworks,
   tellOwners,
 } from "#model/index.js";
-import { findChangedFiles, findUnlistedIpv6 } from "#plan/file/index.js";
+import { findChangedFiles } from "#plan/file/index.js";
 import { renderLine } from "#plan/steps/index.js";
 import {
   assume,
@@ -25,12 +25,11 @@ import {
   withoutMovedVips,
 } from "#simulate/boot/index.js";
 import {
-  type Conflict,
   carryOver,
   carrySysctls,
   claimStated,
   fillAttributes,
-  findLinkStages,
+  fillIpv6,
   findUnheld,
   notePodMtus,
   withoutPods,
@@ -69,11 +68,10 @@ function carryChange(
     networksOf(tellNetworks(cluster, configurations), "podCidr"),
   );
   const joined = joinLive(collected, before, withoutPods(collected.snapshot, podNetworks));
-  const booted = bootFiles(joined.snapshot, before);
-  const target = bootFiles(joined.snapshot, after, before.configurations);
+  const [booted, target] = bootEnds(joined.snapshot, { before, after });
   const lost = newlyFailed(booted, target);
   const { snapshot, signedByOthers } = claimStated(
-    fillAttributes(joined.snapshot, booted.snapshot),
+    fillIpv6(fillAttributes(joined.snapshot, booted.snapshot), booted.snapshot),
     booted.snapshot,
   );
   const { hosts, conflicts, cutOff } = carryOver(snapshot, {
@@ -84,8 +82,7 @@ function carryChange(
     collected: joined.snapshot,
   });
   if (conflicts.length > 0) return err(say.notAsItsFiles(conflicts));
-  const unlisted = [...cutOff, ...findLostIpv6({ ...before, snapshot }, hosts)];
-  if (unlisted.length > 0) return err(say.cutsOff(unlisted));
+  if (cutOff.length > 0) return err(say.cutsOff(cutOff));
   const isSaid = [...hosts].every(([id, host]) => host === snapshot.hosts.get(id));
   const unheld =
     isSaid && after.requested === undefined && findChangedFiles(before, after).length === 0
@@ -112,27 +109,24 @@ function carryChange(
   return ok({ before: start, after: { ...changed, issues } });
 }
 
-function findLostIpv6(live: Network, changed: Snapshot["hosts"]): readonly Conflict[] {
-  return [...live.snapshot.hosts.values()].flatMap((host) => {
-    const target = changed.get(host.id) ?? host;
-    const stages = staticIpv6(host.measuredIpv6?.addresses).length > 0 ? findLinkStages(host, target) : null;
-    if (stages === null) return [];
-    const listed = ipv6Settings(live.configurations.get(host.id) ?? { ipv6: [] });
-    const reasons = findUnlistedIpv6(host, stages, listed);
-    return reasons.length === 0 ? [] : [{ host: host.id, reasons }];
-  });
-}
-
 type BootedFiles = Omit<SeededNetwork, "issues">;
 
-function bootFiles(
-  live: Snapshot,
-  { fleet, configurations, snapshot }: Network,
-  running = configurations,
-): BootedFiles {
-  return fleet === null
-    ? { snapshot, whole: snapshot, failedOverlay: [] }
-    : deriveSeeded(live, { fleet, configurations }, running);
+/** Both boots have IPv6 or neither: the kernel's own must not look like a difference. */
+function bootEnds(live: Snapshot, { before, after }: ChangeEnds): readonly [BootedFiles, BootedFiles] {
+  const hasIpv6 =
+    [before, after].some(({ snapshot }) => [...snapshot.hosts.values()].some(({ ipv6 }) => ipv6)) ||
+    [...after.configurations].some(
+      ([id, next]) => !isSameValue(listIpv6Steps(next), listIpv6Steps(before.configurations.get(id) ?? next)),
+    );
+  const boot = ({ fleet, configurations, snapshot }: Network): BootedFiles =>
+    fleet === null
+      ? { snapshot, whole: snapshot, failedOverlay: [] }
+      : deriveSeeded(live, { fleet, configurations }, before.configurations, hasIpv6 || undefined);
+  return [boot(before), boot(after)];
+}
+
+function listIpv6Steps({ steps }: HostConfiguration): readonly unknown[] {
+  return steps.flatMap(({ operation, habitOf }) => (operation.kind === "ipv6" && !habitOf ? operation : []));
 }
 
 /** An existing pod network does not show whether it would be recreated after the change. */

@@ -1,3 +1,4 @@
+import { familyOfHost } from "../family-view.js";
 import type { Host, OwnedPart } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import { isSameList } from "../lists.js";
@@ -102,7 +103,9 @@ function findSplit(host: Host): Split {
       (route) =>
         isOn(route.link) ||
         ownerOfRoute(route, host) !== null ||
-        (route.type === "local" && route.destination.length === 32 && moving.has(route.destination.address)),
+        (route.type === "local" &&
+          route.destination.length === familyOfHost(host).bits &&
+          moving.has(route.destination.address)),
     ),
     rules: divide(host.rules, (rule) => ownerOfRule(rule, host) !== null),
     neighbours: divide(host.neighbours, ({ link }) => isOn(link)),

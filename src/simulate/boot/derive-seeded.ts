@@ -18,15 +18,16 @@ const DYNAMIC = "boot/dynamic-address";
 
 /**
  * Cold-boots the existing hosts from these files, with their real MAC addresses, leases and pod networks. `running` is their current
- * configuration.
+ * configuration. `hasIpv6` gives them IPv6 even if these files state none.
  */
 export function deriveSeeded(
   live: Snapshot,
   files: { readonly fleet: Fleet; readonly configurations: ReadonlyMap<HostId, HostConfiguration> },
   running = files.configurations,
+  hasIpv6?: true,
 ): SeededNetwork {
   const configurations = seedConfigurations(files.configurations, live, running);
-  const derived = deriveSnapshot(seedFleet(files.fleet, live), configurations);
+  const derived = deriveSnapshot(seedFleet(files.fleet, live), configurations, hasIpv6);
   const snapshot = useLiveMacs(derived.snapshot, live, files);
   const isWhole = ({ id, unmodelled }: Host): boolean =>
     files.fleet.hosts.some((host) => host.id === id && host.configuration.length > 0) &&

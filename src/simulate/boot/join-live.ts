@@ -43,6 +43,13 @@ function isOfFiles({ code }: Issue): boolean {
  */
 function sourcesOf({ snapshot, issues }: Network): ReadonlySet<Source | null> {
   const hosts = [...snapshot.hosts.values()];
-  const facts = hosts.flatMap((host) => [host.links, host.addresses, host.routes, host.unmodelled]);
+  const facts = hosts.flatMap((host) => [
+    host.links,
+    host.addresses,
+    host.routes,
+    host.unmodelled,
+    host.ipv6?.addresses ?? [],
+    host.ipv6?.routes ?? [],
+  ]);
   return new Set([...facts, issues].flatMap((each) => each.map(({ source }) => source)));
 }

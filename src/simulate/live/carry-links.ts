@@ -16,14 +16,21 @@ import {
   portsOfLink,
   type Snapshot,
   sysctlValue,
+  viewOf,
   withAttributes,
 } from "#model/index.js";
+import type { Family } from "#model/ip/index.js";
 import { list } from "#model/text/index.js";
 
 /** A host after cold boots from its old and new files. */
 export interface BootedEnds {
   readonly was: Host;
   readonly is: Host;
+}
+
+/** `viewOf` both. */
+export function endsIn({ was, is }: BootedEnds, family: Family): BootedEnds {
+  return { was: viewOf(was, family), is: viewOf(is, family) };
 }
 
 /** Completes live state from its files, for attributes that `ip` did not print or whose value does not show that they were set. */

@@ -5,7 +5,9 @@ import {
   applyOperation,
   areOverlaysSame,
   cached,
+  changeViews,
   err,
+  familyOfHost,
   groupBy,
   type Host,
   type HostId,
@@ -13,17 +15,22 @@ import {
   isSameAddress,
   isSameWay,
   isUnread,
+  leasedPart,
   type Neighbour,
   type Operation,
   ok,
+  operationIn,
   type Refusal,
   type Result,
   type Route,
   type Snapshot,
+  viewOf,
   withNicsOf,
+  withoutAutomatic,
 } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
-import { type BootedEnds, findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
+import { FAMILIES, IPV6, type Ip } from "#model/ip/index.js";
+import { findLostIpv6, followLeases } from "./carry-ipv6.js";
+import { type BootedEnds, endsIn, findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
 import { keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
 import { findDrift, isSet } from "./drift.js";
 import { followOwners, withRemadeLinks } from "./follow-owners.js";
@@ -77,7 +84,10 @@ export function carryOver(live: Snapshot, change: FileChange): CarriedChange {
     });
     if (carried.ok) hosts.set(host.id, carried.value);
     else conflicts.push({ host: host.id, reasons: carried.error });
-    const reasons = findUnlisted(host, { was, is });
+    const reasons = [
+      ...findUnlisted(host, { was, is }),
+      ...(carried.ok ? findLostIpv6(host, carried.value, was) : []),
+    ];
     if (reasons.length > 0) cutOff.push({ host: host.id, reasons });
   }
   return { hosts, conflicts, cutOff };
@@ -89,22 +99,16 @@ interface HostChange extends BootedEnds {
   readonly leased: readonly Route[];
 }
 
-function carryHost(
-  live: Host,
-  { was, is, describe, isOverlayLost, leased }: HostChange,
-): Result<Host, readonly string[]> {
+function carryHost(live: Host, change: HostChange): Result<Host, readonly string[]> {
+  const { was, is, describe, isOverlayLost } = change;
   const difference = findOrderedDifference(was, is);
   if (difference.kind === "not-found")
     return err([
       `cannot find commands that turn its current config into the new one: ${difference.remaining[0] ?? ""}`,
     ]);
-  const news = findNews(live, was, is);
-  if (difference.operations.length === 0) {
-    const hearsNothing = isOverlayLost || isUnread(live) || areOverlaysSame(was.overlay, is.overlay);
-    return ok(withNews(hearsNothing ? live : followOwners(live, { was, is }), news));
-  }
+  if (difference.operations.length === 0) return ok(changeViews(live, (view) => leaveAlone(view, change)));
   if (isUnread(live)) return err(["its state was not collected"]);
-  const drift = findDrift(live, was, is);
+  const drift = FAMILIES.flatMap((family) => findDrift(viewOf(live, family), endsIn(change, family)));
   if (drift.length > 0) return err(drift);
   // State that software manages itself, and the address order that it needs, differ between a live host and a boot.
   const isForOwner = difference.operations.some((each) => each.kind === "owner-acts" && each.isRestart);
@@ -129,9 +133,34 @@ function carryHost(
     isOverlayLost ? carried.host : withRemadeLinks(carried.host, live, is),
     [raiseGuestPorts, trunkGuestPorts].flatMap((follow) => follow(live, { was, is })),
   );
-  const restored = bringBack(keepAttributes(host, live, { was, is }), live, { was, is }, own);
-  const whole = keepRouteAttributes(restored, live, was, leased);
-  return ok({ ...(isOverlayLost ? whole : followOwners(whole, { was, is })), ...news });
+  const whole = changeViews(host, (view) => restore(view, viewOf(live, familyOfHost(view)), change, own));
+  return ok(
+    changeViews(whole, (view) => {
+      const ends = endsIn(change, familyOfHost(view));
+      const isKept = isOverlayLost || (view.isIpv6View && !is.owners?.ipv6 && !was.owners?.ipv6);
+      return withNews(isKept ? view : followOwners(view, ends), findNews(view, ends));
+    }),
+  );
+}
+
+/** One family of a host that needs no command. */
+function leaveAlone(view: Host, change: HostChange): Host {
+  const ends = endsIn(change, familyOfHost(view));
+  const hearsNothing =
+    change.isOverlayLost || isUnread(view) || areOverlaysSame(ends.was.overlay, ends.is.overlay);
+  const followed = followLeases(hearsNothing ? view : followOwners(view, ends), view, ends);
+  return withNews(followed, findNews(view, ends));
+}
+
+/** Undoes in one family what the commands did beyond the files' difference. */
+function restore(view: Host, live: Host, change: HostChange, all: readonly Operation[]): Host {
+  const family = familyOfHost(view);
+  const ran = all.flatMap((each) => operationIn(each, family) ?? []);
+  if (ran.length === 0) return followLeases(view, live, endsIn(change, family));
+  const { was, is } = endsIn(change, family);
+  const leased = followLeases(keepAttributes(view, live, { was, is }), live, { was, is });
+  const restored = bringBack(leased, withoutAutomatic(live), { was, is: withoutAutomatic(is) }, ran);
+  return keepRouteAttributes(restored, live, was, [...change.leased, ...leasedPart(live).routes]);
 }
 
 function withNews(host: Host, news: Partial<Host>): Host {
@@ -139,8 +168,8 @@ function withNews(host: Host, news: Partial<Host>): Host {
 }
 
 /** What the new files change about a host, apart from kernel state. */
-function findNews(live: Host, was: Host, is: Host): Partial<Host> {
-  const unknown = newlyUnknown(was, is);
+function findNews(live: Host, { was, is }: BootedEnds): Partial<Host> {
+  const unknown = newlyUnknown(was, is).filter((issue) => !live.unmodelled.includes(issue));
   const reserved = (is.reserved ?? []).filter(
     ({ message }) => !was.reserved?.some((old) => old.message === message),
   );
@@ -186,6 +215,8 @@ function carryOut(
 
 /** Whether the item to remove is already gone, or the item to add already exists. */
 function isSettled(host: Host, { operation, refusal }: Refused): boolean {
+  if (operation.kind === "ipv6")
+    return isSettled(viewOf(host, IPV6), { operation: operation.operation, refusal });
   if (refusal.kind.startsWith("no-such-")) return /-delete$/.test(operation.kind);
   switch (operation.kind) {
     case "address-add":

@@ -1,11 +1,15 @@
 import {
+  changeViews,
+  familyOfHost,
   type Host,
   type HostConfiguration,
   type HostId,
   isUnread,
+  operationIn,
   sysctlValue,
   tryOperation,
 } from "#model/index.js";
+import type { Family } from "#model/ip/index.js";
 
 type Configurations = ReadonlyMap<HostId, HostConfiguration>;
 
@@ -16,31 +20,34 @@ export function carrySysctls(
   after: Configurations,
 ): ReadonlyMap<HostId, Host> {
   return new Map(
-    [...hosts].map(([id, host]) => {
-      const old = statedIn(before.get(id));
-      const added = [...statedIn(after.get(id))].filter(
-        ([key, { value, file }]) =>
-          (old.get(key)?.value !== value || old.get(key)?.file !== file) && sysctlValue(host, key) !== value,
-      );
-      return [
-        id,
-        isUnread(host)
-          ? host
-          : added.reduce(
-              (state, [key, { value }]) => tryOperation(state, { kind: "sysctl", key, value }),
-              host,
-            ),
-      ];
-    }),
+    [...hosts].map(([id, host]) => [
+      id,
+      isUnread(host)
+        ? host
+        : changeViews(host, (view) => setNewlyStated(view, before.get(id), after.get(id))),
+    ]),
   );
 }
 
-function statedIn(configuration: HostConfiguration | undefined) {
+function setNewlyStated(
+  view: Host,
+  before: HostConfiguration | undefined,
+  after: HostConfiguration | undefined,
+): Host {
+  const old = statedIn(before, familyOfHost(view));
+  return [...statedIn(after, familyOfHost(view))]
+    .filter(
+      ([key, { value, file }]) =>
+        (old.get(key)?.value !== value || old.get(key)?.file !== file) && sysctlValue(view, key) !== value,
+    )
+    .reduce((state, [key, { value }]) => tryOperation(state, { kind: "sysctl", key, value }), view);
+}
+
+function statedIn(configuration: HostConfiguration | undefined, family: Family) {
   return new Map(
-    configuration?.steps.flatMap(({ operation, unit, source: { file } }) =>
-      operation.kind === "sysctl" && unit.includes("sysctl")
-        ? [[operation.key, { value: operation.value, file }] as const]
-        : [],
-    ),
+    configuration?.steps.flatMap(({ operation, unit, source: { file } }) => {
+      const own = unit.includes("sysctl") ? operationIn(operation, family) : null;
+      return own?.kind === "sysctl" ? [[own.key, { value: own.value, file }] as const] : [];
+    }),
   );
 }

@@ -1,4 +1,14 @@
-import { type Host, type HostId, isSameWay, type Route, type Snapshot } from "#model/index.js";
+import {
+  changeViews,
+  familyOfHost,
+  type Host,
+  type HostId,
+  isSameList,
+  isSameWay,
+  type Route,
+  type Snapshot,
+  viewOf,
+} from "#model/index.js";
 import { isSet } from "./drift.js";
 
 /** Live state in which items stated in a host's files are marked as coming from them. */
@@ -17,9 +27,13 @@ export function claimStated(live: Snapshot, booted: Snapshot): ClaimedState {
   const hosts = new Map(live.hosts);
   const signedByOthers: HostId[] = [];
   for (const host of live.hosts.values()) {
-    const routes = claimRoutes(host, booted.hosts.get(host.id)?.routes.filter(isSet) ?? []);
-    if (routes.every((route, index) => route === host.routes[index])) continue;
-    hosts.set(host.id, { ...host, routes });
+    const files = booted.hosts.get(host.id);
+    const claimed = changeViews(host, (view) => {
+      const routes = claimRoutes(view, files ? viewOf(files, familyOfHost(view)).routes.filter(isSet) : []);
+      return isSameList(routes, view.routes) ? view : { ...view, routes };
+    });
+    if (claimed === host) continue;
+    hosts.set(host.id, claimed);
     if (!host.hasGuessedProtocols) signedByOthers.push(host.id);
   }
   return { snapshot: { ...live, hosts }, signedByOthers };

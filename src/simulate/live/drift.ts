@@ -10,9 +10,11 @@ import {
   type Route,
   routeSlot,
   routeText,
+  withoutAutomatic,
 } from "#model/index.js";
 import { samePrefix } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
+import type { BootedEnds } from "./carry-links.js";
 
 /** The kernel creates no route with a gateway, whatever its protocol says (ifupdown2 writes `kernel`). */
 export function isSet({ protocol, gateway }: Route): boolean {
@@ -20,7 +22,8 @@ export function isSet({ protocol, gateway }: Route): boolean {
 }
 
 /** Describes each difference between a live host and its files, among the items about to change. */
-export function findDrift(live: Host, was: Host, is: Host): readonly string[] {
+export function findDrift(view: Host, ends: BootedEnds): readonly string[] {
+  const [live, was, is] = [withoutAutomatic(view), withoutAutomatic(ends.was), withoutAutomatic(ends.is)];
   const gone = findLacking(live, findLacking(is, was));
   const awaited = new Set(
     findLacking(live, { addresses: findLacking(was, is).addresses }).addresses.map(({ link }) => link),
@@ -28,7 +31,7 @@ export function findDrift(live: Host, was: Host, is: Host): readonly string[] {
   return [
     ...gone.addresses
       .filter(({ link }) => awaited.has(link))
-      .map((address) => describeAddress(address, live)),
+      .map((address) => describeAddress(address, view)),
     ...gone.routes.filter(isSet).flatMap((route) => describeRoute(route, live, is)),
   ];
 }
@@ -37,7 +40,7 @@ export function findDrift(live: Host, was: Host, is: Host): readonly string[] {
 const DETAILS: Ignored = {
   kinds: ["order", "route-order"],
   fields: {
-    address: ["scope", "broadcast", "isSecondary", "hasNoPrefixRoute"],
+    address: ["scope", "broadcast", "isSecondary", "hasNoPrefixRoute", "dad", "isDeprecated"],
     route: ["scope", "preferredSource", "isOnlink", "isDead", "nextHops", "options"],
   },
 };

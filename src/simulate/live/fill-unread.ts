@@ -1,4 +1,5 @@
 import {
+  configuredAddresses,
   type Fleet,
   groupBy,
   type Host,
@@ -7,10 +8,13 @@ import {
   isPlaceholder,
   isUnread,
   type Link,
+  type Neighbour,
+  operation,
   type Snapshot,
+  tryOperation,
   writeOut,
 } from "#model/index.js";
-import type { Ip, Mac } from "#model/ip/index.js";
+import { type Ip, isLinkLocalIp, type Mac } from "#model/ip/index.js";
 import type { JoinedState } from "./join-state.js";
 
 /**
@@ -26,6 +30,9 @@ export function fillUnread({ snapshot, issues }: JoinedState, fleet: Fleet, boot
     snapshot,
     unread.flatMap(({ id }) => booted.hosts.get(id) ?? []),
   );
+  const linkLocals = [...snapshot.hosts.values()].flatMap(
+    ({ ipv6 }) => ipv6?.neighbours.filter(({ ip, mac }) => mac && isLinkLocalIp(ip)) ?? [],
+  );
   const withoutFiles = new Set(
     fleet.hosts.flatMap(({ id, configuration }) => (configuration.length === 0 ? [id] : [])),
   );
@@ -35,12 +42,16 @@ export function fillUnread({ snapshot, issues }: JoinedState, fleet: Fleet, boot
   for (const host of unread) {
     const expected = booted.hosts.get(host.id);
     const isExported = withoutLogin.has(host.id) && !withoutFiles.has(host.id);
-    if (expected === undefined || !(isExported || expected.addresses.some(({ scope }) => scope !== "host")))
+    if (
+      expected === undefined ||
+      !(isExported || configuredAddresses(expected).some(({ scope }) => scope !== "host"))
+    )
       continue;
     const isDescribed = isExported || (withoutFiles.has(host.id) && expected.unmodelled.length === 0);
     if (isDescribed) described.add(host.id);
     const unmodelled = [...(isDescribed ? [] : host.unmodelled), ...expected.unmodelled];
-    hosts.set(host.id, { ...withMacs(writeOut(expected), learnt, isDescribed), unmodelled });
+    const filled = withMacs(writeOut(expected), learnt, isDescribed);
+    hosts.set(host.id, { ...withLinkLocals(filled, linkLocals), unmodelled });
   }
   const settled = new Set(unread.filter(({ id }) => described.has(id)).flatMap((host) => host.unmodelled));
   return { snapshot: { ...snapshot, hosts }, issues: issues.filter((issue) => !settled.has(issue)) };
@@ -52,13 +63,13 @@ export function fillUnread({ snapshot, issues }: JoinedState, fleet: Fleet, boot
  */
 function learntMacs({ hosts }: Snapshot, unread: readonly Host[]): ReadonlyMap<Ip, Mac> {
   const entries = [...hosts.values()]
-    .flatMap(({ neighbours }) => neighbours)
+    .flatMap(({ neighbours, ipv6 }) => [...neighbours, ...(ipv6?.neighbours ?? [])])
     .filter(({ mac, isProxy }) => mac !== null && !isProxy);
   const byIp = groupBy(entries, ({ ip }) => ip);
-  const learnt = unread.flatMap(({ id, addresses }) =>
-    addresses.flatMap(({ ip }) => {
+  const learnt = unread.flatMap((host) =>
+    configuredAddresses(host).flatMap(({ ip }) => {
       const [mac = null, other] = new Set(byIp.get(ip)?.map((entry) => entry.mac));
-      return mac === null || other !== undefined ? [] : [{ id, ip, mac }];
+      return mac === null || other !== undefined ? [] : [{ id: host.id, ip, mac }];
     }),
   );
   const held = [...hosts.values(), ...unread].flatMap(({ id, links }) =>
@@ -77,6 +88,21 @@ function withMacs(host: Host, learnt: ReadonlyMap<Ip, Mac>, isDescribed: boolean
   const isOpen = ({ mac, type }: Link): boolean =>
     isDescribed || mac === null || isPlaceholder(mac) || type.kind !== "ethernet";
   const macOf = ({ name, mac }: Link): Mac | null =>
-    host.addresses.filter(({ link }) => link === name).flatMap(({ ip }) => learnt.get(ip) ?? [])[0] ?? mac;
+    configuredAddresses(host)
+      .filter(({ link }) => link === name)
+      .flatMap(({ ip }) => learnt.get(ip) ?? [])[0] ?? mac;
   return { ...host, links: host.links.map((link) => (isOpen(link) ? { ...link, mac: macOf(link) } : link)) };
+}
+
+/** No file says which link-local address a router has chosen, but its neighbours route through it. */
+function withLinkLocals(host: Host, cached: readonly Neighbour[]): Host {
+  if (host.ipv6 === undefined) return host;
+  const addresses = host.links.flatMap(({ name: link, mac, master }) => {
+    const ips = new Set(cached.flatMap((entry) => (entry.mac === mac && master === null ? entry.ip : [])));
+    return [...ips].map((ip) => operation.address({ link, ip, length: 64, origin: "kernel" }));
+  });
+  return addresses.reduce(
+    (now, address) => tryOperation(now, { kind: "ipv6", operation: { kind: "address-add", address } }),
+    host,
+  );
 }

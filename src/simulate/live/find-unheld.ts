@@ -7,9 +7,11 @@ import {
   MAIN_TABLE,
   routeText,
   type Snapshot,
+  viewOf,
   withOwnedPart,
+  withoutAutomatic,
 } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { FAMILIES, formatIp, IPV4 } from "#model/ip/index.js";
 import type { Conflict } from "./carry-over.js";
 import { isSet } from "./drift.js";
 
@@ -21,11 +23,13 @@ export function findUnheld(live: Snapshot, booted: Snapshot): readonly Conflict[
   return [...live.hosts.values()].flatMap((host) => {
     const whole = booted.hosts.get(host.id);
     if (whole === undefined || isUnread(host)) return [];
-    const files = withOwnedPart(whole, EMPTY_PART);
     const reasons = [
-      ...unheldAddresses(host, files),
-      ...unheldRoutes(host, files, whole),
-      ...otherMtus(host, files),
+      ...(whole.ipv6 && host.ipv6 ? FAMILIES : [IPV4]).flatMap((family) => {
+        const [held, stated] = [viewOf(host, family), viewOf(whole, family)];
+        const files = withoutAutomatic(withOwnedPart(stated, EMPTY_PART));
+        return [...unheldAddresses(held, files), ...unheldRoutes(withoutAutomatic(held), files, stated)];
+      }),
+      ...otherMtus(host, withOwnedPart(whole, EMPTY_PART)),
     ];
     return reasons.length === 0 ? [] : [{ host: host.id, reasons }];
   });

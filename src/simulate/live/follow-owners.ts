@@ -1,8 +1,10 @@
 import {
   addressText,
   areOverlaysSame,
+  changeViews,
   compareRoutes,
   type FdbEntry,
+  familyOfHost,
   type Host,
   isSameValue,
   type Link,
@@ -13,6 +15,7 @@ import {
   ownedPart,
   type Route,
   type Rule,
+  viewOf,
   writeOutPart,
 } from "#model/index.js";
 
@@ -46,14 +49,20 @@ export function withRemadeLinks(host: Host, live: Host, is: Host): Host {
   if (links.length === 0) return host;
   const isOnThem = ({ link }: { readonly link: LinkName | null }): boolean =>
     links.some(({ name }) => name === link);
-  return {
+  const remade = {
     ...host,
     links: [...host.links, ...links],
-    addresses: [...host.addresses, ...live.addresses.filter(isOnThem)],
-    routes: [...host.routes, ...live.routes.filter(isOnThem)].sort(compareRoutes),
-    neighbours: [...host.neighbours, ...live.neighbours.filter(isOnThem)],
     fdb: [...host.fdb, ...live.fdb.filter(isOnThem)],
   };
+  return changeViews(remade, (view) => {
+    const { addresses, routes, neighbours } = viewOf(live, familyOfHost(view));
+    return {
+      ...view,
+      addresses: [...view.addresses, ...addresses.filter(isOnThem)],
+      routes: [...view.routes, ...routes.filter(isOnThem)].sort(compareRoutes),
+      neighbours: [...view.neighbours, ...neighbours.filter(isOnThem)],
+    };
+  });
 }
 
 /** A live host has flannel's entries expanded. Those of an unchanged table need not be inspected. */

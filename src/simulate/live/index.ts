@@ -6,6 +6,7 @@
  * Law: hosts keep state that is not in their files; an unread host is unknown, never omitted.
  */
 
+export { fillIpv6 } from "./carry-ipv6.js";
 export { fillAttributes } from "./carry-links.js";
 export { type CarriedChange, type Conflict, carryOver, type FileChange } from "./carry-over.js";
 export { carrySysctls } from "./carry-sysctls.js";
@@ -14,7 +15,6 @@ export { isSet } from "./drift.js";
 export { fillUnread } from "./fill-unread.js";
 export { findUnheld } from "./find-unheld.js";
 export { type JoinedState, joinState } from "./join-state.js";
-export { findLinkStages } from "./link-stages.js";
 export { hasLeaseSteps, seedConfigurations, withLeaseSteps } from "./seed-configuration.js";
 export { seedFleet } from "./seed-fleet.js";
 export { useLiveMacs } from "./use-live-macs.js";

@@ -1,4 +1,5 @@
 import {
+  configuredAddresses,
   DEFAULT_MTU,
   DEFAULT_RULES,
   type Fleet,
@@ -24,7 +25,9 @@ export interface JoinedState {
  * included with no data, so flows that reach it are `unknown`.
  */
 export function joinState(live: Snapshot, fleet: Fleet): JoinedState {
-  const unread = fleet.hosts.filter(({ id }) => (live.hosts.get(id)?.addresses.length ?? 0) === 0);
+  const unread = fleet.hosts.filter(
+    ({ id }) => configuredAddresses(live.hosts.get(id) ?? { addresses: [] }).length === 0,
+  );
   const known = new Set(fleet.hosts.map(({ id }) => id));
   const strangers = [...live.hosts.keys()].filter((id) => !known.has(id));
   const missing = unread.map((host) => ({ host: host.id, issue: say.noState(host) }));

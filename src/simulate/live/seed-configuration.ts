@@ -7,14 +7,18 @@ import {
   isOfIpv4,
   isSameDestination,
   type LinkName,
+  leasedPart,
   MAIN_TABLE,
   networkOf,
   type Operation,
   operation,
+  operationIn,
   type Route,
   type Snapshot,
+  type StackOperation,
+  viewOf,
 } from "#model/index.js";
-import { hostPrefix, prefix, samePrefix } from "#model/ip/index.js";
+import { hostPrefix, IPV6, prefix, samePrefix } from "#model/ip/index.js";
 
 /**
  * Gives links with dynamic addresses (DHCP) the addresses that the hosts currently have. Anything that depends on a lease, such as a
@@ -29,7 +33,10 @@ export function seedConfigurations(
   return new Map(
     [...configurations].map(([id, configuration]) => {
       const host = live.hosts.get(id);
-      return [id, host === undefined ? configuration : seed(configuration, host, running.get(id))];
+      return [
+        id,
+        host === undefined ? configuration : seedIpv6(seed(configuration, host, running.get(id)), host),
+      ];
     }),
   );
 }
@@ -42,6 +49,42 @@ function seed(configuration: HostConfiguration, host: Host, running = configurat
     const stated = [...all.steps, ...(isRunning ? running.steps : [])].map(({ operation }) => operation);
     return withLeaseSteps(all, each, learntOperations(host, each, stated));
   }, configuration);
+}
+
+/**
+ * IPv6 leases need no line in any file, and the live host tells them apart. Advertised gateways come last, so that they keep no stated
+ * route out.
+ */
+function seedIpv6(configuration: HostConfiguration, host: Host): HostConfiguration {
+  if (host.ipv6 === undefined) return configuration;
+  const { addresses, routes } = leasedPart(viewOf(host, IPV6));
+  const links = new Set([...addresses, ...routes].flatMap(({ link }) => link ?? []));
+  if (links.size === 0) return configuration;
+  const own = configuration.steps.map(({ operation }) => operationIn(operation, IPV6));
+  const stated = new Set(own.flatMap((each) => (each?.kind === "address-add" ? each.address.ip : [])));
+  const steps = [...links].reduce((all, link) => {
+    const place = all.findLastIndex(({ operation }) => isAboutLink(operation, link));
+    const source = all[place]?.source;
+    if (source === undefined) return all;
+    const step = (operation: StackOperation): BootStep => ({
+      operation: { kind: "ipv6", operation },
+      source,
+      unit: "IPv6 leases",
+      onRefusal: "continue",
+      habitOf: "router",
+    });
+    const routed = (isDirect: boolean): readonly BootStep[] =>
+      routes
+        .filter(
+          (route) => route.link === link && route.type === "unicast" && (route.gateway === null) === isDirect,
+        )
+        .map((route) => step({ kind: "route-append", route }));
+    const given = addresses
+      .filter((address) => address.link === link && !stated.has(address.ip))
+      .map((address) => step({ kind: "address-add", address }));
+    return [...all.toSpliced(place + 1, 0, ...given.reverse(), ...routed(true)), ...routed(false)];
+  }, configuration.steps);
+  return { ...configuration, steps };
 }
 
 /** A configuration in which a link's lease is applied as soon as the link is created and up. */

@@ -1,5 +1,7 @@
 import {
+  type Address,
   cached,
+  changeViews,
   type Fleet,
   type Host,
   type HostConfiguration,
@@ -9,6 +11,8 @@ import {
   mapHosts,
   type OverlayTable,
   type Snapshot,
+  type StackOperation,
+  tryOperation,
 } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
 
@@ -38,7 +42,7 @@ export function useLiveMacs(
     }
   }
   const tables = new Map<OverlayTable, OverlayTable>();
-  return mapHosts(derived, (host) => translate(host, { real, stated, tables }));
+  return mapHosts(derived, (host) => translate(host, live.hosts.get(host.id), { real, stated, tables }));
 }
 
 /** A NIC that leaves its bond gets its own address back. */
@@ -64,20 +68,37 @@ interface Translation {
   readonly tables: Map<OverlayTable, OverlayTable>;
 }
 
-function translate(host: Host, { real, stated, tables }: Translation): Host {
+function translate(host: Host, live: Host | undefined, { real, stated, tables }: Translation): Host {
   const swap = <T extends { readonly mac: Mac | null }>(fact: T): T => {
     const mac = fact.mac === null ? undefined : real.get(fact.mac);
     return mac === undefined || mac === fact.mac ? fact : { ...fact, mac };
   };
-  const { overlay } = host;
   const translated = (table: OverlayTable): OverlayTable => ({ ...table, nodes: table.nodes.map(swap) });
-  return {
-    ...host,
-    ...(overlay === undefined
-      ? {}
-      : { overlay: { ...overlay, table: cached(tables, overlay.table, translated) } }),
-    links: host.links.map((link) => (stated.has(link) ? link : swap(link))),
-    neighbours: host.neighbours.map(swap),
-    fdb: host.fdb.map(swap),
-  };
+  const links = host.links.map((link) => (stated.has(link) ? link : swap(link)));
+  const shared = withLinkLocalsOf({ ...host, links, fdb: host.fdb.map(swap) }, live);
+  return changeViews(shared, (view) => ({
+    ...view,
+    ...(view.overlay && {
+      overlay: { ...view.overlay, table: cached(tables, view.overlay.table, translated) },
+    }),
+    neighbours: view.neighbours.map(swap),
+  }));
+}
+
+/** A boot derives link-local addresses from placeholders. Other hosts' routes name the real ones. */
+function withLinkLocalsOf(host: Host, live: Host | undefined): Host {
+  const chosen = (own: Host | undefined): readonly Address[] =>
+    own?.ipv6?.addresses.filter(({ origin }) => origin === "kernel") ?? [];
+  if (host.ipv6 === undefined) return host;
+  const real = new Map(chosen(live).map(({ link, ip }) => [link, ip]));
+  const operations = chosen(host).flatMap((address): readonly StackOperation[] => {
+    const ip = real.get(address.link) ?? address.ip;
+    return ip === address.ip
+      ? []
+      : [
+          { kind: "address-add", address: { ...address, ip } },
+          { kind: "address-delete", ...address },
+        ];
+  });
+  return operations.reduce((now, operation) => tryOperation(now, { kind: "ipv6", operation }), host);
 }

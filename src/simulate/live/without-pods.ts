@@ -1,4 +1,7 @@
 import {
+  changeViews,
+  configuredAddresses,
+  familyOfHost,
   findLeftOvers,
   findLeftRoutes,
   findPodLinkMtu,
@@ -10,8 +13,9 @@ import {
   linkName,
   mapHosts,
   type Snapshot,
+  viewOf,
 } from "#model/index.js";
-import { covers, type Prefix } from "#model/ip/index.js";
+import { covers, IPV4, IPV6, type Prefix } from "#model/ip/index.js";
 
 /**
  * Live state without per-pod links, which come and go during a change, and without the unmaintained leftovers of an earlier pod
@@ -20,14 +24,19 @@ import { covers, type Prefix } from "#model/ip/index.js";
 export function withoutPods({ hosts, segments }: Snapshot, podNetworks: readonly Prefix[] = []): Snapshot {
   const plugged = new Set(segments.flatMap(({ ports }) => ports.map(({ host, link }) => `${host} ${link}`)));
   const slices = findSlices(hosts.values());
+  const slices6 = findSlices([...hosts.values()].flatMap((host) => (host.ipv6 ? viewOf(host, IPV6) : [])));
   const pruned = [...hosts.values()].map((host) => {
     const pods = findPodLinks(host, (link) => plugged.has(`${host.id} ${link}`));
-    const left = findLeftRoutes(host, slices).filter(({ destination }) =>
-      podNetworks.some((each) => covers(each, destination)),
-    );
-    const routed =
-      left.length === 0 ? host : { ...host, routes: host.routes.filter((route) => !left.includes(route)) };
-    return prune(routed, new Set([...pods, ...findLeftOvers(host, slices)]));
+    const gone = new Set([...pods, ...findLeftOvers(host, slices)]);
+    const routed = changeViews(host, (view) => {
+      const left = findLeftRoutes(view, familyOfHost(view) === IPV4 ? slices : slices6).filter(
+        ({ destination }) => podNetworks.some((each) => covers(each, destination)),
+      );
+      return left.length === 0
+        ? view
+        : { ...view, routes: view.routes.filter((route) => !left.includes(route)) };
+    });
+    return changeViews(routed, (view) => prune(view, gone));
   });
   return { segments, hosts: new Map(pruned.map((host) => [host.id, host])) };
 }
@@ -45,7 +54,7 @@ export function notePodMtus(bare: Snapshot, whole: Snapshot, told: Snapshot): Sn
 
 /** A veth on a bridge with another kind of port is a guest's, such as a container of Proxmox VE. The bridges of pods have no uplink. */
 function findPodLinks(host: Host, isPlugged: (link: LinkName) => boolean): readonly LinkName[] {
-  const addressed = new Set(host.addresses.map(({ link }) => link));
+  const addressed = new Set(configuredAddresses(host).map(({ link }) => link));
   const withUplink = new Set(
     host.links.flatMap(({ name, master }) => (hasRole(name, "pod", "veth") ? [] : (master ?? []))),
   );

@@ -1,0 +1,42 @@
+import { formatPrefix } from "#model/ip/index.js";
+import type { Address, Host, Route } from "../host.js";
+import { networkOf } from "../kernel/address-network.js";
+
+/** Whether a router advertisement or DHCPv6 gave an address. */
+export function isLeasedAddress({ origin }: Pick<Address, "origin">): boolean {
+  return origin === "dynamic" || origin === "temporary";
+}
+
+/**
+ * What routers have given the IPv6 view of a host: addresses, their routes, and advertised routes. Empty for IPv4, whose leased addresses
+ * look like any other. It is not in `ownedPart`, because it changes while no software on the host acts.
+ */
+export function leasedPart(view: Host): Pick<Host, "addresses" | "routes"> {
+  if (!view.isIpv6View) return { addresses: [], routes: [] };
+  const own = new Set(
+    view.addresses
+      .filter((address) => !isLeasedAddress(address))
+      .flatMap((address) =>
+        [`${address.ip}/128`, `${address.peer}/128`, formatPrefix(networkOf({ ...address, peer: null }))].map(
+          (to) => `${address.link} ${to}`,
+        ),
+      ),
+  );
+  const isLeased = ({ protocol, gateway, link, destination }: Route): boolean => {
+    if (protocol !== "kernel") return protocol === "ra" || protocol === "dhcp";
+    // The kernel signs the route of an advertised prefix itself.
+    return gateway === null && !own.has(`${link} ${formatPrefix(destination)}`);
+  };
+  return { addresses: view.addresses.filter(isLeasedAddress), routes: view.routes.filter(isLeased) };
+}
+
+/** A view without its `leasedPart` and the addresses that the kernel chooses. No file states those, and no command may touch them. */
+export function withoutAutomatic(view: Host): Host {
+  if (!view.isIpv6View) return view;
+  const leased = new Set(leasedPart(view).routes);
+  return {
+    ...view,
+    addresses: view.addresses.filter(({ origin }) => origin === undefined),
+    routes: view.routes.filter((route) => !leased.has(route)),
+  };
+}
