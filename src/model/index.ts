@@ -93,6 +93,7 @@ export {
 } from "./configuration.js";
 export type { ConfigurationTree, FileTexts } from "./configuration-tree.js";
 export { isFromUtf16, overlayTree, treeOf, UTF_16_MARK, withOwnMark } from "./configuration-tree.js";
+export { configurationIn } from "./configuration-view.js";
 export { hasNoLogin, isDescribedByFacts, isDevice, isUnstatedWay, loginsOf, UNSTATED_WAY } from "./device.js";
 export { canonicalJson, fnv1a, sha256Of, sha256OfJson } from "./digest.js";
 export {

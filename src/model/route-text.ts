@@ -1,11 +1,9 @@
-import { DEFAULT_PREFIX, formatIp, formatPrefix, type Prefix, samePrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Prefix } from "#model/ip/index.js";
 import { MAIN_TABLE, type Route, type RouteType, type Scope } from "./host.js";
 
 /** Whether a route is the default route of the main table. */
 export function isDefaultRoute(route: Route): boolean {
-  return (
-    route.table === MAIN_TABLE && route.type === "unicast" && samePrefix(route.destination, DEFAULT_PREFIX)
-  );
+  return route.table === MAIN_TABLE && route.type === "unicast" && route.destination.length === 0;
 }
 
 /** Writes a route as `ip route` does; who made it is left out. */

@@ -15,7 +15,7 @@ import {
 import { isVlanAware } from "#model/stack/index.js";
 import { draftMaster, isTrunk } from "./draft-master.js";
 import type { Granting } from "./granting.js";
-import { type HostAim, isInSubnet } from "./host-aim.js";
+import { type HostAim, isInSubnet, isOnEveryLink } from "./host-aim.js";
 import { leaveOut } from "./leased.js";
 import {
   addLink,
@@ -118,7 +118,8 @@ function draftRequest(granting: Granting, draft: LinkDraft, request: LinkRequest
 }
 
 /** A router's default route leads away from the fleet, so its main interfaces are those that the selected hosts use. */
-function findNearLinks({ aims }: Granting, { addresses }: HostAim): readonly LinkName[] {
+function findNearLinks({ aims }: Granting, device: HostAim): readonly LinkName[] {
+  const addresses = device.addresses.filter(({ ip }) => !isOnEveryLink(ip));
   const hosts = aims.filter(({ device }) => device === null);
   const gateways = addresses.filter(({ ip }) =>
     hosts.some(({ defaults }) => defaults.some(({ gateway }) => gateway === ip)),

@@ -10,10 +10,10 @@ import {
   standsOnPorts,
   vlansOfLink,
 } from "#model/index.js";
-import { contains } from "#model/ip/index.js";
+import { contains, familyOf } from "#model/ip/index.js";
 import { useNic } from "./apply-links.js";
 import { type Granting, settle } from "./granting.js";
-import { type HostAim, isDynamic, mtuOf } from "./host-aim.js";
+import { type HostAim, leasedAddresses, mainFamily, mtuOf, ofFamily } from "./host-aim.js";
 import { hasIp } from "./link-draft.js";
 import { linkCaveat } from "./link-messages.js";
 import { addressesInScope, linksInScope, linkTowards, portsOf } from "./scope.js";
@@ -111,10 +111,13 @@ function linksForMtu(granting: Granting, aim: HostAim, source: Source): readonly
   const links = linksInScope(granting, aim);
   if (links !== null) return [...links];
   const { within } = scope;
-  const leased = aim.booted.addresses.filter(
-    ({ link, ip }) => isDynamic(aim, link) && (within === null || contains(within, ip)),
+  const family = within === null ? mainFamily(aim) : familyOf(within.address);
+  const leased = ofFamily(leasedAddresses(aim), family).filter(
+    ({ ip }) => within === null || contains(within, ip),
   );
-  const addressed = [...new Set([...addressesInScope(granting, aim), ...leased].map(({ link }) => link))];
+  const addressed = [
+    ...new Set([...addressesInScope(granting, aim, family), ...leased].map(({ link }) => link)),
+  ];
   if (within !== null || addressed.length === 1) return addressed;
   const link = linkTowards(granting, aim, { ip: null, what: "for the MTU", source });
   return link === null ? [] : [link];

@@ -1,6 +1,5 @@
 import type { Wish } from "#formats/change/index.js";
-import type { Source } from "#model/index.js";
-import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, isIPv6 } from "#model/ip/index.js";
 import { useNic } from "./apply-links.js";
 import { applyMtu } from "./apply-mtu.js";
 import { applyNetwork } from "./apply-network.js";
@@ -52,18 +51,27 @@ export function applyRequest(granting: Granting, request: Wish): void {
 
 function applyPrefix(granting: Granting, request: Extract<Wish, { kind: "prefix" }>): void {
   const { aims, issues } = granting;
-  if (passesOver(granting) && aims.every((aim) => addressesInScope(granting, aim).length === 0)) {
+  if (
+    passesOver(granting) &&
+    aims.every((aim) => addressesInScope(granting, aim, request.family).length === 0)
+  ) {
     const has = aims.flatMap((aim) => aim.addresses.map(aimedText));
-    issues.push(mistake.noAddress(request.source, null, scopeText(granting), has));
+    issues.push(mistake.noAddress(request.source, null, scopeText(granting, request.family), has));
   }
-  for (const aim of aims) setLength(granting, aim, request.length, request.source);
+  for (const aim of aims) setLength(granting, aim, request);
 }
 
-function setLength(granting: Granting, aim: HostAim, length: number, source: Source): void {
+function setLength(
+  granting: Granting,
+  aim: HostAim,
+  { length, family, source }: Extract<Wish, { kind: "prefix" }>,
+): void {
   const { issues, scope } = granting;
-  const candidates = addressesInScope(granting, aim);
+  const candidates = addressesInScope(granting, aim, family);
   if (candidates.length === 0 && !passesOver(granting))
-    issues.push(mistake.noAddress(source, aim.host.id, scopeText(granting), aim.addresses.map(aimedText)));
+    issues.push(
+      mistake.noAddress(source, aim.host.id, scopeText(granting, family), aim.addresses.map(aimedText)),
+    );
   if (candidates.length > 1 && scope.within === null) {
     issues.push(mistake.severalAddresses(source, aim.host.id, candidates.map(aimedText)));
     return;
@@ -92,6 +100,8 @@ function addAddress(granting: Granting, { address, source }: Extract<Wish, { kin
   const isThere = aim.addresses.some(
     (each) => each.link === link && each.ip === ip && each.length === length,
   );
+  const twin = isIPv6(ip) && !isThere && aim.addresses.find((each) => each.link === link && each.ip === ip);
+  if (twin) issues.push(mistake.twoLengths(source, aim.host.id, aimedText(twin)));
   if (!isThere) aim.addresses = [...aim.addresses, { link, ip, length, was: null }];
 }
 

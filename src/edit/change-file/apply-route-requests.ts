@@ -1,9 +1,9 @@
 import type { NewRoute, Wish } from "#formats/change/index.js";
-import { type EditedRoute, formatRoute } from "#formats/editing/index.js";
+import { type EditedRoute, familyOfRoute, formatRoute } from "#formats/editing/index.js";
 import { type LinkName, linkOf, type RouteKey, type Source, vrfOf } from "#model/index.js";
-import { formatIp, formatPrefix, type Ip, samePrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, IPV6, type Ip, samePrefix } from "#model/ip/index.js";
 import { type Granting, settle } from "./granting.js";
-import { type AimedDefault, type HostAim, isInSubnet } from "./host-aim.js";
+import { type AimedDefault, type HostAim, isInSubnet, isOnEveryLink, mainFamily } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 import { linkNames, linksInScope, linkTowards } from "./scope.js";
 
@@ -16,9 +16,14 @@ export function setGateway(
   const { gateway, isOnlink, source } = request;
   const text = gateway === null ? "none" : formatIp(gateway);
   if (isItself(granting, aim, gateway, source) || isFarDevice(granting, aim, request)) return;
-  settle(granting, aim, { what: "the gateway", value: `${text} ${isOnlink}`, source });
+  const family = request.family ?? mainFamily(aim);
+  settle(granting, aim, {
+    what: family === IPV6 ? "the IPv6 gateway" : "the gateway",
+    value: `${text} ${isOnlink}`,
+    source,
+  });
   const links = linksInScope(granting, aim);
-  const all = aim.defaults.filter((each) => each.gateway !== null);
+  const all = aim.defaults.filter((each) => each.gateway !== null && each.family === family);
   const own = all.filter(({ link }) => links === null || links.has(link));
   // The gateway of a new interface replaces the host's.
   const candidates = own.length === 0 && gateway !== null && granting.subjects !== undefined ? all : own;
@@ -34,7 +39,7 @@ export function setGateway(
   }
   const link = linkTowards(granting, aim, { ip: gateway, what: `towards \`${text}\``, source });
   if (link === null || isInVrf(granting, aim, link, source)) return;
-  const next = { link, gateway, isOnlink: isOnlink ?? old?.isOnlink ?? false, was: old?.was ?? null };
+  const next = { family, link, gateway, isOnlink: isOnlink ?? old?.isOnlink ?? false, was: old?.was ?? null };
   aim.defaults = [...aim.defaults.filter((each) => each !== old), next];
 }
 
@@ -42,13 +47,10 @@ export function setGateway(
  * A host cannot route via its own address. If several hosts are selected, the one with that address is skipped: it is the next hop of
  * the others.
  */
-function isItself(
-  { aims, issues, notes }: Granting,
-  aim: HostAim,
-  gateway: Ip | null,
-  source: Source,
-): boolean {
-  const own = [...aim.addresses, ...aim.booted.addresses];
+function isItself(granting: Granting, aim: HostAim, gateway: Ip | null, source: Source): boolean {
+  const { aims, issues, notes } = granting;
+  const links = isOnEveryLink(gateway) ? linksInScope(granting, aim) : null;
+  const own = [...aim.addresses, ...aim.booted.addresses].filter(({ link }) => links?.has(link) ?? true);
   if (gateway === null || !own.some(({ ip }) => ip === gateway)) return false;
   const text = formatIp(gateway);
   if (aims.length > 1) notes.push(note.isGateway(aim.host.id, text));
@@ -121,8 +123,9 @@ export function removeRoute(granting: Granting, aim: HostAim, key: RouteKey, sou
 function removeDefault(granting: Granting, aim: HostAim, key: RouteKey, source: Source): boolean {
   const links = linksInScope(granting, aim);
   const found = aim.defaults.filter(
-    ({ link, gateway }) =>
+    ({ link, gateway, family }) =>
       gateway !== null &&
+      family === familyOfRoute(key) &&
       (key.gateway ?? gateway) === gateway &&
       (key.link ?? link) === link &&
       (links?.has(link) ?? true),
@@ -143,6 +146,8 @@ function matches(route: EditedRoute, key: RouteKey): boolean {
     samePrefix(route.destination, key.destination) &&
     (key.gateway === null || route.gateway === key.gateway) &&
     (key.link === null || route.link === key.link) &&
-    (key.metric === null || key.metric === 0 || (route.metric ?? 0) === key.metric)
+    (key.metric === null ||
+      key.metric === 0 ||
+      (route.metric ?? familyOfRoute(route).defaultMetric) === key.metric)
   );
 }

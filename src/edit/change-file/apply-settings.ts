@@ -1,5 +1,5 @@
 import type { Wish } from "#formats/change/index.js";
-import { editedRoute } from "#formats/editing/index.js";
+import { editedRoute, familyOfRoute } from "#formats/editing/index.js";
 import { sysctlOperation } from "#formats/sysctl/index.js";
 import {
   type Address,
@@ -15,10 +15,10 @@ import {
   roleOf,
   type Source,
 } from "#model/index.js";
-import { formatIp, parseIPv4, samePrefix } from "#model/ip/index.js";
+import { formatIp, IPV4, IPV6, isIPv6, parseIp, samePrefix } from "#model/ip/index.js";
 import { useNic } from "./apply-links.js";
 import { type Granting, settle } from "./granting.js";
-import { aimedText, type HostAim, isInSubnet, leasesOfAim } from "./host-aim.js";
+import { aimedText, type HostAim, isInSubnet, leasesOfAim, ofFamily } from "./host-aim.js";
 import { leaveOut } from "./leased.js";
 import { mistake } from "./messages.js";
 import { requestWork } from "./request-work.js";
@@ -93,11 +93,18 @@ function waysTo(aim: HostAim, server: string): readonly LinkName[] {
     ip: destination.address,
     length: destination.length,
   }));
-  const near = [...aim.addresses, ...held, ...routes].filter((way) => isInSubnet(way, parseIPv4(server)));
-  const defaults = aim.defaults.filter(({ gateway }) => gateway !== null);
-  return [...near.sort((a, b) => b.length - a.length), ...defaults, ...leases, ...aim.addresses].map(
-    ({ link }) => link,
+  const near = [...aim.addresses, ...held, ...routes].filter((way) => isInSubnet(way, parseIp(server)));
+  const defaults = aim.defaults.filter(
+    ({ gateway, family }) => gateway !== null && (family === IPV6) === server.includes(":"),
   );
+  return [
+    ...near.sort((a, b) => b.length - a.length),
+    ...defaults,
+    ...leases,
+    ...aim.defaults.filter(({ gateway }) => gateway !== null),
+    ...aim.addresses,
+    ...aim.configuration.dynamicLinks,
+  ].map(({ link }) => link);
 }
 
 function setSysctl(granting: Granting, aim: HostAim, { key, value, source }: Request<"sysctl">): void {
@@ -121,7 +128,7 @@ function endDhcp(granting: Granting, aim: HostAim, source: Source): void {
   const leases = leasesOfAim(aim).filter(
     ({ link, protocol }) => protocol === "dhcp" && (named?.includes(link) ?? true),
   );
-  const held = aim.booted.addresses.filter(
+  const held = ofFamily(aim.booted.addresses, IPV4).filter(
     ({ link, ip, scope }) =>
       scope === "global" && leases.some((lease) => lease.link === link) && !isOfOthers(granting, aim, ip),
   );
@@ -154,14 +161,15 @@ function keepLease(granting: Granting, aim: HostAim, address: Address, source: S
   aim.dhcp.set(link, false);
   aim.addresses = [...aim.addresses, { link, ip, length, was: null }];
   // The metric matters only if it decides between several default routes. The `gateway` of ifupdown is always on-link.
-  const isOnlyWay = aim.booted.routes.filter(isDefaultRoute).length < 2;
+  const isOnlyWay =
+    aim.booted.routes.filter((route) => isDefaultRoute(route) && familyOfRoute(route) === IPV4).length < 2;
   for (const route of leasedRoutes(aim, address)) {
     const { gateway } = route;
     const isOnlink = gateway !== null && !isInSubnet(address, gateway);
     if (isDefaultRoute(route) && isOnlyWay)
       aim.defaults = [
         ...aim.defaults,
-        { link, gateway, isOnlink: isOnlink || uses(aim, "ifupdown"), was: null },
+        { family: IPV4, link, gateway, isOnlink: isOnlink || uses(aim, "ifupdown"), was: null },
       ];
     else aim.routes = [...aim.routes, { route: { ...editedRoute(route, link), isOnlink }, was: null }];
   }
@@ -175,7 +183,8 @@ function keepLease(granting: Granting, aim: HostAim, address: Address, source: S
 /** Without the host routes that networkd adds for the gateway and for DNS and NTP servers: other routes cover those. */
 function leasedRoutes({ booted, live, facts }: HostAim, address: Address): readonly Route[] {
   const routes = booted.routes.filter(
-    ({ link, table, type }) => link === address.link && table === MAIN_TABLE && type === "unicast",
+    ({ link, table, type, destination }) =>
+      !isIPv6(destination.address) && link === address.link && table === MAIN_TABLE && type === "unicast",
   );
   const router = routes.find(isDefaultRoute)?.gateway;
   const isCovered = ({ destination, gateway }: Route): boolean =>
@@ -195,18 +204,25 @@ function leasedRoutes({ booted, live, facts }: HostAim, address: Address): reado
 function startDhcp(granting: Granting, aim: HostAim, source: Source): void {
   const named = namedLinks(granting, aim);
   const leases = leasesOfAim(aim).filter(({ protocol }) => protocol === "dhcp");
-  if (leases.some(({ link }) => named?.includes(link) ?? aim.defaults.every((way) => way.link === link)))
+  if (
+    leases.some(
+      ({ link }) =>
+        named?.includes(link) ?? aim.defaults.every((way) => way.link === link || way.family === IPV6),
+    )
+  )
     return;
-  const [within] = granting.scope.within === null ? [] : addressesInScope(granting, aim);
+  const [within] = granting.scope.within === null ? [] : addressesInScope(granting, aim, IPV4);
   const link = within?.link ?? linkTowards(granting, aim, { ip: null, what: "for DHCP", source });
   if (link === null) return;
   settle(granting, aim, { what: `DHCP on \`${link}\``, value: "on", source });
   useNic(granting, aim, link, source);
-  const old = addressesInScope(granting, aim).filter((address) => address.link === link);
+  const old = addressesInScope(granting, aim, IPV4).filter((address) => address.link === link);
   if (old.length > 1) granting.issues.push(mistake.severalAddresses(source, aim.host.id, old.map(aimedText)));
   aim.dhcp.set(link, true);
   aim.addresses = aim.addresses.filter((address) => !old.includes(address));
-  aim.defaults = aim.defaults.map((way) => (way.link === link ? { ...way, gateway: null } : way));
+  aim.defaults = aim.defaults.map((way) =>
+    way.link === link && way.family === IPV4 ? { ...way, gateway: null } : way,
+  );
   const none = { servers: [], search: [] };
   aim.dns.unshift({ ...none, scope: "lease", links: [{ ...none, link, usesLease: true }] });
   granting.caveats.push(...old.map(({ ip }) => say.mayMove(aim.host.id, formatIp(ip))));

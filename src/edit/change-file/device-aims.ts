@@ -1,7 +1,7 @@
 import type { LinkEdit } from "#formats/editing/index.js";
 import { renderDevice } from "#formats/fleet/index.js";
 import type { DeviceFacts, DeviceRoute, Fleet, FleetHost, Source } from "#model/index.js";
-import { DEFAULT_PREFIX } from "#model/ip/index.js";
+import { defaultPrefix, FAMILIES, type Family } from "#model/ip/index.js";
 import { findHostEdits } from "./find-edits.js";
 import type { HostAim } from "./host-aim.js";
 import { note } from "./messages.js";
@@ -61,16 +61,21 @@ function factsOf(aim: HostAim, device: DeviceFacts): DeviceFacts {
       .filter((own) => own.link === link.name)
       .map(({ ip, length }) => ({ ip, length })),
   }));
-  return { ...device, links, routes: [...defaultsOf(aim, device), ...routesOf(aim)] };
+  return {
+    ...device,
+    links,
+    routes: [...FAMILIES.flatMap((family) => defaultsOf(aim, device, family)), ...routesOf(aim)],
+  };
 }
 
 /** A new gateway replaces a default route through a link: a device has one or the other. */
-function defaultsOf({ defaults, host }: HostAim, device: DeviceFacts): readonly DeviceRoute[] {
+function defaultsOf(aim: HostAim, device: DeviceFacts, family: Family): readonly DeviceRoute[] {
+  const defaults = aim.defaults.filter((way) => way.family === family);
   const build = ({ gateway, link }: Pick<DeviceRoute, "gateway" | "link">): DeviceRoute => ({
-    destination: DEFAULT_PREFIX,
+    destination: defaultPrefix(family),
     gateway,
     link,
-    source: device.routes.find(({ destination }) => destination.length === 0)?.source ?? host.source,
+    source: device.routes.find(({ destination }) => destination.length === 0)?.source ?? aim.host.source,
   });
   const byGateway = defaults.filter(({ gateway }) => gateway !== null);
   if (byGateway.length > 0) return byGateway.map(build);

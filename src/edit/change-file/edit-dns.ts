@@ -2,6 +2,7 @@ import { type EditRefusal, mentionsLink, offsetOf, type Splice } from "#formats/
 import { DNS_WRITERS } from "#formats/index.js";
 import { type FileStatement, filesIn } from "#formats/reading/index.js";
 import { type ConfigurationFile, etcOf } from "#model/index.js";
+import { findIps, formatIp, type Ip, replaceIps } from "#model/ip/index.js";
 import { dnsStatements, filesOfEntry, namesServers } from "#plan/review/index.js";
 import { readFormat } from "#simulate/boot/index.js";
 import type { AimedDns } from "./host-aim.js";
@@ -10,7 +11,6 @@ import { editResolvConf, editResolvedConf } from "./resolver-files.js";
 import { say } from "./setting-messages.js";
 
 const RESOLV_CONF = "/etc/resolv.conf";
-const DOTTED_QUADS = /(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?![\w.])/g;
 
 /** Writes DNS settings wherever the host takes them from: its network files, and the files of its resolver. */
 export function writeDns(draft: HostDraft, dns: AimedDns): EditRefusal | null {
@@ -104,8 +104,8 @@ function wordsOf({ value }: FileStatement): readonly string[] {
 }
 
 /** Gives renumbered DNS servers their new addresses. A line that cannot be edited is left to the plan's list of old addresses. */
-export function moveDnsServers(draft: HostDraft, moved: ReadonlyMap<string, string>): void {
-  const move = (text: string): string => text.replace(DOTTED_QUADS, (ip) => moved.get(ip) ?? ip);
+export function moveDnsServers(draft: HostDraft, moved: ReadonlyMap<Ip, Ip>): void {
+  const move = (text: string): string => replaceIps(text, (ip) => moved.get(ip));
   for (const [at, text] of resolverFiles(draft))
     setResolverFile(draft, at, text, text.replace(/^[ \t]*(?:nameserver\s|DNS\s*=).*/gm, move));
   for (const entry of networkEntries(draft)) {
@@ -123,13 +123,14 @@ export function moveDnsServers(draft: HostDraft, moved: ReadonlyMap<string, stri
 function moveIn(
   { source, value }: FileStatement,
   text: string,
-  moved: ReadonlyMap<string, string>,
+  moved: ReadonlyMap<Ip, Ip>,
 ): readonly Splice[] {
   const from = offsetOf(text, source) ?? text.length;
-  const written = text.slice(from).matchAll(DOTTED_QUADS);
-  return (value.match(DOTTED_QUADS) ?? []).flatMap((ip) => {
-    const [match, to] = [written.next().value, moved.get(ip)];
-    if (match?.[0] !== ip || to === undefined) return [];
-    return [{ path: source.file, start: from + match.index, end: from + match.index + ip.length, text: to }];
+  const written = findIps(text.slice(from));
+  return findIps(value).flatMap(({ ip }, at) => {
+    const [match, to] = [written[at], moved.get(ip)];
+    if (match?.ip !== ip || to === undefined) return [];
+    const start = from + match.start;
+    return [{ path: source.file, start, end: start + match.text.length, text: formatIp(to) }];
   });
 }

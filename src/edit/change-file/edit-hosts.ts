@@ -1,10 +1,13 @@
 import {
+  bareOperation,
   type ConfigurationEditor,
   configurationFacts,
   type Edit,
   type EditedFile,
   type EditRefusal,
   type FlagEdit,
+  familyOfEdit,
+  familyOfRoute,
   flagsOf,
   halvesOf,
   isAddressFlag,
@@ -206,9 +209,13 @@ function linkTests(edit: Exclude<Edit, FlagEdit>): readonly Test[] {
   if (isItemEdit(edit) && edit.from !== null) return [(part) => stepsOf(part, edit, "from").length > 0];
   const { subject, link } = edit;
   const has = (part: HostConfiguration, ...kinds: readonly string[]): boolean =>
-    stepsOfLink(part, link).some(({ operation }) => kinds.includes(operation.kind));
+    stepsOfLink(part, link).some(({ operation }) => kinds.includes(bareOperation(operation).kind));
   return [
-    (part) => subject === "gateway" && configurationFacts(part).routes.some(isDefaultRoute),
+    (part) =>
+      subject === "gateway" &&
+      configurationFacts(part).routes.some(
+        (route) => isDefaultRoute(route) && familyOfRoute(route) === familyOfEdit(edit),
+      ),
     (part) => subject === "mtu" && has(part, "link-add", "link-mtu"),
     (part) => has(part, "address-add"),
     (part) =>

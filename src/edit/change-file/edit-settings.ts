@@ -12,7 +12,7 @@ import {
   overlayTree,
   sysctlValue,
 } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { dnsStatements, filesOfEntry, namesServers } from "#plan/review/index.js";
 import { moveDnsServers, writeDns } from "./edit-dns.js";
 import { type EditedTexts, refuseEncoding } from "./edit-hosts.js";
@@ -60,15 +60,15 @@ export function editSettings(
 }
 
 /** An address that another host takes over is left alone: the service may be meant to stay at it. */
-function findMoves(aims: readonly HostAim[]): ReadonlyMap<string, string> {
+function findMoves(aims: readonly HostAim[]): ReadonlyMap<Ip, Ip> {
   const gone = givenUp(aims);
   const moves = aims.flatMap(({ addresses }) =>
-    addresses.flatMap(({ ip, was }) => (was === null ? [] : [[formatIp(was.ip), formatIp(ip)] as const])),
+    addresses.flatMap(({ ip, was }) => (was === null ? [] : [[was.ip, ip] as const])),
   );
-  return new Map(moves.filter(([from]) => gone.has(from)));
+  return new Map(moves.filter(([from]) => gone.has(formatIp(from))));
 }
 
-function editHost(draft: HostDraft, moved: ReadonlyMap<string, string>): EditRefusal | null {
+function editHost(draft: HostDraft, moved: ReadonlyMap<Ip, Ip>): EditRefusal | null {
   const { host, dns, dhcp } = draft.aim;
   const refusal = dns.reduce((found, each) => found ?? writeDns(draft, each), writeSysctls(draft));
   if (moved.size > 0) moveDnsServers(draft, moved);

@@ -7,8 +7,8 @@ import {
   type GatewayEdit,
   namesOfFlag,
 } from "#formats/editing/index.js";
-import { isSameValue, type LinkName, linkOf, linksBelow } from "#model/index.js";
-import { type Cidr, formatIp, parseIPv4 } from "#model/ip/index.js";
+import { isSameValue, type LinkName, linkOf, linksBelow, nodeIpsOf } from "#model/index.js";
+import { type Cidr, formatIp, IPV6, parseIp } from "#model/ip/index.js";
 import type { HostEdits } from "./edit-hosts.js";
 import type { AimedAddress, AimedDefault, HostAim } from "./host-aim.js";
 
@@ -33,9 +33,11 @@ function findEdits(aim: HostAim): readonly Edit[] {
       (from): Edit => ({ subject: "route", link: from.link, from, to: routeFor.get(from) ?? null }),
     ),
     ...[...aim.dhcp].map(([link, to]): Edit => ({ subject: "dhcp", link, from: !to, to })),
+    // NetworkManager and ifupdown accept a gateway only with an address.
+    ...defaults.filter(isEndOfIpv6).map(gatewayEdit),
     ...addressEdits(aim),
     ...mtuEdits(aim),
-    ...defaults.map(gatewayEdit),
+    ...defaults.filter((each) => !isEndOfIpv6(each)).map(gatewayEdit),
     ...routes
       .filter(({ was }) => was === null)
       .map(({ route: to }): Edit => ({ subject: "route", link: to.link, from: null, to })),
@@ -43,6 +45,10 @@ function findEdits(aim: HostAim): readonly Edit[] {
     ...addressFlagEdits(aim),
   ];
   return edits.filter(({ from, to }) => !isSameValue(from, to));
+}
+
+function isEndOfIpv6({ family, gateway }: AimedDefault): boolean {
+  return family === IPV6 && gateway === null;
 }
 
 /** In the order that the kernel needs: MTUs fall from the top of a stack down, and rise from its bottom up. */
@@ -84,7 +90,7 @@ function gatewayEdit(aimed: AimedDefault): Edit {
 }
 
 function flagEdits({
-  nodeIp,
+  nodeIps,
   backend,
   flannelLink,
   server,
@@ -95,7 +101,14 @@ function flagEdits({
   const edit = (subject: FlagEdit["subject"], to: string | null): readonly Edit[] =>
     to === null ? [] : [{ subject, link: null, from: flags[subject] ?? null, to }];
   return [
-    ...edit("node-ip", nodeIp === null ? null : formatIp(nodeIp)),
+    ...nodeIpsOf(configuration.k3s).map(
+      (from, at): Edit => ({
+        subject: "node-ip",
+        link: null,
+        from: formatIp(from),
+        to: formatIp(nodeIps[at] ?? from),
+      }),
+    ),
     ...edit("flannel-backend", backend),
     ...edit("flannel-iface", flannelLink),
     ...edit("tls-san", newSan),
@@ -108,7 +121,7 @@ function addressFlagEdits({ configuration, moved }: HostAim): readonly Edit[] {
   return ADDRESS_FLAGS.flatMap((subject) => {
     const names = namesOfFlag(configuration.k3s, subject);
     return names.flatMap((from) => {
-      const ip = parseIPv4(from);
+      const ip = parseIp(from);
       const to = ip === null ? undefined : moved.get(ip);
       return to === undefined || names.includes(formatIp(to))
         ? []

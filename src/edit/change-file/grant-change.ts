@@ -1,14 +1,16 @@
 import type { ChangeEntry, ChangeScope, HostSelector, RequestedChange } from "#formats/change/index.js";
-import { overlayOf } from "#formats/editing/index.js";
+import { namesOfFlag, overlayOf } from "#formats/editing/index.js";
 import {
   type Cluster,
   type ConfigurationTree,
   DISTRIBUTIONS,
   type Fleet,
+  type Host,
   type Snapshot,
   type Source,
+  viewOf,
 } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { findIps, formatIp, IPV6 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { applyLinks } from "./apply-links.js";
 import { applyRequest } from "./apply-requests.js";
@@ -52,7 +54,9 @@ export function grantChange(
       const configuration = before.configurations.get(host.id);
       const state = { live: live?.hosts.get(host.id) ?? null, tree: overlayOf(tree, []) };
       const isKnown = booted !== undefined && configuration !== undefined;
-      return isKnown ? [[host.id, startAim(host, booted, configuration, state)] as const] : [];
+      return isKnown
+        ? [[host.id, startAim(host, withBothFamilies(booted), configuration, state)] as const]
+        : [];
     }),
   );
   const context: ChangeContext = {
@@ -63,6 +67,12 @@ export function grantChange(
   const aims = [...byHost.values()];
   context.notes.push(...leftBehind(aims));
   return { ...context, aims };
+}
+
+function withBothFamilies(host: Host): Host {
+  const { addresses, routes } = viewOf(host, IPV6);
+  const global = addresses.filter(({ scope }) => scope === "global");
+  return { ...host, addresses: [...host.addresses, ...global], routes: [...host.routes, ...routes] };
 }
 
 function applyEntry(context: ChangeContext, entry: ChangeEntry): void {
@@ -166,11 +176,10 @@ function leftBehind(aims: readonly HostAim[]): readonly string[] {
   if (gone.size === 0) return [];
   return aims.flatMap((aim) => {
     const { id } = aim.host;
-    const { server, nodeIp } = aim;
-    const joined = server === null ? null : (/\d+\.\d+\.\d+\.\d+/.exec(server)?.[0] ?? null);
-    const node = nodeIp === null ? "" : formatIp(nodeIp);
+    const { server, nodeIps } = aim;
+    const [joined = null] = findIps(server ?? "").map(({ ip }) => formatIp(ip));
     const followed = new Set([...aim.moved.keys()].map(formatIp));
-    const names = (aim.configuration.k3s?.tlsSans ?? []).filter(
+    const names = namesOfFlag(aim.configuration.k3s, "tls-san").filter(
       (name) => gone.has(name) && !followed.has(name),
     );
     const gateways = aimedRoutes(aim).flatMap(({ gateway }) =>
@@ -178,7 +187,7 @@ function leftBehind(aims: readonly HostAim[]): readonly string[] {
     );
     return [
       ...(server !== null && joined !== null && gone.has(joined) ? [note.oldServer(id, server, joined)] : []),
-      ...(gone.has(node) ? [note.oldNodeIp(id, node)] : []),
+      ...nodeIps.map(formatIp).flatMap((node) => (gone.has(node) ? note.oldNodeIp(id, node) : [])),
       ...(names.length > 0 ? [note.oldNames(id, names)] : []),
       ...[...new Set(gateways)].map((gateway) => note.oldGateway(id, gateway)),
       ...findLeftGateways(aim).flatMap((gateway) => (gone.has(gateway) ? [] : note.leftGateway(id, gateway))),

@@ -4,11 +4,14 @@ import {
   type DnsSettings,
   type EditedRoute,
   editedRoute,
+  familyOfLease,
+  familyOfRoute,
   type LinkDns,
   type LinkEdit,
   type TreeOverlay,
 } from "#formats/editing/index.js";
 import {
+  type Address,
   type DeviceFacts,
   type DynamicLink,
   type FlannelBackend,
@@ -21,9 +24,22 @@ import {
   type LinkName,
   linkName,
   MAIN_TABLE,
+  nodeIpsOf,
   type Route,
 } from "#model/index.js";
-import { contains, formatIp, type Ip, samePrefix } from "#model/ip/index.js";
+import {
+  contains,
+  type Family,
+  familyOf,
+  formatIp,
+  hostPrefix,
+  IPV4,
+  IPV6,
+  type Ip,
+  isIPv6,
+  isLinkLocalIp,
+  samePrefix,
+} from "#model/ip/index.js";
 
 /** A host's desired configuration, starting from its files; the requests of a change file are applied to it. */
 export interface HostAim {
@@ -33,7 +49,7 @@ export interface HostAim {
   /** The same for the facts of a device. */
   device: DeviceFacts | null;
   readonly linkEdits: LinkEdit[];
-  /** The host after a cold boot with the current files. */
+  /** The host after a cold boot with the current files. Like all lists here, its addresses and routes have both families. */
   booted: Host;
   /** null without live state. */
   readonly live: Host | null;
@@ -55,7 +71,7 @@ export interface HostAim {
   /** Written in this order. */
   dns: AimedDns[];
   readonly sysctls: Map<string, string>;
-  nodeIp: Ip | null;
+  nodeIps: readonly Ip[];
   backend: FlannelBackend | null;
   flannelLink: LinkName | null;
   server: string | null;
@@ -82,6 +98,7 @@ export interface AimedAddress {
 
 /** The default route of a link; a null gateway removes it. A host route to the gateway also makes it on-link. */
 export interface AimedDefault {
+  readonly family: Family;
   readonly link: LinkName;
   readonly gateway: Ip | null;
   readonly isOnlink: boolean;
@@ -132,7 +149,7 @@ export function startAim(
     discards,
     mtus: new Map(facts.mtus),
     ...{ tree, linkEdits: [], keptMtus: new Map(), dhcp: new Map(), dns: [], sysctls: new Map() },
-    nodeIp: configuration.k3s?.nodeIp ?? null,
+    nodeIps: nodeIpsOf(configuration.k3s),
     backend: configuration.k3s?.flannelBackend ?? null,
     server: configuration.k3s?.server ?? null,
     flannelLink: configuration.k3s?.flannelLink ?? null,
@@ -167,12 +184,17 @@ function linkOfRoute(route: Route, booted: Host): LinkName | null {
 
 /** A host route to a gateway makes it on-link, and belongs to the route that uses the gateway. */
 function isHelperOf({ gateway, destination }: Route, user: Route): boolean {
-  return gateway === null && destination.length === 32 && destination.address === user.gateway;
+  return gateway === null && user.gateway !== null && samePrefix(destination, hostPrefix(user.gateway));
 }
 
 function aimedDefault(route: Route, link: LinkName, all: readonly Route[]): AimedDefault {
   const hasHelper = all.some((each) => isPlain(each) && isHelperOf(each, route));
-  const was = { link, gateway: route.gateway, isOnlink: route.isOnlink || hasHelper };
+  const was = {
+    family: familyOfRoute(route),
+    link,
+    gateway: route.gateway,
+    isOnlink: route.isOnlink || hasHelper,
+  };
   return { ...was, was };
 }
 
@@ -196,9 +218,41 @@ export function leasesOfAim({ host, configuration, dhcp }: HostAim): readonly Dy
   ];
 }
 
-/** Whether a link gets its addresses from elsewhere than the files, as by DHCP. */
-export function isDynamic({ configuration }: HostAim, link: LinkName | null): boolean {
-  return configuration.dynamicLinks.some((dynamic) => dynamic.link === link);
+/** Whether a link gets its addresses of a family from elsewhere than the files, as by DHCP. */
+export function isDynamic({ configuration }: HostAim, link: LinkName | null, family: Family): boolean {
+  return configuration.dynamicLinks.some(
+    (dynamic) => dynamic.link === link && familyOfLease(dynamic) === family,
+  );
+}
+
+/** The addresses that the host may have from a lease or a router advertisement. */
+export function leasedAddresses(aim: HostAim): readonly Address[] {
+  return aim.booted.addresses.filter(
+    ({ link, ip }) =>
+      isDynamic(aim, link, familyOf(ip)) && !(isIPv6(ip) && aim.facts.addresses.some((own) => own.ip === ip)),
+  );
+}
+
+/** The family that decides if a request names none: IPv4, unless the host has only IPv6. */
+export function mainFamily(aim: HostAim): Family {
+  const families = [
+    ...aim.addresses.map(({ ip }) => familyOf(ip)),
+    ...[...aim.configuration.dynamicLinks, ...leasesOfAim(aim)].map(familyOfLease),
+  ];
+  return families.length === 0 || families.includes(IPV4) ? IPV4 : IPV6;
+}
+
+/** The addresses of one family. */
+export function ofFamily<T extends { readonly ip: Ip }>(
+  addresses: readonly T[],
+  family: Family,
+): readonly T[] {
+  return addresses.filter(({ ip }) => familyOf(ip) === family);
+}
+
+/** Whether an address is in fe80::/10, which every interface has, so that it names no subnet. */
+export function isOnEveryLink(ip: Ip | null): boolean {
+  return ip !== null && isIPv6(ip) && isLinkLocalIp(ip);
 }
 
 /** Whether `ip` is in the subnet of an address. */

@@ -1,4 +1,5 @@
 import {
+  bareOperation,
   compareEdited,
   type EditObstacle,
   type Proposal,
@@ -34,5 +35,5 @@ export function propose(draft: HostDraft, entry: ConfigurationFile, proposal: Pr
 
 function readNetwork(tree: TreeOverlay, entry: ConfigurationFile): HostConfiguration {
   const read = readFormat(tree, entry);
-  return { ...read, steps: read.steps.filter(({ operation }) => operation.kind !== "sysctl") };
+  return { ...read, steps: read.steps.filter(({ operation }) => bareOperation(operation).kind !== "sysctl") };
 }

@@ -1,9 +1,19 @@
 import type { Wish } from "#formats/change/index.js";
 import type { EditRefusal } from "#formats/editing/index.js";
-import { type DynamicLink, grouped, isDefaultRoute } from "#model/index.js";
-import { contains, formatIp } from "#model/ip/index.js";
+import { familyOfRoute } from "#formats/editing/index.js";
+import { configurationIn, type DynamicLink, grouped, isDefaultRoute } from "#model/index.js";
+import { contains, type Family, familyOf, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
 import type { Granting } from "./granting.js";
-import { type HostAim, isDynamic, isInSubnet, leasesOfAim } from "./host-aim.js";
+import {
+  type HostAim,
+  isDynamic,
+  isInSubnet,
+  isOnEveryLink,
+  leasedAddresses,
+  leasesOfAim,
+  mainFamily,
+  ofFamily,
+} from "./host-aim.js";
 import { refusal } from "./messages.js";
 import { addressesInScope, linksInScope, passesOver } from "./scope.js";
 import { say } from "./setting-messages.js";
@@ -58,42 +68,57 @@ type Lease = Pick<Parameters<typeof refusal.leased>[0], "link" | "address" | "so
 
 function leaseOf(granting: Granting, aim: HostAim, request: Wish): Lease | null {
   const links = linksInScope(granting, aim);
-  const leased = leasesOfAim(aim).filter(
-    ({ link, protocol }) => LEASES.has(protocol) && (links?.has(link) ?? true),
-  );
+  const family = familyOfRequest(aim, request);
+  const leased = (
+    family === IPV6
+      ? configurationIn(aim.configuration, IPV6).dynamicLinks
+      : leasesOfAim(aim).filter(({ protocol }) => LEASES.has(protocol))
+  ).filter(({ link }) => links?.has(link) ?? true);
   const [first] = leased;
   if (first === undefined || isWritten(granting, aim, request)) return null;
   const network = request.kind === "renumber" ? request.from : granting.scope.within;
-  const held = aim.booted.addresses.find(
+  const held = (
+    family === IPV6 ? ofFamily(leasedAddresses(aim), IPV6) : ofFamily(aim.booted.addresses, IPV4)
+  ).find(
     ({ ip, link }) => leased.some((one) => one.link === link) && (network === null || contains(network, ip)),
   );
-  if (held === undefined) return network === null && !passesOver(granting) ? leaseAs(first, null) : null;
+  // Most interfaces listen to advertisements, whether or not a router sends any.
+  if (held === undefined)
+    return family === IPV4 && network === null && !passesOver(granting) ? leaseAs(first, null) : null;
   const own = leased.find(({ link }) => link === held.link) ?? first;
   return leaseAs(own, `${formatIp(held.ip)}/${held.length}`);
 }
 
+function familyOfRequest(aim: HostAim, request: Wish): Family {
+  if (request.kind === "renumber") return familyOf(request.from.address);
+  return ("family" in request && request.family) || mainFamily(aim);
+}
+
 /** Whether the lease already provides the requested value. */
 function isGiven(aim: HostAim, request: Wish): boolean {
-  const { addresses, routes } = aim.booted;
-  if (request.kind === "prefix")
-    return addresses.some(({ link, length }) => isDynamic(aim, link) && length === request.length);
+  const { routes } = aim.booted;
+  if (request.kind === "prefix") return leasedAddresses(aim).some(({ length }) => length === request.length);
   return (
     request.kind === "gateway" &&
     routes.some(
-      (route) => isDefaultRoute(route) && isDynamic(aim, route.link) && route.gateway === request.gateway,
+      (route) =>
+        isDefaultRoute(route) &&
+        isDynamic(aim, route.link, familyOfRoute(route)) &&
+        route.gateway === request.gateway,
     )
   );
 }
 
 /** Whether the files contain the value to change, or should get a gateway in addition to the lease. */
 function isWritten(granting: Granting, aim: HostAim, request: Wish): boolean {
-  const addresses = addressesInScope(granting, aim);
+  const family = familyOfRequest(aim, request);
+  const addresses = addressesInScope(granting, aim, family);
   if (request.kind === "renumber") return addresses.some(({ ip }) => contains(request.from, ip));
   if (request.kind !== "gateway") return addresses.length > 0;
   const links = linksInScope(granting, aim);
   return (
-    aim.defaults.some(({ link }) => links?.has(link) ?? true) ||
-    addresses.some((own) => isInSubnet(own, request.gateway))
+    aim.defaults.some((way) => way.family === family && (links?.has(way.link) ?? true)) ||
+    addresses.some((own) => isInSubnet(own, request.gateway) || isOnEveryLink(request.gateway))
   );
 }
 

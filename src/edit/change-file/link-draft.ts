@@ -42,13 +42,7 @@ export function nameVlan(parent: LinkName, id: number): LinkName {
 
 /** Whether an interface has addresses, a lease or routes, in the files or by an earlier request. */
 export function hasIp({ addresses, facts, configuration, dhcp }: HostAim, name: LinkName): boolean {
-  const all = [
-    ...addresses,
-    ...facts.addresses,
-    ...facts.routes,
-    ...configuration.dynamicLinks,
-    ...configuration.ipv6,
-  ];
+  const all = [...addresses, ...facts.addresses, ...facts.routes, ...configuration.dynamicLinks];
   return dhcp.get(name) === true || all.some(({ link }) => link === name);
 }
 

@@ -1,4 +1,5 @@
 import type { EditRefusal, LinkEditOf } from "#formats/editing/index.js";
+import { bareOperation } from "#formats/editing/index.js";
 import { findMissingHelpers } from "#formats/ifupdown/index.js";
 import { listSettings } from "#formats/sysctl/index.js";
 import {
@@ -9,7 +10,7 @@ import {
   linkSysctlKey,
   roleOf,
 } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, IPV4, IPV6 } from "#model/ip/index.js";
 import type { ChangeContext } from "./granting.js";
 import { type HostAim, isDynamic, isInSubnet } from "./host-aim.js";
 import type { LinkDraft } from "./link-draft.js";
@@ -68,7 +69,7 @@ function findUnlisted(aim: HostAim, move: Move): EditRefusal | null {
     ({ ip, scope }) =>
       scope === "global" && ![...aim.facts.addresses, ...aim.addresses].some((own) => own.ip === ip),
   );
-  const other = unlisted[Number(isDynamic(aim, move.link))];
+  const other = unlisted[Number(isDynamic(aim, move.link, IPV4))];
   return other === undefined ? null : linkRefusal.unlisted(move, formatIp(other.ip));
 }
 
@@ -94,7 +95,7 @@ export function moveUsers(
       aim.live === null
     )
       caveats.push(linkCaveat.unknownMac(move.link, move.to));
-    if (isDynamic(aim, move.link)) caveats.push(linkCaveat.lease(move.to));
+    if (isDynamic(aim, move.link, IPV4)) caveats.push(linkCaveat.lease(move.to));
     const vip = fleet.clusters.find((cluster) => roleOf(cluster, aim.host.id) === "server")?.vip ?? null;
     if (vip !== null && addressesOfLink(aim.booted, move.link).some((own) => isInSubnet(own, vip)))
       caveats.push(linkCaveat.vip(formatIp(vip), move));
@@ -110,11 +111,12 @@ function copySysctls(
   const etc = etcOf(host);
   const stated = [
     ...(etc === null ? [] : listSettings(tree, etc).map(({ key, value }) => [key, value] as const)),
-    ...(dialect === "nixos" ? configuration.steps : []).flatMap(({ operation, habitOf }) =>
-      operation.kind === "sysctl" && habitOf === undefined
-        ? [[`net.ipv4.${operation.key}`, String(operation.value)] as const]
-        : [],
-    ),
+    ...(dialect === "nixos" ? configuration.steps : []).flatMap(({ operation, habitOf }) => {
+      const [bare, { sysctlPrefix }] = [bareOperation(operation), operation.kind === "ipv6" ? IPV6 : IPV4];
+      return bare.kind === "sysctl" && habitOf === undefined
+        ? [[`${sysctlPrefix}${bare.key}`, String(bare.value)] as const]
+        : [];
+    }),
   ];
   const [old = "", young = ""] = [link, to].map((name) => linkSysctlKey(name, "").slice("conf".length));
   for (const [key, value] of [...stated, ...sysctls])

@@ -4,11 +4,12 @@ import {
   type Edit,
   type EditedRoute,
   type FlagEdit,
+  familyOfEdit,
   type LinkEdit,
   splitEdits,
 } from "#formats/editing/index.js";
 import { FLANNEL_BACKENDS, type FlannelBackend, type LinkName } from "#model/index.js";
-import { type Ip, parseIPv4 } from "#model/ip/index.js";
+import { IPV6, type Ip, parseIp } from "#model/ip/index.js";
 
 /** An edit as the library and the output list it. */
 export type ConfigurationEdit =
@@ -29,6 +30,8 @@ export type ConfigurationEdit =
       readonly gateway: Ip | null;
       readonly link: LinkName;
       readonly isOnlink: boolean;
+      /** Missing for IPv4. */
+      readonly isIpv6?: true;
     }
   | { readonly kind: "route-add"; readonly route: EditedRoute }
   | { readonly kind: "route-remove"; readonly route: EditedRoute }
@@ -81,6 +84,7 @@ function listEdit(edit: Edit): ConfigurationEdit | null {
         gateway: to?.gateway ?? null,
         link,
         isOnlink: (to ?? from)?.isOnlink ?? false,
+        ...(familyOfEdit(edit) === IPV6 && { isIpv6: true }),
       };
     }
     case "mtu":
@@ -99,7 +103,7 @@ function listAddress({ link, from, to }: AddressEdit): ConfigurationEdit | null 
 }
 
 function listFlag({ subject, from, to }: FlagEdit): ConfigurationEdit | null {
-  const [old, ip] = [parseIPv4(from ?? ""), parseIPv4(to)];
+  const [old, ip] = [parseIp(from ?? ""), parseIp(to)];
   const backend = FLANNEL_BACKENDS.find((each) => each === to);
   if (subject === "server") return { kind: "k3s-server", url: to };
   if (subject === "flannel-backend") return backend === undefined ? null : { kind: subject, backend };

@@ -8,7 +8,7 @@ import {
   nearestNames,
   type Source,
 } from "#model/index.js";
-import { formatIp, type Ip, type Prefix } from "#model/ip/index.js";
+import { formatIp, type Ip, isIPv6, type Prefix } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 
 const { error } = issuesOf("change");
@@ -74,6 +74,10 @@ export const mistake = {
     message: `Cannot assign \`${address}\` to ${hosts.length} hosts: ${listed(hosts)}.`,
     hint: "Write a separate entry for each host.",
   })),
+  twoLengths: error("contradiction", (host: HostId, address: string) => ({
+    message: `\`${host}\` already has \`${address}\`, and an IPv6 address can have only one prefix length.`,
+    hint: "Change the length with `prefix:`.",
+  })),
   ownGateway: error("own-gateway", (host: HostId, gateway: string) => ({
     message: `\`${host}\` cannot use its own address \`${gateway}\` as a next hop.`,
     hint: "Leave this host out, or give it a different next hop.",
@@ -114,7 +118,7 @@ export const mistake = {
   noNetwork: error.located("router-without-network", (router: StatedRouter) => ({
     source: router.source,
     message: `The router \`${formatIp(router.ip)}\` is outside the subnets of the hosts that use it.`,
-    hint: `Add the router's prefix length, for example \`${formatIp(router.ip)}/8\`.`,
+    hint: `Add the router's prefix length, for example \`${formatIp(router.ip)}/${isIPv6(router.ip) ? 64 : 8}\`.`,
   })),
   noWiring: error.located("router-without-segment", (router: StatedRouter) => ({
     source: router.source,
@@ -193,7 +197,9 @@ export const refusal = {
     const now = address === null ? "" : ` (currently \`${address}\`)`;
     return {
       message: `Cannot change ${what} of \`${link}\`: it comes from a lease${now}.`,
-      hint: `Change it on the server that issues the lease, or add \`dhcp: false\`.`,
+      hint: address?.includes(":")
+        ? "Change it on the advertising router or the DHCPv6 server, or add a static address."
+        : "Change it on the server that issues the lease, or add `dhcp: false`.",
       source,
     };
   },

@@ -3,14 +3,17 @@ import { moveManifests } from "#formats/pins/index.js";
 import {
   contains,
   covers,
+  FAMILIES,
+  familyOf,
   formatIp,
   formatPrefix,
-  hostPart,
   type Ip,
-  offsetIp,
+  isIPv6,
+  moveIp,
   type Prefix,
-  parseIPv4,
+  replaceIps,
 } from "#model/ip/index.js";
+import type { SubnetMove } from "#model/pools/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { EditedTexts } from "./edit-hosts.js";
 import type { Granting } from "./granting.js";
@@ -20,24 +23,44 @@ import { addressesInScope } from "./scope.js";
 import { renumberVips } from "./virtual-address.js";
 
 /** Moves the addresses of the hosts from one network into another, keeping their host parts; gateways, next hops and node addresses among them follow. */
-export function renumberNetwork(granting: Granting, request: Extract<Wish, { kind: "renumber" }>): void {
+export function renumberNetwork(entry: Granting, request: Extract<Wish, { kind: "renumber" }>): void {
   const { from, to, source } = request;
-  const moved = new Map<Ip, Ip>();
-  for (const aim of granting.aims) {
-    for (const { ip } of addressesInScope(granting, aim))
-      if (contains(from, ip)) moved.set(ip, offsetIp(to.address, hostPart(ip, from.length)));
-  }
+  const granting = { ...entry, scope: { ...entry.scope, within: entry.scope.within ?? from } };
+  const moved = new Map(
+    granting.aims
+      .flatMap((aim) => addressesInScope(granting, aim, familyOf(from.address)))
+      .filter(({ ip }) => contains(from, ip))
+      .map(({ ip }) => [ip, moveIp(ip, from.length, to.address)]),
+  );
   const isDone = granting.aims.some((aim) => aim.addresses.some(({ ip }) => contains(to, ip)));
   if (moved.size === 0 && !isDone && granting.refusals.length === 0) {
     const has = granting.aims.flatMap((aim) => aim.addresses.map(aimedText));
     granting.issues.push(mistake.noAddress(source, null, `in \`${formatPrefix(from)}\``, has));
   }
   if (leavesSubnet(granting, from, moved)) {
-    granting.renumbered.push({ from, to });
+    if (!isIPv6(from.address)) granting.renumbered.push({ from, to });
     for (const [old, young] of renumberVips(granting, { from, to })) moved.set(old, young);
   }
   for (const aim of granting.aims) follow(granting, aim, moved);
   followNodes(granting, moved);
+  if (isIPv6(from.address)) followSubnets(granting, request, [...moved.keys()]);
+}
+
+/** A site's prefix holds several subnets. A route to one follows it once all known addresses there have moved. */
+function followSubnets({ aims, byHost }: Granting, { from, to }: SubnetMove, moved: readonly Ip[]): void {
+  const left = [...byHost.values()].flatMap(({ addresses }) =>
+    addresses.filter(({ ip }) => contains(from, ip)),
+  );
+  const hasMoved = (subnet: Prefix): boolean =>
+    covers(from, subnet) &&
+    moved.some((ip) => contains(subnet, ip)) &&
+    !left.some(({ ip }) => contains(subnet, ip));
+  for (const aim of aims)
+    aim.routes = aim.routes.map(({ route, was }) => {
+      if (!hasMoved(route.destination)) return { route, was };
+      const address = moveIp(route.destination.address, from.length, to.address);
+      return { route: { ...route, destination: { ...route.destination, address } }, was };
+    });
 }
 
 /** Whether a subnet has nodes, and all of them move. */
@@ -67,13 +90,15 @@ export function renumberHosts(granting: Granting, requests: readonly NewAddress[
 }
 
 function planMove(granting: Granting, aim: HostAim, request: NewAddress, moved: Map<Ip, Ip>): void {
-  const candidates = addressesInScope(granting, aim);
+  const candidates = addressesInScope(granting, aim, familyOf(request.ip));
   if (candidates.some(({ ip }) => ip === request.ip)) return;
   const [only] = candidates;
   const { source } = request;
   if (only === undefined) {
     const has = aim.addresses.map(aimedText);
-    granting.issues.push(mistake.noAddress(source, aim.host.id, "to change", has));
+    granting.issues.push(
+      mistake.noAddress(source, aim.host.id, isIPv6(request.ip) ? "for IPv6" : "to change", has),
+    );
   } else if (candidates.length > 1)
     granting.issues.push(mistake.severalAddresses(source, aim.host.id, candidates.map(aimedText)));
   else moved.set(only.ip, request.ip);
@@ -81,15 +106,15 @@ function planMove(granting: Granting, aim: HostAim, request: NewAddress, moved: 
 
 /** Updates a host's references to a moved address: its own addresses, its gateways and next hops, and its k3s addresses. */
 function follow(granting: Granting, aim: HostAim, moved: ReadonlyMap<Ip, Ip>): void {
-  const own = new Set(addressesInScope(granting, aim));
+  const own = new Set(FAMILIES.flatMap((family) => addressesInScope(granting, aim, family)));
   const next = (ip: Ip): Ip => moved.get(ip) ?? ip;
   const withGateway = <T extends { readonly gateway: Ip | null }>(route: T): T =>
     route.gateway === null ? route : { ...route, gateway: next(route.gateway) };
   aim.addresses = aim.addresses.map((each) => (own.has(each) ? { ...each, ip: next(each.ip) } : each));
   aim.defaults = aim.defaults.map(withGateway);
   aim.routes = aim.routes.map(({ route, was }) => ({ route: withGateway(route), was }));
-  aim.server = aim.server?.replace(DOTTED_QUAD, (text) => movedText(text, moved)) ?? null;
-  if (aim.nodeIp !== null) aim.nodeIp = next(aim.nodeIp);
+  aim.server &&= replaceIps(aim.server, (ip) => moved.get(ip));
+  aim.nodeIps = aim.nodeIps.map(next);
   const earlier = [...aim.moved].map(([from, to]) => [from, next(to)] as const);
   aim.moved = new Map([...moved, ...earlier]);
 }
@@ -108,19 +133,11 @@ function followNodes({ fleet, byHost, aims }: Granting, moved: ReadonlyMap<Ip, I
   }
 }
 
-const DOTTED_QUAD = /(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?![\w.])/;
-
-function movedText(text: string, moved: ReadonlyMap<Ip, Ip>): string {
-  const ip = parseIPv4(text);
-  const next = ip === null ? undefined : moved.get(ip);
-  return next === undefined ? text : formatIp(next);
-}
-
 /** Addresses that a change gives up: a host had them, and none has them any more. One that is left to DHCP may come back. */
 export function givenUp(aims: readonly HostAim[]): ReadonlySet<string> {
   const kept = new Set(aims.flatMap((aim) => aim.addresses.map(({ ip }) => ip)));
   const had = aims.flatMap((aim) =>
-    aim.facts.addresses.flatMap(({ ip, link }) => (aim.dhcp.get(link) ? [] : ip)),
+    aim.facts.addresses.flatMap(({ ip, link }) => (aim.dhcp.get(link) && !isIPv6(ip) ? [] : ip)),
   );
   return new Set(had.filter((ip) => !kept.has(ip)).map(formatIp));
 }

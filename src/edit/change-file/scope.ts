@@ -1,5 +1,7 @@
+import { familyOfLease } from "#formats/editing/index.js";
 import { listNicStanzas } from "#formats/ifupdown/index.js";
 import {
+  configurationIn,
   type Fleet,
   isFlannelLink,
   isTransientLink,
@@ -9,10 +11,27 @@ import {
   operation,
   type Source,
 } from "#model/index.js";
-import { contains, formatPrefix, type Ip } from "#model/ip/index.js";
+import {
+  contains,
+  FAMILIES,
+  type Family,
+  familyOf,
+  formatPrefix,
+  IPV4,
+  IPV6,
+  type Ip,
+} from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import type { Granting } from "./granting.js";
-import { type AimedAddress, type HostAim, isDynamic, isInSubnet, leasesOfAim } from "./host-aim.js";
+import {
+  type AimedAddress,
+  type HostAim,
+  isInSubnet,
+  isOnEveryLink,
+  leasedAddresses,
+  leasesOfAim,
+  ofFamily,
+} from "./host-aim.js";
 import { mistake } from "./messages.js";
 import { say } from "./setting-messages.js";
 
@@ -57,12 +76,13 @@ export function linkNames(aim: HostAim): readonly LinkName[] {
     .map(({ name }) => name);
 }
 
-/** The addresses of a host that the entry is about. */
-export function addressesInScope(granting: Granting, aim: HostAim): readonly AimedAddress[] {
+/** The addresses of a host that the entry is about, in one family. A link-local one must be selected by its network. */
+export function addressesInScope(granting: Granting, aim: HostAim, family: Family): readonly AimedAddress[] {
   const links = linksInScope(granting, aim);
   const { within } = granting.scope;
-  return aim.addresses.filter(
-    ({ link, ip }) => (links === null || links.has(link)) && (within === null || contains(within, ip)),
+  return ofFamily(aim.addresses, family).filter(
+    ({ link, ip }) =>
+      (links?.has(link) ?? true) && (within === null ? !isOnEveryLink(ip) : contains(within, ip)),
   );
 }
 
@@ -113,9 +133,13 @@ export function listSpareNics({ host, booted, live, tree }: HostAim): readonly L
 }
 
 /** `in 10.0.0.0/8 on eth0`: what was looked for, for a message. */
-export function scopeText({ scope }: Granting): string {
+export function scopeText({ scope }: Granting, family: Family): string {
   const parts = [
-    ...(scope.within === null ? [] : [`in \`${formatPrefix(scope.within)}\``]),
+    ...(scope.within === null
+      ? family === IPV6
+        ? ["for IPv6"]
+        : []
+      : [`in \`${formatPrefix(scope.within)}\``]),
     ...(scope.links === null ? [] : [`on ${quoted(scope.links.names)}`]),
     ...(scope.segment === null ? [] : [`on segment \`${scope.segment.name}\``]),
   ];
@@ -145,7 +169,8 @@ export function checkScope({ fleet, scope, issues, aims }: Granting): void {
 
 /**
  * The link through which a host reaches an address: the one that the entry names, else the one whose subnet contains it (longest
- * prefix, as in the kernel), else that of the default route, else the only one with addresses.
+ * prefix, as in the kernel), else that of the default route, else the only one with addresses. If the host has nothing in the
+ * address's family, the other family decides.
  */
 export function linkTowards(
   granting: Granting,
@@ -154,24 +179,27 @@ export function linkTowards(
 ): LinkName | null {
   const { ip, what, source } = given;
   const links = linksInScope(granting, aim);
-  const addresses = aim.addresses.filter(({ link }) => links === null || links.has(link));
+  const isMeant = ({ link }: { readonly link: LinkName }): boolean => links?.has(link) ?? true;
+  const addresses = aim.addresses.filter((own) => isMeant(own) && !isOnEveryLink(own.ip));
   const reaching = addresses.filter((own) => isInSubnet(own, ip)).sort((a, b) => b.length - a.length);
   const nearest = namesOf(reaching.filter(({ length }) => length === reaching[0]?.length));
   // A lease is not in any file, but the running host may have it.
-  const leased = ip === null ? [] : leasedLinks(aim, ip).filter((link) => links === null || links.has(link));
-  const byDefault = namesOf(aim.defaults.filter(({ link }) => links === null || links.has(link)));
-  const all = namesOf(
-    addresses.length > 0 ? addresses : leasesOfAim(aim).filter(({ link }) => links?.has(link) ?? true),
-  );
-  const left = all.length === 0 && links !== null ? [...links] : all;
-  const [only = null] = [nearest, leased, byDefault, left].find(({ length }) => length === 1) ?? [];
+  const leased = namesOf(leasedAddresses(aim).filter((own) => isMeant(own) && isInSubnet(own, ip)));
+  const ways = [ip === null ? IPV4 : familyOf(ip), ...FAMILIES].map((family) => ({
+    defaults: aim.defaults.filter((way) => isMeant(way) && way.family === family),
+    used: [
+      ofFamily(addresses, family),
+      leasesOfAim(aim).filter((lease) => isMeant(lease) && familyOfLease(lease) === family),
+    ].find(({ length }) => length > 0),
+  }));
+  const { defaults = [], used } = ways.find((way) => way.used ?? way.defaults.length > 0) ?? {};
+  const left =
+    used === undefined && links !== null
+      ? [...links]
+      : namesOf(used ?? configurationIn(aim.configuration, IPV6).dynamicLinks);
+  const [only = null] = [nearest, leased, namesOf(defaults), left].find(({ length }) => length === 1) ?? [];
   if (only === null) granting.issues.push(mistake.severalLinks(source, aim.host.id, what, left));
   return only;
-}
-
-/** Dynamically configured links whose subnet contains the address. */
-function leasedLinks(aim: HostAim, ip: Ip): readonly LinkName[] {
-  return namesOf(aim.booted.addresses.filter((own) => isDynamic(aim, own.link) && isInSubnet(own, ip)));
 }
 
 function namesOf(things: readonly { readonly link: LinkName }[]): readonly LinkName[] {

@@ -18,8 +18,8 @@ import {
   type Segment,
   type SegmentId,
 } from "#model/index.js";
-import { formatIp, type Ip, samePrefix } from "#model/ip/index.js";
-import { aimedRoutes, type HostAim, isDynamic, isInSubnet } from "./host-aim.js";
+import { familyOf, formatIp, type Ip, samePrefix } from "#model/ip/index.js";
+import { aimedRoutes, type HostAim, isDynamic, isInSubnet, isOnEveryLink } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 
 /** The fleet before and after a change, with the routers that the change file declares. */
@@ -115,7 +115,7 @@ function place(router: StatedRouter, before: Fleet, aims: readonly HostAim[]): A
 
 function freeName({ ip }: StatedRouter, { hosts }: Fleet): HostId {
   const taken = new Set<string>(hosts.map(({ id }) => id));
-  let name = `router-${formatIp(ip)}`;
+  let name = `router-${formatIp(ip).replaceAll(":", "-")}`;
   while (taken.has(name)) name = `${name}-stated`;
   return hostId(name);
 }
@@ -196,7 +196,10 @@ function findPlace(
 
 function linksTo(ip: Ip, aim: HostAim): readonly LinkName[] {
   // Routes that come with a lease are in no file.
-  const ways = [...aimedRoutes(aim), ...aim.booted.routes.filter(({ link }) => isDynamic(aim, link))];
+  const ways = [
+    ...aimedRoutes(aim),
+    ...aim.booted.routes.filter(({ link }) => isDynamic(aim, link, familyOf(ip))),
+  ];
   return [...new Set(ways.flatMap(({ gateway, link }) => (gateway === ip && link !== null ? [link] : [])))];
 }
 
@@ -205,6 +208,7 @@ function nextHops(aims: readonly HostAim[]): readonly Ip[] {
 }
 
 function lengthAt(ip: Ip, aim: HostAim, link: LinkName): number | undefined {
+  if (isOnEveryLink(ip)) return 64;
   return [...aim.addresses, ...aim.booted.addresses].find((own) => own.link === link && isInSubnet(own, ip))
     ?.length;
 }

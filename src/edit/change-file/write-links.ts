@@ -1,4 +1,5 @@
 import {
+  bareOperation,
   bootLinks,
   changedFiles,
   compareLinks,
@@ -129,7 +130,7 @@ function editEntry(
 function withoutSysctls(configuration: HostConfiguration): HostConfiguration {
   return {
     ...configuration,
-    steps: configuration.steps.filter(({ operation }) => operation.kind !== "sysctl"),
+    steps: configuration.steps.filter(({ operation }) => bareOperation(operation).kind !== "sysctl"),
   };
 }
 

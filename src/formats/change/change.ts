@@ -9,7 +9,7 @@ import type {
   RouteKey,
   Source,
 } from "#model/index.js";
-import type { Cidr, Ip, Prefix } from "#model/ip/index.js";
+import type { Cidr, Family, Ip, Prefix } from "#model/ip/index.js";
 
 /** The changes that an operator requests, in file order. */
 export interface RequestedChange {
@@ -121,7 +121,7 @@ export type Wish =
       readonly replaces: boolean;
       readonly source: Source;
     }
-  | { readonly kind: "prefix"; readonly length: number; readonly source: Source }
+  | { readonly kind: "prefix"; readonly family: Family; readonly length: number; readonly source: Source }
   | {
       readonly kind: "address-remove";
       readonly ip: Ip;
@@ -131,6 +131,8 @@ export type Wish =
   | { readonly kind: "address-add"; readonly address: Cidr; readonly source: Source }
   | {
       readonly kind: "gateway";
+      /** null for IPv4, or IPv6 on a host that has nothing else. */
+      readonly family: Family | null;
       /** null removes the default route. */
       readonly gateway: Ip | null;
       /** null leaves it as it is. */

@@ -1,4 +1,3 @@
-import { parseIpCommand, whyOfCommand } from "#formats/commands/index.js";
 import {
   keySourceAt,
   type ParsedDocument,
@@ -7,10 +6,12 @@ import {
   parseNetwork,
   sourceAt,
 } from "#formats/document/index.js";
-import { type HostRole, type Issue, linkName, MAIN_TABLE, type Route, type Source } from "#model/index.js";
-import { type Ip, parseCidr, parseIPv4 } from "#model/ip/index.js";
+import { type HostRole, type Issue, linkName, type Source } from "#model/index.js";
+import { familyOf, IPV4, IPV6, type Ip, parseIp, parseIpCidr, parseIpPrefix } from "#model/ip/index.js";
 import type { ChangeEntry, ChangeScope, HostSelector, NewAddress, RequestedChange, Wish } from "./change.js";
+import { checkFamilies, checkUnicast, checkWish } from "./check-families.js";
 import { convertLinks } from "./convert-links.js";
+import { convertNewRoute, convertOldRoute } from "./convert-route.js";
 import { convertRouters } from "./convert-routers.js";
 import { convertSettings } from "./convert-settings.js";
 import { withWork } from "./convert-work.js";
@@ -48,13 +49,14 @@ function convertEntry(entry: Entry): readonly ChangeEntry[] {
   const { document, issues, keyAt } = entry;
   if (document.vip !== undefined || document.vipHolder !== undefined) return convertVip(entry);
   if (document.cluster !== undefined || document.flannelBackend !== undefined) return convertBackend(entry);
-  if (document.onlink !== undefined && document.gateway === undefined) {
+  if (document.onlink !== undefined && (document.gateway ?? document.gateway6) === undefined) {
     issues.push(say.onlinkAlone(keyAt("onlink")));
   }
   if (document.renumber !== undefined && !isNetworks(document.renumber))
     return convertNewAddresses(entry, document.renumber);
   const links = convertLinks(entry);
-  const wishes = convertRequests(entry);
+  const [wishes, scope] = [convertRequests(entry), convertScope(entry)];
+  issues.push(...wishes.flatMap((wish) => checkWish(wish, scope.within)));
   if (document.hosts === undefined) issues.push(say.noHosts(keyAt()));
   if (!ACTIONS.some((action) => document[action] !== undefined)) issues.push(say.noAction(keyAt()));
   const hosts = typeof document.hosts === "string" ? [document.hosts] : (document.hosts ?? []);
@@ -67,7 +69,7 @@ function convertEntry(entry: Entry): readonly ChangeEntry[] {
   return withWork(entry, {
     kind: "hosts",
     hosts: selectors,
-    scope: convertScope(entry),
+    scope,
     ...(links.length > 0 && { links }),
     wishes,
     source: keyAt(),
@@ -118,7 +120,12 @@ function convertNewAddresses(entry: Entry, renumber: Renumber): readonly ChangeE
   }
   const hosts: readonly NewAddress[] = Object.entries(renumber).flatMap(([host, text]) => {
     const { ip, length } = maybeLength(text);
-    return [{ host, ip, length, source: valueAt("renumber", host) }];
+    const source = valueAt("renumber", host);
+    issues.push(
+      ...checkFamilies(source, [ip, convertScope(entry).within?.address]),
+      ...checkUnicast(source, ip),
+    );
+    return [{ host, ip, length, source }];
   });
   return [{ kind: "renumber-hosts", hosts, scope: convertScope(entry) }];
 }
@@ -136,19 +143,19 @@ function convertScope({ document, valueAt }: Entry): ChangeScope {
 /** DHCP and renumbering come first and removals precede additions, so that each request sees the result of the others. */
 function convertRequests(entry: Entry): readonly Wish[] {
   const { document, keyAt, valueAt } = entry;
-  const { prefix, mtu, dhcp } = document;
+  const { mtu, dhcp } = document;
   return [
     ...(dhcp === undefined ? [] : [{ kind: "dhcp", isOn: dhcp, source: keyAt("dhcp") } as const]),
     ...convertRenumber(entry),
     ...convertNetwork(entry),
-    ...(prefix === undefined ? [] : [{ kind: "prefix", length: prefix, source: keyAt("prefix") } as const]),
+    ...convertPrefix(entry),
     ...(document.addresses?.remove ?? []).map((text, index) => {
       const source = valueAt("addresses", "remove", index);
       return { kind: "address-remove", ...maybeLength(text), source } as const;
     }),
     ...(document.addresses?.add ?? []).map((text, index) => {
       const source = valueAt("addresses", "add", index);
-      return { kind: "address-add", address: parseChecked(parseCidr, text), source } as const;
+      return { kind: "address-add", address: parseChecked(parseIpCidr, text), source } as const;
     }),
     ...convertRoutes(entry, "remove", convertOldRoute),
     ...convertGateway(entry),
@@ -158,7 +165,17 @@ function convertRequests(entry: Entry): readonly Wish[] {
   ];
 }
 
-/** A bare address means a /32. */
+/** The entry's networks tell the family. Without any, the length does. */
+function convertPrefix({
+  document: { prefix: length, within, renumber, network },
+  keyAt,
+}: Entry): readonly Wish[] {
+  if (length === undefined) return [];
+  const isIpv6 = (within ?? renumber?.to ?? network)?.includes(":") ?? length > IPV4.bits;
+  return [{ kind: "prefix", family: isIpv6 ? IPV6 : IPV4, length, source: keyAt("prefix") }];
+}
+
+/** A bare address means a /32 or a /128. */
 function convertRenumber({ document, issues, keyAt, valueAt }: Entry): readonly Wish[] {
   const { renumber } = document;
   if (renumber === undefined || !isNetworks(renumber)) return [];
@@ -166,13 +183,14 @@ function convertRenumber({ document, issues, keyAt, valueAt }: Entry): readonly 
     issues.push(say.misplaced(keyAt("renumber", key), key, "`from` and `to`"));
   const [from = null, to = null] = (["from", "to"] as const).map((end) => {
     const text = renumber[end];
-    const parsed = parseNetwork(text.includes("/") ? text : `${text}/32`);
+    const parsed = text.includes("/") ? parseNetwork(text) : parseIpPrefix(text);
     if (parsed === null) issues.push(say.hostBits(valueAt("renumber", end), text));
     return parsed;
   });
   if (from === null || to === null) return [];
   const source = keyAt("renumber");
-  if (from.length !== to.length) issues.push(say.unequalNetworks(source, renumber.from, renumber.to));
+  if (from.length !== to.length && familyOf(from.address) === familyOf(to.address))
+    issues.push(say.unequalNetworks(source, renumber.from, renumber.to));
   return [{ kind: "renumber", from, to, source }];
 }
 
@@ -184,11 +202,16 @@ function convertNetwork({ document: { network, vlan, moveTo, renumber }, keyAt }
   ];
 }
 
-function convertGateway({ document, keyAt }: Entry): readonly Wish[] {
-  const { gateway, onlink } = document;
-  if (gateway === undefined) return [];
-  const isOnlink = onlink ?? null;
-  return [{ kind: "gateway", gateway: parseIPv4(gateway), isOnlink, source: keyAt("gateway") }];
+function convertGateway({ document, keyAt, issues }: Entry): readonly Wish[] {
+  if (document.onlink !== undefined && document.gateway && document.gateway6)
+    issues.push(say.misplaced(keyAt("gateway6"), "gateway6", "both `gateway` and `onlink`"));
+  return (["gateway", "gateway6"] as const).flatMap((key) => {
+    if (document[key] === undefined) return [];
+    const gateway = parseIp(document[key]);
+    const isIpv6 = key === "gateway6" || document.within?.includes(":");
+    const family = gateway === null ? (isIpv6 ? IPV6 : null) : familyOf(gateway);
+    return { kind: "gateway", family, gateway, isOnlink: document.onlink ?? null, source: keyAt(key) };
+  });
 }
 
 function convertRoutes(
@@ -205,9 +228,9 @@ function convertRoutes(
 }
 
 function maybeLength(text: string): { readonly ip: Ip; readonly length: number | null } {
-  const ip = parseIPv4(text);
+  const ip = parseIp(text);
   if (ip !== null) return { ip, length: null };
-  const { address, length } = parseChecked(parseCidr, text);
+  const { address, length } = parseChecked(parseIpCidr, text);
   return { ip: address, length };
 }
 
@@ -225,39 +248,4 @@ function convertSelector(text: string, source: Source): HostSelector | Issue {
   if (key !== "role") return say.wrongSelector(source, text, KEYS);
   const role = ROLES.find((each) => each === value);
   return role === undefined ? say.wrongRole(source, value, ROLES) : { kind: "role", role, source };
-}
-
-/** Reads the arguments of `ip route add`; returns a request or an issue. */
-function convertNewRoute(text: string, source: Source): Wish | Issue {
-  const parsed = parseIpCommand(["ip", "route", "add", ...words(text)]);
-  if (!parsed.ok) return say.wrongRoute(source, text, whyOfCommand(parsed.error));
-  const [operation] = parsed.value;
-  if (operation?.kind !== "route-add") return say.wrongRoute(source, text, "it is not an IPv4 route");
-  const { route } = operation;
-  const why = whyNotPlain(route);
-  if (why !== null) return say.wrongRoute(source, text, why);
-  const { destination, gateway, link, isOnlink } = route;
-  const metric = route.metric === 0 ? null : route.metric;
-  return { kind: "route-add", route: { destination, gateway, link, metric, isOnlink }, source };
-}
-
-/** This is all that every config format can express about a route. */
-function whyNotPlain(route: Route): string | null {
-  if (route.type !== "unicast") return `change files cannot add \`${route.type}\` routes`;
-  if (route.table !== MAIN_TABLE) return "change files support only the main table";
-  if (route.preferredSource !== null) return "change files do not support `src`";
-  return route.isOnlink && route.gateway === null ? "`onlink` needs `via`" : null;
-}
-
-/** Reads what `ip route del` matches. */
-function convertOldRoute(text: string, source: Source): Wish | Issue {
-  const parsed = parseIpCommand(["ip", "route", "del", ...words(text).filter((word) => word !== "onlink")]);
-  if (!parsed.ok) return say.wrongRoute(source, text, whyOfCommand(parsed.error));
-  const [operation] = parsed.value;
-  if (operation?.kind !== "route-delete") return say.wrongRoute(source, text, "it is not an IPv4 route");
-  return { kind: "route-remove", route: operation.route, source };
-}
-
-function words(text: string): readonly string[] {
-  return text.split(/\s+/).filter((word) => word !== "");
 }

@@ -1,8 +1,8 @@
 import { parseNetwork, plainValue, showKeys, showValue } from "#formats/document/index.js";
 import { entryOf, type YamlEntry, type YamlMap, type YamlTree } from "#formats/yaml/index.js";
 import type { Issue } from "#model/index.js";
-import { parseCidr, parseIPv4, parseIPv6 } from "#model/ip/index.js";
-import { EXAMPLES, say } from "./messages.js";
+import { parseIPv6, parseIp, parseIpCidr } from "#model/ip/index.js";
+import { EXAMPLES, EXPECTED, say } from "./messages.js";
 import { ENTRY_KEYS } from "./schema.js";
 import { fold, itemsOf, parseLength, single, textOf } from "./spellings.js";
 
@@ -11,7 +11,7 @@ const INTERFACE = /^(?:eth|en[ops])\d[\w.]*$/;
 const UNSUPPORTED: readonly (readonly [key: RegExp, what: string])[] = [
   [/^mac(?:address)?$/, "MAC addresses"],
   [/^(?:routingpolicy|routerules|rules)$/, "routing rules"],
-  [/^ipv6|6$/, "IPv6"],
+  [/^(?:dhcpv?6|acceptra|slaac|ipv6method|method6)$/, "switching DHCPv6 or router advertisements"],
 ];
 
 /** Explains a file that lacks `changes` because it is a bare entry, a list of them, or another tool's config. */
@@ -55,7 +55,7 @@ export function explainEntry(entry: YamlMap, written: YamlMap): readonly Issue[]
 
 /** Whether settings are nested by interface or address family, as in netplan and nmstate. */
 function isNested({ key, value }: YamlEntry): boolean {
-  const isKnown = /^(?:network|ethernets|interfaces|link|ipv4|set)$/.test(key) || INTERFACE.test(key);
+  const isKnown = /^(?:network|ethernets|interfaces|link|ipv[46]|set)$/.test(key) || INTERFACE.test(key);
   return isKnown && itemsOf(value).some((item) => item.kind === "map" && item.entries.length > 0);
 }
 
@@ -65,7 +65,7 @@ function flatten(node: YamlTree): Readonly<Record<string, unknown>> {
   if (first?.kind !== "map") return {};
   const entries = first.entries.filter(({ key }) => !/^(?:version|renderer|type|state|enabled)$/.test(key));
   const [inner] = entries;
-  if (inner?.value.kind === "map" && !/^(?:routes|addresses|nameservers|ipv4)$/.test(inner.key))
+  if (inner?.value.kind === "map" && !/^(?:routes|addresses|nameservers|ipv[46])$/.test(inner.key))
     return { ...(inner.key === "ethernets" ? {} : { link: inner.key }), ...flatten(inner.value) };
   return plainEntries(entries.map((each) => (each.key === "name" ? { ...each, key: "link" } : each)));
 }
@@ -76,11 +76,13 @@ function plainEntries(entries: readonly YamlEntry[]): Readonly<Record<string, un
 
 function explainValue({ key, value, source }: YamlEntry, written: string, entry: YamlMap): Issue | null {
   if (/^(?:dns|sysctls|files|activate|undo|check)$/.test(key)) return null;
-  const ipv6 = wordsIn(value).find((word) => parseIPv6(word.split("/")[0] ?? "") !== null);
-  if (ipv6 !== undefined) return say.unsupported(value.source, ipv6, "IPv6");
+  const [, address, zone] = /([\da-f]*:[\da-f:]+)%([\w.-]+)/i.exec(wordsIn(value).join(" ")) ?? [];
+  if (address !== undefined && zone !== undefined) return say.zone(value.source, address, zone);
   switch (key) {
     case "gateway":
       return explainGateway(value);
+    case "vip":
+      return parseIPv6(textOf(value)) && say.unsupported(value.source, textOf(value), "an IPv6 virtual IP");
     case "network":
       return explainNetwork(value, entry);
     case "remove":
@@ -109,14 +111,14 @@ function explainSpelling({ key, value, source }: YamlEntry, written: string, ent
   const words = wordsIn(routes);
   if (key === "prefix" && !words.some((word) => word === "default" || word.includes("/")))
     return say.lengthNextTo(source, written, "routes", line);
-  const lacksHop = fold(written) === "gw" && words.every((word) => parseIPv4(word) === null);
+  const lacksHop = fold(written) === "gw" && words.every((word) => parseIp(word) === null);
   return key === "gateway" && (lacksHop || /^(?:via|nexthop)/.test(fold(written)))
     ? say.nextToRoute(source, written, line, showRoute(routes, entry))
     : null;
 }
 
 function explainGateway(value: YamlTree): Issue | null {
-  if (textOf(value) === "none" || parseIPv4(textOf(value)) !== null) return null;
+  if (textOf(value) === "none" || parseIp(textOf(value)) !== null) return null;
   const to = value.kind === "map" ? (entryOf(value, "to") ?? entryOf(value, "new"))?.value : undefined;
   const lines = addressesIn(to !== undefined && addressesIn(to).length > 0 ? to : value)
     .slice(0, 3)
@@ -128,7 +130,7 @@ function explainGateway(value: YamlTree): Issue | null {
     );
   const hint =
     lines.length === 0 ? `Write it like \`gateway: ${EXAMPLES.gateway}\`.` : `Write ${lines.join(" or ")}.`;
-  return say.wrongValue(value.source, "one IPv4 address as the gateway", plainValue(value), hint);
+  return say.wrongValue(value.source, EXPECTED.gateway, plainValue(value), hint);
 }
 
 function explainPrefix(value: YamlTree): Issue | null {
@@ -138,13 +140,14 @@ function explainPrefix(value: YamlTree): Issue | null {
 }
 
 function explainNetwork(value: YamlTree, { entries }: YamlMap): Issue | null {
+  if (textOf(value).includes(":")) return null;
   if (entries.some(({ key }) => /^(?:link|segment|vlan|bond|bridge|moveTo)$/.test(key))) return null;
   const hint = `${networkHint(textOf(value)) ?? ""} To add a network, say where with \`link\` or \`vlan\`.`;
   return say.ambiguous(value.source, "`network` without an interface", hint.trim());
 }
 
 function networkHint(text: string): string | null {
-  const prefix = parseCidr(text)?.length ?? parseLength(text);
+  const prefix = parseIpCidr(text)?.length ?? parseLength(text);
   if (prefix === null) return null;
   const move = ` To move to that network, write ${showKeys({ renumber: { from: "OLD_NETWORK", to: text } })}.`;
   return `To change the prefix length, write ${showKeys({ prefix })}.${parseNetwork(text) === null ? "" : move}`;
@@ -271,12 +274,12 @@ function showRoute(destination: YamlTree, entry: YamlMap): string {
 
 function gatewayOf(entry: YamlMap): string {
   const text = textOf(entryOf(entry, "gateway")?.value);
-  return parseIPv4(text) === null ? "ADDRESS" : text;
+  return parseIp(text) === null ? "ADDRESS" : text;
 }
 
 function addressesIn(node: YamlTree): readonly string[] {
   return wordsIn(node).filter(
-    (word) => (parseCidr(word) ?? parseIPv4(word)) !== null && !word.startsWith("255."),
+    (word) => (parseIpCidr(word) ?? parseIp(word)) !== null && !word.startsWith("255."),
   );
 }
 

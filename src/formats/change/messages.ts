@@ -13,7 +13,9 @@ import { quotedAnd } from "#model/text/index.js";
 export const EXPECTED = {
   ...EXPECTED_VALUES,
   cidr: "an address with its prefix length such as `10.0.0.2/16`",
-  addressOrCidr: "an IPv4 address such as `10.0.0.2`, with or without its prefix length",
+  addressOrCidr: "an address such as `10.0.0.2` or `fd00::2`, with or without its prefix length",
+  gateway: "one address as the gateway",
+  gateway6: "one IPv6 address as the gateway",
   renumber: "`from:` and `to:`, or hosts with their new addresses",
   hosts: "`all`, `role=...`, `cluster=...`, `segment=...`, a host name, or a list of these",
   mode: 'an octal mode such as `"0600"`',
@@ -51,6 +53,7 @@ export const EXAMPLES = {
   prefix: "16",
   addresses: "{ add: [10.0.0.9/24] }",
   gateway: "10.0.0.1",
+  gateway6: "fe80::1",
   onlink: "true",
   routes: "{ add: [10.20.0.0/16 via 10.0.0.1] }",
   mtu: "9000",
@@ -76,6 +79,7 @@ export const ACTIONS = [
   "prefix",
   "addresses",
   "gateway",
+  "gateway6",
   "routes",
   "mtu",
   "vlan",
@@ -214,6 +218,22 @@ export const say = {
   unequalNetworks: error("unequal-networks", (from: string, to: string) => ({
     message: `Cannot renumber \`${from}\` to \`${to}\`: the prefix lengths differ.`,
     hint: "Use the same length for both, so that each host keeps its host number. To change the length too, add `prefix:`.",
+  })),
+  mixedFamilies: error("mixed-families", (ipv4: string, ipv6: string) => ({
+    message: `Cannot combine the IPv4 address \`${ipv4}\` with the IPv6 address \`${ipv6}\`.`,
+    hint: "Use one family here. To give hosts a second family, use `network` or `addresses`.",
+  })),
+  longPrefix: error("mixed-families", (length: number) => ({
+    message: `The prefix length ${length} is too long for the IPv4 network of this entry.`,
+    hint: "Use at most 32, or move `prefix` to a separate entry for IPv6.",
+  })),
+  notUnicast: error("wrong-value", (ip: string) => ({
+    message: `No host can use \`${ip}\`: it is a multicast or reserved address.`,
+    hint: "Use a global, unique local or link-local address.",
+  })),
+  zone: error("wrong-value", (address: string, link: string) => ({
+    message: `An address cannot have a zone here (${showValue(`%${link}`)}).`,
+    hint: `Write \`${address}\`, and add ${showKeys({ link })} to the entry.`,
   })),
   hostBits: error("wrong-value", (text: string) => ({
     message: `Expected ${EXPECTED.network}, or an address without a length, found ${showValue(text)}.`,

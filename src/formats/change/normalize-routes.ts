@@ -1,8 +1,9 @@
 import { plainValue, showKeys, showValue } from "#formats/document/index.js";
 import { entryOf, type YamlEntry, type YamlList, type YamlMap, type YamlTree } from "#formats/yaml/index.js";
 import type { Issue } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
-import { EXAMPLES, say } from "./messages.js";
+import { findIps, parseIp } from "#model/ip/index.js";
+import { checkFamilies } from "./check-families.js";
+import { EXAMPLES, EXPECTED, say } from "./messages.js";
 import {
   canonicalKey,
   itemsOf,
@@ -56,7 +57,7 @@ export function normalizeRoutes(routes: YamlEntry, entry: YamlMap, issues: Issue
   const checked =
     entryOf(entry, "gateway") === null ? listed : all.filter(({ action }) => action !== "remove");
   issues.push(...checked.flatMap((route) => findMissingHop(route, entry)));
-  const defaults = new Set(listed.filter(({ text }) => /^(?:default|0\.0\.0\.0|[0.]+\/0) /.test(text)));
+  const defaults = new Set(listed.filter(({ text }) => /^(?:default|0\.0\.0\.0|[0.:]+\/0) /.test(text)));
   const entries = (["remove", "add"] as const).flatMap((key) => {
     const own = all.filter((route) => !defaults.has(route) && (route.action ?? "add") === key);
     return own.length === 0 ? [] : [{ key, source: value.source, value: listOf(value, own) }];
@@ -72,7 +73,7 @@ export function normalizeRoutes(routes: YamlEntry, entry: YamlMap, issues: Issue
 
 /** nmstate lists routes under `config`, and a device in the fleet file maps destinations to next hops. */
 function asRouteList(value: YamlTree): YamlTree {
-  if (value.kind === "map" && value.entries.every(({ key }) => /^(?:default|[\d./]+)$/.test(key))) {
+  if (value.kind === "map" && value.entries.every(({ key }) => /^(?:default|[\d./]+|\S*:\S*)$/.test(key))) {
     const routes = value.entries.map(({ key, value: node }) => ({ node, text: `${key} ${textOf(node)}` }));
     return listOf(value, routes);
   }
@@ -120,9 +121,12 @@ function readRoute(node: YamlTree, issues: Issue[]): readonly WrittenRoute[] {
   }
   const line = textOf(node).trim().replace(/\s+/g, " ");
   const [command = "", verb] =
-    /^(?:ip (?:-4 )?r(?:oute)? )?(?:(add|del|delete) |(?:replace|change) (?=default ))/.exec(line) ?? [];
+    /^(?:ip (?:-[46] )?r(?:oute)? )?(?:(add|del|delete) |(?:replace|change) (?=default ))/.exec(line) ?? [];
   // nmcli leaves out `via`, and route(8) calls it `gw`.
-  const text = line.slice(command.length).replace(/^(default|[\d./]+) (?:gw )?(?!255\.)(?=\d+\.)/, "$1 via ");
+  const text = line
+    .slice(command.length)
+    .replace(/^default\b/, command.includes("-6") ? "::/0" : "$&")
+    .replace(/^(default|[\d./]+|\S*:\S*) (?:gw )?(?!255\.)(?=\d+\.|\w*:)/, "$1 via ");
   return [verb === undefined ? { node, text } : { node, text, action: verb === "add" ? "add" : "remove" }];
 }
 
@@ -169,7 +173,7 @@ function checkField({ key, value, source }: YamlEntry): readonly Issue[] {
 function findMissingHop({ node, text }: WrittenRoute, entry: YamlMap): readonly Issue[] {
   const gateway = textOf(entryOf(entry, "gateway")?.value);
   if (/ via | scope link/.test(text) || (text.includes(" ") && gateway === "")) return [];
-  const line = showRoute("add", `${text} via ${parseIPv4(gateway) === null ? "GATEWAY" : gateway}`);
+  const line = showRoute("add", `${text} via ${parseIp(gateway) === null ? "GATEWAY" : gateway}`);
   return [
     say.ambiguous(
       node.source,
@@ -183,18 +187,28 @@ function findMissingHop({ node, text }: WrittenRoute, entry: YamlMap): readonly 
 function asGateway({ node, text }: WrittenRoute, maySetLink: boolean, issues: Issue[]): readonly YamlEntry[] {
   const [, gateway, link, onlink] =
     /^(?:default|\S+\/0) via (\S+)(?: dev (\S+))?( onlink)?$/.exec(text) ?? [];
-  if (gateway !== undefined && parseIPv4(gateway) !== null && (link === undefined || maySetLink)) {
-    return Object.entries({ gateway, link, onlink: onlink && "true" }).flatMap(([key, value]) =>
+  if (gateway !== undefined && parseIp(gateway) !== null && (link === undefined || maySetLink)) {
+    issues.push(
+      ...checkFamilies(
+        node.source,
+        findIps(text).map(({ ip }) => ip),
+      ),
+    );
+    return Object.entries({
+      [gateway.includes(":") ? "gateway6" : "gateway"]: gateway,
+      link,
+      onlink: onlink && "true",
+    }).flatMap(([key, value]) =>
       value === undefined ? [] : [{ key, source: node.source, value: scalarAt(node, value) }],
     );
   }
-  const replace = showKeys({ gateway: / via ([\d.]{7,})/.exec(text)?.[1] ?? "ADDRESS" });
+  const replace = showKeys({ gateway: / via ([\d.]{7,}|\w*:[\w:]+)/.exec(text)?.[1] ?? "ADDRESS" });
   const hint = `To replace the default gateway, write ${replace}. To add a second default route, write ${showRoute("add", text.replace(/^\S+/, "default"))}.`;
-  const isAddress = gateway === undefined || parseIPv4(gateway) !== null;
+  const isAddress = gateway === undefined || parseIp(gateway) !== null;
   issues.push(
     isAddress
       ? say.ambiguous(node.source, `The route ${showValue(text)}`, hint)
-      : say.wrongValue(node.source, "one IPv4 address as the gateway", gateway, `Write ${replace}.`),
+      : say.wrongValue(node.source, EXPECTED.gateway, gateway, `Write ${replace}.`),
   );
   return [];
 }

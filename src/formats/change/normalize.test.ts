@@ -139,7 +139,7 @@ describe("a change file in another tool's spelling", () => {
     expect(answerTo(text)).toContain(fact);
   });
 
-  it.each(["macaddress", "gateway6"])("says that `%s` is not supported", (key) => {
+  it.each(["macaddress", "dhcp6"])("says that `%s` is not supported", (key) => {
     expect(answerTo(fileWith(`network: 10.3.0.0/24, ${key}: x`))).toMatch(/do not support .*--to/);
   });
 

@@ -1,6 +1,6 @@
 import { entryOf, type YamlEntry, type YamlMap, type YamlTree } from "#formats/yaml/index.js";
 import { err, type Issue, ok, type Result } from "#model/index.js";
-import { parseCidr, parseIPv4 } from "#model/ip/index.js";
+import { parseIp, parseIpCidr } from "#model/ip/index.js";
 import { explainEntry, explainLayout } from "./explain.js";
 import { say } from "./messages.js";
 import { normalizeLink } from "./normalize-links.js";
@@ -24,8 +24,9 @@ import {
 const KEYS: KeySpellings = {
   ...SPELLINGS,
   hosts: /^(?:host|nodes?|targets)$/,
-  addresses: /^(?:address|addrs?|ips?|ip4|ipaddr|ipaddress|ipv4address(?:es)?)$/,
+  addresses: /^(?:address|addrs?|ips?|ip[46]|ip6?addr|ipaddress|ipv[46]address(?:es)?)$/,
   routes: /^(?:static|ipv4)?routes?4?$/,
+  gateway6: /^(?:(?:default)?(?:gw|gateway)6|ipv?6(?:gw|gateway))$/,
   files: /^(?:file|copy)$/,
   dns: DNS_KEYS.servers,
   sysctls: /^sysctl$/,
@@ -145,7 +146,7 @@ function normalizeRenumber(value: YamlTree): YamlTree {
       : textOf(value)
           .split(/->| to /)
           .map((end) => end.trim());
-  if (ends.length !== 2 || ends.some((end) => (parseCidr(end) ?? parseIPv4(end)) === null)) return value;
+  if (ends.length !== 2 || ends.some((end) => (parseIpCidr(end) ?? parseIp(end)) === null)) return value;
   const { source } = value;
   const entries = ends.map((end, index) => ({
     key: index === 0 ? "from" : "to",

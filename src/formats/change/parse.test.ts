@@ -137,7 +137,7 @@ describe("parseChange: routers without a login", () => {
     ],
     [
       "gw2: { forwards: default }",
-      "c.yaml:5:3 Invalid key `gw2`: expected an IPv4 address such as `10.0.0.2`, with or without its prefix length. Write it like `routers: { 10.0.0.1: { forwards: default } }`.",
+      "c.yaml:5:3 Invalid key `gw2`: expected an address such as `10.0.0.2` or `fd00::2`, with or without its prefix length. Write it like `routers: { 10.0.0.1: { forwards: default } }`.",
     ],
   ])("reports what was expected for `%s`", (router, expected) => {
     expect(mistakesIn(`  - { hosts: a, prefix: 8 }\nrouters:\n  ${router}`)).toEqual([expected]);
@@ -171,7 +171,7 @@ describe("parseChange: invalid files", () => {
     ],
     [
       "- { hosts: all }",
-      "c.yaml:3:3 This entry changes nothing. Add one of `renumber`, `prefix`, `addresses`, `gateway`, `routes`, `mtu`, `vlan`, `bond`, `bridge`, `remove`, `network`, `dns`, `sysctls`, `dhcp`, `files`, `activate`, or remove the entry.",
+      "c.yaml:3:3 This entry changes nothing. Add one of `renumber`, `prefix`, `addresses`, `gateway`, `gateway6`, `routes`, `mtu`, `vlan`, `bond`, `bridge`, `remove`, `network`, `dns`, `sysctls`, `dhcp`, `files`, `activate`, or remove the entry.",
     ],
     [
       "- { hosts: role=nod, prefix: 8 }",
@@ -186,12 +186,12 @@ describe("parseChange: invalid files", () => {
       "c.yaml:3:12 Expected a string or a list, found a mapping. Write it like `hosts: [n1, n2]`.",
     ],
     [
-      "- { hosts: all, prefix: 33 }",
-      "c.yaml:3:25 Expected at most 32, found `33`. Write it like `prefix: 16`.",
+      "- { hosts: all, prefix: 129 }",
+      "c.yaml:3:25 Expected at most 128, found `129`. Write it like `prefix: 16`.",
     ],
     [
       "- { hosts: all, gateway: 10.0.0.1/8 }",
-      "c.yaml:3:26 Expected one IPv4 address as the gateway, found `10.0.0.1/8`. Write `gateway: 10.0.0.1`.",
+      "c.yaml:3:26 Expected one address as the gateway, found `10.0.0.1/8`. Write `gateway: 10.0.0.1`.",
     ],
     [
       "- { hosts: all, onlink: true, mtu: 9000 }",

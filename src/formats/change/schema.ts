@@ -1,16 +1,18 @@
 import { z } from "zod";
-import { DOTTED_QUAD, LENGTH, text, VALUES } from "#formats/document/index.js";
+import { CIDR, DOTTED_QUAD, text, VALUES } from "#formats/document/index.js";
 import { BOND_MODES, FLANNEL_BACKENDS, HOLDER_PROGRAMS } from "#model/index.js";
-import { parseCidr, parseIPv4, parseIPv6 } from "#model/ip/index.js";
+import { parseIPv6, parseIp, parseIpCidr } from "#model/ip/index.js";
 import { parseForwarded } from "./forwarded-network.js";
 import { EXPECTED } from "./messages.js";
 
 const { link, address, network } = VALUES;
-const withLength = text((value) => parseCidr(value) !== null, EXPECTED.cidr, `^${DOTTED_QUAD}/${LENGTH}$`);
+const HEX_GROUPS = "[0-9a-fA-F]*:[0-9a-fA-F.:]+";
+const IP = `(${DOTTED_QUAD}|${HEX_GROUPS})`;
+const withLength = text((value) => parseIpCidr(value) !== null, EXPECTED.cidr, `^${CIDR}$`);
 const maybeLength = text(
-  (value) => parseCidr(value) !== null || parseIPv4(value) !== null,
+  (value) => parseIpCidr(value) !== null || parseIp(value) !== null,
   EXPECTED.addressOrCidr,
-  `^${DOTTED_QUAD}(/${LENGTH})?$`,
+  `^(${IP}|${CIDR})$`,
 );
 const name = z.string().min(1);
 const route = z.string().min(1);
@@ -39,9 +41,7 @@ const file = z.strictObject({
 });
 
 const server = text(
-  (value) =>
-    (parseIPv4(value) ?? parseIPv6(value)) !== null &&
-    !/^(?:0\.|22[4-9]\.|2[3-5]\d\.|ff..:|::$)/i.test(value),
+  (value) => parseIp(value) !== null && !/^(?:0\.|22[4-9]\.|2[3-5]\d\.|ff..:|::$)/i.test(value),
   EXPECTED.server,
   "^[0-9a-fA-F.:]+$",
 );
@@ -127,7 +127,12 @@ const entry = z.strictObject({
   moveTo: link.optional().describe("The interface that takes over from the removed one. Requires remove."),
   network: network.optional().describe("A network for the interface. Each host keeps its host number."),
   renumber: renumber.optional().describe("New addresses: from one network into another, or host by host."),
-  prefix: z.int().min(1).max(32).optional().describe("The prefix length of the addresses."),
+  prefix: z
+    .int()
+    .min(1)
+    .max(128)
+    .optional()
+    .describe("The prefix length of the addresses. Over 32 means IPv6."),
   addresses: z
     .strictObject({
       remove: z.array(maybeLength).min(1).optional(),
@@ -135,9 +140,16 @@ const entry = z.strictObject({
     })
     .optional(),
   gateway: z
-    .union([address, z.literal("none")])
+    .union([text((value) => parseIp(value) !== null, EXPECTED.gateway, `^${IP}$`), z.literal("none")])
     .optional()
     .describe("The default gateway. none removes the default route."),
+  gateway6: z
+    .union([
+      text((value) => parseIPv6(value) !== null, EXPECTED.gateway6, `^${HEX_GROUPS}$`),
+      z.literal("none"),
+    ])
+    .optional()
+    .describe("The same for IPv6 only, so that one entry can set both."),
   onlink: z.boolean().optional().describe("Whether the gateway is treated as on-link. Requires gateway."),
   routes: z
     .strictObject({ remove: z.array(route).min(1).optional(), add: z.array(route).min(1).optional() })
@@ -164,7 +176,7 @@ const entry = z.strictObject({
 const forwarded = text(
   (value) => parseForwarded(value) !== null,
   EXPECTED.forwarded,
-  `^(default|${DOTTED_QUAD}/${LENGTH})( +via +${DOTTED_QUAD})?$`,
+  `^(default|${CIDR})( +via +${IP})?$`,
 );
 
 const router = z.strictObject({

@@ -70,7 +70,7 @@ export function single(node: YamlTree): YamlTree {
 
 /** The prefix length in `16`, `/16` or `255.255.0.0`, or null. */
 export function parseLength(text: string): number | null {
-  return /^\/?\d{1,2}$/.test(text) ? Number(text.replace("/", "")) : parseNetmask(text);
+  return /^\/?\d{1,3}$/.test(text) ? Number(text.replace("/", "")) : parseNetmask(text);
 }
 
 /** A boolean as netplan and Ansible write it, or null. */

@@ -27,6 +27,8 @@ export function companionSteps(
 function isCompanion({ operation }: BootStep, { ip, length, peer }: Address): boolean {
   const network = prefix(peer ?? ip, length);
   switch (operation.kind) {
+    case "address-wait":
+      return operation.ip === ip;
     case "route-delete":
     case "route-replace":
       return operation.route.gateway === null && samePrefix(operation.route.destination, network);

@@ -1,11 +1,13 @@
 import {
   type ConfigurationTree,
+  configurationIn,
   err,
   type HostConfiguration,
   ok,
   type Result,
   type Source,
 } from "#model/index.js";
+import { IPV4 } from "#model/ip/index.js";
 import { type Batch, joinBatch, newBatch } from "./batch.js";
 import { compareEdited, type FactDifference } from "./compare-edited.js";
 import { fingerprint } from "./configuration-facts.js";
@@ -20,6 +22,7 @@ import {
   type ValueEdit,
 } from "./edit.js";
 import { mentionsLink, mtuOfLink } from "./facts.js";
+import { familyOfEdit } from "./family.js";
 import { gatewayRoutes } from "./gateway.js";
 import { formatEdit } from "./keys.js";
 import { lookUp } from "./look-up.js";
@@ -187,7 +190,7 @@ function setDhcp(editing: Editing, edit: DhcpEdit): EditRefusal | null {
 function setGateway(editing: Editing, edit: GatewayEdit): EditRefusal | null {
   const unknown = linkRefusal(editing, edit, "Add the interface to the config files first.");
   if (unknown !== null) return unknown;
-  const routes = gatewayRoutes(editing.configuration, edit);
+  const routes = gatewayRoutes(configurationIn(editing.configuration, familyOfEdit(edit) ?? IPV4), edit);
   if (!routes.ok) return routes.error;
   return routes.value.reduce<EditRefusal | null>(
     (refusal, route) => refusal ?? carryOut(editing, route),

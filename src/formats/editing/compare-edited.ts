@@ -1,6 +1,7 @@
 import {
   type Address,
   type BootStep,
+  configurationIn,
   describeHostDifference,
   diffLists,
   groupBy,
@@ -10,9 +11,20 @@ import {
   isSameValue,
   type LinkName,
   routeText,
-  VXLAN_BYTES,
 } from "#model/index.js";
-import { DEFAULT_PREFIX, formatPrefix, hostPrefix } from "#model/ip/index.js";
+import {
+  defaultPrefix,
+  FAMILIES,
+  type Family,
+  familyOf,
+  formatPrefix,
+  hostPrefix,
+  IPV4,
+  IPV6,
+  isIPv6,
+  prefix,
+  samePrefix,
+} from "#model/ip/index.js";
 import { companionSteps } from "./address-companions.js";
 import {
   addressOfStep,
@@ -34,8 +46,10 @@ import {
   type RouteEdit,
 } from "./edit.js";
 import { isRouteToGateway, linkOfOperation, mtuSteps, stepsOf, stepsOfLink } from "./facts.js";
+import { familiesIn, familyOfEdit } from "./family.js";
 import { type Flags, flagsOf, withFlag } from "./flags.js";
 import { formatRoute } from "./keys.js";
+import { newMtus } from "./new-mtus.js";
 
 /** A difference between an edited configuration and the request. */
 export interface FactDifference extends Fact {
@@ -64,11 +78,27 @@ export function compareEdited(
   edits: readonly Edit[],
   after: HostConfiguration,
 ): readonly FactDifference[] {
+  const families = edits.some((edit) => familyOfEdit(edit) === IPV6) ? FAMILIES : familiesIn(before, after);
+  const differences = families.flatMap((family) =>
+    compareViews(configurationIn(before, family), edits, configurationIn(after, family), family),
+  );
+  return [...new Map(differences.map((each) => [`${each.kind} ${each.text}`, each])).values()];
+}
+
+function compareViews(
+  before: HostConfiguration,
+  all: readonly Edit[],
+  after: HostConfiguration,
+  family: Family,
+): readonly FactDifference[] {
+  const edits = all.filter(
+    (edit) => (familyOfEdit(edit) ?? (/^(?:dhcp|gateway)$/.test(edit.subject) ? IPV4 : family)) === family,
+  );
   const removed = new Set(edits.flatMap((edit) => oldSteps(before, edit)));
   const matching: Matching = { before, after, removed, added: new Set(), replaced: new Map() };
   const absent = edits.flatMap((edit) => matchEdit(matching, edit) ?? []);
   const { added, replaced } = matching;
-  const plain = (steps: readonly BootStep[]) => withoutDhcpEffects(steps, edits, [before, after]);
+  const plain = (steps: readonly BootStep[]) => withoutDhcpEffects(steps, all, [before, after]);
   const wanted = plain(restOf(before, removed, replaced));
   const found = plain(restOf(after, added, new Map([...replaced.values()].map((step) => [step, step]))));
   const resized = newMtus(after, edits);
@@ -87,8 +117,7 @@ export function compareEdited(
       otherFacts({ ...withoutSwitched(after, edits), steps: found }, options),
     ),
   ];
-  if (differences.length === 0) return differ(bootOrder(wanted, resized), bootOrder(found, resized));
-  return [...new Map(differences.map((each) => [`${each.kind} ${each.text}`, each])).values()];
+  return differences.length > 0 ? differences : differ(bootOrder(wanted, resized), bootOrder(found, resized));
 }
 
 /** A gateway replaces the only default route, else those of its link, and the host routes that make their gateways on-link. */
@@ -115,7 +144,7 @@ function matchEdit(matching: Matching, edit: Edit): string | null {
 /** A gateway is on-link by its flag or by a host route. */
 function matchGateway(matching: Matching, { link, to }: GatewayEdit): string | null {
   if (to === null) return null;
-  const route = { ...to, destination: DEFAULT_PREFIX, link, metric: null };
+  const route = { ...to, destination: defaultPrefix(familyOf(to.gateway)), link, metric: null };
   const matches = (wanted: RouteEdit["to"]): boolean =>
     matchItem(matching, { subject: "route", link, from: null, to: wanted });
   const hasHostRoute = matches({
@@ -171,9 +200,13 @@ function isPlain(step: BootStep, after: HostConfiguration): boolean {
 
 /** An address comes with a route to its network, added by the kernel or the platform's tool. */
 function hasNetwork({ link, ip, length, hasNoPrefixRoute }: Address, after: HostConfiguration): boolean {
-  if (!hasNoPrefixRoute || length === 32) return true;
+  if (!hasNoPrefixRoute || length === familyOf(ip).bits) return true;
   const implicitDefaults = stepsOfLink(after, link).filter(({ habitOf }) => habitOf !== undefined);
-  return implicitDefaults.flatMap(routeOfStep).some(({ preferredSource }) => preferredSource === ip);
+  return implicitDefaults
+    .flatMap(routeOfStep)
+    .some(({ preferredSource, destination }) =>
+      isIPv6(ip) ? samePrefix(destination, prefix(ip, length)) : preferredSource === ip,
+    );
 }
 
 /** The explicit steps, minus the edited ones and their companions, plus their replacements. */
@@ -207,41 +240,6 @@ function compareLists(wanted: readonly BootStep[], found: readonly BootStep[]): 
     );
   if (items.size > 0) return [...side("missing", wanted), ...side("unasked", found)];
   return differences.map((each) => ({ kind: "unasked", about: "order", text: describeHostDifference(each) }));
-}
-
-/** A stacked link inherits the new MTU unless it has its own, also through a bridge that follows its port. */
-function newMtus(after: HostConfiguration, edits: readonly Edit[]): ReadonlyMap<LinkName, number> {
-  const asked = new Map(edits.flatMap(({ subject, link, to }) => (subject === "mtu" ? [[link, to]] : [])));
-  const ofPorts = new Map(
-    after.steps.flatMap(({ operation: step }) =>
-      step.kind === "link-master" && asked.has(step.link) ? [[step.master, asked.get(step.link)]] : [],
-    ),
-  );
-  for (const { operation } of after.steps) {
-    if (operation.kind !== "link-add") continue;
-    const { name, type, mtu } = operation.link;
-    const below =
-      "lower" in type && type.lower !== null ? (asked.get(type.lower) ?? ofPorts.get(type.lower)) : undefined;
-    const follows = mtu === below || (type.kind === "vxlan" && mtu + VXLAN_BYTES === below);
-    if (follows && !asked.has(name) && mtuSteps(after, name).length === 0) asked.set(name, mtu);
-  }
-  return new Map([...portMtus(after, asked), ...asked]);
-}
-
-/** Debian's ifupdown gives a bridge's MTU to its ports. */
-function portMtus(
-  after: HostConfiguration,
-  asked: ReadonlyMap<LinkName, number>,
-): readonly (readonly [LinkName, number])[] {
-  const masters = new Map(
-    after.steps.flatMap(({ operation }) =>
-      operation.kind === "link-master" ? [[operation.link, operation.master]] : [],
-    ),
-  );
-  return [...mtusOf(writtenSteps(after))].filter(([port, mtu]) => {
-    const master = masters.get(port);
-    return master && asked.get(master) === mtu;
-  });
 }
 
 function mtuFacts(configuration: HostConfiguration, mtus: ReadonlyMap<LinkName, number>): readonly Fact[] {

@@ -7,12 +7,14 @@ import {
   emptyConfiguration,
   type HostConfiguration,
   hostId,
+  inFamily,
   type Link,
   type LinkName,
   linkSysctlKey,
   operation,
   routeText,
 } from "#model/index.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
 import type { FactDifference } from "./compare-edited.js";
 import {
   addressOfStep,
@@ -24,6 +26,7 @@ import {
   writtenSteps,
 } from "./configuration-facts.js";
 import { linkOfOperation, stepsOfLink } from "./facts.js";
+import { bareOperation } from "./family.js";
 import type { LinkEdit, LinkEditOf } from "./link-edit.js";
 
 /** The properties of each interface by name. A missing one has its default, and `ANY` is left to the platform. */
@@ -188,7 +191,6 @@ function compareFacts(
     ...moved,
     steps: moved.steps.filter((step) => stays({ link: linkOfOperation(step.operation) })),
     dynamicLinks: moved.dynamicLinks.filter(stays),
-    ipv6: moved.ipv6.filter(stays),
   });
   const found = factsOf({ ...after, steps: after.steps.map((step) => moves.reduce(withMovedSysctl, step)) });
   const mayGo = ({ about }: Fact): boolean =>
@@ -206,7 +208,12 @@ function compareFacts(
 
 /** By what is compared. An issue's message may name an interface, so only its code counts. */
 function factsOf(configuration: HostConfiguration): ReadonlyMap<string, Fact> {
-  const steps = writtenSteps(configuration).filter((step) => !isLinkStep(step));
+  const steps = writtenSteps(configuration)
+    .filter((step) => !isLinkStep(step))
+    .map((step) => {
+      const bare = bareOperation(step.operation);
+      return "address" in bare || "route" in bare ? { ...step, operation: bare } : step;
+    });
   const items = steps.flatMap((about) =>
     [...addressOfStep(about), ...routeOfStep(about)].map(
       (item): Fact => ({
@@ -227,10 +234,10 @@ function factsOf(configuration: HostConfiguration): ReadonlyMap<string, Fact> {
 function withMove(configuration: HostConfiguration, move: LinkEditOf<"move">): HostConfiguration {
   const rename = <T>(fact: T): T =>
     JSON.parse(JSON.stringify(fact), (_, value: unknown) => (value === move.link ? move.to : value));
-  const { steps, dynamicLinks, ipv6, dhcpRanges } = configuration;
+  const { steps, dynamicLinks, dhcpRanges } = configuration;
   return {
     ...configuration,
-    ...rename({ dynamicLinks, ipv6, dhcpRanges }),
+    ...rename({ dynamicLinks, dhcpRanges }),
     steps: steps.map((step) =>
       step.operation.kind === "fdb-append"
         ? step
@@ -240,7 +247,8 @@ function withMove(configuration: HostConfiguration, move: LinkEditOf<"move">): H
 }
 
 function withMovedSysctl(step: BootStep, { link, to }: LinkEditOf<"move">): BootStep {
-  if (step.operation.kind !== "sysctl") return step;
-  const key = step.operation.key.replace(linkSysctlKey(link, ""), linkSysctlKey(to, ""));
-  return { ...step, operation: { ...step.operation, key } };
+  const bare = bareOperation(step.operation);
+  if (bare.kind !== "sysctl") return step;
+  const key = bare.key.replace(linkSysctlKey(link, ""), linkSysctlKey(to, ""));
+  return { ...step, operation: inFamily({ ...bare, key }, bare === step.operation ? IPV4 : IPV6) };
 }

@@ -1,6 +1,7 @@
 import {
   type Address,
   type BootStep,
+  configurationIn,
   type DhcpRange,
   groupBy,
   type HostConfiguration,
@@ -13,6 +14,7 @@ import {
 } from "#model/index.js";
 import { broadcastOf, formatIp, ipDistance, LIMITED_BROADCAST } from "#model/ip/index.js";
 import { companionSteps } from "./address-companions.js";
+import { familiesIn, familyOfRoute } from "./family.js";
 import { isAddressFlag, isFixedArgument } from "./flags.js";
 
 /** The editable values of a configuration, independent of its format. */
@@ -28,19 +30,22 @@ export interface Fact {
   readonly text: string;
   /** What is compared, if that is not the text. */
   readonly key?: string;
-  readonly about: BootStep | Issue | "edit" | "order" | "leases" | "ipv6" | "dhcp-ranges" | "k3s";
+  readonly about: BootStep | Issue | "edit" | "order" | "leases" | "dhcp-ranges" | "k3s";
 }
 
-/** Reads the facts of a configuration. */
+/** Reads the facts of a configuration, those of IPv4 first. */
 export function configurationFacts(configuration: HostConfiguration): ConfigurationFacts {
-  const companions = companionSteps(configuration.steps, configuration.steps);
-  const steps = writtenSteps(configuration).filter((step) => !companions.has(step));
+  const steps = familiesIn(configuration).flatMap((family) => {
+    const view = configurationIn(configuration, family);
+    const companions = companionSteps(view.steps, view.steps);
+    return writtenSteps(view).filter((step) => !companions.has(step));
+  });
   const placed = <T>(of: (step: BootStep) => readonly T[]): readonly (T & { readonly source: Source })[] =>
     steps.flatMap((step) => of(step).map((fact) => ({ ...fact, source: step.source })));
   return {
     // A file included by two others yields its facts twice, but the kernel accepts each once.
     addresses: onceEach(placed(addressOfStep), addressText),
-    routes: onceEach(placed(routeOfStep), routeText),
+    routes: onceEach(placed(routeOfStep), (route) => `${familyOfRoute(route).name} ${routeText(route)}`),
     mtus: mtusOf(steps),
   };
 }
@@ -52,7 +57,7 @@ export function writtenSteps({ steps }: HostConfiguration): readonly BootStep[] 
 
 /** All facts that no edit changes, in boot order. */
 export function otherFacts(
-  { steps, dynamicLinks, ipv6, dhcpRanges, k3s, issues }: HostConfiguration,
+  { steps, dynamicLinks, dhcpRanges, k3s, issues }: HostConfiguration,
   { hasFlagEdits }: { readonly hasFlagEdits: boolean },
 ): readonly Fact[] {
   const fact = (about: Fact["about"], text: string, value: unknown = text): Fact => ({
@@ -66,7 +71,6 @@ export function otherFacts(
   return [
     ...steps.flatMap((about) => otherStep(about).map((text) => ({ about, text }))),
     ...dynamicLinks.map((one) => fact("leases", `${one.protocol} on ${one.link} ${one.metric ?? ""}`, one)),
-    ...ipv6.map((one) => fact("ipv6", `IPv6 ${one.kind} ${one.text} on ${one.link ?? "no link"}`, one)),
     ...dhcpRanges.map((range) => fact("dhcp-ranges", rangeText(range))),
     ...k3sTexts(k3s).map((text) => fact("k3s", text)),
     ...fixed.map((one) =>

@@ -32,7 +32,7 @@ export function withoutDhcpEffects(
   );
   return steps.flatMap((step) => {
     const { operation } = step;
-    if (operation.kind === "link-up" && isSwitched(operation.link, own)) return [];
+    if (operation.kind === "link-up" && isSwitched(operation.link, edits)) return [];
     if (operation.kind !== "route-append" || !own.some(({ link }) => link === operation.route.link))
       return step;
     return { ...step, operation: { ...operation, route: { ...operation.route, isOnlink: false } } };

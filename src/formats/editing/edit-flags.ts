@@ -1,7 +1,7 @@
 import { type ConfigurationTree, err, type HostConfiguration, ok, type Result } from "#model/index.js";
 import { compareEdited } from "./compare-edited.js";
 import type { EditRefusal, FlagEdit } from "./edit.js";
-import { type Flags, flagsOf, isAddressFlag, withFlag } from "./flags.js";
+import { type Flags, flagsOf, oldValueOf, withFlag } from "./flags.js";
 import { say } from "./messages.js";
 import { changedFiles, overlayOf, type TreeOverlay, withProposal } from "./overlay.js";
 import type { EditedFile, Proposal } from "./text.js";
@@ -41,8 +41,7 @@ function makeEdit(
   const { subject } = edit;
   const flags = flagsOf(k3s);
   if (isMade(flags, edit)) return ok(overlay);
-  // The old value may come from another file of the host.
-  const own = isAddressFlag(subject) ? edit : { ...edit, from: flags[subject] ?? null };
+  const own = { ...edit, from: oldValueOf(flags, edit) };
   // A flag with an unknown value is still present: adding another would not replace it.
   const unknown =
     subject === "tls-san" ? k3s.unknownSan : k3s.unread?.find(({ flag }) => flag === subject)?.source;

@@ -12,6 +12,7 @@ import {
 } from "yaml";
 import { parseYaml } from "#formats/yaml/index.js";
 import { cached } from "#model/index.js";
+import { parseIPv6Cidr } from "#model/ip/index.js";
 import { insertLines, lineAt, lineOf, markLength, removeLines, type Splice, type TextFile } from "./text.js";
 
 /** One YAML text with the nodes that it is made of, each with its range. */
@@ -53,7 +54,13 @@ export function startOf(node: unknown): number {
 export function setScalar(file: YamlFile, scalar: Scalar, after: string): readonly Splice[] {
   const [start, end] = scalar.range ?? [0, 0];
   const quote = /^['"]/.exec(file.text.slice(start, end))?.[0] ?? "";
-  return [{ path: file.path, start, end, text: quote + after + quote }];
+  const isSafe = quote !== "" || (String(scalar.value).includes(":") && !/^:|:$/.test(after));
+  return [{ path: file.path, start, end, text: isSafe ? quote + after + quote : yamlAddress(after) }];
+}
+
+/** Quotes an IPv6 address or network, because YAML 1.1 allows no plain colon inside brackets. Any other text stays. */
+export function yamlAddress(text: string): string {
+  return parseIPv6Cidr(text) === null ? text : `"${text}"`;
 }
 
 /** The end of a node, excluding trailing comments and line breaks; an absent value ends where the preceding text does. */
@@ -90,7 +97,7 @@ export function isList(value: unknown): value is readonly YamlValue[] {
 
 /** Writes a value in one line. */
 export function flowText(value: YamlValue): string {
-  if (typeof value === "string") return value;
+  if (typeof value === "string") return yamlAddress(value);
   if (isList(value)) return `[${value.map(flowText).join(", ")}]`;
   return `{${Object.entries(value)
     .map(([key, text]) => `${key}: ${flowText(text)}`)

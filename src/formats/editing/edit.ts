@@ -31,7 +31,7 @@ export type GatewayEdit = EditOf<
   { readonly link: LinkName; readonly gateway: Ip; readonly isOnlink: boolean } | null
 >;
 
-/** A flag of k3s, with its values as they are written. For the `ADDRESS_FLAGS` they are one item of the list. */
+/** A flag of k3s, with its values as they are written. For `node-ip` and the `ADDRESS_FLAGS` they are one item of the list. */
 export type FlagEdit = EditOf<
   "node-ip" | "flannel-backend" | "flannel-iface" | "server" | AddressFlag,
   string,

@@ -1,6 +1,7 @@
 import {
   type BootStep,
   cached,
+  configurationIn,
   groupBy,
   type HostConfiguration,
   type LinkName,
@@ -8,16 +9,18 @@ import {
   type Operation,
   type Route,
 } from "#model/index.js";
-import { hostPrefix, type Ip, samePrefix } from "#model/ip/index.js";
+import { hostPrefix, IPV4, type Ip, samePrefix } from "#model/ip/index.js";
 import { addressOfStep, mtusOf, routeOfStep } from "./configuration-facts.js";
 import type { AddressEdit, EditedRoute, RouteEdit } from "./edit.js";
+import { familyOfEdit, familyOfRoute } from "./family.js";
 
-/** The steps that set the old or the new value of an edit. */
+/** The steps that set the old or the new value of an edit, in the view of its family. */
 export function stepsOf(
-  configuration: HostConfiguration,
+  whole: HostConfiguration,
   edit: AddressEdit | RouteEdit,
   side: "from" | "to",
 ): readonly BootStep[] {
+  const configuration = configurationIn(whole, familyOfEdit(edit) ?? IPV4);
   if (edit.subject === "route") return edit[side] === null ? [] : routeSteps(configuration, edit[side]);
   if (edit[side] === null) return [];
   const { address, length } = edit[side];
@@ -26,12 +29,12 @@ export function stepsOf(
   );
 }
 
-/** A route without a metric matches the route with metric 0, or failing that any metric. */
+/** A route without a metric matches the route with the kernel's default, or failing that any metric. */
 function routeSteps({ steps }: HostConfiguration, route: EditedRoute): readonly BootStep[] {
   const near = cached(byDestination, steps, indexRoutes).get(route.destination.address) ?? [];
   const ofMetric = (metric: number | null): readonly BootStep[] =>
     near.filter((step) => routeOfStep(step).some((found) => matchesRoute(found, { ...route, metric })));
-  const plain = ofMetric(route.metric ?? 0);
+  const plain = ofMetric(route.metric ?? familyOfRoute(route).defaultMetric);
   return plain.length > 0 ? plain : ofMetric(route.metric);
 }
 
@@ -78,6 +81,7 @@ export function mentionsLink(configuration: HostConfiguration, link: LinkName): 
 
 /** The link that an operation changes, or null for a host-wide operation. */
 export function linkOfOperation(operation: Operation): LinkName | null {
+  if (operation.kind === "ipv6") return linkOfOperation(operation.operation);
   if (operation.kind === "link-add") return operation.link.name;
   if (operation.kind === "address-add") return operation.address.link;
   if ("route" in operation) return operation.route.link;

@@ -1,5 +1,5 @@
-import { type K3sConfiguration, type K3sOpaque, opaqueSetting } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { type K3sConfiguration, type K3sOpaque, nodeIpsOf, opaqueSetting } from "#model/index.js";
+import { canonicalIps, formatIp } from "#model/ip/index.js";
 import { ADDRESS_FLAGS, type AddressFlag, ARGUMENT_FLAGS, type FlagEdit } from "./edit.js";
 
 /** The values of the editable k3s flags, as written; null if the files set none. */
@@ -20,9 +20,9 @@ export function isFixedArgument({ name }: K3sOpaque): boolean {
 
 /** The values that the files give these flags. */
 export function flagsOf(k3s: K3sConfiguration | null): Flags {
-  const { nodeIp = null, flannelBackend = null, flannelLink = null, server = null } = k3s ?? {};
+  const { flannelBackend = null, flannelLink = null, server = null } = k3s ?? {};
   return {
-    "node-ip": nodeIp === null ? null : formatIp(nodeIp),
+    "node-ip": joinNames(nodeIpsOf(k3s).map(formatIp)),
     "flannel-backend": flannelBackend,
     "flannel-iface": flannelLink,
     server,
@@ -30,12 +30,21 @@ export function flagsOf(k3s: K3sConfiguration | null): Flags {
   };
 }
 
-/** The addresses and names that the files give one such flag. */
+/** What an edit replaces in these flags. Its own `from` may come from another file of the host. */
+export function oldValueOf(flags: Flags, { subject, from, to }: FlagEdit): string | null {
+  if (isAddressFlag(subject)) return from;
+  if (subject !== "node-ip") return flags[subject] ?? null;
+  return flags[subject]?.split(",").find((ip) => ip.includes(":") === to.includes(":")) ?? null;
+}
+
+/** The addresses, in canonical form, and the names that the files give one such flag. */
 export function namesOfFlag(k3s: K3sConfiguration | null, flag: AddressFlag): readonly string[] {
-  if (flag === "tls-san") return [...new Set(k3s?.tlsSans)];
+  if (flag === "tls-san") return [...new Set(k3s?.tlsSans.map(canonicalIps))];
   const values = (k3s?.otherSettings ?? []).filter(({ key }) => key === flag);
   if (!ARGUMENT_FLAGS.some((each) => each === flag))
-    return [...new Set(values.flatMap(({ value }) => value.split(",").map((name) => name.trim())))];
+    return [
+      ...new Set(values.flatMap(({ value }) => value.split(",").map((name) => canonicalIps(name.trim())))),
+    ];
   const hidden = (k3s?.opaque ?? []).filter(({ name }) => name.split(" ")[0] === `--${flag}`);
   return [
     ...hidden,
@@ -46,13 +55,14 @@ export function namesOfFlag(k3s: K3sConfiguration | null, flag: AddressFlag): re
 }
 
 /** The flags once an edit is made: in a list one item is added or replaced, else the whole value. */
-export function withFlag(flags: Flags, { subject, from, to }: FlagEdit): Flags {
+export function withFlag(flags: Flags, edit: FlagEdit): Flags {
+  const [{ subject, to }, from] = [edit, oldValueOf(flags, edit)];
   const names = flags[subject]?.split(",") ?? [];
   const edited =
     from === null
       ? [...new Set([...names, to])]
       : names.map((name, at) => (at === names.indexOf(from) ? to : name));
-  return { ...flags, [subject]: isAddressFlag(subject) ? joinNames(edited) : to };
+  return { ...flags, [subject]: isAddressFlag(subject) || subject === "node-ip" ? joinNames(edited) : to };
 }
 
 function joinNames(names: readonly string[]): string | null {

@@ -1,8 +1,9 @@
 import { err, type HostConfiguration, isDefaultRoute, ok, type Result } from "#model/index.js";
-import { DEFAULT_PREFIX, hostPrefix } from "#model/ip/index.js";
+import { defaultPrefix, familyOf, hostPrefix } from "#model/ip/index.js";
 import { routeOfStep, writtenSteps } from "./configuration-facts.js";
 import { type EditedRoute, type EditRefusal, editedRoute, type GatewayEdit, type RouteEdit } from "./edit.js";
 import { isRouteToGateway } from "./facts.js";
+import { statedMetric } from "./keys.js";
 import { say } from "./messages.js";
 
 /** Links that may learn a default route at run time. */
@@ -51,10 +52,10 @@ function editsFrom(
   const { gateway, isOnlink } = edit.to;
   const keepsHelper = helper !== null && isOnlink;
   const to: EditedRoute = {
-    destination: DEFAULT_PREFIX,
+    destination: defaultPrefix(familyOf(gateway)),
     gateway,
     link,
-    metric: from?.link === link && from.metric !== 0 ? from.metric : null,
+    metric: from?.link === link ? statedMetric(from) : null,
     isOnlink: keepsHelper ? (from?.isOnlink ?? false) : isOnlink,
   };
   const next = keepsHelper ? { ...helper, destination: hostPrefix(gateway), link } : null;

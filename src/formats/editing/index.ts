@@ -52,6 +52,7 @@ export {
   type YamlValue,
 } from "./edit-yaml.js";
 export { isRouteToGateway, mentionsLink, mtuSteps, stepsOf, stepsOfLink } from "./facts.js";
+export { bareOperation, familyOfEdit, familyOfLease, familyOfRoute } from "./family.js";
 export { flagsOf, isAddressFlag, namesOfFlag } from "./flags.js";
 export {
   asGatewayKey,
@@ -62,6 +63,7 @@ export {
   formatGateway,
   formatRoute,
   givenKeys,
+  statedMetric,
 } from "./keys.js";
 export {
   formatLinkEdit,

@@ -1,6 +1,7 @@
 import { destinationText } from "#model/index.js";
-import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, isIPv6 } from "#model/ip/index.js";
 import type { EditedRoute, ValueEdit } from "./edit.js";
+import { familyOfRoute } from "./family.js";
 
 /** Values by key, in the order in which they are written; null for a key that must be absent. */
 export type EditedKeys = Readonly<Record<string, string | number | null>>;
@@ -21,9 +22,16 @@ export function changedKeys(
   return Object.fromEntries(Object.entries(after).filter(([key, value]) => before[key] !== value));
 }
 
-/** Writes the destination of a route as `ip route` does. */
-export function formatDestination({ destination }: EditedRoute): string {
-  return destinationText(destination);
+/** Writes the destination of a route as `ip route` does. `default` means IPv4 unless a gateway says otherwise. */
+export function formatDestination({ destination, gateway }: EditedRoute): string {
+  return gateway === null && isIPv6(destination.address)
+    ? formatPrefix(destination)
+    : destinationText(destination);
+}
+
+/** The metric of a route; null if it is the one that the kernel gives anyway. */
+export function statedMetric(route: Pick<EditedRoute, "destination" | "metric">): number | null {
+  return route.metric === familyOfRoute(route).defaultMetric ? null : route.metric;
 }
 
 /** Formats the gateway of a route; null if it has none. */
@@ -46,9 +54,8 @@ export function formatEdit({ subject, link, from, to }: ValueEdit): string {
 
 /** Writes a route as `ip route add` takes it. */
 export function formatRoute(route: EditedRoute): string {
-  const { type, link, metric, isOnlink } = route;
-  if (type !== undefined)
-    return [type, formatDestination(route), ...givenKeys({ metric: metric || null }).flat()].join(" ");
-  const words = givenKeys({ via: formatGateway(route), dev: link, metric: metric || null }).flat();
+  const [{ type, link, isOnlink }, metric] = [route, statedMetric(route)];
+  if (type !== undefined) return [type, formatDestination(route), ...givenKeys({ metric }).flat()].join(" ");
+  const words = givenKeys({ via: formatGateway(route), dev: link, metric }).flat();
   return [formatDestination(route), ...words, ...(isOnlink ? ["onlink"] : [])].join(" ");
 }

@@ -137,7 +137,7 @@ function describeSideEffect(
 const SIDE_EFFECTS = {
   order: "changes the order of the addresses or routes",
   leases: "also changes interfaces with dynamic addresses",
-  ipv6: "also changes IPv6",
+
   "dhcp-ranges": "also changes DHCP ranges",
   k3s: "also changes k3s",
 } as const;

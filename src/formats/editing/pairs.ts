@@ -1,5 +1,6 @@
 import { samePrefix } from "#model/ip/index.js";
 import { type Edit, isItemEdit, isLengthEdit } from "./edit.js";
+import { familyOfEdit } from "./family.js";
 
 /** A replaced address or route as a removal and an addition; any other edit as it is. */
 export function halvesOf(edit: Edit): readonly Edit[] {
@@ -26,7 +27,12 @@ export function reuseLines(edits: readonly Edit[]): readonly Edit[] {
   for (const fits of [fitsLine, sharesGateway]) {
     for (const [at, removal] of all.entries()) {
       if (removal.to !== null || removal.from === null) continue;
-      const index = all.findIndex((other, n) => (other.from === null || n > at) && fits(removal, other));
+      const index = all.findIndex(
+        (other, n) =>
+          (other.from === null || n > at) &&
+          fits(removal, other) &&
+          familyOfEdit(removal) === familyOfEdit(other),
+      );
       const other = all[index];
       if (other === undefined || !isItemEdit(other)) continue;
       all[Math.min(at, index)] = Object.assign({}, removal, { to: other.to });

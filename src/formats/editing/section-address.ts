@@ -1,4 +1,15 @@
-import { broadcastOf, type Cidr, formatIp, maskOf, parseIPv4 } from "#model/ip/index.js";
+import {
+  broadcastOf,
+  type Cidr,
+  type Family,
+  familyOf,
+  formatIp,
+  IPV6,
+  isIPv6,
+  maskOf,
+  parseIPv4,
+  parseIPv6,
+} from "#model/ip/index.js";
 import type { Old } from "./network-editor.js";
 import {
   countingEntry,
@@ -15,9 +26,11 @@ export function formatLength(length: number, like: string): string {
   return like.includes(".") ? formatIp(maskOf(length)) : String(length);
 }
 
-/** The entries of a key that hold an address without a length: they take the `netmask` of their section. */
-export function bareEntries(section: Section, key: string): readonly SectionEntry[] {
-  return entriesOf(section, key).filter(({ value }) => parseIPv4(value) !== null);
+/** The entries of a key that hold an address of a family without a length: they take the `netmask` of their section. */
+export function bareEntries(section: Section, key: string, family: Family): readonly SectionEntry[] {
+  return entriesOf(section, key).filter(
+    ({ value }) => (family === IPV6 ? parseIPv6 : parseIPv4)(value) !== null,
+  );
 }
 
 /**
@@ -33,7 +46,7 @@ export function replaceAddress(
 ): Proposal {
   const { section, entry, from } = old;
   const netmask = countingEntry(section, "netmask");
-  const bare = bareEntries(section, entry.key);
+  const bare = bareEntries(section, entry.key, familyOf(to.address));
   const isResized = from.length !== to.length;
   const staysBare = netmask !== null && bare.includes(entry) && (!isResized || bare.length === 1);
   const hasNewMask = netmask !== null && isResized && (staysBare || form.isMaskRead);
@@ -46,6 +59,7 @@ export function replaceAddress(
 
 /** Updates the broadcast address if it matched the old address and the new address has one (up to /30). */
 export function followBroadcast({ section, from }: Old<PlacedEntry, Cidr>, to: Cidr, key: string): Proposal {
+  if (isIPv6(to.address)) return [];
   const textOf = ({ address, length }: Cidr): string => formatIp(broadcastOf(address, length));
   return entriesOf(section, key)
     .filter(({ value }) => value === textOf(from) && to.length <= 30)

@@ -16,11 +16,21 @@ import {
   replaceAt,
   setEntry,
 } from "#formats/editing/index.js";
-import { type Cidr, formatIp, formatPrefix, prefix } from "#model/ip/index.js";
+import {
+  type Cidr,
+  FAMILIES,
+  familyOf,
+  formatIp,
+  formatPrefix,
+  IPV4,
+  isIPv6,
+  prefix,
+} from "#model/ip/index.js";
+import { withComments } from "./edit-layout.js";
 import {
   addressLines,
   type EditedStanza,
-  isIPv4Stanza,
+  isStanzaFor,
   type StanzaLine,
   type Stanzas,
   setByCommand,
@@ -35,17 +45,27 @@ const DETAILS = ["netmask", "broadcast", "network", "pointopoint", "scope"];
 const DYNAMIC: ReadonlySet<string> = new Set(["dhcp", "bootp", "ipv4ll"]);
 
 function add(files: Stanzas, link: string, to: Cidr): Proposed {
-  const stanzas = stanzasOf(files, link).filter(isIPv4Stanza);
+  const [all, family] = [stanzasOf(files, link), familyOf(to.address)];
+  // A static IPv6 stanza works next to one with `auto` or `dhcp`.
+  const stanzas = all.filter(
+    (stanza) =>
+      isStanzaFor(stanza, family) && (family === IPV4 || !/^(?:auto|dhcp)$/.test(stanza.parsed.method ?? "")),
+  );
   const dynamic = stanzas.find(({ parsed }) => DYNAMIC.has(parsed.method ?? ""));
   if (dynamic !== undefined)
     return { found: `method \`${dynamic.parsed.method}\` on \`${link}\``, source: dynamic.source };
   const last = stanzas.findLast(({ name }) => name === link) ?? stanzas.at(-1);
-  if (last === undefined) return { found: `no IPv4 stanza for \`${link}\``, source: null };
-  const home = stanzas.findLast((stanza) => addressLines(stanza).length > 0);
+  if (last === undefined) {
+    const other = all.findLast(({ name }) => name === link);
+    return other === undefined
+      ? { found: `no stanza for \`${link}\``, source: null }
+      : [appendStanza(withComments(other), to)];
+  }
+  const home = stanzas.findLast((stanza) => addressLines(stanza, family).length > 0);
   if (home === undefined) return [insertFirst(last, to), appendStanza(last, to)];
   if (files.flavour !== "ifupdown2") return [appendStanza(last, to)];
   // Insert after the netmask too: ifupdown2 applies it to the last address above it.
-  const behind = [...addressLines(home), ...entriesOf(home, ...DETAILS)];
+  const behind = [...addressLines(home, family), ...entriesOf(home, ...DETAILS)];
   return [addEntries(home, { address: formatPrefix(to) }, behind), appendStanza(last, to)];
 }
 
@@ -57,8 +77,8 @@ function insertFirst(stanza: EditedStanza, to: Cidr): Proposal {
 
 /** Debian's ifupdown has one address for each stanza, and several stanzas for each interface; interfaces(5). */
 function appendStanza(stanza: EditedStanza, to: Cidr): Proposal {
-  const netmask = countingEntry(stanza, "netmask");
-  return addSection(stanza, `iface ${stanza.name} inet static`, {
+  const netmask = isIPv6(to.address) ? null : countingEntry(stanza, "netmask");
+  return addSection(stanza, `iface ${stanza.name} ${isIPv6(to.address) ? "inet6" : "inet"} static`, {
     address: netmask === null ? formatPrefix(to) : formatIp(to.address),
     netmask: netmask === null ? null : formatLength(to.length, netmask.value),
   });
@@ -68,7 +88,9 @@ function drop(old: StanzaLine, { stanzas }: Stanzas): Proposed {
   const { section, entry } = old;
   if (entry.key !== "address") return setByCommand(old);
   if (entriesOf(section, "address").length > 1) {
-    const isLastBare = bareEntries(section, "address").every((one) => one === entry);
+    const isLastBare = FAMILIES.flatMap((family) => bareEntries(section, "address", family)).every(
+      (one) => one === entry,
+    );
     return [[entry, ...(isLastBare ? entriesOf(section, "netmask") : [])].flatMap(dropEntry)];
   }
   const lines = entriesOf(section, "address", ...DETAILS);
@@ -90,7 +112,7 @@ function replace(old: Old<StanzaLine, Cidr>, to: Cidr, { flavour }: Stanzas): Pr
   if (old.entry.key !== "address") return setByCommand(old);
   const networkOf = ({ address, length }: Cidr): string => formatIp(prefix(address, length).address);
   const networks = entriesOf(old.section, "network")
-    .filter(({ value }) => value === networkOf(old.from) && addressLines(old.section).length === 1)
+    .filter(({ value }) => value === networkOf(old.from) && addressLines(old.section, IPV4).length === 1)
     .flatMap((entry) => setEntry(entry, networkOf(to)));
   const form = { withLength: formatPrefix(to), isMaskRead: flavour === "ifupdown" };
   return [[...replaceAddress(old, to, form), ...networks]];

@@ -1,7 +1,15 @@
-import { changedKeys, type EditedRoute, formatDestination, formatGateway } from "#formats/editing/index.js";
+import {
+  bareOperation,
+  changedKeys,
+  type EditedRoute,
+  familyOfRoute,
+  formatDestination,
+  formatGateway,
+  statedMetric,
+} from "#formats/editing/index.js";
 import { startOf } from "#formats/reading/index.js";
 import type { Operation, RouteKey } from "#model/index.js";
-import { formatPrefix, samePrefix } from "#model/ip/index.js";
+import { parseIpPrefix, samePrefix } from "#model/ip/index.js";
 import { readCommand } from "./commands.js";
 import { newDraft } from "./draft.js";
 import { parseShell } from "./shell.js";
@@ -14,7 +22,7 @@ export function onlyOperation(line: string, iface: string): Operation | null {
   const draft = newDraft("ifupdown", [], {});
   const read = command === undefined ? null : readCommand(command, { draft, source: startOf("") });
   const [only, more] = read?.ok === true ? read.value : [];
-  return more === undefined && draft.issues.length === 0 ? (only ?? null) : null;
+  return more === undefined && draft.issues.length === 0 && only !== undefined ? bareOperation(only) : null;
 }
 
 /** Whether a teardown line deletes that route; fields that it omits match anything. */
@@ -25,7 +33,7 @@ export function deletesRoute(operation: Operation | null, route: EditedRoute): b
     samePrefix(key.destination, route.destination) &&
     (key.gateway === null || key.gateway === route.gateway) &&
     (key.link === null || key.link === route.link) &&
-    (key.metric === null || key.metric === (route.metric ?? 0))
+    (key.metric === null || key.metric === (route.metric ?? familyOfRoute(route).defaultMetric))
   );
 }
 
@@ -36,12 +44,12 @@ export function deletesRoute(operation: Operation | null, route: EditedRoute): b
  */
 export function rewriteCommand(text: string, from: EditedRoute, to: EditedRoute): string | null {
   if (from.link !== to.link || (from.gateway === null) !== (to.gateway === null)) return null;
-  if (!/^\s*(?:\S*\/)?ip\s+(?:-4\s+)?(?:route|ro|r)\s/.test(text) || /["'\\]/.test(text)) return null;
+  if (!/^\s*(?:\S*\/)?ip\s+(?:-[46]\s+)?(?:route|ro|r)\s/.test(text) || /["'\\]/.test(text)) return null;
   const words = text.split(/(\s+)/);
   const keys = changedKeys(from, to, (route) => ({
     to: formatDestination(route),
     via: formatGateway(route),
-    metric: route.metric || null,
+    metric: statedMetric(route),
   }));
   for (const [key, value] of Object.entries(keys)) {
     // Words and the blanks between them alternate.
@@ -55,7 +63,8 @@ export function rewriteCommand(text: string, from: EditedRoute, to: EditedRoute)
 }
 
 function isDestination(word: string, route: EditedRoute): boolean {
-  return word === formatDestination(route) || [word, `${word}/32`].includes(formatPrefix(route.destination));
+  const network = parseIpPrefix(word, familyOfRoute(route));
+  return network !== null && samePrefix(network, route.destination);
 }
 
 /** A teardown line needs no `onlink`. */

@@ -1,25 +1,28 @@
 import {
   addEntries,
   asGatewayKey,
+  bareOperation,
   countingEntry,
   dropEntry,
   type EditedRoute,
   entriesOf,
+  familyOfRoute,
   formatRoute,
   type Old,
   type Proposal,
   type RouteWays,
   type SectionEntry,
   setEntry,
+  statedMetric,
 } from "#formats/editing/index.js";
-import { contains, prefix } from "#model/ip/index.js";
+import { contains, IPV6, prefix } from "#model/ip/index.js";
 import { addAddresses } from "./addresses.js";
 import { newDraft } from "./draft.js";
 import { deletesRoute, onlyOperation, rewriteCommand } from "./edit-route-line.js";
 import {
   addressLines,
   type EditedStanza,
-  isIPv4Stanza,
+  isStanzaFor,
   type StanzaLine,
   type Stanzas,
   spellingOf,
@@ -35,14 +38,15 @@ const DOWN = ["down", "pre-down", "post-down"];
 
 function add(files: Stanzas, route: EditedRoute, old?: OldRoute): readonly Proposal[] {
   const stanzas = stanzasOf(files, route.link);
-  const home = stanzas.find((stanza) => isIPv4Stanza(stanza) && addressLines(stanza).length > 0);
+  const own = stanzas.filter((stanza) => isStanzaFor(stanza, familyOfRoute(route)));
+  const home = own.find((stanza) => addressLines(stanza, familyOfRoute(route)).length > 0);
   const stanza =
     old !== undefined && canStay(files, old, route)
       ? old.section
-      : (stanzaTowards(files, route) ?? home ?? stanzas.find(isIPv4Stanza) ?? stanzas[0]);
+      : (stanzaTowards(files, route) ?? home ?? own[0] ?? stanzas[0]);
   if (stanza === undefined) return [];
   const gateway = asGatewayKey(route, { isOnlink: true });
-  if (gateway === null || home === undefined || (route.metric ?? 0) !== 0)
+  if (gateway === null || home === undefined || statedMetric(route) !== null)
     return [addCommands(stanza, route)];
   const behind = entriesOf(home, "address", "netmask", "broadcast", "network");
   return [addEntries(home, { gateway }, behind), addCommands(stanza, route)];
@@ -53,9 +57,10 @@ function addCommands(section: EditedStanza, route: EditedRoute): Proposal {
   const up = (countingEntry(section, "up") ?? countingEntry(section, "post-up"))?.key ?? "up";
   const entry = entriesOf(section, ...DOWN).at(-1);
   const down = entry === undefined ? "down" : spellingOf({ section, entry });
+  const ip = familyOfRoute(route) === IPV6 ? "ip -6" : "ip";
   return addEntries(section, {
-    [up]: `ip route add ${formatRoute(route)}`,
-    [down]: `ip route del ${formatRoute({ ...route, isOnlink: false })}`,
+    [up]: `${ip} route add ${formatRoute(route)}`,
+    [down]: `${ip} route del ${formatRoute({ ...route, isOnlink: false })}`,
   });
 }
 
@@ -102,7 +107,8 @@ function stanzaTowards(files: Stanzas, { gateway, link }: EditedRoute): EditedSt
   const reaches = (stanza: EditedStanza): boolean => {
     const draft = newDraft(files.flavour, [], {});
     addAddresses({ stanzas: [stanza.parsed], link, unit: "" }, draft);
-    return draft.steps.some(({ operation }) => {
+    return draft.steps.some((step) => {
+      const operation = bareOperation(step.operation);
       if (operation.kind !== "address-add") return false;
       const { ip, length } = operation.address;
       return contains(prefix(ip, length), gateway);

@@ -10,6 +10,7 @@ import {
   type TextFile,
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, cached, type Source } from "#model/index.js";
+import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import type { IfaceStanza, InterfaceOption, Stanza } from "./document.js";
 import type { Flavour } from "./draft.js";
 import { detectFlavour, isNextGeneration } from "./flavour.js";
@@ -113,9 +114,15 @@ export function isIPv4Stanza({ parsed }: EditedStanza): boolean {
   return parsed.family === "inet" || parsed.family === null;
 }
 
-/** The `address` lines that are for IPv4. */
-export function addressLines(stanza: Section): readonly SectionEntry[] {
-  return entriesOf(stanza, "address").filter(({ value }) => !value.includes(":"));
+/** Whether a stanza is meant for a family. Under ifupdown2, any stanza may hold IPv6 addresses. */
+export function isStanzaFor(stanza: EditedStanza, family: Family): boolean {
+  if (family === IPV4) return isIPv4Stanza(stanza);
+  return (stanza.parsed.family ?? "inet6") === "inet6" || addressLines(stanza, family).length > 0;
+}
+
+/** The `address` lines of a family. */
+export function addressLines(stanza: Section, family: Family): readonly SectionEntry[] {
+  return entriesOf(stanza, "address").filter(({ value }) => value.includes(":") === (family === IPV6));
 }
 
 /** The key of a line as the file spells it. */

@@ -6,6 +6,7 @@ import {
   type Proposal,
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, err, parseServerUrl } from "#model/index.js";
+import { spellingsIn } from "#model/ip/index.js";
 import { dropInFor, type FoundFiles } from "./files.js";
 import { say } from "./messages.js";
 import { readK3s, readNode } from "./read.js";
@@ -27,7 +28,9 @@ function propose(tree: ConfigurationTree, path: string, edit: FlagEdit): readonl
   const found = readNode(tree, path).files;
   if (edit.from === null) return additions(tree, found, edit);
   const files = [...found.unit, ...found.yaml, ...found.environment];
-  return [edit, ...onlyAddress(edit)].flatMap((each) => {
+  const texts = files.map((file) => tree.read(file)).join("\n");
+  const spelled = spellingsIn(texts, edit.from).map((from) => ({ ...edit, from }));
+  return [...spelled, ...onlyAddress(edit)].flatMap((each) => {
     const words = files.flatMap((file) =>
       wordsIn(tree.read(file) ?? "", each).map((word) => ({ file, ...word })),
     );
@@ -40,7 +43,7 @@ function propose(tree: ConfigurationTree, path: string, edit: FlagEdit): readonl
 /** The address in a URL may be in a separate variable. */
 function onlyAddress({ from, to, ...flag }: FlagEdit): readonly FlagEdit[] {
   if (!from?.includes("://")) return [];
-  const [old, next] = [from, to].map((url) => parseServerUrl(url)?.name);
+  const [old, next] = [from, to].map((url) => parseServerUrl(url)?.name.replace(/^\[|\]$/g, ""));
   return old === undefined || next === undefined ? [] : [{ ...flag, from: old, to: next }];
 }
 

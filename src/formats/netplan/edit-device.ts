@@ -21,6 +21,7 @@ import {
   type LinkName,
   type Source,
 } from "#model/index.js";
+import { canonicalIps } from "#model/ip/index.js";
 import { convertManaged } from "./convert-managed.js";
 import type { NetplanDevice, NetplanDocument } from "./document.js";
 import { type NetplanNames, nameDevices } from "./names.js";
@@ -149,7 +150,7 @@ export function setPassed(
   return setScalar(
     part.file,
     scalar,
-    fields.flatMap((field) => (field === from ? (to ?? []) : field)).join(","),
+    fields.flatMap((field) => (canonicalIps(field) === from ? (to ?? []) : field)).join(","),
   );
 }
 

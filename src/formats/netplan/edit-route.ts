@@ -28,7 +28,7 @@ import {
   setPassed,
 } from "./edit-device.js";
 
-/** A route is an item of `routes`, or `gateway4`. */
+/** A route is an item of `routes`, `gateway4` or `gateway6`. */
 export const ROUTE_WAYS: RouteWays<NetplanDevices, PlacedNode> = { add, drop, replace };
 
 function drop(old: Old<PlacedNode, EditedRoute>): readonly Proposal[] {
@@ -75,7 +75,7 @@ function replace(
 /** Updates every file that sets a gateway: netplan aborts if two differ (parse.c, handle_gateway4). */
 function setGateways(devices: NetplanDevices, link: LinkName, gateway: string): Proposal {
   return partsOf(devices, link).flatMap(({ file, map }) => {
-    const value = pairOf(map, "gateway4")?.value;
+    const value = pairOf(map, gateway.includes(":") ? "gateway6" : "gateway4")?.value;
     return isScalar(value) ? setScalar(file, value, gateway) : [];
   });
 }

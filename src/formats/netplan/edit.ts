@@ -12,7 +12,7 @@ import {
   setScalar,
 } from "#formats/editing/index.js";
 import type { ConfigurationTree, HostConfiguration, LinkName } from "#model/index.js";
-import { type Cidr, formatPrefix } from "#model/ip/index.js";
+import { type Cidr, canonicalIps, formatPrefix, isIPv6 } from "#model/ip/index.js";
 import { setUnaddressed } from "./edit-definition.js";
 import {
   addListItem,
@@ -30,7 +30,7 @@ import { ROUTE_WAYS } from "./edit-route.js";
 import { readNetplan } from "./read.js";
 
 /**
- * Edits netplan files: `addresses`, `gateway4`, `routes` and `mtu`, in whichever file has the effective value. Refuses to edit a value
+ * Edits netplan files: `addresses`, `gateway4`, `gateway6`, `routes` and `mtu`, in whichever file has the effective value. Refuses to edit a value
  * that a pattern or anchor applies to several links.
  */
 export const editNetplan: ConfigurationEditor = networkEditor({
@@ -69,7 +69,12 @@ function addAddress(devices: NetplanDevices, link: LinkName, address: Cidr): Pro
   const part = homeOf(partsOf(devices, link), "addresses");
   return part === null
     ? []
-    : [[...setUnaddressed(devices, link, false), ...addListItem(part, "addresses", formatPrefix(address))]];
+    : [
+        [
+          ...(isIPv6(address.address) ? [] : setUnaddressed(devices, link, false)),
+          ...addListItem(part, "addresses", formatPrefix(address)),
+        ],
+      ];
 }
 
 /** NetworkManager writes an address with its gateway into `passthrough`, and once more into `addresses`. */
@@ -79,7 +84,7 @@ function setAddress(placed: Old<PlacedNode, Cidr>, to: Cidr): Proposed {
     const list = pairOf(placed.part.map, "addresses")?.value;
     const duplicates = (isSeq(list) ? list.items : [])
       .filter(isScalar)
-      .filter(({ value }) => value === before);
+      .filter(({ value }) => canonicalIps(String(value)) === before);
     return [
       [
         ...setPassed(placed, before, after),

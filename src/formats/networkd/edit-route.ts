@@ -7,6 +7,7 @@ import {
   type EditedKeys,
   type EditedRoute,
   entriesOf,
+  familyOfRoute,
   formatGateway,
   type Old,
   type PlacedEntry,
@@ -14,8 +15,9 @@ import {
   type RouteWays,
   setEntry,
   setKeys,
+  statedMetric,
 } from "#formats/editing/index.js";
-import { formatPrefix } from "#model/ip/index.js";
+import { formatPrefix, IPV4 } from "#model/ip/index.js";
 import { anchorIn, dropValue, type EditedUnits, sectionsFor, unitsOf } from "./edit-unit.js";
 
 /** A route is a `[Route]`; `Gateway=` in `[Network]` is a default route without options. */
@@ -31,13 +33,15 @@ function add(units: EditedUnits, route: EditedRoute): readonly Proposal[] {
   const asSection = addSection(sectionsFor(units, route.link, "Route").at(-1) ?? anchorIn(first), "[Route]", {
     ...keysOf(route, "GatewayOnLink"),
     ...(isDefault ? { Destination: null } : {}),
-    Metric: route.metric || null,
+    Metric: statedMetric(route),
     // Without a static address networkd takes a gateway to be on-link unless it is told otherwise.
-    ...(isBare && route.gateway !== null && !route.isOnlink ? { GatewayOnLink: "no" } : {}),
+    ...(isBare && familyOfRoute(route) === IPV4 && route.gateway !== null && !route.isOnlink
+      ? { GatewayOnLink: "no" }
+      : {}),
   });
   const gateway = asGatewayKey(route, { isOnlink: false });
   const [network] = sectionsFor(units, route.link, "Network");
-  if (gateway === null || network === undefined || (route.metric ?? 0) !== 0) return [asSection];
+  if (gateway === null || network === undefined || statedMetric(route) !== null) return [asSection];
   return [addEntries(network, { Gateway: gateway }, entriesOf(network, "Address", "Gateway")), asSection];
 }
 

@@ -10,7 +10,7 @@ import {
 } from "#formats/editing/index.js";
 import type { LinkName } from "#model/index.js";
 import { type Cidr, formatIp, formatPrefix } from "#model/ip/index.js";
-import { addKeys, groupOf, listIn, splitAddress } from "./edit-profile.js";
+import { addKeys, groupFor, groupOf, listIn, splitAddress } from "./edit-profile.js";
 import { rankLinks } from "./metrics.js";
 import { splitItem } from "./parse-list.js";
 import type { Profiles } from "./read.js";
@@ -19,16 +19,18 @@ import type { Profiles } from "./read.js";
 export const ADDRESS_WAYS: AddressWays<Profiles, PlacedEntry> = { add, drop, replace };
 
 function add(profiles: Profiles, link: LinkName, address: Cidr): Proposed {
-  const group = groupOf(profiles, link, "ipv4");
+  const name = groupFor(address.address);
+  const group = groupOf(profiles, link, name);
   const { entries, nextKey } = listIn(group, "address");
   const method = group === null ? null : countingEntry(group, "method");
   const keys = { [nextKey]: formatPrefix(address), method: group === null ? "auto" : null };
-  const added = addKeys(profiles, { link, name: "ipv4" }, keys, entries);
-  if (method?.value !== "disabled") return [added];
+  const added = addKeys(profiles, { link, name }, keys, entries);
+  const unaddressed = name === "ipv6" ? ["disabled", "ignore", "link-local"] : ["disabled"];
+  if (method === null || !unaddressed.includes(method.value)) return [added];
   const first = [...added, ...setEntry(method, "manual")];
   // An automatic metric could shift those of other interfaces.
   const metric = Math.max(...rankLinks(profiles.activations).map((ranked) => ranked.metric)) + 1;
-  return [first, [...first, ...addKeys(profiles, { link, name: "ipv4" }, { "route-metric": metric })]];
+  return [first, [...first, ...addKeys(profiles, { link, name }, { "route-metric": metric })]];
 }
 
 /** A gateway written after the address is kept as a separate key. */
@@ -38,7 +40,9 @@ function drop({ section, entry }: Old<PlacedEntry, Cidr>): Proposed {
   return [
     dropEntry(entry),
     [...dropEntry(entry), ...addEntries(section, { gateway })],
-    ...(method?.value === "manual" ? [[...dropEntry(entry), ...setEntry(method, "disabled")]] : []),
+    ...(method?.value === "manual"
+      ? [[...dropEntry(entry), ...setEntry(method, section.name === "ipv6" ? "link-local" : "disabled")]]
+      : []),
   ];
 }
 

@@ -16,10 +16,12 @@ export const writeKeyfileDns: DnsWriter = (tree, path, dns) => {
   const profiles = openProfiles(tree, path);
   const { link } = dns;
   const [inGroups, newGroups]: [Proposal[], Proposal[]] = [[], []];
+  const ipv4 = groupOf(profiles, link, "ipv4");
+  const main = ipv4 && countingEntry(ipv4, "method")?.value === "disabled" ? "ipv6" : "ipv4";
   for (const name of ["ipv4", "ipv6"] as const) {
     const group = groupOf(profiles, link, name);
     const method = group && countingEntry(group, "method");
-    const keys = keysOf(dns, name, method?.value ?? "auto");
+    const keys = keysOf(dns, name, method?.value ?? "auto", name === main);
     if (keys.dns && method && !/^(?:auto|dhcp|manual)$/.test(method.value))
       return {
         found: `\`${name}.method=${method.value}\`, which allows no DNS servers`,
@@ -37,13 +39,18 @@ export const writeKeyfileDns: DnsWriter = (tree, path, dns) => {
   return [...inGroups, ...newGroups].flat();
 };
 
-function keysOf({ servers, search, usesLease }: LinkDns, family: "ipv4" | "ipv6", method: string) {
+function keysOf(
+  { servers, search, usesLease }: LinkDns,
+  family: "ipv4" | "ipv6",
+  method: string,
+  isMain: boolean,
+) {
   const list = (items: readonly string[] | undefined): string | undefined =>
     items?.map((item) => `${item};`).join("");
   const isLeased = usesLease !== null && /^(?:auto|dhcp)$/.test(method);
   return {
     dns: list(servers?.filter((server) => server.includes(":") === (family === "ipv6"))),
-    "dns-search": list(search?.filter(() => family === "ipv4")),
+    "dns-search": list(search?.filter(() => isMain)),
     ...(isLeased && { "ignore-auto-dns": usesLease ? "" : "true" }),
   };
 }

@@ -7,6 +7,7 @@ import {
   type SectionEntry,
 } from "#formats/editing/index.js";
 import type { LinkName } from "#model/index.js";
+import { type Ip, isIPv6 } from "#model/ip/index.js";
 import type { Keyfile } from "./keyfile.js";
 import { indexOfKey, type ListName, splitItem } from "./parse-list.js";
 import type { Profile } from "./profile.js";
@@ -43,7 +44,7 @@ export function addKeys(
   return last === undefined ? [] : addSection(last, `[${name}]`, keys);
 }
 
-/** The entries of a list in `[ipv4]` with their options, and the key for the next item. */
+/** The entries of a list in `[ipv4]` or `[ipv6]` with their options, and the key for the next item. */
 export function listIn(
   group: Section | null,
   list: ListName,
@@ -59,4 +60,9 @@ export function splitAddress({ value }: SectionEntry): { readonly own: string; r
   const parts = splitItem(value);
   const end = /^\d+$/.test(parts[2] ?? "") ? 3 : 1;
   return { own: parts.slice(0, end).join(""), rest: parts.slice(end).join("") };
+}
+
+/** The group that has the settings of an address's family. */
+export function groupFor(ip: Ip): "ipv4" | "ipv6" {
+  return isIPv6(ip) ? "ipv6" : "ipv4";
 }

@@ -3,6 +3,7 @@ import {
   countingEntry,
   dropEntry,
   type EditedRoute,
+  familyOfRoute,
   formatGateway,
   type Old,
   type PlacedEntry,
@@ -12,8 +13,8 @@ import {
   setEntry,
   setKeys,
 } from "#formats/editing/index.js";
-import { formatPrefix } from "#model/ip/index.js";
-import { addKeys, groupOf, listIn, profileOf, splitAddress } from "./edit-profile.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { addKeys, groupFor, groupOf, listIn, splitAddress } from "./edit-profile.js";
 import { indexOfKey, splitItem } from "./parse-list.js";
 import type { Profiles } from "./read.js";
 
@@ -23,7 +24,7 @@ export const ROUTE_WAYS: RouteWays<Profiles, PlacedEntry> = { add, drop, replace
 type OldRoute = Old<PlacedEntry, EditedRoute>;
 
 function add(profiles: Profiles, route: EditedRoute): readonly Proposal[] {
-  const home = { link: route.link, name: "ipv4" };
+  const home = { link: route.link, name: groupFor(route.destination.address) };
   const group = groupOf(profiles, route.link, home.name);
   const { entries, nextKey } = listIn(group, "route");
   const keys = {
@@ -33,7 +34,9 @@ function add(profiles: Profiles, route: EditedRoute): readonly Proposal[] {
   };
   const asRoute = addKeys(profiles, home, keys, entries);
   const gateway = asGatewayKey(route, { isOnlink: false });
-  const hasGateway = profileOf(profiles, route.link)?.ipv4.gateway !== null;
+  const hasGateway = group?.entries.some(
+    (entry) => entry.key === "gateway" || (isAddress(entry) && /[1-9a-f]/i.test(splitAddress(entry).rest)),
+  );
   if (gateway === null || hasGateway || route.metric !== null) return [asRoute];
   return [addKeys(profiles, home, { gateway }, listIn(group, "address").entries), asRoute];
 }
@@ -68,6 +71,7 @@ function isAddress({ key }: SectionEntry): boolean {
 }
 
 function writeRoute(route: EditedRoute): string {
-  const gateway = formatGateway(route) ?? (route.metric === null ? null : "0.0.0.0");
+  const gateway =
+    formatGateway(route) ?? (route.metric === null ? null : formatIp(familyOfRoute(route).unspecified));
   return [formatPrefix(route.destination), gateway, route.metric].filter((field) => field !== null).join(",");
 }

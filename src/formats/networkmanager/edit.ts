@@ -25,11 +25,10 @@ export const editNetworkManager: ConfigurationEditor = networkEditor({
   dhcp: proposeDhcp,
   mixesDhcp: true,
   hints: {
-    setAddress: (address, link) =>
-      `Add \`${address}\` to \`[ipv4]\` in the profile for \`${link}\` manually.`,
+    setAddress: (address, link) => `Add \`${address}\` to the profile for \`${link}\` manually.`,
     dropAddress: (address, link) =>
       `Remove \`${address}\` from the profile for \`${link}\` manually. If no address remains, also change \`method\`.`,
-    setRoute: (route) => `Add \`${formatRoute(route)}\` to \`[ipv4]\` in that interface's profile manually.`,
+    setRoute: (route) => `Add \`${formatRoute(route)}\` to that interface's profile manually.`,
     dropRoute: (route) => `Remove \`${formatRoute(route)}\` from that interface's profile manually.`,
     setMtu: ({ link, to: mtu }) =>
       `Set \`mtu=${mtu}\` under \`[ethernet]\` in the profile for \`${link}\` manually.`,

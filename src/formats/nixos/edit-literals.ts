@@ -1,4 +1,5 @@
 import type { Proposal, Splice } from "#formats/editing/index.js";
+import { spellingsIn } from "#model/ip/index.js";
 import { type NixSource, tokenFrom } from "./edit-source.js";
 
 /** Where a literal is looked for first. */
@@ -63,10 +64,10 @@ function farness(splice: Splice, near: Near): number {
 }
 
 function splicesIn({ path, text, tokens }: NixSource, change: LiteralChange): readonly Splice[] {
-  const spliceAt = (start: number): Splice => ({
+  const spliceAt = (start: number, old = change.from): Splice => ({
     path,
     start,
-    end: start + change.from.length,
+    end: start + old.length,
     text: change.to,
   });
   return tokens.flatMap((token) => {
@@ -75,7 +76,9 @@ function splicesIn({ path, text, tokens }: NixSource, change: LiteralChange): re
     if (token.kind !== "string-text" || token.isEscape === true) return [];
     if (change.kind === "integer" && token.text !== change.from) return [];
     if (!text.startsWith(token.text, token.at)) return [];
-    return wordsIn(token.text, change.from).map((at) => spliceAt(token.at + at));
+    return spellingsIn(token.text, change.from).flatMap((word) =>
+      wordsIn(token.text, word).map((at) => spliceAt(token.at + at, word)),
+    );
   });
 }
 

@@ -2,14 +2,22 @@ import {
   type AddressEdit,
   type EditedRoute,
   type EditorRequest,
+  familyOfEdit,
   type MtuEdit,
   type Proposal,
   type Proposed,
   type RouteEdit,
   stepsOfLink,
 } from "#formats/editing/index.js";
-import { cached, type HostConfiguration, isDefaultRoute, isSameList, type Source } from "#model/index.js";
-import { formatIp, formatPrefix } from "#model/ip/index.js";
+import {
+  cached,
+  configurationIn,
+  type HostConfiguration,
+  isDefaultRoute,
+  isSameList,
+  type Source,
+} from "#model/index.js";
+import { formatIp, formatPrefix, IPV4 } from "#model/ip/index.js";
 import { truncate } from "#model/text/index.js";
 import { NETWORKD_UNIT } from "./boot-plan.js";
 import { readFiles } from "./edit-files.js";
@@ -43,8 +51,10 @@ export function proposeNixos(request: EditorRequest): Proposed {
   const all = cached(opened, request.configuration, () => readFiles(request.tree, request.path));
   const sources = all.toSorted((a, b) => Number(b.path === place?.file) - Number(a.path === place?.file));
   const near = pieceAt(sources, place);
-  const options = linkOptions(request.configuration, edit.link);
-  const ways = waysTo({ request, sources, near, options })[Symbol.iterator]();
+  const family = familyOfEdit(edit) ?? IPV4;
+  const options = linkOptions(request.configuration, edit.link, family);
+  const configuration = configurationIn(request.configuration, family);
+  const ways = waysTo({ request: { ...request, configuration }, sources, near, options })[Symbol.iterator]();
   const first = ways.next();
   if (first.done !== true) return chained([first.value], { [Symbol.iterator]: () => ways });
   const written = quoteOf(near);
@@ -108,7 +118,7 @@ function routeWays(work: Work, { from, to }: RouteEdit): Iterable<Proposal> {
       ({ operation }) => operation.kind === "route-replace" && isDefaultRoute(operation.route),
     );
     const { option, value } = writeRoute(to, options, hasDefault || needsItem(work, to));
-    if (isDefault && option.at(-1) === "defaultGateway") return insertOption(sources, option, () => value);
+    if (isDefault && option !== options.routes) return insertOption(sources, option, () => value);
     const siblings = stepsOfLink(request.configuration, to.link).flatMap(({ operation, source }) => {
       const isRoute = operation.kind === "route-add" || operation.kind === "route-append";
       return isRoute ? [source] : [];

@@ -1,6 +1,6 @@
-import { type EditedRoute, stepsOfLink } from "#formats/editing/index.js";
+import { type EditedRoute, statedMetric, stepsOfLink } from "#formats/editing/index.js";
 import { type HostConfiguration, linkName } from "#model/index.js";
-import { type Cidr, formatIp, formatPrefix } from "#model/ip/index.js";
+import { type Cidr, type Family, formatIp, formatPrefix, IPV4, isIPv6 } from "#model/ip/index.js";
 import { writeString } from "./edit-insert.js";
 
 /** The options with which the modules configure a link: those of `networking`, or those of a systemd-networkd unit. */
@@ -16,7 +16,11 @@ export interface LinkOptions {
 const UNITS: readonly string[] = ["systemd", "network", "networks"];
 
 /** Finds which options the modules use for a link, by the unit of its steps. */
-export function linkOptions(configuration: HostConfiguration, link: string): LinkOptions {
+export function linkOptions(
+  configuration: HostConfiguration,
+  link: string,
+  family: Family = IPV4,
+): LinkOptions {
   const unit = stepsOfLink(configuration, linkName(link))
     .map((step) => /^systemd-networkd (.+)\.network$/.exec(step.unit)?.[1])
     .find((name) => name !== undefined);
@@ -25,8 +29,8 @@ export function linkOptions(configuration: HostConfiguration, link: string): Lin
   return {
     isNetworkd,
     base,
-    addresses: isNetworkd ? [...base, "address"] : [...base, "ipv4", "addresses"],
-    routes: isNetworkd ? [...base, "routes"] : [...base, "ipv4", "routes"],
+    addresses: isNetworkd ? [...base, "address"] : [...base, family.name.toLowerCase(), "addresses"],
+    routes: isNetworkd ? [...base, "routes"] : [...base, family.name.toLowerCase(), "routes"],
     mtu: isNetworkd ? [...base, "linkConfig", "MTUBytes"] : [...base, "mtu"],
   };
 }
@@ -42,13 +46,17 @@ export function writeAddress(address: Cidr, options: LinkOptions, like: string):
 
 /** Formats a route and names its option; a second default route is written as an ordinary route. */
 export function writeRoute(
-  route: EditedRoute,
+  given: EditedRoute,
   options: LinkOptions,
   isSecond: boolean,
 ): { readonly option: readonly string[]; readonly value: string } {
+  const route = { ...given, metric: statedMetric(given) };
   if (options.isNetworkd) return { option: options.routes, value: unitRoute(route) };
   if (route.destination.length === 0 && route.gateway !== null && !isSecond)
-    return { option: ["networking", "defaultGateway"], value: defaultGateway(route) };
+    return {
+      option: ["networking", isIPv6(route.gateway) ? "defaultGateway6" : "defaultGateway"],
+      value: defaultGateway(route),
+    };
   return { option: options.routes, value: scriptedRoute(route) };
 }
 
@@ -56,7 +64,7 @@ function defaultGateway({ gateway, link, metric }: EditedRoute): string {
   const parts = [
     ...(gateway === null ? [] : [`address = "${formatIp(gateway)}";`]),
     `interface = ${writeString(link)};`,
-    ...(metric === null || metric === 0 ? [] : [`metric = ${metric};`]),
+    ...(metric === null ? [] : [`metric = ${metric};`]),
   ];
   return `{ ${parts.join(" ")} }`;
 }
@@ -65,7 +73,7 @@ function scriptedRoute({ destination, gateway, metric, isOnlink }: EditedRoute):
   const parts = [
     `address = "${formatIp(destination.address)}"; prefixLength = ${destination.length};`,
     ...(gateway === null ? [] : [`via = "${formatIp(gateway)}";`]),
-    ...(metric === null || metric === 0 ? [] : [`options.metric = "${metric}";`]),
+    ...(metric === null ? [] : [`options.metric = "${metric}";`]),
     ...(isOnlink ? ['options.onlink = "";'] : []),
   ];
   return `{ ${parts.join(" ")} }`;
@@ -75,7 +83,7 @@ function unitRoute({ destination, gateway, metric, isOnlink }: EditedRoute): str
   const parts = [
     ...(destination.length === 0 ? [] : [`Destination = "${formatPrefix(destination)}";`]),
     ...(gateway === null ? [] : [`Gateway = "${formatIp(gateway)}";`]),
-    ...(metric === null || metric === 0 ? [] : [`Metric = ${metric};`]),
+    ...(metric === null ? [] : [`Metric = ${metric};`]),
     ...(isOnlink ? ["GatewayOnLink = true;"] : []),
   ];
   return `{ ${parts.join(" ")} }`;

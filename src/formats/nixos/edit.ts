@@ -1,4 +1,5 @@
 import {
+  bareOperation,
   type ConfigurationEditor,
   changedFiles,
   changeEditor,
@@ -6,6 +7,7 @@ import {
   type Edit,
   type EditRefusal,
   editFlags,
+  familyOfRoute,
   formatEdit,
   isFlagEdit,
   isRouteToGateway,
@@ -15,13 +17,15 @@ import {
 } from "#formats/editing/index.js";
 import {
   type ConfigurationTree,
+  configurationIn,
   err,
   type HostConfiguration,
+  inFamily,
   isDefaultRoute,
   type Operation,
   ok,
 } from "#model/index.js";
-import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { familyOf, formatIp, formatPrefix } from "#model/ip/index.js";
 import { NETWORKD_UNIT } from "./boot-plan.js";
 import { proposeFlags } from "./edit-flags.js";
 import { proposeDhcp } from "./edit-options.js";
@@ -67,15 +71,17 @@ function plainGateways(configuration: HostConfiguration): HostConfiguration {
     const next = all[index + 1]?.operation;
     if (next !== undefined && isRouteTo(step.operation, next)) return [];
     const previous = all[index - 1]?.operation;
-    const { operation } = step;
+    const operation = bareOperation(step.operation);
     if (operation.kind !== "route-replace" || previous === undefined || !isRouteTo(previous, operation))
       return [step];
-    return [{ ...step, operation: { ...operation, route: { ...operation.route, isOnlink: true } } }];
+    const route = { ...operation.route, isOnlink: true };
+    return [{ ...step, operation: inFamily({ ...operation, route }, familyOfRoute(route)) }];
   });
   return { ...configuration, steps };
 }
 
-function isRouteTo(helper: Operation, operation: Operation): boolean {
+function isRouteTo(first: Operation, second: Operation): boolean {
+  const [helper, operation] = [bareOperation(first), bareOperation(second)];
   return (
     helper.kind === "route-replace" &&
     operation.kind === "route-replace" &&
@@ -87,7 +93,7 @@ function isRouteTo(helper: Operation, operation: Operation): boolean {
 /** With `networking.defaultGateway.interface` the gateway is on-link whether or not that is asked for. */
 function reachable(edit: Edit, configuration: HostConfiguration): Edit {
   if (edit.subject !== "gateway" || edit.to === null) return edit;
-  const defaults = configuration.steps.flatMap(({ operation }) =>
+  const defaults = configurationIn(configuration, familyOf(edit.to.gateway)).steps.flatMap(({ operation }) =>
     operation.kind === "route-replace" && isDefaultRoute(operation.route) ? [operation.route] : [],
   );
   const isUnit = configuration.steps.some(

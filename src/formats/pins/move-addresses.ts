@@ -1,5 +1,5 @@
 import { groupBy } from "#model/index.js";
-import { contains, formatIp, hostPart, type Ip, offsetIp, parseIPv4 } from "#model/ip/index.js";
+import { contains, formatIp, type Ip, moveIp, parseIPv4 } from "#model/ip/index.js";
 import type { BalancerObject, SubnetMove } from "#model/pools/index.js";
 import { fieldsAt } from "./json-values.js";
 import { readManifestTree } from "./manifest-tree.js";
@@ -10,7 +10,7 @@ const ADDRESS = /(?<![\w.])\d+(?:\.\d+){3}(?![\w.])/g;
 /** An address after some renumberings. It keeps its host number. */
 export function moveAddress(ip: Ip, moves: readonly SubnetMove[]): Ip {
   return moves.reduce(
-    (now, { from, to }) => (contains(from, now) ? offsetIp(to.address, hostPart(now, from.length)) : now),
+    (now, { from, to }) => (contains(from, now) ? moveIp(now, from.length, to.address) : now),
     ip,
   );
 }

@@ -5,6 +5,7 @@ import {
   configurationFacts,
   type Edit,
   type EditedRoute,
+  familyOfEdit,
   type GatewayEdit,
   insertAt,
   isItemEdit,
@@ -15,7 +16,7 @@ import {
   type TextFile,
 } from "#formats/editing/index.js";
 import { err, type HostConfiguration, isDefaultRoute, type LinkName, ok, type Source } from "#model/index.js";
-import { type Cidr, DEFAULT_PREFIX, formatIp, formatPrefix, prefix } from "#model/ip/index.js";
+import { type Cidr, DEFAULT_PREFIX, formatIp, formatPrefix, IPV6, prefix } from "#model/ip/index.js";
 import { type ExportDocument, type Item, readDocument } from "./document.js";
 import { findInterfaces } from "./interfaces.js";
 import { say } from "./messages.js";
@@ -34,6 +35,8 @@ interface Export extends TextFile {
  * the addresses, so a single edit may have side effects.
  */
 export const editRouteros: ConfigurationEditor = (tree, path, asked) => {
+  if (asked.some((edit) => familyOfEdit(edit) === IPV6))
+    return err({ source: null, ...say.cannotEdit(path, "IPv6 is not supported on RouterOS") });
   const edits = splitEdits(asked);
   const text = tree.read(path) ?? "";
   const before = readRouteros(tree, path);

@@ -15,14 +15,22 @@ import {
   replaceAddress,
   replaceAt,
   type SectionEntry,
+  setEntry,
   setKeys,
 } from "#formats/editing/index.js";
 import type { LinkName } from "#model/index.js";
-import { type Cidr, formatIp, formatPrefix } from "#model/ip/index.js";
+import { type Cidr, formatIp, formatPrefix, IPV4, isIPv6, parseIPv6Cidr } from "#model/ip/index.js";
 import type { UciOption } from "./document.js";
-import { type EditedSection, interfacesOf, protoOf, rawWord, type Sections } from "./edit-section.js";
+import {
+  type EditedSection,
+  interfacesOf,
+  keysFor,
+  protoOf,
+  rawWord,
+  type Sections,
+} from "./edit-section.js";
 
-/** An address is a word of `ipaddr`. */
+/** An address is a word of `ipaddr` or `ip6addr`. */
 export const ADDRESS_WAYS: AddressWays<Sections, PlacedEntry<EditedSection>> = { add, drop, replace };
 
 type OldAddress = Old<PlacedEntry<EditedSection>, Cidr>;
@@ -37,14 +45,14 @@ function add(sections: Sections, link: LinkName, address: Cidr): Proposed {
     return { found: `${what} on \`${link}\``, source: other?.source ?? null };
   }
   const statics = setKeys(section, { proto: "static" });
-  const ipaddr = formatPrefix(address);
-  const others = entriesOf(section, "ipaddr");
-  const inLine = [...statics, ...addEntries(section, { ipaddr }, others)];
+  const [key, text] = [keysFor(address.address).address, formatPrefix(address)];
+  const others = entriesOf(section, key);
+  const inLine = [...statics, ...addEntries(section, { [key]: text }, others)];
   const last = others.at(-1);
   if (last === undefined) return [inLine];
-  const appended = rewriteRaw(last, (raw) => raw.replace(/^(['"])(.*)\1$/, `$1$2 ${ipaddr}$1`));
+  const appended = rewriteRaw(last, (raw) => raw.replace(/^(['"])(.*)\1$/, `$1$2 ${text}$1`));
   return [
-    [...inLine, ...(addressOption(section)?.isList ? [] : keywordToList(last))],
+    [...inLine, ...(addressOption(section, key)?.isList ? [] : keywordToList(last))],
     [...statics, ...appended],
   ];
 }
@@ -62,11 +70,12 @@ function drop(old: OldAddress): Proposed {
   const { section } = old;
   const entry = wordOf(old);
   if (entry === undefined) return [];
-  const isWhole = addressOption(section)?.values.some(({ text }) => text === entry.value);
+  const isWhole = addressOption(section, entry.key)?.values.some(({ text }) => text === entry.value);
   const taken = isWhole ? dropEntry(entry) : takeWord(entry);
   if (taken.length === 0) return [];
+  if (isIPv6(old.from.address)) return [taken, [...taken, ...setKeys(section, { proto: "none" })]];
   if (entriesOf(section, "ipaddr").length > 1) {
-    const bare = bareEntries(section, "ipaddr");
+    const bare = bareEntries(section, "ipaddr", IPV4);
     const isLastBare = bare.length === 1 && bare.includes(entry);
     return isLastBare ? [[...taken, ...setKeys(section, { netmask: null })], taken] : [taken];
   }
@@ -86,12 +95,15 @@ export function takeWord(entry: SectionEntry): Proposal {
 function replace(old: OldAddress, to: Cidr): Proposed {
   const entry = wordOf(old);
   if (entry === undefined) return [];
+  if (isIPv6(to.address)) return [setEntry(entry, formatPrefix(to))];
   const withLength = `${formatIp(to.address)}/${formatLength(to.length, entry.value.split("/")[1] ?? "")}`;
   return [replaceAddress({ ...old, entry }, to, { withLength, isMaskRead: false })];
 }
 
 /** The word that contains the address: all words of a value share one location. */
 function wordOf({ section, from }: OldAddress): SectionEntry | undefined {
+  if (isIPv6(from.address))
+    return entriesOf(section, "ip6addr").find(({ value }) => parseIPv6Cidr(value)?.address === from.address);
   const netmask = countingEntry(section, "netmask")?.value ?? "32";
   const ip = formatIp(from.address);
   const fits = new Set([formatPrefix(from), `${ip}/${formatLength(from.length, ".")}`]);
@@ -99,8 +111,8 @@ function wordOf({ section, from }: OldAddress): SectionEntry | undefined {
   return entriesOf(section, "ipaddr").find(({ value }) => fits.has(value));
 }
 
-function addressOption({ parsed }: EditedSection): UciOption | undefined {
-  return parsed.options.find(({ name }) => name === "ipaddr");
+function addressOption({ parsed }: EditedSection, key: string): UciOption | undefined {
+  return parsed.options.find(({ name }) => name === key);
 }
 
 /** Changes a whole value as it is written, with its quotes. */

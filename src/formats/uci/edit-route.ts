@@ -17,8 +17,15 @@ import {
   setEntry,
   setKeys,
 } from "#formats/editing/index.js";
-import { formatIp, formatPrefix, maskOf } from "#model/ip/index.js";
-import { addConfig, type EditedSection, interfacesOf, protoOf, type Sections } from "./edit-section.js";
+import { formatIp, formatPrefix, isIPv6, maskOf } from "#model/ip/index.js";
+import {
+  addConfig,
+  type EditedSection,
+  interfacesOf,
+  keysFor,
+  protoOf,
+  type Sections,
+} from "./edit-section.js";
 
 /** A route is a `route` section, or the `gateway` of an interface, which netifd adds without onlink. */
 export const ROUTE_WAYS: RouteWays<Sections, PlacedEntry<EditedSection>> = { add, drop, replace };
@@ -27,17 +34,23 @@ export const ROUTE_WAYS: RouteWays<Sections, PlacedEntry<EditedSection>> = { add
 function add(files: Sections, route: EditedRoute): readonly Proposal[] {
   const home = interfaceFor(files, route);
   if (home === undefined || home.parsed.name === null) return [];
-  const last = files.sections.findLast(({ name }) => name === "route");
+  const keys = keysFor(route.destination.address);
+  const last = files.sections.findLast(({ name }) => name === keys.route);
   const target = targetKeys(route, last !== undefined && countingEntry(last, "netmask") !== null);
-  const asSection = addConfig(files, "route", { interface: home.parsed.name, ...target, ...hopKeys(route) });
+  const asSection = addConfig(files, keys.route, {
+    interface: home.parsed.name,
+    ...target,
+    ...hopKeys(route),
+  });
   const gateway = asGatewayKey(route, { isOnlink: false });
-  const isFree = countingEntry(home, "gateway") === null && countingEntry(home, "ipaddr") !== null;
+  const isFree = countingEntry(home, keys.gateway) === null && countingEntry(home, keys.address) !== null;
   if (gateway === null || !isFree) return [asSection];
-  return [addEntries(home, { gateway }, entriesOf(home, "ipaddr", "netmask")), asSection];
+  return [addEntries(home, { [keys.gateway]: gateway }, entriesOf(home, keys.address, "netmask")), asSection];
 }
 
-function drop({ section }: PlacedEntry): readonly Proposal[] {
-  if (section.name === "interface") return [entriesOf(section, "gateway").flatMap(dropEntry)];
+function drop({ section, from }: Old<PlacedEntry, EditedRoute>): readonly Proposal[] {
+  if (section.name === "interface")
+    return [entriesOf(section, keysFor(from.destination.address).gateway).flatMap(dropEntry)];
   return [dropSection(section, [section.lastLine < lineCount(section.file.text) ? "below" : "above"])];
 }
 
@@ -47,7 +60,7 @@ function replace(
   files: Sections,
 ): readonly Proposal[] {
   if (section.name === "interface") {
-    const entry = countingEntry(section, "gateway");
+    const entry = countingEntry(section, keysFor(from.destination.address).gateway);
     const gateway = asGatewayKey(to, { isOnlink: false });
     return entry !== null && gateway !== null && from.link === to.link ? [setEntry(entry, gateway)] : [];
   }
@@ -63,7 +76,7 @@ function replace(
 
 /** The target has one of two forms: with a length, or with a netmask beside it. */
 function targetKeys({ destination }: EditedRoute, hasMask: boolean): EditedKeys {
-  if (!hasMask) return { target: formatPrefix(destination) };
+  if (!hasMask || isIPv6(destination.address)) return { target: formatPrefix(destination) };
   return { target: formatIp(destination.address), netmask: formatIp(maskOf(destination.length)) };
 }
 

@@ -12,6 +12,7 @@ import {
 } from "#formats/editing/index.js";
 import { newDraft } from "#formats/reading/index.js";
 import type { ConfigurationTree, LinkName } from "#model/index.js";
+import { type Ip, isIPv6 } from "#model/ip/index.js";
 import { optionValues, type UciDocument, type UciOption, type UciSection } from "./document.js";
 import { bootInterfaces, carrierLink, interfaceLink } from "./interface-links.js";
 import { lexUci } from "./lex.js";
@@ -85,7 +86,7 @@ function openEntries(
   section: UciSection,
   { name, values }: UciOption,
 ): readonly SectionEntry[] {
-  return (/^(?:ipaddr|ports|ifname)$/.test(name) ? optionValues(section, name) : values).map(
+  return (/^(?:ip6?addr|ports|ifname)$/.test(name) ? optionValues(section, name) : values).map(
     ({ text, source }) => {
       const parts = rawWord(file.lines[source.line - 1] ?? "", source.column - 1).split(/([\s'"]+)/);
       const at = parts.indexOf(text);
@@ -111,7 +112,7 @@ function writeLike({ lines }: UciFile, model: UciOption | undefined): Anchor["wr
   const first = value === undefined ? "'" : lines[value.line - 1]?.[value.column - 1];
   const quote = first === "'" || first === '"' ? first : "";
   return (key, text) =>
-    `${indent}${/^(?:ipaddr|dns|dns_search|ports)$/.test(key) ? "list" : "option"} ${key} ${quote}${text}${quote}`;
+    `${indent}${/^(?:ip6?addr|dns|dns_search|ports)$/.test(key) ? "list" : "option"} ${key} ${quote}${text}${quote}`;
 }
 
 /** Single quotes are literal, while double quotes and bare words support backslash escapes; none spans lines. */
@@ -164,4 +165,11 @@ export function withDevice(
   return [
     { found: `the syntax before OpenWrt 21.02, in which \`${link}\` has no \`device\` section`, source },
   ];
+}
+
+/** The options and the type of section that hold the values of an address's family. */
+export function keysFor(ip: Ip): Readonly<Record<"address" | "gateway" | "route", string>> {
+  return isIPv6(ip)
+    ? { address: "ip6addr", gateway: "ip6gw", route: "route6" }
+    : { address: "ipaddr", gateway: "gateway", route: "route" };
 }

@@ -6,6 +6,7 @@
  * Law: values are immutable and canonical; two equal addresses, prefixes or MACs are `===` or have equal text.
  */
 export { FAMILIES, type Family, familyOf, IPV4, IPV6 } from "./family.js";
+export { canonicalIps, findIps, replaceIps, spellingsIn } from "./in-text.js";
 export {
   commonLength,
   compareIps,

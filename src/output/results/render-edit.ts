@@ -116,7 +116,7 @@ function describe(edit: ConfigurationEdit): string {
       return `- ${formatIp(edit.ip)}/${edit.length} on ${edit.link}`;
     case "gateway":
       return edit.gateway === null
-        ? `no default gateway on ${edit.link}`
+        ? `no ${edit.isIpv6 ? "IPv6 " : ""}default gateway on ${edit.link}`
         : `default gateway ${formatIp(edit.gateway)} on ${edit.link}${edit.isOnlink ? ", on-link" : ""}`;
     case "route-add":
       return `+ route ${formatRoute(edit.route)}`;
