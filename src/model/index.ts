@@ -136,6 +136,7 @@ export type {
   VirtualServer,
 } from "./firewall.js";
 export { iptablesOf } from "./firewall.js";
+export { fixedAddresses, fixedIpv6 } from "./fixed-addresses.js";
 export { flannelAddress } from "./flannel/address.js";
 export { areOverlaysAlike, areOverlaysSame, areTablesAlike } from "./flannel/alike.js";
 export {

@@ -13,9 +13,9 @@ import {
   type Host,
   hostId,
   ok,
+  startIpv6,
 } from "#model/index.js";
 import { shellCommand } from "#model/text/index.js";
-import { ipv6Commands } from "#plan/file/index.js";
 import { loadSnapshot } from "#workspace/index.js";
 import { CARDS, LINK_CHANGES, planLinkChange } from "../link-changes.js";
 import { makeScratch, writePlan } from "../run/incident-plan.js";
@@ -97,7 +97,7 @@ function scriptOf(ready: ReadyPlan, place: number): string {
 type Words = readonly string[];
 
 /** From NICs that are down to the plan's initial state. */
-function bootOf({ ends: { before }, plan }: ReadyPlan): readonly Words[] {
+function bootOf({ ends: { before } }: ReadyPlan): readonly Words[] {
   const host = before.hosts.get(NODE) ?? expect.unreachable();
   const hardware = host.links
     .filter(({ name }) => name in CARDS)
@@ -108,13 +108,9 @@ function bootOf({ ends: { before }, plan }: ReadyPlan): readonly Words[] {
       master: null,
     }));
   const bare = bootHost({ id: NODE, configuration: emptyConfiguration(), hardware, sysctls: new Map() }).host;
-  const way = findDifference(bare, host);
+  const way = findDifference(startIpv6(bare), host);
   if (way.kind !== "found") throw new Error(way.remaining.join());
-  const ipv6 = ipv6Commands(
-    { host: NODE, before: [], after: plan.ipv6?.[0]?.before ?? [] },
-    { before, after: before },
-  );
-  return [...way.operations.flatMap(operationCommands), ...ipv6.forward];
+  return way.operations.flatMap(operationCommands);
 }
 
 /** A process costs 50 ms there. */

@@ -1,10 +1,10 @@
 import type { PreflightCheck, RunProgram } from "#apply/engine/index.js";
 import { readCollected } from "#hosts/collect/index.js";
 import { err, type Failure, isUnread, mapHosts, ok, type Result, type Snapshot } from "#model/index.js";
-import { formatIp, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, parseIp } from "#model/ip/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
+import { findIpv6Obstacles, withComparedIpv6 } from "./compared-ipv6.js";
 import { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
-import { findIpv6Misfits, findUnplannedIpv6 } from "./live-ipv6.js";
 import { say } from "./messages.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 import type { PreflightContext } from "./preflight/checks/check.js";
@@ -36,7 +36,6 @@ export async function checkLiveState(
 ): Promise<Result<{ readonly snapshot: Snapshot; readonly files: ReadonlyMap<string, string> }, Failure>> {
   const way = ready.states;
   const [planned] = way;
-  const { ipv6 = [] } = ready.plan;
   const changes = [...ready.changes.values()];
   const wanted = way.at(-1) ?? planned;
   const collected = await hosts.collect(program.hosts, planned.segments);
@@ -46,14 +45,14 @@ export async function checkLiveState(
   if (!reading.ok) return reading;
   const { snapshot } = reading.value;
   const comparable = program.fix === undefined ? snapshot : asDiagnosed(snapshot, planned, hosts);
-  const moving = new Set(program.movingAddresses.flatMap((text) => parseIPv4(text) ?? []));
-  const misfitsAt = (end: "before" | "after"): readonly Misfit[] => [
-    ...findMisfits(comparable, end === "before" ? planned : wanted, moving, way),
-    ...findIpv6Misfits(snapshot, ipv6, end),
-  ];
+  const moving = new Set(program.movingAddresses.flatMap((text) => parseIp(text) ?? []));
+  const misfitsAt = (end: "before" | "after"): readonly Misfit[] =>
+    findMisfits(comparable, withComparedIpv6(ready, end === "before" ? planned : wanted), moving, way);
   const misfits = [
     ...misfitsAt("before"),
-    ...findUnplannedIpv6(snapshot, ipv6, changes),
+    ...[...snapshot.hosts.values()]
+      .map((host) => ({ host: host.id, lines: findIpv6Obstacles(host, ready), settings: new Map() }))
+      .filter(({ lines }) => lines.length > 0),
     ...findUnplannedRouteOptions(reading.value.snapshot, changes),
   ];
   if (misfits.length === 0) return ok({ snapshot, files: collected.files });

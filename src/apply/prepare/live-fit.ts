@@ -18,12 +18,15 @@ import {
   routeOptions,
   routeText,
   type Snapshot,
+  viewOf,
   withOwnedPart,
   withoutRouteOptions,
+  withView,
 } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { FAMILIES, IPV6, type Ip } from "#model/ip/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { renderLine, withoutPlaceholders } from "#plan/steps/index.js";
+import { comparableIpv6 } from "./compared-ipv6.js";
 import { findUnplannedLinks, withTouchedAttributes } from "./touched-attributes.js";
 
 /** A host whose live state is not the one that the plan starts from. */
@@ -71,18 +74,40 @@ export function findMisfits(
     const links = rest.links.map((link) =>
       withTouchedAttributes(link, linkOf(own, link.name) ?? link, later),
     );
-    const compared = compareHost(comparable({ ...rest, links }, own, moving, promotion), plain(own, moving));
+    const [held, due] = [comparable({ ...rest, links }, own, moving, promotion), plain(own, moving)];
+    const views = found.ipv6 && wanted.ipv6 && ownIpv6(found, wanted, moving);
+    const compared = views
+      ? compareHost(withView(held, comparableIpv6(...views, later)), withView(due, views[1]))
+      : compareHost(held, due);
     const { settings } = compared;
     const lines = [...findUnplannedLinks(found, wanted, later), ...compared.lines];
     return lines.length === 0 ? [] : [{ host: wanted.id, lines, settings }];
   });
 }
 
+function ownIpv6(found: Host, wanted: Host, moving: ReadonlySet<Ip>): readonly [Host, Host] {
+  const { owners } = viewOf(wanted, IPV6);
+  const partOf = (host: Host, stated?: readonly Route[]): Host =>
+    plain(ownPart(withBareRoutes(viewOf(host, IPV6)), owners, stated), moving);
+  const own = partOf(wanted);
+  const rest = partOf(found, own.routes);
+  const neighbours = rest.neighbours
+    .filter(({ link }) => linkOf(own, link) !== null)
+    .map((entry) => withMacOf(entry, own));
+  return [{ ...rest, neighbours }, own];
+}
+
 /** Hosts on which the plan deletes or replaces a route that has other options than it expects: neither a step nor the rollback would keep them. */
 export function findUnplannedRouteOptions(live: Snapshot, changes: readonly HostChange[]): readonly Misfit[] {
   return changes.flatMap(({ host, stages }) => {
-    const tuned = live.hosts.get(host)?.routes.filter(({ options }) => options !== undefined) ?? [];
-    const disturbed = tuned.length === 0 ? [] : findDisturbedRoutes(stages);
+    const found = live.hosts.get(host);
+    const tuned = [...(found?.routes ?? []), ...(found?.ipv6?.routes ?? [])].filter(
+      ({ options, protocol }) => options !== undefined && protocol !== "ra",
+    );
+    const disturbed =
+      tuned.length === 0
+        ? []
+        : FAMILIES.flatMap((family) => findDisturbedRoutes(stages.map((stage) => viewOf(stage, family))));
     const known = new Set(disturbed.map(routeKey));
     const lost = new Set(disturbed.map((route) => routeKey(withoutRouteOptions(route))));
     const lines = tuned

@@ -13,6 +13,7 @@ import {
   err,
   type Failure,
   failure,
+  fixedIpv6,
   type Host,
   type HostId,
   type HostReach,
@@ -23,7 +24,7 @@ import {
   type Unreachable,
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { changedIpv6Addresses, guardedStepsOf, operatorOf, type PlanFile } from "#plan/file/index.js";
+import { guardedStepsOf, operatorOf, type PlanFile } from "#plan/file/index.js";
 import { readHostProgram } from "./host-program.js";
 import { comesAndGoes } from "./live-fit.js";
 import { maskAnswers } from "./mask-answers.js";
@@ -160,17 +161,13 @@ function reachLab(name: string): Result<OpenedReach, Failure> {
  * the DNS server.
  */
 export function findOtherAddresses(
-  plan: Pick<PlanFile, "ipv6" | "guarded">,
+  plan: Pick<PlanFile, "guarded">,
   states: readonly Snapshot[],
   host: HostId,
 ): readonly string[] {
   const stages = states.flatMap((state) => state.hosts.get(host) ?? []);
   const added = guardedStepsOf(plan).find((step) => step.host === host)?.addresses?.added ?? [];
-  return [
-    ...reachableAddresses(stages),
-    ...added.map((cidr) => cidr.replace(/\/.*/, "")),
-    ...changedIpv6Addresses(plan, host),
-  ];
+  return [...reachableAddresses(stages), ...added.map((cidr) => cidr.replace(/\/.*/, ""))];
 }
 
 /** Only a fix reaches hosts through their neighbours. Any other plan needs a network that works. */
@@ -189,8 +186,8 @@ export function detoursOf(
 
 /** The addresses by which a host may be reached from elsewhere, those of containers and machines left out. */
 export function reachableAddresses(hosts: readonly Host[]): readonly string[] {
-  const addresses = hosts.flatMap(({ addresses: own }) =>
-    own.filter(({ link, scope }) => scope === "global" && !comesAndGoes(link)),
+  const addresses = [...hosts.flatMap((host) => host.addresses), ...hosts.flatMap(fixedIpv6)].filter(
+    ({ link, scope }) => scope === "global" && !comesAndGoes(link),
   );
   return [...new Set(addresses.map(({ ip }) => formatIp(ip)))];
 }

@@ -27,7 +27,6 @@ import { findMissingAddresses } from "./missing-addresses.js";
 import { specifyNamespaces } from "./specify.js";
 import { withClusters } from "./specify-clusters.js";
 import { specifyFleet } from "./specify-fleet.js";
-import { listIpv6Addresses, withIpv6 } from "./specify-ipv6.js";
 
 /** What a lab is to be made from. */
 export interface LabRequest {
@@ -76,9 +75,7 @@ export async function specifyLab(request: LabRequest): Promise<Result<LabSpecifi
   const supported = await asResult(() => requireDrivers(drivers, request.kind));
   if (!supported.ok) return supported;
   const finish = (lab: Result<LabSpecification, string>): Result<LabSpecification, Failure> =>
-    lab.ok
-      ? ok(withIpv6(lab.value, snapshot, (id) => listIpv6Addresses(network.value, id)))
-      : err(sayOfLab.cannotBuild(lab.error));
+    lab.ok ? lab : err(sayOfLab.cannotBuild(lab.error));
   if (!isBooted) return finish(specifyNamespaces(snapshot, { name, operator }, fleet?.segments));
   const opened = fleetNetworkOf(network.value);
   const made = await asResult(async () => {

@@ -2,7 +2,7 @@ import { type LabPlaces, type LabSpecification, labExec } from "#hosts/lab/index
 
 /** sshd may listen before a network daemon has finished, so this waits for up to ten seconds. */
 const SCRIPT =
-  'for _ in $(seq 10); do ip -4 address show | grep -qF -e " $1/" -e " $1 peer " && exit; sleep 1; done; exit 1';
+  'for _ in $(seq 10); do ip address show | grep -v tentative | grep -qF -e " $1/" -e " $1 peer " && exit; sleep 1; done; exit 1';
 
 /** One sentence for each booted host that lacks the address of its config files. */
 export async function findMissingAddresses(

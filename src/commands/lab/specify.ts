@@ -3,6 +3,7 @@ import type { LabLink, LabSpecification, NamespaceHost } from "#hosts/lab/index.
 import {
   err,
   type FleetSegment,
+  fixedAddresses,
   type Host,
   type HostId,
   linksBelow,
@@ -66,7 +67,7 @@ export function reachAddress(host: Host): string | null {
     (link) => isHardware(link) || linksBelow(host.links, link).some(isHardware),
   );
   const names = new Set(above.map(({ name }) => name));
-  const found = host.addresses.find(
+  const found = fixedAddresses(host).find(
     ({ link, scope, isSecondary }) => names.has(link) && scope === "global" && !isSecondary,
   );
   return found === undefined ? null : formatIp(found.ip);

@@ -1,8 +1,8 @@
 import { evaluateRules, findRuleDifferences } from "#edit/firewall/index.js";
-import { err, type HostId, hostId, linkOf, ok, type Result } from "#model/index.js";
+import { err, fixedIpv6, type HostId, hostId, linkOf, ok, type Result } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { diffLines } from "#output/results/index.js";
-import { changesIpv6, findChangedFiles, findHostIpv6 } from "#plan/file/index.js";
+import { findChangedFiles, provesIpv6 } from "#plan/file/index.js";
 import {
   buildGuardedSteps,
   type GuardedChange,
@@ -125,13 +125,11 @@ function findMisledHosts(change: SearchedChange): readonly HostId[] {
   ];
 }
 
-/** The proof covers only IPv4, so it may leave IPv6 on a port for a phase. If guarding is asked for, such a host changes in one step. */
+/** Without a proof of IPv6, a plan may leave it on a port for a phase. If guarding is asked for, such a host changes in one step. */
 export function findStrandedIpv6(change: SearchedChange): readonly HostId[] {
-  if (change.request.guarded !== true) return [];
-  const moving = findHostIpv6(change.before, change.after).flatMap((each) =>
-    changesIpv6([each]) ? each.host : [],
-  );
-  return findRewiredHosts(change).filter((host) => moving.includes(host));
+  const { request, outcome, before } = change;
+  if (request.guarded !== true || (outcome.kind === "proved" && provesIpv6(outcome))) return [];
+  return findRewiredHosts(change).filter((host) => fixedIpv6(before.snapshot.hosts.get(host)).length > 0);
 }
 
 /** The hosts on which an interface joins or leaves a bridge or bond. */

@@ -1,5 +1,4 @@
 import { causesFirst } from "#output/results/index.js";
-import { changesIpv6, findHostIpv6 } from "#plan/file/index.js";
 import { findStrandedService } from "#plan/guarded/index.js";
 import {
   avoidFailedStarts,
@@ -111,7 +110,7 @@ export function findOrder(
   const planBy = (strategies: readonly Strategy[]): PlanOutcome =>
     findPlan({
       ...planIntent(before, after),
-      ...{ invariants, strategies, measured, changesBeside: changesIpv6(findHostIpv6(before, after)) },
+      ...{ invariants, strategies, measured },
       ...{ before: before.snapshot, after: after.snapshot },
       ...(request.helpers === undefined ? {} : { helpers: request.helpers }),
       observe: (proofs, walks) =>

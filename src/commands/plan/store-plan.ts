@@ -4,7 +4,6 @@ import type { Source } from "#model/index.js";
 import {
   buildPlanFile,
   type ChangedFile,
-  findHostIpv6,
   type GuardedGap,
   type GuardedStep,
   type PlanFile,
@@ -55,9 +54,7 @@ export function fileOf(
     caveats,
     quorums: before.quorums?.found,
     gaps:
-      outcome.kind === "proved"
-        ? findGaps({ ...outcome, ...outcome.change, clusters, files, guarded, ipv6: ends.ipv6 })
-        : [],
+      outcome.kind === "proved" ? findGaps({ ...outcome, ...outcome.change, clusters, files, guarded }) : [],
     findings: checked.newFindings.map((each) =>
       storeFinding({ ...each, message: naming.reword(each.message) }, target),
     ),
@@ -94,11 +91,11 @@ function findUnfixed({ findings, newFindings }: PlanResult["checked"]): readonly
 export function describeEnds(
   before: Network,
   after: Network,
-): Pick<Parameters<typeof buildPlanFile>[1], "fleet" | "before" | "after" | "ipv6"> {
+): Pick<Parameters<typeof buildPlanFile>[1], "fleet" | "before" | "after"> {
   const fleet = after.fleet ?? before.fleet;
   return {
     fleet: fleet === null ? null : { ...fleet, ...planIntent(before, after) },
-    ...{ before: before.snapshot, after: after.snapshot, ipv6: findHostIpv6(before, after) },
+    ...{ before: before.snapshot, after: after.snapshot },
   };
 }
 

@@ -1,14 +1,15 @@
 import {
-  findIpv6Misfits,
   findMisfits,
   guardedStepsOf,
   type Misfit,
   type ReadyPlan,
+  withComparedIpv6,
 } from "#apply/prepare/index.js";
 import { collectSnapshot, readCollected } from "#hosts/collect/index.js";
 import { type LabPlaces, labList, labReach } from "#hosts/lab/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { need, type Snapshot } from "#model/index.js";
+import { changesIpv6 } from "#plan/file/index.js";
 import { withoutUnstatedWay } from "#simulate/boot/index.js";
 import { findFileMisfits, readGuardedFiles } from "./guarded-files.js";
 import type { ReplicaState } from "./rehearsal.js";
@@ -20,8 +21,9 @@ export type EvaluateReplica = (isDone: boolean) => Promise<ReplicaState>;
 export async function observeReplica(
   name: string,
   places: LabPlaces,
-  { plan, states }: ReadyPlan,
+  ready: ReadyPlan,
 ): Promise<EvaluateReplica> {
+  const { plan, states } = ready;
   const onLab = <T>(work: (sessionOf: SessionOf) => Promise<T>): Promise<T> => {
     const reach = labReach(name, places);
     return work((host) => reach.open(host, "probe")).finally(reach.close);
@@ -37,13 +39,16 @@ export async function observeReplica(
       const running = new Set(labList(places).find((lab) => lab.name === name)?.running);
       const absent = hosts.filter((host) => !running.has(host));
       const { snapshot } = need(readCollected(collected, ""));
-      const inKernel = (end: "before" | "after", state: Snapshot): readonly Misfit[] => [
-        ...findMisfits(snapshot, asBuilt(state, absent), NONE),
-        ...findIpv6Misfits(snapshot, plan.ipv6 ?? [], end),
-      ];
-      const fromOld = [...inKernel("before", before), ...findFileMisfits(plan, files, oldFiles)];
+      const inKernel = (state: Snapshot): readonly Misfit[] =>
+        findMisfits(
+          snapshot,
+          asBuilt(withComparedIpv6(ready, state), absent),
+          NONE,
+          changesIpv6(plan) ? states : [],
+        );
+      const fromOld = [...inKernel(before), ...findFileMisfits(plan, files, oldFiles)];
       const fromNew = [
-        ...except(inKernel("after", states.at(-1) ?? before), guarded),
+        ...except(inKernel(states.at(-1) ?? before), guarded),
         ...findFileMisfits(plan, files),
       ];
       return { ...decide(except(fromOld, absent), except(fromNew, absent), isDone), absent };

@@ -17,7 +17,6 @@ import { type FleetSource, loadFleet, locateEnds } from "#workspace/index.js";
 import { installSystems } from "../lab/install-systems.js";
 import { specifyLab } from "../lab/lab.js";
 import { specifyNamespaces } from "../lab/specify.js";
-import { withIpv6 } from "../lab/specify-ipv6.js";
 import { findUncopiedAddresses, proxyModeOf, withLiveSettings } from "./live-settings.js";
 import { say } from "./messages.js";
 import { withStatedRouters } from "./stated-routers.js";
@@ -39,19 +38,11 @@ interface ReplicaPlace {
 }
 
 /** The network that the plan starts from, and nothing else: no services, no etcd, no files. */
-export function replicaOfNamespaces(
-  { plan, ends, states }: ReadyPlan,
-  { name }: ReplicaPlace,
-): Result<Replica, Failure> {
+export function replicaOfNamespaces({ states }: ReadyPlan, { name }: ReplicaPlace): Result<Replica, Failure> {
   const made = specifyNamespaces(states[0], { name, operator: null });
   if (!made.ok) return err(say.noTwin(made.error));
-  const specification = withIpv6(
-    made.value,
-    ends.before,
-    (id) => plan.ipv6?.find(({ host }) => host === id)?.before,
-  );
   const options = ["--persist", "never", ...OF_A_LAB, "--skip-check", "etcd-members"];
-  return ok({ specification, makeReady: async () => options });
+  return ok({ specification: made.value, makeReady: async () => options });
 }
 
 /** How a replica's hosts boot. */

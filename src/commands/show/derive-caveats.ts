@@ -55,12 +55,12 @@ export function deriveGaps(read: ReadPlan): readonly Gap[] {
 }
 
 function replaySteps(read: ReadPlan): PlannedSteps | null {
-  const { strategy, files, ipv6 } = read.plan;
+  const { strategy, files } = read.plan;
   const { joined, phases, stuck, ...replay } = replayPlan(read);
   if (stuck !== null) return null;
   const changes = [...replay.changes.values()];
   const clusters = clustersOf(read.plan);
-  return { changes, phases, before: joined.before, strategy: strategy ?? "live", clusters, files, ipv6 };
+  return { changes, phases, before: joined.before, strategy: strategy ?? "live", clusters, files };
 }
 
 /** The derived caveats whose kind the file does not list. Only kinds are compared, because the wording differs between versions. */

@@ -1,16 +1,9 @@
 import { reachableAddresses } from "#apply/prepare/index.js";
 import { destinationLike, isAddress, parseDestination } from "#hosts/discover/index.js";
 import { findKnownKeys } from "#hosts/transport/index.js";
-import { type Fleet, type HostId, hasNoLogin } from "#model/index.js";
-import {
-  formatIPv6Network,
-  formatIp,
-  formatPrefix,
-  parseIPv6,
-  parseIPv6Cidr,
-  parsePrefix,
-} from "#model/ip/index.js";
-import { guardedStepsOf, type ReadPlan } from "#plan/file/index.js";
+import { type Fleet, fixedAddresses, type HostId, hasNoLogin } from "#model/index.js";
+import { formatIp, formatPrefix, parseIPv6, parseIpPrefix } from "#model/ip/index.js";
+import { guardedStepsOf, type ReadPlan, replayPlan } from "#plan/file/index.js";
 import type { RunEnd } from "./sync-files.js";
 
 /** A host whose SSH destination leads, or may lead, to an address that it no longer has. */
@@ -45,19 +38,14 @@ export async function findMovedLogins(
   return logins;
 }
 
-/** A plan's networks have only the IPv4 addresses of its proved part. */
+/** A plan's networks have only the addresses of its proved part. */
 function addressesAt(read: ReadPlan, id: HostId, end: RunEnd): readonly HeldAddress[] {
-  const host = read[end].hosts.get(id);
+  const host = replayPlan(read).ends[end].hosts.get(id);
   if (host === undefined) return [];
   const reachable = reachableAddresses([host]);
-  const proved = [
-    ...host.addresses
-      .map(({ ip, link }) => ({ address: formatIp(ip), link }))
-      .filter(({ address }) => reachable.includes(address)),
-    ...(read.plan.ipv6?.find((each) => each.host === id)?.[end] ?? []).filter(
-      (each) => each.kind === "address",
-    ),
-  ];
+  const proved = fixedAddresses(host)
+    .map(({ ip, link }) => ({ address: formatIp(ip), link }))
+    .filter(({ address }) => reachable.includes(address));
   const guarded =
     end === "after" ? guardedStepsOf(read.plan).find((step) => step.host === id)?.addresses : undefined;
   const { removed = [], added = [] } = guarded ?? {};
@@ -91,9 +79,8 @@ function covers({ cidr }: HeldAddress, { address }: HeldAddress): boolean {
 }
 
 function networkOf(cidr: string): string {
-  const [ipv4, ipv6] = [parsePrefix(cidr), parseIPv6Cidr(cidr)];
-  if (ipv6 !== null) return formatIPv6Network(ipv6);
-  return ipv4 === null ? cidr : formatPrefix(ipv4);
+  const network = parseIpPrefix(cidr);
+  return network === null ? cidr : formatPrefix(network);
 }
 
 function without(some: readonly HeldAddress[], others: readonly HeldAddress[]): readonly HeldAddress[] {

@@ -12,7 +12,6 @@ export { withoutRoutesOf } from "./messages.js";
 export type { SnapshotReading } from "./read-snapshot.js";
 export { readSnapshot } from "./read-snapshot.js";
 export { IPV6_LINK_KEYS } from "./read-sysctl.js";
-export { ipv6Words } from "./render-ipv6.js";
 export { operationCommands, operationWords, renderOperation } from "./render-operation.js";
 export { renderSnapshot } from "./render-snapshot.js";
 export { wiringSchema } from "./schema.js";

@@ -22,8 +22,11 @@ export function withLifetimes(way: Difference, isNew: (ip: Ip) => boolean): Diff
   // A cutover must be short.
   if (!start || !target || isDevice(start) || findCutLinks(way.stages).length > 0) return way;
   const coming = onlyOn(target, start).filter(({ ip }) => isNew(ip));
+  // The `ip` of busybox cannot deprecate an address.
   const going =
-    staticOn(target).length === 0 ? [] : onlyOn(start, target).filter(({ isDeprecated }) => !isDeprecated);
+    start.hasGuessedProtocols || staticOn(target).length === 0
+      ? []
+      : onlyOn(start, target).filter(({ isDeprecated }) => !isDeprecated);
   if (coming.length + going.length === 0) return way;
   const operations = deprecate(detect(way.operations, coming, going.length > 0), going);
   const later = applyAll(start, operations);

@@ -9,16 +9,10 @@
 export { awaitedBy, withLifetimes } from "./address-lifetimes.js";
 export { type CutoverSpan, cutoverOf, findCutLinks, withCutover } from "./cutover.js";
 export { type Difference, findDifference } from "./difference.js";
+export { findDisturbedLinks, isLinkLeft } from "./disturbed-links.js";
 export { findWay, findWayBetween } from "./etcd-operations.js";
-export { findIpv6Difference, type Ipv6Side } from "./ipv6-difference.js";
-export {
-  findDisturbedLinks,
-  findIpv6Steps,
-  findMovingStep,
-  type Ipv6Step,
-  isLinkLeft,
-} from "./ipv6-steps.js";
 export { isOtherType } from "./link-operations.js";
+export { plannedIpv6 } from "./planned-ipv6.js";
 export { findOrderedDifference } from "./primary-order.js";
 export { rebindingOf } from "./rebinding.js";
 export { deleteRoute, findDisturbedRoutes } from "./route-operations.js";

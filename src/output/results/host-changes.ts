@@ -1,4 +1,4 @@
-import { NOT_PLANNED } from "#model/difference/index.js";
+import { NOT_PLANNED, plannedIpv6 } from "#model/difference/index.js";
 import {
   type Address,
   cached,
@@ -7,6 +7,7 @@ import {
   diffHosts,
   diffLists,
   type FdbEntry,
+  familyOfHost,
   groupBy,
   grouped,
   type Host,
@@ -22,7 +23,7 @@ import {
   withoutPodNetwork,
   wordOf,
 } from "#model/index.js";
-import { formatIp, formatPrefix, prefix } from "#model/ip/index.js";
+import { type Family, familyOf, formatIp, formatPrefix, IPV4, prefix } from "#model/ip/index.js";
 import { hostList, list } from "#model/text/index.js";
 
 /** One value that a host gains (`before` is null), loses (`after` is null) or changes. */
@@ -49,21 +50,34 @@ export function changed(
 
 /** How the kernel's state differs between two states of a host. Of the pod network only the interfaces are listed. */
 export function listHostChanges(old: Host, next: Host): readonly ValueChange[] {
-  const differences = diffHosts(ownPart(old), ownPart(next), NOT_PLANNED);
+  const differences = diffHosts(ownPart(old), ownPart(next), NOT_PLANNED).filter(
+    ({ kind }) => !old.isIpv6View || (kind !== "link" && kind !== "fdb"),
+  );
   const addresses = differences.filter((each) => each.kind === "address");
   const routes = differences.filter((each) => each.kind === "route");
-  // networkd sets this on each interface that it creates.
+  // networkd sets these on each interface that it creates.
   const isRoutine = (each: HostDifference): boolean => {
     const link =
-      each.kind === "sysctl" && each.key.endsWith(".promote_secondaries") && linkOfSysctl(each.key);
+      each.kind === "sysctl" &&
+      (old.isIpv6View || each.key.endsWith(".promote_secondaries")) &&
+      linkOfSysctl(each.key);
     return Boolean(link) && old.links.every(({ name }) => name !== link);
   };
   return [
     ...differences.flatMap((each) => (each.kind === "link" ? compareLinks(each.before, each.after) : [])),
     ...pairUp(addresses, [({ ip }) => formatIp(ip), ({ link }) => link]).flatMap(compareAddresses),
     ...compareRoutes(pairUp(routes, [routeSlot])),
-    ...differences.filter((each) => !isRoutine(each)).flatMap(describeOther),
+    ...differences
+      .filter((each) => !isRoutine(each))
+      .flatMap((each) => describeOther(each, familyOfHost(old))),
   ];
+}
+
+/** The same for IPv6, without the sysctls that a new interface gets. */
+export function listIpv6Changes(old: Host, next: Host): readonly ValueChange[] {
+  const views = plannedIpv6(old, next);
+  if (views === null) return [];
+  return listHostChanges(...views).map((change) => ({ ...change, subject: `IPv6 ${change.subject}` }));
 }
 
 /** The changes of a host's interfaces that can cut it off at layer 2. */
@@ -186,7 +200,9 @@ function compareRoutes(pairs: readonly Pair<Route>[]): readonly ValueChange[] {
   const routesOf = ({ before, after }: Pair<Route>): readonly Route[] => [before ?? [], after ?? []].flat();
   const gateways = new Set(pairs.flatMap(routesOf).map(({ gateway }) => gateway));
   const servesGateway = ({ destination, gateway }: Route): boolean =>
-    gateway === null && destination.length === 32 && gateways.has(destination.address);
+    gateway === null &&
+    destination.length === familyOf(destination.address).bits &&
+    gateways.has(destination.address);
   const shown = pairs
     .filter((pair) => !routesOf(pair).every(servesGateway))
     .map((pair) => {
@@ -229,12 +245,12 @@ function describeNextHops({ before, after }: Pair<Route>): readonly [string | nu
   return [before && show(before), after && show(after)];
 }
 
-function describeOther(difference: HostDifference): readonly ValueChange[] {
+function describeOther(difference: HostDifference, family: Family): readonly ValueChange[] {
   switch (difference.kind) {
     case "rule":
       return compare("routing rule", difference, (rule) => `${rule.priority}: ${ruleText(rule)}`);
     case "neighbour":
-      return compare("ARP entry", difference, describeNeighbour);
+      return compare(family === IPV4 ? "ARP entry" : "neighbour", difference, describeNeighbour);
     case "fdb":
       return compare("FDB entry", difference, describeFdbEntry);
     case "route-order":
@@ -242,7 +258,12 @@ function describeOther(difference: HostDifference): readonly ValueChange[] {
     case "sysctl": {
       const { key, before, after } = difference;
       const [, link, name] = /^conf\.(?!all\.|default\.)(.+)\.(\w+)$/.exec(key) ?? [];
-      return changed("sysctl", `${name ?? `net.ipv4.${key}`} ${before}`, `${after}`, ...(link ? [link] : []));
+      return changed(
+        "sysctl",
+        `${name ?? family.sysctlPrefix + key} ${before}`,
+        `${after}`,
+        ...(link ? [link] : []),
+      );
     }
     default:
       return [];

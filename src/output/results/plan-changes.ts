@@ -1,8 +1,8 @@
-import { grouped, type Host, type HostSetting, isSameValue, linkOf } from "#model/index.js";
+import { grouped, type Host, type HostSetting, linkOf } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { few, hostList, table } from "#model/text/index.js";
 import { type HostChange, PLUG, placeOfLink, wiringPartOf } from "#plan/search/index.js";
-import { changed, listHostChanges, type ValueChange } from "./host-changes.js";
+import { changed, listHostChanges, listIpv6Changes, type ValueChange } from "./host-changes.js";
 import { wrap } from "./layout.js";
 import type { PlanView } from "./plan-view.js";
 import type { TextStyle } from "./style-text.js";
@@ -21,7 +21,7 @@ interface OwnChange extends ValueChange {
 /** What a plan changes permanently, the largest group of hosts first. Temporary settings are left out. */
 export function listPlanChanges(plan: PlanView, mostOwn = MAX_OWN_VALUES): readonly ChangeGroup[] {
   const moved = new Set(plan.phases.flatMap(({ steps }) => steps.map(({ change }) => change)));
-  const all = [...[...moved].flatMap(listOwnChanges), ...listIpv6Changes(plan), ...listFirewallChanges(plan)];
+  const all = [...[...moved].flatMap(listOwnChanges), ...listOfIpv6(plan), ...listFirewallChanges(plan)];
   const shared = grouped(summarise(all, mostOwn), keyOf).map((same) => {
     const { subject, before, after } = same[0];
     const interfaces = [...new Set(same.flatMap((each) => each.interfaces))];
@@ -117,26 +117,10 @@ function settingValues(setting: HostSetting | undefined): Readonly<Record<string
   };
 }
 
-function listIpv6Changes({ ipv6 = [] }: PlanView): readonly OwnChange[] {
-  return ipv6.flatMap(({ host, before, after }) => {
-    const only = (some: typeof before, others: typeof before): typeof before =>
-      some.filter((one) => !others.some((other) => isSameValue(one, other)));
-    return on(host, [
-      ...only(after, before).flatMap((each) =>
-        changed(`IPv6 ${each.kind}`, null, describeIpv6(each), each.link),
-      ),
-      ...only(before, after).flatMap((each) =>
-        changed(`IPv6 ${each.kind}`, describeIpv6(each), null, each.link),
-      ),
-    ]);
-  });
-}
-
-function describeIpv6(setting: NonNullable<PlanView["ipv6"]>[number]["before"][number]): string {
-  if (setting.kind === "address") return `${setting.address}/${setting.length}`;
-  if (setting.kind === "sysctl") return `${setting.key} ${setting.value}`;
-  const { destination, gateway, table: number, metric } = setting;
-  return `${destination}${gateway === null ? "" : ` via ${gateway}`}${number === null ? "" : ` table ${number}`} metric ${metric}`;
+function listOfIpv6({ ends }: PlanView): readonly OwnChange[] {
+  return [...(ends?.after.hosts.values() ?? [])].flatMap((next) =>
+    on(next.id, listIpv6Changes(ends?.before.hosts.get(next.id) ?? next, next)),
+  );
 }
 
 function listFirewallChanges({ ends }: PlanView): readonly OwnChange[] {

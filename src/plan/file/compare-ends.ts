@@ -1,6 +1,7 @@
 import { hasNoOptions, withoutBondState, withoutOptions } from "#formats/iproute2/index.js";
 import { sha256OfJson } from "#model/index.js";
 import { guardedStepsOf } from "./guarded-steps.js";
+import type { HostIpv6 } from "./ipv6-summary.js";
 import { isOfEarlierVersion } from "./released-plans.js";
 import type { PlanFile } from "./schema.js";
 import { restoreRules } from "./stored-rules.js";
@@ -22,7 +23,8 @@ export function comparePlanParts(
 ): readonly PartDifference[] {
   const isOlder = [one, other].some(isOfEarlierVersion);
   const given = isOlder ? [one, other].map(withoutNewFacts) : [one, other];
-  const plans = given.some(lacksAttributes) ? given.map(withoutAttributes) : given;
+  const attributed = given.some(lacksAttributes) ? given.map(withoutAttributes) : given;
+  const plans = storesIpv6(one) === storesIpv6(other) ? attributed : attributed.map(withoutIpv6);
   return parts.flatMap((part) => {
     const [own = new Map(), theirs = new Map()] = plans.map((plan) => sealFacts(plan, part));
     const lacking = (facts: Sealed, among: Sealed): readonly string[] =>
@@ -52,6 +54,65 @@ function lacksAttributes({ network }: PlanFile): boolean {
 
 function withoutAttributes(plan: PlanFile): PlanFile {
   return mapNetworkFiles(plan, (path, links) => (isOfLinks(path, links) ? links.map(withoutOptions) : links));
+}
+
+/** Earlier versions left IPv6 out of the networks. */
+function storesIpv6({ network }: PlanFile): boolean {
+  return Object.entries(network.before).some(
+    ([path, links]) =>
+      path.endsWith("/rule6.json") || (isOfLinks(path, links) && JSON.stringify(links).includes('"inet6"')),
+  );
+}
+
+function withoutIpv6(plan: PlanFile): PlanFile {
+  const notesOf = (end: "before" | "after"): PlanFile["unmodelled"]["before"] =>
+    Object.fromEntries(
+      Object.entries(plan.unmodelled[end]).map(([host, notes]) => [
+        host,
+        notes.filter(({ isIpv6 }) => !isIpv6),
+      ]),
+    );
+  const filesOf = (end: "before" | "after"): PlanFile["network"]["before"] =>
+    Object.fromEntries(
+      Object.entries({ ...plan.network[end], ...restoreRules(plan.rules, end) }).filter(
+        ([path]) => !/\/(?:rule6\.json|ip6tables[^/]*)$/.test(path),
+      ),
+    );
+  const { rules: _, ...rest } = plan;
+  const [network, unmodelled] = [
+    { before: filesOf("before"), after: filesOf("after") },
+    { before: notesOf("before"), after: notesOf("after") },
+  ];
+  return mapNetworkFiles({ ...rest, network, unmodelled }, (_path, content) => ipv4Part(content));
+}
+
+/** Of a file of a snapshot, or of a value in one. */
+function ipv4Part(content: unknown): unknown {
+  if (typeof content === "string")
+    return content.replace(/^(?:(?:# )?net\.ipv6|net\.ipv4\.conf\.flannel-v6).*\n/gm, "");
+  if (Array.isArray(content))
+    return content
+      .filter(
+        (row) => !(row?.family === "inet6" || row?.pref || /:|flannel-v6/.test(`${row?.dst} ${row?.ifname}`)),
+      )
+      .map(ipv4Part);
+  if (typeof content !== "object" || content === null) return content;
+  return Object.fromEntries(
+    Object.entries(content).flatMap(([key, value]) => (key === "ipv6" ? [] : [[key, ipv4Part(value)]])),
+  );
+}
+
+/** The static addresses and routes that only one end has. Plans of all versions list them. */
+function factsOfSummary(each: HostIpv6, end: "before" | "after"): readonly Fact[] {
+  const [own = [], other = []] = [each[end], each[end === "before" ? "after" : "before"]].map((settings) =>
+    settings.flatMap((one) => {
+      if (one.kind === "sysctl") return [];
+      return one.kind === "address"
+        ? `${one.address}/${one.length} ${one.link}`
+        : `${one.destination} ${one.gateway} ${one.link}`;
+    }),
+  );
+  return own.filter((text) => !other.includes(text)).map((text) => [each.host, end, text]);
 }
 
 function mapNetworkFiles(plan: PlanFile, edit: (path: string, content: unknown) => unknown): PlanFile {
@@ -115,7 +176,9 @@ function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[
     ...Object.entries(unmodelled[end]).flatMap(([host, notes]) =>
       notes.map(({ message: _, ...note }): Fact => [host, note]),
     ),
-    ...(end === "after" ? ipv6.map(({ steps: _, ...each }): Fact => [each.host, each]) : []),
+    ...(end === "after"
+      ? ipv6.flatMap((each) => [...factsOfSummary(each, "before"), ...factsOfSummary(each, "after")])
+      : []),
   ];
 }
 

@@ -1,15 +1,47 @@
+import { isSameValue } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
-import type { ExpectedFlow } from "#plan/planner/index.js";
-import type { PlanFilePhase } from "./schema.js";
+import type { ExpectedFlow, PlannedPhase, RatedChange } from "#plan/planner/index.js";
+import { type HostIpv6, summarizeIpv6 } from "./ipv6-summary.js";
+import { findUntrueReleasedHost } from "./released-ipv6.js";
+import type { PlanFile, PlanFilePhase } from "./schema.js";
 import { isSameLine, nameFlow } from "./stored-matrices.js";
 
 type Claimed = PlanFilePhase["expected"];
 
-/** Returns what is wrong with the matrix that a phase claims, or null. */
-export type CompareExpected = (claimed: Claimed, found: readonly ExpectedFlow[]) => string | null;
+/** Returns what is wrong with the matrices that a phase claims, or null. */
+export type CompareExpected = (
+  claimed: PlanFilePhase | undefined,
+  found: Pick<PlannedPhase, "expected" | "expectedIpv6">,
+) => string | null;
 
 /** Compares one phase at a time, skipping lines that both sides share with the previous phase. */
-export function buildCompareExpected(outside: readonly Ip[]): CompareExpected {
+export function buildCompareExpected({ outside, ipv6 }: RatedChange): CompareExpected {
+  const [four, six] = [buildCompare(outside), buildCompare(ipv6?.outside ?? [])];
+  return (claimed, found) => {
+    if (claimed?.expectedIpv6 && !found.expectedIpv6) return "the plan claims a proof of IPv6, but has none";
+    return (
+      four(claimed?.expected ?? [], found.expected) ??
+      six(claimed?.expectedIpv6 ?? [], found.expectedIpv6 ?? [])
+    );
+  };
+}
+
+/** Returns what is wrong with the commands under a plan's key `ipv6`, or null. */
+export function findUntrueIpv6(plan: PlanFile, ends: Parameters<typeof summarizeIpv6>[0]): string | null {
+  const linesOf = ({ commands, revert }: HostIpv6): unknown => [commands, revert];
+  const derived = new Map(summarizeIpv6(ends, plan.phases).ipv6?.map((each) => [each.host, linesOf(each)]));
+  // Commands beside the operations would run unproved.
+  const isSimulated = [...ends.before.hosts.values()].some(({ ipv6 }) => ipv6 !== undefined);
+  const wrong = plan.ipv6?.find((each) =>
+    each.isSummary ? !isSameValue(linesOf(each), derived.get(each.host)) : isSimulated,
+  );
+  const host = wrong?.host ?? findUntrueReleasedHost(plan, ends);
+  return host === undefined ? null : `Host \`${host}\`: its IPv6 commands do not match its settings.`;
+}
+
+function buildCompare(
+  outside: readonly Ip[],
+): (claimed: Claimed, found: readonly ExpectedFlow[]) => string | null {
   let last: Pairing | null = null;
   return (claimed, found) => {
     const next = { claimed, found, places: last?.places ?? [] };

@@ -20,10 +20,17 @@ export function besideMatrices<T extends WithMatrices>(
   plan: WithMatrices,
   convert: (rest: WithMatrices) => T,
 ): T {
-  const converted = convert({ ...plan, phases: plan.phases.map((phase) => ({ ...phase, expected: [] })) });
-  const matrices = plan.phases.map((phase) => ("expected" in phase ? phase.expected : []));
-  return {
-    ...converted,
-    phases: converted.phases.map((phase, at) => ({ ...phase, expected: matrices[at] })),
-  };
+  const converted = convert({
+    ...plan,
+    phases: plan.phases.map((phase) => ({
+      ...phase,
+      expected: [],
+      ...("expectedIpv6" in phase && { expectedIpv6: [] }),
+    })),
+  });
+  const matrices = plan.phases.map((phase) => ({
+    expected: "expected" in phase ? phase.expected : [],
+    ...("expectedIpv6" in phase && { expectedIpv6: phase.expectedIpv6 }),
+  }));
+  return { ...converted, phases: converted.phases.map((phase, at) => ({ ...phase, ...matrices[at] })) };
 }

@@ -13,10 +13,7 @@ export type { PlanFix } from "./fix-schema.js";
 export type { Gap } from "./gaps.js";
 export type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 export { guardedStepsOf, provedFilesOf, switchesSystem } from "./guarded-steps.js";
-export { changedIpv6Addresses, changesIpv6, findHostIpv6, ipv6Commands } from "./host-ipv6.js";
-export type { Ways } from "./ipv6-phases.js";
-export { ipv6ByPhase } from "./ipv6-phases.js";
-export type { HostIpv6 } from "./ipv6-schema.js";
+export { changesIpv6 } from "./ipv6-summary.js";
 export { describePin, PIN_TIMES, type Pin, type PinGroup } from "./pins.js";
 export {
   clustersOf,
@@ -28,7 +25,8 @@ export {
   sshPortsOf,
 } from "./read.js";
 export { findSnapshotName } from "./released-assumptions.js";
-export { replayPlan, simulatedIn } from "./replay.js";
+export { withReleasedIpv6 } from "./released-ipv6.js";
+export { replayPlan, simulatedIn, type Ways } from "./replay.js";
 export { type Reproof, reprovePlan } from "./reprove.js";
 export { reproveRollback } from "./reprove-rollback.js";
 export {
@@ -47,5 +45,5 @@ export {
   type PlanFilePhase,
   planFileSchema,
 } from "./schema.js";
-export { findUnlistedIpv6 } from "./unlisted-ipv6.js";
+export { flowsOfPhase, provesIpv6 } from "./stored-matrices.js";
 export { buildPlanFile, digestOf, type PlanContext, renderPlanFile, withFix } from "./write.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { need } from "#model/index.js";
 import { planFiles } from "../../../test/plan-files.js";
-import { changedIpv6Addresses } from "./host-ipv6.js";
 import { parsePlanFile } from "./read.js";
 import { reprovePlan } from "./reprove.js";
 import type { PlanFile } from "./schema.js";
@@ -24,59 +24,47 @@ function planned(before: string, after: string): ReturnType<typeof planFiles> {
 }
 
 function reproved(plan: PlanFile): ReturnType<typeof reprovePlan> {
-  const read = parsePlanFile(
-    JSON.stringify({ ...plan, digest: digestOf(JSON.parse(JSON.stringify(plan))) }),
-    "plan.json",
-  );
-  if (!read.ok) throw new Error(read.error.message);
-  return reprovePlan(read.value);
+  const json = JSON.parse(renderPlanFile(plan));
+  return reprovePlan(need(parsePlanFile(JSON.stringify({ ...json, digest: digestOf(json) }), "plan.json")));
 }
 
 describe("Files that differ in IPv6 alone", () => {
-  const { outcome, file, caveats } = planned(OLD, NEW);
+  const file = planned(OLD, NEW).file ?? expect.unreachable("no plan");
 
-  it("give a one-phase change, whose first line says that the proof does not cover it", () => {
-    expect(outcome.kind).toBe("proved");
-    expect(file?.phases).toHaveLength(1);
-    expect(caveats).toEqual([
-      {
-        kind: "ipv6",
-        message:
-          "IPv6 changes on `n1`, but the proof covers only IPv4. `pointsman apply` tests the IPv6 addresses, and a rollback restores them.",
-      },
+  it("give a proved plan with its IPv6 flows under their own key, and a gap for the old address", () => {
+    expect(file.caveats?.map(({ kind }) => kind)).not.toContain("ipv6");
+    expect(file.gaps).toMatchObject([{ cause: "address-removed", addresses: ["fd00::1"] }]);
+    expect(file.phases.flatMap(({ expected }) => expected).filter(({ to }) => to.includes(":"))).toEqual([]);
+    expect(file.phases.at(-1)?.expectedIpv6?.find(({ to }) => to === "fd01::1")?.after).toEqual([
+      "delivered",
     ]);
-    expect(file?.ipv6?.map(({ host, commands, revert }) => ({ host, commands, revert }))).toEqual([
-      {
-        host: "n1",
-        commands: [
-          "ip -6 addr add fd01::1/64 dev eth0 nodad",
-          "ip -6 route replace default via fd01::9 dev eth0 metric 1024 proto static",
-          "ip -6 addr del fd00::1/64 dev eth0",
-        ],
-        revert: [
-          "ip -6 addr add fd00::1/64 dev eth0 nodad",
-          "ip -6 route replace default via fd00::9 dev eth0 metric 1024 proto static",
-          "ip -6 addr del fd01::1/64 dev eth0",
-        ],
-      },
-    ]);
-  });
-
-  it("let a host be reached at its old and its new address", () => {
-    if (file === null) throw new Error("no plan");
-    expect(changedIpv6Addresses(file, "n1")).toEqual(["fd00::1", "fd01::1"]);
-    expect(changedIpv6Addresses(file, "n2")).toEqual([]);
-  });
-
-  it("are proved again from the plan's text, and refuted if a command does not match its values", () => {
-    if (file === null) throw new Error("no plan");
-    expect(JSON.parse(renderPlanFile(file))).toEqual(JSON.parse(JSON.stringify(file)));
     expect(reproved(file).kind).toBe("proved");
-    const ipv6 = (file.ipv6 ?? []).map((each) => ({ ...each, revert: ["ip -6 addr flush dev eth0"] }));
-    expect(reproved({ ...file, ipv6 })).toMatchObject({
-      kind: "refuted",
-      problem: "Host `n1`: its IPv6 commands do not match its settings.",
-    });
+  });
+
+  it("still list their settings and commands under the key `ipv6`", () => {
+    expect(file.ipv6).toMatchObject([
+      {
+        before: [{ address: "fd00::1" }, { destination: "default", gateway: "fd00::9" }],
+        after: [{ address: "fd01::1" }, { destination: "default", gateway: "fd01::9" }],
+        commands: expect.arrayContaining(["ip -6 addr del fd00::1/64 dev eth0"]),
+        revert: expect.arrayContaining(["ip -6 addr del fd01::1/64 dev eth0"]),
+      },
+    ]);
+  });
+
+  it.each<[string, Partial<PlanFile>]>([
+    ["their IPv6 flows are left out", { phases: file.phases.map(({ expectedIpv6: _, ...phase }) => phase) }],
+    ["that list has other commands", { ipv6: (file.ipv6 ?? []).map((each) => ({ ...each, revert: [] })) }],
+    ["that list poses as an older one", { ipv6: (file.ipv6 ?? []).map(({ isSummary: _, ...each }) => each) }],
+  ])("are refuted if %s", (_, edit) => {
+    expect(reproved({ ...file, ...edit }).kind).toBe("refuted");
+  });
+
+  it("keep their IPv6 flows if only differences are stored", () => {
+    const phases = file.phases.flatMap((phase) => [phase, { ...phase, expectedIsDifference: true as const }]);
+    const text = renderPlanFile({ ...file, phases });
+    expect(JSON.parse(text).phases[1].expectedIpv6).toEqual([]);
+    expect(need(parsePlanFile(text, "plan.json")).plan.phases).toEqual(phases);
   });
 });
 

@@ -22,7 +22,7 @@ import {
   viewOf,
   withView,
 } from "#model/index.js";
-import { IPV6, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { IPV6, parseIp, parseIpPrefix } from "#model/ip/index.js";
 import type { MeasuredFlow } from "#plan/planner/index.js";
 import { say } from "./messages.js";
 import { isOfEarlierVersion, withManualMoves } from "./released-plans.js";
@@ -115,9 +115,9 @@ export function invariantsOf(plan: PlanFile): Fleet["invariants"] {
 }
 
 /** The flows that did not behave as modelled when the plan was made. */
-export function measuredOf({ measured = [] }: PlanFile): readonly MeasuredFlow[] {
-  return measured.flatMap(({ from, to: text, ...rest }) => {
-    const to = parseIPv4(text);
+export function measuredOf({ measured = [], measuredIpv6 = [] }: PlanFile): readonly MeasuredFlow[] {
+  return [...measured, ...measuredIpv6].flatMap(({ from, to: text, ...rest }) => {
+    const to = parseIp(text);
     return to === null ? [] : [{ ...rest, from: hostId(from), to }];
   });
 }
@@ -134,7 +134,7 @@ function readTarget(to: PlanFile["invariants"][number]["to"]): Invariant["to"] |
     case "host":
       return { kind: "host", host: hostId(to.host) };
     case "prefix": {
-      const prefix = parsePrefix(to.prefix);
+      const prefix = parseIpPrefix(to.prefix);
       return prefix === null ? null : { kind: "prefix", prefix };
     }
   }

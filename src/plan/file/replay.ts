@@ -1,10 +1,17 @@
 import { describeDifference } from "#model/difference/index.js";
 import { applyOperation, cached, type Host, type HostId, hostId, type Operation } from "#model/index.js";
-import { isWiringHost, joinWiring, type Step } from "#plan/search/index.js";
-import type { Ways } from "./ipv6-phases.js";
+import { type HostChange, isWiringHost, joinWiring, type Phase, type Step } from "#plan/search/index.js";
 import type { ReadPlan } from "./read.js";
+import { withReleasedIpv6 } from "./released-ipv6.js";
 import type { PlanFilePhase } from "./schema.js";
 import { buildOperationReader, type OperationReader } from "./stored-overlays.js";
+
+/** The steps of a plan, as the proof sees them. */
+export interface Ways {
+  readonly ends: Ends;
+  readonly changes: ReadonlyMap<HostId, HostChange>;
+  readonly phases: readonly Phase[];
+}
 
 /** The steps of a plan file, replayed on its starting network. */
 export interface Replay extends Ways {
@@ -59,7 +66,11 @@ function replay({ plan, before, after, missing: lost }: ReadPlan): Replay {
     steps: steps.map(replayStep),
     ...(isTrial && { isTrial }),
   }));
-  return { ends: { before, after }, joined, changes, phases, stuck: stuck ?? findShort(joined, changes) };
+  const ends = {
+    before: withReleasedIpv6(plan, before, 0),
+    after: withReleasedIpv6(plan, after, phases.length),
+  };
+  return { ends, joined, changes, phases, stuck: stuck ?? findShort(joined, changes) };
 }
 
 type StoredStep = PlanFilePhase["steps"][number];

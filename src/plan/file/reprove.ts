@@ -29,8 +29,7 @@ import {
 import { renderSteps, withoutComment } from "#plan/steps/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { checkGuarded } from "./check-guarded.js";
-import { buildCompareExpected } from "./compare-expected.js";
-import { findUntrueIpv6 } from "./ipv6-phases.js";
+import { buildCompareExpected, findUntrueIpv6 } from "./compare-expected.js";
 import {
   clustersOf,
   invariantsOf,
@@ -152,14 +151,14 @@ function buildEvaluator({ read, staged, phases, rated }: Evaluation): (index: nu
   const strategy = read.plan.strategy ?? "live";
   const prove = withPeers(buildProve(rated), { clusters: clustersOf(read.plan), strategy, rate: rated.rate });
   const ask = askPhases(staged, phases);
-  const compareExpected = buildCompareExpected(rated.outside);
+  const compareExpected = buildCompareExpected(rated);
   return (index) => {
     const question = ask(index);
     const answer = prove(question);
     if (answer.kind === "gave-up") return { kind: "gave-up", problem: answer.why };
     if (answer.kind !== "proved") return notProved(answer.kind, answer.witness, index);
-    const { expected } = expectFlows(answer.proof, question.hosts, question.segments, measuredOf(read.plan));
-    const claim = compareExpected(read.plan.phases[index]?.expected ?? [], expected);
+    const expected = expectFlows(answer.proof, question.hosts, question.segments, measuredOf(read.plan));
+    const claim = compareExpected(read.plan.phases[index], expected);
     if (claim !== null) return refuted(`Phase ${index + 1}: ${claim}.`, index);
     const size = compareEffort(read.plan.phases[index], answer.proof.effort);
     if (size !== null) return refuted(`Phase ${index + 1}: ${size}.`, index);
@@ -211,7 +210,7 @@ function compareEffort(phase: PlanFilePhase | undefined, { states, flows }: Effo
 function findUntrueClaim({ plan, ...ends }: ReadPlan, { changes, phases }: Replay): Reproof | null {
   const mark =
     findUntrueMark(plan) ??
-    findUntrueIpv6(plan, { ends, changes, phases }) ??
+    findUntrueIpv6(plan, ends) ??
     findUntrueSwitchStep(plan.switchSteps ?? [], ends.before, { changes, phases });
   if (mark !== null) return refuted(mark);
   for (const [index, phase] of plan.phases.entries()) {

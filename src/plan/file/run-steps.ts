@@ -1,5 +1,5 @@
 import { holdsTarget } from "#model/difference/index.js";
-import { type Host, type HostId, hostId, isDevice, isRestart, type Operation } from "#model/index.js";
+import { type Host, type HostId, isDevice, isRestart, type Operation } from "#model/index.js";
 import { revertOperations } from "#plan/planner/index.js";
 import { type HostChange, isWiringHost, type Step, type Strategy, wiringPartOf } from "#plan/search/index.js";
 import {
@@ -14,7 +14,8 @@ import {
   type NodeStart,
   shellAction,
 } from "#plan/steps/index.js";
-import { ipv6ByPhase, type Ways } from "./ipv6-phases.js";
+import { listReleasedSteps } from "./released-ipv6.js";
+import type { Ways } from "./replay.js";
 import type { PlanFile } from "./schema.js";
 import type { TemporaryMark } from "./temporary-setting-marks.js";
 
@@ -36,13 +37,13 @@ export interface RunStep extends Step {
   readonly hasLastRestart: boolean;
   /** `rolling-stop` does not stop this node: its restart is its stop, and its etcd member must run to get new peer URLs. */
   readonly keepsRunning: boolean;
-  /** The host is between two steps of its own, and only moves its IPv6 with the others. It is not stopped for that. */
+  /** Only in older plans: the host is between two steps of its own, and only moves its IPv6 with the others. It is not stopped for that. */
   readonly isWaiting?: true;
   /** How much of a new NixOS system the last restart of its host needs. */
   readonly system?: NodeStart["system"];
 }
 
-/** The steps of each phase, from the plan's operations and settings alone. IPv6 comes last in both directions. */
+/** The steps of each phase, from the plan's operations alone. The IPv6 commands of an older plan come last in both directions. */
 export function listRunSteps(plan: PlanFile, ways: Ways): readonly (readonly RunStep[])[] {
   const rebuilt = new Set(plan.files.flatMap(({ host, dialect }) => (dialect === "nixos" ? host : [])));
   const guarded = new Set(plan.guarded?.batches.flat().map(({ host }) => host));
@@ -58,27 +59,23 @@ export function listRunSteps(plan: PlanFile, ways: Ways): readonly (readonly Run
       )
       .map((step) => withStart(step, startOf(step))),
   );
-  const { ipv6 = [] } = plan;
-  const byPhase = ipv6ByPhase(ipv6, ways);
-  for (const [place, settings] of ipv6.entries()) {
-    const host = hostId(settings.host);
-    for (const { index, stage, forward, revert } of byPhase[place] ?? []) {
-      const steps = phases[index];
-      if (steps === undefined || forward.length + revert.length === 0) continue;
-      const at = steps.findIndex((step) => step.host === host);
-      const step = steps[at] ?? buildWaitingStep(host, stage, ways);
-      steps[at < 0 ? steps.length : at] = {
-        ...step,
-        forward: [...step.forward, ...forward.map(shellAction)],
-        rollback: [...step.rollback, ...revert.map(shellAction)],
-      };
-    }
+  for (const { host, index, forward, revert } of listReleasedSteps(plan)) {
+    const steps = phases[index] ?? [];
+    const at = steps.findIndex((step) => step.host === host);
+    const step = steps[at] ?? buildWaitingStep(host, index, ways);
+    steps[at < 0 ? steps.length : at] = {
+      ...step,
+      forward: [...step.forward, ...forward.map(({ words }) => shellAction(words))],
+      rollback: [...step.rollback, ...revert.map(({ words }) => shellAction(words))],
+    };
   }
   return phases;
 }
 
 /** A step without operations. */
-function buildWaitingStep(host: HostId, stage: number, { changes }: Ways): RunStep {
+function buildWaitingStep(host: HostId, index: number, { changes, phases }: Ways): RunStep {
+  const earlier = phases.slice(0, index).flatMap(({ steps }) => steps);
+  const stage = earlier.findLast((each) => each.host === host)?.toStage ?? 0;
   const step = { host, fromStage: stage, toStage: stage };
   return stage === 0 ? buildRunStep(step) : { ...buildRunStep(step, changes.get(host)), isWaiting: true };
 }
@@ -91,7 +88,7 @@ function withStart(step: RunStep, { system, isDeferred }: NodeStart): RunStep {
   return { ...step, system, forward: step.forward.map(mark), rollback: step.rollback.map(mark) };
 }
 
-/** One step without its IPv6. `change` is missing for a host that has no operations. */
+/** One step. `change` is missing for a host that has no operations. */
 export function buildRunStep(
   step: Step,
   change: HostChange = { host: step.host, stages: [], operations: [] },

@@ -3,7 +3,7 @@ import { TEMPORARY_KINDS } from "#plan/search/index.js";
 import { fixSchema } from "./fix-schema.js";
 import { gapSchema } from "./gaps.js";
 import { guardedSchema } from "./guarded-schema.js";
-import { hostIpv6Schema } from "./ipv6-schema.js";
+import { hostIpv6Schema } from "./ipv6-summary.js";
 import { leaseSchema, operationSchema } from "./operation-schema.js";
 import { pinGroup } from "./pins.js";
 import { quorumSchema } from "./quorum-schema.js";
@@ -58,7 +58,9 @@ const phase = z.strictObject({
   gate,
   proof: z.strictObject({ states: z.string().regex(/^\d+$/), flows: count, classes: count, walks: count }),
   expected: z.array(expectedFlow),
-  /** In the file, `expected` contains only the lines that differ from the previous phase; after reading, it contains all of them. */
+  /** The same for IPv6; missing unless it was proved. */
+  expectedIpv6: z.array(expectedFlow).exactOptional(),
+  /** In the file, both contain only the lines that differ from the previous phase; after reading, they contain all of them. */
   expectedIsDifference: z.literal(true).exactOptional(),
 });
 
@@ -230,6 +232,7 @@ export const planFileSchema = z.strictObject({
   invariants: z.array(invariant),
   /** Missing if nothing was measured, or all measurements match the model. */
   measured: z.array(measuredFlow).exactOptional(),
+  measuredIpv6: z.array(measuredFlow.extend({ to: z.ipv6() })).exactOptional(),
   /** Temporary settings; missing in plans that predate them. */
   helpers: z.array(temporarySetting).default([]),
   phases: z.array(phase),
@@ -246,7 +249,7 @@ export const planFileSchema = z.strictObject({
    * none.
    */
   unreadFiles: z.strictObject({ count, paths: z.array(z.string()) }).exactOptional(),
-  /** Hosts whose files configure IPv6; missing in plans that predate this. */
+  /** Hosts with static IPv6; missing if there are none. */
   ipv6: z.array(hostIpv6Schema).exactOptional(),
   network: z.strictObject({ before: snapshot, after: snapshot }),
   /** Missing if no host has a flannel table, as in older plans, which list the entries in full. */

@@ -13,6 +13,7 @@ interface Line {
 /** A phase with its matrix. With `expectedIsDifference`, only the lines that differ from the previous phase are stored. */
 interface Expecting {
   readonly expected: readonly Line[];
+  readonly expectedIpv6?: readonly Line[];
   readonly expectedIsDifference?: true;
 }
 
@@ -22,15 +23,32 @@ const MANY_LINES = 50_000;
 /** A short file must not expand to more lines than fit in memory. */
 const MOST_LINES = 100_000_000;
 
+/** The lines of a phase's matrices, IPv4 first. */
+export function flowsOfPhase<T>({
+  expected,
+  expectedIpv6,
+}: {
+  readonly expected: readonly T[];
+  readonly expectedIpv6?: readonly T[];
+}): readonly T[] {
+  return expectedIpv6 === undefined ? expected : [...expected, ...expectedIpv6];
+}
+
+/** Whether the proof of a plan covers IPv6. */
+export function provesIpv6({ phases }: { readonly phases: readonly Expecting[] }): boolean {
+  return phases.some(({ expectedIpv6 }) => expectedIpv6 !== undefined);
+}
+
 /** Marks the phases of a long plan whose matrix covers the same flows as the previous one. */
 export function markDifferences<T extends Expecting>(phases: readonly T[]): readonly (T & Expecting)[] {
-  const lines = phases.reduce((sum, { expected }) => sum + expected.length, 0);
+  const lines = phases.reduce(
+    (sum, { expected, expectedIpv6 = [] }) => sum + expected.length + expectedIpv6.length,
+    0,
+  );
   if (phases.length < MANY_PHASES || lines < MANY_LINES) return phases;
   return phases.map((phase, index) => {
-    const last = phases[index - 1]?.expected;
-    const isAlike =
-      last?.length === phase.expected.length &&
-      phase.expected.every((line, at) => isSameFlow(line, last[at]));
+    const [last, own] = [phases[index - 1], phase].map((each) => each && flowsOfPhase(each));
+    const isAlike = last?.length === own?.length && own?.every((line, at) => isSameFlow(line, last?.[at]));
     return isAlike ? { ...phase, expectedIsDifference: true } : phase;
   });
 }
@@ -38,9 +56,15 @@ export function markDifferences<T extends Expecting>(phases: readonly T[]): read
 /** The phases in their stored form. */
 export function shortenMatrices<T extends Expecting>(phases: readonly T[]): readonly T[] {
   return phases.map((phase, index) => {
-    const last = phases[index - 1]?.expected;
+    const last = phases[index - 1];
     if (phase.expectedIsDifference !== true || last === undefined) return phase;
-    return { ...phase, expected: phase.expected.filter((line, at) => !isSameLine(line, last[at])) };
+    const shorten = (key: "expected" | "expectedIpv6"): readonly Line[] | undefined =>
+      phase[key]?.filter((line, at) => !isSameLine(line, last[key]?.[at]));
+    return {
+      ...phase,
+      expected: shorten("expected"),
+      ...(phase.expectedIpv6 && { expectedIpv6: shorten("expectedIpv6") }),
+    };
   });
 }
 
@@ -55,17 +79,19 @@ export function completeMatrices(stored: readonly PlanFilePhase[]): Result<PlanF
       places = null;
       continue;
     }
-    const expected = [...(phases.at(-1)?.expected ?? [])];
+    const last = phases.at(-1) ?? { expected: [] };
+    const expected = [...flowsOfPhase(last)];
     lines += expected.length;
     if (lines > MOST_LINES) return err(`its matrices have more than ${MOST_LINES} lines`);
     places ??= new Map(expected.map((line, at) => [nameFlow(line), at]));
-    for (const line of phase.expected) {
+    for (const line of flowsOfPhase(phase)) {
       const at = places.get(nameFlow(line));
       if (at === undefined)
         return err(`phase ${phases.length + 1} refers to a flow that is missing from the previous phase`);
       expected[at] = line;
     }
-    phases.push({ ...phase, expected });
+    const expectedIpv6 = expected.splice(last.expected.length);
+    phases.push({ ...phase, expected, ...(phase.expectedIpv6 && { expectedIpv6 }) });
   }
   return ok(phases);
 }

@@ -3,6 +3,7 @@ import {
   changeViews,
   type Fleet,
   foldOverlays,
+  groupBy,
   type Host,
   hasNoLogin,
   type Invariant,
@@ -12,9 +13,10 @@ import {
   tellOwners,
   type UnknownFilter,
 } from "#model/index.js";
-import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, isIPv6 } from "#model/ip/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import {
+  type ExpectedFlow,
   type MeasuredFlow,
   type PlannedPhase,
   type PlanOutcome,
@@ -27,8 +29,7 @@ import type { PlanFix } from "./fix-schema.js";
 import type { Gap } from "./gaps.js";
 import { type OrderFacts, orderGuarded } from "./guarded-order.js";
 import type { GuardedGap, GuardedStep } from "./guarded-schema.js";
-import { withIpv6Steps } from "./ipv6-phases.js";
-import type { HostIpv6 } from "./ipv6-schema.js";
+import { type StepLines, summarizeIpv6 } from "./ipv6-summary.js";
 import {
   type Caveat,
   type ChangedFile,
@@ -67,10 +68,9 @@ export interface PlanContext {
   /** The steps that follow the proved phases, in any order. */
   readonly guarded?: readonly GuardedStep[];
   readonly guardedGaps?: readonly GuardedGap[];
-  /** The IPv6 settings in the files; missing if unknown, as between snapshots. */
-  readonly ipv6?: readonly HostIpv6[];
 }
 
+type EncodedPhase = Readonly<Record<string, unknown>> & { readonly steps: readonly StepLines[] };
 type ProvedOutcome = Extract<PlanOutcome, { readonly kind: "proved" }>;
 
 /** Makes the plan file of a plan, with its digest. */
@@ -84,6 +84,7 @@ export function buildPlanFile(
   const before = tellOwners(foldOverlays(ends.before), clusters);
   const after = tellOwners(foldOverlays(ends.after), clusters);
   const overlays = buildOverlayWriter(before, after);
+  const work = isProved ? encodeWork(outcome, context.fleet, overlays) : { helpers: [], phases: [] };
   const body = {
     schemaVersion: 1,
     tool: { name: "pointsman", version: context.version },
@@ -98,9 +99,7 @@ export function buildPlanFile(
     operator: context.fleet?.operator ?? null,
     clusters: clusters.map(storeCluster),
     invariants: (context.fleet?.invariants ?? []).map(encodeInvariant),
-    ...(isProved && outcome.change.measured.length > 0
-      ? { measured: outcome.change.measured.map(encodeMeasured) }
-      : {}),
+    ...(isProved && encodeMeasured(outcome.change.measured)),
     hosts: (context.fleet?.hosts ?? []).map((host) => ({
       name: host.id,
       role: host.role,
@@ -108,9 +107,9 @@ export function buildPlanFile(
       ssh: host.ssh,
       ...(hasNoLogin(host) ? { device: true } : {}),
     })),
-    ...(isProved ? encodeWork(outcome, context.fleet, overlays) : { helpers: [], phases: [] }),
+    ...work,
     files: context.files ?? [],
-    ...encodeIpv6(outcome, context),
+    ...summarizeIpv6({ before, after }, work.phases),
     network: { before: encodeSnapshot(before), after: encodeSnapshot(after) },
     ...overlays.stored,
     ...storeRules(before, after),
@@ -123,7 +122,7 @@ function encodeWork(
   outcome: ProvedOutcome,
   fleet: Fleet | null,
   overlays: OverlayWriter,
-): Record<"helpers" | "phases", readonly object[]> {
+): { readonly helpers: readonly object[]; readonly phases: readonly EncodedPhase[] } {
   return {
     helpers: outcome.helpers.map(({ kind, host, why }) => ({ kind, host, why })),
     phases: shortenMatrices(markLongPlan(outcome)).map((phase) => encodePhase(phase, outcome, overlays)),
@@ -144,14 +143,6 @@ function encodeGuarded(context: PlanContext, facts: OrderFacts, proved: number):
     phase: proved + 1 + batches.findIndex(([step]) => step?.pass === pass),
   }));
   return { result: "guarded", guarded: { batches }, ...(more.length > 0 && { gaps: [...gaps, ...more] }) };
-}
-
-function encodeIpv6(outcome: PlanOutcome, { ipv6 = [], before, after }: PlanContext): object {
-  if (ipv6.length === 0) return {};
-  if (outcome.kind !== "proved") return { ipv6 };
-  const changes = new Map(outcome.change.changes.map((change) => [change.host, change]));
-  const ways = { ends: { before, after }, changes, phases: outcome.phases };
-  return { ipv6: withIpv6Steps(ipv6, ways) };
 }
 
 function encodeRemarks(context: PlanContext): object {
@@ -206,15 +197,22 @@ function encodeInvariant({ from, to, expect, why }: Invariant): PlanFile["invari
   return { from, to: to.kind === "prefix" ? { ...to, prefix: formatPrefix(to.prefix) } : to, expect, why };
 }
 
-function encodeMeasured({ from, to, size, observed }: MeasuredFlow): object {
-  return { from, to: formatIp(to), ...(size === undefined ? {} : { size }), observed };
+function encodeMeasured(flows: readonly MeasuredFlow[]): object {
+  const encode = ({ from, to, size, observed }: MeasuredFlow): object => ({
+    from,
+    to: formatIp(to),
+    ...(size && { size }),
+    observed,
+  });
+  const byKey = groupBy(flows, ({ to }) => (isIPv6(to) ? "measuredIpv6" : "measured"));
+  return Object.fromEntries([...byKey].map(([key, own]) => [key, own.map(encode)]));
 }
 
 function encodePhase(
   phase: PlannedPhase & Pick<PlanFilePhase, "expectedIsDifference">,
   { change, helpers }: ProvedOutcome,
   overlays: OverlayWriter,
-): object {
+): EncodedPhase {
   const changes = new Map(change.changes.map((each) => [each.host, each]));
   return {
     ...(phase.isTrial && { isTrial: true }),
@@ -240,11 +238,14 @@ function encodePhase(
     }),
     gate: phase.isTrial ? TRIAL_GATE : { consecutive: 3, settleSeconds: 5, timeoutSeconds: 120 },
     proof: phase.effort,
-    expected: phase.expected.map(({ from, to, count, during, after }) =>
-      count === 1 ? { from, to, during, after } : { from, to, count, during, after },
-    ),
+    expected: phase.expected.map(encodeFlow),
+    ...(phase.expectedIpv6 && { expectedIpv6: phase.expectedIpv6.map(encodeFlow) }),
     ...(phase.expectedIsDifference === true ? { expectedIsDifference: true } : {}),
   };
+}
+
+function encodeFlow({ from, to, count, during, after }: ExpectedFlow): object {
+  return count === 1 ? { from, to, during, after } : { from, to, count, during, after };
 }
 
 function encodeUnmodelled(snapshot: Snapshot): Record<string, readonly object[]> {

@@ -1,4 +1,4 @@
-import { type HostId, ipv6Settings, isClusterLink, linkOf } from "#model/index.js";
+import { fixedAddresses, type HostId, isClusterLink, linkOf } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -23,15 +23,10 @@ export function findIntendedChanges(
 }
 
 /** The pod network is left out: it is missing from the model of a node whose lease is not known. */
-function addressesOf(id: HostId, { snapshot, configurations }: Network): readonly string[] {
-  const { addresses = [], links = [] } = snapshot.hosts.get(id) ?? {};
-  const ofPods = new Set(links.filter(isClusterLink).map(({ name }) => name));
-  return [
-    ...addresses
-      .filter(({ scope, link }) => scope === "global" && !ofPods.has(link))
-      .map(({ ip, length }) => `${formatIp(ip)}/${length}`),
-    ...ipv6Settings(configurations.get(id) ?? { ipv6: [] }).flatMap((setting) =>
-      setting.kind === "address" ? `${setting.address}/${setting.length}` : [],
-    ),
-  ];
+function addressesOf(id: HostId, { snapshot }: Network): readonly string[] {
+  const host = snapshot.hosts.get(id);
+  const ofPods = new Set(host?.links.filter(isClusterLink).map(({ name }) => name));
+  return fixedAddresses(host)
+    .filter(({ scope, link }) => scope === "global" && !ofPods.has(link))
+    .map(({ ip, length }) => `${formatIp(ip)}/${length}`);
 }

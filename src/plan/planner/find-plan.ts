@@ -56,8 +56,6 @@ export interface PlanTask extends Omit<ChangeToRate, "target" | "changes" | "unl
   readonly helpers?: readonly TemporaryKind[];
   /** Flows measured on the current network that do not behave as modelled. Defaults to none. */
   readonly measured?: readonly MeasuredFlow[];
-  /** Something outside the data plane changes. It gets a phase even if nothing else changes. */
-  readonly changesBeside?: boolean;
   /** Called before each proof with the number of proofs and walks so far. */
   readonly observe?: (proofs: number, walks: number) => void;
 }
@@ -96,7 +94,7 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
     findUnknownCable(before.segments, found.changes) ??
     findLostAttribute(found.changes);
   if (touched !== null) return unproved(touched);
-  if (found.changes.length === 0 && task.changesBeside !== true) return { kind: "nothing-to-do" };
+  if (found.changes.length === 0) return { kind: "nothing-to-do" };
   const others = findOtherCni(found.changes);
   if (others.length > 0) return refused(describeOtherCni(others));
   const change: NetworkChange = { before, after, changes: found.changes, measured: task.measured ?? [] };

@@ -5,15 +5,18 @@ import {
   isDescribedByFacts,
   isSameList,
   isSameValue,
+  mapHosts,
   type Operation,
   operationIn,
   type Segment,
+  type Snapshot,
   type StagedHost,
   startIpv6,
   viewOf,
 } from "#model/index.js";
 import { type Family, IPV4 } from "#model/ip/index.js";
 import { type HostChange, isWiringHost } from "#plan/search/index.js";
+import { buildSnapshotWorld, type World } from "#simulate/dataplane/index.js";
 
 const STAGES = { IPv4: new WeakMap<Host, Host>(), IPv6: new WeakMap<Host, Host>() };
 const BY_ROUTES = new WeakMap<Host["routes"], WeakMap<Host["links"], Host[]>>();
@@ -32,6 +35,15 @@ export function stageIn(host: Host, family: Family): Host {
     if (same === undefined) similar.push(view);
     return same ?? view;
   });
+}
+
+/** One state of a plan as that proof sees it. */
+export function buildWorldIn(state: Snapshot, family: Family): World {
+  return buildSnapshotWorld(
+    family === IPV4
+      ? state
+      : { ...mapHosts(state, (host) => stageIn(host, family)), segments: segmentsIn(state.segments, family) },
+  );
 }
 
 /** Whether a host has no IPv6 but what is stated, so that there is nothing to read. */

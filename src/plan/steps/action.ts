@@ -19,7 +19,7 @@ import { podMtuSetBy } from "./pod-resize.js";
 
 /** One line of a step. */
 export type Action =
-  /** `operation` is null for what is not simulated, such as IPv6. */
+  /** `operation` is null for what is not simulated, such as a reboot. */
   | {
       readonly kind: "shell";
       readonly commands: readonly CommandWords[];

@@ -1,5 +1,6 @@
 import { findDifference } from "#model/difference/index.js";
 import {
+  type Address,
   attributeOf,
   attributesWhere,
   bootHost,
@@ -7,24 +8,31 @@ import {
   emptyConfiguration,
   err,
   type Host,
+  type Ipv6Stack,
+  inFamily,
   type Link,
   type Operation,
   ok,
   type Result,
   type Route,
   routeSlot,
+  startIpv6,
   withAttributes,
   writeOut,
 } from "#model/index.js";
+import { familyOf, IPV6 } from "#model/ip/index.js";
 import { withoutUnstatedWay } from "./without-unstated-way.js";
 
 /**
- * The operations that take a new namespace, wired and with its hardware links down, to the last state of a history.
+ * The operations that take a new namespace, wired and with IPv6 off and its hardware links down, to the last state of a history.
  *
  * @returns the operations in order, or why there are none.
  */
 export function operationsToReach(told: readonly Host[]): Result<readonly Operation[], string> {
-  const history = told.map((host) => withoutOwners(withoutUnstatedWay(writeOut(withPlainLinks(host)))));
+  const hasIpv6 = told.some(({ ipv6 }) => ipv6?.addresses.some(({ origin }) => origin !== "kernel"));
+  const history = told
+    .map((host) => withoutOwners(withoutUnstatedWay(writeOut(withPlainLinks(host)))))
+    .map(({ ipv6, ...host }) => (hasIpv6 && ipv6 ? { ...host, ipv6: asStatic(ipv6) } : host));
   const first = history[0];
   const last = history.at(-1);
   if (first === undefined || last === undefined) return ok([]);
@@ -33,7 +41,29 @@ export function operationsToReach(told: readonly Host[]): Result<readonly Operat
     return err(`\`${strange.name}\` on \`${last.id}\` is a type of interface that a script cannot create`);
   const direct = difference(bareHost(last), last);
   const way = direct.ok ? direct : replay(history);
-  return way.ok ? ok([...way.value, ...startStp(told.at(-1) ?? last), ...rememberedNeighbours(last)]) : way;
+  return way.ok
+    ? ok([
+        ...(hasIpv6 ? [ENABLE_IPV6] : []),
+        ...way.value,
+        ...startStp(told.at(-1) ?? last),
+        ...rememberedNeighbours(last),
+      ])
+    : way;
+}
+
+const ENABLE_IPV6 = inFamily({ kind: "sysctl", key: "conf.all.disable_ipv6", value: 0 }, IPV6);
+
+/** No router advertises anything to a namespace. The newest address comes first, so they are added in reverse. */
+function asStatic(stack: Ipv6Stack): Ipv6Stack {
+  const addresses = stack.addresses
+    .toReversed()
+    .flatMap(({ origin, dad, ...address }): readonly Address[] =>
+      origin === "kernel" || origin === "temporary" || dad === "failed" ? [] : [address],
+    );
+  const routes = stack.routes.map((route) =>
+    route.protocol === "ra" ? { ...route, protocol: "boot" } : route,
+  );
+  return { ...stack, addresses, routes };
 }
 
 const STP = "bridge.stp_state";
@@ -102,7 +132,13 @@ function bareHost(host: Host): Host {
   const hardware = host.links
     .filter(isHardware)
     .map((link): Link => ({ ...link, isUp: false, master: null }));
-  return bootHost({ id: host.id, configuration: emptyConfiguration(), hardware, sysctls: new Map() }).host;
+  const bare = bootHost({
+    id: host.id,
+    configuration: emptyConfiguration(),
+    hardware,
+    sysctls: new Map(),
+  }).host;
+  return host.ipv6 === undefined ? bare : startIpv6(bare);
 }
 
 /** Whether a link exists before any command, because the script creates it as a cable. */
@@ -114,7 +150,12 @@ export function isHardware({ type }: Link): boolean {
 function rememberedNeighbours(host: Host): readonly Operation[] {
   // Entries in these states are used until the kernel checks them again.
   const usable = new Set(["reachable", "stale", "delay", "probe"]);
-  return host.neighbours
+  return [...host.neighbours, ...(host.ipv6?.neighbours ?? [])]
     .filter(({ mac, state, isProxy }) => mac !== null && !isProxy && usable.has(state))
-    .map((neighbour) => ({ kind: "neighbour-replace", neighbour: { ...neighbour, state: "stale" } }));
+    .map((neighbour) =>
+      inFamily(
+        { kind: "neighbour-replace", neighbour: { ...neighbour, state: "stale" } },
+        familyOf(neighbour.ip),
+      ),
+    );
 }

@@ -9,9 +9,8 @@ import type { ReadyPlan } from "../program/ready-plan.js";
 import type { ClusterWorkloads } from "../workloads/survey-workloads.js";
 import { probeWorkloads } from "../workloads/workload-cells.js";
 import { probeFix } from "./fix-cells.js";
-import { probeIpv6, probeIpv6Gateways } from "./ipv6-cells.js";
+import { probeIpv6 } from "./ipv6-cells.js";
 import { probeOpenCells } from "./kept-cells.js";
-import { probeLiveIpv6 } from "./live-ipv6-cells.js";
 import { probePorts } from "./port-cells.js";
 import { probeSizes } from "./size-cells.js";
 
@@ -30,9 +29,7 @@ export function findGateProbes(
 ): readonly GateProbe[] {
   return [
     probeOpenCells(ready.states, program, findKeptFlows(ready)),
-    probeIpv6(ready, program),
-    probeIpv6Gateways(ready, program),
-    live === undefined ? null : probeLiveIpv6(ready, program, live),
+    probeIpv6(ready, program, live),
     probeSizes(ready, program),
     probePorts(ready, program),
     probeNewVips(ready),

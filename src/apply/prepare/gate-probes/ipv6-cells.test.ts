@@ -1,9 +1,12 @@
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
-import { type Cell, hostId, nameTarget, ok } from "#model/index.js";
+import { type Cell, hostId, nameTarget, need, ok } from "#model/index.js";
 import { buildSnapshot } from "../../../../test/fleet-builder.js";
+import { withIpv6 } from "../../../../test/ipv6-builder.js";
 import { planFiles } from "../../../../test/plan-files.js";
 import { makeScratch, writePlan } from "../../../../test/run/incident-plan.js";
+import { findOtherAddresses } from "../open-hosts.js";
 import { buildRunProgram } from "../program/build-run-program.js";
 import { type ReadyPlan, readReadyPlan } from "../program/ready-plan.js";
 import { expectProbed, findGateProbes } from "./gate-probes.js";
@@ -58,85 +61,76 @@ const ofIpv6 = (cells: readonly Cell[] = []): Readonly<Record<string, string>> =
     cells.filter(({ to }) => to.includes(":")).map(({ from, to, expected }) => [`${from} ${to}`, expected]),
   );
 
-describe("A change of IPv6 alone", () => {
+function gatesOf(ready: ReadyPlan, lost = ""): RunProgram {
+  const program = programOf(ready);
+  const probes = findGateProbes(ready, program);
+  const asked = probes.flatMap(({ baseline }) => baseline);
+  return expectProbed(
+    program,
+    probes,
+    asked.map((cell) => ({ cell, observed: cell.to === lost ? "lost" : "delivered", why: "" })),
+  );
+}
+
+describe("A proved change of IPv6", () => {
   const ready = readyOf(
     planOf(
       ["Address=fd00::1/64\n", "Address=fd00::2/64\n"],
       ["Address=fd00::1/64\n", "Address=fd00::9/64\n"],
     ),
   );
-  const program = programOf(ready);
-  const probes = findGateProbes(ready, program);
-  const asked = probes.flatMap(({ baseline }) => baseline);
 
-  it("is a step of the affected host, with a rollback", () => {
-    expect(program.phases.map(({ steps }) => steps)).toEqual([
-      [
-        {
-          host: "b",
-          forward: [
-            ["ip", "-6", "addr", "add", "fd00::9/64", "dev", "eth0", "nodad"],
-            ["ip", "-6", "addr", "del", "fd00::2/64", "dev", "eth0"],
-          ],
-          revert: [
-            ["ip", "-6", "addr", "add", "fd00::2/64", "dev", "eth0", "nodad"],
-            ["ip", "-6", "addr", "del", "fd00::9/64", "dev", "eth0"],
-          ],
-          persist: [],
-        },
-      ],
+  it("lets the host program wait for the new address, and finds the host there", () => {
+    expect(programOf(ready).phases[0]?.steps[0]?.forward).toContainEqual(["address-wait", "eth0", "fd00::9"]);
+    expect(findOtherAddresses(ready.plan, ready.states, hostId("b"))).toEqual([
+      "10.0.0.2",
+      "fd00::2",
+      "fd00::9",
     ]);
   });
 
-  it("is measured from hosts with IPv6: what answered, what is new, and what is gone", () => {
-    expect(ofIpv6(asked)).toEqual({
-      "a fd00::1": "any",
-      "b fd00::1": "any",
-      "a fd00::2": "any",
-      "b fd00::2": "any",
-    });
-    const readings = asked.map((cell) => ({ cell, observed: "delivered", why: "" }) as const);
-    const expected = expectProbed(program, probes, readings);
-    expect(ofIpv6(expected.baseline)).toEqual({
-      ...{ "a fd00::1": "delivered", "b fd00::1": "delivered" },
-      ...{ "a fd00::2": "delivered", "b fd00::2": "delivered" },
-      ...{ "a fd00::9": "lost", "b fd00::9": "lost" },
-    });
-    expect(ofIpv6(expected.phases[0]?.expected)).toEqual({
+  it("has ordinary cells from the hosts with IPv6", () => {
+    const program = programOf(ready);
+    expect(ofIpv6(program.phases.at(-1)?.expected)).toEqual({
       ...{ "a fd00::1": "delivered", "b fd00::1": "delivered" },
       ...{ "a fd00::2": "lost", "b fd00::2": "lost" },
       ...{ "a fd00::9": "delivered", "b fd00::9": "delivered" },
     });
+    expect(gatesOf(ready)).toEqual(program);
+  });
+});
+
+describe("A change of IPv6 without a proof", () => {
+  const ready = need(
+    readReadyPlan(join(import.meta.dirname, "../../../plan/file/fixtures/unproved-ipv6-prefix.json")),
+  );
+  const cellsOf = (network: string, expected: string): object =>
+    Object.fromEntries(
+      ["gw", "n1"].flatMap((from) => [1, 2].map((to) => [`${from} ${network}::${to}`, expected])),
+    );
+
+  it("is measured: what answered, what is new, and what is gone", () => {
+    const { baseline, phases } = gatesOf(ready);
+    expect(ofIpv6(baseline)).toEqual({ ...cellsOf("fd00", "delivered"), ...cellsOf("fd01", "lost") });
+    expect(ofIpv6(phases[0]?.expected)).toEqual({
+      ...cellsOf("fd00", "lost"),
+      ...cellsOf("fd01", "delivered"),
+    });
   });
 
-  it("expects nothing of an address that did not answer before, or of a host that answered no other", () => {
-    const readings = asked.map(
-      (cell) => ({ cell, observed: cell.to === "fd00::1" ? "delivered" : "lost", why: "" }) as const,
-    );
-    const expected = expectProbed(program, probes, readings);
-    expect(ofIpv6(expected.phases[0]?.expected)).toMatchObject({
-      "a fd00::1": "delivered",
-      "a fd00::9": "any",
-    });
+  it("expects nothing of a host that did not answer before", () => {
+    const cells = ofIpv6(gatesOf(ready, "fd00::2").phases[0]?.expected);
+    expect([cells["n1 fd01::1"], cells["gw fd01::2"]]).toEqual(["delivered", undefined]);
   });
 });
 
 describe("The last gate of a change of IPv6", () => {
-  const [A, B] = ["Address=fd00::1/64\n", "Address=fd00::2/64\n"];
+  const [A, B] = ["Address=fd00::1/64\nAddress=fd00::8/64\n", "Address=fd00::2/64\n"];
   const expectedOf = (before: string, after: string, to: string, observed: "delivered" | "lost") => {
     const ready = readyOf(planOf([A, before], [A, after]));
-    const program = programOf(ready);
-    const probes = findGateProbes(ready, program);
-    const readings = probes.flatMap(({ baseline }) => baseline.map((cell) => ({ cell, observed, why: "" })));
-    const cells = expectProbed(program, probes, readings).phases.at(-1)?.expected ?? [];
+    const cells = gatesOf(ready, observed === "lost" ? to : "").phases.at(-1)?.expected ?? [];
     return cells.filter((cell) => cell.to === to && cell.expected === "delivered").map(({ from }) => from);
   };
-
-  it("expects a host at its new address in another network, but not at an additional one", () => {
-    const far = "Address=fd01::2/64\n";
-    expect(expectedOf(B, far, "fd01::2", "delivered")).toEqual(["b", "a"]);
-    expect(expectedOf(B, B + far, "fd01::2", "delivered")).toEqual(["b"]);
-  });
 
   it.each([
     ["replaces one that worked", "Gateway=fd00::1\n", "delivered", ["b"]],
@@ -166,10 +160,9 @@ describe("The IPv6 addresses that hosts have and no file lists", () => {
 
   /** The last gate of a plan, if every probe but these was answered before the run. */
   function lastGate(ready: ReadyPlan, held: Readonly<Record<string, string>>, lost = ""): object {
-    const live = buildSnapshot(
-      Object.fromEntries(
-        Object.entries(held).map(([host, text]) => [host, { links: { eth0: { ipv6: [text] } } }]),
-      ),
+    const live = withIpv6(
+      buildSnapshot(Object.fromEntries(HOSTS.map((host) => [host, { links: { eth0: { on: "lan" } } }]))),
+      Object.fromEntries(Object.entries(held).map(([host, text]) => [host, [`addr ${text} dev eth0`]])),
     );
     const program = programOf(ready);
     const probes = findGateProbes(ready, program, { live });
@@ -197,6 +190,9 @@ describe("The IPv6 addresses that hosts have and no file lists", () => {
 
   it("are not expected to reach an address that the plan removes", () => {
     const ready = readyOf(planOf(["Address=2001:db8::1/64\n"], ["Address=10.7.0.1/24\n"]));
-    expect(lastGate(ready, { ...ADVERTISED, a: "2001:db8::1/64" })).toEqual({ "a 2001:db8::1": "lost" });
+    expect(lastGate(ready, { ...ADVERTISED, a: "2001:db8::1/64" })).toEqual({
+      "a 2001:db8::1": "lost",
+      "b 2001:db8::1": "lost",
+    });
   });
 });

@@ -1,71 +1,145 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import {
+  addressesOfLink,
   type Cell,
+  cached,
+  distinctBy,
   groupBy,
   type HostId,
-  hostId,
-  type Ipv6Setting,
+  isDefaultRoute,
   nameTarget,
   type Snapshot,
 } from "#model/index.js";
-import { formatIPv6Network, isLinkLocalIPv6, parseIPv6Cidr } from "#model/ip/index.js";
-import { changesIpv6, guardedStepsOf, ipv6ByPhase } from "#plan/file/index.js";
-import type { CellEnds, GateProbe } from "../program/gates.js";
+import { formatIp } from "#model/ip/index.js";
+import { changesIpv6, guardedStepsOf, invariantsOf } from "#plan/file/index.js";
+import { mayStop, readInvariants } from "../guarded/intent.js";
+import { type CellEnds, type GateProbe, nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
+import { listPingedAddresses, type PingedAddress } from "./ipv6-addresses.js";
 
-/** A static address that can be pinged, and the network from which it is reachable without a router. */
-interface OwnAddress {
-  readonly host: HostId;
-  readonly address: string;
-  readonly network: string;
-  readonly link: string;
+type Worked = (cell: CellEnds) => boolean;
+type ByPhase = readonly (readonly PingedAddress[])[];
+
+interface Pair extends CellEnds {
+  readonly target: PingedAddress;
 }
 
-/** Beyond this many pairs, each host pings only some of the others. */
-const MAX_PAIRS = 20_000;
-
 /**
- * Pings the static IPv6 addresses, for which there is no model. An address that answered before answers after, a new one answers its
- * neighbours, and a removed one is silent. During the change only neighbours have to reach each other: a router may be behind or ahead.
- * At its end, a host is also reached at the address that replaces its old one.
+ * Measures the IPv6 that the model does not decide: default gateways, addresses from routers, and all of a change without an IPv6 proof.
+ * Nothing is expected that an invariant frees, or between interfaces whose IPv4 the gate expects to be lost.
  */
-export function probeIpv6(ready: ReadyPlan, { hosts }: RunProgram): GateProbe | null {
-  const states = addressesByPhase(ready);
-  const pairs = choosePairs(states.flat(), hosts);
-  if (pairs.length === 0) return null;
+export function probeIpv6(ready: ReadyPlan, program: RunProgram, live?: Snapshot): GateProbe | null {
+  const states = listPingedAddresses(ready, live);
+  const stated = readInvariants(invariantsOf(ready.plan), ready.states[0]);
+  const ipv4Of = indexIpv4(ready);
+  const isProbed = ({ from, to, target }: Pair): boolean =>
+    !program.movingAddresses.includes(to) &&
+    ![to, ...ipv4Of(target)].some((address) => mayStop(stated(from, address, target.host)));
+  const pairs = choosePairs(states.flat(), program.hosts).filter(isProbed);
+  const routed = findRerouted(ready, program);
+  if (states.flat().length + routed.length === 0) return null;
   const now = new Set(states[0]?.map(({ address }) => address));
+  const predicted = new Set(
+    program.baseline.filter(({ expected }) => expected === "delivered").map(nameOfCell),
+  );
+  const asked = [...pairs.filter((pair) => now.has(pair.to) && !predicted.has(nameOfCell(pair))), ...routed];
+  const lastPhase = findLastPhase(ready);
   return {
-    baseline: pairs.filter(({ to }) => now.has(to)).map((pair) => ({ ...pair, expected: "any" })),
-    gates: ["start", "phase"],
-    expect: ({ phase, cells }, worked) => {
-      const expect = buildExpectation(states, worked, findLastPhase(ready));
-      return [...cells, ...pairs.map((pair) => ({ ...pair, expected: expect(pair, phase) }))];
+    baseline: asked.map(({ from, to }) => ({ from, to, expected: "any" })),
+    gates: ["start", "manual", "phase"],
+    expect: ({ kind, phase, cells }, measured) => {
+      // A router may advertise a route that the model lacks, so only an invariant or a missing address rules out a reply.
+      const held = new Set(
+        states
+          .slice(kind === "manual" ? phase - 1 : phase, phase + 1)
+          .flat()
+          .map(({ address }) => address),
+      );
+      const all = new Map(
+        cells.map((cell): [string, Cell] => {
+          const mayWork =
+            cell.expected === "lost" && held.has(cell.to) && stated(cell.from, cell.to) !== "lost";
+          return [nameOfCell(cell), mayWork ? { ...cell, expected: "any" } : cell];
+        }),
+      );
+      if (kind === "manual") return [...all.values()];
+      const worked: Worked = (cell) => predicted.has(nameOfCell(cell)) || measured(cell);
+      const known = new Map(cells.map((cell) => [nameOfCell(cell), cell.expected]));
+      const isCut = ({ from, target }: Pair): boolean =>
+        ipv4Of(target).some((to) => predicted.has(nameOfCell({ from, to }))) &&
+        ipv4Of(target).every((to) => known.get(nameOfCell({ from, to })) === "lost");
+      const expect = buildExpectation(states, worked, phase, phase === lastPhase);
+      for (const pair of pairs.filter(
+        (each) => (known.get(nameOfCell(each)) ?? "any") === "any" && !isCut(each),
+      )) {
+        const expected = expect(pair);
+        if (expected !== "any") all.set(nameOfCell(pair), { from: pair.from, to: pair.to, expected });
+      }
+      const gateways = routed.filter((each) => phase === lastPhase && (each.isFirst || worked(each)));
+      return [
+        ...all.values(),
+        ...gateways.map(({ from, to }): Cell => ({ from, to, expected: "delivered" })),
+      ];
     },
   };
 }
 
-/** Once IPv6 has changed, each static default route leads to a gateway that exists, unless the host's gateway was dead before. */
-export function probeIpv6Gateways(ready: ReadyPlan, { hosts }: RunProgram): GateProbe | null {
-  const { ipv6 = [] } = ready.plan;
-  if (!changesIpv6(ipv6)) return null;
-  const hasDefault = (settings: readonly Ipv6Setting[]): boolean =>
-    settings.some((each) => each.kind === "route" && each.destination === "default" && each.table === null);
-  const routed = ipv6.filter(({ host, after }) => hasDefault(after) && hosts.includes(hostId(host)));
-  const cellOf = (host: string, expected: Cell["expected"]): Cell => ({
-    from: hostId(host),
-    to: nameTarget("gateway", "IPv6"),
-    expected,
-  });
-  return {
-    baseline: routed.map(({ host }) => cellOf(host, "any")),
-    gates: ["phase"],
-    expect: ({ phase, cells }, worked) => [
-      ...cells,
-      ...(phase === findLastPhase(ready) ? routed : [])
-        .filter(({ host, before }) => !hasDefault(before) || worked(cellOf(host, "any")))
-        .map(({ host }) => cellOf(host, "delivered")),
-    ],
+/** The IPv4 addresses that the interface of an address has at some time. */
+function indexIpv4({ states }: ReadyPlan): (target: PingedAddress) => readonly string[] {
+  const found = new Map<PingedAddress, readonly string[]>();
+  return (target) =>
+    cached(found, target, ({ host, link }) => {
+      const stages = states.flatMap(({ hosts }) => hosts.get(host) ?? []);
+      return [
+        ...new Set(stages.flatMap((stage) => addressesOfLink(stage, link)).map(({ ip }) => formatIp(ip))),
+      ];
+    });
+}
+
+/** Beyond this many pairs, each host pings only some of the others. */
+const MAX_PAIRS = 20_000;
+/** An address that the plan does not know is pinged by this many of its neighbours. */
+const PEERS = 10;
+
+/** Hosts without IPv6 of their own are not asked: theirs may be switched off. */
+function choosePairs(all: readonly PingedAddress[], hosts: readonly HostId[]): readonly Pair[] {
+  const targets = distinctBy(all, ({ address }) => address);
+  const askersOf = (some: readonly PingedAddress[]): readonly HostId[] => {
+    const having = new Set(some.map(({ host }) => host));
+    return hosts.filter((host) => having.has(host));
   };
+  const neighbours = new Map(
+    [...groupBy(targets, ({ network }) => network)].map(([network, own]) => [network, askersOf(own)]),
+  );
+  const [everyone, most] = [askersOf(targets), Math.max(2, Math.floor(MAX_PAIRS / targets.length))];
+  return targets.flatMap((target) => {
+    const askers = target.isPlanned ? everyone : (neighbours.get(target.network) ?? []);
+    const start = Math.max(0, askers.indexOf(target.host));
+    const inTurn = [...askers.slice(start), ...askers.slice(0, start)];
+    return (target.isPlanned ? inTurn.slice(0, most) : inTurn.slice(1, PEERS + 1)).map((from) => ({
+      from,
+      to: target.address,
+      target,
+    }));
+  });
+}
+
+/** Once IPv6 has changed, each static default route leads to a gateway that exists, unless the host's gateway was dead before. */
+function findRerouted(
+  { plan, states }: ReadyPlan,
+  { hosts }: RunProgram,
+): readonly (CellEnds & { readonly isFirst: boolean })[] {
+  if (!changesIpv6(plan)) return [];
+  return hosts.flatMap((from) => {
+    const [had, has] = [states[0], states.at(-1)].map((state) =>
+      state?.hosts
+        .get(from)
+        ?.ipv6?.routes.some(
+          (route) => isDefaultRoute(route) && route.link !== null && route.protocol !== "ra",
+        ),
+    );
+    return has ? { from, to: nameTarget("gateway", "IPv6"), isFirst: !had } : [];
+  });
 }
 
 /** The phase after which all IPv6 addresses are in place; null if guarded steps add more. */
@@ -74,77 +148,38 @@ function findLastPhase({ plan }: ReadyPlan): number | null {
   return added.some((cidr) => cidr.includes(":")) ? null : plan.phases.length;
 }
 
+/**
+ * An address that answered before answers after, a new one answers its neighbours, and a removed one is silent. During the change only
+ * neighbours have to reach each other: a router may be behind or ahead. At its end, a host is also reached at the address that replaces
+ * its old one.
+ */
 function buildExpectation(
-  states: readonly (readonly OwnAddress[])[],
-  worked: (pair: CellEnds) => boolean,
-  lastPhase: number | null,
-): (pair: CellEnds, phase: number) => Cell["expected"] {
-  const old = new Map((states[0] ?? []).map((own) => [own.address, own]));
-  const reaches = (from: HostId, host: HostId): boolean => {
-    const known = [...old.values()].filter((own) => own.host === host);
-    return known.length === 0 || known.some(({ address }) => worked({ from, to: address }));
-  };
-  const [first, last] = [states[0], states.at(-1)].map((own = []) => groupBy(own, ({ host }) => host));
-  // Whether the sender reached the host on this link, and is left with neither such an address nor a network that they share.
-  const isOnlyWay = (from: HostId, { host, link }: OwnAddress): boolean => {
-    const reached = (first?.get(host) ?? []).filter(({ address }) => worked({ from, to: address }));
-    const [near, far] = [last?.get(from) ?? [], last?.get(host) ?? []];
-    const isKnown = ({ address, network }: OwnAddress): boolean =>
-      reached.some((each) => each.address === address) || near.some((each) => each.network === network);
-    return reached.some((each) => each.link === link) && near.length > 0 && !far.some(isKnown);
-  };
-  return ({ from, to }, phase) => {
-    const own = states[phase] ?? [];
-    const owner = own.find(({ address }) => address === to);
-    if (owner === undefined) return "lost";
-    const isNear = own.some(({ host, network }) => host === from && network === owner.network);
-    const isDue = (): boolean =>
-      isNear ? reaches(from, owner.host) : phase === lastPhase && isOnlyWay(from, owner);
-    if (!old.has(to)) return isDue() ? "delivered" : "any";
-    const isSettled = isNear || phase === 0 || phase === states.length - 1;
-    return isSettled && worked({ from, to }) ? "delivered" : "any";
-  };
-}
-
-/** The addresses before the first phase and after each, without those on a link that has no carrier. */
-function addressesByPhase(ready: ReadyPlan): readonly (readonly OwnAddress[])[] {
-  const { before, after } = ready.ends;
-  const { ipv6 = [] } = ready.plan;
-  const byPhase = ipv6ByPhase(ipv6, ready);
-  const hosts = ipv6.map((each, at) => ({ each, steps: byPhase[at] ?? [] }));
-  return ready.states.map((state, phase) =>
-    hosts.flatMap(({ each, steps }) => {
-      const host = hostId(each.host);
-      const done = steps.findLast(({ index }) => index < phase);
-      const links = workingLinks(done === undefined ? before : done === steps.at(-1) ? after : state, host);
-      return (done?.held ?? each.before).flatMap((setting) =>
-        links.has(setting.link) ? readOwn(host, setting) : [],
-      );
-    }),
+  states: ByPhase,
+  worked: Worked,
+  phase: number,
+  isLast: boolean,
+): (pair: CellEnds) => Cell["expected"] {
+  const state = states[phase];
+  if (state === undefined) return () => "any";
+  const [first, now] = [states[0], state].map((own = []) => groupBy(own, ({ host }) => host));
+  const [old, owners] = [states[0], state].map(
+    (own = []) => new Map(own.map((each) => [each.address, each])),
   );
-}
-
-function workingLinks(snapshot: Snapshot, host: HostId): ReadonlySet<string> {
-  const links = snapshot.hosts.get(host)?.links ?? [];
-  return new Set(links.flatMap(({ name, isUp, hasCarrier }) => (isUp && hasCarrier ? [name] : [])));
-}
-
-function readOwn(host: HostId, setting: Ipv6Setting): readonly OwnAddress[] {
-  if (setting.kind !== "address") return [];
-  const cidr = parseIPv6Cidr(`${setting.address}/${setting.length}`);
-  if (cidr === null || isLinkLocalIPv6(cidr.address)) return [];
-  return [{ host, address: setting.address, network: formatIPv6Network(cidr), link: setting.link }];
-}
-
-/** Hosts without IPv6 of their own are not asked: theirs may be switched off. */
-function choosePairs(all: readonly OwnAddress[], hosts: readonly HostId[]): readonly CellEnds[] {
-  const owners = new Map(all.map(({ address, host }) => [address, host]));
-  const having = new Set(owners.values());
-  const askers = hosts.filter((host) => having.has(host));
-  const most = Math.max(1, Math.floor(MAX_PAIRS / Math.max(1, owners.size)));
-  return [...owners].flatMap(([to, host]) => {
-    const start = Math.max(0, askers.indexOf(host));
-    const some = [...askers.slice(start), ...askers.slice(0, start)].slice(0, most);
-    return some.map((from) => ({ from, to }));
-  });
+  const isDue = (from: HostId, owner: PingedAddress, own: readonly PingedAddress[]): boolean => {
+    const isNear = ({ network }: PingedAddress): boolean => own.some((each) => each.network === network);
+    const isSettled = owner.isPlanned && own.some(({ isPlanned }) => isPlanned) && (phase === 0 || isLast);
+    if (old?.has(owner.address)) return (isNear(owner) || isSettled) && worked({ from, to: owner.address });
+    const earlier = first?.get(owner.host) ?? [];
+    const reached = earlier.filter(({ address }) => worked({ from, to: address }));
+    if (isNear(owner)) return earlier.length === 0 || reached.length > 0;
+    const hasOtherWay = now
+      ?.get(owner.host)
+      ?.some((each) => isNear(each) || reached.some(({ address }) => address === each.address));
+    return isSettled && !hasOtherWay && reached.some(({ link }) => link === owner.link);
+  };
+  return ({ from, to }) => {
+    const owner = owners?.get(to);
+    if (owner === undefined) return "lost";
+    return isDue(from, owner, now?.get(from) ?? []) ? "delivered" : "any";
+  };
 }

@@ -1,25 +1,16 @@
 import {
+  type Address,
   DEFAULT_MTU,
+  fixedIpv6,
   type Host,
   type HostId,
   hasRole,
-  type Ipv6Setting,
   isCniLink,
   isTransientLink,
-  lastingIpv6,
   leasesOf,
-  linkName,
   linkOf,
 } from "#model/index.js";
-import {
-  formatIPv6Network,
-  formatIp,
-  formatPrefix,
-  isLinkLocalIPv6,
-  parseIPv4,
-  parseIPv6Cidr,
-  prefix,
-} from "#model/ip/index.js";
+import { formatIp, formatPrefix, isIPv6, isLinkLocalIp, parseIp, prefix } from "#model/ip/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import type { SurveyedHost } from "./survey.js";
@@ -44,16 +35,14 @@ const TUNNEL_BYTES = 80;
 
 /** Follows the addresses that a host has now through the changes that the plan declares. */
 export function followEndpoints(
-  { plan, states }: Pick<ReadyPlan, "plan" | "states">,
+  { states }: Pick<ReadyPlan, "states">,
   id: HostId,
   { live, step }: { readonly live: SurveyedHost | undefined; readonly step: GuardedStep | undefined },
 ): HostEndpoints {
   const [first, last] = [states[0].hosts.get(id), states.at(-1)?.hosts.get(id)];
-  const ipv6 = plan.ipv6?.find(({ host }) => host === id);
-  const planned = endpointsOf(first, staticAddresses(ipv6?.before));
-  const proved = endpointsOf(last, staticAddresses(ipv6?.after));
-  const held = lastingIpv6(live?.state.measuredIpv6?.addresses).map(
-    ({ ip, length, link }) => `${ip}/${length} ${link}`,
+  const [planned, proved] = [endpointsOf(first, fixedIpv6(first)), endpointsOf(last, fixedIpv6(last))];
+  const held = (live?.state.ipv6?.addresses ?? []).filter(
+    ({ origin, isDeprecated }) => origin !== "temporary" && !isDeprecated,
   );
   const now = live === undefined ? planned : endpointsOf(live.state, held);
   const waiting = replace(now, without(planned, proved), without(proved, planned)).map((own) => {
@@ -81,33 +70,23 @@ export function followEndpoints(
   };
 }
 
-function staticAddresses(settings: readonly Ipv6Setting[] = []): readonly string[] {
-  return settings.flatMap((each) =>
-    each.kind === "address" ? `${each.address}/${each.length} ${each.link}` : [],
-  );
-}
-
 /** Many hosts have the same addresses for their containers, guests and Services, so those say nothing about one host. */
-function endpointsOf(host: Host | undefined, ipv6: readonly string[]): readonly Endpoint[] {
+function endpointsOf(host: Host | undefined, ipv6: readonly Address[]): readonly Endpoint[] {
   if (host === undefined) return [];
-  const ipv4 = host.addresses.flatMap(({ ip, length, link, scope }) =>
-    scope === "global" ? `${formatIp(ip)}/${length} ${link}` : [],
-  );
-  return [...ipv4, ...ipv6].flatMap((text) => {
-    const [cidr = "", link = ""] = text.split(" ");
+  return [...host.addresses, ...ipv6].flatMap(({ ip, length, link, scope }) => {
     const isPrivate = isTransientLink(link) || hasRole(link, "container-bridge", "guest-bridge", "service");
-    return isPrivate ? [] : readEndpoint(cidr, link, linkOf(host, linkName(link))?.mtu ?? DEFAULT_MTU);
+    return isPrivate || scope !== "global"
+      ? []
+      : readEndpoint(`${formatIp(ip)}/${length}`, link, linkOf(host, link)?.mtu ?? DEFAULT_MTU);
   });
 }
 
 function readEndpoint(cidr: string, link: string, mtu: number): readonly Endpoint[] {
   const [address = "", length] = cidr.split("/");
-  const [ipv4, ipv6] = [parseIPv4(address), parseIPv6Cidr(cidr)];
-  const known = { address, mtu, isOfPods: isCniLink(link), origin: { address, mtu } };
-  if (ipv4 !== null)
-    return [{ ...known, isIpv6: false, network: formatPrefix(prefix(ipv4, Number(length))) }];
-  if (ipv6 === null || isLinkLocalIPv6(ipv6.address) || address === "::1") return [];
-  return [{ ...known, isIpv6: true, network: formatIPv6Network(ipv6) }];
+  const ip = parseIp(address);
+  if (ip === null || (isIPv6(ip) && isLinkLocalIp(ip))) return [];
+  const network = formatPrefix(prefix(ip, Number(length)));
+  return [{ address, mtu, isOfPods: isCniLink(link), origin: { address, mtu }, isIpv6: isIPv6(ip), network }];
 }
 
 function without(some: readonly Endpoint[], others: readonly Endpoint[]): readonly Endpoint[] {

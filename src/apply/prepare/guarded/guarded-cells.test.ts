@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type Cell, hostId, type Snapshot } from "#model/index.js";
 import type { GuardedStep, PlanFile } from "#plan/file/index.js";
-import { buildIpv6, buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
+import { runIpv6 } from "../../../../test/ipv6-builder.js";
 import { programWith } from "../../../../test/run-examples.js";
 import { findOtherAddresses } from "../open-hosts.js";
 import { nameOfCell } from "../program/gates.js";
@@ -54,7 +55,7 @@ function cellsAt(
     [...states[0].hosts].map(([id, state]) => [
       id,
       {
-        state: { ...state, measuredIpv6: buildIpv6({ e0: [`fd00::${id.slice(1)}/64`, "fe80::1/64"] }) },
+        state: runIpv6(state, `addr fd00::${id.slice(1)}/64 dev e0`),
         resolver,
       },
     ]),

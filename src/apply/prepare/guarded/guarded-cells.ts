@@ -1,6 +1,6 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import { type Cell, findNodes, type HostId, hostId, readCellTarget, readNamedTarget } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { familyOf, formatIp } from "#model/ip/index.js";
 import { changesIpv6, clustersOf, type GuardedStep, guardedStepsOf, invariantsOf } from "#plan/file/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findFarAddresses } from "#simulate/boot/index.js";
@@ -131,7 +131,7 @@ function buildScene(ready: Planned, { movingAddresses }: RunProgram, survey: Fle
     });
   const now = new Map([...states[0].hosts].map(([id, host]) => [id, { ...host, ...survey.get(id)?.state }]));
   const removed = [...steps.values()].flatMap(({ addresses }) => addresses?.removed ?? []);
-  const movesIpv6 = changesIpv6(plan.ipv6 ?? []) || removed.some((cidr) => cidr.includes(":"));
+  const movesIpv6 = changesIpv6(plan) || removed.some((cidr) => cidr.includes(":"));
   const invariants = invariantsOf(plan);
   return {
     state,
@@ -140,7 +140,9 @@ function buildScene(ready: Planned, { movingAddresses }: RunProgram, survey: Fle
     endpoints: new Map(endpoints),
     virtualAddresses: followVips(movingAddresses, [...steps.values()]),
     named: invariants.flatMap(({ to }) =>
-      to.kind === "prefix" && to.prefix.length === 32 ? formatIp(to.prefix.address) : [],
+      to.kind === "prefix" && to.prefix.length === familyOf(to.prefix.address).bits
+        ? formatIp(to.prefix.address)
+        : [],
     ),
     movesIpv6,
     findStated: readInvariants(invariants, state),

@@ -1,5 +1,14 @@
-import { type HostId, hasRole, type Invariant, networkOf, ownersOf, type Snapshot } from "#model/index.js";
-import { contains, type Ip, parseIPv4 } from "#model/ip/index.js";
+import {
+  fixedAddresses,
+  type HostId,
+  hasRole,
+  type Invariant,
+  networkOf,
+  ownersOf,
+  type Snapshot,
+  snapshotIn,
+} from "#model/index.js";
+import { contains, FAMILIES, type Ip, parseIp } from "#model/ip/index.js";
 
 /** What the first invariant that matches traffic from a host or its pods expects, if any does. `owner` is looked up if it is missing. */
 export type FindStated = (from: HostId, address: string, owner?: HostId) => Invariant["expect"] | undefined;
@@ -7,10 +16,10 @@ export type FindStated = (from: HostId, address: string, owner?: HostId) => Inva
 /** An invariant about a host also covers its IPv6 addresses and its pods. */
 export function readInvariants(invariants: readonly Invariant[], state: Snapshot): FindStated {
   if (invariants.length === 0) return () => undefined;
-  const owners = ownersOf(state);
-  const slices = [...state.hosts.values()].flatMap(({ id, addresses }) =>
-    addresses.flatMap((address) =>
-      hasRole(address.link, "pod-bridge") ? { id, network: networkOf(address) } : [],
+  const owners = new Map(FAMILIES.flatMap((family) => [...ownersOf(snapshotIn(state, family))]));
+  const slices = [...state.hosts.values()].flatMap((host) =>
+    fixedAddresses(host).flatMap((address) =>
+      hasRole(address.link, "pod-bridge") ? { id: host.id, network: networkOf(address) } : [],
     ),
   );
   const ownerOf = (ip: Ip | null): HostId | undefined =>
@@ -18,7 +27,7 @@ export function readInvariants(invariants: readonly Invariant[], state: Snapshot
       ? undefined
       : (owners.get(ip)?.[0] ?? slices.find(({ network }) => contains(network, ip))?.id);
   return (sender, address, given) => {
-    const ip = parseIPv4(address);
+    const ip = parseIp(address);
     const owner = given ?? ownerOf(ip);
     return invariants.find(({ from, to }) => {
       if (from.kind !== "any" && (from.kind !== "host" || from.host !== sender)) return false;

@@ -1,18 +1,22 @@
 import {
   type Cell,
+  cached,
+  fixedIpv6,
   type Host,
   type HostId,
   hostId,
   isDevice,
   isFlannelVxlanName,
   type Snapshot,
+  snapshotIn,
 } from "#model/index.js";
-import { formatIp, type Ip, parseIPv4 } from "#model/ip/index.js";
-import type { PlanFile } from "#plan/file/index.js";
+import { type Family, familyOf, formatIp, IPV6, type Ip, parseIp } from "#model/ip/index.js";
+import { flowsOfPhase, type PlanFile, provesIpv6 } from "#plan/file/index.js";
+import { buildWorldIn } from "#plan/planner/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { listTrialAddresses } from "#plan/steps/index.js";
 import { findFarAddresses } from "#simulate/boot/index.js";
-import { buildSnapshotWorld, evaluateFlow, ownedAddresses, type Verdict } from "#simulate/dataplane/index.js";
+import { evaluateFlow, ownedAddresses, type Verdict, type World } from "#simulate/dataplane/index.js";
 
 /** One directed pair that is measured all along a run. */
 export interface GatePair {
@@ -32,6 +36,29 @@ export function choosePairs(plan: PlanFile, states: readonly Snapshot[]): readon
   const hosts = [...(states[0]?.hosts.values() ?? [])].flatMap((host) =>
     isWiringHost(host.id) || isDevice(host) ? [] : [host.id],
   );
+  const pairs = chooseInFamily(plan, states, hosts);
+  if (!provesIpv6(plan)) return pairs;
+  // What routers hand out may be gone by the time of the run, and a host without an address may have IPv6 turned off.
+  const all = states
+    .flatMap((state) => [...state.hosts.values()])
+    .filter((host) => fixedIpv6(host).length > 0);
+  const [having, fixed] = [
+    new Set(all.map(({ id }) => id)),
+    new Set(all.flatMap(fixedIpv6).map(({ ip }) => ip)),
+  ];
+  const ofIpv6 = chooseInFamily(
+    plan,
+    states.map((state) => snapshotIn(state, IPV6)),
+    hosts.filter((host) => having.has(host)),
+  );
+  return [...pairs, ...ofIpv6.filter(({ to }) => fixed.has(to))];
+}
+
+function chooseInFamily(
+  plan: PlanFile,
+  states: readonly Snapshot[],
+  hosts: readonly HostId[],
+): readonly GatePair[] {
   const all = states.flatMap((state) => [...state.hosts.values()]);
   const outside = findFarAddresses(all, states[0]?.segments ?? []);
   const left = new Set(all.flatMap((host) => tunnelEndsThatMayStay(host, states)));
@@ -44,8 +71,8 @@ export function choosePairs(plan: PlanFile, states: readonly Snapshot[]): readon
   const owned = new Set(targets);
   const askable = new Set<string>(hosts);
   const pairs = new Map<string, GatePair>();
-  for (const { from, to } of plan.phases.flatMap((phase) => phase.expected)) {
-    const address = parseIPv4(to);
+  for (const { from, to } of plan.phases.flatMap(flowsOfPhase)) {
+    const address = parseIp(to);
     if (address !== null && owned.has(address) && askable.has(from))
       pairs.set(`${from} ${to}`, { from: hostId(from), to: address });
   }
@@ -66,13 +93,20 @@ function tunnelEndsThatMayStay(
 
 /** The kernel model's prediction for each pair in one state of the network. */
 export function expectCells(state: Snapshot, pairs: readonly GatePair[]): readonly Cell[] {
-  const world = buildSnapshotWorld(state);
+  const worldOf = buildWorlds(state);
   return pairs.flatMap(({ from, to }) => {
+    const world = worldOf(to);
     const host = world.indexOf.get(from);
     if (host === undefined) return [];
     const { verdicts } = evaluateFlow(world, { host, to }, false);
     return [{ from, to: formatIp(to), expected: expectationOf(verdicts) }];
   });
+}
+
+/** The world of an address's family in one state, built when it is first needed. */
+export function buildWorlds(state: Snapshot): (to: Ip) => World {
+  const worlds = new Map<Family, World>();
+  return (to) => cached(worlds, familyOf(to), (family) => buildWorldIn(state, family));
 }
 
 /** If the kernel may choose or something is not modelled, nothing is expected; a ping lost in either direction is lost. */

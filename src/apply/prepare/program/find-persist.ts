@@ -31,9 +31,8 @@ export interface WriteRequest {
 /** What is written, by host. */
 export type Persist = ReadonlyMap<HostId, readonly PersistItem[]>;
 
-/** Hosts whose IPv6 changes. */
-function ipv6Hosts({ plan }: ReadyPlan): readonly HostId[] {
-  return (plan.ipv6 ?? []).flatMap(({ host, commands }) => (commands.length > 0 ? [hostId(host)] : []));
+function changedHosts({ steps }: ReadyPlan): readonly HostId[] {
+  return steps.flat().map(({ host }) => host);
 }
 
 /** Hosts whose guarded step activates and writes their new system. */
@@ -63,7 +62,7 @@ function itemsByHost(
 ): Result<Persist, Failure> {
   const files = provedFilesOf(ready.plan);
   const persist = new Map<HostId, readonly PersistItem[]>();
-  const changed = new Set([...ready.changes.keys(), ...ipv6Hosts(ready)]);
+  const changed = new Set(changedHosts(ready));
   const switched = new Set(switchedHosts(ready));
   for (const host of new Set(files.map((file) => hostId(file.host)))) {
     const own = files.filter((file) => file.host === host);
@@ -102,7 +101,7 @@ function findUnwritable(ready: ReadyPlan, { systems }: WriteRequest): Failure | 
 
 /** Hosts whose change can only be written by a NixOS system that was not given. */
 export function findUnbuilt(ready: ReadyPlan, systems: ReadonlyMap<string, string>): readonly HostId[] {
-  return [...new Set([...ready.changes.keys(), ...ipv6Hosts(ready), ...switchedHosts(ready)])].filter(
+  return [...new Set([...changedHosts(ready), ...switchedHosts(ready)])].filter(
     (host) => !systems.has(host) && needsSystem(ready.plan.files.filter((file) => file.host === host)),
   );
 }

@@ -29,7 +29,7 @@ export interface PlacedStep {
 }
 
 /**
- * The forward and rollback commands and the files of one step of a host with a login. For a manual step, the host still gets IPv6 and
+ * The forward and rollback commands and the files of one step of a host with a login. For a manual step, the host still gets its
  * files.
  */
 export function buildHostStep(ready: ReadyPlan, placed: PlacedStep): Result<HostStep, Failure> {
@@ -112,6 +112,7 @@ function configureCommands(
   ];
 }
 
+/** The IPv6 commands of an older plan, which have no operations. */
 function ipv6Of(actions: readonly Action[]): readonly CommandWords[] {
   return actions.filter(({ operation }) => operation === null).flatMap(kernelCommands);
 }

@@ -8,9 +8,18 @@ import {
   ok,
   type Result,
   type Snapshot,
+  viewOf,
+  withView,
 } from "#model/index.js";
-import { formatIp, parseIPv4 } from "#model/ip/index.js";
-import { clustersOf, invariantsOf, measuredOf, operatorOf, sshPortsOf } from "#plan/file/index.js";
+import { FAMILIES, type Family, formatIp, IPV4, parseIp } from "#model/ip/index.js";
+import {
+  clustersOf,
+  invariantsOf,
+  measuredOf,
+  operatorOf,
+  provesIpv6,
+  sshPortsOf,
+} from "#plan/file/index.js";
 import { buildProve, findBrokenFlows, podLifeUnder, rateMeasured } from "#plan/planner/index.js";
 import { askPhases, stageChange } from "#plan/search/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
@@ -48,17 +57,22 @@ export function evaluateLiveFilters(given: Evaluated, live: Snapshot): Result<Ev
 /** If the rules cannot be read now, the plan's are kept. */
 function withRulesOf(live: Snapshot, ready: ReadyPlan): ReadyPlan {
   const [first, ...later] = ready.states;
-  const isOther = (id: HostId): boolean => {
-    const [now, planned] = [live.hosts.get(id), first.hosts.get(id)];
-    if (now === undefined || now.filter !== undefined) return false;
-    return (now.firewall ?? planned?.firewall) !== undefined;
+  const rulesOf = (id: HostId, family: Family): Pick<Host, "firewall"> | null => {
+    const [now, planned] = [live.hosts.get(id), first.hosts.get(id)].map((host) =>
+      family === IPV4 ? host : host?.ipv6,
+    );
+    if (now === undefined || planned === undefined || now.filter !== undefined) return null;
+    if (now.firewall !== undefined) return { firewall: now.firewall };
+    return planned.firewall === undefined ? null : {};
   };
-  if (![...first.hosts.keys()].some(isOther)) return ready;
-  const swap = (host: Host): Host => {
-    const { firewall: _, filter: __, ...rest } = host;
-    const firewall = live.hosts.get(host.id)?.firewall;
-    return isOther(host.id) ? { ...rest, ...(firewall === undefined ? {} : { firewall }) } : host;
-  };
+  const families = provesIpv6(ready.plan) ? FAMILIES : [IPV4];
+  if (![...first.hosts.keys()].some((id) => families.some((family) => rulesOf(id, family)))) return ready;
+  const swap = (host: Host): Host =>
+    families.reduce((now, family) => {
+      const { firewall: _, filter: __, ...rest } = viewOf(now, family);
+      const rules = rulesOf(host.id, family);
+      return rules === null ? now : withView(now, { ...rest, ...rules });
+    }, host);
   const swapAll = (state: Snapshot): Snapshot => ({
     ...state,
     hosts: new Map([...state.hosts].map(([id, host]) => [id, swap(host)])),
@@ -121,7 +135,7 @@ function findProblems({ plan, states, phases, changes: byHost }: ReadyPlan): rea
 
 function expectAgain(cells: readonly Cell[], state: Snapshot | undefined): readonly Cell[] {
   const pairs = cells.flatMap(({ from, to }) =>
-    [parseIPv4(to) ?? []].flat().map((address) => ({ from, to: address })),
+    [parseIp(to) ?? []].flat().map((address) => ({ from, to: address })),
   );
   const known = (state === undefined ? [] : expectCells(state, pairs)).filter(
     ({ expected }) => expected !== "any",

@@ -54,7 +54,7 @@ export function afterManualSteps({ steps, changes, states }: ReadyPlan, index: n
   return { ...state, hosts: new Map([...state.hosts, ...moved]) };
 }
 
-/** Without the IPv6 commands, which the host runs itself. */
+/** Without the IPv6 commands of an older plan, which the host runs itself. */
 function instruct({ host, place }: RunStep, actions: readonly Action[]): readonly string[] {
   return actions
     .filter(({ operation }) => operation !== null)

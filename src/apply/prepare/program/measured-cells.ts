@@ -1,5 +1,5 @@
 import type { RunProgram } from "#apply/engine/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, isIPv6 } from "#model/ip/index.js";
 import { measuredOf } from "#plan/file/index.js";
 import { findOtherTreatment, stageHosts } from "#plan/planner/index.js";
 import { mapGates, nameOfCell } from "./gates.js";
@@ -16,12 +16,12 @@ export function openMeasured(program: RunProgram, { plan }: Pick<ReadyPlan, "pla
 }
 
 /**
- * The cells of those flows that worked then and that no host treats differently during the change: if they still work, they must keep
+ * The cells of those IPv4 flows that worked then and that no host treats differently during the change: if they still work, they must keep
  * working.
  */
 export function findKeptFlows({ plan, states, changes }: ReadyPlan): ReadonlySet<string> {
   const working = measuredOf(plan).filter(
-    ({ size, observed }) => size === undefined && observed === "delivered",
+    ({ to, size, observed }) => size === undefined && observed === "delivered" && !isIPv6(to),
   );
   if (working.length === 0) return new Set();
   const findOther = findOtherTreatment(stageHosts(states[0], [...changes.values()]));

@@ -17,6 +17,7 @@ import {
   replayPlan,
   reprovePlan,
   type Ways,
+  withReleasedIpv6,
 } from "#plan/file/index.js";
 import { type HostChange, statesOf } from "#plan/search/index.js";
 import { renderLine, withoutPlaceholders } from "#plan/steps/index.js";
@@ -56,7 +57,11 @@ export function readReadyPlan(path: string, digest?: string): Result<ReadyPlan, 
   if (manualSteps.length > 0) return err(say.handwork(path, manualSteps));
   const owned = findOwnedCommands(joined.before, changes.values());
   if (owned.length > 0) return err(say.ownedCommands(path, owned));
-  const states = statesOf(joined.before, phases, changes);
+  const [start, ...later] = statesOf(joined.before, phases, changes);
+  const states = [
+    withReleasedIpv6(plan, start, 0),
+    ...later.map((state, index) => withReleasedIpv6(plan, state, index + 1)),
+  ] as const;
   return ok({ text: text.value, plan, ends, changes, phases, steps, states });
 }
 

@@ -1,14 +1,7 @@
 import { type Finding, isOfUnknownRule } from "#checks/index.js";
-import { DISTRIBUTIONS, type HostId, hostId, type Snapshot } from "#model/index.js";
+import { DISTRIBUTIONS, type HostId, type Snapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import {
-  type Caveat,
-  changesIpv6,
-  clustersOf,
-  findHostIpv6,
-  invariantsOf,
-  type PlanFile,
-} from "#plan/file/index.js";
+import { type Caveat, clustersOf, invariantsOf, type PlanFile } from "#plan/file/index.js";
 import {
   describeBackProblem,
   evaluateRollback,
@@ -32,6 +25,7 @@ import { findOutsideCaveats } from "./outside.js";
 import { findRestarted, findRestartStepCaveats } from "./restarts.js";
 import { findDownCaveats } from "./servers-down.js";
 import { findUnmodelledCaveats } from "./unmodelled.js";
+import { findIpv6Caveats } from "./unproved-ipv6.js";
 import { findUntaggedBridges } from "./untagged-bridges.js";
 import { findUnusedRoutes } from "./unused-routes.js";
 
@@ -54,14 +48,8 @@ export function compareEnds(before: Network, after: Network, outcome: PlanOutcom
     ...findUnusedRoutes(before, after),
     ...(outcome.kind === "proved" ? findMtuCaveats(before, after) : []),
     ...(outcome.kind === "proved" ? findMovedAddressCaveats(before, after, restarted) : []),
-    ...findIpv6Caveats(before, after),
     ...findUnmodelledCaveats(before, after),
   ];
-}
-
-function findIpv6Caveats(before: Network, after: Network): readonly Caveat[] {
-  const changed = findHostIpv6(before, after).filter((host) => changesIpv6([host]));
-  return changed.length === 0 ? [] : [caveat.ipv6(changed.map(({ host }) => hostId(host)))];
 }
 
 function findFilterCaveats({ snapshot }: Pick<Network, "snapshot">): readonly Caveat[] {
@@ -98,6 +86,7 @@ export function findStepCaveats(
     ...(tried.length === 0 ? [] : [caveat.leases(tried)]),
     ...findDownCaveats({ ...outcome.change, clusters: given.clusters, strategy: outcome.strategy }),
     ...findRestartStepCaveats(changes, outcome.strategy),
+    ...findIpv6Caveats(outcome.change, outcome.phases),
     ...findFreedFlows(outcome, given),
     ...findUntaggedBridges(outcome.change),
     ...(outcome.switchSteps ?? []).flatMap((step) => {
@@ -125,6 +114,7 @@ export function findReplayedCaveats(
     ...findDownCaveats({ ...change, clusters, strategy }),
     ...findRestartStepCaveats(change.changes, strategy),
     ...findUntaggedBridges(change),
+    ...findIpv6Caveats(change, plan.phases),
     ...findFreedFlows({ change, phases: plan.phases }, { clusters, invariants: invariantsOf(plan) }),
   ];
 }

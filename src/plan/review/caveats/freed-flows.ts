@@ -10,20 +10,22 @@ import {
   type Snapshot,
   type StagedHost,
 } from "#model/index.js";
-import { type Ip, parseIPv4 } from "#model/ip/index.js";
+import { FAMILIES, type Family, IPV4, type Ip, parseIp } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import {
+  buildWorldIn,
   type ExpectedFlow,
   findInvariant,
   indexOwners,
   isDelivered,
   type PlanIntent,
   stageHosts,
+  stageIn,
 } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { findUnstatedFlows } from "#simulate/boot/index.js";
-import { buildSnapshotWorld, evaluateFlow, ownedAddresses, type Verdict } from "#simulate/dataplane/index.js";
+import { evaluateFlow, ownedAddresses, type Verdict } from "#simulate/dataplane/index.js";
 import { caveat } from "./messages.js";
 
 /** The fields that a plan file also stores. */
@@ -31,7 +33,10 @@ type Expected = Pick<ExpectedFlow, "to" | "during" | "after"> & { readonly from:
 
 interface FlowsOfPlan {
   readonly change: { readonly before: Snapshot; readonly changes: readonly HostChange[] };
-  readonly phases: readonly { readonly expected: readonly Expected[] }[];
+  readonly phases: readonly {
+    readonly expected: readonly Expected[];
+    readonly expectedIpv6?: readonly Expected[];
+  }[];
 }
 
 /** A working flow that the change is not required to preserve, with its outcome. */
@@ -49,26 +54,40 @@ interface FreedFlow {
 
 /** Working flows that fail at some point in the change and are unprotected, because an invariant exempts them or the proof omits them. */
 export function findFreedFlows(
-  { change, phases }: FlowsOfPlan,
+  plan: FlowsOfPlan,
   { invariants, clusters }: Pick<PlanIntent, "invariants" | "clusters">,
 ): readonly Caveat[] {
-  const staged = stageHosts(change.before, change.changes);
+  const freed = FAMILIES.flatMap((family) => listFreed(plan, invariants, family));
+  return [...clusters.flatMap((cluster) => partedMembers(cluster, freed)), ...byInvariant(freed)];
+}
+
+function listFreed(
+  { change, phases }: FlowsOfPlan,
+  invariants: PlanIntent["invariants"],
+  family: Family,
+): readonly FreedFlow[] {
+  const matrices = phases.map((phase) => (family === IPV4 ? phase.expected : (phase.expectedIpv6 ?? [])));
+  if (matrices.every(({ length }) => length === 0)) return [];
+  const staged = stageHosts(change.before, change.changes).map(({ id, stages }) => ({
+    id,
+    stages: stages.map((stage) => stageIn(stage, family)),
+  }));
   const hasDevice = staged.some(({ stages }) => stages.some(isDescribedByFacts));
   if (!hasDevice && !invariants.some(({ expect }) => expect === "free")) return [];
   const ownerOf = indexOwners(staged);
   const isLeftOut = findLeftOut(staged, change.before.segments);
-  const world = buildSnapshotWorld(change.before);
+  const world = buildWorldIn(change.before, family);
   const worksNow = (from: HostId, to: Ip): boolean => {
     const host = world.indexOf.get(from);
     return host !== undefined && isDelivered(evaluateFlow(world, { host, to }, false).verdicts);
   };
   // A line that a phase shares with the one before says nothing new.
-  const news = phases.flatMap(({ expected }, index) => {
-    const last = phases[index - 1]?.expected ?? [];
+  const news = matrices.flatMap((expected, index) => {
+    const last = matrices[index - 1] ?? [];
     return expected.filter((line, at) => line !== last[at]);
   });
-  const freed = followFlows(news).flatMap((flow): readonly FreedFlow[] => {
-    const to = parseIPv4(flow.to);
+  return followFlows(news).flatMap((flow): readonly FreedFlow[] => {
+    const to = parseIp(flow.to);
     if (to === null || flow.meanwhile.length === 0) return [];
     const invariant = findInvariant(invariants, { from: flow.from, to }, ownerOf);
     const isFree = invariant === null ? isLeftOut({ from: flow.from, to }) : invariant.expect === "free";
@@ -86,7 +105,6 @@ export function findFreedFlows(
       },
     ];
   });
-  return [...clusters.flatMap((cluster) => partedMembers(cluster, freed)), ...byInvariant(freed)];
 }
 
 /** An address that the change removes does not count as a loss. */

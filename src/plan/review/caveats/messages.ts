@@ -36,7 +36,11 @@ export const caveat = {
   }),
   ipv6: (hosts: readonly HostId[]): Caveat => ({
     kind: "ipv6",
-    message: `IPv6 changes on ${fewQuoted(hosts)}, but the proof covers only IPv4. \`pointsman apply\` tests the IPv6 addresses, and a rollback restores them.`,
+    message: `The proof covers only IPv4: the IPv6 of ${fewQuoted(hosts)} was not read, or depends on router advertisements. \`pointsman apply\` tests the IPv6 addresses, and a rollback restores them.`,
+  }),
+  unknownIpv6: (from: string, to: string): Caveat => ({
+    kind: "ipv6",
+    message: `IPv6 is proved only where it is known now, which leaves out traffic such as \`${from}\` to \`${to}\`. \`pointsman apply\` tests the IPv6 addresses.`,
   }),
   otherPorts: (hosts: readonly HostId[]): Caveat => ({
     kind: "packet-filter",

@@ -1,6 +1,8 @@
 import {
   type Address,
+  familyOfHost,
   findNodes,
+  fixedAddresses,
   groupBy,
   type Host,
   type HostId,
@@ -8,8 +10,11 @@ import {
   linkOf,
   networkOf,
   type Route,
+  type Snapshot,
+  snapshotIn,
+  viewOf,
 } from "#model/index.js";
-import { contains, covers, type Ip, ipv4, type Prefix } from "#model/ip/index.js";
+import { contains, covers, familyOf, IPV6, type Ip, ipv4, type Prefix } from "#model/ip/index.js";
 import type { Gap } from "#plan/file/index.js";
 import { routeTo } from "#plan/planner/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
@@ -27,9 +32,13 @@ export function findRemovedAddressGaps(steps: PlannedSteps): readonly Gap[] {
   const removals = listRemovals(steps);
   if (removals.length === 0) return [];
   const hosts = [...steps.before.hosts.values()];
-  const gateways = new Set(hosts.flatMap((host) => listOwnRoutes(host).map(({ gateway }) => gateway)));
+  const gateways = new Set(
+    hosts.flatMap((host) => [host, viewOf(host, IPV6)].flatMap(listOwnRoutes).map(({ gateway }) => gateway)),
+  );
   const routers = new Set(
-    hosts.flatMap(({ id, addresses }) => (addresses.some(({ ip }) => gateways.has(ip)) ? id : [])),
+    hosts.flatMap(({ id, addresses, ipv6 }) =>
+      [...addresses, ...(ipv6?.addresses ?? [])].some(({ ip }) => gateways.has(ip)) ? id : [],
+    ),
   );
   const ofRouters = removals.filter(({ host }) => routers.has(host));
   const phaseOf = ({ ip, phase }: Removal): number =>
@@ -49,7 +58,7 @@ function listRemovals(steps: PlannedSteps): readonly Removal[] {
     moves.flatMap(({ host, first, last }) => {
       const goes = (ip: Ip): boolean =>
         has(steps.before.hosts.get(host), ip) && !has(last, ip) && !has(ends.get(host), ip);
-      const own = first.addresses.filter((address) => isOwn(first, address) && goes(address.ip));
+      const own = fixedAddresses(first).filter((address) => isOwn(first, address) && goes(address.ip));
       const networks = new Map(own.map((address) => [address.ip, networkOf(address)]));
       return [...networks].map(([ip, network]) => ({ host, ip, network, phase: index + 1 }));
     }),
@@ -61,19 +70,43 @@ function listRemovals(steps: PlannedSteps): readonly Removal[] {
  * when their route takes another interface; net/netfilter/nf_nat_masquerade.c, and nf_nat_oif_changed.
  */
 export function findMasqueradeGaps(steps: PlannedSteps): readonly Gap[] {
-  const { before, clusters } = steps;
-  const nodes = findNodes(before.hosts, clusters);
+  const nodes = findNodes(steps.before.hosts, steps.clusters);
+  const phases = listMoves(steps);
+  const ofIpv6 = phases.map((moves) =>
+    moves.flatMap(({ first, last, stages, ...move }) =>
+      first.ipv6 === last.ipv6
+        ? []
+        : {
+            ...move,
+            first: viewOf(first, IPV6),
+            last: viewOf(last, IPV6),
+            stages: stages.map((stage) => viewOf(stage, IPV6)),
+          },
+    ),
+  );
+  // flannel masquerades IPv6 only if it is told to, so the rules decide.
+  return [
+    ...findResets(steps.before, phases, new Set(nodes.keys())),
+    ...findResets(snapshotIn(steps.before, IPV6), ofIpv6, new Set()),
+  ];
+}
+
+function findResets(
+  before: Snapshot,
+  phases: readonly (readonly PhaseMove[])[],
+  nodes: ReadonlySet<HostId>,
+): readonly Gap[] {
   const fleet = [...before.hosts.values()].flatMap(({ addresses }) => addresses.map(({ ip }) => ip));
   const findReset = (move: PhaseMove): readonly HostAddress[] => {
     const { host, first, last } = move;
     const isHit = (address: Address): boolean =>
+      address.origin !== "kernel" &&
       has(before.hosts.get(host), address.ip) &&
       has(last, address.ip) &&
       masquerades(first, address.link, nodes.has(host));
     const hit = [...listFlushed(move), ...listRerouted(move, fleet)].filter(isHit);
     return [...new Set(hit.map(({ ip }) => ip))].map((ip) => ({ host, ip }));
   };
-  const phases = listMoves(steps);
   const forward = phases.map((moves) => moves.flatMap(findReset));
   const named = new Set<HostId>(forward.flat().map(({ host }) => host));
   const back = reverseMoves(phases)
@@ -99,8 +132,8 @@ function listFlushed({ stages, operations }: PhaseMove): readonly Address[] {
   });
 }
 
-/** TEST-NET-2 stands for the internet; RFC 5737. */
-const INTERNET = ipv4(0xc6336401);
+/** Addresses for documentation stand for the internet; RFC 5737 and RFC 9637. */
+const INTERNET = { IPv4: ipv4(0xc6336401), IPv6: IPV6.fromBits((0x3fffn << 112n) + 1n) };
 
 /**
  * The addresses of the interfaces that lose a destination to another interface. A new connected network counts only if it currently
@@ -111,7 +144,7 @@ function listRerouted({ first, last }: PhaseMove, fleet: readonly Ip[]): readonl
   const samples = [...listOnlyIn(first, last), ...listOnlyIn(last, first)].flatMap(
     ({ destination, gateway }) => {
       if (gateway === null) return fleet.find((ip) => contains(destination, ip) && !has(first, ip)) ?? [];
-      return destination.length === 0 ? INTERNET : destination.address;
+      return destination.length === 0 ? INTERNET[familyOfHost(first).name] : destination.address;
     },
   );
   const left = samples.flatMap((to) => {
@@ -137,7 +170,7 @@ function listOwnRoutes({ routes, owners }: Host): readonly Route[] {
 }
 
 function has(host: Host | undefined, ip: Ip): boolean {
-  return host?.addresses.some((address) => address.ip === ip) === true;
+  return host !== undefined && viewOf(host, familyOf(ip)).addresses.some((address) => address.ip === ip);
 }
 
 function isOwn(host: Host, { link: name }: Address): boolean {

@@ -18,7 +18,9 @@ export function masquerades(host: Host, name: LinkName, isNode: boolean): boolea
     return false;
   if (isNode) return true;
   if (host.firewall === undefined)
-    return host.links.some((each) => each.hasCarrier && ownerOfLink(each) === "containers");
+    return (
+      !host.isIpv6View && host.links.some((each) => each.hasCarrier && ownerOfLink(each) === "containers")
+    );
   return host.firewall.tables.some((table) =>
     table.bases.some(
       ({ hook, name: chain }) => hook === "postrouting" && reaches(table, chain, name, new Set()),

@@ -1,7 +1,16 @@
-import { type Host, hostId, type Link, type LinkName, linkOf, linksBelow } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import {
+  fixedAddresses,
+  type Host,
+  hostId,
+  type Link,
+  type LinkName,
+  linkOf,
+  linksBelow,
+  viewOf,
+} from "#model/index.js";
+import { formatIp, IPV6 } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import type { Gap, HostIpv6 } from "#plan/file/index.js";
+import type { Gap } from "#plan/file/index.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** Twice the longest restart in the recordings of OpenWrt 24.10, from the deletion of a bridge until the new one forwards. */
@@ -11,16 +20,14 @@ const RESTART_SECONDS = 2;
  * OpenWrt's netifd reads its file when a change is confirmed or rolled back. It then restarts each interface whose addresses, gateway or
  * device differ from what it read last, whatever the kernel has (interface.c, interface_change_config). Routes change without a restart.
  */
-export function findNetifdGaps({ before, changes, files, ipv6 = [] }: PlannedSteps): readonly Gap[] {
+export function findNetifdGaps({ before, changes, files }: PlannedSteps): readonly Gap[] {
   const routers = files.filter(({ dialect, at }) => dialect === "uci" && at === "/etc/config/network");
   return routers.flatMap(({ host }) => {
     const stages = changes.find((change) => change.host === host)?.stages ?? [];
     const first = stages[0] ?? before.hosts.get(hostId(host));
     if (first === undefined) return [];
     const last = stages.at(-1) ?? first;
-    const ofIpv6 = ipv6.find((each) => each.host === host);
-    const isRestarted = (link: LinkName): boolean =>
-      settingsOf(first, link, ofIpv6?.before) !== settingsOf(last, link, ofIpv6?.after);
+    const isRestarted = (link: LinkName): boolean => settingsOf(first, link) !== settingsOf(last, link);
     const links = last.links.map(({ name }) => name).filter(isRestarted);
     const uplinks = links.filter((link) => gatewaysOf(last, link).length > 0);
     return [
@@ -31,11 +38,8 @@ export function findNetifdGaps({ before, changes, files, ipv6 = [] }: PlannedSte
 }
 
 /** A link's settings from the `interface` and `device` sections, as one string. */
-function settingsOf(host: Host, link: LinkName, ipv6: HostIpv6["before"] = []): string {
-  const addresses = host.addresses.filter((address) => address.link === link);
-  const ofIpv6 = ipv6.filter(
-    (each) => each.link === link && (each.kind !== "route" || each.destination === "default"),
-  );
+function settingsOf(host: Host, link: LinkName): string {
+  const addresses = fixedAddresses(host).filter((address) => address.link === link);
   const own = linkOf(host, link);
   // A NIC joins or leaves a bridge without a restart, but a restart of any other device takes down what is above it.
   const below = (own === null ? [] : linksBelow(host.links, own)).filter(
@@ -44,7 +48,7 @@ function settingsOf(host: Host, link: LinkName, ipv6: HostIpv6["before"] = []): 
   return JSON.stringify([
     addresses.map(({ ip, length, peer }) => `${ip}/${length} ${peer}`).sort(),
     gatewaysOf(host, link),
-    ofIpv6,
+    gatewaysOf(viewOf(host, IPV6), link),
     own && deviceOf(own),
     below.map(deviceOf).sort(),
   ]);
@@ -78,7 +82,7 @@ function placeOf(
   links: readonly LinkName[],
   ends: Ends,
 ): Pick<Gap, "cause" | "hosts" | "addresses" | "phase"> {
-  const held = ends.flatMap(({ addresses }) => addresses.filter(({ link }) => links.includes(link)));
+  const held = ends.flatMap((host) => fixedAddresses(host).filter(({ link }) => links.includes(link)));
   const addresses = [...new Set(held.map(({ ip }) => formatIp(ip)))];
   return { cause: "netifd-reload", hosts: [ends[0].id], addresses, phase: null };
 }

@@ -1,5 +1,5 @@
 import type { Cluster } from "#model/index.js";
-import type { ChangedFile, GuardedStep, HostIpv6 } from "#plan/file/index.js";
+import type { ChangedFile, GuardedStep } from "#plan/file/index.js";
 import type { ClaimedBatches } from "#plan/search/index.js";
 import type { SwitchStep } from "#plan/steps/index.js";
 
@@ -8,7 +8,6 @@ export interface PlannedSteps extends ClaimedBatches {
   /** Only their names and members count, because a plan file stores nothing else about them. */
   readonly clusters: readonly Cluster[];
   readonly files: readonly ChangedFile[];
-  readonly ipv6?: readonly HostIpv6[] | undefined;
   readonly guarded?: readonly GuardedStep[];
   readonly switchSteps?: readonly SwitchStep[] | undefined;
 }

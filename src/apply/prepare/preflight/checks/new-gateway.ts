@@ -1,7 +1,14 @@
-import { type HostId, networkOf, type Route, type Snapshot } from "#model/index.js";
-import { contains, formatIp, type Ip } from "#model/ip/index.js";
+import { type HostId, networkOf, operationIn, type Route, type Snapshot, viewOf } from "#model/index.js";
+import {
+  contains,
+  FAMILIES,
+  type Family,
+  formatIp,
+  type Ip,
+  isIPv6,
+  isLinkLocalIp,
+} from "#model/ip/index.js";
 import type { HostChange } from "#plan/search/index.js";
-import { ownedAddresses } from "#simulate/dataplane/index.js";
 import type { GatewaySwap, PreflightRule } from "./check.js";
 import { failed, fine, notApplicable, warning } from "./finding.js";
 import { say } from "./messages.js";
@@ -36,29 +43,38 @@ export function findGatewaySwaps(
   changes: Iterable<HostChange>,
   states: readonly Snapshot[],
 ): readonly GatewaySwap[] {
-  const swaps = [...changes].flatMap(swapsOf);
+  const swaps = [...changes].flatMap((change) => FAMILIES.flatMap((family) => swapsOf(change, family)));
   if (swaps.length === 0) return [];
-  const owned = new Set(ownedAddresses(states.flatMap(({ hosts }) => [...hosts.values()])).map(formatIp));
+  const all = states.flatMap(({ hosts }) => [...hosts.values()]);
+  const owned = new Set(
+    all
+      .flatMap(({ addresses, ipv6 }) => [...addresses, ...(ipv6?.addresses ?? [])])
+      .map(({ ip }) => formatIp(ip)),
+  );
   const outside = swaps.filter(({ next }) => !owned.has(next));
   return [...new Map(outside.map((swap) => [`${swap.host} ${swap.old} ${swap.next}`, swap])).values()];
 }
 
 /** Only of the plan's own commands, and not of a DHCP lease, whose gateway may be a placeholder. */
-function swapsOf({ host, stages: [first], operations }: HostChange): readonly GatewaySwap[] {
-  const { routes = [], addresses = [] } = first ?? {};
+function swapsOf({ host, stages: [first], operations }: HostChange, family: Family): readonly GatewaySwap[] {
+  const { routes = [], addresses = [] } = first ? viewOf(first, family) : {};
   const keyOf = ({ table, destination }: Route): string =>
     `${table} ${destination.address}/${destination.length}`;
   const stated = routes.filter(({ protocol }) => protocol !== "dhcp");
   const gateways = new Map(stated.toReversed().map((route) => [keyOf(route), route.gateway]));
   const used = new Set(routes.map(({ gateway }) => gateway));
-  const isOnLink = (ip: Ip): boolean => addresses.some((address) => contains(networkOf(address), ip));
-  return operations.flatMap((operation) => {
-    const { kind } = operation;
-    if (kind !== "route-add" && kind !== "route-append" && kind !== "route-replace") return [];
-    const [old = null, next] = [gateways.get(keyOf(operation.route)), operation.route.gateway];
-    if (old === null || next === null || used.has(next)) return [];
-    return { host, old: formatIp(old), next: formatIp(next), isOnLink: isOnLink(next) };
-  });
+  // A link-local IPv6 address needs its interface to be pinged, so the gate tests it.
+  const isOnLink = (ip: Ip): boolean =>
+    !(isIPv6(ip) && isLinkLocalIp(ip)) && addresses.some((address) => contains(networkOf(address), ip));
+  return operations
+    .flatMap((each) => operationIn(each, family) ?? [])
+    .flatMap((operation) => {
+      const { kind } = operation;
+      if (kind !== "route-add" && kind !== "route-append" && kind !== "route-replace") return [];
+      const [old = null, next] = [gateways.get(keyOf(operation.route)), operation.route.gateway];
+      if (old === null || next === null || used.has(next)) return [];
+      return { host, old: formatIp(old), next: formatIp(next), isOnLink: isOnLink(next) };
+    });
 }
 
 function hostsOf(swaps: readonly { readonly host: HostId }[]): string {

@@ -33,7 +33,7 @@ function addressesThatGo(context: PreflightContext, host: HostId): readonly stri
   for (const words of commandsOf(context, host)) {
     const [tool, object, subcommand, cidr = ""] = words.filter((word) => word !== "-6");
     const [address = ""] = cidr.split("/");
-    if (tool === "ip" && object === "addr")
+    if (tool === "ip" && object === "addr" && subcommand !== "change")
       balance.set(address, (balance.get(address) ?? 0) + (subcommand === "add" ? 1 : -1));
   }
   return [...balance].flatMap(([address, count]) => (count < 0 ? [address] : []));
