@@ -1,7 +1,8 @@
 import { type Address, isClusterLink, linkOf, networkOf } from "#model/index.js";
-import { contains, formatPrefix, overlaps, type Prefix, prefix } from "#model/ip/index.js";
+import { contains, familyOf, formatPrefix, overlaps, type Prefix, prefix } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput, FindingSeverity, Found } from "../findings/rule.js";
+import { wordsOf } from "../findings/words.js";
 import { type ClusterView, clustersOf, type MemberView } from "./cluster-view.js";
 import { adviseLongerPrefix } from "./prefix-advice.js";
 import { isPrivateLink } from "./private-links.js";
@@ -48,7 +49,12 @@ interface Covering {
 function findCovering({ snapshot }: CheckInput, member: MemberView, cidr: Prefix): readonly Covering[] {
   const { host } = member;
   return host.addresses.flatMap((address) => {
-    if (address.length === 32 || address.scope === "host" || !overlaps(networkOf(address), cidr)) return [];
+    if (
+      address.length === familyOf(address.ip).bits ||
+      address.scope === "host" ||
+      !overlaps(networkOf(address), cidr)
+    )
+      return [];
     const link = linkOf(host, address.link);
     if (link !== null && isClusterLink(link)) return [];
     return { member, address, isPrivate: link !== null && isPrivateLink(snapshot, host, link) };
@@ -69,7 +75,7 @@ function describe(covering: Covering, network: ClusterNetwork, cidr: Prefix, isF
       isPrivate
         ? `\`${address.link}\` is a container network or a tunnel: no other host is connected to it`
         : `flannel backend \`${member.backend}\`, nodes on ${isFlat ? "one segment" : "several segments"}`,
-      `addresses in the ${network.noun} that have no specific route are resolved by ARP on \`${address.link}\` instead of following the default route`,
+      `addresses in the ${network.noun} that have no specific route are resolved by ${wordsOf(familyOf(address.ip)).discovery} on \`${address.link}\` instead of following the default route`,
     ],
     shared: {
       fault: `Subnet \`${formatPrefix(own)}\` ${relation} the ${network.noun} \`${formatPrefix(cidr)}\`.`,

@@ -13,7 +13,7 @@ import {
   type Source,
   sourceOfFlag,
 } from "#model/index.js";
-import { covers, type Ip, type Prefix, parsePrefix, prefix } from "#model/ip/index.js";
+import { covers, IPV6, type Ip, type Prefix, parsePrefix, prefix } from "#model/ip/index.js";
 import type { CheckInput } from "../findings/rule.js";
 
 /** A cluster as it will run: the fleet file's values, overridden by the servers' configuration. */
@@ -51,6 +51,13 @@ export const DEFAULT_SERVICE_CIDR = "10.43.0.0/16";
  */
 export function clustersOf(input: CheckInput): readonly ClusterView[] {
   const stated = input.fleet?.clusters ?? [];
+  // The view of IPv6 has the networks of the servers already.
+  if (input.family === IPV6)
+    return stated.map((cluster) => ({
+      ...viewStated(input, cluster),
+      podCidr: cluster.podCidr,
+      serviceCidr: cluster.serviceCidr,
+    }));
   if (stated.length > 0) return stated.map((cluster) => viewStated(input, cluster));
   const configured = viewConfigured(input);
   return configured.length > 0 ? configured : viewLive(input);

@@ -1,5 +1,5 @@
 import { type Address, type Group, grouped, type Link } from "#model/index.js";
-import { formatPrefix, type Mac, prefix } from "#model/ip/index.js";
+import { familyOf, formatPrefix, type Mac, prefix } from "#model/ip/index.js";
 
 /** Each comparison asks only for the values that it reads, so that `diagnose` can also run it on the partial state in a paste. */
 interface OnHost {
@@ -40,11 +40,11 @@ export function findOddMtus<T extends WithLink<"mtu">>(
   return usual === undefined ? [] : others.map((odd) => ({ odd, usual }));
 }
 
-/** The findings of `prefix-length-differs` in one segment. A /32 is never the usual length. */
+/** The findings of `prefix-length-differs` in one segment. A /32 or /128 is never the usual length. */
 export function findOddLengths<T extends WithAddress>(addresses: readonly T[]): readonly Mismatch<T>[] {
   return byWidestNetwork(addresses).flatMap((group) => {
     const lengths = byFrequency(group, ({ address }) => address.length);
-    const usual = lengths.find(([{ address }]) => address.length < 32);
+    const usual = lengths.find(([{ address }]) => address.length < familyOf(address.ip).bits);
     return lengths.flatMap((odd) => (usual === undefined || odd === usual ? [] : { odd, usual }));
   });
 }

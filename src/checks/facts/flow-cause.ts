@@ -1,5 +1,5 @@
 import { type HostId, isClusterLink, type Route } from "#model/index.js";
-import { contains, type Ip, parseIPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { contains, IPV6, type Ip, isOnEveryLink, parseIp } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import {
   compileHost,
@@ -13,6 +13,7 @@ import type { CheckInput, FindingSeverity } from "../findings/rule.js";
 import { clustersOf } from "./cluster-view.js";
 import { addressesOutside, isFix } from "./fixes.js";
 import { privateAddresses } from "./private-links.js";
+import { ownersFrom } from "./topology.js";
 
 /** A flow that is meant to work and may fail, with the hop that ends it. */
 export interface FailedFlow {
@@ -49,7 +50,7 @@ export function failedFlows(input: CheckInput): readonly FailedFlow[] {
   );
   const found = input.flows().flatMap((flow) => {
     if (flow.verdict !== "lost" && flow.verdict !== "lost-reply") return [];
-    const to = parseIPv4(flow.to);
+    const to = parseIp(flow.to);
     const drop = flow.hops.findLast((hop) => hop.decision === "drop");
     if (to === null || drop === undefined || DELIBERATE.has(drop.rule) || isForeign(flow.from, to)) return [];
     // If a router appears only in a change file, the destinations that it needs are unknown; and a device outside the fleet may route a
@@ -60,8 +61,26 @@ export function failedFlows(input: CheckInput): readonly FailedFlow[] {
     if (route === null || (route.destination.length === 0 && hidden.has(to))) return [];
     return [{ flow, to, route, drop }];
   });
-  failures.set(input, found);
-  return found;
+  const meant =
+    input.family === IPV6 ? found.filter((failed) => isMeantForIpv6(input, failed, hidden)) : found;
+  failures.set(input, meant);
+  return meant;
+}
+
+/** A host may learn a route without having an address, and the link-local address of its router is often not listed. */
+function isMeantForIpv6(
+  { snapshot }: CheckInput,
+  { flow, drop }: FailedFlow,
+  hidden: ReadonlySet<Ip>,
+): boolean {
+  const [sender, last, asked] = [
+    snapshot.hosts.get(flow.from),
+    snapshot.hosts.get(drop.host),
+    parseIp(drop.unanswered ?? ""),
+  ];
+  if (!sender?.addresses.some(({ scope, ip }) => scope === "global" && !hidden.has(ip))) return false;
+  if (last === undefined || drop.link === null || asked === null || !isOnEveryLink(asked)) return true;
+  return ownersFrom(snapshot, last, drop.link, asked).length > 0;
 }
 
 /** A specific route means that the destination should be reachable; a default route only that it may be tried. */
@@ -73,14 +92,14 @@ export function severityOfLoss(flows: readonly FailedFlow[]): FindingSeverity {
 export function unicastRoute(input: CheckInput, from: HostId, to: Ip): Route | null {
   const host = input.snapshot.hosts.get(from);
   if (host === undefined) return null;
-  const key = { source: UNSPECIFIED, destination: to, incoming: null, outgoing: null };
+  const key = { source: input.family.unspecified, destination: to, incoming: null, outgoing: null };
   const found = lookupRoute(compileHost(host), key);
   return found.kind === "found" && found.route.type === "unicast" ? found.route : null;
 }
 
 /** `a -> 10.0.0.2 (b)`: the flow with the owner of its destination. */
 export function flowLine(input: CheckInput, flow: FlowResult): string {
-  const to = parseIPv4(flow.to);
+  const to = parseIp(flow.to);
   const owners = to === null ? [] : topologyOf(input.snapshot).ownersOf(to);
   const owner = owners.length === 0 ? "" : ` (${quoted(owners.map((host) => host.id))})`;
   return `\`${flow.from}\` to \`${flow.to}\`${owner}`;

@@ -8,7 +8,7 @@ import {
   type Route,
   type Snapshot,
 } from "#model/index.js";
-import { compareIps, contains, formatIp, formatPrefix, type Ip } from "#model/ip/index.js";
+import { compareIps, contains, formatIp, formatPrefix, type Ip, isOnEveryLink } from "#model/ip/index.js";
 import { compileHost, topologyOf } from "#simulate/dataplane/index.js";
 import { addressesOf, type PlacedAddress } from "./topology.js";
 
@@ -45,15 +45,22 @@ const connected = new WeakMap<readonly Route[], Connected>();
 
 function findConnected(routes: readonly Route[]): Connected {
   const all = routes.filter(
-    ({ type, gateway, scope, isDead }) =>
-      type === "unicast" && gateway === null && scope === "link" && !isDead,
+    ({ type, gateway, scope, isDead, destination }) =>
+      !isOnEveryLink(destination.address) &&
+      type === "unicast" &&
+      gateway === null &&
+      scope === "link" &&
+      !isDead,
   );
   return { all, byLink: groupBy(all, ({ link }) => link) };
 }
 
 /** Whether the kernel would currently accept the gateway without `onlink`. */
 export function isGatewayOnlink(host: Host, link: LinkName | null, gateway: Ip): boolean {
-  return connectedRoutes(host, link).some((route) => contains(route.destination, gateway));
+  return (
+    isOnEveryLink(gateway) ||
+    connectedRoutes(host, link).some((route) => contains(route.destination, gateway))
+  );
 }
 
 /** `connected prefixes: 10.10.0.0/16 on enp1s0`, for evidence. */

@@ -4,6 +4,7 @@ import {
   contains,
   formatIp,
   type Ip,
+  isIPv6,
   offsetIp,
   overlaps,
   type Prefix,
@@ -15,9 +16,10 @@ import type { PlacedAddress } from "./topology.js";
 
 /**
  * Suggests how to unify the prefix lengths on a segment: match the odd host to the others, with an address in their network if it has
- * none, or match all others to it.
+ * none, or match all others to it. IPv6 gets none, because an address cannot have both lengths at once.
  */
 export function adviseLengths(odd: PlacedAddress, usual: Group<PlacedAddress>): readonly Advice[] {
+  if (isIPv6(odd.address.ip)) return [];
   const [first] = usual;
   const { length } = first.address;
   const name = `\`${odd.host.id}\``;
@@ -48,6 +50,7 @@ export function adviseLongerPrefix(
   nodes: readonly { readonly host: HostId; readonly address: Address }[],
   networks: readonly Prefix[],
 ): readonly Advice[] {
+  if (nodes.some(({ address }) => isIPv6(address.ip))) return [];
   const shortest = Math.min(...nodes.map(({ address }) => address.length));
   for (let length = shortest + 1; length <= MAX_NODE_LENGTH; length++) {
     const isApart = nodes.every(({ address: { ip } }) =>

@@ -1,6 +1,7 @@
 import {
   type BootStep,
   cached,
+  familyOfHost,
   formatSource,
   groupBy,
   type Host,
@@ -8,8 +9,10 @@ import {
   type Issue,
   installedRoute,
   type Route,
+  viewOf,
 } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { isGatewayOnlink } from "./next-hop.js";
 
@@ -18,7 +21,7 @@ export interface BootRefusal {
   /** The kind of the kernel's refusal, or else what follows `boot/` in the code. */
   readonly kind: string;
   readonly issue: Issue;
-  /** null if the issue matches no step of a known configuration. */
+  /** null if the issue matches no step of a known configuration. Both are in the view of the step's family. */
   readonly at: { readonly host: Host; readonly step: BootStep } | null;
 }
 
@@ -41,7 +44,15 @@ function findRefusals(input: CheckInput): readonly BootRefusal[] {
     if (places.length === 0) refused.set(key, { kind, issue, at: null });
     for (const at of places) refused.set(`${key} ${at.host.id}`, { kind, issue, at });
   }
-  return [...refused.values()];
+  return [...refused.values()].filter(({ at }) => at === null || !isBelowIpv6Mtu(at.host, at.step));
+}
+
+/** `mtu-too-small-for-ipv6` reports the cause of these. */
+function isBelowIpv6Mtu(host: Host, { operation }: BootStep): boolean {
+  const link = operation.kind === "address-add" ? operation.address.link : installedRoute(operation)?.link;
+  return (
+    familyOfHost(host) === IPV6 && host.links.some(({ name, mtu }) => name === link && mtu < IPV6.minMtu)
+  );
 }
 
 /** The route that a refused step tried to add, or null for other operations. */
@@ -98,7 +109,13 @@ function findSteps(input: CheckInput, issue: Issue): readonly { host: Host; step
   const found = issue.source === null ? [] : (index.get(placeKey(issue)) ?? []);
   const refused = found.flatMap(({ id, step }) => {
     const host = (input.booted ?? input.snapshot).hosts.get(id);
-    return host === undefined || holdsRoute(host, step) ? [] : [{ host, step }];
+    if (host === undefined) return [];
+    const { operation } = step;
+    const at =
+      operation.kind === "ipv6"
+        ? { host: viewOf(host, IPV6), step: { ...step, operation: operation.operation } }
+        : { host, step };
+    return holdsRoute(at.host, at.step) ? [] : [at];
   });
   // One line may produce thousands of steps; the last on each host represents them.
   return [...new Map(refused.map((at) => [at.host.id, at])).values()];

@@ -1,5 +1,5 @@
 import type { Snapshot } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import { parseIp } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import type { FailedFlow } from "./flow-cause.js";
 
@@ -11,7 +11,7 @@ export function adviseOnStranger(snapshot: Snapshot, failed: readonly FailedFlow
   const address = failed
     .map(({ drop }) => drop.unanswered ?? "")
     .find((asked) => {
-      const ip = parseIPv4(asked);
+      const ip = parseIp(asked);
       return ip !== null && topologyOf(snapshot).ownersOf(ip).length === 0;
     });
   if (address === undefined) return null;

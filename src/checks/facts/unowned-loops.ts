@@ -1,9 +1,10 @@
 import { type Host, type HostId, rowOf } from "#model/index.js";
-import { addressCount, type Ip, ipv4, offsetIp, type Prefix } from "#model/ip/index.js";
+import { hostsDownward, type Ip, ipv4, ipv6, isIPv6, type Prefix } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { unicastRoute } from "./flow-cause.js";
 import { forwardsOn, gatewayRoutes } from "./next-hop.js";
+import { ownersFrom } from "./topology.js";
 
 /** Hosts that forward packets for an unowned address in a loop. */
 export interface UnownedLoop {
@@ -33,13 +34,13 @@ export function unownedLoops(input: CheckInput): readonly UnownedLoop[] {
   });
 }
 
-/** TEST-NET-1 (RFC 5737) for the default route, else the highest free host address among the last few. */
+/** An address for documentation (RFC 5737, RFC 9637) for the default route, else the highest free host address among the last few. */
 function strangerOf(network: Prefix, isFree: (address: Ip) => boolean): Ip | null {
-  if (network.length === 0) return ipv4(0xc0000201);
-  const size = addressCount(network.length);
-  for (let offset = size - 2; offset > 0 && offset > size - 18; offset--) {
-    const candidate = offsetIp(network.address, offset);
+  if (network.length === 0) return isIPv6(network.address) ? ipv6((0x3fffn << 112n) + 1n) : ipv4(0xc0000201);
+  let tries = 16;
+  for (const candidate of hostsDownward(network)) {
     if (isFree(candidate)) return candidate;
+    if (--tries === 0) break;
   }
   return null;
 }
@@ -67,8 +68,7 @@ function nextHost(input: CheckInput, host: Host, to: Ip): Host | null {
   if (route === null || route.gateway === null || route.link === null) return null;
   const topology = topologyOf(input.snapshot);
   const heard = topology.neighboursOf(host, route.link);
-  const leg = topology
-    .ownersOf(route.gateway)
+  const leg = ownersFrom(input.snapshot, host, route.link, route.gateway)
     .flatMap((owner) => (owner.id === host.id ? [] : owner.links.map((link) => ({ host: owner, link }))))
     .find((member) => heard.length > 0 && topology.neighboursOf(member.host, member.link.name) === heard);
   return leg !== undefined && forwardsOn(leg.host, leg.link.name) ? leg.host : null;

@@ -8,7 +8,9 @@ import type {
   Snapshot,
   Source,
 } from "#model/index.js";
+import { isIpv6Read } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
+import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import type { Balancers } from "#model/pools/index.js";
 import type { FlowResult } from "#simulate/dataplane/index.js";
 
@@ -63,6 +65,10 @@ export interface Advice {
 
 /** Everything that rules may inspect; built by `buildCheckInput`. */
 export interface CheckInput {
+  /** The family whose addresses and routes the snapshots list. */
+  readonly family: Family;
+  /** The same input as IPv6 sees it, built on first use; missing if the fleet does not use IPv6. */
+  readonly ipv6?: () => CheckInput;
   readonly snapshot: Snapshot;
   readonly fleet: Fleet | null;
   /** Empty for a live snapshot. */
@@ -102,13 +108,43 @@ export interface CheckRule {
 }
 
 /** A finding as its rule writes it: `defineRule` adds the rule's name. */
-export type Found = Omit<Finding, "rule">;
+export interface Found extends Omit<Finding, "rule"> {
+  /** Names a fault that can show in both families, such as a dead link. It is then reported only for IPv4. */
+  readonly cause?: string;
+}
+
+interface RuleDefinition extends Omit<CheckRule, "check"> {
+  /** `check` runs once for each of these, on its view of the network. The default is IPv4, whose input has the whole hosts. */
+  readonly families?: readonly Family[];
+  readonly check: (input: CheckInput) => readonly Found[];
+}
 
 /** Makes a rule whose findings carry its name. */
-export function defineRule(
-  rule: Omit<CheckRule, "check"> & { readonly check: (input: CheckInput) => readonly Found[] },
-): CheckRule {
-  return { ...rule, check: (input) => rule.check(input).map((found) => ({ rule: rule.name, ...found })) };
+export function defineRule({ families = [IPV4], check, ...rule }: RuleDefinition): CheckRule {
+  return {
+    ...rule,
+    check: (input) => {
+      const ofIpv4 = families.includes(IPV4) ? check(input) : [];
+      const view = families.includes(IPV6) ? input.ipv6?.() : undefined;
+      const ofIpv6 = view === undefined ? [] : keepNew(view, check(view), ofIpv4);
+      return [...ofIpv4, ...ofIpv6].map(({ cause: _, ...found }) => ({ rule: rule.name, ...found }));
+    },
+  };
+}
+
+/** Leaves out what IPv4 has reported, and hosts whose IPv6 was not read. */
+function keepNew(
+  { snapshot }: CheckInput,
+  ofIpv6: readonly Found[],
+  ofIpv4: readonly Found[],
+): readonly Found[] {
+  const keyOf = ({ severity, host, message, cause = `${host} ${message}` }: Found): string =>
+    `${severity} ${cause}`;
+  const reported = new Set(ofIpv4.map(keyOf));
+  return ofIpv6.filter((found) => {
+    const host = found.host === null ? undefined : snapshot.hosts.get(found.host);
+    return !reported.has(keyOf(found)) && (host === undefined || isIpv6Read(host));
+  });
 }
 
 /** Converts an issue from a reader or a boot into a finding. */

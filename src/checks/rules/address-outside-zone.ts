@@ -1,5 +1,14 @@
 import { type Fleet, type HostRole, isClusterLink, type Zone } from "#model/index.js";
-import { contains, covers, formatPrefix, overlaps, prefix, samePrefix } from "#model/ip/index.js";
+import {
+  contains,
+  covers,
+  FAMILIES,
+  familyOf,
+  formatPrefix,
+  overlaps,
+  prefix,
+  samePrefix,
+} from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -7,6 +16,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 /** Addresses in a zone meant for other roles, or whose network overlaps one. */
 export const addressOutsideZone = defineRule({
   name: "address-outside-zone",
+  families: FAMILIES,
   title: "An address or subnet is outside its zone",
   explanation:
     "The fleet file assigns roles to zones. A host whose address or subnet is in another zone reaches that zone directly, bypassing the router or firewall between them.",
@@ -26,7 +36,9 @@ function check(input: CheckInput): readonly Found[] {
 }
 
 function checkAddress(fleet: Fleet, role: HostRole, placed: PlacedAddress): readonly Found[] {
-  const own = fleet.zones.filter((zone) => zone.roles.includes(role));
+  const own = fleet.zones.filter(
+    (zone) => zone.roles.includes(role) && familyOf(zone.prefix.address) === familyOf(placed.address.ip),
+  );
   if (own.length === 0) return [];
   const { ip, length } = placed.address;
   const home = own.find((zone) => contains(zone.prefix, ip));

@@ -1,4 +1,5 @@
 import { type Group, grouped, type HostId } from "#model/index.js";
+import { FAMILIES, IPV4 } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import type { FlowResult } from "#simulate/dataplane/index.js";
 import { flowLine } from "../facts/flow-cause.js";
@@ -8,6 +9,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 /** Flows whose reply takes a different path from the request. */
 export const asymmetricPath = defineRule({
   name: "asymmetric-path",
+  families: FAMILIES,
   title: "Request and reply take different paths",
   explanation:
     "Different prefix lengths or gateways can send a reply along a different path. This works until a stateful firewall sees only half of a connection, or `rp_filter` is set to strict.",
@@ -32,7 +34,7 @@ function check(input: CheckInput): readonly Found[] {
     [out.join(" "), back.join(" "), [...out].reverse().join(" "), [...back].reverse().join(" ")]
       .sort()
       .join("|");
-  return grouped(uneven, keyOf).map((group) => describe(input, group));
+  return grouped(uneven, keyOf).map((group) => ({ ...describe(input, group), cause: keyOf(group[0]) }));
 }
 
 function describe(input: CheckInput, group: Group<OneSided>): Found {
@@ -52,8 +54,7 @@ function describe(input: CheckInput, group: Group<OneSided>): Found {
         : `${quotedAnd(half)} ${half.length === 1 ? "sees" : "see"} one direction only`,
       ...fewLines(group.map((one) => flowLine(input, one.flow))),
     ],
-    wayOut:
-      "Avoid stateful firewalls and strict `rp_filter` on these hosts, or use the same prefix length and gateway at both ends. Preview the change with `pointsman plan`.",
+    wayOut: `Avoid stateful firewalls${input.family === IPV4 ? " and strict `rp_filter`" : ""} on these hosts, or use the same prefix length and gateway at both ends. Preview the change with \`pointsman plan\`.`,
   };
 }
 

@@ -8,7 +8,7 @@ import {
   type Route,
   type Source,
 } from "#model/index.js";
-import { formatIp, parseIPv4 } from "#model/ip/index.js";
+import { FAMILIES, formatIp, parseIp } from "#model/ip/index.js";
 import { plural } from "#model/text/index.js";
 import { describeRoute, HOP_RULE, topologyOf } from "#simulate/dataplane/index.js";
 import { type FailedFlow, failedFlows, flowLine, severityOfLoss, unicastRoute } from "../facts/flow-cause.js";
@@ -16,10 +16,12 @@ import { adviseOnStranger } from "../facts/stranger.js";
 import { unroutedAddresses } from "../facts/unrouted-networks.js";
 import { fewLines, partsOfFlows } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
+import { wordsOf } from "../findings/words.js";
 
 /** Places where packets to fleet addresses are dropped although the sender has a route. */
 export const blackHole = defineRule({
   name: "black-hole",
+  families: FAMILIES,
   harm: "drops",
   title: "Routed traffic is dropped",
   explanation:
@@ -70,13 +72,14 @@ function describe(input: CheckInput, failed: Group<FailedFlow>): Found {
     subject: `${flow.to} ${drop.unanswered ?? ""}`,
     message: `${isReply ? "Replies to packets" : "Packets"} from \`${flow.from}\` to \`${flow.to}\` ${may} ${place}: ${drop.why}${count}.`,
     host: drop.host,
+    ...(dead && { cause: `${drop.host} ${dead.host} ${dead.link}` }),
     source: drop.filter?.source ?? source,
     evidence: [
       `\`${flow.from}\` uses the route \`${describeRoute(route)}\``,
       ...fewLines(failed.map((one) => flowLine(input, one.flow))),
     ],
     shared: {
-      fault: `${isReply ? "Replies" : "Packets"} ${may}: ${drop.unanswered === undefined ? drop.why : `no ARP reply for \`${drop.unanswered}\``}.`,
+      fault: `${isReply ? "Replies" : "Packets"} ${may}: ${drop.unanswered === undefined ? drop.why : `no ${wordsOf(input.family).discovery} reply for \`${drop.unanswered}\``}.`,
       cells: [
         drop.link ?? "",
         `${flow.from} to ${flow.to}${failed.length === 1 ? "" : ` and ${plural(failed.length - 1, "more flow")}`}`,
@@ -101,7 +104,7 @@ function findDeadLink({ snapshot }: CheckInput, { drop }: FailedFlow): DeadLink 
       const isDead = links.some(({ name, isUp, hasCarrier }) => name === link && !(isUp && hasCarrier));
       return isDead && source !== null ? [{ host: id, link, source }] : [];
     });
-  const [own, asked] = [snapshot.hosts.get(drop.host), parseIPv4(drop.unanswered ?? "")];
+  const [own, asked] = [snapshot.hosts.get(drop.host), parseIp(drop.unanswered ?? "")];
   const owners = asked === null ? [] : topologyOf(snapshot).ownersOf(asked);
   return [
     ...(own === undefined ? [] : deadOn(own, ({ link }) => link === drop.link)),

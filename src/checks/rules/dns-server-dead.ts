@@ -1,5 +1,5 @@
 import type { Host } from "#model/index.js";
-import { contains, formatIp } from "#model/ip/index.js";
+import { contains, FAMILIES, familyOf, formatIp, isOnEveryLink } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { evaluateUndelivered } from "../facts/filtered-flows.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -7,6 +7,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 /** DNS servers that did not answer a host, or that it cannot reach. What was measured says nothing about the target of a change. */
 export const dnsServerDead = defineRule({
   name: "dns-server-dead",
+  families: FAMILIES,
   harm: "breaks",
   title: "A DNS server does not answer",
   explanation:
@@ -39,7 +40,13 @@ function findSilent({ id, dnsServers = [] }: Host): readonly Found[] {
 function findUnreachable(input: CheckInput): readonly Found[] {
   return (input.statedDns ?? []).flatMap(({ host: id, ip, source }): readonly Found[] => {
     const host = input.snapshot.hosts.get(id);
-    if (host === undefined || host.dnsServers !== undefined) return [];
+    if (
+      host === undefined ||
+      host.dnsServers !== undefined ||
+      familyOf(ip) !== input.family ||
+      isOnEveryLink(ip)
+    )
+      return [];
     const isRouted = host.routes.some(({ destination }) => contains(destination, ip));
     if (isRouted && topologyOf(input.snapshot).ownersOf(ip).length === 0) return [];
     const flow = evaluateUndelivered(input, id, { to: ip, port: { protocol: "udp", number: 53 } });

@@ -32,6 +32,7 @@ export { loop } from "./loop.js";
 export { measuredDiffers } from "./measured-differs.js";
 export { memberNotRunning } from "./member-not-running.js";
 export { mtuDiffers } from "./mtu-differs.js";
+export { mtuTooSmallForIpv6 } from "./mtu-too-small-for-ipv6.js";
 export { mtuTooSmallForOverlay } from "./mtu-too-small-for-overlay.js";
 export { neighbourNotOwner } from "./neighbour-not-owner.js";
 export { nextHopDoesNotForward } from "./next-hop-does-not-forward.js";

@@ -1,12 +1,13 @@
-import { grouped, ownersOf } from "#model/index.js";
-import { contains, formatIp, parseIPv4, prefix } from "#model/ip/index.js";
-import { clustersOf, endpointOf } from "../facts/cluster-view.js";
+import { grouped, ownersOf, parseServerUrl } from "#model/index.js";
+import { contains, FAMILIES, formatIp, prefix } from "#model/ip/index.js";
+import { clustersOf } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Members whose join address is in their own subnet but has no known owner. */
 export const joinAddressUnowned = defineRule({
   name: "join-address-unowned",
+  families: FAMILIES,
   title: "No known host has the join address",
   explanation:
     "The address in `--server` is in the node's subnet, but belongs to no known host and is not the cluster's virtual IP. The node cannot join unless a device outside the fleet has it.",
@@ -16,7 +17,7 @@ export const joinAddressUnowned = defineRule({
 function check(input: CheckInput): readonly Found[] {
   return clustersOf(input).flatMap((cluster) => {
     const near = cluster.members.flatMap((member) => {
-      const ip = parseIPv4(endpointOf(member) ?? "");
+      const ip = parseServerUrl(member.k3s?.server)?.ip ?? null;
       if (ip === null || ip === cluster.vip) return [];
       const isNear = member.host.addresses.some((own) => contains(prefix(own.ip, own.length), ip));
       return isNear ? { ...member, ip } : [];

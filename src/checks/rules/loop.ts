@@ -1,15 +1,17 @@
 import { type Group, grouped, type HostId, type Source } from "#model/index.js";
-import { formatIp, type Ip, parseIPv4 } from "#model/ip/index.js";
+import { FAMILIES, formatIp, type Ip, parseIp } from "#model/ip/index.js";
 import { quotedWith } from "#model/text/index.js";
 import type { FlowResult } from "#simulate/dataplane/index.js";
 import { unicastRoute } from "../facts/flow-cause.js";
 import { type UnownedLoop, unownedLoops } from "../facts/unowned-loops.js";
 import { fewLines, partsOfFlows } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
+import { wordsOf } from "../findings/words.js";
 
 /** Packets that come back to a host that already forwarded them. */
 export const loop = defineRule({
   name: "loop",
+  families: FAMILIES,
   harm: "loops",
   title: "Traffic loops between hosts",
   explanation:
@@ -58,7 +60,7 @@ function loopKey(hosts: readonly HostId[]): string {
 
 function describeOwned(input: CheckInput, loops: Group<Loop>): Found {
   const { flow, hosts, isReply } = loops[0];
-  const to = parseIPv4(flow.to);
+  const to = parseIp(flow.to);
   const may = flow.verdicts.length > 1 ? "may loop" : "loop";
   const sends = loops.map(
     (one) => `affects \`${one.flow.from}\` to \`${one.flow.to}\`${one.isReply ? " (reply)" : ""}`,
@@ -71,7 +73,7 @@ function describeOwned(input: CheckInput, loops: Group<Loop>): Found {
     host: hosts[0] ?? flow.from,
     source: to === null || isReply ? null : sourceOf(input, hosts, to),
     evidence: fewLines(sends),
-    wayOut: `Correct the route or ARP entry on one of these hosts. To see each hop, run \`pointsman trace ${flow.from} ${flow.to}\`.`,
+    wayOut: `Correct the route or ${wordsOf(input.family).cache} entry on one of these hosts. To see each hop, run \`pointsman trace ${flow.from} ${flow.to}\`.`,
   };
 }
 

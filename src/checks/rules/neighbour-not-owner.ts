@@ -1,13 +1,16 @@
-import { type Host, isPlaceholder, isUnread, type Neighbour } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { familyOfHost, type Host, isPlaceholder, isUnread, type Neighbour } from "#model/index.js";
+import { FAMILIES, formatIp } from "#model/ip/index.js";
 import { type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { checkNeighbourMac } from "../facts/conflicts.js";
 import { isInUse } from "../facts/neighbour-state.js";
+import { ownersFrom } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
+import { wordsOf } from "../findings/words.js";
 
 /** Neighbour entries that point to a machine other than the owner of the address. */
 export const neighbourNotOwner = defineRule({
   name: "neighbour-not-owner",
+  families: FAMILIES,
   harm: "breaks",
   title: "An ARP entry has the wrong MAC address",
   explanation:
@@ -16,12 +19,12 @@ export const neighbourNotOwner = defineRule({
 });
 
 function check(input: CheckInput): readonly Found[] {
-  const { neighboursOf, ownersOf } = topologyOf(input.snapshot);
+  const { neighboursOf } = topologyOf(input.snapshot);
   return [...input.snapshot.hosts.values()].flatMap((host) =>
     host.neighbours.filter(isInUse).flatMap((entry) => {
       const members = neighboursOf(host, entry.link);
       // All members of a domain share one array.
-      const legs = ownersOf(entry.ip).flatMap((owner) =>
+      const legs = ownersFrom(input.snapshot, host, entry.link, entry.ip).flatMap((owner) =>
         owner.links
           .filter((link) => members.length > 0 && neighboursOf(owner, link.name) === members)
           .map((link) => ({ host: owner, link })),
@@ -46,14 +49,15 @@ function describe(
   members: readonly DomainMember[],
 ): Found {
   const ip = formatIp(entry.ip);
+  const words = wordsOf(familyOfHost(host));
   const holder = members.find((member) => member.link.mac === entry.mac);
   const who = holder === undefined ? "an unknown host" : `\`${holder.host.id}\``;
   const command = (link: string): string =>
-    `ip neigh flush dev ${link} to ${ip}${entry.state === "permanent" ? " nud all" : ""}`;
+    `${words.ip} neigh flush dev ${link} to ${ip}${entry.state === "permanent" ? " nud all" : ""}`;
   const owners = legs.map((leg) => `\`${leg.host.id}\`${isUnknownMac(leg) ? "" : ` (${leg.link.mac})`}`);
   return {
     severity: "error",
-    message: `\`${host.id}\` has a wrong ARP entry for \`${ip}\` on \`${entry.link}\`: ${entry.mac} belongs to ${who}, not \`${legs[0]?.host.id ?? ""}\`.`,
+    message: `\`${host.id}\` has a wrong ${words.cache} entry for \`${ip}\` on \`${entry.link}\`: ${entry.mac} belongs to ${who}, not \`${legs[0]?.host.id ?? ""}\`.`,
     host: host.id,
     source: null,
     evidence: [
@@ -64,10 +68,10 @@ function describe(
       ),
     ],
     shared: {
-      fault: `Wrong ARP entry for \`${ip}\`, which belongs to ${owners.join(", ")}.`,
+      fault: `Wrong ${words.cache} entry for \`${ip}\`, which belongs to ${owners.join(", ")}.`,
       cells: [entry.link, `${entry.mac} (${holder?.host.id ?? "unknown host"})`, entry.state.toUpperCase()],
-      fix: `Run \`${command("IFACE")}\` on each host. If the entry returns, another host is answering ARP for that address.`,
+      fix: `Run \`${command("IFACE")}\` on each host. If the entry returns, another host is answering ${words.discovery} for that address.`,
     },
-    wayOut: `Run \`${command(entry.link)}\` on \`${host.id}\`. If the entry returns, another host is answering ARP for \`${ip}\`.`,
+    wayOut: `Run \`${command(entry.link)}\` on \`${host.id}\`. If the entry returns, another host is answering ${words.discovery} for \`${ip}\`.`,
   };
 }

@@ -1,17 +1,20 @@
-import { type Group, grouped, type Host } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { familyOfHost, type Group, grouped, type Host } from "#model/index.js";
+import { FAMILIES, formatIp, isIPv6 } from "#model/ip/index.js";
 import { compileHost, topologyOf } from "#simulate/dataplane/index.js";
 import { forwardsOn, type GatewayRoute, gatewayRoutes, routeText } from "../facts/next-hop.js";
+import { ownersFrom } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
+import { wordsOf } from "../findings/words.js";
 
 /** Gateways whose owner drops packets that are not addressed to it. */
 export const nextHopDoesNotForward = defineRule({
   name: "next-hop-does-not-forward",
+  families: FAMILIES,
   harm: "breaks",
   title: "A gateway does not forward",
   explanation:
-    "Forwarding is set for each incoming interface (`net.ipv4.conf.IFACE.forwarding`; `net.ipv4.ip_forward` sets all). If it is off, the host drops transit packets without an ICMP error.",
+    "Forwarding is set for each incoming interface (`net.ipv4.conf.IFACE.forwarding`; `net.ipv4.ip_forward` sets all), and for IPv6 by `net.ipv6.conf.all.forwarding`. If it is off, the host drops transit packets without an ICMP error.",
   check,
 });
 
@@ -26,8 +29,9 @@ function check(input: CheckInput): readonly Found[] {
 /** Returns the owner if there is one on the segment, no owner forwards, and both facts are certain. */
 function silentOwner(input: CheckInput, { host, route, gateway, link }: GatewayRoute): Host | null {
   const topology = topologyOf(input.snapshot);
-  const owners = topology.ownersOf(gateway);
-  const isOnlyForOwner = route.destination.length === 32 && owners.some((owner) => owns(owner, route));
+  const owners = ownersFrom(input.snapshot, host, link, gateway);
+  const isOnlyForOwner =
+    route.destination.length === input.family.bits && owners.some((owner) => owns(owner, route));
   if (isOnlyForOwner || owners.some((owner) => owner.id === host.id || compileHost(owner).isUncertain))
     return null;
   if (owners.some(({ unmodelled }) => unmodelled.some(({ concerns }) => concerns === "forwarding")))
@@ -55,6 +59,6 @@ function describe(uses: Group<GatewayRoute & { readonly owner: Host }>): Found {
       ...fewLines(uses.map(({ host, route }) => `\`${host.id}\`: \`${routeText(route)}\``)),
       `\`${owner.id}\` has forwarding disabled on the incoming interface`,
     ],
-    wayOut: `Set \`net.ipv4.ip_forward=1\` on \`${owner.id}\` (this affects all interfaces), or use a different gateway.`,
+    wayOut: `Set \`${wordsOf(familyOfHost(owner)).forwarding}=1\` on \`${owner.id}\` (this affects all interfaces${isIPv6(first.gateway) ? ", which then ignore router advertisements unless `accept_ra` is 2" : ""}), or use a different gateway.`,
   };
 }

@@ -1,5 +1,6 @@
 import type { Host, Route, Source } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { snapshotIn } from "#model/index.js";
+import { FAMILIES, familyOf, formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
 import { alternatives, connectedLine, gatewayRoutes, isGatewayOnlink, routeText } from "../facts/next-hop.js";
 import { isGatewayNotOnlink, refusalsOf, refusedRoute } from "../facts/refusals.js";
 import { type CheckInput, defineRule, type Found, foundOfIssue } from "../findings/rule.js";
@@ -7,6 +8,7 @@ import { type CheckInput, defineRule, type Found, foundOfIssue } from "../findin
 /** Routes whose gateway is in no connected prefix: refused at boot, or surviving only because of an earlier address. */
 export const nextHopNotOnlink = defineRule({
   name: "next-hop-not-onlink",
+  families: FAMILIES,
   title: "A gateway is not on-link",
   explanation:
     "A gateway must be in a connected subnet, or the route must be marked `onlink`. Otherwise the kernel rejects it with `Nexthop has invalid gateway`. A route added before a prefix change lasts until the next reboot or link flap.",
@@ -52,7 +54,8 @@ function describe(input: CheckInput, { host, route, gateway, source, refusal }: 
     source,
     evidence: [
       connectedLine(host),
-      refusal ?? "the route is active, but adding it again would fail with `Nexthop has invalid gateway`",
+      refusal ??
+        `the route is active, but adding it again would fail with \`${isIPv6(gateway) ? "No route to host" : "Nexthop has invalid gateway"}\``,
     ],
     shared: {
       fault: `Gateway \`${formatIp(gateway)}\` is not in a connected subnet, so these routes ${effect}.`,
@@ -63,7 +66,7 @@ function describe(input: CheckInput, { host, route, gateway, source, refusal }: 
 }
 
 function fix(input: CheckInput, host: Host, gateway: Ip): string {
-  const snapshot = input.booted ?? input.snapshot;
+  const snapshot = snapshotIn(input.booted ?? input.snapshot, familyOf(gateway));
   const onlink = `Add \`onlink\` to the route via \`${formatIp(gateway)}\``;
   const [best] = alternatives(snapshot, host, gateway);
   if (best !== undefined)

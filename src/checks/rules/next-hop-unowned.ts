@@ -1,5 +1,5 @@
-import { type Group, grouped } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { type Group, grouped, isIpv6Read } from "#model/index.js";
+import { FAMILIES, formatIp, IPV4, isOnEveryLink } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { isFix } from "../facts/fixes.js";
@@ -10,6 +10,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 /** Gateway addresses that no host owns. */
 export const nextHopUnowned = defineRule({
   name: "next-hop-unowned",
+  families: FAMILIES,
   harm: "breaks",
   title: "No known host has a gateway's address",
   explanation:
@@ -22,8 +23,19 @@ function check(input: CheckInput): readonly Found[] {
   const unowned = [...input.snapshot.hosts.values()]
     .flatMap(gatewayRoutes)
     .filter(({ gateway }) => topology.ownersOf(gateway).length === 0)
+    .filter((use) => input.family === IPV4 || wouldBeListed(input, use))
     .filter(({ host, link }) => !isFix(input.fleet, host.id, link));
   return grouped(unowned, ({ gateway }) => gateway).map((routes) => describe(input, routes));
+}
+
+/** No file states a generated link-local address, and a host whose IPv6 was not read may have any address. */
+function wouldBeListed({ snapshot }: CheckInput, { host, link, gateway }: GatewayRoute): boolean {
+  return (
+    !isOnEveryLink(gateway) &&
+    topologyOf(snapshot)
+      .neighboursOf(host, link)
+      .every((member) => isIpv6Read(member.host))
+  );
 }
 
 function describe(input: CheckInput, routes: Group<GatewayRoute>): Found {

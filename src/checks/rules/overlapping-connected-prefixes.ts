@@ -1,10 +1,20 @@
-import { type Address, type Host, isClusterLink, type Link, networkOf, vrfOf } from "#model/index.js";
-import { compareIps, formatPrefix, overlaps, samePrefix } from "#model/ip/index.js";
+import {
+  type Address,
+  distinctBy,
+  familyOfHost,
+  type Host,
+  isClusterLink,
+  type Link,
+  networkOf,
+  vrfOf,
+} from "#model/index.js";
+import { compareIps, FAMILIES, formatPrefix, isIPv6, overlaps, samePrefix } from "#model/ip/index.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
 /** Two links of one host whose networks share addresses. */
 export const overlappingConnectedPrefixes = defineRule({
   name: "overlapping-connected-prefixes",
+  families: FAMILIES,
   title: "Subnets on two interfaces overlap",
   explanation:
     "The kernel uses the longest prefix, or the route that was added first. Neighbours in the overlap on the other interface are unreachable, and the order can change at each boot.",
@@ -16,10 +26,17 @@ function checkHost(host: Host): readonly Found[] {
   const connected = host.addresses.filter((address) => {
     const link = links.get(address.link);
     const isLan = link !== undefined && link.type.kind !== "loopback" && !isClusterLink(link);
-    return isLan && address.length < 32 && !address.hasNoPrefixRoute && !address.isSecondary;
+    const isStated = !isIPv6(address.ip) || (address.scope === "global" && address.origin === undefined);
+    return (
+      isLan &&
+      isStated &&
+      address.length < familyOfHost(host).bits &&
+      !address.hasNoPrefixRoute &&
+      !address.isSecondary
+    );
   });
   const vrfAt = ({ link }: Address): Link | null => vrfOf(host, links.get(link) ?? null);
-  return overlappingPairs(connected)
+  return overlappingPairs(distinctBy(connected, (own) => `${own.link} ${formatPrefix(networkOf(own))}`))
     .filter(([first, second]) => vrfAt(first) === vrfAt(second))
     .map(([first, second]) => describe(host, first, second));
 }
@@ -50,7 +67,12 @@ function overlappingPairs(addresses: readonly Address[]): readonly (readonly [Ad
 
 function describe(host: Host, first: Address, second: Address): Found {
   const [a, b] = [networkOf(first), networkOf(second)];
-  const winner = b.length > a.length ? second : first;
+  // The kernel lists IPv6 addresses by interface, so their order says nothing about that of the routes.
+  const isLater =
+    isIPv6(a.address) &&
+    samePrefix(a, b) &&
+    host.routes.find(({ destination }) => samePrefix(destination, a))?.link === second.link;
+  const winner = b.length > a.length || isLater ? second : first;
   const why = samePrefix(a, b) ? "its route was added first" : "its prefix is longer";
   return {
     severity: "warning",

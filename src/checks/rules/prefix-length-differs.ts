@@ -1,5 +1,5 @@
 import type { Group } from "#model/index.js";
-import { formatPrefix } from "#model/ip/index.js";
+import { FAMILIES, familyOf, formatPrefix } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { findOddLengths } from "../facts/conflicts.js";
 import { adviseLengths } from "../facts/prefix-advice.js";
@@ -10,6 +10,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 /** Addresses whose prefix length differs from that of most neighbours in their network. */
 export const prefixLengthDiffers = defineRule({
   name: "prefix-length-differs",
+  families: FAMILIES,
   title: "Prefix lengths differ on one segment",
   explanation:
     "If prefix lengths differ, one host sends directly while the other uses its gateway. Paths become asymmetric, and replies are lost if there is no return route.",
@@ -22,9 +23,11 @@ function check(input: CheckInput): readonly Found[] {
     .flatMap(({ odd, usual }) => odd.map((placed) => describe(placed, usual)));
 }
 
-/** Addresses of /32 (VIPs) and point-to-point ones say nothing of the segment's network. */
+/** Single addresses (VIPs, DHCPv6), temporary and point-to-point ones say nothing of the segment's network. */
 function isNetwork({ address }: PlacedAddress): boolean {
-  return address.length < 32 && address.peer === null;
+  return (
+    address.length < familyOf(address.ip).bits && address.origin !== "temporary" && address.peer === null
+  );
 }
 
 function describe(odd: PlacedAddress, usual: Group<PlacedAddress>): Found {

@@ -1,5 +1,6 @@
 import {
   cached,
+  familyOfHost,
   groupBy,
   type Host,
   hasRole,
@@ -9,7 +10,7 @@ import {
   type Route,
   routeText,
 } from "#model/index.js";
-import { contains, formatIp, formatPrefix, type Ip, UNSPECIFIED } from "#model/ip/index.js";
+import { contains, FAMILIES, formatIp, formatPrefix, type Ip, isOnEveryLink } from "#model/ip/index.js";
 import { few } from "#model/text/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";
@@ -19,6 +20,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 /** Routes into a pod network or a VPN that take the traffic for hosts outside it. */
 export const routeCapturesHost = defineRule({
   name: "route-captures-host",
+  families: FAMILIES,
   harm: "breaks",
   title: "A pod network or VPN captures traffic to a host",
   explanation:
@@ -37,7 +39,10 @@ function check({ snapshot }: CheckInput): readonly Found[] {
   return [...snapshot.hosts.values()].flatMap((host) => {
     // A route for one address is deliberate, as when a CNI encrypts the traffic between nodes.
     const suspects = host.routes.filter(
-      (route) => route.destination.length < 32 && (isOfPods(route) || isOfVpn(route)),
+      (route) =>
+        route.destination.length < familyOfHost(host).bits &&
+        !isOnEveryLink(route.destination.address) &&
+        (isOfPods(route) || isOfVpn(route)),
     );
     if (suspects.length === 0) return [];
     const gateways = host.routes.filter(isDefaultRoute).flatMap(({ gateway }) => gateway ?? []);
@@ -64,7 +69,7 @@ function isOnLan({ addresses }: Host, ip: Ip): boolean {
 }
 
 function routeTo(host: Host, destination: Ip): Route | null {
-  const key = { source: UNSPECIFIED, destination, incoming: null, outgoing: null };
+  const key = { source: familyOfHost(host).unspecified, destination, incoming: null, outgoing: null };
   const found = lookupRoute(compileHost(host), key);
   return found.kind === "found" ? found.route : null;
 }

@@ -1,5 +1,13 @@
-import { destinationText, type Group, groupBy, type Host, isClusterLink, type Route } from "#model/index.js";
-import { formatIp, formatPrefix, UNSPECIFIED } from "#model/ip/index.js";
+import {
+  destinationText,
+  familyOfHost,
+  type Group,
+  groupBy,
+  type Host,
+  isClusterLink,
+  type Route,
+} from "#model/index.js";
+import { FAMILIES, formatIp, formatPrefix } from "#model/ip/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";
 import { allAddresses, type PlacedAddress } from "../facts/topology.js";
@@ -12,6 +20,7 @@ const REFUSING: ReadonlySet<string> = new Set(["blackhole", "unreachable", "proh
 /** Routes that drop packets for hosts of the fleet. */
 export const routeRefusesHost = defineRule({
   name: "route-refuses-host",
+  families: FAMILIES,
   harm: "breaks",
   title: "A route blocks traffic to another host",
   explanation:
@@ -38,7 +47,12 @@ function checkHost(input: CheckInput, host: Host, targets: readonly PlacedAddres
 }
 
 function refusingRoute(host: Host, { address }: PlacedAddress): Route | null {
-  const key = { source: UNSPECIFIED, destination: address.ip, incoming: null, outgoing: null };
+  const key = {
+    source: familyOfHost(host).unspecified,
+    destination: address.ip,
+    incoming: null,
+    outgoing: null,
+  };
   const found = lookupRoute(compileHost(host), key);
   return found.kind === "refused" ? found.route : null;
 }

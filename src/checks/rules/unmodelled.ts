@@ -1,10 +1,12 @@
 import { formatSource, type HostId, type Issue } from "#model/index.js";
+import { FAMILIES } from "#model/ip/index.js";
 import { hostOf } from "../facts/refusals.js";
 import { type CheckInput, defineRule, type Found, foundOfIssue } from "../findings/rule.js";
 
 /** Everything that was read and whose effect is not known. */
 export const unmodelled = defineRule({
   name: "unmodelled",
+  families: FAMILIES,
   title: "Some input is not modelled",
   explanation:
     "Pointsman read this input but cannot simulate it. Every result that depends on it is reported as `unknown`.",
@@ -17,7 +19,10 @@ function check(input: CheckInput): readonly Found[] {
     const place = issue.source === null ? "" : formatSource(issue.source);
     const key = `${issue.code} ${place} ${issue.message}`;
     if (!found.has(key) || (issue.source === null && host !== null))
-      found.set(issue.source === null ? `${key} ${host ?? ""}` : key, foundOfIssue(issue, "note", host));
+      found.set(issue.source === null ? `${key} ${host ?? ""}` : key, {
+        ...foundOfIssue(issue, "note", host),
+        ...(issue.source && { cause: key }),
+      });
   };
   for (const host of input.snapshot.hosts.values()) {
     for (const issue of host.unmodelled) add(issue, host.id);

@@ -12,10 +12,11 @@ import {
   topLinkOf,
   vlansOfLink,
 } from "#model/index.js";
+import { isOnEveryLink } from "#model/ip/index.js";
 import { isVlanAware } from "#model/stack/index.js";
 import { draftMaster, isTrunk } from "./draft-master.js";
 import type { Granting } from "./granting.js";
-import { type HostAim, isInSubnet, isOnEveryLink } from "./host-aim.js";
+import { type HostAim, isInSubnet } from "./host-aim.js";
 import { leaveOut } from "./leased.js";
 import {
   addLink,

@@ -1,9 +1,9 @@
 import type { NewRoute, Wish } from "#formats/change/index.js";
 import { type EditedRoute, familyOfRoute, formatRoute } from "#formats/editing/index.js";
 import { type LinkName, linkOf, type RouteKey, type Source, vrfOf } from "#model/index.js";
-import { formatIp, formatPrefix, IPV6, type Ip, samePrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, IPV6, type Ip, isOnEveryLink, samePrefix } from "#model/ip/index.js";
 import { type Granting, settle } from "./granting.js";
-import { type AimedDefault, type HostAim, isInSubnet, isOnEveryLink, mainFamily } from "./host-aim.js";
+import { type AimedDefault, type HostAim, isInSubnet, mainFamily } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 import { linkNames, linksInScope, linkTowards } from "./scope.js";
 

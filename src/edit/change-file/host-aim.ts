@@ -37,7 +37,6 @@ import {
   IPV6,
   type Ip,
   isIPv6,
-  isLinkLocalIp,
   samePrefix,
 } from "#model/ip/index.js";
 
@@ -248,11 +247,6 @@ export function ofFamily<T extends { readonly ip: Ip }>(
   family: Family,
 ): readonly T[] {
   return addresses.filter(({ ip }) => familyOf(ip) === family);
-}
-
-/** Whether an address is in fe80::/10, which every interface has, so that it names no subnet. */
-export function isOnEveryLink(ip: Ip | null): boolean {
-  return ip !== null && isIPv6(ip) && isLinkLocalIp(ip);
 }
 
 /** Whether `ip` is in the subnet of an address. */

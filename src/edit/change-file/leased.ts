@@ -2,13 +2,12 @@ import type { Wish } from "#formats/change/index.js";
 import type { EditRefusal } from "#formats/editing/index.js";
 import { familyOfRoute } from "#formats/editing/index.js";
 import { configurationIn, type DynamicLink, grouped, isDefaultRoute } from "#model/index.js";
-import { contains, type Family, familyOf, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
+import { contains, type Family, familyOf, formatIp, IPV4, IPV6, isOnEveryLink } from "#model/ip/index.js";
 import type { Granting } from "./granting.js";
 import {
   type HostAim,
   isDynamic,
   isInSubnet,
-  isOnEveryLink,
   leasedAddresses,
   leasesOfAim,
   mainFamily,

@@ -20,6 +20,7 @@ import {
   IPV4,
   IPV6,
   type Ip,
+  isOnEveryLink,
 } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import type { Granting } from "./granting.js";
@@ -27,7 +28,6 @@ import {
   type AimedAddress,
   type HostAim,
   isInSubnet,
-  isOnEveryLink,
   leasedAddresses,
   leasesOfAim,
   ofFamily,

@@ -18,8 +18,8 @@ import {
   type Segment,
   type SegmentId,
 } from "#model/index.js";
-import { familyOf, formatIp, type Ip, samePrefix } from "#model/ip/index.js";
-import { aimedRoutes, type HostAim, isDynamic, isInSubnet, isOnEveryLink } from "./host-aim.js";
+import { familyOf, formatIp, type Ip, isOnEveryLink, samePrefix } from "#model/ip/index.js";
+import { aimedRoutes, type HostAim, isDynamic, isInSubnet } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 
 /** The fleet before and after a change, with the routers that the change file declares. */

@@ -16,6 +16,7 @@ export {
   isLinkLocalIp,
   isLoopbackIp,
   isMulticastIp,
+  isOnEveryLink,
   isUnicastIp,
   isZeroIp,
   moveIp,

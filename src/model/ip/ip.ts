@@ -36,6 +36,11 @@ export function isLinkLocalIp(address: Ip): boolean {
   return isIPv6(address) ? isLinkLocalIPv6(address) : bitsOf(address) >>> 16 === 0xa9fe;
 }
 
+/** Whether an address is in fe80::/10, which every interface has, so that it names no subnet and no host. */
+export function isOnEveryLink(address: Ip | null): boolean {
+  return address !== null && isIPv6(address) && isLinkLocalIPv6(address);
+}
+
 /** 224.0.0.0/4 or ff00::/8; RFC 5771, and RFC 4291, 2.7. */
 export function isMulticastIp(address: Ip): boolean {
   return isIPv6(address) ? /^ff\w\w:/.test(address) : bitsOf(address) >>> 28 === 0xe;

@@ -47,8 +47,8 @@ function findErrors(snapshot: Snapshot, findStated: FindStated): readonly Findin
   const isExempt = (from: HostId, to: string): boolean => mayStop(findStated(from, to));
   const given = { snapshot, fleet: null, configurations: new Map(), issues: [], booted: null, isExempt };
   const input = buildCheckInput(given, buildStraightEvaluator);
-  const flows = input.flows().filter(({ from, to }) => !isExempt(from, to));
-  return runChecks({ ...input, flows: () => flows }).filter(({ severity }) => severity === "error");
+
+  return runChecks(input).filter(({ severity }) => severity === "error");
 }
 
 function identityOf({ rule, host, subject, message }: Finding): string {
