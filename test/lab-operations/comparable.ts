@@ -1,5 +1,5 @@
 import { compareRoutes, type Host, linkSysctl, type Operation, readSysctl } from "#model/index.js";
-import { bitsOf, formatIp, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 
 /** A host's state as lines in canonical order, so that equal lines mean equal states. */
 export function comparable(host: Host): readonly string[] {
@@ -44,7 +44,8 @@ function addresses(host: Host): string[] {
     const peer = address.peer === null ? "" : ` peer ${formatIp(address.peer)}`;
     const broadcast = address.broadcast === null ? "" : ` brd ${formatIp(address.broadcast)}`;
     const flags = `${address.isSecondary ? " secondary" : ""}${address.hasNoPrefixRoute ? " noprefixroute" : ""}`;
-    return `address ${address.link} ${formatIp(address.ip)}/${address.length}${peer}${broadcast} ${address.scope}${flags}`;
+    const lifetime = `${address.isDeprecated ? " deprecated" : ""}${address.dad ? ` ${address.dad}` : ""}`;
+    return `address ${address.link} ${formatIp(address.ip)}/${address.length}${peer}${broadcast} ${address.scope}${flags}${lifetime}`;
   });
 }
 
@@ -67,7 +68,7 @@ function rules(host: Host): string[] {
 /** 224.0.0.0/4 and the like come and go by themselves. */
 function neighbours(host: Host): string[] {
   return host.neighbours
-    .filter((entry) => bitsOf(entry.ip) >>> 24 === 10)
+    .filter((entry) => formatIp(entry.ip).startsWith("10."))
     .map(
       (entry) =>
         `neighbour ${entry.link} ${formatIp(entry.ip)} ${entry.mac} ${entry.state} proxy ${entry.isProxy}`,
@@ -84,7 +85,7 @@ function fdb(host: Host): string[] {
 }
 
 function sysctls(host: Host): string[] {
-  const keys = ["forwarding", "promote_secondaries", "rp_filter"];
+  const keys = ["forwarding", "promote_secondaries", "rp_filter", "disable_ipv6"];
   const shared = ["ip_forward", ...keys.flatMap((key) => [`conf.all.${key}`, `conf.default.${key}`])];
   return [
     ...shared.map((key) => `sysctl ${key} ${readSysctl(host.sysctls, key)}`),

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { readSnapshot, renderOperation } from "#formats/iproute2/index.js";
 import { type Host, hostId, type Operation } from "#model/index.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
 
 /** The kernel's response to one operation: its error message if it refused, and its state afterwards. */
 export interface KernelAnswer {
@@ -9,7 +10,7 @@ export interface KernelAnswer {
   readonly host: Host;
 }
 
-const FILES = ["addr", "route", "rule", "neigh", "proxy-neigh", "fdb"] as const;
+const FILES = ["addr", "route", "rule", "rule6", "neigh", "proxy-neigh", "fdb"] as const;
 const MARK = "=-=-=";
 
 /** Lines of `sh` that print the state of a namespace, for `readState`. */
@@ -17,17 +18,18 @@ export const SHOW = [
   "ip -j -d addr show",
   "ip -j -d route show table all",
   "ip -j rule show",
+  "ip -j -6 rule show",
   "ip -j neigh show nud all",
   "ip -j neigh show proxy",
   "bridge -j fdb show",
-  "grep -H . /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/forwarding /proc/sys/net/ipv4/conf/*/promote_secondaries /proc/sys/net/ipv4/conf/*/rp_filter",
+  "grep -H . /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/forwarding /proc/sys/net/ipv4/conf/*/promote_secondaries /proc/sys/net/ipv4/conf/*/rp_filter /proc/sys/net/ipv6/conf/*/forwarding /proc/sys/net/ipv6/conf/*/disable_ipv6",
 ].join(`; echo "${MARK}"; `);
 
 /** A host in a network namespace of its own. Its cables lead into a second namespace, where the other ends are up. */
 export class KernelHost {
   readonly #name: string;
 
-  constructor(name: string) {
+  constructor(name: string, family = IPV4) {
     this.#name = name;
     const far = `${name}-x`;
     this.#outside(["netns", "add", name]);
@@ -35,24 +37,18 @@ export class KernelHost {
     const batch = ["e0", "e1", "e2"].flatMap((link, index) => [
       `link add ${link} address 02:00:00:00:00:0${index + 1} type veth peer name ${link} netns ${far}`,
     ]);
-    run([
-      "ip",
-      "netns",
-      "exec",
-      name,
-      "sh",
-      "-c",
-      "echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6; echo 1 > /proc/sys/net/ipv6/conf/default/disable_ipv6",
-    ]);
-    run([
-      "ip",
-      "netns",
-      "exec",
-      far,
-      "sh",
-      "-c",
-      "echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6; echo 1 > /proc/sys/net/ipv6/conf/default/disable_ipv6",
-    ]);
+    for (const namespace of [name, far]) {
+      const setting = family === IPV6 && namespace === name ? "accept_dad=0" : "disable_ipv6=1";
+      run([
+        "ip",
+        "netns",
+        "exec",
+        namespace,
+        "sysctl",
+        "-w",
+        ...["all", "default"].map((key) => `net.ipv6.conf.${key}.${setting}`),
+      ]);
+    }
     run(["ip", "-n", name, "-batch", "-"], `${batch.join("\n")}\n`);
     // The reader derives table local if it is empty, so keep it non-empty.
     // A table exists only once it has had a route, and the kernel's error for a missing route depends on that.

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from "vitest";
 import { linkName, type Operation, operation } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import { FAMILIES, parseIPv4 } from "#model/ip/index.js";
 import { play, runSequence } from "./campaign.js";
 import { sweepNamespaces } from "./kernel-host.js";
 
@@ -19,18 +19,22 @@ function requireRoot(): void {
 afterAll(sweepNamespaces);
 
 describe("applyOperation and the kernel", () => {
-  it(`agree on every answer and every state of ${sequences} random sequences`, {
-    timeout: 60_000 + sequences * 2_000,
-  }, () => {
-    requireRoot();
-    let operations = 0;
-    for (let seed = firstSeed; seed < firstSeed + sequences; seed += 1) {
-      const { operations: done, found } = runSequence(seed);
-      operations += done;
-      expect(found, `seed ${seed}`).toBeNull();
-    }
-    expect(operations).toBeGreaterThanOrEqual(sequences);
-  });
+  it.for(FAMILIES)(
+    `agree on every answer and every state of ${sequences} random $name sequences`,
+    {
+      timeout: 60_000 + sequences * 2_000,
+    },
+    (family) => {
+      requireRoot();
+      let operations = 0;
+      for (let seed = firstSeed; seed < firstSeed + sequences; seed += 1) {
+        const { operations: done, found } = runSequence(seed, family);
+        operations += done;
+        expect(found, `seed ${seed}`).toBeNull();
+      }
+      expect(operations).toBeGreaterThanOrEqual(sequences);
+    },
+  );
 
   it("agree on a default that reaches only links without address", () => {
     requireRoot();

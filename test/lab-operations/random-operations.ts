@@ -27,7 +27,8 @@ export function randomOf(seed: number): Random {
   };
 }
 
-function one<T>(random: Random, values: readonly T[]): T {
+/** One of the values. */
+export function one<T>(random: Random, values: readonly T[]): T {
   const value = values[Math.floor(random() * values.length)];
   if (value === undefined) throw new Error("nothing to choose from");
   return value;

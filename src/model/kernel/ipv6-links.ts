@@ -1,21 +1,22 @@
 import { IPV6, linkLocalOf } from "#model/ip/index.js";
+import { routeSlot } from "../compare/keys.js";
 import { LINK_KEY, linkOfSysctl } from "../compare/sysctl-value.js";
-import type { Address } from "../host.js";
+import type { Address, Route } from "../host.js";
 import type { Link } from "../link.js";
 import { operation } from "../operation.js";
 import { linkSysctl, linkSysctlKey, readSysctl } from "../sysctl.js";
-import { disableIp } from "./disable-ip.js";
 import { addressesOn, type Draft, findLink, forgetSysctls, setSysctl } from "./draft.js";
 import { addAddress6, addRoutesOf, removeAddress6 } from "./ipv6-addresses.js";
-import { isDisabled } from "./ipv6-routes.js";
+import { isBalanced, isDisabled } from "./ipv6-routes.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
-import { keepRows } from "./rows.js";
+import { keepRows, setRow } from "./rows.js";
 
 /** What a change of a link does to its IPv6, which ends altogether below an MTU of 1280 (net/ipv6/addrconf.c, addrconf_notify). */
 export function followLink(draft: Draft, { old, now }: Draft["linkEvents"][number]): void {
   if (now === null || now.mtu < IPV6.minMtu) {
     stopLink(draft, old, false);
+    keepRows(draft.routes, ({ link }) => link !== old.name);
     forgetSysctls(draft, old.name);
     return;
   }
@@ -35,12 +36,29 @@ function stopLink(draft: Draft, link: Link, keepsStatic: boolean): void {
   for (const address of addressesOn(draft, link.name))
     if (!keepsStatic || address.origin !== undefined || address.scope !== "global")
       removeAddress6(draft, link, address);
-  disableIp(draft, link.name, "forced");
+  keepRows(draft.neighbours, (neighbour) => neighbour.link !== link.name);
+  // Routes that discard packets are on the loopback.
+  markRoutes(
+    draft,
+    (route) => route.link === link.name || (route.link === null && link.type.kind === "loopback"),
+    true,
+  );
+  // A next hop stays, unused, while another one of its route works; net/ipv6/route.c, fib6_ifdown.
+  const alive = new Set(
+    draft.routes.list.filter((route) => isBalanced(route) && !route.isDead).map(routeSlot),
+  );
+  keepRows(draft.routes, (route) => !route.isDead || (isBalanced(route) && alive.has(routeSlot(route))));
+}
+
+function markRoutes({ routes }: Draft, isMeant: (route: Route) => boolean, isDead: boolean): void {
+  for (const [place, route] of routes.list.entries())
+    if (route.isDead !== isDead && isMeant(route)) setRow(routes, place, { ...route, isDead });
 }
 
 /** Gives a link that is up the routes of its addresses, and the address that the kernel chooses. */
 export function startLink(draft: Draft, link: Link): void {
   if (!link.isUp || findLink(draft, link.master)?.type.kind === "bond") return;
+  if (!isDisabled(draft, link)) markRoutes(draft, (route) => route.link === link.name, false);
   const addresses = addressesOn(draft, link.name);
   for (const address of addresses) addRoutesOf(draft, link, address);
   const own = addresses.some(({ origin }) => origin === "kernel") ? null : kernelAddress(draft, link);

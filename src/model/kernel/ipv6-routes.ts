@@ -115,7 +115,7 @@ function checkGateway(draft: Draft, route: Route, gateway: Ip): Result<Route, Re
   return isOwn ? err(refuse6.gatewayIsOwn()) : ok({ ...route, link: found.link });
 }
 
-/** ip6_route_check_nh_onlink. */
+/** ip6_route_check_nh_onlink of Linux 6.1. Linux 7 accepts such a route, but a plan has to work on both. */
 function isElsewhere(draft: Draft, { link }: Route, address: Ip): boolean {
   const table = vrfTableIn(draft, findLink(draft, link)) ?? MAIN_TABLE;
   const [any, own] = [null, link].map((by) => lookUpTable(draft, table, { address, scope: 0, link: by }));
