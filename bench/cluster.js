@@ -3,13 +3,14 @@ import { cpus } from "node:os";
 import { join } from "node:path";
 import { plan } from "#commands/index.js";
 import { CHANGE_KINDS, writeCluster } from "./fleets/cluster.js";
+import { addIpv6 } from "./fleets/dual-stack.js";
 import { LINK_KINDS, writeLinkChange } from "./fleets/link-changes.js";
 import { inScratchFolder, timeMedian } from "./parts/command.js";
 import { growthOf } from "./parts/measure.js";
 
 /**
  * B13: `plan` end to end, from the files of a k3s cluster to its plan file, for each backend and kind of change. SIZES and KINDS select
- * a subset.
+ * a subset. If BASELINE is the `bin/pointsman` of another build, each case is also timed there, and here as a dual-stack cluster.
  */
 const BARS = [
   { nodes: 30, maxMs: 2_000, runs: 3 },
@@ -45,7 +46,8 @@ function measure(backend) {
         const cluster = { nodes: bar.nodes, backend };
         if (LINK_KINDS.includes(change)) writeLinkChange(folder, { ...cluster, kind: change });
         else writeCluster(folder, { ...cluster, kinds: CHANGE_KINDS.filter((kind) => kind === change) });
-        return { change, ...measureOne(folder, change, bar) };
+        const own = measureOne(folder, change, bar);
+        return { change, ...own, ...compare(folder, change, own) };
       }),
     ),
   );
@@ -66,14 +68,32 @@ function measure(backend) {
  */
 function measureOne(folder, change, { nodes, maxMs, maxMiB = Number.POSITIVE_INFINITY, runs }) {
   const file = `${change}.json`;
-  const timed = timeMedian(
-    `plan --fleet pointsman.yaml --from before --to ${change} -o ${file}`,
-    folder,
-    runs,
-  );
+  const timed = timeMedian(commandOf(change), folder, runs);
   if (timed.exit !== 0) return { nodes, ...timed, isMet: false };
   const counts = { ...countFile(join(folder, file)), ...(nodes > 200 ? {} : countAttempts(folder, change)) };
   return { nodes, ...timed, ...counts, isMet: timed.ms <= maxMs && timed.peakMiB <= maxMiB };
+}
+
+/** @param {string} change */
+function commandOf(change) {
+  return `plan --fleet pointsman.yaml --from before --to ${change} -o ${change}.json`;
+}
+
+/**
+ * Both ratios are to the baseline's time for the IPv4 cluster.
+ *
+ * @param {string} folder
+ * @param {string} change
+ * @param {{ readonly ms: number, readonly runs: number }} own
+ */
+function compare(folder, change, { ms, runs }) {
+  const program = process.env["BASELINE"];
+  if (program === undefined) return {};
+  const baseline = timeMedian(commandOf(change), folder, runs, program);
+  addIpv6(folder);
+  const dualStack = timeMedian(commandOf(change), folder, runs);
+  const ratioOf = (/** @type {number} */ time) => Number((time / baseline.ms).toFixed(2));
+  return { baseline, ratio: ratioOf(ms), dualStack: { ...dualStack, ratio: ratioOf(dualStack.ms) } };
 }
 
 /** @param {string} path */

@@ -13,12 +13,13 @@ const TELL_USAGE =
  *
  * @param {string} command The arguments after `pointsman`.
  * @param {string} cwd
+ * @param {string} [program] Another build's `bin/pointsman`.
  */
-export function timeCommand(command, cwd) {
+export function timeCommand(command, cwd, program = PROGRAM) {
   const before = performance.now();
   const { status, stderr } = spawnSync(
     process.execPath,
-    ["--import", TELL_USAGE, PROGRAM, ...command.split(" ")],
+    ["--import", TELL_USAGE, program, ...command.split(" ")],
     {
       cwd,
       encoding: "utf8",
@@ -39,10 +40,13 @@ export function timeCommand(command, cwd) {
  * @param {string} command
  * @param {string} cwd
  * @param {number} runs
+ * @param {string} [program]
  */
-export function timeMedian(command, cwd, runs) {
-  const all = Array.from({ length: runs }, () => timeCommand(command, cwd)).sort((a, b) => a.ms - b.ms);
-  return { ...(all[runs >> 1] ?? timeCommand(command, cwd)), runs };
+export function timeMedian(command, cwd, runs, program) {
+  const all = Array.from({ length: runs }, () => timeCommand(command, cwd, program)).sort(
+    (a, b) => a.ms - b.ms,
+  );
+  return { ...(all[runs >> 1] ?? timeCommand(command, cwd, program)), runs };
 }
 
 /**
