@@ -75,7 +75,7 @@ function withoutIpv6(plan: PlanFile): PlanFile {
   const filesOf = (end: "before" | "after"): PlanFile["network"]["before"] =>
     Object.fromEntries(
       Object.entries({ ...plan.network[end], ...restoreRules(plan.rules, end) }).filter(
-        ([path]) => !/\/(?:rule6\.json|ip6tables[^/]*)$/.test(path),
+        ([path]) => !/\/(?:\w+6\.\w+|ip6tables[^/]*)$/.test(path),
       ),
     );
   const { rules: _, ...rest } = plan;
