@@ -1,6 +1,22 @@
 
 # --- the etcd member of this host, by curl: k3s and RKE2 have no etcdctl
 
+# k3s uses ::1 if its first Service network is IPv6 (pkg/daemons/config/types.go, Loopback). 094D is the metrics port.
+etcd_host() { if grep -qs ' 0*10*:094D 0*:0000 0A' /proc/net/tcp6; then say '[::1]'; else say 127.0.0.1; fi; }
+with_port() { case $1 in *:*) say "[$1]:$2" ;; *) say "$1:$2" ;; esac; }
+# Prints the length and the bytes of each address on standard input, in decimal, so that its spelling does not matter.
+address_bytes() {
+  awk -F: 'NF == 1 { gsub(/[.]/, " "); print 4, $0 } NF > 1 {
+    all = 16; missing = 8
+    for (i = 1; i <= NF; i++) missing -= $i != ""
+    for (i = 1; i <= NF; i++) {
+      if ($i == "") { for (; missing > 0; missing--) all = all " 0 0"; continue }
+      for (value = at = 0; at++ < length($i);) value = value * 16 + index("123456789abcdef", tolower(substr($i, at, 1)))
+      all = all " " int(value / 256) " " value % 256
+    }
+    print all
+  }'
+}
 # A request is a byte 0, its length in four bytes and a protobuf message (etcd, api/etcdserverpb/rpc.proto). $1: the method; $2: the message, its
 # bytes as decimal numbers; the rest is for curl.
 etcd_call() {
@@ -8,7 +24,7 @@ etcd_call() {
   shift 2
   printf "$(say "$message" | awk '{ printf "\\000\\000\\000\\%03o\\%03o", NF / 256, NF % 256; for (i = 1; i <= NF; i++) printf "\\%03o", $i }')" |
     curl -q -sS -m 3 --noproxy '*' --http2 --cacert "$authority" --cert "$client.crt" --key "$client.key" -H 'content-type: application/grpc' \
-      -H 'te: trailers' --data-binary @- "$@" "https://127.0.0.1:2379/etcdserverpb.$method"
+      -H 'te: trailers' --data-binary @- "$@" "https://$(etcd_host):2379/etcdserverpb.$method"
 }
 # Prints etcd's error, if any. Errors also come with HTTP 200, and a change that timed out may have succeeded, so callers must verify.
 etcd_ask() { etcd_call "$1" "$2" -D - -o /dev/null 2>&1 | tr -d '\r' | sed -n -e 's/^grpc-message: *//p' -e '/^curl: /p'; }
@@ -36,7 +52,7 @@ END {
   }
 }'
 members() { etcd_call Cluster/MemberList '' | od -An -v -tu1 | awk "$MEMBERS"; }
-metrics() { curl -q -s -m 3 --noproxy '*' http://127.0.0.1:2381/metrics; }
+metrics() { curl -q -s -m 3 --noproxy '*' "http://$(etcd_host):2381/metrics"; }
 member_state() { # prints whether it has a leader, and its number of active peers; nothing if it does not answer
   metrics | awk '/^etcd_server_has_leader / { leader = $2 } /^etcd_network_active_peers/ { peers += $2 } END { if (leader != "") print leader, peers + 0 }'
 }
@@ -44,7 +60,7 @@ leads() { metrics | grep -qx 'etcd_server_is_leader 1'; }
 
 # etcd-urls UNIT ADDRESS...: sets this member's peer URLs. Retries, because etcd drops one of two concurrent changes, and may be starting.
 etcd_urls() {
-  wanted=$(for address; do say "https://$address:2380"; done | sort) objection=''
+  wanted=$(for address; do say "https://$(with_port "$address" 2380)"; done | sort) objection=''
   patiently $(($(start_seconds) / 2)) has_urls || { say "cannot change the peer URLs of the etcd member: ${objection:-etcd does not answer}"; return 1; }
 }
 has_urls() {
@@ -64,7 +80,7 @@ etcd_hand_over() {
   patiently 20 is_spare || { say 'cannot restart this etcd member: the others have no quorum without it; fix them first'; return 1; }
   leads || return 0
   for address; do
-    heir=$(members 2>/dev/null | grep ' other voter ' | grep -F "https://$address:2380") || continue
+    heir=$(members 2>/dev/null | grep ' other voter ' | grep -F "https://$(with_port "$address" 2380)") || continue
     objection=$(etcd_ask Maintenance/MoveLeader "8 $(say "${heir%% *}" | tr . ' ')")
     leads || return 0
   done
@@ -85,10 +101,10 @@ answers() {
   done
 }
 # etcd-certified UNIT ADDRESS...: checks that this member's peer certificate covers these addresses. In DER, an address SAN is the tag 0x87,
-# the length 4 and its bytes (RFC 5280, 4.2.1.6).
+# its length and its bytes (RFC 5280, 4.2.1.6).
 etcd_certified() {
   der=" $(sed -n -e '/END CERT/q' -e '/^[^-]/p' "$tls/peer-server-client.crt" | base64 -d | od -An -v -tu1 | tr -s ' \n' '  ') "
   for address; do
-    case $der in *" 135 4 $(say "$address" | tr . ' ') "*) ;; *) say "\`$tls/peer-server-client.crt\` is not valid for \`$address\`"; return 1 ;; esac
+    case $der in *" 135 $(say "$address" | address_bytes) "*) ;; *) say "\`$tls/peer-server-client.crt\` is not valid for \`$address\`"; return 1 ;; esac
   done
 }

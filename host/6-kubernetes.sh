@@ -10,6 +10,7 @@ kube() {
     *) usage 'expected started, proxy, restart START, disconnect ADDRESS, nodes, pods [NAMESPACE], evict NAMESPACE POD UID, cordon NODE or uncordon NODE' ;;
   esac
   for word; do
+    [ "$what" != disconnect ] || continue
     case $word in '' | [.-]* | *[!a-z0-9.-]*) usage "expected a name of lower-case letters, digits, \`.\` and \`-\`, found \`$word\`" ;; esac
   done
   case $what in started | proxy | restart | disconnect) ;; *) find_kubectl || { say absent && return; } ;; esac
@@ -59,17 +60,17 @@ kube_proxy() {
 kube_restart() {
   if [ "$(kube_started)" = "started $1" ] && systemctl is-active -q "$unit"; then
     open_node "$unit"
-    heirs=$(members 2>/dev/null | sed -n 's,.* other voter https://\([0-9.]*\):.*,\1,p') state=''
+    heirs=$(members 2>/dev/null | sed -n 's,.* other voter https://\[*\([0-9a-f.:]*\)]*:[0-9].*,\1,p') state=''
     out=$({ [ -z "$heirs" ] || etcd_hand_over $heirs; } && systemctl restart --no-block "$unit" 2>&1) || fail "$out"
   fi
   kube_started
 }
 # Resets the connections to this node's API server at address $1, and counts them. It needs a kernel with CONFIG_INET_DIAG_DESTROY.
 kube_disconnect() {
-  say "$1" | grep -Eqx '[1-9][0-9]*(\.[0-9]+){3}' || usage "expected an address, found \`$1\`"
+  ! say "$1" | grep -Evqx '[1-9][0-9]*(\.[0-9]+){3}|[23f][0-9a-f]{3}(:[0-9a-f]{0,4}){2,7}' && [ "$1" = "${1%"$NL"*}" ] || usage "expected an address, found \`$1\`"
   open_node "$unit"
   port=$({ say 6443 && manifest_flag kube-apiserver secure-port && stated https-listen-port https-listen-port; } | grep -Ex '[1-9][0-9]*' | tail -n 1)
-  say "closed $(ss -HKtn state established src "$1:$port" 2>/dev/null | grep -c .)"
+  say "closed $(ss -HKtn state established src "$(with_port "$1" "$port")" 2>/dev/null | grep -c .)"
 }
 kube_nodes() {
   limit=4 at=.metadata.annotations
@@ -77,7 +78,7 @@ kube_nodes() {
     .status.addresses[?(@.type==\"InternalIP\")].address .status.addresses[?(@.type==\"ExternalIP\")].address
     $at.$brand\\.io/internal-ip $at.flannel\\.alpha\\.coreos\\.com/public-ip $at.etcd\\.$brand\\.cattle\\.io/node-address
     .metadata.labels.node-role\\.kubernetes\\.io/control-plane .spec.unschedulable $at.pointsman/cordoned-by $at.$brand\\.io/node-args
-    $at.flannel\\.alpha\\.coreos\\.com/backend-type" nodes
+    $at.flannel\\.alpha\\.coreos\\.com/backend-type $at.flannel\\.alpha\\.coreos\\.com/public-ipv6" nodes
   kube_list lease '.metadata.name .spec.renewTime' leases.coordination.k8s.io -n kube-node-lease
   kube_list endpoints '.endpoints[*].addresses[*]' endpointslices.discovery.k8s.io -n default -l kubernetes.io/service-name=kubernetes
 }

@@ -71,7 +71,7 @@ late_names() {
     ! grep -q -E "^([^#]*[{,])?[[:space:]]*[\"']?tls-san[\"']?[[:space:]]*:" "$config.d/$file" || say "$config.d/$file"
   done
 }
-node_ips() { stated node-ip i | grep -v :; }
+node_ips() { stated node-ip i; }
 # Calls $2 until it succeeds, for at most $1 seconds.
 patiently() {
   now
@@ -90,7 +90,7 @@ start_seconds() {
 # From here on the unit may run with part of the change, if only because it crashes and restarts.
 unsettle() { [ "$state" = reverting ] || { empty "$R/unsettled" && { sync "$R" 2>/dev/null || sync; }; }; }
 
-# node-settings UNIT [NODE-IP [TLS-SAN...]]: writes our only drop-in, or removes it if there are no values. `node-ip` is omitted if it is
+# node-settings UNIT [NODE-IP[,NODE-IP] [TLS-SAN...]]: writes our only drop-in, or removes it if there are no values. `node-ip` is omitted if it is
 # set elsewhere, because it would be appended to a flag. It is also omitted if it could hide an IPv6 address that k3s detected; then only
 # the address order decides.
 node_settings() {
@@ -102,12 +102,14 @@ node_settings() {
     return
   fi
   own=$(node_ips)
-  [ "${own:-$1}" = "$1" ] || { say "the configuration of $unit has \`node-ip\` $own, expected $1"; return 1; }
+  [ -z "$own" ] || ! say "$1" | tr , '\n' | address_bytes | grep -q -v -x -F "$(say "$own" | address_bytes)" &&
+    [ "$(say "$own" | grep -c :)" -le 1 ] && [ "$(say "$own" | grep -c -v :)" -le 1 ] ||
+    { say "the configuration of $unit has \`node-ip\` $own, expected $1"; return 1; }
   mkdir -p "$config.d" && {
     say '# Written by Pointsman while this node changes, and removed at the end.'
-    [ -n "$own$(ip -6 route show default 2>/dev/null)" ] || say "node-ip: $1"
+    case $1 in *:*) ;; *) [ -n "$own$(ip -6 route show default 2>/dev/null)" ] || say "node-ip: $1" ;; esac
     shift
-    [ $# = 0 ] || { say 'tls-san+:' && printf '  - %s\n' "$@"; }
+    [ $# = 0 ] || { say 'tls-san+:' && printf '  - %s\n' "$@" | sed 's/[^ ]*:.*/"&"/'; }
   } >"$settings.new" && { sync "$settings.new" 2>/dev/null || sync; } && mv -f "$settings.new" "$settings" && rm -f "$older" &&
     { sync "$config.d" 2>/dev/null || sync; }
 }
@@ -203,7 +205,7 @@ checked_node_line() {
     node-pods:*) command -v nsenter >/dev/null || { trouble="line $n: \`nsenter\` is needed to set the MTU of pods"; return 1; } ;;
   esac
   for word; do
-    case $deed:$word in node-restart:[!-]*) ;; *:*[!A-Za-z0-9.-]* | *:-*) trouble="line $n: \`$word\` is neither an address nor a name"; return 1 ;; esac
+    case $deed:$word in node-restart:[!-]*) ;; *:*[!A-Za-z0-9.:,-]* | *:-*) trouble="line $n: \`$word\` is neither an address nor a name"; return 1 ;; esac
   done
 }
 
@@ -222,9 +224,9 @@ node() {
 }
 # connections ADDRESS: TCP connections that would hang without it, as LOCAL REMOTE PROGRAM. Omits logins, which include the controller's.
 connections() {
-  case $1 in *[!0-9.]*) usage "expected an address, found \`$1\`" ;; esac
+  case $1 in *[!0-9a-f.:]*) usage "expected an address, found \`$1\`" ;; esac
   command -v ss >/dev/null || refuse 'ss is not installed'
-  ss -Htnp state established src "$1" |
+  ss -Htnp state established src "$(with_port "$1" '*')" |
     awk '{ name = split($5, parts, "\"") > 1 ? parts[2] : "-" } name !~ /^(sshd|dropbear)/ && count++ < 20 { print "connection", $3, $4, name }'
 }
 # holds ADDRESS: prints `held` if a link has the address.

@@ -1,9 +1,9 @@
-import { IPV6, type Ip } from "#model/ip/index.js";
+import { familyOf, IPV6, type Ip } from "#model/ip/index.js";
 import { componentOf } from "./components.js";
 import { DISTRIBUTIONS, factsOfService } from "./distribution.js";
 import { viewOf } from "./family-view.js";
 import type { Cluster } from "./fleet.js";
-import { type Host, MAIN_TABLE } from "./host.js";
+import { type Host, MAIN_TABLE, type NodeMove } from "./host.js";
 import type { HostId } from "./identifiers.js";
 import { linksInUse } from "./left-overs.js";
 import type { Link } from "./link.js";
@@ -162,6 +162,20 @@ export function nodeViewsOf(host: Host): readonly [Host, ...Host[]] {
   const view = viewOf(host, IPV6);
   if (!host.owners.isIpv6First) return [host, view];
   return host.owners.podNetworks.length === 0 ? [view] : [view, host];
+}
+
+/** `nodeAddressOf` each of those views. */
+export function nodeAddressesOf(host: Host | undefined): readonly Ip[] {
+  return host === undefined ? [] : nodeViewsOf(host).flatMap((view) => nodeAddressOf(view) ?? []);
+}
+
+/** The node addresses that differ between two states of a host, that of the primary family first. */
+export function nodeMovesOf(before: Host | undefined, after: Host | undefined): readonly NodeMove[] {
+  const next = nodeAddressesOf(after);
+  return nodeAddressesOf(before).flatMap((oldIp) => {
+    const newIp = next.find((ip) => familyOf(ip) === familyOf(oldIp)) ?? oldIp;
+    return newIp === oldIp ? [] : { oldIp, newIp };
+  });
 }
 
 /** Links that the cluster makes for its own networks: their prefixes lie in the pod or service CIDR on purpose. */

@@ -43,7 +43,9 @@ export {
   isClusterLink,
   joinPortOf,
   KUBELET_PORT,
+  nodeAddressesOf,
   nodeAddressOf,
+  nodeMovesOf,
   nodeViewsOf,
   pairNodes,
   portsBetween,
@@ -106,6 +108,7 @@ export {
   serviceOfRole,
 } from "./distribution.js";
 export type { EtcdMove } from "./etcd-state.js";
+export { SET_ETCD_HOST } from "./etcd-state.js";
 export type { Failure, FailureKind } from "./failure.js";
 export { fails, failure, failureOfIssues, firstProblems, InputError } from "./failure.js";
 export {

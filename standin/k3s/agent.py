@@ -4,8 +4,10 @@ import socket
 import ssl
 import threading
 import time
+from urllib.parse import urlsplit
 
 import process
+from configuration import with_port
 from leases import Leases
 from supervisor import HEARTBEAT_SECONDS
 
@@ -40,7 +42,7 @@ class Agent:
             return [ip for ip, in self._node.facts("server")]
         kept = json.loads(text)
         is_same = kept["ServerURL"] == self._node.server
-        return [address.split(":")[0] for address in kept["ServerAddresses"]] if is_same else []
+        return [host_of(address) for address in kept["ServerAddresses"]] if is_same else []
 
     def _hear(self, state):
         self.backend = state["backend"]
@@ -48,13 +50,13 @@ class Agent:
         servers = sorted(lease["api"] for lease in state["leases"].values() if lease["api"])
         if servers and (servers != self._servers or process.read(self._path) is None):
             self._servers = servers
-            addresses = [f"{ip}:{self._node.port}" for ip in servers]
+            addresses = [with_port(ip, self._node.port) for ip in servers]
             process.keep(self._path, json.dumps({"ServerURL": self._node.server, "ServerAddresses": addresses}))
 
     def _states(self, lease):
         """What any server says, for ever. `server` of the configuration is the last resort."""
         url = self._node.server
-        fallback = [url.split("//")[-1].split("/")[0].split(":")[0]] if url else []
+        fallback = [host_of(url)] if url else []
         while True:
             for address in dict.fromkeys(self._servers + fallback):
                 try:
@@ -73,3 +75,7 @@ class Agent:
                 server.sendall(json.dumps(lease).encode() + b"\n")
                 while known == self._servers or address in self._servers:
                     yield json.loads(lines.readline())
+
+
+def host_of(url):
+    return urlsplit("//" + url.split("//")[-1]).hostname

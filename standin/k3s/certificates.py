@@ -2,6 +2,7 @@
 import os
 import re
 
+from configuration import canonical
 from process import log, output
 
 # The lab makes them anew for each lab, and gives all its hosts the same.
@@ -13,8 +14,8 @@ def renew(node):
     """Makes a certificate anew only where it lacks a name. Then it has those of this start alone: an old address is dropped."""
     tls = f"{node.data}/server/tls"
     os.makedirs(f"{tls}/etcd", mode=0o700, exist_ok=True)
-    given = ["localhost", "127.0.0.1", node.ip, node.advertised, *node.all("tls-san")]
-    names = list(dict.fromkeys(name for name in given if ":" not in name))
+    given = ["localhost", "127.0.0.1", node.loopback, *node.ips, node.advertised, *node.all("tls-san")]
+    names = list(dict.fromkeys(map(canonical, given)))
     wanted = [("serving-kube-apiserver", "server-ca", names)]
     if node.has_member:
         wanted += [
@@ -33,7 +34,7 @@ def covers(path, names):
     if not names:
         return True
     text = output("openssl", "x509", "-in", path, "-noout", "-ext", "subjectAltName")
-    return set(names) <= set(re.findall(r"(?:DNS|IP Address):([^,\s]+)", text))
+    return set(names) <= set(map(canonical, re.findall(r"(?:DNS|IP Address):([^,\s]+)", text)))
 
 
 def authority(folder, name):
@@ -47,7 +48,7 @@ def authority(folder, name):
 
 
 def sign(path, signer, names):
-    typed = ",".join(f"IP:{name}" if re.fullmatch(r"[\d.]+", name) else f"DNS:{name}" for name in names)
+    typed = ",".join(f"IP:{name}" if re.fullmatch(r"[\d.]+|.*:.*", name) else f"DNS:{name}" for name in names)
     uses = ["extendedKeyUsage=clientAuth"]
     if names:
         uses = ["extendedKeyUsage=serverAuth,clientAuth", f"subjectAltName={typed}"]

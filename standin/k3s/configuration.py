@@ -1,6 +1,8 @@
 """What a node is at this start: its configuration as k3s reads it (pkg/configfilearg/parser.go), and the facts of the fleet."""
+import ipaddress
 import json
 import os
+import socket
 
 from process import Fatal, output, read
 
@@ -21,7 +23,10 @@ class Node:
         for key, value in read_flags(words[1:]):
             self._settings.setdefault(key, []).append(value)
         self.name = self.last("node-name") or os.uname().nodename
-        self.ip = self._node_ip()
+        self.families = [int(family) for family, in self.facts("family")] or [4]
+        self.loopback = "127.0.0.1" if self.families[0] == 4 else "::1"
+        self.ips = self._node_ips()
+        self.ip = self.ips[0]
         self.advertised = self.last("advertise-address") or self.ip
         self.server = self.last("server") or os.environ.get(f"{product.upper()}_URL")
         self.port = 9345 if product == "rke2" else 6443
@@ -53,13 +58,30 @@ class Node:
 
     def link(self):
         """flannel's link; `node-ip` has no say in it (pkg/agent/flannel/flannel.go, LookupExtInterface)."""
-        return self.last("flannel-iface") or default_link()
+        return self.last("flannel-iface") or default_link(min(self.families))
 
-    def _node_ip(self):
-        given = [ip for ip in self.all("node-ip") if ":" not in ip]
-        if len(given) > 1:
+    def listen(self, port):
+        if self.families == [4]:
+            return socket.create_server(("", port), backlog=64)
+        return socket.create_server(("", port), backlog=64, family=socket.AF_INET6, dualstack_ipv6=True)
+
+    def _node_ips(self):
+        """Without the flag IPv4 comes first (pkg/util/net.go). With it, each family of the cluster must be there (pkg/agent/run.go)."""
+        given = [canonical(ip) for ip in self.all("node-ip")]
+        families = {ipaddress.ip_address(ip).version for ip in given}
+        if len(given) > len(families):
             raise Fatal(f"invalid node-ip {given}: must contain either a single IP or a dual-stack pair of IPs")
-        return given[0] if given else first_address(self.link())
+        if given and not families >= set(self.families):
+            raise Fatal(f"cluster-cidr and node-ip: {given}, must share the same IP version")
+        return given or [addresses_on(self.link(), family)[0]["local"] for family in sorted(self.families)]
+
+
+def canonical(name):
+    return str(ipaddress.ip_address(name)) if ":" in name else name
+
+
+def with_port(ip, port):
+    return f"[{ip}]:{port}" if ":" in ip else f"{ip}:{port}"
 
 
 def find_config(product, words):
@@ -100,16 +122,16 @@ def read_flags(words):
             yield ALIASES.get(key, key), value
 
 
-def default_link():
-    routes = json.loads(output("ip", "-j", "-4", "route", "show", "default"))
+def default_link(family):
+    routes = json.loads(output("ip", "-j", f"-{family}", "route", "show", "default"))
     if not routes:
         raise Fatal("no default routes found")
     return routes[0].get("dev") or routes[0]["nexthops"][0]["dev"]
 
 
-def first_address(link):
-    links = json.loads(output("ip", "-j", "-4", "addr", "show", "dev", link, "scope", "global"))
-    found = [each["local"] for one in links for each in one["addr_info"] if "local" in each]
+def addresses_on(link, family):
+    links = json.loads(output("ip", "-j", f"-{family}", "addr", "show", "dev", link, "scope", "global"))
+    found = [each for one in links for each in one["addr_info"] if "local" in each]
     if not found:
-        raise Fatal(f"failed to find IPv4 address for interface {link}")
-    return found[0]
+        raise Fatal(f"failed to find IPv{family} address for interface {link}")
+    return found

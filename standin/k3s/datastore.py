@@ -8,9 +8,11 @@ import time
 from binascii import a2b_base64
 
 import process
+from configuration import with_port
 from leases import Leases
 
 PREFIX = "/standin/leases/"
+LOOPBACK = "/run/k3s-standin/loopback"
 TEST_SECONDS = 5
 
 
@@ -34,11 +36,13 @@ class Etcd:
         self.leases = Leases()
         self._folder = f"{node.data}/server/db/etcd"
         self._tls = tls = f"{node.data}/server/tls/etcd"
-        self._url = f"https://{node.ip}:2380"
+        self._url = f"https://{with_port(node.ip, 2380)}"
         if not os.path.exists(f"{self._folder}/name"):
             process.keep(f"{self._folder}/name", node.fact("name"))
         self._name = process.read(f"{self._folder}/name")
-        self._etcdctl = etcdctl(tls)
+        self._etcdctl = etcdctl(tls, node.loopback)
+        self._loopback = node.loopback
+        process.keep(LOOPBACK, node.loopback)
         words = ["etcd", *(f"--{key}={value}" for key, value in self._options(node).items())]
         if node.product == "rke2":
             import static_pod
@@ -65,12 +69,12 @@ class Etcd:
             "logger": "zap",
             "heartbeat-interval": 500,
             "election-timeout": 5000,
-            "listen-peer-urls": f"https://127.0.0.1:2380,{self._url}",
+            "listen-peer-urls": f"https://{with_port(node.loopback, 2380)},{self._url}",
             "initial-advertise-peer-urls": self._url,
-            "listen-client-urls": f"https://127.0.0.1:2379,https://{node.ip}:2379",
-            "advertise-client-urls": f"https://{node.ip}:2379",
-            "listen-metrics-urls": "http://127.0.0.1:2381",
-            "initial-cluster": ",".join(f"{name}=https://{ip}:2380" for name, ip in node.facts("member")),
+            "listen-client-urls": f"https://{with_port(node.loopback, 2379)},https://{with_port(node.ip, 2379)}",
+            "advertise-client-urls": f"https://{with_port(node.ip, 2379)}",
+            "listen-metrics-urls": f"http://{with_port(node.loopback, 2381)}",
+            "initial-cluster": ",".join(f"{name}=https://{with_port(ip, 2380)}" for name, ip in node.facts("member")),
             "enable-grpc-gateway": "false",
             "client-cert-auth": "true",
             "trusted-ca-file": f"{tls}/server-ca.crt",
@@ -85,7 +89,7 @@ class Etcd:
     def _test(self):
         """k3s only compares, and never updates a peer URL: pkg/etcd/etcd.go, Test()."""
         end = time.monotonic() + 2 * TEST_SECONDS
-        while not is_healthy():
+        while not is_healthy(self._loopback):
             if time.monotonic() > end:
                 raise process.Fatal("context deadline exceeded")
             time.sleep(0.1)
@@ -120,8 +124,8 @@ class NotMember(process.Fatal):
     """The one failure that is found without any waiting."""
 
 
-def etcdctl(tls):
-    words = ["etcdctl", "--endpoints=https://127.0.0.1:2379", f"--cacert={tls}/server-ca.crt"]
+def etcdctl(tls, loopback):
+    words = ["etcdctl", f"--endpoints=https://{with_port(loopback, 2379)}", f"--cacert={tls}/server-ca.crt"]
     return [*words, f"--cert={tls}/client.crt", f"--key={tls}/client.key"]
 
 
@@ -133,7 +137,7 @@ def save_snapshot(data):
         if not os.path.exists(f"{data}/server/db/etcd/name"):
             raise process.Fatal("etcd datastore disabled")
         os.makedirs(folder, mode=0o700, exist_ok=True)
-        process.output(*etcdctl(f"{data}/server/tls/etcd"), "--command-timeout=20s", "snapshot", "save", f"{folder}/{name}")
+        process.output(*etcdctl(f"{data}/server/tls/etcd", process.read(LOOPBACK) or "127.0.0.1"), "--command-timeout=20s", "snapshot", "save", f"{folder}/{name}")
     except process.Fatal as error:
         process.log("fatal", error)
         return 1
@@ -150,9 +154,9 @@ def until_done(what, work):
             time.sleep(TEST_SECONDS if isinstance(error, NotMember) else 0.2)
 
 
-def is_healthy():
+def is_healthy(loopback):
     try:
-        with socket.create_connection(("127.0.0.1", 2381), timeout=2) as etcd:
+        with socket.create_connection((loopback, 2381), timeout=2) as etcd:
             etcd.sendall(b"GET /health HTTP/1.0\r\n\r\n")
             return b'"health":"true"' in etcd.makefile("rb").read()
     except OSError:

@@ -21,12 +21,12 @@ def report(node, lease, api):
                 if lease["api"]:
                     slices = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
                     client.apply(f"{slices}/kubernetes-{node.name}", endpoints(node))
-                client.apply(f"{path}/status", status(node, known or node.ip))
+                client.report_status(path, status(node, known or node.ip))
                 policies = PolicyController(known or node.ip)
                 is_registered = True
             # The cloud controller has its own rounds, so the Node keeps the old address for a while.
             if known not in (None, node.ip) and time.monotonic() - announced > api["cloudControllerSeconds"]:
-                client.apply(f"{path}/status", status(node, node.ip))
+                client.report_status(path, status(node, node.ip))
                 known = node.ip
                 if api["doesKubeProxyExit"]:
                     raise process.Fatal("NodeIPs changed for the node")
@@ -62,11 +62,17 @@ class Client:
         self._context.verify_mode = ssl.CERT_NONE
 
     def apply(self, path, body):
-        headers = {"Authorization": f"Bearer {self._api['token']}", "Content-Type": "application/apply-patch+yaml"}
-        manager = "status" if path.endswith("/status") else "node"
+        return self._patch(f"{path}?fieldManager=standin-node&force=true", "apply-patch+yaml", body)
+
+    def report_status(self, path, body):
+        """An apply would refuse two addresses of one type."""
+        return self._patch(f"{path}/status", "merge-patch+json", body)
+
+    def _patch(self, path, kind, body):
+        headers = {"Authorization": f"Bearer {self._api['token']}", "Content-Type": f"application/{kind}"}
         server = http.client.HTTPSConnection(self._api["address"], timeout=5, context=self._context)
         try:
-            server.request("PATCH", f"{path}?fieldManager=standin-{manager}&force=true", json.dumps(body), headers)
+            server.request("PATCH", path, json.dumps(body), headers)
             answer = server.getresponse()
             text = answer.read()
         finally:
@@ -83,21 +89,24 @@ def internal_address(found):
 
 def node_object(node, lease):
     roles = ["control-plane"] * node.is_server + ["etcd"] * node.has_member
-    annotations = {f"{node.product}.io/internal-ip": node.ip, f"{node.product}.io/node-args": node.arguments()}
+    annotations = {f"{node.product}.io/internal-ip": ",".join(node.ips), f"{node.product}.io/node-args": node.arguments()}
     if node.has_member:
         annotations[f"etcd.{node.product}.cattle.io/node-address"] = node.ip
     if lease["backend"]:
-        annotations["flannel.alpha.coreos.com/public-ip"] = lease["address"]
+        names = {"address": "public-ip", "address6": "public-ipv6"}
+        annotations |= {f"flannel.alpha.coreos.com/{name}": lease[key] for key, name in names.items() if key in lease}
         annotations["flannel.alpha.coreos.com/backend-type"] = lease["backend"]
     labels = {f"node-role.kubernetes.io/{role}": "true" for role in roles}
     metadata = {"name": node.name, "labels": labels, "annotations": annotations}
-    spec = {"podCIDR": lease["subnet"]} if lease["backend"] else {}
+    subnets = [lease.get("subnet" if family == 4 else "subnet6") for family in node.families]
+    spec = {"podCIDR": subnets[0], "podCIDRs": subnets} if lease["backend"] else {}
     return {"apiVersion": "v1", "kind": "Node", "metadata": metadata, "spec": spec}
 
 
 def status(node, address):
     ready = {"type": "Ready", "status": "True", "reason": "KubeletReady", "lastHeartbeatTime": now()}
-    addresses = [{"type": "InternalIP", "address": address}, {"type": "Hostname", "address": node.name}]
+    addresses = [{"type": "InternalIP", "address": ip} for ip in (address, *node.ips[1:])]
+    addresses.append({"type": "Hostname", "address": node.name})
     state = {"conditions": [ready], "addresses": addresses}
     return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": node.name}, "status": state}
 
@@ -110,7 +119,7 @@ def heartbeat(node):
 def endpoints(node):
     """A slice for each server; real API servers share one."""
     metadata = {"name": f"kubernetes-{node.name}", "labels": {"kubernetes.io/service-name": "kubernetes"}}
-    own = {"addressType": "IPv4", "endpoints": [{"addresses": [node.advertised]}]}
+    own = {"addressType": f"IPv{node.families[0]}", "endpoints": [{"addresses": [node.advertised]}]}
     return {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "metadata": metadata, **own}
 
 

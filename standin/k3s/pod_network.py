@@ -1,11 +1,10 @@
 """flanneld: what it decides. The script `flannel` beside this file makes the changes in the kernel."""
 import os
-import socket
 import subprocess
 import time
 
 import process
-from configuration import HERE, first_address
+from configuration import HERE, addresses_on
 
 ORDERS = "/run/k3s-standin/flannel"
 
@@ -14,9 +13,10 @@ class PodNetwork:
     # So often host-gw puts back routes that are gone: flannel, pkg/backend/route_network.go.
     CHECK_SECONDS = 10
 
-    def __init__(self, node, backend):
+    def __init__(self, node, backend, family):
+        self._family = family
         self._node = node
-        self._backend = backend if backend != "none" and node.fact("subnet") else None
+        self._backend = backend if backend != "none" and node.fact(self._key("subnet")) else None
         self._own = []
         self._laid = {}
         self._checked = time.monotonic()
@@ -31,12 +31,14 @@ class PodNetwork:
         link = node.link()
         vtep = self._vtep(leases.get(node.name, {})) if self._backend == "vxlan" else None
         self._own = [["backend", self._backend], ["link", link], ["vtep", vtep or ""]]
-        self._own += [[key, *node.facts(key)[0]] for key in ("subnet", "bridge", "pod")]
-        address = first_address(link)
+        self._own += [[key, *node.facts(self._key(key))[0]] for key in ("subnet", "bridge", "pod")]
+        address = self._choose(link)
+        self._own.append(["address", address])
         self._laid = self._peers(leases)
         self._lay(self._laid, "all")
         process.log("info", f"flannel announces {address} of {link}, back end {self._backend}")
-        return {**lease, "subnet": node.fact("subnet"), "address": address, "vtep": vtep}
+        own = {"subnet": node.fact(self._key("subnet")), "address": address, "vtep": vtep}
+        return {**lease, **{self._key(key): value for key, value in own.items()}}
 
     def follow(self, leases):
         """Only what has changed: what somebody has moved by hand stays until the next start."""
@@ -49,26 +51,36 @@ class PodNetwork:
         if changed:
             self._lay(changed, "peers")
 
+    def _key(self, name):
+        """Of a fact or in a lease."""
+        return name if self._family == 4 else f"{name}6"
+
+    def _choose(self, link):
+        """In IPv6 as since flannel 0.28: no deprecated address, and a static one first (pkg/ip/iface.go)."""
+        found = addresses_on(link, self._family)
+        if self._family == 6:
+            found.sort(key=lambda each: [flag in each for flag in ("deprecated", "dynamic", "temporary")])
+        return found[0]["local"]
+
     def _vtep(self, before):
         """flannel keeps the MAC address in the Node, since 0.25.2."""
-        return before.get("vtep") or self._node.fact("vtep") or f"02:{os.urandom(5).hex(':')}"
+        return before.get(self._key("vtep")) or self._node.fact(self._key("vtep")) or f"02:{os.urandom(5).hex(':')}"
 
     def _peers(self, leases):
         """Leases of another back end are ignored. A node that has published none yet is where the fleet says."""
-        first = self._node.facts("peer")
+        first = self._node.facts(self._key("peer"))
         ways = {subnet: ("vxlan" if mac else "host-gw", address, *mac) for subnet, address, *mac in first}
         for lease in leases.values():
-            if "subnet" in lease and lease["name"] != self._node.name:
-                ways[lease["subnet"]] = (lease["backend"], lease["address"], *filter(None, [lease["vtep"]]))
+            if self._key("subnet") in lease and lease["name"] != self._node.name:
+                ways[lease[self._key("subnet")]] = (lease["backend"], lease[self._key("address")], *filter(None, [lease[self._key("vtep")]]))
         return {subnet: way[1:] for subnet, way in ways.items() if way[0] == self._backend}
 
     def _gone(self, peers):
         if self._backend != "host-gw" or time.monotonic() - self._checked < self.CHECK_SECONDS:
             return []
         self._checked = time.monotonic()
-        lines = process.read("/proc/net/route").splitlines()[1:]
-        routed = {socket.inet_ntoa(int(line.split()[1], 16).to_bytes(4, "little")) for line in lines}
-        return [subnet for subnet in peers if subnet.split("/")[0] not in routed]
+        routed = process.output("ip", f"-{self._family}", "route", "show").split()
+        return [subnet for subnet in peers if subnet not in routed]
 
     def _lay(self, peers, part):
         lines = self._own + [["peer", subnet, *way] for subnet, way in peers.items()]

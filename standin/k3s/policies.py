@@ -10,7 +10,7 @@ class PolicyController:
 
     def find_interface(self):
         """k3s does not wait for the cloud controller before this (pkg/agent/netpol)."""
-        if not process.output("ip", "-o", "addr", "show", "to", f"{self._address}/32"):
+        if not process.output("ip", "-o", "addr", "show", "to", self._address):
             raise process.Fatal("unable to initialize network policy controller: failed to find interface with specified node ip")
 
     def sync(self, host_ip):

@@ -1,6 +1,5 @@
 """The port of a server that agents dial. An agent sends one line, its lease or `null`, and hears all leases from then on, a line each time."""
 import json
-import socket
 import ssl
 
 import process
@@ -18,7 +17,7 @@ def serve(node, store):
             process.background(answer, context, listener.accept()[0], store)
 
     for port in {6443, node.port}:
-        process.background(accept, socket.create_server(("", port), backlog=64))
+        process.background(accept, node.listen(port))
 
 
 def answer(context, plain, store):

@@ -1,6 +1,7 @@
 import { type FlowWatch, watchFlows } from "#commands/index.js";
 import { labWords } from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
+import type { LabNode } from "./fleet.js";
 import type { RenumberLab } from "./renumber-lab.js";
 
 /** A member as the list of one server has it. */
@@ -12,7 +13,7 @@ export interface Member {
   readonly addresses: readonly string[];
 }
 
-const ADDRESSES = /\d+\.\d+\.\d+\.\d+/g;
+const ADDRESSES = /\d+\.\d+\.\d+\.\d+|2001:db8:[\da-f:]+/g;
 
 /** The member list, in the order of the hosts. */
 export async function memberList(lab: RenumberLab, askedAt = "s1"): Promise<readonly Member[]> {
@@ -58,20 +59,28 @@ export async function silentPods(lab: RenumberLab): Promise<readonly string[]> {
 }
 
 /** A ping every 10 ms from each node's pod to the next node's. A host's pings stop if it reboots. */
-export function watchPods(lab: RenumberLab): FlowWatch {
+export function watchPods(lab: RenumberLab, podOf = (node: LabNode) => node.pod): FlowWatch {
   const flows = lab.nodes.map((node, index) => {
     const next = lab.nodes[(index + 1) % lab.nodes.length] ?? node;
-    return { from: hostId(node.name), to: next.pod, owner: hostId(next.name) };
+    return { from: hostId(node.name), to: podOf(next), owner: hostId(next.name) };
   });
+  return watchHosts(lab, flows, "root/run/netns/standin-pod");
+}
+
+/** The same for any flows, from the network namespace at this path below `/proc/PID` of each host's init. */
+export function watchHosts(
+  lab: RenumberLab,
+  flows: Parameters<typeof watchFlows>[0],
+  namespace = "ns/net",
+): FlowWatch {
   return watchFlows(flows, (host, words) => {
     const [, program = "", number = ""] = labWords(lab.name, host, words, lab.places);
-    return ["sh", "-c", IN_POD, "sh", program, number, ...words];
+    return ["sh", "-c", IN_NAMESPACE, "sh", program, number, namespace, ...words];
   });
 }
 
 /** Not through the console, which forks: a signal has to reach the sender. */
-const IN_POD =
-  'init=$(sh "$1" "$2" leader); shift 2; exec nsenter "--net=/proc/$init/root/run/netns/standin-pod" "$@"';
+const IN_NAMESPACE = 'init=$(sh "$1" "$2" leader) at=$3; shift 3; exec nsenter "--net=/proc/$init/$at" "$@"';
 
 /** The links of the routes to other nodes' pods, each once. */
 export async function podLinks(lab: RenumberLab): Promise<readonly string[]> {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { specifyLab } from "#commands/index.js";
 import { type LabPlaces, labDown, labExec, labUp, labWords, openLab } from "#hosts/lab/index.js";
+import { SET_ETCD_HOST } from "#model/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { type Ended, type Started, start } from "../incident-lab/start.js";
 import { ETCDCTL } from "../lab-platforms/etcdctl.js";
@@ -117,7 +118,10 @@ export class RenumberLab {
   }
 
   async memberState(host: string): Promise<MemberState> {
-    const text = await this.sh(host, "curl -s -m 2 http://127.0.0.1:2381/metrics | grep ^etcd_[sn]e || true");
+    const text = await this.sh(
+      host,
+      `${SET_ETCD_HOST}; curl -s -m 2 "http://$etcd_host:2381/metrics" | grep ^etcd_[sn]e || true`,
+    );
     return {
       hasLeader: /^etcd_server_has_leader 1$/m.test(text),
       isLeader: /^etcd_server_is_leader 1$/m.test(text),

@@ -1,4 +1,4 @@
-"""writer.py TLS-FOLDER: writes 15 keys a second to this host's etcd member, on one kept connection, without waiting for answers.
+"""writer.py TLS-FOLDER [LOOPBACK]: writes 15 keys a second to this host's etcd member, on one kept connection, without waiting for answers.
 
 Prints `OUTCOME KEY SENT ENDED` for each. It speaks as much HTTP/2 (RFC 9113) as a Put needs: an answer with a message is an acknowledgement.
 """
@@ -63,14 +63,14 @@ def write_on(etcd, waiting):
                 note("error", *waiting.pop(of))
 
 
-def main(tls):
+def main(tls, loopback="127.0.0.1"):
     context = ssl.create_default_context(cafile=f"{tls}/server-ca.crt")
     context.load_cert_chain(f"{tls}/client.crt", f"{tls}/client.key")
     context.set_alpn_protocols(["h2"])
     while True:
         waiting, begun = {}, time.time()
         try:
-            with socket.create_connection(("127.0.0.1", 2379), timeout=1) as plain:
+            with socket.create_connection((loopback, 2379), timeout=1) as plain:
                 plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
                 with context.wrap_socket(plain, server_hostname="127.0.0.1") as etcd:
                     begun = None
@@ -83,4 +83,4 @@ def main(tls):
         time.sleep(PACE_SECONDS)
 
 
-main(sys.argv[1])
+main(*sys.argv[1:])

@@ -20,8 +20,8 @@ export interface Writers {
 const LOG = "/var/log/writer";
 
 /** Starts a writer on each server, as a unit that a reboot starts again; resolves when each has been answered. */
-export async function startWriters(lab: RenumberLab): Promise<Writers> {
-  await Promise.all(lab.servers.map(({ name }) => lab.sh(name, installScript(lab.tls))));
+export async function startWriters(lab: RenumberLab, loopback = "127.0.0.1"): Promise<Writers> {
+  await Promise.all(lab.servers.map(({ name }) => lab.sh(name, installScript(lab.tls, loopback))));
   let from = now();
   const verdict = async (): Promise<Verdict> => {
     const span = { from, to: now() };
@@ -50,14 +50,14 @@ function now(): number {
   return Date.now() / 1000;
 }
 
-function installScript(tls: string): string {
+function installScript(tls: string, loopback: string): string {
   return `
 cat > /usr/local/lib/writer.py <<'END OF FILE'
 ${readFileSync(new URL("writer.py", import.meta.url), "utf8")}
 END OF FILE
 cat > /etc/systemd/system/writer.service <<'END OF FILE'
 [Service]
-ExecStart=/usr/bin/python3 /usr/local/lib/writer.py ${tls}
+ExecStart=/usr/bin/python3 /usr/local/lib/writer.py ${tls} ${loopback}
 StandardOutput=append:${LOG}
 StandardError=journal
 END OF FILE

@@ -65,7 +65,7 @@ export { servicesSeconds } from "./rounds/services.js";
 export { runProgram } from "./run.js";
 export { type RunSummary, statusOf } from "./status-of.js";
 export type { ClusterBatch, NodeAddresses, NodeRestart } from "./terms/cluster-batch.js";
-export { isMove } from "./terms/cluster-batch.js";
+export { internalIps, isMove } from "./terms/cluster-batch.js";
 export type { HostRecord, HostStatus, RecordState } from "./terms/host-record.js";
 export type { HostReply } from "./terms/host-reply.js";
 export type { RunOutcome } from "./terms/outcome.js";

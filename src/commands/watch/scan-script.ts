@@ -1,4 +1,5 @@
 import { COMPONENTS_SCRIPT, TOOL_PATH } from "#hosts/probe/index.js";
+import { SET_ETCD_HOST } from "#model/index.js";
 import { HOST_SETTINGS, LINK_SETTINGS } from "#monitor/watch/index.js";
 
 /**
@@ -34,9 +35,9 @@ line() { read -r text <"$1" && echo "$text"; }
   echo '!file boot'; line /proc/sys/kernel/random/boot_id
   echo '!file connections'; line ../netfilter/nf_conntrack_count; line ../netfilter/nf_conntrack_max
   if [ "\${1-}" = etcd ]; then
-    metrics=http://127.0.0.1:2381/metrics
+    ${SET_ETCD_HOST}; metrics=http://$etcd_host:2381/metrics
     echo '!raw etcd'
-    if has curl; then curl -q -fsS --noproxy '*' -m 2 $metrics; else http_proxy= timeout 2 wget -q -O - $metrics; fi |
+    if has curl; then curl -q -fsS --noproxy '*' -m 2 "$metrics"; else http_proxy= timeout 2 wget -q -O - "$metrics"; fi |
       grep -E '^etcd_(server_(has|is)_leader|network_active_peers)'
   fi
   echo '!raw components'; components list

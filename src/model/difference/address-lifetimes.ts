@@ -3,6 +3,8 @@ import {
   applyAll,
   type Host,
   isDevice,
+  isOfEtcd,
+  isRestart,
   type Operation,
   type StackOperation,
 } from "#model/index.js";
@@ -71,7 +73,7 @@ function detect(
   });
 }
 
-/** After the new addresses and routes, and before any service restarts with them. */
+/** After the new addresses and routes, and after a node has moved: flannel would not take a deprecated address back in a rollback. */
 function deprecate(operations: readonly Operation[], going: readonly Address[]): readonly Operation[] {
   const deleted = new Set(
     operations.flatMap((each) =>
@@ -83,7 +85,9 @@ function deprecate(operations: readonly Operation[], going: readonly Address[]):
   );
   const made = operations
     .slice(0, first)
-    .findLastIndex((each) => each.kind === "ipv6" && !each.operation.kind.endsWith("-delete"));
+    .findLastIndex((each) =>
+      each.kind === "ipv6" ? !each.operation.kind.endsWith("-delete") : isRestart(each) || isOfEtcd(each),
+    );
   const changes = going
     .filter(({ ip }) => deleted.has(ip))
     .map((address) => change({ ...address, isDeprecated: true }));

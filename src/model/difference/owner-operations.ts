@@ -4,7 +4,6 @@ import {
   addressKey,
   EMPTY_PART,
   type Host,
-  isIpv6Read,
   isRoutedByCni,
   isSameNode,
   isSameValue,
@@ -69,16 +68,9 @@ function settingsOperations(host: Host, after: Host): readonly Operation[] {
   });
 }
 
-/** Both hosts in IPv4, and in IPv6 if the cluster uses it, or if links come and go with their link-local addresses. */
+/** Both hosts in IPv4, and in IPv6 if the cluster uses it. */
 function viewPairs(host: Host, after: Host): readonly (readonly [Host, Host])[] {
-  const names = (each: Host): readonly string[] =>
-    ownedPart(each)
-      .links.map(({ name }) => name)
-      .sort();
-  const hasIpv6 =
-    isIpv6Read(host) &&
-    isIpv6Read(after) &&
-    ((host.owners?.ipv6 ?? after.owners?.ipv6) !== undefined || !isSameValue(names(host), names(after)));
+  const hasIpv6 = host.ipv6 && after.ipv6 && (host.owners?.ipv6 ?? after.owners?.ipv6);
   return hasIpv6
     ? [
         [host, after],
@@ -147,18 +139,30 @@ interface Need {
 function findNeed(host: Host, after: Host, have: OwnedPart): Need {
   const [announced, expected] = [after.owners?.announced ?? null, desiredPart(host, after)];
   const isTold = isSameValue(host.owners?.announced ?? null, announced) && isSameNode(host, after);
-  const isMet = isTold && isSamePart(host, have, expected);
+  const [held, wanted] = host.isIpv6View
+    ? [withoutKernelEntries(have), withoutKernelEntries(expected)]
+    : [have, expected];
+  const isMet = isTold && isSamePart(host, held, wanted);
   const ends = ({ links, addresses }: OwnedPart): OwnedPart => ({ ...EMPTY_PART, links, addresses });
   const [oldIp, newIp] = [host.owners?.nodeIp, after.owners?.nodeIp];
   const move = oldIp === undefined || newIp === undefined || oldIp === newIp ? null : { oldIp, newIp };
   return {
     isMet,
-    isRestart: !isMet && (!isTold || !isSamePart(host, ends(have), ends(expected))),
+    isRestart: !isMet && (!isTold || !isSamePart(host, ends(held), ends(wanted))),
     result: { announced, expected, ...(move && { nodeIp: move.newIp }) },
     reorder: () => [
       ...(announced === null ? [] : putFirst(host, announced, after.addresses)),
       ...(move === null ? [] : putNodeFirst(host, move, announced)),
     ],
+  };
+}
+
+/** Link-local addresses follow from MAC addresses, which files do not give. */
+function withoutKernelEntries(part: OwnedPart): OwnedPart {
+  return {
+    ...part,
+    addresses: part.addresses.filter(({ origin }) => origin !== "kernel"),
+    routes: part.routes.filter(({ protocol }) => protocol !== "kernel"),
   };
 }
 

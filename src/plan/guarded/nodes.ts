@@ -1,7 +1,16 @@
-import { DISTRIBUTIONS, type HostId, isOfIpv4, linkOf, type NodeProgram, roleOf } from "#model/index.js";
+import {
+  DISTRIBUTIONS,
+  type HostId,
+  isOfIpv4,
+  linkOf,
+  type NodeProgram,
+  roleOf,
+  viewOf,
+} from "#model/index.js";
+import { familyOf } from "#model/ip/index.js";
 import { planIntent } from "#plan/planner/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
-import { backendOf, type Network, nodeAddressOf } from "#simulate/boot/index.js";
+import { backendOf, type Network, nodeAddressesIn } from "#simulate/boot/index.js";
 import type { Obstacle } from "./refusals.js";
 
 /**
@@ -14,9 +23,12 @@ export function findNodeRestart(id: HostId, before: Network, after: Network): No
   const { program } = DISTRIBUTIONS[distribution ?? "other"];
   if (program === null) return null;
   const describe = (network: Network): string => {
-    const [host, ip] = [network.snapshot.hosts.get(id), nodeAddressOf(network, id)];
-    const link = host?.addresses.find((address) => address.ip === ip)?.link;
-    return `${ip} ${link} ${host && link && linkOf(host, link)?.mtu}`;
+    const host = network.snapshot.hosts.get(id);
+    const places = nodeAddressesIn(network, id).map((ip) => {
+      const link = host && viewOf(host, familyOf(ip)).addresses.find((address) => address.ip === ip)?.link;
+      return `${ip} ${link} ${host && link && linkOf(host, link)?.mtu}`;
+    });
+    return places.join();
   };
   const countLeases = ({ configurations }: Network): number =>
     configurations.get(id)?.dynamicLinks.filter(isOfIpv4).length ?? 0;
@@ -36,7 +48,7 @@ export function refuseClusterChange(before: Network, after: Network): Obstacle |
     const members = findEtcdMembers(cluster, before.snapshot);
     // A single server uses SQLite, unless its files say otherwise.
     const moved = (members.length > 1 || cluster.etcd !== undefined ? members : []).find((host) => {
-      const [old, young] = [nodeAddressOf(before, host), nodeAddressOf(after, host)];
+      const [old = null, young = null] = [before, after].map((end) => nodeAddressesIn(end, host)[0]);
       return old !== null && young !== null && old !== young;
     });
     if (moved !== undefined)

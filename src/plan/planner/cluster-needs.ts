@@ -1,13 +1,14 @@
 import {
   type Cluster,
   cached,
+  clustersIn,
   familyOfHost,
   findNodes,
   type HostId,
   type Snapshot,
   type StagedHost,
 } from "#model/index.js";
-import { familyOf, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
+import { formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type ClusterFlows, type FleetClasses, labelClasses } from "#simulate/dataplane/index.js";
 import { buildPodMtusOf, type PodLife, podMtuOf } from "./running-pods.js";
@@ -37,13 +38,11 @@ export function findClusterNeeds(
     const mtu = nodes.has(host.id) ? podMtuOf(host, pods) : null;
     if (mtu !== null) podMtus.set(host.id, mtu);
   }
-  const networks = serviceNetworks(clusters);
+  const networks = serviceNetworks(clustersIn(clusters, familyOfHost(staged[0]?.stages[0] ?? {})));
   const stagesOf = new Map(staged.map(({ id, stages }) => [id, stages]));
   const samples = new Map<HostId, readonly Ip[]>();
   const sample = (host: HostId, network: Prefix): readonly Ip[] => {
     const stages = stagesOf.get(host) ?? [];
-    if (stages.some((stage) => familyOfHost(stage) !== familyOf(network.address))) return [];
-    // Whether a route exists depends only on the node.
     return stages.length < 2 ? [] : sampleServices(network, [...stages, after.hosts.get(host) ?? []].flat());
   };
   const labelOf = (host: HostId): string => {

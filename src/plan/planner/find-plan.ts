@@ -41,7 +41,12 @@ import {
 } from "./proof.js";
 import type { ChangeToRate, RatedChange } from "./rate-flows.js";
 import { type MeasuredChange, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
-import { describeClusterLosses, isOfCluster, needsFullStop } from "./refuse-for-cluster.js";
+import {
+  describeClusterLosses,
+  findUnmovableNode,
+  isOfCluster,
+  needsFullStop,
+} from "./refuse-for-cluster.js";
 import { podLifeUnder } from "./running-pods.js";
 import { settleEnds } from "./settle-ends.js";
 import { findTouchedLease } from "./settle-leases.js";
@@ -95,6 +100,8 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
     findLostAttribute(found.changes);
   if (touched !== null) return unproved(touched);
   if (found.changes.length === 0) return { kind: "nothing-to-do" };
+  const unmovable = findUnmovableNode(found.changes);
+  if (unmovable !== null) return refused(unmovable);
   const others = findOtherCni(found.changes);
   if (others.length > 0) return refused(describeOtherCni(others));
   const change: NetworkChange = { before, after, changes: found.changes, measured: task.measured ?? [] };

@@ -1,16 +1,18 @@
-import type { Cluster, Host, HostId, StagedHost } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { type Cluster, type Host, type HostId, type StagedHost, viewOf } from "#model/index.js";
+import { familyOf, formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
 import { allowedStages, type ClaimedBatches, findEtcdMembers } from "#plan/search/index.js";
 import { compileHost, routeOutput } from "#simulate/dataplane/index.js";
 
 /**
  * Describes an etcd member that connects to a peer from an address missing from its certificates while servers are renumbered; null if
  * there is none. etcd refuses such a peer (pkg/transport/listener_tls.go, checkCertSAN), and no packet shows it. The plan gives moving
- * members both addresses, but a member that stays and has an interface in the new subnet connects from that interface.
+ * members both addresses, but a member that stays and has an interface in the new subnet connects from that interface. In IPv6, any
+ * additional address may become the source.
  */
 export function findRefusedPeer(claimed: ClaimedBatches): string | null {
-  if (!claimed.changes.some(({ stages }) => stages.some(({ etcdMove }) => etcdMove !== undefined)))
-    return null;
+  const isAtRisk = ({ etcdMove, etcdPeer }: Host): boolean =>
+    etcdMove !== undefined || (etcdPeer !== undefined && isIPv6(etcdPeer));
+  if (!claimed.changes.some(({ stages }) => stages.some(isAtRisk))) return null;
   return (
     claimed.clusters.map((cluster) => findInCluster(cluster, claimed)).find((why) => why !== null) ?? null
   );
@@ -58,7 +60,8 @@ function listConnections(members: readonly StagedHost[]): readonly Connection[] 
   );
   const dialsOf = (host: Host): readonly Connection[] =>
     peers.flatMap(({ to, peer }) => {
-      const route = to === host.id ? null : routeOutput(compileHost(host), null, peer);
+      const route =
+        to === host.id ? null : routeOutput(compileHost(viewOf(host, familyOf(peer))), null, peer);
       return route?.kind === "out" ? [{ from: host.id, to, peer, source: route.source }] : [];
     });
   return members.flatMap(({ stages }) => stages.flatMap(dialsOf));

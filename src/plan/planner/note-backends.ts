@@ -1,18 +1,22 @@
 import {
   type Cluster,
   cached,
+  familyOfHost,
   foldOverlays,
   type Host,
   type HostId,
   linkOf,
+  nodeViewsOf,
   type OverlayTable,
   type OwnedPart,
   ownedPart,
   type Snapshot,
   tellOwners,
+  viewOf,
   withOwnedPart,
+  withView,
 } from "#model/index.js";
-import { samePrefix } from "#model/ip/index.js";
+import { IPV6, samePrefix } from "#model/ip/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 
 /** The two ends of a change. */
@@ -59,12 +63,25 @@ function noteCluster(cluster: Cluster, { before, after }: SnapshotEnds): readonl
   // A server without etcd compares its backend with another server's at each start, and exits on a mismatch; k3s,
   // pkg/cluster/bootstrap.go.
   const members = findEtcdMembers(cluster, before).length;
-  if ((members > 0 && members < servers.length) || !pairs.every(changesBackendAlone)) return [];
+  if ((members > 0 && members < servers.length) || !pairs.flatMap(inEachFamily).every(changesBackendAlone))
+    return [];
   const isServer = new Set<HostId>(servers.map(({ host }) => host));
   return pairs.map(([old, next]) => [
     note(old, !isServer.has(old.id)),
-    note(withOwnedPart(next, withLeftOver(ownedPart(next), ownedPart(old))), !isServer.has(old.id)),
+    note(afterRestart(old, next), !isServer.has(old.id)),
   ]);
+}
+
+function inEachFamily([old, next]: Pair): readonly Pair[] {
+  return nodeViewsOf(old).map((view) => [view, viewOf(next, familyOfHost(view))]);
+}
+
+function afterRestart(old: Host, next: Host): Host {
+  const tunnels = nodeViewsOf(old).map(({ overlay }) => overlay?.link);
+  const keep = (was: Host, is: Host): Host =>
+    withOwnedPart(is, withLeftOver(ownedPart(is), ownedPart(was), tunnels));
+  const kept = keep(old, next);
+  return old.owners?.ipv6 ? withView(kept, keep(viewOf(old, IPV6), viewOf(next, IPV6))) : kept;
 }
 
 /**
@@ -101,9 +118,13 @@ function haveSameNodes(one: OverlayTable, other: OverlayTable): boolean {
 }
 
 /** No restart removes `flannel.1`, and the bridge plug-in leaves `cni0` at its MTU (plugins/main/bridge, ensureBridge). */
-function withLeftOver(desired: OwnedPart, held: OwnedPart): OwnedPart {
+function withLeftOver(
+  desired: OwnedPart,
+  held: OwnedPart,
+  tunnels: readonly (string | undefined)[],
+): OwnedPart {
   const isIn = ({ links }: OwnedPart, name: string | null): boolean => links.some((one) => one.name === name);
-  const left = held.links.filter(({ name }) => name === held.overlay?.link && !isIn(desired, name));
+  const left = held.links.filter(({ name }) => tunnels.includes(name) && !isIn(desired, name));
   const isLeft = ({ link }: { readonly link: string | null }): boolean =>
     left.some(({ name }) => name === link);
   const mtuOf = (name: string): number | undefined => held.links.find((link) => link.name === name)?.mtu;
@@ -116,7 +137,7 @@ function withLeftOver(desired: OwnedPart, held: OwnedPart): OwnedPart {
 }
 
 function note(host: Host, isAgent: boolean): Host {
-  const { owners, overlay } = host;
+  const [{ owners }, [{ overlay }]] = [host, nodeViewsOf(host)];
   if (owners === undefined || overlay === undefined) return host;
   const { backend } = overlay.table;
   return { ...host, owners: { ...owners, settings: { kind: "backend", backend, isAgent } } };

@@ -1,7 +1,7 @@
-import type { HostId } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import { factsOfService, type HostId, nodeMovesOf } from "#model/index.js";
+import { formatIp, isIPv6, parseIp } from "#model/ip/index.js";
 import { QUORUM_NAMES } from "#model/quorum/index.js";
-import type { Strategy } from "#plan/search/index.js";
+import type { HostChange, Strategy } from "#plan/search/index.js";
 import { findBrokenFlows } from "./broken-flows.js";
 import type { BrokenFlow, PlanOutcome } from "./plan-outcome.js";
 import { findQuorumFlows } from "./quorum-flows.js";
@@ -22,7 +22,7 @@ export function describeClusterLosses(
   broken: readonly BrokenFlow[],
   change: MeasuredChange,
 ): readonly string[] {
-  const service = parseIPv4(broken.find(({ isService }) => isService)?.to ?? "");
+  const service = parseIp(broken.find(({ isService }) => isService)?.to ?? "");
   // If small packets are lost too, size is not the cause.
   const cut = new Set(
     broken.flatMap(({ from, to, size, port }) => ((size ?? port) === undefined ? `${from} ${to}` : [])),
@@ -47,7 +47,7 @@ function describeCutQuorums(
     broken.some(({ port }) => port !== undefined),
   );
   const kinds = broken.flatMap(({ from, to: address, port }) => {
-    const to = parseIPv4(address);
+    const to = parseIp(address);
     return to === null ? [] : (neededBy({ from, to, ...(port && { port }) })?.kind ?? []);
   });
   return [...new Set(kinds)].map(
@@ -81,4 +81,19 @@ function describeDroppedPods(broken: readonly BrokenFlow[], change: MeasuredChan
     ? " Or plan with `--strategy full-stop`, which lowers their MTU too."
     : "";
   return `Running pods on ${nodes.join(", ")} keep their MTU of ${mtu}, so their full-size packets would be dropped silently. ${LOWER_PODS_FIRST}${stop}`;
+}
+
+/** Why a node cannot get its new address, or null: the steps for kubeadm edit its files only for IPv4 as the primary family. */
+export function findUnmovableNode(changes: readonly HostChange[]): string | null {
+  for (const { host, stages } of changes) {
+    const [first, last] = [stages[0], stages.at(-1)];
+    if (!factsOfService(first?.owners?.service).storesAddresses) continue;
+    const peer = first?.etcdPeer === last?.etcdPeer ? [] : [first?.etcdPeer ?? []].flat();
+    const left = [...peer, ...nodeMovesOf(first, last).map(({ oldIp }) => oldIp)].find(
+      (ip) => isIPv6(ip) || first?.owners?.isIpv6First,
+    );
+    if (left !== undefined)
+      return `\`${host}\` would lose its node address \`${formatIp(left)}\`. On kubeadm, only IPv4 addresses can be renumbered, and only if IPv4 is the primary family. Add the new addresses in one plan. Then reset each node and join it at its new address, one at a time. Remove the old addresses in a second plan.`;
+  }
+  return null;
 }

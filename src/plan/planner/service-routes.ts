@@ -1,18 +1,19 @@
-import type { Cluster, Host, HostId, Invariant } from "#model/index.js";
+import { type Cluster, type Host, type HostId, type Invariant, networksOf } from "#model/index.js";
 import {
-  broadcastOf,
   compareIps,
   contains,
   covers,
+  familyOf,
   formatPrefix,
   type Ip,
   offsetIp,
   type Prefix,
+  wideSpanOf,
 } from "#model/ip/index.js";
 
 /** The Service network of each member. Older plan files store a single address instead. */
 export function serviceNetworks(clusters: readonly Cluster[]): ReadonlyMap<HostId, Prefix> {
-  const known = clusters.filter(({ serviceCidr }) => serviceCidr.length < 32);
+  const known = clusters.filter(({ serviceCidr }) => serviceCidr.length < familyOf(serviceCidr.address).bits);
   return new Map(
     known.flatMap(({ servers, agents, serviceCidr }) =>
       [...servers, ...agents].map(({ host }) => [host, serviceCidr]),
@@ -32,9 +33,11 @@ export function sampleServices(network: Prefix, stages: readonly Host[]): readon
       ...rules.flatMap(({ to }) => to ?? []),
     ])
     .filter((part) => covers(network, part));
-  const starts = parts.flatMap(({ address, length }) => [address, offsetIp(broadcastOf(address, length), 1)]);
-  const last = broadcastOf(network.address, network.length);
-  const inside = starts.filter((start) => start > network.address && start < last);
+  const lastOf = (part: Prefix): Ip => familyOf(part.address).fromBits(wideSpanOf(part).to);
+  const starts = parts.flatMap((part) => [part.address, offsetIp(lastOf(part), 1)]);
+  const inside = starts.filter(
+    (start) => compareIps(start, network.address) > 0 && compareIps(start, lastOf(network)) < 0,
+  );
   return [...new Set([offsetIp(network.address, 1), ...inside])].sort(compareIps);
 }
 
@@ -44,13 +47,17 @@ export function serviceInvariants(
   invariants: readonly Invariant[],
 ): readonly Invariant[] {
   return invariants.filter(
-    ({ to }) => to.kind === "prefix" && clusters.some(({ serviceCidr }) => covers(serviceCidr, to.prefix)),
+    ({ to }) => to.kind === "prefix" && allOf(clusters).some((network) => covers(network, to.prefix)),
   );
 }
 
 /** Explains why a target that leaves a node without a route to this Service address is refused, and how to fix it. */
 export function describeLostServices(clusters: readonly Cluster[], address: Ip): string {
-  const network = clusters.find(({ serviceCidr }) => contains(serviceCidr, address))?.serviceCidr;
+  const network = allOf(clusters).find((each) => contains(each, address));
   const name = network === undefined ? "" : formatPrefix(network);
   return `A node would have no route to the Service network ${name}, so its host-network pods could not connect to Services. Keep a route via any gateway: \`routes: { add: [${name} via GATEWAY] }\`. No blackhole route or rule may override it.`;
+}
+
+function allOf(clusters: readonly Cluster[]): readonly Prefix[] {
+  return clusters.flatMap((cluster) => networksOf(cluster, "serviceCidr"));
 }

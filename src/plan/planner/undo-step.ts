@@ -4,6 +4,7 @@ import {
   applyOperation,
   cached,
   factsOfService,
+  flannelTunnelOf,
   type Host,
   isDevice,
   isRestart,
@@ -12,10 +13,12 @@ import {
   type LinkName,
   linkName,
   linkOf,
+  nodeViewsOf,
   type Operation,
   type Snapshot,
   VXLAN_BYTES,
 } from "#model/index.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
 import { findRetaggedLinks } from "#model/stack/index.js";
 import { renderSteps, withoutComment } from "#plan/steps/index.js";
 
@@ -219,7 +222,6 @@ function findMisplaced(
   return { kind: "address-delete", link, ip, length, peer };
 }
 
-const TUNNEL = linkName("flannel.1");
 const BRIDGE = linkName("cni0");
 
 /**
@@ -228,7 +230,7 @@ const BRIDGE = linkName("cni0");
  * /run/flannel/subnet.env.
  */
 function findStartMtu(from: Host, to: Host): Extract<Operation, { readonly kind: "link-mtu" }> | null {
-  const link = to.owners?.announced?.link;
+  const link = nodeViewsOf(to)[0].owners?.announced?.link;
   if (link === undefined || !factsOfService(to.owners?.service).hasFlannel) return null;
   const mtu = findDesired(from, to);
   return mtu === null || linkOf(to, link)?.mtu === mtu ? null : { kind: "link-mtu", link, mtu };
@@ -240,12 +242,15 @@ function findDesired(from: Host, to: Host): number | null {
     const [held, desired] = [linkOf(from, name)?.mtu, linkOf(to, name)?.mtu];
     return held === undefined || desired === undefined || held === desired ? null : desired;
   };
-  const tunnel = changed(TUNNEL);
+  const tunnel =
+    changed(flannelTunnelOf(IPV4)) ??
+    (from.ipv6?.overlay?.link === flannelTunnelOf(IPV6) ? changed(BRIDGE) : null);
   if (tunnel !== null) return tunnel + VXLAN_BYTES;
   return [from, to].some(usesTunnel) ? null : changed(BRIDGE);
 }
 
 /** A node keeps the link until it reboots, even if its cluster no longer uses VXLAN. A live host lists flannel's routes explicitly. */
 function usesTunnel({ overlay, routes }: Host): boolean {
-  return overlay?.link === TUNNEL || routes.some(({ link }) => link === TUNNEL);
+  const tunnel = flannelTunnelOf(IPV4);
+  return overlay?.link === tunnel || routes.some(({ link }) => link === tunnel);
 }

@@ -7,38 +7,51 @@ import {
   type Operation,
   serviceOfRole,
 } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp, formatUrlHost, type Ip, isIPv6 } from "#model/ip/index.js";
 
 const IS_HEALTHY = "every etcd member has a leader and sees all others";
 
 /** The manual step for a host's etcd member, and how to verify it. */
-export function describeEtcdStep(operation: EtcdOperation, program: NodeProgram): string {
+export function describeEtcdStep(
+  operation: EtcdOperation,
+  program: NodeProgram,
+  isDualStack = false,
+): string {
   switch (operation.kind) {
     case "etcd-peer":
       return `set the peer URL of this host's etcd member to ${peerUrl(operation.ip)} (etcdctl member update), restart it, and wait until all members are healthy`;
     case "etcd-certificates":
-      return describeCertificates(operation, program);
+      return describeCertificates(operation, program, isDualStack);
     case "etcd-urls":
       return describeUpdate(operation, program);
     case "etcd-restart":
-      return describeMove(operation.ip, null, program);
+      return describeMove(operation.ip, null, program, isDualStack);
   }
 }
 
 /** The restart of a server at a new address; `announced`: the address that flannel announces to the other nodes from then on. */
-export function describeMove(ip: Ip, announced: Ip | null, program: NodeProgram = "k3s"): string {
+export function describeMove(
+  ip: Ip,
+  announced: string | null,
+  program: NodeProgram = "k3s",
+  isDualStack = false,
+): string {
   const address = formatIp(ip);
-  const flannel = announced === null ? "" : ` and flannel's public-ip ${formatIp(announced)}`;
-  return `install the config files for this step, set \`node-ip: ${address}\` in ${dropInOf(program)}, ${restartOf(program)}; check that ${IS_HEALTHY}, and that the node is Ready with InternalIP ${address}${flannel}`;
+  const flannel = announced === null ? "" : ` and flannel's public-ip ${announced}`;
+  // A `node-ip` in the drop-in would hide the address of the other family.
+  const pin = isDualStack ? "" : `set \`node-ip: ${address}\` in ${dropInOf(program)}, `;
+  return `install the config files for this step, ${pin}${restartOf(program)}; check that ${IS_HEALTHY}, and that the node is Ready with InternalIP ${address}${flannel}`;
 }
 
 function describeCertificates(
   { oldIp, newIp, names }: Extract<Operation, { kind: "etcd-certificates" }>,
   program: NodeProgram,
+  isDualStack: boolean,
 ): string {
   if (names === "old") return `remove ${dropInOf(program)}, ${restartOf(program)}; check that ${IS_HEALTHY}`;
-  const [old, next] = [formatIp(oldIp), formatIp(newIp)];
-  return `write \`node-ip: ${old}\` and \`tls-san+: [${old}, ${next}]\` to ${dropInOf(program)}, ${restartOf(program)}; check that /var/lib/rancher/${program}/server/tls/etcd/peer-server-client.crt lists both addresses, and that ${IS_HEALTHY}`;
+  const [old, next] = [oldIp, newIp].map((ip) => (isIPv6(ip) ? `"${ip}"` : formatIp(ip)));
+  const pin = isDualStack ? "" : `\`node-ip: ${old}\` and `;
+  return `write ${pin}\`tls-san+: [${old}, ${next}]\` to ${dropInOf(program)}, ${restartOf(program)}; check that /var/lib/rancher/${program}/server/tls/etcd/peer-server-client.crt lists both addresses, and that ${IS_HEALTHY}`;
 }
 
 function describeUpdate(operation: UrlsOperation, program: NodeProgram): string {
@@ -62,7 +75,9 @@ export function dropInOf(program: NodeProgram): string {
   return `/etc/rancher/${program}/config.yaml.d/${K3S_DROP_IN}`;
 }
 
-/** Adapts a step's line for a host that may read its settings from a different file; the drop-in is then next to that file. */
+/**
+ * Adapts a step's line to its host. If that reads its settings from a different file, the drop-in is next to that file.
+ */
 export function withDropInOf({ owners }: Pick<Host, "owners">, line: string): string {
   const file = owners?.configFile;
   if (file === undefined) return line;
@@ -76,5 +91,5 @@ function restartOf(program: NodeProgram): string {
 
 /** The URL that other members connect to. */
 export function peerUrl(ip: Ip): string {
-  return `https://${formatIp(ip)}:2380`;
+  return `https://${formatUrlHost(ip)}:2380`;
 }

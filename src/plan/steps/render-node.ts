@@ -1,5 +1,14 @@
-import { DISTRIBUTIONS, factsOfService, type Host, type NodeProgram, type Operation } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import {
+  DISTRIBUTIONS,
+  distinctBy,
+  factsOfService,
+  type Host,
+  type NodeProgram,
+  nodeViewsOf,
+  type Operation,
+  ownerResults,
+} from "#model/index.js";
+import { familyOf, formatIp, type Ip } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { isNodeOperation, type NodeOperation, type NodeStart, programOf } from "./action.js";
 import { findPodResize } from "./pod-resize.js";
@@ -32,7 +41,7 @@ export function describeNodeStep(host: Host, operation: Operation, start?: NodeS
   const program = programOf(host);
   if (start?.system === "whole" && operation.kind === "owner-acts" && operation.settings !== undefined)
     return describeSettingsStep(operation.settings, host.owners?.service ?? "k3s", "nixos-rebuild switch");
-  if (program !== null) return instruct(operation, program);
+  if (program !== null) return instruct(operation, program, nodeViewsOf(host).length > 1);
   return factsOfService(host.owners?.service).storesAddresses ? describeKubeadmStep(host, operation) : null;
 }
 
@@ -49,64 +58,72 @@ function summarize(operation: NodeOperation, program: NodeProgram): string {
     case "etcd-urls":
       return `set the ${describeUrls(operation)}; check the member list`;
     case "etcd-restart":
-      return summarizeRestart(operation.ip, [SEES_ALL], null);
+      return summarizeRestart(formatIp(operation.ip), [SEES_ALL], null);
     case "owner-acts": {
-      const { etcdPeer, nodeIp, announced, settings } = operation;
+      const { etcdPeer, settings } = operation;
+      const { nodeIps, announced } = addressesOf(operation);
       if (settings !== undefined) return summarizeSettings(settings);
-      return summarizeRestart(
-        etcdPeer ?? nodeIp,
-        etcdPeer === undefined ? [] : [SEES_ALL],
-        announced?.ip ?? null,
-      );
+      return summarizeRestart(nodeIps, etcdPeer === undefined ? [] : [SEES_ALL], announced);
     }
   }
 }
 
-function summarizeRestart(ip: Ip | undefined, checks: readonly string[], announced: Ip | null): string {
-  const at = ip === undefined ? "" : ` with node IP ${formatIp(ip)}`;
-  const flannel = announced === null ? [] : [`flannel announces ${formatIp(announced)}`];
+type OwnerActs = Extract<Operation, { readonly kind: "owner-acts" }>;
+
+/** The new node addresses and the announced ones of both families, in words; null if there are none. */
+function addressesOf(operation: OwnerActs): Readonly<Record<"nodeIps" | "announced", string | null>> {
+  const results = ownerResults(operation);
+  const join = (all: readonly (Ip | undefined)[]): string | null =>
+    distinctBy(
+      all.flatMap((ip) => ip ?? []),
+      familyOf,
+    )
+      .map(formatIp)
+      .join(" and ") || null;
+  return {
+    nodeIps: join([operation.etcdPeer, ...results.map(({ nodeIp }) => nodeIp)]),
+    announced: join(results.map(({ announced }) => announced?.ip)),
+  };
+}
+
+function summarizeRestart(ip: string | null, checks: readonly string[], announced: string | null): string {
+  const at = ip === null ? "" : ` with node IP ${ip}`;
+  const flannel = announced === null ? [] : [`flannel announces ${announced}`];
   const checked = [...checks, "the node is Ready", ...flannel];
   return `update the config and restart${at}; wait until ${checked.join(" and ")}`;
 }
 
 /** Null for a restart at the same node address, which is the same for every distribution. */
-function instruct(operation: NodeOperation, program: NodeProgram): string | null {
+function instruct(operation: NodeOperation, program: NodeProgram, isDualStack: boolean): string | null {
   const isMove = operation.kind === "etcd-restart" || operation.kind === "owner-acts";
   const words =
     operation.kind === "owner-acts"
-      ? instructRestart(operation, program)
-      : describeEtcdStep(operation, program);
+      ? instructRestart(operation, program, isDualStack)
+      : describeEtcdStep(operation, program, isDualStack);
   // The CNI of RKE2 is a pod, which takes the node's address at its own start.
   return words !== null && isMove && !DISTRIBUTIONS[program].hasFlannel
     ? `${words}; then delete this node's CNI pod`
     : words;
 }
 
-function instructRestart(
-  { etcdPeer, nodeIp, announced, service }: Extract<Operation, { readonly kind: "owner-acts" }>,
-  program: NodeProgram,
-): string | null {
-  if (etcdPeer !== undefined) return describeMove(etcdPeer, announced?.ip ?? null, program);
-  if (nodeIp === undefined) return null;
-  return `install the config files for this step, and run \`systemctl restart ${service}\`; check that the node is Ready with InternalIP ${formatIp(nodeIp)}`;
+function instructRestart(operation: OwnerActs, program: NodeProgram, isDualStack: boolean): string | null {
+  const [{ etcdPeer, service }, { nodeIps, announced }] = [operation, addressesOf(operation)];
+  if (etcdPeer !== undefined) return describeMove(etcdPeer, announced, program, isDualStack);
+  if (nodeIps === null) return null;
+  return `install the config files for this step, and run \`systemctl restart ${service}\`; check that the node is Ready with InternalIP ${nodeIps}`;
 }
 
 /** Describes, for the operator, what no Pointsman command does. */
-export function describeOwnerActs({
-  service,
-  isRestart,
-  isLease,
-  announced,
-  etcdPeer,
-  settings,
-}: Extract<Operation, { kind: "owner-acts" }>): string {
+export function describeOwnerActs(operation: OwnerActs): string {
+  const { service, isRestart, isLease, etcdPeer, settings } = operation;
+  const { announced } = addressesOf(operation);
   if (settings !== undefined) return describeSettingsStep(settings, service ?? "k3s");
-  if (etcdPeer !== undefined) return describeMove(etcdPeer, announced?.ip ?? null);
+  if (etcdPeer !== undefined) return describeMove(etcdPeer, announced);
   if (isLease)
     return "make sure that the DHCP server offers the routes for this step, then renew the DHCP lease";
   if (!isRestart)
     return `${service ?? "the CNI"} learns the routes to the other nodes' pods; wait until it has them`;
-  const told = announced === null ? "" : ` and announces ${formatIp(announced.ip)} to the other nodes`;
+  const told = announced === null ? "" : ` and announces ${announced} to the other nodes`;
   const restart =
     service === null
       ? "restart the software that manages part of this host's network (CNI, VPN, DHCP client)"

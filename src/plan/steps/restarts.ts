@@ -6,6 +6,8 @@ import {
   isSameValue,
   needsFiles,
   nodeAddressOf,
+  nodeMovesOf,
+  nodeViewsOf,
   type Operation,
 } from "#model/index.js";
 import type { HostChange, Step, Strategy } from "#plan/search/index.js";
@@ -35,11 +37,16 @@ export function findSecondRestart(
   const [unit, restart] = [drivenUnitOf(change), lastRestartOf(change)];
   if (unit === null || !factsOfService(unit).restartsTwice || restart <= fromStage || restart > toStage)
     return [];
-  const [old = null, next = null] = [change.stages[0], change.stages.at(-1)].map(
-    (end) => end && nodeAddressOf(end),
-  );
-  if (old === null || next === null || old === next) return [];
-  return [{ kind: "second-restart", operation: null, unit, nodeIp: direction === "forward" ? next : old }];
+  const [move] = nodeMovesOf(change.stages[0], change.stages.at(-1));
+  if (move === undefined) return [];
+  return [
+    {
+      kind: "second-restart",
+      operation: null,
+      unit,
+      nodeIp: direction === "forward" ? move.newIp : move.oldIp,
+    },
+  ];
 }
 
 /**
@@ -51,7 +58,8 @@ export function findSystemPart(change: HostChange): NodeStart["system"] {
   if (drivenUnitOf(change) === null || lastRestartOf(change) === 0) return undefined;
   if (operations.every((each) => each.kind === "owner-acts" && each.settings !== undefined)) return "whole";
   const flagsOf = (host: Host | undefined): unknown =>
-    host && [nodeAddressOf(host), host.owners?.announced, host.overlay?.link];
+    host &&
+    nodeViewsOf(host).map((view) => [nodeAddressOf(view), view.owners?.announced, view.overlay?.link]);
   const isForMtu =
     operations.some(({ kind }) => kind === "link-mtu") &&
     isSameValue(flagsOf(stages[0]), flagsOf(stages.at(-1)));

@@ -8,18 +8,22 @@ import {
   type Failure,
   type Fleet,
   failureOfIssues,
+  familiesOfCluster,
   type HostConfiguration,
   type HostId,
   type Issue,
   type Measurement,
+  nodeIpIn,
   ok,
   type RequestedWork,
   type Result,
+  roleOf,
   type Snapshot,
   type Source,
   tellNetworks,
+  viewOf,
 } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { type Family, IPV4, type Ip } from "#model/ip/index.js";
 import type { Balancers, SubnetMove } from "#model/pools/index.js";
 import { nodeAddress } from "./overlay-nodes.js";
 import { type FileReader, readHosts } from "./read-configurations.js";
@@ -126,8 +130,23 @@ export function wholeNetwork(opened: Result<Network, Failure>): Result<Network, 
 }
 
 /** The address that k3s gives its node at startup: `--node-ip`, else that of the link it chooses; null if unknown. */
-export function nodeAddressOf({ snapshot, configurations }: Network, id: HostId): Ip | null {
+export function nodeAddressOf(
+  { snapshot, configurations }: Network,
+  id: HostId,
+  family: Family = IPV4,
+): Ip | null {
   const host = snapshot.hosts.get(id);
   const k3s = configurations.get(id)?.k3s ?? null;
-  return k3s?.nodeIp ?? (host === undefined ? null : nodeAddress(host, k3s));
+  return nodeIpIn(k3s, family) ?? (host === undefined ? null : nodeAddress(viewOf(host, family), k3s));
+}
+
+/** The families of a host's cluster, the primary one first; IPv4 outside any cluster. */
+export function nodeFamiliesOf({ fleet }: Network, id: HostId): readonly Family[] {
+  const cluster = fleet?.clusters.find((each) => each.podCidrs && roleOf(each, id) !== null);
+  return cluster === undefined ? [IPV4] : familiesOfCluster(cluster);
+}
+
+/** `nodeAddressOf` in each of those families. */
+export function nodeAddressesIn(network: Network, id: HostId): readonly Ip[] {
+  return nodeFamiliesOf(network, id).flatMap((family) => nodeAddressOf(network, id, family) ?? []);
 }

@@ -2,17 +2,21 @@ import {
   type Cluster,
   DISTRIBUTIONS,
   type Fleet,
+  familiesOfCluster,
+  familyOfHost,
   type Host,
-  type HostId,
   mapHosts,
   type NodeMove,
   nodeAddressOf,
+  nodeIpIn,
   type Snapshot,
   serviceOfRole,
   tellOwners,
+  viewOf,
   withoutPodNetwork,
+  withWholeView,
 } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import type { Network } from "./network.js";
 import { findPodEnds, sharePodRoutes } from "./pod-routes.js";
 import { servicesOf } from "./services.js";
@@ -29,7 +33,7 @@ export function noteMoves(ends: Ends<Network>): Ends<Network> {
   const fleet = ends.after.fleet ?? ends.before.fleet;
   if (fleet === null) return ends;
   const noted = noteMembers(fleet, mapEnds(ends, sharePodRoutes));
-  return mapEnds(noted, findPodEnds(noted.before.snapshot, fleet.clusters));
+  return mapEnds(noteIpv6(fleet, noted), findPodEnds(noted.before.snapshot, fleet.clusters));
 }
 
 function mapEnds(ends: Ends<Network>, map: (own: Snapshot, other: Snapshot) => Snapshot): Ends<Network> {
@@ -56,6 +60,27 @@ function noteMembers(fleet: Fleet, ends: Ends<Network>): Ends<Network> {
       noted.map((host) => host[end]),
     );
   return { before: note("before"), after: note("after") };
+}
+
+/** Links often have several IPv6 addresses, so a member's node address is recorded even if it stays. */
+function noteIpv6(fleet: Fleet, ends: Ends<Network>): Ends<Network> {
+  const known = fleet.clusters.filter(({ distribution, podCidrs }) => distribution !== "other" && podCidrs);
+  if (known.length === 0) return ends;
+  const note = (own: Network, other: Network): Network => {
+    const { hosts } = tellOwners(own.snapshot, fleet.clusters, servicesOf(fleet));
+    const members = known
+      .flatMap(({ servers, agents }) => [...servers, ...agents])
+      .flatMap(({ host }) => hosts.get(host) ?? []);
+    const noted = members.map((host) => {
+      const view = viewOf(host, IPV6);
+      const nodeIp = addressOf(view, statedAddress(view, own, other));
+      return nodeIp && view.owners
+        ? withWholeView(host, { ...view, owners: { ...view.owners, nodeIp } })
+        : host;
+    });
+    return withHosts(own, noted);
+  };
+  return { before: note(ends.before, ends.after), after: note(ends.after, ends.before) };
 }
 
 function withConfigFiles(snapshot: Snapshot, { configurations }: Network): Snapshot {
@@ -101,20 +126,23 @@ interface Member extends Ends<Host> {
 }
 
 function findMoves(cluster: Cluster, told: Ends<Snapshot>, files: Ends<Network>): readonly Member[] {
-  if (cluster.distribution === "other") return [];
+  if (cluster.distribution === "other" || !familiesOfCluster(cluster).includes(IPV4)) return [];
   return [...cluster.servers, ...cluster.agents].flatMap(({ host }) => {
     const [before, after] = [told.before.hosts.get(host), told.after.hosts.get(host)];
     if (before === undefined || after === undefined) return [];
-    const oldIp = addressOf(before, statedAddress(host, files.before, files.after));
-    const newIp = addressOf(after, statedAddress(host, files.after, files.before));
+    const oldIp = addressOf(before, statedAddress(before, files.before, files.after));
+    const newIp = addressOf(after, statedAddress(after, files.after, files.before));
     const isMoved = oldIp !== null && newIp !== null && oldIp !== newIp;
     return [{ before, after, move: isMoved ? { oldIp, newIp } : null }];
   });
 }
 
 /** A snapshot directory has no files, so those of the other end are used. */
-function statedAddress(host: HostId, own: Network, other: Network): Ip | null {
-  return (own.configurations.get(host) ?? other.configurations.get(host))?.k3s?.nodeIp ?? null;
+function statedAddress(host: Host, own: Network, other: Network): Ip | null {
+  return nodeIpIn(
+    (own.configurations.get(host.id) ?? other.configurations.get(host.id))?.k3s,
+    familyOfHost(host),
+  );
 }
 
 function addressOf(host: Host, stated: Ip | null): Ip | null {

@@ -1,6 +1,6 @@
 import { askHost } from "../kubernetes/ask-cluster.js";
 import { note, type RunContext } from "../rounds/context.js";
-import { type BatchSide, isMove, type NodeRestart } from "../terms/cluster-batch.js";
+import { type BatchSide, onlyAt } from "../terms/cluster-batch.js";
 import { say } from "./messages.js";
 
 /** A client that names the address itself is back by then, and can be reported. */
@@ -13,16 +13,19 @@ const RECONNECT_MS = 5000;
 export async function disconnectApiClients(
   run: RunContext,
   left: BatchSide,
-  isDue: (server: NodeRestart) => boolean = () => true,
+  isDue: (address: string) => boolean = () => true,
 ): Promise<void> {
   const moved = run.program.phases
     .flatMap(({ turns = [] }) => turns)
     .flatMap(({ servers, restarts }) =>
       restarts.filter(({ host }) => servers.some((each) => each.host === host)),
     )
-    .filter((server) => isMove(server) && isDue(server));
-  for (const server of moved) {
-    const { address } = server[left];
+    .flatMap((server) =>
+      onlyAt(server, left)
+        .filter(isDue)
+        .map((address) => ({ server, address })),
+    );
+  for (const { server, address } of moved) {
     const answer = await askHost(run, server, ["disconnect", address]);
     const count = answer.ok ? Number(/^closed (\d+)/m.exec(answer.value)?.[1] ?? 0) : 0;
     if (count === 0) continue;

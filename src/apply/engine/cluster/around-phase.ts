@@ -25,7 +25,7 @@ export async function clearForPhase(run: RunContext, phase: RunPhase): Promise<s
   const fault = ill ?? (await waitForAll(run, "forward", async () => run.ports.quorums?.findFaults(0) ?? []));
   if (fault !== null) return say.notBegun(phase.number, fault);
   const released = phase.steps.flatMap((step) => step.released ?? []);
-  await disconnectApiClients(run, "before", ({ before }) => released.includes(before.address));
+  await disconnectApiClients(run, "before", (address) => released.includes(address));
   const used = await waitForAll(run, "forward", async () =>
     (await Promise.all(releasedIn(run, phase).map((step) => inspectConnections(run, step)))).flat(),
   );

@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import type { BatchSide, ClusterBatch } from "../terms/cluster-batch.js";
+import { type BatchSide, type ClusterBatch, internalIps } from "../terms/cluster-batch.js";
 import { say } from "./messages.js";
 import type { NodeReport } from "./node-report.js";
 
@@ -21,13 +21,16 @@ export function evaluateNode(
   if (own === undefined) return [say.noList(host, trouble)];
   if (members.length !== turn.members.length) return [say.otherCount(members.length, turn.members.length)];
   const peers = turn.peers?.find((each) => each.host === host)?.[side] ?? own.peers;
-  const address = turn.restarts.find((each) => each.host === host)?.[side].address;
+  const node = turn.restarts.find((each) => each.host === host)?.[side];
   const checks: readonly (readonly [isWell: boolean, otherwise: string])[] = [
     [etcd.activePeers >= members.length - 1, say.fewPeers(host, etcd.activePeers, members.length - 1)],
     [!own.isLearner, say.learner(host)],
     [String(own.peers.toSorted()) === String(peers.toSorted()), say.otherPeers(host, own.peers, peers)],
     // RKE2's unit is ready before its etcd has restarted.
-    [address === undefined || own.clients.includes(address), say.servesElsewhere(host, own.clients)],
+    [
+      node === undefined || internalIps(node).some((address) => own.clients.includes(address)),
+      say.servesElsewhere(host, own.clients),
+    ],
     [complaints.length === 0, say.complains(host, complaints)],
   ];
   return checks.flatMap(([isWell, otherwise]) => (isWell ? [] : [otherwise]));

@@ -1,4 +1,5 @@
 import { err, ok, type Result } from "#model/index.js";
+import { parseIPv6 } from "#model/ip/index.js";
 import { type RunContext, speakTo } from "../rounds/context.js";
 import type { ClusterUnit } from "../terms/cluster-batch.js";
 
@@ -17,7 +18,7 @@ export interface ListedMember {
 export interface NodeReport {
   /** As printed by `systemctl is-active`. */
   readonly state: string;
-  /** The IPv4 addresses that its files and flags state. */
+  /** The addresses that its files and flags state. */
   readonly nodeIps: readonly string[];
   /** null: no member of etcd answers there. */
   readonly etcd: { readonly hasLeader: boolean; readonly activePeers: number } | null;
@@ -68,5 +69,7 @@ function parseMember(line: string): ListedMember {
 }
 
 function addressesIn(urls: string): readonly string[] {
-  return [...urls.matchAll(/\/\/([^,]+):\d+/g)].map(([, address = ""]) => address);
+  return [...urls.matchAll(/\/\/\[?([^,\]]+)\]?:\d+/g)].map(
+    ([, address = ""]) => parseIPv6(address) ?? address,
+  );
 }

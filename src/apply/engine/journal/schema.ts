@@ -81,6 +81,7 @@ const step = z.object({
 const addresses = z.object({
   address: z.string(),
   announced: z.string().nullable(),
+  second: z.object({ address: z.string(), announced: z.string().nullable() }).exactOptional(),
   backend: z.string().exactOptional(),
 });
 const restarts = z.array(z.object({ host, unit: z.string(), before: addresses, after: addresses }));

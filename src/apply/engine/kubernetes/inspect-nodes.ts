@@ -67,13 +67,15 @@ function checkAddresses(
   node: KubeNode,
   side: BatchSide,
 ): readonly string[] {
-  const { address, announced, backend = null } = restart[side];
+  const { address, announced, backend = null, second } = restart[side];
   const brand = factsOfService(restart.unit).program ?? "k3s";
   const facts: readonly (readonly [name: string, wanted: string | null, found: readonly string[]])[] = [
     ["InternalIP", address, node.internal],
     // Not written with `disable-cloud-controller`: `configureNode` in k3s's pkg/agent/run.go.
     [`${brand}.io/internal-ip`, node.annotated.length === 0 ? null : address, node.annotated],
     ["flannel.alpha.coreos.com/public-ip", announced, node.announced],
+    ["InternalIP", second?.address ?? null, node.internal],
+    ["flannel.alpha.coreos.com/public-ip", second?.announced ?? null, node.announced],
     ["flannel.alpha.coreos.com/backend-type", backend, node.backend],
     [
       `etcd.${brand}.cattle.io/node-address`,

@@ -1,3 +1,4 @@
+import { parseIPv6 } from "#model/ip/index.js";
 /** The cluster's view of a node. A list is empty if the node has no such annotation. */
 export interface KubeNode {
   readonly name: string;
@@ -5,7 +6,7 @@ export interface KubeNode {
   readonly internal: readonly string[];
   /** `k3s.io/internal-ip`. */
   readonly annotated: readonly string[];
-  /** flannel's `public-ip`. */
+  /** flannel's `public-ip` and `public-ipv6`. */
   readonly announced: readonly string[];
   /** flannel's `backend-type`. */
   readonly backend: readonly string[];
@@ -56,13 +57,13 @@ export function parseNodes(text: string): KubeNodes {
   const leases = new Map(rowsOf(text, "lease").map(([name, renewed]) => [name, renewed]));
   const nodes = rowsOf(text, "node").map((row): KubeNode => {
     const [name = "", ready, internal, external, annotated, announced, member, ...rest] = row;
-    const [controlPlane, unschedulable, mark, args = "", backend] = rest;
+    const [controlPlane, unschedulable, mark, args = "", backend, announcedIpv6] = rest;
     return {
       name,
       isReady: ready === "True",
       internal: listOf(internal),
       annotated: listOf(annotated),
-      announced: listOf(announced),
+      announced: [...listOf(announced), ...listOf(announcedIpv6)],
       backend: listOf(backend),
       member: listOf(member),
       hasApiServer: controlPlane === "true",
@@ -116,5 +117,8 @@ function rowsOf(text: string, kind: string): readonly (readonly string[])[] {
 }
 
 function listOf(field = ""): readonly string[] {
-  return field.split(/[ ,]/).filter((word) => word !== "");
+  return field
+    .split(/[ ,]/)
+    .filter((word) => word !== "")
+    .map((word) => parseIPv6(word) ?? word);
 }

@@ -1,7 +1,7 @@
 import { notesIn } from "../journal/where-it-stood.js";
 import { note, type RunContext } from "../rounds/context.js";
 import { keepTrying, type RetryWay } from "../rounds/keep-trying.js";
-import { type BatchSide, type ClusterBatch, isMove } from "../terms/cluster-batch.js";
+import { type BatchSide, type ClusterBatch, isMove, onlyAt } from "../terms/cluster-batch.js";
 import { askNodes, askPods, noteOnce } from "./ask-cluster.js";
 import { hasEnded } from "./evict.js";
 import { findNode } from "./find-node.js";
@@ -31,7 +31,7 @@ export async function renewPods(
   let why = way === "forward" ? await finishReplacing(run, restartBatch, way) : null;
   for (const restart of moved) {
     const node = findNode(cluster.value.nodes, restart)?.name;
-    const from = restart[side === "after" ? "before" : "after"].address;
+    const [from = ""] = onlyAt(restart, side === "after" ? "before" : "after");
     if (node !== undefined) why ??= await renewOn(run, restartBatch, way, { node, from, side });
   }
   return why;

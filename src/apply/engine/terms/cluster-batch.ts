@@ -8,12 +8,19 @@ export interface ClusterUnit {
 
 /** The addresses by which the cluster knows a node. */
 export interface NodeAddresses {
-  /** Its `InternalIP`. */
+  /** Its `InternalIP` in the primary family. */
   readonly address: string;
   /** What flannel tells the other nodes; null: the unit runs no flannel. */
   readonly announced: string | null;
   /** flannel's backend; missing if the run does not change it. */
   readonly backend?: string;
+  /** The same in the other family of a dual-stack cluster. */
+  readonly second?: Pick<NodeAddresses, "address" | "announced">;
+}
+
+/** A node's `InternalIP` in each family. */
+export function internalIps({ address, second }: NodeAddresses): readonly string[] {
+  return second === undefined ? [address] : [address, second.address];
 }
 
 /** A node whose unit starts again in a phase. */
@@ -23,8 +30,14 @@ export interface NodeRestart extends ClusterUnit {
 }
 
 /** Whether a node comes back at a new address. */
-export function isMove({ before, after }: NodeRestart): boolean {
-  return before.address !== after.address;
+export function isMove(restart: NodeRestart): boolean {
+  return onlyAt(restart, "before").length > 0;
+}
+
+/** The node addresses that only one side of a restart has. */
+export function onlyAt(restart: NodeRestart, side: BatchSide): readonly string[] {
+  const others = internalIps(restart[side === "after" ? "before" : "after"]);
+  return internalIps(restart[side]).filter((address) => !others.includes(address));
 }
 
 /** What a phase does to one cluster besides its network, and so what its gate checks besides the matrix. */

@@ -1,5 +1,5 @@
 import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
-import type { HostId } from "#model/index.js";
+import { type HostId, SET_ETCD_HOST } from "#model/index.js";
 import { say } from "./messages.js";
 
 /**
@@ -16,7 +16,7 @@ export type MemberHealth =
   | { readonly kind: "not-measured"; readonly why: string };
 
 /**
- * Queries etcd's metrics port, which k3s and kubeadm open only on 127.0.0.1: its `/health` reads through the leader, so a member that
+ * Queries etcd's metrics port, which k3s and kubeadm open only on loopback: its `/health` reads through the leader, so a member that
  * is cut off reports it. Only one of the three programs is needed; proxies from the environment or the user's settings are bypassed
  * (`curl -q`; wget honours `no_proxy`). `wget -T` keeps retrying, and merely crashes the busybox of Debian 12. If none is installed,
  * etcdctl queries the client port, which k3s protects with certificates: then it cannot tell. A learner also reports itself healthy,
@@ -26,8 +26,9 @@ export type MemberHealth =
 const MEMBER_SCRIPT = `
 ${TOOL_PATH}
 unset http_proxy https_proxy all_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY
-no_proxy=127.0.0.1; export no_proxy
-url=http://127.0.0.1:2381
+no_proxy=127.0.0.1,::1; export no_proxy
+${SET_ETCD_HOST}
+url=http://$etcd_host:2381
 has() { command -v "$1" >/dev/null 2>&1; }
 ask() { echo "$1"; shift; "$@" 2>&1; code=$?; printf '\\ncode %s\\n' "$code"; }
 if has curl; then get() { curl -q -s --max-time 5 "$1"; }; ask curl get "$url/health"
@@ -35,7 +36,7 @@ elif has wget; then get() { timeout 5 wget -q -O - "$1"; }; ask wget get "$url/h
 elif has busybox && busybox wget --help >/dev/null 2>&1; then get() { timeout 5 busybox wget -q -O - "$1"; }; ask wget get "$url/health"
 elif has etcdctl; then
   ETCDCTL_API=3; export ETCDCTL_API
-  ask etcdctl etcdctl --endpoints=http://127.0.0.1:2379 --command-timeout=4s endpoint health
+  ask etcdctl etcdctl --endpoints="http://$etcd_host:2379" --command-timeout=4s endpoint health
 else echo nothing; fi
 if [ "\${code:-1}" = 0 ] && has get; then get "$url/metrics" 2>/dev/null | grep -E '^etcd_server_(is_learner|has_leader) '
 elif [ "$(systemctl is-active k3s.service 2>/dev/null)" = active ]; then echo 'k3s active'; fi

@@ -1,3 +1,4 @@
+import { internalIps } from "#apply/engine/index.js";
 import { type CommandWords, isRestart, type Operation, settingKind } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
@@ -10,7 +11,7 @@ import {
   podMtuSetBy,
 } from "#plan/steps/index.js";
 import { leaseCommands } from "./lease-commands.js";
-import { moveOf, nodeAddressesAt } from "./node-moves.js";
+import { movesOf, nodeAddressesAt } from "./node-moves.js";
 
 /** One step of a node, in one direction. */
 export interface NodeStep {
@@ -107,8 +108,8 @@ function restartCommands(
 function settingsAt(change: HostChange, stage: number): readonly string[] {
   const settings = change.stages[stage]?.owners?.settings;
   const names = [...certifiedAt(change, stage), ...(settings?.kind === "endpoint" ? settings.earlySans : [])];
-  const hasMoved = moveOf(change) !== null && stage >= lastRestartOf(change);
-  return names.length > 0 || hasMoved ? [nodeAddressesAt(change, stage).address, ...names] : [];
+  const hasMoved = movesOf(change).length > 0 && stage >= lastRestartOf(change);
+  return names.length > 0 || hasMoved ? [internalIps(nodeAddressesAt(change, stage)).join(), ...names] : [];
 }
 
 function certifiedAt({ operations }: HostChange, stage: number): readonly string[] {

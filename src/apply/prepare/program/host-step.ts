@@ -1,5 +1,13 @@
 import type { HostStep, PersistItem } from "#apply/engine/index.js";
-import { type CommandWords, err, type Failure, factsOfService, ok, type Result } from "#model/index.js";
+import {
+  type CommandWords,
+  err,
+  type Failure,
+  factsOfService,
+  holdsIp,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { guardedStepsOf, type RunStep } from "#plan/file/index.js";
 import { type Action, drivenUnitOf, findPodResize, lastRestartOf } from "#plan/steps/index.js";
@@ -9,7 +17,7 @@ import { kubeadmCommands, withResetConnections } from "./kubeadm-commands.js";
 import { findGatewayCheck } from "./lease-commands.js";
 import { say } from "./messages.js";
 import { endpointCommands, holderIn, withRenumberedVip } from "./new-vip.js";
-import { moveOf } from "./node-moves.js";
+import { movesOf } from "./node-moves.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** One step of a plan with its place in it. */
@@ -135,10 +143,10 @@ function closingOf(step: RunStep): Pick<HostStep, "forward" | "revert"> {
   };
 }
 
-/** The node's old address, if it is removed after the node has left it. */
+/** The node's old addresses, if they are removed after the node has left them. */
 function releasedIn({ change, fromStage, toStage }: RunStep): Pick<HostStep, "released"> {
-  const old = lastRestartOf(change) <= fromStage ? moveOf(change)?.from : undefined;
-  const holds = (stage: number): boolean =>
-    change.stages[stage]?.addresses.some(({ ip }) => formatIp(ip) === old) === true;
-  return old !== undefined && holds(fromStage) && !holds(toStage) ? { released: [old] } : {};
+  const [start, end] = [change.stages[fromStage], change.stages[toStage]];
+  if (start === undefined || end === undefined || lastRestartOf(change) > fromStage) return {};
+  const gone = movesOf(change).filter(({ oldIp }) => holdsIp(start, oldIp) && !holdsIp(end, oldIp));
+  return gone.length === 0 ? {} : { released: gone.map(({ oldIp }) => formatIp(oldIp)) };
 }

@@ -1,5 +1,14 @@
 import type { NodeAddresses } from "#apply/engine/index.js";
-import { type Host, nodeAddressOf, settingProbe } from "#model/index.js";
+import {
+  familyOfHost,
+  type Host,
+  type NodeMove,
+  nodeAddressOf,
+  nodeMovesOf,
+  nodeViewsOf,
+  settingProbe,
+  viewOf,
+} from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { lastRestartOf } from "#plan/steps/index.js";
@@ -10,21 +19,30 @@ import { lastRestartOf } from "#plan/steps/index.js";
  */
 export function nodeAddressesAt(change: HostChange, stage: number): NodeAddresses {
   const end = stage >= lastRestartOf(change) ? change.stages.at(-1) : change.stages[0];
-  const address = end === undefined ? null : nodeAddressOf(end);
-  const announced = change.stages[stage]?.owners?.announced?.ip;
-  const { backend } = settingProbe(change.stages[stage]);
+  const now = change.stages[stage];
+  const [first, second] = (end === undefined ? [] : nodeViewsOf(end)).map((view) => {
+    const [address, announced] = [
+      nodeAddressOf(view),
+      now && viewOf(now, familyOfHost(view)).owners?.announced,
+    ];
+    return {
+      address: address === null ? "" : formatIp(address),
+      announced: announced ? formatIp(announced.ip) : null,
+    };
+  });
+  const { backend } = settingProbe(now);
   return {
-    ...(backend === undefined ? {} : { backend }),
-    address: address === null ? "" : formatIp(address),
-    announced: announced === undefined ? null : formatIp(announced),
+    ...(backend && { backend }),
+    address: "",
+    announced: null,
+    ...first,
+    ...(second?.address && { second }),
   };
 }
 
-/** The node's address before and after the whole change, if it restarts at a new one; otherwise null. */
-export function moveOf(change: HostChange): { readonly from: string; readonly to: string } | null {
-  const from = nodeAddressesAt(change, 0).address;
-  const to = nodeAddressesAt(change, change.operations.length).address;
-  return from === to || from === "" || to === "" ? null : { from, to };
+/** The node's addresses before and after the whole change, if it restarts at new ones. */
+export function movesOf(change: HostChange): readonly NodeMove[] {
+  return lastRestartOf(change) === 0 ? [] : nodeMovesOf(change.stages[0], change.stages.at(-1));
 }
 
 /** The addresses in a member's peer URLs; empty if the host has no member. */

@@ -1,11 +1,16 @@
 import {
   type Cluster,
   DISTRIBUTIONS,
+  familyOfHost,
+  flannelTunnelOf,
   type Host,
   type HostId,
+  nodeIpsOf,
+  nodeViewsOf,
   roleOf,
   type Snapshot,
   sha256Of,
+  viewOf,
   writeOut,
 } from "#model/index.js";
 import {
@@ -37,12 +42,15 @@ export function clusterFacts(platform: PlatformHost): string | null {
   const cluster = clusterOf(platform);
   const state = snapshot.hosts.get(host.id);
   if (cluster === null || state === undefined) return null;
-  const whole = writeOut(state);
-  const backend = vtepOf(whole) === null ? "host-gw" : "vxlan";
+  const views = nodeViewsOf(writeOut(state));
+  const backend = vtepOf(views[0]) === null ? "host-gw" : "vxlan";
   const lines = [
     ...(state.etcdPeer === undefined ? serverLines(cluster, snapshot) : etcdLines(cluster, state, snapshot)),
     ...((configuration.k3s?.flannelBackend ?? null) === null ? [`default-backend ${backend}`] : []),
-    ...overlayLines(cluster, whole, snapshot),
+    ...(state.owners?.ipv6 ? views.map(({ isIpv6View }) => `family ${isIpv6View ? 6 : 4}`) : []),
+    ...views.flatMap((view) =>
+      overlayLines(cluster, view, snapshot).map((line) => (view.isIpv6View ? line.replace(" ", "6 ") : line)),
+    ),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -51,7 +59,7 @@ export function clusterFacts(platform: PlatformHost): string | null {
 export function moduleFlags({ host, configuration: { k3s } }: PlatformHost): readonly string[] {
   if (k3s === null || host.configuration.some(({ dialect }) => dialect === "k3s")) return [];
   const flags = [
-    ["node-ip", k3s.nodeIp === null ? null : formatIp(k3s.nodeIp)],
+    ["node-ip", nodeIpsOf(k3s).map(formatIp).join()],
     ["flannel-backend", k3s.flannelBackend],
     ["flannel-iface", k3s.flannelLink],
     ["server", k3s.server],
@@ -64,7 +72,8 @@ export function moduleFlags({ host, configuration: { k3s } }: PlatformHost): rea
 /** Where a node without a datastore finds the servers at its first boot. */
 function serverLines({ servers }: Cluster, snapshot: Snapshot): readonly string[] {
   return servers.flatMap(({ host }) => {
-    const server = snapshot.hosts.get(host);
+    const whole = snapshot.hosts.get(host);
+    const server = whole && nodeViewsOf(whole)[0];
     const link = server?.routes.find(({ destination }) => destination.length === 0)?.link;
     const ip = server?.etcdPeer ?? server?.addresses.find((each) => each.link === link)?.ip;
     return ip === undefined ? [] : [`server ${formatIp(ip)}`];
@@ -89,7 +98,10 @@ function overlayLines(cluster: Cluster, state: Host, snapshot: Snapshot): readon
   if (bridge === null) return [];
   const peers = [...cluster.servers, ...cluster.agents].flatMap((member) => {
     const peer = snapshot.hosts.get(member.host);
-    const subnet = peer === undefined || peer.id === state.id ? null : (bridgeOf(peer)?.subnet ?? null);
+    const subnet =
+      peer === undefined || peer.id === state.id
+        ? null
+        : (bridgeOf(viewOf(peer, familyOfHost(state)))?.subnet ?? null);
     return subnet === null ? [] : [{ subnet, ...wayTo(state, subnet) }];
   });
   const vtep = vtepOf(state);
@@ -117,13 +129,13 @@ interface PodBridge {
 
 function bridgeOf(state: Host): PodBridge | null {
   const mac = state.links.find((link) => link.name === "cni0")?.mac ?? null;
-  const address = state.addresses.find((each) => each.link === "cni0");
+  const address = state.addresses.find((each) => each.link === "cni0" && each.scope === "global");
   if (mac === null || address === undefined) return null;
   return { address: address.ip, subnet: prefix(address.ip, address.length), mac };
 }
 
 function vtepOf(state: Host): Mac | null {
-  return state.links.find((each) => each.name === "flannel.1")?.mac ?? null;
+  return state.links.find((each) => each.name === flannelTunnelOf(familyOfHost(state)))?.mac ?? null;
 }
 
 /** How a node sends to the pods of another: to a tunnel end, or to a gateway on a link. */
@@ -135,7 +147,7 @@ interface PodWay {
 function wayTo(state: Host, subnet: Prefix): PodWay {
   const route = state.routes.find((each) => samePrefix(each.destination, subnet) && each.gateway !== null);
   if (route === undefined) return { remote: null, mac: null };
-  if (route.link !== "flannel.1") return { remote: route.gateway, mac: null };
+  if (route.link !== flannelTunnelOf(familyOfHost(state))) return { remote: route.gateway, mac: null };
   const neighbour = state.neighbours.find((each) => each.link === route.link && each.ip === route.gateway);
   const entry = state.fdb.find((each) => each.link === route.link && each.mac === neighbour?.mac);
   return { remote: entry?.remote ?? null, mac: neighbour?.mac ?? null };

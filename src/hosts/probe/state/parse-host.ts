@@ -1,6 +1,6 @@
 import { parsePlainBridge } from "#formats/iproute2/index.js";
 import { CLUSTER_PORTS, type Host } from "#model/index.js";
-import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
+import { type Family, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
 import { parseComponents } from "./components.js";
 
 /** The files in one host's directory, by name. */
@@ -150,9 +150,6 @@ function readEtcdHealth(lines: readonly string[]): NonNullable<Host["etcdHealth"
 /** The etcd peer port, as k3s and kubeadm set it. */
 const ETCD_PEER_PORT = "094C";
 
-/** `sl local_address rem_address st ...` of /proc/net/tcp, the address in the byte order of the host; proc_pid_net(5). */
-const LINE = /^\s*\d+: ([0-9A-F]{8}):([0-9A-F]{4}) /;
-
 /**
  * The address at which peers connect to this host's etcd member: the one listening on port 2380 (k3s uses the node address and
  * 127.0.0.1). Returns null if nothing listens, or if it listens on all or several addresses, since the address cannot then be
@@ -160,12 +157,14 @@ const LINE = /^\s*\d+: ([0-9A-F]{8}):([0-9A-F]{4}) /;
  */
 function readEtcdPeerAddress(lines: readonly string[]): string | null {
   const addresses = lines.flatMap((line) => {
-    const match = LINE.exec(line);
-    return match !== null && match[2] === ETCD_PEER_PORT ? [dottedQuad(match[1] ?? "")] : [];
+    const [, address = "", port] = ANY_LINE.exec(line) ?? [];
+    return port === ETCD_PEER_PORT && !LOOPBACK.test(address) ? [address] : [];
   });
-  const outside = [...new Set(addresses)].filter((address) => !address.startsWith("127."));
-  const [only] = outside;
-  return outside.length === 1 && only !== undefined && only !== "0.0.0.0" ? only : null;
+  const [only = "0", other] = new Set(addresses);
+  if (other !== undefined || /^0+$/.test(only)) return null;
+  // Each word of 32 bits has its lowest byte first.
+  const bits = BigInt(`0x${only.replace(/(..)(..)(..)(..)/g, "$4$3$2$1")}`);
+  return formatIp((only.length === 8 ? IPV4 : IPV6).fromBits(bits));
 }
 
 /** Also matches /proc/net/tcp6, where Go listens for both families. */
@@ -180,11 +179,6 @@ function readClusterPorts(lines: readonly string[], ports: readonly number[]): r
     return LOOPBACK.test(address) ? [] : [Number.parseInt(port, 16)];
   });
   return [...new Set(ports)].filter((number) => open.includes(number));
-}
-
-/** Hosts that run etcd (amd64, arm64) are little-endian. */
-function dottedQuad(hex: string): string {
-  return [6, 4, 2, 0].map((at) => Number.parseInt(hex.slice(at, at + 2), 16)).join(".");
 }
 
 /** mac 6 bytes, port_no, is_local, ageing timer 4 bytes, port_hi, 3 bytes of padding; struct __fdb_entry of linux/if_bridge.h. */

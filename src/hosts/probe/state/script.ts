@@ -1,6 +1,6 @@
 import { IPV6_LINK_KEYS } from "#formats/iproute2/index.js";
 import { QUORUM_SCRIPT } from "#formats/quorum/index.js";
-import { IS_RESOLV_CONF_GENERATED } from "#model/index.js";
+import { IS_RESOLV_CONF_GENERATED, SET_ETCD_HOST } from "#model/index.js";
 import { TOOL_PATH } from "../ping-script.js";
 import { CNI_SCRIPT } from "./cni.js";
 import { COMPONENTS_SCRIPT } from "./components.js";
@@ -142,9 +142,9 @@ fi
 show "$(grep -sE '^(nameserver|search|domain|options|sortlist)' $resolver)" "raw resolver $kind"
 listening=$(grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 2>/dev/null)
 show "$listening" 'raw listening'
-metrics=http://127.0.0.1:2381/metrics
+${SET_ETCD_HOST}; metrics=http://$etcd_host:2381/metrics
 case $listening in *:094D\\ *)
-  show "$({ if has curl; then curl -fsS --noproxy '*' -m 2 $metrics; else http_proxy= wget -q -T 2 -O - $metrics; fi; } 2>/dev/null |
+  show "$({ if has curl; then curl -fsS --noproxy '*' -m 2 "$metrics"; else http_proxy= wget -q -T 2 -O - "$metrics"; fi; } 2>/dev/null |
     grep -E '^etcd_(server_(has|is)_leader|network_active_peers)')" 'raw etcd' ;;
 esac
 ${QUORUM_SCRIPT}

@@ -6,10 +6,10 @@ import {
   linkSysctlKey,
   sysctlValue,
 } from "#model/index.js";
-import { covers, formatPrefix } from "#model/ip/index.js";
+import { covers, formatPrefix, IPV6 } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { clusterNetwork } from "#plan/planner/index.js";
-import { backendOf, type Network } from "#simulate/boot/index.js";
+import { backendOf, type Network, nodeFamiliesOf } from "#simulate/boot/index.js";
 import { listStatedSysctls } from "../changed-lines/stated-sysctls.js";
 
 /**
@@ -36,7 +36,13 @@ function findEndedForwarding(before: Network, after: Network): string | null {
       const link = node && findNodeLink(node);
       return node && link && sysctlValue(node, linkSysctlKey(link.name, "forwarding"));
     });
-    return (was && is === 0) || (statesNoForwarding(after, host) && !statesNoForwarding(before, host))
+    const [had, has] = [before, after].map(({ snapshot }) =>
+      snapshot.hosts.get(host)?.ipv6?.sysctls.get("conf.all.forwarding"),
+    );
+    const endsIpv6 = had && has === 0 && nodeFamiliesOf(after, host).includes(IPV6);
+    return (was && is === 0) ||
+      endsIpv6 ||
+      (statesNoForwarding(after, host) && !statesNoForwarding(before, host))
       ? host
       : [];
   });

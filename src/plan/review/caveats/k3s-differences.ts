@@ -26,8 +26,9 @@ export interface SettingChange {
   readonly text: string;
   /** The model has both values. */
   readonly isModelled: boolean;
-  readonly changesIpv6: boolean;
-  /** The values differ only in IPv4 addresses, and each new one is on the host that had the old one. */
+  /** A family comes or goes, or their order changes. */
+  readonly changesFamilies: boolean;
+  /** The values differ only in addresses, and each new one is on the host that had the old one. */
   readonly followsHosts: boolean;
 }
 
@@ -41,11 +42,11 @@ export function findChangedSettings(before: Network, after: Network): readonly S
       const [was, is] = [old.get(name), young.get(name)];
       if (was?.value === is?.value && areAlike(was, is, (one, other) => one === other)) return [];
       const flag = (is ?? was)?.flag ?? "";
-      const changesIpv6 = flag !== "tls-san" && ipv6Of(was) !== ipv6Of(is);
-      const isModelled = MODELLED.has(flag) && !changesIpv6;
+      const changesFamilies = /^node-ip$|-cidr$/.test(flag) && familiesOf(was) !== familiesOf(is);
+      const isModelled = MODELLED.has(flag) && !changesFamilies;
       const values = { from: was?.value, to: is?.value, text: describe(name, was, is) };
       return [
-        { host, flag, name, ...values, isModelled, changesIpv6, followsHosts: areAlike(was, is, isMove) },
+        { host, flag, name, ...values, isModelled, changesFamilies, followsHosts: areAlike(was, is, isMove) },
       ];
     });
   });
@@ -132,8 +133,8 @@ function areAlike(was: Setting | undefined, is: Setting | undefined, isAlike: Ar
 function findMoves(before: Network, after: Network): AreAlike {
   const [had, has] = [before, after].map(({ snapshot }) => {
     const owners = new Map<string, HostId[]>();
-    for (const { id, addresses } of snapshot.hosts.values())
-      for (const { ip } of addresses) addTo(owners, formatIp(ip), id);
+    for (const { id, addresses, ipv6 } of snapshot.hosts.values())
+      for (const { ip } of [...addresses, ...(ipv6?.addresses ?? [])]) addTo(owners, formatIp(ip), id);
     return owners;
   });
   const isOn = (owners: typeof had, address: string, host: HostId): boolean =>
@@ -142,11 +143,11 @@ function findMoves(before: Network, after: Network): AreAlike {
     from === to || (had?.get(from) ?? []).some((host) => isOn(has, to, host) && !isOn(had, to, host));
 }
 
-/** The IPv6 addresses and networks in a setting. */
-function ipv6Of(setting: Setting | undefined): string {
-  const addresses = (setting?.parts ?? []).flatMap((part) => part.addresses);
-  const networks = setting?.flag.endsWith("-cidr") ? (setting.value?.split(",") ?? []) : [];
-  return [...addresses, ...networks].filter((text) => text.includes(":")).join();
+function familiesOf(setting: Setting | undefined): string {
+  return (setting?.value ?? "")
+    .split(",")
+    .map((text) => text.includes(":"))
+    .join();
 }
 
 /** The value of `datastore-endpoint` may hold a password: `postgres://user:secret@host`. */

@@ -3,16 +3,19 @@ import {
   type Fleet,
   type Host,
   type HostId,
+  holdsIp,
+  isSameList,
   type K3sConfiguration,
   k3sUnitOf,
   parseServerUrl,
   roleOf,
   settingKind,
+  viewOf,
 } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { familyOf, formatIp, type Ip, parseIp } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
-import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
+import { type Network, nodeAddressesIn } from "#simulate/boot/index.js";
 import { findChangedSettings, type SettingChange } from "./k3s-differences.js";
 import { caveat } from "./messages.js";
 
@@ -60,11 +63,11 @@ export function findUncovered(
   restarted: ReadonlySet<HostId>,
 ): readonly SettingChange[] {
   const isCovered = ({ host, flag, to }: SettingChange): boolean =>
-    (flag === "node-ip" && nodeAddressOf(before, host) !== nodeAddressOf(after, host)) ||
+    (flag === "node-ip" && !isSameList(nodeAddressesIn(before, host), nodeAddressesIn(after, host))) ||
     isCarriedOut(flag, to, after.snapshot.hosts.get(host)) ||
     (restarted.has(host) && followsAddresses({ host, flag, value: to }, after));
   return findChangedSettings(before, after).filter(
-    (change) => change.changesIpv6 || !isCovered(change) || hasOtherPort(change),
+    (change) => change.changesFamilies || !isCovered(change) || hasOtherPort(change),
   );
 }
 
@@ -88,22 +91,25 @@ function followsAddresses(
 ): boolean {
   if (flag === "tls-san" || flag === "node-ip") return true;
   if (flag === "flannel-iface") {
-    const own = nodeAddressOf(after, host);
-    return (
-      after.snapshot.hosts.get(host)?.addresses.some(({ link, ip }) => link === value && ip === own) ?? false
+    const node = after.snapshot.hosts.get(host);
+    return nodeAddressesIn(after, host).some(
+      (own) =>
+        node && viewOf(node, familyOf(own)).addresses.some(({ link, ip }) => link === value && ip === own),
     );
   }
   const address = addressIn(value ?? "");
   if (address === null) return false;
-  if (flag === "advertise-address") return address === nodeAddressOf(after, host);
+  if (flag === "advertise-address") return nodeAddressesIn(after, host).includes(address);
   const cluster = after.fleet?.clusters.find((each) => roleOf(each, host) !== null);
   if (flag !== "server" || cluster === undefined) return false;
   const isMovedVip = cluster.oldVip !== undefined && cluster.vip === address;
-  return isMovedVip || cluster.servers.some((server) => nodeAddressOf(after, server.host) === address);
+  return (
+    isMovedVip || cluster.servers.some((server) => nodeAddressesIn(after, server.host).includes(address))
+  );
 }
 
 function addressIn(url: string): Ip | null {
-  return parseServerUrl(url)?.ip ?? null;
+  return parseIp(url) ?? parseServerUrl(url)?.ip ?? null;
 }
 
 function unitOf(fleet: Fleet | null, host: HostId, k3s: K3sConfiguration | null): string {
@@ -115,8 +121,8 @@ function unitOf(fleet: Fleet | null, host: HostId, k3s: K3sConfiguration | null)
 /** The network that results from these flags is part of the target, as flannel sets it up when k3s starts. */
 const MODELLED_FLAGS: ReadonlySet<string> = new Set(["flannel-backend", "flannel-iface", "cluster-cidr"]);
 
-function effectOf({ flag, to: value, changesIpv6 }: SettingChange, after: Network): Effect {
-  if (changesIpv6) return { isKnown: false, text: "unknown" };
+function effectOf({ flag, to: value, changesFamilies }: SettingChange, after: Network): Effect {
+  if (changesFamilies) return { isKnown: false, text: "unknown" };
   if (flag === "tls-san") return { isKnown: true, text: "Only the names in the certificate change" };
   if (flag === "node-ip") return { isKnown: true, text: "The node keeps its address" };
   if (MODELLED_FLAGS.has(flag))
@@ -132,8 +138,6 @@ function effectOf({ flag, to: value, changesIpv6 }: SettingChange, after: Networ
 function unownedEndpoint(url: string, { snapshot, fleet }: Network): string | null {
   const address = addressIn(url);
   if (address === null || fleet?.clusters.some(({ vip }) => vip === address)) return null;
-  const isOwned = [...snapshot.hosts.values()].some((host) =>
-    host.addresses.some(({ ip }) => ip === address),
-  );
+  const isOwned = [...snapshot.hosts.values()].some((host) => holdsIp(host, address));
   return isOwned ? null : formatIp(address);
 }

@@ -1,4 +1,11 @@
-import { factsOfService, type HostId, isRestart, type Operation } from "#model/index.js";
+import {
+  factsOfService,
+  type HostId,
+  holdsIp,
+  isRestart,
+  type Operation,
+  ownerResults,
+} from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
@@ -38,9 +45,8 @@ function addressLeftBy(change: HostChange): Ip | undefined {
 }
 
 function startsWithOldAddress(change: HostChange): boolean {
-  return (
-    change.stages[lastRestartOf(change)]?.addresses.some(({ ip }) => ip === addressLeftBy(change)) === true
-  );
+  const [stage, old] = [change.stages[lastRestartOf(change)], addressLeftBy(change)];
+  return stage !== undefined && old !== undefined && holdsIp(stage, old);
 }
 
 /** The hosts that a step restarts with the target's files. `etcd-peer` does not count: it leaves the certificates to the operator. */
@@ -55,5 +61,5 @@ export function findRestarted(changes: readonly HostChange[]): ReadonlySet<HostI
 
 function laysPodNetwork(operation: Operation): boolean {
   if (operation.kind !== "owner-acts" || operation.settings?.to.kind === "endpoint") return false;
-  return operation.isRestart && operation.announced !== null;
+  return operation.isRestart && ownerResults(operation).some(({ announced }) => announced !== null);
 }

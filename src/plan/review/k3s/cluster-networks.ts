@@ -1,12 +1,5 @@
-import { groupBy, valuesOfFlag } from "#model/index.js";
-import {
-  covers,
-  formatIPv6Network,
-  formatIp,
-  formatPrefix,
-  offsetIp,
-  parseIPv6Cidr,
-} from "#model/ip/index.js";
+import { groupBy, networkIn, networksOf, statedNetworks, valuesOfFlag } from "#model/index.js";
+import { covers, familyOf, formatIp, formatPrefix, IPV6, offsetIp, type Prefix } from "#model/ip/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { type K3sMember, membersOf } from "./members.js";
 import { refusal } from "./messages.js";
@@ -42,7 +35,12 @@ interface Fixed {
 }
 
 const FIXED: readonly Fixed[] = [
-  { read: (server) => ipv6Half(server, "cluster-cidr"), why: refusal.podIpv6 },
+  {
+    read: familiesOf,
+    why: (cluster, from, to) =>
+      (to.startsWith(from) ? refusal.secondFamily : refusal.families)(cluster, from, to),
+  },
+  { read: (server) => ipv6Half(server, "podCidr"), why: refusal.podIpv6 },
   {
     read: (server) => formatPrefix(serviceNetworkOf(server)),
     // The Service `kubernetes` has the first address.
@@ -52,13 +50,24 @@ const FIXED: readonly Fixed[] = [
     },
     why: refusal.services,
   },
-  { read: (server) => ipv6Half(server, "service-cidr"), why: refusal.services },
+  { read: (server) => ipv6Half(server, "serviceCidr"), why: refusal.services },
   { read: dnsOf, why: refusal.dns },
 ];
 
-function ipv6Half({ k3s }: K3sMember, flag: string): string {
-  const networks = valuesOfFlag(k3s, flag).flatMap((text) => parseIPv6Cidr(text) ?? []);
-  return networks.map(formatIPv6Network).join();
+function networksFor({ k3s, cluster }: K3sMember, key: "podCidr" | "serviceCidr"): readonly Prefix[] {
+  const stated = statedNetworks(k3s, key);
+  return stated.length > 0 ? stated : networksOf(cluster, key);
+}
+
+function familiesOf(server: K3sMember): string {
+  return networksFor(server, "podCidr")
+    .map(({ address }) => familyOf(address).name)
+    .join();
+}
+
+function ipv6Half(server: K3sMember, key: "podCidr" | "serviceCidr"): string {
+  const network = networkIn(networksFor(server, key), IPV6);
+  return network === undefined ? "" : formatPrefix(network);
 }
 
 function serviceNetworkOf({ k3s, cluster }: K3sMember): K3sMember["cluster"]["serviceCidr"] {

@@ -1,5 +1,5 @@
 import { type K3sOpaque, opaqueSetting } from "#model/index.js";
-import { contains, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { contains, parseIp, parseIpPrefix } from "#model/ip/index.js";
 import { type NetworkEnds, type PlanOutcome, unproved } from "#plan/planner/index.js";
 import { findUnprovedSettings } from "../caveats/k3s-settings.js";
 import { findRestarted } from "../caveats/restarts.js";
@@ -28,7 +28,7 @@ export function admitK3sDoubts(
   const changed = isAsked ? findUnprovedSettings(ends, findRestarted(changes)) : [];
   const doubts = [
     ...findUnreadSettings(ends, changes),
-    ...(isAsked ? findUnstatedIpv6(ends) : []),
+    ...(isAsked ? findUnstatedIpv6(ends, findRestarted(changes)) : []),
     ...(changed.length === 0 ? [] : [doubt.changed(changed)]),
   ];
   if (doubts.length === 0) return outcome;
@@ -63,13 +63,14 @@ function findClosedNodePorts(ends: NetworkEnds): string | null {
   for (const { host, k3s } of membersOf(ends.after)) {
     const networks = (k3s.otherSettings ?? [])
       .flatMap(({ value }) => /^-*nodeport-addresses=(.*)/.exec(value)?.[1]?.split(",") ?? [])
-      .flatMap((text) => parsePrefix(text) ?? []);
+      .flatMap((text) => parseIpPrefix(text) ?? []);
     const isOpen = (address: string): boolean => {
-      const ip = parseIPv4(address);
+      const ip = parseIp(address);
       return ip !== null && !address.startsWith("127.") && networks.some((each) => contains(each, ip));
     };
-    if (findRemoved(ends, host).some(isOpen) && !addressesOf(ends.after, host).some(isOpen))
-      return refusal.nodePorts(host);
+    const kept = addressesOf(ends.after, host).filter(isOpen);
+    const isLast = (old: string): boolean => !kept.some((other) => other.includes(":") === old.includes(":"));
+    if (findRemoved(ends, host).filter(isOpen).some(isLast)) return refusal.nodePorts(host);
   }
   return null;
 }

@@ -1,4 +1,4 @@
-import { type Cluster, type HostId, type K3sConfiguration, statedIpv6 } from "#model/index.js";
+import type { Cluster, HostId, K3sConfiguration } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -21,13 +21,10 @@ export function membersOf({ fleet, configurations }: Network): readonly K3sMembe
   );
 }
 
-/** A host's addresses as canonical strings; for IPv6, those that its files set. */
-export function addressesOf({ snapshot, configurations }: Network, host: HostId): readonly string[] {
-  const configuration = configurations.get(host);
-  return [
-    ...(snapshot.hosts.get(host)?.addresses ?? []).map(({ ip }) => formatIp(ip)),
-    ...(configuration === undefined ? [] : statedIpv6(configuration).map(({ ip }) => ip)),
-  ];
+/** A host's addresses as canonical strings, without those of IPv6 that come by themselves. */
+export function addressesOf({ snapshot }: Network, host: HostId): readonly string[] {
+  const { addresses = [], ipv6 } = snapshot.hosts.get(host) ?? {};
+  return [...addresses, ...(ipv6?.addresses ?? [])].flatMap(({ ip, origin }) => (origin ? [] : formatIp(ip)));
 }
 
 /** The addresses that a host has before the change and not after it. */

@@ -13,6 +13,18 @@ const OVERRIDE = "To plan the network for that, pass `--override-check`.";
 
 /** Why a target is refused for what it does to k3s, and what works instead. */
 export const refusal = {
+  secondFamily: (cluster: string, from: string): string =>
+    [
+      `\`${cluster}\` would become dual stack, which k3s supports only for new clusters. A Node gets its pod ranges when it is created, and flannel exits on a Node that lacks one. Convert it manually, with downtime:`,
+      "1. Plan and apply the hosts' new addresses and routes, without the k3s settings.",
+      "2. Back up the datastore, and note each Node's labels and taints.",
+      "3. Remove all nodes but one server, one at a time: drain it, delete its Node, and stop k3s.",
+      `4. On that server, add the second family to \`cluster-cidr\`, \`service-cidr\` and \`node-ip\`, with ${from} first. Delete its Node and reboot.`,
+      "5. Give the other nodes the same settings, and reboot them to join again. A server needs an empty `server/db` for that.",
+      "6. Recreate all pods. Set `ipFamilyPolicy` on Services that need both families.",
+    ].join("\n"),
+  families: (cluster: string, from: string, to: string): string =>
+    `The families in \`cluster-cidr\` of \`${cluster}\` change from ${shown(from)} to ${shown(to)}. Nodes keep their pod ranges, and Services their primary family. Keep the families and their order, or create a new cluster.`,
   podIpv6: (cluster: string, from: string, to: string): string =>
     `The IPv6 pod network of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. A Node gets its pod ranges only when it is created, and k3s does not start with Nodes whose ranges do not match \`cluster-cidr\`. Plan the hosts' addresses without this. Then change \`cluster-cidr\`, delete each Node and restart k3s on it, or create a new cluster. ${OVERRIDE}`,
   services: (cluster: string, from: string, to: string): string =>

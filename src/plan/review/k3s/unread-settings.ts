@@ -1,4 +1,13 @@
-import { type Cluster, cached, type HostId, type K3sUnread, valuesOfFlag } from "#model/index.js";
+import {
+  type Cluster,
+  cached,
+  familiesOfCluster,
+  type HostId,
+  type K3sUnread,
+  nodeIpIn,
+  valuesOfFlag,
+} from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { findRestarted } from "../caveats/restarts.js";
@@ -65,14 +74,13 @@ function findHiddenServer({ k3s, isServer }: K3sMember): readonly K3sUnread[] {
     : [{ flag: "server", why: doubt.environment(file.path), source: file.source }];
 }
 
-/** Nodes of a dual-stack cluster that chose their IPv6 address themselves, and lose one: no step restarts them for it. */
-export function findUnstatedIpv6(ends: NetworkEnds): readonly string[] {
-  const members = membersOf(ends.before);
-  const hasIpv6 = ({ k3s }: K3sMember, flag: string): boolean =>
-    valuesOfFlag(k3s, flag).some((value) => value.includes(":"));
-  const dual = new Set(members.filter((each) => hasIpv6(each, "cluster-cidr")).map(({ cluster }) => cluster));
-  return members
-    .filter((member) => dual.has(member.cluster) && !hasIpv6(member, "node-ip"))
+/** Nodes that chose their IPv6 address themselves, and lose one without a restart. */
+export function findUnstatedIpv6(ends: NetworkEnds, restarted: ReadonlySet<HostId>): readonly string[] {
+  return membersOf(ends.before)
+    .filter(
+      ({ host, cluster, k3s }) =>
+        familiesOfCluster(cluster).includes(IPV6) && nodeIpIn(k3s, IPV6) === null && !restarted.has(host),
+    )
     .flatMap(({ host }) => {
       const address = findRemoved(ends, host).find((each) => each.includes(":"));
       return address === undefined ? [] : [doubt.unstatedIpv6(host, address)];

@@ -3,8 +3,10 @@ import {
   type Flow,
   type Host,
   type HostId,
+  holdsIp,
   type Invariant,
   isRestart,
+  ownerResults,
   type Snapshot,
 } from "#model/index.js";
 import { hostPrefix, type Ip } from "#model/ip/index.js";
@@ -85,9 +87,9 @@ function orderRestarts(
 /** Other nodes also learn late during a rollback, so the address that a node announces is not added in the same phase. */
 function gateBeforeAnnouncing({ host, operations, stages }: HostChange): readonly (readonly Precedence[])[] {
   return operations.flatMap((operation, index) => {
-    const ip = operation.kind === "owner-acts" ? (operation.nodeIp ?? operation.announced?.ip) : undefined;
-    if (ip === undefined || ip === stages[index]?.owners?.announced?.ip) return [];
-    const added = stages.findIndex(({ addresses }) => addresses.some((address) => address.ip === ip));
+    const ips = ownerResults(operation).flatMap(({ nodeIp, announced }) => nodeIp ?? announced?.ip ?? []);
+    if (ips.length === 0) return [];
+    const added = stages.findIndex((stage) => ips.every((ip) => holdsIp(stage, ip)));
     const prepared = operations.findLastIndex(({ kind }, at) => at < index && kind !== "address-last") + 1;
     return added > 0 ? [[before({ host, stage: added }, { host, stage: prepared + 1 })]] : [];
   });

@@ -1,11 +1,17 @@
 import { rebindingOf } from "#model/difference/index.js";
-import { type Cluster, DISTRIBUTIONS, type HostId } from "#model/index.js";
+import { bareOperation, type Cluster, DISTRIBUTIONS, type HostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import type { HostStage, Precedence } from "../phases/constraints.js";
 import type { HostChange, Strategy } from "../phases/plan.js";
 import { isWiringHost } from "../wiring/wiring.js";
 import { leaderLast, leaderNotLast } from "./batch-order.js";
-import { findRenumberings, type Milestones, oldNodeAddresses, type Renumbering } from "./renumbering.js";
+import {
+  addressesAtEnd,
+  findRenumberings,
+  type Milestones,
+  oldNodeAddresses,
+  type Renumbering,
+} from "./renumbering.js";
 
 /**
  * The order of a renumbering, as precedences that must all hold: certificates, server by server; the new addresses on all members; the
@@ -123,7 +129,9 @@ function firstAfterCertificates({ certified, operations }: Milestones): number |
 function lastOfPreparation({ begun }: Milestones, change: HostChange | undefined): number | null {
   const early = change?.operations.slice(0, rebindingOf(change.stages)?.from) ?? [];
   const own = early.slice(0, begun === null ? undefined : begun - 1);
-  const end = own.findIndex(({ kind }) => kind === "owner-acts" || kind.endsWith("-delete"));
+  const end = own
+    .map(bareOperation)
+    .findIndex(({ kind }) => kind === "owner-acts" || kind.endsWith("-delete"));
   return (end < 0 ? own.length : end) || null;
 }
 
@@ -173,9 +181,9 @@ function findTakenAddress(members: readonly HostChange[]): string | null {
     members.flatMap((change) => oldNodeAddresses(change).map((ip) => [ip, change.host])),
   );
   for (const { host, stages } of members) {
-    const taken = stages.at(-1)?.addresses.find(({ ip }) => owners.has(ip));
+    const taken = addressesAtEnd({ stages }).find((ip) => owners.has(ip));
     if (taken !== undefined)
-      return `\`${host}\` gets \`${formatIp(taken.ip)}\`, which \`${owners.get(taken.ip)}\` must keep until all nodes have restarted. Use two plans, with an unused address in between`;
+      return `\`${host}\` gets \`${formatIp(taken)}\`, which \`${owners.get(taken)}\` must keep until all nodes have restarted. Use two plans, with an unused address in between`;
   }
   return null;
 }

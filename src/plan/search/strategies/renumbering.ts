@@ -1,13 +1,16 @@
 import { deleteRoute } from "#model/difference/index.js";
 import {
+  bareOperation,
   type Cluster,
   type HostId,
+  holdsIp,
   isRestart,
   isSameValue,
-  nodeAddressOf,
+  nodeAddressesOf,
   type Operation,
+  viewOf,
 } from "#model/index.js";
-import { contains, type Ip, prefix } from "#model/ip/index.js";
+import { contains, FAMILIES, familyOf, type Ip, prefix } from "#model/ip/index.js";
 import type { HostChange } from "../phases/plan.js";
 import { agentsAtOnce, isLeader } from "./batch-order.js";
 
@@ -53,11 +56,11 @@ export function findRenumberings(
       return changes.filter(({ host }) => hosts.has(host));
     };
     const [servers, agents] = [among(cluster.servers), among(cluster.agents)];
-    const old = servers.flatMap((change) => findAddressLeft(change) ?? []);
+    const old = servers.flatMap((change) => findAddressesLeft(change));
     if (old.length === 0) return [];
     const members = new Set([...servers, ...agents]);
     const outside = changes.filter((change) => !members.has(change));
-    const kept = new Set(changes.flatMap(({ stages }) => stages.at(-1)?.addresses.map(({ ip }) => ip) ?? []));
+    const kept = new Set(changes.flatMap(({ stages }) => addressesAtEnd({ stages })));
     const isBeside = ({ ip, length }: Deletion): boolean =>
       !kept.has(ip) && old.some((peer) => contains(prefix(ip, length), peer));
     return {
@@ -73,15 +76,27 @@ export function findRenumberings(
   });
 }
 
-/** The address at which a server ran before: that of its etcd member, else that of its node. */
-function findAddressLeft({ stages, operations }: HostChange): Ip | null {
-  const move = stages.find(({ etcdMove }) => etcdMove)?.etcdMove;
-  if (move !== undefined) return move.oldIp;
-  const [old, next] = [stages[0], stages.at(-1)].map(
-    (stage) => stage?.owners?.nodeIp ?? stage?.owners?.announced?.ip,
-  );
-  const isMoved = next !== undefined && next !== old && !operations.some(({ kind }) => kind === "etcd-peer");
-  return isMoved ? (old ?? null) : null;
+/** The addresses of both families that a host has after its change. */
+export function addressesAtEnd({ stages }: Pick<HostChange, "stages">): readonly Ip[] {
+  const last = stages.at(-1);
+  return [...(last?.addresses ?? []), ...(last?.ipv6?.addresses ?? [])].map(({ ip }) => ip);
+}
+
+/** The addresses at which a server ran before: that of its etcd member, and those of its node in any other family. */
+function findAddressesLeft({ stages, operations }: HostChange): readonly Ip[] {
+  const [first, last] = [stages[0], stages.at(-1)];
+  if (first === undefined || last === undefined) return [];
+  const peer = stages.find(({ etcdMove }) => etcdMove)?.etcdMove?.oldIp;
+  const isAtOnce = operations.some(({ kind }) => kind === "etcd-peer");
+  return FAMILIES.flatMap((family) => {
+    if (peer !== undefined && familyOf(peer) === family) return peer;
+    const [old, next] = [first, last].map((end) => viewOf(end, family).owners);
+    const pairs = [
+      [old?.nodeIp, next?.nodeIp],
+      [old?.announced?.ip, next?.announced?.ip],
+    ];
+    return isAtOnce ? [] : (pairs.find(([was, is]) => is !== undefined && is !== was)?.[0] ?? []);
+  });
 }
 
 type Deletion = Extract<Operation, { readonly kind: "address-delete" }>;
@@ -90,9 +105,9 @@ type Deletion = Extract<Operation, { readonly kind: "address-delete" }>;
 export function oldNodeAddresses({ stages }: HostChange): readonly Ip[] {
   const [first, last] = [stages[0], stages.at(-1)];
   if (first === undefined || last === undefined) return [];
-  return [first.etcdPeer, nodeAddressOf(first)]
+  return [first.etcdPeer, ...nodeAddressesOf(first), first.owners?.ipv6?.announced?.ip]
     .flatMap((ip) => ip ?? [])
-    .filter((ip) => !last.addresses.some((address) => address.ip === ip));
+    .filter((ip) => !holdsIp(last, ip));
 }
 
 function isOldNodeAddress(change: HostChange): (deletion: Deletion) => boolean {
@@ -117,12 +132,16 @@ function milestonesOf(change: HostChange, isUsed: (deletion: Deletion) => boolea
     restarted: numbered(operations.findLastIndex(isBatch)),
     closed: numbered(operations.findLastIndex((each) => each.kind === "etcd-urls" && each.names === "new")),
     unrouted: numbered(findUnrouting(change)),
-    released: numbered(operations.findIndex((each) => each.kind === "address-delete" && isUsed(each))),
+    released: numbered(
+      operations.map(bareOperation).findIndex((each) => each.kind === "address-delete" && isUsed(each)),
+    ),
   };
 }
 
-function findUnrouting({ operations, stages }: HostChange): number {
-  if (stages[0]?.overlay?.table.backend !== "host-gw") return -1;
+function findUnrouting(change: HostChange): number {
+  const [start] = change.stages;
+  if ((start?.overlay ?? start?.ipv6?.overlay)?.table.backend !== "host-gw") return -1;
+  const operations = change.operations.map(bareOperation);
   const moved = operations.findLastIndex((each) => isRestart(each) || each.kind === "etcd-urls");
   const removals = operations.flatMap((each, at) =>
     at < moved && each.kind === "route-add" && each.route.scope === "link" ? deleteRoute(each.route) : [],
