@@ -1,4 +1,4 @@
-import type { Host, K3sConfiguration } from "#model/index.js";
+import { type Host, type K3sConfiguration, nodeIpsOf } from "#model/index.js";
 import {
   formatIp,
   type Ip,
@@ -14,8 +14,8 @@ import { quoted } from "#model/text/index.js";
  * exactly one global unicast address; k3s, pkg/cli/server (server.go) and pkg/util (net.go, GetIPFromInterface).
  */
 export function whyK3sDoesNotStart(host: Host, k3s: K3sConfiguration): string | null {
-  const { flannelLink, nodeIp } = k3s;
-  if (flannelLink === null || nodeIp !== null) return null;
+  const { flannelLink } = k3s;
+  if (flannelLink === null || nodeIpsOf(k3s).length > 0) return null;
   const addresses = host.addresses.filter(({ link, ip }) => link === flannelLink && isGlobalUnicast(ip));
   if (addresses.length < 2) return null;
   const found = quoted(addresses.map(({ ip }) => formatIp(ip)));

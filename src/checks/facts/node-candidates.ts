@@ -28,7 +28,7 @@ export function nodeCandidates(input: CheckInput, { host }: MemberView): NodeCan
   const dynamic = input.configurations.get(host.id)?.dynamicLinks ?? [];
   // A live snapshot contains leased addresses, so the link already has its address.
   const isHeld = (name: LinkName): boolean => placed.some(({ link }) => link.name === name);
-  const leased = dynamic.filter((each) => isOfIpv4(each) && !isHeld(each.link));
+  const leased = dynamic.filter((each) => !host.isIpv6View && isOfIpv4(each) && !isHeld(each.link));
   return { placed, leased: distinctBy(leased, ({ link }) => link) };
 }
 

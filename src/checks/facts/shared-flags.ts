@@ -1,5 +1,13 @@
-import { type Cluster, type K3sConfiguration, valuesOfFlag } from "#model/index.js";
-import { formatIp, formatPrefix, offsetIp, type Prefix } from "#model/ip/index.js";
+import {
+  type Cluster,
+  DEFAULT_IPV6_NETWORKS,
+  type K3sConfiguration,
+  networksOf,
+  nodeIpsOf,
+  statedNetworks,
+  valuesOfFlag,
+} from "#model/index.js";
+import { formatIp, formatPrefix, isIPv6, offsetIp, type Prefix } from "#model/ip/index.js";
 import { DEFAULT_POD_CIDR, DEFAULT_SERVICE_CIDR } from "./cluster-view.js";
 
 /** A flag that must be the same on all servers of a cluster. */
@@ -13,7 +21,7 @@ export interface SharedFlag {
   readonly stated?: (cluster: Cluster) => string;
 }
 
-/** The flags of `CriticalControlArgs` (k3s, pkg/daemons/config/types.go) that the readers keep; for dual-stack values, the IPv4 half. */
+/** The flags of `CriticalControlArgs` (k3s, pkg/daemons/config/types.go) that the readers keep; of `cluster-dns`, the IPv4 half. */
 export const SHARED_FLAGS: readonly SharedFlag[] = [
   {
     name: "flannel-backend",
@@ -44,9 +52,10 @@ export const SHARED_FLAGS: readonly SharedFlag[] = [
 function network(name: string, key: "podCidr" | "serviceCidr", byDefault: string): SharedFlag {
   return {
     name,
-    read: ({ [key]: value }) => (value === null ? null : formatPrefix(value)),
-    byDefault: () => byDefault,
-    stated: (cluster) => formatPrefix(cluster[key]),
+    read: (k3s) => statedNetworks(k3s, key).map(formatPrefix).join() || null,
+    byDefault: (k3s) =>
+      nodeIpsOf(k3s).slice(0, 1).some(isIPv6) ? formatPrefix(DEFAULT_IPV6_NETWORKS[key]) : byDefault,
+    stated: (cluster) => networksOf(cluster, key).map(formatPrefix).join(),
   };
 }
 

@@ -1,37 +1,93 @@
-import type { Ipv6Fact } from "#model/index.js";
-import { type ClusterView, clustersOf } from "../facts/cluster-view.js";
-import { fewLines } from "../findings/evidence.js";
+import {
+  familiesOfCluster,
+  type K3sConfiguration,
+  k3sSettingOf,
+  nodeIpsOf,
+  statedNetworks,
+} from "#model/index.js";
+import { type Family, familyOf, formatIp, IPV4 } from "#model/ip/index.js";
+import { type ClusterView, clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Dual-stack clusters, whose IPv6 half is not checked. */
+/** Settings of k3s that do not have the families of their cluster, or have them in another order. */
 export const dualStack = defineRule({
   name: "dual-stack",
-  title: "A cluster's IPv6 traffic is not checked",
+  title: "A cluster's address families do not match",
   explanation:
-    "A dual-stack cluster also uses IPv6 for nodes, pods and Services. Those settings are read and preserved, but only IPv4 traffic is simulated.",
+    "k3s starts only if `cluster-cidr`, `service-cidr` and `node-ip` have the same address families. The first is the primary family, which etcd and the API server use, so the order matters too.",
   check: (input) => clustersOf(input).flatMap((cluster) => checkCluster(input, cluster)),
 });
 
-function checkCluster(input: CheckInput, cluster: ClusterView): readonly Found[] {
-  const facts = cluster.members.flatMap(({ host }) => {
-    const own = input.configurations.get(host.id)?.ipv6 ?? [];
-    // k3s settings belong to no link.
-    return own.filter(({ link }) => link === null).map((fact) => ({ host: host.id, fact }));
-  });
-  const [first] = facts;
-  if (first === undefined) return [];
+function checkCluster({ fleet }: CheckInput, { name, members }: ClusterView): readonly Found[] {
+  const read = members.flatMap(({ k3s, ...member }) =>
+    k3s === null || k3s.unread ? [] : { ...member, k3s },
+  );
+  const stated = fleet?.clusters.find((cluster) => cluster.name === name);
+  const server = read.find(({ isServer }) => isServer);
+  const families = stated?.podCidrs ? familiesOfCluster(stated) : server && familiesIn(server.k3s, "podCidr");
+  return families === undefined
+    ? []
+    : read.flatMap((member) => [...checkNetworks(member), ...checkNodeIp(member, families)]);
+}
+
+type ReadMember = MemberView & { readonly k3s: K3sConfiguration };
+
+/** The default is in the family of the first node address; k3s, pkg/cli/server/server.go. */
+function familiesIn(k3s: K3sConfiguration, key: "podCidr" | "serviceCidr"): readonly Family[] {
+  const stated = statedNetworks(k3s, key).map(({ address }) => familyOf(address));
+  return stated.length > 0 ? stated : [nodeIpsOf(k3s).map(familyOf)[0] ?? IPV4];
+}
+
+/** k3s, pkg/agent/run.go. A single stated family may match a default that depends on the host. */
+function checkNetworks(member: ReadMember): readonly Found[] {
+  const { host, k3s, isServer } = member;
+  const [pods, services] = [familiesIn(k3s, "podCidr"), familiesIn(k3s, "serviceCidr")];
+  const isOpen =
+    (["podCidr", "serviceCidr"] as const).some((key) => statedNetworks(k3s, key).length === 0) &&
+    nodeIpsOf(k3s).length === 0;
+  if (!isServer || describe(pods) === describe(services) || (isOpen && pods.length === services.length))
+    return [];
   return [
     {
-      severity: "note",
-      message: `Cluster \`${cluster.name}\` is dual-stack. Only IPv4 was checked.`,
-      host: null,
-      source: first.fact.source,
-      evidence: fewLines(facts.map(({ host, fact }) => `\`${host}\`: ${describe(fact)}`)),
-      wayOut: "Run `pointsman verify`, which pings the hosts' IPv6 addresses.",
+      severity: "error",
+      message: `k3s cannot start on \`${host.id}\`: \`--cluster-cidr\` has ${describe(pods)}, but \`--service-cidr\` has ${describe(services)}.`,
+      host: host.id,
+      source: placeOfFlag(member, "service-cidr"),
+      evidence: ["k3s exits with `must share the same IP version`"],
+      wayOut: "Give both flags the families that the cluster was created with, in the same order.",
     },
   ];
 }
 
-function describe({ kind, text }: Ipv6Fact): string {
-  return `${kind === "address" ? "address" : "network"} \`${text}\``;
+/** k3s swaps the addresses for the kubelet (pkg/agent/config/config.go), but not for etcd or the API server. */
+function checkNodeIp(member: ReadMember, families: readonly Family[]): readonly Found[] {
+  const { host, k3s, isServer } = member;
+  const own = nodeIpsOf(k3s).map(familyOf);
+  const missing = families.find((family) => !own.includes(family));
+  if (own.length === 0 || (missing === undefined && own[0] === families[0])) return [];
+  const isAdvertised =
+    isServer &&
+    (k3sSettingOf(k3s, "advertise-address") ?? k3sSettingOf(k3s, "node-external-ip")) === undefined;
+  const ofOrder = isAdvertised
+    ? "the API server exits if its address is not in the family of the first Service network"
+    : "the Node's primary address is the second one";
+  return [
+    {
+      severity: missing || isAdvertised ? "error" : "warning",
+      message: `\`--node-ip\` on \`${host.id}\` has ${describe(own)}, but the cluster has ${describe(families)}.`,
+      host: host.id,
+      source: placeOfFlag(member, "node-ip"),
+      evidence: [
+        `\`--node-ip=${nodeIpsOf(k3s).map(formatIp).join()}\``,
+        missing ? "k3s exits with `must share the same IP version`" : ofOrder,
+      ],
+      wayOut: missing
+        ? `Add the host's ${missing.name} address to \`--node-ip\`.`
+        : `List the ${families[0]?.name} address first. On a running server, that also changes the peer address of its etcd member.`,
+    },
+  ];
+}
+
+function describe([first, second]: readonly Family[]): string {
+  return second === undefined ? `only ${first?.name}` : `${first?.name} before ${second.name}`;
 }

@@ -1,4 +1,4 @@
-import { factsOfService, isMadeByVpn, type LinkName } from "#model/index.js";
+import { factsOfService, isMadeByVpn, type LinkName, nodeIpsOf } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
@@ -47,7 +47,9 @@ function checkMember(
     const why = whyK3sDoesNotStart(host, k3s);
     return why === null ? [] : [unable(member, why, candidates)];
   }
-  return backend === "none" || k3s.nodeIp !== null || links.length < 2 ? [] : [ambiguous(member, links)];
+  return backend === "none" || nodeIpsOf(k3s).length > 0 || links.length < 2
+    ? []
+    : [ambiguous(member, links)];
 }
 
 function linksOf({ placed, leased }: NodeCandidates): readonly LinkName[] {

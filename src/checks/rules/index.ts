@@ -40,6 +40,7 @@ export { nextHopNotOnlink } from "./next-hop-not-onlink.js";
 export { nextHopUnowned } from "./next-hop-unowned.js";
 export { nicsSwapped } from "./nics-swapped.js";
 export { nodeIpAmbiguous } from "./node-ip-ambiguous.js";
+export { nodeIpExpires } from "./node-ip-expires.js";
 export { nodeIpLeased } from "./node-ip-leased.js";
 export { oneMacManyAddresses } from "./one-mac-many-addresses.js";
 export { overlappingConnectedPrefixes } from "./overlapping-connected-prefixes.js";

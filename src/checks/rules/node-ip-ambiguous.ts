@@ -1,3 +1,4 @@
+import { nodeIpsOf, nodeViewsOf } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
 import { few } from "#model/text/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
@@ -45,8 +46,11 @@ function checkMember(
     return [atLinkLeftDown(input, found, wanted)];
   }
   // If a link is specified for flannel, its address is the node's. `flannel-link-ambiguous` reports problems with it.
-  const own = withoutSpecial(candidates, isSpecial);
-  return k3s.flannelLink !== null || countCandidates(own) < 2 ? [] : [ambiguous(member, own)];
+  if (k3s.flannelLink !== null || nodeIpsOf(k3s).length > 0) return [];
+  const own = nodeViewsOf(host)
+    .map((view) => withoutSpecial(nodeCandidates(input, { ...member, host: view }), isSpecial))
+    .find((each) => countCandidates(each) > 1);
+  return own === undefined ? [] : [ambiguous(member, own)];
 }
 
 function ambiguous(member: MemberView, candidates: NodeCandidates): Found {
@@ -62,7 +66,7 @@ function ambiguous(member: MemberView, candidates: NodeCandidates): Found {
       cells: [few(candidateLines(candidates))],
       fix: "Add `--node-ip` to the k3s flags of each node, with the address that the other nodes use.",
     },
-    wayOut: `Add \`--node-ip\` to the k3s flags, with the address that the other nodes use (for example, \`--node-ip=${first(candidates)}\`).`,
+    wayOut: `Add \`--node-ip\` to the k3s flags, with the address that the other nodes use (${nodeViewsOf(host).length > 1 ? "one for each family" : `for example, \`--node-ip=${first(candidates)}\``}).`,
   };
 }
 

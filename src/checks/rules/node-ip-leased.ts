@@ -1,5 +1,5 @@
-import { isOfIpv4, k3sSettingOf } from "#model/index.js";
-import { formatIp, parseIPv4 } from "#model/ip/index.js";
+import { isOfIpv4, k3sSettingOf, nodeIpIn } from "#model/index.js";
+import { formatIp, IPV6, parseIPv4 } from "#model/ip/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { mayBeOfVpn, nodeCandidates } from "../facts/node-candidates.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -11,7 +11,9 @@ export const nodeIpLeased = defineRule({
   explanation:
     "A node cannot start before it has the address in `node-ip` or `bind-address`. If that address comes from DHCP, a late lease delays the node, and a different lease keeps it down.",
   check: (input) =>
-    clustersOf(input).flatMap(({ members }) => members.flatMap((each) => checkMember(input, each))),
+    clustersOf(input).flatMap(({ members }) =>
+      members.flatMap((each) => [...checkMember(input, each), ...checkAdvertised(each)]),
+    ),
 });
 
 function checkMember(input: CheckInput, member: MemberView): readonly Found[] {
@@ -36,6 +38,23 @@ function checkMember(input: CheckInput, member: MemberView): readonly Found[] {
       source: placeOfFlag(member, flag),
       evidence: ["no config file assigns or reserves this address"],
       wayOut: "Make the address static (`dhcp: false` in a change file), or reserve it on the DHCP server.",
+    },
+  ];
+}
+
+/** Only a snapshot shows where an IPv6 address comes from. `node-ip-expires` reports a deprecated one. */
+function checkAdvertised(member: MemberView): readonly Found[] {
+  const { host, k3s, isServer } = member;
+  const held = host.ipv6?.addresses.find(({ ip }) => ip === nodeIpIn(k3s, IPV6));
+  if (held?.origin !== "dynamic" || held.isDeprecated) return [];
+  return [
+    {
+      severity: isServer ? "warning" : "note",
+      message: `\`--node-ip\` on \`${host.id}\` has \`${formatIp(held.ip)}\`, which \`${held.link}\` gets from a router or from DHCPv6.`,
+      host: host.id,
+      source: placeOfFlag(member, "node-ip"),
+      evidence: ["the address changes if the router gets a new prefix"],
+      wayOut: "Use a static address, such as a unique local one (`fd00::/8`).",
     },
   ];
 }

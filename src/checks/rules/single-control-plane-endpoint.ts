@@ -1,4 +1,4 @@
-import { type Group, grouped, nodeAddressOf } from "#model/index.js";
+import { type Group, grouped, holdsIp, nodeAddressOf, parseServerUrl } from "#model/index.js";
 import {
   broadcastOf,
   compareIps,
@@ -6,7 +6,6 @@ import {
   formatIp,
   type Ip,
   offsetIp,
-  parseIPv4,
   prefix,
   UNSPECIFIED,
 } from "#model/ip/index.js";
@@ -58,8 +57,8 @@ function checkEndpoint(input: CheckInput, cluster: ClusterView, group: Group<Mem
 
 /** Whether the endpoint is an address of the server, or its name with or without a domain. */
 function isOf({ host }: MemberView, endpoint: string): boolean {
-  const address = parseIPv4(endpoint);
-  if (address !== null) return host.addresses.some((one) => one.ip === address);
+  const address = parseServerUrl(endpoint)?.ip ?? null;
+  if (address !== null) return holdsIp(host, address);
   return endpoint === host.id || endpoint.startsWith(`${host.id}.`);
 }
 
@@ -75,7 +74,11 @@ function adviseVip(
   const own = servers.flatMap(
     ({ host }) => host.addresses.find(({ ip }) => ip === nodeAddressOf(host)) ?? [],
   );
-  if (own.length < servers.length || members.some(({ k3s }) => k3s === null)) return [];
+  if (
+    own.length < servers.length ||
+    members.some(({ k3s, host }) => k3s === null || host.owners?.isIpv6First)
+  )
+    return [];
   const taken = new Set(
     [...snapshot.hosts.values()].flatMap(({ addresses, routes }) => [
       ...addresses.map(({ ip }) => ip),

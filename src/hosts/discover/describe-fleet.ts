@@ -157,20 +157,20 @@ function describeSegment({ ports }: FoundSegment): TreeMap {
 }
 
 function describeCluster(cluster: FoundCluster): TreeMap {
-  const { servers, agents, backend, podCidr, serviceCidr, vip, installer } = cluster;
+  const { servers, agents, backend, podCidrs, serviceCidrs, vip, installer } = cluster;
   return compact({
     distribution: installer.distribution,
     servers: servers.map(describeMember),
     agents: agents.length === 0 ? undefined : agents.map(describeMember),
     backend: backend ?? undefined,
-    podCidr: podCidr === null ? undefined : formatPrefix(podCidr),
-    serviceCidr: serviceCidr === null ? undefined : formatPrefix(serviceCidr),
+    podCidr: podCidrs.map(formatPrefix).join() || undefined,
+    serviceCidr: serviceCidrs.map(formatPrefix).join() || undefined,
     vip: vip === null ? undefined : formatIp(vip),
   });
 }
 
-function describeMember({ host, podCidr }: FoundMember): Tree {
-  return podCidr === null ? host : { host, podCidr: formatPrefix(podCidr) };
+function describeMember({ host, podCidrs }: FoundMember): Tree {
+  return podCidrs.length === 0 ? host : { host, podCidr: podCidrs.map(formatPrefix).join() };
 }
 
 function notesOfCluster(name: string, cluster: FoundCluster): readonly TreeComment[] {

@@ -3,15 +3,17 @@ import {
   type FlannelBackend,
   type HostId,
   hasRole,
+  holdsIp,
   isCniLink,
   type K3sConfiguration,
   mergeConfigurations,
   parseServerUrl,
   treeOf,
 } from "#model/index.js";
-import { covers, type Ip, type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
+import { type Ip, type Prefix, parseIPv4 } from "#model/ip/index.js";
 import { chooseConfiguration } from "./choose-configuration.js";
 import { podNetworkOf } from "./find-pod-network.js";
+import { findRanges } from "./find-ranges.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
 import { findInstaller, type Installer, installerOf } from "./installers.js";
@@ -28,8 +30,8 @@ export interface FoundCluster {
   readonly backend: FlannelBackend | null;
   /** A description of the pod network, such as `flannel, vxlan`. */
   readonly cni: string;
-  readonly podCidr: Prefix | null;
-  readonly serviceCidr: Prefix | null;
+  readonly podCidrs: readonly Prefix[];
+  readonly serviceCidrs: readonly Prefix[];
   readonly vip: Ip | null;
   readonly etcd: readonly HostId[];
   /** Guesses, by fleet file key; `cluster` applies to the entire cluster. */
@@ -38,7 +40,7 @@ export interface FoundCluster {
 
 export interface FoundMember {
   readonly host: HostId;
-  readonly podCidr: Prefix | null;
+  readonly podCidrs: readonly Prefix[];
 }
 
 /**
@@ -83,7 +85,7 @@ function namesOf(nodes: readonly KubernetesNode[]): string {
 
 /** Whether the host is this node, matched by one of its addresses. */
 export function isNode({ state }: Pick<FoundHost, "state">, { addresses }: KubernetesNode): boolean {
-  return state.addresses.some(({ ip }) => addresses.includes(ip));
+  return addresses.some((ip) => holdsIp(state, ip) || state.addresses.some((own) => own.ip === ip));
 }
 
 function describe(
@@ -92,7 +94,7 @@ function describe(
 ): FoundCluster {
   const members = nodes.flatMap((node) => {
     const host = hostOf(fleet, node);
-    return host === null ? [] : [{ node, member: { host: host.id, podCidr: node.podCidr } }];
+    return host === null ? [] : [{ node, member: { host: host.id, podCidrs: node.podCidrs } }];
   });
   const hosts = fleet.hosts.filter(({ id }) => members.some(({ member }) => member.host === id));
   const isServer = ({ node }: { readonly node: KubernetesNode }): boolean => node.isServer;
@@ -121,7 +123,7 @@ function hostOf(
   return host ?? devices.find((one) => one.addresses.some(({ ip }) => node.addresses.includes(ip))) ?? null;
 }
 
-type Networks = Pick<FoundCluster, "backend" | "cni" | "podCidr" | "serviceCidr" | "vip" | "notes">;
+type Networks = Pick<FoundCluster, "backend" | "cni" | "podCidrs" | "serviceCidrs" | "vip" | "notes">;
 
 function networksOf(
   hosts: readonly FoundHost[],
@@ -131,41 +133,19 @@ function networksOf(
   const settings = hosts.flatMap(({ survey }) => readSettings(survey) ?? []);
   const surveys = hosts.map(({ survey }) => survey.kubernetes);
   const network = podNetworkOf(hosts, nodes, settings);
-  const slices = nodes.flatMap(({ podCidr }) => podCidr ?? []);
-  const told = settings.flatMap(({ podCidr }) => podCidr ?? [])[0];
-  const pods =
-    told ?? surveys.flatMap(({ podNetworks }) => podNetworks).find((one) => coversAll(one, slices));
-  const given =
-    settings.flatMap(({ serviceCidr }) => serviceCidr ?? [])[0] ??
-    surveys.flatMap(({ serviceNetworks }) => serviceNetworks)[0];
-  const usual = parsePrefix(installer.serviceCidr ?? "");
+  const { pods, services } = findRanges({ settings, surveys, nodes }, installer);
   const vip = vipOf(hosts, nodes, settings);
   return {
     ...network,
-    podCidr: pods ?? joinSlices(slices),
-    serviceCidr: given ?? usual,
+    podCidrs: pods.networks,
+    serviceCidrs: services.networks,
     vip: vip.ip,
     notes: {
-      ...(pods === undefined && slices.length > 0 ? { podCidr: say.podCidr } : {}),
-      ...(given === undefined && usual !== null ? { serviceCidr: say.serviceCidr(installer) } : {}),
+      ...(pods.isGuess ? { podCidr: say.podCidr } : {}),
+      ...(services.isGuess ? { serviceCidr: say.serviceCidr(installer) } : {}),
       ...(vip.isGuess ? { vip: say.vip } : {}),
     },
   };
-}
-
-function coversAll(network: Prefix, slices: readonly Prefix[]): boolean {
-  return slices.every((slice) => covers(network, slice));
-}
-
-/** The smallest network containing all node slices, but no smaller than the /16 that all installers use. */
-function joinSlices(slices: readonly Prefix[]): Prefix | null {
-  const [first] = slices;
-  if (first === undefined) return null;
-  for (let length = Math.min(16, first.length); length > 0; length -= 1) {
-    const network = prefix(first.address, length);
-    if (coversAll(network, slices)) return network;
-  }
-  return null;
 }
 
 /** Settings from the k3s files, which the control plane flags do not show. */
@@ -218,7 +198,7 @@ function clusterOfServices(
   const running = (unit: string): readonly FoundHost[] =>
     hosts.filter((host) => host.survey.active.has(unit) || stoppedOf(host) === unit);
   const members = (list: readonly FoundHost[]): readonly FoundMember[] =>
-    list.map(({ id }) => ({ host: id, podCidr: null }));
+    list.map(({ id }) => ({ host: id, podCidrs: [] }));
   const installer = installerOf("k3s");
   const [asServer = [], asAgent = []] = installer.units.map(running);
   const servers = asServer.filter(({ survey }) => readSettings(survey)?.role !== "agent");

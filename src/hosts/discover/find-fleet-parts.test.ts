@@ -327,7 +327,7 @@ describe("Clusters", () => {
     const nodes = node("a", "10.0.0.1", "v1+k3s1", SERVER) + node("b", "10.0.0.2", "v1+k3s1");
     const hosts = found({ a: { ...links("10.0.0.1"), survey: nodes } });
     const [cluster] = findClusters({ hosts, devices: [device("b", "02:00:00:00:09:01", "10.0.0.2")] });
-    expect(cluster?.agents).toEqual([{ host: "b", podCidr: null }]);
+    expect(cluster?.agents).toEqual([{ host: "b", podCidrs: [] }]);
   });
 
   it("exclude unrelated clusters that a host's kubectl knows", () => {

@@ -6,7 +6,9 @@ import {
   linksInUse,
   type Route,
   roleOfLink,
+  viewOf,
 } from "#model/index.js";
+import { FAMILIES } from "#model/ip/index.js";
 import type { FoundHost } from "./found.js";
 import type { KubernetesNode } from "./survey/host-survey.js";
 
@@ -39,8 +41,8 @@ const CNIS = ["Cilium", "Calico", "Weave Net", "Kube-OVN", "kube-router"] as con
 /** The links that flanneld makes; `host-gw` has only routes. */
 function flannelByLinks(hosts: readonly FoundHost[], nodes: readonly KubernetesNode[]): string | null {
   const names = new Set(hosts.flatMap(({ state }) => linksInUse(state).map(({ name }): string => name)));
-  if (names.has("flannel-wg")) return "wireguard";
-  if (names.has("flannel.1")) return "vxlan";
+  if (names.has("flannel-wg") || names.has("flannel-wg-v6")) return "wireguard";
+  if (names.has("flannel.1") || names.has("flannel-v6.1")) return "vxlan";
   // flanneld would have annotated the Nodes.
   if (nodes.length > 0) return null;
   // It gives its routes no protocol (pkg/backend/hostgw), unlike a network daemon or a routing daemon.
@@ -49,7 +51,9 @@ function flannelByLinks(hosts: readonly FoundHost[], nodes: readonly KubernetesN
 
 function routesBetweenBridges(hosts: readonly FoundHost[]): readonly Route[] {
   return hosts.flatMap(({ state }) =>
-    linksInUse(state).some(({ name }) => name === "cni0") ? findPodRoutes(state) : [],
+    linksInUse(state).some(({ name }) => name === "cni0")
+      ? FAMILIES.flatMap((family) => findPodRoutes(viewOf(state, family)))
+      : [],
   );
 }
 

@@ -55,7 +55,8 @@ export interface KubernetesSurvey {
 export interface KubernetesNode {
   readonly name: string;
   readonly addresses: readonly Ip[];
-  readonly podCidr: Prefix | null;
+  /** One for each family, the primary one first. */
+  readonly podCidrs: readonly Prefix[];
   readonly version: string;
   /** The flannel backend: `vxlan`, `host-gw` or `wireguard`; empty without flannel. */
   readonly flannelBackend: string;

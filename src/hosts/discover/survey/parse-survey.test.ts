@@ -58,7 +58,7 @@ describe("A host survey", () => {
         {
           name: "a",
           addresses: [ip("10.0.0.1")],
-          podCidr: net("10.244.0.0/24"),
+          podCidrs: [net("10.244.0.0/24")],
           isServer: true,
           flannelBackend: "vxlan",
         },

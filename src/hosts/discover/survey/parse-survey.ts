@@ -1,6 +1,6 @@
 import { maskSecrets } from "#formats/secrets/index.js";
 import { PROGRAMS } from "#model/index.js";
-import { type Prefix, parseIPv4, parseMac, parsePrefix } from "#model/ip/index.js";
+import { type Prefix, parseIPv4, parseIp, parseIpPrefix, parseMac } from "#model/ip/index.js";
 import type { HostSurvey, KubernetesNode, KubernetesSurvey, SurveyedLease } from "./host-survey.js";
 
 interface Part {
@@ -122,9 +122,9 @@ function readKubernetes(all: (key: string) => readonly string[]): KubernetesSurv
   };
 }
 
-/** The IPv4 half of `10.42.0.0/16,fd00::/56`. */
+/** Reads `10.42.0.0/16,fd00::/56`. */
 function readNetworks(text: string): readonly Prefix[] {
-  return text.split(",").flatMap((part) => parsePrefix(part) ?? []);
+  return text.split(/[, ]/).flatMap((part) => parseIpPrefix(part) ?? []);
 }
 
 function uniqueNetworks(networks: readonly Prefix[]): readonly Prefix[] {
@@ -163,8 +163,8 @@ function readNode(line: string): readonly KubernetesNode[] {
   return [
     {
       name,
-      addresses: addresses.split(" ").flatMap((text) => parseIPv4(text) ?? []),
-      podCidr: parsePrefix(podCidr),
+      addresses: addresses.split(" ").flatMap((text) => parseIp(text) ?? []),
+      podCidrs: uniqueNetworks(readNetworks(podCidr)),
       version,
       flannelBackend,
       isServer: SERVER.test(labels),

@@ -7,7 +7,7 @@ import { COPY_K3S } from "./copy-k3s.js";
 const NODES = [
   "{.metadata.name}",
   '{.status.addresses[?(@.type=="InternalIP")].address}',
-  "{.spec.podCIDR}",
+  "{.spec.podCIDR} {.spec.podCIDRs[*]}",
   "{.status.nodeInfo.kubeletVersion}",
   "{.metadata.annotations.flannel\\.alpha\\.coreos\\.com/backend-type}",
   "{.metadata.labels}",

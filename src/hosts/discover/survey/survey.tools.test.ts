@@ -87,7 +87,7 @@ describe("a host's report on a real API server", () => {
           ...common,
           name: "a",
           addresses: [ip("10.0.0.1")],
-          podCidr: net("10.42.0.0/24"),
+          podCidrs: [net("10.42.0.0/24")],
           flannelBackend: "vxlan",
           isServer: true,
           hasEtcd: true,
