@@ -258,7 +258,7 @@ export {
   linksInUse,
 } from "./left-overs.js";
 export type { Link, LinkAttributes, LinkType, PortVlans } from "./link.js";
-export { DEFAULT_MTU, VXLAN_BYTES, vlansKey } from "./link.js";
+export { DEFAULT_MTU, VXLAN_BYTES, vlansKey, vxlanBytesOf } from "./link.js";
 export {
   type AttributeDifference,
   attributeOf,

@@ -1,4 +1,4 @@
-import type { Ip, Mac } from "#model/ip/index.js";
+import { type Ip, isIPv6, type Mac } from "#model/ip/index.js";
 import type { LinkName } from "./identifiers.js";
 import type { Source } from "./issue.js";
 import { consecutiveRuns } from "./lists.js";
@@ -9,6 +9,11 @@ export const DEFAULT_MTU = 1500;
 
 /** What VXLAN adds: Ethernet, IPv4, UDP and VXLAN headers; RFC 7348, section 5. */
 export const VXLAN_BYTES = 50;
+
+/** The same for one tunnel: an outer IPv6 header has 20 bytes more. */
+export function vxlanBytesOf(type: LinkType): number {
+  return type.kind === "vxlan" && type.local !== null && isIPv6(type.local) ? VXLAN_BYTES + 20 : VXLAN_BYTES;
+}
 
 /** A network device. */
 export interface Link {

@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { FlowWatch } from "#commands/index.js";
 import { hostId } from "#model/index.js";
@@ -25,14 +26,19 @@ describe("A cluster gets a new IPv6 prefix from a change file, and gives it back
     const lab = await RenumberLab.boot({ ...given, name: "prefix", places, alter: () => ipv6Files(given) });
     try {
       const writers = await startWriters(lab, given.families[0] === 6 ? "::1" : "127.0.0.1");
-      const { path } = await planEntry(
-        lab,
-        NEW_PREFIX,
-        "hosts: all",
-        "--live",
-        "--ssh-config",
-        lab.sshConfig,
+      const snapshot = join(lab.folder, "snapshot");
+      expectSuccess(
+        await lab.pointsman(
+          "collect",
+          "--fleet",
+          lab.fleetFile,
+          "--ssh-config",
+          lab.sshConfig,
+          "-o",
+          snapshot,
+        ).ended,
       );
+      const { path } = await planEntry(lab, NEW_PREFIX, "hosts: all", "--snapshot", snapshot);
       for (const tree of ["after", "before"] as const) {
         const watches = watchAll(lab, given);
         const run = tree === "after" ? lab.apply(hurry(path), "--log-watch", "0") : lab.rollback();

@@ -1,4 +1,4 @@
-import { type Host, type Link, VXLAN_BYTES } from "#model/index.js";
+import { type Host, type Link, vxlanBytesOf } from "#model/index.js";
 import { sourceOfMtu } from "../facts/mtu-source.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -8,7 +8,7 @@ export const mtuTooSmallForOverlay = defineRule({
   harm: "breaks",
   title: "The underlay MTU is too small for VXLAN",
   explanation:
-    "VXLAN adds 50 bytes to each packet. If the underlay has no room for them, full-size pod packets are fragmented, or dropped by a peer or switch with a smaller MTU. Small requests work, but large responses hang.",
+    "VXLAN adds 50 bytes to each packet, or 70 over IPv6. If the underlay has no room for them, full-size pod packets are fragmented, or dropped by a peer or switch with a smaller MTU. Small requests work, but large responses hang.",
   check: (input) => [...input.snapshot.hosts.values()].flatMap((host) => checkHost(input, host)),
 });
 
@@ -20,7 +20,7 @@ function checkHost(input: CheckInput, host: Host): readonly Found[] {
       one.ports.some((port) => port.host === host.id && port.link === lower.name),
     );
     const room = Math.min(lower.mtu, segment?.mtu ?? lower.mtu);
-    return link.mtu + VXLAN_BYTES <= room ? [] : [describe(input, host, { link, lower, room })];
+    return link.mtu + vxlanBytesOf(link.type) <= room ? [] : [describe(input, host, { link, lower, room })];
   });
 }
 
@@ -39,21 +39,22 @@ interface Tunnel {
 }
 
 function describe(input: CheckInput, host: Host, { link, lower, room }: Tunnel): Found {
+  const overhead = vxlanBytesOf(link.type);
   const isOfSegment = room < lower.mtu;
   const narrow = `${isOfSegment ? "the segment of " : ""}\`${lower.name}\``;
   const other = isOfSegment
-    ? `raise the MTU of the switches to ${link.mtu + VXLAN_BYTES} and update \`mtu\` in the fleet file`
-    : `raise the MTU of \`${lower.name}\` to ${link.mtu + VXLAN_BYTES}`;
+    ? `raise the MTU of the switches to ${link.mtu + overhead} and update \`mtu\` in the fleet file`
+    : `raise the MTU of \`${lower.name}\` to ${link.mtu + overhead}`;
   const fit = isOfSegment ? `${room} on \`${lower.name}\` and ` : "";
   return {
     severity: "error",
-    message: `\`${link.name}\` on \`${host.id}\` has MTU ${link.mtu} and needs ${link.mtu + VXLAN_BYTES} with the ${VXLAN_BYTES}-byte VXLAN overhead, but ${narrow} only supports ${room}.`,
+    message: `\`${link.name}\` on \`${host.id}\` has MTU ${link.mtu} and needs ${link.mtu + overhead} with the ${overhead}-byte VXLAN overhead, but ${narrow} only supports ${room}.`,
     host: host.id,
     source: sourceOfMtu(input, host.id, lower) ?? link.source,
     evidence: [
       `\`${link.name}\`: MTU ${link.mtu}`,
       `\`${lower.name}\`: MTU ${lower.mtu}, usable on its segment: ${room}`,
     ],
-    wayOut: `Set MTU ${fit}${room - VXLAN_BYTES} or less on \`${link.name}\`, or ${other}. flannel derives its MTU from the underlay at startup.`,
+    wayOut: `Set MTU ${fit}${room - overhead} or less on \`${link.name}\`, or ${other}. flannel derives its MTU from the underlay at startup.`,
   };
 }

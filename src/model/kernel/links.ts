@@ -1,6 +1,6 @@
 import type { Mac } from "#model/ip/index.js";
 import type { LinkName } from "../identifiers.js";
-import { type Link, VXLAN_BYTES } from "../link.js";
+import { type Link, vxlanBytesOf } from "../link.js";
 import { VRF_MTU } from "../vrf.js";
 import { asCreated } from "./attributes.js";
 import { adjustBridgeMtu, releasePort, setMaster } from "./bridge.js";
@@ -91,7 +91,7 @@ const LEAST_VRF_MTU = 1280;
 /** What the lower link leaves for the payload (drivers/net/vxlan/vxlan_core.c, vxlan_change_mtu). */
 function mostVxlanMtu(draft: Draft, { type }: Link): number {
   const lower = type.kind === "vxlan" ? findLink(draft, type.lower) : null;
-  return lower === null ? MOST_MTU : lower.mtu - VXLAN_BYTES;
+  return lower === null ? MOST_MTU : lower.mtu - vxlanBytesOf(type);
 }
 
 /** `ip link set LINK mtu N` (net/core/dev.c, dev_validate_mtu). VLANs on the link shrink with it; a bridge follows its ports, and those of a bond follow it. */

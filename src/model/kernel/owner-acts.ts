@@ -5,7 +5,7 @@ import { viewOf, withWholeView } from "../family-view.js";
 import { flannelAddress } from "../flannel/address.js";
 import type { AnnouncedAddress, Host, OwnedPart, Route } from "../host.js";
 import type { SettingsStep } from "../host-setting.js";
-import { VXLAN_BYTES } from "../link.js";
+import { vxlanBytesOf } from "../link.js";
 import type { Operation, OwnerResult } from "../operation.js";
 import { ownedPart, withOwnedPart } from "../owners/owned-part.js";
 import { ownerOfRoute } from "../owners/owner.js";
@@ -99,7 +99,8 @@ function refuseMtus(host: Host, laid: Host): Refusal | null {
   for (const { name, type, mtu } of laid.links) {
     if (type.kind !== "vxlan" || type.lower === null) continue;
     const [old, lower] = [before.get(name), below.get(type.lower)];
-    if (old === undefined || old === mtu || lower === undefined || mtu === lower - VXLAN_BYTES) continue;
+    if (old === undefined || old === mtu || lower === undefined || mtu === lower - vxlanBytesOf(type))
+      continue;
     return refuse.mtuFromBelow(name, type.lower);
   }
   return null;
