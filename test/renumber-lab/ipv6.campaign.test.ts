@@ -34,7 +34,7 @@ describe("A cluster gets a new IPv6 prefix from a change file, and gives it back
           lab.fleetFile,
           "--ssh-config",
           lab.sshConfig,
-          "-o",
+          "--out",
           snapshot,
         ).ended,
       );

@@ -319,7 +319,7 @@ describe("Clusters", () => {
         agents: [{ host: "b" }],
         etcd: ["a"],
       });
-      expect(formatPrefix(cluster?.serviceCidr ?? { address: ip("0.0.0.0"), length: 0 })).toBe(services);
+      expect(formatPrefix(cluster?.serviceCidrs[0] ?? { address: ip("0.0.0.0"), length: 0 })).toBe(services);
     },
   );
 
