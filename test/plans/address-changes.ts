@@ -2,6 +2,7 @@ import { isIPv6, type Link, linkOn, managedHosts, withoutLength } from "./case.j
 import {
   type ChangeKind,
   type Draft,
+  linksOn,
   namesOf,
   numberOf,
   renumber,
@@ -164,10 +165,6 @@ export const ADDRESS_CHANGES: Readonly<Record<string, ChangeKind>> = {
     return { safety: "unsafe" };
   },
 };
-
-function linksOn(hosts: Draft["servers"], network: string): readonly Link[] {
-  return hosts.flatMap((host) => linkOn(host, network) ?? []);
-}
 
 /** `prefix` in a change file is an error if it could refer to several addresses. */
 function hasOneAddress({ addresses }: Link): boolean {

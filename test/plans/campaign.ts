@@ -2,6 +2,7 @@ import { rmSync } from "node:fs";
 import { randomSource } from "../lab/random-source.js";
 import { type Case, hasBondsOrVlans, hasKnownOrder } from "./case.js";
 import { type Files, openSite, readFiles, type Verdict, writeFiles } from "./evaluate.js";
+import { withRoutedIPv6 } from "./ipv6-site.js";
 import type { BenchOf, Jobs } from "./jobs.js";
 import { randomChanges } from "./random-changes.js";
 import { randomSite } from "./random-site.js";
@@ -24,6 +25,7 @@ export interface CampaignSettings {
   /** Plans to execute under this machine's kernel, and under the full one. */
   readonly plans: { readonly own: number; readonly full: number };
   readonly only: readonly string[];
+  readonly isOfIPv6: boolean;
   readonly hear: (evaluated: Evaluated) => void;
 }
 
@@ -36,7 +38,7 @@ const SHRINK_TRIES = 16;
 /** Checks random cases until enough plans have run. The cases depend on the seed and the counts, not on jobs or timing. */
 export async function runCampaign(
   jobs: Jobs,
-  { seed, plans, only, hear }: CampaignSettings,
+  { seed, plans, only, isOfIPv6, hear }: CampaignSettings,
 ): Promise<readonly Evaluated[]> {
   const all: Evaluated[] = [];
   const executed = { own: 0, full: 0 };
@@ -45,10 +47,11 @@ export async function runCampaign(
     const number = 2 * sites[kernel]++ + (kernel === "full" ? 1 : 0);
     return async (benchOf: BenchOf): Promise<void> => {
       const random = randomSource(Math.imul(seed, 1_000_003) + number * 7919);
-      const site = randomSite(random, kernel === "full");
+      const plain = randomSite(random, kernel === "full");
+      const site = isOfIPv6 ? withRoutedIPv6(plain, random) : plain;
       const evaluator = evaluateOn(site, benchOf);
       let [place, left] = [0, quota];
-      for (const change of randomChanges(site, random, only)) {
+      for (const change of randomChanges(site, random, only, isOfIPv6)) {
         const evaluated = { name: `${seed}-${number}-${place++}`, ...(await evaluator(change)) };
         all.push(evaluated);
         hear(evaluated);

@@ -1,3 +1,4 @@
+import { BlockList } from "node:net";
 import { z } from "zod";
 
 const route = z.strictObject({ to: z.string(), via: z.string(), metric: z.number().exactOptional() });
@@ -131,14 +132,16 @@ export function withoutLength(address: string): string {
   return address.replace(/\/\d+$/, "");
 }
 
-/** IPv4 only; a prefix without a length is one address. */
+/** A prefix without a length is one address. */
 export function isInside(address: string, prefix: string): boolean {
-  const size = 2 ** (32 - Number(prefix.split("/")[1] ?? 32));
-  const block = (text: string): number =>
-    Math.floor(
-      withoutLength(text)
-        .split(".")
-        .reduce((sum, byte) => sum * 256 + Number(byte), 0) / size,
-    );
-  return block(address) === block(prefix);
+  if (address === "" || isIPv6(address) !== isIPv6(prefix)) return false;
+  const [family, bits] = isIPv6(prefix) ? (["ipv6", 128] as const) : (["ipv4", 32] as const);
+  const list = new BlockList();
+  list.addSubnet(withoutLength(prefix), Number(prefix.split("/")[1] ?? bits), family);
+  return list.check(withoutLength(address), family);
+}
+
+/** Whether it is a router with an IPv6 route. */
+export function routesIPv6({ role, links }: Host): boolean {
+  return role === "router" && links.some(({ routes }) => routes.some(({ via }) => isIPv6(via)));
 }

@@ -1,5 +1,5 @@
 import type { RandomSource } from "../lab/random-source.js";
-import { type Case, type Host, isIPv6, type Link, vlansOn, withoutLength } from "./case.js";
+import { type Case, type Host, isIPv6, type Link, linkOn, vlansOn, withoutLength } from "./case.js";
 
 /** What a kind of change works on: a copy of the site, which it edits in place. */
 export interface Draft {
@@ -25,9 +25,17 @@ export function namesOf(hosts: readonly Host[]): string[] {
   return hosts.map(({ name }) => name);
 }
 
-/** The last byte of a link's first address. */
+export function linksOn(hosts: readonly Host[], network: string): readonly Link[] {
+  return hosts.flatMap((host) => linkOn(host, network) ?? []);
+}
+
+/** The last number of a link's first address. */
 export function numberOf({ addresses }: Link): number {
-  return Number(withoutLength(addresses[0] ?? "").split(".")[3]);
+  return Number(
+    withoutLength(addresses[0] ?? "")
+      .split(/[.:]/)
+      .at(-1),
+  );
 }
 
 export function setPrefix(link: Link, length: number): void {
@@ -44,8 +52,8 @@ export function renumber({ links }: Host, from: string, to: string): void {
   }
 }
 
-export function setGateway(link: Link, via: string | null): void {
-  const others = link.routes.filter((route) => route.to !== "default" || isIPv6(route.via));
+export function setGateway(link: Link, via: string | null, isOfIPv6 = isIPv6(via ?? "")): void {
+  const others = link.routes.filter((route) => route.to !== "default" || isIPv6(route.via) !== isOfIPv6);
   link.routes = via === null ? others : [{ to: "default", via }, ...others];
 }
 

@@ -8,7 +8,8 @@ import {
   type Site,
   withoutLength,
 } from "./case.js";
-import { guestAddress, INTERNET, neighbourName, podAddress, SERVICE } from "./machines.js";
+import { ROUTER_LINK_LOCAL } from "./ipv6-site.js";
+import { guestAddress, INTERNET, INTERNET_IPV6, neighbourName, podAddress, SERVICE } from "./machines.js";
 import type { Plan } from "./plan-file.js";
 
 /** One question to the kernel. An endpoint is a machine, or `HOST/pod`; a guest's name also begins with that of its host. */
@@ -31,7 +32,7 @@ export interface Flow {
 export function candidateFlows(site: Site): readonly Flow[] {
   const between = (from: string, to: string, address: string, hasTransfer: boolean): readonly Flow[] => {
     const version = isIPv6(address) ? 6 : 4;
-    const probes = hasTransfer && version === 4 ? (["small", "full", "open"] as const) : (["small"] as const);
+    const probes = hasTransfer ? (["small", "full", "open"] as const) : (["small"] as const);
     return probes.map((probe) => ({ from, to, address, version, probe }));
   };
   // A transfer goes both ways, so one for each pair is enough.
@@ -44,12 +45,17 @@ export function candidateFlows(site: Site): readonly Flow[] {
         ),
       )
       .filter(
-        ({ address, to }) => sharesNetwork(from, address ?? "") || firstAddressOf(site, to) === address,
+        ({ address, to }) =>
+          sharesNetwork(from, address ?? "") || isRouted(from, address ?? "", firstAddressesOf(site, to)),
       ),
   );
   const hasInternet = site.hosts.some(({ ports }) => ports.some(({ segment }) => segment === "wan"));
   const outward = hasInternet
-    ? site.hosts.flatMap(({ name }) => between(name, "internet", INTERNET, false))
+    ? site.hosts.flatMap((host) =>
+        [INTERNET, INTERNET_IPV6]
+          .filter((address) => hasRoutes(host, address))
+          .flatMap((address) => between(host.name, "internet", address, false)),
+      )
     : [];
   const guests = site.hosts.flatMap((host) =>
     host.guests.map((guest) => ({ ...guest, name: `${host.name}/${guest.port}` })),
@@ -95,10 +101,10 @@ export function protectedFlows(
   return [...new Map(following.map((flow) => [JSON.stringify(flow), flow])).values()];
 }
 
-/** The flows to new IPv4 addresses, which must work at the end of a change that is known to be good. */
+/** The flows to new addresses, which must work at the end of a change that is known to be good. */
 export function addedFlows(change: Case): readonly Flow[] {
   const [old, all] = [change.before, change.after].map(({ hosts }) => hosts.flatMap(addressesOf));
-  const added = all?.filter((address) => !isIPv6(address) && !old?.includes(address));
+  const added = all?.filter((address) => !old?.includes(address));
   return candidateFlows(change.after).filter(
     ({ address }) => hasKnownOrder(change) && added?.includes(address ?? ""),
   );
@@ -111,7 +117,8 @@ export function leftToApply({ hosts }: Site, { caveats }: Pick<Plan, "caveats">)
   const hasUnknownGateway = ({ links }: Host): boolean =>
     links.some(
       ({ name, routes }) =>
-        name !== "wan" && routes.some(({ to, via }) => to === "default" && !owned.includes(via)),
+        name !== "wan" &&
+        routes.some(({ to, via }) => to === "default" && !owned.includes(via) && via !== ROUTER_LINK_LOCAL),
     );
   return hosts.filter(hasUnknownGateway).map(({ name }) => ({ from: name, to: "internet" }));
 }
@@ -161,7 +168,7 @@ export function subjectOf({ from, to, address, version, probe }: Flow): string {
       : to === "internet"
         ? "outward"
         : "host";
-  return `${ends}${address === null ? "-by-name" : ""}-${version === 6 ? "ipv6" : probe}`;
+  return `${ends}${address === null ? "-by-name" : ""}-${probe}${version === 6 ? "-ipv6" : ""}`;
 }
 
 function isInGap(flow: Flow, gap: Plan["gaps"][number], phase: number): boolean {
@@ -186,10 +193,10 @@ function endsAt({ from, to }: Flow, host: string): boolean {
 /** An invariant on a node covers its pods. One on a hypervisor does not cover its guests, and none that names a host covers Services. */
 function isFreedBy({ from, to }: Case["freed"][number], flow: Flow): boolean {
   const covers = (end: string, name: string): boolean => end === "any" || name.replace(/\/pod$/, "") === end;
-  const isAddress = /^[\d./]+$/.test(to);
+  const isAddress = /^[\d./]+$|:/.test(to) && isIPv6(to) === (flow.version === 6);
   // The planner represents the outside world by an address of its own choice.
   const names = (address: string | null | undefined): boolean =>
-    isAddress && (flow.to === "internet" ? !to.startsWith("10.") : isInside(address ?? "", to));
+    isAddress && (flow.to === "internet" ? !/^(10\.|fd)/.test(to) : isInside(address ?? "", to));
   const isForward = covers(from, flow.from) && (covers(to, flow.to) || names(flow.address));
   const isBackward =
     flow.probe !== "small" && covers(from, flow.to) && (covers(to, flow.from) || names(flow.source));
@@ -200,19 +207,27 @@ function addressesOf({ links }: Host): readonly string[] {
   return links.filter(({ name }) => name !== "wan").flatMap(({ addresses }) => addresses.map(withoutLength));
 }
 
-function firstAddressOf({ hosts }: Site, name: string): string | undefined {
-  return hosts
-    .find((host) => host.name === name)
-    ?.links.find(({ network }) => network !== undefined && ["lan", "office"].includes(network))
-    ?.addresses.map(withoutLength)[0];
+/** Of each family in which the host has a route back. */
+function firstAddressesOf({ hosts }: Site, name: string): readonly string[] {
+  const host = hosts.find((each) => each.name === name);
+  const link = host?.links.find(({ network }) => network === "lan" || network === "office");
+  const all = (link?.addresses ?? [])
+    .map(withoutLength)
+    .filter((address) => host && hasRoutes(host, address));
+  return [false, true].flatMap((isSix) => all.find((address) => isIPv6(address) === isSix) ?? []);
+}
+
+function isRouted(from: Host, address: string, targets: readonly string[]): boolean {
+  return targets.includes(address) && hasRoutes(from, address);
+}
+
+/** In the family of this address. */
+function hasRoutes({ links }: Host, address: string): boolean {
+  return links.some(({ routes }) =>
+    routes.some(({ to, via }) => to === "default" && isIPv6(via) === isIPv6(address)),
+  );
 }
 
 function sharesNetwork({ links }: Host, address: string): boolean {
-  return links.some(({ addresses }) =>
-    addresses.some((own) =>
-      isIPv6(own)
-        ? own.split("::")[0] === address.split("::")[0]
-        : !isIPv6(address) && isInside(address, own),
-    ),
-  );
+  return links.some(({ addresses }) => addresses.some((own) => isInside(address, own)));
 }

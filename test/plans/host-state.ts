@@ -41,7 +41,7 @@ const OF_THE_KERNEL = new Set([
 const OF_THE_KERNEL_BY_FORM = /_timer$|^ad_(actor|partner)_oper_/;
 const CARRIER_FLAGS = new Set(["LOWER_UP", "NO-CARRIER", "M-DOWN", "linkdown"]);
 
-/** Plans add IPv6 addresses without duplicate address detection, so that they work at once. The flag has no effect after that. */
+/** Plans add some IPv6 addresses without duplicate address detection, so that they work at once. The flag has no effect after that. */
 const OF_THE_PLAN = "nodad";
 
 /** flannel's part, which the pod probes check. */

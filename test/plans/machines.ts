@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { type Host, hasBondsOrVlans, nodesOf, type Site } from "./case.js";
+import { type Host, hasBondsOrVlans, nodesOf, routesIPv6, type Site } from "./case.js";
 import { PLATFORMS } from "./site-files.js";
 
 /** The lab's Debian root, and a layer with ifupdown, which that root lacks because it has ifupdown2. */
@@ -12,6 +12,7 @@ export interface Roots {
 export interface Machine {
   readonly name: string;
   readonly forwards: boolean;
+  readonly forwardsIPv6?: boolean;
   readonly ports: readonly ({ name: string; mac: string } & (
     | { segment: string; vlan?: number }
     | { host: string; link: string }
@@ -33,6 +34,7 @@ export interface Machine {
 
 /** An address behind the outer side of the router. */
 export const INTERNET = "203.0.113.9";
+export const INTERNET_IPV6 = "2001:db8:ee::9";
 export const SERVICE = "10.43.0.1";
 
 const NETWORKD = "chown systemd-network: /run/systemd/netif && exec /lib/systemd/systemd-networkd";
@@ -73,7 +75,12 @@ export function withGuests(
   { site, tree, roots }: { site: Site; tree: Readonly<Record<string, string>>; roots: Roots },
 ): readonly Machine[] {
   const { name, ports, tool, links, guests } = host;
-  const own = { name, ports, forwards: host.role === "router" || host.role === "node" };
+  const own = {
+    name,
+    ports,
+    forwards: host.role === "router" || host.role === "node",
+    forwardsIPv6: routesIPv6(host),
+  };
   if (tool === "device") return [{ ...own, commands: links.flatMap(commandsOfDevice) }];
   const files = Object.entries(tree)
     .filter(([path]) => path.startsWith(`${name}/`))
@@ -118,7 +125,7 @@ function commandsOfDevice({ name, addresses, routes }: Host["links"][number]): r
   return [
     `ip link set dev ${name} up`,
     ...addresses.map((address) => `ip addr add ${address} dev ${name}`),
-    ...routes.map(({ to, via }) => `ip route add ${to} via ${via}`),
+    ...routes.map(({ to, via }) => `ip route add ${to} via ${via} dev ${name}`),
   ];
 }
 
@@ -155,6 +162,9 @@ function internet(): Machine {
       "ip addr add 198.51.100.1/30 dev eth0",
       `ip addr add ${INTERNET}/32 dev lo`,
       "ip route add default via 198.51.100.2",
+      "ip addr add 2001:db8:ff::1/64 dev eth0",
+      `ip addr add ${INTERNET_IPV6}/128 dev lo`,
+      "ip route add default via 2001:db8:ff::2",
     ],
   };
 }

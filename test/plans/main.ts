@@ -15,6 +15,7 @@ const USAGE = `Executes proved plans of random changes on real kernels. It needs
   --seed S          default: from the clock
   --jobs J          sites at a time (default: two for each processor)
   --only KIND       only changes of this kind, or of all in \`layer2\`; may be repeated
+  --ipv6            dual-stack and IPv6-only sites, and changes that concern IPv6
   --checkout DIR    judge the planner of another built checkout
   --plan-seconds T  processor time for one plan (default 6)
   --keep DIR        where violations and safe changes without a plan are saved
@@ -29,6 +30,7 @@ const OPTIONS = {
   seed: { type: "string" },
   jobs: { type: "string" },
   only: { type: "string", multiple: true },
+  ipv6: { type: "boolean" },
   checkout: { type: "string" },
   "plan-seconds": { type: "string" },
   keep: { type: "string" },
@@ -83,6 +85,7 @@ function readSettings(args: readonly string[]) {
     throw new Error(`${checkout} is not built: run \`npm run build\` there.`);
   return {
     ...{ checkout, plans: { own: plans - full, full }, only: values.only ?? [] },
+    isOfIPv6: values.ipv6 === true,
     seed: count("seed", Date.now() % 1_000_000),
     jobs: Math.max(1, count("jobs", 2 * availableParallelism())),
     planSeconds: count("plan-seconds", 6),

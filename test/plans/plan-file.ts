@@ -1,6 +1,14 @@
 import { z } from "zod";
 
 const commands = z.array(z.string());
+const matrix = z.array(
+  z.object({
+    from: z.string(),
+    to: z.string(),
+    during: z.array(z.string()).default([]),
+    after: z.array(z.string()),
+  }),
+);
 
 /** The parts of a plan file that the checker reads. It has its own schema because it also checks other checkouts. */
 export const planSchema = z.object({
@@ -30,14 +38,8 @@ export const planSchema = z.object({
           revert: commands,
         }),
       ),
-      expected: z.array(
-        z.object({
-          from: z.string(),
-          to: z.string(),
-          during: z.array(z.string()).default([]),
-          after: z.array(z.string()),
-        }),
-      ),
+      expected: matrix,
+      expectedIpv6: matrix.optional(),
     }),
   ),
   switchSteps: z
@@ -62,6 +64,7 @@ export const planSchema = z.object({
     .array(
       z.object({
         host: z.string(),
+        isSummary: z.boolean().optional(),
         commands,
         revert: commands,
         steps: z.array(z.object({ phase: z.number(), commands, revert: commands })).optional(),

@@ -2,22 +2,35 @@ import type { RandomSource } from "../lab/random-source.js";
 import { ADDRESS_CHANGES } from "./address-changes.js";
 import { type Case, hasBondsOrVlans, linkOn, type Site } from "./case.js";
 import type { ChangeKind } from "./change-kind.js";
+import { IPV6_CHANGES } from "./ipv6-changes.js";
 import { LAYER2_CHANGES } from "./layer2-changes.js";
 import { BOND_AND_VLAN_CHANGES, BRIDGE_CHANGES } from "./link-changes.js";
+
+const MTU_CHANGES = Object.fromEntries(
+  Object.entries(ADDRESS_CHANGES).filter(([kind]) => kind.endsWith("-mtu")),
+);
 
 /**
  * Changes of a site, each kind once in a round and in random order; one in five also has a second, safe part. It ends after a few rounds.
  *
  * @param only the kinds to make, where `layer2` means all of that table; empty for all.
+ * @param isOfIPv6 leaves out the changes that concern only IPv4. The site is one of `withRoutedIPv6`.
  */
-export function* randomChanges(site: Site, random: RandomSource, only: readonly string[]): Generator<Case> {
+export function* randomChanges(
+  site: Site,
+  random: RandomSource,
+  only: readonly string[],
+  isOfIPv6 = false,
+): Generator<Case> {
   const kinds = Object.entries({
-    ...ADDRESS_CHANGES,
+    ...(isOfIPv6 ? { ...IPV6_CHANGES, ...MTU_CHANGES } : ADDRESS_CHANGES),
     ...BRIDGE_CHANGES,
     ...(hasBondsOrVlans(site) ? { ...BOND_AND_VLAN_CHANGES, ...LAYER2_CHANGES } : {}),
   });
   const harmless = kinds.filter(([kind]) =>
-    ["add-address", "add-route", "add-ipv6", "new-bridge"].includes(kind),
+    ["add-address", "add-route", "add-ipv6", "new-bridge", "ipv6-add-address", "ipv6-add-route"].includes(
+      kind,
+    ),
   );
   const names = only.flatMap((name) => (name === "layer2" ? Object.keys(LAYER2_CHANGES) : name));
   const wanted = kinds.filter(([name]) => only.length === 0 || names.includes(name));

@@ -1,4 +1,5 @@
 import type { RandomSource } from "../lab/random-source.js";
+import { isIPv6 } from "./case.js";
 import { type Flow, isCutOff, isExcused } from "./flows.js";
 import type { Plan } from "./plan-file.js";
 import { interleave } from "./turns.js";
@@ -70,8 +71,10 @@ export function buildScript(
     });
   const phases = stepsOf(plan);
   const demanded = (phase: number): readonly Flow[] => kept.filter((flow) => !isExcused(flow, plan, phase));
-  // IPv6 is not proved: only the gates measure it.
-  const ofIPv4 = (list: readonly Flow[]): readonly Flow[] => list.filter(({ version }) => version === 4);
+  // If a plan says that IPv6 is not proved, only the gates measure it.
+  const isUnproved = plan.caveats.some(({ kind }) => kind === "ipv6") && !plan.phases[0]?.expectedIpv6;
+  const proved = (list: readonly Flow[]): readonly Flow[] =>
+    list.filter(({ version }) => version === 4 || !isUnproved);
   const fresh = (list: readonly Flow[]): readonly Flow[] => list.filter(({ probe }) => probe !== "open");
   const turns = (phase: number, part: "forward" | "rollback", probes: readonly Flow[], when: string) => {
     const lists = (phases[phase - 1] ?? []).map(
@@ -102,10 +105,10 @@ export function buildScript(
     ...phases.flatMap((_, index): readonly Action[] => {
       const [when, now] = [`in phase ${index + 1}`, demanded(index + 1)];
       const { delivered, lost } = expectedOf(plan, index, working);
-      const ipv6 = now.filter(({ version }) => version === 6);
+      const ipv6 = now.filter(({ version }) => version === 6 && isUnproved);
       return [
         ...atSwitch("tag", plan, index + 1),
-        ...turns(index + 1, "forward", ofIPv4(now), when),
+        ...turns(index + 1, "forward", proved(now), when),
         {
           kind: "gate",
           flows: number([...delivered, ...ipv6, ...(index === 0 ? trialOf(plan) : [])], "gate"),
@@ -118,7 +121,7 @@ export function buildScript(
               { kind: "age", when },
               {
                 kind: "probe",
-                flows: number(ofIPv4(now), "forward"),
+                flows: number(proved(now), "forward"),
                 when: `a minute after phase ${index + 1}`,
               },
             ] as const)
@@ -134,7 +137,7 @@ export function buildScript(
   const mayInterrupt = plan.caveats.some(({ kind }) => kind === "way-back");
   const rollback = phases.map((_, index): readonly Action[] => {
     const when = `in the rollback of phase ${index + 1}`;
-    const probes = mayInterrupt ? [] : ofIPv4(fresh(demanded(index + 1)));
+    const probes = mayInterrupt ? [] : proved(fresh(demanded(index + 1)));
     return [
       {
         kind: "gate",
@@ -154,7 +157,7 @@ export function buildScript(
   return { flows, actions: [...forward, ...rollback.reverse().flat(), ...end], rollbackAt: forward.length };
 }
 
-/** The steps of each phase. Commands for IPv6 end a step: the host's last one, unless the plan names their phases. */
+/** The steps of each phase. An older planner's commands for IPv6 end a step: the host's last one, unless the plan names their phases. */
 function stepsOf(plan: Plan): readonly (readonly Step[])[] {
   const phases = plan.phases.map(({ steps }) =>
     steps.map(({ host, operations, revert }) => ({
@@ -164,7 +167,7 @@ function stepsOf(plan: Plan): readonly (readonly Step[])[] {
     })),
   );
   for (const { host, steps, ...all } of plan.ipv6.filter(
-    (each) => (each.steps ?? each.commands).length > 0,
+    (each) => !each.isSummary && (each.steps ?? each.commands).length > 0,
   )) {
     if (phases.length === 0) phases.push([]);
     const last = phases.findLastIndex((each) => each.some((step) => step.host === host)) + 1 || phases.length;
@@ -201,11 +204,18 @@ function expectedOf(
 ): Record<"delivered" | "lost" | "steady", readonly Flow[]> {
   const isPlaceholder = (to: string): boolean =>
     /^10\.42\.\d+\.(?![01]$)/.test(to) && !working.some(({ address }) => address === to);
-  const lines = (plan.phases[index]?.expected ?? []).filter(({ to }) => !isPlaceholder(to));
+  const { expected = [], expectedIpv6 = [] } = plan.phases[index] ?? {};
+  const lines = [...expected, ...expectedIpv6].filter(({ to }) => !isPlaceholder(to));
   const where = (test: (verdict: string) => boolean, time: "during" | "after" = "after"): readonly Flow[] =>
     lines
       .filter((line) => line[time].length > 0 && line[time].every(test))
-      .map(({ from, to }) => ({ from, to: EXPECTED, address: to, version: 4, probe: "small" }));
+      .map(({ from, to }) => ({
+        from,
+        to: EXPECTED,
+        address: to,
+        version: isIPv6(to) ? 6 : 4,
+        probe: "small",
+      }));
   return {
     delivered: where((verdict) => verdict === "delivered"),
     steady: where((verdict) => verdict === "delivered", "during"),

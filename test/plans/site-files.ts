@@ -7,6 +7,7 @@ import {
   managedHosts,
   nodesOf,
   type Route,
+  routesIPv6,
   type Site,
 } from "./case.js";
 
@@ -75,10 +76,13 @@ export function renderFleet({ before: site, freed }: Pick<Case, "before" | "free
   );
 }
 
-function fleetHost({ name, role, tool, ports, links }: Host): unknown {
+function fleetHost(host: Host): unknown {
+  const { name, role, tool, ports, links } = host;
   const macs = Object.fromEntries(ports.map((port) => [port.name, port.mac]));
   if (tool === "device") {
-    const routes = links.flatMap((link) => link.routes.map(({ to, via }) => [to, via]));
+    const routes = links.flatMap((link) =>
+      link.routes.map(({ to, via }) => [to === "default" && isIPv6(via) ? "::/0" : to, via]),
+    );
     const addresses = links.map((link) => [link.name, link.addresses]);
     return {
       role,
@@ -88,7 +92,10 @@ function fleetHost({ name, role, tool, ports, links }: Host): unknown {
   }
   const { dialect, os, versions } = PLATFORMS[tool];
   const configuration = [{ [dialect]: dialect === "ifupdown" ? `${name}/interfaces` : name }];
-  const sysctls = role === "router" || role === "node" ? { "net.ipv4.ip_forward": 1 } : undefined;
+  const sysctls =
+    role === "router" || role === "node"
+      ? { "net.ipv4.ip_forward": 1, ...(routesIPv6(host) && { "net.ipv6.conf.all.forwarding": 1 }) }
+      : undefined;
   return { role, os, versions, macs, sysctls, configuration };
 }
 
@@ -110,12 +117,13 @@ function renderStanzas(link: Link, { tool }: Host): string {
     link.routes
       .filter(({ to, via }) => to === "default" && isIPv6(via) === isOfIPv6)
       .map(({ via }) => `gateway ${via}`);
-  const routes = link.routes
-    .filter(({ to }) => to !== "default")
-    .map(
-      ({ to, via, metric }) =>
-        `up ip route add ${to} via ${via} dev ${name}${metric ? ` metric ${metric}` : ""}`,
-    );
+  const routes = (isOfIPv6: boolean): readonly string[] =>
+    link.routes
+      .filter(({ to }) => to !== "default" && isIPv6(to) === isOfIPv6)
+      .map(
+        ({ to, via, metric }) =>
+          `up ip ${isOfIPv6 ? "-6 " : ""}route add ${to} via ${via} dev ${name}${metric ? ` metric ${metric}` : ""}`,
+      );
   const joined = tool === "ifupdown2" ? others : [];
   const lines = [
     ...[first ?? [], joined].flat().map((address) => `address ${address}`),
@@ -125,13 +133,16 @@ function renderStanzas(link: Link, { tool }: Host): string {
     ...Object.entries(link.options ?? {}).map(([key, value]) => `${kind}-${key} ${value}`),
     ...(link.mac === undefined ? [] : [`hwaddress ${link.mac}`]),
     ...(link.mtu === undefined ? [] : [`mtu ${link.mtu}`]),
-    ...routes,
+    ...routes(false),
   ];
   return [
     stanza(first === undefined ? "inet manual" : "inet static", lines),
     ...others.slice(joined.length).map((address) => stanza("inet static", [`address ${address}`])),
     ...ipv6.map((address, place) =>
-      stanza("inet6 static", [`address ${address}`, ...(place === 0 ? gateways(true) : [])]),
+      stanza("inet6 static", [
+        `address ${address}`,
+        ...(place === 0 ? [...gateways(true), ...routes(true)] : []),
+      ]),
     ),
   ].join("");
 }

@@ -105,6 +105,9 @@ class Machine:
         parts = command.split(" && ")
         if len(parts) > 1 and all(PLAIN.fullmatch(part) for part in parts):
             return next(filter(None, map(self.execute, parts)), None)
+        if detected := re.fullmatch(r"ip -6 addr add \S+ dev (\S+)(?!.* nodad)( .*)?", command):
+            self.net.write(f"ipv6/conf/{detected[1]}/accept_dad", 1)
+            self.net.write(f"ipv6/conf/{detected[1]}/router_solicitation_delay", 0)
         is_plain = PLAIN.fullmatch(command)
         if is_plain and re.match("ip [a-z]", command) and not self.specification.get("hasBusybox"):
             failure = self.ip(command[3:])[1]

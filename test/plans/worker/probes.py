@@ -34,7 +34,8 @@ class Endpoint:
                 version: socket.socket(family, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK, protocol)
                 for version, (family, protocol, _) in ECHO.items()
             }
-            self._listener = _stream()
+            self._listener = _stream(socket.AF_INET6)
+        self._listener.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
         self._listener.bind(("", PORT))
         self._listener.listen(256)
 
@@ -74,7 +75,7 @@ class Endpoint:
             except OSError:
                 return None
             connection.setblocking(False)
-            self._accepted[peer] = connection
+            self._accepted[peer[0].removeprefix("::ffff:"), peer[1]] = connection
         return self._accepted.pop(client)
 
 
@@ -89,9 +90,9 @@ class Connection:
             if end.is_pod:
                 end.namespace.write("ipv4/route/flush", 1)
         with source.namespace:
-            self._ends = [_stream()]
+            self._ends = [_stream(socket.AF_INET6 if ":" in address else socket.AF_INET)]
         self._ends[0].connect_ex((address, PORT))
-        self._name = self._ends[0].getsockname()
+        self._name = self._ends[0].getsockname()[:2]
         self.source_address = self._name[0]
         self.begin()
 
@@ -184,9 +185,9 @@ def _resolves(source, link, address):
     return bool(struct.unpack_from("i", entry, 32)[0] & ATF_COM)
 
 
-def _stream():
+def _stream(family):
     """It sends at once, and leaves nothing behind when it is closed; accepted sockets inherit both."""
-    stream = socket.socket(socket.AF_INET, socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
+    stream = socket.socket(family, socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
     stream.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     stream.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
     return stream

@@ -114,6 +114,9 @@ class RunningSite:
     def _flush(self, has_routes):
         for machine in self.machines.values():
             machine.ip("neighbour flush all")
+            if has_routes:
+                # Without a table, `ip` would flush only IPv4.
+                machine.ip("route flush cache table all")
         for pod in self._pod_network.pods.values():
             with pod:
                 caches = Caches()
@@ -145,6 +148,7 @@ class RunningSite:
             switch_off_offloads(machine.net, port["name"])
         for machine in self.machines.values():
             machine.net.write("ipv4/ip_forward", int(machine.specification["forwards"]))
+            machine.net.write("ipv6/conf/all/forwarding", int(machine.specification.get("forwardsIPv6", False)))
             if machine.specification.get("tool") or machine.specification["commands"]:
                 machine.ip("link set dev lo up")
 
