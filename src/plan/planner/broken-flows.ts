@@ -9,6 +9,7 @@ import { familiesOf } from "./rate-measured.js";
 /** Explains why a flow to an outside address counts as broken, although it was not explicitly requested. */
 const OUTSIDE_LOSSES = {
   route: "the host loses its route to networks outside the fleet; this address is an example",
+  replies: "the host sends from a new address, to which its router has no route; this address is an example",
   filter: "a firewall rule drops traffic to this network; this address is an example",
 };
 
@@ -20,11 +21,17 @@ export const UNKNOWN_FLOWS = "Some traffic depends on settings that are not mode
  * - work before and not after, go to an address that is still owned, and are not exempted by an invariant;
  * - end up violating an invariant;
  * - loop after and not before;
- * - leave the fleet, and lose their route or are newly dropped by a rule;
+ * - leave the fleet, and lose their route or their replies, or are newly dropped by a rule;
  * - go to a host that is unreachable at all of its final addresses.
  */
 export function findBrokenFlows(rated: RatedChange, target: Snapshot): readonly BrokenFlow[] {
   return familiesOf(rated).flatMap(([family, own]) => findBrokenIn(own, snapshotIn(target, family)));
+}
+
+function lossOf(exits: EndVerdicts["exits"]): keyof typeof OUTSIDE_LOSSES | null {
+  if (exits?.losesRoute) return "route";
+  if (exits?.getsFiltered) return "filter";
+  return exits?.losesReplies ? "replies" : null;
 }
 
 function findBrokenIn(rated: RatedChange, target: Snapshot): readonly BrokenFlow[] {
@@ -41,8 +48,8 @@ function findBrokenIn(rated: RatedChange, target: Snapshot): readonly BrokenFlow
     const { before, after, exits } = ends;
     const broken = { ...nameFlow(flow, rated), before, after, why: null };
     if (stated !== null) return [{ ...broken, why: rated.invariantOf(flow)?.why ?? null }];
-    if (!exits?.losesRoute && !exits?.getsFiltered) return [broken];
-    const outsideLoss = exits.losesRoute ? "route" : "filter";
+    const outsideLoss = lossOf(exits);
+    if (outsideLoss === null) return [broken];
     return [{ ...broken, why: OUTSIDE_LOSSES[outsideLoss], outsideLoss }];
   });
   return [...toAddresses, ...findUnreachedHosts(rated).filter(({ after }) => !after.includes("unknown"))];
@@ -76,7 +83,7 @@ function isKept(
   isStated: boolean,
 ): boolean {
   if (after.includes("loop") && !before.includes("loop")) return false;
-  if (!isStated && (exits?.losesRoute || exits?.getsFiltered)) return false;
+  if (!isStated && lossOf(exits) !== null) return false;
   if (desired === "free") return true;
   return desired === "delivered" ? isDelivered(after) : isLost(after);
 }

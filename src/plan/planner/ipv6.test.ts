@@ -52,6 +52,14 @@ function rollbackProblems({ change, phases, strategy }: Proved): unknown {
 }
 
 describe("A plan for IPv6", () => {
+  it("is refused if a new address becomes the source for the internet, and the router cannot reach it", () => {
+    const a = ["addr fd01::2/64 dev e0", "route default via fd01::1", "addr 2001:db8::2/64 dev e0"];
+    expect(plan(site("fd01::"), site("fd01::", { a }))).toMatchObject({
+      kind: "refused",
+      broken: [{ from: "a", outsideLoss: "replies" }],
+    });
+  });
+
   it("rolls out a prefix in the three parts of RFC 4192, and can roll each back", () => {
     const outcome = proved(site("fd01::"), site("fd02::"));
     expect(commands(outcome, "a")).toEqual([

@@ -1,10 +1,12 @@
 import { cached, type Exits, type Flow, type HostId, isMereDoubt, ownedPart } from "#model/index.js";
-import { contains, familyOf, type Ip } from "#model/ip/index.js";
+import { contains, familyOf, type Ip, isIPv6 } from "#model/ip/index.js";
 import {
   evaluateExits,
+  evaluateFlow,
   type FlowKey,
   isFilteredOut,
   lookupRoute,
+  routeOutput,
   type World,
 } from "#simulate/dataplane/index.js";
 
@@ -14,6 +16,8 @@ export interface OutsideEnds {
   readonly after: Exits["exits"];
   /** The sender has a route before and none after, or none to the node of these pods. A prefix that becomes on-link is no such loss. */
   readonly losesRoute: boolean;
+  /** IPv6 only: the sender chooses another source address, which the host at the exit cannot reach. */
+  readonly losesReplies: boolean;
   /** It leaves the sender before, and a rule drops it after. */
   readonly getsFiltered: boolean;
 }
@@ -53,8 +57,28 @@ function exitsAtEnds({ before, after }: Worlds, key: FlowKey, onlyExit: OnlyExit
     before: old,
     after: next,
     losesRoute: missesPods || (isRouted && !after.every((world) => hasRoute(world, key))),
+    losesReplies: isIPv6(key.to) && after.some((world) => losesReplies(before, world, key)),
     getsFiltered: isRouted && after.some((world) => isFilteredOut(world, key)) && !isFilteredOut(before, key),
   };
+}
+
+/** Adding an address is enough for that: the longest matching prefix wins; RFC 6724, 5. */
+function losesReplies(before: World, after: World, key: FlowKey): boolean {
+  const [old, next] = [sourceOf(before, key), sourceOf(after, key)];
+  if (old === null || next === null || old === next) return false;
+  const verdictsTo = (world: World, to: Ip): readonly string[] =>
+    evaluateExits(world, key).flatMap((exit) => {
+      const host = exit === "self" ? undefined : world.indexOf.get(exit);
+      const back = host === undefined ? null : evaluateFlow(world, { host, to }, false);
+      return back === null ? [] : (back.routing ?? back.verdict);
+    });
+  return verdictsTo(before, old).includes("delivered") && verdictsTo(after, next).includes("lost");
+}
+
+function sourceOf(world: World, { host, to }: FlowKey): Ip | null {
+  const state = world.hosts[host]?.stages[0];
+  const route = state && routeOutput(state, null, to, { pick: ([first]) => first });
+  return route && "source" in route ? route.source : null;
 }
 
 /** Where a plan has no pod bridge, a node's own pod subnet ends in a blackhole route of its CNI. */

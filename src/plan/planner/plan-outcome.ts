@@ -77,7 +77,7 @@ export interface BrokenFlow extends Pick<Flow, "keptMtus" | "isService"> {
    */
   readonly why: string | null;
   /** For a flow that leaves the fleet: it loses its route, or a firewall drops it. Not in JSON output. */
-  readonly outsideLoss?: "route" | "filter";
+  readonly outsideLoss?: "route" | "filter" | "replies";
 }
 
 /** The answer of `plan`. Only `proved`, `guarded` and `nothing-to-do` are plans. */
