@@ -8,7 +8,8 @@ export function sizedCell(cell: Cell, bytes: number): Cell {
 
 /** The address in a cell's `to`, and how it is probed. */
 export function readCellTarget(to: string): { readonly address: string; readonly probe: Probe } {
-  const [, address = to, port, bytes] = /^([\d.]+)(?::(\d+)| with (\d+) bytes)$/.exec(to) ?? [];
+  const [, host = to, port] = /^([\d.]+|\[.+\]):(\d+)$/.exec(to) ?? [];
+  const [, address = host.replace(/^\[|\]$/g, ""), bytes] = /^([\da-f.:]+) with (\d+) bytes$/.exec(to) ?? [];
   if (port !== undefined) return { address, probe: { kind: "tcp", port: Number(port) } };
   return {
     address,

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { err, type Failure, ok, type Result } from "#model/index.js";
+import { isIPv6 } from "#model/ip/index.js";
 import {
   CAVEATS_ARE,
   commitLines,
@@ -82,8 +83,7 @@ function warningsOf({ checkout, fit }: ProveResult): readonly string[] {
 }
 
 function proofJson({ plan, reproof, wayBack, caveats, omitted, gaps, checkout, fit }: ProveResult): string {
-  const witness =
-    "witness" in reproof && reproof.witness !== null ? counterexampleJson(reproof.witness) : null;
+  const witness = "witness" in reproof ? reproof.witness : null;
   const { kind: result, ...rest } = reproof;
   const back = "phases" in reproof ? { wayBack, caveats, omitted: omitted.map(({ kind }) => kind) } : {};
   const stale = checkout?.flatMap(({ file: { host, path }, isStale }) => (isStale ? [{ host, path }] : []));
@@ -96,7 +96,8 @@ function proofJson({ plan, reproof, wayBack, caveats, omitted, gaps, checkout, f
     ...(gaps.length === 0 ? {} : { gaps }),
     ...files,
     ...(fit && { fit }),
-    witness,
+    witness: null,
+    ...(witness && { [isIPv6(witness.flow.to) ? "witnessIpv6" : "witness"]: counterexampleJson(witness) }),
   });
 }
 

@@ -1,6 +1,6 @@
 import type { LabSpecification, ProxyMode } from "#hosts/lab/index.js";
 import { DISTRIBUTIONS, type Fleet, type Host, ownedPart, type Snapshot, sysctlValue } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, IPV6 } from "#model/ip/index.js";
 import { specifyNamespace } from "../lab/specify.js";
 
 /** It sorts first, so that each of the host's own files wins. */
@@ -15,7 +15,13 @@ export function withLiveSettings(lab: LabSpecification, before: Snapshot, after:
     const [was, is] = [before.hosts.get(host.id), after.hosts.get(host.id)];
     if (was === undefined || is === undefined) return host;
     if (host.kind === "systemd")
-      return { ...host, files: [...host.files, { path: FILE, mode: 0o644, text: keptSysctls(was, is) }] };
+      return {
+        ...host,
+        files: [
+          ...host.files,
+          { path: FILE, mode: 0o644, text: keptSysctls(was, is) + keptForwarding(was, is) },
+        ],
+      };
     const live = specifyNamespace(was);
     return live.ok && host.commands.length === 0 ? live.value : host;
   });
@@ -32,6 +38,12 @@ function keptSysctls(was: Host, is: Host): string {
       sysctls.set(key, value);
   }
   return [...sysctls].map(([key, value]) => `net.ipv4.${key} = ${value}\n`).join("");
+}
+
+/** Of IPv6's sysctls, the pre-flight checks compare only this one. */
+function keptForwarding(...ends: readonly Host[]): string {
+  const key = "conf.all.forwarding";
+  return ends.every(({ ipv6 }) => ipv6?.sysctls.get(key) === 1) ? `${IPV6.sysctlPrefix}${key} = 1\n` : "";
 }
 
 /** The mode in which kube-proxy leaves the nodes as the plan expects them: only that of iptables sets `route_localnet`. */

@@ -19,6 +19,7 @@ import {
   err,
   type Failure,
   factsOfService,
+  fixedAddresses,
   type Host,
   type HostId,
   hostId,
@@ -26,7 +27,7 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import { formatIp, type Ip, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip, parseIp } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findDrivers } from "../lab/find-drivers.js";
 import { asResult } from "../lab/lab.js";
@@ -215,9 +216,9 @@ function chooseFlows({ plan, states, changes }: ReadyPlan): readonly WatchedFlow
 }
 
 function keptAddresses(host: Host, after: Snapshot): readonly Ip[] {
-  const later = new Set(after.hosts.get(host.id)?.addresses.map(({ ip }) => ip));
+  const later = new Set(fixedAddresses(after.hosts.get(host.id)).map(({ ip }) => ip));
   return reachableAddresses([host])
-    .flatMap((text) => parseIPv4(text) ?? [])
+    .flatMap((text) => parseIp(text) ?? [])
     .filter((ip) => later.has(ip));
 }
 

@@ -7,7 +7,7 @@ import {
   readCellTarget,
   readNamedTarget,
 } from "#model/index.js";
-import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
+import { parseIp } from "#model/ip/index.js";
 import { askConnects } from "./ask-connects.js";
 import { askDns } from "./ask-dns.js";
 import { askGateways } from "./ask-gateways.js";
@@ -59,7 +59,7 @@ export async function measureCells(
 }
 
 function hasAddress(to: string): boolean {
-  return parseIPv4(readCellTarget(to).address) !== null || parseIPv6(to) !== null;
+  return parseIp(readCellTarget(to).address) !== null;
 }
 
 async function askTwice(
@@ -84,12 +84,12 @@ function pick(
 }
 
 async function askOnce(sessionOf: SessionOf, host: HostId, { addresses, manner }: Pings): Promise<Readings> {
-  const pairs: string[] = [];
+  const pairs = new Map<string, string>();
   const pings = new Map<number | null, Map<string, string>>();
   for (const to of addresses) {
     const { address, probe } = readCellTarget(to);
     const bytes = probe.kind === "full-size" ? probe.bytes : null;
-    if (probe.kind === "tcp") pairs.push(to);
+    if (probe.kind === "tcp") pairs.set(`${address}:${probe.port}`, to);
     else pings.set(bytes, (pings.get(bytes) ?? new Map()).set(address, to));
   }
   const readings = new Map<string, PairReading>();
@@ -99,7 +99,9 @@ async function askOnce(sessionOf: SessionOf, host: HostId, { addresses, manner }
       readings.set(names.get(address) ?? address, reading);
   }
   const seconds = Math.ceil(manner.replyTimeoutMs / 1000);
-  return new Map([...readings, ...(await askConnects(sessionOf, host, { pairs, seconds }))]);
+  for (const [pair, reading] of await askConnects(sessionOf, host, { pairs: [...pairs.keys()], seconds }))
+    readings.set(pairs.get(pair) ?? pair, reading);
+  return readings;
 }
 
 function readingOf(cell: Cell, reading: PairReading | undefined): CellReading {

@@ -12,7 +12,7 @@ import {
   type Snapshot,
   type Source,
 } from "#model/index.js";
-import { contains, type Ip, parseIPv4 } from "#model/ip/index.js";
+import { contains, type Ip, isIPv6, parseIp } from "#model/ip/index.js";
 import { list } from "#model/text/index.js";
 import { type BrokenFlow, routeTo } from "#plan/planner/index.js";
 import { compileHost, type FlowResult, HOP_RULE, type Hop, topologyOf } from "#simulate/dataplane/index.js";
@@ -54,7 +54,7 @@ export function explainDrop(found: Drop): DropCause {
   const { host, rule, why, filter, unanswered } = found.drop;
   const cause = (text: string, fix: string): DropCause => ({ key: rule, host, text, fix });
   const place = placeOf(found.drop);
-  const asked = parseIPv4(unanswered ?? "");
+  const asked = parseIp(unanswered ?? "");
   if (filter !== undefined)
     return {
       key: found.drop.ruleKey ?? rule,
@@ -68,7 +68,7 @@ export function explainDrop(found: Drop): DropCause {
   if (rule === HOP_RULE.notLocal)
     return cause(
       `Packets are routed through \`${host}\`, but forwarding is off on its \`${found.drop.link}\`.`,
-      `Use a different gateway, or set \`net.ipv4.ip_forward=1\` on \`${host}\`.`,
+      `Use a different gateway, or set \`${found.flow.to.includes(":") ? "net.ipv6.conf.all.forwarding" : "net.ipv4.ip_forward"}=1\` on \`${host}\`.`,
     );
   if (rule.startsWith("rp_filter"))
     return cause(
@@ -111,7 +111,7 @@ function explainNoRoute({ drop: { host }, before, after, traced, flow }: Drop): 
   const isReply = traced.verdict === "lost-reply";
   const targets = isReply
     ? (after.hosts.get(flow.from)?.addresses ?? []).flatMap(({ ip, scope }) => (scope === "global" ? ip : []))
-    : [parseIPv4(traced.to) ?? []].flat();
+    : [parseIp(traced.to) ?? []].flat();
   const [route] = targets.flatMap((to) =>
     routeOn(after, host, to) === null ? (routeOn(before, host, to) ?? []) : [],
   );
@@ -139,7 +139,7 @@ function routeOn({ hosts }: Snapshot, id: HostId, to: Ip): Route | null {
   return host === undefined ? null : routeTo(compileHost(host), to);
 }
 
-/** An ARP request has no answer. */
+/** An ARP request or a neighbour solicitation has no answer. */
 function explainSilence(found: Drop, asked: Ip): DropCause {
   const { drop, before, after } = found;
   const [[owner], [former]] = [topologyOf(after).ownersOf(asked), topologyOf(before).ownersOf(asked)];
@@ -175,7 +175,7 @@ function explainSilence(found: Drop, asked: Ip): DropCause {
       key: `off link ${isGateway && asked}`,
       host,
       source: route?.source,
-      text: `${placeOf(drop)} looks for ${address}${owner === undefined ? "" : ` (\`${owner.id}\`)`} on its own segment ${reason}, and gets no ARP reply.`,
+      text: `${placeOf(drop)} looks for ${address}${owner === undefined ? "" : ` (\`${owner.id}\`)`} on its own segment ${reason}, and gets no ${isIPv6(asked) ? "neighbour advertisement" : "ARP reply"}.`,
       fix: `Check the ${isGateway ? "gateway" : "prefix length, the routes"} and the VLAN of \`${host}\`.`,
     }
   );
@@ -190,8 +190,8 @@ function explainLayer2({ drop, before, after }: Drop, owner: Host): DropCause | 
     return {
       key: "no ARP reply",
       host: owner.id,
-      text: `\`${owner.id}\` is on the same segment as \`${drop.host}\`, but does not answer ARP for \`${drop.unanswered}\`.`,
-      fix: `Check \`arp_ignore\`, \`arp_filter\` and \`rp_filter\` on \`${owner.id}\`, and which interface has the address.`,
+      text: `\`${owner.id}\` is on the same segment as \`${drop.host}\`, but does not answer ${owner.isIpv6View ? "neighbour discovery" : "ARP"} for \`${drop.unanswered}\`.`,
+      fix: `Check ${owner.isIpv6View ? "the firewall" : "`arp_ignore`, `arp_filter` and `rp_filter`"} on \`${owner.id}\`, and which interface has the address.`,
     };
   const changesOf = (host: Host): readonly Layer2Change[] => listLayer2Changes(host, before, after);
   const bridges = [...after.hosts.values()].filter(({ links }) =>

@@ -233,7 +233,11 @@ function describeNextHops({ before, after }: Pair<Route>): readonly [string | nu
     before !== null && after !== null && before[key] !== after[key];
   const show = (route: Route): string =>
     [
-      ...routeText(route.gateway === null || differs("link") ? route : { ...route, link: null })
+      ...routeText({
+        ...route,
+        ...(route.gateway !== null && !differs("link") && { link: null }),
+        ...(route.metric === familyOf(route.destination.address).defaultMetric && { metric: 0 }),
+      })
         .split(" ")
         .filter((word) => word !== destinationText(route.destination)),
       ...(route.nextHops ?? [])

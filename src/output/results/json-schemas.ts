@@ -34,6 +34,7 @@ export function noPlanJsonSchema(): JsonSchema {
     outcome: z.enum(["proved", "refused", "impossible", "unknown", "gave-up"]),
     why: z.string().nullable(),
     witnesses: z.array(counterexample()),
+    witnessesIpv6: z.array(counterexample()).optional(),
     helped: z.object({ kinds: texts(), sets: z.int(), proposals: z.int() }).nullable(),
   });
   const step = z.object({
@@ -55,6 +56,7 @@ export function noPlanJsonSchema(): JsonSchema {
       .describe("What else `check` says of the target: a new warning may be the cause."),
     measured: z.array(finding()).describe("Where the network of today was measured, and is not as modelled."),
     flows: z.array(broken).describe("The flows that the target breaks, or of which that is unknown."),
+    flowsIpv6: z.array(broken).optional().describe("The same for IPv6; missing if there are none."),
     tried: z.array(tried),
     caveats: planFileSchema.shape.caveats,
     unmodelledLines: z.array(changedLine()).optional().describe("The changed lines that are not modelled."),
@@ -97,7 +99,12 @@ export function editJsonSchema(): JsonSchema {
 /** The JSON Schema for `prove --json`, as published in schemas/prove.schema.json. */
 export function proofJsonSchema(): JsonSchema {
   const { digest, phases, caveats, gaps } = planFileSchema.shape;
-  const always = z.object({ schemaVersion: z.literal(1), digest, witness: counterexample().nullable() });
+  const always = z.object({
+    schemaVersion: z.literal(1),
+    digest,
+    witness: counterexample().nullable(),
+    witnessIpv6: counterexample().optional(),
+  });
   const document = z.union([
     always.extend({
       result: z.enum(["proved", "guarded"]).describe("`guarded`: only `phases` are proved."),

@@ -1,5 +1,5 @@
-import { grouped, type HostId, type Snapshot } from "#model/index.js";
-import { formatIp, type Ip, parseIPv4 } from "#model/ip/index.js";
+import { fixedAddresses, grouped, type HostId, type Snapshot, snapshotIn } from "#model/index.js";
+import { familyOf, formatIp, IPV4, IPV6, type Ip, parseIp } from "#model/ip/index.js";
 import { sentence } from "#model/text/index.js";
 import { type BrokenFlow, isLost, keepFilters } from "#plan/planner/index.js";
 import {
@@ -49,11 +49,11 @@ export function sampleLostFlows(
   { before, after }: RefusedChange,
   suspects: readonly HostId[],
 ): readonly BrokenFlow[] {
-  const targets = [...after.hosts.values()].flatMap(({ addresses }) =>
-    addresses.flatMap(({ ip, scope }) => (scope === "global" ? ip : [])),
+  const targets = [...after.hosts.values()].flatMap((host) =>
+    fixedAddresses(host).flatMap(({ ip, scope }) => (scope === "global" ? ip : [])),
   );
   const verdictIn = (state: Snapshot, from: HostId, to: Ip): Verdict => {
-    const { world } = topologyOf(state);
+    const { world } = topologyOf(snapshotIn(state, familyOf(to)));
     const host = world.indexOf.get(from);
     return host === undefined ? "unknown" : evaluateFlow(world, { host, to }, false).verdict;
   };
@@ -68,8 +68,15 @@ export function sampleLostFlows(
   );
 }
 
-function traceCause(flow: BrokenFlow, change: RefusedChange): DropCause | null {
-  if (flow.guest !== undefined || flow.after.includes("unknown")) return null;
+function traceCause(flow: BrokenFlow, given: RefusedChange): DropCause | null {
+  if (flow.guest !== undefined || flow.outsideLoss === "replies" || flow.after.includes("unknown"))
+    return null;
+  const family = flow.to.includes(":") ? IPV6 : IPV4;
+  const change = {
+    ...given,
+    before: snapshotIn(given.before, family),
+    after: snapshotIn(given.after, family),
+  };
   const traced = trace(flow, change.after);
   if (traced === null) return null;
   if (traced.verdict === "loop") return explainLoop(traced);
@@ -81,9 +88,9 @@ function traceCause(flow: BrokenFlow, change: RefusedChange): DropCause | null {
 
 function trace({ from, to, pod, follows, ...packets }: BrokenFlow, state: Snapshot): FlowResult | null {
   const { world } = topologyOf(state);
-  const [host, address] = [world.indexOf.get(from), parseIPv4(follows?.addresses.at(-1) ?? to)];
+  const [host, address] = [world.indexOf.get(from), parseIp(follows?.addresses.at(-1) ?? to)];
   if (host === undefined || address === null) return null;
-  const source = parseIPv4(pod ?? "");
+  const source = parseIp(pod ?? "");
   return evaluateFlow(
     world,
     { host, to: address, ...packetsOf(packets), ...(source !== null && { pod: source }) },

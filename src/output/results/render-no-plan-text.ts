@@ -227,6 +227,8 @@ function nameFlow(flow: BrokenFlow): string {
 function describeFlow(flow: BrokenFlow): string {
   const { before, after, why, outsideLoss, rule } = flow;
   const verdicts = `${before.join("/")} now, ${after.join("/")} after${why === null ? "" : ` (${why})`}`;
-  const isOutside = outsideLoss === "route" && [...before, ...after].every((verdict) => verdict === "lost");
+  const isOutside =
+    (outsideLoss === "route" || outsideLoss === "replies") &&
+    [...before, ...after].every((verdict) => verdict === "lost");
   return `${nameFlow(flow)}: ${isOutside ? why : verdicts}${rule === undefined ? "" : `; ${rule}`}`;
 }

@@ -1,4 +1,5 @@
 import type { Finding } from "#checks/index.js";
+import { isIPv6 } from "#model/ip/index.js";
 import type { Counterexample } from "#plan/proof/index.js";
 import type { CheckedChange } from "#plan/review/index.js";
 import { formatFlow } from "#simulate/dataplane/index.js";
@@ -9,16 +10,38 @@ import { renderJson } from "./render-json.js";
 
 /** Why there is no plan, and what else the checks say, as one JSON document. */
 export function renderNoPlanJson(none: NoPlanView, checked: CheckedChange): string {
-  const tried = none.tried.map((each) => ({ ...each, witnesses: each.witnesses.map(counterexampleJson) }));
+  const tried = none.tried.map((each) => ({
+    ...each,
+    ...byFamily("witnesses", each.witnesses, ({ flow }) => isIPv6(flow.to), counterexampleJson),
+  }));
   const told = new Set(none.findings.map(({ message }) => message));
   const brought = new Set(checked.newFindings);
   const otherFindings = checked.findings
     .filter(({ message }) => !told.has(message))
     .map((each) => ({ ...findingJson(each), isNew: brought.has(each) }));
   const findings = none.findings.map(findingJson);
-  const flows = none.flows.map(({ outsideLoss: _, ...flow }) => flow);
+  const flows = byFamily(
+    "flows",
+    none.flows,
+    ({ to, guest }) => guest === undefined && to.includes(":"),
+    ({ outsideLoss: _, ...flow }) => flow,
+  );
   const measured = checked.measured.map(findingJson);
-  return renderJson({ ...none, findings, flows, tried, otherFindings, measured });
+  return renderJson({ ...none, findings, ...flows, tried, otherFindings, measured });
+}
+
+/** Programs expect IPv4 under `key`, so IPv6 gets a key of its own if there is any. */
+function byFamily<T>(
+  key: string,
+  all: readonly T[],
+  isIpv6: (each: T) => boolean,
+  encode: (each: T) => object,
+): object {
+  const ofIpv6 = all.filter(isIpv6).map(encode);
+  return {
+    [key]: all.filter((each) => !isIpv6(each)).map(encode),
+    ...(ofIpv6.length > 0 && { [`${key}Ipv6`]: ofIpv6 }),
+  };
 }
 
 /** Untested advice is not printed. */

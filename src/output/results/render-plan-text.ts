@@ -1,6 +1,6 @@
 import { type Failure, grouped, type Result } from "#model/index.js";
 import { hostList, list, plural } from "#model/text/index.js";
-import { type ChangedFile, type PlannedText, provedFilesOf } from "#plan/file/index.js";
+import { type ChangedFile, flowsOfPhase, type PlannedText, provedFilesOf } from "#plan/file/index.js";
 import { renderGuardedText } from "./guarded-text.js";
 import { listHolderCommands, listHolderFiles } from "./holder-files.js";
 import { bulletList, countedList, wrap } from "./layout.js";
@@ -134,7 +134,7 @@ export function describeProof({ states, flows, walks }: Omit<PhaseView["proof"],
 /** What the test after a phase expects. If firewalls were not checked, only pings that worked before the change count. */
 export function expectations(phase: PhaseView, { caveats = [] }: Pick<PlanView, "caveats">): string {
   let [delivered, open, lost] = [0, 0, 0];
-  for (const { after, count = 1 } of phase.expected) {
+  for (const { after, count = 1 } of flowsOfPhase(phase)) {
     if (after.length === 1 && after[0] === "delivered") delivered += count;
     else if (after.includes("unknown")) open += count;
     else lost += count;

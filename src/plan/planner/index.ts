@@ -32,7 +32,7 @@ export { findTriedHosts } from "./lease-trials.js";
 export { routeTo } from "./moved-ways.js";
 export { ownAddresses } from "./moving-hosts.js";
 export { type NetworkEnds, noteSettings } from "./note-endpoints.js";
-export { buildWorldIn, stageIn } from "./one-family.js";
+export { buildWorldIn, stagedIn, stageIn } from "./one-family.js";
 export { type PlanIntent, planIntent } from "./plan-intent.js";
 export type { BrokenFlow, ExpectedFlow, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
 export { refused, unproved } from "./plan-outcome.js";

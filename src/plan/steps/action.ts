@@ -4,6 +4,7 @@ import {
   applyOperation,
   type CommandWords,
   factsOfService,
+  fixedIpv6,
   type Host,
   isDevice,
   isOfEtcd,
@@ -58,12 +59,28 @@ export function actionsOf(start: Host, operations: readonly Operation[]): readon
   let host = start;
   return operations.map((operation) => {
     const kind = kindOn(start, operation);
-    if (kind === "shell")
-      return { kind, operation, commands: operationCommands(withoutPlaceholders(operation)) };
+    if (kind === "shell") return { kind, operation, commands: commandsOn(start, operation) };
     const action = { kind, operation, host };
     if (isDevice(start)) host = stateAfter(host, operation);
     return action;
   });
+}
+
+/** A host with IPv6 also sends unsolicited neighbour advertisements after a cutover; net/ipv6/ndisc.c, ndisc_netdev_event. */
+function commandsOn(host: Host, operation: Operation): readonly CommandWords[] {
+  const commands = operationCommands(withoutPlaceholders(operation));
+  if (operation.kind !== "cutover-end" || fixedIpv6(host).length === 0) return commands;
+  // `-e`: a link with a small MTU has no such setting.
+  return commands.map((words) =>
+    words[0] === "sysctl"
+      ? [
+          "sysctl",
+          "-e",
+          ...words.slice(1),
+          String(words[2]).replace("ipv4", "ipv6").replace("arp_notify", "ndisc_notify"),
+        ]
+      : words,
+  );
 }
 
 /** The action of a command that has no operation. */

@@ -10,6 +10,10 @@ const RULE_TYPES = new Set(["blackhole", "unreachable", "prohibit"]);
 
 function translate(words: CommandWords): CommandWords {
   const [program, object, command, target = "", ...rest] = words;
+  if (object === "-6") {
+    const bare: CommandWords = [program, ...words.slice(2).filter((word) => word !== "nodad")];
+    return [program, object, ...(command === "addr" ? bare : translate(bare)).slice(1)];
+  }
   if (object === "rule")
     return [program, ...words.slice(1).flatMap((word) => (RULE_TYPES.has(word) ? ["type", word] : word))];
   if (command !== "del" || rest[0] !== "dev") return words;

@@ -1,7 +1,7 @@
 import { renderOperation } from "#formats/iproute2/index.js";
 import { describeRouterosStep } from "#formats/routeros/index.js";
-import type { Address, Host, Operation, Route } from "#model/index.js";
-import { formatIp, formatPrefix, type Prefix } from "#model/ip/index.js";
+import { type Address, type Host, type Operation, type Route, viewOf } from "#model/index.js";
+import { formatIp, formatPrefix, IPV6, isIPv6, isLinkLocalIp, type Prefix } from "#model/ip/index.js";
 import { stateAfter } from "./action.js";
 
 /**
@@ -21,6 +21,8 @@ export function deviceWords(state: Host, operation: Operation): string {
 
 function wordsOf(state: Host, operation: Operation): string | null {
   switch (operation.kind) {
+    case "ipv6":
+      return wordsOf(viewOf(state, IPV6), operation.operation);
     case "address-add":
       return addAddress(state, operation.address);
     case "address-delete":
@@ -43,7 +45,7 @@ function wordsOf(state: Host, operation: Operation): string | null {
     case "link-mac":
       return `set the MAC address of \`${operation.link}\` to \`${operation.mac}\``;
     case "sysctl":
-      return settingText(operation);
+      return settingText(operation, state.isIpv6View ? "IPv6" : "IP");
     default:
       return null;
   }
@@ -77,18 +79,25 @@ function routeText(route: Way): string {
 }
 
 function destinationText(destination: Prefix): string {
-  return destination.length === 0 ? "default route" : `route to \`${formatPrefix(destination)}\``;
+  return destination.length === 0
+    ? `${isIPv6(destination.address) ? "IPv6 " : ""}default route`
+    : `route to \`${formatPrefix(destination)}\``;
 }
 
 function byText({ gateway, link }: Way): string {
+  if (gateway !== null && isIPv6(gateway) && isLinkLocalIp(gateway))
+    return `via \`${gateway}\` on \`${link ?? ""}\``;
   return gateway === null ? `through \`${link ?? ""}\`` : `via \`${formatIp(gateway)}\``;
 }
 
 /** Describes settings by the names that router UIs use. */
-function settingText({ key, value }: Extract<Operation, { kind: "sysctl" }>): string | null {
+function settingText(
+  { key, value }: Extract<Operation, { kind: "sysctl" }>,
+  protocol: string,
+): string | null {
   const isOn = value !== 0;
   if (key === "ip_forward" || key === "conf.all.forwarding")
-    return isOn ? "enable IP forwarding (routing)" : "disable IP forwarding (routing)";
+    return `${isOn ? "enable" : "disable"} ${protocol} forwarding (routing)`;
   if (key === "icmp_echo_ignore_all") return isOn ? "disable ping replies" : "enable ping replies";
   return null;
 }

@@ -10,6 +10,8 @@ export function withoutPlaceholders(operation: Operation): Operation {
 /** Tells the operator which value to look up, and where, before an operation can run; null if everything is known. */
 export function findUnknownValue(operation: Operation): string | null {
   switch (operation.kind) {
+    case "ipv6":
+      return findUnknownValue(operation.operation);
     case "neighbour-replace": {
       const { ip, mac } = operation.neighbour;
       return isPlaceholder(mac) ? ask(`that has ${formatIp(ip)}`, "ip -br link") : null;

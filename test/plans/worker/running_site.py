@@ -114,9 +114,9 @@ class RunningSite:
     def _flush(self, has_routes):
         for machine in self.machines.values():
             machine.ip("neighbour flush all")
-            if has_routes:
-                # Without a table, `ip` would flush only IPv4.
-                machine.ip("route flush cache table all")
+            # Without a table, `ip` would show only IPv4.
+            if has_routes and any(":" in route.get("dst", "") for route in machine.show("route show cache table all")):
+                _require(machine, ["ip -6 route flush cache"])
         for pod in self._pod_network.pods.values():
             with pod:
                 caches = Caches()

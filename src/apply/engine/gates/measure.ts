@@ -1,5 +1,5 @@
 import { type Cell, type CellReading, readCellTarget, readWorkloadTarget } from "#model/index.js";
-import { contains, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { contains, parseIp, parseIpPrefix } from "#model/ip/index.js";
 import { leaveIfWished, note, type RunContext } from "../rounds/context.js";
 import { servicesHeld } from "../rounds/services.js";
 import type { RunPhase } from "../terms/run-program.js";
@@ -160,10 +160,10 @@ async function inspectOnce(run: RunContext, ask: GateAsk): Promise<Inspection> {
 function findMeasurable(run: RunContext, cells: readonly Cell[]): readonly Cell[] {
   const { starts, podNetworks = [] } = run.program;
   if (servicesHeld(run).length === 0) return cells;
-  const networks = starts === undefined ? [] : podNetworks.flatMap((text) => parsePrefix(text) ?? []);
+  const networks = starts === undefined ? [] : podNetworks.flatMap((text) => parseIpPrefix(text) ?? []);
   return cells.filter(({ to }) => {
     if (readWorkloadTarget(to) !== null) return false;
-    const ip = parseIPv4(readCellTarget(to).address);
+    const ip = parseIp(readCellTarget(to).address);
     return ip === null || !networks.some((network) => contains(network, ip));
   });
 }

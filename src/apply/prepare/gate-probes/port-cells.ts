@@ -8,11 +8,12 @@ import {
   pairNodes,
   portsBetween,
 } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatUrlHost, type Ip } from "#model/ip/index.js";
 import { hostsOfQuorum, type Quorum } from "#model/quorum/index.js";
 import { clustersOf } from "#plan/file/index.js";
 import { isLost } from "#plan/planner/index.js";
-import { buildSnapshotWorld, evaluateFlow, type World } from "#simulate/dataplane/index.js";
+import { evaluateFlow, type World } from "#simulate/dataplane/index.js";
+import { buildWorlds } from "../program/expected-cells.js";
 import type { GateProbe } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 
@@ -36,8 +37,10 @@ export function probePorts(ready: ReadyPlan, program: RunProgram): GateProbe | n
     baseline: connections.map((each) => cellOf(each, "any")),
     gates: ["phase"],
     expect: ({ phase, cells }, worked) => {
-      const world = buildSnapshotWorld(ready.states[phase] ?? ready.states[0]);
-      const kept = connections.filter((each) => worked(cellOf(each, "any")) && !isLostIn(world, each));
+      const worldOf = buildWorlds(ready.states[phase] ?? ready.states[0]);
+      const kept = connections.filter(
+        (each) => worked(cellOf(each, "any")) && !isLostIn(worldOf(each.to), each),
+      );
       return [...cells, ...kept.map((each) => cellOf(each, "delivered"))];
     },
   };
@@ -80,5 +83,5 @@ function chooseOfQuorum(quorum: Quorum, { hosts }: RunProgram): readonly Connect
 }
 
 function cellOf({ from, to, port }: Connection, expected: Cell["expected"]): Cell {
-  return { from, to: `${formatIp(to)}:${port}`, expected };
+  return { from, to: `${formatUrlHost(to)}:${port}`, expected };
 }

@@ -7,9 +7,11 @@ import {
   networkOf,
   type Snapshot,
   sizedCell,
+  viewOf,
 } from "#model/index.js";
-import { contains, type Ip, parseIPv4 } from "#model/ip/index.js";
-import { buildSnapshotWorld, evaluateFlow, type World } from "#simulate/dataplane/index.js";
+import { contains, familyOf, type Ip, parseIp } from "#model/ip/index.js";
+import { evaluateFlow, type World } from "#simulate/dataplane/index.js";
+import { buildWorlds } from "../program/expected-cells.js";
 import { type GateProbe, nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 
@@ -50,12 +52,18 @@ function findGrowths({ states }: ReadyPlan, { phases }: RunProgram): readonly Gr
   return phases.flatMap(({ number, expected }) => {
     const state = states[number] ?? start;
     if (!hasLargerLink(start, state)) return [];
-    const [was, is] = [buildSnapshotWorld(start), buildSnapshotWorld(state)];
+    const [was, is] = [buildWorlds(start), buildWorlds(state)];
     return expected.flatMap((cell) => {
-      const [host, to] = [state.hosts.get(cell.from), parseIPv4(cell.to)];
-      if (cell.expected === "lost" || host === undefined || to === null || !isNeighbour(host, to)) return [];
-      const bytes = largestPing(is, host, to);
-      const old = largestPing(was, host, to);
+      const [host, to] = [state.hosts.get(cell.from), parseIp(cell.to)];
+      if (
+        cell.expected === "lost" ||
+        host === undefined ||
+        to === null ||
+        !isNeighbour(viewOf(host, familyOf(to)), to)
+      )
+        return [];
+      const bytes = largestPing(is(to), host, to);
+      const old = largestPing(was(to), host, to);
       if (bytes <= Math.max(old, TRIAL_BYTES)) return [];
       const isNew = old === 0 && cell.expected === "delivered";
       return { phase: number, cell: { ...cell, expected: "delivered" as const }, bytes, isNew };

@@ -1,9 +1,10 @@
 import { describeReadings } from "#apply/engine/index.js";
 import { buildCheckInput, type Finding, runChecks } from "#checks/index.js";
 import { type Cell, grouped, type HostId, readCellTarget, type Snapshot } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import { type Ip, parseIp } from "#model/ip/index.js";
 import { buildStraightEvaluator, isDelivered, isLost } from "#plan/planner/index.js";
-import { buildSnapshotWorld, evaluateFlow, type FlowResult, type World } from "#simulate/dataplane/index.js";
+import { evaluateFlow, type FlowResult, type World } from "#simulate/dataplane/index.js";
+import { buildWorlds } from "../program/expected-cells.js";
 import { type FindStated, mayStop } from "./intent.js";
 import { say } from "./messages.js";
 
@@ -68,7 +69,7 @@ function findLost(
   one: Snapshot,
   other: Snapshot,
 ): readonly { readonly cell: Cell; readonly cause: string }[] {
-  const [was, is] = [buildSnapshotWorld(one), buildSnapshotWorld(other)];
+  const [was, is] = [buildWorlds(one), buildWorlds(other)];
   return cells.flatMap((cell) => {
     const after = cell.expected === "delivered" ? follow(is, cell, false) : null;
     if (after === null || !isLost(after.verdicts) || !isDelivered(follow(was, cell, false)?.verdicts ?? []))
@@ -78,11 +79,12 @@ function findLost(
   });
 }
 
-function follow(world: World, cell: Cell, withHops: boolean): FlowResult | null {
+function follow(worldOf: (to: Ip) => World, cell: Cell, withHops: boolean): FlowResult | null {
   const { address, probe } = readCellTarget(cell.to);
-  const [host, to] = [world.indexOf.get(cell.from), parseIPv4(address)];
+  const to = parseIp(address);
+  const host = to === null ? undefined : worldOf(to).indexOf.get(cell.from);
   if (host === undefined || to === null) return null;
   const port = probe.kind === "tcp" && ({ port: { protocol: "tcp", number: probe.port } } as const);
   const size = probe.kind === "full-size" && ({ size: "full" } as const);
-  return evaluateFlow(world, { host, to, ...port, ...size }, withHops);
+  return evaluateFlow(worldOf(to), { host, to, ...port, ...size }, withHops);
 }

@@ -48,9 +48,7 @@ type Targets = readonly (readonly [to: string, before: string])[];
 /** Everything that one host sends to another. To itself it sends only pings, which show that it still has its addresses. */
 export function listPairTests(scene: GuardedScene, from: HostId, to: HostId): readonly GuardedTest[] {
   const [own, others] = [endpointsIn(scene, from), endpointsIn(scene, to)];
-  const known = others.find(
-    ({ origin, isIpv6, isOfPods }) => origin !== null && !isIpv6 && !isOfPods,
-  )?.origin;
+  const known = others.find(({ origin, isOfPods }) => origin !== null && !isOfPods)?.origin;
   // Between an old and a new IPv6 prefix there is only the router, which changes last.
   const isMoving = [from, to].some((host) => givesUp(scene, host).some(({ isIpv6 }) => isIpv6));
   const left = givesUp(scene, from).filter((old) => own.every(({ origin }) => origin !== old.origin));
@@ -61,9 +59,7 @@ export function listPairTests(scene: GuardedScene, from: HostId, to: HostId): re
     const origin = target.origin !== null && near?.origin !== null ? target.origin : (known ?? target.origin);
     if (origin === null || (isNew && near === undefined)) return [];
     const more =
-      from === to || target.isIpv6 || isNew
-        ? []
-        : [...listSized(from, own, target), ...listPorts(scene, [from, to], target)];
+      from === to || isNew ? [] : [...listSized(from, own, target), ...listPorts(scene, [from, to], target)];
     return testsOf(
       from,
       [[target.address, origin.address], ...more],
@@ -91,7 +87,7 @@ function testsOf(from: HostId, targets: Targets, stated: GuardedTest["stated"]):
 function listSized(from: HostId, own: readonly Endpoint[], target: Endpoint): Targets {
   const source =
     own.find(({ network }) => network === target.network) ??
-    own.find(({ isIpv6, isOfPods }) => !isIpv6 && isOfPods === target.isOfPods);
+    own.find(({ isIpv6, isOfPods }) => isIpv6 === target.isIpv6 && isOfPods === target.isOfPods);
   if (!source?.origin || target.origin === null) return [];
   const sized = ({ address, mtu }: NonNullable<Endpoint["origin"]>, most: number): string =>
     sizedCell({ from, to: address, expected: "any" }, Math.min(mtu, most)).to;
@@ -107,9 +103,13 @@ function listPorts(
   const ip = node === undefined ? null : nodeAddressOf(node.host);
   if (ip === null || origin?.address !== formatIp(ip)) return [];
   return portsBetween(scene.nodes.get(from), node).map(({ number }) => [
-    `${address}:${number}`,
-    `${origin.address}:${number}`,
+    withPort(address, number),
+    withPort(origin.address, number),
   ]);
+}
+
+function withPort(address: string, port: number): string {
+  return `${address.includes(":") ? `[${address}]` : address}:${port}`;
 }
 
 function unchanged(target: string): Targets[number] {
@@ -126,7 +126,10 @@ export function listHostTests(scene: GuardedScene, from: HostId): readonly Guard
     testsOf(from, [address, ...(isNode ? ofNodes : [])].map(unchanged), scene.findStated(from, address));
   const gateways = listGateways(scene, from);
   const mayLeave = [OUTSIDE, ...gateways.slice(0, 1)].some((each) => mayStop(scene.findStated(from, each)));
-  const needsIpv6 = !scene.movesIpv6 && endpointsIn(scene, from).some(({ isIpv6 }) => isIpv6);
+  const needsIpv6 =
+    !scene.movesIpv6 &&
+    !mayStop(scene.findStated(from, "::")) &&
+    endpointsIn(scene, from).some(({ isIpv6 }) => isIpv6);
   const routed = needsIpv6 ? ["IPv4", "IPv6"] : ["IPv4"];
   const defaults = mayLeave ? [] : routed.map((family) => nameTarget("gateway", family));
   return [
@@ -135,7 +138,10 @@ export function listHostTests(scene: GuardedScene, from: HostId): readonly Guard
     ...scene.virtualAddresses.flatMap(([address, old]) =>
       testsOf(
         from,
-        ["", ...(isNode ? [`:${API_PORT}`] : [])].map((port) => [address + port, old + port]),
+        [
+          [address, old],
+          ...(isNode ? [[withPort(address, API_PORT), withPort(old, API_PORT)] as const] : []),
+        ],
         scene.findStated(from, address),
       ),
     ),

@@ -5,6 +5,7 @@ import type { RunPhase, RunProgram } from "#apply/engine/index.js";
 import { readCollected, renderWiring } from "#hosts/collect/index.js";
 import { askHost, inParallel } from "#hosts/probe/index.js";
 import {
+  changeViews,
   err,
   type Host,
   type HostId,
@@ -94,8 +95,11 @@ function plug(wiring: readonly Segment[], hosts: Snapshot["hosts"]): readonly Se
 /** Learnt neighbours are left out: they would hide a host that no longer answers ARP. */
 function replaceHost(known: Host, live: Host | undefined): Host {
   if (live === undefined || live.addresses.length === 0) return known;
-  const neighbours = live.neighbours.filter(
-    ({ state, isProxy }) => isProxy || state === "permanent" || state === "noarp",
-  );
-  return { ...live, neighbours, ...(known.owners && { owners: known.owners }) };
+  const forgetful = changeViews(live, (view) => ({
+    ...view,
+    neighbours: view.neighbours.filter(
+      ({ state, isProxy }) => isProxy || state === "permanent" || state === "noarp",
+    ),
+  }));
+  return { ...forgetful, ...(known.owners && { owners: known.owners }) };
 }

@@ -128,7 +128,9 @@ function findTight({ plan, changes, states }: ReadyPlan): ReturnType<typeof find
 function clusterFacts(ready: ReadyPlan): Pick<RunProgram, "podNetworks" | "tightClusters" | "starts"> {
   const starts = findStarts(ready);
   const tightClusters = findTight(ready).map(({ cluster }) => cluster);
-  const networks = [...ready.states[0].hosts.values()].flatMap(({ owners }) => owners?.podNetworks ?? []);
+  const networks = [...ready.states[0].hosts.values()].flatMap(({ owners }) =>
+    [owners, owners?.ipv6].flatMap((each) => each?.podNetworks ?? []),
+  );
   return {
     ...(touchesNodes(ready) ? { podNetworks: [...new Set(networks.map(formatPrefix))] } : {}),
     ...(starts.length === 0 ? {} : { starts }),

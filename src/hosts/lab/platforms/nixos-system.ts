@@ -1,5 +1,6 @@
 import { renderOperation } from "#formats/iproute2/index.js";
-import type { BootStep, Operation } from "#model/index.js";
+import { type BootStep, inFamily, type Operation } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import { clusterFacts } from "./cluster-facts.js";
 import { standinUnit } from "./k3s-files.js";
 import { type LabTextFile, plainFile, programFile } from "./lab-file.js";
@@ -53,6 +54,10 @@ export function renderSteps(steps: readonly BootStep[]): string {
 /** The operation that rolls another back once the configuration no longer requires it; null if none is needed or known. */
 function undoOperation(done: Operation): Operation | null {
   switch (done.kind) {
+    case "ipv6": {
+      const undo = undoOperation(done.operation);
+      return undo && inFamily(undo, IPV6);
+    }
     case "address-add": {
       const { link, ip, length, peer } = done.address;
       return { kind: "address-delete", link, ip, length, peer };

@@ -1,16 +1,18 @@
 import type { JournalEntry } from "#apply/engine/index.js";
 import {
   type Cell,
+  cached,
   formatProbe,
   hostId,
   ownersOf,
   readCellTarget,
   readNamedTarget,
   type Snapshot,
+  snapshotIn,
 } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
-import { type ReadPlan, replayPlan } from "#plan/file/index.js";
-import { buildSnapshotWorld, evaluateFlow } from "#simulate/dataplane/index.js";
+import { type Family, IPV4, IPV6, parseIp } from "#model/ip/index.js";
+import { flowsOfPhase, type ReadPlan, replayPlan } from "#plan/file/index.js";
+import { buildSnapshotWorld, evaluateFlow, type World } from "#simulate/dataplane/index.js";
 
 import type { ToldRun } from "../subjects/subjects.js";
 import { compare, type FlowSet, fails, MEASURED, outcomeOf, type ShownFlow, toneOf } from "./flow-set.js";
@@ -32,7 +34,11 @@ export function findPlanFlows(
 ): readonly PagePhaseFlows[] {
   const { phases } = read.plan;
   const isSame = (a: (typeof phases)[number], b: (typeof phases)[number]): boolean =>
-    isSameEach(a.expected, b.expected, ({ from, to, during, after }) => `${from} ${to} ${during} ${after}`);
+    isSameEach(
+      flowsOfPhase(a),
+      flowsOfPhase(b),
+      ({ from, to, during, after }) => `${from} ${to} ${during} ${after}`,
+    );
   const isMissed = findMissed(read, failing);
   return joinRuns(phases, isSame).map(({ first, last, thing }) => ({
     first: first + 1,
@@ -45,7 +51,7 @@ export function findPlanFlows(
       snapshots: [stateAfter(read, first + 1), stateAfter(read, first)],
       basis:
         '"During" is the worst intermediate state of the phase. A flow is expected to fail if it failed before, or if the plan adds or removes its address.',
-      flows: thing.expected
+      flows: flowsOfPhase(thing)
         .filter(({ to }) => hosts.ownerOf(to) !== to)
         .map(({ from, to, count = 1, during, after }): ShownFlow => {
           const [fates, worst] = [[outcomeOf(during), outcomeOf(after)], outcomeOf([...during, ...after])];
@@ -75,9 +81,15 @@ function findMissed(
   failing: readonly ShownFlow[],
 ): (from: string, to: string) => boolean {
   const trouble = new Set(failing.map(({ from, address }) => `${from} ${address}`));
-  const [world, later] = [buildSnapshotWorld(before), ownersOf(after)];
+  const ends = new Map<Family, readonly [World, ReturnType<typeof ownersOf>]>();
   return (from, address) => {
-    const [host, to] = [world.indexOf.get(hostId(from)), parseIPv4(address)];
+    const [world, later] = cached(
+      ends,
+      address.includes(":") ? IPV6 : IPV4,
+      (family) =>
+        [buildSnapshotWorld(snapshotIn(before, family)), ownersOf(snapshotIn(after, family))] as const,
+    );
+    const [host, to] = [world.indexOf.get(hostId(from)), parseIp(address)];
     if (trouble.has(`${from} ${address}`) || host === undefined || to === null) return true;
     return (
       world.owners.has(to) &&

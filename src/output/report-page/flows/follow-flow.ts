@@ -1,5 +1,5 @@
 import { hostId, parseProbe } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import { parseIp } from "#model/ip/index.js";
 import { capitalize } from "#model/text/index.js";
 import { evaluateFlow, HOP_RULE, type Hop, type World } from "#simulate/dataplane/index.js";
 import type { CellOutcome, WayStep } from "../document/page.js";
@@ -30,7 +30,7 @@ const MAX_STEPS = 10;
 /** Traces a failing flow through a state. If the state does not explain the failure, the result says so and blames no hop. */
 export function followFlow(flow: ShownFlow, world: World | null, isPlanned = false): FlowWay {
   const name = `${flow.probe === "ping" ? "A ping" : capitalize(flow.probe)} from ${value(flow.from)} to ${value(flow.address)}${flow.to === flow.address ? "" : ` (${value(flow.to)})`}`;
-  const [host, to] = [world?.indexOf.get(hostId(flow.from)), parseIPv4(flow.address)];
+  const [host, to] = [world?.indexOf.get(hostId(flow.from)), parseIp(flow.address)];
   if (world === null || host === undefined || to === null) {
     const step: Step = {
       from: flow.from,

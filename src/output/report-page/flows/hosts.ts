@@ -1,5 +1,5 @@
-import { groupBy, ownersOf, type Snapshot } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { groupBy, ownersOf, type Snapshot, snapshotIn } from "#model/index.js";
+import { formatIp, IPV6 } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { number } from "../document/words.js";
 import type { Subjects } from "../subjects/subjects.js";
@@ -21,6 +21,7 @@ export function findHosts({ network, plan, run, diagnosis, watch }: Subjects): H
   const owners = new Map(
     states
       .toReversed()
+      .flatMap((state) => [state, snapshotIn(state, IPV6)])
       .flatMap((state) => [...ownersOf(state)].map(([ip, [host]]) => [formatIp(ip), host] as const)),
   );
   const ownerOf = (address: string): string => owners.get(address) ?? address;

@@ -1,4 +1,5 @@
-import type { Snapshot } from "#model/index.js";
+import { type Snapshot, snapshotIn } from "#model/index.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
 import { buildSnapshotWorld, type World } from "#simulate/dataplane/index.js";
 import type { Block, PacketPath } from "../document/page.js";
 import type { FlowSet, ShownFlow } from "./flow-set.js";
@@ -25,7 +26,9 @@ export class PacketPaths {
   /** The path in the first state of the set in which the flow fails, or else in its first state. */
   follow(flow: ShownFlow, { snapshots, isPlanned }: FlowSet): FlowWay {
     const states = snapshots ?? (this.#snapshot === null ? [] : [this.#snapshot]);
-    const ways = states.map((state) => followFlow(flow, this.#worldOf(state), isPlanned));
+    const ways = states.map((state) =>
+      followFlow(flow, this.#worldOf(snapshotIn(state, flow.address.includes(":") ? IPV6 : IPV4)), isPlanned),
+    );
     return ways.find(({ failsAt }) => failsAt.length > 0) ?? ways[0] ?? followFlow(flow, null);
   }
 

@@ -1,5 +1,5 @@
-import { groupBy, grouped, hostId, isContainerNetworkLink } from "#model/index.js";
-import { bitsOf, formatIp, type Ip, isLoopbackIp, parseIPv4 } from "#model/ip/index.js";
+import { fixedAddresses, groupBy, grouped, hostId, isContainerNetworkLink } from "#model/index.js";
+import { formatIp, type Ip, isLoopbackIp, parseIp, wideBitsOf } from "#model/ip/index.js";
 import type { Block, Box } from "../document/page.js";
 import { folded, someOf, table, value } from "../document/words.js";
 import { groupHosts, type HostGroup, placesOf } from "../flows/hosts.js";
@@ -51,9 +51,9 @@ function describeGroup({ hosts: names }: HostGroup, story: Story): string {
 
 /** Pod addresses come last. Otherwise the nearest to the failing flow comes first. */
 function addressesOf(host: string, { hosts, way }: Story): readonly string[] {
-  const target = parseIPv4(way?.flow.address ?? "");
-  const distance = (ip: Ip): number => (target === null ? 0 : (bitsOf(ip) ^ bitsOf(target)) >>> 0);
-  const addresses = hosts.snapshot?.hosts.get(hostId(host))?.addresses ?? [];
+  const target = parseIp(way?.flow.address ?? "");
+  const distance = (ip: Ip): number => (target === null ? 0 : Number(wideBitsOf(ip) ^ wideBitsOf(target)));
+  const addresses = fixedAddresses(hosts.snapshot?.hosts.get(hostId(host)));
   const isOfPods = (link: string): number => Number(isContainerNetworkLink(link));
   return addresses
     .filter(({ ip }) => !isLoopbackIp(ip))

@@ -1,10 +1,10 @@
 import { renderOperation } from "#formats/iproute2/index.js";
-import { err, type Host, type HostId, ok, type Result, writeOut } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { err, type Host, type HostId, holdsIp, inFamily, ok, type Result, writeOut } from "#model/index.js";
+import { familyOf, formatIp, type Ip } from "#model/ip/index.js";
 import { plural, shellCommand } from "#model/text/index.js";
-import type { BadState } from "#plan/planner/index.js";
+import { type BadState, buildWorldIn } from "#plan/planner/index.js";
 import { isHardware, operationsToReach } from "#simulate/boot/index.js";
-import { buildSnapshotWorld, describePackets, evaluateFlow } from "#simulate/dataplane/index.js";
+import { describePackets, evaluateFlow } from "#simulate/dataplane/index.js";
 import { VERDICT_TEXT } from "../verdict-text.js";
 import { CLOSING, OPENING } from "./script-text.js";
 
@@ -122,15 +122,15 @@ function flowLines(state: BadState, numbers: ReadonlyMap<HostId, number>): reado
   ];
 }
 
-/** IPv4 and ICMP headers, which `ping -s` does not count. */
-const HEADER_BYTES = 28;
+/** `ping -s` counts neither this header nor that of IP. */
+const ICMP_BYTES = 8;
 
 /** The `ping` options for the counterexample's packets: the size that both ends send, or that the path MTU then allows. */
 function sizeOptions({ flow, histories, segments }: BadState): string {
   if (flow.size === undefined) return "";
-  const world = buildSnapshotWorld({ hosts: lastStages({ histories }), segments });
+  const world = buildWorldIn({ hosts: lastStages({ histories }), segments }, familyOf(flow.to));
   const { bytes } = evaluateFlow(world, { ...flow, host: world.indexOf.get(flow.from) ?? 0 }, false);
-  return bytes === undefined ? "" : `-M do -s ${bytes - HEADER_BYTES}`;
+  return bytes === undefined ? "" : `-M do -s ${bytes - familyOf(flow.to).headerBytes - ICMP_BYTES}`;
 }
 
 function lastStages({ histories }: Pick<BadState, "histories">): ReadonlyMap<HostId, Host> {
@@ -138,7 +138,7 @@ function lastStages({ histories }: Pick<BadState, "histories">): ReadonlyMap<Hos
 }
 
 function ownersOf(state: BadState, address: Ip): readonly HostId[] {
-  const holds = (host: Host): boolean => host.addresses.some(({ ip }) => ip === address);
+  const holds = (host: Host): boolean => holdsIp(host, address);
   return [...lastStages(state)].filter(([, host]) => holds(host)).map(([id]) => id);
 }
 
@@ -160,7 +160,9 @@ function memoryLines({ memories }: BadState, numbers: ReadonlyMap<HostId, number
     if (entry.kind !== "neighbour") return [];
     const { link, ip, mac } = entry;
     const neighbour = { link, ip, mac, state: "stale", isProxy: false };
-    return [`  at ${numbers.get(host) ?? 0} ${renderOperation({ kind: "neighbour-replace", neighbour })}`];
+    return [
+      `  at ${numbers.get(host) ?? 0} ${renderOperation(inFamily({ kind: "neighbour-replace", neighbour }, familyOf(ip)))}`,
+    ];
   });
   return ["", "remember() {", ...(commands.length === 0 ? ["  :"] : commands), "}"];
 }

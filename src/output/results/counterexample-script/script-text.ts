@@ -31,7 +31,7 @@ at() {
 namespace() {
   ip netns add "$id-$1" || give_up 'cannot create a network namespace'
   made="$made $id-$1"
-  ip netns exec "$id-$1" sysctl -qw net.ipv6.conf.all.disable_ipv6=1 net.ipv6.conf.default.disable_ipv6=1 2>/dev/null
+  ip netns exec "$id-$1" sysctl -qw net.ipv6.conf.all.disable_ipv6=1 net.ipv6.conf.default.disable_ipv6=1 net.ipv6.conf.default.accept_dad=0 2>/dev/null
 }
 
 # host NUMBER NAME
@@ -62,8 +62,16 @@ at switch ip link set dev lo up`;
 
 /** The end of every counterexample script: sends the flow and reads its outcome from counters. */
 export const CLOSING = `
-# counter HOST GROUP FIELD: reads /proc/net/snmp
+# counter HOST GROUP FIELD: reads /proc/net/snmp or snmp6
 counter() {
+  case $destination in *:*)
+    # Neighbour discovery counts as received, unlike ARP.
+    ip netns exec "$id-$1" awk -v group="$2" -v field="$3" '
+      $1 == group "6" field || $1 == group "6Out" field { sum += $2 }
+      field == "InReceives" && $1 ~ /^(Ip6InMcastPkts|Icmp6InNeighborAdvertisements)$/ { sum -= $2 }
+      END { print sum + 0 }' /proc/net/snmp6
+    return ;;
+  esac
   ip netns exec "$id-$1" awk -v group="$2:" -v field="$3" '
     $1 != group { next }
     !position { for (i = 2; i <= NF; i++) if ($i == field) position = i; next }

@@ -1,3 +1,4 @@
+import { bareOperation } from "#model/index.js";
 import { hostList, plural } from "#model/text/index.js";
 import type { Action } from "#plan/steps/index.js";
 import type { PlanView } from "../plan-view.js";
@@ -37,7 +38,8 @@ function describeStops({ strategy, guarded, quorums = [] }: PlanView): readonly 
 }
 
 function changesGateway({ operation }: Action): boolean {
-  return operation !== null && "route" in operation && operation.route.destination.length === 0;
+  const bare = operation && bareOperation(operation);
+  return bare !== null && "route" in bare && bare.route.destination.length === 0;
 }
 
 const STILL: Readonly<Record<string, string>> = {

@@ -1,14 +1,16 @@
 import {
   type Address,
+  fixedIpv6,
   hasRole,
   hostId,
   isContainerNetworkLink,
   isOfCutover,
+  operationIn,
   sshTarget,
 } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, IPV4, IPV6 } from "#model/ip/index.js";
 import { shellCommand, shellQuote, singleQuote } from "#model/text/index.js";
-import type { MarkedAction } from "#plan/file/index.js";
+import { flowsOfPhase, type MarkedAction } from "#plan/file/index.js";
 import type { Action } from "#plan/steps/index.js";
 import type { HostView, PhaseView, PlanView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
@@ -44,12 +46,17 @@ export class RunbookLogins {
   readonly #plan: PlanView;
   readonly #first = new Map<string, ReadonlySet<string>>();
   readonly #held = new Map<string, ReadonlySet<string>>();
+  readonly #overIpv6 = new Set<string>();
   readonly #at = new Map<string, string>();
 
   constructor(plan: PlanView, { before }: RunbookFacts) {
     this.#plan = plan;
-    for (const { name } of plan.hosts) {
-      const own = before?.hosts.get(hostId(name))?.addresses ?? [];
+    for (const { name, ssh } of plan.hosts) {
+      const state = before?.hosts.get(hostId(name));
+      const isOverIpv6 =
+        /:[\da-f]*:/i.test(ssh ?? "") || state?.addresses.every(({ scope }) => scope !== "global");
+      if (isOverIpv6) this.#overIpv6.add(name);
+      const own = isOverIpv6 ? fixedIpv6(state) : (state?.addresses ?? []);
       const held = new Set(
         own
           .filter(
@@ -90,7 +97,9 @@ export class RunbookLogins {
     const hasCutover = commands.some(({ operation }) => isOfCutover(operation));
     const whole = [{ shell, commands, endsItself: hasCutover }];
     const before = this.#held.get(host.name) ?? new Set();
-    const after = addressesAfter(before, commands);
+    const family = this.#overIpv6.has(host.name) ? IPV6 : IPV4;
+    const operations = commands.map(({ operation }) => operation && operationIn(operation, family));
+    const after = addressesAfter(before, operations);
     this.#held.set(host.name, after);
     const lost = [...ipsOf(before)].filter((ip) => !ipsOf(after).has(ip));
     const isAtLost =
@@ -99,11 +108,11 @@ export class RunbookLogins {
     const next = this.#choose({ before, after, phase });
     if (next === null) return [{ shell, commands, endsItself: true }];
     this.#move(host, next);
-    const removed = commands.findIndex(({ operation }) =>
+    const removed = operations.findIndex((operation) =>
       deletedBy(operation).some(({ ip }) => lost.includes(formatIp(ip))),
     );
-    const added = commands.findIndex(
-      ({ operation }) => operation?.kind === "address-add" && formatIp(operation.address.ip) === next,
+    const added = operations.findIndex(
+      (operation) => operation?.kind === "address-add" && formatIp(operation.address.ip) === next,
     );
     if (added > removed || hasCutover) return [{ shell, commands, endsItself: true }];
     return [
@@ -126,7 +135,7 @@ export class RunbookLogins {
    */
   #choose({ before, after, phase }: Move): string | null {
     const { operator = null } = this.#plan;
-    const promised = (phase?.expected ?? []).filter(
+    const promised = (phase === null ? [] : flowsOfPhase(phase)).filter(
       ({ from, after: end }) => from === operator && String(end) === "delivered",
     );
     const [reached, known] = [new Set(promised.map(({ to }) => to)), ipsOf(before)];
@@ -172,9 +181,12 @@ export function isRoot({ ssh }: HostView): boolean {
   return user === undefined || user === "root";
 }
 
-function addressesAfter(before: ReadonlySet<string>, actions: readonly Action[]): ReadonlySet<string> {
+function addressesAfter(
+  before: ReadonlySet<string>,
+  operations: readonly Action["operation"][],
+): ReadonlySet<string> {
   const after = new Set(before);
-  for (const { operation } of actions) {
+  for (const operation of operations) {
     if (operation?.kind === "address-add") after.add(cidrOf(operation.address));
     for (const address of deletedBy(operation)) after.delete(cidrOf(address));
   }

@@ -1,6 +1,7 @@
-import { type Host, hostId, type LinkName, type Snapshot } from "#model/index.js";
-import { contains, parseIPv4, prefix } from "#model/ip/index.js";
+import { type Host, hostId, type LinkName, type Snapshot, snapshotIn, viewOf } from "#model/index.js";
+import { contains, FAMILIES, type Family, IPV4, parseIp, prefix } from "#model/ip/index.js";
 import { oneLine } from "#model/text/index.js";
+import { flowsOfPhase } from "#plan/file/index.js";
 import { listTrialAddresses } from "#plan/steps/index.js";
 import type { HostView, PhaseView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
@@ -16,7 +17,9 @@ const AWAIT_ARP = "sleep 2";
 /** One command per host that pings all others, including cells that must fail. If MTUs change, repeats this with full-size packets. */
 export function measureMatrix({ plan, facts, logins }: RunbookPage, phase: PhaseView): string {
   const lent = listTrialAddresses(plan.switchSteps);
-  const expected = phase.expected.filter(({ to }) => !lent.has(to));
+  const expected = flowsOfPhase(phase).filter(
+    ({ to, after }) => !lent.has(to) && !(to.includes(":") && after.includes("unknown")),
+  );
   // Only the last phase ends with the MTUs of the target.
   const isLast = phase === plan.phases.at(-1);
   const asking = plan.hosts.filter(
@@ -37,12 +40,14 @@ export function measureMatrix({ plan, facts, logins }: RunbookPage, phase: Phase
         { options: "", good: "UNEXPECTED", bad: "ok, lost as expected" },
       ),
     ];
-    const large = [...bySize(facts, host, isLast ? good : [])].flatMap(([bytes, to]) =>
-      ping(host, to, {
-        options: `-M do -s ${bytes - HEADER_BYTES} `,
-        good: `ok, ${bytes} bytes`,
-        bad: `FAILED, ${bytes} bytes`,
-      }),
+    const large = FAMILIES.flatMap((family) =>
+      [...bySize(facts, host, isLast ? good : [], family)].flatMap(([bytes, to]) =>
+        ping(host, to, {
+          options: `-M do -s ${bytes - HEADER_BYTES + IPV4.headerBytes - family.headerBytes} `,
+          good: `ok, ${bytes} bytes`,
+          bad: `FAILED, ${bytes} bytes`,
+        }),
+      ),
     );
     return [...small, ...large].map((command) => logins.run(host, command));
   });
@@ -79,12 +84,13 @@ function bySize(
   { before, after }: RunbookFacts,
   host: HostView,
   flows: readonly PhaseView["expected"][number][],
+  family: Family,
 ): ReadonlyMap<number, readonly string[]> {
   const sizes = new Map<number, string[]>();
   const own = after?.hosts.get(hostId(host.name));
   if (before === null || after === null || own === undefined || host.os === "openwrt") return sizes;
   for (const { to } of flows) {
-    const ends = findEnds(after, own, to);
+    const ends = findEnds(snapshotIn(after, family), viewOf(own, family), to);
     if (
       ends === null ||
       !ends.some(([end, link]) => mtuOf(end, link) !== mtuOf(before.hosts.get(end.id), link))
@@ -100,7 +106,7 @@ type End = readonly [host: Host, link: LinkName];
 
 /** Both ends of a direct flow; null if it crosses a router or goes to the sender itself. */
 function findEnds({ hosts }: Snapshot, from: Host, to: string): readonly [End, End] | null {
-  const ip = parseIPv4(to);
+  const ip = parseIp(to);
   const near = from.addresses.find(
     (own) => ip !== null && own.ip !== ip && contains(prefix(own.ip, own.length), ip),
   );

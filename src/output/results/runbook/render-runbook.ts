@@ -1,6 +1,6 @@
 import { DISTRIBUTIONS } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
-import { orderSteps, provedFilesOf } from "#plan/file/index.js";
+import { flowsOfPhase, orderSteps, provedFilesOf } from "#plan/file/index.js";
 import { renderQuorumPhase } from "#plan/steps/index.js";
 import { escapeMarkdown } from "../markdown.js";
 import { caveatLines, hasOtherHosts, isClusterEvaluated, ONLY_OTHER_HOSTS } from "../plan-headline.js";
@@ -69,7 +69,7 @@ export function renderRunbook(plan: PlanView, facts: RunbookFacts = NO_FACTS): s
 
 function preflight({ plan, logins }: RunbookPage): string {
   const commands = changedHosts(plan).map((host) =>
-    logins.run(host, "hostname; id -un; ip -4 -br addr show; ip -4 route show"),
+    logins.run(host, `hostname; id -un; ${showNetwork(plan, host.name)}`),
   );
   const unnamed = changedHosts(plan).filter(
     ({ name, ssh }) => name !== plan.operator && !(ssh ?? "").includes("@"),
@@ -129,16 +129,14 @@ function clearCaches(page: RunbookPage): string {
 }
 
 function verifyConfiguration({ plan, logins }: RunbookPage): string {
-  const ipv6 = new Set((plan.ipv6 ?? []).map(({ host }) => host));
-  const commands = changedHosts(plan).map((host) =>
-    logins.run(
-      host,
-      ipv6.has(host.name)
-        ? "ip -br addr show; ip -4 route show; ip -6 route show"
-        : "ip -4 -br addr show; ip -4 route show",
-    ),
-  );
+  const commands = changedHosts(plan).map((host) => logins.run(host, showNetwork(plan, host.name)));
   return `## Step 5: Verify network configuration\n\n${block(commands)}`;
+}
+
+function showNetwork({ ipv6 = [] }: RunbookPage["plan"], name: string): string {
+  return ipv6.some(({ host }) => host === name)
+    ? "ip -br addr show; ip -4 route show; ip -6 route show"
+    : "ip -4 -br addr show; ip -4 route show";
 }
 
 const MAX_CELLS = 400;
@@ -148,7 +146,7 @@ function verifyMatrix(page: RunbookPage): string {
   const last = page.plan.phases.at(-1);
   if (last === undefined) return `${head}\n\nNothing to verify.`;
   const note =
-    last.expected.length > MAX_CELLS
+    flowsOfPhase(last).length > MAX_CELLS
       ? "The fleet is large, so this tests one flow from each group of equivalent flows."
       : "This tests every flow, including those that must fail.";
   return `${head}\n\n${note} The output must not contain FAILED or UNEXPECTED.\n\n${measureMatrix(page, last)}`;

@@ -1,3 +1,4 @@
+import { bareOperation } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import type { PhaseView, PlanView } from "../plan-view.js";
 import { ETCD_SCRIPT_PATH, etcdScript } from "./etcd-script.js";
@@ -98,7 +99,8 @@ export function checkConnections({ phases }: PlanView, { steps }: PhaseView): re
     .flatMap(({ operation }) => (operation?.kind === "etcd-certificates" ? [operation.oldIp] : []));
   const checks = steps.flatMap(({ host, forward }) =>
     forward
-      .flatMap(({ operation }) => (operation?.kind === "address-delete" ? [operation.ip] : []))
+      .map(({ operation }) => operation && bareOperation(operation))
+      .flatMap((operation) => (operation?.kind === "address-delete" ? [operation.ip] : []))
       .filter((ip) => old.includes(ip))
       .map((ip) =>
         checkbox(

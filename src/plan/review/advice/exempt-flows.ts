@@ -1,15 +1,15 @@
 import { stringify } from "yaml";
-import type { HostId, Invariant, Snapshot } from "#model/index.js";
+import { grouped, type HostId, type Invariant, type Snapshot, viewOf } from "#model/index.js";
 import {
   commonLength,
-  DEFAULT_PREFIX,
+  familyOf,
   formatIp,
   formatPrefix,
   hostPrefix,
   type Ip,
   type Prefix,
-  parseCidr,
-  parseIPv4,
+  parseIp,
+  parseIpCidr,
   prefix,
   UNSPECIFIED,
 } from "#model/ip/index.js";
@@ -49,7 +49,8 @@ export function findFreeingInvariants(
   const stated = new Set(invariants.map(({ why }) => why));
   let lost: readonly BrokenFlow[] = broken;
   for (let round = 1; round <= MAX_ROUNDS; round++) {
-    const isDesired = lost.some(({ to, why }) => to === INTERNET || (why !== null && stated.has(why)));
+    // Exempting a prefix of length 0 would exempt everything.
+    const isDesired = lost.some(({ to, why }) => to.endsWith("/0") || (why !== null && stated.has(why)));
     if (lost.length === 0 || isDesired || lost.some(isOfCluster)) return null;
     const freeing = invariantsFor(lost, round > EXACT_ROUNDS).map((each) =>
       explainSample(each, lost, before),
@@ -62,22 +63,21 @@ export function findFreeingInvariants(
   return null;
 }
 
-/** Exempting this would exempt everything. */
-const INTERNET = formatPrefix(DEFAULT_PREFIX);
-
 function invariantsFor(broken: readonly BrokenFlow[], isWide: boolean): readonly Invariant[] {
   const lost = broken.filter(({ guest }) => guest === undefined);
   const targets = new Map<HostId, Set<Ip>>();
   for (const { from, to } of lost) {
-    const address = parseIPv4(to);
+    const address = parseIp(to);
     if (address !== null) targets.set(from, (targets.get(from) ?? new Set()).add(address));
   }
   const outside = lost.flatMap(({ from, to }) => {
-    const network = parseIPv4(to) === null ? parseCidr(to) : null;
+    const network = parseIp(to) === null ? parseIpCidr(to) : null;
     return network === null ? [] : [[from, prefix(network.address, network.length)] as const];
   });
   const inside = [...targets].flatMap(([host, addresses]) => {
-    const networks = isWide ? [smallestCover([...addresses])] : [...addresses].map(hostPrefix);
+    const networks = isWide
+      ? grouped([...addresses], (ip) => familyOf(ip).name).map(smallestCover)
+      : [...addresses].map(hostPrefix);
     return networks.map((network) => [host, network] as const);
   });
   const guests = new Map(
@@ -105,11 +105,15 @@ const WHY = "allowed to break in this change";
  */
 function explainSample(freeing: Invariant, lost: readonly BrokenFlow[], { hosts }: Snapshot): Invariant {
   const { from, to } = freeing;
-  if (from.kind !== "host" || to.kind !== "prefix" || to.prefix.length !== 32) return freeing;
+  if (from.kind !== "host" || to.kind !== "prefix" || to.prefix.length !== familyOf(to.prefix.address).bits)
+    return freeing;
   const sample = formatIp(to.prefix.address);
   const { outsideLoss } = lost.find((flow) => flow.from === from.host && flow.to === sample) ?? {};
   const host = outsideLoss === undefined ? undefined : hosts.get(from.host);
-  const route = host === undefined ? null : routeTo(compileHost(host), to.prefix.address);
+  const route =
+    host === undefined
+      ? null
+      : routeTo(compileHost(viewOf(host, familyOf(to.prefix.address))), to.prefix.address);
   if (route === null) return freeing;
   const way =
     route.destination.length === 0 ? "default route" : `route to ${formatPrefix(route.destination)}`;
@@ -121,7 +125,10 @@ function explainSample(freeing: Invariant, lost: readonly BrokenFlow[], { hosts 
 
 function smallestCover(addresses: readonly Ip[]): Prefix {
   const [first = UNSPECIFIED] = addresses;
-  const length = addresses.reduce((least, address) => Math.min(least, commonLength(address, first)), 32);
+  const length = addresses.reduce<number>(
+    (least, address) => Math.min(least, commonLength(address, first)),
+    familyOf(first).bits,
+  );
   return prefix(first, length);
 }
 

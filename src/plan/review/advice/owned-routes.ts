@@ -1,5 +1,14 @@
-import { type BootStep, type Host, installedRoute, ownedPart, type Route, routeText } from "#model/index.js";
-import { formatPrefix } from "#model/ip/index.js";
+import {
+  type BootStep,
+  bareOperation,
+  type Host,
+  installedRoute,
+  ownedPart,
+  type Route,
+  routeText,
+  viewOf,
+} from "#model/index.js";
+import { FAMILIES, formatPrefix } from "#model/ip/index.js";
 import { type PlanOutcome, refused } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
@@ -31,11 +40,13 @@ function findOnlyIn(stated: Routes | undefined, own: Routes, other: Routes): Rou
 
 function statedRoutes(steps: readonly BootStep[] = []): Routes {
   const stated = steps.filter(({ habitOf }) => habitOf === undefined);
-  return byName(stated.flatMap(({ operation }) => installedRoute(operation) ?? []));
+  return byName(stated.flatMap(({ operation }) => installedRoute(bareOperation(operation)) ?? []));
 }
 
 function ownedRoutes(host: Host | undefined): Routes {
-  return byName(host === undefined ? [] : ownedPart(host).routes);
+  return byName(
+    host === undefined ? [] : FAMILIES.flatMap((family) => ownedPart(viewOf(host, family)).routes),
+  );
 }
 
 /** A file may leave the interface and the scope to the kernel. */

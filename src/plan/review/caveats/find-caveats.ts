@@ -1,6 +1,6 @@
 import { type Finding, isOfUnknownRule } from "#checks/index.js";
-import { DISTRIBUTIONS, type HostId, type Snapshot } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { DISTRIBUTIONS, type HostId, type Snapshot, snapshotIn } from "#model/index.js";
+import { formatIp, IPV6 } from "#model/ip/index.js";
 import { type Caveat, clustersOf, invariantsOf, type PlanFile } from "#plan/file/index.js";
 import {
   describeBackProblem,
@@ -43,13 +43,20 @@ export function compareEnds(before: Network, after: Network, outcome: PlanOutcom
     ...findRestartCaveats(before, after, restarted),
     ...findSettingCaveats(before, after, restarted),
     ...findBackendCaveats(after),
-    ...findOutsideCaveats(before, after),
-    ...findOnLinkCaveats(before, after),
+    ...[findOutsideCaveats, findOnLinkCaveats].flatMap((find) => [
+      ...find(before, after),
+      ...find(inIpv6(before), inIpv6(after)),
+    ]),
     ...findUnusedRoutes(before, after),
     ...(outcome.kind === "proved" ? findMtuCaveats(before, after) : []),
     ...(outcome.kind === "proved" ? findMovedAddressCaveats(before, after, restarted) : []),
     ...findUnmodelledCaveats(before, after),
   ];
+}
+
+function inIpv6(network: Network): Network {
+  const having = [...network.snapshot.hosts].filter(([, { ipv6 }]) => ipv6 !== undefined);
+  return { ...network, snapshot: snapshotIn({ ...network.snapshot, hosts: new Map(having) }, IPV6) };
 }
 
 function findFilterCaveats({ snapshot }: Pick<Network, "snapshot">): readonly Caveat[] {

@@ -1,4 +1,13 @@
-import { findPlug, groupBy, type HostId, indexSockets, networkOf, plugText, roleOf } from "#model/index.js";
+import {
+  findPlug,
+  fixedAddresses,
+  groupBy,
+  type HostId,
+  indexSockets,
+  networkOf,
+  plugText,
+  roleOf,
+} from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
@@ -13,8 +22,8 @@ export function findMovedAddressCaveats(
   const [was, is] = [indexSockets(before.snapshot.segments), indexSockets(after.snapshot.segments)];
   const moves = [...after.snapshot.hosts.values()].flatMap((host) => {
     const start = before.snapshot.hosts.get(host.id) ?? host;
-    const held = groupBy(start.addresses, ({ ip }) => ip);
-    return host.addresses.flatMap((address) => {
+    const held = groupBy(fixedAddresses(start), ({ ip }) => ip);
+    return fixedAddresses(host).flatMap((address) => {
       const old = held.get(address.ip);
       if (old === undefined || old.some(({ link }) => link === address.link)) return [];
       const [from, to] = [findPlug(start, old[0].link, was), findPlug(host, address.link, is)];

@@ -1,3 +1,4 @@
+import { fixedAddresses } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { fewQuoted, list } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
@@ -8,7 +9,7 @@ export function findDnsGaps({ changes, phases, guarded = [] }: PlannedSteps): re
   if (guarded.length === 0) return [];
   return changes.flatMap(({ host, stages }): readonly Gap[] => {
     const heldAt = (stage: number): readonly string[] =>
-      stages.at(stage)?.addresses.map(({ ip }) => formatIp(ip)) ?? [];
+      fixedAddresses(stages.at(stage)).map(({ ip }) => formatIp(ip));
     const [old, young] = [heldAt(0), heldAt(-1)];
     const addresses = old.filter((ip) => !young.includes(ip));
     const clients = guarded.filter(({ newDnsServers }) =>

@@ -4,6 +4,7 @@ import {
   findNodeLink,
   findNodes,
   findPodMtu,
+  fixedAddresses,
   type Host,
   type HostId,
   isClusterLink,
@@ -16,10 +17,17 @@ import {
   type Snapshot,
   type StagedHost,
 } from "#model/index.js";
-import { contains, type Ip, prefix } from "#model/ip/index.js";
+import { contains, type Family, familyOf, type Ip, prefix } from "#model/ip/index.js";
 import type { Gap } from "#plan/file/index.js";
-import { stageHosts } from "#plan/planner/index.js";
-import { buildChooser, buildWorld, startWalk, TAG_BYTES, walkFlow } from "#simulate/dataplane/index.js";
+import { stagedIn, stageHosts } from "#plan/planner/index.js";
+import {
+  buildChooser,
+  buildWorld,
+  startWalk,
+  TAG_BYTES,
+  type World,
+  walkFlow,
+} from "#simulate/dataplane/index.js";
 import { gap } from "./messages.js";
 import { listEnds, listMoves, type PhaseMove, reverseMoves } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
@@ -97,7 +105,8 @@ function findHangs(start: Snapshot, phases: readonly (readonly PhaseMove[])[]): 
 
 /** Whether a link of the host's own gets a smaller MTU, or an address moves to such a link. */
 function shrinks({ first, last }: PhaseMove): boolean {
-  if (first.links === last.links && first.addresses === last.addresses) return false;
+  if (first.links === last.links && first.addresses === last.addresses && first.ipv6 === last.ipv6)
+    return false;
   const old = new Map(listMtus(first));
   return (
     last.links.some((link) => !isClusterLink(link) && link.mtu < (linkOf(first, link.name)?.mtu ?? 0)) ||
@@ -118,7 +127,7 @@ function listShrunk(host: Host | undefined, agreed: ReadonlyMap<Ip, number>): re
 }
 
 function listMtus(host: Host): readonly (readonly [Ip, number])[] {
-  return host.addresses.flatMap(({ ip, link: name }) => {
+  return fixedAddresses(host).flatMap(({ ip, link: name }) => {
     const link = linkOf(host, name);
     return link === null || isClusterLink(link) ? [] : [[ip, link.mtu] as const];
   });
@@ -150,7 +159,7 @@ function buildDropTest(
   hosts: readonly StagedHost[],
   segments: readonly Segment[],
 ): (shrunk: Shrunk) => boolean {
-  const world = buildWorld(hosts, segments);
+  const worlds = new Map<Family, World>();
   const widest = hosts.map(({ stages }) =>
     stages
       .flatMap(({ links }) => links)
@@ -158,6 +167,7 @@ function buildDropTest(
   );
   const dropsFrom = (host: number, { ip, agreedMtu }: Shrunk): boolean => {
     const key = { host, to: ip, size: "full", keptMtus: { from: null, to: agreedMtu } } as const;
+    const world = cached(worlds, familyOf(ip), (family) => buildWorld(stagedIn(hosts, family), segments));
     const chooser = buildChooser();
     do {
       // A size is tried only if the small packet arrived.
@@ -179,7 +189,8 @@ function buildDropTest(
  */
 function buildUnlistedTest({ hosts }: Snapshot): (move: PhaseMove) => boolean {
   const owners = new Map<Ip, HostId>();
-  for (const { id, addresses } of hosts.values()) for (const { ip } of addresses) owners.set(ip, id);
+  for (const { id, addresses, ipv6 } of hosts.values())
+    for (const { ip } of [...addresses, ...(ipv6?.addresses ?? [])]) owners.set(ip, id);
   return ({ first, last }) =>
     first.links.some((nic) => {
       const mtu = (linkOf(last, nic.name)?.mtu ?? nic.mtu) + TAG_BYTES;
@@ -193,12 +204,16 @@ function unlistedMtu(host: Host, nic: Link, owners: ReadonlyMap<Ip, HostId>): nu
   const above = host.links.filter((link) => link === nic || linksBelow(host.links, link).includes(nic));
   const isAbove = ({ link }: { readonly link: string | null }): boolean =>
     above.some(({ name }) => name === link);
-  const networks = host.addresses.filter(isAbove).map(({ ip, length }) => prefix(ip, length));
+  const networks = fixedAddresses(host)
+    .filter(isAbove)
+    .map(({ ip, length }) => prefix(ip, length));
   const isUsed = networks.length > 0 || above.length > 1 || leasesOf(host).some(isAbove);
   if (!isUsed) return 0;
   if (!hasOtherOwner(owners, host.id, (ip) => networks.some((network) => contains(network, ip))))
     return nic.mtu;
-  return host.routes.some((route) => isAbove(route) && route.gateway !== null && !owners.has(route.gateway))
+  return [...host.routes, ...(host.ipv6?.routes ?? [])].some(
+    (route) => isAbove(route) && route.gateway !== null && !owners.has(route.gateway),
+  )
     ? DEFAULT_MTU
     : 0;
 }

@@ -1,4 +1,4 @@
-import { attributeOf, type Host, type HostId, type Link, linkOf } from "#model/index.js";
+import { attributeOf, fixedAddresses, type Host, type HostId, type Link, linkOf } from "#model/index.js";
 import { few } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
 import { listMoves } from "./moves.js";
@@ -46,7 +46,7 @@ function bridgeOf(host: Host, port: Link | null): Link | null {
 function isInUse(start: Host, { name }: Link, bridge: Link): boolean {
   const old = linkOf(start, name);
   if (old === null) return linkOf(start, bridge.name) !== null;
-  return old.hasCarrier && (old.master !== null || start.addresses.some(({ link }) => link === name));
+  return old.hasCarrier && (old.master !== null || fixedAddresses(start).some(({ link }) => link === name));
 }
 
 function gapOf(waits: readonly Wait[], phase: number | null): readonly Gap[] {

@@ -1,4 +1,5 @@
-import { distinctBy, type Flow, type HostId, type Snapshot } from "#model/index.js";
+import { distinctBy, type Flow, fixedIpv6, type HostId, mapHosts, type Snapshot } from "#model/index.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
 import {
   type BrokenFlow,
   isDelivered,
@@ -7,6 +8,7 @@ import {
   type RatedChange,
   rateFlows,
   refused,
+  stageIn,
   unproved,
 } from "#plan/planner/index.js";
 import { keepPodSlices, type OtherHosts } from "#simulate/boot/index.js";
@@ -18,16 +20,26 @@ export interface RatedSides {
   readonly was: RatedChange;
   readonly is: RatedChange;
   readonly target: Snapshot;
+  /** The same for IPv6, if a host has a static address. */
+  readonly ipv6?: RatedSides;
 }
 
 /** Rates both sides against the target's invariants. An added or removed host is equivalent to no other. */
-export function rateSides(change: OtherHosts): RatedSides {
+export function rateSides(change: OtherHosts, family = IPV4): RatedSides {
   const { before, after, added, removed } = change;
   const shared = { changes: [], invariants: after.fleet.invariants, unlike: new Set([...added, ...removed]) };
   const rate = (snapshot: Snapshot, { clusters, operator }: OtherHosts["after"]["fleet"]): RatedChange =>
     rateFlows({ ...shared, before: snapshot, after: snapshot, clusters, operator });
-  const target = keepPodSlices(change);
-  return { was: rate(before.snapshot, before.fleet), is: rate(target, after.fleet), target };
+  const inFamilyOf = (side: Snapshot): Snapshot => mapHosts(side, (host) => stageIn(host, family));
+  const target = inFamilyOf(keepPodSlices(change));
+  const hasIpv6 =
+    family === IPV4 && [...after.snapshot.hosts.values()].some((host) => fixedIpv6(host).length > 0);
+  return {
+    was: rate(inFamilyOf(before.snapshot), before.fleet),
+    is: rate(target, after.fleet),
+    target,
+    ...(hasIpv6 && { ipv6: rateSides(change, IPV6) }),
+  };
 }
 
 /**
@@ -35,8 +47,9 @@ export function rateSides(change: OtherHosts): RatedSides {
  * host.
  */
 export function evaluateFlows({ added }: OtherHosts, sides: RatedSides): readonly PlanOutcome[] {
-  const flows = [...sides.was.kinds, ...sides.is.kinds].map(({ flow }) => flow);
-  const found = flows.flatMap((flow) => findBroken(flow, sides));
+  const found = [sides, sides.ipv6 ?? []]
+    .flat()
+    .flatMap((own) => [...own.was.kinds, ...own.is.kinds].flatMap(({ flow }) => findBroken(flow, own)));
   const all = distinctBy(found, (flow) => JSON.stringify(flow));
   const unknown = all.filter(({ after }) => after.includes("unknown"));
   const broken = all.filter(({ after }) => !after.includes("unknown"));
@@ -62,9 +75,10 @@ function findBroken(flow: Flow, { was, is }: RatedSides): readonly BrokenFlow[] 
   return [{ ...formatFlow(flow), before: before ?? ["lost"], after, why }];
 }
 
-function findAlone(id: HostId, { is, target }: RatedSides): readonly PlanOutcome[] {
+function findAlone(id: HostId, { is, target, ipv6 }: RatedSides): readonly PlanOutcome[] {
   const hosts = [...target.hosts.values()];
   const own = new Set(ownedAddresses(hosts.filter((host) => host.id === id)));
+  if (own.size === 0 && ipv6 !== undefined) return findAlone(id, ipv6);
   const verdicts = is.kinds
     .filter(({ flow }) => (flow.from === id) !== own.has(flow.to) && !is.outside.includes(flow.to))
     .flatMap(({ flow }) => is.verdicts(flow)?.after ?? []);
