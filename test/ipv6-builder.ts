@@ -1,6 +1,10 @@
+import { parseIpCommand } from "#formats/commands/index.js";
+import { renderOperation } from "#formats/iproute2/index.js";
 import {
   applyOperation,
+  type BootStep,
   type Host,
+  type HostConfiguration,
   linkName,
   mapHosts,
   operation,
@@ -61,4 +65,21 @@ export function ipv6Operation(line: string): StackOperation {
     isOnlink: words.includes("onlink"),
   });
   return { kind: "route-append", route };
+}
+
+/** Boot steps from the arguments of `ip -6`. */
+export function ipv6Steps(...lines: readonly string[]): readonly BootStep[] {
+  const place = { source: { file: "a", line: 1, column: 1 }, unit: "a", onRefusal: "continue" } as const;
+  return lines.flatMap((line) => {
+    const read = parseIpCommand(["-6", ...line.split(" ")]);
+    if (!read.ok) throw new Error(`not a command: ${line}`);
+    return read.value.map((made) => ({ ...place, operation: made }));
+  });
+}
+
+/** The IPv6 steps that lines of a configuration ask for, as commands. */
+export function statedIpv6Commands({ steps }: HostConfiguration): readonly string[] {
+  return steps.flatMap((step) =>
+    step.operation.kind === "ipv6" && !step.habitOf ? renderOperation(step.operation) : [],
+  );
 }

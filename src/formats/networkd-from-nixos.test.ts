@@ -20,8 +20,8 @@ function readModule(options: string, beside = ""): HostConfiguration {
 }
 
 /** Everything that is read, without source locations or the firewall that NixOS adds. */
-function meaningOf({ steps, dynamicLinks, ipv6, dhcpRanges, issues }: HostConfiguration): string {
-  return JSON.stringify({ steps, dynamicLinks, ipv6, dhcpRanges, issues }, (key, value) =>
+function meaningOf({ steps, dynamicLinks, ipv6Daemons, dhcpRanges, issues }: HostConfiguration): string {
+  return JSON.stringify({ steps, dynamicLinks, ipv6Daemons, dhcpRanges, issues }, (key, value) =>
     key === "source" ? undefined : value,
   );
 }

@@ -1,8 +1,7 @@
-import { formatIPv6Network, type Ip, type Mac, type Prefix, parseIPv6Cidr } from "#model/ip/index.js";
+import { type Ip, isIPv6, type Mac, type Prefix } from "#model/ip/index.js";
 import type { FlannelBackend } from "./fleet.js";
 import type { Host } from "./host.js";
 import type { LinkName } from "./identifiers.js";
-import type { Ipv6Setting, Ipv6Value } from "./ipv6-setting.js";
 import type { HostIpv6Address } from "./ipv6-state.js";
 import type { Issue, Source } from "./issue.js";
 import type { K3sOpaque, K3sStart, K3sUnread } from "./k3s-start.js";
@@ -18,7 +17,6 @@ export interface HostConfiguration {
   readonly steps: readonly BootStep[];
   /** Links that get addresses at run time: what they will be is not known from the files. */
   readonly dynamicLinks: readonly DynamicLink[];
-  readonly ipv6: readonly Ipv6Fact[];
   /** Missing or empty if the files use only the defaults. */
   readonly ipv6Switches?: readonly Ipv6Switch[];
   /** Missing or empty if no program sends or takes router advertisements. */
@@ -85,16 +83,6 @@ export interface DynamicLink {
  */
 export interface Ipv6Daemon extends DynamicLink {
   readonly role: "advertises" | "listens" | "assigns";
-}
-
-/** An IPv6 fact as it is written: it is no part of the data plane. */
-export interface Ipv6Fact {
-  readonly link: LinkName | null;
-  readonly kind: "address" | "gateway" | "route";
-  readonly text: string;
-  /** What a boot puts into the kernel for it; missing where that is not known, and then only a boot brings it. */
-  readonly settings?: readonly Ipv6Value[];
-  readonly source: Source;
 }
 
 /** Whether systemd-networkd listens to router advertisements on a link, or gives it a link-local IPv6 address. */
@@ -174,7 +162,7 @@ export interface K3sSetting {
 
 /** An empty configuration. */
 export function emptyConfiguration(): HostConfiguration {
-  return { steps: [], dynamicLinks: [], ipv6: [], dhcpRanges: [], k3s: null, issues: [] };
+  return { steps: [], dynamicLinks: [], dhcpRanges: [], k3s: null, issues: [] };
 }
 
 /** Whether the files give a static IPv6 address or route. Sysctls, clients and stock prefixes are also in fleets that use only IPv4. */
@@ -187,24 +175,16 @@ export function statesIpv6({ steps }: HostConfiguration): boolean {
   );
 }
 
-/** The IPv6 settings of a boot, without duplicates. */
-export function ipv6Settings({ ipv6 }: Pick<HostConfiguration, "ipv6">): readonly Ipv6Setting[] {
-  const settings = ipv6.flatMap(({ link, settings: values = [] }) =>
-    link === null ? [] : values.map((value) => ({ ...value, link })),
-  );
-  return [...new Map(settings.map((setting) => [JSON.stringify(setting), setting])).values()];
-}
-
-/** The addresses that a host's files give its links. One without a host part stands for a pool, or for the MAC address. */
-export function statedIpv6({
-  ipv6,
-}: Pick<HostConfiguration, "ipv6">): readonly (HostIpv6Address & { readonly source: Source })[] {
-  return ipv6.flatMap(({ link, kind, text, settings, source }) => {
-    const set = settings?.find((each) => each.kind === "address");
-    const cidr = kind === "address" ? parseIPv6Cidr(set ? `${set.address}/${set.length}` : text) : null;
-    if (link === null || cidr === null) return [];
-    if (cidr.length < 127 && formatIPv6Network(cidr) === `${cidr.address}/${cidr.length}`) return [];
-    return { link, ip: cidr.address, length: cidr.length, origin: "static", state: "preferred", source };
+/** The addresses that a host's files give its links. */
+export function statedIpv6(
+  configuration: HostConfiguration | undefined,
+): readonly (HostIpv6Address & { readonly source: Source })[] {
+  return (configuration?.steps ?? []).flatMap(({ operation, source }) => {
+    if (operation.kind !== "ipv6" || operation.operation.kind !== "address-add") return [];
+    const { link, ip, length, origin } = operation.operation.address;
+    return isIPv6(ip) && origin === undefined
+      ? { link, ip, length, origin: "static", state: "preferred", source }
+      : [];
   });
 }
 
@@ -233,7 +213,6 @@ export function mergeConfigurations(parts: readonly HostConfiguration[]): HostCo
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
     steps: parts.flatMap((part) => part.steps),
     dynamicLinks: parts.flatMap((part) => part.dynamicLinks),
-    ipv6: parts.flatMap((part) => part.ipv6),
     dhcpRanges: parts.flatMap((part) => part.dhcpRanges),
     k3s: parts.map((part) => part.k3s).reduce(mergeK3s, null),
     issues: parts.flatMap((part) => part.issues),

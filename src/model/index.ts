@@ -80,9 +80,7 @@ export {
   type HostConfiguration,
   type ImplicitDefaultOwner,
   type Ipv6Daemon,
-  type Ipv6Fact,
   type Ipv6Switch,
-  ipv6Settings,
   type K3sConfiguration,
   type K3sSetting,
   k3sLists,
@@ -225,8 +223,7 @@ export {
   type SettingsStep,
 } from "./host-setting.js";
 export { type HostId, hostId, type LinkName, linkName, type SegmentId, segmentId } from "./identifiers.js";
-export type { Ipv6Operation, Ipv6Setting, Ipv6Value } from "./ipv6-setting.js";
-export { readIpv6Address, readIpv6Route } from "./ipv6-setting.js";
+export type { Ipv6Operation, Ipv6Setting } from "./ipv6-setting.js";
 export type { HostIpv6Address, HostIpv6Route, Ipv6State } from "./ipv6-state.js";
 export { isKeptIpv6Route, lastingIpv6, staticIpv6, subnetOfIpv6 } from "./ipv6-state.js";
 export { formatSource, type Issue, routeMtuIssue, type Severity, type Source } from "./issue.js";

@@ -82,12 +82,12 @@ function onlyFile(path: string, text: string): ConfigurationTree {
 }
 
 function placesOf(configuration: HostConfiguration): readonly Source[] {
-  const { issues, steps, dynamicLinks, ipv6, dhcpRanges, k3s } = configuration;
+  const { issues, steps, dynamicLinks, ipv6Daemons = [], dhcpRanges, k3s } = configuration;
   const facts = [
     ...issues,
     ...steps,
     ...dynamicLinks,
-    ...ipv6,
+    ...ipv6Daemons,
     ...dhcpRanges,
     ...(k3s === null ? [] : [k3s]),
   ];

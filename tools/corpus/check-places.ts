@@ -22,7 +22,7 @@ export function misplaced(
     ...configuration.issues.flatMap((issue) => complaint(`issue ${issue.code}`, issue.source)),
     ...configuration.steps.flatMap((step) => complaint(`step ${step.operation.kind}`, step.source)),
     ...configuration.dynamicLinks.flatMap((link) => complaint(`dynamic link ${link.link}`, link.source)),
-    ...configuration.ipv6.flatMap((fact) => complaint(`IPv6 ${fact.text}`, fact.source)),
+    ...(configuration.ipv6Daemons ?? []).flatMap((fact) => complaint(`IPv6 on ${fact.link}`, fact.source)),
     ...configuration.dhcpRanges.flatMap((range) => complaint("DHCP range", range.source)),
   ];
 }

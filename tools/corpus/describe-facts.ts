@@ -17,9 +17,6 @@ export function describeFacts(configuration: HostConfiguration): readonly string
       ({ link, protocol, metric }) =>
         `dynamic ${link} ${protocol}${metric === undefined ? "" : ` metric ${metric}`}`,
     ),
-    ...configuration.ipv6.map(
-      ({ link, kind, text }) => `ipv6 ${kind} ${text}${link === null ? "" : ` dev ${link}`}`,
-    ),
     ...configuration.dhcpRanges.map(
       ({ link, network, first, last }) =>
         `dhcp-range ${formatIp(first)}-${formatIp(last)}${network === null ? "" : ` in ${formatPrefix(network)}`}${link === null ? "" : ` dev ${link}`}`,
@@ -53,7 +50,7 @@ function describeOperation(operation: Operation): string {
     case "etcd-peer":
       return `etcd-peer ${formatIp(operation.ip)}`;
     case "ipv6":
-      return `ipv6 ${describeOperation(operation.operation)}`;
+      return `ipv6 ${describeOperation(operation.operation).replace("net.ipv4", "net.ipv6")}`;
     case "address-wait":
     case "address-change":
     case "etcd-certificates":
@@ -127,7 +124,9 @@ function describeRoute(route: Route): string {
   return [
     "route",
     route.type === "unicast" ? "" : route.type,
-    route.destination.length === 0 ? "default 0.0.0.0/0" : formatPrefix(route.destination),
+    route.destination.length === 0
+      ? `default ${formatPrefix(route.destination)}`
+      : formatPrefix(route.destination),
     route.gateway === null ? "" : `via ${formatIp(route.gateway)}`,
     route.link === null ? "" : `dev ${route.link}`,
     route.isOnlink ? "onlink" : "",
@@ -168,6 +167,8 @@ function describeK3s(k3s: K3sConfiguration): readonly string[] {
     k3s.server === null ? "" : `k3s server ${k3s.server}`,
     ...k3s.tlsSans.map((name) => `k3s tls-san ${name}`),
     k3s.isClusterInit ? "k3s cluster-init" : "",
-    ...(k3s.otherSettings ?? []).map(({ key, value }) => `k3s ${key} ${value}`),
+    ...[...(k3s.otherSettings ?? []), ...(k3s.dualStack ?? [])].map(
+      ({ key, value }) => `k3s ${key} ${value}`,
+    ),
   ].filter((line) => line !== "");
 }

@@ -1,13 +1,5 @@
 import { describe, expect, it } from "vitest";
-import {
-  emptyConfiguration,
-  hostId,
-  type Ipv6Fact,
-  type Ipv6State,
-  linkName,
-  mapHosts,
-  readIpv6Route,
-} from "#model/index.js";
+import { emptyConfiguration, hostId, type Ipv6State, linkName, mapHosts } from "#model/index.js";
 import { parseIPv6 } from "#model/ip/index.js";
 import {
   at,
@@ -16,6 +8,7 @@ import {
   type HostSketch,
   type LinkSketch,
 } from "../../../test/fleet-builder.js";
+import { ipv6Steps } from "../../../test/ipv6-builder.js";
 import { lines, runRule } from "../../../test/rule-case.js";
 import { buildCheckInput } from "../check-input.js";
 import { configurationNotInForce } from "./configuration-not-in-force.js";
@@ -55,18 +48,16 @@ describe("configuration-not-in-force", () => {
 
 describe("configuration-not-in-force with IPv6", () => {
   const place = { link: linkName("eth0"), source: at("a", 1) };
-  const route = readIpv6Route({ destination: null, gateway: "fd00::1", protocol: "static" });
-  const ADDRESS = { ...place, kind: "address", text: "FD00:0::5/64" } as const;
-  const WITHOUT_SETTINGS = { ...place, kind: "gateway", text: "fd00::1" } as const;
-  const WITH_SETTINGS = { ...WITHOUT_SETTINGS, settings: route ? [route] : [] };
+  const ADDRESS = "addr add FD00:0::5/64 dev eth0";
+  const ROUTE = "route add default via fd00::1 dev eth0";
 
-  function evidenceOf(ipv6: Ipv6Fact, live: Ipv6State | undefined, eth0: LinkSketch = {}): readonly string[] {
+  function evidenceOf(ipv6: string, live: Ipv6State | undefined, eth0: LinkSketch = {}): readonly string[] {
     const booted = buildSnapshot({ a: { links: { eth0: {} } } });
     const snapshot = mapHosts(buildSnapshot({ a: { links: { eth0 } } }), (own) => ({
       ...own,
       ...(live && { measuredIpv6: live }),
     }));
-    const configurations = new Map([[hostId("a"), { ...emptyConfiguration(), ipv6: [ipv6] }]]);
+    const configurations = new Map([[hostId("a"), { ...emptyConfiguration(), steps: ipv6Steps(ipv6) }]]);
     const input = buildCheckInput({ snapshot, booted, configurations, fleet: null, issues: [] });
     // No command has changed the IPv6 of a change's target.
     expect(configurationNotInForce.check({ ...input, today: snapshot })).toEqual([]);
@@ -82,7 +73,7 @@ describe("configuration-not-in-force with IPv6", () => {
     expect(evidenceOf(ADDRESS, buildIpv6({ eth0: [held] }))).toEqual(evidence);
   });
 
-  it.each([WITH_SETTINGS, WITHOUT_SETTINGS])("finds a gateway that is missing or another one", (gateway) => {
+  it("finds a gateway that is missing or another one", () => {
     const via = (...gateways: readonly string[]): Ipv6State => ({
       addresses: [],
       routes: gateways.map((text) => ({
@@ -93,27 +84,18 @@ describe("configuration-not-in-force with IPv6", () => {
         protocol: "ra",
       })),
     });
-    expect(
-      [via(), via("fe80::9"), via("fe80::9", "fd00::1")].map((live) => evidenceOf(gateway, live)),
-    ).toEqual([
-      ["the host has no route to that network"],
-      ["the host has `default via fe80::9 dev eth0`"],
-      [],
-    ]);
+    expect([via(), via("fe80::9"), via("fe80::9", "fd00::1")].map((live) => evidenceOf(ROUTE, live))).toEqual(
+      [["the host has no route to that network"], ["the host has `default via fe80::9 dev eth0`"], []],
+    );
   });
 
-  it("expects no link-local route, and takes `::` for no gateway", () => {
-    const local = readIpv6Route({ destination: "fe80::1/128", gateway: null, protocol: "static" });
-    const facts = [
-      { ...WITH_SETTINGS, settings: local ? [local] : [] },
-      { ...WITHOUT_SETTINGS, text: "::" },
-    ];
-    expect(facts.flatMap((fact) => evidenceOf(fact, buildIpv6({})))).toEqual([]);
+  it("expects no link-local route", () => {
+    expect(evidenceOf("route add fe80::1 dev eth0", buildIpv6({}))).toEqual([]);
   });
 
   it("reports nothing of what was not read, or of a link without a carrier", () => {
     expect(evidenceOf(ADDRESS, undefined)).toEqual([]);
-    expect(evidenceOf(WITH_SETTINGS, { addresses: [], routes: null })).toEqual([]);
+    expect(evidenceOf(ROUTE, { addresses: [], routes: null })).toEqual([]);
     expect(evidenceOf(ADDRESS, buildIpv6({}), { hasCarrier: false })).toEqual([]);
   });
 });

@@ -1,9 +1,10 @@
 import {
   type Address,
+  destinationText,
   groupBy,
   type Host,
   type HostIpv6Address,
-  type Ipv6Fact,
+  installedRoute,
   isClusterLink,
   isKeptIpv6Route,
   isSameAddress,
@@ -14,7 +15,7 @@ import {
   type Route,
   statedIpv6,
 } from "#model/index.js";
-import { formatIp, isRoutableIPv6, parseIPv6, samePrefix } from "#model/ip/index.js";
+import { formatIp, isRoutableIPv6, samePrefix } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { describeRoute } from "#simulate/dataplane/index.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -35,13 +36,18 @@ function check({ snapshot, booted, configurations, today }: CheckInput): readonl
     // The state of an unread host is unknown.
     if (expected === undefined || isUnread(host)) return [];
     // The target of a change still has the IPv6 of today.
-    const facts = today === undefined ? (configurations.get(host.id)?.ipv6 ?? []) : [];
-    const ipv6 = facts.filter(({ link }) => link !== null && isConfigured(host, expected, link));
+    const files = today === undefined ? configurations.get(host.id) : undefined;
+    const isSet = ({ link }: Pick<Route, "link">): boolean =>
+      link !== null && isConfigured(host, expected, link);
+    const routes = (files?.steps ?? []).flatMap(
+      ({ operation, habitOf }) =>
+        (operation.kind === "ipv6" && !habitOf && installedRoute(operation.operation)) || [],
+    );
     return [
       ...missingAddresses(host, expected),
       ...missingRoutes(host, expected),
-      ...missingIpv6Addresses(host, ipv6),
-      ...missingIpv6Routes(host, ipv6),
+      ...missingIpv6Addresses(host, statedIpv6(files).filter(isSet)),
+      ...missingIpv6Routes(host, routes.filter(isSet)),
     ];
   });
 }
@@ -83,10 +89,10 @@ function isConfigured(host: Host, expected: Host, name: LinkName): boolean {
   return linkOf(expected, name)?.isUp === true && (live === null || !live.isUp || live.hasCarrier);
 }
 
-function missingIpv6Addresses(host: Host, ipv6: readonly Ipv6Fact[]): readonly Found[] {
+function missingIpv6Addresses(host: Host, stated: ReturnType<typeof statedIpv6>): readonly Found[] {
   const addresses = host.measuredIpv6?.addresses;
   if (addresses === undefined) return [];
-  return statedIpv6({ ipv6 }).flatMap((wanted) => {
+  return stated.flatMap((wanted) => {
     const held = addresses.filter(({ link }) => link === wanted.link);
     // Each tool has its own length for an address that states none.
     const same = held.find(({ ip, length }) => ip === wanted.ip && [length, 128].includes(wanted.length));
@@ -99,14 +105,12 @@ function missingIpv6Addresses(host: Host, ipv6: readonly Ipv6Fact[]): readonly F
 }
 
 /** A route with the same destination counts only if it has the same gateway: no other check covers IPv6 routes. */
-function missingIpv6Routes(host: Host, ipv6: readonly Ipv6Fact[]): readonly Found[] {
+function missingIpv6Routes(host: Host, ipv6: readonly Route[]): readonly Found[] {
   const routes = groupBy(host.measuredIpv6?.routes ?? [], ({ destination }) => destination);
   return (host.measuredIpv6?.routes ? ipv6 : []).flatMap((fact) => {
     const wanted = statedIpv6Route(fact);
     if (wanted === null) return [];
-    const held = (routes.get(wanted.destination) ?? []).filter(
-      ({ table }) => table === "main" || fact.settings === undefined,
-    );
+    const held = (routes.get(wanted.destination) ?? []).filter(({ table }) => table === "main");
     if (held.some(({ gateway }) => gateway === wanted.gateway)) return [];
     const found = held.length === 0 ? "no route to that network" : quotedAnd(held.map(routeText));
     const what = `the IPv6 route \`${routeText({ ...wanted, link: fact.link })}\``;
@@ -114,22 +118,16 @@ function missingIpv6Routes(host: Host, ipv6: readonly Ipv6Fact[]): readonly Foun
   });
 }
 
-/** Of a gateway that only a daemon can set, as under NetworkManager, the text is known and the table is not. */
 function statedIpv6Route({
-  kind,
-  text,
-  settings,
-}: Ipv6Fact): Pick<Ipv6Way, "destination" | "gateway"> | null {
-  if (settings === undefined) {
-    const gateway = kind === "gateway" ? parseIPv6(text) : null;
-    return gateway === null || gateway === NO_GATEWAY ? null : { destination: "default", gateway };
-  }
-  const route = settings.find((each) => each.kind === "route");
-  if (route?.table !== null || !isKeptIpv6Route(route.destination)) return null;
-  return route.gateway === NO_GATEWAY ? { ...route, gateway: null } : route;
+  table,
+  gateway,
+  ...route
+}: Route): Pick<Ipv6Way, "destination" | "gateway"> | null {
+  const destination = destinationText(route.destination);
+  return table === MAIN_TABLE && isKeptIpv6Route(destination)
+    ? { destination, gateway: gateway && formatIp(gateway) }
+    : null;
 }
-
-const NO_GATEWAY = "::";
 
 interface Ipv6Way {
   readonly destination: string;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type HostConfiguration, linkName } from "#model/index.js";
 import { at } from "../../../test/fleet-builder.js";
+import { ipv6Steps } from "../../../test/ipv6-builder.js";
 import { configure, k3s, lines, runRule } from "../../../test/rule-case.js";
 import { statedAddressMissing } from "./stated-address-missing.js";
 
@@ -9,11 +10,11 @@ const [link, source] = [linkName("eth0"), at("s1.yaml", 1)];
 /** The findings for a server with 10.0.0.11, 2001:db8:b::11 and one setting. */
 function stating(key: string, value: string, more: Partial<HostConfiguration> = {}): readonly string[] {
   const settings = { [key === "node-ip" ? "dualStack" : "otherSettings"]: [{ key, value, source }] };
-  const ipv6 = [{ link, kind: "address", text: "2001:db8:b::11/64", source }] as const;
+  const steps = ipv6Steps("addr add 2001:db8:b::11/64 dev eth0");
   return lines(
     runRule(statedAddressMissing, {
       snapshot: { s1: { links: { eth0: { on: "lan", addresses: ["10.0.0.11/24"] } } } },
-      configurations: configure({ s1: { k3s: k3s(settings), ipv6, ...more } }),
+      configurations: configure({ s1: { k3s: k3s(settings), steps, ...more } }),
     }),
   );
 }
@@ -33,7 +34,7 @@ describe("stated-address-missing", () => {
   it.each<[string, string, Partial<HostConfiguration>]>([
     ["node-ip", "10.0.0.11,2001:DB8:b:0::11", {}],
     ["node-ip", "2001:db8:a::11", { dynamicLinks: [{ link, protocol: "slaac", source }] }],
-    ["node-ip", "2001:db8:a::11", { ipv6: [] }],
+    ["node-ip", "2001:db8:a::11", { steps: [] }],
     ["bind-address", "0.0.0.0", {}],
     ["node-external-ip", "192.0.2.1", {}],
   ])("says nothing of `%s: %s` with %j", (key, value, more) => {

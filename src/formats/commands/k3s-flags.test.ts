@@ -43,9 +43,9 @@ describe("readK3sFlags", () => {
   });
 
   it("uses the IPv4 half of a dual-stack value, and records the other as a fact, not an error", () => {
-    const { k3s, ipv6, issues } = readK3sFlags(words("--cluster-cidr=10.42.0.0/16,fd01::/48"));
+    const { k3s, issues } = readK3sFlags(words("--cluster-cidr=10.42.0.0/16,fd01::/48"));
     expect(k3s.podCidr === null ? null : formatPrefix(k3s.podCidr)).toBe("10.42.0.0/16");
-    expect(ipv6).toMatchObject([{ link: null, kind: "route", text: "fd01::/48" }]);
+    expect(k3s.dualStack).toMatchObject([{ key: "cluster-cidr", value: "10.42.0.0/16,fd01::/48" }]);
     expect(issues).toEqual([]);
   });
 

@@ -2,7 +2,6 @@ import { startOf } from "#formats/reading/index.js";
 import {
   FLANNEL_BACKENDS,
   type FlannelBackend,
-  type Ipv6Fact,
   type Issue,
   type K3sConfiguration,
   type K3sStart,
@@ -24,8 +23,6 @@ import { say } from "./k3s-messages.js";
 /** The settings on a k3s command line, and the parts that are not understood. */
 export interface K3sFlags {
   readonly k3s: K3sConfiguration;
-  /** The IPv6 half of a dual-stack cluster's settings. */
-  readonly ipv6: readonly Ipv6Fact[];
   readonly issues: readonly Issue[];
 }
 
@@ -88,7 +85,7 @@ export function readK3sValues(
     ...placeFlags(known),
     ...(unknownSan && { unknownSan: unknownSan.source }),
   };
-  return { k3s, ipv6: known.flatMap(ipv6Facts), issues };
+  return { k3s, issues };
 }
 
 /** The file that the first `--config` names, unless it is the usual one; k3s, pkg/configfilearg/parser.go (findConfigFileFlag). */
@@ -140,24 +137,19 @@ function asWritten({ key, value, source }: K3sValue): K3sValue {
 /** All values of the modelled flags that have an IPv6 half. */
 function findDualStack(known: readonly K3sValue[]): readonly K3sValue[] {
   const modelled = known.filter(({ key }) => MODELLED_K3S_FLAGS.has(key));
-  const keys = new Set(modelled.filter((each) => ipv6Facts(each).length > 0).map(({ key }) => key));
+  const keys = new Set(
+    modelled.filter(({ key, value }) => DUAL_FLAGS.has(key) && value.includes(":")).map(({ key }) => key),
+  );
   return modelled.filter(({ key }) => keys.has(key));
 }
 
 /** Flags that take a value of either family, or one of both; https://docs.k3s.io/networking/basic-network-options, "Dual-stack". */
-const IPV6_KINDS: ReadonlyMap<string, Ipv6Fact["kind"]> = new Map([
-  ["node-ip", "address"],
-  ["node-external-ip", "address"],
-  ["cluster-cidr", "route"],
-  ["service-cidr", "route"],
+const DUAL_FLAGS: ReadonlySet<string> = new Set([
+  "node-ip",
+  "node-external-ip",
+  "cluster-cidr",
+  "service-cidr",
 ]);
-
-function ipv6Facts({ key, value, source }: K3sValue): readonly Ipv6Fact[] {
-  const kind = IPV6_KINDS.get(key);
-  if (kind === undefined) return [];
-  const parts = commaList(value).filter((part) => part.includes(":"));
-  return parts.map((text) => ({ link: null, kind, text, source }));
-}
 
 function readServer(setting: K3sValue | null): Pick<K3sConfiguration, "server" | "serverSource"> {
   const server = mapped(setting, ({ value }) => value);
@@ -166,7 +158,7 @@ function readServer(setting: K3sValue | null): Pick<K3sConfiguration, "server" |
 
 /** The last of a repeated flag wins, but in a list of addresses the first does. */
 function placeFlags(known: readonly K3sValue[]): Pick<K3sConfiguration, "flagSources"> {
-  const lists = known.filter(({ key, value }) => IPV6_KINDS.has(key) && value.includes("."));
+  const lists = known.filter(({ key, value }) => DUAL_FLAGS.has(key) && value.includes("."));
   const placed = [...known.filter(isOfNetwork), ...lists.toReversed()];
   if (placed.length === 0) return {};
   return { flagSources: Object.fromEntries(placed.map(({ key, source }) => [key, source])) };
@@ -203,7 +195,7 @@ function readCidr(text: string): Prefix | null {
   return text.includes("/") ? parsePrefix(text) : null;
 }
 
-/** The first IPv4 value of a dual-stack list. IPv6 parts are separate facts; anything else is unmodelled. */
+/** The first IPv4 value of a dual-stack list. IPv6 parts are in `dualStack`; anything else is unmodelled. */
 function firstIPv4<T extends Ip | Prefix>(
   settings: readonly K3sValue[],
   parse: (text: string) => T | null,

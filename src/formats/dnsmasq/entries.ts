@@ -1,5 +1,16 @@
+import { issueIn } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
-import { contains, type Ip, type Mac, parseIPv4, parseMac, parseNetmask, prefix } from "#model/ip/index.js";
+import {
+  contains,
+  IPV6,
+  type Ip,
+  type Mac,
+  parseIPv4,
+  parseMac,
+  parseNetmask,
+  prefix,
+} from "#model/ip/index.js";
+import { say } from "./messages.js";
 import { type DnsmasqSetting, refuse } from "./parse.js";
 
 /** The tags that a line requires, each optionally with `!`, and those that it sets. */
@@ -57,6 +68,7 @@ export function parseRange(setting: DnsmasqSetting, issues: Issue[]): DnsmasqRan
     issues.push(refuse(setting, "the range to set at most one tag", [...label, ...tags.sets].join()));
     return null;
   }
+  if (start.includes(":")) issues.push(issueIn(IPV6, say.ipv6Range(setting.source, rest.join())));
   if (start.includes(":") || end === "proxy") return null;
   const [one, other] = [parseIPv4(start), end === "static" ? null : parseIPv4(end)];
   const length = mask.includes(".") ? parseNetmask(mask) : null;

@@ -3,10 +3,14 @@ import { issuesOf } from "#model/index.js";
 
 const NO_START = "Fix the line. Until then, dnsmasq does not start.";
 
-const { error, warning } = issuesOf("dnsmasq", printable);
+const { error, warning, unmodelled } = issuesOf("dnsmasq", printable);
 
 /** The messages about dnsmasq files. */
 export const say = {
+  ipv6Range: unmodelled("ipv6-range", (range: string) => ({
+    message: `The IPv6 range \`${range}\` is not modelled.`,
+    hint: "IPv6 results for this host are unknown. To check them, pass `--snapshot`.",
+  })),
   missingFile: error("missing-file", (path: string) => ({
     message: `No dnsmasq file or directory at \`${path}\`.`,
     hint: "Fix the path in the fleet file.",

@@ -7,8 +7,12 @@ export interface AddressDetails {
   readonly netmask: InterfaceOption | null;
   readonly broadcast: InterfaceOption | null;
   readonly scope: InterfaceOption | null;
+  /** `preferred-lifetime`. */
+  readonly lifetime: InterfaceOption | null;
   readonly pointopoint: InterfaceOption | null;
 }
+
+const LIFETIME = "preferred-lifetime";
 
 type Detail = keyof AddressDetails;
 
@@ -25,10 +29,13 @@ export function addressDetails(
   const addresses = options.filter((option) => canonicalName(option) === "address");
   const lists = stanzas.map(detailsByNumber);
   const column = (name: Detail): readonly (InterfaceOption | null | undefined)[] =>
-    flavour === "ifupdown2" ? lists.flatMap((list) => Array.from(list[name])) : [optionOf(options, name)];
+    flavour === "ifupdown2"
+      ? lists.flatMap((list) => Array.from(list[name]))
+      : [optionOf(options, name === "lifetime" ? LIFETIME : name)];
   const netmasks = column("netmask");
   const broadcasts = column("broadcast");
   const scopes = column("scope");
+  const lifetimes = column("lifetime");
   const peers = column("pointopoint");
   return new Map(
     addresses.map((address, index) => [
@@ -37,6 +44,7 @@ export function addressDetails(
         netmask: netmasks[index] ?? null,
         broadcast: broadcasts[index] ?? null,
         scope: scopes[index] ?? null,
+        lifetime: lifetimes[index] ?? null,
         pointopoint: peers[index] ?? optionOf(index === 0 ? options : [], "dstaddr"),
       },
     ]),
@@ -48,15 +56,20 @@ function detailsByNumber(stanza: IfaceStanza): Readonly<Record<Detail, readonly 
     netmask: [],
     broadcast: [],
     scope: [],
+    lifetime: [],
     pointopoint: [],
   };
   let count = 0;
   for (const option of stanza.options) {
     const name = canonicalName(option);
+    const detail =
+      name === LIFETIME
+        ? "lifetime"
+        : (["netmask", "broadcast", "scope"] as const).find((one) => one === name);
     if (name === "address") count += 1;
     else if (name === "pointopoint") lines.pointopoint.push(option);
-    else if ((name === "netmask" || name === "broadcast" || name === "scope") && count > 0)
-      lines[name][Math.max(lines[name].length, count - 1)] = option;
+    else if (detail !== undefined && count > 0)
+      lines[detail][Math.max(lines[detail].length, count - 1)] = option;
   }
   return lines;
 }

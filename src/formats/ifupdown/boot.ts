@@ -1,3 +1,4 @@
+import { habitStep, ipv6Sysctl } from "#formats/reading/index.js";
 import { cached, DEFAULT_MTU, DEFAULT_PORT_VLANS, linkName, operation, VRF_MTU } from "#model/index.js";
 import { attributesOf, setPortAttributes } from "./attributes.js";
 import type { Boot } from "./boot-state.js";
@@ -65,7 +66,7 @@ function buildLink(boot: Boot, iface: Interface): void {
   if (makesFirst) runLines(boot, firstStanza(boot, iface), ["pre-up"]);
   for (const port of plan.ports) {
     addPort(boot, { port, master: iface.link, unit }, plan.type?.kind === "bond");
-    if (plan.type?.kind === "bridge") setPortAttributes(boot, port, iface, unit);
+    if (plan.type?.kind === "bridge") setBridgePort(boot, port, iface, unit);
     if (isVlanAware(plan) && isNew) addPortVlans(boot, port, iface, unit);
   }
   followPorts(boot, iface.link, plan);
@@ -74,6 +75,15 @@ function buildLink(boot: Boot, iface: Interface): void {
   setLink(boot, iface, plan);
   // Under ifupdown2 a port comes up with its bridge or bond, after its own lines.
   if (!boot.ports.has(iface.link)) setUp(boot, { text: iface.link, source: iface.name.source }, unit);
+}
+
+/** ifupdown2 turns IPv6 off on the ports of its bridges; addons/bridge.py, handle_ipv6. */
+function setBridgePort(boot: Boot, port: Word, bridge: Interface, unit: string): void {
+  setPortAttributes(boot, port, bridge, unit);
+  if (boot.draft.flavour === "ifupdown2" && !bridge.isOfOpenVswitch)
+    boot.draft.steps.push(
+      habitStep("ifupdown2", ipv6Sysctl(port.text, "disable_ipv6", 1), { unit, source: port.source }),
+    );
 }
 
 /** ifupdown makes such a VLAN itself, before any line of its stanza (link.defn). */

@@ -1,4 +1,6 @@
-import { linkSysctlKey } from "#model/index.js";
+import { habitStep } from "#formats/reading/index.js";
+import { inFamily, linkSysctlKey } from "#model/index.js";
+import { FAMILIES } from "#model/ip/index.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
 import { canonicalName, type Interface, optionOf } from "./interfaces.js";
@@ -12,13 +14,15 @@ import { implicitPlan } from "./links.js";
 export function setBridgeForwarding(boot: Boot, iface: Interface, unit: string): void {
   const isRouted = iface.options.some(isAddress) || hasUpper(boot, iface);
   if (!isRouted && iface.stanzas.some(({ method }) => method === "dhcp")) return;
-  boot.draft.steps.push({
-    operation: { kind: "sysctl", key: linkSysctlKey(iface.link, "forwarding"), value: isRouted ? 1 : 0 },
-    source: iface.name.source,
-    unit,
-    onRefusal: "continue",
-    habitOf: "ifupdown2",
-  });
+  const operation = {
+    kind: "sysctl",
+    key: linkSysctlKey(iface.link, "forwarding"),
+    value: Number(isRouted),
+  } as const;
+  for (const family of FAMILIES)
+    boot.draft.steps.push(
+      habitStep("ifupdown2", inFamily(operation, family), { unit, source: iface.name.source }),
+    );
 }
 
 /** An IPv6 address counts too. */

@@ -71,6 +71,6 @@ export function deleteRoute({ table, destination, type, gateway, link, metric, s
 /** The operations that delete a link's addresses, in order. */
 export function deleteAddresses(host: Host, link: LinkName): readonly Operation[] {
   return host.addresses
-    .filter((address) => address.link === link)
+    .filter((address) => address.link === link && address.origin === undefined)
     .map(({ ip, length }) => ({ kind: "address-delete", link, ip, length }));
 }

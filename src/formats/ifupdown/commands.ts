@@ -1,5 +1,7 @@
-import { baseName } from "#formats/reading/index.js";
-import { err, MAIN_TABLE, type Operation, ok } from "#model/index.js";
+import { familyOfCommand } from "#formats/commands/index.js";
+import { baseName, dottedSysctl, isFollowedSysctl, splitSysctl } from "#formats/reading/index.js";
+import { err, inFamily, MAIN_TABLE, type Operation, ok } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import { readArp } from "./arp.js";
 import { readBridge } from "./bridge-command.js";
 import { type CommandReading, withState } from "./command-context.js";
@@ -13,11 +15,14 @@ import type { ShellCommand } from "./shell.js";
 export function readCommand(command: ShellCommand, place: CommandPlace): CommandReading {
   const [path = "", ...words] = command.words;
   const name = baseName(path);
-  if (command.target !== null && !isHarmlessFile(command.target))
+  if (
+    command.target !== null &&
+    (isIpv6Command({ ...command, words: [] }) || !isHarmlessFile(command.target))
+  )
     return name === "echo"
       ? readEcho(words, command.target)
       : err(`writing to \`${command.target}\` is not modelled`);
-  if (isHarmlessCommand(command.words)) return ok([]);
+  if (name !== "sysctl" && isHarmlessCommand(command.words)) return ok([]);
   switch (name) {
     case "ip":
       return dropLeasedDefault(place.draft, readIp(words, place));
@@ -41,57 +46,41 @@ export function readCommand(command: ShellCommand, place: CommandPlace): Command
 }
 
 /** Whether the command affects only IPv6. */
-export function isIpv6Command(command: ShellCommand): boolean {
-  const { words, target } = command;
+export function isIpv6Command({ words, target }: Pick<ShellCommand, "words" | "target">): boolean {
   const name = baseName(words[0] ?? "");
   if (target?.startsWith("/proc/sys/net/ipv6/") === true) return true;
   if (name === "sysctl") return words.slice(1).every((word) => /^-[wqen]+$|^net[./]ipv6[./]/.test(word));
-  if (name === "ip6tables") return true;
-  if (name === "ifconfig") return words.includes("inet6");
-  if (name !== "ip" && name !== "route") return false;
-  const isLinkLayer =
-    words.some((word) => /^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(word)) || words[1] === "link";
-  return (
-    words.includes("-6") ||
-    words.includes("inet6") ||
-    (!isLinkLayer && words.some((word) => /^[0-9a-f]*:[0-9a-f:]*:/i.test(word)))
-  );
+  const isOfLink = words.slice(1, 3).some((word) => /^(?:l|link)$/.test(word));
+  return /^(?:ip|route|ifconfig)$/.test(name) && !isOfLink && familyOfCommand(words) === IPV6;
 }
 
 function readEcho(words: readonly string[], target: string): CommandReading {
-  const [value, more] = words.filter((word) => word !== "-n");
-  if (!target.startsWith("/proc/sys/net/ipv4/") || more !== undefined)
+  const [value = "", more] = words.filter((word) => word !== "-n");
+  if (!/^\/proc\/sys\/net\/ipv[46]\//.test(target) || more !== undefined)
     return err(`writing to \`${target}\` is not modelled`);
-  return sysctlOperation(keyOfPath(target.slice("/proc/sys/net/ipv4/".length)), value ?? "");
+  return readSetting(`${target.slice("/proc/sys/".length)}=${value}`);
 }
 
-/** sysctl(8) takes dots or slashes; in the form with dots a dot inside a link's name is a slash. */
 function readSysctl(words: readonly string[]): CommandReading {
   const operations: Operation[] = [];
   for (const word of words.filter((candidate) => !/^-[wqen]+$/.test(candidate))) {
-    if (isHarmlessCommand(["sysctl", word])) continue;
-    const equals = word.indexOf("=");
-    const key = word.slice(0, equals === -1 ? word.length : equals);
-    if (!/^net[./]ipv4[./]/.test(key) || equals === -1) return err(`sysctl \`${word}\` is not modelled`);
-    const below = key.slice("net.ipv4.".length);
-    const read = sysctlOperation(key[3] === "/" ? keyOfPath(below) : below, word.slice(equals + 1));
+    if (!/^net.ipv6.*=/.test(word) && isHarmlessCommand(["sysctl", word])) continue;
+    const read = readSetting(word);
     if (!read.ok) return read;
     operations.push(...read.value);
   }
   return ok(operations);
 }
 
-function keyOfPath(path: string): string {
-  return path
-    .split("/")
-    .map((part) => part.replaceAll(".", "/"))
-    .join(".");
-}
-
-function sysctlOperation(key: string, text: string): CommandReading {
+function readSetting(word: string): CommandReading {
+  const [, name = "", text = ""] = /^([^=]*)=(.*)$/.exec(word) ?? [];
+  const split = splitSysctl(dottedSysctl(name));
+  if (split === null) return err(`sysctl \`${word}\` is not modelled`);
+  const { family, key } = split;
+  if (family === IPV6 && !isFollowedSysctl(family, key)) return ok([]);
   const isKey = /^[\w./-]+$/.test(key);
   if (!isKey || !/^-?\d{1,10}$/.test(text)) return err(`sysctl \`${key}\` with \`${text}\` is not modelled`);
-  return ok([{ kind: "sysctl", key, value: Number(text) }]);
+  return ok([inFamily({ kind: "sysctl", key, value: Number(text) }, family)]);
 }
 
 /**

@@ -1,16 +1,17 @@
 import type { RuleFile } from "#formats/netfilter/index.js";
-import type {
-  BootStep,
-  DynamicLink,
-  HostConfiguration,
-  HostFacts,
-  Ipv6Fact,
-  Issue,
-  LinkName,
-  Operation,
-  RuleCommand,
+import { bootOperation } from "#formats/reading/index.js";
+import {
+  type BootStep,
+  bareOperation,
+  type DynamicLink,
+  type HostConfiguration,
+  type HostFacts,
+  type Issue,
+  type LinkName,
+  type Operation,
+  type RuleCommand,
 } from "#model/index.js";
-import { formatPrefix, prefix } from "#model/ip/index.js";
+import { type Family, formatPrefix, prefix } from "#model/ip/index.js";
 
 /** ifupdown stops an interface at the first command that fails; ifupdown2 logs it and goes on. */
 export type Flavour = "ifupdown" | "ifupdown2";
@@ -21,13 +22,12 @@ export interface IfupdownDraft {
   readonly host: HostFacts | undefined;
   readonly steps: BootStep[];
   readonly dynamicLinks: DynamicLink[];
-  readonly ipv6: Ipv6Fact[];
   readonly issues: Issue[];
   readonly rules: RuleCommand[];
   /** Maps a host path to a file in the config directory. */
   readonly open: (path: string) => RuleFile | null;
   /** The lowest priority of a rule so far; the kernel gives the next one a lower one. */
-  rulePriority: number;
+  readonly rulePriority: Record<Family["name"], number>;
   /** The networks that a step has given a route to. */
   readonly destinations: Set<string>;
   /** Bridges whose forwarding behaviour is unknown. */
@@ -50,9 +50,8 @@ export function newDraft(
     rules: [],
     steps: [],
     dynamicLinks: [],
-    ipv6: [],
     issues: [...issues],
-    rulePriority: 32_766,
+    rulePriority: { IPv4: 32_766, IPv6: 32_766 },
     destinations: new Set(),
     unknownBridges: new Set(),
     noArpLinks: new Set(),
@@ -66,16 +65,18 @@ export interface StepPlace extends Pick<BootStep, "unit" | "source"> {
 }
 
 /** Adds a step whose refusal ends the unit under ifupdown, unless it is tolerated. */
-export function addStep(draft: IfupdownDraft, operation: Operation, place: StepPlace): void {
+export function addStep(draft: IfupdownDraft, given: Operation, place: StepPlace): void {
+  const [whole, operation] = [bootOperation(given), bareOperation(given)];
+  const family = whole.kind === "ipv6" ? "IPv6" : "IPv4";
   const goesOn = draft.flavour === "ifupdown2" || place.isTolerated === true;
   const { unit, source } = place;
   if (operation.kind === "rule-add" && operation.rule.priority > 0)
-    draft.rulePriority = Math.min(draft.rulePriority, operation.rule.priority);
+    draft.rulePriority[family] = Math.min(draft.rulePriority[family], operation.rule.priority);
   if (operation.kind === "address-add") {
     const { ip, peer, length } = operation.address;
     draft.destinations.add(formatPrefix(prefix(peer ?? ip, length)));
   } else if ("route" in operation) draft.destinations.add(formatPrefix(operation.route.destination));
-  draft.steps.push({ operation, source, unit, onRefusal: goesOn ? "continue" : "stop-unit" });
+  draft.steps.push({ operation: whole, source, unit, onRefusal: goesOn ? "continue" : "stop-unit" });
 }
 
 /** The links that have got an IPv4 address so far, or ask for one. */
@@ -88,11 +89,10 @@ export function addressedLinks({ steps, dynamicLinks }: IfupdownDraft): Readonly
 
 /** The finished configuration; interfaces(5) has no k3s settings or DHCP ranges. */
 export function finishDraft(draft: IfupdownDraft): HostConfiguration {
-  const { steps, dynamicLinks, ipv6, issues, rules, noArpLinks } = draft;
+  const { steps, dynamicLinks, issues, rules, noArpLinks } = draft;
   return {
     steps,
     dynamicLinks,
-    ipv6,
     issues,
     dhcpRanges: [],
     k3s: null,

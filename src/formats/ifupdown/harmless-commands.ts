@@ -90,7 +90,11 @@ const KEYWORDS = wordSet("if then elif else fi while until do done ! { }");
  *
  * @param mayFail whether a failure of the line is ignored; if not, a bare test decides whether the stanza continues.
  */
-export function isHarmlessLine(line: string, mayFail: boolean): boolean {
+export function isHarmlessLine(
+  line: string,
+  mayFail: boolean,
+  isExcused = (_: readonly string[]): boolean => false,
+): boolean {
   const commands = splitRoughly(line);
   const isGuarded = mayFail || /\|\| *(?:true|\/bin\/true|:|exit 0)$|\b(?:fi|done)$/.test(line);
   const isHarmless = ([name = "", ...words]: readonly string[]): boolean =>
@@ -98,7 +102,8 @@ export function isHarmlessLine(line: string, mayFail: boolean): boolean {
     name === "for" ||
     (name === "exit" && words[0] === "0") ||
     (isGuarded && TESTS.has(baseName(name))) ||
-    isHarmlessCommand([name, ...words]);
+    isHarmlessCommand([name, ...words]) ||
+    isExcused([name, ...words]);
   return commands?.every(isHarmless) === true;
 }
 

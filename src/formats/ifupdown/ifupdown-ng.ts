@@ -51,10 +51,28 @@ function rewriteStanza(stanza: IfaceStanza, named: ReadonlySet<string>): readonl
     ),
     ...linesOf(stanza, "address").map((address) =>
       address.value.text.includes(":")
-        ? part("static", [address], "inet6")
+        ? part(
+            "static",
+            [
+              address,
+              ...writeLines(
+                {
+                  autoconf: "-",
+                  ...(!address.value.text.includes("/") && {
+                    netmask: optionOf(stanza.options, "netmask")?.value.text ?? "64",
+                  }),
+                },
+                address.value,
+              ),
+            ],
+            "inet6",
+          )
         : part("static", linesOfAddress(stanza, address)),
     ),
     ...(isLeased ? [part("dhcp", [], stanza.family ?? "inet")] : []),
+    ...(uses.includes("ipv6-ra")
+      ? [part("auto", writeLines({ "accept-ra": "1" }, stanza.name), "inet6")]
+      : []),
     part("manual", [...gateways, ...commands]),
   ];
 }
@@ -79,10 +97,12 @@ function rewriteOption(
 ): readonly InterfaceOption[] {
   const { value } = option;
   const name = canonicalName(option);
-  if (/^(?:address|netmask|gateway|metric|broadcast|pointopoint|point-to-point|forward-ipv6)$/.test(name))
-    return [];
-  if (name === "forward-ipv4")
-    return writeLines({ "ip-forward": /^(?:yes|1)$/.test(value.text) ? "1" : "0" }, value);
+  if (/^(?:address|netmask|gateway|metric|broadcast|pointopoint|point-to-point)$/.test(name)) return [];
+  if (/^forward-ipv[46]$/.test(name))
+    return writeLines(
+      { [name.endsWith("6") ? "ip6-forward" : "ip-forward"]: /^(?:yes|1)$/.test(value.text) ? "1" : "0" },
+      value,
+    );
   if (name === "use" && value.text === "bridge") return writeLines({ "bridge-ports": "none" }, value);
   if (name === "use") return KNOWN_USE.test(value.text) ? [] : [option];
   return /^(?:requires|bridge-ports|bond-(?:members|slaves))$/.test(name)

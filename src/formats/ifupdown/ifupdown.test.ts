@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { BootStep, ConfigurationTree, HostConfiguration, Operation } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { statedIpv6Commands } from "../../../test/ipv6-builder.js";
 import { renderInterfaces } from "../../../test/writers/ifupdown.js";
 import { type Flavour, parseInterfaces, readIfupdown } from "./index.js";
 
@@ -312,9 +313,7 @@ describe("readIfupdown: stanzas", () => {
       "iface base inet static\n mtu 1400\n netmask 24\nauto eth0\niface eth0 inet static inherits base\n address 10.0.0.1\niface eth0 inet6 static\n address 2001:db8::1\n netmask 64\n",
     );
     expect(story(given)).toEqual(["mtu eth0 1400", "up eth0", "address 10.0.0.1/24 brd 10.0.0.255 dev eth0"]);
-    expect(given.ipv6.map((fact) => `${fact.link} ${fact.kind} ${fact.text}`)).toEqual([
-      "eth0 address 2001:db8::1/64",
-    ]);
+    expect(statedIpv6Commands(given)).toEqual(["ip -6 addr add 2001:db8::1/64 dev eth0 nodad"]);
   });
 
   it.each([
@@ -409,13 +408,11 @@ describe("readIfupdown: commands", () => {
     ]);
   });
 
-  it("separates IPv6 commands and omits teardown commands", () => {
-    expect(codes(up("ip -6 rule add from fd00::/64 lookup 7"))).toEqual(["ifupdown/ipv6-command"]);
+  it("reads IPv6 commands and omits teardown commands", () => {
+    expect(codes(up("ip -6 rule add from fd00::/64 lookup 7"))).toEqual([]);
     const added = up("ip -6 route add default via fe80::1 dev eth0 metric 5");
     expect(codes(added)).toEqual([]);
-    expect(added.ipv6.map(({ text, settings }) => [text, settings?.length])).toEqual([
-      ["default via fe80::1 dev eth0 metric 5", 1],
-    ]);
+    expect(statedIpv6Commands(added)).toEqual(["ip -6 route add default via fe80::1 dev eth0 metric 5"]);
     expect(
       codes(read("auto eth0\niface eth0 inet manual\n down iptables -F\n post-down ip route del default\n")),
     ).toEqual([]);

@@ -1,6 +1,17 @@
-import { parseIpCommand } from "#formats/commands/index.js";
-import { parseTableName } from "#formats/reading/index.js";
-import { err, linkName, ok, operation, routeMtuIssue, type Source } from "#model/index.js";
+import { familyOfCommand, parseIpCommand } from "#formats/commands/index.js";
+import { issueIn, parseTableName } from "#formats/reading/index.js";
+import {
+  bareOperation,
+  err,
+  inFamily,
+  linkName,
+  ok,
+  operation,
+  routeMtuIssue,
+  type Source,
+  viewOf,
+} from "#model/index.js";
+import { FAMILIES, type Family, IPV6 } from "#model/ip/index.js";
 import { switchArp } from "./arp.js";
 import {
   type CommandReading,
@@ -20,10 +31,21 @@ export interface CommandPlace {
   readonly source: Source;
 }
 
+interface FamilyPlace extends CommandPlace {
+  readonly family: Family;
+  /** `-4` or `-6`, if the command has it. */
+  readonly options: readonly string[];
+}
+
 /** Reads the arguments of `ip`, using boot context: table names, and the state that the command runs in. */
-export function readIp(all: readonly string[], place: CommandPlace): CommandReading {
+export function readIp(all: readonly string[], given: CommandPlace): CommandReading {
+  const place = {
+    ...given,
+    family: familyOfCommand(all),
+    options: all.filter((word) => /^-[46]$/.test(word)),
+  };
   const words = withVrfTable(
-    all.filter((word) => word !== "-4"),
+    all.filter((word) => !place.options.includes(word)),
     place.draft,
   );
   const at = words.findIndex((word) => word === "table" || word === "lookup") + 1;
@@ -35,10 +57,14 @@ export function readIp(all: readonly string[], place: CommandPlace): CommandRead
   // The table affects only packets that a rule sends to it.
   const read = readNumbered(words.with(at, UNUSED_TABLE), place);
   if (!read.ok) return read;
-  place.draft.issues.push(say.tableName(place.source, name));
+  place.draft.issues.push(issueIn(place.family, say.tableName(place.source, name)));
   const action = { kind: "unmodelled", text: `lookup ${name}` } as const;
   return ok(
-    read.value.flatMap((one) => (one.kind === "rule-add" ? { ...one, rule: { ...one.rule, action } } : [])),
+    read.value
+      .map(bareOperation)
+      .flatMap((one) =>
+        one.kind === "rule-add" ? inFamily({ ...one, rule: { ...one.rule, action } }, place.family) : [],
+      ),
   );
 }
 
@@ -60,15 +86,15 @@ function tableNumber(draft: IfupdownDraft, name: string): string | null {
   return row?.[0] ?? (draft.flavour === "ifupdown2" ? tableOfVrf(draft, name)?.toString() : null) ?? null;
 }
 
-function readNumbered(words: readonly string[], place: CommandPlace): CommandReading {
+function readNumbered(words: readonly string[], place: FamilyPlace): CommandReading {
   const [object = "", verb = "", ...rest] = words;
   const is = (name: string): boolean => object !== "" && name.startsWith(object);
-  if (is("address") && verb === "flush") return flushAddresses(rest, place.draft);
+  if (is("address") && verb === "flush") return flushAddresses(rest, place);
   if (is("route")) return readRoute(verb, rest, place);
   if (is("link") && verb === "set" && rest.includes("arp")) return setArp(rest, place.draft);
   if (is("tunnel") && verb === "add") return addTunnel(rest);
   if (object === "tuntap" && verb === "add") return addTuntap(rest);
-  return parseIpCommand(words, place.draft.rulePriority - 1);
+  return parseIpCommand([...place.options, ...words], place.draft.rulePriority[place.family.name] - 1);
 }
 
 function setArp(words: readonly string[], draft: IfupdownDraft): CommandReading {
@@ -82,20 +108,28 @@ function setArp(words: readonly string[], draft: IfupdownDraft): CommandReading 
   return parseIpCommand(["link", "set", ...rest]);
 }
 
-function flushAddresses(words: readonly string[], draft: IfupdownDraft): CommandReading {
+function flushAddresses(words: readonly string[], { draft, family, options }: FamilyPlace): CommandReading {
   const [name, more] = words.filter((word) => word !== "dev");
   if (name === undefined || more !== undefined)
     return err("`ip address flush` is only supported for all addresses of one interface");
-  return withState(draft, (host) => ok(deleteAddresses(host, linkName(name)).toReversed()));
+  const families = options.length === 0 ? FAMILIES : [family];
+  return withState(draft, (host) =>
+    ok(families.flatMap((each) => deleteAddresses(viewOf(host, each), linkName(name)).toReversed())),
+  );
 }
 
-function readRoute(verb: string, given: readonly string[], { draft, source }: CommandPlace): CommandReading {
+function readRoute(
+  verb: string,
+  given: readonly string[],
+  { draft, source, family, options }: FamilyPlace,
+): CommandReading {
   const words = given.filter((word) => word !== "lock");
   const [mtu] = words.includes("mtu") ? words.splice(words.indexOf("mtu"), 2).slice(1) : [];
   if (mtu !== undefined) draft.issues.push(routeMtuIssue("ifupdown", mtu, source));
-  if (verb === "flush" && /^table \d+$/.test(words.join(" "))) return flushTable(Number(words[1]), draft);
-  if (verb !== "prepend" && verb !== "change")
-    return parseIpCommand(["route", ...(verb === "" ? [] : [verb]), ...words]);
+  if (verb === "flush" && /^table \d+$/.test(words.join(" ")))
+    return flushTable(Number(words[1]), draft, family);
+  if (family === IPV6 || (verb !== "prepend" && verb !== "change"))
+    return parseIpCommand([...options, "route", ...(verb === "" ? [] : [verb]), ...words]);
   const read = parseIpCommand(["route", "replace", ...words]);
   const [first] = read.ok ? read.value : [];
   if (first?.kind !== "route-replace") return read;
@@ -107,9 +141,13 @@ function readRoute(verb: string, given: readonly string[], { draft, source }: Co
   );
 }
 
-function flushTable(table: number, draft: IfupdownDraft): CommandReading {
-  return withState(draft, ({ routes }) =>
-    ok(routes.filter((route) => route.table === table).map(deleteRoute)),
+function flushTable(table: number, draft: IfupdownDraft, family: Family): CommandReading {
+  return withState(draft, (host) =>
+    ok(
+      viewOf(host, family)
+        .routes.filter((route) => route.table === table)
+        .map(deleteRoute),
+    ),
   );
 }
 

@@ -1,5 +1,5 @@
-import { DEFAULT_MTU, linkName, linkSysctlKey, type Operation, type Source } from "#model/index.js";
-import { type Mac, parseMac } from "#model/ip/index.js";
+import { DEFAULT_MTU, inFamily, linkName, linkSysctlKey, type Operation, type Source } from "#model/index.js";
+import { IPV4, IPV6, type Mac, parseMac } from "#model/ip/index.js";
 import { readNumber } from "./addresses.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
@@ -23,17 +23,19 @@ export function setLink(boot: Boot, iface: Interface, plan: LinkPlan): void {
   if (option !== null && mtu !== null) setMtu(boot, iface, { link, mtu, source: option.value.source });
   else if (needsUsualMtu(boot, iface, plan))
     setMtu(boot, iface, { link, mtu: DEFAULT_MTU, source: iface.name.source });
-  for (const [name, key] of SYSCTLS) {
+  for (const [name, key, family = IPV4] of SYSCTLS) {
     const line = optionOf(iface.options, name);
     const text = line?.value.text ?? "";
     const value = /^[012]$/.test(text) ? Number(text) : Number(/^(?:on|yes)$/.test(text));
-    if (line !== null) add({ kind: "sysctl", key: linkSysctlKey(iface.link, key), value }, line);
+    if (line !== null)
+      add(inFamily({ kind: "sysctl", key: linkSysctlKey(iface.link, key), value }, family), line);
   }
 }
 
 /** The last two are read by a script of the package vlan. */
 const SYSCTLS = [
   ["ip-forward", "forwarding"],
+  ["ip6-forward", "forwarding", IPV6],
   ["arp-accept", "arp_accept"],
   ["ip-proxy-arp", "proxy_arp"],
   ["ip-rp-filter", "rp_filter"],

@@ -1,6 +1,6 @@
 import { BOND_MODES, type LinkType, linkName, type Operation } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import { readIPv4, readNumber } from "./addresses.js";
+import { readIpLine, readNumber } from "./addresses.js";
 import type { InterfaceOption, Word } from "./document.js";
 import type { IfupdownDraft } from "./draft.js";
 import { type Interface, isLinkName, linesOf, optionOf } from "./interfaces.js";
@@ -105,7 +105,7 @@ function planVxlan(iface: Interface, draft: IfupdownDraft): LinkPlan {
   const type: LinkType = {
     kind: "vxlan",
     id,
-    local: readIPv4(optionOf(options, "vxlan-local-tunnelip"), draft),
+    local: readIpLine(optionOf(options, "vxlan-local-tunnelip"), draft),
     lower: lower === null ? null : linkName(lower.text),
     // ifupdown2 takes IANA's port, unlike the kernel's 8472.
     port: readNumber(optionOf(options, "vxlan-port"), "a port", draft) ?? 4789,
@@ -113,7 +113,7 @@ function planVxlan(iface: Interface, draft: IfupdownDraft): LinkPlan {
   };
   const extra: Operation[] = [];
   for (const option of linesOf(iface, "vxlan-remoteip")) {
-    const remote = readIPv4(option, draft);
+    const remote = readIpLine(option, draft);
     if (remote === null) continue;
     const entry = { mac: ZERO_MAC, link, master: null, vlan: null, remote, isPermanent: true };
     extra.push({ kind: "fdb-append", entry });

@@ -94,11 +94,6 @@ export const say = {
     const isOfFilter = isFilterCommand(option.value.text) || /^[^;&|]*bridge-nf-call[^;&|]*$/.test(text);
     return isOfFilter ? { ...found, concerns: "packet-filter" } : found;
   }),
-  ipv6Command: warning.located("ipv6-command", (option: InterfaceOption) => ({
-    source: option.value.source,
-    message: `The IPv6 command \`${shorten(option.value.text)}\` is not modelled.`,
-    hint: "Pointsman only reads IPv6 commands that add addresses or routes. This one takes effect at the next boot.",
-  })),
   ports: unmodelled.located("ports", (option: InterfaceOption) => ({
     source: option.value.source,
     message: `Cannot tell which ports \`${shorten(option.value.text)}\` matches in \`${shorten(option.name.text)}\`.`,

@@ -1,8 +1,10 @@
-import { parseIpCommand } from "#formats/commands/index.js";
+import { familyOfCommand, parseIpCommand } from "#formats/commands/index.js";
 import { err, type LinkName, linkName, type Operation, ok, operation, type Result } from "#model/index.js";
 import {
   broadcastOf,
   classfulLength,
+  type Family,
+  IPV6,
   type Ip,
   parseCidr,
   parseIPv4,
@@ -16,12 +18,14 @@ import type { IfupdownDraft } from "./draft.js";
 /** route(8) of net-tools. */
 export function readRoute(words: readonly string[], draft: IfupdownDraft): CommandReading {
   const [action, ...rest] = words.filter(
-    (word, index) => !/^-[nv4A]$|^--inet$/.test(word) && words[index - 1] !== "-A",
+    (word, index) => !/^-[nv46A]$|^--inet6?$/.test(word) && words[index - 1] !== "-A",
   );
   if (action !== "add" && action !== "del" && action !== "delete")
     return action === undefined ? ok([]) : err("`route` is only supported with `add` and `del`");
   const values = readRouteWords(rest.filter((word) => word !== "-net" && word !== "-host"));
-  const read = values.ok ? routeOperation(action === "add" ? "add" : "del", values.value) : values;
+  const read = values.ok
+    ? routeOperation(action === "add" ? "add" : "del", values.value, familyOfCommand(words))
+    : values;
   const [first] = read.ok ? read.value : [];
   return first?.kind === "route-add" ? prependRoute(draft, first.route) : read;
 }
@@ -41,7 +45,11 @@ function readRouteWords(words: readonly string[]): Result<ReadonlyMap<string, st
   return ok(values);
 }
 
-function routeOperation(action: "add" | "del", values: ReadonlyMap<string, string>): CommandReading {
+function routeOperation(
+  action: "add" | "del",
+  values: ReadonlyMap<string, string>,
+  family: Family,
+): CommandReading {
   const to = values.get("to") ?? "";
   const mask = values.get("netmask");
   const length = mask === undefined ? null : parseNetmask(mask);
@@ -54,7 +62,8 @@ function routeOperation(action: "add" | "del", values: ReadonlyMap<string, strin
       why: `\`${to}\` has host bits set, so \`route\` rejects it`,
     });
   const destination = length === null ? to.replace(/^0\.0\.0\.0$/, "default") : `${to}/${length}`;
-  const words = ["ip", "route", action, destination];
+  const words =
+    family === IPV6 ? ipv6Words(action, destination, values.has("metric")) : ["route", action, destination];
   for (const [name, keyword] of [
     ["gw", "via"],
     ["dev", "dev"],
@@ -64,6 +73,17 @@ function routeOperation(action: "add" | "del", values: ReadonlyMap<string, strin
     if (value !== undefined && value !== "0.0.0.0") words.push(keyword, value);
   }
   return parseIpCommand(words);
+}
+
+/** For IPv6 the default metric is 1, and a route goes behind its equals. */
+function ipv6Words(action: string, destination: string, hasMetric: boolean): string[] {
+  return [
+    "-6",
+    "route",
+    action === "add" ? "append" : action,
+    destination,
+    ...(hasMetric ? [] : ["metric", "1"]),
+  ];
 }
 
 /** Words of ifconfig(8) that have a value, with what `ip link set` calls them. */
@@ -76,6 +96,14 @@ const LINK_WORDS: ReadonlyMap<string, string> = new Map([
 /** ifconfig(8) of net-tools, as far as boot scripts use it. */
 export function readIfconfig([name = "", ...all]: readonly string[], draft: IfupdownDraft): CommandReading {
   const words = all.filter((word) => !/^(?:inet|hw|-?(?:promisc|allmulti|multicast))$/.test(word));
+  const [dev = ""] = name.split(":");
+  const [, verb, address = ""] = /^(?:inet6 )?(add|del) (\S*:\S*\/\d+)$/.exec(words.join(" ")) ?? [];
+  return verb === undefined
+    ? readSettings(name, words, draft)
+    : parseIpCommand(["address", verb, address, "dev", dev]);
+}
+
+function readSettings(name: string, words: string[], draft: IfupdownDraft): CommandReading {
   const [dev = "", label] = name.split(":");
   const values = new Map<string, string>();
   const flags: Operation[] = [];

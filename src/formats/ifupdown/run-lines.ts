@@ -1,15 +1,14 @@
 import { isRuleScript, type RuleDraft, readRuleScript } from "#formats/netfilter/index.js";
-import { baseName } from "#formats/reading/index.js";
+import { baseName, issueIn } from "#formats/reading/index.js";
 import {
   operation as build,
-  type Ipv6Fact,
   type Issue,
+  inFamily,
   linkName,
   type Operation,
-  readIpv6Address,
-  readIpv6Route,
   type Source,
 } from "#model/index.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
 import type { Boot } from "./boot-state.js";
 import { isLastRefused } from "./command-context.js";
 import { isIpv6Command, readCommand } from "./commands.js";
@@ -31,8 +30,7 @@ function runLine(boot: Boot, iface: Interface, option: InterfaceOption): void {
   if (writeRules(boot, line, option)) return;
   const commands = parseShell(line, iface.name.text);
   if (typeof commands === "string") {
-    const isHarmless = line.length <= MAX_LENGTH && isHarmlessLine(line, draft.flavour === "ifupdown2");
-    if (!isHarmless) draft.issues.push(say.command(option, commands));
+    draft.issues.push(...reportScript(line, say.command(option, commands), draft.flavour === "ifupdown2"));
     return;
   }
   let isBroken = false;
@@ -44,6 +42,17 @@ function runLine(boot: Boot, iface: Interface, option: InterfaceOption): void {
     const goesOn = draft.steps.length > before && draft.steps.at(-1)?.onRefusal === "continue";
     isBroken = command.isChained === true && (isBroken || (goesOn && isLastRefused(draft)));
   }
+}
+
+/** The issue of a line that is more than plain commands, for the families that it may touch. */
+function reportScript(line: string, issue: Issue, mayFail: boolean): readonly Issue[] {
+  if (line.length > MAX_LENGTH) return [issue];
+  if (isHarmlessLine(line, mayFail)) return /net[./]ipv6[./]conf/.test(line) ? [issueIn(IPV6, issue)] : [];
+  return [
+    isHarmlessLine(line, mayFail, (words) => isIpv6Command({ words, target: null }))
+      ? issueIn(IPV6, issue)
+      : issue,
+  ];
 }
 
 /** The variables that the tools give to commands; interfaces(5). ifupdown2 has no `IF_` ones there (addons/usercmds.py). */
@@ -85,21 +94,15 @@ function writeRules({ draft }: Boot, line: string, { value }: InterfaceOption): 
 
 function runCommand(boot: Boot, unit: string, option: InterfaceOption, command: ShellCommand): Issue | null {
   const { source } = option.value;
-  if (isIpv6Command(command)) {
-    const fact = command.target === null ? readIpv6Command(command.words, source) : null;
-    if (fact === null) return say.ipv6Command(option);
-    boot.draft.ipv6.push(fact);
-    return null;
-  }
   const quoted = command.words.map((word) => `'${word.replaceAll("'", " ")}'`).join(" ");
   if (writeRules(boot, command.isTolerated ? `${quoted} || true` : quoted, option)) return null;
   if (startsOther(boot, command, source)) return null;
   if (makesMesh(boot, command, { unit, source })) return null;
   const read = readCommand(command, { draft: boot.draft, source });
-  if (!read.ok) return say.command(option, read.error);
+  if (!read.ok) return issueIn(isIpv6Command(command) ? IPV6 : IPV4, say.command(option, read.error));
   const makesLink = read.value.some(({ kind }) => kind === "link-add");
   const early = makesLink ? null : checkTooEarly(boot, command, source);
-  if (early !== null) return early;
+  if (early !== null) return issueIn(isIpv6Command(command) ? IPV6 : IPV4, early);
   addOperations(boot, read.value, { unit, source, isTolerated: command.isTolerated });
   return null;
 }
@@ -131,12 +134,16 @@ function checkTooEarly(
 /** Whether the command brings up another interface or a DHCP client. A second `ifup` of ifupdown2 fails on the lock of the first. */
 function startsOther(boot: Boot, { words }: ShellCommand, source: Source): boolean {
   const [path = "", name = "", more] = words.filter(
-    (word, index) => !/^-(?:v|q|4|nw|b|[pl]f)$/.test(word) && !/^-[pl]f$/.test(words[index - 1] ?? ""),
+    (word, index) => !/^-(?:v|q|4|6|P|N|nw|b|[pl]f)$/.test(word) && !/^-[pl]f$/.test(words[index - 1] ?? ""),
   );
   const program = baseName(path);
   if (more !== undefined || !/^\w[\w.:-]*$/.test(name)) return false;
   if (program === "dhclient" || program === "dhcpcd") {
-    boot.draft.dynamicLinks.push({ link: linkName(name), protocol: "dhcp", source });
+    boot.draft.dynamicLinks.push({
+      link: linkName(name),
+      protocol: words.includes("-6") ? "dhcpv6" : "dhcp",
+      source,
+    });
     return true;
   }
   const iface = boot.interfaces.byName.get(name);
@@ -167,6 +174,8 @@ function remember(boot: Boot, operation: Operation): void {
 /** The records of an operation carry the line they come from. */
 function withSource(operation: Operation, source: Source): Operation {
   switch (operation.kind) {
+    case "ipv6":
+      return inFamily(withSource(operation.operation, source), IPV6);
     case "address-add":
       return { ...operation, address: { ...operation.address, source } };
     case "route-add":
@@ -178,63 +187,4 @@ function withSource(operation: Operation, source: Source): Operation {
     default:
       return operation;
   }
-}
-
-const OBJECTS: ReadonlyMap<string, "address" | "route"> = new Map([
-  ["a", "address"],
-  ["addr", "address"],
-  ["address", "address"],
-  ["r", "route"],
-  ["ro", "route"],
-  ["route", "route"],
-]);
-
-/** Route keywords that take a value. */
-const VALUED: ReadonlySet<string> = new Set(["via", "dev", "metric"]);
-
-/**
- * Reads an `up` line's command that adds an IPv6 address or route; null for any other command, or if it has options that are not passed
- * to the kernel here.
- *
- * @example readIpv6Command(["ip", "-6", "route", "add", "default", "via", "fe80::1", "dev", "eth0"], source)
- */
-function readIpv6Command(words: readonly string[], source: Source): Ipv6Fact | null {
-  const [program = "", ...rest] = words.filter((word) => word !== "-6");
-  const [object = "", verb = "", target = "", ...more] = rest;
-  const kind = OBJECTS.get(object);
-  const isAdded = verb === "add" || (kind === "route" && verb === "replace");
-  const values = readValues(more);
-  const link = values?.get("dev");
-  if (!/(?:^|\/)ip$/.test(program) || kind === undefined || !isAdded || values === null || link === undefined)
-    return null;
-  if (kind === "address" && values.size > 1) return null;
-  const value = kind === "address" ? readIpv6Address(target) : readRoute(target, values);
-  if (value === null) return null;
-  const text = [target, ...more].join(" ");
-  return { link: linkName(link), kind, text, settings: [value], source };
-}
-
-function readValues(words: readonly string[]): ReadonlyMap<string, string> | null {
-  const values = new Map<string, string>();
-  for (let index = 0; index < words.length; index += 1) {
-    const word = words[index] ?? "";
-    if (word === "onlink") values.set(word, "");
-    else if (VALUED.has(word)) {
-      index += 1;
-      values.set(word, words[index] ?? "");
-    } else return null;
-  }
-  return values;
-}
-
-function readRoute(target: string, values: ReadonlyMap<string, string>): ReturnType<typeof readIpv6Route> {
-  const metric = values.get("metric") ?? "0";
-  if (!/^\d{1,9}$/.test(metric)) return null;
-  return readIpv6Route({
-    destination: target,
-    gateway: values.get("via") ?? null,
-    metric: Number(metric),
-    isOnlink: values.has("onlink"),
-    protocol: "boot",
-  });
 }

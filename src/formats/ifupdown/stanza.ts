@@ -4,6 +4,7 @@ import type { Boot } from "./boot-state.js";
 import type { IfaceStanza } from "./document.js";
 import type { IfupdownDraft } from "./draft.js";
 import { type Interface, linesOf, optionOf, unitOf } from "./interfaces.js";
+import { setAutoconfiguration } from "./ipv6.js";
 import { say } from "./messages.js";
 
 /** Methods that obtain an address dynamically, by family, with their protocol. */
@@ -18,6 +19,7 @@ const DYNAMIC: ReadonlyMap<string, string> = new Map([
 /** Applies one stanza's method under Debian's ifupdown: static addresses, or a client that requests them. */
 export function applyStanza(draft: IfupdownDraft, iface: Interface, stanza: IfaceStanza): void {
   const method = stanza.method ?? "static";
+  setAutoconfiguration(draft, iface, stanza);
   startClient(draft, iface, stanza);
   if (["static", "tunnel", "v4tunnel"].includes(method))
     addAddresses({ link: iface.link, unit: unitOf(iface), stanzas: [stanza] }, draft);
@@ -35,6 +37,7 @@ export function applyStanzas({ draft, ports }: Boot, iface: Interface): void {
   for (const stanza of iface.stanzas) {
     if (master === undefined && !families.has(stanza.family))
       startClient(draft, iface, { ...stanza, method: methodOf(stanza, method) });
+    setAutoconfiguration(draft, iface, stanza);
     families.add(stanza.family);
     if (stanza.family === "inet" && stanza.method === "dhcp" && method !== "dhcp")
       draft.issues.push(say.secondMethod(stanza.source, iface.link, method));

@@ -1,6 +1,14 @@
 import { parseAddressText } from "#formats/reading/index.js";
 import { DEFAULT_MTU, DEFAULT_RULES, linkName, type Operation, operation } from "#model/index.js";
-import { formatPrefix, type Prefix, parseMac, prefix } from "#model/ip/index.js";
+import {
+  familyOf,
+  formatPrefix,
+  hostPrefix,
+  isIPv6,
+  type Prefix,
+  parseMac,
+  prefix,
+} from "#model/ip/index.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
 import { addStep } from "./draft.js";
@@ -32,7 +40,7 @@ function readVirtual(name: string, { value }: InterfaceOption, mtu: number): rea
   const { text, source } = value;
   const [first = "", ...words] = text.split(/\s+/);
   const mac = parseMac(first.replace(/\b[\da-f]\b/gi, "0$&"));
-  const cidrs = words.filter((word) => !word.includes(":")).map(parseAddressText);
+  const cidrs = words.map(parseAddressText);
   const addresses = cidrs.filter((cidr) => cidr !== null);
   if ((mac === null && first !== "none") || /^.[13579bdf]:/i.test(first) || addresses.length < cidrs.length)
     return null;
@@ -40,11 +48,11 @@ function readVirtual(name: string, { value }: InterfaceOption, mtu: number): rea
   const type = { kind: "other", name: "macvlan" } as const;
   const added = addresses.flatMap(({ address: ip, length }): readonly Operation[] => {
     const address = operation.address({ link, ip, length, hasNoPrefixRoute: true, source });
-    const place = { destination: prefix(ip, length), link, preferredSource: ip, source };
+    const place = { destination: prefix(ip, length), link, preferredSource: isIPv6(ip) ? null : ip, source };
     const route = operation.route({ ...place, metric: METRIC, protocol: "kernel" });
     return [
       { kind: "address-add", address },
-      ...(length === 32 ? [] : [{ kind: "route-append", route } as const]),
+      ...(length === familyOf(ip).bits ? [] : [{ kind: "route-append", route } as const]),
     ];
   });
   const made = operation.link({ name: link, type, mac, mtu, source });
@@ -58,7 +66,7 @@ export function doubtFloatingAddresses({ draft }: Boot, iface: Interface): void 
     const { text, source } = option.value;
     for (const cidr of text.split(/\s+/).flatMap((word) => parseAddressText(word) ?? [])) {
       const network = prefix(cidr.address, cidr.length);
-      const to = draft.destinations.has(formatPrefix(network)) ? prefix(cidr.address, 32) : network;
+      const to = draft.destinations.has(formatPrefix(network)) ? hostPrefix(cidr.address) : network;
       draft.issues.push(say.floatingAddress(source, option.name.text, formatPrefix(to)));
       for (const each of doubt(to, option.name.text))
         addStep(draft, each, { unit: unitOf(iface), source, isTolerated: true });

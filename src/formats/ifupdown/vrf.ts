@@ -1,11 +1,15 @@
+import { bootOperation, habitStep } from "#formats/reading/index.js";
 import {
   type BootStep,
+  bareOperation,
   DEFAULT_RULES,
+  inFamily,
   isOfIpv4,
   type LinkType,
   MAIN_TABLE,
   type Source,
 } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
 import { addStep, type IfupdownDraft } from "./draft.js";
@@ -56,6 +60,8 @@ export function startVrf({ draft }: Boot, iface: Interface, type: LinkType | nul
   for (const rule of DEFAULT_RULES.slice(0, 1)) {
     addStep(draft, { kind: "rule-add", rule: { ...rule, priority: LOCAL_PRIORITY } }, place);
     addStep(draft, { kind: "rule-delete", rule }, place);
+    for (const step of draft.steps.slice(-2))
+      draft.steps.push(habitStep("ifupdown2", inFamily(step.operation, IPV6), place));
   }
 }
 
@@ -89,7 +95,7 @@ function moveGateways(boot: Boot): void {
     for (const { name } of linesOf(iface, "gateway")) gateways.set(lineOf(name), table);
   }
   for (const [index, step] of draft.steps.entries()) {
-    const { operation } = step;
+    const operation = bareOperation(step.operation);
     const table = gateways.get(lineOf(step));
     if (
       table !== undefined &&
@@ -97,7 +103,10 @@ function moveGateways(boot: Boot): void {
         operation.kind === "route-replace" ||
         operation.kind === "route-append")
     )
-      draft.steps[index] = { ...step, operation: { ...operation, route: { ...operation.route, table } } };
+      draft.steps[index] = {
+        ...step,
+        operation: bootOperation({ ...operation, route: { ...operation.route, table } }),
+      };
   }
 }
 

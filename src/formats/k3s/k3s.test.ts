@@ -69,9 +69,9 @@ describe("readK3s: config.yaml", () => {
     const configuration = yaml("node-ip: 10.10.0.2,fd00::2\ncluster-cidr: fd01::/48,10.42.0.0/16\n");
     expect(configuration.k3s?.nodeIp).toBe(0x0a0a0002);
     expect(configuration.k3s?.podCidr).toEqual({ address: 0x0a2a0000, length: 16 });
-    expect(configuration.ipv6.map(({ kind, text }) => `${kind} ${text}`)).toEqual([
-      "address fd00::2",
-      "route fd01::/48",
+    expect(configuration.k3s?.dualStack?.map(({ value }) => value)).toEqual([
+      "10.10.0.2,fd00::2",
+      "fd01::/48,10.42.0.0/16",
     ]);
   });
 

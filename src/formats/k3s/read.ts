@@ -84,7 +84,6 @@ export function readK3s(tree: ConfigurationTree, path: string): HostConfiguratio
   const missing = unreadConfig.map((file) => say.configNotRead(file.source, file.path));
   return {
     ...emptyConfiguration(),
-    ipv6: read.ipv6,
     k3s: settings.lateSans === null ? k3s : { ...k3s, lateSans: settings.lateSans },
     ...(loadedFiles.size === 0 ? {} : { loadedFiles }),
     issues: [...[...settings.issues, ...unit.issues].slice(0, MAX_ISSUES), ...missing, ...read.issues],

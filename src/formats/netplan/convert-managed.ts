@@ -1,4 +1,5 @@
 import { readWrittenProfiles } from "#formats/networkmanager/index.js";
+import { issueIn } from "#formats/reading/index.js";
 import {
   emptyConfiguration,
   groupBy,
@@ -8,6 +9,7 @@ import {
   isAtLeast,
   type LinkName,
 } from "#model/index.js";
+import { isIPv6 } from "#model/ip/index.js";
 import { labelOf } from "./check-definition.js";
 import type { NetplanDevice } from "./document.js";
 import { booleanOf, fieldsOf, nodeOf } from "./fields.js";
@@ -82,11 +84,15 @@ function reportUnwritten(
 ): readonly Issue[] {
   const metric = nodeOf(fieldsOf(fields, "dhcp4-overrides"), "route-metric");
   const isMetricOpen =
-    metric !== null && isRecent === null && addresses.length > 0 && !booleanOf(fields, "dhcp4");
-  const ofRules = rules.flatMap(({ priority, source }) => {
-    if (priority === null) return say.ruleNotWritten(source, "because it has no `priority`");
-    if (isRecent === false) return say.ruleNotWritten(source, `in versions before ${WITH_RULES}`);
-    return isRecent === null ? say.needsVersion(source, "routing-policy") : [];
+    metric !== null &&
+    isRecent === null &&
+    addresses.some(({ ip }) => !isIPv6(ip)) &&
+    !booleanOf(fields, "dhcp4");
+  const ofRules = rules.flatMap(({ priority, source, family }) => {
+    if (priority === null) return issueIn(family, say.ruleNotWritten(source, "because it has no `priority`"));
+    if (isRecent === false)
+      return issueIn(family, say.ruleNotWritten(source, `in versions before ${WITH_RULES}`));
+    return isRecent === null ? issueIn(family, say.needsVersion(source, "routing-policy")) : [];
   });
   return [...ofRules, ...(isMetricOpen ? [say.needsVersion(metric.source, "route-metric")] : [])];
 }

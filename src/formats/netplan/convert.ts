@@ -2,11 +2,15 @@ import { attributeSteps } from "#formats/reading/index.js";
 import {
   bootSteps,
   type DeclaredLink,
+  type DeclaredRule,
+  type DeclaredSysctl,
   fitVlans,
   followPorts,
+  hasStaticIpv6,
   IPV6_MTU,
+  ipv6Habits,
+  listensToRouters,
   networkdAddress,
-  networkdIpv6,
   networkdRoute,
   type Placed,
   rankRules,
@@ -16,18 +20,21 @@ import {
   emptyConfiguration,
   type HostConfiguration,
   type HostFacts,
+  type Ipv6Daemon,
   type Ipv6Switch,
   type Issue,
   type LinkName,
   type LinkType,
   linkName,
+  linkSysctlKey,
   MAIN_TABLE,
   mergeConfigurations,
 } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import { attributesOf, portAttributesOf } from "./attributes.js";
 import { convertManaged } from "./convert-managed.js";
 import type { NetplanDevice, NetplanDocument, NetplanRule } from "./document.js";
-import { booleanOf, type Fields, nodeOf, scalarsIn } from "./fields.js";
+import { booleanOf, type Fields, fieldsOf, nodeOf, numberOf, scalarsIn } from "./fields.js";
 import { isInHardware, isWired, reportGaps, reportKeyfiles } from "./gaps.js";
 import { say } from "./messages.js";
 import { isHardware, type NetplanNames, nameDevices } from "./names.js";
@@ -70,7 +77,7 @@ export function convertNetplan(document: NetplanDocument, host: HostFacts | unde
     ...emptyConfiguration(),
     steps: [...steps, ...ofBridges.steps],
     dynamicLinks: links.flatMap(dynamicLinks),
-    ipv6: links.flatMap(convertIpv6),
+    ipv6Daemons: links.flatMap(convertListener),
     ipv6Switches: links.flatMap(convertSwitches),
     issues: [...issues, ...ofVlans, ...ofBridges.issues],
   };
@@ -104,7 +111,7 @@ function bindDevices(
  * (networkd-network.c, network_verify), and no port has a link-local address.
  */
 function asConfigured(master: Master | null, device: NetplanDevice): NetplanDevice {
-  const bare = { ...device, addresses: [], routes: [], dynamic: [], ipv6: [] };
+  const bare = { ...device, addresses: [], routes: [], dynamic: [] };
   if (device.activation !== "up") {
     const needsCarrier = isHardware(device) && booleanOf(device.fields, "ignore-carrier") !== true;
     return needsCarrier ? { ...bare, rules: [] } : { ...device, dynamic: [] };
@@ -114,12 +121,34 @@ function asConfigured(master: Master | null, device: NetplanDevice): NetplanDevi
   return { ...device, dynamic: device.dynamic.filter(({ protocol }) => protocol !== "ipv4ll") };
 }
 
-function convertIpv6(link: Bound): HostConfiguration["ipv6"] {
-  return link.device.ipv6.map(({ settings = [], ...fact }) =>
-    settings.length > 0
-      ? networkdIpv6({ ...fact, link: link.name, settings }, tableOf(link))
-      : { ...fact, link: link.name },
-  );
+function convertListener(link: Bound): readonly Ipv6Daemon[] {
+  const { fields, source } = link.device;
+  if (link.name === "lo" || !listensToRouters(convertSwitches(link), false)) return [];
+  const table = numberOf(fieldsOf(fields, "ra-overrides"), "table")?.value;
+  // netplan writes `RouteMetric=` for DHCP, and networkd takes it for advertised routes too.
+  const hasDhcp = booleanOf(fields, "dhcp4") || booleanOf(fields, "dhcp6");
+  const overrides = fieldsOf(fields, booleanOf(fields, "dhcp4") ? "dhcp4-overrides" : "dhcp6-overrides");
+  const metric = hasDhcp ? (numberOf(overrides, "route-metric")?.value ?? 100) : 0;
+  return [
+    {
+      link: link.name,
+      role: "listens",
+      protocol: "ra",
+      ...(metric && { metric }),
+      ...(table && { table }),
+      source,
+    },
+  ];
+}
+
+function convertSysctls(link: Bound): readonly DeclaredSysctl[] {
+  const mtu = numberOf(link.device.fields, "ipv6-mtu");
+  return [
+    ...ipv6Habits(link.name, link.device, convertSwitches(link)),
+    ...(mtu?.value
+      ? [{ ...mtu, value: { key: linkSysctlKey(link.name, "mtu"), value: mtu.value }, family: IPV6 }]
+      : []),
+  ];
 }
 
 function convertSwitches({ name: link, device: { fields } }: Bound): readonly Ipv6Switch[] {
@@ -164,17 +193,19 @@ function convertLink(link: Bound, names: NetplanNames): DeclaredLink {
     })),
     activation: device.activation,
     isManaged: true,
-    sysctls: [],
+    sysctls: convertSysctls(link),
     addresses: device.addresses.map((address) => networkdAddress(address, name)),
     routes: device.routes.map((route) => networkdRoute(route, name, tableOf(link))),
     // Applies if there is no static address, even with a lease; networkd-route.c, route_section_verify.
-    hasGatewaysOnLink: device.addresses.length === 0 && !device.ipv6.some(({ kind }) => kind === "address"),
+    hasGatewaysOnLink: device.addresses.length === 0,
   };
 }
 
 /** On a link with IPv6, networkd raises the MTU to the IPv6 minimum. */
-function mtuOf({ device: { mtu, fields, ipv6 }, master }: Bound): DeclaredLink["mtu"] {
-  const hasIpv6 = ipv6.length > 0 || (asksLinkLocal(fields) && (master === null || master.kind === "vrfs"));
+function mtuOf({ device, master }: Bound): DeclaredLink["mtu"] {
+  const { mtu, fields } = device;
+  const hasIpv6 =
+    hasStaticIpv6(device) || (asksLinkLocal(fields) && (master === null || master.kind === "vrfs"));
   return mtu === null ? null : { ...mtu, value: Math.max(mtu.value, hasIpv6 ? IPV6_MTU : 68) };
 }
 
@@ -211,7 +242,7 @@ function linkTypeOf(
   }
 }
 
-function convertRule(rule: NetplanRule, ownTable: number | null): Placed<UnrankedRule> {
+function convertRule(rule: NetplanRule, ownTable: number | null): DeclaredRule<UnrankedRule> {
   const table = rule.table ?? ownTable ?? MAIN_TABLE;
   const value: UnrankedRule = {
     priority: rule.priority,
@@ -226,5 +257,5 @@ function convertRule(rule: NetplanRule, ownTable: number | null): Placed<Unranke
         ? { kind: "lookup", table, suppressPrefixLength: null }
         : { kind: "unmodelled", text: `tos ${rule.typeOfService} lookup ${table}` },
   };
-  return { value, source: rule.source };
+  return { value, source: rule.source, family: rule.family };
 }

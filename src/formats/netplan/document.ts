@@ -1,6 +1,6 @@
-import type { DeclaredAddress, DeclaredIpv6, DeclaredRoute, Placed } from "#formats/systemd/index.js";
+import type { DeclaredAddress, DeclaredRoute, Placed } from "#formats/systemd/index.js";
 import type { DynamicLink, Issue, LinkType, Source } from "#model/index.js";
-import type { Mac, Prefix } from "#model/ip/index.js";
+import type { Family, Mac, Prefix } from "#model/ip/index.js";
 import type { Fields } from "./fields.js";
 
 /** The kinds of link under `network:`, by netplan's keys; lower links come first. */
@@ -52,7 +52,6 @@ export interface NetplanDevice extends Definition {
   readonly mac: Placed<Mac> | null;
   readonly dynamic: readonly NetplanDynamic[];
   readonly addresses: readonly DeclaredAddress[];
-  readonly ipv6: readonly DeclaredIpv6[];
   readonly routes: readonly DeclaredRoute[];
   readonly rules: readonly NetplanRule[];
   readonly ports: readonly Placed<string>[];
@@ -80,8 +79,9 @@ export interface NetplanMatch {
 /** DHCP or link-local addressing. */
 export type NetplanDynamic = Omit<DynamicLink, "link">;
 
-/** An IPv4 routing policy rule; null priority leaves the choice to the kernel. */
+/** A routing policy rule; null priority leaves the choice to the kernel. */
 export interface NetplanRule {
+  readonly family: Family;
   readonly from: Prefix | null;
   readonly to: Prefix | null;
   readonly table: number | null;

@@ -10,6 +10,7 @@ import {
   type Operation,
 } from "#model/index.js";
 import { formatIp, formatPrefix, parseMac } from "#model/ip/index.js";
+import { statedIpv6Commands } from "../../../test/ipv6-builder.js";
 import { readNetplan } from "./index.js";
 
 function read(
@@ -111,7 +112,7 @@ ethernets:
     expect(configuration.issues).toEqual([]);
   });
 
-  it("reads addresses with options, and IPv6 as separate facts", () => {
+  it("reads addresses with options, of both families", () => {
     const configuration = readOne(`
 ethernets:
   eth0:
@@ -120,9 +121,7 @@ ethernets:
       - "fd00::1/64"
       - 10.0.0.1/24`);
     expect(steps(configuration)).toEqual(["link-up eth0", "address 10.0.0.1/24 eth0"]);
-    expect(configuration.ipv6.map(({ link, kind, text: fact }) => [link, kind, fact])).toEqual([
-      ["eth0", "address", "fd00::1/64"],
-    ]);
+    expect(statedIpv6Commands(configuration)).toEqual(["ip -6 addr add fd00::1/64 dev eth0 nodad"]);
   });
 
   it("names the link by set-name, by one matched name, or by its id", () => {

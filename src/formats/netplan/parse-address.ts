@@ -1,16 +1,10 @@
-import { ipv6SettingOf } from "#formats/reading/index.js";
-import type { DeclaredAddress, DeclaredIpv6 } from "#formats/systemd/index.js";
+import { familyOfText, readIn } from "#formats/reading/index.js";
+import type { DeclaredAddress } from "#formats/systemd/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
-import { type Issue, readIpv6Address, type Source } from "#model/index.js";
-import { parseCidr } from "#model/ip/index.js";
+import type { Issue, Source } from "#model/index.js";
+import { IPV6, parseIpCidr } from "#model/ip/index.js";
 import { entriesOf, type Fields, joinFields, textOf } from "./fields.js";
 import { say } from "./messages.js";
-
-/** Collects a definition's non-IPv4 facts. */
-export interface Beside {
-  readonly issues: Issue[];
-  readonly ipv6: DeclaredIpv6[];
-}
 
 interface Written {
   readonly text: string;
@@ -20,7 +14,7 @@ interface Written {
 }
 
 /** Reads `addresses` in the order in which they are added: netplan writes those with options last (networkd.c). Each counts once. */
-export function parseAddresses(fields: Fields, beside: Beside): readonly DeclaredAddress[] {
+export function parseAddresses(fields: Fields, issues: Issue[]): readonly DeclaredAddress[] {
   const withOptions = new Set<string>();
   const all = (fields.get("addresses") ?? []).flatMap((list) => readList(list, withOptions));
   const first = new Map<string, Written>();
@@ -29,7 +23,7 @@ export function parseAddresses(fields: Fields, beside: Beside): readonly Declare
       first.set(written.text, written);
   return [...first.values()]
     .sort((one, other) => Number(one.options !== null) - Number(other.options !== null))
-    .flatMap((written) => parseAddress(written, beside));
+    .flatMap((written) => readIn(familyOfText(written.text), issues, () => parseAddress(written, issues)));
 }
 
 /** netplan stops reading a list at an address whose options it already has; parse.c, handle_generic_addresses. */
@@ -46,21 +40,15 @@ function readList(list: YamlTree, withOptions: Set<string>): readonly Written[] 
   return found;
 }
 
-/** An IPv6 address with a lifetime is not used for new connections, so only a boot sets it; IPv4 makes no such distinction. */
-function parseAddress(
-  { text, source, options }: Written,
-  { issues, ipv6 }: Beside,
-): readonly DeclaredAddress[] {
-  if (text.includes(":")) {
-    const isPlain = [...(options?.keys() ?? [])].every((key) => key === "label");
-    ipv6.push({ kind: "address", text, source, ...ipv6SettingOf(isPlain ? readIpv6Address(text) : null) });
-    return [];
-  }
-  const cidr = parseCidr(text);
+/** IPv4 treats a deprecated address like any other. */
+function parseAddress({ text, source, options }: Written, issues: Issue[]): readonly DeclaredAddress[] {
+  const [cidr, family] = [parseIpCidr(text), familyOfText(text)];
   const label = options === null ? null : textOf(options, "label");
-  if (cidr === null) issues.push(say.ignoredValue(source, "a prefix length from 1 to 32", text, "address"));
+  const isDeprecated = family === IPV6 && options !== null && textOf(options, "lifetime")?.value === "0";
+  if (cidr === null)
+    issues.push(say.ignoredValue(source, `a prefix length from 1 to ${family.bits}`, text, "address"));
   else if (label !== null && label.value.length > 15)
     issues.push(say.ignoredValue(label.source, "a label of at most 15 characters", label.value, "address"));
-  else return [{ ip: cidr.address, length: cidr.length, source }];
+  else return [{ ip: cidr.address, length: cidr.length, ...(isDeprecated && { isDeprecated }), source }];
   return [];
 }

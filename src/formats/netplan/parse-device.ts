@@ -1,6 +1,6 @@
-import { type DeclaredIpv6, type DeclaredRoute, ipv6Gateway } from "#formats/systemd/index.js";
+import type { DeclaredRoute } from "#formats/systemd/index.js";
 import type { Issue } from "#model/index.js";
-import { DEFAULT_PREFIX, formatIp, isZeroIp, parseIPv4, parseMac } from "#model/ip/index.js";
+import { defaultPrefix, familyOf, formatIp, isZeroIp, parseIp, parseMac } from "#model/ip/index.js";
 import type { Definition, NetplanDevice, NetplanDynamic, NetplanMatch } from "./document.js";
 import {
   booleanOf,
@@ -23,13 +23,12 @@ import { parseRoutes, parseRule } from "./parse-route.js";
 /** Reads one definition that netplan accepts. */
 export function parseDevice(definition: Definition, issues: Issue[]): NetplanDevice {
   const { fields } = definition;
-  const ipv6: DeclaredIpv6[] = [];
   const mtu = numberOf(fields, "mtu");
   const mode = textOf(fields, "activation-mode")?.value;
-  const addresses = parseAddresses(fields, { issues, ipv6 });
+  const addresses = parseAddresses(fields, issues);
   // NetworkManager reads their texts in its own way.
-  const routes = definition.renderer === "networkd" ? parseRoutes(fields, { issues, ipv6 }) : [];
-  const device: NetplanDevice = {
+  const routes = definition.renderer === "networkd" ? parseRoutes(fields, issues) : [];
+  return {
     ...definition,
     match: parseMatch(definition),
     setName: textOf(fields, "set-name"),
@@ -38,15 +37,11 @@ export function parseDevice(definition: Definition, issues: Issue[]): NetplanDev
     mac: parsedOf(fields, "macaddress", parseMac),
     dynamic: parseDynamic(definition),
     addresses,
-    routes: [...parseGateway(fields, issues), ...routes],
-    rules: itemsOf(fields, "routing-policy").flatMap((item) => parseRule(item, { issues, ipv6 }) ?? []),
+    routes: [...["gateway4", "gateway6"].flatMap((key) => parseGateway(fields, key, issues)), ...routes],
+    rules: itemsOf(fields, "routing-policy").flatMap((item) => parseRule(item, issues) ?? []),
     ports: textsOf(fields, "interfaces"),
     own: parseOwn(definition, issues),
-    ipv6,
   };
-  const gateway6 = textOf(fields, "gateway6");
-  if (gateway6 !== null) ipv6.push(ipv6Gateway(gateway6));
-  return device;
 }
 
 function parseMatch({ id, fields, isMatchedById }: Definition): NetplanMatch | null {
@@ -88,11 +83,11 @@ function parseDynamic({ kind, fields }: Definition): readonly NetplanDynamic[] {
   ];
 }
 
-function parseGateway(fields: Fields, issues: Issue[]): readonly DeclaredRoute[] {
-  const gateway = parsedOf(fields, "gateway4", parseIPv4);
+function parseGateway(fields: Fields, key: string, issues: Issue[]): readonly DeclaredRoute[] {
+  const gateway = parsedOf(fields, key, parseIp);
   if (gateway === null) return [];
   const written = formatIp(gateway.value);
-  issues.push(say.gateway4Deprecated(gateway.source, written));
+  if (key === "gateway4") issues.push(say.gateway4Deprecated(gateway.source, written));
   const via = isZeroIp(gateway.value) ? null : gateway.value;
-  return [{ destination: DEFAULT_PREFIX, gateway: via, source: gateway.source }];
+  return [{ destination: defaultPrefix(familyOf(gateway.value)), gateway: via, source: gateway.source }];
 }

@@ -1,12 +1,11 @@
-import { ipv6SettingOf, parseRouteType } from "#formats/reading/index.js";
-import type { DeclaredIpv6, DeclaredRoute, Placed } from "#formats/systemd/index.js";
+import { parseRouteType, readIn } from "#formats/reading/index.js";
+import type { DeclaredRoute, Placed } from "#formats/systemd/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
-import { type Issue, readIpv6Route, routeMtuIssue, type Scope, type Source } from "#model/index.js";
-import { type Ip, isZeroIp, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { type Issue, routeMtuIssue, type Scope, type Source } from "#model/index.js";
+import { IPV4, IPV6, type Ip, isZeroIp, parseIp, parseIpPrefix } from "#model/ip/index.js";
 import type { NetplanRule } from "./document.js";
-import { booleanOf, type Fields, itemsOf, joinFields, numberOf, parsedOf, textOf } from "./fields.js";
+import { booleanOf, type Fields, itemsOf, joinFields, numberOf, textOf } from "./fields.js";
 import { say } from "./messages.js";
-import type { Beside } from "./parse-address.js";
 
 /**
  * The effective items of `routes`: among routes with the same destination, gateway, source, table and metric, netplan keeps only the
@@ -31,14 +30,12 @@ export function destinationOf(route: Fields): string {
   return isOfIpv6(route) ? "::/0" : "0.0.0.0/0";
 }
 
-/** Reads the routes of a definition as networkd takes them; those of IPv6 go to `ipv6`. */
-export function parseRoutes(definition: Fields, beside: Beside): readonly DeclaredRoute[] {
-  return writtenRoutes(definition).flatMap(({ value: fields, source }) => {
-    if (!isOfIpv6(fields)) return parseRoute(fields, source, beside.issues) ?? [];
-    const text = `${said(fields, "to")} via ${said(fields, "via")}`;
-    beside.ipv6.push({ kind: "route", text, source, ...readPlainRoute(fields) });
-    return [];
-  });
+/** Reads the routes of a definition as networkd takes them. */
+export function parseRoutes(definition: Fields, issues: Issue[]): readonly DeclaredRoute[] {
+  return writtenRoutes(definition).flatMap(
+    ({ value: fields, source }) =>
+      readIn(isOfIpv6(fields) ? IPV6 : IPV4, issues, () => parseRoute(fields, source, issues)) ?? [],
+  );
 }
 
 function said(fields: Fields, key: string): string {
@@ -56,8 +53,8 @@ function parseScope(text: string): Scope | null {
 
 /** The values that the daemon accepts for keys that netplan passes on verbatim. */
 type Strict = Readonly<Record<string, readonly [expected: string, parse: (text: string) => unknown]>>;
-const NETWORK = ["a network with a prefix length from 0 to 32", parsePrefix] as const;
-const ADDRESS = ["an address without a prefix length", parseIPv4] as const;
+const NETWORK = ["a network with a valid prefix length", parseIpPrefix] as const;
+const ADDRESS = ["an address without a prefix length", parseIp] as const;
 const OF_ROUTE: Strict = {
   to: NETWORK,
   via: ADDRESS,
@@ -78,18 +75,18 @@ function isIgnored(fields: Fields, strict: Strict, what: string, issues: Issue[]
 
 /** networkd treats `0.0.0.0` as no address; cloud-init writes it as the gateway of an on-link route. */
 function addressOf(fields: Fields, key: string): Ip | null {
-  const address = parseIPv4(said(fields, key));
+  const address = parseIp(said(fields, key));
   return address === null || isZeroIp(address) ? null : address;
 }
 
 function parseRoute(fields: Fields, source: Source, issues: Issue[]): DeclaredRoute | null {
-  const to = parsedOf(fields, "to", parsePrefix);
+  const to = parseIpPrefix(destinationOf(fields));
   if (isIgnored(fields, OF_ROUTE, "route", issues) || to === null) return null;
   const mtu = numberOf(fields, "mtu");
   if (mtu !== null && mtu.value > 0) issues.push(routeMtuIssue("netplan", String(mtu.value), mtu.source));
   const scope = parseScope(said(fields, "scope"));
   return {
-    destination: to.value,
+    destination: to,
     gateway: addressOf(fields, "via"),
     isOnlink: booleanOf(fields, "on-link") ?? false,
     metric: numberOf(fields, "metric")?.value ?? 0,
@@ -102,34 +99,17 @@ function parseRoute(fields: Fields, source: Source, issues: Issue[]): DeclaredRo
   };
 }
 
-/** IPv6 route keys that reach the kernel as written; with any other key, the effect depends on the daemon. */
-const PLAIN_IPV6: ReadonlySet<string> = new Set(["to", "via", "on-link", "metric", "table"]);
-
-function readPlainRoute(fields: Fields): Pick<DeclaredIpv6, "settings"> {
-  if (![...fields.keys()].every((key) => PLAIN_IPV6.has(key))) return {};
-  const route = readIpv6Route({
-    destination: said(fields, "to"),
-    gateway: said(fields, "via") || null,
-    metric: numberOf(fields, "metric")?.value ?? null,
-    table: numberOf(fields, "table")?.value || null,
-    isOnlink: booleanOf(fields, "on-link") ?? false,
-    protocol: "static",
-  });
-  return ipv6SettingOf(route);
-}
-
-/** Reads one item of `routing-policy`; an IPv6 rule goes to `ipv6` and gives null. */
-export function parseRule(item: YamlTree, { issues, ipv6 }: Beside): NetplanRule | null {
+/** Reads one item of `routing-policy`; null if the daemon ignores it. */
+export function parseRule(item: YamlTree, issues: Issue[]): NetplanRule | null {
   const fields = joinFields([item]);
   const { source } = item;
-  if (isOfIpv6(fields)) {
-    ipv6.push({ kind: "route", text: `rule from ${said(fields, "from")} to ${said(fields, "to")}`, source });
+  const family = isOfIpv6(fields) ? IPV6 : IPV4;
+  if (readIn(family, issues, () => isIgnored(fields, { from: NETWORK, to: NETWORK }, "rule", issues)))
     return null;
-  }
-  if (isIgnored(fields, { from: NETWORK, to: NETWORK }, "rule", issues)) return null;
   return {
-    from: parsePrefix(said(fields, "from")),
-    to: parsePrefix(said(fields, "to")),
+    family,
+    from: parseIpPrefix(said(fields, "from")),
+    to: parseIpPrefix(said(fields, "to")),
     table: numberOf(fields, "table")?.value || null,
     priority: numberOf(fields, "priority")?.value ?? null,
     mark: numberOf(fields, "mark")?.value || null,

@@ -1,5 +1,5 @@
 import { MAIN_TABLE, type Source } from "#model/index.js";
-import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { type Family, familyOf, formatIp, formatPrefix, IPV4, IPV6, isIPv6 } from "#model/ip/index.js";
 import { lacksFamily } from "./check-renderer.js";
 import type { NetplanDevice, NetplanRule } from "./document.js";
 import { booleanOf, fieldsOf, numberOf, textOf, textsOf } from "./fields.js";
@@ -27,28 +27,41 @@ export function ipSettings(
   const { fields, addresses } = device;
   const hasDhcp = booleanOf(fields, "dhcp4") === true;
   const without = device.kind === "tunnels" ? "disabled" : "link-local";
-  const method = hasDhcp ? "auto" : addresses.length > 0 ? "manual" : without;
-  const overrides = fieldsOf(fields, "dhcp4-overrides");
-  const refusesRoutes = booleanOf(overrides, "use-routes") === false ? "true" : null;
-  const metric = hasDhcp || writes.hasMetricWithoutDhcp ? numberOf(overrides, "route-metric") : null;
-  const [gateway, server] = [textOf(fields, "gateway4"), serverOf(device, ".")];
+  const method = hasDhcp ? "auto" : addresses.some(({ ip }) => !isIPv6(ip)) ? "manual" : without;
+  const server = serverOf(device, ".");
   return [
     ["ipv4.method", isShared ? "shared" : method, textOf(fields, "dhcp4")?.source],
+    ["ipv4.dns", server?.value, server?.source],
+    ...familySettings(device, writes, IPV4),
+    ...ipv6Settings(device, writes),
+  ];
+}
+
+function familySettings(device: NetplanDevice, writes: Writes, family: Family): readonly WrittenSetting[] {
+  const { fields } = device;
+  const version = family === IPV4 ? 4 : 6;
+  const group = `ipv${version}` as const;
+  const overrides = fieldsOf(fields, `dhcp${version}-overrides`);
+  const refusesRoutes = booleanOf(overrides, "use-routes") === false ? "true" : null;
+  const hasMetric = booleanOf(fields, `dhcp${version}`) || writes.hasMetricWithoutDhcp || family === IPV6;
+  const metric = hasMetric ? numberOf(overrides, "route-metric") : null;
+  const gateway = textOf(fields, `gateway${version}`);
+  const addresses = device.addresses.filter(({ ip }) => familyOf(ip) === family);
+  const rules = device.rules.filter((rule) => writes.hasRules && rule.family === family);
+  return [
     ...addresses.map(
       ({ ip, length, source }, index): WrittenSetting => [
-        `ipv4.address${index + 1}`,
+        `${group}.address${index + 1}`,
         `${formatIp(ip)}/${length}`,
         source,
       ],
     ),
-    ["ipv4.gateway", gateway?.value, gateway?.source],
-    ["ipv4.dns", server?.value, server?.source],
-    ...routeSettings(device, "ipv4"),
-    ...(writes.hasRules ? device.rules.map((rule, index) => ruleSetting(rule, index + 1)) : []),
-    ["ipv4.ignore-auto-routes", refusesRoutes],
-    ["ipv4.never-default", refusesRoutes],
-    ["ipv4.route-metric", metric?.value, metric?.source],
-    ...ipv6Settings(device),
+    [`${group}.gateway`, gateway?.value, gateway?.source],
+    ...routeSettings(device, group),
+    ...rules.map((rule, index) => ruleSetting(rule, `${group}.routing-rule${index + 1}`)),
+    [`${group}.ignore-auto-routes`, refusesRoutes],
+    [`${group}.never-default`, refusesRoutes],
+    [`${group}.route-metric`, metric?.value, metric?.source],
   ];
 }
 
@@ -84,7 +97,7 @@ function routeSettings({ own, fields }: NetplanDevice, group: "ipv4" | "ipv6"): 
 }
 
 /** netplan leaves out a rule without a priority. */
-function ruleSetting(rule: NetplanRule, number: number): WrittenSetting {
+function ruleSetting(rule: NetplanRule, name: string): WrittenSetting {
   const { priority, from, to, mark, typeOfService, table, source } = rule;
   const words = Object.entries({
     priority,
@@ -94,21 +107,19 @@ function ruleSetting(rule: NetplanRule, number: number): WrittenSetting {
     fwmark: mark,
     table: table ?? MAIN_TABLE,
   }).flatMap(([word, value]) => (value === null ? [] : `${word} ${value}`));
-  return [`ipv4.routing-rule${number}`, priority === null ? null : words.join(" "), source];
+  return [name, priority === null ? null : words.join(" "), source];
 }
 
 /** Any IPv6 setting without DHCP makes the method `manual`, which NetworkManager rejects without an address. */
-function ipv6Settings(device: NetplanDevice): readonly WrittenSetting[] {
-  const { fields, ipv6 } = device;
-  const addresses = ipv6.filter(({ kind }) => kind === "address");
+function ipv6Settings(device: NetplanDevice, writes: Writes): readonly WrittenSetting[] {
+  const { fields } = device;
+  const addresses = device.addresses.filter(({ ip }) => isIPv6(ip));
   const gateway = textOf(fields, "gateway6");
   const cause = addresses[0] ?? gateway ?? serverOf(device, ":") ?? textOf(fields, "ipv6-address-generation");
   const hasDhcp = booleanOf(fields, "dhcp6") === true;
   if (cause === null && !hasDhcp) return [["ipv6.method", "ignore"]];
   return [
     ["ipv6.method", hasDhcp ? "auto" : "manual", cause?.source],
-    ...addresses.map(({ text, source }, index): WrittenSetting => [`ipv6.address${index + 1}`, text, source]),
-    ["ipv6.gateway", gateway?.value, gateway?.source],
-    ...routeSettings(device, "ipv6"),
+    ...familySettings(device, writes, IPV6),
   ];
 }

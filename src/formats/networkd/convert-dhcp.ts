@@ -1,13 +1,16 @@
-import { networkdPool } from "#formats/systemd/index.js";
+import { issueIn } from "#formats/reading/index.js";
+import { listensToRouters, networkdPool } from "#formats/systemd/index.js";
 import {
   type DhcpRange,
   type DhcpReservation,
   type DynamicLink,
+  type Ipv6Daemon,
   type Issue,
   linkName,
   MAIN_TABLE,
 } from "#model/index.js";
-import { formatIp, formatPrefix, isZeroIp, overlaps, prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, IPV6, isIPv6, isZeroIp, overlaps, prefix } from "#model/ip/index.js";
+import type { Switches } from "./convert-forwarding.js";
 import type { NetworkDocument } from "./document.js";
 import { say } from "./messages.js";
 
@@ -28,9 +31,13 @@ export function convertDynamic(
 ): readonly DynamicLink[] {
   const own = link === "lo" ? [] : network.dynamic.map((dynamic) => ({ link: linkName(link), ...dynamic }));
   const lease = own.find(({ protocol }) => protocol === "dhcp");
+  for (const { destination, table, source } of network.leasedRoutes)
+    if (isIPv6(destination.address) && (destination.length > 0 || table !== null))
+      issues.push(issueIn(IPV6, say.unmodelledKey(source, "Route", "Gateway=_ipv6ra")));
   if (lease === undefined) return own;
   const { hasNoDefault, table: leaseTable = MAIN_TABLE, ...plain } = lease;
   const more = network.leasedRoutes.flatMap(({ destination, metric, table: ownTable, source }) => {
+    if (isIPv6(destination.address)) return [];
     const table = ownTable ?? leaseTable;
     if (destination.length === 0)
       return [
@@ -53,7 +60,8 @@ export function convertServer(
 ): { readonly range: DhcpRange; readonly reservations: readonly DhcpReservation[] } | null {
   const { server, addresses, dynamic } = network;
   if (server === null) return null;
-  const own = server.address ?? addresses.find(({ scope }) => (scope ?? "global") === "global");
+  const own =
+    server.address ?? addresses.find(({ ip, scope }) => !isIPv6(ip) && (scope ?? "global") === "global");
   if (own === undefined || isZeroIp(own.ip)) {
     if (!dynamic.some(({ protocol }) => protocol === "address-pool"))
       issues.push(say.poolWithoutAddress(server.source));
@@ -77,4 +85,22 @@ export function convertServer(
     return [];
   });
   return { range: { link: linkName(link), network: subnet, ...pool, source }, reservations };
+}
+
+/** What networkd does about router advertisements on a link. */
+export function convertDaemons(
+  { link, network }: ConfiguredLink,
+  { ofLinks, ofDaemon }: Switches,
+): readonly Ipv6Daemon[] {
+  if (link === "lo" || isPort(network)) return [];
+  const isForwarding = (ofLinks.get(network) ?? ofDaemon)?.value ?? network.forwarding.IPv6.ofHost !== null;
+  const listens = listensToRouters(network.ipv6Switches, isForwarding);
+  return network.ipv6Daemons.flatMap((each) =>
+    each.role === "listens" && !listens ? [] : { ...each, link: linkName(link) },
+  );
+}
+
+/** Whether its links are ports of a bridge or bond. */
+export function isPort({ master }: NetworkDocument): boolean {
+  return master?.key === "Bridge" || master?.key === "Bond";
 }

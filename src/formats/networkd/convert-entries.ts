@@ -15,7 +15,7 @@ export function convertEntries({ link: name, network, netdev }: Assignment): rea
       ({ value, source }): Placed<Operation> => ({
         value: {
           kind: "neighbour-replace",
-          neighbour: { link, ...value, state: "permanent", isProxy: false },
+          neighbour: { link, ...value, state: "permanent", isProxy: value.mac === null },
         },
         source,
       }),

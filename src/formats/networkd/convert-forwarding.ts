@@ -1,6 +1,7 @@
+import { issueIn } from "#formats/reading/index.js";
 import type { DeclaredLink, Placed } from "#formats/systemd/index.js";
 import type { HostFacts, Issue, RuleCommand, Source } from "#model/index.js";
-import { formatPrefix, prefix } from "#model/ip/index.js";
+import { type Family, formatPrefix, IPV6, isIPv6, prefix } from "#model/ip/index.js";
 import type { NetworkDocument } from "./document.js";
 import { say } from "./messages.js";
 import { hasRelease, RELEASE } from "./platform.js";
@@ -8,6 +9,8 @@ import { hasRelease, RELEASE } from "./platform.js";
 /** The forwarding settings that a boot applies: first the host's, then those for each file's links. */
 export interface Switches {
   readonly ofHost: Placed<boolean> | null;
+  /** The one in networkd.conf(5), if it counts. */
+  readonly ofDaemon?: Placed<boolean> | null;
   readonly ofLinks: ReadonlyMap<NetworkDocument, Placed<boolean>>;
 }
 
@@ -17,29 +20,31 @@ export interface Switches {
  */
 export function convertForwarding(
   networks: readonly NetworkDocument[],
-  ofDaemon: Placed<boolean> | null,
+  { ofDaemon, family }: { readonly ofDaemon: Placed<boolean> | null; readonly family: Family },
   host: HostFacts | undefined,
   issues: Issue[],
 ): Switches {
-  const older = olderSwitches(networks);
-  const newer = newerSwitches(networks, ofDaemon);
-  const ignored = networks.flatMap(({ forwarding }) => forwarding.ofHost ?? [])[0];
+  const older = olderSwitches(networks, family);
+  const newer = newerSwitches(networks, ofDaemon, family);
+  const ignored = networks.flatMap(({ forwarding }) => forwarding[family.name].ofHost ?? [])[0];
   // NixOS does not build with a key that its systemd lacks.
   const isNewer =
     hasRelease(host, RELEASE.forwarding) ?? (host?.os === "nixos" ? ignored === undefined : null);
   if (isNewer === false) return older;
   const isOn = ({ ofHost, ofLinks }: Switches, network: NetworkDocument): boolean =>
-    (ofLinks.get(network) ?? ofHost)?.value === true;
+    // In IPv6 only the host's setting makes packets pass; Documentation/networking/ip-sysctl.rst.
+    (family === IPV6 ? ofHost : (ofLinks.get(network) ?? ofHost))?.value === true;
   const differing = networks.find(
     (network) => network.master === null && isOn(older, network) !== isOn(newer, network),
   );
   if (differing === undefined) return newer;
   if (isNewer) {
-    if (ignored !== undefined) issues.push(say.ipForward(ignored));
+    if (ignored !== undefined && !issues.some(({ source }) => source === ignored))
+      issues.push(say.ipForward(ignored));
     return newer;
   }
   const source = newer.ofLinks.get(differing)?.source ?? ignored ?? newer.ofHost?.source ?? differing.source;
-  issues.push({ ...say.forwardingByRelease(source), concerns: "forwarding" });
+  issues.push(issueIn(family, { ...say.forwardingByRelease(source, family.name), concerns: "forwarding" }));
   return older.ofHost === null ? older : newer;
 }
 
@@ -47,30 +52,37 @@ function on(source: Source | null | undefined): Placed<boolean> | null {
   return source === null || source === undefined ? null : { value: true, source };
 }
 
-function olderSwitches(networks: readonly NetworkDocument[]): Switches {
-  const [source] = networks.flatMap(({ forwarding }) => forwarding.ofHost ?? forwarding.masquerade ?? []);
+function olderSwitches(networks: readonly NetworkDocument[], { name }: Family): Switches {
+  const [source] = networks.flatMap(
+    ({ forwarding }) => forwarding[name].ofHost ?? forwarding[name].masquerade ?? [],
+  );
   return { ofHost: on(source), ofLinks: new Map() };
 }
 
 /** `IPMasquerade=` implies both forwarding settings unless they are set. */
-function newerSwitches(networks: readonly NetworkDocument[], ofDaemon: Placed<boolean> | null): Switches {
-  const ofHost = ofDaemon ?? on(networks.flatMap(({ forwarding }) => forwarding.masquerade ?? [])[0]);
+function newerSwitches(
+  networks: readonly NetworkDocument[],
+  ofDaemon: Placed<boolean> | null,
+  { name }: Family,
+): Switches {
+  const ofHost = ofDaemon ?? on(networks.flatMap(({ forwarding }) => forwarding[name].masquerade ?? [])[0]);
   const ofLinks = networks.flatMap((network) => {
-    const { ofLink, masquerade } = network.forwarding;
+    const { ofLink, masquerade } = network.forwarding[name];
     const own = ofLink ?? (ofHost?.value === true ? null : on(masquerade));
     return own === null ? [] : [[network, own] as const];
   });
-  return { ofHost, ofLinks: new Map(ofLinks) };
+  return { ofHost, ofDaemon, ofLinks: new Map(ofLinks) };
 }
 
 /** A forwarding setting as a sysctl. */
 export function switchSysctls(
+  family: Family,
   key: string,
   isOn: Placed<boolean> | null | undefined,
 ): DeclaredLink["sysctls"] {
   return isOn === null || isOn === undefined
     ? []
-    : [{ value: { key, value: Number(isOn.value) }, source: isOn.source }];
+    : [{ value: { key, value: Number(isOn.value) }, source: isOn.source, family }];
 }
 
 /**
@@ -78,12 +90,14 @@ export function switchSysctls(
  * (firewall-util-nft.c).
  */
 export function masqueradeRules({
-  forwarding: { masquerade: source },
+  forwarding: {
+    IPv4: { masquerade: source },
+  },
   addresses,
 }: NetworkDocument): readonly RuleCommand[] {
   if (source === null) return [];
   const networks = addresses
-    .filter(({ scope }) => scope !== "link" && scope !== "host")
+    .filter(({ ip, scope }) => !isIPv6(ip) && scope !== "link" && scope !== "host")
     .map(({ ip, length }) => formatPrefix(prefix(ip, length)));
   return [...new Set(networks)].map((network) => ({
     verb: "append",

@@ -5,9 +5,10 @@ import {
   type DeclaredRoute,
   fitVlans,
   followPorts,
+  hasStaticIpv6,
   IPV6_MTU,
+  ipv6Habits,
   networkdAddress,
-  networkdIpv6,
   networkdRoute,
   type Placed,
   rankRules,
@@ -22,8 +23,14 @@ import {
   linkSysctlKey,
   type Route,
 } from "#model/index.js";
-import { prefix } from "#model/ip/index.js";
-import { type ConfiguredLink, convertDynamic, convertServer } from "./convert-dhcp.js";
+import { FAMILIES, type Family, IPV4, IPV6, isIPv6, prefix } from "#model/ip/index.js";
+import {
+  type ConfiguredLink,
+  convertDaemons,
+  convertDynamic,
+  convertServer,
+  isPort,
+} from "./convert-dhcp.js";
 import { convertEntries, convertVlans } from "./convert-entries.js";
 import { convertForwarding, masqueradeRules, type Switches, switchSysctls } from "./convert-forwarding.js";
 import type {
@@ -39,7 +46,7 @@ import { type Assignment, assignFiles } from "./select.js";
 
 interface Converting extends UnitSurroundings {
   readonly netdevs: ReadonlyMap<string, NetdevDocument>;
-  readonly switches: Switches;
+  readonly switches: Readonly<Record<Family["name"], Switches>>;
   /** Bond attributes that come from the ports' files. */
   readonly primaries: ReadonlyMap<string, LinkAttributes>;
 }
@@ -54,11 +61,18 @@ export function convertNetworkd(written: Documents, surroundings: UnitSurroundin
     network === null ? [] : [{ link, network }],
   );
   const networks = [...new Set(configured.map(({ network }) => network))];
+  const switchesOf = (family: Family): Switches =>
+    convertForwarding(
+      networks,
+      { family, ofDaemon: given.forwarding[family.name] },
+      surroundings.host,
+      issues,
+    );
   const converting: Converting = {
     ...surroundings,
     netdevs: new Map(given.netdevs.map((netdev) => [netdev.name, netdev])),
     primaries: new Map(configured.flatMap(primaryOf)),
-    switches: convertForwarding(networks, given.forwarding, surroundings.host, issues),
+    switches: { IPv4: switchesOf(IPV4), IPv6: switchesOf(IPV6) },
   };
   const servers = configured.flatMap((each) => convertServer(each, issues) ?? []);
   const dhcpReservations = servers.flatMap(({ reservations }) => reservations);
@@ -75,18 +89,17 @@ export function convertNetworkd(written: Documents, surroundings: UnitSurroundin
   const steps = bootSteps({
     links,
     rules: rankRules(networks.flatMap((network) => network.rules)),
-    sysctls: switchSysctls("ip_forward", converting.switches.ofHost),
+    sysctls: [
+      ...switchSysctls(IPV4, "ip_forward", converting.switches.IPv4.ofHost),
+      ...switchSysctls(IPV6, "conf.all.forwarding", converting.switches.IPv6.ofHost),
+    ],
   });
   const ofBridges = followPorts(links, { createdWith, issue: say.bridgeMtu });
   return {
     ...emptyConfiguration(),
     steps: [...steps, ...ofBridges.steps],
     dynamicLinks: configured.flatMap((each) => convertDynamic(each, configured, issues)),
-    ipv6: configured.flatMap(({ link, network }) =>
-      network.ipv6.map((fact) =>
-        networkdIpv6({ ...fact, link: linkName(link) }, tableOf(link, network, converting)),
-      ),
-    ),
+    ipv6Daemons: configured.flatMap((each) => convertDaemons(each, converting.switches.IPv6)),
     ...(ipv6Switches.length === 0 ? {} : { ipv6Switches }),
     dhcpRanges: servers.map(({ range }) => range),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
@@ -112,7 +125,7 @@ function effective(
       rules: [],
       dynamic: [],
       neighbours: [],
-      ipv6: [],
+      ipv6Daemons: [],
       server: null,
     };
     return { ...assignment, network: { ...network, ...nothing } };
@@ -179,7 +192,9 @@ function convertAddressing(
   const table = tableOf(link, network, converting);
   const sysctls = [
     ...network.linkSysctls,
-    ...switchSysctls("forwarding", converting.switches.ofLinks.get(network)),
+    ...FAMILIES.flatMap((family) =>
+      switchSysctls(family, "forwarding", converting.switches[family.name].ofLinks.get(network)),
+    ),
   ];
   const routes = [
     ...network.addresses.flatMap(prefixRoute),
@@ -187,10 +202,13 @@ function convertAddressing(
     ...(own?.kind === "wireguard" ? own.routes : []),
   ];
   return {
-    sysctls: sysctls.map(({ value, source }) => ({
-      value: { ...value, key: linkSysctlKey(link, value.key) },
-      source,
-    })),
+    sysctls: [
+      ...sysctls.map(({ value, ...rest }) => ({
+        ...rest,
+        value: { ...value, key: linkSysctlKey(link, value.key) },
+      })),
+      ...ipv6Habits(link, network, network.ipv6Switches),
+    ],
     addresses: network.addresses.map(({ metric, ...address }) =>
       networkdAddress(metric === undefined ? address : { ...address, hasNoPrefixRoute: true }, name),
     ),
@@ -207,10 +225,20 @@ function prefixRoute({
   hasNoPrefixRoute,
   source,
 }: NetworkAddress): readonly DeclaredRoute[] {
-  if (metric === undefined || hasNoPrefixRoute === true || (length === 32 && (peer ?? null) === null))
+  if (
+    metric === undefined ||
+    hasNoPrefixRoute === true ||
+    (length === 32 && !isIPv6(ip) && (peer ?? null) === null)
+  )
     return [];
   return [
-    { destination: prefix(peer ?? ip, length), metric, preferredSource: ip, protocol: "kernel", source },
+    {
+      destination: prefix(peer ?? ip, length),
+      metric,
+      preferredSource: isIPv6(ip) ? null : ip,
+      protocol: "kernel",
+      source,
+    },
   ];
 }
 
@@ -228,8 +256,7 @@ function tableOf(link: string, { master }: NetworkDocument, { netdevs }: Convert
 /** The MTU that a link is given: by its `.network` file, else by its `.link` file, else at its creation. */
 function givenMtu({ network, linkFile, netdev }: Assignment): Placed<number> | null {
   if (network === null || network.mtu === null) return linkFile?.mtu ?? netdev?.mtu ?? null;
-  const isPort = network.master?.key === "Bridge" || network.master?.key === "Bond";
   const linkLocal = network.ipv6Switches.find(({ feature }) => feature === "link-local");
-  const hasIpv6 = (linkLocal?.isOn ?? !isPort) || network.ipv6.length > 0;
+  const hasIpv6 = (linkLocal?.isOn ?? !isPort(network)) || hasStaticIpv6(network);
   return hasIpv6 && network.mtu.value < IPV6_MTU ? { ...network.mtu, value: IPV6_MTU } : network.mtu;
 }

@@ -1,20 +1,29 @@
 import type {
   DeclaredAddress,
-  DeclaredIpv6,
   DeclaredRoute,
+  DeclaredRule,
+  DeclaredSysctl,
   Placed,
   UnrankedRule,
 } from "#formats/systemd/index.js";
-import type { DynamicLink, HostFacts, Ipv6Switch, LinkAttributes, LinkType, Source } from "#model/index.js";
-import type { Ip, Mac } from "#model/ip/index.js";
+import type {
+  DynamicLink,
+  HostFacts,
+  Ipv6Daemon,
+  Ipv6Switch,
+  LinkAttributes,
+  LinkType,
+  Source,
+} from "#model/index.js";
+import type { Family, Ip, Mac } from "#model/ip/index.js";
 
 /** One host's parsed files, each kind in file name order. */
 export interface Documents {
   readonly networks: readonly NetworkDocument[];
   readonly netdevs: readonly NetdevDocument[];
   readonly links: readonly LinkDocument[];
-  /** `IPv4Forwarding=` of networkd.conf(5). */
-  readonly forwarding: Placed<boolean> | null;
+  /** `IPv4Forwarding=` and `IPv6Forwarding=` of networkd.conf(5). */
+  readonly forwarding: Readonly<Record<Family["name"], Placed<boolean> | null>>;
 }
 
 /** What is known about a host apart from the files being read. */
@@ -96,27 +105,29 @@ export interface NetworkDocument {
   readonly routes: readonly DeclaredRoute[];
   /** Routes via a lease's router, `Gateway=_dhcp4`. */
   readonly leasedRoutes: readonly DeclaredRoute[];
-  readonly rules: readonly Placed<UnrankedRule>[];
+  readonly rules: readonly DeclaredRule<UnrankedRule>[];
   readonly dynamic: readonly Omit<DynamicLink, "link">[];
   /** `conf.LINK.KEY` values, with the key alone. */
-  readonly linkSysctls: readonly Placed<{ readonly key: string; readonly value: number }>[];
-  readonly forwarding: Forwarding;
+  readonly linkSysctls: readonly DeclaredSysctl[];
+  readonly forwarding: Readonly<Record<Family["name"], Forwarding>>;
   readonly server: DhcpServer | null;
   readonly vlans: BridgeVlans | null;
-  readonly neighbours: readonly Placed<{ readonly ip: Ip; readonly mac: Mac }>[];
+  /** One without a MAC address is a proxy entry. */
+  readonly neighbours: readonly Placed<{ readonly ip: Ip; readonly mac: Mac | null }>[];
   /** Where a VXLAN link sends frames. */
   readonly remotes: readonly Remote[];
-  readonly ipv6: readonly DeclaredIpv6[];
+  /** With one that `listens`, whether or not the link does. */
+  readonly ipv6Daemons: readonly Omit<Ipv6Daemon, "link">[];
 }
 
 /** The remote end of a VXLAN link for one MAC address, or for all if the address is zero. */
 export type Remote = Placed<{ readonly ip: Ip; readonly mac: Mac }>;
 
-/** The IPv4 forwarding settings of a `.network` file. */
+/** The forwarding settings of a `.network` file for one family. */
 export interface Forwarding {
   /** Where `IPForward=` is on. */
   readonly ofHost: Source | null;
-  /** `IPv4Forwarding=`. */
+  /** `IPv4Forwarding=` or `IPv6Forwarding=`. */
   readonly ofLink: Placed<boolean> | null;
   /** Where `IPMasquerade=` is on. */
   readonly masquerade: Source | null;

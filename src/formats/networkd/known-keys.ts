@@ -1,12 +1,12 @@
 import { wordSet } from "#formats/reading/index.js";
 
-/** Keys without effect on the IPv4 state of a cold boot, and keys that are known and not modelled, by section; networkd-network-gperf.gperf. */
+/** Keys without effect on the state of a cold boot, and keys that are known and not modelled, by section; networkd-network-gperf.gperf. */
 export const NETWORK_KEYS = {
   harmless:
     wordSet(`Description DNS Domains DNSDefaultRoute DNSOverTLS DNSSEC DNSSECNegativeTrustAnchors NTP LLMNR MulticastDNS LLDP EmitLLDP
-    IPv6SendRA IPv6PrivacyExtensions IPv6DuplicateAddressDetection IPv6HopLimit IPv6RetransmissionTimeSec IPv6MTUBytes
-    IPv6LinkLocalAddressGenerationMode IPv6StableSecretAddress IPv6Token IPv6ProxyNDP IPv6ProxyNDPAddress IPv6Forwarding IPv6AcceptRouterAdvertisements
-    IgnoreCarrierLoss KeepConfiguration ActiveSlave PrimarySlave BindCarrier DHCPPrefixDelegation DHCPv6PrefixDelegation IPv6PrefixDelegation
+    IPv6PrivacyExtensions IPv6DuplicateAddressDetection IPv6HopLimit IPv6RetransmissionTimeSec
+    IPv6LinkLocalAddressGenerationMode IPv6StableSecretAddress IPv6Token
+    IgnoreCarrierLoss KeepConfiguration ActiveSlave PrimarySlave BindCarrier
     UseDomains MPLSRouting MulticastIGMPVersion IPv4LLStartAddress IPv4DuplicateAddressDetectionTimeoutSec`),
 } as const;
 
@@ -14,6 +14,7 @@ export const NETWORK_KEYS = {
 export const LATER_KEYS: ReadonlyMap<string, number> = new Map([
   ["IPv4ReversePathFilter", 255],
   ["IPv4Forwarding", 256],
+  ["IPv6Forwarding", 256],
   ["IPv4ProxyARPPrivateVLAN", 256],
   ["IPv4SrcValidMark", 261],
 ]);
@@ -62,7 +63,7 @@ export const BRIDGE_PORT_KEYS = {
 /** For a section all of whose keys are read. */
 export const NO_KEYS = { harmless: wordSet("") } as const;
 
-/** Sections of a `.network` file whose settings do not change the IPv4 state of a cold boot. */
+/** Sections of a `.network` file whose settings do not change the state of a cold boot. */
 const HARMLESS_NETWORK_SECTIONS: ReadonlySet<string> =
   wordSet(`DHCPv6 IPv6AcceptRA IPv6SendRA IPv6Prefix IPv6RoutePrefix IPv6PREF64Prefix IPv6PrefixDelegation DHCPv6PrefixDelegation BridgeMDB NextHop
   IPv6AddressLabel DHCPPrefixDelegation LLDP MobileNetwork SR-IOV CAN IPoIB QDisc NetworkEmulator TokenBucketFilter TrafficControlQueueingDiscipline

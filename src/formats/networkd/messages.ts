@@ -143,7 +143,7 @@ export const say = {
     hint: "Remove `Gateway=`.",
   })),
   ruleFamily: error("rule-family", () => ({
-    message: "`Family=both` cannot be used with `From=` or `To=`. networkd ignores the rule.",
+    message: "`Family=` does not match `From=` or `To=`. networkd ignores the rule.",
     hint: "Remove `Family=`.",
   })),
   namedTable: unmodelled("named-table", (table: string) => ({
@@ -154,9 +154,8 @@ export const say = {
     message: "The host ignores `IPForward=`. systemd 256 replaced it with `IPv4Forwarding=`.",
     hint: "Set `IPv4Forwarding=yes` in `networkd.conf`, or in the file of each forwarding interface.",
   })),
-  forwardingByRelease: unmodelled("forwarding-by-release", () => ({
-    message:
-      "Cannot tell if the host forwards packets, because its systemd version is unknown. `IPForward=` only works before 256, and `IPv4Forwarding=` only in 256 or later.",
+  forwardingByRelease: unmodelled("forwarding-by-release", (family: string) => ({
+    message: `Cannot tell if the host forwards packets, because its systemd version is unknown. \`IPForward=\` only works before 256, and \`${family}Forwarding=\` only in 256 or later.`,
     hint: "Set the version in the fleet file, for example `versions: { systemd: 257 }`.",
   })),
   poolWithoutAddress: error("pool-without-address", () => ({

@@ -73,7 +73,7 @@ export function resolveNetdevs(
     if (master?.key !== "Bond") return resolved;
     const [lost] = [...network.addresses, ...network.routes, ...network.dynamic];
     if (lost !== undefined) issues.push(say.bondPort(lost.source, master.value));
-    return { ...resolved, addresses: [], routes: [], leasedRoutes: [], dynamic: [], ipv6: [] };
+    return { ...resolved, addresses: [], routes: [], leasedRoutes: [], dynamic: [], ipv6Daemons: [] };
   };
   return { ...documents, networks: documents.networks.map(resolve) };
 }

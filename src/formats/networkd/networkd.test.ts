@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type BootStep, formatSource, type HostConfiguration, type Operation } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { statedIpv6Commands } from "../../../test/ipv6-builder.js";
 import { readNetworkd } from "./index.js";
 
 const FOLDER = "etc/systemd/network";
@@ -146,7 +147,7 @@ describe("readNetworkd: a .network file", () => {
       "rule 60 table TypeOfService=8 table 9",
       "rule 70 prohibit",
     ]);
-    expect(configuration.ipv6.map(({ text: fact }) => fact)).toEqual(["rule from ::/0 to all"]);
+    expect(statedIpv6Commands(configuration)).toEqual([expect.stringMatching(/rule add .*32765/)]);
   });
 
   it.each([
@@ -183,14 +184,14 @@ describe("readNetworkd: a .network file", () => {
     expect(configuration.issues).toEqual([]);
   });
 
-  it("keeps IPv6 as separate facts", () => {
+  it("reads IPv6", () => {
     const configuration = readOne(
       "[Network]\nAddress=fd00::1/64\nGateway=fe80::1\n[Route]\nDestination=fd01::/48\nGateway=fe80::2",
     );
-    expect(configuration.ipv6.map(({ kind, text: fact }) => `${kind} ${fact}`)).toEqual([
-      "address fd00::1/64",
-      "gateway fe80::1",
-      "route fd01::/48 via fe80::2",
+    expect(statedIpv6Commands(configuration)).toEqual([
+      "ip -6 addr add fd00::1/64 dev eth0 nodad",
+      "ip -6 route append default via fe80::1 dev eth0 proto static",
+      "ip -6 route append fd01::/48 via fe80::2 dev eth0 proto static",
     ]);
     expect(steps(configuration)).toEqual(["link-up eth0"]);
   });

@@ -1,7 +1,15 @@
-import { ipv6SettingOf, parseScope } from "#formats/reading/index.js";
-import { type DeclaredAddress, type DeclaredIpv6, type Placed, readBoolean } from "#formats/systemd/index.js";
-import { readIpv6Address, type Scope, type Source } from "#model/index.js";
-import { classfulLength, type Ip, isZeroIp, parseCidr, parseIPv4 } from "#model/ip/index.js";
+import { familyOfText, parseScope, readIn } from "#formats/reading/index.js";
+import { type DeclaredAddress, type Placed, readBoolean } from "#formats/systemd/index.js";
+import type { Scope } from "#model/index.js";
+import {
+  classfulLength,
+  type Ip,
+  isIPv6,
+  isZeroIp,
+  parseIPv4,
+  parseIp,
+  parseIpCidr,
+} from "#model/ip/index.js";
 import type { NetworkAddress } from "./document.js";
 import { ADDRESS_KEYS } from "./known-keys.js";
 import { listSections } from "./list-sections.js";
@@ -19,23 +27,25 @@ import {
 
 /** The static addresses of a file. */
 export interface Addresses {
-  readonly ipv4: NetworkAddress[];
-  readonly ipv6: DeclaredIpv6[];
-  /** Where `0.0.0.0/24` asks networkd to choose a network. */
-  readonly chosen: Source[];
+  readonly fixed: NetworkAddress[];
+  /** `0.0.0.0/24` or `::/64`, which ask networkd to choose a network. */
+  readonly chosen: NetworkAddress[];
 }
 
 /** Reads `Address=` in `[Network]` and the `[Address]` sections; a section with an invalid value is dropped entirely. */
 export function parseAddresses(file: OpenFile): Addresses {
-  const found: Addresses = { ipv4: [], ipv6: [], chosen: [] };
+  const found: Addresses = { fixed: [], chosen: [] };
   for (const settings of listSections(file, "Address", "Address")) {
     const text = takeText(settings, "Address");
     if (mixesFamilies(settings)) settings.issues.push(say.addressFamilies(settings.source));
-    else if (text?.value.includes(":") === true) found.ipv6.push(ipv6Address(text, settings));
     else if (text === null) settings.issues.push(say.missingKey(settings.source, "Address", "Address"));
-    else addIpv4(found, parseIpv4(settings));
+    else
+      addAddress(
+        found,
+        readIn(familyOfText(text.value), file.issues, () => parseAddress(settings)),
+      );
   }
-  return { ...found, ipv4: withoutDuplicates(found.ipv4) };
+  return { ...found, fixed: withoutDuplicates(found.fixed) };
 }
 
 /** The first `Address=` or `Peer=` of a section sets its family (networkd-address.c, config_parse_address). */
@@ -51,23 +61,18 @@ function withoutDuplicates(addresses: readonly NetworkAddress[]): NetworkAddress
   return addresses.filter((address) => last.get(keyOf(address)) === address);
 }
 
-function addIpv4({ ipv4, chosen }: Addresses, address: NetworkAddress | null): void {
-  if (address === null) return;
-  if (isZeroIp(address.ip)) chosen.push(address.source);
-  else ipv4.push(address);
+function addAddress({ fixed, chosen }: Addresses, address: NetworkAddress | null): void {
+  if (address !== null) (isZeroIp(address.ip) ? chosen : fixed).push(address);
 }
 
-/** Keys of an IPv6 `[Address]` section that do not change how `ip` shows the address. */
-const PLAIN_IPV6: ReadonlySet<string> = new Set(["Address", "DuplicateAddressDetection", "Label"]);
-
-function ipv6Address({ value, source }: Placed<string>, { entries }: Settings): DeclaredIpv6 {
-  const address = entries.every(({ key }) => PLAIN_IPV6.has(key)) ? readIpv6Address(value) : null;
-  return { kind: "address", text: value, source, ...ipv6SettingOf(address) };
+/** IPv4 treats a deprecated address like any other. */
+function takeLifetime(settings: Settings, ip: Ip): Pick<NetworkAddress, "isDeprecated"> {
+  return isIPv6(ip) && takeText(settings, "PreferredLifetime")?.value === "0" ? { isDeprecated: true } : {};
 }
 
-function parseIpv4(settings: Settings): NetworkAddress | null {
+function parseAddress(settings: Settings): NetworkAddress | null {
   const own = takeParsed(settings, "Address", "an address with a prefix length", readEnd);
-  const peer = takeParsed(settings, "Peer", "an IPv4 address", readEnd);
+  const peer = takeParsed(settings, "Peer", "an address", readEnd);
   const broadcast = takeParsed(settings, "Broadcast", "`yes`, `no` or an IPv4 address", readBroadcast);
   const scope = takeParsed(settings, "Scope", "a scope such as `global` or `link`", readScope);
   // The older key means the opposite of its name.
@@ -88,6 +93,7 @@ function parseIpv4(settings: Settings): NetworkAddress | null {
     broadcast: broadcast?.value ?? "default",
     scope: scope?.value ?? null,
     hasNoPrefixRoute,
+    ...takeLifetime(settings, own.value.ip),
     ...(metric === 0 ? {} : { metric }),
   };
 }
@@ -99,9 +105,9 @@ interface End {
 }
 
 function readEnd(text: string): End | null {
-  const bare = parseIPv4(text);
+  const bare = parseIp(text);
   if (bare !== null) return { ip: bare, length: null, text };
-  const cidr = parseCidr(text);
+  const cidr = parseIpCidr(text);
   return cidr === null ? null : { ip: cidr.address, length: cidr.length, text };
 }
 
@@ -109,6 +115,11 @@ function lengthOf({ value: { ip, length, text }, source }: Placed<End>, { host, 
   if (length !== null) return length;
   const isHostLength =
     hasRelease(host, RELEASE.hostLength) ?? (host === undefined || host.os === "nixos" ? true : null);
+  if (isIPv6(ip)) {
+    // Only systemd 253 and later are known to take it as /128.
+    if (isHostLength !== true) issues.push(say.unmodelledKey(source, "Address", `Address=${text}`));
+    return 128;
+  }
   const ofClass = classfulLength(ip);
   if (isHostLength === null) issues.push(say.lengthByRelease(source, text, ofClass));
   else issues.push(say.noPrefixLength(source, text, isHostLength ? 32 : ofClass));

@@ -1,5 +1,6 @@
+import { familyOfText, readIn } from "#formats/reading/index.js";
 import { readBoolean } from "#formats/systemd/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import { parseIPv4, parseIp } from "#model/ip/index.js";
 import type { BridgeVlans, NetworkDocument } from "./document.js";
 import { NO_KEYS } from "./known-keys.js";
 import { say } from "./messages.js";
@@ -40,15 +41,17 @@ export function readPvid(text: string): number | "none" | null {
   return text.includes("-") ? null : (readRange(text)?.[0] ?? null);
 }
 
-/** Reads the `[Neighbor]` sections of IPv4. */
+/** Reads the `[Neighbor]` sections. */
 export function parseNeighbours(file: OpenFile): NetworkDocument["neighbours"] {
   return eachSettings(file, "Neighbor").flatMap((settings) => {
     const key = takeText(settings, "MACAddress") === null ? "LinkLayerAddress" : "MACAddress";
     // The link-layer address of a tunnel is an IP address, and no tunnel is modelled.
-    const isOfTunnel = parseIPv4(takeText(settings, key)?.value ?? "") !== null;
-    if (isOfTunnel || takeText(settings, "Address")?.value.includes(":") === true) return [];
-    const ip = takeParsed(settings, "Address", "an address without a prefix length", parseIPv4);
-    const mac = takeParsed(settings, key, "a MAC address", readMac);
+    const isOfTunnel = parseIp(takeText(settings, key)?.value ?? "") !== null;
+    if (isOfTunnel) return [];
+    const { ip, mac } = readIn(familyOfText(takeText(settings, "Address")?.value ?? ""), file.issues, () => ({
+      ip: takeParsed(settings, "Address", "an address without a prefix length", parseIp),
+      mac: takeParsed(settings, key, "a MAC address", readMac),
+    }));
     closeSettings(settings, NO_KEYS);
     return ip === null || mac === null
       ? []

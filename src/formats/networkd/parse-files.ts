@@ -32,7 +32,7 @@ export function parseFiles(files: readonly NetworkdFile[], { host, isFolder }: U
     networks: ofKind("network").flatMap((file) => parseNetwork(file) ?? []),
     netdevs: parseNetdevs(ofKind("netdev")),
     links: ofKind("link").flatMap((file) => parseTimelyLink(file, hasDefaultLink) ?? []),
-    forwarding: takeBoolean(daemon, "IPv4Forwarding"),
+    forwarding: { IPv4: takeBoolean(daemon, "IPv4Forwarding"), IPv6: takeBoolean(daemon, "IPv6Forwarding") },
   };
 }
 

@@ -1,5 +1,7 @@
-import type { Ipv6Switch, Source } from "#model/index.js";
-import { isZeroIp } from "#model/ip/index.js";
+import { readIn } from "#formats/reading/index.js";
+import { readBoolean } from "#formats/systemd/index.js";
+import type { Source } from "#model/index.js";
+import { type Family, IPV4, IPV6, isIPv6, isZeroIp } from "#model/ip/index.js";
 import type { Forwarding, NamedLink, NetworkDocument } from "./document.js";
 import {
   BRIDGE_PORT_KEYS,
@@ -15,6 +17,7 @@ import { parseAddresses } from "./parse-address.js";
 import { parsePortAttributes } from "./parse-attributes.js";
 import { isForFamily, parseDynamic, parseServer } from "./parse-dhcp.js";
 import { parseBridgeVlans, parseNeighbours, parseRemotes } from "./parse-entries.js";
+import { parseIpv6 } from "./parse-ipv6.js";
 import { parseRequiredMatch } from "./parse-match.js";
 import { readLinkName } from "./parse-netdev.js";
 import { parseDeviceRoutes, parseRoutes } from "./parse-route.js";
@@ -42,6 +45,7 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
   if (match === null) return null;
   const network = withoutLaterKeys(joinedSettings(file, "Network"), LATER_KEYS);
   const link = joinedSettings(file, "Link");
+  const ipv6 = parseIpv6(file, network);
   const document: NetworkDocument = {
     name: file.name,
     source: file.source,
@@ -51,16 +55,19 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
     needsCarrier: takeBoolean(network, "ConfigureWithoutCarrier")?.value !== true,
     mtu: takeMtu(link),
     mac: takeOwnMac(link),
-    ipv6Switches: parseIpv6Switches(network),
+    ipv6Switches: ipv6.ipv6Switches,
     master: parseMaster(network),
     portAttributes: parsePortAttributes(joinedSettings(file, "Bridge")),
     isPrimaryPort: takeBoolean(network, "PrimarySlave")?.value === true,
     stacked: [...new Set(STACKED_KINDS.values())].flatMap((key) => takeLinks(network, key)),
-    ...parseAddressing(file, network),
-    linkSysctls: parseLinkSysctls(network),
-    forwarding: parseForwarding(network),
+    ...parseAddressing(file, network, ipv6),
+    linkSysctls: [...parseLinkSysctls(network), ...ipv6.linkSysctls],
+    forwarding: {
+      IPv4: parseForwarding(network, IPV4),
+      IPv6: readIn(IPV6, file.issues, () => parseForwarding(network, IPV6)),
+    },
     vlans: parseBridgeVlans(file),
-    neighbours: parseNeighbours(file),
+    neighbours: [...parseNeighbours(file), ...ipv6.neighbours],
     remotes: parseRemotes(file),
   };
   const arp = takeBoolean(link, "ARP");
@@ -72,49 +79,42 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
   return document;
 }
 
-function parseIpv6Switches(network: Settings | null): NetworkDocument["ipv6Switches"] {
-  const stated: Omit<Ipv6Switch, "link">[] = [];
-  const accepts = takeBoolean(network, "IPv6AcceptRA");
-  if (accepts !== null) stated.push({ feature: "accept-ra", isOn: accepts.value, source: accepts.source });
-  const families = takeText(network, "LinkLocalAddressing");
-  if (families !== null)
-    stated.push({
-      feature: "link-local",
-      isOn: isForFamily(families.value, "ipv6"),
-      source: families.source,
-    });
-  return stated;
-}
-
 type Addressing = Pick<
   NetworkDocument,
-  "addresses" | "routes" | "leasedRoutes" | "rules" | "dynamic" | "server" | "ipv6"
+  "addresses" | "routes" | "leasedRoutes" | "rules" | "dynamic" | "server" | "ipv6Daemons"
 >;
 
-function parseAddressing(file: OpenFile, network: Settings | null): Addressing {
+function parseAddressing(
+  file: OpenFile,
+  network: Settings | null,
+  ipv6: ReturnType<typeof parseIpv6>,
+): Addressing {
   for (const key of ["Address", "Gateway"]) takeEach(network, key);
-  const { ipv4, chosen, ipv6: ofAddresses } = parseAddresses(file);
+  const { fixed, chosen } = parseAddresses(file);
   const server = parseServer(file, network);
   // `ServerAddress=` is an address of the link too.
   const own = server?.address ?? null;
-  if (own !== null && isZeroIp(own.ip)) chosen.push(own.source);
-  else if (own !== null && !ipv4.some(({ ip, length }) => ip === own.ip && length === own.length))
-    ipv4.push(own);
-  const routes = parseRoutes(file, file.hasGaps || ipv4.length + chosen.length + ofAddresses.length > 0);
-  const ipv6 = [...ofAddresses, ...routes.ipv6];
+  if (own !== null && isZeroIp(own.ip)) chosen.push(own);
+  else if (own !== null && !fixed.some(({ ip, length }) => ip === own.ip && length === own.length))
+    fixed.push(own);
+  const routes = parseRoutes(file, file.hasGaps || fixed.length + chosen.length > 0);
+  const pool = { protocol: "address-pool", hasNoDefault: true } as const;
   return {
-    addresses: ipv4,
-    routes: [...routes.ipv4, ...parseDeviceRoutes(network)],
+    addresses: fixed,
+    routes: [...routes.fixed, ...parseDeviceRoutes(network)],
     leasedRoutes: routes.leased,
-    rules: eachSettings(file, "RoutingPolicyRule").flatMap(
-      (section) => parseRuleSection(section, ipv6) ?? [],
-    ),
+    rules: eachSettings(file, "RoutingPolicyRule").flatMap(parseRuleSection),
     dynamic: [
       ...parseDynamic(file, network),
-      ...chosen.map((source) => ({ protocol: "address-pool", hasNoDefault: true, source }) as const),
+      ...chosen.flatMap(({ ip, source }) => (isIPv6(ip) ? [] : { ...pool, source })),
     ],
     server,
-    ipv6,
+    ipv6Daemons: [
+      ...ipv6.ipv6Daemons,
+      ...chosen.flatMap(({ ip, source }) =>
+        isIPv6(ip) ? ({ ...pool, role: "assigns", source } as const) : [],
+      ),
+    ],
   };
 }
 
@@ -168,14 +168,16 @@ function parseLinkSysctls(network: Settings | null): NetworkDocument["linkSysctl
   ];
 }
 
-function parseForwarding(network: Settings | null): Forwarding {
+function parseForwarding(network: Settings | null, family: Family): Forwarding {
   const whereOn = (key: string): Source | null => {
     const text = takeText(network, key);
-    return text !== null && isForFamily(text.value, "ipv4") ? text.source : null;
+    // `IPMasquerade=yes` is older than its IPv6 half.
+    if (family === IPV6 && key === "IPMasquerade" && readBoolean(text?.value ?? "")) return null;
+    return text !== null && isForFamily(text.value, family === IPV6 ? "ipv6" : "ipv4") ? text.source : null;
   };
   return {
     ofHost: whereOn("IPForward"),
-    ofLink: takeBoolean(network, "IPv4Forwarding"),
+    ofLink: takeBoolean(network, `${family.name}Forwarding`),
     masquerade: whereOn("IPMasquerade"),
   };
 }

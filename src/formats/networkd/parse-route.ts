@@ -1,14 +1,18 @@
-import { hasNoLink, ipv6SettingOf } from "#formats/reading/index.js";
-import { type DeclaredIpv6, type DeclaredRoute, ipv6Gateway } from "#formats/systemd/index.js";
-import { linkName, type NextHop, ROUTE_TYPES, readIpv6Route, routeMtuIssue } from "#model/index.js";
+import { familyOfText, hasNoLink, onlyIn, readIn } from "#formats/reading/index.js";
+import type { DeclaredRoute } from "#formats/systemd/index.js";
+import { linkName, type NextHop, ROUTE_TYPES, routeMtuIssue } from "#model/index.js";
 import {
   DEFAULT_PREFIX,
+  defaultPrefix,
+  type Family,
+  familyOf,
   formatPrefix,
+  IPV6,
   type Ip,
   ipv4,
   isZeroIp,
-  parseIPv4,
-  parsePrefix,
+  parseIp,
+  parseIpPrefix,
   prefix,
 } from "#model/ip/index.js";
 import { ROUTE_KEYS } from "./known-keys.js";
@@ -31,10 +35,9 @@ import {
 
 /** The routes of a file. */
 export interface Routes {
-  readonly ipv4: DeclaredRoute[];
+  readonly fixed: DeclaredRoute[];
   /** Routes via a lease's router. */
   readonly leased: DeclaredRoute[];
-  readonly ipv6: DeclaredIpv6[];
 }
 
 /**
@@ -43,16 +46,12 @@ export interface Routes {
  * @param hasAddress without a static address in the file, networkd treats its gateways as on-link (route_section_verify).
  */
 export function parseRoutes(file: OpenFile, hasAddress: boolean): Routes {
-  const found: Routes = { ipv4: [], leased: [], ipv6: [] };
+  const found: Routes = { fixed: [], leased: [] };
   for (const settings of listSections(file, "Route", "Gateway")) {
     const gateway = takeText(settings, "Gateway")?.value ?? "";
-    if (gateway === "_ipv6ra") continue;
-    if (isOfIpv6(settings)) {
-      found.ipv6.push(ipv6Route(settings));
-    } else {
-      const route = parseIpv4Route(settings, hasAddress);
-      if (route !== null) found[isLeased(gateway) ? "leased" : "ipv4"].push(route);
-    }
+    const family = gateway === "_ipv6ra" ? IPV6 : familyOfRoute(settings);
+    const route = readIn(family, file.issues, () => parseRoute(settings, family, hasAddress));
+    if (route !== null) found[isLeased(gateway) ? "leased" : "fixed"].push(route);
   }
   return found;
 }
@@ -71,43 +70,14 @@ export function parseDeviceRoutes(network: Settings | null): readonly DeclaredRo
 }
 
 function isLeased(gateway: string): boolean {
-  return gateway === "_dhcp4" || gateway === "_dhcp";
+  return gateway === "_dhcp4" || gateway === "_dhcp" || gateway === "_ipv6ra";
 }
 
 /** The destination determines the family: an IPv4 route may have an IPv6 gateway. */
-function isOfIpv6(settings: Settings): boolean {
+function familyOfRoute(settings: Settings): Family {
   const keys = ["Destination", "PreferredSource", "Source", "Gateway", "MultiPathRoute"];
   const first = keys.map((key) => takeText(settings, key)).find((text) => text !== null);
-  return first?.value.includes(":") === true;
-}
-
-/** IPv6 route keys that reach the kernel as written; with any other key, the effect depends on networkd. */
-const PLAIN_IPV6: ReadonlySet<string> = new Set([
-  "Destination",
-  "Gateway",
-  "GatewayOnLink",
-  "GatewayOnlink",
-  "Metric",
-  "Table",
-]);
-
-function ipv6Route(given: Settings): DeclaredIpv6 {
-  const settings: Settings = { ...given, issues: [] };
-  const destination = takeText(settings, "Destination")?.value ?? null;
-  const gateway = takeText(settings, "Gateway");
-  if (settings.section === "Network" && gateway !== null) return ipv6Gateway(gateway);
-  const route = readIpv6Route({
-    destination,
-    gateway: gateway?.value ?? null,
-    metric: takeNumber(settings, "Metric")?.value ?? null,
-    table: takeTable(settings, "Table")?.value ?? null,
-    isOnlink: takeOnlink(settings) ?? false,
-    protocol: "static",
-  });
-  given.issues.push(...settings.issues.filter(({ severity }) => severity === "error"));
-  const isPlain = settings.refused.size === 0 && settings.entries.every(({ key }) => PLAIN_IPV6.has(key));
-  const text = [destination ?? "default", ...(gateway === null ? [] : ["via", gateway.value])].join(" ");
-  return { kind: "route", text, source: settings.source, ...ipv6SettingOf(isPlain ? route : null) };
+  return familyOfText(first?.value ?? "");
 }
 
 function takeOnlink(settings: Settings): boolean | null {
@@ -115,10 +85,12 @@ function takeOnlink(settings: Settings): boolean | null {
   return (newer ?? older)?.value ?? null;
 }
 
-function parseIpv4Route(settings: Settings, hasAddress: boolean): DeclaredRoute | null {
-  const gateway = takeGateway(settings);
+function parseRoute(settings: Settings, family: Family, hasAddress: boolean): DeclaredRoute | null {
+  const gateway = takeGateway(settings, family);
   const route: DeclaredRoute = {
-    destination: takeParsed(settings, "Destination", "an IPv4 network", parsePrefix)?.value ?? DEFAULT_PREFIX,
+    destination:
+      takeParsed(settings, "Destination", `an ${family.name} network`, parseIpPrefix)?.value ??
+      defaultPrefix(family),
     gateway,
     isOnlink: takeOnlink(settings) ?? (gateway !== null && !hasAddress),
     metric: takeNumber(settings, "Metric")?.value ?? 0,
@@ -127,25 +99,35 @@ function parseIpv4Route(settings: Settings, hasAddress: boolean): DeclaredRoute 
     type: takeChoice(settings, "Type", ROUTE_TYPES)?.value ?? "unicast",
     protocol:
       takeParsed(settings, "Protocol", "a protocol such as `static`", readProtocol)?.value ?? "static",
-    preferredSource: unlessZero(takeParsed(settings, "PreferredSource", "an IPv4 address", parseIPv4)?.value),
+    preferredSource: unlessZero(
+      takeParsed(settings, "PreferredSource", `an ${family.name} address`, onlyIn(family, parseIp))?.value,
+    ),
     source: settings.source,
   };
   const whole = withHops(route, settings);
+  if (family === IPV6) reportSource(settings);
   const mtu = takeText(settings, "MTUBytes");
   if (mtu !== null) settings.issues.push(routeMtuIssue("networkd", mtu.value, mtu.source));
   closeSettings(settings, ROUTE_KEYS);
   return isUsable(settings, whole) ? whole : null;
 }
 
-function takeGateway(settings: Settings): Ip | null {
+/** An IPv6 route may be for some sources only. */
+function reportSource(settings: Settings): void {
+  const from = takeText(settings, "Source");
+  if (from !== null && from.value !== "::/0")
+    settings.issues.push(say.unmodelledKey(from.source, "Route", "Source"));
+}
+
+function takeGateway(settings: Settings, family: Family): Ip | null {
   const text = takeText(settings, "Gateway");
   if (text === null || isLeased(text.value)) return null;
-  if (text.value.includes(":")) {
+  if (family !== IPV6 && text.value.includes(":")) {
     settings.refused.add("Gateway");
     settings.issues.push(say.unmodelledKey(text.source, "Route", `Gateway=${text.value}`));
     return null;
   }
-  return unlessZero(takeParsed(settings, "Gateway", "an address", parseIPv4)?.value);
+  return unlessZero(takeParsed(settings, "Gateway", "an address", onlyIn(family, parseIp))?.value);
 }
 
 function unlessZero(address: Ip | undefined): Ip | null {
@@ -168,11 +150,12 @@ function readProtocol(text: string): string | null {
 }
 
 function withHops(route: DeclaredRoute, settings: Settings): DeclaredRoute {
+  const family = familyOf(route.destination.address);
   const hops = takeList(
     settings,
     "MultiPathRoute",
-    "an IPv4 next hop as `ADDRESS[@INTERFACE] [WEIGHT]`",
-    readHop,
+    `an ${family.name} next hop as \`ADDRESS[@INTERFACE] [WEIGHT]\``,
+    onlyIn(family, readHop),
   );
   const [first, second] = hops;
   if (first === undefined) return route;
@@ -185,7 +168,7 @@ function withHops(route: DeclaredRoute, settings: Settings): DeclaredRoute {
 
 function readHop(text: string): NextHop | null {
   const [, address = "", link] = /^([^@\s]+)(?:@(\S+))?(?:\s+\d+)?$/.exec(text) ?? [];
-  const gateway = parseIPv4(address);
+  const gateway = parseIp(address);
   return gateway === null
     ? null
     : { gateway, link: link === undefined ? null : linkName(link), isOnlink: false };

@@ -1,7 +1,7 @@
-import { parseMark } from "#formats/reading/index.js";
-import type { DeclaredIpv6, Placed, UnrankedRule } from "#formats/systemd/index.js";
+import { familyOfText, issueIn, onlyIn, parseMark, readIn } from "#formats/reading/index.js";
+import type { DeclaredRule, UnrankedRule } from "#formats/systemd/index.js";
 import { linkName, MAIN_TABLE, type Rule } from "#model/index.js";
-import { parsePrefix } from "#model/ip/index.js";
+import { FAMILIES, type Family, IPV6, parseIpPrefix } from "#model/ip/index.js";
 import { NO_KEYS } from "./known-keys.js";
 import { say } from "./messages.js";
 import { takeTable } from "./parse-table.js";
@@ -28,32 +28,36 @@ const OPAQUE_KEYS = [
   "User",
 ] as const;
 
-/** Reads one `[RoutingPolicyRule]` section; an IPv6 rule goes to `ipv6` and gives null, as does one that networkd ignores. */
-export function parseRuleSection(settings: Settings, ipv6: DeclaredIpv6[]): Placed<UnrankedRule> | null {
-  const family = takeChoice(settings, "Family", ["ipv4", "ipv6", "both"])?.value ?? null;
-  const from = takeText(settings, "From");
-  const to = takeText(settings, "To");
-  if (family === "ipv6" || [from, to].some((text) => text?.value.includes(":") === true)) {
-    const text = `rule from ${from?.value ?? "all"} to ${to?.value ?? "all"}`;
-    ipv6.push({ kind: "route", text, source: settings.source });
-    return null;
+/** Reads one `[RoutingPolicyRule]` section: a rule for each of its families, or none if networkd ignores it. */
+export function parseRuleSection(settings: Settings): readonly DeclaredRule<UnrankedRule>[] {
+  const { issues, source } = settings;
+  const stated = takeChoice(settings, "Family", ["ipv4", "ipv6", "both"])?.value ?? null;
+  const network = takeText(settings, "From") ?? takeText(settings, "To");
+  const own = stated === "ipv6" ? IPV6 : familyOfText(network?.value ?? "");
+  if (network !== null && (stated === "both" || (stated === "ipv4" && own === IPV6))) {
+    issues.push(issueIn(own, say.ruleFamily(source)));
+    return [];
   }
-  if (family === "both" && (from ?? to) !== null) {
-    settings.issues.push(say.ruleFamily(settings.source));
-    return null;
-  }
+  const value = readIn(own, issues, () => parseRule(settings, own));
+  return value === null
+    ? []
+    : (stated === "both" ? FAMILIES : [own]).map((family) => ({ value, source, family }));
+}
+
+function parseRule(settings: Settings, family: Family): UnrankedRule | null {
   const rule: UnrankedRule = {
     priority: takeNumber(settings, "Priority")?.value ?? null,
     isInverted: takeBoolean(settings, "InvertRule")?.value ?? false,
-    from: takeParsed(settings, "From", "an IPv4 network", parsePrefix)?.value ?? null,
-    to: takeParsed(settings, "To", "an IPv4 network", parsePrefix)?.value ?? null,
+    from:
+      takeParsed(settings, "From", `an ${family.name} network`, onlyIn(family, parseIpPrefix))?.value ?? null,
+    to: takeParsed(settings, "To", `an ${family.name} network`, onlyIn(family, parseIpPrefix))?.value ?? null,
     incoming: takeLink(settings, "IncomingInterface"),
     outgoing: takeLink(settings, "OutgoingInterface"),
     mark: takeParsed(settings, "FirewallMark", "a mark such as `7` or `7/255`", parseMark)?.value ?? null,
     action: takeAction(settings),
   };
   closeSettings(settings, NO_KEYS);
-  return settings.refused.size > 0 ? null : { value: rule, source: settings.source };
+  return settings.refused.size > 0 ? null : rule;
 }
 
 function takeLink(settings: Settings, key: string): Rule["incoming"] {

@@ -2,6 +2,7 @@ import { hasNoLink } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import {
   type BootStep,
+  inFamily,
   LOCAL_TABLE,
   linkSysctlKey,
   MAIN_TABLE,
@@ -13,24 +14,28 @@ import {
   broadcastOf,
   type Cidr,
   contains,
-  DEFAULT_PREFIX,
+  defaultPrefix,
+  type Family,
+  familyOf,
   hostPrefix,
+  IPV6,
   ipv4,
-  LOCALHOST,
   prefix,
 } from "#model/ip/index.js";
 import { stepOf } from "./convert-links.js";
-import type { ProfileRoute } from "./profile.js";
+import type { IpSetting, ProfileRoute } from "./profile.js";
 import type { ActiveProfile } from "./select.js";
 
-/** An activation with the metric that its routes have unless they name one. */
+/** An activation in one family, with the metric that its routes have unless they name one. */
 export interface Ranked extends ActiveProfile {
+  readonly family: Family;
+  readonly setting: IpSetting;
   readonly metric: number;
   /** The range of metrics that it may get on other boots. */
   readonly metrics: { readonly least: number; readonly most: number };
 }
 
-/** What a profile does to IPv4, in this order. */
+/** What a profile does in one family, in this order. */
 export interface IpSteps {
   /** Addresses, rules, and the routes without a gateway. */
   readonly near: readonly BootStep[];
@@ -41,9 +46,10 @@ export interface IpSteps {
 /** A route with the line that asks for it. */
 export type PlacedRoute = Route & { readonly source: Source };
 
-/** A link that shares its connection without an address of its own takes 10.42.N.1/24. */
-export function addressesOf({ profile }: ActiveProfile, shared: number): readonly Placed<Cidr>[] {
-  const { addresses, method } = profile.ipv4;
+/** A link that shares its connection without an address of its own takes 10.42.N.1/24. IPv6 addresses are added last to first. */
+export function addressesOf({ family, setting }: Ranked, shared: number): readonly Placed<Cidr>[] {
+  const { addresses, method } = setting;
+  if (family === IPV6) return addresses.toReversed();
   if (method.value !== "shared" || addresses.length > 0) return addresses;
   return [{ value: { address: ipv4(0x0a2a0001 + shared * 256), length: 24 }, source: method.source }];
 }
@@ -54,8 +60,8 @@ export function addressesOf({ profile }: ActiveProfile, shared: number): readonl
  * (nm-l3-config-data.c, nm_l3_config_data_add_dependent_device_routes and _onlink_routes). Rules come before routes.
  */
 export function ipSteps(ranked: Ranked, addresses: readonly Placed<Cidr>[]): IpSteps {
-  const { link, profile } = ranked;
-  const { rules, forwarding } = profile.ipv4;
+  const { link, family, setting } = ranked;
+  const { rules, forwarding } = setting;
   const connected = addresses.flatMap((address) => connectedRoute(ranked, address));
   const routes = staticRoutes(ranked);
   const direct = routes.filter(({ gateway }) => gateway === null);
@@ -64,9 +70,9 @@ export function ipSteps(ranked: Ranked, addresses: readonly Placed<Cidr>[]): IpS
   const near = [
     ...addresses
       // The kernel has given the loopback this one.
-      .filter(({ value }) => link !== "lo" || value.address !== LOCALHOST)
+      .filter(({ value }) => link !== "lo" || value.address !== family.loopback)
       .map(({ value: { address: ip, length }, source }) => {
-        const broadcast = length < 31 ? broadcastOf(ip, length) : null;
+        const broadcast = family !== IPV6 && length < 31 ? broadcastOf(ip, length) : null;
         const address = operation.address({
           link,
           ip,
@@ -77,7 +83,7 @@ export function ipSteps(ranked: Ranked, addresses: readonly Placed<Cidr>[]): IpS
         });
         return stepOf({ kind: "address-add", address }, source);
       }),
-    ...rules.map(({ value, source }) => stepOf({ kind: "rule-add", rule: value }, source)),
+    ...rules.map(({ value, source }) => stepOf(inFamily({ kind: "rule-add", rule: value }, family), source)),
     ...connected.map(implicitDefaultStep),
     ...direct.map(routeStep),
     ...routed.flatMap((route) => routeToGateway(route, [...connected, ...direct])).map(implicitDefaultStep),
@@ -97,31 +103,45 @@ export function implicitDefaultStep(route: PlacedRoute): BootStep {
   return { ...routeStep(route), habitOf: "NetworkManager" };
 }
 
-function connectedRoute({ link, metric, profile }: Ranked, { value, source }: Placed<Cidr>): PlacedRoute[] {
-  if (value.length === 32 || value.length === 0) return [];
+function connectedRoute(
+  { link, metric, family, setting }: Ranked,
+  { value, source }: Placed<Cidr>,
+): PlacedRoute[] {
+  if ((family !== IPV6 && value.length === 32) || value.address === IPV6.loopback || value.length === 0)
+    return [];
   const destination = prefix(value.address, value.length);
-  const table = profile.ipv4.table ?? MAIN_TABLE;
-  const given = { destination, link, metric, table, preferredSource: value.address, protocol: "kernel" };
+  const table = setting.table ?? MAIN_TABLE;
+  const given = {
+    destination,
+    link,
+    metric,
+    table,
+    preferredSource: family === IPV6 ? null : value.address,
+    protocol: "kernel",
+  };
   return [{ ...operation.route(given), source }];
 }
 
 function staticRoutes(ranked: Ranked): readonly PlacedRoute[] {
-  const { device, ipv4: setting } = ranked.profile;
+  const { family, setting } = ranked;
+  const { device } = ranked.profile;
   const plain = { type: "unicast", metric: null, table: null, scope: null, isOnlink: false } as const;
   const route = (to: Cidr, gateway: Route["gateway"], source: Source): ProfileRoute => {
     return { ...plain, destination: prefix(to.address, to.length), gateway, preferredSource: null, source };
   };
   const { gateway } = setting;
   return [
-    ...(gateway === null ? [] : [route(DEFAULT_PREFIX, gateway.value, gateway.source)]),
+    ...(gateway === null ? [] : [route(defaultPrefix(family), gateway.value, gateway.source)]),
     ...setting.routes,
     ...(device.kind === "wireguard"
-      ? device.networks.map(({ value, source }) => route(value, null, source))
+      ? device.networks
+          .filter(({ value }) => familyOf(value.address) === family)
+          .map(({ value, source }) => route(value, null, source))
       : []),
   ].map((each) => routeOf(ranked, each));
 }
 
-function routeOf({ link, metric, profile }: Ranked, given: ProfileRoute): PlacedRoute {
+function routeOf({ link, metric, setting }: Ranked, given: ProfileRoute): PlacedRoute {
   const { scope, type, source, ...rest } = given;
   const isLocal = type === "local";
   const usualScope = given.gateway === null ? "link" : "global";
@@ -130,7 +150,7 @@ function routeOf({ link, metric, profile }: Ranked, given: ProfileRoute): Placed
     type,
     link: hasNoLink(type) ? null : link,
     metric: given.metric ?? metric,
-    table: given.table ?? (isLocal ? LOCAL_TABLE : (profile.ipv4.table ?? MAIN_TABLE)),
+    table: given.table ?? (isLocal ? LOCAL_TABLE : (setting.table ?? MAIN_TABLE)),
     protocol: "static",
   });
   return { ...route, scope: scope ?? (isLocal ? "host" : usualScope), source };

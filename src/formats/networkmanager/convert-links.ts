@@ -1,4 +1,4 @@
-import { attributeSteps } from "#formats/reading/index.js";
+import { attributeSteps, bootOperation } from "#formats/reading/index.js";
 import { newLink } from "#formats/systemd/index.js";
 import {
   type BootStep,
@@ -16,7 +16,7 @@ import type { ActiveProfile } from "./select.js";
 
 /** One step of the daemon, which goes on after a refusal. */
 export function stepOf(operation: Operation, source: Source): BootStep {
-  return { operation, source, unit: "NetworkManager", onRefusal: "continue" };
+  return { operation: bootOperation(operation), source, unit: "NetworkManager", onRefusal: "continue" };
 }
 
 /** The steps that make links, join them and bring them up. */

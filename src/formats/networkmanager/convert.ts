@@ -1,3 +1,4 @@
+import { issueIn } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import {
   type DhcpRange,
@@ -12,11 +13,14 @@ import {
   type Cidr,
   formatPrefix,
   hostPart,
+  IPV4,
+  IPV6,
   networkPart,
   offsetIp,
   prefix,
 } from "#model/ip/index.js";
 import { addressesOf, ipSteps, type Ranked } from "./convert-ip.js";
+import { daemonsOf, ipv6Habits, switchesOf } from "./convert-ipv6.js";
 import { linkSteps, stepOf } from "./convert-links.js";
 import { findDoubtfulRoutes, stepsWithGateways } from "./gateways.js";
 import { say } from "./messages.js";
@@ -27,14 +31,18 @@ import type { ActiveProfile } from "./select.js";
 export function convertProfiles(activations: readonly ActiveProfile[]): HostConfiguration {
   const sharing = activations.filter(({ profile }) => profile.ipv4.method.value === "shared");
   const unnumbered = sharing.filter(({ profile }) => profile.ipv4.addresses.length === 0);
-  const links = rankLinks(activations).map((ranked) => {
+  const configure = (ranked: Ranked) => {
     const addresses = addressesOf(
       ranked,
       unnumbered.findIndex(({ link }) => link === ranked.link),
     );
     const link = { ranked, ...ipSteps(ranked, addresses) };
     return { ...link, addresses, steps: stepsWithGateways(link) };
-  });
+  };
+  const links = rankLinks(activations, IPV4).map(configure);
+  const links6 = rankLinks(activations, IPV6)
+    .filter(({ setting }) => !/^(?:ignore|disabled)$/.test(setting.method.value))
+    .map(configure);
   const shared = links.flatMap(({ ranked: { link }, addresses: [address] }) =>
     address !== undefined && sharing.some((one) => one.link === link) ? [{ link, address }] : [],
   );
@@ -46,13 +54,12 @@ export function convertProfiles(activations: readonly ActiveProfile[]): HostConf
       ...sharing
         .slice(0, 1)
         .map(({ profile }) => stepOf({ kind: "sysctl", key: "ip_forward", value: 1 }, profile.source)),
-      ...links.flatMap(({ steps }) => steps),
+      ...activations.flatMap(ipv6Habits),
+      ...[...links, ...links6].flatMap(({ steps }) => steps),
     ],
     dynamicLinks: links.flatMap(({ ranked }) => dynamicLinkOf(ranked, links)),
-    ipv6: activations.flatMap(({ link, profile }) => profile.ipv6.map((fact) => ({ ...fact, link }))),
-    ipv6Switches: activations.flatMap(({ link, profile: { withoutIpv6: source } }) =>
-      source === undefined ? [] : ({ link, feature: "link-local", isOn: false, source } as const),
-    ),
+    ipv6Daemons: links6.flatMap(({ ranked }) => daemonsOf(ranked, links6)),
+    ipv6Switches: activations.flatMap(switchesOf),
     dhcpRanges: shared.flatMap(({ link, address }) => sharedRange(link, address)),
     ...(rules.length === 0 ? {} : { rules }),
     issues: [
@@ -62,6 +69,7 @@ export function convertProfiles(activations: readonly ActiveProfile[]): HostConf
         .map(({ profile }) => say.notModelled(profile.source, "a VLAN with an unknown parent")),
       ...findRaces(links),
       ...findDoubtfulRoutes(links),
+      ...[...findRaces(links6), ...findDoubtfulRoutes(links6)].map((issue) => issueIn(IPV6, issue)),
       ...findChances(activations),
     ],
   };

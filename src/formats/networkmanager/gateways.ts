@@ -6,13 +6,14 @@ import {
   hostId,
   type Issue,
   lookUpGateway,
+  viewOf,
 } from "#model/index.js";
-import { formatIp, formatPrefix, hostPrefix, type Ip } from "#model/ip/index.js";
+import { formatIp, formatPrefix, hostPrefix, IPV4, type Ip, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
 import { type IpSteps, implicitDefaultStep, type PlacedRoute, type Ranked, routeStep } from "./convert-ip.js";
 import { stepOf } from "./convert-links.js";
 import { say } from "./messages.js";
 
-/** A link with what its profile does to IPv4. */
+/** A link with what its profile does in one family. */
 export interface ConfiguredProfile extends IpSteps {
   readonly ranked: Ranked;
 }
@@ -44,9 +45,9 @@ export function findDoubtfulRoutes(links: readonly ConfiguredProfile[]): readonl
 
 function findForeignSources(links: readonly ConfiguredProfile[]): readonly Issue[] {
   const has = ({ ranked }: ConfiguredProfile, ip: Ip | null): boolean =>
-    ranked.profile.ipv4.addresses.some(({ value }) => value.address === ip);
+    ranked.setting.addresses.some(({ value }) => value.address === ip);
   return links.flatMap((link) =>
-    link.ranked.profile.ipv4.routes.flatMap(({ preferredSource: ip, source }) => {
+    link.ranked.setting.routes.flatMap(({ preferredSource: ip, source }) => {
       const owner = ip === null || has(link, ip) ? undefined : links.find((other) => has(other, ip));
       return ip === null || owner === undefined
         ? []
@@ -55,8 +56,8 @@ function findForeignSources(links: readonly ConfiguredProfile[]): readonly Issue
   );
 }
 
-function canHideGateway({ ranked: { profile } }: ConfiguredProfile): boolean {
-  return profile.ipv4.rules.length > 0 || profile.ipv4.routes.some(({ type }) => type !== "unicast");
+function canHideGateway({ ranked: { setting } }: ConfiguredProfile): boolean {
+  return setting.rules.length > 0 || setting.routes.some(({ type }) => type !== "unicast");
 }
 
 function findHiddenGateways(links: readonly ConfiguredProfile[]): readonly Issue[] {
@@ -80,7 +81,8 @@ function findHiddenGateways(links: readonly ConfiguredProfile[]): readonly Issue
 }
 
 function answerOf(host: Host, route: PlacedRoute): "found" | "discarded" | "nothing" {
-  if (route.gateway === null || route.isOnlink) return "found";
+  if (route.gateway === null || route.isOnlink || (isIPv6(route.gateway) && isLinkLocalIp(route.gateway)))
+    return "found";
   const found = lookUpGateway(host, route, route.gateway);
   if (found === null) return "nothing";
   return found === "error" ? "discarded" : "found";
@@ -93,5 +95,15 @@ function bootNear(links: readonly ConfiguredProfile[]): Host {
     ...near,
   ]);
   const configuration = { ...emptyConfiguration(), steps };
-  return bootHost({ id: hostId("host"), configuration, hardware: [], sysctls: new Map() }).host;
+  const family = links[0]?.ranked.family ?? IPV4;
+  return viewOf(
+    bootHost({
+      id: hostId("host"),
+      configuration,
+      hardware: [],
+      sysctls: new Map(),
+      hasIpv6: family !== IPV4,
+    }).host,
+    family,
+  );
 }

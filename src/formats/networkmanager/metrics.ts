@@ -1,13 +1,15 @@
 import {
   type BootStep,
+  bareOperation,
   groupBy,
   grouped,
   type Issue,
+  installedRoute,
   MAIN_TABLE,
   type Route,
   type Source,
 } from "#model/index.js";
-import { formatPrefix } from "#model/ip/index.js";
+import { formatPrefix, IPV4 } from "#model/ip/index.js";
 import type { Ranked } from "./convert-ip.js";
 import { say } from "./messages.js";
 import type { ActiveProfile } from "./select.js";
@@ -34,20 +36,27 @@ const GENERIC_METRIC = 950;
  * Assigns each link its metric: the profile's, else the first free one starting at its type's default. NetworkManager allocates them in
  * the order in which links come up (nm_manager_device_route_metric_reserve); name order is used here.
  */
-export function rankLinks(activations: readonly ActiveProfile[]): readonly Ranked[] {
+export function rankLinks(activations: readonly ActiveProfile[], family = IPV4): readonly Ranked[] {
   const taken = new Set<number>();
   const competitors = groupBy(activations.filter(mayCount), ({ profile }) => profile.type);
   return activations.map((activation) => {
-    const { type, ipv4, ipv6Metric } = activation.profile;
+    const { type, ipv6Metric } = activation.profile;
     const least = METRICS.get(type) ?? GENERIC_METRIC;
     let metric = least;
     while (taken.has(metric)) metric += 1;
     if (isCounted(activation) || ipv6Metric === "counted") taken.add(metric);
     const most = Math.max(metric, least + (competitors.get(type)?.length ?? 0) - 1);
-    return isCounted(activation)
-      ? { ...activation, metric, metrics: { least, most } }
-      : { ...activation, metric: ipv4.metric ?? least, metrics: only(ipv4.metric ?? least) };
+    return inOwnFamily({ ...activation, family, metric, metrics: { least, most } });
   });
+}
+
+/** A family takes the link's automatic metric unless it has one of its own. */
+function inOwnFamily(ranked: Omit<Ranked, "setting">): Ranked {
+  const { family, profile, metrics } = ranked;
+  const setting = family === IPV4 ? profile.ipv4 : profile.ipv6;
+  if (family === IPV4 ? isCounted(ranked) : profile.ipv6Metric !== "none") return { ...ranked, setting };
+  const metric = (setting.metric ?? metrics.least) || family.defaultMetric;
+  return { ...ranked, setting, metric, metrics: only(metric) };
 }
 
 function isCounted({ profile: { ipv4 } }: ActiveProfile): boolean {
@@ -108,7 +117,7 @@ function isRace(a: Claim, b: Claim): boolean {
 
 /** If the link order decides between a lease and a configured default route, the lease gets that route's metric: either may win. */
 export function metricOfLease(ranked: Ranked, links: readonly Routed[]): number {
-  const table = ranked.profile.ipv4.table ?? MAIN_TABLE;
+  const table = ranked.setting.table ?? MAIN_TABLE;
   const isCompetitor = ({ link, route, metrics }: Claim): boolean =>
     link !== ranked.link &&
     route.destination.length === 0 &&
@@ -125,8 +134,8 @@ interface Claim extends Pick<Ranked, "link" | "metrics"> {
 
 function claimsOf({ ranked: { link, metric, metrics }, steps }: Routed): readonly Claim[] {
   return steps.flatMap(({ operation, source }) => {
-    if (operation.kind !== "route-append") return [];
-    const { route } = operation;
+    const route = installedRoute(bareOperation(operation));
+    if (route === null) return [];
     return [{ link, route, source, metrics: route.metric === metric ? metrics : only(route.metric) }];
   });
 }

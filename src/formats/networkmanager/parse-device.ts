@@ -1,6 +1,7 @@
-import { parseAddressText } from "#formats/reading/index.js";
+import { issueIn, parseAddressText } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import { BOND_MODES, type Issue } from "#model/index.js";
+import { familyOf } from "#model/ip/index.js";
 import type { Keyfile } from "./keyfile.js";
 import { say } from "./messages.js";
 import type { ProfileDevice, VlanRange } from "./profile.js";
@@ -64,8 +65,8 @@ function parseWireguard(file: Keyfile, own: Setting, gaps: Issue[]): ProfileDevi
       return value === null ? [] : [{ value, source: group.source }];
     }),
   );
-  const all = networks.find(({ value }) => value.length === 0);
-  if (all !== undefined) gaps.push(say.notModelled(all.source, "a default route over WireGuard"));
+  for (const { value, source } of networks.filter((each) => each.value.length === 0))
+    gaps.push(issueIn(familyOf(value.address), say.notModelled(source, "a default route over WireGuard")));
   return { kind: "wireguard", networks };
 }
 

@@ -1,16 +1,13 @@
-import { MAX_U32, wordSet } from "#formats/reading/index.js";
+import { MAX_U32, parseIpOf, readIn, wordSet } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import type { Issue } from "#model/index.js";
-import { parseIPv4, parseIPv6, UNSPECIFIED } from "#model/ip/index.js";
+import { type Family, IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import { say } from "./messages.js";
-import { type AddressFamily, entriesOfList, type ListItem, parseList, splitItem } from "./parse-list.js";
+import { entriesOfList, type ListItem, parseList, splitItem } from "./parse-list.js";
 import { parseRoute } from "./parse-route.js";
 import { parseRule } from "./parse-rule.js";
-import type { Ipv4Setting, Profile } from "./profile.js";
+import type { IpSetting, Profile } from "./profile.js";
 import { booleanOf, listOf, numberOf, type Setting, textOf } from "./settings.js";
-
-const V4 = { parse: parseIPv4, bits: 32, defaultLength: { address: 24, route: 24 } };
-const V6 = { parse: parseIPv6, bits: 128, defaultLength: { address: 64, route: 128 } };
 
 const METHODS: Readonly<Record<string, readonly string[]>> = {
   ipv4: ["auto", "manual", "shared", "link-local", "disabled"],
@@ -20,27 +17,33 @@ const METHODS: Readonly<Record<string, readonly string[]>> = {
 const PLAIN_KEYS =
   wordSet(`method gateway never-default ignore-auto-routes ignore-auto-dns may-fail route-metric
   route-table dad-timeout required-timeout link-local auto-route-ext-gw replace-local-rule routed-dns forwarding`);
+const IPV6_KEYS = /^(?:addr-gen-mode|ip6-privacy|token|mtu|ra-timeout|temp-\w+-lifetime)$/;
 const LIST_KEYS =
   /^(?:dns|dhcp-|shared-dhcp-|(?:address(?:es)?|routes?|routing-rule)(?:0|[1-9]\d*)?(?:_options)?$)/;
 
-/** Reads `[ipv4]`; `usual` is the method of a profile without it. */
-export function parseIpv4(setting: Setting, usual: string, gaps: Issue[]): Ipv4Setting {
+/** Reads `[ipv4]` or `[ipv6]`; `usual` is the method of a profile without it. */
+export function parseIpSetting(setting: Setting, usual: string, gaps: Issue[]): IpSetting {
+  const family = setting.name === "ipv6" ? IPV6 : IPV4;
   for (const { key, source } of setting.entries.values()) {
-    if (!PLAIN_KEYS.has(key) && !LIST_KEYS.test(key))
+    if (!PLAIN_KEYS.has(key) && !LIST_KEYS.test(key) && !(family === IPV6 && IPV6_KEYS.test(key)))
       setting.issues.push(say.ignoredKey(source, setting.name, key));
   }
-  const { method, addresses, gateway, isNeverDefault } = parseCommon(setting, V4, usual);
+  const { method, addresses, gateway, isNeverDefault } = parseCommon(setting, family, usual);
   const metric = numberOf(setting, "route-metric", -1, MAX_U32)?.value ?? -1;
-  const forwarding = numberOf(setting, "forwarding", -1, 2);
+  const forwarding = family === IPV6 ? null : numberOf(setting, "forwarding", -1, 2);
   return {
     method,
     addresses: addresses.map(({ ip, length, entry }) => ({
       value: { address: ip, length },
       source: entry.source,
     })),
-    gateway: gateway?.value === UNSPECIFIED ? null : gateway,
-    routes: parseList(setting, "route", V4).map((item) => parseRoute(setting, item, gaps)),
-    rules: entriesOfList(setting, "routing-rule").flatMap((entry) => parseRule(setting, entry, gaps) ?? []),
+    gateway: gateway?.value === family.unspecified ? null : gateway,
+    routes: parseList(setting, "route", family).map((item) => parseRoute(setting, item, gaps)),
+    rules: readIn(family, setting.issues, () =>
+      entriesOfList(setting, "routing-rule").flatMap(
+        (entry) => parseRule(setting, entry, family, gaps) ?? [],
+      ),
+    ),
     metric: metric === -1 ? null : metric,
     table: numberOf(setting, "route-table", 0, MAX_U32)?.value || null,
     takesLeasedDefault: !isNeverDefault && !booleanOf(setting, "ignore-auto-routes", false),
@@ -48,47 +51,29 @@ export function parseIpv4(setting: Setting, usual: string, gaps: Issue[]): Ipv4S
   };
 }
 
-/** Reads `[ipv6]` as written; an error in it also invalidates the whole profile. */
-export function parseIpv6(setting: Setting): Profile["ipv6"] {
-  const { addresses, gateway } = parseCommon(setting, { ...V6, parse: keepIpv6 }, "auto");
-  const routes = parseList(setting, "route", V6);
-  return [
-    ...addresses.map(
-      ({ ip, length, entry }) =>
-        ({ kind: "address", text: `${ip}/${length}`, source: entry.source }) as const,
-    ),
-    ...(gateway === null ? [] : [{ kind: "gateway", text: gateway.value, source: gateway.source } as const]),
-    ...routes.map(({ entry }) => ({ kind: "route", text: entry.value, source: entry.source }) as const),
-  ];
-}
-
 /** Whether `[ipv6]` makes the link take a metric that another link would have used for IPv4. */
 export function parseIpv6Metric(setting: Setting): Profile["ipv6Metric"] {
   const method = textOf(setting, "method")?.value ?? "auto";
   const hasOwn = /^\d/.test(textOf(setting, "route-metric")?.value ?? "");
   if (hasOwn || method === "disabled" || method === "ignore") return "none";
-  return method === "manual" ? "counted" : "perhaps";
+  return entriesOfList(setting, "address").length > 0 ? "counted" : "perhaps";
 }
 
-function keepIpv6(text: string): string | null {
-  return parseIPv6(text) === null ? null : text;
-}
-
-interface Common<Ip> {
+interface Common {
   readonly method: Placed<string>;
-  readonly addresses: readonly ListItem<Ip>[];
+  readonly addresses: readonly ListItem[];
   readonly gateway: Placed<Ip> | null;
   readonly isNeverDefault: boolean;
 }
 
-function parseCommon<Ip>(setting: Setting, family: AddressFamily<Ip>, usual: string): Common<Ip> {
+function parseCommon(setting: Setting, family: Family, usual: string): Common {
   const method = textOf(setting, "method") ?? { value: usual, source: setting.source };
   if (setting.isGiven && textOf(setting, "method") === null)
     setting.issues.push(say.missingKey(setting.source, "method", `\`[${setting.name}]\``));
   const addresses = parseList(setting, "address", family);
   const isNeverDefault = booleanOf(setting, "never-default", false);
   const written = gatewayOf(setting, addresses);
-  const ip = written === null ? null : family.parse(written.value);
+  const ip = written === null ? null : parseIpOf(family, written.value);
   if (written !== null && ip === null)
     setting.issues.push(say.refusedValue(written.source, "an address", "gateway", written.value));
   if (written !== null && addresses.length === 0)
@@ -100,7 +85,7 @@ function parseCommon<Ip>(setting: Setting, family: AddressFamily<Ip>, usual: str
 }
 
 /** The key takes precedence over the first gateway written after an address. */
-function gatewayOf(setting: Setting, addresses: readonly ListItem<unknown>[]): Placed<string> | null {
+function gatewayOf(setting: Setting, addresses: readonly ListItem[]): Placed<string> | null {
   const behind = addresses.flatMap(({ entry: { value, source } }) => {
     const via = splitItem(value).find((field, index) => index > 0 && /[.:]/.test(field));
     return via === undefined ? [] : [{ value: via, source }];
@@ -109,11 +94,7 @@ function gatewayOf(setting: Setting, addresses: readonly ListItem<unknown>[]): P
 }
 
 /** nm-setting-ip4-config.c and nm-setting-ip6-config.c, verify. */
-function verifyMethod(
-  setting: Setting,
-  { value, source }: Placed<string>,
-  first: ListItem<unknown> | null,
-): void {
+function verifyMethod(setting: Setting, { value, source }: Placed<string>, first: ListItem | null): void {
   const { name, issues } = setting;
   const where = `\`[${name}]\` with \`method=${value}\``;
   const methods = METHODS[name] ?? [];

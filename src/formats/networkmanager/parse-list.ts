@@ -1,22 +1,16 @@
 import type { SectionEntry } from "#formats/editing/index.js";
-import { MAX_U32 } from "#formats/reading/index.js";
+import { MAX_U32, parseIpOf } from "#formats/reading/index.js";
+import { type Family, IPV4, type Ip } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import type { Setting } from "./settings.js";
 
 /** An address or route: `ADDRESS/LENGTH,GATEWAY,METRIC`. */
-export interface ListItem<Ip> {
+export interface ListItem {
   readonly entry: SectionEntry;
   readonly ip: Ip;
   readonly length: number;
   readonly gateway: Ip | null;
   readonly metric: number | null;
-}
-
-/** What differs between IPv4 and IPv6. */
-export interface AddressFamily<Ip> {
-  readonly parse: (text: string) => Ip | null;
-  readonly bits: number;
-  readonly defaultLength: Readonly<Record<ListName, number>>;
 }
 
 /** The lists in an IP setting. */
@@ -51,11 +45,7 @@ export function splitItem(value: string): readonly string[] {
 }
 
 /** Reads a list; an item that is wrong is reported and left out. nm-keyfile.c, read_one_ip_address_or_route. */
-export function parseList<Ip>(
-  setting: Setting,
-  list: ListName,
-  family: AddressFamily<Ip>,
-): readonly ListItem<Ip>[] {
+export function parseList(setting: Setting, list: ListName, family: Family): readonly ListItem[] {
   return entriesOfList(setting, list).flatMap((entry) => {
     if (entry.value === "") return [];
     const item = parseItem(entry, list, family);
@@ -65,26 +55,22 @@ export function parseList<Ip>(
       return [];
     }
     if (item.length <= family.bits) return [item];
-    const length = family.defaultLength[list];
+    const length = family === IPV4 ? 24 : { address: 64, route: 128 }[list];
     setting.issues.push(say.defaultLength(entry.source, entry.value, length));
     return [{ ...item, length }];
   });
 }
 
-function parseItem<Ip>(
-  entry: SectionEntry,
-  list: ListName,
-  { parse }: AddressFamily<Ip>,
-): ListItem<Ip> | null {
+function parseItem(entry: SectionEntry, list: ListName, family: Family): ListItem | null {
   const [address = "", ...fields] = splitItem(entry.value).filter((_, index) => index % 2 === 0);
   if (fields.at(-1) === "") fields.pop();
   const hasLength = /^\d*$/.test(fields[0] ?? "none");
   const [length = "", via = "", metric = null] = hasLength ? fields : ["", ...fields];
-  const ip = parse(address);
+  const ip = parseIpOf(family, address);
   const isTooLong = fields.length > (list === "route" ? 2 : 1) + Number(hasLength);
   if (ip === null || isTooLong || !/^[\da-f:.%]*$/i.test(via)) return null;
   if (metric !== null && !(/^\d+$/.test(metric) && Number(metric) <= MAX_U32)) return null;
-  const gateway = via === "" ? null : parse(via);
+  const gateway = via === "" ? null : parseIpOf(family, via);
   if (via !== "" && gateway === null && list === "route") return null;
   const bits = length === "" ? Number.POSITIVE_INFINITY : Number(length);
   return { entry, ip, length: bits, gateway, metric: metric === null ? null : Number(metric) };

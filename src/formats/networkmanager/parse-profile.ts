@@ -4,15 +4,17 @@ import {
   hundredths,
   MAX_U32,
   optionsFor,
+  readIn,
   statedAttributes,
   wordSet,
 } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import { ATTRIBUTE_RULES, type Issue, type LinkAttributes, scopeOf, wordOf } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import type { Keyfile } from "./keyfile.js";
 import { say } from "./messages.js";
 import { parseDevice, parseVlans } from "./parse-device.js";
-import { parseIpv4, parseIpv6, parseIpv6Metric } from "./parse-ip.js";
+import { parseIpSetting, parseIpv6Metric } from "./parse-ip.js";
 import type { Profile, ProfileMatch } from "./profile.js";
 import {
   booleanOf,
@@ -161,23 +163,21 @@ function parseIp(
   type: string,
   controller: Placed<string> | null,
   gaps: Issue[],
-): Pick<Profile, "ipv4" | "ipv6" | "ipv6Metric" | "withoutIpv6"> {
+): Pick<Profile, "ipv4" | "ipv6" | "ipv6Metric"> {
   const [ipv4, ipv6] = [settings("ipv4"), settings("ipv6")];
   const usual = type === "wireguard" || type === "dummy" || type === "loopback" ? "disabled" : "auto";
-  const method = textOf(ipv6, "method");
   if (controller === null)
     return {
-      ipv4: parseIpv4(ipv4, usual, gaps),
-      ipv6: parseIpv6(ipv6),
+      ipv4: parseIpSetting(ipv4, usual, gaps),
+      ipv6: readIn(IPV6, gaps, () => parseIpSetting(ipv6, usual === "auto" ? usual : "ignore", gaps)),
       ipv6Metric: parseIpv6Metric(ipv6),
-      ...(method?.value === "disabled" && { withoutIpv6: method.source }),
     };
-  const [address] = parseIpv4(ipv4, usual, []).addresses;
-  parseIpv6(ipv6);
+  const [address] = parseIpSetting(ipv4, usual, []).addresses;
+  parseIpSetting(ipv6, "auto", []);
   if (address !== undefined) ipv4.issues.push(say.portAddress(address.source, controller.value));
   return {
-    ipv4: parseIpv4({ ...ipv4, isGiven: false, entries: new Map() }, "disabled", gaps),
-    ipv6: [],
+    ipv4: parseIpSetting({ ...ipv4, isGiven: false, entries: new Map() }, "disabled", gaps),
+    ipv6: parseIpSetting({ ...ipv6, isGiven: false, entries: new Map() }, "ignore", gaps),
     ipv6Metric: "none",
   };
 }

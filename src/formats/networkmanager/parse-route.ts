@@ -1,6 +1,6 @@
-import { parseRouteType, parseScope, parseUnsigned } from "#formats/reading/index.js";
+import { parseIpOf, parseRouteType, parseScope, parseUnsigned, readIn } from "#formats/reading/index.js";
 import { type Issue, routeMtuIssue } from "#model/index.js";
-import { type Ip, parseIPv4, prefix } from "#model/ip/index.js";
+import { familyOf, IPV6, type Ip, prefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import type { ListItem } from "./parse-list.js";
 import type { ProfileRoute } from "./profile.js";
@@ -12,15 +12,19 @@ const NUMBERS = /^(?:table|tos|scope|weight|mtu|advmss|cwnd|initcwnd|initrwnd|wi
 const OTHERS = /^(?:onlink|quickack|lock-.*|src|from|type)$/;
 
 /** Reads a route with its `routeN_options`. */
-export function parseRoute(setting: Setting, item: ListItem<Ip>, gaps: Issue[]): ProfileRoute {
+export function parseRoute(setting: Setting, item: ListItem, gaps: Issue[]): ProfileRoute {
   const { source, key } = item.entry;
-  const options = parseOptions(setting, `${key}_options`);
+  const family = familyOf(item.ip);
+  const unlessZero = (ip: Ip | null): Ip | null => (ip === family.unspecified ? null : ip);
+  const options = readIn(family, setting.issues, () => parseOptions(setting, `${key}_options`));
   const mtu = options.get("mtu");
   if (mtu !== undefined && mtu !== "0") gaps.push(routeMtuIssue("networkmanager", mtu, source));
-  for (const name of ["tos", "weight"].filter((one) => Number(options.get(one) ?? 0) !== 0))
+  for (const name of (family === IPV6 ? ["from"] : ["tos", "weight"]).filter(
+    (one) => Number(options.get(one) ?? 0) !== 0,
+  ))
     gaps.push(say.notModelled(source, `a route with \`${name}\``));
   const type = parseRouteType(options.get("type") ?? "") ?? "unicast";
-  const gateway = item.gateway || null;
+  const gateway = unlessZero(item.gateway);
   if (gateway !== null && type !== "unicast" && type !== "local")
     setting.issues.push(say.refusedKey(source, "gateway", `a route of type \`${type}\``));
   return {
@@ -31,7 +35,7 @@ export function parseRoute(setting: Setting, item: ListItem<Ip>, gaps: Issue[]):
     table: Number(options.get("table") ?? 0) || null,
     scope: parseScope(options.get("scope") ?? ""),
     isOnlink: /^(?:true|yes|on|1)$/i.test(options.get("onlink") ?? ""),
-    preferredSource: parseIPv4(options.get("src") ?? "") || null,
+    preferredSource: unlessZero(parseIpOf(family, options.get("src") ?? "")),
     source,
   };
 }

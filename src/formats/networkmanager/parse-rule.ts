@@ -1,8 +1,14 @@
 import type { SectionEntry } from "#formats/editing/index.js";
-import { parseMark, parseNetworkText, parseTableName, parseUnsigned } from "#formats/reading/index.js";
+import {
+  onlyIn,
+  parseMark,
+  parseNetworkText,
+  parseTableName,
+  parseUnsigned,
+} from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import { type Issue, linkName, MAIN_TABLE, type Rule, type RuleAction } from "#model/index.js";
-import { DEFAULT_PREFIX } from "#model/ip/index.js";
+import { DEFAULT_PREFIX, type Family } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import type { Setting } from "./settings.js";
 
@@ -22,10 +28,15 @@ const ACTIONS = ["blackhole", "unreachable", "prohibit"] as const;
 type Words = ReadonlyMap<string, string>;
 
 /** Reads `routing-ruleN`, which has the words of `ip rule` and needs a priority; nm_ip_routing_rule_from_string. */
-export function parseRule(setting: Setting, entry: SectionEntry, gaps: Issue[]): Placed<Rule> | null {
+export function parseRule(
+  setting: Setting,
+  entry: SectionEntry,
+  family: Family,
+  gaps: Issue[],
+): Placed<Rule> | null {
   const { source, key, value } = entry;
   const words = splitRule(value);
-  const rule = words === null ? null : ruleOf(words);
+  const rule = words === null ? null : ruleOf(words, family);
   if (words === null || rule === null) {
     setting.issues.push(say.ignoredValue(source, "a rule with a `priority`", key, value));
     return null;
@@ -50,10 +61,10 @@ function splitRule(text: string): Words | null {
   return words;
 }
 
-function ruleOf(words: Words): Rule | null {
+function ruleOf(words: Words, family: Family): Rule | null {
   const priority = parseUnsigned(words.get("priority") ?? "");
   const [from = null, to = null] = [words.get("from"), words.get("to")].map((text = "all") =>
-    text === "all" ? DEFAULT_PREFIX : parseNetworkText(text),
+    text === "all" ? DEFAULT_PREFIX : onlyIn(family, parseNetworkText)(text),
   );
   const mark = parseMark(words.get("fwmark") ?? "0/0");
   const action = actionOf(words);

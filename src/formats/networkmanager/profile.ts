@@ -1,5 +1,5 @@
 import type { Placed } from "#formats/systemd/index.js";
-import type { Ipv6Fact, Issue, LinkAttributes, Route, Rule, Source } from "#model/index.js";
+import type { Issue, LinkAttributes, Route, Rule, Source } from "#model/index.js";
 import type { Cidr, Ip, Mac } from "#model/ip/index.js";
 
 /** One profile that NetworkManager accepts, as it has normalised it. */
@@ -26,10 +26,8 @@ export interface Profile {
   readonly attributes: LinkAttributes;
   readonly portAttributes: LinkAttributes;
   readonly portVlans: readonly Placed<VlanRange>[];
-  readonly ipv4: Ipv4Setting;
-  readonly ipv6: readonly Omit<Ipv6Fact, "link">[];
-  /** Where IPv6 is disabled, if it is. */
-  readonly withoutIpv6?: Source;
+  readonly ipv4: IpSetting;
+  readonly ipv6: IpSetting;
   /** Whether IPv6 takes one of the automatic metrics; `perhaps` if that depends on a router. */
   readonly ipv6Metric: "counted" | "perhaps" | "none";
   /** Unmodelled settings, which matter only if the profile is active. */
@@ -69,8 +67,8 @@ export interface VlanRange {
   readonly isUntagged: boolean;
 }
 
-/** The setting `ipv4`. */
-export interface Ipv4Setting {
+/** The setting `ipv4` or `ipv6`. */
+export interface IpSetting {
   readonly method: Placed<string>;
   readonly addresses: readonly Placed<Cidr>[];
   readonly gateway: Placed<Ip> | null;

@@ -1,6 +1,6 @@
-import { type ConfigurationDraft, newDraft } from "#formats/reading/index.js";
+import { bootOperation, type ConfigurationDraft, newDraft } from "#formats/reading/index.js";
 import { type BootStep, cached, MAIN_TABLE, type Operation, type Source } from "#model/index.js";
-import { formatIp, formatPrefix, type Prefix, prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, isIPv6, type Prefix, prefix } from "#model/ip/index.js";
 
 /** The boot sequence of one host under construction; the converters append to it in boot order. */
 export interface BootPlan extends Omit<ConfigurationDraft, "issues"> {
@@ -36,9 +36,10 @@ export function scriptUnit(name: string): Unit {
  * Adds one kernel operation. The NixOS scripts ignore "File exists", so an address or route that an earlier step already created is
  * added with `continue`.
  */
-export function addStep(plan: BootPlan, operation: Operation, source: Source, unit: Unit): void {
+export function addStep(plan: BootPlan, given: Operation, source: Source, unit: Unit): void {
+  const operation = bootOperation(given);
   const [key] = existenceKeys(operation);
-  const isRepetition = operation.kind !== "route-append" && key !== undefined && plan.existing.has(key);
+  const isRepetition = given.kind !== "route-append" && key !== undefined && plan.existing.has(key);
   const onRefusal = isRepetition ? "continue" : unit.onRefusal;
   pushStep(plan, { operation, source, unit: unit.name, onRefusal });
 }
@@ -54,9 +55,13 @@ export function pushStep(plan: BootPlan, step: BootStep): void {
 
 /** The keys that the kernel compares for "File exists"; an address also adds its connected route. */
 function existenceKeys(operation: Operation): readonly string[] {
+  if (operation.kind === "ipv6") return existenceKeys(operation.operation);
   if (operation.kind === "address-add") {
     const { link, ip, length } = operation.address;
-    return [`address ${link} ${formatIp(ip)}/${length}`, routeKey(MAIN_TABLE, prefix(ip, length), 0)];
+    return [
+      `address ${link} ${formatIp(ip)}/${length}`,
+      routeKey(MAIN_TABLE, prefix(ip, length), isIPv6(ip) ? 256 : 0),
+    ];
   }
   if (operation.kind !== "route-add" && operation.kind !== "route-append") return [];
   const { table, destination, metric } = operation.route;

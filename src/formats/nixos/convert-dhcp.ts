@@ -99,7 +99,10 @@ function isSettled(fact: NixFact | undefined, isManaged: boolean): boolean {
 }
 
 function addLease(plan: BootPlan, name: string, lease: ReturnType<Client>, source: Source): void {
-  if (lease !== null) plan.dynamicLinks.push({ link: linkName(name), protocol: "dhcp", ...lease, source });
+  if (lease === null) return;
+  const client = { link: linkName(name), ...lease, source };
+  plan.dynamicLinks.push({ ...client, protocol: "dhcp" });
+  plan.ipv6Daemons.push({ ...client, protocol: "ra", role: "listens" });
 }
 
 function clientOf(networking: NixFact | null): Client {

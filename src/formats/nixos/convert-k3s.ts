@@ -1,7 +1,6 @@
 import { findConfigFile, type K3sFlagWord, readK3sCommand, readK3sFlags } from "#formats/commands/index.js";
 import { expandVariables } from "#formats/systemd/index.js";
 import {
-  type Ipv6Fact,
   type Issue,
   type K3sConfiguration,
   type K3sStart,
@@ -22,14 +21,8 @@ import {
 } from "./fact.js";
 import type { Hole } from "./value.js";
 
-/** What `services.k3s` adds to a host's configuration. */
-interface Gains {
-  readonly issues: Issue[];
-  readonly ipv6: Ipv6Fact[];
-}
-
 /** `services.k3s`: role and addresses from its options, the rest from `extraFlags`. Returns null if k3s is not set or not enabled. */
-export function convertK3s(root: NixFact, { issues, ipv6 }: Gains): K3sConfiguration | null {
+export function convertK3s(root: NixFact, issues: Issue[]): K3sConfiguration | null {
   const fact = child(root, "services", "k3s");
   const enable = child(fact, "enable");
   if (fact === null || (enable !== null && readBoolean(enable) === false)) return null;
@@ -39,7 +32,6 @@ export function convertK3s(root: NixFact, { issues, ipv6 }: Gains): K3sConfigura
   const read = readK3sFlags(words);
   const start = startOf(fact, words);
   issues.push(...read.issues);
-  ipv6.push(...read.ipv6);
   const address = child(fact, "serverAddr");
   const server = readText(address);
   return {

@@ -1,6 +1,6 @@
-import { parseAddressText } from "#formats/reading/index.js";
+import { parseAddressText, readIn } from "#formats/reading/index.js";
 import { linkName } from "#model/index.js";
-import { contains, prefix } from "#model/ip/index.js";
+import { contains, IPV6, prefix } from "#model/ip/index.js";
 import type { BootPlan } from "./boot-plan.js";
 import { child, children, items, type NixFact, readBoolean, readText, reportUnmodelled } from "./fact.js";
 
@@ -39,6 +39,8 @@ function virtualsOf(instance: NixFact): readonly Virtual[] {
   return items(child(instance, "virtualIps")).flatMap((item) => {
     const text = readText(child(item, "addr"));
     const link = readText(child(item, "dev") ?? child(instance, "interface"));
+    if (text?.includes(":"))
+      readIn(IPV6, item.reader.issues, () => reportUnmodelled(item, `\`${text}\` moves between hosts`));
     return text === null || text.includes(":") ? [] : [{ text, link }];
   });
 }

@@ -84,7 +84,7 @@ function daemonFile(config: NixFact | null): readonly NetworkdFile[] {
 export function addNetworkd(plan: BootPlan, root: NixFact, { read }: NixosUnits): void {
   for (const step of read.steps) pushStep(plan, step);
   plan.dynamicLinks.push(...read.dynamicLinks);
-  plan.ipv6.push(...read.ipv6);
+  plan.ipv6Daemons.unshift(...(read.ipv6Daemons ?? []));
   plan.dhcpRanges.push(...read.dhcpRanges);
   for (const issue of read.issues) report(root, issue);
 }

@@ -1,8 +1,8 @@
-import { parseScope, parseTableName } from "#formats/reading/index.js";
+import { parseIpOf, parseScope, parseTableName } from "#formats/reading/index.js";
 import { LOCAL_TABLE, linkName, operation, type Route } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import type { Family } from "#model/ip/index.js";
 import { child, children, type NixFact, readInteger, readText, reportUnmodelled, wrongType } from "./fact.js";
-import { readIPv4, readNetworkPair } from "./read-addresses.js";
+import { readIp, readNetworkPair } from "./read-addresses.js";
 
 const TYPES = ["unicast", "local", "broadcast", "multicast"] as const;
 /** Options of `ip route` that do not affect a packet's path. */
@@ -31,14 +31,14 @@ const SILENT_OPTIONS: ReadonlySet<string> = new Set([
 const OF_UNITS: ReadonlySet<string> = new Set(["onlink", "metric", "src", "scope", "table", "from"]);
 
 /** One entry of `networking.interfaces.LINK.ipv4.routes` as `ip route add TYPE CIDR OPTIONS via VIA dev LINK proto static` would make it. */
-export function readRoute(fact: NixFact, link: string, isNetworkd: boolean): Route | null {
-  const destination = readNetworkPair(fact);
+export function readRoute(fact: NixFact, link: string, isNetworkd: boolean, family: Family): Route | null {
+  const destination = readNetworkPair(fact, family);
   if (destination === null) return null;
   const type = readType(child(fact, "type"));
   const via = child(fact, "via");
-  const gateway = readIPv4(via);
+  const gateway = readIp(via, family);
   if (type === null || (via !== null && gateway === null)) return null;
-  const options = readOptions(child(fact, "options"), isNetworkd);
+  const options = readOptions(child(fact, "options"), isNetworkd, family);
   if (options === null) return null;
   return operation.route({
     destination,
@@ -73,16 +73,16 @@ type RouteOptions = {
 };
 
 /** Returns null if a relevant option is unknown: the route is then omitted, and an issue reports this. */
-function readOptions(fact: NixFact | null, isNetworkd: boolean): RouteOptions | null {
+function readOptions(fact: NixFact | null, isNetworkd: boolean, family: Family): RouteOptions | null {
   const options: RouteOptions = {};
   for (const [name, inner] of children(fact)) {
     if (isNetworkd && !OF_UNITS.has(name)) continue;
-    if (!readOption(name, inner, options)) return null;
+    if (!readOption(name, inner, options, family)) return null;
   }
   return fact !== null && fact.value.kind === "unknown" ? null : options;
 }
 
-function readOption(name: string, fact: NixFact, options: RouteOptions): boolean {
+function readOption(name: string, fact: NixFact, options: RouteOptions, family: Family): boolean {
   if (SILENT_OPTIONS.has(name)) return true;
   if (name === "onlink") return keep(options, "isOnlink", true);
   const text = readText(fact);
@@ -93,9 +93,13 @@ function readOption(name: string, fact: NixFact, options: RouteOptions): boolean
     case "priority":
       return keep(options, "metric", readInteger(fact));
     case "src":
-      return keep(options, "preferredSource", readIPv4(fact));
+      return keep(options, "preferredSource", readIp(fact, family));
     case "via":
-      return keep(options, "gateway", parseIPv4(text) ?? wrongType(fact, "an IPv4 address"));
+      return keep(
+        options,
+        "gateway",
+        parseIpOf(family, text) ?? wrongType(fact, `an ${family.name} address`),
+      );
     case "scope":
       return keep(options, "scope", parseScope(text) ?? wrongType(fact, "a scope"));
     case "table":

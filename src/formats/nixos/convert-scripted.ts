@@ -1,5 +1,6 @@
+import { readIn } from "#formats/reading/index.js";
 import { linkName, linkSysctlKey, operation, type Route } from "#model/index.js";
-import { DEFAULT_PREFIX, hostPrefix, parseMac } from "#model/ip/index.js";
+import { defaultPrefix, FAMILIES, type Family, hostPrefix, IPV4, IPV6, parseMac } from "#model/ip/index.js";
 import { addStep, type BootPlan, NETWORKD_UNIT, SYSCTL_UNIT, scriptUnit, type Unit } from "./boot-plan.js";
 import { addNetdev, type Hardware, type Netdev, netdevsOf } from "./convert-netdevs.js";
 import { readRoute } from "./convert-routes.js";
@@ -13,12 +14,11 @@ import {
   readText,
   report,
   reportUnmodelled,
-  withoutReports,
   wrongType,
 } from "./fact.js";
 import { addressesOf, interfacesOf } from "./interface-facts.js";
 import { say } from "./messages.js";
-import { addIpv6, readAddressPair, readIPv4 } from "./read-addresses.js";
+import { readAddressPair, readIp } from "./read-addresses.js";
 
 /** The backend that applies the options. */
 interface Backend {
@@ -61,7 +61,14 @@ export function convertScripted(plan: BootPlan, networking: NixFact | null, back
   for (const [name, fact] of interfaces) if (!scripted.netdevs.has(name)) addHardware(plan, name, fact);
   for (const name of scripted.netdevs.keys()) visitNetdev(scripted, name, 0);
   for (const name of interfaces.keys()) visitAddresses(scripted, name, 0);
-  addDefaultGateway(scripted);
+  inEachFamily(scripted, (family) => addDefaultGateway(scripted, family));
+}
+
+function inEachFamily({ networking }: Scripted, convert: (family: Family) => void): void {
+  convert(IPV4);
+  readIn(IPV6, networking.reader.issues, () => {
+    if (readBoolean(child(networking, "enableIPv6")) !== false) convert(IPV6);
+  });
 }
 
 /** Deeper stacks than the kernel allows (MAX_NEST_DEV is 8) are not followed to their end. */
@@ -126,21 +133,22 @@ function addAddresses(scripted: Scripted, name: string, fact: NixFact): void {
   addStep(plan, { kind: "link-up", link }, fact.source, unit);
   addProxyArp(plan, name, child(fact, "proxyARP"));
   if (scripted.shadowed.has(name)) return;
-  for (const item of addressesOf(fact)) {
-    const pair = readAddressPair(item);
-    if (pair === null) continue;
-    const address = operation.address({ link, ip: pair.address, length: pair.length, source: item.source });
-    addStep(plan, { kind: "address-add", address }, item.source, unit);
-  }
-  for (const item of items(child(fact, "ipv4", "routes"))) {
-    const route = readRoute(item, name, scripted.isNetworkd);
-    if (route !== null) addStep(plan, { kind: "route-add", route }, item.source, unit);
-  }
-  if (readBoolean(child(scripted.networking, "enableIPv6")) === false) return;
-  // Unknown IPv6 settings do not affect IPv4 packets.
-  const ipv6 = child(withoutReports(fact), "ipv6");
-  for (const item of items(child(ipv6, "addresses"))) addIpv6(plan, item, { link: name, kind: "address" });
-  for (const item of items(child(ipv6, "routes"))) addIpv6(plan, item, { link: name, kind: "route" });
+  if (scripted.isNetworkd)
+    plan.ipv6Daemons.push({ link, role: "listens", protocol: "ra", source: fact.source });
+  inEachFamily(scripted, (family) => {
+    for (const item of addressesOf(fact, family)) {
+      const pair = readAddressPair(item, family);
+      if (pair === null) continue;
+      const address = operation.address({ link, ip: pair.address, length: pair.length, source: item.source });
+      addStep(plan, { kind: "address-add", address }, item.source, unit);
+    }
+  });
+  inEachFamily(scripted, (family) => {
+    for (const item of items(child(fact, family.name.toLowerCase(), "routes"))) {
+      const route = readRoute(item, name, scripted.isNetworkd, family);
+      if (route !== null) addStep(plan, { kind: "route-add", route }, item.source, unit);
+    }
+  });
 }
 
 function addProxyArp(plan: BootPlan, name: string, fact: NixFact | null): void {
@@ -150,12 +158,10 @@ function addProxyArp(plan: BootPlan, name: string, fact: NixFact | null): void {
 }
 
 /** network-setup.service: with `interface`, first a host route to the gateway, which makes it on-link, then the default route. */
-function addDefaultGateway(scripted: Scripted): void {
+function addDefaultGateway(scripted: Scripted, family: Family): void {
   const { plan, networking } = scripted;
-  const gateway6 = child(withoutReports(networking), "defaultGateway6");
-  if (gateway6 !== null) addDefaultGateway6(plan, gateway6);
-  const fact = child(networking, "defaultGateway");
-  const route = fact === null ? null : readDefaultRoute(fact);
+  const fact = child(networking, family === IPV4 ? "defaultGateway" : "defaultGateway6");
+  const route = fact === null ? null : readDefaultRoute(fact, family);
   if (fact === null || route === null) return;
   const unit = unitOf(scripted, "network-setup.service");
   if (scripted.isNetworkd) {
@@ -190,21 +196,14 @@ function addUnitGateway(scripted: Scripted, given: Route, fact: NixFact): void {
   const unit = unitOf(scripted, "network-setup.service");
   const own = interfaces.get(given.link);
   if (own === undefined) addStep(plan, { kind: "link-up", link: given.link }, fact.source, unit);
-  const isOnlink = own === undefined || addressesOf(own).length === 0;
+  const isOnlink = own === undefined || FAMILIES.every((family) => addressesOf(own, family).length === 0);
   addStep(plan, { kind: "route-replace", route: { ...given, isOnlink } }, fact.source, unit);
 }
 
-/** Without `interface` the kernel picks the link itself, so the route is added only at boot. */
-function addDefaultGateway6(plan: BootPlan, fact: NixFact): void {
-  const link = readText(child(fact, "interface"));
-  const isPlain = link !== null && child(fact, "source") === null && child(fact, "metric") === null;
-  addIpv6(plan, child(fact, "address") ?? fact, { link, kind: "gateway", isPlain });
-}
-
-function readDefaultRoute(fact: NixFact): Route | null {
-  const base = { destination: DEFAULT_PREFIX, protocol: "static", source: fact.source } as const;
+function readDefaultRoute(fact: NixFact, family: Family): Route | null {
+  const base = { destination: defaultPrefix(family), protocol: "static", source: fact.source } as const;
   if (fact.value.kind !== "attributes") {
-    const gateway = readIPv4(fact);
+    const gateway = readIp(fact, family);
     return gateway === null ? null : operation.route({ ...base, gateway });
   }
   const device = child(fact, "interface");
@@ -214,9 +213,9 @@ function readDefaultRoute(fact: NixFact): Route | null {
     const only = deviceName === null ? "" : `, only \`interface = ${deviceName}\``;
     reportUnmodelled(fact, `no \`address\` is set in the files read${only}`);
   }
-  const gateway = readIPv4(address);
+  const gateway = readIp(address, family);
   const metric = orDefault(child(fact, "metric"), readInteger, 0);
-  const preferredSource = orDefault(child(fact, "source"), readIPv4, "none");
+  const preferredSource = orDefault(child(fact, "source"), (each) => readIp(each, family), "none");
   const link = orDefault(device, readText, "none");
   if (gateway === null || metric === null || preferredSource === null || link === null) return null;
   return operation.route({

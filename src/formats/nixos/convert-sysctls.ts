@@ -1,5 +1,7 @@
-import { dottedSysctl } from "#formats/reading/index.js";
+import { dottedSysctl, isFollowedSysctl, readIn, splitSysctl } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
+import { inFamily } from "#model/index.js";
+import { FAMILIES, type Family, IPV4 } from "#model/ip/index.js";
 import { addStep, type BootPlan, SYSCTL_UNIT } from "./boot-plan.js";
 import { compareText } from "./compare.js";
 import {
@@ -19,24 +21,36 @@ const DECIDING = /^(?:ip_forward$|conf\.|neigh\.|route\.)/;
 /** Keys that may be unknown. */
 const OF_SOCKETS = /^(?:tcp_|udp_|ping_group_range|ip_local_|ip_unprivileged_)/;
 
-/** `boot.kernel.sysctl."net.ipv4.*"` and what NAT, Docker and Tailscale add, in the order of the generated file: sorted by key. */
+/** `boot.kernel.sysctl` and what NAT, Docker and Tailscale add, in the order of the generated file: sorted by key. */
 export function convertSysctls(plan: BootPlan, root: NixFact): void {
-  const sysctls = new Map<string, Placed<number>>();
-  for (const [name, fact] of children(child(root, "boot", "kernel", "sysctl"))) {
-    const key = keyOf(name);
-    const value = key === null ? null : readValue(key, fact);
-    if (key !== null && value !== null) sysctls.set(key, { value, source: fact.source });
-  }
-  addProxyArp(sysctls, root);
-  addForwarding(sysctls, root);
-  for (const [key, { value, source }] of [...sysctls].sort(([a], [b]) => compareText(a, b))) {
-    addStep(plan, { kind: "sysctl", key, value }, source, SYSCTL_UNIT);
+  const all = children(child(root, "boot", "kernel", "sysctl"));
+  for (const family of FAMILIES) {
+    const sysctls = readIn(family, root.reader.issues, () => readStated(all, family));
+    if (family === IPV4) addProxyArp(sysctls, root);
+    else addDisabling(sysctls, root);
+    addForwarding(sysctls, root, family);
+    for (const [key, { value, source }] of [...sysctls].sort(([a], [b]) => compareText(a, b)))
+      addStep(plan, inFamily({ kind: "sysctl", key, value }, family), source, SYSCTL_UNIT);
   }
 }
 
-function keyOf(name: string): string | null {
-  const dotted = dottedSysctl(name);
-  return dotted.startsWith("net.ipv4.") ? dotted.slice("net.ipv4.".length) : null;
+function readStated(all: ReturnType<typeof children>, own: Family): Map<string, Placed<number>> {
+  const sysctls = new Map<string, Placed<number>>();
+  for (const [name, fact] of all) {
+    const { family, key = "" } = splitSysctl(dottedSysctl(name)) ?? {};
+    const value =
+      family === own && (own === IPV4 || isFollowedSysctl(own, key)) ? readValue(key, fact) : null;
+    if (value !== null) sysctls.set(key, { value, source: fact.source });
+  }
+  return sysctls;
+}
+
+/** `enableIPv6 = false` sets these with `mkDefault`; nixos/modules/tasks/network-interfaces.nix. */
+function addDisabling(sysctls: Map<string, Placed<number>>, root: NixFact): void {
+  const enable = child(withoutReports(root), "networking", "enableIPv6");
+  if (enable === null || readBoolean(enable) !== false) return;
+  for (const key of ["conf.all.disable_ipv6", "conf.default.disable_ipv6"])
+    if (!sysctls.has(key)) sysctls.set(key, { value: 1, source: enable.source });
 }
 
 function readValue(key: string, fact: NixFact): number | null {
@@ -60,16 +74,21 @@ function addProxyArp(sysctls: Map<string, Placed<number>>, root: NixFact): void 
 }
 
 /** nat.nix, docker.nix and tailscale.nix of nixpkgs set these with `mkOverride` 99, 98 and 97, which outranks plain definitions. */
-function addForwarding(sysctls: Map<string, Placed<number>>, root: NixFact): void {
+function addForwarding(sysctls: Map<string, Placed<number>>, root: NixFact, family: Family): void {
   const quiet = withoutReports(root);
   const tailscale = child(quiet, "services", "tailscale");
   const features = readBoolean(child(tailscale, "enable")) ? child(tailscale, "useRoutingFeatures") : null;
   if (features !== null && ["server", "both"].includes(readText(features) ?? ""))
     sysctls.set("conf.all.forwarding", { value: 1, source: features.source });
   const docker = child(quiet, "virtualisation", "docker", "enable");
-  for (const enable of [docker, child(root, "networking", "nat", "enable")]) {
+  const nat = child(root, "networking", "nat", "enable");
+  const nat6 = readBoolean(nat) ? child(quiet, "networking", "nat", "enableIPv6") : null;
+  const values = family === IPV4 ? { forwarding: 1 } : { forwarding: 1, accept_ra: 2 };
+  for (const enable of family === IPV4 ? [docker, nat] : [nat6]) {
     if (enable === null || readBoolean(enable) !== true) continue;
-    for (const key of ["conf.all.forwarding", "conf.default.forwarding"])
-      sysctls.set(key, { value: 1, source: enable.source });
+    for (const [key, value] of Object.entries(values))
+      sysctls
+        .set(`conf.all.${key}`, { value, source: enable.source })
+        .set(`conf.default.${key}`, { value, source: enable.source });
   }
 }

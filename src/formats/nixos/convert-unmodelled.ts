@@ -1,5 +1,8 @@
-import { isFilterCommand, parseIpCommand, whyOfCommand } from "#formats/commands/index.js";
+import { familyOfCommand, isFilterCommand, parseIpCommand, whyOfCommand } from "#formats/commands/index.js";
 import { isRuleScript } from "#formats/netfilter/index.js";
+import { readIn } from "#formats/reading/index.js";
+import { linkName } from "#model/index.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
 import { addStep, type BootPlan, scriptUnit } from "./boot-plan.js";
 import { convertKeepalived } from "./convert-keepalived.js";
 import { convertWireguard } from "./convert-wireguard.js";
@@ -13,6 +16,7 @@ import {
   readText,
   report,
   reportUnmodelled,
+  withoutReports,
 } from "./fact.js";
 import { withoutPackages } from "./firewall-facts.js";
 import { say } from "./messages.js";
@@ -30,6 +34,28 @@ export function convertUnmodelled(plan: BootPlan, root: NixFact): void {
   addLocalCommands(plan, networking);
   convertKeepalived(plan, root);
   reportTailscale(root);
+  addRadvd(plan, child(withoutReports(root), "services", "radvd"));
+}
+
+/** radvd.conf(5). */
+function addRadvd(plan: BootPlan, radvd: NixFact | null): void {
+  const config = readBoolean(child(radvd, "enable")) ? child(radvd, "config") : null;
+  if (config === null) return;
+  for (const block of (readText(config) ?? "")
+    .replace(/#.*/g, "")
+    .split(/\binterface\s+/)
+    .slice(1)) {
+    if (!/AdvSendAdvert\s+on/i.test(block)) continue;
+    const link = linkName(/^[^\s{]*/.exec(block)?.[0] ?? "");
+    const hasNoDefault = /AdvDefaultLifetime\s+0\b/i.test(block);
+    plan.ipv6Daemons.push({
+      link,
+      role: "advertises",
+      protocol: "ra",
+      ...(hasNoDefault && { hasNoDefault }),
+      source: config.source,
+    });
+  }
 }
 
 /** A Wi-Fi profile that sets no address does not affect the wired links. */
@@ -51,8 +77,8 @@ function addLocalCommands(plan: BootPlan, networking: NixFact | null): void {
     .split("\n")
     .map((each) => each.trim())) {
     if (line === "" || line.startsWith("#") || isRuleScript(line) || NO_EFFECT.test(line)) continue;
-    if (OF_IPV6.test(line)) plan.ipv6.push({ link: null, kind: "route", text: line, source: fact.source });
-    else addCommand(plan, fact, line);
+    const isIpv6 = ONE_COMMAND.test(line) && familyOfCommand(line.split(/\s+/)) === IPV6;
+    readIn(isIpv6 ? IPV6 : IPV4, fact.reader.issues, () => addCommand(plan, fact, line));
   }
 }
 
@@ -74,7 +100,8 @@ function addCommand(plan: BootPlan, fact: NixFact, line: string): void {
     addStep(plan, step, fact.source, after === undefined ? unit : { ...unit, onRefusal: "continue" });
 }
 
-const OF_IPV6 = /^(?:\/\S*\/)?ip\s+-6\s(?!\s*l)[\w\s./:-]+(?:\|\|\s*true)?$/;
+/** One `ip` command other than `ip link`. */
+const ONE_COMMAND = /^(?:\/\S*\/)?ip\s(?!\s*(?:-6\s+)?l)[\w\s./:-]+(?:\|\|\s*true)?$/;
 
 /** Simple commands that do not affect IPv4 packets. */
 const NO_EFFECT = /^(?:\/\S*\/)?(?:ethtool|echo|sleep|logger|true)(?:\s[\w\s.,/:"'=-]*)?(?:\|\|\s*true)?$/;

@@ -1,7 +1,13 @@
-import { parseAddressText, parseNetworkText, parseTableName } from "#formats/reading/index.js";
+import {
+  familyOfText,
+  issueIn,
+  parseAddressText,
+  parseNetworkText,
+  parseTableName,
+} from "#formats/reading/index.js";
 import { newLink, type Placed } from "#formats/systemd/index.js";
 import { linkName, MAIN_TABLE, operation, type Source } from "#model/index.js";
-import { covers, type Prefix, prefix } from "#model/ip/index.js";
+import { covers, familyOf, type Prefix, prefix } from "#model/ip/index.js";
 import { addStep, type BootPlan, scriptUnit, type Unit } from "./boot-plan.js";
 import {
   child,
@@ -55,7 +61,11 @@ function addTunnel(tunnel: Tunnel): void {
   const own: Prefix[] = [];
   for (const { text, source } of placedTexts(child(fact, isQuick ? "address" : "ips"))) {
     const cidr = parseAddressText(text);
-    if (cidr === null) plan.ipv6.push({ link, kind: "address", text, source });
+    if (cidr === null)
+      report(
+        fact,
+        issueIn(familyOfText(text), say.unmodelled(source, optionOf(fact), `\`${text}\` is not an address`)),
+      );
     if (cidr === null) continue;
     own.push(prefix(cidr.address, cidr.length));
     const address = operation.address({ link, ip: cidr.address, length: cidr.length, source });
@@ -80,15 +90,18 @@ function addRoutes({ plan, name, fact, isQuick, unit }: Tunnel, own: readonly Pr
   const metric = readInteger(child(fact, "metric")) ?? 0;
   const allowed = items(child(fact, "peers")).flatMap((peer) => placedTexts(child(peer, "allowedIPs")));
   if (table === null) return;
-  for (const { value: destination, source } of allowed.flatMap(ofIpv4)) {
+  for (const { value: destination, source } of allowed.flatMap(readNetwork)) {
     const isReached = own.some((each) => covers(each, destination));
     if (isAuto && destination.length === 0)
       report(
         fact,
-        say.unmodelled(
-          source,
-          optionOf(fact),
-          "wg-quick routes all traffic through the tunnel with policy rules",
+        issueIn(
+          familyOf(destination.address),
+          say.unmodelled(
+            source,
+            optionOf(fact),
+            "wg-quick routes all traffic through the tunnel with policy rules",
+          ),
         ),
       );
     else if (!(isAuto && isReached)) {
@@ -98,7 +111,7 @@ function addRoutes({ plan, name, fact, isQuick, unit }: Tunnel, own: readonly Pr
   }
 }
 
-function ofIpv4({ text, source }: PlacedText): readonly Placed<Prefix>[] {
+function readNetwork({ text, source }: PlacedText): readonly Placed<Prefix>[] {
   const value = parseNetworkText(text);
   return value === null ? [] : [{ value, source }];
 }

@@ -34,14 +34,14 @@ export function convertConfiguration(root: NixFact, { texts, host, whole }: Sett
   if (whole !== null)
     addDefaultDhcp(plan, whole, host, whole === root ? units : readNetworkdOptions(whole, host));
   convertUnmodelled(plan, root);
-  const { steps, dynamicLinks, ipv6, dhcpRanges } = plan;
-  const k3s = convertK3s(root, { issues, ipv6 });
+  const { steps, dynamicLinks, ipv6Daemons, dhcpRanges } = plan;
+  const k3s = convertK3s(root, issues);
   const { rules: ofFirewall, issues: ofRules } = convertFirewall(root, texts);
   const rules = [...ofFirewall, ...(units.read.rules ?? [])];
   for (const issue of ofRules) report(root, issue);
   const { dhcpReservations = [], ipv6Switches = [] } = units.read;
   return {
-    ...{ steps, dynamicLinks, ipv6, dhcpRanges, k3s, issues },
+    ...{ steps, dynamicLinks, ipv6Daemons, dhcpRanges, k3s, issues },
     ...(ipv6Switches.length === 0 ? {} : { ipv6Switches }),
     ...(rules.length === 0 ? {} : { rules }),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),

@@ -1,3 +1,4 @@
+import { IPV4 } from "#model/ip/index.js";
 import { child, children, items, type NixFact, readText } from "./fact.js";
 
 /** `networking.interfaces` by link name, which is the attribute name unless `name` overrides it. */
@@ -6,12 +7,14 @@ export function interfacesOf(networking: NixFact | null): ReadonlyMap<string, Ni
   return new Map(named.map(([key, fact]) => [readText(child(fact, "name")) ?? key, fact]));
 }
 
-/** The IPv4 addresses of an interface, also under the older names that NixOS still takes: `ip4`, and `ipAddress` with `prefixLength`. */
-export function addressesOf(fact: NixFact): readonly NixFact[] {
-  const listed = [...items(child(fact, "ipv4", "addresses")), ...items(child(fact, "ip4"))];
-  return child(fact, "ipAddress") === null || child(fact, "prefixLength") === null
-    ? listed
-    : [...listed, fact];
+/** The addresses of an interface, also under the older names that NixOS still takes: `ip4`, and `ipAddress` with `prefixLength`. */
+export function addressesOf(fact: NixFact, family = IPV4): readonly NixFact[] {
+  const [group, list, address, length] =
+    family === IPV4
+      ? (["ipv4", "ip4", "ipAddress", "prefixLength"] as const)
+      : (["ipv6", "ip6", "ipv6Address", "ipv6PrefixLength"] as const);
+  const listed = [...items(child(fact, group, "addresses")), ...items(child(fact, list))];
+  return child(fact, address) === null || child(fact, length) === null ? listed : [...listed, fact];
 }
 
 /** The texts of a list. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type BootStep, type ConfigurationTree, formatSource, type HostConfiguration } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { statedIpv6Commands } from "../../../test/ipv6-builder.js";
 import { readNixos } from "./index.js";
 
 function treeOf(files: Readonly<Record<string, string>>): ConfigurationTree {
@@ -199,20 +200,16 @@ describe("readNixos", () => {
     expect(told(found)).toEqual(["m.nix:1:3 warning nixos/dhcp-everywhere"]);
   });
 
-  it("keeps IPv6 as facts", () => {
-    const { ipv6 } =
+  it("reads IPv6", () => {
+    const found =
       read(`{ networking = { interfaces.a.ipv6.addresses = [ { address = "fd00::1"; prefixLength = 64; } ];
       interfaces.a.ipv6.routes = [ { address = "fd01::"; prefixLength = 64; via = "fd00::2"; } ];
       defaultGateway6 = { address = "fe80::1"; interface = "a"; }; }; }`);
-    expect(ipv6.map(({ settings }) => settings?.map(({ kind }) => kind))).toEqual([
-      ["address"],
-      ["route"],
-      ["route"],
-    ]);
-    expect(ipv6.map(({ link, kind, text }) => [link, kind, text])).toEqual([
-      ["a", "address", "fd00::1/64"],
-      ["a", "route", "fd01::/64 via fd00::2"],
-      ["a", "gateway", "fe80::1"],
+    expect(statedIpv6Commands(found)).toEqual([
+      "ip -6 addr add fd00::1/64 dev a nodad",
+      "ip -6 route add fd01::/64 via fd00::2 dev a proto static",
+      "ip -6 route replace fe80::1/128 dev a proto static",
+      "ip -6 route replace default via fe80::1 dev a proto static",
     ]);
   });
 
@@ -423,7 +420,7 @@ describe("readNixos with systemd.network and k3s", () => {
     expect(found.dhcpRanges.map(({ link, first, last }) => [link, formatIp(first), formatIp(last)])).toEqual([
       ["br", "10.7.0.10", "10.7.0.14"],
     ]);
-    expect(found.ipv6.map(({ text }) => text)).toEqual(["fd00::1/64"]);
+    expect(statedIpv6Commands(found)).toEqual(["ip -6 addr add fd00::1/64 dev e nodad"]);
     expect(found.issues.map(({ message }) => message)).toEqual([
       "Cannot tell which interface matches `en*`. Using the name `en*`.",
     ]);

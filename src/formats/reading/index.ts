@@ -46,7 +46,6 @@ export {
 export { dottedSysctl, FOLLOWED_SYSCTLS, isFollowedSysctl, splitSysctl } from "./sysctl-names.js";
 export {
   hasNoLink,
-  ipv6SettingOf,
   MAX_U32,
   parseAddressText,
   parseLength,

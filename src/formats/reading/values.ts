@@ -1,7 +1,5 @@
 import {
   DEFAULT_TABLE,
-  type Ipv6Fact,
-  type Ipv6Value,
   LOCAL_TABLE,
   MAIN_TABLE,
   ROUTE_TYPES,
@@ -14,10 +12,11 @@ import {
   type Family,
   IPV4,
   type Prefix,
-  parseCidr,
+  parseIpCidr,
   parseNetmask,
   prefix,
 } from "#model/ip/index.js";
+import { familyOfText } from "./families.js";
 
 /** The largest metric, table, priority and mark. */
 export const MAX_U32 = 0xffffffff;
@@ -77,19 +76,14 @@ export function parseMark(text: string): Rule["mark"] {
   return value === null || mask === null || more.length > 0 ? null : { value, mask };
 }
 
-/** The part of an IPv6 fact that says what the kernel gets; empty where that is not known. */
-export function ipv6SettingOf(value: Ipv6Value | null): Pick<Ipv6Fact, "settings"> {
-  return value === null ? {} : { settings: [value] };
-}
-
 /** The words of a text, for long lists of keys. */
 export function wordSet(text: string): ReadonlySet<string> {
   return new Set(text.match(/\S+/g));
 }
 
-/** `10.0.0.1/24`, or a bare address as /32, as `ip` accepts it; null for IPv6 and invalid addresses. */
+/** `10.0.0.1/24`, or a bare address as /32 or /128, as `ip` accepts it; null if it is invalid. */
 export function parseAddressText(text: string): Cidr | null {
-  return parseCidr(text.includes("/") ? text : `${text}/32`);
+  return parseIpCidr(text.includes("/") ? text : `${text}/${familyOfText(text).bits}`);
 }
 
 /** The same as a network, with its host bits cleared. */

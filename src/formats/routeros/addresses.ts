@@ -1,6 +1,6 @@
-import { wordSet } from "#formats/reading/index.js";
+import { issueIn, wordSet } from "#formats/reading/index.js";
 import { operation } from "#model/index.js";
-import { type Cidr, parseCidr, parseIPv4, parseMac, parseNetmask, prefix } from "#model/ip/index.js";
+import { type Cidr, IPV6, parseCidr, parseIPv4, parseMac, parseNetmask, prefix } from "#model/ip/index.js";
 import { enabledIn, type Item, textOf } from "./document.js";
 import { say } from "./messages.js";
 import {
@@ -14,19 +14,18 @@ import {
 
 const ADDRESS_KEYS = wordSet("address interface network netmask broadcast");
 
-/** `/ip address`, `/ip arp`, and IPv6 as it is written. */
+/** `/ip address`, `/ip arp`, and a report of IPv6. */
 export function convertAddresses(router: RouterOsDevice): void {
   const { document, draft } = router;
   for (const item of enabledIn(document, "ip address")) convertAddress(router, item);
   for (const item of enabledIn(document, "ip arp")) convertNeighbour(router, item);
-  for (const item of enabledIn(document, "ipv6 address")) {
-    const link = router.interfaces.get(textOf(item, "interface"))?.link ?? null;
-    draft.ipv6.push({ link, kind: "address", text: textOf(item, "address") || "::/64", source: item.source });
-  }
-  for (const item of enabledIn(document, "ipv6 route")) {
-    const text = `${textOf(item, "dst-address") || "::/0"} via ${textOf(item, "gateway")}`;
-    draft.ipv6.push({ link: null, kind: "route", text, source: item.source });
-  }
+  for (const menu of ["ipv6 address", "ipv6 route"])
+    for (const item of enabledIn(document, menu)) {
+      const text = ["address", "dst-address", "gateway", "interface"]
+        .flatMap((key) => textOf(item, key) || [])
+        .join(" ");
+      draft.issues.push(issueIn(IPV6, say.unmodelledSetting(item.source, text, menu)));
+    }
 }
 
 /** `10.0.0.1/24`, `10.0.0.1/255.255.255.0`, or an address alone. */

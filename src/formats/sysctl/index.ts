@@ -6,4 +6,10 @@
  * Law: never throws; a line that is not a boot step is still a statement, so a change to it is guarded.
  */
 export { editSysctls, refuseOtherEdits } from "./edit.js";
-export { listSettings, parseSysctlStatements, readSysctlFiles, sysctlOperation } from "./read.js";
+export {
+  listSettings,
+  parseSysctlStatements,
+  readSysctlFiles,
+  settingOperation,
+  sysctlOperation,
+} from "./read.js";

@@ -1,10 +1,11 @@
 import {
   baseName,
   dottedSysctl,
-  FOLLOWED_SYSCTLS,
   filesIn,
+  isFollowedSysctl,
   isPattern,
   replaceLines,
+  splitSysctl,
   WHOLE_LINE,
   type WrittenStatement,
 } from "#formats/reading/index.js";
@@ -13,6 +14,7 @@ import {
   type ConfigurationTree,
   emptyConfiguration,
   type HostConfiguration,
+  inFamily,
   isContainerNetworkLink,
   issuesOf,
   isTransientLink,
@@ -29,7 +31,7 @@ const markedLine = issuesOf("sysctl").error("byte-order-mark", () => ({
 export function readSysctlFiles(tree: ConfigurationTree, etc: string): HostConfiguration {
   const statements = listSettings(tree, etc);
   const steps = statements.flatMap(({ key, value, source }): readonly BootStep[] => {
-    const operation = sysctlOperation(key, value);
+    const operation = settingOperation(key, value);
     return operation === null ? [] : [{ operation, source, unit: "sysctl", onRefusal: "continue" }];
   });
   const marked = statements.filter(
@@ -67,11 +69,17 @@ export function parseSysctlStatements(text: string, file: string): readonly Writ
 }
 
 /** What a setting does in the model. Null for other keys, for patterns, and for interfaces that no plan commands. */
-export function sysctlOperation(name: string, value: string): Extract<Operation, { kind: "sysctl" }> | null {
-  const key = /^net\.ipv4\.(.+)$/.exec(name)?.[1] ?? "";
+export function settingOperation(name: string, value: string): Operation | null {
+  const { family, key = "" } = splitSysctl(name) ?? {};
   const link = linkOfSysctl(key) ?? "";
-  if (isPattern(link) || isContainerNetworkLink(link) || isTransientLink(link)) return null;
-  return FOLLOWED_SYSCTLS.test(key) && /^(?:0|-?[1-9]\d{0,8})$/.test(value)
-    ? { kind: "sysctl", key, value: Number(value) }
+  if (!family || isPattern(link) || isContainerNetworkLink(link) || isTransientLink(link)) return null;
+  return isFollowedSysctl(family, key) && /^(?:0|-?[1-9]\d{0,8})$/.test(value)
+    ? inFamily({ kind: "sysctl", key, value: Number(value) }, family)
     : null;
+}
+
+/** The same for IPv4, which every fleet simulates. */
+export function sysctlOperation(name: string, value: string): Extract<Operation, { kind: "sysctl" }> | null {
+  const operation = settingOperation(name, value);
+  return operation?.kind === "sysctl" ? operation : null;
 }

@@ -1,6 +1,10 @@
+import { bootOperation } from "#formats/reading/index.js";
 import {
   type BootStep,
+  bareOperation,
   DEFAULT_MTU,
+  inFamily,
+  installedRoute,
   type Link,
   type LinkName,
   type LinkType,
@@ -13,7 +17,8 @@ import {
   VRF_MTU,
   VXLAN_BYTES,
 } from "#model/index.js";
-import type { DeclaredHost, DeclaredLink } from "./declared-link.js";
+import { isIPv6 } from "#model/ip/index.js";
+import type { DeclaredHost, DeclaredLink, DeclaredSysctl } from "./declared-link.js";
 
 type LinksByName = ReadonlyMap<LinkName, DeclaredLink>;
 
@@ -41,18 +46,19 @@ export function bootSteps(host: DeclaredHost): readonly BootStep[] {
     ...each((link) => (link.entries ?? []).map(({ value, source }) => buildStep(value, source, link.unit))),
     ...routes.filter((step) => !hasGateway(step)),
     ...routes.filter(hasGateway),
-    ...host.rules.map(({ value, source }) =>
-      buildStep({ kind: "rule-add", rule: value }, source, "systemd-networkd"),
+    ...host.rules.map(({ value, source, family }) =>
+      buildStep(inFamily({ kind: "rule-add", rule: value }, family), source, "systemd-networkd"),
     ),
   ];
 }
 
 function buildStep(operation: Operation, source: Source, unit: string): BootStep {
-  return { operation, source, unit, onRefusal: "continue" };
+  return { operation: bootOperation(operation), source, unit, onRefusal: "continue" };
 }
 
-function sysctlStep(sysctl: DeclaredLink["sysctls"][number], unit: string): BootStep {
-  return buildStep({ kind: "sysctl", ...sysctl.value }, sysctl.source, unit);
+function sysctlStep({ value, source, family, isHabit }: DeclaredSysctl, unit: string): BootStep {
+  const step = buildStep(bootOperation({ kind: "sysctl", ...value }, family), source, unit);
+  return isHabit ? { ...step, habitOf: "systemd-networkd" } : step;
 }
 
 function lowerOf(type: LinkType | null): LinkName | null {
@@ -154,13 +160,20 @@ function addressSteps(link: DeclaredLink): readonly BootStep[] {
 }
 
 function routeSteps(link: DeclaredLink): readonly BootStep[] {
-  return link.routes.map((route: Route) => {
+  return link.routes.flatMap(splitHops).map((route) => {
     const step = buildStep({ kind: "route-append", route }, route.source ?? link.source, link.unit);
     if (link.hasGatewaysOnLink !== true || route.gateway === null || route.isOnlink) return step;
-    return { ...step, becomes: { kind: "route-append", route: { ...route, isOnlink: true } } };
+    return { ...step, becomes: bootOperation({ kind: "route-append", route: { ...route, isOnlink: true } }) };
   });
 }
 
+/** An IPv6 route has one row for each next hop. */
+function splitHops(route: Route): readonly Route[] {
+  if (route.nextHops === undefined || !isIPv6(route.destination.address)) return [route];
+  const { nextHops, ...shared } = route;
+  return nextHops.map((hop) => ({ ...shared, ...hop }));
+}
+
 function hasGateway(step: BootStep): boolean {
-  return step.operation.kind === "route-append" && step.operation.route.gateway !== null;
+  return installedRoute(bareOperation(step.operation))?.gateway !== null;
 }

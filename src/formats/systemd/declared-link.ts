@@ -1,6 +1,5 @@
 import type {
   Address,
-  Ipv6Fact,
   LinkAttributes,
   LinkName,
   LinkType,
@@ -11,7 +10,7 @@ import type {
   Scope,
   Source,
 } from "#model/index.js";
-import type { Ip, Mac, Prefix } from "#model/ip/index.js";
+import type { Family, Ip, Mac, Prefix } from "#model/ip/index.js";
 
 /** A value and its source location. */
 export interface Placed<T> {
@@ -35,7 +34,7 @@ export interface DeclaredLink {
   readonly activation: "up" | "down" | "untouched";
   /** Whether networkd configures it: a .network file matches it and does not leave it unmanaged. */
   readonly isManaged: boolean;
-  readonly sysctls: readonly Placed<{ readonly key: string; readonly value: number }>[];
+  readonly sysctls: readonly DeclaredSysctl[];
   readonly addresses: readonly Address[];
   readonly routes: readonly Route[];
   /** networkd treats every gateway as on-link, and the config format cannot override that. */
@@ -51,21 +50,21 @@ export interface DeclaredLink {
 /** All that the configuration of one host declares. */
 export interface DeclaredHost {
   readonly links: readonly DeclaredLink[];
-  readonly rules: readonly Placed<Rule>[];
+  readonly rules: readonly DeclaredRule[];
   readonly sysctls: DeclaredLink["sysctls"];
 }
 
-/** An IPv4 address of a link; networkd fills in missing fields. */
+/** An address of a link; networkd fills in missing fields. */
 export interface DeclaredAddress
   extends Pick<Address, "ip" | "length">,
-    Partial<Pick<Address, "peer" | "hasNoPrefixRoute">> {
+    Partial<Pick<Address, "peer" | "hasNoPrefixRoute" | "isDeprecated">> {
   /** `none` stands for `Broadcast=no`. */
   readonly broadcast?: Ip | "default" | "none";
   readonly scope?: Scope | null;
   readonly source: Source;
 }
 
-/** An IPv4 route of a link; networkd fills in missing or null fields. */
+/** A route of a link; networkd fills in missing or null fields. */
 export interface DeclaredRoute
   extends Partial<
     Pick<Route, "gateway" | "isOnlink" | "metric" | "type" | "preferredSource" | "protocol" | "nextHops">
@@ -78,5 +77,12 @@ export interface DeclaredRoute
   readonly source: Source;
 }
 
-/** A fact of IPv6, whose link gets its name later. */
-export type DeclaredIpv6 = Omit<Ipv6Fact, "link">;
+/** A rule with its family. */
+export type DeclaredRule<Value = Rule> = Placed<Value> & { readonly family: Family };
+
+/** A sysctl; without a family it is one of IPv4. */
+export interface DeclaredSysctl extends Placed<{ readonly key: string; readonly value: number }> {
+  readonly family?: Family;
+  /** No line names it. */
+  readonly isHabit?: true;
+}

@@ -12,17 +12,17 @@ export { followPorts } from "./bridge-mtu.js";
 export type {
   DeclaredAddress,
   DeclaredHost,
-  DeclaredIpv6,
   DeclaredLink,
   DeclaredRoute,
+  DeclaredRule,
+  DeclaredSysctl,
   Placed,
 } from "./declared-link.js";
+export { hasStaticIpv6, ipv6Habits, listensToRouters } from "./ipv6-habits.js";
 export { MAX_UNIT_LENGTH } from "./logical-lines.js";
 export {
   IPV6_MTU,
-  ipv6Gateway,
   networkdAddress,
-  networkdIpv6,
   networkdPool,
   networkdRoute,
   VXLAN_PORT,

@@ -1,7 +1,6 @@
-import { hasNoLink, ipv6SettingOf } from "#formats/reading/index.js";
+import { hasNoLink } from "#formats/reading/index.js";
 import {
   type Address,
-  type Ipv6Fact,
   type LinkName,
   LOCAL_TABLE,
   linkName,
@@ -9,11 +8,18 @@ import {
   operation,
   type Route,
   type RouteType,
-  readIpv6Route,
   type Scope,
 } from "#model/index.js";
-import { addressCount, broadcastOf, type Ip, isLoopbackIp, networkPart, offsetIp } from "#model/ip/index.js";
-import type { DeclaredAddress, DeclaredIpv6, DeclaredRoute, Placed } from "./declared-link.js";
+import {
+  addressCount,
+  broadcastOf,
+  type Ip,
+  isIPv6,
+  isLoopbackIp,
+  networkPart,
+  offsetIp,
+} from "#model/ip/index.js";
+import type { DeclaredAddress, DeclaredRoute } from "./declared-link.js";
 
 /** The longest prefix for which networkd sets a broadcast address. */
 const LONGEST_BROADCAST_LENGTH = 30;
@@ -24,7 +30,8 @@ const LONGEST_BROADCAST_LENGTH = 30;
  */
 export function networkdAddress(given: DeclaredAddress, link: LinkName): Address {
   const { ip, length, peer = null, broadcast = "default" } = given;
-  const hasBroadcast = broadcast === "default" && length <= LONGEST_BROADCAST_LENGTH && peer === null;
+  const hasBroadcast =
+    !isIPv6(ip) && broadcast === "default" && length <= LONGEST_BROADCAST_LENGTH && peer === null;
   const ownBroadcast = hasBroadcast ? broadcastOf(ip, length) : null;
   return operation.address({
     ...given,
@@ -52,23 +59,8 @@ export function networkdRoute(declared: DeclaredRoute, link: LinkName, ownTable:
   });
 }
 
-/** The default route of IPv6 through a gateway. */
-export function ipv6Gateway({ value: text, source }: Placed<string>): DeclaredIpv6 {
-  const route = readIpv6Route({ destination: null, gateway: text, protocol: "static" });
-  return { kind: "gateway", text, source, ...ipv6SettingOf(route) };
-}
-
 /** The UDP port that Linux uses if networkd sets none; drivers/net/vxlan. */
 export const VXLAN_PORT = 8472;
-
-/** Puts the IPv6 routes of a VRF, or of its ports, into its table, as networkd does where they name none. */
-export function networkdIpv6(fact: Ipv6Fact, ownTable: number | null): Ipv6Fact {
-  if (fact.settings === undefined || ownTable === null) return fact;
-  const settings = fact.settings.map((value) =>
-    value.kind === "route" && value.table === null ? { ...value, table: ownTable } : value,
-  );
-  return { ...fact, settings };
-}
 
 /**
  * The addresses that networkd's DHCP server hands out (sd-dhcp-server.c, sd_dhcp_server_configure_pool): `offset` counts from the network address,

@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { isPattern, matchesGlob } from "#formats/reading/index.js";
 import { type LinkType, linkName, operation, type Source } from "#model/index.js";
-import { formatIp, ipv4, type Prefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { formatIp, IPV4, ipv4, type Prefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import {
   bootSteps,
   type DeclaredLink,
+  type DeclaredRule,
   networkdAddress,
   networkdPool,
   networkdRoute,
@@ -194,7 +195,8 @@ describe("networkdPool", () => {
 
 describe("rankRules", () => {
   it("gives rules without a priority the highest one that is free, as networkd does", () => {
-    const rule = (priority: number | null): { value: UnrankedRule; source: Source } => ({
+    const rule = (priority: number | null): DeclaredRule<UnrankedRule> => ({
+      family: IPV4,
       value: {
         priority,
         isInverted: false,

@@ -1,8 +1,18 @@
-import { type ConfigurationDraft, newDraft, startOf, wordSet } from "#formats/reading/index.js";
+import {
+  type ConfigurationDraft,
+  habitStep,
+  ipv6Sysctl,
+  issueIn,
+  newDraft,
+  readIn,
+  startOf,
+  wordSet,
+} from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
   groupBy,
   type HostConfiguration,
+  type Issue,
   isAtLeast,
   type KnownPort,
   type LinkName,
@@ -11,8 +21,8 @@ import {
   MAIN_TABLE,
   operation,
 } from "#model/index.js";
-import { parseMac } from "#model/ip/index.js";
-import { readIPv4 } from "./addresses.js";
+import { FAMILIES, type Family, parseMac } from "#model/ip/index.js";
+import { readIp } from "./addresses.js";
 import { vlanIdOf } from "./bridge-vlans.js";
 import { buildDevice, type Device, partsOf, type UciDevices, withAllBelow } from "./device.js";
 import { readDevices } from "./devices.js";
@@ -26,14 +36,14 @@ import {
   type UciSection,
   type UciValue,
 } from "./document.js";
-import { addStep, finishDraft } from "./draft.js";
+import { addStep, familyOfSection, finishDraft } from "./draft.js";
 import { addRoute, type UciInterface } from "./interface.js";
 import { bootInterfaces, carrierLink, deviceOf, interfaceLink, ownLinkName } from "./interface-links.js";
 import { convertInterface, reportStale, type UciBoot } from "./interfaces.js";
-import { readRoute6 } from "./ipv6.js";
 import { bringUp, newLinks } from "./links.js";
 import { say } from "./messages.js";
 import { reportOptions } from "./options.js";
+import { sharePrefixes } from "./prefixes.js";
 import { protocolOf } from "./protocols.js";
 import { inOrder, readRoute, type StaticRoute } from "./routes.js";
 import { addRule, convertRules, lookup, type UciNames } from "./rules.js";
@@ -45,6 +55,12 @@ export function convertNetwork(document: UciDocument, tree: ConfigurationTree): 
   const draft = newDraft(document.issues);
   // OpenWrt's base-files ship /etc/sysctl.d/10-default.conf, which makes every such host a router.
   addStep(draft, "sysctl", { kind: "sysctl", key: "ip_forward", value: 1 }, startOf(document.file));
+  draft.steps.push(
+    habitStep("netifd", ipv6Sysctl("all", "forwarding", 1), {
+      unit: "sysctl",
+      source: startOf(document.file),
+    }),
+  );
   const tables = readTables(tree, document.file);
   const written = readDevices(document, draft);
   const routes = readRoutes(document, tables, draft);
@@ -54,12 +70,17 @@ export function convertNetwork(document: UciDocument, tree: ConfigurationTree): 
   const used = withAllBelow(written, tops);
   const wiring = { document, host: tree.host, tops, draft };
   const links = newLinks(withWiring(used, wiring), draft);
-  const up = startInterfaces(linked, routes, { document, links, tables, defaults: new Map() });
+  const up = startInterfaces(new Map([...linked, ...findTunnels(sections)]), routes, {
+    document,
+    links,
+    tables,
+    defaults: new Map(),
+  });
   for (const { name, source, isAlwaysUp } of links.devices.values())
     if (isAlwaysUp) bringUp(links, name, `device ${name}`, source);
   const names = { links: new Map([...up].map(([name, { link }]) => [name, link])), tables, draft };
   convertLooseRoutes(routes, up, wiring);
-  addOwnRule([...up.values()], draft);
+  for (const family of FAMILIES) addOwnRule([...up.values()], family, draft);
   convertRules(document, names);
   for (const section of sections) if (protocolOf(section).name === "relay") addRelay(section, names);
   for (const section of document.sections) convertOther(section, names);
@@ -72,8 +93,11 @@ type Routes = ReadonlyMap<string | null, readonly StaticRoute[]>;
 
 function readRoutes({ sections }: UciDocument, tables: UciTables, draft: ConfigurationDraft): Routes {
   const routes = sections
-    .filter(({ type }) => type === "route")
-    .flatMap((section) => readRoute(section, tables, draft) ?? []);
+    .filter(({ type }) => type === "route" || type === "route6")
+    .flatMap(
+      (section) =>
+        readIn(familyOfSection(section), draft.issues, () => readRoute(section, tables, draft)) ?? [],
+    );
   return groupBy(routes, ({ interfaceName }) => interfaceName);
 }
 
@@ -96,6 +120,14 @@ function findLinks(
   return linked;
 }
 
+/** The tunnels that carry only IPv6. Like leases, their links exist only at run time. */
+function findTunnels(sections: readonly UciSection[]): readonly (readonly [UciSection, LinkName])[] {
+  return sections.flatMap((section) => {
+    const { kind, prefix } = protocolOf(section);
+    return kind === "ipv6" ? [[section, linkName(`${prefix}${section.name}`)] as const] : [];
+  });
+}
+
 function linksOf(document: UciDocument, section: UciSection, link: LinkName): readonly UciValue[] {
   const { source } = deviceOf(section) ?? section;
   return [link, carrierLink(document, section) ?? []].flat().map((text) => ({ text, source }));
@@ -107,8 +139,10 @@ function startInterfaces(
   boot: UciBoot,
 ): ReadonlyMap<string, UciInterface> {
   const up = new Map<string, UciInterface>();
+  const assign = sharePrefixes(boot.document, [...linked.keys()], boot.links.draft);
   for (const [section, link] of linked) {
     const done = convertInterface(section, link, boot);
+    assign(done);
     up.set(section.name ?? "", done);
     for (const route of inOrder(routes.get(section.name) ?? [])) addRoute(done, route, boot.links.draft);
   }
@@ -126,15 +160,16 @@ function convertLooseRoutes(
 ): void {
   const names = new Set(document.sections.map(({ name }) => name));
   for (const { section, interfaceName: name, route, facts } of [...routes.values()].flat()) {
+    const report = (issue: Issue): number => draft.issues.push(issueIn(familyOfSection(section), issue));
     if (name !== null) {
       const found = `\`${name}\` ${names.has(name) ? "does not come up" : "is not defined in this file"}`;
-      if (!up.has(name)) draft.issues.push(say.routeInterface(section, found, facts));
+      if (!up.has(name)) report(say.routeInterface(section, found, facts));
     } else if (!up.has("loopback") || isAtLeast(host, "openwrt", "23.05") === false)
-      draft.issues.push(say.routeInterface(section, "is not set", facts));
+      report(say.routeInterface(section, "is not set", facts));
     else if (isAtLeast(host, "openwrt", "24.10") === true) {
       const added = operation.route({ protocol: "static", ...route });
       addStep(draft, labelOf(section), { kind: "route-replace", route: added }, route.source);
-    } else draft.issues.push(say.routeVersion(section, facts));
+    } else report(say.routeVersion(section, facts));
   }
 }
 
@@ -142,13 +177,15 @@ function convertLooseRoutes(
  * Locally generated packets that no other table routes are looked up in each interface's table, in link index order (interface-ip.c,
  * set_ip_lo_policy). A file does not contain the indexes.
  */
-function addOwnRule(interfaces: readonly UciInterface[], draft: ConfigurationDraft): void {
-  const [first, ...others] = interfaces.filter(({ table }) => table !== MAIN_TABLE);
+function addOwnRule(interfaces: readonly UciInterface[], family: Family, draft: ConfigurationDraft): void {
+  const [first, ...others] = interfaces
+    .map((up) => ({ ...up, table: up.tables[family.name] }))
+    .filter(({ table }) => table !== MAIN_TABLE);
   if (first === undefined) return;
   const action = others.every(({ table }) => table === first.table)
     ? lookup(first.table)
-    : ({ kind: "unmodelled", text: "lookup in each ip4table" } as const);
-  const place = { unit: first.unit, source: first.section.source };
+    : ({ kind: "unmodelled", text: `lookup in each ip${family.name.at(-1)}table` } as const);
+  const place = { unit: first.unit, source: first.section.source, family };
   addRule(draft, place, { priority: 90_000, incoming: linkName("lo"), action });
 }
 
@@ -201,15 +238,15 @@ function isPluggedItself(
   return port.mac === null ? below.every(({ mac }) => mac !== null) : below.length === 0;
 }
 
-/** Sections that are read elsewhere, or that configure IPv6 or a modem's line. */
-const PASSED = wordSet(`interface device route rule globals switch switch_vlan switch_port rule6 neighbor6
+/** Sections that are read elsewhere, or that configure a modem's line. */
+const PASSED = wordSet(`interface device route rule globals switch switch_vlan switch_port route6 rule6
   atm-bridge dsl adsl-device vdsl vxlan_peer`);
 
-/** Reads a section other than a device, an interface, or an IPv4 route or rule. */
+/** Reads a section other than a device, an interface, a route or a rule. */
 function convertOther(section: UciSection, names: UciNames): void {
   const { type } = section;
-  if (type === "route6") readRoute6(section, names.links, names.draft);
-  else if (type === "neighbor") addNeighbour(section, names);
+  if (/^neighbor6?$/.test(type))
+    readIn(familyOfSection(section), names.draft.issues, () => addNeighbour(section, names));
   else if (type === "bridge-vlan") reportVlan(section, names);
   else if (!PASSED.has(type) && !/^(?:wireguard|amneziawg)_/.test(type))
     names.draft.issues.push(say.unknownSection(section));
@@ -217,7 +254,7 @@ function convertOther(section: UciSection, names: UciNames): void {
 
 function addNeighbour(section: UciSection, { links, draft }: UciNames): void {
   const link = links.get(optionValue(section, "interface")?.text ?? "");
-  const ip = readIPv4(section, "ipaddr", draft);
+  const ip = readIp(section, "ipaddr", draft);
   const isProxy = isTrue(section, "proxy");
   const mac = isProxy ? null : parseMac(optionValue(section, "mac")?.text ?? "");
   if (link === undefined || ip === null || (mac === null && !isProxy)) return;

@@ -1,5 +1,5 @@
 import { type LinkAttributes, type LinkType, linkName, type Source } from "#model/index.js";
-import type { Mac } from "#model/ip/index.js";
+import type { Family, Mac } from "#model/ip/index.js";
 import type { BridgeVlan } from "./bridge-vlans.js";
 import type { UciValue } from "./document.js";
 import { WIFI_PREFIX } from "./interface-links.js";
@@ -19,7 +19,7 @@ export interface Device {
   readonly lower: string | null;
   readonly mac: Mac | null;
   readonly mtu: number | null;
-  /** Keys below `net.ipv4.conf.LINK.` that netifd sets when it brings the device up. */
+  /** Keys below `conf.LINK.` that netifd sets when it brings the device up. */
   readonly sysctls: readonly DeviceSysctl[];
   /** Whether it has its own section; otherwise an interface on it may supply its settings. */
   readonly hasSection: boolean;
@@ -34,6 +34,8 @@ export interface Device {
 
 /** One sysctl of a device. */
 export interface DeviceSysctl {
+  /** Missing: IPv4. */
+  readonly family?: Family;
   readonly key: string;
   readonly value: number;
   readonly source: Source;

@@ -1,6 +1,6 @@
 import type { ConfigurationDraft } from "#formats/reading/index.js";
 import { type LinkType, linkName } from "#model/index.js";
-import { parseMac } from "#model/ip/index.js";
+import { IPV6, parseMac } from "#model/ip/index.js";
 import { bondAttributes, bondingProtocolAttributes, bridgeAttributes } from "./attributes.js";
 import { type BridgeVlan, readBridgeVlans } from "./bridge-vlans.js";
 import { buildDevice, type Device, type DeviceSysctl, implicitDevice, type UciDevices } from "./device.js";
@@ -114,7 +114,7 @@ function readSection(
 ): Omit<Device, "name" | "type" | "ports" | "lower"> {
   return {
     ...readSettings(section, draft),
-    sysctls: readSysctls(section, draft),
+    sysctls: [...readSysctls(section, draft), ...readIpv6Sysctls(section)],
     hasSection: true,
     isPresent: !isFalse(section, "enabled"),
     isIsolated: isTrue(section, "isolate"),
@@ -131,6 +131,18 @@ function readSysctls(section: UciSection, draft: ConfigurationDraft): readonly D
     draft.issues.push(say.ignoredValue(section, option, written, "0, 1 or 2"));
     return [];
   });
+}
+
+function readIpv6Sysctls(section: UciSection): readonly DeviceSysctl[] {
+  const [ipv6, mtu] = [optionValue(section, "ipv6"), optionValue(section, "mtu6")];
+  return [
+    ...(ipv6
+      ? [{ family: IPV6, key: "disable_ipv6", value: Number(isFalse(section, "ipv6")), source: ipv6.source }]
+      : []),
+    ...(mtu && /^\d{4,5}$/.test(mtu.text)
+      ? [{ family: IPV6, key: "mtu", value: Number(mtu.text), source: mtu.source }]
+      : []),
+  ];
 }
 
 type Place = Pick<Device, "name" | "lower">;

@@ -1,7 +1,14 @@
-import type { ConfigurationDraft } from "#formats/reading/index.js";
-import { type LinkName, linkName, MAIN_TABLE, type Operation } from "#model/index.js";
-import { DEFAULT_PREFIX, UNSPECIFIED } from "#model/ip/index.js";
-import { addressFacts, readAddresses, readIPv4, readNumber } from "./addresses.js";
+import { type ConfigurationDraft, issueIn, readIn } from "#formats/reading/index.js";
+import {
+  type DynamicLink,
+  type LinkName,
+  linkName,
+  MAIN_TABLE,
+  type Operation,
+  type Source,
+} from "#model/index.js";
+import { defaultPrefix, familyOf, IPV4, IPV6, type Ip } from "#model/ip/index.js";
+import { addressFacts, readAddresses, readIp, readIpv6Addresses, readNumber } from "./addresses.js";
 import { findDevice } from "./device.js";
 import { readSettings } from "./devices.js";
 import {
@@ -15,7 +22,6 @@ import {
 import { addStep } from "./draft.js";
 import { addAddresses, addRoute, RULE_PRIORITIES, type UciInterface } from "./interface.js";
 import { carrierLink, deviceOf, interfaceBridgeName, ownLinkName } from "./interface-links.js";
-import { readIpv6 } from "./ipv6.js";
 import { bringUp, type Links } from "./links.js";
 import { say } from "./messages.js";
 import { protocolOf } from "./protocols.js";
@@ -42,9 +48,16 @@ export function convertInterface(section: UciSection, link: LinkName, boot: UciB
     unit: labelOf(section),
     link,
     metric: readNumber(section, "metric", draft) ?? 0,
-    table: readTable(section, boot),
+    tables: {
+      IPv4: readTable(section, "ip4table", boot),
+      IPv6: readIn(IPV6, draft.issues, () => readTable(section, "ip6table", boot)),
+    },
     isAddressedLater: kind === "none" && type?.kind === "other",
   };
+  if (kind === "ipv6") {
+    addLease(up, draft);
+    return up;
+  }
   reportBridgeFlag(section, draft);
   bringLinksUp(up, boot);
   if (kind === "static") addStatic(up, boot);
@@ -52,12 +65,11 @@ export function convertInterface(section: UciSection, link: LinkName, boot: UciB
   if (kind === "lease") addLease(up, draft);
   else if (type?.kind === "other") draft.issues.push(say.unfollowedLink(section, link, type.name));
   if (kind === "static" && type?.kind === "ethernet") draft.issues.push(say.macvlan(section, link));
-  readIpv6(up, draft);
   return up;
 }
 
-function readTable(section: UciSection, { tables, links }: UciBoot): number {
-  const name = optionValue(section, "ip4table");
+function readTable(section: UciSection, option: string, { tables, links }: UciBoot): number {
+  const name = optionValue(section, option);
   const table = name === null ? MAIN_TABLE : tables(name.text);
   if (name !== null && table === null) links.draft.issues.push(say.tableName(section, name));
   return table === null || table === 0 ? MAIN_TABLE : table;
@@ -101,39 +113,65 @@ function setLink(
   if (mtu !== null) set("mtu", { kind: "link-mtu", link, mtu });
 }
 
-function addStatic(up: UciInterface, { links: { draft }, defaults }: UciBoot): void {
+function addStatic(up: UciInterface, boot: UciBoot): void {
   const { section } = up;
-  const addresses = readAddresses(section, "ipaddr", draft);
+  const { draft } = boot.links;
+  const addresses = [
+    ...readAddresses(section, "ipaddr", draft),
+    ...readIpv6Addresses(section, "ip6addr", draft),
+  ];
   addAddresses(up, addresses, draft);
   if (
     ["ipaddr", "ip6addr", "ip6assign", "ip6prefix"].every((option) => optionValue(section, option) === null)
   )
     draft.issues.push(say.noAddress(section, addressFacts(section)));
-  const gateway = readIPv4(section, "gateway", draft);
-  if (gateway === null || addresses.length === 0 || isFalse(section, "defaultroute")) return;
-  const key = `${up.table} ${up.metric}`;
-  const source = optionValue(section, "gateway")?.source ?? section.source;
+  for (const [family, option] of [
+    [IPV4, "gateway"],
+    [IPV6, "ip6gw"],
+  ] as const) {
+    const gateway = readIp(section, option, draft, family);
+    if (
+      gateway === null ||
+      isFalse(section, "defaultroute") ||
+      !addresses.some(({ ip }) => familyOf(ip) === family)
+    )
+      continue;
+    addGateway(up, gateway, optionValue(section, option)?.source ?? section.source, boot);
+  }
+}
+
+function addGateway(up: UciInterface, ip: Ip, source: Source, { links: { draft }, defaults }: UciBoot): void {
+  const family = familyOf(ip);
+  const key = `${family.name} ${up.tables[family.name]} ${up.metric}`;
   const first = defaults.get(key);
-  if (first !== undefined) draft.issues.push(say.sameDefault(source, first, up.unit));
+  if (first !== undefined) draft.issues.push(issueIn(family, say.sameDefault(source, first, up.unit)));
   defaults.set(key, up.unit);
   addRoute(
     up,
-    { destination: DEFAULT_PREFIX, gateway: gateway === UNSPECIFIED ? null : gateway, source },
+    { destination: defaultPrefix(family), gateway: ip === family.unspecified ? null : ip, source },
     draft,
   );
 }
 
-function addLease({ section, link, metric, table }: UciInterface, draft: ConfigurationDraft): void {
+/** The metric that odhcp6c gives a router of medium preference. */
+const ROUTER_METRIC = 512;
+
+function addLease({ section, link, metric, tables }: UciInterface, draft: ConfigurationDraft): void {
   const proto = optionValue(section, "proto") ?? { text: "", source: section.source };
   if (!/^[\w.-]+$/.test(proto.text)) draft.issues.push(say.badValue(section, "proto", proto, "a protocol"));
-  draft.dynamicLinks.push({
+  const isTunnel = protocolOf(section).kind === "ipv6";
+  const table = isTunnel || proto.text === "dhcpv6" ? tables.IPv6 : tables.IPv4;
+  const lease: DynamicLink = {
     link,
     protocol: proto.text,
     metric,
     ...(isFalse(section, "defaultroute") ? { hasNoDefault: true } : {}),
     ...(table === MAIN_TABLE ? {} : { table, rulePriorities: RULE_PRIORITIES }),
     source: proto.source,
-  });
+  };
+  if (isTunnel) draft.ipv6Daemons.push({ ...lease, role: "assigns" });
+  else draft.dynamicLinks.push(lease);
+  if (proto.text === "dhcpv6") draft.ipv6Daemons.push({ ...lease, role: "listens", metric: ROUTER_METRIC });
 }
 
 /** Reports the addresses of an interface whose protocol takes none. */

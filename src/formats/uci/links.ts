@@ -1,4 +1,4 @@
-import type { ConfigurationDraft } from "#formats/reading/index.js";
+import { bootOperation, type ConfigurationDraft, habitStep, ipv6Sysctl } from "#formats/reading/index.js";
 import {
   DEFAULT_MTU,
   DEFAULT_PORT_VLANS,
@@ -61,8 +61,8 @@ function makeLink(links: Links, device: Device, unit: string): void {
   }
   addBridgeToVlans(add, { text: link, source }, device.vlans ?? []);
   addPorts(links, device, unit, add);
-  for (const { key, value, source: at } of device.sysctls)
-    add({ kind: "sysctl", key: linkSysctlKey(link, key), value }, at);
+  for (const { key, value, family, source: at } of device.sysctls)
+    add(bootOperation({ kind: "sysctl", key: linkSysctlKey(link, key), value }, family), at);
   add({ kind: "link-up", link }, source);
 }
 
@@ -84,6 +84,11 @@ function addPorts(links: Links, bridge: Device, unit: string, add: AddStep): voi
     add({ kind: "link-master", link, master: linkName(bridge.name) }, port.source);
     if (bridge.type?.kind === "bridge" && links.devices.get(port.text)?.isIsolated)
       add({ kind: "link-set", link, attribute: "bridge_slave.isolated", value: "on" }, port.source);
+    // bridge.c, bridge_enable_member; bonding.c, bonding_enable_port.
+    if (!links.devices.get(link)?.sysctls.some(({ key }) => key === "disable_ipv6"))
+      links.draft.steps.push(
+        habitStep("netifd", ipv6Sysctl(link, "disable_ipv6", 1), { unit, source: port.source }),
+      );
     addPortToVlans(add, port, bridge.vlans ?? []);
   }
 }

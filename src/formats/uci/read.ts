@@ -2,6 +2,7 @@ import { sayOfRules } from "#formats/netfilter/index.js";
 import { baseName, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
 import { emptyConfiguration } from "#model/index.js";
+import { findAdvertisers } from "./advertisers.js";
 import { convertNetwork } from "./convert.js";
 import { convertDhcp } from "./dhcp.js";
 import type { ServerAddress } from "./dhcp-pools.js";
@@ -27,7 +28,7 @@ export function readUci(tree: ConfigurationTree, path: string): HostConfiguratio
     case "network":
       return convertNetwork(asNetifdReads(document, tree), tree);
     case "dhcp":
-      return convertDhcp(document, addressesOf(tree, siblingOf(path)), tree.host);
+      return readDhcp(tree, document);
     case "firewall":
       return readFirewall(tree, document);
     case null:
@@ -56,6 +57,17 @@ function kindOf(document: UciDocument): "network" | "dhcp" | "firewall" | null {
   return document.sections.some((section) => DHCP_SECTIONS.has(section.type)) ? "dhcp" : null;
 }
 
+function readDhcp(tree: ConfigurationTree, document: UciDocument): HostConfiguration {
+  const path = siblingOf(document.file);
+  const text = tree.read(path);
+  if (text === null) return convertDhcp(document, null, tree.host);
+  const network = asNetifdReads(parseUci(text, path), tree);
+  return {
+    ...convertDhcp(document, addressesOf(tree, network), tree.host),
+    ipv6Daemons: findAdvertisers(document, network),
+  };
+}
+
 function readFirewall(tree: ConfigurationTree, document: UciDocument): HostConfiguration {
   const path = siblingOf(document.file);
   const text = tree.read(path);
@@ -73,12 +85,10 @@ function siblingOf(path: string): string {
     : `${path.slice(0, path.lastIndexOf("/") + 1)}network`;
 }
 
-/** The first address of each interface, by the unit that its steps carry; null without the file. */
-function addressesOf(tree: ConfigurationTree, path: string): ReadonlyMap<string, ServerAddress> | null {
-  const text = tree.read(path);
-  if (text === null) return null;
+/** The first address of each interface, by the unit that its steps carry. */
+function addressesOf(tree: ConfigurationTree, network: UciDocument): ReadonlyMap<string, ServerAddress> {
   const first = new Map<string, ServerAddress>();
-  for (const { unit, operation } of convertNetwork(asNetifdReads(parseUci(text, path), tree), tree).steps) {
+  for (const { unit, operation } of convertNetwork(network, tree).steps) {
     const name = unit.slice(unit.indexOf(" ") + 1);
     if (operation.kind !== "address-add" || first.has(name)) continue;
     const { link, ip, length } = operation.address;

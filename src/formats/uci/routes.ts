@@ -1,8 +1,9 @@
 import { type ConfigurationDraft, hasNoLink, parseRouteType } from "#formats/reading/index.js";
 import { type Route, routeMtuIssue, type Source } from "#model/index.js";
-import { formatIp, formatPrefix, parseIPv4, UNSPECIFIED } from "#model/ip/index.js";
-import { optionReader, readIPv4, readNetwork, readNumber } from "./addresses.js";
+import { formatIp, formatPrefix, parseIPv4 } from "#model/ip/index.js";
+import { optionReader, readIp, readNetwork, readNumber } from "./addresses.js";
 import { isTrue, optionValue, type UciSection } from "./document.js";
+import { familyOfSection } from "./draft.js";
 import { say } from "./messages.js";
 import type { UciTables } from "./tables.js";
 
@@ -21,7 +22,7 @@ const readType = optionReader("a route type", parseRouteType);
 /** netifd accepts a prefix length after the address (interface_ip_add_route). */
 const readSource = optionReader("an IPv4 address", (text) => parseIPv4(text.replace(/\/\d+$/, "")));
 
-/** Reads a `route` section; reports an issue and returns null if netifd would install nothing. */
+/** Reads a `route` or `route6` section; reports an issue and returns null if netifd would install nothing. */
 export function readRoute(
   section: UciSection,
   tables: UciTables,
@@ -31,18 +32,18 @@ export function readRoute(
   const target = optionValue(section, "target");
   if (target === null) draft.issues.push(say.missingOption(section, "target"));
   const destination = readNetwork(section, "target", draft);
-  const written = readIPv4(section, "gateway", draft);
+  const written = readIp(section, "gateway", draft);
   const type = optionValue(section, "type") === null ? "unicast" : readType(section, "type", draft);
   const isBad = type === null || (written === null && optionValue(section, "gateway") !== null);
   const place = readPlace(section, tables, draft);
   if (target === null || destination === null || isBad || place === null) return null;
-  const gateway = written === UNSPECIFIED ? null : written;
+  const gateway = written === familyOfSection(section).unspecified ? null : written;
   reportUnmodelled(section, draft);
   const route = {
     destination,
     type,
     gateway,
-    preferredSource: readSource(section, "source", draft) || null,
+    preferredSource: readPreferredSource(section, draft),
     isOnlink: isTrue(section, "onlink"),
     source: target.source,
     ...place,
@@ -50,6 +51,14 @@ export function readRoute(
   };
   const facts = `\`${formatPrefix(destination)}\`${gateway === null ? "" : ` via \`${formatIp(gateway)}\``}`;
   return { section, interfaceName: optionValue(section, "interface")?.text ?? null, route, facts };
+}
+
+/** In IPv6, `source` limits the route to packets from there. */
+function readPreferredSource(section: UciSection, draft: ConfigurationDraft): Route["preferredSource"] {
+  if (section.type === "route") return readSource(section, "source", draft) || null;
+  const value = optionValue(section, "source");
+  if (value !== null) draft.issues.push(say.unmodelledOption(section, "source", value));
+  return null;
 }
 
 /** null for a table whose number is not known: the rules that lead to it are not modelled either. */

@@ -1,8 +1,9 @@
-import { type ConfigurationDraft, parseMark } from "#formats/reading/index.js";
+import { bootOperation, type ConfigurationDraft, parseMark, readIn } from "#formats/reading/index.js";
 import { type LinkName, linkName, type Rule, type RuleAction, type Source } from "#model/index.js";
+import type { Family } from "#model/ip/index.js";
 import { optionReader, readNetwork, readNumber } from "./addresses.js";
 import { isTrue, labelOf, optionValue, type UciDocument, type UciSection } from "./document.js";
-import { addStep } from "./draft.js";
+import { addStep, familyOfSection } from "./draft.js";
 import { say } from "./messages.js";
 import type { UciTables } from "./tables.js";
 
@@ -19,10 +20,10 @@ const ANY = { isInverted: false, from: null, to: null, incoming: null, outgoing:
 /** Adds a rule with only the given selectors. */
 export function addRule(
   draft: ConfigurationDraft,
-  { unit, source }: { readonly unit: string; readonly source: Source },
+  { unit, source, family }: { readonly unit: string; readonly source: Source; readonly family?: Family },
   rule: Pick<Rule, "priority" | "action"> & Partial<Rule>,
 ): void {
-  addStep(draft, unit, { kind: "rule-add", rule: { ...ANY, ...rule } }, source);
+  addStep(draft, unit, bootOperation({ kind: "rule-add", rule: { ...ANY, ...rule } }, family), source);
 }
 
 /** The action of a rule that leads to a table. */
@@ -32,8 +33,11 @@ export function lookup(table: number): RuleAction {
 
 /** Converts `rule` sections into policy rules; `priority` defaults to the rule's position among them (iprule.c, system_iprule). */
 export function convertRules({ sections }: UciDocument, names: UciNames): void {
-  const rules = sections.filter((section) => section.type === "rule" && !isTrue(section, "disabled"));
-  for (const [index, section] of rules.entries()) convertRule(section, index + 1, names);
+  for (const type of ["rule", "rule6"]) {
+    const rules = sections.filter((section) => section.type === type && !isTrue(section, "disabled"));
+    for (const [index, section] of rules.entries())
+      readIn(familyOfSection(section), names.draft.issues, () => convertRule(section, index + 1, names));
+  }
 }
 
 const UNMODELLED = ["tos", "uidrange", "ipproto", "sport", "dport", "goto"];
@@ -59,7 +63,7 @@ function convertRule(section: UciSection, place: number, names: UciNames): void 
   const isOpen = selectors.isInverted && UNMODELLED.some((option) => optionValue(section, option) !== null);
   addRule(
     draft,
-    { unit: labelOf(section), source: section.source },
+    { unit: labelOf(section), source: section.source, family: familyOfSection(section) },
     { ...(isOpen ? {} : selectors), priority, action },
   );
 }

@@ -1,5 +1,5 @@
 import { type ConfigurationDraft, parseNetworkText } from "#formats/reading/index.js";
-import { readAddresses } from "./addresses.js";
+import { readAddresses, readIpv6Addresses } from "./addresses.js";
 import { isFalse, isTrue, optionValues, type UciDocument } from "./document.js";
 import { addAddresses, addRoute, type UciInterface } from "./interface.js";
 import { protocolOf } from "./protocols.js";
@@ -8,7 +8,11 @@ import { protocolOf } from "./protocols.js";
 export function addWireguard(up: UciInterface, { sections }: UciDocument, draft: ConfigurationDraft): void {
   const { name } = protocolOf(up.section);
   if (name !== "wireguard" && name !== "amneziawg") return;
-  addAddresses(up, readAddresses(up.section, "addresses", draft), draft);
+  addAddresses(
+    up,
+    [readAddresses, readIpv6Addresses].flatMap((read) => read(up.section, "addresses", draft)),
+    draft,
+  );
   const peers = sections.filter(
     (peer) =>
       peer.type === `${name}_${up.section.name}` &&

@@ -1,9 +1,9 @@
 import { defaultPrefix, type Family } from "#model/ip/index.js";
-import type { DynamicLink, Ipv6Daemon } from "../configuration.js";
+import type { DynamicLink, HostConfiguration, Ipv6Daemon } from "../configuration.js";
 import { type Host, MAIN_TABLE, type Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import type { Issue } from "../issue.js";
-import { acceptsRouters, type LeasedRoute } from "../lease.js";
+import { acceptsRouters, type LeasedRoute, mayGiveIpv6 } from "../lease.js";
 import type { Link } from "../link.js";
 import { linksBelow, standsOnPorts } from "../links-below.js";
 import { grouped } from "../maps.js";
@@ -57,6 +57,21 @@ export function findUplinks(
     return isLeased(port) || (above.some(isLeased) && !isLan) || (isDialling && !above.some(isUsed));
   };
   return links.flatMap((link) => (unwired.has(link.name) && isUplink(link) ? link.name : []));
+}
+
+/** Where the files ask for IPv6 addresses at run time. */
+export function findIpv6Clients({
+  dynamicLinks,
+  ipv6Daemons = [],
+  ipv6Switches = [],
+}: HostConfiguration): readonly DynamicLink[] {
+  return [
+    ...dynamicLinks.filter(mayGiveIpv6),
+    ...ipv6Switches.flatMap(({ link, feature, isOn, source }) =>
+      feature === "accept-ra" && isOn ? { link, protocol: "ra", source } : [],
+    ),
+    ...ipv6Daemons.filter(({ role }) => role === "assigns"),
+  ];
 }
 
 /** One lease for each link on which an IPv6 client gets something. DHCPv6 itself gives no route: RFC 8415. */

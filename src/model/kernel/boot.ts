@@ -4,13 +4,14 @@ import { bareOperation } from "../family-view.js";
 import { DEFAULT_RULES, type Host, type Route } from "../host.js";
 import { type HostId, type LinkName, linkName } from "../identifiers.js";
 import type { Issue, Severity } from "../issue.js";
-import { isOfIpv4, mayGiveIpv6 } from "../lease.js";
+import { isOfIpv4 } from "../lease.js";
 import { DEFAULT_MTU, type Link } from "../link.js";
 import { installedRoute, type Operation } from "../operation.js";
 import { hasNetwork, networkOf } from "./address-network.js";
 import { applyOperation, carryOut, startIpv6 } from "./apply.js";
 import {
   describeLeases,
+  findIpv6Clients,
   findUplinks,
   hangsOnLease,
   keepWorkingClients,
@@ -68,14 +69,13 @@ interface Leases {
 export function bootHost(given: BootInput): BootResult {
   const { dynamicLinks, ipv6Daemons = [] } = given.configuration;
   const notUnderstood = given.configuration.issues.filter(({ severity }) => severity === "unmodelled");
-  const assigning = ipv6Daemons.filter(({ role }) => role === "assigns");
   const booted: Boot = {
     draft: bareHost(given),
     issues: [],
     stopped: new Map(),
     unwired: new Map(),
     ipv4: { dynamic: dynamicLinks.filter(isOfIpv4), hanging: [] },
-    ipv6: { dynamic: [...dynamicLinks.filter(mayGiveIpv6), ...assigning], hanging: [] },
+    ipv6: { dynamic: findIpv6Clients(given.configuration), hanging: [] },
     isIpv6Open: notUnderstood.some(({ isOfIpv6, concerns }) => isOfIpv6 && concerns === undefined),
   };
   for (const step of given.configuration.steps)

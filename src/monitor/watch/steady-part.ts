@@ -58,7 +58,7 @@ export function lensOf({ snapshot, configurations, booted }: Network, host: Host
     uplinks: [...new Set(leased)].filter((name) => !leadsInside(name)),
     stated: [
       ...(booted?.hosts.get(host.id)?.addresses ?? []),
-      ...statedIpv6(configurations.get(host.id) ?? { ipv6: [] }),
+      ...statedIpv6(configurations.get(host.id)),
     ].map(({ ip }) => formatIp(ip)),
   };
 }

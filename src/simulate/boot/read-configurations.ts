@@ -4,6 +4,7 @@ import { sayOfRules } from "#formats/netfilter/index.js";
 import { readUfw } from "#formats/ufw/index.js";
 import {
   attempt,
+  bareOperation,
   type ConfigurationFile,
   type ConfigurationTree,
   emptyConfiguration,
@@ -16,12 +17,12 @@ import {
   type HostConfiguration,
   type HostId,
   hostEntries,
+  type LinkName,
   linkOfSysctl,
   mergeConfigurations,
   ok,
   type Result,
 } from "#model/index.js";
-import { withIpv6Steps } from "./ipv6-steps.js";
 import { joinK3sEntries } from "./k3s-entries.js";
 import { say } from "./messages.js";
 import { readMasked } from "./read-masked.js";
@@ -54,7 +55,7 @@ export function readHosts(
 function findExcess(host: FleetHost, { steps }: HostConfiguration): Failure | null {
   const { links, routes } = HOST_LIMITS;
   if (steps.length <= links) return null;
-  const operations = steps.map(({ operation }) => operation);
+  const operations = steps.map(({ operation }) => bareOperation(operation));
   const made = new Set(operations.flatMap((each) => (each.kind === "link-add" ? [each.link.name] : [])));
   const others = new Set(
     operations.flatMap((each) => (each.kind === "link-up" && !made.has(each.link) ? [each.link] : [])),
@@ -83,26 +84,34 @@ export function readHost(host: FleetHost, tree: ConfigurationTree, readFile: Fil
   }));
   const listed = joinK3sEntries(host, tree, entries).map(({ configuration }) => configuration);
   // ufw starts before the network.
-  const network = withIpv6Steps(mergeConfigurations([readUfw(host, tree), ...listed]));
+  const network = mergeConfigurations([readUfw(host, tree), ...listed]);
   const sysctls = hostEntries(host).find(({ dialect }) => dialect === "sysctl");
   return sysctls === undefined ? network : withSysctls(network, readFile(tree, sysctls));
 }
 
-/** Host-wide keys are set before the network starts, and those of an interface only if it appears; sysctl.d(5). */
+/**
+ * Host-wide keys are set before the network starts, and those of an interface only if it appears; sysctl.d(5). Those of IPv6 come before
+ * its addresses, since they decide whether it may have any.
+ */
 function withSysctls(network: HostConfiguration, { steps, issues }: HostConfiguration): HostConfiguration {
-  const byLink = groupBy(steps, ({ operation }) =>
-    operation.kind === "sysctl" ? linkOfSysctl(operation.key) : null,
-  );
-  const late = [...byLink].flatMap(([link, own]) =>
-    link !== null && (link === "lo" || mentionsLink(network, link)) ? own : [],
-  );
-  // OpenWrt's first step stands for its stock sysctl file, which the others override.
-  const stock = network.steps[0]?.unit === "sysctl" ? 1 : 0;
-  return {
-    ...network,
-    steps: [...network.steps.toSpliced(stock, 0, ...(byLink.get(null) ?? [])), ...late],
-    issues: [...network.issues, ...issues],
+  const all = [...network.steps];
+  // OpenWrt's first steps stand for its stock sysctl file, which the others override.
+  const behind = (link: LinkName | null): number => {
+    let at =
+      all.findIndex(({ operation }) => operation.kind === "link-add" && operation.link.name === link) + 1;
+    while (all[at]?.unit === "sysctl") at += 1;
+    return at;
   };
+  const byLink = groupBy(steps, (step) => {
+    const operation = bareOperation(step.operation);
+    return operation.kind === "sysctl" ? linkOfSysctl(operation.key) : null;
+  });
+  all.splice(behind(null), 0, ...(byLink.get(null) ?? []));
+  for (const [link, own] of byLink) {
+    if (link === null || (link !== "lo" && !mentionsLink(network, link))) continue;
+    for (const step of own) all.splice(step.operation.kind === "ipv6" ? behind(link) : all.length, 0, step);
+  }
+  return { ...network, steps: all, issues: [...network.issues, ...issues] };
 }
 
 /** `cluster.fw` is read as part of `host.fw` or a guest's file. */

@@ -8,6 +8,7 @@ import {
   type HostId,
   networkOf,
   type Source,
+  statesIpv6,
 } from "#model/index.js";
 import { contains, formatPrefix } from "#model/ip/index.js";
 import { truncate } from "#model/text/index.js";
@@ -45,6 +46,7 @@ type Side = "before" | "after";
 interface Accounting extends Readonly<Record<Side, Network>> {
   /** Whether statements of one shape are modelled: a thousand hosts or routes that are alike are tried once. */
   readonly verdicts: Map<string, boolean>;
+  readonly hasIpv6: boolean;
   readonly shapes: Map<readonly FileStatement[], number>;
   readonly shapeNumbers: Map<string, number>;
 }
@@ -52,7 +54,15 @@ interface Accounting extends Readonly<Record<Side, Network>> {
 /** Compares the files of the hosts that both sides have, statement by statement. A plan may also undo lines that stay. */
 export function accountForLines(before: Network, after: Network, outcome?: PlanOutcome): AccountedLines {
   const changed = findChangedReadings(before, after);
-  const accounting = { before, after, verdicts: new Map(), shapes: new Map(), shapeNumbers: new Map() };
+  const hasIpv6 = [before, after].some(({ configurations }) => [...configurations.values()].some(statesIpv6));
+  const accounting = {
+    before,
+    after,
+    hasIpv6,
+    verdicts: new Map(),
+    shapes: new Map(),
+    shapeNumbers: new Map(),
+  };
   const found = groupReadings(changed).map((readers) => accountForFiles(readers, accounting, outcome));
   const changes = outcome?.kind === "proved" ? outcome.change.changes : [];
   const byHost = new Map(changes.map((change) => [change.host, change]));
@@ -143,6 +153,7 @@ function isHeld(
     readers.some((reader) =>
       isModelled({
         ...{ key, value, others, read: (other) => statement.read(reader[side], other) },
+        hasIpv6: accounting.hasIpv6,
         planned: accounting[side].configurations.get(reader.host.id) ?? emptyConfiguration(),
       }),
     ),
@@ -159,7 +170,9 @@ function shapeOf(block: readonly FileStatement[], { shapes, shapeNumbers }: Acco
 
 /** A number before a comma stays: it is the name of a DHCP option. */
 function withoutNumbers(text: string): string {
-  return text.replace(/(?:[\da-f]{2}:){5}[\da-f]{2}|\d+(?:[./]\d+)+|\d+(?![\d,])/gi, "0");
+  return text
+    .replace(/\b(?:[\da-f]{1,4}:){1,7}:[\da-f:]*/gi, "::")
+    .replace(/(?:[\da-f]{2}:){5}[\da-f]{2}|\d+(?:[./]\d+)+|\d+(?![\d,])/gi, "0");
 }
 
 /** A value that replaces another is named once, in the target. */

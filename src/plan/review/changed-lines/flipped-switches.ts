@@ -1,4 +1,12 @@
-import { type Host, type HostId, type Ipv6Switch, type LinkName, linkOf, topLinkOf } from "#model/index.js";
+import {
+  type Host,
+  type HostId,
+  type Ipv6Switch,
+  type LinkName,
+  linkOf,
+  linkSysctl,
+  topLinkOf,
+} from "#model/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { ChangedLine } from "./changed-line.js";
 
@@ -27,13 +35,19 @@ export function findFlippedSwitches(id: HostId, start: Network, target: Network)
   return pairLinks(before.host, after.host).flatMap(([old, now]) =>
     FEATURES.flatMap((feature) => {
       const [was, is] = [isOn(before, old, feature), isOn(after, now, feature)];
-      if (was === is) return [];
+      if (was === is || (feature === "link-local" && is && isStatic(after.host, now))) return [];
       if (was === false && isSpare(old, before.host, now, after.host)) return [];
       if (is === false && isSpare(now, after.host, old, before.host)) return [];
       const stated = ({ switches }: Side, link: LinkName) => switches.get(`${link} ${feature}`);
       return blame(stated(before, old), stated(after, now), stated(after, old));
     }),
   );
+}
+
+/** Whether a link has IPv6 addresses from its files, and can gain no others. */
+function isStatic({ ipv6 }: Host, name: LinkName): boolean {
+  const hasAddress = ipv6?.addresses.some(({ link, origin }) => link === name && origin === undefined);
+  return ipv6 !== undefined && hasAddress === true && linkSysctl(ipv6.sysctls, name, "accept_ra") === 0;
 }
 
 type Stated = Ipv6Switch | undefined;

@@ -1,5 +1,6 @@
-import { FOLLOWED_SYSCTLS, WHOLE_LINE } from "#formats/reading/index.js";
-import type { HostConfiguration, Operation } from "#model/index.js";
+import { isFollowedSysctl, WHOLE_LINE } from "#formats/reading/index.js";
+import { type BootStep, type HostConfiguration, isOfIpv4 } from "#model/index.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
 
 /** A changed statement, and a way to read its configuration again. */
 export interface LineTrial {
@@ -10,6 +11,8 @@ export interface LineTrial {
   readonly read: (value: string | null) => HostConfiguration;
   /** The host's configuration in the plan. If nix was evaluated, it contains more than `read` returns. */
   readonly planned: HostConfiguration;
+  /** Whether either side of the change uses IPv6. If not, no plan follows a line about it. */
+  readonly hasIpv6: boolean;
 }
 
 /** The effect of a different value on a reading. `reported`: only an issue differs. `refused`: the platform would reject it. */
@@ -21,8 +24,9 @@ type Answer = "differs" | "same" | "reported" | "refused";
  */
 export function isModelled(trial: LineTrial): boolean {
   const { value, others } = trial;
-  const base = modelledFacts(trial.read(value));
-  const ask = (other: string | null): Answer => answerOf(base, modelledFacts(trial.read(other)), trial);
+  const base = modelledFacts(trial.read(value), trial);
+  const ask = (other: string | null): Answer =>
+    answerOf(base, modelledFacts(trial.read(other), trial), trial);
   const [replaced] = others.length === 1 && others[0] !== value ? others : [];
   return isRead(value, replaced, ask) && newWordsOf(trial).every((other) => ask(other) !== "same");
 }
@@ -118,19 +122,17 @@ interface ModelledFacts {
   readonly codes: readonly string[];
 }
 
-/** The IPv6 clients of a link: no plan starts or stops one. */
-const IPV6_CLIENTS: readonly string[] = ["dhcpv6", "slaac", "ra"];
-
 /** Omits source locations, and anything that is read but neither proved nor applied. */
-function modelledFacts(configuration: HostConfiguration): ModelledFacts {
-  const { steps, dynamicLinks, ipv6, issues, k3s: _k3s, loadedFiles: _files, ...rest } = configuration;
+function modelledFacts(configuration: HostConfiguration, { hasIpv6 }: LineTrial): ModelledFacts {
+  const { steps, dynamicLinks, issues, k3s: _k3s, loadedFiles: _files, ...rest } = configuration;
   const held = {
     ...rest,
     // No step switches ARP on or off.
     noArpLinks: undefined,
-    steps: steps.filter(({ operation }) => isHeld(operation)).map(({ unit: _, ...step }) => step),
-    dynamicLinks: dynamicLinks.filter(({ protocol }) => !IPV6_CLIENTS.includes(protocol)),
-    ipv6: ipv6.flatMap(({ link, settings }) => (settings === undefined ? [] : [{ link, settings }])),
+    steps: steps.filter((step) => isHeld(step, hasIpv6)).map(({ unit: _, ...step }) => step),
+    // No plan starts or stops what sends or takes router advertisements.
+    dynamicLinks: dynamicLinks.filter(isOfIpv4),
+    ipv6Daemons: undefined,
   };
   return {
     facts: withoutPlaces(held),
@@ -147,6 +149,11 @@ function withoutPlaces(value: unknown): string {
   });
 }
 
-function isHeld(operation: Operation): boolean {
-  return operation.kind !== "sysctl" || FOLLOWED_SYSCTLS.test(operation.key);
+/** Only NetworkManager's implicit IPv6 sysctls are the whole effect of their line. */
+function isHeld({ operation, habitOf = "NetworkManager" }: BootStep, hasIpv6: boolean): boolean {
+  if (operation.kind !== "ipv6") return operation.kind !== "sysctl" || isFollowedSysctl(IPV4, operation.key);
+  const bare = operation.operation;
+  return (
+    hasIpv6 && (bare.kind !== "sysctl" || (habitOf === "NetworkManager" && isFollowedSysctl(IPV6, bare.key)))
+  );
 }

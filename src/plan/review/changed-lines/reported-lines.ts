@@ -31,10 +31,7 @@ function isOfLines({ severity, concerns, code }: Issue): boolean {
 }
 
 function listReports({ configuration, files, statements }: ReportedSide): readonly LineReport[] {
-  const { issues = [], ipv6 = [] } = configuration ?? {};
-  const ofBoot = ipv6.flatMap(({ settings, source, kind, link, text }) =>
-    settings === undefined ? [{ source, key: `IPv6 ${kind}`, identities: [`${kind} ${link} ${text}`] }] : [],
-  );
+  const { issues = [] } = configuration ?? {};
   const ofIssues = issues.filter(isOfLines).flatMap(({ code, message, source }): readonly LineReport[] => {
     if (source === null) return [];
     const key = statementAt(statements, source)?.key;
@@ -42,7 +39,7 @@ function listReports({ configuration, files, statements }: ReportedSide): readon
       { source, key: key ?? code, identities: key === undefined ? [message] : [message, `${code} ${key}`] },
     ];
   });
-  return [...ofBoot, ...ofIssues].filter(({ source }) => files.has(source.file));
+  return ofIssues.filter(({ source }) => files.has(source.file));
 }
 
 /** The statement at a location, if that line has one. */

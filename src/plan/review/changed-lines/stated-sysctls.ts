@@ -1,6 +1,16 @@
 import { type FileStatement, FOLLOWED_SYSCTLS } from "#formats/reading/index.js";
-import { sysctlOperation } from "#formats/sysctl/index.js";
-import { type HostId, isSameValue, type Source, sysctlValue } from "#model/index.js";
+import { settingOperation } from "#formats/sysctl/index.js";
+import {
+  bareOperation,
+  type HostId,
+  isIpv6Read,
+  isSameValue,
+  type Operation,
+  type Source,
+  sysctlValue,
+  viewOf,
+} from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { ChangedReading } from "./changed-readings.js";
@@ -28,14 +38,20 @@ export function buildOverrideTest(
   readers: readonly ChangedReading[],
   after: Network,
 ): (statement: FileStatement) => boolean {
-  const isLost = (id: HostId, set: Omit<StatedSysctl, "source"> | null): boolean => {
-    const host = after.snapshot.hosts.get(id);
-    return host !== undefined && set !== null && sysctlValue(host, set.key) !== set.value;
+  const isLost = (id: HostId, operation: Operation | null): boolean => {
+    const [host, set] = [after.snapshot.hosts.get(id), operation && bareOperation(operation)];
+    if (host === undefined || set?.kind !== "sysctl" || (set !== operation && !isIpv6Read(host)))
+      return false;
+    return sysctlValue(set === operation ? host : viewOf(host, IPV6), set.key) !== set.value;
   };
   const hosts = readers.map(({ host }) => host.id);
   if (readers[0]?.dialect === "sysctl")
-    return ({ key, value }) => hosts.some((id) => isLost(id, sysctlOperation(key, value)));
-  const lost = hosts.flatMap((id) => listStatedSysctls(after, id).filter((set) => isLost(id, set)));
+    return ({ key, value }) => hosts.some((id) => isLost(id, settingOperation(key, value)));
+  const lost = hosts.flatMap((id) =>
+    (after.configurations.get(id)?.steps ?? []).filter(
+      ({ operation, habitOf }) => !habitOf && isLost(id, operation),
+    ),
+  );
   return ({ source: { file, line } }) =>
     lost.some(({ source }) => source.file === file && source.line === line);
 }
