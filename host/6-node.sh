@@ -188,7 +188,7 @@ checked_node_line() {
   empty "$R/node"
   case $1:$#:${2:-} in
     node-files:2:new | node-files:2:old) return 0 ;;
-    node-pods:[45]:* | node-system:3:* | node-unit:3:*) ;;
+    node-pods:[456]:* | node-system:3:* | node-unit:3:*) ;;
     node-restart:[268]:* | node-restart:?[02468]:* | node-settings:*:?* | etcd-urls:[34]:* | etcd-hand-over:*:?* | etcd-certified:*:?*) ;;
     *) trouble="line $n: \`$*\` is not a node command"; return 1 ;;
   esac

@@ -48,7 +48,7 @@ describe("The address that a node's configuration states", () => {
     ],
     ["JSON in one line", '{"token":"x","node-ip":"10.0.0.1","tls-san":["10.0.0.8"]}'],
   ])("is read from a file that is %s", (_, text) => {
-    expect(nodeIps({ "config.yaml": text })).toEqual(["10.0.0.1"]);
+    expect(nodeIps({ "config.yaml": text })).toEqual(text.match(/10\.0\.0\.1|fd00::1/g));
   });
 
   it("is that of the last file, and not of Pointsman's own", () => {
@@ -62,7 +62,11 @@ describe("The address that a node's configuration states", () => {
   });
 
   it.each(["--node-ip 10.0.0.2", "--node-ip=10.0.0.2,fd00::2", "-i 10.0.0.2"])("adds `%s` to it", (flags) => {
-    expect(nodeIps({ "config.yaml": "node-ip: 10.0.0.1" }, flags)).toEqual(["10.0.0.1", "10.0.0.2"]);
+    expect(nodeIps({ "config.yaml": "node-ip: 10.0.0.1" }, flags)).toEqual([
+      "10.0.0.1",
+      "10.0.0.2",
+      ...(flags.match(/fd00::2/) ?? []),
+    ]);
   });
 
   it.each([
@@ -75,7 +79,10 @@ describe("The address that a node's configuration states", () => {
       '# x\nOPTS="--debug\n  -i \\\n10.0.0.2"',
     ],
   ])("is read from %s", (_, flags, environment, file) => {
-    expect(nodeIps({ "k3s.env": file }, flags, environment)).toEqual(["10.0.0.2"]);
+    expect(nodeIps({ "k3s.env": file }, flags, environment)).toEqual([
+      "10.0.0.2",
+      ...(flags.match(/fd00::2/) ?? []),
+    ]);
   });
 
   it.each([
@@ -102,7 +109,7 @@ describe("The drop-in of a run", () => {
     const folder = join(scratch.path, String(++made));
     writeFiles(join(folder, "k3s/config.yaml.d"), dropIns);
     writeFiles(folder, { program: armedBy });
-    const parts = ["0-start.sh", "6-node.sh"].map((name) =>
+    const parts = ["0-start.sh", "6-etcd.sh", "6-node.sh"].map((name) =>
       readFileSync(new URL(`../../host/${name}`, import.meta.url), "utf8"),
     );
     const around = `R=${folder} state=reverting n=1; systemctl() { [ "$3" != LoadState ] || echo loaded; }; ip() { :; }; sync() { :; }`;
@@ -116,6 +123,28 @@ describe("The drop-in of a run", () => {
   it("replaces that of an earlier version, and both go at the end", () => {
     expect(run(OLDER, `node_line ${WRITE}`)).toEqual(["zz-pointsman.yaml"]);
     expect(run({ ...OLDER, "zz-pointsman.yaml": "" }, "node_line node-settings k3s")).toEqual([]);
+  });
+
+  it.each([
+    ["FD00:0:0::01,10.0.0.1", true],
+    ["fd00::2,10.0.0.1", false],
+    ["fd00::1:0,10.0.0.1", false],
+    ["10.0.0.1", false],
+    ["fd00::1,fd00::2,10.0.0.1", false],
+  ])("compares both addresses with `node-ip: %s`, in any spelling", (stated, isWritten) => {
+    const said = run(
+      { "own.yaml": `node-ip: ${stated}` },
+      "node_line node-settings k3s fd00::1,10.0.0.1 || :",
+    );
+    expect(said.includes("zz-pointsman.yaml")).toBe(isWritten);
+  });
+
+  it("quotes IPv6 names, and has no `node-ip` that would hide a family", () => {
+    const said = run(
+      {},
+      'node_line node-settings k3s 10.0.0.1,fd00::1 fd00:: a.lan; grep -v "#" "$settings" | tr -d "\\n"',
+    );
+    expect(said).toEqual(['tls-san+:  - "fd00::"  - a.lan', "zz-pointsman.yaml"]);
   });
 
   it("keeps the earlier name in a record that an earlier version has armed", () => {

@@ -2,6 +2,7 @@ import {
   type Cluster,
   type ClusterMember,
   type FlannelBackend,
+  familyOfHost,
   type Host,
   type Issue,
   isClusterLink,
@@ -125,7 +126,9 @@ function firstOf<T>(members: readonly MemberView[], read: (k3s: K3sConfiguration
 }
 
 function viewLive(input: CheckInput): readonly ClusterView[] {
-  const hosts = [...input.snapshot.hosts.values()].filter((host) => linksInUse(host).some(isFlannelVxlan));
+  const hosts = [...input.snapshot.hosts.values()].filter((host) =>
+    linksInUse(host).some((link) => isFlannelVxlan(link, host)),
+  );
   const podCidr = smallestCover(hosts.flatMap(podNetworks));
   if (podCidr === null) return [];
   const shared = { isServer: null, backend: "vxlan", k3s: null, source: null } as const;
@@ -134,8 +137,8 @@ function viewLive(input: CheckInput): readonly ClusterView[] {
 }
 
 /** flanneld names the link after its VNI; https://github.com/flannel-io/flannel/blob/master/Documentation/backends.md. */
-export function isFlannelVxlan(link: Link): boolean {
-  return link.type.kind === "vxlan" && isFlannelVxlanName(link.name);
+export function isFlannelVxlan(link: Link, host: Host): boolean {
+  return link.type.kind === "vxlan" && isFlannelVxlanName(link.name, familyOfHost(host));
 }
 
 function podNetworks(host: Host): readonly Prefix[] {

@@ -9,7 +9,7 @@ import {
   linkName,
   linksInUse,
 } from "#model/index.js";
-import { contains, formatIp, type Ip, prefix } from "#model/ip/index.js";
+import { contains, FAMILIES, formatIp, type Ip, prefix } from "#model/ip/index.js";
 import { clustersOf, isFlannelVxlan, isOfNodeLink } from "../facts/cluster-view.js";
 import { atLinkLeftDown } from "../facts/link-left-down.js";
 import { hostOf } from "../facts/refusals.js";
@@ -26,9 +26,10 @@ import {
 export const flannelLinkMissing = defineRule({
   name: "flannel-link-missing",
   harm: "breaks",
+  families: FAMILIES,
   title: "A flannel interface is missing or broken",
   explanation:
-    "flannel needs an address on the interface set by `flannel-iface`, or else on that of the default route. With VXLAN, each node also needs `flannel.1`. If k3s did not finish starting, that interface is missing: the node may be Ready while its pods are cut off from other nodes.",
+    "flannel needs an address on the interface set by `flannel-iface`, or else on that of the default route. With VXLAN, each node also needs `flannel.1`, and `flannel-v6.1` for IPv6. If k3s did not finish starting, that interface is missing: the node may be Ready while its pods are cut off from other nodes.",
   check: (input) => [
     ...input.issues.filter(isOfNodeLink).map((issue) => foundOfFiles(input, issue)),
     ...checkLive(input),
@@ -47,7 +48,9 @@ function checkLive(input: CheckInput): readonly Found[] {
   if (input.booted === null && input.configurations.size > 0) return [];
   const hosts = [...input.snapshot.hosts.values()].filter(({ addresses }) => addresses.length > 0);
   const slices = findSlices(hosts);
-  const tunnelled = hosts.filter((host) => linksInUse(host, slices).some(isFlannelVxlan));
+  const tunnelled = hosts.filter((host) =>
+    linksInUse(host, slices).some((link) => isFlannelVxlan(link, host)),
+  );
   const ends = tunnelEnds(tunnelled);
   const members = new Set(
     clustersOf(input).flatMap((cluster) =>
@@ -72,7 +75,7 @@ function tunnelEnds(hosts: readonly Host[]): ReadonlyMap<Ip, readonly Host[]> {
   for (const host of hosts) {
     const tunnels = new Set(
       linksInUse(host)
-        .filter(isFlannelVxlan)
+        .filter((link) => isFlannelVxlan(link, host))
         .map((link) => link.name),
     );
     const isOfTunnel = ({ link, remote }: FdbEntry): boolean => remote !== null && tunnels.has(link);
@@ -93,9 +96,14 @@ function checkNode(host: Host, evidence: readonly string[]): readonly Found[] {
     wayOut:
       "Check why flannel is stuck: run `journalctl -u k3s -u k3s-agent`, or read the flannel pod's log. A common cause is a webhook that rejects node updates. Fix the cause, then restart k3s on this node.",
   });
-  const link = host.links.find(isFlannelVxlan);
+  const link = host.links.find((link) => isFlannelVxlan(link, host));
   if (link === undefined)
-    return [tell("error", `\`${host.id}\` has no flannel interface: its pods are cut off from other nodes.`)];
+    return [
+      tell(
+        "error",
+        `\`${host.id}\` has no flannel interface${host.isIpv6View ? " for IPv6" : ""}: its pods are cut off from other nodes.`,
+      ),
+    ];
   const fault = findFault(host, link) ?? findBridgeFault(host, link);
   if (fault !== null) return [tell("error", `\`${fault.link}\` on \`${host.id}\` ${fault.what}.`)];
   if (host.links.some(({ name }) => name === BRIDGE)) return [];
@@ -115,7 +123,7 @@ interface Fault {
 
 function findFault(host: Host, { name: link, isUp, type }: Link): Fault | null {
   if (!isUp) return { link, what: "is down: its pods are cut off from other nodes" };
-  if (!host.addresses.some((address) => address.link === link))
+  if (!host.addresses.some((address) => address.link === link && address.origin !== "kernel"))
     return { link, what: "has no address: flannel did not finish starting" };
   const local = type.kind === "vxlan" ? type.local : null;
   if (local === null || host.addresses.some(({ ip }) => ip === local)) return null;
@@ -126,8 +134,10 @@ function findFault(host: Host, { name: link, isUp, type }: Link): Fault | null {
 const BRIDGE = "cni0";
 
 function findBridgeFault(host: Host, tunnel: Link): Fault | null {
-  const own = host.addresses.filter((address) => address.link === BRIDGE);
-  const end = host.addresses.find((address) => address.link === tunnel.name)?.ip;
+  const own = host.addresses.filter((address) => address.link === BRIDGE && address.origin !== "kernel");
+  const end = host.addresses.find(
+    (address) => address.link === tunnel.name && address.origin !== "kernel",
+  )?.ip;
   if (end === undefined || own.length === 0 || findLeftOvers(host).has(linkName(BRIDGE))) return null;
   if (own.some(({ ip, length }) => contains(prefix(ip, length), end))) return null;
   return {

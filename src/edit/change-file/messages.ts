@@ -129,6 +129,10 @@ export const mistake = {
 
 /** Why a cluster cannot get this virtual address. */
 export const vipMistake = {
+  ofIpv6: error("ipv6-vip", (address: string) => ({
+    message: `The virtual IP \`${address}\` would have to move, which is supported only for IPv4.`,
+    hint: "Add the new prefix to the hosts, and bring up a virtual IP in it. Put that in `tls-san`, `server` and the fleet file, and plan again.",
+  })),
   oneServer: error("one-server", (cluster: string) => ({
     message: `A virtual IP needs at least two servers, but cluster \`${cluster}\` has one.`,
     hint: "Add more servers first.",

@@ -7,6 +7,7 @@ import {
   type Issue,
   joinPortOf,
   parseServerUrl,
+  type Source,
 } from "#model/index.js";
 import {
   broadcastOf,
@@ -54,13 +55,21 @@ export function applyVip(context: ChangeContext, cluster: Cluster, entry: VipEnt
  * Takes the virtual IPs of a subnet along, and returns each with its successor. One stays if a host's files state it, or if the members'
  * settings or keepalived's cannot be edited.
  */
-export function renumberVips(context: ChangeContext, move: SubnetMove): readonly (readonly [Ip, Ip])[] {
+export function renumberVips(
+  context: ChangeContext,
+  move: SubnetMove,
+  source: Source,
+): readonly (readonly [Ip, Ip])[] {
   const { fleet, byHost } = context;
   return fleet.clusters.flatMap((cluster) => {
     const { vip } = cluster;
     if (vip === null || !contains(move.from, vip)) return [];
     const isStated = [...byHost.values()].some(({ addresses }) => addresses.some(({ ip }) => ip === vip));
     if (isStated) return [];
+    if (isIPv6(vip)) {
+      context.issues.push(vipMistake.ofIpv6(source, vip));
+      return [];
+    }
     if (hasNixos(cluster, fleet) || findUnread(byHost, cluster).length > 0) {
       context.caveats.push(note.vipStays(formatIp(vip)));
       return [];
@@ -85,6 +94,7 @@ export function withVips(fleet: Fleet, changed: ChangeContext["withNewVip"]): Fl
 
 function checkCluster(byHost: Aims, cluster: Cluster, { source }: VipEntry): Issue | null {
   const { name, servers, vip } = cluster;
+  if (vip !== null && isIPv6(vip)) return vipMistake.ofIpv6(source, vip);
   if (vip === null && DISTRIBUTIONS[cluster.distribution].storesAddresses)
     return vipMistake.noEndpoint(source, name);
   if (servers.length < 2 && vip === null) return vipMistake.oneServer(source, name);

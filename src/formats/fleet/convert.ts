@@ -22,7 +22,7 @@ import {
   withSlices,
   type Zone,
 } from "#model/index.js";
-import { type Family, IPV4, IPV6, parseIPv4, parseMac } from "#model/ip/index.js";
+import { type Family, IPV4, IPV6, parseIp, parseMac } from "#model/ip/index.js";
 import { parseClusterNetworks } from "./cluster-networks.js";
 import { findContradictions } from "./contradictions.js";
 import { convertDevice, inOrder } from "./convert-device.js";
@@ -170,7 +170,7 @@ function convertCluster(name: string, cluster: ClusterDocument, tree: YamlTree):
     backend: cluster.backend ?? "vxlan",
     podCidr: parseChecked(parseNetwork, DEFAULT_POD_CIDR),
     serviceCidr: parseChecked(parseNetwork, DISTRIBUTIONS[cluster.distribution ?? "k3s"].serviceCidr),
-    vip: cluster.vip === undefined ? null : parseIPv4(cluster.vip),
+    vip: cluster.vip === undefined ? null : parseIp(cluster.vip),
     source: keySourceAt(tree, path),
   };
   const withPods = withNetworks(usual, "podCidr", parseClusterNetworks(cluster.podCidr));

@@ -13,6 +13,7 @@ export const EXPECTED = {
   ...EXPECTED_VALUES,
   version: "a version of numbers and dots such as `252` or `24.11`",
   clusterNetworks: "a network without host bits, or one of each family, such as `10.42.0.0/16,fd00:42::/56`",
+  vip: "an IP address such as `10.0.0.100`",
   linkAddress: "a host address with a prefix length, such as `10.0.0.1/24`",
   destination: "`default` or a network such as `10.0.0.0/16` with no host bits set",
   nextHop: "an interface, or a next hop such as `10.0.0.1` or `fe80::1%wan`",

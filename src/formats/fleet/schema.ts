@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { CIDR, parseDestination, text, VALUES } from "#formats/document/index.js";
 import { FLANNEL_BACKENDS, PROGRAMS } from "#model/index.js";
-import { parseMac } from "#model/ip/index.js";
+import { parseIp, parseMac } from "#model/ip/index.js";
 import { parseClusterNetworks } from "./cluster-networks.js";
 import { parseHostAddress } from "./host-address.js";
 import { EXPECTED } from "./messages.js";
@@ -10,7 +10,7 @@ import { EXPECTED } from "./messages.js";
 const NAME = /^(?=.*[A-Za-z])[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$/;
 const name = text((value) => NAME.test(value), EXPECTED.name, NAME.source);
 
-const { link, address, network } = VALUES;
+const { link, network } = VALUES;
 const ethernet = text(
   (value) => parseMac(value) !== null,
   EXPECTED.mac,
@@ -153,7 +153,7 @@ const cluster = z.strictObject({
   backend: z.enum(FLANNEL_BACKENDS).optional(),
   podCidr: networks.optional(),
   serviceCidr: networks.optional(),
-  vip: address.optional(),
+  vip: text((value) => parseIp(value) !== null, EXPECTED.vip, "^[0-9A-Fa-f:.]+$").optional(),
 });
 
 const invariant = z.strictObject({

@@ -1,5 +1,5 @@
-import { grouped, type Host, type HostSetting, linkOf } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { familyOfHost, grouped, type Host, type HostSetting, linkOf, nodeViewsOf } from "#model/index.js";
+import { familyOf, formatIp } from "#model/ip/index.js";
 import { few, hostList, table } from "#model/text/index.js";
 import { type HostChange, PLUG, placeOfLink, wiringPartOf } from "#plan/search/index.js";
 import { changed, listHostChanges, listIpv6Changes, type ValueChange } from "./host-changes.js";
@@ -97,12 +97,17 @@ function cableState({ links }: Host): string {
 }
 
 function compareNodeIps(old: Host, next: Host): readonly ValueChange[] {
-  const [was, is] = [old, next].map(
-    ({ owners, etcdPeer }) => owners?.nodeIp ?? etcdPeer ?? owners?.announced?.ip,
-  );
-  if (was === undefined || is === undefined) return [];
+  const addressIn = (view: Host): readonly string[] => {
+    const { owners, etcdPeer } = view;
+    const ip = [owners?.nodeIp, etcdPeer, owners?.announced?.ip].find(
+      (each) => each !== undefined && familyOf(each) === familyOfHost(view),
+    );
+    return ip === undefined ? [] : [formatIp(ip)];
+  };
+  const [was, is] = [old, next].map((host) => nodeViewsOf(host).flatMap(addressIn).join());
+  if (!was || !is) return [];
   const summary = { before: "old address", after: "new address" };
-  return changed("node IP", formatIp(was), formatIp(is)).map((change) => ({ ...change, summary }));
+  return changed("node IP", was, is).map((change) => ({ ...change, summary }));
 }
 
 function settingValues(setting: HostSetting | undefined): Readonly<Record<string, string | null>> {

@@ -13,7 +13,7 @@ import {
   type Snapshot,
   tellOwners,
 } from "#model/index.js";
-import { contains, formatIp, type Ip, prefix } from "#model/ip/index.js";
+import { contains, formatIp, formatUrlHost, type Ip, prefix } from "#model/ip/index.js";
 import { findChanges } from "#plan/search/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { noteBackends, type SnapshotEnds, withHosts } from "./note-backends.js";
@@ -89,7 +89,7 @@ function storedSettings(cluster: Cluster, host: HostId, vip: Ip | null): Endpoin
   if (vip === null) return null;
   const names = new Set([cluster.oldVip ?? vip, vip].map(formatIp));
   const tlsSans = roleOf(cluster, host) === "server" ? [...names].sort() : [];
-  const server = `https://${formatIp(vip)}`;
+  const server = `https://${formatUrlHost(vip)}`;
   return { kind: "endpoint", tlsSans, earlySans: [], server, holder: null };
 }
 

@@ -8,11 +8,12 @@ import {
   mayHaveRole,
   type Operation,
 } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 
 /** The MTU that `apply` gives a node's running pods. */
 export interface PodResize {
   readonly mtu: number;
-  /** The pods' bridge, then flannel's tunnel if that gets the same MTU. */
+  /** The pods' bridge, then flannel's tunnel if that gets the same MTU, and that for IPv6, which gets 20 bytes less. */
   readonly links: readonly LinkName[];
 }
 
@@ -29,6 +30,8 @@ export function findPodResize(node: Host, desired: readonly Link[]): PodResize |
   );
   const bridge = resized.find(({ name }) => mayHaveRole(name, "pod-bridge"));
   if (bridge === undefined || !factsOfService(node.owners?.service).hasFlannel) return null;
-  const tunnels = resized.filter(({ name, mtu }) => isFlannelVxlanName(name) && mtu === bridge.mtu);
+  const tunnels = resized.filter(
+    ({ name, mtu }) => (isFlannelVxlanName(name) && mtu === bridge.mtu) || isFlannelVxlanName(name, IPV6),
+  );
   return { mtu: bridge.mtu, links: [bridge, ...tunnels].map(({ name }) => name) };
 }

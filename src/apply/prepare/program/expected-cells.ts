@@ -88,7 +88,7 @@ function tunnelEndsThatMayStay(
     (end) => end?.hosts.get(id)?.overlay?.table.backend === overlay?.table.backend,
   );
   if (isSame && owners?.settings?.kind !== "backend") return [];
-  return addresses.flatMap(({ link, ip }) => (isFlannelVxlanName(link) ? [ip] : []));
+  return addresses.flatMap(({ link, ip }) => (isFlannelVxlanName(link, familyOf(ip)) ? [ip] : []));
 }
 
 /** The kernel model's prediction for each pair in one state of the network. */

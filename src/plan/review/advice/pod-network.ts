@@ -60,14 +60,15 @@ function statesNoForwarding(network: Network, host: HostId): boolean {
   return keys.some((key) => stated.findLast((each) => each.key === key)?.value === 0);
 }
 
-/** The first cluster whose own flannel goes from VXLAN to WireGuard, or null. That change can be guarded. */
+/** The first cluster whose own flannel goes from VXLAN to WireGuard, or null. Without IPv6, that change can be guarded. */
 export function findNewWireguard(before: Network, after: Network): Cluster | null {
   const uses = (backend: string, { fleet, configurations }: Network, name: string): boolean =>
     fleet?.clusters.some(
       (cluster) => cluster.name === name && backendOf({ cluster, configurations }) === backend,
     ) === true;
   const found = before.fleet?.clusters.find(
-    ({ name, distribution }) =>
+    ({ name, distribution, podCidrs }) =>
+      podCidrs === undefined &&
       DISTRIBUTIONS[distribution].hasFlannel &&
       uses("vxlan", before, name) &&
       uses("wireguard-native", after, name),
@@ -83,7 +84,7 @@ export function findUnmodelledBackend(before: Network, after: Network): string |
     const was = backendOf({ cluster: old, configurations: before.configurations });
     const is = backendOf({ cluster: young, configurations: after.configurations });
     if (was !== is && [was, is].includes("wireguard-native") && ![was, is].includes("none"))
-      return `The \`flannel-backend\` of \`${old.name}\` changes from \`${was}\` to \`${is}\`. \`wireguard-native\` is not modelled, so neither the migration nor pod traffic can be checked. Only the way from \`vxlan\` can be guarded. Change the backend manually (see the k3s docs), and leave it out of this change.`;
+      return `The \`flannel-backend\` of \`${old.name}\` changes from \`${was}\` to \`${is}\`. \`wireguard-native\` is not modelled, so neither the migration nor pod traffic can be checked. Only the way from \`vxlan\` can be guarded, and only without IPv6. Change the backend manually (see the k3s docs), and leave it out of this change.`;
   }
   return null;
 }

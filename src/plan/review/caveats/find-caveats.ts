@@ -13,7 +13,7 @@ import {
 } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { actionsOf, describeSwitchPorts, instructionOf, listUntestedPorts } from "#plan/steps/index.js";
-import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
+import { type Network, nodeAddressOf, nodeFamiliesOf } from "#simulate/boot/index.js";
 import { listMoves } from "../gaps/moves.js";
 import { findFreedFlows } from "./freed-flows.js";
 import { findSettingCaveats } from "./k3s-settings.js";
@@ -158,11 +158,13 @@ function findRestartCaveats(
   return (
     (after.fleet ?? before.fleet)?.clusters.flatMap(({ name, distribution, servers, agents }) => {
       if (distribution === "other") return [];
-      const moves = [...servers, ...agents].flatMap(({ host }) => {
-        const [old, young] = [nodeAddressOf(before, host), nodeAddressOf(after, host)];
-        if (restarted.has(host) || old === young || old === null || young === null) return [];
-        return [`\`${host}\` (\`${formatIp(old)}\` to \`${formatIp(young)}\`)`];
-      });
+      const moves = [...servers, ...agents]
+        .flatMap(({ host }) => nodeFamiliesOf(before, host).map((family) => ({ host, family })))
+        .flatMap(({ host, family }) => {
+          const [old, young] = [nodeAddressOf(before, host, family), nodeAddressOf(after, host, family)];
+          if (restarted.has(host) || old === young || old === null || young === null) return [];
+          return [`\`${host}\` (\`${formatIp(old)}\` to \`${formatIp(young)}\`)`];
+        });
       return moves.length === 0 ? [] : [caveat.restart(name, moves)];
     }) ?? []
   );

@@ -9,8 +9,8 @@ import {
   opaqueSetting,
   valuesOfFlag,
 } from "#model/index.js";
-import { formatIp, formatPrefix } from "#model/ip/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { FAMILIES, type Family, formatIp, formatPrefix, IPV4, IPV6 } from "#model/ip/index.js";
+import { type Network, nodeFamiliesOf } from "#simulate/boot/index.js";
 
 /** A k3s setting of one host that differs between the two sides. */
 export interface SettingChange {
@@ -26,7 +26,7 @@ export interface SettingChange {
   readonly text: string;
   /** The model has both values. */
   readonly isModelled: boolean;
-  /** A family comes or goes, or their order changes. */
+  /** A family comes or goes, their order changes, or an address changes in a family that the cluster does not use. */
   readonly changesFamilies: boolean;
   /** The values differ only in addresses, and each new one is on the host that had the old one. */
   readonly followsHosts: boolean;
@@ -42,7 +42,9 @@ export function findChangedSettings(before: Network, after: Network): readonly S
       const [was, is] = [old.get(name), young.get(name)];
       if (was?.value === is?.value && areAlike(was, is, (one, other) => one === other)) return [];
       const flag = (is ?? was)?.flag ?? "";
-      const changesFamilies = /^node-ip$|-cidr$/.test(flag) && familiesOf(was) !== familiesOf(is);
+      const changesFamilies =
+        /^node-ip$|-cidr$/.test(flag) &&
+        familiesOf(was, nodeFamiliesOf(before, host)) !== familiesOf(is, nodeFamiliesOf(after, host));
       const isModelled = MODELLED.has(flag) && !changesFamilies;
       const values = { from: was?.value, to: is?.value, text: describe(name, was, is) };
       return [
@@ -143,11 +145,12 @@ function findMoves(before: Network, after: Network): AreAlike {
     from === to || (had?.get(from) ?? []).some((host) => isOn(has, to, host) && !isOn(had, to, host));
 }
 
-function familiesOf(setting: Setting | undefined): string {
-  return (setting?.value ?? "")
-    .split(",")
-    .map((text) => text.includes(":"))
-    .join();
+function familiesOf(setting: Setting | undefined, used: readonly Family[]): string {
+  const stated = setting?.value?.split(",").map((text) => {
+    const family = text.includes(":") ? IPV6 : IPV4;
+    return used.includes(family) ? family.name : text;
+  });
+  return (stated ?? FAMILIES.filter((family) => used.includes(family)).map(({ name }) => name)).join();
 }
 
 /** The value of `datastore-endpoint` may hold a password: `postgres://user:secret@host`. */
