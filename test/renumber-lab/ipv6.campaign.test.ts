@@ -11,7 +11,7 @@ import { RenumberLab } from "./renumber-lab.js";
 import { expectSuccess, hurry } from "./trials.js";
 import { startWriters } from "./writers.js";
 
-const { places, remove } = testPlaces("renum6");
+const { places, remove } = testPlaces("prefix");
 afterAll(remove);
 
 const CASES: Readonly<Record<string, Ipv6Case>> = {

@@ -7,6 +7,7 @@ import type { SessionOf } from "./session.js";
 
 /** A running pod with a network of its own. */
 export interface RunningPod {
+  /** IPv4, if it has both families. */
   readonly address: string;
   readonly mtu: number;
   /** Its name in /run/netns; missing if the login cannot enter it. */
@@ -17,20 +18,20 @@ export interface RunningPod {
 export interface NodePods {
   /** The oldest first, where that is known: they are the least likely to end. */
   readonly pods: readonly RunningPod[];
-  /** The node's own IPv4 addresses. */
+  /** The node's own addresses. */
   readonly addresses: readonly string[];
   readonly isRoot: boolean;
 }
 
 /** A host that is only a network namespace shares /run/netns with the machine around it, so there only its interfaces count. */
 const ON_NODE = `${TOOL_PATH}
-id -u; ip -o link show; ip -o -4 address show scope global; ip -4 neigh show; ip -4 route show
+id -u; ip -o link show; ip -o address show scope global; ip neigh show; ip -4 route show
 if [ /proc/1/ns/net -ef /proc/self/ns/net ]; then ls /run/netns 2>/dev/null | sed 's/^/netns /'; fi`;
 
 const IN_PODS = `${TOOL_PATH}
 for name do
   echo "pod $name"
-  nsenter "--net=/run/netns/$name" sh -c 'ip -o -4 address show scope global; ip -4 route show default; ip -o link show' 2>/dev/null
+  nsenter "--net=/run/netns/$name" sh -c 'ip -o address show scope global; ip -4 route show default; ip -o link show' 2>/dev/null
 done`;
 
 /** How containerd and CRI-O name the network namespace of a pod, whatever the CNI. */
@@ -111,7 +112,7 @@ function parsePod(text: string): readonly RunningPod[] {
 
 function listAddresses(lines: readonly string[]): readonly { link: string; address: string }[] {
   return lines.flatMap((line) => {
-    const [, link = "", address] = /^\d+: (\S+) +inet ([\d.]+)/.exec(line) ?? [];
+    const [, link = "", address] = /^\d+: (\S+) +inet6? ([\da-f.:]+)/.exec(line) ?? [];
     return address === undefined ? [] : { link, address };
   });
 }
@@ -125,8 +126,10 @@ function smallestMtu(lines: readonly string[]): number {
 function listNeighbours(lines: readonly string[]): readonly string[] {
   const own = lines.filter((line) => hasRole(/^\S+ dev (\S+)/.exec(line)?.[1] ?? null, "pod", "pod-bridge"));
   const seen = own.flatMap((line) => /^([\d.]+) .*(?:lladdr|scope link)/.exec(line)?.[1] ?? []);
+  const ofIpv6 = own.flatMap((line) => /^(?!fe80)(\S+:\S*) .*lladdr/.exec(line)?.[1] ?? []);
   const guessed = own
     .flatMap((line) => parseIPv4(/ src (\S+)/.exec(line)?.[1] ?? "") ?? [])
     .flatMap((bridge) => [1, 2, 3, 4].map((offset) => formatIp(offsetIp(bridge, offset))));
-  return [...new Set([...seen.sort(), ...guessed])].slice(0, 4 * PINGS_AT_ONCE);
+  const ofIpv4 = [...new Set([...seen.sort(), ...guessed])];
+  return (ofIpv4.length > 0 ? ofIpv4 : ofIpv6.sort()).slice(0, 4 * PINGS_AT_ONCE);
 }

@@ -40,7 +40,8 @@ export async function sendProbes<T extends PathProbe>(
 }
 
 function destinationOf({ by, path: { address, port = DISCARD_PORT } }: PathProbe): string {
-  return by === "ping" || by === "dns" ? address : `${address}:${port}`;
+  if (by === "ping" || by === "dns") return address;
+  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 }
 
 function send(

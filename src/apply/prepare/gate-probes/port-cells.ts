@@ -4,7 +4,7 @@ import {
   findNodes,
   type Host,
   type HostId,
-  nodeAddressOf,
+  nodeAddressesOf,
   pairNodes,
   portsBetween,
 } from "#model/index.js";
@@ -59,7 +59,9 @@ function chooseConnections(
 ): readonly Connection[] {
   if (strategy !== "live") return [];
   const addressOf = ({ id }: Host): Ip | null => {
-    const [first = null, ...others] = states.flatMap((state) => state.hosts.get(id) ?? []).map(nodeAddressOf);
+    const [first = null, ...others] = states
+      .flatMap((state) => state.hosts.get(id) ?? [])
+      .map((host) => nodeAddressesOf(host)[0] ?? null);
     return others.every((address) => address === first) ? first : null;
   };
   return pairNodes([...findNodes(states[0].hosts, clustersOf(plan)).values()]).flatMap(([from, node]) => {

@@ -3,7 +3,7 @@ import {
   type ClusterNode,
   type HostId,
   nameTarget,
-  nodeAddressOf,
+  nodeAddressesOf,
   PUBLIC_DOMAIN,
   portsBetween,
   type Snapshot,
@@ -100,7 +100,7 @@ function listPorts(
   { address, origin }: Endpoint,
 ): Targets {
   const node = scene.nodes.get(to);
-  const ip = node === undefined ? null : nodeAddressOf(node.host);
+  const [ip = null] = nodeAddressesOf(node?.host);
   if (ip === null || origin?.address !== formatIp(ip)) return [];
   return portsBetween(scene.nodes.get(from), node).map(({ number }) => [
     withPort(address, number),

@@ -1,7 +1,7 @@
 import { ASK_KUBECTL } from "#hosts/discover/index.js";
 import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
-import type { HostId } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import { grouped, type HostId } from "#model/index.js";
+import { familyOf, formatIp, parseIp } from "#model/ip/index.js";
 
 /** A Service that has a ready endpoint, with the TCP port on which it is probed. */
 export interface ProbedService {
@@ -101,8 +101,10 @@ function parseService(fields: readonly string[]): readonly ProbedService[] {
   ];
 }
 
+/** Those in the family of the first: one answer is enough for a probe, so a second family would hide a fault. */
 function addressesIn(list: string): readonly string[] {
-  return list.split(" ").filter((word) => parseIPv4(word) !== null);
+  const all = list.split(" ").flatMap((word) => parseIp(word) ?? []);
+  return (grouped(all, familyOf)[0] ?? []).map(formatIp);
 }
 
 function webFirst(a: { readonly port: number }, b: { readonly port: number }): number {

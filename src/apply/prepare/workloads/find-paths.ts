@@ -113,7 +113,10 @@ async function findServiceEnds(
   }
   if (nodePort === null) return ok([]);
   const node = await view.podsOn(hostId(host));
-  return node.ok ? ok(node.value.addresses.map((address) => ({ address, port: nodePort }))) : node;
+  const isServed = (address: string): boolean => address.includes(":") === (clusterIp ?? "").includes(":");
+  return node.ok
+    ? ok(node.value.addresses.filter(isServed).map((address) => ({ address, port: nodePort })))
+    : node;
 }
 
 function isToPod({ kind }: WorkloadTarget): boolean {

@@ -51,6 +51,11 @@ describe("A Service that a pod has reached", () => {
   it.each<[string, string, Scene]>([
     ["delivered", "a new pod reaches it", { pod: "new", open: "10.43.0.9:80" }],
     ["delivered", "it has a new address", { services: WEB.replace(".9", ".8"), open: "10.43.0.8:80" }],
+    [
+      "delivered",
+      "it has IPv6 first",
+      { services: WEB.replace("10.43", "fd00:43::9 10.43"), open: "[fd00:43::9]:80" },
+    ],
     ["lost", "that pod fails, despite policies", { policies: "policy|shop\n" }],
     ["lost", "the API is silent too", { services: null }],
     ["lost", "a new pod fails without policies", { pod: "new" }],

@@ -1,6 +1,6 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import { findPods, inParallel, type NodePods, type SessionOf } from "#hosts/probe/index.js";
-import type { HostId } from "#model/index.js";
+import { type HostId, networksOf } from "#model/index.js";
 import { formatIp, offsetIp, type Prefix } from "#model/ip/index.js";
 import { clustersOf, type PlanFile } from "#plan/file/index.js";
 import { API_SERVICE, askPolicies, askServices, type ProbedService } from "./ask-services.js";
@@ -51,7 +51,7 @@ export function surveyWorkloads(
       nodes,
       ...sorted,
       policed: policed ?? new Set<string>(),
-      ...(isDenied && usualAddresses(cluster.serviceCidr)),
+      ...(isDenied && usualAddresses(networksOf(cluster, "serviceCidr")[0] ?? null)),
     };
   });
 }

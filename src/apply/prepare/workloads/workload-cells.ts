@@ -5,9 +5,10 @@ import {
   networkOf,
   readWorkloadTarget,
   type Snapshot,
+  snapshotIn,
   type WorkloadTarget,
 } from "#model/index.js";
-import { contains, parseIPv4 } from "#model/ip/index.js";
+import { contains, familyOf, parseIp } from "#model/ip/index.js";
 import { type Gap, invariantsOf } from "#plan/file/index.js";
 import { mayStop, readInvariants } from "../guarded/intent.js";
 import { type GateProbe, nameOfCell } from "../program/gates.js";
@@ -76,10 +77,13 @@ function isLeftBehind(
   nodes: readonly HostId[],
   states: readonly Snapshot[],
 ): boolean {
-  const ip = kind === "load-balancer" ? parseIPv4(address) : null;
+  const ip = kind === "load-balancer" ? parseIp(address) : null;
   if (ip === null) return false;
   const isNear = (node: HostId, state: Snapshot | undefined): boolean =>
-    state?.hosts.get(node)?.addresses.some((own) => contains(networkOf(own), ip)) === true;
+    state !== undefined &&
+    snapshotIn(state, familyOf(ip))
+      .hosts.get(node)
+      ?.addresses.some((own) => contains(networkOf(own), ip)) === true;
   return nodes.some((node) => isNear(node, states[0]) && !isNear(node, states.at(-1)));
 }
 

@@ -307,8 +307,9 @@ describe("the networks of a running cluster", () => {
   const DUAL = "cluster-cidr: 10.42.0.0/16,fd00:42::/56\nservice-cidr: 10.43.0.0/16,fd00:43::/112\n";
 
   it.each([
-    ["", DUAL, /^refused: The IPv6 pod network .* none to `fd00:42::\/56`.*delete each Node/],
-    [DUAL, "", /^refused: The IPv6 pod network .* to none/],
+    ["", DUAL, /^refused: `c` would become dual stack.*with IPv4 first. Delete its Node/s],
+    [DUAL, "", /^refused: The families .* from `IPv4,IPv6` to `IPv4`/],
+    [DUAL, DUAL.replace("fd00:42", "fd00:41"), /^refused: The IPv6 pod network .*delete each Node/],
     [DUAL, DUAL.replace("fd00:43", "fd00:44"), /^refused: The Service CIDR .*`fd00:44::\/112`/],
     ["", "service-cidr: 10.96.0.0/16\n", /^refused: The Service CIDR .*`service-cidr`/],
     ["", "cluster-dns: 10.43.0.53\n", /^refused: The DNS address .*`10.43.0.10` to `10.43.0.53`/],
@@ -352,10 +353,14 @@ describe("an IPv6 address that the target removes", () => {
     expect(verdict(planTrees({ ...OLD, ...from }, { ...NEW, ...to }))).toMatch(/^unknown: .*`--node-ip`/);
   });
 
-  it("is unknown if a node of a dual-stack cluster chose it itself, and proved in another cluster", () => {
+  it("restarts a node of a dual-stack cluster that chose it itself, and no other", () => {
     const dual = stated("cluster-cidr: 10.42.0.0/16,fd00:42::/56");
-    expect(verdict(planTrees({ ...OLD, ...dual }, NEW))).toMatch(/^unknown: .*`2001:db8:a::1`/);
-    expect(verdict(planTrees(OLD, NEW))).toBe("proved: ");
+    const results = [planTrees({ ...OLD, ...dual }, NEW), planTrees(OLD, NEW)];
+    expect(results.map(verdict)).toEqual(["proved: ", "proved: "]);
+    expect(results.map(({ file }) => JSON.stringify(file?.phases).includes('"isRestart":true'))).toEqual([
+      true,
+      false,
+    ]);
   });
 });
 
