@@ -41,7 +41,13 @@ export {
   type Verdict,
   walkFlow,
 } from "./flows/flow.js";
-export { evaluateMatrix, evaluateOne, type MatrixOptions, ownedAddresses } from "./flows/matrix.js";
+export {
+  evaluateMatrix,
+  evaluateOne,
+  familiesWithFlows,
+  type MatrixOptions,
+  ownedAddresses,
+} from "./flows/matrix.js";
 export { dependsOnMark, describeQuestion } from "./flows/question-facts.js";
 export { type FlowSize, parseFlowSize } from "./flows/sized-flow.js";
 export { departPacket } from "./hops/depart.js";
@@ -67,6 +73,7 @@ export { routeOutput } from "./routing/output-route.js";
 export { isFlowTarget } from "./routing/owners.js";
 export { lookupRoute } from "./routing/route-lookup.js";
 export { HOP_RULE } from "./routing/stop.js";
+export { traitsOf } from "./routing/traits.js";
 export { isOpen, type Question } from "./walk/asked.js";
 export { buildChooser, type Chooser } from "./walk/chooser.js";
 export type { Hop } from "./walk/explanation.js";

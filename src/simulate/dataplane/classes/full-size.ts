@@ -2,10 +2,11 @@ import {
   type Flow,
   type Host,
   type LinkName,
+  linkSysctlKey,
   portsOfLink,
   type Segment,
   type StagedHost,
-  VXLAN_BYTES,
+  vxlanBytesOf,
 } from "#model/index.js";
 import type { FlowKind, FoldedFlows } from "./fold.js";
 
@@ -21,11 +22,20 @@ export function hasMixedMtus(hosts: readonly StagedHost[], segments: readonly Se
   for (const host of hosts.flatMap(withOtherLinks)) {
     const reach = reachingLinks(host, (name) => wired.has(`${host.id} ${name}`));
     for (const link of host.links) {
-      if (link.type.kind === "vxlan") widest = Math.max(widest, link.mtu + VXLAN_BYTES);
+      if (link.type.kind === "vxlan") widest = Math.max(widest, link.mtu + vxlanBytesOf(link.type));
       else if (reach.has(link.name)) mtus.add(link.mtu);
     }
   }
-  return mtus.size > 1 || widest > Math.min(...mtus);
+  return (
+    mtus.size > 1 || hosts.some(({ stages }) => stages.some(lowersIpv6Mtu)) || widest > Math.min(...mtus)
+  );
+}
+
+function lowersIpv6Mtu({ isIpv6View, links, sysctls }: Host): boolean {
+  return (
+    isIpv6View === true &&
+    links.some(({ name, mtu }) => (sysctls.get(linkSysctlKey(name, "mtu")) || mtu) < mtu)
+  );
 }
 
 /** The stages of a host whose links differ from the previous stage's. */

@@ -1,11 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { hostId, type Snapshot, snapshotIn } from "#model/index.js";
-import { IPV6 } from "#model/ip/index.js";
+import { hostId, linkName, makeUpMac, mapHosts, type Snapshot, snapshotIn } from "#model/index.js";
+import { IPV6, mac } from "#model/ip/index.js";
 import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
 import { withIpv6 } from "../../../../test/ipv6-builder.js";
 import { classifyHosts } from "../classes/classes.js";
 import { foldFlows } from "../classes/fold.js";
-import { indexHosts } from "../walk/world.js";
+import { buildSnapshotWorld, indexHosts } from "../walk/world.js";
+import { evaluateFlow } from "./flow.js";
 import { evaluateMatrix, evaluateOne } from "./matrix.js";
 
 type Lines = Readonly<Record<string, readonly string[]>>;
@@ -45,6 +46,68 @@ describe("an IPv6 ping", () => {
     expect(explain({ ...ROUTED, a: ROUTED.a.slice(1) }, "fd00:2::b")).toMatch(
       /^lost: r .*only valid on `e1`/s,
     );
+  });
+
+  it("gets no advertisement from a neighbour with a wrong permanent entry for the sender", () => {
+    const wrong = {
+      link: linkName("e1"),
+      ip: ip("fd00:1::a"),
+      mac: mac([2, 9, 9, 9, 9, 9]),
+      state: "permanent",
+      isProxy: false,
+    };
+    const pinned = mapHosts(fleet(ROUTED), (host) => ({ ...host, neighbours: [wrong] }));
+    expect(evaluateOne(pinned, hostId("a"), ip("fd00:1::1")).verdict).toBe("lost");
+  });
+
+  it("is answered by a router for the first address of its subnet", () => {
+    expect(explain(ROUTED, "fd00:1::")).toMatch(/^delivered: r .*`fd00:1::a` from `fd00:1::1`/s);
+  });
+
+  it("is as large as the IPv6 MTU of the link allows", () => {
+    const lowered = fleet({ ...ROUTED, b: [...ROUTED.b, "sysctl conf.e2.mtu 1492"] });
+    expect(evaluateOne(lowered, hostId("a"), ip("fd00:2::b"), "full")).toMatchObject({
+      verdict: "delivered",
+      bytes: 1492,
+    });
+    expect(evaluateOne(lowered, hostId("b"), ip("fd00:1::a"), 1500).verdict).toBe("lost");
+  });
+
+  it("is unknown if its gateway may be the generated address of a router that only files describe", () => {
+    const known = fleet({
+      ...ROUTED,
+      a: ["addr fd00:1::a/64 dev e1", "route default via fe80::1:2:3:4 dev e1"],
+    });
+    const stated = mapHosts(known, (host) =>
+      host.id === "r"
+        ? { ...host, links: host.links.map((link, at) => ({ ...link, mac: makeUpMac(at) })) }
+        : host,
+    );
+    expect([known, stated].map((each) => evaluateOne(each, hostId("a"), ip("fd00:2::b")).verdict)).toEqual([
+      "lost",
+      "unknown",
+    ]);
+  });
+
+  it("teaches both ends the MTU between two routers, which never fragment", () => {
+    const r = [...ROUTED.r, "route default via fd00:2::2 dev e2"];
+    const s = [
+      FORWARDS,
+      "addr fd00:2::2/64 dev e2",
+      "addr fd00:3::1/64 dev e3",
+      "route default via fe80::1 dev e2",
+    ];
+    const b = ["addr fd00:3::b/64 dev e3", "route default via fd00:3::1 dev e3"];
+    const world = buildSnapshotWorld(fleet({ a: ROUTED.a, r, s, b }, { e2: 1400 }));
+    const key = { host: 0, to: ip("fd00:3::b"), size: "full", keptMtus: { from: 1500, to: 1500 } } as const;
+    expect(evaluateFlow(world, key, true)).toMatchObject({
+      verdict: "delivered",
+      bytes: 1400,
+      findings: [
+        "`r` reports a path MTU of 1400 to `fd00:1::a`",
+        "`s` reports a path MTU of 1400 to `fd00:3::b`",
+      ],
+    });
   });
 
   it.each(["dev e2", "dev e1 tentative"])("finds no neighbour whose address is `%s`", (where) => {

@@ -1,5 +1,5 @@
-import type { Host, HostId, Snapshot } from "#model/index.js";
-import { compareIps, type Ip } from "#model/ip/index.js";
+import { type Host, type HostId, isIpv6Read, type Snapshot, snapshotIn } from "#model/index.js";
+import { compareIps, FAMILIES, type Family, familyOf, IPV4, type Ip } from "#model/ip/index.js";
 import { isFlowTarget } from "../routing/owners.js";
 import { buildSnapshotWorld, type World } from "../walk/world.js";
 import { evaluateFlow, type FlowResult } from "./flow.js";
@@ -23,7 +23,7 @@ export function evaluateMatrix(snapshot: Snapshot, options: MatrixOptions = {}):
 
 /** One flow there and back. Throws a RangeError for a host that is not in the snapshot: the caller checks names. */
 export function evaluateOne(snapshot: Snapshot, from: HostId, to: Ip, size?: FlowSize): FlowResult {
-  const world: World = buildSnapshotWorld(snapshot);
+  const world: World = buildSnapshotWorld(snapshotIn(snapshot, familyOf(to)));
   const host = world.indexOf.get(from);
   if (host === undefined) throw new RangeError(`no host \`${from}\` in the snapshot`);
   return evaluateFlow(world, { host, to, ...(size === undefined ? {} : { size }) }, true);
@@ -38,4 +38,11 @@ export function ownedAddresses(hosts: Iterable<Host>): readonly Ip[] {
     }
   }
   return [...owned].sort(compareIps);
+}
+
+/** IPv4, and IPv6 if some host's was read and has an address that flows go to. */
+export function familiesWithFlows({ hosts }: Snapshot): readonly Family[] {
+  return [...hosts.values()].some((host) => isIpv6Read(host) && host.ipv6?.addresses.some(isFlowTarget))
+    ? FAMILIES
+    : [IPV4];
 }

@@ -1,10 +1,11 @@
 import type { ServicePort } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
 import { beginPacket } from "../hops/mtu.js";
 import { walkPacket } from "../hops/walk-packet.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
+import { routeInLocalTable } from "../routing/route-lookup.js";
 import { answerTo, ECHO_REQUEST, firstTo, type Header } from "../walk/header.js";
-import type { Packet, PacketWay } from "../walk/packet.js";
+import type { Packet, PacketWay, Place } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
 
 /** The outcome of a flow, worst last. */
@@ -48,32 +49,43 @@ export function walkPing(walk: Walk, asking: Asking): Ping {
       accepted: null,
     };
   }
-  if (port === undefined && request.pod === undefined && stateOf(walk, at.host).ignoresEcho) {
-    note(walk, at.host, {
-      link: null,
-      decision: "drop",
-      rule: walk.world.traits.ignoreEcho,
-      why: "the host ignores pings",
-    });
+  const anycast = request.pod === undefined ? anycastLink(walk, at, accepted.destination) : null;
+  if (request.pod === undefined && staysSilent(walk, at.host, asking, anycast !== null)) {
     return { verdict: "lost-reply", path, back: [], outs: [out, null], accepted };
   }
   beginPacket(walk, "reply");
   const answer = answerTo(accepted.header ?? header);
   const reply = walkPacket(walk, {
     host: at.host,
-    source: accepted.destination,
+    source: anycast ? null : accepted.destination,
     destination: accepted.source,
     header: answer,
     pod: request.pod,
-    answering: at.link,
+    answering: (request.isLocal && anycast) || at.link,
   });
   return {
-    verdict: conclude(walk, asking, { header, request, reply }),
+    verdict: conclude(walk, anycast ? { ...asking, to: reply.source } : asking, { header, request, reply }),
     path,
     back: reply.path,
     outs: [out, reply.out],
     accepted,
   };
+}
+
+function anycastLink(walk: Walk, { host }: Place, address: Ip): Place["link"] | null {
+  const route = isIPv6(address) ? routeInLocalTable(stateOf(walk, host), address) : null;
+  return route?.type === "anycast" ? route.link : null;
+}
+
+/** A router answers for its anycast address from another one, which only ping(8) accepts; net/ipv6/icmp.c, icmpv6_echo_reply. */
+function staysSilent(walk: Walk, host: number, { port }: Asking, isAnycast: boolean): boolean {
+  if (port === undefined ? !stateOf(walk, host).ignoresEcho : !isAnycast) return false;
+  const [rule, why] =
+    port === undefined
+      ? [walk.world.traits.ignoreEcho, "the host ignores pings"]
+      : ["anycast", "the anycast address of a subnet's routers only answers pings"];
+  note(walk, host, { link: null, decision: "drop", rule, why });
+  return true;
 }
 
 interface Exchange {
@@ -112,7 +124,8 @@ function acknowledge(walk: Walk, { host, to, pod }: Asking, { header, request }:
   beginPacket(walk, "request");
   const { end, at, packet } = walkPacket(walk, {
     host,
-    source: request.source,
+    // An IPv6 socket keeps the route that it found without a source.
+    source: isIPv6(to) ? null : request.source,
     destination: to,
     header: { ...header, type: "ack" },
     pod,

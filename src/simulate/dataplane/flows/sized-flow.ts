@@ -1,4 +1,5 @@
 import type { KeptMtus } from "#model/index.js";
+import { sendingMtu } from "../hops/mtu.js";
 import type { Walk } from "../walk/walk.js";
 import { type Asking, type Ping, walkPing } from "./ping.js";
 
@@ -32,12 +33,13 @@ export function walkSized(walk: Walk, asked: Asked): { readonly echo: Ping; read
     return { echo: walkPing(walk, asked), bytes: size };
   }
   const small = walkPing(walk, asked);
-  const bytes = small.verdict === "delivered" ? fullSize(small, asked.keptMtus) : null;
+  const bytes = small.verdict === "delivered" ? fullSize(walk, small, asked) : null;
   if (bytes === null) return { echo: small, bytes };
   if (bytes === 0) return { echo: { ...small, verdict: "unknown" }, bytes: null };
   if (asked.keptMtus === undefined) return walkFull(walk, asked, { request: bytes });
   // The sender learns a smaller MTU from its own link. The other end does not, and replies with the negotiated size.
-  return walkFull(walk, asked, { request: Math.min(bytes, small.outs[0]?.link.mtu || bytes), reply: bytes });
+  const own = small.outs[0] && sendingMtu(walk, { host, link: small.outs[0] });
+  return walkFull(walk, asked, { request: Math.min(bytes, own || bytes), reply: bytes });
 }
 
 /**
@@ -45,10 +47,16 @@ export function walkSized(walk: Walk, asked: Asked): { readonly echo: Ping; read
  * sender's MTU counts, because its traffic comes from others that do not know the far end. Returns 0 if unknown, null if nothing leaves
  * the host.
  */
-function fullSize({ outs: [there, back] }: Ping, kept: KeptMtus | undefined): number | null {
+function fullSize(
+  walk: Walk,
+  { outs: [there, back], path }: Ping,
+  { host, keptMtus: kept }: Asked,
+): number | null {
   if (there === null || back === null) return null;
-  if (kept !== undefined) return Math.min(kept.from ?? there.link.mtu, kept.to ?? back.link.mtu);
-  return there.link.type.kind === "vxlan" ? there.link.mtu : Math.min(there.link.mtu, back.link.mtu);
+  const near = sendingMtu(walk, { host, link: there });
+  const far = sendingMtu(walk, { host: path.at(-1) ?? host, link: back });
+  if (kept !== undefined) return Math.min(kept.from ?? near, kept.to ?? far);
+  return there.link.type.kind === "vxlan" ? near : Math.min(near, far);
 }
 
 /** The size in bytes of the first request and of every reply. By default a reply is as large as its request. */

@@ -1,5 +1,5 @@
 import { findPeer, type Host, isUnstatedWay, type OverlayNode, peersOf, VXLAN_BYTES } from "#model/index.js";
-import { BROADCAST_MAC, formatIp, type Ip, isIPv6, type Mac } from "#model/ip/index.js";
+import { BROADCAST_MAC, familyOf, formatIp, type Ip, isIPv6, type Mac } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { isWayOut } from "../routing/leased-route.js";
@@ -134,7 +134,15 @@ function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Car
   const outer = sendOuter(
     walk,
     sendUnderlay,
-    { host, source: type.local, destination: remote, header, tunnel: link, mark: egress.held?.mark ?? 0 },
+    {
+      host,
+      source: type.local,
+      destination: remote,
+      header,
+      tunnel: link,
+      answering: type.lower ?? undefined,
+      mark: egress.held?.mark ?? 0,
+    },
     VXLAN_BYTES,
   );
   if (outer.kind !== "arrived") return outer;
@@ -165,7 +173,7 @@ interface Inner {
   readonly port: number;
 }
 
-/** drivers/net/vxlan/vxlan_core.c, vxlan_rcv: the receiver needs a link of this port and network identifier. */
+/** drivers/net/vxlan/vxlan_core.c, vxlan_rcv: the receiver needs a link of this family, port and network identifier. */
 function decapsulate(walk: Walk, egress: Egress, inner: Inner): Carried {
   const sent = inner.sender.link.type;
   const receiver = stateOf(walk, inner.host).links.find(
@@ -173,6 +181,7 @@ function decapsulate(walk: Walk, egress: Egress, inner: Inner): Carried {
       link.type.kind === "vxlan" &&
       sent.kind === "vxlan" &&
       link.isUp &&
+      (link.type.local === null || familyOf(link.type.local) === walk.world.family) &&
       link.type.id === sent.id &&
       link.type.port === inner.port,
   );

@@ -79,9 +79,14 @@ function findRoute(walk: Walk, sending: Sending): OutputRoute {
   return (found.route.link && doubtOwn(state.linkByName.get(found.route.link))) || found;
 }
 
-/** Whether an IPv6 answer is routed with the link of the request; icmpv6_echo_reply, ndisc_send_redirect and tcp_v6_init_req. */
-function namesLink({ destination, header }: Sending): boolean {
-  return header?.type === "echo-reply" || header?.type === "redirect" || isLinkLocalIp(destination);
+/** Whether IPv6 routes the packet with its link `answering`; vxlan6_get_route, icmpv6_echo_reply and ndisc_send_redirect. */
+function namesLink({ destination, header, tunnel }: Sending): boolean {
+  return (
+    tunnel !== undefined ||
+    header?.type === "echo-reply" ||
+    header?.type === "redirect" ||
+    isLinkLocalIp(destination)
+  );
 }
 
 /** A host's own packet passes through the VRF of its link, whichever table led it there; drivers/net/vrf.c, vrf_ip_out. */

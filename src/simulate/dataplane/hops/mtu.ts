@@ -1,4 +1,4 @@
-import { type Host, type Link, type LinkName, linkOf } from "#model/index.js";
+import { type Host, type Link, type LinkName, linkOf, linkSysctlKey } from "#model/index.js";
 import { formatIp, IPV4 } from "#model/ip/index.js";
 import { readBondEnd } from "../layer2/bond-ends.js";
 import { PING_BYTES } from "../layer2/domain-graph.js";
@@ -19,10 +19,14 @@ export const TAG_BYTES = 4;
  * Whether the current packet may leave by a link, intact or fragmented if that is allowed. If not, a local sender gets an error, and a
  * router notifies the source; net/ipv4/ip_output.c and ip_forward.c.
  */
-export function fitLink(walk: Walk, { host, link }: Egress): boolean {
-  const { mtu } = link.link;
+export function fitLink(
+  walk: Walk,
+  { host, link }: Pick<Egress, "host" | "link">,
+  mayFragment = walk.mayFragment,
+  mtu = sendingMtu(walk, { host, link }),
+): boolean {
   if (walk.measured === null || walk.packetBytes <= mtu || mtu === 0) return true;
-  if (!walk.mayFragment) {
+  if (!mayFragment) {
     const why = `a packet of ${walk.packetBytes} bytes exceeds the MTU of ${mtu} and must not be fragmented`;
     note(walk, host, { link: link.name, decision: "drop", rule: "MTU", why });
     return false;
@@ -33,6 +37,13 @@ export function fitLink(walk: Walk, { host, link }: Egress): boolean {
   walk.packetBytes = bytes;
   walk.isCut = true;
   return true;
+}
+
+/** IPv6 may have a lower MTU than its link, from a setting or a router, until the link's changes; net/ipv6/addrconf.c, addrconf_notify. */
+export function sendingMtu(walk: Walk, { host, link: { link } }: Pick<Egress, "host" | "link">): number {
+  if (walk.world.family === IPV4) return link.mtu;
+  const own = stateOf(walk, host).host.sysctls.get(linkSysctlKey(link.name, "mtu"));
+  return own && !walk.world.isResized(host, link.name) ? Math.min(own, link.mtu) : link.mtu;
 }
 
 /** The payload of every fragment but the last is a multiple of eight bytes; RFC 791. */
@@ -126,14 +137,18 @@ export function sayTooLong(
   };
   const way = aside(walk, () => send(walk, sending));
   if (way.end === "unknown") return "unknown";
-  const isReceived = way.end === "accepted" && way.at?.host === walk.measured?.sender;
-  if (isReceived) learnPathMtu(walk, link.link.mtu);
+  const mtu = sendingMtu(walk, { host, link });
+  const receiver = way.end === "accepted" ? way.at?.host : undefined;
+  const isOfRequest = !walk.mayFragment && walk.tunnels.length === 0;
+  const isReceived = receiver !== undefined && (!isOfRequest || receiver === walk.measured?.sender);
+  if (isReceived && isOfRequest) learnPathMtu(walk, mtu);
+  else if (isReceived) walk.tooBig = mtu;
   const name = walk.world.hosts[host]?.id ?? "";
   const source = formatIp(packet.source);
   walk.findings.add(
     isReceived
-      ? `\`${name}\` reports a path MTU of ${link.link.mtu} to \`${source}\``
-      : `\`${name}\` reports a path MTU of ${link.link.mtu} to \`${source}\`, but the ${walk.world.traits.words.icmp} message is lost`,
+      ? `\`${name}\` reports a path MTU of ${mtu} to \`${source}\``
+      : `\`${name}\` reports a path MTU of ${mtu} to \`${source}\`, but the ${walk.world.traits.words.icmp} message is lost`,
   );
   return "lost";
 }
@@ -147,8 +162,21 @@ export function noteTunnelMtu(
   host: number,
   { outerBytes, mtu }: { readonly outerBytes: number; readonly mtu: number },
 ): void {
-  if (walk.measured?.sender === host && outerBytes > mtu)
-    learnPathMtu(walk, mtu - (walk.tunnels.at(-1) ?? 0));
+  if (walk.measured === null || outerBytes <= mtu) return;
+  if (walk.world.family !== IPV4) walk.tooBig = mtu;
+  else if (walk.measured.sender === host) learnPathMtu(walk, mtu - (walk.tunnels.at(-1) ?? 0));
+}
+
+/**
+ * After an outer IPv6 packet was too big, the inner packet's sender may or may not learn of it. Recent kernels lower its path MTU. In
+ * Linux 6.1, __ip6_rt_update_pmtu ignores the tunnel's report, which names no destination.
+ */
+export function passOnTooBig(walk: Walk, overhead: number): void {
+  const mtu = (walk.tooBig ?? 0) - overhead;
+  walk.tooBig = null;
+  if (mtu < walk.world.family.minMtu || walk.chooser.choose(2) === 0) return;
+  if (walk.mayFragment) walk.tooBig = mtu;
+  else learnPathMtu(walk, mtu);
 }
 
 function learnPathMtu(walk: Walk, mtu: number): void {

@@ -3,7 +3,7 @@ import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import type { SpreadFrame } from "../layer2/spread-frames.js";
 import { type ArpAnswer, answerArp, arpSender } from "../routing/arp-answer.js";
-import type { CompiledLink } from "../routing/compiled-host.js";
+import { type CompiledLink, neighbourKey } from "../routing/compiled-host.js";
 import { HOP_RULE, type UnknownWay } from "../routing/stop.js";
 import type { Hop } from "../walk/explanation.js";
 import {
@@ -18,6 +18,7 @@ import {
   stateOf,
   type Walk,
 } from "../walk/walk.js";
+import { doubtSilence } from "./doubt-silence.js";
 import type { Egress } from "./egress.js";
 import {
   doubtSpread,
@@ -130,17 +131,12 @@ function chooseAnswer(walk: Walk, egress: Egress, received: Received): Resolutio
 }
 
 function explainSilence(walk: Walk, egress: Egress, { domain, own, sender }: Received): Resolution {
-  const { host, nextHop } = egress;
+  const { nextHop } = egress;
   if (domain.fog !== null && mayHideAnswer(walk, domain, egress)) return { kind: "unknown", why: domain.fog };
   const { words } = walk.world.traits;
   const asked = formatIp(nextHop);
-  const tenant = walk.world.owners.has(nextHop) ? undefined : findTenant(walk, domain, host);
-  if (tenant !== undefined)
-    return {
-      kind: "unknown",
-      why: `\`${tenant}\` may have \`${asked}\` from ${words.lease}`,
-      cause: "lease",
-    };
+  const doubt = doubtSilence(walk, domain, egress);
+  if (doubt !== null) return doubt;
   const owners = (walk.world.owners.get(nextHop) ?? []).flatMap((owner) => domain.byHost.get(owner) ?? []);
   if (owners.some((leg) => dropsIsolated(walk, domain, own, leg))) return { kind: "failed" };
   if (listExchanges(own, owners).some((frame) => dropsSpread(walk, domain, frame))) return { kind: "failed" };
@@ -160,20 +156,6 @@ function mayHideAnswer(walk: Walk, { mayHide }: Domain, { host, nextHop }: Egres
     mayHide === undefined ||
     [...candidates(walk, nextHop), ...walk.world.tenants].some((other) => mayHide(other, host))
   );
-}
-
-/** Another host on the wire whose address there is unknown. A plan checks that case separately. */
-function findTenant(walk: Walk, domain: Domain, asker: number): string | undefined {
-  const found = walk.world.tenants.find(
-    (host) =>
-      host !== asker &&
-      domain.byHost
-        .get(host)
-        ?.some((leg) =>
-          stateOf(walk, host).leases.some(({ link, isTried }) => link === leg.link && !isTried),
-        ),
-  );
-  return found === undefined ? undefined : walk.world.hosts[found]?.id;
 }
 
 interface Question {
@@ -219,10 +201,15 @@ interface Asked {
 }
 
 /** Whether the reply, a separate frame, reaches the requester. One from the requester's own address never does. */
-function isReceived(walk: Walk, { domain, own }: Question, { leg, mac }: Answer): boolean {
+function isReceived(walk: Walk, { domain, own, sender }: Question, { leg, mac }: Answer): boolean {
   if (findBondLoss(walk, domain, { kind: "arp-reply", from: leg, to: own })?.kind === "lost") return false;
-  const takers = sendUnicast(walk, domain, leg, own.mac);
-  return mac !== own.mac && takers.includes(own);
+  // An advertisement is an IP packet, so a permanent entry decides where it goes.
+  const entry =
+    walk.world.family === IPV6
+      ? stateOf(walk, leg.host).neighbours.get(neighbourKey(leg.link, sender))
+      : undefined;
+  const takers = sendUnicast(walk, domain, leg, entry?.isPermanent ? entry.mac : own.mac);
+  return mac !== own.mac && takers.some(({ host, link }) => host === own.host && link === own.link);
 }
 
 function unknownAnswer(walk: Walk, asked: number, target: Ip): Answers {

@@ -3,6 +3,7 @@ import { familyOf, IPV4 } from "#model/ip/index.js";
 import type { UnknownWay } from "../routing/stop.js";
 import type { Packet, Sending } from "../walk/packet.js";
 import type { Walk } from "../walk/walk.js";
+import { passOnTooBig } from "./mtu.js";
 
 /** Where a packet arrives after one hop. */
 export type Carried =
@@ -25,8 +26,8 @@ export type SendUnderlay = (walk: Walk, from: Sending) => Carried;
 const MAX_TUNNELS = 8;
 
 /**
- * Walks the outer packet, which over IPv4 is `ipv4Bytes` longer than the current one. It may be fragmented regardless of the inner
- * packet's flags; vxlan_xmit_one without `df set`.
+ * Walks the outer packet, which over IPv4 is `ipv4Bytes` longer than the current one. There it may be fragmented regardless of the
+ * inner packet's flags (vxlan_xmit_one without `df set`); over IPv6 never (ip6_fragment).
  */
 export function sendOuter(walk: Walk, send: SendUnderlay, outer: Sending, ipv4Bytes: number): Carried {
   const [inner, family] = [walk.world.family, familyOf(outer.destination)];
@@ -40,7 +41,7 @@ export function sendOuter(walk: Walk, send: SendUnderlay, outer: Sending, ipv4By
   if (tunnels.length >= MAX_TUNNELS) return { kind: "loop" };
   walk.carrying = "tunnel";
   walk.packetBytes += bytes;
-  walk.mayFragment = true;
+  walk.mayFragment = family === IPV4;
   walk.isCut = false;
   tunnels.push(bytes);
   const carried = send(walk, outer);
@@ -49,5 +50,6 @@ export function sendOuter(walk: Walk, send: SendUnderlay, outer: Sending, ipv4By
   walk.mayFragment = mayFragment;
   walk.carrying = carrying;
   walk.isCut = isCut;
+  passOnTooBig(walk, bytes);
   return carried;
 }

@@ -12,7 +12,7 @@ import { departPacket } from "./depart.js";
 import type { Egress } from "./egress.js";
 import { doubtFrame, doubtSpread, dropsIsolated, dropsSpread } from "./frame.js";
 import { type HandedOver, handOver, leavePod } from "./hand-over.js";
-import { aside, dropsTooLong, fitLink, noteTunnelMtu, sayTooLong } from "./mtu.js";
+import { aside, dropsTooLong, fitLink, noteTunnelMtu, sayTooLong, sendingMtu } from "./mtu.js";
 import { podAt } from "./pods.js";
 import { type Received, receivePacket } from "./receive.js";
 import { redirect } from "./redirect.js";
@@ -27,7 +27,23 @@ export function walkPacket(walk: Walk, sending: Sending): PacketWay {
   if (departure.kind === "ended") return departure.way;
   const { egress, packet, source } = departure;
   if (!fitLink(walk, egress)) return { ...ended("lost"), source, out: egress.link };
-  return follow(walk, carryPacket(walk, egress, packet), source, egress.link);
+  return repeatSmaller(walk, egress, () =>
+    follow(walk, carryPacket(walk, egress, packet), source, egress.link),
+  );
+}
+
+/** IPv6 routers never fragment. A sender that may do so loses one packet for each smaller MTU that is reported to it; RFC 8201. */
+function repeatSmaller(walk: Walk, sender: Pick<Egress, "host" | "link">, send: () => PacketWay): PacketWay {
+  const explained = walk.hops?.length ?? 0;
+  for (;;) {
+    const way = send();
+    const { tooBig } = walk;
+    if (tooBig === null || !walk.mayFragment) return way;
+    walk.tooBig = null;
+    if (tooBig >= walk.packetBytes) return way;
+    if (walk.hops !== null) walk.hops.length = explained;
+    fitLink(walk, sender, true, tooBig);
+  }
 }
 
 function walkFromPod(
@@ -45,8 +61,10 @@ function walkFromPod(
     });
     return ended("lost");
   }
-  const first = leavePod(walk, host, pod, { source, destination, isError: false, header });
-  return follow(walk, first, source, pod.link);
+  const packet = { source, destination, isError: false, header };
+  return repeatSmaller(walk, { host, link: pod.link }, () =>
+    follow(walk, leavePod(walk, host, pod, packet), source, pod.link),
+  );
 }
 
 /** The result of crossing a segment or tunnel; `heard` if the packet was sent in a broadcast frame and its owner accepted it. */
@@ -131,7 +149,9 @@ function forward(
   arrived: Packet,
   { egress, packet, isRedirecting }: Extract<Received, { readonly kind: "forward" }>,
 ): CarriedPacket {
-  if (!fitLink(walk, egress)) {
+  if (!fitLink(walk, egress, walk.mayFragment && walk.world.family !== IPV6)) {
+    // No error is sent about an error; RFC 4443, 2.4.
+    if (packet.isError) return { kind: "lost" };
     const end = sayTooLong(walk, egress, arrived, answerAt(place));
     return end === "lost"
       ? { kind: end }
@@ -212,7 +232,11 @@ function receiveBroadcast(walk: Walk, egress: Egress, packet: Packet): CarriedPa
 function sendUnderlay(walk: Walk, from: Sending): Carried {
   const { packetBytes } = walk;
   const way = walkPacket(walk, from);
-  if (way.out !== null) noteTunnelMtu(walk, from.host, { outerBytes: packetBytes, mtu: way.out.link.mtu });
+  if (way.out !== null)
+    noteTunnelMtu(walk, from.host, {
+      outerBytes: packetBytes,
+      mtu: sendingMtu(walk, { host: from.host, link: way.out }),
+    });
   if (
     way.end === "accepted" &&
     way.at !== null &&

@@ -1,5 +1,5 @@
 import type { LinkName, WireguardLink, WireguardPeer } from "#model/index.js";
-import { contains, formatIp, type Ip } from "#model/ip/index.js";
+import { contains, formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
 import { HOP_RULE } from "../routing/stop.js";
 import { firstTo } from "../walk/header.js";
 import type { Packet } from "../walk/packet.js";
@@ -18,6 +18,7 @@ export function carryWireguard(
   send: SendUnderlay,
   packet: Packet,
 ): Carried {
+  if (isIPv6(packet.destination)) return { kind: "unknown", why: "IPv6 through WireGuard is not modelled" };
   const own = stateOf(walk, host).host.wireguard?.find(({ name }) => name === link.name);
   if (own === undefined)
     return {

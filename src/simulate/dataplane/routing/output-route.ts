@@ -46,19 +46,34 @@ export function routeOutput(
   destination: Ip,
   choices: Choices = {},
 ): OutputRoute {
-  const first = routeOnce(host, source, destination, choices);
+  // ip6_route_output_flags: without a source, the preferred link is binding.
+  const bound = source === null && choices.preferred ? { ...choices, outgoing: choices.preferred } : choices;
+  const first = routeOnce(host, source, destination, bound);
   if (host.family !== IPV6 || source !== null || first.kind === "unknown") return first;
   // Without a route, IPv6 chooses a source and tries again, so that rules can match it; net/ipv6/ip6_output.c, ip6_dst_lookup_tail.
   const chosen = first.kind === "drop" ? selectIpv6Source(host, null, destination) : first.source;
-  if (first.kind === "drop") return isZeroIp(chosen) ? first : routeOnce(host, chosen, destination, choices);
-  return isZeroIp(chosen) ? drop("no source address", "the host has no usable IPv6 address") : first;
+  if (first.kind === "drop") return isZeroIp(chosen) ? first : routeOnce(host, chosen, destination, bound);
+  return (first.kind === "out" && checkIpv6Source(host, first.out, chosen)) || first;
+}
+
+/** A static route may well be all that the files say about a link whose address a router hands out. */
+function checkIpv6Source(
+  { leases }: CompiledHost,
+  out: CompiledLink,
+  source: Ip,
+): Dropped | UnknownWay | null {
+  if (isZeroIp(source)) return drop("no source address", "the host has no usable IPv6 address");
+  const isLeased = leases.some(({ link, kind }) => link === out.name && kind !== "way-out");
+  if (!isLeased || !isLinkLocalIp(source)) return null;
+  const why = `the source address on \`${out.name}\` comes from SLAAC or DHCPv6, and is not in the config files`;
+  return { kind: "unknown", why, cause: "lease" };
 }
 
 function routeOnce(
   host: CompiledHost,
   source: Ip | null,
   destination: Ip,
-  { select, pick, hear, vrf, preferred, mark = 0 }: Choices,
+  { select, pick, hear, vrf, preferred, outgoing = null, mark = 0 }: Choices & Partial<LookupKey>,
 ): OutputRoute {
   if (host.family === IPV6 && preferred === undefined && isLinkLocalIp(destination))
     return {
@@ -71,7 +86,7 @@ function routeOnce(
     source: source ?? host.family.unspecified,
     destination,
     incoming: null,
-    outgoing: null,
+    outgoing,
     vrf,
     preferred,
     mark,

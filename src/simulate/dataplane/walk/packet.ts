@@ -48,7 +48,7 @@ export interface Sending {
   /** Missing for a ping. */
   readonly header?: Header;
   readonly mark?: number;
-  /** The incoming link of the packet being answered. The kernel replies in its VRF. */
+  /** The incoming link of the packet being answered, or a tunnel's lower link. The kernel routes in its VRF. */
   readonly answering?: LinkName | undefined;
   /** The tunnel whose outer packet it is. */
   readonly tunnel?: CompiledLink;

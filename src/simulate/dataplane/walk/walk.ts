@@ -37,6 +37,8 @@ export interface Walk {
   measured: Measured | null;
   /** The path MTU that the sender has learnt in this flow, in bytes; null if none. */
   pathMtu: number | null;
+  /** The same for the sender of an IPv6 reply or tunnel packet, until it has reacted. */
+  tooBig: number | null;
   /** The choice made for each old entry that a host may still have, by host and subject; null means no entry. */
   readonly recalled: Map<string, Recollection | null>;
   /** Some host had such a choice. */
@@ -124,6 +126,7 @@ export function startWalk(world: World, chooser: Chooser, isTraced: boolean): Wa
     mayFragment: true,
     measured: null,
     pathMtu: null,
+    tooBig: null,
     announcements: [],
     concurrentFrom: Number.POSITIVE_INFINITY,
     lastDefault: new Map(),

@@ -4,6 +4,7 @@ import {
   type Host,
   type HostId,
   type LinkName,
+  linkOf,
   type Recollection,
   type Segment,
   type Snapshot,
@@ -52,6 +53,8 @@ export interface World extends HostIndex {
   readonly hasRules: boolean;
   /** Whether the wiring lists a link, and so defines what it connects to. */
   readonly isWired: (host: HostId, link: LinkName) => boolean;
+  /** Whether the MTU of a link differs between the stages of its host, including past ones. */
+  readonly isResized: (host: number, link: LinkName) => boolean;
   /** Cache entries that hosts may have kept from earlier stages; null if none has a history. */
   readonly memory: Memory | null;
   /** The addresses that a host, by index, announces to the other overlay nodes for its pods. */
@@ -97,6 +100,8 @@ export function buildWorld(
     hasStaticBonds: staged.some(({ stages }) => stages.some(({ links }) => links.some(isStaticBond))),
     hasRules: staged.some(({ stages }) => stages.some(({ firewall }) => firewall !== undefined)),
     isWired: indexWired(segments),
+    isResized: (host, link) =>
+      new Set(staged[host] && everyStage(staged[host]).map((stage) => linkOf(stage, link)?.mtu)).size > 1,
     memory: buildMemory(staged, segments, only),
     announced: indexAnnounced(staged),
   };
