@@ -43,7 +43,7 @@ const reach = z.discriminatedUnion("kind", [
   withKeys({ kind: z.literal("ssh"), configFile: text.nullable(), acceptsNewHostKeys: flag }),
   withKeys({ kind: z.literal("lab"), name: text }),
 ]);
-const packets = { size: textOrNumber, tcp: textOrNumber, udp: textOrNumber };
+const packets = { size: textOrNumber, tcp: textOrNumber, udp: textOrNumber, ipv6: flag };
 const change = { change: text, text: text.optional() };
 const choices = {
   names: withKeys({ from: text, to: text }).optional(),

@@ -8,8 +8,9 @@ import {
   ok,
   ownersOf,
   type Result,
+  snapshotIn,
 } from "#model/index.js";
-import { contains, formatIp, type Ip, parseIPv4 } from "#model/ip/index.js";
+import { contains, formatIp, IPV4, type Ip, type Prefix, parseIp } from "#model/ip/index.js";
 import type { FlowDestination, MatrixHosts } from "#output/results/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import {
@@ -20,7 +21,7 @@ import {
   ownedAddresses,
 } from "#simulate/dataplane/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
-import { type AskedPackets, parsePackets } from "../trace/asked-packets.js";
+import { type AskedPackets, parseFamily, parsePackets } from "../trace/asked-packets.js";
 import { doubtVip } from "../trace/doubt-vip.js";
 import { say } from "../trace/messages.js";
 
@@ -46,22 +47,24 @@ export interface MatrixRequest extends AskedPackets {
 export function matrix(request: MatrixRequest): Result<Matrix, Failure> {
   const extra: Ip[] = [];
   for (const text of request.to ?? []) {
-    const address = parseIPv4(text);
+    const address = parseIp(text);
     if (address === null) return err(say.notAnAddress(text));
     extra.push(address);
   }
   const packets = parsePackets(request);
   if (!packets.ok) return packets;
+  const family = parseFamily(request, request.to ?? []);
+  if (!family.ok) return family;
   const network = openWholeNetwork(request.source);
   if (!network.ok) return network;
-  const { snapshot } = network.value;
-  const targets = [...new Set([...ownedAddresses(snapshot.hosts.values()), ...extra])];
-  const described = describeTargets(network.value, targets);
+  const seen = { ...network.value, snapshot: snapshotIn(network.value.snapshot, family.value ?? IPV4) };
+  const targets = [...new Set([...ownedAddresses(seen.snapshot.hosts.values()), ...extra])];
+  const described = describeTargets(seen, targets);
   return ok({
     network: network.value,
-    ...describeHosts(network.value, described),
+    ...describeHosts(seen, described),
     targets: described,
-    flows: { [Symbol.iterator]: () => evaluateAll(network.value, targets, packets.value, request) },
+    flows: { [Symbol.iterator]: () => evaluateAll(seen, targets, packets.value, request) },
   });
 }
 
@@ -96,9 +99,11 @@ function describeTargets({ snapshot, fleet }: Network, addresses: readonly Ip[])
 }
 
 function kindInCluster(address: Ip, clusters: readonly Cluster[]): FlowDestination["kind"] | null {
+  const holds = (network: Prefix): boolean => contains(network, address);
   if (clusters.some(({ vip }) => vip === address)) return "vip";
-  if (clusters.some(({ serviceCidr }) => contains(serviceCidr, address))) return "service";
-  return clusters.some(({ podCidr }) => contains(podCidr, address)) ? "pod-network" : null;
+  if (clusters.some(({ serviceCidr, serviceCidrs = [serviceCidr] }) => serviceCidrs.some(holds)))
+    return "service";
+  return clusters.some(({ podCidr, podCidrs = [podCidr] }) => podCidrs.some(holds)) ? "pod-network" : null;
 }
 
 function kindByOwners(owners: readonly HostId[], nodes: ReadonlySet<HostId>): FlowDestination["kind"] {

@@ -1,9 +1,12 @@
 import { err, type Failure, ok, type Result } from "#model/index.js";
+import { type Family, familyOf, IPV4, IPV6, parseIp } from "#model/ip/index.js";
 import { type FlowKey, parseFlowSize } from "#simulate/dataplane/index.js";
 import { say } from "./messages.js";
 
 /** The packets to simulate, as the operator specified them. Defaults to a small ping. */
 export interface AskedPackets {
+  /** Simulates IPv6. An IPv6 address in the request implies it. */
+  readonly ipv6?: boolean | undefined;
   /** The ping size; small if null or missing. */
   readonly size?: string | number | null;
   /** The port of a connection, or of a datagram and its answer. */
@@ -11,7 +14,18 @@ export interface AskedPackets {
   readonly udp?: string | number | undefined;
 }
 
-/** Parses the options. At most one of the three may be given. */
+/** The family that the option or the addresses among these words ask for; null if they leave it open. */
+export function parseFamily(
+  { ipv6 }: AskedPackets,
+  words: readonly string[],
+): Result<Family | null, Failure> {
+  const families = words.map(parseIp).map((address) => (address === null ? null : familyOf(address)));
+  const ipv4 = words[families.indexOf(IPV4)];
+  if (ipv6 !== true && !families.includes(IPV6)) return ok(ipv4 === undefined ? null : IPV4);
+  return ipv4 === undefined ? ok(IPV6) : err(say.mixedFamilies(ipv4));
+}
+
+/** Parses the size or port. At most one may be given. */
 export function parsePackets(asked: AskedPackets): Result<Pick<FlowKey, "size" | "port">, Failure> {
   const [bytes, tcp, udp] = [asked.size, asked.tcp, asked.udp].map((given) => given?.toString());
   if ([bytes, tcp, udp].filter((text) => typeof text === "string").length > 1)

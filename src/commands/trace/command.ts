@@ -29,7 +29,7 @@ export function registerTrace(program: Command, context: CommandContext): void {
     .summary("simulate a packet and its reply, hop by hop")
     .description("Follows one request and its reply through routes, firewalls and NAT, hop by hop.")
     .argument("<from>", "a host, pod@HOST, or the address of a host or pod")
-    .argument("<to>", "a host, pod@HOST, or any IPv4 address, such as a Service's");
+    .argument("<to>", "a host, pod@HOST, or any IP address, such as a Service's");
   addFormatOptions(addPacketOptions(addSourceOptions(command)), FORMATS)
     .addHelpText("after", EXAMPLES)
     .action((from: string, to: string, options: TraceOptions) => runTrace(from, to, options, context));
@@ -42,8 +42,8 @@ async function runTrace(
   context: CommandContext,
 ): Promise<void> {
   const print = readPrinter(options, FORMATS, context);
-  const { size = null, tcp, udp } = options;
-  const result = orFail(trace({ source: readSource(options, context), from, to, size, tcp, udp }));
+  const { size = null, tcp, udp, ipv6 } = options;
+  const result = orFail(trace({ source: readSource(options, context), from, to, size, tcp, udp, ipv6 }));
   const { network, flow } = result;
   await print({
     ...result,

@@ -1,5 +1,14 @@
-import { err, type Failure, type Host, hostId, ok, type Result, type Snapshot } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import {
+  err,
+  type Failure,
+  type Host,
+  holdsIp,
+  hostId,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
+import { parseIp } from "#model/ip/index.js";
 import { say } from "./messages.js";
 
 /** The host with this name, or else the only host with this address. */
@@ -19,6 +28,6 @@ export function findHost(snapshot: Snapshot, name: string): Result<Host, Failure
 
 /** The hosts that have this address; none if the text is not an address. */
 export function hostsWithAddress({ hosts }: Snapshot, text: string): readonly Host[] {
-  const address = parseIPv4(text);
-  return [...hosts.values()].filter(({ addresses }) => addresses.some(({ ip }) => ip === address));
+  const address = parseIp(text);
+  return [...hosts.values()].filter((host) => address !== null && holdsIp(host, address));
 }

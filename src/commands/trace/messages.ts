@@ -4,19 +4,23 @@ import { fewQuoted, quotedAnd, quotedWith } from "#model/text/index.js";
 /** Messages for invalid endpoints or packet options. */
 export const say = {
   unknownTarget: fails("usage", (name: string, nearest: readonly string[]) => ({
-    message: `The destination \`${name}\` is not a known host or an IPv4 address.`,
+    message: `The destination \`${name}\` is not a known host or an IP address.`,
     hint:
       nearest.length > 0
         ? `Did you mean ${quotedWith(nearest, " or ")}?`
         : "Pass a host name, or an address such as `10.0.0.1`.",
   })),
-  noAddress: fails("usage", (name: string) => ({
-    message: `\`${name}\` has no known IPv4 address other than loopback.`,
+  noAddress: fails("usage", (name: string, family: string) => ({
+    message: `\`${name}\` has no known ${family} address other than loopback${family === "IPv6" ? " or link-local" : ""}.`,
     hint: "Pass an address as the destination.",
   })),
   notAnAddress: fails("usage", (text: string) => ({
-    message: `Expected an IPv4 address for \`--to\`, found \`${text}\`.`,
+    message: `Expected an IP address for \`--to\`, found \`${text}\`.`,
     hint: "Pass an address such as `10.0.0.1`. Repeat `--to` to add more.",
+  })),
+  mixedFamilies: fails("usage", (address: string) => ({
+    message: `\`${address}\` is an IPv4 address, but the other arguments ask for IPv6.`,
+    hint: "Run the command once for each family.",
   })),
   severalPackets: fails("usage", () => ({
     message: "`--tcp`, `--udp` and `--size` cannot be used together.",

@@ -1,6 +1,7 @@
 import {
   err,
   type Failure,
+  familyOfHost,
   type Host,
   type HostId,
   hostId,
@@ -9,21 +10,24 @@ import {
   ok,
   type Result,
   type Snapshot,
+  snapshotIn,
 } from "#model/index.js";
-import { formatIp, type Ip, isLoopbackIp, parseIPv4 } from "#model/ip/index.js";
+import { type Family, formatIp, IPV4, IPV6, type Ip, parseIp } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import {
   buildSnapshotWorld,
   compileHost,
   evaluateFlow,
+  type FlowKey,
   type FlowResult,
   HOP_RULE,
+  isFlowTarget,
   podAt,
   somePodOf,
   type World,
 } from "#simulate/dataplane/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
-import { type AskedPackets, parsePackets } from "./asked-packets.js";
+import { type AskedPackets, parseFamily, parsePackets } from "./asked-packets.js";
 import { doubtVip } from "./doubt-vip.js";
 import { findHost, hostsWithAddress } from "./find-host.js";
 import { say } from "./messages.js";
@@ -57,18 +61,33 @@ export interface TraceExit {
 export function trace(request: TraceRequest): Result<Trace, Failure> {
   const packets = parsePackets(request);
   if (!packets.ok) return packets;
+  const family = parseFamily(request, [request.from, request.to]);
+  if (!family.ok) return family;
   const network = openWholeNetwork(request.source);
   if (!network.ok) return network;
-  const { snapshot } = network.value;
+  const first = traceIn(network.value, family.value ?? IPV4, request, packets.value);
+  if (first.ok || family.value !== null) return first;
+  // The named host or its pods may have IPv6 only.
+  const second = traceIn(network.value, IPV6, request, packets.value);
+  return second.ok ? second : first;
+}
+
+function traceIn(
+  network: Network,
+  family: Family,
+  request: TraceRequest,
+  packets: Pick<FlowKey, "size" | "port">,
+): Result<Trace, Failure> {
+  const snapshot = snapshotIn(network.snapshot, family);
   const world = buildSnapshotWorld(snapshot);
   const from = findSender(snapshot, world, request.from);
   if (!from.ok) return from;
   const to = findTarget(snapshot, world, request.to);
   if (!to.ok) return to;
   const { address, target } = to.value;
-  const key = { ...from.value, host: world.indexOf.get(from.value.host) ?? 0, to: address, ...packets.value };
-  const flow = doubtVip(network.value, evaluateFlow(world, key, true));
-  return ok({ network: network.value, flow, target, exit: findExit(snapshot, address, flow) });
+  const key = { ...from.value, host: world.indexOf.get(from.value.host) ?? 0, to: address, ...packets };
+  const flow = doubtVip(network, evaluateFlow(world, key, true));
+  return ok({ network, flow, target, exit: findExit(snapshot, address, flow) });
 }
 
 /** The packet reaches a segment on which no host of the fleet answers for its address. */
@@ -98,7 +117,7 @@ interface Sender {
 function findSender(snapshot: Snapshot, world: World, name: string): Result<Sender, Failure> {
   if (snapshot.hosts.has(hostId(name))) return ok({ host: hostId(name) });
   if (name.startsWith(POD_OF)) return findPod(snapshot, world, name.slice(POD_OF.length));
-  const pod = parseIPv4(name);
+  const pod = parseIp(name);
   if (pod === null || hostsWithAddress(snapshot, name).length > 0) {
     const host = findHost(snapshot, name);
     return host.ok ? ok({ host: host.value.id }) : host;
@@ -137,16 +156,17 @@ function findTarget(snapshot: Snapshot, world: World, name: string): Result<Targ
     const found = findPod(snapshot, world, name.slice(POD_OF.length));
     return found.ok ? ok({ address: found.value.pod, target: null }) : found;
   }
-  const address = parseIPv4(name);
+  const address = parseIp(name);
   if (address !== null) return ok({ address, target: null });
   return err(say.unknownTarget(name, nearestNames(name, [...snapshot.hosts.keys()])));
 }
 
-/** The first global address, which other hosts have in their tables and DNS servers. */
+/** The first usable global address, which other hosts have in their tables and DNS servers. */
 function addressOf(host: Host): Result<Target, Failure> {
-  const own = host.addresses.filter((address) => !isLoopbackIp(address.ip));
-  const chosen = own.find((address) => address.scope === "global") ?? own[0];
-  if (chosen === undefined) return err(say.noAddress(host.id));
+  const own = host.addresses.filter(isFlowTarget);
+  const chosen =
+    own.find(({ scope, dad, isDeprecated }) => scope === "global" && !dad && !isDeprecated) ?? own[0];
+  if (chosen === undefined) return err(say.noAddress(host.id, familyOfHost(host).name));
   const others = own.filter((address) => address.ip !== chosen.ip).map((address) => formatIp(address.ip));
   return ok({ address: chosen.ip, target: { host: host.id, others } });
 }

@@ -1,6 +1,7 @@
 import { addTo, cached, grouped, type HostId } from "#model/index.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
 import { capitalize, few, hostList, plural } from "#model/text/index.js";
-import type { FlowResult } from "#simulate/dataplane/index.js";
+import { type FlowResult, traitsOf } from "#simulate/dataplane/index.js";
 import { describeLoop, findFailingHop } from "./verdict-text.js";
 
 const MAX_CAUSES = 10;
@@ -28,7 +29,8 @@ function describeCause(flow: FlowResult): string {
   const dropped = `${flow.verdict === "lost-reply" ? "reply " : ""}dropped on ${place}`;
   if (hop.filter !== undefined) return `${dropped} by ${hop.rule}`;
   if (hop.rule.startsWith("rp_filter")) return `${dropped} by ${hop.rule}: ${hop.why}`;
-  return `${dropped}: ${hop.unanswered === undefined ? hop.why : `no ARP reply for \`${hop.unanswered}\``}`;
+  const { reply } = traitsOf(flow.to.includes(":") ? IPV6 : IPV4).words;
+  return `${dropped}: ${hop.unanswered === undefined ? hop.why : `no ${reply} for \`${hop.unanswered}\``}`;
 }
 
 /** Each cause once, with its flows below it. Addresses that fail for the same senders share a line. */

@@ -28,6 +28,8 @@ export interface MatrixHosts {
 export interface MatrixFlows extends MatrixHosts {
   readonly targets: readonly FlowDestination[];
   readonly flows: Iterable<FlowResult>;
+  /** The hosts also have IPv6 flows, which these are not. Only the text says so. */
+  readonly omitsIpv6?: boolean;
 }
 
 /** One flow as `trace --json` prints it; the fields are those of the matrix. */

@@ -23,6 +23,7 @@ export function* renderMatrixText(result: MatrixFlows, style: TextStyle = PLAIN)
   }
   const blocks = [
     renderTotals(tally),
+    result.omitsIpv6 ? "This is IPv4 only. Pass `--ipv6` for the IPv6 flows." : "",
     renderWithoutAddress(result),
     describeFailures(tally.failures).join("\n"),
     renderFiltered(tally),

@@ -58,7 +58,10 @@ export function followFlow(flow: ShownFlow, world: World | null, isPlanned = fal
   const failsAt = verdict === "loop" && circle.length > 0 ? circle : [hops.at(-1)?.host ?? flow.from];
   const place = someOf(failsAt, MAX_STEPS);
   const lost = verdict === "lost-reply" ? "arrives, but the reply is lost" : "is lost";
-  const what = verdict === "loop" ? `loops between ${place} until its TTL expires` : `${lost} at ${place}`;
+  const what =
+    verdict === "loop"
+      ? `loops between ${place} until its ${world.traits.words.ttl} expires`
+      : `${lost} at ${place}`;
   return { flow, text: `${name} ${what}.`, steps, failsAt, isTraced: true };
 }
 

@@ -8,8 +8,9 @@ import {
   ownersOf,
   type ProbeKind,
   type Snapshot,
+  snapshotIn,
 } from "#model/index.js";
-import { contains, formatIp, type Ip } from "#model/ip/index.js";
+import { contains, type Family, formatIp, IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import { findUnstatedFlows, type Network } from "#simulate/boot/index.js";
 import {
   buildSnapshotWorld,
@@ -17,6 +18,7 @@ import {
   evaluateExits,
   evaluateFlow,
   type FlowKey,
+  familiesWithFlows,
   foldFlows,
   ownedAddresses,
   type World,
@@ -30,8 +32,20 @@ const MAX_WALKS = 40_000;
 
 /** The model's predictions for a network, with any measurements. */
 export function findNetworkFlows(network: Network, hosts: Hosts): FlowSet {
-  const { snapshot, measurement } = network;
-  const isWanted = findWantedLosses(network);
+  const ipv4 = findFlowsIn(IPV4, network, hosts);
+  if (network.measurement?.ipv6 === undefined && !familiesWithFlows(network.snapshot).includes(IPV6))
+    return ipv4;
+  const ipv6 = findFlowsIn(IPV6, network, hosts);
+  return {
+    ...(ipv6.isSample || ipv4.flows.length === 0 ? ipv6 : ipv4),
+    flows: [...ipv4.flows, ...ipv6.flows],
+  };
+}
+
+function findFlowsIn(family: Family, network: Network, hosts: Hosts): FlowSet {
+  const { measurement } = network;
+  const snapshot = snapshotIn(network.snapshot, family);
+  const isWanted = findWantedLosses({ ...network, snapshot });
   const world = buildSnapshotWorld(snapshot);
   if (measurement !== undefined) return besideMeasurement(measurement, world, hosts, isWanted);
   const { asked, basis, ...sample } = chooseFlows(snapshot, world);
@@ -88,12 +102,12 @@ function chooseFlows(snapshot: Snapshot, world: World): Choice {
 }
 
 function besideMeasurement(
-  { at, pairs }: Measurement,
+  { at, pairs, ipv6 = [] }: Measurement,
   world: World,
   hosts: Hosts,
   isWanted: ReturnType<typeof findWantedLosses>,
 ): FlowSet {
-  const flows = pairs.map(({ from, to, probe, observed }): ShownFlow => {
+  const flows = (world.family === IPV6 ? ipv6 : pairs).map(({ from, to, probe, observed }): ShownFlow => {
     const host = world.indexOf.get(from);
     const verdicts =
       host === undefined || !world.owners.has(to)
@@ -118,14 +132,19 @@ export function packetsOf(probe: ProbeKind): Pick<FlowKey, "size" | "port"> {
 }
 
 /**
- * Identifies flows whose loss does not matter: an invariant exempts them, they go from a host without pods to the pod network, or they
- * leave the fleet.
+ * Identifies flows whose loss does not matter: an invariant exempts them, they go from a host without pods to the pod network or
+ * from a host without IPv6 to such an address, or they leave the fleet.
  */
 function findWantedLosses({ snapshot, fleet }: Network): (from: HostId, to: Ip) => boolean {
   const ofPods = [...snapshot.hosts.values()].flatMap(({ id, addresses }) =>
     addresses.flatMap(({ link, ip }) => (isContainerNetworkLink(link) ? [{ id, ip }] : [])),
   );
   const [nodes, podAddresses] = [new Set(ofPods.map(({ id }) => id)), new Set(ofPods.map(({ ip }) => ip))];
+  const withoutIpv6 = new Set(
+    [...snapshot.hosts.values()]
+      .filter((host) => host.isIpv6View && ownedAddresses([host]).length === 0)
+      .map(({ id }) => id),
+  );
   const owners = ownersOf(snapshot);
   const leavesFleet = findLeaving(snapshot);
   const leadsTo = ({ to: end }: Invariant, to: Ip): boolean =>
@@ -138,7 +157,7 @@ function findWantedLosses({ snapshot, fleet }: Network): (from: HostId, to: Ip) 
         leadsTo(each, to),
     );
     if (rule !== undefined) return rule.expect !== "delivered";
-    return (podAddresses.has(to) && !nodes.has(from)) || leavesFleet(from, to);
+    return withoutIpv6.has(from) || (podAddresses.has(to) && !nodes.has(from)) || leavesFleet(from, to);
   };
 }
 
