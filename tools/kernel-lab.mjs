@@ -10,6 +10,7 @@ const OPTIONS = {
   seed: { type: "string" },
   jobs: { type: "string" },
   simulator: { type: "string" },
+  family: { type: "string" },
   profile: { type: "string" },
   seconds: { type: "string" },
   shrink: { type: "string" },
@@ -23,6 +24,7 @@ const USAGE = `Compares the simulator with the kernel of this machine, on random
   --seed S      seed of the first fleet (default: from the clock)
   --simulator X none: the kernel alone; command: bin/pointsman (default: in this process)
   --jobs J      fleets at a time (default 6)
+  --family 4|6  only flows of this family (default: both, with N fleets each)
   --profile P   only fleets of this profile
   --seconds T   take no new fleet after this time
   --shrink N    disagreements to shrink (default 3)

@@ -6,7 +6,11 @@ import { runTests } from "./vitest.js";
 const QUICK = ["unit", "docs"];
 
 /** How much of the comparison with the kernel belongs to the quick tests. */
-const COMPARISON = { POINTSMAN_LAB_FLEETS: "20", POINTSMAN_LAB_SECONDS: "10" };
+const COMPARISON = {
+  POINTSMAN_LAB_FLEETS: "20",
+  POINTSMAN_LAB_IPV6_FLEETS: "3",
+  POINTSMAN_LAB_SECONDS: "10",
+};
 
 /** The tools needed to create network namespaces and send packets in them. */
 const MISSING = ["ip", "python3"].filter((command) => !isInstalled(command));

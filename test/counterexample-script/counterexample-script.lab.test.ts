@@ -5,10 +5,16 @@ import { type BadState, renderWitnessScript } from "#commands/index.js";
 import { applyOperation, hostId, linkName } from "#model/index.js";
 import { evaluateOne } from "#simulate/dataplane/index.js";
 import { buildSnapshot, ip, type SnapshotSketch } from "../fleet-builder.js";
+import { withIpv6 } from "../ipv6-builder.js";
 
 /** A state with what the simulator says of one of its flows. */
-function badState(sketch: SnapshotSketch, from: string, to: string): BadState {
-  const { hosts, segments } = buildSnapshot(sketch);
+function badState(
+  sketch: SnapshotSketch,
+  from: string,
+  to: string,
+  ipv6?: Parameters<typeof withIpv6>[1],
+): BadState {
+  const { hosts, segments } = ipv6 ? withIpv6(buildSnapshot(sketch), ipv6) : buildSnapshot(sketch);
   const { verdict, path } = evaluateOne({ hosts, segments }, hostId(from), ip(to));
   const histories = new Map([...hosts].map(([id, host]) => [id, [host]]));
   const flow = { from: hostId(from), to: ip(to) };
@@ -58,6 +64,19 @@ describe("the script of a counterexample, run on this kernel", () => {
     const request = badState(LOST, "a", "10.9.0.9");
     expect(request.verdict).toBe("lost");
     expect(run(request)).toMatchObject({ code: 0, output: expect.stringContaining("Observed: lost.") });
+  });
+
+  it.each([
+    ["fd00:9::9", "loop"],
+    ["fd00:2::2", "lost-reply"],
+  ])("shows that a packet to %s ends as `%s`", (to, verdict) => {
+    const forwards = "sysctl conf.all.forwarding 1";
+    const state = badState(CIRCLE, "a", to, {
+      a: ["addr fd00:1::2/64 dev e0", "route default via fe80::1 dev e0"],
+      r: [forwards, "addr fe80::1/64 dev e0", "addr fd00:2::1/64 dev e1", "route default via fd00:2::2"],
+      s: [forwards, "addr fd00:2::2/64 dev e0", "route fd00:9::/64 via fd00:2::1"],
+    });
+    expect(run(state)).toMatchObject({ code: 0, output: expect.stringContaining(`Observed: ${verdict}.`) });
   });
 
   it("exits 1 if the kernel behaves differently", () => {

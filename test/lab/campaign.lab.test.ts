@@ -7,31 +7,39 @@ import { chosenSimulator } from "./simulator.js";
 
 const DEFAULTS = { fleets: 300, seed: 1, jobs: 6, shrink: 3 };
 
-it("the simulator gives the kernel's verdict and both its paths for every flow of every random fleet", async () => {
-  expect(canBuildNamespaces(), "network namespaces need root").toBe(true);
-  const options = optionsFromEnvironment();
-  const result = await runCampaign(options);
-  const folder = setting("keep");
-  for (const { fleet, found, isShrunk } of result.disagreements) {
-    const place = folder !== undefined && isShrunk ? await writeDisagreement(folder, fleet, found) : "";
-    process.stdout.write(
-      `\n${fleet.origin}: ${found.kernel.from} to ${found.kernel.to}: ${found.differences.join("; ")} ${place}\n`,
-    );
-    if (isShrunk) process.stdout.write(`${JSON.stringify(fleet)}\n`);
-  }
-  process.stdout.write(`\n${lastLine(options, result)}\n`);
-  expect(result.unfinished, "flows that did not come to rest").toBe(0);
-  expect(result.disagreements.length, "disagreements").toBe(0);
-  expect(result.unknown, "flows the simulator calls unknown").toEqual([]);
-});
+const FAMILIES = ["4", "6"].filter((family) => family === (setting("family") ?? family));
 
-function optionsFromEnvironment(): CampaignOptions {
+it.each(FAMILIES)(
+  "the simulator gives the kernel's verdict and both its paths for every IPv%s flow of every random fleet",
+  async (family) => {
+    expect(canBuildNamespaces(), "network namespaces need root").toBe(true);
+    const options = optionsFromEnvironment(family === "6");
+    const result = await runCampaign(options);
+    const folder = setting("keep");
+    for (const { fleet, found, isShrunk } of result.disagreements) {
+      const place = folder !== undefined && isShrunk ? await writeDisagreement(folder, fleet, found) : "";
+      process.stdout.write(
+        `\n${fleet.origin}: ${found.kernel.from} to ${found.kernel.to}: ${found.differences.join("; ")} ${place}\n`,
+      );
+      if (isShrunk) process.stdout.write(`${JSON.stringify(fleet)}\n`);
+    }
+    process.stdout.write(`\n${lastLine(options, result)}\n`);
+    expect(result.unfinished, "flows that did not come to rest").toBe(0);
+    expect(result.disagreements.length, "disagreements").toBe(0);
+    expect(result.unknown, "flows the simulator calls unknown").toEqual([]);
+  },
+);
+
+function optionsFromEnvironment(isDualStack: boolean): CampaignOptions {
   const profile = setting("profile");
   const seconds = setting("seconds");
   let done = 0;
-  const fleets = Number(setting("fleets") ?? DEFAULTS.fleets);
+  const fleets = Number(
+    (isDualStack ? setting("ipv6_fleets") : undefined) ?? setting("fleets") ?? DEFAULTS.fleets,
+  );
   return {
     fleets,
+    isDualStack,
     seed: Number(setting("seed") ?? DEFAULTS.seed),
     jobs: Number(setting("jobs") ?? DEFAULTS.jobs),
     simulate: chosenSimulator(),
@@ -62,7 +70,7 @@ function lastLine(options: CampaignOptions, result: CampaignResult): string {
   const lines = [
     ...result.unsteady.map((name) => `unsteady: ${name}`),
     ...result.unknown.slice(0, 20).map((name) => `unknown: ${name}`),
-    `${result.fleets} fleets from seed ${options.seed}, ${result.flows} flows (${verdicts}), ${result.disagreements.length} disagreements, ` +
+    `${result.fleets} fleets from seed ${options.seed}, ${result.flows} IPv${options.isDualStack ? 6 : 4} flows (${verdicts}), ${result.disagreements.length} disagreements, ` +
       `${result.unknown.length} unknown, ${result.unsteady.length} unsteady, ${result.unfinished} unfinished, ` +
       `${result.seconds.toFixed(0)} s (${rate} flows/s, ${options.jobs} at a time), Linux ${release()}, ${cpus().length} x ${cpus()[0]?.model ?? "unknown processor"}`,
   ];

@@ -1,3 +1,4 @@
+import { withRandomIpv6 } from "./dual-stack-fleet.js";
 import { type Disagreement, type Evaluation, evaluateFleet } from "./evaluate.js";
 import { allQuestions, type FleetSpecification, type FlowQuestion } from "./fleet-specification.js";
 import { type Laboratory, openLaboratory } from "./laboratory.js";
@@ -17,6 +18,8 @@ export interface CampaignOptions {
   readonly simulate: Simulator | null;
   /** Only fleets of this profile. */
   readonly profile?: string;
+  /** Gives the fleets IPv6, and sends its flows. */
+  readonly isDualStack: boolean;
   /** Stop taking new fleets after this time. */
   readonly limitMs?: number;
   /** At most so many disagreements are shrunk. */
@@ -57,7 +60,7 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
     const laboratory = openLaboratory();
     try {
       while (next < options.fleets && elapsed() < (options.limitMs ?? Number.POSITIVE_INFINITY)) {
-        const fleet = randomFleet(options.seed + next++, options.profile);
+        const fleet = drawFleet(options.seed + next++, options);
         const judgement = await evaluateFleet(laboratory, options.simulate, {
           fleet,
           questions: sampledQuestions(fleet),
@@ -79,6 +82,11 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
   };
   await Promise.all(Array.from({ length: options.jobs }, work));
   return { ...summary(evaluated), disagreements: shrunk, seconds: elapsed() / 1000 };
+}
+
+function drawFleet(seed: number, { profile, isDualStack }: CampaignOptions): FleetSpecification {
+  const fleet = randomFleet(seed, profile);
+  return isDualStack ? withRandomIpv6(seed, fleet) : fleet;
 }
 
 /** A limited sample of questions, seeded by the fleet's name. */

@@ -9,6 +9,7 @@ const simulatedFlow = z.object({
   path: z.array(z.string()),
   back: z.array(z.string()),
   paths: z.array(z.array(z.string())).optional(),
+  sources: z.array(z.string()).optional(),
   backs: z.array(z.array(z.string())).optional(),
 });
 
@@ -34,9 +35,21 @@ export function compareFlow(kernel: KernelFlow, simulated: SimulatedFlow | undef
     isKnownVerdict ? null : `verdict: kernel ${kernel.verdict}, simulator ${simulated.verdicts.join(" or ")}`,
     pathDifference("path", kernel.path, simulated.paths ?? [simulated.path], isLoop),
     pathDifference("back", kernel.back, simulated.backs ?? [simulated.back], isLoop),
+    sourceDifference(kernel.source, simulated.sources),
   ].filter((difference) => difference !== null);
   if (differences.length === 0) return { kind: "agreed" };
   return simulated.verdicts.includes("unknown") ? { kind: "unknown" } : { kind: "disagreed", differences };
+}
+
+/** The second half of a temporary address is random, and differs in a rebuilt fleet. */
+function sourceDifference(
+  kernel: string | undefined,
+  simulated: readonly string[] | undefined,
+): string | null {
+  const steady = (address: string): string => address.replace(/^(?!fe80)(.*)(?::\w+){4}$/, "$1 temporary");
+  if (kernel === undefined || simulated === undefined || simulated.map(steady).includes(steady(kernel)))
+    return null;
+  return `source: kernel ${kernel}, simulator ${simulated.join(" or ")}`;
 }
 
 function pathDifference(

@@ -5,6 +5,8 @@ export interface FleetSpecification {
   /** Layer-2 broadcast domains; the kernel is given a switch for each. */
   readonly segments: readonly string[];
   readonly hosts: readonly HostSpecification[];
+  /** Hosts have IPv6 too, and its flows are the ones that are sent. Its sysctls begin with `ipv6.`, and its routes never say `default`. */
+  readonly isDualStack?: boolean;
   /** Destinations that no host owns. */
   readonly strangers: readonly string[];
 }
@@ -21,7 +23,7 @@ export interface HostSpecification {
   readonly down: readonly string[];
   /** `conf.e0.rp_filter=1`, below net.ipv4, written in this order. */
   readonly sysctls: readonly string[];
-  /** `ip addr add LINE`. */
+  /** `ip addr add LINE`. An IPv6 line that ends with `tentative` stays so. */
   readonly addresses: readonly string[];
   /** `ip route append LINE`. */
   readonly routes: readonly string[];
@@ -85,7 +87,10 @@ export interface FlowQuestion {
 /** All addresses named by the fleet's address lines and strangers, once each, in order. */
 export function destinationsOf(fleet: FleetSpecification): readonly string[] {
   const owned = fleet.hosts.flatMap((host) => host.addresses.map(addressOfLine));
-  return [...new Set([...owned, ...fleet.strangers])];
+  const all = [...new Set([...owned, ...fleet.strangers])];
+  return fleet.isDualStack
+    ? all.filter((address) => address.includes(":") && !address.startsWith("fe80:"))
+    : all;
 }
 
 /** Every host to every destination. */

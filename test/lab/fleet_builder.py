@@ -14,6 +14,7 @@ TTL = 40
 SWITCH_MTU = 65535
 # The kernel tells a bridge's carrier and a link's routes of each other later, from a work queue (net/core/link_watch.c).
 SETTLE_SECONDS = 1.5
+QUIET_IPV6 = {"accept_dad": 0, "router_solicitations": 0, "router_solicitation_delay": 0, "hop_limit": TTL}
 
 
 class Fleet:
@@ -24,6 +25,7 @@ class Fleet:
         self.switch = Namespace()
         self.hosts = {host["name"]: Namespace() for host in specification["hosts"]}
         self.refused = {}
+        self.is_dual_stack = specification.get("isDualStack", False)
         self._quiet_ipv6()
         self._wire()
         self._configure()
@@ -36,12 +38,15 @@ class Fleet:
         for host in self.specification["hosts"]:
             for link in _links_with_neighbours(host):
                 for key, value in timing.items():
-                    self.hosts[host["name"]].write(f"ipv4/neigh/{link}/{key}", value)
+                    self.hosts[host["name"]].write(f"ipv{6 if self.is_dual_stack else 4}/neigh/{link}/{key}", value)
 
     def _quiet_ipv6(self):
         for namespace in [*self.hosts.values(), self.switch]:
-            namespace.write("ipv6/conf/all/disable_ipv6", 1)
-            namespace.write("ipv6/conf/default/disable_ipv6", 1)
+            is_on = self.is_dual_stack and namespace is not self.switch
+            namespace.write("bridge/bridge-nf-call-ip6tables", 0)
+            for key, value in (QUIET_IPV6 if is_on else {"disable_ipv6": 1}).items():
+                for scope in ("all", "default", "lo"):
+                    namespace.write(f"ipv6/conf/{scope}/{key}", value)
 
     def _wire(self):
         """Makes every segment a switch that learns, without spanning tree or multicast snooping."""
@@ -73,12 +78,27 @@ class Fleet:
                 namespace.write(f"ipv4/{key}", value)
             for setting in host["sysctls"]:
                 key, value = setting.split("=")
-                namespace.write("ipv4/" + "/".join(part.replace("/", ".") for part in key.split(".")), value)
+                path = "/".join(part.replace("/", ".") for part in key.split("."))
+                namespace.write(path if key.startswith("ipv6.") else f"ipv4/{path}", value)
             refused = _batch(namespace, "ip", [f"link set dev {mtu}" for mtu in host.get("mtus", [])])
             refused += _batch(namespace, "ip", _layer3_lines(host))
+            refused += _batch(namespace, "ip -6", [f"rule add {rule}" for rule in host["rules"] if ":" in rule])
             refused += _batch(namespace, "bridge", [f"fdb {entry}" for entry in host["fdb"]])
             self.refused[host["name"]] = refused
+        if self.is_dual_stack:
+            self._add_tentative()
         self.set_neighbour_timing(NEIGHBOUR_TIMING)
+
+    def _add_tentative(self):
+        """Once all other addresses are usable, duplicate address detection is turned on, and made to take an hour."""
+        settle(self)
+        self.set_neighbour_timing({"retrans_time_ms": 3_600_000})
+        for host in self.specification["hosts"]:
+            lines = [f"addr add {line.removesuffix(' tentative')}" for line in host["addresses"] if line.endswith(" tentative")]
+            if lines:
+                self.hosts[host["name"]].write("ipv6/conf/all/accept_dad", 1)
+                _batch(self.hosts[host["name"]], "ip", lines)
+        time.sleep(0.3)
 
 
 def write_snapshot(fleet, directory):
@@ -88,10 +108,11 @@ def write_snapshot(fleet, directory):
     for name, namespace in fleet.hosts.items():
         folder = os.path.join(directory, "hosts", name)
         os.makedirs(folder, exist_ok=True)
-        for file, command in SNAPSHOT_COMMANDS.items():
+        for file, command in (SNAPSHOT_COMMANDS | (IPV6_COMMANDS if fleet.is_dual_stack else {})).items():
             running.append((os.path.join(folder, file), namespace.start(command)))
         with open(os.path.join(folder, "sysctl.txt"), "w", encoding="ascii") as file:
-            file.writelines(_sysctl_lines(namespace))
+            file.writelines(_sysctl_lines(namespace, "ipv4"))
+            file.writelines(_sysctl_lines(namespace, "ipv6") if fleet.is_dual_stack else [])
         for empty in NO_FILTER:
             open(os.path.join(folder, empty), "w", encoding="ascii").close()
     for path, process in running:
@@ -109,7 +130,7 @@ def write_snapshot(fleet, directory):
 
 
 # There and empty: hosts of these fleets have no packet filters.
-NO_FILTER = ("iptables-nft.txt", "iptables-legacy.txt", "ipset.txt", "nft.json")
+NO_FILTER = ("iptables-nft.txt", "iptables-legacy.txt", "ip6tables-nft.txt", "ip6tables-legacy.txt", "ipset.txt", "nft.json")
 
 SNAPSHOT_COMMANDS = {
     "addr.json": ["ip", "-j", "-d", "addr", "show"],
@@ -118,6 +139,11 @@ SNAPSHOT_COMMANDS = {
     "neigh.json": ["ip", "-j", "neigh", "show"],
     "proxy-neigh.json": ["ip", "-j", "neigh", "show", "proxy"],
     "fdb.json": ["bridge", "-j", "fdb", "show"],
+}
+IPV6_COMMANDS = {"rule6.json": ["ip", "-6", "-j", "rule", "show"]}
+HOST_SYSCTLS = {
+    "ipv4": ("ip_forward", "ip_default_ttl", "icmp_echo_ignore_all", "icmp_echo_ignore_broadcasts"),
+    "ipv6": ("icmp/echo_ignore_all",),
 }
 
 
@@ -131,19 +157,20 @@ def settle(fleet):
 def _is_settling(fleet):
     running = [namespace.start(["ip", "-o", "link", "show", "up"]) for namespace in fleet.hosts.values()]
     outputs = [process.communicate()[0] for process in running]
-    return any("NO-CARRIER" in output or "state DOWN" in output for output in outputs)
+    lines = [line for output in outputs for line in output.splitlines() if "unplugged" not in line]
+    return any("NO-CARRIER" in line or "state DOWN" in line for line in lines)
 
 
-def _sysctl_lines(namespace):
+def _sysctl_lines(namespace, family):
     with namespace:
-        root = "/proc/sys/net/ipv4"
-        for key in ("ip_forward", "ip_default_ttl", "icmp_echo_ignore_all", "icmp_echo_ignore_broadcasts"):
+        root = f"/proc/sys/net/{family}"
+        for key in HOST_SYSCTLS[family]:
             with open(f"{root}/{key}", encoding="ascii") as file:
-                yield f"net.ipv4.{key} = {file.read().strip()}\n"
+                yield f"net.{family}.{key.replace('/', '.')} = {file.read().strip()}\n"
         for link in sorted(os.listdir(f"{root}/conf")):
-            for key in sorted(os.listdir(f"{root}/conf/{link}")):
+            for key in sorted(set(os.listdir(f"{root}/conf/{link}")) - {"stable_secret"}):
                 with open(f"{root}/conf/{link}/{key}", encoding="ascii") as file:
-                    yield f"net.ipv4.conf.{link.replace('.', '/')}.{key} = {file.read().strip()}\n"
+                    yield f"net.{family}.conf.{link.replace('.', '/')}.{key} = {file.read().strip()}\n"
 
 
 def _links_with_neighbours(host):
@@ -162,16 +189,21 @@ def _link_lines(host):
             f"link add {vxlan['link']} address {vxlan['mac']} type vxlan id {vxlan['id']} local {vxlan['local']}"
             f" dev {vxlan['lower']} dstport {vxlan['port']} nolearning"
         )
-        yield f"link set {vxlan['link']} mtu 1450"
+        yield f"link set {vxlan['link']} mtu {1430 if ':' in vxlan['local'] else 1450}"
+    if any(" dev unplugged" in route for route in host["routes"]):
+        yield "link add unplugged up type veth peer name unplugged-end"
     for link in _links_with_neighbours(host):
+        if f"ipv6.conf.{link}.addr_gen_mode=1" in host["sysctls"]:
+            yield f"link set dev {link} addrgenmode none"
         if link not in host["down"]:
             yield f"link set dev {link} up"
 
 
 def _layer3_lines(host):
-    yield from (f"addr add {address}" for address in host["addresses"])
+    usable = [address for address in host["addresses"] if not address.endswith(" tentative")]
+    yield from (f"addr add {address}{' nodad' if ':' in address.split()[0] else ''}" for address in usable)
     yield from (f"route append {route}" for route in host["routes"])
-    yield from (f"rule add {rule}" for rule in host["rules"])
+    yield from (f"rule add {rule}" for rule in host["rules"] if ":" not in rule)
     yield from (f"neigh replace {neighbour}" for neighbour in host["neighbours"])
 
 
@@ -180,5 +212,5 @@ def _batch(namespace, program, lines):
     text = "".join(f"{line}\n" for line in lines)
     if not text:
         return []
-    _, errors = namespace.start([program, "-force", "-batch", "-"]).communicate(text)
+    _, errors = namespace.start([*program.split(), "-force", "-batch", "-"]).communicate(text)
     return [line for line in errors.splitlines() if line and not line.startswith("Command failed")]

@@ -16,6 +16,8 @@ const kernelFlow = z.object({
   acceptedAt: z.array(z.string()),
   redirects: z.array(z.object({ at: z.string(), by: z.string(), gateway: z.string() })),
   expiredAt: z.array(z.string()),
+  /** IPv6 only: the source of the request, if it arrived anywhere. */
+  source: z.string().exactOptional(),
   isUnfinished: z.boolean(),
   refusal: z.string().nullable(),
   size: z.union([z.number(), z.literal("full")]).exactOptional(),

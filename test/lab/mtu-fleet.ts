@@ -1,3 +1,5 @@
+import { distinctBy } from "#model/index.js";
+import { withRandomIpv6 } from "./dual-stack-fleet.js";
 import type { FleetSpecification, FlowQuestion, HostSpecification } from "./fleet-specification.js";
 import { randomFleet } from "./random-fleet.js";
 import { type RandomSource, randomSource } from "./random-source.js";
@@ -19,6 +21,20 @@ export function randomMtuFleet(seed: number): FleetSpecification {
     origin: `mtu ${fleet.origin}`,
     hosts: fleet.hosts.map((host) => withMtus(random, host)),
   };
+}
+
+/** The same with IPv6. Its redirects can only be turned off at the receiver, and a hash chooses anew among next hops for each socket. */
+export function randomIpv6MtuFleet(seed: number): FleetSpecification {
+  const fleet = withRandomIpv6(seed, randomMtuFleet(seed));
+  const hosts = fleet.hosts.map((host) => ({
+    ...host,
+    sysctls: [
+      ...host.sysctls,
+      ...[...host.ports, ...host.bridges].map(({ link }) => `ipv6.conf.${link}.accept_redirects=0`),
+    ],
+    routes: distinctBy(host.routes, (line) => line.split(" ")[0]),
+  }));
+  return { ...fleet, hosts };
 }
 
 function withMtus(random: RandomSource, host: HostSpecification): HostSpecification {

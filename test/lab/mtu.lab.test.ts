@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { hostId } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
+import { hostId, snapshotIn } from "#model/index.js";
+import { IPV4, IPV6, parseIp } from "#model/ip/index.js";
 import { buildSnapshotWorld, evaluateFlow, type World } from "#simulate/dataplane/index.js";
 import { compareFlow } from "./compare.js";
 import { allQuestions, type FleetSpecification, type FlowQuestion } from "./fleet-specification.js";
 import { canBuildNamespaces, type KernelFlow, type Laboratory, openLaboratory } from "./laboratory.js";
-import { randomMtuFleet, sizedQuestions } from "./mtu-fleet.js";
+import { randomIpv6MtuFleet, randomMtuFleet, sizedQuestions } from "./mtu-fleet.js";
 import { shrinkFleet } from "./shrink.js";
 import { readLabSnapshot } from "./simulator.js";
 
@@ -15,15 +15,18 @@ const SEED = Number(process.env["POINTSMAN_LAB_MTU_SEED"] ?? 1);
 const FLOWS_PER_FLEET = 30;
 
 // Without root the campaign beside this file fails and says why: one failure is enough.
-it.runIf(canBuildNamespaces())(
-  "the simulator gives the kernel's verdict and paths for packets of a size in random fleets of random MTUs",
-  async () => {
+it.runIf(canBuildNamespaces()).each([
+  { family: "IPv4", draw: randomMtuFleet, fleets: FLEETS },
+  { family: "IPv6", draw: randomIpv6MtuFleet, fleets: Math.ceil(FLEETS / 6) },
+])(
+  "the simulator gives the kernel's verdict and paths for $family packets of a size in random fleets of random MTUs",
+  async ({ draw, fleets }) => {
     const laboratory = openLaboratory();
     const verdicts = new Map<string, number>();
     const faults: string[] = [];
     try {
-      for (let seed = SEED; seed < SEED + FLEETS; seed += 1) {
-        const fleet = randomMtuFleet(seed);
+      for (let seed = SEED; seed < SEED + fleets; seed += 1) {
+        const fleet = draw(seed);
         const asked = sizedQuestions(allQuestions(fleet), { seed, most: FLOWS_PER_FLEET });
         for (const { flow, differences } of await evaluate(laboratory, fleet, asked)) {
           verdicts.set(flow.verdict, (verdicts.get(flow.verdict) ?? 0) + 1);
@@ -35,7 +38,7 @@ it.runIf(canBuildNamespaces())(
     } finally {
       await laboratory.close();
     }
-    process.stdout.write(`\n${FLEETS} fleets from seed ${SEED}: ${JSON.stringify([...verdicts])}\n`);
+    process.stdout.write(`\n${fleets} fleets from seed ${SEED}: ${JSON.stringify([...verdicts])}\n`);
     expect(faults).toEqual([]);
     expect([...verdicts.keys()].toSorted()).toEqual(
       expect.arrayContaining(["delivered", "lost", "lost-reply"]),
@@ -55,13 +58,13 @@ async function evaluate(
   pace: "hasty" | "patient" = "hasty",
 ): Promise<readonly Evaluated[]> {
   const { snapshot } = await laboratory.build(fleet);
-  const world = buildSnapshotWorld(readLabSnapshot(snapshot));
+  const world = buildSnapshotWorld(snapshotIn(readLabSnapshot(snapshot), fleet.isDualStack ? IPV6 : IPV4));
   const flows = await laboratory.run(asked, pace);
   return flows.map((flow) => ({ flow, differences: compare(world, flow) }));
 }
 
 function compare(world: World, flow: KernelFlow): readonly string[] {
-  const to = parseIPv4(flow.to);
+  const to = parseIp(flow.to);
   const host = world.indexOf.get(hostId(flow.from));
   if (to === null || host === undefined || flow.size === undefined) return ["the flow cannot be read"];
   const evaluated = evaluateFlow(world, { host, to, size: flow.size }, false);

@@ -4,7 +4,8 @@ import socket
 import struct
 
 RTM_NEWLINK = 16
-RTM_NEWNEIGH, RTM_DELNEIGH, RTM_GETNEIGH = 28, 29, 30
+RTM_DELROUTE, RTM_GETROUTE, RTM_DELNEIGH, RTM_GETNEIGH = 25, 26, 29, 30
+RTM_F_CLONED = 0x200
 NLM_F_REQUEST, NLM_F_ACK, NLM_F_DUMP = 0x1, 0x4, 0x300
 NLMSG_ERROR, NLMSG_DONE = 2, 3
 NDA_DST = 1
@@ -19,7 +20,8 @@ ATTRIBUTE = struct.Struct("=HH")
 class Caches:
     """What the kernel learns by itself in the namespace in which this object is made: neighbours, and the ports of bridges."""
 
-    def __init__(self):
+    def __init__(self, family=socket.AF_INET):
+        self.family = family
         self.socket = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, socket.NETLINK_ROUTE)
         self.socket.bind((0, 0))
         self.sequence = 0
@@ -29,7 +31,17 @@ class Caches:
 
     def entries(self):
         """All entries as (interface index, state, address bytes)."""
-        self._send(RTM_GETNEIGH, NLM_F_REQUEST | NLM_F_DUMP, NDMSG.pack(socket.AF_INET, 0, 0, 0, 0, 0, 0))
+        return [_entry(message) for message in self._dump(RTM_GETNEIGH)]
+
+    def flush_exceptions(self):
+        """Deletes the redirects and path MTUs of IPv6, as `ip -6 route flush cache` does."""
+        for message in self._dump(RTM_GETROUTE):
+            if struct.unpack_from("=I", message, 8)[0] & RTM_F_CLONED:
+                self._send(RTM_DELROUTE, NLM_F_REQUEST, message)
+
+    def _dump(self, request):
+        """`struct ndmsg` and `struct rtmsg` have the same size, and both begin with the family."""
+        self._send(request, NLM_F_REQUEST | NLM_F_DUMP, NDMSG.pack(self.family, 0, 0, 0, 0, 0, 0))
         found = []
         while True:
             data = self.socket.recv(1 << 17)
@@ -40,9 +52,8 @@ class Caches:
                     if kind == NLMSG_DONE:
                         return found
                     if kind == NLMSG_ERROR:
-                        raise OSError("expected a dump of the neighbour cache, found a netlink error")
-                    if kind == RTM_NEWNEIGH:
-                        found.append(_entry(data[offset + HEADER.size : offset + length]))
+                        raise OSError("expected a dump, found a netlink error")
+                    found.append(data[offset + HEADER.size : offset + length])
                 offset += (length + 3) & ~3
 
     def is_resolving(self):
@@ -64,7 +75,7 @@ class Caches:
         for index, state, address in self.entries():
             if state & (NUD_PERMANENT | NUD_NOARP) or address is None:
                 continue
-            payload = NDMSG.pack(socket.AF_INET, 0, 0, index, 0, 0, 0)
+            payload = NDMSG.pack(self.family, 0, 0, index, 0, 0, 0)
             payload += _attribute(NDA_DST, address)
             self._send(RTM_DELNEIGH, NLM_F_REQUEST, payload)
 

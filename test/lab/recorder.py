@@ -15,8 +15,10 @@ import time
 from fleet_builder import NEIGHBOUR_TIMING, TTL
 from netlink import Caches
 
-ETH_P_IP = 0x0800
+ETH_P_IP, ETH_P_IPV6 = 0x0800, 0x86DD
 ECHO_REPLY, REDIRECT, ECHO_REQUEST, TIME_EXCEEDED = 0, 5, 8, 11
+PACKET_TOO_BIG, ECHO_REQUEST6, ECHO_REPLY6 = 2, 128, 129
+ECHOES6 = {ECHO_REQUEST6: ECHO_REQUEST, ECHO_REPLY6: ECHO_REPLY}
 PACKET_HOST, PACKET_BROADCAST = 0, 1
 IP_PKTINFO = 8
 UDP_HEADER, VXLAN_HEADER, ETHERNET_HEADER = 8, 8, 14
@@ -29,18 +31,20 @@ PATIENT = {"quiet": 0.25, "limit": 8.0, "timing": {**NEIGHBOUR_TIMING, "retrans_
 class HostTap:
     """The sockets of one host."""
 
-    def __init__(self, name, namespace, bridges):
+    def __init__(self, name, namespace, bridges, is_ipv6):
         self.name = name
+        family, protocol = (socket.AF_INET6, socket.IPPROTO_ICMPV6) if is_ipv6 else (socket.AF_INET, socket.IPPROTO_ICMP)
         with namespace:
-            self.packets = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(ETH_P_IP))
-            self.icmp = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP)
-            self.caches = Caches()
+            self.packets = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(ETH_P_IPV6 if is_ipv6 else ETH_P_IP))
+            self.icmp = socket.socket(family, socket.SOCK_RAW, protocol)
+            self.caches = Caches(family)
             self.bridges = [socket.if_nametoindex(bridge) for bridge in bridges]
-            self.route_flush = os.open("/proc/sys/net/ipv4/route/flush", os.O_WRONLY)
+            self.route_flush = os.open(f"/proc/sys/net/ipv{6 if is_ipv6 else 4}/route/flush", os.O_WRONLY)
         self.packets.setblocking(False)
         self.icmp.setblocking(False)
-        self.icmp.setsockopt(socket.IPPROTO_IP, socket.IP_TTL, TTL)
-        self.icmp.setsockopt(socket.IPPROTO_IP, IP_PKTINFO, 1)
+        if not is_ipv6:
+            self.icmp.setsockopt(socket.IPPROTO_IP, socket.IP_TTL, TTL)
+            self.icmp.setsockopt(socket.IPPROTO_IP, IP_PKTINFO, 1)
 
     def close(self):
         for owned in (self.packets, self.icmp, self.caches):
@@ -51,7 +55,9 @@ class HostTap:
         self.caches.flush_neighbours()
         for bridge in self.bridges:
             self.caches.flush_bridge(bridge)
-        os.write(self.route_flush, b"1\n")
+        os.write(self.route_flush, b"0\n")
+        if self.icmp.family == socket.AF_INET6:
+            self.caches.flush_exceptions()
 
 
 class Recorder:
@@ -62,14 +68,15 @@ class Recorder:
         self.taps = {}
         for host in fleet.specification["hosts"]:
             bridges = [bridge["link"] for bridge in host["bridges"]]
-            self.taps[host["name"]] = HostTap(host["name"], fleet.hosts[host["name"]], bridges)
+            self.taps[host["name"]] = HostTap(host["name"], fleet.hosts[host["name"]], bridges, fleet.is_dual_stack)
         with fleet.switch:
             self.switch = Caches()
             self.segments = [socket.if_nametoindex(segment) for segment in fleet.specification["segments"]]
         self.poll = select.epoll()
         self.readers = {}
+        read_icmp = self._read_icmp6 if fleet.is_dual_stack else self._read_icmp
         for tap in self.taps.values():
-            for owned, read in ((tap.packets, self._read_packets), (tap.icmp, self._read_icmp)):
+            for owned, read in ((tap.packets, self._read_packets), (tap.icmp, read_icmp)):
                 self.poll.register(owned, select.EPOLLIN)
                 self.readers[owned.fileno()] = (read, tap)
         self.identifier = 0
@@ -105,11 +112,13 @@ class Recorder:
             self._await_end()
         return {**flow, **self.record.outcome(), "refusal": refusal}
 
-    def _send(self, flow):
-        header = struct.pack("!BBHHH", ECHO_REQUEST, 0, 0, self.identifier, 1)
-        header = struct.pack("!BBHHH", ECHO_REQUEST, 0, _checksum(header), self.identifier, 1)
+    def _send(self, flow, payload=b""):
+        """The kernel replaces the checksum of ICMPv6."""
+        kind = ECHO_REQUEST6 if self.fleet.is_dual_stack else ECHO_REQUEST
+        checksum = _checksum(struct.pack("!BBHHH", kind, 0, 0, self.identifier, 1) + payload + bytes(len(payload) % 2))
+        header = struct.pack("!BBHHH", kind, 0, checksum, self.identifier, 1)
         try:
-            self.taps[flow["from"]].icmp.sendto(header, (flow["to"], 0))
+            self.taps[flow["from"]].icmp.sendto(header + payload, (flow["to"], 0))
             return None
         except OSError as refused:
             return os.strerror(refused.errno)
@@ -137,9 +146,9 @@ class Recorder:
     def _read_packets(self, tap):
         for data, _, address in _messages(tap.packets):
             if address[2] in (PACKET_HOST, PACKET_BROADCAST):
-                self._see(tap.name, data, address[2] == PACKET_BROADCAST)
+                self._see(tap.name, address[0], data, address[2] == PACKET_BROADCAST)
 
-    def _see(self, host, packet, is_broadcast):
+    def _see(self, host, link, packet, is_broadcast):
         if _is_later_fragment(packet):
             return
         ttl, protocol, payload = _parse_ip(packet)
@@ -149,6 +158,11 @@ class Recorder:
                 self.record.arrived(host, kind, ttl, is_broadcast)
             elif kind in (REDIRECT, TIME_EXCEEDED) and self._quotes_this_flow(payload[8:]):
                 self.record.told(host, kind, packet)
+        elif protocol == socket.IPPROTO_ICMPV6 and payload[0] in ECHOES6 and self._is_this_flow(payload):
+            self.record.arrived(host, ECHOES6[payload[0]], ttl, is_broadcast)
+            if payload[0] == ECHO_REQUEST6:
+                self.record.links[host] = link
+                self.record.source = socket.inet_ntop(socket.AF_INET6, packet[8:24])
         elif protocol == socket.IPPROTO_UDP and ttl <= 1 and self._carries_this_flow(payload):
             self.record.is_outer_looping = True
 
@@ -158,14 +172,24 @@ class Recorder:
         _, protocol, payload = _parse_ip(quoted)
         if protocol == socket.IPPROTO_UDP:
             return self._carries_this_flow(payload)
-        return len(payload) >= 6 and struct.unpack_from("!H", payload, 4)[0] == self.identifier
+        return self._is_this_flow(payload)
+
+    def _is_this_flow(self, icmp):
+        return len(icmp) >= 6 and struct.unpack_from("!H", icmp, 4)[0] == self.identifier
 
     def _carries_this_flow(self, datagram):
         inner = datagram[UDP_HEADER + VXLAN_HEADER + ETHERNET_HEADER :]
         if len(inner) < 28:
             return False
         _, protocol, payload = _parse_ip(inner)
-        return protocol == socket.IPPROTO_ICMP and struct.unpack_from("!H", payload, 4)[0] == self.identifier
+        return protocol in (socket.IPPROTO_ICMP, socket.IPPROTO_ICMPV6) and self._is_this_flow(payload)
+
+    def _read_icmp6(self, tap):
+        for data, _, _ in _messages(tap.icmp):
+            if data[0] in ECHOES6 and self._is_this_flow(data):
+                self.record.accepted_at[ECHOES6[data[0]]].append(tap.name)
+            elif data[0] == PACKET_TOO_BIG:
+                self.record.path_mtus.add((tap.name, data[4:8]))
 
     def _read_icmp(self, tap):
         for data, ancillary, _ in _messages(tap.icmp):
@@ -184,6 +208,9 @@ class _Record:
         self.sender = sender
         self.arrivals = {ECHO_REQUEST: [], ECHO_REPLY: []}
         self.accepted_at = {ECHO_REQUEST: [], ECHO_REPLY: []}
+        self.source = None
+        self.links = {}
+        self.path_mtus = set()
         self.redirects = []
         self.expired_at = []
         self.is_outer_looping = False
@@ -223,6 +250,7 @@ class _Record:
             "acceptedAt": self.accepted_at[ECHO_REQUEST],
             "redirects": self.redirects,
             "expiredAt": self.expired_at,
+            **({"source": self.source} if self.source else {}),
             "isUnfinished": self.is_unfinished,
         }
 
@@ -253,10 +281,14 @@ def _messages(owned):
 
 
 def _is_later_fragment(packet):
+    if packet[0] >> 4 == 6:
+        return packet[6] == socket.IPPROTO_FRAGMENT and struct.unpack_from("!H", packet, 42)[0] >> 3 != 0
     return struct.unpack_from("!H", packet, 6)[0] & 0x1FFF != 0
 
 
 def _parse_ip(packet):
+    if packet[0] >> 4 == 6:
+        return (packet[7], packet[40], packet[48:]) if packet[6] == socket.IPPROTO_FRAGMENT else (packet[7], packet[6], packet[40:])
     return packet[8], packet[9], packet[(packet[0] & 15) * 4 :]
 
 

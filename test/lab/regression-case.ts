@@ -36,6 +36,7 @@ const specification = z.object({
       fdb: lines,
     }),
   ),
+  isDualStack: z.boolean().exactOptional(),
   strangers: lines,
 });
 const expectedFlow = z.object({

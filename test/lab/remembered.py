@@ -19,7 +19,8 @@ class RememberingRecorder(Recorder):
     def __init__(self, fleet):
         self.remembered = []
         for host in fleet.specification["hosts"]:
-            neighbours = [f"neigh replace {line}" for line in host["neighbours"] if _is_dynamic(line)]
+            sent = [line for line in host["neighbours"] if (":" in line.split()[0]) == fleet.is_dual_stack]
+            neighbours = [f"neigh replace {line}" for line in sent if _is_dynamic(line)]
             fdb = [f"fdb replace {line.removeprefix('add ')}" for line in host["fdb"] if _may_move(line)]
             for program, lines in (("ip", neighbours), ("bridge", fdb)):
                 if lines:

@@ -4,9 +4,17 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { readSnapshot } from "#formats/iproute2/index.js";
-import type { ConfigurationTree, Snapshot } from "#model/index.js";
-import { parseIPv4 } from "#model/ip/index.js";
-import { evaluateMatrix } from "#simulate/dataplane/index.js";
+import { type ConfigurationTree, type Snapshot, snapshotIn } from "#model/index.js";
+import { formatIp, IPV6, type Ip, isIPv6, parseIp } from "#model/ip/index.js";
+import {
+  buildChooser,
+  buildSnapshotWorld,
+  departPacket,
+  evaluateFlow,
+  evaluateMatrix,
+  startWalk,
+  type World,
+} from "#simulate/dataplane/index.js";
 import { type SimulatedFlow, simulatedMatrix } from "./compare.js";
 
 /** The simulator's verdicts from every host of a snapshot directory to these destinations. */
@@ -25,6 +33,7 @@ async function simulateByCommand(
   destinations: readonly string[],
 ): Promise<readonly SimulatedFlow[]> {
   const targets = destinations.flatMap((address) => ["--to", address]);
+  if (destinations.some((address) => address.includes(":"))) targets.push("--ipv6");
   const { stdout } = await run(
     process.execPath,
     [POINTSMAN, "matrix", "--snapshot", snapshot, ...targets, "--json"],
@@ -40,10 +49,33 @@ function simulateInProcess(
   snapshot: string,
   destinations: readonly string[],
 ): Promise<readonly SimulatedFlow[]> {
-  const extra = destinations.flatMap((address) => parseIPv4(address) ?? []);
-  return Promise.resolve(
-    simulatedMatrix.shape.flows.parse(evaluateMatrix(readLabSnapshot(snapshot), { extra, isTraced: false })),
+  const extra = destinations.flatMap((address) => parseIp(address) ?? []);
+  const read = readLabSnapshot(snapshot);
+  const flows = extra.some(isIPv6)
+    ? simulateIpv6(read, extra)
+    : evaluateMatrix(read, { extra, isTraced: false });
+  return Promise.resolve(simulatedMatrix.shape.flows.parse(flows));
+}
+
+/** Most wrong source addresses would not show in a path, so they are compared too. */
+function simulateIpv6(snapshot: Snapshot, destinations: readonly Ip[]): unknown {
+  const world = buildSnapshotWorld(snapshotIn(snapshot, IPV6));
+  return world.hosts.flatMap((_, host) =>
+    destinations.map((to) => ({
+      ...evaluateFlow(world, { host, to }, false),
+      sources: sourcesOf(world, host, to),
+    })),
   );
+}
+
+function sourcesOf(world: World, host: number, destination: Ip): readonly string[] {
+  const sources: Ip[] = [];
+  const chooser = buildChooser();
+  do {
+    const departure = departPacket(startWalk(world, chooser, false), { host, source: null, destination });
+    sources.push((departure.kind === "ended" ? departure.way : departure).source);
+  } while (chooser.advance());
+  return sources.map(formatIp);
 }
 
 /** The snapshot in a directory; throws if it cannot be read. */

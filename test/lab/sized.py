@@ -6,16 +6,14 @@ none is delivered and the sender has learnt of a smaller path MTU, one of that s
 """
 
 import json
-import os
 import socket
-import struct
 
-from recorder import ECHO_REQUEST, _Record, _checksum
+from recorder import _Record
 from remembered import RememberingRecorder
 
-IP_MTU_DISCOVER, IP_MTU = 10, 14
+IP_MTU_DISCOVER, IP_MTU, IPV6_MTU_DISCOVER, IPV6_MTU = 10, 14, 23, 24
 DISCOVER_WANT, DISCOVER_DO = 1, 2
-HEADERS = 28
+HEADERS, HEADERS6 = 28, 48
 
 
 class SizedRecorder(RememberingRecorder):
@@ -44,27 +42,28 @@ class SizedRecorder(RememberingRecorder):
             size = learnt
 
     def _attempt(self, flow, size, discovery):
+        """IPv6 routers do not fragment a reply. So the request is repeated while that teaches the other end a new path MTU."""
+        told = set()
+        while True:
+            outcome = self._send_once(flow, size, discovery)
+            if outcome["verdict"] != "lost-reply" or self.record.path_mtus <= told:
+                return outcome
+            told |= self.record.path_mtus
+
+    def _send_once(self, flow, size, discovery):
         self.identifier = self.identifier % 0xFFFF + 1
         self.record = _Record(flow["from"])
         self._drain(0)
         self.record = _Record(flow["from"])
         icmp = self.taps[flow["from"]].icmp
-        icmp.setsockopt(socket.IPPROTO_IP, IP_MTU_DISCOVER, discovery)
-        refusal = self._send_sized(icmp, flow["to"], size)
-        icmp.setsockopt(socket.IPPROTO_IP, IP_MTU_DISCOVER, DISCOVER_WANT)
+        is_ipv6 = self.fleet.is_dual_stack
+        option = (socket.IPPROTO_IPV6, IPV6_MTU_DISCOVER) if is_ipv6 else (socket.IPPROTO_IP, IP_MTU_DISCOVER)
+        icmp.setsockopt(*option, discovery)
+        refusal = self._send(flow, bytes(max(0, size - (HEADERS6 if is_ipv6 else HEADERS))))
+        icmp.setsockopt(*option, DISCOVER_WANT)
         if refusal is None:
             self._await_end()
         return {**flow, **self.record.outcome(), "refusal": refusal}
-
-    def _send_sized(self, icmp, to, size):
-        payload = bytes(max(0, size - HEADERS))
-        header = struct.pack("!BBHHH", ECHO_REQUEST, 0, 0, self.identifier, 1)
-        checksum = _checksum(header + payload + bytes(len(payload) % 2))
-        try:
-            icmp.sendto(struct.pack("!BBHHH", ECHO_REQUEST, 0, checksum, self.identifier, 1) + payload, (to, 0))
-            return None
-        except OSError as refused:
-            return os.strerror(refused.errno)
 
     def _ends(self, flow, small):
         """The size of a full packet, or None where nothing leaves the host."""
@@ -73,7 +72,9 @@ class SizedRecorder(RememberingRecorder):
             return None
         there = self._route(flow["from"], [flow["to"]])
         source = there["prefsrc"]
-        back = self._route(responder, [source, "from", flow["to"]])
+        # An IPv6 reply prefers the link of its request.
+        preferred = ["oif", self.record.links[responder]] if self.fleet.is_dual_stack else []
+        back = self._route(responder, [source, "from", flow["to"], *preferred])
         if there["dev"] in self._tunnels(flow["from"]):
             return self._link_mtu(flow["from"], there["dev"])
         return min(self._link_mtu(flow["from"], there["dev"]), self._link_mtu(responder, back["dev"]))
@@ -94,6 +95,6 @@ class SizedRecorder(RememberingRecorder):
 
     def _path_mtu(self, flow):
         with self.fleet.hosts[flow["from"]]:
-            with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as asking:
+            with socket.socket(self.taps[flow["from"]].icmp.family, socket.SOCK_DGRAM) as asking:
                 asking.connect((flow["to"], 9))
-                return asking.getsockopt(socket.IPPROTO_IP, IP_MTU)
+                return asking.getsockopt(*(socket.IPPROTO_IPV6, IPV6_MTU) if self.fleet.is_dual_stack else (socket.IPPROTO_IP, IP_MTU))
