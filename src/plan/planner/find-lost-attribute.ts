@@ -1,3 +1,5 @@
+import { changesIn } from "./one-family.js";
+import { IPV6 } from "#model/ip/index.js";
 import { findDisturbedRoutes } from "#model/difference/index.js";
 import {
   ATTRIBUTE_RULES,
@@ -39,7 +41,8 @@ export function findLostAttribute(changes: readonly HostChange[]): string | null
 export function findLostRouteOption(changes: readonly HostChange[]): string | null {
   const isFragile = (route: Route): boolean =>
     route.options !== undefined && routeOptions(route, "unsettable").length > 0;
-  for (const { host, stages } of changes) {
+  const withIpv6 = changes.filter(({ stages }) => stages[0]?.ipv6?.routes.some(isFragile));
+  for (const { host, stages } of [...changes, ...changesIn(withIpv6, IPV6)]) {
     const route = stages[0]?.routes.some(isFragile) ? findDisturbedRoutes(stages).find(isFragile) : undefined;
     if (route === undefined) continue;
     const lost = quoted(routeOptions(route, "unsettable"));

@@ -47,14 +47,14 @@ function findStated({ fleet }: Network): Stated {
   const devices = (fleet?.hosts ?? []).flatMap(({ device }) => device ?? []);
   return new Map(
     devices
-      .filter(({ routes }) => routes.length > 0)
       .flatMap(({ links, routes }) => {
         const own = links.flatMap(({ addresses }) => addresses);
         const networks = [
           ...routes.map(({ destination }) => destination),
           ...own.map(({ ip, length }) => ({ address: ip, length })),
         ];
-        return own.map(({ ip }) => [ip, networks] as const);
+        const families = new Set(routes.map(({ destination }) => familyOf(destination.address)));
+        return own.filter(({ ip }) => families.has(familyOf(ip))).map(({ ip }) => [ip, networks] as const);
       }),
   );
 }
