@@ -154,6 +154,12 @@ describe("A change that removes a host", () => {
     expect(await report("--redact")).toMatch(/^(?!.*\bs2\b).*host-1/s);
   });
 
+  it("is refused for an IPv6 next hop", async () => {
+    addDevice('10.10.0.50/24, "fd00::1/64"', ["now"]);
+    edit("a1/10-lan.network", "Address=", "Address=fd00::14/64\nGateway=fd00::1\nAddress=", ["now", "next"]);
+    await expectNoPlan("its address `fd00::1` is a next hop for `a1`");
+  });
+
   it("passes if no other host needs it", async () => {
     addDevice("10.10.0.50/24", ["now"]);
     remove("s2");

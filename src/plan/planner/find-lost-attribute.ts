@@ -1,5 +1,3 @@
-import { changesIn } from "./one-family.js";
-import { IPV6 } from "#model/ip/index.js";
 import { findDisturbedRoutes } from "#model/difference/index.js";
 import {
   ATTRIBUTE_RULES,
@@ -17,8 +15,10 @@ import {
   routeOptions,
   routeText,
 } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import { type HostChange, isWiringHost } from "#plan/search/index.js";
+import { changesIn } from "./one-family.js";
 
 /**
  * Describes the first effect of a change's commands on an interface that the proof does not cover or the rollback cannot undo; null if

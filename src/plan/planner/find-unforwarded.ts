@@ -1,5 +1,22 @@
-import { destinationText, foldOverlays, type Invariant, ownersOf, type Snapshot, isIpv6Read, snapshotIn } from "#model/index.js";
-import { contains, formatIp, formatPrefix, type Ip, type Prefix, FAMILIES, type Family, IPV4 } from "#model/ip/index.js";
+import {
+  destinationText,
+  foldOverlays,
+  type Invariant,
+  isIpv6Read,
+  ownersOf,
+  type Snapshot,
+  snapshotIn,
+} from "#model/index.js";
+import {
+  contains,
+  FAMILIES,
+  type Family,
+  formatIp,
+  formatPrefix,
+  IPV4,
+  type Ip,
+  type Prefix,
+} from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
 import { findInvariant } from "./invariants.js";
@@ -16,12 +33,21 @@ export function findUnforwarded(
   after: Network,
   invariants: readonly Invariant[],
 ): readonly BrokenFlow[] {
-  const inFamily = (network: Network, family: Family): Network => ({ ...network, snapshot: snapshotIn(network.snapshot, family) });
+  const inFamily = (network: Network, family: Family): Network => ({
+    ...network,
+    snapshot: snapshotIn(network.snapshot, family),
+  });
   const families = [...before.snapshot.hosts.values()].some(isIpv6Read) ? FAMILIES : [IPV4];
-  return families.flatMap((family) => findInFamily(inFamily(before, family), inFamily(after, family), invariants));
+  return families.flatMap((family) =>
+    findInFamily(inFamily(before, family), inFamily(after, family), invariants),
+  );
 }
 
-function findInFamily(before: Network, after: Network, invariants: readonly Invariant[]): readonly BrokenFlow[] {
+function findInFamily(
+  before: Network,
+  after: Network,
+  invariants: readonly Invariant[],
+): readonly BrokenFlow[] {
   const moved = findMovedWays(before, after, () => outsideOf(before.snapshot, after.snapshot, invariants));
   if (moved.length === 0) return [];
   const owners = ownersOf(before.snapshot);

@@ -46,16 +46,15 @@ type Stated = ReadonlyMap<Ip, readonly Prefix[]>;
 function findStated({ fleet }: Network): Stated {
   const devices = (fleet?.hosts ?? []).flatMap(({ device }) => device ?? []);
   return new Map(
-    devices
-      .flatMap(({ links, routes }) => {
-        const own = links.flatMap(({ addresses }) => addresses);
-        const networks = [
-          ...routes.map(({ destination }) => destination),
-          ...own.map(({ ip, length }) => ({ address: ip, length })),
-        ];
-        const families = new Set(routes.map(({ destination }) => familyOf(destination.address)));
-        return own.filter(({ ip }) => families.has(familyOf(ip))).map(({ ip }) => [ip, networks] as const);
-      }),
+    devices.flatMap(({ links, routes }) => {
+      const own = links.flatMap(({ addresses }) => addresses);
+      const networks = [
+        ...routes.map(({ destination }) => destination),
+        ...own.map(({ ip, length }) => ({ address: ip, length })),
+      ];
+      const families = new Set(routes.map(({ destination }) => familyOf(destination.address)));
+      return own.filter(({ ip }) => families.has(familyOf(ip))).map(({ ip }) => [ip, networks] as const);
+    }),
   );
 }
 

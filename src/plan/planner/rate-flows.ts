@@ -55,7 +55,7 @@ import { holdsTheSame } from "./same-host.js";
 
 /** The start and target of a change, with a rating for every flow. */
 export interface RatedChange {
-  /** The same for IPv6, if it is proved. `rate` and `verdicts` answer for both families, and the other fields are IPv4's. */
+  /** The same for IPv6, if it is proved. `rate`, `verdicts`, `invariantOf` and `ruleOf` answer for both families. The rest is IPv4's. */
   readonly ipv6?: RatedChange;
   readonly rate: RateFlow;
   /** A flow's verdicts in the current and the desired network. */

@@ -2,6 +2,7 @@ import {
   cached,
   type Flow,
   type HostId,
+  isIpv6Read,
   isSameList,
   isSameValue,
   mapHosts,
@@ -42,9 +43,32 @@ export interface MeasuredChange extends ChangeToRate {
 export function rateMeasured(change: MeasuredChange): RatedChange {
   const ipv4 = rateFamily(changeIn(change, IPV4));
   if (findIpv6Standing(change) !== "provable") return ipv4;
-  const ipv6 = leaveOutUnknown(rateFamily(changeIn(change, IPV6)), ["before"]);
+  const ipv6 = rateFamily(changeIn(change, IPV6));
+  // Flows that are already unknown, as behind a delegated prefix, are left to the gates, unless an invariant names their address.
+  const isOpen = (flow: Flow): boolean =>
+    isUnknown(ipv6, flow, "before") && ipv6.invariantOf(flow)?.to.kind !== "prefix";
+  return joinRatings(ipv4, leaveOut(ipv6, isOpen));
+}
+
+/** Rates a network as it is, in IPv6 too if some host's was read. */
+export function rateNetwork(network: Omit<ChangeToRate, "after" | "changes">): RatedChange {
+  const rate = (family: Family): RatedChange =>
+    rateFlows(changeIn({ ...network, after: network.before, changes: [] }, family));
+  return [...network.before.hosts.values()].some(isIpv6Read)
+    ? joinRatings(rate(IPV4), rate(IPV6))
+    : rate(IPV4);
+}
+
+function joinRatings(ipv4: RatedChange, ipv6: RatedChange): RatedChange {
   const of = ({ to }: Flow): RatedChange => (isIPv6(to) ? ipv6 : ipv4);
-  return { ...ipv4, ipv6, rate: (flow) => of(flow).rate(flow), verdicts: (flow) => of(flow).verdicts(flow) };
+  return {
+    ...ipv4,
+    ipv6,
+    rate: (flow) => of(flow).rate(flow),
+    verdicts: (flow) => of(flow).verdicts(flow),
+    invariantOf: (flow) => of(flow).invariantOf(flow),
+    ruleOf: (flow) => of(flow).ruleOf(flow),
+  };
 }
 
 /** The families that a change is proved for, each with its own rating. */
@@ -73,7 +97,9 @@ function changeIn(change: MeasuredChange, family: Family): MeasuredChange {
 function rateFamily({ measured = [], ...change }: MeasuredChange): RatedChange {
   if (change.changes.length === 0) return askNothing(rateOnce(change));
   const rated = measured.length === 0 ? rateOnce(change) : correctByMeasured(change, measured);
-  return findTriedHosts(change.before).length === 0 ? rated : leaveOutUnknown(rated, ["before", "after"]);
+  if (findTriedHosts(change.before).length === 0) return rated;
+  // `tryLeases` is responsible for every flow that is unknown without the leases, whatever the cause.
+  return leaveOut(rated, (flow) => isUnknown(rated, flow, "before") || isUnknown(rated, flow, "after"));
 }
 
 function correctByMeasured(change: ChangeToRate, measured: readonly MeasuredFlow[]): RatedChange {
@@ -104,19 +130,16 @@ function askNothing(rated: RatedChange): RatedChange {
   };
 }
 
-/**
- * If leases are tried, `tryLeases` is responsible for every flow that is unknown without them, whatever the cause. IPv6 flows that are
- * already unknown, as behind a delegated prefix, are left to the gates.
- */
-function leaveOutUnknown(rated: RatedChange, ends: readonly ("before" | "after")[]): RatedChange {
+function leaveOut(rated: RatedChange, isLeftOut: (flow: Flow) => boolean): RatedChange {
   return {
     ...rated,
-    rate: (flow) => {
-      const verdicts = rated.verdicts(flow);
-      const isUnknown = ends.some((end) => verdicts?.[end].includes("unknown"));
-      return isUnknown ? { ...rated.rate(flow), stated: "free", exits: null } : rated.rate(flow);
-    },
+    rate: (flow) =>
+      isLeftOut(flow) ? { ...rated.rate(flow), stated: "free", exits: null } : rated.rate(flow),
   };
+}
+
+function isUnknown({ verdicts }: RatedChange, flow: Flow, end: "before" | "after"): boolean {
+  return verdicts(flow)?.[end].includes("unknown") === true;
 }
 
 interface Corrected {

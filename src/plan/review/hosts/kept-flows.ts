@@ -1,14 +1,13 @@
-import { distinctBy, type Flow, fixedIpv6, type HostId, mapHosts, type Snapshot } from "#model/index.js";
-import { IPV4, IPV6 } from "#model/ip/index.js";
+import { distinctBy, type Flow, type HostId, type Snapshot, viewOf } from "#model/index.js";
 import {
   type BrokenFlow,
+  familiesOf,
   isDelivered,
   isLost,
   type PlanOutcome,
   type RatedChange,
-  rateFlows,
+  rateNetwork,
   refused,
-  stageIn,
   unproved,
 } from "#plan/planner/index.js";
 import { keepPodSlices, type OtherHosts } from "#simulate/boot/index.js";
@@ -20,26 +19,16 @@ export interface RatedSides {
   readonly was: RatedChange;
   readonly is: RatedChange;
   readonly target: Snapshot;
-  /** The same for IPv6, if a host has a static address. */
-  readonly ipv6?: RatedSides;
 }
 
 /** Rates both sides against the target's invariants. An added or removed host is equivalent to no other. */
-export function rateSides(change: OtherHosts, family = IPV4): RatedSides {
+export function rateSides(change: OtherHosts): RatedSides {
   const { before, after, added, removed } = change;
-  const shared = { changes: [], invariants: after.fleet.invariants, unlike: new Set([...added, ...removed]) };
+  const shared = { invariants: after.fleet.invariants, unlike: new Set([...added, ...removed]) };
   const rate = (snapshot: Snapshot, { clusters, operator }: OtherHosts["after"]["fleet"]): RatedChange =>
-    rateFlows({ ...shared, before: snapshot, after: snapshot, clusters, operator });
-  const inFamilyOf = (side: Snapshot): Snapshot => mapHosts(side, (host) => stageIn(host, family));
-  const target = inFamilyOf(keepPodSlices(change));
-  const hasIpv6 =
-    family === IPV4 && [...after.snapshot.hosts.values()].some((host) => fixedIpv6(host).length > 0);
-  return {
-    was: rate(inFamilyOf(before.snapshot), before.fleet),
-    is: rate(target, after.fleet),
-    target,
-    ...(hasIpv6 && { ipv6: rateSides(change, IPV6) }),
-  };
+    rateNetwork({ ...shared, before: snapshot, clusters, operator });
+  const target = keepPodSlices(change);
+  return { was: rate(before.snapshot, before.fleet), is: rate(target, after.fleet), target };
 }
 
 /**
@@ -47,9 +36,11 @@ export function rateSides(change: OtherHosts, family = IPV4): RatedSides {
  * host.
  */
 export function evaluateFlows({ added }: OtherHosts, sides: RatedSides): readonly PlanOutcome[] {
-  const found = [sides, sides.ipv6 ?? []]
-    .flat()
-    .flatMap((own) => [...own.was.kinds, ...own.is.kinds].flatMap(({ flow }) => findBroken(flow, own)));
+  const flows = [sides.was, sides.is]
+    .flatMap(familiesOf)
+    .flatMap(([, { kinds }]) => kinds)
+    .map(({ flow }) => flow);
+  const found = flows.flatMap((flow) => findBroken(flow, sides));
   const all = distinctBy(found, (flow) => JSON.stringify(flow));
   const unknown = all.filter(({ after }) => after.includes("unknown"));
   const broken = all.filter(({ after }) => !after.includes("unknown"));
@@ -75,12 +66,15 @@ function findBroken(flow: Flow, { was, is }: RatedSides): readonly BrokenFlow[] 
   return [{ ...formatFlow(flow), before: before ?? ["lost"], after, why }];
 }
 
-function findAlone(id: HostId, { is, target, ipv6 }: RatedSides): readonly PlanOutcome[] {
-  const hosts = [...target.hosts.values()];
-  const own = new Set(ownedAddresses(hosts.filter((host) => host.id === id)));
-  if (own.size === 0 && ipv6 !== undefined) return findAlone(id, ipv6);
-  const verdicts = is.kinds
-    .filter(({ flow }) => (flow.from === id) !== own.has(flow.to) && !is.outside.includes(flow.to))
+function findAlone(id: HostId, { is, target }: RatedSides): readonly PlanOutcome[] {
+  const host = target.hosts.get(id);
+  const own = new Set(
+    ownedAddresses(familiesOf(is).flatMap(([family]) => (host ? viewOf(host, family) : []))),
+  );
+  const verdicts = familiesOf(is)
+    .flatMap(([, { kinds, outside }]) =>
+      kinds.filter(({ flow }) => (flow.from === id) !== own.has(flow.to) && !outside.includes(flow.to)),
+    )
     .flatMap(({ flow }) => is.verdicts(flow)?.after ?? []);
   if (verdicts.includes("delivered")) return [];
   if (verdicts.includes("unknown")) return [unproved(say.mayBeAlone(id))];

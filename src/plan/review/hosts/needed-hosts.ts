@@ -1,4 +1,14 @@
-import { type Cluster, type Host, type HostId, isClusterLink, leasesOf } from "#model/index.js";
+import {
+  type Cluster,
+  type Host,
+  type HostId,
+  isClusterLink,
+  leasesOf,
+  type Snapshot,
+  snapshotIn,
+  viewOf,
+} from "#model/index.js";
+import { FAMILIES } from "#model/ip/index.js";
 import { type PlanOutcome, refused, unproved } from "#plan/planner/index.js";
 import { buildWires, type Network, type OtherHosts, tellEtcdMembers } from "#simulate/boot/index.js";
 import { joinUrlOf, leadsTo } from "./join-url.js";
@@ -11,7 +21,9 @@ export function findNeededHosts(change: OtherHosts): readonly PlanOutcome[] {
   return [
     ...before.fleet.clusters.flatMap((cluster) => findLostQuorum(cluster, change)),
     ...gone.flatMap((host) => [
-      ...findLostHops(host, change),
+      ...FAMILIES.flatMap((family) =>
+        findLostHops(viewOf(host, family), snapshotIn(change.after.snapshot, family)),
+      ),
       ...findLostServer(host, change),
       ...findLostLeases(host, change),
     ]),
@@ -30,8 +42,8 @@ function findLostQuorum(cluster: Cluster, { before, removed }: OtherHosts): read
 }
 
 /** `host-gw` routes are in flannel's table, and are removed with their node. */
-function findLostHops({ id, links, addresses }: Host, { after }: OtherHosts): readonly PlanOutcome[] {
-  const hosts = [...after.snapshot.hosts.values()];
+function findLostHops({ id, links, addresses }: Host, after: Snapshot): readonly PlanOutcome[] {
+  const hosts = [...after.hosts.values()];
   const own = addresses.filter(({ link }) => links.some((one) => one.name === link && !isClusterLink(one)));
   return own.flatMap(({ ip }) => {
     const users = hosts.flatMap((host) => (host.routes.some(({ gateway }) => gateway === ip) ? host.id : []));
