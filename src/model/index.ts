@@ -331,7 +331,7 @@ export { routeOptions, withoutRouteOptions } from "./route-options.js";
 export { compareRoutes, isSameDestination } from "./route-order.js";
 export { defaultRouteScope, destinationText, isDefaultRoute, routeText } from "./route-text.js";
 export { joinRouterosNames, type RouterosNames } from "./routeros-names.js";
-export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
+export { familyOfRule, HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
 export { ruleText } from "./rule-text.js";
 export { withNicsOf } from "./same-hardware.js";
 export { parseServerUrl, type ServerUrl } from "./server-url.js";

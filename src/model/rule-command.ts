@@ -1,4 +1,5 @@
-import type { Source } from "./issue.js";
+import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
+import type { Issue, Source } from "./issue.js";
 
 /** One thing that a boot does to a host's firewall, in iptables and ipset terms whatever the file's own syntax. */
 export interface RuleCommand {
@@ -12,12 +13,21 @@ export interface RuleCommand {
   /** The number of a rule in its chain, from 1. */
   readonly position?: number;
   readonly isLegacy?: true;
+  /** It is for the firewall that IPv6 packets meet. */
+  readonly isIpv6?: true;
+  /** Of `unread`. */
+  readonly issue?: Issue;
   /** The script continues if this fails. */
   readonly isTolerated?: true;
   readonly source: Source;
 }
 
-/** `see-bridged`: the IP hooks see bridged frames. `ipv6`: a rule that is kept only to detect changes. */
+/** The family whose firewall a command changes. */
+export function familyOfRule({ isIpv6 }: RuleCommand): Family {
+  return isIpv6 ? IPV6 : IPV4;
+}
+
+/** `see-bridged`: the IP hooks see bridged frames. `unread`: anything may become of the rules for IPv6. */
 export type RuleVerb =
   | "append"
   | "insert"
@@ -30,7 +40,7 @@ export type RuleVerb =
   | "new-set"
   | "flush-set"
   | "add-member"
-  | "ipv6"
+  | "unread"
   | "see-bridged";
 
 /** Placeholders in a rule for values that only the booted host knows: each of its cables, the first of them, the network of its name. */

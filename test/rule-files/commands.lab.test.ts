@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { loadRules, type RuleDraft, readRuleScript } from "#formats/netfilter/index.js";
+import { IPV4 } from "#model/ip/index.js";
 
 const chain = fc.constantFrom("INPUT", "OUTPUT", "own");
 const rule = fc.constantFrom(
@@ -33,7 +34,11 @@ it("A script leaves the rules that iptables itself makes of it", () => {
     fc.property(fc.array(line, { maxLength: 40, size: "max" }), (lines) => {
       const draft: RuleDraft = { rules: [], issues: [] };
       const text = lines.join("");
-      readRuleScript(draft, { text, sourceOf: (at) => ({ file: "script", line: at + 1, column: 1 }) });
+      readRuleScript(draft, {
+        family: IPV4,
+        text,
+        sourceOf: (at) => ({ file: "script", line: at + 1, column: 1 }),
+      });
       expect(listAfter("iptables-restore", loadRules(draft.rules).files.get("iptables-nft.txt"))).toBe(
         listAfter(text),
       );

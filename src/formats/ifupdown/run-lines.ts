@@ -1,4 +1,10 @@
-import { isRuleScript, type RuleDraft, readRuleScript } from "#formats/netfilter/index.js";
+import {
+  findUnreadIpv6,
+  forBothFamilies,
+  isRuleScript,
+  type RuleDraft,
+  readRuleScript,
+} from "#formats/netfilter/index.js";
 import { baseName, issueIn } from "#formats/reading/index.js";
 import {
   operation as build,
@@ -84,9 +90,14 @@ function withoutGuard({ made }: Boot, line: string): string {
 
 /** Whether the line writes firewall rules. ifupdown2 continues after a failed command, and so does a line if `;` follows the command. */
 function writeRules({ draft }: Boot, line: string, { value }: InterfaceOption): boolean {
+  draft.rules.push(...findUnreadIpv6(line, value.source));
   if (!isRuleScript(line)) return false;
-  const own: RuleDraft = { rules: [], issues: draft.issues };
-  readRuleScript(own, { text: line, sourceOf: () => value.source, open: draft.open });
+  const own = forBothFamilies((family) => {
+    const read: RuleDraft = { rules: [], issues: [] };
+    readRuleScript(read, { text: line, family, sourceOf: () => value.source, open: draft.open });
+    return read;
+  });
+  draft.issues.push(...own.issues);
   const goesOn = (draft.flavour === "ifupdown2" || line.includes(";")) && !/&&|-restore/.test(line);
   for (const rule of own.rules) draft.rules.push(goesOn ? { ...rule, isTolerated: true } : rule);
   return true;

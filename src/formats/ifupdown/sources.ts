@@ -171,6 +171,7 @@ function checkHooks(tree: ConfigurationTree, folder: string): readonly Issue[] {
         )
       )
         return [issue];
-      return has(/\b(?:iptables|nft|ebtables)\b/) ? [{ ...issue, concerns: "packet-filter" }] : [];
+      if (has(/\b(?:iptables|nft|ebtables)\b/)) return [{ ...issue, concerns: "packet-filter" }];
+      return has(/\bip6tables\b/) ? [{ ...issue, concerns: "rule", about: ["ip6tables"] }] : [];
     });
 }

@@ -15,9 +15,14 @@ function blinding(code: string, source: Source, message: string, hint = COLLECT)
 
 /** Messages about rules in configuration files. */
 export const sayOfRules = {
-  unread: (source: Source, expected: string, found: string): Issue =>
-    blinding("unread", source, `Expected ${expected}, found \`${found.trim().slice(0, 120)}\``),
-  ofIpv6: (source: Source): Issue => blinding("unread", source, "The IPv6 rules of this file are not read"),
+  unread: (source: Source, expected: string, found: string): Issue => ({
+    ...blinding("unread", source, `Expected ${expected}, found \`${found.trim().slice(0, 120)}\``),
+    about: [found],
+  }),
+  ofIpv6: (source: Source, what: string): Issue => ({
+    ...blinding("unread", source, `For IPv6, \`${what}\` is not modelled`),
+    about: [what],
+  }),
   cutOff: (source: Source, expected: string): Issue =>
     blinding(
       "cut-off",

@@ -15,17 +15,20 @@ export { readFirewall } from "./read-firewall.js";
 export { readNftRules, readNftTables } from "./read-nft-script.js";
 export { type RuleFile, readRestore } from "./read-restore.js";
 export type { RuleScript } from "./read-script.js";
-export { isRuleScript, readRuleScript } from "./read-script.js";
+export { findUnreadIpv6, isRuleScript, readRuleScript } from "./read-script.js";
 export { UNREAD_LABEL } from "./released-labels.js";
 export { renderFirewalls } from "./rule-files.js";
 export { findRefusedForm } from "./saved-form.js";
-export { parseAddresses, parseAddressRange } from "./values.js";
+export { parseAddresses, parseAddressRange, parseIcmp } from "./values.js";
 export type { ChainWriter, RuleDraft } from "./write-rules.js";
 export {
+  blindIpv6,
   combine,
   ESTABLISHED,
+  forBothFamilies,
   INVALID,
-  keepIpv6,
+  icmpTests,
+  isForeignAddress,
   openChain,
   ruleWord,
   unreadTarget,

@@ -78,7 +78,8 @@ export function parseIpsetCommand(given: readonly string[]): readonly BareComman
     action,
   );
   const isPlain =
-    /^[\w.-]+$/.test(name) && (verb !== "add-member" || /^[\d:][\w.:,/-]*$/.test(rest[0] ?? ""));
+    /^[\w.-]+$/.test(name) &&
+    (verb !== "add-member" || /^(?:\d|[\da-f]{0,4}:)[\w.:,/-]*$/.test(rest[0] ?? ""));
   return verb === null || !isPlain || (verb === "new-set" && rest.length === 0)
     ? null
     : [{ verb, table: "ipset", name, text: rest.map(ruleWord).join(" ") }];

@@ -136,12 +136,13 @@ function recent(options: readonly Option[]): Test | null {
   return Number(wordOf(options, "--hitcount")) > PACKETS_OF_ONE_END ? negate(NEVER, verb.isNegated) : null;
 }
 
+/** `--fib` is no option of iptables: the readers of configuration files write it for nft's `fib`. */
 function rpfilter(options: readonly Option[]): Test {
   const has = (name: string): boolean => wordOf(options, name) !== null;
   const link = has("--loose") ? null : "incoming";
   const asked = { usesMark: has("--validmark"), acceptsLocal: has("--accept-local") };
   return equals(
-    { kind: "route-link", of: "source", link, ...asked, isOfIptables: true },
+    { kind: "route-link", of: "source", link, ...asked, ...(!has("--fib") && { isOfIptables: true }) },
     "",
     !has("--invert"),
   );

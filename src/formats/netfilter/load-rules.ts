@@ -1,8 +1,15 @@
-import { cached, formatSource, type Issue, type RuleCommand } from "#model/index.js";
-import { IPV4 } from "#model/ip/index.js";
+import {
+  cached,
+  familyOfRule,
+  formatSource,
+  type Issue,
+  iptablesOf,
+  type RuleCommand,
+} from "#model/index.js";
+import { type Family, IPV4 } from "#model/ip/index.js";
 import { sayOfRules } from "./file-messages.js";
 import { parseOptions, renderOption } from "./iptables-words.js";
-import { named, parseAddresses, parsePorts } from "./values.js";
+import { named, parseAddressRange, parsePorts } from "./values.js";
 
 /** A host's rules after its boot commands have run. */
 export interface LoadedRules {
@@ -20,10 +27,12 @@ interface Chain {
 
 type Table = Map<string, Chain>;
 
-/** Runs commands against a kernel that has no rules. */
-export function loadRules(commands: readonly RuleCommand[]): LoadedRules {
+/** Runs the commands of one family against a kernel that has no rules. */
+export function loadRules(all: readonly RuleCommand[], family: Family = IPV4): LoadedRules {
+  const commands = all.filter((command) => familyOfRule(command) === family);
+  const tool = iptablesOf(family);
   const [newer, legacy] = [new Map<string, Table>(), new Map<string, Table>()];
-  const issues: Issue[] = [];
+  const issues = commands.flatMap(({ issue }) => issue ?? []);
   for (const command of commands) {
     const tables = command.isLegacy ? legacy : newer;
     const table = cached(tables, command.table, () => newTable(command));
@@ -34,11 +43,11 @@ export function loadRules(commands: readonly RuleCommand[]): LoadedRules {
   newer.delete("ipset");
   const seesBridged = commands.some(({ verb }) => verb === "see-bridged");
   const files = new Map([
-    ["iptables-nft.txt", [...newer].map(renderTable).join("")],
-    ["iptables-legacy.txt", [...legacy].map(renderTable).join("")],
+    [`${tool}-nft.txt`, [...newer].map(renderTable).join("")],
+    [`${tool}-legacy.txt`, [...legacy].map(renderTable).join("")],
     ["nft.json", ""],
     ["ipset.txt", sets],
-    ["bridge.txt", `net.bridge.bridge-nf-call-iptables = ${Number(seesBridged)}\n`],
+    ["bridge.txt", `net.bridge.bridge-nf-call-${tool} = ${Number(seesBridged)}\n`],
   ]);
   return { files, issues };
 }
@@ -65,7 +74,7 @@ function newTable({ table, source }: RuleCommand): Table {
 function carryOut(table: Table, command: RuleCommand): string | null {
   const { verb, name } = command;
   const chain = table.get(name);
-  if (verb === "see-bridged" || verb === "ipv6") return null;
+  if (verb === "see-bridged" || verb === "unread") return null;
   if (verb === "new-chain" || verb === "new-set") {
     table.set(name, chain ?? { head: command, rules: [] });
     return chain === undefined || verb === "new-set" ? null : "the chain already exists";
@@ -114,19 +123,23 @@ function changeRule(rules: RuleCommand[], command: RuleCommand): string | null {
   return null;
 }
 
-function indexOf(rules: readonly RuleCommand[], { verb, position, text }: RuleCommand): number {
+function indexOf(rules: readonly RuleCommand[], command: RuleCommand): number {
+  const { verb, position } = command;
   if (position !== undefined) return position - 1;
   if (verb !== "delete") return verb === "insert" ? 0 : rules.length;
-  const meaning = meaningOf(text);
-  return rules.findIndex((rule) => meaningOf(rule.text) === meaning);
+  const meaning = meaningOf(command);
+  return rules.findIndex((rule) => meaningOf(rule) === meaning);
 }
 
 /** iptables finds a rule however its options are spelt. */
-function meaningOf(text: string): string {
-  const plain = (word: string): string =>
-    JSON.stringify(parseAddresses(word) ?? parsePorts(word) ?? word.split(",").sort());
-  return parseOptions(text, IPV4)
-    .filter(({ name, values }) => name !== "-m" || !/^(?:tcp|udp|icmp)$/.test(values.join()))
+function meaningOf(command: RuleCommand): string {
+  const family = familyOfRule(command);
+  const plain = (word: string): string => {
+    const range = parseAddressRange(word, family) ?? parsePorts(word);
+    return range === null ? word.split(",").sort().join() : `${range.from}-${range.to}`;
+  };
+  return parseOptions(command.text.replaceAll("ipv6-icmp", "icmpv6"), family)
+    .filter(({ name, values }) => name !== "-m" || !/^(?:tcp|udp|icmp|icmp6)$/.test(values.join()))
     .map((option) => renderOption({ ...option, values: option.values.map(plain) }))
     .sort()
     .join(" ");

@@ -1,3 +1,4 @@
+import { IPV4 } from "#model/ip/index.js";
 import { sayOfRules } from "./file-messages.js";
 import type { RuleScript } from "./read-script.js";
 import { UNREAD_LABEL } from "./released-labels.js";
@@ -7,10 +8,10 @@ import { named } from "./values.js";
 import { type ChainWriter, openChain, type RuleDraft, unreadTarget } from "./write-rules.js";
 
 /** Reads rules of nft(8) that a platform puts into one of its own chains. */
-export function readNftRules(chain: ChainWriter, { text, sourceOf }: RuleScript): void {
+export function readNftRules(chain: ChainWriter, { text, sourceOf, family }: RuleScript): void {
   const statements = splitNft(text);
   if (statements === null) chain.add(sourceOf(0), unreadTarget(UNREAD_LABEL.unpairedBraces));
-  for (const rule of statements ?? []) chain.add(sourceOf(rule.line), ...translateNftRule(rule.text));
+  for (const rule of statements ?? []) chain.add(sourceOf(rule.line), ...translateNftRule(rule.text, family));
 }
 
 interface Reading extends RuleScript {
@@ -27,9 +28,14 @@ export function readNftTables(draft: RuleDraft, script: RuleScript): void {
   if (statements === null) draft.issues.push(sayOfRules.cutOff(script.sourceOf(0), "balanced braces"));
   const reading: Reading = { ...script, draft, names: new Map() };
   for (const statement of statements ?? []) {
-    const table = /^table (?:(?:ip|inet) )?([\w.-]+)$/.exec(statement.text)?.[1];
+    const [, kind = "ip", table] = /^table (?:(ip6?|inet) )?([\w.-]+)$/.exec(statement.text) ?? [];
     if (table === undefined) readDefinition(reading, statement);
-    else readTable({ ...reading, names: new Map(reading.names) }, table, statement.inner);
+    else if (kind !== (script.family === IPV4 ? "ip6" : "ip"))
+      readTable(
+        { ...reading, names: new Map(reading.names) },
+        kind === "ip6" ? `ip6_${table}` : table,
+        statement.inner,
+      );
   }
 }
 
@@ -40,8 +46,10 @@ function readDefinition({ names, draft, sourceOf }: Reading, { text, inner, line
   if (name !== undefined) names.set(`$${name}`, value);
   else if (text.startsWith("set ") && elements !== undefined && isFixed)
     names.set(`@${text.slice(4)}`, elements);
-  else if (!/^(?:flush ruleset|table ip6|set|map|flowtable|counter|limit|quota|comment)\b/.test(text))
-    draft.issues.push(sayOfRules.unread(sourceOf(line), "`ip` or `inet` tables and their chains", text));
+  else if (!/^(?:flush ruleset|set|map|flowtable|counter|limit|quota|comment)\b/.test(text))
+    draft.issues.push(
+      sayOfRules.unread(sourceOf(line), "`ip`, `ip6` or `inet` tables and their chains", text),
+    );
 }
 
 const HEAD = /^type (\w+) hook (prerouting|input|forward|output|postrouting) priority (.+)$/;
@@ -74,7 +82,7 @@ interface Base {
 }
 
 /** `accept` ends only one base chain, so each gets its own table. */
-function readBase({ draft, names, sourceOf }: Reading, { table, base, head, others }: Base): void {
+function readBase({ draft, names, sourceOf, family }: Reading, { table, base, head, others }: Base): void {
   const [, type, hook = "", priority = ""] = HEAD.exec(head.text) ?? [];
   const own = `nft_${table}_${base.text.slice(6)}`.replace(/\W/g, "_");
   const [into, prefix] = type === "nat" ? ["nat", `${own}/`] : [own, `${table}/`];
@@ -83,7 +91,10 @@ function readBase({ draft, names, sourceOf }: Reading, { table, base, head, othe
   for (const { text: title, inner } of others) {
     const chain = openChain(draft, into, prefix + title.slice(6), source);
     for (const { text, line } of inner.filter((each) => !/^(?:type|policy) /.test(each.text))) {
-      const rules = translateNftRule(text.replace(/[$@][\w-]+/g, (name) => names.get(name) ?? name));
+      const rules = translateNftRule(
+        text.replace(/[$@][\w-]+/g, (name) => names.get(name) ?? name),
+        family,
+      );
       const isChain = (target: string): boolean => others.some((each) => each.text === `chain ${target}`);
       const renamed = rules.map((rule) =>
         rule.replace(/(?<=-[jg] )\S+$/, (to) => (isChain(to) ? prefix + to : to)),

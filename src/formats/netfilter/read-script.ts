@@ -1,14 +1,17 @@
 import type { RuleCommand, Source } from "#model/index.js";
+import { type Family, IPV4 } from "#model/ip/index.js";
 import { sayOfRules } from "./file-messages.js";
 import { parseIpsetCommand, parseIptablesCommand } from "./iptables-command.js";
 import { type RuleFile, readRestore } from "./read-restore.js";
 import { UNREAD_LABEL } from "./released-labels.js";
 import { type ScriptCommand, splitScript } from "./split-script.js";
-import { type RuleDraft, unreadTest } from "./write-rules.js";
+import { blindIpv6, type RuleDraft, unreadTest } from "./write-rules.js";
 
 /** Lines of shell that write rules. */
 export interface RuleScript {
   readonly text: string;
+  /** The family whose rules are read. */
+  readonly family: Family;
   /** The source location of a line, counted from 0. */
   readonly sourceOf: (line: number) => Source;
   /** Maps a host path to a file in the config directory. */
@@ -16,16 +19,23 @@ export interface RuleScript {
 }
 
 const KEYWORD = /^(?:if|then|elif|else|fi|while|until|do|done|!)$/;
-const HARMLESS = /^(?:|true|:|echo|sleep|logger|modprobe|test|\[|\[\[|for|set|ip6tables(?:-\w+)*)$/;
-const TOOL = /^(?:ip(?:46)?tables(?:-legacy|-nft)?(?:-restore)?|ipset)$/;
+const HARMLESS =
+  /^(?:|true|:|echo|sleep|logger|modprobe|test|\[|\[\[|for|set|ip6tables(?:-legacy|-nft)?-save)$/;
+const TOOL = /^(?:ip(?:4?6)?tables(?:-legacy|-nft)?(?:-restore)?|ipset)$/;
 
-/** Whether a line of shell calls iptables or ipset, and nothing that could change anything else. */
+/** Whether a line of shell calls iptables, ip6tables or ipset, and nothing that could change anything else. */
 export function isRuleScript(text: string): boolean {
   const commands = (splitScript(text) ?? []).map(({ words }) => withoutKeywords(words));
   const isOwn = (words: readonly string[]): boolean =>
     (TOOL.test(toolOf(words)) || HARMLESS.test(toolOf(words))) &&
     !words.some((word) => /^>|`|\$\(/.test(word));
   return commands.some((words) => TOOL.test(toolOf(words))) && commands.every(isOwn);
+}
+
+/** For any other line of shell: if it may run ip6tables, the command that says so. */
+export function findUnreadIpv6(text: string, source: Source): readonly RuleCommand[] {
+  if (!/^[^#]*(?<!-)ip6tables(?!(?:-legacy|-nft)?-save)/.test(text) || isRuleScript(text)) return [];
+  return [blindIpv6(sayOfRules.unread(source, "a plain ip6tables command", text))];
 }
 
 /**
@@ -76,7 +86,8 @@ function isReached({ before, words }: ScriptCommand, last: ScriptCommand | undef
 function readCommand(words: readonly string[], source: Source, script: RuleScript): RuleDraft | null {
   const [tool, rest] = [toolOf(words), words.slice(1)];
   if (words.some((word) => word.startsWith(">"))) return null;
-  if (HARMLESS.test(tool)) return { rules: [], issues: [] };
+  if (HARMLESS.test(tool) || tool.startsWith(script.family === IPV4 ? "ip6tables" : "iptables"))
+    return { rules: [], issues: [] };
   if (!TOOL.test(tool)) return null;
   if (tool.endsWith("-restore")) return restore(rest, source, script);
   const commands = tool === "ipset" ? parseIpsetCommand(rest) : parseIptablesCommand(rest);

@@ -1,10 +1,38 @@
 import type { Issue, RuleCommand, RuleVerb, Source } from "#model/index.js";
+import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import { UNREAD_LABEL } from "./released-labels.js";
 
 /** A configuration's rules under construction; owned by one call of a reader. */
 export interface RuleDraft {
   readonly rules: RuleCommand[];
   readonly issues: Issue[];
+}
+
+/**
+ * Runs a reader once for each family, and joins its rules. Issues of IPv6 become commands, and are reported by the flows that meet
+ * them: many hosts have no such flows.
+ */
+export function forBothFamilies(read: (family: Family) => RuleDraft): RuleDraft {
+  const [first, second] = [read(IPV4), read(IPV6)];
+  const blinding = (issues: readonly Issue[]) =>
+    issues.filter(({ concerns }) => concerns === "packet-filter");
+  const unread = blinding(first.issues).length > 0 ? [] : blinding(second.issues).map(blindIpv6);
+  const ofIpv6 = second.rules.map((rule): RuleCommand => ({ ...rule, isIpv6: true }));
+  return { rules: [...first.rules, ...ofIpv6, ...unread], issues: first.issues };
+}
+
+/** The command that leaves only the firewall for IPv6 unknown. */
+export function blindIpv6(issue: Issue): RuleCommand {
+  const source = issue.source ?? { file: "", line: 1, column: 1 };
+  return {
+    verb: "unread",
+    table: "filter",
+    name: "IPv6",
+    text: issue.about?.[0] ?? "",
+    isIpv6: true,
+    issue,
+    source,
+  };
 }
 
 /** Writes to one chain. */
@@ -25,12 +53,6 @@ export function openChain(draft: RuleDraft, table: string, name: string, made: S
     },
     policy: (source, policy) => write("policy", policy, source),
   };
-}
-
-/** Keeps an IPv6 rule as written. */
-export function keepIpv6(draft: RuleDraft, text: string, sourceOf: () => Source): void {
-  if (/^[^#]*(?:ip6|ipv6|icmpv6|:[\da-f]{0,4}:)/i.test(text))
-    draft.rules.push({ verb: "ipv6", table: "filter", name: "IPv6", text: text.trim(), source: sourceOf() });
 }
 
 /** Makes arbitrary text a single value in a rule: never an option or a second line. */
@@ -68,3 +90,13 @@ export function combine(...parts: readonly (string | readonly string[])[]): read
 export const ESTABLISHED = "-m conntrack --ctstate RELATED,ESTABLISHED";
 /** Packets that fit no connection. */
 export const INVALID = "-m conntrack --ctstate INVALID";
+
+/** A test for each of these types of the family's ICMP. */
+export function icmpTests(family: Family, ...types: readonly string[]): readonly string[] {
+  return combine(family === IPV4 ? "-p icmp --icmp-type" : "-p icmpv6 --icmpv6-type", types);
+}
+
+/** Whether a word starts like an address of the other family. A name is of neither. */
+export function isForeignAddress(word: string, family: Family): boolean {
+  return family === IPV4 ? word.includes(":") : /^!?\d+\./.test(word);
+}

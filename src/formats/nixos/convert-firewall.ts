@@ -2,6 +2,8 @@ import {
   type ChainWriter,
   combine,
   ESTABLISHED,
+  findUnreadIpv6,
+  forBothFamilies,
   INVALID,
   isRuleScript,
   openChain,
@@ -12,6 +14,7 @@ import {
   sayOfRules,
 } from "#formats/netfilter/index.js";
 import type { Source } from "#model/index.js";
+import { type Family, IPV4 } from "#model/ip/index.js";
 import { child, children, type NixFact, readBoolean, readText, withoutReports } from "./fact.js";
 import { type RuleReading, scriptOf, withoutPackages, wordOf } from "./firewall-facts.js";
 import { convertNat, NFT_TABLE } from "./firewall-nat.js";
@@ -20,13 +23,17 @@ import { say } from "./messages.js";
 
 /** The rules of `networking.firewall`, `.nat`, `.nftables` and `.localCommands`. The firewall's defaults apply once a file mentions it. */
 export function convertFirewall(whole: NixFact, texts: RuleReading["texts"]): RuleDraft {
+  return forBothFamilies((family) => convertFor(family, whole, texts));
+}
+
+function convertFor(family: Family, whole: NixFact, texts: RuleReading["texts"]): RuleDraft {
   const draft: RuleDraft = { rules: [], issues: [] };
   if (child(whole, "networking")?.value.kind !== "attributes") return draft;
   const root = withoutReports(whole);
   const firewall = child(root, "networking", "firewall");
   const hasNftables = readBoolean(child(root, "networking", "nftables", "enable")) === true;
   const backend = readText(child(firewall, "backend")) ?? (hasNftables ? "nftables" : "iptables");
-  const reading = { draft, root, texts, isNftables: hasNftables };
+  const reading = { draft, family, root, texts, isNftables: hasNftables };
   const enable = child(firewall, "enable");
   const spoken = enable ?? children(firewall)[0]?.[1];
   if (firewall === null || spoken === undefined || readBoolean(enable) === false) convertNat(reading);
@@ -89,6 +96,11 @@ function convertNftables(reading: RuleReading, firewall: NixFact): void {
       `${ESTABLISHED} -j ACCEPT`,
       "-j forward-allow",
     );
+    if (reading.family !== IPV4)
+      chain("forward-allow").add(
+        forward.source,
+        "-p icmpv6 ! --icmpv6-type 138 ! --icmpv6-type 139 -j ACCEPT",
+      );
     chain("forward-allow").add(forward.source, "-m conntrack --ctstate DNAT -j ACCEPT");
     addExtra(reading, chain("forward-allow"), child(firewall, "extraForwardRules"));
   }
@@ -107,7 +119,9 @@ function testReversePath(reading: RuleReading, firewall: NixFact): void {
   const { source } = check ?? firewall;
   const chain = openChain(reading.draft, "mangle", "nixos-fw-rpfilter", source);
   const test = `-m rpfilter --validmark${mode === "loose" ? " --loose" : ""}`;
-  chain.add(source, `${test} -j RETURN`, "-p udp --sport 67 --dport 68 -j RETURN");
+  if (reading.family === IPV4)
+    chain.add(source, `${test} -j RETURN`, "-p udp --sport 67 --dport 68 -j RETURN");
+  else chain.add(source, `${test}${reading.isNftables ? " --fib" : ""} -j RETURN`);
   if (reading.isNftables) addExtra(reading, chain, child(firewall, "extraReversePathFilterRules"));
   chain.add(source, "-j DROP");
   openChain(reading.draft, "mangle", "PREROUTING", source).add(source, "-j nixos-fw-rpfilter");
@@ -121,12 +135,12 @@ function isTailscaleClient(root: NixFact): boolean {
 }
 
 function convertTables(reading: RuleReading): void {
-  const { draft, root } = reading;
+  const { draft, root, family } = reading;
   const nftables = child(root, "networking", "nftables");
   if (readBoolean(child(nftables, "enable")) === false) return;
   const [ruleset, file] = [child(nftables, "ruleset"), child(nftables, "rulesetFile")];
   if (ruleset !== null) readOwnTables(draft, scriptOf(reading, ruleset));
-  if (file !== null) readRulesetFile(draft, file);
+  if (file !== null) readRulesetFile(reading, file);
   for (const [name, table] of children(child(nftables, "tables"))) {
     const content = child(table, "content");
     if (content === null || readBoolean(child(table, "enable")) === false) continue;
@@ -134,6 +148,7 @@ function convertTables(reading: RuleReading): void {
     readOwnTables(draft, {
       text: `table ${readText(child(table, "family")) ?? "inet"} ${name} { ${text}\n}`,
       sourceOf,
+      family,
     });
   }
 }
@@ -152,12 +167,13 @@ function readOwnTables(draft: RuleDraft, script: ReturnType<typeof scriptOf>): v
     );
 }
 
-function readRulesetFile(draft: RuleDraft, { value, reader, source }: NixFact): void {
+function readRulesetFile({ draft, family }: RuleReading, { value, reader, source }: NixFact): void {
   const file = value.kind === "path" ? value.text : null;
   const text = file === null ? null : reader.session.read(file);
   if (file === null || text === null)
     draft.issues.push(say.filter(source, "networking.nftables.rulesetFile"));
-  else readOwnTables(draft, { text, sourceOf: (line): Source => ({ file, line: line + 1, column: 1 }) });
+  else
+    readOwnTables(draft, { text, family, sourceOf: (line): Source => ({ file, line: line + 1, column: 1 }) });
 }
 
 function convertLocalCommands(reading: RuleReading, whole: NixFact): void {
@@ -165,5 +181,7 @@ function convertLocalCommands(reading: RuleReading, whole: NixFact): void {
   if (commands === null || readText(withoutPackages(commands)) === null) return;
   const { text, sourceOf } = scriptOf(reading, withoutPackages(commands) ?? commands);
   const lines = text.split("\n").map((line) => (isRuleScript(line) ? line : ""));
-  readRuleScript(reading.draft, { text: lines.join("\n"), sourceOf });
+  readRuleScript(reading.draft, { text: lines.join("\n"), sourceOf, family: reading.family });
+  if (reading.family !== IPV4)
+    reading.draft.rules.push(...text.split("\n").flatMap((line) => findUnreadIpv6(line, commands.source)));
 }

@@ -1,10 +1,12 @@
-import { keepIpv6, type RuleDraft, type RuleScript, ruleWord } from "#formats/netfilter/index.js";
+import { type RuleDraft, type RuleScript, ruleWord } from "#formats/netfilter/index.js";
 import type { Source } from "#model/index.js";
+import type { Family } from "#model/ip/index.js";
 import { type NixFact, readText } from "./fact.js";
 
 /** The context for reading a host's rules. Unknown values under `root` are reported separately, and make only the firewall unknown. */
 export interface RuleReading {
   readonly draft: RuleDraft;
+  readonly family: Family;
   readonly root: NixFact;
   readonly isNftables: boolean;
   /** The modules that were read, by path. */
@@ -51,9 +53,7 @@ export function scriptOf(reading: RuleReading, fact: NixFact): RuleScript {
   const lines = text.split("\n");
   const written = lines.length > MAX_PLACED_LINES ? [] : listLines(reading.texts, fact.source);
   const sourceOf = (index: number): Source => findLine(written, lines[index]?.trim() ?? "") ?? fact.source;
-  if (fact.path.at(-1) !== "localCommands")
-    for (const [index, line] of lines.entries()) keepIpv6(reading.draft, line, () => sourceOf(index));
-  return { text, sourceOf };
+  return { text, sourceOf, family: reading.family };
 }
 
 const MAX_PLACED_LINES = 2000;

@@ -1,5 +1,13 @@
-import { combine, ESTABLISHED, openChain, readRuleScript, ruleWord } from "#formats/netfilter/index.js";
+import {
+  type ChainWriter,
+  combine,
+  ESTABLISHED,
+  openChain,
+  readRuleScript,
+  ruleWord,
+} from "#formats/netfilter/index.js";
 import type { Source } from "#model/index.js";
+import { type Family, IPV4 } from "#model/ip/index.js";
 import { child, items, type NixFact, readBoolean, readText } from "./fact.js";
 import { type RuleReading, scriptOf, wordOf } from "./firewall-facts.js";
 
@@ -12,15 +20,21 @@ const CHAINS = {
   OUTPUT: "nixos-nat-out",
 } as const;
 
+const OPTIONS = {
+  IPv4: { internal: "internalIPs", external: "externalIP" },
+  IPv6: { internal: "internalIPv6s", external: "externalIPv6" },
+} as const;
+
 interface Nat {
   readonly options: NixFact;
+  readonly family: Family;
   readonly add: (hook: keyof typeof CHAINS, source: Source, ...rules: readonly string[]) => void;
   readonly inside: readonly { readonly test: string; readonly source: Source }[];
 }
 
 /** `networking.nat`; nixos/modules/services/networking/nat-iptables.nix. */
 export function convertNat(reading: RuleReading): void {
-  const { draft, root, isNftables } = reading;
+  const { draft, root, isNftables, family } = reading;
   const options = child(root, "networking", "nat");
   const enable = child(options, "enable");
   if (options === null || enable === null || readBoolean(enable) !== true) return;
@@ -30,14 +44,22 @@ export function convertNat(reading: RuleReading): void {
     items(child(options, name)).map((item) => ({ test: `${option} ${wordOf(item)}`, source: item.source }));
   const nat: Nat = {
     options,
+    family,
     add: (hook, at, ...rules) => openChain(draft, "nat", CHAINS[hook], at).add(at, ...rules),
-    inside: [...listed("internalInterfaces", "-i"), ...listed("internalIPs", "-s")],
+    inside: [...listed("internalInterfaces", "-i"), ...listed(OPTIONS[family.name].internal, "-s")],
   };
   const forward = isNftables
     ? openChain(draft, NFT_TABLE, "forward-allow", source)
     : openChain(draft, "filter", "nixos-filter-forward", source);
+  if (family === IPV4 || readBoolean(child(options, "enableIPv6")) === true)
+    addTranslations(reading, nat, forward, source);
+  finish(reading, nat, source);
+}
+
+function addTranslations({ isNftables }: RuleReading, nat: Nat, forward: ChainWriter, source: Source): void {
+  const { options, family } = nat;
   const out = testOf(options, "externalInterface", "-o");
-  const hide = testOf(options, "externalIP", "-j SNAT --to-source") || "-j MASQUERADE";
+  const hide = testOf(options, OPTIONS[family.name].external, "-j SNAT --to-source") || "-j MASQUERADE";
   for (const { test, source: at } of nat.inside) {
     const isMarked = test.startsWith("-i") && !isNftables;
     if (isMarked) nat.add("PREROUTING", at, `${test} -j MARK --or-mark 1`);
@@ -47,7 +69,6 @@ export function convertNat(reading: RuleReading): void {
   forward.add(source, `${ESTABLISHED} -j ACCEPT`);
   for (const port of items(child(options, "forwardPorts")))
     forward.add(port.source, ...forwardPort(nat, port));
-  finish(reading, nat, source);
 }
 
 function testOf(options: NixFact, name: string, option: string): string {
@@ -56,15 +77,20 @@ function testOf(options: NixFact, name: string, option: string): string {
 }
 
 /** Returns the rules that allow the forwarded traffic. */
-function forwardPort({ options, add, inside }: Nat, port: NixFact): readonly string[] {
+function forwardPort({ options, add, inside, family }: Nat, port: NixFact): readonly string[] {
   const destination = child(port, "destination");
-  const [address = "", inner, more] = (readText(destination) ?? "").split(":");
-  if (destination === null || more !== undefined) return [];
+  const text = readText(destination) ?? "";
+  if (destination === null || text.split(":").length > 2 === (family === IPV4)) return [];
+  const [address = "", inner] = family === IPV4 ? text.split(":") : text.slice(1).split("]:");
   const protocol = testOf(port, "proto", "-p") || "-p tcp";
   const asked = `${protocol} --dport ${wordOf(child(port, "sourcePort"))}`;
   const from = testOf(options, "externalInterface", "-i");
   const translate = `${asked} -j DNAT --to-destination ${wordOf(destination)}`;
-  add("PREROUTING", destination.source, ...combine(from, testOf(options, "externalIP", "-d"), translate));
+  add(
+    "PREROUTING",
+    destination.source,
+    ...combine(from, testOf(options, OPTIONS[family.name].external, "-d"), translate),
+  );
   const tests = inside.map(({ test }) => test);
   for (const loop of items(child(port, "loopbackIPs"))) {
     add("OUTPUT", loop.source, `-d ${wordOf(loop)} ${translate}`);
@@ -78,7 +104,7 @@ function forwardPort({ options, add, inside }: Nat, port: NixFact): readonly str
 function finish(reading: RuleReading, { options, add }: Nat, source: Source): void {
   const { draft, isNftables } = reading;
   const [dmz, extra] = [child(options, "dmzHost"), child(options, "extraCommands")];
-  if (dmz !== null)
+  if (dmz !== null && reading.family === IPV4)
     add(
       "PREROUTING",
       dmz.source,

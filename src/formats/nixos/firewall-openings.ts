@@ -1,5 +1,6 @@
 import { combine, ruleWord, unreadTest } from "#formats/netfilter/index.js";
 import type { Source } from "#model/index.js";
+import { IPV4 } from "#model/ip/index.js";
 import { child, children, items, type NixFact, optionOf, readBoolean, withoutReports } from "./fact.js";
 import { findGap, type RuleReading, wordOf } from "./firewall-facts.js";
 
@@ -27,6 +28,17 @@ export function allowOpenings(reading: RuleReading, allow: Allow, firewall: NixF
     allowPorts(reading, allow, own, name === "default" ? "" : `-i ${ruleWord(name.replace(/\*$/, "+"))}`);
   allowSsh(reading, allow, firewall.source);
   allowServices(reading, allow);
+  if (reading.family === IPV4) allowPing(reading, allow, firewall);
+  else
+    allow(
+      firewall.source,
+      "-p icmpv6 ! --icmpv6-type 137 ! --icmpv6-type 139",
+      "-d fe80::/64 -p udp --dport 546",
+    );
+}
+
+/** `allowPing` does not apply to IPv6. */
+function allowPing(reading: RuleReading, allow: Allow, firewall: NixFact): void {
   const ping = child(firewall, "allowPing");
   const echo = "-p icmp --icmp-type echo-request";
   const gap = findGap(reading, () => {

@@ -123,6 +123,7 @@ plain {
   ] networking
   // within [
     "enable" "internalInterfaces" "internalIPs" "externalInterface" "externalIP" "forwardPorts" "dmzHost" "extraCommands"
+    "enableIPv6" "internalIPv6s" "externalIPv6"
   ] networking "nat"
   // within [
     "enable" "backend" "allowedTCPPorts" "allowedTCPPortRanges" "allowedUDPPorts" "allowedUDPPortRanges" "interfaces"

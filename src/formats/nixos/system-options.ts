@@ -63,6 +63,7 @@ plain {
     };
     nat = if ! networking.nat.enable or false then null else pick [
       "enable" "internalInterfaces" "internalIPs" "externalInterface" "externalIP" "forwardPorts" "dmzHost" "extraCommands"
+      "enableIPv6" "internalIPv6s" "externalIPv6"
     ] networking.nat;
     firewall = if ! networking.firewall.enable or false then null else pick [
       "enable" "backend" "allowedTCPPorts" "allowedTCPPortRanges" "allowedUDPPorts" "allowedUDPPortRanges" "interfaces"

@@ -1,10 +1,18 @@
-import { parseAddresses, type RuleDraft, ruleWord, unreadTest } from "#formats/netfilter/index.js";
+import {
+  isForeignAddress,
+  parseAddressRange,
+  type RuleDraft,
+  ruleWord,
+  unreadTest,
+} from "#formats/netfilter/index.js";
 import { HOST_WORD } from "#model/index.js";
+import type { Family } from "#model/ip/index.js";
 import type { FirewallDocument } from "./parse.js";
 
 /** Where the names of a rule are looked up. */
 export interface ProxmoxScope {
   readonly draft: RuleDraft;
+  readonly family: Family;
   readonly cluster: FirewallDocument;
   /** null for the rules of a node. */
   readonly guest: FirewallDocument | null;
@@ -12,12 +20,12 @@ export interface ProxmoxScope {
   readonly written: Set<string>;
 }
 
-/** The alternatives for `-source` or `-dest`: addresses, an alias, or a set with `+`. None for IPv6. */
+/** The alternatives for `-source` or `-dest`: addresses, an alias, or a set with `+`. None for the other family. */
 export function addressTests(scope: ProxmoxScope, option: "-s" | "-d", text: string): readonly string[] {
   if (text.startsWith("+")) return setTests(scope, option, text.slice(1));
   const value = resolve(scope, text);
   if (value === "local_network" && scope.guest === null) return [`${option} ${HOST_WORD.network}`];
-  return value.includes(":") ? [] : [`${option} ${ruleWord(value)}`];
+  return isForeignAddress(value, scope.family) ? [] : [`${option} ${ruleWord(value)}`];
 }
 
 /** `dc/` and `guest/` select the scope of a name; without them the guest's takes precedence. */
@@ -55,11 +63,15 @@ function setTests(scope: ProxmoxScope, option: "-s" | "-d", text: string): reado
       flag: line.startsWith("!") ? " nomatch" : "",
       source,
     }))
-    .filter(({ value }) => !value.includes(":"));
+    .filter(({ value }) => !isForeignAddress(value, scope.family));
   const [first] = members;
   if (first === undefined) return own;
-  if (members.some(({ value }) => parseAddresses(value) === null)) return [unreadTest(`+${text}`), ...own];
-  const set = { table: "ipset", name: `PVEFW-${isGuests ? "guest" : "0"}-${title}-v4` };
+  if (members.some(({ value }) => parseAddressRange(value, scope.family) === null))
+    return [unreadTest(`+${text}`), ...own];
+  const set = {
+    table: "ipset",
+    name: `PVEFW-${isGuests ? "guest" : "0"}-${title}-${scope.family.name.slice(2)}`,
+  };
   if (!scope.written.has(set.name)) {
     scope.draft.rules.push({ verb: "new-set", ...set, text: "hash:net", source: first.source });
     for (const { value, flag, source } of members)

@@ -2,12 +2,14 @@ import {
   combine,
   ESTABLISHED,
   INVALID,
+  icmpTests,
   openChain,
   UNREAD_LABEL,
   unreadTarget,
   unreadTest,
 } from "#formats/netfilter/index.js";
 import { HOST_WORD, type Source } from "#model/index.js";
+import { IPV4 } from "#model/ip/index.js";
 import { addressTests, type ProxmoxScope } from "./addresses.js";
 import type { FirewallDocument } from "./parse.js";
 import { addRules, linkTest, type RuleDirection, targetOf } from "./rules.js";
@@ -38,6 +40,7 @@ export function convertNode(scope: ProxmoxScope, node: FirewallDocument, source:
     const way = { ...scope, direction, chain: openChain(draft, "filter", name, source) };
     openChain(draft, "filter", hook, source).add(source, `-j ${name}`);
     way.chain.add(source, `${link} lo -j ACCEPT`, ...states, `${ESTABLISHED} -j ACCEPT`);
+    allowDiscovery(way, node, source);
     dropBlacklist(way, source);
     addRules(way, lines);
     allowManagement(way, source);
@@ -62,9 +65,20 @@ export function convertGuest(scope: ProxmoxScope, guest: FirewallDocument, sourc
     way.chain.add(source, `${INVALID} -j DROP`, `${ESTABLISHED} -j RETURN`);
     dropBlacklist(way, source);
     if (direction === "out") filterSources(way, guest, source);
+    allowDiscovery(way, guest, source);
     addRules(way, lines);
     addPolicy(way, guest, source);
   }
+}
+
+/** Unless `ndp` is off; ruleset_chain_add_ndp. */
+function allowDiscovery(
+  { chain, family }: RuleDirection,
+  { options }: FirewallDocument,
+  source: Source,
+): void {
+  if (family !== IPV4 && options.get("ndp")?.text !== "0")
+    chain.add(source, ...combine(icmpTests(family, "135", "136"), "-j RETURN"));
 }
 
 function dropBlacklist(way: RuleDirection, source: Source): void {
@@ -82,7 +96,7 @@ function allowManagement(way: RuleDirection, source: Source): void {
 }
 
 function addPolicy(
-  { chain, direction }: RuleDirection,
+  { chain, direction, family }: RuleDirection,
   { options }: FirewallDocument,
   otherwise: Source,
 ): void {
@@ -90,7 +104,8 @@ function addPolicy(
     text: direction === "in" ? "drop" : "accept",
     source: otherwise,
   };
-  chain.add(source, ...combine("-p icmp --icmp-type", ["3/4", "11"], "-j RETURN"), targetOf(text));
+  const errors = family === IPV4 ? ["3/4", "11"] : ["1", "2", "3"];
+  chain.add(source, ...combine(icmpTests(family, ...errors), "-j RETURN"), targetOf(text));
 }
 
 /** The node sees a guest's forwarded packets after the guest's own SNAT, but these chains see them before it. */
@@ -101,7 +116,9 @@ function filterSources(way: RuleDirection, { sections, options }: FirewallDocume
     way.chain.add(source, `-m addrtype ! --src-type LOCAL ${unreadTarget(UNREAD_LABEL.guestSource)}`);
   for (const nic of nics) {
     const name = `PVEFW-ipfilter-${nic}`;
-    const allowed = combine(addressTests(way, "-s", `+guest/ipfilter-${nic}`), "-j RETURN");
+    // The set also gets the link-local address that follows from the NIC's MAC address.
+    const own = way.family === IPV4 ? [] : [`-s fe80::/10 ${unreadTest(`ipfilter-${nic}`)}`];
+    const allowed = combine([...addressTests(way, "-s", `+guest/ipfilter-${nic}`), ...own], "-j RETURN");
     openChain(way.draft, "mangle", name, source).add(source, ...allowed, "-j DROP");
     way.chain.add(source, `${linkTest(way, nic)} -j ${name}`);
   }

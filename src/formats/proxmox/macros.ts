@@ -1,4 +1,5 @@
-import { unreadTest } from "#formats/netfilter/index.js";
+import { icmpTests, unreadTest } from "#formats/netfilter/index.js";
+import { type Family, IPV4 } from "#model/ip/index.js";
 
 /** The ports of pve-firewall's macros, by name. */
 const PORTS: Readonly<Record<string, string>> = {
@@ -13,17 +14,20 @@ const PORTS: Readonly<Record<string, string>> = {
 };
 
 /** The alternatives of a macro; one that is not in the table may be any port. */
-export function expandMacro(name: string): readonly string[] {
+export function expandMacro(name: string, family: Family): readonly string[] {
   const key = `${name.toLowerCase()}=`;
+  if (family !== IPV4 && key === "neighbordiscovery=") return icmpTests(family, "133", "134", "135", "136");
+  if (family !== IPV4 && key === "dhcpv6=") return ["-p udp --sport 546:547 --dport 546:547"];
   if (/^(?:gre|ipip|ospf|dhcpv6|neighbordiscovery)=$/.test(key)) return [];
   const tests = Object.entries(PORTS).flatMap(([protocol, table]) => {
     const ports = table
       .split(/\s+/)
       .find((entry) => entry.startsWith(key))
       ?.slice(key.length);
-    return ports === undefined
-      ? []
-      : [`-p ${protocol} ${protocol === "icmp" ? "--icmp-type" : "--dport"} ${ports}`];
+    if (ports === undefined) return [];
+    return protocol === "icmp" ? icmpTests(family, ports) : [`-p ${protocol} --dport ${ports}`];
   });
-  return tests.length > 0 ? tests : [`! -p icmp ${unreadTest(`macro ${name}`)}`];
+  return tests.length > 0
+    ? tests
+    : [`! -p ${family === IPV4 ? "icmp" : "icmpv6"} ${unreadTest(`macro ${name}`)}`];
 }

@@ -1,20 +1,21 @@
-import { keepIpv6, type RuleDraft, sayOfRules } from "#formats/netfilter/index.js";
+import { forBothFamilies, type RuleDraft, sayOfRules } from "#formats/netfilter/index.js";
 import {
   type ConfigurationTree,
   emptyConfiguration,
   type HostConfiguration,
   type Source,
 } from "#model/index.js";
+import type { Family } from "#model/ip/index.js";
 import { convertGuest, convertNode } from "./convert.js";
 import { say } from "./messages.js";
 import { type FirewallDocument, parseFirewall } from "./parse.js";
 
 /** Reads `cluster.fw` for a node without rules of its own, or `host.fw` or a guest's file with the `cluster.fw` that belongs to it. Never throws. */
 export function readProxmox(tree: ConfigurationTree, path: string): HostConfiguration {
-  return { ...emptyConfiguration(), ...readRules(tree, path) };
+  return { ...emptyConfiguration(), ...forBothFamilies((family) => readRules(tree, path, family)) };
 }
 
-function readRules(tree: ConfigurationTree, path: string): RuleDraft {
+function readRules(tree: ConfigurationTree, path: string, family: Family): RuleDraft {
   const start = { file: path, line: 1, column: 1 };
   const kind = /(?:^|[/.-])(cluster|host|\d+)\.fw$/.exec(path)?.[1];
   if (kind === undefined) return { rules: [], issues: [sayOfRules.unread(start, say.fileName, path)] };
@@ -25,11 +26,9 @@ function readRules(tree: ConfigurationTree, path: string): RuleDraft {
   const open = (file: string): FirewallDocument => parseFirewall(tree.read(file) ?? "", file);
   const [cluster, own] = [open(shared), kind === "cluster" ? parseFirewall("", path) : open(path)];
   const draft: RuleDraft = { rules: [], issues: [...cluster.issues, ...own.issues] };
-  const scope = { draft, cluster, guest: null, written: new Set<string>() };
+  const scope = { draft, family, cluster, guest: null, written: new Set<string>() };
   const [forAll, forGuest] = [enabledAt(cluster), enabledAt(own)];
   if (forAll === null) return draft;
-  for (const { text, source } of [...cluster.sections.values(), ...own.sections.values()].flat())
-    keepIpv6(draft, text, () => source);
   if (!/^\d/.test(kind)) convertNode(scope, own, forAll);
   else if (forGuest !== null) convertGuest({ ...scope, guest: own }, own, forGuest);
   return draft;

@@ -1,5 +1,6 @@
 import { type ChainWriter, combine, ruleWord, unreadTarget, unreadTest } from "#formats/netfilter/index.js";
 import { HOST_WORD } from "#model/index.js";
+import { IPV4 } from "#model/ip/index.js";
 import { addressTests, type ProxmoxScope } from "./addresses.js";
 import { expandMacro } from "./macros.js";
 import type { ProxmoxLine } from "./parse.js";
@@ -28,7 +29,7 @@ export function addRules(
     else if (type === way.direction)
       way.chain.add(
         source,
-        ...combine(ofGroup ?? "", readOptions(way, options), macroTests(macro), targetOf(verdict)),
+        ...combine(ofGroup ?? "", readOptions(way, options), macroTests(way, macro), targetOf(verdict)),
       );
     else if (!/^(?:in|out|forward)$/.test(type)) way.chain.add(source, unreadTarget(text));
   }
@@ -40,12 +41,14 @@ export function targetOf(verdict: string): string {
   return /^(?:drop|reject)$/i.test(verdict) ? `-j ${verdict.toUpperCase()}` : unreadTarget(verdict);
 }
 
-function macroTests(macro: string | undefined): readonly string[] {
-  return macro === undefined ? [""] : expandMacro(macro);
+function macroTests({ family }: RuleDirection, macro: string | undefined): readonly string[] {
+  return macro === undefined ? [""] : expandMacro(macro, family);
 }
 
 function readOptions(way: RuleDirection, words: readonly string[]): readonly string[] {
-  const isIcmp = words.includes("icmp");
+  const isIcmp = (way.family === IPV4 ? ["icmp"] : ["icmpv6", "ipv6-icmp"]).some((name) =>
+    words.includes(name),
+  );
   const pairs = words.flatMap((word, index) => (index % 2 === 0 ? [[word, words[index + 1]] as const] : []));
   return pairs.reduce<readonly string[]>(
     (tests, [word, value]) => {

@@ -1,3 +1,4 @@
+import { blindIpv6, sayOfRules } from "#formats/netfilter/index.js";
 import { cutIssues, newDraft, startOf } from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
@@ -6,6 +7,7 @@ import {
   type HostConfiguration,
   type Issue,
   type RouterosNames,
+  type RuleCommand,
 } from "#model/index.js";
 import { convertAddresses } from "./addresses.js";
 import { convertDhcpClients, convertDhcpServers } from "./dhcp.js";
@@ -26,7 +28,10 @@ export function readRouteros(tree: ConfigurationTree, path: string): HostConfigu
   if (text === null) return { ...emptyConfiguration(), issues: [say.missingFile(start, path)] };
   const document = readDocument(text, path);
   const interfaces = findInterfaces(document, tree.host);
-  const draft = { ...newDraft(document.issues), rules: [], dhcpReservations: [] };
+  const rules: RuleCommand[] = /^\/?ipv6[ /]firewall/m.test(text)
+    ? [blindIpv6(sayOfRules.ofIpv6(start, "/ipv6 firewall"))]
+    : [];
+  const draft = { ...newDraft(document.issues), rules, dhcpReservations: [] };
   const router: RouterOsDevice = {
     document,
     draft,

@@ -10,6 +10,7 @@ import {
 } from "#formats/netfilter/index.js";
 import { baseName } from "#formats/reading/index.js";
 import { type ConfigurationTree, isAtLeast } from "#model/index.js";
+import { type Family, IPV4 } from "#model/ip/index.js";
 import { isFalse, isTrue, type UciSection } from "./document.js";
 import { textOf } from "./firewall-tests.js";
 import { say } from "./messages.js";
@@ -17,6 +18,7 @@ import { say } from "./messages.js";
 /** The `include` sections of a file, with its file tree. */
 export interface Includes {
   readonly draft: RuleDraft;
+  readonly family: Family;
   readonly tree: ConfigurationTree;
   readonly file: string;
   readonly sections: readonly UciSection[];
@@ -65,7 +67,11 @@ function isWhole(section: UciSection, includes: Includes): boolean {
   const path = textOf(section, "path");
   if (textOf(section, "type") === "nftables") return !textOf(section, "position").startsWith("chain-");
   if (path === OF_MINIUPNPD) return false;
-  if (path === OF_NAT6 && !/\b(?:iptables(?:-restore)?|nft|ip)\s/.test(commandsOf(includes, path)))
+  if (
+    path === OF_NAT6 &&
+    includes.family === IPV4 &&
+    !/\b(?:iptables(?:-restore)?|nft|ip)\s/.test(commandsOf(includes, path))
+  )
     return false;
   if (isAtLeast(includes.tree.host, "openwrt", "22.03") === false) return true;
   return path === OF_USER ? isTrue(section, "fw4_compatible") : !isFalse(section, "fw4_compatible");
@@ -97,12 +103,13 @@ function includeScript(draft: RuleDraft, script: RuleScript): void {
     });
 }
 
-function includeTables(draft: RuleDraft, { text, sourceOf }: RuleScript, position: string): void {
+function includeTables(draft: RuleDraft, script: RuleScript, position: string): void {
+  const { text, sourceOf } = script;
   const shared = /^[ \t]*chain (?:input|output|forward|dstnat|srcnat|mangle|raw|accept)(?:_\w+)? /m.exec(
     text,
   )?.[0];
-  if (position.startsWith("ruleset") && !text.includes(" fw4")) readNftTables(draft, { text, sourceOf });
-  else if (shared === undefined) readNftTables(draft, { text: `table inet fw4 { ${text}\n}`, sourceOf });
+  if (position.startsWith("ruleset") && !text.includes(" fw4")) readNftTables(draft, script);
+  else if (shared === undefined) readNftTables(draft, { ...script, text: `table inet fw4 { ${text}\n}` });
   else
     draft.issues.push(
       sayOfRules.unread(sourceOf(0), "a custom chain (additions to fw4's chains are not modelled)", shared),
@@ -127,5 +134,9 @@ function open(includes: Includes, path: string): RuleScript | null {
   const file = path.startsWith("/etc/") ? etc + path.slice(5) : etc.replace(/etc\/$/, "") + path.slice(1);
   const text = /^(?:\/[\w-][\w.-]*)+$/.test(path) ? includes.tree.read(file) : null;
   if (text === null) return null;
-  return { text: text.replace(/^\ufeff/, ""), sourceOf: (line) => ({ file, line: line + 1, column: 1 }) };
+  return {
+    text: text.replace(/^\ufeff/, ""),
+    family: includes.family,
+    sourceOf: (line) => ({ file, line: line + 1, column: 1 }),
+  };
 }

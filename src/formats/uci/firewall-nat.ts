@@ -1,5 +1,14 @@
-import { combine, openChain, ruleWord } from "#formats/netfilter/index.js";
-import { type Cidr, contains, formatIp, formatPrefix, parseIPv4, prefix } from "#model/ip/index.js";
+import { combine, isForeignAddress, openChain, ruleWord, sayOfRules } from "#formats/netfilter/index.js";
+import {
+  type Cidr,
+  contains,
+  type Family,
+  formatIp,
+  formatPrefix,
+  IPV4,
+  parseIPv4,
+  prefix,
+} from "#model/ip/index.js";
 import { isFalse, isTrue, type UciSection } from "./document.js";
 import type { FirewallZone, Fw4 } from "./firewall-reading.js";
 import { isZone } from "./firewall-rules.js";
@@ -19,14 +28,20 @@ export function convertRedirect(fw4: Fw4, section: UciSection): readonly Firewal
   if (textOf(section, "target").toLowerCase() === "snat") {
     const target = `-j SNAT --to-source ${endOf(section, "src_dip", "src_dport")}`;
     const zone = textOf(section, "dest");
-    if (isZone(zone)) add(fw4, section, `srcnat_${zone}`, sectionTests(fw4, section), target);
+    if (isZone(zone) && !isForeignAddress(textOf(section, "src_dip"), fw4.family))
+      add(fw4, section, `srcnat_${zone}`, sectionTests(fw4, section), target);
     return [];
   }
   const outer = fw4.zones.get(textOf(section, "src"));
   if (outer === undefined) return [];
   const tests = sectionTests(fw4, section, ["src_dip", "src_dport"]);
-  if (textOf(section, "dest_ip").includes(":")) return [outer];
+  if (isForeignAddress(textOf(section, "dest_ip"), fw4.family)) return [outer];
   add(fw4, section, `dstnat_${outer.name}`, tests, destinationOf(section));
+  if (fw4.family !== IPV4) {
+    if (isMasquerading(outer.section, fw4.family) && !isFalse(section, "reflection"))
+      fw4.draft.issues.push(sayOfRules.ofIpv6(section.source, "reflection"));
+    return [outer];
+  }
   const inner = findReflecting(fw4, section, outer);
   for (const zone of inner) reflect(fw4, section, outer, zone);
   return [outer, ...inner];
@@ -34,6 +49,7 @@ export function convertRedirect(fw4: Fw4, section: UciSection): readonly Firewal
 
 /** A `nat`, whose `src` is the zone by which packets leave; fw4.uc, parse_nat. */
 export function convertNat(fw4: Fw4, section: UciSection): void {
+  if (isForeignAddress(textOf(section, "snat_ip"), fw4.family)) return;
   const [zone, kind] = [textOf(section, "src"), textOf(section, "target").toLowerCase()];
   const other = kind === "accept" ? "-j ACCEPT" : "-j MASQUERADE";
   const target = kind === "snat" ? `-j SNAT --to-source ${endOf(section, "snat_ip", "snat_port")}` : other;
@@ -42,14 +58,19 @@ export function convertNat(fw4: Fw4, section: UciSection): void {
   add(fw4, section, chain, device, sectionTests(fw4, section), target);
 }
 
-/** `masq` of a zone. */
+/** Whether a zone has `masq`, or `masq6` for IPv6. */
+export function isMasquerading(zone: UciSection, family: Family): boolean {
+  return isTrue(zone, family === IPV4 ? "masq" : "masq6");
+}
+
+/** The rule of such a zone. */
 export function convertMasquerade(fw4: Fw4, { name, section }: FirewallZone): void {
-  if (!isTrue(section, "masq")) return;
+  if (!isMasquerading(section, fw4.family)) return;
   const test = (option: string, list: string): readonly string[] =>
     addressTest(
       fw4,
       option,
-      wordsOf(section, list).filter((word) => !word.includes(":")),
+      wordsOf(section, list).filter((word) => !isForeignAddress(word, fw4.family)),
     );
   add(fw4, section, `srcnat_${name}`, test("-s", "masq_src"), test("-d", "masq_dest"), "-j MASQUERADE");
 }
@@ -65,7 +86,8 @@ function add(
 
 function endOf(section: UciSection, address: string, port: string): string {
   const ports = textOf(section, port).replace(":", "-");
-  return ruleWord(`${textOf(section, address).replace(/\/\d+$/, "")}${ports && `:${ports}`}`);
+  const ip = textOf(section, address).replace(/\/\d+$/, "");
+  return ruleWord(`${ip.includes(":") ? `[${ip}]` : ip}${ports && `:${ports}`}`);
 }
 
 function destinationOf(section: UciSection): string {
@@ -108,7 +130,7 @@ function reflect(
     "-s",
     addresses.map(({ address, length }) => formatPrefix(prefix(address, length))),
   );
-  const asked = protocolTests(section, portTest(section, "src_dport"));
+  const asked = protocolTests(section, portTest(section, "src_dport"), IPV4);
   const there = addressTest(fw4, "-d", outside);
   add(fw4, section, `dstnat_${name}`, inside, there, asked, unreadOptions(section), destinationOf(section));
   const port = listTest(
@@ -118,5 +140,5 @@ function reflect(
   const seen = textOf(section, "reflection_src") === "external" ? outside[0] : formatIp(own.address);
   const server = listTest("-d", wordsOf(section, "dest_ip"));
   const target = `-j SNAT --to-source ${ruleWord(seen)}`;
-  add(fw4, section, `srcnat_${name}`, inside, server, protocolTests(section, port), target);
+  add(fw4, section, `srcnat_${name}`, inside, server, protocolTests(section, port, IPV4), target);
 }

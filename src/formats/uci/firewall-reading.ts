@@ -1,10 +1,11 @@
 import type { RuleDraft } from "#formats/netfilter/index.js";
-import type { Cidr } from "#model/ip/index.js";
+import type { Cidr, Family } from "#model/ip/index.js";
 import type { UciSection } from "./document.js";
 
-/** One reading of /etc/config/firewall. */
+/** One reading of /etc/config/firewall, for one family. */
 export interface Fw4 {
   readonly draft: RuleDraft;
+  readonly family: Family;
   readonly networks: ReadonlyMap<string, NetworkFacts>;
   readonly zones: ReadonlyMap<string, FirewallZone>;
   /** The side of each dimension; null for a set whose members the file does not give. */

@@ -1,5 +1,12 @@
-import { combine, ruleWord, unreadTest } from "#formats/netfilter/index.js";
-import { formatIp } from "#model/ip/index.js";
+import {
+  combine,
+  icmpTests,
+  isForeignAddress,
+  parseIcmp,
+  ruleWord,
+  unreadTest,
+} from "#formats/netfilter/index.js";
+import { type Family, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
 import { optionValue, optionValues, type UciSection } from "./document.js";
 import type { Fw4 } from "./firewall-reading.js";
 
@@ -25,14 +32,14 @@ export function listTest(option: string, words: readonly string[]): string {
   )} ${test("! ", negated)}`.trim();
 }
 
-/** Addresses, networks and interface names; returns no alternatives if all are IPv6. */
+/** Addresses, networks and interface names; returns no alternatives if all are of the other family. */
 export function addressTest(
-  { networks }: Pick<Fw4, "networks">,
+  { networks, family }: Pick<Fw4, "networks" | "family">,
   option: string,
   words: readonly string[],
 ): readonly string[] {
   const own = words
-    .filter((word) => !word.includes(":"))
+    .filter((word) => !isForeignAddress(word, family))
     .flatMap((word) => {
       const sign = word.startsWith("!") ? "!" : "";
       const addresses = networks.get(word.slice(sign.length))?.addresses ?? [];
@@ -44,7 +51,7 @@ export function addressTest(
 }
 
 /** One alternative for each protocol: ports count for TCP and UDP alone, types for ICMP. */
-export function protocolTests(section: UciSection, ports: string): readonly string[] {
+export function protocolTests(section: UciSection, ports: string, family: Family): readonly string[] {
   const given = wordsOf(section, "proto").map((word) => word.toLowerCase());
   if (given.some((word) => word.startsWith("!")))
     return [given.map((word) => listTest("-p", [word])).join(" ")];
@@ -53,9 +60,18 @@ export function protocolTests(section: UciSection, ports: string): readonly stri
   return (given.length > 0 ? given : [isAll ? "all" : "tcpudp"]).flatMap((protocol) => {
     if (protocol === "tcpudp") return combine(["-p tcp", "-p udp"], ports);
     if (/^(?:tcp|udp|6|17)$/.test(protocol)) return combine(`-p ${protocol}`, ports);
+    if (family !== IPV4 && /^(?:icmp|1|icmpv6|ipv6-icmp|58)$/.test(protocol)) return icmpv6Tests(section);
     if (/^(?:icmp|1)$/.test(protocol) && types.length > 0) return combine("-p icmp", types);
     return /^(?:all|any|\*)$/.test(protocol) ? "" : `-p ${ruleWord(protocol)}`;
   });
+}
+
+/** `icmp` includes ICMPv6, unless the section lists only types that IPv6 lacks and names no family. */
+function icmpv6Tests(section: UciSection): readonly string[] {
+  const given = wordsOf(section, "icmp_type");
+  const types = given.filter((type) => parseIcmp(type, IPV6) !== null);
+  if (types.length > 0) return icmpTests(IPV6, ...types.map(ruleWord));
+  return given.length > 0 && textOf(section, "family") === "" ? [] : ["-p icmpv6"];
 }
 
 /** The ports that a section matches; the option for the destination port varies. */
@@ -83,7 +99,7 @@ export function sectionTests(
   return combine(
     addressTest(fw4, "-s", wordsOf(section, "src_ip")),
     addressTest(fw4, "-d", wordsOf(section, address)),
-    protocolTests(section, portTest(section, port)),
+    protocolTests(section, portTest(section, port), fw4.family),
     macs.every((test) => test.includes("!")) ? macs.join(" ") : macs.filter((test) => !test.includes("!")),
     mark && `-m mark ${mark}`,
     setTest(fw4, section),

@@ -1,21 +1,22 @@
-import { combine, parseAddresses, type RuleDraft, ruleWord } from "#formats/netfilter/index.js";
+import { combine, parseAddressRange, type RuleDraft, ruleWord } from "#formats/netfilter/index.js";
 import { newDraft } from "#formats/reading/index.js";
-import { parseCidr } from "#model/ip/index.js";
+import { type Family, IPV4, parseCidr } from "#model/ip/index.js";
 import { readAddresses } from "./addresses.js";
 import { optionValues, type UciDocument, type UciSection } from "./document.js";
 import type { FirewallZone, Fw4, NetworkFacts } from "./firewall-reading.js";
 import { addressTest, listTest, textOf, unreadOptions, wordsOf } from "./firewall-tests.js";
 import { bootInterfaces, interfaceLink } from "./interface-links.js";
 
-/** The interfaces of /etc/config/network that come up. */
-export function readNetworks(document: UciDocument): Fw4["networks"] {
+/** The interfaces of /etc/config/network that come up. Their IPv6 networks are left unknown: most are delegated at run time. */
+export function readNetworks(document: UciDocument, family: Family): Fw4["networks"] {
   const quiet = newDraft([]);
   const networks = new Map<string, NetworkFacts>();
   for (const section of bootInterfaces(document, quiet)) {
     const [name, proto] = [section.name ?? "", textOf(section, "proto")];
     const link = interfaceLink(document, section);
     const option = proto === "static" ? "ipaddr" : "addresses";
-    const stated = ["static", "wireguard"].includes(proto) ? readAddresses(section, option, quiet) : [];
+    const stated =
+      family === IPV4 && ["static", "wireguard"].includes(proto) ? readAddresses(section, option, quiet) : [];
     const addresses = stated.map(({ ip, length }) => ({ address: ip, length }));
     if (link !== null) networks.set(name, { link, addresses, zone: textOf(section, "zone") });
   }
@@ -23,7 +24,10 @@ export function readNetworks(document: UciDocument): Fw4["networks"] {
 }
 
 /** A packet belongs to a zone if both its link and its address do; fw4.uc, parse_zone. */
-export function readZone(section: UciSection, networks: Fw4["networks"]): FirewallZone {
+export function readZone(
+  section: UciSection,
+  { networks, family }: Pick<Fw4, "networks" | "family">,
+): FirewallZone {
   const name = textOf(section, "name");
   const joined = [...networks].flatMap(([network, { zone }]) => (zone === name ? [network] : []));
   const members = [...wordsOf(section, "network"), ...joined].flatMap((word) => {
@@ -40,7 +44,7 @@ export function readZone(section: UciSection, networks: Fw4["networks"]): Firewa
       ? []
       : combine(
           listTest(link, links),
-          addressTest({ networks }, address, subnets),
+          addressTest({ networks, family }, address, subnets),
           unreadOptions(section, "helper"),
         );
   const addresses = [
@@ -51,12 +55,12 @@ export function readZone(section: UciSection, networks: Fw4["networks"]): Firewa
 }
 
 /** Records a set of addresses or ports and returns its side; null for any other set, or if a file or daemon fills it. */
-export function readSet(draft: RuleDraft, section: UciSection): readonly string[] | null {
+export function readSet(draft: RuleDraft, section: UciSection, family: Family): readonly string[] | null {
   const [, side = "src", type] =
     /^(?:(src|dest|dst)_)?(ip|net|port)$/.exec(wordsOf(section, "match").join()) ?? [];
   const entries = optionValues(section, "entry");
   const isPlain = entries.every(({ text }) =>
-    type === "port" ? /^[\d-]+$/.test(text) : parseAddresses(text) !== null,
+    type === "port" ? /^[\d-]+$/.test(text) : parseAddressRange(text, family) !== null,
   );
   const name = textOf(section, "name");
   const isFilled = entries.length === 0 || textOf(section, "loadfile") + textOf(section, "timeout") !== "";

@@ -2,13 +2,20 @@ import {
   type ChainWriter,
   combine,
   ESTABLISHED,
+  forBothFamilies,
   INVALID,
-  keepIpv6,
   openChain,
   type RuleDraft,
+  sayOfRules,
 } from "#formats/netfilter/index.js";
 import { startOf } from "#formats/reading/index.js";
-import { type ConfigurationTree, emptyConfiguration, type HostConfiguration } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  emptyConfiguration,
+  type HostConfiguration,
+  isAtLeast,
+} from "#model/index.js";
+import { type Family, IPV4 } from "#model/ip/index.js";
 import {
   isFalse,
   isTrue,
@@ -18,7 +25,7 @@ import {
   type UciValue,
 } from "./document.js";
 import { includeInChains, includeOthers } from "./firewall-includes.js";
-import { convertMasquerade, convertNat, convertRedirect } from "./firewall-nat.js";
+import { convertMasquerade, convertNat, convertRedirect, isMasquerading } from "./firewall-nat.js";
 import type { FirewallZone, Fw4 } from "./firewall-reading.js";
 import { convertFilterRule, convertForwarding, isZone, verdictOf } from "./firewall-rules.js";
 import { textOf } from "./firewall-tests.js";
@@ -31,19 +38,34 @@ export function convertFirewall(
   network: UciDocument,
   tree: ConfigurationTree,
 ): HostConfiguration {
+  return {
+    ...emptyConfiguration(),
+    ...forBothFamilies((family) => convertFor(family, document, network, tree)),
+  };
+}
+
+function convertFor(
+  family: Family,
+  document: UciDocument,
+  network: UciDocument,
+  tree: ConfigurationTree,
+): RuleDraft {
   const { file } = document;
   const draft: RuleDraft = { rules: [], issues: [...document.issues] };
   const all = (type: string): readonly UciSection[] =>
     document.sections.filter(
-      (each) => each.type === type && !isFalse(each, "enabled") && !textOf(each, "family").endsWith("6"),
+      (each) => each.type === type && !isFalse(each, "enabled") && isFor(family, each),
     );
-  const networks = readNetworks(network);
+  const networks = readNetworks(network, family);
   const zones = all("zone")
-    .map((section) => readZone(section, networks))
+    .map((section) => readZone(section, { networks, family }))
     .filter(({ name }) => /^[\w.-]+$/.test(name));
-  const sets = new Map(all("ipset").map((section) => [textOf(section, "name"), readSet(draft, section)]));
+  const sets = new Map(
+    all("ipset").map((section) => [textOf(section, "name"), readSet(draft, section, family)]),
+  );
   const fw4: Fw4 = {
     draft,
+    family,
     networks,
     sets,
     zones: new Map(zones.toReversed().map((zone) => [zone.name, zone])),
@@ -52,7 +74,7 @@ export function convertFirewall(
     all(type).filter((section) => hasItsZones(fw4, section));
   const defaults = all("defaults")[0] ?? { type: "defaults", name: null, options: [], source: startOf(file) };
   const { source } = defaults;
-  const includes = { draft, tree, file, sections: all("include") };
+  const includes = { draft, family, tree, file, sections: all("include") };
   const base = (hook: string): ChainWriter => openChain(draft, "filter", hook.toUpperCase(), source);
   base("input").add(source, "-i lo -j ACCEPT");
   base("output").add(source, "-o lo -j ACCEPT");
@@ -70,17 +92,25 @@ export function convertFirewall(
   for (const hook of HOOKS)
     base(hook).add(policyOf(defaults, hook).source, verdictOf(policyOf(defaults, hook).text));
   includeOthers(includes);
-  for (const section of document.sections) keepIpv6(draft, describe(section), () => section.source);
-  return { ...emptyConfiguration(), ...draft };
+  // Only fw3 knows this option.
+  if (
+    family !== IPV4 &&
+    isTrue(defaults, "disable_ipv6") &&
+    isAtLeast(tree.host, "openwrt", "22.03") !== true
+  )
+    draft.issues.push(sayOfRules.ofIpv6(source, "disable_ipv6"));
+  return draft;
 }
 
 const HOOKS = ["input", "forward", "output"];
 
-function describe({ type, options }: UciSection): string {
-  return [
-    type,
-    ...options.map(({ name, values }) => `${name}=${values.map(({ text }) => text).join()}`),
-  ].join(" ");
+/** Without `family`, a set is for IPv4, and so is a translation that has no IPv6 address. */
+function isFor(family: Family, section: UciSection): boolean {
+  const stated = textOf(section, "family");
+  if (family === IPV4) return !stated.endsWith("6");
+  if (stated !== "") return !/^inet$|4/.test(stated);
+  if (section.type !== "redirect" && section.type !== "nat") return section.type !== "ipset";
+  return ["src_ip", "src_dip", "dest_ip", "snat_ip"].some((name) => textOf(section, name).includes(":"));
 }
 
 function hasItsZones({ zones, draft }: Fw4, section: UciSection): boolean {
@@ -121,10 +151,10 @@ function enterZone(fw4: Fw4, zone: FirewallZone, redirected: ReadonlySet<Firewal
 }
 
 /** A zone's `forward` applies between its own links; traffic that leaves the zone falls through to the defaults. */
-function endZone({ draft }: Fw4, { name, section, to }: FirewallZone, defaults: UciSection): void {
+function endZone({ draft, family }: Fw4, { name, section, to }: FirewallZone, defaults: UciSection): void {
   const chain = (prefix: string): ChainWriter =>
     openChain(draft, "filter", `${prefix}_${name}`, section.source);
-  if (isTrue(section, "masq") && !isTrue(section, "masq_allow_invalid"))
+  if (isMasquerading(section, family) && !isTrue(section, "masq_allow_invalid"))
     chain("accept_to").add(section.source, ...combine(to, `${INVALID} -j DROP`));
   for (const verdict of ["accept", "reject", "drop"])
     chain(`${verdict}_to`).add(section.source, ...combine(to, verdictOf(verdict)));

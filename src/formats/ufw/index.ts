@@ -1,8 +1,8 @@
 /**
- * ufw's files: two of settings, and three of iptables text.
+ * ufw's files: two of settings, and three of iptables text for each family.
  *
- * For: the IPv4 rules that ufw loads at boot. The files are found in a host's own directory, without an entry in the fleet file.
- * Not for: editing them, IPv6, or ufw's sysctls and scripts. So a change of these files is always guarded, never proved.
+ * For: the rules that ufw loads at boot. The files are found in a host's own directory, without an entry in the fleet file.
+ * Not for: editing them, or ufw's sysctls and scripts. So a change of these files is always guarded, never proved.
  * Law: the rules decide like those that the real ufw loads from the same files.
  */
 

@@ -1,5 +1,6 @@
 import {
   findRefusedForm,
+  forBothFamilies,
   openChain,
   type RuleDraft,
   type RuleFile,
@@ -14,7 +15,8 @@ import {
   type HostConfiguration,
   type Source,
 } from "#model/index.js";
-import { addChains, DIRECTIONS, STOCK_RULES } from "./chains.js";
+import { type Family, IPV4 } from "#model/ip/index.js";
+import { addChains, DIRECTIONS, STOCK_RULES, type UfwSetting, WITHOUT_IPV6 } from "./chains.js";
 import { findUfwPaths } from "./paths.js";
 
 /** The rules that ufw loads on a host: none unless the config directory has a ufw.conf that enables it. */
@@ -30,33 +32,49 @@ export function readUfw(host: FleetHost, tree: ConfigurationTree): HostConfigura
   const scripts = [open("default/ufw") ?? [], main].flat();
   const settings = new Map(scripts.flatMap(parseSettings));
   const enabled = settings.get("ENABLED");
-  if (enabled === undefined || !/^(?:yes|YES)$/.test(enabled.value)) return emptyConfiguration();
-  const draft: RuleDraft = {
-    rules: [],
-    issues: scripts.flatMap(
-      ({ file, text }) => findRefusedForm(text, "ufw", (index) => lineOf(file, index)) ?? [],
-    ),
-  };
-  for (const direction of DIRECTIONS) {
-    const stock = { value: direction === "output" ? "ACCEPT" : "DROP", source: enabled.source };
-    const { value, source } = settings.get(`DEFAULT_${direction.toUpperCase()}_POLICY`) ?? stock;
-    if (/^(?:ACCEPT|DROP|REJECT)$/.test(value)) addChains(draft, direction, value, source);
-    else draft.issues.push(sayOfRules.unread(source, "`ACCEPT`, `DROP` or `REJECT`", value));
-  }
-  const parts = (["before", "after", "user"] as const).map((name) => {
-    const file = open(`ufw/${name}.rules`);
-    return file === null ? assumeRules(name, enabled.source) : readRestore(file, "keep");
-  });
-  const hooks = Object.fromEntries(DIRECTIONS.map((each) => [`ufw-before-${each}`, [`-j ufw-user-${each}`]]));
-  const all = [draft, ...parts, draftOf(hooks, enabled.source)];
-  return {
-    ...emptyConfiguration(),
-    rules: all.flatMap(({ rules }) => rules),
-    issues: all.flatMap(({ issues }) => issues),
-  };
+  if (enabled === undefined || !YES.test(enabled.value)) return emptyConfiguration();
+  const refused = scripts.flatMap(
+    ({ file, text }) => findRefusedForm(text, "ufw", (index) => lineOf(file, index)) ?? [],
+  );
+  const { rules, issues } = forBothFamilies((family) => readRules(family, settings, open, enabled.source));
+  return { ...emptyConfiguration(), rules, issues: [...refused, ...issues] };
 }
 
-type Setting = readonly [name: string, { readonly value: string; readonly source: Source }];
+const YES = /^(?:yes|YES)$/;
+
+function readRules(
+  family: Family,
+  settings: ReadonlyMap<string, UfwSetting>,
+  open: (name: string) => RuleFile | null,
+  source: Source,
+): RuleDraft {
+  const ipv6 = settings.get("IPV6");
+  if (family !== IPV4 && ipv6 !== undefined && !YES.test(ipv6.value))
+    return draftOf(WITHOUT_IPV6, ipv6.source);
+  const six = family === IPV4 ? "" : "6";
+  const draft: RuleDraft = { rules: [], issues: [] };
+  for (const direction of DIRECTIONS) {
+    const stock = { value: direction === "output" ? "ACCEPT" : "DROP", source };
+    const policy = settings.get(`DEFAULT_${direction.toUpperCase()}_POLICY`) ?? stock;
+    if (/^(?:ACCEPT|DROP|REJECT)$/.test(policy.value)) addChains(draft, `ufw${six}`, direction, policy);
+    else draft.issues.push(sayOfRules.unread(policy.source, "`ACCEPT`, `DROP` or `REJECT`", policy.value));
+  }
+  // Most hosts keep two of the files as installed. Nothing can be assumed of the one that `ufw allow` writes.
+  const assumed = {
+    before: draftOf(STOCK_RULES[family.name], source),
+    after: draftOf({}, source),
+    user: { rules: [], issues: [sayOfRules.missingFile(source, `/etc/ufw/user${six}.rules`)] },
+  };
+  const parts = Object.entries(assumed).map(([name, otherwise]) => {
+    const file = open(`ufw/${name}${six}.rules`);
+    return file === null ? otherwise : readRestore(file, "keep");
+  });
+  const hooks = DIRECTIONS.map((each) => [`ufw${six}-before-${each}`, [`-j ufw${six}-user-${each}`]]);
+  const all = [draft, ...parts, draftOf(Object.fromEntries(hooks), source)];
+  return { rules: all.flatMap(({ rules }) => rules), issues: all.flatMap(({ issues }) => issues) };
+}
+
+type Setting = readonly [name: string, UfwSetting];
 
 /** Both files are read by sh. */
 function parseSettings({ file, text }: RuleFile): readonly Setting[] {
@@ -68,12 +86,6 @@ function parseSettings({ file, text }: RuleFile): readonly Setting[] {
 
 function lineOf(file: string, index: number): Source {
   return { file, line: index + 1, column: 1 };
-}
-
-/** Most hosts keep two of the files as installed. Nothing can be assumed of the one that `ufw allow` writes. */
-function assumeRules(name: "before" | "after" | "user", source: Source): RuleDraft {
-  if (name !== "user") return draftOf(STOCK_RULES[name], source);
-  return { rules: [], issues: [sayOfRules.missingFile(source, "/etc/ufw/user.rules")] };
 }
 
 function draftOf(chains: Readonly<Record<string, readonly string[]>>, source: Source): RuleDraft {
