@@ -4,20 +4,21 @@ import { promisify } from "node:util";
 import { z } from "zod";
 import { readSnapshot } from "#formats/iproute2/index.js";
 import { COLLECT_SCRIPT, parseHost } from "#hosts/probe/index.js";
-import { hostId } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { hostId, type Snapshot, snapshotIn } from "#model/index.js";
+import { familyOf, formatIp } from "#model/ip/index.js";
 import {
   buildChooser,
-  buildSnapshotWorld,
   type FlowKey,
   type FlowOutcome,
   isOpen,
   startWalk,
+  topologyOf,
   type World,
   walkFlow,
 } from "#simulate/dataplane/index.js";
 import { ip } from "../fleet-builder.js";
 import { PORTS, type Row, type RowFlow } from "./row.js";
+import { toIpv6 } from "./to-ipv6.js";
 
 /** One flow according to kernel and simulator: its verdict, and the request's endpoints as the receiver saw them. */
 export interface Compared {
@@ -33,7 +34,6 @@ export interface Comparison {
   readonly flows: readonly Compared[];
   /** Lines that the tools did not load. */
   readonly refused: readonly string[];
-  readonly world: World;
 }
 
 const KERNEL = fileURLToPath(new URL("kernel.py", import.meta.url));
@@ -48,14 +48,12 @@ export async function compareRow(row: Row, patience = 0): Promise<Comparison> {
   const running = promisify(execFile)("python3", ["-B", KERNEL], { maxBuffer: 2 ** 26, timeout: 240_000 });
   running.child.stdin?.end(JSON.stringify({ row, patience, ports: PORTS, script: COLLECT_SCRIPT }));
   const { states, refused, seen } = answerSchema.parse(JSON.parse((await running).stdout));
-  const world = worldOf(row, states);
-  return {
-    world,
-    refused,
-    flows: row.flows.map((flow, index) =>
-      compareFlow(world, keyOf(row, world, flow), flow, seen[index] ?? ""),
-    ),
-  };
+  const snapshot = snapshotOf(row, states);
+  const flows = row.flows.map((flow, index) => {
+    const { world } = topologyOf(snapshotIn(snapshot, familyOf(ip(flow.to))));
+    return compareFlow(world, keyOf(row, world, flow), flow, seen[index] ?? "");
+  });
+  return { refused, flows };
 }
 
 /** The flow as the simulator is asked for it. */
@@ -65,11 +63,11 @@ function keyOf(row: Row, world: World, { from, to, protocol, port }: RowFlow): F
     host: world.indexOf.get(hostId(pod?.node ?? from)) ?? -1,
     to: ip(to),
     ...(protocol === "icmp" ? {} : { port: { protocol, number: port } }),
-    ...(pod === undefined ? {} : { pod: ip(pod.address) }),
+    ...(pod === undefined ? {} : { pod: ip(to.includes(":") ? toIpv6(pod.address) : pod.address) }),
   };
 }
 
-function worldOf(row: Row, states: Readonly<Record<string, string>>): World {
+function snapshotOf(row: Row, states: Readonly<Record<string, string>>): Snapshot {
   const cables = row.cables.filter((ends) => ends.every(({ host }) => host in states));
   const segments = Object.fromEntries(
     cables.map((ends, index) => [`s${index}`, ends.map(({ host, link }) => [host, link])]),
@@ -80,7 +78,7 @@ function worldOf(row: Row, states: Readonly<Record<string, string>>): World {
   }
   const reading = readSnapshot({ read: (path) => files.get(path) ?? null, list: () => [...files.keys()] });
   if (!reading.ok) throw new Error(JSON.stringify(reading.error));
-  return buildSnapshotWorld(reading.value.snapshot);
+  return reading.value.snapshot;
 }
 
 function compareFlow(world: World, key: FlowKey, flow: RowFlow, kernel: string): Compared {

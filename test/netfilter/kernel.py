@@ -18,7 +18,7 @@ from netlink import Caches  # noqa: E402
 IP_PKTINFO = 8
 NETLINK_NETFILTER = 12
 # linux/netfilter/nfnetlink_conntrack.h: IPCTNL_MSG_CT_DELETE without a tuple, as a request.
-FLUSH = struct.pack("=IHHIIBBH", 20, 0x102, 1, 0, 0, socket.AF_INET, 0, 0)
+FLUSH = struct.pack("=IHHIIBBH", 20, 0x102, 1, 0, 0, socket.AF_UNSPEC, 0, 0)
 FIRST_PORT = 45000
 
 
@@ -47,9 +47,12 @@ def load(namespace, command, lines, wrap):
 
 def build(row):
     spaces = {host["name"]: Namespace() for host in row["hosts"]}
-    for space in spaces.values():
-        for key in ("ipv6/conf/default/disable_ipv6", "ipv4/ip_forward"):
+    for host in row["hosts"]:
+        space = spaces[host["name"]]
+        for key in ("ipv6/conf/all/forwarding" if "ip6" in host else "ipv6/conf/default/disable_ipv6", "ipv4/ip_forward"):
             space.write(key, 1)
+        for key in ("accept_dad", "accept_ra", "accept_redirects"):
+            space.write(f"ipv6/conf/default/{key}", 0)
         for key in ("all/send_redirects", "default/send_redirects", "all/rp_filter", "default/rp_filter"):
             space.write(f"ipv4/conf/{key}", 0)
     ends = [[f"name {end['link']} address {end['mac']} netns {spaces[end['host']].path}" for end in cable] for cable in row["cables"]]
@@ -58,9 +61,9 @@ def build(row):
     for host in row["hosts"]:
         space = spaces[host["name"]]
         must(space, ["ip", "-batch", "-"], ["link set lo up", *host["ip"]])
-        for command, lines in ((["bridge", "-batch", "-"], host["fdb"]), (["ipset", "restore"], host["ipset"])):
-            if lines:
-                must(space, command, lines)
+        for key, command in (("ip6", "ip -6 -batch -"), ("fdb", "bridge -batch -"), ("ipset", "ipset restore")):
+            if host.get(key):
+                must(space, command.split(), host[key])
         for setting in host["sysctls"]:
             space.write(*setting.split("="))
         for table in host["tables"]:
@@ -77,8 +80,8 @@ def settle(spaces):
     """Carrier reaches bridges from a work queue (net/core/link_watch.c)."""
     for space in spaces.values():
         for _ in range(200):
-            links = must(space, ["ip", "-d", "-o", "link", "show", "up"], [])
-            if not any(word in links for word in ("NO-CARRIER", "state DOWN", "state disabled")):
+            links = must(space, ["ip", "-d", "addr", "show", "up"], [])
+            if not any(word in links for word in ("NO-CARRIER", "state DOWN", "state disabled", "tentative")):
                 break
             time.sleep(0.05)
 
@@ -86,19 +89,30 @@ def settle(spaces):
 class Flow:
     """The sockets of one flow; none outlives it, nor does an entry of conntrack or a neighbour."""
 
-    def __init__(self, spaces, ports, number, patience):
+    def __init__(self, spaces, ports, number, patience, is_ipv6):
         self.spaces, self.ports, self.number, self.patience = spaces, ports, number, patience
+        self.family = socket.AF_INET6 if is_ipv6 else socket.AF_INET
         self.stack = contextlib.ExitStack()
 
     def open(self, name, kind, port=None, protocol=0):
         with self.spaces[name]:
-            made = self.stack.enter_context(socket.socket(socket.AF_INET, kind | socket.SOCK_NONBLOCK, protocol))
+            made = self.stack.enter_context(socket.socket(self.family, kind | socket.SOCK_NONBLOCK, protocol))
         made.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         made.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
-        made.setsockopt(socket.IPPROTO_IP, IP_PKTINFO, 1)
+        if self.family == socket.AF_INET:
+            made.setsockopt(socket.IPPROTO_IP, IP_PKTINFO, 1)
+        else:
+            made.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_RECVPKTINFO, 1)
         if port is not None:
-            made.bind(("0.0.0.0", port))
+            made.bind(("", port))
         return made
+
+    def receive(self, listener):
+        """A payload, its sender, its destination, and the control message that answers from there."""
+        text, [(level, kind, details)], _, peer = listener.recvmsg(256, 64)
+        own = details[8:] if self.family == socket.AF_INET else details[:16]
+        answer = (bytes(4) if self.family == socket.AF_INET else b"") + own + bytes(4)
+        return text, peer, socket.inet_ntop(self.family, own), (level, kind, answer)
 
     def servers(self, kind):
         return [(name, port, self.open(name, kind, port)) for name in self.spaces for port in self.ports]
@@ -111,7 +125,7 @@ class Flow:
         time.sleep(self.patience)
         for _, port, server in servers:
             with contextlib.suppress(OSError):
-                taken, (source, _) = server.accept()
+                taken, (source, *_) = server.accept()
                 return f"delivered {source} > {self.stack.enter_context(taken).getsockname()[0]}:{port}"
         return "lost"
 
@@ -128,30 +142,34 @@ class Flow:
                 text = None
                 # Rules may lead a tunnel's own packet to a listener as well.
                 while text != b"?":
-                    text, [(_, _, details)], _, peer = server.recvmsg(16, 64)
-                ends = f"{peer[0]} > {socket.inet_ntoa(details[8:])}:{port}"
+                    text, peer, own, answer = self.receive(server)
+                ends = f"{peer[0]} > {own}:{port}"
                 seen = f"lost-reply {ends}"
-                server.sendmsg([b"!"], [(socket.IPPROTO_IP, IP_PKTINFO, bytes(4) + details[8:] + bytes(4))], 0, peer)
+                server.sendmsg([b"!"], [answer], 0, peer)
                 time.sleep(self.patience)
                 client.recv(16)
                 return f"delivered {ends}"
         return seen
 
     def icmp(self, flow):
-        listeners = {name: self.open(name, socket.SOCK_RAW, None, socket.IPPROTO_ICMP) for name in self.spaces}
+        # Only a raw socket of IPv4 receives the IP header.
+        protocol, request, reply, start = (1, 8, 0, 20) if self.family == socket.AF_INET else (58, 128, 129, 0)
+        listeners = {name: self.open(name, socket.SOCK_RAW, None, protocol) for name in self.spaces}
         identifier = FIRST_PORT + self.number
         with contextlib.suppress(OSError):
             # The sequence number makes the checksum the identifier: nft's `th dport` reads it.
             sequence = -(0x800 + 2 * identifier) % 0xFFFF
-            listeners[flow["from"]].sendto(struct.pack("!BBHHH56x", 8, 0, identifier, identifier, sequence), (flow["to"], 0))
+            listeners[flow["from"]].sendto(struct.pack("!BBHHH56x", request, 0, identifier, identifier, sequence), (flow["to"], 0))
         time.sleep(self.patience)
         ends, verdict = None, "lost-reply"
         for name, listener in listeners.items():
             with contextlib.suppress(OSError):
-                while packet := listener.recv(256):
-                    if packet[20] == 8:
-                        ends = f"{socket.inet_ntoa(packet[12:16])} > {socket.inet_ntoa(packet[16:20])}"
-                    elif packet[20] == 0 and name == flow["from"] and packet[24:26] == struct.pack("!H", identifier):
+                while True:
+                    packet, peer, own, _ = self.receive(listener)
+                    kind, seen = struct.unpack_from("!B3xH", packet, start)
+                    if kind == request:
+                        ends = f"{peer[0]} > {own}"
+                    elif kind == reply and name == flow["from"] and seen == identifier:
                         verdict = "delivered"
         return "lost" if ends is None else f"{verdict} {ends}"
 
@@ -164,14 +182,14 @@ def main(request):
     flushers, caches = [], []
     for name, space in spaces.items():
         with space:
-            caches.append(Caches())
+            caches += [Caches(family) for family in (socket.AF_INET, socket.AF_INET6)]
             if name in hosts:
                 flushers.append(socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER))
     processors = sorted(os.sched_getaffinity(0))
     os.sched_setaffinity(0, {processors[os.getpid() % len(processors)]})
     seen = []
     for number, asked in enumerate(row["flows"]):
-        flow = Flow(spaces, request["ports"], number, request["patience"])
+        flow = Flow(spaces, request["ports"], number, request["patience"], ":" in asked["to"])
         with flow.stack:
             seen.append(getattr(flow, asked["protocol"])(asked))
         for flusher in flushers:

@@ -15,6 +15,11 @@ const PROTOCOLS = [
   "-p icmp --icmp-type any -m length <!;> --length <84;0:60;80:90>",
 ];
 
+const OF_IPV6 = [
+  "-p icmpv6 <!;;> --icmpv6-type <135;136;neighbor-solicitation;packet-too-big> <-m hl --hl-eq 255;-m hl --hl-lt 255;;>",
+  "<-s fe80::/10;-d fe80::/10;-d ff02::/16;-d ff02::1:ff00:2;-m rt --rt-type 0;-m length --length 72;-m hl --hl-gt 254 -p icmpv6>",
+];
+
 const MATCHES: readonly Phrase[] = [
   ...some(3, () => "<!;;;> -s $network"),
   ...some(4, () => "<!;;;> -d $network"),
@@ -94,20 +99,25 @@ export function randomIptables(random: RandomSource, names: Names, tool: Table["
   return Object.entries(HOOKS).flatMap(([name, hooks]) => {
     const used = hooks.filter(() => random.chance(name === "nat" || name === "filter" ? 0.6 : 0.3));
     const lines = used
-      .flatMap((hook) => randomChains(random, name, hook))
+      .flatMap((hook) => randomChains(random, names, name, hook))
       .map((line) => fill(random, names, line));
     return lines.length === 0 ? [] : [{ tool, name, lines }];
   });
 }
 
-function randomChains(random: RandomSource, table: string, hook: string): readonly string[] {
+function randomChains(
+  random: RandomSource,
+  { isIpv6 }: Names,
+  table: string,
+  hook: string,
+): readonly string[] {
   const [base, place] = [hook.toUpperCase(), `${table} ${hook}`];
   const chains = [base, `${hook}-a`, `${hook}-b`].slice(0, random.pick([1, 1, 2, 3]));
   const rule = (chain: string, target: string): string => {
     const count = random.between(/DROP|REJECT/.test(target) ? 1 : 0, 2);
     const matches = [
       ...some(count, () => pickPhrase(random, MATCHES, place)),
-      ...(random.chance(0.5) ? [random.pick(PROTOCOLS)] : []),
+      ...(random.chance(0.5) ? [random.pick(isIpv6 ? [...PROTOCOLS, ...OF_IPV6] : PROTOCOLS)] : []),
     ];
     const letters = (words: string): readonly string[] => words.match(/(?<![\w-])-[sdiopf]\b/g) ?? [];
     const words = matches.reduce(
@@ -132,7 +142,11 @@ function randomChains(random: RandomSource, table: string, hook: string): readon
           rule(base, "-j ACCEPT"),
         ]
       : [];
-  return [...chains.slice(1).map((chain) => `-N ${chain}`), ...rules, ...closing];
+  const discovery =
+    isIpv6 && random.chance(0.5)
+      ? [135, 136].map((type) => `-A ${base} -p icmpv6 --icmpv6-type ${type} -j ACCEPT`)
+      : [];
+  return [...chains.slice(1).map((chain) => `-N ${chain}`), ...discovery, ...rules, ...closing];
 }
 
 const SETS = {

@@ -1,6 +1,7 @@
 import type { RandomSource } from "../lab/random-source.js";
 import { fill, type Phrase, pickPhrase, some } from "./phrases.js";
 import type { Names, Table } from "./row.js";
+import { toIpv6 } from "./to-ipv6.js";
 
 const IP = /^(?:ip|inet)/;
 
@@ -13,6 +14,11 @@ const PROTOCOLS = [
   "icmp <type echo-request;type != echo-reply;type { echo-reply, redirect };code 0;type 8 ip length 84>",
   "ip daddr . meta l4proto . th dport <!=;;> @services",
   "ip saddr . tcp dport { $network . 80-443 }",
+];
+
+const OF_IPV6 = [
+  "icmpv6 type <!=;;> <nd-neighbor-solicit;nd-neighbor-advert;packet-too-big> <ip6 hoplimit 255;ip6 hoplimit != 255;;>",
+  "<ip6 saddr fe80::/10;ip6 daddr fe80::/10;ip6 daddr ff02::/16;ip6 daddr ff02::1:ff00:2;rt type 0;meta protocol ip6>",
 ];
 
 const MATCHES: readonly Phrase[] = [
@@ -79,25 +85,41 @@ const SETS = [
 
 const HOOKS = ["prerouting", "input", "forward", "output", "postrouting"];
 
-/** Native tables of the families that see IPv4, their base chains at priorities around and equal to those of iptables. */
+/** Native tables of all families, their base chains at priorities around and equal to those of iptables. */
 export function randomNft(random: RandomSource, names: Names): readonly Table[] {
   const families = [
     random.pick(["ip", "inet"]),
     ...["inet", "bridge", "netdev"].filter((family) => random.chance(family === "netdev" ? 0.1 : 0.35)),
   ];
   return families.map((family, index) => {
-    const name = `${family} t${index}`;
+    const name = `${family} ${names.isIpv6 ? "u" : "t"}${index}`;
     const chains = some(IP.test(family) ? random.between(2, 5) : 2, () => family).flatMap((_, number) =>
-      randomChains(random, family, `c${number}`),
+      randomChains(random, names, family, `c${number}`),
     );
     const lines = ["table TABLE", ...SETS, ...chains].map(
       (line) => `add ${fill(random, names, line.replace("TABLE", name))}`,
     );
-    return { tool: "nft", name, lines };
+    return {
+      tool: "nft",
+      name,
+      lines: names.isIpv6 ? lines.flatMap((line) => translate(random, family, line)) : lines,
+    };
   });
 }
 
-function randomChains(random: RandomSource, family: string, base: string): readonly string[] {
+/** A table for both families keeps its IPv4 sets, and some IPv4 rules. */
+function translate(random: RandomSource, family: string, line: string): readonly string[] {
+  if (family !== "ip" && /^add (?:set|map)/.test(line)) return [line, toIpv6(line)];
+  if (family === "ip" || /ip6|icmpv6|rt type/.test(line) || random.chance(0.8)) return [toIpv6(line)];
+  return [line.replace(/ reject$/, " reject with icmp type host-prohibited")];
+}
+
+function randomChains(
+  random: RandomSource,
+  { isIpv6 }: Names,
+  family: string,
+  base: string,
+): readonly string[] {
   const hook = family === "netdev" ? "ingress device $link" : random.pick(HOOKS);
   const type =
     IP.test(family) && hook !== "forward"
@@ -112,7 +134,10 @@ function randomChains(random: RandomSource, family: string, base: string): reado
     const matches = some(random.between(/drop|reject/.test(action) ? 1 : 0, 2), () =>
       pickPhrase(random, MATCHES, place),
     );
-    const protocol = random.chance(0.5) && !action.includes("l4proto") ? [random.pick(PROTOCOLS)] : [];
+    const protocol =
+      random.chance(0.5) && !action.includes("l4proto")
+        ? [random.pick(isIpv6 ? [...PROTOCOLS, ...OF_IPV6] : PROTOCOLS)]
+        : [];
     // The simulator reports rules that block ARP, but does not evaluate them.
     return [
       "rule TABLE",
@@ -133,5 +158,13 @@ function randomChains(random: RandomSource, family: string, base: string): reado
   const isClosed = IP.test(family) && type === "filter" && random.chance(0.1);
   const closing = isClosed ? [`rule TABLE ${base} ct state established accept`, rule(base, "accept")] : [];
   const head = `chain TABLE ${base} { type ${type} hook ${hook} priority ${priority}; policy ${isClosed ? "drop" : "accept"}; }`;
-  return [head, ...chains.slice(1).map((chain) => `chain TABLE ${chain}`), ...rules, ...closing];
+  const discovery =
+    isIpv6 && random.chance(0.5) ? [`rule TABLE ${base} icmpv6 type { 135, 136 } accept`] : [];
+  return [
+    head,
+    ...chains.slice(1).map((chain) => `chain TABLE ${chain}`),
+    ...discovery,
+    ...rules,
+    ...closing,
+  ];
 }

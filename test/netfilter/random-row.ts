@@ -2,6 +2,7 @@ import { type RandomSource, randomSource } from "../lab/random-source.js";
 import { randomIpsets, randomIptables } from "./random-iptables.js";
 import { randomNft } from "./random-nft.js";
 import { type Names, PORTS, type Row, type RowHost } from "./row.js";
+import { toIpv6 } from "./to-ipv6.js";
 
 /** An address that no host owns, like a Service's. */
 const SERVICE = "10.9.0.1";
@@ -26,6 +27,42 @@ export function randomRow(seed: number): Row {
     port: random.pick(PORTS),
   }));
   return row;
+}
+
+/** The same row with IPv6 beside its IPv4, and rules of its own for that. All flows are sent over IPv6, and some over IPv4 too. */
+export function randomDualRow(seed: number): Row {
+  const [row, random] = [randomRow(seed), randomSource(seed + 2 ** 30)];
+  const addresses = [...row.hosts.flatMap(addressesOf), SERVICE];
+  for (const host of row.hosts) {
+    const names: Names = { ...namesOf(row, host, addresses), isIpv6: true };
+    host.ip6 = host.ip.filter((line) => !line.startsWith("link") || line.includes("vxlan")).map(toIpv6);
+    host.fdb.push(...host.fdb.map(toIpv6));
+    if (host.sysctls.includes("ipv4/ip_forward=0")) host.sysctls.push("ipv6/conf/all/forwarding=0");
+    // The address of the tunnel is an anycast address of `cni0`, and such answers are delayed.
+    if (names.links.includes("cni0")) host.sysctls.push("ipv6/neigh/cni0/proxy_delay=0");
+    if (host.pod === undefined) giveIpv6Rules(random, host, names);
+  }
+  row.flows = [...row.flows.map((flow) => ({ ...flow, to: toIpv6(flow.to) })), ...row.flows.slice(0, 10)];
+  return row;
+}
+
+function giveIpv6Rules(random: RandomSource, host: RowHost, names: Names): void {
+  // Fewer tables load faster, and leave more flows alive.
+  host.tables = host.tables.filter(() => random.chance(0.3));
+  if (random.chance(0.3)) host.sysctls.push("bridge/bridge-nf-call-ip6tables=0");
+  if (names.links.includes("br0") && random.chance(0.3))
+    host.ip.push("link set br0 type bridge nf_call_ip6tables 1");
+  const tools = random
+    .shuffled(["ip6tables-legacy", "ip6tables-nft", "nft"] as const)
+    .slice(0, random.pick([0, 1, 1, 1, 1, 2, 2, 3]));
+  if (tools.some((tool) => tool !== "nft")) host.ipset.push(...randomIpsets(random, names).map(toIpv6));
+  for (const tool of tools) {
+    if (tool === "nft") host.tables.push(...randomNft(random, names));
+    else
+      host.tables.push(
+        ...randomIptables(random, names, tool).map((table) => ({ ...table, lines: table.lines.map(toIpv6) })),
+      );
+  }
 }
 
 /** The first or the last host. */

@@ -12,13 +12,19 @@ export const rowSchema = z.object({
       /** A pod is a namespace like the others, of which the simulator is shown nothing. */
       pod: z.object({ node: z.string(), address: z.string() }).optional(),
       ip: lines,
+      /** For `ip -6`; missing if IPv6 is off. */
+      ip6: lines.optional(),
       fdb: lines,
       /** `ipv4/ip_forward=0`. */
       sysctls: lines,
       ipset: lines,
       /** In the order in which they are loaded. */
       tables: z.array(
-        z.object({ tool: z.enum(["iptables-legacy", "iptables-nft", "nft"]), name: z.string(), lines }),
+        z.object({
+          tool: z.enum(["iptables-legacy", "iptables-nft", "ip6tables-legacy", "ip6tables-nft", "nft"]),
+          name: z.string(),
+          lines,
+        }),
       ),
     }),
   ),
@@ -47,4 +53,6 @@ export interface Names {
   readonly links: readonly string[];
   readonly ports: readonly string[];
   readonly macs: readonly string[];
+  /** The rules will be translated to IPv6, so they may have fragments that only IPv6 knows. */
+  readonly isIpv6?: true;
 }

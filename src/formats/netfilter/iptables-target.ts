@@ -46,7 +46,10 @@ const TARGETS: Readonly<Record<string, (options: readonly Option[]) => Statement
   NOTRACK: () => ({ kind: "notrack" }),
   SET: (options) => (wordOf(options, "--map-set") === null ? writesSets(WRITTEN_IPSETS) : null),
   TTL: (options) => (isAmple(options, "--ttl") ? { kind: "continue" } : null),
-  HL: (options) => (isAmple(options, "--hl") ? NEW_HOP_LIMIT : null),
+  HL: (options) => {
+    if (wordOf(options, "--hl-set") === "255") return { kind: "continue" };
+    return isAmple(options, "--hl") ? NEW_HOP_LIMIT : null;
+  },
   CT: connectionTemplate,
   MARK: (options) => setMark("mark", options),
   CONNMARK: (options) => copyMark(options) ?? setMark("connection-mark", options),

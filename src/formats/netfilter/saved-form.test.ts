@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { IPV4 } from "#model/ip/index.js";
 import { readNftTables } from "./read-nft-script.js";
 import { readRestore } from "./read-restore.js";
 import type { RuleDraft } from "./write-rules.js";
@@ -20,6 +21,7 @@ it.each([
 it("reports CR LF in nft tables", () => {
   const draft: RuleDraft = { rules: [], issues: [] };
   readNftTables(draft, {
+    family: IPV4,
     text: "table inet t {\r\n}\r\n",
     sourceOf: (line) => ({ file: "f", line: line + 1, column: 1 }),
   });

@@ -4,15 +4,18 @@ import {
   loadRules,
   newRuleCache,
   openChain,
+  type RuleCache,
   type RuleDraft,
   readFirewall,
   ruleWord,
-  sayOfRules,
   UNREAD_LABEL,
   unreadTest,
 } from "#formats/netfilter/index.js";
 import {
+  type Address,
   type Cluster,
+  clustersIn,
+  familyOfRule,
   HOST_WORD,
   type Host,
   type HostConfiguration,
@@ -20,8 +23,10 @@ import {
   type Issue,
   type RuleCommand,
   roleOf,
+  viewOf,
+  withView,
 } from "#model/index.js";
-import { formatPrefix, prefix } from "#model/ip/index.js";
+import { FAMILIES, type Family, formatPrefix, IPV4, IPV6, isIPv6, prefix } from "#model/ip/index.js";
 
 /** Gives booted hosts the firewall rules in their files. If no file in the fleet has any, cluster rules have no effect and are omitted. */
 export function deriveFirewalls(
@@ -29,68 +34,85 @@ export function deriveFirewalls(
   configurations: ReadonlyMap<HostId, HostConfiguration>,
   clusters: readonly Cluster[],
 ): { readonly hosts: ReadonlyMap<HostId, Host>; readonly issues: readonly Issue[] } {
-  if ([...configurations.values()].every(({ rules = [] }) => rules.length === 0))
-    return { hosts: new Map([...booted].map(([id, host]) => [id, blindIpv6(host)])), issues: [] };
-  const cache = newRuleCache();
+  const [hosts, cache] = [new Map(booted), newRuleCache()];
   const issues: Issue[] = [];
-  const withRules = (host: Host): Host => {
-    const cluster = clusters.find((each) => roleOf(each, host.id) !== null);
-    const own = (configurations.get(host.id)?.rules ?? []).flatMap((rule) => fillIn(rule, host));
-    const loaded = loadRules([...own, ...(cluster === undefined ? [] : deriveClusterRules(cluster, host))]);
-    const [issue] = loaded.issues;
-    if (issue !== undefined) {
-      issues.push(issue);
-      return { ...host, filter: { issue, seesBridged: true } };
-    }
-    const read = (name: string): string | null => loaded.files.get(name) ?? null;
-    return {
-      ...host,
-      ...readFirewall({
-        folder: `hosts/${host.id}`,
-        read,
-        cache,
-        links: [],
-        filteredBridges: [],
-        hairpinPorts: [],
-      }),
+  for (const family of FAMILIES) {
+    const rulesOf = (id: HostId): readonly RuleCommand[] =>
+      configurations.get(id)?.rules?.filter((rule) => familyOfRule(rule) === family) ?? [];
+    const hasRules = [...configurations.keys()].some((id) => rulesOf(id).length > 0);
+    const own = hasRules ? clustersIn(clusters, family) : [];
+    const listCommands = (host: Host): readonly RuleCommand[] => {
+      const cluster = own.find((each) => roleOf(each, host.id) !== null);
+      const added =
+        cluster === undefined ? [] : deriveClusterRules(cluster, host, masquerades(cluster, configurations));
+      return [
+        ...rulesOf(host.id).flatMap((rule) => fillIn(rule, host)),
+        ...added.map((rule): RuleCommand => (family === IPV4 ? rule : { ...rule, isIpv6: true })),
+      ];
     };
-  };
-  // A part that was not understood may have removed any rule, or inserted one before it.
-  const hosts = new Map(
-    [...booted].map(([id, host]) => [
-      id,
-      blindIpv6(host.filter === undefined ? withRules(host) : host, configurations.get(id)?.rules?.[0]),
-    ]),
-  );
+    const derive = (host: Host): Host => {
+      const unread = findUnread(host, family, configurations);
+      if (unread === null && !hasRules) return host;
+      const filters = unread ?? load(host.id, listCommands(host), family, cache);
+      if (unread === null && family === IPV4 && filters.filter) issues.push(filters.filter.issue);
+      return withView(host, { ...viewOf(host, family), ...filters });
+    };
+    for (const [id, host] of hosts) if (family === IPV4 || host.ipv6) hosts.set(id, derive(host));
+  }
   return { hosts, issues };
 }
 
-/** A host with rules has an unknown firewall for IPv6. */
-function blindIpv6(host: Host, rule?: RuleCommand): Host {
-  const issue = host.filter?.issue ?? (rule && sayOfRules.ofIpv6(rule.source));
-  return host.ipv6 && issue
-    ? { ...host, ipv6: { ...host.ipv6, filter: { issue, seesBridged: true } } }
-    : host;
+type Configurations = ReadonlyMap<HostId, HostConfiguration>;
+type Filters = Pick<Host, "firewall" | "filter">;
+
+/** A part that was not understood may have removed any rule of either family, or inserted one before it. */
+function findUnread({ id, filter }: Host, family: Family, configurations: Configurations): Filters | null {
+  if (filter !== undefined) return { filter };
+  const issue = configurations
+    .get(id)
+    ?.issues.find(({ about }) => family === IPV6 && about?.[0] === "ip6tables");
+  return issue === undefined ? null : { filter: { issue, seesBridged: true } };
+}
+
+function load(id: HostId, commands: readonly RuleCommand[], family: Family, cache: RuleCache): Filters {
+  const { files, issues } = loadRules(commands, family);
+  if (issues[0] !== undefined) return { filter: { issue: issues[0], seesBridged: true } };
+  const read = (name: string): string | null => files.get(name) ?? null;
+  return readFirewall(
+    { folder: `hosts/${id}`, read, cache, links: [], filteredBridges: [], hairpinPorts: [] },
+    family,
+  );
 }
 
 /** If a rule refers to one value and the host has several, the rule may apply to each. */
 function fillIn(rule: RuleCommand, host: Host): readonly RuleCommand[] {
   const word = Object.values(HOST_WORD).find((each) => rule.text.includes(each));
   if (word === undefined) return [rule];
-  const wired = host.addresses.filter(({ link }) => isWired(host, link));
-  const addresses = wired.length > 0 ? wired : host.addresses.filter(({ scope }) => scope === "global");
+  const family = familyOfRule(rule);
+  const addresses = [
+    ...wiredAddressesOf(viewOf(host, family)),
+    ...(word === HOST_WORD.network ? [] : wiredAddressesOf(host)),
+  ];
+  // The name of a dual-stack host may resolve to either family.
+  const isOfEither = family === IPV6 && word === HOST_WORD.network && wiredAddressesOf(host).length > 0;
   const values = new Set(
     addresses.map(({ link, ip, length }) =>
       word === HOST_WORD.network ? formatPrefix(prefix(ip, length)) : link,
     ),
   );
   const doubt =
-    values.size > 1 && word !== HOST_WORD.cable
+    isOfEither || (values.size > 1 && word !== HOST_WORD.cable)
       ? ` ${unreadTest(UNREAD_LABEL.which(word.slice(1, -1)))}`
       : "";
   return [...values].flatMap((value) =>
     fillIn({ ...rule, text: rule.text.replaceAll(word, () => ruleWord(value)) + doubt }, host),
   );
+}
+
+function wiredAddressesOf(host: Host): readonly Address[] {
+  const usable = host.addresses.filter(({ origin }) => origin !== "kernel");
+  const wired = usable.filter(({ link }) => isWired(host, link));
+  return wired.length > 0 ? wired : usable.filter(({ scope }) => scope === "global");
 }
 
 function isWired({ links }: Host, name: string): boolean {
@@ -100,11 +122,25 @@ function isWired({ links }: Host, name: string): boolean {
   );
 }
 
+/** k3s masquerades the IPv6 of pods only with `flannel-ipv6-masq`. */
+function masquerades({ podCidr, distribution, servers }: Cluster, configurations: Configurations): boolean {
+  if (!isIPv6(podCidr.address) || distribution !== "k3s") return true;
+  return servers.some(({ host }) =>
+    configurations
+      .get(host)
+      ?.k3s?.otherSettings?.some(({ key, value }) => key === "flannel-ipv6-masq" && value !== "false"),
+  );
+}
+
 /**
  * The rules that cluster software adds to a member, which are in no file. flannel accepts and masquerades after the host's rules; a
  * network policy controller may accept pod packets before them.
  */
-function deriveClusterRules({ podCidr, source }: Cluster, host: Host): readonly RuleCommand[] {
+function deriveClusterRules(
+  { podCidr, source }: Cluster,
+  host: Host,
+  isMasqueraded: boolean,
+): readonly RuleCommand[] {
   const draft: RuleDraft = {
     rules: [{ verb: "see-bridged", table: "filter", name: "", text: "", source }],
     issues: [],
@@ -130,6 +166,7 @@ function deriveClusterRules({ podCidr, source }: Cluster, host: Host): readonly 
   );
   if (!isFlannel) return draft.rules;
   add("append", ["filter", "FORWARD", "FLANNEL-FWD"], combine([`-s ${pods}`, `-d ${pods}`], "-j ACCEPT"));
-  add("append", ["nat", "POSTROUTING", "FLANNEL-POSTRTG"], [`-s ${pods} ! -d ${pods} -j MASQUERADE`]);
+  if (isMasqueraded)
+    add("append", ["nat", "POSTROUTING", "FLANNEL-POSTRTG"], [`-s ${pods} ! -d ${pods} -j MASQUERADE`]);
   return draft.rules;
 }

@@ -12,7 +12,16 @@ import { cached, type FilterTable, type Firewall, type Host } from "#model/index
 import { hostPrefix } from "#model/ip/index.js";
 import { findElement } from "../netfilter/elements.js";
 import { type Name, networkName } from "./names.js";
-import { buildReach, canAct, canFit, namesIn, type Role, type RuleReach, rolesOf } from "./rule-reach.js";
+import {
+  buildReach,
+  canAct,
+  canFit,
+  namesIn,
+  type Role,
+  type RuleReach,
+  rolesOf,
+  splitsDiscovery,
+} from "./rule-reach.js";
 
 /** A host's rules as they affect flows between hosts: their text without addresses, and the addresses in order. */
 export interface RuleFacts {
@@ -181,6 +190,7 @@ function describeElements<T>(
   { reach, names }: Writing,
 ): readonly (readonly [unknown, T])[] {
   const describe = (pattern: FilterPattern, index: number): unknown => {
+    if (splitsDiscovery(pattern)) reach.isPlain = false;
     const own = namesIn(pattern, roles[index]);
     names.push(...own);
     return own.length === 0 ? pattern : own.length;

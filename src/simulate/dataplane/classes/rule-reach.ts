@@ -8,7 +8,8 @@ import {
   valueOfIp,
 } from "#model/filter/index.js";
 import { clusterPortsOn, type Host, SSH_PORT, WORKLOAD_PORT } from "#model/index.js";
-import { familyOf, parseMac } from "#model/ip/index.js";
+import { familyOf, ipv6, parseMac, wideSpanOf } from "#model/ip/index.js";
+import { SOLICITED_NODES } from "../netfilter/discovery.js";
 import { fits } from "../netfilter/elements.js";
 import { SOURCE_PORT } from "../walk/header.js";
 import { type Name, networkName } from "./names.js";
@@ -92,9 +93,21 @@ export function canFit(
       roles[index] !== "address" ||
       !("from" in pattern) ||
       pattern.from !== pattern.to ||
-      addresses.has(pattern.from)
+      addresses.has(pattern.from) ||
+      splitsDiscovery(pattern)
     );
   });
+}
+
+const OF_DISCOVERY = [SOLICITED_NODES, { address: ipv6(0xfe80n << 112n), length: 64 }].map(wideSpanOf);
+
+/** Whether a pattern tells hosts apart by their solicited-node or link-local addresses, which classes do not compare. */
+export function splitsDiscovery(pattern: FilterPattern): boolean {
+  if (!("from" in pattern) || typeof pattern.from === "number") return false;
+  const { from, to } = pattern;
+  return OF_DISCOVERY.some(
+    (span) => from <= span.to && to >= span.from && (from > span.from || to < span.to),
+  );
 }
 
 /** An address range becomes the fewest networks that cover it exactly. */

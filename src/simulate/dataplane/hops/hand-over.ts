@@ -1,5 +1,4 @@
-import { formatIp, type Ip } from "#model/ip/index.js";
-import type { BridgePass, BridgePort } from "../netfilter/bridge.js";
+import { formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
 import { crossBridges, type Frame, findPasses } from "../netfilter/crossing.js";
 import { hold } from "../netfilter/hold.js";
 import { passLink } from "../netfilter/link-hooks.js";
@@ -7,7 +6,8 @@ import type { Arrived, Packet, Place } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
 import { carry } from "./carry.js";
 import type { Egress } from "./egress.js";
-import { type Pod, podBehind } from "./pods.js";
+import { findsPodNeighbour } from "./filter-discovery.js";
+import { type Pod, podBehind, podPasses } from "./pods.js";
 import type { Carried, SendUnderlay } from "./tunnel.js";
 import { askBridges, askOfBridge, portsOnWay } from "./unread-filters.js";
 
@@ -25,6 +25,7 @@ export function handOver(walk: Walk, egress: Egress, packet: Packet, sendUnderla
   if (held !== null && !passLink(walk, held, link, "egress")) return LOST;
   const pod =
     nextHop === packet.destination ? podBehind(walk.world, stateOf(walk, host), link, nextHop) : null;
+  if (pod !== null && !findsPodNeighbour(walk, host, [null, pod], packet)) return LOST;
   if (pod !== null)
     return reachPod(walk, host, pod, {
       packet,
@@ -46,6 +47,7 @@ export function leavePod(walk: Walk, host: number, pod: Pod, packet: Packet): Ha
   const why = `\`${formatIp(packet.destination)}\` from \`${formatIp(packet.source)}\``;
   note(walk, host, { link: pod.link.name, decision: "send", rule: "a pod", why });
   const other = podBehind(walk.world, stateOf(walk, host), pod.link, packet.destination);
+  if (other?.address !== pod.address && !findsPodNeighbour(walk, host, [pod, other], packet)) return LOST;
   const passes = other?.address === pod.address ? [] : podPasses(host, pod, other);
   const frame: Frame = { packet, held: null, sourceMac: "unknown", passes };
   if (other !== null && passes.length > 0) askOfBridge(walk, host, packet, [pod.link.name]);
@@ -79,17 +81,12 @@ function reachPod(walk: Walk, host: number, { address, link }: Pod, frame: Frame
   if (crossed === null) return LOST;
   const { packet, taken } = crossed;
   if (taken !== null) return { kind: "arrived", packet, ...taken };
-  const isOwn = packet.source === address && (frame.held !== null || frame.passes.length > 0);
+  // Only IPv4 checks the source of a packet.
+  const isOwn =
+    packet.source === address && !isIPv6(address) && (frame.held !== null || frame.passes.length > 0);
   const why = isOwn
     ? "the packet comes back to the pod with its own address as the source"
     : `\`${formatIp(address)}\` is assumed to be a running pod`;
   note(walk, host, { link: link.name, decision: isOwn ? "drop" : "accept", rule: "a pod", why });
   return isOwn ? LOST : { kind: "pod", host, link: link.name, pod: address, packet };
-}
-
-function podPasses(host: number, from: Pod | null, to: Pod | null): readonly BridgePass[] {
-  const portOf = (pod: Pod | null): BridgePort | null =>
-    pod?.port == null ? null : { link: pod.port, isTagged: false, isStandIn: true };
-  const pod = from ?? to;
-  return pod?.port == null ? [] : [{ host, bridge: pod.link, incoming: portOf(from), outgoing: portOf(to) }];
 }

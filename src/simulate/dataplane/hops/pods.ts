@@ -1,5 +1,6 @@
 import { hasRole, mayHaveRole } from "#model/index.js";
 import { contains, type Ip, type Prefix, prefix, wideBitsOf, wideSpanOf } from "#model/ip/index.js";
+import type { BridgePass, BridgePort } from "../netfilter/bridge.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { isFlowTarget } from "../routing/owners.js";
 import { lookupRoute } from "../routing/route-lookup.js";
@@ -92,4 +93,12 @@ export function somePodOf(world: World, state: CompiledHost): Ip | null {
 
 function isAlive({ link }: CompiledLink): boolean {
   return link.isUp && link.hasCarrier;
+}
+
+/** A frame's way through the bridge of pods; null stands for the node. */
+export function podPasses(host: number, from: Pod | null, to: Pod | null): readonly BridgePass[] {
+  const portOf = (pod: Pod | null): BridgePort | null =>
+    pod?.port == null ? null : { link: pod.port, isTagged: false, isStandIn: true };
+  const pod = from ?? to;
+  return pod?.port == null ? [] : [{ host, bridge: pod.link, incoming: portOf(from), outgoing: portOf(to) }];
 }

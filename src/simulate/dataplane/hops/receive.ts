@@ -3,7 +3,7 @@ import { formatIp, IPV6 } from "#model/ip/index.js";
 import { passUp } from "../netfilter/bridge.js";
 import { hold, release } from "../netfilter/hold.js";
 import { passHook } from "../netfilter/hook.js";
-import { passLink } from "../netfilter/link-hooks.js";
+import { passPrerouting } from "../netfilter/link-hooks.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { describeRoute } from "../routing/describe-route.js";
 import { type InputRoute, routeInput } from "../routing/input-route.js";
@@ -81,14 +81,6 @@ function routePacket(walk: Walk, place: Arrived, incoming: CompiledLink, arrived
   return doubt === null
     ? deliver(walk, host, { incoming, route: input.route, held })
     : stop(walk, place, doubt);
-}
-
-function passPrerouting(walk: Walk, held: Held, incoming: CompiledLink): boolean {
-  if (!passLink(walk, held, incoming, "ingress")) return false;
-  return (
-    held.incomingPort !== null ||
-    passHook(walk, held, { family: "ip", hook: "prerouting", incoming, outgoing: null }) === "passed"
-  );
 }
 
 function stop(walk: Walk, { host, link }: Place, input: Dropped | UnknownWay): Received {

@@ -20,6 +20,7 @@ import {
 } from "../walk/walk.js";
 import { doubtSilence } from "./doubt-silence.js";
 import type { Egress } from "./egress.js";
+import { type NeighbourQuestion, passesRules } from "./filter-discovery.js";
 import {
   doubtSpread,
   dropsIsolated,
@@ -140,6 +141,8 @@ function explainSilence(walk: Walk, egress: Egress, { domain, own, sender }: Rec
   const owners = (walk.world.owners.get(nextHop) ?? []).flatMap((owner) => domain.byHost.get(owner) ?? []);
   if (owners.some((leg) => dropsIsolated(walk, domain, own, leg))) return { kind: "failed" };
   if (listExchanges(own, owners).some((frame) => dropsSpread(walk, domain, frame))) return { kind: "failed" };
+  // A rule has dropped the solicitation or its answer, and has said so.
+  if (walk.hops?.at(-1)?.decision === "drop" && walk.world.family === IPV6) return { kind: "failed" };
   const why = `no ${words.reply} for \`${asked}\` (requested by \`${formatIp(sender)}\`)`;
   return failed(walk, egress, { why, unanswered: asked });
 }
@@ -158,19 +161,12 @@ function mayHideAnswer(walk: Walk, { mayHide }: Domain, { host, nextHop }: Egres
   );
 }
 
-interface Question {
-  readonly domain: Domain;
-  readonly own: Leg;
-  readonly sender: Ip;
-  readonly target: Ip;
-}
-
 type Answers =
   | { readonly kind: "heard"; readonly answers: readonly Answer[]; readonly withheldBy: readonly Leg[] }
   | UnknownWay;
 
 /** The replies that reach the requester. */
-function collectAnswers(walk: Walk, question: Question): Answers {
+function collectAnswers(walk: Walk, question: NeighbourQuestion): Answers {
   const { domain, target } = question;
   const asked: Asked[] = [];
   for (const candidate of candidates(walk, target)) {
@@ -201,7 +197,8 @@ interface Asked {
 }
 
 /** Whether the reply, a separate frame, reaches the requester. One from the requester's own address never does. */
-function isReceived(walk: Walk, { domain, own, sender }: Question, { leg, mac }: Answer): boolean {
+function isReceived(walk: Walk, question: NeighbourQuestion, { leg, mac }: Answer): boolean {
+  const { domain, own, sender } = question;
   if (findBondLoss(walk, domain, { kind: "arp-reply", from: leg, to: own })?.kind === "lost") return false;
   // An advertisement is an IP packet, so a permanent entry decides where it goes.
   const entry =
@@ -209,7 +206,8 @@ function isReceived(walk: Walk, { domain, own, sender }: Question, { leg, mac }:
       ? stateOf(walk, leg.host).neighbours.get(neighbourKey(leg.link, sender))
       : undefined;
   const takers = sendUnicast(walk, domain, leg, entry?.isPermanent ? entry.mac : own.mac);
-  return mac !== own.mac && takers.some(({ host, link }) => host === own.host && link === own.link);
+  const isTaken = takers.some(({ host, link }) => host === own.host && link === own.link);
+  return mac !== own.mac && isTaken && passesRules(walk, question, leg, "back");
 }
 
 function unknownAnswer(walk: Walk, asked: number, target: Ip): Answers {
@@ -219,7 +217,8 @@ function unknownAnswer(walk: Walk, asked: number, target: Ip): Answers {
 }
 
 /** Sends the request to one leg. A host that replies caches the sender. */
-function answerOn(walk: Walk, leg: Leg, { domain, own, sender, target }: Question): ArpAnswer {
+function answerOn(walk: Walk, leg: Leg, question: NeighbourQuestion): ArpAnswer {
+  const { domain, own, sender, target } = question;
   if (leg === own) return "silent";
   const state = stateOf(walk, leg.host);
   const link = state.linkByName.get(leg.link);
@@ -228,6 +227,7 @@ function answerOn(walk: Walk, leg: Leg, { domain, own, sender, target }: Questio
   // A reply depends on the host's routes, so a host that is not fully understood cannot be assumed silent.
   const as = (known === "silent" || known === "withheld") && state.isUncertain ? "unknown" : known;
   const hasAnswered = as === "own" || as === "proxy";
+  if (hasAnswered && !passesRules(walk, question, leg, "there")) return "silent";
   if (hasAnswered && sender !== UNSPECIFIED) learn(walk, leg.host, leg.link, { ip: sender, mac: own.mac });
   return as;
 }

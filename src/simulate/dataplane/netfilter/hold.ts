@@ -1,8 +1,11 @@
 import { CONNECTION_STATE, PROTOCOL } from "#model/filter/index.js";
-import { ECHO_REQUEST } from "../walk/header.js";
+import { ECHO_REQUEST, isDiscovery } from "../walk/header.js";
 import type { Held } from "../walk/held.js";
 import type { Packet } from "../walk/packet.js";
 import { stateOf, type Walk } from "../walk/walk.js";
+
+/** With one option, the link-layer address; RFC 4861, 4.3 and 4.4. */
+const DISCOVERY_BYTES = 72;
 
 /** Creates a packet's netfilter state on a host; null if the host has no rules. */
 export function hold(
@@ -16,6 +19,7 @@ export function hold(
   if (firewall === undefined) return null;
   walk.hasMetRules = true;
   const { type, protocol, sourcePort, destinationPort, about } = header;
+  const bytes = protocol === PROTOCOL.icmp && about === null && !walk.isCut ? walk.packetBytes : null;
   return {
     host,
     state,
@@ -24,7 +28,7 @@ export function hold(
     about,
     mark,
     tuple: { protocol, source, destination, sourcePort, destinationPort },
-    bytes: protocol === PROTOCOL.icmp && about === null && !walk.isCut ? walk.packetBytes : null,
+    bytes: isDiscovery(header) ? DISCOVERY_BYTES : bytes,
     tracked: CONNECTION_STATE.invalid,
     writtenSets: walk.writtenSets?.get(host) ?? 0,
     connection: null,

@@ -1,4 +1,5 @@
 import { CONNECTION_STATUS } from "#model/filter/index.js";
+import { isDiscovery } from "../walk/header.js";
 import type { Held, PacketMarks, Station } from "../walk/held.js";
 import { chooseOnce, type Walk } from "../walk/walk.js";
 import type { Binding } from "./apply-rule.js";
@@ -29,7 +30,7 @@ export function passHook(walk: Walk, held: Held, station: Station): HookResult {
     station.hook === "prerouting" ||
     station.hook === "forward" ||
     (station.hook === "input" && held.state.host.isIpv6View);
-  if (walk.isCut && !held.firewall.isTracking && seesFragments) {
+  if (walk.isCut && !isDiscovery(held) && !held.firewall.isTracking && seesFragments) {
     askAbout(passage, {
       rule: `the rules of ${station.hook}`,
       what: "without conntrack, each fragment is filtered separately, which is not modelled",

@@ -39,6 +39,15 @@ export function passLink(walk: Walk, held: Held, link: CompiledLink, hook: "ingr
   return below.every((each) => passLink(walk, held, each, hook));
 }
 
+/** From a link up to the route lookup. A bridge may have run PREROUTING already. */
+export function passPrerouting(walk: Walk, held: Held, incoming: CompiledLink): boolean {
+  if (!passLink(walk, held, incoming, "ingress")) return false;
+  return (
+    held.incomingPort !== null ||
+    passHook(walk, held, { family: "ip", hook: "prerouting", incoming, outgoing: null }) === "passed"
+  );
+}
+
 /** A hook that sees frames: the packet's own, and those of the preceding ARP exchange. */
 export function passFrameHook(walk: Walk, held: Held, station: Station): boolean {
   if (passHook(walk, held, station) !== "passed") return false;

@@ -1,5 +1,5 @@
 import { CONNECTION_STATUS } from "#model/filter/index.js";
-import { type Ip, LOCALHOST } from "#model/ip/index.js";
+import { type Ip, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
 import { selectAddress } from "../routing/source-address.js";
 import { isSameTuple, reverse, type Tuple } from "../walk/header.js";
 import type { Held, Station, TrackedConnection } from "../walk/held.js";
@@ -14,10 +14,16 @@ export function sideAt({ hook }: Station): Side {
 }
 
 /** The address that masquerade and redirect use, or null, which drops the packet; nf_nat_masquerade.c and nf_nat_redirect.c. */
-export function ownAddressAt({ state }: Held, { hook, incoming, outgoing, nextHop }: Station): Ip | null {
-  if (hook === "output") return LOCALHOST;
-  if (outgoing === null) return incoming?.addresses[0]?.ip ?? null;
-  return selectAddress(state, outgoing, nextHop ?? null, "global") || null;
+export function ownAddressAt(
+  { state, tuple: { destination } }: Held,
+  { hook, incoming, outgoing, nextHop }: Station,
+): Ip | null {
+  if (hook === "output") return state.family.loopback;
+  const isScoped = isIPv6(destination) && isLinkLocalIp(destination);
+  if (outgoing === null)
+    return incoming?.addresses.find(({ ip }) => !isScoped || isLinkLocalIp(ip))?.ip ?? null;
+  const own = selectAddress(state, outgoing, isIPv6(destination) ? destination : (nextHop ?? null), "global");
+  return own === state.family.unspecified ? null : own;
 }
 
 /** Binds one side of a new connection. The source port changes if replies would clash with another connection's; nf_nat_setup_info. */
