@@ -1,7 +1,18 @@
 import { newRuleCache, readFirewall } from "#formats/netfilter/index.js";
-import { type Host, hostId, type Snapshot } from "#model/index.js";
+import {
+  type Host,
+  hostId,
+  iptablesOf,
+  mapHosts,
+  type Snapshot,
+  snapshotIn,
+  viewOf,
+  withView,
+} from "#model/index.js";
+import { type Family, familyOf, IPV4, IPV6 } from "#model/ip/index.js";
 import { buildSnapshotWorld, evaluateFlow, type FlowResult } from "#simulate/dataplane/index.js";
 import { buildSnapshot, type HostSketch, ip, type SnapshotSketch } from "./fleet-builder.js";
+import { withIpv6 } from "./ipv6-builder.js";
 
 /** iptables-nft commands such as `-t nat -A OUTPUT -j ...`, or files in a host's directory; null marks a missing file. */
 export type RulesSketch = readonly string[] | Readonly<Record<string, string | null>>;
@@ -22,6 +33,8 @@ export function saved(commands: readonly string[]): string {
 const READ_AND_EMPTY = {
   "iptables-nft.txt": "",
   "iptables-legacy.txt": "",
+  "ip6tables-nft.txt": "",
+  "ip6tables-legacy.txt": "",
   "ipset.txt": "",
   "nft.json": "",
   "bridge.txt": "net.bridge.bridge-nf-call-iptables = 1\n",
@@ -35,22 +48,26 @@ function isCommands(rules: RulesSketch): rules is readonly string[] {
 export function filtersOf(
   { id, links }: Pick<Host, "id" | "links">,
   rules: RulesSketch,
+  family: Family = IPV4,
 ): Pick<Host, "firewall" | "filter"> {
   const files = new Map<string, string | null>(
     Object.entries({
       ...READ_AND_EMPTY,
-      ...(isCommands(rules) ? { "iptables-nft.txt": saved(rules) } : rules),
+      ...(isCommands(rules) ? { [`${iptablesOf(family)}-nft.txt`]: saved(rules) } : rules),
     }),
   );
   const read = (name: string): string | null => files.get(name) ?? null;
-  return readFirewall({
-    folder: id,
-    read,
-    links: links.map(({ name }) => name),
-    filteredBridges: [],
-    hairpinPorts: [],
-    cache: newRuleCache(),
-  });
+  return readFirewall(
+    {
+      folder: id,
+      read,
+      links: links.map(({ name }) => name),
+      filteredBridges: [],
+      hairpinPorts: [],
+      cache: newRuleCache(),
+    },
+    family,
+  );
 }
 
 /** A snapshot in which some hosts have rules. */
@@ -66,7 +83,7 @@ export function withRules(sketch: SnapshotSketch, rules: Readonly<Record<string,
 export function ask(snapshot: Snapshot, flow: string): FlowResult {
   const [sender = "", to = "", protocol, number] = flow.split(" ");
   const [from = "", pod] = sender.split("@").reverse();
-  const world = buildSnapshotWorld(snapshot);
+  const world = buildSnapshotWorld(snapshotIn(snapshot, familyOf(ip(to))));
   const port =
     protocol === "tcp" || protocol === "udp" ? ({ port: { protocol, number: Number(number) } } as const) : {};
   return evaluateFlow(
@@ -122,4 +139,16 @@ export function twoNodes(more: (node: number) => HostSketch["links"] = () => ({}
     sysctls: { ip_forward: 1 },
   });
   return { n1: node(1), n2: node(2) };
+}
+
+/** `a` at fd00:1::2 and `b` at fd00:2::2, joined by the router `r` (::1), with these rules for IPv6. */
+export function routedIpv6(rules: Readonly<Record<string, RulesSketch>>): Snapshot {
+  const snapshot = withIpv6(buildSnapshot(twoRouters()), {
+    a: ["addr fd00:1::2/64 dev e0", "route default via fd00:1::1"],
+    b: ["addr fd00:2::2/64 dev e0", "route default via fd00:2::1"],
+    r: ["addr fd00:1::1/64 dev e0", "addr fd00:2::1/64 dev e1", "sysctl conf.all.forwarding 1"],
+  });
+  return mapHosts(snapshot, (host) =>
+    withView(host, { ...viewOf(host, IPV6), ...filtersOf(host, rules[host.id] ?? [], IPV6) }),
+  );
 }

@@ -1,4 +1,5 @@
 import { type Group, grouped } from "#model/index.js";
+import { FAMILIES } from "#model/ip/index.js";
 import { type FailedFlow, failedFlows, flowLine, severityOfLoss } from "../facts/flow-cause.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -7,6 +8,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 export const reversePathRule = defineRule({
   name: "reverse-path-rule",
   harm: "breaks",
+  families: FAMILIES,
   title: "A reverse path firewall rule drops packets",
   explanation:
     "`-m rpfilter` and nft's `fib saddr . iif oif` drop a packet if the reply would use a different interface, regardless of the `rp_filter` sysctl. The NixOS firewall has such a rule by default.",

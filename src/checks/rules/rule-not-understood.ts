@@ -1,4 +1,5 @@
 import { grouped } from "#model/index.js";
+import { FAMILIES } from "#model/ip/index.js";
 import { HOP_RULE, topologyOf } from "#simulate/dataplane/index.js";
 import { unmetNeeds } from "../facts/cluster-needs.js";
 import { flowLine } from "../facts/flow-cause.js";
@@ -8,6 +9,7 @@ import { type CheckInput, defineRule, type Finding, type Found } from "../findin
 /** Rules and programs of unknown effect on which the outcome of a flow depends. */
 export const ruleNotUnderstood = defineRule({
   name: "rule-not-understood",
+  families: FAMILIES,
   title: "Traffic depends on an unsupported firewall rule",
   explanation:
     "An unsupported match is simulated as both true and false, and is reported only if the results differ. Unsupported targets and eBPF programs may do anything to the packets that reach them.",

@@ -1,4 +1,5 @@
 import type { Host } from "#model/index.js";
+import { FAMILIES } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { fewLines } from "../findings/evidence.js";
 import { defineRule, type Found } from "../findings/rule.js";
@@ -6,6 +7,7 @@ import { defineRule, type Found } from "../findings/rule.js";
 /** Hosts with rules in iptables-legacy and in nftables. */
 export const twoFirewallBackEnds = defineRule({
   name: "two-firewall-back-ends",
+  families: FAMILIES,
   title: "Both iptables backends have rules",
   explanation:
     "The kernel evaluates both iptables-legacy and nftables, but `iptables -L` shows only one. An accept in one does not override a drop in the other, and their order can change with each reload.",
