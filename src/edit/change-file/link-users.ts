@@ -41,8 +41,8 @@ function names(text: string, link: string): boolean {
 
 /** A firewall that also names the new interface has been prepared for the move. */
 function findRule({ configuration, live }: HostAim, move: Move): EditRefusal | null {
-  const loaded = [...(live?.firewall?.files ?? [])].flatMap(([name, text]) =>
-    /^(?:iptables|nft)/.test(name) ? { text, source: null } : [],
+  const loaded = [...(live?.firewall?.files ?? []), ...(live?.ipv6?.firewall?.files ?? [])].flatMap(
+    ([name, text]) => (/^(?:ip6?tables|nft)/.test(name) ? { text, source: null } : []),
   );
   const [rule] = [configuration.rules ?? [], loaded].flatMap((rules) =>
     rules.some(({ text }) => names(text, move.to))

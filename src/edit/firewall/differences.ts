@@ -1,4 +1,5 @@
-import type { HostId, Source } from "#model/index.js";
+import { familyOfRule, type HostId, isIpv6Read, type Source, snapshotIn } from "#model/index.js";
+import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { listChains, listRules } from "./held-rules.js";
 
@@ -24,20 +25,28 @@ interface Entry {
 
 /** Compares the rules in files, else those loaded on hosts. Ignores locations, counters, handles and the rules of other software. */
 export function findRuleDifferences(before: Network, after: Network): readonly RuleDifference[] {
-  return [...after.snapshot.hosts].flatMap(([host, young]): readonly RuleDifference[] => {
-    const ofFiles = compare(written(before, host), written(after, host));
+  const inIpv6 = (network: Network): Network => ({
+    ...network,
+    snapshot: snapshotIn(network.snapshot, IPV6),
+  });
+  return [...after.snapshot.hosts.keys()].flatMap((host): readonly RuleDifference[] => {
+    // Most lines make rules for both families, and must count once.
+    const inFiles = (family: Family) => compare(written(before, host, family), written(after, host, family));
+    const ofFiles = inFiles(IPV4) ?? inFiles(IPV6);
     if (ofFiles !== null) return [{ host, ...ofFiles, isOfFiles: true }];
-    const old = before.snapshot.hosts.get(host);
-    const isUnread = (old?.filter === undefined) !== (young.filter === undefined);
-    const ofState = old?.firewall === young.firewall || isUnread ? null : compareHeld(before, after, host);
+    const ends = [before, after].flatMap(({ snapshot }) => snapshot.hosts.get(host) ?? []);
+    const hasIpv6 = ends.every(isIpv6Read) && ends[0]?.ipv6?.firewall !== ends[1]?.ipv6?.firewall;
+    const ofState =
+      compareHeld(before, after, host) ?? (hasIpv6 ? compareHeld(inIpv6(before), inIpv6(after), host) : null);
     return ofState === null ? [] : [{ host, ...ofState, isOfFiles: false }];
   });
 }
 
-function written({ configurations, placeOf }: Network, id: HostId): readonly Entry[] {
+function written({ configurations, placeOf }: Network, id: HostId, family: Family): readonly Entry[] {
   return (configurations.get(id)?.rules ?? [])
     .filter(({ verb }) => verb !== "new-chain" && verb !== "see-bridged")
-    .map(({ source, ...rule }) => ({
+    .filter((rule) => familyOfRule(rule) === family)
+    .map(({ source, issue: _, ...rule }) => ({
       key: JSON.stringify(rule),
       text: `${rule.name} ${rule.text || rule.verb}`,
       source: placeOf(source),
@@ -46,10 +55,13 @@ function written({ configurations, placeOf }: Network, id: HostId): readonly Ent
 
 /** Lists of blocked networks are long, and mostly the same text on both sides. */
 function compareHeld(before: Network, after: Network, id: HostId): ReturnType<typeof compare> {
-  const [old, young] = [before, after].map(({ snapshot }) =>
-    snapshot.hosts.get(id)?.firewall?.files.get("ipset.txt"),
-  );
-  const list = old === young ? listChains : listRules;
+  const [old, young] = [before, after].map(({ snapshot }) => snapshot.hosts.get(id));
+  const isUnread = (old?.filter === undefined) !== (young?.filter === undefined);
+  if (old?.firewall === young?.firewall || isUnread) return null;
+  const list =
+    old?.firewall?.files.get("ipset.txt") === young?.firewall?.files.get("ipset.txt")
+      ? listChains
+      : listRules;
   return compare(held(before, id, list), held(after, id, list));
 }
 

@@ -1,5 +1,6 @@
-import { parseAddresses } from "#formats/netfilter/index.js";
+import { parseAddressRange } from "#formats/netfilter/index.js";
 import type { ConfigFormat, HostId } from "#model/index.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { holds, type MovedAddresses, successorsOf } from "./moves.js";
 import { findPins, type RulePin } from "./pins.js";
@@ -20,7 +21,7 @@ export function widenPins(files: EditableRuleFiles, moving: Moving): EditableRul
   return editLines(files, moving, (path, configFormat) => {
     const defined = [...shared, path]
       .flatMap((each) => linesOf(files, each))
-      .map((line) => /^([a-z][\w-]*)\s+(\d[\d./]+)/.exec(line.toLowerCase()));
+      .map((line) => /^([a-z][\w-]*)\s+([\da-f]+[.:][\da-f:./]+)/.exec(line.toLowerCase()));
     const aliases = new Map(defined.map((found) => [found?.[1] ?? "", found?.[2] ?? ""]));
     return (lines, index) => widenLine(configFormat, { lines, index, successors, aliases });
   });
@@ -30,7 +31,10 @@ export function widenPins(files: EditableRuleFiles, moving: Moving): EditableRul
 export function replacePins(files: EditableRuleFiles, moving: Moving): EditableRuleFiles {
   const { renumbering } = moving;
   const replace = (word: string): string => {
-    const [span, [next = word, other]] = [parseAddresses(word), successorsOf(word, renumbering)];
+    const [span, [next = word, other]] = [
+      parseAddressRange(word, word.includes(":") ? IPV6 : IPV4),
+      successorsOf(word, renumbering),
+    ];
     const isSame = other === undefined && word.includes("/") === next.includes("/");
     return span !== null && isSame && !renumbering.held.some((ip) => holds(span, ip)) ? next : word;
   };
@@ -116,5 +120,8 @@ function countUnread(
   const unread = new Set(
     rules.flatMap(({ text }) => /(?:unread|UNREAD) --what .*|-[sd] ".*/.exec(text)?.[0] ?? []),
   );
-  return unread.size + ids.filter((id) => hosts.get(id)?.filter !== undefined).length;
+  return (
+    unread.size +
+    ids.flatMap((id) => [hosts.get(id)?.filter ?? [], hosts.get(id)?.ipv6?.filter ?? []].flat()).length
+  );
 }

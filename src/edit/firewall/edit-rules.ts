@@ -5,7 +5,7 @@ import { byHosts } from "./by-hosts.js";
 import { type ClosedPort, findClosed, findNewlyClosed } from "./closed-ports.js";
 import { findOpenPins, replacePins, widenPins } from "./edit-pins.js";
 import { say } from "./messages.js";
-import { findRenumbering } from "./moves.js";
+import { findAllMoves } from "./moves.js";
 import { proposeOpening } from "./propose-opening.js";
 import { type EditableRuleFiles, linesOf, openRuleFiles, readersOf, withLines } from "./rule-files.js";
 import { findRuledHosts, withRulesOf } from "./with-rules.js";
@@ -26,7 +26,7 @@ export function editRules(
   tree: ConfigurationTree,
   read: FileReader,
 ): { readonly first: RuleEdits; readonly all: RuleEdits } {
-  const moving = { network: before, renumbering: findRenumbering(before.snapshot, after.snapshot) };
+  const moving = { network: before, renumbering: findAllMoves(before.snapshot, after.snapshot) };
   const widened = widenPins(openRuleFiles(before, tree, read), moving);
   const opened = openPorts(widened, before, after);
   const replaced = replacePins(opened.files, moving);
@@ -45,7 +45,7 @@ export function editRules(
 
 /** The rules in edited files that still refer only to an old address. */
 export function nameUnedited(before: Network, after: Network): readonly string[] {
-  const moving = { network: after, renumbering: findRenumbering(before.snapshot, after.snapshot) };
+  const moving = { network: after, renumbering: findAllMoves(before.snapshot, after.snapshot) };
   return byHosts(findOpenPins(after, moving, findRuledHosts(after)), ({ rule }) =>
     formatSource(rule.source),
   ).map(([hosts, pin]) => say.left(hosts, pin, after.placeOf(pin.rule.source)));

@@ -11,7 +11,7 @@ import { evaluateLogins, type Planned } from "./evaluate-logins.js";
 import { findLostFlows, findLostLinks, findLostPings, MAX_COMPARED_HOSTS } from "./lost-flows.js";
 import { findLostLogins } from "./lost-logins.js";
 import { say } from "./messages.js";
-import { findRenumbering } from "./moves.js";
+import { findAllMoves } from "./moves.js";
 import { findFollowers, findPins, namesNoHost } from "./pins.js";
 import { findRuledHosts, withRulesOf } from "./with-rules.js";
 
@@ -56,7 +56,7 @@ export function evaluateRules(change: PlannedChange): {
 export function findRuleFaults(before: Network, after: Network): readonly string[] {
   const differences = findRuleDifferences(before, after);
   const target = buildLoad({ before, after }, differences)(after, after);
-  const renumbering = findRenumbering(before.snapshot, after.snapshot);
+  const renumbering = findAllMoves(before.snapshot, after.snapshot);
   const stale = [...target.snapshot.hosts.values()].flatMap((host) =>
     findPins(host, renumbering).filter((pin) => namesNoHost(pin, renumbering)),
   );
@@ -101,9 +101,11 @@ function findRefusal({ before, after }: PlannedChange, load: Load): PlanOutcome 
 const MAX_PINS = 40;
 
 function namePins(before: Network, after: Network): readonly string[] {
-  const hosts = [...before.snapshot.hosts.values()].filter(({ firewall }) => firewall !== undefined);
+  const hosts = [...before.snapshot.hosts.values()].filter(
+    ({ firewall, ipv6 }) => (firewall ?? ipv6?.firewall) !== undefined,
+  );
   if (hosts.length === 0) return [];
-  const renumbering = findRenumbering(before.snapshot, after.snapshot);
+  const renumbering = findAllMoves(before.snapshot, after.snapshot);
   const pins = hosts
     .flatMap((host) => findPins(host, renumbering))
     .sort((a, b) => Math.sign(b.open.length) - Math.sign(a.open.length));

@@ -1,4 +1,5 @@
-import type { Flow, Invariant } from "#model/index.js";
+import { type Flow, grouped, type Invariant, snapshotIn } from "#model/index.js";
+import { familyOf } from "#model/ip/index.js";
 import { hostsOfQuorum, type Quorum } from "#model/quorum/index.js";
 import {
   type BrokenFlow,
@@ -8,7 +9,7 @@ import {
   isDelivered,
 } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { buildSnapshotWorld, evaluateFlow, formatFlow } from "#simulate/dataplane/index.js";
+import { buildSnapshotWorld, evaluateFlow, formatFlow, type World } from "#simulate/dataplane/index.js";
 import { findNewlyClosed } from "./closed-ports.js";
 
 /** Every pair is walked. */
@@ -40,8 +41,10 @@ export function findLostPings(
   invariants: readonly Invariant[],
 ): readonly BrokenFlow[] {
   const owners = new Map(
-    [...own.snapshot.hosts.values()].flatMap(({ id, addresses }) =>
-      addresses.flatMap(({ ip, scope }) => (scope === "global" ? [[ip, id] as const] : [])),
+    [...own.snapshot.hosts.values()].flatMap(({ id, addresses, ipv6 }) =>
+      [...addresses, ...(ipv6?.addresses ?? [])].flatMap(({ ip, scope, origin }) =>
+        scope === "global" && origin !== "temporary" ? [[ip, id] as const] : [],
+      ),
     ),
   );
   const pings = [...own.snapshot.hosts.keys()].flatMap((from) =>
@@ -73,7 +76,14 @@ export function findLostLinks(
 }
 
 function findLost(own: Network, other: Network, flows: readonly Flow[]): readonly BrokenFlow[] {
-  const [first, second] = [buildSnapshotWorld(own.snapshot), buildSnapshotWorld(other.snapshot)];
+  return grouped(flows, ({ to }) => familyOf(to).name).flatMap((group) => {
+    const worldOf = ({ snapshot }: Network): World =>
+      buildSnapshotWorld(snapshotIn(snapshot, familyOf(group[0].to)));
+    return compareWorlds(worldOf(own), worldOf(other), group);
+  });
+}
+
+function compareWorlds(first: World, second: World, flows: readonly Flow[]): readonly BrokenFlow[] {
   return flows.flatMap((flow): readonly BrokenFlow[] => {
     const key = { ...flow, host: first.indexOf.get(flow.from) ?? 0 };
     const after = evaluateFlow(second, key, false).verdicts;

@@ -6,8 +6,9 @@ import {
   networkOf,
   type Snapshot,
   SSH_PORT,
+  snapshotIn,
 } from "#model/index.js";
-import { formatIp, formatPrefix, type Ip } from "#model/ip/index.js";
+import { formatIp, formatPrefix, IPV6, type Ip } from "#model/ip/index.js";
 import {
   type BrokenFlow,
   findInvariant,
@@ -29,21 +30,44 @@ export interface LostLogins {
 
 /** Finds the hosts that can open SSH to another one at some address now, and are dropped by a rule at all of its addresses later. */
 export function findLostLogins(now: Snapshot, later: Snapshot, intent: PlanIntent): LostLogins {
-  if ([...later.hosts.values()].every(({ firewall }) => firewall === undefined))
-    return { needed: [], others: [] };
+  const hasIpv6 = [...now.hosts.values()].some(({ ipv6 }) =>
+    ipv6?.addresses.some(({ scope }) => scope === "global"),
+  );
+  const ofIpv4 = findLostIn(now, later, intent);
+  const ofIpv6 = hasIpv6 ? findLostIn(snapshotIn(now, IPV6), snapshotIn(later, IPV6), intent) : [];
+  // SSH falls back on IPv4.
+  const open = new Set(ofIpv4.flatMap(({ id, isShutOut }) => (isShutOut ? [] : id)));
+  const isNeeded = ({ id, isShutOut }: Logins): boolean =>
+    isShutOut && (ofIpv4.length === 0 ? ownAddresses(later.hosts.get(id)).length === 0 : !open.has(id));
+  const all = [...ofIpv4, ...ofIpv6];
+  return {
+    needed: all.flatMap((each) => (isNeeded(each) ? each.lost : [])),
+    others: all.flatMap((each) => (isNeeded(each) ? [] : each.lost)),
+  };
+}
+
+/** The logins to one host in one family. */
+interface Logins {
+  readonly id: HostId;
+  readonly isShutOut: boolean;
+  readonly lost: readonly BrokenFlow[];
+}
+
+function findLostIn(now: Snapshot, later: Snapshot, intent: PlanIntent): readonly Logins[] {
+  if ([...later.hosts.values()].every(({ firewall }) => firewall === undefined)) return [];
   const [first, second] = [buildSnapshotWorld(now), buildSnapshotWorld(later)];
   const { operator } = intent;
   const hosts = [...later.hosts.values()].filter((host) => !isDevice(host));
   const senders = operator === null ? pickSenders(hosts) : [operator];
-  const byHost = hosts.map((host) => {
+  return hosts.map((host) => {
     const ends = { first, second, old: now.hosts.get(host.id), host };
     const logins = senders.flatMap((from) => (from === host.id ? [] : [evaluateLogin(from, ends, intent)]));
-    return { isShutOut: !logins.includes("open"), lost: logins.filter((each) => typeof each === "object") };
+    return {
+      id: host.id,
+      isShutOut: !logins.includes("open"),
+      lost: logins.filter((each) => typeof each === "object"),
+    };
   });
-  return {
-    needed: byHost.flatMap(({ isShutOut, lost }) => (isShutOut ? lost : [])),
-    others: byHost.flatMap(({ isShutOut, lost }) => (isShutOut ? [] : lost)),
-  };
 }
 
 /** Each is tried with every host. */

@@ -1,6 +1,14 @@
 import { parseAddressRange } from "#formats/netfilter/index.js";
 import { valueOfIp, widthOf } from "#model/filter/index.js";
-import { type Address, type Host, type HostId, isClusterLink, type Snapshot } from "#model/index.js";
+import {
+  type Address,
+  type Host,
+  type HostId,
+  isClusterLink,
+  isIpv6Read,
+  type Snapshot,
+  viewOf,
+} from "#model/index.js";
 import {
   familyOf,
   formatIp,
@@ -32,7 +40,24 @@ export interface MovedAddresses {
 }
 
 /** An address, network or range as files and rules write it. */
-export const ADDRESS_WORD = /(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?:[/-][\d.]+)?(?![\w.])/g;
+export const ADDRESS_WORD =
+  /(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?:[/-][\d.]+)?(?![\w.])|(?<![\w:])(?=[\da-f:]{0,39}::|(?:\w{1,4}:){7})[\da-f:]{3,39}(?:[/-][\da-f:]+)?(?![\w:.])/gi;
+
+/** `findRenumbering` in both families. Of IPv6, only static addresses count, on hosts that were read at both ends. */
+export function findAllMoves(before: Snapshot, after: Snapshot): MovedAddresses {
+  const isRead = (id: HostId): boolean =>
+    [before, after].flatMap(({ hosts }) => hosts.get(id) ?? []).every(isIpv6Read);
+  const staticOf = (host: Host): Host => {
+    const view = viewOf(host, IPV6);
+    return { ...view, addresses: view.addresses.filter(({ origin }) => origin === undefined) };
+  };
+  const endOf = (end: Snapshot): Snapshot => ({
+    ...end,
+    hosts: new Map([...end.hosts].flatMap(([id, host]) => (isRead(id) ? [[id, staticOf(host)]] : []))),
+  });
+  const both = [findRenumbering(before, after), findRenumbering(endOf(before), endOf(after))];
+  return { moves: both.flatMap(({ moves }) => moves), held: both.flatMap(({ held }) => held) };
+}
 
 /** Pairs each host's removed addresses with its new ones. */
 export function findRenumbering(before: Snapshot, after: Snapshot): MovedAddresses {

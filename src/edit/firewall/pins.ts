@@ -1,4 +1,5 @@
-import type { Host, HostId } from "#model/index.js";
+import { type Host, type HostId, viewOf } from "#model/index.js";
+import { FAMILIES, familyOf } from "#model/ip/index.js";
 import { type AddressSpan, type HeldRule, listRules, RULE_OWNERS } from "./held-rules.js";
 import { ADDRESS_WORD, holds, leaves, type MovedAddress, type MovedAddresses } from "./moves.js";
 
@@ -13,7 +14,17 @@ export interface RulePin {
 
 /** The rules, from a host's configuration or the operator, that treat an old address differently from its new one. */
 export function findPins(host: Host, renumbering: MovedAddresses): readonly RulePin[] {
-  if (renumbering.moves.length === 0) return [];
+  return viewsOf(host, renumbering).flatMap((view) => findPinsIn(view, renumbering));
+}
+
+/** Only the families in which an address moves. */
+function viewsOf(host: Host, { moves }: MovedAddresses): readonly Host[] {
+  return FAMILIES.filter((family) => moves.some(({ from }) => familyOf(from) === family)).map((family) =>
+    viewOf(host, family),
+  );
+}
+
+function findPinsIn(host: Host, renumbering: MovedAddresses): readonly RulePin[] {
   const rules = [...listRules(host, null)];
   return rules.flatMap((rule) => {
     const left = rule.named.map((spans) => leaving(spans, renumbering));
@@ -45,9 +56,8 @@ export function findFollowers(hosts: readonly Host[], renumbering: MovedAddresse
       if (named.some((spans) => leaving(spans, renumbering).length > 0)) return true;
     return false;
   };
-  return renumbering.moves.length === 0
-    ? []
-    : RULE_OWNERS.filter((owner) => hosts.some((host) => names(host, owner)));
+  const views = hosts.flatMap((host) => viewsOf(host, renumbering));
+  return RULE_OWNERS.filter((owner) => views.some((view) => names(view, owner)));
 }
 
 function leaving(spans: readonly AddressSpan[], { moves, held }: MovedAddresses): readonly MovedAddress[] {

@@ -41,10 +41,10 @@ function withSuccessors(word: string, line: string, { successors }: Widening): r
 
 /** iptables takes no list in a rule that negates an address. */
 function joinInRule(all: readonly string[], head: string, line: string): string | null {
-  if (/\s(?:-[sd]|--(?:source|destination|src|dst))\s+["']?[\d.,/]*$/.test(head))
+  if (/\s(?:-[sd]|--(?:source|destination|src|dst))\s+["']?[\da-fA-F:.,/]*$/.test(head))
     return /!\s+(?:-[sd]|--(?:source|destination|src|dst))\s/.test(line) ? null : all.join(",");
   if (/[sd]addr\s+(?:!=\s+)?$/.test(head)) return `{ ${all.join(", ")} }`;
-  return /(?:^|\{)[\d\s.,/]*$/.test(head) ? all.join(", ") : null;
+  return /(?:^|\{)[\da-fA-F:\s.,/]*$/.test(head) ? all.join(", ") : null;
 }
 
 function isInNixList(head: string, tail: string): boolean {
@@ -61,7 +61,7 @@ function widenUci(line: string, widening: Widening): readonly string[] {
   const section = widening.lines.slice(0, widening.index).findLast((each) => /^\s*config\s/.test(each)) ?? "";
   if (!/config\s+["']?(?:rule|zone|ipset)\b/.test(section)) return [line];
   if (/^\s*list/.test(line)) return repeat(line, widening);
-  const quoted = line.replace(/^(\s*option\s+\S+\s+)([!\d]\S*)/, "$1'$2'");
+  const quoted = line.replace(/^(\s*option\s+\S+\s+)((?:[!\d]|\w{4}:)\S*)/, "$1'$2'");
   const wide = rewrite(quoted, (word, head) =>
     withSuccessors(word, line, widening).join(head.endsWith("!") ? " !" : " "),
   );
@@ -78,7 +78,7 @@ function widenProxmox(line: string, widening: Widening): readonly string[] {
       return successors(value).length > 0 ? value : whole;
     },
   );
-  if (/^!?\s*\d/.test(plain)) return [line, ...repeat(plain, widening).slice(1)];
+  if (/^!?\s*(?:\d|\w{4}:)/.test(plain)) return [line, ...repeat(plain, widening).slice(1)];
   if (!/^(?:in|out)\s/i.test(plain)) return [line];
   const wide = rewrite(plain, (word) => withSuccessors(word, plain, widening).join(","));
   return plain === line ? [wide] : [line, wide];

@@ -1,4 +1,4 @@
-import { type Host, type HostId, type Issue, tellNetworks } from "#model/index.js";
+import { changeViews, type Host, type HostId, type Issue, tellNetworks } from "#model/index.js";
 import { deriveFirewalls, type Network } from "#simulate/boot/index.js";
 
 /** A network in which these hosts have the rules from these files instead of their own. */
@@ -15,7 +15,7 @@ export function withRulesOf(
     return issue === undefined ? host : { ...host, filter: { issue, seesBridged: true } };
   };
   const chosen = new Map(
-    hosts.flatMap((id) => snapshot.hosts.get(id) ?? []).map((host) => [host.id, bare(host)]),
+    hosts.flatMap((id) => snapshot.hosts.get(id) ?? []).map((host) => [host.id, changeViews(host, bare)]),
   );
   const clusters = (fleet?.clusters ?? []).map((cluster) => tellNetworks(cluster, configurations));
   const loaded = deriveFirewalls(chosen, configurations, clusters).hosts;

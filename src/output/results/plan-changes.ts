@@ -130,10 +130,14 @@ function listOfIpv6({ ends }: PlanView): readonly OwnChange[] {
 
 function listFirewallChanges({ ends }: PlanView): readonly OwnChange[] {
   if (ends === undefined) return [];
-  const rulesOf = (host: Host | undefined): string => [...(host?.firewall?.files.values() ?? [])].join();
+  type Ruled = Pick<Host, "firewall"> | undefined;
+  const rulesOf = (host: Ruled): string => [...(host?.firewall?.files.values() ?? [])].join();
+  const isSame = (old: Ruled, next: Ruled): boolean =>
+    old?.firewall === next?.firewall || rulesOf(old) === rulesOf(next);
   return [...ends.after.hosts.values()].flatMap((next) => {
     const old = ends.before.hosts.get(next.id);
-    if (old?.firewall === next.firewall || rulesOf(old) === rulesOf(next)) return [];
+    if (isSame(old, next) && (!old?.ipv6 || !next.ipv6 || old.ipv6.filter || isSame(old.ipv6, next.ipv6)))
+      return [];
     return on(next.id, changed("firewall", "current rules", "rules of the new config"));
   });
 }

@@ -1,5 +1,5 @@
 import { type Finding, isOfUnknownRule } from "#checks/index.js";
-import { DISTRIBUTIONS, type HostId, type Snapshot, snapshotIn } from "#model/index.js";
+import { DISTRIBUTIONS, type HostId, type Ipv6Stack, isIpv6Read, type Snapshot, snapshotIn } from "#model/index.js";
 import { formatIp, IPV6 } from "#model/ip/index.js";
 import { type Caveat, clustersOf, invariantsOf, type PlanFile } from "#plan/file/index.js";
 import {
@@ -60,10 +60,12 @@ function inIpv6(network: Network): Network {
 }
 
 function findFilterCaveats({ snapshot }: Pick<Network, "snapshot">): readonly Caveat[] {
-  const hosts = [...snapshot.hosts.values()].flatMap(({ id, filter }) => (filter === undefined ? [] : [id]));
-  const ruled = [...snapshot.hosts.values()].flatMap(({ id, firewall }) =>
-    firewall?.tables.length ? [id] : [],
-  );
+  const having = (has: (stack: Ipv6Stack) => unknown): readonly HostId[] =>
+    [...snapshot.hosts.values()].flatMap((host) => {
+      const usesIpv6 = isIpv6Read(host) && host.ipv6?.addresses.some(({ scope }) => scope === "global");
+      return has(host) || (usesIpv6 && host.ipv6 && has(host.ipv6)) ? host.id : [];
+    });
+  const [hosts, ruled] = [having(({ filter }) => filter), having(({ firewall }) => firewall?.tables.length)];
   return [
     ...(hosts.length === 0 ? [] : [caveat.packetFilter(hosts)]),
     ...(ruled.length === 0 ? [] : [caveat.otherPorts(ruled)]),
