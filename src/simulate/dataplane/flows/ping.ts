@@ -3,7 +3,7 @@ import { formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
 import { beginPacket } from "../hops/mtu.js";
 import { walkPacket } from "../hops/walk-packet.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
-import { routeInLocalTable } from "../routing/route-lookup.js";
+import { lookupRoute } from "../routing/route-lookup.js";
 import { answerTo, ECHO_REQUEST, firstTo, type Header } from "../walk/header.js";
 import type { Packet, PacketWay, Place } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
@@ -49,7 +49,7 @@ export function walkPing(walk: Walk, asking: Asking): Ping {
       accepted: null,
     };
   }
-  const anycast = request.pod === undefined ? anycastLink(walk, at, accepted.destination) : null;
+  const anycast = request.pod === undefined ? anycastLink(walk, at, accepted) : null;
   if (request.pod === undefined && staysSilent(walk, at.host, asking, anycast !== null)) {
     return { verdict: "lost-reply", path, back: [], outs: [out, null], accepted };
   }
@@ -72,9 +72,16 @@ export function walkPing(walk: Walk, asking: Asking): Ping {
   };
 }
 
-function anycastLink(walk: Walk, { host }: Place, address: Ip): Place["link"] | null {
-  const route = isIPv6(address) ? routeInLocalTable(stateOf(walk, host), address) : null;
-  return route?.type === "anycast" ? route.link : null;
+/**
+ * An address may be anycast on one link and local on another, as flannel's is: then the incoming link decides. A UDP server can answer
+ * from either.
+ */
+function anycastLink(walk: Walk, { host, link }: Place, packet: Packet): Place["link"] | null {
+  if (!isIPv6(packet.destination) || packet.header?.type === "datagram") return null;
+  const state = stateOf(walk, host);
+  const incoming = state.linkByName.get(link) ?? null;
+  const found = lookupRoute(state, { ...packet, incoming, outgoing: null });
+  return found.kind === "found" && found.route.type === "anycast" ? found.route.link : null;
 }
 
 /** A router answers for its anycast address from another one, which only ping(8) accepts; net/ipv6/icmp.c, icmpv6_echo_reply. */
@@ -83,7 +90,7 @@ function staysSilent(walk: Walk, host: number, { port }: Asking, isAnycast: bool
   const [rule, why] =
     port === undefined
       ? [walk.world.traits.ignoreEcho, "the host ignores pings"]
-      : ["anycast", "the anycast address of a subnet's routers only answers pings"];
+      : ["anycast", "the anycast address of a subnet's routers accepts no TCP"];
   note(walk, host, { link: null, decision: "drop", rule, why });
   return true;
 }

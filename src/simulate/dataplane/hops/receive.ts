@@ -68,6 +68,7 @@ function routePacket(walk: Walk, place: Arrived, incoming: CompiledLink, arrived
     source,
     destination,
     isArp: false,
+    isDiverted: held?.isDiverted === true,
     mark: held?.mark ?? 0,
     pick,
     hear: receiveGateways(walk, host),

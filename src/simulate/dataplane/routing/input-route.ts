@@ -23,6 +23,8 @@ export interface PacketArrival extends Pick<LookupKey, "mark" | "pick" | "hear">
   readonly source: Ip;
   readonly destination: Ip;
   readonly isArp: boolean;
+  /** DNAT in a bridge has changed its destination. IPv6 needs no forwarding to send it back into that bridge; br_netfilter_ipv6.c. */
+  readonly isDiverted?: boolean;
 }
 
 export type InputRoute =
@@ -108,7 +110,8 @@ function acceptLocal(host: CompiledHost, arrival: PacketArrival, route: Route): 
 }
 
 function forward(host: CompiledHost, arrival: PacketArrival, route: Route): InputRoute {
-  if (!arrival.incoming.forwards) {
+  const isBridged = arrival.isDiverted && host.family === IPV6 && route.link === arrival.incoming.name;
+  if (!arrival.incoming.forwards && !isBridged) {
     const doubt = host.host.unmodelled.find(({ concerns }) => concerns === "forwarding");
     return doubt === undefined ? notForwarded(arrival) : stopAtIssue(doubt);
   }
