@@ -61,6 +61,11 @@ it.each<[string, Files, string]>([
   ["rules.v6", withIfupdown(RESTORE, { "etc/iptables/rules.v6": saved(["-P FORWARD DROP"]) }), "++--+"],
   ["a missing rules.v6", withIfupdown(RESTORE), "????+"],
   ["a pipe into ip6tables", withIfupdown(["cat /etc/rules | ip6tables-restore"]), "????+"],
+  [
+    "a hook with ip6tables",
+    withIfupdown([], { "etc/network/if-up.d/rules": "ip6tables -P INPUT DROP\n" }),
+    "????+",
+  ],
   ["NixOS without ping", withNixos("networking.firewall.allowPing = false;"), "+-++-"],
   [
     "ip46tables",
@@ -135,7 +140,7 @@ function review(before: Network, after: Network): ReturnType<typeof evaluateRule
 it("names a rule with an IPv6 address that a change removes", () => {
   const files = withIfupdown([
     "ip6tables -A INPUT -s fd00::2 -j ACCEPT",
-    "ip6tables -A INPUT -s fd00::/64 -j ACCEPT",
+    "ip6tables -A FORWARD -s fd00::/64 -j ACCEPT",
   ]);
   expect(review(dualStack(files), dualStack(files, "fd00::7")).caveats).toMatchObject([
     { message: expect.stringContaining("`fd00::2` of `a` (new: `fd00::7`). The rule is not updated.") },

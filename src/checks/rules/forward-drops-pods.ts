@@ -1,4 +1,5 @@
 import { type Group, grouped, WORKLOAD_PORT } from "#model/index.js";
+import { FAMILIES } from "#model/ip/index.js";
 import { compileHost, somePodOf, topologyOf } from "#simulate/dataplane/index.js";
 import {
   asFiltered,
@@ -16,6 +17,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 export const forwardDropsPods = defineRule({
   name: "forward-drops-pods",
   harm: "breaks",
+  families: FAMILIES,
   title: "FORWARD drops traffic between pods",
   explanation:
     "Traffic between pods on two nodes is forwarded by both nodes. Docker, ufw and firewalld block FORWARD, and the CNI's accept rule cannot override a drop in another table or backend. The nodes themselves still look healthy.",
@@ -45,7 +47,7 @@ function describe(dropped: Group<FilteredFlow>): Found {
   const { drop, flow } = dropped[0];
   return {
     severity: "error",
-    message: `The FORWARD chain on \`${drop.host}\` drops traffic between pods on different nodes.`,
+    message: `The FORWARD chain on \`${drop.host}\` drops ${flow.to.includes(":") ? "IPv6 " : ""}traffic between pods on different nodes.`,
     host: drop.host,
     source: drop.filter.source,
     evidence: fewLines(dropLines(dropped)),

@@ -65,6 +65,14 @@ describe("Rule edits that precede a change", () => {
       ],
     ],
     [
+      "an IPv6 prefix",
+      withIfupdown(["ip6tables -A INPUT -s fd00::/64 -j ACCEPT"], {
+        a: `${stanza("eth0", "10.0.0.2")}iface eth0 inet6 static\n  address fd00::2/64\n`,
+      }),
+      '{ hosts: a, renumber: { from: "fd00::/64", to: "fd01::/64" } }',
+      ["post-up ip6tables -A INPUT -s fd00::/64,fd01::/64 -j ACCEPT"],
+    ],
+    [
       "a network",
       withIfupdown(["iptables -A INPUT -s '10.0.0.0/24' -j ACCEPT"]),
       ALL,

@@ -11,7 +11,7 @@ export function withRulesOf(
   const bare = ({ firewall: _, filter: __, ...host }: Host): Host => {
     const issue = configurations
       .get(host.id)
-      ?.issues.find(({ concerns }: Issue) => concerns === "packet-filter");
+      ?.issues.find(({ concerns, isOfIpv6 }: Issue) => concerns === "packet-filter" && !isOfIpv6);
     return issue === undefined ? host : { ...host, filter: { issue, seesBridged: true } };
   };
   const chosen = new Map(

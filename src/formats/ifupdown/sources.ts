@@ -172,6 +172,6 @@ function checkHooks(tree: ConfigurationTree, folder: string): readonly Issue[] {
       )
         return [issue];
       if (has(/\b(?:iptables|nft|ebtables)\b/)) return [{ ...issue, concerns: "packet-filter" }];
-      return has(/\bip6tables\b/) ? [{ ...issue, concerns: "rule", about: ["ip6tables"] }] : [];
+      return has(/\bip6tables\b/) ? [{ ...issue, concerns: "packet-filter", isOfIpv6: true }] : [];
     });
 }

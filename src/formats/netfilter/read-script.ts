@@ -32,8 +32,10 @@ export function isRuleScript(text: string): boolean {
   return commands.some((words) => TOOL.test(toolOf(words))) && commands.every(isOwn);
 }
 
-/** For any other line of shell: if it may run ip6tables, the command that says so. */
+/** For any other line of shell: what it may do to the rules for IPv6. */
 export function findUnreadIpv6(text: string, source: Source): readonly RuleCommand[] {
+  if (text.includes("nf-call-ip6tables") && /ip6tables ?= ?1|echo "?1/.test(text))
+    return [{ verb: "see-bridged", table: "filter", name: "", text: "", isIpv6: true, source }];
   if (!/^[^#]*(?<!-)ip6tables(?!(?:-legacy|-nft)?-save)/.test(text) || isRuleScript(text)) return [];
   return [blindIpv6(sayOfRules.unread(source, "a plain ip6tables command", text))];
 }

@@ -1,7 +1,7 @@
 import { issueIn } from "#formats/reading/index.js";
 import type { DeclaredLink, Placed } from "#formats/systemd/index.js";
-import type { HostFacts, Issue, RuleCommand, Source } from "#model/index.js";
-import { type Family, formatPrefix, IPV6, isIPv6, prefix } from "#model/ip/index.js";
+import { distinctBy, type HostFacts, type Issue, type RuleCommand, type Source } from "#model/index.js";
+import { type Family, familyOf, formatPrefix, IPV6, isIPv6, isLinkLocalIp, prefix } from "#model/ip/index.js";
 import type { NetworkDocument } from "./document.js";
 import { say } from "./messages.js";
 import { hasRelease, RELEASE } from "./platform.js";
@@ -89,21 +89,22 @@ export function switchSysctls(
  * `IPMasquerade=` masquerades traffic from the networks of the link's global addresses, whichever link it leaves by
  * (firewall-util-nft.c).
  */
-export function masqueradeRules({
-  forwarding: {
-    IPv4: { masquerade: source },
-  },
-  addresses,
-}: NetworkDocument): readonly RuleCommand[] {
-  if (source === null) return [];
-  const networks = addresses
-    .filter(({ ip, scope }) => !isIPv6(ip) && scope !== "link" && scope !== "host")
-    .map(({ ip, length }) => formatPrefix(prefix(ip, length)));
-  return [...new Set(networks)].map((network) => ({
-    verb: "append",
-    table: "nat",
-    name: "POSTROUTING",
-    text: `-s ${network} -j MASQUERADE`,
-    source,
-  }));
+export function masqueradeRules({ forwarding, addresses }: NetworkDocument): readonly RuleCommand[] {
+  const rules = addresses.flatMap(({ ip, length, scope }): readonly RuleCommand[] => {
+    const source = forwarding[familyOf(ip).name].masquerade;
+    if (source === null || scope === "link" || scope === "host" || (isIPv6(ip) && isLinkLocalIp(ip)))
+      return [];
+    const text = `-s ${formatPrefix(prefix(ip, length))} -j MASQUERADE`;
+    return [
+      {
+        verb: "append",
+        table: "nat",
+        name: "POSTROUTING",
+        text,
+        source,
+        ...(isIPv6(ip) && { isIpv6: true }),
+      },
+    ];
+  });
+  return distinctBy(rules, ({ text }) => text);
 }

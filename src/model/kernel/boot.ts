@@ -86,7 +86,7 @@ export function bootHost(given: BootInput): BootResult {
   const dynamic = describeLeases(ipv4.dynamic, ipv4.hanging, draft, IPV4);
   const clients = draft.ipv6 === null ? [] : keepWorkingClients(ipv6.dynamic, ipv6Daemons, draft.ipv6);
   const dynamic6 = describeLeases(clients, ipv6.hanging, draft, IPV6);
-  const filter = notUnderstood.find(({ concerns }) => concerns === "packet-filter");
+  const filter = notUnderstood.find(({ concerns, isOfIpv6 }) => concerns === "packet-filter" && !isOfIpv6);
   const doubts = notUnderstood.filter(
     ({ concerns }) => concerns === undefined || concerns === "route" || concerns === "forwarding",
   );

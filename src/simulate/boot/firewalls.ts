@@ -70,7 +70,7 @@ function findUnread({ id, filter }: Host, family: Family, configurations: Config
   if (filter !== undefined) return { filter };
   const issue = configurations
     .get(id)
-    ?.issues.find(({ about }) => family === IPV6 && about?.[0] === "ip6tables");
+    ?.issues.find(({ concerns }) => family === IPV6 && concerns === "packet-filter");
   return issue === undefined ? null : { filter: { issue, seesBridged: true } };
 }
 

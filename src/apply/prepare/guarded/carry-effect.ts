@@ -1,11 +1,14 @@
 import {
+  changeViews,
   type FilterTable,
   type Firewall,
   FOREIGN_RULES,
+  familyOfHost,
   type Host,
   isTransientLink,
   linkOf,
   readSysctl,
+  viewOf,
 } from "#model/index.js";
 
 /** One host's real state around its guarded step. */
@@ -35,6 +38,12 @@ export function carrySettings(host: Host, { before, after }: SeenEffect): Host {
 
 /** The same for firewall rules. A host whose own rules differed before, or were not read, stays as it is. */
 export function carryRules(host: Host, { before, after }: SeenEffect): Host {
+  return changeViews(host, (view) =>
+    carryRulesIn(view, viewOf(before, familyOfHost(view)), viewOf(after, familyOfHost(view))),
+  );
+}
+
+function carryRulesIn(host: Host, before: Host, after: Host): Host {
   const [own, was, is] = [host, before, after].map(({ firewall }) => describeOwnRules(firewall));
   const isUnread = [host, before, after].some(({ filter }) => filter !== undefined);
   if (isUnread || after.firewall === undefined || own !== was || was === is) return host;

@@ -1,5 +1,12 @@
 import { type Finding, isOfUnknownRule } from "#checks/index.js";
-import { DISTRIBUTIONS, type HostId, type Ipv6Stack, isIpv6Read, type Snapshot, snapshotIn } from "#model/index.js";
+import {
+  DISTRIBUTIONS,
+  type HostId,
+  type Ipv6Stack,
+  isIpv6Read,
+  type Snapshot,
+  snapshotIn,
+} from "#model/index.js";
 import { formatIp, IPV6 } from "#model/ip/index.js";
 import { type Caveat, clustersOf, invariantsOf, type PlanFile } from "#plan/file/index.js";
 import {
