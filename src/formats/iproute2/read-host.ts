@@ -1,6 +1,5 @@
 import { startOf } from "#formats/reading/index.js";
 import { type FdbEntry, type Host, hostId, type Link, linkName, operation } from "#model/index.js";
-import { IPV6 } from "#model/ip/index.js";
 import { entryCounter, linkCounter } from "./limits.js";
 import { say } from "./messages.js";
 import { parsePlainAddresses } from "./plain-address.js";
@@ -48,8 +47,7 @@ export function readHost(reading: FolderReading, name: string, wired: ReadonlySe
     }),
     fdb,
     ...readClusterFiles(reading, folder),
-    ...readPacketFilter(reading, folder, raw),
-    ...(stacks.ipv6 && { ipv6: { ...stacks.ipv6, ...readPacketFilter(reading, folder, raw, IPV6) } }),
+    ...readPacketFilter(reading, folder, raw, stacks.ipv6),
     ...readWireguard(reading, folder),
     ...readOwners(reading, folder),
     ...(dns && { dnsServers: dns.servers }),

@@ -29,8 +29,9 @@ export function readNftTables(draft: RuleDraft, script: RuleScript): void {
   const reading: Reading = { ...script, draft, names: new Map() };
   for (const statement of statements ?? []) {
     const [, kind = "ip", table] = /^table (?:(ip6?|inet) )?([\w.-]+)$/.exec(statement.text) ?? [];
+    if (script.family === IPV4 && statement.text.startsWith("table ip6 ")) continue;
     if (table === undefined) readDefinition(reading, statement);
-    else if (kind !== (script.family === IPV4 ? "ip6" : "ip"))
+    else if (script.family === IPV4 || kind !== "ip")
       readTable(
         { ...reading, names: new Map(reading.names) },
         kind === "ip6" ? `ip6_${table}` : table,

@@ -38,8 +38,9 @@ export function portOn(host: Host | undefined, usual: number): number {
 
 /** kube-proxy's rule for the Service `kubernetes` outlasts the API server and its manifest. */
 function findProxiedPort(host: Host | undefined): number | undefined {
-  const rule = /default\/kubernetes:https".{1,80} --to-destination [\d.]+:(\d{1,5})$/m;
-  return [...(host?.firewall?.files.values() ?? [])]
+  const rule = /default\/kubernetes:https".{1,80} --to-destination \S+:(\d{1,5})$/m;
+  return [host, host?.ipv6]
+    .flatMap((stack) => [...(stack?.firewall?.files.values() ?? [])])
     .flatMap((text) => rule.exec(text)?.[1] ?? [])
     .map(Number)[0];
 }

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { renderFirewalls } from "#formats/netfilter/index.js";
-import type { Snapshot } from "#model/index.js";
+import type { Host, Snapshot } from "#model/index.js";
 
 /** Runs of lines, each as start and count: `0+120 300+1`. */
 const filesSchema = z.record(z.string(), z.string().regex(/^[\d+ ]*$/));
@@ -20,14 +20,17 @@ export function storeRules(before: Snapshot, after: Snapshot): { readonly rules?
   const store = ({ hosts }: Snapshot): StoredRules["before"] =>
     Object.fromEntries(
       [...hosts.values()].flatMap((host) =>
-        [...renderFirewalls(host, host.firewall?.files ?? new Map())].map(([name, text]) => [
-          `hosts/${host.id}/${name}`,
-          toRuns(text, numbers),
-        ]),
+        [...filesOf(host)].map(([name, text]) => [`hosts/${host.id}/${name}`, toRuns(text, numbers)]),
       ),
     );
   const ends = { before: store(before), after: store(after) };
   return numbers.size === 0 ? {} : { rules: { lines: [...numbers.keys()], ...ends } };
+}
+
+/** Unknown filters are stored among the notes, so a family without rules needs no file. */
+function filesOf(host: Host): ReadonlyMap<string, string> {
+  const ofIpv4 = host.firewall?.files ?? new Map();
+  return host.ipv6?.firewall === undefined ? ofIpv4 : renderFirewalls(host, ofIpv4);
 }
 
 /** More than the rules of a thousand large nodes. A few bytes of runs must not exhaust memory. */

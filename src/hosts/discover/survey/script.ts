@@ -90,7 +90,7 @@ ${QUORUM_SCRIPT}
 copy_output() { ! out=$($1 2>/dev/null) || { fact file "/excerpts/$2"; fact "$out" | sed 's/^/ /'; echo; }; }
 [ ! -d /etc/corosync ] || { copy_output corosync_conf corosync.conf; copy_output ha_resources resources.cfg; }
 [ ! -d /etc/ceph ] || copy_output ceph_conf ceph.conf
-copy $(sed -n 's|^[^#]*iptables-restore[^/]*\\(/etc/[A-Za-z0-9_./-]*\\).*|\\1|p' /etc/network/interfaces /etc/network/interfaces.d/* 2>/dev/null | sort -u)
+copy $(sed -n 's|^[^#]*ip6*tables-restore[^/]*\\(/etc/[A-Za-z0-9_./-]*\\).*|\\1|p' /etc/network/interfaces /etc/network/interfaces.d/* 2>/dev/null | sort -u)
 [ ! -d /etc/nixos ] || find /etc/nixos/ -name '*.nix' 2>/dev/null | head -n 500 | while read -r file; do copy "$file"; done
 ${COPY_K3S}for file in /tmp/dhcp.leases /var/lib/misc/dnsmasq.leases; do
   [ ! -r "$file" ] || head -n 5000 "$file" | while read -r _ mac ip name _; do fact lease "$mac" "$ip" "$name"; done

@@ -78,7 +78,7 @@ function describeFirewall(firewall: Firewall, reach: RuleReach, lists: Lists): R
     describeTable(table, { firewall, reach, lists, names, chains: new Map() }),
   );
   if (virtualServers?.some(({ port }) => reach.ports.has(port.number))) reach.isPlain = false;
-  return { shape: toText([settings, virtualServers === null, described]), names };
+  return { shape: JSON.stringify([settings, virtualServers === null, described]), names };
 }
 
 function describeTable(table: FilterTable, writing: Writing): unknown {
@@ -166,7 +166,10 @@ function describeSet(
   if (elements.length < LONG || roles.join() !== "address") return describeElements(roles, elements, writing);
   const parts = cached(parted, elements, () => {
     const near = new Set([...reach.addresses].map((address) => findElement(elements, [address])));
-    const text = toText(elements.filter((element) => !near.has(element) && canFit(roles, element, reach)));
+    const text = elements
+      .filter((element) => !near.has(element) && canFit(roles, element, reach))
+      .map(({ key, value }) => `${key.map(toText)} ${value}`)
+      .join();
     const far = cached(numbers, text, () => numbers.size);
     return { near: elements.filter((element) => near.has(element)), far };
   });
@@ -179,7 +182,9 @@ function describeKey(key: FilterExpression, writing: Writing): unknown {
 }
 
 function describeComputed(expression: FilterExpression, { reach }: Writing): string {
-  const text = toText(expression);
+  const text = JSON.stringify(expression, (_, part: unknown) =>
+    typeof part === "bigint" ? `${part}` : part,
+  );
   if (/"field":"[\w-]*(?:source|destination|mac)"/.test(text)) reach.isPlain = false;
   return text;
 }
@@ -193,7 +198,7 @@ function describeElements<T>(
     if (splitsDiscovery(pattern)) reach.isPlain = false;
     const own = namesIn(pattern, roles[index]);
     names.push(...own);
-    return own.length === 0 ? pattern : own.length;
+    return own.length === 0 ? toText(pattern) : own.length;
   };
   return elements
     .filter((element) => canFit(roles, element, reach))
@@ -212,6 +217,6 @@ function describeTranslation(statement: Translate, { reach, names }: Writing): u
   return [side, ports];
 }
 
-function toText(value: unknown): string {
-  return JSON.stringify(value, (_, part: unknown) => (typeof part === "bigint" ? `${part}n` : part));
+function toText(pattern: FilterPattern): string {
+  return "from" in pattern ? `${pattern.from}-${pattern.to}` : JSON.stringify(pattern);
 }
