@@ -5,7 +5,6 @@ import {
   type FdbEntry,
   type Host,
   hostId,
-  type Ipv6State,
   type Issue,
   type Link,
   type LinkType,
@@ -20,6 +19,8 @@ import {
   type Snapshot,
   type Source,
   segmentId,
+  startIpv6,
+  tryOperation,
 } from "#model/index.js";
 import {
   broadcastOf,
@@ -103,11 +104,10 @@ export function buildHost(name: string, sketch: HostSketch, index = 0): Host {
     routesOf(address, { isUp: isUp.has(address.link), primary: primaryOf(address, addresses) }),
   );
   const six = Object.entries(sketch.links ?? {}).flatMap(([link, { ipv6 }]) => (ipv6 ? [[link, ipv6]] : []));
-  return {
+  const host: Host = {
     id: hostId(name),
     links,
     addresses,
-    ...(six.length > 0 && { measuredIpv6: buildIpv6(Object.fromEntries(six)) }),
     routes: [
       ...kernelRoutes,
       ...(sketch.routes ?? []).map((text) => withLink(readRoute(text, lines()), kernelRoutes)),
@@ -119,26 +119,29 @@ export function buildHost(name: string, sketch: HostSketch, index = 0): Host {
     unmodelled: sketch.unmodelled ?? [],
     ...(sketch.etcdPeer === undefined ? {} : { etcdPeer: ip(sketch.etcdPeer) }),
   };
+  if (six.length === 0) return host;
+  return buildIpv6(Object.fromEntries(six)).reduceRight(
+    (now, address) => tryOperation(now, { kind: "ipv6", operation: { kind: "address-add", address } }),
+    startIpv6(host),
+  );
 }
 
-/** The IPv6 of a host with these addresses on each link, as in `LinkSketch`, and no routes. */
-export function buildIpv6(links: Readonly<Record<string, readonly string[]>>): Ipv6State {
-  const addresses = Object.entries(links).flatMap(([link, texts]) =>
+/** IPv6 addresses by link, written as in `LinkSketch`. */
+export function buildIpv6(links: Readonly<Record<string, readonly string[]>>): readonly Address[] {
+  return Object.entries(links).flatMap(([link, texts]) =>
     texts.map((text) => {
       const [cidr = "", ...words] = text.split(" ");
       const { address, length } = found(parseIPv6Cidr(cidr), text);
       const origin = (["dynamic", "temporary"] as const).find((word) => words.includes(word));
-      const state = (["deprecated", "tentative", "duplicate"] as const).find((word) => words.includes(word));
-      return {
-        link: linkName(link),
-        ip: address,
-        length,
-        origin: origin ?? "static",
-        state: state ?? "preferred",
-      } as const;
+      const dad = (["tentative", "failed"] as const).find((word) => words.includes(word));
+      return operation.address({
+        ...{ link: linkName(link), ip: address, length },
+        ...(origin && { origin }),
+        ...(dad && { dad }),
+        ...(words.includes("deprecated") && { isDeprecated: true }),
+      });
     }),
   );
-  return { addresses, routes: [] };
 }
 
 /** An address or a RangeError: for test data only. */

@@ -1,8 +1,7 @@
-import { type Ip, isIPv6, type Mac, type Prefix } from "#model/ip/index.js";
+import type { Ip, Mac, Prefix } from "#model/ip/index.js";
 import type { FlannelBackend } from "./fleet.js";
-import type { Host } from "./host.js";
+import type { Address } from "./host.js";
 import type { LinkName } from "./identifiers.js";
-import type { HostIpv6Address } from "./ipv6-state.js";
 import type { Issue, Source } from "./issue.js";
 import type { K3sOpaque, K3sStart, K3sUnread } from "./k3s-start.js";
 import type { Operation } from "./operation.js";
@@ -175,25 +174,15 @@ export function statesIpv6({ steps }: HostConfiguration): boolean {
   );
 }
 
-/** The addresses that a host's files give its links. */
-export function statedIpv6(
-  configuration: HostConfiguration | undefined,
-): readonly (HostIpv6Address & { readonly source: Source })[] {
-  return (configuration?.steps ?? []).flatMap(({ operation, source }) => {
-    if (operation.kind !== "ipv6" || operation.operation.kind !== "address-add") return [];
-    const { link, ip, length, origin } = operation.operation.address;
-    return isIPv6(ip) && origin === undefined
-      ? { link, ip, length, origin: "static", state: "preferred", source }
-      : [];
-  });
-}
-
-/** The addresses that a host should have: those in its snapshot, or else those in its files. */
-export function knownIpv6(
-  host: Host | undefined,
-  files: HostConfiguration | undefined,
-): readonly HostIpv6Address[] {
-  return host?.measuredIpv6?.addresses ?? (files ? statedIpv6(files) : []);
+/** The IPv6 addresses that a host's files give its links. */
+export function statedIpv6(configuration: HostConfiguration | undefined): readonly Address[] {
+  return (configuration?.steps ?? [])
+    .flatMap(({ operation }) =>
+      operation.kind === "ipv6" && operation.operation.kind === "address-add"
+        ? operation.operation.address
+        : [],
+    )
+    .filter(({ origin }) => origin === undefined);
 }
 
 /** Merges the configurations of one host's files in order; each k3s key comes from the first file that sets it. */

@@ -5,7 +5,6 @@ import type { FileFacts } from "./file-facts.js";
 import type { Firewall } from "./firewall.js";
 import type { HostOwners } from "./host-owners.js";
 import type { HostId, LinkName } from "./identifiers.js";
-import type { Ipv6State } from "./ipv6-state.js";
 import type { Issue, Source } from "./issue.js";
 import type { Link } from "./link.js";
 import type { Overlay } from "./overlay.js";
@@ -26,8 +25,6 @@ export interface Host extends FileFacts {
   readonly routes: readonly Route[];
   /** Its `ip` prints no route protocols, like busybox's; if its files state a route, they are more reliable. */
   readonly hasGuessedProtocols?: true;
-  /** As the host was read, also in the states that follow from it; missing if it was not read. Plans do not store it. */
-  readonly measuredIpv6?: Ipv6State;
   /**
    * Missing if it was not read, or no file states any.
    *

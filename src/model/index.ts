@@ -84,7 +84,6 @@ export {
   type K3sConfiguration,
   type K3sSetting,
   k3sLists,
-  knownIpv6,
   mergeConfigurations,
   sourceOfFlag,
   statedIpv6,
@@ -224,8 +223,6 @@ export {
 } from "./host-setting.js";
 export { type HostId, hostId, type LinkName, linkName, type SegmentId, segmentId } from "./identifiers.js";
 export type { Ipv6Operation, Ipv6Setting } from "./ipv6-setting.js";
-export type { HostIpv6Address, HostIpv6Route, Ipv6State } from "./ipv6-state.js";
-export { isKeptIpv6Route, lastingIpv6, staticIpv6, subnetOfIpv6 } from "./ipv6-state.js";
 export { formatSource, type Issue, routeMtuIssue, type Severity, type Source } from "./issue.js";
 export { type IssueEntries, issuesOf } from "./issue-entries.js";
 export { k3sSettingOf, runsEtcd } from "./k3s-settings.js";
@@ -245,6 +242,7 @@ export { lookUpGateway } from "./kernel/fib-check.js";
 export { isDiscard, scopeNumber } from "./kernel/fib-lookup.js";
 export { isBalanced } from "./kernel/ipv6-routes.js";
 export type { Refusal } from "./kernel/refusal.js";
+export { lastingIpv6, subnetOfIpv6 } from "./lasting-ipv6.js";
 export { isOfIpv4, type Lease, type LeasedRoute, leasesOf, type ReservedLease } from "./lease.js";
 export {
   findLeftOvers,

@@ -55,6 +55,7 @@ function finderBy<T>(
 export function isSpareNic(host: Host | undefined, name: LinkName): boolean {
   const link = host === undefined ? null : linkOf(host, name);
   if (host === undefined || link?.type.kind !== "ethernet") return false;
-  const uses = addressesOfLink(host, name).length + vlansOfLink(host, name).length;
+  const own = [...addressesOfLink(host, name), ...(host.ipv6 ? addressesOfLink(host.ipv6, name) : [])];
+  const uses = own.filter(({ origin }) => origin !== "kernel").length + vlansOfLink(host, name).length;
   return !link.isUp || (link.hasCarrier && link.master === null && uses === 0);
 }

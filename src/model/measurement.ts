@@ -1,4 +1,4 @@
-import type { IPv6, Ip, Mac } from "#model/ip/index.js";
+import type { Ip, Mac } from "#model/ip/index.js";
 import type { NoSession } from "./host-session.js";
 import type { HostId } from "./identifiers.js";
 
@@ -26,14 +26,14 @@ export function parseProbe(name: string): ProbeKind {
 }
 
 /** One probe from one host to one address. */
-export interface ProbedPair<To extends Ip | IPv6 = Ip> {
+export interface ProbedPair<To extends Ip = Ip> {
   readonly from: HostId;
   readonly to: To;
   readonly probe: Probe;
 }
 
 /** The probe's result, as seen by the sender. */
-export interface MeasuredPair<To extends Ip | IPv6 = Ip> extends ProbedPair<To> {
+export interface MeasuredPair<To extends Ip = Ip> extends ProbedPair<To> {
   readonly observed: "delivered" | "lost" | "not-measured";
   /** What is known of a loss, or why it was not measured; empty where it was delivered. */
   readonly why: string;
@@ -51,7 +51,7 @@ export interface Measurement {
   readonly at: string;
   readonly pairs: readonly MeasuredPair[];
   /** Missing if there are none. */
-  readonly ipv6?: readonly MeasuredPair<IPv6>[];
+  readonly ipv6?: readonly MeasuredPair[];
 }
 
 /** Who answered ARP requests, and which programs on the hosts may have. */

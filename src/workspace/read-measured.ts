@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseMeasurement } from "#formats/measured/index.js";
-import type { Issue, Measurement, Snapshot } from "#model/index.js";
+import { type Issue, lastingIpv6, type Measurement, type Snapshot } from "#model/index.js";
 import { MAX_SNAPSHOT_BYTES, readNamedFile } from "./folder-tree.js";
 import { sayOfMeasured } from "./messages.js";
 import { parseSnapshotTime } from "./snapshot-time.js";
@@ -40,17 +40,19 @@ function leaveOut(issue: Issue): ReadMeasurement {
 
 /** Why a measurement does not belong to this state; null if it may. */
 function findOtherState(
-  { at, pairs }: Measurement,
+  { at, pairs: ipv4, ipv6 = [] }: Measurement,
   { hosts }: Snapshot,
   collectedMs: number | null,
 ): string | null {
   if (collectedMs !== null && Date.parse(at) < collectedMs) return sayOfMeasured.older;
+  const pairs = [...ipv4, ...ipv6];
   const asked = new Set(pairs.map(({ to }) => to));
   for (const id of new Set(pairs.map(({ from }) => from))) {
     const host = hosts.get(id);
     if (host === undefined) return sayOfMeasured.otherHosts(id);
     // Every sender is also a target: at least one of its own addresses must still be present.
-    const own = host.addresses.filter(({ scope }) => scope !== "host");
+    const four = host.addresses.filter(({ scope }) => scope !== "host");
+    const own = four.length > 0 || ipv6.length === 0 ? four : lastingIpv6(host.ipv6?.addresses);
     if (own.length > 0 && !own.some(({ ip }) => asked.has(ip))) return sayOfMeasured.otherAddresses(id);
   }
   return null;

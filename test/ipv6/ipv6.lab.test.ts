@@ -105,7 +105,7 @@ it("measures IPv6 wherever hosts have it, and reports what their files state and
   const { findings } = JSON.parse(pointsman("check", ...fleet, "--snapshot", "broken", "--json").output);
   expect(findings.filter(({ rule }: Finding) => rule === "configuration-not-in-force")).toMatchObject([
     { host: "deb", message: expect.stringContaining("`fd00:9::1/64`") },
-    { host: "deb", message: expect.stringContaining("`default via fd00:9::3 dev eth0`") },
+    { host: "deb", message: expect.stringContaining("`::/0 via fd00:9::3 dev eth0") },
   ]);
 }, 300_000);
 

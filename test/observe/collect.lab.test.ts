@@ -4,7 +4,15 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type CollectedSnapshot, collectSnapshot, readCollected } from "#commands/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
-import { type Host, hostId, linkName, type Snapshot, segmentId, staticIpv6 } from "#model/index.js";
+import {
+  EMPTY_IPV6,
+  type Host,
+  hostId,
+  lastingIpv6,
+  linkName,
+  type Snapshot,
+  segmentId,
+} from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";
 
@@ -105,7 +113,11 @@ async function replicaOf(name: string): Promise<Host> {
   files.set(`${folder}/proxy-neigh.json`, ask("ip", "-j", "neigh", "show", "proxy"));
   files.set(`${folder}/fdb.json`, ask("bridge", "-j", "fdb", "show"));
   files.set(`${folder}/vlan.json`, ask("bridge", "-j", "vlan", "show"));
-  files.set(`${folder}/sysctl.txt`, ask("sysctl", "-a", "--pattern", "^net.ipv4.(ip_forward$|conf[.])"));
+  files.set(
+    `${folder}/sysctl.txt`,
+    ask("sysctl", "-a", "--pattern", "^net.ipv4.(ip_forward$|conf[.])|^net.ipv6.conf.all.forwarding"),
+  );
+  files.set(`${folder}/rule6.json`, ask("ip", "-6", "-j", "rule", "show"));
   for (const rules of ["iptables-nft.txt", "iptables-legacy.txt"]) files.set(`${folder}/${rules}`, "");
   files.set(`${folder}/nft.json`, ask("nft", "-j", "list", "ruleset"));
   const host = read({ ...collected, files }).hosts.get(hostId(name));
@@ -122,7 +134,7 @@ describe("Collecting from real hosts", () => {
     expect(facts.neighbours.length).toBeGreaterThanOrEqual(2);
     expect(facts.fdb.some(({ remote }) => remote === parseIPv4("10.0.0.2"))).toBe(true);
     expect(facts.rules).toHaveLength(4);
-    expect(facts.measuredIpv6?.addresses).toMatchObject([{ ip: "fd00::1", length: 64, link: "e0" }]);
+    expect(facts.ipv6?.addresses).toMatchObject([{ ip: "fd00::1", length: 64, link: "e0" }]);
     for (const [key, value] of expected) expect([key, sysctls.get(key)]).toEqual([key, value]);
     expect(sysctls.get("conf.flannel/1.rp_filter")).toBe(1);
   });
@@ -207,8 +219,13 @@ function asFromText(link: Host["links"][number]): unknown {
 function withoutLearnt(host: Host): Host {
   return {
     ...host,
-    ...(host.measuredIpv6 && {
-      measuredIpv6: { ...host.measuredIpv6, addresses: staticIpv6(host.measuredIpv6.addresses) },
+    ...(host.ipv6 && {
+      ipv6: {
+        ...EMPTY_IPV6,
+        addresses: lastingIpv6(host.ipv6.addresses),
+        rules: host.ipv6.rules,
+        unmodelled: host.ipv6.unmodelled,
+      },
     }),
     neighbours: host.neighbours.filter(({ state, isProxy }) => isProxy || state === "permanent"),
     fdb: host.fdb.filter(({ isPermanent, mac }) => isPermanent || mac === "02:0b:00:00:00:98"),

@@ -1,14 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { emptyConfiguration, hostId, type Ipv6State, linkName, mapHosts } from "#model/index.js";
-import { parseIPv6 } from "#model/ip/index.js";
-import {
-  at,
-  buildIpv6,
-  buildSnapshot,
-  type HostSketch,
-  type LinkSketch,
-} from "../../../test/fleet-builder.js";
-import { ipv6Steps } from "../../../test/ipv6-builder.js";
+import { EMPTY_IPV6, IPV6_NOT_READ, mapHosts, type Snapshot } from "#model/index.js";
+import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
+import { withIpv6 } from "../../../test/ipv6-builder.js";
 import { lines, runRule } from "../../../test/rule-case.js";
 import { buildCheckInput } from "../check-input.js";
 import { configurationNotInForce } from "./configuration-not-in-force.js";
@@ -47,55 +40,53 @@ describe("configuration-not-in-force", () => {
 });
 
 describe("configuration-not-in-force with IPv6", () => {
-  const place = { link: linkName("eth0"), source: at("a", 1) };
-  const ADDRESS = "addr add FD00:0::5/64 dev eth0";
-  const ROUTE = "route add default via fd00::1 dev eth0";
+  const ADDRESS = "addr fd00::5/64 dev eth0";
+  const GATEWAY = "route default via fe80::1 dev eth0";
+  const BARE = buildSnapshot({ a: { links: { eth0: {} } } });
+  const having = (...a: readonly string[]): Snapshot => withIpv6(BARE, { a });
 
-  function evidenceOf(ipv6: string, live: Ipv6State | undefined, eth0: LinkSketch = {}): readonly string[] {
-    const booted = buildSnapshot({ a: { links: { eth0: {} } } });
-    const snapshot = mapHosts(buildSnapshot({ a: { links: { eth0 } } }), (own) => ({
-      ...own,
-      ...(live && { measuredIpv6: live }),
-    }));
-    const configurations = new Map([[hostId("a"), { ...emptyConfiguration(), steps: ipv6Steps(ipv6) }]]);
-    const input = buildCheckInput({ snapshot, booted, configurations, fleet: null, issues: [] });
-    // No command has changed the IPv6 of a change's target.
-    expect(configurationNotInForce.check({ ...input, today: snapshot })).toEqual([]);
+  function evidenceOf(stated: string, snapshot: Snapshot): readonly string[] {
+    const input = buildCheckInput({
+      snapshot,
+      booted: having(stated),
+      configurations: new Map(),
+      fleet: null,
+      issues: [],
+    });
     return configurationNotInForce.check(input).flatMap(({ evidence }) => evidence);
   }
 
   it.each([
-    ["fd00::5/64", []],
-    ["fe80::5/64", ["the host has no IPv6 address on that interface"]],
-    ["fd00::5/48", ["the host has `fd00::5/48`"]],
-    ["fd00::5/64 duplicate", ["it is `dadfailed`: another host had it first"]],
-  ])("compares a stated address with %s", (held, evidence) => {
-    expect(evidenceOf(ADDRESS, buildIpv6({ eth0: [held] }))).toEqual(evidence);
+    [[ADDRESS], []],
+    [[], ["the host has no IPv6 address on that interface"]],
+    [["addr fd00::5/48 dev eth0"], ["the host has `fd00::5/48`"]],
+    [[`${ADDRESS} failed`], ["it is `dadfailed`: another host had it first"]],
+  ])("compares a stated address with %j", (held, evidence) => {
+    expect(evidenceOf(ADDRESS, having(...held))).toEqual(evidence);
   });
 
   it("finds a gateway that is missing or another one", () => {
-    const via = (...gateways: readonly string[]): Ipv6State => ({
-      addresses: [],
-      routes: gateways.map((text) => ({
-        ...place,
-        table: "main",
-        destination: "default",
-        gateway: parseIPv6(text),
-        protocol: "ra",
-      })),
-    });
-    expect([via(), via("fe80::9"), via("fe80::9", "fd00::1")].map((live) => evidenceOf(ROUTE, live))).toEqual(
-      [["the host has no route to that network"], ["the host has `default via fe80::9 dev eth0`"], []],
-    );
-  });
-
-  it("expects no link-local route", () => {
-    expect(evidenceOf("route add fe80::1 dev eth0", buildIpv6({}))).toEqual([]);
+    const other = "route default via fe80::9 dev eth0 proto ra";
+    expect(
+      [having(), having(other), having(other, GATEWAY)].map((live) => evidenceOf(GATEWAY, live)),
+    ).toEqual([
+      ["the host has no route to that network"],
+      ["the host has `::/0 via fe80::9 dev eth0 metric 1024`"],
+      [],
+    ]);
   });
 
   it("reports nothing of what was not read, or of a link without a carrier", () => {
-    expect(evidenceOf(ADDRESS, undefined)).toEqual([]);
-    expect(evidenceOf(ROUTE, { addresses: [], routes: null })).toEqual([]);
-    expect(evidenceOf(ADDRESS, buildIpv6({}), { hasCarrier: false })).toEqual([]);
+    const ipv6 = { ...EMPTY_IPV6, unmodelled: [IPV6_NOT_READ] };
+    expect(evidenceOf(ADDRESS, BARE)).toEqual([]);
+    expect(
+      evidenceOf(
+        GATEWAY,
+        mapHosts(BARE, (own) => ({ ...own, ipv6 })),
+      ),
+    ).toEqual([]);
+    expect(
+      evidenceOf(ADDRESS, buildSnapshot({ a: { links: { eth0: { hasCarrier: false, ipv6: [] } } } })),
+    ).toEqual([]);
   });
 });

@@ -1,21 +1,17 @@
 import {
   type Address,
-  destinationText,
-  groupBy,
   type Host,
-  type HostIpv6Address,
-  installedRoute,
   isClusterLink,
-  isKeptIpv6Route,
   isSameAddress,
   isUnread,
   type LinkName,
   linkOf,
   MAIN_TABLE,
   type Route,
-  statedIpv6,
+  viewOf,
+  withoutAutomatic,
 } from "#model/index.js";
-import { formatIp, isRoutableIPv6, samePrefix } from "#model/ip/index.js";
+import { formatIp, IPV6, samePrefix } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { describeRoute } from "#simulate/dataplane/index.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -29,114 +25,64 @@ export const configurationNotInForce = defineRule({
   check,
 });
 
-function check({ snapshot, booted, configurations, today }: CheckInput): readonly Found[] {
+function check({ snapshot, booted }: CheckInput): readonly Found[] {
   if (booted === null) return [];
   return [...snapshot.hosts.values()].flatMap((host) => {
     const expected = booted.hosts.get(host.id);
     // The state of an unread host is unknown.
     if (expected === undefined || isUnread(host)) return [];
-    // The target of a change still has the IPv6 of today.
-    const files = today === undefined ? configurations.get(host.id) : undefined;
-    const isSet = ({ link }: Pick<Route, "link">): boolean =>
-      link !== null && isConfigured(host, expected, link);
-    const routes = (files?.steps ?? []).flatMap(
-      ({ operation, habitOf }) =>
-        (operation.kind === "ipv6" && !habitOf && installedRoute(operation.operation)) || [],
-    );
-    return [
-      ...missingAddresses(host, expected),
-      ...missingRoutes(host, expected),
-      ...missingIpv6Addresses(host, statedIpv6(files).filter(isSet)),
-      ...missingIpv6Routes(host, routes.filter(isSet)),
-    ];
+    const ipv6 = host.ipv6 && !host.isIpv6View ? findMissing(viewOf(host, IPV6), viewOf(expected, IPV6)) : [];
+    return [...findMissing(host, expected), ...ipv6];
   });
 }
 
-function missingAddresses(host: Host, expected: Host): readonly Found[] {
-  return expected.addresses
-    .filter(({ link }) => isOwn(expected, link))
-    .filter((wanted) => !host.addresses.some((one) => isSameAddress(one, wanted)))
-    .map((wanted) => {
-      const held = host.addresses.filter(({ link }) => link === wanted.link).map(text);
-      const found = held.length === 0 ? "no address on that interface" : quotedAnd(held);
-      return describe(host, wanted, `\`${text(wanted)}\` on \`${wanted.link}\``, `the host has ${found}`);
-    });
+function findMissing(host: Host, booted: Host): readonly Found[] {
+  const { addresses, routes } = withoutAutomatic(booted);
+  const isDue = ({ link }: Address | Route): boolean =>
+    link === null || (isOwn(booted, link) && !isWaiting(host, booted, link));
+  const hasRoutes = !host.isIpv6View || host.routes.length > 0;
+  return [
+    ...addresses.filter(isDue).flatMap((wanted) => missingAddress(host, wanted)),
+    ...(hasRoutes ? routes : []).filter(isDue).flatMap((wanted) => missingRoute(host, wanted)),
+  ];
 }
 
-/** If another route has replaced the missing one, `route-not-from-cold-boot` reports it. */
-function missingRoutes(host: Host, expected: Host): readonly Found[] {
-  const isInPlace = (one: Route, wanted: Route): boolean =>
-    one.table === wanted.table && samePrefix(one.destination, wanted.destination);
-  return expected.routes
-    .filter(
-      ({ table, protocol, gateway }) => table === MAIN_TABLE && (gateway !== null || protocol !== "kernel"),
-    )
-    .filter(({ link }) => link === null || isOwn(expected, link))
-    .filter((wanted) => !host.routes.some((one) => isInPlace(one, wanted)))
-    .map((wanted) =>
-      describe(
-        host,
-        wanted,
-        `the route \`${describeRoute(wanted)}\``,
-        "the host has no route to that network",
-      ),
-    );
+function missingAddress(host: Host, wanted: Address): readonly Found[] {
+  const same = host.addresses.find((one) => isSameAddress(one, wanted));
+  if (same !== undefined && same.dad !== "failed") return [];
+  const held = host.addresses
+    .filter(({ link, origin }) => link === wanted.link && origin !== "kernel")
+    .map(text);
+  const has =
+    held.length === 0 ? `no ${host.isIpv6View ? "IPv6 " : ""}address on that interface` : quotedAnd(held);
+  const found = same ? "it is `dadfailed`: another host had it first" : `the host has ${has}`;
+  return [describe(host, wanted, `\`${text(wanted)}\` on \`${wanted.link}\``, found)];
+}
+
+/** `route-not-from-cold-boot` reports a route that has replaced the missing one, but not one that an IPv6 router advertises. */
+function missingRoute(host: Host, wanted: Route): readonly Found[] {
+  if (wanted.table !== MAIN_TABLE || (wanted.gateway === null && wanted.protocol === "kernel")) return [];
+  const held = host.routes.filter(
+    ({ table, destination }) => table === MAIN_TABLE && samePrefix(destination, wanted.destination),
+  );
+  if (held.some(({ gateway }) => !host.isIpv6View || gateway === wanted.gateway)) return [];
+  const has = held.length === 0 ? "no route to that network" : quotedAnd(held.map(describeRoute));
+  return [
+    describe(
+      host,
+      wanted,
+      `the ${host.isIpv6View ? "IPv6 " : ""}route \`${describeRoute(wanted)}\``,
+      `the host has ${has}`,
+    ),
+  ];
 }
 
 /** Daemons wait for a carrier before they set IPv6. */
-function isConfigured(host: Host, expected: Host, name: LinkName): boolean {
+function isWaiting(host: Host, booted: Host, name: LinkName): boolean {
   const live = linkOf(host, name);
-  return linkOf(expected, name)?.isUp === true && (live === null || !live.isUp || live.hasCarrier);
-}
-
-function missingIpv6Addresses(host: Host, stated: ReturnType<typeof statedIpv6>): readonly Found[] {
-  const addresses = host.measuredIpv6?.addresses;
-  if (addresses === undefined) return [];
-  return stated.flatMap((wanted) => {
-    const held = addresses.filter(({ link }) => link === wanted.link);
-    // Each tool has its own length for an address that states none.
-    const same = held.find(({ ip, length }) => ip === wanted.ip && [length, 128].includes(wanted.length));
-    if (same !== undefined && same.state !== "duplicate") return [];
-    const others = held.filter(({ ip }) => isRoutableIPv6(ip)).map(text);
-    const has = others.length === 0 ? "no IPv6 address on that interface" : quotedAnd(others);
-    const found = same ? "it is `dadfailed`: another host had it first" : `the host has ${has}`;
-    return describe(host, wanted, `\`${text(wanted)}\` on \`${wanted.link}\``, found);
-  });
-}
-
-/** A route with the same destination counts only if it has the same gateway: no other check covers IPv6 routes. */
-function missingIpv6Routes(host: Host, ipv6: readonly Route[]): readonly Found[] {
-  const routes = groupBy(host.measuredIpv6?.routes ?? [], ({ destination }) => destination);
-  return (host.measuredIpv6?.routes ? ipv6 : []).flatMap((fact) => {
-    const wanted = statedIpv6Route(fact);
-    if (wanted === null) return [];
-    const held = (routes.get(wanted.destination) ?? []).filter(({ table }) => table === "main");
-    if (held.some(({ gateway }) => gateway === wanted.gateway)) return [];
-    const found = held.length === 0 ? "no route to that network" : quotedAnd(held.map(routeText));
-    const what = `the IPv6 route \`${routeText({ ...wanted, link: fact.link })}\``;
-    return describe(host, fact, what, `the host has ${found}`);
-  });
-}
-
-function statedIpv6Route({
-  table,
-  gateway,
-  ...route
-}: Route): Pick<Ipv6Way, "destination" | "gateway"> | null {
-  const destination = destinationText(route.destination);
-  return table === MAIN_TABLE && isKeptIpv6Route(destination)
-    ? { destination, gateway: gateway && formatIp(gateway) }
-    : null;
-}
-
-interface Ipv6Way {
-  readonly destination: string;
-  readonly gateway: string | null;
-  readonly link: LinkName | null;
-}
-
-function routeText({ destination, gateway, link }: Ipv6Way): string {
-  return `${destination}${gateway === null ? "" : ` via ${gateway}`}${link === null ? "" : ` dev ${link}`}`;
+  return (
+    host.isIpv6View === true && (!linkOf(booted, name)?.isUp || (live?.isUp === true && !live.hasCarrier))
+  );
 }
 
 function isOwn(host: Host, name: Address["link"]): boolean {
@@ -144,7 +90,7 @@ function isOwn(host: Host, name: Address["link"]): boolean {
   return link !== null && link.type.kind !== "loopback" && !isClusterLink(link);
 }
 
-function text({ ip, length }: Address | HostIpv6Address): string {
+function text({ ip, length }: Address): string {
   return `${formatIp(ip)}/${length}`;
 }
 

@@ -11,7 +11,7 @@ export const statedAddressMissing = defineRule({
   explanation:
     "k3s cannot start if it cannot bind to `bind-address`, and a node is unreachable at a `node-ip` that it does not have. IPv6 addresses are compared with the static ones in the config files.",
   check: (input) => {
-    const all = new Set([...input.configurations.values()].flatMap(statedIpv6).map(({ ip }) => ip));
+    const all = new Set([...input.configurations.values()].flatMap(statedIpv6).map(({ ip }) => formatIp(ip)));
     return clustersOf(input).flatMap(({ members }) =>
       members.flatMap((each) => checkMember(input, each, all)),
     );
@@ -29,7 +29,7 @@ function checkMember(
 ): readonly Found[] {
   const configuration = input.configurations.get(host.id);
   if (k3s === null || configuration === undefined) return [];
-  const ipv6 = statedIpv6(configuration).map(({ ip }) => ip);
+  const ipv6 = statedIpv6(configuration).map(({ ip }) => formatIp(ip));
   const own = [...host.addresses.map(({ ip }) => formatIp(ip)), ...ipv6];
   // Without a static address, or with a lease, the files do not say which IPv6 addresses a host has.
   const isIpv6Known =

@@ -5,6 +5,7 @@ import {
   type FoundFleet,
   type FoundHost,
   findStrangers,
+  inBothFamilies,
   isAddress,
   isNode,
   isSameMachine,
@@ -14,8 +15,9 @@ import {
   type SilentHost,
   type SshDestination,
   type Stranger,
+  zonedGateways,
 } from "#hosts/discover/index.js";
-import { inParallel, measureCells } from "#hosts/probe/index.js";
+import { askPings, inParallel, measureCells, SMALL_PING } from "#hosts/probe/index.js";
 import type { HostId, NoSession } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
 import type { InitLogins } from "./logins.js";
@@ -178,7 +180,7 @@ class Search {
   /** Makes these hosts ping the addresses in their tables once, then inspects all hosts again. */
   async ping(machines: readonly Machine[]): Promise<void> {
     const known = this.machines.flatMap(({ state, survey }) => [
-      ...state.addresses.map(({ ip }) => ip),
+      ...inBothFamilies(state).addresses.map(({ ip }) => ip),
       ...survey.kubernetes.nodes.flatMap(({ addresses }) => addresses),
     ]);
     const cells = machines.flatMap((machine) =>
@@ -189,6 +191,12 @@ class Search {
       })),
     );
     const readings = await measureCells(this.#request.logins.sessionOf, cells);
+    await inParallel(machines, AT_ONCE, (machine) =>
+      askPings(this.#request.logins.sessionOf, machine.key, {
+        addresses: zonedGateways(machine),
+        manner: SMALL_PING,
+      }),
+    );
     const fresh = await inspect(this.#request.logins, this.machines);
     this.machines.splice(0, this.machines.length, ...fresh);
     for (const { cell, observed } of readings) if (observed === "delivered") this.#answered.add(cell.to);
@@ -216,9 +224,13 @@ function nameAll(
   const ids = chooseNames(
     [
       ...hosts.map(({ state, survey, destination, macs }) => ({
-        names: [...nodeNameOf(state.addresses.map(({ ip }) => ip)), destination.host, survey.hostname],
+        names: [
+          ...nodeNameOf(inBothFamilies(state).addresses.map(({ ip }) => ip)),
+          destination.host,
+          survey.hostname,
+        ],
         macs: [...macs.values()],
-        ip: state.addresses.find(({ scope }) => scope === "global")?.ip ?? null,
+        ip: inBothFamilies(state).addresses.find(({ scope }) => scope === "global")?.ip ?? null,
         isDevice: false,
       })),
       ...strangers.map(({ mac, addresses, isGateway }) => ({
@@ -246,7 +258,7 @@ function nameAll(
   );
   const devices = strangers.map((one, index): FoundDevice => ({ ...one, id: idAt(hosts.length + index) }));
   const isHere = ({ state }: FoundHost): boolean =>
-    state.addresses.some(({ ip, scope }) => scope === "global" && logins.isHere(ip));
+    inBothFamilies(state).addresses.some(({ ip, scope }) => scope === "global" && logins.isHere(ip));
   return {
     fleet: { hosts: found, devices, operator: found.find(isHere)?.id ?? null },
     states: new Map(hosts.map(({ files }, index) => [idAt(index), files])),

@@ -5,7 +5,7 @@ import { destinationLike, type SshDestination } from "#hosts/discover/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { askHostName, openSshReach, type Reach } from "#hosts/transport/index.js";
 import { type Failure, type HostId, hostId, type Result } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp, type Ip, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
 
 /** Connections to hosts that are not yet in a fleet file. Each destination keeps a single session until `close`. */
 export interface InitLogins {
@@ -65,7 +65,7 @@ function sshLogins({ configFile, acceptsNewHostKeys }: Extract<CollectReach, { k
   const own = new Set(
     Object.values(networkInterfaces()).flatMap((list) => list?.map(({ address }) => address)),
   );
-  const isHere = (ip: Ip): boolean => own.has(formatIp(ip));
+  const isHere = (ip: Ip): boolean => own.has(formatIp(ip)) && !(isIPv6(ip) && isLinkLocalIp(ip));
   return {
     sessionOf: (host) => all.open(host, "probe"),
     isHere,

@@ -77,8 +77,7 @@ export async function verify(request: VerifyRequest): Promise<Result<VerifyResul
     const { snapshot, ...found } = await readComponents(sessionOf, scope.value);
     const result = await verifyNetwork({ ...network.value, snapshot }, { ...request, sessionOf });
     if (!result.ok) return result;
-    const both = await withIpv6(result.value, sessionOf, scope.value);
-    return ok({ ...both, ...found, ...(await queryDns(sessionOf, result.value)) });
+    return ok({ ...result.value, ...found, ...(await queryDns(sessionOf, result.value)) });
   });
 }
 
@@ -118,7 +117,6 @@ async function withIpv6(
   const now = new Map(asked.flat());
   const expected = expectIpv6({
     ...scope,
-    network: result.network,
     now,
     reaches: (from, to) => working.has(`${from} ${to}`),
   });
@@ -156,12 +154,8 @@ export async function verifyNetwork(
   if (!scope.ok) return scope;
   const pairs = await measurePairs(sessionOf, expectPairs(scope.value));
   const at = new Date().toISOString().replace(/\.\d+Z$/, "Z");
-  return ok({
-    ...evaluatePairs(pairs),
-    network,
-    senders: scope.value.senders,
-    measurement: { at, pairs },
-  });
+  const ipv4 = { ...evaluatePairs(pairs), network, senders: scope.value.senders, measurement: { at, pairs } };
+  return ok(await withIpv6(ipv4, sessionOf, scope.value));
 }
 
 function scopeOf(network: Network, { hosts: names, ...ways }: VerifyPart): Result<VerifyScope, Failure> {

@@ -35,7 +35,7 @@ export class ScanReader {
   read(host: HostId, lens: Lens, stdout: string): Result<Sight, string> {
     const { files, missing, isWhole } = parseHost(stdout);
     if (!isWhole) return err(say.notWhole);
-    const needed = missing.filter((name) => !/^(?:fdb|proxy-neigh)\./.test(name));
+    const needed = missing.filter((name) => !/^(?:fdb|proxy-neigh|rule6)\./.test(name));
     if (needed.length > 0) return err(say.unread(needed));
     const parts = [...files].filter(([name]) => name.includes(".") && !missing.includes(name));
     const network = this.#readNetwork(

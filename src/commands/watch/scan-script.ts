@@ -1,6 +1,6 @@
 import { COMPONENTS_SCRIPT, TOOL_PATH } from "#hosts/probe/index.js";
 import { SET_ETCD_HOST } from "#model/index.js";
-import { HOST_SETTINGS, LINK_SETTINGS } from "#monitor/watch/index.js";
+import { HOST_SETTINGS, IPV6_SETTINGS, LINK_SETTINGS } from "#monitor/watch/index.js";
 
 /**
  * The part of `COLLECT_SCRIPT` that every round needs and that requires no privileges, in the same format and with a tenth of the
@@ -18,18 +18,21 @@ line() { read -r text <"$1" && echo "$text"; }
     printf '!file rule.json\\n%s\\n' "$rules"
     part addr.json ip -j -d addr show
     part route.json ip -j -d route show table all
-    part neigh.json ip -4 -j neigh show nud permanent
+    [ ! -d /proc/sys/net/ipv6 ] || part rule6.json ip -6 -j rule show
+    part neigh.json ip -j neigh show nud permanent
     part proxy-neigh.json ip -j neigh show proxy
   else
     if ip -d link >/dev/null; then part addr.txt ip -d addr show; else part addr.txt ip addr show; fi
     part route.txt ip route show table all
     part rule.txt ip rule show
+    [ ! -d /proc/sys/net/ipv6 ] || part rule6.txt ip -6 rule show
     part neigh.txt ip neigh show nud permanent
   fi
   if has bridge; then part fdb.json bridge -j fdb show; fi
   if cd /proc/sys/net/ipv4; then
     echo '!raw sysctl'
     grep . ${HOST_SETTINGS.join(" ")} ${LINK_SETTINGS.map((key) => `conf/*/${key}`).join(" ")}
+    if cd ../ipv6; then echo '!raw sysctl6'; grep . ${IPV6_SETTINGS.map((key) => `conf/*/${key}`).join(" ")}; fi
   else echo '!missing sysctl.txt'; fi
   echo '!file arp'; cat /proc/net/arp
   echo '!file boot'; line /proc/sys/kernel/random/boot_id

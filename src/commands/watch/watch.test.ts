@@ -442,7 +442,7 @@ describe("IPv6", () => {
     const announcement = { ...announced, run: "r1", phase: 1, restarts: [], stopsAll: false };
     const run = { announcement, hosts: [hostId("h2")], endedMs: null, isWhole: false };
     runs.push(run);
-    fake.set("h2", { eth0: { ipv6: ["fd00::22/64"] } });
+    fake.set("h2", { eth0: { ipv6: ["fd00::22/64", "2001:db8::2/64 dynamic"] } });
     fake.lost.add("h1 fd00::2 ping");
     await fake.pass(4 * ROUND);
     runs.splice(0, 1, { ...run, endedMs: fake.clock.nowMs(), isWhole: true });

@@ -8,7 +8,6 @@ import {
   type Host,
   hostId,
   linkName,
-  mapHosts,
   type Operation,
   operation,
   type Snapshot,
@@ -141,11 +140,7 @@ describe("a snapshot directory", () => {
           segments: [{ id: segmentId("main"), ports: [{ host: host.id, link: linkName("e0") }] }],
         };
         const reading = readSnapshot(treeOf(renderSnapshot(snapshot)));
-        const read = mapHosts(snapshot, (each) => ({
-          ...each,
-          measuredIpv6: { addresses: [], routes: null },
-        }));
-        expect(reading.ok && sourceless(reading.value.snapshot)).toEqual(sourceless(read));
+        expect(reading.ok && sourceless(reading.value.snapshot)).toEqual(sourceless(snapshot));
       }),
     );
   });

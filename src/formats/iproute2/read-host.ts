@@ -3,7 +3,6 @@ import { type FdbEntry, type Host, hostId, type Link, linkName, operation } from
 import { entryCounter, linkCounter } from "./limits.js";
 import { say } from "./messages.js";
 import { parsePlainAddresses } from "./plain-address.js";
-import { readIpv6Addresses, readIpv6Hops } from "./read-ipv6.js";
 import { findPairs, readLink, surroundingsOf } from "./read-link.js";
 import { readList } from "./read-list.js";
 import { readFdb } from "./read-neighbour.js";
@@ -42,9 +41,6 @@ export function readHost(reading: FolderReading, name: string, wired: ReadonlySe
     id: hostId(name),
     ...stacks,
     links: readPortVlans(reading, folder, stacks.links),
-    ...(raw.length > 0 && {
-      measuredIpv6: { addresses: readIpv6Addresses(raw), routes: readIpv6Hops(stacks.ipv6?.routes ?? []) },
-    }),
     fdb,
     ...readClusterFiles(reading, folder),
     ...readPacketFilter(reading, folder, raw, stacks.ipv6),

@@ -26,14 +26,16 @@ const pair = z.discriminatedUnion("probe", [
     .describe("A TCP connection."),
 ]);
 
-const ipv6Pair = z.strictObject({
-  ...shared,
-  to: z
-    .string()
-    .refine((text) => parseIPv6(text) !== null, "Expected an IPv6 address")
-    .describe("The destination address."),
-  probe: z.literal("echo"),
-});
+const to = z
+  .string()
+  .refine((text) => parseIPv6(text) !== null, "Expected an IPv6 address")
+  .describe("The destination address.");
+const [echo, fullSize, tcp] = pair.options;
+const ipv6Pair = z.discriminatedUnion("probe", [
+  echo.extend({ to }),
+  fullSize.extend({ to }),
+  tcp.extend({ to }),
+]);
 
 /** The shape of `measured.json`, version 1. */
 export const measurementSchema = z
@@ -41,7 +43,7 @@ export const measurementSchema = z
     version: z.literal(1),
     at: z.iso.datetime().describe("When it was measured, UTC."),
     pairs: z.array(pair),
-    ipv6: z.array(ipv6Pair).exactOptional().describe("The pings over IPv6."),
+    ipv6: z.array(ipv6Pair).exactOptional().describe("The probes over IPv6."),
   })
   .meta({
     title: "Pointsman measurement",

@@ -1,6 +1,7 @@
 import type { Detour } from "#hosts/transport/index.js";
 import {
   type Address,
+  configuredAddresses,
   type Host,
   type HostId,
   isClusterLink,
@@ -11,8 +12,9 @@ import {
   mayHaveRole,
   networkOf,
   type Snapshot,
+  viewOf,
 } from "#model/index.js";
-import { contains, formatIp, linkLocalOf, type Mac } from "#model/ip/index.js";
+import { contains, familyOf, formatIp, linkLocalOf, type Mac } from "#model/ip/index.js";
 
 const MAX_NEIGHBOURS = 8;
 const MAX_ADDRESSES = 2;
@@ -70,16 +72,18 @@ function locate(lost: HostId, states: readonly Snapshot[], others: readonly Host
   return { addresses: [...byIp.values()], macsOf };
 }
 
-function lanAddresses({ addresses, links }: Host): readonly Address[] {
-  const inner = links.filter((link) => isClusterLink(link) || mayHaveRole(link.name, "container-bridge"));
-  return addresses.filter(
+function lanAddresses(host: Host): readonly Address[] {
+  const inner = host.links.filter(
+    (link) => isClusterLink(link) || mayHaveRole(link.name, "container-bridge"),
+  );
+  return configuredAddresses(host).filter(
     ({ scope, link }) => scope === "global" && !inner.some(({ name }) => name === link),
   );
 }
 
 function findCached({ ip }: Address, hosts: readonly Host[]): readonly Mac[] {
-  return hosts.flatMap(({ neighbours }) =>
-    neighbours.flatMap((entry) => (entry.ip === ip && entry.mac) || []),
+  return hosts.flatMap((host) =>
+    viewOf(host, familyOf(ip)).neighbours.flatMap((entry) => (entry.ip === ip && entry.mac) || []),
   );
 }
 

@@ -31,7 +31,7 @@ export function chooseNames(all: readonly Nameable[], known: KnownFleet): readon
 }
 
 function firstFree({ names, ip, isDevice }: Nameable, taken: ReadonlySet<string>): string {
-  const fallback = `${isDevice ? "device" : "host"}${ip === null ? "" : `-${formatIp(ip).replaceAll(".", "-")}`}`;
+  const fallback = `${isDevice ? "device" : "host"}${ip === null ? "" : `-${formatIp(ip).replaceAll(/[.:]+/g, "-")}`}`;
   const good = names.flatMap((name) => plainName(name) ?? []);
   const free = good.find((name) => !taken.has(name));
   if (free !== undefined) return free;

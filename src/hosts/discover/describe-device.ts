@@ -1,5 +1,5 @@
 import { groupBy } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, formatPrefix, isIPv6, prefix } from "#model/ip/index.js";
 import { compact, type TreeMap } from "./fleet-file/described.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundDevice } from "./found.js";
@@ -33,11 +33,22 @@ export function describeDevice(
     macs: mac === null ? undefined : Object.fromEntries(links.map(([link]) => [link, mac])),
     device: compact({
       links: isGateway ? { ...own, [FIX]: [] } : own,
-      routes: isGateway ? { default: FIX } : undefined,
+      routes: isGateway ? describeRoutes(device, guests) : undefined,
       forwards: isGateway,
       answers,
     }),
   });
+}
+
+function describeRoutes(device: FoundDevice, guests: GuestTags): TreeMap {
+  const { addresses, subnets = [] } = device;
+  const connected = new Set(addresses.map(({ ip, length }) => formatPrefix(prefix(ip, length))));
+  const direct = subnets.filter(({ subnet }) => !connected.has(subnet));
+  return {
+    ...(!addresses.every(({ ip }) => isIPv6(ip)) && { default: FIX }),
+    ...(subnets.length > 0 && { "::/0": FIX }),
+    ...Object.fromEntries(direct.map(({ subnet, at }) => [subnet, deviceLinkOf(device, at, guests)])),
+  };
 }
 
 /** A note for the operator about the entry. */

@@ -7,8 +7,10 @@ import {
   type HostRole,
   isSpareNic,
   type Link,
+  lastingIpv6,
 } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { inBothFamilies } from "./both-families.js";
 import { cablesOf } from "./cables.js";
 import { type ChosenFile, chooseConfiguration } from "./choose-configuration.js";
 import { describeDevice, noteOfDevice } from "./describe-device.js";
@@ -108,12 +110,17 @@ function sysctlsOf({ state, survey }: FoundHost, stopped: string | null): TreeMa
     [...survey.active, stopped ?? ""].some((unit) => factsOfService(unit).hasFlannel);
   const isForwarding = state.sysctls.get("ip_forward") === 1 && !isExpected;
   const keys = isForwarding ? ["ip_forward", ...PACKAGED] : PACKAGED;
-  return Object.fromEntries(
+  const forwardsIpv6 =
+    !isExpected &&
+    state.ipv6?.sysctls.get("conf.all.forwarding") === 1 &&
+    lastingIpv6(state.ipv6.addresses).length > 0;
+  const ipv4 = Object.fromEntries(
     keys.flatMap((key) => {
       const value = state.sysctls.get(key) ?? 0;
       return value === 0 ? [] : [[`net.ipv4.${key}`, value] as const];
     }),
   );
+  return forwardsIpv6 ? { ...ipv4, "net.ipv6.conf.all.forwarding": 1 } : ipv4;
 }
 
 function notesOfHost(
@@ -145,9 +152,11 @@ function segmentNames({ hosts }: FoundFleet): (segment: FoundSegment) => string 
   return ({ ports }) => {
     const [port, ...others] = ports;
     const host = hosts.find(({ id }) => id === port?.host);
-    const isFix = host?.state.routes.some(
-      ({ destination, link }) => destination.length === 0 && link === port?.link,
-    );
+    const isFix =
+      host &&
+      inBothFamilies(host.state).routes.some(
+        ({ destination, link }) => destination.length === 0 && link === port?.link,
+      );
     return others.length === 0 && isFix === true && hosts.length > 1 ? "wan" : "lan";
   };
 }

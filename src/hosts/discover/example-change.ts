@@ -1,5 +1,6 @@
 import { isDefaultRoute, mostFrequent } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, isIPv6 } from "#model/ip/index.js";
+import { inBothFamilies } from "./both-families.js";
 import type { TreeMap } from "./fleet-file/described.js";
 import type { FoundFleet } from "./found.js";
 
@@ -7,10 +8,12 @@ import type { FoundFleet } from "./found.js";
 export function renderExampleChange({ hosts }: Pick<FoundFleet, "hosts">, tree: TreeMap): string {
   const who = tree["clusters"] === undefined ? "all" : "role=node";
   const gateways = hosts
-    .flatMap(({ state }) => state.routes.filter(isDefaultRoute))
+    .flatMap(({ state }) => inBothFamilies(state).routes.filter(isDefaultRoute))
     .flatMap(({ gateway }) => gateway ?? []);
-  const found = mostFrequent(gateways);
+  const found = mostFrequent(gateways.filter((ip) => !isIPv6(ip))) ?? mostFrequent(gateways);
   const gateway = found === null ? "10.0.0.1" : formatIp(found);
+  const isSix = found !== null && isIPv6(found);
+  const [length, network] = isSix ? [56, "fd00:20::/48"] : [16, "10.20.0.0/16"];
   return `# An example change. Copy it to change.yaml, edit it, and run
 #   pointsman plan --change change.yaml
 # Unedited, it sets the gateway that the hosts already have.
@@ -21,12 +24,12 @@ changes:
     gateway: ${gateway}
   # A new prefix length.
   # - hosts: ${who}
-  #   prefix: 16
+  #   prefix: ${length}
   # A new static route.
   # - hosts: ${who}
-  #   routes: { add: [10.20.0.0/16 via ${gateway}] }
+  #   routes: { add: [${network} via ${gateway}] }
 # If Pointsman cannot log in to a new gateway, list the networks that it forwards to.
 # routers:
-#   ${gateway}: { forwards: [default, 10.20.0.0/16] }
+#   ${gateway}: { forwards: [default, ${network}] }
 `;
 }

@@ -1,15 +1,26 @@
-import { type Address, type Host, isDefaultRoute, type LinkName } from "#model/index.js";
 import {
-  bitsOf,
+  type Address,
+  distinctBy,
+  type Host,
+  isDefaultRoute,
+  type LinkName,
+  lastingIpv6,
+  subnetOfIpv6,
+} from "#model/index.js";
+import {
+  compareIps,
   contains,
   formatIp,
   type Ip,
+  isIPv6,
+  isLinkLocalIp,
   isMulticastIp,
   type Mac,
   type Prefix,
-  parsePrefix,
+  parseIpPrefix,
   prefix,
 } from "#model/ip/index.js";
+import { inBothFamilies } from "./both-families.js";
 import { cablesBelow, cablesOf } from "./cables.js";
 import type { FoundDevice, FoundHost, NoLogin } from "./found.js";
 
@@ -29,16 +40,49 @@ export interface Stranger extends Omit<FoundDevice, "id" | "mac" | keyof NoLogin
  */
 export function addressesToAsk({ state, survey }: Seen, others: readonly Ip[]): readonly Ip[] {
   const wired = wiredLinks({ state, survey });
-  const own = new Set(state.addresses.map(({ ip }) => ip));
-  const networks = state.addresses.filter(({ link }) => wired.has(link)).map(networkOf);
+  const own = new Set(inBothFamilies(state).addresses.map(({ ip }) => ip));
+  const networks = inBothFamilies(state)
+    .addresses.filter(({ link }) => wired.has(link))
+    .map(networkOf);
   const named = [
-    ...state.neighbours.filter(({ link }) => wired.has(link)).map(({ ip }) => ip),
-    ...state.routes.flatMap(({ gateway, link }) =>
+    ...tellingNeighbours(state)
+      .filter(({ link }) => wired.has(link))
+      .map(({ ip }) => ip),
+    ...inBothFamilies(state).routes.flatMap(({ gateway, link }) =>
       gateway !== null && link !== null && wired.has(link) ? [gateway] : [],
     ),
     ...others.filter((ip) => networks.some((network) => contains(network, ip))),
   ];
-  return [...new Set(named)].filter((ip) => !own.has(ip) && !isMulticastIp(ip));
+  return [...new Set(named)].filter((ip) => !own.has(ip) && !isMulticastIp(ip) && !needsZone(ip));
+}
+
+/** A host's link-local IPv6 gateways, each as `ADDRESS%INTERFACE`. A ping to one puts it into the neighbour table. */
+export function zonedGateways(seen: Seen): readonly string[] {
+  const wired = wiredLinks(seen);
+  const all = inBothFamilies(seen.state).routes.flatMap(({ gateway, link }) =>
+    gateway !== null && link !== null && needsZone(gateway) && wired.has(link) ? `${gateway}%${link}` : [],
+  );
+  return [...new Set(all)];
+}
+
+function needsZone(ip: Ip): boolean {
+  return isIPv6(ip) && isLinkLocalIp(ip);
+}
+
+/** Phones and laptops change their IPv6 addresses daily. On a link that has IPv4, only those of routers are worth writing down. */
+function tellingNeighbours(state: Host): Host["neighbours"] {
+  const { neighbours, routes } = inBothFamilies(state);
+  const hops = new Set(routes.map(({ gateway }) => gateway));
+  const routers = new Set(
+    neighbours.flatMap(({ ip, mac }) => (isIPv6(ip) && hops.has(ip) ? (mac ?? []) : [])),
+  );
+  const withIpv4 = new Set(state.addresses.map(({ link }) => link));
+  return neighbours.filter(
+    ({ ip, mac, link }) =>
+      !isIPv6(ip) ||
+      hops.has(ip) ||
+      (!needsZone(ip) && (!withIpv4.has(link) || (mac !== null && routers.has(mac)))),
+  );
 }
 
 function wiredLinks({ state, survey }: Seen): ReadonlySet<LinkName> {
@@ -52,10 +96,10 @@ function networkOf({ ip, length }: Address): ReturnType<typeof prefix> {
   return prefix(ip, length);
 }
 
-/** Neighbours that are not among the hosts, after each was probed once. `answered` lists those that replied, as dotted quads. */
+/** Neighbours that are not among the hosts, after each was probed once. `answered` lists those that replied. */
 export function findStrangers(hosts: readonly Seen[], answered: ReadonlySet<string>): readonly Stranger[] {
   const known = new Set(hosts.flatMap(({ state }) => state.links.flatMap(({ mac }) => mac ?? [])));
-  const owned = new Set(hosts.flatMap(({ state }) => state.addresses.map(({ ip }) => ip)));
+  const owned = new Set(hosts.flatMap(({ state }) => inBothFamilies(state).addresses.map(({ ip }) => ip)));
   const found = new Map<Mac, Stranger>();
   for (const stranger of hosts.flatMap((host) => strangersOf(host, answered))) {
     const isOurs = known.has(stranger.mac) || stranger.addresses.some(({ ip }) => owned.has(ip));
@@ -63,56 +107,83 @@ export function findStrangers(hosts: readonly Seen[], answered: ReadonlySet<stri
   }
   // The order of replies may differ between runs.
   return [...found.values()].sort(
-    (a, b) => Number(b.isGateway) - Number(a.isGateway) || lowest(a) - lowest(b),
+    (a, b) => Number(b.isGateway) - Number(a.isGateway) || compareIps(lowest(a), lowest(b)),
   );
 }
 
-function lowest({ addresses }: Stranger): number {
-  return Math.min(...addresses.map(({ ip }) => bitsOf(ip)));
+function lowest({ addresses }: Stranger): Ip {
+  return addresses.map(({ ip }) => ip).reduce((a, b) => (compareIps(a, b) <= 0 ? a : b));
 }
 
 function strangersOf(host: Seen, answered: ReadonlySet<string>): readonly Stranger[] {
   const wired = wiredLinks(host);
-  const gateways = new Set(host.state.routes.filter(isDefaultRoute).map(({ gateway }) => gateway));
-  return host.state.neighbours.flatMap(({ ip, mac, link, isProxy, state }): readonly Stranger[] => {
+  const gateways = new Set(
+    inBothFamilies(host.state)
+      .routes.filter(isDefaultRoute)
+      .map(({ gateway }) => gateway),
+  );
+  return tellingNeighbours(host.state).flatMap(({ ip, mac, link, isProxy, state }): readonly Stranger[] => {
     const answers = answered.has(formatIp(ip));
     const isGateway = gateways.has(ip);
-    const isThere = state !== "failed" && !isProxy && wired.has(link) && (answers || isGateway);
+    const isThere =
+      state !== "failed" && !isProxy && wired.has(link) && (answers || isGateway || needsZone(ip));
     if (mac === null || !isThere) return [];
     const addresses = [{ ip, length: lengthAt(host.state, link, ip) }];
-    return [{ mac, addresses, answers, isGateway, mayBeAsked: isPrivate(ip) && !isUplink(host, link) }];
+    const served = lastingIpv6(isIPv6(ip) && isGateway ? host.state.ipv6?.addresses : []).filter(
+      (own) => own.link === link && (own.length < 128 || own.origin),
+    );
+    const subnets = served.map((own) => ({ subnet: subnetOfIpv6(own), at: ip }));
+    return [
+      {
+        mac,
+        addresses,
+        answers,
+        isGateway,
+        ...(subnets.length > 0 && { subnets }),
+        mayBeAsked: isPrivate(ip) && !isUplink(host, link),
+      },
+    ];
   });
 }
 
 /** The prefix length of the host's network that contains this neighbour. The neighbour's own length is unknown. */
-function lengthAt({ addresses }: Host, link: LinkName, ip: Ip): number {
-  const near = addresses.filter((one) => one.link === link && contains(networkOf(one), ip));
-  return Math.max(0, ...near.map(({ length }) => length)) || 32;
+function lengthAt(state: Host, link: LinkName, ip: Ip): number {
+  const near = inBothFamilies(state).addresses.filter(
+    (one) => one.link === link && contains(networkOf(one), ip),
+  );
+  return Math.max(0, ...near.map(({ length }) => length)) || (isIPv6(ip) ? 64 : 32);
 }
 
 /** If a router has its own networks, hosts beyond its uplink belong to other people. */
 function isUplink({ state, survey }: Seen, link: LinkName): boolean {
-  const isFix = state.routes.some((route) => isDefaultRoute(route) && route.link === link);
+  const isFix = inBothFamilies(state).routes.some((route) => isDefaultRoute(route) && route.link === link);
   return survey.os === "openwrt" && isFix;
 }
 
 function join(one: Stranger | undefined, other: Stranger): Stranger {
   if (one === undefined) return other;
   const isNew = other.addresses.filter(({ ip }) => !one.addresses.some((known) => known.ip === ip));
+  const subnets = distinctBy([...(one.subnets ?? []), ...(other.subnets ?? [])], ({ subnet }) => subnet);
+  // A login is tried at the first address.
+  const rank = (ip: Ip): number => (isIPv6(ip) ? 1 + Number(!isPrivate(ip)) + Number(needsZone(ip)) : 0);
+  const addresses = [...one.addresses, ...isNew].sort((a, b) => rank(a.ip) - rank(b.ip));
+  const hasIpv4 = (each: Stranger): boolean => each.addresses.some(({ ip }) => !isIPv6(ip));
+  const deciding = [one, other].some(hasIpv4) ? [one, other].filter(hasIpv4) : [one, other];
   return {
     mac: one.mac,
-    addresses: [...one.addresses, ...isNew],
+    addresses,
+    ...(subnets.length > 0 && { subnets }),
     answers: one.answers || other.answers,
     isGateway: one.isGateway || other.isGateway,
-    mayBeAsked: one.mayBeAsked || other.mayBeAsked,
+    mayBeAsked: deciding.some(({ mayBeAsked }) => mayBeAsked),
   };
 }
 
 /** Whether two logins reached the same machine. A clone shares the name and perhaps the identity of the original, but not its addresses. */
 export function isSameMachine(one: Seen, other: Seen): boolean {
   const addresses = ({ state }: Seen): string =>
-    state.addresses
-      .filter(({ scope }) => scope === "global")
+    inBothFamilies(state)
+      .addresses.filter(({ scope }) => scope === "global")
       .map(({ ip, link }) => `${ip} ${link}`)
       .sort()
       .join();
@@ -120,9 +191,9 @@ export function isSameMachine(one: Seen, other: Seen): boolean {
   return addresses(one) === addresses(other) && macs(one) === macs(other);
 }
 
-/** RFC 1918. Addresses in 100.64.0.0/10 belong to providers and tunnels, and all others may belong to third parties. */
-const PRIVATE: readonly Prefix[] = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"].flatMap(
-  (text) => parsePrefix(text) ?? [],
+/** RFC 1918 and RFC 4193. Addresses in 100.64.0.0/10 belong to providers and tunnels, and all others may belong to third parties. */
+const PRIVATE: readonly Prefix[] = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"].flatMap(
+  (text) => parseIpPrefix(text) ?? [],
 );
 
 /** Whether an address is in a private network, where a login may be tried on a neighbour that the operator has not listed. */

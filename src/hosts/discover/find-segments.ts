@@ -9,6 +9,7 @@ import {
   type Port,
 } from "#model/index.js";
 import type { Ip, Mac } from "#model/ip/index.js";
+import { inBothFamilies } from "./both-families.js";
 import { cableNames, cablesBelow, cablesOf, tagOf } from "./cables.js";
 import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
 import { deviceLinkOf, findGuestTags, type GuestTags } from "./guest-tags.js";
@@ -125,7 +126,7 @@ function speakerOf(host: FoundHost, name: LinkName): Speaker | null {
     if (learnt.length > 0) return learnt;
     return byUplink(host, below)[0] ?? [];
   };
-  const ips = addressesOfLink(state, name).map(({ ip }) => ip);
+  const ips = addressesOfLink(inBothFamilies(state), name).map(({ ip }) => ip);
   return { host: id, mac, tag: tagOf(state, name, cables), ips, portsTo };
 }
 
@@ -144,7 +145,7 @@ interface Hearing {
 
 function* hearings(host: FoundHost, speakers: ReadonlyMap<Mac, readonly Speaker[]>): Iterable<Hearing> {
   const own = new Map(host.state.links.map(({ name }) => [name, speakerOf(host, name)]));
-  for (const { link, ip, mac, isProxy, state } of host.state.neighbours) {
+  for (const { link, ip, mac, isProxy, state } of inBothFamilies(host.state).neighbours) {
     const speaker = own.get(link) ?? null;
     const others = mac === null ? [] : (speakers.get(mac) ?? []);
     const holders = others.filter(({ ips }) => ips.includes(ip));
@@ -160,7 +161,9 @@ function* hearings(host: FoundHost, speakers: ReadonlyMap<Mac, readonly Speaker[
 function overhearings(host: FoundHost, speakers: ReadonlyMap<Mac, readonly Speaker[]>): readonly Hearing[] {
   const { id, state } = host;
   const cables = cableNames(host);
-  const addressed = new Set(state.addresses.flatMap(({ link }) => cablesBelow(state, link, cables)));
+  const addressed = new Set(
+    inBothFamilies(state).addresses.flatMap(({ link }) => cablesBelow(state, link, cables)),
+  );
   const all = state.fdb.flatMap(({ mac, link, master, vlan, isPermanent }) => {
     const [cable] = cablesBelow(state, link, cables);
     if (master === null || isPermanent || cable === undefined || addressed.has(cable)) return [];

@@ -34,6 +34,8 @@ export interface FoundDevice extends NoLogin {
   readonly answers: boolean;
   /** Hosts use it as their default gateway. */
   readonly isGateway: boolean;
+  /** The IPv6 subnets whose gateway it is, each with the address that they use. Its own address in them is often unknown. */
+  readonly subnets?: readonly { readonly subnet: string; readonly at: Ip }[];
 }
 
 /** All that was found, with the names that the fleet file has or gets. */

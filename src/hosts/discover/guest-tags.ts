@@ -1,5 +1,6 @@
 import { type FdbEntry, type LinkName, linkName, linkOf, portsOfLink } from "#model/index.js";
 import type { Ip, Mac } from "#model/ip/index.js";
+import { inBothFamilies } from "./both-families.js";
 import { cableNames, cablesBelow, tagOf } from "./cables.js";
 import type { FoundDevice, FoundHost } from "./found.js";
 import type { TaggedEnd } from "./join-ports.js";
@@ -26,7 +27,7 @@ export function findGuestTags(hosts: readonly FoundHost[]): GuestTags {
   const ofNeighbour = new Map(
     hosts.flatMap((host) => {
       const cables = cableNames(host);
-      return host.state.neighbours.flatMap(({ ip, link, mac }) => {
+      return inBothFamilies(host.state).neighbours.flatMap(({ ip, link, mac }) => {
         const own = linkOf(host.state, link)?.mac ?? null;
         const tag =
           own === null || mac === null ? undefined : tagOf(host.state, link, cables) || ofMac.get(own)?.tag;

@@ -11,6 +11,8 @@
  * - `pins`: the scripts that scan for hard-coded addresses, and their output.
  * - `fleet-file`: updates `pointsman.yaml` in place.
  */
+
+export { inBothFamilies } from "./both-families.js";
 export { realMacs, withPorts } from "./cables.js";
 export { chooseNames } from "./choose-name.js";
 export { copyOf, describeFleet } from "./describe-fleet.js";
@@ -18,7 +20,14 @@ export { compareStates, describeState } from "./describe-state.js";
 export { destinationLike, isAddress, parseDestination, type SshDestination } from "./destination.js";
 export { renderExampleChange } from "./example-change.js";
 export { isNode } from "./find-clusters.js";
-export { addressesToAsk, findStrangers, isSameMachine, type Seen, type Stranger } from "./find-neighbours.js";
+export {
+  addressesToAsk,
+  findStrangers,
+  isSameMachine,
+  type Seen,
+  type Stranger,
+  zonedGateways,
+} from "./find-neighbours.js";
 export type { DescribedFleet, TreeMap } from "./fleet-file/described.js";
 export { keepAbsent } from "./fleet-file/keep-absent.js";
 export type { FleetChange } from "./fleet-file/merge-fleet-file.js";

@@ -1,4 +1,5 @@
-import { type HostRole, isDefaultRoute, type OperatingSystem } from "#model/index.js";
+import { type HostRole, holdsIp, isDefaultRoute, type OperatingSystem } from "#model/index.js";
+import { inBothFamilies } from "./both-families.js";
 import type { FoundHost } from "./found.js";
 import type { HostSurvey } from "./survey/host-survey.js";
 
@@ -31,9 +32,17 @@ export function roleOf(host: FoundHost, isMember: boolean, hosts: readonly Found
  */
 function isRouter({ survey, state }: FoundHost, hosts: readonly FoundHost[]): boolean {
   if (survey.os === "openwrt") return true;
-  const links = new Set(state.addresses.filter(({ scope }) => scope === "global").map(({ link }) => link));
-  if (state.sysctls.get("ip_forward") !== 1) return false;
-  const ways = hosts.flatMap((host) => host.state.routes.filter(isDefaultRoute));
-  const isGateway = ways.some(({ gateway }) => state.addresses.some(({ ip }) => ip === gateway));
-  return isGateway || (survey.enabled.size === 0 && links.size > 1 && state.routes.some(isDefaultRoute));
+  const links = new Set(
+    inBothFamilies(state)
+      .addresses.filter(({ scope }) => scope === "global")
+      .map(({ link }) => link),
+  );
+  if (state.sysctls.get("ip_forward") !== 1 && state.ipv6?.sysctls.get("conf.all.forwarding") !== 1)
+    return false;
+  const ways = hosts.flatMap((host) => inBothFamilies(host.state).routes.filter(isDefaultRoute));
+  const isGateway = ways.some(({ gateway }) => gateway !== null && holdsIp(state, gateway));
+  return (
+    isGateway ||
+    (survey.enabled.size === 0 && links.size > 1 && inBothFamilies(state).routes.some(isDefaultRoute))
+  );
 }

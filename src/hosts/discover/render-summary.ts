@@ -141,8 +141,8 @@ function clusterLine({ installer: { title }, version, servers, agents, cni }: Fo
 function ipv6Lines(hosts: readonly FoundHost[]): readonly string[] {
   const subnets = hosts.flatMap(({ state }) => [
     ...new Set(
-      lastingIpv6(state.measuredIpv6?.addresses).flatMap((own) =>
-        isCniLink(own.link) || (own.length === 128 && own.origin === "static") ? [] : subnetOfIpv6(own),
+      lastingIpv6(state.ipv6?.addresses).flatMap((own) =>
+        isCniLink(own.link) || (own.length === 128 && !own.origin) ? [] : subnetOfIpv6(own),
       ),
     ),
   ]);

@@ -1,4 +1,4 @@
-import { type HostId, type HostIpv6Address, linkName } from "#model/index.js";
+import { type Address, type HostId, linkName, operation } from "#model/index.js";
 import { ipv6 } from "#model/ip/index.js";
 import { askHost } from "./ask-host.js";
 import { STARTING_MS } from "./ask-pings.js";
@@ -8,10 +8,7 @@ import type { SessionOf } from "./session.js";
 const SCRIPT = "[ ! -e /proc/net/if_inet6 ] || cat /proc/net/if_inet6";
 
 /** The IPv6 addresses that a host has now; null if it does not answer. */
-export async function askIpv6(
-  sessionOf: SessionOf,
-  host: HostId,
-): Promise<readonly HostIpv6Address[] | null> {
+export async function askIpv6(sessionOf: SessionOf, host: HostId): Promise<readonly Address[] | null> {
   const answer = await askHost(sessionOf, host, { script: SCRIPT, words: [], timeoutMs: STARTING_MS });
   return answer.ok && answer.value.code === 0 ? parseInet6(answer.value.stdout) : null;
 }
@@ -20,17 +17,19 @@ export async function askIpv6(
 const LINE = /^([\da-f]{32}) [\da-f]+ ([\da-f]{2}) [\da-f]+ ([\da-f]+) +(\S+)$/gm;
 
 /** IFA_F_*; include/uapi/linux/if_addr.h. */
-const FLAGS = { temporary: 0x01, duplicate: 0x08, deprecated: 0x20, tentative: 0x40, static: 0x80 };
+const FLAGS = { temporary: 0x01, failed: 0x08, deprecated: 0x20, tentative: 0x40, static: 0x80 };
 
-function parseInet6(text: string): readonly HostIpv6Address[] {
+function parseInet6(text: string): readonly Address[] {
   return [...text.matchAll(LINE)].map(([, address = "", length = "", flags = "", link = ""]) => {
     const has = (flag: keyof typeof FLAGS): boolean => (Number.parseInt(flags, 16) & FLAGS[flag]) !== 0;
-    return {
+    const dad = (["failed", "tentative"] as const).find(has);
+    return operation.address({
       link: linkName(link),
       ip: ipv6(BigInt(`0x${address}`)),
       length: Number.parseInt(length, 16),
-      origin: (["temporary", "static"] as const).find(has) ?? "dynamic",
-      state: (["duplicate", "tentative", "deprecated"] as const).find(has) ?? "preferred",
-    };
+      ...(!has("static") && { origin: has("temporary") ? "temporary" : "dynamic" }),
+      ...(dad && { dad }),
+      ...(has("deprecated") && { isDeprecated: true }),
+    });
   });
 }

@@ -1,4 +1,5 @@
 import type { HostId } from "#model/index.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
 import { askHost } from "./ask-host.js";
 import type { PairReading } from "./pair-reading.js";
 import { parsePings } from "./parse-pings.js";
@@ -59,7 +60,8 @@ async function askFamily(
   const { replyTimeoutMs, intervalMs, bytes, learnsMtu } = manner;
   const seconds = Math.max(1, Math.ceil(replyTimeoutMs / 1000));
   const rounds = Math.ceil(addresses.length / PINGS_AT_ONCE);
-  const data = bytes === null ? "" : `${Math.max(0, bytes - HEADER_BYTES)}${learnsMtu ? "-" : ""}`;
+  const headers = HEADER_BYTES + (addresses[0]?.includes(":") ? IPV6.headerBytes - IPV4.headerBytes : 0);
+  const data = bytes === null ? "" : `${Math.max(0, bytes - headers)}${learnsMtu ? "-" : ""}`;
   const answer = await askHost(sessionOf, host, {
     script: PING_SCRIPT,
     words: [String(replyTimeoutMs), String(seconds), String(intervalMs), data, ...addresses],

@@ -16,6 +16,7 @@ export { askDnsServers, askResolver, type HostResolver } from "./ask-dns.js";
 export type { NoAnswer, ScriptAnswer, ScriptQuestion } from "./ask-host.js";
 export { askHost, giveUpOnSilence } from "./ask-host.js";
 export { askIpv6 } from "./ask-ipv6.js";
+export { askPings, SMALL_PING } from "./ask-pings.js";
 export { askSwitchPorts, nameNeighbour } from "./ask-switch.js";
 export type { CellComparison } from "./compare-cells.js";
 export { compareCells } from "./compare-cells.js";

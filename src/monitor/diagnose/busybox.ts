@@ -38,7 +38,7 @@ const EQUIVALENTS: readonly (readonly [RegExp, string])[] = [
 
 /** What busybox lacks, or may be built without. */
 const EXTRAS =
-  /\b(?:arping|tcpdump|tracepath|conntrack(?= -)|ethtool|bridge(?= vlan)|ip monitor|ip -d|nc -vz|ping(?= -c 1 -M))\b/;
+  /\b(?:arping|ndisc6|tcpdump|tracepath|conntrack(?= -)|ethtool|bridge(?= vlan)|ip monitor|ip -d|nc -vz|ping(?= -c 1 -M))\b/;
 
 /** A confirming command for a host with busybox. If there is no equivalent, a comment says what to install. */
 export function confirmOnBusybox(command: string): string {

@@ -14,6 +14,9 @@ export interface Diagnosis {
   readonly symptoms?: readonly Symptom[];
   /** For a fleet: lost flows that a rule, route or setting blocks and that nothing requires; absent if there are none. */
   readonly intended?: readonly IntendedLoss[];
+  /** The same two for IPv6; absent if there are none. */
+  readonly ipv6Symptoms?: readonly Symptom[];
+  readonly ipv6Intended?: readonly IntendedLoss[];
   /** The fix as a plan file, if one was saved. */
   readonly plan?: {
     readonly file: string;

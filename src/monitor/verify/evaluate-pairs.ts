@@ -1,5 +1,5 @@
 import type { DnsServer, HostId, MeasuredPair } from "#model/index.js";
-import type { IPv6, Ip } from "#model/ip/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { NeededComponent } from "./components.js";
 import type { ExpectedPair } from "./expect-pairs.js";
 
@@ -7,12 +7,12 @@ import type { ExpectedPair } from "./expect-pairs.js";
 export type Outcome = "as-expected" | "differs" | "nothing-expected" | "not-measured";
 
 /** One pair with what was expected and what was seen. */
-export interface EvaluatedPair<To extends Ip | IPv6 = Ip> extends ExpectedPair<To>, MeasuredPair<To> {
+export interface EvaluatedPair<To extends Ip = Ip> extends ExpectedPair<To>, MeasuredPair<To> {
   readonly outcome: Outcome;
 }
 
 /** All pairs in the order in which they were measured, and how many there are of each outcome. */
-export interface EvaluatedPairs<To extends Ip | IPv6 = Ip> {
+export interface EvaluatedPairs<To extends Ip = Ip> {
   readonly pairs: readonly EvaluatedPair<To>[];
   readonly counts: Readonly<Record<Outcome, number>>;
 }
@@ -20,7 +20,7 @@ export interface EvaluatedPairs<To extends Ip | IPv6 = Ip> {
 /** The pairs of IPv4, and all else that was measured. */
 export interface Verification extends EvaluatedPairs {
   /** Missing if no host has IPv6. */
-  readonly ipv6?: EvaluatedPairs<IPv6>;
+  readonly ipv6?: EvaluatedPairs;
   /** The DNS servers of the senders; missing if none was queried. */
   readonly dns?: readonly (DnsServer & { readonly from: HostId })[];
   /** The Kubernetes components of the senders; missing if none was found. */

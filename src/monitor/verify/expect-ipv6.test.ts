@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
-import { emptyConfiguration, hostId, linkName } from "#model/index.js";
-import { at, buildIpv6, buildSnapshot, type LinkSketch } from "../../../test/fleet-builder.js";
+import { EMPTY_IPV6, hostId, IPV6_NOT_READ, mapHosts } from "#model/index.js";
+import { buildIpv6, buildSnapshot, type LinkSketch } from "../../../test/fleet-builder.js";
+import { withIpv6 } from "../../../test/ipv6-builder.js";
 import { expectIpv6, type Ipv6Scope, withDuplicatesLost } from "./expect-ipv6.js";
 
 const link = (number: number, ...ipv6: readonly string[]): LinkSketch => ({
@@ -9,13 +10,17 @@ const link = (number: number, ...ipv6: readonly string[]): LinkSketch => ({
   ipv6,
 });
 
-/** What `a` expects, by destination. */
+/** What `a` expects, by destination, where only the addresses were read. */
 function expectedOf(links: Readonly<Record<string, LinkSketch>>, more: Partial<Ipv6Scope> = {}): object {
   const snapshot = buildSnapshot(
     Object.fromEntries(Object.entries(links).map(([host, eth0]) => [host, { links: { eth0 } }])),
   );
   const pairs = expectIpv6({
-    network: { snapshot, configurations: new Map() },
+    snapshot: mapHosts(snapshot, (host) => ({
+      ...host,
+      ipv6: { ...EMPTY_IPV6, ...host.ipv6, unmodelled: [IPV6_NOT_READ] },
+    })),
+    ...{ clusters: [], hasPorts: false, nodeAddressOf: () => null },
     senders: [hostId("a")],
     targets: [...snapshot.hosts.keys()],
     reaches: () => true,
@@ -56,26 +61,36 @@ it("leaves out passing addresses, dead links, and senders without IPv6", () => {
 it("misses a static address that is gone, and a dynamic one only if none has replaced it", () => {
   const links = { a: A, b: link(2, "fd00::2/64", "fd00::b/64 dynamic"), c: link(3, "fd00::c/64 dynamic") };
   const now = new Map([
-    [hostId("b"), buildIpv6({ eth0: ["fd09::b/64 dynamic"] }).addresses],
+    [hostId("b"), buildIpv6({ eth0: ["fd09::b/64 dynamic"] })],
     [hostId("c"), []],
   ]);
   expect(Object.keys(expectedOf(links, { now }))).toEqual(["fd00::1", "fd09::b", "fd00::2", "fd00::c"]);
 });
 
-it("takes the addresses of a host that was not read from its files", () => {
-  const snapshot = buildSnapshot({ a: { links: { eth0: A } }, b: { links: { eth0: { on: "lan" } } } });
-  const ipv6 = ["FD00:0::2/64", "fd00::/64"].map(
-    (text) => ({ link: linkName("eth0"), kind: "address", text, source: at("b", 1) }) as const,
-  );
-  const network = { snapshot, configurations: new Map([[hostId("b"), { ...emptyConfiguration(), ipv6 }]]) };
-  expect(expectedOf({ a: A, b: {} }, { network })).toEqual({
-    "fd00::1": "delivered",
-    "fd00::2": "delivered",
+it("takes routed pairs from the simulator, unless a router has given a host an address since", () => {
+  const wired = buildSnapshot({
+    a: { links: { eth0: A } },
+    r: { links: { eth0: link(9, "fd00::9/64"), eth1: { on: "far", ipv6: ["fd01::9/64"] } } },
+    b: { links: { eth0: { on: "far", ipv6: ["fd01::2/64"] } } },
+    c: { links: { eth0: { on: "far", ipv6: ["fd01::3/64"] } } },
+  });
+  const snapshot = withIpv6(wired, {
+    a: ["route default via fd00::9"],
+    r: ["sysctl conf.all.forwarding 1"],
+    b: ["route default via fd01::9"],
+  });
+  const hosts = { a: {}, b: {}, c: {} };
+  expect(expectedOf(hosts, { snapshot })).toMatchObject({ "fd01::2": "delivered", "fd01::3": "lost" });
+  const now = new Map([[hostId("c"), buildIpv6({ eth0: ["fd01::c/64 dynamic"] })]]);
+  expect(expectedOf(hosts, { snapshot, now })).toMatchObject({
+    "fd01::2": "delivered",
+    "fd01::3": "any",
+    "fd01::c": "any",
   });
 });
 
 it("does not count the reply to a host's own address if another host had that first", () => {
-  const { addresses } = buildIpv6({ eth0: ["fd00::1/64 duplicate", "fd00::2/64"] });
+  const addresses = buildIpv6({ eth0: ["fd00::1/64 failed", "fd00::2/64"] });
   const pairs = addresses.map(
     ({ ip }) =>
       ({ from: hostId("a"), to: ip, probe: { kind: "echo" }, observed: "delivered", why: "" }) as const,

@@ -7,8 +7,9 @@ import {
   type Probe,
   type ProbedPair,
   roleOf,
+  snapshotIn,
 } from "#model/index.js";
-import type { IPv6, Ip } from "#model/ip/index.js";
+import { type Family, familyOf, IPV4, type Ip } from "#model/ip/index.js";
 import {
   buildSnapshotWorld,
   evaluateFlow,
@@ -24,7 +25,7 @@ import type { VerifyScope } from "./verify-scope.js";
 export type Expectation = "delivered" | "lost" | "any";
 
 /** One pair to probe, with its expected result. */
-export interface ExpectedPair<To extends Ip | IPv6 = Ip> extends ProbedPair<To> {
+export interface ExpectedPair<To extends Ip = Ip> extends ProbedPair<To> {
   /** The hosts that own the address; empty if no host in the snapshot does. */
   readonly owners: readonly HostId[];
   readonly expected: Expectation;
@@ -35,9 +36,15 @@ export interface ExpectedPair<To extends Ip | IPv6 = Ip> extends ProbedPair<To> 
 /**
  * Pairs every sender with every target address, for each useful probe type: a small packet, a full-size one if the network's MTUs
  * differ, and a TCP connection if the cluster needs one. Ordered by sender.
+ *
+ * @param pinged replaces the addresses that the targets have in the snapshot.
  */
-export function expectPairs(scope: VerifyScope): readonly ExpectedPair[] {
-  const { snapshot } = scope;
+export function expectPairs(
+  scope: VerifyScope,
+  family: Family = IPV4,
+  pinged?: readonly Ip[],
+): readonly ExpectedPair[] {
+  const snapshot = snapshotIn(scope.snapshot, family);
   const hosts = scope.targets.flatMap((id) => snapshot.hosts.get(id) ?? []);
   const virtual = scope.clusters.flatMap((cluster) => virtualAddressOf(cluster, scope) ?? []);
   const evaluation: Evaluation = {
@@ -50,12 +57,14 @@ export function expectPairs(scope: VerifyScope): readonly ExpectedPair[] {
         snapshot.segments,
       ),
   };
-  const addresses = [...new Set([...ownedAddresses(hosts), ...virtual])];
+  const addresses = [...new Set([...(pinged ?? ownedAddresses(hosts)), ...virtual])].filter(
+    (to) => familyOf(to) === family,
+  );
   const listeners = scope.hasPorts ? scope.clusters.flatMap((cluster) => findListeners(scope, cluster)) : [];
   return scope.senders.flatMap((from) => [
     ...addresses.flatMap((to) => expectPings(evaluation, from, to)),
     ...listeners
-      .filter((each) => isClient(from, each))
+      .filter((each) => familyOf(each.address) === family && isClient(from, each))
       .map((each) => expectConnection(evaluation, from, each)),
   ]);
 }

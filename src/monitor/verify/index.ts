@@ -3,7 +3,7 @@
  *
  * For: `verify`: which pairs get which probes, the simulator's prediction for each, and grouping the differences for the operator.
  * Not for: querying hosts (`hosts/probe`), showing results (`output/results`), or reading the network (`commands`).
- * Law: if the simulator's result for IPv4 is unknown, there is no expectation and the pair neither agrees nor differs; an unmeasured pair
+ * Law: if the simulator's result is unknown, the pair neither agrees nor differs, except between IPv6 neighbours; an unmeasured pair
  * is not a loss.
  */
 

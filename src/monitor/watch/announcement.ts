@@ -1,6 +1,7 @@
 import {
   type Cell,
   type Cluster,
+  configuredAddresses,
   groupBy,
   type Host,
   type HostId,
@@ -13,9 +14,9 @@ import { formatIp } from "#model/ip/index.js";
 import type { EventFlow } from "./event.js";
 import { factsOf, findAllDifferences, type WatchDifference } from "./facts.js";
 import { textOf, type WatchFinding, wordsOf } from "./finding.js";
-import { isOfIpv6 } from "./ipv6-facts.js";
 import type { Taking } from "./revise-baseline.js";
 import type { Lens } from "./steady-part.js";
+import { isOfIpv6 } from "./watched-views.js";
 
 /** What a run's plan and program say that it will do. */
 export interface RunIntent {
@@ -73,7 +74,9 @@ export function findAnnounced({ stages, cells, clusters, ipv6 = [] }: RunIntent)
     ipv6: [
       ...new Set([
         ...ipv6,
-        ...changed.flatMap(({ host, subject }) => (subject.startsWith("link ") ? host : [])),
+        ...changed.flatMap(({ host, subject }) =>
+          subject.startsWith("link ") || isOfIpv6(subject) ? host : [],
+        ),
       ]),
     ],
     changesMtu: changed.some(
@@ -88,7 +91,7 @@ function findChanges(
 ): readonly (WatchDifference & { host: HostId })[] {
   const [first] = states;
   if (first === undefined) return [];
-  const stated = states.flatMap(({ addresses }) => addresses.map(({ ip }) => formatIp(ip)));
+  const stated = states.flatMap(configuredAddresses).map(({ ip }) => formatIp(ip));
   const [before = {}, ...later] = states.map((state) => {
     const told = tellOwners({ hosts: new Map([[state.id, writeOut(state)]]), segments: [] }, clusters);
     return factsOf(told.hosts.get(state.id) ?? state, { ...PLAIN, stated });

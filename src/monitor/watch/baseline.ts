@@ -1,20 +1,21 @@
 import {
   type Cluster,
+  configuredAddresses,
   formatProbe,
   type Host,
   type HostId,
   hasRole,
-  lastingIpv6,
+  isIpv6Read,
   type ProbedPair,
   type Snapshot,
   tellOwners,
 } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
-import { type ExpectedPair, expectIpv6, expectPairs } from "#monitor/verify/index.js";
+import { type ExpectedPair, expectIpv6, expectPairs, type VerifyScope } from "#monitor/verify/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { type Facts, factsOf } from "./facts.js";
-import { steadyIpv6 } from "./ipv6-facts.js";
 import { type Lens, lensOf, steadyPart } from "./steady-part.js";
+import { watchedViews } from "./watched-views.js";
 
 /** The baseline of one host. */
 export interface BaselineHost {
@@ -56,16 +57,19 @@ export function buildBaseline(network: Network, read: readonly HostId[], sinceMs
   const clusters = network.fleet?.clusters ?? [];
   const snapshot = tellOwners(network.snapshot, clusters);
   const seen = [...snapshot.hosts.values()].map((host) => ({ host, lens: lensOf(network, host) }));
-  const asked = new Map(seen.flatMap(({ host, lens }) => askedAddresses(host, lens)));
+  const asked = new Map(
+    seen.flatMap(({ host, lens }) => watchedViews(host).flatMap((view) => askedAddresses(view, lens))),
+  );
   const virtual = new Set<Ip>(clusters.flatMap(({ vip }) => vip ?? []));
-  const pairs = expectPairs({
+  const scope: VerifyScope = {
     snapshot,
     clusters,
     hasPorts: true,
     nodeAddressOf: (host) => (snapshot.hosts.has(host) ? nodeAddressOf(network, host) : null),
     senders: read,
     targets: [...snapshot.hosts.keys()],
-  });
+  };
+  const pairs = expectPairs(scope);
   return {
     sinceMs,
     hosts: seen
@@ -77,9 +81,9 @@ export function buildBaseline(network: Network, read: readonly HostId[], sinceMs
         hasEtcd: hasEtcd(host, clusters),
         ...(isIpv6Read(host) && { isIpv6Read: true }),
       })),
-    pairs: [...withFullSize(pairs, snapshot), ...pairsOfIpv6(network, read, pairs)].flatMap((pair) =>
-      wantPair(pair, asked, virtual),
-    ),
+    pairs: [pairs, pairsOfIpv6(scope, pairs)]
+      .flatMap((own) => withFullSize(own, snapshot))
+      .flatMap((pair) => wantPair(pair, asked, virtual)),
   };
 }
 
@@ -91,27 +95,15 @@ export function pairId({ from, to, probe }: ProbedPair<Ip>): string {
 /** Each address, and whether other software manages it. */
 function askedAddresses(host: Host, lens: Lens): readonly (readonly [Ip, boolean])[] {
   return [
-    ...steadyPart(host, lens).addresses.map(({ ip }) => [ip, false] as const),
+    ...steadyPart(host, lens).addresses.map(({ ip, origin }) => [ip, origin === "dynamic"] as const),
     ...host.addresses.filter(({ link }) => hasRole(link, ...GATEWAYS)).map(({ ip }) => [ip, true] as const),
-    ...steadyIpv6(host, lens).map(
-      ({ ip, link, origin }) => [ip, origin === "dynamic" || hasRole(link, ...GATEWAYS)] as const,
-    ),
   ];
 }
 
-function isIpv6Read({ measuredIpv6: ipv6 }: Host): boolean {
-  return ipv6 !== undefined && (ipv6.routes !== null || lastingIpv6(ipv6.addresses).length === 0);
-}
-
-function pairsOfIpv6(
-  network: Network,
-  senders: readonly HostId[],
-  ipv4: readonly ExpectedPair[],
-): readonly ExpectedPair<Ip>[] {
+function pairsOfIpv6(scope: VerifyScope, ipv4: readonly ExpectedPair[]): readonly ExpectedPair[] {
   const working = ipv4.filter(({ probe, expected }) => probe.kind === "echo" && expected === "delivered");
   const names = new Set(working.map(({ from, to }) => `${from} ${to}`));
-  const targets = [...network.snapshot.hosts.keys()];
-  return expectIpv6({ network, senders, targets, reaches: (from, to) => names.has(`${from} ${to}`) });
+  return expectIpv6({ ...scope, reaches: (from, to) => names.has(`${from} ${to}`) });
 }
 
 /**
@@ -127,8 +119,10 @@ function hasEtcd({ id, etcdHealth, etcdPeer }: Host, clusters: readonly Cluster[
 function withFullSize(pairs: readonly ExpectedPair[], { hosts }: Snapshot): readonly ExpectedPair[] {
   if (pairs.some(({ probe }) => probe.kind === "full-size")) return pairs;
   const mtus = new Map(
-    [...hosts.values()].flatMap(({ addresses, links }) =>
-      addresses.map(({ ip, link }) => [ip, links.find(({ name }) => name === link)?.mtu ?? 0] as const),
+    [...hosts.values()].flatMap((host) =>
+      configuredAddresses(host).map(
+        ({ ip, link }) => [ip, host.links.find(({ name }) => name === link)?.mtu ?? 0] as const,
+      ),
     ),
   );
   return pairs.flatMap((pair): readonly ExpectedPair[] => {

@@ -1,11 +1,14 @@
 import {
+  type Address,
   destinationText,
   differingFields,
   groupBy,
   type Host,
   isDefaultRoute,
+  isIpv6Read,
   type Link,
   linkSysctl,
+  linkSysctlKey,
   MAIN_TABLE,
   type Neighbour,
   type OwnedPart,
@@ -13,10 +16,12 @@ import {
   readSysctl,
   routeText,
   ruleText,
+  subnetOfIpv6,
+  sysctlValue,
 } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
-import { ipv6Facts } from "./ipv6-facts.js";
+import { formatIp, formatPrefix, isIPv6 } from "#model/ip/index.js";
 import { type Lens, steadyPart } from "./steady-part.js";
+import { watchedViews } from "./watched-views.js";
 
 /** A host's state as strings keyed by subject, such as `mtu eth0`. The first word of a subject is its alert kind. */
 export type Facts = Readonly<Record<string, string>>;
@@ -39,24 +44,44 @@ export const LINK_SETTINGS = [
 /** The equivalent host-wide settings. */
 export const HOST_SETTINGS = ["ip_forward", "icmp_echo_ignore_all"] as const;
 
+/** The settings of links with IPv6 addresses. */
+export const IPV6_SETTINGS = ["forwarding", "accept_ra", "proxy_ndp"] as const;
+
 /** The steady part of a host as facts. */
 export function factsOf(host: Host, lens: Lens): Facts {
-  const part = steadyPart(host, lens);
-  const all: readonly Fact[] = [
-    ...part.links.flatMap(linkFacts),
-    ...part.addresses.map(({ ip, length, link }): Fact => {
-      return [`address ${formatIp(ip)} dev ${link}`, `${formatIp(ip)}/${length}`];
-    }),
-    ...part.routes.flatMap((route) => routeFacts(route, lens)),
-    ...ipv6Facts(host, part.links, lens),
-    ...part.rules.map((rule): Fact => [`rule ${rule.priority}`, ruleText(rule)]),
-    ...neighbourFacts(part),
-    ...settingFacts(host, part.links),
-  ];
+  const all = watchedViews(host).flatMap((view) => listFacts(view, lens));
   const groups = [...groupBy(all, ([subject]) => subject)];
   return Object.fromEntries(
     groups.map(([subject, facts]) => [subject, [...new Set(facts.map(([, value]) => value))].join(", ")]),
   );
+}
+
+function listFacts(view: Host, lens: Lens): readonly Fact[] {
+  const part = steadyPart(view, lens);
+  const own = [
+    ...part.addresses.map(addressFact),
+    ...part.routes.flatMap((route) => routeFacts(route, lens)),
+    ...part.rules.map(
+      (rule): Fact => [`rule ${view.isIpv6View ? "-6 " : ""}${rule.priority}`, ruleText(rule)],
+    ),
+    ...neighbourFacts(part),
+  ];
+  if (!view.isIpv6View) return [...part.links.flatMap(linkFacts), ...own, ...settingFacts(view, part.links)];
+  const links = isIpv6Read(view) ? part.addresses.flatMap(({ link }) => ["all", link]) : [];
+  const keys = links.flatMap((link) => IPV6_SETTINGS.map((key) => linkSysctlKey(link, key)));
+  return [
+    // Advertised routes are in the order of their arrival.
+    ...own.sort(([, a], [, b]) => (a < b ? -1 : 1)),
+    ...keys.map((key): Fact => [`setting net.ipv6.${key}`, String(sysctlValue(view, key))]),
+  ];
+}
+
+/** A dynamic IPv6 address counts by its subnet, since its host part may change. */
+function addressFact(address: Address): Fact {
+  const { ip, length, link, origin, dad } = address;
+  const [name, value] =
+    origin === "dynamic" ? [subnetOfIpv6(address), origin] : [formatIp(ip), `${formatIp(ip)}/${length}`];
+  return [`address ${name} dev ${link}`, dad === "failed" ? `${value} dadfailed` : value];
 }
 
 /** The differences between two states. Omits the MTU and settings of a link that exists in only one, since they add nothing. */
@@ -75,7 +100,7 @@ export function findAllDifferences(baseline: Facts, found: Facts): readonly Watc
   }));
 }
 
-/** The carrier of a bridge comes and goes with its guests. */
+/** The carrier of a bridge comes and goes with its guests. Stored baselines lack the IPv6 end of a tunnel. */
 function linkFacts({ name, type, isUp, hasCarrier, master, mtu }: Link): readonly Fact[] {
   const running = hasCarrier || type.kind === "bridge" ? "up" : "up without carrier";
   const words = [
@@ -83,7 +108,9 @@ function linkFacts({ name, type, isUp, hasCarrier, master, mtu }: Link): readonl
     ...(master === null ? [] : [`master ${master}`]),
     ...(type.kind === "vlan" ? [`vlan ${type.id} on ${type.lower}`] : []),
     ...(type.kind === "vxlan" ? [`vxlan ${type.id} port ${type.port}`] : []),
-    ...(type.kind === "vxlan" && type.local !== null ? [`local ${formatIp(type.local)}`] : []),
+    ...(type.kind === "vxlan" && type.local !== null && !isIPv6(type.local)
+      ? [`local ${formatIp(type.local)}`]
+      : []),
   ];
   return [
     [`link ${name}`, words.join(" ")],
@@ -91,12 +118,15 @@ function linkFacts({ name, type, isUp, hasCarrier, master, mtu }: Link): readonl
   ];
 }
 
-/** For an uplink, all that counts is that the default route uses it. */
+/** Of an uplink or an advertised router, only the default route's interface counts. A provider's IPv6 may come and go. */
 function routeFacts(route: Route, { uplinks }: Lens): readonly Fact[] {
   const { destination, table, link, nextHops = [] } = route;
-  const place = destinationText(destination);
+  const isSix = isIPv6(destination.address);
+  const place = (isSix ? formatPrefix : destinationText)(destination);
   const subject = `route ${place}${table === MAIN_TABLE ? "" : ` table ${table}`}`;
-  if (link !== null && uplinks.includes(link))
+  const isUplink = link !== null && uplinks.includes(link);
+  if (isSix && isUplink) return [];
+  if (isUplink || (isSix && route.protocol === "ra"))
     return isDefaultRoute(route) ? [[subject, `default dev ${link}`]] : [];
   const more = nextHops
     .slice(1)

@@ -10,10 +10,10 @@ import type { Baseline } from "./baseline.js";
 import { ALERT_KINDS } from "./event.js";
 import { type Facts, findDifferences, type WatchDifference } from "./facts.js";
 import { mentions, textOf, type WatchFinding } from "./finding.js";
-import { isOfIpv6 } from "./ipv6-facts.js";
 import { say } from "./messages.js";
 import { findSharedMacs } from "./shared-macs.js";
 import type { Heard, HostSight, Sight } from "./sight.js";
+import { isOfIpv6 } from "./watched-views.js";
 
 /** The current state of the hosts, and their baseline. */
 export interface StateQuestion {

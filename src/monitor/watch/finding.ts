@@ -20,7 +20,7 @@ export interface WatchFinding {
 /** The words of a text that can be names of links, addresses or settings. */
 export function wordsOf(text: string): readonly string[] {
   return text.split(/[\s,]+/).flatMap((word) => {
-    const link = /^net\.ipv4\.conf\.(.+)\.\w+$/.exec(word)?.[1]?.replaceAll("/", ".");
+    const link = /^net\.ipv[46]\.conf\.(.+)\.\w+$/.exec(word)?.[1]?.replaceAll("/", ".");
     return [word, link ?? word.replace(/\/\d+$/, "")];
   });
 }

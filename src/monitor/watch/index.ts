@@ -29,7 +29,13 @@ export {
   type WatchEvent,
   watchEventJsonSchema,
 } from "./event.js";
-export { findDifferences, HOST_SETTINGS, LINK_SETTINGS, type WatchDifference } from "./facts.js";
+export {
+  findDifferences,
+  HOST_SETTINGS,
+  IPV6_SETTINGS,
+  LINK_SETTINGS,
+  type WatchDifference,
+} from "./facts.js";
 export { mentions, type WatchFinding } from "./finding.js";
 export { say as sayOfWatch } from "./messages.js";
 export { type Counts, metricsOf, ROUND_BUCKETS, type WatchView } from "./metrics.js";

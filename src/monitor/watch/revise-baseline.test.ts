@@ -15,6 +15,9 @@ it.each([
   ["delivered", "open", [], "delivered"],
   ["delivered", "open", ["a"], "open"],
   ["delivered", "open", ["b"], "open"],
+  ["delivered", "lost", [], "delivered"],
+  ["delivered", "lost", ["router"], "lost"],
+  ["lost", "delivered", ["router"], "delivered"],
   ["open", "delivered", ["a"], "open"],
 ] as const)(
   "An IPv6 ping that was %s and is now %s, after a run on %j, expects %s",

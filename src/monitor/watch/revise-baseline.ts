@@ -2,8 +2,8 @@ import { groupBy, type HostId, type MeasuredPair } from "#model/index.js";
 import { type Ip, isIPv6 } from "#model/ip/index.js";
 import { type Baseline, type BaselineHost, type BaselinePair, pairId } from "./baseline.js";
 import { findAllDifferences, type WatchDifference } from "./facts.js";
-import { hasDynamicSubnet, isOfIpv6 } from "./ipv6-facts.js";
 import type { Heard } from "./sight.js";
+import { hasDynamicSubnet, isOfIpv6 } from "./watched-views.js";
 
 /** Which parts of a new state replace those of the old one. */
 export interface Taking {
@@ -45,7 +45,8 @@ export function findUnreadIpv6(
     const last = heard.get(id);
     if (last?.kind !== "seen") return [];
     const { network } = last.sight;
-    if (!isIpv6Read) return Object.keys(network.facts).some(isOfIpv6) ? id : [];
+    // Only a host that uses IPv6, and shows all of it, has these settings.
+    if (!isIpv6Read) return "setting net.ipv6.conf.all.forwarding" in network.facts ? id : [];
     const isReplaced = ({ to }: BaselinePair): boolean =>
       isIPv6(to) && !network.addresses.has(to) && hasDynamicSubnet(network.facts, to);
     // Reading it would accept any other difference too.
@@ -56,21 +57,25 @@ export function findUnreadIpv6(
 }
 
 /**
- * A new state in which each ping over IPv6 expects what it did before, or nothing. Without a model, only an operator or a measurement can
- * say more.
+ * A new state in which each ping over IPv6 expects what it did before, or nothing. Hosts are read again whenever a router renumbers
+ * them, which must not accept a fault.
  *
- * @param changed the hosts whose IPv6 a run has changed. It may have separated them from their neighbours.
+ * @param changed the hosts whose IPv6 a run has changed. It may have separated or connected hosts.
  */
 export function withKnownIpv6(fresh: Baseline, old: Baseline, changed: readonly string[]): Baseline {
   const known = new Map(
     old.pairs.filter(({ to }) => isIPv6(to)).map((pair) => [pairId(pair), pair.expected]),
   );
-  const isSeparated = ({ from, target, expected }: BaselinePair): boolean =>
-    expected === "open" && (changed.includes(from) || changed.includes(target));
+  const isDecidedByRun = (pair: BaselinePair): boolean =>
+    pair.expected === "open"
+      ? changed.includes(pair.from) || changed.includes(pair.target)
+      : changed.length > 0 && [pair.expected, known.get(pairId(pair))].includes("lost");
   return {
     ...fresh,
     pairs: fresh.pairs.map((pair) =>
-      isIPv6(pair.to) && !isSeparated(pair) ? { ...pair, expected: known.get(pairId(pair)) ?? "open" } : pair,
+      isIPv6(pair.to) && !isDecidedByRun(pair)
+        ? { ...pair, expected: known.get(pairId(pair)) ?? "open" }
+        : pair,
     ),
   };
 }

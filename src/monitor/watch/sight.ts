@@ -1,7 +1,8 @@
-import { type Host, type HostId, lastingIpv6 } from "#model/index.js";
+import type { Host, HostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { type Facts, factsOf } from "./facts.js";
 import { isMoving, type Lens, steadyPart } from "./steady-part.js";
+import { watchedViews } from "./watched-views.js";
 
 /** What a watch keeps of the network of a host. */
 export interface NetworkSight {
@@ -42,6 +43,17 @@ export type Heard =
 
 /** What a watch keeps of a host that is annotated with `owners`. */
 export function networkSightOf(host: Host, lens: Lens): NetworkSight {
+  const views = watchedViews(host).map((view) => listAddresses(view, lens));
+  return {
+    facts: factsOf(host, lens),
+    addresses: new Map(views.flatMap(({ addresses }) => [...addresses])),
+    macs: host.links.flatMap(({ mac }) => mac ?? []),
+    tunnelEnds: new Map(views.flatMap(({ tunnelEnds }) => [...tunnelEnds])),
+    tunnelPeers: new Map(views.flatMap(({ tunnelPeers }) => [...tunnelPeers])),
+  };
+}
+
+function listAddresses(host: Host, lens: Lens): Omit<NetworkSight, "facts" | "macs"> {
   const part = steadyPart(host, lens);
   const steady = new Set(part.addresses);
   const links = new Map(part.links.map((link) => [link.name, link]));
@@ -50,17 +62,14 @@ export function networkSightOf(host: Host, lens: Lens): NetworkSight {
     return link?.type.kind === "vxlan" ? link.mac : null;
   };
   return {
-    facts: factsOf(host, lens),
-    addresses: new Map([
-      ...host.addresses.map((address) => {
+    addresses: new Map(
+      host.addresses.map((address) => {
         const kind = links.get(address.link)?.type.kind;
         const place = kind !== undefined && isMoving(address, host, lens) ? "moving" : "other";
         const where = steady.has(address) ? "steady" : place;
         return [formatIp(address.ip), kind === "loopback" || kind === "dummy" ? "loopback" : where] as const;
       }),
-      ...lastingIpv6(host.measuredIpv6?.addresses).map(({ ip }) => [ip, "other"] as const),
-    ]),
-    macs: host.links.flatMap(({ mac }) => mac ?? []),
+    ),
     tunnelEnds: new Map(
       part.addresses.flatMap(({ ip, link }) => {
         const mac = tunnelOf(link);

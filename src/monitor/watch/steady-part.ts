@@ -11,7 +11,7 @@ import {
   roleOfLink,
   statedIpv6,
 } from "#model/index.js";
-import { covers, formatIp } from "#model/ip/index.js";
+import { covers, familyOf, formatIp } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /** The context, beyond a host's own state, needed to tell which of its parts should stay constant. */
@@ -97,13 +97,14 @@ export function steadyPart(host: Host, lens: Lens): OwnedPart {
   };
 }
 
-/** A virtual address, or an additional /32 on an Ethernet link that is in no file, which is how kube-vip and keepalived hold theirs. */
-export function isMoving({ ip, length, link }: Address, host: Host, lens: Lens): boolean {
+/** A virtual address, or an additional single one on an Ethernet link that is in no file, which is how kube-vip and keepalived hold theirs. */
+export function isMoving({ ip, length, link, origin }: Address, host: Host, lens: Lens): boolean {
   if (host.owners?.virtualAddresses.includes(ip) === true) return true;
-  if (length !== 32 || lens.stated.includes(formatIp(ip))) return false;
+  const { bits } = familyOf(ip);
+  if (length !== bits || origin !== undefined || lens.stated.includes(formatIp(ip))) return false;
   const kind = host.links.find(({ name }) => name === link)?.type.kind;
   if (kind === "loopback" || kind === "dummy" || kind === "vrf" || kind === "other") return false;
-  return host.addresses.some((other) => other.link === link && other.length < 32);
+  return host.addresses.some((other) => other.link === link && other.length < bits);
 }
 
 /** flannel's routes in both backends, and routes from a lease. Routing daemons and Calico mark theirs differently. */

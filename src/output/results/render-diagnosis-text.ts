@@ -12,7 +12,8 @@ const PLACEHOLDER =
   /(?<=[ (])(?:(?:DEFAULT-)?INTERFACE|ADDRESS|GATEWAY|MAC|MTU|NODE(?:-IP)?|PEER|POD-IP|PORT|SERVER|TUNNEL|UPLINK)\b/g;
 
 /** The likeliest cause in full and the others in short. The commands to confirm and fix the first come last. */
-export function renderDiagnosisText(diagnosis: Diagnosis, style: TextStyle = PLAIN): string {
+export function renderDiagnosisText(given: Diagnosis, style: TextStyle = PLAIN): string {
+  const diagnosis = withIpv6Flows(given);
   const { causes, missing, intended = [], ambiguousHosts } = diagnosis;
   const [first, ...others] = causes;
   const section = (title: string, lines: readonly string[]): readonly string[] =>
@@ -39,6 +40,15 @@ export function renderDiagnosisText(diagnosis: Diagnosis, style: TextStyle = PLA
     ...section("Next", renderNext(diagnosis, style)),
   ];
   return `${blocks.join("\n\n")}\n`;
+}
+
+function withIpv6Flows(diagnosis: Diagnosis): Diagnosis {
+  const { symptoms = [], intended = [], ipv6Symptoms, ipv6Intended } = diagnosis;
+  return {
+    ...diagnosis,
+    ...(ipv6Symptoms && { symptoms: [...symptoms, ...ipv6Symptoms] }),
+    ...(ipv6Intended && { intended: [...intended, ...ipv6Intended] }),
+  };
 }
 
 function prose(text: string, style: TextStyle): string {

@@ -29,6 +29,7 @@ export function renderVerifyText(view: VerifyView, style: TextStyle = PLAIN): st
     ...section("Unexpectedly unreachable:", view, "lost"),
     ...section("Unexpectedly reachable:", view, "delivered"),
     ...(view.ipv6 === undefined ? [] : section("Unexpectedly unreachable over IPv6:", view.ipv6, "lost")),
+    ...(view.ipv6 === undefined ? [] : section("Unexpectedly reachable over IPv6:", view.ipv6, "delivered")),
     ...renderDeadDns(view),
     ...renderNotMeasured(both),
   ];
@@ -47,7 +48,7 @@ function isLostPing({ probe, observed }: EvaluatedPair<Ip>): boolean {
 export function renderVerifyVerdict(view: VerifyView, style: TextStyle = PLAIN): string {
   const { ipv6, dns = [], components = [] } = view;
   const { pairs, counts } = joinFamilies(view);
-  const all = `${plural(pairs.length, "probe")}${ipv6 === undefined ? "" : " over IPv4 and IPv6"}`;
+  const all = `${plural(pairs.length, "probe")}${ipv6 === undefined ? "" : ` over ${view.pairs.length === 0 ? "" : "IPv4 and "}IPv6`}`;
   const unmeasured = counts["not-measured"];
   const free = counts["nothing-expected"];
   const answered = pairs.filter(

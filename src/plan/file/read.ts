@@ -174,10 +174,7 @@ function readNetwork(plan: PlanFile, end: "before" | "after"): Result<Snapshot, 
   const reading = readSnapshot(tree);
   if (!reading.ok) return err(reading.error[0]?.message.replace(/[.]$/, "") ?? "it cannot be read");
   const { hosts, segments } = reading.value.snapshot;
-  // The stored lists of addresses leave IPv6 out, which must not read as having none.
-  const marked = [...hosts.values()].map(({ measuredIpv6: _, ...host }) =>
-    markFamilies(host, notedOf(unmodelled, host.id)),
-  );
+  const marked = [...hosts.values()].map((host) => markFamilies(host, notedOf(unmodelled, host.id)));
   return restoreOverlays(plan, end, {
     hosts: new Map(marked.map((host) => [host.id, isOfEarlierVersion(plan) ? withManualMoves(host) : host])),
     segments,

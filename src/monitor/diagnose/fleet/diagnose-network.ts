@@ -1,17 +1,17 @@
-import type { ArpAnswers, Host } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { type ArpAnswers, type Host, isIpv6Read, lastingIpv6 } from "#model/index.js";
+import { formatIp, IPV4, isIPv6 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { confirmOnBusybox, hasBusybox } from "../busybox.js";
 import type { Cause, Diagnosis, Quote, Symptom } from "../diagnosis.js";
-import { SUSPECTS } from "../hypotheses/all.js";
 import { faultOf, type Hypothesis, some } from "../hypotheses/hypothesis.js";
 import type { SceneFact } from "../scene/fact.js";
 import { flowText, probeText, type SceneFlow } from "../scene/flows.js";
-import { buildScene, type Scene } from "../scene/scene.js";
-import { observe } from "../scene/symptoms.js";
+import type { Scene } from "../scene/scene.js";
+import type { Observed } from "../scene/symptoms.js";
 import { type Chosen, choose } from "./choose.js";
 import { findFix, type TriedFix, type TryChange } from "./fix.js";
 import { chooseFixes, type Fixable } from "./fix-plan.js";
+import { suspectFamilies } from "./suspect-families.js";
 import { weigh } from "./weigh.js";
 
 /** Live state and all additional findings. */
@@ -34,12 +34,8 @@ const MAX_FIXES = 3;
 
 /** Explains the flows that should work but do not, using the hypotheses for which the simulator reproduces exactly those losses. */
 export function diagnoseNetwork({ network, answers, tryChange }: NetworkFindings): Diagnosed {
-  const scene = buildScene(network, answers);
-  const { measurement } = network;
-  const observed = observe(scene, measurement);
-  const { symptoms, barred } = observed;
-  const intended = barred.map(([flow, rule]) => ({ ...nameFlow(flow), rule: quoteOf(rule) }));
-  const hypotheses = SUSPECTS.flatMap((suspect) => suspect(scene, observed));
+  const { scenes, observed, hypotheses } = suspectFamilies(network, answers);
+  const [[scene], { measurement }, { symptoms }] = [scenes, network, observed];
   const chosen = choose(weigh(scene.snapshot, hypotheses, observed), symptoms);
   const tried = chosen.map(({ hypothesis }, place) =>
     place < MAX_FIXES || hypothesis.manual ? findFix(network, hypothesis, tryChange) : undefined,
@@ -57,12 +53,12 @@ export function diagnoseNetwork({ network, answers, tryChange }: NetworkFindings
     return covered === undefined ? [] : { hypothesis: covered, explained, change: wayOut?.change ?? null };
   });
   const count = (list: (host: Host) => readonly unknown[]): number =>
-    scene.hosts.reduce((sum, host) => sum + list(host).length, 0);
+    scenes.flatMap(({ hosts }) => hosts).reduce((sum, host) => sum + list(host).length, 0);
   const diagnosis: Diagnosis = {
     causes,
     missing: [
       ...findUnasked(scene, network),
-      ...(symptoms.length === 0 ? findUnjudged(scene, network) : []),
+      ...(symptoms.length === 0 ? scenes.flatMap((own) => findUnjudged(own, network)) : []),
       ...findUnexplained(scene, chosen, symptoms, causes[0]),
       ...findUntried(scene, chosen[0], causes[0]),
     ],
@@ -74,11 +70,29 @@ export function diagnoseNetwork({ network, answers, tryChange }: NetworkFindings
       neighbours: count((host) => host.neighbours),
     },
     ...(measurement === undefined ? {} : { at: measurement.at }),
-    symptoms: symptoms.map((flow) => ({ ...nameFlow(flow), expected: "delivered", observed: "lost" })),
-    ...(intended.length === 0 ? {} : { intended }),
+    ...listFlows(observed),
   };
   const isBroken = symptoms.length > 0 || chosen.some(({ hypothesis }) => hypothesis.standing === "fault");
   return { diagnosis, fixes: chooseFixes(fixable, isBroken) };
+}
+
+/** Programs expect IPv4 addresses in `symptoms` and `intended`. */
+function listFlows({ symptoms, barred }: Observed): Partial<Diagnosis> {
+  const lostIn = (isSix: boolean): readonly Symptom[] =>
+    symptoms
+      .filter(({ to }) => isIPv6(to) === isSix)
+      .map((flow) => ({ ...nameFlow(flow), expected: "delivered", observed: "lost" }));
+  const barredIn = (isSix: boolean): NonNullable<Diagnosis["intended"]> =>
+    barred
+      .filter(([{ to }]) => isIPv6(to) === isSix)
+      .map(([flow, rule]) => ({ ...nameFlow(flow), rule: quoteOf(rule) }));
+  const [intended, ipv6Symptoms, ipv6Intended] = [barredIn(false), lostIn(true), barredIn(true)];
+  return {
+    symptoms: lostIn(false),
+    ...(intended.length > 0 && { intended }),
+    ...(ipv6Symptoms.length > 0 && { ipv6Symptoms }),
+    ...(ipv6Intended.length > 0 && { ipv6Intended }),
+  };
 }
 
 function describeCause(network: Network, { hypothesis, sure, rival }: Chosen): Cause {
@@ -139,8 +153,9 @@ function nameFlow(flow: SceneFlow): Omit<Symptom, "expected" | "observed"> {
   return { from: flow.from, to: flow.owners[0] ?? address, address, probe: probeText(flow) };
 }
 
-function findUnasked({ silent }: Scene, { measurement }: Network): readonly string[] {
-  const mute = (measurement?.pairs ?? []).filter(
+function findUnasked({ silent, hosts }: Scene, { measurement }: Network): readonly string[] {
+  const unread = hosts.filter((host) => !isIpv6Read(host) && lastingIpv6(host.ipv6?.addresses).length > 0);
+  const mute = [...(measurement?.pairs ?? []), ...(measurement?.ipv6 ?? [])].filter(
     ({ from, observed, probe }) =>
       observed === "not-measured" && probe.kind === "echo" && !silent.some(({ id }) => id === from),
   );
@@ -151,13 +166,19 @@ function findUnasked({ silent }: Scene, { measurement }: Network): readonly stri
     ...(measurement === undefined
       ? ["ping results (run `pointsman diagnose` without a snapshot to test the live hosts)"]
       : []),
+    ...unread
+      .slice(0, 1)
+      .map(
+        () => `the IPv6 rules and sysctls of ${some(unread.map(({ id }) => id))}, which the snapshot lacks`,
+      ),
     ...mute.slice(0, 1).map(({ why }) => `ping results from ${some(mute.map(({ from }) => from))}: ${why}`),
   ];
 }
 
 /** Without any files, it is unknown whether a loss that is not a symptom is intended. */
-function findUnjudged({ files }: Scene, { measurement }: Network): readonly string[] {
-  const lost = files.size > 0 ? [] : (measurement?.pairs ?? []).filter(({ observed }) => observed === "lost");
+function findUnjudged({ family }: Scene, { measurement, booted }: Network): readonly string[] {
+  const pairs = family === IPV4 ? measurement?.pairs : measurement?.ipv6;
+  const lost = booted?.hosts.size ? [] : (pairs ?? []).filter(({ observed }) => observed === "lost");
   return lost.slice(0, 1).map((pair) => {
     const first = flowText({ ...pair, owners: [], isMeasured: true });
     const more = lost.length > 1 ? ` and ${lost.length - 1} more` : "";
@@ -189,6 +210,8 @@ function findUnexplained(
     ...(unread.length === 0
       ? []
       : [`the firewall rules on ${some(unread)} (requires root, and \`iptables-save\` or \`nft\`)`]),
-    ...(answers.heard.length === 0 ? ["ARP test results (requires root and `arping` on the hosts)"] : []),
+    ...(answers.heard.length === 0 && !(symptoms.length > 0 && symptoms.every(({ to }) => isIPv6(to)))
+      ? ["ARP test results (requires root and `arping` on the hosts)"]
+      : []),
   ];
 }

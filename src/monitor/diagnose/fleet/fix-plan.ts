@@ -1,5 +1,5 @@
 import { err, isDevice, ok, type Result, type Snapshot, sizedCell } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, formatUrlHost } from "#model/ip/index.js";
 import {
   buildPlanFile,
   type PlanContext,
@@ -106,6 +106,6 @@ function isRestored(after: Snapshot, flow: SceneFlow): boolean {
 
 function targetOf({ from, to, probe }: SceneFlow): string {
   const cell = { from, to: formatIp(to), expected: "delivered" } as const;
-  if (probe.kind === "tcp") return `${cell.to}:${probe.port}`;
+  if (probe.kind === "tcp") return `${formatUrlHost(to)}:${probe.port}`;
   return probe.kind === "echo" ? cell.to : sizedCell(cell, probe.bytes).to;
 }

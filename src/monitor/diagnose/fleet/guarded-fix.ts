@@ -66,12 +66,12 @@ function askAgain({ mac, observer: { host, link, ip, hasArping } }: UnitStop): W
 }
 
 function isFlush({ start, operations }: RepairStep): boolean {
-  const fixedEntries = start.neighbours.filter(
+  const fixedEntries = [...start.neighbours, ...(start.ipv6?.neighbours ?? [])].filter(
     ({ state, isProxy }) => isProxy || state === "permanent" || state === "noarp",
   );
-  return operations.every(
-    (each) => each.kind === "neighbour-delete" && !fixedEntries.some(({ ip }) => ip === each.ip),
-  );
+  return operations
+    .map((each) => (each.kind === "ipv6" ? each.operation : each))
+    .every((each) => each.kind === "neighbour-delete" && !fixedEntries.some(({ ip }) => ip === each.ip));
 }
 
 /** An undo may follow a partial activation, so its commands may fail. The host then compares its state with what it saved. */

@@ -10,7 +10,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
-import { formatIp, type Ip, prefix } from "#model/ip/index.js";
+import { formatIp, hostPrefix, type Ip } from "#model/ip/index.js";
 import { findPlan, type PlanOutcome, planIntent } from "#plan/planner/index.js";
 import { checkChange } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -100,7 +100,7 @@ function search(before: Network, after: Network, faults: readonly Hypothesis[]):
 }
 
 function exemptAddress(address: Ip): Invariant {
-  const to = { kind: "prefix", prefix: prefix(address, 32) } as const;
+  const to = { kind: "prefix", prefix: hostPrefix(address) } as const;
   return { from: { kind: "any" }, to, expect: "free", why: "Two hosts have the address.", source: SOURCE };
 }
 
@@ -115,7 +115,11 @@ function exemptPairs(hosts: readonly HostId[]): readonly Invariant[] {
 function orderSteps(outcome: PlanOutcome, own: readonly RepairStep[]): readonly RepairStep[] {
   // One setting is one step. A plan also writes out all that the kernel changes with it.
   const [only, ...more] = own.flatMap(({ operations }) => operations);
-  if (outcome.kind !== "proved" || (only?.kind === "sysctl" && more.length === 0)) return own;
+  if (
+    outcome.kind !== "proved" ||
+    ((only?.kind === "ipv6" ? only.operation : only)?.kind === "sysctl" && more.length === 0)
+  )
+    return own;
   const planned = outcome.phases
     .flatMap(({ steps }) => steps)
     .flatMap(({ host, fromStage, toStage }) => {

@@ -7,6 +7,8 @@ import {
   grouped,
   type Host,
   isClusterLink,
+  type Link,
+  linkOf,
   type Operation,
 } from "#model/index.js";
 import { broadcastOf, contains, formatIp, type Ip, prefix } from "#model/ip/index.js";
@@ -16,12 +18,19 @@ import type { SceneFact } from "../scene/fact.js";
 import { dependsOn } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
 import { type FixStep, type Hypothesis, type Suspect, some } from "./hypothesis.js";
+import { findFailedAddresses, findSwitchedOff } from "./ipv6-addresses.js";
 
 /** A wrong prefix length, a missing address, or a duplicate address. */
 export const suspectAddresses: Suspect = (scene) => [
   ...scene.lans.flatMap((lan) => [
-    ...findDuplicateAddresses(lan).map((all) => double(scene, all)),
-    ...findPrefixes(scene, lan),
+    ...findDuplicateAddresses(lan.filter(({ address }) => address.dad !== "failed")).map((all) =>
+      double(scene, all),
+    ),
+    ...findFailedAddresses(scene, lan),
+    ...findPrefixes(
+      scene,
+      lan.filter(({ address }) => address.origin === undefined),
+    ),
   ]),
   ...scene.hosts.flatMap((host) => findGone(scene, host)),
   ...findOrphans(scene),
@@ -41,14 +50,16 @@ function remove({ link, ip, length, peer }: Address): Operation {
 
 /** When an address was removed, the kernel also dropped the routes that used it. */
 function routesOn({ files }: Scene, host: Host, link: string): readonly Operation[] {
-  const routes = (files.get(host.id) ?? host).routes.filter((route) => route.link === link && isSet(route));
+  const routes = (files.get(host.id) ?? host).routes.filter(
+    (route) => route.link === link && isSet(route) && route.protocol !== "ra",
+  );
   return routes.map((route) => ({ kind: "route-replace", route }));
 }
 
 function findPrefixes(scene: Scene, lan: readonly PlacedAddress[]): readonly Hypothesis[] {
   // In a tie, the state does not show which length is intended.
   const outvoted = findOddLengths(lan).filter(
-    ({ odd, usual }) => odd.length < usual.length || odd[0].address.length === 32,
+    ({ odd, usual }) => odd.length < usual.length || odd[0].address.length === scene.family.bits,
   );
   return lan.flatMap((placed) => {
     const { host, address } = placed;
@@ -64,10 +75,12 @@ function findPrefixes(scene: Scene, lan: readonly PlacedAddress[]): readonly Hyp
     if (model === undefined) return [];
     const { ip, length } = model.address;
     const isVirtual =
-      stated === undefined && address.length === 32 && addressesOfLink(host, address.link).length > 1;
+      stated === undefined &&
+      address.length === scene.family.bits &&
+      addressesOfLink(host, address.link).length > 1;
     if (isVirtual || !contains(prefix(ip, length), address.ip)) return [];
     const found = otherPrefix(scene, placed, { length, fact: factOf(model), isDrift: false });
-    const within = `${formatIp(address.ip)}/32`;
+    const within = `${formatIp(address.ip)}/${scene.family.bits}`;
     return stated === undefined ? found : { ...found, changes: [{ hosts: host.id, within, prefix: length }] };
   });
 }
@@ -90,9 +103,10 @@ function otherPrefix(
     address.length < length
       ? "treats remote hosts as directly connected"
       : "treats directly connected hosts as remote";
+  const swap = [{ kind: "address-add", address: right } as const, remove(address)];
   const operations = [
-    { kind: "address-add", address: right } as const,
-    remove(address),
+    // A link has an IPv6 address only once, whatever its length.
+    ...(host.isIpv6View ? swap.reverse() : swap),
     ...routesOn(scene, host, address.link),
   ];
   return {
@@ -113,7 +127,7 @@ function double(scene: Scene, all: Group<PlacedAddress>): Hypothesis {
   const isVirtual =
     scene.virtualAddresses.has(ip) ||
     (intruders.length === holders.length &&
-      holders.every(({ address }) => address.length === 32 || address.isSecondary));
+      holders.every(({ address }) => address.length === scene.family.bits || address.isSecondary));
   const isTold = !isVirtual && intruders.length === holders.length - 1;
   const ordered = [...new Set([...intruders, ...holders])].map(({ host }) => host.id);
   const owner = isTold ? ` The config files assign it to \`${ordered.at(-1)}\`.` : "";
@@ -150,28 +164,37 @@ function giveBack({ neighboursOf }: Scene, { host, link, address }: PlacedAddres
 
 function findGone(scene: Scene, host: Host): readonly Hypothesis[] {
   const { addresses = [], links = [] } = scene.files.get(host.id) ?? {};
-  const own = new Set(links.flatMap((link) => (isClusterLink(link) ? [] : link.name)));
+  // IPv6 addresses go with their link, which is the fault then.
+  const isDead = ({ name }: Link): boolean =>
+    host.isIpv6View === true && linkOf(host, name)?.hasCarrier === false;
+  const own = new Set(links.flatMap((link) => (isClusterLink(link) || isDead(link) ? [] : link.name)));
   const gone = addresses.filter(
     ({ ip, link, scope }) =>
       scope === "global" && own.has(link) && !host.addresses.some((each) => each.ip === ip),
   );
   return gone.map((address) => {
-    const held = host.addresses.filter(({ link }) => link === address.link);
+    const held = host.addresses.filter(({ link, origin }) => link === address.link && origin !== "kernel");
+    const off = findSwitchedOff(scene, host, address.link);
     return {
       class: "address-missing",
       subject: "address",
       hosts: [host.id],
       standing: "drift",
-      summary: `\`${host.id}\` is missing its configured address ${addressText(address)}. The interface has ${held.length === 0 ? "no address" : some(held.map(addressText))}.`,
+      summary: `\`${host.id}\` is missing its configured address ${addressText(address)}. The interface has ${held.length === 0 ? "no address" : some(held.map(addressText))}.${off ? ` ${off.why}` : ""}`,
       evidence: [
         [host.id, "configuration", addressText(address)],
+        ...(off ? [off.fact] : []),
         ...held.map((each) => factOf({ host, address: each })),
       ],
       values: { ADDRESS: formatIp(address.ip) },
       mend: [
         {
           host: host.id,
-          operations: [{ kind: "address-add", address }, ...routesOn(scene, host, address.link)],
+          operations: [
+            ...(off ? [off.operation] : []),
+            { kind: "address-add", address },
+            ...routesOn(scene, host, address.link),
+          ],
         },
       ],
     };
@@ -180,7 +203,8 @@ function findGone(scene: Scene, host: Host): readonly Hypothesis[] {
 
 /** Virtual addresses with no holder. A host that did not answer may hold one. */
 function findOrphans(scene: Scene): readonly Hypothesis[] {
-  const isOrphan = (ip: Ip | null): ip is Ip => ip !== null && scene.ownersOf(ip).length === 0;
+  const isOrphan = (ip: Ip | null): ip is Ip =>
+    ip !== null && scene.virtualAddresses.has(ip) && scene.ownersOf(ip).length === 0;
   return scene.clusters.flatMap(({ vip, servers, name }) => {
     if (!isOrphan(vip)) return [];
     const hosts = servers.map(({ host }) => host);

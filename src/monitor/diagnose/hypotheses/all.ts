@@ -2,7 +2,7 @@ import { suspectAddresses } from "./addresses.js";
 import { suspectArp } from "./arp.js";
 import { suspectBridges } from "./bridges.js";
 import { suspectFilters } from "./filters.js";
-import { suspectGateways } from "./gateways.js";
+import { suspectAdvertisements, suspectGateways } from "./gateways.js";
 import type { Suspect } from "./hypothesis.js";
 import { suspectLinks } from "./links.js";
 import { suspectPodBridges } from "./pod-bridge.js";
@@ -22,6 +22,7 @@ export const SUSPECTS: readonly Suspect[] = [
   suspectPodNetwork,
   suspectPodBridges,
   suspectGateways,
+  suspectAdvertisements,
   suspectRoutes,
   suspectUnseen,
 ];

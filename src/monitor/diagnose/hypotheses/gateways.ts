@@ -1,14 +1,24 @@
-import { grouped, type Host, isDefaultRoute, type Route, routeText } from "#model/index.js";
+import {
+  grouped,
+  type Host,
+  isDefaultRoute,
+  linkSysctl,
+  linkSysctlKey,
+  type Route,
+  routeText,
+} from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { shellCommand } from "#model/text/index.js";
+import { findMissedRouter } from "../scene/routers.js";
 import { isRead } from "../scene/scene.js";
-import type { Hypothesis, Suspect } from "./hypothesis.js";
+import { fixed, type Hypothesis, type Suspect } from "./hypothesis.js";
 
 /** Hosts whose default gateway is not that of their neighbours. */
 export const suspectGateways: Suspect = (scene) =>
   scene.lans.flatMap((lan) => {
     const defaults = grouped(lan, ({ link }) => link).flatMap(([{ host, link }]) => {
       const route = host.routes.find((each) => isDefaultRoute(each) && each.link === link.name);
-      return isRead(host) && route?.gateway != null ? [{ host, route }] : [];
+      return isRead(host) && route?.gateway != null && route.protocol !== "ra" ? [{ host, route }] : [];
     });
     const [model] =
       grouped(defaults, ({ route }) => route.gateway).find(({ length }) => length > defaults.length / 2) ??
@@ -49,3 +59,36 @@ function otherGateway(
     ],
   };
 }
+
+/** Hosts that lack the default route that a router advertises to their neighbours. */
+export const suspectAdvertisements: Suspect = (scene) =>
+  scene.hosts.flatMap((host): readonly Hypothesis[] => {
+    const { neighbour, route } = findMissedRouter(scene, host) ?? {};
+    if (!neighbour || !route?.link) return [];
+    const [{ id, sysctls }, link] = [host, route.link];
+    const [accepts, forwards] = ["accept_ra", "forwarding"].map((name) => linkSysctl(sysctls, link, name));
+    const isIgnored = accepts === 1 && forwards !== 0;
+    const key = `net.ipv6.${linkSysctlKey(link, "accept_ra")}`;
+    const manual = {
+      summary: "The route returns with the next advertisement. Add the setting to /etc/sysctl.d as well.",
+      commands: [{ host: id, command: shellCommand(["sysctl", "-w", `${key}=2`]) }],
+    };
+    return [
+      {
+        class: isIgnored ? "ipv6-ra-ignored-forwarding" : "no-default-route",
+        subject: "advertised",
+        hosts: [id],
+        standing: "oddity",
+        summary: `\`${id}\` lacks the default route that a router advertises to \`${neighbour.id}\`.${isIgnored ? " It ignores advertisements because it forwards." : ""}`,
+        evidence: [
+          [id, "sysctl", `${key} = ${accepts}, forwarding = ${forwards}`],
+          [neighbour.id, "ip route", `default via ${route.gateway} proto ra`],
+        ],
+        takeOut: (snapshot) =>
+          fixed(snapshot, { mend: [{ host: id, operations: [{ kind: "route-append", route }] }] }),
+        ...(isIgnored
+          ? { manual }
+          : { advice: "Check that its network daemon and its firewall accept router advertisements." }),
+      },
+    ];
+  });

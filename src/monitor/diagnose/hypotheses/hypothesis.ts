@@ -6,11 +6,14 @@ import type { SceneFact } from "../scene/fact.js";
 import type { SceneFlow } from "../scene/flows.js";
 import type { Scene } from "../scene/scene.js";
 import type { Observed } from "../scene/symptoms.js";
+import { inIpv6Words } from "./ipv6-words.js";
 
 /** A possible cause, in a form that the simulator can evaluate. */
 export interface Hypothesis {
   readonly class: FaultClass;
   readonly hosts: readonly HostId[];
+  /** It was found only in the IPv6 of the hosts. */
+  readonly isOfIpv6?: true;
   /**
    * `fault`: observed, and wrong even if everything works. `drift`: observed, and differs from the host's files. `oddity`: observed,
    * but matters only if it causes symptoms. `guess`: not observed.
@@ -86,9 +89,10 @@ export type Suspect = (scene: Scene, observed: Observed) => readonly Hypothesis[
 /** The catalogue's entry for a hypothesis, with its values filled in. */
 export function faultOf(hypothesis: Hypothesis): Required<FaultDescription> {
   const { title, checks = [], rival, decide, values } = { ...FAULTS[hypothesis.class], ...hypothesis };
+  const word = hypothesis.isOfIpv6 ? inIpv6Words : String;
   const fill = (text: string): string =>
-    text.replace(/\b[A-Z]+\b/g, (name) => shellQuote(values?.[name] ?? name));
-  return { title, checks, rival: fill(rival), decide: [fill(decide[0]), fill(decide[1])] };
+    word(text.replace(/\b[A-Z]+\b/g, (name) => shellQuote(values?.[name] ?? name)));
+  return { title: word(title), checks, rival: fill(rival), decide: [fill(decide[0]), fill(decide[1])] };
 }
 
 /** The state with one host changed. */

@@ -14,6 +14,7 @@ import {
 import { shellQuote } from "#model/text/index.js";
 import type { SceneFact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";
+import { forwardingKey } from "../scene/routers.js";
 import { isRead, type Scene } from "../scene/scene.js";
 import { type Hypothesis, type Suspect, some, withHost } from "./hypothesis.js";
 
@@ -122,22 +123,24 @@ function findDead({ snapshot, files }: Scene, host: Host): readonly Hypothesis[]
         summary: `\`${link.name}\` on \`${host.id}\` ${link.isUp ? "has no carrier" : "is down"}.`,
         evidence: [[host.id, "ip link", `${link.name} state ${link.isUp ? "NO-CARRIER" : "DOWN"}`]],
         values: { INTERFACE: link.name },
-        // Its routes were removed with it.
+        // Its routes and IPv6 addresses were removed with it.
         takeOut: (state) =>
           withHost(state, host.id, (now) => ({
             ...now,
             links: now.links.map(revive),
             routes: stated?.routes ?? now.routes,
+            ...(now.isIpv6View && stated && { addresses: stated.addresses }),
           })),
       };
     });
 }
 
-function findSettings({ nodes, files, gateways }: Scene, host: Host): readonly Hypothesis[] {
+function findSettings({ nodes, files, gateways, family }: Scene, host: Host): readonly Hypothesis[] {
   const { id, sysctls } = host;
   const stated = files.get(id)?.sysctls;
   const isRouter =
-    nodes.has(id) || (stated === undefined ? gateways.has(id) : readSysctl(stated, "ip_forward") === 1);
+    nodes.has(id) ||
+    (stated === undefined ? gateways.has(id) : readSysctl(stated, forwardingKey(host)) === 1);
   const strict = [...sysctls].flatMap(([key, value]) =>
     key.endsWith(".rp_filter") && value === 1 ? key : [],
   );
@@ -147,13 +150,13 @@ function findSettings({ nodes, files, gateways }: Scene, host: Host): readonly H
     hosts: [id],
     standing: "oddity",
     summary: `IP forwarding is disabled on \`${id}\`, but ${nodes.has(id) ? "its pods need it" : "the host is a router"}.`,
-    evidence: [[id, "sysctl", "net.ipv4.ip_forward = 0"]],
+    evidence: [[id, "sysctl", `${family.sysctlPrefix}${forwardingKey(host)} = 0`]],
     rival: "A firewall also drops the forwarded packets.",
     decide: [
       "grep -r ip_forward /etc/sysctl.conf /etc/sysctl.d /usr/lib/sysctl.d",
       "the file that disables forwarding on each reload",
     ],
-    mend: [{ host: id, operations: [{ kind: "sysctl", key: "ip_forward", value: 1 }] }],
+    mend: [{ host: id, operations: [{ kind: "sysctl", key: forwardingKey(host), value: 1 }] }],
   };
   const filtering: Hypothesis = {
     class: "rp-filter-drop",
@@ -179,7 +182,7 @@ function findSettings({ nodes, files, gateways }: Scene, host: Host): readonly H
   const hasWays =
     host.addresses.filter(({ scope, link }) => scope === "global" && !isFlannelLink(link)).length > 1;
   return [
-    ...(isRouter && readSysctl(sysctls, "ip_forward") === 0 ? [stopped] : []),
+    ...(isRouter && readSysctl(sysctls, forwardingKey(host)) === 0 ? [stopped] : []),
     ...(strict.length > 0 && !isLoose && hasWays ? [filtering] : []),
     ...(deaf.length > 0 ? [silent] : []),
   ];

@@ -1,14 +1,16 @@
 import { hasRole, linkOf, MAIN_TABLE, networkOf } from "#model/index.js";
-import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, isLinkLocalIp } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import type { Hypothesis, Suspect } from "./hypothesis.js";
 
 /** Nodes that have no route to their own pods. No probe shows that, because the bridge's address still answers. */
-export const suspectPodBridges: Suspect = ({ hosts }) =>
+export const suspectPodBridges: Suspect = ({ hosts, family }) =>
   hosts.flatMap((host) => {
-    const routes = host.routes.filter(({ table }) => table === MAIN_TABLE);
+    const routes = host.routes.filter(
+      ({ table, destination }) => table === MAIN_TABLE && !isLinkLocalIp(destination.address),
+    );
     return host.addresses
-      .filter(({ link, length }) => hasRole(link, "pod-bridge") && length < 32)
+      .filter(({ link, length, origin }) => hasRole(link, "pod-bridge") && length < family.bits && !origin)
       .filter(({ link }) => routes.length > 0 && routes.every((route) => route.link !== link))
       .filter(({ link }) => host.links.some(({ master }) => master === link))
       .map((address): Hypothesis => {

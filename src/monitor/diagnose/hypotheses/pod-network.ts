@@ -1,5 +1,6 @@
 import {
   factsOfService,
+  familyOfHost,
   type Group,
   grouped,
   type Host,
@@ -10,6 +11,7 @@ import {
   nodeAddressOf,
   type Operation,
   operation,
+  podLengthsOf,
   type Route,
   routeText,
 } from "#model/index.js";
@@ -70,11 +72,15 @@ export interface End {
 /** Empty if the host has no flannel pod network. */
 export function endOf(host: Host): readonly End[] {
   const tunnel =
-    host.links.find(({ name, type }) => type.kind === "vxlan" && isFlannelVxlanName(name)) ?? null;
+    host.links.find(
+      ({ name, type }) => type.kind === "vxlan" && isFlannelVxlanName(name, familyOfHost(host)),
+    ) ?? null;
   const [bridge, own] = ["cni0", tunnel?.name].map((name) =>
-    host.addresses.find(({ link }) => link === name),
+    host.addresses.find(({ link, origin }) => link === name && origin !== "kernel"),
   );
-  const subnet = bridge ? prefix(bridge.ip, bridge.length) : own && prefix(own.ip, 24);
+  const subnet = bridge
+    ? prefix(bridge.ip, bridge.length)
+    : own && prefix(own.ip, podLengthsOf(familyOfHost(host)).slice);
   const address = (tunnel?.type.kind === "vxlan" ? tunnel.type.local : null) ?? nodeAddressOf(host);
   return subnet === undefined || address === null ? [] : [{ host, subnet, address, tunnel }];
 }

@@ -1,5 +1,6 @@
 import {
   DEFAULT_RULES,
+  EMPTY_IPV6,
   type Host,
   isClusterLink,
   isDefaultRoute,
@@ -29,22 +30,23 @@ export const suspectRoutes: Suspect = (scene, observed) => {
   return scene.hosts.flatMap((host) => {
     const ends = [...(met.get(host.id) ?? [])];
     const files = scene.files.get(host.id);
+    const rules = files?.rules ?? (host.isIpv6View ? EMPTY_IPV6.rules : DEFAULT_RULES);
     const isOfPods = ({ link }: Route): boolean =>
       host.links.some((each) => each.name === link && isClusterLink(each));
     const isOwn = (route: Route): boolean => isSet(route) && route.table !== LOCAL_TABLE && !isOfPods(route);
     const isGone = (route: Route): boolean => !host.routes.some((each) => isSameWay(each, route));
-    const isKnown = (rule: Rule): boolean =>
-      (files?.rules ?? DEFAULT_RULES).some((each) => isSameRule(each, rule));
+    const isKnown = (rule: Rule): boolean => rules.some((each) => isSameRule(each, rule));
     return [
       ...(files?.routes ?? [])
         .filter((route) => isOwn(route) && route.source !== null && isGone(route))
         .map((route) => gone(host, route)),
-      ...(files?.rules ?? DEFAULT_RULES)
+      ...rules
         .filter((rule) => !host.rules.some((each) => isSameRule(each, rule)))
         .map((rule) => ruleGone(host, rule)),
       ...host.routes.filter(isOwn).flatMap((route) => {
         const end = ends.find((ip) => contains(route.destination, ip));
-        const isStated = files?.routes.some((each) => isSameWay(each, route)) === true;
+        const isStated =
+          route.protocol !== "ra" && files?.routes.some((each) => isSameWay(each, route)) === true;
         return end === undefined || (isStated && isDefaultRoute(route))
           ? []
           : shadowing(scene, host, route, { end, isStated });
@@ -75,7 +77,9 @@ function findMet(scene: Scene, { symptoms }: Observed): ReadonlyMap<string, Read
     const ends = [
       flow.to,
       ...far,
-      ...sender.addresses.flatMap(({ ip, scope }) => (scope === "host" ? [] : ip)),
+      ...sender.addresses.flatMap(({ ip, scope, origin }) =>
+        scope === "host" || origin === "kernel" ? [] : ip,
+      ),
     ];
     for (const host of [flow.from, ...hops.map((hop) => hop.host)]) {
       const others = ends.filter((ip) => !scene.ownersOf(ip).some(({ id }) => id === host));
@@ -162,7 +166,7 @@ function shadowing(
     clusters.some((cluster) => roleOf(cluster, id) !== null && covers(cluster.podCidr, destination));
   const command = shellCommand(["ip", "route", "del", ...routeText(route).split(" ")]);
   const origin = isOfDaemon
-    ? ` The route comes from \`${protocol}\`, which restores it if you delete it.`
+    ? ` The route comes from ${protocol === "ra" ? "a router advertisement" : `\`${protocol}\``}, which restores it if you delete it.`
     : isStated
       ? " The route is in the host's config files."
       : "";

@@ -13,12 +13,14 @@ import {
   readSysctl,
   type Snapshot,
   tryOperation,
+  withoutRouteOptions,
 } from "#model/index.js";
 import { contains, prefix } from "#model/ip/index.js";
 import { servedPort } from "#monitor/verify/index.js";
 import { findInvariant } from "#plan/planner/index.js";
 import { quoteRule, type SceneFact } from "./fact.js";
 import { lastDrop, outcomeOf, type SceneFlow } from "./flows.js";
+import { findMissedRouter, forwardingKey } from "./routers.js";
 import { isRead, type Scene } from "./scene.js";
 
 const REFUSING = new Set(["unreachable", "blackhole", "prohibit"]);
@@ -74,7 +76,7 @@ export function findBarrier(scene: Scene, flow: SceneFlow): SceneFact | null {
   if (drop?.filter !== undefined && host !== undefined) return quoteRule(host, drop.filter.source, drop.rule);
   if (drop !== undefined && REFUSING.has(drop.rule)) return [drop.host, "ip route", drop.rule];
   const deaf = flow.probe.kind === "tcp" ? undefined : scene.ownersOf(flow.to).find(ignoresPing);
-  return deaf === undefined ? null : [deaf.id, "sysctl", "net.ipv4.icmp_echo_ignore_all = 1"];
+  return deaf === undefined ? null : [deaf.id, "sysctl", `${scene.family.sysctlPrefix}${deafKey(deaf)} = 1`];
 }
 
 /** null if no rule or route refuses it. */
@@ -86,8 +88,12 @@ function isDroppedWrongly(scene: Scene, flow: SceneFlow, isNeeded: boolean): boo
   return drop !== undefined && REFUSING.has(drop.rule) && !scene.files.has(drop.host) ? true : null;
 }
 
-function ignoresPing({ sysctls }: Host): boolean {
-  return readSysctl(sysctls, "icmp_echo_ignore_all") !== 0;
+function ignoresPing(host: Host): boolean {
+  return readSysctl(host.sysctls, deafKey(host)) !== 0;
+}
+
+function deafKey({ isIpv6View }: Host): string {
+  return isIpv6View ? "icmp.echo_ignore_all" : "icmp_echo_ignore_all";
 }
 
 /**
@@ -160,7 +166,17 @@ function shouldListen({ clusters }: Scene, name: string, host: Host, port: numbe
 
 /** The hosts as their files define them. A host without files forwards if it is a gateway, and its containers hide no network. */
 function asMeant(scene: Scene): Snapshot {
-  return mapHosts(scene.snapshot, (host) => scene.files.get(host.id) ?? presume(scene, host));
+  return mapHosts(scene.snapshot, (host) =>
+    withRouters(scene, host, scene.files.get(host.id) ?? presume(scene, host)),
+  );
+}
+
+/** No file says which IPv6 router is meant, so any that advertises itself may be. */
+function withRouters(scene: Scene, live: Host, meant: Host): Host {
+  if (!meant.isIpv6View) return meant;
+  const routes = meant.routes.map((route) => (route.protocol === "ra" ? withoutRouteOptions(route) : route));
+  const missed = findMissedRouter(scene, live);
+  return { ...meant, routes: missed ? [missed.route, ...routes] : routes };
 }
 
 function presume({ gateways }: Scene, host: Host): Host {
@@ -169,5 +185,5 @@ function presume({ gateways }: Scene, host: Host): Host {
   );
   const bare = routes.length === host.routes.length ? host : { ...host, routes };
   if (!gateways.has(host.id)) return bare;
-  return tryOperation(bare, { kind: "sysctl", key: "ip_forward", value: 1 });
+  return tryOperation(bare, { kind: "sysctl", key: forwardingKey(host), value: 1 });
 }

@@ -6,8 +6,9 @@ import {
   nodeAddressOf,
   type ProbedPair,
   type Snapshot,
+  snapshotIn,
 } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { familyOf, formatIp, type Ip } from "#model/ip/index.js";
 import {
   buildSnapshotWorld,
   evaluateFlow,
@@ -34,7 +35,7 @@ const WORLDS = new WeakMap<Snapshot, World>();
 
 /** The walk of a flow in a state. */
 export function walk(snapshot: Snapshot, { from, to, probe, pod }: SceneFlow, isTraced = false): FlowResult {
-  const world = cached(WORLDS, snapshot, buildSnapshotWorld);
+  const world = cached(WORLDS, snapshotIn(snapshot, familyOf(to)), buildSnapshotWorld);
   const key = {
     ...{ host: world.indexOf.get(from) ?? 0, to },
     ...(pod === undefined ? {} : { pod }),

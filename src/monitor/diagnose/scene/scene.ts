@@ -4,6 +4,7 @@ import {
   type ArpAnswers,
   type Cluster,
   type ClusterNode,
+  clustersIn,
   DISTRIBUTIONS,
   findNodes,
   type Host,
@@ -11,18 +12,23 @@ import {
   type Invariant,
   isClusterLink,
   isDevice,
+  isIpv6Read,
   isUnread,
   KUBELET_PORT,
   roleOf,
   type Snapshot,
+  snapshotIn,
+  tellNetworks,
+  viewOf,
   writeOutSnapshot,
 } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { type Family, familyOf, IPV4, type Ip } from "#model/ip/index.js";
 import { type Network, servicesOf } from "#simulate/boot/index.js";
 import { type DomainMember, type Topology, topologyOf } from "#simulate/dataplane/index.js";
 
-/** A fleet as it was found. */
+/** A fleet as it was found, in the views of one family. */
 export interface Scene extends Topology {
+  readonly family: Family;
   readonly snapshot: Snapshot;
   /** The hosts whose state was collected. */
   readonly hosts: readonly Host[];
@@ -48,31 +54,58 @@ export interface Scene extends Topology {
 }
 
 /** Indexes a network for the hypotheses. */
-export function buildScene(network: Network, answers: ArpAnswers = { heard: [], programs: [] }): Scene {
-  const snapshot = writeOutSnapshot(network.snapshot);
+export function buildScene(
+  network: Network,
+  answers: ArpAnswers = { heard: [], programs: [] },
+  family = IPV4,
+): Scene {
+  const snapshot = snapshotIn(writeOutSnapshot(network.snapshot), family);
   const topology = topologyOf(snapshot);
   const all = [...snapshot.hosts.values()].filter((host) => !isDevice(host));
-  const clusters = network.fleet?.clusters ?? [];
+  const stated = network.fleet?.clusters ?? [];
+  const clusters =
+    family === IPV4
+      ? stated
+      : clustersIn(
+          stated.map((each) => tellNetworks(each, network.configurations)),
+          family,
+        );
   const isOfLan = ({ link }: DomainMember): boolean => !isClusterLink(link);
   const isOpen = (port: number): boolean => all.some(({ listening }) => listening?.includes(port));
   const needsKubelet = clusters.some(({ distribution }) => DISTRIBUTIONS[distribution].hasComponents);
   return {
     ...topology,
+    family,
     snapshot,
     hosts: all.filter(isRead),
     silent: all.filter((host) => !isRead(host)),
-    files: network.booted?.hosts ?? new Map(),
+    files: family === IPV4 ? (network.booted?.hosts ?? new Map()) : findStated(network, family),
     gateways: findGateways(all, topology),
     operator: network.fleet?.operator ?? null,
     invariants: network.fleet?.invariants ?? [],
     clusters,
-    nodes: findNodes(snapshot.hosts, clusters),
+    nodes: clusters.length === 0 && stated.length > 0 ? new Map() : findNodes(snapshot.hosts, clusters),
     unitOf: (host) => findUnit(network, host),
-    virtualAddresses: new Set(clusters.flatMap(({ vip }) => vip ?? [])),
-    lans: topology.domains.map((members) => addressesOf(members.filter(isOfLan))),
+    virtualAddresses: new Set(
+      clusters.flatMap(({ vip }) => (vip !== null && familyOf(vip) === family ? vip : [])),
+    ),
+    lans: topology.domains.map((members) => inUse(addressesOf(members.filter(isOfLan)))),
     answers,
     unusedPorts: !needsKubelet && isOpen(API_PORT) && !isOpen(KUBELET_PORT) ? [KUBELET_PORT] : [],
   };
+}
+
+/** These boots have the hosts' leases already. Files that say nothing of IPv6 do not show what is intended. */
+function findStated({ booted }: Network, family: Family): Scene["files"] {
+  const views = [...(booted?.hosts.values() ?? [])].map((host) => viewOf(host, family));
+  const whole = views.filter(({ unmodelled }) => unmodelled.every(({ lease }) => lease));
+  return new Map(whole.map((view) => [view.id, { ...view, unmodelled: [] }]));
+}
+
+/** Without temporary addresses, and links that have only the kernel's. */
+function inUse(lan: readonly PlacedAddress[]): readonly PlacedAddress[] {
+  const used = new Set(lan.flatMap(({ link, address }) => (address.origin === "kernel" ? [] : link)));
+  return lan.filter(({ link, address }) => used.has(link) && address.origin !== "temporary");
 }
 
 function findUnit({ fleet }: Network, host: HostId): string | null {
@@ -88,5 +121,7 @@ function findGateways(hosts: readonly Host[], { ownersOf }: Topology): ReadonlyS
 
 /** Whether a host's state was read from the host itself. */
 export function isRead(host: Host): boolean {
-  return !isUnread(host) && !isDevice(host) && host.addresses.length > 0;
+  return (
+    !isUnread(host) && !isDevice(host) && (host.isIpv6View ? isIpv6Read(host) : host.addresses.length > 0)
+  );
 }

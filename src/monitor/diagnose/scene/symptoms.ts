@@ -1,5 +1,5 @@
 import { type ClusterNode, type Host, type Measurement, nodeAddressOf, pairNodes } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { IPV4, type Ip } from "#model/ip/index.js";
 import { compileHost, somePodOf } from "#simulate/dataplane/index.js";
 import { buildIsDesired, findBarrier } from "./desired.js";
 import type { SceneFact } from "./fact.js";
@@ -21,7 +21,8 @@ const MAX_SYMPTOMS = 400;
 /** Without a measurement, the model's result is used. That always applies to pods, which are never probed. */
 export function observe(scene: Scene, measurement: Measurement | undefined): Observed {
   const ownersOf = (to: Ip): SceneFlow["owners"] => scene.ownersOf(to).map(({ id }) => id);
-  const measured = (measurement?.pairs ?? []).map((pair) => ({
+  const pairs = scene.family === IPV4 ? measurement?.pairs : measurement?.ipv6;
+  const measured = (pairs ?? []).map((pair) => ({
     ...{ ...pair, isMeasured: true },
     owners: ownersOf(pair.to),
   }));
@@ -32,7 +33,7 @@ export function observe(scene: Scene, measurement: Measurement | undefined): Obs
   const telling = lost.filter(
     ({ from, to, probe }) => probe.kind !== "full-size" || !isSmallLost.has(`${from} ${to}`),
   );
-  const simulated = [...(measurement === undefined ? betweenHosts(scene) : []), ...betweenPods(scene)];
+  const simulated = [...(pairs === undefined ? betweenHosts(scene) : []), ...betweenPods(scene)];
   const working = measured.filter(({ observed }) => observed === "delivered");
   const candidates = [
     ...sample(telling, MAX_LOST),

@@ -25,26 +25,31 @@ const cause = z.object({
     .nullish(),
 });
 
+const symptoms = z
+  .array(
+    z.object({
+      from: z.string(),
+      to: z.string(),
+      address: z.string(),
+      probe: z.string(),
+      expected: outcome,
+      observed: outcome,
+    }),
+  )
+  .default([]);
+
 /** Unknown keys are ignored, since later versions may add some. */
-const diagnosis = z.object({
-  schemaVersion: z.literal(1),
-  causes: z.array(cause),
-  missing: z.array(z.string()),
-  read: z.object({ lines: z.number().optional() }).optional(),
-  at: z.iso.datetime({ offset: true }).optional(),
-  symptoms: z
-    .array(
-      z.object({
-        from: z.string(),
-        to: z.string(),
-        address: z.string(),
-        probe: z.string(),
-        expected: outcome,
-        observed: outcome,
-      }),
-    )
-    .default([]),
-});
+const diagnosis = z
+  .object({
+    schemaVersion: z.literal(1),
+    causes: z.array(cause),
+    missing: z.array(z.string()),
+    read: z.object({ lines: z.number().optional() }).optional(),
+    at: z.iso.datetime({ offset: true }).optional(),
+    symptoms,
+    ipv6Symptoms: symptoms,
+  })
+  .transform(({ ipv6Symptoms, ...rest }) => ({ ...rest, symptoms: [...rest.symptoms, ...ipv6Symptoms] }));
 
 /** The output of `diagnose --json`, for a paste or a fleet. */
 export type StoredDiagnosis = z.infer<typeof diagnosis>;

@@ -197,7 +197,6 @@ function restText(
     components: _components,
     cni: _cni,
     dnsServers: _dnsServers,
-    measuredIpv6: _measured,
     ipv6: _ipv6,
     isIpv6View: _isIpv6View,
     resolver: _resolver,

@@ -1,0 +1,128 @@
+import { expect, it } from "vitest";
+import {
+  hostId,
+  linkName,
+  type MeasuredPair,
+  type Operation,
+  type Snapshot,
+  snapshotIn,
+} from "#model/index.js";
+import { type Family, IPV4, IPV6, mac } from "#model/ip/index.js";
+import { evaluateMatrix } from "#simulate/dataplane/index.js";
+import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { ipv6Operation, withIpv6 } from "../../../../test/ipv6-builder.js";
+import type { Diagnosis } from "../diagnosis.js";
+import { fixed } from "../hypotheses/hypothesis.js";
+import { outcomeOf } from "../scene/flows.js";
+import { diagnoseNetwork } from "./diagnose-network.js";
+
+const link = linkName("e0");
+const leg = (subnet: number, host: number, origin = "") => ({
+  on: `s${subnet}`,
+  addresses: [`10.0.${subnet}.${host}/24`],
+  ipv6: [`fd0${subnet}::${host}/64 ${origin}`],
+});
+const host = (subnet: number, own: number, origin = "") => ({
+  links: { e0: leg(subnet, own, origin) },
+  routes: [`default via 10.0.${subnet}.1`],
+});
+const ADVERTISED = ["route default via fe80::1 dev e0 proto ra"];
+const HEALTHY = withIpv6(
+  buildSnapshot({
+    a: host(1, 2, "dynamic"),
+    b: host(1, 3, "dynamic"),
+    c: host(2, 2),
+    r: { links: { e0: leg(1, 1), e1: leg(2, 1) }, sysctls: { ip_forward: 1 } },
+  }),
+  {
+    a: ADVERTISED,
+    b: ADVERTISED,
+    c: ["route default via fd02::1"],
+    r: ["addr fe80::1/64 dev e0", "sysctl conf.all.forwarding 1"],
+  },
+);
+
+/** The model stands in for the kernel; `test/ipv6` uses real hosts. */
+function diagnose(id: string, ...faults: readonly (string | Operation)[]): Diagnosis {
+  const operations = faults.map(
+    (each): Operation => (typeof each === "string" ? { kind: "ipv6", operation: ipv6Operation(each) } : each),
+  );
+  const snapshot = fixed(HEALTHY, { mend: [{ host: hostId(id), operations }] });
+  const measurement = {
+    at: "2026-01-01T00:00:00Z",
+    pairs: measure(snapshot, IPV4),
+    ipv6: measure(snapshot, IPV6),
+  };
+  const files = {
+    configurations: new Map(),
+    tree: null,
+    fleet: null,
+    issues: [],
+    damage: [],
+    assumptions: [],
+  };
+  return diagnoseNetwork({
+    network: { ...files, snapshot, booted: HEALTHY, measurement, placeOf: (source) => source },
+    tryChange: () => true,
+  }).diagnosis;
+}
+
+function measure(snapshot: Snapshot, family: Family): readonly MeasuredPair[] {
+  return evaluateMatrix(snapshotIn(HEALTHY, family)).map(({ from, to }) => {
+    const flow = {
+      from,
+      to: ip(to),
+      probe: { kind: "echo" },
+      owners: [],
+      isMeasured: true,
+      why: "",
+    } as const;
+    return { ...flow, observed: outcomeOf(snapshot, flow) === "delivered" ? "delivered" : "lost" };
+  });
+}
+
+it("finds nothing in a healthy dual-stack site", () => {
+  expect(diagnose("a")).toMatchObject({ causes: [], missing: [] });
+});
+
+const GONE: Operation = {
+  kind: "ipv6",
+  operation: { kind: "address-delete", link, ip: ip("fd02::2"), length: 64, peer: null },
+};
+const neighbour = {
+  link,
+  ip: ip("fd02::1"),
+  mac: mac([2, 9, 9, 9, 9, 9]),
+  state: "permanent",
+  isProxy: false,
+};
+
+it.each<[string, string, readonly (string | Operation)[], RegExp]>([
+  ["forward-drop", "r", ["sysctl conf.all.forwarding 0"], /^sysctl .*net.ipv6.conf.all.forwarding=1$/],
+  ["ipv6-ra-ignored-forwarding", "a", ["sysctl conf.all.forwarding 1"], /net.ipv6.conf.e0.accept_ra=2/],
+  ["address-missing", "c", ["sysctl conf.e0.disable_ipv6 1"], /disable_ipv6=0.*add fd02::2.*via fd02::1/],
+  ["wrong-prefix-length", "c", [GONE, "addr fd02::2/8 dev e0"], /del fd02::2.8.*add fd02::2.64/],
+  ["duplicate-address", "c", [GONE, "addr fd02::2/64 dev e0 failed"], /del fd02::2.*add fd02::2/],
+  ["route-shadows", "c", ["route fd01::/64 blackhole"], /^ip -6 route del/],
+  [
+    "foreign-neighbour",
+    "c",
+    [{ kind: "ipv6", operation: { kind: "neighbour-replace", neighbour } }],
+    /^ip -6 neigh del/,
+  ],
+])("explains and fixes %s in IPv6", (name, id, faults, fix) => {
+  const { causes, symptoms, ipv6Symptoms } = diagnose(id, ...faults);
+  expect(causes[0]).toMatchObject({ class: name, hosts: [id], explains: { symptoms: ipv6Symptoms?.length } });
+  expect(
+    causes[0]?.wayOut?.commands.map(({ command }) => command).join("; ") ?? causes[0]?.whyNoWayOut,
+  ).toMatch(fix);
+  expect(symptoms).toEqual([]);
+});
+
+it("gives one cause for a link that is down in both families", () => {
+  const { causes, symptoms = [], ipv6Symptoms = [] } = diagnose("c", { kind: "link-down", link });
+  expect(ipv6Symptoms).not.toEqual([]);
+  expect(causes).toMatchObject([
+    { class: "link-down", explains: { symptoms: symptoms.length + ipv6Symptoms.length } },
+  ]);
+});
