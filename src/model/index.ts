@@ -222,7 +222,6 @@ export {
   type SettingsStep,
 } from "./host-setting.js";
 export { type HostId, hostId, type LinkName, linkName, type SegmentId, segmentId } from "./identifiers.js";
-export type { Ipv6Operation, Ipv6Setting } from "./ipv6-setting.js";
 export { formatSource, type Issue, routeMtuIssue, type Severity, type Source } from "./issue.js";
 export { type IssueEntries, issuesOf } from "./issue-entries.js";
 export { k3sSettingOf, runsEtcd } from "./k3s-settings.js";

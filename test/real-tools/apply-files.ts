@@ -77,7 +77,7 @@ ${trial.hasFullKernel ? WRITABLE_LINKS : ""}
 for node in null zero random urandom; do touch "$root/dev/$node"; mount --bind "/dev/$node" "$root/dev/$node"; done
 ${cables(trial.ports)}
 env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin container=lab chroot "$root" sh /start.sh </dev/null >&2 || echo "start ended with $?" >&2
-show() { ${SHOW}; }
+show() { ${SHOW}; for key in accept_ra autoconf proxy_ndp; do grep -H . /proc/sys/net/ipv6/conf/*/$key; done; }
 ${tool.quietMs === undefined ? "" : untilQuiet(tool.quietMs)}
 show
 `;
@@ -105,7 +105,7 @@ END`;
 function untilQuiet(quietMs: number): string {
   return `before=
 for round in $(seq 30); do
-  now=$(ip -o link; ip -4 -br addr; ip -4 route show table all; ip rule; cat ip_forward)
+  now=$(ip -o link; ip -br addr; ip route show table all; ip rule; cat ip_forward)
   [ "$now" != "$before" ] || break
   before=$now
   sleep ${quietMs / 1000}

@@ -1,3 +1,4 @@
+import { ifupdownTool } from "./ifupdown-tool.js";
 import { expect, it } from "vitest";
 import type { Flavour } from "#formats/ifupdown/index.js";
 import { CONFIG_FORMATS } from "#formats/index.js";
@@ -6,19 +7,6 @@ import { applyFiles } from "./apply-files.js";
 import { randomTrials, runCampaign } from "./campaign.js";
 import { PORTS, randomInterfaces } from "./random-interfaces.js";
 import type { RealTool, Trial } from "./trial.js";
-
-const VERSIONS = { ifupdown: "0.8.41", ifupdown2: "3.0.0" };
-
-function toolOf(name: Flavour): RealTool {
-  return {
-    name,
-    dialect: "ifupdown",
-    entry: "etc/network/interfaces",
-    host: { os: "debian", versions: { [name]: VERSIONS[name] } },
-    packages: name === "ifupdown" ? ["ifupdown", "net-tools"] : ["net-tools"],
-    start: "mkdir -p /run/network /run/lock; ifup -a",
-  };
-}
 
 /** The state after a reader error is unknown, so only the refusal is compared. */
 function isRefused(tool: RealTool, { files }: Trial): boolean {
@@ -31,7 +19,7 @@ function isRefused(tool: RealTool, { files }: Trial): boolean {
 }
 
 it.each(["ifupdown", "ifupdown2"] as const)("%s leaves the kernel as the reader says.", async (flavour) => {
-  const tool = toolOf(flavour);
+  const tool = ifupdownTool(flavour);
   const trials = randomTrials((random) => ({
     ports: PORTS,
     files: { [tool.entry]: randomInterfaces(random, flavour), "etc/iproute2/rt_tables": "200 uplink\n" },
