@@ -22,6 +22,7 @@ import {
   type SeededNetwork,
   servicesOf,
   sharePodRoutes,
+  withIpv6Habits,
   withoutMovedVips,
 } from "#simulate/boot/index.js";
 import {
@@ -122,7 +123,9 @@ function bootEnds(live: Snapshot, { before, after }: ChangeEnds): readonly [Boot
     fleet === null
       ? { snapshot, whole: snapshot, failedOverlay: [] }
       : deriveSeeded(live, { fleet, configurations }, before.configurations, hasIpv6 || undefined);
-  return [boot(before), boot(after)];
+  const ends = { before: { ...before, ...boot(before) }, after: { ...after, ...boot(after) } };
+  const both = ends.before.snapshot.hosts.values().next().value?.ipv6 ? ends : withIpv6Habits(ends);
+  return [both.before, both.after];
 }
 
 function listIpv6Steps({ steps }: HostConfiguration): readonly unknown[] {

@@ -10,7 +10,7 @@ import {
   type Result,
 } from "#model/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
-import { type Network, networkOf } from "#simulate/boot/index.js";
+import { alignIpv6, type Network, networkOf } from "#simulate/boot/index.js";
 import { type ChangeEnds, changeLive } from "./change-live.js";
 import { buildFileReader } from "./read-nixos-file.js";
 
@@ -45,7 +45,7 @@ export function holdHosts(ends: ChangeEnds, hosts: readonly HostId[]): Result<Ch
       : mixed;
   const target = boot(after, { ...after.fleet, hosts: fleetHosts }, tree);
   if (!target.ok) return target;
-  if (before.liveStart === undefined) return ok({ before, after: target.value });
+  if (before.liveStart === undefined) return ok(alignIpv6({ before, after: target.value }));
   const booted = boot(before, before.fleet, start);
   if (!booted.ok) return booted;
   return changeLive(before.liveStart, { before: booted.value, after: target.value });

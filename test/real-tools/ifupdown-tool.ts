@@ -14,4 +14,3 @@ export function ifupdownTool(name: Flavour): RealTool {
     start: "mkdir -p /run/network /run/lock; ifup -a",
   };
 }
-

@@ -1,10 +1,9 @@
-import { ifupdownTool } from "./ifupdown-tool.js";
 import { expect, it } from "vitest";
-import type { Flavour } from "#formats/ifupdown/index.js";
 import { CONFIG_FORMATS } from "#formats/index.js";
 import { hostId } from "#model/index.js";
 import { applyFiles } from "./apply-files.js";
 import { randomTrials, runCampaign } from "./campaign.js";
+import { ifupdownTool } from "./ifupdown-tool.js";
 import { PORTS, randomInterfaces } from "./random-interfaces.js";
 import type { RealTool, Trial } from "./trial.js";
 

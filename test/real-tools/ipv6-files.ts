@@ -1,21 +1,30 @@
 /** Files with IPv6 for each tool, by their paths. The host has the ports `e0` to `e3`. */
 export const IPV6_FILES = {
   networkd: {
-    "etc/systemd/network/0.network": unit("e0", `Address=fd00::2/64|Address=fd00::3/64|Address=10.0.0.2/24|Gateway=fd00::1|IPv6AcceptRA=no
+    "etc/systemd/network/0.network": unit(
+      "e0",
+      `Address=fd00::2/64|Address=fd00::3/64|Address=10.0.0.2/24|Gateway=fd00::1|IPv6AcceptRA=no
 [Address]|Address=fd01::2/64|PreferredLifetime=0|[Address]|Address=fd02::2/64|RouteMetric=50
 [Address]|Address=fd03::2/64|AddPrefixRoute=no|[Route]|Destination=fd10::5/48|Gateway=fd09::9|GatewayOnLink=yes|Metric=7
 [Route]|Destination=fd11::/48|Gateway=fe80::1|PreferredSource=fd00::3|Table=9|[Route]|Destination=fd12::/48|Type=blackhole
 [Route]|Destination=fd13::/48|MultiPathRoute=fd00::8|MultiPathRoute=fd00::9|[Route]|Destination=fd14::/48|Gateway=fd99::1
-[RoutingPolicyRule]|From=fd00::/64|Table=9|[RoutingPolicyRule]|FirewallMark=5|Family=both|Table=9|Priority=40`),
-    "etc/systemd/network/1.network": unit("e1", "Gateway=fd20::1|IPForward=ipv6|IPv6ProxyNDPAddress=fd00::77"),
+[RoutingPolicyRule]|From=fd00::/64|Table=9|[RoutingPolicyRule]|FirewallMark=5|Family=both|Table=9|Priority=40`,
+    ),
+    "etc/systemd/network/1.network": unit(
+      "e1",
+      "Gateway=fd20::1|IPForward=ipv6|IPv6ProxyNDPAddress=fd00::77",
+    ),
     "etc/systemd/network/2.network": unit("e2", "Address=fd30::2/128|LinkLocalAddressing=no"),
   },
   netplan: netplan("networkd", ', "fd01::2/64": { lifetime: 0 }'),
   managed: netplan("NetworkManager", ""),
   networkmanager: {
-    ...profile("e0", `method=manual|route-metric=70|address1=fd00::2/64,fd00::1|address2=fd00::3/64|address3=fd01::2/128
+    ...profile(
+      "e0",
+      `method=manual|route-metric=70|address1=fd00::2/64,fd00::1|address2=fd00::3/64|address3=fd01::2/128
 route1=fd10::/48,fd09::9,7|route2=fd11::/48,fe80::1|route2_options=table=9|route3=fd12::/48,::,0
-route4=fd13::/48|route4_options=type=blackhole|routing-rule1=priority 40 from fd00::/64 table 9`),
+route4=fd13::/48|route4_options=type=blackhole|routing-rule1=priority 40 from fd00::/64 table 9`,
+    ),
     ...profile("e1", "method=manual|address1=fd20::2/64|gateway=fe80::1|route-table=8"),
     ...profile("e2", "method=disabled"),
   },

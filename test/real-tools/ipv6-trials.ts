@@ -25,18 +25,52 @@ export const IPV6_TRIALS = (
 }));
 
 /** A host's addresses in their order, and its IPv6 without what is link-local. The model keeps `accept_ra` on where a daemon listens. */
-export function describeIpv6(host: Host, { dialect }: RealTool): string {
+export function describeIpv6(host: Host, { dialect }: Pick<RealTool, "dialect">): string {
   const { links, addresses, routes, rules, sysctls } = viewOf(host, IPV6);
-  const keys = ["forwarding", "disable_ipv6", "proxy_ndp", ...(dialect === "ifupdown" ? ["accept_ra", "autoconf"] : [])];
-  const ofLinks = links.filter(({ name }) => /^(?:e|br)\d/.test(name)).map(({ name }) => [
-    name,
-    ...keys.map((key) => `${key}=${linkSysctl(sysctls, name, key)}`),
-    ...[...host.addresses, ...addresses].filter(({ link, ip }) => link === name && !isLinkLocalIp(ip))
-      .flatMap((each) => [`${formatIp(each.ip)}/${each.length}`, each.isDeprecated && "deprecated", each.hasNoPrefixRoute && "noprefixroute"]),
-  ]);
+  const keys = [
+    "forwarding",
+    "disable_ipv6",
+    "proxy_ndp",
+    ...(dialect === "ifupdown" ? ["accept_ra", "autoconf"] : []),
+  ];
+  const ofLinks = links
+    .filter(({ name }) => /^(?:e|br)\d/.test(name))
+    .map(({ name }) => [
+      name,
+      ...keys.map((key) => `${key}=${linkSysctl(sysctls, name, key)}`),
+      ...[...host.addresses, ...addresses]
+        .filter(({ link, ip }) => link === name && !isLinkLocalIp(ip))
+        .flatMap((each) => [
+          `${formatIp(each.ip)}/${each.length}`,
+          each.isDeprecated && "deprecated",
+          each.hasNoPrefixRoute && "noprefixroute",
+        ]),
+    ]);
   const ofRoutes = routes
-    .filter(({ type, link, destination }) => type !== "local" && link !== "lo" && !(destination.length === 64 && isLinkLocalIp(destination.address)))
-    .map((each) => [each.type, formatPrefix(each.destination), each.gateway, each.link, `table ${each.table} metric ${each.metric}`, each.protocol, each.isOnlink && "onlink", each.preferredSource]);
-  const ofRules = rules.map(({ priority, from, mark, action }) => [`rule ${priority}`, from && formatPrefix(from), mark?.value, action.kind === "lookup" && `table ${action.table}`]);
-  return [...ofLinks, ...ofRoutes, ...ofRules].map((words) => `${words.filter(Boolean).join(" ")}\n`).sort().join("");
+    .filter(
+      ({ type, link, destination }) =>
+        type !== "local" &&
+        link !== "lo" &&
+        !(destination.length === 64 && isLinkLocalIp(destination.address)),
+    )
+    .map((each) => [
+      each.type,
+      formatPrefix(each.destination),
+      each.gateway,
+      each.link,
+      `table ${each.table} metric ${each.metric}`,
+      each.protocol,
+      each.isOnlink && "onlink",
+      each.preferredSource,
+    ]);
+  const ofRules = rules.map(({ priority, from, mark, action }) => [
+    `rule ${priority}`,
+    from && formatPrefix(from),
+    mark?.value,
+    action.kind === "lookup" && `table ${action.table}`,
+  ]);
+  return [...ofLinks, ...ofRoutes, ...ofRules]
+    .map((words) => `${words.filter(Boolean).join(" ")}\n`)
+    .sort()
+    .join("");
 }

@@ -17,7 +17,7 @@ import {
 } from "#plan/guarded/index.js";
 import { planIntent } from "#plan/planner/index.js";
 import { evaluateHosts } from "#plan/review/index.js";
-import { cableSpareNics, findOtherHosts, type OtherHosts } from "#simulate/boot/index.js";
+import { alignIpv6, cableSpareNics, findOtherHosts, type OtherHosts } from "#simulate/boot/index.js";
 import { type ChangeEnds, openWholeNetwork, withBalancers, withQuorums } from "#workspace/index.js";
 import { findChangedRules, findStrandedIpv6, type Guarding, guardChange } from "./guard-change.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
@@ -32,7 +32,7 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
   if (!from.ok) return from;
   const to = openWholeNetwork(request.to);
   if (!to.ok) return to;
-  const { before, after } = cableSpareNics({ before: from.value, after: to.value });
+  const { before, after } = alignIpv6(cableSpareNics({ before: from.value, after: to.value }));
   const ends = foreseeObjects({ before: withBalancers(before), after: withBalancers(after) });
   const others = findOtherHosts(ends.before, ends.after);
   return ok(others === null ? planSameHosts(request, withQuorums(ends)) : planOtherHosts(request, others));

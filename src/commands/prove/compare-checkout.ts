@@ -22,7 +22,14 @@ import {
   type ReadPlan,
 } from "#plan/file/index.js";
 import { noteSettings } from "#plan/planner/index.js";
-import { findOtherHosts, forgetLeaving, type Network, noteMoves, shareNics } from "#simulate/boot/index.js";
+import {
+  alignIpv6,
+  findOtherHosts,
+  forgetLeaving,
+  type Network,
+  noteMoves,
+  shareNics,
+} from "#simulate/boot/index.js";
 import {
   type ChangeEnds,
   changeLive,
@@ -223,7 +230,10 @@ function store(
 function openEnds(plan: PlanFile, planned: PlannedTree): Result<ChangeEnds, string> {
   if (plan.readWith?.snapshots === true) return err("the plan was made from two snapshots");
   const name = findSnapshotName(plan);
-  if (name === null) return inWords(openFiles(plan, planned, undefined));
+  if (name === null) {
+    const ends = inWords(openFiles(plan, planned, undefined));
+    return ends.ok ? ok(alignIpv6(ends.value)) : ends;
+  }
   const directory = placeBeside(planned.fleetFile, name);
   if (!existsSync(directory))
     return err(`the plan starts from the snapshot \`${name}\`, which is not in the checkout`);

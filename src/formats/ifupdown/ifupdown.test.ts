@@ -51,8 +51,11 @@ function describeOperation(one: Operation): string {
   }
 }
 
+/** The steps for links and IPv4. */
 function story(configuration: HostConfiguration): readonly string[] {
-  return configuration.steps.map((step) => describeOperation(step.operation));
+  return configuration.steps.flatMap(({ operation }) =>
+    operation.kind === "ipv6" ? [] : describeOperation(operation),
+  );
 }
 
 function codes(configuration: HostConfiguration): readonly string[] {

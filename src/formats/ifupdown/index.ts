@@ -2,7 +2,7 @@
  * Debian's /etc/network/interfaces, as ifupdown and ifupdown2 (Proxmox VE) read it.
  *
  * For: the effect of the stanzas and their `up` lines at boot, as kernel operations and facts with source locations.
- * Not for: templates, mapping scripts, firewalls, IPv6 (kept as text).
+ * Not for: templates, mapping scripts, firewalls.
  * Law: no text makes a reader throw; anything not understood becomes an issue.
  */
 export type { IfaceStanza, InterfaceOption, InterfacesDocument, Stanza, Word } from "./document.js";

@@ -120,7 +120,7 @@ ethernets:
       - 10.0.0.1/24: {label: "eth0:a"}
       - "fd00::1/64"
       - 10.0.0.1/24`);
-    expect(steps(configuration)).toEqual(["link-up eth0", "address 10.0.0.1/24 eth0"]);
+    expect(steps(configuration)).toEqual(["link-up eth0", "ipv6", "address 10.0.0.1/24 eth0"]);
     expect(statedIpv6Commands(configuration)).toEqual(["ip -6 addr add fd00::1/64 dev eth0 nodad"]);
   });
 

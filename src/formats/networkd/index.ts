@@ -2,7 +2,7 @@
  * systemd-networkd: the effect of `.network`, `.netdev` and `.link` files and their drop-ins on a cold boot.
  *
  * For: hosts whose network is configured by systemd.network(5) and systemd.netdev(5), in files or through NixOS's `systemd.network`.
- * Not for: tunnels, VRFs and WireGuard beyond their existence and routes, IPv6: read, and reported as not modelled.
+ * Not for: tunnels, VRFs and WireGuard beyond their existence and routes: read, and reported as not modelled.
  * Law: never throws; every setting is a fact, known to change nothing, or an issue with a location.
  */
 export { editNetworkd } from "./edit.js";

@@ -146,6 +146,7 @@ describe("readNetworkd: a .network file", () => {
       "rule 32765 8",
       "rule 60 table TypeOfService=8 table 9",
       "rule 70 prohibit",
+      "ipv6",
     ]);
     expect(statedIpv6Commands(configuration)).toEqual([expect.stringMatching(/rule add .*32765/)]);
   });
@@ -190,10 +191,10 @@ describe("readNetworkd: a .network file", () => {
     );
     expect(statedIpv6Commands(configuration)).toEqual([
       "ip -6 addr add fd00::1/64 dev eth0 nodad",
-      "ip -6 route append default via fe80::1 dev eth0 proto static",
-      "ip -6 route append fd01::/48 via fe80::2 dev eth0 proto static",
+      "ip -6 route append default via fe80::1 dev eth0 proto static metric 1024",
+      "ip -6 route append fd01::/48 via fe80::2 dev eth0 proto static metric 1024",
     ]);
-    expect(steps(configuration)).toEqual(["link-up eth0"]);
+    expect(steps(configuration)).toEqual(["link-up eth0", "ipv6", "ipv6", "ipv6"]);
   });
 
   it("sets the sysctls of the link and of the host", () => {

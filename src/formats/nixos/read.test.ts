@@ -207,9 +207,9 @@ describe("readNixos", () => {
       defaultGateway6 = { address = "fe80::1"; interface = "a"; }; }; }`);
     expect(statedIpv6Commands(found)).toEqual([
       "ip -6 addr add fd00::1/64 dev a nodad",
-      "ip -6 route add fd01::/64 via fd00::2 dev a proto static",
-      "ip -6 route replace fe80::1/128 dev a proto static",
-      "ip -6 route replace default via fe80::1 dev a proto static",
+      "ip -6 route add fd01::/64 via fd00::2 dev a proto static metric 1024",
+      "ip -6 route replace fe80::1/128 dev a proto static metric 1024",
+      "ip -6 route replace default via fe80::1 dev a proto static metric 1024",
     ]);
   });
 

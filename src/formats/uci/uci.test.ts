@@ -38,8 +38,11 @@ function describeOperation(one: Operation): string {
   }
 }
 
+/** The steps for links and IPv4. */
 function story(configuration: HostConfiguration): readonly string[] {
-  return configuration.steps.map((step) => describeOperation(step.operation));
+  return configuration.steps.flatMap(({ operation }) =>
+    operation.kind === "ipv6" ? [] : describeOperation(operation),
+  );
 }
 
 function codes(configuration: HostConfiguration): readonly string[] {
@@ -355,7 +358,7 @@ config route
     const read = network(
       "config rule\noption mark 0x8000/0xc000\noption lookup 8000\noption priority 1101\noption invert 1\n",
     );
-    expect(read.steps[1]?.operation).toMatchObject({
+    expect(read.steps.at(-1)?.operation).toMatchObject({
       kind: "rule-add",
       rule: {
         priority: 1101,

@@ -3,7 +3,6 @@ import {
   groupBy,
   grouped,
   type Host,
-  type Issue,
   indexSockets,
   isSpareNic,
   linkOf,
@@ -19,9 +18,8 @@ import {
 } from "#model/index.js";
 import { contains, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { type Network, nodeAddressOf } from "./network.js";
+import { bootAgain, type Network, nodeAddressOf } from "./network.js";
 import { shareNics } from "./share-nics.js";
-import { deriveSnapshot } from "./snapshot.js";
 
 type Ends = Readonly<Record<"before" | "after", Network>>;
 
@@ -64,14 +62,6 @@ export function cableSpareNics(ends: Ends): Ends {
   const wired = assumeCables(ends, shareNics(ends));
   if (wired === null) return ends;
   return cableSpareNics({ before: bootAgain(wired.before), after: bootAgain(wired.after) });
-}
-
-function bootAgain(network: Network): Network {
-  if (network.fleet === null) return network;
-  const { snapshot, issues } = deriveSnapshot(network.fleet, network.configurations);
-  const isOfBoot = ({ code }: Issue): boolean => code.startsWith("boot/");
-  const others = network.issues.filter((issue) => !isOfBoot(issue));
-  return { ...network, snapshot, issues: [...others, ...issues.filter(isOfBoot)] };
 }
 
 function guessByBond({ after }: Ends, sockets: Sockets, isSpare: (port: Port) => boolean): Guess | null {

@@ -6,6 +6,7 @@
  * Law: anything assumed without support from a file is listed as an assumption.
  */
 
+export { alignIpv6, withIpv6Habits } from "./align-ipv6.js";
 export { assumeCables, cableSpareNics } from "./assume-cables.js";
 export { assume } from "./assumptions.js";
 export { deriveSeeded, type SeededNetwork } from "./derive-seeded.js";

@@ -51,6 +51,8 @@ export interface Network {
   readonly quorums?: QuorumReading | undefined;
   /** The snapshot directory that the state was read from; missing if it is derived from files. */
   readonly directory?: string;
+  /** A boot of its files gives every host IPv6. */
+  readonly hasIpv6?: true;
   /** null for a snapshot directory. */
   readonly fleet: Fleet | null;
   /** Empty for a snapshot directory. */
@@ -88,6 +90,7 @@ export function networkOf(
   const ofFiles = [...configurations.value.values()].flatMap((configuration) => configuration.issues);
   return ok({
     ...derived,
+    ...([...derived.snapshot.hosts.values()].some(({ ipv6 }) => ipv6) && { hasIpv6: true as const }),
     fleet: withIpv6Networks(fleet, configurations.value),
     tree: maskTree(tree),
     issues: [...issues, ...derived.issues],
@@ -149,4 +152,13 @@ export function nodeFamiliesOf({ fleet }: Network, id: HostId): readonly Family[
 /** `nodeAddressOf` in each of those families. */
 export function nodeAddressesIn(network: Network, id: HostId): readonly Ip[] {
   return nodeFamiliesOf(network, id).flatMap((family) => nodeAddressOf(network, id, family) ?? []);
+}
+
+/** A network of files after its fleet, or `hasIpv6`, has changed. */
+export function bootAgain(network: Network): Network {
+  if (network.fleet === null) return network;
+  const { snapshot, issues } = deriveSnapshot(network.fleet, network.configurations, network.hasIpv6);
+  const isOfBoot = ({ code }: Issue): boolean => code.startsWith("boot/");
+  const others = network.issues.filter((issue) => !isOfBoot(issue));
+  return { ...network, snapshot, issues: [...others, ...issues.filter(isOfBoot)] };
 }

@@ -62,7 +62,7 @@ function without(network: OfFiles, gone: ReadonlySet<HostId>): Network {
     operator: operator !== null && gone.has(operator) ? null : operator,
   };
   const configurations = new Map([...network.configurations].filter(([id]) => !gone.has(id)));
-  return { ...network, ...deriveSnapshot(fleet, configurations), fleet };
+  return { ...network, ...deriveSnapshot(fleet, configurations, network.hasIpv6), fleet };
 }
 
 /** The target with each remaining node keeping its slice of the pod network. Unspecified slices are assigned in member order. */
@@ -84,5 +84,5 @@ export function keepPodSlices({ before, after }: OtherHosts): Snapshot {
     return { ...cluster, servers: cluster.servers.map(keep), agents: cluster.agents.map(keep) };
   };
   const fleet = { ...after.fleet, clusters: after.fleet.clusters.map(keepIn) };
-  return deriveSnapshot(fleet, after.configurations).snapshot;
+  return deriveSnapshot(fleet, after.configurations, after.hasIpv6).snapshot;
 }

@@ -18,7 +18,10 @@ segments: { lan: { ports: [{ host: a, link: eth0 }] } }
 `,
     ...Object.fromEntries([...side("before", before), ...side("after", after)]),
   });
-  const { commands, revert } = file?.ipv6?.[0] ?? {};
+  const steps = file?.phases.flatMap((phase) => phase.steps) ?? [];
+  const [commands, revert] = (["operations", "revert"] as const).map((way) =>
+    steps.flatMap((step) => step[way].map(({ command }) => command)).filter((line) => line.includes("ipv6")),
+  );
   return { kind: outcome.kind, commands, revert, lines: unmodelledLines.map(describeLine) };
 }
 
@@ -97,7 +100,7 @@ describe("A new bridge of ifupdown2", () => {
       "static\n address 10.1.0.1/24",
       ["sysctl -w net.ipv6.conf.br1.forwarding=1"],
     ],
-    ["does not without one", "manual", undefined],
+    ["does not without one", "manual", []],
   ])("%s, as after a boot", (_, method, commands) => {
     const after = { interfaces: `${eth0}auto br1\niface br1 inet ${method}\n bridge-ports eth1\n` };
     expect(between("ifupdown", { interfaces: eth0 }, after, "proxmox")).toMatchObject({

@@ -1,0 +1,89 @@
+import { describe, expect, it } from "vitest";
+import type { ConfigFormat } from "#model/index.js";
+import { bootFiles } from "../../test/real-tools/evaluate.js";
+import { describeIpv6 } from "../../test/real-tools/ipv6-trials.js";
+
+const PATHS = { uci: "network", nixos: "m.nix", networkd: "0.network", ifupdown: "interfaces" } as const;
+
+/** `|` separates lines. */
+function boot(dialect: ConfigFormat & keyof typeof PATHS, text: string) {
+  const tool = { dialect, entry: PATHS[dialect], host: { os: "other", versions: {} } } as const;
+  const files = { [tool.entry]: `${text.replaceAll("|", "\n")}\n` };
+  const booted = bootFiles(tool, { name: "", ports: ["e0", "e1", "e2"], files });
+  return { ...booted, lines: describeIpv6(booted.host, tool).split("\n") };
+}
+
+const uci = (name: string, link: string): string =>
+  `config interface ${name}|option device ${link}|option proto static`;
+const LAN = `${uci("lan", "e0")}|list ip6addr fd00::2/64`;
+const STANZA = "auto e0|iface e0 inet6 static|address fd00::2/64";
+const UNIT = "[Match]|Name=e0|[Network]|Address=fd00::2/64";
+const nix = (more: string): string =>
+  `{ x, ... }: { networking = { useDHCP = false; interfaces.e0.ipv6.addresses = [ { address = "fd00::2"; prefixLength = 64; } ]; ${more} }; }`;
+
+describe("netifd", () => {
+  it("gives IPv6 routes the interface's metric and table", () => {
+    const { lines, issues } = boot(
+      "uci",
+      `${LAN}|option ip6gw fd00::1|option metric 5|option ip6table 7
+config route6|option interface lan|option target fd01::/48|option gateway fe80::1|config rule6|option mark 3|option lookup 7`,
+    );
+    expect(issues).toEqual([]);
+    expect(lines.filter((line) => /^unicast|table 7/.test(line))).toEqual([
+      "rule 1 3 table 7",
+      "rule 10000 fd00::2/128 table 7",
+      "rule 20000 table 7",
+      "rule 90000 table 7",
+      "unicast ::/0 fd00::1 e0 table 7 metric 5 static",
+      "unicast fd00::/64 e0 table 7 metric 5 static",
+      "unicast fd01::/48 fe80::1 e0 table 7 metric 5 static",
+    ]);
+  });
+
+  it("divides a prefix by hints, then by size", () => {
+    const { host, lines } = boot(
+      "uci",
+      `config globals globals|option ula_prefix fd77::/48|${LAN}|option ip6assign 60
+${uci("a", "e1")}|option ip6assign 64|${uci("b", "e2")}|option ip6assign 64|option ip6hint 3|option ip6ifaceid ::9`,
+    );
+    const assigned = host.ipv6?.addresses.filter(({ hasNoPrefixRoute }) => hasNoPrefixRoute);
+    expect(assigned?.map(({ ip, length }) => `${ip}/${length}`)).toEqual([
+      "fd77:0:0:10::1/60",
+      "fd77::1/64",
+      "fd77:0:0:3::9/64",
+    ]);
+    expect(lines).toContain("unicast fd77:0:0:10::/64 e0 table 254 metric 1024 static");
+    expect(lines).toContain("unreachable fd77::/48 table 254 metric 2147483647 static");
+  });
+});
+
+describe("IPv6 that is not understood", () => {
+  it.each([
+    ["ifupdown", `${STANZA}|up ip -6 route add default from fd00::/64 via fd00::1`],
+    [
+      "ifupdown",
+      `${STANZA}|up for n in 1 2; do ip -6 addr add fd01::$n/64 dev e0; done|up ip -6 route add default via fd01::9`,
+    ],
+    ["ifupdown", `${STANZA}|gateway fd00::zz`],
+    ["networkd", `${UNIT}|Address=fd00::zz/64`],
+    ["networkd", `${UNIT}|[Route]|Gateway=fd00::1|Source=fd00::/64`],
+    ["uci", `${LAN}|config route6|option interface lan|option target ::/0|option source fd00::/64`],
+    ["nixos", nix("defaultGateway6 = x;")],
+  ] as const)("leaves IPv4 known in %s: %s", (dialect, text) => {
+    const { host, issues } = boot(dialect, text);
+    expect([host.unmodelled.length, host.ipv6?.unmodelled.length]).toEqual([0, 1]);
+    expect(issues.map(({ severity }) => severity)).toEqual(["unmodelled"]);
+  });
+});
+
+describe("A gateway that is not on the link", () => {
+  it.each([
+    ["networkd", `${UNIT}|Gateway=fd09::1`],
+    ["uci", `${LAN}|option ip6gw fd09::1`],
+    ["nixos", nix('defaultGateway6 = "fd09::1";')],
+  ] as const)("is refused in %s", (dialect, text) => {
+    expect(boot(dialect, text).issues).toMatchObject([
+      { code: "boot/refused-route", hint: expect.stringContaining("(`fd00::/64`)") },
+    ]);
+  });
+});
