@@ -1,5 +1,5 @@
-import { type Host, linkSysctl, viewOf } from "#model/index.js";
-import { formatIp, formatPrefix, IPV6, isLinkLocalIp } from "#model/ip/index.js";
+import { type Address, type Host, linkSysctl, viewOf } from "#model/index.js";
+import { contains, formatIp, formatPrefix, IPV6, isLinkLocalIp } from "#model/ip/index.js";
 import { ifupdownTool } from "./ifupdown-tool.js";
 import { IPV6_FILES } from "./ipv6-files.js";
 import { NETWORK_MANAGER } from "./networkmanager-tool.js";
@@ -33,6 +33,13 @@ export function describeIpv6(host: Host, { dialect }: Pick<RealTool, "dialect">)
     "proxy_ndp",
     ...(dialect === "ifupdown" ? ["accept_ra", "autoconf"] : []),
   ];
+  // The model writes networkd's `RouteMetric=` as `noprefixroute` and a route.
+  const hasMetric = ({ ip }: Address): boolean =>
+    dialect === "networkd" &&
+    routes.some(
+      ({ type, protocol, destination }) =>
+        type === "unicast" && protocol === "kernel" && contains(destination, ip),
+    );
   const ofLinks = links
     .filter(({ name }) => /^(?:e|br)\d/.test(name))
     .map(({ name }) => [
@@ -43,7 +50,7 @@ export function describeIpv6(host: Host, { dialect }: Pick<RealTool, "dialect">)
         .flatMap((each) => [
           `${formatIp(each.ip)}/${each.length}`,
           each.isDeprecated && "deprecated",
-          each.hasNoPrefixRoute && "noprefixroute",
+          each.hasNoPrefixRoute && !hasMetric(each) && "noprefixroute",
         ]),
     ]);
   const ofRoutes = routes

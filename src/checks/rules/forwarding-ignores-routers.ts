@@ -56,10 +56,14 @@ function findNeed(
 }
 
 /** A fleet without static IPv6 is booted without IPv6, so a host whose files may have this fault is booted again. */
-function stackOf(host: Host, files: HostConfiguration, { fleet }: CheckInput): Ipv6Stack | undefined {
+function stackOf(
+  host: Host,
+  files: HostConfiguration,
+  { fleet, booted, ipv6 }: CheckInput,
+): Ipv6Stack | undefined {
   // odhcp6c takes advertisements on OpenWrt, where the files ask for them.
   if (isDevice(host) || files.steps.some(({ habitOf }) => habitOf === "netifd")) return undefined;
-  if (isIpv6Read(host)) return host.ipv6;
+  if (isIpv6Read(host) && (ipv6 || booted || files.steps.length === 0)) return host.ipv6;
   if (files.dynamicLinks.every(isOfIpv4) && findForwarding(files, "default") === undefined) return undefined;
   const hardware = host.links
     .filter(({ type }) => type.kind === "ethernet")

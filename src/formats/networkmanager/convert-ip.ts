@@ -20,6 +20,8 @@ import {
   hostPrefix,
   IPV6,
   ipv4,
+  isIPv6,
+  isLinkLocalIp,
   prefix,
 } from "#model/ip/index.js";
 import { stepOf } from "./convert-links.js";
@@ -157,8 +159,13 @@ function routeOf({ link, metric, setting }: Ranked, given: ProfileRoute): Placed
 }
 
 function routeToGateway(route: PlacedRoute, direct: readonly Route[]): readonly PlacedRoute[] {
-  const { gateway, isOnlink } = route;
-  if (gateway === null || isOnlink || direct.some(({ destination }) => contains(destination, gateway)))
+  const { gateway } = route;
+  if (gateway === null || isOnLink(route) || direct.some(({ destination }) => contains(destination, gateway)))
     return [];
   return [{ ...route, destination: hostPrefix(gateway), gateway: null, scope: "link" }];
+}
+
+/** Whether the kernel takes a route's gateway without a route to it. */
+export function isOnLink({ gateway, isOnlink }: Route): boolean {
+  return isOnlink || (gateway !== null && isIPv6(gateway) && isLinkLocalIp(gateway));
 }

@@ -8,8 +8,15 @@ import {
   lookUpGateway,
   viewOf,
 } from "#model/index.js";
-import { formatIp, formatPrefix, hostPrefix, IPV4, type Ip, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
-import { type IpSteps, implicitDefaultStep, type PlacedRoute, type Ranked, routeStep } from "./convert-ip.js";
+import { formatIp, formatPrefix, hostPrefix, IPV4, type Ip } from "#model/ip/index.js";
+import {
+  type IpSteps,
+  implicitDefaultStep,
+  isOnLink,
+  type PlacedRoute,
+  type Ranked,
+  routeStep,
+} from "./convert-ip.js";
 import { stepOf } from "./convert-links.js";
 import { say } from "./messages.js";
 
@@ -81,8 +88,7 @@ function findHiddenGateways(links: readonly ConfiguredProfile[]): readonly Issue
 }
 
 function answerOf(host: Host, route: PlacedRoute): "found" | "discarded" | "nothing" {
-  if (route.gateway === null || route.isOnlink || (isIPv6(route.gateway) && isLinkLocalIp(route.gateway)))
-    return "found";
+  if (route.gateway === null || isOnLink(route)) return "found";
   const found = lookUpGateway(host, route, route.gateway);
   if (found === null) return "nothing";
   return found === "error" ? "discarded" : "found";

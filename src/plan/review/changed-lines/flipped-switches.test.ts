@@ -19,9 +19,10 @@ segments: { lan: { ports: [{ host: a, link: eth0 }] } }
     ...Object.fromEntries([...side("before", before), ...side("after", after)]),
   });
   const steps = file?.phases.flatMap((phase) => phase.steps) ?? [];
-  const [commands, revert] = (["operations", "revert"] as const).map((way) =>
-    steps.flatMap((step) => step[way].map(({ command }) => command)).filter((line) => line.includes("ipv6")),
-  );
+  const [commands, revert] = [
+    steps.flatMap(({ operations }) => operations.map(({ command }) => command)),
+    steps.flatMap((step) => step.revert),
+  ].map((lines) => lines.filter((line) => line.includes("ipv6")));
   return { kind: outcome.kind, commands, revert, lines: unmodelledLines.map(describeLine) };
 }
 
@@ -44,7 +45,7 @@ describe("The IPv6 toggles of an added or removed interface", () => {
   it("are set when the plan creates it", () => {
     expect(between("netplan", QUIET, withVlan)).toEqual({
       ...{ kind: "proved", lines: [] },
-      ...{ commands: [off], revert: [] },
+      ...{ commands: [off], revert: [off.replace("=0", "=1")] },
     });
   });
 
