@@ -37,7 +37,7 @@ const READ_AND_EMPTY = {
   "ip6tables-legacy.txt": "",
   "ipset.txt": "",
   "nft.json": "",
-  "bridge.txt": "net.bridge.bridge-nf-call-iptables = 1\n",
+  "bridge.txt": "net.bridge.bridge-nf-call-iptables = 1\nnet.bridge.bridge-nf-call-ip6tables = 1\n",
 };
 
 function isCommands(rules: RulesSketch): rules is readonly string[] {

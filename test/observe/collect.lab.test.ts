@@ -118,7 +118,13 @@ async function replicaOf(name: string): Promise<Host> {
     ask("sysctl", "-a", "--pattern", "^net.ipv4.(ip_forward$|conf[.])|^net.ipv6.conf.all.forwarding"),
   );
   files.set(`${folder}/rule6.json`, ask("ip", "-6", "-j", "rule", "show"));
-  for (const rules of ["iptables-nft.txt", "iptables-legacy.txt"]) files.set(`${folder}/${rules}`, "");
+  for (const rules of [
+    "iptables-nft.txt",
+    "iptables-legacy.txt",
+    "ip6tables-nft.txt",
+    "ip6tables-legacy.txt",
+  ])
+    files.set(`${folder}/${rules}`, "");
   files.set(`${folder}/nft.json`, ask("nft", "-j", "list", "ruleset"));
   const host = read({ ...collected, files }).hosts.get(hostId(name));
   if (host === undefined) throw new Error(`no host ${name}`);

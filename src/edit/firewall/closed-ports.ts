@@ -27,7 +27,8 @@ export function findNewlyClosed(before: Network, after: Network): readonly Close
 export function findClosed(network: Network, only?: HostId): readonly ClosedPort[] {
   const { snapshot, fleet, configurations } = network;
   const input = buildCheckInput({ snapshot, fleet, configurations, issues: [], booted: null });
-  return findUnmetNeeds(input, only).flatMap(({ flow, node, need: { port } }) => {
+  const unmet = [input, input.ipv6?.() ?? []].flat().flatMap((view) => findUnmetNeeds(view, only));
+  return unmet.flatMap(({ flow, node, need: { port } }) => {
     const drop = flow.hops.findLast(({ decision }) => decision === "drop");
     if (flow.verdict !== "lost" || drop?.filter === undefined) return [];
     return [

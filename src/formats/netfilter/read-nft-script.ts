@@ -27,16 +27,12 @@ export function readNftTables(draft: RuleDraft, script: RuleScript): void {
   const statements = splitNft(script.text);
   if (statements === null) draft.issues.push(sayOfRules.cutOff(script.sourceOf(0), "balanced braces"));
   const reading: Reading = { ...script, draft, names: new Map() };
-  for (const statement of statements ?? []) {
-    const [, kind = "ip", table] = /^table (?:(ip6?|inet) )?([\w.-]+)$/.exec(statement.text) ?? [];
-    if (script.family === IPV4 && statement.text.startsWith("table ip6 ")) continue;
+  const ofOthers = script.family === IPV4 ? /^table ip6 / : /^table (?:ip )?\S+$/;
+  for (const statement of (statements ?? []).filter(({ text }) => !ofOthers.test(text))) {
+    // An `ip6` table keeps that word in its name, which an `inet` table may share.
+    const table = /^table (?:(?:ip|inet) )?((?:ip6 )?[\w.-]+)$/.exec(statement.text)?.[1]?.replace(" ", "_");
     if (table === undefined) readDefinition(reading, statement);
-    else if (script.family === IPV4 || kind !== "ip")
-      readTable(
-        { ...reading, names: new Map(reading.names) },
-        kind === "ip6" ? `ip6_${table}` : table,
-        statement.inner,
-      );
+    else readTable({ ...reading, names: new Map(reading.names) }, table, statement.inner);
   }
 }
 

@@ -115,6 +115,18 @@ describe("A host's firewall report", () => {
   });
 
   it.each([
+    ["ip", true],
+    ["ip6", false],
+  ])(
+    "without ip6tables, but with its matches in the family %s, knows the IPv6 rules: %s",
+    (family, isKnown) => {
+      const rules = native(`{"nftables": [{"rule": {"family": "${family}", "expr": [{"xt": null}]}}]}`);
+      const { files, unread } = parseHost(`lacks ip6tables-nft.txt no-tool\n${rules}end\n`);
+      expect([files.has("ip6tables-nft.txt"), unread]).toEqual([isKnown, []]);
+    },
+  );
+
+  it.each([
     [
       "native tables alone: a missing tool could show nothing",
       '{"nftables": [{"table": {"name": "fw4"}}, {"chain": {"name": "input"}}]}',

@@ -1,3 +1,4 @@
+import { cached } from "#model/index.js";
 import { formatIp, IPV6, type Ip } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
@@ -71,6 +72,8 @@ export function findsPodNeighbour(
   return !walk.world.hasRules || exchange(walk, { host, link }, [from, to], { sender, target });
 }
 
+const POD_NEIGHBOURS = new WeakMap<Walk, Set<string>>();
+
 /** Both ends remember each other for the rest of the flow. */
 function exchange(
   walk: Walk,
@@ -79,7 +82,8 @@ function exchange(
   { sender, target }: Pick<NeighbourQuestion, "sender" | "target">,
 ): boolean {
   const entryOf = (holder: Pod | null, ip: Ip): string => `${node.host} ${holder?.address} ${ip}`;
-  if (walk.podNeighbours?.includes(entryOf(from, target))) return true;
+  const known = cached(POD_NEIGHBOURS, walk, () => new Set<string>());
+  if (known.has(entryOf(from, target))) return true;
   const wayOf = (one: Pod | null, other: Pod | null): DiscoveryWay => ({
     from: one === null ? node : null,
     passes: podPasses(node.host, one, other),
@@ -93,6 +97,6 @@ function exchange(
   );
   if (!passDiscovery(walk, solicitation, there) || !passDiscovery(walk, advertisement, wayOf(to, from)))
     return false;
-  walk.podNeighbours = [...(walk.podNeighbours ?? []), entryOf(from, target), entryOf(to, sender)];
+  known.add(entryOf(from, target)).add(entryOf(to, sender));
   return true;
 }

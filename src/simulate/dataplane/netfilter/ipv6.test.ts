@@ -1,9 +1,12 @@
+import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { readSnapshot, renderSnapshot } from "#formats/iproute2/index.js";
-import { mapHosts, snapshotIn, treeOf } from "#model/index.js";
+import { mapHosts, snapshotIn, treeOf, viewOf, withView } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
-import { ask, routedIpv6, saved } from "../../../../test/firewall-builder.js";
-import { ip } from "../../../../test/fleet-builder.js";
+import { ask, filtersOf, routedIpv6, saved, twoNodes } from "../../../../test/firewall-builder.js";
+import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { withIpv6 } from "../../../../test/ipv6-builder.js";
+import { toIpv6 } from "../../../../test/netfilter/to-ipv6.js";
 import { findRuleFacts } from "../classes/rule-facts.js";
 import { buildSnapshotWorld, evaluateFlow } from "../index.js";
 
@@ -87,4 +90,27 @@ it.each([
 ])("lets hosts share a class under a rule for %s: %s", (address, isShared) => {
   const { hosts } = snapshotIn(routedIpv6({ b: [`-A INPUT -d ${address} -j DROP`] }), IPV6);
   expect(findRuleFacts([...hosts.values()]) !== null).toBe(isShared);
+});
+
+it("follows a Service through the rules of k3s, translated to IPv6", () => {
+  const rules = readFileSync(new URL("../../../../test/first-day/rules/k3s.txt", import.meta.url), "utf8")
+    .split("\n")
+    .filter((line) => !/127\.0\.0\.0|^-A KUBE-ROUTER/.test(line))
+    .map((line) => toIpv6(line.replaceAll("192.0.2.", "10.0.0.").replace("224.0.0.0/4", "ff00::/8")));
+  const n1 = [
+    "addr fd00::1/64 dev e0",
+    "addr fd00:0:42::1/64 dev cni0",
+    "route default via fd00::fe",
+    "sysctl conf.all.forwarding 1",
+  ];
+  const snapshot = mapHosts(withIpv6(buildSnapshot(twoNodes()), { n1 }), (host) =>
+    withView(host, {
+      ...viewOf(host, IPV6),
+      ...filtersOf(host, { "ip6tables-nft.txt": rules.join("\n") }, IPV6),
+    }),
+  );
+  expect(ask(snapshot, "fd00:0:42::99@n1 fd00:0:43::10 udp 53")).toMatchObject({
+    verdict: "delivered",
+    endpoints: ["[fd00:0:42::7]:53"],
+  });
 });

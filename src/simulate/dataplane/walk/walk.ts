@@ -65,8 +65,6 @@ export interface Walk {
   ways: number;
   /** What conntrack has learnt of the flow, on all hosts. */
   readonly connections: TrackedConnection[];
-  /** The IPv6 neighbours that pods and their nodes have found. */
-  podNeighbours?: readonly string[];
   /** The current packet is fragmented. */
   isCut: boolean;
   /** The overhead of each tunnel that the packet is in, in bytes. */
