@@ -40,6 +40,13 @@ export const sayOfBoot = {
         ? "Only IPv6 flows that depend on them are unknown. To check them, pass `--snapshot`."
         : "Only flows through this interface are unknown. To check them, pass `--snapshot`, or list the interface under `macs` and add the DHCP server's config files with a reservation.",
     ]),
+  ipv6Mtu: (mtu: number, source: Source): Issue => ({
+    ...issue("unmodelled", "ipv6/interface-mtu", source, [
+      `The IPv6 MTU \`${mtu}\` is not modelled. It limits packet size, but does not affect routing.`,
+      "No action is needed. Full-size packets are checked against interface MTUs only.",
+    ]),
+    concerns: "sizes",
+  }),
   /** What to do about a gateway that is no neighbour. */
   gatewayHint: (connected: readonly Prefix[], gateway: string): string => {
     const names = quoted(connected.map((network) => formatPrefix(network)));

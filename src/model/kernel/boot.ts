@@ -147,6 +147,9 @@ function runStep(boot: Boot, step: BootStep): void {
   const isIpv6 = step.operation.kind === "ipv6";
   const stack = isIpv6 ? boot.draft.ipv6 : boot.draft;
   if (stack === null) return;
+  const bare = bareOperation(step.operation);
+  if (isIpv6 && bare.kind === "sysctl" && bare.key.endsWith(".mtu"))
+    boot.issues.push(sayOfBoot.ipv6Mtu(bare.value, step.source));
   const stoppedBy = boot.stopped.get(step.unit);
   if (stoppedBy === undefined) runInStack(boot, step, stack, isIpv6 ? boot.ipv6 : boot.ipv4);
   else if (step.habitOf === undefined) boot.issues.push(sayOfBoot.skipped(step, stoppedBy));

@@ -3,6 +3,7 @@ import {
   type HostId,
   type Issue,
   isClusterLink,
+  isLeasedDefault,
   type Lease,
   type LeasedRoute,
   type Link,
@@ -40,7 +41,41 @@ export function settleLeases({ before, after }: SnapshotEnds): SnapshotEnds {
     if (describe(now) === describe(then)) pairs.push([settle(now, then), settle(then, now)]);
     else pairs.push([now, { ...then, unmodelled: [CHANGED, ...then.unmodelled] }]);
   }
-  return withPairs({ before, after }, pairs);
+  return settleIpv6(withPairs({ before, after }, pairs));
+}
+
+/** IPv6 leases are not tried: flows that depend on one on a shared wire are left to the gates. */
+function settleIpv6(ends: SnapshotEnds): SnapshotEnds {
+  const leave = (host: Host): Host => {
+    if (host.ipv6 === undefined) return host;
+    const unmodelled = host.ipv6.unmodelled.map(
+      (issue): Issue =>
+        issue.lease?.kind === "uplink" ? { ...issue, lease: { ...issue.lease, kind: "way-out" } } : issue,
+    );
+    return { ...host, ipv6: { ...host.ipv6, unmodelled } };
+  };
+  const pairs = [...ends.before.hosts.values()].flatMap((now): readonly Pair[] => {
+    const then = ends.after.hosts.get(now.id);
+    return then && ipv6LeasesOf(now).some(({ kind }) => kind === "uplink") ? [[leave(now), leave(then)]] : [];
+  });
+  return withPairs(ends, pairs);
+}
+
+function ipv6LeasesOf({ ipv6 }: Host): readonly Lease[] {
+  return ipv6 === undefined ? [] : leasesOf(ipv6);
+}
+
+/** The proof leaves out the flows of a host that depends on router advertisements, so it would not notice that they end. */
+function findLostRouter({ before, after }: SnapshotEnds): string | null {
+  const listens = (host: Host): boolean =>
+    ipv6LeasesOf(host).some(({ routes }) => routes.some(isLeasedDefault));
+  const hosts = [...before.hosts.values()].filter(listens).flatMap(({ id }) => {
+    const then = after.hosts.get(id);
+    return then?.ipv6?.routes.every(({ destination }) => destination.length > 0) && !listens(then) ? id : [];
+  });
+  return hosts.length === 0
+    ? null
+    : `After the change, router advertisements no longer give ${fewQuoted(hosts)} an IPv6 default route.`;
 }
 
 /**
@@ -49,7 +84,7 @@ export function settleLeases({ before, after }: SnapshotEnds): SnapshotEnds {
  */
 export function findTouchedLease(ends: SnapshotEnds, changes: readonly HostChange[]): string | null {
   const hosts = findLeaseChanges(ends, changes);
-  if (hosts.size === 0) return null;
+  if (hosts.size === 0) return findLostRouter(ends);
   // The other nodes only have a route to the pods of such a client.
   const clients = [...hosts].filter((id) =>
     [ends.before, ends.after].some((end) => isClient(end.hosts.get(id))),

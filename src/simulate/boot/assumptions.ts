@@ -26,7 +26,7 @@ export const assume = {
   leases: (hosts: readonly HostId[]): string =>
     `DHCP gives ${list(hosts)} a default route, and either the neighbours' subnet or one that the fleet does not use. Traffic sent through an uplink leaves the fleet.`,
   advertisements: (): string =>
-    "Router advertisements matter only where a config file asks for them, or where a router of the fleet sends them to a host without a static IPv6 address or default route.",
+    "Router advertisements matter only where a config file asks for them, or where a router of the fleet sends them to a host without a static IPv6 address or default route. No host leases an IPv6 address as short as `::10`.",
   reservations: (hosts: readonly HostId[]): string =>
     `The DHCP reservations for ${list(hosts)} are active, and no DHCP server outside the fleet replies.`,
   podLeases: (cluster: string, leases: readonly PodLease[]): string =>

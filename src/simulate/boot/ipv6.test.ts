@@ -94,6 +94,20 @@ describe("A plan behind a router that advertises", () => {
     expect(commands?.filter((line) => !/fd77::2|default via fd77::1/.test(line))).toEqual([]);
   });
 
+  it("proves a new static prefix, also next to a host that listens", () => {
+    const site = (net: string) => ({
+      gw: `list ip6addr ${net}::1/64`,
+      a: `Address=${net}::2/64|Gateway=${net}::1`,
+    });
+    expect(between(site("fd01"), site("fd02"))).toMatchObject(PROVED);
+  });
+
+  it("is unknown if a host stops listening and has no other default route", () => {
+    const sysctls = "net.ipv6.conf.all.forwarding=1";
+    expect(between({ a: STATIC.a }, { a: STATIC.a, sysctls })).toMatchObject({ kind: "unknown", lines: [] });
+    expect(between(STATIC, { ...STATIC, sysctls })).toMatchObject(PROVED);
+  });
+
   it("gives static addresses to hosts that have listened to it", () => {
     expect(between({}, STATIC)).toMatchObject({ kind: "proved", lines: [] });
   });

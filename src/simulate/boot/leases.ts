@@ -16,7 +16,7 @@ import {
   type Snapshot,
   topLinkOf,
 } from "#model/index.js";
-import { formatPrefix, isIPv6, isLinkLocalIp, prefix } from "#model/ip/index.js";
+import { contains, formatPrefix, isIPv6, isLinkLocalIp, prefix } from "#model/ip/index.js";
 import { type Topology, topologyOf } from "#simulate/dataplane/index.js";
 
 /** Another host's link in the broadcast domain of a leased link, with its addresses. */
@@ -69,13 +69,17 @@ export function placeLeases(host: Host, { hearersOf, isClear }: Wires): Host {
     if (lease === undefined) return issue;
     const hearers = hearersOf(host.id, lease.link);
     const isUplink = hearers.length === 0 && isClear(host.id, lease.link);
-    return { ...issue, lease: isUplink ? { ...lease, kind: "uplink" } : onWire(lease, hearers) };
+    return { ...issue, lease: isUplink ? { ...lease, kind: "uplink" } : onWire(lease, hearers, host) };
   };
   return { ...host, unmodelled: host.unmodelled.map(place) };
 }
 
-function onWire(lease: Lease, hearers: readonly Hearer[]): Lease {
-  const networks = hearers.flatMap(({ addresses }) => addresses.map(({ ip, length }) => prefix(ip, length)));
+function onWire(lease: Lease, hearers: readonly Hearer[], host: Host): Lease {
+  // An IPv6 link has several networks as a rule, and its static ones are taken not to be leased too.
+  const own = host.isIpv6View ? addressesOfLink(host, lease.link).map(({ ip }) => ip) : [];
+  const networks = hearers
+    .flatMap(({ addresses }) => addresses.map(({ ip, length }) => prefix(ip, length)))
+    .filter((network) => !own.some((ip) => contains(network, ip)));
   // The table of the link's VRF, if it is in one.
   const table = lease.routes.find(isMereDoubt)?.table ?? MAIN_TABLE;
   const routes = [...new Map(networks.map((each) => [formatPrefix(each), each])).values()].map(

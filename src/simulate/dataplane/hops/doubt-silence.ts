@@ -1,5 +1,13 @@
-import { isPlaceholder } from "#model/index.js";
-import { commonLength, formatIp, isIPv6, isLinkLocalIp, networkPart } from "#model/ip/index.js";
+import { isLeasedDefault, isPlaceholder, type Lease } from "#model/index.js";
+import {
+  commonLength,
+  contains,
+  formatIp,
+  type Ip,
+  isIPv6,
+  isLinkLocalIp,
+  networkPart,
+} from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { UnknownWay } from "../routing/stop.js";
 import { stateOf, type Walk } from "../walk/walk.js";
@@ -37,7 +45,9 @@ function doubtLease(walk: Walk, domain: Domain, { host: asker, nextHop }: Egress
       domain.byHost
         .get(host)
         ?.some((leg) =>
-          stateOf(walk, host).leases.some(({ link, isTried }) => link === leg.link && !isTried),
+          stateOf(walk, host).leases.some(
+            (lease) => lease.link === leg.link && !lease.isTried && mayGive(lease, nextHop),
+          ),
         ),
   );
   if (tenant === undefined) return null;
@@ -46,4 +56,13 @@ function doubtLease(walk: Walk, domain: Domain, { host: asker, nextHop }: Egress
     why: `\`${hosts[tenant]?.id}\` may have \`${formatIp(nextHop)}\` from ${traits.words.lease}`,
     cause: "lease",
   };
+}
+
+/** Autoconfiguration gives a host none of the short IPv6 addresses that people choose. A delegated prefix gives one to its router. */
+function mayGive({ routes }: Lease, ip: Ip): boolean {
+  if (!isIPv6(ip) || commonLength(ip, networkPart(ip, 64)) < 96) return true;
+  return (
+    !routes.some(isLeasedDefault) &&
+    routes.some(({ destination }) => destination.length > 0 && contains(destination, ip))
+  );
 }
