@@ -1,5 +1,13 @@
-import { distinctBy, grouped, type HostId, isDevice, ownersOf, type Snapshot } from "#model/index.js";
-import { type Ip, isLoopbackIp, parseIPv4 } from "#model/ip/index.js";
+import {
+  distinctBy,
+  grouped,
+  type HostId,
+  isDevice,
+  ownersOf,
+  type Snapshot,
+  snapshotIn,
+} from "#model/index.js";
+import { IPV6, type Ip, isIPv6, isLoopbackIp, parseIp } from "#model/ip/index.js";
 import { hostsOfQuorum, type Quorum } from "#model/quorum/index.js";
 import { readCeph } from "./ceph.js";
 import { readCorosync } from "./corosync.js";
@@ -84,16 +92,16 @@ function versionOf({ text }: QuorumFile): number {
   return Number(/^[ \t]*config_version: *(\d+)/m.exec(text)?.[1] ?? 0);
 }
 
-/** Each host may call itself 127.0.1.1, which tells the others nothing. */
+/** Each host may call itself 127.0.1.1, which tells the others nothing. A name with both families counts as IPv4. */
 function parseHosts(files: readonly QuorumFile[]): ReadonlyMap<string, Ip> {
   const entries = files
     .flatMap(({ text }) => text.split("\n"))
     .flatMap((line) => {
       const [address = "", ...names] = line.replace(/#.*/s, "").trim().split(/\s+/);
-      const ip = parseIPv4(address);
+      const ip = parseIp(address);
       return ip === null || isLoopbackIp(ip) ? [] : names.map((name) => [name, ip] as const);
     });
-  return new Map(entries.reverse());
+  return new Map(entries.toSorted(([, a], [, b]) => Number(isIPv6(a)) - Number(isIPv6(b))).reverse());
 }
 
 function buildLocator(
@@ -102,12 +110,18 @@ function buildLocator(
   names: ReadonlyMap<string, Ip>,
 ): Omit<QuorumSite, "mayRunCeph"> {
   const ids = new Map<string | undefined, HostId>([...snapshot.hosts.keys()].map((id) => [id, id]));
+  const ownerOf = (ip: Ip | null): HostId | undefined =>
+    ip === null ? undefined : (isIPv6(ip) ? ownersOf(snapshotIn(snapshot, IPV6)) : owners).get(ip)?.[0];
   const locate: QuorumSite["locate"] = (address, name) => {
-    const resolved = parseIPv4(address) ?? names.get(address) ?? null;
+    const resolved = parseIp(address.replace(/^\[|\]$/g, "")) ?? names.get(address) ?? null;
     const ip = resolved !== null && isLoopbackIp(resolved) ? null : resolved;
     const byName = ids.get(name ?? address) ?? ids.get((name ?? address).split(".")[0]);
-    const host = (ip === null ? null : owners.get(ip)?.[0]) ?? byName ?? null;
-    return { name: name ?? host ?? address, host, ip };
+    const host = ownerOf(ip) ?? byName ?? null;
+    return {
+      name: name ?? host ?? address,
+      host,
+      ...(ip !== null && isIPv6(ip) ? { ip: null, ipv6: ip } : { ip }),
+    };
   };
   return { locate, hosts: [...snapshot.hosts.values()].filter((host) => !isDevice(host)) };
 }

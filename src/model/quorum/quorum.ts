@@ -44,6 +44,8 @@ export interface QuorumEnd {
   readonly name: string;
   readonly host: HostId | null;
   readonly ip: Ip | null;
+  /** Its IPv6 address, which no plan moves. */
+  readonly ipv6?: string;
 }
 
 /** An address that a link gives up. `to` is null if nothing replaces it. */

@@ -13,7 +13,11 @@ const links = z
       ports: z.array(z.strictObject({ protocol: z.enum(["tcp", "udp"]), number: count })).readonly(),
       ends: z
         .array(
-          z.strictObject({ ...named, ip: asText<Ip>("an IPv4 address", parseIPv4, formatIp).nullable() }),
+          z.strictObject({
+            ...named,
+            ip: asText<Ip>("an IPv4 address", parseIPv4, formatIp).nullable(),
+            ipv6: z.string().exactOptional(),
+          }),
         )
         .readonly(),
       networks: z

@@ -11,6 +11,8 @@ const at = ({ name, host, ip }: QuorumEnd): string =>
 export const refusal = {
   stranded: (quorum: Quorum, end: QuorumEnd): string =>
     `${subject(quorum)} uses ${at(end)}, and no address replaces it after the change. Keep it, or put the new one into both the host's files and the target's \`${quorum.kind}.conf\`.`,
+  losesIpv6: (quorum: Quorum, { ipv6, host }: QuorumEnd): string =>
+    `${subject(quorum)} uses ${ipv6} on \`${host}\`, which the change removes. Pointsman cannot move its IPv6 addresses. Add the new ones first, move the cluster to them yourself, and then remove the old ones.`,
   unreached: (quorum: Quorum, end: QuorumEnd): string =>
     `${subject(quorum)} would use ${at(end)}, but the other members could not reach it there. Compare \`${quorum.kind}.conf\` with the host's addresses and cables.`,
   neverBoth: (quorum: Quorum, end: QuorumEnd): string =>

@@ -38,6 +38,10 @@ export function reviewQuorums(
 /** A move that no phase depends on is left for afterwards, so that `apply` need not wait for it. */
 function placeMove(quorum: Quorum, work: PhasedWork): Result<Quorum, string> {
   const { links, target } = quorum;
+  const lost = links
+    .flatMap(({ ends }) => ends)
+    .find((end) => holdsIpv6(work.before, end) && !holdsIpv6(work.after, end));
+  if (lost !== undefined) return err(refusal.losesIpv6(quorum, lost));
   if (target === undefined) return ok(quorum);
   const stranded = movesOfQuorum(quorum).find(
     ({ link, to }) => to === null && target.some(({ id }) => id === link),
@@ -57,6 +61,10 @@ function placeMove(quorum: Quorum, work: PhasedWork): Result<Quorum, string> {
     (state) => findUnreached(quorum, [...links, ...added], state).length <= broken,
   );
   return index < 0 ? err(refusal.neverBoth(quorum, removed)) : ok({ ...quorum, movesIn: index + 1 });
+}
+
+function holdsIpv6({ hosts }: Snapshot, { host, ipv6 }: QuorumLink["ends"][number]): boolean {
+  return host !== null && hosts.get(host)?.ipv6?.addresses.some(({ ip }) => ip === ipv6) === true;
 }
 
 /** Each member is tried from two others, which finds a split without trying all pairs. */

@@ -36,6 +36,7 @@ export function touchesLink(
     carriersOf(stage, link),
     stage.addresses.filter(({ ip }) => ip === (own.ip ?? ip)),
     stage.rules,
+    own.ip === null && [stage.ipv6?.addresses, stage.ipv6?.routes, stage.ipv6?.rules],
     link.ends.map(({ ip }) => (ip === null ? stage.routes : routesTo(stage, ip))),
   ]);
   return later.some((facts) => !isSameValue(facts, first));
