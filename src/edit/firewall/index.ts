@@ -11,6 +11,6 @@ export { editRules, nameUnedited } from "./edit-rules.js";
 export { describeLostLogins } from "./evaluate-logins.js";
 export { evaluateRules, findRuleFaults } from "./evaluate-rules.js";
 export type { AddressSpan } from "./held-rules.js";
-export { findRenumbering, holds, leaves, type MovedAddress } from "./moves.js";
+export { findAllMoves, holds, leaves, type MovedAddress } from "./moves.js";
 export { type EditableRuleFiles, readersOf } from "./rule-files.js";
 export { findRuledHosts } from "./with-rules.js";

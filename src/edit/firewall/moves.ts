@@ -60,7 +60,7 @@ export function findAllMoves(before: Snapshot, after: Snapshot): MovedAddresses 
 }
 
 /** Pairs each host's removed addresses with its new ones. */
-export function findRenumbering(before: Snapshot, after: Snapshot): MovedAddresses {
+function findRenumbering(before: Snapshot, after: Snapshot): MovedAddresses {
   const moves = [...before.hosts.values()].flatMap((host) => {
     const [old, young] = [ownAddresses(host), ownAddresses(after.hosts.get(host.id))];
     const [gone, got] = [without(old, young), without(young, old)];

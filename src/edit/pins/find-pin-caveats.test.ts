@@ -206,3 +206,36 @@ describe("A plan from files alone", () => {
     ]);
   });
 });
+
+describe("A new IPv6 prefix", () => {
+  const files: Files = {
+    ...Object.fromEntries(
+      ["a", "b"].map((id) => [
+        `${id}/interfaces`,
+        `${FLEET[`${id}/interfaces`]}iface e0 inet6 static\n\taddress fd00:1::${id}/64\n`,
+      ]),
+    ),
+    "change.yaml": 'version: 1\nchanges: [{ hosts: all, renumber: "fd00:1::/64 -> fd00:2::/64" }]\n',
+  };
+
+  it("is refused while corosync uses the old one", () => {
+    const nodes = ["a", "b"].map((id) => `node {\nname: ${id}\nring0_addr: FD00:1::${id}\n}\n`).join("");
+    const result = planChangeFile({
+      ...FLEET,
+      ...files,
+      "a/corosync.conf": `totem {\ncluster_name: pve\n}\nnodelist {\n${nodes}}\n`,
+    });
+    expect(result).toMatchObject({ outcome: { why: expect.stringContaining("uses fd00:1::a on `a`") } });
+  });
+
+  it("names old addresses and pools in any spelling, and scans that lack IPv6", () => {
+    const scan = naming("metallb", "FD00:1:0::A", "fd00:1::100/120", "fd00::/16", "fd00:3::a", "10.0.0.1");
+    const older = { "state/hosts/b/pins.json": '{"version": 1, "found": [], "unread": []}' };
+    const result = planLive({ a: scan }, { ...files, ...older });
+    expect(placesOf(result).flatMap(({ names }) => names)).toEqual([
+      { old: "FD00:1:0::A", new: "fd00:2::a" },
+      { old: "fd00:1::100/120" },
+    ]);
+    expect(messagesOf(result).join()).toMatch(/The scan of `b` .* did not cover IPv6/);
+  });
+});

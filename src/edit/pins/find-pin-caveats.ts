@@ -1,7 +1,7 @@
 import { PIN_KINDS, type Scan } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
-import { type Host, type HostId, hasNoLogin } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { bareOperation, type Host, type HostId, hasNoLogin } from "#model/index.js";
+import { canonicalIps, formatIp, isIPv6 } from "#model/ip/index.js";
 import type { Caveat, ChangedFile, Pin } from "#plan/file/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import { findStatedServers } from "#plan/review/index.js";
@@ -62,12 +62,14 @@ export function findPinCaveats(
     ...dnsServersLeftBehind(named, losses),
     ...(unread.length === 0 ? [] : [say.unread(unread)]),
     ...nameUnlooked(before, scans),
+    ...nameOlderScans(scans, losses),
   ];
   return [...ofKinds, ...notes.map((message) => ({ kind: "pins" as const, message }))];
 }
 
-/** The files and sockets of corosync and Ceph need no general advice if the plan has steps for them. */
-function hasSteps({ place, key = "" }: Pin, { quorums }: Network): boolean {
+/** The files and sockets of corosync and Ceph need no general advice if the plan has steps for them, which move only IPv4. */
+function hasSteps({ place, key = "", names }: Pin, { quorums }: Network): boolean {
+  if (names.some(({ old }) => old.includes(":"))) return false;
   return (quorums?.found ?? []).some(
     ({ kind, target }) =>
       target &&
@@ -94,7 +96,7 @@ function withoutUpdated(scan: Scan, host: Host | undefined): Scan {
           ...one,
           lines: one.lines.map((line) => ({
             ...line,
-            addresses: line.addresses.filter((word) => !updated.has(word)),
+            addresses: line.addresses.filter((word) => !updated.has(canonicalIps(word))),
           })),
         }
       : one,
@@ -113,7 +115,9 @@ function tellWhen(
   { change, phases }: Extract<PlanOutcome, { readonly kind: "proved" }>,
   { moves }: Losses,
 ): string {
-  const operationsOf = new Map(change.changes.map(({ host, operations }) => [host, operations]));
+  const operationsOf = new Map(
+    change.changes.map(({ host, operations }) => [host, operations.map(bareOperation)]),
+  );
   const young = new Set([...moves.values()].map(({ to }) => to));
   const done = phases.map(({ steps }) =>
     steps.flatMap(({ host, fromStage, toStage }) => operationsOf.get(host)?.slice(fromStage, toStage) ?? []),
@@ -161,4 +165,9 @@ function nameUnlooked({ snapshot, fleet }: Network, { hosts, tree }: Scans): rea
     ...(ofHosts.length === 0 ? [] : [say.notLookedAt(ofHosts)]),
     ...(ofDevices.length === 0 ? [] : [say.devices(ofDevices)]),
   ];
+}
+
+function nameOlderScans({ hosts }: Scans, { moves }: Losses): readonly string[] {
+  const older = [...hosts].flatMap(([host, { lacksIpv6 }]) => (lacksIpv6 ? host : []));
+  return older.length > 0 && [...moves.keys()].some(isIPv6) ? [say.onlyIpv4(older)] : [];
 }

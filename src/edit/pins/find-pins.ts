@@ -1,6 +1,6 @@
 import { type NamingLine, type PinKind, type ScannedPlace, scanText } from "#formats/pins/index.js";
 import { type ConfigurationTree, cached, type HostId } from "#model/index.js";
-import { formatIp, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, parseIp } from "#model/ip/index.js";
 import type { ChangedFile, Pin } from "#plan/file/index.js";
 import type { Losses } from "./losses.js";
 import { sourceOf } from "./scan-in-tree.js";
@@ -87,7 +87,7 @@ function indexEdits({ files, tree }: Changed): (host: HostId | null, place: stri
 }
 
 function withSuccessor(word: string, { moves }: Losses): Pin["names"][number] {
-  const ip = parseIPv4(word);
+  const ip = parseIp(word);
   const next = ip === null ? null : (moves.get(ip)?.to ?? null);
   return next === null ? { old: word } : { old: word, new: formatIp(next) };
 }

@@ -1,4 +1,5 @@
 import { hostId } from "#model/index.js";
+import { canonicalIps } from "#model/ip/index.js";
 import type { Pin } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findPinCaveats, type PinnedChange, placePin, type Scans } from "./find-pin-caveats.js";
@@ -32,6 +33,8 @@ function admitsNew({ hosts, place, names }: Pin, scans: Scans): boolean {
       : hosts.map((host) => scans.hosts.get(hostId(host)));
   const there = searched.flatMap((scan) => scan?.found.filter((found) => found.place === place) ?? []);
   return there.every(({ lines }) =>
-    names.every((name) => lines.some(({ addresses }) => addresses.includes(name.new ?? ""))),
+    names.every((name) =>
+      lines.some(({ addresses }) => addresses.map(canonicalIps).includes(name.new ?? "")),
+    ),
   );
 }

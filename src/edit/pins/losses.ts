@@ -1,7 +1,7 @@
-import { type AddressSpan, findRenumbering, holds, leaves, type MovedAddress } from "#edit/firewall/index.js";
-import { parseAddresses } from "#formats/netfilter/index.js";
-import { cached, type HostId } from "#model/index.js";
-import { bitsOf, type Ip, ipv4, parseIPv4, prefix, spanOf } from "#model/ip/index.js";
+import { type AddressSpan, findAllMoves, holds, leaves, type MovedAddress } from "#edit/firewall/index.js";
+import { parseAddressRange } from "#formats/netfilter/index.js";
+import { cached, type HostId, snapshotIn } from "#model/index.js";
+import { familyOf, IPV4, IPV6, type Ip, ipv4, prefix, spanOf, wideSpanOf } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /** A subnet in which some hosts have no address after the change. */
@@ -23,7 +23,7 @@ export interface Losses {
 
 /** Compares the addresses and subnets before and after. */
 export function findLosses(before: Network, after: Network): Losses {
-  const renumbering = findRenumbering(before.snapshot, after.snapshot);
+  const renumbering = findAllMoves(before.snapshot, after.snapshot);
   // A virtual address stays in the model, and keeps no subnet alive.
   const virtual = new Set(before.fleet?.clusters.map(({ vip }) => vip));
   const held = renumbering.held.filter((ip) => !virtual.has(ip));
@@ -36,18 +36,16 @@ export function findLosses(before: Network, after: Network): Losses {
   const subnets = findLeftSubnets([...moves.values()], { before, after }, held);
   const losesMove = (span: AddressSpan): boolean =>
     span.from === span.to
-      ? moves.has(ipv4(Number(span.from)))
+      ? moves.has(ipOf(span.from))
       : [...moves.values()].some((move) => leaves(span, move, held));
   const around = (span: AddressSpan): readonly LeftSubnet[] =>
-    subnets.filter(
-      (subnet) => holds(subnet, ipv4(Number(span.from))) && holds(subnet, ipv4(Number(span.to))),
-    );
+    subnets.filter((subnet) => holds(subnet, ipOf(span.from)) && holds(subnet, ipOf(span.to)));
   const loses = (span: AddressSpan | null): boolean =>
     span !== null && (losesMove(span) || around(span).some(({ isEmpty }) => isEmpty));
   const known = new Map<string, boolean>();
   return {
     moves,
-    isLost: (word) => cached(known, word, () => loses(parseAddresses(word))),
+    isLost: (word) => cached(known, word, () => loses(parseSpan(word))),
     isLeft: (word, host) => {
       const span = parseOnLink(word);
       if (span === null) return false;
@@ -64,10 +62,13 @@ function findLeftSubnets(
   const subnets = new Map<string, LeftSubnet>();
   const isHeld = new Set(held);
   for (const { host, from } of moves) {
-    const length = before.snapshot.hosts.get(host)?.addresses.find(({ ip }) => ip === from)?.length ?? 32;
-    const span = spanOf(prefix(from, length));
-    const kept = after.snapshot.hosts.get(host)?.addresses ?? [];
-    if (length === 32 || kept.some(({ ip }) => isHeld.has(ip) && holds(span, ip))) continue;
+    const family = familyOf(from);
+    const [had = [], kept = []] = [before, after].map(
+      ({ snapshot }) => snapshotIn(snapshot, family).hosts.get(host)?.addresses,
+    );
+    const length = had.find(({ ip }) => ip === from)?.length ?? family.bits;
+    const span = (family === IPV6 ? wideSpanOf : spanOf)(prefix(from, length));
+    if (length === family.bits || kept.some(({ ip }) => isHeld.has(ip) && holds(span, ip))) continue;
     cached(subnets, `${span.from}/${length}`, () => ({
       ...{ ...span, hosts: new Set<HostId>() },
       isEmpty: !held.some((ip) => holds(span, ip)),
@@ -78,6 +79,14 @@ function findLeftSubnets(
 
 /** `10.0.0.9/24` is one address here, and `10.0.0.16/28` a pool. */
 function parseOnLink(word: string): AddressSpan | null {
-  const [span, ip] = [parseAddresses(word), parseIPv4(word.split("/")[0] ?? "")];
-  return span === null || ip === null || bitsOf(ip) === span.from ? span : spanOf(prefix(ip, 32));
+  const [span, first] = [parseSpan(word), parseSpan(word.split("/")[0] ?? "")];
+  return span === null || first === null || first.from === span.from ? span : first;
+}
+
+function parseSpan(word: string): AddressSpan | null {
+  return parseAddressRange(word, word.includes(":") ? IPV6 : IPV4);
+}
+
+function ipOf(end: AddressSpan["from"]): Ip {
+  return typeof end === "bigint" ? IPV6.fromBits(end) : ipv4(end);
 }

@@ -135,6 +135,8 @@ export const say = {
     `The hosts were not scanned for ${WHAT} (DNS, DHCP, storage, load balancers)${hasTree ? ", only the local config files" : ""}. ${AGAIN}.`,
   notLookedAt: (hosts: readonly HostId[]): string =>
     `The scan for ${WHAT} did not cover ${names(hosts)}. ${AGAIN}.`,
+  onlyIpv4: (hosts: readonly HostId[]): string =>
+    `The scan of ${names(hosts)} for ${WHAT} did not cover IPv6. ${AGAIN}.`,
   devices: (hosts: readonly HostId[]): string =>
     `Check ${names(hosts)} yourself for ${WHAT} (DNS records, DHCP reservations, port forwards, exports).`,
 } as const;

@@ -50,7 +50,7 @@ export const FILE_SOURCES: readonly FileSource[] = [
   source("resolver", /(^|\/)named\.conf(\.\w+)?$/, "/etc/named.conf /etc/bind/named.conf*", {
     comment: LIKE_C,
     keys: "forwarders|primaries|masters|also-notify",
-    kinds: { access: "acl|allow-(query|recursion|transfer|update)", socket: "listen-on" },
+    kinds: { access: "acl|allow-(query|recursion|transfer|update)", socket: "listen-on|listen-on-v6" },
   }),
   source(
     "dns",
@@ -67,12 +67,17 @@ export const FILE_SOURCES: readonly FileSource[] = [
     kinds: { dhcp: "dhcp" },
     through: ".*",
   }),
-  source("dhcp", /(^|\/)dhcpd[^/]*\.conf$/, "/etc/dhcp/dhcpd.conf /etc/dhcp/dhcpd.d/* /etc/dhcpd.conf", {
-    keys: "fixed-address|subnet|range|option|next-server",
-  }),
-  source("dhcp", /kea-dhcp4[^/]*\.(conf|json)$/, "/etc/kea/kea-dhcp4*", {
+  source(
+    "dhcp",
+    /(^|\/)dhcpd[^/]*\.conf$/,
+    "/etc/dhcp/dhcpd.conf /etc/dhcp/dhcpd6.conf /etc/dhcp/dhcpd.d/* /etc/dhcpd.conf",
+    {
+      keys: "fixed-address6?|subnet6?|range6?|option|next-server",
+    },
+  ),
+  source("dhcp", /kea-dhcp[46][^/]*\.(conf|json)$/, "/etc/kea/kea-dhcp[46]*", {
     comment: LIKE_C,
-    keys: "ip-address|subnet|pool|routers|domain-name-servers|next-server",
+    keys: "ip-address|ip-addresses|subnet|pool|routers|domain-name-servers|next-server",
     through: "data",
   }),
   source("corosync", /(^|\/)corosync\.conf$/, "/etc/pve/corosync.conf /etc/corosync/corosync.conf", {
@@ -152,9 +157,10 @@ export const FILE_SOURCES: readonly FileSource[] = [
   }),
   source(
     "firewall",
-    /(^|\/)(nftables\.conf|rules\.v4|ufw\/\w+\.rules)$/,
-    "/etc/nftables.conf /etc/sysconfig/nftables.conf /etc/iptables/rules.v4 /etc/sysconfig/iptables /etc/ufw/*.rules /etc/firewalld/*/*.xml",
+    /(^|\/)(nftables\.conf|rules\.v[46]|ufw\/\w+\.rules)$/,
+    "/etc/nftables.conf /etc/sysconfig/nftables.conf /etc/iptables/rules.v[46] /etc/sysconfig/iptables /etc/sysconfig/ip6tables /etc/ufw/*.rules /etc/firewalld/*/*.xml",
   ),
+  source("other", /(^|\/)radvd\.conf$/, "/etc/radvd.conf", { keys: "prefix|route|RDNSS" }),
   source("known-hosts", /known_hosts$/, "/etc/ssh/ssh_known_hosts"),
   source(
     "other",

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { withoutMark } from "#formats/reading/index.js";
-import { tryParseJson } from "#model/index.js";
+import { grouped, tryParseJson } from "#model/index.js";
 
 /** The name of the file in a host's snapshot directory. */
 export const PINS_FILE = "pins.json";
@@ -56,13 +56,23 @@ const unread = z.strictObject({
   why: z.enum(["denied", "large", "no-tool", "failed"]),
 });
 
-const scan = z.strictObject({ version: z.literal(1), found: z.array(place), unread: z.array(unread) }).meta({
-  title: "Pointsman pins",
-  description: "Hard-coded IPv4 addresses on one host (pins.json in its snapshot directory).",
-});
+const scan = z
+  .strictObject({
+    version: z.literal(1),
+    found: z.array(place),
+    foundIpv6: z.array(place).exactOptional().describe("The same for IPv6. Omitted if that was not scanned."),
+    unread: z.array(unread),
+  })
+  .meta({
+    title: "Pointsman pins",
+    description: "Hard-coded addresses on one host (pins.json in its snapshot directory).",
+  });
 
 /** What was found on one host, and what could not be read there. */
-export type Scan = Omit<z.infer<typeof scan>, "version">;
+export type Scan = Omit<z.infer<typeof scan>, "version" | "foundIpv6"> & {
+  /** An earlier version made this scan, and looked only for IPv4. */
+  readonly lacksIpv6?: true;
+};
 /** A file, object, mount or socket that names addresses. */
 export type ScannedPlace = z.infer<typeof place>;
 /** One setting of such a place. */
@@ -72,14 +82,28 @@ export type UnreadPlace = z.infer<typeof unread>;
 
 /** Parses `pins.json`; returns null if it is invalid. */
 export function parseScan(text: string): Scan | null {
-  return scan.safeParse(tryParseJson(withoutMark(text))).data ?? null;
+  const { data } = scan.safeParse(tryParseJson(withoutMark(text)));
+  if (data === undefined) return null;
+  const { found, foundIpv6, unread } = data;
+  if (foundIpv6 === undefined) return { found, unread, lacksIpv6: true };
+  const places = grouped([...found, ...foundIpv6], (each) => each.place);
+  return { found: places.map((same) => ({ ...same[0], lines: same.flatMap(({ lines }) => lines) })), unread };
 }
 
 /** Writes `pins.json`, one place a line. */
 export function renderScan({ found, unread }: Scan): string {
   const list = (items: readonly object[]): string =>
     `[${items.map((item) => `\n${JSON.stringify(item)}`).join(",")}\n]`;
-  return `{"version": 1, "found": ${list(found)}, "unread": ${list(unread)}}\n`;
+  return `{"version": 1, "found": ${list(ofFamily(found, false))}, "foundIpv6": ${list(ofFamily(found, true))}, "unread": ${list(unread)}}\n`;
+}
+
+function ofFamily(found: readonly ScannedPlace[], isIpv6: boolean): readonly ScannedPlace[] {
+  return found.flatMap((each) => {
+    const lines = each.lines
+      .map((one) => ({ ...one, addresses: one.addresses.filter((word) => word.includes(":") === isIpv6) }))
+      .filter(({ addresses }) => addresses.length > 0);
+    return lines.length === 0 ? [] : { ...each, lines };
+  });
 }
 
 /** As published in schemas/pins.schema.json. */

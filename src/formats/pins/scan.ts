@@ -20,6 +20,10 @@ export interface AddressNaming {
 const OCTET = "[0-9]+";
 const quad = (first: string): string => [first, OCTET, OCTET, OCTET].join("[.]");
 
+const HEX = "[0-9A-Fa-f]";
+/** Global and unique local IPv6 addresses. */
+const GROUPS = `([23]${HEX}|[Ff][CDcd])${HEX}${HEX}:[0-9A-Fa-f:]+`;
+
 /** Patterns shared by this scan and the one on hosts; they avoid `{n}` and backslashes, which not every awk supports. */
 export const PATTERNS = {
   jsonKey: '"[A-Za-z0-9_./-]+" *:',
@@ -30,11 +34,11 @@ export const PATTERNS = {
   /** The word after these is the key: `config host`, `name: address`. */
   lead: "^(name|config)$",
   secret: "^(auth_pass|password|secret|token|agent-token)$",
-  address: `[^A-Za-z0-9_.]${quad(OCTET)}`,
+  address: `[^A-Za-z0-9_.](${quad(OCTET)}|${GROUPS})`,
   goesOn: "^([A-Za-z0-9_]|[.][A-Za-z0-9])",
-  extent: `^(/[0-9][0-9]?|/${quad("255")}|-${quad(OCTET)})[^A-Za-z0-9_./-]`,
-  /** Unspecified (block lists contain thousands), loopback, multicast, netmasks, and numbers that are not octets. */
-  nobody: "^(0|127|22[4-9]|2[3-5][0-9])[.]|[0-9][0-9][0-9][0-9]",
+  extent: `^(/[0-9][0-9]?|/1[0-2][0-9]|-${GROUPS}|/${quad("255")}|-${quad(OCTET)})[^A-Za-z0-9_./-]`,
+  /** Unspecified (block lists contain thousands), loopback, multicast, netmasks, numbers that are not octets, and too few groups. */
+  nobody: `^(0|127|22[4-9]|2[3-5][0-9])[.]|^[^:]*[0-9][0-9][0-9][0-9][^:]*$|^${HEX}+${`(:${HEX}+)?`.repeat(6)}:?([/-]|$)`,
 } as const;
 
 const JSON_KEY = new RegExp(PATTERNS.jsonKey, "g");
@@ -47,7 +51,7 @@ const GOES_ON = new RegExp(PATTERNS.goesOn);
 const EXTENT = new RegExp(PATTERNS.extent);
 const NOBODY = new RegExp(PATTERNS.nobody);
 
-/** The IPv4 addresses, networks and ranges of a text outside its comments, each under its key. The script for hosts does the same in awk. */
+/** The addresses, networks and ranges of a text outside its comments, each under its key. The script for hosts does the same in awk. */
 export function scanText(text: string, syntax: Syntax): readonly AddressNaming[] {
   const known = new RegExp(`^(${syntax.keys})$`);
   const through = new RegExp(`^(value|${syntax.through || "value"})$`);

@@ -68,7 +68,8 @@ function readUnread(line: string): readonly UnreadPlace[] {
 }
 
 /** In ss(8) and netstat(8) output, the local address is the first one with a port. Only root sees other users' programs. */
-const SOCKET = /^socket (tcp|udp)6? .*?[ :]((?:\d+\.){3}\d+)\]?(?:%\S+)?:(\d+) /;
+const SOCKET =
+  /^socket (tcp|udp)6? .*?[ :[]((?:\d+\.){3}\d+|(?<!:)(?:[23]\w|f[cd])\w\w:[\da-f:]+)\]?(?:%\S+)?:(\d+) /;
 const PROGRAM = /users:\(\("([^"]+)"| \d+\/([^\s:]+)/;
 
 /** The DHCP client follows its lease, and the members of etcd are moved by the plan. */

@@ -72,6 +72,18 @@ describe.each([
     expect(printed).not.toContain(SECRET);
   });
 
+  it("finds IPv6 addresses, networks, ranges and sockets, but no MAC addresses or times", () => {
+    const words = ["FD00::1", "2001:db8::/112", "fd00::10-fd00::20", "2001:db8:0:0:0:0:0:1"];
+    const text = `${words.join(" ")}\nfe80::1 ::1 52:54:00:12:34:56 2026:10:11:12 2026:\nhttps://[fd00::2]:80 10.0.0.1\n`;
+    const named = { "/etc/hosts": [`1 hosts - ${words.join(" ")}`, "3 hosts - fd00::2 10.0.0.1"] };
+    put({ "etc/hosts": text });
+    expect(told(scanInTree(null, ["/etc/hosts"], () => text))).toEqual(named);
+    expect(told(scan("ss() { echo 'tcp LISTEN 0 9 [fd00::1]:53 [::]:*'; }").found)).toEqual({
+      ...named,
+      "tcp port 53": ["- socket - fd00::1"],
+    });
+  });
+
   it("reports unreadable files and directories, and reads the rest", () => {
     put({ "etc/hosts": "10.0.0.1 n1\n", "etc/exports": "/srv 10.0.0.1\n", "etc/kea/kea-dhcp4.conf": "" });
     chmodSync(join(root, "etc/exports"), 0);

@@ -3,7 +3,7 @@ import { STATEMENT_PARSERS } from "#formats/index.js";
 import { listNixosStatements } from "#formats/nixos/index.js";
 import type { FileStatement } from "#formats/reading/index.js";
 import { attempt, type ConfigurationFile, type ConfigurationTree, type HostId, ok } from "#model/index.js";
-import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
+import { parseIPv4, parseIPv6, parseIp } from "#model/ip/index.js";
 import { type Network, readFormat, recordingTree } from "#simulate/boot/index.js";
 import type { ChangedStatement } from "./compare-statements.js";
 
@@ -32,14 +32,14 @@ export function listDnsServers(text: string): readonly string[] {
     .filter((word) => (parseIPv4(word) ?? parseIPv6(word)) !== null && !/^(?:127\.|::1$)/.test(word));
 }
 
-/** The IPv4 DNS servers in each host's config files. An unreadable file has already been reported by its reader. */
+/** The DNS servers in each host's config files. An unreadable file has already been reported by its reader. */
 export function findStatedServers({ fleet, tree }: Network): NonNullable<CheckInput["statedDns"]> {
   if (fleet === null || tree === null) return [];
   return fleet.hosts.flatMap(({ id: host, configuration }) => {
     const read = attempt(() => ok(configuration.flatMap((entry) => dnsStatements(tree, entry))));
     return (read.ok ? read.value : []).filter(namesServers).flatMap(({ value, source }) =>
       listDnsServers(value)
-        .flatMap((text) => parseIPv4(text) ?? [])
+        .flatMap((text) => parseIp(text) ?? [])
         .map((ip) => ({ host, ip, source })),
     );
   });
