@@ -1,7 +1,15 @@
 import type { NewRoute, Wish } from "#formats/change/index.js";
 import { type EditedRoute, familyOfRoute, formatRoute } from "#formats/editing/index.js";
 import { type LinkName, linkOf, type RouteKey, type Source, vrfOf } from "#model/index.js";
-import { formatIp, formatPrefix, IPV6, type Ip, isOnEveryLink, samePrefix } from "#model/ip/index.js";
+import {
+  type Family,
+  formatIp,
+  formatPrefix,
+  IPV6,
+  type Ip,
+  isOnEveryLink,
+  samePrefix,
+} from "#model/ip/index.js";
 import { type Granting, settle } from "./granting.js";
 import { type AimedDefault, type HostAim, isInSubnet, mainFamily } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
@@ -39,8 +47,19 @@ export function setGateway(
   }
   const link = linkTowards(granting, aim, { ip: gateway, what: `towards \`${text}\``, source });
   if (link === null || isInVrf(granting, aim, link, source)) return;
-  const next = { family, link, gateway, isOnlink: isOnlink ?? old?.isOnlink ?? false, was: old?.was ?? null };
+  const next = {
+    family,
+    link,
+    gateway,
+    isOnlink: isOnlink ?? old?.isOnlink ?? startsOnlink(aim, family),
+    was: old?.was ?? null,
+  };
   aim.defaults = [...aim.defaults.filter((each) => each !== old), next];
+}
+
+/** The `gateway` of ifupdown is on-link. A command in its place would fail next to an advertised route. */
+function startsOnlink({ host }: HostAim, family: Family): boolean {
+  return family === IPV6 && host.configuration.some(({ dialect }) => dialect === "ifupdown");
 }
 
 /**

@@ -18,7 +18,7 @@ import {
 import { formatIp, IPV4, IPV6, isIPv6, parseIp, samePrefix } from "#model/ip/index.js";
 import { useNic } from "./apply-links.js";
 import { type Granting, settle } from "./granting.js";
-import { aimedText, type HostAim, isInSubnet, leasesOfAim, ofFamily } from "./host-aim.js";
+import { aimedText, dynamicLinksOf, type HostAim, isInSubnet, leasesOfAim, ofFamily } from "./host-aim.js";
 import { leaveOut } from "./leased.js";
 import { mistake } from "./messages.js";
 import { requestWork } from "./request-work.js";
@@ -103,7 +103,7 @@ function waysTo(aim: HostAim, server: string): readonly LinkName[] {
     ...leases,
     ...aim.defaults.filter(({ gateway }) => gateway !== null),
     ...aim.addresses,
-    ...aim.configuration.dynamicLinks,
+    ...dynamicLinksOf(aim, IPV6),
   ].map(({ link }) => link);
 }
 

@@ -1,5 +1,4 @@
 import {
-  bareOperation,
   type ConfigurationEditor,
   configurationFacts,
   type Edit,
@@ -24,6 +23,7 @@ import { watchSavedFiles } from "#formats/reading/index.js";
 import { maskTree } from "#formats/secrets/index.js";
 import {
   addTo,
+  bareOperation,
   type ConfigurationFile,
   type ConfigurationTree,
   err,

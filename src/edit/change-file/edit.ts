@@ -36,6 +36,7 @@ import { editSettings } from "./edit-settings.js";
 import { findHostEdits } from "./find-edits.js";
 import { grantChange } from "./grant-change.js";
 import type { SourceFiles } from "./granting.js";
+import { findLeftPrefixes } from "./left-prefixes.js";
 import { type ConfigurationEdit, listEdits } from "./listed-edits.js";
 import { placeWork } from "./place-work.js";
 import { proveEdits } from "./prove-edits.js";
@@ -161,7 +162,8 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
   if (fleets.issues.length > 0) return err(failureOfIssues(fleets.issues, ""));
   proveEdits(tree, edited, { aims: granted.aims, before: before.value.configurations, wanted, read });
   const settings = editSettings(granted, tree, edited);
-  const caveats = [...new Set(granted.caveats)];
+  const left = edited.refusals.length > 0 ? [] : findLeftPrefixes(granted, overlayTree(tree, edited.texts));
+  const caveats = [...new Set([...granted.caveats, ...left])];
   const requested = placeWork(granted, tree, edited);
   const start = fleets.before === loaded.fleet ? before : boot(fleets.before);
   if (!start.ok) return start;

@@ -28,7 +28,15 @@ import { applyVip } from "./virtual-address.js";
 export interface GrantedChange
   extends Pick<
     ChangeContext,
-    "fleet" | "work" | "issues" | "notes" | "caveats" | "refusals" | "renumbered" | "withNewVip"
+    | "fleet"
+    | "work"
+    | "issues"
+    | "notes"
+    | "caveats"
+    | "refusals"
+    | "renumbered"
+    | "oldPrefixes"
+    | "withNewVip"
   > {
   readonly aims: readonly HostAim[];
 }
@@ -60,7 +68,7 @@ export function grantChange(
     }),
   );
   const context: ChangeContext = {
-    ...{ fleet, byHost, sources, read, renumbered: [], withNewVip: new Map() },
+    ...{ fleet, byHost, sources, read, renumbered: [], oldPrefixes: [], withNewVip: new Map() },
     ...{ issues: [], notes: [], caveats: [], refusals: [], settled: new Map(), work: new Map() },
   };
   for (const entry of change.entries) applyEntry(context, entry);

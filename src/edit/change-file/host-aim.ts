@@ -12,6 +12,7 @@ import {
 } from "#formats/editing/index.js";
 import {
   type Address,
+  configurationIn,
   type DeviceFacts,
   type DynamicLink,
   type FlannelBackend,
@@ -217,26 +218,30 @@ export function leasesOfAim({ host, configuration, dhcp }: HostAim): readonly Dy
   ];
 }
 
-/** Whether a link gets its addresses of a family from elsewhere than the files, as by DHCP. */
-export function isDynamic({ configuration }: HostAim, link: LinkName | null, family: Family): boolean {
-  return configuration.dynamicLinks.some(
-    (dynamic) => dynamic.link === link && familyOfLease(dynamic) === family,
-  );
+/** The links that may get addresses of a family from elsewhere than the files, as by DHCP. */
+export function dynamicLinksOf({ configuration }: HostAim, family: Family): readonly DynamicLink[] {
+  const listeners =
+    family === IPV6 ? (configuration.ipv6Daemons ?? []).filter(({ role }) => role === "listens") : [];
+  return [...configurationIn(configuration, family).dynamicLinks, ...listeners];
+}
+
+/** Whether a link is one of those. */
+export function isDynamic(aim: HostAim, link: LinkName | null, family: Family): boolean {
+  return dynamicLinksOf(aim, family).some((dynamic) => dynamic.link === link);
 }
 
 /** The addresses that the host may have from a lease or a router advertisement. */
 export function leasedAddresses(aim: HostAim): readonly Address[] {
-  return aim.booted.addresses.filter(
-    ({ link, ip }) =>
-      isDynamic(aim, link, familyOf(ip)) && !(isIPv6(ip) && aim.facts.addresses.some((own) => own.ip === ip)),
+  return aim.booted.addresses.filter(({ link, ip, origin }) =>
+    isIPv6(ip) ? origin === "dynamic" : isDynamic(aim, link, IPV4),
   );
 }
 
 /** The family that decides if a request names none: IPv4, unless the host has only IPv6. */
 export function mainFamily(aim: HostAim): Family {
   const families = [
-    ...aim.addresses.map(({ ip }) => familyOf(ip)),
-    ...[...aim.configuration.dynamicLinks, ...leasesOfAim(aim)].map(familyOfLease),
+    ...[...aim.originalAddresses, ...aim.addresses, ...leasedAddresses(aim)].map(({ ip }) => familyOf(ip)),
+    ...leasesOfAim(aim).map(familyOfLease),
   ];
   return families.length === 0 || families.includes(IPV4) ? IPV4 : IPV6;
 }

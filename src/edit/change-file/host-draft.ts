@@ -1,5 +1,4 @@
 import {
-  bareOperation,
   compareEdited,
   type EditObstacle,
   type Proposal,
@@ -7,6 +6,7 @@ import {
   withProposal,
 } from "#formats/editing/index.js";
 import type { ConfigurationFile, HostConfiguration } from "#model/index.js";
+import { bareOperation } from "#model/index.js";
 import { readFormat } from "#simulate/boot/index.js";
 import type { HostAim } from "./host-aim.js";
 

@@ -1,10 +1,11 @@
 import type { Wish } from "#formats/change/index.js";
 import type { EditRefusal } from "#formats/editing/index.js";
 import { familyOfRoute } from "#formats/editing/index.js";
-import { configurationIn, type DynamicLink, grouped, isDefaultRoute } from "#model/index.js";
+import { type DynamicLink, grouped, isDefaultRoute } from "#model/index.js";
 import { contains, type Family, familyOf, formatIp, IPV4, IPV6, isOnEveryLink } from "#model/ip/index.js";
 import type { Granting } from "./granting.js";
 import {
+  dynamicLinksOf,
   type HostAim,
   isDynamic,
   isInSubnet,
@@ -70,7 +71,7 @@ function leaseOf(granting: Granting, aim: HostAim, request: Wish): Lease | null 
   const family = familyOfRequest(aim, request);
   const leased = (
     family === IPV6
-      ? configurationIn(aim.configuration, IPV6).dynamicLinks
+      ? dynamicLinksOf(aim, IPV6)
       : leasesOfAim(aim).filter(({ protocol }) => LEASES.has(protocol))
   ).filter(({ link }) => links?.has(link) ?? true);
   const [first] = leased;

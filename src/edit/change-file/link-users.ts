@@ -1,16 +1,17 @@
 import type { EditRefusal, LinkEditOf } from "#formats/editing/index.js";
-import { bareOperation } from "#formats/editing/index.js";
 import { findMissingHelpers } from "#formats/ifupdown/index.js";
 import { listSettings } from "#formats/sysctl/index.js";
 import {
   addressesOfLink,
+  bareOperation,
   type ConfigurationFile,
   etcOf,
   homesOf,
   linkSysctlKey,
   roleOf,
+  viewOf,
 } from "#model/index.js";
-import { formatIp, IPV4, IPV6 } from "#model/ip/index.js";
+import { type Family, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
 import type { ChangeContext } from "./granting.js";
 import { type HostAim, isDynamic, isInSubnet } from "./host-aim.js";
 import type { LinkDraft } from "./link-draft.js";
@@ -65,11 +66,15 @@ function findHolder({ host, tree }: HostAim, move: Move): EditRefusal | null {
 }
 
 function findUnlisted(aim: HostAim, move: Move): EditRefusal | null {
-  const unlisted = addressesOfLink(aim.live ?? { addresses: [] }, move.link).filter(
-    ({ ip, scope }) =>
-      scope === "global" && ![...aim.facts.addresses, ...aim.addresses].some((own) => own.ip === ip),
-  );
-  const other = unlisted[Number(isDynamic(aim, move.link, IPV4))];
+  const unlisted = (family: Family) =>
+    (aim.live === null ? [] : addressesOfLink(viewOf(aim.live, family), move.link)).filter(
+      ({ ip, scope }) =>
+        scope === "global" && ![...aim.facts.addresses, ...aim.addresses].some((own) => own.ip === ip),
+    );
+  // OpenWrt derives static addresses from `ip6assign`, and those move with their interface.
+  const other =
+    unlisted(IPV4)[Number(isDynamic(aim, move.link, IPV4))] ??
+    unlisted(IPV6).find(({ origin }) => origin === undefined && aim.host.os !== "openwrt");
   return other === undefined ? null : linkRefusal.unlisted(move, formatIp(other.ip));
 }
 

@@ -1,5 +1,6 @@
 import type { NewAddress, Wish } from "#formats/change/index.js";
 import { moveManifests } from "#formats/pins/index.js";
+import { tellNetworks } from "#model/index.js";
 import {
   contains,
   covers,
@@ -43,7 +44,9 @@ export function renumberNetwork(entry: Granting, request: Extract<Wish, { kind: 
   }
   for (const aim of granting.aims) follow(granting, aim, moved);
   followNodes(granting, moved);
-  if (isIPv6(from.address)) followSubnets(granting, request, [...moved.keys()]);
+  if (!isIPv6(from.address)) return;
+  granting.oldPrefixes.push(from);
+  followSubnets(granting, request, [...moved.keys()]);
 }
 
 /** A site's prefix holds several subnets. A route to one follows it once all known addresses there have moved. */
@@ -121,7 +124,11 @@ function follow(granting: Granting, aim: HostAim, moved: ReadonlyMap<Ip, Ip>): v
 
 /** A route to pods or Services is meant for a node, so it follows that node also on hosts that the entry does not select. */
 function followNodes({ fleet, byHost, aims }: Granting, moved: ReadonlyMap<Ip, Ip>): void {
-  const networks = fleet.clusters.flatMap(({ podCidr, serviceCidr }) => [podCidr, serviceCidr ?? podCidr]);
+  const configurations = new Map([...byHost].map(([id, aim]) => [id, aim.configuration]));
+  const networks = fleet.clusters.flatMap((cluster) => {
+    const told = tellNetworks(cluster, configurations);
+    return [cluster.podCidr, cluster.serviceCidr, ...(told.podCidrs ?? []), ...(told.serviceCidrs ?? [])];
+  });
   const selected = new Set(aims);
   for (const aim of byHost.values()) {
     if (selected.has(aim)) continue;

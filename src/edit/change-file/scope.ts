@@ -1,7 +1,6 @@
 import { familyOfLease } from "#formats/editing/index.js";
 import { listNicStanzas } from "#formats/ifupdown/index.js";
 import {
-  configurationIn,
   type Fleet,
   isFlannelLink,
   isTransientLink,
@@ -26,6 +25,7 @@ import { quoted } from "#model/text/index.js";
 import type { Granting } from "./granting.js";
 import {
   type AimedAddress,
+  dynamicLinksOf,
   type HostAim,
   isInSubnet,
   leasedAddresses,
@@ -193,10 +193,7 @@ export function linkTowards(
     ].find(({ length }) => length > 0),
   }));
   const { defaults = [], used } = ways.find((way) => way.used ?? way.defaults.length > 0) ?? {};
-  const left =
-    used === undefined && links !== null
-      ? [...links]
-      : namesOf(used ?? configurationIn(aim.configuration, IPV6).dynamicLinks);
+  const left = used === undefined && links !== null ? [...links] : namesOf(used ?? dynamicLinksOf(aim, IPV6));
   const [only = null] = [nearest, leased, namesOf(defaults), left].find(({ length }) => length === 1) ?? [];
   if (only === null) granting.issues.push(mistake.severalLinks(source, aim.host.id, what, left));
   return only;

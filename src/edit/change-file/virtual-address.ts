@@ -9,16 +9,7 @@ import {
   parseServerUrl,
   type Source,
 } from "#model/index.js";
-import {
-  broadcastOf,
-  canonicalIps,
-  contains,
-  formatIp,
-  formatUrlHost,
-  type Ip,
-  isIPv6,
-  prefix,
-} from "#model/ip/index.js";
+import { broadcastOf, contains, formatIp, type Ip, isIPv6, prefix } from "#model/ip/index.js";
 import type { SubnetMove } from "#model/pools/index.js";
 import { hasNixos } from "#plan/planner/index.js";
 import type { ChangeContext } from "./granting.js";
@@ -40,11 +31,10 @@ export function applyVip(context: ChangeContext, cluster: Cluster, entry: VipEnt
   }
   const address = formatIp(entry.ip);
   for (const aim of cluster.servers.flatMap(({ host }) => byHost.get(host) ?? []))
-    aim.newSan =
-      aim.configuration.k3s?.tlsSans.map(canonicalIps).includes(address) === false ? address : null;
+    aim.newSan = aim.configuration.k3s?.tlsSans.includes(address) === false ? address : null;
   for (const aim of [...cluster.servers, ...cluster.agents].flatMap(({ host }) => byHost.get(host) ?? []))
     if (aim.server !== null)
-      aim.server = `https://${formatUrlHost(entry.ip)}:${parseServerUrl(aim.server)?.port ?? joinPortOf(cluster)}`;
+      aim.server = `https://${address}:${parseServerUrl(aim.server)?.port ?? joinPortOf(cluster)}`;
   if (cluster.vip === entry.ip) return;
   setVip(context, { ...cluster, newHolder: entry.holder }, entry.ip);
   if (entry.holder === "keepalived" && hasNixos(cluster, context.fleet))
@@ -135,10 +125,7 @@ function isOnLink(aim: HostAim | undefined, ip: Ip): boolean {
   return (aim?.booted.addresses ?? []).some(({ ip: own, length, scope }) => {
     const network = prefix(own, length);
     return (
-      scope === "global" &&
-      contains(network, ip) &&
-      ip !== network.address &&
-      (isIPv6(ip) || ip !== broadcastOf(own, length))
+      scope === "global" && contains(network, ip) && ip !== network.address && ip !== broadcastOf(own, length)
     );
   });
 }

@@ -1,5 +1,4 @@
 import {
-  bareOperation,
   bootLinks,
   changedFiles,
   compareLinks,
@@ -14,6 +13,7 @@ import {
 import { deviceConfiguration } from "#formats/fleet/index.js";
 import { LINK_WRITERS } from "#formats/index.js";
 import {
+  bareOperation,
   type ConfigurationFile,
   cached,
   err,

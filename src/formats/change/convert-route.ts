@@ -1,6 +1,13 @@
 import { parseIpCommand, whyOfCommand } from "#formats/commands/index.js";
-import { bareOperation, statedMetric } from "#formats/editing/index.js";
-import { type Issue, MAIN_TABLE, type Operation, type Route, type Source } from "#model/index.js";
+import { statedMetric } from "#formats/editing/index.js";
+import {
+  bareOperation,
+  type Issue,
+  MAIN_TABLE,
+  type Operation,
+  type Route,
+  type Source,
+} from "#model/index.js";
 import { findIps, isIPv6 } from "#model/ip/index.js";
 import type { Wish } from "./change.js";
 import { checkFamilies } from "./check-families.js";

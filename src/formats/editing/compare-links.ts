@@ -2,6 +2,7 @@ import {
   attributeOf,
   attributeText,
   type BootStep,
+  bareOperation,
   bootHost,
   consecutiveRuns,
   emptyConfiguration,
@@ -26,7 +27,6 @@ import {
   writtenSteps,
 } from "./configuration-facts.js";
 import { linkOfOperation, stepsOfLink } from "./facts.js";
-import { bareOperation } from "./family.js";
 import type { LinkEdit, LinkEditOf } from "./link-edit.js";
 
 /** The properties of each interface by name. A missing one has its default, and `ANY` is left to the platform. */
@@ -191,6 +191,7 @@ function compareFacts(
     ...moved,
     steps: moved.steps.filter((step) => stays({ link: linkOfOperation(step.operation) })),
     dynamicLinks: moved.dynamicLinks.filter(stays),
+    ipv6Daemons: moved.ipv6Daemons?.filter(stays) ?? [],
   });
   const found = factsOf({ ...after, steps: after.steps.map((step) => moves.reduce(withMovedSysctl, step)) });
   const mayGo = ({ about }: Fact): boolean =>
@@ -234,10 +235,10 @@ function factsOf(configuration: HostConfiguration): ReadonlyMap<string, Fact> {
 function withMove(configuration: HostConfiguration, move: LinkEditOf<"move">): HostConfiguration {
   const rename = <T>(fact: T): T =>
     JSON.parse(JSON.stringify(fact), (_, value: unknown) => (value === move.link ? move.to : value));
-  const { steps, dynamicLinks, dhcpRanges } = configuration;
+  const { steps, dynamicLinks, ipv6Daemons = [], dhcpRanges } = configuration;
   return {
     ...configuration,
-    ...rename({ dynamicLinks, dhcpRanges }),
+    ...rename({ dynamicLinks, ipv6Daemons, dhcpRanges }),
     steps: steps.map((step) =>
       step.operation.kind === "fdb-append"
         ? step

@@ -57,7 +57,7 @@ export function writtenSteps({ steps }: HostConfiguration): readonly BootStep[] 
 
 /** All facts that no edit changes, in boot order. */
 export function otherFacts(
-  { steps, dynamicLinks, dhcpRanges, k3s, issues }: HostConfiguration,
+  { steps, dynamicLinks, ipv6Daemons = [], dhcpRanges, k3s, issues }: HostConfiguration,
   { hasFlagEdits }: { readonly hasFlagEdits: boolean },
 ): readonly Fact[] {
   const fact = (about: Fact["about"], text: string, value: unknown = text): Fact => ({
@@ -71,6 +71,9 @@ export function otherFacts(
   return [
     ...steps.flatMap((about) => otherStep(about).map((text) => ({ about, text }))),
     ...dynamicLinks.map((one) => fact("leases", `${one.protocol} on ${one.link} ${one.metric ?? ""}`, one)),
+    ...ipv6Daemons.flatMap(({ role, link }) =>
+      role === "advertises" ? fact("leases", `router advertisements on ${link}`) : [],
+    ),
     ...dhcpRanges.map((range) => fact("dhcp-ranges", rangeText(range))),
     ...k3sTexts(k3s).map((text) => fact("k3s", text)),
     ...fixed.map((one) =>

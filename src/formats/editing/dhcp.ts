@@ -7,10 +7,12 @@ export function matchDhcp({ dynamicLinks }: HostConfiguration, { link, to }: Dhc
   return isOn === to ? null : `DHCP ${to ? "on" : "off"} for ${link}`;
 }
 
-/** A configuration without the DHCP clients that the edits turn on or off. */
+/** A configuration without the DHCP clients that the edits turn on or off, and the link-local fallback that a first address ends. */
 export function withoutSwitched(configuration: HostConfiguration, edits: readonly Edit[]): HostConfiguration {
-  const dynamicLinks = configuration.dynamicLinks.filter(
-    ({ link, protocol }) => protocol !== "dhcp" || !isSwitched(link, edits),
+  const dynamicLinks = configuration.dynamicLinks.filter(({ link, protocol }) =>
+    protocol === "ipv4ll"
+      ? !edits.some((edit) => edit.subject === "address" && edit.link === link && edit.from === null)
+      : protocol !== "dhcp" || !isSwitched(link, edits),
   );
   return { ...configuration, dynamicLinks };
 }

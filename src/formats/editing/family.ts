@@ -1,4 +1,4 @@
-import type { DynamicLink, HostConfiguration, Operation } from "#model/index.js";
+import type { DynamicLink, HostConfiguration } from "#model/index.js";
 import { isOfIpv4 } from "#model/index.js";
 import { FAMILIES, type Family, familyOf, IPV4, IPV6, type Prefix } from "#model/ip/index.js";
 import type { Edit } from "./edit.js";
@@ -9,11 +9,6 @@ export function familiesIn(...all: readonly HostConfiguration[]): readonly Famil
     steps.some(({ operation }) => operation.kind === "ipv6") ||
     dynamicLinks.some((lease) => familyOfLease(lease) === IPV6);
   return all.some(hasIpv6) ? FAMILIES : [IPV4];
-}
-
-/** An operation without the mark of its family. */
-export function bareOperation(operation: Operation): Operation {
-  return operation.kind === "ipv6" ? operation.operation : operation;
 }
 
 /** The family of an address, route or gateway that is edited; null for other edits. */

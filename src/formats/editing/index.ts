@@ -52,7 +52,7 @@ export {
   type YamlValue,
 } from "./edit-yaml.js";
 export { isRouteToGateway, mentionsLink, mtuSteps, stepsOf, stepsOfLink } from "./facts.js";
-export { bareOperation, familyOfEdit, familyOfLease, familyOfRoute } from "./family.js";
+export { familyOfEdit, familyOfLease, familyOfRoute } from "./family.js";
 export { flagsOf, isAddressFlag, namesOfFlag } from "./flags.js";
 export {
   asGatewayKey,

@@ -72,7 +72,14 @@ function add(files: Stanzas, link: string, to: Cidr): Proposed {
 function insertFirst(stanza: EditedStanza, to: Cidr): Proposal {
   const method = stanza.parsed.method === "manual" ? setMethod(stanza, "static") : [];
   const head = { ...stanza, lastLine: stanza.lastLineOfHead };
-  return [...method, ...addEntries(head, { address: formatPrefix(to) })];
+  return [
+    ...method,
+    ...addEntries(
+      head,
+      { address: formatPrefix(to) },
+      isIPv6(to.address) ? entriesOf(stanza, "address", "netmask") : [],
+    ),
+  ];
 }
 
 /** Debian's ifupdown has one address for each stanza, and several stanzas for each interface; interfaces(5). */

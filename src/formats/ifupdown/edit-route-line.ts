@@ -1,5 +1,4 @@
 import {
-  bareOperation,
   changedKeys,
   type EditedRoute,
   familyOfRoute,
@@ -9,6 +8,7 @@ import {
 } from "#formats/editing/index.js";
 import { startOf } from "#formats/reading/index.js";
 import type { Operation, RouteKey } from "#model/index.js";
+import { bareOperation } from "#model/index.js";
 import { parseIpPrefix, samePrefix } from "#model/ip/index.js";
 import { readCommand } from "./commands.js";
 import { newDraft } from "./draft.js";

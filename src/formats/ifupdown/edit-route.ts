@@ -1,7 +1,6 @@
 import {
   addEntries,
   asGatewayKey,
-  bareOperation,
   countingEntry,
   dropEntry,
   type EditedRoute,
@@ -15,6 +14,7 @@ import {
   setEntry,
   statedMetric,
 } from "#formats/editing/index.js";
+import { bareOperation } from "#model/index.js";
 import { contains, IPV6, prefix } from "#model/ip/index.js";
 import { addAddresses } from "./addresses.js";
 import { newDraft } from "./draft.js";

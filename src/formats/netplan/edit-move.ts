@@ -12,6 +12,8 @@ import {
 } from "#formats/editing/index.js";
 import { wordSet } from "#formats/reading/index.js";
 import type { LinkName } from "#model/index.js";
+import { configurationIn } from "#model/index.js";
+import { FAMILIES, type Family } from "#model/ip/index.js";
 import type { NetplanDevice } from "./document.js";
 import { dropKeys, fileFor, patchDevice, setUnaddressed, withDevices } from "./edit-definition.js";
 import { type DevicePart, type NetplanDevices, partsOf } from "./edit-device.js";
@@ -32,7 +34,7 @@ export function moveSettings(now: () => NetplanDevices, { link, to }: LinkEditOf
     const moved = parts.flatMap(({ map }) => map.items.filter((pair) => isMoved(from, keyOf(pair))));
     if (moved.some(({ value }) => hasAnchor(value)))
       yield { found: "a YAML anchor among its settings", source: from.source };
-    const metric = metricOf(now(), link);
+    const metrics = FAMILIES.map((family) => ({ family, metric: metricOf(now(), link, family) }));
     yield dropKeys(now(), to, target, Object.fromEntries([...COPIED].map((key) => [key, null])));
     yield setUnaddressed(now(), to, false);
     const copy = (part: DevicePart): Proposal => {
@@ -47,14 +49,20 @@ export function moveSettings(now: () => NetplanDevices, { link, to }: LinkEditOf
     yield [...parts.slice(-1).flatMap(copy), ...dropKeys(now(), link, from, dropped)];
     if (from.renderer === "networkd") return;
     yield setUnaddressed(now(), link, true);
-    if (metric === undefined || metric === metricOf(now(), to)) return;
-    const passthrough = { "ipv4.route-metric": `"${metric}"` };
-    yield patchDevice(fileFor(now(), to), target, { networkmanager: { passthrough } });
+    const shifted = metrics.filter(
+      ({ family, metric }) => metric !== undefined && metric !== metricOf(now(), to, family),
+    );
+    const passthrough = Object.fromEntries(
+      shifted.map(({ family, metric }) => [`${family.name.toLowerCase()}.route-metric`, `"${metric}"`]),
+    );
+    if (shifted.length > 0)
+      yield patchDevice(fileFor(now(), to), target, { networkmanager: { passthrough } });
   });
 }
 
 /** NetworkManager gives each type of interface another metric, so another default route could win after a move. */
-function metricOf({ managed }: NetplanDevices, link: LinkName): number | undefined {
+function metricOf(devices: NetplanDevices, link: LinkName, family: Family): number | undefined {
+  const managed = configurationIn(devices.managed, family);
   const routes = stepsOfLink(managed, link).flatMap(({ operation }) =>
     "route" in operation ? operation.route : [],
   );

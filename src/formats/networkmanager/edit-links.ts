@@ -15,7 +15,8 @@ import {
   writtenLines,
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, type LinkName, sha256Of } from "#model/index.js";
-import { addKeys, fileOf, groupOf, profileOf } from "./edit-profile.js";
+import { FAMILIES, IPV4 } from "#model/ip/index.js";
+import { addKeys, fileOf, groupFor, groupOf, profileOf } from "./edit-profile.js";
 import { rankLinks } from "./metrics.js";
 import { profileOptions } from "./parse-profile.js";
 import type { Profile } from "./profile.js";
@@ -166,7 +167,7 @@ function listVlans(
 }
 
 function* move(now: Now, { link, to }: LinkEditOf<"move">): Rewrites {
-  const metrics = new Map([...metricsOf(now())].map(([name, metric]) => [name === link ? to : name, metric]));
+  const metrics = metricsOf(now()).map((each) => (each.link === link ? { ...each, link: to } : each));
   const lines = (fileOf(now(), link)?.groups ?? [])
     .filter(({ name }) => IP_GROUPS.includes(name))
     .flatMap((group) => ["", ...writtenLines(group)])
@@ -180,19 +181,33 @@ function* move(now: Now, { link, to }: LinkEditOf<"move">): Rewrites {
   yield* keepMetrics(now, metrics);
 }
 
-function metricsOf({ activations }: Profiles): ReadonlyMap<LinkName, number> {
-  const used = rankLinks(activations).filter(({ profile }) => profile.ipv4.method.value !== "disabled");
-  return new Map(used.map(({ link, metric }) => [link, metric]));
+interface LinkMetric {
+  readonly link: LinkName;
+  readonly group: string;
+  readonly metric: number;
+}
+
+/** Nearly every profile has IPv6 on `auto`, so that family counts only if it has addresses or routes. */
+function metricsOf({ activations }: Profiles): readonly LinkMetric[] {
+  return FAMILIES.flatMap((family) =>
+    rankLinks(activations, family)
+      .filter(({ setting: { method, addresses, routes } }) =>
+        family === IPV4 ? method.value !== "disabled" : addresses.length + routes.length > 0,
+      )
+      .map(({ link, metric }) => ({ link, group: groupFor(family.unspecified), metric })),
+  );
 }
 
 /** An automatic metric depends on the type of an interface and on the others of that type, so another default route could win. */
-function* keepMetrics(now: Now, metrics: ReadonlyMap<LinkName, number>): Rewrites {
-  for (const link of metricsOf(now()).keys()) {
-    const metric = metrics.get(link);
-    if (metric === undefined || metric === metricsOf(now()).get(link)) continue;
-    yield* set(now, link, "ipv4", {
-      method: valueIn(now(), link, "ipv4", "method") ?? "auto",
-      "route-metric": metric,
+function* keepMetrics(now: Now, metrics: readonly LinkMetric[]): Rewrites {
+  for (const { link, group } of metricsOf(now())) {
+    const [old, young] = [metrics, metricsOf(now())].map(
+      (all) => all.find((each) => each.link === link && each.group === group)?.metric,
+    );
+    if (old === undefined || old === young) continue;
+    yield* set(now, link, group, {
+      method: valueIn(now(), link, group, "method") ?? "auto",
+      "route-metric": old,
     });
   }
 }

@@ -1,5 +1,4 @@
 import {
-  bareOperation,
   type ConfigurationEditor,
   changedFiles,
   changeEditor,
@@ -16,6 +15,7 @@ import {
   type ValueEdit,
 } from "#formats/editing/index.js";
 import {
+  bareOperation,
   type ConfigurationTree,
   configurationIn,
   err,
