@@ -23,7 +23,8 @@ function planOf(before: readonly string[], after: readonly string[]): ReturnType
   const files = (tree: string, lines: readonly string[]): readonly (readonly [string, string])[] =>
     HOSTS.map((host, index) => [`${tree}/${host}.network`, network(index + 1, lines[index] ?? "")]);
   const hosts = HOSTS.map(
-    (host) => `  ${host}: { os: debian, configuration: [{ networkd: ${host}.network }] }`,
+    (host) =>
+      `  ${host}: { os: debian, sysctls: { net.ipv6.conf.all.forwarding: 1 }, configuration: [{ networkd: ${host}.network }] }`,
   );
   const ports = HOSTS.map((host) => `{ host: ${host}, link: eth0 }`).join(", ");
   return planFiles({
@@ -141,6 +142,15 @@ describe("The last gate of a change of IPv6", () => {
       hosts,
     );
   });
+});
+
+it("tests a new gateway outside the fleet before the old addresses go", () => {
+  const linesOf = (network: string): string[] =>
+    [1, 2].map((host) => `Address=${network}::${host}/64\nGateway=${network}::9\n`);
+  const { phases } = gatesOf(readyOf(planOf(linesOf("fd00"), linesOf("fd01"))));
+  expect(
+    phases.map(({ expected }) => expected.some(({ to }) => to === nameTarget("gateway", "IPv6"))),
+  ).toEqual([false, true, true]);
 });
 
 it("leaves a fleet without IPv6 as it is", () => {

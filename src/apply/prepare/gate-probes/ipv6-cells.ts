@@ -11,7 +11,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { changesIpv6, guardedStepsOf, invariantsOf } from "#plan/file/index.js";
+import { changesIpv6, guardedStepsOf, invariantsOf, provesIpv6 } from "#plan/file/index.js";
 import { mayStop, readInvariants } from "../guarded/intent.js";
 import { type CellEnds, type GateProbe, nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
@@ -75,7 +75,9 @@ export function probeIpv6(ready: ReadyPlan, program: RunProgram, live?: Snapshot
         const expected = expect(pair);
         if (expected !== "any") all.set(nameOfCell(pair), { from: pair.from, to: pair.to, expected });
       }
-      const gateways = routed.filter((each) => phase === lastPhase && (each.isFirst || worked(each)));
+      const gateways = routed.filter(
+        (each) => (phase === lastPhase || each.outside.includes(phase)) && (each.isFirst || worked(each)),
+      );
       return [
         ...all.values(),
         ...gateways.map(({ from, to }): Cell => ({ from, to, expected: "delivered" })),
@@ -124,21 +126,35 @@ function choosePairs(all: readonly PingedAddress[], hosts: readonly HostId[]): r
   });
 }
 
+interface Rerouted extends CellEnds {
+  readonly isFirst: boolean;
+  /** The phases after which the host has a new gateway that no host owns. The proof cannot tell whether that exists. */
+  readonly outside: readonly number[];
+}
+
 /** Once IPv6 has changed, each static default route leads to a gateway that exists, unless the host's gateway was dead before. */
-function findRerouted(
-  { plan, states }: ReadyPlan,
-  { hosts }: RunProgram,
-): readonly (CellEnds & { readonly isFirst: boolean })[] {
+function findRerouted({ plan, states }: ReadyPlan, { hosts }: RunProgram): readonly Rerouted[] {
   if (!changesIpv6(plan)) return [];
+  const owned = new Set(
+    [...(states.at(-1)?.hosts.values() ?? [])].flatMap(
+      ({ ipv6 }) => ipv6?.addresses.map(({ ip }) => ip) ?? [],
+    ),
+  );
+  const isFinal = provesIpv6(plan) && plan.guarded === undefined;
   return hosts.flatMap((from) => {
-    const [had, has] = [states[0], states.at(-1)].map((state) =>
-      state?.hosts
+    const routes = states.map((state) =>
+      state.hosts
         .get(from)
-        ?.ipv6?.routes.some(
+        ?.ipv6?.routes.find(
           (route) => isDefaultRoute(route) && route.link !== null && route.protocol !== "ra",
         ),
     );
-    return has ? { from, to: nameTarget("gateway", "IPv6"), isFirst: !had } : [];
+    const outside = routes.flatMap((route, phase) =>
+      isFinal && route?.gateway && route.gateway !== routes[0]?.gateway && !owned.has(route.gateway)
+        ? phase
+        : [],
+    );
+    return routes.at(-1) ? { from, to: nameTarget("gateway", "IPv6"), isFirst: !routes[0], outside } : [];
   });
 }
 
