@@ -146,7 +146,7 @@ export const CHANGE_JOBS: readonly Job[] = [
     run: async (ops) => {
       for (const path of [...ops.site.nodes.map(netplanOf), "hosts/router/etc/network/interfaces"])
         ops.edit(path, "fd00:7::", "fd00:17::");
-      // The proof does not cover IPv6, so a gate must find the mistyped gateway.
+      // The mistyped gateway could be a router outside the fleet, so a gate must find it.
       ops.edit(netplanOf("s2"), '"fd00:17::1"', '"fd00:17::7"');
       await ops.site.sh("pointsman plan -o plan.json --guarded");
       expect(await ops.site.sh(APPLY_HARM, 4)).toMatch(/s2.*gateway/);

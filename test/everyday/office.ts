@@ -70,7 +70,7 @@ operator: desk
 hosts:
 ${nodes.join("\n")}
   hv: { role: hypervisor, os: debian, configuration: [{ ifupdown: hv/interfaces }] }
-  router: { role: router, os: debian, sysctls: { net.ipv4.ip_forward: 1 }, configuration: [{ ifupdown: router/interfaces }, { dnsmasq: router/dnsmasq.conf }] }
+  router: { role: router, os: debian, sysctls: { net.ipv4.ip_forward: 1, net.ipv6.conf.all.forwarding: 1 }, configuration: [{ ifupdown: router/interfaces }, { dnsmasq: router/dnsmasq.conf }] }
   desk: { os: debian, configuration: [{ ifupdown: desk/interfaces }] }
   world: { device: { links: { eth0: [203.0.113.9/24] } } }
 segments:

@@ -39,7 +39,7 @@ async function stateOf(host: keyof typeof FILES): Promise<string> {
     host,
     `ip -o -6 addr show dev eth0 scope global | awk '{print $4}'
      ip -6 route show | grep via | grep -o '^.* via [^ ]* dev eth0'
-     grep -o 'fd00:[0-9]*::[1-3]' ${FILES[host]} | sort -u | tr '\\n' ' '`,
+     grep -o 'fd00:[0-9]*::[1-7]' ${FILES[host]} | sort -u | tr '\\n' ' '`,
   );
 }
 
@@ -48,7 +48,7 @@ function expectedState(network: string): Readonly<Record<keyof typeof FILES, str
   return {
     deb: `${at(1)}/64\ndefault via ${at(3)} dev eth0\n${at(1)} ${at(3)}`,
     net: `${at(2)}/64\ndefault via ${at(3)} dev eth0\n${at(2)} ${at(3)}`,
-    ubu: `${at(3)}/64\nfd00:77::/48 via ${at(2)} dev eth0\n${at(2)} ${at(3)}`,
+    ubu: `${at(3)}/64\nfd00:77::/48 via ${at(7)} dev eth0\n${at(3)} ${at(7)}`,
   };
 }
 
@@ -109,7 +109,7 @@ it("measures IPv6 wherever hosts have it, and reports what their files state and
   ]);
 }, 300_000);
 
-it("tries an IPv6-only change, measures it, writes it, and rolls it back", async () => {
+it("proves an IPv6-only change, measures it, writes it, and rolls it back", async () => {
   expect(await states()).toEqual(expectedState("fd00:9"));
   const trees = ["--from", "old", "--to", "new", "-o", "plan.json"];
   const planned = pointsman("plan", "--fleet", "pointsman.yaml", ...trees);

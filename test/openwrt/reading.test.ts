@@ -129,6 +129,7 @@ describe("A plan for a router with OpenWrt", () => {
       "pointsman.yaml": FLEET,
       "after/gw/network": edited,
     });
-    expect(ofNetifd(planned.file?.gaps)).toEqual([LAN]);
+    const addresses = ["192.168.1.1", "fd00:1::1", "fd12:3456:789a::1"];
+    expect(ofNetifd(planned.file?.gaps)).toEqual([["interruption", ["gw"], addresses, null, 2]]);
   });
 });

@@ -72,7 +72,7 @@ describe("An older plan with IPv6 beside its operations", () => {
       "pointsman.yaml": `version: 1
 name: t
 hosts:
-  gw: { os: debian, configuration: [{ ifupdown: gw }] }
+  gw: { os: debian, sysctls: { net.ipv6.conf.all.forwarding: 1 }, configuration: [{ ifupdown: gw }] }
   n1: { os: debian, configuration: [{ ifupdown: n1 }] }
 segments: { lan: { ports: [{ host: gw, link: e0 }, { host: n1, link: e0 }] } }`,
       ...{ "before/gw": textOf("fd00", 1), "before/n1": textOf("fd00", 2) },

@@ -15,6 +15,7 @@ hosts:
   ubu:
     role: node
     os: ubuntu
+    sysctls: { net.ipv6.conf.all.forwarding: 1 }
     configuration:
       - netplan: ubu/netplan
 segments:

@@ -67,11 +67,15 @@ describe("two sides with the same network", () => {
   });
 
   it("are unknown if they differ in IPv6 settings that take effect only at boot", () => {
-    const more = "[Address]\nAddress=fd00::2/64\nPreferredLifetime=0\n";
-    const result = change({}, { "n2.network": `${network("10.0.0.2/24")}${more}` });
+    const result = change({}, { "n2.network": `${network("10.0.0.2/24")}[IPv6AcceptRA]\nToken=::2\n` });
     expect(result.outcome.kind).toBe("unknown");
     expect(result.unmodelledLines).toContainEqual(
-      expect.objectContaining({ hosts: ["n2"], file: "n2.network", key: "Address.Address", change: "added" }),
+      expect.objectContaining({
+        hosts: ["n2"],
+        file: "n2.network",
+        key: "IPv6AcceptRA.Token",
+        change: "added",
+      }),
     );
   });
 

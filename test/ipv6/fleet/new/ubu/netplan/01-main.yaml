@@ -8,5 +8,5 @@ network:
         - fd00:10::3/64
       routes:
         - to: "fd00:77::/48"
-          via: fd00:10::2
+          via: fd00:10::7
           metric: 50

@@ -8,5 +8,5 @@ network:
         - fd00:9::3/64
       routes:
         - to: "fd00:77::/48"
-          via: fd00:9::2
+          via: fd00:9::7
           metric: 50
