@@ -152,6 +152,7 @@ describe("Collecting from real hosts", () => {
       "hosts/r1/bridge.txt",
       "hosts/r1/conntrack.txt",
       "hosts/r1/fdb.json",
+      "hosts/r1/ip6tables-legacy.txt",
       "hosts/r1/iptables-legacy.txt",
       "hosts/r1/neigh.txt",
       "hosts/r1/resolver.json",
