@@ -49,10 +49,10 @@ describe("A cluster gets a new IPv6 prefix from a change file, and gives it back
 
         expectSuccess(ended);
         await expectAt(lab, given, tree);
-        expect(writes.lost).toEqual([]);
+        expect.soft(writes.lost).toEqual([]);
         // flannel recreates a tunnel whose address changes, and the plan has a caveat for that moment.
         const promised = pings.filter(({ to }) => given.backend === "host-gw" || !to.startsWith("fd00:42:"));
-        expect(promised.filter(({ gaps }) => gaps?.lost !== 0)).toEqual([]);
+        expect.soft(promised.filter(({ gaps }) => gaps?.lost !== 0)).toEqual([]);
       }
     } finally {
       await lab.remove();
@@ -78,21 +78,26 @@ async function expectAt(lab: RenumberLab, { families }: Ipv6Case, tree: Tree): P
   const announced = await announcedAddresses(lab);
   for (const node of lab.nodes) {
     const own = ipv6Of(node[tree]);
-    expect(await lab.sh(node.name, "ip -6 -br addr show dev eth0 scope global -deprecated")).toContain(
-      `${own}/64`,
-    );
-    expect(announced[node.name]).toBe(own);
+    expect
+      .soft(await lab.sh(node.name, "ip -6 -br addr show dev eth0 scope global -deprecated"))
+      .toContain(`${own}/64`);
+    expect.soft(announced[node.name]).toBe(own);
+    // The hidden files are the copies that a rollback needs.
     const state =
-      "ip -6 addr; ip -6 route; bridge fdb; grep -rs . /etc/rancher /etc/netplan /etc/network/interfaces /etc/systemd/network || true";
-    expect((await lab.sh(node.name, state)).split("\n").filter((line) => line.includes(gone))).toEqual([]);
+      "ip -6 addr; ip -6 route; bridge fdb; grep -rs --exclude='.pointsman-*' . /etc/rancher /etc/netplan /etc/network/interfaces /etc/systemd/network || true";
+    expect
+      .soft((await lab.sh(node.name, state)).split("\n").filter((line) => line.includes(gone)))
+      .toEqual([]);
     await lab.sh(
       node.name,
       'ip netns exec standin-pod fping "$@"',
       ...lab.nodes.map(({ pod }) => ipv6Of(pod)),
     );
   }
-  expect(await lab.isEtcdWhole()).toBe(true);
-  expect(await memberList(lab)).toMatchObject(
-    lab.servers.map((node) => ({ addresses: [families[0] === 6 ? ipv6Of(node[tree]) : node.before] })),
-  );
+  expect.soft(await lab.isEtcdWhole()).toBe(true);
+  expect
+    .soft(await memberList(lab))
+    .toMatchObject(
+      lab.servers.map((node) => ({ addresses: [families[0] === 6 ? ipv6Of(node[tree]) : node.before] })),
+    );
 }

@@ -23,7 +23,7 @@ import {
   withoutRouteOptions,
   withView,
 } from "#model/index.js";
-import { FAMILIES, IPV6, type Ip } from "#model/ip/index.js";
+import { FAMILIES, familyOf, IPV6, type Ip } from "#model/ip/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { renderLine, withoutPlaceholders } from "#plan/steps/index.js";
 import { comparableIpv6 } from "./compared-ipv6.js";
@@ -216,7 +216,11 @@ function plain(host: Host, moving: ReadonlySet<Ip>): Host {
     addresses: host.addresses.filter(({ ip }) => !moving.has(ip)),
     routes: host.routes.filter(
       ({ type, destination }) =>
-        !(type === "local" && destination.length === 32 && moving.has(destination.address)),
+        !(
+          type === "local" &&
+          destination.length === familyOf(destination.address).bits &&
+          moving.has(destination.address)
+        ),
     ),
   };
 }

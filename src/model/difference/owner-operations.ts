@@ -54,7 +54,7 @@ function settingsOperations(host: Host, after: Host): readonly Operation[] {
   return (ipv6.length > stages.length ? ipv6 : stages).map(({ settings }, index, all): Operation => {
     const step = { from: all[index - 1]?.settings ?? ends.from, to: settings };
     const expected = (stages[index] ?? stages.at(-1))?.part ?? ownedPart(host);
-    const part = ipv6[index]?.part;
+    const part = (ipv6[index] ?? ipv6.at(-1))?.part;
     const second = part && { announced: host.owners?.ipv6?.announced ?? null, expected: part };
     return {
       kind: "owner-acts",

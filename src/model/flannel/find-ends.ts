@@ -6,7 +6,7 @@ import { findLeftOvers, findSlices } from "../left-overs.js";
 import type { Link } from "../link.js";
 import { isFlannelVxlanName } from "../link-role.js";
 import type { OverlayNode } from "../overlay.js";
-import { flannelAddress } from "./address.js";
+import { findIpv6Gateways, routedAddress } from "./address.js";
 
 /** A host on which flannel runs, with what it would tell the others, and the link of its entries. */
 export interface OverlayEnd {
@@ -23,14 +23,14 @@ export function findEnds(hosts: readonly Host[]): readonly OverlayEnd[] {
   const subnets = new Map(bridged.map((subnet) => [subnet.address, subnet]));
   const lengths = new Set(bridged.map(({ length }) => length));
   const [usualLength = null] = lengths.size === 1 ? lengths : [];
-  const slices = findSlices(hosts);
+  const [slices, gateways] = [findSlices(hosts), findIpv6Gateways(hosts)];
   return hosts.flatMap((host) => {
     const left = findLeftOvers(host, slices);
     const tunnel = host.links.find(
       ({ name }) => isFlannelVxlanName(name, familyOfHost(host)) && !left.has(name),
     );
     const isUsed = host.routes.some(({ link, gateway }) => link === tunnel?.name && gateway !== null);
-    const routed = isUsed ? null : gatewayEnd(host, subnets);
+    const routed = isUsed ? null : gatewayEnd(host, subnets, gateways);
     const end = routed ?? (tunnel === undefined ? null : tunnelEnd(host, tunnel, usualLength));
     const announced = host.owners === undefined ? end?.node.address : host.owners.announced?.ip;
     return end !== null && announced === end.node.address ? [end] : [];
@@ -62,7 +62,11 @@ function lengthOfRoutes(host: Host, link: LinkName): number {
 }
 
 /** flannel announces the first address of the link by which it routes to the pods of others. */
-function gatewayEnd(host: Host, subnets: ReadonlyMap<Ip, Prefix>): OverlayEnd | null {
+function gatewayEnd(
+  host: Host,
+  subnets: ReadonlyMap<Ip, Prefix>,
+  gateways: ReadonlySet<Ip>,
+): OverlayEnd | null {
   const subnet = bridgeNetworkOf(host);
   if (subnet === null) return null;
   const leadsToPods = ({ table, gateway, destination }: Route): boolean =>
@@ -70,7 +74,7 @@ function gatewayEnd(host: Host, subnets: ReadonlyMap<Ip, Prefix>): OverlayEnd | 
     gateway !== null &&
     subnets.get(destination.address)?.length === destination.length;
   const link = host.routes.find(leadsToPods)?.link;
-  const first = flannelAddress(host, link);
+  const first = routedAddress(host, link, gateways);
   if (first === undefined) return null;
   return { state: host, link: first.link, node: { host: host.id, subnet, mac: null, address: first.ip } };
 }

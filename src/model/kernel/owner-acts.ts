@@ -73,15 +73,16 @@ function refuseNodeIp({ owners, addresses }: Host, nodeIp: Ip | undefined): Refu
   return addresses.some(({ ip, dad }) => ip === nodeIp && dad === undefined) ? null : refuse.notItsAddress();
 }
 
-/** The version of flannel is unknown, so a static address must also be the very first, which is all that counted before 0.28. */
+/**
+ * The version of flannel is unknown, so a static address must also be the very first, which is all that counted before 0.28. No command
+ * can move a dynamic one, so either rule will do for it.
+ */
 function refuseFirst(host: Host, announced: AnnouncedAddress | null): Refusal | null {
   if (announced === null) return null;
   const chosen = flannelAddress(host, announced.link);
   const first = host.addresses.find(({ link, scope }) => link === announced.link && scope === "global");
-  const isTaken =
-    chosen?.ip === announced.ip &&
-    chosen.dad === undefined &&
-    (chosen === first || chosen.origin !== undefined);
+  const taken = [chosen, first].filter((each) => each?.ip === announced.ip && each.dad === undefined);
+  const isTaken = taken.length === 2 || taken[0]?.origin !== undefined;
   return isTaken ? null : refuse.notFirst(announced.link);
 }
 

@@ -1,9 +1,9 @@
-import { comparePrefixes, familyOf, IPV6, type Prefix, prefix, prefixKey } from "#model/ip/index.js";
+import { comparePrefixes, familyOf, IPV6, type Ip, type Prefix, prefix, prefixKey } from "#model/ip/index.js";
 import { familiesOfCluster, networkIn, networksOf, podLengthsOf } from "../cluster-families.js";
 import { roleOf } from "../cluster-role.js";
 import { serviceOfRole } from "../distribution.js";
 import { changeViews, familyOfHost, viewOf } from "../family-view.js";
-import { flannelAddress } from "../flannel/address.js";
+import { findIpv6Gateways, routedAddress } from "../flannel/address.js";
 import { rowOf } from "../flannel/entries.js";
 import type { Cluster } from "../fleet.js";
 import type { AnnouncedAddress, Host, HostOwners } from "../host.js";
@@ -23,9 +23,13 @@ export function tellOwners(
   clusters: readonly Cluster[],
   serviceOf: ServiceOf = usualService,
 ): Snapshot {
-  const slices = findSlices(snapshot.hosts.values());
+  if ([...snapshot.hosts.values()].every(({ owners }) => owners !== undefined)) return snapshot;
+  const seen = {
+    slices: findSlices(snapshot.hosts.values()),
+    gateways: findIpv6Gateways(snapshot.hosts.values()),
+  };
   return mapHosts(snapshot, (host) =>
-    host.owners === undefined ? { ...host, owners: ownersOf(host, clusters, serviceOf, slices) } : host,
+    host.owners === undefined ? { ...host, owners: ownersOf(host, clusters, serviceOf, seen) } : host,
   );
 }
 
@@ -50,7 +54,7 @@ function ownersOf(
   host: Host,
   clusters: readonly Cluster[],
   serviceOf: ServiceOf,
-  slices: Slices,
+  { slices, gateways }: { readonly slices: Slices; readonly gateways: ReadonlySet<Ip> },
 ): HostOwners {
   const own = clusters.filter((cluster) => roleOf(cluster, host.id) !== null);
   const [first] = own;
@@ -64,7 +68,10 @@ function ownersOf(
     );
     const podNetworks = stated.length > 0 ? stated : usualPodNetworks(view);
     const owners = { ...shared, podNetworks, announced: null };
-    return { podNetworks, announced: announcedBy(view, owners, findLeftOvers({ ...view, owners }, slices)) };
+    return {
+      podNetworks,
+      announced: announcedBy(view, owners, findLeftOvers({ ...view, owners }, slices), gateways),
+    };
   };
   const [ipv4, ipv6] = [tell(host), host.ipv6 && tell(viewOf(host, IPV6))];
   if (!ipv6?.podNetworks.length) return { ...shared, ...ipv4 };
@@ -82,7 +89,12 @@ function usualPodNetworks(host: Host): readonly Prefix[] {
 }
 
 /** The near end of the tunnel in use; without one the first address on the link by which pods of others are reached. */
-function announcedBy(host: Host, owners: HostOwners, left: ReadonlySet<LinkName>): AnnouncedAddress | null {
+function announcedBy(
+  host: Host,
+  owners: HostOwners,
+  left: ReadonlySet<LinkName>,
+  gateways: ReadonlySet<Ip> = new Set(),
+): AnnouncedAddress | null {
   const { overlay } = host;
   const row = overlay?.table.backend === "host-gw" ? rowOf(overlay.table, host.id) : null;
   if (overlay !== undefined && row !== null) return { link: overlay.link, ip: row.address };
@@ -96,6 +108,6 @@ function announcedBy(host: Host, owners: HostOwners, left: ReadonlySet<LinkName>
     ({ destination, gateway, link }) =>
       gateway !== null && isRoutedByCni(destination, owners) && !(link !== null && left.has(link)),
   );
-  const first = flannelAddress(host, way?.link);
+  const first = routedAddress(host, way?.link, gateways);
   return first === undefined ? null : { link: first.link, ip: first.ip };
 }

@@ -98,7 +98,9 @@ function ipv4Part(content: unknown): unknown {
       .map(ipv4Part);
   if (typeof content !== "object" || content === null) return content;
   return Object.fromEntries(
-    Object.entries(content).flatMap(([key, value]) => (key === "ipv6" ? [] : [[key, ipv4Part(value)]])),
+    Object.entries(content).flatMap(([key, value]) =>
+      key === "ipv6" || key === "isIpv6First" ? [] : [[key, ipv4Part(value)]],
+    ),
   );
 }
 

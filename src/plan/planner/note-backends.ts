@@ -2,6 +2,7 @@ import {
   type Cluster,
   cached,
   familyOfHost,
+  flannelTunnelOf,
   foldOverlays,
   type Host,
   type HostId,
@@ -72,12 +73,14 @@ function noteCluster(cluster: Cluster, { before, after }: SnapshotEnds): readonl
   ]);
 }
 
+/** IPv6 has no table if the nodes' addresses are unknown, or were not read. */
 function inEachFamily([old, next]: Pair): readonly Pair[] {
-  return nodeViewsOf(old).map((view) => [view, viewOf(next, familyOfHost(view))]);
+  const views = old.ipv6?.overlay === undefined ? [old] : nodeViewsOf(old);
+  return views.map((view) => [view, viewOf(next, familyOfHost(view))]);
 }
 
 function afterRestart(old: Host, next: Host): Host {
-  const tunnels = nodeViewsOf(old).map(({ overlay }) => overlay?.link);
+  const tunnels = [old.overlay?.link, old.ipv6?.overlay?.link ?? flannelTunnelOf(IPV6)];
   const keep = (was: Host, is: Host): Host =>
     withOwnedPart(is, withLeftOver(ownedPart(is), ownedPart(was), tunnels));
   const kept = keep(old, next);
@@ -137,7 +140,7 @@ function withLeftOver(
 }
 
 function note(host: Host, isAgent: boolean): Host {
-  const [{ owners }, [{ overlay }]] = [host, nodeViewsOf(host)];
+  const { owners, overlay = host.ipv6?.overlay } = host;
   if (owners === undefined || overlay === undefined) return host;
   const { backend } = overlay.table;
   return { ...host, owners: { ...owners, settings: { kind: "backend", backend, isAgent } } };

@@ -1,5 +1,12 @@
 import type { ClusterBatch, NodeRestart } from "#apply/engine/index.js";
-import { type Cluster, type HostId, isRestart, needsRestart, type Operation } from "#model/index.js";
+import {
+  type Cluster,
+  type HostId,
+  isRestart,
+  isSameValue,
+  needsRestart,
+  type Operation,
+} from "#model/index.js";
 import { buildRunStep, clustersOf, type RunStep } from "#plan/file/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 import { isOfNode, podMtuSetBy } from "#plan/steps/index.js";
@@ -100,9 +107,11 @@ function findRestarts(
     const { host, change, fromStage, toStage } = step;
     const unit = change.stages[0]?.owners?.service ?? null;
     if (unit === null || !has(step, restarts)) return [];
-    return [
-      { host, unit, before: nodeAddressesAt(change, fromStage), after: nodeAddressesAt(change, toStage) },
-    ];
+    const { second: was, ...before } = nodeAddressesAt(change, fromStage);
+    const { second: is, ...after } = nodeAddressesAt(change, toStage);
+    // k3s may have chosen any of several addresses in the second family, which matters only if that changes.
+    if (!was || !is || isSameValue(was, is)) return { host, unit, before, after };
+    return { host, unit, before: { ...before, second: was }, after: { ...after, second: is } };
   });
 }
 

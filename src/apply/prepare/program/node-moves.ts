@@ -20,15 +20,13 @@ import { lastRestartOf } from "#plan/steps/index.js";
 export function nodeAddressesAt(change: HostChange, stage: number): NodeAddresses {
   const end = stage >= lastRestartOf(change) ? change.stages.at(-1) : change.stages[0];
   const now = change.stages[stage];
-  const [first, second] = (end === undefined ? [] : nodeViewsOf(end)).map((view) => {
+  const [first, second] = (end === undefined ? [] : nodeViewsOf(end)).flatMap((view) => {
     const [address, announced] = [
       nodeAddressOf(view),
       now && viewOf(now, familyOfHost(view)).owners?.announced,
     ];
-    return {
-      address: address === null ? "" : formatIp(address),
-      announced: announced ? formatIp(announced.ip) : null,
-    };
+    if (address === null) return [];
+    return { address: formatIp(address), announced: announced ? formatIp(announced.ip) : null };
   });
   const { backend } = settingProbe(now);
   return {
@@ -36,7 +34,7 @@ export function nodeAddressesAt(change: HostChange, stage: number): NodeAddresse
     address: "",
     announced: null,
     ...first,
-    ...(second?.address && { second }),
+    ...(second && { second }),
   };
 }
 
