@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { planChangeFile, planLiveChange } from "../plan-change-file.js";
+import { checkFiles } from "../plan-files.js";
 import { type Ipv6Case, ipv6Files, NEW_PREFIX } from "./ipv6-fleet.js";
 
 const PREFIX = `hosts: all, ${NEW_PREFIX}`;
@@ -91,5 +92,31 @@ describe("A dual-stack cluster", () => {
   it("gets no additional address from which etcd would connect without a certificate", () => {
     const entry = 'hosts: s1, addresses: { add: ["2001:db8:10::99/64"] }';
     expect(whyOf(planChangeFile(filesOf({ families: [6, 4] }, entry)))).toContain("not in its certificates");
+  });
+});
+
+describe("The checks of a cluster with IPv6", () => {
+  const errorsOf = (families: Ipv6Case["families"], at: RegExp, line: string): readonly string[] =>
+    checkFiles(filesOf({ families }, PREFIX, (text) => text.replace(at, `$&${line}\n`))).findings.flatMap(
+      ({ severity, rule }) => (severity === "error" ? rule : []),
+    );
+
+  it.each([
+    [[6, 4], "ip6tables", "tcp --dport 2380", ["cluster-port-closed"]],
+    [[6, 4], "iptables", "tcp --dport 6443", []],
+    [[4, 6], "ip6tables", "tcp --dport 2380", []],
+    [[4, 6], "ip6tables", "udp --dport 8472", ["cluster-port-closed"]],
+  ] as const)(
+    "need a port only in the family that uses it: %j, %s, %s",
+    (families, tool, match, expected) => {
+      expect(
+        errorsOf(families, /address 10.10.0.3.24\n/, `  up ${tool} -A INPUT -p ${match} -j DROP`),
+      ).toEqual(expected);
+    },
+  );
+
+  it("find a virtual IP outside the servers' prefix", () => {
+    expect(errorsOf([6], /home:\n/, "    vip: 2001:db8:10::100")).toEqual([]);
+    expect(errorsOf([6], /home:\n/, "    vip: 2001:db8:11::100")).toEqual(["vip-outside-subnets"]);
   });
 });

@@ -3,16 +3,18 @@ import {
   type ClusterNode,
   cached,
   factsOfService,
+  familiesOfCluster,
   type Host,
   type HostId,
   hasRole,
   linksInUse,
   nodeAddressOf,
+  nodeIpIn,
   portsBetween,
   RKE2_SUPERVISOR,
   type ServicePort,
 } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { type Family, familyOf, IPV4, type Ip } from "#model/ip/index.js";
 import { compileHost, type FlowResult, somePodOf, topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { evaluateUndelivered, filteredNodes, filteredPairs } from "./filtered-flows.js";
@@ -68,6 +70,7 @@ export function findUnmetPodNeeds(input: CheckInput): readonly UnmetNeed[] {
 
 function evaluatePair(input: CheckInput, from: ClusterNode, to: ClusterNode): readonly UnmetNeed[] {
   return [...connections(input, from, to), ...tunnels(from.host, to.host)].flatMap((need) => {
+    if (familyOf(need.to) !== input.family) return [];
     const flow = evaluateUndelivered(input, from.host.id, { to: need.to, port: need.port });
     // Tunnel packets get no reply: the other direction is a separate pair.
     return flow === null || (need.port.protocol === "udp" && flow.verdict === "lost-reply")
@@ -77,8 +80,9 @@ function evaluatePair(input: CheckInput, from: ClusterNode, to: ClusterNode): re
 }
 
 function connections(input: CheckInput, from: ClusterNode, node: ClusterNode): readonly Need[] {
-  const to = input.configurations.get(node.host.id)?.k3s?.nodeIp ?? nodeAddressOf(node.host);
-  if (to === null) return [];
+  const to = nodeIpIn(input.configurations.get(node.host.id)?.k3s, input.family) ?? nodeAddressOf(node.host);
+  // Nodes connect to each other in the primary family of their cluster.
+  if (to === null || input.family !== primaryFamilyOf(input, node)) return [];
   const { listening, owners } = node.host;
   const hasSupervisor =
     listening?.includes(RKE2_SUPERVISOR) === true ||
@@ -94,11 +98,17 @@ function connections(input: CheckInput, from: ClusterNode, node: ClusterNode): r
     }));
 }
 
+function primaryFamilyOf({ fleet }: CheckInput, node: ClusterNode): Family | undefined {
+  const cluster = fleet?.clusters.find(({ name }) => name === node.cluster);
+  return cluster === undefined ? IPV4 : familiesOfCluster(cluster)[0];
+}
+
 /** The pod network tunnels that both nodes have. */
 function tunnels(from: Host, node: Host): readonly Need[] {
   return linksInUse(node).flatMap(({ name: link, type }) => {
     if (!hasRole(link, "pod-gateway", "pod-tunnel") || !linksInUse(from).some((own) => own.name === link))
       return [];
+    if (type.kind !== "vxlan" && link.includes("v6") !== (node.isIpv6View ?? false)) return [];
     const number =
       type.kind === "vxlan" ? type.port : node.wireguard?.find((each) => each.name === link)?.port;
     const to = (type.kind === "vxlan" ? type.local : null) ?? nodeAddressOf(node);

@@ -75,7 +75,7 @@ export function findStranded(
   const own = addressesOf(links).map(({ address }) => address);
   const left = subtractRanges(
     ranges,
-    own.flatMap(({ ip, length }) => (length < 32 ? rangeOfNetwork(ip, length) : [])),
+    own.flatMap(({ ip, length }) => (length < input.family.bits ? rangeOfNetwork(ip, length) : [])),
   );
   if (left.length === 0 || own.length === 0 || hosts.some(hasUnknownAddresses)) return [];
   const topology = topologyOf(input.snapshot);

@@ -1,4 +1,5 @@
 import { type Group, grouped } from "#model/index.js";
+import { FAMILIES } from "#model/ip/index.js";
 import { findUnmetPodNeeds, type UnmetNeed, unmetNeeds } from "../facts/cluster-needs.js";
 import { asFiltered, dropLines, type FilteredFlow, isOfPolicy, traceOf } from "../facts/filtered-flows.js";
 import { fewLines } from "../findings/evidence.js";
@@ -8,6 +9,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 export const clusterPortClosed = defineRule({
   name: "cluster-port-closed",
   harm: "breaks",
+  families: FAMILIES,
   title: "A firewall blocks a cluster port",
   explanation:
     "Nodes need the API server (6443), the RKE2 supervisor (9345), each kubelet (10250) and the pod tunnel's UDP port. Servers also need etcd (2379, 2380). Blocking one breaks the cluster even though ping still works.",

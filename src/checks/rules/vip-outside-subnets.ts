@@ -1,5 +1,5 @@
 import { type Host, isDescribedByFacts, networkOf, type Route } from "#model/index.js";
-import { contains, formatIp, type Ip } from "#model/ip/index.js";
+import { contains, FAMILIES, familyOf, formatIp, formatUrlHost, type Ip } from "#model/ip/index.js";
 import { type ClusterView, clustersOf, endpointOf } from "../facts/cluster-view.js";
 import { findStranded } from "../facts/pool-facts.js";
 import { allAddresses } from "../facts/topology.js";
@@ -9,6 +9,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 /** A virtual IP that no packet can reach, usually because the servers have left its subnet. */
 export const vipOutsideSubnets = defineRule({
   name: "vip-outside-subnets",
+  families: FAMILIES,
   title: "A virtual IP is outside the servers' subnets",
   explanation:
     "A virtual IP moves between servers by ARP, which works only in their subnet. Elsewhere it needs BGP or a route, or nodes and clients lose the API.",
@@ -18,7 +19,8 @@ export const vipOutsideSubnets = defineRule({
 
 function checkCluster(input: CheckInput, { name, vip, members, source }: ClusterView): readonly Found[] {
   const servers = members.flatMap(({ host, isServer }) => (isServer ? host : []));
-  if (vip === null || findStranded(input, servers, [{ first: vip, last: vip }]).length === 0) return [];
+  if (vip === null || familyOf(vip) !== input.family) return [];
+  if (findStranded(input, servers, [{ first: vip, last: vip }]).length === 0) return [];
   const isOfProxy = allAddresses(input.snapshot).some(
     ({ host, address }) => address.ip === vip && !servers.includes(host),
   );
@@ -46,7 +48,7 @@ function checkCluster(input: CheckInput, { name, vip, members, source }: Cluster
       source,
       evidence: fewLines(
         members.flatMap((member) =>
-          endpointOf(member) === address ? `\`${member.host.id}\` joins through it` : [],
+          endpointOf(member) === formatUrlHost(vip) ? `\`${member.host.id}\` joins through it` : [],
         ),
       ),
       wayOut:

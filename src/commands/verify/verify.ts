@@ -34,7 +34,7 @@ import {
   type VerifyScope,
   withDuplicatesLost,
 } from "#monitor/verify/index.js";
-import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
+import { type Network, nodeAddressesIn } from "#simulate/boot/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
 import { findHost } from "../trace/find-host.js";
 
@@ -174,7 +174,7 @@ function scopeOf(network: Network, { hosts: names, ...ways }: VerifyPart): Resul
     snapshot,
     clusters: fleet?.clusters ?? [],
     ...ways,
-    nodeAddressOf: (host) => (snapshot.hosts.has(host) ? nodeAddressOf(network, host) : null),
+    nodeAddressOf: (host) => (snapshot.hosts.has(host) ? (nodeAddressesIn(network, host)[0] ?? null) : null),
     senders: targets.filter((host) => !mute.has(host)),
     targets,
   });

@@ -23,7 +23,8 @@ export type AddressAnswer =
 const ASK_SCRIPT = `
 ${TOOL_PATH}
 address=$1
-held=$(ip -o -4 addr show to "$address/32" 2>/dev/null) || { echo 'no-ip'; exit 0; }
+held=$(ip -o addr show to "$address" 2>/dev/null) || { echo 'no-ip'; exit 0; }
+case $address in *:*) if [ -n "$held" ]; then echo 'holder'; else echo 'no-arp'; fi; exit 0 ;; esac
 link=$(printf '%s\\n' "$held" | sed -n 's/^[0-9]*: *\\([^ ]*\\) .*/\\1/p' | head -n 1)
 if [ -n "$link" ]; then
   echo 'holder'
@@ -85,6 +86,7 @@ export function parseAddressAnswer(observer: HostId, stdout: string): AddressAns
 
 function whyNotHeard(lines: readonly string[]): string {
   if (lines.includes("no-arping")) return "the host has no arping";
+  if (lines.includes("no-arp")) return "the host does not have it, and ARP cannot ask for an IPv6 address";
   if (lines.includes("no-ip")) return "`ip addr` failed on the host";
   if (lines.includes("no-route")) return "the host has no route to the address";
   if (lines.includes("off-link")) return "the address is not on the host's segment, so ARP cannot reach it";

@@ -64,6 +64,7 @@ export {
   formatPrefix,
   hostPrefix,
   hostsDownward,
+  lastIpOf,
   overlaps,
   type Prefix,
   parseCidr,

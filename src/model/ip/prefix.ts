@@ -124,6 +124,11 @@ export function wideSpanOf({ address, length }: Prefix): { readonly from: bigint
   return { from, to: from | ((1n << BigInt(familyOf(address).bits - length)) - 1n) };
 }
 
+/** The last address of a network. */
+export function lastIpOf(network: Prefix): Ip {
+  return familyOf(network.address).fromBits(wideSpanOf(network).to);
+}
+
 /** The addresses between the network's first and its last one, the highest first. */
 export function* hostsDownward(network: Prefix): Generator<Ip, void> {
   const { from, to } = wideSpanOf(network);

@@ -1,4 +1,13 @@
-import { broadcastOf, formatIp, type Ip, networkPart, offsetIp, type Prefix } from "#model/ip/index.js";
+import {
+  compareIps,
+  formatIp,
+  type Ip,
+  lastIpOf,
+  networkPart,
+  offsetIp,
+  type Prefix,
+  prefix,
+} from "#model/ip/index.js";
 import type { HostId } from "../identifiers.js";
 import type { Source } from "../issue.js";
 
@@ -93,12 +102,14 @@ export interface SubnetMove {
 
 /** Whether a range contains an address. */
 export function isInRange({ first, last }: AddressRange, ip: Ip): boolean {
-  return first <= ip && ip <= last;
+  return compareIps(first, ip) <= 0 && compareIps(ip, last) <= 0;
 }
 
 /** Whether two lists of ranges have an address in common. */
 export function shareAddresses(some: readonly AddressRange[], others: readonly AddressRange[]): boolean {
-  return some.some((one) => others.some((other) => one.first <= other.last && other.first <= one.last));
+  return some.some((one) =>
+    others.some((other) => compareIps(one.first, other.last) <= 0 && compareIps(other.first, one.last) <= 0),
+  );
 }
 
 /** The addresses of some ranges that are in none of the others. */
@@ -109,8 +120,12 @@ export function subtractRanges(
   const cut = (range: AddressRange, hole: AddressRange): readonly AddressRange[] =>
     shareAddresses([range], [hole])
       ? [
-          ...(range.first < hole.first ? [{ first: range.first, last: offsetIp(hole.first, -1) }] : []),
-          ...(hole.last < range.last ? [{ first: offsetIp(hole.last, 1), last: range.last }] : []),
+          ...(compareIps(range.first, hole.first) < 0
+            ? [{ first: range.first, last: offsetIp(hole.first, -1) }]
+            : []),
+          ...(compareIps(hole.last, range.last) < 0
+            ? [{ first: offsetIp(hole.last, 1), last: range.last }]
+            : []),
         ]
       : [range];
   return others.reduce((left, hole) => left.flatMap((range) => cut(range, hole)), ranges);
@@ -118,7 +133,7 @@ export function subtractRanges(
 
 /** All addresses of the network that holds an address. */
 export function rangeOfNetwork(ip: Ip, length: number): AddressRange {
-  return { first: networkPart(ip, length), last: broadcastOf(ip, length) };
+  return { first: networkPart(ip, length), last: lastIpOf(prefix(ip, length)) };
 }
 
 /** "10.0.0.5, 10.0.0.240-10.0.0.250". */

@@ -12,7 +12,7 @@ import {
 } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
 import { type ExpectedPair, expectIpv6, expectPairs, type VerifyScope } from "#monitor/verify/index.js";
-import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
+import { type Network, nodeAddressesIn } from "#simulate/boot/index.js";
 import { type Facts, factsOf } from "./facts.js";
 import { type Lens, lensOf, steadyPart } from "./steady-part.js";
 import { watchedViews } from "./watched-views.js";
@@ -65,7 +65,7 @@ export function buildBaseline(network: Network, read: readonly HostId[], sinceMs
     snapshot,
     clusters,
     hasPorts: true,
-    nodeAddressOf: (host) => (snapshot.hosts.has(host) ? nodeAddressOf(network, host) : null),
+    nodeAddressOf: (host) => (snapshot.hosts.has(host) ? (nodeAddressesIn(network, host)[0] ?? null) : null),
     senders: read,
     targets: [...snapshot.hosts.keys()],
   };

@@ -6,9 +6,9 @@ import {
   familyOf,
   formatPrefix,
   type Ip,
+  lastIpOf,
   offsetIp,
   type Prefix,
-  wideSpanOf,
 } from "#model/ip/index.js";
 
 /** The Service network of each member. Older plan files store a single address instead. */
@@ -33,10 +33,9 @@ export function sampleServices(network: Prefix, stages: readonly Host[]): readon
       ...rules.flatMap(({ to }) => to ?? []),
     ])
     .filter((part) => covers(network, part));
-  const lastOf = (part: Prefix): Ip => familyOf(part.address).fromBits(wideSpanOf(part).to);
-  const starts = parts.flatMap((part) => [part.address, offsetIp(lastOf(part), 1)]);
+  const starts = parts.flatMap((part) => [part.address, offsetIp(lastIpOf(part), 1)]);
   const inside = starts.filter(
-    (start) => compareIps(start, network.address) > 0 && compareIps(start, lastOf(network)) < 0,
+    (start) => compareIps(start, network.address) > 0 && compareIps(start, lastIpOf(network)) < 0,
   );
   return [...new Set([offsetIp(network.address, 1), ...inside])].sort(compareIps);
 }

@@ -1,6 +1,6 @@
 import { type Cluster, type Flow, type HostId, joinPortOf } from "#model/index.js";
 import { isDelivered, type PlanOutcome, type RatedChange, refused, unproved } from "#plan/planner/index.js";
-import { nodeAddressOf, type OtherHosts, tellEtcdMembers } from "#simulate/boot/index.js";
+import { nodeAddressOf, nodeFamiliesOf, type OtherHosts, tellEtcdMembers } from "#simulate/boot/index.js";
 import { joinUrlOf, leadsTo } from "./join-url.js";
 import { say } from "./messages.js";
 
@@ -56,12 +56,20 @@ function evaluateReach(
   { after }: OtherHosts,
   rated: RatedChange,
 ): readonly PlanOutcome[] {
-  const own = nodeAddressOf(after, host);
   const others = membersOf(cluster).filter((other) => other !== host);
-  const pairs = others.flatMap((other) => [
-    { from: host, to: nodeAddressOf(after, other) },
-    { from: other, to: own },
-  ]);
+  const pairs = nodeFamiliesOf(after, host).flatMap((family, place) =>
+    others
+      .flatMap((other) => [
+        { from: host, to: nodeAddressOf(after, other, family) },
+        { from: other, to: nodeAddressOf(after, host, family) },
+      ])
+      // The second family often comes from a router, which files do not show.
+      .filter(
+        (flow) =>
+          place === 0 ||
+          (flow.to !== null && rated.verdicts({ ...flow, to: flow.to })?.after.includes("unknown") === false),
+      ),
+  );
   const flows = pairs.flatMap(({ from, to }): Flow | [] => (to === null ? [] : { from, to }));
   const joined = joinUrlOf(after, host)?.ip ?? null;
   const isEvaluated = joined !== null && rated.verdicts({ from: host, to: joined })?.exits === null;
