@@ -214,6 +214,10 @@ describe("IPv6 in a change file", () => {
     );
   });
 
+  it("says why networkd would not use an MTU below 1280", () => {
+    expect(run(dual, "mtu: 1200").facts).toContain("the least that IPv6 needs");
+  });
+
   it("keeps the digits of a host number with two octets", () => {
     const wide = hostIn(
       ["networkd", "e0.network", "[Match]\nName=e0\n[Network]\nAddress=10.0.3.250/16\n"],

@@ -2,7 +2,8 @@
  * Code shared by the editors of all config formats: the type `Edit`, splices of text, sections and YAML, and re-reading an edited file
  * to prove that it has exactly the requested effect.
  *
- * For: each format's editor, which proposes splices, new files or deletions for one edit at a time.
+ * For: each format's editor, which proposes splices, new files or deletions for one edit at a time. Each edit is
+ * looked up and compared in the view of its family.
  * Not for: the syntax or meaning of any format; an editor supplies its own reader.
  * Law: a proposal is kept only if the format's reader finds the requested fact and all others unchanged; otherwise nothing is changed.
  */

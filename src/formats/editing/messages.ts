@@ -1,4 +1,5 @@
 import type { HostConfiguration, Source } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import type { FactDifference } from "./compare-edited.js";
 import type { DhcpEdit, Edit, EditRefusal, FlagEdit, ValueEdit } from "./edit.js";
 import { linkOfOperation, mtuOfLink, stepsOf } from "./facts.js";
@@ -64,7 +65,8 @@ export const say = {
     { about, kind }: Pick<FactDifference, "about" | "kind">,
   ): string => {
     if (edit.subject === "mtu") {
-      if (mtuOfLink(after, edit.link) !== edit.to) return "is overridden by another line that sets the MTU";
+      const mtu = mtuOfLink(after, edit.link);
+      if (mtu !== edit.to) return describeOverride(edit.to, mtu);
     } else if (stepsOf(after, edit, "from").length > 0) return `leaves the old ${edit.subject} set elsewhere`;
     else if (edit.to !== null && stepsOf(after, edit, "to").length !== 1)
       return `does not produce the requested ${edit.subject}`;
@@ -123,6 +125,13 @@ export const say = {
     source,
   }),
 } as const;
+
+/** systemd-networkd raises the MTU of an interface with IPv6. */
+function describeOverride(asked: number, given: number | undefined): string {
+  return asked < IPV6.minMtu && given === IPV6.minMtu
+    ? `gives MTU ${given}, the least that IPv6 needs`
+    : "is overridden by another line that sets the MTU";
+}
 
 function describeSideEffect(
   about: Exclude<FactDifference["about"], "edit">,

@@ -3,7 +3,7 @@ import { STATEMENT_PARSERS } from "#formats/index.js";
 import { listNixosStatements } from "#formats/nixos/index.js";
 import type { FileStatement } from "#formats/reading/index.js";
 import { attempt, type ConfigurationFile, type ConfigurationTree, type HostId, ok } from "#model/index.js";
-import { parseIPv4, parseIPv6, parseIp } from "#model/ip/index.js";
+import { parseIp } from "#model/ip/index.js";
 import { type Network, readFormat, recordingTree } from "#simulate/boot/index.js";
 import type { ChangedStatement } from "./compare-statements.js";
 
@@ -27,9 +27,7 @@ export function findAddedServers(
 
 /** The addresses in a list of DNS servers. Loopback is left out: a local resolver may only start with the change. */
 export function listDnsServers(text: string): readonly string[] {
-  return text
-    .split(/[^\w.:%-]+/)
-    .filter((word) => (parseIPv4(word) ?? parseIPv6(word)) !== null && !/^(?:127\.|::1$)/.test(word));
+  return text.split(/[^\w.:%-]+/).filter((word) => parseIp(word) !== null && !/^(?:127\.|::1$)/.test(word));
 }
 
 /** The DNS servers in each host's config files. An unreadable file has already been reported by its reader. */
