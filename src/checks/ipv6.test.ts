@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { linkName, mapHosts, type Snapshot } from "#model/index.js";
+import { hostId, linkName, mapHosts, type Snapshot } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
 import { buildSnapshot, ip } from "../../test/fleet-builder.js";
 import { withIpv6 } from "../../test/ipv6-builder.js";
@@ -51,7 +51,13 @@ describe("The checks on IPv6", () => {
       "a link-local address on two segments",
       { a: ["addr fe80::7/64 dev e0"], c: ["addr fe80::7/64 dev e0"] },
     ],
-    ["an unlisted router", { a: ["route default via fe80::99 dev e0 metric 100 proto ra"] }],
+    [
+      "an unlisted router",
+      {
+        a: ["route default via fe80::99 dev e0 metric 100 proto ra"],
+        r: ["route default via fe80::99 dev e0"],
+      },
+    ],
     ["an address from DHCPv6", { a: ["addr fd00:1::77/128 dev e0 dynamic"] }],
   ])("find nothing in %s", (_, lines) => {
     expect(check(site(lines))).toEqual([]);
@@ -94,6 +100,13 @@ describe("The checks on IPv6", () => {
       host.id === "r" ? (WIRED.hosts.get(host.id) ?? host) : host,
     );
     expect(check(snapshot)).toEqual([]);
+  });
+
+  it("do not call a DNS server dead for lack of a route that may be advertised", () => {
+    const statedDns = [
+      { host: hostId("r"), ip: ip("fd00:53::53"), source: { file: "r", line: 1, column: 1 } },
+    ];
+    expect(runChecks(buildCase({ snapshot: site(), statedDns }))).toEqual([]);
   });
 
   it("do not run if hosts have only link-local addresses", () => {

@@ -1,5 +1,5 @@
 import type { Host } from "#model/index.js";
-import { contains, FAMILIES, familyOf, formatIp, isOnEveryLink } from "#model/ip/index.js";
+import { contains, FAMILIES, familyOf, formatIp, isIPv6, isOnEveryLink } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { evaluateUndelivered } from "../facts/filtered-flows.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -36,7 +36,7 @@ function findSilent({ id, dnsServers = [] }: Host): readonly Found[] {
     }));
 }
 
-/** A server outside the fleet may well exist, so for it only a missing route counts. */
+/** A server outside the fleet may well exist, so for it only a missing IPv4 route counts: an unlisted router may advertise one for IPv6. */
 function findUnreachable(input: CheckInput): readonly Found[] {
   return (input.statedDns ?? []).flatMap(({ host: id, ip, source }): readonly Found[] => {
     const host = input.snapshot.hosts.get(id);
@@ -48,7 +48,7 @@ function findUnreachable(input: CheckInput): readonly Found[] {
     )
       return [];
     const isRouted = host.routes.some(({ destination }) => contains(destination, ip));
-    if (isRouted && topologyOf(input.snapshot).ownersOf(ip).length === 0) return [];
+    if ((isRouted || isIPv6(ip)) && topologyOf(input.snapshot).ownersOf(ip).length === 0) return [];
     const flow = evaluateUndelivered(input, id, { to: ip, port: { protocol: "udp", number: 53 } });
     if (!flow?.verdicts.every((verdict) => verdict.startsWith("lost"))) return [];
     const subject = formatIp(ip);

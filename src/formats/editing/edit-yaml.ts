@@ -59,7 +59,7 @@ export function setScalar(file: YamlFile, scalar: Scalar, after: string): readon
 }
 
 /** Quotes an IPv6 address or network, because YAML 1.1 allows no plain colon inside brackets. Any other text stays. */
-export function yamlAddress(text: string): string {
+function yamlAddress(text: string): string {
   return parseIPv6Cidr(text) === null ? text : `"${text}"`;
 }
 
