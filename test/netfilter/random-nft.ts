@@ -109,6 +109,9 @@ export function randomNft(random: RandomSource, names: Names): readonly Table[] 
 
 /** A table for both families keeps its IPv4 sets, and some IPv4 rules. */
 function translate(random: RandomSource, family: string, line: string): readonly string[] {
+  // nft 1.0.6 loads such a rule in full, but lists it without its `iiftype`, so no reader can know it.
+  if (/iiftype loopback .*meta protocol ip6/.test(line))
+    return [toIpv6(line.replace(/(.*)meta protocol ip6/, "$1"))];
   if (family !== "ip" && /^add (?:set|map)/.test(line)) return [line, toIpv6(line)];
   if (family === "ip" || /ip6|icmpv6|rt type/.test(line) || random.chance(0.8)) return [toIpv6(line)];
   return [line.replace(/ reject$/, " reject with icmp type host-prohibited")];
