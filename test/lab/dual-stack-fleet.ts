@@ -85,7 +85,7 @@ function vary(draft: Draft, host: HostSpecification): HostSpecification {
   const links = addressableLinks(host);
   const some = (chance: number, line: (link: string) => string): readonly string[] =>
     links.filter(() => random.chance(chance)).map(line);
-  const routes = host.routes.flatMap((line) => varyRoute(draft, host, line));
+  const routes = host.routes.flatMap((line) => varyRoute(draft, host, line)).map(withoutHiddenSource);
   const failed = routes
     .flatMap((line) => /via (\S+ dev e\d)/.exec(line)?.[1] ?? [])
     .filter(() => random.chance(0.05));
@@ -120,6 +120,12 @@ function vary(draft: Draft, host: HostSpecification): HostSpecification {
         .map((line) => `proxy ${line.split("/")[0]} dev ${random.pick(links)}`),
     ],
   };
+}
+
+/** Each next hop of a route has its own `src`, but the kernel prints only the first. So no snapshot could show such a state. */
+function withoutHiddenSource(line: string, _: number, all: readonly string[]): string {
+  const hops = all.filter((other) => other.startsWith(`${line.split(" ")[0]} via `));
+  return hops.length > 1 && hops.includes(line) ? line.replace(/ src \S+/, "") : line;
 }
 
 function varyAddress({ random, second }: Draft, line: string): readonly string[] {

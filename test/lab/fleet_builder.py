@@ -36,7 +36,7 @@ class Fleet:
 
     def set_neighbour_timing(self, timing):
         for host in self.specification["hosts"]:
-            for link in _links_with_neighbours(host):
+            for link in [*_links_with_neighbours(host), "unplugged"]:
                 for key, value in timing.items():
                     self.hosts[host["name"]].write(f"ipv{6 if self.is_dual_stack else 4}/neigh/{link}/{key}", value)
 

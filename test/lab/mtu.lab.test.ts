@@ -1,7 +1,15 @@
 import { expect, it } from "vitest";
 import { hostId, snapshotIn } from "#model/index.js";
 import { IPV4, IPV6, parseIp } from "#model/ip/index.js";
-import { buildSnapshotWorld, evaluateFlow, type World } from "#simulate/dataplane/index.js";
+import {
+  buildChooser,
+  buildSnapshotWorld,
+  evaluateFlow,
+  type FlowKey,
+  startWalk,
+  type World,
+  walkFlow,
+} from "#simulate/dataplane/index.js";
 import { compareFlow } from "./compare.js";
 import { allQuestions, type FleetSpecification, type FlowQuestion } from "./fleet-specification.js";
 import { canBuildNamespaces, type KernelFlow, type Laboratory, openLaboratory } from "./laboratory.js";
@@ -76,8 +84,17 @@ function compare(world: World, flow: KernelFlow): readonly string[] {
   if (comparison.kind === "disagreed") return comparison.differences;
   const isOneWay =
     evaluated.verdicts.length === 1 && evaluated.paths.length === 1 && evaluated.backs.length === 1;
-  const bytes = flow.size === "full" ? evaluated.bytes : undefined;
-  return isOneWay && bytes !== flow.bytes ? [`bytes: kernel ${flow.bytes}, simulator ${bytes}`] : [];
+  const bytes = flow.size === "full" ? finalSizes(world, { host, to, size: flow.size }) : [undefined];
+  return isOneWay && !bytes.includes(flow.bytes) ? [`bytes: kernel ${flow.bytes}, simulator ${bytes}`] : [];
+}
+
+/** Kernels differ in whether a sender learns the MTU below an IPv6 tunnel. In IPv4, one path has one size. */
+function finalSizes(world: World, key: FlowKey): readonly (number | undefined)[] {
+  const sizes: (number | undefined)[] = [];
+  const chooser = buildChooser();
+  do sizes.push(walkFlow(startWalk(world, chooser, false), key).bytes);
+  while (world.family === IPV6 && chooser.advance());
+  return sizes;
 }
 
 /** A busy machine may be too slow for the first check. */

@@ -1,11 +1,19 @@
 import { describe, expect, it } from "vitest";
-import { hostId, linkName, makeUpMac, mapHosts, type Snapshot, snapshotIn } from "#model/index.js";
+import {
+  hostId,
+  linkName,
+  makeUpMac,
+  mapHosts,
+  type Operation,
+  type Snapshot,
+  snapshotIn,
+} from "#model/index.js";
 import { IPV6, mac } from "#model/ip/index.js";
 import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
 import { withIpv6 } from "../../../../test/ipv6-builder.js";
 import { classifyHosts } from "../classes/classes.js";
 import { foldFlows } from "../classes/fold.js";
-import { buildSnapshotWorld, indexHosts } from "../walk/world.js";
+import { buildSnapshotWorld, buildWorld, indexHosts } from "../walk/world.js";
 import { evaluateFlow } from "./flow.js";
 import { evaluateMatrix, evaluateOne } from "./matrix.js";
 
@@ -58,6 +66,12 @@ describe("an IPv6 ping", () => {
     };
     const pinned = mapHosts(fleet(ROUTED), (host) => ({ ...host, neighbours: [wrong] }));
     expect(evaluateOne(pinned, hostId("a"), ip("fd00:1::1")).verdict).toBe("lost");
+  });
+
+  it("does not reach the owner of an address that failed duplicate detection on the sender", () => {
+    expect(explain({ ...ROUTED, a: [...ROUTED.a, "addr fd00:1::1/64 dev e1 failed"] }, "fd00:1::1")).toMatch(
+      /^lost:/,
+    );
   });
 
   it("is answered by a router for the first address of its subnet", () => {
@@ -125,6 +139,50 @@ describe("an IPv6 ping", () => {
     expect(explain({ ...ROUTED, a: [...ROUTED.a, `addr ${added}`] }, "fd00:2::b")).toContain(
       `\`fd00:2::b\` from \`${source}\``,
     );
+  });
+});
+
+describe("what `a` remembers of IPv6", () => {
+  /** The verdicts after a change that ends with these operations on `a`. */
+  function verdictsAfter(
+    old: Lines,
+    now: Lines,
+    to: string,
+    operations: readonly Operation[],
+  ): readonly string[] {
+    const { hosts, segments } = fleet(old);
+    const staged = [...fleet({ ...old, ...now }).hosts.values()].map((host) => {
+      const isAsker = host.id === "a";
+      const left = isAsker ? operations.map(() => host) : [hosts.get(host.id) ?? host];
+      return {
+        id: host.id,
+        stages: [host],
+        way: { left, operations: isAsker ? operations : [], starts: [0, isAsker ? 0 : 1] },
+      };
+    });
+    return evaluateFlow(buildWorld(staged, segments), { host: 0, to: ip(to) }, false).verdicts;
+  }
+
+  it("includes the last owner of an address, until a flush", () => {
+    const [one, two] = [["addr fd00:1::b/64 dev e1"], ["addr fd00:1::c/64 dev e1"]];
+    const change = [{ a: ROUTED.a, b: one, c: two }, { b: two, c: one }, "fd00:1::b"] as const;
+    expect(verdictsAfter(...change, [])).toEqual(["delivered", "lost"]);
+    expect(verdictsAfter(...change, [{ kind: "neighbour-flush", link: null }])).toEqual(["delivered"]);
+  });
+
+  it("includes a redirect to a link-local router, until a flush", () => {
+    const on = (n: number): readonly string[] => [`addr fe80::${n}/64 dev e1`, `addr fd00:1::${n}/64 dev e1`];
+    const r = (n: number): readonly string[] => [FORWARDS, ...on(1), `route default via fe80::${n} dev e1`];
+    // Redirects come from the oldest link-local address, and count only if that is the gateway.
+    const a = ["addr fd00:1::a/64 dev e1", "route default via fe80::ff:fe00:101 dev e1"];
+    const far = "addr fd00:9::9/128 dev e1";
+    const change = [
+      { a, r: r(2), b: [...on(2), far], c: [...on(3), far] },
+      { r: r(3), b: on(2) },
+      "fd00:9::9",
+    ] as const;
+    expect(verdictsAfter(...change, [])).toEqual(["delivered", "lost"]);
+    expect(verdictsAfter(...change, [{ kind: "route-cache-flush" }])).toEqual(["delivered"]);
   });
 });
 

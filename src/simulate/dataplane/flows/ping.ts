@@ -80,7 +80,12 @@ function anycastLink(walk: Walk, { host, link }: Place, packet: Packet): Place["
   if (!isIPv6(packet.destination) || packet.header?.type === "datagram") return null;
   const state = stateOf(walk, host);
   const incoming = state.linkByName.get(link) ?? null;
-  const found = lookupRoute(state, { ...packet, incoming, outgoing: null });
+  const found = lookupRoute(state, {
+    ...packet,
+    incoming,
+    outgoing: null,
+    pick: (paths) => paths[walk.chooser.choose(paths.length)],
+  });
   return found.kind === "found" && found.route.type === "anycast" ? found.route.link : null;
 }
 

@@ -71,7 +71,7 @@ function findRoute(walk: Walk, sending: Sending): OutputRoute {
     preferred: state.family === IPV6 && namesLink(sending) ? asked : undefined,
     mark,
     select: (competitors) => selectDefault(walk, host, competitors),
-    pick: (paths) => choosePath(walk, { host, source: source ?? UNSPECIFIED, destination }, paths),
+    pick: (paths) => choosePath(walk, { host, source: source ?? UNSPECIFIED, destination }, paths, true),
     hear: receiveGateways(walk, host),
   });
   if (!("source" in found)) return found;

@@ -1,5 +1,5 @@
 import type { Route } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
 import { nextHopGateway, nextHopOf } from "../routing/source-address.js";
 import { chooseOnce, note, recallNextHop, stateOf, type Walk } from "../walk/walk.js";
 
@@ -27,6 +27,9 @@ export function choosePath(
   walk: Walk,
   { host, source, destination }: { readonly host: number; readonly source: Ip; readonly destination: Ip },
   paths: readonly Route[],
+  isOwn = false,
 ): Route | undefined {
-  return paths[chooseOnce(walk, `${host} ${source} ${destination} of ${paths.length}`, paths.length)];
+  // The IPv6 hash covers the flow label, which a packet gets only after its first lookup.
+  const label = isOwn && isIPv6(destination) ? "unlabelled" : "";
+  return paths[chooseOnce(walk, `${host} ${source} ${destination}${label} of ${paths.length}`, paths.length)];
 }

@@ -3,7 +3,7 @@ import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import type { SpreadFrame } from "../layer2/spread-frames.js";
 import { type ArpAnswer, answerArp, arpSender } from "../routing/arp-answer.js";
-import { type CompiledLink, neighbourKey } from "../routing/compiled-host.js";
+import type { CompiledLink } from "../routing/compiled-host.js";
 import { HOP_RULE, type UnknownWay } from "../routing/stop.js";
 import type { Hop } from "../walk/explanation.js";
 import {
@@ -18,6 +18,7 @@ import {
   stateOf,
   type Walk,
 } from "../walk/walk.js";
+import { answerMac, doubtStray, expectOverride, holdsIpv6, receiveOverride } from "./advertisements.js";
 import { doubtSilence } from "./doubt-silence.js";
 import type { Egress } from "./egress.js";
 import { type NeighbourQuestion, passesRules } from "./filter-discovery.js";
@@ -38,6 +39,7 @@ export type Resolution =
 /** Finds the next hop's MAC address, from the cache or else by ARP, where the kernel may use any of several replies. */
 export function resolveNeighbour(walk: Walk, egress: Egress): Resolution {
   const { host, link, nextHop } = egress;
+  receiveOverride(walk, egress);
   const cached = cachedMac(walk, host, link, nextHop);
   if (cached !== null) {
     noteCached(walk, egress, cached);
@@ -126,6 +128,12 @@ function chooseAnswer(walk: Walk, egress: Egress, received: Received): Resolutio
   const frames = walk.world.hasStaticBonds || walk.world.bondPorts ? listExchanges(own, [chosen.leg]) : [];
   const [doubt] = frames.flatMap((frame) => doubtSpread(walk, domain, frame) ?? []);
   if (doubt !== undefined) return doubt;
+  if (macs.length > 1)
+    expectOverride(
+      walk,
+      egress,
+      answers.flatMap(({ leg }) => (leg.mac === mac ? [] : leg)),
+    );
   describeAnswer(walk, egress, chosen, macs.length);
   learn(walk, host, link.name, { ip: nextHop, mac });
   return { kind: "resolved", mac };
@@ -184,6 +192,8 @@ function collectAnswers(walk: Walk, question: NeighbourQuestion): Answers {
   const answers = asked.flatMap(({ leg, as }) =>
     as === "own" || as === "proxy" ? [{ mac: leg.mac, leg, as }] : [],
   );
+  const doubt = doubtStray(walk, question, answers);
+  if (doubt !== null) return doubt;
   return {
     kind: "heard",
     answers: answers.filter((answer) => isReceived(walk, question, answer)),
@@ -200,12 +210,8 @@ interface Asked {
 function isReceived(walk: Walk, question: NeighbourQuestion, { leg, mac }: Answer): boolean {
   const { domain, own, sender } = question;
   if (findBondLoss(walk, domain, { kind: "arp-reply", from: leg, to: own })?.kind === "lost") return false;
-  // An advertisement is an IP packet, so a permanent entry decides where it goes.
-  const entry =
-    walk.world.family === IPV6
-      ? stateOf(walk, leg.host).neighbours.get(neighbourKey(leg.link, sender))
-      : undefined;
-  const takers = sendUnicast(walk, domain, leg, entry?.isPermanent ? entry.mac : own.mac);
+  const takers = sendUnicast(walk, domain, leg, answerMac(walk, leg, { ip: sender, mac: own.mac }));
+  if (holdsIpv6(walk, own, question.target)) return false;
   const isTaken = takers.some(({ host, link }) => host === own.host && link === own.link);
   return mac !== own.mac && isTaken && passesRules(walk, question, leg, "back");
 }

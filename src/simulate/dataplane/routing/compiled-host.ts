@@ -2,10 +2,8 @@ import {
   addTo,
   cached,
   familyOfHost,
-  grouped,
   type Host,
   type HostId,
-  isBalanced,
   isVrf,
   type Lease,
   type LinkName,
@@ -21,11 +19,9 @@ import {
   type Family,
   familyOf,
   type Ip,
-  isLinkLocalIp,
   isLoopbackIp,
   type LongestPrefixMatch,
   type Mac,
-  prefixKey,
 } from "#model/ip/index.js";
 import { type CompiledLink, compileLink, isProxyLink } from "./compiled-link.js";
 import { anycastRoutesOf } from "./ipv6-anycast.js";
@@ -42,7 +38,7 @@ export interface CompiledHost {
   readonly linkByName: ReadonlyMap<LinkName, CompiledLink>;
   readonly tables: ReadonlyMap<number, LongestPrefixMatch<Route>>;
   readonly rules: readonly Rule[];
-  /** Whether routes may depend on more than the destination, or the local table has additions. If so, IPv4 validates sources with a full lookup. */
+  /** Whether the rules or the local table differ from the kernel's defaults. If so, IPv4 validates sources with a full lookup. */
   readonly needsFullSourceCheck: boolean;
   readonly ownAddresses: ReadonlySet<Ip>;
   /** Usable cache entries by `neighbourKey`. */
@@ -130,10 +126,7 @@ class LazyHost implements CompiledHost {
 
   get needsFullSourceCheck(): boolean {
     this.#needsFullSourceCheck ??=
-      hasCustomRules(this.host) ||
-      hasCustomLocalRoutes(this.host) ||
-      this.host.links.some(isVrf) ||
-      hasTiedLinks(this.host);
+      hasCustomRules(this.host) || hasCustomLocalRoutes(this.host) || this.host.links.some(isVrf);
     return this.#needsFullSourceCheck;
   }
 
@@ -237,17 +230,4 @@ function hasCustomRules(host: Host): boolean {
 /** Set by the kernel when a route of type local is added by hand (net/ipv4/fib_frontend.c, inet_rtm_newroute). */
 function hasCustomLocalRoutes(host: Host): boolean {
   return host.routes.some((route) => route.type === "local" && route.protocol !== "kernel");
-}
-
-/** Among the routes of one prefix, IPv6 may prefer the link on which the packet, or the request for it, arrived. */
-function hasTiedLinks({ isIpv6View, routes }: Host): boolean {
-  if (!isIpv6View) return false;
-  const routed = routes.filter(
-    ({ type, destination }) => type !== "local" && !isLinkLocalIp(destination.address),
-  );
-  return grouped(routed, ({ table, destination }) => `${table} ${prefixKey(destination)}`).some(
-    (rows) =>
-      new Set(rows.map(({ link }) => link)).size > 1 &&
-      (rows.every(({ metric }) => metric === rows[0]?.metric) ? !rows.every(isBalanced) : rows.length > 2),
-  );
 }

@@ -25,6 +25,8 @@ export function selectIpv6Routes(
   const best = (lowest.length > 0 ? lowest : usable).reduce((one, other) =>
     score(other) > score(one) ? other : one,
   );
+  // The order in which links have joined an anycast address is not known.
+  if (best.type === "anycast" && best.link !== wanted.preferred?.name) return usable;
   if (best.gateway === null) return [best];
   return usable.filter(
     (route) =>

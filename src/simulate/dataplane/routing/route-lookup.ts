@@ -87,6 +87,7 @@ export function routeInLocalTable(host: CompiledHost, address: Ip, link?: Compil
     destination: address,
     incoming: null,
     outgoing: null,
+    pick: host.family === IPV6 ? preferLink(null) : undefined,
   });
   return found?.kind === "found" ? found.route : null;
 }
@@ -226,7 +227,7 @@ function matchPaths(host: CompiledHost, route: Route, { outgoing, pick }: Lookup
   const alive = (route.nextHops ?? []).filter(
     ({ link }) =>
       link !== null &&
-      host.linkByName.get(link)?.link.isUp === true &&
+      (route.type === "anycast" || host.linkByName.get(link)?.link.isUp === true) &&
       (outgoing === null || link === outgoing.name),
   );
   const path = pick(alive.map((hop) => ({ ...route, ...hop })));
