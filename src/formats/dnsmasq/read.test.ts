@@ -32,7 +32,7 @@ describe("The DHCP server of dnsmasq", () => {
     );
     expect(configuration).toMatchObject({
       steps: [],
-      issues: [],
+      issues: [{ code: "dnsmasq/ipv6-range", isOfIpv6: true }],
       dhcpReservations: [{ macs: ["52:54:00:00:00:01"], name: "n1" }],
     });
     expect(configuration.dhcpRanges.map(({ first, last }) => [first, last].map(formatIp))).toEqual([

@@ -89,7 +89,7 @@ function onWire(lease: Lease, hearers: readonly Hearer[], host: Host): Lease {
 }
 
 /** Whether a link of a host sends router advertisements, by its files. */
-export function advertises(configuration: HostConfiguration | undefined, name: LinkName): boolean {
+function advertises(configuration: HostConfiguration | undefined, name: LinkName): boolean {
   return (
     configuration?.ipv6Daemons?.some(({ role, link }) => role === "advertises" && link === name) === true
   );
