@@ -129,7 +129,7 @@ describe("A plan for a router with OpenWrt", () => {
       "pointsman.yaml": FLEET,
       "after/gw/network": edited,
     });
-    const addresses = ["192.168.1.1", "fd00:1::1", "fd12:3456:789a::1"];
+    const addresses = ["192.168.1.1", "fd12:3456:789a::1", "fd00:1::1"];
     expect(ofNetifd(planned.file?.gaps)).toEqual([["interruption", ["gw"], addresses, null, 2]]);
   });
 });

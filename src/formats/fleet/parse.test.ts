@@ -258,7 +258,7 @@ describe("A mistake in a fleet file", () => {
       name: "a bad prefix of a cluster's member",
       text: minimal("clusters:\n  c:\n    servers: [{ host: alpha, podCidr: 10.42.0.0/33 }]\n"),
       expected: [
-        "pointsman.yaml:8:39: fleet/wrong-value: Expected a network such as `10.0.0.0/16` with no host bits set, found `10.42.0.0/33`. Write it like `podCidr: 10.42.0.0/16`.",
+        "pointsman.yaml:8:39: fleet/wrong-value: Expected a network without host bits, or one of each family, such as `10.42.0.0/16,fd00:42::/56`, found `10.42.0.0/33`. Write it like `podCidr: 10.42.0.0/16`.",
       ],
     },
     {
@@ -366,7 +366,7 @@ describe("A mistake in a fleet file", () => {
       name: "a sysctl of another part of the kernel",
       text: "version: 1\nname: home\nhosts:\n  alpha: { sysctls: { net.bridge.bridge-nf-call-iptables: 1 } }\n",
       expected: [
-        "pointsman.yaml:4:23: fleet/sysctl-outside: The sysctl `net.bridge.bridge-nf-call-iptables` is not modelled: it is outside `net.ipv4.`. Check its effect on traffic yourself.",
+        "pointsman.yaml:4:23: fleet/sysctl-outside: The sysctl `net.bridge.bridge-nf-call-iptables` is not modelled: it is outside `net.ipv4.` and `net.ipv6.`. Check its effect on traffic yourself.",
       ],
     },
     {

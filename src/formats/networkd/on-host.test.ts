@@ -155,11 +155,12 @@ describe("the release of systemd", () => {
   it.each([
     ["IPForward=yes", { systemd: "252" }, ["ip_forward=1"], []],
     ["IPForward=yes", { systemd: "257" }, [], ["ip-forward"]],
-    ["IPForward=yes", {}, [], ["forwarding-by-release"]],
+    ["IPForward=ipv4", {}, [], ["forwarding-by-release"]],
+    ["IPForward=yes", {}, [], ["forwarding-by-release", "forwarding-by-release"]],
     ["IPv4Forwarding=yes", { systemd: "252" }, [], ["later-key"]],
     ["IPv4Forwarding=yes", { systemd: "257" }, ["conf.eth0.forwarding=1"], []],
     ["IPv4Forwarding=yes", {}, [], ["forwarding-by-release"]],
-    ["IPForward=yes|IPv4Forwarding=yes", {}, ["conf.eth0.forwarding=1"], []],
+    ["IPForward=ipv4|IPv4Forwarding=yes", {}, ["conf.eth0.forwarding=1"], []],
     ["IPMasquerade=ipv4", {}, ["ip_forward=1"], []],
   ])("decides on %s with %j", (lines, facts, sysctls, expected) => {
     const { steps, codes } = boot(eth0(`[Network]|${lines}`), facts);

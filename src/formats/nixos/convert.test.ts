@@ -246,7 +246,10 @@ it("Settings that do not affect IPv4 packets may be unknown, as may a program's 
       ip -6 route add default via fe80::1 dev eth0
       \${pkgs.iproute2}/bin/ip route add 10.1.0.0/16 dev eth0 || true
     ''; }; }) ];`);
-  expect([facts(host), host.issues]).toEqual([["eth0 to 10.1.0.0/16"], []]);
+  expect([facts(host), host.issues.map(({ isOfIpv6 }) => isOfIpv6)]).toEqual([
+    ["eth0 to 10.1.0.0/16"],
+    [true, true],
+  ]);
 });
 
 it.each([
@@ -259,10 +262,13 @@ it.each([
 describe("WireGuard", () => {
   const peers = (allowed: string): string => `peers = [ { allowedIPs = [ ${allowed} ]; } ];`;
 
-  it("is a link with routes to its peers, and makes nothing else unknown", () => {
+  it("is a link with routes to its peers, and its IPv6 default route leaves IPv4 known", () => {
     const tunnel = read(`networking.wg-quick.interfaces.wg0 = {
       address = [ "10.9.0.1/24" ]; ${peers('"10.9.0.2/32" "10.8.0.0/16" "::/0"')} };`);
-    expect([facts(tunnel), tunnel.issues]).toEqual([["wg0 10.9.0.1", "wg0 to 10.8.0.0/16"], []]);
+    expect([facts(tunnel), tunnel.issues.map(({ isOfIpv6 }) => isOfIpv6)]).toEqual([
+      ["wg0 10.9.0.1", "wg0 to 10.8.0.0/16"],
+      [true],
+    ]);
   });
 
   it.each([peers('"0.0.0.0/0"'), 'postUp = "ip rule add to 10.0.0.0/8 table 5";'])(

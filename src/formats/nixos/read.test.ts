@@ -396,7 +396,12 @@ describe("readNixos with systemd.network and k3s", () => {
       '';
       networks."40-any" = { matchConfig.Name = "en*"; address = [ "10.9.0.1/24" ]; };
     }; }`);
-    expect(found.steps.map(line).map((each) => each.replace(/^systemd-networkd \S+: /, ""))).toEqual([
+    expect(
+      found.steps
+        .filter(({ operation }) => operation.kind !== "ipv6")
+        .map(line)
+        .map((each) => each.replace(/^systemd-networkd \S+: /, "")),
+    ).toEqual([
       "link e mtu 9000",
       'link-add v {"kind":"vlan","id":7,"lower":"e"} mtu 9000',
       'link-add br {"kind":"bridge","isVlanAware":true} mtu 1500 02:00:00:00:00:02',

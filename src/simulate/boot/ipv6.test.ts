@@ -43,6 +43,17 @@ describe("IPv6 at boot", () => {
     ).toEqual([]);
   });
 
+  it("raises no doubt about forwarding in a fleet without it", () => {
+    const doubts = (a: string) => {
+      const files = advertisedSite({ a: `IPForward=yes|IPv4Forwarding=yes|${a}` });
+      const fleet = files["pointsman.yaml"]?.replace("systemd: 257", "") ?? "";
+      return open({ ...files, "pointsman.yaml": fleet }).issues.filter(
+        ({ concerns }) => concerns === "forwarding",
+      ).length;
+    };
+    expect([doubts(""), doubts(STATIC.a)]).toEqual([0, 1]);
+  });
+
   it.each([
     [{}, []],
     [{ b: "" }, ["b"]],

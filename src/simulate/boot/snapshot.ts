@@ -160,12 +160,16 @@ function boot(fleet: Fleet, host: FleetHost, given: Booting): BootResult {
     (issue) => issue.severity === "error" && !result.host.unmodelled.includes(issue),
   );
   const late = distributionOf(fleet, host.id) !== "other" ? k3sSysctls(host) : [];
+  // Without IPv6 packets, a doubt about some of them is only noise.
+  const told = configuration.issues.filter(
+    ({ isOfIpv6, concerns }) => given.hasIpv6 || !isOfIpv6 || !concerns,
+  );
   const { routeros } = configuration;
   const running = forwardIpv6(late.reduce(writeSysctl, result.host), fleet);
   return {
     // An unreadable file may contain anything, so verdicts that depend on this host are unknown, not wrong.
     host: { ...running, ...(routeros && { routeros }), unmodelled: [...result.host.unmodelled, ...unread] },
-    issues: [...new Set([...configuration.issues, ...result.issues])],
+    issues: [...new Set([...told, ...result.issues])],
   };
 }
 
