@@ -337,11 +337,11 @@ describe.each(["files", "live state"])("An edit, planned from %s", (start) => {
     expect((await plan("--guarded")).result).toBe("refused");
   });
 
-  it("moves a NIC with IPv6 into a bridge in one step", async () => {
+  it("needs no guard to move a NIC with IPv6 into a bridge", async () => {
     const text = netplan("s2").replace("/24]", '/24, "fd00::4/64"]');
     const bridged = text.replace("eth0:", "eth0: {}\n  bridges:\n    br0:\n      interfaces: [eth0]");
     const plan = await open({ [netplanOf("s2")]: bridged }, { [netplanOf("s2")]: text }).plan("--guarded");
-    expect([toolsOf(plan), plan.phases]).toEqual([["s2 netplan,k3s"], []]);
+    expect(plan).toMatchObject({ result: "proved", phases: [{ expectedIpv6: expect.any(Array) }] });
   });
 
   it("stays proved if it can be", async () => {

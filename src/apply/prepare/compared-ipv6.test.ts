@@ -1,6 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { IPV6_NOT_READ, mapHosts, type Snapshot, viewOf, withView } from "#model/index.js";
+import {
+  fixedIpv6,
+  IPV6_NOT_READ,
+  mapHosts,
+  type Snapshot,
+  tryOperation,
+  viewOf,
+  withView,
+} from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
+import { operationsToReach } from "#simulate/boot/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
 import { withIpv6 } from "../../../test/ipv6-builder.js";
 import { findMisfits } from "./live-fit.js";
@@ -24,6 +33,18 @@ describe("Live IPv6 compared with a plan", () => {
       "sysctl conf.e0.accept_ra 0",
     ];
     expect(linesOf(networkWith(...OWN, ...more))).toEqual([]);
+  });
+
+  it("fits on a replica, which no router advertises to", () => {
+    const planned = networkWith(
+      "addr fd05::2/64 dev e0 dynamic",
+      "route default via fe80::1 dev e0 proto ra",
+    );
+    const commands = operationsToReach([...planned.hosts.values()]);
+    const ofIpv6 = commands.ok ? commands.value.filter(({ kind }) => kind === "ipv6") : [];
+    const replica = mapHosts(networkWith(), (host) => ofIpv6.reduce(tryOperation, host));
+    expect([...replica.hosts.values()].flatMap(fixedIpv6)).toMatchObject([{ ip: "fd05::2" }]);
+    expect(linesOf(replica, planned)).toEqual([]);
   });
 
   it("does not fit with other static addresses or routes", () => {

@@ -1,5 +1,14 @@
 import { findDisturbedLinks } from "#model/difference/index.js";
-import { bareOperation, fixedIpv6, type Host, isIpv6Read, mapHosts, type Snapshot } from "#model/index.js";
+import {
+  bareOperation,
+  fixedIpv6,
+  type Host,
+  isIpv6Read,
+  mapHosts,
+  type Route,
+  routeSlot,
+  type Snapshot,
+} from "#model/index.js";
 import { formatIp, IPV6 } from "#model/ip/index.js";
 import { provesIpv6 } from "#plan/file/index.js";
 import type { ReadyPlan } from "./program/ready-plan.js";
@@ -32,7 +41,8 @@ const FORWARDING = "conf.all.forwarding";
  * The part of a live host's IPv6 view that must match the plan's. If either was not read in full, these are the addresses that the plan
  * knows. Of the sysctls only a router's forwarding counts, because network daemons set the others as they need them.
  */
-export function comparableIpv6(found: Host, wanted: Host, later: readonly Host[]): Host {
+export function comparableIpv6(live: Host, wanted: Host, later: readonly Host[]): Host {
+  const found = withoutAdvertised(live, wanted);
   const known = new Set([...wanted.addresses, ...later.flatMap(fixedIpv6)].map(({ ip }) => ip));
   if (!isIpv6Read(found) || !isIpv6Read(wanted))
     return { ...wanted, addresses: found.addresses.filter(({ ip }) => known.has(ip)) };
@@ -43,6 +53,18 @@ export function comparableIpv6(found: Host, wanted: Host, later: readonly Host[]
     ({ ip, length, scope }) => known.has(ip) || (length < IPV6.bits && scope !== "link"),
   );
   return { ...found, addresses, sysctls };
+}
+
+/** What routers gave the plan's host is static on its replica. */
+function withoutAdvertised(live: Host, wanted: Host): Host {
+  const keyOf = (route: Route): string => `${routeSlot(route)} ${route.gateway} ${route.link}`;
+  const ips = new Set(wanted.addresses.flatMap(({ ip, origin }) => (origin === "dynamic" ? ip : [])));
+  const routes = new Set(wanted.routes.filter(({ protocol }) => protocol === "ra").map(keyOf));
+  return {
+    ...live,
+    addresses: live.addresses.filter(({ ip }) => !ips.has(ip)),
+    routes: live.routes.filter((route) => !routes.has(keyOf(route))),
+  };
 }
 
 /** Says why the steps of a host cannot run on its live IPv6: they would lose an address that the plan does not know, or need iproute2. */
