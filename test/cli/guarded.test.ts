@@ -337,11 +337,14 @@ describe.each(["files", "live state"])("An edit, planned from %s", (start) => {
     expect((await plan("--guarded")).result).toBe("refused");
   });
 
-  it("needs no guard to move a NIC with IPv6 into a bridge", async () => {
+  it("moves a NIC with IPv6 into a bridge in one step, unless IPv6 is proved", async () => {
     const text = netplan("s2").replace("/24]", '/24, "fd00::4/64"]');
     const bridged = text.replace("eth0:", "eth0: {}\n  bridges:\n    br0:\n      interfaces: [eth0]");
     const plan = await open({ [netplanOf("s2")]: bridged }, { [netplanOf("s2")]: text }).plan("--guarded");
-    expect(plan).toMatchObject({ result: "proved", phases: [{ expectedIpv6: expect.any(Array) }] });
+    // The snapshot has no IPv6.
+    expect([toolsOf(plan), plan.phases.map(({ expectedIpv6 }) => expectedIpv6 !== undefined)]).toEqual(
+      start !== "files" ? [["s2 netplan,k3s"], []] : [[], [true]],
+    );
   });
 
   it("stays proved if it can be", async () => {
