@@ -13,6 +13,7 @@ import { runProgram } from "../run-program.js";
 const folder = mkdtempSync(join(tmpdir(), "pointsman-only-"));
 const work = join(folder, "work");
 const TIMEOUT_MS = 240_000;
+const PROGRAM = [process.execPath, join(ROOT, "bin", "pointsman")];
 let site: ChildProcessWithoutNullStreams;
 
 function on(host: string, ...words: readonly string[]): Promise<Run> {
@@ -25,7 +26,7 @@ function on(host: string, ...words: readonly string[]): Promise<Run> {
 }
 
 async function pointsman(code: number, ...args: readonly string[]): Promise<string> {
-  const run = await on("a", process.execPath, join(ROOT, "bin", "pointsman"), ...args);
+  const run = await on("a", ...PROGRAM, ...args);
   expect(run.code, run.stdout + run.stderr).toBe(code);
   return run.stdout;
 }
@@ -82,9 +83,17 @@ it(
 );
 
 it(
-  "explains a lost route on a host that only its router still reaches, and its fix restores every predicted flow",
+  "reports and explains a lost route on a host that only its router still reaches, and its fix restores every predicted flow",
   async () => {
+    writeFileSync(join(work, "events"), "");
+    const events = expect.poll(() => readFileSync(join(work, "events"), "utf8"), { timeout: TIMEOUT_MS });
+    await on("a", "sh", "-c", '"$@" watch --interval 1s >events 2>&1 & echo $! >pid', "sh", ...PROGRAM);
+    await events.toContain("first baseline");
     await on("c", "ip", "-6", "route", "del", "default");
+    await events.toContain("route ::/0 is missing");
+    await on("a", "sh", "-c", "kill $(cat pid)");
+
+    writeFileSync(join(work, "jump"), "Include /etc/ssh/ssh_config\n");
     const { causes, symptoms, ipv6Symptoms }: Diagnosis = JSON.parse(
       await pointsman(0, "diagnose", "--json"),
     );

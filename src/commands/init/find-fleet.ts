@@ -19,7 +19,7 @@ import {
 } from "#hosts/discover/index.js";
 import { askPings, inParallel, measureCells, SMALL_PING } from "#hosts/probe/index.js";
 import type { HostId, NoSession } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp, type Ip, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
 import type { InitLogins } from "./logins.js";
 import { askMachine, inspect, type Machine, withPins } from "./machine.js";
 import { say } from "./messages.js";
@@ -77,6 +77,7 @@ export async function findFleet(request: SearchRequest): Promise<SearchResult> {
   const seenNext = new Set(search.strangers(withLogin).map(({ mac }) => mac));
   const reasonOf = (one: Stranger): NoLogin => {
     if (isTalos(one, search.machines)) return { why: say.talos };
+    if (one.addresses.every(({ ip }) => isIPv6(ip) && isLinkLocalIp(ip))) return { why: say.linkLocal };
     if (!one.mayBeAsked) return { why: say.notPrivate };
     const isAskedNext = seenNext.has(one.mac);
     return why.get(one.mac) ?? { why: isAskedNext ? say.askedNext : say.onlyKnownHere, isAskedNext };

@@ -10,6 +10,7 @@ export const say = {
   noWay: "no connection to it is configured",
   askedNext: "not tried yet, because only a neighbour lists it. The next `pointsman init` tries it.",
   onlyKnownHere: "not tried, because only this machine lists it. Pass it to `pointsman init` to try.",
+  linkLocal: "not tried, because its address is link-local",
   notPrivate: "not tried, because its address is not private.",
   talos: "it runs Talos, which has no SSH. Change its network by hand with `talosctl`.",
   stays: (name: string, ssh: string, seenAt: readonly string[]): string =>

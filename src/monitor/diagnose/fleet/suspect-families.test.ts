@@ -6,13 +6,16 @@ import {
   type Operation,
   type Snapshot,
   snapshotIn,
+  viewOf,
+  withView,
 } from "#model/index.js";
 import { type Family, IPV4, IPV6, mac } from "#model/ip/index.js";
 import { evaluateMatrix } from "#simulate/dataplane/index.js";
+import { filtersOf } from "../../../../test/firewall-builder.js";
 import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
 import { ipv6Operation, withIpv6 } from "../../../../test/ipv6-builder.js";
 import type { Diagnosis } from "../diagnosis.js";
-import { fixed } from "../hypotheses/hypothesis.js";
+import { fixed, withHost } from "../hypotheses/hypothesis.js";
 import { outcomeOf } from "../scene/flows.js";
 import { diagnoseNetwork } from "./diagnose-network.js";
 
@@ -47,7 +50,10 @@ function diagnose(id: string, ...faults: readonly (string | Operation)[]): Diagn
   const operations = faults.map(
     (each): Operation => (typeof each === "string" ? { kind: "ipv6", operation: ipv6Operation(each) } : each),
   );
-  const snapshot = fixed(HEALTHY, { mend: [{ host: hostId(id), operations }] });
+  return explain(fixed(HEALTHY, { mend: [{ host: hostId(id), operations }] }));
+}
+
+function explain(snapshot: Snapshot): Diagnosis {
   const measurement = {
     at: "2026-01-01T00:00:00Z",
     pairs: measure(snapshot, IPV4),
@@ -125,4 +131,27 @@ it("gives one cause for a link that is down in both families", () => {
   expect(causes).toMatchObject([
     { class: "link-down", explains: { symptoms: symptoms.length + ipv6Symptoms.length } },
   ]);
+});
+
+it("blames a rule that drops neighbour discovery, but takes one that drops pings as intended", () => {
+  const [deaf, mute] = [135, 128].map((type) => {
+    const rules = [`-A INPUT -p ipv6-icmp -m icmp6 --icmpv6-type ${type} -j DROP`];
+    return explain(
+      withHost(HEALTHY, hostId("c"), (own) =>
+        withView(own, { ...viewOf(own, IPV6), ...filtersOf(own, rules, IPV6) }),
+      ),
+    );
+  });
+  expect(deaf?.causes).toMatchObject([
+    { class: "arp-off", hosts: ["c"], decide: { command: "ip6tables-save -c" } },
+  ]);
+  expect([mute?.causes, mute?.ipv6Intended?.length]).toEqual([[], 4]);
+});
+
+it("names a second router that advertises itself and does not forward", () => {
+  const rogue = HEALTHY.hosts.get(hostId("b"))?.ipv6?.addresses.find(({ scope }) => scope === "link")?.ip;
+  expect(diagnose("a", `route default via ${rogue} dev e0 metric 100 proto ra`).causes[0]).toMatchObject({
+    class: "route-shadows",
+    summary: expect.stringContaining("a router advertisement"),
+  });
 });

@@ -25,12 +25,14 @@ interface Drop extends NonNullable<Hop["filter"]> {
   readonly flow: SceneFlow;
 }
 
-function classOf({ carrying, hook }: Drop): Hypothesis["class"] {
+function classOf({ carrying, hook, isOfDiscovery }: Drop): Hypothesis["class"] {
+  if (isOfDiscovery) return "arp-off";
   if (carrying === "tunnel") return "vxlan-port-blocked";
   return hook === "forward" ? "forward-drop" : "host-firewall-drops-cluster-ports";
 }
 
-function packetsOf({ flow, port, carrying }: Drop): string {
+function packetsOf({ flow, port, carrying, isOfDiscovery }: Drop): string {
+  if (isOfDiscovery) return "neighbour discovery (ICMPv6 types 135 and 136)";
   if (carrying === "tunnel") return `UDP ${port?.number} (the pod network tunnel)`;
   const what =
     flow.probe.kind === "tcp" ? `TCP ${flow.probe.port}` : flow.pod === undefined ? "pings" : "pod traffic";

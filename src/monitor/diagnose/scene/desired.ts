@@ -82,6 +82,7 @@ export function findBarrier(scene: Scene, flow: SceneFlow): SceneFact | null {
 /** null if no rule or route refuses it. */
 function isDroppedWrongly(scene: Scene, flow: SceneFlow, isNeeded: boolean): boolean | null {
   const drop = lastDrop(scene.snapshot, flow);
+  if (drop?.filter?.isOfDiscovery) return true;
   if (drop?.filter !== undefined)
     return isNeeded && (drop.filter.carrying === "tunnel" || isOfPlainPods(scene, flow));
   // A route that rejects a host of the fleet counts as a fault, unless files show that it is intended.
@@ -174,7 +175,9 @@ function asMeant(scene: Scene): Snapshot {
 /** No file says which IPv6 router is meant, so any that advertises itself may be. */
 function withRouters(scene: Scene, live: Host, meant: Host): Host {
   if (!meant.isIpv6View) return meant;
-  const routes = meant.routes.map((route) => (route.protocol === "ra" ? withoutRouteOptions(route) : route));
+  const routes = meant.routes.map((route) =>
+    route.protocol === "ra" ? { ...withoutRouteOptions(route), metric: scene.family.defaultMetric } : route,
+  );
   const missed = findMissedRouter(scene, live);
   return { ...meant, routes: missed ? [missed.route, ...routes] : routes };
 }

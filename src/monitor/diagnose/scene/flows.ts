@@ -55,9 +55,10 @@ export function outcomeOf(snapshot: Snapshot, flow: SceneFlow): SceneOutcome {
   return verdicts.includes("delivered") ? "either" : "lost";
 }
 
-/** Where the model drops a flow, if it does. */
+/** Where the model drops a flow, if it does. A rule that drops neighbour discovery says more than the silence after it. */
 export function lastDrop(snapshot: Snapshot, flow: SceneFlow): Hop | undefined {
-  return walk(snapshot, flow, true).hops.findLast(({ decision }) => decision === "drop");
+  const drops = walk(snapshot, flow, true).hops.filter(({ decision }) => decision === "drop");
+  return drops.findLast(({ filter }) => filter?.isOfDiscovery) ?? drops.at(-1);
 }
 
 /** Whether a flow depends on a host's address, either as its destination or as the address by which the host is known. */

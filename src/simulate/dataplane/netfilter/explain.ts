@@ -3,7 +3,7 @@ import type { Source } from "#model/index.js";
 import { formatIp, formatUrlHost, type Ip, isIPv6 } from "#model/ip/index.js";
 import type { Question } from "../walk/asked.js";
 import type { Hop } from "../walk/explanation.js";
-import { portOf, type Tuple } from "../walk/header.js";
+import { isDiscovery, portOf, type Tuple } from "../walk/header.js";
 import type { Held, Station } from "../walk/held.js";
 import { note, type Walk } from "../walk/walk.js";
 import type { Base, ChainOutcome, RulePlace } from "./chain.js";
@@ -46,6 +46,7 @@ export function noteOutcome(
       hook: station.hook,
       carrying: walk.carrying,
       ...(port === null ? {} : { port }),
+      ...(isDiscovery(passage.held) && { isOfDiscovery: true }),
       ...(hasFailedReversePath ? { failedReversePath: true } : {}),
     },
   });

@@ -31,6 +31,8 @@ interface FilterHop {
   readonly carrying: Carrying;
   /** Where the packet was going; missing for ICMP. */
   readonly port?: ServicePort;
+  /** The packet was a neighbour solicitation or advertisement. */
+  readonly isOfDiscovery?: true;
   /** The packet failed a reverse path test before this decision. */
   readonly failedReversePath?: true;
 }
