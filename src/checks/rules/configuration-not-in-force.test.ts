@@ -76,9 +76,13 @@ describe("configuration-not-in-force with IPv6", () => {
     ]);
   });
 
+  it("misses an address in an older snapshot that has none of IPv6", () => {
+    expect(evidenceOf(ADDRESS, BARE)).toEqual(["the host has no IPv6 address on that interface"]);
+  });
+
   it("reports nothing of what was not read, or of a link without a carrier", () => {
     const ipv6 = { ...EMPTY_IPV6, unmodelled: [IPV6_NOT_READ] };
-    expect(evidenceOf(ADDRESS, BARE)).toEqual([]);
+    expect(evidenceOf(GATEWAY, BARE)).toEqual([]);
     expect(
       evidenceOf(
         GATEWAY,

@@ -31,7 +31,8 @@ function check({ snapshot, booted }: CheckInput): readonly Found[] {
     const expected = booted.hosts.get(host.id);
     // The state of an unread host is unknown.
     if (expected === undefined || isUnread(host)) return [];
-    const ipv6 = host.ipv6 && !host.isIpv6View ? findMissing(viewOf(host, IPV6), viewOf(expected, IPV6)) : [];
+    // Even a snapshot that lacks the rest of IPv6 lists its addresses.
+    const ipv6 = expected.ipv6 ? findMissing(viewOf(host, IPV6), viewOf(expected, IPV6)) : [];
     return [...findMissing(host, expected), ...ipv6];
   });
 }
