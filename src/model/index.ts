@@ -312,7 +312,7 @@ export {
   readdOperations,
 } from "./operation.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
-export { isLeasedAddress, leasedPart, withoutAutomatic } from "./owners/leased.js";
+export { leasedPart, withoutAutomatic } from "./owners/leased.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
 export { isRoutedByCni, ownerOfAddress, ownerOfLink } from "./owners/owner.js";
 export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners.js";

@@ -3,7 +3,7 @@ import type { Address, Host, Route } from "../host.js";
 import { networkOf } from "../kernel/address-network.js";
 
 /** Whether a router advertisement or DHCPv6 gave an address. */
-export function isLeasedAddress({ origin }: Pick<Address, "origin">): boolean {
+function isLeasedAddress({ origin }: Pick<Address, "origin">): boolean {
   return origin === "dynamic" || origin === "temporary";
 }
 
