@@ -13,7 +13,7 @@ const probePath = z.object({
     .string()
     .regex(/^[\w-]+$/)
     .exactOptional(),
-  address: z.ipv4(),
+  address: z.union([z.ipv4(), z.ipv6()]),
   port: z.number().exactOptional(),
   bytes: z.number().exactOptional(),
 });
