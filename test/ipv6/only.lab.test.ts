@@ -93,9 +93,8 @@ it(
     await events.toContain("route ::/0 is missing");
     await on("a", "sh", "-c", "kill $(cat pid)");
 
-    writeFileSync(join(work, "jump"), "Include /etc/ssh/ssh_config\n");
     const { causes, symptoms, ipv6Symptoms }: Diagnosis = JSON.parse(
-      await pointsman(0, "diagnose", "--json"),
+      await pointsman(0, "diagnose", "--json", "--ssh-config", "/etc/ssh/ssh_config"),
     );
     expect(causes).toMatchObject([{ class: "no-default-route", hosts: ["c"], sure: "certain" }]);
     expect([symptoms, causes[0]?.explains?.symptoms]).toEqual([[], ipv6Symptoms?.length]);

@@ -158,6 +158,7 @@ describe("Collecting from real hosts", () => {
       "hosts/r1/resolver.json",
       "hosts/r1/route.txt",
       "hosts/r1/rule.txt",
+      "hosts/r1/rule6.txt",
       "hosts/r1/sysctl.txt",
     ]);
     const facts = withoutLearnt(hostOf("r1"));
