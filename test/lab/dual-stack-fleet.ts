@@ -114,7 +114,8 @@ function vary(draft: Draft, host: HostSpecification): HostSpecification {
     ],
     neighbours: [
       ...host.neighbours,
-      ...failed.map((router) => `${router} nud failed`),
+      // Without the flag, the kernel may collect the entry before the snapshot is taken; neigh_periodic_work.
+      ...failed.map((router) => `${router} nud failed extern_learn`),
       ...proxied
         .filter(() => random.chance(0.3))
         .map((line) => `proxy ${line.split("/")[0]} dev ${random.pick(links)}`),
