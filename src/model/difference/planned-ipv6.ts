@@ -1,14 +1,5 @@
-import {
-  type Address,
-  cached,
-  type Host,
-  type LinkName,
-  linkOf,
-  networkOf,
-  type Route,
-  viewOf,
-} from "#model/index.js";
-import { formatPrefix, IPV6 } from "#model/ip/index.js";
+import { cached, type Host, linkOf, type Route, viewOf, withoutAutomatic } from "#model/index.js";
+import { IPV6, isLinkLocalIp, isLoopbackIp } from "#model/ip/index.js";
 
 /**
  * The IPv6 views of two states of a host, as far as a plan can change them: without link-local addresses of the kernel's own, and without
@@ -22,18 +13,13 @@ export function plannedIpv6(host: Host, target: Host): readonly [Host, Host] | n
 const PLANNED = new WeakMap<Host, Host>();
 
 function findPlanned(host: Host): Host {
-  const view = viewOf(host, IPV6);
-  const exists = (link: LinkName | null): boolean => link === null || linkOf(host, link) !== null;
-  const addresses = view.addresses.filter(({ origin, link }) => origin === undefined && exists(link));
-  const subnets = new Set(addresses.filter(({ scope }) => scope !== "link").map(subnetOf));
-  const isPlanned = ({ protocol, type, gateway, link, destination }: Route): boolean => {
-    if (protocol !== "kernel" || gateway !== null)
-      return protocol !== "ra" && protocol !== "dhcp" && exists(link);
-    return type === "unicast" && subnets.has(`${link} ${formatPrefix(destination)}`);
+  const view = withoutAutomatic(viewOf(host, IPV6));
+  const exists = ({ link }: Pick<Route, "link">): boolean => link === null || linkOf(host, link) !== null;
+  const isDerived = ({ protocol, type, destination: { address } }: Route): boolean =>
+    protocol === "kernel" && (type !== "unicast" || isLinkLocalIp(address) || isLoopbackIp(address));
+  return {
+    ...view,
+    addresses: view.addresses.filter(exists),
+    routes: view.routes.filter((route) => exists(route) && !isDerived(route)),
   };
-  return { ...view, addresses, routes: view.routes.filter(isPlanned) };
-}
-
-function subnetOf(address: Address): string {
-  return `${address.link} ${formatPrefix(networkOf(address))}`;
 }
