@@ -85,7 +85,7 @@ function vary(draft: Draft, host: HostSpecification): HostSpecification {
   const links = addressableLinks(host);
   const some = (chance: number, line: (link: string) => string): readonly string[] =>
     links.filter(() => random.chance(chance)).map(line);
-  const routes = host.routes.flatMap((line) => varyRoute(draft, host, line)).map(withoutHiddenSource);
+  const routes = host.routes.flatMap((line) => varyRoute(draft, host, line)).map(withoutHidden);
   const failed = routes
     .flatMap((line) => /via (\S+ dev e\d)/.exec(line)?.[1] ?? [])
     .filter(() => random.chance(0.05));
@@ -123,10 +123,12 @@ function vary(draft: Draft, host: HostSpecification): HostSpecification {
   };
 }
 
-/** Each next hop of a route has its own `src`, but the kernel prints only the first. So no snapshot could show such a state. */
-function withoutHiddenSource(line: string, _: number, all: readonly string[]): string {
+/** Each next hop of a route has its own `src` and `pref`, but the kernel prints only the first. No snapshot could show the rest. */
+function withoutHidden(line: string, _: number, all: readonly string[]): string {
   const hops = all.filter((other) => other.startsWith(`${line.split(" ")[0]} via `));
-  return hops.length > 1 && hops.includes(line) ? line.replace(/ src \S+/, "") : line;
+  if (hops.length < 2 || !hops.includes(line)) return line;
+  const isShared = hops.filter((hop) => hop.includes("metric 2000")).length > 1;
+  return line.replace(isShared ? / (?:src|pref) \S+/g : / src \S+/, "");
 }
 
 function varyAddress({ random, second }: Draft, line: string): readonly string[] {

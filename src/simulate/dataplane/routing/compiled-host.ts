@@ -189,7 +189,8 @@ function isLocalNetwork({ type, table, destination }: Route): boolean {
 function compileTables(host: Host): ReadonlyMap<number, LongestPrefixMatch<Route>> {
   const byTable = new Map<number, { prefix: Route["destination"]; value: Route }[]>();
   for (const route of host.routes.concat(anycastRoutesOf(host))) {
-    if (route.isDead) continue;
+    // A dead IPv6 route still decides which metric is the lowest.
+    if (route.isDead && !host.isIpv6View) continue;
     addTo(byTable, route.table, { prefix: route.destination, value: route });
   }
   const tables = new Map<number, LongestPrefixMatch<Route>>();

@@ -17,7 +17,7 @@ export function selectIpv6Routes(
   routes: readonly Route[],
   wanted: Wanted,
 ): readonly Route[] {
-  const usable = routes.filter((route) => isUsable(host, route, wanted));
+  const usable = routes.filter((route) => !route.isDead && isUsable(host, route, wanted));
   if (usable.length < 2) return usable;
   const lowest = usable.filter(({ metric }) => metric === routes[0]?.metric);
   const score = (route: Route): number =>
