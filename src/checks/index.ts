@@ -22,7 +22,7 @@ export {
 export { whyK3sDoesNotStart } from "./facts/k3s-start.js";
 export { modelPings } from "./facts/measured-pings.js";
 export { sourceOfMtu } from "./facts/mtu-source.js";
-export { addressesOf, type PlacedAddress } from "./facts/topology.js";
+export { addressesOf, isOfDelegation, type PlacedAddress } from "./facts/topology.js";
 export type { Advice, CheckInput, CheckRule, Finding, FindingSeverity } from "./findings/rule.js";
 export { HARMS } from "./findings/rule.js";
 export { isOfMeasurement } from "./rules/measured-differs.js";

@@ -58,6 +58,7 @@ describe("The checks on IPv6", () => {
         r: ["route default via fe80::99 dev e0"],
       },
     ],
+    ["the /60 of an OpenWrt router", { r: ["addr fd00:1::2/60 dev e0 noprefixroute"] }],
     ["an address from DHCPv6", { a: ["addr fd00:1::77/128 dev e0 dynamic"] }],
   ])("find nothing in %s", (_, lines) => {
     expect(check(site(lines))).toEqual([]);
@@ -73,6 +74,10 @@ describe("The checks on IPv6", () => {
     [/^next-hop-unowned a: .*fd00:1::99/, { a: ["route fd00:9::/48 via fd00:1::99"] }],
     [/^next-hop-does-not-forward .*net.ipv6.conf.all.forwarding=1/, { r: ["sysctl conf.all.forwarding 0"] }],
     [/^prefix-length-differs a/, { a: ["addr fd00:1::aa/56 dev e0"] }],
+    [
+      /^prefix-length-differs b/,
+      { b: ["addr fd00:1::bb/56 dev e0 noprefixroute", "route fd00:1::/56 dev e0"] },
+    ],
     [/^overlapping-connected-prefixes r/, { r: ["addr fd00:1::2/56 dev e1", "addr fd00:1::3/56 dev e1"] }],
     [/^loop .*unused address `fd00:9:/, { r: ["route fd00:9::/48 via fd00:1::a"], a: [FORWARDS] }],
     [/^black-hole a: Packets from `a` to `fd00:2::c`/, { a: ["route fd00:2::c/128 dev e0"] }],

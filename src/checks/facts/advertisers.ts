@@ -24,7 +24,13 @@ export function buildAdvertisersOn({
   const known = new Map<Members, readonly Advertiser[]>();
   return (own, name) =>
     cached(known, topologyOf(snapshot).neighboursOf(own, name), (members) => {
-      const all = [...findStated(members, configurations), ...findLearnt(members)];
+      const [stated, learnt] = [findStated(members, configurations), findLearnt(members)];
+      // Each router whose addresses are unknown may be one of the gateways without an owner.
+      const unread = stated.filter(
+        ({ host, isDefault }) => isDefault && host && !snapshot.hosts.get(host)?.ipv6,
+      );
+      const explained = learnt.filter(({ host }) => host === null).slice(0, unread.length);
+      const all = [...stated, ...learnt.filter((each) => !explained.includes(each))];
       return distinctBy(
         all.sort((a, b) => Number(b.isDefault) - Number(a.isDefault)),
         (each) => each.name,

@@ -1,5 +1,12 @@
-import { type Address, addressesOfLink, type Host, type LinkName, type Snapshot } from "#model/index.js";
-import { type Ip, isOnEveryLink } from "#model/ip/index.js";
+import {
+  type Address,
+  addressesOfLink,
+  type Host,
+  type LinkName,
+  networkOf,
+  type Snapshot,
+} from "#model/index.js";
+import { type Ip, isIPv6, isOnEveryLink, samePrefix } from "#model/ip/index.js";
 import type { DomainMember } from "#simulate/dataplane/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 
@@ -31,5 +38,17 @@ export function ownersFrom(snapshot: Snapshot, host: Host, link: LinkName, ip: I
   const members = neighboursOf(host, link);
   return ownersOf(ip).filter((owner) =>
     owner.addresses.some((own) => own.ip === ip && neighboursOf(owner, own.link) === members),
+  );
+}
+
+/** Whether an address has the length of a delegated prefix, and not of its subnet. OpenWrt's LAN has a /60, of which a /64 is on-link. */
+export function isOfDelegation({ host, address }: PlacedAddress): boolean {
+  return (
+    isIPv6(address.ip) &&
+    address.length < 64 &&
+    address.hasNoPrefixRoute &&
+    !host.routes.some(
+      ({ link, destination }) => link === address.link && samePrefix(destination, networkOf(address)),
+    )
   );
 }

@@ -3,7 +3,7 @@ import { FAMILIES, familyOf, formatPrefix } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { findOddLengths } from "../facts/conflicts.js";
 import { adviseLengths } from "../facts/prefix-advice.js";
-import { addressesOf, type PlacedAddress } from "../facts/topology.js";
+import { addressesOf, isOfDelegation, type PlacedAddress } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -19,7 +19,9 @@ export const prefixLengthDiffers = defineRule({
 
 function check(input: CheckInput): readonly Found[] {
   return topologyOf(input.snapshot)
-    .domains.flatMap((members) => findOddLengths(addressesOf(members).filter(isNetwork)))
+    .domains.flatMap((members) =>
+      findOddLengths(addressesOf(members).filter((placed) => isNetwork(placed) && !isOfDelegation(placed))),
+    )
     .flatMap(({ odd, usual }) => odd.map((placed) => describe(placed, usual)));
 }
 

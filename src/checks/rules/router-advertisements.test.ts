@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { emptyConfiguration, hostId, linkName, mapHosts } from "#model/index.js";
 import { type AdvertisedSite, advertisedSite } from "../../../test/advertised-site.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../test/ipv6-builder.js";
+import { runIpv6, withIpv6 } from "../../../test/ipv6-builder.js";
 import { checkFiles } from "../../../test/plan-files.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { buildCase, lines, runRule } from "../../../test/rule-case.js";
 import type { CheckRule } from "../findings/rule.js";
 import { forwardingIgnoresRouters } from "./forwarding-ignores-routers.js";
 import { secondAdvertisingRouter } from "./second-advertising-router.js";
@@ -38,6 +39,20 @@ describe("second-advertising-router", () => {
     [{ ap: "option ra hybrid|option master 1" }, []],
   ])("finds in %j: %j", (site, expected) => {
     expect(inFiles(secondAdvertisingRouter, site)).toEqual(expected);
+  });
+
+  it.each([
+    [["fe80::1"], 0],
+    [["fe80::1", "fe80::9"], 1],
+  ])("takes one of %j for a router that is known only from its files", (gateways, count) => {
+    const wired = { links: { e0: { on: "lan" } } };
+    const snapshot = mapHosts(buildSnapshot({ a: wired, r: wired }), (host) =>
+      host.id === "a" ? runIpv6(host, ...gateways.map((ip) => learnt(ip))) : host,
+    );
+    const source = { file: "dhcp", line: 1, column: 1 };
+    const ipv6Daemons = [{ link: linkName("e0"), role: "advertises", protocol: "ra", source }] as const;
+    const configurations = new Map([[hostId("r"), { ...emptyConfiguration(), ipv6Daemons }]]);
+    expect(secondAdvertisingRouter.check({ ...buildCase({ snapshot }), configurations })).toHaveLength(count);
   });
 
   it("finds routers by the default routes that hosts have learnt", () => {

@@ -1,4 +1,4 @@
-import { findDuplicateAddresses, findOddLengths, type PlacedAddress } from "#checks/index.js";
+import { findDuplicateAddresses, findOddLengths, isOfDelegation, type PlacedAddress } from "#checks/index.js";
 import {
   type Address,
   addressesOfLink,
@@ -58,7 +58,7 @@ function routesOn({ files }: Scene, host: Host, link: string): readonly Operatio
 
 function findPrefixes(scene: Scene, lan: readonly PlacedAddress[]): readonly Hypothesis[] {
   // In a tie, the state does not show which length is intended.
-  const outvoted = findOddLengths(lan).filter(
+  const outvoted = findOddLengths(lan.filter((placed) => !isOfDelegation(placed))).filter(
     ({ odd, usual }) => odd.length < usual.length || odd[0].address.length === scene.family.bits,
   );
   return lan.flatMap((placed) => {
