@@ -1,13 +1,14 @@
 import { describe, expect, it } from "vitest";
-import type { ConfigFormat } from "#model/index.js";
+import { readNetworkd } from "#formats/networkd/index.js";
+import { type ConfigFormat, linkName, linkSysctl, statedIpv6, treeOf } from "#model/index.js";
 import { bootFiles } from "../../test/real-tools/evaluate.js";
 import { describeIpv6 } from "../../test/real-tools/ipv6-trials.js";
 
 const PATHS = { uci: "network", nixos: "m.nix", networkd: "0.network", ifupdown: "interfaces" } as const;
 
 /** `|` separates lines. */
-function boot(dialect: ConfigFormat & keyof typeof PATHS, text: string) {
-  const tool = { dialect, entry: PATHS[dialect], host: { os: "other", versions: {} } } as const;
+function boot(dialect: ConfigFormat & keyof typeof PATHS, text: string, os: "other" | "proxmox" = "other") {
+  const tool = { dialect, entry: PATHS[dialect], host: { os, versions: {} } } as const;
   const files = { [tool.entry]: `${text.replaceAll("|", "\n")}\n` };
   const booted = bootFiles(tool, { name: "", ports: ["e0", "e1", "e2"], files });
   return { ...booted, lines: describeIpv6(booted.host, tool).split("\n") };
@@ -85,5 +86,28 @@ describe("A gateway that is not on the link", () => {
     expect(boot(dialect, text).issues).toMatchObject([
       { code: "boot/refused-route", hint: expect.stringContaining("(`fd00::/64`)") },
     ]);
+  });
+});
+
+describe("`inet6 auto` on Proxmox VE", () => {
+  it.each([
+    ["", 2],
+    ["iface e0 inet static|address 10.0.0.2/24", 1],
+  ])("after %j leaves `accept_ra` at %d", (first, value) => {
+    const { host } = boot(
+      "ifupdown",
+      `auto e0 e1|${first}|iface e0 inet6 auto|iface e1 inet6 static|address fd00::2/64`,
+      "proxmox",
+    );
+    expect(host.ipv6 && linkSysctl(host.ipv6.sysctls, linkName("e0"), "accept_ra")).toBe(value);
+  });
+});
+
+describe("networkd", () => {
+  it("gives an IPv6 address no broadcast address, which edits could not compare", () => {
+    const files = new Map([
+      ["0.network", "[Match]\nName=e0\n[Address]\nAddress=fd00::2/64\nBroadcast=10.0.0.255\n"],
+    ]);
+    expect(statedIpv6(readNetworkd(treeOf(files), "0.network"))).toMatchObject([{ broadcast: null }]);
   });
 });

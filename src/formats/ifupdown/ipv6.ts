@@ -9,7 +9,7 @@ import { say } from "./messages.js";
 export function setAutoconfiguration(draft: IfupdownDraft, iface: Interface, stanza: IfaceStanza): void {
   for (const option of stanza.method === "6to4" ? linesOf(stanza, "local") : [])
     draft.issues.push(issueIn(IPV6, say.unknownOption(option)));
-  const usual = usualValues(draft, stanza);
+  const usual = usualValues(draft, iface, stanza);
   for (const [at, key] of (usual === null ? [] : ["accept_ra", "autoconf"]).entries()) {
     const line = optionOf(stanza.options, key.replace("_", "-"))?.value;
     const { text = "", source } = line ?? { text: usual?.[at], source: stanza.source };
@@ -22,15 +22,17 @@ export function setAutoconfiguration(draft: IfupdownDraft, iface: Interface, sta
 
 /**
  * The two values without a line; null if the tool ignores the lines too. interfaces(5) has those of ifupdown. Debian's ifupdown2 reads
- * the lines only for DHCP (addons/dhcp.py); that of Proxmox VE reads them everywhere, and knows `auto`.
+ * the lines only for DHCP (addons/dhcp.py); that of Proxmox VE reads them everywhere, and knows `auto`
+ * (addons/auto.py), which like any method counts only in the first stanza.
  */
 function usualValues(
   { flavour, host }: IfupdownDraft,
+  { stanzas: [first] }: Interface,
   { family, method, options }: IfaceStanza,
 ): readonly string[] | null {
   const isNew = flavour === "ifupdown2";
   if (isNew && host?.os !== "proxmox") return family === "inet6" && method === "dhcp" ? [] : null;
-  if (method === "auto") return ["2", "1"];
+  if (method === "auto" && (!isNew || first?.method === "auto")) return ["2", "1"];
   if (isNew) return [];
   if (family !== "inet6") return null;
   if (method === "static") return [optionOf(options, "gateway") === null ? "" : "0", "0"];

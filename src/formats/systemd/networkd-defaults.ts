@@ -36,7 +36,7 @@ export function networkdAddress(given: DeclaredAddress, link: LinkName): Address
   return operation.address({
     ...given,
     link,
-    broadcast: typeof broadcast === "number" ? broadcast : ownBroadcast,
+    broadcast: typeof broadcast === "number" && !isIPv6(ip) ? broadcast : ownBroadcast,
     scope: given.scope ?? (isLoopbackIp(ip) ? "host" : "global"),
   });
 }
