@@ -242,7 +242,14 @@ export { isDiscard, scopeNumber } from "./kernel/fib-lookup.js";
 export { isBalanced } from "./kernel/ipv6-routes.js";
 export type { Refusal } from "./kernel/refusal.js";
 export { lastingIpv6, subnetOfIpv6 } from "./lasting-ipv6.js";
-export { isOfIpv4, type Lease, type LeasedRoute, leasesOf, type ReservedLease } from "./lease.js";
+export {
+  acceptsRouters,
+  isOfIpv4,
+  type Lease,
+  type LeasedRoute,
+  leasesOf,
+  type ReservedLease,
+} from "./lease.js";
 export {
   findLeftOvers,
   findLeftRoutes,

@@ -1,5 +1,6 @@
 import {
   diffLists,
+  grouped,
   type Host,
   type HostDifference,
   type Ignored,
@@ -76,13 +77,24 @@ function listOfFamily(state: Host, after: Host, ignored: Ignored): Commands {
   const routes = addRoutes(state, after);
   const parts = {
     loosen: changeSysctls(state, after, "loosen"),
-    addAddresses: of("address", "fdb", "neighbour").flatMap(addItem),
+    addAddresses: [
+      ...oldestFirst(state, of("address").flatMap(addItem)),
+      ...of("fdb", "neighbour").flatMap(addItem),
+    ],
     addRoutes: [...routes, ...of("rule").flatMap(addItem)],
     removeRoutes: [...of("rule").flatMap(removeItem), ...removeRoutes(state, after, routes)],
     removeAddresses: of("address", "neighbour", "fdb").flatMap(removeItem),
     tighten: changeSysctls(state, after, "tighten"),
   };
   return (part) => parts[part];
+}
+
+/** IPv6 lists a link's newest address first, and prefers it as the source. A plan must leave the order that a boot gives. */
+function oldestFirst({ isIpv6View }: Host, additions: readonly Operation[]): readonly Operation[] {
+  if (!isIpv6View) return additions;
+  return grouped(additions, (each) => ("address" in each ? each.address.link : null)).flatMap((own) =>
+    own.toReversed(),
+  );
 }
 
 function listOfIpv6(host: Host, target: Host): Commands {

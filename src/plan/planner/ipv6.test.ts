@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { renderOperation } from "#formats/iproute2/index.js";
-import { type Host, IPV6_NOT_READ, linkName, mapHosts, type Snapshot } from "#model/index.js";
+import { fixedIpv6, type Host, IPV6_NOT_READ, linkName, mapHosts, type Snapshot } from "#model/index.js";
 import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
 import { withIpv6 } from "../../../test/ipv6-builder.js";
 import { findPlan } from "./find-plan.js";
@@ -155,6 +155,30 @@ describe("A plan for IPv6", () => {
     const outcome = proved(mapHosts(site("fd01::"), unread), mapHosts(site("fd02::"), unread));
     expect(commands(outcome, "a")).toHaveLength(3);
     expect(outcome.phases.filter((phase) => "expectedIpv6" in phase)).toEqual([]);
+  });
+
+  it("does not reset the sysctls that the target has not read", () => {
+    const unread = (host: Host): Host =>
+      host.ipv6 ? { ...host, ipv6: { ...host.ipv6, sysctls: new Map(), unmodelled: [IPV6_NOT_READ] } } : host;
+    expect(plan(site("fd01::"), mapHosts(site("fd01::"), unread)).kind).toBe("nothing-to-do");
+    const plain = buildSnapshot({ a: lan(2) });
+    expect(plan(withIpv6(plain, { a: ["sysctl conf.all.disable_ipv6 1"] }), plain).kind).toBe(
+      "nothing-to-do",
+    );
+  });
+
+  it.each(["accept_ra", "autoconf"])("needs static settings before `%s` is turned off", (key) => {
+    const a = ["addr fd01::2/64 dev e0 dynamic", "route default via fe80::1 dev e0 proto ra"];
+    const planOff = (...more: readonly string[]): PlanOutcome =>
+      plan(site("fd01::", { a }), site("fd01::", { a: [...a, ...more, `sysctl conf.e0.${key} 0`] }));
+    expect(planOff()).toMatchObject({ why: expect.stringContaining("no longer renew") });
+    expect(planOff("addr fd01::a/64 dev e0", "route default via fd01::1").kind).toBe("proved");
+  });
+
+  it("leaves new addresses in the target's order, which decides the source", () => {
+    const a = [...["2", "a", "b"].map((end) => `addr fd01::${end}/64 dev e0`), "route default via fd01::1"];
+    const last = proved(site("fd01::"), site("fd01::", { a })).change.changes[0]?.stages.at(-1);
+    expect(fixedIpv6(last).map(({ ip }) => ip)).toEqual(["fd01::b", "fd01::a", "fd01::2"]);
   });
 
   it("leaves alone what routers hand out", () => {

@@ -1,4 +1,15 @@
-import { type Host, isIpv6Read, joinRouterosNames, startIpv6, viewOf, withView } from "#model/index.js";
+import {
+  fixedIpv6,
+  type Host,
+  isIpv6Read,
+  joinRouterosNames,
+  type LinkName,
+  linkOf,
+  linkOfSysctl,
+  startIpv6,
+  viewOf,
+  withView,
+} from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
 import { type Pair, type SnapshotEnds, withPairs } from "./note-backends.js";
 import { settleLeases } from "./settle-leases.js";
@@ -23,8 +34,8 @@ export function settleEnds(given: SnapshotEnds): SnapshotEnds {
 function withIpv6OnBothSides(ends: SnapshotEnds): SnapshotEnds {
   const pairs = [...ends.before.hosts.values()].flatMap((now): readonly Pair[] => {
     const then = ends.after.hosts.get(now.id);
-    if (then === undefined || (now.ipv6 === undefined) === (then.ipv6 === undefined)) return [];
-    return isIpv6Read(now) || isIpv6Read(then) ? [[startLike(now, then), startLike(then, now)]] : [];
+    if (then === undefined || isIpv6Read(now) === isIpv6Read(then)) return [];
+    return [isIpv6Read(now) ? [now, keepUnread(then, now)] : [startLike(now, then), then]];
   });
   return withPairs(ends, pairs);
 }
@@ -37,5 +48,17 @@ function startLike(host: Host, other: Host): Host {
     ...viewOf(started, IPV6),
     ...(firewall && { firewall }),
     ...(filter && { filter }),
+  });
+}
+
+/** What is unknown about the target stays as it is now. Files without static IPv6 are booted without their IPv6 sysctls. */
+function keepUnread(target: Host, now: Host): Host {
+  const [started, held] = [startLike(target, now), viewOf(now, IPV6)];
+  if (target.ipv6 === undefined && fixedIpv6(now).length > 0) return started;
+  const exists = (link: LinkName | null): boolean => link === null || linkOf(target, link) !== null;
+  return withView(started, {
+    ...viewOf(started, IPV6),
+    rules: held.rules,
+    sysctls: new Map([...held.sysctls].filter(([key]) => exists(linkOfSysctl(key)))),
   });
 }

@@ -1,8 +1,11 @@
 import {
+  acceptsRouters,
+  fixedIpv6,
   type Host,
   type HostId,
   type Issue,
   isClusterLink,
+  isDefaultRoute,
   isLeasedDefault,
   type Lease,
   type LeasedRoute,
@@ -10,8 +13,10 @@ import {
   type LinkName,
   leasesOf,
   linkOf,
+  linkSysctl,
   linksBelow,
   MAIN_TABLE,
+  type Sysctls,
 } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
@@ -78,13 +83,41 @@ function findLostRouter({ before, after }: SnapshotEnds): string | null {
     : `After the change, router advertisements no longer give ${fewQuoted(hosts)} an IPv6 default route.`;
 }
 
+/** Lifetimes do not run out in the model, so the proof would rely on what the kernel no longer renews. */
+function findExpiring({ before, after }: SnapshotEnds): string | null {
+  const hosts = [...after.hosts.values()].filter((then) => letsExpire(before.hosts.get(then.id), then));
+  return hosts.length === 0
+    ? null
+    : `After the change, router advertisements no longer renew the IPv6 addresses or default route of ${fewQuoted(hosts.map(({ id }) => id))}. Add static ones, or keep accepting advertisements.`;
+}
+
+function letsExpire(now: Host | undefined, then: Host): boolean {
+  const [old, next] = [now?.ipv6, then.ipv6];
+  if (old === undefined || next === undefined || old.sysctls === next.sysctls) return false;
+  const stops = (link: LinkName | null, takes: typeof acceptsRouters): boolean =>
+    link !== null && takes(old.sysctls, link) && !takes(next.sysctls, link);
+  const defaults = next.routes.filter(isDefaultRoute);
+  const leased = next.addresses.filter(({ origin }) => origin === "dynamic");
+  return (
+    (defaults.length > 0 &&
+      defaults.every(({ protocol, link }) => protocol === "ra" && stops(link, acceptsRouters))) ||
+    (leased.length > 0 &&
+      fixedIpv6(then).length === 0 &&
+      leased.every(({ link }) => stops(link, takesPrefixes)))
+  );
+}
+
+function takesPrefixes(sysctls: Sysctls, link: LinkName): boolean {
+  return acceptsRouters(sysctls, link) && linkSysctl(sysctls, link, "autoconf") !== 0;
+}
+
 /**
  * Explains why a change between settled networks cannot be proved: it alters a lease or, in some stage, something that a lease depends
  * on. Otherwise null.
  */
 export function findTouchedLease(ends: SnapshotEnds, changes: readonly HostChange[]): string | null {
   const hosts = findLeaseChanges(ends, changes);
-  if (hosts.size === 0) return findLostRouter(ends);
+  if (hosts.size === 0) return findLostRouter(ends) ?? findExpiring(ends);
   // The other nodes only have a route to the pods of such a client.
   const clients = [...hosts].filter((id) =>
     [ends.before, ends.after].some((end) => isClient(end.hosts.get(id))),

@@ -36,7 +36,7 @@ export const caveat = {
   }),
   ipv6: (hosts: readonly HostId[]): Caveat => ({
     kind: "ipv6",
-    message: `The proof covers only IPv4: the IPv6 of ${fewQuoted(hosts)} was not read, or depends on router advertisements. \`pointsman apply\` tests the IPv6 addresses, and a rollback restores them.`,
+    message: `The proof covers only IPv4: the IPv6 of ${fewQuoted(hosts)} was not read, or depends on router advertisements. \`pointsman apply\` tests the IPv6 addresses, and a rollback restores the static ones.`,
   }),
   unknownIpv6: (from: string, to: string): Caveat => ({
     kind: "ipv6",
