@@ -1,5 +1,5 @@
 import { bitsOf, formatIPv4, type Ip, ipv4, maskOf, parseIPv4 } from "./ipv4.js";
-import { type IPv6, ipv6, isLinkLocalIPv6, numbersOf, parseIPv6 } from "./ipv6.js";
+import { type IPv6, ipv6, isLinkLocalIPv6, networkOfIPv6, numbersOf, parseIPv6 } from "./ipv6.js";
 
 /** Reads an address of either family; null if the text is neither. */
 export function parseIp(text: string): Ip | null {
@@ -71,10 +71,7 @@ export function offsetIp(address: Ip, count: number | bigint): Ip {
 
 /** The first address of the network of `length` bits that holds the address. */
 export function networkPart(address: Ip, length: number): Ip {
-  if (!isIPv6(address)) return ipv4(bitsOf(address) & bitsOf(maskOf(length)));
-  const [{ bits }, below] = [numbersOf(address), BigInt(128 - length)];
-  const network = (bits >> below) << below;
-  return network === bits ? address : ipv6(network);
+  return isIPv6(address) ? networkOfIPv6(address, length) : ipv4(bitsOf(address) & bitsOf(maskOf(length)));
 }
 
 /** The address in `network` with the same host number: the bits after the first `length`. */

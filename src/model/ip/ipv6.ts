@@ -47,21 +47,40 @@ export function ipv6(bits: bigint): IPv6 {
   );
 }
 
+interface Numbers {
+  readonly groups: readonly number[];
+  readonly bits: bigint;
+  /** By prefix length, as far as they were asked for. */
+  readonly networks: Map<number, IPv6>;
+}
+
 /** Walks compare the same few addresses millions of times. */
-const PARSED = new Map<IPv6, { readonly groups: readonly number[]; readonly bits: bigint }>();
+const PARSED = new Map<IPv6, Numbers>();
 
 /** `watch` meets new addresses for as long as it runs. */
 const MAX_PARSED = 65_536;
 
 /** The eight groups and the 128 bits of an address. */
-export function numbersOf(address: IPv6): { readonly groups: readonly number[]; readonly bits: bigint } {
+export function numbersOf(address: IPv6): Numbers {
   const known = PARSED.get(address);
   if (known !== undefined) return known;
   if (PARSED.size >= MAX_PARSED) PARSED.clear();
   const groups = readGroups(address) ?? [];
-  const parsed = { groups, bits: groups.reduce((sum, group) => (sum << 16n) | BigInt(group), 0n) };
+  const parsed = {
+    groups,
+    networks: new Map(),
+    bits: groups.reduce((sum, group) => (sum << 16n) | BigInt(group), 0n),
+  };
   PARSED.set(address, parsed);
   return parsed;
+}
+
+/** `networkPart` for IPv6. */
+export function networkOfIPv6(address: IPv6, length: number): IPv6 {
+  const { bits, networks } = numbersOf(address);
+  const network = networks.get(length) ?? ipv6(bits & (-1n << BigInt(128 - length)));
+  networks.set(length, network);
+  return network;
 }
 
 /** The longest run of zero groups is `::`; RFC 5952, 4.2. */

@@ -4,7 +4,7 @@ import type { Ip } from "#model/ip/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import type { Foresee, HostChange, PhaseCounterexample, Prove, Search, Strategy } from "./phases/plan.js";
 import { planPeerBatches, withPeers } from "./strategies/etcd-peers.js";
-import { orderLifetimes } from "./strategies/lifetimes.js";
+import { orderLifetimes, orderSubnetMoves } from "./strategies/ipv6-order.js";
 import { checkBackend } from "./strategies/pod-network.js";
 import { checkQuorum } from "./strategies/quorum.js";
 import { orderQuorumMoves } from "./strategies/quorum-links.js";
@@ -193,7 +193,7 @@ function searchStrategy<P, W extends WalkedCounterexample>(
       const turns = [
         ...orderTurns({ before, clusters, quorums, strategy, changes: own }),
         ...orderQuorumMoves(own, quorums),
-        ...(strategy === "live" ? own.flatMap(orderLifetimes) : []),
+        ...(strategy === "live" ? [...own.flatMap(orderLifetimes), ...orderSubnetMoves(own)] : []),
       ].map((each) => [each]);
       return { given: [...restartBatches.clauses, ...peers, ...turns], minPhases: restartBatches.phases };
     },
