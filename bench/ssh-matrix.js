@@ -27,7 +27,7 @@ const { measurePairs } = await import("#hosts/probe/index.js");
 const { ipv4, parseIPv4 } = await import("#model/ip/index.js");
 
 /** @typedef {Awaited<ReturnType<typeof SshFleet.start>>} Fleet */
-/** @typedef {import("#model/index.js").Probe} Probe */
+/** @typedef {import("#model/probes/index.js").Probe} Probe */
 
 /**
  * @param {Fleet} fleet

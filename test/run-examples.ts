@@ -7,7 +7,8 @@ import {
   type RunProgram,
   sealEntry,
 } from "#apply/engine/index.js";
-import { type CellReading, hostId } from "#model/index.js";
+import { hostId } from "#model/index.js";
+import type { CellReading } from "#model/probes/index.js";
 
 /** The default run policy for tests: short times, and no questions for the operator. */
 export const TEST_POLICY: RunPolicy = {

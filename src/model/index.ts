@@ -17,7 +17,6 @@
 export { ownersOf } from "./address-owners.js";
 export { attempt, errorCode, errorMessage, need, tryParseJson, tryRead } from "./attempt.js";
 export { ATTRIBUTE_RULES, BOND_MODES } from "./attribute-table.js";
-export type { Cell, CellReading, ProbePath } from "./cell.js";
 export {
   clustersIn,
   DEFAULT_IPV6_NETWORKS,
@@ -32,28 +31,6 @@ export {
   withNetworks,
   withSlices,
 } from "./cluster-families.js";
-export {
-  API_PORT,
-  apiPortOf,
-  CLUSTER_PORTS,
-  type ClusterNode,
-  type ClusterPort,
-  clusterPortsOn,
-  findNodes,
-  isClusterLink,
-  joinPortOf,
-  KUBELET_PORT,
-  nodeAddressesOf,
-  nodeAddressOf,
-  nodeMovesOf,
-  nodeViewsOf,
-  pairNodes,
-  portsBetween,
-  RKE2_SUPERVISOR,
-  SSH_PORT,
-  statedPort,
-  WORKLOAD_PORT,
-} from "./cluster-ports.js";
 export { roleOf } from "./cluster-role.js";
 export { addressText, describeHostDifference } from "./compare/describe-difference.js";
 export { areHostsSame, diffHosts, diffLists, type HostLists, isSameNode } from "./compare/diff-hosts.js";
@@ -224,7 +201,6 @@ export {
 export { type HostId, hostId, type LinkName, linkName, type SegmentId, segmentId } from "./identifiers.js";
 export { formatSource, type Issue, routeMtuIssue, type Severity, type Source } from "./issue.js";
 export { type IssueEntries, issuesOf } from "./issue-entries.js";
-export { k3sSettingOf, runsEtcd } from "./k3s-settings.js";
 export type { K3sOpaque, K3sStart, K3sUnread, MissingEnvironment } from "./k3s-start.js";
 export { K3S_DROP_IN, opaqueSetting, unreadConfigFile } from "./k3s-start.js";
 export { networkOf } from "./kernel/address-network.js";
@@ -294,18 +270,6 @@ export {
 export { linksBelow, standsOnPorts } from "./links-below.js";
 export { consecutiveRuns, countBelow, firstPlace, isSameList, mostFrequent } from "./lists.js";
 export { addTo, cached, distinctBy, type Group, groupBy, grouped } from "./maps.js";
-export {
-  type ArpAnswers,
-  type ArpProgram,
-  formatProbe,
-  type MeasuredPair,
-  type Measurement,
-  type Probe,
-  type ProbedPair,
-  type ProbeKind,
-  parseProbe,
-} from "./measurement.js";
-export { type NamedTarget, nameTarget, PUBLIC_DOMAIN, readNamedTarget } from "./named-target.js";
 export { nearestNames } from "./nearest-names.js";
 export type { StackOperation } from "./operation.js";
 export {
@@ -327,7 +291,6 @@ export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export { isPlaceholder, makeUpMac } from "./placeholder-mac.js";
 export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu, plannedPodMtu } from "./pod-mtu.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";
-export { readCellTarget, sizedCell } from "./released-cell-target.js";
 export { isPlainPath, type RequestedFile, type RequestedWork } from "./requested-work.js";
 export { IS_RESOLV_CONF_GENERATED, isDnsAddress, parseResolvConf } from "./resolv-conf.js";
 export { err, ok, type Result } from "./result.js";
@@ -342,11 +305,9 @@ export { parseServerUrl, type ServerUrl } from "./server-url.js";
 export { addedSans, movedEndpoint, movedHolder } from "./settings/endpoint.js";
 export { needsFiles, needsRestart, settingKind, settingProbe, settingsBetween } from "./settings/kinds.js";
 export { mapHosts, type Port, type Segment, type Snapshot } from "./snapshot.js";
-export { findSshPorts, type SshPorts, sshTarget } from "./ssh-ports.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
 export { isSysctlOn, linkSysctl, linkSysctlKey, readSysctl, type Sysctls } from "./sysctl.js";
 export { TOPICS, type Topic } from "./topic.js";
 export { isUnread } from "./unread.js";
 export { isVrf, VRF_MTU, vrfOf, vrfTableOf } from "./vrf.js";
 export type { WireguardLink, WireguardPeer } from "./wireguard.js";
-export { readWorkloadTarget, type WorkloadTarget } from "./workload-target.js";

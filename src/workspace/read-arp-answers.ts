@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { parseArpAnswers } from "#formats/measured/index.js";
-import { type ArpAnswers, err, type Failure, failureOfIssues, ok, type Result } from "#model/index.js";
+import { err, type Failure, failureOfIssues, ok, type Result } from "#model/index.js";
+import type { ArpAnswers } from "#model/probes/index.js";
 import { readNamedFile } from "./folder-tree.js";
 
 /** The name of the file beside the hosts of a snapshot. */

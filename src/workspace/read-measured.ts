@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseMeasurement } from "#formats/measured/index.js";
-import { type Issue, lastingIpv6, type Measurement, type Snapshot } from "#model/index.js";
+import { type Issue, lastingIpv6, type Snapshot } from "#model/index.js";
+import type { Measurement } from "#model/probes/index.js";
 import { MAX_SNAPSHOT_BYTES, readNamedFile } from "./folder-tree.js";
 import { sayOfMeasured } from "./messages.js";
 import { parseSnapshotTime } from "./snapshot-time.js";

@@ -2,7 +2,6 @@ import {
   type FleetHost,
   type Host,
   type HostFacts,
-  isClusterLink,
   isPlaceholder,
   isTransientLink,
   type KnownPort,
@@ -10,6 +9,7 @@ import {
   linkOf,
   type Snapshot,
 } from "#model/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import type { LoadedFleet } from "#simulate/boot/index.js";
 
 /** The fleet, extended with the ports that its hosts have in a state, for reading its files. The fleet's own port settings win. */

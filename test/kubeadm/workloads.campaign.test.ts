@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildMeasure } from "#apply/prepare/index.js";
-import { type Cell, type CellReading, readWorkloadTarget } from "#model/index.js";
+import { type Cell, type CellReading, readWorkloadTarget } from "#model/probes/index.js";
 import { KubeadmSite } from "./cluster.js";
 import { consoleSessions } from "./console-sessions.js";
 

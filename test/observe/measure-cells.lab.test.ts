@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { askVirtualAddress, measureCells, type SessionOf } from "#hosts/probe/index.js";
-import { type Cell, type HostId, hostId } from "#model/index.js";
+import { type HostId, hostId } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";
 
 let network: TestNetwork;

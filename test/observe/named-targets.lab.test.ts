@@ -5,7 +5,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildMeasure } from "#apply/prepare/index.js";
 import { collectSnapshot, readCollected } from "#hosts/collect/index.js";
 import { askDnsServers, askResolver, type SessionOf } from "#hosts/probe/index.js";
-import { hostId, nameTarget } from "#model/index.js";
+import { hostId } from "#model/index.js";
+import { nameTarget } from "#model/probes/index.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";
 
 let network: TestNetwork;

@@ -12,8 +12,6 @@ import {
   sealEntry,
 } from "#apply/engine/index.js";
 import {
-  type Cell,
-  type CellReading,
   type HostAnswer,
   type HostCommand,
   type HostId,
@@ -21,6 +19,7 @@ import {
   type HostSession,
   hostId,
 } from "#model/index.js";
+import type { Cell, CellReading } from "#model/probes/index.js";
 import { programWith, TEST_POLICY } from "../run-examples.js";
 import { type FakeAnswer, FakeHost, sha256 } from "./fake-host.js";
 import { VirtualClock } from "./virtual-clock.js";

@@ -9,7 +9,8 @@ import {
   rollbackRun,
   runProgram,
 } from "#apply/engine/index.js";
-import { type Cell, type CellReading, hostId } from "#model/index.js";
+import { hostId } from "#model/index.js";
+import type { Cell, CellReading } from "#model/probes/index.js";
 import { buildProgram, Controller, type ControllerOptions, FakeFleet } from "./fake-fleet.js";
 
 /** An address that hosts reach only once the operator has set up the router. */

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { type JournalEntry, type RunProgram, runProgram } from "#apply/engine/index.js";
-import { type CellReading, hostId, nameTarget } from "#model/index.js";
+import { hostId } from "#model/index.js";
+import { type CellReading, nameTarget } from "#model/probes/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 const cell = { from: hostId("h1"), to: nameTarget("service", "shop/web"), expected: "delivered" } as const;

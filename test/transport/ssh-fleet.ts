@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { labCut, labDown, labUp, labWords } from "#hosts/lab/index.js";
 import { openSshReach } from "#hosts/transport/index.js";
-import { type Cell, type HostId, hostId } from "#model/index.js";
+import { type HostId, hostId } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { type TestPlaces, testPlaces } from "../lab-hosts/places.js";
 import { flatLab } from "../lab-hosts/small-lab.js";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Cell, CellReading } from "#model/index.js";
+import type { Cell, CellReading } from "#model/probes/index.js";
 import { buildProgram } from "../../../test/rollout/fake-fleet.js";
 import { excuseBaseline } from "./excuse-baseline.js";
 

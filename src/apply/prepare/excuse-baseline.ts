@@ -1,6 +1,6 @@
 import { describeReadings, type JournalNote, type RunProgram } from "#apply/engine/index.js";
 import { compareCells } from "#hosts/probe/index.js";
-import type { Cell, CellReading } from "#model/index.js";
+import type { Cell, CellReading } from "#model/probes/index.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 import { mapGates, nameOfCell } from "./program/gates.js";
 

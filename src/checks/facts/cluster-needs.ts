@@ -1,6 +1,4 @@
 import {
-  apiPortOf,
-  type ClusterNode,
   cached,
   factsOfService,
   familiesOfCluster,
@@ -8,13 +6,17 @@ import {
   type HostId,
   hasRole,
   linksInUse,
-  nodeAddressOf,
   nodeIpIn,
-  portsBetween,
-  RKE2_SUPERVISOR,
   type ServicePort,
 } from "#model/index.js";
 import { type Family, familyOf, IPV4, type Ip } from "#model/ip/index.js";
+import {
+  apiPortOf,
+  type ClusterNode,
+  nodeAddressOf,
+  portsBetween,
+  RKE2_SUPERVISOR,
+} from "#model/nodes/index.js";
 import { compileHost, type FlowResult, somePodOf, topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { evaluateUndelivered, filteredNodes, filteredPairs } from "./filtered-flows.js";

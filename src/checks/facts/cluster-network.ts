@@ -1,5 +1,6 @@
-import { type Address, isClusterLink, linkOf, networkOf } from "#model/index.js";
+import { type Address, linkOf, networkOf } from "#model/index.js";
 import { contains, familyOf, formatPrefix, overlaps, type Prefix, prefix } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput, FindingSeverity, Found } from "../findings/rule.js";
 import { wordsOf } from "../findings/words.js";

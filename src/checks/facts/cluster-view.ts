@@ -5,7 +5,6 @@ import {
   familyOfHost,
   type Host,
   type Issue,
-  isClusterLink,
   isFlannelVxlanName,
   type K3sConfiguration,
   type Link,
@@ -15,6 +14,7 @@ import {
   sourceOfFlag,
 } from "#model/index.js";
 import { covers, IPV6, type Ip, type Prefix, parsePrefix, prefix } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import type { CheckInput } from "../findings/rule.js";
 
 /** A cluster as it will run: the fleet file's values, overridden by the servers' configuration. */

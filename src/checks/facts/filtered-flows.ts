@@ -1,5 +1,6 @@
-import { type ClusterNode, findNodes, type HostId, pairNodes } from "#model/index.js";
+import type { HostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { type ClusterNode, findNodes, pairNodes } from "#model/nodes/index.js";
 import {
   evaluateFlow,
   type FlowKey,

@@ -1,5 +1,6 @@
-import { type HostId, isClusterLink, type Route } from "#model/index.js";
+import type { HostId, Route } from "#model/index.js";
 import { contains, IPV6, type Ip, isOnEveryLink, parseIp } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { quoted } from "#model/text/index.js";
 import {
   compileHost,

@@ -1,7 +1,6 @@
 import {
   distinctBy,
   type Host,
-  isClusterLink,
   linkOf,
   MAIN_TABLE,
   networkOf,
@@ -9,6 +8,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { contains, type Ip, offsetIp } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { type ProbedSide, topologyOf } from "#simulate/dataplane/index.js";
 
 /** A link on which a host with firewall rules uses IPv6. */

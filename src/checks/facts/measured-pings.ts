@@ -1,4 +1,5 @@
-import { type HostId, type MeasuredPair, type Measurement, ownersOf, type Snapshot } from "#model/index.js";
+import { type HostId, ownersOf, type Snapshot } from "#model/index.js";
+import type { MeasuredPair, Measurement } from "#model/probes/index.js";
 import { evaluateFlow, type FlowKey, type Verdict, type World } from "#simulate/dataplane/index.js";
 
 /** A ping, and whether it was answered. */

@@ -3,12 +3,12 @@ import {
   destinationText,
   groupBy,
   type Host,
-  isClusterLink,
   type LinkName,
   type Route,
   type Snapshot,
 } from "#model/index.js";
 import { compareIps, contains, formatIp, formatPrefix, type Ip, isOnEveryLink } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { compileHost, topologyOf } from "#simulate/dataplane/index.js";
 import { addressesOf, type PlacedAddress } from "./topology.js";
 

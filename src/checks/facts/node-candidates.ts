@@ -1,13 +1,13 @@
 import {
   type DynamicLink,
   distinctBy,
-  isClusterLink,
   isMadeByVpn,
   isOfIpv4,
   type LinkName,
   networkOf,
 } from "#model/index.js";
 import { contains, formatIp, type Ip, parsePrefix } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import type { MemberView } from "./cluster-view.js";
 import { addressesOf, type PlacedAddress } from "./topology.js";

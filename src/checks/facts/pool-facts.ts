@@ -1,4 +1,5 @@
-import { grouped, type Host, isClusterLink } from "#model/index.js";
+import { grouped, type Host } from "#model/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import {
   type AddressPool,
   type AddressRange,

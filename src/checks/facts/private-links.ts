@@ -4,7 +4,6 @@ import {
   type Host,
   type HostId,
   hasRole,
-  isClusterLink,
   type Link,
   linkOf,
   type Port,
@@ -12,6 +11,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 
 /** Addresses that exist only on private links, or that are one end of a point-to-point connection. */
 export function privateAddresses(snapshot: Snapshot): ReadonlySet<Ip> {

@@ -1,17 +1,9 @@
-import type {
-  Fleet,
-  HostConfiguration,
-  HostId,
-  Issue,
-  Measurement,
-  Operation,
-  Snapshot,
-  Source,
-} from "#model/index.js";
+import type { Fleet, HostConfiguration, HostId, Issue, Operation, Snapshot, Source } from "#model/index.js";
 import { isIpv6Read } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import type { Balancers } from "#model/pools/index.js";
+import type { Measurement } from "#model/probes/index.js";
 import type { FlowResult } from "#simulate/dataplane/index.js";
 
 /** `error`: it breaks traffic, or will at the next boot. `warning`: a risk. `note`: good to know. */

@@ -1,4 +1,4 @@
-import { type Fleet, type HostRole, isClusterLink, type Zone } from "#model/index.js";
+import type { Fleet, HostRole, Zone } from "#model/index.js";
 import {
   contains,
   covers,
@@ -9,6 +9,7 @@ import {
   prefix,
   samePrefix,
 } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

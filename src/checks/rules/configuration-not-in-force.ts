@@ -1,7 +1,6 @@
 import {
   type Address,
   type Host,
-  isClusterLink,
   isSameAddress,
   isUnread,
   type LinkName,
@@ -12,6 +11,7 @@ import {
   withoutAutomatic,
 } from "#model/index.js";
 import { formatIp, IPV6, samePrefix } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { describeRoute } from "#simulate/dataplane/index.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

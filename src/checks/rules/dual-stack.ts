@@ -1,11 +1,6 @@
-import {
-  familiesOfCluster,
-  type K3sConfiguration,
-  k3sSettingOf,
-  nodeIpsOf,
-  statedNetworks,
-} from "#model/index.js";
+import { familiesOfCluster, type K3sConfiguration, nodeIpsOf, statedNetworks } from "#model/index.js";
 import { type Family, familyOf, formatIp, IPV4 } from "#model/ip/index.js";
+import { k3sSettingOf } from "#model/nodes/index.js";
 import { type ClusterView, clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 

@@ -1,4 +1,5 @@
-import { componentOf, runsEtcd } from "#model/index.js";
+import { componentOf } from "#model/index.js";
+import { runsEtcd } from "#model/nodes/index.js";
 import { type ClusterView, clustersOf, type MemberView } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { defineRule, type Found } from "../findings/rule.js";

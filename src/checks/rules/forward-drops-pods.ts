@@ -1,5 +1,6 @@
-import { type Group, grouped, WORKLOAD_PORT } from "#model/index.js";
+import { type Group, grouped } from "#model/index.js";
 import { FAMILIES } from "#model/ip/index.js";
+import { WORKLOAD_PORT } from "#model/nodes/index.js";
 import { compileHost, somePodOf, topologyOf } from "#simulate/dataplane/index.js";
 import {
   asFiltered,

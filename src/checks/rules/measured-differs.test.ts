@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { hostId, type MeasuredPair, type Probe } from "#model/index.js";
+import { hostId } from "#model/index.js";
+import type { MeasuredPair, Probe } from "#model/probes/index.js";
 import { ip, type SnapshotSketch } from "../../../test/fleet-builder.js";
 import { lines, runRule } from "../../../test/rule-case.js";
 import { measuredDiffers } from "./measured-differs.js";

@@ -1,5 +1,6 @@
-import { nodeIpsOf, nodeViewsOf } from "#model/index.js";
+import { nodeIpsOf } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
+import { nodeViewsOf } from "#model/nodes/index.js";
 import { few } from "#model/text/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { atLinkLeftDown } from "../facts/link-left-down.js";

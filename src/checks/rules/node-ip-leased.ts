@@ -1,5 +1,6 @@
-import { isOfIpv4, k3sSettingOf, nodeIpIn } from "#model/index.js";
+import { isOfIpv4, nodeIpIn } from "#model/index.js";
 import { formatIp, IPV6, parseIPv4 } from "#model/ip/index.js";
+import { k3sSettingOf } from "#model/nodes/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { mayBeOfVpn, nodeCandidates } from "../facts/node-candidates.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

@@ -3,12 +3,12 @@ import {
   distinctBy,
   familyOfHost,
   type Host,
-  isClusterLink,
   type Link,
   networkOf,
   vrfOf,
 } from "#model/index.js";
 import { compareIps, FAMILIES, formatPrefix, isIPv6, overlaps, samePrefix } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
 /** Two links of one host whose networks share addresses. */

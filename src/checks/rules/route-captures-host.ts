@@ -4,13 +4,13 @@ import {
   groupBy,
   type Host,
   hasRole,
-  isClusterLink,
   isDefaultRoute,
   networkOf,
   type Route,
   routeText,
 } from "#model/index.js";
 import { contains, FAMILIES, formatIp, formatPrefix, type Ip, isOnEveryLink } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { few } from "#model/text/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";

@@ -1,7 +1,6 @@
 import {
   familyOfHost,
   type Host,
-  isClusterLink,
   isOfIpv4,
   isSameWay,
   linkOf,
@@ -9,6 +8,7 @@ import {
   type Route,
 } from "#model/index.js";
 import { FAMILIES, IPV4, IPV6 } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { describeRoute } from "#simulate/dataplane/index.js";
 import { connectedLine, gatewayRoutes, isGatewayOnlink } from "../facts/next-hop.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

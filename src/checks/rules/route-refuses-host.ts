@@ -1,13 +1,6 @@
-import {
-  destinationText,
-  familyOfHost,
-  type Group,
-  groupBy,
-  type Host,
-  isClusterLink,
-  type Route,
-} from "#model/index.js";
+import { destinationText, familyOfHost, type Group, groupBy, type Host, type Route } from "#model/index.js";
 import { FAMILIES, formatIp, formatPrefix } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";
 import { allAddresses, type PlacedAddress } from "../facts/topology.js";

@@ -1,4 +1,4 @@
-import { type Group, grouped, holdsIp, nodeAddressOf, parseServerUrl } from "#model/index.js";
+import { type Group, grouped, holdsIp, parseServerUrl } from "#model/index.js";
 import {
   broadcastOf,
   compareIps,
@@ -9,6 +9,7 @@ import {
   prefix,
   UNSPECIFIED,
 } from "#model/ip/index.js";
+import { nodeAddressOf } from "#model/nodes/index.js";
 import { type ClusterView, clustersOf, endpointOf, type MemberView } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { type Advice, type CheckInput, defineRule, type Found } from "../findings/rule.js";

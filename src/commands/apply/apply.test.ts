@@ -18,7 +18,8 @@ import {
   PREFLIGHT_CHECKS,
 } from "#apply/prepare/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
-import { type Cell, err, type Failure, ok, type Result, type Snapshot, sha256Of } from "#model/index.js";
+import { err, type Failure, ok, type Result, type Snapshot, sha256Of } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { renderRunText } from "#output/results/index.js";
 import { type ChangedFile, type PlanFix, renderPlanFile, withFix } from "#plan/file/index.js";
 import { loadPlan } from "#workspace/index.js";

@@ -18,7 +18,6 @@ import {
 } from "#hosts/probe/index.js";
 import { type DetourOptions, mayDetourHelp } from "#hosts/transport/index.js";
 import {
-  type ArpAnswers,
   type Failure,
   grouped,
   type HostId,
@@ -28,6 +27,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { formatIp, parseMac } from "#model/ip/index.js";
+import type { ArpAnswers } from "#model/probes/index.js";
 import { quoted } from "#model/text/index.js";
 import { chooseArpQuestions } from "#monitor/diagnose/index.js";
 import type { Network } from "#simulate/boot/index.js";

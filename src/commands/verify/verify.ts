@@ -14,16 +14,8 @@ import {
   rememberRefusals,
   type SessionOf,
 } from "#hosts/probe/index.js";
-import {
-  type Failure,
-  groupBy,
-  type HostId,
-  hasNoLogin,
-  type Measurement,
-  mapHosts,
-  ok,
-  type Result,
-} from "#model/index.js";
+import { type Failure, groupBy, type HostId, hasNoLogin, mapHosts, ok, type Result } from "#model/index.js";
+import type { Measurement } from "#model/probes/index.js";
 import {
   evaluatePairs,
   expectIpv6,

@@ -5,11 +5,11 @@ import {
   DISTRIBUTIONS,
   type Fleet,
   type Issue,
-  joinPortOf,
   parseServerUrl,
   type Source,
 } from "#model/index.js";
 import { broadcastOf, contains, formatIp, type Ip, isIPv6, prefix } from "#model/ip/index.js";
+import { joinPortOf } from "#model/nodes/index.js";
 import type { SubnetMove } from "#model/pools/index.js";
 import { hasNixos } from "#plan/planner/index.js";
 import type { ChangeContext } from "./granting.js";

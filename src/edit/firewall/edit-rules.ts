@@ -1,5 +1,6 @@
-import { type ConfigurationTree, findNodes, formatSource } from "#model/index.js";
+import { type ConfigurationTree, formatSource } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { findNodes } from "#model/nodes/index.js";
 import { type FileReader, type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { byHosts } from "./by-hosts.js";
 import { type ClosedPort, findClosed, findNewlyClosed } from "./closed-ports.js";

@@ -5,10 +5,10 @@ import {
   isDevice,
   networkOf,
   type Snapshot,
-  SSH_PORT,
   snapshotIn,
 } from "#model/index.js";
 import { formatIp, formatPrefix, IPV6, type Ip } from "#model/ip/index.js";
+import { SSH_PORT } from "#model/nodes/index.js";
 import {
   type BrokenFlow,
   findInvariant,

@@ -1,14 +1,6 @@
 import { parseAddressRange } from "#formats/netfilter/index.js";
 import { valueOfIp, widthOf } from "#model/filter/index.js";
-import {
-  type Address,
-  type Host,
-  type HostId,
-  isClusterLink,
-  isIpv6Read,
-  type Snapshot,
-  viewOf,
-} from "#model/index.js";
+import { type Address, type Host, type HostId, isIpv6Read, type Snapshot, viewOf } from "#model/index.js";
 import {
   familyOf,
   formatIp,
@@ -20,6 +12,7 @@ import {
   prefix,
   wideBitsOf,
 } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import type { AddressSpan } from "./held-rules.js";
 
 /** An address that a host gives up. */

@@ -1,8 +1,6 @@
 import { renderFirewalls } from "#formats/netfilter/index.js";
 import {
-  CLUSTER_PORTS,
   cached,
-  clusterPortsOn,
   consecutiveRuns,
   type FdbEntry,
   type Host,
@@ -31,6 +29,7 @@ import {
   isIPv6,
   type Prefix,
 } from "#model/ip/index.js";
+import { CLUSTER_PORTS, clusterPortsOn } from "#model/nodes/index.js";
 import { rawLink } from "./raw-link.js";
 import { renderWireguard } from "./read-wireguard.js";
 import { tableName } from "./render-words.js";

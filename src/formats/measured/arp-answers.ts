@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { withoutMark } from "#formats/reading/index.js";
-import { type ArpAnswers, err, hostId, type Issue, ok, type Result, tryParseJson } from "#model/index.js";
+import { err, hostId, type Issue, ok, type Result, tryParseJson } from "#model/index.js";
 import { formatIp, parseIPv4, parseMac } from "#model/ip/index.js";
+import type { ArpAnswers } from "#model/probes/index.js";
 import { say } from "./messages.js";
 
 const program = z.object({

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { hostId, type MeasuredPair, type Probe } from "#model/index.js";
+import { hostId } from "#model/index.js";
 import { ipv4 } from "#model/ip/index.js";
+import type { MeasuredPair, Probe } from "#model/probes/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { parseMeasurement } from "./parse.js";
 import { renderMeasurement } from "./render.js";

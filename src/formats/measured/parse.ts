@@ -1,17 +1,8 @@
 import { parseChecked } from "#formats/document/index.js";
 import { withoutMark } from "#formats/reading/index.js";
-import {
-  err,
-  hostId,
-  type Issue,
-  type MeasuredPair,
-  type Measurement,
-  ok,
-  type Probe,
-  type Result,
-  tryParseJson,
-} from "#model/index.js";
+import { err, hostId, type Issue, ok, type Result, tryParseJson } from "#model/index.js";
 import { type Ip, parseIPv4, parseIPv6 } from "#model/ip/index.js";
+import type { MeasuredPair, Measurement, Probe } from "#model/probes/index.js";
 import { say } from "./messages.js";
 import { measurementSchema, type PairDocument } from "./schema.js";
 

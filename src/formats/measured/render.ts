@@ -1,5 +1,5 @@
-import type { MeasuredPair, Measurement } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
+import type { MeasuredPair, Measurement } from "#model/probes/index.js";
 
 /** Writes `measured.json`, one pair a line, in pieces. */
 export function* renderMeasurement({ at, pairs, ipv6 }: Measurement): Generator<string, void> {

@@ -4,7 +4,6 @@ import {
   configuredAddresses,
   type Host,
   type HostId,
-  isClusterLink,
   isDevice,
   isPlaceholder,
   isUnread,
@@ -15,6 +14,7 @@ import {
   viewOf,
 } from "#model/index.js";
 import { contains, familyOf, formatIp, linkLocalOf, type Mac } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 
 const MAX_NEIGHBOURS = 8;
 const MAX_ADDRESSES = 2;

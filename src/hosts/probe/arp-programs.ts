@@ -1,4 +1,5 @@
-import { type ArpProgram, grouped, type HostId } from "#model/index.js";
+import { grouped, type HostId } from "#model/index.js";
+import type { ArpProgram } from "#model/probes/index.js";
 import { askHost } from "./ask-host.js";
 import { TOOL_PATH } from "./ping-script.js";
 import type { SessionOf } from "./session.js";

@@ -4,12 +4,11 @@ import {
   err,
   type HostId,
   isDnsAddress,
-  type NamedTarget,
   ok,
-  PUBLIC_DOMAIN,
   parseResolvConf,
   type Result,
 } from "#model/index.js";
+import { type NamedTarget, PUBLIC_DOMAIN } from "#model/probes/index.js";
 import { askHost, type NoAnswer } from "./ask-host.js";
 import { STARTING_MS } from "./ask-pings.js";
 import { DNS_SECONDS, QUERY_SCRIPT, RESOLVER_SCRIPT } from "./dns-scripts.js";

@@ -1,4 +1,5 @@
-import type { HostId, NamedTarget } from "#model/index.js";
+import type { HostId } from "#model/index.js";
+import type { NamedTarget } from "#model/probes/index.js";
 import { askHost } from "./ask-host.js";
 import { STARTING_MS } from "./ask-pings.js";
 import { say } from "./messages.js";

@@ -1,4 +1,5 @@
-import { type HostId, type NamedTarget, nameTarget } from "#model/index.js";
+import type { HostId } from "#model/index.js";
+import { type NamedTarget, nameTarget } from "#model/probes/index.js";
 import { askHost } from "./ask-host.js";
 import { HEADER_BYTES, STARTING_MS } from "./ask-pings.js";
 import { say } from "./messages.js";

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type CellReading, hostId } from "#model/index.js";
+import { hostId } from "#model/index.js";
+import type { CellReading } from "#model/probes/index.js";
 import { compareCells } from "./compare-cells.js";
 
 function reading(expected: CellReading["cell"]["expected"], observed: CellReading["observed"]): CellReading {

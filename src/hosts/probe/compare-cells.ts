@@ -1,4 +1,4 @@
-import type { CellReading } from "#model/index.js";
+import type { CellReading } from "#model/probes/index.js";
 
 /** Expected against observed. A cell that was not measured is neither an agreement nor a disagreement. */
 export interface CellComparison {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type Cell, err, type HostAnswer, type HostCommand, type HostId, hostId, ok } from "#model/index.js";
+import { err, type HostAnswer, type HostCommand, type HostId, hostId, ok } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { measureCells } from "./measure-cells.js";
 import type { SessionOf } from "./session.js";
 

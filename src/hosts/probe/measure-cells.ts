@@ -1,13 +1,12 @@
+import { groupBy, type HostId } from "#model/index.js";
+import { parseIp } from "#model/ip/index.js";
 import {
   type Cell,
   type CellReading,
-  groupBy,
-  type HostId,
   type NamedTarget,
   readCellTarget,
   readNamedTarget,
-} from "#model/index.js";
-import { parseIp } from "#model/ip/index.js";
+} from "#model/probes/index.js";
 import { askConnects } from "./ask-connects.js";
 import { askDns } from "./ask-dns.js";
 import { askGateways } from "./ask-gateways.js";

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { type HostAnswer, type HostId, hostId, ok, type Probe, type ProbedPair } from "#model/index.js";
+import { type HostAnswer, type HostId, hostId, ok } from "#model/index.js";
 import { ipv4, parseIPv4 } from "#model/ip/index.js";
+import type { Probe, ProbedPair } from "#model/probes/index.js";
 import { measurePairs } from "./measure-pairs.js";
 import type { SessionOf } from "./session.js";
 

@@ -1,5 +1,6 @@
-import { groupBy, type HostId, type MeasuredPair, type Probe, type ProbedPair } from "#model/index.js";
+import { groupBy, type HostId } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
+import type { MeasuredPair, Probe, ProbedPair } from "#model/probes/index.js";
 import { askConnects } from "./ask-connects.js";
 import { askPings } from "./ask-pings.js";
 import { inParallel } from "./in-parallel.js";

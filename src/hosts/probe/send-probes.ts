@@ -1,4 +1,5 @@
-import { grouped, type HostId, ok, type ProbePath } from "#model/index.js";
+import { grouped, type HostId, ok } from "#model/index.js";
+import type { ProbePath } from "#model/probes/index.js";
 import { askConnects } from "./ask-connects.js";
 import { askName } from "./ask-dns.js";
 import { askPings, SMALL_PING } from "./ask-pings.js";

@@ -4,10 +4,10 @@ import {
   isDefaultRoute,
   type LinkName,
   MAIN_TABLE,
-  nodeViewsOf,
   type Operation,
   operationIn,
 } from "#model/index.js";
+import { nodeViewsOf } from "#model/nodes/index.js";
 import type { CutoverSpan } from "./cutover.js";
 
 /**

@@ -1,5 +1,6 @@
-import type { DnsServer, HostId, MeasuredPair } from "#model/index.js";
+import type { DnsServer, HostId } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
+import type { MeasuredPair } from "#model/probes/index.js";
 import type { NeededComponent } from "./components.js";
 import type { ExpectedPair } from "./expect-pairs.js";
 

@@ -5,10 +5,10 @@ import {
   type HostId,
   lastingIpv6,
   linkOf,
-  type MeasuredPair,
   subnetOfIpv6,
 } from "#model/index.js";
 import { IPV6, type Ip } from "#model/ip/index.js";
+import type { MeasuredPair } from "#model/probes/index.js";
 import { type ExpectedPair, expectPairs } from "./expect-pairs.js";
 import type { VerifyScope } from "./verify-scope.js";
 

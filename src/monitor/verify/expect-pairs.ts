@@ -1,15 +1,7 @@
-import {
-  CLUSTER_PORTS,
-  type Cluster,
-  componentOf,
-  type HostId,
-  ownersOf,
-  type Probe,
-  type ProbedPair,
-  roleOf,
-  snapshotIn,
-} from "#model/index.js";
+import { type Cluster, componentOf, type HostId, ownersOf, roleOf, snapshotIn } from "#model/index.js";
 import { type Family, familyOf, IPV4, type Ip } from "#model/ip/index.js";
+import { CLUSTER_PORTS } from "#model/nodes/index.js";
+import type { Probe, ProbedPair } from "#model/probes/index.js";
 import {
   buildSnapshotWorld,
   evaluateFlow,

@@ -1,5 +1,6 @@
-import { type Group, grouped, type HostId, type Probe } from "#model/index.js";
+import { type Group, grouped, type HostId } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
+import type { Probe } from "#model/probes/index.js";
 import type { EvaluatedPair } from "./evaluate-pairs.js";
 
 /** A group of pairs: each of these hosts saw the same result for each of these destinations. */

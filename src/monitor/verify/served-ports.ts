@@ -1,13 +1,5 @@
-import {
-  API_PORT,
-  type Cluster,
-  type ClusterPort,
-  componentOf,
-  DISTRIBUTIONS,
-  type Host,
-  RKE2_SUPERVISOR,
-  statedPort,
-} from "#model/index.js";
+import { type Cluster, componentOf, DISTRIBUTIONS, type Host } from "#model/index.js";
+import { API_PORT, type ClusterPort, RKE2_SUPERVISOR, statedPort } from "#model/nodes/index.js";
 
 /** A cluster port, with the number that it has on one member. */
 export interface ServedPort extends ClusterPort {

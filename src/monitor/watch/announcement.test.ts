@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type Cell, hostId } from "#model/index.js";
+import { hostId } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { buildHost } from "../../../test/fleet-builder.js";
 import { findAnnounced, isAnnounced } from "./announcement.js";
 import type { WatchFinding } from "./finding.js";

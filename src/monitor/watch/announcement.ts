@@ -1,16 +1,14 @@
 import {
-  type Cell,
   type Cluster,
   configuredAddresses,
   groupBy,
   type Host,
   type HostId,
-  type ProbeKind,
-  parseProbe,
   tellOwners,
   writeOut,
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { type Cell, type ProbeKind, parseProbe } from "#model/probes/index.js";
 import type { EventFlow } from "./event.js";
 import { factsOf, findAllDifferences, type WatchDifference } from "./facts.js";
 import { textOf, type WatchFinding, wordsOf } from "./finding.js";

@@ -1,16 +1,15 @@
 import {
   type Cluster,
   configuredAddresses,
-  formatProbe,
   type Host,
   type HostId,
   hasRole,
   isIpv6Read,
-  type ProbedPair,
   type Snapshot,
   tellOwners,
 } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatProbe, type ProbedPair } from "#model/probes/index.js";
 import { type ExpectedPair, expectIpv6, expectPairs, type VerifyScope } from "#monitor/verify/index.js";
 import { type Network, nodeAddressesIn } from "#simulate/boot/index.js";
 import { type Facts, factsOf } from "./facts.js";

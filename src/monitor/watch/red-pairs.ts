@@ -1,5 +1,6 @@
-import { formatProbe, groupBy } from "#model/index.js";
+import { groupBy } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { formatProbe } from "#model/probes/index.js";
 import { type BaselinePair, pairId } from "./baseline.js";
 import type { WatchFinding } from "./finding.js";
 import { say } from "./messages.js";

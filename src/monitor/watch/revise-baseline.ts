@@ -1,5 +1,6 @@
-import { groupBy, type HostId, type MeasuredPair } from "#model/index.js";
+import { groupBy, type HostId } from "#model/index.js";
 import { type Ip, isIPv6 } from "#model/ip/index.js";
+import type { MeasuredPair } from "#model/probes/index.js";
 import { type Baseline, type BaselineHost, type BaselinePair, pairId } from "./baseline.js";
 import { findAllDifferences, type WatchDifference } from "./facts.js";
 import type { Heard } from "./sight.js";

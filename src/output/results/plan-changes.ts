@@ -1,5 +1,6 @@
-import { familyOfHost, grouped, type Host, type HostSetting, linkOf, nodeViewsOf } from "#model/index.js";
+import { familyOfHost, grouped, type Host, type HostSetting, linkOf } from "#model/index.js";
 import { familyOf, formatIp } from "#model/ip/index.js";
+import { nodeViewsOf } from "#model/nodes/index.js";
 import { few, hostList, table } from "#model/text/index.js";
 import { type HostChange, PLUG, placeOfLink, wiringPartOf } from "#plan/search/index.js";
 import { changed, listHostChanges, listIpv6Changes, type ValueChange } from "./host-changes.js";

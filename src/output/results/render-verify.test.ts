@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type HostId, hostId, type MeasuredPair } from "#model/index.js";
+import { type HostId, hostId } from "#model/index.js";
+import type { MeasuredPair } from "#model/probes/index.js";
 import { type ExpectedPair, evaluatePairs } from "#monitor/verify/index.js";
 import { ip } from "../../../test/fleet-builder.js";
 import { renderVerifyJUnit } from "./render-verify-junit.js";

@@ -6,7 +6,6 @@ import {
   err,
   type Failure,
   type Fleet,
-  findSshPorts,
   groupBy,
   type Host,
   type HostId,
@@ -17,12 +16,12 @@ import {
   ok,
   type Result,
   type Snapshot,
-  type SshPorts,
   tryParseJson,
   viewOf,
   withView,
 } from "#model/index.js";
 import { IPV6, parseIp, parseIpPrefix } from "#model/ip/index.js";
+import { findSshPorts, type SshPorts } from "#model/nodes/index.js";
 import type { MeasuredFlow } from "#plan/planner/index.js";
 import { say } from "./messages.js";
 import { isOfEarlierVersion, withManualMoves } from "./released-plans.js";

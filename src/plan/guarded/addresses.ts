@@ -1,5 +1,6 @@
-import { fixedAddresses, type HostId, isClusterLink, linkOf } from "#model/index.js";
+import { fixedAddresses, type HostId, linkOf } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 

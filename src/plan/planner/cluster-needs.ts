@@ -3,12 +3,12 @@ import {
   cached,
   clustersIn,
   familyOfHost,
-  findNodes,
   type HostId,
   type Snapshot,
   type StagedHost,
 } from "#model/index.js";
 import { formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
+import { findNodes } from "#model/nodes/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type ClusterFlows, type FleetClasses, labelClasses } from "#simulate/dataplane/index.js";
 import { buildPodMtusOf, type PodLife, podMtuOf } from "./running-pods.js";

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { findSshPorts, hostId, type Invariant } from "#model/index.js";
+import { hostId, type Invariant } from "#model/index.js";
 import { hostPrefix } from "#model/ip/index.js";
+import { findSshPorts } from "#model/nodes/index.js";
 import { allowedStages } from "#plan/search/index.js";
 import { evaluateOne } from "#simulate/dataplane/index.js";
 import { withRules } from "../../../test/firewall-builder.js";

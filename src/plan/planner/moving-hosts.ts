@@ -4,13 +4,13 @@ import {
   type Flow,
   type Host,
   type HostId,
-  isClusterLink,
   linkOf,
   ownerOfAddress,
   ownerOfLink,
   type StagedHost,
 } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import type { RateFlow } from "#plan/search/index.js";
 import { type ConnectionsOf, sortVerdicts, type Verdict } from "#simulate/dataplane/index.js";
 

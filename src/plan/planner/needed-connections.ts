@@ -1,18 +1,14 @@
+import { cached, type HostId, hasRole, linkOf, type ServicePort } from "#model/index.js";
+import type { Ip } from "#model/ip/index.js";
 import {
   apiPortOf,
   type ClusterNode,
-  cached,
-  type HostId,
-  hasRole,
   isClusterLink,
-  linkOf,
   portsBetween,
-  type ServicePort,
   SSH_PORT,
   type SshPorts,
   WORKLOAD_PORT,
-} from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+} from "#model/nodes/index.js";
 import { type ConnectionsOf, podAt, somePodOf, type World } from "#simulate/dataplane/index.js";
 import type { QuorumFlows } from "./quorum-flows.js";
 

@@ -7,7 +7,6 @@ import {
   type Host,
   type HostId,
   linkOf,
-  nodeViewsOf,
   type OverlayTable,
   type OwnedPart,
   ownedPart,
@@ -18,6 +17,7 @@ import {
   withView,
 } from "#model/index.js";
 import { IPV6, samePrefix } from "#model/ip/index.js";
+import { nodeViewsOf } from "#model/nodes/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 
 /** The two ends of a change. */

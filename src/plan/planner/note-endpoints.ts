@@ -7,13 +7,13 @@ import {
   type Host,
   type HostId,
   isSameValue,
-  joinPortOf,
   parseServerUrl,
   roleOf,
   type Snapshot,
   tellOwners,
 } from "#model/index.js";
 import { contains, formatIp, formatUrlHost, type Ip, prefix } from "#model/ip/index.js";
+import { joinPortOf } from "#model/nodes/index.js";
 import { findChanges } from "#plan/search/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { noteBackends, type SnapshotEnds, withHosts } from "./note-backends.js";

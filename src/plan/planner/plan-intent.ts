@@ -1,14 +1,6 @@
-import {
-  type Cluster,
-  findSshPorts,
-  type Host,
-  type HostId,
-  type Invariant,
-  MAIN_TABLE,
-  roleOf,
-  type SshPorts,
-} from "#model/index.js";
+import { type Cluster, type Host, type HostId, type Invariant, MAIN_TABLE, roleOf } from "#model/index.js";
 import { covers, overlaps, type Prefix } from "#model/ip/index.js";
+import { findSshPorts, type SshPorts } from "#model/nodes/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import { type Network, tellEtcdMembers } from "#simulate/boot/index.js";
 import { clusterNetwork } from "./cluster-needs.js";

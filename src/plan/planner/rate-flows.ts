@@ -1,17 +1,15 @@
 import {
   type Cluster,
-  type ClusterNode,
   type Flow,
-  findNodes,
   type Host,
   type HostId,
   type Invariant,
   roleOf,
   type Snapshot,
-  type SshPorts,
   type StagedHost,
 } from "#model/index.js";
 import type { Ip, Prefix } from "#model/ip/index.js";
+import { type ClusterNode, findNodes, type SshPorts } from "#model/nodes/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import { buildRelation } from "#plan/proof/index.js";
 import {

@@ -1,5 +1,6 @@
-import { factsOfService, type HostId, nodeMovesOf } from "#model/index.js";
+import { factsOfService, type HostId } from "#model/index.js";
 import { formatIp, isIPv6, parseIp } from "#model/ip/index.js";
+import { nodeMovesOf } from "#model/nodes/index.js";
 import { QUORUM_NAMES } from "#model/quorum/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
 import { findBrokenFlows } from "./broken-flows.js";

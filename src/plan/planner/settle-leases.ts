@@ -4,7 +4,6 @@ import {
   type Host,
   type HostId,
   type Issue,
-  isClusterLink,
   isDefaultRoute,
   isLeasedDefault,
   type Lease,
@@ -19,6 +18,7 @@ import {
   type Sysctls,
 } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { type Pair, type SnapshotEnds, withPairs } from "./note-backends.js";

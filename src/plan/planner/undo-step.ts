@@ -13,12 +13,12 @@ import {
   type LinkName,
   linkName,
   linkOf,
-  nodeViewsOf,
   type Operation,
   type Snapshot,
   VXLAN_BYTES,
 } from "#model/index.js";
 import { IPV4, IPV6 } from "#model/ip/index.js";
+import { nodeViewsOf } from "#model/nodes/index.js";
 import { findRetaggedLinks } from "#model/stack/index.js";
 import { renderSteps, withoutComment } from "#plan/steps/index.js";
 

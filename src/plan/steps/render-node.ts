@@ -4,11 +4,11 @@ import {
   factsOfService,
   type Host,
   type NodeProgram,
-  nodeViewsOf,
   type Operation,
   ownerResults,
 } from "#model/index.js";
 import { familyOf, formatIp, type Ip } from "#model/ip/index.js";
+import { nodeViewsOf } from "#model/nodes/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { isNodeOperation, type NodeOperation, type NodeStart, programOf } from "./action.js";
 import { findPodResize } from "./pod-resize.js";

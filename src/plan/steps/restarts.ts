@@ -5,11 +5,9 @@ import {
   isRestart,
   isSameValue,
   needsFiles,
-  nodeAddressOf,
-  nodeMovesOf,
-  nodeViewsOf,
   type Operation,
 } from "#model/index.js";
+import { nodeAddressOf, nodeMovesOf, nodeViewsOf } from "#model/nodes/index.js";
 import type { HostChange, Step, Strategy } from "#plan/search/index.js";
 import { type Action, isDriven, isRenewal, type NodeStart, type SecondRestart } from "./action.js";
 

@@ -5,13 +5,12 @@ import {
   familiesOfCluster,
   type Host,
   type HostId,
-  k3sSettingOf,
   nodeIpsOf,
-  runsEtcd,
   type Snapshot,
   viewOf,
 } from "#model/index.js";
 import { IPV4, IPV6, parseIp } from "#model/ip/index.js";
+import { k3sSettingOf, runsEtcd } from "#model/nodes/index.js";
 import { nodeAddress, type OverlayMembers } from "./overlay-nodes.js";
 
 /** The servers that have an etcd member, with the address that peers connect to: the first `node-ip`, else the node address; k3s, pkg/etcd. */

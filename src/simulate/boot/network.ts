@@ -12,7 +12,6 @@ import {
   type HostConfiguration,
   type HostId,
   type Issue,
-  type Measurement,
   nodeIpIn,
   ok,
   type RequestedWork,
@@ -25,6 +24,7 @@ import {
 } from "#model/index.js";
 import { type Family, IPV4, type Ip } from "#model/ip/index.js";
 import type { Balancers, SubnetMove } from "#model/pools/index.js";
+import type { Measurement } from "#model/probes/index.js";
 import { nodeAddress } from "./overlay-nodes.js";
 import { type FileReader, readHosts } from "./read-configurations.js";
 import { deriveSnapshot } from "./snapshot.js";

@@ -7,7 +7,6 @@ import {
   type Host,
   mapHosts,
   type NodeMove,
-  nodeAddressOf,
   nodeIpIn,
   type Snapshot,
   serviceOfRole,
@@ -17,6 +16,7 @@ import {
   withWholeView,
 } from "#model/index.js";
 import { IPV4, IPV6, type Ip } from "#model/ip/index.js";
+import { nodeAddressOf } from "#model/nodes/index.js";
 import type { Network } from "./network.js";
 import { findPodEnds, sharePodRoutes } from "./pod-routes.js";
 import { servicesOf } from "./services.js";

@@ -1,4 +1,4 @@
-import type { CellReading } from "#model/index.js";
+import type { CellReading } from "#model/probes/index.js";
 import { describeSwitchPorts } from "#plan/steps/index.js";
 import type { SwitchTest } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";

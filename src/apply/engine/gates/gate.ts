@@ -1,4 +1,5 @@
-import type { Cell, HostId } from "#model/index.js";
+import type { HostId } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { inspectBatches } from "../cluster/inspect-batches.js";
 import { recordOf } from "../host-client/subcommands.js";
 import { isManualStepsDone } from "../journal/manual-steps.js";

@@ -1,5 +1,5 @@
-import { type Cell, type CellReading, readCellTarget, readWorkloadTarget } from "#model/index.js";
 import { contains, parseIp, parseIpPrefix } from "#model/ip/index.js";
+import { type Cell, type CellReading, readCellTarget, readWorkloadTarget } from "#model/probes/index.js";
 import { leaveIfWished, note, type RunContext } from "../rounds/context.js";
 import { servicesHeld } from "../rounds/services.js";
 import type { RunPhase } from "../terms/run-program.js";

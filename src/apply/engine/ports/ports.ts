@@ -1,4 +1,5 @@
-import type { Cell, CellReading, HostId, HostReach } from "#model/index.js";
+import type { HostId, HostReach } from "#model/index.js";
+import type { Cell, CellReading } from "#model/probes/index.js";
 import type { JournalEntry, NewJournalEntry } from "../journal/entry.js";
 import type { ManualStepsQuestion } from "../journal/manual-steps.js";
 import type { RunPhase } from "../terms/run-program.js";

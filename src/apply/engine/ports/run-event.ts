@@ -1,4 +1,5 @@
-import type { CellReading, HostId } from "#model/index.js";
+import type { HostId } from "#model/index.js";
+import type { CellReading } from "#model/probes/index.js";
 import type { JournalEntry } from "../journal/entry.js";
 import type { RecordState } from "../terms/host-record.js";
 

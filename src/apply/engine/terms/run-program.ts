@@ -1,4 +1,5 @@
-import type { Cell, CommandWords, GuardedCommands, HostId } from "#model/index.js";
+import type { CommandWords, GuardedCommands, HostId } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 import type { Strategy } from "#plan/search/index.js";
 import type { SwitchPort } from "#plan/steps/index.js";
 import type { ClusterBatch } from "./cluster-batch.js";

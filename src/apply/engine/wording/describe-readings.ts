@@ -1,12 +1,12 @@
+import { grouped } from "#model/index.js";
 import {
   type CellReading,
-  grouped,
   type NamedTarget,
   nameTarget,
   readCellTarget,
   readNamedTarget,
   readWorkloadTarget,
-} from "#model/index.js";
+} from "#model/probes/index.js";
 import { fewQuoted, plural } from "#model/text/index.js";
 
 /** Describes probes that differ from the plan, in at most `most` lines and a count of the rest. Hosts with the same result share a line. */

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { type Cell, type CellReading, hostId } from "#model/index.js";
+import { hostId } from "#model/index.js";
+import type { Cell, CellReading } from "#model/probes/index.js";
 import { measureBefore } from "./fit-gates.js";
 
 const CELLS = ["10.0.0.1", "10.0.0.2"].map((to): Cell => ({ from: hostId("n1"), to, expected: "any" }));

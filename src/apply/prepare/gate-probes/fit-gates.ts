@@ -1,5 +1,6 @@
 import { describeReadings, type JournalNote, type RunProgram } from "#apply/engine/index.js";
-import { type Cell, type CellReading, type Failure, ok, type Result, type Snapshot } from "#model/index.js";
+import { type Failure, ok, type Result, type Snapshot } from "#model/index.js";
+import type { Cell, CellReading } from "#model/probes/index.js";
 import { surveyFleet } from "../guarded/survey.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { nameOfCell } from "../program/gates.js";

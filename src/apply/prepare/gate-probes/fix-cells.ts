@@ -1,5 +1,6 @@
 import type { RunProgram } from "#apply/engine/index.js";
-import { type Cell, hostId } from "#model/index.js";
+import { hostId } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { type GateProbe, nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 

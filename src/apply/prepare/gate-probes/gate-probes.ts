@@ -1,5 +1,6 @@
 import type { RunProgram } from "#apply/engine/index.js";
-import type { Cell, CellReading, Snapshot } from "#model/index.js";
+import type { Snapshot } from "#model/index.js";
+import type { Cell, CellReading } from "#model/probes/index.js";
 import { probeGuarded } from "../guarded/guarded-cells.js";
 import type { FleetSurvey } from "../guarded/survey.js";
 import { type CellEnds, type GateProbe, mapGates, nameOfCell } from "../program/gates.js";

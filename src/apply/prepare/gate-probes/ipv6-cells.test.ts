@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
-import { type Cell, hostId, nameTarget, need, ok } from "#model/index.js";
+import { hostId, need, ok } from "#model/index.js";
+import { type Cell, nameTarget } from "#model/probes/index.js";
 import { buildSnapshot } from "../../../../test/fleet-builder.js";
 import { withIpv6 } from "../../../../test/ipv6-builder.js";
 import { planFiles } from "../../../../test/plan-files.js";

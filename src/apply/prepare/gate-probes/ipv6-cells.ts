@@ -1,16 +1,15 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import {
   addressesOfLink,
-  type Cell,
   cached,
   distinctBy,
   groupBy,
   type HostId,
   isDefaultRoute,
-  nameTarget,
   type Snapshot,
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { type Cell, nameTarget } from "#model/probes/index.js";
 import { changesIpv6, guardedStepsOf, invariantsOf, provesIpv6 } from "#plan/file/index.js";
 import { mayStop, readInvariants } from "../guarded/intent.js";
 import { type CellEnds, type GateProbe, nameOfCell } from "../program/gates.js";

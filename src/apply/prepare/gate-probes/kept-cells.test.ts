@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type Cell, type CellReading, hostId, type Snapshot } from "#model/index.js";
+import { hostId, type Snapshot } from "#model/index.js";
+import type { Cell, CellReading } from "#model/probes/index.js";
 import { buildSnapshot } from "../../../../test/fleet-builder.js";
 import { programWith } from "../../../../test/run-examples.js";
 import { expectProbed } from "./gate-probes.js";

@@ -1,14 +1,8 @@
 import type { RunProgram } from "#apply/engine/index.js";
-import {
-  type Cell,
-  findNodes,
-  type Host,
-  type HostId,
-  nodeAddressesOf,
-  pairNodes,
-  portsBetween,
-} from "#model/index.js";
+import type { Host, HostId } from "#model/index.js";
 import { formatUrlHost, type Ip } from "#model/ip/index.js";
+import { findNodes, nodeAddressesOf, pairNodes, portsBetween } from "#model/nodes/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { hostsOfQuorum, type Quorum } from "#model/quorum/index.js";
 import { clustersOf } from "#plan/file/index.js";
 import { isLost } from "#plan/planner/index.js";

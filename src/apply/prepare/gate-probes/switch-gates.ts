@@ -1,15 +1,8 @@
 import type { ManualSteps, RunPhase, RunProgram, SwitchTest } from "#apply/engine/index.js";
 import { askSwitchPorts, inParallel, nameNeighbour, type SessionOf } from "#hosts/probe/index.js";
-import {
-  type Cell,
-  DEFAULT_MTU,
-  groupBy,
-  hostId,
-  nameTarget,
-  readCellTarget,
-  type Snapshot,
-} from "#model/index.js";
+import { DEFAULT_MTU, groupBy, hostId, type Snapshot } from "#model/index.js";
 import { formatIp, parseIPv4 } from "#model/ip/index.js";
+import { type Cell, nameTarget, readCellTarget } from "#model/probes/index.js";
 import { capitalize } from "#model/text/index.js";
 import { describeSwitchStep, type SwitchStep, wordSwitchStep } from "#plan/steps/index.js";
 import { withSwitchTurn } from "../program/manual-steps.js";

@@ -1,7 +1,8 @@
 import { describeReadings } from "#apply/engine/index.js";
 import { buildCheckInput, type Finding, runChecks } from "#checks/index.js";
-import { type Cell, grouped, type HostId, readCellTarget, type Snapshot } from "#model/index.js";
+import { grouped, type HostId, type Snapshot } from "#model/index.js";
 import { type Ip, parseIp } from "#model/ip/index.js";
+import { type Cell, readCellTarget } from "#model/probes/index.js";
 import { buildStraightEvaluator, isDelivered, isLost } from "#plan/planner/index.js";
 import { evaluateFlow, type FlowResult, type World } from "#simulate/dataplane/index.js";
 import { buildWorlds } from "../program/expected-cells.js";

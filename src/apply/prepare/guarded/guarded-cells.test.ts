@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type Cell, hostId, type Snapshot } from "#model/index.js";
+import { hostId, type Snapshot } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 import type { GuardedStep, PlanFile } from "#plan/file/index.js";
 import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
 import { runIpv6 } from "../../../../test/ipv6-builder.js";

@@ -1,6 +1,8 @@
 import type { RunProgram } from "#apply/engine/index.js";
-import { type Cell, findNodes, type HostId, hostId, readCellTarget, readNamedTarget } from "#model/index.js";
+import { type HostId, hostId } from "#model/index.js";
 import { familyOf, formatIp } from "#model/ip/index.js";
+import { findNodes } from "#model/nodes/index.js";
+import { type Cell, readCellTarget, readNamedTarget } from "#model/probes/index.js";
 import { changesIpv6, clustersOf, type GuardedStep, guardedStepsOf, invariantsOf } from "#plan/file/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findFarAddresses } from "#simulate/boot/index.js";

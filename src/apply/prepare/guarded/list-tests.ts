@@ -1,15 +1,7 @@
-import {
-  API_PORT,
-  type ClusterNode,
-  type HostId,
-  nameTarget,
-  nodeAddressesOf,
-  PUBLIC_DOMAIN,
-  portsBetween,
-  type Snapshot,
-  sizedCell,
-} from "#model/index.js";
+import type { HostId, Snapshot } from "#model/index.js";
 import { contains, formatIp, parsePrefix } from "#model/ip/index.js";
+import { API_PORT, type ClusterNode, nodeAddressesOf, portsBetween } from "#model/nodes/index.js";
+import { nameTarget, PUBLIC_DOMAIN, sizedCell } from "#model/probes/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import type { Endpoint, HostEndpoints } from "./endpoints.js";
 import { type FindStated, mayStop } from "./intent.js";

@@ -1,5 +1,6 @@
 import type { MeasureCells } from "#apply/engine/index.js";
-import { type CellReading, grouped, hostId, nameTarget, readNamedTarget } from "#model/index.js";
+import { grouped, hostId } from "#model/index.js";
+import { type CellReading, nameTarget, readNamedTarget } from "#model/probes/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import { say } from "./messages.js";
 

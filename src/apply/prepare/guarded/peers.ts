@@ -1,4 +1,5 @@
-import { groupBy, type HostId, isClusterLink, readSysctl, type Snapshot } from "#model/index.js";
+import { groupBy, type HostId, readSysctl, type Snapshot } from "#model/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 
 /** Up to this many hosts, all pairs are measured at every gate. */
 export const SMALL_FLEET = 16;

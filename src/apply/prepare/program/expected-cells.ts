@@ -1,5 +1,4 @@
 import {
-  type Cell,
   cached,
   fixedIpv6,
   type Host,
@@ -11,6 +10,7 @@ import {
   snapshotIn,
 } from "#model/index.js";
 import { type Family, familyOf, formatIp, IPV6, type Ip, parseIp } from "#model/ip/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { flowsOfPhase, type PlanFile, provesIpv6 } from "#plan/file/index.js";
 import { buildWorldIn } from "#plan/planner/index.js";
 import { isWiringHost } from "#plan/search/index.js";

@@ -1,5 +1,5 @@
 import type { RunProgram } from "#apply/engine/index.js";
-import type { Cell } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 
 /** A point at which a run measures: at its start, after the manual steps of a phase, or at the end of a phase. */
 interface Gate {

@@ -1,7 +1,6 @@
 import type { GuardedFile, HostStep, RunPhase } from "#apply/engine/index.js";
 import {
   type Activation,
-  type Cell,
   type ConfigurationTree,
   err,
   type Failure,
@@ -9,6 +8,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 import {
   clustersOf,
   type GuardedStep,

@@ -1,6 +1,5 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import {
-  type Cell,
   err,
   type Failure,
   type Host,
@@ -12,6 +11,7 @@ import {
   withView,
 } from "#model/index.js";
 import { FAMILIES, type Family, formatIp, IPV4, parseIp } from "#model/ip/index.js";
+import type { Cell } from "#model/probes/index.js";
 import {
   clustersOf,
   invariantsOf,

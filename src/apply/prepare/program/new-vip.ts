@@ -1,15 +1,15 @@
 import type { HostStep } from "#apply/engine/index.js";
 import {
   addedSans,
-  type Cell,
   type CommandWords,
   type Host,
   hostId,
   movedEndpoint,
-  nodeAddressOf,
   settingProbe,
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { nodeAddressOf } from "#model/nodes/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { startKeepalived } from "#plan/activation/index.js";
 import { type GuardedStep, guardedStepsOf, type RunStep } from "#plan/file/index.js";
 import { type Action, holderFile, holderOf } from "#plan/steps/index.js";

@@ -1,15 +1,7 @@
 import type { NodeAddresses } from "#apply/engine/index.js";
-import {
-  familyOfHost,
-  type Host,
-  type NodeMove,
-  nodeAddressOf,
-  nodeMovesOf,
-  nodeViewsOf,
-  settingProbe,
-  viewOf,
-} from "#model/index.js";
+import { familyOfHost, type Host, type NodeMove, settingProbe, viewOf } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { nodeAddressOf, nodeMovesOf, nodeViewsOf } from "#model/nodes/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { lastRestartOf } from "#plan/steps/index.js";
 

@@ -1,15 +1,6 @@
 import { findPods, type NoAnswer, type RunningPod, type SessionOf } from "#hosts/probe/index.js";
-import {
-  type Cell,
-  cached,
-  err,
-  type HostId,
-  hostId,
-  ok,
-  type ProbePath,
-  type Result,
-  type WorkloadTarget,
-} from "#model/index.js";
+import { cached, err, type HostId, hostId, ok, type Result } from "#model/index.js";
+import type { Cell, ProbePath, WorkloadTarget } from "#model/probes/index.js";
 import { askPolicies, askServices } from "./ask-services.js";
 import { say } from "./messages.js";
 

@@ -1,4 +1,5 @@
-import { type Cell, type HostId, type NamedTarget, nameTarget } from "#model/index.js";
+import type { HostId } from "#model/index.js";
+import { type Cell, type NamedTarget, nameTarget } from "#model/probes/index.js";
 import type { ClusterWorkloads } from "./survey-workloads.js";
 
 /** A cell of workloads, with what invariants and gaps are matched against. */

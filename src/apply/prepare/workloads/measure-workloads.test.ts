@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { CONNECT_SCRIPT, type SessionOf } from "#hosts/probe/index.js";
-import { hostId, nameTarget, ok } from "#model/index.js";
+import { hostId, ok } from "#model/index.js";
+import { nameTarget } from "#model/probes/index.js";
 import { buildMeasure } from "./measure-workloads.js";
 
 /** A node with one pod, and its cluster. */

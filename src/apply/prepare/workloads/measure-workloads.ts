@@ -6,15 +6,14 @@ import {
   type SessionOf,
   sendProbes,
 } from "#hosts/probe/index.js";
+import { groupBy, type HostId } from "#model/index.js";
 import {
   type Cell,
   type CellReading,
-  groupBy,
-  type HostId,
   type ProbePath,
   readWorkloadTarget,
   type WorkloadTarget,
-} from "#model/index.js";
+} from "#model/probes/index.js";
 import { nameOfCell } from "../program/gates.js";
 import { findPaths, viewWorkloads, type WorkloadCell, type WorkloadView } from "./find-paths.js";
 import { say } from "./messages.js";

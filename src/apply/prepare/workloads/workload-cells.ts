@@ -1,14 +1,7 @@
 import type { JournalNote, RunProgram } from "#apply/engine/index.js";
-import {
-  distinctBy,
-  type HostId,
-  networkOf,
-  readWorkloadTarget,
-  type Snapshot,
-  snapshotIn,
-  type WorkloadTarget,
-} from "#model/index.js";
+import { distinctBy, type HostId, networkOf, type Snapshot, snapshotIn } from "#model/index.js";
 import { contains, familyOf, parseIp } from "#model/ip/index.js";
+import { readWorkloadTarget, type WorkloadTarget } from "#model/probes/index.js";
 import { type Gap, invariantsOf } from "#plan/file/index.js";
 import { mayStop, readInvariants } from "../guarded/intent.js";
 import { type GateProbe, nameOfCell } from "../program/gates.js";

@@ -6,7 +6,6 @@ import {
   type Host,
   type HostId,
   nodeIpsOf,
-  nodeViewsOf,
   roleOf,
   type Snapshot,
   sha256Of,
@@ -23,6 +22,7 @@ import {
   prefix,
   samePrefix,
 } from "#model/ip/index.js";
+import { nodeViewsOf } from "#model/nodes/index.js";
 import type { PlatformHost } from "./platform-host.js";
 
 /** The host's cluster, if the lab has a stand-in for its distribution. */

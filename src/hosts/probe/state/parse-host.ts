@@ -1,6 +1,7 @@
 import { parsePlainBridge } from "#formats/iproute2/index.js";
-import { CLUSTER_PORTS, type Host } from "#model/index.js";
+import type { Host } from "#model/index.js";
 import { type Family, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
+import { CLUSTER_PORTS } from "#model/nodes/index.js";
 import { parseComponents } from "./components.js";
 
 /** The files in one host's directory, by name. */

@@ -1,4 +1,4 @@
-import { sshTarget } from "#model/index.js";
+import { sshTarget } from "#model/nodes/index.js";
 import { singleQuote } from "#model/text/index.js";
 import { knownAs, type SshSettings } from "./settings.js";
 

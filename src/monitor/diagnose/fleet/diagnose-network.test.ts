@@ -2,17 +2,16 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parseIpCommand, whyOfCommand } from "#formats/commands/index.js";
 import {
-  type ArpAnswers,
   applyOperation,
   type Host,
   hostId,
   type Invariant,
-  type MeasuredPair,
-  nodeAddressOf,
   type Snapshot,
   writeOutSnapshot,
 } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
+import { nodeAddressOf } from "#model/nodes/index.js";
+import type { ArpAnswers, MeasuredPair } from "#model/probes/index.js";
 import { expectPairs } from "#monitor/verify/index.js";
 import { renderDiagnosisText } from "#output/results/index.js";
 import type { PlanFile } from "#plan/file/index.js";

@@ -1,5 +1,6 @@
-import { type ArpAnswers, type Host, isIpv6Read, lastingIpv6 } from "#model/index.js";
+import { type Host, isIpv6Read, lastingIpv6 } from "#model/index.js";
 import { formatIp, IPV4, isIPv6 } from "#model/ip/index.js";
+import type { ArpAnswers } from "#model/probes/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { confirmOnBusybox, hasBusybox } from "../busybox.js";
 import type { Cause, Diagnosis, Quote, Symptom } from "../diagnosis.js";

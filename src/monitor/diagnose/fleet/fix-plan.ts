@@ -1,5 +1,6 @@
-import { err, isDevice, ok, type Result, type Snapshot, sizedCell } from "#model/index.js";
+import { err, isDevice, ok, type Result, type Snapshot } from "#model/index.js";
 import { formatIp, formatUrlHost } from "#model/ip/index.js";
+import { sizedCell } from "#model/probes/index.js";
 import {
   buildPlanFile,
   type PlanContext,

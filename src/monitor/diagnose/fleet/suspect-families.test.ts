@@ -2,7 +2,6 @@ import { expect, it } from "vitest";
 import {
   hostId,
   linkName,
-  type MeasuredPair,
   type Operation,
   type Snapshot,
   snapshotIn,
@@ -10,6 +9,7 @@ import {
   withView,
 } from "#model/index.js";
 import { type Family, IPV4, IPV6, mac } from "#model/ip/index.js";
+import type { MeasuredPair } from "#model/probes/index.js";
 import { evaluateMatrix } from "#simulate/dataplane/index.js";
 import { filtersOf } from "../../../../test/firewall-builder.js";
 import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";

@@ -1,5 +1,4 @@
 import {
-  type ArpAnswers,
   grouped,
   inFamily,
   isIpv6Read,
@@ -9,6 +8,7 @@ import {
   withWholeView,
 } from "#model/index.js";
 import { IPV6, isIPv6 } from "#model/ip/index.js";
+import type { ArpAnswers } from "#model/probes/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { SUSPECTS } from "../hypotheses/all.js";
 import type { Hypothesis } from "../hypotheses/hypothesis.js";

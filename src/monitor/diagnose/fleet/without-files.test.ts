@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { hostId, type MeasuredPair, type Probe } from "#model/index.js";
+import { hostId } from "#model/index.js";
+import type { MeasuredPair, Probe } from "#model/probes/index.js";
 import { renderDiagnosisText } from "#output/results/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";

@@ -6,12 +6,12 @@ import {
   type Group,
   grouped,
   type Host,
-  isClusterLink,
   type Link,
   linkOf,
   type Operation,
 } from "#model/index.js";
 import { broadcastOf, contains, formatIp, type Ip, prefix } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { shellQuote } from "#model/text/index.js";
 import { isSet } from "#simulate/live/index.js";
 import type { SceneFact } from "../scene/fact.js";

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type ArpProgram, hostId } from "#model/index.js";
+import { hostId } from "#model/index.js";
+import type { ArpProgram } from "#model/probes/index.js";
 import { findAnsweringUnit } from "./answering-unit.js";
 
 const host = hostId("n1");

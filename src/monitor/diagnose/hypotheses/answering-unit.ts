@@ -1,4 +1,5 @@
-import { type ArpProgram, err, ok, type Result } from "#model/index.js";
+import { err, ok, type Result } from "#model/index.js";
+import type { ArpProgram } from "#model/probes/index.js";
 import { some } from "./hypothesis.js";
 
 /** These hold a packet socket only to announce the host's own addresses, for which the kernel then answers. */

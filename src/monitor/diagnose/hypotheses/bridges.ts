@@ -1,4 +1,5 @@
-import { addressesOfLink, type Host, isClusterLink, type Link, portsOfLink } from "#model/index.js";
+import { addressesOfLink, type Host, type Link, portsOfLink } from "#model/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { shellQuote } from "#model/text/index.js";
 import type { Scene } from "../scene/scene.js";
 import type { Hypothesis, Suspect } from "./hypothesis.js";

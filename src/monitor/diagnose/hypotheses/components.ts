@@ -1,6 +1,4 @@
 import {
-  API_PORT,
-  type ClusterNode,
   COMPONENT_NAMES,
   componentOf,
   DISTRIBUTIONS,
@@ -8,8 +6,8 @@ import {
   grouped,
   type Host,
   type HostId,
-  KUBELET_PORT,
 } from "#model/index.js";
+import { API_PORT, type ClusterNode, KUBELET_PORT } from "#model/nodes/index.js";
 import { shellCommand } from "#model/text/index.js";
 import {
   describeComponent,

@@ -3,7 +3,6 @@ import {
   DEFAULT_MTU,
   grouped,
   type Host,
-  isClusterLink,
   isFlannelLink,
   isPlaceholder,
   type Link,
@@ -11,6 +10,7 @@ import {
   readSysctl,
   VXLAN_BYTES,
 } from "#model/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { shellQuote } from "#model/text/index.js";
 import type { SceneFact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";

@@ -8,7 +8,6 @@ import {
   type Link,
   MAIN_TABLE,
   networkOf,
-  nodeAddressOf,
   type Operation,
   operation,
   podLengthsOf,
@@ -24,6 +23,7 @@ import {
   prefix,
   samePrefix,
 } from "#model/ip/index.js";
+import { nodeAddressOf } from "#model/nodes/index.js";
 import { shellQuote } from "#model/text/index.js";
 import type { SceneFact } from "../scene/fact.js";
 import { type SceneFlow, touches } from "../scene/flows.js";

@@ -2,20 +2,19 @@ import {
   DEFAULT_RULES,
   EMPTY_IPV6,
   type Host,
-  isClusterLink,
   isDefaultRoute,
   isSameDestination,
   isSameWay,
   LOCAL_TABLE,
   MAIN_TABLE,
   mayHaveRole,
-  nodeAddressOf,
   type Route,
   type Rule,
   roleOf,
   routeText,
 } from "#model/index.js";
 import { contains, covers, formatIp, formatPrefix, type Ip } from "#model/ip/index.js";
+import { isClusterLink, nodeAddressOf } from "#model/nodes/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { isSet } from "#simulate/live/index.js";
 import { FAULTS } from "../catalog/faults.js";

@@ -1,12 +1,5 @@
-import {
-  API_PORT,
-  CLUSTER_PORTS,
-  type ClusterNode,
-  componentOf,
-  grouped,
-  type Host,
-  KUBELET_PORT,
-} from "#model/index.js";
+import { componentOf, grouped, type Host } from "#model/index.js";
+import { API_PORT, CLUSTER_PORTS, type ClusterNode, KUBELET_PORT } from "#model/nodes/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { portOn } from "#monitor/verify/index.js";
 import type { SceneFact } from "../scene/fact.js";

@@ -1,6 +1,7 @@
 import type { PlacedAddress } from "#checks/index.js";
-import { grouped, type Host, type HostId, type Link, nodeAddressOf, type Snapshot } from "#model/index.js";
+import { grouped, type Host, type HostId, type Link, type Snapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { nodeAddressOf } from "#model/nodes/index.js";
 import type { SceneFact } from "../scene/fact.js";
 import { flowText, type SceneFlow, touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";

@@ -1,6 +1,5 @@
 import {
   addressesOfLink,
-  CLUSTER_PORTS,
   type Host,
   type HostId,
   type Invariant,
@@ -9,13 +8,13 @@ import {
   MAIN_TABLE,
   mapHosts,
   mayHaveRole,
-  nodeAddressOf,
   readSysctl,
   type Snapshot,
   tryOperation,
   withoutRouteOptions,
 } from "#model/index.js";
 import { contains, prefix } from "#model/ip/index.js";
+import { CLUSTER_PORTS, nodeAddressOf } from "#model/nodes/index.js";
 import { servedPort } from "#monitor/verify/index.js";
 import { findInvariant } from "#plan/planner/index.js";
 import { quoteRule, type SceneFact } from "./fact.js";

@@ -1,14 +1,8 @@
 import type { PlacedAddress } from "#checks/index.js";
-import {
-  cached,
-  formatProbe,
-  type HostId,
-  nodeAddressOf,
-  type ProbedPair,
-  type Snapshot,
-  snapshotIn,
-} from "#model/index.js";
+import { cached, type HostId, type Snapshot, snapshotIn } from "#model/index.js";
 import { familyOf, formatIp, type Ip } from "#model/ip/index.js";
+import { nodeAddressOf } from "#model/nodes/index.js";
+import { formatProbe, type ProbedPair } from "#model/probes/index.js";
 import {
   buildSnapshotWorld,
   evaluateFlow,

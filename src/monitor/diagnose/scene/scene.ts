@@ -1,20 +1,14 @@
 import { addressesOf, type PlacedAddress } from "#checks/index.js";
 import {
-  API_PORT,
-  type ArpAnswers,
   type Cluster,
-  type ClusterNode,
   clustersIn,
   DISTRIBUTIONS,
-  findNodes,
   type Host,
   type HostId,
   type Invariant,
-  isClusterLink,
   isDevice,
   isIpv6Read,
   isUnread,
-  KUBELET_PORT,
   roleOf,
   type Snapshot,
   snapshotIn,
@@ -23,6 +17,8 @@ import {
   writeOutSnapshot,
 } from "#model/index.js";
 import { type Family, familyOf, IPV4, type Ip } from "#model/ip/index.js";
+import { API_PORT, type ClusterNode, findNodes, isClusterLink, KUBELET_PORT } from "#model/nodes/index.js";
+import type { ArpAnswers } from "#model/probes/index.js";
 import { type Network, servicesOf } from "#simulate/boot/index.js";
 import { type DomainMember, type Topology, topologyOf } from "#simulate/dataplane/index.js";
 

@@ -1,5 +1,7 @@
-import { type ClusterNode, type Host, type Measurement, nodeAddressOf, pairNodes } from "#model/index.js";
+import type { Host } from "#model/index.js";
 import { IPV4, type Ip } from "#model/ip/index.js";
+import { type ClusterNode, nodeAddressOf, pairNodes } from "#model/nodes/index.js";
+import type { Measurement } from "#model/probes/index.js";
 import { compileHost, somePodOf } from "#simulate/dataplane/index.js";
 import { buildIsDesired, findBarrier } from "./desired.js";
 import type { SceneFact } from "./fact.js";

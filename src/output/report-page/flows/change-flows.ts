@@ -1,16 +1,7 @@
 import type { JournalEntry } from "#apply/engine/index.js";
-import {
-  type Cell,
-  cached,
-  formatProbe,
-  hostId,
-  ownersOf,
-  readCellTarget,
-  readNamedTarget,
-  type Snapshot,
-  snapshotIn,
-} from "#model/index.js";
+import { cached, hostId, ownersOf, type Snapshot, snapshotIn } from "#model/index.js";
 import { type Family, IPV4, IPV6, parseIp } from "#model/ip/index.js";
+import { type Cell, formatProbe, readCellTarget, readNamedTarget } from "#model/probes/index.js";
 import { flowsOfPhase, type ReadPlan, replayPlan } from "#plan/file/index.js";
 import { buildSnapshotWorld, evaluateFlow, type World } from "#simulate/dataplane/index.js";
 

@@ -1,5 +1,6 @@
-import { hostId, parseProbe } from "#model/index.js";
+import { hostId } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
+import { parseProbe } from "#model/probes/index.js";
 import { capitalize } from "#model/text/index.js";
 import { evaluateFlow, HOP_RULE, type Hop, type World } from "#simulate/dataplane/index.js";
 import type { CellOutcome, WayStep } from "../document/page.js";

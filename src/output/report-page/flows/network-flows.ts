@@ -1,16 +1,14 @@
 import {
-  formatProbe,
   type HostId,
   type Invariant,
   isContainerNetworkLink,
   isDescribedByFacts,
-  type Measurement,
   ownersOf,
-  type ProbeKind,
   type Snapshot,
   snapshotIn,
 } from "#model/index.js";
 import { contains, type Family, formatIp, IPV4, IPV6, type Ip } from "#model/ip/index.js";
+import { formatProbe, type Measurement, type ProbeKind } from "#model/probes/index.js";
 import { findUnstatedFlows, type Network } from "#simulate/boot/index.js";
 import {
   buildSnapshotWorld,

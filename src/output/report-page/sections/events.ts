@@ -1,5 +1,5 @@
 import type { JournalEntry } from "#apply/engine/index.js";
-import { readCellTarget } from "#model/index.js";
+import { readCellTarget } from "#model/probes/index.js";
 import { quoted } from "#model/text/index.js";
 import { describeEntry, nameMover } from "#output/results/index.js";
 import type { Lane, Tone } from "../document/page.js";

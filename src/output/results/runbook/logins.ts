@@ -6,9 +6,9 @@ import {
   isContainerNetworkLink,
   isOfCutover,
   operationIn,
-  sshTarget,
 } from "#model/index.js";
 import { formatIp, IPV4, IPV6 } from "#model/ip/index.js";
+import { sshTarget } from "#model/nodes/index.js";
 import { shellCommand, shellQuote, singleQuote } from "#model/text/index.js";
 import { flowsOfPhase, type MarkedAction } from "#plan/file/index.js";
 import type { Action } from "#plan/steps/index.js";

@@ -1,6 +1,5 @@
 import {
   type Host,
-  isClusterLink,
   isIsolated,
   type Link,
   type LinkName,
@@ -11,6 +10,7 @@ import {
   type SegmentId,
   vlansOfLink,
 } from "#model/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import {
   isNativeTagged,
   isVlanAware,

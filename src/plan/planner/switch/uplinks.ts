@@ -4,7 +4,6 @@ import {
   type Host,
   type HostId,
   indexSockets,
-  isClusterLink,
   isTransientLink,
   type Link,
   type LinkName,
@@ -17,6 +16,7 @@ import {
   viewOf,
 } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { type StackHop, walkStack } from "#model/stack/index.js";
 
 /** Where the frames of an interface leave their host. */

@@ -1,6 +1,7 @@
 import type { Finding } from "#checks/index.js";
-import { findNodeLink, findNodes, networkOf, nodeAddressOf } from "#model/index.js";
+import { findNodeLink, networkOf } from "#model/index.js";
 import { contains } from "#model/ip/index.js";
+import { findNodes, nodeAddressOf } from "#model/nodes/index.js";
 import { LOWER_PODS_FIRST } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 

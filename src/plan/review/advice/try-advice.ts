@@ -4,12 +4,12 @@ import {
   type Cluster,
   type Host,
   type HostId,
-  joinPortOf,
   type K3sConfiguration,
   roleOf,
   type Snapshot,
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { joinPortOf } from "#model/nodes/index.js";
 import { findPlan, noteSettings, planIntent } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { checkChange } from "./checked-change.js";

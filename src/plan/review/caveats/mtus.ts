@@ -1,16 +1,15 @@
 import {
   DEFAULT_MTU,
   findNodeLink,
-  findNodes,
   findPodMtu,
   type Host,
   type HostId,
-  isClusterLink,
   type LinkName,
   linkOf,
   plannedPodMtu,
   tellOwners,
 } from "#model/index.js";
+import { findNodes, isClusterLink } from "#model/nodes/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { findPodResize } from "#plan/steps/index.js";
 import type { Network } from "#simulate/boot/index.js";

@@ -1,12 +1,10 @@
 import {
   type Address,
   familyOfHost,
-  findNodes,
   fixedAddresses,
   groupBy,
   type Host,
   type HostId,
-  isClusterLink,
   linkOf,
   networkOf,
   type Route,
@@ -15,6 +13,7 @@ import {
   viewOf,
 } from "#model/index.js";
 import { contains, covers, familyOf, IPV6, type Ip, ipv4, type Prefix } from "#model/ip/index.js";
+import { findNodes, isClusterLink } from "#model/nodes/index.js";
 import type { Gap } from "#plan/file/index.js";
 import { routeTo } from "#plan/planner/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";

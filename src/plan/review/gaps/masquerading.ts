@@ -1,12 +1,6 @@
 import type { Statement } from "#model/filter/index.js";
-import {
-  type FilterTable,
-  type Host,
-  isClusterLink,
-  type LinkName,
-  linkOf,
-  ownerOfLink,
-} from "#model/index.js";
+import { type FilterTable, type Host, type LinkName, linkOf, ownerOfLink } from "#model/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 
 /**
  * Whether a host may masquerade traffic leaving by a link. A node does so for its pods and Docker for its containers, whether or not

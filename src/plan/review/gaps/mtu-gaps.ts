@@ -2,12 +2,10 @@ import {
   cached,
   DEFAULT_MTU,
   findNodeLink,
-  findNodes,
   findPodMtu,
   fixedAddresses,
   type Host,
   type HostId,
-  isClusterLink,
   type Link,
   leasesOf,
   linkOf,
@@ -18,6 +16,7 @@ import {
   type StagedHost,
 } from "#model/index.js";
 import { contains, type Family, familyOf, type Ip, prefix } from "#model/ip/index.js";
+import { findNodes, isClusterLink } from "#model/nodes/index.js";
 import type { Gap } from "#plan/file/index.js";
 import { stagedIn, stageHosts } from "#plan/planner/index.js";
 import {

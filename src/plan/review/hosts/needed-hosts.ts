@@ -2,13 +2,13 @@ import {
   type Cluster,
   type Host,
   type HostId,
-  isClusterLink,
   leasesOf,
   type Snapshot,
   snapshotIn,
   viewOf,
 } from "#model/index.js";
 import { FAMILIES } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { type PlanOutcome, refused, unproved } from "#plan/planner/index.js";
 import { buildWires, type Network, type OtherHosts, tellEtcdMembers } from "#simulate/boot/index.js";
 import { joinUrlOf, leadsTo } from "./join-url.js";

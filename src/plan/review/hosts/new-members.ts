@@ -1,4 +1,5 @@
-import { type Cluster, type Flow, type HostId, joinPortOf } from "#model/index.js";
+import type { Cluster, Flow, HostId } from "#model/index.js";
+import { joinPortOf } from "#model/nodes/index.js";
 import { isDelivered, type PlanOutcome, type RatedChange, refused, unproved } from "#plan/planner/index.js";
 import { nodeAddressOf, nodeFamiliesOf, type OtherHosts, tellEtcdMembers } from "#simulate/boot/index.js";
 import { joinUrlOf, leadsTo } from "./join-url.js";

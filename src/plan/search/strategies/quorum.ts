@@ -1,12 +1,5 @@
-import {
-  apiPortOf,
-  type Cluster,
-  type HostId,
-  isOfCutover,
-  isOfEtcd,
-  isRestart,
-  type Snapshot,
-} from "#model/index.js";
+import { type Cluster, type HostId, isOfCutover, isOfEtcd, isRestart, type Snapshot } from "#model/index.js";
+import { apiPortOf } from "#model/nodes/index.js";
 import { majorityOf, type Quorum } from "#model/quorum/index.js";
 import type { HostChange, Strategy } from "../phases/plan.js";
 import { hostOfMover } from "./requirements.js";

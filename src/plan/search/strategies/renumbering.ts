@@ -6,11 +6,11 @@ import {
   holdsIp,
   isRestart,
   isSameValue,
-  nodeAddressesOf,
   type Operation,
   viewOf,
 } from "#model/index.js";
 import { contains, FAMILIES, familyOf, type Ip, prefix } from "#model/ip/index.js";
+import { nodeAddressesOf } from "#model/nodes/index.js";
 import type { HostChange } from "../phases/plan.js";
 import { agentsAtOnce, isLeader } from "./batch-order.js";
 

@@ -7,8 +7,9 @@ import {
   type Statement,
   valueOfIp,
 } from "#model/filter/index.js";
-import { clusterPortsOn, type Host, SSH_PORT, WORKLOAD_PORT } from "#model/index.js";
+import type { Host } from "#model/index.js";
 import { familyOf, ipv6, parseMac, wideSpanOf } from "#model/ip/index.js";
+import { clusterPortsOn, SSH_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
 import { SOLICITED_NODES } from "../netfilter/discovery.js";
 import { fits } from "../netfilter/elements.js";
 import { SOURCE_PORT } from "../walk/header.js";

@@ -1,6 +1,6 @@
 import { describeReadings } from "#apply/engine/index.js";
 import { compareCells } from "#hosts/probe/index.js";
-import type { CellReading } from "#model/index.js";
+import type { CellReading } from "#model/probes/index.js";
 import type { PreflightRule } from "./check.js";
 import { failed, fine } from "./finding.js";
 import { say } from "./messages.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { CellReading } from "#model/index.js";
+import type { CellReading } from "#model/probes/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot } from "../../../../../test/fleet-builder.js";
 import type { CheckContext } from "./check.js";

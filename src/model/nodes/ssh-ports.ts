@@ -1,5 +1,5 @@
-import type { FleetHost } from "./fleet.js";
-import type { HostId } from "./identifiers.js";
+import type { FleetHost } from "../fleet.js";
+import type { HostId } from "../identifiers.js";
 
 /** The SSH ports that the fleet file states, by host. */
 export type SshPorts = ReadonlyMap<HostId, number>;

@@ -1,13 +1,13 @@
 import { familyOf, IPV6, type Ip } from "#model/ip/index.js";
-import { componentOf } from "./components.js";
-import { DISTRIBUTIONS, factsOfService } from "./distribution.js";
-import { viewOf } from "./family-view.js";
-import type { Cluster } from "./fleet.js";
-import { type Host, MAIN_TABLE, type NodeMove } from "./host.js";
-import type { HostId } from "./identifiers.js";
-import { linksInUse } from "./left-overs.js";
-import type { Link } from "./link.js";
-import { hasRole, isCniLink, isReservedBy, roleOfLink } from "./link-role.js";
+import { componentOf } from "../components.js";
+import { DISTRIBUTIONS, factsOfService } from "../distribution.js";
+import { viewOf } from "../family-view.js";
+import type { Cluster } from "../fleet.js";
+import { type Host, MAIN_TABLE, type NodeMove } from "../host.js";
+import type { HostId } from "../identifiers.js";
+import { linksInUse } from "../left-overs.js";
+import type { Link } from "../link.js";
+import { hasRole, isCniLink, isReservedBy, roleOfLink } from "../link-role.js";
 
 /** A TCP port of a cluster, with who has to reach it and where. */
 export interface ClusterPort {

@@ -1,4 +1,4 @@
-import type { HostId } from "./identifiers.js";
+import type { HostId } from "../identifiers.js";
 
 /** One directed pair of the connectivity matrix, and what is expected of it. */
 export interface Cell {

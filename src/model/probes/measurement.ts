@@ -1,6 +1,6 @@
 import type { Ip, Mac } from "#model/ip/index.js";
-import type { NoSession } from "./host-session.js";
-import type { HostId } from "./identifiers.js";
+import type { NoSession } from "../host-session.js";
+import type { HostId } from "../identifiers.js";
 
 /** How a host probes an address: with a small ping, a ping of a given size that must not be fragmented, or a TCP connection. */
 export type Probe =

@@ -1,0 +1,22 @@
+/**
+ * What is asked of a running network, and what it answers: probes, their targets and measurements.
+ *
+ * For: `verify`, `watch` and the gates, which store and compare them.
+ * Not for: sending probes (`hosts/probe`), or predicting them (`simulate/dataplane`).
+ * Law: a target is plain data, so a journal can store it.
+ */
+export type { Cell, CellReading, ProbePath } from "./cell.js";
+export {
+  type ArpAnswers,
+  type ArpProgram,
+  formatProbe,
+  type MeasuredPair,
+  type Measurement,
+  type Probe,
+  type ProbedPair,
+  type ProbeKind,
+  parseProbe,
+} from "./measurement.js";
+export { type NamedTarget, nameTarget, PUBLIC_DOMAIN, readNamedTarget } from "./named-target.js";
+export { readCellTarget, sizedCell } from "./released-cell-target.js";
+export { readWorkloadTarget, type WorkloadTarget } from "./workload-target.js";
