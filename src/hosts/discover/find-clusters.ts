@@ -85,7 +85,7 @@ function namesOf(nodes: readonly KubernetesNode[]): string {
 
 /** Whether the host is this node, matched by one of its addresses. */
 export function isNode({ state }: Pick<FoundHost, "state">, { addresses }: KubernetesNode): boolean {
-  return addresses.some((ip) => holdsIp(state, ip) || state.addresses.some((own) => own.ip === ip));
+  return addresses.some((ip) => holdsIp(state, ip));
 }
 
 function describe(

@@ -57,7 +57,7 @@ describe("A host survey", () => {
       nodes: [
         {
           name: "a",
-          addresses: [ip("10.0.0.1")],
+          addresses: [ip("10.0.0.1"), ip("fd00::1")],
           podCidrs: [net("10.244.0.0/24")],
           isServer: true,
           flannelBackend: "vxlan",
@@ -65,7 +65,7 @@ describe("A host survey", () => {
         { name: "b", isServer: false, hasEtcd: false, flannelBackend: "", isTalos: true },
       ],
       vips: [ip("10.0.0.101"), ip("10.0.0.100")],
-      podNetworks: [net("10.244.0.0/16")],
+      podNetworks: [net("10.244.0.0/16"), net("fd00::/56")],
       serviceNetworks: [net("10.96.0.0/12")],
       cni: "Calico, VXLAN",
     });

@@ -86,7 +86,7 @@ describe("a host's report on a real API server", () => {
         {
           ...common,
           name: "a",
-          addresses: [ip("10.0.0.1")],
+          addresses: [ip("10.0.0.1"), ip("fd00::1")],
           podCidrs: [net("10.42.0.0/24")],
           flannelBackend: "vxlan",
           isServer: true,
