@@ -123,7 +123,7 @@ export function snapshotIn(snapshot: Snapshot, family: Family): Snapshot {
 }
 
 /** Whether an operation exists once for each family. */
-export function isOfStack(operation: Operation): operation is StackOperation {
+function isOfStack(operation: Operation): operation is StackOperation {
   return /^(?:address-(?!last)|route-|rule-|neighbour-|sysctl)/.test(operation.kind);
 }
 

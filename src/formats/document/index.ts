@@ -19,4 +19,4 @@ export {
 export { parseChecked, parseDestination, parseNetwork } from "./network-text.js";
 export { limitIssues, type ParsedDocument, parseDocument } from "./parse-document.js";
 export type { DocumentKind } from "./schema-issues.js";
-export { CIDR, DOTTED_QUAD, LENGTH, text, VALUES } from "./schema-values.js";
+export { CIDR, DOTTED_QUAD, text, VALUES } from "./schema-values.js";

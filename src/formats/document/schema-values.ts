@@ -7,7 +7,7 @@ const OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
 /** The pattern of an address. */
 export const DOTTED_QUAD = `${OCTET}(\\.${OCTET}){3}`;
 /** The pattern of the length of a prefix. */
-export const LENGTH = "(3[0-2]|[12]?[0-9])";
+const LENGTH = "(3[0-2]|[12]?[0-9])";
 
 /** The pattern of an address of either family with a prefix length. */
 export const CIDR = `(${DOTTED_QUAD}/${LENGTH}|[0-9A-Fa-f]*:[0-9A-Fa-f:.]+/[0-9]{1,3})`;
