@@ -1,6 +1,5 @@
-import { formatPrefix } from "#model/ip/index.js";
+import { formatPrefix, prefix } from "#model/ip/index.js";
 import type { Address, Host, Route } from "../host.js";
-import { networkOf } from "../kernel/address-network.js";
 
 /** Whether a router advertisement or DHCPv6 gave an address. */
 function isLeasedAddress({ origin }: Pick<Address, "origin">): boolean {
@@ -17,7 +16,7 @@ export function leasedPart(view: Host): Pick<Host, "addresses" | "routes"> {
     view.addresses
       .filter((address) => !isLeasedAddress(address))
       .flatMap((address) =>
-        [`${address.ip}/128`, `${address.peer}/128`, formatPrefix(networkOf({ ...address, peer: null }))].map(
+        [`${address.ip}/128`, `${address.peer}/128`, formatPrefix(prefix(address.ip, address.length))].map(
           (to) => `${address.link} ${to}`,
         ),
       ),
