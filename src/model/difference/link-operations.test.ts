@@ -44,9 +44,9 @@ describe("A bond", () => {
       "ip link set dev bond0 down",
       `ip link set dev bond0 type bond lacp_rate ${rate}`,
       "ip link set dev bond0 up",
-      expect.stringContaining("ip route add default via 10.0.30.1 dev bond0.30"),
       "ip -6 addr add fd00:30::11/64 dev bond0 nodad",
       "ip -6 addr add fd00:31::11/64 dev bond0.30 nodad",
+      expect.stringContaining("ip route add default via 10.0.30.1 dev bond0.30"),
     ];
     expect(commandsOf(planned)).toEqual(around("fast"));
     expect(commandsOf(planned, "back")).toEqual(expect.arrayContaining([...around("slow")]));
