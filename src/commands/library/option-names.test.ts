@@ -8,7 +8,7 @@ describe("The library", () => {
     "knows each option of `%s`, so that none is ignored",
     async (command, known) => {
       const { stdout } = await runHere(ROOT, [command, "--help"]);
-      const keys = [...stdout.matchAll(/(?<=^ {2}(?:-\w, )?--)(?!help)[a-z-]+/gm)].map(([option]) =>
+      const keys = [...stdout.matchAll(/(?<=^ {2}(?:-\w, )?--)(?!help)[a-z0-9-]+/gm)].map(([option]) =>
         option.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase()),
       );
       expect(keys).toContain("json");

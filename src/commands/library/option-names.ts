@@ -3,7 +3,7 @@ const SOURCE = ["snapshot", "fleet", "tree", ...NIX];
 const OUTPUT = ["json", "format", "output"];
 const REACH = ["sshConfig", "acceptNewHostKeys", "lab", "out"];
 /** `port` is not an option, but the name that results use for the value of `tcp` or `udp`. */
-const PACKETS = ["tcp", "udp", "size", "port"];
+const PACKETS = ["tcp", "udp", "size", "port", "ipv6"];
 const ENDS = ["fleet", "from", "to", "toFleet", "ownFleets", "change", "snapshot", "toSnapshot"];
 const CHOICES = ["strategy", "helpers", "guarded", "overrideCheck", "strict", "detailedExitcode"];
 
