@@ -61,6 +61,8 @@ export interface PlanTask extends Omit<ChangeToRate, "target" | "changes" | "unl
   readonly helpers?: readonly TemporaryKind[];
   /** Flows measured on the current network that do not behave as modelled. Defaults to none. */
   readonly measured?: readonly MeasuredFlow[];
+  /** For programs that change something outside the model. It gets a phase even if nothing else changes. */
+  readonly changesBeside?: boolean;
   /** Called before each proof with the number of proofs and walks so far. */
   readonly observe?: (proofs: number, walks: number) => void;
 }
@@ -99,7 +101,7 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
     findUnknownCable(before.segments, found.changes) ??
     findLostAttribute(found.changes);
   if (touched !== null) return unproved(touched);
-  if (found.changes.length === 0) return { kind: "nothing-to-do" };
+  if (found.changes.length === 0 && task.changesBeside !== true) return { kind: "nothing-to-do" };
   const unmovable = findUnmovableNode(found.changes);
   if (unmovable !== null) return refused(unmovable);
   const others = findOtherCni(found.changes);
