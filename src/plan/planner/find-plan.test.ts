@@ -316,3 +316,22 @@ describe("The matrix that a phase expects", () => {
     });
   });
 });
+
+it("has one proved phase without steps if only something outside the data plane changes", () => {
+  const same: SnapshotSketch = {
+    a: { links: { e0: { on: "main", addresses: ["10.0.0.1/24"] } } },
+    b: { links: { e0: { on: "main", addresses: ["10.0.0.2/24"] } } },
+  };
+  const [before, after] = [buildSnapshot(same), buildSnapshot(same)];
+  const task = { before, after, clusters: [], invariants: [], strategies: ALL };
+  expect(findPlan(task).kind).toBe("nothing-to-do");
+  const outcome = findPlan({ ...task, changesBeside: true });
+  expect(phases(outcome)).toEqual([[]]);
+  expect(outcome.kind === "proved" ? outcome.phases[0]?.expected : null).toHaveLength(4);
+  const [host] = before.hosts.values();
+  if (host === undefined) throw new Error("no host");
+  const issue = { code: "t/t", severity: "unmodelled", message: "?", source: null, hint: "" } as const;
+  const unclear = new Map([...before.hosts, [host.id, { ...host, unmodelled: [issue] }] as const]);
+  const network = { ...before, hosts: unclear };
+  expect(phases(findPlan({ ...task, before: network, after: network, changesBeside: true }))).toEqual([[]]);
+});
