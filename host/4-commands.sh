@@ -131,6 +131,14 @@ without_detection() {
   rm -f "$R/lent.$$"
   return "$code"
 }
+# `ip` cannot delete a cached route that a more specific route hides, and tries for 30 s. The kernel's garbage collection removes such a
+# redirect; older kernels act on the value that was written before (net/ipv6/route.c, ipv6_sysctl_rtcache_flush).
+flush_ipv6_routes() {
+  for _ in 1 2; do say 1 >/proc/sys/net/ipv6/route/flush; done
+  timeout 2 ip -6 route flush cache
+  [ $? != 127 ] || ip -6 route flush cache
+  return 0 # the host may have no IPv6
+} >/dev/null 2>&1
 run_line() {
   case $1:${2:-}:${3:-} in
     ip-batch:*) run_batch "$@" ;;
@@ -156,6 +164,7 @@ run_line() {
     ip:-6:addr*)
       said=$("$@" 2>&1) && return
       case $said in *nodad*) without_detection "$@" ;; *) say "$said"; return 1 ;; esac ;;
+    ip:-6:route) if [ "${4:-} ${5:-}" = 'flush cache' ]; then flush_ipv6_routes; else "$@"; fi ;;
     ip:-6:neigh*) case $4 in del*) shift 2 && run_line ip "$@" ;; *) "$@" ;; esac ;;
     ip:addr*:del*)
       dev_of "$@"

@@ -222,7 +222,7 @@ flush() {
     # Without `nud`, permanent entries stay. `ip` gives up if entries are relearnt too quickly, but has flushed each of them by then.
     out=$(ip neigh flush dev "${link%%@*}" 2>&1) || case $out in *'not complete'*) ;; *) exit 1 ;; esac
   done && ip route flush cache >/dev/null 2>&1 || fail 'the caches cannot be flushed'
-  ip -6 route flush cache >/dev/null 2>&1 # the host may have no IPv6
+  flush_ipv6_routes
   say flushed
 }
 status() {

@@ -93,6 +93,30 @@ describe("A deprecated address", () => {
   });
 });
 
+/** Sends the host a redirect for fd02::2 from its router fe80::1, whose address is on the far end of the cable; RFC 4861, 4.5. */
+const REDIRECTED = `
+ip link add near type veth peer name far
+ip link set near up; ip link set far up
+ip addr add fe80::2/64 dev near nodad; ip addr add fe80::1/64 dev far nodad
+ip -6 route add fd02::/16 via fe80::1 dev near
+python3 -c '
+import socket
+ip = lambda text: socket.inet_pton(socket.AF_INET6, text)
+far = socket.if_nametoindex("far")
+out = socket.socket(socket.AF_INET6, socket.SOCK_RAW, socket.IPPROTO_ICMPV6)
+out.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_UNICAST_HOPS, 255)
+out.bind(("fe80::1", 0, 0, far))
+out.sendto(bytes([137]) + bytes(7) + ip("fe80::3") + ip("fd02::2"), ("fe80::2", 0, 0, far))'`;
+
+it("A flush removes an IPv6 redirect that a more specific route hides", async () => {
+  const host = await staged(DASH, RENUMBER);
+  await host.sh(REDIRECTED);
+  await until(async () => (await host.sh("ip -6 route show cache")).includes("fd02::2"));
+  await host.sh("ip -6 route add fd02::/64 dev e0");
+  expect(await host.run(["flush"])).toMatchObject({ code: 0 });
+  expect(await host.sh("ip -6 route show cache")).toBe("");
+});
+
 describe.each(SHELLS_OF_LONG_TESTS)("IPv6 under $name", (shell) => {
   async function armed(change: Change): Promise<TestHost & { readonly before: string }> {
     const host = await staged(shell, change);

@@ -116,7 +116,10 @@ class RunningSite:
             machine.ip("neighbour flush all")
             # Without a table, `ip` would show only IPv4.
             if has_routes and any(":" in route.get("dst", "") for route in machine.show("route show cache table all")):
-                _require(machine, ["ip -6 route flush cache"])
+                # As `flush_ipv6_routes` of the host program.
+                for _ in range(2):
+                    machine.net.write("ipv6/route/flush", 1)
+                machine.execute("timeout 2 ip -6 route flush cache")
         for pod in self._pod_network.pods.values():
             with pod:
                 caches = Caches()
