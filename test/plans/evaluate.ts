@@ -84,7 +84,9 @@ export async function openSite(site: Site, bench: Bench): Promise<(change: Case)
       ...findViolations(script, played, { before, after, target }),
       ...findUnasked(change, planned.plan, after),
     ];
-    isRestored = !violations.some(({ spoilsSite }) => spoilsSite);
+    // The sources of flows were measured at the start.
+    const keepsSources = planned.plan.caveats.every(({ kind }) => kind !== "source-address");
+    isRestored = keepsSources && !violations.some(({ spoilsSite }) => spoilsSite);
     return { answer: planned.plan.result, why: "", isExecuted: true, violations };
   };
 }

@@ -136,6 +136,7 @@ const caveat = z.strictObject({
     "by-hand",
     "ipv6",
     "way-back",
+    "source-address",
     "runbook-only",
     "pod-gap",
     "policy-gap",

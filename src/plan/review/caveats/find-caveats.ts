@@ -31,6 +31,7 @@ import { findOnLinkCaveats } from "./on-link.js";
 import { findOutsideCaveats } from "./outside.js";
 import { findRestarted, findRestartStepCaveats } from "./restarts.js";
 import { findDownCaveats } from "./servers-down.js";
+import { findSourceCaveats } from "./source-order.js";
 import { findUnmodelledCaveats } from "./unmodelled.js";
 import { findIpv6Caveats } from "./unproved-ipv6.js";
 import { findUntaggedBridges } from "./untagged-bridges.js";
@@ -103,6 +104,7 @@ export function findStepCaveats(
     ...findDownCaveats({ ...outcome.change, clusters: given.clusters, strategy: outcome.strategy }),
     ...findRestartStepCaveats(changes, outcome.strategy),
     ...findIpv6Caveats(outcome.change, outcome.phases),
+    ...findSourceCaveats(outcome.change.changes),
     ...findFreedFlows(outcome, given),
     ...findUntaggedBridges(outcome.change),
     ...(outcome.switchSteps ?? []).flatMap((step) => {
@@ -131,6 +133,7 @@ export function findReplayedCaveats(
     ...findRestartStepCaveats(change.changes, strategy),
     ...findUntaggedBridges(change),
     ...findIpv6Caveats(change, plan.phases),
+    ...findSourceCaveats(change.changes),
     ...findFreedFlows({ change, phases: plan.phases }, { clusters, invariants: invariantsOf(plan) }),
   ];
 }
