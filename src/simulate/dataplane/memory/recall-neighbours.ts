@@ -49,7 +49,10 @@ export function recallNeighbours(known: Known, asked: AskedNeighbour, stageOf: S
 
 /** The stage from which a host's last gratuitous ARP for the address has replaced all that the asker knew of it; 0 if there was none. */
 function announcedAt({ ages }: Known, host: number, asked: AskedNeighbour, now: number): number {
-  if (isIPv6(asked.ip)) return 0;
+  // Only a host with a static IPv6 address sends unsolicited neighbour advertisements too.
+  const own = ages.stages[host]?.[0]?.host.addresses ?? [];
+  if (isIPv6(asked.ip) && !own.some(({ origin, scope }) => origin === undefined && scope === "global"))
+    return 0;
   const isHeard = (link: LinkName): boolean =>
     asked
       .domain()
