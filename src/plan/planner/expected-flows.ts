@@ -29,7 +29,33 @@ export function expectFlows(
 ): Pick<PlannedPhase, "expected" | "expectedIpv6"> {
   const expect = (own: ProvedPhaseProof, family: Family): readonly ExpectedFlow[] =>
     withoutMeasured(expectModelled(own, stagedIn(hosts, family), segmentsIn(segments, family)), measured);
-  return { expected: expect(proof, IPV4), ...(proof.ipv6 && { expectedIpv6: expect(proof.ipv6, IPV6) }) };
+  return {
+    expected: expect(proof, IPV4),
+    ...(proof.ipv6 && { expectedIpv6: allowRedirects(expect(proof.ipv6, IPV6), hosts) }),
+  };
+}
+
+/**
+ * The end of a phase is evaluated with empty caches. But a host that left an IPv6 subnet before its router may have been redirected to the
+ * neighbours there, and reaches them until they leave too.
+ */
+function allowRedirects(
+  expected: readonly ExpectedFlow[],
+  hosts: readonly StagedHost[],
+): readonly ExpectedFlow[] {
+  const later = hosts.flatMap(
+    ({ stages, way }) => way?.operations.slice(way.left.length + stages.length - 1) ?? [],
+  );
+  const leaving = new Set(
+    later.flatMap((each) =>
+      each.kind === "ipv6" && each.operation.kind === "address-delete" ? formatIp(each.operation.ip) : [],
+    ),
+  );
+  return expected.map((flow) =>
+    leaving.has(flow.to) && flow.during.includes("delivered") && !flow.after.includes("delivered")
+      ? { ...flow, after: flow.during }
+      : flow,
+  );
 }
 
 function withoutMeasured(
