@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { isClusterLink } from "#model/nodes/index.js";
 import { linkName } from "./identifiers.js";
 import type { Link } from "./link.js";
 import { hasRole, isContainerNetworkLink, isTransientLink, mayHaveRole, roleOfLink } from "./link-role.js";
-import { isClusterLink } from "./nodes/cluster-ports.js";
 import { operation } from "./operation.js";
 import { ownerOfLink } from "./owners/owner.js";
 
