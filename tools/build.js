@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import {
   chmodSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -10,8 +11,9 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { join } from "node:path";
-import { ROOT, run } from "./spawn.js";
+import { dirname, join } from "node:path";
+import { ROOT, run, runOrExit } from "./spawn.js";
+import { stripTypes } from "./strip-types.js";
 
 const DIST = join(ROOT, "dist");
 const STAMP = ".stamp";
@@ -61,13 +63,16 @@ function isAbandoned() {
 
 /** @param {string} stamp */
 function compile(stamp) {
-  process.stdout.write("Building dist/ from src/ (tsc).\n");
+  process.stdout.write("Building dist/ from src/.\n");
   const fresh = mkdtempSync(join(ROOT, "dist-"));
   try {
-    const tsc = join(ROOT, "node_modules", "typescript", "bin", "tsc");
-    const code =
-      run(process.execPath, [tsc, "-p", "tsconfig.build.json", "--noCheck", "--outDir", fresh]) ||
-      run(process.execPath, [join(ROOT, "tools", "bundle.js"), fresh]);
+    for (const path of listSources()) {
+      const source = join(ROOT, "src", path);
+      const target = join(fresh, path.replace(/ts$/, "js"));
+      mkdirSync(dirname(target), { recursive: true });
+      writeFileSync(target, stripTypes(source, readFileSync(source, "utf8")).code);
+    }
+    const code = run(process.execPath, [join(ROOT, "tools", "bundle.js"), fresh]);
     if (code !== 0) process.exitCode = code;
     else {
       writeFileSync(join(fresh, STAMP), stamp);
@@ -88,18 +93,21 @@ function readStamp() {
   return existsSync(file) ? readFileSync(file, "utf8") : null;
 }
 
-function hashOfSources() {
-  const sources = readdirSync(join(ROOT, "src"), { recursive: true, encoding: "utf8" })
+function listSources() {
+  return readdirSync(join(ROOT, "src"), { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".ts") && !path.endsWith(".test.ts"))
-    .map((path) => join("src", path));
+    .sort();
+}
+
+function hashOfSources() {
   const hash = createHash("sha256");
   for (const path of [
     "package.json",
     "package-lock.json",
     "tsconfig.json",
     "tsconfig.build.json",
-    join("tools", "bundle.js"),
-    ...sources.sort(),
+    ...["build.js", "bundle.js", "strip-types.js"].map((name) => join("tools", name)),
+    ...listSources().map((name) => join("src", name)),
   ]) {
     hash
       .update(`${path}\0`)
@@ -109,4 +117,16 @@ function hashOfSources() {
   return hash.digest("hex");
 }
 
-if (process.argv[1] === import.meta.filename) build();
+/** Only a package needs the declarations, which take several times as long as the build. */
+function addDeclarations() {
+  const done = join(DIST, `${STAMP}-types`);
+  if (existsSync(done)) return;
+  const tsc = join(ROOT, "node_modules", "typescript", "bin", "tsc");
+  runOrExit(process.execPath, [tsc, "-p", "tsconfig.build.json", "--noCheck", "--emitDeclarationOnly"]);
+  writeFileSync(done, "");
+}
+
+if (process.argv[1] === import.meta.filename) {
+  build();
+  if (process.argv.includes("--types")) addDeclarations();
+}

@@ -7,7 +7,7 @@ import { ROOT } from "./spawn.js";
 
 /**
  * Bundles the command line and the library into one file each, and has V8 compile the first, because Node.js takes seconds to find and
- * read some 1,000 modules. The argument is tsc's output directory.
+ * read some 1,000 modules. The argument is the directory of the compiled modules.
  */
 const [folder = ""] = process.argv.slice(2);
 

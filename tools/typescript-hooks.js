@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { transformSync } from "rolldown/utils";
+import { stripTypes } from "./strip-types.js";
 
 const SOURCE = new URL("../src/", import.meta.url);
 
@@ -40,12 +40,7 @@ export function resolve(specifier, context, next) {
 export function load(url, context, next) {
   if (!TYPESCRIPT.test(url)) return next(url, context);
   const file = fileURLToPath(url);
-  const { code, map, errors } = transformSync(file, readFileSync(file, "utf8"), {
-    sourcemap: true,
-    tsconfig: false,
-    typescript: { onlyRemoveTypeImports: true },
-  });
-  if (errors.length > 0) throw new SyntaxError(errors.map(({ message }) => message).join("\n"));
+  const { code, map } = stripTypes(file, readFileSync(file, "utf8"), { sourcemap: true });
   const encoded = Buffer.from(JSON.stringify({ ...map, sourcesContent: undefined })).toString("base64");
   const source = `${code}\n//# sourceMappingURL=data:application/json;base64,${encoded}`;
   return { format: "module", source, shortCircuit: true };

@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import ts from "typescript";
 import { expect, it } from "vitest";
-import { buildPointsman } from "./built.js";
 import { ROOT } from "./root.js";
 
 function isIPv4ANumber(path: string): boolean | undefined {
@@ -14,7 +13,7 @@ function isIPv4ANumber(path: string): boolean | undefined {
   return alias && checker.isTypeAssignableTo(checker.getTypeAtLocation(alias), checker.getNumberType());
 }
 
-it("An IPv4 address is opaque in the source, and still a number for programs that use the package", () => {
-  buildPointsman();
-  expect(["src/model/ip/ipv4.ts", "dist/model/ip/ipv4.d.ts"].map(isIPv4ANumber)).toEqual([false, true]);
+// release.tools.test.ts checks that it is still a number for programs that use the package.
+it("An IPv4 address is opaque in the source", () => {
+  expect(isIPv4ANumber("src/model/ip/ipv4.ts")).toBe(false);
 });

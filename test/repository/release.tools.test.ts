@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { buildPointsman } from "./built.js";
 import { brokenLinks, pages } from "./markdown.js";
 import { ROOT } from "./root.js";
 
@@ -23,8 +22,7 @@ function succeed(cwd: string, [program = "", ...words]: readonly string[], path 
 function packageFile(): string {
   const given = process.env["POINTSMAN_PACKAGE"];
   if (given !== undefined) return given;
-  buildPointsman();
-  const printed = succeed(folder, ["npm", "pack", "--ignore-scripts", "--loglevel=warn", ROOT]);
+  const printed = succeed(folder, ["npm", "pack", "--loglevel=warn", ROOT]);
   return join(folder, printed.trim().split("\n").at(-1) ?? "");
 }
 
@@ -75,7 +73,7 @@ describe.each([
     expect(succeed(home, [process.execPath, "-e", each])).toBe("string\n".repeat(names.length));
   });
 
-  it("is a library with types, and with the program for hosts", () => {
+  it("is a library with types, in which an IPv4 address is a number, and with the program for hosts", () => {
     cpSync(join(installed, "examples", "library", "review.mjs"), join(example, "review.mjs"));
     expect(sh("node review.mjs")).toContain("4 files to edit: proved");
     const lines = [
@@ -83,6 +81,8 @@ describe.each([
       'export const found = check({ kind: "snapshot", directory: "." });',
       "// @ts-expect-error: a failure has no value.",
       "export const value = found.value;",
+      'import type { IPv4 } from "../node_modules/pointsman/dist/model/ip/ipv4.js";',
+      "export const asNumber = (address: IPv4): number => address;",
       "console.log(readHostProgram().text.slice(0, 9));",
     ];
     mkdirSync(join(home, "typed"));
