@@ -32,6 +32,8 @@ async function bundleProgram() {
     codeSplitting: false,
     comments: false,
     strict: true,
+    // V8 checks at each use of a `const` that it is initialised.
+    topLevelVar: true,
     minify: MINIFY,
   });
   const text = `(function (exports, require, folderOfBuild) {${withSharedShapes(output[0].code)}\nreturn exports;\n})\n`;

@@ -1,4 +1,6 @@
 import { type Family, IPV4 } from "#model/ip/index.js";
+import { cached } from "./maps.js";
+
 /** What an interface is for. */
 export type LinkRole =
   /** The node's end of one pod's interface. */
@@ -99,13 +101,21 @@ interface KnownName {
 
 const ROWS = NAMES.map(([pattern, software, role, certainty]) => ({ pattern, software, role, certainty }));
 
-/** Most names are in no row, and planning asks about each of them many times. */
+/** Planning asks about each name many times. But pods bring new names for as long as `watch` runs. */
+const LOOKED_UP = new Map<string, KnownName | null>();
+const MAX_NAMES = 50_000;
+
+/** Most names are in no row. */
 const ANY_ROW = new RegExp(NAMES.map(([{ source }]) => source).join("|"));
 
 /** Which software gives an interface this name, and what for; null for a host's own interface. */
 export function roleOfLink(name: string | null): KnownName | null {
-  if (name === null || !ANY_ROW.test(name)) return null;
-  return ROWS.find(({ pattern }) => pattern.test(name)) ?? null;
+  if (LOOKED_UP.size > MAX_NAMES) LOOKED_UP.clear();
+  return name === null ? null : cached(LOOKED_UP, name, findRow);
+}
+
+function findRow(name: string): KnownName | null {
+  return (ANY_ROW.test(name) && ROWS.find(({ pattern }) => pattern.test(name))) || null;
 }
 
 /** Whether an interface has one of these roles. A guess does not count, so this may decide what to leave out. */

@@ -1,6 +1,9 @@
 /** Whether two lists hold the same values in the same order. */
 export function isSameList<T>(some: readonly T[], others: readonly T[]): boolean {
-  return some === others || (some.length === others.length && some.every((each, at) => each === others[at]));
+  if (some === others) return true;
+  if (some.length !== others.length) return false;
+  for (let at = 0; at < some.length; at++) if (some[at] !== others[at]) return false;
+  return true;
 }
 
 /** How many items of a list, sorted by a number, have a lower one than this. */

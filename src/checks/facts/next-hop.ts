@@ -22,6 +22,12 @@ export interface GatewayRoute {
 
 /** A host's active unicast routes with a gateway, except those over links that the cluster creates. */
 export function gatewayRoutes(host: Host): readonly GatewayRoute[] {
+  return cached(GATEWAY_ROUTES, host, listGatewayRoutes);
+}
+
+const GATEWAY_ROUTES = new WeakMap<Host, readonly GatewayRoute[]>();
+
+function listGatewayRoutes(host: Host): readonly GatewayRoute[] {
   const cluster = new Set(host.links.filter(isClusterLink).map((link) => link.name));
   return host.routes.flatMap((route) => {
     const { gateway, link } = route;

@@ -68,8 +68,11 @@ function nextHost(input: CheckInput, host: Host, to: Ip): Host | null {
   if (route === null || route.gateway === null || route.link === null) return null;
   const topology = topologyOf(input.snapshot);
   const heard = topology.neighboursOf(host, route.link);
-  const leg = ownersFrom(input.snapshot, host, route.link, route.gateway)
-    .flatMap((owner) => (owner.id === host.id ? [] : owner.links.map((link) => ({ host: owner, link }))))
-    .find((member) => heard.length > 0 && topology.neighboursOf(member.host, member.link.name) === heard);
-  return leg !== undefined && forwardsOn(leg.host, leg.link.name) ? leg.host : null;
+  if (heard.length === 0) return null;
+  for (const owner of ownersFrom(input.snapshot, host, route.link, route.gateway)) {
+    const link =
+      owner.id !== host.id && owner.links.find(({ name }) => topology.neighboursOf(owner, name) === heard);
+    if (link) return forwardsOn(owner, link.name) ? owner : null;
+  }
+  return null;
 }

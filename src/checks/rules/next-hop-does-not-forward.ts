@@ -1,3 +1,4 @@
+import type { Link } from "#model/index.js";
 import { familyOfHost, type Group, grouped, type Host } from "#model/index.js";
 import { FAMILIES, formatIp, isIPv6 } from "#model/ip/index.js";
 import { compileHost, topologyOf } from "#simulate/dataplane/index.js";
@@ -36,11 +37,11 @@ function silentOwner(input: CheckInput, { host, route, gateway, link }: GatewayR
     return null;
   if (owners.some(({ unmodelled }) => unmodelled.some(({ concerns }) => concerns === "forwarding")))
     return null;
-  const legs = topology
-    .neighboursOf(host, link)
-    .filter((member) => owners.some((owner) => owner.id === member.host.id));
-  const isSilent = legs.length > 0 && !legs.some((leg) => forwardsOn(leg.host, leg.link.name));
-  return isSilent ? (legs[0]?.host ?? null) : null;
+  const heard = topology.neighboursOf(host, link);
+  const legsOf = (owner: Host): readonly Link[] =>
+    owner.links.filter(({ name }) => heard.length > 0 && topology.neighboursOf(owner, name) === heard);
+  if (owners.some((owner) => legsOf(owner).some(({ name }) => forwardsOn(owner, name)))) return null;
+  return owners.find((owner) => legsOf(owner).length > 0) ?? null;
 }
 
 function owns(owner: Host, route: GatewayRoute["route"]): boolean {

@@ -126,5 +126,5 @@ function differingClusterFacts(before: Host, after: Host): readonly ClusterFact[
       old?.settings === undefined || next?.settings === undefined || isSameValue(old.settings, next.settings),
     ],
   ];
-  return facts.flatMap(([fact, isSame]) => (isSame ? [] : [fact]));
+  return facts.filter((fact) => !fact[1]).map(([fact]) => fact);
 }

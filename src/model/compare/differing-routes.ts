@@ -1,5 +1,5 @@
 import { LOCAL_TABLE, type Route } from "../host.js";
-import { groupBy } from "../maps.js";
+import { cached, groupBy } from "../maps.js";
 import { compareRoutes } from "../route-order.js";
 import { routeKey, routeSlot } from "./keys.js";
 import { hasSameFields } from "./same-value.js";
@@ -14,10 +14,15 @@ export function differingRoutes(
   ignored?: ReadonlySet<string>,
 ): readonly [readonly Route[], readonly Route[]] {
   if (have === want) return [[], []];
-  if (!isOrdered(have) || !isOrdered(want)) return [have, want];
+  if (!cached(ORDERED, have, isOrdered) || !cached(ORDERED, want, isOrdered)) return [have, want];
   const [left, right]: [Route[], Route[]] = [[], []];
   let [from, to] = [0, 0];
-  for (let slot = firstOf(have[0], want[0]); slot !== undefined; slot = firstOf(have[from], want[to])) {
+  for (;;) {
+    const shared = countShared(have, from, want, to);
+    from += shared;
+    to += shared;
+    const slot = firstOf(have[from], want[to]);
+    if (slot === undefined) return [left, right];
     const own = slotAt(have, from, slot);
     const other = slotAt(want, to, slot);
     from += own.length;
@@ -30,7 +35,15 @@ export function differingRoutes(
     for (const route of own) left.push(route);
     for (const route of other) right.push(route);
   }
-  return [left, right];
+}
+
+/** Two stages of a host share most of their routes. Counts those from these places on, without the last slot, which may go on. */
+function countShared(have: readonly Route[], from: number, want: readonly Route[], to: number): number {
+  let count = 0;
+  while (from + count < have.length && have[from + count] === want[to + count]) count += 1;
+  const last = count === 0 ? undefined : have[from + count - 1];
+  while (last && count > 0 && compareRoutes(have[from + count - 1] ?? last, last) === 0) count -= 1;
+  return count;
 }
 
 /**
@@ -58,6 +71,8 @@ export function misplacedRoutes(have: readonly Route[], want: readonly Route[]):
     return desired.slice(inPlace);
   });
 }
+
+const ORDERED = new WeakMap<readonly Route[], boolean>();
 
 function isOrdered(routes: readonly Route[]): boolean {
   return routes.every((route, place) => place === 0 || compareRoutes(routes[place - 1] ?? route, route) <= 0);

@@ -4,6 +4,7 @@ import {
   diffHosts,
   type Host,
   type Ignored,
+  isSameList,
   type Link,
   linkOf,
   type OwnedPart,
@@ -47,9 +48,13 @@ export function describeDifference(host: Host, target: Host): readonly string[] 
 
 /** `holdsTarget` for the part of a host that other software owns. */
 export function isSamePart(host: Host, one: OwnedPart, other: OwnedPart): boolean {
+  if (one.overlay === other.overlay && LISTS.every((list) => isSameList<unknown>(one[list], other[list])))
+    return true;
   const { overlay: _, ...rest } = host;
   return areHostsSame({ ...rest, ...one }, { ...rest, ...other }, NOT_OF_OWNERS);
 }
+
+const LISTS = ["links", "addresses", "routes", "rules", "neighbours", "fdb"] as const;
 
 /** Software gives its interfaces and routes the attributes that it likes. */
 const NOT_OF_OWNERS: Ignored = {

@@ -134,8 +134,8 @@ function divide<T>(
   list: readonly T[],
   isTaken: (value: T) => boolean,
 ): { readonly kept: readonly T[]; readonly taken: readonly T[] } {
-  const taken = list.filter(isTaken);
-  return taken.length === 0
-    ? { kept: list, taken }
-    : { kept: list.filter((value) => !isTaken(value)), taken };
+  const kept: T[] = [];
+  const taken: T[] = [];
+  for (const value of list) (isTaken(value) ? taken : kept).push(value);
+  return { kept: taken.length === 0 ? list : kept, taken };
 }

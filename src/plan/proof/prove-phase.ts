@@ -121,7 +121,8 @@ function evaluateAll(
   let unfinished: FlowKind<Requirement> | null = null;
   const flows = [...proved];
   const evaluate = (kind: FlowKind<Requirement>, bound: OverApproximation | null): EvaluatedFlow => {
-    const evaluated = inStates({ ...kind, bound }, budget);
+    const { flow, key, demand, count } = kind;
+    const evaluated = inStates({ flow, key, demand, count, bound }, budget);
     unknown ??= evaluated.unknown;
     if (!evaluated.isComplete) unfinished ??= kind;
     return evaluated;

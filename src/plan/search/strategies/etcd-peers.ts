@@ -202,7 +202,7 @@ function hasWorked({ worksBefore, worksAfter }: FlowRating): boolean {
 /** Maps each peer address in any stage of the phase to its member, for members whose peer address the whole change alters. */
 function indexPeers({ hosts, whole }: PhaseQuestion): ReadonlyMap<Ip, HostId> {
   const peersOf = (stages: readonly Host[]): ReadonlySet<Ip> =>
-    new Set(stages.flatMap(({ etcdPeer }) => (etcdPeer === undefined ? [] : [etcdPeer])));
+    new Set(stages.map(({ etcdPeer }) => etcdPeer).filter((peer) => peer !== undefined));
   const moving = new Set(whole.flatMap(({ id, stages }) => (peersOf(stages).size > 1 ? [id] : [])));
   return new Map(
     hosts

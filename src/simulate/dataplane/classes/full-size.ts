@@ -69,7 +69,8 @@ export function addFullSize<D>(
   for (const kind of kinds) {
     const flow: Flow = { ...kind.flow, size: "full" };
     const demand = requirementOf(flow);
-    if (demand !== null) twins.set(kind, { ...kind, flow, key: { ...kind.key, size: "full" }, demand });
+    if (demand !== null)
+      twins.set(kind, { flow, key: { ...kind.key, size: "full" }, demand, count: kind.count });
   }
   return {
     kinds: [...kinds, ...twins.values()],

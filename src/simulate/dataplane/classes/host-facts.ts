@@ -48,7 +48,7 @@ export function buildFactsReader(context: FactsContext): (host: StagedHost, self
     neighbours: buildNeighbourReader(),
     fdb: buildFdbReader(),
     rules: buildRulesWriter(),
-    addresses: buildAddressesWriter(),
+    address: buildAddressWriter(),
   };
   return (host, self) => {
     const words = new FactWords(context, self);
@@ -115,7 +115,7 @@ interface Readers {
   readonly neighbours: ReturnType<typeof buildNeighbourReader>;
   readonly fdb: ReturnType<typeof buildFdbReader>;
   readonly rules: (words: FactWords, rules: readonly Rule[]) => string;
-  readonly addresses: (words: FactWords, addresses: readonly Address[]) => string;
+  readonly address: (words: FactWords, address: Address, place: number) => string;
 }
 
 /** Reads the lists of one host's stages, each list once, and says which of them a stage has. */
@@ -123,7 +123,7 @@ class HostLists {
   readonly texts: string[] = [];
   readonly mentions: Mention[] = [];
   readonly #known = new Map<unknown, number>();
-  readonly #links = new Map<Link, number>();
+  readonly #items = new Map<Link | Address, number>();
   readonly #words: FactWords;
   readonly #readers: Readers;
 
@@ -150,10 +150,13 @@ class HostLists {
     } = host;
     const words = this.#words;
     const { numberOf } = words.context;
-    const readLink = (link: Link): number => numberOf(`link ${linkText(words, link)}`);
+    const readLink = (link: Link): number =>
+      cached(this.#items, link, () => numberOf(`link ${linkText(words, link)}`));
+    const readAddress = (address: Address, place: number): number =>
+      cached(this.#items, address, () => numberOf(`address ${this.#readers.address(words, address, place)}`));
     return [
-      this.#once(links, () => links.map((link) => cached(this.#links, link, readLink)).join()),
-      this.#once(addresses, () => this.#readers.addresses(words, addresses)),
+      this.#once(links, () => links.map(readLink).join()),
+      this.#once(addresses, () => addresses.map(readAddress).join()),
       this.#once(routes, (list) => this.#take(list, this.#readers.routes(words, routes))),
       this.#once(rules, () => this.#readers.rules(words, rules)),
       this.#once(neighbours, (list) => this.#take(list, this.#readers.neighbours(words, neighbours))),
@@ -245,7 +248,7 @@ const ADDRESS_FIELDS: FieldKinds<Address> = {
 };
 
 /** Serialises addresses. Fields other than names often equal those at the same position in the previous list. */
-function buildAddressesWriter(): (words: FactWords, addresses: readonly Address[]) => string {
+function buildAddressWriter(): Readers["address"] {
   const keys = restFields<Address>(ADDRESS_FIELDS);
   const last: { readonly address: Address; readonly text: string }[] = [];
   const restOf = (address: Address, place: number): string => {
@@ -255,13 +258,11 @@ function buildAddressesWriter(): (words: FactWords, addresses: readonly Address[
     last[place] = { address, text };
     return text;
   };
-  const addressText = (words: FactWords, address: Address, place: number): string => {
+  return (words, address, place) => {
     const ends = [address.ip, address.peer, address.broadcast];
     const names = ends.map((end) => (end === null ? "-" : words.ordered(end)));
     return `${names.join(" ")} ${restOf(address, place)}`;
   };
-  return (words, addresses) =>
-    addresses.map((address, place) => addressText(words, address, place)).join("\n");
 }
 
 function ruleText(words: FactWords, { from, to, ...rest }: Rule): string {

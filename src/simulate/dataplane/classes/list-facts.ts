@@ -102,47 +102,29 @@ export function buildFdbReader(): ListReader<FdbEntry> {
 
 function buildListReader<T>(kind: ListKind<T>): ListReader<T> {
   const restOf = rememberRests(kind);
-  let last: ReadList<T> | null = null;
+  const known = new Map<T, Fact>();
+  let reader: FactWords | null = null;
   return (words, items) => {
+    // Most items of a stage are the same values as in the stage before it.
+    if (words !== reader) known.clear();
+    reader = words;
     const ranks = rankItems(kind, items);
-    const known = last?.words === words && ranks === null ? last : NOTHING_READ;
-    let cursor = 0;
     const facts = items.map((item, place): Fact => {
-      const at = findNear(known.items, item, cursor);
-      const fact = known.facts[at];
       const rank = ranks?.[place] ?? 0;
-      if (fact === undefined) {
-        return readFact(words, `${restOf(words, item, place)}.${rank}`, kind.names(item));
-      }
-      cursor = at + 1;
+      const fact =
+        (rank === 0 && known.get(item)) ||
+        readFact(words, `${restOf(words, item, place)}.${rank}`, kind.names(item));
+      if (rank === 0) known.set(item, fact);
       return fact;
     });
-    last = ranks === null ? { words, items, facts } : null;
     return collectFacts(facts);
   };
-}
-
-const NOTHING_READ = { items: [], facts: [] } as const;
-
-/** The previously read list, if it is from the same host. Most items of the next stage are the same values. */
-interface ReadList<T> {
-  readonly words: FactWords;
-  readonly items: readonly T[];
-  readonly facts: readonly Fact[];
 }
 
 /** The fact's number, or null if it is omitted, and the other host that it names, or NOBODY. */
 interface Fact {
   readonly number: number | null;
   readonly other: number;
-}
-
-/** Few items come or go between two stages. */
-const NEAR = 4;
-
-function findNear<T>(items: readonly T[], item: T, from: number): number {
-  for (let at = from; at < from + NEAR; at += 1) if (items[at] === item) return at;
-  return -1;
 }
 
 function readFact(words: FactWords, rest: string, names: readonly (Name | null)[]): Fact {
@@ -185,19 +167,19 @@ function rememberRests<T>({ fields }: ListKind<T>): (words: FactWords, item: T, 
   };
 }
 
-/** For each item, how many items of its slot precede it; null if every slot has one item. */
+/** For each item, how many items of its slot precede it; null for a single item. */
 function rankItems<T>(kind: ListKind<T>, items: readonly T[]): readonly number[] | null {
-  return areSingleSlots(kind, items) ? null : countSlots(kind, items);
-}
-
-/** Whether a list is sorted, so that items of one slot would be adjacent, and no two adjacent items share a slot. */
-function areSingleSlots<T>({ compare, areOneSlot }: ListKind<T>, items: readonly T[]): boolean {
-  if (items.length < 2) return true;
-  if (compare === null) return false;
-  return items.every((item, index) => {
-    const before = items[index - 1];
-    return before === undefined || (compare(before, item) <= 0 && !areOneSlot(before, item));
-  });
+  const { compare, areOneSlot } = kind;
+  if (items.length < 2) return null;
+  const ranks = [0];
+  for (let at = 1; at < items.length; at++) {
+    const before = items[at - 1];
+    const item = items[at];
+    // In a sorted list, the items of one slot are adjacent.
+    if (!compare || !before || !item || compare(before, item) > 0) return countSlots(kind, items);
+    ranks.push(areOneSlot(before, item) ? (ranks[at - 1] ?? 0) + 1 : 0);
+  }
+  return ranks;
 }
 
 function countSlots<T>({ slot }: ListKind<T>, items: readonly T[]): readonly number[] {

@@ -91,15 +91,15 @@ function walkToAddress(walk: Walk, key: FlowKey): FlowOutcome {
   const { verdict, path, back, accepted } =
     sized?.echo ?? (key.isService ? walkToService : walkPing)(walk, key);
   const { questions } = walk;
-  return {
+  const outcome = {
     verdict,
     path,
     back,
     questions,
     accepted,
     isFiltered: accepted === null && walk.isDroppedByRule,
-    ...(typeof sized?.bytes === "number" ? { bytes: sized.bytes } : {}),
   };
+  return typeof sized?.bytes === "number" ? { ...outcome, bytes: sized.bytes } : outcome;
 }
 
 interface Walked {

@@ -122,12 +122,13 @@ function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Car
       kind: "unknown",
       why: `\`${link.name}\` has no fixed local address`,
     };
-  note(walk, host, {
-    link: link.name,
-    decision: "send",
-    rule: HOP_RULE.vxlan,
-    why: `${mac} is at tunnel endpoint \`${formatIp(remote)}\`: encapsulated with source \`${formatIp(type.local)}\``,
-  });
+  if (walk.hops !== null)
+    note(walk, host, {
+      link: link.name,
+      decision: "send",
+      rule: HOP_RULE.vxlan,
+      why: `${mac} is at tunnel endpoint \`${formatIp(remote)}\`: encapsulated with source \`${formatIp(type.local)}\``,
+    });
   // encap_bypass_if_local: a packet to a local address never leaves the host, and the inner MAC address is not checked.
   if (isLocalAddress(stateOf(walk, host), remote)) return { kind: "arrived", host, link: link.name };
   const header = firstTo({ protocol: "udp", number: type.port });

@@ -65,16 +65,24 @@ export function dropsTooLong(walk: Walk, domain: Domain, from: Leg, to: Leg): bo
 
 /** The links that check a frame's length: each port that sends it, but of those that receive it only a host's lowest. */
 function listChecking(walk: Walk, ports: readonly PortOnWay[], to: Leg): readonly Place[] {
-  return [...ports, { ...to, isIncoming: true }].flatMap(({ host, link, isIncoming }, at) => {
-    if (!isIncoming) return { host, link };
-    return ports[at - 1]?.isIncoming ? [] : { host, link: receivingLink(stateOf(walk, host), link) };
-  });
+  const places: Place[] = [];
+  for (let at = 0; at <= ports.length; at++) {
+    const { host, link } = ports[at] ?? to;
+    if (ports[at]?.isIncoming === false) places.push({ host, link });
+    else if (at === 0 || !ports[at - 1]?.isIncoming)
+      places.push({ host, link: receivingLink(stateOf(walk, host), link) });
+  }
+  return places;
 }
 
 /** The outcome is unknown if the frame fits through only some of the cables that bonds may use. */
 export function doubtLength(walk: Walk, domain: Domain, from: Leg, to: Leg): UnknownWay | null {
   const ports = walk.measured === null ? [] : domain.portsBetween(from, to);
-  if (ports.length === 0) return null;
+  const isWide = ({ host, forks }: PortOnWay): boolean =>
+    forks === undefined &&
+    stateOf(walk, host).host.links.every(({ master, mtu }) => master === null || mtu >= walk.packetBytes);
+  // Only ports give a bond a choice.
+  if (ports.every(isWide)) return null;
   const isNarrow = (place: Place): boolean => exceededMtu(walk, place) !== null;
   const paths = listPaths(ports).map((path) =>
     listChecking(walk, path, to).map((place) => withSiblings(walk, place)),

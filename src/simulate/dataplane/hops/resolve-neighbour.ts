@@ -65,9 +65,13 @@ function noteCached(walk: Walk, { host, link, nextHop }: Egress, mac: Mac): void
   });
 }
 
-interface Answer {
+interface Asked {
   readonly mac: Mac;
   readonly leg: Leg;
+  readonly as: ArpAnswer;
+}
+
+interface Answer extends Asked {
   readonly as: "own" | "proxy";
 }
 
@@ -179,31 +183,26 @@ function collectAnswers(walk: Walk, question: NeighbourQuestion): Answers {
   const asked: Asked[] = [];
   for (const candidate of candidates(walk, target)) {
     const legs = domain.byHost.get(candidate) ?? [];
-    if (
-      legs.length === 0 &&
-      domain.fog !== null &&
-      (domain.mayHide?.(candidate, question.own.host) ?? isInFog(walk, candidate))
-    ) {
-      return { kind: "unknown", why: domain.fog };
-    }
-    asked.push(...legs.map((leg) => ({ leg, as: answerOn(walk, leg, question) })));
+    const hidden = legs.length === 0 && doubtHidden(walk, question, candidate);
+    if (hidden) return hidden;
+    for (const leg of legs) asked.push({ mac: leg.mac, leg, as: answerOn(walk, leg, question) });
     if (asked.some(({ as }) => as === "unknown")) return unknownAnswer(walk, candidate, target);
   }
-  const answers = asked.flatMap(({ leg, as }) =>
-    as === "own" || as === "proxy" ? [{ mac: leg.mac, leg, as }] : [],
+  const answers = asked.filter((each): each is Answer => each.as === "own" || each.as === "proxy");
+  return (
+    doubtStray(walk, question, answers) ?? {
+      kind: "heard",
+      answers: answers.filter((answer) => isReceived(walk, question, answer)),
+      withheldBy: asked.filter(({ as }) => as === "withheld").map(({ leg }) => leg),
+    }
   );
-  const doubt = doubtStray(walk, question, answers);
-  if (doubt !== null) return doubt;
-  return {
-    kind: "heard",
-    answers: answers.filter((answer) => isReceived(walk, question, answer)),
-    withheldBy: asked.flatMap(({ leg, as }) => (as === "withheld" ? [leg] : [])),
-  };
 }
 
-interface Asked {
-  readonly leg: Leg;
-  readonly as: ArpAnswer;
+function doubtHidden(walk: Walk, { domain, own }: NeighbourQuestion, host: number): UnknownWay | null {
+  const { fog, mayHide } = domain;
+  return fog !== null && (mayHide?.(host, own.host) ?? isInFog(walk, host))
+    ? { kind: "unknown", why: fog }
+    : null;
 }
 
 /** Whether the reply, a separate frame, reaches the requester. One from the requester's own address never does. */

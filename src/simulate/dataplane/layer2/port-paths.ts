@@ -1,4 +1,4 @@
-import type { LinkName } from "#model/index.js";
+import { cached, type LinkName } from "#model/index.js";
 import type { UnknownWay } from "../routing/stop.js";
 import type { BondDoubt, DomainEdge } from "./domain-graph.js";
 import type { Leg } from "./leg.js";
@@ -32,11 +32,17 @@ export function buildPortPaths(
   edgesOf: (place: string) => readonly DomainEdge[],
 ): (from: Leg, to: Leg) => readonly PortOnWay[] {
   let tree: ReadonlyMap<string, Branch> | null = null;
+  // A flow asks for the same two paths again and again. Keeping all pairs would take memory in the square of the legs.
+  const last = new Map<Leg, { readonly to: Leg; readonly ports: readonly PortOnWay[] }>();
   return (from, to) => {
+    const known = last.get(from);
+    if (known?.to === to) return known.ports;
     const [start, end] = [plugs.get(from), plugs.get(to)];
     if (start === undefined || end === undefined || start === end) return [];
     tree ??= growTree(start, edgesOf);
-    return climb(tree, start, end);
+    const ports = climb(tree, start, end);
+    last.set(from, { to, ports });
+    return ports;
   };
 }
 
@@ -48,7 +54,7 @@ export function listPaths(ports: readonly PortOnWay[]): readonly (readonly PortO
   const { forks = [], ...port } = found;
   return [[], ...(port.isMain && port.isIncoming ? [] : forks)].flatMap((fork) => {
     const there = fork.map(({ forks: _, ...each }) => each);
-    const back = there.map((each) => ({ ...each, isIncoming: !each.isIncoming })).reverse();
+    const back = there.map(reverse).reverse();
     return listPaths(
       shorten(ports.toSpliced(at, 1, ...(port.isIncoming ? [...there, port] : [port, ...back]))),
     );
@@ -161,6 +167,12 @@ function portOf(
     : { host: Number(inner.split(" ")[1]), link, ...traits, isTagged: !outer.endsWith(" 0") };
 }
 
+const REVERSED = new WeakMap<PortOnWay, PortOnWay>();
+
+function reverse(port: PortOnWay): PortOnWay {
+  return { ...port, isIncoming: !port.isIncoming };
+}
+
 function climb(tree: ReadonlyMap<string, Branch>, start: string, end: string): readonly PortOnWay[] {
   const [up, down]: [PortOnWay[], PortOnWay[]] = [[], []];
   let [a, b] = [start, end];
@@ -168,7 +180,7 @@ function climb(tree: ReadonlyMap<string, Branch>, start: string, end: string): r
     const [left, right] = [tree.get(a), tree.get(b)];
     if (left === undefined || right === undefined) return [];
     if (left.depth >= right.depth) {
-      if (left.port !== null) up.push({ ...left.port, isIncoming: !left.port.isIncoming });
+      if (left.port !== null) up.push(cached(REVERSED, left.port, reverse));
       a = left.parent ?? b;
     } else {
       if (right.port !== null) down.push(right.port);

@@ -1,4 +1,4 @@
-import type { HostId, StagedHost, StagedWay } from "#model/index.js";
+import { cached, type HostId, type StagedHost, type StagedWay } from "#model/index.js";
 import { type CompiledHost, compileHost } from "../routing/compiled-host.js";
 import { type Cache, forgets } from "./forget.js";
 
@@ -7,6 +7,12 @@ import { type Cache, forgets } from "./forget.js";
  * addresses.
  */
 export function describeWay({ operations, starts }: StagedWay): string {
+  return starts.join() + cached(FLUSHES, operations, describeFlushes);
+}
+
+const FLUSHES = new WeakMap<StagedWay["operations"], string>();
+
+function describeFlushes(operations: StagedWay["operations"]): string {
   const flushes = operations.flatMap((operation, index) => {
     switch (operation.kind) {
       case "neighbour-flush":
@@ -20,7 +26,7 @@ export function describeWay({ operations, starts }: StagedWay): string {
         return [];
     }
   });
-  return [starts.join(), ...flushes].join(" ");
+  return ["", ...flushes].join(" ");
 }
 
 /** Restricts a host to stages `from` to `to`, inclusive. Earlier stages become its past. */

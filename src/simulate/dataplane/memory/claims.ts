@@ -1,7 +1,7 @@
 import { cached, type LinkName } from "#model/index.js";
 import { type Ip, isIPv6, isLoopbackIp, type Mac } from "#model/ip/index.js";
 import { answerArp, mayClaim } from "../routing/arp-answer.js";
-import type { CompiledHost } from "../routing/compiled-host.js";
+import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { findAnycast, indexOwners, mayAnswerForOthers } from "../routing/owners.js";
 import { isLocalAddress } from "../routing/route-lookup.js";
 import type { Ages, HostAge } from "./ages.js";
@@ -33,17 +33,17 @@ export function buildClaims({ stages }: Ages, past: PastLayer2): Claims {
   const isVolatile = (ip: Ip): boolean =>
     cached(volatile, ip, () => ownersOf(ip).some((host) => isClaimedInChange(stages[host] ?? [], ip)));
   const hasVaryingProxies = proxies.some((host) => (stages[host]?.length ?? 0) > 1);
-  const known = new Map<string, readonly AddressClaim[]>();
+  const known = new Map<Ip | string, readonly AddressClaim[]>();
   const all = (asker: number, ip: Ip): readonly AddressClaim[] => {
     // Without proxies, the requester does not matter.
-    const key = proxies.length === 0 ? String(ip) : `${asker} ${ip}`;
+    const key = proxies.length === 0 ? ip : `${asker} ${ip}`;
     const found = cached(known, key, () =>
-      collect(stages, { asker, ip, hosts: new Set([...ownersOf(ip), ...proxies]) }).filter(
-        ({ by }) => !past.isInner(by),
+      [...new Set([...ownersOf(ip), ...proxies])].flatMap((host) =>
+        collect(stages, past, { asker, ip, host }),
       ),
     );
-    const isOwn = ({ host }: AddressClaim): boolean => host === asker;
-    return found.some(isOwn) ? found.filter((claim) => !isOwn(claim)) : found;
+    const mayClaimItself = proxies.length > 0 || ownersOf(ip).includes(asker);
+    return mayClaimItself ? found.filter(({ host }) => host !== asker) : found;
   };
   return {
     all,
@@ -54,26 +54,32 @@ export function buildClaims({ stages }: Ages, past: PastLayer2): Claims {
 interface Asked {
   readonly asker: number;
   readonly ip: Ip;
-  readonly hosts: ReadonlySet<number>;
+  readonly host: number;
 }
 
-function collect(stages: Ages["stages"], { asker, ip, hosts }: Asked): readonly AddressClaim[] {
-  if (hosts.size === 0) return [];
-  const senders = [...new Set((stages[asker] ?? []).flatMap(({ ownAddresses }) => [...ownAddresses]))];
-  const links = new Map<string, LinkOf>();
-  return [...hosts].flatMap((host) =>
-    (stages[host] ?? []).flatMap((state, stage) =>
-      state.links.flatMap((link): readonly AddressClaim[] => {
-        const { mac } = link.link;
-        if (mac === null) return [];
-        const isProxy = (sender: Ip): boolean => answerArp(state, { link, sender, target: ip }) === "proxy";
-        const isClaiming = mayClaim(state, link, ip) || (state.mayAnswerForOthers && senders.some(isProxy));
-        if (!isClaiming) return [];
-        const by = cached(links, `${host} ${link.name}`, () => ({ host, link: link.name }));
-        return [{ host, stage, link: link.name, mac, by }];
-      }),
-    ),
-  );
+function collect(
+  stages: Ages["stages"],
+  past: PastLayer2,
+  { asker, ip, host }: Asked,
+): readonly AddressClaim[] {
+  const own = stages[host] ?? [];
+  const asking = own.some(mayAnswerForOthers) ? (stages[asker] ?? []) : [];
+  const senders = [...new Set(asking.flatMap(({ ownAddresses }) => [...ownAddresses]))];
+  const isProxy = (state: CompiledHost, link: CompiledLink): boolean =>
+    state.mayAnswerForOthers &&
+    senders.some((sender) => answerArp(state, { link, sender, target: ip }) === "proxy");
+  const outer = new Map<LinkName, LinkOf | null>();
+  const findOuter = (link: LinkName): LinkOf | null => (past.isInner({ host, link }) ? null : { host, link });
+  const claims: AddressClaim[] = [];
+  own.forEach((state, stage) => {
+    for (const link of state.links) {
+      const { mac } = link.link;
+      const by = mac && cached(outer, link.name, findOuter);
+      if (mac && by && (mayClaim(state, link, ip) || isProxy(state, link)))
+        claims.push({ host, stage, link: link.name, mac, by });
+    }
+  });
+  return claims;
 }
 
 /** Whether a host's claim to the address differs between its stages. */

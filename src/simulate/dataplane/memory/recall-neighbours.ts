@@ -34,7 +34,7 @@ export function recallNeighbours(known: Known, asked: AskedNeighbour, stageOf: S
     const since = announcedAt(known, of, asked, stageOf(of));
     if (stage < since) continue;
     const from = (other: number): number => Math.max(span.from(other), other === of ? since : 0);
-    if (cached(met, claim.by, () => known.past.haveMet(asked, claim.by, { ...span, from })))
+    if (cached(met, claim.by, () => known.past.haveMet(asked, claim.by, { from, to: span.to })))
       kept.set(mac, claim);
   }
   return [...kept.values()].map(({ mac, stage, host: of }) => ({
@@ -88,8 +88,13 @@ function taughtNow(
 ): ReadonlySet<Mac> {
   const domain = asked.domain();
   const present = new Set<Mac>();
-  for (const claim of claims)
-    if (claim.stage === stageOf(claim.host) && isReceived(domain, claim)) present.add(claim.mac);
+  let host = -1;
+  let stage = -1;
+  for (const claim of claims) {
+    if (claim.host !== host) stage = stageOf(claim.host);
+    host = claim.host;
+    if (claim.stage === stage && isReceived(domain, claim)) present.add(claim.mac);
+  }
   return present;
 }
 

@@ -1,6 +1,7 @@
 import {
   type Address,
   addressesOfLink,
+  cached,
   type Host,
   isSysctlOn,
   type Link,
@@ -62,7 +63,7 @@ class LazyLink implements CompiledLink {
   }
 
   get #conf(): LinkSettings {
-    this.#settings ??= new LinkSettings(this.#host, this.link);
+    this.#settings ??= settingsOf(this.#host, this.link);
     return this.#settings;
   }
 
@@ -121,6 +122,14 @@ class LazyLink implements CompiledLink {
   get routesLocalnet(): boolean {
     return this.#conf.routesLocalnet;
   }
+}
+
+const SETTINGS = new WeakMap<Host["sysctls"], Map<string, LinkSettings>>();
+
+/** Most stages of a host share their sysctls. */
+function settingsOf(host: Host, link: Link): LinkSettings {
+  const known = cached(SETTINGS, host.sysctls, () => new Map());
+  return cached(known, `${link.name} ${host.isIpv6View && link.mtu}`, () => new LinkSettings(host, link));
 }
 
 /** How `conf.all` and `conf.LINK` combine: include/linux/inetdevice.h (IN_DEV_MAXCONF, IN_DEV_ORCONF, IN_DEV_CONF_GET). */

@@ -1,4 +1,4 @@
-import { type Address, type Host, LOCAL_TABLE, type Route } from "#model/index.js";
+import { type Address, cached, type Host, LOCAL_TABLE, type Route } from "#model/index.js";
 import { familyOf, type Ip, isIPv6, isLinkLocalIp, isLoopbackIp, wideBitsOf } from "#model/ip/index.js";
 import type { CompiledHost } from "./compiled-host.js";
 import { anycastRoutesOf } from "./ipv6-anycast.js";
@@ -47,7 +47,7 @@ function eachLocalAddress(stages: readonly CompiledHost[], visit: (address: Ip) 
   let last: Host | null = null;
   for (const { host } of stages) {
     if (host.addresses !== last?.addresses) for (const { ip } of host.addresses) visit(ip);
-    if (host.routes !== last?.routes) visitRoutes(host.routes, visit);
+    if (host.routes !== last?.routes) cached(ROUTED, host.routes, listRouted).forEach(visit);
     last = host;
   }
 }
@@ -58,8 +58,10 @@ function isOwnAddress({ table, type, destination }: Route): boolean {
   );
 }
 
-function visitRoutes(routes: readonly Route[], visit: (address: Ip) => void): void {
-  for (const route of routes) if (isOwnAddress(route)) visit(route.destination.address);
+const ROUTED = new WeakMap<readonly Route[], readonly Ip[]>();
+
+function listRouted(routes: readonly Route[]): readonly Ip[] {
+  return routes.filter(isOwnAddress).map(({ destination }) => destination.address);
 }
 
 /** Whether it may answer for addresses that no such index has: as a proxy, or for a local network. */

@@ -34,7 +34,8 @@ function buildTopology(snapshot: Snapshot): Topology {
   const layer2 = world.layer2(() => 0);
   const members = new Map<Domain, DomainMember[]>();
   const domainByLink = new Map<Link, Domain>();
-  [...snapshot.hosts.values()].forEach((host, index) => {
+  const hosts = [...snapshot.hosts.values()];
+  hosts.forEach((host, index) => {
     for (const link of host.links) {
       const domain = layer2.domainOf(index, link.name);
       if (domain === null || !isLeg(domain, index, link)) continue;
@@ -55,10 +56,7 @@ function buildTopology(snapshot: Snapshot): Topology {
       return (domain?.fog ?? domain?.unknown ?? null) === null;
     },
     ownersOf: (address) =>
-      (world.owners.get(address) ?? []).flatMap((index) => {
-        const id = world.hosts[index]?.id;
-        return (id === undefined ? undefined : snapshot.hosts.get(id)) ?? [];
-      }),
+      (world.owners.get(address) ?? []).map((index) => hosts[index]).filter((host) => host !== undefined),
   };
 }
 

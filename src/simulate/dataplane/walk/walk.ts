@@ -187,9 +187,8 @@ export function recallNeighbour(walk: Walk, place: Omit<AskedNeighbour, "domain"
   const { host, link, ip } = place;
   const { memory } = walk.world;
   if (memory === null) return null;
-  return remember(walk, `${host} ${neighbourKey(link, ip)}`, () =>
-    memory.neighbours({ ...place, domain: () => domainOf(walk, host, link) }, (other) => ageOf(walk, other)),
-  );
+  const asked = { host, link, ip, domain: () => domainOf(walk, host, link) };
+  return remember(walk, `${host} ${link} ${ip}`, () => memory.neighbours(asked, (of) => ageOf(walk, of)));
 }
 
 /** The next hop that an earlier redirect gave the host for a destination, or null. The result is a choice. */
