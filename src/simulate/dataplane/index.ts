@@ -9,6 +9,7 @@
  * Folders:
  * - `routing`: one host's decisions: route and gateway, policy rules, source address, source validation, ARP replies.
  * - `layer2`: which links receive a frame: segments, bridges and VLANs.
+ * - `cables`: follows single frames through a snapshot, for flows that misconnected bonds leave unknown in `layer2`.
  * - `memory`: old neighbour entries and redirects that a host may still hold.
  * - `walk`: the state of one walk, and its choices of stages.
  * - `netfilter`: hooks, chains, conntrack and NAT.

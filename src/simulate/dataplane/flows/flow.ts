@@ -107,27 +107,42 @@ interface Walked {
   readonly walk: Walk;
 }
 
-/** Evaluates one flow. Returns all outcomes that the kernel may produce, and explains the worst. */
+/**
+ * Evaluates one flow. Returns all outcomes that the kernel may produce, and explains the worst.
+ * If bonds leave a flow of a snapshot unknown, it is walked again cable by cable. That decides it, or names the cable that loses it.
+ */
 export function evaluateFlow(world: World, key: FlowKey, isTraced: boolean): FlowResult {
-  const result = evaluateChoices(world, key, isTraced);
-  if (result.verdict !== "unknown" || result.filters || world.bondPorts === undefined) return result;
-  const best = evaluateChoices({ ...world, hasLuckyBonds: true }, key, isTraced);
-  const isLost = best.verdicts.every((verdict) => verdict === "lost" || verdict === "lost-reply");
-  // With less luck, the request itself may be lost.
-  return isLost ? { ...best, verdict: "lost", verdicts: sortVerdicts([...best.verdicts, "lost"]) } : result;
+  const outcomes = walkChoices(world, key, isTraced);
+  const only = outcomes.length === 1 ? outcomes[0] : undefined;
+  if (only !== undefined && only.walk.redirects.length === 0 && isPlain(key, only.outcome))
+    return summarisePlain(world, key, only);
+  const result = summarise(world, key, outcomes);
+  const doubt = world.bondPorts && result.verdicts.includes("unknown") ? findBondDoubt(outcomes) : undefined;
+  if (doubt === undefined || world.indexCables === undefined) return result;
+  const followed = walkChoices({ ...world, cabling: world.indexCables() }, key, isTraced);
+  const closer = summarise(world, key, followed);
+  const { verdicts } = closer;
+  if (!verdicts.includes("unknown") && (verdicts.length === 1 || !verdicts.includes("delivered")))
+    return { ...closer, findings: [...closer.findings, doubt] };
+  const why = followed.some(({ outcome }) => outcome.verdict === "delivered") && findBondDoubt(followed);
+  for (const { walk } of outcomes)
+    if (why && walk.bondDoubt)
+      walk.hops &&= walk.hops.map((hop) => (hop.rule === HOP_RULE.notModelled ? { ...hop, why } : hop));
+  return summarise(world, key, outcomes);
 }
 
-function evaluateChoices(world: World, key: FlowKey, isTraced: boolean): FlowResult {
+function findBondDoubt(outcomes: readonly Walked[]): string | undefined {
+  return outcomes.find(({ walk }) => walk.bondDoubt)?.walk.bondDoubt;
+}
+
+function walkChoices(world: World, key: FlowKey, isTraced: boolean): readonly Walked[] {
   const outcomes: Walked[] = [];
   const chooser = buildChooser();
   do {
     const walk = startWalk(world, chooser, isTraced);
     outcomes.push({ outcome: walkFlow(walk, key), walk });
   } while (chooser.advance());
-  const only = outcomes.length === 1 ? outcomes[0] : undefined;
-  return only !== undefined && only.walk.redirects.length === 0 && isPlain(key, only.outcome)
-    ? summarisePlain(world, key, only)
-    : summarise(world, key, outcomes);
+  return outcomes;
 }
 
 /** True for most flows of a matrix: a small ping that takes a single path, unchanged, and meets nothing unknown. */

@@ -8,6 +8,7 @@ import { HOP_RULE } from "../routing/stop.js";
 import { firstTo } from "../walk/header.js";
 import type { Packet } from "../walk/packet.js";
 import { domainOf, note, stateOf, type Walk } from "../walk/walk.js";
+import { carryOnCables } from "./carry-on-cables.js";
 import type { Egress } from "./egress.js";
 import { doubtFrame, doubtSpread, dropsIsolated, dropsSpread, sendUnicast } from "./frame.js";
 import { carryIpip, isOpenIpip } from "./ipip.js";
@@ -33,10 +34,20 @@ export function carry(walk: Walk, egress: Egress, packet: Packet, sendUnderlay: 
   if (unsure !== null) return unsure;
   if (kind === "vxlan")
     return doubtTunnel(stateOf(walk, egress.host), egress.link) ?? carryVxlan(walk, egress, sendUnderlay);
+  return walk.world.cabling ? carryOnCables(walk, egress, walk.world.cabling) : carryInDomain(walk, egress);
+}
+
+function carryInDomain(walk: Walk, egress: Egress): Carried {
   const resolution = resolveNeighbour(walk, egress);
   if (resolution.kind === "failed") return { kind: "lost" };
-  if (resolution.kind === "unknown") return resolution;
-  return deliverFrame(walk, egress, resolution.mac);
+  const carried = resolution.kind === "unknown" ? resolution : deliverFrame(walk, egress, resolution.mac);
+  if (
+    carried.kind === "unknown" &&
+    walk.world.bondPorts &&
+    domainOf(walk, egress.host, egress.link.name)?.mayHide
+  )
+    walk.bondDoubt = carried.why;
+  return carried;
 }
 
 function sayUnmodelled({ link: { name, link }, nextHop }: Egress): string {

@@ -45,14 +45,12 @@ describe("In a snapshot, a guest behind a bond on ungrouped ports", () => {
     expect([verdict, hops.at(-1)?.rule]).toEqual(["lost", "bond echo"]);
   });
 
-  it("may get one if there is no echo, or the bridge learns nothing from it", () => {
+  it("gets one if there is no echo, and may if the bridge learns nothing from it", () => {
     const isolated = { attributes: { "bridge_slave.isolated": "on" } };
     const sw = { links: { ...SWITCH, e0: port("c0", isolated), e1: port("c1", isolated) } };
-    for (const sketch of [
-      { ...site(), sw },
-      site("balance-rr", { attributes: { "bridge_slave.learning": "off" } }),
-    ])
-      expect(ask(sketch, "guest", 1).verdict).toBe("unknown");
+    const deaf = site("balance-rr", { attributes: { "bridge_slave.learning": "off" } });
+    expect(ask({ ...site(), sw }, "guest", 1).verdict).toBe("delivered");
+    expect(ask(deaf, "guest", 1).verdict).toBe("unknown");
   });
 
   it("races the echo to another guest, also if only a second cable leads to that bond", () => {

@@ -73,20 +73,25 @@ export function dropsSpread(walk: Walk, domain: Domain, frame: SpreadFrame): boo
 /** Why it is unknown whether they do, or null. */
 export function doubtSpread(walk: Walk, domain: Domain, frame: SpreadFrame): UnknownWay | null {
   const loss = findBondLoss(walk, domain, frame);
-  return loss?.kind === "unknown" && !walk.world.hasLuckyBonds ? loss : null;
+  return loss?.kind === "unknown" ? blameBonds(walk, loss) : null;
+}
+
+function blameBonds(walk: Walk, doubt: UnknownWay | null): UnknownWay | null {
+  if (doubt !== null) walk.bondDoubt = doubt.why;
+  return doubt;
 }
 
 /** Why a frame's fate between two legs depends on the cables that bonds choose, or null. */
 export function doubtFrame(walk: Walk, domain: Domain, from: Leg, to: Leg): UnknownWay | null {
   const ports = domain.portsBetween(from, to);
-  if (walk.world.hasLuckyBonds) return doubtFirewalls(walk, ports);
   if (ports.every(({ forks, doubt, isIsolated }) => !(forks || doubt || isIsolated)))
-    return doubtLength(walk, domain, from, to);
-  return (
+    return blameBonds(walk, doubtLength(walk, domain, from, to));
+  return blameBonds(
+    walk,
     doubtBonds(ports, walk.world.bondPorts !== undefined) ??
-    doubtFirewalls(walk, ports) ??
-    doubtIsolation(domain, from, to) ??
-    doubtLength(walk, domain, from, to)
+      doubtFirewalls(walk, ports) ??
+      doubtIsolation(domain, from, to) ??
+      doubtLength(walk, domain, from, to),
   );
 }
 

@@ -57,7 +57,6 @@ function longestFragment(mtu: number, headers: number): number {
  */
 export function dropsTooLong(walk: Walk, domain: Domain, from: Leg, to: Leg): boolean {
   if (walk.measured === null) return false;
-  if (walk.world.hasLuckyBonds && doubtLength(walk, domain, from, to) !== null) return false;
   return listChecking(walk, domain.portsBetween(from, to), to).some(({ host, link }) =>
     isTooLong(walk, host, link),
   );
@@ -107,13 +106,15 @@ function masterOf(host: Host, port: LinkName): Link | null {
   return master ? linkOf(host, master) : null;
 }
 
-function exceededMtu(walk: Walk, { host, link: name }: Place): number | null {
+/** The MTU of a link if the current frame is too long for it, or null. */
+export function exceededMtu(walk: Walk, { host, link: name }: Place): number | null {
   const link = stateOf(walk, host).linkByName.get(name)?.link;
   if (link === undefined || link.type.kind === "bridge" || link.mtu === 0) return null;
   return walk.packetBytes > link.mtu + TAG_BYTES ? link.mtu : null;
 }
 
-function isTooLong(walk: Walk, host: number, name: LinkName): boolean {
+/** Whether a link drops the current frame for its length. If so, the trace says it. */
+export function isTooLong(walk: Walk, host: number, name: LinkName): boolean {
   const mtu = exceededMtu(walk, { host, link: name });
   if (mtu === null) return false;
   const why = `a frame of ${walk.packetBytes} bytes exceeds the MTU of ${mtu} on \`${name}\` and is dropped silently`;

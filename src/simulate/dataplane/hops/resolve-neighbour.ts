@@ -2,8 +2,8 @@ import { formatIp, IPV6, type Ip, type Mac, UNSPECIFIED } from "#model/ip/index.
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import type { SpreadFrame } from "../layer2/spread-frames.js";
-import { type ArpAnswer, answerArp, arpSender } from "../routing/arp-answer.js";
-import type { CompiledLink } from "../routing/compiled-host.js";
+import { type ArpAnswer, type ArpRequest, answerArp, arpSender } from "../routing/arp-answer.js";
+import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { HOP_RULE, type UnknownWay } from "../routing/stop.js";
 import type { Hop } from "../walk/explanation.js";
 import {
@@ -50,7 +50,8 @@ export function resolveNeighbour(walk: Walk, egress: Egress): Resolution {
   return askArp(walk, egress);
 }
 
-function noteCached(walk: Walk, { host, link, nextHop }: Egress, mac: Mac): void {
+/** Adds a cached neighbour to the trace. */
+export function noteCached(walk: Walk, { host, link, nextHop }: Egress, mac: Mac): void {
   if (walk.hops === null) return;
   const old = recallNeighbour(walk, { host, link: link.name, ip: nextHop });
   const isOld = old?.entry.kind === "neighbour" && old.entry.mac === mac;
@@ -228,17 +229,21 @@ function answerOn(walk: Walk, leg: Leg, question: NeighbourQuestion): ArpAnswer 
   const state = stateOf(walk, leg.host);
   const link = state.linkByName.get(leg.link);
   if (link === undefined || leg.mac !== link.link.mac || !mayHear(walk, domain, own, leg)) return "silent";
-  const known = state.hasUnknownSysctls ? "unknown" : answerArp(state, { link, sender, target });
-  // A reply depends on the host's routes, so a host that is not fully understood cannot be assumed silent.
-  const as = (known === "silent" || known === "withheld") && state.isUncertain ? "unknown" : known;
+  const as = answerIfKnown(state, { link, sender, target });
   const hasAnswered = as === "own" || as === "proxy";
   if (hasAnswered && !passesRules(walk, question, leg, "there")) return "silent";
   if (hasAnswered && sender !== UNSPECIFIED) learn(walk, leg.host, leg.link, { ip: sender, mac: own.mac });
   return as;
 }
 
+/** A reply depends on the host's routes, so a host that is not fully understood cannot be assumed silent. */
+export function answerIfKnown(state: CompiledHost, request: ArpRequest): ArpAnswer {
+  const known = state.hasUnknownSysctls ? "unknown" : answerArp(state, request);
+  return (known === "silent" || known === "withheld") && state.isUncertain ? "unknown" : known;
+}
+
 /** Only hosts that own the address in some stage, or may answer for others, can reply. No other host is queried. */
-function candidates(walk: Walk, target: Ip): Iterable<number> {
+export function candidates(walk: Walk, target: Ip): Iterable<number> {
   const owners = walk.world.owners.get(target) ?? [];
   const others = walk.world.proxies.concat(walk.world.anycast(target));
   return others.length === 0 ? owners : new Set([...owners, ...others]);
@@ -254,7 +259,8 @@ function failed(walk: Walk, egress: Egress, cause: Pick<Hop, "why" | "unanswered
   return { kind: "failed" };
 }
 
-function describeAnswer(walk: Walk, egress: Egress, answer: Answer, choices: number): void {
+/** Adds the chosen reply to the trace and the findings. */
+export function describeAnswer(walk: Walk, egress: Egress, answer: Answer, choices: number): void {
   if (walk.hops === null) return;
   const name = walk.world.hosts[answer.leg.host]?.id ?? "";
   const target = formatIp(egress.nextHop);

@@ -40,6 +40,11 @@ export function readBondEnd(host: Host, bond: Link): BondEnd {
   return hearsAll && ports.every(isLive) ? { ...end, usesAll: true } : { ...end, ports };
 }
 
+/** A bond with its host and mode, for messages. */
+export function describeBond(host: Host, bond: Link): string {
+  return `\`${bond.name}\` on \`${host.id}\` (${attributeOf(bond, "bond.mode")})`;
+}
+
 /** Whether a link is a bond that sends on all its ports without asking the other end. */
 export function isStaticBond({ type }: Link): boolean {
   return type.kind === "bond" && STATIC_MODES.includes(type.mode);

@@ -8,7 +8,8 @@ import {
   type Segment,
   vlansOfLink,
 } from "#model/index.js";
-import { areMismatched, type BondEnd, readBondEnd } from "./bond-ends.js";
+import { quotedAnd } from "#model/text/index.js";
+import { areMismatched, type BondEnd, describeBond, readBondEnd } from "./bond-ends.js";
 import type { BondDoubt, DomainGraph, HostStates } from "./domain-graph.js";
 
 /** A bond with its host, and the segment of each of its `ports`. */
@@ -48,7 +49,7 @@ export function joinBonds(hosts: HostStates, graph: DomainGraph): void {
       };
     const heard = end.ports.filter((_, at) => !ignored.has(end.segments[at]));
     if (end.grouping === "static" && heard.length === 1)
-      return { end, agreed: heard, clash: null, ...doubtIgnored(end) };
+      return { end, agreed: heard, clash: null, ...doubtIgnored(end, heard) };
     const isGroup = end.usesAll && cached(mirrored, cablesOf(end), () => isMirrored(end, users));
     return { end, agreed: negotiate(end, users) ?? (isGroup ? inCableOrder(end) : null), clash: null };
   });
@@ -75,8 +76,9 @@ function listIgnored(graph: DomainGraph, { host, bond, ports }: Placed): Placed[
     .filter((segment) => segment?.ports.length === 2);
 }
 
-function doubtIgnored(end: Placed): Pick<Uplink, "doubt"> {
-  const why = `${describe(end)} sends some frames on a cable that the other end ignores`;
+function doubtIgnored(end: Placed, heard: readonly Link[]): Pick<Uplink, "doubt"> {
+  const ignored = end.ports.filter((port) => !heard.includes(port));
+  const why = `${describe(end)} sends some frames on ${listPorts(ignored)}, which the other end ignores`;
   return attributeOf(end.bond, "bond.mode") === "broadcast" ? {} : { doubt: { frames: "spread", why } };
 }
 
@@ -99,7 +101,11 @@ function countPorts({ host, bond }: Placed, { ports }: Segment): number {
 }
 
 function describe({ host, bond }: Placed): string {
-  return `\`${bond.name}\` on \`${host.id}\` (${attributeOf(bond, "bond.mode")})`;
+  return describeBond(host, bond);
+}
+
+function listPorts(ports: readonly Link[]): string {
+  return quotedAnd(ports.map(({ name }) => name));
 }
 
 function cablesOf({ segments }: Placed): string {
@@ -170,7 +176,7 @@ function placeBehind(graph: DomainGraph, end: Placed, port: Link, tag: number): 
 function joinUnlike(graph: DomainGraph, { end, clash }: Uplink, tag: number): void {
   const why =
     clash ??
-    `the cables of ${describe(end)} lead to ports that differ, and it is unknown which one a frame takes`;
+    `the cables ${listPorts(end.ports)} of ${describe(end)} lead to ports that differ, and it is unknown which one a frame takes`;
   const inside = graph.plugOf(end.index, end.bond.name, tag);
   if (inside === null) return;
   if (!clash && end.main && attributeOf(end.bond, "bond.mode") === "balance-tlb") {
@@ -199,7 +205,7 @@ function joinUnlike(graph: DomainGraph, { end, clash }: Uplink, tag: number): vo
 
 /** A switch floods a bond's broadcasts back to its other ports. A bridge above then learns its guests on the uplink, but never itself. */
 function doubtEcho(end: Placed): BondDoubt {
-  const why = `the switch does not group the ports of ${describe(end)}, so the bridge above it may misdirect frames`;
+  const why = `the switch does not group the ports ${listPorts(end.ports)} of ${describe(end)}, so the bridge above it may misdirect frames`;
   return { frames: "bridged", why };
 }
 

@@ -55,7 +55,9 @@ function findLossAt(
   const port = path[at];
   if (port?.doubt?.frames !== "spread" || port.isIncoming) return null;
   const { why } = port.doubt;
-  const slots = listSlots(hosts, port);
+  const host = hosts.hostAt(port.host);
+  const master = linkOf(host, port.link)?.master;
+  const slots = listSlots(host, master ? linkOf(host, master) : null, hosts.bondPorts);
   const behind = [from, ...path.slice(0, at)];
   const sources =
     kind === "packet"
@@ -71,10 +73,7 @@ function findLossAt(
 }
 
 /** The ports that the hash indexes, or none if more than MAC addresses decide; bond_main.c, bond_update_slave_arr. */
-function listSlots({ hostAt, bondPorts }: Hosts, port: Crossed): readonly Link[] {
-  const host = hostAt(port.host);
-  const master = linkOf(host, port.link)?.master;
-  const bond = master ? linkOf(host, master) : null;
+export function listSlots(host: Host, bond: Link | null, bondPorts: Hosts["bondPorts"]): readonly Link[] {
   if (bond === null || bond.hasUnreadAttributes || attributeOf(bond, "bond.mode") !== "balance-xor")
     return [];
   const order = bondPorts?.get(host.id) ?? [];
@@ -110,7 +109,7 @@ function listAliases(
 }
 
 /** bond_main.c, bond_eth_hash. With two ports the EtherType does not count: those of IPv4 and ARP are even in either byte order. */
-function chooseSlot(slots: readonly Link[], ...macs: readonly (Mac | null)[]): Link | undefined {
+export function chooseSlot(slots: readonly Link[], ...macs: readonly (Mac | null)[]): Link | undefined {
   let hash = 0;
   for (const mac of macs) {
     if (mac === null || isPlaceholder(mac)) return undefined;

@@ -80,6 +80,8 @@ export interface Walk {
   readonly findings: Set<string>;
   readonly redirects: SentRedirect[];
   layer2: Layer2 | null;
+  /** How the outcome depends on the cables that bonds choose. */
+  bondDoubt?: string;
   /** Grows with each thing learnt: two equal positions of a packet are a loop only if nothing was learnt between them. */
   version: number;
 }
@@ -210,9 +212,7 @@ function remember(walk: Walk, key: string, recall: () => Recalled): Recollection
   const options = recalled === "impossible" ? [] : recalled;
   if (options.length > 0) walk.hasHadMemories = true;
   const choice = walk.world.memory?.isGiven === true ? 1 : walk.chooser.choose(options.length + 1);
-  const chosen = options[choice - 1] ?? null;
-  walk.recalled.set(key, chosen);
-  return chosen;
+  return cached(walk.recalled, key, () => options[choice - 1] ?? null);
 }
 
 /** The stage of a host, numbered over the whole change. */
@@ -280,9 +280,8 @@ export function mayHear(walk: Walk, domain: Domain, from: Leg, to: Leg): boolean
 
 /** Whether a bond sends the frame on a cable that the other end ignores. */
 export function askBonds(walk: Walk, domain: Domain, frame: SpreadFrame): SpreadLoss | null {
-  const { hasStaticBonds, bondPorts } = walk.world;
-  if (!hasStaticBonds) return null;
-  const hosts = { bondPorts, hostAt: (index: number) => stateOf(walk, index).host };
+  if (!walk.world.hasStaticBonds) return null;
+  const hosts = { bondPorts: walk.world.bondPorts, hostAt: (index: number) => stateOf(walk, index).host };
   return findSpreadLoss(hosts, domain.portsBetween(frame.from, frame.to), frame);
 }
 

@@ -11,6 +11,7 @@ import {
   type StagedHost,
 } from "#model/index.js";
 import { type Family, IPV4, IPV6, type Ip } from "#model/ip/index.js";
+import { Cabling } from "../cables/cabling.js";
 import { isStaticBond } from "../layer2/bond-ends.js";
 import { type Layout, layOut } from "../layer2/lay-out.js";
 import { variesInLayer2 } from "../layer2/layer2.js";
@@ -47,8 +48,10 @@ export interface World extends HostIndex {
   readonly hasStaticBonds: boolean;
   /** With it, verdicts depend on the digits of MAC addresses, so the hosts of a class are no longer alike. */
   readonly bondPorts?: Snapshot["bondPorts"];
-  /** Each frame that a bond may or may not lose gets through. Only a loss is then certain. */
-  readonly hasLuckyBonds?: true;
+  /** Indexes the cables of a snapshot, once. */
+  readonly indexCables?: () => Cabling;
+  /** With it, frames are followed cable by cable instead of through broadcast domains. */
+  readonly cabling?: Cabling;
   /** Some host has rules that were read. */
   readonly hasRules: boolean;
   /** Whether the wiring lists a link, and so defines what it connects to. */
@@ -71,7 +74,16 @@ export function buildSnapshotWorld(snapshot: Snapshot): World {
   }));
   const world = buildWorld(hosts, snapshot.segments);
   // Neighbour discovery is multicast, so bonds hash it and switches flood it in other ways than ARP.
-  return world.family === IPV6 ? world : { ...world, bondPorts: snapshot.bondPorts };
+  if (world.family === IPV6 || snapshot.bondPorts === undefined) return world;
+  let cabling: Cabling | undefined;
+  const indexCables = (): Cabling => {
+    cabling ??= new Cabling(
+      world.hosts.flatMap(({ stages }) => stages),
+      snapshot,
+    );
+    return cabling;
+  };
+  return { ...world, bondPorts: snapshot.bondPorts, indexCables };
 }
 
 /** Indexes hosts, each with its possible states. If `only` is given, they remember exactly these entries. */
