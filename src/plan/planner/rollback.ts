@@ -60,7 +60,7 @@ export function evaluateRollback(way: ProvedWay): readonly BackProblem[] {
           id: host.id,
           stages: everyStage(host),
         }));
-        return { ...own, alike: { ...whole, staged, ...other } };
+        return { ...own, alike: { ...alongPaths(whole, staged), ...other } };
       });
       const prove = buildProve({ ...ipv4, ...(ipv6 && { ipv6 }), mayOverstate: true }, budget);
       return withPeers(prove, { clusters, strategy, rate: rated.rate });
@@ -107,20 +107,28 @@ export function describeBackProblem({ phase, kind, witness, isBrief }: BackProbl
  */
 function alikeBack({ staged, segments, classes }: AlikeHosts, steps: readonly HostChange[]): AlikeHosts {
   const stepsOf = groupBy(steps, ({ host }) => host);
-  const paths: string[] = [];
   let isSameWay = true;
   const hosts = staged.map(({ id, stages }) => {
     const ways = stepsOf.get(id)?.map((step) => step.stages) ?? [];
     const all = [...new Set([...stages, ...ways.flat()])];
     isSameWay &&= all.every((stage) => stage.isInCutover || stages.includes(stage));
-    paths.push(ways.map((way) => way.map((stage) => all.indexOf(stage))).join(" "));
     return { id, stages: all };
   });
   const again = isSameWay ? classes : classifyHosts(hosts, segments);
   const named = new Set([...classes.named, ...again.named]);
   const split = (by: "names" | "twins"): readonly string[] =>
-    paths.map((path, host) => `${classes[by][host]} ${again[by][host]} ${path}`);
+    hosts.map((_, host) => `${classes[by][host]} ${again[by][host]}`);
   return buildAlikeHosts(hosts, segments, { ...again, named, names: split("names"), twins: split("twins") });
+}
+
+/** In the rollback of one phase, equivalent hosts must also pass the same stages in the same order. */
+function alongPaths(whole: AlikeHosts, staged: AlikeHosts["staged"]): AlikeHosts {
+  const paths = staged.map(({ stages }, host) =>
+    stages.map((stage) => whole.staged[host]?.stages.indexOf(stage)),
+  );
+  const split = (by: "names" | "twins"): readonly string[] =>
+    paths.map((path, host) => `${whole.classes[by][host]} ${path}`);
+  return { ...whole, staged, classes: { ...whole.classes, names: split("names"), twins: split("twins") } };
 }
 
 /** The stages from the end of a phase back to its start, with all earlier work as history; null if a host has no rollback. */
