@@ -14,6 +14,7 @@ import { planBatches } from "./strategies/rolling-batches.js";
 import { checkSettings } from "./strategies/settings-batches.js";
 import { startLast } from "./strategies/start-last.js";
 import { orderTurns } from "./strategies/turns.js";
+import { crossesInIpv6 } from "./temporary-settings/cross-subnets.js";
 import { searchLegs } from "./temporary-settings/search-legs.js";
 import { seekTemporarySettings } from "./temporary-settings/seek-temporary-settings.js";
 import { keepSideBySide } from "./temporary-settings/side-by-side.js";
@@ -142,6 +143,8 @@ function tryStrategy<P, W extends WalkedCounterexample>(
   if (search.kind !== "impossible" || helpers === undefined) return plain;
   // Temporary settings are for changes without a gap.
   if (changes.some(cutoverOf)) return plain;
+  if (changes.some(crossesInIpv6))
+    return { ...plain, search: { ...search, kind: "gave-up", why: "no order is safe by itself" } };
   const sought = seekTemporarySettings({
     before,
     changes,

@@ -7,8 +7,9 @@ import {
   type Operation,
   operation,
   rowOf,
+  viewOf,
 } from "#model/index.js";
-import { overlaps } from "#model/ip/index.js";
+import { IPV6, overlaps } from "#model/ip/index.js";
 import type { HostChange } from "../phases/plan.js";
 
 /** Behind every connected route, so that no packet takes these. */
@@ -27,12 +28,20 @@ export function crossSubnets(changes: readonly HostChange[]): readonly HostChang
 }
 
 /** The old and the new address of a `host-gw` node, if they differ in both interface and subnet. */
-export function findCrossing({ stages }: HostChange): readonly [Address, Address] | null {
+export function findCrossing({ stages }: Pick<HostChange, "stages">): readonly [Address, Address] | null {
   const [start, target] = [stages[0], stages.at(-1)];
   if (start?.overlay?.table.backend !== "host-gw" || start.overlay.link === target?.overlay?.link)
     return null;
   const [old, next] = [announcedBy(start), target && announcedBy(target)];
   return old && next && !overlaps(networkOf(old), networkOf(next)) ? [old, next] : null;
+}
+
+/** Whether a node moves like that in IPv6, where it answers for each address on one interface only. No route helps then. */
+export function crossesInIpv6({ stages }: HostChange): boolean {
+  return (
+    stages[0]?.ipv6?.overlay !== undefined &&
+    findCrossing({ stages: stages.map((stage) => viewOf(stage, IPV6)) }) !== null
+  );
 }
 
 function announcedBy({ id, overlay, addresses }: Host): Address | undefined {
