@@ -59,7 +59,8 @@ export function isUnicastIp(address: Ip): boolean {
 
 /** For `sort`: IPv4 before IPv6, and the lower address first. */
 export function compareIps(a: Ip, b: Ip): number {
-  if (isIPv6(a)) return isIPv6(b) ? Number(numbersOf(a).bits - numbersOf(b).bits) : 1;
+  if (a === b) return 0;
+  if (isIPv6(a)) return isIPv6(b) && numbersOf(a).bits < numbersOf(b).bits ? -1 : 1;
   return isIPv6(b) ? -1 : bitsOf(a) - bitsOf(b);
 }
 

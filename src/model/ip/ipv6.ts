@@ -40,11 +40,12 @@ function readGroups(text: string): readonly number[] | null {
 
 /** The address with these 128 bits. */
 export function ipv6(bits: bigint): IPv6 {
-  return writeGroups(
-    Array.from({ length: GROUPS }, (_, index) =>
-      Number((bits >> BigInt(16 * (GROUPS - 1 - index))) & 0xffffn),
-    ),
-  );
+  const groups: number[] = [];
+  for (const shift of [96n, 64n, 32n, 0n]) {
+    const word = Number((bits >> shift) & 0xffffffffn);
+    groups.push(word >>> 16, word & 0xffff);
+  }
+  return writeGroups(groups);
 }
 
 interface Numbers {

@@ -1,5 +1,6 @@
 import {
   compareRoutes,
+  distinctBy,
   type Host,
   isMereDoubt,
   leasesOf,
@@ -67,9 +68,12 @@ function collectNetworks(staged: readonly StagedHost[]): Networks {
   const withGateway = new Set<number | string>();
   const owned = new Set<Ip>();
   const tables = new Set<OverlayTable>();
-  for (const stage of staged.flatMap(({ stages }) => stages)) {
-    for (const { ip } of stage.addresses) owned.add(ip);
-    for (const { type, destination, gateway } of [...routesOf(stage, tables), ...fixes(stage)]) {
+  for (const { stages } of staged) {
+    for (const { ip } of distinctBy(stages, ({ addresses }) => addresses).flatMap(
+      ({ addresses }) => addresses,
+    ))
+      owned.add(ip);
+    for (const { type, destination, gateway } of routesOfStages(stages, tables)) {
       const key = prefixKey(destination);
       // A host route says nothing about neighbouring addresses, so its address must not represent them.
       if (destination.length === familyOf(destination.address).bits) owned.add(destination.address);
@@ -81,8 +85,20 @@ function collectNetworks(staged: readonly StagedHost[]): Networks {
   return { networks, routed: new Map([...networks].filter(([key]) => withGateway.has(key))), owned, pods };
 }
 
+type RouteEnds = Pick<Route, "type" | "destination" | "gateway">;
+
+/** Stages share most of their routes. */
+function routesOfStages(stages: readonly Host[], met: Set<OverlayTable>): ReadonlySet<RouteEnds> {
+  const routes = new Set<RouteEnds>();
+  for (const stage of stages) {
+    for (const route of routesOf(stage, met)) routes.add(route);
+    for (const route of fixes(stage)) routes.add(route);
+  }
+  return routes;
+}
+
 /** An uplink's routes also have a gateway, although it is unknown. */
-function fixes(host: Host): readonly Pick<Route, "type" | "destination" | "gateway">[] {
+function fixes(host: Host): readonly RouteEnds[] {
   return leasesOf(host)
     .flatMap(({ kind, routes }) => (kind === "way-out" ? routes : []))
     .filter((route) => !isMereDoubt(route))

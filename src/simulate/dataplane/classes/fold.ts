@@ -39,7 +39,7 @@ export interface FoldInput<D> {
 export function foldFlows<D>({ world, classes, outside = [], demandOf }: FoldInput<D>): FoldedFlows<D> {
   const groups = groupBy(classes.names.keys(), (host) => classes.names[host] ?? "");
   const targetOf = nameTargets(world, classes, new Set(outside));
-  const all = [...world.owners.keys(), ...outside].flatMap((to) => targetOf(to) ?? []);
+  const all = [...world.owners.keys(), ...outside].map(targetOf).filter((target) => target !== null);
   const targets = distinctBy(all, ({ group }) => group);
   const kinds: FlowKind<D>[] = [];
   const byGroup = new Map(targets.map(({ group }) => [group, new Map<string, FlowKind<D>>()]));
@@ -96,9 +96,14 @@ function nameTargets(
 }
 
 function isTarget({ hosts, owners }: HostIndex, ip: Ip): boolean {
-  const stages = isIPv6(ip) ? (owners.get(ip) ?? []).flatMap((owner) => hosts[owner]?.stages ?? []) : [];
-  const held = stages.flatMap(({ host }) => host.addresses.filter((address) => address.ip === ip));
-  return held.length === 0 ? isFlowTarget({ ip }) : held.some(isFlowTarget);
+  if (!isIPv6(ip) || !isFlowTarget({ ip })) return isFlowTarget({ ip });
+  const isHeldAs = (isTarget: boolean): boolean =>
+    (owners.get(ip) ?? []).some((owner) =>
+      hosts[owner]?.stages.some(({ host }) =>
+        host.addresses.some((own) => own.ip === ip && isFlowTarget(own) === isTarget),
+      ),
+    );
+  return isHeldAs(true) || !isHeldAs(false);
 }
 
 interface Sender {

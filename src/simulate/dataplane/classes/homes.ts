@@ -1,4 +1,12 @@
-import { cached, everyStage, firstPlace, type Host, rowOf, type StagedHost } from "#model/index.js";
+import {
+  type Address,
+  cached,
+  everyStage,
+  firstPlace,
+  type Host,
+  rowOf,
+  type StagedHost,
+} from "#model/index.js";
 import {
   broadcastOf,
   buildLongestPrefixMatch,
@@ -92,9 +100,11 @@ function placeText(place: number): string {
 /** The names that a host claims, in an order that does not depend on their values; a name may come several times. */
 export function eachClaim(host: StagedHost, claim: (name: Name) => void): void {
   let last: Host | null = null;
+  const seen = new Set<Address>();
+  const isNew = (address: Address): boolean => !seen.has(address) && Boolean(seen.add(address));
   for (const stage of everyStage(host)) {
     if (stage.links !== last?.links) claimLinks(stage, claim);
-    if (stage.addresses !== last?.addresses) claimAddresses(stage, claim);
+    if (stage.addresses !== last?.addresses) claimAddresses(stage.addresses.filter(isNew), claim);
     if (stage.overlay !== last?.overlay) claimSubnet(stage, claim);
     last = stage;
   }
@@ -107,7 +117,7 @@ function claimLinks({ links }: Host, claim: (name: Name) => void): void {
   }
 }
 
-function claimAddresses({ addresses }: Host, claim: (name: Name) => void): void {
+function claimAddresses(addresses: readonly Address[], claim: (name: Name) => void): void {
   for (const { ip, length, broadcast } of addresses) {
     if (isLoopbackIp(ip) || ip === UNSPECIFIED) continue;
     claim(ip);

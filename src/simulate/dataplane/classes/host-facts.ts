@@ -26,7 +26,7 @@ import {
   type ListFacts,
   restFields,
 } from "./list-facts.js";
-import { isMacName, networkName } from "./names.js";
+import { isMacName, type Name, networkName } from "./names.js";
 import { readOverlay, rowsText } from "./overlay-facts.js";
 import { sourceNetworksOf } from "./source-networks.js";
 
@@ -91,11 +91,13 @@ function entryText(words: FactWords, entry: Pick<Neighbour, "link" | "ip">): str
 /** The host's own names: shared ones literally, the others by the network that contains them. */
 function readClaims({ homes, fixed }: FactsContext, host: StagedHost): string {
   let text = "";
-  eachClaim(host, (name) => {
+  const names = new Set<Name>();
+  eachClaim(host, (name) => names.add(name));
+  for (const name of names) {
     if (homes.homeOf(name) === null) text += ` ${name}`;
     else if (isMacName(name)) text += " mac";
     else text += ` in ${homes.placeInNetwork(name)} ${narrowestAround(fixed, name)}`;
-  });
+  }
   return text;
 }
 
