@@ -38,7 +38,10 @@ const newAddress: ChangeKind = ({ host, lan }) => {
 const otherGateway: ChangeKind = ({ some, named, random }) => {
   if (named("gw") === undefined) return null;
   const gateway = random.pick([`${LAN}2`, ROUTER_LINK_LOCAL]);
-  for (const link of linksOn(some, "lan")) setGateway(link, gateway);
+  const links = linksOn(some, "lan");
+  if (links.every(({ routes }) => routes.some(({ to, via }) => to === "default" && via === gateway)))
+    return null;
+  for (const link of links) setGateway(link, gateway);
   return { safety: "safe", entries: [{ hosts: namesOf(some), gateway }] };
 };
 
@@ -109,19 +112,25 @@ export const IPV6_CHANGES: Readonly<Record<string, ChangeKind>> = {
     setGateway(lan, null, true);
     return { safety: "disruptive", takesOffer: true };
   },
+  // If only the internet is behind the router, this is proved with a caveat; see `leftToApply`.
   "ipv6-wrong-gateway": ({ lan, named, random }) => {
     if (named("gw") === undefined) return null;
     setGateway(lan, random.pick([`${LAN}99`, `${LAN}9`, "fe80::99"]));
     return { safety: "unsafe" };
   },
-  // The new address may become the source of packets whose replies no router can deliver.
-  "ipv6-unrouted-source": ({ lan }) => {
+  // The new address may become the source of packets whose replies no router can deliver. Neighbours get the old one, which is closer.
+  "ipv6-unrouted-source": ({ lan, named }) => {
     lan.addresses.push(`2001:db8:60::${numberOf(lan)}/64`);
-    return { safety: "unsafe" };
+    return { safety: named("gw") === undefined ? "safe" : "unsafe" };
   },
-  "ipv6-narrow-prefix": ({ lan }) => {
+  // The router forwards to the former neighbours, if it is still a valid next hop. Both ifupdowns add `gateway` with `onlink`.
+  "ipv6-narrow-prefix": ({ host, lan }) => {
     setLength(lan, 127);
-    return { safety: "unsafe" };
+    const routes = lan.routes.filter(({ via }) => isIPv6(via));
+    const keepsRouter = routes.every(
+      ({ to, via }) => via === ROUTER_LINK_LOCAL || (to === "default" && host.tool.startsWith("ifupdown")),
+    );
+    return { safety: routes.length > 0 && keepsRouter ? "disruptive" : "unsafe" };
   },
   "ipv6-duplicate": ({ lan, servers }) => {
     lan.addresses.push(
