@@ -149,7 +149,16 @@ function renderScripts(
 function renderOn({ os }: HostView, action: Action): string {
   // Any other action is a comment, which a line break would end.
   if (action.kind !== "shell") return oneLine(renderAction(action));
-  return renderAction(os === "openwrt" ? forBusybox(action) : action);
+  const line = renderAction(os === "openwrt" ? forBusybox(action) : action);
+  const { operation } = action;
+  return operation?.kind === "ipv6" && operation.operation.kind === "route-cache-flush"
+    ? bounded(line)
+    : line;
+}
+
+/** `ip` tries for 30 s to delete a redirect that a more specific route hides. See `flush_ipv6_routes` in the host program. */
+function bounded(flush: string): string {
+  return `for _ in 1 2; do echo 1 >/proc/sys/net/ipv6/route/flush || :; done; timeout 2 ${flush} || [ $? != 127 ] || ${flush}`;
 }
 
 /** The commands would cut off their own session, so they start detached, after a short delay. */

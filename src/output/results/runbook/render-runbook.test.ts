@@ -137,16 +137,21 @@ EOF`);
     expect(book).toContain("nothing has been written");
   });
 
-  it("does not reboot a host to roll back a step that only flushes a cache", () => {
+  const flush = { kind: "route-cache-flush" } as const;
+
+  it.each([
+    ["ip route flush cache", flush],
+    ["timeout 2 ip -6 route flush cache", { kind: "ipv6", operation: flush }],
+  ] as const)("does not reboot a host to roll back a step that only runs `%s`", (command, operation) => {
     const state = buildHost("r", { links: {} });
     const change = {
       host: state.id,
       stages: [state, state],
-      operations: [{ kind: "route-cache-flush" }],
+      operations: [operation],
     } as const;
     const steps = [buildRunStep({ host: state.id, fromStage: 0, toStage: 1 }, change)];
     const own = renderRunbook({ ...PLAN, phases: PLAN.phases.map((phase) => ({ ...phase, steps })) });
-    expect(own).toContain("ip route flush cache");
+    expect(own).toContain(command);
     expect(own).not.toMatch(/^reboot$|no rollback commands/m);
   });
 
