@@ -127,6 +127,22 @@ describe("traffic that the second router is not declared to forward", () => {
     expect(kindOf(home("", { old, changes }))).toBe("proved");
   });
 
+  it.each([
+    ["fe80::5054:ff:fe00:1", "fd00:7::1", "proved"],
+    ["fe80::5054:ff:fe00:1", "fd00:7::2", "refused"],
+    ["fd00:7::1", "fe80::5054:ff:fe00:1", "proved"],
+    ["fd00:7::1", "fe80::5054:ff:fe00:2", "refused"],
+  ])("follows the owner of an unlisted link-local address: from %s to %s is %s", (from, to, kind) => {
+    const router = (n: number): string =>
+      `{ role: router, macs: { eth1: "52:54:00:00:00:0${n}" }, device: { links: { eth1: [10.7.0.${n}/16, "fd00:7::${n}/64"], wan: ["2001:db8:${n}::2/64"] }, routes: { "::/0": "2001:db8:${n}::1" } } }`;
+    const files = home("", {
+      ...{ old: router(1), hosts: `  gw2: ${router(2)}\n`, ports: ", { host: gw2, link: eth1 }" },
+      changes: `[{ hosts: n1, routes: { add: ["fd00:20::/48 via ${to}"] } }]`,
+    });
+    const n1 = `network: { version: 2, ethernets: { eth0: { addresses: ["fd00:7::11/64"], routes: [{ to: default, via: "${from}" }] } } }\n`;
+    expect(kindOf({ ...files, "n1.yaml": n1 })).toBe(kind);
+  });
+
   it("is lost: the internet, which no invariant is offered for", () => {
     const refused = planned(planChangeFile(home("10.7.0.2: { forwards: 10.9.0.0/16 }")));
     expect(lostFlows(refused)).toHaveLength(2);

@@ -1,7 +1,7 @@
 import type { Host, HostId, Route, Snapshot } from "#model/index.js";
-import { familyOf, type Ip, type Prefix } from "#model/ip/index.js";
+import { familyOf, type Ip, isIPv6, isLinkLocalIp, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { type CompiledHost, compileHost, lookupRoute } from "#simulate/dataplane/index.js";
+import { type CompiledHost, compileHost, lookupRoute, topologyOf } from "#simulate/dataplane/index.js";
 
 /** Traffic that a change moves from another next hop to a router whose forwarded networks are declared. */
 export interface MovedWay {
@@ -23,10 +23,11 @@ export function findMovedWays(
   addressesOf: () => readonly Ip[],
 ): readonly MovedWay[] {
   const routers = findStated(after);
+  if (routers.size === 0) return [];
   const movers = findMovers(before.snapshot, after.snapshot, routers);
   if (movers.length === 0) return [];
   const addresses = addressesOf();
-  return movers.flatMap((mover) => addresses.flatMap((to) => moveOf(mover, to, routers) ?? []));
+  return movers.flatMap((mover) => addresses.flatMap((to) => moveOf(mover, to) ?? []));
 }
 
 /** The route by which a host sends to an address, or null. */
@@ -58,35 +59,56 @@ function findStated({ fleet }: Network): Stated {
   );
 }
 
+/** A host before or after the change. */
+interface Sender {
+  readonly host: Host;
+  /** What the next hop of a route is declared to forward. All addresses of one router share the same list object. */
+  readonly statedBy: (route: Route) => readonly Prefix[] | undefined;
+}
+
 interface Mover {
-  readonly id: HostId;
-  readonly old: CompiledHost;
-  readonly young: CompiledHost;
+  readonly old: Sender;
+  readonly young: Sender;
 }
 
 /** Hosts that gain a route via a declared router. */
 function findMovers(before: Snapshot, after: Snapshot, routers: Stated): readonly Mover[] {
-  if (routers.size === 0) return [];
-  const waysOf = ({ routes }: Host): readonly string[] =>
-    routes.flatMap(({ gateway, destination: { address, length } }) =>
-      gateway !== null && routers.has(gateway) ? [`${gateway} ${address}/${length}`] : [],
-    );
-  return [...after.hosts.values()].flatMap((young) => {
-    const old = before.hosts.get(young.id);
-    const known = new Set(old === undefined ? [] : waysOf(old));
-    const isMoving = old !== undefined && waysOf(young).some((way) => !known.has(way));
-    return isMoving ? [{ id: young.id, old: compileHost(old), young: compileHost(young) }] : [];
+  const waysOf = ({ host, statedBy }: Sender): readonly string[] =>
+    host.routes
+      .filter(statedBy)
+      .map(({ gateway, destination: { address, length } }) => `${gateway} ${address}/${length}`);
+  return [...after.hosts.values()].flatMap((host) => {
+    const was = before.hosts.get(host.id);
+    if (was === undefined) return [];
+    const [old, young] = [senderIn(before, was, routers), senderIn(after, host, routers)];
+    const known = new Set(waysOf(old));
+    return waysOf(young).some((way) => !known.has(way)) ? { old, young } : [];
   });
 }
 
-function moveOf({ id, old, young }: Mover, to: Ip, routers: Stated): MovedWay | null {
-  const was = routeTo(old, to);
-  const is = routeTo(young, to);
+/** Fleet files rarely list a link-local address, and it names a router only on its own segment. */
+function senderIn(snapshot: Snapshot, host: Host, routers: Stated): Sender {
+  const isLocal = (ip: Ip): boolean => isIPv6(ip) && isLinkLocalIp(ip);
+  const statedBy: Sender["statedBy"] = ({ gateway, link }) => {
+    if (gateway === null) return undefined;
+    if (link === null || !isLocal(gateway)) return routers.get(gateway);
+    const owner = topologyOf(snapshot)
+      .neighboursOf(host, link)
+      .find((near) => near.host.addresses.some((own) => own.ip === gateway && own.link === near.link.name));
+    return routers.get(
+      owner?.host.addresses.find(({ ip }) => !isLocal(ip) && routers.has(ip))?.ip ?? gateway,
+    );
+  };
+  return { host, statedBy };
+}
+
+function moveOf({ old, young }: Mover, to: Ip): MovedWay | null {
+  const was = routeTo(compileHost(old.host), to);
+  const is = routeTo(compileHost(young.host), to);
   if (!was?.gateway || !is?.gateway || was.gateway === is.gateway) return null;
   const { gateway: router, destination: wanted } = is;
-  const stated = routers.get(router);
-  // All addresses of one router share the same list object.
-  return stated === undefined || stated === routers.get(was.gateway)
+  const stated = young.statedBy(is);
+  return stated === undefined || stated === old.statedBy(was)
     ? null
-    : { from: id, to, router, stated, wanted, was: { ...was, gateway: was.gateway } };
+    : { from: young.host.id, to, router, stated, wanted, was: { ...was, gateway: was.gateway } };
 }
