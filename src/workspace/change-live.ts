@@ -82,6 +82,8 @@ function carryChange(
     isOverlayLost: lost.length > 0,
     collected: joined.snapshot,
   });
+  const advertised = conflicts.filter(({ isAdvertised }) => isAdvertised);
+  if (advertised.length > 0) return err(say.alreadyAdvertised(advertised));
   if (conflicts.length > 0) return err(say.notAsItsFiles(conflicts));
   if (cutOff.length > 0) return err(say.cutsOff(cutOff));
   const isSaid = [...hosts].every(([id, host]) => host === snapshot.hosts.get(id));

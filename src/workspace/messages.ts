@@ -127,6 +127,12 @@ export const say = {
       conflicts,
       "Fix the drift first, or run `pointsman collect` if the snapshot is out of date.",
     ),
+  alreadyAdvertised: (conflicts: readonly Conflict[]): Failure =>
+    conflicting(
+      "The change adds a route that a host already has from router advertisements, and the kernel cannot hold both.",
+      conflicts,
+      "Leave the route out, or use another address of the router as the gateway.",
+    ),
   cutsOff: (conflicts: readonly Conflict[]): Failure =>
     conflicting(
       "The change would break something that exists on a host but is not in its config files.",

@@ -1,4 +1,4 @@
-import { IPV6, linkLocalOf } from "#model/ip/index.js";
+import { contains, IPV6, linkLocalOf } from "#model/ip/index.js";
 import { routeSlot } from "../compare/keys.js";
 import { LINK_KEY, linkOfSysctl } from "../compare/sysctl-value.js";
 import type { Address, Route } from "../host.js";
@@ -110,13 +110,16 @@ function writeForLink(draft: Draft, link: Link, name: string, value: number): vo
 }
 
 /**
- * Forwarding on any link makes the kernel forget the routers that it learnt on all of them, except with `accept_ra=2`
- * (net/ipv6/route.c, rt6_purge_dflt_routers). With 0, a daemon has set the route, and it stays.
+ * Forwarding on any link makes the kernel forget the routers that it learnt on all of them, and the routes of their prefixes, except with
+ * `accept_ra=2` (net/ipv6/route.c, rt6_purge_dflt_routers). With 0, a daemon has set the route, and it stays.
  */
-function purgeRouters({ routes, sysctls }: Draft): void {
-  keepRows(
-    routes,
-    ({ protocol, link }) =>
-      protocol !== "ra" || link === null || linkSysctl(sysctls, link, "accept_ra") !== 1,
-  );
+function purgeRouters(draft: Draft): void {
+  const { routes, sysctls } = draft;
+  const hasRouter = routes.list.some(({ protocol }) => protocol === "ra");
+  keepRows(routes, ({ protocol, link, destination, type }) => {
+    if (!hasRouter || link === null || linkSysctl(sysctls, link, "accept_ra") !== 1) return true;
+    if (protocol !== "kernel" || type !== "unicast") return protocol !== "ra";
+    const own = addressesOn(draft, link).filter(({ ip }) => contains(destination, ip));
+    return own.length === 0 || own.some(({ origin }) => origin !== "dynamic" && origin !== "temporary");
+  });
 }

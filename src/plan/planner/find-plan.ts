@@ -205,7 +205,7 @@ export function describeAll(broken: readonly BrokenFlow[], asked: MeasuredChange
 function describeBroken(broken: readonly BrokenFlow[]): string {
   if (broken.some(({ why, outsideLoss }) => why === null || outsideLoss === "filter"))
     return "The change would break traffic that works now.";
-  return broken.some(({ outsideLoss }) => outsideLoss === "route")
+  return broken.some(({ outsideLoss }) => outsideLoss !== undefined)
     ? "The change would cut off networks outside the fleet."
     : "The change would violate an invariant.";
 }

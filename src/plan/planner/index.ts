@@ -46,6 +46,7 @@ export { describeBackProblem, evaluateRollback } from "./rollback.js";
 export { podLifeUnder } from "./running-pods.js";
 export { findOtherTreatment } from "./same-treatment.js";
 export { settleEnds } from "./settle-ends.js";
+export { listExpiring } from "./settle-leases.js";
 export { surveyUnknown } from "./survey-unknown.js";
 export { findNativeSteps } from "./switch/switch-steps.js";
 export { tryLeases } from "./try-leases.js";

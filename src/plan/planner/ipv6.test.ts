@@ -56,6 +56,7 @@ describe("A plan for IPv6", () => {
     const a = ["addr fd01::2/64 dev e0", "route default via fd01::1", "addr 2001:db8::2/64 dev e0"];
     expect(plan(site("fd01::"), site("fd01::", { a }))).toMatchObject({
       kind: "refused",
+      why: expect.stringContaining("outside the fleet"),
       broken: [{ from: "a", outsideLoss: "replies" }],
     });
   });
@@ -172,6 +173,9 @@ describe("A plan for IPv6", () => {
     const planOff = (...more: readonly string[]): PlanOutcome =>
       plan(site("fd01::", { a }), site("fd01::", { a: [...a, ...more, `sysctl conf.e0.${key} 0`] }));
     expect(planOff()).toMatchObject({ why: expect.stringContaining("no longer renew") });
+    expect(planOff("addr fd07::a/64 dev e0", "route default via fd01::1")).toMatchObject({
+      why: expect.stringContaining("no longer renew"),
+    });
     expect(planOff("addr fd01::a/64 dev e0", "route default via fd01::1").kind).toBe("proved");
   });
 

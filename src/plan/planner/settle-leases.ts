@@ -1,4 +1,5 @@
 import {
+  type Address,
   acceptsRouters,
   fixedIpv6,
   type Host,
@@ -15,9 +16,10 @@ import {
   linkSysctl,
   linksBelow,
   MAIN_TABLE,
+  networkOf,
   type Sysctls,
 } from "#model/index.js";
-import { formatPrefix } from "#model/ip/index.js";
+import { contains, formatPrefix, IPV6 } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { HostChange } from "#plan/search/index.js";
@@ -88,23 +90,31 @@ function findExpiring({ before, after }: SnapshotEnds): string | null {
   const hosts = [...after.hosts.values()].filter((then) => letsExpire(before.hosts.get(then.id), then));
   return hosts.length === 0
     ? null
-    : `After the change, router advertisements no longer renew the IPv6 addresses or default route of ${fewQuoted(hosts.map(({ id }) => id))}. Add static ones, or keep accepting advertisements.`;
+    : `After the change, router advertisements no longer renew the IPv6 addresses or default route of ${fewQuoted(hosts.map(({ id }) => id))}. Add a static address in each advertised subnet and a gateway, or keep accepting advertisements (with forwarding: \`accept_ra=2\`).`;
 }
 
 function letsExpire(now: Host | undefined, then: Host): boolean {
-  const [old, next] = [now?.ipv6, then.ipv6];
-  if (old === undefined || next === undefined || old.sysctls === next.sysctls) return false;
-  const stops = (link: LinkName | null, takes: typeof acceptsRouters): boolean =>
-    link !== null && takes(old.sysctls, link) && !takes(next.sysctls, link);
-  const defaults = next.routes.filter(isDefaultRoute);
-  const leased = next.addresses.filter(({ origin }) => origin === "dynamic");
+  const defaults = then.ipv6?.routes.filter(isDefaultRoute) ?? [];
+  const isReplaced = ({ ip, link }: Address): boolean =>
+    fixedIpv6(then).some((own) => own.link === link && contains(networkOf(own), ip));
   return (
     (defaults.length > 0 &&
-      defaults.every(({ protocol, link }) => protocol === "ra" && stops(link, acceptsRouters))) ||
-    (leased.length > 0 &&
-      fixedIpv6(then).length === 0 &&
-      leased.every(({ link }) => stops(link, takesPrefixes)))
+      defaults.every(({ protocol, link }) => protocol === "ra" && stops(acceptsRouters, link, now, then))) ||
+    !listExpiring(now, then).every(isReplaced)
   );
+}
+
+/** The autoconfigured addresses that a host still has after a change, but that the kernel no longer renews. DHCPv6 gives a /128. */
+export function listExpiring(now: Host | undefined, then: Host | undefined): readonly Address[] {
+  return (then?.ipv6?.addresses ?? []).filter(
+    ({ origin, length, link }) =>
+      origin === "dynamic" && length < IPV6.bits && stops(takesPrefixes, link, now, then),
+  );
+}
+
+function stops(takes: typeof acceptsRouters, link: LinkName | null, now?: Host, then?: Host): boolean {
+  if (link === null || now?.ipv6 === undefined || then?.ipv6 === undefined) return false;
+  return takes(now.ipv6.sysctls, link) && !takes(then.ipv6.sysctls, link);
 }
 
 function takesPrefixes(sysctls: Sysctls, link: LinkName): boolean {

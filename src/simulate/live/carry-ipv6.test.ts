@@ -91,3 +91,10 @@ it("carries a change over to a snapshot without IPv6, which stays unread", () =>
   );
   expect([facts, isIpv6Read(host)]).toEqual([["fd01::5/64 dev e0"], false]);
 });
+
+it("does not call it drift if the new gateway is the advertised one", () => {
+  const [before, after] = [fleet(LEASED), fleet([OLD, "route default via fe80::1 dev e0"])];
+  expect(carryOver(before, { before, after, describe: String }).conflicts).toEqual([
+    { host: "n", reasons: ["`default via fe80::1 dev e0 metric 1024`"], isAdvertised: true },
+  ]);
+});

@@ -14,6 +14,8 @@ import {
   linkOf,
   mapHosts,
   ownerOfLink,
+  type Route,
+  routeText,
   type Snapshot,
   viewOf,
 } from "#model/index.js";
@@ -73,6 +75,18 @@ export function followLeases(view: Host, live: Host, { was, is }: BootedEnds): H
 function isStillUsable(host: Host, live: Host, name: LinkName): boolean {
   const [old, now] = [linkOf(live, name), linkOf(host, name)];
   return now !== null && now.isUp === old?.isUp && now.master === old.master && now.mtu >= IPV6.minMtu;
+}
+
+/**
+ * The advertised routes that a change states again. The kernel holds only one of the two, and no rollback could restore the advertised one.
+ * With the static one it also ignores that router's prefixes; net/ipv6/ndisc.c, ndisc_router_discovery.
+ */
+export function findAdvertisedTwins(live: Host, { was, is }: BootedEnds): readonly string[] {
+  const states = ({ ipv6 }: Host, route: Route): boolean =>
+    ipv6?.routes.some((own) => own.protocol !== "ra" && isSameWay(own, route)) === true;
+  return (live.ipv6?.routes ?? [])
+    .filter((route) => route.protocol === "ra" && states(is, route) && !states(was, route))
+    .map((route) => `\`${routeText(route)}\``);
 }
 
 /** The static IPv6 addresses that are in no file, and that a change takes away. A single one may be virtual: its holder sets it again. */

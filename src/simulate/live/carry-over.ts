@@ -29,7 +29,7 @@ import {
   withoutAutomatic,
 } from "#model/index.js";
 import { FAMILIES, IPV6, type Ip } from "#model/ip/index.js";
-import { findLostIpv6, followLeases } from "./carry-ipv6.js";
+import { findAdvertisedTwins, findLostIpv6, followLeases } from "./carry-ipv6.js";
 import { type BootedEnds, endsIn, findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
 import { keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
 import { findDrift, isSet } from "./drift.js";
@@ -50,6 +50,8 @@ export interface CarriedChange {
 export interface Conflict {
   readonly host: HostId;
   readonly reasons: readonly string[];
+  /** The host has not drifted: the reasons are new routes that it already has from a router. */
+  readonly isAdvertised?: true;
 }
 
 /** Both ends of a change after cold boots, and how to describe an operation. */
@@ -82,7 +84,10 @@ export function carryOver(live: Snapshot, change: FileChange): CarriedChange {
       isOverlayLost,
       leased: (collected.hosts.get(host.id) ?? host).routes.filter(({ protocol }) => protocol === "dhcp"),
     });
+    const advertised = carried.ok ? [] : findAdvertisedTwins(host, { was, is });
     if (carried.ok) hosts.set(host.id, carried.value);
+    else if (advertised.length > 0)
+      conflicts.push({ host: host.id, reasons: advertised, isAdvertised: true });
     else conflicts.push({ host: host.id, reasons: carried.error });
     const reasons = [
       ...findUnlisted(host, { was, is }),

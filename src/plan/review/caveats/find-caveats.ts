@@ -22,6 +22,7 @@ import type { HostChange } from "#plan/search/index.js";
 import { actionsOf, describeSwitchPorts, instructionOf, listUntestedPorts } from "#plan/steps/index.js";
 import { type Network, nodeAddressOf, nodeFamiliesOf } from "#simulate/boot/index.js";
 import { listMoves } from "../gaps/moves.js";
+import { findAdvertisedCaveats } from "./advertised.js";
 import { findFreedFlows } from "./freed-flows.js";
 import { findSettingCaveats } from "./k3s-settings.js";
 import { caveat } from "./messages.js";
@@ -104,6 +105,7 @@ export function findStepCaveats(
     ...findDownCaveats({ ...outcome.change, clusters: given.clusters, strategy: outcome.strategy }),
     ...findRestartStepCaveats(changes, outcome.strategy),
     ...findIpv6Caveats(outcome.change, outcome.phases),
+    ...findAdvertisedCaveats(changes),
     ...findSourceCaveats(outcome.change.changes),
     ...findFreedFlows(outcome, given),
     ...findUntaggedBridges(outcome.change),
@@ -133,6 +135,7 @@ export function findReplayedCaveats(
     ...findRestartStepCaveats(change.changes, strategy),
     ...findUntaggedBridges(change),
     ...findIpv6Caveats(change, plan.phases),
+    ...findAdvertisedCaveats(change.changes),
     ...findSourceCaveats(change.changes),
     ...findFreedFlows({ change, phases: plan.phases }, { clusters, invariants: invariantsOf(plan) }),
   ];

@@ -42,6 +42,14 @@ export const caveat = {
     kind: "ipv6",
     message: `IPv6 is proved only where it is known now, which leaves out traffic such as \`${from}\` to \`${to}\`. \`pointsman apply\` tests the IPv6 addresses.`,
   }),
+  expiring: (addresses: readonly string[]): Caveat => ({
+    kind: "lease",
+    message: `Router advertisements no longer renew ${few(addresses)}. Autoconfigured addresses expire after the run, when no gate is watching: move their clients and DNS records to static ones.`,
+  }),
+  forgottenRouters: (hosts: readonly HostId[]): Caveat => ({
+    kind: "way-back",
+    message: `Turning IPv6 forwarding on drops the advertised routes of ${fewQuoted(hosts)}. After a rollback they are missing until the next advertisement, which can take 30 minutes. To keep them, also set \`accept_ra=2\` on the interface.`,
+  }),
   otherPorts: (hosts: readonly HostId[]): Caveat => ({
     kind: "packet-filter",
     message: `Firewall rules on ${fewQuoted(hosts)} were checked only for ping and cluster traffic. Check other ports with \`pointsman matrix --tcp PORT\`.`,
