@@ -1,5 +1,6 @@
 import { type Host, isIPv6, type Link, linkOn, newLink, type Site, vlansOn } from "./case.js";
 import { type ChangeKind, type Made, numberOf, renumber, setMtu } from "./change-kind.js";
+import { twinOf } from "./ipv6-site.js";
 import { AWARE_OPTIONS, BRIDGE_OPTIONS, NETWORKS, ROUTED_VLAN, stack } from "./random-site.js";
 
 /** What `vlan`, `bond`, `bridge`, `network` and `remove` say in a change file. None of these exempts a flow. They need the full kernel. */
@@ -21,12 +22,15 @@ export const LAYER2_CHANGES: Readonly<Record<string, ChangeKind>> = {
     const [from, to] = [NETWORKS.lan, NETWORKS.routed];
     return onEach(hasIPv6 || site.cluster ? servers : some, "lan", "safe", (host, link) => {
       const far = link.routes.flatMap((route) => (route.to === "default" ? [] : route.to));
-      renumber(host, from, to);
+      const gateway = forLink(link, `${to}.1`);
+      const networks = { from: forLink(link, `${from}.0/24`), to: forLink(link, `${to}.0/24`) };
+      renumber(host, forLink(link, `${from}.`), forLink(link, `${to}.`));
+      for (const route of link.routes) route.via = gateway;
       return {
         ...moveToVlan(host, link, ROUTED_VLAN),
-        renumber: { from: `${from}.0/24`, to: `${to}.0/24` },
-        gateway: `${to}.1`,
-        ...(far.length > 0 && { routes: { remove: far, add: far.map((each) => `${each} via ${to}.1`) } }),
+        renumber: networks,
+        gateway,
+        ...(far.length > 0 && { routes: { remove: far, add: far.map((each) => `${each} via ${gateway}`) } }),
       };
     });
   },
@@ -35,8 +39,13 @@ export const LAYER2_CHANGES: Readonly<Record<string, ChangeKind>> = {
   "storage-vlan": ({ some, random }) => {
     const network = random.pick(["lan", "lan", "storage"]);
     return onEach(some, network, "safe", (host, link) => {
-      host.links.push({ ...vlanOn(link, 50), addresses: [`10.50.0.${numberOf(link)}/24`] });
-      return { link: link.name, vlan: { id: 50 }, network: "10.50.0.0/24", ...firstAddressOf(link) };
+      host.links.push({ ...vlanOn(link, 50), addresses: [forLink(link, `10.50.0.${numberOf(link)}/24`)] });
+      return {
+        link: link.name,
+        vlan: { id: 50 },
+        network: forLink(link, "10.50.0.0/24"),
+        ...firstAddressOf(link),
+      };
     });
   },
   "second-nic": ({ some, host: first, random }) => {
@@ -45,8 +54,8 @@ export const LAYER2_CHANGES: Readonly<Record<string, ChangeKind>> = {
     const mtu = isAlone && random.chance(0.5) ? { mtu: 9000 } : {};
     return onEach(some, "lan", "safe", (host, lan) => {
       if (host.links.some(({ name }) => name === "eth2")) return null;
-      host.links.push(newLink("eth2", { addresses: [`10.71.0.${numberOf(lan)}/24`], ...mtu }));
-      return { link: "eth2", network: "10.71.0.0/24", ...firstAddressOf(lan), ...mtu };
+      host.links.push(newLink("eth2", { addresses: [forLink(lan, `10.71.0.${numberOf(lan)}/24`)], ...mtu }));
+      return { link: "eth2", network: forLink(lan, "10.71.0.0/24"), ...firstAddressOf(lan), ...mtu };
     });
   },
   "nic-into-bond": ({ some, site }) =>
@@ -133,9 +142,15 @@ function canMovePods({ cluster }: Site): boolean {
   return cluster?.distribution !== "kubeadm";
 }
 
+/** The IPv4 address or network, or its twin if the link has only IPv6. */
+function forLink({ addresses }: Link, ipv4: string): string {
+  return addresses.every(isIPv6) ? twinOf(ipv4) : ipv4;
+}
+
 /** `network` must be told which host number to keep if there are two. */
 function firstAddressOf({ addresses }: Link): Entry {
   const own = addresses.filter((address) => !isIPv6(address));
+  if (own.length === 0 && addresses.length > 1) return { within: twinOf(`${NETWORKS.lan}.0/123`) };
   return own.length > 1 ? { within: `${NETWORKS.lan}.0/27` } : {};
 }
 

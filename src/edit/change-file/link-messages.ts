@@ -89,7 +89,7 @@ export const linkMistake = {
     hint: "Remove its VLANs in earlier entries, or give them a new parent with `moveTo`.",
   })),
   noHostNumber: error("host-number", (host: HostId, addresses: readonly string[]) => ({
-    message: `Cannot tell the host number of \`${host}\`: it has ${addresses.length === 0 ? "no known address" : fewQuoted(addresses)}.`,
+    message: `Cannot tell the host number of \`${host}\`: it has ${addresses.length === 0 ? "no known IPv4 address" : fewQuoted(addresses)}.`,
     hint: `${addresses.length === 0 ? "If it uses DHCP, make its lease static with `dhcp: false` first" : "Select one address with `within:`"}, or assign the new address with \`addresses: { add: [...] }\`.`,
   })),
   hasNumber: error("host-number", (host: HostId, address: string) => ({
