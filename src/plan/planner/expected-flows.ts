@@ -4,6 +4,7 @@ import { buildRelation, Watch } from "#plan/proof/index.js";
 import {
   buildWorld,
   type FlowKey,
+  narrow,
   ownedAddresses,
   type Verdict,
   type World,
@@ -28,34 +29,14 @@ export function expectFlows(
   measured: readonly MeasuredFlow[],
 ): Pick<PlannedPhase, "expected" | "expectedIpv6"> {
   const expect = (own: ProvedPhaseProof, family: Family): readonly ExpectedFlow[] =>
-    withoutMeasured(expectModelled(own, stagedIn(hosts, family), segmentsIn(segments, family)), measured);
+    withoutMeasured(
+      expectModelled(own, stagedIn(hosts, family), segmentsIn(segments, family), family),
+      measured,
+    );
   return {
     expected: expect(proof, IPV4),
-    ...(proof.ipv6 && { expectedIpv6: allowRedirects(expect(proof.ipv6, IPV6), hosts) }),
+    ...(proof.ipv6 && { expectedIpv6: expect(proof.ipv6, IPV6) }),
   };
-}
-
-/**
- * The end of a phase is evaluated with empty caches. But a host that left an IPv6 subnet before its router may have been redirected to the
- * neighbours there, and reaches them until they leave too.
- */
-function allowRedirects(
-  expected: readonly ExpectedFlow[],
-  hosts: readonly StagedHost[],
-): readonly ExpectedFlow[] {
-  const later = hosts.flatMap(
-    ({ stages, way }) => way?.operations.slice(way.left.length + stages.length - 1) ?? [],
-  );
-  const leaving = new Set(
-    later.flatMap((each) =>
-      each.kind === "ipv6" && each.operation.kind === "address-delete" ? formatIp(each.operation.ip) : [],
-    ),
-  );
-  return expected.map((flow) =>
-    leaving.has(flow.to) && flow.during.includes("delivered") && !flow.after.includes("delivered")
-      ? { ...flow, after: flow.during }
-      : flow,
-  );
 }
 
 function withoutMeasured(
@@ -74,12 +55,17 @@ function expectModelled(
   proof: ProvedPhaseProof,
   hosts: readonly StagedHost[],
   segments: readonly Segment[],
+  family: Family,
 ): readonly ExpectedFlow[] {
   const { sample } = proof;
   const needed = hosts.filter(({ id }) => sample?.has(id) !== false);
-  const last = needed.map(({ id, stages }) => ({ id, stages: stages.slice(-1) }));
+  // A redirect may keep a flow alive that the routes have lost. Stored IPv4 matrices assume empty caches, and `prove` must find the same.
+  const hasCaches = family === IPV6;
+  const last = needed.map(({ way, ...host }) =>
+    narrow(hasCaches && way ? { ...host, way } : host, host.stages.length - 1, host.stages.length - 1),
+  );
   const world = buildWorld(last, segments);
-  const bounds = sample ? null : openEnd(world, segments, proof.flows.length);
+  const bounds = sample || hasCaches ? null : openEnd(world, segments, proof.flows.length);
   // If unknown firewalls are on the path, flows that work now are expected to keep working.
   const end = { world, relation: buildRelation(needed, segments) };
   const { rows, keys, kinds, watch, ends, open } = listRows(proof, hosts, world);

@@ -1,6 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { renderOperation } from "#formats/iproute2/index.js";
-import { fixedIpv6, type Host, IPV6_NOT_READ, linkName, mapHosts, type Snapshot } from "#model/index.js";
+import {
+  fixedIpv6,
+  type Host,
+  hostId,
+  IPV6_NOT_READ,
+  linkName,
+  mapHosts,
+  type Snapshot,
+} from "#model/index.js";
 import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
 import { withIpv6 } from "../../../test/ipv6-builder.js";
 import { findPlan } from "./find-plan.js";
@@ -59,6 +67,36 @@ describe("A plan for IPv6", () => {
       why: expect.stringContaining("outside the fleet"),
       broken: [{ from: "a", outsideLoss: "replies" }],
     });
+  });
+
+  it("lets a gate accept an answer that only an earlier redirect explains", () => {
+    const r = ["addr fd01::1/64 dev e0", "sysctl conf.all.forwarding 1"];
+    const b = ["addr fd01::3/64 dev e0", "addr fd02::3/64 dev e0"];
+    const expectation = (gateway: string): unknown => {
+      const a = ["addr fd01::2/64 dev e0", `route default via ${gateway} dev e0`];
+      const outcome = findPlan({
+        before: site("fd01::", { a, b, r: [...r, "route fd02::/64 dev e0"] }),
+        after: site("fd01::", { a, b, r }),
+        clusters: [],
+        invariants: [
+          {
+            from: { kind: "any" },
+            to: { kind: "host", host: hostId("b") },
+            expect: "free",
+            why: "retired",
+            source: { file: "fleet", line: 1, column: 1 },
+          },
+        ],
+        strategies: ["live"],
+      });
+      const flows = outcome.kind === "proved" ? outcome.phases.at(-1)?.expectedIpv6 : [];
+      return flows?.find(({ from, to }) => from === "a" && to === "fd02::3")?.after;
+    };
+    // Hosts accept redirects only from the link-local address that they route through.
+    expect([expectation("fe80::ff:fe00:1"), expectation("fd01::1")]).toEqual([
+      ["delivered", "lost"],
+      ["lost"],
+    ]);
   });
 
   it("rolls out a prefix in the three parts of RFC 4192, and can roll each back", () => {
