@@ -32,7 +32,7 @@ export function runIpv6(host: Host, ...lines: readonly string[]): Host {
 /**
  * Reads one of:
  * - `addr fd00::1/64 dev e0 [deprecated] [tentative|failed] [dynamic|temporary] [noprefixroute]`
- * - `route default [via IP] [dev LINK] [metric N] [table N] [src IP] [proto NAME] [onlink] [TYPE]`
+ * - `route default [from PREFIX] [via IP] [dev LINK] [metric N] [table N] [src IP] [proto NAME] [onlink] [TYPE]`
  * - `sysctl conf.all.forwarding 1`
  */
 export function ipv6Operation(line: string): StackOperation {
@@ -40,7 +40,7 @@ export function ipv6Operation(line: string): StackOperation {
   const after = (word: string): string | undefined => words.find((_, place) => words[place - 1] === word);
   const oneOf = <T extends string>(...all: readonly T[]): T | undefined =>
     all.find((word) => words.includes(word));
-  const [dev, via, src] = ["dev", "via", "src"].map(after);
+  const [dev, via, src, from] = ["dev", "via", "src", "from"].map(after);
   if (kind === "sysctl") return { kind, key: subject, value: Number(words[0]) };
   if (kind === "addr") {
     const [own = "", length = "128"] = subject.split("/");
@@ -57,6 +57,7 @@ export function ipv6Operation(line: string): StackOperation {
   const route = operation.route({
     destination: net(subject.replace("default", "::/0")),
     ...Object.fromEntries(["metric", "table"].filter(after).map((key) => [key, Number(after(key))])),
+    ...(from && { from: net(from) }),
     ...(via && { gateway: ip(via) }),
     ...(src && { preferredSource: ip(src) }),
     ...(dev && { link: linkName(dev) }),

@@ -157,6 +157,8 @@ export interface Route {
   readonly table: number;
   readonly type: RouteType;
   readonly destination: Prefix;
+  /** IPv6 only: the route is for packets from this network. Missing: from anywhere. */
+  readonly from?: Prefix;
   readonly gateway: Ip | null;
   /** null for types that name no device (blackhole and its siblings). */
   readonly link: LinkName | null;

@@ -296,7 +296,7 @@ export { IS_RESOLV_CONF_GENERATED, isDnsAddress, parseResolvConf } from "./resol
 export { err, ok, type Result } from "./result.js";
 export { routeOptions, withoutRouteOptions } from "./route-options.js";
 export { compareRoutes, isSameDestination } from "./route-order.js";
-export { defaultRouteScope, destinationText, isDefaultRoute, routeText } from "./route-text.js";
+export { defaultRouteScope, destinationText, fromText, isDefaultRoute, routeText } from "./route-text.js";
 export { joinRouterosNames, type RouterosNames } from "./routeros-names.js";
 export { familyOfRule, HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
 export { ruleText } from "./rule-text.js";

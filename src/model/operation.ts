@@ -163,7 +163,7 @@ export type EtcdOperation =
   | { readonly kind: "etcd-restart"; readonly ip: Ip };
 
 /** What `ip route del` matches: null selectors match any; the first route that fits is removed (net/ipv4/fib_trie.c, fib_table_delete). */
-export interface RouteKey {
+export interface RouteKey extends Pick<Route, "from"> {
   readonly table: number;
   readonly destination: Prefix;
   readonly type: Route["type"] | null;

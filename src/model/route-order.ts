@@ -3,7 +3,7 @@ import type { Route } from "./host.js";
 import { optionsKey } from "./route-options.js";
 
 /**
- * The order of `ip route show table all`: by table, address, longest prefix first, then metric (net/ipv4/fib_trie.c keeps the
+ * The order of `ip route show table all`: by table, address, longest prefix first, then `from` and metric (net/ipv4/fib_trie.c keeps the
  * aliases of one key by suffix length and priority). Routes that compare equal stay in their order of insertion.
  */
 export function compareRoutes(a: Route, b: Route): number {
@@ -11,16 +11,25 @@ export function compareRoutes(a: Route, b: Route): number {
     a.table - b.table ||
     compareIps(a.destination.address, b.destination.address) ||
     b.destination.length - a.destination.length ||
+    (a.from === b.from ? 0 : compareSources(a, b)) ||
     a.metric - b.metric
   );
 }
 
-/** Whether the two are in the same kernel list: same table and prefix. */
+function compareSources({ from: a }: Route, { from: b }: Route): number {
+  return (b?.length ?? 0) - (a?.length ?? 0) || (a && b ? compareIps(a.address, b.address) : 0);
+}
+
+/** Whether the two are in the same kernel list: same table, prefix and `from`. */
 export function isSameDestination(
-  a: Pick<Route, "table" | "destination">,
-  b: Pick<Route, "table" | "destination">,
+  a: Pick<Route, "table" | "destination" | "from">,
+  b: Pick<Route, "table" | "destination" | "from">,
 ): boolean {
-  return a.table === b.table && samePrefix(a.destination, b.destination);
+  return (
+    a.table === b.table &&
+    samePrefix(a.destination, b.destination) &&
+    (a.from && b.from ? samePrefix(a.from, b.from) : a.from === b.from)
+  );
 }
 
 /** Whether the two are the same route in all that the kernel compares (fib_find_info and nh_comp in net/ipv4/fib_semantics.c). */

@@ -12,7 +12,7 @@ export function routeText(route: Route): string {
   const usualScope = gateway === null && type === "unicast" ? "link" : "global";
   return [
     type !== "unicast" && type,
-    destinationText(destination),
+    destinationText(destination) + fromText(route),
     gateway !== null && `via ${formatIp(gateway)}`,
     link !== null && `dev ${link}`,
     table !== MAIN_TABLE && `table ${table}`,
@@ -28,6 +28,11 @@ export function routeText(route: Route): string {
 /** Writes the destination of a route as `ip route` does. */
 export function destinationText(destination: Prefix): string {
   return destination.length === 0 ? "default" : formatPrefix(destination);
+}
+
+/** What follows the destination of a source-specific route, with a leading space; empty for any other. */
+export function fromText({ from }: Pick<Route, "from">): string {
+  return from === undefined ? "" : ` from ${formatPrefix(from)}`;
 }
 
 /** What `ip route add` takes where no scope is given (ip/iproute.c, iproute_modify). */

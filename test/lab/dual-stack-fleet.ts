@@ -1,4 +1,4 @@
-import { linkLocalOf, parseIPv6, parseMac } from "#model/ip/index.js";
+import { formatPrefix, linkLocalOf, parseIPv6, parseMac, prefix } from "#model/ip/index.js";
 import type { FleetSpecification, HostSpecification } from "./fleet-specification.js";
 import { addressableLinks, macOf, segmentOf } from "./host-links.js";
 import { type RandomSource, randomSource } from "./random-source.js";
@@ -16,7 +16,7 @@ const FIRST_GROUPS = ["fd00", "fd80", "3fff", "3f00"];
 
 /**
  * Gives a fleet IPv6: each of its lines once more with the same structure, then what only IPv6 has. That is link-local and anycast
- * gateways, several routers, a second prefix, and deprecated, temporary and tentative addresses.
+ * gateways, several routers, source-specific routes, a second prefix, and deprecated, temporary and tentative addresses.
  */
 export function withRandomIpv6(seed: number, fleet: FleetSpecification): FleetSpecification {
   const random = randomSource(seed * 11 + 6);
@@ -85,7 +85,10 @@ function vary(draft: Draft, host: HostSpecification): HostSpecification {
   const links = addressableLinks(host);
   const some = (chance: number, line: (link: string) => string): readonly string[] =>
     links.filter(() => random.chance(chance)).map(line);
-  const routes = host.routes.flatMap((line) => varyRoute(draft, host, line)).map(withoutHidden);
+  const routes = host.routes
+    .flatMap((line) => varyRoute(draft, host, line))
+    .flatMap((line) => varySources(draft, host, line))
+    .map(withoutHidden);
   const failed = routes
     .flatMap((line) => /via (\S+ dev e\d)/.exec(line)?.[1] ?? [])
     .filter(() => random.chance(0.05));
@@ -123,12 +126,36 @@ function vary(draft: Draft, host: HostSpecification): HostSpecification {
   };
 }
 
-/** Each next hop of a route has its own `src` and `pref`, but the kernel prints only the first. No snapshot could show the rest. */
+/** Each next hop of a route has its own `src` and `pref`, but the kernel prints only the first's. So all get those. */
 function withoutHidden(line: string, _: number, all: readonly string[]): string {
-  const hops = all.filter((other) => other.startsWith(`${line.split(" ")[0]} via `));
-  if (hops.length < 2 || !hops.includes(line)) return line;
-  const isShared = hops.filter((hop) => hop.includes("metric 2000")).length > 1;
-  return line.replace(isShared ? / (?:src|pref) \S+/g : / src \S+/, "");
+  const hidden = / (?:src|pref) \S+/g;
+  const first = all.find((other) => slotOf(other) === slotOf(line)) ?? line;
+  return line.includes(" via ") ? line.replace(hidden, "") + (first.match(hidden) ?? []).join("") : line;
+}
+
+function slotOf(line: string): string {
+  const [from, table, metric] = [/ from (\S+)/, / table (\S+)/, / metric (\d+)/].map(
+    (word) => word.exec(line)?.[1],
+  );
+  return [line.split(" ")[0], line.includes(" via "), from, table ?? "main", Number(metric) || 1024].join();
+}
+
+/** A route for some sources only, in place of the line or beside it. */
+function varySources(draft: Draft, host: HostSpecification, line: string): readonly string[] {
+  const { random, hosts } = draft;
+  if (line.includes("flannel") || !random.chance(0.25)) return [line];
+  const specific = (): readonly string[] => {
+    const [ip = ""] = random.pick([...random.pick([host, ...hosts]).addresses, "fd00::/64"]).split(/[/ ]/);
+    const from = parseIPv6(ip);
+    return from === null
+      ? []
+      : varyRoute(
+          draft,
+          host,
+          `${line} from ${formatPrefix(prefix(from, random.pick([16, 16, 32, 64, 64, 128])))}`,
+        );
+  };
+  return [...(random.chance(0.5) ? [line] : []), ...specific(), ...(random.chance(0.5) ? specific() : [])];
 }
 
 function varyAddress({ random, second }: Draft, line: string): readonly string[] {

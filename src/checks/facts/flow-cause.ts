@@ -7,7 +7,7 @@ import {
   type FlowResult,
   HOP_RULE,
   type Hop,
-  lookupRoute,
+  lookupOwnRoute,
   topologyOf,
 } from "#simulate/dataplane/index.js";
 import type { CheckInput, FindingSeverity } from "../findings/rule.js";
@@ -93,8 +93,7 @@ export function severityOfLoss(flows: readonly FailedFlow[]): FindingSeverity {
 export function unicastRoute(input: CheckInput, from: HostId, to: Ip): Route | null {
   const host = input.snapshot.hosts.get(from);
   if (host === undefined) return null;
-  const key = { source: input.family.unspecified, destination: to, incoming: null, outgoing: null };
-  const found = lookupRoute(compileHost(host), key);
+  const found = lookupOwnRoute(compileHost(host), to);
   return found.kind === "found" && found.route.type === "unicast" ? found.route : null;
 }
 

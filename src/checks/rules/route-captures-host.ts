@@ -12,7 +12,7 @@ import {
 import { contains, FAMILIES, formatIp, formatPrefix, type Ip, isOnEveryLink } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import { few } from "#model/text/index.js";
-import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
+import { compileHost, lookupOwnRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";
 import { allAddresses } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -69,8 +69,7 @@ function isOnLan({ addresses }: Host, ip: Ip): boolean {
 }
 
 function routeTo(host: Host, destination: Ip): Route | null {
-  const key = { source: familyOfHost(host).unspecified, destination, incoming: null, outgoing: null };
-  const found = lookupRoute(compileHost(host), key);
+  const found = lookupOwnRoute(compileHost(host), destination);
   return found.kind === "found" ? found.route : null;
 }
 

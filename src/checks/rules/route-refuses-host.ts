@@ -1,7 +1,7 @@
-import { destinationText, familyOfHost, type Group, groupBy, type Host, type Route } from "#model/index.js";
+import { destinationText, type Group, groupBy, type Host, type Route } from "#model/index.js";
 import { FAMILIES, formatIp, formatPrefix } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
-import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
+import { compileHost, lookupOwnRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";
 import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
@@ -40,13 +40,7 @@ function checkHost(input: CheckInput, host: Host, targets: readonly PlacedAddres
 }
 
 function refusingRoute(host: Host, { address }: PlacedAddress): Route | null {
-  const key = {
-    source: familyOfHost(host).unspecified,
-    destination: address.ip,
-    incoming: null,
-    outgoing: null,
-  };
-  const found = lookupRoute(compileHost(host), key);
+  const found = lookupOwnRoute(compileHost(host), address.ip);
   return found.kind === "refused" ? found.route : null;
 }
 

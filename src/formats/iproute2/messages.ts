@@ -130,7 +130,7 @@ export const say = {
     hint: "Take a new snapshot with `pointsman collect`.",
   })),
   sourceRoute: unmodelled("source-route", (destination: string, from: string) => ({
-    message: `The route to \`${destination}\` only applies to packets from \`${from}\`, which is not modelled.`,
+    message: `The route to \`${destination}\` only applies to packets from \`${from}\`, which is not an IPv6 prefix.`,
     hint: "IPv6 results that depend on this host are unknown. Test them on the live network.",
   })),
   noNextHop: unmodelled("no-next-hop", (destination: string) => ({

@@ -29,6 +29,11 @@ export function readRoutes(reading: FolderReading, raw: readonly RawRoute[], giv
 /** An IPv6 route as `Ipv6Stack` has it. The kernel prints `dev lo` for one that discards, and no scopes. */
 function readRows(reading: FolderReading, raw: RawRoute, given: Place): Route[] {
   if (raw.type === "multicast" || raw.type === "anycast") return [];
+  const from = raw.from === undefined ? undefined : parseIpPrefix(raw.from, IPV6);
+  if (from === null || (from !== undefined && familyOf(from.address) !== IPV6)) {
+    reading.unmodelled.push(say.sourceRoute(given.source, raw.dst, raw.from ?? ""));
+    return [];
+  }
   return (raw.nexthops.length === 0 ? [raw] : raw.nexthops).flatMap((hop) => {
     const route = readRoute(reading, { ...raw, nexthops: [hop] }, given);
     if (route === null || isMulticastIp(route.destination.address)) return [];
@@ -36,6 +41,7 @@ function readRows(reading: FolderReading, raw: RawRoute, given: Place): Route[] 
     if (link === null && type === "unicast") reading.unmodelled.push(say.noNextHop(given.source, raw.dst));
     return {
       ...route,
+      ...(from !== undefined && from.length > 0 && { from }),
       scope: defaultRouteScope(type, gateway !== null),
       link: isDiscard(type) ? null : link,
     };
@@ -91,11 +97,11 @@ function readRoute(reading: FolderReading, raw: RawRoute, { tables, source }: Pl
 
 /** The number of an advertised route's nexthop object is an accident of its daemon. */
 function readOptions(raw: RawRoute): Pick<Route, "options"> {
-  const { metrics, flow, from } = raw;
+  const { metrics, flow } = raw;
   const nhid = raw.protocol === "ra" ? undefined : raw.nhid;
   const pref = raw.pref === "medium" ? undefined : raw.pref;
-  if (metrics.length === 0 && (nhid ?? flow ?? pref ?? from) === undefined) return {};
-  const options = [...metrics, { nhid, realms: flow, pref, from }]
+  if (metrics.length === 0 && (nhid ?? flow ?? pref) === undefined) return {};
+  const options = [...metrics, { nhid, realms: flow, pref }]
     .flatMap((each) => Object.entries(each ?? {}))
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => [
@@ -108,7 +114,6 @@ function readOptions(raw: RawRoute): Pick<Route, "options"> {
 /** Reports what the model omits. @returns false if the entire route must be omitted. */
 function isModelled(reading: FolderReading, raw: RawRoute, source: Source): boolean {
   if (raw.encap !== undefined) reading.unmodelled.push(say.encapsulation(source, raw.dst, raw.encap));
-  if (raw.from !== undefined) reading.unmodelled.push(say.sourceRoute(source, raw.dst, raw.from));
   if (raw.metrics.length > 0 && raw.protocol !== "ra") reading.notes.push(say.routeMetrics(source, raw.dst));
   if (raw.tos !== undefined && Number(raw.tos) !== 0) {
     reading.notes.push(say.routeTos(source, raw.dst, raw.tos));

@@ -133,7 +133,7 @@ function renderSysctls(sysctls: Host["sysctls"], family: Family): string {
 }
 
 function rawRoute(route: Route): unknown {
-  const { pref = "medium", from, ...metrics } = route.options ?? {};
+  const { pref = "medium", ...metrics } = route.options ?? {};
   return {
     type: route.type,
     dst: prefixText(route.destination),
@@ -146,7 +146,7 @@ function rawRoute(route: Route): unknown {
     ...(route.metric === 0 ? {} : { metric: route.metric }),
     ...(route.nextHops === undefined ? {} : { nexthops: route.nextHops.map(rawHop) }),
     ...(Object.keys(metrics).length > 0 && { metrics: [metrics] }),
-    ...(isIPv6(route.destination.address) && { pref, from }),
+    ...(isIPv6(route.destination.address) && { pref, from: route.from && prefixText(route.from) }),
     flags: [...(route.isOnlink ? ["onlink"] : []), ...(route.isDead ? ["dead"] : [])],
   };
 }

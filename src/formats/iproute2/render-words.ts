@@ -82,10 +82,11 @@ export function routeKeyWords(key: RouteKey): Words {
 }
 
 /** Destination, next hop and table. The table is omitted if `ip` would default to it. */
-function pathWords({ destination, gateway, link, table, type }: RouteKey): Words {
+function pathWords({ destination, from, gateway, link, table, type }: RouteKey): Words {
   const isLocalType = type === "local" || type === "broadcast" || type === "anycast";
   return [
     destinationText(destination),
+    ...(from === undefined ? [] : ["from", formatPrefix(from)]),
     ...(gateway === null ? [] : ["via", formatIp(gateway)]),
     ...(link === null ? [] : ["dev", link]),
     ...(table === (isLocalType ? LOCAL_TABLE : MAIN_TABLE) ? [] : ["table", tableName(table)]),

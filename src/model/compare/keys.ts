@@ -1,6 +1,7 @@
-import { samePrefix } from "#model/ip/index.js";
 import type { Address, Route } from "../host.js";
 import { optionsKey } from "../route-options.js";
+import { isSameDestination } from "../route-order.js";
+import { fromText } from "../route-text.js";
 
 /** What the kernel tells two addresses apart by. */
 export function addressKey({ link, ip, length, peer }: Address): string {
@@ -10,7 +11,7 @@ export function addressKey({ link, ip, length, peer }: Address): string {
 /** A route with all that decides where a packet goes, and its options. */
 export function routeKey(route: Route): string {
   const { type, destination, gateway, link, table, metric, scope, preferredSource, isOnlink } = route;
-  const ends = `${destination.address}/${destination.length} ${gateway} ${preferredSource}`;
+  const ends = `${destination.address}/${destination.length}${fromText(route)} ${gateway} ${preferredSource}`;
   const hops = route.nextHops?.map((hop) => ` ${hop.gateway}@${hop.link}@${hop.isOnlink}`).join("") ?? "";
   return `${type} ${ends} ${table} ${metric} ${scope} ${isOnlink} ${link}${hops}${optionsKey(route)}`;
 }
@@ -18,7 +19,7 @@ export function routeKey(route: Route): string {
 /** The place of a route in its table: `ip route add` refuses a second one there, `replace` exchanges it. */
 export function routeSlot(route: Route): string {
   const { table, destination, metric } = route;
-  return `${table} ${destination.address}/${destination.length} ${metric}`;
+  return `${table} ${destination.address}/${destination.length}${fromText(route)} ${metric}`;
 }
 
 /** Whether two addresses are one on a link; flags and scope make no difference. */
@@ -33,13 +34,7 @@ export function isSameWay(a: Route, b: Route): boolean {
 
 /** The same, ignoring metrics. */
 export function isOneWay(a: Route, b: Route): boolean {
-  return (
-    a.table === b.table &&
-    a.type === b.type &&
-    a.gateway === b.gateway &&
-    a.link === b.link &&
-    samePrefix(a.destination, b.destination)
-  );
+  return a.type === b.type && a.gateway === b.gateway && a.link === b.link && isSameDestination(a, b);
 }
 
 /** The routes of `want` that `have` lacks, by `routeKey`. */

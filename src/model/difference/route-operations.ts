@@ -102,6 +102,9 @@ function hasOneHop({ nextHops }: Route): boolean {
 
 /** The operation that deletes exactly this route. */
 export function deleteRoute(route: Route): Operation {
-  const { table, destination, type, gateway, link, metric, scope } = route;
-  return { kind: "route-delete", route: { table, destination, type, gateway, link, metric, scope } };
+  const { table, destination, type, gateway, link, metric, scope, from } = route;
+  return {
+    kind: "route-delete",
+    route: { table, destination, type, gateway, link, metric, scope, ...(from && { from }) },
+  };
 }

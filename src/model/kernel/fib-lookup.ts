@@ -60,6 +60,7 @@ export function lookUpTable(draft: Draft, table: number, query: FibQuery): Outco
   const routes = routesAround(draft, tables, query.address).filter(
     (route) =>
       tables.includes(route.table) &&
+      route.from === undefined &&
       contains(route.destination, query.address) &&
       scopeNumber(route.scope) >= query.scope,
   );

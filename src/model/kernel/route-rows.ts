@@ -6,7 +6,10 @@ import type { Draft } from "./draft.js";
 import { canHalve, insertRow } from "./rows.js";
 
 /** The routes of one table and prefix, in their order. */
-export function routesTo({ routes }: Draft, key: Pick<Route, "table" | "destination">): readonly Route[] {
+export function routesTo(
+  { routes }: Draft,
+  key: Pick<Route, "table" | "destination" | "from">,
+): readonly Route[] {
   const near = canHalve(routes, compareRoutes)
     ? startingAt(routes.list, key.table, key.destination.address)
     : routes.list;

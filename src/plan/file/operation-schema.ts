@@ -103,6 +103,7 @@ const route = z.strictObject({
   table: count,
   type: routeType,
   destination: network,
+  from: network.exactOptional(),
   gateway: ip.nullable(),
   link: name.nullable(),
   metric: count,
@@ -118,6 +119,7 @@ const route = z.strictObject({
 const routeKey = z.strictObject({
   table: count,
   destination: network,
+  from: network.exactOptional(),
   type: routeType.nullable(),
   gateway: ip.nullable(),
   link: name.nullable(),

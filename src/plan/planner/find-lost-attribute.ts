@@ -13,6 +13,7 @@ import {
   portsOfLink,
   type Route,
   routeOptions,
+  routesMissingFrom,
   routeText,
 } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
@@ -47,6 +48,22 @@ export function findLostRouteOption(changes: readonly HostChange[]): string | nu
     if (route === undefined) continue;
     const lost = quoted(routeOptions(route, "unsettable"));
     return `On \`${host}\`, the route \`${routeText(route)}\` would be deleted or replaced, and a plan cannot restore its ${lost}. Make this change manually.`;
+  }
+  return findChangedSourceRoute(changes);
+}
+
+/** Such a route mostly follows a delegated prefix, and no edit of a config file would make its change last. */
+function findChangedSourceRoute(changes: readonly HostChange[]): string | null {
+  for (const { host, stages } of changes) {
+    const [first = [], ...later] = stages.map(
+      ({ ipv6 }) => ipv6?.routes.filter(({ from }) => from !== undefined) ?? [],
+    );
+    const [route] = later.flatMap((own) => [
+      ...routesMissingFrom(own, first),
+      ...routesMissingFrom(first, own),
+    ]);
+    if (route !== undefined)
+      return `On \`${host}\`, the route \`${routeText(route)}\` would be added or deleted, and plans do not change source-specific routes. Make this change manually.`;
   }
   return null;
 }

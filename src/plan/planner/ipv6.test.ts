@@ -235,3 +235,26 @@ describe("A plan for IPv6", () => {
     expect(plan(leased, site("fd01::")).kind).toBe("nothing-to-do");
   });
 });
+
+describe("A router whose default route is for one prefix", () => {
+  const own = ["addr fd01::1/64 dev e0", "addr fd02::1/64 dev e0", "sysctl conf.all.forwarding 1"];
+  const router = (...sources: readonly string[]): Lines => ({
+    r: [...own, ...sources.map((from) => `route default from ${from} via fe80::9 dev e0`)],
+  });
+
+  it("lets hosts move only within that prefix", () => {
+    const move = (from: string): PlanOutcome =>
+      plan(site("fd01::", router(from)), site("fd02::", router(from)));
+    expect(move("fd00::/8").kind).toBe("proved");
+    expect(move("fd01::/64")).toMatchObject({
+      kind: "refused",
+      broken: [{ from: "a", outsideLoss: "replies" }],
+    });
+  });
+
+  it("keeps such routes: a plan neither adds nor deletes one", () => {
+    const [one, two] = [site("fd01::", router("fd00::/8")), site("fd01::", router("fd00::/8", "fd09::/64"))];
+    for (const outcome of [plan(one, two), plan(two, one)])
+      expect(outcome).toMatchObject({ why: expect.stringContaining("`default from fd09::/64 via") });
+  });
+});

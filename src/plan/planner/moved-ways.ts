@@ -1,7 +1,7 @@
 import type { Host, HostId, Route, Snapshot } from "#model/index.js";
 import { familyOf, type Ip, isIPv6, isLinkLocalIp, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { type CompiledHost, compileHost, lookupRoute, topologyOf } from "#simulate/dataplane/index.js";
+import { type CompiledHost, compileHost, lookupOwnRoute, topologyOf } from "#simulate/dataplane/index.js";
 
 /** Traffic that a change moves from another next hop to a router whose forwarded networks are declared. */
 export interface MovedWay {
@@ -32,12 +32,7 @@ export function findMovedWays(
 
 /** The route by which a host sends to an address, or null. */
 export function routeTo(host: CompiledHost, destination: Ip): Route | null {
-  const found = lookupRoute(host, {
-    source: familyOf(destination).unspecified,
-    destination,
-    incoming: null,
-    outgoing: null,
-  });
+  const found = lookupOwnRoute(host, destination);
   return found.kind === "found" ? found.route : null;
 }
 

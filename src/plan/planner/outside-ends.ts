@@ -1,10 +1,11 @@
 import { cached, type Exits, type Flow, type HostId, isMereDoubt, ownedPart } from "#model/index.js";
-import { contains, familyOf, type Ip, isIPv6 } from "#model/ip/index.js";
+import { contains, type Ip, isIPv6 } from "#model/ip/index.js";
 import {
   evaluateExits,
   evaluateFlow,
   type FlowKey,
   isFilteredOut,
+  lookupOwnRoute,
   lookupRoute,
   routeOutput,
   type World,
@@ -16,7 +17,7 @@ export interface OutsideEnds {
   readonly after: Exits["exits"];
   /** The sender has a route before and none after, or none to the node of these pods. A prefix that becomes on-link is no such loss. */
   readonly losesRoute: boolean;
-  /** IPv6 only: the sender chooses another source address, which the host at the exit cannot reach. */
+  /** IPv6 only: the host at the exit can no longer reach the sender's source address, or has no route for packets from it. */
   readonly losesReplies: boolean;
   /** It leaves the sender before, and a rule drops it after. */
   readonly getsFiltered: boolean;
@@ -65,7 +66,9 @@ function exitsAtEnds({ before, after }: Worlds, key: FlowKey, onlyExit: OnlyExit
 /** Adding an address is enough for that: the longest matching prefix wins; RFC 6724, 5. */
 function losesReplies(before: World, after: World, key: FlowKey): boolean {
   const [old, next] = [sourceOf(before, key), sourceOf(after, key)];
-  if (old === null || next === null || old === next) return false;
+  if (old === null || next === null) return false;
+  if (isUnroutedAtExit(after, key, next) && !isUnroutedAtExit(before, key, old)) return true;
+  if (old === next) return false;
   const verdictsTo = (world: World, to: Ip): readonly string[] =>
     evaluateExits(world, key).flatMap((exit) => {
       const host = exit === "self" ? undefined : world.indexOf.get(exit);
@@ -73,6 +76,22 @@ function losesReplies(before: World, after: World, key: FlowKey): boolean {
       return back === null ? [] : (back.routing ?? back.verdict);
     });
   return verdictsTo(before, old).includes("delivered") && verdictsTo(after, next).includes("lost");
+}
+
+/** OpenWrt has default routes only for its delegated prefixes. A request from another one ends at the same router, but gets no further. */
+function isUnroutedAtExit(world: World, key: FlowKey, source: Ip): boolean {
+  const asked = { source, destination: key.to, incoming: null, outgoing: null };
+  return cached(BY_SOURCE, world, findSourceRouters).some(({ id, stages: [state] }) => {
+    const kind = state && lookupRoute(state, asked).kind;
+    return (kind === "none" || kind === "refused") && evaluateExits(world, key).includes(id);
+  });
+}
+
+const BY_SOURCE = new WeakMap<World, World["hosts"]>();
+
+/** The hosts with source-specific routes. */
+function findSourceRouters({ hosts }: World): World["hosts"] {
+  return hosts.filter(({ stages }) => stages[0]?.host.routes.some(({ from }) => from !== undefined));
 }
 
 function sourceOf(world: World, { host, to }: FlowKey): Ip | null {
@@ -92,7 +111,6 @@ function hasPods(world: World, id: HostId, address: Ip): boolean {
 
 function hasRoute(world: World, { host, to }: FlowKey): boolean {
   const state = world.hosts[host]?.stages[0];
-  const asked = { source: familyOf(to).unspecified, destination: to, incoming: null, outgoing: null };
-  const found = state && lookupRoute(state, { ...asked, pick: ([first]) => first });
+  const found = state && lookupOwnRoute(state, to, ([first]) => first);
   return found !== undefined && ("lease" in found ? !isMereDoubt(found.route) : found.kind === "found");
 }

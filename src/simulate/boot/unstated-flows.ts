@@ -6,8 +6,7 @@ import {
   type Segment,
   type StagedHost,
 } from "#model/index.js";
-import { UNSPECIFIED } from "#model/ip/index.js";
-import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
+import { compileHost, lookupOwnRoute } from "#simulate/dataplane/index.js";
 import { findFarAddresses } from "./outside-addresses.js";
 
 /**
@@ -32,8 +31,7 @@ export function findUnstatedFlows(
 }
 
 function leavesUnstated(host: Host, to: Flow["to"]): boolean {
-  const asked = { source: UNSPECIFIED, destination: to, incoming: null, outgoing: null };
-  const found = lookupRoute(compileHost(host), asked);
+  const found = lookupOwnRoute(compileHost(host), to);
   const out = found.kind === "found" ? found.route.link : null;
   return host.links.some((link) => link.name === out && isUnstatedWay(link));
 }

@@ -71,7 +71,7 @@ export {
   type WorldHost,
 } from "./routing/compiled-host.js";
 export { describeRoute } from "./routing/describe-route.js";
-export { routeOutput } from "./routing/output-route.js";
+export { lookupOwnRoute, routeOutput } from "./routing/output-route.js";
 export { isFlowTarget } from "./routing/owners.js";
 export { lookupRoute } from "./routing/route-lookup.js";
 export { HOP_RULE } from "./routing/stop.js";

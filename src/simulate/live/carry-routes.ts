@@ -1,5 +1,6 @@
 import {
   differingRoutes,
+  fromText,
   groupBy,
   type Host,
   isSameWay,
@@ -30,7 +31,7 @@ export function keepRouteAttributes(host: Host, live: Host, was: Host, leased: r
 }
 
 function purposeOf(route: Route): string {
-  return `${route.table} ${route.type} ${isSet(route) ? formatPrefix(route.destination) : "connected"}`;
+  return `${route.table} ${route.type} ${isSet(route) ? formatPrefix(route.destination) : "connected"}${fromText(route)}`;
 }
 
 /** A connected route follows its address to another interface or to another network. Any other route keeps its destination. */

@@ -15,6 +15,7 @@ import {
   ownedPart,
   type Route,
   type Rule,
+  routeSlot,
   viewOf,
   writeOutPart,
 } from "#model/index.js";
@@ -125,8 +126,8 @@ function followLinks(links: readonly Link[], old: OwnedPart, next: OwnedPart): r
 }
 
 /** Keys are equal if `isSameWay` is true. */
-function sameRouteKey({ table, type, gateway, link, metric, destination }: Route): string {
-  return `${table} ${type} ${gateway} ${link} ${metric} ${destination.address}/${destination.length}`;
+function sameRouteKey(route: Route): string {
+  return `${routeSlot(route)} ${route.type} ${route.gateway} ${route.link}`;
 }
 
 function neighbourKey({ link, ip, isProxy }: Neighbour): string {

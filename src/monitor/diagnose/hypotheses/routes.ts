@@ -169,7 +169,16 @@ function shadowing(
     : isStated
       ? " The route is in the host's config files."
       : "";
-  const selector = { table, destination, type, gateway, link, metric, scope: null };
+  const selector = {
+    table,
+    destination,
+    type,
+    gateway,
+    link,
+    metric,
+    scope: null,
+    ...(route.from && { from: route.from }),
+  };
   const mend = [{ host: id, operations: [{ kind: "route-delete", route: selector } as const] }];
   return {
     class: protocol === "dhcp" && isOfDaemon ? "dhcp-route-blackhole" : "route-shadows",

@@ -75,7 +75,11 @@ function collect(host: Host, last: Host | null, names: Set<Name>): void {
     }
   }
   sourceNetworksOf(host).forEach(add);
-  if (routes !== last?.routes) for (const { destination } of routes) add(destination);
+  if (routes !== last?.routes)
+    for (const { destination, from = null } of routes) {
+      add(destination);
+      add(from);
+    }
   if (unmodelled !== last?.unmodelled) leasedNetworks(host).forEach(add);
   if (wireguard !== last?.wireguard)
     wireguard?.flatMap(({ peers }) => peers.flatMap(({ allowed }) => allowed)).forEach(add);

@@ -45,6 +45,7 @@ export function buildRouteReader(): ListReader<Route> {
       table: "rest",
       type: "rest",
       destination: "name",
+      from: "name",
       gateway: "name",
       link: "rest",
       metric: "rest",
@@ -57,11 +58,11 @@ export function buildRouteReader(): ListReader<Route> {
       protocol: "rest",
       source: "origin",
     },
-    names: ({ destination, gateway, preferredSource, nextHops }) => [
+    names: ({ destination, from, gateway, preferredSource, nextHops }) => [
       networkName(destination),
       gateway,
       preferredSource,
-      ...(nextHops?.map((hop) => hop.gateway) ?? []),
+      ...(nextHops?.map((hop) => hop.gateway) ?? (from === undefined ? [] : [networkName(from)])),
     ],
     compare: compareRoutes,
     areOneSlot: isSameDestination,

@@ -37,6 +37,7 @@ function borrowsSources({ routes, rules, overlay }: Host, usable: readonly Addre
   return (
     usable.some(({ scope }) => scope === "site") ||
     rules.some(({ from }) => from !== null) ||
+    routes.some(({ from }) => from !== undefined) ||
     (overlay !== undefined && !served.has(overlay.link)) ||
     routes.some(
       ({ type, link, destination }) =>

@@ -45,6 +45,25 @@ describe("an IPv6 ping", () => {
     expect(explain(ROUTED, "fd00:2::b")).toContain("delivered: r,b / r,a");
   });
 
+  it.each([
+    ["delivered", ["default from fd00:1::/64 via fe80::1"]],
+    ["lost", ["default from fd00:9::/64 via fe80::1"]],
+    ["delivered", ["default from fd00::/16 via fe80::9 metric 1", "default from fd00:1::/64 via fe80::1"]],
+    ["delivered", ["default from fd00:9::/64 via fe80::9", "default via fe80::1"]],
+    ["lost", ["fd00:2::/64 from fd00:9::/64 via fe80::9", "fd00:2::/64 via fe80::1"]],
+  ])("is %s with the routes %j", (verdict, routes) => {
+    const a = ["addr fd00:1::a/64 dev e1", ...routes.map((route) => `route ${route} dev e1`)];
+    expect(explain({ ...ROUTED, a }, "fd00:2::b").split(":")[0]).toBe(verdict);
+  });
+
+  it("has the `src` of the next hop that it takes, if config files state that", () => {
+    const a = [...ROUTED.a, "addr fd09::a/128 dev e1", "route default via fd00:1::1 src fd09::a"];
+    expect(evaluateOne(fleet({ ...ROUTED, a }), hostId("a"), ip("fd00:2::b")).verdicts).toEqual([
+      "delivered",
+      "lost",
+    ]);
+  });
+
   it("is not forwarded by a link's own setting", () => {
     const r = ["sysctl conf.e1.forwarding 1", ...ROUTED.r.slice(1)];
     expect(explain({ ...ROUTED, r }, "fd00:2::b")).toMatch(/^lost: r .*conf.all.forwarding` is 0/s);

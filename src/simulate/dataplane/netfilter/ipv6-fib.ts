@@ -1,5 +1,6 @@
 import type { RouteQuestion } from "#model/filter/index.js";
-import { IPV6, isLinkLocalIp, isMulticastIp, samePrefix } from "#model/ip/index.js";
+import { isSameDestination } from "#model/index.js";
+import { IPV6, isLinkLocalIp, isMulticastIp } from "#model/ip/index.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { type Lookup, type LookupKey, lookupRoute, preferLink } from "../routing/route-lookup.js";
 import type { Inspection } from "../walk/held.js";
@@ -45,9 +46,6 @@ export function lookUpIpv6(
   const best = lookupRoute(held.state, { ...key, preferred: named });
   if (best.kind !== "found" || best.route.link === named.name) return best;
   const own = lookupRoute(held.state, { ...key, outgoing: named });
-  const isRival =
-    own.kind === "found" &&
-    own.route.table === best.route.table &&
-    samePrefix(own.route.destination, best.route.destination);
+  const isRival = own.kind === "found" && isSameDestination(own.route, best.route);
   return isRival ? own : best;
 }

@@ -38,7 +38,7 @@ export interface CompiledHost {
   readonly linkByName: ReadonlyMap<LinkName, CompiledLink>;
   readonly tables: ReadonlyMap<number, LongestPrefixMatch<Route>>;
   readonly rules: readonly Rule[];
-  /** Whether the rules or the local table differ from the kernel's defaults. If so, IPv4 validates sources with a full lookup. */
+  /** Whether it has rules, local routes or source-specific routes of its own. If so, IPv4 validates sources with a full lookup. */
   readonly needsFullSourceCheck: boolean;
   readonly ownAddresses: ReadonlySet<Ip>;
   /** Usable cache entries by `neighbourKey`. */
@@ -126,7 +126,10 @@ class LazyHost implements CompiledHost {
 
   get needsFullSourceCheck(): boolean {
     this.#needsFullSourceCheck ??=
-      hasCustomRules(this.host) || hasCustomLocalRoutes(this.host) || this.host.links.some(isVrf);
+      hasCustomRules(this.host) ||
+      hasCustomLocalRoutes(this.host) ||
+      this.host.links.some(isVrf) ||
+      this.host.routes.some(({ from }) => from !== undefined);
     return this.#needsFullSourceCheck;
   }
 

@@ -1,4 +1,4 @@
-import { cached, type Route } from "#model/index.js";
+import { cached, fromText, type Route } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
 
 const known = new WeakMap<Route, string>();
@@ -14,5 +14,5 @@ function renderRoute(route: Route): string {
   const dev = route.link === null ? "" : ` dev ${route.link}`;
   const metric = route.metric === 0 ? "" : ` metric ${route.metric}`;
   const table = route.table === 254 ? "" : ` table ${route.table === 255 ? "local" : route.table}`;
-  return `${type}${formatPrefix(route.destination)}${via}${dev}${metric}${table}${route.isOnlink ? " onlink" : ""}`;
+  return `${type}${formatPrefix(route.destination)}${fromText(route)}${via}${dev}${metric}${table}${route.isOnlink ? " onlink" : ""}`;
 }

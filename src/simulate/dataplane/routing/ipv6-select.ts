@@ -1,4 +1,5 @@
-import { isBalanced, linkSysctl, type Route, readSysctl } from "#model/index.js";
+import { grouped, isBalanced, linkSysctl, type Route, readSysctl } from "#model/index.js";
+import { contains, type Ip } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 
 /** What decides among the IPv6 routes of one prefix. */
@@ -6,6 +7,27 @@ interface Wanted {
   readonly outgoing: CompiledLink | null;
   readonly preferred: CompiledLink | null;
   readonly avoidsFailed: boolean;
+}
+
+/**
+ * The routes of one prefix that fit a source, as the lists that the kernel tries in turn: the longest `from` first. If there are routes
+ * with `from` and none fits, they hide those without. That holds neither for default routes nor on the way back from a longer prefix;
+ * net/ipv6/ip6_fib.c, fib6_node_lookup_1, and route.c, fib6_backtrack.
+ */
+export function listBySource(
+  routes: readonly Route[],
+  source: Ip,
+  isOnWayBack: boolean,
+): readonly (readonly Route[])[] {
+  if (routes.every(({ from }) => from === undefined)) return [routes];
+  const lengthOf = ({ from }: Route): number => from?.length ?? 0;
+  const fitting = routes.filter(({ from }) => from === undefined || contains(from, source));
+  if (!isOnWayBack && fitting.every(({ from, destination }) => from === undefined && destination.length > 0))
+    return [];
+  return grouped(
+    fitting.sort((a, b) => lengthOf(b) - lengthOf(a)),
+    lengthOf,
+  );
 }
 
 /**

@@ -11,7 +11,7 @@ import {
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { selectIpv6Source } from "./ipv6-source.js";
 import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
-import { type LookupKey, lookupRoute } from "./route-lookup.js";
+import { type Lookup, type LookupKey, lookupRoute } from "./route-lookup.js";
 import { sourceFor } from "./source-address.js";
 import { type Dropped, drop, dropRefused, HOP_RULE, NO_ROUTE, type UnknownWay } from "./stop.js";
 
@@ -50,10 +50,18 @@ export function routeOutput(
   const bound = source === null && choices.preferred ? { ...choices, outgoing: choices.preferred } : choices;
   const first = routeOnce(host, source, destination, bound);
   if (host.family !== IPV6 || source !== null || first.kind === "unknown") return first;
-  // Without a route, IPv6 chooses a source and tries again, so that rules can match it; net/ipv6/ip6_output.c, ip6_dst_lookup_tail.
+  // Without a route, IPv6 chooses a source and tries again, for rules and routes with `from`; net/ipv6/ip6_output.c, ip6_dst_lookup_tail.
   const chosen = first.kind === "drop" ? selectIpv6Source(host, null, destination) : first.source;
   if (first.kind === "drop") return isZeroIp(chosen) ? first : routeOnce(host, chosen, destination, bound);
   return (first.kind === "out" && checkIpv6Source(host, first.out, chosen)) || first;
+}
+
+/** Only the lookup of `routeOutput`, for a packet whose source the kernel chooses. */
+export function lookupOwnRoute(host: CompiledHost, destination: Ip, pick?: LookupKey["pick"]): Lookup {
+  const key = { source: host.family.unspecified, destination, incoming: null, outgoing: null, pick };
+  const first = lookupRoute(host, key);
+  if (host.family !== IPV6 || first.kind === "found" || first.kind === "unknown") return first;
+  return lookupRoute(host, { ...key, source: selectIpv6Source(host, null, destination) });
 }
 
 /** A static route may well be all that the files say about a link whose address a router hands out. */

@@ -1,7 +1,7 @@
 import { type Link, LOCAL_TABLE, MAIN_TABLE, type Route, type Rule } from "#model/index.js";
 import { contains, formatPrefix, IPV6, type Ip, isLinkLocalIp } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
-import { avoidsFailedRouters, selectIpv6Routes } from "./ipv6-select.js";
+import { avoidsFailedRouters, listBySource, selectIpv6Routes } from "./ipv6-select.js";
 import { findLeased, findLeasedRule, type Leased } from "./leased-route.js";
 import { findPeerRoute, type Receive } from "./peer-route.js";
 import type { UnknownWay } from "./stop.js";
@@ -172,8 +172,7 @@ function searchTable(host: CompiledHost, table: number, key: LookupKey, avoidsFa
     table === MAIN_TABLE && overlay !== undefined && (key.outgoing?.name ?? overlay.link) === overlay.link;
   const peer = isAsked ? findPeerRoute(host.host, key.destination, key.hear) : null;
   let result: Match = peer === null ? "next" : { kind: "found", route: peer, rivals: [] };
-  host.tables.get(table)?.search(key.destination, (rows) => {
-    const routes = host.family === IPV6 ? joinRows(host, rows, key, avoidsFailed) : rows;
+  const visit = (routes: readonly Route[]): boolean => {
     for (const route of routes) {
       if (peer !== null && isBehind(route, peer)) return true;
       const match =
@@ -183,8 +182,23 @@ function searchTable(host: CompiledHost, table: number, key: LookupKey, avoidsFa
       return true;
     }
     return false;
-  });
+  };
+  host.tables
+    .get(table)
+    ?.search(key.destination, host.family === IPV6 ? inIpv6(visit, host, key, avoidsFailed) : visit);
   return result;
+}
+
+/** Is shown the routes of each prefix, the longest first, until it returns true. */
+type Visit = (routes: readonly Route[]) => boolean;
+
+function inIpv6(visit: Visit, host: CompiledHost, key: LookupKey, avoidsFailed: boolean): Visit {
+  let isOnWayBack = false;
+  return (rows) =>
+    listBySource(rows, key.source, isOnWayBack).some((routes) => {
+      isOnWayBack = true;
+      return visit(joinRows(host, routes, key, avoidsFailed));
+    });
 }
 
 /** The IPv6 route that wins among those of one prefix, with all its next hops; empty if none is usable. */
