@@ -9,7 +9,7 @@ import { familiesOf } from "./rate-measured.js";
 /** Explains why a flow to an outside address counts as broken, although it was not explicitly requested. */
 const OUTSIDE_LOSSES = {
   route: "the host loses its route to networks outside the fleet; this address is an example",
-  replies: "the host sends from a new address, to which its router has no route; this address is an example",
+  replies: "the router has no route to or from the host's source address; this address is an example",
   filter: "a firewall rule drops traffic to this network; this address is an example",
 };
 
