@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { readNetworkd } from "#formats/networkd/index.js";
+import { readNixos } from "#formats/nixos/index.js";
 import { type ConfigFormat, linkName, linkSysctl, statedIpv6, treeOf } from "#model/index.js";
 import { bootFiles } from "../../test/real-tools/evaluate.js";
 import { describeIpv6 } from "../../test/real-tools/ipv6-trials.js";
@@ -66,6 +67,15 @@ describe("IPv6 that is not understood", () => {
       `${STANZA}|up for n in 1 2; do ip -6 addr add fd01::$n/64 dev e0; done|up ip -6 route add default via fd01::9`,
     ],
     ["ifupdown", `${STANZA}|gateway fd00::zz`],
+    ["ifupdown", `${STANZA}|up sysctl -w net.ipv4.ip_forward=1 net.ipv6.conf.e0.mtu=1300`],
+    ["ifupdown", `${STANZA}|up echo 1 > /proc/sys/net/ipv6/icmp/echo_ignore_all`],
+    ["ifupdown", `${STANZA}|up ip addrlabel add prefix fd00::/64 label 99`],
+    [
+      "nixos",
+      nix(
+        '}; boot.kernel.sysctl = { "net.ipv6.conf.e0.use_oif_addrs_only" = 1; "net.ipv6.icmp.echo_ignore_all" = 0;',
+      ),
+    ],
     ["networkd", `${UNIT}|Address=fd00::zz/64`],
     ["networkd", `${UNIT}|[Route]|Gateway=fd00::1|Source=fd00::/64`],
     ["uci", `${LAN}|config route6|option interface lan|option target ::/0|option source fd00::/64`],
@@ -110,4 +120,22 @@ describe("networkd", () => {
     ]);
     expect(statedIpv6(readNetworkd(treeOf(files), "0.network"))).toMatchObject([{ broadcast: null }]);
   });
+});
+
+it("IPv6 sysctls that change no packet's way have no issue", () => {
+  const line =
+    "up sysctl net.ipv6.conf.e0.dad_transmits=0 net.ipv6.route.max_size=9 net.ipv6.icmp.echo_ignore_all=0";
+  expect(boot("ifupdown", `${STANZA}|${line}`).issues).toEqual([]);
+});
+
+it.each([
+  ["", ["e1"]],
+  ["dhcpcd.IPv6rs = true;", ["e0", "e1"]],
+  ["dhcpcd.IPv6rs = false;", []],
+  ['dhcpcd.extraConfig = "ipv6rs\\ninterface e1\\nnoipv6rs";', ["e0"]],
+  ['dhcpcd.extraConfig = "interface e1\\nipv6only";', ["e1"]],
+])("dhcpcd on NixOS, with a static address on e0 and %j, takes advertisements on %j", (more, links) => {
+  const text = nix(`interfaces.e0.useDHCP = true; interfaces.e1.useDHCP = true; ${more}`);
+  const { ipv6Daemons = [] } = readNixos(treeOf(new Map([["m.nix", text]])), "m.nix");
+  expect(ipv6Daemons.map(({ link }) => link)).toEqual(links);
 });

@@ -1,5 +1,11 @@
 import { familyOfCommand } from "#formats/commands/index.js";
-import { baseName, dottedSysctl, isFollowedSysctl, splitSysctl } from "#formats/reading/index.js";
+import {
+  baseName,
+  dottedSysctl,
+  isFollowedSysctl,
+  reportIpv6Sysctl,
+  splitSysctl,
+} from "#formats/reading/index.js";
 import { err, inFamily, MAIN_TABLE, type Operation, ok } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
 import { readArp } from "./arp.js";
@@ -20,7 +26,7 @@ export function readCommand(command: ShellCommand, place: CommandPlace): Command
     (isIpv6Command({ ...command, words: [] }) || !isHarmlessFile(command.target))
   )
     return name === "echo"
-      ? readEcho(words, command.target)
+      ? readEcho(words, command.target, place)
       : err(`writing to \`${command.target}\` is not modelled`);
   if (name !== "sysctl" && isHarmlessCommand(command.words)) return ok([]);
   switch (name) {
@@ -39,7 +45,7 @@ export function readCommand(command: ShellCommand, place: CommandPlace): Command
     case "vconfig":
       return readVconfig(words);
     case "sysctl":
-      return readSysctl(words);
+      return readSysctl(words, place);
     default:
       return err(`\`${name}\` is not modelled`);
   }
@@ -50,33 +56,35 @@ export function isIpv6Command({ words, target }: Pick<ShellCommand, "words" | "t
   const name = baseName(words[0] ?? "");
   if (target?.startsWith("/proc/sys/net/ipv6/") === true) return true;
   if (name === "sysctl") return words.slice(1).every((word) => /^-[wqen]+$|^net[./]ipv6[./]/.test(word));
+  if (name === "ip" && words.slice(1, 3).includes("addrlabel")) return true;
   const isOfLink = words.slice(1, 3).some((word) => /^(?:l|link)$/.test(word));
   return /^(?:ip|route|ifconfig)$/.test(name) && !isOfLink && familyOfCommand(words) === IPV6;
 }
 
-function readEcho(words: readonly string[], target: string): CommandReading {
+function readEcho(words: readonly string[], target: string, place: CommandPlace): CommandReading {
   const [value = "", more] = words.filter((word) => word !== "-n");
   if (!/^\/proc\/sys\/net\/ipv[46]\//.test(target) || more !== undefined)
     return err(`writing to \`${target}\` is not modelled`);
-  return readSetting(`${target.slice("/proc/sys/".length)}=${value}`);
+  return readSetting(`${target.slice("/proc/sys/".length)}=${value}`, place);
 }
 
-function readSysctl(words: readonly string[]): CommandReading {
+function readSysctl(words: readonly string[], place: CommandPlace): CommandReading {
   const operations: Operation[] = [];
   for (const word of words.filter((candidate) => !/^-[wqen]+$/.test(candidate))) {
     if (!/^net.ipv6.*=/.test(word) && isHarmlessCommand(["sysctl", word])) continue;
-    const read = readSetting(word);
+    const read = readSetting(word, place);
     if (!read.ok) return read;
     operations.push(...read.value);
   }
   return ok(operations);
 }
 
-function readSetting(word: string): CommandReading {
+function readSetting(word: string, { draft, source }: CommandPlace): CommandReading {
   const [, name = "", text = ""] = /^([^=]*)=(.*)$/.exec(word) ?? [];
   const split = splitSysctl(dottedSysctl(name));
   if (split === null) return err(`sysctl \`${word}\` is not modelled`);
   const { family, key } = split;
+  draft.issues.push(...reportIpv6Sysctl(name, text, source));
   if (family === IPV6 && !isFollowedSysctl(family, key)) return ok([]);
   const isKey = /^[\w./-]+$/.test(key);
   if (!isKey || !/^-?\d{1,10}$/.test(text)) return err(`sysctl \`${key}\` with \`${text}\` is not modelled`);

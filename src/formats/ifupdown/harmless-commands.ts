@@ -33,7 +33,7 @@ const USES: Readonly<Record<string, (line: string, words: readonly string[]) => 
     /^ (?:(?:-m|meshif) \S+ )?(?:it|orig_interval|gw|gw_mode|hp|hop_penalty|mm|multicast_mode) /.test(line),
   // A CAN bus carries no IP.
   ip: (line) =>
-    /^ (?:-6 )?(?:token|addrlabel|maddr\w*|ntable|tcp_metrics) /.test(line) ||
+    /^ (?:-6 )?(?:token|maddr\w*|ntable|tcp_metrics) /.test(line) ||
     /^ link set (?:dev )?\S+ (?:up )?type can /.test(line),
   sysctl: (_, words) => areHarmlessSettings(words.filter((word) => !/^-[wqen]+$/.test(word))),
   tee: (_, words) => words.every((word) => word === "-a" || isHarmlessFile(word)),

@@ -53,7 +53,8 @@ function runLine(boot: Boot, iface: Interface, option: InterfaceOption): void {
 /** The issue of a line that is more than plain commands, for the families that it may touch. */
 function reportScript(line: string, issue: Issue, mayFail: boolean): readonly Issue[] {
   if (line.length > MAX_LENGTH) return [issue];
-  if (isHarmlessLine(line, mayFail)) return /net[./]ipv6[./]conf/.test(line) ? [issueIn(IPV6, issue)] : [];
+  if (isHarmlessLine(line, mayFail))
+    return /net[./]ipv6[./](?:conf|icmp)/.test(line) ? [issueIn(IPV6, issue)] : [];
   return [
     isHarmlessLine(line, mayFail, (words) => isIpv6Command({ words, target: null }))
       ? issueIn(IPV6, issue)

@@ -1,13 +1,20 @@
 import { matchesGlob } from "#formats/reading/index.js";
 import { type DynamicLink, type HostFacts, linkName, type Source } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import { addStep, type BootPlan, NETWORKD_UNIT } from "./boot-plan.js";
 import type { NixosUnits } from "./convert-networkd.js";
-import { child, children, type NixFact, readBoolean, readText, report } from "./fact.js";
+import { child, children, type NixFact, readBoolean, readText, report, withoutReports } from "./fact.js";
 import { addressesOf, interfacesOf, portsOf, textsOf } from "./interface-facts.js";
 import { say } from "./messages.js";
 
 /** How a client applies a lease on a link; null if it ignores the link. */
-type Client = (link: string) => Pick<DynamicLink, "metric" | "hasNoDefault"> | null;
+type Client = (link: string) => ClientLease | null;
+
+interface ClientLease extends Pick<DynamicLink, "metric" | "hasNoDefault"> {
+  readonly skipsIpv4?: boolean;
+  /** It leaves router advertisements to the kernel; dhcpcd's if-linux.c, if_setup_inet6. */
+  readonly skipsRouters?: boolean;
+}
 
 /** The lowest metric that dhcpcd assigns: 1000 plus the link index, which is 2 for the first port; `metric` in dhcpcd.conf(5). */
 export const DHCPCD_METRIC = 1002;
@@ -100,9 +107,10 @@ function isSettled(fact: NixFact | undefined, isManaged: boolean): boolean {
 
 function addLease(plan: BootPlan, name: string, lease: ReturnType<Client>, source: Source): void {
   if (lease === null) return;
-  const client = { link: linkName(name), ...lease, source };
-  plan.dynamicLinks.push({ ...client, protocol: "dhcp" });
-  plan.ipv6Daemons.push({ ...client, protocol: "ra", role: "listens" });
+  const { skipsIpv4, skipsRouters, ...routes } = lease;
+  const client = { link: linkName(name), ...routes, source };
+  if (!skipsIpv4) plan.dynamicLinks.push({ ...client, protocol: "dhcp" });
+  if (!skipsRouters) plan.ipv6Daemons.push({ ...client, protocol: "ra", role: "listens" });
 }
 
 function clientOf(networking: NixFact | null): Client {
@@ -112,11 +120,22 @@ function clientOf(networking: NixFact | null): Client {
   if (readBoolean(child(dhcpcd, "enable")) === false) return () => null;
   const denied = [...ALWAYS_DENIED, ...textsOf(child(dhcpcd, "denyInterfaces"))];
   const allowed = child(dhcpcd, "allowInterfaces");
-  const extra = readText(child(dhcpcd, "extraConfig")) ?? "";
+  const extra = [...listRouterLines(networking), readText(child(dhcpcd, "extraConfig")) ?? ""].join("\n");
   // Without the global option, the links that ask for DHCP are added to the allowed ones.
   const isLimited = allowed !== null && readBoolean(child(networking, "useDHCP")) !== false;
   return (link) =>
     fits(denied, link) || (isLimited && !fits(textsOf(allowed), link)) ? null : readDhcpcdLease(extra, link);
+}
+
+/** What dhcpcd.nix writes before `extraConfig`, whose first lines then belong to the last of these interfaces. */
+function listRouterLines(networking: NixFact | null): readonly string[] {
+  const quiet = networking && withoutReports(networking);
+  if (readBoolean(child(quiet, "enableIPv6")) === false) return ["noipv6"];
+  const solicits = readBoolean(child(quiet, "dhcpcd", "IPv6rs"));
+  if (solicits !== null) return solicits ? [] : ["noipv6rs"];
+  return [...interfacesOf(quiet)]
+    .flatMap(([name, fact]) => (addressesOf(fact, IPV6).length === 0 ? [] : `interface ${name}\nnoipv6rs`))
+    .sort();
 }
 
 /** Lines after `interface NAME` apply to that link, those before the first such line to all links; dhcpcd.conf(5). */
@@ -126,7 +145,10 @@ function dhcpcdSettings(text: string, link: string): ReadonlyMap<string, readonl
   for (const line of text.split("\n")) {
     const [key = "", ...words] = line.trim().split(/[\s,]+/);
     if (["interface", "ssid", "profile"].includes(key)) isOwn = key === "interface" && words[0] === link;
-    else if (isOwn) settings.set(key, words);
+    else if (isOwn) {
+      settings.set(key, words);
+      settings.delete(`no${key}`);
+    }
   }
   return settings;
 }
@@ -134,11 +156,15 @@ function dhcpcdSettings(text: string, link: string): ReadonlyMap<string, readonl
 function readDhcpcdLease(text: string, link: string): ReturnType<Client> {
   const settings = dhcpcdSettings(text, link);
   if (fits(settings.get("denyinterfaces") ?? [], link)) return null;
-  if (!settings.has("ipv4") && (settings.has("ipv6only") || settings.has("noipv4"))) return null;
   const metric = settings.get("metric")?.[0] ?? "";
   return {
     metric: /^\d{1,9}$/.test(metric) ? Number(metric) : DHCPCD_METRIC,
-    ...(settings.has("nogateway") && !settings.has("gateway") ? { hasNoDefault: true } : {}),
+    skipsIpv4: settings.has("noipv4") || (settings.has("ipv6only") && !settings.has("ipv4")),
+    skipsRouters:
+      settings.has("noipv6rs") ||
+      settings.has("noipv6") ||
+      (settings.has("ipv4only") && !settings.has("ipv6")),
+    ...(settings.has("nogateway") ? { hasNoDefault: true } : {}),
   };
 }
 

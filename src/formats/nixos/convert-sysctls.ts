@@ -1,4 +1,10 @@
-import { dottedSysctl, isFollowedSysctl, readIn, splitSysctl } from "#formats/reading/index.js";
+import {
+  dottedSysctl,
+  isFollowedSysctl,
+  readIn,
+  reportIpv6Sysctl,
+  splitSysctl,
+} from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import { inFamily } from "#model/index.js";
 import { FAMILIES, type Family, IPV4 } from "#model/ip/index.js";
@@ -11,6 +17,7 @@ import {
   type NixFact,
   readBoolean,
   readText,
+  report,
   reportUnmodelled,
   withoutReports,
 } from "./fact.js";
@@ -40,6 +47,9 @@ function readStated(all: ReturnType<typeof children>, own: Family): Map<string, 
     const { family, key = "" } = splitSysctl(dottedSysctl(name)) ?? {};
     const value =
       family === own && (own === IPV4 || isFollowedSysctl(own, key)) ? readValue(key, fact) : null;
+    if (family === own && own !== IPV4)
+      for (const issue of reportIpv6Sysctl(name, String(readValue(key, withoutReports(fact))), fact.source))
+        report(fact, issue);
     if (value !== null) sysctls.set(key, { value, source: fact.source });
   }
   return sysctls;

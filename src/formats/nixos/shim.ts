@@ -133,7 +133,7 @@ plain {
   // within [ "enable" "ruleset" "rulesetFile" "tables" ] networking "nftables"
   // within [ "interfaces" ] networking "wireguard"
   // within [ "interfaces" ] networking "wg-quick"
-  // within [ "enable" "allowInterfaces" "denyInterfaces" "extraConfig" ] networking "dhcpcd"
+  // within [ "enable" "allowInterfaces" "denyInterfaces" "extraConfig" "IPv6rs" ] networking "dhcpcd"
   // within [ "enable" ] networking "ifstate"
   // within [ "enable" ] networking "ucarp"
   // within [ "enable" "unmanaged" "ensureProfiles" ] networking "networkmanager";

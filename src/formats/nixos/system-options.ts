@@ -52,7 +52,7 @@ plain {
   // {
     useDHCP = if isDefault [ "networking" "useDHCP" ] then null else below "useDHCP";
     interfaces = each (pick [ "name" "ipv4" "ipv6" "useDHCP" "mtu" "macAddress" "virtual" "virtualType" "proxyARP" ]) (below "interfaces");
-    dhcpcd = pick [ "enable" "allowInterfaces" "denyInterfaces" "extraConfig" ] (below "dhcpcd");
+    dhcpcd = pick [ "enable" "allowInterfaces" "denyInterfaces" "extraConfig" "IPv6rs" ] (below "dhcpcd");
     ifstate = whenEnabled [ ] (below "ifstate");
     ucarp = whenEnabled [ ] (below "ucarp");
     wireguard = { enable = networking.wireguard.enable or null; interfaces = each tunnel (networking.wireguard.interfaces or null); };

@@ -43,7 +43,13 @@ export {
   WHOLE_LINE,
   type WrittenStatement,
 } from "./statements.js";
-export { dottedSysctl, FOLLOWED_SYSCTLS, isFollowedSysctl, splitSysctl } from "./sysctl-names.js";
+export {
+  dottedSysctl,
+  FOLLOWED_SYSCTLS,
+  isFollowedSysctl,
+  reportIpv6Sysctl,
+  splitSysctl,
+} from "./sysctl-names.js";
 export {
   hasNoLink,
   MAX_U32,

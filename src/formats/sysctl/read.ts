@@ -5,6 +5,7 @@ import {
   isFollowedSysctl,
   isPattern,
   replaceLines,
+  reportIpv6Sysctl,
   splitSysctl,
   WHOLE_LINE,
   type WrittenStatement,
@@ -37,7 +38,11 @@ export function readSysctlFiles(tree: ConfigurationTree, etc: string): HostConfi
   const marked = statements.filter(
     ({ source }) => source.line === 1 && tree.read(source.file)?.startsWith("\ufeff"),
   );
-  return { ...emptyConfiguration(), steps, issues: marked.map(({ source }) => markedLine(source)) };
+  const issues = [
+    ...marked.map(({ source }) => markedLine(source)),
+    ...statements.flatMap(({ key, value, source }) => reportIpv6Sysctl(key, value, source)),
+  ];
+  return { ...emptyConfiguration(), steps, issues };
 }
 
 /** The lines of all files, in boot order. systemd reads sysctl.conf through the link `99-sysctl.conf`, and OpenWrt reads it last. */
