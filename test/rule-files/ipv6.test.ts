@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { evaluateRules } from "#edit/firewall/index.js";
+import { evaluateRules, findRuleDifferences } from "#edit/firewall/index.js";
 import { deriveFirewalls, type Network } from "#simulate/boot/index.js";
 import { ask, saved } from "../firewall-builder.js";
 import { withIpv6 } from "../ipv6-builder.js";
@@ -153,4 +153,17 @@ it("refuses new rules that drop IPv6 pings", () => {
     dualStack(withIfupdown(["ip6tables -P FORWARD DROP"])),
   );
   expect(outcome).toMatchObject({ kind: "refused", broken: [{ to: "fd09::2" }, { to: "fd00::2" }] });
+});
+
+it("lists the changed rules of each family, and a line for both only once", () => {
+  const list = (before: Network, after: Network) =>
+    findRuleDifferences(before, after).map(({ text }) => text);
+  const lines = ["iptables -A INPUT -s 10.7.0.1 -j DROP", "ip6tables -A INPUT -s fd07::1 -j DROP"];
+  expect(list(dualStack(withIfupdown([])), dualStack(withIfupdown(lines)))).toEqual([
+    expect.stringContaining("10.7.0.1"),
+    expect.stringContaining("fd07::1"),
+  ]);
+  const allowing = (macro: string): Network =>
+    dualStack(withProxmox(`${ENABLED}[RULES]\nIN ${macro}(ACCEPT)\n`));
+  expect(list(allowing("HTTP"), allowing("HTTPS"))).toHaveLength(1);
 });

@@ -3,7 +3,7 @@ import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { listChains, listRules } from "./held-rules.js";
 
-/** How the rules of a host differ between two networks. */
+/** How the rules of a host differ in one family between two networks. */
 export interface RuleDifference {
   readonly host: HostId;
   /** What becomes of the first rule that differs. */
@@ -30,16 +30,41 @@ export function findRuleDifferences(before: Network, after: Network): readonly R
     snapshot: snapshotIn(network.snapshot, IPV6),
   });
   return [...after.snapshot.hosts.keys()].flatMap((host): readonly RuleDifference[] => {
-    // Most lines make rules for both families, and must count once.
-    const inFiles = (family: Family) => compare(written(before, host, family), written(after, host, family));
-    const ofFiles = inFiles(IPV4) ?? inFiles(IPV6);
-    if (ofFiles !== null) return [{ host, ...ofFiles, isOfFiles: true }];
+    const inFiles = (family: Family): Sides => [written(before, host, family), written(after, host, family)];
+    const ofFiles = compareFamilies(inFiles(IPV4), inFiles(IPV6), ({ source }) => JSON.stringify(source));
+    if (ofFiles.length > 0) return ofFiles.map((each) => ({ host, ...each, isOfFiles: true }));
     const ends = [before, after].flatMap(({ snapshot }) => snapshot.hosts.get(host) ?? []);
     const hasIpv6 = ends.every(isIpv6Read) && ends[0]?.ipv6?.firewall !== ends[1]?.ipv6?.firewall;
-    const ofState =
-      compareHeld(before, after, host) ?? (hasIpv6 ? compareHeld(inIpv6(before), inIpv6(after), host) : null);
-    return ofState === null ? [] : [{ host, ...ofState, isOfFiles: false }];
+    const six: Sides = hasIpv6 ? listHeld(inIpv6(before), inIpv6(after), host) : [[], []];
+    const ofState = compareFamilies(
+      listHeld(before, after, host),
+      six,
+      ({ text, source }) => `${source.file} ${text}`,
+    );
+    return ofState.map((each) => ({ host, ...each, isOfFiles: false }));
   });
+}
+
+type Sides = readonly [old: readonly Entry[], young: readonly Entry[]];
+type Found = Omit<RuleDifference, "host" | "isOfFiles">;
+
+/** Most lines make rules for both families, and must count once: IPv6 has only the changes of other origins. */
+function compareFamilies(four: Sides, six: Sides, originOf: (entry: Entry) => string): readonly Found[] {
+  const first = compare(...four);
+  const untold = (side: 0 | 1, other: 0 | 1): readonly Entry[] => {
+    const told = new Set(
+      (first?.kind === "moved" ? four[side] : only(four[side], four[other])).map(originOf),
+    );
+    const changed = new Set(first?.kind === "moved" ? six[side] : only(six[side], six[other]));
+    return six[side].filter((entry) => !changed.has(entry) || !told.has(originOf(entry)));
+  };
+  const second = first === null ? compare(...six) : compare(untold(0, 1), untold(1, 0));
+  return [first, second].filter((found) => found !== null);
+}
+
+function only(own: readonly Entry[], others: readonly Entry[]): readonly Entry[] {
+  const keys = new Set(others.map(({ key }) => key));
+  return own.filter(({ key }) => !keys.has(key));
 }
 
 function written({ configurations, placeOf }: Network, id: HostId, family: Family): readonly Entry[] {
@@ -54,15 +79,15 @@ function written({ configurations, placeOf }: Network, id: HostId, family: Famil
 }
 
 /** Lists of blocked networks are long, and mostly the same text on both sides. */
-function compareHeld(before: Network, after: Network, id: HostId): ReturnType<typeof compare> {
+function listHeld(before: Network, after: Network, id: HostId): Sides {
   const [old, young] = [before, after].map(({ snapshot }) => snapshot.hosts.get(id));
   const isUnread = (old?.filter === undefined) !== (young?.filter === undefined);
-  if (old?.firewall === young?.firewall || isUnread) return null;
+  if (old?.firewall === young?.firewall || isUnread) return [[], []];
   const list =
     old?.firewall?.files.get("ipset.txt") === young?.firewall?.files.get("ipset.txt")
       ? listChains
       : listRules;
-  return compare(held(before, id, list), held(after, id, list));
+  return [held(before, id, list), held(after, id, list)];
 }
 
 /** Order matters only within a chain. */
@@ -78,14 +103,7 @@ function held({ snapshot, placeOf }: Network, id: HostId, list: typeof listRules
     .sort((a, b) => Number(a.order > b.order) - Number(a.order < b.order));
 }
 
-function compare(
-  old: readonly Entry[],
-  young: readonly Entry[],
-): Omit<RuleDifference, "host" | "isOfFiles"> | null {
-  const only = (own: readonly Entry[], others: readonly Entry[]): readonly Entry[] => {
-    const keys = new Set(others.map(({ key }) => key));
-    return own.filter(({ key }) => !keys.has(key));
-  };
+function compare(old: readonly Entry[], young: readonly Entry[]): Found | null {
   const [added, gone] = [only(young, old), only(old, young)];
   const first =
     added[0] ?? gone[0] ?? young.find(({ key }, index) => key !== old[index]?.key) ?? old[young.length];
