@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { RULES as CHECKS } from "#checks/index.js";
-import { FAULTS } from "./catalog/faults.js";
+import { FAULTS, faultIn } from "./catalog/faults.js";
 import { RULES } from "./rules/all.js";
 
 it("Each alias is the name of a check", () => {
-  const aliases = Object.values(FAULTS).flatMap(({ checks = [] }) => checks);
+  const aliases = Object.values(FAULTS).flatMap((entry) => faultIn(entry).checks ?? []);
   expect(aliases.filter((alias) => !CHECKS.some(({ name }) => name === alias))).toEqual([]);
 });
 
@@ -20,11 +20,13 @@ it("The manual lists each class with its title, its checks, and whether a paste 
       checks?.match(/[\w-]+/g) ?? [],
     ]),
   ).toEqual(
-    Object.entries(FAULTS).map(([name, { title, checks = [] }]) => [
-      name,
-      title,
-      RULES.some(([fault]) => fault === name),
-      checks,
-    ]),
+    Object.entries(FAULTS)
+      .map(([name, entry]) => [name, faultIn(entry)] as const)
+      .map(([name, { title, checks = [] }]) => [
+        name,
+        title,
+        RULES.some(([fault]) => fault === name),
+        checks,
+      ]),
   );
 });

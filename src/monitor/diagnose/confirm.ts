@@ -1,6 +1,6 @@
 import { contains, formatIp, parseIPv4 } from "#model/ip/index.js";
 import { confirmOnBusybox, OPENWRT_BRIDGE } from "./busybox.js";
-import { FAULTS } from "./catalog/faults.js";
+import { FAULTS, faultIn } from "./catalog/faults.js";
 import type { Evidence } from "./paste/evidence.js";
 import { kindOfLink } from "./paste/links.js";
 import { ownerOf } from "./paste/owners.js";
@@ -29,7 +29,7 @@ export function withCommand(cause: WeighedCause, evidence: Evidence): Confirmabl
     return value == null ? undefined : typeof value === "string" ? value : formatIp(value);
   };
   const commands = candidates.slice(0, MAX_HOSTS).map((host) =>
-    commandFor(host, suspicion.command ?? FAULTS[fault].decide[0], evidence).replace(
+    commandFor(host, suspicion.command ?? faultIn(FAULTS[fault]).decide[0], evidence).replace(
       /\b[A-Z][A-Z-]+\b/g,
       (name) => {
         const value =
@@ -39,7 +39,7 @@ export function withCommand(cause: WeighedCause, evidence: Evidence): Confirmabl
       },
     ),
   );
-  const [command = FAULTS[fault].decide[0]] = commands;
+  const [command = faultIn(FAULTS[fault]).decide[0]] = commands;
   return { ...cause, hosts, command, runOn: candidates.filter((_, at) => commands[at] === command) };
 }
 

@@ -1,7 +1,7 @@
 import { maskOutput } from "#formats/secrets/index.js";
 import { type Group, grouped } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { FAULTS } from "./catalog/faults.js";
+import { FAULTS, faultIn } from "./catalog/faults.js";
 import { type ConfirmableCause, withCommand } from "./confirm.js";
 import { type Cause, type Diagnosis, type Quote, SURE, type Symptom } from "./diagnosis.js";
 import { askForLabels, findMissing, findPasted } from "./missing.js";
@@ -77,7 +77,7 @@ function causeOf(cause: ConfirmableCause, evidence: Evidence): Cause {
   const { fault, command, suspicion, hosts, doubt } = cause;
   const pasted = findPasted(cause, evidence);
   const lines = chooseLines(suspicion.lines);
-  const { title, checks = [], rival, decide } = FAULTS[fault];
+  const { title, checks = [], rival, decide } = faultIn(FAULTS[fault]);
   return {
     class: fault,
     title,

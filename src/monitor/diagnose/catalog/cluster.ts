@@ -1,3 +1,5 @@
+import type { FaultTable } from "./terms.js";
+
 /** Faults of the pod network, etcd and firewalls. */
 export const CLUSTER_FAULTS = {
   "nm-manages-cni": {
@@ -16,14 +18,14 @@ export const CLUSTER_FAULTS = {
       "that flannel has lost its interface or is waiting, for example on a webhook that rejects the node",
     ],
   },
-  "cni-routes-missing": {
+  "cni-routes-missing": ({ ip }) => ({
     title: "Missing routes to pods",
     rival: "The other nodes have left the cluster, or the output was truncated.",
     decide: [
-      "ip route; kubectl get nodes -o custom-columns=:metadata.name,:spec.podCIDR",
+      `${ip} route; kubectl get nodes -o custom-columns=:metadata.name,:spec.podCIDR`,
       "a node whose pod CIDR has no route",
     ],
-  },
+  }),
   "hostgw-dead-gateway": {
     title: "Unreachable host-gw gateway",
     checks: ["host-gw-across-segments"],
@@ -33,14 +35,14 @@ export const CLUSTER_FAULTS = {
       "a gateway that is not directly connected, or that no longer belongs to a node",
     ],
   },
-  "vtep-mac-mismatch": {
+  "vtep-mac-mismatch": ({ ip }) => ({
     title: "Wrong VXLAN endpoint entry",
     rival: "The tunnel's UDP port is blocked.",
     decide: [
       "ip link show type vxlan; kubectl get node NODE -o yaml | grep -i -e VtepMAC -e TunnelMAC",
-      "two different MAC addresses, or one that differs from `ip neigh` on the other nodes",
+      `two different MAC addresses, or one that differs from \`${ip} neigh\` on the other nodes`,
     ],
-  },
+  }),
   "vxlan-wrong-source": {
     title: "Wrong VXLAN source address",
     checks: ["flannel-link-ambiguous"],
@@ -98,15 +100,15 @@ export const CLUSTER_FAULTS = {
       "packets that leave one node but never reach the other node or its tunnel interface",
     ],
   },
-  "host-firewall-drops-cluster-ports": {
+  "host-firewall-drops-cluster-ports": ({ arp }) => ({
     title: "Firewall blocks a cluster port",
     checks: ["cluster-port-closed"],
-    rival: "The other host is down, so ARP requests for it get no reply.",
+    rival: `The other host is down, so ${arp} requests for it get no reply.`,
     decide: [
       "ping -c 1 ADDRESS; nc -vz ADDRESS PORT",
       "that `ping` works, while `nc` times out or reports `No route to host`",
     ],
-  },
+  }),
   "host-firewall-drops-pod-cidr": {
     title: "Firewall blocks the pod network",
     rival: "`bridge-nf-call-iptables` is off, so replies between pods on the same bridge bypass NAT.",
@@ -115,15 +117,15 @@ export const CLUSTER_FAULTS = {
       "a rising counter on a rule that blocks packets from the pod interface",
     ],
   },
-  "forward-drop": {
+  "forward-drop": ({ iptables, forwarding }) => ({
     title: "Host does not forward packets",
     checks: ["forward-drops-pods", "next-hop-does-not-forward"],
     rival: "The host has nothing to forward, or an earlier rule accepts the packets.",
     decide: [
-      "iptables -nvL FORWARD; sysctl net.ipv4.ip_forward",
-      "`ip_forward = 0`, or a rising counter on the chain policy or a REJECT rule",
+      `${iptables} -nvL FORWARD; sysctl ${forwarding}`,
+      `\`${forwarding} = 0\`, or a rising counter on the chain policy or a REJECT rule`,
     ],
-  },
+  }),
   "iptables-backend-mix": {
     title: "Both iptables backends have rules",
     checks: ["two-firewall-back-ends"],
@@ -159,4 +161,4 @@ export const CLUSTER_FAULTS = {
       "rising counters, and packets in one direction only",
     ],
   },
-} as const;
+} satisfies FaultTable;

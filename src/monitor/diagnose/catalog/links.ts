@@ -1,3 +1,5 @@
+import type { FaultTable } from "./terms.js";
+
 /** Faults of addresses, ARP and interfaces. */
 export const LINK_FAULTS = {
   "wrong-prefix-length": {
@@ -15,12 +17,12 @@ export const LINK_FAULTS = {
     rival: "The config files were edited but have not been applied yet.",
     decide: ["journalctl -b --grep ADDRESS", "that the host had the address, and which process removed it"],
   },
-  "duplicate-address": {
+  "duplicate-address": ({ solicit }) => ({
     title: "Duplicate IP address",
     checks: ["duplicate-address"],
     rival: "The hosts are on separate networks that use the same address range.",
-    decide: ["arping -c 3 -I INTERFACE ADDRESS", "replies from two MAC addresses"],
-  },
+    decide: [solicit("-c 3", "INTERFACE", "ADDRESS"), "replies from two MAC addresses"],
+  }),
   "node-ip-changed": {
     title: "Node IP has changed",
     checks: ["stated-address-missing"],
@@ -69,11 +71,11 @@ export const LINK_FAULTS = {
     rival: "kube-proxy has not created the rules for the Service.",
     decide: ["kubectl get pods,svc -A -o wide", "pod and Service addresses in the same range"],
   },
-  "docker-bridge-overlaps-route": {
+  "docker-bridge-overlaps-route": ({ ip }) => ({
     title: "Container bridge hides a network",
     rival: "The path beyond the gateway is broken.",
-    decide: ["ip route get ADDRESS", "that a LAN address is routed to the Docker bridge"],
-  },
+    decide: [`${ip} route get ADDRESS`, "that a LAN address is routed to the Docker bridge"],
+  }),
   "vip-on-two-hosts": {
     title: "Virtual IP on two hosts",
     checks: ["duplicate-address"],
@@ -109,15 +111,15 @@ export const LINK_FAULTS = {
       "advertisements with this `vrid` from a host outside the group",
     ],
   },
-  "host-answers-for-others": {
-    title: "Wrong host answers ARP",
+  "host-answers-for-others": ({ ip, arp }) => ({
+    title: `Wrong host answers ${arp}`,
     checks: ["one-mac-many-addresses", "proxy-arp-shared-prefix"],
     rival: "The router learns wrong MAC addresses from flannel's VXLAN traffic.",
     decide: [
-      "sysctl -a -r proxy_arp; ip neigh show proxy; ss -0p; kubectl get svc -A",
-      "`proxy_arp = 1`, a proxy entry, or a process with an ARP socket plus a Service that uses a node's address",
+      `sysctl -a -r proxy_arp; ${ip} neigh show proxy; ss -0p; kubectl get svc -A`,
+      `\`proxy_arp = 1\`, a proxy entry, or a process with an ${arp} socket plus a Service that uses a node's address`,
     ],
-  },
+  }),
   "arp-flux-same-subnet": {
     title: "Two NICs in one subnet",
     checks: ["overlapping-connected-prefixes"],
@@ -135,26 +137,26 @@ export const LINK_FAULTS = {
       "the address on `kube-ipvs0`, and `arp_ignore = 0`",
     ],
   },
-  "arp-off": {
-    title: "Host does not answer ARP",
+  "arp-off": ({ arp }) => ({
+    title: `Host does not answer ${arp}`,
     rival: "The setting is intentional, but the host that should answer instead does not.",
-    decide: ["tcpdump -ni any arp", "ARP requests for the host's address, but no replies"],
-  },
-  "foreign-neighbour": {
-    title: "Wrong ARP entry",
+    decide: ["tcpdump -ni any arp", `${arp} requests for the host's address, but no replies`],
+  }),
+  "foreign-neighbour": ({ arp, solicit }) => ({
+    title: `Wrong ${arp} entry`,
     checks: ["neighbour-not-owner"],
-    rival: "Another host sometimes answers ARP for ADDRESS. If so, the wrong entry will come back.",
-    decide: ["arping -b -c 3 -I INTERFACE ADDRESS", "replies from `HOST` only"],
-  },
-  "stale-neighbour-after-failover": {
-    title: "Stale ARP entry after failover",
+    rival: `Another host sometimes answers ${arp} for ADDRESS. If so, the wrong entry will come back.`,
+    decide: [solicit("-b -c 3", "INTERFACE", "ADDRESS"), "replies from `HOST` only"],
+  }),
+  "stale-neighbour-after-failover": ({ ip, arp, solicit }) => ({
+    title: `Stale ${arp} entry after failover`,
     checks: ["neighbour-not-owner"],
     rival: "Two hosts hold the address at once.",
     decide: [
-      "ip neigh; arping -c 3 -I INTERFACE ADDRESS",
+      `${ip} neigh; ${solicit("-c 3", "INTERFACE", "ADDRESS")}`,
       "that the cached MAC address differs from the one that replies",
     ],
-  },
+  }),
   "mac-moved": {
     title: "MAC address changed or moved",
     checks: ["neighbour-not-owner"],
@@ -180,11 +182,11 @@ export const LINK_FAULTS = {
     rival: "The port belongs to a bridge that no longer exists.",
     decide: ["journalctl -k --grep INTERFACE", "that the port was detached when the outage began"],
   },
-  "host-cut-off": {
+  "host-cut-off": ({ solicit }) => ({
     title: "Host is down or disconnected",
     rival: "The host is up, but its firewall blocks all traffic or its address has changed.",
-    decide: ["arping -c 3 -I INTERFACE ADDRESS", "no replies"],
-  },
+    decide: [solicit("-c 3", "INTERFACE", "ADDRESS"), "no replies"],
+  }),
   "l2-loop-mac-flap": {
     title: "Layer 2 loop",
     rival: "Two machines have the same MAC address, or a VM has migrated.",
@@ -207,4 +209,4 @@ export const LINK_FAULTS = {
       "different MTUs along the path, or no reply although a normal ping works",
     ],
   },
-} as const;
+} satisfies FaultTable;

@@ -1,10 +1,12 @@
+import type { FaultTable } from "./terms.js";
+
 /** Faults of routes and policy rules. */
 export const ROUTE_FAULTS = {
-  "no-default-route": {
+  "no-default-route": ({ ip }) => ({
     title: "No default route",
     rival: "The default route is in another table, or was left out of the paste.",
-    decide: ["ip route show table all default", "nothing"],
-  },
+    decide: [`${ip} route show table all default`, "nothing"],
+  }),
   "default-route-metric-tie": {
     title: "Default routes with equal metrics",
     checks: ["two-default-routes"],
@@ -19,11 +21,11 @@ export const ROUTE_FAULTS = {
     rival: "The gateway does not forward packets.",
     decide: ["ip route get 192.0.2.1", "a `src` address that the gateway has no route to"],
   },
-  "wrong-gateway": {
+  "wrong-gateway": ({ ip }) => ({
     title: "Wrong default gateway",
     rival: "The gateway address is correct, but the gateway is down.",
-    decide: ["ip neigh", "no entry for the gateway, or the MAC address of a host that is not a router"],
-  },
+    decide: [`${ip} neigh`, "no entry for the gateway, or the MAC address of a host that is not a router"],
+  }),
   "gateway-not-onlink": {
     title: "Gateway is not on-link",
     checks: ["next-hop-not-onlink"],
@@ -63,12 +65,12 @@ export const ROUTE_FAULTS = {
       "that the interface went down or was reconfigured, unless the route was changed manually",
     ],
   },
-  "route-shadows": {
+  "route-shadows": ({ ip }) => ({
     title: "Wrong route takes precedence",
     checks: ["route-refuses-host"],
     rival: "The route is intentional, and a firewall drops the packets.",
-    decide: ["ip route get ADDRESS", "that a host on the local subnet is not reached directly"],
-  },
+    decide: [`${ip} route get ADDRESS`, "that a host on the local subnet is not reached directly"],
+  }),
   "dhcp-route-blackhole": {
     title: "Bad route from DHCP",
     rival: "The route is correct, but the destination is down.",
@@ -77,22 +79,22 @@ export const ROUTE_FAULTS = {
       "that only the second ping gets a reply",
     ],
   },
-  "policy-rules-missing": {
+  "policy-rules-missing": ({ ip }) => ({
     title: "Missing policy rule",
     rival: "The output was truncated.",
-    decide: ["ip rule", "no rule for the table"],
-  },
-  "policy-rule-shadows-main": {
+    decide: [`${ip} rule`, "no rule for the table"],
+  }),
+  "policy-rule-shadows-main": ({ ip }) => ({
     title: "Policy rule overrides main table",
     rival: "A firewall rule or `rp_filter` drops the packets.",
     decide: [
-      "ip rule; ip route show table all; ip route get POD-IP from NODE-IP",
+      `${ip} rule; ${ip} route show table all; ${ip} route get POD-IP from NODE-IP`,
       "a rule before 32766 whose table has no route to the pod",
     ],
-  },
+  }),
   "networkd-flushed-foreign-config": {
     title: "networkd removed unmanaged configuration",
     rival: "The interface went down, and the kernel removed its routes.",
     decide: ["ip monitor route rule", "deletions when networkd restarts or `netplan apply` runs"],
   },
-} as const;
+} satisfies FaultTable;

@@ -12,7 +12,6 @@ import type { ArpAnswers } from "#model/probes/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { SUSPECTS } from "../hypotheses/all.js";
 import type { Hypothesis } from "../hypotheses/hypothesis.js";
-import { inIpv6Words } from "../hypotheses/ipv6-words.js";
 import type { SceneFlow } from "../scene/flows.js";
 import { buildScene, type Scene } from "../scene/scene.js";
 import { type Observed, observe } from "../scene/symptoms.js";
@@ -65,7 +64,12 @@ function keyOf({ class: name, hosts, standing, evidence, mend = [], isOfIpv6 }: 
   const operations = mend.flatMap((step) =>
     step.operations.map((each) => (isOfIpv6 ? inFamily(each, IPV6) : each)),
   );
-  return JSON.stringify([name, hosts, standing === "guess" || evidence[0], operations]);
+  return JSON.stringify([
+    name,
+    hosts,
+    standing === "guess" || [evidence[0]?.[0], evidence[0]?.[2]],
+    operations,
+  ]);
 }
 
 function join(own: Hypothesis, ofIpv6: Hypothesis | undefined): Hypothesis {
@@ -83,11 +87,10 @@ function join(own: Hypothesis, ofIpv6: Hypothesis | undefined): Hypothesis {
 
 /** A hypothesis about IPv6 views as one about their hosts. `putIn` changes only links and cables, which both families share. */
 function lift(hypothesis: Hypothesis): Hypothesis {
-  const { summary, evidence, subject, mend, takeOut, loses, mayLose, manual } = hypothesis;
+  const { summary, subject, mend, takeOut, loses, mayLose } = hypothesis;
   return {
     ...hypothesis,
-    summary: `IPv6: ${inIpv6Words(summary)}`,
-    evidence: evidence.map(([host, command, text]) => [host, inIpv6Words(command), text]),
+    summary: `IPv6: ${summary}`,
     loses: (flow) => isIPv6(flow.to) && loses?.(flow) === true,
     mayLose: (flow) => isIPv6(flow.to) && mayLose?.(flow) === true,
     ...(subject !== undefined && { subject: `IPv6 ${subject}` }),
@@ -96,12 +99,6 @@ function lift(hypothesis: Hypothesis): Hypothesis {
         host,
         operations: operations.map((each) => inFamily(each, IPV6)),
       })),
-    }),
-    ...(manual && {
-      manual: {
-        ...manual,
-        commands: manual.commands.map((each) => ({ ...each, command: inIpv6Words(each.command) })),
-      },
     }),
     ...(takeOut && {
       takeOut: (state) => {

@@ -16,6 +16,7 @@ import { shellQuote } from "#model/text/index.js";
 import { isSet } from "#simulate/live/index.js";
 import type { SceneFact } from "../scene/fact.js";
 import { dependsOn } from "../scene/flows.js";
+import { termsOn } from "../scene/routers.js";
 import { isRead, type Scene } from "../scene/scene.js";
 import { type FixStep, type Hypothesis, type Suspect, some } from "./hypothesis.js";
 import { findFailedAddresses, findSwitchedOff } from "./ipv6-addresses.js";
@@ -136,9 +137,12 @@ function double(scene: Scene, all: Group<PlacedAddress>): Hypothesis {
     hosts: ordered,
     runOn: [all[0].host.id],
     standing: "fault",
-    summary: `${some(ordered)} have ${isVirtual ? "the virtual IP " : ""}${formatIp(ip)} on the same segment. Traffic goes to whichever host answers ARP.${owner}`,
+    summary: `${some(ordered)} have ${isVirtual ? "the virtual IP " : ""}${formatIp(ip)} on the same segment. Traffic goes to whichever host answers ${termsOn(all[0].host).arp}.${owner}`,
     evidence: holders.map(factOf),
-    decide: [`arping -D -c 2 -I ${shellQuote(link)} ${formatIp(ip)}`, "a reply from another host"],
+    decide: [
+      termsOn(all[0].host).solicit("-D -c 2", shellQuote(link), formatIp(ip)),
+      "a reply from another host",
+    ],
     shown: scene.answers.heard.some((heard) => heard.ip === ip && heard.macs.length > 1)
       ? "Both hosts replied to the same ARP request."
       : undefined,

@@ -15,6 +15,7 @@ import { shellQuote } from "#model/text/index.js";
 import { answerArp, compileHost } from "#simulate/dataplane/index.js";
 import type { SceneFact } from "../scene/fact.js";
 import { dependsOn } from "../scene/flows.js";
+import { termsOn } from "../scene/routers.js";
 import { isRead, type Scene } from "../scene/scene.js";
 import { findAnsweringUnit } from "./answering-unit.js";
 import { type Astray, findAstray, forget } from "./astray.js";
@@ -61,7 +62,11 @@ function factOf({ holder, owner, mac, entry }: Astray): SceneFact {
   const ip = formatIp(owner.address.ip);
   return entry === null
     ? [holder.id, `arping ${ip}`, `reply from ${mac}`]
-    : [holder.id, "ip neigh", `${ip} dev ${entry.link} lladdr ${mac} ${entry.state.toUpperCase()}`];
+    : [
+        holder.id,
+        `${termsOn(holder).ip} neigh`,
+        `${ip} dev ${entry.link} lladdr ${mac} ${entry.state.toUpperCase()}`,
+      ];
 }
 
 function evidenceOf(astray: readonly Astray[]): readonly SceneFact[] {
@@ -98,7 +103,7 @@ function ask(
 ): Pick<Hypothesis, "decide" | "runOn"> {
   return {
     runOn: [holder.id],
-    decide: [`arping -b -c 3 -I ${shellQuote(via)} ${formatIp(owner.address.ip)}`, shows],
+    decide: [termsOn(holder).solicit("-b -c 3", shellQuote(via), formatIp(owner.address.ip)), shows],
   };
 }
 
@@ -149,15 +154,19 @@ function proxying(
     class: "host-answers-for-others",
     hosts: [host.id],
     standing: "fault",
-    summary: `Proxy ARP is enabled for \`${link.name}\` on \`${host.id}\`. It answers for ${some(answered.map(({ address }) => formatIp(address.ip)))} with ${link.mac}, competing with the real owners.`,
+    summary: `Proxy ${termsOn(host).arp} is enabled for \`${link.name}\` on \`${host.id}\`. It answers for ${some(answered.map(({ address }) => formatIp(address.ip)))} with ${link.mac}, competing with the real owners.`,
     evidence: [
       ...keys.map((key): SceneFact => [host.id, "sysctl", `net.ipv4.${key} = 1`]),
       ...entries.map(
-        ({ ip }): SceneFact => [host.id, "ip neigh show proxy", `${formatIp(ip)} dev ${link.name} proxy`],
+        ({ ip }): SceneFact => [
+          host.id,
+          `${termsOn(host).ip} neigh show proxy`,
+          `${formatIp(ip)} dev ${link.name} proxy`,
+        ],
       ),
       ...evidenceOf(astray),
     ],
-    rival: "The switch isolates its ports, and the hosts need proxy ARP to reach each other.",
+    rival: `The switch isolates its ports, and the hosts need proxy ${termsOn(host).arp} to reach each other.`,
     subject: "proxy",
     ...ask(
       { holder: asker.host, via: asker.link.name, owner: answered[0] },
@@ -183,7 +192,7 @@ function answering(scene: Scene, other: Host | undefined, astray: Group<Astray>)
     class: "host-answers-for-others",
     hosts: other === undefined ? [] : [other.id],
     standing: "fault",
-    summary: `${who} (${mac}) answers ARP for other hosts' addresses: ${addressesText(astray)}.${other === undefined ? "" : ` Its kernel does not proxy them, so the replies come from ${by}.`}`,
+    summary: `${who} (${mac}) answers ${termsOn(astray[0].holder).arp} for other hosts' addresses: ${addressesText(astray)}.${other === undefined ? "" : ` Its kernel does not proxy them, so the replies come from ${by}.`}`,
     evidence: [
       ...programs.map(
         ({ host, name, unit }): SceneFact => [
@@ -194,7 +203,7 @@ function answering(scene: Scene, other: Host | undefined, astray: Group<Astray>)
       ),
       ...evidenceOf(astray),
     ],
-    rival: "The machine has stopped answering, and the ARP entries are just stale.",
+    rival: `The machine has stopped answering, and the ${termsOn(astray[0].holder).arp} entries are just stale.`,
     ...ask(astray[0], `a reply from ${mac}`),
     takeOut: (snapshot) => fixed(snapshot, { mend: forget(astray) }),
     ...endReplies(scene, other, astray),
@@ -253,7 +262,7 @@ function foreign(astray: Group<Astray>): Hypothesis {
     class: "foreign-neighbour",
     hosts: holders,
     standing: "fault",
-    summary: `The ${entry?.state === "permanent" ? "permanent " : ""}ARP entry for ${formatIp(owner.address.ip)} on ${some(holders)} points to ${mac} instead of \`${owner.host.id}\`.`,
+    summary: `The ${entry?.state === "permanent" ? "permanent " : ""}${termsOn(owner.host).arp} entry for ${formatIp(owner.address.ip)} on ${some(holders)} points to ${mac} instead of \`${owner.host.id}\`.`,
     evidence: evidenceOf(astray),
     subject: formatIp(owner.address.ip),
     runOn: [holder.id],
@@ -270,7 +279,7 @@ function stale({ virtualAddresses }: Scene, astray: Group<Astray>): Hypothesis {
     class: isVirtual ? "stale-neighbour-after-failover" : "mac-moved",
     hosts: [...new Set([owner.host.id, ...holders])],
     standing: "fault",
-    summary: `${formatIp(owner.address.ip)} is now at ${owner.link.mac} (\`${owner.host.id}\`), but the ARP entry on ${some(holders)} still points to ${mac}. Packets are lost until the entry is refreshed.`,
+    summary: `${formatIp(owner.address.ip)} is now at ${owner.link.mac} (\`${owner.host.id}\`), but the ${termsOn(owner.host).arp} entry on ${some(holders)} still points to ${mac}. Packets are lost until the entry is refreshed.`,
     evidence: evidenceOf(astray),
     rival: `A second machine (${mac}) has the same IP address.`,
     ...ask(astray[0], `replies from ${owner.link.mac} only`),

@@ -2,6 +2,7 @@ import { formatSource, type Group, grouped, type Host } from "#model/index.js";
 import type { Hop } from "#simulate/dataplane/index.js";
 import { quoteRule } from "../scene/fact.js";
 import { lastDrop, type SceneFlow, touches, walk } from "../scene/flows.js";
+import { termsOn } from "../scene/routers.js";
 import type { Scene } from "../scene/scene.js";
 import type { Hypothesis, Suspect } from "./hypothesis.js";
 
@@ -57,7 +58,7 @@ function describeRule({ nodes }: Scene, same: Group<Drop>): Hypothesis {
     rival: "The packets are lost before they reach the rule.",
     decide: isNft
       ? ["nft monitor trace", "that this rule drops the packets (first mark them with `meta nftrace set 1`)"]
-      : ["iptables-save -c", "a rising counter on this rule"],
+      : [`${termsOn(host).iptables}-save -c`, "a rising counter on this rule"],
     ...(isAstray ? { mayLose: isLost } : { loses: isLost }),
   };
 }

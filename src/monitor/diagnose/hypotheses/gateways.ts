@@ -9,7 +9,7 @@ import {
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
-import { findMissedRouter } from "../scene/routers.js";
+import { findMissedRouter, termsOn } from "../scene/routers.js";
 import { isRead } from "../scene/scene.js";
 import { fixed, type Hypothesis, type Suspect } from "./hypothesis.js";
 
@@ -48,8 +48,8 @@ function otherGateway(
     standing: "oddity",
     summary: `\`${id}\` has \`${routeText(route)}\`, but its neighbours use a different gateway. The failing flows would work through that gateway.`,
     evidence: [
-      [id, "ip route", routeText(route)],
-      [model.host.id, "ip route", routeText(model.route)],
+      [id, `${termsOn(model.host).ip} route`, routeText(route)],
+      [model.host.id, `${termsOn(model.host).ip} route`, routeText(model.route)],
     ],
     mend: [
       {
@@ -82,7 +82,7 @@ export const suspectAdvertisements: Suspect = (scene) =>
         summary: `\`${id}\` lacks the default route that a router advertises to \`${neighbour.id}\`.${isIgnored ? " It ignores advertisements because it forwards." : ""}`,
         evidence: [
           [id, "sysctl", `${key} = ${accepts}, forwarding = ${forwards}`],
-          [neighbour.id, "ip route", `default via ${route.gateway} proto ra`],
+          [neighbour.id, `${termsOn(neighbour).ip} route`, `default via ${route.gateway} proto ra`],
         ],
         takeOut: (snapshot) =>
           fixed(snapshot, { mend: [{ host: id, operations: [{ kind: "route-append", route }] }] }),

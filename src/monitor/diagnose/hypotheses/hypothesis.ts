@@ -1,12 +1,12 @@
 import { type Host, type HostId, type Operation, type Snapshot, tryOperation } from "#model/index.js";
-import type { Ip, Mac } from "#model/ip/index.js";
+import { IPV4, IPV6, type Ip, type Mac } from "#model/ip/index.js";
 import { quoted, quotedAnd, shellQuote } from "#model/text/index.js";
-import { FAULTS, type FaultClass, type FaultDescription } from "../catalog/faults.js";
+import { FAULTS, type FaultClass, faultIn } from "../catalog/faults.js";
+import type { FaultDescription } from "../catalog/terms.js";
 import type { SceneFact } from "../scene/fact.js";
 import type { SceneFlow } from "../scene/flows.js";
 import type { Scene } from "../scene/scene.js";
 import type { Observed } from "../scene/symptoms.js";
-import { inIpv6Words } from "./ipv6-words.js";
 
 /** A possible cause, in a form that the simulator can evaluate. */
 export interface Hypothesis {
@@ -88,11 +88,11 @@ export type Suspect = (scene: Scene, observed: Observed) => readonly Hypothesis[
 
 /** The catalogue's entry for a hypothesis, with its values filled in. */
 export function faultOf(hypothesis: Hypothesis): Required<FaultDescription> {
-  const { title, checks = [], rival, decide, values } = { ...FAULTS[hypothesis.class], ...hypothesis };
-  const word = hypothesis.isOfIpv6 ? inIpv6Words : String;
+  const entry = faultIn(FAULTS[hypothesis.class], hypothesis.isOfIpv6 ? IPV6 : IPV4);
+  const { title, checks = [], rival, decide, values } = { ...entry, ...hypothesis };
   const fill = (text: string): string =>
-    word(text.replace(/\b[A-Z]+\b/g, (name) => shellQuote(values?.[name] ?? name)));
-  return { title: word(title), checks, rival: fill(rival), decide: [fill(decide[0]), fill(decide[1])] };
+    text.replace(/\b[A-Z]+\b/g, (name) => shellQuote(values?.[name] ?? name));
+  return { title, checks, rival: fill(rival), decide: [fill(decide[0]), fill(decide[1])] };
 }
 
 /** The state with one host changed. */

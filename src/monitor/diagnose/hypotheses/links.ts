@@ -14,7 +14,7 @@ import { isClusterLink } from "#model/nodes/index.js";
 import { shellQuote } from "#model/text/index.js";
 import type { SceneFact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";
-import { forwardingKey } from "../scene/routers.js";
+import { forwardingKey, termsOn } from "../scene/routers.js";
 import { isRead, type Scene } from "../scene/scene.js";
 import { type Hypothesis, type Suspect, some, withHost } from "./hypothesis.js";
 
@@ -93,11 +93,11 @@ function findNoArp(lan: readonly PlacedAddress[]): readonly Hypothesis[] {
       hosts: [host.id],
       subject: "flag",
       standing: "oddity",
-      summary: `ARP is disabled for \`${link.name}\` on \`${host.id}\`.`,
+      summary: `${termsOn(host).arp} is disabled for \`${link.name}\` on \`${host.id}\`.`,
       evidence: [[host.id, "ip link", `${link.name} has the flag NOARP`]],
-      rival: "ARP is disabled on purpose, but the static ARP entries are missing.",
+      rival: `${termsOn(host).arp} is disabled on purpose, but the static ${termsOn(host).arp} entries are missing.`,
       decide: [
-        `ip neigh show nud all dev ${shellQuote(link.name)}`,
+        `${termsOn(host).ip} neigh show nud all dev ${shellQuote(link.name)}`,
         "entries with the interface's own MAC address",
       ],
       mayLose: (flow) => touches(flow, host.id),
@@ -153,7 +153,7 @@ function findSettings({ nodes, files, gateways, family }: Scene, host: Host): re
     evidence: [[id, "sysctl", `${family.sysctlPrefix}${forwardingKey(host)} = 0`]],
     rival: "A firewall also drops the forwarded packets.",
     decide: [
-      "grep -r ip_forward /etc/sysctl.conf /etc/sysctl.d /usr/lib/sysctl.d",
+      `grep -r ${forwardingKey(host)} /etc/sysctl.conf /etc/sysctl.d /usr/lib/sysctl.d`,
       "the file that disables forwarding on each reload",
     ],
     mend: [{ host: id, operations: [{ kind: "sysctl", key: forwardingKey(host), value: 1 }] }],

@@ -27,6 +27,7 @@ import { nodeAddressOf } from "#model/nodes/index.js";
 import { shellQuote } from "#model/text/index.js";
 import type { SceneFact } from "../scene/fact.js";
 import { type SceneFlow, touches } from "../scene/flows.js";
+import { termsOn } from "../scene/routers.js";
 import { isRead, type Scene } from "../scene/scene.js";
 import { fixed, type Hypothesis, type Suspect, some } from "./hypothesis.js";
 
@@ -146,11 +147,11 @@ function findGaps(scene: Scene, from: End, peer: End): readonly Gap[] {
     kind: "route",
     holder,
     peer,
-    fact: [holder.id, "ip route", text],
+    fact: [holder.id, `${termsOn(holder).ip} route`, text],
     operations: [{ kind: "route-replace", route }],
     ...(tunnel === null &&
       !factsOfService(scene.unitOf(holder.id)).hasFlannel && {
-        command: `ip route replace ${formatPrefix(peer.subnet)} via ${formatIp(peer.address)}`,
+        command: `${termsOn(holder).ip} route replace ${formatPrefix(peer.subnet)} via ${formatIp(peer.address)}`,
       }),
   };
   // Without its route flannel has no entries either, and with `DirectRouting` it needs none.
@@ -180,7 +181,11 @@ function findVtepGap(holder: Host, { name: link }: Link, peer: End): readonly Ga
           "bridge fdb",
           remotes.length === 0 ? `no entry for ${mac}` : `${mac} dev ${link} dst ${remotes.join(" ")}`,
         ]
-      : [holder.id, "ip neigh", `${formatIp(ip)} dev ${link} lladdr ${neighbour?.mac ?? "(none)"}`];
+      : [
+          holder.id,
+          `${termsOn(holder).ip} neigh`,
+          `${formatIp(ip)} dev ${link} lladdr ${neighbour?.mac ?? "(none)"}`,
+        ];
   const operations: readonly Operation[] = [
     { kind: "neighbour-replace", neighbour: { link, ip, mac, state: "permanent", isProxy: false } },
     ...entries.map((entry) => ({ kind: "fdb-delete", entry }) as const),

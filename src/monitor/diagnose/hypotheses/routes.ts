@@ -17,8 +17,9 @@ import { contains, covers, formatIp, formatPrefix, type Ip } from "#model/ip/ind
 import { isClusterLink, nodeAddressOf } from "#model/nodes/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { isSet } from "#simulate/live/index.js";
-import { FAULTS } from "../catalog/faults.js";
+import { FAULTS, faultIn } from "../catalog/faults.js";
 import { sample, walk } from "../scene/flows.js";
+import { termsOn } from "../scene/routers.js";
 import type { Scene } from "../scene/scene.js";
 import type { Observed } from "../scene/symptoms.js";
 import { fixed, type Hypothesis, type Suspect, withHost } from "./hypothesis.js";
@@ -107,7 +108,8 @@ function isOfOwnNetwork({ neighboursOf, world }: Scene, host: Host, route: Route
   return isLocal && table === MAIN_TABLE && type === "unicast" && !isSet(route);
 }
 
-function overlapping({ id }: Host, route: Route, end: Ip): Hypothesis {
+function overlapping(view: Host, route: Route, end: Ip): Hypothesis {
+  const { id } = view;
   const isOthers = (other: Route): boolean => !isSameWay(other, route);
   return {
     class: mayHaveRole(route.link, "container-bridge") ? "docker-bridge-overlaps-route" : "route-shadows",
@@ -115,15 +117,16 @@ function overlapping({ id }: Host, route: Route, end: Ip): Hypothesis {
     hosts: [id],
     standing: "oddity",
     summary: `\`${route.link}\` on \`${id}\` uses ${formatPrefix(route.destination)}, so it captures traffic to ${formatIp(end)}, which is another host. Change the subnet in the software that creates this interface.`,
-    evidence: [[id, "ip route", routeText(route)]],
+    evidence: [[id, `${termsOn(view).ip} route`, routeText(route)]],
     rival: "The interface should lead to that host, but is not connected.",
-    decide: [`ip route get ${formatIp(end)}`, `\`dev ${route.link}\``],
+    decide: [`${termsOn(view).ip} route get ${formatIp(end)}`, `\`dev ${route.link}\``],
     takeOut: (snapshot) =>
       withHost(snapshot, id, (host) => ({ ...host, routes: host.routes.filter(isOthers) })),
   };
 }
 
-function gone({ id, routes }: Host, route: Route): Hypothesis {
+function gone(view: Host, route: Route): Hypothesis {
+  const { id, routes } = view;
   const instead = routes.find((other) => isSameDestination(other, route));
   const ofDefault = instead === undefined ? "no-default-route" : "wrong-gateway";
   return {
@@ -136,12 +139,12 @@ function gone({ id, routes }: Host, route: Route): Hypothesis {
       [id, "configuration", routeText(route)],
       [
         id,
-        "ip route",
+        `${termsOn(view).ip} route`,
         instead === undefined ? `no route to ${formatPrefix(route.destination)}` : routeText(instead),
       ],
     ],
-    rival: FAULTS["route-missing"].rival,
-    decide: FAULTS["route-missing"].decide,
+    rival: faultIn(FAULTS["route-missing"]).rival,
+    decide: faultIn(FAULTS["route-missing"]).decide,
     values: { INTERFACE: route.link ?? "route" },
     mend: [{ host: id, operations: [{ kind: "route-replace", route }] }],
   };
@@ -152,10 +155,11 @@ const BY_HAND = new Set(["boot", "static", "unspec"]);
 
 function shadowing(
   { clusters }: Scene,
-  { id }: Host,
+  view: Host,
   route: Route,
   { end, isStated }: { readonly end: Ip; readonly isStated: boolean },
 ): Hypothesis {
+  const { id } = view;
   const { table, destination, type, gateway, link, metric, protocol } = route;
   const isOfDaemon = !isStated && !BY_HAND.has(protocol);
   // No plan may touch a route that looks like the CNI's.
@@ -163,7 +167,7 @@ function shadowing(
     !isOfDaemon &&
     !isStated &&
     clusters.some((cluster) => roleOf(cluster, id) !== null && covers(cluster.podCidr, destination));
-  const command = shellCommand(["ip", "route", "del", ...routeText(route).split(" ")]);
+  const command = `${termsOn(view).ip} route del ${shellCommand(routeText(route).split(" "))}`;
   const origin = isOfDaemon
     ? ` The route comes from ${protocol === "ra" ? "a router advertisement" : `\`${protocol}\``}, which restores it if you delete it.`
     : isStated
@@ -186,37 +190,39 @@ function shadowing(
     hosts: [id],
     standing: "oddity",
     summary: `The route \`${routeText(route)}\` on \`${id}\` captures traffic to ${formatIp(end)}, which would be delivered without it.${origin}`,
-    evidence: [[id, "ip route", `${routeText(route)} proto ${protocol}`]],
-    decide: [`ip route get ${formatIp(end)}`, "this route"],
+    evidence: [[id, `${termsOn(view).ip} route`, `${routeText(route)} proto ${protocol}`]],
+    decide: [`${termsOn(view).ip} route get ${formatIp(end)}`, "this route"],
     ...(isOfDaemon || isManual ? { takeOut: (snapshot) => fixed(snapshot, { mend }) } : { mend }),
     ...(isManual && { manual: { summary: "Delete the route.", commands: [{ host: id, command }] } }),
     ...(isStated ? { changes: [{ hosts: id, routes: { remove: [formatPrefix(destination)] } }] } : {}),
   };
 }
 
-function ruleGone({ id }: Host, rule: Rule): Hypothesis {
+function ruleGone(view: Host, rule: Rule): Hypothesis {
+  const { id } = view;
   return {
     class: "policy-rules-missing",
     subject: ruleText(rule),
     hosts: [id],
     standing: "oddity",
     summary: `\`${id}\` is missing the policy rule \`${ruleText(rule)}\`.`,
-    evidence: [[id, "ip rule", `no rule ${ruleText(rule)}`]],
+    evidence: [[id, `${termsOn(view).ip} rule`, `no rule ${ruleText(rule)}`]],
     rival: "A VPN or CNI has moved the rule on purpose.",
     mend: [{ host: id, operations: [{ kind: "rule-add", rule }] }],
   };
 }
 
-function ruleWins({ id }: Host, rule: Rule, end: Ip): Hypothesis {
+function ruleWins(view: Host, rule: Rule, end: Ip): Hypothesis {
+  const { id } = view;
   return {
     class: "policy-rule-shadows-main",
     subject: ruleText(rule),
     hosts: [id],
     standing: "oddity",
     summary: `The policy rule \`${ruleText(rule)}\` on \`${id}\` captures traffic that the main table would deliver.`,
-    evidence: [[id, "ip rule", ruleText(rule)]],
+    evidence: [[id, `${termsOn(view).ip} rule`, ruleText(rule)]],
     rival: "The rule is intentional, but a route is missing from its table.",
-    decide: [`ip route get ${formatIp(end)}`, "a table other than main, or an error"],
+    decide: [`${termsOn(view).ip} route get ${formatIp(end)}`, "a table other than main, or an error"],
     mend: [{ host: id, operations: [{ kind: "rule-delete", rule }] }],
   };
 }

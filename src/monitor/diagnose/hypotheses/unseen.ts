@@ -119,7 +119,7 @@ function noWayBack(scene: Scene, host: Host, flows: readonly SceneFlow[]): reado
   } as const;
   const start = `\`${id}\` is reachable from its own segment, but not through a router.`;
   const login = `(log in with \`ssh -J ${findNeighbour(scene, host)?.host.id ?? "NEIGHBOUR"} ${id}\`)`;
-  const look = "ip -4 route";
+  const look = host.isIpv6View ? "ip -6 route" : "ip -4 route";
   return [
     {
       ...shared,

@@ -17,6 +17,7 @@ import { contains, prefix } from "#model/ip/index.js";
 import { CLUSTER_PORTS, nodeAddressOf } from "#model/nodes/index.js";
 import { servedPort } from "#monitor/verify/index.js";
 import { findInvariant } from "#plan/planner/index.js";
+import { termsOf } from "../catalog/terms.js";
 import { quoteRule, type SceneFact } from "./fact.js";
 import { lastDrop, outcomeOf, type SceneFlow } from "./flows.js";
 import { findMissedRouter, forwardingKey } from "./routers.js";
@@ -73,7 +74,8 @@ export function findBarrier(scene: Scene, flow: SceneFlow): SceneFact | null {
   const drop = lastDrop(scene.snapshot, flow);
   const host = drop && scene.snapshot.hosts.get(drop.host);
   if (drop?.filter !== undefined && host !== undefined) return quoteRule(host, drop.filter.source, drop.rule);
-  if (drop !== undefined && REFUSING.has(drop.rule)) return [drop.host, "ip route", drop.rule];
+  if (drop !== undefined && REFUSING.has(drop.rule))
+    return [drop.host, `${termsOf(scene.family).ip} route`, drop.rule];
   const deaf = flow.probe.kind === "tcp" ? undefined : scene.ownersOf(flow.to).find(ignoresPing);
   return deaf === undefined ? null : [deaf.id, "sysctl", `${scene.family.sysctlPrefix}${deafKey(deaf)} = 1`];
 }

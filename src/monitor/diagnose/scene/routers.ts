@@ -1,4 +1,5 @@
-import { type Host, isDefaultRoute, type Route } from "#model/index.js";
+import { familyOfHost, type Host, isDefaultRoute, type Route } from "#model/index.js";
+import { termsOf } from "../catalog/terms.js";
 import type { Scene } from "./scene.js";
 
 /** The sysctl that makes a host forward in the family of this view. */
@@ -24,4 +25,9 @@ export function findMissedRouter({ neighboursOf }: Scene, host: Host): MissedRou
         .map((route) => ({ neighbour: other.host, route: { ...route, link } })),
     ),
   )[0];
+}
+
+/** The tools and words for the family of this view. */
+export function termsOn(view: Host): ReturnType<typeof termsOf> {
+  return termsOf(familyOfHost(view));
 }
