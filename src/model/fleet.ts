@@ -1,4 +1,4 @@
-import type { Ip, Mac, Prefix } from "#model/ip/index.js";
+import type { Ip, Mac, OfIpv6, Prefix } from "#model/ip/index.js";
 import type { HostFacts, OperatingSystem } from "./host-facts.js";
 import type { AddressHolder } from "./host-setting.js";
 import type { HostId, LinkName, SegmentId } from "./identifiers.js";
@@ -156,7 +156,7 @@ export interface ClusterMember {
   /** The slice of the pod network of this node, or null: then it is taken in the order of members, servers first. */
   readonly podCidr: Prefix | null;
   /** The same for IPv6. */
-  readonly ipv6PodCidr?: Prefix;
+  readonly ipv6PodCidr?: OfIpv6<Prefix>;
   readonly source: Source;
 }
 

@@ -1,4 +1,4 @@
-import type { Ip, Prefix } from "#model/ip/index.js";
+import type { Ip, OfIpv6, Prefix } from "#model/ip/index.js";
 import type { EtcdMove } from "./etcd-state.js";
 import type { HostSetting } from "./host-setting.js";
 import type { LinkName } from "./identifiers.js";
@@ -31,7 +31,7 @@ export interface HostOwners {
    *
    * @internal
    */
-  readonly ipv6?: Pick<HostOwners, "podNetworks" | "statedPodRoutes" | "announced" | "nodeIp">;
+  readonly ipv6?: OfIpv6<Pick<HostOwners, "podNetworks" | "statedPodRoutes" | "announced" | "nodeIp">>;
   /** IPv6 is the first or only family of its cluster, so the API and the kubelets use it. */
   readonly isIpv6First?: true;
 }

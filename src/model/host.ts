@@ -1,4 +1,4 @@
-import type { Ip, Mac, Prefix } from "#model/ip/index.js";
+import type { Ip, Mac, OfIpv6, Prefix } from "#model/ip/index.js";
 import type { NodeComponent } from "./components.js";
 import type { EtcdHealth, EtcdMove } from "./etcd-state.js";
 import type { FileFacts } from "./file-facts.js";
@@ -30,7 +30,7 @@ export interface Host extends FileFacts {
    *
    * @internal
    */
-  readonly ipv6?: Ipv6Stack;
+  readonly ipv6?: OfIpv6<Ipv6Stack>;
   /** This value comes from `viewOf`: its addresses, routes and so on are those of IPv6. Otherwise they are IPv4's. */
   readonly isIpv6View?: true;
   readonly rules: readonly Rule[];

@@ -1,4 +1,4 @@
-import { familyOf, type Ip, isIPv6, type Mac, type Prefix } from "#model/ip/index.js";
+import { familyOf, type Ip, isIPv6, type Mac, type OfIpv6, type Prefix } from "#model/ip/index.js";
 import type {
   Address,
   AnnouncedAddress,
@@ -29,7 +29,7 @@ export type Operation =
   | { readonly kind: "link-set"; readonly link: LinkName; readonly attribute: string; readonly value: string }
   | StackOperation
   /** The same for IPv6: `ip -6`, or a sysctl below `net.ipv6.`. */
-  | { readonly kind: "ipv6"; readonly operation: StackOperation }
+  | { readonly kind: "ipv6"; readonly operation: OfIpv6<StackOperation> }
   | { readonly kind: "fdb-append"; readonly entry: FdbEntry }
   | { readonly kind: "fdb-delete"; readonly entry: FdbEntry }
   /** `ip link set dev BRIDGE type bridge fdb_flush`: permanent and static entries stay. */
@@ -79,7 +79,7 @@ export type Operation =
       readonly announced: AnnouncedAddress | null;
       readonly expected: OwnedPart;
       /** The same for IPv6; missing if that stays as it is. */
-      readonly ipv6?: OwnerResult;
+      readonly ipv6?: OfIpv6<OwnerResult>;
     };
 
 /** What an `owner-acts` leaves in one family. */

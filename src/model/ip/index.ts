@@ -38,6 +38,7 @@ export {
   LIMITED_BROADCAST,
   LOCALHOST,
   maskOf,
+  type OfIpv6,
   parseIPv4,
   parseNetmask,
   UNSPECIFIED,

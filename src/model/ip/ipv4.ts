@@ -18,6 +18,17 @@ export type IPv4 = ("isOpaque" extends keyof Opaque ? Opaque : number) & { reado
 /** An address of either family. Published values keep IPv6 under keys of its own, so their declarations have only IPv4 here. */
 export type Ip = IPv4 | ("isOpaque" extends keyof Opaque ? IPv6 : never);
 
+/** The value of such a key. Here it is `T`; the published declarations have IPv6 for each of its addresses. */
+export type OfIpv6<T> = "isOpaque" extends keyof Opaque ? T : WithIpv6<T>;
+
+type WithIpv6<T> = T extends IPv4
+  ? IPv6
+  : T extends string | number | ((...given: never) => unknown)
+    ? T
+    : T extends ReadonlyMap<infer K, infer V>
+      ? ReadonlyMap<WithIpv6<K>, WithIpv6<V>>
+      : { [K in keyof T]: WithIpv6<T[K]> };
+
 /** Brands an unsigned 32-bit number; the caller vouches for the range (it is folded into it). */
 export function ipv4(value: number): IPv4 {
   return (value >>> 0) as unknown as IPv4;

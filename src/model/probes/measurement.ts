@@ -1,4 +1,4 @@
-import type { Ip, Mac } from "#model/ip/index.js";
+import type { Ip, Mac, OfIpv6 } from "#model/ip/index.js";
 import type { NoSession } from "../host-session.js";
 import type { HostId } from "../identifiers.js";
 
@@ -51,7 +51,7 @@ export interface Measurement {
   readonly at: string;
   readonly pairs: readonly MeasuredPair[];
   /** Missing if there are none. */
-  readonly ipv6?: readonly MeasuredPair[];
+  readonly ipv6?: OfIpv6<readonly MeasuredPair[]>;
 }
 
 /** Who answered ARP requests, and which programs on the hosts may have. */

@@ -1,5 +1,5 @@
 import type { DnsServer, HostId } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import type { Ip, OfIpv6 } from "#model/ip/index.js";
 import type { MeasuredPair } from "#model/probes/index.js";
 import type { NeededComponent } from "./components.js";
 import type { ExpectedPair } from "./expect-pairs.js";
@@ -21,7 +21,7 @@ export interface EvaluatedPairs<To extends Ip = Ip> {
 /** The pairs of IPv4, and all else that was measured. */
 export interface Verification extends EvaluatedPairs {
   /** Missing if no host has IPv6. */
-  readonly ipv6?: EvaluatedPairs;
+  readonly ipv6?: OfIpv6<EvaluatedPairs>;
   /** The DNS servers of the senders; missing if none was queried. */
   readonly dns?: readonly (DnsServer & { readonly from: HostId })[];
   /** The Kubernetes components of the senders; missing if none was found. */
