@@ -1,11 +1,23 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { type Flow, type Host, type Snapshot, type StagedHost, snapshotIn, viewOf } from "#model/index.js";
-import { FAMILIES, familyOf } from "#model/ip/index.js";
+import {
+  type Flow,
+  type Host,
+  mapHosts,
+  type Snapshot,
+  type StagedHost,
+  snapshotIn,
+  viewOf,
+  withView,
+} from "#model/index.js";
+import { FAMILIES, familyOf, formatIp, IPV6 } from "#model/ip/index.js";
 import { askPhases, findChanges, type PhaseQuestion, stageChange } from "#plan/search/index.js";
 import { evaluateOne, ownedAddresses } from "#simulate/dataplane/index.js";
+import { filtersOf } from "../../../test/firewall-builder.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../test/ipv6-builder.js";
+import { runIpv6, withIpv6 } from "../../../test/ipv6-builder.js";
+import { randomSource } from "../../../test/lab/random-source.js";
+import { fill, some } from "../../../test/netfilter/phrases.js";
 import { runs } from "../../../test/property-runs.js";
 import { buildProve } from "./proof.js";
 import { rateMeasured } from "./rate-measured.js";
@@ -71,6 +83,42 @@ const sites = fc
     });
   });
 
+const MATCH =
+  "<!;;> <-s $address/64;-d $address/64;-s $address/127;-s $address;-s $own;-d $own;-s fe80::/10>";
+const RULES = [
+  `-A <INPUT;FORWARD;OUTPUT> ${MATCH} -j <DROP;DROP;ACCEPT>`,
+  `-A <INPUT;OUTPUT> ${MATCH} -p ipv6-icmp -m icmp6 --icmpv6-type <128;129;135;136> -j DROP`,
+  "-A <INPUT;FORWARD> -m conntrack --ctstate <INVALID;NEW> -j DROP",
+  "-t raw -A PREROUTING ! -d ff00::/8 -m rpfilter --invert -j DROP",
+  `-t nat -A POSTROUTING ${MATCH} -j <MASQUERADE;SNAT --to-source $own>`,
+  "-t nat -A <PREROUTING;OUTPUT> -d $address -j DNAT --to-destination $address",
+];
+const SOURCE_ROUTE =
+  "route <default;fd00::/8;$address/128> from <$address/128;$own/128;fd11::/64;fd12::/64;fd22::/64> <blackhole;via fe80::1 dev e0>";
+
+/** Gives both ends the same ip6tables rules and source-specific routes. Nodes mostly draw alike, so that they stay in one class. */
+function withPolicies(ends: readonly [Snapshot, Snapshot], seed: number): readonly [Snapshot, Snapshot] {
+  const views = ends.flatMap((end) => [...snapshotIn(end, IPV6).hosts.values()]);
+  const addresses = ownedAddresses(views).map(formatIp);
+  const add = (host: Host): Host => {
+    const random = randomSource(seed + (seed % 4 === 0 || host.id === "r" ? host.id.charCodeAt(0) : 0));
+    const own = ownedAddresses(views.filter(({ id }) => id === host.id)).map(formatIp);
+    const draw = (phrase: string): string =>
+      fill(random, { addresses, own, links: [], ports: [], macs: [] }, phrase);
+    const rules = some(random.between(0, 2), () => draw(random.pick(RULES)));
+    const route = draw(
+      host.id === "r" ? SOURCE_ROUTE.replace("fe80::1 dev e0", "fe80::9 dev e1") : SOURCE_ROUTE,
+    );
+    const routed = random.chance(0.3) ? runIpv6(host, route) : host;
+    return withView(routed, { ...viewOf(routed, IPV6), ...filtersOf(host, rules, IPV6) });
+  };
+  return [mapHosts(ends[0], add), mapHosts(ends[1], add)];
+}
+
+const changes = fc
+  .tuple(fc.tuple(sites, sites), fc.option(fc.nat(), { freq: 4 }))
+  .map(([ends, seed]) => (seed === null ? ends : withPolicies(ends, seed)));
+
 function statesOf(hosts: readonly StagedHost[]): readonly (readonly Host[])[] {
   return hosts.reduce<readonly (readonly Host[])[]>(
     (all, { stages }) => all.flatMap((state) => stages.map((stage) => [...state, stage])),
@@ -97,7 +145,7 @@ function isSafeByBruteForce({ hosts, whole, segments, demandOf }: PhaseQuestion)
 it("The proof of a dual-stack phase equals brute force, and each counterexample names a state that fails", () => {
   const seen = new Set<string>();
   fc.assert(
-    fc.property(sites, sites, fc.array(fc.nat(7), { minLength: 4, maxLength: 4 }), (before, after, cuts) => {
+    fc.property(changes, fc.array(fc.nat(7), { minLength: 4, maxLength: 4 }), ([before, after], cuts) => {
       const found = findChanges(before, after);
       if (found.kind !== "found") throw new Error(JSON.stringify(found));
       const asked = {
@@ -128,7 +176,7 @@ it("The proof of a dual-stack phase equals brute force, and each counterexample 
         fails({ ...before, hosts: new Map(state.map((host) => [host.id, host])) }, answer.witness.flow),
       ).toBe(true);
     }),
-    { numRuns: runs(300) },
+    { numRuns: runs(400) },
   );
   expect(seen).toEqual(new Set(["proved", "hazard"]));
 });
