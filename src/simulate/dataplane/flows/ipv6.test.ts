@@ -60,7 +60,7 @@ describe("an IPv6 ping", () => {
     const a = [...ROUTED.a, "addr fd09::a/128 dev e1", "route default via fd00:1::1 src fd09::a"];
     expect(evaluateOne(fleet({ ...ROUTED, a }), hostId("a"), ip("fd00:2::b")).verdicts).toEqual([
       "delivered",
-      "lost",
+      "lost-reply",
     ]);
   });
 
