@@ -19,6 +19,7 @@ import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
 import { proveDraft } from "./draft-order.js";
 import { expectFlows } from "./expected-flows.js";
 import { findLostAttribute, findLostRouteOption } from "./find-lost-attribute.js";
+import { findLostTunnelEnd } from "./find-lost-tunnel-end.js";
 import { findRefusedPeer } from "./find-refused-peer.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
 import { involveSwitches, type SwitchedOrder } from "./involve-switches.js";
@@ -99,6 +100,7 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
   const touched =
     findTouchedLease(task, found.changes) ??
     findUnknownCable(before.segments, found.changes) ??
+    findLostTunnelEnd(before, found.changes) ??
     findLostAttribute(found.changes);
   if (touched !== null) return unproved(touched);
   if (found.changes.length === 0 && task.changesBeside !== true) return { kind: "nothing-to-do" };

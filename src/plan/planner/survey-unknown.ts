@@ -4,6 +4,7 @@ import { findChanges, findOtherCni, joinWiring } from "#plan/search/index.js";
 import { findBrokenFlows } from "./broken-flows.js";
 import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
 import { findLostAttribute } from "./find-lost-attribute.js";
+import { findLostTunnelEnd } from "./find-lost-tunnel-end.js";
 import { describeAll, describeOtherCni, type PlanTask } from "./find-plan.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
 import { noteBackends } from "./note-backends.js";
@@ -33,7 +34,9 @@ export function surveyUnknown(task: Omit<PlanTask, "strategies">): Survey {
   const unprovable = changes.filter(
     (change) =>
       change.stages.some(isUnmodelled) ||
-      (findUnknownCable(ends.before.segments, [change]) ?? findLostAttribute([change])) !== null,
+      (findUnknownCable(ends.before.segments, [change]) ??
+        findLostTunnelEnd(ends.before, [change]) ??
+        findLostAttribute([change])) !== null,
   );
   const becoming = [...ends.after.hosts.values()].filter((host) => isUnmodelled(host));
   const leased = findLeaseChanges(ends, changes);
