@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readNetworkd } from "#formats/networkd/index.js";
 import { readNixos } from "#formats/nixos/index.js";
+import { readSysctlFiles } from "#formats/sysctl/index.js";
 import { type ConfigFormat, linkName, linkSysctl, statedIpv6, treeOf } from "#model/index.js";
 import { bootFiles } from "../../test/real-tools/evaluate.js";
 import { describeIpv6 } from "../../test/real-tools/ipv6-trials.js";
@@ -138,4 +139,13 @@ it.each([
   const text = nix(`interfaces.e0.useDHCP = true; interfaces.e1.useDHCP = true; ${more}`);
   const { ipv6Daemons = [] } = readNixos(treeOf(new Map([["m.nix", text]])), "m.nix");
   expect(ipv6Daemons.map(({ link }) => link)).toEqual(links);
+});
+
+it("sysctl.d reports an IPv6 key that no step holds", () => {
+  const files = new Map([
+    ["etc/sysctl.conf", "net.ipv6.conf.all.use_tempaddr = 2\nnet.ipv6.conf.e0.mtu = 1300\n"],
+  ]);
+  expect(readSysctlFiles(treeOf(files), "etc").issues).toMatchObject([
+    { isOfIpv6: true, source: { line: 2 } },
+  ]);
 });
