@@ -217,7 +217,7 @@ export { lookUpGateway } from "./kernel/fib-check.js";
 export { isDiscard, scopeNumber } from "./kernel/fib-lookup.js";
 export { isBalanced } from "./kernel/ipv6-routes.js";
 export type { Refusal } from "./kernel/refusal.js";
-export { lastingIpv6, subnetOfIpv6 } from "./lasting-ipv6.js";
+export { isPrivateLink, lastingIpv6, subnetOfIpv6 } from "./lasting-ipv6.js";
 export {
   acceptsRouters,
   isOfIpv4,

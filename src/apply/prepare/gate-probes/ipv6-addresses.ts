@@ -4,15 +4,16 @@ import {
   fixedIpv6,
   type Host,
   type HostId,
-  hasRole,
   isCniLink,
-  isTransientLink,
+  isPrivateLink,
   type LinkName,
+  lastingIpv6,
   linkOf,
   type Snapshot,
+  subnetOfIpv6,
   viewOf,
 } from "#model/index.js";
-import { formatIp, formatPrefix, IPV6, prefix } from "#model/ip/index.js";
+import { formatIp, IPV6 } from "#model/ip/index.js";
 import { wiringPartOf } from "#plan/search/index.js";
 import { findFarAddresses } from "#simulate/boot/index.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
@@ -43,7 +44,7 @@ export function listPingedAddresses(
     hosts.flatMap((host) =>
       describe(
         host,
-        fixedIpv6(host).filter(({ ip }) => !far.has(ip)),
+        fixedIpv6(host).filter(({ ip, link }) => !far.has(ip) && !isPrivateLink(link)),
         true,
       ),
     ),
@@ -60,9 +61,7 @@ export function listPingedAddresses(
 
 /** An interface loses its IPv6 if it goes down or joins a master. It may be left behind if it loses a port or its IPv4. */
 function listKept({ changes }: ReadyPlan, host: Host): readonly PingedAddress[] {
-  const lasting = (host.ipv6?.addresses ?? []).filter(
-    ({ scope, origin, isDeprecated }) => scope === "global" && origin !== "temporary" && !isDeprecated,
-  );
+  const lasting = lastingIpv6(host.ipv6?.addresses);
   if (lasting.length === 0) return [];
   const stages = changes.get(host.id)?.stages ?? [];
   const [start, target] = [stages[0], stages.at(-1)];
@@ -76,16 +75,11 @@ function listKept({ changes }: ReadyPlan, host: Host): readonly PingedAddress[] 
   );
 }
 
-/** Many hosts have the same addresses for their containers, guests and Services, and those of pods come and go. */
+/** The addresses on a CNI's interfaces come and go with the pods. */
 function describe(host: Host, addresses: readonly Address[], isPlanned: boolean): readonly PingedAddress[] {
-  return addresses.flatMap(({ link, ip, length, origin }) => {
-    const isPrivate =
-      isCniLink(link) ||
-      isTransientLink(link) ||
-      hasRole(link, "container-bridge", "guest-bridge", "service");
-    if (isPrivate || !linkOf(host, link)?.hasCarrier) return [];
-    // DHCPv6 hands out single addresses, and leaves the subnet to the router; RFC 5942, 5.
-    const network = formatPrefix(prefix(ip, origin === "dynamic" && length === IPV6.bits ? 64 : length));
-    return { host: host.id, address: formatIp(ip), network, link, isPlanned };
+  return addresses.flatMap((address) => {
+    const { link, ip } = address;
+    if (isCniLink(link) || !linkOf(host, link)?.hasCarrier) return [];
+    return { host: host.id, address: formatIp(ip), network: subnetOfIpv6(address), link, isPlanned };
   });
 }
