@@ -1,4 +1,4 @@
-import { DEFAULT_MTU, type HostId, hasRole, ok, type Result, roleOfLink } from "#model/index.js";
+import { DEFAULT_MTU, distinctBy, type HostId, hasRole, ok, type Result, roleOfLink } from "#model/index.js";
 import { formatIp, offsetIp, parseIPv4 } from "#model/ip/index.js";
 import { askHost, type NoAnswer } from "./ask-host.js";
 import { askPings, SMALL_PING, STARTING_MS } from "./ask-pings.js";
@@ -7,7 +7,6 @@ import type { SessionOf } from "./session.js";
 
 /** A running pod with a network of its own. */
 export interface RunningPod {
-  /** IPv4, if it has both families. */
   readonly address: string;
   readonly mtu: number;
   /** Its name in /run/netns; missing if the login cannot enter it. */
@@ -18,6 +17,8 @@ export interface RunningPod {
 export interface NodePods {
   /** The oldest first, where that is known: they are the least likely to end. */
   readonly pods: readonly RunningPod[];
+  /** The same at their IPv6 addresses, if `pods` has IPv4 ones. */
+  readonly ipv6Pods?: readonly RunningPod[];
   /** The node's own addresses. */
   readonly addresses: readonly string[];
   readonly isRoot: boolean;
@@ -58,11 +59,19 @@ export async function findPods(
   const isHidden = entered.value.length === 0 && links.length > 0;
   const candidates = isHidden ? [...new Set([...known, ...listNeighbours(lines)])] : [];
   const readings = await askPings(sessionOf, node, { addresses: candidates, manner: SMALL_PING });
-  const answering = candidates.filter((address) => readings.get(address)?.kind === "delivered");
-  // Interfaces of pods of which none answers are a fault, not a sign that the pods are gone.
-  const outside = isHidden && answering.length === 0 ? known : answering;
+  const [pods = [], ipv6Pods] = [false, true]
+    .map((isIpv6) => {
+      const isOwn = (address: string): boolean => address.includes(":") === isIpv6;
+      const answering = candidates.filter((each) => isOwn(each) && readings.get(each)?.kind === "delivered");
+      // Interfaces of pods of which none answers are a fault, not a sign that the pods are gone.
+      const outside = isHidden && answering.length === 0 ? known.filter(isOwn) : answering;
+      const inside = entered.value.filter(({ address }) => isOwn(address));
+      return [...inside, ...outside.map((address) => ({ address, mtu: smallestMtu(links) }))];
+    })
+    .filter(({ length }) => length > 0);
   return ok({
-    pods: [...entered.value, ...outside.map((address) => ({ address, mtu: smallestMtu(links) }))],
+    pods,
+    ...(ipv6Pods && { ipv6Pods }),
     addresses: listAddresses(lines).flatMap(({ link, address }) =>
       roleOfLink(link)?.certainty !== "reserved" || hasRole(link, "mesh-vpn") ? address : [],
     ),
@@ -101,13 +110,18 @@ async function enterPods(
   return answer.ok ? ok(answer.value.stdout.split(/^pod /m).flatMap(parsePod)) : answer;
 }
 
-/** A CNI may put the MTU on the default route instead of the interface. */
+/** One entry for each family of its first interface. A CNI may put the MTU on the default route instead of the interface. */
 function parsePod(text: string): readonly RunningPod[] {
   const [namespace = "", ...lines] = text.split("\n");
   const [first] = listAddresses(lines);
   if (first === undefined) return [];
   const own = lines.filter((line) => line.startsWith("default ") || line.split(/[:@] ?/)[1] === first.link);
-  return [{ namespace, address: first.address, mtu: smallestMtu(own) }];
+  const addresses = listAddresses(lines).flatMap(({ link, address }) => (link === first.link ? address : []));
+  return distinctBy(addresses, (each) => each.includes(":")).map((address) => ({
+    namespace,
+    address,
+    mtu: smallestMtu(own),
+  }));
 }
 
 function listAddresses(lines: readonly string[]): readonly { link: string; address: string }[] {
@@ -131,5 +145,5 @@ function listNeighbours(lines: readonly string[]): readonly string[] {
     .flatMap((line) => parseIPv4(/ src (\S+)/.exec(line)?.[1] ?? "") ?? [])
     .flatMap((bridge) => [1, 2, 3, 4].map((offset) => formatIp(offsetIp(bridge, offset))));
   const ofIpv4 = [...new Set([...seen.sort(), ...guessed])];
-  return (ofIpv4.length > 0 ? ofIpv4 : ofIpv6.sort()).slice(0, 4 * PINGS_AT_ONCE);
+  return [ofIpv4, ofIpv6.sort()].flatMap((all) => all.slice(0, 4 * PINGS_AT_ONCE));
 }

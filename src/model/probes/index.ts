@@ -17,6 +17,6 @@ export {
   type ProbeKind,
   parseProbe,
 } from "./measurement.js";
-export { type NamedTarget, nameTarget, PUBLIC_DOMAIN, readNamedTarget } from "./named-target.js";
+export { type NamedTarget, nameTarget, OVER, PUBLIC_DOMAIN, readNamedTarget } from "./named-target.js";
 export { readCellTarget, sizedCell } from "./released-cell-target.js";
 export { readWorkloadTarget, type WorkloadTarget } from "./workload-target.js";

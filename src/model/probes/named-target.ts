@@ -30,6 +30,9 @@ const FORMS = {
   lacp: ["an LACP partner on each port of ", ""],
 } as const;
 
+/** Follows a node or a Service in a subject, for the second family of dual-stack pods or of that Service. @verbatim */
+export const OVER = { ipv4: " over IPv4", ipv6: " over IPv6" } as const;
+
 /** What a cell tests if that is more than a packet from a host to a fixed address. */
 export interface NamedTarget {
   readonly kind: keyof typeof FORMS;

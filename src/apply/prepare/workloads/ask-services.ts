@@ -1,11 +1,12 @@
 import { ASK_KUBECTL } from "#hosts/discover/index.js";
 import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
-import { grouped, type HostId } from "#model/index.js";
-import { familyOf, formatIp, parseIp } from "#model/ip/index.js";
+import type { HostId } from "#model/index.js";
+import { familyOf, formatIp, IPV6, type Ip, parseIp } from "#model/ip/index.js";
+import { OVER } from "#model/probes/index.js";
 
 /** A Service that has a ready endpoint, with the TCP port on which it is probed. */
 export interface ProbedService {
-  /** `NAMESPACE/NAME`. */
+  /** `NAMESPACE/NAME`. A dual-stack Service is listed again, with its second family after that. */
   readonly name: string;
   readonly port: number;
   /** null, like `nodePort`, if only nodes with one of its pods serve it: that pod may move. */
@@ -14,6 +15,7 @@ export interface ProbedService {
   /** null if it is not a LoadBalancer; empty while it waits for an address. */
   readonly balancers: readonly string[] | null;
   readonly isDns: boolean;
+  readonly isIpv6?: true;
 }
 
 /** How pods reach the API. */
@@ -89,22 +91,25 @@ function parseService(fields: readonly string[]): readonly ProbedService[] {
     .map(([, port, , nodePort]) => ({ port: Number(port), nodePort: Number(nodePort) || null }))
     .sort(webFirst);
   if (chosen === undefined) return [];
-  return [
-    {
-      name,
+  // One answer is enough for a probe, so each family has its own.
+  const [clusterIps, balancers] = [addressesIn(inner), addressesIn(outer)];
+  const families = [...new Set([...clusterIps, ...balancers].map(familyOf))];
+  return families.map((family, index) => {
+    const own = (all: readonly Ip[]) => all.filter((ip) => familyOf(ip) === family).map(formatIp);
+    return {
+      name: index === 0 ? name : name + OVER[family === IPV6 ? "ipv6" : "ipv4"],
       port: chosen.port,
-      clusterIp: internal === "Local" ? null : (addressesIn(inner)[0] ?? null),
+      clusterIp: internal === "Local" ? null : (own(clusterIps)[0] ?? null),
       nodePort: external === "Local" ? null : chosen.nodePort,
-      balancers: type === "LoadBalancer" ? addressesIn(outer) : null,
+      balancers: type === "LoadBalancer" ? own(balancers) : null,
       isDns: app === "kube-dns" && chosen.port === 53,
-    },
-  ];
+      ...(family === IPV6 && { isIpv6: true }),
+    };
+  });
 }
 
-/** Those in the family of the first: one answer is enough for a probe, so a second family would hide a fault. */
-function addressesIn(list: string): readonly string[] {
-  const all = list.split(" ").flatMap((word) => parseIp(word) ?? []);
-  return (grouped(all, familyOf)[0] ?? []).map(formatIp);
+function addressesIn(list: string): readonly Ip[] {
+  return list.split(" ").flatMap((word) => parseIp(word) ?? []);
 }
 
 function webFirst(a: { readonly port: number }, b: { readonly port: number }): number {

@@ -1,6 +1,12 @@
-import { findPods, type NoAnswer, type RunningPod, type SessionOf } from "#hosts/probe/index.js";
+import {
+  findPods,
+  type NoAnswer,
+  type NodePods,
+  type RunningPod,
+  type SessionOf,
+} from "#hosts/probe/index.js";
 import { cached, err, type HostId, hostId, ok, type Result } from "#model/index.js";
-import type { Cell, ProbePath, WorkloadTarget } from "#model/probes/index.js";
+import { type Cell, OVER, type ProbePath, type WorkloadTarget } from "#model/probes/index.js";
 import { askPolicies, askServices } from "./ask-services.js";
 import { say } from "./messages.js";
 
@@ -34,7 +40,7 @@ export function viewWorkloads(sessionOf: SessionOf, cells: readonly WorkloadCell
   const policies = new Map<string, Promise<boolean>>();
   const knownOn = (node: HostId): readonly string[] =>
     cells.flatMap(({ target, path }) =>
-      isToPod(target) && target.subject === node ? (path?.address ?? []) : [],
+      isToPod(target) && nodeOf(target) === node ? (path?.address ?? []) : [],
     );
   return {
     podsOn: (node) => cached(pods, node, () => findPods(sessionOf, node, knownOn(node))),
@@ -82,8 +88,20 @@ async function findReceivers(
   if (kind === "address" || kind === "cluster-dns") return ok([{ address: subject }]);
   if (kind === "api") return ok([{ address: subject, port: 443 }]);
   if (!isToPod(cell.target)) return findServiceEnds(view, cell);
-  const node = await view.podsOn(hostId(subject));
-  return node.ok ? ok(node.value.pods) : node;
+  const node = await view.podsOn(nodeOf(cell.target));
+  if (!node.ok) return node;
+  return ok(
+    subject.endsWith(OVER.ipv6) ? (node.value.ipv6Pods ?? stillKnown(cell, node.value)) : node.value.pods,
+  );
+}
+
+/** Pods that run but have lost their IPv6 are a fault, not gone. */
+function stillKnown({ path }: WorkloadCell, { pods }: NodePods): readonly Receiver[] {
+  return path !== undefined && pods.some(({ namespace }) => namespace) ? [path] : [];
+}
+
+function nodeOf({ subject }: WorkloadTarget): HostId {
+  return hostId(subject.replace(OVER.ipv6, ""));
 }
 
 /** During a renumbering, kube-proxy may serve node ports at either address of its node. */
@@ -104,7 +122,7 @@ async function findServiceEnds(
   }
   if (nodePort === null) return ok([]);
   const node = await view.podsOn(hostId(host));
-  const isServed = (address: string): boolean => address.includes(":") === (clusterIp ?? "").includes(":");
+  const isServed = (address: string): boolean => address.includes(":") === (service.isIpv6 ?? false);
   return node.ok
     ? ok(node.value.addresses.filter(isServed).map((address) => ({ address, port: nodePort })))
     : node;

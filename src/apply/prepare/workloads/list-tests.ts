@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import { type Cell, type NamedTarget, nameTarget } from "#model/probes/index.js";
+import { type Cell, type NamedTarget, nameTarget, OVER } from "#model/probes/index.js";
 import type { ClusterWorkloads } from "./survey-workloads.js";
 
 /** A cell of workloads, with what invariants and gaps are matched against. */
@@ -65,8 +65,12 @@ function listFromNode(cluster: ClusterWorkloads, from: HostId): readonly Workloa
   const peers = listPeers(cluster, from);
   const toPods = (...kinds: readonly Target["kind"][]): readonly Target[] =>
     peers.flatMap((node) => {
-      const address = cluster.nodes.get(node)?.pods[0]?.address ?? "";
-      return kinds.map((kind) => ({ kind, subject: node, node, address }));
+      const { pods = [], ipv6Pods: [second] = [] } = cluster.nodes.get(node) ?? {};
+      const ends = [
+        { subject: node, address: pods[0]?.address ?? "" },
+        ...(second ? [{ subject: node + OVER.ipv6, address: second.address }] : []),
+      ];
+      return ends.flatMap((end) => kinds.map((kind) => ({ kind, node, ...end })));
     });
   const ofPods = [
     ...(hasSender ? toPods("to-pod-port") : []),
@@ -97,12 +101,12 @@ function listServices({ api, dns, services }: ClusterWorkloads): readonly Target
 
 function listExposed({ services, nodes }: ClusterWorkloads, chosen: readonly HostId[]): readonly Target[] {
   const withPort = services.filter(({ nodePort }) => nodePort !== null).slice(0, MAX.nodePorts);
-  const ports = chosen.flatMap((node) => {
-    const address = nodes.get(node)?.addresses[0] ?? "";
-    return withPort.map(
-      ({ name }): Target => ({ kind: "node-port", subject: `${name} on ${node}`, node, address }),
-    );
-  });
+  const ports = chosen.flatMap((node) =>
+    withPort.map(({ name, isIpv6 = false }): Target => {
+      const address = nodes.get(node)?.addresses.find((each) => each.includes(":") === isIpv6) ?? "";
+      return { kind: "node-port", subject: `${name} on ${node}`, node, address };
+    }),
+  );
   const balanced = services.flatMap(({ name, balancers }): readonly Target[] =>
     balancers?.[0] === undefined ? [] : [{ kind: "load-balancer", subject: name, address: balancers[0] }],
   );
