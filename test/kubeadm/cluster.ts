@@ -94,5 +94,5 @@ export class KubeadmSite extends Site {
 const SUM = `{ sent[$2]++; if ($3 > slowest[$2]) slowest[$2] = $3; if ($4 != "ok") print "failed", $2, $1, $4 }
 END { for (kind in sent) print "sum", kind, sent[kind], slowest[kind] + 0 }`;
 
-const EVIDENCE = `uname -n; ip -br -4 address; ip route
+const EVIDENCE = `uname -n; ip -br address; ip route; ip -6 route
 { journalctl -q -n 20 -u kubelet; tail -n 5 /var/log/requests.log /var/log/pods/*/*/*.log; } | cut -c 1-400`;

@@ -9,6 +9,8 @@ export interface KubeadmOptions {
   /** A few lower-case letters. */
   readonly name: string;
   readonly servers: number;
+  /** The primary one first; by default only IPv4. */
+  readonly families?: Families;
   readonly proxyMode?: ProxyMode;
   /** Who routes to the pods of other nodes; by default netplan. */
   readonly podRoutes?: "netplan" | "daemon";
@@ -18,6 +20,8 @@ export interface KubeadmOptions {
   readonly log?: string;
 }
 
+type Families = readonly [4 | 6, ...(4 | 6)[]];
+
 export const REQUEST_SECONDS = 3;
 
 const ROUTERS = ["gw", "gw2"];
@@ -26,6 +30,8 @@ const ROUTERS = ["gw", "gw2"];
 export function kubeadmDesign(options: KubeadmOptions): SiteDesign {
   const servers = Array.from({ length: options.servers }, (_, index) => `cp${index + 1}`);
   const nodes = [...servers, "w1"];
+  const { families = [4] } = options;
+  const logins = inFamily("root@10.10.0.11 root@10.50.0.1 root@10.50.0.2", families[0]);
   const routed = options.podRoutes === "daemon" ? [] : nodes;
   return {
     name: options.name,
@@ -33,16 +39,28 @@ export function kubeadmDesign(options: KubeadmOptions): SiteDesign {
     source: (tree) => {
       const files = [...nodes, ...ROUTERS, "desk"].map((host) => [
         `${host}/50-lan.yaml`,
-        netplan(host, routed),
+        netplan(host, routed, families),
       ]);
-      writeFiles(tree, { "lab.yaml": fleet(servers), ...Object.fromEntries(files) });
+      writeFiles(tree, { "lab.yaml": fleet(servers, families), ...Object.fromEntries(files) });
       return { file: join(tree, "lab.yaml"), tree };
     },
     filesOf: (host) => (nodes.includes(host) ? nodeFiles(options) : []),
     units: Object.fromEntries(nodes.map((node) => [node, "kubelet"])),
-    discover: (site) =>
-      site.sh(`pointsman init root@10.10.0.11 root@10.50.0.1 root@10.50.0.2 --ssh-config "$SSH_CONFIG"`),
+    discover: (site) => site.sh(`pointsman init ${logins} --ssh-config "$SSH_CONFIG"`),
   };
+}
+
+/** A text with the twins of its addresses: `2001:db8:10::11/64` for `10.10.0.11/24`, and `fd00:244:0:11::/64` for its pods. */
+export function inFamily(text: string, family: 4 | 6): string {
+  if (family === 4) return text;
+  return text
+    .replace("10.244.0.0/16", "fd00:244::/56")
+    .replace("10.96.0.0/12", "fd00:96::/112")
+    .replace("10.96.0.10", "fd00:96::a")
+    .replaceAll("10.96.0.", "fd00:96::")
+    .replace(/10\.244\.(\d+)\.0/g, "fd00:244:0:$1::")
+    .replace(/10\.(\d+)\.0\./g, "2001:db8:$1::")
+    .replaceAll("/24", "/64");
 }
 
 /** The last byte of a host's address, and the third of its pods'. */
@@ -50,10 +68,15 @@ function numberOf(host: string): number {
   return { gw: 1, gw2: 2, desk: 10, w1: 21 }[host] ?? 10 + Number(host.slice(2));
 }
 
-function netplan(host: string, routed: readonly string[]): string {
+function netplan(host: string, routed: readonly string[], families: Families): string {
+  const each = (text: string): readonly string[] => families.map((family) => inFamily(text, family));
+  const more = families.includes(6) ? "      accept-ra: false\n" : "";
   const link = (name: string, network: string): string =>
-    `    ${name}:\n      addresses: [${network}.${numberOf(host)}/24]\n`;
-  const route = (to: string, via: string): string => `        - to: ${to}\n          via: ${via}\n`;
+    `    ${name}:\n      addresses: [${each(`${network}.${numberOf(host)}/24`)
+      .map((ip) => (ip.includes(":") ? `"${ip}"` : ip))
+      .join(", ")}]\n${more}`;
+  const route = (to: string, via: string): string =>
+    each(`        - to: ${to}\n          via: ${via}\n`).join("");
   const network = host === "desk" ? "10.50.0" : "10.10.0";
   const start = `network:\n  version: 2\n  ethernets:\n${link("eth0", network)}`;
   if (ROUTERS.includes(host)) return `${start}${link("eth1", "10.50.0")}`;
@@ -62,7 +85,12 @@ function netplan(host: string, routed: readonly string[]): string {
   return `${start}      routes:\n${route("default", `${network}.1`)}${toPods.join("")}`;
 }
 
-function fleet(servers: readonly string[]): string {
+function fleet(servers: readonly string[], families: Families): string {
+  const networks = (ipv4: string): string => families.map((family) => inFamily(ipv4, family)).join();
+  const sysctls = {
+    "net.ipv4.ip_forward": 1,
+    ...(families.includes(6) && { "net.ipv6.conf.all.forwarding": 1 }),
+  };
   const nodes = [...servers, "w1"];
   const host = (name: string, more: object) => [
     name,
@@ -75,7 +103,7 @@ function fleet(servers: readonly string[]): string {
     operator: "desk",
     hosts: Object.fromEntries([
       ...nodes.map((name) => host(name, { role: "node" })),
-      ...ROUTERS.map((name) => host(name, { role: "router", sysctls: { "net.ipv4.ip_forward": 1 } })),
+      ...ROUTERS.map((name) => host(name, { role: "router", sysctls })),
       host("desk", { role: "other" }),
     ]),
     segments: {
@@ -87,19 +115,25 @@ function fleet(servers: readonly string[]): string {
         distribution: "kubeadm",
         servers,
         agents: ["w1"],
-        podCidr: "10.244.0.0/16",
-        serviceCidr: "10.96.0.0/12",
+        podCidr: networks("10.244.0.0/16"),
+        serviceCidr: networks("10.96.0.0/12"),
       },
     },
   });
 }
 
-const nodeFiles = ({ requestSeconds = REQUEST_SECONDS }: KubeadmOptions): readonly LabFile[] => [
+const nodeFiles = ({
+  requestSeconds = REQUEST_SECONDS,
+  families = [4],
+}: KubeadmOptions): readonly LabFile[] => [
   { path: "/usr/local/lib/request-seconds", mode: 0o644, text: `${requestSeconds}\n` },
-  { path: "/etc/resolv.conf", mode: 0o644, text: "nameserver 10.50.0.1\n" },
+  { path: "/etc/resolv.conf", mode: 0o644, text: inFamily("nameserver 10.50.0.1\n", families[0]) },
   ...["client.py", "workload.yaml"].map((name) => ({
     path: `/usr/local/lib/${name}`,
     mode: 0o644,
-    text: readFileSync(new URL(name, import.meta.url), "utf8"),
+    text: inFamily(readFileSync(new URL(name, import.meta.url), "utf8"), families[0]).replace(
+      "WEB_ADDRESSES",
+      families.map((family) => inFamily("10.96.0.80", family)).join('", "'),
+    ),
   })),
 ];

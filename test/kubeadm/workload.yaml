@@ -34,7 +34,9 @@ kind: Service
 metadata: { name: web }
 spec:
   type: NodePort
+  ipFamilyPolicy: PreferDualStack
   clusterIP: 10.96.0.80
+  clusterIPs: ["WEB_ADDRESSES"]
   selector: { app: web }
   ports: [{ port: 80, targetPort: 8080, nodePort: 30080 }]
 ---

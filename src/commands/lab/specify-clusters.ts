@@ -12,15 +12,19 @@ import {
 import {
   type Cluster,
   type ClusterMember,
+  clustersIn,
   DISTRIBUTIONS,
   err,
+  familiesOfCluster,
   type Host,
   linkOf,
   MAIN_TABLE,
+  networksOf,
   ok,
   type Result,
   roleOf,
   type Snapshot,
+  snapshotIn,
 } from "#model/index.js";
 import { covers, formatIp, formatPrefix, type Prefix } from "#model/ip/index.js";
 import { assignLeases } from "#simulate/boot/index.js";
@@ -70,6 +74,31 @@ export function specifyCluster(
   snapshot: Snapshot,
   proxyMode: ProxyMode,
 ): Result<LabCluster, string> {
+  let nodes: readonly LabNode[] = [];
+  for (const family of familiesOfCluster(cluster)) {
+    const own = specifyNodes(clustersIn([cluster], family)[0] ?? cluster, snapshotIn(snapshot, family));
+    if (!own.ok) return own;
+    nodes = own.value.map((node, index) => joinFamilies(nodes[index], node));
+  }
+  const [first, ...others] = nodes;
+  if (first?.isServer !== true) return err("it has no server");
+  const list = (key: "podCidr" | "serviceCidr"): string => networksOf(cluster, key).map(formatPrefix).join();
+  return ok({
+    nodes: [first, ...others],
+    podCidr: list("podCidr"),
+    serviceCidr: list("serviceCidr"),
+    proxyMode,
+  });
+}
+
+function joinFamilies(primary: LabNode | undefined, node: LabNode): LabNode {
+  if (primary === undefined) return node;
+  const unrouted = [...primary.unrouted, ...node.unrouted];
+  return { ...primary, secondAddress: node.address, podCidr: `${primary.podCidr},${node.podCidr}`, unrouted };
+}
+
+/** Takes the views of one family. */
+function specifyNodes(cluster: Cluster, snapshot: Snapshot): Result<readonly LabNode[], string> {
   const { leases, issues } = assignLeases(withRoutedSubnets(cluster, snapshot), cluster.podCidr);
   if (issues.length > 0) return err("its `podCidr` is too small for all nodes");
   const nodes: LabNode[] = [];
@@ -87,10 +116,7 @@ export function specifyCluster(
       unrouted: unrouted.map((peer) => formatPrefix(peer.subnet)),
     });
   }
-  const [first, ...others] = nodes;
-  if (first?.isServer !== true) return err("it has no server");
-  const [podCidr, serviceCidr] = [formatPrefix(cluster.podCidr), formatPrefix(cluster.serviceCidr)];
-  return ok({ nodes: [first, ...others], podCidr, serviceCidr, proxyMode });
+  return ok(nodes);
 }
 
 /** Where the fleet file gives a node no pod subnet, the routes of other hosts may. */

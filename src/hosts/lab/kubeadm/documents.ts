@@ -50,13 +50,15 @@ export function joinDocument(
   };
 }
 
-function registration({ address, hasDefaultRoute }: LabNode): object {
+/** A kubelet detects only one address, and prefers IPv4. */
+function registration({ address, secondAddress, hasDefaultRoute }: LabNode): object {
+  const nodeIp = [address, secondAddress ?? []].flat().join();
   return {
     imagePullPolicy: "Never",
     // They are about this machine, not about the node.
     ignorePreflightErrors: ["SystemVerification", "NumCPU", "Mem"],
     taints: [],
-    kubeletExtraArgs: flags(hasDefaultRoute ? {} : { "node-ip": address }),
+    kubeletExtraArgs: flags(hasDefaultRoute && !nodeIp.includes(":") ? {} : { "node-ip": nodeIp }),
   };
 }
 
@@ -80,7 +82,7 @@ function clusterConfiguration(cluster: LabCluster): object {
 }
 
 function endpointOf({ nodes: [first] }: LabCluster): string {
-  return `${first.address}:6443`;
+  return first.address.includes(":") ? `[${first.address}]:6443` : `${first.address}:6443`;
 }
 
 function flags(values: Readonly<Record<string, string>>): readonly object[] {

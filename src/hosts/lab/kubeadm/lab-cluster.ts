@@ -4,7 +4,7 @@ import type { HostId } from "#model/index.js";
 export const PROXY_MODES = ["iptables", "nftables"] as const;
 export type ProxyMode = (typeof PROXY_MODES)[number];
 
-/** A cluster that kubeadm sets up once its hosts have booted. */
+/** A cluster that kubeadm sets up once its hosts have booted. With two families, each CIDR is a pair with a comma, as for kubeadm. */
 export interface LabCluster {
   /** All others join the first, which is a server. */
   readonly nodes: readonly [LabNode, ...LabNode[]];
@@ -18,6 +18,8 @@ export interface LabNode {
   readonly host: HostId;
   readonly isServer: boolean;
   readonly address: string;
+  /** In the other family of a dual-stack cluster. */
+  readonly secondAddress?: string;
   /** Without one, the kubelet must be told its address. */
   readonly hasDefaultRoute: boolean;
   readonly mtu: number;

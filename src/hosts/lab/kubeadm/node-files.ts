@@ -10,11 +10,12 @@ export const NODE_INIT = `${FOLDER}/init`;
 
 /** What packages and an administrator put on a node before kubeadm runs. */
 export function nodeFiles(cluster: LabCluster, node: LabNode): readonly LabFile[] {
+  const ofIpv6 = cluster.podCidr.includes(":") ? "net.ipv6.conf.all.forwarding = 1\n" : "";
   return [
     programFile(NODE_INIT, standinText("kubeadm/init")),
     programFile(`${FOLDER}/pod-routes`, standinText("kubeadm/pod-routes")),
     programFile("/usr/local/bin/crictl", standinText("kubeadm/crictl")),
-    plainFile("/etc/sysctl.d/10-kubernetes.conf", "net.ipv4.ip_forward = 1\n"),
+    plainFile("/etc/sysctl.d/10-kubernetes.conf", `net.ipv4.ip_forward = 1\n${ofIpv6}`),
     plainFile("/etc/containerd/config.toml", CONTAINERD),
     plainFile("/etc/cni/net.d/10-pods.conflist", podNetwork(node)),
     plainFile("/etc/kubernetes/manifests/.kubelet-keep", ""),
@@ -31,7 +32,7 @@ export function nodeFiles(cluster: LabCluster, node: LabNode): readonly LabFile[
 }
 
 function podNetwork({ podCidr, mtu }: LabNode): string {
-  const ipam = { type: "host-local", subnet: podCidr };
+  const ipam = { type: "host-local", ranges: podCidr.split(",").map((subnet) => [{ subnet }]) };
   const plugins = [
     { type: "bridge", bridge: "cni0", isDefaultGateway: true, hairpinMode: true, mtu, ipam },
     { type: "portmap", capabilities: { portMappings: true } },
@@ -40,7 +41,11 @@ function podNetwork({ podCidr, mtu }: LabNode): string {
 }
 
 function podNetworkUnit({ podCidr }: LabCluster, { unrouted }: LabNode): string {
-  const rule = `POSTROUTING -s ${podCidr} ! -d ${podCidr} -j MASQUERADE`;
+  const masquerading = podCidr.split(",").map((pods) => {
+    const tool = pods.includes(":") ? "ip6tables" : "iptables";
+    const rule = `POSTROUTING -s ${pods} ! -d ${pods} -j MASQUERADE`;
+    return `ExecStartPre=${tool} -w -t nat -A ${rule}\nExecStopPost=-${tool} -w -t nat -D ${rule}`;
+  });
   return `[Unit]
 Description=Pod network (stand-in of Pointsman's lab for the daemon of a CNI)
 Before=kubelet.service
@@ -48,9 +53,8 @@ Before=kubelet.service
 [Service]
 RemainAfterExit=yes
 Restart=on-failure
-ExecStartPre=iptables -w -t nat -A ${rule}
 ExecStart=${unrouted.length === 0 ? "true" : [`${FOLDER}/pod-routes`, ...unrouted].join(" ")}
-ExecStopPost=-iptables -w -t nat -D ${rule}
+${masquerading.join("\n")}
 `;
 }
 

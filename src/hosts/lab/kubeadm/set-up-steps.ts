@@ -58,11 +58,13 @@ const CONFIGURATION = "/run/kubeadm-lab.yaml";
  * the kubelet has created the Node.
  */
 function kubeadm({ podCidr }: LabNode, command: string): string {
+  const podCIDRs = podCidr.split(",");
+  const patch = JSON.stringify({ spec: { podCIDR: podCIDRs[0], podCIDRs } });
   return `install -m 600 /dev/null ${CONFIGURATION}
 cat >${CONFIGURATION}
 kubeadm ${command} --config ${CONFIGURATION}
 for _ in $(seq 60); do
-  kubectl --kubeconfig /etc/kubernetes/kubelet.conf patch node "$(uname -n | tr A-Z a-z)" -p '{"spec":{"podCIDR":"${podCidr}"}}' && exit
+  kubectl --kubeconfig /etc/kubernetes/kubelet.conf patch node "$(uname -n | tr A-Z a-z)" -p '${patch}' && exit
   sleep 1
 done
 exit 1`;
