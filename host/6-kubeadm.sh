@@ -25,7 +25,8 @@ checked_kubeadm_line() {
   shift
   are_addresses "$@" && trouble=''
 }
-are_addresses() { for word; do case $word in *[!0-9.]*) return 1 ;; ?*.?*.?*.?*) ;; *) return 1 ;; esac; done; }
+are_addresses() { for word; do case $word in *[!0-9a-f.:]*) return 1 ;; *:*:*) ;; *[!0-9.]*) return 1 ;; ?*.?*.?*.?*) ;; *) return 1 ;; esac; done; }
+family_of() { case $1 in *:*) say -6 ;; *) say -4 ;; esac; }
 has_manifest() { [ -f "$KUBE/manifests/$1.yaml" ]; }
 manifest_flag() { sed -n "s/^ *- [\"']*--$2=\([^\"'[:space:]]*\).*/\1/p" "$KUBE/manifests/$1.yaml" 2>/dev/null | tail -n 1; }
 # Asks this server itself, because admin.conf may name one that is down.
@@ -42,7 +43,7 @@ kubeadm_snapshot() {
   df -Pk "$data" "$ETCD_SNAPSHOTS" | awk -v size="${size%%"$TAB"*}" 'NR > 1 && $4 < 3 * size { exit 1 }' ||
     { say "too little space for a snapshot of etcd in $data and $ETCD_SNAPSHOTS"; return 1; }
   said=$(own_api --request-timeout "$(start_seconds)s" -n kube-system exec "etcd-$node_name" -- \
-    etcdctl --cacert "$authority" --cert "$client.crt" --key "$client.key" snapshot save "$data/pointsman.db" 2>&1) ||
+    etcdctl --endpoints "https://$(etcd_host):2379" --cacert "$authority" --cert "$client.crt" --key "$client.key" snapshot save "$data/pointsman.db" 2>&1) ||
     { say "cannot save a snapshot of etcd: ${said##*"$NL"}"; return 1; }
   mv -f "$data/pointsman.db" "$ETCD_SNAPSHOTS/.pointsman" && mv -f "$ETCD_SNAPSHOTS/.pointsman" "$ETCD_SNAPSHOTS/$ID.db"
 }
@@ -76,8 +77,8 @@ sign_again() {
     openssl x509 -CA "${1%/*}/ca.crt" -CAkey "${1%/*}/ca.key" -set_serial "0x$(openssl rand -hex 16)" -clrext -preserve_dates -extfile "$R/extensions"
 }
 
-# kubeadm-move FROM TO [FROM TO...]: replaces this node's address (which may stay) and those of the servers in its files, and restarts
-# their readers. `rewritten` lists the files until then, so that a rollback finishes whatever was interrupted.
+# kubeadm-move FROM TO [FROM TO...]: replaces this node's address (which may stay), those of the servers and its own of the other family in its
+# files, and restarts their readers. `rewritten` lists the files until then, so that a rollback finishes whatever was interrupted.
 kubeadm_move() {
   [ "$state" != reverting ] || [ -e "$R/unsettled" ] || return 0
   outdated=$(outdated_files "$1" "$2")
@@ -109,7 +110,7 @@ outdated_files() {
   done
 }
 # Remembers the lines of $1 that name a new address before the move, such as one of `certSANs`. A rollback leaves them alone.
-note_listed() { [ "$state" = reverting ] || [ -e "$(listed_in "$1")" ] || grep -Fw "$(printf '%.0s%s\n' $pairs)" >"$(listed_in "$1")" || :; }
+note_listed() { [ "$state" = reverting ] || [ -e "$(listed_in "$1")" ] || grep -Fiw "$(printf '%.0s%s\n' $pairs)" >"$(listed_in "$1")" || :; }
 listed_in() { say "$R/listed-$(say "$1" | tr / -)"; }
 rewrite_files() {
   for file in $outdated; do ! renumber "$file" <"$file" >/dev/null || filter_file "$file" renumber "$file" || return; done
@@ -120,7 +121,7 @@ rewrite_files() {
 # Whether a kubelet without `--node-ip` would go from $1 to $2. It prefers the address of its name, and then the first of the link, which
 # may be a virtual one (pkg/kubelet/nodestatus/setters.go).
 would_detect() {
-  ! within "$1" "$(resolve "$node_name")" && ip -o -4 addr show | awk -v own="$2/" 'seen[$2]++ && index($4, own) == 1 { exit 1 }'
+  ! within "$1" "$(resolve "$node_name")" && ip -o "$(family_of "$2")" addr show | awk -v own="$2/" 'seen[$2]++ && index($4, own) == 1 { exit 1 }'
 }
 # Copies the text of file $1 with the addresses of $pairs replaced, and fails if it has none. A name such as 10.0.0.1.example stays.
 # So does a line that has both addresses. Of /etc/hosts, only the line of the control plane's name is the cluster's.
@@ -128,25 +129,37 @@ would_detect() {
 renumber() {
   awk -v pairs="$pairs" -v only="$([ "${1:-}" != /etc/hosts ] || say " $(api_name) ")" \
     -v listed="$([ "${state:-}" != reverting ] || listed_in "${1:-}")" '
-    BEGIN { for (at = split(pairs, word, " "); at > 0; at -= 2) if (word[at - 1] != word[at]) to[word[at - 1]] = word[at] }
+    function key(token, group, count, at, zeros, all) { # the same for each spelling of an IPv6 address
+      if ((count = split(tolower(token), group, ":")) < 3) return token
+      for (at = 1; at <= count; at++) zeros -= group[at] != ""
+      for (at = 1; at <= count; at++) {
+        if (group[at] == "") { for (; zeros > -8; zeros--) all = all ":"; continue }
+        sub(/^0+/, "", group[at]); all = all ":" group[at]
+      }
+      return all
+    }
+    function replace(letters, tokens, has, at, token, text) {
+      for (at = split($0, tokens, "[^" letters "]+"); at > 0; at--) has[key(tokens[at])] = 1
+      for (text = ""; match($0, "[" letters "]+"); $0 = substr($0, RSTART + RLENGTH)) {
+        token = substr($0, RSTART, RLENGTH); at = key(token)
+        if ((token ~ /:/) == (letters ~ /:/) && (at in to) && !(key(to[at]) in has)) { token = to[at]; found = 1 }
+        text = text substr($0, 1, RSTART - 1) token
+      }
+      $0 = text $0
+    }
+    BEGIN { for (at = split(pairs, word, " "); at > 0; at -= 2) if (word[at - 1] != word[at]) to[key(word[at - 1])] = word[at] }
     BEGIN { while (listed != "" && (getline line <listed) > 0) stays[line]++ }
     /account-issuer|oidc-issuer|api-audiences|providerID/ { print; if (/name:/ && (getline) > 0) print; next }
     stays[$0]-- > 0 { print; next }
     { names = $0 " "; gsub(/[^A-Za-z0-9.-]+/, " ", names) }
     only != "" && !index(names, only) { print; next }
-    {
-      for (text = ""; match($0, /[A-Za-z0-9.-]+/); $0 = substr($0, RSTART + RLENGTH)) {
-        token = substr($0, RSTART, RLENGTH)
-        if (token in to && !index(" " names, " " to[token] " ")) { token = to[token]; found = 1 }
-        text = text substr($0, 1, RSTART - 1) token
-      }
-      print text $0
-    }
+    { replace("A-Za-z0-9.-"); replace("A-Za-z0-9:.-"); print }
     END { exit !found }'
 }
-api_name() { api_hosts | grep -m 1 '[A-Za-z]'; }
-api_hosts() { cat "$KUBE/admin.conf" "$KUBE/kubelet.conf" 2>/dev/null | sed -n 's,^ *server: *"*https://\([A-Za-z0-9.-]*\).*,\1,p'; }
-resolve() { [ -z "$1" ] || timeout 5 getent ahostsv4 "$1" | awk '!seen[$1]++ { print $1 }'; }
+api_name() { api_hosts | grep -v : | grep -m 1 '[A-Za-z]'; }
+api_hosts() { cat "$KUBE/admin.conf" "$KUBE/kubelet.conf" 2>/dev/null | sed -n 's,^ *server: *"*https://,,p' | sed '/^\[/!s/[^A-Za-z0-9.-].*//; s/^\[//; s/].*//'; }
+api_addresses() { api_hosts | grep -e : -e '^[0-9.]*$'; resolve "$(api_name)"; }
+resolve() { [ -z "$1" ] || timeout 5 getent ahosts "$1" | awk '!seen[$1]++ { print $1 }'; }
 # Ends program $1 on the host's network, if an argument contains $2. The API server closes its port at once, and then waits a minute for
 # its watches. None of these programs loses data if it is killed.
 stop_container() {
@@ -187,8 +200,12 @@ movable() {
   ! say "$node_name" | renumber >/dev/null || refuse "the node's name is its address, and Kubernetes cannot rename a node"
   ! resolve "$(api_name)" | renumber >/dev/null || renumber /etc/hosts </etc/hosts >/dev/null ||
     refuse "DNS resolves \`$(api_name)\` to a server that moves: list that name in /etc/hosts on all nodes during the change"
+  second=$(for word; do [ "$(family_of "$word")" = "$(family_of "$1")" ] || printf '%s ' "$word"; done)
+  ! { api_addresses; cat "$KUBE/manifests/etcd.yaml" "$KUBE/manifests/kube-apiserver.yaml" 2>/dev/null; } | (pairs=$second && renumber >/dev/null) ||
+    refuse "the API or etcd uses ${second%% *}, but in the cluster's second family only the kubelet's address can move"
+  [ -z "$second" ] || return 0 # only the kubelet restarts
   [ $# != 2 ] || has_manifest kube-apiserver || return 0 # where only workers move, `reset-connections` follows
-  for server in $(api_hosts | grep -v '[A-Za-z]'; resolve "$(api_name)"); do
+  for server in $(api_addresses); do
     say "$server" | renumber >/dev/null || ! stays_behind "$server" "$1" "$2" ||
       refuse "its API server at $server stays in the old subnet, so the node would never stop using $1: move both, or use the runbook"
   done
@@ -203,7 +220,9 @@ movable() {
   done
 }
 stays_behind() { # whether address $1 is in the subnet that the node leaves when it goes from $2 to $3
-  bits=$(ip -o -4 addr show | awk -v own="$2/" 'index($4, own) == 1 { print substr($4, length(own) + 1); exit }')
-  [ -n "$bits" ] && network_of "$2/$bits" && left=$network || return
-  network_of "$1/$bits" && [ "$network" = "$left" ] && network_of "$3/$bits" && [ "$network" != "$left" ]
+  bits=$(ip -o "$(family_of "$2")" addr show | awk -v own="$2/" 'index($4, own) == 1 { print substr($4, length(own) + 1); exit }')
+  printf '%s\n' "$@" | address_bytes | awk -v bits="${bits:-0}" '
+    { network[NR] = $1 ":" }
+    { for (bit = 0; bit < bits; bit++) { at = 2 + int(bit / 8); network[NR] = network[NR] ($at >= 128); $at = $at * 2 % 256 } }
+    END { exit network[1] != network[2] || network[3] == network[2] }'
 }

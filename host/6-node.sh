@@ -231,7 +231,7 @@ connections() {
 }
 # holds ADDRESS: prints `held` if a link has the address.
 holds() {
-  case $1 in '' | *[!0-9.]*) usage "expected an address, found \`$1\`" ;; esac
-  out=$(ip -4 -o addr show to "$1/32" 2>&1) || refuse "$out"
+  case $1 in '' | *[!0-9a-f.:]*) usage "expected an address, found \`$1\`" ;; esac
+  out=$(ip "$(family_of "$1")" -o addr show to "$1" 2>&1) || refuse "$out"
   [ -z "$out" ] || say held
 }

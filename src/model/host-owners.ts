@@ -39,9 +39,11 @@ export interface HostOwners {
 /** The address of a node before a change, and after it. */
 export type NodeMove = Pick<EtcdMove, "oldIp" | "newIp">;
 
-/** The addresses that a node's files may name: its own, which may stay the same, and those of all servers that move. */
+/** The addresses that a node's files may name: its own, which may stay the same, and those of all servers that move, in the primary family. */
 export interface NodeMoves {
   readonly own: NodeMove;
+  /** Its address in the other family, if that moves. Only the kubelet has it. */
+  readonly second?: NodeMove;
   readonly servers: readonly NodeMove[];
   /** The operator updates these files, as plans of earlier versions say. Not stored. */
   readonly isManual?: true;

@@ -155,6 +155,30 @@ describe("A kubeadm node that moves", () => {
   );
 });
 
+describe("A kubeadm node with IPv6", () => {
+  const SECOND = "10.0.0.3 10.0.0.3 fd00::3 fd01::3";
+  const FIRST = "fd00::3 fd01::3 fd00::1 fd01::1";
+
+  it.each([
+    [SECOND, FLAGS, "A=10.0.0.3,@ fd00::30 fd00::3:1 1:fd00::3\n", ["FD00:0::03", "fd01::3"]],
+    [FIRST, KUBECONFIG, "server: https://[@]:6443\nboth: fd00::1,fd01:0::1\n", ["fd00::1", "fd01::1"]],
+  ] as const)("updates only its addresses, in any spelling: %s", (pairs, path, text, [old, next]) => {
+    const host = openNode({ [path]: text.replace("@", old) });
+    expect(host.run(`movable ${pairs}`)).toBe("0");
+    host.bring({ forward: [`kubeadm-move ${pairs}`] }, "switch");
+    expect([read(host, path), host.log()]).toEqual([text.replace("@", next), ["restart kubelet"]]);
+  });
+
+  it.each([
+    ["second family", SECOND, "fd00::3"],
+    ["fd00::100 stays", FIRST, "fd00::100"],
+  ])("is refused beforehand: %s", (cause, pairs, server) => {
+    const host = openNode({ [KUBECONFIG]: `server: https://[${server}]:6443\n` });
+    host.precede("ip", '[ "$2" != -6 ] || { echo 2: e0 inet6 fd00::3/64 scope global; exit; }');
+    expect(host.run(`movable ${pairs}`)).toMatch(new RegExp(`^3 why .*${cause}`));
+  });
+});
+
 describe("A kubeadm node that keeps its address", () => {
   it.each([
     ["restarts if it names a server that moves", {}, ["restart kubelet"]],

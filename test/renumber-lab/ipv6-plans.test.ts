@@ -60,13 +60,22 @@ describe("A new IPv6 prefix for a cluster", () => {
     expect(forward).not.toContain("2380");
   });
 
-  it("is refused on kubeadm", () => {
-    const toKubeadm = (text: string): string =>
-      text
-        .replace(/, \{ k3s: .*? \}/g, "")
-        .replace("  backend: vxlan", "  distribution: kubeadm\n    podCidr: 10.42.0.0/16,fd00:42::/56");
-    expect(whyOf(planChangeFile(filesOf({ families: [4, 6] }, PREFIX, toKubeadm)))).toContain("On kubeadm");
-  });
+  it.each<Ipv6Case>([{ families: [4, 6] }, { families: [6, 4] }, { families: [6] }])(
+    "restarts kubeadm's control plane only if IPv6 comes first: %j",
+    (given) => {
+      const pods = given.families.map((family) => (family === 4 ? "10.42.0.0/16" : "fd00:42::/56"));
+      const toKubeadm = (text: string): string =>
+        text
+          .replace(/, \{ k3s: .*? \}/g, "")
+          .replace(/, podCidr: [\d./]+/g, "")
+          .replace("  backend: vxlan", `  distribution: kubeadm\n    podCidr: ${pods}`);
+      const { forward, back } = commandsOf(planLiveChange(filesOf(given, PREFIX, toKubeadm)));
+      expect(forward).toMatch(/node IP 2001:db8:20::1\b.*addr del 2001:db8:10::1/s);
+      expect(back).toMatch(/node IP 2001:db8:10::1\b.*addr del 2001:db8:20::1/s);
+      for (const word of ["certificates", "2380", "control plane"])
+        expect(forward.includes(word), word).toBe(given.families[0] === 6);
+    },
+  );
 
   it("is refused if the virtual IP is in the old one", () => {
     const withVip = (text: string): string => text.replace("  backend: vxlan", "  vip: 2001:db8:10::100");

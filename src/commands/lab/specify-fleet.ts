@@ -6,7 +6,16 @@ import {
   platformFiles,
   rootKindOf,
 } from "#hosts/lab/index.js";
-import { err, type Fleet, type FleetHost, type Host, hasNoLogin, ok, type Result } from "#model/index.js";
+import {
+  configuredAddresses,
+  err,
+  type Fleet,
+  type FleetHost,
+  type Host,
+  hasNoLogin,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { type FleetNetwork, platformHostOf } from "./fleet-network.js";
 import { reachAddress, specifyLinks, specifyNamespace } from "./specify.js";
@@ -57,7 +66,9 @@ async function bootedHost(given: FleetNetwork, fleetHost: FleetHost, state: Host
     init: null,
     files: platformFiles(platformHostOf(given, fleetHost)),
     address: reachAddress(state),
-    keyAddresses: state.addresses.flatMap(({ ip, scope }) => (scope === "global" ? [formatIp(ip)] : [])),
+    keyAddresses: configuredAddresses(state).flatMap(({ ip, scope }) =>
+      scope === "global" ? [formatIp(ip)] : [],
+    ),
     sshNames: sshName(fleetHost),
   };
 }

@@ -89,7 +89,9 @@ const OF_KUBEADM = [
 function withoutUpdated(scan: Scan, host: Host | undefined): Scan {
   const moves = host?.owners?.moves;
   if (moves === undefined) return scan;
-  const updated = new Set([moves.own, ...moves.servers].map(({ oldIp }) => formatIp(oldIp)));
+  const updated = new Set(
+    [moves.own, moves.second ?? moves.own, ...moves.servers].map(({ oldIp }) => formatIp(oldIp)),
+  );
   const found = scan.found.map((one) =>
     OF_KUBEADM.some((pattern) => pattern.test(one.place))
       ? {

@@ -95,7 +95,11 @@ function rawOwners(owners: HostOwners): unknown {
     ...rawOwnersOfFamily(owners),
     virtualAddresses: virtualAddresses.map(formatIp),
     podMtu: owners.podMtu,
-    moves: moves && { own: rawMove(moves.own), servers: moves.servers.map(rawMove) },
+    moves: moves && {
+      own: rawMove(moves.own),
+      second: moves.second && rawMove(moves.second),
+      servers: moves.servers.map(rawMove),
+    },
     serversAt: owners.serversAt,
     configFile: owners.configFile,
     settings: owners.settings,

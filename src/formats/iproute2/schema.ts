@@ -198,7 +198,9 @@ export const ownersSchema = z.object({
   ...ownersOfFamily,
   virtualAddresses: z.array(addressText),
   podMtu: z.number().int().positive().exactOptional(),
-  moves: z.object({ own: nodeMove, servers: z.array(nodeMove) }).exactOptional(),
+  moves: z
+    .object({ own: nodeMove, second: nodeMove.exactOptional(), servers: z.array(nodeMove) })
+    .exactOptional(),
   serversAt: z.enum(["old", "new"]).exactOptional(),
   configFile: z
     .string()
@@ -252,6 +254,7 @@ export const componentsSchema = z.array(
     pid: z.int().min(1).exactOptional(),
     port: tcpPort.exactOptional(),
     endpointPort: tcpPort.exactOptional(),
+    nodeIpv6: z.ipv6().exactOptional(),
     movedTo: z
       .string()
       .regex(/^\/[!-~]+$/)

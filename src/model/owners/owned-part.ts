@@ -1,4 +1,5 @@
-import { familyOfHost } from "../family-view.js";
+import { IPV6 } from "#model/ip/index.js";
+import { familyOfHost, viewOf, withWholeView } from "../family-view.js";
 import type { Host, OwnedPart } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import { isSameList } from "../lists.js";
@@ -57,6 +58,11 @@ function reuse<T>(old: readonly T[], list: readonly T[]): readonly T[] {
  * stays.
  */
 export function withoutPodNetwork(host: Host): Host {
+  const bare = withoutInFamily(host);
+  return host.owners?.ipv6 ? withWholeView(bare, withoutInFamily(viewOf(host, IPV6))) : bare;
+}
+
+function withoutInFamily(host: Host): Host {
   if (host.owners === undefined) return host;
   const { links, addresses, routes, rules, neighbours, fdb } = ownedPart(host);
   const laid = new Set(links.filter((link) => ownerOfLink(link) === "pod network").map(({ name }) => name));

@@ -1,6 +1,5 @@
-import { factsOfService, type HostId } from "#model/index.js";
-import { formatIp, isIPv6, parseIp } from "#model/ip/index.js";
-import { nodeMovesOf } from "#model/nodes/index.js";
+import { factsOfService, type Host, type HostId } from "#model/index.js";
+import { isIPv6, parseIp } from "#model/ip/index.js";
 import { QUORUM_NAMES } from "#model/quorum/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
 import { findBrokenFlows } from "./broken-flows.js";
@@ -84,17 +83,27 @@ function describeDroppedPods(broken: readonly BrokenFlow[], change: MeasuredChan
   return `Running pods on ${nodes.join(", ")} keep their MTU of ${mtu}, so their full-size packets would be dropped silently. ${LOWER_PODS_FIRST}${stop}`;
 }
 
-/** Why a node cannot get its new address, or null: the steps for kubeadm edit its files only for IPv4 as the primary family. */
+/** Why a node of kubeadm cannot get its new address, or null. */
 export function findUnmovableNode(changes: readonly HostChange[]): string | null {
   for (const { host, stages } of changes) {
     const [first, last] = [stages[0], stages.at(-1)];
-    if (!factsOfService(first?.owners?.service).storesAddresses) continue;
-    const peer = first?.etcdPeer === last?.etcdPeer ? [] : [first?.etcdPeer ?? []].flat();
-    const left = [...peer, ...nodeMovesOf(first, last).map(({ oldIp }) => oldIp)].find(
-      (ip) => isIPv6(ip) || first?.owners?.isIpv6First,
-    );
-    if (left !== undefined)
-      return `\`${host}\` would lose its node address \`${formatIp(left)}\`. On kubeadm, only IPv4 addresses can be renumbered, and only if IPv4 is the primary family. Add the new addresses in one plan. Then reset each node and join it at its new address, one at a time. Remove the old addresses in a second plan.`;
+    const limit = first && factsOfService(first.owners?.service).storesAddresses && findLimit(first, last);
+    if (limit) return `\`${host}\` cannot take part in this renumbering. On kubeadm, ${limit}`;
   }
   return null;
+}
+
+const REJOIN =
+  "Add the new addresses in one plan. Then reset each node that moves and join it at its new address, one at a time. Remove the old addresses in a second plan.";
+
+/** With IPv6, only the moves that test/kubeadm runs on a real cluster are allowed. */
+function findLimit({ owners, etcdPeer }: Host, last: Host | undefined): string | null {
+  const { moves, isIpv6First = false } = owners ?? {};
+  if (etcdPeer !== undefined && etcdPeer !== last?.etcdPeer && isIPv6(etcdPeer) !== isIpv6First)
+    return `etcd can move only in the family of the cluster's first \`podCidr\`. ${REJOIN}`;
+  if (moves === undefined) return null;
+  const [stays, serversStay] = [moves.own.oldIp === moves.own.newIp, moves.servers.length === 0];
+  if (isIpv6First && (moves.second || stays || serversStay))
+    return `if IPv6 is the primary family, all nodes must move together, and only in IPv6. ${REJOIN}`;
+  return moves.second && !(stays && serversStay) ? "each family needs a plan of its own." : null;
 }

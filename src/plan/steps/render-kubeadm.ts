@@ -7,7 +7,7 @@ import {
   type NodeMoves,
   type SettingsStep,
 } from "#model/index.js";
-import { formatIp, parseIPv4 } from "#model/ip/index.js";
+import { formatIp, type Ip, isIPv6, parseIp } from "#model/ip/index.js";
 import type { NodeOperation } from "./action.js";
 import { describeUrls, peerUrl } from "./render-etcd.js";
 
@@ -22,12 +22,22 @@ export function summarizeKubeadmStep({ owners }: Host, operation: NodeOperation)
     return summarizeEndpoint(operation.settings);
   if (operation.kind === "owner-acts" && operation.serversAt !== undefined)
     return `if a kubeconfig names a server that moves, write its ${operation.serversAt} address and restart`;
-  const ip = operation.kind === "etcd-restart" ? operation.ip : (operation.etcdPeer ?? operation.nodeIp);
-  const at = ip === undefined ? "" : ` with node IP ${formatIp(ip)}`;
+  const ips = startsWith(operation).map(formatIp);
+  const at = ips.length === 0 ? "" : ` with node IP ${ips.join(" and ")}`;
   const place = owners?.moves?.servers.findIndex(({ oldIp }) => oldIp === owners.moves?.own.oldIp) ?? -1;
   if (place < 0) return `update flags and kubeconfig and restart${at}; wait until the node is Ready`;
   const cluster = place === 0 ? "; update the ConfigMaps and kube-proxy" : "";
   return `update manifests, flags and kubeconfigs and restart the control plane${at}${cluster}; wait until the node is Ready`;
+}
+
+/** The node addresses that change with a restart. */
+function startsWith(
+  operation: Extract<NodeOperation, { kind: "etcd-restart" | "owner-acts" }>,
+): readonly Ip[] {
+  if (operation.kind === "etcd-restart") return [operation.ip];
+  return [...new Set([operation.etcdPeer, operation.nodeIp, operation.ipv6?.nodeIp])].filter(
+    (ip) => ip !== undefined,
+  );
 }
 
 function summarizeEndpoint(step: SettingsStep): string {
@@ -62,9 +72,11 @@ function stepsOf(operation: NodeOperation, moves: NodeMoves): Steps {
     case "etcd-restart":
       return moveNode(moves, operation.ip === moves.own.oldIp, true);
     case "owner-acts": {
-      const { serversAt, etcdPeer, nodeIp = etcdPeer } = operation;
-      const isBack = serversAt === "old" || nodeIp === moves.own.oldIp;
-      return (serversAt ?? nodeIp) === undefined ? [] : moveNode(moves, isBack, etcdPeer !== undefined);
+      const [{ serversAt, etcdPeer }, [ip]] = [operation, startsWith(operation)];
+      if ((serversAt ?? ip) === undefined) return [];
+      const isBack =
+        serversAt === "old" || [moves.own, moves.second].some((move) => move && move.oldIp === ip);
+      return moveNode(moves, isBack, etcdPeer !== undefined);
     }
   }
 }
@@ -72,14 +84,16 @@ function stepsOf(operation: NodeOperation, moves: NodeMoves): Steps {
 const HOME = "/etc/kubernetes";
 const CONFIG = "/root/kubeadm.yaml";
 const KUBECTL = DISTRIBUTIONS.kubeadm.kubectl;
-const IS_HEALTHY =
-  "on every control plane `curl -s 127.0.0.1:2381/metrics | grep -E '^etcd.*(has_leader|active_peers)'` shows 1 for the leader and for each other member";
+
+function isHealthy(peer: Ip): string {
+  return `on every control plane \`curl -s ${isIPv6(peer) ? "'[::1]'" : "127.0.0.1"}:2381/metrics | grep -E '^etcd.*(has_leader|active_peers)'\` shows 1 for the leader and for each other member`;
+}
 
 function certify(move: NodeMove): Steps {
   return [
     `add ${formatIp(move.oldIp)} and ${formatIp(move.newIp)} to the certificates of this control plane`,
     ...renewCertificates(backupOf(move), true),
-    `check that \`openssl x509 -noout -ext subjectAltName -in ${HOME}/pki/etcd/peer.crt\` lists both, and that ${IS_HEALTHY}`,
+    `check that \`openssl x509 -noout -ext subjectAltName -in ${HOME}/pki/etcd/peer.crt\` lists both, and that ${isHealthy(move.oldIp)}`,
   ];
 }
 
@@ -99,25 +113,34 @@ function restoreCertificates(move: NodeMove): Steps {
     "restore the old certificates of this control plane",
     `\`cp -aT ${backupOf(move)} ${HOME}/pki\``,
     stopContainers("kube-apiserver"),
-    `check that ${IS_HEALTHY}`,
+    `check that ${isHealthy(move.oldIp)}`,
   ];
 }
 
 function listUrls({ oldIp, newIp, names }: Extract<NodeOperation, { kind: "etcd-urls" }>): Steps {
   const urls = { old: [oldIp], both: [oldIp, newIp], new: [newIp] }[names].map(peerUrl).join(",");
+  const endpoint = isIPv6(oldIp) ? " --endpoints https://[::1]:2379" : "";
   const pki = `${HOME}/pki/etcd`;
   return [
     "set the peer URLs of this etcd member",
-    `\`e="crictl exec $(crictl ps -q --name '^etcd$') etcdctl --cacert ${pki}/ca.crt --cert ${pki}/peer.crt --key ${pki}/peer.key"\``,
+    `\`e="crictl exec $(crictl ps -q --name '^etcd$') etcdctl${endpoint} --cacert ${pki}/ca.crt --cert ${pki}/peer.crt --key ${pki}/peer.key"\``,
     `\`$e member update $($e member list | grep -F -e ${peerUrl(oldIp)} -e ${peerUrl(newIp)} | cut -d, -f1) --peer-urls=${urls}\``,
     "check them in `$e member list`",
   ];
 }
 
-function moveNode({ own, servers }: NodeMoves, isBack: boolean, hasMember: boolean): Steps {
-  const ip = formatIp(isBack ? own.oldIp : own.newIp);
-  const script = sedScript([own, ...servers], isBack);
+function moveNode({ own, second, servers }: NodeMoves, isBack: boolean, hasMember: boolean): Steps {
+  const end = isBack ? "oldIp" : "newIp";
+  const ip = formatIp(own[end]);
+  const script = sedScript([own, second ?? own, ...servers], isBack);
   const isReady = `check that \`kubectl get nodes -o wide\` shows this node Ready at ${ip}`;
+  if (second !== undefined)
+    return [
+      `give this kubelet the second address ${formatIp(second[end])}`,
+      ...rewriteFiles(script, []),
+      "check that `kubectl describe node` shows it Ready, without the former address",
+      "delete this node's kube-proxy and CNI pods",
+    ];
   if (own.oldIp === own.newIp)
     return [
       `point this node at the ${isBack ? "old" : "new"} addresses of the servers`,
@@ -125,16 +148,16 @@ function moveNode({ own, servers }: NodeMoves, isBack: boolean, hasMember: boole
       isReady,
     ];
   const place = servers.findIndex(({ oldIp }) => oldIp === own.oldIp);
-  const end = [
+  const last = [
     `${isReady} (if it shows another address, give the kubelet --node-ip)`,
     ...(place === 0 ? updateCluster(script) : []),
     "delete this node's kube-proxy and CNI pods",
   ];
-  if (place < 0) return [`move this worker to ${ip}`, ...rewriteFiles(script, []), ...end];
+  if (place < 0) return [`move this worker to ${ip}`, ...rewriteFiles(script, []), ...last];
   const [title, pods] = [`move this control plane to ${ip}`, [...API_CLIENTS, "kube-apiserver"]];
   return hasMember
-    ? [title, ...rewriteFiles(script, [...pods, "etcd"]), `check that ${IS_HEALTHY}`, ...end]
-    : [title, ...(isBack ? [] : [CERTIFY_ALL]), ...rewriteFiles(script, pods), ...end];
+    ? [title, ...rewriteFiles(script, [...pods, "etcd"]), `check that ${isHealthy(own.oldIp)}`, ...last]
+    : [title, ...(isBack ? [] : [CERTIFY_ALL]), ...rewriteFiles(script, pods), ...last];
 }
 
 /** For a new virtual IP. Only a control plane has names in its settings. */
@@ -153,7 +176,7 @@ function changeEndpoint(operation: NodeOperation): Steps {
     ];
   }
   const names = [...from.tlsSans, ...from.earlySans, ...to.earlySans];
-  const [oldIp, newIp] = names.flatMap((name) => parseIPv4(name) ?? []);
+  const [oldIp, newIp] = names.flatMap((name) => parseIp(name) ?? []);
   if (oldIp === undefined || newIp === undefined) return [];
   return to.earlySans.length === 0
     ? restoreCertificates({ oldIp, newIp })
@@ -201,7 +224,11 @@ const SKIP_IDENTITIES = "/account-issuer\\|oidc-issuer\\|api-audiences\\|provide
 function sedScript(moves: readonly NodeMove[], isBack: boolean): string {
   const scripts = moves.flatMap(({ oldIp, newIp }) => {
     const [from = "", to] = (isBack ? [newIp, oldIp] : [oldIp, newIp]).map(formatIp);
-    return from === to ? [] : `s/\\b${from.replaceAll(".", "\\.")}\\b/${to}/g`;
+    if (from === to) return [];
+    // A colon ends a word, but not an IPv6 address.
+    return isIPv6(oldIp)
+      ? `s/\\(^\\|[^:[:alnum:]]\\)${from}\\($\\|[^:.[:alnum:]]\\)/\\1${to}\\2/gI`
+      : `s/\\b${from.replaceAll(".", "\\.")}\\b/${to}/g`;
   });
   return `'${[SKIP_IDENTITIES, ...new Set(scripts)].join(";")}'`;
 }

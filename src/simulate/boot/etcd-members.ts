@@ -20,8 +20,12 @@ export function deriveEtcdMembers({
   configurations,
 }: OverlayMembers): ReadonlyMap<HostId, Host> {
   if (cluster.distribution === "other") return new Map();
-  // Without `node-ip`, k3s prefers IPv4; pkg/util/net.go (GetHostnameAndIPs).
-  const family = familiesOfCluster(cluster).includes(IPV4) ? IPV4 : IPV6;
+  // Without `node-ip`, k3s prefers IPv4; pkg/util/net.go (GetHostnameAndIPs). kubeadm takes the API server's address.
+  const families = familiesOfCluster(cluster).slice(
+    0,
+    DISTRIBUTIONS[cluster.distribution].storesAddresses ? 1 : 2,
+  );
+  const family = families.includes(IPV4) ? IPV4 : IPV6;
   return new Map(
     findServersWithEtcd(cluster, configurations).flatMap((id) => {
       const [host, k3s] = [hosts.get(id), configurations.get(id)?.k3s ?? null];

@@ -1,10 +1,12 @@
 import {
   type Cluster,
+  componentOf,
   DISTRIBUTIONS,
   type Fleet,
   familiesOfCluster,
   familyOfHost,
   type Host,
+  type HostOwners,
   mapHosts,
   type NodeMove,
   nodeIpIn,
@@ -15,8 +17,8 @@ import {
   withoutPodNetwork,
   withWholeView,
 } from "#model/index.js";
-import { IPV4, IPV6, type Ip } from "#model/ip/index.js";
-import { nodeAddressOf } from "#model/nodes/index.js";
+import { IPV6, type Ip, isIPv6, moveIp, networkPart } from "#model/ip/index.js";
+import { nodeAddressesOf, nodeAddressOf, nodeViewsOf } from "#model/nodes/index.js";
 import type { Network } from "./network.js";
 import { findPodEnds, sharePodRoutes } from "./pod-routes.js";
 import { servicesOf } from "./services.js";
@@ -32,8 +34,8 @@ type Ends<T> = Readonly<Record<"before" | "after", T>>;
 export function noteMoves(ends: Ends<Network>): Ends<Network> {
   const fleet = ends.after.fleet ?? ends.before.fleet;
   if (fleet === null) return ends;
-  const noted = noteMembers(fleet, mapEnds(ends, sharePodRoutes));
-  return mapEnds(noteIpv6(fleet, noted), findPodEnds(noted.before.snapshot, fleet.clusters));
+  const noted = noteMembers(fleet, noteIpv6(fleet, mapEnds(ends, sharePodRoutes)));
+  return mapEnds(noted, findPodEnds(noted.before.snapshot, fleet.clusters));
 }
 
 function mapEnds(ends: Ends<Network>, map: (own: Snapshot, other: Snapshot) => Snapshot): Ends<Network> {
@@ -73,7 +75,9 @@ function noteIpv6(fleet: Fleet, ends: Ends<Network>): Ends<Network> {
       .flatMap(({ host }) => hosts.get(host) ?? []);
     const noted = members.map((host) => {
       const view = viewOf(host, IPV6);
-      const nodeIp = addressOf(view, statedAddress(view, own, other));
+      const stated =
+        statedAddress(view, own, other) ?? followKubelet(ends.before.snapshot.hosts.get(host.id), view);
+      const nodeIp = addressOf(view, stated);
       return nodeIp && view.owners
         ? withWholeView(host, { ...view, owners: { ...view.owners, nodeIp } })
         : host;
@@ -81,6 +85,17 @@ function noteIpv6(fleet: Fleet, ends: Ends<Network>): Ends<Network> {
     return withHosts(own, noted);
   };
   return { before: note(ends.before, ends.after), after: note(ends.after, ends.before) };
+}
+
+/** The IPv6 address that a running kubelet was given. If the view lacks it, a new one on its link, preferably with the same host number. */
+function followKubelet(live: Host | undefined, { addresses }: Host): Ip | null {
+  const given = componentOf(live, "kubelet")?.nodeIpv6;
+  const had = live?.ipv6?.addresses ?? [];
+  const old = had.find(({ ip }) => ip === given);
+  if (old === undefined || addresses.some(({ ip }) => ip === old.ip)) return old?.ip ?? null;
+  const added = addresses.filter(({ ip, link }) => link === old.link && had.every((each) => each.ip !== ip));
+  const twin = added.find(({ ip }) => ip === moveIp(old.ip, old.length, networkPart(ip, old.length)));
+  return (twin ?? added[0])?.ip ?? null;
 }
 
 function withConfigFiles(snapshot: Snapshot, { configurations }: Network): Snapshot {
@@ -121,19 +136,22 @@ function addressesOf(hosts: Snapshot["hosts"]): ReadonlySet<Ip> {
 
 /** A member on both ends. */
 interface Member extends Ends<Host> {
-  /** null if its node address is unchanged or unknown. */
-  readonly move: NodeMove | null;
+  /** In each family of its cluster, the primary one first; null if its node address is unchanged or unknown. */
+  readonly moves: readonly (NodeMove | null)[];
 }
 
 function findMoves(cluster: Cluster, told: Ends<Snapshot>, files: Ends<Network>): readonly Member[] {
-  if (cluster.distribution === "other" || !familiesOfCluster(cluster).includes(IPV4)) return [];
+  if (cluster.distribution === "other") return [];
   return [...cluster.servers, ...cluster.agents].flatMap(({ host }) => {
     const [before, after] = [told.before.hosts.get(host), told.after.hosts.get(host)];
     if (before === undefined || after === undefined) return [];
-    const oldIp = addressOf(before, statedAddress(before, files.before, files.after));
-    const newIp = addressOf(after, statedAddress(after, files.after, files.before));
-    const isMoved = oldIp !== null && newIp !== null && oldIp !== newIp;
-    return [{ before, after, move: isMoved ? { oldIp, newIp } : null }];
+    const moves = familiesOfCluster(cluster).map((family) => {
+      const [old, next] = [viewOf(before, family), viewOf(after, family)];
+      const oldIp = addressOf(old, statedAddress(old, files.before, files.after));
+      const newIp = addressOf(next, statedAddress(next, files.after, files.before));
+      return oldIp !== null && newIp !== null && oldIp !== newIp ? { oldIp, newIp } : null;
+    });
+    return { before, after, moves };
   });
 }
 
@@ -154,46 +172,51 @@ function addressOf(host: Host, stated: Ip | null): Ip | null {
  * addresses, unless the hosts' files route it.
  */
 function noteCluster({ distribution, servers }: Cluster, members: readonly Member[]): readonly Member[] {
-  const moved = members.filter(({ move }) => move !== null);
-  if (moved.length === 0) return [];
-  if (DISTRIBUTIONS[distribution].hasFlannel)
-    return moved.filter((member) => !isTold(member)).map((member) => noteMember(member, null));
+  const { hasFlannel, storesAddresses } = DISTRIBUTIONS[distribution];
+  if (members.every(({ moves }) => moves.every((move) => move === null))) return [];
+  if (hasFlannel) return members.flatMap((member) => noteIpv4(member) ?? []);
   const movedServers = servers.flatMap(
-    ({ host }) => moved.find(({ before }) => before.id === host)?.move ?? [],
+    ({ host }) => members.find(({ before }) => before.id === host)?.moves[0] ?? [],
   );
-  const named = DISTRIBUTIONS[distribution].storesAddresses ? movedServers : null;
-  if (members.every(({ before: { owners } }) => owners?.statedPodRoutes && owners.announced === null))
-    return members.map((member) => noteMember(member, named));
-  return members.map(({ before, after, move }) =>
-    noteMember({ before: withoutPodNetwork(before), after: withoutPodNetwork(after), move }, named),
+  const isRouted = members.every(
+    ({ before }) =>
+      nodeViewsOf(before).some(({ owners }) => owners?.statedPodRoutes) &&
+      nodeViewsOf(before).every(({ owners }) => owners?.announced === null),
   );
+  return members
+    .map((member) =>
+      isRouted
+        ? member
+        : { ...member, before: withoutPodNetwork(member.before), after: withoutPodNetwork(member.after) },
+    )
+    .map((member) => noteIpv4(member) ?? member)
+    .map((member) => (storesAddresses ? noteStored(member, movedServers) : member));
 }
 
-function isTold({ before, after, move }: Member): boolean {
-  return (
-    (before.etcdPeer === move?.oldIp && after.etcdPeer === move?.newIp) ||
-    (before.owners?.announced?.ip === move?.oldIp && after.owners?.announced?.ip === move?.newIp)
-  );
+/** null unless its IPv4 address moves, and neither etcd nor flannel has it. */
+function noteIpv4(member: Member): Member | null {
+  const { before, after, moves } = member;
+  const move = moves.find((each) => each && !isIPv6(each.oldIp));
+  if (!move) return null;
+  const isTold =
+    (before.etcdPeer === move.oldIp && after.etcdPeer === move.newIp) ||
+    (before.owners?.announced?.ip === move.oldIp && after.owners?.announced?.ip === move.newIp);
+  return isTold ? null : withOwners(member, { nodeIp: move.oldIp }, { nodeIp: move.newIp });
 }
 
-/** `servers` are the servers that move, if the member's files may name them. */
-function noteMember(member: Member, servers: readonly NodeMove[] | null): Member {
-  const { before, after, move } = member;
-  if (move === null) return servers?.length ? noteFollower(member, servers) : member;
-  const moves = servers === null ? {} : { moves: { own: move, servers } };
-  const note = (host: Host, nodeIp: Ip): Host =>
-    host.owners === undefined
-      ? host
-      : { ...host, owners: { ...host.owners, ...moves, ...(isTold(member) ? {} : { nodeIp }) } };
-  return { before: note(before, move.oldIp), after: note(after, move.newIp), move };
+/** The addresses that a member's files may name. One that keeps its own needs a step too, which points it at the servers' new ones. */
+function noteStored(member: Member, servers: readonly NodeMove[]): Member {
+  const [own, second] = member.moves;
+  const [ip] = nodeAddressesOf(member.before);
+  if (ip === undefined || (!own && !second && servers.length === 0)) return member;
+  const moves = { own: own ?? { oldIp: ip, newIp: ip }, ...(second && { second }), servers };
+  return own || second
+    ? withOwners(member, { moves }, { moves })
+    : withOwners(member, { moves, serversAt: "old" }, { moves, serversAt: "new" });
 }
 
-/** A member that keeps its address needs a step too, which points it at the servers' new ones. */
-function noteFollower(member: Member, servers: readonly NodeMove[]): Member {
-  const ip = nodeAddressOf(member.before);
-  if (ip === null) return member;
-  const moves = { own: { oldIp: ip, newIp: ip }, servers };
-  const note = (host: Host, serversAt: "old" | "new"): Host =>
-    host.owners === undefined ? host : { ...host, owners: { ...host.owners, moves, serversAt } };
-  return { ...member, before: note(member.before, "old"), after: note(member.after, "new") };
+function withOwners(member: Member, before: Partial<HostOwners>, after: Partial<HostOwners>): Member {
+  const note = (host: Host, more: Partial<HostOwners>): Host =>
+    host.owners === undefined ? host : { ...host, owners: { ...host.owners, ...more } };
+  return { ...member, before: note(member.before, before), after: note(member.after, after) };
 }

@@ -1,26 +1,39 @@
 import {
   type Cluster,
   claimPodRoutes,
+  clustersIn,
   compareRoutes,
   distinctBy,
   groupBy,
   type Host,
+  type HostOwners,
   mapHosts,
   operation,
   type Route,
   type Snapshot,
+  snapshotIn,
   tellOwners,
+  viewOf,
+  withView,
 } from "#model/index.js";
-import { covers, type Prefix, prefixKey } from "#model/ip/index.js";
+import { covers, FAMILIES, type Family, type Prefix, prefixKey } from "#model/ip/index.js";
 
 /** Gives each host the routes to pods that its files state in `other`. Hosts without such routes are unchanged. */
 export function sharePodRoutes(snapshot: Snapshot, other: Snapshot): Snapshot {
   return mapHosts(snapshot, (host) => {
     const owners = other.hosts.get(host.id)?.owners;
-    if (owners?.statedPodRoutes === undefined) return host;
-    const { statedPodRoutes, ...rest } = owners;
-    return claimPodRoutes({ owners: rest, ...host }, statedPodRoutes);
+    if (owners === undefined || !(owners.statedPodRoutes ?? owners.ipv6?.statedPodRoutes)) return host;
+    const unclaimed = { ...withoutClaims(owners), ...(owners.ipv6 && { ipv6: withoutClaims(owners.ipv6) }) };
+    const stated = [owners, owners.ipv6].flatMap((each) => each?.statedPodRoutes ?? []);
+    return claimPodRoutes({ owners: unclaimed, ...host }, stated);
   });
+}
+
+function withoutClaims<T extends Pick<HostOwners, "statedPodRoutes">>({
+  statedPodRoutes: _,
+  ...rest
+}: T): Omit<T, "statedPodRoutes"> {
+  return rest;
 }
 
 /**
@@ -29,6 +42,14 @@ export function sharePodRoutes(snapshot: Snapshot, other: Snapshot): Snapshot {
  */
 export function findPodEnds(start: Snapshot, clusters: readonly Cluster[]): (end: Snapshot) => Snapshot {
   const told = tellOwners(start, clusters);
+  const adders = FAMILIES.flatMap((family) => {
+    const own = clustersIn(clusters, family);
+    return own.length === 0 ? [] : findEndsIn(snapshotIn(told, family), own, family);
+  });
+  return (end) => mapHosts(end, (host) => adders.reduce((whole, add) => add(whole), host));
+}
+
+function findEndsIn(told: Snapshot, clusters: readonly Cluster[], family: Family): (host: Host) => Host {
   const hosts = [...told.hosts.values()];
   const byGateway = groupBy(
     hosts.flatMap((host) => findStaticRoutes(host, clusters)),
@@ -43,11 +64,12 @@ export function findPodEnds(start: Snapshot, clusters: readonly Cluster[]): (end
     );
   };
   const ends = new Map(hosts.map((host) => [host.id, host.overlay ? [] : subnetsOf(host).map(endOf)]));
-  return (end) =>
-    mapHosts(end, (host) => {
-      const added = ends.get(host.id) ?? [];
-      return added.length === 0 ? host : { ...host, routes: [...host.routes, ...added].sort(compareRoutes) };
-    });
+  return (host) => {
+    const added = ends.get(host.id) ?? [];
+    if (added.length === 0) return host;
+    const view = viewOf(host, family);
+    return withView(host, { ...view, routes: [...view.routes, ...added].sort(compareRoutes) });
+  };
 }
 
 /** No CNI runs on a host outside the clusters, such as a router. */

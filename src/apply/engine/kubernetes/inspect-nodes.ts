@@ -69,12 +69,14 @@ function checkAddresses(
 ): readonly string[] {
   const { address, announced, backend = null, second } = restart[side];
   const brand = factsOfService(restart.unit).program ?? "k3s";
+  // A kubelet reports a second address only if its `--node-ip` has two.
+  const isSingle = restart.unit === "kubelet" && node.internal.length === 1;
   const facts: readonly (readonly [name: string, wanted: string | null, found: readonly string[]])[] = [
     ["InternalIP", address, node.internal],
     // Not written with `disable-cloud-controller`: `configureNode` in k3s's pkg/agent/run.go.
     [`${brand}.io/internal-ip`, node.annotated.length === 0 ? null : address, node.annotated],
     ["flannel.alpha.coreos.com/public-ip", announced, node.announced],
-    ["InternalIP", second?.address ?? null, node.internal],
+    ["InternalIP", isSingle ? null : (second?.address ?? null), node.internal],
     ["flannel.alpha.coreos.com/public-ip", second?.announced ?? null, node.announced],
     ["flannel.alpha.coreos.com/backend-type", backend, node.backend],
     [

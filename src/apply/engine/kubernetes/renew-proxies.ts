@@ -65,7 +65,7 @@ function renewProxy(
   return waitFor(run, way, async () => {
     const answer = await askHost(run, member, ["proxy"]);
     if (!answer.ok) return messages.proxyUnknown(member.host, answer.error);
-    const peers = [...answer.value.matchAll(/^peer (\S+):\d+$/gm)].map(([, address = ""]) => address);
+    const peers = [...answer.value.matchAll(/^peer \[?(\S+?)\]?:\d+$/gm)].map(([, address = ""]) => address);
     const former = peers.find((address) => left.includes(address));
     if (former === undefined && peers.length > 0) return null;
     const pods = await askPods(run, batch, "kube-system");

@@ -40,11 +40,11 @@ export function kubeadmCommands(step: RunStep, given: KubeadmStep): readonly Com
   ];
 }
 
-function moveCommands({ moves: { own, servers }, isBack }: KubeadmStep): readonly CommandWords[] {
+function moveCommands({ moves: { own, second, servers }, isBack }: KubeadmStep): readonly CommandWords[] {
   const pair = ({ oldIp, newIp }: NodeMove): readonly string[] =>
     (isBack ? [newIp, oldIp] : [oldIp, newIp]).map(formatIp);
   const others = servers.filter(({ oldIp }) => oldIp !== own.oldIp);
-  const move: CommandWords = ["kubeadm-move", ...[own, ...others].flatMap(pair)];
+  const move: CommandWords = ["kubeadm-move", ...[own, ...others, ...(second ? [second] : [])].flatMap(pair)];
   return servers[0]?.oldIp === own.oldIp ? [move, ["kubeadm-cluster", ...servers.flatMap(pair)]] : [move];
 }
 

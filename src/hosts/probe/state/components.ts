@@ -1,4 +1,5 @@
 import { COMPONENT_NAMES, COMPONENT_STATES, type NodeComponent } from "#model/index.js";
+import { parseIPv6 } from "#model/ip/index.js";
 
 /**
  * Defines `components`, which prints a line `NAME STATE [KEY=VALUE]...` for each program that kubeadm has set up on the host. It prints
@@ -68,7 +69,8 @@ components() (
     else echo coredns no-endpoints; fi
   }
   runs containerd '' || runs crio '' || for name in containerd crio; do systemctl -q is-enabled $name && unit $name && break; done; echo
-  runs kubelet 10248 || unit kubelet; echo " port=$(sed -n 's/^port: *//p' /var/lib/kubelet/config.yaml)"
+  ipv6=$(find_process kubelet && tr '\0' ' ' </proc/$pid/cmdline | sed -n 's/.* --node-ip[= ]\([^ ]*:[^ ]*\).*/ nodeIp=\1/p')
+  runs kubelet 10248 || unit kubelet; echo " port=$(sed -n 's/^port: *//p' /var/lib/kubelet/config.yaml)$ipv6"
   runs kube-proxy 10249 || proxy; echo
   dns
   exists $kube/pki/apiserver.crt $kube/manifests/kube-apiserver* || exit 0
@@ -79,7 +81,7 @@ components() (
   echo " port=$port endpointPort=$(sed -n 's/^ *server: .*:\([0-9][0-9]*\).*/\1/p' $kube/admin.conf)"
   runs kube-controller-manager 10257 || manifest kube-controller-manager; echo
   runs kube-scheduler 10259 || manifest kube-scheduler; echo
-  case $(flag etcd-servers) in '' | *//127.0.0.1:*) stacked=$kube/pki/etcd/peer.crt ;; *) stacked= ;; esac
+  case $(flag etcd-servers) in '' | *//127.0.0.1:* | *'//[::1]:'*) stacked=$kube/pki/etcd/peer.crt ;; *) stacked= ;; esac
   runs etcd 2381 || if exists $kube/manifests/etcd.* $stacked; then manifest etcd; fi; echo
 ) 2>/dev/null </dev/null
 `;
@@ -94,6 +96,15 @@ export function parseComponents(lines: readonly string[]): readonly NodeComponen
       .map(([, key = "", value]) => [key, Number(value)] as const)
       .filter(([key, value]) => key === "pid" || value < 2 ** 16);
     const movedTo = / movedTo=(\/[!-~]+)(?: |$)/.exec(line)?.[1];
-    return { name, state, ...Object.fromEntries(numbers), ...(movedTo && { movedTo }) };
+    const [nodeIpv6] = (/ nodeIp=(\S+)/.exec(line)?.[1] ?? "")
+      .split(",")
+      .flatMap((ip) => parseIPv6(ip) ?? []);
+    return {
+      name,
+      state,
+      ...Object.fromEntries(numbers),
+      ...(nodeIpv6 && { nodeIpv6 }),
+      ...(movedTo && { movedTo }),
+    };
   });
 }

@@ -11,7 +11,13 @@ import {
 import { caveat } from "./messages.js";
 
 /** The effect on each cluster of its servers going down one at a time. */
-export function findDownCaveats(question: QuorumQuestion): readonly Caveat[] {
+export function findDownCaveats(asked: QuorumQuestion): readonly Caveat[] {
+  // kubeadm's static pods keep running while a kubelet restarts for its second address.
+  const changes = asked.changes.filter(
+    ({ host }) =>
+      asked.strategy !== "live" || asked.before.hosts.get(host)?.owners?.moves?.servers.length !== 0,
+  );
+  const question = { ...asked, changes };
   return [
     ...question.clusters.flatMap((cluster) => findUnsupported(cluster, question)),
     ...findTightClusters(question).map(({ cluster, members }) =>
