@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { hostId } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { EMPTY_IPV6, hostId, mapHosts, snapshotIn } from "#model/index.js";
+import { formatIp, IPV6, type Ip, ipv6, wideBitsOf } from "#model/ip/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
 import { forgetLeaving } from "./forget-leaving.js";
 import type { Network } from "./network.js";
@@ -29,6 +29,29 @@ it("Both ends forget the learnt entry of a gateway that is removed, and no other
   });
   expect(knownTo(before)).toEqual(["10.0.0.2", "10.0.0.3", "10.0.0.9"]);
   expect(knownTo(after)).toEqual(["10.0.0.2", "10.0.0.3", "10.0.0.9"]);
+});
+
+it("The same holds for IPv6.", () => {
+  const inIpv6 = (network: Network): Network => {
+    const twin = <T extends { readonly ip: Ip }>(each: T): T => ({
+      ...each,
+      ip: ipv6((0xfd00n << 112n) + wideBitsOf(each.ip)),
+    });
+    const snapshot = mapHosts(network.snapshot, (host) => ({
+      ...host,
+      ipv6: { ...EMPTY_IPV6, addresses: host.addresses.map(twin), neighbours: host.neighbours.map(twin) },
+    }));
+    return { ...network, snapshot };
+  };
+  const { after } = forgetLeaving({
+    before: inIpv6(withRouter(["10.0.0.1/24", "10.0.0.2/24"])),
+    after: inIpv6(withRouter(["10.0.0.2/24"])),
+  });
+  expect(knownTo({ ...after, snapshot: snapshotIn(after.snapshot, IPV6) })).toEqual([
+    "fd00::a00:2",
+    "fd00::a00:3",
+    "fd00::a00:9",
+  ]);
 });
 
 it("Both ends forget the learnt entry of an address that gets a new MAC address.", () => {

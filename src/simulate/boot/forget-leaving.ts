@@ -1,4 +1,4 @@
-import { type Host, linkOf, mapHosts, type Neighbour, type Snapshot } from "#model/index.js";
+import { changeViews, type Host, linkOf, mapHosts, type Neighbour, type Snapshot } from "#model/index.js";
 import type { Network } from "./network.js";
 
 type Ends = Readonly<Record<"before" | "after", Network>>;
@@ -17,7 +17,7 @@ export function forgetLeaving(ends: Ends): Ends {
   const forget = (host: Host): Host =>
     host.neighbours.every(isKept) ? host : { ...host, neighbours: host.neighbours.filter(isKept) };
   const within = (network: Network): Network => {
-    const snapshot = mapHosts(network.snapshot, forget);
+    const snapshot = mapHosts(network.snapshot, (host) => changeViews(host, forget));
     return snapshot === network.snapshot ? network : { ...network, snapshot };
   };
   return { before: within(ends.before), after: within(ends.after) };
@@ -31,6 +31,8 @@ function findLeaving(before: Snapshot, after: Snapshot): ReadonlySet<string> {
 /** Each address with the MAC address of its link. */
 function listPairs({ hosts }: Snapshot): readonly string[] {
   return [...hosts.values()].flatMap((host) =>
-    host.addresses.map(({ ip, link }) => `${ip} ${linkOf(host, link)?.mac}`),
+    [...host.addresses, ...(host.ipv6?.addresses ?? [])].map(
+      ({ ip, link }) => `${ip} ${linkOf(host, link)?.mac}`,
+    ),
   );
 }
