@@ -77,8 +77,8 @@ sign_again() {
     openssl x509 -CA "${1%/*}/ca.crt" -CAkey "${1%/*}/ca.key" -set_serial "0x$(openssl rand -hex 16)" -clrext -preserve_dates -extfile "$R/extensions"
 }
 
-# kubeadm-move FROM TO [FROM TO...]: replaces this node's address (which may stay), those of the servers and its own of the other family in its
-# files, and restarts their readers. `rewritten` lists the files until then, so that a rollback finishes whatever was interrupted.
+# kubeadm-move FROM TO [FROM TO...]: replaces this node's address (which may stay), those of the servers and its own of the other family
+# in its files, and restarts their readers. `rewritten` lists the files until then, so that a rollback finishes whatever was interrupted.
 kubeadm_move() {
   [ "$state" != reverting ] || [ -e "$R/unsettled" ] || return 0
   outdated=$(outdated_files "$1" "$2")

@@ -1,4 +1,4 @@
-"""Stands in for MetalLB, Cilium and kube-vip: assigns addresses to Services, and answers ARP for them on eth0.
+"""Stands in for MetalLB, Cilium and kube-vip: assigns addresses to Services, and answers ARP and NDP for them on eth0.
 
 A Service's name starts with the program that serves it. The rules follow each program's source:
 
@@ -69,7 +69,12 @@ def reconcile():
     blocks["cilium"] = ranges
     for service in kube_vip:
         assign(service, service["metadata"]["annotations"]["kube-vip.io/loadbalancerIPs"])
+    former = announced
     announced = set(map(address_of, cilium + kube_vip + (metallb if find("L2Advertisement") else [])))
+    for ip in former ^ announced:
+        if ip and ":" in ip:
+            subprocess.check_call(["sysctl", "-qw", "net.ipv6.conf.eth0.proxy_ndp=1", "net.ipv6.neigh.eth0.proxy_delay=0"])
+            subprocess.call(["ip", "neigh", "replace" if ip in announced else "del", "proxy", ip, "dev", "eth0"])
 
 
 def answer_arp():

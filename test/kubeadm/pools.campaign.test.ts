@@ -1,10 +1,10 @@
-import { mkdtempSync, readFileSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
-import { definition } from "../kubernetes/pinning-objects.js";
 import { manifest, ofMetalLb, POOLS } from "../kubernetes/pool-manifests.js";
 import { KubeadmSite } from "./cluster.js";
+import { startBalancer } from "./start-balancer.js";
 
 const [FOUND, ROLLED_BACK] = [3, 4];
 const LIMIT_MS = 900_000;
@@ -63,19 +63,7 @@ async function planEdit(text: string): Promise<void> {
 
 beforeAll(async () => {
   await site.boot();
-  const items = [
-    definition("IPAddressPool", "metallb.io", "Namespaced", "v1beta1"),
-    definition("L2Advertisement", "metallb.io", "Namespaced", "v1beta1"),
-    definition("CiliumLoadBalancerIPPool", "cilium.io", "Cluster", "v2"),
-  ];
-  await deploy(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
-  await site.kubectl("wait --for=condition=Established crd --all");
-  await deploy(OLD + L2 + Object.entries(START).map(service).join(""));
-  const program = readFileSync(new URL("balancer.py", import.meta.url), "utf8");
-  await site.on(
-    "cp1",
-    `cat >/run/balancer.py <<'END'\n${program}END\nsystemd-run -u balancer -E HOME=/root python3 /run/balancer.py`,
-  );
+  await startBalancer(site, OLD + L2 + Object.entries(START).map(service).join(""));
   for (const router of ["gw", "gw2"])
     await site.on(
       router,

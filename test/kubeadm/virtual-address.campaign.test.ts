@@ -4,37 +4,16 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { EXIT } from "#output/terminal/index.js";
 import { KubeadmSite } from "./cluster.js";
+import { awaitVip, useVip } from "./virtual-endpoint.js";
 
 const SERVERS = Number(process.env["POINTSMAN_SERVERS"] ?? 1);
 const HOUR = 3_600_000;
 const VIP = "10.10.0.100";
 const RUN = '--yes --state ../state --ssh-config "$SSH_CONFIG"';
-const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 
 const log = join(mkdtempSync(join(tmpdir(), "kubeadm-vip-")), "commands.log");
 const site = new KubeadmSite({ name: "kv", servers: SERVERS, log });
 const servers = site.nodes.slice(0, SERVERS);
-
-const KEEPALIVED = `global_defs {
-  script_user root
-  enable_script_security
-}
-vrrp_script api {
-  script "/usr/bin/curl -skm 3 -o /dev/null https://localhost:6443/healthz"
-  interval 2
-  timeout 4
-  weight -20
-}
-vrrp_instance endpoint {
-  interface eth0
-  virtual_router_id 51
-  virtual_ipaddress {
-    ${VIP}
-  }
-  track_script {
-    api
-  }
-}`;
 
 /** A stand-in that always wins the election: it has its address from its start to SIGTERM (kube-vip, pkg/cluster). */
 const KUBE_VIP = `apiVersion: v1
@@ -59,35 +38,14 @@ function onEach(hosts: readonly string[], script: string): Promise<readonly stri
   return Promise.all(hosts.map((host) => site.on(host, script)));
 }
 
-function awaitVip(): Promise<string> {
-  const answers = `curl -sm 2 --cacert /etc/kubernetes/pki/ca.crt https://${VIP}:6443/livez`;
-  return site.on("w1", `timeout 70 sh -c 'until ${answers}; do sleep 1; done'`);
-}
-
-/** Leaves the cluster as if it had been created with the virtual address as its `controlPlaneEndpoint`. */
 beforeAll(async () => {
   await site.boot();
-  const edit = `sed -E 's,//10.10.0.11:,//${VIP}:,; /controlPlaneEndpoint/d; s/^( *)clusterName.*/&\\n\\1controlPlaneEndpoint: ${VIP}:6443/'`;
-  for (const map of ["system kubeadm-config", "system kube-proxy", "public cluster-info"])
-    await site.kubectl(`get configmap -n kube-${map} -o yaml | ${edit} | ${KUBECTL} replace -f -`);
-  await onEach(
-    servers,
-    `set -e; echo '${KEEPALIVED}' >/etc/keepalived/keepalived.conf; systemctl start keepalived
-    ${KUBECTL} get configmap -n kube-system kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' >/root/cluster.yaml
-    rm /etc/kubernetes/pki/apiserver.*; kubeadm init phase certs apiserver --config /root/cluster.yaml`,
-  );
-  await awaitVip();
-  await onEach(
-    site.nodes,
-    `sed -i -E 's,//10.10.0.1.:,//${VIP}:,' $(ls /etc/kubernetes/*admin.conf /etc/kubernetes/kubelet.conf) && systemctl restart kubelet`,
-  );
-  await site.kubectl("-n kube-system rollout restart daemonset/kube-proxy");
+  await useVip(site, VIP);
   await onEach(
     ["gw", "gw2"],
     "sed -i -E 's,10.10(.0../24),&\\, 10.20\\1,' /etc/netplan/50-lan.yaml && netplan apply",
   );
   await site.sh(`sed -i -E 's/10.10(.0.[12][1-9])/&,10.20\\1/' "$KNOWN_HOSTS"`);
-  await site.kubectl("-n kube-system rollout status daemonset/kube-proxy --timeout 90s");
 }, HOUR);
 
 afterEach(async ({ task }) => {
@@ -162,7 +120,7 @@ it.runIf(SERVERS === 1)("A static pod's address moves and comes back", { timeout
     "cp1",
     `systemctl stop keepalived; rm /etc/keepalived/keepalived.conf; echo '${KUBE_VIP}' >/etc/kubernetes/manifests/kube-vip.yaml`,
   );
-  await awaitVip();
+  await awaitVip(site, VIP);
   await site.kubectl("-n kube-system wait --for=create pod/kube-vip-cp1 --timeout 120s");
   await moveAlone();
 });

@@ -1,11 +1,17 @@
 import { describe, expect, it } from "vitest";
-import type { PlanResult } from "#commands/index.js";
-import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
+import { openNetwork, type PlanResult } from "#commands/index.js";
+import { hostId, mapHosts } from "#model/index.js";
+import { guardedStepsOf, parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
+import { type Network, noteMoves } from "#simulate/boot/index.js";
+import { storedPlan } from "../control-plane.js";
+import { POOLS } from "../kubernetes/pool-manifests.js";
 import { planChangeFile, planLiveChange } from "../plan-change-file.js";
-import { checkFiles } from "../plan-files.js";
+import { checkFiles, withFiles } from "../plan-files.js";
 import { type Ipv6Case, ipv6Files, NEW_PREFIX } from "./ipv6-fleet.js";
 
 const PREFIX = `hosts: all, ${NEW_PREFIX}`;
+
+const withVip = (text: string): string => text.replace("  backend: vxlan", "  vip: 2001:db8:10::100");
 
 function filesOf(given: Ipv6Case, entry: string, alter = (text: string) => text): Record<string, string> {
   const files = Object.entries(ipv6Files({ agents: 0, ...given }));
@@ -13,6 +19,16 @@ function filesOf(given: Ipv6Case, entry: string, alter = (text: string) => text)
     ...Object.fromEntries(files.map(([path, text]) => [path.replace("before/", ""), alter(text)])),
     "change.yaml": `version: 1\nchanges:\n  - { ${entry} }\n`,
   };
+}
+
+function ofKubeadm(given: Ipv6Case, entry: string): Record<string, string> {
+  const pods = given.families.map((family) => (family === 4 ? "10.42.0.0/16" : "fd00:42::/56"));
+  const toKubeadm = (text: string): string =>
+    text
+      .replace(/, \{ k3s: .*? \}/g, "")
+      .replace(/, podCidr: [\d./]+/g, "")
+      .replace("  backend: vxlan", `  distribution: kubeadm\n    podCidr: ${pods}`);
+  return filesOf(given, entry, toKubeadm);
 }
 
 function whyOf(planned: PlanResult | string): string {
@@ -60,16 +76,10 @@ describe("A new IPv6 prefix for a cluster", () => {
     expect(forward).not.toContain("2380");
   });
 
-  it.each<Ipv6Case>([{ families: [4, 6] }, { families: [6, 4] }, { families: [6] }])(
+  it.each<Ipv6Case>([{ families: [4, 6] }, { families: [6, 4] }])(
     "restarts kubeadm's control plane only if IPv6 comes first: %j",
     (given) => {
-      const pods = given.families.map((family) => (family === 4 ? "10.42.0.0/16" : "fd00:42::/56"));
-      const toKubeadm = (text: string): string =>
-        text
-          .replace(/, \{ k3s: .*? \}/g, "")
-          .replace(/, podCidr: [\d./]+/g, "")
-          .replace("  backend: vxlan", `  distribution: kubeadm\n    podCidr: ${pods}`);
-      const { forward, back } = commandsOf(planLiveChange(filesOf(given, PREFIX, toKubeadm)));
+      const { forward, back } = commandsOf(planLiveChange(ofKubeadm(given, PREFIX)));
       expect(forward).toMatch(/node IP 2001:db8:20::1\b.*addr del 2001:db8:10::1/s);
       expect(back).toMatch(/node IP 2001:db8:10::1\b.*addr del 2001:db8:20::1/s);
       for (const word of ["certificates", "2380", "control plane"])
@@ -77,11 +87,69 @@ describe("A new IPv6 prefix for a cluster", () => {
     },
   );
 
-  it("is refused if the virtual IP is in the old one", () => {
-    const withVip = (text: string): string => text.replace("  backend: vxlan", "  vip: 2001:db8:10::100");
-    expect(whyOf(planChangeFile(filesOf({ families: [6] }, PREFIX, withVip)))).toContain(
-      "would have to move",
-    );
+  it.each<[Ipv6Case, string]>([
+    [{ families: [6] }, 'renumber: { s2: "2001:db8:10::9" }'],
+    [{ families: [6, 4] }, "renumber: { s2: 10.10.0.9 }"],
+    [{ families: [4, 6] }, `${PREFIX} }\n  - { renumber: { s2: 10.10.0.9 }`],
+  ])("is the only move with IPv6 on kubeadm: %j", (given, entry) => {
+    expect(whyOf(planChangeFile(ofKubeadm(given, entry)))).toContain("On kubeadm");
+  });
+
+  it.each([
+    ["2001:db8:10::1", { oldIp: "2001:db8:10::1", newIp: "2001:db8:20::1" }],
+    ["fd00:10::1", undefined],
+  ])("moves a kubelet only if its own address is in the old one: %s", (nodeIpv6, second) => {
+    const open = (prefix: string): Network => {
+      const texts = Object.entries(ofKubeadm({ families: [4, 6], servers: 1 }, PREFIX)).map(
+        ([path, text]) => [
+          path,
+          text.replace('"2001:db8:10::1/64"', '$&,"fd00:10::1/64"').replaceAll("2001:db8:10:", prefix),
+        ],
+      );
+      const opened = withFiles(Object.fromEntries(texts), (tree) =>
+        openNetwork({ kind: "fleet", file: `${tree}/pointsman.yaml`, tree }),
+      );
+      if (!opened.ok) throw new Error(opened.error.message);
+      const components = [{ name: "kubelet", state: "running", nodeIpv6 }] as const;
+      return {
+        ...opened.value,
+        snapshot: mapHosts(opened.value.snapshot, (host) => ({ ...host, components })),
+      };
+    };
+    const { before } = noteMoves({ before: open("2001:db8:10:"), after: open("2001:db8:20:") });
+    expect(before.snapshot.hosts.get(hostId("s1"))?.owners?.moves?.second).toEqual(second);
+  });
+
+  it("takes the virtual IP and the pools along", () => {
+    const pool = POOLS.metallb("2001:DB8:10:0:1::/112");
+    const planned = planChangeFile({ ...filesOf({ families: [6] }, PREFIX, withVip), "lb.yaml": pool });
+    expect(guardedStepsOf(storedPlan(planned).plan).slice(0, 2)).toMatchObject([
+      { pass: "pools" },
+      { movedVip: { to: "2001:db8:20::100", beside: "2001:db8:20::1" } },
+    ]);
+    const tree = typeof planned === "string" ? null : planned.after.tree;
+    expect(tree?.readOriginal("lb.yaml")).toBe(POOLS.metallb("2001:db8:20:0:1::/112"));
+  });
+});
+
+describe("An IPv6 virtual IP", () => {
+  const ENTRY = 'cluster: home, vip: "2001:db8:10::101"';
+
+  it("replaces another", () => {
+    const planned = planChangeFile(filesOf({ families: [6] }, ENTRY, withVip));
+    expect(guardedStepsOf(storedPlan(planned).plan)[0]?.movedVip?.to).toBe("2001:db8:10::101");
+    const tree = typeof planned === "string" ? null : planned.after.tree;
+    expect(tree?.read("s2/config.yaml")).toContain("https://[2001:db8:10::101]:6443");
+  });
+
+  it("is left to the operator if it is the first", () => {
+    const whyFor = (entry: string) => whyOf(planChangeFile(filesOf({ families: [6] }, entry)));
+    expect(whyFor(ENTRY)).toContain("vipHolder: other");
+    expect(whyFor(`${ENTRY}, vipHolder: other`)).toBe("proved");
+  });
+
+  it.each([ENTRY, PREFIX])("is refused if IPv4 comes first: %s", (entry) => {
+    expect(whyOf(planChangeFile(filesOf({ families: [4, 6] }, entry, withVip)))).toContain("primary family");
   });
 });
 

@@ -1,11 +1,18 @@
-import { ipv4 } from "#model/ip/index.js";
-import { type AddressPool, formatRanges, rangeOfNetwork, shareAddresses } from "#model/pools/index.js";
+import { FAMILIES, IPV6, ipv4 } from "#model/ip/index.js";
+import {
+  type AddressPool,
+  formatRanges,
+  rangeOfNetwork,
+  rangesIn,
+  shareAddresses,
+} from "#model/pools/index.js";
 import { clustersOfPool, describePool, distinctPools, findDoubt, findStranded } from "../facts/pool-facts.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Addresses for Services that no packet from outside the cluster can reach. */
 export const poolOutsideSubnets = defineRule({
   name: "pool-outside-subnets",
+  families: FAMILIES,
   title: "An address pool is outside the nodes' subnets",
   explanation:
     "Hosts send ARP requests only for addresses in their own subnets. Without BGP or a route to the nodes, a Service with any other address works only inside the cluster.",
@@ -24,11 +31,12 @@ function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
   const stranded = findStranded(
     input,
     nodes.length > 0 ? nodes : [...input.snapshot.hosts.values()],
-    pool.ranges,
+    rangesIn(pool.ranges, input.family),
   );
   if (stranded.length === 0) return [];
   const doubt =
     findDoubt(input, pool) ??
+    (input.family === IPV6 ? "a router may advertise or delegate that prefix" : null) ??
     (shareAddresses(stranded, PRIVATE) ? null : "a provider may route public addresses to the nodes");
   return [
     {

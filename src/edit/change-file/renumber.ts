@@ -39,7 +39,7 @@ export function renumberNetwork(entry: Granting, request: Extract<Wish, { kind: 
     granting.issues.push(mistake.noAddress(source, null, `in \`${formatPrefix(from)}\``, has));
   }
   if (leavesSubnet(granting, from, moved)) {
-    if (!isIPv6(from.address)) granting.renumbered.push({ from, to });
+    granting.renumbered.push({ from, to });
     for (const [old, young] of renumberVips(granting, { from, to }, source)) moved.set(old, young);
   }
   for (const aim of granting.aims) follow(granting, aim, moved);

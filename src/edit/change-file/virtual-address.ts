@@ -2,13 +2,26 @@ import type { ChangeEntry } from "#formats/change/index.js";
 import { moveAddress } from "#formats/pins/index.js";
 import {
   type Cluster,
+  configuredAddresses,
   DISTRIBUTIONS,
   type Fleet,
+  familiesOfCluster,
   type Issue,
   parseServerUrl,
   type Source,
+  tellNetworks,
+  viewOf,
 } from "#model/index.js";
-import { broadcastOf, contains, formatIp, type Ip, isIPv6, prefix } from "#model/ip/index.js";
+import {
+  contains,
+  familyOf,
+  formatIp,
+  formatUrlHost,
+  type Ip,
+  isIPv6,
+  lastIpOf,
+  prefix,
+} from "#model/ip/index.js";
 import { joinPortOf } from "#model/nodes/index.js";
 import type { SubnetMove } from "#model/pools/index.js";
 import { hasNixos } from "#plan/planner/index.js";
@@ -34,7 +47,7 @@ export function applyVip(context: ChangeContext, cluster: Cluster, entry: VipEnt
     aim.newSan = aim.configuration.k3s?.tlsSans.includes(address) === false ? address : null;
   for (const aim of [...cluster.servers, ...cluster.agents].flatMap(({ host }) => byHost.get(host) ?? []))
     if (aim.server !== null)
-      aim.server = `https://${address}:${parseServerUrl(aim.server)?.port ?? joinPortOf(cluster)}`;
+      aim.server = `https://${formatUrlHost(entry.ip)}:${parseServerUrl(aim.server)?.port ?? joinPortOf(cluster)}`;
   if (cluster.vip === entry.ip) return;
   setVip(context, { ...cluster, newHolder: entry.holder }, entry.ip);
   if (entry.holder === "keepalived" && hasNixos(cluster, context.fleet))
@@ -56,8 +69,8 @@ export function renumberVips(
     if (vip === null || !contains(move.from, vip)) return [];
     const isStated = [...byHost.values()].some(({ addresses }) => addresses.some(({ ip }) => ip === vip));
     if (isStated) return [];
-    if (isIPv6(vip)) {
-      context.issues.push(vipMistake.ofIpv6(source, vip));
+    if (!isMovable(byHost, cluster, vip)) {
+      context.issues.push(vipMistake.secondFamily(source, formatIp(vip)));
       return [];
     }
     if (hasNixos(cluster, fleet) || findUnread(byHost, cluster).length > 0) {
@@ -82,14 +95,24 @@ export function withVips(fleet: Fleet, changed: ChangeContext["withNewVip"]): Fl
     : { ...fleet, clusters: fleet.clusters.map((cluster) => changed.get(cluster.name) ?? cluster) };
 }
 
-function checkCluster(byHost: Aims, cluster: Cluster, { source }: VipEntry): Issue | null {
+function checkCluster(byHost: Aims, cluster: Cluster, { ip, holder, source }: VipEntry): Issue | null {
   const { name, servers, vip } = cluster;
-  if (vip !== null && isIPv6(vip)) return vipMistake.ofIpv6(source, vip);
+  const fixed = [ip, vip ?? ip].find((each) => !isMovable(byHost, cluster, each));
+  if (fixed !== undefined) return vipMistake.secondFamily(source, formatIp(fixed));
   if (vip === null && DISTRIBUTIONS[cluster.distribution].storesAddresses)
     return vipMistake.noEndpoint(source, name);
   if (servers.length < 2 && vip === null) return vipMistake.oneServer(source, name);
+  if (holder !== "other" && isIPv6(ip) !== (vip !== null && isIPv6(vip)))
+    return vipMistake.newFamily(source, formatIp(ip));
   const silent = findUnread(byHost, cluster);
   return silent.length === 0 ? null : vipMistake.unread(source, name, silent);
+}
+
+/** Certificates change before any node moves only in the primary family. */
+function isMovable(byHost: Aims, cluster: Cluster, vip: Ip): boolean {
+  if (!isIPv6(vip) && !DISTRIBUTIONS[cluster.distribution].storesAddresses) return true;
+  const configurations = new Map([...byHost].map(([id, aim]) => [id, aim.configuration]));
+  return familiesOfCluster(tellNetworks(cluster, configurations))[0] === familyOf(vip);
 }
 
 function findUnread(byHost: Aims, { servers, agents, distribution }: Cluster): readonly string[] {
@@ -112,20 +135,18 @@ function checkAddress(
     );
     return node === undefined ? null : vipMistake.taken(source, address, node.host);
   }
-  const user = [...byHost.values()].find(
-    ({ booted }) =>
-      booted.addresses.some((one) => one.ip === ip) || booted.routes.some(({ gateway }) => gateway === ip),
-  );
+  const user = [...byHost.values()].find(({ booted }) => {
+    const { addresses, routes } = viewOf(booted, familyOf(ip));
+    return addresses.some((one) => one.ip === ip) || routes.some(({ gateway }) => gateway === ip);
+  });
   if (user !== undefined) return vipMistake.taken(source, address, user.host.id);
   const far = servers.map(({ host }) => host).filter((host) => !isOnLink(byHost.get(host), ip));
   return far.length === 0 ? null : vipMistake.offLink(source, address, far);
 }
 
 function isOnLink(aim: HostAim | undefined, ip: Ip): boolean {
-  return (aim?.booted.addresses ?? []).some(({ ip: own, length, scope }) => {
+  return (aim ? configuredAddresses(aim.booted) : []).some(({ ip: own, length, scope }) => {
     const network = prefix(own, length);
-    return (
-      scope === "global" && contains(network, ip) && ip !== network.address && ip !== broadcastOf(own, length)
-    );
+    return scope === "global" && contains(network, ip) && ip !== network.address && ip !== lastIpOf(network);
   });
 }

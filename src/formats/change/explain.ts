@@ -1,7 +1,7 @@
 import { parseNetwork, plainValue, showKeys, showValue } from "#formats/document/index.js";
 import { entryOf, type YamlEntry, type YamlMap, type YamlTree } from "#formats/yaml/index.js";
 import type { Issue } from "#model/index.js";
-import { parseIPv6, parseIp, parseIpCidr } from "#model/ip/index.js";
+import { parseIp, parseIpCidr } from "#model/ip/index.js";
 import { EXAMPLES, EXPECTED, say } from "./messages.js";
 import { ENTRY_KEYS } from "./schema.js";
 import { fold, itemsOf, parseLength, single, textOf } from "./spellings.js";
@@ -81,8 +81,6 @@ function explainValue({ key, value, source }: YamlEntry, written: string, entry:
   switch (key) {
     case "gateway":
       return explainGateway(value);
-    case "vip":
-      return parseIPv6(textOf(value)) && say.unsupported(value.source, textOf(value), "an IPv6 virtual IP");
     case "network":
       return explainNetwork(value, entry);
     case "remove":

@@ -15,6 +15,7 @@ export const EXPECTED = {
   cidr: "an address with its prefix length such as `10.0.0.2/16`",
   addressOrCidr: "an address such as `10.0.0.2` or `fd00::2`, with or without its prefix length",
   gateway: "one address as the gateway",
+  vip: "an IPv4 or IPv6 address without a prefix length",
   gateway6: "one IPv6 address as the gateway",
   renumber: "`from:` and `to:`, or hosts with their new addresses",
   hosts: "`all`, `role=...`, `cluster=...`, `segment=...`, a host name, or a list of these",

@@ -5,7 +5,7 @@ import { parseIPv6, parseIp, parseIpCidr } from "#model/ip/index.js";
 import { parseForwarded } from "./forwarded-network.js";
 import { EXPECTED } from "./messages.js";
 
-const { link, address, network } = VALUES;
+const { link, network } = VALUES;
 const HEX_GROUPS = "[0-9a-fA-F]*:[0-9a-fA-F.:]+";
 const IP = `(${DOTTED_QUAD}|${HEX_GROUPS})`;
 const withLength = text((value) => parseIpCidr(value) !== null, EXPECTED.cidr, `^${CIDR}$`);
@@ -166,7 +166,9 @@ const entry = z.strictObject({
     .describe("A line for sh that runs once the old files are back. Defaults to activate."),
   check: name.optional().describe("A line for sh that must exit 0 on each host after the change."),
   flannelBackend: z.enum(FLANNEL_BACKENDS).optional().describe("The flannel backend. Requires cluster."),
-  vip: address.optional().describe("A virtual address for the control plane. Requires cluster."),
+  vip: text((value) => parseIp(value) !== null, EXPECTED.vip, `^${IP}$`)
+    .optional()
+    .describe("A virtual address for the control plane. Requires cluster."),
   vipHolder: z
     .enum(HOLDER_PROGRAMS)
     .optional()

@@ -4,14 +4,16 @@ import { HOLDER_PROGRAMS, type HostSetting } from "#model/index.js";
 /** These appear in commands and files that the operator pastes, so only the characters of a name, URL or link are allowed. */
 const word = z.string().regex(/^[\w*[][\w.:*/@[\]-]*$/);
 
+const ip = z.union([z.ipv4(), z.ipv6()]);
+
 const holder = z.strictObject({
   program: z.enum(HOLDER_PROGRAMS),
-  address: z.ipv4(),
+  address: ip,
   port: z.int().min(1).max(65535),
   link: word.nullable(),
-  own: z.ipv4(),
-  peers: z.array(z.ipv4()),
-  replaces: z.ipv4().exactOptional(),
+  own: ip,
+  peers: z.array(ip),
+  replaces: ip.exactOptional(),
   isAutomatic: z.literal(true).exactOptional(),
 });
 

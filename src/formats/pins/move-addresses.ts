@@ -1,11 +1,9 @@
 import { groupBy } from "#model/index.js";
-import { contains, formatIp, type Ip, moveIp, parseIPv4 } from "#model/ip/index.js";
+import { contains, findIps, type Ip, moveIp, replaceIps, UNSPECIFIED } from "#model/ip/index.js";
 import type { BalancerObject, SubnetMove } from "#model/pools/index.js";
 import { fieldsAt } from "./json-values.js";
 import { readManifestTree } from "./manifest-tree.js";
 import { readManifest, splitDocuments } from "./manifests.js";
-
-const ADDRESS = /(?<![\w.])\d+(?:\.\d+){3}(?![\w.])/g;
 
 /** An address after some renumberings. It keeps its host number. */
 export function moveAddress(ip: Ip, moves: readonly SubnetMove[]): Ip {
@@ -17,7 +15,7 @@ export function moveAddress(ip: Ip, moves: readonly SubnetMove[]): Ip {
 
 /** An object with its pools and its requested addresses renumbered. */
 export function moveObject(object: BalancerObject, moves: readonly SubnetMove[]): BalancerObject {
-  const moved = JSON.parse(writableText(object).replace(ADDRESS, (word) => moveWord(word, moves)));
+  const moved = JSON.parse(replaceIps(writableText(object), (ip) => findMoved(ip, moves)));
   return { ...object, content: { ...object.content, ...fieldsAt(moved) } };
 }
 
@@ -26,7 +24,7 @@ export function moveManifests(
   files: ReadonlyMap<string, string>,
   moves: readonly SubnetMove[],
 ): ReadonlyMap<string, string> {
-  const move = (word: string): string => moveWord(word, moves);
+  const move = (ip: Ip): Ip | undefined => findMoved(ip, moves);
   const byFile = groupBy(readManifestTree(files).valueLines, ({ file }) => file);
   return new Map(
     [...files].flatMap(([file, text]) => {
@@ -37,7 +35,7 @@ export function moveManifests(
         .map((document) => replaceAddresses(document.text, move))
         .join("")
         .split("\n")
-        .map((line, index) => (numbers.has(index + 1) ? line.replace(ADDRESS, move) : line))
+        .map((line, index) => (numbers.has(index + 1) ? replaceIps(line, move) : line))
         .join("\n");
       return moved === text ? [] : [[file, moved]];
     }),
@@ -49,22 +47,23 @@ export function withoutBalancers(text: string, valueLines: readonly number[]): s
   const lines = text.split("\n").filter((_, index) => !valueLines.includes(index + 1));
   return splitDocuments(lines.join("\n"))
     .filter((document) => !readManifest(document.text, "").objects.some(({ role }) => role === "setting"))
-    .map((document) => replaceAddresses(document.text, () => ""))
+    .map((document) => replaceAddresses(document.text, () => UNSPECIFIED))
     .join("");
 }
 
-function replaceAddresses(document: string, replace: (word: string) => string): string {
+function replaceAddresses(document: string, replace: (ip: Ip) => Ip | undefined): string {
   const own = new Set(
-    readManifest(document, "").objects.flatMap((object) => writableText(object).match(ADDRESS) ?? []),
+    readManifest(document, "").objects.flatMap((object) => findIps(writableText(object)).map(({ ip }) => ip)),
   );
-  return document.replace(ADDRESS, (word) => (own.has(word) ? replace(word) : word));
+  return replaceIps(document, (ip) => (own.has(ip) ? replace(ip) : undefined));
 }
 
 function writableText({ role, content: { status: _, ...written } }: BalancerObject): string {
   return JSON.stringify(role === "evidence" ? {} : written);
 }
 
-function moveWord(word: string, moves: readonly SubnetMove[]): string {
-  const ip = parseIPv4(word);
-  return ip === null ? word : formatIp(moveAddress(ip, moves));
+/** An address that stays keeps its spelling. */
+function findMoved(ip: Ip, moves: readonly SubnetMove[]): Ip | undefined {
+  const next = moveAddress(ip, moves);
+  return next === ip ? undefined : next;
 }

@@ -1,5 +1,5 @@
 import { grouped, type Source, sha256Of } from "#model/index.js";
-import { parseCidr } from "#model/ip/index.js";
+import { parseIpCidr } from "#model/ip/index.js";
 import type { BalancerObject, BalancerProgram } from "#model/pools/index.js";
 
 /** A line of YAML, of a template or of a script, without its comment. */
@@ -61,8 +61,8 @@ export function findProgram(...texts: readonly string[]): BalancerProgram | unde
   return texts.flatMap((text) => PROGRAMS.filter(([, name]) => name.test(text)))[0]?.[0];
 }
 
-const IP = String.raw`\d{1,3}(?:\.\d{1,3}){3}`;
-const RANGE = new RegExp(String.raw`(?<![\w.])${IP}(?: *- *${IP}|/\d\d?)`, "g");
+const IP = String.raw`(?:\d{1,3}(?:\.\d{1,3}){3}|[\da-fA-F]{4}(?::[\da-fA-F]{0,4}){2,7})`;
+const RANGE = new RegExp(String.raw`(?<![\w.])${IP}(?: *- *${IP}|/\d{1,3})`, "g");
 const BLOCK = new RegExp(String.raw`start\W{1,9}(${IP})(?:\W+stop\W{1,9}(${IP}))?`, "g");
 
 /**
@@ -81,7 +81,8 @@ export function readValues(
   };
   // From a whole subnet, a template is more likely to compute its pool.
   const isVariable = (line: KeyedLine): boolean =>
-    usedBy(line) !== undefined && (parseCidr(line.value)?.length ?? 32) > 24;
+    usedBy(line) !== undefined &&
+    (parseIpCidr(line.value)?.length ?? 128) > (line.value.includes(":") ? 64 : 24);
   const own = new Set(lines.filter((line) => isVariable(line) || isOfPool(line.path, scope)));
   const options = lines
     .filter((line) => own.has(line) || /address.?pool|advertisement|autoAssign/i.test(line.path))

@@ -1,5 +1,5 @@
 import { isSameValue, sha256Of } from "#model/index.js";
-import { type Ip, isZeroIp, offsetIp, parseCidr, parseIPv4 } from "#model/ip/index.js";
+import { compareIps, familyOf, type Ip, isZeroIp, offsetIp, parseIp, parseIpCidr } from "#model/ip/index.js";
 import {
   type AddressPool,
   type AddressRange,
@@ -22,8 +22,6 @@ interface WrittenPool {
   readonly protocol?: string;
 }
 
-const IPV6 = /^[\da-f]*:[\da-f:./ -]+$/i;
-
 /** The pools and Services of some objects, and who announces each pool. */
 export function findBalancers({ objects, unread }: BalancerManifest): Balancers {
   const written = objects.flatMap((object) => listPools(object).map((pool) => ({ ...pool, object })));
@@ -35,13 +33,12 @@ export function findBalancers({ objects, unread }: BalancerManifest): Balancers 
       name,
       object,
       ranges: ranges.filter(({ last }) => !isZeroIp(last)),
-      ipv6: words.filter((word) => IPV6.test(word)),
       ...findAnnouncers(object, protocol, near),
     };
   });
   const invalid = written.flatMap(({ object: { source }, words }): readonly UnreadPool[] =>
     words
-      .filter((word) => parseRange(word) === null && !IPV6.test(word))
+      .filter((word) => parseRange(word) === null)
       .map((word) => ({
         why: `\`${word.slice(0, 60)}\` is not a CIDR or an ascending range`,
         digest: sha256Of(word),
@@ -116,15 +113,17 @@ function parseUsable(word: string, { content }: BalancerObject): AddressRange | 
   const range = parseRange(word);
   const skipsEnds =
     textAt(content, "spec", "allowFirstLastIPs") === "No" || isOn(content["data"], "skip-end-ips-in-cidr");
-  if (range === null || !skipsEnds || (parseCidr(word)?.length ?? 32) > 30) return range;
+  const cidr = parseIpCidr(word);
+  if (range === null || !skipsEnds || !cidr || cidr.length > familyOf(cidr.address).bits - 2) return range;
   return { first: offsetIp(range.first, 1), last: offsetIp(range.last, -1) };
 }
 
 function parseRange(word: string): AddressRange | null {
-  const cidr = parseCidr(word);
+  const cidr = parseIpCidr(word);
   if (cidr !== null) return rangeOfNetwork(cidr.address, cidr.length);
-  const [first = null, last = null, ...more] = word.split("-").map((end) => parseIPv4(end.trim()));
-  return first === null || last === null || last < first || more.length > 0 ? null : { first, last };
+  const [first = null, last = null, ...more] = word.split("-").map((end) => parseIp(end.trim()));
+  if (first === null || last === null || more.length > 0) return null;
+  return familyOf(first) === familyOf(last) && compareIps(first, last) <= 0 ? { first, last } : null;
 }
 
 /** kube-vip and Cilium announce any Service that they are not told to leave alone, whoever gave it its address. */
@@ -197,7 +196,7 @@ function readService(object: BalancerObject): BalancedService {
   const { spec, metadata, status } = object.content;
   const parse = (values: readonly unknown[]): readonly Ip[] => [
     ...new Set(
-      values.flatMap((value) => textAt(value).split(",")).flatMap((word) => parseIPv4(word.trim()) ?? []),
+      values.flatMap((value) => textAt(value).split(",")).flatMap((word) => parseIp(word.trim()) ?? []),
     ),
   ];
   return {

@@ -1,5 +1,6 @@
 import { readK3s } from "#formats/k3s/index.js";
 import {
+  configuredAddresses,
   type FlannelBackend,
   type HostId,
   hasRole,
@@ -10,7 +11,7 @@ import {
   parseServerUrl,
   treeOf,
 } from "#model/index.js";
-import { type Ip, type Prefix, parseIPv4 } from "#model/ip/index.js";
+import { familyOf, findIps, type Ip, isIPv6, type Prefix } from "#model/ip/index.js";
 import { chooseConfiguration } from "./choose-configuration.js";
 import { podNetworkOf } from "./find-pod-network.js";
 import { findRanges } from "./find-ranges.js";
@@ -158,7 +159,7 @@ function readSettings(survey: HostSurvey): K3sConfiguration | null {
 }
 
 /**
- * The virtual address that kube-vip is configured with, or else a /32 address on one server. The latter is certain if members connect
+ * The virtual address that kube-vip is configured with, or else a /32 or /128 on one server. The latter is certain if members connect
  * to it or the certificate lists it, and a guess if it merely looks like a virtual address.
  */
 function vipOf(
@@ -171,10 +172,12 @@ function vipOf(
   const nodeAddresses = new Set(nodes.flatMap(({ addresses }) => addresses));
   const extra = hosts
     .filter((host) => nodes.some((node) => node.isServer && isNode(host, node)))
-    .flatMap(({ state }) => state.addresses)
-    .filter(({ ip, length, link, scope }) => {
+    .flatMap(({ state }) => configuredAddresses(state))
+    .filter(({ ip, length, link, scope, isDeprecated, origin }) => {
       return (
-        length === 32 &&
+        length === familyOf(ip).bits &&
+        // keepalived deprecates a /128, unlike DHCPv6.
+        (!isIPv6(ip) || (isDeprecated && origin === undefined)) &&
         scope === "global" &&
         !nodeAddresses.has(ip) &&
         !/^(?:lo|vxlan)/.test(link) &&
@@ -187,7 +190,7 @@ function vipOf(
     ...tlsSans,
     parseServerUrl(server)?.name ?? "",
   ]);
-  const sure = extra.find((ip) => contacted.some((text) => parseIPv4(text) === ip));
+  const sure = extra.find((ip) => contacted.some((text) => findIps(text)[0]?.ip === ip));
   return { ip: sure ?? extra[0] ?? null, isGuess: sure === undefined && extra.length > 0 };
 }
 

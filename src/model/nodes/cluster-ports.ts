@@ -143,6 +143,8 @@ export function nodeAddressOf(host: Host): Ip | null {
   const [uplink] = routes
     .filter(({ table, destination }) => table === MAIN_TABLE && destination.length === 0)
     .sort((a, b) => a.metric - b.metric);
+  // IPv6 lists a virtual address before the host's own.
+  const fixed = own.filter(({ ip }) => !(host.isIpv6View && owners?.virtualAddresses.includes(ip)));
   const named = [
     etcdPeer,
     owners?.nodeIp,
@@ -151,7 +153,7 @@ export function nodeAddressOf(host: Host): Ip | null {
   ];
   return (
     named.find((address) => own.some(({ ip }) => ip === address)) ??
-    (own.find(({ link }) => link === uplink?.link) ?? own[0])?.ip ??
+    (fixed.find(({ link }) => link === uplink?.link) ?? fixed[0])?.ip ??
     null
   );
 }

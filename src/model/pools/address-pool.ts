@@ -1,5 +1,7 @@
 import {
   compareIps,
+  type Family,
+  familyOf,
   formatIp,
   type Ip,
   lastIpOf,
@@ -38,13 +40,11 @@ export interface AddressRange {
   readonly last: Ip;
 }
 
-/** The IPv4 addresses that a program may give to Services. */
+/** The addresses that a program may give to Services. */
 export interface AddressPool {
   readonly name: string;
   readonly object: BalancerObject;
   readonly ranges: readonly AddressRange[];
-  /** Its IPv6 ranges, as written. */
-  readonly ipv6: readonly string[];
   /** The programs that answer ARP for its addresses. */
   readonly announcers: readonly BalancerProgram[];
   /** BGP or a routing daemon announces it, so it needs no subnet. */
@@ -65,7 +65,7 @@ export interface ServiceMoves {
   /** The addresses that leave their pools. */
   readonly lost: readonly AddressRange[];
   /** A Service in such a range is to get its old address plus the offset, which may be 0. */
-  readonly carried: readonly { readonly range: AddressRange; readonly offset: number }[];
+  readonly carried: readonly { readonly range: AddressRange; readonly offset: bigint }[];
   /** The Services that change too, as "web/shop", with the addresses that they request. */
   readonly edited: readonly { readonly name: string; readonly from: Ip | null; readonly to: Ip | null }[];
 }
@@ -103,6 +103,11 @@ export interface SubnetMove {
 /** Whether a range contains an address. */
 export function isInRange({ first, last }: AddressRange, ip: Ip): boolean {
   return compareIps(first, ip) <= 0 && compareIps(ip, last) <= 0;
+}
+
+/** The ranges of one family. */
+export function rangesIn(ranges: readonly AddressRange[], family: Family): readonly AddressRange[] {
+  return ranges.filter(({ first }) => familyOf(first) === family);
 }
 
 /** Whether two lists of ranges have an address in common. */

@@ -18,6 +18,7 @@ export {
   nameObject,
   namePool,
   rangeOfNetwork,
+  rangesIn,
   type ServiceMoves,
   type SubnetMove,
   shareAddresses,

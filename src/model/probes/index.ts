@@ -16,6 +16,7 @@ export {
   type ProbedPair,
   type ProbeKind,
   parseProbe,
+  withoutTargets,
 } from "./measurement.js";
 export { type NamedTarget, nameTarget, OVER, PUBLIC_DOMAIN, readNamedTarget } from "./named-target.js";
 export { readCellTarget, sizedCell } from "./released-cell-target.js";

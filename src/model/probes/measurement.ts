@@ -54,6 +54,13 @@ export interface Measurement {
   readonly ipv6?: OfIpv6<readonly MeasuredPair[]>;
 }
 
+/** A measurement without the pairs to some addresses, in both families. */
+export function withoutTargets(measurement: Measurement, isLeftOut: (to: Ip) => boolean): Measurement {
+  const keep = (pairs: readonly MeasuredPair[]) => pairs.filter(({ to }) => !isLeftOut(to));
+  const { pairs, ipv6 } = measurement;
+  return { ...measurement, pairs: keep(pairs), ...(ipv6 && { ipv6: keep(ipv6) }) };
+}
+
 /** Who answered ARP requests, and which programs on the hosts may have. */
 export interface ArpAnswers {
   readonly heard: readonly { readonly observer: HostId; readonly ip: Ip; readonly macs: readonly Mac[] }[];

@@ -22,7 +22,7 @@ const [OLD, NEW, VARIABLES] = ['"$SAVED/old"', '"$SAVED/new"', '"$SAVED/env"'];
  */
 export function copyKubeVip(move: KubeVipMove): Activation {
   const { to, daemonSet } = move;
-  const name = `kube-vip-${to.replaceAll(".", "-")}`;
+  const name = `kube-vip-${to.replace(/:$/, ":0").replace(/[.:]/g, "-")}`;
   const namespace = daemonSet?.namespace ?? "kube-system";
   const labels = { "app.kubernetes.io/name": name };
   const pods = { "/spec/selector": { matchLabels: labels }, "/spec/template/metadata": { labels } };

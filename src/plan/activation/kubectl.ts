@@ -1,5 +1,6 @@
 import { findMergePatch, hasFields, valueAt } from "#formats/pins/index.js";
 import type { Activation } from "#model/index.js";
+import { findIps } from "#model/ip/index.js";
 import type { BalancerObject, ServiceMoves } from "#model/pools/index.js";
 import { shellCommand, shellQuote } from "#model/text/index.js";
 import { type KubectlLines, steerServices } from "./service-addresses.js";
@@ -101,7 +102,7 @@ function replaceLegacyPools(
 ): KubectlLines {
   const write = (path: string): string =>
     `k create configmap ${object.name} -n ${object.namespace} --from-file=config=${path} --dry-run=client -o json | k patch ${it} --patch-file /dev/stdin`;
-  const known = JSON.stringify(from).match(/\d+(?:\.\d+){3}/g) ?? [];
+  const known = findIps(JSON.stringify(from)).map(({ text }) => text);
   return {
     save: inTurn(
       `(umask 077 && k get ${it} -o 'jsonpath={.data.config}' >${file} && awk '/^[^-# \\r]/ { pools = /^address-pools:/ } !pools' ${file} >${file}.new)`,

@@ -1,6 +1,7 @@
 import { ADDRESS_ANNOTATIONS } from "#formats/pins/index.js";
-import { bitsOf, formatIp } from "#model/ip/index.js";
+import { familyOf, formatIp, offsetIp } from "#model/ip/index.js";
 import type { AddressRange, ServiceMoves } from "#model/pools/index.js";
+import { AWK_ADD, AWK_KEY } from "./awk-addresses.js";
 import { inTurn } from "./shell-lines.js";
 
 /** Shell lines that can call `k`, which is kubectl, and `retry`. */
@@ -13,8 +14,8 @@ export type KubectlLines = Readonly<Record<"save" | "activate" | "undo", string>
 const TABLE = '"$SAVED/moved"';
 const NOW = '"$SAVED/now"';
 
-/** In no pool (RFC 5737). A Service that requests it gives up its address, and takes no other. */
-const PARKED = "192.0.2.255";
+/** In no pool (RFC 5737, RFC 6666). A Service that requests it gives up its address, and takes no other. */
+const PARKED = '($3 ~ /[.]/ ? "192.0.2.255" : "100::1")';
 
 /**
  * Changes pools while their Services request the addresses that they are to have, and waits for those. Left alone, controllers hand out
@@ -24,7 +25,7 @@ export function steerServices(own: KubectlLines, moves: ServiceMoves): KubectlLi
   const { lost, carried, edited } = moves;
   if (lost.length + carried.length + edited.length === 0) return own;
   // A Service that is to keep its address looks settled before the controller has seen the change.
-  const settle = inTurn(carried.some(({ offset }) => offset === 0) ? "sleep 3" : "", "retry settled");
+  const settle = inTurn(carried.some(({ offset }) => offset === 0n) ? "sleep 3" : "", "retry settled");
   return {
     save: inTurn(own.save, fillTable(moves)),
     activate: `${defineSteering(3)}; ${inTurn("request on", own.activate, settle, "request", "retry settled all")}`,
@@ -46,25 +47,27 @@ function listServices(...more: readonly string[]): string {
 
 /** `loadBalancerIP` takes one address, so the controller chooses those of a dual-stack Service. */
 function fillTable({ lost, carried, edited }: ServiceMoves): string {
-  const within = ({ first, last }: AddressRange): string => `n >= ${bitsOf(first)} && n <= ${bitsOf(last)}`;
+  const within = ({ first, last }: AddressRange): string => `has("${formatIp(first)}", "${formatIp(last)}")`;
   const program = [
-    'function dotted(n) { return int(n / 16777216) "." int(n / 65536) % 256 "." int(n / 256) % 256 "." n % 256 }',
-    "!match($3, /[0-9]+[.][0-9.]+/) { next }",
-    '{ ip = substr($3, RSTART, RLENGTH); split(ip, o, "."); n = ((o[1] * 256 + o[2]) * 256 + o[3]) * 256 + o[4]',
-    '; gsub(/<none>/, ""); free = NF == 3; single = ip == $3; want = edited = "" }',
+    AWK_KEY,
+    AWK_ADD,
+    "function has(first, last, i) { for (i = 1; i <= count; i++) if (key(ips[i]) >= key(first) && key(ips[i]) <= key(last)) { ip = ips[i]; return 1 } return 0 }",
+    "$3 !~ /[.:]/ { next }",
+    '{ count = split($3, ips, ","); ip = ips[1]; gsub(/<none>/, ""); free = NF == 3; single = count == 1; want = edited = "" }',
     ...lost.map((range) => `${within(range)} { want = "new" }`),
     ...carried.map(
-      ({ range, offset }) => `${within(range)} && free && single { want = dotted(n + ${offset}) }`,
+      ({ range, offset }) =>
+        `${within(range)} && free && single { want = add(ip, "${formatIp(offsetIp(familyOf(range.first).unspecified, offset))}") }`,
     ),
     // ServiceLB ignores requests, so a Service that lacks its old one is not expected to get the new one.
     ...edited.map(({ name, from, to }) => {
-      const isHonoured = from === null ? "" : ` && (want || ip == "${formatIp(from)}")`;
+      const isHonoured = from === null ? "" : ` && (${within({ first: from, last: from })} || want)`;
       const want = to === null ? 'want && want != ip ? "new" : "any"' : `"${formatIp(to)}"`;
       return `$1 "/" $2 == "${name}"${isHonoured} { edited = 1; want = ${want} }`;
     }),
     'want && !free && !edited { print "Service " $1 "/" $2 " requests an address that leaves its pool"; exit 1 }',
-    `want { print $1, $2, want, (edited ? "-" : want == "new" ? "${PARKED}" : want),`,
-    `(single || !free ? ip : "any"), (!free ? "-" : single ? ip : "${PARKED}"), $3 >table }`,
+    `want { print $1, $2, want, (edited ? "-" : want == "new" ? ${PARKED} : want),`,
+    `(single || !free ? ip : "any"), (!free ? "-" : single ? ip : ${PARKED}), $3 >table }`,
   ];
   return inTurn(
     listServices(...ADDRESS_ANNOTATIONS.map((key) => `metadata.annotations.${key.replaceAll(".", "\\.")}`)),
@@ -81,7 +84,7 @@ function defineSteering(column: 3 | 5): string {
     '$5 ~ /^(ClusterIP|NodePort|ExternalName)$/ || ask != "-" && $4 != "<none>" && $4 != row[4] && $4 != row[6] { next }';
   const isDue = 'ask != "-" && (mode ? $4 != ask && !(want == "any" && kept) : $4 != "<none>")';
   const lacks =
-    '(want ~ /[.]/ ? !index("," $3 ",", "," want ",") : mode && ($3 == "<none>" || want == "new" && kept))';
+    '(want ~ /[.:]/ ? !index("," $3 ",", "," want ",") : mode && ($3 == "<none>" || want == "new" && kept))';
   const report = 'print "Service " $1 "/" $2 " has the address " $3 " (expected: " want ")"';
   const patch = `k patch service/$name -n $space -p '{"spec":{"loadBalancerIP":"'\${1:+$ip}'"}}'`;
   return [

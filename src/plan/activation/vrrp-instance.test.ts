@@ -38,6 +38,17 @@ describe("The instance of a virtual IP in keepalived's config", () => {
     expect(edited(removeVrrpInstance(PAIRS), both)).toBe(OTHERS + newScript + newInstance);
   });
 
+  it("is copied for IPv6, in any spelling", () => {
+    const pairs = [
+      ["fd00::10", "fd01::10"],
+      ["fd00::11", "fd01::11"],
+    ] as const;
+    const config = (net: string, suffix = "", id = 51): string =>
+      (script("@", suffix) + instance("@", suffix, id)).replace("@.11:", "[@.11]:").replaceAll("@.", net);
+    const both = edited(copyVrrpInstance(pairs), config("FD00:0::"));
+    expect(edited(removeVrrpInstance(pairs), both ?? "")).toBe(config("fd01::", "_fd01..10", 152));
+  });
+
   it("is looked for before the run", () => {
     const test = { save: `${testVrrpInstance("10.0.0.10")}; exit` };
     expect([instance("10.0.0"), OTHERS].map((config) => edited(test, config))).toEqual(["", null]);

@@ -1,4 +1,5 @@
 import type { Activation } from "#model/index.js";
+import { AWK_KEY } from "./awk-addresses.js";
 import { fail, inTurn, needsRunning } from "./shell-lines.js";
 
 /** Old and new addresses: first the virtual IP, then those of the servers if they move too. */
@@ -11,20 +12,22 @@ const CONFIG = "/etc/keepalived/keepalived.conf";
  * names an old address. Fails unless one instance has that virtual IP and no other.
  */
 const EACH_BLOCK = [
-  "BEGIN { for (i = split(pairs, p); i > 0; i -= 2) to[p[i - 1]] = p[i] }",
+  AWK_KEY,
+  // A colon is part of a word only in an IPv6 address, not before a port.
+  'BEGIN { for (i = split(pairs, p); i > 0; i -= 2) to[key(p[i - 1])] = p[i]; words = "[0-9a-fA-F]+:[0-9a-fA-F]*:[0-9a-fA-F:]*|[A-Za-z0-9_.-]+" }',
   '{ block = block $0 "\\n"; sub(/[#!].*/, ""); gsub(/[{}]/, " & "); if (!depth && $1 ~ /^[a-z]/) { kind = $1; name = $2 }',
-  'for (i = split($0, w, /[^0-9.]+/); i > 0; i--) if (kind == "vrrp_script" && w[i] in to) moves = 1;',
+  'for (rest = $0; match(rest, words); rest = substr(rest, RSTART + RLENGTH)) if (kind == "vrrp_script" && (key(substr(rest, RSTART, RLENGTH)) in to) && substr(rest, RSTART, RLENGTH) ~ /^[0-9]|:/) moves = 1;',
   'for (i = 1; i <= NF; i++) if ($i == "{") depth++; else if ($i == "}") { depth--; listed = 0 } else if ($i ~ /^virtual_ipaddress/) listed = 1;',
-  'else if (listed && $i ~ /^[0-9a-f]+[.:]/ && $(i - 1) != "brd") { count++; if (index($i "/", p[1] "/") == 1) moves = 1 } }',
+  'else if (listed && $i ~ /^[0-9a-fA-F]+[.:]/ && $(i - 1) != "brd") { count++; split($i, w, "/"); if (key(w[1]) == key(p[1])) moves = 1 } }',
   '!depth && (/}/ || kind !~ /^vrrp_/) { if (moves) found += count; done(); block = kind = ""; moves = count = 0 }',
   "END { exit found != 1 }",
 ].join(" ");
 
 /** The router ID is far from the old one, because its neighbours are the likeliest to be taken. */
 const COPY = [
-  'function done() { printf "%s", block; if (!moves) return; to[name] = name; sub(/(_[0-9]+[.][0-9.]+)?$/, "_" p[2], to[name]);',
-  "while (match(block, /[A-Za-z0-9_.-]+/)) { word = substr(block, RSTART, RLENGTH);",
-  'printf "%s%s", substr(block, 1, RSTART - 1), (last == "virtual_router_id" ? (word + 100) % 255 + 1 : (word in to) && (word ~ /^[0-9]/ || last ~ /^vrrp_/ || word != name && kind != "vrrp_script") ? to[word] : word);',
+  'function done() { printf "%s", block; if (!moves) return; to[name] = name; sub(/(_[0-9a-f]+[.][0-9a-f.]+)?$/, "_" p[2], to[name]); gsub(/:/, ".", to[name]);',
+  "while (match(block, words)) { word = substr(block, RSTART, RLENGTH);",
+  'printf "%s%s", substr(block, 1, RSTART - 1), (last == "virtual_router_id" ? (word + 100) % 255 + 1 : (key(word) in to) && (word ~ /^[0-9]|:/ || last ~ /^vrrp_/ || word != name && kind != "vrrp_script") ? to[key(word)] : word);',
   'last = word; block = substr(block, RSTART + RLENGTH) } printf "%s", block }',
 ].join(" ");
 

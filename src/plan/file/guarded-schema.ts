@@ -43,13 +43,15 @@ export const GUARDED_PASSES = [
   "old-vip",
 ] as const;
 
+const ip = z.union([z.ipv4(), z.ipv6()]);
+
 const movedVip = z.strictObject({
-  from: z.ipv4(),
-  to: z.ipv4(),
+  from: ip,
+  to: ip,
   /** Brings the new one up, within a proved step. */
   start: activation,
   /** In a renumbering, that is the step that gives the host this address. */
-  beside: z.ipv4().exactOptional(),
+  beside: ip.exactOptional(),
 });
 
 const guardedStep = z.strictObject({

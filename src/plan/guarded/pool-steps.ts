@@ -1,4 +1,4 @@
-import { type Cluster, DISTRIBUTIONS, err, groupBy, ok, roleOf } from "#model/index.js";
+import { type Cluster, configuredAddresses, DISTRIBUTIONS, err, groupBy, ok, roleOf } from "#model/index.js";
 import { formatRanges, namePool, rangeOfNetwork, shareAddresses } from "#model/pools/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { changeObjects, type ObjectChange } from "#plan/activation/index.js";
@@ -22,7 +22,9 @@ function findCluster(change: ObjectChange, { fleet, snapshot }: Network): Cluste
   if (server !== null) return clusters.find((cluster) => roleOf(cluster, server) !== null);
   const ranges = rangesAt(change.to === null ? "from" : "to", [change]);
   const near = clusters.filter(({ servers }) => {
-    const addresses = servers.flatMap(({ host }) => snapshot.hosts.get(host)?.addresses ?? []);
+    const addresses = servers
+      .flatMap(({ host }) => snapshot.hosts.get(host) ?? [])
+      .flatMap(configuredAddresses);
     return (
       clusters.length === 1 ||
       shareAddresses(

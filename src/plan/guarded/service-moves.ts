@@ -1,6 +1,6 @@
 import { findBalancers, valueAt } from "#formats/pins/index.js";
 import { isSameValue } from "#model/index.js";
-import { formatIp, type Ip, ipDistance, offsetIp } from "#model/ip/index.js";
+import { type Family, formatIp, IPV4, IPV6, type Ip, offsetIp, wideBitsOf } from "#model/ip/index.js";
 import {
   type AddressPool,
   type AddressRange,
@@ -11,6 +11,7 @@ import {
   isSameObject,
   nameObject,
   namePool,
+  rangesIn,
   type ServiceMoves,
   shareAddresses,
   subtractRanges,
@@ -42,8 +43,12 @@ export function findServiceMoves(changes: readonly ObjectChange[]): ServiceMoves
   const edited = changes
     .filter(({ object }) => object.role === "service")
     .map((change) => {
-      const request = (end: "from" | "to") => balancersAt(end, [change]).services[0]?.requested[0] ?? null;
-      return { name: nameObject(change.object), from: request("from"), to: request("to") };
+      const [old = [], young = []] = (["from", "to"] as const).map(
+        (end) => balancersAt(end, [change]).services[0]?.requested,
+      );
+      const changed = (own: readonly Ip[], other: readonly Ip[]) =>
+        own.find((ip) => !other.includes(ip)) ?? own[0] ?? null;
+      return { name: nameObject(change.object), from: changed(old, young), to: changed(young, old) };
     });
   const shifted = enforced
     .flatMap(findShifts)
@@ -54,7 +59,7 @@ export function findServiceMoves(changes: readonly ObjectChange[]): ServiceMoves
       ),
     );
   const held = subtractRanges(changes.flatMap(findRebuiltBlocks), lost);
-  return { lost, carried: [...held.map((range) => ({ range, offset: 0 })), ...shifted], edited };
+  return { lost, carried: [...held.map((range) => ({ range, offset: 0n })), ...shifted], edited };
 }
 
 /** kube-vip writes an address into its Service, and never looks at the pool again (syncLoadBalancer). */
@@ -68,8 +73,8 @@ function findShifts(change: ObjectChange): ServiceMoves["carried"] {
   return old.flatMap((range, index) => {
     const next = young[index];
     if (next === undefined || shareAddresses([range], young) || shareAddresses([next], old)) return [];
-    const offset = ipDistance(range.first, next.first);
-    return offset % 256 === 0 && offset === ipDistance(range.last, next.last) ? { range, offset } : [];
+    const offset = wideBitsOf(next.first) - wideBitsOf(range.first);
+    return offset % 256n === 0n && offsetIp(range.last, offset) === next.last ? { range, offset } : [];
   });
 }
 
@@ -96,11 +101,15 @@ export function findStrandedService(ends: NetworkEnds): string | null {
     if (removed.some(({ name }) => name === pool))
       return `Service \`${nameObject(object)}\` requests the pool \`${pool}\`, which the change removes. Change the Service's annotation too.`;
   }
-  return findShortage(changes.value, ends.after);
+  return findShortage(changes.value, ends.after, IPV4) ?? findShortage(changes.value, ends.after, IPV6);
 }
 
-function findShortage(changes: readonly ObjectChange[], { balancers }: Network): string | null {
-  const { lost } = findServiceMoves(changes);
+function findShortage(
+  changes: readonly ObjectChange[],
+  { balancers }: Network,
+  family: Family,
+): string | null {
+  const lost = rangesIn(findServiceMoves(changes).lost, family);
   const { pools = [], services = [] } = balancers ?? {};
   const used = [...new Set(services.flatMap(({ assigned }) => assigned))].map((ip) => ({
     first: ip,
@@ -115,9 +124,9 @@ function findShortage(changes: readonly ObjectChange[], { balancers }: Network):
       changes.some((each) => isSameObject(each.object, object)));
   const ranges: AddressRange[] = [];
   for (const pool of pools.filter(isOpen)) ranges.push(...subtractRanges(pool.ranges, ranges));
-  const free = subtractRanges(ranges, used).reduce(
-    (sum, { first, last }) => sum + ipDistance(first, last) + 1,
-    0,
+  const free = subtractRanges(rangesIn(ranges, family), used).reduce(
+    (sum, { first, last }) => sum + wideBitsOf(last) - wideBitsOf(first) + 1n,
+    0n,
   );
   return free >= needed
     ? null
@@ -144,15 +153,8 @@ export function findServiceGaps(
     const which = isOpen ? `in ${formatRanges(ranges)}` : `(${fewQuoted(names)})`;
     return [{ addresses, message: `Services ${which} ${effect}` }];
   };
-  const held = moves.carried.flatMap(({ range, offset }) => (offset === 0 ? range : []));
-  const ipv6At = (end: "from" | "to") =>
-    balancersAt(end, changes.filter(isEnforced)).pools.flatMap(({ ipv6 }) => ipv6);
-  const lostIpv6 = ipv6At("from").filter((word) => !ipv6At("to").includes(word));
-  const parts = [
-    ...gap(moves.lost, edited, MOVED),
-    ...gap(held, [], HELD),
-    ...lostIpv6.map((word) => ({ addresses: [], message: `Services in ${word} ${UNWATCHED}` })),
-  ];
+  const held = moves.carried.flatMap(({ range, offset }) => (offset === 0n ? range : []));
+  const parts = [...gap(moves.lost, edited, MOVED), ...gap(held, [], HELD)];
   if (parts.length === 0) return [];
   const addresses = [...new Set(parts.flatMap((part) => part.addresses))];
   const message = parts.map((part) => part.message).join(" ");
@@ -170,8 +172,6 @@ export function findServiceGaps(
 }
 
 const MOVED =
-  "get new addresses, and the old ones stop answering. Update their DNS records and port forwards. To move them one by one instead, add a pool, move the Services, and then remove the old pool.";
+  "get new addresses, and the old ones stop answering, in both families if they are dual-stack. Update their DNS records and port forwards. To move them one by one instead, add a pool, move the Services, and then remove the old pool.";
 const HELD =
   "may be down for a moment, because Cilium reassigns a block whose bounds change. They get their addresses back, unless they are dual-stack. A new block would leave them alone.";
-const UNWATCHED =
-  "may get new addresses, with MetalLB in both families. IPv6 pools are not checked, and a rollback may not return the same addresses.";

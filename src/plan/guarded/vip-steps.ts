@@ -1,6 +1,14 @@
 import { moveAddress } from "#formats/pins/index.js";
-import { type Activation, type Cluster, DISTRIBUTIONS, err, type HostId, ok } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import {
+  type Activation,
+  type Cluster,
+  configuredAddresses,
+  DISTRIBUTIONS,
+  err,
+  type HostId,
+  ok,
+} from "#model/index.js";
+import { familyOf, formatIp } from "#model/ip/index.js";
 import {
   type AddressPairs,
   copyKubeVip,
@@ -62,15 +70,15 @@ function buildSteps(moved: MovedVip, { before, after }: NetworkEnds): FoundWork 
   const { cluster, from, to, daemonSet } = moved;
   const hosts = cluster.servers.map(({ host }) => host);
   const pairsOf = (host: HostId): AddressPairs =>
-    (before.snapshot.hosts.get(host)?.addresses ?? []).flatMap(({ ip, length }) => {
+    configuredAddresses(before.snapshot.hosts.get(host) ?? { addresses: [] }).flatMap(({ ip, length }) => {
       const next = moveAddress(ip, after.renumbered ?? []);
-      return next === ip || ip === cluster.oldVip || length === 32
+      return next === ip || ip === cluster.oldVip || length === familyOf(ip).bits
         ? []
         : [[formatIp(ip), formatIp(next)] as const];
     });
   const [start, stop] = chooseActivations(moved, hosts.flatMap(pairsOf));
   const steps = (daemonSet === null ? hosts : hosts.slice(0, 1)).map((host) => {
-    const beside = pairsOf(host)[0]?.[1];
+    const beside = pairsOf(host).find(([old]) => old.includes(":") === from.includes(":"))?.[1];
     return {
       ...commandStep(host, "old-vip", stop),
       movedVip: { from, to, start, ...(beside && { beside }) },

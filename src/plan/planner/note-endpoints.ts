@@ -2,6 +2,7 @@ import { hostSettingSchema } from "#formats/iproute2/index.js";
 import {
   type AddressHolder,
   type Cluster,
+  configuredAddresses,
   DISTRIBUTIONS,
   type EndpointSettings,
   type Host,
@@ -10,9 +11,10 @@ import {
   parseServerUrl,
   roleOf,
   type Snapshot,
+  snapshotIn,
   tellOwners,
 } from "#model/index.js";
-import { contains, formatIp, formatUrlHost, type Ip, prefix } from "#model/ip/index.js";
+import { contains, familyOf, formatIp, formatUrlHost, type Ip, prefix } from "#model/ip/index.js";
 import { joinPortOf } from "#model/nodes/index.js";
 import { findChanges } from "#plan/search/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
@@ -105,7 +107,9 @@ function canRestart(
   if (after.server === null) return false;
   const ip = parseServerUrl(after.server)?.ip ?? null;
   const isHeld = ({ host: id }: Cluster["servers"][number]): boolean =>
-    ends.after.snapshot.hosts.get(id)?.addresses.some((address) => address.ip === ip) === true;
+    configuredAddresses(ends.after.snapshot.hosts.get(id) ?? { addresses: [] }).some(
+      (address) => address.ip === ip,
+    );
   return ip === null || clusters.some(({ vip, servers }) => vip === ip || servers.some(isHeld));
 }
 
@@ -115,8 +119,8 @@ function findHolders(cluster: Cluster, { before, after }: NetworkEnds): Readonly
   if (vip === null || newHolder === undefined) return new Map();
   const { program, isAutomatic, daemonSet } = findVipHolding(cluster, before);
   const places = servers.flatMap(({ host }) => {
-    const address = after.snapshot.hosts
-      .get(host)
+    const address = snapshotIn(after.snapshot, familyOf(vip))
+      .hosts.get(host)
       ?.addresses.find(({ ip, length, scope }) =>
         program === "other" ? scope === "global" : contains(prefix(ip, length), vip),
       );

@@ -1,5 +1,5 @@
 import { type AddressHolder, type Cluster, DISTRIBUTIONS, type Fleet } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { parseIp } from "#model/ip/index.js";
 import type { BalancerObject } from "#model/pools/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
@@ -18,9 +18,8 @@ export interface VipHolding {
  */
 export function findVipHolding(cluster: Cluster, { balancers, fleet }: Network): VipHolding {
   const { oldVip, newHolder = "keepalived", distribution } = cluster;
-  const old = oldVip === undefined ? null : formatIp(oldVip);
   const own = (balancers?.objects ?? []).filter(
-    ({ content }) => (content["address"] ?? content["vip_address"]) === old,
+    ({ content }) => parseIp(String(content["address"] ?? content["vip_address"])) === oldVip,
   );
   if (newHolder === "other" || own.some(({ content }) => !/^(?:1|t|true)$/i.test(String(content["vip_arp"]))))
     return { program: "other", isAutomatic: false, daemonSet: null };

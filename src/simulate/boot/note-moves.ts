@@ -1,6 +1,7 @@
 import {
   type Cluster,
   componentOf,
+  configuredAddresses,
   DISTRIBUTIONS,
   type Fleet,
   familiesOfCluster,
@@ -19,6 +20,7 @@ import {
 } from "#model/index.js";
 import { IPV6, type Ip, isIPv6, moveIp, networkPart } from "#model/ip/index.js";
 import { nodeAddressesOf, nodeAddressOf, nodeViewsOf } from "#model/nodes/index.js";
+import { withoutTargets } from "#model/probes/index.js";
 import type { Network } from "./network.js";
 import { findPodEnds, sharePodRoutes } from "./pod-routes.js";
 import { servicesOf } from "./services.js";
@@ -126,12 +128,11 @@ function withHosts(network: Network, noted: readonly Host[]): Network {
   const changed = { ...network, snapshot: { ...snapshot, hosts } };
   if (measurement === undefined) return changed;
   const [had, has] = [addressesOf(snapshot.hosts), addressesOf(hosts)];
-  const pairs = measurement.pairs.filter(({ to }) => has.has(to) || !had.has(to));
-  return { ...changed, measurement: { ...measurement, pairs } };
+  return { ...changed, measurement: withoutTargets(measurement, (to) => had.has(to) && !has.has(to)) };
 }
 
 function addressesOf(hosts: Snapshot["hosts"]): ReadonlySet<Ip> {
-  return new Set([...hosts.values()].flatMap(({ addresses }) => addresses.map(({ ip }) => ip)));
+  return new Set([...hosts.values()].flatMap(configuredAddresses).map(({ ip }) => ip));
 }
 
 /** A member on both ends. */

@@ -1,5 +1,6 @@
-import { type Host, mapHosts } from "#model/index.js";
+import { changeViews, type Host, mapHosts } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
+import { withoutTargets } from "#model/probes/index.js";
 import type { Network } from "./network.js";
 
 /**
@@ -12,9 +13,9 @@ export function withoutMovedVips(live: Network, { fleet, renumbered }: Network):
   const { snapshot, measurement } = live;
   return {
     ...live,
-    snapshot: mapHosts(snapshot, (host) => withoutAddresses(host, moved)),
+    snapshot: mapHosts(snapshot, (host) => changeViews(host, (view) => withoutAddresses(view, moved))),
     ...(measurement && {
-      measurement: { ...measurement, pairs: measurement.pairs.filter(({ to }) => !moved.has(to)) },
+      measurement: withoutTargets(measurement, (to) => moved.has(to)),
     }),
   };
 }
@@ -25,7 +26,8 @@ function withoutAddresses(host: Host, moved: ReadonlySet<Ip>): Host {
     ...host,
     addresses: host.addresses.filter(({ ip }) => !moved.has(ip)),
     routes: host.routes.filter(
-      ({ type, destination }) => type !== "local" || !moved.has(destination.address),
+      ({ type, protocol, destination }) =>
+        (type !== "local" && protocol !== "kernel") || !moved.has(destination.address),
     ),
     neighbours: host.neighbours.filter(({ ip, state }) => state === "permanent" || !moved.has(ip)),
   };

@@ -3,12 +3,13 @@ import {
   addedSans,
   type CommandWords,
   type Host,
+  holdsIp,
   hostId,
   movedEndpoint,
   settingProbe,
 } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
-import { nodeAddressOf } from "#model/nodes/index.js";
+import { formatIp, parseIp } from "#model/ip/index.js";
+import { nodeAddressesOf } from "#model/nodes/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { startKeepalived } from "#plan/activation/index.js";
 import { type GuardedStep, guardedStepsOf, type RunStep } from "#plan/file/index.js";
@@ -69,9 +70,8 @@ export function holderIn(
 /** The new virtual address that a server takes part in at one of its stages. */
 export function findNewVipOf(ready: ReadyPlan, stage: Host | undefined): string | undefined {
   const moved = stage && findMovedVip(ready, [stage.id]);
-  return stage?.addresses.some(({ ip }) => formatIp(ip) === moved?.beside)
-    ? moved?.to
-    : settingProbe(stage).vip?.address;
+  const beside = parseIp(moved?.beside ?? "");
+  return stage && beside !== null && holdsIp(stage, beside) ? moved?.to : settingProbe(stage).vip?.address;
 }
 
 /** The commands of a kubeadm node for a new virtual address alone. All servers are certified by the time that the first updates the cluster. */
@@ -82,7 +82,7 @@ export function endpointCommands({ plan }: ReadyPlan, actions: readonly Action[]
     if (operation.settings === undefined || holderOf(operation) !== null) return [];
     const move = movedEndpoint(operation.settings);
     if (move === null) return [["kubeadm-certify", ...addedSans(operation.settings)]];
-    const own = formatIp(nodeAddressOf(host) ?? move.newIp);
+    const own = formatIp(nodeAddressesOf(host)[0] ?? move.newIp);
     const pair = [move.oldIp, move.newIp].map(formatIp);
     const isFirst = plan.clusters.some(({ servers }) => servers[0] === host.id);
     return [["kubeadm-move", own, own, ...pair], ...(isFirst ? [["kubeadm-cluster", ...pair] as const] : [])];
@@ -91,7 +91,7 @@ export function endpointCommands({ plan }: ReadyPlan, actions: readonly Action[]
 
 /**
  * Fits a member's commands to a renumbering that moves the virtual address. Members join through both, so the certificates get both,
- * and kubeadm's files get the new one with those of the servers. And when a server's own address moves to the end of the link, the virtual
+ * and kubeadm's files get the new one with those of the servers. And when a server's own IPv4 address moves to the end of the link, the virtual
  * one of that subnet must not become the first, which flannel and the kubelet take. That one is removed, and its holder adds it again.
  */
 export function withRenumberedVip(ready: ReadyPlan, step: HostStep): HostStep {
@@ -105,9 +105,7 @@ export function withRenumberedVip(ready: ReadyPlan, step: HostStep): HostStep {
     if (!isServer) return [words];
     if (words[0] === "kubeadm-certify" && words.length > 1) return [[...words, next]];
     if (words[0] === "node-settings" && words.length > 2) return [[...words, moved.from, moved.to]];
-    const link =
-      words.slice(0, 3).join(" ") === "ip-batch addr del" ? words[words.indexOf("dev") + 1] : undefined;
-    return link === undefined ? [words] : [words, ["ip", "addr", "flush", "dev", link, "to", `${left}/32`]];
+    return [words, ...flushAfter(words, left)];
   };
   const restart = isServer && step.released && moved.start.tool === "keepalived" ? RESTART : [];
   return {
@@ -115,6 +113,12 @@ export function withRenumberedVip(ready: ReadyPlan, step: HostStep): HostStep {
     forward: step.forward.flatMap((words) => adapt(words, moved.from, moved.to)),
     revert: [...step.revert.flatMap((words) => adapt(words, moved.to, moved.from)), ...restart],
   };
+}
+
+function flushAfter(words: CommandWords, vip: string): readonly CommandWords[] {
+  const isReordered = words.slice(0, 3).join(" ") === "ip-batch addr del" && !vip.includes(":");
+  const link = isReordered ? words[words.indexOf("dev") + 1] : undefined;
+  return link === undefined ? [] : [["ip", "addr", "flush", "dev", link, "to", `${vip}/32`]];
 }
 
 /** A rollback restores the old instance before its source address, and keepalived 2.2 does not try to bind that again. */

@@ -21,11 +21,15 @@ function answer({ pod = "old", open, services = WEB, policies = "" }: Scene, com
     return command.includes(`netns/${pod}`) ? `by-bash\n${open} open\nend\n` : "";
   if (command.includes("get services")) return services;
   if (command.includes("networkpolicies")) return policies;
-  if (command.includes("nsenter")) return `pod ${pod}\n2: eth0    inet 10.42.0.2/32 scope global eth0\n`;
+  if (command.includes("nsenter"))
+    return `pod ${pod}\n2: eth0    inet 10.42.0.2/32 scope global eth0\n2: eth0    inet6 fd00:42::2/64\n`;
   return `0\n7: cali0123456789a@if2: <UP> mtu 1480 link-netns ${pod}\n`;
 }
 
-async function measure(scene: Scene): Promise<{ readonly result: unknown; readonly commands: number }> {
+async function measure(
+  scene: Scene,
+  target = nameTarget("service", "shop/web"),
+): Promise<{ readonly result: unknown; readonly commands: number }> {
   let commands = 0;
   const sessionOf: SessionOf = async () =>
     ok({
@@ -36,13 +40,25 @@ async function measure(scene: Scene): Promise<{ readonly result: unknown; readon
         return { kind: "ended", code: stdout === null ? 1 : 0, stdout: stdout ?? "", stderr: "" };
       },
     });
-  const [from, to] = [hostId("n1"), nameTarget("from-pod", nameTarget("service", "shop/web"))];
+  const [from, to] = [hostId("n1"), nameTarget("from-pod", target)];
   const path = { namespace: "old", address: "10.43.0.9", port: 80 };
   const [reading] = await buildMeasure(sessionOf)([
     { from, to, expected: "delivered", servers: [from], path },
   ]);
   return { result: reading?.isGone ? "gone" : reading?.observed, commands };
 }
+
+describe("The second family is probed by itself", () => {
+  const services = WEB.replace("10.43.0.9", "10.43.0.8 fd00:43::8");
+
+  it.each([
+    [nameTarget("service", "shop/web over IPv6"), "[fd00:43::8]:80", "10.43.0.8:80"],
+    [nameTarget("to-pod-port", "n2 over IPv6"), "[fd00:42::2]:9", "10.42.0.2:9"],
+  ])("for %s", async (target, ipv6, ipv4) => {
+    expect((await measure({ services, open: ipv6 }, target)).result).toBe("delivered");
+    expect((await measure({ services, open: ipv4 }, target)).result).toBe("lost");
+  });
+});
 
 describe("A Service that a pod has reached", () => {
   it("takes one command while it works", async () => {

@@ -110,7 +110,7 @@ function readKubernetes(all: (key: string) => readonly string[]): KubernetesSurv
       line
         .split(/\s+/)
         .slice(1)
-        .flatMap((word) => parseIPv4(word) ?? []),
+        .flatMap((word) => parseIp(word) ?? []),
     ),
     podNetworks: uniqueNetworks([
       ...[...cilium, ...calico].flatMap(([network = ""]) => readNetworks(network)),
