@@ -40,9 +40,10 @@ export async function sendProbes<T extends PathProbe>(
   return results;
 }
 
+/** Neither bash nor nc takes an IPv6 address in brackets. */
 function destinationOf({ by, path: { address, port = DISCARD_PORT } }: PathProbe): string {
   if (by === "ping" || by === "dns") return address;
-  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+  return `${address}:${port}`;
 }
 
 function send(

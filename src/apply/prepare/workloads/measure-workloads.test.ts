@@ -52,8 +52,8 @@ describe("The second family is probed by itself", () => {
   const services = WEB.replace("10.43.0.9", "10.43.0.8 fd00:43::8");
 
   it.each([
-    [nameTarget("service", "shop/web over IPv6"), "[fd00:43::8]:80", "10.43.0.8:80"],
-    [nameTarget("to-pod-port", "n2 over IPv6"), "[fd00:42::2]:9", "10.42.0.2:9"],
+    [nameTarget("service", "shop/web over IPv6"), "fd00:43::8:80", "10.43.0.8:80"],
+    [nameTarget("to-pod-port", "n2 over IPv6"), "fd00:42::2:9", "10.42.0.2:9"],
   ])("for %s", async (target, ipv6, ipv4) => {
     expect((await measure({ services, open: ipv6 }, target)).result).toBe("delivered");
     expect((await measure({ services, open: ipv4 }, target)).result).toBe("lost");
@@ -71,7 +71,7 @@ describe("A Service that a pod has reached", () => {
     [
       "delivered",
       "it has IPv6 first",
-      { services: WEB.replace("10.43", "fd00:43::9 10.43"), open: "[fd00:43::9]:80" },
+      { services: WEB.replace("10.43", "fd00:43::9 10.43"), open: "fd00:43::9:80" },
     ],
     ["lost", "that pod fails, despite policies", { policies: "policy|shop\n" }],
     ["lost", "the API is silent too", { services: null }],
