@@ -1,7 +1,6 @@
 import { type FlowWatch, watchFlows } from "#commands/index.js";
 import { labWords } from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
-import { canonicalIps } from "#model/ip/index.js";
 import type { LabNode } from "./fleet.js";
 import type { RenumberLab } from "./renumber-lab.js";
 
@@ -32,7 +31,7 @@ export async function certifiedAddresses(lab: RenumberLab, host: string): Promis
     host,
     `openssl x509 -in ${lab.tls}/peer-server-client.crt -noout -ext subjectAltName`,
   );
-  return (canonicalIps(text).match(ADDRESSES) ?? []).filter((address) => address !== "127.0.0.1").toSorted();
+  return (text.match(ADDRESSES) ?? []).filter((address) => address !== "127.0.0.1").toSorted();
 }
 
 /** What flannel announced at the last start of each node, by name. */
@@ -45,11 +44,8 @@ export async function announcedAddresses(lab: RenumberLab): Promise<Readonly<Rec
 }
 
 /** The addresses of a node's link, in the kernel's order. */
-export async function heldAddresses(lab: RenumberLab, host: string, family = 4): Promise<readonly string[]> {
-  const held =
-    (await lab.sh(host, `ip -${family} -br addr show dev eth0 scope global`)).match(ADDRESSES) ?? [];
-  // The order of IPv6 addresses tells only which was added last.
-  return family === 4 ? held : held.toSorted();
+export async function heldAddresses(lab: RenumberLab, host: string): Promise<readonly string[]> {
+  return (await lab.sh(host, "ip -4 -br addr show dev eth0")).match(ADDRESSES) ?? [];
 }
 
 /** `s1 -> a2` for each pod that gets no answer from another now. */

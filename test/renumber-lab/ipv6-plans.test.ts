@@ -11,7 +11,8 @@ import { type Ipv6Case, ipv6Files, NEW_PREFIX } from "./ipv6-fleet.js";
 
 const PREFIX = `hosts: all, ${NEW_PREFIX}`;
 
-const withVip = (text: string): string => text.replace("  backend: vxlan", "  vip: 2001:db8:10::100");
+const VIP = "  vip: 2001:db8:10::100";
+const withVip = (text: string): string => text.replace("  backend: vxlan", VIP);
 
 function filesOf(given: Ipv6Case, entry: string, alter = (text: string) => text): Record<string, string> {
   const files = Object.entries(ipv6Files({ agents: 0, ...given }));
@@ -21,13 +22,13 @@ function filesOf(given: Ipv6Case, entry: string, alter = (text: string) => text)
   };
 }
 
-function ofKubeadm(given: Ipv6Case, entry: string): Record<string, string> {
+function ofKubeadm(given: Ipv6Case, entry: string, more = ""): Record<string, string> {
   const pods = given.families.map((family) => (family === 4 ? "10.42.0.0/16" : "fd00:42::/56"));
   const toKubeadm = (text: string): string =>
     text
       .replace(/, \{ k3s: .*? \}/g, "")
       .replace(/, podCidr: [\d./]+/g, "")
-      .replace("  backend: vxlan", `  distribution: kubeadm\n    podCidr: ${pods}`);
+      .replace("  backend: vxlan", `  distribution: kubeadm\n    podCidr: ${pods}\n  ${more}`);
   return filesOf(given, entry, toKubeadm);
 }
 
@@ -122,7 +123,10 @@ describe("A new IPv6 prefix for a cluster", () => {
 
   it("takes the virtual IP and the pools along", () => {
     const pool = POOLS.metallb("2001:DB8:10:0:1::/112");
-    const planned = planChangeFile({ ...filesOf({ families: [6] }, PREFIX, withVip), "lb.yaml": pool });
+    const planned = planChangeFile({
+      ...ofKubeadm({ families: [6], servers: 1 }, PREFIX, VIP),
+      "lb.yaml": pool,
+    });
     expect(guardedStepsOf(storedPlan(planned).plan).slice(0, 2)).toMatchObject([
       { pass: "pools" },
       { movedVip: { to: "2001:db8:20::100", beside: "2001:db8:20::1" } },
@@ -135,17 +139,18 @@ describe("A new IPv6 prefix for a cluster", () => {
 describe("An IPv6 virtual IP", () => {
   const ENTRY = 'cluster: home, vip: "2001:db8:10::101"';
 
-  it("replaces another", () => {
-    const planned = planChangeFile(filesOf({ families: [6] }, ENTRY, withVip));
+  it("replaces another on kubeadm", () => {
+    const planned = planChangeFile(ofKubeadm({ families: [6], servers: 1 }, ENTRY, VIP));
     expect(guardedStepsOf(storedPlan(planned).plan)[0]?.movedVip?.to).toBe("2001:db8:10::101");
-    const tree = typeof planned === "string" ? null : planned.after.tree;
-    expect(tree?.read("s2/config.yaml")).toContain("https://[2001:db8:10::101]:6443");
   });
 
-  it("is left to the operator if it is the first", () => {
-    const whyFor = (entry: string) => whyOf(planChangeFile(filesOf({ families: [6] }, entry)));
-    expect(whyFor(ENTRY)).toContain("vipHolder: other");
-    expect(whyFor(`${ENTRY}, vipHolder: other`)).toBe("proved");
+  it("is left to the operator on k3s", () => {
+    const plan = (entry: string) => planChangeFile(filesOf({ families: [6] }, entry, withVip));
+    for (const entry of [ENTRY, PREFIX]) expect(whyOf(plan(entry))).toContain("vipHolder: other");
+    const planned = plan(`${ENTRY}, vipHolder: other`);
+    expect(whyOf(planned)).toBe("proved");
+    const tree = typeof planned === "string" ? null : planned.after.tree;
+    expect(tree?.read("s2/config.yaml")).toContain("https://[2001:db8:10::101]:6443");
   });
 
   it.each([ENTRY, PREFIX])("is refused if IPv4 comes first: %s", (entry) => {

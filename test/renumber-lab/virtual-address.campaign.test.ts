@@ -1,10 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, expect, it } from "vitest";
 import { EXIT } from "#output/terminal/index.js";
 import { holderFile } from "#plan/steps/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { certifiedAddresses, heldAddresses } from "./inspection.js";
-import { ipv6Files, ipv6Of } from "./ipv6-fleet.js";
 import { planEntry } from "./plan-entry.js";
 import { RenumberLab } from "./renumber-lab.js";
 import { expectAt, expectSuccess, hurry } from "./trials.js";
@@ -15,11 +14,9 @@ afterAll(remove);
 
 const VIP = "10.10.0.100";
 
-async function holders(lab: RenumberLab, vip = VIP): Promise<readonly string[]> {
-  const held = await Promise.all(
-    lab.servers.map(({ name }) => heldAddresses(lab, name, vip === VIP ? 4 : 6)),
-  );
-  return lab.servers.filter((_, index) => held[index]?.includes(vip)).map(({ name }) => name);
+async function holders(lab: RenumberLab): Promise<readonly string[]> {
+  const held = await Promise.all(lab.servers.map(({ name }) => heldAddresses(lab, name)));
+  return lab.servers.filter((_, index) => held[index]?.includes(VIP)).map(({ name }) => name);
 }
 
 /** Whether it runs, whether it is enabled, and whether it has a config, on all servers alike. */
@@ -81,72 +78,45 @@ it("A cluster gets a virtual address by keepalived, not while two servers hold i
 const CONFIG = "/etc/keepalived/keepalived.conf";
 
 /** One server whose keepalived has the virtual address, and an agent that joins through it. */
-async function holdVip(lab: RenumberLab, family: 4 | 6): Promise<string> {
+async function holdVip(lab: RenumberLab): Promise<string> {
   const own = { own: "10.10.0.1", peers: ["10.10.0.9"], link: "eth0", port: 6443 };
-  const text = inFamily(holderFile({ program: "keepalived", address: VIP, ...own })?.text ?? "", family);
+  const text = holderFile({ program: "keepalived", address: VIP, ...own })?.text ?? "";
   await lab.sh("s1", `printf %s "$1" >${CONFIG}; systemctl start keepalived`, text);
-  await expect.poll(() => holders(lab, inFamily(VIP, family)), { timeout: 60_000 }).toEqual(["s1"]);
+  await expect.poll(() => holders(lab), { timeout: 60_000 }).toEqual(["s1"]);
   const path = `${lab.tree("before")}/a1/config.yaml`;
-  const joining = readFileSync(path, "utf8").replace(/https:.*/, inFamily(`https://${VIP}:6443`, family));
+  const joining = readFileSync(path, "utf8").replace("10.10.0.1:", `${VIP}:`);
   writeFileSync(path, joining);
   await lab.sh("a1", 'printf %s "$1" >/etc/rancher/k3s/config.yaml', joining);
   await lab.restart("a1");
   return text.trim();
 }
 
-/** A text with the IPv6 twins of its addresses. */
-function inFamily(text: string, family: 4 | 6): string {
-  if (family === 4) return text;
-  const bracketed = text.replace(/\/\/([\d.]+)/g, "//[$1]");
-  return bracketed
-    .replace(/10(?:\.\d+){3}/g, ipv6Of)
-    .replaceAll("/24", "/64")
-    .replace("/32", "/128");
-}
-
-const MOVES = [
-  { scope: "cluster: home", entry: 'vip: "10.10.0.101"', held: ["10.10.0.1", "10.10.0.101"] },
+it.each([
+  { scope: "cluster: home", entry: "vip: 10.10.0.101", held: ["10.10.0.1", "10.10.0.101"] },
   {
     scope: "hosts: role=node",
-    entry: 'renumber: { from: "10.10.0.0/24", to: "10.20.0.0/24" }, gateway: "10.20.0.254"',
+    entry: "renumber: { from: 10.10.0.0/24, to: 10.20.0.0/24 }, gateway: 10.20.0.254",
     held: ["10.20.0.1", "10.20.0.100"],
   },
-];
-
-describe.each([4, 6] as const)("A virtual address of IPv%i", (family) => {
-  const own = (text: string): string => inFamily(text, family);
-  const size = { servers: 1, agents: 1 } as const;
-  const alter = (usual: Readonly<Record<string, string>>) => {
-    const files =
-      family === 4 ? usual : ipv6Files({ ...size, families: [6], backend: "vxlan", isPinned: true });
-    const router = family === 4 ? "" : "iface lan inet6 static\n  address 2001:db8:20::254/64\n";
-    return {
-      ...files,
-      "pointsman.yaml": `${files["pointsman.yaml"]}    vip: ${own(VIP)}\n`,
-      "before/s1/config.yaml": `${files["before/s1/config.yaml"]}tls-san: ["${own(VIP)}"]\n`,
-      "before/gw/interfaces": `${files["before/gw/interfaces"]}${router}`,
-    };
-  };
-
-  it.each(MOVES)("moves and comes back: $entry", async ({ scope, entry, held }) => {
-    const lab = await RenumberLab.boot({ name: "moved", places, ...size, alter });
-    try {
-      const config = await holdVip(lab, family);
-      const { path } = await planEntry(lab, own(entry), scope);
-      expectSuccess(await lab.apply(hurry(path, { timeoutSeconds: 30 }), "--log-watch", "0").ended);
-      expect(await heldAddresses(lab, "s1", family)).toEqual(held.map(own));
-      expect(await certifiedAddresses(lab, "s1")).toContain(held.map(own)[1]);
-      expect(await lab.sh("a1", "cat /etc/rancher/k3s/config.yaml")).toContain(
-        own(`https://${held[1]}:6443`),
-      );
-
-      expectSuccess(await lab.rollback().ended, EXIT.rolledBack);
-      expect(await lab.sh("s1", `cat ${CONFIG}`)).toBe(config);
-      await expect
-        .poll(() => heldAddresses(lab, "s1", family), { timeout: 30_000 })
-        .toEqual(["10.10.0.1", VIP].map(own));
-    } finally {
-      await lab.remove();
-    }
+])("A virtual address moves and comes back: $entry", async ({ scope, entry, held }) => {
+  const alter = (files: Readonly<Record<string, string>>) => ({
+    ...files,
+    "pointsman.yaml": `${files["pointsman.yaml"]}    vip: ${VIP}\n`,
+    "before/s1/config.yaml": `${files["before/s1/config.yaml"]}tls-san: [${VIP}]\n`,
   });
+  const lab = await RenumberLab.boot({ name: "moved", places, servers: 1, agents: 1, alter });
+  try {
+    const config = await holdVip(lab);
+    const { path } = await planEntry(lab, entry, scope);
+    expectSuccess(await lab.apply(hurry(path, { timeoutSeconds: 30 }), "--log-watch", "0").ended);
+    expect(await heldAddresses(lab, "s1")).toEqual(held);
+    expect(await certifiedAddresses(lab, "s1")).toContain(held[1]);
+    expect(await lab.sh("a1", "cat /etc/rancher/k3s/config.yaml")).toContain(`https://${held[1]}:6443`);
+
+    expectSuccess(await lab.rollback().ended, EXIT.rolledBack);
+    expect(await lab.sh("s1", `cat ${CONFIG}`)).toBe(config);
+    await expect.poll(() => heldAddresses(lab, "s1"), { timeout: 30_000 }).toEqual(["10.10.0.1", VIP]);
+  } finally {
+    await lab.remove();
+  }
 });

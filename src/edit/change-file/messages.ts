@@ -133,9 +133,9 @@ export const vipMistake = {
     message: `The virtual IP \`${address}\` is not in the cluster's primary family, so it cannot be added or moved.`,
     hint: "Bring up the new address yourself. Put it in the certificates, the nodes' server URLs and the fleet file, and plan again.",
   })),
-  newFamily: error("vip-family", (address: string) => ({
-    message: `\`${address}\` would be the first virtual IP of its family, so there is no holder to copy.`,
-    hint: "Use `vipHolder: other`. A server lists an IPv6 one before its own address, so set `node-ip`, and use flannel 0.28 or later.",
+  ofIpv6: error("ipv6-vip", (address: string) => ({
+    message: `The virtual IP \`${address}\` is IPv6, which Pointsman brings up or moves only on kubeadm.`,
+    hint: "Change it separately, with `vip` and `vipHolder: other`. A server lists it before its own address, so set `node-ip`, and use flannel 0.28 or later.",
   })),
   oneServer: error("one-server", (cluster: string) => ({
     message: `A virtual IP needs at least two servers, but cluster \`${cluster}\` has one.`,

@@ -69,8 +69,9 @@ export function renumberVips(
     if (vip === null || !contains(move.from, vip)) return [];
     const isStated = [...byHost.values()].some(({ addresses }) => addresses.some(({ ip }) => ip === vip));
     if (isStated) return [];
-    if (!isMovable(byHost, cluster, vip)) {
-      context.issues.push(vipMistake.secondFamily(source, formatIp(vip)));
+    const mistaken = checkFamily(byHost, cluster, { ip: vip, holder: "keepalived", source });
+    if (mistaken !== null) {
+      context.issues.push(mistaken);
       return [];
     }
     if (hasNixos(cluster, fleet) || findUnread(byHost, cluster).length > 0) {
@@ -95,24 +96,30 @@ export function withVips(fleet: Fleet, changed: ChangeContext["withNewVip"]): Fl
     : { ...fleet, clusters: fleet.clusters.map((cluster) => changed.get(cluster.name) ?? cluster) };
 }
 
-function checkCluster(byHost: Aims, cluster: Cluster, { ip, holder, source }: VipEntry): Issue | null {
-  const { name, servers, vip } = cluster;
-  const fixed = [ip, vip ?? ip].find((each) => !isMovable(byHost, cluster, each));
-  if (fixed !== undefined) return vipMistake.secondFamily(source, formatIp(fixed));
+function checkCluster(byHost: Aims, cluster: Cluster, entry: VipEntry): Issue | null {
+  const [{ name, servers, vip }, { source }] = [cluster, entry];
   if (vip === null && DISTRIBUTIONS[cluster.distribution].storesAddresses)
     return vipMistake.noEndpoint(source, name);
   if (servers.length < 2 && vip === null) return vipMistake.oneServer(source, name);
-  if (holder !== "other" && isIPv6(ip) !== (vip !== null && isIPv6(vip)))
-    return vipMistake.newFamily(source, formatIp(ip));
+  const mistaken =
+    checkFamily(byHost, cluster, entry) ?? checkFamily(byHost, cluster, { ...entry, ip: vip ?? entry.ip });
+  if (mistaken !== null) return mistaken;
   const silent = findUnread(byHost, cluster);
   return silent.length === 0 ? null : vipMistake.unread(source, name, silent);
 }
 
 /** Certificates change before any node moves only in the primary family. */
-function isMovable(byHost: Aims, cluster: Cluster, vip: Ip): boolean {
-  if (!isIPv6(vip) && !DISTRIBUTIONS[cluster.distribution].storesAddresses) return true;
+function checkFamily(
+  byHost: Aims,
+  cluster: Cluster,
+  { ip, holder, source }: Pick<VipEntry, "ip" | "holder" | "source">,
+): Issue | null {
+  const { storesAddresses } = DISTRIBUTIONS[cluster.distribution];
+  if (!isIPv6(ip) && !storesAddresses) return null;
   const configurations = new Map([...byHost].map(([id, aim]) => [id, aim.configuration]));
-  return familiesOfCluster(tellNetworks(cluster, configurations))[0] === familyOf(vip);
+  const [primary] = familiesOfCluster(tellNetworks(cluster, configurations));
+  if (primary !== familyOf(ip)) return vipMistake.secondFamily(source, formatIp(ip));
+  return storesAddresses || holder === "other" ? null : vipMistake.ofIpv6(source, formatIp(ip));
 }
 
 function findUnread(byHost: Aims, { servers, agents, distribution }: Cluster): readonly string[] {

@@ -56,21 +56,14 @@ ${peers.map((peer) => `    ${peer}`).join("\n")}
 
 /** kube-vip has one address for the control plane, so a second runs beside it, with its own objects and without the metrics port. */
 function nameKubeVip({ address, replaces }: AddressHolder): string {
-  return replaces === undefined
-    ? "kube-vip"
-    : `kube-vip-${address.replace(/:$/, ":0").replace(/[.:]/g, "-")}`;
+  return replaces === undefined ? "kube-vip" : `kube-vip-${address.replaceAll(".", "-")}`;
 }
 
 /** Its pods elect the holder by a Lease, the only object that they may write; kube-vip.io, "DaemonSet". */
 function renderKubeVip(holder: AddressHolder): string {
   const [{ address, link, replaces }, own] = [holder, nameKubeVip(holder)];
   const variables = {
-    ...{
-      address,
-      port: "6443",
-      vip_cidr: address.includes(":") ? "128" : "32",
-      ...(link === null ? {} : { vip_interface: link }),
-    },
+    ...{ address, port: "6443", vip_cidr: "32", ...(link === null ? {} : { vip_interface: link }) },
     ...{ vip_arp: "true", cp_enable: "true", cp_namespace: "kube-system", vip_leaderelection: "true" },
     ...{ vip_leaseduration: "5", vip_renewdeadline: "3", vip_retryperiod: "1" },
     ...(replaces !== undefined && { vip_leasename: own }),
