@@ -16,7 +16,8 @@ export function asText<T>(
         issues.push({ code: "custom", input: text, message: `expected ${what}, found \`${text}\`` });
       return value;
     },
-    encode: (value: T) => (typeof value === "string" ? value : format(value)),
+    // zod also calls this for a missing optional key, and then drops the result.
+    encode: (value: T | string = "") => (typeof value === "string" ? value : format(value)),
   });
 }
 
