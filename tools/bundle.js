@@ -3,6 +3,7 @@ import { join, relative } from "node:path";
 import { PassThrough } from "node:stream";
 import { pathToFileURL } from "node:url";
 import { rolldown } from "rolldown";
+import { withSharedShapes } from "./shared-shapes.js";
 import { ROOT } from "./spawn.js";
 
 /**
@@ -38,17 +39,6 @@ async function bundleProgram() {
   });
   const text = `(function (exports, require, folderOfBuild) {${withSharedShapes(output[0].code)}\nreturn exports;\n})\n`;
   writeFileSync(join(folder, "program.cjs"), text);
-}
-
-/**
- * In Node.js 20, `{ ...a, b }` gets a hidden class of its own, and a new one each time if it adds a key, so its readers miss their inline
- * caches. With the usual prototype written first, the value is the same and the class is shared. Only the bundler indents with tabs, so
- * no string matches.
- *
- * @param {string} code
- */
-function withSharedShapes(code) {
-  return code.replaceAll(/\{(?=\n\t+\.\.\.)/g, "{ __proto__: Object.prototype,");
 }
 
 /**

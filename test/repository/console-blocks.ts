@@ -1,7 +1,9 @@
 import { spawnSync } from "node:child_process";
+import { cpSync, readdirSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import type { runHere } from "../cli/in-process.js";
 import { type Fence, fences, pages } from "./markdown.js";
+import { ROOT } from "./root.js";
 
 /** A package of the program: its directory, and how to run it in this process. */
 export interface Installed {
@@ -35,6 +37,13 @@ export function commands(fence: Fence): readonly Command[] {
     }
   }
   return found;
+}
+
+/** Copies the examples that some commands name into `top`. Copying all of them takes longer than most commands. */
+export function copyExamples(top: string, lines: readonly string[]): void {
+  for (const name of readdirSync(join(ROOT, "examples")))
+    if (lines.some((line) => line.includes(name)))
+      cpSync(join(ROOT, "examples", name), join(top, "examples", name), { recursive: true });
 }
 
 /** What a command printed, and its exit code. */

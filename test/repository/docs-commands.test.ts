@@ -1,10 +1,10 @@
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runHere } from "../cli/in-process.js";
 import { buildPointsman } from "./built.js";
-import { BLOCKS, commands, missingLine, runCommand } from "./console-blocks.js";
+import { BLOCKS, commands, copyExamples, missingLine, runCommand } from "./console-blocks.js";
 import type { Fence } from "./markdown.js";
 import { ROOT } from "./root.js";
 
@@ -44,8 +44,7 @@ describe("The commands in the documentation", () => {
   it.each(BLOCKS)("run as $page:$line shows them", async (fence) => {
     const top = mkdtempSync(join(folder, "checkout-"));
     try {
-      if (existsSync(join(ROOT, "examples")))
-        cpSync(join(ROOT, "examples"), join(top, "examples"), { recursive: true });
+      copyExamples(top, fence.lines);
       await runBlock(fence, top);
     } finally {
       rmSync(top, { recursive: true, force: true });

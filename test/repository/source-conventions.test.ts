@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import ts from "typescript";
+import { parseSync } from "rolldown/utils";
 import { describe, expect, it } from "vitest";
 import { ROOT } from "./root.js";
 import { shippedFiles } from "./sources.js";
@@ -9,22 +9,20 @@ const FILES = shippedFiles();
 const INDEXES = FILES.filter((path) => basename(path) === "index.ts");
 const VAGUE = /(?:^|[-/])(?:utils?|helpers?(?!-stage)|common|manager|data|info|misc)(?:[-./]|$)/;
 
-function parse(path: string): ts.SourceFile {
+/** Each exported function of a file, with a place that an editor can open. */
+function exportedFunctions(path: string) {
   const text = readFileSync(join(ROOT, path), "utf8");
-  return ts.createSourceFile(path, text, ts.ScriptTarget.ES2023, true);
-}
-
-function isExported(node: ts.Node): boolean {
-  return (
-    ts.canHaveModifiers(node) &&
-    (ts.getModifiers(node) ?? []).some((one) => one.kind === ts.SyntaxKind.ExportKeyword)
-  );
-}
-
-/** `file:line name` of a statement, as an editor can open it. */
-function place(path: string, file: ts.SourceFile, node: ts.Node): string {
-  const { line } = file.getLineAndCharacterOfPosition(node.getStart(file));
-  return `${path}:${line + 1} ${node.getText(file).split("\n")[0]}`;
+  const { program, comments } = parseSync(path, text);
+  return program.body.flatMap((node, at) => {
+    const declared = "declaration" in node ? node.declaration : null;
+    if (declared?.type !== "FunctionDeclaration" && declared?.type !== "TSDeclareFunction") return [];
+    const above = comments.filter(({ end }) => end <= node.start && end > (program.body[at - 1]?.end ?? 0));
+    return {
+      place: `${path}:${text.slice(0, node.start).split("\n").length} ${declared.id?.name}`,
+      hasReturnType: Boolean(declared.returnType),
+      hasComment: above.some(({ start }) => text.startsWith("/**", start)),
+    };
+  });
 }
 
 describe("Each directory in src/", () => {
@@ -50,42 +48,28 @@ describe("Each directory in src/", () => {
   });
 
   it.each(INDEXES)("%s holds nothing but re-exports by name", (path) => {
-    const others = parse(path).statements.filter(
-      (node) =>
-        !(
-          ts.isExportDeclaration(node) &&
-          node.exportClause !== undefined &&
-          ts.isNamedExports(node.exportClause)
-        ),
+    const text = readFileSync(join(ROOT, path), "utf8");
+    const others = parseSync(path, text).program.body.filter(
+      (node) => node.type !== "ExportNamedDeclaration" || node.declaration !== null,
     );
-    expect(others.map((node) => node.getText())).toEqual([]);
+    expect(others.map(({ start, end }) => text.slice(start, end))).toEqual([]);
   });
 });
 
 describe("Each shipped file", () => {
+  const functions = FILES.flatMap(exportedFunctions);
+
   it("has a name that says what is in it", () => {
     expect(FILES.filter((path) => VAGUE.test(path))).toEqual([]);
   });
 
   it("writes the return type of the functions that it exports", () => {
-    const open = FILES.flatMap((path) => {
-      const file = parse(path);
-      return file.statements
-        .filter((node) => ts.isFunctionDeclaration(node) && isExported(node) && node.type === undefined)
-        .map((node) => place(path, file, node));
-    });
-    expect(open).toEqual([]);
+    expect(functions).not.toEqual([]);
+    expect(functions.filter(({ hasReturnType }) => !hasReturnType)).toEqual([]);
   });
 
   it("says in a TSDoc comment what each exported function is for", () => {
-    const silent = FILES.flatMap((path) => {
-      const file = parse(path);
-      return file.statements
-        .filter((node) => ts.isFunctionDeclaration(node) && isExported(node))
-        .filter((node) => ts.getJSDocCommentsAndTags(node).length === 0)
-        .map((node) => place(path, file, node));
-    });
-    expect(silent).toEqual([]);
+    expect(functions.filter(({ hasComment }) => !hasComment)).toEqual([]);
   });
 
   it("exports no type under a name that another file exports", () => {

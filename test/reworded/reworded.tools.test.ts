@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import * as engine from "#apply/engine/index.js";
 import { runHere } from "../cli/in-process.js";
-import { BLOCKS, commands, type Installed, runCommand } from "../repository/console-blocks.js";
+import { BLOCKS, commands, copyExamples, type Installed, runCommand } from "../repository/console-blocks.js";
 import type { Fence } from "../repository/markdown.js";
 import { ROOT } from "../repository/root.js";
 import { buildProgram, Controller, FakeFleet } from "../rollout/fake-fleet.js";
@@ -30,10 +30,11 @@ function install(home: string): Installed {
   return { home, run: (cwd, args) => runHere(cwd, args, {}, runCommandLine) };
 }
 
-function freshExamples(): string {
+function freshExamples(lines: readonly string[]): string {
   const top = join(scratch, "work");
   rmSync(top, { recursive: true, force: true });
-  cpSync(join(ROOT, "examples"), join(top, "examples"), { recursive: true });
+  mkdirSync(top);
+  copyExamples(top, lines);
   return top;
 }
 
@@ -49,7 +50,7 @@ function wordsOf(text: string, { home }: Installed): string {
 
 async function transcriptOf(block: Fence, program: Installed) {
   const transcript = [];
-  let cwd = freshExamples();
+  let cwd = freshExamples(block.lines);
   // For the examples that import the library.
   mkdirSync(join(cwd, "node_modules"));
   symlinkSync(program.home, join(cwd, "node_modules", "pointsman"));
@@ -97,7 +98,7 @@ describe("A program with every message reworded", () => {
   ])(
     "proves the saved plan of %s from %s for %s, and writes the same runbook",
     async (example, from, change) => {
-      const cwd = join(freshExamples(), "examples", example);
+      const cwd = join(freshExamples([example]), "examples", example);
       const plan = ["plan", "--fleet", "pointsman.yaml", "--from", from, "--change", change, "-o"];
       await original.run(cwd, [...plan, "old.json"]);
       await reworded.run(cwd, [...plan, "new.json"]);

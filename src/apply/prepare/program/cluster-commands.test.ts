@@ -6,6 +6,7 @@ import { loadFleet, openFolderTree } from "#workspace/index.js";
 import { writeFiles } from "../../../../test/cli/snapshot-files.js";
 import { fleetFiles, type RenumberCase, USUAL } from "../../../../test/renumber-lab/fleet.js";
 import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";
+import { need } from "../../../../test/saved-fleet.js";
 import { buildRunProgram } from "./build-run-program.js";
 import { readReadyPlan } from "./ready-plan.js";
 import { changeTimeLimits, withTimeLimits } from "./time-limits.js";
@@ -14,35 +15,35 @@ const scratch = makeScratch();
 afterAll(scratch.remove);
 
 interface Asked extends Partial<RenumberCase> {
-  readonly policy?: Partial<RunPolicy>;
   /** Applied to the text of each file. */
   readonly alter?: (text: string) => string;
 }
 
 let made = 0;
 
-function build({ policy = {}, alter = (text) => text, ...given }: Asked): Result<RunProgram, Failure> {
+/** Plans and proves once, for runs with any policy. */
+function prepare({
+  alter = (text) => text,
+  ...given
+}: Asked): (policy: Partial<RunPolicy>) => Result<RunProgram, Failure> {
   const folder = join(scratch.path, String(++made));
   const files = Object.entries(fleetFiles({ ...USUAL, agents: 1, ...given }));
   writeFiles(folder, Object.fromEntries(files.map(([path, text]) => [path, alter(text)])));
   const ready = readReadyPlan(writePlan(folder, planTrees(folder, "before", "after")));
   const fleet = loadFleet(join(folder, "pointsman.yaml"));
-  if (!ready.ok) return ready;
+  if (!ready.ok) return () => ready;
   const openTree = (): ReturnType<typeof openFolderTree> => openFolderTree(join(folder, "after"));
   const request = {
     runId: "r",
     fleet: fleet.ok ? fleet.value.fleet : null,
-    policy,
     openTree,
     systems: new Map(),
   };
-  return buildRunProgram(ready.value, request);
+  return (policy) => buildRunProgram(ready.value, { ...request, policy });
 }
 
 function programOf(asked: Asked): RunProgram {
-  const built = build(asked);
-  if (!built.ok) throw new Error(built.error.message);
-  return built.value;
+  return need(prepare(asked)({}));
 }
 
 function stepsOf({ phases }: RunProgram, name: string) {
@@ -61,7 +62,8 @@ function stepsOf({ phases }: RunProgram, name: string) {
 }
 
 describe("The run of a renumbering", () => {
-  const program = programOf({});
+  const build = prepare({});
+  const program = need(build({}));
   const [certified, held, moved, closed, ended] = stepsOf(program, "s2");
 
   it.each([
@@ -174,13 +176,13 @@ describe("The run of a renumbering", () => {
   });
 
   it("cannot be a trial", () => {
-    expect(build({ policy: { persist: "never" } })).toMatchObject({
+    expect(build({ persist: "never" })).toMatchObject({
       error: { message: expect.stringContaining("`--persist never`") },
     });
   });
 
   it("is not kept half way", () => {
-    expect(build({ policy: { onFailure: "keep-confirmed" } })).toMatchObject({
+    expect(build({ onFailure: "keep-confirmed" })).toMatchObject({
       error: { message: expect.stringContaining("`--on-failure keep-confirmed`") },
     });
   });
