@@ -22,14 +22,18 @@ export function splitScript(text: string): readonly ScriptCommand[] | null {
     const [whole, operator, word] = TOKEN.exec(script) ?? [];
     if (whole === undefined) return null;
     if (open.words.length === 0) open.line = line;
-    if (word !== undefined) open.words.push(word.replace(/'([^']*)'|"([^"]*)"|\\(.)/g, "$1$2$3"));
+    if (word !== undefined) open.words.push(unquote(word));
     if (operator !== undefined && open.words.length > 0) {
       const after = operator.replace("\n", ";");
       commands.push({ ...open, after });
       open = { words: [], line, before: after };
     }
     at += whole.length;
-    line += whole.split("\n").length - 1;
+    if (whole.includes("\n")) line += whole.split("\n").length - 1;
   }
   return open.words.length === 0 ? commands : null;
+}
+
+function unquote(word: string): string {
+  return /['"\\]/.test(word) ? word.replace(/'([^']*)'|"([^"]*)"|\\(.)/g, "$1$2$3") : word;
 }

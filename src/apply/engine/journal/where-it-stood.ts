@@ -118,10 +118,10 @@ function recordIn(
   growing: Growing,
   { verb, record }: Saying,
 ): { readonly hosts: Map<HostId, Map<HostSubcommand, Said>> } | null {
-  const place = placeOf(growing.program.runId, record);
-  if (place === null) return null;
   const known = growing.records.get(record);
   if (known !== undefined) return known;
+  const place = placeOf(growing.program.runId, record);
+  if (place === null) return null;
   const standing = { id: record, ...place, hosts: new Map(), isCovered: false };
   growing.records.set(record, standing);
   if (verb === "arm" && place.phase !== null) beginAgain(growing, place.phase);
