@@ -164,10 +164,12 @@ module.exports = {
     exclude: { path: "^dist/" },
     tsConfig: { fileName: "tsconfig.json" },
     tsPreCompilationDeps: true,
+    skipAnalysisNotInRules: true,
     detectJSDocImports: false,
     enhancedResolveOptions: {
       conditionNames: ["source", "import", "node", "types", "default"],
       exportsFields: ["exports"],
+      extensions: [".ts", ".js"],
     },
   },
 };

@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { fastEnvironment } from "./tools/fast-environment.js";
 
 /** Tests that create hosts on this machine and mostly wait for them. Each file has its own namespaces. */
 const HOSTS = [
@@ -111,6 +112,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: "unit",
+          env: fastEnvironment(),
           include: ["src/**/*.test.ts", "test/**/*.test.ts"],
           exclude: ["test/**/*.lab.test.ts", "test/**/*.campaign.test.ts", TOOLS, REPOSITORY],
         },
@@ -119,6 +121,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: "docs",
+          env: fastEnvironment(),
           include: [REPOSITORY],
           exclude: [TOOLS],
         },
@@ -138,6 +141,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: "tools",
+          env: fastEnvironment(),
           include: [TOOLS, ...BETTER_WITH_NIX],
         },
       },

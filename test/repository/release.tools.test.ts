@@ -12,7 +12,13 @@ const folder = mkdtempSync(join(tmpdir(), "pointsman-release-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function succeed(cwd: string, [program = "", ...words]: readonly string[], path = ""): string {
-  const env = { ...process.env, PATH: `${path}${process.env["PATH"]}` };
+  const env = {
+    ...process.env,
+    PATH: `${path}${process.env["PATH"]}`,
+    ...(program === "npm" && {
+      NODE_EXTRA_CA_CERTS: process.env["POINTSMAN_NPM_CA_CERTS"] ?? process.env["NODE_EXTRA_CA_CERTS"],
+    }),
+  };
   const done = spawnSync(program, words, { cwd, env, encoding: "utf8" });
   expect(done.status, `${[program, ...words].join(" ")}:\n${done.stdout}${done.stderr}`).toBe(0);
   return done.stdout;

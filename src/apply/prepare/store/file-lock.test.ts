@@ -2,11 +2,11 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { createInterface } from "node:readline";
-import ts from "typescript";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { describeLock } from "../../../../test/contract/lock-contract.js";
 import { ROOT } from "../../../../test/repository/root.js";
 import { makeScratch } from "../../../../test/run/incident-plan.js";
+import { stripTypes } from "../../../../tools/strip-types.js";
 import { lockHolder, takeLock } from "./file-lock.js";
 import { isRunning, ownIdentity } from "./process-identity.js";
 
@@ -17,9 +17,7 @@ const compiled = makeScratch();
 beforeAll(() => {
   for (const name of SOURCES) {
     const text = readFileSync(join(ROOT, "src", "apply", "prepare", "store", name), "utf8");
-    const compilerOptions = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2022 };
-    const { outputText } = ts.transpileModule(text, { compilerOptions });
-    writeFileSync(join(compiled.path, `${basename(name, ".ts")}.js`), outputText);
+    writeFileSync(join(compiled.path, `${basename(name, ".ts")}.js`), stripTypes(name, text).code);
   }
   writeFileSync(join(compiled.path, "package.json"), '{"type":"module"}');
   writeFileSync(join(compiled.path, "die.js"), DIE);
