@@ -117,11 +117,11 @@ function hashOfSources() {
   return hash.digest("hex");
 }
 
-/** Only a package needs the declarations, which take several times as long as the build. */
+/** Only a package needs the declarations. */
 function addDeclarations() {
   const done = join(DIST, `${STAMP}-types`);
   if (existsSync(done)) return;
-  const tsc = join(ROOT, "node_modules", "typescript", "bin", "tsc");
+  const tsc = join(ROOT, "node_modules", "typescript-native", "bin", "tsc");
   runOrExit(process.execPath, [tsc, "-p", "tsconfig.build.json", "--noCheck", "--emitDeclarationOnly"]);
   writeFileSync(done, "");
 }
