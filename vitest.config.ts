@@ -101,8 +101,17 @@ export default defineConfig({
     isolate: false,
     // tools/typescript.js loads the modules instead.
     experimental: { viteModuleRunner: false, nodeLoader: false },
-    // The planner makes much short-lived garbage.
-    execArgv: ["--max-semi-space-size=64", "--import", new URL("tools/typescript.js", import.meta.url).href],
+    execArgv: [
+      // The planner makes much short-lived garbage, and the other CPUs run tests too.
+      "--min-semi-space-size=64",
+      "--max-semi-space-size=64",
+      "--initial-old-space-size=512",
+      "--no-parallel-scavenge",
+      // Few tests run long enough to repay it.
+      "--no-turbo-inlining",
+      "--import",
+      new URL("tools/typescript.js", import.meta.url).href,
+    ],
     setupFiles: ["test/property-seed.ts", "test/own-environment.ts"],
     sequence: { sequencer: LongFirst },
     // One more than vitest's default, because its main process mostly waits.
