@@ -1,7 +1,6 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { fastEnvironment } from "./tools/fast-environment.js";
 
 /** Tests that create hosts on this machine and mostly wait for them. Each file has its own namespaces. */
 const HOSTS = [
@@ -91,6 +90,12 @@ class LongFirst extends BaseSequencer {
   }
 }
 
+/** Node.js would parse these certificates at every start. Only npm needs them. */
+const WITHOUT_CERTIFICATES = {
+  NODE_EXTRA_CA_CERTS: "",
+  POINTSMAN_NPM_CA_CERTS: process.env["NODE_EXTRA_CA_CERTS"] ?? "",
+};
+
 export default defineConfig({
   test: {
     // Only catches hangs. Speed is measured in bench/, and a busy machine is not a failure.
@@ -121,7 +126,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: "unit",
-          env: fastEnvironment(),
+          env: WITHOUT_CERTIFICATES,
           include: ["src/**/*.test.ts", "test/**/*.test.ts"],
           exclude: ["test/**/*.lab.test.ts", "test/**/*.campaign.test.ts", TOOLS, REPOSITORY],
         },
@@ -130,7 +135,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: "docs",
-          env: fastEnvironment(),
+          env: WITHOUT_CERTIFICATES,
           include: [REPOSITORY],
           exclude: [TOOLS],
         },
@@ -150,7 +155,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: "tools",
-          env: fastEnvironment(),
+          env: WITHOUT_CERTIFICATES,
           include: [TOOLS, ...BETTER_WITH_NIX],
         },
       },
