@@ -27,7 +27,8 @@ export function measureMatrix({ plan, facts, logins }: RunbookPage, phase: Phase
   );
   const lines = asking.flatMap((host) => {
     const own = expected.filter(({ from }) => from === host.name);
-    const [good, bad] = [own.filter(isDelivered), own.filter((flow) => !isDelivered(flow))];
+    // A flow that may go either way tells nothing.
+    const [good, bad] = [own.filter(isDelivered), own.filter(({ after }) => !after.includes("delivered"))];
     const small = [
       ...ping(
         host,

@@ -128,6 +128,17 @@ EOF`);
     );
   });
 
+  it("does not ping an address that may or may not answer", () => {
+    const either = ["delivered", "lost"] as const;
+    const phases = PLAN.phases.map((phase) => ({
+      ...phase,
+      expected: phase.expected.map((flow) =>
+        flow.to === "10.0.0.9" ? { ...flow, after: [...either] } : flow,
+      ),
+    }));
+    expect(renderRunbook({ ...PLAN, phases })).not.toContain("for to in 10.0.0.9");
+  });
+
   it("lets ARP time out after pings that must fail", () => {
     expect(book).toMatch(/lost as expected.*\nsleep 2\n```/);
   });
