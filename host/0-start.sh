@@ -33,7 +33,13 @@ PROFILE=/nix/var/nix/profiles/system
 verb=${1:-} unwritable='' unchecked=''
 
 say() { printf '%s\n' "$*"; }
-plain() { printf '%s' "$*" | tr '\n\t' '  ' | tr -d '\000-\037\177'; }
+plain() { case $* in *[!\ -~]*) printf %s "$*" | tr '\n\t' '  ' | tr -d '\000-\037\177' ;; *) printf %s "$*" ;; esac; }
+# Sets got to the text of a short file. Starting processes takes most of this program's time, so the shell does small jobs itself.
+get() {
+  got='' row=''
+  while IFS= read -r row; do got=$got$row$NL; done <"$1" || return
+  got=$got$row && got=${got%"$NL"}
+}
 refuse() { say "why $(plain "$*")"; exit 3; }
 # `reason CODE [WORD]` precedes a refusal that the controller acts on. The text of `why` is for people only.
 reason() { say "reason $(plain "$*")"; }
@@ -44,10 +50,20 @@ empty() { printf '' >"$1"; }
 note() { { plain "$*" >"$R/note"; } 2>/dev/null || :; }
 add_note() { noted=$(cat "$R/note" 2>/dev/null); note "${noted:+$noted; }$*"; }
 within() { case "$NL$2$NL" in *"$NL$1$NL"*) ;; *) return 1 ;; esac; } # is $1 one of the lines of $2
-# Prints the lines of $1 that are not in $2, in one pass: there may be thousands.
-missing() { { say "$2" && printf '\001\n' && say "$1"; } | awk '/^\001$/ { all = 1; next } !all { there[$0]; next } $0 != "" && !($0 in there)'; }
+# Prints the lines of $1 that are not in $2. There may be thousands.
+missing() {
+  if [ $((${#1} + ${#2})) -lt 4000 ]; then
+    IFS=$NL
+    for row in $1; do within "$row" "$2" || say "$row" || { IFS=$SPACES && return 1; }; done
+    IFS=$SPACES
+  else
+    { say "$2" && printf '\001\n' && say "$1"; } | awk '/^\001$/ { all = 1; next } !all { there[$0]; next } $0 != "" && !($0 in there)'
+  fi
+}
 sum_of() { s=-; [ ! -e "$1" ] || { s=$(sha256sum <"$1") && s=${s%% *}; }; } # sets s; `-` if the file is missing
 now() { read -r up _ </proc/uptime; up=${up%%.*}; } # sets up, which is monotonic: no decision depends on the wall clock
+# Sets paths to those that match pattern $1, which is in the state directory and so has no spaces.
+list() { set +f && set -- $1 && set -f && paths=$* && { [ "$#" != 1 ] || [ -h "$1" ] || [ -e "$1" ] || paths=''; }; }
 # Prints the names in directory $1 that start with $2, without that prefix.
 names() { (cd "$1" 2>/dev/null && set +f && for n in "$2"*; do [ ! -h "$n" ] && [ ! -e "$n" ] || say "${n#"$2"}"; done); }
 

@@ -31,7 +31,8 @@ end_after() { # SECONDS PID START
 # needs no free block on a full disk. The lock is released when its holder dies. The highest one is never removed, so N only grows.
 held() {
   top=0
-  for n in $(names "$L" lock.); do [ "$n" -le "$top" ] || top=$n; done
+  list "$L/lock.*"
+  for n in $paths; do [ "${n##*.}" -le "$top" ] || top=${n##*.}; done
   holder=$(readlink "$L/lock.$top" 2>/dev/null) || return 1
   IFS=:
   set -- $holder
@@ -48,10 +49,11 @@ try_lock() { # 1: another process holds it; 2: it cannot be written
     held # find the winner: the previous holder is dead, and its PID may have been reused
     return 1
   fi
-  for n in $(names "$L" lock.); do # with a stale listing, we may have recreated an old number
-    [ "$n" -le "$mine" ] || { rm -f "$L/lock.$mine"; held; return 1; }
+  list "$L/lock.*"
+  for n in $paths; do # with a stale listing, we may have recreated an old number
+    [ "${n##*.}" -le "$mine" ] || { rm -f "$L/lock.$mine"; held; return 1; }
   done
-  for n in $(names "$L" lock.); do [ "$n" -ge "$mine" ] || rm -f "$L/lock.$n"; done
+  for n in $paths; do [ "${n##*.}" -ge "$mine" ] || rm -f "$n"; done
 }
 lock() { # in directory $1, within 5 s
   L=$1
@@ -70,7 +72,7 @@ lock() { # in directory $1, within 5 s
 # rollback takes over its lock, restores the kernel state at once, and waits for it before restoring files. The worker then sees that it has
 # lost the lock, and stops.
 at_whole() {
-  worker=$(readlink "$R/whole" 2>/dev/null) && [ "${worker#*:*:}" = "$boot" ] || return
+  [ -h "$R/whole" ] && worker=$(readlink "$R/whole" 2>/dev/null) && [ "${worker#*:*:}" = "$boot" ] || return
   worker=${worker%:*}
   alive "${worker%:*}" "${worker#*:}" && [ "${worker%:*}" != $$ ]
 }
@@ -111,6 +113,7 @@ takes_long() {
   ! is_guarded && [ ! -e "$S/history/$ID/guarded" ] || return 0
   long="^nixos-system$TAB"
   ! has_systemd || long=.
+  [ -s "$S/records/$ID/persist" ] || [ -s "$S/history/$ID/persist" ] || return
   grep -qs "$long" "$S/records/$ID/persist" "$S/history/$ID/persist" || return
   [ "$verb" != switch ] || { [ -e "$R/state.armed" ] && has_systemd && find_daemon; } || return
   [ "$verb" != revert ] || [ ! -e "$S/records/$ID/persisted.no" ]

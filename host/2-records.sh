@@ -16,19 +16,27 @@ persisted_is() { persisted_of; [ "$persisted" = "$1" ] || mv -f "$R/persisted.$p
 # Syncs each file of record $R. Syncing only the directory saves the names, and leaves new files empty after a power cut (fsync(2)).
 to_disk() { (cd "$R" && set +f && for f in *; do [ -h "$f" ] || set -- "$@" "./$f"; done && sync "$@" . ..) 2>/dev/null || sync; }
 # Prints saved facts. An earlier version saved a word that `ip` rejects, and mistook all neighbours that busybox lists for proxy entries.
-saved() { sed -e "s/$TAB\[detached\]//" -e "$(has_iproute2 || say "s/proxy${TAB}proxy\$/-${TAB}proxy/")" "$R/$1"; }
+saved() {
+  got=$(cat "$R/$1") || return
+  case $got in *'[detached]'* | *"proxy${TAB}proxy"*) ;; *) [ -z "$got" ] || say "$got"; return ;; esac
+  sed -e "s/$TAB\[detached\]//" -e "$(has_iproute2 || say "s/proxy${TAB}proxy\$/-${TAB}proxy/")" "$R/$1"
+}
 save_view() { { view >"$R/$1.new" && { [ -s "$R/$1.new" ] || [ ! -s "$R/before" ]; } && mv -f "$R/$1.new" "$R/$1"; } 2>/dev/null; }
 open_record() { # opens record $ID, allowing for a reboot
   R=$S/records/$ID
   state_of || refuse "no record \`$ID\` on this host"
   settle_boot
-  deadline=$(cat "$R/deadline") bootline=$(cat "$R/boot")
-  keep=$(cat "$R/keep") touched=$(cat "$R/touched") before=$(saved before)
+  deadline_of
+  scope_of
+  before=$(saved before)
 }
+deadline_of() { get "$R/deadline"; deadline=$got; }
+scope_of() { get "$R/keep"; keep=$got; get "$R/touched"; touched=$got; }
 # A rebooted host was configured from its files. If none was written, it is back in its old state.
 settle_boot() {
   rebooted=no
-  [ "$(cat "$R/boot")" != "$boot" ] || return 0
+  get "$R/boot"
+  [ "$got" != "$boot" ] || return 0
   rebooted=yes
   persisted_of
   case $state:$persisted in
@@ -39,7 +47,8 @@ settle_boot() {
 }
 writes_early() { [ -e "$R/node" ] || is_guarded; } # whether the change reaches the disk, or etcd, before it is confirmed
 timer_lives() {
-  timer=$(cat "$R/timer")
+  get "$R/timer"
+  timer=$got
   case $timer in
     loop) held_by=$(readlink "$R/loop") && alive "${held_by%:*}" "${held_by#*:}" ;;
     *) systemctl is-active -q "$timer.timer" || systemctl is-active -q "$timer.service" ;;

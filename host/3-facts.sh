@@ -132,6 +132,7 @@ END {
   }
 }'
 part() { printf '\001%s\n' "$*"; }
+show() { while IFS= read -r row; do say "$row"; done <"$1"; }
 addresses() { # of link $1, in their order: primary|secondary ADDRESS and the words that add it again
   { part touched && say "$1" && part addresses && ip -o -4 addr show dev "$1"; part end; } 2>/dev/null | awk -v ranked=1 "$FACTS"
 }
@@ -146,22 +147,24 @@ entries() {
   bridge vlan show dev "$1"
 }
 view() { # [with_virtual]
-  macs='' families='' own_only='' pod_routes='' guarded=''
+  macs='' families='' own_only='' pod_routes='' guarded='' asks=''
   ! is_guarded || guarded=1
   [ ! -e "$R/own-only" ] || [ -n "${1:-}" ] || own_only=1 # records of older versions include leases and virtual addresses
   [ ! -e "$R/pod-routes" ] || pod_routes=1 # and they lack static routes to pods
   [ ! -e "$R/macs" ] || macs=1
   [ ! -e "$R/ipv6" ] || families=-6 # records of versions without IPv6 support have no IPv6 facts
   facts=$({
-    part touched && say "$touched" && part keep && say "$keep" && part named && cat "$R/words"
-    part asked && cat "$R/neighbours" && each_line "$R/forward" asked_neighbour && each_line "$R/revert" asked_neighbour
+    part touched && say "$touched" && part keep && say "$keep" && part named && show "$R/words"
+    part asked && show "$R/neighbours" && each_line "$R/forward" asked_neighbour && each_line "$R/revert" asked_neighbour
     part links && ip -o link show
-    part permanent && ip neigh show
-    part proxy && ip neigh show proxy
+    if [ -n "$asks" ] || [ -s "$R/neighbours" ]; then
+      part permanent && ip neigh show
+      part proxy && ip neigh show proxy
+    fi
     for family in '' $families; do
       part addresses && ip -o "${family:--4}" addr show
       part routes "$family" && ip -o "${family:--4}" route show table all
-      [ "$(cat "$R/services")" = yes ] || { part rules "$family" && ip "${family:--4}" rule show; }
+      { get "$R/services" && [ "$got" = yes ]; } || { part rules "$family" && ip "${family:--4}" rule show; }
     done
     [ ! -e "$R/bridges" ] || say "$touched" | while IFS= read -r link; do part entries "$link" && entries "$link"; done
     part end
@@ -179,6 +182,7 @@ asked_neighbour() { # the neighbour entry that a command will change
   case $1:${2:-}:${3:-} in
     ip:neigh*:flush) ;;
     ip:neigh*:*)
+      asks=1
       dev_of "$@"
       case $4 in proxy) say "$dev$TAB$5${TAB}proxy" ;; *) say "$dev$TAB$4${TAB}permanent" ;; esac ;;
   esac

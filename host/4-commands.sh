@@ -3,11 +3,13 @@
 dev_of() { dev=''; while [ $# -gt 1 ]; do [ "$1" != dev ] || dev=$2; shift; done; } # sets dev: the word after the last `dev`
 sysctl_path() { # sets path; a link name keeps its dots, as in net.ipv4.conf.eth0.100.rp_filter and net.ipv4.conf.eth0/100.rp_filter
   case $1 in *..* | *//* | /* | .*) return 1 ;; esac
-  path=/proc/sys/$(say "$1" | tr './' '/.')
-  case $1 in net/*) path=/proc/sys/$1 ;; esac
-  case $1 in net.ipv[46].conf.* | net.ipv[46].neigh.*)
-    link=${1#net.ipv?.*.} leaf=${1##*.} path=${1#net.ipv?.} family=${1%%".$path"}
-    path=/proc/sys/net/${family#net.}/${path%%.*}/$(say "${link%.*}" | tr / .)/$leaf ;;
+  case $1 in
+    net/*) path=/proc/sys/$1 ;;
+    net.ipv[46].conf.* | net.ipv[46].neigh.*)
+      link=${1#net.ipv?.*.} leaf=${1##*.} path=${1#net.ipv?.} family=${1%%".$path"}
+      case $link in */*) got=$(say "${link%.*}" | tr / .) ;; *) got=${link%.*} ;; esac
+      path=/proc/sys/net/${family#net.}/${path%%.*}/$got/$leaf ;;
+    *) path=/proc/sys/$(say "$1" | tr './' '/.') ;;
   esac
   [ -f "$path" ]
 }

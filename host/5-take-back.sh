@@ -27,6 +27,7 @@ keep_what_came() {
 # Prints the routes in facts $1 with the same destination and table as one in facts $2. With $3, the metric must match too, so that one
 # route hides the other.
 rivals() {
+  [ -n "$1" ] || return 0
   { say "$2" && printf '\001\n' && say "$1"; } | awk -F "$TAB" -v by_metric="${3:-}" '
     function way(  i, key) {
       i = $2 == "-6" ? 3 : 2
@@ -43,6 +44,7 @@ rivals() {
 # Prints the facts in $1 that no command of the change names by address, destination, rule priority or all of a rule's values. Exact
 # matching is not possible: facts may differ after a reboot, and the effect of an interrupted `switch` is unknown.
 unnamed() {
+  [ -n "$1" ] || return 0
   { cat "$R/words" && printf '\001\n' && say "$1"; } | awk -F "$TAB" "$NETWORK_BITS"'
     function host(address) { sub(/\/.*/, "", address); return address }
     function is_named(address) { sub(/\/(32|128)$/, "", address); return address in named }
@@ -65,7 +67,7 @@ unnamed() {
     { print }'
 }
 # Of the missing facts $1, prints those of addresses that moved to another host (keepalived, kube-vip). Restoring them would duplicate them.
-moved() { unnamed "$1" | grep -E "^[23]$TAB[^$TAB]*$TAB[^$TAB]*(/32|/128)($TAB|\$)|^5$TAB-6$TAB[^$TAB/]*:[^$TAB/]*${TAB}dev$TAB"; }
+moved() { [ -n "$1" ] && unnamed "$1" | grep -E "^[23]$TAB[^$TAB]*$TAB[^$TAB]*(/32|/128)($TAB|\$)|^5$TAB-6$TAB[^$TAB/]*:[^$TAB/]*${TAB}dev$TAB"; }
 # Sets stay (facts that other software added since the change, which are kept), lost (those that must be removed because they hide a
 # restored fact) and theirs (the kernel's routes for the kept addresses).
 find_others() {
@@ -175,7 +177,7 @@ take_away() {
   esac >/dev/null 2>&1 3<&- </dev/null
   return 0
 }
-each_fact() { say "$1" | while IFS= read -r line; do [ -z "$line" ] || with_words "$2"; done; } # calls $2 with the words of each line of text $1
+each_fact() { [ -z "$1" ] || say "$1" | while IFS= read -r line; do [ -z "$line" ] || with_words "$2"; done; } # calls $2 with the words of each line of text $1
 # Rules and routes are batched if `ip` supports it. Batch mode would misparse a line with one of these characters.
 in_bulk() { [ -n "$bulk" ] && say "$1" | grep "^[45]$TAB[^#'\"\\]*\$"; }
 run_bulk() { # add|del FACTS
@@ -202,7 +204,8 @@ take_all() {
 settled() {
   gone='unknown (cannot read the network)' extra=''
   present=$(view) && lack=$(missing "$before$NL$stay" "$present") && extra=$(missing "$present" "$before$NL$stay$NL$theirs") || return
-  gone=$lack extra=$(say "$extra" | grep -v "^3$TAB") # the primary address follows from the other facts
+  gone=$lack
+  [ -z "$extra" ] || extra=$(say "$extra" | grep -v "^3$TAB") # the primary address follows from the other facts
   [ -z "$gone$extra" ]
 }
 # Restores facts with plain `ip`: adds the missing ones, removes the extra ones, then re-adds any that were removed with them.
@@ -277,7 +280,7 @@ take_back() {
     { empty "$R/level.$level"; } 2>/dev/null
     become reverting reverted
     beside_down
-    timer=$(cat "$R/timer" 2>/dev/null) && stop_timer "$timer"
+    get "$R/timer" 2>/dev/null && stop_timer "$got"
   fi
   tend_boot_unit
   to_disk

@@ -24,7 +24,8 @@ lasts() { writes_early || [ -e "$R/repeats" ]; } # whether part of the change ma
 is_own_systemd() { has_systemd && [ "$(readlink /proc/self/ns/net)" = "$(readlink /proc/1/ns/net)" ]; } # and not that of the enclosing machine
 tend_boot_unit() {
   ! is_guarded || tend_restore || return
-  { lasts || [ -n "$(find "$S/records" -name repeats)" ]; } && is_own_systemd || return 0
+  list "$S/records/*/repeats"
+  { lasts || [ -n "$paths" ]; } && is_own_systemd || return 0
   if [ -z "$(boot_duties)" ]; then drop_unit "$BOOT_UNIT" multi-user; return; fi
   printf '%s\n' '[Unit]' 'Description=Steps of a change by Pointsman that is under way' \
     'Wants=network-online.target' 'After=network-online.target' "RequiresMountsFor=$S" \

@@ -9,7 +9,8 @@ open_node() {
     kubelet) started=$(unit_words) config=/nonexistent authority=/etc/kubernetes/pki/etcd/ca.crt client=/etc/kubernetes/pki/etcd/healthcheck-client && return ;;
     *) return 1 ;;
   esac
-  prefix=$(say "${unit%-*}" | tr 'kser' 'KSER') started=$(unit_words)
+  case $unit in k3s*) prefix=K3S ;; *) prefix=RKE2 ;; esac
+  started=$(unit_words)
   # The variable overrides the flag, and the first flag the others (k3s, pkg/configfilearg/parser.go, findConfigFileFlag).
   named=$({ variable "${prefix}_CONFIG_FILE" && flag config c; } | grep . | head -n 1)
   config=${named:-$config}
@@ -46,9 +47,9 @@ unit_words() {
     }
     END { for (name in set) print "variable " name "=" set[name] }'
 }
-variable() { say "$started" | sed -n "s/^variable $1=//p"; }
+variable() { case $started in *"variable $1="*) say "$started" | sed -n "s/^variable $1=//p" ;; esac; }
 flag() { # the values of --$1 and -$2 on the command line
-  say "$started" | sed -n 's/^word //p' | awk -v name="^--?($1|$2)" 'is_next { print } { is_next = $0 ~ name "$" } sub(name "=", "") { print }'
+  say "$started" | awk -v name="^--?($1|$2)" '!sub(/^word /, "") { next } is_next { print } { is_next = $0 ~ name "$" } sub(name "=", "") { print }'
 }
 drop_ins() { names "$config.d" '' | grep -i -E '\.ya?ml$'; }
 # Prints the values of setting $1 (flag -$2), one per line, ignoring our drop-in. A later file replaces the setting; `key+:` and flags

@@ -110,20 +110,23 @@ arm() {
   R=$S/arming.$ID
   mv "$S/staged/$ID" "$R" 2>/dev/null || refuse "the state directory \`$S\` cannot be written"
   prepare 2>/dev/null || { why=$trouble && disarm "$ID" && refuse "${why:-the state directory \`$S\` cannot be written: no space, or read-only}; nothing was changed"; }
-  trouble=$(start_timer "$R" "pointsman-$ID" "$(cat "$R/deadline")" 2>&1) || { disarm "$ID" && refuse "the rollback timer failed to start: $trouble; nothing was changed"; }
+  deadline_of
+  trouble=$(start_timer "$R" "pointsman-$ID" "$deadline" 2>&1) || { disarm "$ID" && refuse "the rollback timer failed to start: $trouble; nothing was changed"; }
   mv "$R" "$S/records/$ID" || { disarm "$ID" && refuse 'the record cannot be written; nothing was changed'; }
   R=$S/records/$ID
   timer_lives || { disarm_record && refuse 'the rollback timer is not running; nothing was changed'; }
   to_disk
-  say "armed $ID deadline $(cat "$R/deadline") boot $boot"
+  say "armed $ID deadline $deadline boot $boot"
 }
 disarm_record() { mv "$R" "$S/arming.$ID" && disarm "$ID"; }
 prepare() {
   trouble='' services=yes
   for file in persist keep units words links own-only pod-routes persisted.no; do printf '' >>"$R/$file" || return; done
   cp "$0" "$R/program" && same_text "$0" "$R/program" || return
-  last=$( (cd "$S" && set +f && cat records/*/serial history/*/serial 2>/dev/null) | sort -n | tail -n 1)
-  say $((${last:-0} + 1)) >"$R/serial" || return
+  last=0
+  list "$S/[rh]*/*/serial" # of records and history
+  for file in $paths; do get "$file" && [ "$got" -gt "$last" ] && last=$got; done
+  say $((last + 1)) >"$R/serial" || return
   say "$boot" >"$R/boot" && now && say $((up + seconds)) >"$R/deadline" || return
   each_line "$R/forward" checked_line && each_line "$R/revert" checked_line || return
   [ ! -s "$R/persist" ] || services=no
@@ -133,7 +136,7 @@ prepare() {
   ! is_guarded || prepare_guarded || return
   sort -u "$R/links" | while IFS= read -r link; do is_cni "$link" || say "$link"; done >"$R/touched"
   ! is_guarded || say lo >>"$R/touched"
-  keep=$(cat "$R/keep") touched=$(cat "$R/touched")
+  scope_of
   while IFS= read -r link; do
     for kind in permanent proxy; do neighbours "$link" "$kind" | while read -r ip _; do say "$link$TAB$ip$TAB$kind"; done; done
   done <"$R/touched" >"$R/neighbours" || return

@@ -46,7 +46,7 @@ confirm() {
     keep_what_came || refuse "the state directory \`$S\` cannot be written: no space, or read-only"
     become switched confirmed || refuse 'the rollback timer has reverted the change'
     to_disk
-    stop_timer "$(cat "$R/timer")"
+    get "$R/timer" && stop_timer "$got"
   fi
   [ "$rebooted" = no ] || over || refuse "record $ID is confirmed, but the host rebooted before all files were written"
   persisted_of
@@ -90,7 +90,7 @@ recall_it() {
   services=$(cat "$R/services")
   trouble=$(for other in $(names "$S/records" ''); do rival "$other"; done)
   [ -z "$trouble" ] || refuse "$trouble"
-  keep=$(cat "$R/keep") touched=$(cat "$R/touched")
+  scope_of
   is_guarded || [ "$(view)" = "$(saved after)" ] || refuse "the network has changed since $ID was confirmed; nothing was changed"
   # A reboot during its rollback needs the copy that `release` has removed.
   ! is_guarded || { cp "$0" "$R/program" && to_disk; } || refuse "the state directory \`$S\` cannot be written"
@@ -132,7 +132,8 @@ watch() {
       '') ;;
       armed | switching | switched | reverting)
         now
-        [ "$up" -lt "$(cat "$R/deadline")" ] || /bin/sh "$R/program" expire "$ID" || sleep 5 ;;
+        deadline_of
+        [ "$up" -lt "$deadline" ] || /bin/sh "$R/program" expire "$ID" || sleep 5 ;;
       *) exit 0 ;;
     esac
     sleep 1
@@ -214,7 +215,11 @@ uninstall() {
 }
 # Lists the records in directory $2 in arming order, for which file times are too coarse. $1: n for oldest first, nr for newest first. The
 # number comes first, because OpenWrt's sort accepts `-k` but ignores it.
-by_age() { (cd "$2" && set +f && grep -H '' -- */serial 2>/dev/null) | sed 's,^\(.*\)/serial:\(.*\),\2 \1,' | sort "-$1" | sed 's/.* //'; }
+by_age() {
+  list "$2/*/serial"
+  case $paths in *' '*) serials | sort "-$1" | sed 's/.* //' ;; ?*) [ ! -s "$paths" ] || { got=${paths%/*} && say "${got##*/}"; } ;; esac
+}
+serials() { for file in $paths; do get "$file" 2>/dev/null && [ -n "$got" ] && file=${file%/*} && say "$got ${file##*/}"; done; }
 flush() {
   ip -o link show | while read -r _ link _; do
     link=${link%:}
@@ -234,13 +239,14 @@ status() {
     state_of || continue
     settle_boot
     persisted_of
-    note=$(plain "$(cat "$R/note" 2>/dev/null)") left=-
+    note='' left=-
+    [ ! -s "$R/note" ] || note=$(plain "$(cat "$R/note" 2>/dev/null)")
     case $state in
       armed | switching | switched | reverting)
         L=$R at_work=''
         [ "$state" != reverting ] || ! held || at_work=1 persisted=no
         if timer_lives; then
-          left=$(($(cat "$R/deadline") - up))
+          deadline_of && left=$((${deadline:-0} - up))
         elif [ -z "$at_work" ]; then
           note="${note:+$note; }the rollback timer is not running: revert manually"
           note="[no-timer] $note" # inside the note: earlier controllers reject any other line or field

@@ -26,7 +26,8 @@ case $verb:$# in
     [ "${#ID}" -le 100 ] && [ "${#by}" -le 100 ] || usage 'expected a name of at most 100 characters' ;;
   *) usage 'expected version, status, node, connections, holds, flush, guardable, uninstall, claim, unclaim, stage, arm, switch, check, extend, allow, confirm, revert, recall or release, with arguments' ;;
 esac
-mkdir -p "$S/records" "$S/staged" "$S/history" "$S/claims" 2>/dev/null || [ -d "$S/records" ] || refuse "the state directory \`$S\` cannot be created"
+[ -d "$S/records" ] && [ -d "$S/staged" ] && [ -d "$S/history" ] && [ -d "$S/claims" ] ||
+  mkdir -p "$S/records" "$S/staged" "$S/history" "$S/claims" 2>/dev/null || [ -d "$S/records" ] || refuse "the state directory \`$S\` cannot be created"
 [ -O "$S" ] || refuse "the state directory \`$S\` is owned by another user"
 chmod 700 "$S" 2>/dev/null
 heard
@@ -44,7 +45,7 @@ case $verb in
   stage)
     case $3 in forward | revert | persist | keep | guarded | file-[1-9] | file-[1-9][0-9] | file-[1-9][0-9][0-9]) ;; *) usage "expected forward, revert, persist, keep, guarded or file-N, found \`$3\`" ;; esac
     [ ! -d "$R" ] || { open_record && refuse "record $ID is $state"; }
-    trouble=$({ mkdir -p "$S/staged/$ID" && cat >"$S/staged/$ID/$3.new" && mv -f "$S/staged/$ID/$3.new" "$S/staged/$ID/$3"; } 2>&1) ||
+    trouble=$({ [ -d "$S/staged/$ID" ] || mkdir -p "$S/staged/$ID" && cat >"$S/staged/$ID/$3.new" && mv -f "$S/staged/$ID/$3.new" "$S/staged/$ID/$3"; } 2>&1) ||
       { rm -f "$S/staged/$ID/$3.new" && refuse "cannot save the upload: $trouble"; }
     sum_of "$S/staged/$ID/$3"
     [ "${4:-$s}" = "$s" ] || { rm -f "$S/staged/$ID/$3" && refuse "the upload is corrupt: expected SHA-256 \`$4\`, found \`$s\`"; }

@@ -27,7 +27,9 @@ import { COMPONENTS_SCRIPT } from "./components.js";
  */
 export const COLLECT_SCRIPT = `
 ${TOOL_PATH}
-show() { printf '%s\\n' "$2"; printf '%s\\n' "$1" | sed 's/^/ /'; }
+nl='
+'
+show() { printf '%s\\n' "$2"; case $1 in *"$nl"*) printf '%s\\n' "$1" | sed 's/^/ /' ;; *) printf ' %s\\n' "$1" ;; esac; }
 keep() {
   file=$1; shift
   if out=$("$@" 2>/dev/null); then show "$out" "file $file"; else echo "missing $file"; fi
@@ -82,9 +84,11 @@ rules() {
   elif [ "$(id -u)" != 0 ]; then echo "lacks $file no-root"
   else echo "lacks $file failed"; fi
 }
+unset symbols
 has_no_nf_tables() {
-  ! grep -qs '^nf_tables ' /proc/modules &&
-    [ "$(grep -owE 'netif_receive_skb|nft_do_chain' /proc/kallsyms 2>/dev/null | sort -u)" = netif_receive_skb ]
+  ! grep -qs '^nf_tables ' /proc/modules || return
+  symbols=\${symbols-$(grep -owE 'netif_receive_skb|nft_do_chain' /proc/kallsyms 2>/dev/null | sort -u)}
+  [ "$symbols" = netif_receive_skb ]
 }
 nf_rules() { if ! has "$2" && has_no_nf_tables; then show '' "file $1"; else rules "$@"; fi; }
 k3s=/var/lib/rancher/k3s/data/current/bin
