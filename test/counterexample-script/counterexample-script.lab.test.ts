@@ -25,6 +25,8 @@ function run(state: BadState): { readonly code: number | null; readonly output: 
   const script = renderWitnessScript(state);
   if (!script.ok) throw new Error(script.error);
   const done = spawnSync("sh", ["-s"], { input: script.value, encoding: "utf8", timeout: 120_000 });
+  expect(script.value).toContain('id="psm$$"');
+  expect(namespacesOf(done.pid)).toEqual([]);
   return { code: done.status, output: done.stdout + done.stderr };
 }
 
@@ -134,15 +136,14 @@ describe("the script of a counterexample, run on this kernel", () => {
       },
       b: { links: { e0: { on: "right", addresses: ["10.1.0.3/24"] } } },
     };
-    const before = namespaces();
     expect(run(badState(sketch, "a; touch pwned", "10.1.0.3"))).toMatchObject({ code: 0 });
-    expect(namespaces()).toEqual(before);
   });
 });
 
-function namespaces(): readonly string[] {
+/** Other files run such scripts at the same time. */
+function namespacesOf(pid: number): readonly string[] {
   try {
-    return readdirSync("/run/netns").filter((name) => name.startsWith("psm"));
+    return readdirSync("/run/netns").filter((name) => /^psm\d+/.exec(name)?.[0] === `psm${pid}`);
   } catch {
     return [];
   }

@@ -15,7 +15,7 @@ let nix: RemoteHost;
 beforeAll(async () => {
   hosts = await bootPlatformHosts(places, [], "nixos-fleet");
   nix = hosts.host("nix");
-}, 240_000);
+});
 afterAll(remove);
 
 const OLD = { address: "10.9.0.3/24", gateway: "10.9.0.9" } as const;

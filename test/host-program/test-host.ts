@@ -150,7 +150,8 @@ function launch(
   input: string,
 ): ReturnType<TestHost["start"]> {
   const [program = "", ...rest] = words;
-  const child = spawn(program, rest, { env, stdio: "pipe" });
+  // A session has its own share of the CPU, like a host of a lab. In this process's session, labs would starve it; sched(7), autogroup.
+  const child = spawn(program, rest, { env, stdio: "pipe", detached: true });
   let stdout = "";
   let stderr = "";
   child.stdout.on("data", (text: Buffer) => {

@@ -24,7 +24,7 @@ beforeAll(() => {
   writeFiles(folder, { "pointsman.yaml": fleetText(), ...Object.fromEntries(HOSTS.map(networkFile)) });
   up = lab("up", "--fleet", "pointsman.yaml", "--from", ".", "--netns", "--name", "v", "--json");
   expect(up).toMatchObject({ code: 0, stderr: "" });
-}, 120_000);
+});
 
 afterAll(() => {
   expect(lab("down", "--all").code).toBe(0);

@@ -22,7 +22,7 @@ describe("applyOperation and the kernel", () => {
   it.for(FAMILIES)(
     `agree on every answer and every state of ${sequences} random $name sequences`,
     {
-      timeout: 60_000 + sequences * 2_000,
+      timeout: 600_000 + sequences * 2_000,
     },
     (family) => {
       requireRoot();

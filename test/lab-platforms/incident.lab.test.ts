@@ -38,7 +38,7 @@ async function install(host: string, wanted: PlatformLab): Promise<string> {
 beforeAll(async () => {
   before = await open("before");
   await labUp(before.specification, OWN_PLACES);
-}, 240_000);
+});
 
 afterAll(() => leave(NAME));
 

@@ -15,11 +15,11 @@ let bench: Bench;
 beforeAll(async () => {
   fleet = planSmallFleet("three-phases");
   bench = await Bench.build("wayback", fleet, "systemd");
-}, 120_000);
+});
 afterAll(async () => {
   await bench?.remove();
   fleet?.remove();
-}, 120_000);
+});
 
 /** Makes `r` ping the address until `stop`, which returns the longest time without a reply. */
 async function listen(): Promise<{ stop: () => Promise<number> }> {
@@ -60,4 +60,4 @@ it("A rollback over three phases leaves no host sending to where an address was 
   for (const host of fleet.hosts)
     await bench.must(host, ["sh", "-c", "systemctl restart systemd-networkd; sleep 1"]);
   expect(await bench.facts()).toEqual(before);
-}, 300_000);
+});

@@ -45,4 +45,4 @@ it("A script leaves the rules that iptables itself makes of it", () => {
     }),
     { numRuns: 40 },
   );
-}, 120_000);
+});

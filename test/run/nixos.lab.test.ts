@@ -104,7 +104,7 @@ beforeAll(async () => {
   const made = await specifyLab({ name: NAME, source, kind: "systemd", operator: null });
   if (!made.ok) throw new Error(made.error.message);
   await labUp(made.value, places);
-}, 240_000);
+});
 
 afterAll(async () => {
   await remove();
