@@ -40,42 +40,49 @@ const BETTER_WITH_NIX = [
 /** Tests of the checkout itself: documentation and every command in it, examples, schemas, the package, conventions. */
 const REPOSITORY = "test/repository/**/*.test.ts";
 
+/** Tests of tools compute, and tests of the kernel often wait for it, so they run together. */
+const TOOLS_AND_KERNEL = { maxWorkers: availableParallelism() + 1, sequence: { groupOrder: 2 } };
+
 /** Files that take a minute or more. Those that keep the CPUs busy are spread among those that mostly wait. */
 const LONG = [
   "repository/docs-commands.test.ts",
   "scenarios/scenarios.test.ts",
   "reworded/reworded.tools.test.ts",
   "repository/release.tools.test.ts",
+  "repository/benches.tools.test.ts",
+  "lab-operations/operations.lab.test.ts",
+  "netfilter/rules.lab.test.ts",
+  "lab/mtu.lab.test.ts",
   "rollout-lab/rollout.lab.test.ts",
   "small-home/few-logins.lab.test.ts",
   "openwrt/openwrt.lab.test.ts",
-  "rollout/host-program-contract.lab.test.ts",
   "host-program/daemons.lab.test.ts",
   "host-program/systemd.lab.test.ts",
-  "host-program/subcommands.lab.test.ts",
-  "kubeadm/gateway.lab.test.ts",
+  "rollout-lab/rollback.lab.test.ts",
   "host-program/busy-hosts.lab.test.ts",
+  "kubeadm/gateway.lab.test.ts",
+  "rollout/host-program-contract.lab.test.ts",
   "host-program/races.lab.test.ts",
   "first-day/first-day.lab.test.ts",
   "transport/sessions.lab.test.ts",
   "guarded/guarded.lab.test.ts",
-  "first-day/tutorial.lab.test.ts",
+  "host-program/subcommands.lab.test.ts",
   "renumber-lab/renumber.lab.test.ts",
-  "run/apply.lab.test.ts",
-  "small-home/runbook.lab.test.ts",
   "host-program/nixos.lab.test.ts",
-  "incident-lab/incident.lab.test.ts",
-  "rehearse/rehearse.lab.test.ts",
-  "host-program/rolling-back.lab.test.ts",
-  "rollout-lab/rollback.lab.test.ts",
-  "lab-hosts/crash.lab.test.ts",
+  "first-day/tutorial.lab.test.ts",
+  "run/apply.lab.test.ts",
   "transport/ssh.lab.test.ts",
-  "lab-hosts/namespaces.lab.test.ts",
+  "small-home/runbook.lab.test.ts",
+  "rehearse/rehearse.lab.test.ts",
   "ipv6/ipv6.lab.test.ts",
+  "lab-hosts/systemd.lab.test.ts",
+  "incident-lab/incident.lab.test.ts",
+  "host-program/rolling-back.lab.test.ts",
+  "lab-hosts/namespaces.lab.test.ts",
+  "run/devices.lab.test.ts",
+  "lab-hosts/crash.lab.test.ts",
   "lab-platforms/plan-fits.lab.test.ts",
   "host-program/files.lab.test.ts",
-  "run/devices.lab.test.ts",
-  "lab-hosts/systemd.lab.test.ts",
   "renumber-lab/plain-way.lab.test.ts",
 ];
 
@@ -86,7 +93,8 @@ class LongFirst extends BaseSequencer {
     const long = LONG.flatMap((path) => sorted.filter(({ moduleId }) => moduleId.endsWith(path)));
     const ordered = [...new Set([...long, ...sorted])];
     // A worker is kept only if the next file is of its project, and a new one imports everything again.
-    return ordered.sort((a, b) => a.project.name.localeCompare(b.project.name));
+    const projects = ordered.map(({ project }) => project);
+    return ordered.sort((a, b) => projects.indexOf(a.project) - projects.indexOf(b.project));
   }
 }
 
@@ -157,6 +165,7 @@ export default defineConfig({
           name: "tools",
           env: WITHOUT_CERTIFICATES,
           include: [TOOLS, ...BETTER_WITH_NIX],
+          ...TOOLS_AND_KERNEL,
         },
       },
       {
@@ -167,9 +176,7 @@ export default defineConfig({
           exclude: HOSTS,
           testTimeout: 600_000,
           disableConsoleIntercept: true,
-          // Real kernels share the machine: one file at a time, after the tests that need no root.
-          fileParallelism: false,
-          sequence: { groupOrder: 1 },
+          ...TOOLS_AND_KERNEL,
         },
       },
       {
@@ -181,13 +188,13 @@ export default defineConfig({
           testTimeout: 600_000,
           hookTimeout: 600_000,
           disableConsoleIntercept: true,
-          maxWorkers: 4,
+          maxWorkers: 6,
           // Node.js would parse these certificates at every start of the program.
           env: { NODE_EXTRA_CA_CERTS: "" },
           // Their rollback timers and timeouts are real. A CI machine may stall for longer than one of them, but hardly twice. Retried
           // tests are printed with `retry`.
           retry: process.env["CI"] === "true" ? 1 : 0,
-          sequence: { groupOrder: 2 },
+          sequence: { groupOrder: 3 },
         },
       },
       {
@@ -199,7 +206,7 @@ export default defineConfig({
           testTimeout: 3_600_000,
           disableConsoleIntercept: true,
           fileParallelism: false,
-          sequence: { groupOrder: 3 },
+          sequence: { groupOrder: 4 },
         },
       },
     ],

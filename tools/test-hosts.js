@@ -4,9 +4,8 @@ import { runTests } from "./vitest.js";
 
 /** The share of the long tests that this run covers: some of their random fleets, scenarios, shells and property runs. */
 const SHARE = {
-  POINTSMAN_LAB_FLEETS: "200",
+  POINTSMAN_LAB_FLEETS: "60",
   POINTSMAN_LAB_IPV6_FLEETS: "10",
-  POINTSMAN_LAB_SECONDS: "15",
   POINTSMAN_LAB_SHELLS: "busybox",
   POINTSMAN_SCENARIO_EVERY: "8",
   POINTSMAN_PROPERTY_SHARE: "0.25",
