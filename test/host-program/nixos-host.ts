@@ -19,7 +19,7 @@ export interface NixosHost {
  */
 export async function openNixos(open: typeof openHost = openHost): Promise<NixosHost> {
   const script =
-    'cd "$POINTSMAN_STATE/.." && mount --bind nix /nix && mount --bind boot /boot && { [ ! -e read-only ] || mount -o remount,ro,bind /boot; } && exec setsid dash "$@"';
+    'cd "$POINTSMAN_STATE/.." && mount --bind nix /nix && mount --bind boot /boot && { [ ! -e read-only ] || mount -o remount,ro,bind /boot; } && exec dash "$@"';
   const words = ["unshare", "-m", "sh", "-c", script, "-"] as const;
   const host = await open({ ...DASH, words }, { NIX_REMOTE: "" });
   const nix = join(host.dir, "nix");
