@@ -159,7 +159,10 @@ renumber() {
 api_name() { api_hosts | grep -v : | grep -m 1 '[A-Za-z]'; }
 api_hosts() { cat "$KUBE/admin.conf" "$KUBE/kubelet.conf" 2>/dev/null | sed -n 's,^ *server: *"*https://,,p' | sed '/^\[/!s/[^A-Za-z0-9.-].*//; s/^\[//; s/].*//'; }
 api_addresses() { api_hosts | grep -e : -e '^[0-9.]*$'; resolve "$(api_name)"; }
-resolve() { [ -z "$1" ] || timeout 5 getent ahosts "$1" | awk '!seen[$1]++ { print $1 }'; }
+resolve() { # some DNS servers never answer for IPv6, and the timeout would lose the IPv4 addresses too
+  case $pairs in *:*) database=ahosts ;; *) database=ahostsv4 ;; esac
+  [ -z "$1" ] || timeout 5 getent "$database" "$1" | awk '!seen[$1]++ { print $1 }'
+}
 # Ends program $1 on the host's network, if an argument contains $2. The API server closes its port at once, and then waits a minute for
 # its watches. None of these programs loses data if it is killed.
 stop_container() {

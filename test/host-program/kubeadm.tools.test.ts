@@ -147,6 +147,12 @@ describe("A kubeadm node that moves", () => {
     expect(openNode(files).run(`movable ${PAIRS}`)).toMatch(new RegExp(`^3 why .*${cause}`));
   });
 
+  it("asks DNS only for IPv4", () => {
+    const host = openNode(NAMED);
+    host.standIn("getent", '[ "$1" = ahostsv4 ] && echo 10.0.0.1');
+    expect(host.run(`movable ${PAIRS}`)).toMatch(/^3 why DNS/);
+  });
+
   it.each(["kubeadm-move", "kubeadm-move 10.0.0.1", "kubeadm-certify a.b.c.d", "kubeadm-line 10.0.0.1"])(
     "does not arm `%s`",
     (line) => {
