@@ -83,12 +83,17 @@ async function prepare(site: KubeadmSite, { isExposed }: Ipv6Cluster): Promise<v
   await site.awaitHealthy();
 }
 
-/** Each place that has a node's address. A member ignores `--initial-cluster` once it has joined. */
+/**
+ * Each place that has a node's address. A member ignores `--initial-cluster` once it has joined. A kubelet that uses another endpoint
+ * connects to its own API server only briefly, for health probes.
+ */
 async function readState(site: KubeadmSite): Promise<string> {
   const script = `ip -6 -o address show eth0 scope global | awk '{ print $4, /deprecated/ }' | sort
     ip -6 route | awk '/2001:db8/ { print $1, $2, $3 }' | sort
     grep -rs 2001:db8 /etc/kubernetes /etc/netplan/*.yaml /var/lib/kubelet/kubeadm-flags.env | grep -v initial-cluster= | tr -d '"' | sort
-    ss -Htnp state established dport 6443 | awk '/"kube-proxy"/ { sub(/,.*/, ""); print $4, $5 }' | sort -u`;
+    probed=$(grep -hs advertise-address= /etc/kubernetes/manifests/kube-apiserver.yaml | sed 's/.*=\\(.*\\)/[\\1]:6443/')
+    ! grep -qF "//$probed" /etc/kubernetes/kubelet.conf || probed=
+    ss -Htnp state established dport 6443 | awk -v probed="$probed" '/"kube-proxy"/ || /"kubelet"/ && $4 != probed { sub(/,.*/, ""); print $4, $5 }' | sort -u`;
   const parts = await Promise.all([
     ...site.nodes.map((node) => site.on(node, script)),
     site.kubectl("get configmaps -A -o yaml | sed -n /2001:db8/p"),
