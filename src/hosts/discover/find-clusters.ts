@@ -167,7 +167,10 @@ function vipOf(
   nodes: readonly KubernetesNode[],
   settings: readonly K3sConfiguration[],
 ): { readonly ip: Ip | null; readonly isGuess: boolean } {
-  const set = hosts.flatMap(({ survey }) => survey.kubernetes.vips)[0];
+  const isIpv6First = nodes.some(({ addresses }) => addresses.slice(0, 1).some(isIPv6));
+  const isLikely = (ip: Ip): boolean => isIpv6First || !isIPv6(ip);
+  const choose = (all: readonly Ip[]): Ip | undefined => all.find(isLikely) ?? all[0];
+  const set = choose(hosts.flatMap(({ survey }) => survey.kubernetes.vips));
   if (set !== undefined) return { ip: set, isGuess: false };
   const nodeAddresses = new Set(nodes.flatMap(({ addresses }) => addresses));
   const extra = hosts
@@ -190,8 +193,9 @@ function vipOf(
     ...tlsSans,
     parseServerUrl(server)?.name ?? "",
   ]);
-  const sure = extra.find((ip) => contacted.some((text) => findIps(text)[0]?.ip === ip));
-  return { ip: sure ?? extra[0] ?? null, isGuess: sure === undefined && extra.length > 0 };
+  const sure = choose(extra.filter((ip) => contacted.some((text) => findIps(text)[0]?.ip === ip)));
+  const ip = sure ?? extra.find(isLikely);
+  return { ip: ip ?? null, isGuess: ip !== sure };
 }
 
 function clusterOfServices(

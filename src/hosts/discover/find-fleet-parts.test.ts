@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type FdbEntry, hostId, linkName } from "#model/index.js";
 import { formatIp, formatPrefix, mac, parseMac } from "#model/ip/index.js";
 import { buildHost, type HostSketch, ip } from "../../../test/fleet-builder.js";
+import { runIpv6 } from "../../../test/ipv6-builder.js";
 import { realMacs } from "./cables.js";
 import { describeFleet } from "./describe-fleet.js";
 import { findClusters } from "./find-clusters.js";
@@ -347,6 +348,19 @@ describe("Clusters", () => {
     };
     expect(vipOf("10.0.0.100")).toEqual(["10.0.0.100", false]);
     expect(vipOf("10.0.0.1")).toEqual(["10.0.0.100", true]);
+  });
+
+  it.each([
+    ["10.0.0.1", "", null],
+    ["10.0.0.1", "vip kube-vip fd00::100\nvip kube-vip 10.0.0.100\n", ip("10.0.0.100")],
+    ["fd00::1 10.0.0.1", "", ip("fd00::100")],
+  ])("prefer an IPv4 virtual address unless IPv6 comes first: %s %j", (addresses, more, vip) => {
+    const survey = node("a", addresses, "v1+k3s1", SERVER) + more;
+    const hosts = found({ a: { ...links("10.0.0.1"), survey } }).map((host) => ({
+      ...host,
+      state: runIpv6(host.state, "addr fd00::100/128 dev eth0 deprecated"),
+    }));
+    expect(findClusters({ hosts, devices: [] })[0]?.vip).toBe(vip);
   });
 
   it.each([
