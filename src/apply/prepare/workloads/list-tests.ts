@@ -96,21 +96,31 @@ function listServices({ api, dns, services }: ClusterWorkloads): readonly Target
   const target = (kind: Target["kind"], address: string | null, name?: string): readonly Target[] =>
     address === null ? [] : [{ kind, address, subject: name ?? address }];
   const others = services.flatMap(({ name, clusterIp }) => target("service", clusterIp, name));
-  return [...target("api", api), ...target("cluster-dns", dns), ...others.slice(0, MAX.services)];
+  return [...target("api", api), ...target("cluster-dns", dns), ...limit(others, MAX.services)];
 }
 
 function listExposed({ services, nodes }: ClusterWorkloads, chosen: readonly HostId[]): readonly Target[] {
-  const withPort = services.filter(({ nodePort }) => nodePort !== null).slice(0, MAX.nodePorts);
+  const withPort = services.filter(({ nodePort }) => nodePort !== null);
   const ports = chosen.flatMap((node) =>
-    withPort.map(({ name, isIpv6 = false }): Target => {
-      const address = nodes.get(node)?.addresses.find((each) => each.includes(":") === isIpv6) ?? "";
-      return { kind: "node-port", subject: `${name} on ${node}`, node, address };
-    }),
+    limit(
+      withPort.map(({ name, isIpv6 = false }): Target => {
+        const address = nodes.get(node)?.addresses.find((each) => each.includes(":") === isIpv6) ?? "";
+        return { kind: "node-port", subject: `${name} on ${node}`, node, address };
+      }),
+      MAX.nodePorts,
+    ),
   );
   const balanced = services.flatMap(({ name, balancers }): readonly Target[] =>
     balancers?.[0] === undefined ? [] : [{ kind: "load-balancer", subject: name, address: balancers[0] }],
   );
-  return [...ports, ...balanced.slice(0, MAX.balancers)];
+  return [...ports, ...limit(balanced, MAX.balancers)];
+}
+
+/** Keeps the targets of the first Services. One with two families counts once. */
+function limit(targets: readonly Target[], most: number): readonly Target[] {
+  const serviceOf = ({ subject }: Target): string | undefined => subject.split(" ")[0];
+  const kept = [...new Set(targets.map(serviceOf))].slice(0, most);
+  return targets.filter((target) => kept.includes(serviceOf(target)));
 }
 
 function buildTest(
