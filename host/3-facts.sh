@@ -44,6 +44,14 @@ function is_of_pods(to,  network) {
   if (to ~ /\//) for (network in pods) if (index(network_bits(to), network) == 1) return 1
   return 0
 }
+# The kernel joins a static IPv6 gateway and the routers that a daemon has learnt into one route, and prints the attributes of the first.
+function without_routers(  i, own, count, metric) {
+  for (i = 2; i < NF; i++) {
+    if ($i == "metric") metric = $(i + 1)
+    if ($i == "via" && $(i + 1) !~ /^fe80:/) { own = $(i + 1) " dev " $(i + 3); count++ }
+  }
+  if (count == 1) $0 = "default via " own " proto static metric " metric (/ onlink/ ? " onlink" : "") " pref medium"
+}
 /^\001/ { part = substr($1, 2); of = $2; next }
 part == "keep" && /\// { pods[network_bits($0)]; next }
 part == "touched" || part == "keep" || part == "named" { set[part, part == "named" ? plain($0) : $0]; next }
@@ -84,6 +92,7 @@ part == "addresses" {
   if (rank == "primary" && !v6) print "3\t" link "\t" $4
 }
 part == "routes" {
+  if (/^default proto (ra|static) .*nexthop via fe80:/) without_routers()
   if ((" " $0 " ") ~ / (table local|cache) /) next
   if (is_of_pods($1) && !(pod_routes && ($0 ~ / proto static / || ("named", plain($1)) in set))) next # flannel moves its own when nodes restart
   if (of && (" " $0 " ") ~ / (expires|proto ra|proto dhcp|fe80::\/64|ff00::\/8) /) next # managed by routers, DHCP or the kernel

@@ -70,6 +70,18 @@ async function staged(shell: ShellKind, change: Change): Promise<TestHost & { re
   return { ...host, before };
 }
 
+it("A rollback removes a static gateway that the kernel has joined to an advertised route", async () => {
+  const forward = [words("route append default via fd00::8 dev e0 proto static metric 100")];
+  const host = await staged(DASH, { forward, revert: [] });
+  await host.sh("ip -6 route add default via fe80::1 dev e0 proto ra metric 100");
+  const before = await host.sh("ip -6 route show default");
+  await host.run(["arm", "run-p1", "60"]);
+  await host.run(["switch", "run-p1"]);
+  expect(await host.sh("ip -6 route show default")).toContain("nexthop via fd00::8");
+  await host.run(["revert", "run-p1"]);
+  expect(await host.sh("ip -6 route show default")).toBe(before);
+});
+
 describe("A deprecated address", () => {
   const deprecate = words("addr change fd00::2/64 dev e0 preferred_lft 0 nodad");
 

@@ -7,7 +7,7 @@ import {
   type Route,
   type Source,
 } from "#model/index.js";
-import { familyOf, IPV6, isMulticastIp, parseIpPrefix } from "#model/ip/index.js";
+import { familyOf, IPV6, isMulticastIp, isOnEveryLink, parseIp, parseIpPrefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import { readIp, readScope } from "./read-address.js";
 import type { FolderReading } from "./reading.js";
@@ -35,7 +35,10 @@ function readRows(reading: FolderReading, raw: RawRoute, given: Place): Route[] 
     return [];
   }
   return (raw.nexthops.length === 0 ? [raw] : raw.nexthops).flatMap((hop) => {
-    const route = readRoute(reading, { ...raw, nexthops: [hop] }, given);
+    // Routers advertise only link-local gateways; RFC 4861, 6.1.2. Another hop is a static route that the kernel has joined to theirs.
+    const isJoined = raw.protocol === "ra" && hop !== raw && !isOnEveryLink(parseIp(hop.gateway ?? "fe80::"));
+    const own = isJoined ? { ...raw, protocol: "static", metrics: [], pref: "medium" } : raw;
+    const route = readRoute(reading, { ...own, nexthops: [hop] }, given);
     if (route === null || isMulticastIp(route.destination.address)) return [];
     const { type, gateway, link } = route;
     if (link === null && type === "unicast") reading.unmodelled.push(say.noNextHop(given.source, raw.dst));

@@ -128,3 +128,17 @@ it("takes IPv6 as not read if its routes are missing or too many, and leaves IPv
   for (const host of hosts)
     expect([isIpv6Read(host), host.unmodelled, host.routes.length]).toEqual([false, [], 1]);
 });
+
+it("reads a static gateway that the kernel prints as a hop of an advertised route", () => {
+  const route = `default proto ra metric 1024 expires 1795sec mtu 1500 pref medium
+\tnexthop via fe80::1 dev e0 weight 1
+\tnexthop via fd00::7 dev e0 weight 1
+`;
+  const routes = read({ ...FILES, "route.txt": route }).ipv6?.routes.filter(
+    ({ gateway }) => gateway !== null,
+  );
+  expect(routes?.map(({ gateway, protocol }) => `${gateway} ${protocol}`)).toEqual([
+    "fe80::1 ra",
+    "fd00::7 static",
+  ]);
+});
