@@ -99,6 +99,15 @@ describe("A plan for IPv6", () => {
     ]);
   });
 
+  it.each([
+    ["", "proved"],
+    [" noprefixroute", "unknown"],
+  ])("that adds an address%s beside advertised routes is %s", (flag, kind) => {
+    const a = ["addr fd01::2/64 dev e0", "route default via fe80::ff:fe00:1 dev e0 proto ra"];
+    const more = [...a, `addr fd01::a/64 dev e0${flag}`];
+    expect(plan(site("fd01::", { a }), site("fd01::", { a: more })).kind).toBe(kind);
+  });
+
   it("rolls out a prefix in the three parts of RFC 4192, and can roll each back", () => {
     const outcome = proved(site("fd01::"), site("fd02::"));
     expect(commands(outcome, "a")).toEqual([

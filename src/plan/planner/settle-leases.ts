@@ -1,6 +1,7 @@
 import {
   type Address,
   acceptsRouters,
+  addressKey,
   fixedIpv6,
   type Host,
   type HostId,
@@ -126,6 +127,9 @@ function takesPrefixes(sysctls: Sysctls, link: LinkName): boolean {
  * on. Otherwise null.
  */
 export function findTouchedLease(ends: SnapshotEnds, changes: readonly HostChange[]): string | null {
+  const restarting = changes.filter(restartsAutoconf).map(({ host }) => host);
+  if (restarting.length > 0)
+    return `The IPv6 addresses of ${fewQuoted(restarting)} change on an interface whose routes a daemon learns from router advertisements. NetworkManager then drops the advertised addresses and routes until the next advertisement.`;
   const hosts = findLeaseChanges(ends, changes);
   if (hosts.size === 0) return findLostRouter(ends) ?? findExpiring(ends);
   // The other nodes only have a route to the pods of such a client.
@@ -144,8 +148,24 @@ export function findLeaseChanges(
     ...[...after.hosts.values()]
       .filter(({ unmodelled }) => unmodelled[0]?.code === CHANGED.code)
       .map(({ id }) => id),
-    ...changes.filter(({ stages }) => isDisturbed(stages)).map(({ host }) => host),
+    ...changes
+      .filter((change) => isDisturbed(change.stages) || restartsAutoconf(change))
+      .map(({ host }) => host),
   ]);
+}
+
+/** NetworkManager sets `noprefixroute` on all its addresses. */
+function restartsAutoconf({ stages }: HostChange): boolean {
+  const advertised = stages[0]?.ipv6?.routes.filter(({ protocol }) => protocol === "ra") ?? [];
+  const [old, next] = [stages[0], stages.at(-1)].map((end) =>
+    (end && advertised.length > 0 ? fixedIpv6(end) : [])
+      .filter(
+        ({ link, hasNoPrefixRoute }) => hasNoPrefixRoute && advertised.some((route) => route.link === link),
+      )
+      .map(addressKey)
+      .sort(),
+  );
+  return String(old) !== String(next);
 }
 
 function isClient(host: Host | undefined): boolean {
