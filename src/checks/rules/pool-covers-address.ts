@@ -1,5 +1,5 @@
-import { formatIp, type Ip } from "#model/ip/index.js";
-import { type AddressPool, formatRanges, isInRange, shareAddresses } from "#model/pools/index.js";
+import { FAMILIES, formatIp, type Ip } from "#model/ip/index.js";
+import { type AddressPool, formatRanges, isInRange, rangesIn, shareAddresses } from "#model/pools/index.js";
 import { clustersOf } from "../facts/cluster-view.js";
 import { clustersOfPool, describePool, distinctPools } from "../facts/pool-facts.js";
 import { allAddresses, type PlacedAddress } from "../facts/topology.js";
@@ -9,11 +9,15 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 /** A load balancer that may give a Service an address which something else uses. */
 export const poolCoversAddress = defineRule({
   name: "pool-covers-address",
+  families: FAMILIES,
   title: "An address pool covers a host, a gateway or a DHCP range",
   explanation:
     "A load balancer does not test whether an address is free. Once a Service gets one that is in use, a node answers ARP for it and takes its owner's traffic.",
   harm: "breaks",
-  check: (input) => distinctPools(input).flatMap((pool) => checkPool(input, pool)),
+  check: (input) =>
+    distinctPools(input).flatMap((pool) =>
+      checkPool(input, { ...pool, ranges: rangesIn(pool.ranges, input.family) }),
+    ),
 });
 
 function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
@@ -57,8 +61,8 @@ function listUsers(input: CheckInput, pool: AddressPool): ReadonlyMap<Ip, string
   // kube-vip and kube-proxy's IPVS mode put the addresses of Services on the nodes.
   const isOfService = ({ link, address: { ip, length, isSecondary } }: PlacedAddress): boolean =>
     link.name === "kube-ipvs0" ||
-    ((length === 32 || isSecondary) && assigned.has(ip)) ||
-    (length === 32 && [pool.object.program, ...pool.announcers].includes("kube-vip"));
+    ((length === input.family.bits || isSecondary) && assigned.has(ip)) ||
+    (length === input.family.bits && [pool.object.program, ...pool.announcers].includes("kube-vip"));
   return new Map([
     ...[...configurations].flatMap(([host, { dhcpReservations = [] }]) =>
       dhcpReservations.map(({ ip }) => [ip, `a DHCP reservation on \`${host}\``] as const),

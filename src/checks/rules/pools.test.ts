@@ -27,6 +27,14 @@ function found(text: string, files = site()): readonly string[] {
     .map(({ severity, rule }) => `${severity} ${rule}`);
 }
 
+it.each([
+  ["fd00::/120", true],
+  ["fd00::100/120", false],
+])("The IPv6 pool %s covers the router: %s", (range, covers) => {
+  const findings = found(POOLS.metallb(range), withRouter("Address=fd00::1/64"));
+  expect(findings.includes("error pool-covers-address")).toBe(covers);
+});
+
 describe.each(Object.entries(POOLS))("A pool of %s", (_, pool) => {
   it("is fine between the hosts and the DHCP range", () => {
     expect(found(pool("10.0.0.15-10.0.0.99"), withRouter(""))).toEqual([]);
