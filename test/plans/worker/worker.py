@@ -7,6 +7,7 @@ A failure answers {"error": text} and leaves no site.
 import itertools
 import json
 import os
+import resource
 import sys
 import time
 import traceback
@@ -65,6 +66,9 @@ def requests(folder):
 
 
 def main(folder):
+    # Each flow has sockets of its own, and the full kernel starts with a limit of 1,024 files.
+    _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     worker = Worker(f"{folder}/scratch")
     for request in requests(folder):
         try:
