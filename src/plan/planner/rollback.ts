@@ -44,14 +44,14 @@ export function evaluateRollback(way: ProvedWay): readonly BackProblem[] {
   const { clusters, strategy, rated } = way;
   const forward = stageChange(way, rated.rate);
   const budget = newWalkBudget();
-  const stagings = way.phases.map((_, index) => stageBack(way, index));
-  const steps = stagings.flatMap((staging) => staging?.changes ?? []);
+  const stagings = listStagings(way);
+  const steps = stagings.flat().flatMap((staging) => staging?.changes ?? []);
   const families = familiesOf(rated).map(([family, own]) => ({
     family,
     own,
     whole: alikeBack(own.alike, changesIn(steps, family)),
   }));
-  return stagings.flatMap((staging, index): readonly BackProblem[] => {
+  const findProblem = (staging: Staging | null, index: number): readonly BackProblem[] => {
     if (staging === null) return [{ phase: index, kind: "stuck", witness: null, isBrief: false }];
     const question = askBack({ ...forward, ...staging });
     const proveWith = (other: Partial<AlikeHosts>): ReturnType<typeof buildProve> => {
@@ -75,7 +75,34 @@ export function evaluateRollback(way: ProvedWay): readonly BackProblem[] {
       witness.memories.length > 0 &&
       proveWith({ crowd: null })({ ...question, hosts: flushed }).kind === "proved";
     return [{ phase: index, kind, witness, isBrief }];
+  };
+  return stagings.flatMap((own, index) => own.flatMap((staging) => findProblem(staging, index)).slice(0, 1));
+}
+
+/**
+ * The ways back through each phase. One starts at its end. But the rollback of a later phase adds an IPv6 address again as the newest,
+ * which makes it the source. So another starts where the rollback of the whole plan has left such hosts.
+ */
+function listStagings(way: ProvedWay): readonly (readonly (Staging | null)[])[] {
+  const reordered = new Map<HostId, Host>();
+  const known = new Map(way.changes.map(({ host, stages }) => [host, stages]));
+  const stagings = [...way.phases.entries()].reverse().map(([index, { steps }]) => {
+    const alone = stageBack(way, index, new Map());
+    const later = reordered.size === 0 ? null : stageBack(way, index, reordered);
+    (later ?? alone)?.changes.forEach(({ host, stages }, at) => {
+      const [reached, planned] = [stages.at(-1), known.get(host)?.[steps[at]?.fromStage ?? 0]];
+      if (reached && planned && sourceOrder(reached) !== sourceOrder(planned)) reordered.set(host, reached);
+      else reordered.delete(host);
+    });
+    return later === null ? [alone] : [alone, later];
   });
+  return stagings.reverse();
+}
+
+function sourceOrder({ ipv6 }: Host): string {
+  return String(
+    ipv6?.addresses.flatMap(({ link, ip, scope }) => (scope === "global" ? `${link} ${ip}` : [])),
+  );
 }
 
 function askBack(back: StagedChange): PhaseQuestion {
@@ -132,7 +159,11 @@ function alongPaths(whole: AlikeHosts, staged: AlikeHosts["staged"]): AlikeHosts
 }
 
 /** The stages from the end of a phase back to its start, with all earlier work as history; null if a host has no rollback. */
-function stageBack({ before, changes, phases }: ProvedWay, index: number): Staging | null {
+function stageBack(
+  { before, changes, phases }: ProvedWay,
+  index: number,
+  starts: ReadonlyMap<HostId, Host>,
+): Staging | null {
   const done = phases.slice(0, index + 1);
   const reached = new Map(done.flatMap(({ steps }) => steps.map(({ host, toStage }) => [host, toStage])));
   const lead = changes.flatMap(({ host, operations, stages }) => {
@@ -140,12 +171,12 @@ function stageBack({ before, changes, phases }: ProvedWay, index: number): Stagi
     if (end === undefined) return [];
     return { host, operations: operations.slice(0, end), stages: stages.slice(0, end + 1) };
   });
-  const ends = new Map(lead.map(({ host, stages }) => [host, stages.at(-1)]));
+  const ends = new Map(lead.map(({ host, stages }) => [host, starts.get(host) ?? stages.at(-1)]));
   const known = new Map(changes.map((change) => [change.host, change]));
   const steps = phases[index]?.steps ?? [];
   const back = steps.flatMap(
     ({ host, fromStage, toStage }) =>
-      goBack(host, known.get(host)?.stages.slice(fromStage, toStage + 1) ?? []) ?? [],
+      goBack(host, known.get(host)?.stages.slice(fromStage, toStage + 1) ?? [], starts.get(host)) ?? [],
   );
   if (back.length < steps.length) return null;
   return {
@@ -155,9 +186,9 @@ function stageBack({ before, changes, phases }: ProvedWay, index: number): Stagi
   };
 }
 
-function goBack(host: HostId, forward: readonly Host[]): HostChange | null {
+function goBack(host: HostId, forward: readonly Host[], start: Host | undefined): HostChange | null {
   const operations = revertOperations(forward);
-  const stages = forward.slice(-1);
+  const stages = start === undefined ? forward.slice(-1) : [start];
   for (const operation of operations) {
     const last = stages.at(-1);
     const next = last === undefined ? null : applyOperation(last, operation);

@@ -196,7 +196,7 @@ function searchStrategy<P, W extends WalkedCounterexample>(
       const turns = [
         ...orderTurns({ before, clusters, quorums, strategy, changes: own }),
         ...orderQuorumMoves(own, quorums),
-        ...(strategy === "live" ? [...own.flatMap(orderLifetimes), ...orderSubnetMoves(own)] : []),
+        ...(strategy === "live" ? [...orderLifetimes(own), ...orderSubnetMoves(own)] : []),
       ].map((each) => [each]);
       return { given: [...restartBatches.clauses, ...peers, ...turns], minPhases: restartBatches.phases };
     },

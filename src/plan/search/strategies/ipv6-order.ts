@@ -1,5 +1,5 @@
 import { cutoverOf, rebindingOf } from "#model/difference/index.js";
-import { grouped } from "#model/index.js";
+import { grouped, isRestart, type Operation } from "#model/index.js";
 import { formatPrefix, prefix } from "#model/ip/index.js";
 import type { Precedence } from "../phases/constraints.js";
 import type { HostChange } from "../phases/plan.js";
@@ -8,16 +8,34 @@ import type { HostChange } from "../phases/plan.js";
  * Puts gates between the parts of an IPv6 renumbering (RFC 4192): a new address is tested before connections start from it, and an old
  * one stays for a phase after it is deprecated. No ping needs that, so the proof would not ask for it.
  */
-export function orderLifetimes({ host, operations, stages }: HostChange): readonly Precedence[] {
-  const kinds = operations.map((each) => (each.kind === "ipv6" ? each.operation.kind : null));
-  if (!kinds.includes("address-change") || (cutoverOf({ stages }) ?? rebindingOf(stages)) !== null) return [];
-  const pairs = [
-    [kinds.lastIndexOf("address-wait"), kinds.indexOf("address-change")],
-    [kinds.lastIndexOf("address-change"), kinds.indexOf("address-delete")],
-  ] as const;
-  return pairs
-    .filter(([first, second]) => first >= 0 && first < second)
-    .map(([first, second]) => ({ first: { host, stage: first + 1 }, second: { host, stage: second + 1 } }));
+export function orderLifetimes(changes: readonly HostChange[]): readonly Precedence[] {
+  const removals = changes.flatMap((change) =>
+    orderKinds(change, "address-change", "address-delete").map((order) => ({ order, change })),
+  );
+  const restarts = ({ change }: (typeof removals)[number]): boolean => change.operations.some(isRestart);
+  const routers = removals.filter(
+    (each) => !restarts(each) && each.change.stages[0]?.ipv6?.sysctls.get("conf.all.forwarding"),
+  );
+  // A node deprecates its old address late. In a rollback it sends from there again at once, so its router must have that subnet.
+  const late = removals.filter(restarts);
+  return [
+    ...changes.flatMap((change) => orderKinds(change, "address-wait", "address-change")),
+    ...removals.map(({ order }) => order),
+    ...routers.flatMap(({ order: { second } }) => late.map(({ order: { first } }) => ({ first, second }))),
+  ];
+}
+
+function orderKinds(
+  { host, operations, stages }: HostChange,
+  earlier: Operation["kind"],
+  later: Operation["kind"],
+): readonly Precedence[] {
+  const kinds: readonly unknown[] = operations.map((each) =>
+    each.kind === "ipv6" ? each.operation.kind : null,
+  );
+  const [first, second] = [kinds.lastIndexOf(earlier), kinds.indexOf(later)];
+  if (first < 0 || first >= second || (cutoverOf({ stages }) ?? rebindingOf(stages)) !== null) return [];
+  return [{ first: { host, stage: first + 1 }, second: { host, stage: second + 1 } }];
 }
 
 /**
