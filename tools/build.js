@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { ROOT, run, runOrExit } from "./spawn.js";
+import { ROOT, run } from "./spawn.js";
 import { stripTypes } from "./strip-types.js";
 
 const DIST = join(ROOT, "dist");
@@ -72,7 +72,11 @@ function compile(stamp) {
       mkdirSync(dirname(target), { recursive: true });
       writeFileSync(target, stripTypes(source, readFileSync(source, "utf8")).code);
     }
-    const code = run(process.execPath, [join(ROOT, "tools", "bundle.js"), fresh]);
+    const tsc = join(ROOT, "node_modules", "typescript-native", "bin", "tsc");
+    const declare = ["-p", "tsconfig.build.json", "--noCheck", "--emitDeclarationOnly", "--outDir", fresh];
+    const code =
+      run(process.execPath, [tsc, ...declare]) ||
+      run(process.execPath, [join(ROOT, "tools", "bundle.js"), fresh]);
     if (code !== 0) process.exitCode = code;
     else {
       writeFileSync(join(fresh, STAMP), stamp);
@@ -117,16 +121,4 @@ function hashOfSources() {
   return hash.digest("hex");
 }
 
-/** Only a package needs the declarations. */
-function addDeclarations() {
-  const done = join(DIST, `${STAMP}-types`);
-  if (existsSync(done)) return;
-  const tsc = join(ROOT, "node_modules", "typescript-native", "bin", "tsc");
-  runOrExit(process.execPath, [tsc, "-p", "tsconfig.build.json", "--noCheck", "--emitDeclarationOnly"]);
-  writeFileSync(done, "");
-}
-
-if (process.argv[1] === import.meta.filename) {
-  build();
-  if (process.argv.includes("--types")) addDeclarations();
-}
+if (process.argv[1] === import.meta.filename) build();

@@ -51,7 +51,7 @@ export function kubeadmDesign(options: KubeadmOptions): SiteDesign {
 }
 
 /** A text with the twins of its addresses: `2001:db8:10::11/64` for `10.10.0.11/24`, and `fd00:244:0:11::/64` for its pods. */
-export function inFamily(text: string, family: 4 | 6): string {
+function inFamily(text: string, family: 4 | 6): string {
   if (family === 4) return text;
   return text
     .replace("10.244.0.0/16", "fd00:244::/56")

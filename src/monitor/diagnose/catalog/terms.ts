@@ -17,7 +17,7 @@ export type FaultTable<K extends string = string> = Readonly<
 >;
 
 /** The tools and words in which texts about the two families differ. */
-interface FamilyTerms {
+export interface FamilyTerms {
   readonly ip: string;
   readonly arp: string;
   readonly iptables: string;
