@@ -70,7 +70,11 @@ type Commands = (
   part: "loosen" | "addAddresses" | "addRoutes" | "removeRoutes" | "removeAddresses" | "tighten",
 ) => readonly Operation[];
 
+/** Two stages of a host mostly differ in one family. */
+const LISTS = ["links", "addresses", "routes", "rules", "neighbours", "fdb", "sysctls", "overlay"] as const;
+
 function listOfFamily(state: Host, after: Host, ignored: Ignored): Commands {
+  if (LISTS.every((list) => state[list] === after[list])) return () => [];
   const differences = diffLists(state, after, ignored);
   const of = (...kinds: readonly HostDifference["kind"][]): readonly HostDifference[] =>
     kinds.flatMap((kind) => differences.filter((each) => each.kind === kind));

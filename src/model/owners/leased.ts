@@ -1,5 +1,6 @@
-import { formatPrefix, prefix } from "#model/ip/index.js";
+import { IPV6, type Ip, networkPart, type Prefix } from "#model/ip/index.js";
 import type { Address, Host, Route } from "../host.js";
+import { addTo } from "../maps.js";
 
 /** Whether a router advertisement or DHCPv6 gave an address. */
 function isLeasedAddress({ origin }: Pick<Address, "origin">): boolean {
@@ -12,19 +13,23 @@ function isLeasedAddress({ origin }: Pick<Address, "origin">): boolean {
  */
 export function leasedPart(view: Host): Pick<Host, "addresses" | "routes"> {
   if (!view.isIpv6View) return { addresses: [], routes: [] };
-  const own = new Set(
-    view.addresses
-      .filter((address) => !isLeasedAddress(address))
-      .flatMap((address) =>
-        [`${address.ip}/128`, `${address.peer}/128`, formatPrefix(prefix(address.ip, address.length))].map(
-          (to) => `${address.link} ${to}`,
-        ),
-      ),
-  );
+  const own = new Map<Ip, Address[]>();
+  for (const address of view.addresses.filter((each) => !isLeasedAddress(each))) {
+    addTo(own, address.ip, address);
+    addTo(own, networkPart(address.ip, address.length), address);
+    if (address.peer !== null) addTo(own, address.peer, address);
+  }
+  const leadsTo = ({ address: to, length }: Prefix, address: Address): boolean =>
+    length === IPV6.bits
+      ? to === address.ip || to === address.peer
+      : length === address.length && to === networkPart(address.ip, length);
   const isLeased = ({ protocol, gateway, link, destination }: Route): boolean => {
     if (protocol !== "kernel") return protocol === "ra" || protocol === "dhcp";
     // The kernel signs the route of an advertised prefix itself.
-    return gateway === null && !own.has(`${link} ${formatPrefix(destination)}`);
+    return (
+      gateway === null &&
+      !own.get(destination.address)?.some((each) => each.link === link && leadsTo(destination, each))
+    );
   };
   return { addresses: view.addresses.filter(isLeasedAddress), routes: view.routes.filter(isLeased) };
 }

@@ -83,6 +83,14 @@ export function buildProve(
   };
 }
 
+/** The same for IPv6 alone, given its own rating. */
+export function buildProveIpv6(
+  rated: Proving,
+  budget: WalkBudget,
+): Prove<ProvedPhaseProof, PlanCounterexample> {
+  return (question) => answer(question, IPV6, rated, budget);
+}
+
 /** Predicts a change's hazards from the graphs, if so few hosts are equivalent that the proof builds graphs anyway. */
 export function buildForesee(rated: RatedChange): Foresee {
   return (asked) =>

@@ -1,6 +1,6 @@
 import { holdsTarget } from "#model/difference/index.js";
-import { applyOperation, everyStage, groupBy, type Host, type HostId } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { type Address, applyOperation, everyStage, groupBy, type Host, type HostId } from "#model/index.js";
+import { formatIp, IPV6 } from "#model/ip/index.js";
 import {
   askPhases,
   type ClaimedBatches,
@@ -14,7 +14,7 @@ import {
 import { classifyHosts, describePackets } from "#simulate/dataplane/index.js";
 import { type AlikeHosts, buildAlikeHosts } from "./alike-hosts.js";
 import { changesIn, stagedIn } from "./one-family.js";
-import { buildProve, newWalkBudget, type PlanCounterexample } from "./proof.js";
+import { buildProve, buildProveIpv6, newWalkBudget, type PlanCounterexample } from "./proof.js";
 import type { RatedChange } from "./rate-flows.js";
 import { familiesOf } from "./rate-measured.js";
 import { revertOperations } from "./undo-step.js";
@@ -45,24 +45,29 @@ export function evaluateRollback(way: ProvedWay): readonly BackProblem[] {
   const forward = stageChange(way, rated.rate);
   const budget = newWalkBudget();
   const stagings = listStagings(way);
-  const steps = stagings.flat().flatMap((staging) => staging?.changes ?? []);
-  const families = familiesOf(rated).map(([family, own]) => ({
-    family,
-    own,
-    whole: alikeBack(own.alike, changesIn(steps, family)),
-  }));
-  const findProblem = (staging: Staging | null, index: number): readonly BackProblem[] => {
+  const families = familiesOf(rated).map(([family, own]) => {
+    const steps = stagings
+      .flatMap((all) => (family === IPV6 ? all : all[0]))
+      .flatMap((staging) => staging?.changes ?? []);
+    return { family, own, whole: alikeBack(own.alike, changesIn(steps, family)) };
+  });
+  const findProblem = (
+    staging: Staging | null,
+    index: number,
+    isReordered: boolean,
+  ): readonly BackProblem[] => {
     if (staging === null) return [{ phase: index, kind: "stuck", witness: null, isBrief: false }];
     const question = askBack({ ...forward, ...staging });
     const proveWith = (other: Partial<AlikeHosts>): ReturnType<typeof buildProve> => {
-      const [ipv4 = rated, ipv6] = families.map(({ family, own, whole }) => {
+      const [first = rated, ipv6] = families.slice(isReordered ? 1 : 0).map(({ family, own, whole }) => {
         const staged = stagedIn(question.hosts, family).map((host) => ({
           id: host.id,
           stages: everyStage(host),
         }));
         return { ...own, alike: { ...alongPaths(whole, staged), ...other } };
       });
-      const prove = buildProve({ ...ipv4, ...(ipv6 && { ipv6 }), mayOverstate: true }, budget);
+      if (isReordered) return buildProveIpv6({ ...first, mayOverstate: true }, budget);
+      const prove = buildProve({ ...first, ...(ipv6 && { ipv6 }), mayOverstate: true }, budget);
       return withPeers(prove, { clusters, strategy, rate: rated.rate });
     };
     const answer = proveWith({})(question);
@@ -76,7 +81,9 @@ export function evaluateRollback(way: ProvedWay): readonly BackProblem[] {
       proveWith({ crowd: null })({ ...question, hosts: flushed }).kind === "proved";
     return [{ phase: index, kind, witness, isBrief }];
   };
-  return stagings.flatMap((own, index) => own.flatMap((staging) => findProblem(staging, index)).slice(0, 1));
+  return stagings.flatMap((own, index) =>
+    own.flatMap((staging, at) => findProblem(staging, index, at > 0)).slice(0, 1),
+  );
 }
 
 /**
@@ -88,7 +95,8 @@ function listStagings(way: ProvedWay): readonly (readonly (Staging | null)[])[] 
   const known = new Map(way.changes.map(({ host, stages }) => [host, stages]));
   const stagings = [...way.phases.entries()].reverse().map(([index, { steps }]) => {
     const alone = stageBack(way, index, new Map());
-    const later = reordered.size === 0 ? null : stageBack(way, index, reordered);
+    const later =
+      reordered.size === 0 || way.rated.ipv6 === undefined ? null : stageBack(way, index, reordered);
     (later ?? alone)?.changes.forEach(({ host, stages }, at) => {
       const [reached, planned] = [stages.at(-1), known.get(host)?.[steps[at]?.fromStage ?? 0]];
       if (reached && planned && sourceOrder(reached) !== sourceOrder(planned)) reordered.set(host, reached);
@@ -198,15 +206,22 @@ function goBack(host: HostId, forward: readonly Host[], start: Host | undefined)
     stages.push(seen.find((each) => each !== undefined && isSame(next.value, each)) ?? next.value);
   }
   const [first, last] = [forward[0], stages.at(-1)];
-  const isBack = first !== undefined && last !== undefined && holdsTarget(last, first);
+  const isBack = first !== undefined && last !== undefined && (last === first || holdsTarget(last, first));
   return isBack ? { host, operations, stages } : null;
 }
 
 /** Address order determines a host's source address. */
 function isSame(host: Host, other: Host): boolean {
-  const order = ({ addresses, ipv6 }: Host): string =>
-    [...addresses, ...(ipv6?.addresses ?? [])]
-      .map(({ link, ip, isSecondary, dad }) => `${link} ${ip} ${isSecondary} ${dad}`)
-      .join();
-  return !host.isInCutover && !other.isInCutover && order(host) === order(other) && holdsTarget(host, other);
+  const hasOrder = (own: readonly Address[] = [], others: readonly Address[] = []): boolean =>
+    own.length === others.length &&
+    own.every(({ link, ip, isSecondary, dad }, at) => {
+      const same = others[at];
+      return ip === same?.ip && link === same.link && isSecondary === same.isSecondary && dad === same.dad;
+    });
+  if (host.isInCutover || other.isInCutover) return false;
+  return (
+    hasOrder(host.addresses, other.addresses) &&
+    hasOrder(host.ipv6?.addresses, other.ipv6?.addresses) &&
+    holdsTarget(host, other)
+  );
 }
