@@ -188,7 +188,7 @@ export default defineConfig({
           testTimeout: 600_000,
           hookTimeout: 600_000,
           disableConsoleIntercept: true,
-          maxWorkers: 6,
+          maxWorkers: 4,
           // Node.js would parse these certificates at every start of the program.
           env: { NODE_EXTRA_CA_CERTS: "" },
           // Their rollback timers and timeouts are real. A CI machine may stall for longer than one of them, but hardly twice. Retried
