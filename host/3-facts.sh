@@ -45,12 +45,16 @@ function is_of_pods(to,  network) {
   return 0
 }
 # The kernel joins a static IPv6 gateway and the routers that a daemon has learnt into one route, and prints the attributes of the first.
-function without_routers(  i, own, count, metric) {
+function without_routers(  i, own, count, rest) {
+  rest = substr($0, 8, index($0, " nexthop") - 8)
   for (i = 2; i < NF; i++) {
-    if ($i == "metric") metric = $(i + 1)
-    if ($i == "via" && $(i + 1) !~ /^fe80:/) { own = $(i + 1) " dev " $(i + 3); count++ }
+    if ($i == "metric" && $3 == "ra") rest = " proto static metric " $(i + 1) " pref medium"
+    if ($i != "via") continue
+    if ($(i + 1) !~ /^fe80:/) { own = $(i + 1) " dev " $(i + 3); count++ }
+    else if (!count && $3 == "static") return
   }
-  if (count == 1) $0 = "default via " own " proto static metric " metric (/ onlink/ ? " onlink" : "") " pref medium"
+  if ($0 ~ / onlink/) sub(/metric [0-9]+/, "& onlink", rest)
+  if (count == 1) $0 = "default via " own rest
 }
 /^\001/ { part = substr($1, 2); of = $2; next }
 part == "keep" && /\// { pods[network_bits($0)]; next }
