@@ -108,29 +108,38 @@ describe("A plan for IPv6", () => {
     expect(plan(site("fd01::", { a }), site("fd01::", { a: more })).kind).toBe(kind);
   });
 
-  it("finds that rolling back one phase changes the source address in the rollback of another", () => {
-    const withFar = (net: string): Snapshot =>
-      site(net, { r: ["addr fd09::1/128 dev e0", `addr ${net}1/64 dev e0`, "sysctl conf.all.forwarding 1"] });
-    const outcome = proved(withFar("fd01::"), withFar("fd02::"));
-    const [first, second, third] = outcome.phases;
-    if (!first || !second || !third) throw new RangeError("expected three phases");
-    const step = (host: string, fromStage: number, toStage: number) => ({
-      host: hostId(host),
-      fromStage,
-      toStage,
-    });
-    // `a` deprecates its old address only while the router removes its own.
-    const phases = [
-      first,
-      { ...second, steps: [step("r", 2, 4), step("a", 2, 4), step("b", 2, 5)] },
-      { ...third, steps: [step("r", 4, 5), step("a", 4, 5)] },
-      { ...third, steps: [step("a", 5, 6), step("b", 5, 6)] },
-    ];
-    expect(rollbackProblems(outcome)).toEqual([]);
-    expect(rollbackProblems({ ...outcome, phases })).toMatchObject([
-      { phase: 2, witness: { flow: { from: "a", to: "fd09::1" } } },
-    ]);
-  });
+  it.each([0, 1])(
+    "finds a source address that the rollback of a later phase changes, across %i IPv4 commands",
+    (extra) => {
+      const withFar = (net: string, sketch = lan): Snapshot =>
+        site(
+          net,
+          { r: ["addr fd09::1/128 dev e0", `addr ${net}1/64 dev e0`, "sysctl conf.all.forwarding 1"] },
+          sketch,
+        );
+      const aliased = { links: { e0: { on: "lan", addresses: ["10.0.0.2/24", "10.0.9.2/32"] } } };
+      const before = withFar("fd01::", (number) => (number === 2 && extra > 0 ? aliased : lan(number)));
+      const outcome = proved(before, withFar("fd02::"));
+      const [first, second, third] = outcome.phases;
+      if (!first || !second || !third) throw new RangeError("expected three phases");
+      const step = (host: string, fromStage: number, toStage: number) => ({
+        host: hostId(host),
+        fromStage,
+        toStage,
+      });
+      // `a` deprecates its old address only while the router removes its own.
+      const phases = [
+        first,
+        { ...second, steps: [step("r", 2, 4), step("a", 2, 4), step("b", 2, 5)] },
+        { ...third, steps: [step("r", 4, 5), step("a", 4, 5 + extra)] },
+        { ...third, steps: [step("a", 5 + extra, 6 + extra), step("b", 5, 6)] },
+      ];
+      expect(rollbackProblems(outcome)).toEqual([]);
+      expect(rollbackProblems({ ...outcome, phases })).toMatchObject([
+        { phase: 2, witness: { flow: { from: "a", to: "fd09::1" } } },
+      ]);
+    },
+  );
 
   it("rolls out a prefix in the three parts of RFC 4192, and can roll each back", () => {
     const outcome = proved(site("fd01::"), site("fd02::"));

@@ -13,7 +13,7 @@ import {
 } from "#plan/search/index.js";
 import { classifyHosts, describePackets } from "#simulate/dataplane/index.js";
 import { type AlikeHosts, buildAlikeHosts } from "./alike-hosts.js";
-import { changesIn, stagedIn } from "./one-family.js";
+import { changesIn, numberStages, stagedIn } from "./one-family.js";
 import { buildProve, buildProveIpv6, newWalkBudget, type PlanCounterexample } from "./proof.js";
 import type { RatedChange } from "./rate-flows.js";
 import { familiesOf } from "./rate-measured.js";
@@ -177,9 +177,14 @@ function stageBack(
   const lead = changes.flatMap(({ host, operations, stages }) => {
     const end = reached.get(host);
     if (end === undefined) return [];
-    return { host, operations: operations.slice(0, end), stages: stages.slice(0, end + 1) };
+    const past = stages.slice(0, end + 1);
+    const start = starts.get(host);
+    // The proof of IPv6 takes the first of the stages that only IPv4 commands separate.
+    const numbers = start && numberStages(operations, IPV6);
+    if (start && numbers) past.fill(start, numbers.indexOf(numbers[end] ?? 0));
+    return { host, operations: operations.slice(0, end), stages: past };
   });
-  const ends = new Map(lead.map(({ host, stages }) => [host, starts.get(host) ?? stages.at(-1)]));
+  const ends = new Map(lead.map(({ host, stages }) => [host, stages.at(-1)]));
   const known = new Map(changes.map((change) => [change.host, change]));
   const steps = phases[index]?.steps ?? [];
   const back = steps.flatMap(

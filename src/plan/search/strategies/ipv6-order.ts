@@ -1,5 +1,5 @@
 import { cutoverOf, rebindingOf } from "#model/difference/index.js";
-import { grouped, isRestart, type Operation } from "#model/index.js";
+import { grouped, isRestart, networkOf, type Operation } from "#model/index.js";
 import { formatPrefix, prefix } from "#model/ip/index.js";
 import type { Precedence } from "../phases/constraints.js";
 import type { HostChange } from "../phases/plan.js";
@@ -13,9 +13,7 @@ export function orderLifetimes(changes: readonly HostChange[]): readonly Precede
     orderKinds(change, "address-change", "address-delete").map((order) => ({ order, change })),
   );
   const restarts = ({ change }: (typeof removals)[number]): boolean => change.operations.some(isRestart);
-  const routers = removals.filter(
-    (each) => !restarts(each) && each.change.stages[0]?.ipv6?.sysctls.get("conf.all.forwarding"),
-  );
+  const routers = removals.filter((each) => !restarts(each) && stopsRouting(each.change));
   // A node deprecates its old address late. In a rollback it sends from there again at once, so its router must have that subnet.
   const late = removals.filter(restarts);
   return [
@@ -23,6 +21,14 @@ export function orderLifetimes(changes: readonly HostChange[]): readonly Precede
     ...removals.map(({ order }) => order),
     ...routers.flatMap(({ order: { second } }) => late.map(({ order: { first } }) => ({ first, second }))),
   ];
+}
+
+/** Whether a host forwards, and leaves one of its subnets. */
+function stopsRouting({ stages }: HostChange): boolean {
+  const [start, target] = [stages[0]?.ipv6, stages.at(-1)?.ipv6];
+  if (!start?.sysctls.get("conf.all.forwarding")) return false;
+  const kept = new Set(target?.addresses.map((address) => formatPrefix(networkOf(address))));
+  return start.addresses.some((address) => !kept.has(formatPrefix(networkOf(address))));
 }
 
 function orderKinds(
