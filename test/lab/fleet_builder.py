@@ -15,6 +15,8 @@ SWITCH_MTU = 65535
 # The kernel tells a bridge's carrier and a link's routes of each other later, from a work queue (net/core/link_watch.c).
 SETTLE_SECONDS = 1.5
 QUIET_IPV6 = {"accept_dad": 0, "router_solicitations": 0, "router_solicitation_delay": 0, "hop_limit": TTL}
+# A host repeats its multicast reports within a second, which would move the entries of bridges while the snapshot is taken.
+QUIET_IPV6["mldv2_unsolicited_report_interval"] = 10
 
 
 class Fleet:
