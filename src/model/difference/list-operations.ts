@@ -20,7 +20,7 @@ import { areOwnersTold } from "./owner-operations.js";
 import { plannedIpv6 } from "./planned-ipv6.js";
 import { addPortVlans, removePortVlans } from "./port-vlans.js";
 import { addRoutes, deleteRoute, removeRoutes } from "./route-operations.js";
-import { NOT_PLANNED } from "./sameness.js";
+import { NOT_PLANNED, sharesItems } from "./sameness.js";
 import { changeSysctls } from "./sysctl-operations.js";
 
 /** The commands between two states of a host, make before break. The kernel may need another order, or further commands. */
@@ -70,11 +70,9 @@ type Commands = (
   part: "loosen" | "addAddresses" | "addRoutes" | "removeRoutes" | "removeAddresses" | "tighten",
 ) => readonly Operation[];
 
-/** Two stages of a host mostly differ in one family. */
-const LISTS = ["links", "addresses", "routes", "rules", "neighbours", "fdb", "sysctls", "overlay"] as const;
-
 function listOfFamily(state: Host, after: Host, ignored: Ignored): Commands {
-  if (LISTS.every((list) => state[list] === after[list])) return () => [];
+  // Two stages of a host mostly differ in one family.
+  if (state.sysctls === after.sysctls && sharesItems(state, after)) return () => [];
   const differences = diffLists(state, after, ignored);
   const of = (...kinds: readonly HostDifference["kind"][]): readonly HostDifference[] =>
     kinds.flatMap((kind) => differences.filter((each) => each.kind === kind));

@@ -48,10 +48,14 @@ export function describeDifference(host: Host, target: Host): readonly string[] 
 
 /** `holdsTarget` for the part of a host that other software owns. */
 export function isSamePart(host: Host, one: OwnedPart, other: OwnedPart): boolean {
-  if (one.overlay === other.overlay && LISTS.every((list) => isSameList<unknown>(one[list], other[list])))
-    return true;
+  if (sharesItems(one, other)) return true;
   const { overlay: _, ...rest } = host;
   return areHostsSame({ ...rest, ...one }, { ...rest, ...other }, NOT_OF_OWNERS);
+}
+
+/** Whether both consist of the very same values, so that nothing needs comparing. */
+export function sharesItems(one: OwnedPart, other: OwnedPart): boolean {
+  return one.overlay === other.overlay && LISTS.every((list) => isSameList<unknown>(one[list], other[list]));
 }
 
 const LISTS = ["links", "addresses", "routes", "rules", "neighbours", "fdb"] as const;
