@@ -1,11 +1,11 @@
-import { readFileSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
 import { plan } from "#commands/index.js";
 import { CHANGE_KINDS, writeCluster } from "./fleets/cluster.js";
 import { addIpv6 } from "./fleets/dual-stack.js";
 import { LINK_KINDS, writeLinkChange } from "./fleets/link-changes.js";
-import { inScratchFolder, timeMedian } from "./parts/command.js";
+import { inScratchFolder, medianRun, timeCommand, timeMedian } from "./parts/command.js";
 import { growthOf } from "./parts/measure.js";
 
 /**
@@ -46,8 +46,7 @@ function measure(backend) {
         const cluster = { nodes: bar.nodes, backend };
         if (LINK_KINDS.includes(change)) writeLinkChange(folder, { ...cluster, kind: change });
         else writeCluster(folder, { ...cluster, kinds: CHANGE_KINDS.filter((kind) => kind === change) });
-        const own = measureOne(folder, change, bar);
-        return { change, ...own, ...compare(folder, change, own) };
+        return { change, ...measureOne(folder, change, bar) };
       }),
     ),
   );
@@ -68,32 +67,38 @@ function measure(backend) {
  */
 function measureOne(folder, change, { nodes, maxMs, maxMiB = Number.POSITIVE_INFINITY, runs }) {
   const file = `${change}.json`;
-  const timed = timeMedian(commandOf(change), folder, runs);
+  const timed = timeChange(folder, change, runs);
   if (timed.exit !== 0) return { nodes, ...timed, isMet: false };
   const counts = { ...countFile(join(folder, file)), ...(nodes > 200 ? {} : countAttempts(folder, change)) };
   return { nodes, ...timed, ...counts, isMet: timed.ms <= maxMs && timed.peakMiB <= maxMiB };
 }
 
-/** @param {string} change */
-function commandOf(change) {
-  return `plan --fleet pointsman.yaml --from before --to ${change} -o ${change}.json`;
-}
-
 /**
- * Both ratios are to the baseline's time for the IPv4 cluster.
+ * Both ratios are to the baseline's time for the IPv4 cluster. The three commands take turns, because a shared machine's speed drifts.
  *
  * @param {string} folder
  * @param {string} change
- * @param {{ readonly ms: number, readonly runs: number }} own
+ * @param {number} runs
  */
-function compare(folder, change, { ms, runs }) {
+function timeChange(folder, change, runs) {
+  const command = `plan --fleet pointsman.yaml --from before --to ${change} -o ${change}.json`;
   const program = process.env["BASELINE"];
-  if (program === undefined) return {};
-  const baseline = timeMedian(commandOf(change), folder, runs, program);
-  addIpv6(folder);
-  const dualStack = timeMedian(commandOf(change), folder, runs);
-  const ratioOf = (/** @type {number} */ time) => Number((time / baseline.ms).toFixed(2));
-  return { baseline, ratio: ratioOf(ms), dualStack: { ...dualStack, ratio: ratioOf(dualStack.ms) } };
+  if (program === undefined) return timeMedian(command, folder, runs);
+  const rounds = inScratchFolder((copy) => {
+    cpSync(folder, copy, { recursive: true });
+    addIpv6(copy);
+    return Array.from({ length: runs }, () => ({
+      dualStack: timeCommand(command, copy),
+      baseline: timeCommand(command, folder, program),
+      own: timeCommand(command, folder),
+    }));
+  });
+  const baseline = medianRun(rounds.map((round) => round.baseline));
+  const compare = (/** @type {"own" | "dualStack"} */ name) => {
+    const median = medianRun(rounds.map((round) => round[name]));
+    return { ...median, ratio: Number((median.ms / baseline.ms).toFixed(2)) };
+  };
+  return { ...compare("own"), baseline, dualStack: compare("dualStack") };
 }
 
 /** @param {string} path */

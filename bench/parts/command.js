@@ -40,13 +40,16 @@ export function timeCommand(command, cwd, program = PROGRAM) {
  * @param {string} command
  * @param {string} cwd
  * @param {number} runs
- * @param {string} [program]
  */
-export function timeMedian(command, cwd, runs, program) {
-  const all = Array.from({ length: runs }, () => timeCommand(command, cwd, program)).sort(
-    (a, b) => a.ms - b.ms,
-  );
-  return { ...(all[runs >> 1] ?? timeCommand(command, cwd, program)), runs };
+export function timeMedian(command, cwd, runs) {
+  return medianRun(Array.from({ length: runs }, () => timeCommand(command, cwd)));
+}
+
+/** @param {readonly ReturnType<typeof timeCommand>[]} all */
+export function medianRun(all) {
+  const median = all.toSorted((a, b) => a.ms - b.ms)[all.length >> 1];
+  if (median === undefined) throw new Error("A median needs at least one run.");
+  return { ...median, runs: all.length };
 }
 
 /**
