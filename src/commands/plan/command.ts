@@ -18,7 +18,7 @@ import {
   usageFailure,
   withProgress,
 } from "#output/terminal/index.js";
-import { renderPlanFile, type Ways } from "#plan/file/index.js";
+import { streamPlanFile, type Ways } from "#plan/file/index.js";
 import { settleEnds } from "#plan/planner/index.js";
 import { guideToCilium } from "#plan/review/index.js";
 import { readPlannedTexts } from "#workspace/index.js";
@@ -121,12 +121,11 @@ async function runPlan(given: PlanOptions, context: CommandContext): Promise<voi
   }
   const isAccepted = chooseExitCode(result, options, context);
   await writeCounterexampleScript(options, result, context);
-  const file = options.output === undefined && options.json !== true ? "" : renderPlanFile(result.file);
-  if (options.output !== undefined) await context.print(file, options.output);
+  if (options.output !== undefined) await context.print(streamPlanFile(result.file), options.output);
   if (options.runbook !== undefined) {
     await context.printExact(buildRunbook(result.file, options.fleet ?? "pointsman.yaml"), options.runbook);
   }
-  if (options.json === true) return await context.print(file);
+  if (options.json === true) return await context.print(streamPlanFile(result.file));
   const plan = result.file;
   const view = viewPlan(plan, waysOf(result));
   const readTexts = () => readPlannedTexts(plan, options.fleet ?? "pointsman.yaml", result.before.snapshot);

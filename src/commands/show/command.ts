@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { viewPlan } from "#output/results/index.js";
 import { type CommandContext, EXIT, orFail, seeEntries } from "#output/terminal/index.js";
-import { renderPlanFile, replayPlan } from "#plan/file/index.js";
+import { replayPlan, streamPlanFile } from "#plan/file/index.js";
 import { loadPlan, locateEnds, readPlannedTexts } from "#workspace/index.js";
 import { buildWarnedRunbook } from "../plan/build-runbook.js";
 import { describeNext, printPlan } from "../plan/print-plan.js";
@@ -38,7 +38,7 @@ async function runShow(path: string, options: ShowOptions, context: CommandConte
     const { text, warning } = buildWarnedRunbook(plan, fleet ?? locateEnds(plan, null).fleetFile);
     await context.printExact(text);
     if (warning !== null) context.note(`Warning: ${warning}\n`);
-  } else if (options.json === true) await context.print(renderPlanFile(plan));
+  } else if (options.json === true) await context.print(streamPlanFile(plan));
   else {
     const view = viewPlan(plan, replayPlan(read));
     const readTexts = () => readPlannedTexts(plan, fleet ?? locateEnds(plan, null).fleetFile, read.before);

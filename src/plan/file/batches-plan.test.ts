@@ -5,8 +5,8 @@ import type { Strategy } from "#plan/search/index.js";
 import { type Files, planFiles } from "../../../test/plan-files.js";
 import { renumberedCluster } from "../../../test/renumbered-cluster.js";
 import { clustersOf, parsePlanFile, type ReadPlan } from "./read.js";
+import { renderPlanFile } from "./render.js";
 import { reprovePlan } from "./reprove.js";
-import { renderPlanFile } from "./write.js";
 
 function cluster(servers: number, agents = 0): Files {
   return renumberedCluster({ servers, agents, backend: "vxlan" });

@@ -10,8 +10,8 @@ import { changeLive } from "#workspace/index.js";
 import { type Files, planFiles, withFiles } from "../../../test/plan-files.js";
 import { renumberedCluster } from "../../../test/renumbered-cluster.js";
 import { parsePlanFile } from "./read.js";
+import { renderPlanFile } from "./render.js";
 import { reprovePlan } from "./reprove.js";
-import { renderPlanFile } from "./write.js";
 
 /** The operations of one host, phase by phase. */
 function stepsOf({ file }: PlanResult, host: string): readonly string[] {

@@ -4,9 +4,10 @@ import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot, type HostSketch, type SnapshotSketch } from "../../../test/fleet-builder.js";
 import { viewOf } from "../../../test/plan-view.js";
 import { parsePlanFile } from "./read.js";
+import { renderPlanFile } from "./render.js";
 import { type Reproof, reprovePlan } from "./reprove.js";
 import type { PlanFile } from "./schema.js";
-import { buildPlanFile, digestOf, renderPlanFile } from "./write.js";
+import { buildPlanFile, digestOf } from "./write.js";
 
 /** `r1` first sends redirects to `r2`, then takes a different route, and `r2` stops forwarding. */
 function network(route: string, forwards: number): SnapshotSketch {

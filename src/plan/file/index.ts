@@ -26,6 +26,7 @@ export {
 } from "./read.js";
 export { findSnapshotName } from "./released-assumptions.js";
 export { withReleasedIpv6 } from "./released-ipv6.js";
+export { renderPlanFile, streamPlanFile } from "./render.js";
 export { replayPlan, simulatedIn, type Ways } from "./replay.js";
 export { type Reproof, reprovePlan } from "./reprove.js";
 export { reproveRollback } from "./reprove-rollback.js";
@@ -46,4 +47,4 @@ export {
   planFileSchema,
 } from "./schema.js";
 export { flowsOfPhase, provesIpv6 } from "./stored-matrices.js";
-export { buildPlanFile, digestOf, type PlanContext, renderPlanFile, withFix } from "./write.js";
+export { buildPlanFile, digestOf, type PlanContext, withFix } from "./write.js";

@@ -2,9 +2,10 @@ import { describe, expect, it } from "vitest";
 import { need } from "#model/index.js";
 import { planFiles } from "../../../test/plan-files.js";
 import { parsePlanFile } from "./read.js";
+import { renderPlanFile } from "./render.js";
 import { reprovePlan } from "./reprove.js";
 import type { PlanFile } from "./schema.js";
-import { digestOf, renderPlanFile } from "./write.js";
+import { digestOf } from "./write.js";
 
 const FLEET = `version: 1
 name: t

@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
 import { parsePlanFile } from "./read.js";
-import { buildPlanFile, digestOf, renderPlanFile } from "./write.js";
+import { renderPlanFile } from "./render.js";
+import { buildPlanFile, digestOf } from "./write.js";
 
 /** A no-op plan file for one host, edited as JSON text and given a matching digest. */
 function planText(host: string, change: (text: string) => string = (text) => text): string {
@@ -32,6 +33,12 @@ describe("A plan file", () => {
       "plan.json",
     );
     expect(read.ok && renderPlanFile(read.value.plan)).toContain('"source": [');
+  });
+
+  it("is indented as `JSON.stringify` would, although it is written in pieces", () => {
+    const read = parsePlanFile(planText("a"), "plan.json");
+    const text = read.ok ? renderPlanFile(read.value.plan) : "";
+    expect(text).toBe(`${JSON.stringify(JSON.parse(text), null, 1)}\n`);
   });
 
   it("is damaged if it has a number that is too large", () => {

@@ -11,10 +11,10 @@ import { viewOf } from "../../../test/plan-view.js";
 import { type RenumberedCluster, renumberedCluster } from "../../../test/renumbered-cluster.js";
 import { ROOT } from "../../../test/repository/root.js";
 import { clustersOf, parsePlanFile, type ReadPlan } from "./read.js";
+import { renderPlanFile } from "./render.js";
 import { reprovePlan } from "./reprove.js";
 import { reproveRollback } from "./reprove-rollback.js";
 import type { PlanFile } from "./schema.js";
-import { renderPlanFile } from "./write.js";
 
 function read(text: string): ReadPlan {
   const parsed = parsePlanFile(text, "plan.json");

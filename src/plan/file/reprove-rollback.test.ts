@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { planBetween } from "../../../test/proved-plan.js";
 import { readScenario } from "../../../test/scenarios/scenario.js";
 import { parsePlanFile } from "./read.js";
+import { renderPlanFile } from "./render.js";
 import { reproveRollback } from "./reprove-rollback.js";
-import { renderPlanFile } from "./write.js";
 
 /** The unproved parts of the rollback of a scenario's plan. */
 function problemsOf(name: string): readonly string[] {

@@ -5,9 +5,10 @@ import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot, type SnapshotSketch } from "../../../test/fleet-builder.js";
 import { ROOT } from "../../../test/repository/root.js";
 import { parsePlanFile } from "./read.js";
+import { renderPlanFile } from "./render.js";
 import { type Reproof, reprovePlan } from "./reprove.js";
 import type { PlanFile } from "./schema.js";
-import { buildPlanFile, digestOf, renderPlanFile } from "./write.js";
+import { buildPlanFile, digestOf } from "./write.js";
 
 /** A plan file that a test may edit. */
 type Edited = { -readonly [K in keyof PlanFile]: PlanFile[K] };

@@ -2,9 +2,10 @@ import { describe, expect, it } from "vitest";
 import { findPlan } from "#plan/planner/index.js";
 import { chain } from "../../../bench/fleets/chain.js";
 import { parsePlanFile } from "./read.js";
+import { renderPlanFile } from "./render.js";
 import { reprovePlan } from "./reprove.js";
 import type { PlanFile } from "./schema.js";
-import { buildPlanFile, renderPlanFile } from "./write.js";
+import { buildPlanFile } from "./write.js";
 
 function planChain(size: number): PlanFile {
   const ends = { before: chain(size, "left"), after: chain(size, "right") };

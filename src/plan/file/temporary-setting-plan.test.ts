@@ -4,9 +4,10 @@ import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot, type SnapshotSketch } from "../../../test/fleet-builder.js";
 import { viewOf } from "../../../test/plan-view.js";
 import { parsePlanFile } from "./read.js";
+import { renderPlanFile } from "./render.js";
 import { type Reproof, reprovePlan } from "./reprove.js";
 import type { PlanFile } from "./schema.js";
-import { buildPlanFile, digestOf, renderPlanFile } from "./write.js";
+import { buildPlanFile, digestOf } from "./write.js";
 
 /** The gateway's address must be removed before it is added again with a different scope. */
 function lan(address: string): SnapshotSketch {

@@ -5,8 +5,9 @@ import { findPlan } from "#plan/planner/index.js";
 import { at, buildSnapshot, net } from "../../../test/fleet-builder.js";
 import { viewOf } from "../../../test/plan-view.js";
 import { parsePlanFile } from "./read.js";
+import { renderPlanFile } from "./render.js";
 import { type Reproof, reprovePlan } from "./reprove.js";
-import { buildPlanFile, renderPlanFile } from "./write.js";
+import { buildPlanFile } from "./write.js";
 
 /** `n1` behind a router on either side; its address belongs to the segment that it is in. */
 function network(segment: "old" | "new"): Snapshot {

@@ -180,11 +180,6 @@ export function withFix(plan: PlanFile, fix: PlanFix, steps: readonly GuardedSte
   return seal({ ...plan, phases: shortenMatrices(plan.phases), fix, ...guarded });
 }
 
-/** The text of a plan file. */
-export function renderPlanFile(plan: PlanFile): string {
-  return `${JSON.stringify(encodePlan({ ...plan, phases: shortenMatrices(plan.phases) }), null, 1)}\n`;
-}
-
 /**
  * SHA-256 of the canonical JSON, excluding the digest itself and anything specific to the author's directory: the fleet file's path,
  * and other files.
