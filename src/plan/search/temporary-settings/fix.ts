@@ -47,7 +47,9 @@ export function fix(repair: Repair, broken: Broken, depth: number): readonly Tem
   for (let level = 1; level < depth; level += 1) {
     frontier = frontier.flatMap((attempt) =>
       tryAll(repair, broken, attempt, seen).flatMap(({ walk, ...tried }) =>
-        walk === null || isSameWalk(walk, attempt.walk) ? [] : [{ ...tried, walk }],
+        walk === null || isSameWalk(walk, attempt.walk) || isStillTooBig(walk, attempt.walk)
+          ? []
+          : [{ ...tried, walk }],
       ),
     );
   }
@@ -176,6 +178,13 @@ function findCounterpart(change: HostChange, old: HostChange | undefined, stage:
     (operation, index) => index >= made && operationName(operation) === name,
   );
   return at < 0 ? null : (change.stages[at + 1] ?? null);
+}
+
+/** No temporary setting changes an MTU, so another way to the link that drops a large packet is no progress. */
+function isStillTooBig(a: FlowWalk, b: FlowWalk): boolean {
+  const [own, other] = [a.hops.at(-1), b.hops.at(-1)];
+  const isSameLink = own?.host === other?.host && own?.link === other?.link;
+  return isSameLink && own?.rule === "MTU" && other?.rule === "MTU";
 }
 
 /** Whether the same hosts did the same things, ignoring the addresses in the descriptions. */
