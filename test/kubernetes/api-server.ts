@@ -52,12 +52,12 @@ export class ApiServer {
   }
 
   /** Writes objects, including `status`, which the server handles separately. */
-  async write(objects: readonly object[]): Promise<void> {
+  async write(objects: readonly object[], hasStatus = true): Promise<void> {
     const list = { apiVersion: "v1", kind: "List", items: objects };
     const file = this.#write("objects.json", JSON.stringify(list));
     const [program, ...words] = this.kubectl;
     await call(program, [...words, "create", "-f", file]);
-    await call(program, [...words, "replace", "--subresource=status", "-f", file]);
+    if (hasStatus) await call(program, [...words, "replace", "--subresource=status", "-f", file]);
   }
 
   async close(): Promise<void> {

@@ -48,6 +48,7 @@ export { isRollbackAsked } from "./journal/where-it-stood.js";
 export type {
   Clock,
   HealthReading,
+  Heartbeats,
   HostProgram,
   Journal,
   MeasureCells,

@@ -13,6 +13,7 @@ import { healthFor } from "./fix-run.js";
 import { buildGuardedPorts } from "./guarded/guarded-ports.js";
 import type { HealthBaseline } from "./health/baseline.js";
 import { watchHealth } from "./health/cluster-health.js";
+import { askHeartbeats } from "./health/heartbeats.js";
 import { commandHooks, HOOK_SECONDS } from "./hooks/command-hooks.js";
 import { openWebhook } from "./hooks/webhook.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
@@ -100,6 +101,7 @@ function portsOf(run: ReadyRun, surroundings: RunSurroundings, emit: (event: Run
     journal,
     measure: hosts.measure,
     health: healthWith(quorums, healthFor(program, health.measure)),
+    heartbeats: () => askHeartbeats(sessionOf, run.clusters, run.baseline),
     ...(quorums && { quorums }),
     clock: surroundings.clock,
     control: receiveRequests(surroundings.control, { folder, journal, clock: surroundings.clock }),

@@ -45,7 +45,12 @@ const TIMES = [
   ["checkTimeout", "checkSeconds", 1, "how long a host's `check` commands may take (default: 20)"],
   ["hookTimeout", "hookSeconds", 1, "how long a hook may take (default: 60)"],
   ["requestTimeout", "requestTimeoutMs", 5, "how long a host may take to answer (default: 15)"],
-  ["logWatch", "logWatchSeconds", 0, "how long to watch the logs afterwards; 0 to skip (default: 120)"],
+  [
+    "logWatch",
+    "logWatchSeconds",
+    0,
+    "how long to watch the logs afterwards; 0 to skip (default: 120; for most changes of routes, only if they show errors)",
+  ],
 ] as const satisfies readonly Time[];
 
 /** The options that take seconds, as they were typed. */

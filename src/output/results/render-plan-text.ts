@@ -108,7 +108,7 @@ function renderPhase(phase: PhaseView, plan: PlanView, style: TextStyle, isVerbo
   );
   const statistics = (): readonly string[] => [
     `  Proof: ${describeProof(proof)}`,
-    `  Connectivity test: ${expectations(phase, plan)}, ${gate.consecutive} times in a row over ${gate.settleSeconds} s`,
+    `  Connectivity test: ${expectations(phase, plan)}, ${gate.consecutive} times in a row`,
   ];
   return [
     `${title}${steps.length > 1 ? " (hosts in any order, or in parallel)" : ""}`,

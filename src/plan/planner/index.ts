@@ -44,7 +44,7 @@ export { familiesOf, isExplained, type MeasuredFlow, rateMeasured, rateNetwork }
 export { isOfCluster, LOWER_PODS_FIRST } from "./refuse-for-cluster.js";
 export { describeBackProblem, evaluateRollback } from "./rollback.js";
 export { podLifeUnder } from "./running-pods.js";
-export { findOtherTreatment } from "./same-treatment.js";
+export { findOtherTreatment, leadsAlike } from "./same-treatment.js";
 export { settleEnds } from "./settle-ends.js";
 export { listExpiring } from "./settle-leases.js";
 export { surveyUnknown } from "./survey-unknown.js";

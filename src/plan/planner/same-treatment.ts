@@ -62,8 +62,8 @@ function hasPlainRules({ rules }: Host): boolean {
   );
 }
 
-/** A packet has no source yet while its sender is selecting one. */
-function leadsAlike(now: Host, then: Host, source: Ip, destination: Ip): boolean {
+/** Whether two stages of a host route a packet alike, also while it has no source yet. */
+export function leadsAlike(now: Host, then: Host, source: Ip, destination: Ip): boolean {
   return [familyOf(source).unspecified, source].every((from) => {
     const way = wayOf(now, from, destination);
     return way !== null && way === wayOf(then, from, destination);

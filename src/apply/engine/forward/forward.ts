@@ -1,7 +1,7 @@
 import { settleAfterStop } from "../cluster/after-stop.js";
 import { findObstacle } from "../cluster/preconditions.js";
 import { expectedBefore } from "../gates/gate.js";
-import { awaitHealth, confirmHealth, inspectHealth, watchLogs } from "../gates/health.js";
+import { awaitLastingHealth, inspectHealth } from "../gates/health.js";
 import { agreeOnce, type GateAnswer, patienceOf, type SingleAsk } from "../gates/measure.js";
 import { rollbackSteps } from "../rollback/rollback-steps.js";
 import { clearForeignRecords, giveBackAndEnd, refuseRun } from "../rounds/claims.js";
@@ -78,12 +78,8 @@ async function stopBefore(run: RunContext, phase: RunPhase): Promise<RunOutcome>
 async function finish(run: RunContext): Promise<Halt | null> {
   const left = (await startServices(run)) ?? (await settleAfterStop(run, "after"));
   if (left !== null) return halt(left);
-  const startedMs = run.ports.clock.monotonicMs();
-  const ill = await awaitHealth(run, "forward");
+  const ill = await awaitLastingHealth(run);
   if (ill !== null) return halt(ill);
-  await watchLogs(run);
-  const late = await confirmHealth(run, startedMs);
-  if (late !== null) return halt(late);
   const last = run.program.phases.at(-1);
   const cells = last?.expected ?? expectedBefore(run, 1);
   const withinSeconds = patienceOf(last);

@@ -1,5 +1,5 @@
 import { notesIn } from "../journal/where-it-stood.js";
-import type { RunControl } from "../ports/ports.js";
+import type { Heartbeats, RunControl } from "../ports/ports.js";
 import type { RunEvent } from "../ports/run-event.js";
 import { leaveIfWished, note, type RunContext } from "../rounds/context.js";
 import { messages } from "../wording/messages.js";
@@ -55,19 +55,67 @@ export async function findIllness({ ports }: RunContext): Promise<string | null>
 }
 
 /**
- * Watches the service logs for the time set by the policy, unless they cannot be read. Log messages prove nothing: they are noted, and
- * the cluster and the matrix are measured afterwards.
+ * After the last phase, waits until the cluster is healthy and has had time to notice any harm. After a light change, heartbeats and
+ * clean logs take the place of that time.
+ *
+ * @returns null, or what is wrong with the cluster.
  */
-export async function watchLogs(run: RunContext): Promise<void> {
+export async function awaitLastingHealth(run: RunContext): Promise<string | null> {
+  const { light } = run.program;
+  const startedMs = run.ports.clock.monotonicMs();
+  const isCurrent = light !== undefined && (await awaitHeartbeats(run));
+  const ill = await awaitHealth(run, "forward");
+  if (ill !== null) return ill;
+  const hasWatched = await watchLogs(run, isCurrent && light.endsWatchEarly);
+  if (!isCurrent) return confirmHealth(run, startedMs);
+  return hasWatched ? awaitHealth(run, "forward") : null;
+}
+
+/** After this long, the status of a node tells as much. */
+const HEARTBEATS_MS = 60_000;
+
+/** Between two readings, and for an event to reach the API server. */
+const HEARTBEAT_PAUSE_MS = 1000;
+
+/** Whether, from now on, every node renews its Lease and every readiness probe runs, while no probe fails. */
+async function awaitHeartbeats(run: RunContext): Promise<boolean> {
+  const { clock, heartbeats = async () => null } = run.ports;
+  const first = await heartbeats();
+  if (first === null) return false;
+  if (first.renewals.length === 0) return true;
+  const endMs = clock.monotonicMs() + HEARTBEATS_MS;
+  for (let waitMs = first.probeSeconds * 1000; clock.monotonicMs() < endMs; waitMs = 0) {
+    const untilMs = Math.min(endMs, clock.monotonicMs() + waitMs + HEARTBEAT_PAUSE_MS);
+    if (!(await waitUntil(run, untilMs, { for: messages.heartbeats() }))) return false;
+    const now = await heartbeats();
+    if (now === null || hasNewFailure(first, now)) return false;
+    if (now.renewals.every((time, node) => time !== first.renewals[node])) return true;
+  }
+  return false;
+}
+
+function hasNewFailure(first: Heartbeats, now: Heartbeats): boolean {
+  return [...now.failedProbes].some(([pod, count]) => count !== first.failedProbes.get(pod));
+}
+
+/**
+ * Watches the service logs for the time set by the policy, unless they cannot be read. With `endsEarly`, only errors since the start of
+ * the run are a reason to. Log messages prove nothing: they are noted, and the cluster and the matrix are measured afterwards.
+ *
+ * @returns whether it has waited.
+ */
+async function watchLogs(run: RunContext, endsEarly: boolean): Promise<boolean> {
   const { health } = run.ports;
-  if (run.program.policy.logWatchSeconds === 0) return;
+  if (run.program.policy.logWatchSeconds === 0) return false;
   const first = await health("logs");
   const isHopeless = first.kind === "not-measured" && first.isHopeless === true;
-  if (!isHopeless && !(await waitForLogs(run))) return;
-  const logs = isHopeless ? first : await health("logs");
+  const waits = endsEarly ? first.kind === "unhealthy" : !isHopeless;
+  if (waits && !(await waitForLogs(run))) return true;
+  const logs = waits ? await health("logs") : first;
   const detail =
     logs.kind === "healthy" ? "nothing" : logs.kind === "unhealthy" ? logs.what.join("; ") : logs.why;
   await note(run, `logs-${logs.kind}`, detail);
+  return waits;
 }
 
 /** Returns false if the operator wants everything rolled back. A stop request ends the watch early, as no gate remains to stop after. */
@@ -89,7 +137,7 @@ async function waitForLogs(run: RunContext): Promise<boolean> {
  * @param sinceMs when the last host changed, in monotonic milliseconds.
  * @returns null, or what is wrong with the cluster.
  */
-export async function confirmHealth(run: RunContext, sinceMs: number): Promise<string | null> {
+async function confirmHealth(run: RunContext, sinceMs: number): Promise<string | null> {
   const { clock, health } = run.ports;
   const askedMs = clock.monotonicMs();
   const reading = await health("all");

@@ -85,7 +85,7 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
       await noteGone(run, gone);
       return { passed: true, what: [messages.agreed(agreements)], disagreements };
     }
-    const pauseMs = pauseOf(ask);
+    const pauseMs = pauseOf(ask, nowMs - startedMs);
     if (nowMs + pauseMs > endOf(ask, agreements) || isChanged || isAborted(run, ask)) {
       return { passed: false, what: what.length > 0 ? what : [messages.tooLate()], disagreements };
     }
@@ -115,9 +115,10 @@ function isAborted(run: RunContext, { endsOnAbort }: GateAsk): boolean {
   return endsOnAbort && run.ports.control.wish() === "abort";
 }
 
-function pauseOf({ consecutive, settleSeconds }: GateAsk): number {
+/** The time that a measurement took is part of the settling time. */
+function pauseOf({ consecutive, settleSeconds }: GateAsk, tookMs: number): number {
   const even = (settleSeconds * 1000) / Math.max(1, consecutive - 1);
-  return Math.min(LONGEST_PAUSE_MS, Math.max(SHORTEST_PAUSE_MS, even));
+  return Math.min(LONGEST_PAUSE_MS, Math.max(SHORTEST_PAUSE_MS, even - tookMs));
 }
 
 interface Inspection {

@@ -96,6 +96,7 @@ const restartBatch = z.object({
 });
 
 const switchTest = z.object({
+  light: z.object({ endsWatchEarly: z.boolean() }).exactOptional(),
   fix: z.string(),
   segment: z.string(),
   ports: z.array(z.object({ host, link: z.string(), name: z.string().exactOptional() })),

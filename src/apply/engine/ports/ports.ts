@@ -43,6 +43,16 @@ export type MeasureHealth = (
   without?: readonly HostId[],
 ) => Promise<HealthReading>;
 
+/** What Kubernetes knows of nodes and pods before it changes their status. */
+export interface Heartbeats {
+  /** When each node last renewed its Lease, by its own clock, always in the same order. Empty without Kubernetes. */
+  readonly renewals: readonly string[];
+  /** How many probes have failed, by pod. */
+  readonly failedProbes: ReadonlyMap<string, number>;
+  /** Within this time, every readiness probe has a new result. */
+  readonly probeSeconds: number;
+}
+
 /** The operator's requests during a run, from this terminal or another. */
 export interface RunControl {
   /**
@@ -79,6 +89,8 @@ export interface RunPorts {
   readonly journal: Journal;
   readonly measure: MeasureCells;
   readonly health: MeasureHealth;
+  /** Missing or null: they are not known. */
+  readonly heartbeats?: () => Promise<Heartbeats | null>;
   /** Missing if the run has neither corosync nor Ceph to watch. */
   readonly quorums?: QuorumWatch;
   /** Prepares `learn`, and returns the reasons why a guarded phase must not begin. */

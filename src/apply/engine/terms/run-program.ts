@@ -192,6 +192,11 @@ export interface RunProgram {
   /** Where Proxmox HA is stopped for the whole run, and for its rollback; missing: nowhere. */
   readonly haHosts?: readonly HostId[];
   readonly policy: RunPolicy;
+  /**
+   * Set if only routes change, and none to a cluster's servers. Heartbeats may then show that the cluster is well. `endsWatchEarly`: so may
+   * logs without errors, because the operator has set no time for the log watch.
+   */
+  readonly light?: { readonly endsWatchEarly: boolean };
   /** Set if the run starts from a broken network. It needs no healthy cluster, but must keep a quorum that it found. */
   readonly fix?: { readonly keepsQuorum: boolean };
   /** The directory of the host program and its state, for any hosts that do not use /var/lib/pointsman. */

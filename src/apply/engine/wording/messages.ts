@@ -158,6 +158,7 @@ export const messages = {
     `${why}. ${kept === 0 ? "The network is restored" : `${plural(kept, "confirmed phase was", "confirmed phases were")} kept (\`--on-failure keep-confirmed\`)`}. ${ill}`,
   leftUndecided: (phase: number): string => `The run was interrupted before phase ${phase} was confirmed`,
   rollbackAsked: (): string => "The operator requested the rollback",
+  heartbeats: (): string => "the next heartbeat of each node and readiness probe of each pod",
   watchingLogs: (): string => "watching the service logs (`--log-watch`)",
   noRun: (): string => "This run never started: its journal is empty.",
   noRunHint: (): string => "Specify another run.",

@@ -2,10 +2,12 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { SessionOf } from "#hosts/probe/index.js";
 import { openLocalReach } from "#hosts/transport/index.js";
 import { hostId } from "#model/index.js";
 import { ApiServer } from "../../../../test/kubernetes/api-server.js";
 import { nodeObject, podObject } from "../../../../test/kubernetes/objects.js";
+import { askHeartbeats } from "./heartbeats.js";
 import { askKubernetes, type KubernetesView } from "./kubernetes.js";
 
 const HOST = hostId("h1");
@@ -23,10 +25,14 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-async function seen(): Promise<KubernetesView> {
+function seen(): Promise<KubernetesView> {
+  return onHost((sessionOf) => askKubernetes(sessionOf, HOST));
+}
+
+async function onHost<T>(ask: (sessionOf: SessionOf) => Promise<T>): Promise<T> {
   const reach = openLocalReach(HOST, ["env", `PATH=${folder}:${process.env["PATH"]}`, "sh"]);
   try {
-    return await askKubernetes((host) => reach.open(host, "probe"), HOST);
+    return await ask((host) => reach.open(host, "probe"));
   } finally {
     await reach.close();
   }
@@ -73,5 +79,44 @@ describe("the cluster health reported by a real API server", () => {
         { name: "default/web", controller: "default/ReplicaSet/web", isWell: false },
       ],
     });
+  });
+
+  it("has the heartbeats of ready nodes, the failed probes, and the time of the slowest probe", async () => {
+    const beats = (...known: string[]) =>
+      onHost((sessionOf) =>
+        askHeartbeats(sessionOf, [{ name: "home", servers: [{ host: HOST }] }], {
+          kubernetes: { home: { known, nodes: ["b"], pods: [] } },
+        }),
+      );
+    const event = (name: string, reason: string, count: number): object => ({
+      ...{ apiVersion: "v1", kind: "Event", reason, count },
+      metadata: { name, namespace: "default" },
+      involvedObject: { kind: "Pod", namespace: "default", uid: "u1" },
+    });
+    const containers = [{}, { periodSeconds: 20 }].map((times, index) => ({
+      name: `c${index}`,
+      image: "none",
+      readinessProbe: { tcpSocket: { port: 80 }, ...times },
+    }));
+    const renewTime = "2001-01-01T00:00:00.000000Z";
+    const metadata = { name: "a", namespace: "kube-node-lease" };
+    await server.write(
+      [
+        { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec: { renewTime } },
+        { ...podObject("probed", "Running", []), spec: { automountServiceAccountToken: false, containers } },
+        event("e1", "Unhealthy", 2),
+        event("e2", "Unhealthy", 1),
+        event("e3", "Pulled", 1),
+      ],
+      false,
+    );
+    expect(await beats("a", "b")).toEqual({
+      renewals: [renewTime],
+      failedProbes: new Map([["u1", 3]]),
+      probeSeconds: 21,
+    });
+    expect(await beats("a", "without-lease")).toBeNull();
+    await server.write([event("throttled", "Unhealthy", 25)], false);
+    expect(await beats("a")).toBeNull();
   });
 });

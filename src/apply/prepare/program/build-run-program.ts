@@ -19,6 +19,7 @@ import { choosePairs, expectCells } from "./expected-cells.js";
 import { findPersist, type Persist, type WriteRequest } from "./find-persist.js";
 import { buildGuardedPhases } from "./guarded-phases.js";
 import { buildHostStep } from "./host-step.js";
+import { shortenIfLight } from "./light-change.js";
 import { findManualSteps, isOfPerson, withSwitchTurn } from "./manual-steps.js";
 import { openMeasured } from "./measured-cells.js";
 import { say } from "./messages.js";
@@ -71,7 +72,9 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     policy: policy.value,
     ...(plan.fix && { fix: { keepsQuorum: false } }),
   };
-  return ok(openMeasured(withTimeLimits(program, request.policy), ready));
+  return ok(
+    openMeasured(shortenIfLight(withTimeLimits(program, request.policy), ready, request.policy), ready),
+  );
 }
 
 /** All hosts that the run contacts, sorted: the fleet's hosts for which the plan has a state, or all of them if it knows no fleet. */

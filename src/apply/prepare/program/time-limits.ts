@@ -70,7 +70,8 @@ export function changeTimeLimits(program: RunProgram, given: TimeLimits): Result
     ...given,
   };
   if (policy.deadlineSeconds < least) return err(say.deadlineTooShort(policy.deadlineSeconds, least));
-  return ok({ ...program, phases, policy });
+  const isWatchGiven = program.light !== undefined && given.logWatchSeconds !== undefined;
+  return ok({ ...program, phases, policy, ...(isWatchGiven && { light: { endsWatchEarly: false } }) });
 }
 
 /** The hosts whose node may start in a run. */

@@ -1,0 +1,55 @@
+import { describe, expect, it } from "vitest";
+import type { RunPolicy, RunProgram } from "#apply/engine/index.js";
+import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
+import { clusterOf, programOf, readyBetween } from "../../../../test/run/sketched-run.js";
+
+const link = (on: string, ...addresses: string[]) => ({ on, addresses });
+
+/** The server `s` and the agent `near` share a subnet. The agent `far` is behind the router. */
+function network(changed: Readonly<Record<string, HostSketch>> = {}) {
+  const host = (name: string, subnet: number, number: number): HostSketch => ({
+    links: { e0: link(`net${subnet}`, `10.0.${subnet}.${number}/24`) },
+    routes: [`default via 10.0.${subnet}.1`],
+    ...changed[name],
+  });
+  const links = {
+    e0: link("net0", "10.0.0.1/24", "10.0.0.2/24"),
+    e1: link("net1", "10.0.1.1/24", "10.0.1.2/24"),
+  };
+  const r = { links, sysctls: { ip_forward: 1 } };
+  return buildSnapshot({ r, s: host("s", 0, 10), near: host("near", 0, 11), far: host("far", 1, 12) });
+}
+
+function build(changed: Record<string, HostSketch>, policy: Partial<RunPolicy> = {}): RunProgram {
+  const clusters = [clusterOf(["s"], ["near", "far"])];
+  return programOf(readyBetween(network(), network(changed), { clusters }), policy);
+}
+
+const GATEWAY = { routes: ["default via 10.0.0.2"] };
+
+describe("A change", () => {
+  it.each<[string, Record<string, HostSketch>]>([
+    ["a gateway that does not lead to a server", { near: GATEWAY }],
+    ["a route out of the cluster", { s: { routes: ["default via 10.0.0.1", "10.8.0.0/16 via 10.0.0.2"] } }],
+  ])("of %s is light, with the usual rollback timer", (_, changed) => {
+    expect(build(changed)).toMatchObject({
+      light: { endsWatchEarly: true },
+      phases: [{ gate: { consecutive: 3, settleSeconds: 1 } }],
+      policy: { deadlineSeconds: 200 },
+    });
+  });
+
+  it.each<[string, Record<string, HostSketch>]>([
+    ["an agent's way to its server", { far: { routes: ["default via 10.0.1.2"] } }],
+    ["a server's way to its agent", { s: GATEWAY }],
+    ["a prefix length", { near: { links: { e0: link("net0", "10.0.0.11/25") } } }],
+    ["ARP settings", { near: { sysctls: { "conf.e0.proxy_arp": 1 } } }],
+  ])("of %s keeps the full waits", (_, changed) => {
+    const { light, phases, policy } = build(changed);
+    expect([light, phases[0]?.gate.settleSeconds, policy.logWatchSeconds]).toEqual([undefined, 5, 120]);
+  });
+
+  it("keeps a log watch that the operator has set, even to the default", () => {
+    expect(build({ near: GATEWAY }, { logWatchSeconds: 120 }).light).toEqual({ endsWatchEarly: false });
+  });
+});
