@@ -31,7 +31,7 @@ export const say = {
   emptyDirectory: error.located("empty-directory", () => ({
     source: null,
     message: "This is not a snapshot directory: it has no `wiring.json` or `hosts/NAME/addr.json`.",
-    hint: "Use a directory created by `pointsman collect`, or create one as described in docs/formats/iproute2.md.",
+    hint: "Use a directory created by `pointsman collect`, or create one as described in docs/snapshot.md.",
   })),
   missingWiring: error.located("missing-wiring", () => ({
     source: startOf("wiring.json"),
@@ -96,11 +96,11 @@ export const say = {
   })),
   wrongShape: error("wrong-shape", (where: string, problem: string) => ({
     message: `Unexpected data at ${where}: ${problem}.`,
-    hint: "Collect this host again with the command listed in docs/formats/iproute2.md.",
+    hint: "Collect this host again with the command listed in docs/snapshot.md.",
   })),
   badValue: error("bad-value", (expected: string, found: string) => ({
     message: `Expected ${expected}, found \`${found}\`.`,
-    hint: "Collect this host again with the command listed in docs/formats/iproute2.md.",
+    hint: "Collect this host again with the command listed in docs/snapshot.md.",
   })),
   unknownHost: error("unknown-host", (segment: string, host: string) => ({
     message: `Segment \`${segment}\` lists the host \`${host}\`, which has no directory under \`hosts\` in the snapshot.`,
