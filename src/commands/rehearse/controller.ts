@@ -26,7 +26,9 @@ export function startController(
   signal: AbortSignal,
   onEvent: (event: unknown) => void,
 ): Controller {
-  const { child, ended } = startProcess(words, { isDetached: true });
+  // A rehearsed fault must not alert the people who watch the real fleet.
+  const environment = { POINTSMAN_WEBHOOK: undefined };
+  const { child, ended } = startProcess(words, { isDetached: true, environment });
   const kill = (): void => {
     child.kill("SIGKILL");
   };
