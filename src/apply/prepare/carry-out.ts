@@ -15,7 +15,7 @@ import type { HealthBaseline } from "./health/baseline.js";
 import { watchHealth } from "./health/cluster-health.js";
 import { askHeartbeats } from "./health/heartbeats.js";
 import { commandHooks, HOOK_SECONDS } from "./hooks/command-hooks.js";
-import { openWebhook } from "./hooks/webhook.js";
+import { Webhook } from "./hooks/webhook.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 import { healthWith, watchQuorums } from "./quorums/watch-quorums.js";
 import { receiveRequests } from "./received-control.js";
@@ -50,10 +50,11 @@ export async function carryOut(
   const webhook =
     surroundings.webhook === null
       ? null
-      : openWebhook({
+      : new Webhook({
           url: surroundings.webhook,
           run: program.runId,
           fleet: program.fleet,
+          entries: () => journal.entries(),
           onFailure: (what) => notes.push(what),
         });
   const keepEvent = eventWriter(folder);
@@ -62,7 +63,10 @@ export async function carryOut(
     surroundings.emit(event);
     webhook?.tell(event);
   };
-  const outcome = await work(portsOf(run, surroundings, emit));
+  const outcome = await work(portsOf(run, surroundings, emit)).catch(async (bug: unknown) => {
+    await webhook?.settle();
+    throw bug;
+  });
   if (endsWhole(statusOf(journal.entries())?.ended ?? null)) forgetTexts(folder);
   await webhook?.settle();
   const read = outcome.kind === "done" ? readPlanOfRun(folder) : null;

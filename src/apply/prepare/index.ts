@@ -36,7 +36,6 @@ export { askLogs } from "./health/logs.js";
 export { askMember } from "./health/member.js";
 export type { HookWords } from "./hooks/command-hooks.js";
 export { type HookCommand, parseCommandWords } from "./hooks/command-words.js";
-export { type FailedPost, postJson } from "./hooks/webhook.js";
 export { readHostProgram } from "./host-program.js";
 export { checkLiveState, inspectBefore } from "./inspect-before.js";
 export { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";

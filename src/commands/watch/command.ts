@@ -62,7 +62,12 @@ export function registerWatch(program: Command, context: CommandContext): void {
     .option("--ignore <words>", "ignore drift of these interfaces, addresses and settings (comma-separated)")
     .option("--listen <[address:]port>", "serve Prometheus metrics at this address", "127.0.0.1:19600")
     .option("--no-listen", "do not serve metrics")
-    .addOption(new Option("--webhook <url>", "post events to this URL").env("POINTSMAN_WEBHOOK"))
+    .addOption(
+      new Option(
+        "--webhook <url>",
+        "post events to this URL, which may start with slack+, ntfy+ or alertmanager+",
+      ).env("POINTSMAN_WEBHOOK"),
+    )
     .option("--json", "print the events as NDJSON")
     .addHelpText("after", EXAMPLES)
     .allowExcessArguments()

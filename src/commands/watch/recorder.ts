@@ -1,5 +1,5 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, statSync } from "node:fs";
-import type { FailedPost } from "#apply/prepare/index.js";
+import { RENEW_MS } from "#apply/webhook/index.js";
 import { tryParseJson } from "#model/index.js";
 import {
   type Counts,
@@ -11,10 +11,8 @@ import {
 } from "#monitor/watch/index.js";
 import { say } from "./messages.js";
 import type { WatchClock } from "./ports.js";
+import type { Post } from "./post-events.js";
 import type { WatchFolder } from "./watch-folder.js";
-
-/** Posts an event to a webhook. Returns why it was not accepted, or null. Always resolves. */
-export type Post = (event: WatchEvent) => Promise<FailedPost | null>;
 
 /** Where events go. */
 export interface RecorderParts {
@@ -47,6 +45,7 @@ export class Recorder {
   #memory: WatchMemory;
   #sending: Promise<void> | null = null;
   #retryMs = Number.NEGATIVE_INFINITY;
+  #renewMs = Number.NEGATIVE_INFINITY;
   #lastMs = Number.POSITIVE_INFINITY;
 
   /** Throws if the previous watch's saved state is damaged. */
@@ -116,27 +115,38 @@ export class Recorder {
 
   #send(): void {
     const { post } = this.#parts;
-    if (post === null || this.#sending !== null || this.waiting === 0) return;
+    if (post === null || this.#sending !== null || !this.#isPostDue()) return;
     this.#sending = this.#drain(post).finally(() => {
       this.#sending = null;
     });
   }
 
+  #isPostDue(): boolean {
+    const nowMs = this.#parts.clock.monotonicMs();
+    return nowMs <= this.#lastMs && (this.waiting > 0 || nowMs >= this.#renewMs);
+  }
+
   async #drain(post: Post): Promise<void> {
     const { clock } = this.#parts;
-    for (let [event] = this.#memory.outbox; event !== undefined; [event] = this.#memory.outbox) {
-      if (clock.monotonicMs() > this.#lastMs) return;
-      const failed = await post(event);
+    while (this.#isPostDue()) {
+      const { outbox } = this.#memory;
+      const { count, failed } = await post(outbox, this.standing.alarms.open);
       if (failed === null) this.#troubles.delete("webhook");
       else this.#fail("webhook", say.notPosted(failed.why));
       if (failed !== null && !NEVER.includes(failed.status ?? 0)) {
-        this.#retryMs = clock.monotonicMs() + RETRY_MS;
+        this.#retryMs = clock.monotonicMs() + (failed.retryAfterMs ?? RETRY_MS);
         return;
       }
-      if (failed !== null) this.failures.dropped += 1;
-      this.#memory = { ...this.#memory, outbox: this.#memory.outbox.filter((other) => other !== event) };
-      this.#write();
+      if (failed !== null) this.failures.dropped += count;
+      this.#renewMs = clock.monotonicMs() + RENEW_MS;
+      this.#unqueue(new Set(outbox.slice(0, count)));
     }
+  }
+
+  #unqueue(events: ReadonlySet<WatchEvent>): void {
+    if (events.size === 0) return;
+    this.#memory = { ...this.#memory, outbox: this.#memory.outbox.filter((event) => !events.has(event)) };
+    this.#write();
   }
 
   #fail(what: "disk" | "webhook", text: string): void {

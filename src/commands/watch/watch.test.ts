@@ -10,7 +10,8 @@ import { FakeFleet, START_MS, VIP } from "../../../test/watch/fake-fleet.js";
 import { openKeys } from "../../../test/watch/watch-process.js";
 import { acceptFrom } from "./accept.js";
 import type { KnownRun } from "./ports.js";
-import { type Post, Recorder } from "./recorder.js";
+import type { Post } from "./post-events.js";
+import { Recorder } from "./recorder.js";
 import { Rounds } from "./rounds.js";
 import { silenceWatch, unsilenceWatch, watchStatus } from "./silence.js";
 import { DEFAULT_PACE, type WatchRequest, watchFleet } from "./watch.js";
@@ -518,10 +519,10 @@ describe("The webhook", () => {
     build(4);
     const taken: string[] = [];
     let isStuck = true;
-    const post: Post = async ({ event, key }) => {
-      if (isStuck) return fake.time.sleep(60_000).then(() => ({ why: "no answer" }));
-      taken.push(key?.startsWith("silence") === false ? `${event} ${key}` : event);
-      return null;
+    const post: Post = async (all) => {
+      if (isStuck) return fake.time.sleep(60_000).then(() => ({ count: 1, failed: { why: "no answer" } }));
+      for (const { event, key, kind } of all) taken.push(kind === undefined ? event : `${event} ${key}`);
+      return { count: all.length, failed: null };
     };
     await startRounds({ post });
     await silenceWatch({ ...place(), forMs: 3_600_000, hosts: [], kinds: ["mtu"], why: "" });
@@ -533,7 +534,6 @@ describe("The webhook", () => {
     expect(folder().readMemory()?.outbox).toHaveLength(4);
     isStuck = false;
     await fake.pass(20 * ROUND);
-
     expect(taken).toEqual(["start", "silence", "alarm route:h2", "clear route:h2"]);
     expect(told).toEqual(["Cannot post an event to the webhook: no answer. Still watching."]);
   });

@@ -1,4 +1,4 @@
-import { postJson, takeLock } from "#apply/prepare/index.js";
+import { takeLock } from "#apply/prepare/index.js";
 import { type CollectReach, closeAfter } from "#hosts/collect/index.js";
 import { err, type Failure, loginsOf, ok, type Result } from "#model/index.js";
 import type { Alarm, Baseline, WatchEvent } from "#monitor/watch/index.js";
@@ -8,7 +8,8 @@ import { followRuns } from "./known-runs.js";
 import { say } from "./messages.js";
 import { openFleet } from "./open-fleet.js";
 import type { WatchClock, WatchedFleet } from "./ports.js";
-import { type Post, Recorder } from "./recorder.js";
+import { postEvents } from "./post-events.js";
+import { Recorder } from "./recorder.js";
 import { Rounds, type RoundsParts, type WatchPace } from "./rounds.js";
 import { type ListenAddress, serveMetrics } from "./serve-metrics.js";
 import { SYSTEM_CLOCK } from "./system-clock.js";
@@ -50,8 +51,6 @@ export const DEFAULT_PACE: WatchPace = {
   ignored: [],
 };
 
-const POST_MS = 5000;
-
 /**
  * Watches a fleet until the signal is aborted, and returns the alerts open at that time. Changes nothing on hosts. If there is no
  * baseline yet, the current state becomes the baseline. Fails only if it cannot start.
@@ -73,9 +72,11 @@ export function watchFleet(
     const lock = takeLock(folder.lock, "watch");
     if (lock.kind !== "held") return err(say.locked(name, lock));
     try {
-      const post = request.webhook === undefined ? null : postTo(request.webhook, name);
-      const recorder = new Recorder({ folder, clock, post, onEvent, onTrouble });
       const pace = { ...DEFAULT_PACE, ...request.pace };
+      const { webhook: url } = request;
+      const post =
+        url === undefined ? null : postEvents({ url, fleet: name, clock, intervalMs: pace.intervalMs });
+      const recorder = new Recorder({ folder, clock, post, onEvent, onTrouble });
       const runs = followRuns(stateFolder, fleet.fleet);
       const version = request.version ?? "";
       return await serve({ fleet, folder, runs, clock, recorder, pace, version, onTrouble }, request);
@@ -119,10 +120,4 @@ async function takeFirst(
   signal.removeEventListener("abort", giveUp);
   if (baseline.ok && !signal.aborted) folder.writeWanted(baseline.value);
   return baseline;
-}
-
-/** `text` is what the incoming webhooks of Slack and Mattermost show. */
-function postTo(url: string, fleet: string): Post {
-  return (event) =>
-    postJson(url, { ...event, fleet, text: `${fleet}: ${event.event}: ${event.summary}` }, POST_MS);
 }

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { NewJournalEntry, RunEvent } from "#apply/engine/index.js";
-import { openWebhook, type Webhook } from "./webhook.js";
+import { Webhook } from "./webhook.js";
 
 let server: Server;
 let bodies: unknown[];
@@ -35,12 +35,18 @@ function port(): number {
   return typeof address === "object" && address !== null ? address.port : 0;
 }
 
-function webhook(url = `http://127.0.0.1:${port()}/secret-path`, timeoutMs = 60_000): Webhook {
-  return openWebhook({
+function webhook(
+  url = `http://127.0.0.1:${port()}/secret-path`,
+  timeoutMs = 60_000,
+  graceMs = 120_000,
+): Webhook {
+  return new Webhook({
     url,
     run: "R1",
     fleet: "home",
     timeoutMs,
+    graceMs,
+    entries: () => [],
     pauseMs: 10,
     onFailure: (what) => failures.push(what),
   });
@@ -121,6 +127,38 @@ describe("A webhook", () => {
     await hook.settle();
     expect(failures).toEqual([]);
     expect(given).toEqual([`Basic ${Buffer.from("ops:p@ss").toString("base64")}`]);
+  });
+
+  it("is retried for as long as it answers 429", async () => {
+    respond = (_, response) => response.writeHead(bodies.length < 4 ? 429 : 200).end();
+    const hook = webhook();
+    hook.tell(END);
+    await hook.settle();
+    expect([bodies.length, failures]).toEqual([4, []]);
+  });
+
+  it("that hangs does not hold up the end of the run, which overtakes older notices", async () => {
+    respond = () => undefined;
+    const hook = webhook(undefined, 3_600_000, 100);
+    for (const phase of [1, 2, 3])
+      hook.tell(event({ kind: "decision", phase, decision: "confirm", why: "" }));
+    hook.tell(END);
+    await hook.settle();
+    expect(failures).toHaveLength(2);
+    expect(JSON.stringify(bodies)).not.toMatch(/phase [23]/);
+  });
+
+  it("of Slack receives waiting milestones in one message, and no reasons", async () => {
+    const hook = webhook(`slack+http://127.0.0.1:${port()}/`);
+    hook.tell(event({ kind: "resume", by: "me" }));
+    hook.tell(event({ kind: "decision", phase: 1, decision: "take-back", why: "a secret reason" }));
+    hook.tell(END);
+    await hook.settle();
+    expect(bodies.slice(1)).toEqual([
+      {
+        text: "```\nPointsman: home\nRun R1 is rolling back phase 1.\nRun R1 was rolled back. See 'pointsman status R1'.\n```",
+      },
+    ]);
   });
 
   it("does not follow redirects", async () => {

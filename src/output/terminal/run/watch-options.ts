@@ -1,5 +1,6 @@
 import { type Command, Option } from "commander";
 import { type HookWords, parseCommandWords } from "#apply/prepare/index.js";
+import { parseWebhook } from "#apply/webhook/index.js";
 import { usageFailure } from "../command-failure.js";
 import type { ReachOptions } from "./run-options.js";
 
@@ -20,9 +21,10 @@ export function addWatchOptions(command: Command): Command {
     .option("--hook-before <command>", "run this program before each phase; if it fails, the run stops")
     .option("--hook-after <command>", "run this program after each phase")
     .addOption(
-      new Option("--webhook <url>", "post the run's start, decisions and outcome to this URL").env(
-        "POINTSMAN_WEBHOOK",
-      ),
+      new Option(
+        "--webhook <url>",
+        "post the run's start, decisions and outcome to this URL, which may start with slack+, ntfy+ or alertmanager+",
+      ).env("POINTSMAN_WEBHOOK"),
     )
     .option("--events <file>", "append events to this file as NDJSON; `-` for standard output")
     .option("--sync", "update your config files afterwards (default in a terminal without --yes)")
@@ -52,11 +54,10 @@ export function readCommand(name: string, text: string | undefined): HookWords["
 /** The webhook URL, or null. The error message omits it, because its path is often a secret. */
 export function readWebhook({ webhook }: WatchOptions): string | null {
   if (webhook === undefined) return null;
-  const isWeb = URL.canParse(webhook) && /^https?:$/.test(new URL(webhook).protocol);
-  if (isWeb) return webhook;
+  if (parseWebhook(webhook) !== null) return webhook;
   throw usageFailure(
     "The URL in `--webhook` or `POINTSMAN_WEBHOOK` is invalid.",
-    "Use a full URL that starts with `https://` or `http://`.",
+    "Use a full URL that starts with `https://` or `http://`. You can put `slack+`, `ntfy+` or `alertmanager+` in front. ntfy's URL ends with a topic.",
   );
 }
 
