@@ -22,6 +22,7 @@ export interface ApplyOptions extends WatchOptions, TimeOptions {
   readonly pause?: true;
   readonly onFailure?: "revert-all" | "keep-confirmed";
   readonly waitConfirm?: true;
+  readonly allPairs?: true;
   readonly drain?: true;
   readonly skipCheck?: readonly string[];
   readonly window?: string;
@@ -55,6 +56,7 @@ export function addApplyOptions(command: Command): Command {
       ).choices(["revert-all", "keep-confirmed"]),
     )
     .option("--wait-confirm", "wait for you to confirm each phase")
+    .option("--all-pairs", "test all pairs of hosts (default: a sample above 16 hosts)")
     .option("--drain", "drain each node before it restarts")
     .option("--stop-unit <unit>", "let a fix from `diagnose` stop this systemd unit", gather)
     .option("--pin-arp", "let a fix reach a lost host by pinning its ARP entry on a neighbour")
@@ -88,7 +90,7 @@ export function readRequest(planPath: string, options: ApplyOptions): OwnRequest
 }
 
 function readPolicy(options: ApplyOptions): Partial<RunPolicy> {
-  const { persist, oneByOne, pause, onFailure, waitConfirm, drain } = options;
+  const { persist, oneByOne, pause, onFailure, waitConfirm, drain, allPairs } = options;
   return {
     ...(persist === undefined ? {} : { persist }),
     ...(oneByOne === true || pause === true ? { order: "one-by-one" } : {}),
@@ -96,6 +98,7 @@ function readPolicy(options: ApplyOptions): Partial<RunPolicy> {
     ...(onFailure === undefined ? {} : { onFailure }),
     ...(waitConfirm === true ? { awaitsConfirmation: true } : {}),
     ...(drain === true ? { drains: true } : {}),
+    ...(allPairs && { allPairs }),
     ...readTimes(options),
   };
 }

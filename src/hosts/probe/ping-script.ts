@@ -37,13 +37,16 @@ if command -v fping >/dev/null 2>&1; then
 fi
 if ! command -v ping >/dev/null 2>&1; then echo 'by-nothing'; exit 0; fi
 echo 'by-ping'
+nl='
+'
 one() {
   out=$(ping $six -n -c 1 -W "$seconds" \${whole:+-M do} \${data:+-s "$data"} "$1" 2>&1 </dev/null); code=$?
   case $out in
     *"invalid option"*|*"unrecognized option"*)
       if [ -n "$data" ]; then out='${NO_SIZE}'; else out=$(ping $six -c 1 -W "$seconds" "$1" 2>&1 </dev/null); code=$?; fi ;;
   esac
-  printf '%s %s %.500s\\n' "$1" "$code" "$(printf %s "$out" | tr '\\n' ' ')"
+  while :; do case $out in *"$nl"*) out="\${out%%"$nl"*} \${out#*"$nl"}" ;; *) break ;; esac; done
+  printf '%s %s %.500s\\n' "$1" "$code" "$out"
 }
 count=0
 for address do

@@ -112,14 +112,15 @@ export function portsBetween(
 /** Up to this many nodes, all pairs are probed. */
 const ALL_PAIRS_UP_TO = 16;
 
-/** The pairs to probe. In a larger cluster: each node and each server, in both directions, and each node and the next. */
+/** The pairs to probe. In a larger cluster, unless `isAll`: each node and each server, in both directions, and each node and the next. */
 export function pairNodes(
   nodes: readonly ClusterNode[],
+  isAll = false,
 ): readonly (readonly [from: ClusterNode, to: ClusterNode])[] {
   return [...new Set(nodes.map(({ cluster }) => cluster))].flatMap((cluster) => {
     const own = nodes.filter((node) => node.cluster === cluster);
     const isHub = (node: ClusterNode, place: number): boolean =>
-      own.length <= ALL_PAIRS_UP_TO || node.isServer === true || place === 0;
+      isAll || own.length <= ALL_PAIRS_UP_TO || node.isServer === true || place === 0;
     return own.flatMap((from, one) =>
       own
         .filter(

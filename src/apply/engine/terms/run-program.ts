@@ -149,6 +149,8 @@ export interface RunPolicy {
   readonly healthTimeoutSeconds: number;
   /** How long logs are watched at the end; 0: not at all. */
   readonly logWatchSeconds: number;
+  /** Measure all pairs of hosts, even in a large fleet. */
+  readonly allPairs?: true;
   /** Drain nodes before they restart; by default their pods keep running. */
   readonly drains?: true;
   /** How long a guarded activation may take; by default it depends on the tool. */
@@ -176,6 +178,8 @@ export interface RunProgram {
   readonly hosts: readonly HostId[];
   /** Before anything changes. */
   readonly baseline: readonly Cell[];
+  /** Set if only some pairs of hosts are measured: how many, and how many there are. */
+  readonly sample?: { readonly pairs: number; readonly allPairs: number };
   readonly phases: readonly RunPhase[];
   /** Those to stop: of all members for `full-stop`, of the phase's own host for `rolling-stop`, none for `live`. */
   readonly services: readonly HostServices[];

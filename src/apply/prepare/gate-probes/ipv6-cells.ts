@@ -13,6 +13,7 @@ import { type Cell, nameTarget } from "#model/probes/index.js";
 import { changesIpv6, guardedStepsOf, invariantsOf, provesIpv6 } from "#plan/file/index.js";
 import { mayStop, readInvariants } from "../guarded/intent.js";
 import { type CellEnds, type GateProbe, nameOfCell } from "../program/gates.js";
+import { choosePeers } from "../program/peers.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { listPingedAddresses, type PingedAddress } from "./ipv6-addresses.js";
 
@@ -34,7 +35,7 @@ export function probeIpv6(ready: ReadyPlan, program: RunProgram, live?: Snapshot
   const isProbed = ({ from, to, target }: Pair): boolean =>
     !program.movingAddresses.includes(to) &&
     ![to, ...ipv4Of(target)].some((address) => mayStop(stated(from, address, target.host)));
-  const pairs = choosePairs(states.flat(), program.hosts).filter(isProbed);
+  const pairs = choosePairs(states.flat(), ready, program).filter(isProbed);
   const routed = findRerouted(ready, program);
   if (states.flat().length + routed.length === 0) return null;
   const now = new Set(states[0]?.map(({ address }) => address));
@@ -97,31 +98,32 @@ function indexIpv4({ states }: ReadyPlan): (target: PingedAddress) => readonly s
     });
 }
 
-/** Beyond this many pairs, each host pings only some of the others. */
-const MAX_PAIRS = 20_000;
 /** An address that the plan does not know is pinged by this many of its neighbours. */
 const PEERS = 10;
 
 /** Hosts without IPv6 of their own are not asked: theirs may be switched off. */
-function choosePairs(all: readonly PingedAddress[], hosts: readonly HostId[]): readonly Pair[] {
+function choosePairs(
+  all: readonly PingedAddress[],
+  ready: ReadyPlan,
+  { hosts, policy }: RunProgram,
+): readonly Pair[] {
   const targets = distinctBy(all, ({ address }) => address);
-  const askersOf = (some: readonly PingedAddress[]): readonly HostId[] => {
-    const having = new Set(some.map(({ host }) => host));
-    return hosts.filter((host) => having.has(host));
-  };
-  const neighbours = new Map(
-    [...groupBy(targets, ({ network }) => network)].map(([network, own]) => [network, askersOf(own)]),
-  );
-  const [everyone, most] = [askersOf(targets), Math.max(2, Math.floor(MAX_PAIRS / targets.length))];
+  if (targets.length === 0) return [];
+  const held = groupBy(targets, ({ host }) => host);
+  const places = new Map(hosts.map((host, place) => [host, place]));
+  const peers = choosePeers(ready, policy);
   return targets.flatMap((target) => {
-    const askers = target.isPlanned ? everyone : (neighbours.get(target.network) ?? []);
+    const askers = [...(peers.get(target.host) ?? [])]
+      .filter(
+        (host) =>
+          places.has(host) &&
+          held.get(host)?.some(({ network }) => target.isPlanned || network === target.network),
+      )
+      .sort((a, b) => (places.get(a) ?? 0) - (places.get(b) ?? 0));
     const start = Math.max(0, askers.indexOf(target.host));
     const inTurn = [...askers.slice(start), ...askers.slice(0, start)];
-    return (target.isPlanned ? inTurn.slice(0, most) : inTurn.slice(1, PEERS + 1)).map((from) => ({
-      from,
-      to: target.address,
-      target,
-    }));
+    const chosen = target.isPlanned ? inTurn : inTurn.slice(1, policy.allPairs ? undefined : PEERS + 1);
+    return chosen.map((from) => ({ from, to: target.address, target }));
   });
 }
 

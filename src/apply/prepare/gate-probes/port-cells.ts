@@ -49,7 +49,7 @@ function isLostIn(world: World, { from, to, port }: Connection): boolean {
 /** Stopped services do not listen, and a renumbered node listens elsewhere: the cluster health check covers those. */
 function chooseConnections(
   { plan, states }: ReadyPlan,
-  { hosts, strategy }: RunProgram,
+  { hosts, strategy, policy }: RunProgram,
 ): readonly Connection[] {
   if (strategy !== "live") return [];
   const addressOf = ({ id }: Host): Ip | null => {
@@ -58,8 +58,11 @@ function chooseConnections(
       .map((host) => nodeAddressesOf(host)[0] ?? null);
     return others.every((address) => address === first) ? first : null;
   };
-  return pairNodes([...findNodes(states[0].hosts, clustersOf(plan)).values()]).flatMap(([from, node]) => {
-    const to = hosts.includes(from.host.id) ? addressOf(node.host) : null;
+  const nodes = [...findNodes(states[0].hosts, clustersOf(plan)).values()];
+  const addresses = new Map(nodes.map((node) => [node, addressOf(node.host)]));
+  const senders = new Set(hosts);
+  return pairNodes(nodes, policy.allPairs).flatMap(([from, node]) => {
+    const to = senders.has(from.host.id) ? (addresses.get(node) ?? null) : null;
     return to === null
       ? []
       : portsBetween(from, node).map(({ number }) => ({ from: from.host.id, to, port: number }));

@@ -1,17 +1,17 @@
 import type { RunProgram } from "#apply/engine/index.js";
-import { type HostId, hostId } from "#model/index.js";
+import { type HostId, hostId, readSysctl, type Snapshot } from "#model/index.js";
 import { familyOf, formatIp } from "#model/ip/index.js";
-import { findNodes } from "#model/nodes/index.js";
+import { findNodes, isClusterLink } from "#model/nodes/index.js";
 import { type Cell, readCellTarget, readNamedTarget } from "#model/probes/index.js";
 import { changesIpv6, clustersOf, type GuardedStep, guardedStepsOf, invariantsOf } from "#plan/file/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findFarAddresses } from "#simulate/boot/index.js";
 import { type CellEnds, type GateProbe, nameOfCell } from "../program/gates.js";
+import { choosePeers, SMALL_FLEET } from "../program/peers.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { type Endpoint, followEndpoints } from "./endpoints.js";
 import { mayStop, readInvariants } from "./intent.js";
 import { type GuardedScene, type GuardedTest, listHostTests, listPairTests } from "./list-tests.js";
-import { carriesOthers, choosePeers, SMALL_FLEET } from "./peers.js";
 import type { FleetSurvey } from "./survey.js";
 
 type Planned = Pick<ReadyPlan, "plan" | "states">;
@@ -69,11 +69,12 @@ function listTestsByBatch(
 ): readonly (readonly GuardedTest[])[] {
   const { batches = [] } = ready.plan.guarded ?? {};
   const start = buildScene(ready, program, survey);
-  const servers = new Map(ready.plan.clusters.map(({ name, servers }) => [name, servers.map(hostId)]));
   const peers = choosePeers(
-    new Map([...start.endpoints].map(([host, { changed }]) => [host, changed.map(({ network }) => network)])),
-    (host) => servers.get(start.nodes.get(host)?.cluster ?? "") ?? [],
+    ready,
+    program.policy,
+    (host) => start.endpoints.get(host)?.changed.map(({ network }) => network) ?? [],
   );
+  const isAll = program.policy.allPairs === true || peers.size <= SMALL_FLEET;
   return batches.map((_, index) => {
     const scene = {
       ...start,
@@ -86,7 +87,7 @@ function listTestsByBatch(
         .flat()
         .map(({ host }) => hostId(host)),
     );
-    const isWhole = peers.size <= SMALL_FLEET || [...near].some((host) => carriesOthers(start.state, host));
+    const isWhole = isAll || [...near].some((host) => carriesOthers(start.state, host));
     const isCovered = (host: HostId): boolean => isWhole || near.has(host);
     const gone = findGone(scene);
     return program.hosts.flatMap((from) => {
@@ -98,6 +99,16 @@ function listTestsByBatch(
       ];
     });
   });
+}
+
+/** Whether a host routes or bridges for others, so that a change to it can break pairs that it is no end of. */
+function carriesOthers({ hosts, segments }: Snapshot, id: HostId): boolean {
+  const host = hosts.get(id);
+  if (host === undefined) return false;
+  const cables = segments.flatMap(({ ports }) => ports.filter((port) => port.host === id));
+  const isBridge = host.links.some((link) => link.type.kind === "bridge" && !isClusterLink(link));
+  const isRouter = readSysctl(host.sysctls, "ip_forward") !== 0 && !host.links.some(isClusterLink);
+  return isRouter || (isBridge && cables.length > 1);
 }
 
 /** What a step intends, such as new addresses, also holds in its host's later passes. */

@@ -4,13 +4,13 @@ import { groupBy, type Host, type HostId, hostId, mapHosts, type Snapshot } from
 import { type GuardedStep, invariantsOf, type PlanFile, type ReadPlan } from "#plan/file/index.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { nameOfCell } from "../program/gates.js";
+import { SMALL_FLEET } from "../program/peers.js";
 import type { RunFolder } from "../store/run-folder.js";
 import { carryRules, carrySettings } from "./carry-effect.js";
 import { findFaults } from "./find-faults.js";
 import { readInvariants } from "./intent.js";
 import { say } from "./messages.js";
 import { bringsOwnPath, describeSilent, NEW_DNS, queryNewServers } from "./new-dns.js";
-import { SMALL_FLEET } from "./peers.js";
 import { readAround, saveState } from "./real-state.js";
 
 /** The name of the pre-flight check. Skipping it leaves the decision to the measurements alone. */

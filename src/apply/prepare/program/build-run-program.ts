@@ -15,7 +15,7 @@ import { clustersOf, guardedStepsOf, stopsFor } from "#plan/file/index.js";
 import { findTightClusters, type Strategy } from "#plan/search/index.js";
 import { findBatches, findStarts, touchesNodes } from "./cluster-batches.js";
 import { deadlineBudget } from "./deadline.js";
-import { choosePairs, expectCells } from "./expected-cells.js";
+import { choosePairs, expectCells, type GatePair } from "./expected-cells.js";
 import { findPersist, type Persist, type WriteRequest } from "./find-persist.js";
 import { buildGuardedPhases } from "./guarded-phases.js";
 import { buildHostStep } from "./host-step.js";
@@ -24,6 +24,7 @@ import { findManualSteps, isOfPerson, withSwitchTurn } from "./manual-steps.js";
 import { openMeasured } from "./measured-cells.js";
 import { say } from "./messages.js";
 import { findNewVips } from "./new-vip.js";
+import { choosePeers, type GatePeers } from "./peers.js";
 import { DEFAULT_POLICY, FIX_POLICY } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
 import { withTimeLimits } from "./time-limits.js";
@@ -41,11 +42,13 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   const { plan, states } = ready;
   const needsAllNodes = touchesNodes(ready) || guardedStepsOf(plan).some(({ pass }) => pass === "servers");
   if (request.policy.onFailure === "keep-confirmed" && needsAllNodes) return err(say.noHalfWay());
-  const phases = buildPhases(ready, request);
+  const peers = choosePeers(ready, request.policy);
+  const pairs = choosePairs(plan, states, peers);
+  const phases = buildPhases(ready, request, pairs);
   if (!phases.ok) return phases;
   const activates = phases.value.some(({ steps }) => steps.some((step) => step.guarded !== undefined));
   if (activates && request.policy.persist === "never") return err(say.noGuardedTrial());
-  const baseline = expectCells(states[0], choosePairs(plan, states));
+  const baseline = expectCells(states[0], pairs);
   const guarded = buildGuardedPhases(ready, request, phases.value.at(-1)?.expected ?? baseline);
   if (!guarded.ok) return guarded;
   const all = [...phases.value, ...guarded.value];
@@ -62,6 +65,7 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     strategy,
     hosts: fleetHosts(ready),
     baseline,
+    ...countSample(peers),
     phases: all,
     services: services.value,
     movingAddresses: [
@@ -85,9 +89,12 @@ export function fleetHosts({ plan, states }: ReadyPlan): readonly HostId[] {
   return known.filter((host) => !isOfPerson(states[0], host)).sort((a, b) => (a < b ? -1 : 1));
 }
 
-function buildPhases(ready: ReadyPlan, request: BuildRequest): Result<readonly RunPhase[], Failure> {
+function buildPhases(
+  ready: ReadyPlan,
+  request: BuildRequest,
+  pairs: readonly GatePair[],
+): Result<readonly RunPhase[], Failure> {
   const { plan, states } = ready;
-  const pairs = choosePairs(plan, states);
   const persist = findPersist(ready, request);
   if (!persist.ok) return persist;
   const tight = new Set(findTight(ready).flatMap(({ members }) => members));
@@ -115,6 +122,12 @@ function buildPhases(ready: ReadyPlan, request: BuildRequest): Result<readonly R
     });
   }
   return ok(phases);
+}
+
+function countSample(peers: GatePeers): Pick<RunProgram, "sample"> {
+  const pairs = [...peers.values()].reduce((sum, { size }) => sum + size - 1, 0) / 2;
+  const allPairs = (peers.size * (peers.size - 1)) / 2;
+  return pairs < allPairs ? { sample: { pairs, allPairs } } : {};
 }
 
 function findTight({ plan, changes, states }: ReadyPlan): ReturnType<typeof findTightClusters> {

@@ -1,15 +1,16 @@
 import {
   cached,
+  distinctBy,
   fixedIpv6,
+  groupBy,
   type Host,
   type HostId,
-  hostId,
   isDevice,
   isFlannelVxlanName,
   type Snapshot,
   snapshotIn,
 } from "#model/index.js";
-import { type Family, familyOf, formatIp, IPV6, type Ip, parseIp } from "#model/ip/index.js";
+import { compareIps, type Family, familyOf, formatIp, IPV6, type Ip, parseIp } from "#model/ip/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { flowsOfPhase, type PlanFile, provesIpv6 } from "#plan/file/index.js";
 import { buildWorldIn } from "#plan/planner/index.js";
@@ -17,6 +18,7 @@ import { isWiringHost } from "#plan/search/index.js";
 import { listTrialAddresses } from "#plan/steps/index.js";
 import { findFarAddresses } from "#simulate/boot/index.js";
 import { evaluateFlow, ownedAddresses, type Verdict, type World } from "#simulate/dataplane/index.js";
+import type { GatePeers } from "./peers.js";
 
 /** One directed pair that is measured all along a run. */
 export interface GatePair {
@@ -24,19 +26,20 @@ export interface GatePair {
   readonly to: Ip;
 }
 
-/** Beyond this many pairs those of the plan's own matrix are measured, one for each kind of flow. */
-const MAX_PAIRS = 20_000;
-
 /**
- * Chooses the pairs to measure: every host of the fleet to every address that any of them owns at some point of the change, including
+ * Chooses the pairs to measure: every host of the fleet to every address that one of its peers owns at some point of the change, including
  * added and removed ones. Addresses that the fleet does not own, and those on the far side of devices, are not probed: their replies
  * cannot be guaranteed. Devices have no login, so they send no probes.
  */
-export function choosePairs(plan: PlanFile, states: readonly Snapshot[]): readonly GatePair[] {
+export function choosePairs(
+  plan: PlanFile,
+  states: readonly Snapshot[],
+  peers: GatePeers,
+): readonly GatePair[] {
   const hosts = [...(states[0]?.hosts.values() ?? [])].flatMap((host) =>
     isWiringHost(host.id) || isDevice(host) ? [] : [host.id],
   );
-  const pairs = chooseInFamily(plan, states, hosts);
+  const pairs = chooseInFamily(plan, states, hosts, peers);
   if (!provesIpv6(plan)) return pairs;
   // What routers hand out may be gone by the time of the run, and a host without an address may have IPv6 turned off.
   const all = states
@@ -50,6 +53,7 @@ export function choosePairs(plan: PlanFile, states: readonly Snapshot[]): readon
     plan,
     states.map((state) => snapshotIn(state, IPV6)),
     hosts.filter((host) => having.has(host)),
+    peers,
   );
   return [...pairs, ...ofIpv6.filter(({ to }) => fixed.has(to))];
 }
@@ -58,25 +62,42 @@ function chooseInFamily(
   plan: PlanFile,
   states: readonly Snapshot[],
   hosts: readonly HostId[],
+  peers: GatePeers,
 ): readonly GatePair[] {
-  const all = states.flatMap((state) => [...state.hosts.values()]);
+  const all = [...new Set(states.flatMap((state) => [...state.hosts.values()]))];
   const outside = findFarAddresses(all, states[0]?.segments ?? []);
   const left = new Set(all.flatMap((host) => tunnelEndsThatMayStay(host, states)));
   const lent = listTrialAddresses(plan.switchSteps);
   const targets = ownedAddresses(all).filter(
     (ip) => !outside.has(ip) && !left.has(ip) && !lent.has(formatIp(ip)),
   );
-  if (hosts.length * targets.length <= MAX_PAIRS)
-    return hosts.flatMap((from) => targets.map((to) => ({ from, to })));
-  const owned = new Set(targets);
-  const askable = new Set<string>(hosts);
-  const pairs = new Map<string, GatePair>();
-  for (const { from, to } of plan.phases.flatMap(flowsOfPhase)) {
-    const address = parseIp(to);
-    if (address !== null && owned.has(address) && askable.has(from))
-      pairs.set(`${from} ${to}`, { from: hostId(from), to: address });
-  }
-  return [...pairs.values()];
+  const probed = new Set(targets);
+  const owned = new Map([...groupBy(all, ({ id }) => id)].map(([id, own]) => [id, ownedAddresses(own)]));
+  const kinds = listKinds(plan, hosts.length * KINDS_PER_HOST);
+  return hosts.flatMap((from) => {
+    const ofPeers = [...(peers.get(from) ?? [])].flatMap((peer) => owned.get(peer) ?? []);
+    const ofKinds = kinds.get(from)?.flatMap(({ to }) => parseIp(to) ?? []) ?? [];
+    return [...new Set([...ofPeers, ...ofKinds])]
+      .filter((to) => probed.has(to))
+      .sort(compareIps)
+      .map((to) => ({ from, to }));
+  });
+}
+
+/** If the proof finds few hosts alike, its kinds of flows are nearly all pairs. */
+const KINDS_PER_HOST = 10;
+
+/** One flow of each kind that the proof tells apart, by sender. Of too many, an even selection. */
+function listKinds(
+  { phases }: PlanFile,
+  most: number,
+): ReadonlyMap<string, readonly { readonly to: string }[]> {
+  const flows = distinctBy(phases.flatMap(flowsOfPhase), ({ from, to }) => `${from} ${to}`);
+  const step = Math.ceil(flows.length / most);
+  return groupBy(
+    flows.filter((_, index) => index % step === 0),
+    ({ from }) => from,
+  );
 }
 
 /** A tunnel stays when its backend is replaced or rolled back. The pod bridges answer over the same routes. */

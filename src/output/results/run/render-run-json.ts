@@ -18,6 +18,7 @@ export function renderRunJson(run: RunReport): string {
     plan: program.planDigest,
     strategy: program.strategy,
     persist: program.policy.persist,
+    sample: program.sample,
     folder,
     outcome,
     phases: publicPhases(program, entries),
@@ -35,6 +36,7 @@ export function renderStatusJson(status: RunStatus): string {
     fleet: program.fleet,
     plan: program.planDigest,
     strategy: program.strategy,
+    sample: program.sample,
     folder,
     outcome,
     controller,
@@ -75,10 +77,10 @@ function publicEvent(event: RunEvent): object {
 function publicEntry(entry: JournalEntry): object {
   if (entry.kind !== "begin") return withoutCodes(entry);
   const { program, ...rest } = entry;
-  const { fleet, planDigest, strategy, policy } = program;
+  const { fleet, planDigest, strategy, policy, sample } = program;
   const phases = program.phases.map(({ number, steps }) => ({
     number,
     hosts: steps.map(({ host }) => host),
   }));
-  return { ...rest, program: { runId: program.runId, fleet, planDigest, strategy, policy, phases } };
+  return { ...rest, program: { runId: program.runId, fleet, planDigest, strategy, policy, sample, phases } };
 }

@@ -71,7 +71,15 @@ export function describeJournal({ program, entries, outcome }: Run, style: TextS
       ({ place, text }) =>
         `${place === "warning" ? style.yellow("Warning:") : "Note:"} ${sentence(text).replaceAll("\n", "\n  ")}`,
     );
-  return wrap([...phases, ...notes].join("\n"), style);
+  return wrap([...phases, ...notes, ...describeSample(program)].join("\n"), style);
+}
+
+function describeSample({ sample }: Run["program"]): readonly string[] {
+  if (sample === undefined) return [];
+  const counts = [sample.pairs, sample.allPairs].map((count) => count.toLocaleString("en")).join(" of ");
+  return [
+    `Note: The connectivity tests sample ${counts} pairs of hosts: each host with its gateways, its servers and a few peers of each class. \`apply --all-pairs\` tests all.`,
+  ];
 }
 
 /** The last block: the journal's directory, if there is one, and the next commands. */
