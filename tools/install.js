@@ -27,6 +27,7 @@ const PACKAGE_OF_COMMAND = new Map([
   ["fping", "fping"],
   ["arping", "iputils-arping"],
   ["etcd", "etcd-server"],
+  ["prometheus-alertmanager", "prometheus-alertmanager"],
   ["mke2fs", "e2fsprogs"],
   ["curl", "curl"],
   ["jq", "jq"],
