@@ -96,7 +96,6 @@ const restartBatch = z.object({
 });
 
 const switchTest = z.object({
-  light: z.object({ endsWatchEarly: z.boolean() }).exactOptional(),
   fix: z.string(),
   segment: z.string(),
   ports: z.array(z.object({ host, link: z.string(), name: z.string().exactOptional() })),
@@ -176,6 +175,7 @@ const program = z.object({
   quorums: z.array(quorum).exactOptional(),
   haHosts: z.array(host).exactOptional(),
   policy,
+  light: z.object({ endsWatchEarly: z.boolean() }).exactOptional(),
   fix: z.object({ keepsQuorum: z.boolean() }).exactOptional(),
   stateFolders: z.array(z.object({ host, folder: z.string() })).exactOptional(),
 });
