@@ -45,6 +45,7 @@ export {
   routeSlot,
   routesMissingFrom,
 } from "./compare/keys.js";
+export { distinctRoutes, routesBeside, routesSince, soleRouteChange } from "./compare/route-change.js";
 export { differingFields, isSameValue } from "./compare/same-value.js";
 export { linkOfSysctl, sysctlKeys, sysctlValue } from "./compare/sysctl-value.js";
 export { COMPONENT_NAMES, COMPONENT_STATES, componentOf, type NodeComponent } from "./components.js";

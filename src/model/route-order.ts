@@ -1,5 +1,6 @@
 import { compareIps, samePrefix } from "#model/ip/index.js";
 import type { Route } from "./host.js";
+import { cached } from "./maps.js";
 import { optionsKey } from "./route-options.js";
 
 /**
@@ -14,6 +15,20 @@ export function compareRoutes(a: Route, b: Route): number {
     (a.from === b.from ? 0 : compareSources(a, b)) ||
     a.metric - b.metric
   );
+}
+
+const ORDERED = new WeakMap<readonly Route[], boolean>();
+
+/** Whether a list is in that order. It is checked once, so it must not change later. */
+export function areRoutesOrdered(routes: readonly Route[]): boolean {
+  return cached(ORDERED, routes, () =>
+    routes.every((route, place) => place === 0 || compareRoutes(routes[place - 1] ?? route, route) <= 0),
+  );
+}
+
+/** Saves that check for a list that the kernel model has kept in order. */
+export function noteRoutesOrdered(routes: readonly Route[]): void {
+  ORDERED.set(routes, true);
 }
 
 function compareSources({ from: a }: Route, { from: b }: Route): number {

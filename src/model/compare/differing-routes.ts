@@ -1,6 +1,6 @@
 import { LOCAL_TABLE, type Route } from "../host.js";
-import { cached, groupBy } from "../maps.js";
-import { compareRoutes } from "../route-order.js";
+import { groupBy } from "../maps.js";
+import { areRoutesOrdered, compareRoutes } from "../route-order.js";
 import { routeKey, routeSlot } from "./keys.js";
 import { hasSameFields } from "./same-value.js";
 
@@ -14,7 +14,7 @@ export function differingRoutes(
   ignored?: ReadonlySet<string>,
 ): readonly [readonly Route[], readonly Route[]] {
   if (have === want) return [[], []];
-  if (!cached(ORDERED, have, isOrdered) || !cached(ORDERED, want, isOrdered)) return [have, want];
+  if (!areRoutesOrdered(have) || !areRoutesOrdered(want)) return [have, want];
   const [left, right]: [Route[], Route[]] = [[], []];
   let [from, to] = [0, 0];
   for (;;) {
@@ -70,12 +70,6 @@ export function misplacedRoutes(have: readonly Route[], want: readonly Route[]):
     }
     return desired.slice(inPlace);
   });
-}
-
-const ORDERED = new WeakMap<readonly Route[], boolean>();
-
-function isOrdered(routes: readonly Route[]): boolean {
-  return routes.every((route, place) => place === 0 || compareRoutes(routes[place - 1] ?? route, route) <= 0);
 }
 
 function firstOf(a: Route | undefined, b: Route | undefined): Route | undefined {

@@ -5,12 +5,16 @@ import {
   type Host,
   type Ignored,
   isSameList,
+  isSameValue,
   type Link,
   linkOf,
   type OwnedPart,
   ownedPart,
+  soleRouteChange,
+  viewOf,
   withAttributes,
 } from "#model/index.js";
+import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import { withMacsOf } from "./known-macs.js";
 import { plannedIpv6 } from "./planned-ipv6.js";
 
@@ -29,9 +33,37 @@ export const NOT_PLANNED = {
 
 /** Whether a host holds what the target does, so that no step is left. */
 export function holdsTarget(host: Host, target: Host): boolean {
+  const family = familyOfOtherRoutes(host, target);
+  if (family && isRestored(viewOf(host, family).routes, viewOf(target, family).routes)) return true;
   if (!areHostsSame(host, comparable(host, target), NOT_PLANNED)) return false;
   const views = plannedIpv6(host, target);
   return views === null || areHostsSame(views[0], comparable(...views), SHARED_WITH_IPV4);
+}
+
+/** Shorter tables cost too little for a shortcut. */
+const MANY_ROUTES = 32;
+
+/** If two stages share all their values but the long routing table of one family, that family; otherwise null. */
+export function familyOfOtherRoutes(host: Host, other: Host): Family | null {
+  if (host.ipv6 === other.ipv6)
+    return host.routes.length >= MANY_ROUTES && sharesAllBut("routes", host, other) ? IPV4 : null;
+  if (!host.ipv6 || !other.ipv6 || host.ipv6.routes.length < MANY_ROUTES) return null;
+  return sharesAllBut("ipv6", host, other) && sharesAllBut("routes", host.ipv6, other.ipv6) ? IPV6 : null;
+}
+
+function sharesAllBut<T extends object>(field: keyof T, one: T, other: T): boolean {
+  for (const key in one) if (key !== field && one[key] !== other[key]) return false;
+  for (const key in other) if (!(key in one)) return false;
+  return true;
+}
+
+/** Whether two tables share all their routes but at most one, which is equal. */
+function isRestored(routes: Host["routes"], others: Host["routes"]): boolean {
+  const change = soleRouteChange(routes, others);
+  if (change === null) return isSameList(routes, others);
+  return (
+    change.added[0]?.protocol === change.removed[0]?.protocol && isSameValue(change.added, change.removed)
+  );
 }
 
 const SHARED_WITH_IPV4: Ignored = { ...NOT_PLANNED, kinds: [...NOT_PLANNED.kinds, "link", "fdb"] };

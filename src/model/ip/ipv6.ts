@@ -12,8 +12,14 @@ const GROUPS = 8;
  * @returns null where the text is anything else, one with a zone (`fe80::1%eth0`) too.
  */
 export function parseIPv6(text: string): IPv6 | null {
+  if (!text.includes(":")) return null;
+  // Files mostly have the canonical form, and each is read several times.
+  if (PARSED.has(text as IPv6)) return text as IPv6;
   const groups = readGroups(withoutQuad(text));
-  return groups === null ? null : writeGroups(groups);
+  if (groups === null) return null;
+  const address = writeGroups(groups);
+  if (!PARSED.has(address)) keepNumbers(address, groups);
+  return address;
 }
 
 /** The same text with its dotted quad, if any, as two groups. */
@@ -63,10 +69,11 @@ const MAX_PARSED = 65_536;
 
 /** The eight groups and the 128 bits of an address. */
 export function numbersOf(address: IPv6): Numbers {
-  const known = PARSED.get(address);
-  if (known !== undefined) return known;
+  return PARSED.get(address) ?? keepNumbers(address, readGroups(address) ?? []);
+}
+
+function keepNumbers(address: IPv6, groups: readonly number[]): Numbers {
   if (PARSED.size >= MAX_PARSED) PARSED.clear();
-  const groups = readGroups(address) ?? [];
   const parsed = {
     groups,
     networks: new Map(),

@@ -3,6 +3,7 @@ import type { Address, FdbEntry, Host, Neighbour, Route, Rule } from "../host.js
 import type { LinkName } from "../identifiers.js";
 import type { Link } from "../link.js";
 import { firstPlace } from "../lists.js";
+import { areRoutesOrdered, noteRoutesOrdered } from "../route-order.js";
 import { canHalve, insertRow, placeBy, type Rows, replaceRows, rowsBy, rowsOf, setRow } from "./rows.js";
 
 /**
@@ -37,13 +38,16 @@ export function draftOf(host: Host): Draft {
   return draft;
 }
 
+/** Scanning so many costs no more than a binary search for each prefix length. */
+const FEW_ROUTES = 64;
+
 /** A draft of one family's lists. */
 export function draftWith({ host, links, fdb }: Pick<Draft, "host" | "links" | "fdb">, lists: Lists): Draft {
   return {
     host,
     links,
     addresses: rowsOf(lists.addresses),
-    routes: rowsOf(lists.routes),
+    routes: rowsOf(lists.routes, lists.routes.length > FEW_ROUTES ? areRoutesOrdered(lists.routes) : null),
     rules: lists.rules,
     neighbours: rowsOf(lists.neighbours),
     fdb,
@@ -70,6 +74,7 @@ function withLists<T extends Lists>(old: T, draft: Draft): T {
   const addresses = draft.addresses.list;
   const routes = draft.routes.list;
   const neighbours = draft.neighbours.list;
+  if (draft.routes.isOrdered) noteRoutesOrdered(routes);
   const isSame =
     addresses === old.addresses &&
     routes === old.routes &&

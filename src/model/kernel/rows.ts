@@ -26,8 +26,8 @@ type Key = string | number | Ip;
 const FEW_QUESTIONS = 24;
 
 /** Rows that still share the given list. */
-export function rowsOf<T>(list: readonly T[]): Rows<T> {
-  return { list, own: null, questions: 0, indexes: null, isOrdered: null };
+export function rowsOf<T>(list: readonly T[], isOrdered: boolean | null = null): Rows<T> {
+  return { list, own: null, questions: 0, indexes: null, isOrdered };
 }
 
 function isAskedOften<T>(rows: Rows<T>): boolean {
@@ -57,9 +57,9 @@ function indexBy<T>(rows: Rows<T>, keyOf: KeyOf<T>): ReadonlyMap<unknown, readon
   });
 }
 
-/** Whether `firstPlace` may be used: the rows are queried often and are sorted by `compare`, which is always the same. */
+/** Whether `firstPlace` may be used: the rows are sorted by `compare`, which is always the same. Rare queries do not check that. */
 export function canHalve<T>(rows: Rows<T>, compare: (a: T, b: T) => number): boolean {
-  if (!isAskedOften(rows)) return false;
+  if (rows.isOrdered === null && !isAskedOften(rows)) return false;
   rows.isOrdered ??= rows.list.every((row, place) => compare(rows.list[place - 1] ?? row, row) <= 0);
   return rows.isOrdered;
 }

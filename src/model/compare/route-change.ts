@@ -1,0 +1,58 @@
+import type { Host, Route } from "../host.js";
+import { firstPlace } from "../lists.js";
+import { areRoutesOrdered, compareRoutes, isSameDestination } from "../route-order.js";
+
+/** One route was added, removed, or replaced by another to the same destination. */
+interface RouteChange {
+  readonly removed: readonly Route[];
+  readonly added: readonly Route[];
+  /** The added route, or else the removed one. */
+  readonly route: Route;
+}
+
+/**
+ * How two lists differ if they share all other routes, as the stages around a route command do; otherwise null. With it, a pass over
+ * the stages of 1,000 such commands reads each route once.
+ */
+export function soleRouteChange(before: readonly Route[], after: readonly Route[]): RouteChange | null {
+  const growth = after.length - before.length;
+  if (before === after || Math.abs(growth) > 1) return null;
+  let place = 0;
+  const shared = Math.min(before.length, after.length);
+  while (place < shared && before[place] === after[place]) place += 1;
+  const removed = growth > 0 ? [] : before.slice(place, place + 1);
+  const added = growth < 0 ? [] : after.slice(place, place + 1);
+  for (let at = place + removed.length; at < before.length; at += 1)
+    if (before[at] !== after[at + growth]) return null;
+  const route = added[0] ?? removed[0];
+  return route && isSameDestination(route, removed[0] ?? route) ? { removed, added, route } : null;
+}
+
+/** The routes of a list that have the same table and destination as this one. */
+export function routesBeside(routes: readonly Route[], route: Route): readonly Route[] {
+  const isNear = (other: Route | undefined): boolean =>
+    other !== undefined && isSameDestination(other, route);
+  if (!areRoutesOrdered(routes)) return routes.filter(isNear);
+  const start = firstPlace(routes, (other) => isNear(other) || compareRoutes(other, route) > 0);
+  let end = start;
+  while (isNear(routes[end])) end += 1;
+  return routes.slice(start, end);
+}
+
+/** The routes that any of these stages has, in the order in which they first appear. */
+export function distinctRoutes(stages: readonly Pick<Host, "routes">[]): ReadonlySet<Route> {
+  const found = new Set<Route>();
+  stages.forEach((stage, at) => {
+    for (const route of routesSince(stages[at - 1], stage)) found.add(route);
+  });
+  return found;
+}
+
+/** Routes of a stage that include all those which the previous stage lacks. */
+export function routesSince(
+  last: Pick<Host, "routes"> | null | undefined,
+  { routes }: Pick<Host, "routes">,
+): readonly Route[] {
+  if (!last) return routes;
+  return last.routes === routes ? [] : (soleRouteChange(last.routes, routes)?.added ?? routes);
+}
