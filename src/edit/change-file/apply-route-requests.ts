@@ -8,6 +8,7 @@ import {
   IPV6,
   type Ip,
   isOnEveryLink,
+  type Prefix,
   samePrefix,
 } from "#model/ip/index.js";
 import { type Granting, settle } from "./granting.js";
@@ -107,12 +108,19 @@ export function addRoute(granting: Granting, aim: HostAim, desired: NewRoute, so
     return;
   }
   const route = { ...desired, link };
-  const isThere = aim.routes.some(
-    ({ route: own }) =>
-      samePrefix(own.destination, route.destination) &&
+  const isThere = routesTo(aim, route.destination).some(
+    (own) =>
       formatRoute({ ...own, metric: desired.metric === null ? null : own.metric }) === formatRoute(route),
   );
-  if (!isThere) aim.routes = [...aim.routes, { route, was: null }];
+  if (!isThere) aim.routes = aim.routes.concat({ route, was: null });
+}
+
+/** This runs for each route of a change, so it makes no call for the others. */
+function routesTo({ routes }: HostAim, { address, length }: Prefix): readonly EditedRoute[] {
+  const found: EditedRoute[] = [];
+  for (const { route } of routes)
+    if (route.destination.address === address && route.destination.length === length) found.push(route);
+  return found;
 }
 
 /** Removes the one route of a host that fits the key. */
@@ -120,9 +128,9 @@ export function removeRoute(granting: Granting, aim: HostAim, key: RouteKey, sou
   const links = linksInScope(granting, aim);
   const mayBeUnicast = (key.type ?? "unicast") === "unicast";
   if (mayBeUnicast && key.destination.length === 0 && removeDefault(granting, aim, key, source)) return;
-  const plain = aim.routes
-    .map(({ route }) => route)
-    .filter((route) => matches(route, key) && (links === null || links.has(route.link)));
+  const plain = routesTo(aim, key.destination).filter(
+    (route) => matches(route, key) && (links === null || links.has(route.link)),
+  );
   // If no type is given, a discard route matches only if no other route does.
   const found = plain.length > 0 ? plain : aim.discards.filter((route) => matches(route, key));
   if (found.length > 1) {
@@ -134,7 +142,8 @@ export function removeRoute(granting: Granting, aim: HostAim, key: RouteKey, sou
     const what = `matching route to \`${formatPrefix(key.destination)}\``;
     granting.notes.push(note.nothingToRemove(aim.host.id, what));
   }
-  aim.routes = aim.routes.filter(({ route }) => !found.includes(route));
+  const place = aim.routes.findIndex(({ route }) => route === found[0]);
+  if (place >= 0) aim.routes = aim.routes.toSpliced(place, 1);
   aim.discards = aim.discards.filter((route) => !found.includes(route));
 }
 

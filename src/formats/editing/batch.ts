@@ -1,4 +1,5 @@
 import type { ValueEdit } from "./edit.js";
+import { familyOfEdit } from "./family.js";
 import { isSplice, type Proposal, type Splice } from "./text.js";
 
 /**
@@ -11,6 +12,8 @@ export interface Batch {
   /** The addresses, destinations and links that the edits are about. */
   readonly subjects: Set<string>;
   readonly links: Set<string>;
+  /** How many items it adds to each list. */
+  readonly added: Map<string, number>;
   /** The places of its insertions. */
   readonly places: Set<string>;
   /** Where the last insertions ended, in the files as they are. */
@@ -24,6 +27,7 @@ export function newBatch(last: Proposal): Batch {
     splices: [],
     subjects: new Set(),
     links: new Set(),
+    added: new Map(),
     places: new Set(),
     ends: endsOf(last.filter(isSplice)),
   };
@@ -50,9 +54,19 @@ export function joinBatch(
   batch.edits.push(edit);
   batch.splices.push(...splices);
   batch.links.add(link);
+  if (edit.from === null) batch.added.set(listOf(edit), countAdded(batch, edit) + 1);
   for (const subject of subjects) batch.subjects.add(subject);
   for (const place of places) batch.places.add(place);
   return true;
+}
+
+/** How many items the batch adds to the list that an edit is about. */
+export function countAdded({ added }: Batch, edit: ValueEdit): number {
+  return added.get(listOf(edit)) ?? 0;
+}
+
+function listOf(edit: ValueEdit): string {
+  return `${edit.link} ${familyOfEdit(edit)?.name}`;
 }
 
 function subjectsOf(edit: ValueEdit): readonly string[] {

@@ -8,7 +8,7 @@ import {
   type Source,
 } from "#model/index.js";
 import { IPV4 } from "#model/ip/index.js";
-import { type Batch, joinBatch, newBatch } from "./batch.js";
+import { type Batch, countAdded, joinBatch, newBatch } from "./batch.js";
 import { compareEdited, type FactDifference } from "./compare-edited.js";
 import { fingerprint } from "./configuration-facts.js";
 import {
@@ -54,6 +54,8 @@ export interface EditorRequest {
   readonly edit: ValueEdit;
   /** The location of the old value; null if there is none. */
   readonly place: Source | null;
+  /** How many new items of the same list come before this one, but are not in the files yet. Defaults to none. */
+  readonly pending?: number;
 }
 
 /** A config format's response to an edit request. */
@@ -140,7 +142,7 @@ function gatherBatch(editing: Editing, edits: readonly Edit[], lastOfLinks: Read
     if (isFlagEdit(edit) || edit.subject === "gateway" || edit.subject === "dhcp") break;
     const request = requestFor(editing, edit);
     if (!request.ok || request.value === null) break;
-    const splices = firstSplices(editing.dialect, request.value);
+    const splices = firstSplices(editing.dialect, { ...request.value, pending: countAdded(batch, edit) });
     if (splices === null || !joinBatch(batch, request.value.edit, splices, lastOfLinks.has(edit))) break;
   }
   return batch;

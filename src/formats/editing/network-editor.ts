@@ -44,7 +44,12 @@ export interface AddressWays<Files, Found> {
 
 /** Ways to add a route, remove one, or rewrite one in place. */
 export interface RouteWays<Files, Found> {
-  readonly add: (files: Files, route: EditedRoute, old?: Old<Found, EditedRoute>) => readonly Proposal[];
+  readonly add: (
+    files: Files,
+    route: EditedRoute,
+    old?: Old<Found, EditedRoute>,
+    pending?: number,
+  ) => readonly Proposal[];
   readonly drop: (old: Old<Found, EditedRoute>, files: Files) => readonly Proposal[];
   readonly replace: (old: Old<Found, EditedRoute>, to: EditedRoute, files: Files) => readonly Proposal[];
 }
@@ -61,11 +66,11 @@ interface EditHints {
 /** Builds a config format's editor from its handlers for each kind of change. */
 export function networkEditor<Files, Found>(configFormat: NetworkFormat<Files, Found>): ConfigurationEditor {
   const opened = new WeakMap<HostConfiguration, Files>();
-  const propose = ({ tree, path, configuration, edit, place }: EditorRequest): Proposed => {
+  const propose = ({ tree, path, configuration, edit, place, pending = 0 }: EditorRequest): Proposed => {
     const files = cached(opened, configuration, () => configFormat.open(tree, path));
     const found = place === null ? null : configFormat.find(files, place);
     if (edit.subject === "address") return proposeAddress(configFormat.address, files, edit, found);
-    if (edit.subject === "route") return proposeRoute(configFormat.route, files, edit, found);
+    if (edit.subject === "route") return proposeRoute(configFormat.route, files, { ...edit, pending }, found);
     return configFormat.mtu(files, edit, found);
   };
   return changeEditor({
@@ -93,10 +98,10 @@ function proposeAddress<Files, Found>(
 function proposeRoute<Files, Found>(
   ways: RouteWays<Files, Found>,
   files: Files,
-  { from, to }: RouteEdit,
+  { from, to, pending }: RouteEdit & Pick<EditorRequest, "pending">,
   found: Found | null,
 ): Proposed {
-  if (from === null || found === null) return to === null ? [] : ways.add(files, to);
+  if (from === null || found === null) return to === null ? [] : ways.add(files, to, undefined, pending);
   const old = { ...found, from };
   const dropped = ways.drop(old, files);
   if (to === null) return dropped;

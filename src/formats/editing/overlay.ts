@@ -1,4 +1,4 @@
-import { type ConfigurationTree, groupBy, overlayTree } from "#model/index.js";
+import { type ConfigurationTree, cached, groupBy, overlayTree } from "#model/index.js";
 import { applySplices, type EditedFile, isSplice, type Proposal } from "./text.js";
 
 /** A file tree with some files changed, created or deleted; the underlying tree is not modified. */
@@ -10,8 +10,11 @@ export interface TreeOverlay extends ConfigurationTree {
 /** Overlays files on a file tree; if two have the same path, the later wins. */
 export function overlayOf(tree: ConfigurationTree, files: readonly EditedFile[]): TreeOverlay {
   const texts = new Map(files.map(({ path, text }) => [path, text]));
+  const [all, known] = [overlayTree(tree, texts), new Map<string, string | null>()];
   return {
-    ...overlayTree(tree, texts),
+    ...all,
+    // Each edit of a batch reads its file, and the tree below checks the whole text each time.
+    read: (path) => cached(known, path, all.read),
     below: tree,
     files: [...texts].map(([path, text]) => ({ path, text })),
   };

@@ -1,4 +1,5 @@
-import { samePrefix } from "#model/ip/index.js";
+import { groupBy } from "#model/index.js";
+import { prefixKey } from "#model/ip/index.js";
 import { type Edit, isItemEdit, isLengthEdit } from "./edit.js";
 import { familyOfEdit } from "./family.js";
 
@@ -24,15 +25,12 @@ export function splitEdits(edits: readonly Edit[], split = halvesOf): readonly E
  */
 export function reuseLines(edits: readonly Edit[]): readonly Edit[] {
   const all = [...edits];
-  for (const fits of [fitsLine, sharesGateway]) {
+  for (const keyOf of [lineKey, gatewayKey]) {
+    const places = groupBy(all.keys(), (at) => all[at] && keyOf(all[at], "to"));
     for (const [at, removal] of all.entries()) {
-      if (removal.to !== null || removal.from === null) continue;
-      const index = all.findIndex(
-        (other, n) =>
-          (other.from === null || n > at) &&
-          fits(removal, other) &&
-          familyOfEdit(removal) === familyOfEdit(other),
-      );
+      const key = removal.to === null ? keyOf(removal, "from") : null;
+      if (key === null) continue;
+      const index = findFree(all, places.get(key) ?? [], at);
       const other = all[index];
       if (other === undefined || !isItemEdit(other)) continue;
       all[Math.min(at, index)] = Object.assign({}, removal, { to: other.to });
@@ -42,14 +40,24 @@ export function reuseLines(edits: readonly Edit[]): readonly Edit[] {
   return all.filter((edit) => !isItemEdit(edit) || (edit.from ?? edit.to) !== null);
 }
 
-function fitsLine({ subject, link, from }: Edit, other: Edit): boolean {
-  if (other.link !== link || other.to === null || isLengthEdit(other)) return false;
-  if (subject !== "route" || other.subject !== "route")
-    return subject === "address" && other.subject === subject;
-  return from !== null && from.type === undefined && samePrefix(from.destination, other.to.destination);
+/** The first of these edits that still has its new value, and either needs a line or comes after the removal; else -1. */
+function findFree(all: readonly Edit[], places: readonly number[], removal: number): number {
+  for (const place of places)
+    if (all[place]?.to && (all[place].from === null || place > removal)) return place;
+  return -1;
 }
 
-function sharesGateway({ subject, link, from }: Edit, other: Edit): boolean {
-  if (subject !== "route" || other.subject !== "route" || other.from !== null) return false;
-  return other.link === link && from?.type === undefined && from?.gateway === other.to?.gateway;
+/** A removed value and a new one may share a line if they have the same key; null if the value shares none. */
+function lineKey(edit: Edit, side: "from" | "to"): string | null {
+  if (edit.subject === "address")
+    return edit[side] === null || isLengthEdit(edit) ? null : `${edit.link} ${familyOfEdit(edit)?.name}`;
+  const route = edit.subject === "route" ? edit[side] : null;
+  return route === null || route.type !== undefined ? null : `${edit.link} ${prefixKey(route.destination)}`;
+}
+
+function gatewayKey(edit: Edit, side: "from" | "to"): string | null {
+  const route = edit.subject === "route" && (side === "from" || edit.from === null) ? edit[side] : null;
+  return route === null || route.type !== undefined
+    ? null
+    : `${edit.link} ${familyOfEdit(edit)?.name} ${route.gateway}`;
 }

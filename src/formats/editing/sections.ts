@@ -1,4 +1,4 @@
-import { formatSource, type Source } from "#model/index.js";
+import { cached, formatSource, groupBy, type Source } from "#model/index.js";
 import { type EditedKeys, givenKeys } from "./keys.js";
 import {
   commentsAbove,
@@ -53,18 +53,30 @@ export interface PlacedEntry<S extends Section = Section> {
 
 /** The entry at a location reported by a reader, or null. */
 export function findEntry<S extends Section>(sections: readonly S[], place: Source): PlacedEntry<S> | null {
-  for (const section of sections) {
-    const entry = section.entries.find(
-      ({ source }) => source.line === place.line && formatSource(source) === formatSource(place),
-    );
-    if (entry !== undefined) return { section, entry };
-  }
-  return null;
+  const byLine = cached(BY_LINE, sections, () =>
+    groupBy(
+      sections.flatMap(({ entries }, at) => entries.map((entry) => ({ at, entry }))),
+      ({ entry }) => entry.source.line,
+    ),
+  );
+  const found = byLine
+    .get(place.line)
+    ?.find(({ entry }) => formatSource(entry.source) === formatSource(place));
+  const section = found && sections[found.at];
+  return found && section ? { section, entry: found.entry } : null;
 }
 
+const BY_LINE = new WeakMap<
+  readonly Section[],
+  ReadonlyMap<number, readonly { readonly at: number; readonly entry: SectionEntry }[]>
+>();
+const BY_KEY = new WeakMap<Section["entries"], ReadonlyMap<string, readonly SectionEntry[]>>();
+
 /** All entries of these keys. */
-export function entriesOf(section: Section, ...keys: readonly string[]): readonly SectionEntry[] {
-  return section.entries.filter(({ key }) => keys.includes(key));
+export function entriesOf({ entries }: Section, ...keys: readonly string[]): readonly SectionEntry[] {
+  const byKey = cached(BY_KEY, entries, () => groupBy(entries, ({ key }) => key));
+  const [only = [], more] = keys.map((key) => byKey.get(key)).filter((found) => found !== undefined);
+  return more === undefined ? only : entries.filter(({ key }) => keys.includes(key));
 }
 
 /** The effective entry for a key, or null. */

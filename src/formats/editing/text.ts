@@ -1,4 +1,4 @@
-import type { Source } from "#model/index.js";
+import { firstPlace, type Source } from "#model/index.js";
 
 /** A replacement of part of a file's text; `start` and `end` count UTF-16 units from 0. */
 export interface Splice {
@@ -40,21 +40,29 @@ export interface TextLine {
 
 /** The line of that number, counted from 1, or null. */
 export function lineAt(text: string, line: number): TextLine | null {
-  let start = 0;
-  for (let current = 1; current < line; current += 1) {
-    const end = text.indexOf("\n", start);
-    if (end === -1) return null;
-    start = end + 1;
-  }
+  const start = line <= 1 ? 0 : lineStarts(text)[line - 1];
+  if (start === undefined) return null;
   const feed = text.indexOf("\n", start);
   const stop = feed === -1 ? text.length : feed;
   const end = stop > start && text[stop - 1] === "\r" ? stop - 1 : stop;
   return { text: text.slice(start, end), start, end, next: feed === -1 ? text.length : feed + 1 };
 }
 
+/** Many edits in a row ask about the same text. */
+let indexed = { text: "", starts: [0] };
+
+function lineStarts(text: string): readonly number[] {
+  const starts =
+    text === indexed.text
+      ? indexed.starts
+      : [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)];
+  indexed = { text, starts };
+  return starts;
+}
+
 /** The number of lines that end in a line break or with the text. */
 export function lineCount(text: string): number {
-  const feeds = text.split("\n").length - 1;
+  const feeds = lineStarts(text).length - 1;
   return text === "" || text.endsWith("\n") ? feeds : feeds + 1;
 }
 
@@ -150,5 +158,5 @@ export function commentsAbove(text: string, line: number): number {
 
 /** The line of an offset, counted from 1. */
 export function lineOf(text: string, offset: number): number {
-  return text.slice(0, offset).split("\n").length;
+  return firstPlace(lineStarts(text), (start) => start > offset);
 }

@@ -14,8 +14,8 @@ import {
   setEntry,
   statedMetric,
 } from "#formats/editing/index.js";
-import { bareOperation } from "#model/index.js";
-import { contains, IPV6, prefix } from "#model/ip/index.js";
+import { bareOperation, cached, groupBy, type LinkName, type Operation } from "#model/index.js";
+import { contains, IPV6, type Ip, type Prefix, prefix } from "#model/ip/index.js";
 import { addAddresses } from "./addresses.js";
 import { newDraft } from "./draft.js";
 import { deletesRoute, onlyOperation, rewriteCommand } from "./edit-route-line.js";
@@ -88,8 +88,30 @@ function linesOf(
 ): readonly SectionEntry[] {
   if (entry.key === "gateway") return [entry];
   if (onlyOperation(entry.value, name) === null) return [];
-  const downs = stanzas.flatMap((stanza) => (stanza.name === name ? entriesOf(stanza, ...DOWN) : []));
-  return [entry, ...downs.filter(({ value }) => deletesRoute(onlyOperation(value, name), from))];
+  const downs = stanzas.flatMap((stanza) =>
+    stanza.name === name
+      ? (cached(TEARDOWNS, stanza, readTeardowns).get(from.destination.address) ?? [])
+      : [],
+  );
+  return [entry, ...downs.filter(({ operation }) => deletesRoute(operation, from)).map((down) => down.entry)];
+}
+
+/** A stanza's teardown lines, by the address of the route that they delete. */
+type Teardowns = ReadonlyMap<
+  Ip | null,
+  readonly { readonly entry: SectionEntry; readonly operation: Operation | null }[]
+>;
+
+const TEARDOWNS = new WeakMap<EditedStanza, Teardowns>();
+
+function readTeardowns(stanza: EditedStanza): Teardowns {
+  return groupBy(
+    entriesOf(stanza, ...DOWN).map((entry) => ({
+      entry,
+      operation: onlyOperation(entry.value, stanza.name),
+    })),
+    ({ operation }) => (operation?.kind === "route-delete" ? operation.route.destination.address : null),
+  );
 }
 
 /**
@@ -104,15 +126,20 @@ function canStay(files: Stanzas, { section, from }: OldRoute, to: EditedRoute): 
 /** The stanza that gives the link the network of the next hop, or null. */
 function stanzaTowards(files: Stanzas, { gateway, link }: EditedRoute): EditedStanza | null {
   if (gateway === null) return null;
-  const reaches = (stanza: EditedStanza): boolean => {
-    const draft = newDraft(files.flavour, [], {});
-    addAddresses({ stanzas: [stanza.parsed], link, unit: "" }, draft);
-    return draft.steps.some((step) => {
-      const operation = bareOperation(step.operation);
-      if (operation.kind !== "address-add") return false;
-      const { ip, length } = operation.address;
-      return contains(prefix(ip, length), gateway);
-    });
-  };
+  const reaches = (stanza: EditedStanza): boolean =>
+    cached(NETWORKS, stanza, () => networksOf(files, stanza, link)).some((network) =>
+      contains(network, gateway),
+    );
   return stanzasOf(files, link).find(reaches) ?? null;
+}
+
+const NETWORKS = new WeakMap<EditedStanza, readonly Prefix[]>();
+
+function networksOf({ flavour }: Stanzas, { parsed }: EditedStanza, link: LinkName): readonly Prefix[] {
+  const draft = newDraft(flavour, [], {});
+  addAddresses({ stanzas: [parsed], link, unit: "" }, draft);
+  return draft.steps.flatMap((step) => {
+    const operation = bareOperation(step.operation);
+    return operation.kind === "address-add" ? prefix(operation.address.ip, operation.address.length) : [];
+  });
 }

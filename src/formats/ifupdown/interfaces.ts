@@ -22,8 +22,15 @@ export interface Interfaces {
 }
 
 /** The option's name with dashes for underscores (`bridge_ports` is `bridge-ports`); only helper scripts are case-insensitive. */
-export function canonicalName(option: InterfaceOption): string {
-  const text = option.name.text.replaceAll("_", "-");
+export function canonicalName({ name }: InterfaceOption): string {
+  return COMMANDS.has(name.text) ? name.text : respell(name.text);
+}
+
+/** A stanza may have thousands of these, and each search for an option passes them. */
+const COMMANDS: ReadonlySet<string> = new Set(["pre-up", "up", "post-up", "pre-down", "down", "post-down"]);
+
+function respell(written: string): string {
+  const text = written.replaceAll("_", "-");
   const name = /^(?:bridge|bond|vlan|ovs|wpa|wireless|dns)-/i.test(text) ? text.toLowerCase() : text;
   return name === "slaves" || name === "bond-ports" ? "bond-slaves" : name;
 }

@@ -115,7 +115,7 @@ function nodeInPart(part: DevicePart, offset: number): PlacedNode | null {
   for (const pair of part.map.items) {
     const { value } = pair;
     if (isScalar(value) && startOf(value) === offset) return { kind: "value", part, pair, scalar: value };
-    const item = isSeq(value) ? value.items.find((one) => beginsAt(one, offset)) : undefined;
+    const item = isSeq(value) ? cached(itemsByStart, value, indexItems).get(offset) : undefined;
     if (isSeq(value) && item !== undefined) return { kind: "item", part, pair, list: value, item };
   }
   const passthrough = pairOf(pairOf(part.map, "networkmanager")?.value, "passthrough")?.value;
@@ -125,9 +125,14 @@ function nodeInPart(part: DevicePart, offset: number): PlacedNode | null {
   return isScalar(scalar) ? { kind: "passed", part, scalar } : null;
 }
 
+const itemsByStart = new WeakMap<YAMLSeq, ReadonlyMap<number, unknown>>();
+
 /** An address with options is the key of a mapping. */
-function beginsAt(node: unknown, offset: number): boolean {
-  return startOf(node) === offset || (isMap(node) && startOf(node.items[0]?.key) === offset);
+function indexItems({ items }: YAMLSeq): ReadonlyMap<number, unknown> {
+  const index = new Map<number, unknown>();
+  for (const item of items)
+    index.set(startOf(item), item).set(startOf(isMap(item) ? item.items[0]?.key : item), item);
+  return index;
 }
 
 /** Ways to remove a value or item; a sole item is removed with its key, or else leaves an empty list. */

@@ -10,7 +10,14 @@ import {
   type TextFile,
 } from "#formats/editing/index.js";
 import { parseUnitFile, type UnitEntry } from "#formats/systemd/index.js";
-import type { ConfigurationTree, LinkName, Source } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  cached,
+  countBelow,
+  groupBy,
+  type LinkName,
+  type Source,
+} from "#model/index.js";
 import type { NetdevDocument, NetworkDocument } from "./document.js";
 import { dropInsOf, findFiles, readFile } from "./files.js";
 import { parseFiles } from "./parse-files.js";
@@ -95,13 +102,21 @@ export function unitsOf(
 
 /** The sections of one name in the files of a link. */
 export function sectionsFor(units: EditedUnits, link: LinkName, name: string): readonly Section[] {
-  return unitsOf(units, link).flatMap(({ sections }) => sections.filter((section) => section.name === name));
+  return unitsOf(units, link)
+    .map(
+      ({ sections }) =>
+        cached(BY_NAME, sections, () => groupBy(sections, (section) => section.name)).get(name) ?? [],
+    )
+    .reduce<readonly Section[]>((all, own) => (all.length === 0 ? own : all.concat(own)), []);
 }
+
+const BY_NAME = new WeakMap<readonly Section[], ReadonlyMap<string, readonly Section[]>>();
 
 /** The entry at a location; the first entry of a section represents its header. */
 export function findInUnits({ units }: EditedUnits, place: Source): PlacedEntry | null {
   const sections = units.find(({ path }) => path === place.file)?.sections ?? [];
-  const headed = sections.find(({ source }) => source.line === place.line);
+  const next = sections[countBelow(sections, ({ source }) => source.line, place.line)];
+  const headed = next?.source.line === place.line ? next : undefined;
   return findEntry(sections, headed?.entries[0]?.source ?? place);
 }
 

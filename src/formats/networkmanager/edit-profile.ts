@@ -6,7 +6,7 @@ import {
   type Section,
   type SectionEntry,
 } from "#formats/editing/index.js";
-import type { LinkName } from "#model/index.js";
+import { cached, type LinkName } from "#model/index.js";
 import { type Ip, isIPv6 } from "#model/ip/index.js";
 import type { Keyfile } from "./keyfile.js";
 import { indexOfKey, type ListName, splitItem } from "./parse-list.js";
@@ -44,15 +44,32 @@ export function addKeys(
   return last === undefined ? [] : addSection(last, `[${name}]`, keys);
 }
 
-/** The entries of a list in `[ipv4]` or `[ipv6]` with their options, and the key for the next item. */
+/** The entries of a list in `[ipv4]` or `[ipv6]` with their options, and the key for the item after `pending` others. */
 export function listIn(
   group: Section | null,
   list: ListName,
+  pending = 0,
 ): { readonly entries: readonly SectionEntry[]; readonly nextKey: string } {
+  const { entries, last } = cached(
+    cached(LISTS, group?.entries ?? [], () => new Map()),
+    list,
+    () => readList(group, list),
+  );
+  return { entries, nextKey: `${list}${last + pending + 1}` };
+}
+
+interface List {
+  readonly entries: readonly SectionEntry[];
+  /** The highest number in their keys. */
+  readonly last: number;
+}
+
+const LISTS = new WeakMap<readonly SectionEntry[], Map<ListName, List>>();
+
+function readList(group: Section | null, list: ListName): List {
   const indexOf = ({ key }: SectionEntry): number | null => indexOfKey(key.replace(/_options$/, ""), list);
   const entries = group?.entries.filter((entry) => indexOf(entry) !== null) ?? [];
-  const last = entries.reduce((most, entry) => Math.max(most, indexOf(entry) ?? 0), 0);
-  return { entries, nextKey: `${list}${last + 1}` };
+  return { entries, last: entries.reduce((most, entry) => Math.max(most, indexOf(entry) ?? 0), 0) };
 }
 
 /** Splits an address value into the address itself and the trailing gateway with its separator. */

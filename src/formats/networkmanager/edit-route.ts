@@ -23,21 +23,22 @@ export const ROUTE_WAYS: RouteWays<Profiles, PlacedEntry> = { add, drop, replace
 
 type OldRoute = Old<PlacedEntry, EditedRoute>;
 
-function add(profiles: Profiles, route: EditedRoute): readonly Proposal[] {
+function add(profiles: Profiles, route: EditedRoute, _old?: OldRoute, pending?: number): readonly Proposal[] {
   const home = { link: route.link, name: groupFor(route.destination.address) };
   const group = groupOf(profiles, route.link, home.name);
-  const { entries, nextKey } = listIn(group, "route");
+  const { entries, nextKey } = listIn(group, "route", pending);
   const keys = {
     [nextKey]: writeRoute(route),
     [`${nextKey}_options`]: route.isOnlink ? "onlink=true" : null,
     method: group === null ? "auto" : null,
   };
-  const asRoute = addKeys(profiles, home, keys, entries);
+  const asRoute = addKeys(profiles, home, keys, entries.slice(-1));
   const gateway = asGatewayKey(route, { isOnlink: false });
+  if (gateway === null || route.metric !== null) return [asRoute];
   const hasGateway = group?.entries.some(
     (entry) => entry.key === "gateway" || (isAddress(entry) && /[1-9a-f]/i.test(splitAddress(entry).rest)),
   );
-  if (gateway === null || hasGateway || route.metric !== null) return [asRoute];
+  if (hasGateway) return [asRoute];
   return [addKeys(profiles, home, { gateway }, listIn(group, "address").entries), asRoute];
 }
 

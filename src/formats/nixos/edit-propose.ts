@@ -10,6 +10,7 @@ import {
   stepsOfLink,
 } from "#formats/editing/index.js";
 import {
+  type BootStep,
   cached,
   configurationIn,
   type HostConfiguration,
@@ -111,20 +112,9 @@ function addressWays(work: Work, { from, to, link }: AddressEdit): Iterable<Prop
 }
 
 function routeWays(work: Work, { from, to }: RouteEdit): Iterable<Proposal> {
-  const { request, sources, options, near } = work;
+  const { sources, options, near } = work;
   const isDefault = (to ?? from)?.destination.length === 0;
-  if (from === null && to !== null) {
-    const hasDefault = request.configuration.steps.some(
-      ({ operation }) => operation.kind === "route-replace" && isDefaultRoute(operation.route),
-    );
-    const { option, value } = writeRoute(to, options, hasDefault || needsItem(work, to));
-    if (isDefault && option !== options.routes) return insertOption(sources, option, () => value);
-    const siblings = stepsOfLink(request.configuration, to.link).flatMap(({ operation, source }) => {
-      const isRoute = operation.kind === "route-add" || operation.kind === "route-append";
-      return isRoute ? [source] : [];
-    });
-    return addItem(work, siblings, { option, item: value });
-  }
+  if (from === null && to !== null) return addRoute(work, to);
   if (from === null || near === null) return [];
   if (to === null) return [removePiece(near)];
   const words: LiteralChange[] = [{ kind: "word", from: from.link, to: to.link }];
@@ -136,6 +126,26 @@ function routeWays(work: Work, { from, to }: RouteEdit): Iterable<Proposal> {
   const { option, value: item } = writeRoute(to, options, true);
   const moved = [...addItem(work, [], { option, item })].map((way) => [...removePiece(near), ...way]);
   return chained(literalWays(sources, words, near), moved);
+}
+
+function addRoute(work: Work, route: EditedRoute): Iterable<Proposal> {
+  const { request, sources, options } = work;
+  const isDefault = ({ operation }: BootStep): boolean =>
+    operation.kind === "route-replace" && isDefaultRoute(operation.route);
+  const isItem =
+    route.destination.length > 0 || request.configuration.steps.some(isDefault) || needsItem(work, route);
+  const { option, value } = writeRoute(route, options, isItem);
+  if (option !== options.routes) return insertOption(sources, option, () => value);
+  const siblings = cached(routePlaces, stepsOfLink(request.configuration, route.link), findRoutePlaces);
+  return addItem(work, siblings, { option, item: value });
+}
+
+const routePlaces = new WeakMap<readonly BootStep[], readonly Source[]>();
+
+function findRoutePlaces(steps: readonly BootStep[]): readonly Source[] {
+  return steps.flatMap(({ operation: { kind }, source }) =>
+    kind === "route-add" || kind === "route-append" ? source : [],
+  );
 }
 
 /** With `useNetworkd`, `defaultGateway` cannot say that a gateway is on-link. */

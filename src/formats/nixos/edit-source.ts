@@ -1,5 +1,5 @@
 import { offsetOf } from "#formats/editing/index.js";
-import { countBelow, type Source } from "#model/index.js";
+import { cached, countBelow, type Source } from "#model/index.js";
 import { tokenize } from "./lexer.js";
 import type { Token } from "./tokens.js";
 
@@ -199,12 +199,7 @@ export function tokenFrom({ tokens }: NixSource, offset: number): number {
   return countBelow(tokens, ({ at }) => at, offset);
 }
 
-/** The bindings that enclose an offset, outermost first. */
-function bindingsAround(source: NixSource, offset: number): readonly NixBinding[] {
-  return source.bindings
-    .filter(({ start, semicolon }) => start <= offset && offset <= semicolon)
-    .sort((a, b) => a.start - b.start || b.semicolon - a.semicolon);
-}
+const BY_START = new WeakMap<NixSource["bindings"], ReadonlyMap<number, NixBinding>>();
 
 /** The value or whole binding that starts at a location given by the reader. */
 export interface NixPiece {
@@ -221,7 +216,11 @@ export function pieceAt(sources: readonly NixSource[], place: Source | null): Ni
   const source = sources.find(({ path }) => path === place?.file);
   const start = source === undefined || place === null ? null : offsetOf(source.text, place);
   if (source === undefined || start === null) return null;
-  const binding = bindingsAround(source, start).findLast((each) => each.start === start);
+  const binding = cached(
+    BY_START,
+    source.bindings,
+    (all) => new Map(all.map((each) => [each.start, each])),
+  ).get(start);
   const end = endOfValue(source, start) ?? binding?.semicolon ?? start;
   return { path: source.path, source, start, end, binding };
 }

@@ -1,5 +1,5 @@
 import { type EditedRoute, statedMetric, stepsOfLink } from "#formats/editing/index.js";
-import { type HostConfiguration, linkName } from "#model/index.js";
+import { type BootStep, cached, type HostConfiguration, linkName } from "#model/index.js";
 import { type Cidr, type Family, formatIp, formatPrefix, IPV4, isIPv6 } from "#model/ip/index.js";
 import { writeString } from "./edit-insert.js";
 
@@ -21,11 +21,9 @@ export function linkOptions(
   link: string,
   family: Family = IPV4,
 ): LinkOptions {
-  const unit = stepsOfLink(configuration, linkName(link))
-    .map((step) => /^systemd-networkd (.+)\.network$/.exec(step.unit)?.[1])
-    .find((name) => name !== undefined);
-  const base = unit === undefined ? ["networking", "interfaces", link] : [...UNITS, unit];
-  const isNetworkd = unit !== undefined;
+  const unit = cached(UNIT_NAMES, stepsOfLink(configuration, linkName(link)), findUnitName);
+  const base = unit === null ? ["networking", "interfaces", link] : [...UNITS, unit];
+  const isNetworkd = unit !== null;
   return {
     isNetworkd,
     base,
@@ -33,6 +31,12 @@ export function linkOptions(
     routes: isNetworkd ? [...base, "routes"] : [...base, family.name.toLowerCase(), "routes"],
     mtu: isNetworkd ? [...base, "linkConfig", "MTUBytes"] : [...base, "mtu"],
   };
+}
+
+const UNIT_NAMES = new WeakMap<readonly BootStep[], string | null>();
+
+function findUnitName(steps: readonly BootStep[]): string | null {
+  return steps.flatMap(({ unit }) => /^systemd-networkd (.+)\.network$/.exec(unit)?.[1] ?? [])[0] ?? null;
 }
 
 /** Formats an address as an item of the address list; `like` is the text of an existing item. */

@@ -15,7 +15,16 @@ import {
   stepsOf,
   type TextFile,
 } from "#formats/editing/index.js";
-import { err, type HostConfiguration, isDefaultRoute, type LinkName, ok, type Source } from "#model/index.js";
+import {
+  cached,
+  err,
+  groupBy,
+  type HostConfiguration,
+  isDefaultRoute,
+  type LinkName,
+  ok,
+  type Source,
+} from "#model/index.js";
 import { type Cidr, DEFAULT_PREFIX, formatIp, formatPrefix, IPV6, prefix } from "#model/ip/index.js";
 import { type ExportDocument, type Item, readDocument } from "./document.js";
 import { findInterfaces } from "./interfaces.js";
@@ -81,9 +90,16 @@ function itemsOf(
   menu: string,
   facts: readonly { readonly source: Source }[],
 ): readonly Item[] {
-  const isAt = ({ line, column }: Source): boolean =>
-    facts.some(({ source }) => source.line === line && source.column === column);
-  return (document.menus.get(menu) ?? []).filter(({ source }) => isAt(source));
+  const items = document.menus.get(menu) ?? [];
+  const byPlace = cached(BY_PLACE, items, () => groupBy(items, placeOf));
+  const found = [...new Set(facts.map(placeOf))].flatMap((place) => byPlace.get(place) ?? []);
+  return found.sort((a, b) => spanOf(a).start - spanOf(b).start);
+}
+
+const BY_PLACE = new WeakMap<readonly Item[], ReadonlyMap<string, readonly Item[]>>();
+
+function placeOf({ source }: { readonly source: Source }): string {
+  return `${source.line}:${source.column}`;
 }
 
 function nameOf({ interfaces }: Export, link: LinkName): string {

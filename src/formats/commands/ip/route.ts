@@ -59,16 +59,18 @@ const KEYWORDS = keywordTable(
 
 /** Reads the arguments of `ip route`; ip-route(8). */
 export function parseRouteCommand(words: readonly string[]): ParsedCommand {
-  return parseAction("route", words, {
-    ...SHOWING,
-    get: SHOWING.show,
-    add: (rest) => readRoute("route-add", rest),
-    replace: (rest) => readRoute("route-replace", rest),
-    append: (rest) => readRoute("route-append", rest),
-    delete: readRouteKey,
-    flush: (rest) => (rest.join(" ") === "cache" ? ok([]) : err("`ip route flush` is not modelled")),
-  });
+  return parseAction("route", words, ACTIONS);
 }
+
+const ACTIONS: Parameters<typeof parseAction>[2] = {
+  ...SHOWING,
+  get: SHOWING.show,
+  add: (rest) => readRoute("route-add", rest),
+  replace: (rest) => readRoute("route-replace", rest),
+  append: (rest) => readRoute("route-append", rest),
+  delete: readRouteKey,
+  flush: (rest) => (rest.join(" ") === "cache" ? ok([]) : err("`ip route flush` is not modelled")),
+};
 
 function readRoute(
   kind: "route-add" | "route-replace" | "route-append",
@@ -79,12 +81,14 @@ function readRoute(
   const { key, values } = parts.value;
   const preferredSource = optional(values.get("src"), parseGatewayWord);
   if (!preferredSource.ok) return preferredSource;
-  const { type: givenType, metric, scope, ...place } = key;
+  const { type: givenType, metric, scope, table, destination, gateway, link } = key;
   const type = givenType ?? "unicast";
   const route = operation.route({
-    ...place,
+    table,
+    destination,
+    link,
     // The kernel treats `via 0.0.0.0` as no gateway, but `ip` has already chosen the scope.
-    gateway: place.gateway === familyOf(place.destination.address).unspecified ? null : place.gateway,
+    gateway: gateway === familyOf(destination.address).unspecified ? null : gateway,
     type,
     metric: metric ?? 0,
     scope: scope ?? defaultRouteScope(type, key.gateway !== null),
