@@ -1,6 +1,6 @@
-import { everyStage, type Segment, type StagedHost } from "#model/index.js";
+import { everyStage, type HostId, type Segment, type StagedHost } from "#model/index.js";
 import type { Crowd, PhaseProblem } from "#plan/proof/index.js";
-import { type FleetClasses, findBystanders } from "#simulate/dataplane/index.js";
+import { describeWay, type FleetClasses, findBystanders } from "#simulate/dataplane/index.js";
 
 /** Every host with all stages of the change, and which hosts are equivalent. */
 export interface AlikeHosts {
@@ -27,11 +27,13 @@ export function buildAlikeHosts(
 
 /**
  * Derives a phase's host classes from those of the whole change: hosts that are equivalent in all stages are equivalent in any common
- * range of them. Gives nothing if a host in the phase has stages that the change lacks.
+ * range of them. Gives nothing if a host in the phase has stages that the change lacks. The proof numbers the stages of `joined` hosts
+ * anew in each phase, so it cannot compare their histories itself.
  */
 export function alikeInPhase(
   { staged, classes, crowd, ...whole }: AlikeHosts,
   { hosts, segments }: Pick<PhaseProblem, "hosts" | "segments">,
+  joined?: ReadonlyMap<HostId, unknown>,
 ): Pick<PhaseProblem, "classes" | "crowd"> {
   if (hosts.length !== staged.length) return {};
   const names: string[] = [];
@@ -39,8 +41,9 @@ export function alikeInPhase(
   for (const [index, host] of hosts.entries()) {
     const part = partOf(staged[index], host);
     if (part === null) return {};
-    names.push(`${classes.names[index]} ${part}`);
-    roles.push(`${classes.twins[index]} ${part}`);
+    const past = host.way && joined?.has(host.id) ? ` ${describeWay(host.way)}` : "";
+    names.push(`${classes.names[index]} ${part}${past}`);
+    roles.push(`${classes.twins[index]} ${part}${past}`);
   }
   const isShared = crowd !== null && segments === whole.segments;
   return { classes: { ...classes, names }, ...(isShared && { crowd: { ...crowd, roles } }) };

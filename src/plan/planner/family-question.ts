@@ -2,6 +2,7 @@ import { cached, type HostId, isSameList, type StagedHost } from "#model/index.j
 import { type Family, IPV4 } from "#model/ip/index.js";
 import type { Counterexample } from "#plan/proof/index.js";
 import type { PhaseCounterexample, PhaseQuestion } from "#plan/search/index.js";
+import { type JoinedHosts, numberJoined } from "./join-routes.js";
 import { numberStages, segmentsIn, stagedIn } from "./one-family.js";
 
 type Widen = NonNullable<PhaseCounterexample["widen"]>;
@@ -26,14 +27,22 @@ export function questionIn(question: PhaseQuestion, family: Family): PhaseQuesti
   };
 }
 
-/** Renumbers a counterexample to `questionIn` by the stages of the whole hosts. */
-export function inBothFamilies(
+/** Renumbers a counterexample to `questionIn` and `joinRoutes` by the stages of the whole hosts. */
+export function inAllStages(
   found: Counterexample,
   hosts: readonly StagedHost[],
   family: Family,
+  { joinings }: JoinedHosts,
 ): Counterexample & Pick<PhaseCounterexample, "widen"> {
   const byId = new Map(hosts.map((host) => [host.id, host]));
-  const numbersOf = indexNumbers(hosts, family);
+  const inFamily = indexNumbers(hosts, family);
+  const joined = new Map(
+    [...joinings].map(([host, joining]) => {
+      const numbers = numberJoined(joining, found.flow.to);
+      return [host, inFamily(host).map((stage) => numbers[stage] ?? 0)];
+    }),
+  );
+  const numbersOf = (host: HostId): readonly number[] => joined.get(host) ?? inFamily(host);
   const first = (host: HostId, own: number): number => numbersOf(host).indexOf(own);
   const last = (host: HostId, own: number): number => numbersOf(host).lastIndexOf(own);
   const ownOf = (host: HostId, stage: number): number => numbersOf(host)[stage] ?? 0;
@@ -68,6 +77,22 @@ export function buildRenumber(whole: readonly StagedHost[], family: Family): Wid
     const numbers = numbersOf(host).slice(starts.get(host));
     const [base = 0] = numbers;
     return { host, from: numbers.indexOf(base + from), to: numbers.lastIndexOf(base + to) };
+  };
+}
+
+/** The same for the `whole` of `joinRoutes`. The result includes the stages that were left out on either side. */
+export function buildUnjoin({ whole, joinings }: JoinedHosts): Widen {
+  const starts = new Map(whole.map(({ id, way }) => [id, way?.left.length ?? 0]));
+  return (range) => {
+    const kept = joinings.get(range.host)?.kept.slice(starts.get(range.host));
+    if (kept === undefined) return range;
+    const [base = 0, before = base - 1, last = base, after = last + 1] = [
+      0,
+      range.from - 1,
+      range.to,
+      range.to + 1,
+    ].map((at) => kept[at]);
+    return { host: range.host, from: before + 1 - base, to: after - 1 - base };
   };
 }
 

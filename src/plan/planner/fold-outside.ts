@@ -1,4 +1,4 @@
-import { cached, distinctBy, type Host, type Route, type StagedHost } from "#model/index.js";
+import { cached, distinctBy, type Host, type Route, type StagedHost, soleRouteChange } from "#model/index.js";
 import { buildLongestPrefixMatch, hostPrefix, type Ip, type Prefix, prefixKey } from "#model/ip/index.js";
 
 /** An outside address, and the network that it represents. */
@@ -48,7 +48,9 @@ function collectSaid(staged: readonly StagedHost[], named: readonly Prefix[]): S
   staged.forEach(({ stages }, host) => {
     let last: Host | null = null;
     stages.forEach((stage, index) => {
-      if (stage.routes !== last?.routes) {
+      const change = last && soleRouteChange(last.routes, stage.routes);
+      if (change) say(change.route.destination, `${host}.${index} `);
+      else if (stage.routes !== last?.routes) {
         for (const route of stage.routes) say(route.destination, `${host}.${index}.${restOf(route)} `);
       }
       last = stage;

@@ -51,7 +51,8 @@ export function isFullyStated(host: Host): boolean {
   return host.ipv6 === undefined && (isWiringHost(host.id) || isDescribedByFacts(host));
 }
 
-function hasSameParts({ unmodelled, owners, ...one }: Host, other: Host): boolean {
+/** Whether two views consist of the very same values. */
+export function hasSameParts({ unmodelled, owners, ...one }: Host, other: Host): boolean {
   const { unmodelled: doubts, owners: told, ...rest } = other;
   const parts = Object.entries(one);
   return (

@@ -6,6 +6,7 @@ import {
   leasesOf,
   type OverlayTable,
   type Route,
+  routesSince,
   routeToPeer,
   type StagedHost,
 } from "#model/index.js";
@@ -90,8 +91,8 @@ type RouteEnds = Pick<Route, "type" | "destination" | "gateway">;
 /** Stages share most of their routes. */
 function routesOfStages(stages: readonly Host[], met: Set<OverlayTable>): ReadonlySet<RouteEnds> {
   const routes = new Set<RouteEnds>();
-  for (const stage of stages) {
-    for (const route of routesOf(stage, met)) routes.add(route);
+  for (const [at, stage] of stages.entries()) {
+    for (const route of routesOf(stage, stages[at - 1], met)) routes.add(route);
     for (const route of fixes(stage)) routes.add(route);
   }
   return routes;
@@ -106,8 +107,12 @@ function fixes(host: Host): readonly RouteEnds[] {
 }
 
 /** The routes to all nodes of a table are returned for the first host that has it; the table is added to `met`. */
-function routesOf({ routes, overlay }: Host, met: Set<OverlayTable>): readonly Route[] {
-  if (overlay === undefined || met.has(overlay.table)) return routes;
+function routesOf(
+  { routes, overlay }: Host,
+  last: Host | undefined,
+  met: Set<OverlayTable>,
+): readonly Route[] {
+  if (overlay === undefined || met.has(overlay.table)) return routesSince(last, { routes });
   met.add(overlay.table);
   return [...routes, ...overlay.table.nodes.map((node) => routeToPeer(overlay, node))].sort(compareRoutes);
 }

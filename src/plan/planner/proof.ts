@@ -13,8 +13,9 @@ import {
 import type { Foresee, PhaseAnswer, PhaseQuestion, Prove } from "#plan/search/index.js";
 import { renderSteps } from "#plan/steps/index.js";
 import { alikeInPhase } from "./alike-hosts.js";
-import { buildRenumber, inBothFamilies, questionIn } from "./family-question.js";
+import { buildRenumber, buildUnjoin, inAllStages, questionIn } from "./family-question.js";
 import { foreseeMoves } from "./foresee-moves.js";
+import { joinRoutes } from "./join-routes.js";
 import { findHostFlows } from "./moving-hosts.js";
 import type { RatedChange } from "./rate-flows.js";
 import { familiesOf } from "./rate-measured.js";
@@ -100,8 +101,12 @@ export function buildForesee(rated: RatedChange): Foresee {
       const question = questionIn({ ...asked, hosts: [], moving: new Set() }, family);
       const { whole, segments, demandOf } = question;
       const renumber = buildRenumber(asked.whole, family);
+      const joined = joinRoutes({ hosts: whole, whole });
+      const unjoin = buildUnjoin(joined);
       const foreseen = [
-        ...foreseeHazards({ hosts: whole, segments, kinds, demandOf }),
+        ...foreseeHazards({ hosts: joined.whole, segments, kinds, demandOf }).map((ranges) =>
+          ranges.map(unjoin),
+        ),
         ...foreseeMoves(own, question),
       ];
       return foreseen.map((ranges) => ranges.map(renumber));
@@ -116,7 +121,9 @@ function answer(
   rated: Proving,
   budget: WalkBudget,
 ): PhaseAnswer<ProvedPhaseProof, PlanCounterexample> {
-  const { hosts, segments, demandOf, moving, whole } = questionIn(asked, family);
+  const question = questionIn(asked, family);
+  const joined = joinRoutes(question);
+  const { hosts, segments, demandOf, moving, whole } = { ...question, ...joined };
   const { labels, outside, isSized, connectionsOf, clusterFlows, alike, mayOverstate = false } = rated;
   const moved = new Map(
     [...labels].map(([host, label]) => [host, `${label} ${moving.has(host) ? "moves" : "stays"}`]),
@@ -134,12 +141,12 @@ function answer(
     mayPause: (flow) => rated.rate(flow).stated !== "delivered",
     labels: moved,
     ...(rated.moves.byOldIp.size === 0 ? {} : { hostFlowsOf: (flow) => findHostFlows(rated, flow) }),
-    ...alikeInPhase(alike, { hosts, segments }),
+    ...alikeInPhase(alike, question, joined.joinings),
     maxWalks: Math.min(budget.perPhase, budget.left),
   });
   budget.left -= proof.effort.walks;
   const inChange = (own: Counterexample, conditions: readonly HostId[]): PlanCounterexample => {
-    const found = hosts === asked.hosts ? own : inBothFamilies(own, asked.hosts, family);
+    const found = hosts === asked.hosts ? own : inAllStages(own, asked.hosts, family, joined);
     return {
       ...found,
       conditions,
@@ -148,7 +155,10 @@ function answer(
   };
   switch (proof.kind) {
     case "proved":
-      return { kind: "proved", proof };
+      return {
+        kind: "proved",
+        proof: { ...proof, effort: { ...proof.effort, states: countStates(question.hosts) } },
+      };
     case "hazard":
       return {
         kind: "hazard",

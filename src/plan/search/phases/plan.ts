@@ -54,7 +54,7 @@ export interface PhaseQuestion {
 /** Stages are numbered within the question: 0 is the first stage that the phase allows. */
 export interface PhaseCounterexample {
   readonly stages: readonly { readonly host: HostId; readonly stage: number }[];
-  /** Widens a host's stages, numbered over the whole change, by those that differ only in the other address family. */
+  /** Widens a host's stages, numbered over the whole change, by those that the flow cannot tell from them. */
   readonly widen?: (range: HostRange) => HostRange;
   /** The cache entries that the counterexample depends on. */
   readonly memories: readonly Recollection[];

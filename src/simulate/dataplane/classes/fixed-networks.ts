@@ -1,4 +1,4 @@
-import { everyStage, type Host, leasesOf, type StagedHost } from "#model/index.js";
+import { everyStage, type Host, leasesOf, routesSince, type StagedHost } from "#model/index.js";
 import {
   buildLongestPrefixMatch,
   ipv4,
@@ -64,7 +64,7 @@ const SPECIAL_IPV6 = LABELLED.concat(["fe80::/10", "ff00::/8"].flatMap((text) =>
 
 /** Anything shared with the previous stage is already collected. */
 function collect(host: Host, last: Host | null, names: Set<Name>): void {
-  const { addresses, routes, rules, wireguard, unmodelled } = host;
+  const { addresses, rules, wireguard, unmodelled } = host;
   const add = (network: Prefix | null): void => {
     if (network !== null) names.add(networkName(network));
   };
@@ -75,11 +75,10 @@ function collect(host: Host, last: Host | null, names: Set<Name>): void {
     }
   }
   sourceNetworksOf(host).forEach(add);
-  if (routes !== last?.routes)
-    for (const { destination, from = null } of routes) {
-      add(destination);
-      add(from);
-    }
+  for (const { destination, from = null } of routesSince(last, host)) {
+    add(destination);
+    add(from);
+  }
   if (unmodelled !== last?.unmodelled) leasedNetworks(host).forEach(add);
   if (wireguard !== last?.wireguard)
     wireguard?.flatMap(({ peers }) => peers.flatMap(({ allowed }) => allowed)).forEach(add);

@@ -5,6 +5,8 @@ import {
   isSameDestination,
   type Neighbour,
   type Route,
+  routesBeside,
+  soleRouteChange,
 } from "#model/index.js";
 import { type FactWords, NOBODY, SEVERAL } from "./fact-words.js";
 import { type Name, networkName } from "./names.js";
@@ -38,8 +40,27 @@ export interface ListFacts {
 /** Reads one kind of list for a fleet's hosts. */
 export type ListReader<T> = (words: FactWords, items: readonly T[]) => ListFacts;
 
-/** Reads routes. Those with the same destination and table are in the order in which the kernel tries them. */
+/** Shorter lists are read in full. */
+const MANY_ROUTES = 16;
+
+/** Reads routes. If one command changed the host's last list, only the routes to its destination are read, before and after. */
 export function buildRouteReader(): ListReader<Route> {
+  const read = buildTableReader();
+  let last: { readonly words: FactWords; readonly routes: readonly Route[] } | null = null;
+  return (words, routes) => {
+    const before = last?.words === words && routes.length >= MANY_ROUTES ? last.routes : routes;
+    const change = soleRouteChange(before, routes);
+    last = { words, routes };
+    if (change === null) return read(words, routes);
+    const old = read(words, routesBeside(before, change.route));
+    const now = read(words, routesBeside(routes, change.route));
+    const gone = [...old.mentions].map(([fact, hosts]) => [-1 - fact, hosts] as const);
+    return { own: `${old.own} becomes ${now.own}`, mentions: new Map([...gone, ...now.mentions]) };
+  };
+}
+
+/** Routes with the same destination and table are in the order in which the kernel tries them. */
+function buildTableReader(): ListReader<Route> {
   return buildListReader<Route>({
     fields: {
       table: "rest",
