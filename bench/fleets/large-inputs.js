@@ -44,12 +44,6 @@ export const LARGE_INPUTS = [
       write: (/** @type {number} */ routes) => routerFleet(configFormat, { routes }, 1),
       commands: ON_FILES,
     },
-    {
-      name: `added-routes-${configFormat}`,
-      sizes: [100, 1000],
-      write: (/** @type {number} */ added) => routerFleet(configFormat, {}, added),
-      commands: [`edit ${CHANGE}`, `plan ${CHANGE}`],
-    },
   ]),
   {
     name: "snapshot-routes",

@@ -12,6 +12,7 @@ const ORDERS = "orders.js";
 
 /** They measure whole commands. */
 const INPUTS = "inputs.js";
+const ROUTES = "routes.js";
 const CLUSTER = "cluster.js";
 const DIAGNOSE = "diagnose.js";
 
@@ -29,7 +30,7 @@ const ON_HOSTS = [
 beforeAll(buildPointsman);
 
 describe("The benches", () => {
-  it.each(BENCHES.filter((file) => ![ORDERS, INPUTS, CLUSTER, DIAGNOSE, ...ON_HOSTS].includes(file)))(
+  it.each(BENCHES.filter((file) => ![ORDERS, INPUTS, ROUTES, CLUSTER, DIAGNOSE, ...ON_HOSTS].includes(file)))(
     "%s measures its smallest size and prints one JSON document",
     (file) => {
       const done = spawnSync(process.execPath, [join(ROOT, "bench", file)], {
@@ -66,6 +67,17 @@ describe("The benches", () => {
     const { id, results } = JSON.parse(done.stdout);
     expect(id).toBe("B11");
     expect(results).toMatchObject(Array(4).fill({ runs: [{ exit: 0, peakMiB: expect.any(Number) }] }));
+  });
+
+  it("routes.js edits and plans a few routes", () => {
+    const done = spawnSync(process.execPath, [join(ROOT, "bench", ROUTES)], {
+      encoding: "utf8",
+      env: { ...process.env, BENCH_SMOKE: "1" },
+    });
+    expect([done.stderr, JSON.parse(done.stdout).results]).toMatchObject([
+      "",
+      Array(3).fill({ runs: [{ exit: 0 }] }),
+    ]);
   });
 
   it("cluster.js plans one small cluster and prints its counts", () => {
