@@ -28,10 +28,8 @@ else
   pm_end() { pm_tree "$pm_p"; } 2>/dev/null
 fi
 pm_kids() {
-  for pm_f in /proc/[0-9]*/status; do
-    while read -r pm_a pm_b; do
-      case $pm_a in PPid:) [ "$pm_b" != "$1" ] || { pm_f=\${pm_f%/status}; echo "\${pm_f#/proc/}"; }; break ;; esac
-    done <"$pm_f"
+  for pm_f in $(grep -lx "PPid:.$1" /proc/[0-9]*/status); do
+    pm_f=\${pm_f%/status}; echo "\${pm_f#/proc/}"
   done
 }
 pm_tree() {
