@@ -18,6 +18,7 @@ const DIAGNOSE = "diagnose.js";
 
 /** They make hosts on this machine, as root: `npm run bench incident-lab`. */
 const ON_HOSTS = [
+  "apply.js",
   "firewalls.js",
   "host-program.js",
   "incident-lab.js",
@@ -106,7 +107,7 @@ describe("The benches", () => {
     });
     expect(done.stderr).toBe("");
     const { id, machine, results } = JSON.parse(done.stdout);
-    expect(id).toMatch(/^B(?:[578]|1[0256])$/);
+    expect(id).toMatch(/^B(?:[578]|1[02567])$/);
     expect(machine.cores).toBeGreaterThan(0);
     expect(results).toEqual([]);
   });

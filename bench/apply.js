@@ -1,0 +1,194 @@
+import { execFile } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpus, tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { promisify } from "node:util";
+import { defaultPlaces, labDown, labNetworkWords, labWords, openLab } from "#hosts/lab/index.js";
+import { inParallel } from "#hosts/probe/index.js";
+import { NETPLAN, ROUTING_CHANGES, routesOf, writeSite } from "./fleets/booted-site.js";
+import { changeWords, PEERS } from "./parts/peers.js";
+
+/**
+ * B17: times a new route and a new gateway on every host, from the command to its exit. The hosts are booted containers with systemd,
+ * netplan and OpenSSH, and the first `SERVERS` run etcd under the stand-in for k3s. `apply` has its default options. Ansible and pssh
+ * copy each host's file and run `netplan apply`. Each run starts without a session, and afterwards every host must have the file and
+ * exactly its routes. `SIZES`, `KINDS` and `TOOLS` select the runs; a tool may be the path of another build's `bin/pointsman`.
+ *
+ * The hosts share this machine, so CPU time is counted by cgroup: the controller with its `ssh` processes, and all hosts. Needs root.
+ */
+const SIZES = process.env["SIZES"]?.split(",").map(Number) ?? [5, 50, 200];
+const KINDS = process.env["KINDS"]?.split(",") ?? Object.keys(ROUTING_CHANGES);
+/** Pointsman comes last: after its run, networkd keeps routes that `netplan apply` should remove. */
+const TOOLS = process.env["TOOLS"]?.split(",") ?? [...PEERS.filter((peer) => peer !== "loop"), "pointsman"];
+const SERVERS = Number(process.env["SERVERS"] ?? 3);
+const PROGRAM = resolve(import.meta.dirname, "../bin/pointsman");
+const LAB = `apply-${process.pid}`;
+const interrupt = new AbortController();
+process.on("SIGINT", () => interrupt.abort());
+
+/** @typedef {import("./fleets/booted-site.js").Site} Site */
+/** @typedef {import("./fleets/booted-site.js").Routing} Routing */
+
+/** @param {number} size */
+async function measureSize(size) {
+  const hosts = Array.from({ length: size }, (_, index) => `n${index + 1}`);
+  const site = { folder: mkdtempSync(join(tmpdir(), "pointsman-")), hosts, servers: hosts.slice(0, SERVERS) };
+  const results = [];
+  try {
+    let routing = { gateway: 1, routes: 0 };
+    await boot(site, routing);
+    for (const tool of TOOLS) {
+      for (const [kind, change] of Object.entries(ROUTING_CHANGES).filter(([name]) => KINDS.includes(name))) {
+        writeSite(site, "old", routing);
+        routing = change(routing);
+        writeSite(site, "new", routing);
+        const measured = await (PEERS.includes(tool) ? measurePeer(site, tool) : measureApply(site, tool));
+        await requireChange(site, routing);
+        results.push({ hosts: size, kind, tool, ...measured });
+        process.stderr.write(`${JSON.stringify(results.at(-1))}\n`);
+      }
+    }
+    return results;
+  } finally {
+    await labDown(LAB);
+    rmSync(site.folder, { recursive: true, force: true });
+  }
+}
+
+/**
+ * @param {Site} site
+ * @param {Routing} routing
+ */
+async function boot(site, routing) {
+  writeSite(site, ".", routing);
+  await run(site, [PROGRAM, "lab", "up", "--fleet", "pointsman.yaml", "--systemd", "--name", LAB]);
+  await Promise.all(
+    site.servers.map((host) => run(site, labWords(LAB, host, ["systemctl", "start", "k3s"]))),
+  );
+}
+
+/**
+ * @param {Site} site
+ * @param {string} peer
+ */
+async function measurePeer(site, peer) {
+  const folder = mkdtempSync(join(site.folder, "peer-"));
+  const config = join(folder, "config");
+  const shared = `ControlMaster auto\nControlPath ${folder}/%n\nControlPersist 600\n`;
+  writeFileSync(config, `${shared}Include ${openLab(LAB).sshConfig}\n`);
+  const task = { folder, config, hosts: site.hosts, tree: join(site.folder, "new"), file: NETPLAN };
+  const { figures } = await time(site, changeWords(peer, task));
+  for (const host of site.hosts.filter((name) => existsSync(join(folder, name))))
+    await run(site, ["ssh", "-F", config, "-O", "exit", host]);
+  return figures;
+}
+
+/**
+ * @param {Site} site
+ * @param {string} tool
+ */
+async function measureApply(site, tool) {
+  const program = tool === "pointsman" ? PROGRAM : resolve(tool);
+  const fleet = ["--fleet", "pointsman.yaml"];
+  const plan = await time(site, [
+    program,
+    "plan",
+    ...fleet,
+    "--from",
+    "old",
+    "--to",
+    "new",
+    "-o",
+    "plan.json",
+  ]);
+  const places = [...fleet, "--ssh-config", `${openLab(LAB).sshConfig}`, "--state", "state"];
+  const { figures, stdout, begun } = await time(site, [
+    program,
+    "apply",
+    "plan.json",
+    "--yes",
+    "--json",
+    ...places,
+  ]);
+  const journal = readFileSync(resolve(site.folder, JSON.parse(stdout).folder, "journal.ndjson"), "utf8");
+  const stagesMs = stagesOf(journal, begun);
+  return { ...figures, planMs: plan.figures.ms, journalKiB: journal.length >> 10, stagesMs };
+}
+
+/**
+ * Gives the time before each entry of a journal to the stage that it ends. `checks` is everything between the rounds and gates.
+ *
+ * @param {string} journal
+ * @param {number} begun
+ */
+function stagesOf(journal, begun) {
+  /** @type {Record<string, number>} */
+  const stages = {};
+  let last = begun;
+  for (const line of journal.trim().split("\n")) {
+    const { kind, verb, phase, time } = JSON.parse(line);
+    /** @type {Record<string, string>} */
+    const names = { begin: "preflight", result: verb, gate: phase ? "gate" : "baseline", decision: "login" };
+    const name = names[kind] ?? ("confirm" in stages ? "finish" : "checks");
+    stages[name] = (stages[name] ?? 0) + Date.parse(time) - last;
+    last = Date.parse(time);
+  }
+  return stages;
+}
+
+/**
+ * @param {Site} site
+ * @param {Routing} routing
+ */
+function requireChange(site, routing) {
+  const script = `cat /etc/${NETPLAN}; ip route show dev eth0 | grep -o '^.* via [^ ]*'`;
+  return inParallel(site.hosts, 4, async (host) => {
+    const wanted = `${readFileSync(join(site.folder, "new", host, NETPLAN), "utf8")}${routesOf(routing).join("\n")}\n`;
+    // `netplan apply` returns before networkd has finished.
+    const waiting = `for _ in 1 2 3 4 5; do [ "$(${script})" != "$1" ] || exit 0; sleep 1; done; ${script}; exit 1`;
+    await run(site, labWords(LAB, host, ["sh", "-c", waiting, "sh", wanted.trimEnd()]));
+  });
+}
+
+/**
+ * Runs a command on the operator's machine.
+ *
+ * @param {Site} site
+ * @param {readonly [string, ...string[]]} words
+ */
+async function time(site, words) {
+  const operator = `h${openLab(LAB).hosts.find(({ id }) => id === "operator")?.number}`;
+  const [own, all, begun] = [cpuMsOf(operator), cpuMsOf(""), Date.now()];
+  const stdout = await run(site, labNetworkWords(LAB, "operator", words));
+  const [ms, controllerCpuMs] = [Date.now() - begun, cpuMsOf(operator) - own];
+  return { stdout, begun, figures: { ms, controllerCpuMs, hostsCpuMs: cpuMsOf("") - all - controllerCpuMs } };
+}
+
+/** @param {string} group Below the lab's. */
+function cpuMsOf(group) {
+  const root = existsSync("/sys/fs/cgroup/unified") ? "/sys/fs/cgroup/unified" : "/sys/fs/cgroup";
+  const text = readFileSync(join(root, defaultPlaces().label, LAB, group, "cpu.stat"), "utf8");
+  return Math.round(Number(/usage_usec (\d+)/.exec(text)?.[1]) / 1000);
+}
+
+/**
+ * Returns the output, and rejects unless the exit code is 0.
+ *
+ * @param {Site} site
+ * @param {readonly [string, ...string[]]} words
+ */
+async function run({ folder }, [program, ...words]) {
+  const options = { cwd: folder, maxBuffer: 2 ** 28, signal: interrupt.signal };
+  const running = promisify(execFile)(program, words, options);
+  running.child.stdin?.end();
+  return (await running).stdout;
+}
+
+const results = [];
+for (const size of process.env["BENCH_SMOKE"] === undefined ? SIZES : [])
+  results.push(...(await measureSize(size)));
+const machine = { cpu: cpus()[0]?.model ?? "", cores: cpus().length, node: process.version };
+const workload = `A change on every host over SSH: booted containers with netplan, ${SERVERS} of them with etcd.`;
+process.stdout.write(
+  `${JSON.stringify({ id: "B17", bench: "apply", workload, machine, results }, null, 2)}\n`,
+);
