@@ -1,6 +1,7 @@
 import type { RunPolicy, RunProgram } from "#apply/engine/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import { DISTRIBUTIONS } from "#model/index.js";
+import { deadlineBudget } from "./program/deadline.js";
 import { findStarted, withTimeLimits } from "./program/time-limits.js";
 
 const UNITS = [...new Set(Object.values(DISTRIBUTIONS).flatMap(({ units }) => Object.values(units ?? {})))];
@@ -23,7 +24,7 @@ done
 
 const AT_ONCE = 16;
 
-/** Raises the default time limits of a run for nodes whose last start was slow. A host that does not tell keeps the defaults. */
+/** Raises the default time limits of a run for large phases, and for nodes whose last start was slow. A host that does not tell keeps the defaults. */
 export async function fitTimeLimits(
   program: RunProgram,
   given: Partial<RunPolicy>,
@@ -38,5 +39,26 @@ export async function fitTimeLimits(
     const seconds = (answer.ok && answer.value.stdout.match(/(?<=^took )\d+$/gm)) || [];
     return [host, Math.max(0, ...seconds.map(Number))] as const;
   });
-  return starts.length === 0 ? program : withTimeLimits(program, given, new Map(starts));
+  const fitted = starts.length === 0 ? program : withTimeLimits(program, given, new Map(starts));
+  return given.requestTimeoutMs === undefined ? withPatienceForMany(fitted) : fitted;
+}
+
+const REQUEST_SECONDS_PER_HOST = 0.5;
+
+/**
+ * The hosts of a phase work at the same moment, and virtual ones may share their CPUs and disks. Their requests get what the rollback
+ * timer has to spare: it never grows for this.
+ */
+function withPatienceForMany(program: RunProgram): RunProgram {
+  const { phases, policy } = program;
+  const hosts = Math.max(0, ...phases.map(({ steps }) => steps.length));
+  for (
+    let ms = Math.floor(hosts * REQUEST_SECONDS_PER_HOST) * 1000;
+    ms > policy.requestTimeoutMs;
+    ms -= 1000
+  ) {
+    const longer = { ...policy, requestTimeoutMs: ms };
+    if (deadlineBudget(phases, longer).least <= policy.deadlineSeconds) return { ...program, policy: longer };
+  }
+  return program;
 }

@@ -44,7 +44,7 @@ const TIMES = [
   ],
   ["checkTimeout", "checkSeconds", 1, "how long a host's `check` commands may take (default: 20)"],
   ["hookTimeout", "hookSeconds", 1, "how long a hook may take (default: 60)"],
-  ["requestTimeout", "requestTimeoutMs", 5, "how long a host may take to answer (default: 15)"],
+  ["requestTimeout", "requestTimeoutMs", 5, "how long answers may take (default: 15 or more)"],
   [
     "logWatch",
     "logWatchSeconds",
