@@ -43,7 +43,7 @@ rules=$(ip -j rule show 2>/dev/null)
 if [ "\${rules#[}" != "$rules" ]; then
   json addr.json ip -j -d addr show
   json route.json ip -j -d route show table all
-  json rule.json ip -j rule show
+  show "$rules" 'file rule.json'
   [ ! -d /proc/sys/net/ipv6 ] || json rule6.json ip -6 -j rule show
   json neigh.json ip -j neigh show nud all
   json proxy-neigh.json ip -j neigh show proxy
@@ -108,9 +108,8 @@ nf_rules nft.json nft -j list ruleset
 rules ipset.txt ipset save
 settings() {
   file=$1 folder=$2 out=; shift 2
-  for key; do
-    if value=$(cat "/proc/sys/net/$folder/$key" 2>/dev/null); then out="\${out}net.$folder.$key = $value
-"; fi
+  for pair in $(cd "/proc/sys/net/$folder" 2>/dev/null && grep -s . "$@"); do
+    out="\${out}net.$folder.\${pair%:*} = \${pair#*:}$nl"
   done
   if [ -n "$out" ]; then show "$out" "file $file"; fi
 }
@@ -131,7 +130,7 @@ programs=$(
   for link in $(tc qdisc show 2>/dev/null | awk '$2 == "clsact" || $2 == "ingress" { print $5 }'); do
     case $({ tc filter show dev "$link" ingress; tc filter show dev "$link" egress; } 2>/dev/null) in *' bpf '*) printf '%s tc\\n' "$link" ;; esac
   done
-  bpftool net show 2>/dev/null | sed -n 's/^\\([^ (]*\\)([0-9]*) tcx.*/\\1 tcx/p'
+  ! has bpftool || bpftool net show 2>/dev/null | sed -n 's/^\\([^ (]*\\)([0-9]*) tcx.*/\\1 tcx/p'
 )
 if [ -n "$programs" ]; then show "$programs" 'file bpf.txt'; fi
 if has systemctl; then keep units.txt systemctl list-units --all --plain --no-legend --no-pager 'k3s*'; fi
