@@ -30,7 +30,7 @@ case $0 in
 esac
 S=${POINTSMAN_STATE:-$S}
 PROFILE=/nix/var/nix/profiles/system
-verb=${1:-} unwritable='' unchecked=''
+verb=${1:-} unwritable='' unchecked='' tried=''
 
 say() { printf '%s\n' "$*"; }
 plain() { case $* in *[!\ -~]*) printf %s "$*" | tr '\n\t' '  ' | tr -d '\000-\037\177' ;; *) printf %s "$*" ;; esac; }

@@ -33,6 +33,7 @@ held() {
   top=0
   list "$L/lock.*"
   for n in $paths; do [ "${n##*.}" -le "$top" ] || top=${n##*.}; done
+  [ -n "$paths" ] || { holder='' && return 1; }
   holder=$(readlink "$L/lock.$top" 2>/dev/null) || return 1
   IFS=:
   set -- $holder

@@ -10,13 +10,14 @@ NETWORKD_CONF=/run/systemd/networkd.conf.d/zz-pointsman.conf
 find_daemon() {
   daemon=''
   ! is_guarded || return # its activation tells the daemon
-  [ "$(readlink /proc/self/ns/net)" = "$(readlink /proc/1/ns/net)" ] || return
-  if grep -q "^nixos-system$TAB" "$R/persist"; then daemon=nixos
+  is_own_network || return
+  if persists "nixos-system$TAB"; then daemon=nixos
   elif { uses netplan || uses networkd; } && command -v networkctl >/dev/null && systemctl is-active -q systemd-networkd; then daemon=networkd
   elif has_profiles; then daemon=networkmanager
   else uses uci && is_openwrt && daemon=netifd; fi
 }
-uses() { grep -q "^check$TAB$1\$" "$R/persist"; }
+persists() { get "$R/persist" && case $NL$got$NL in *"$NL$1"*) ;; *) return 1 ;; esac; } # whether an item starts with $1
+uses() { persists "check$TAB$1$NL"; }
 # Sets place to the path of the trial file for $target. If two files share a name, networkd prefers /etc, so the trial gets a name that
 # sorts just before it. netplan prefers /run.
 trial_of() {
@@ -68,21 +69,37 @@ drop_trial() {
 }
 # Until the next boot, networkd keeps what other software adds to its links: virtual addresses, CNI routes, VPN rules.
 keep_others() {
-  for from in /usr/lib /run /etc; do
-    for file in $(names "$from/systemd/network" ''); do
-      case $file in *.network) mkdir -p "$N/$file.d" && kept_by "$from/systemd/network/$file" >"$N/$file.d/zz-pointsman.conf" ;; esac
-    done
-  done
+  (set +f && keep_in /usr/lib/systemd/network/*.network "$N"/*.network /etc/systemd/network/*.network)
   # `static` alone does not keep routes with another protocol, such as flannel's.
   [ -z "$(ip -o -4 addr show dynamic)" ] ||
     { mkdir -p "${NETWORKD_CONF%/*}" && printf '[Network]\nManageForeignRoutes=no\nManageForeignRoutingPolicyRules=no\n' >"$NETWORKD_CONF"; }
 }
-# `yes` makes a lease permanent, so use it only if file $1 requests no lease, or asks for a permanent one itself.
-kept_by() {
-  (set +f && grep -hs '' "$1" "/run/systemd/network/${1##*/}.d/"*.conf "/etc/systemd/network/${1##*/}.d/"*.conf) | awk -F '[ \t]*=[ \t]*' '
-    $1 ~ /^[ \t]*DHCP$/ { leases = $2 !~ /^(no|false|off|0|ipv6)/ }
-    $1 ~ /^[ \t]*(KeepConfiguration|CriticalConnection)$/ { for_good = $2 ~ /^(yes|true|on|1|dhcp|dynamic)[ \t\r]*$/ }
-    END { print "[Network]\nKeepConfiguration=" (leases && !for_good ? "static" : "yes") }'
+# `yes` makes a lease permanent, so each of these files gets it only if it requests no lease, or asks for a permanent one itself.
+keep_in() {
+  sources=''
+  for file; do
+    shift
+    [ -h "$file" ] || [ -e "$file" ] || continue
+    folder=$N/${file##*/}.d
+    for part in "$file" "$folder"/*.conf "/etc/systemd/network/${file##*/}.d"/*.conf; do
+      [ ! -f "$part" ] || [ "$part" = "$folder/zz-pointsman.conf" ] || sources=$sources$part$NL
+    done
+    sources="$sources>$folder/zz-pointsman.conf$NL"
+    set -- "$@" "$folder"
+  done
+  [ $# = 0 ] || mkdir -p "$@"
+  printf %s "$sources" | awk -F '[ \t]*=[ \t]*' '
+    { file = $0 }
+    sub(/^>/, "", file) {
+      text = "[Network]\nKeepConfiguration=" (leases && !for_good ? "static" : "yes")
+      print text >file
+      close(file); leases = for_good = 0; next
+    }
+    { while ((getline <file) > 0) {
+        if ($1 ~ /^[ \t]*DHCP$/) leases = $2 !~ /^(no|false|off|0|ipv6)/
+        if ($1 ~ /^[ \t]*(KeepConfiguration|CriticalConnection)$/) for_good = $2 ~ /^(yes|true|on|1|dhcp|dynamic)[ \t\r]*$/
+      }
+      close(file) }'
 }
 # networkd is not reloaded, so this takes effect when it next reads its files. Fails if there was nothing to remove.
 drop_keeping() {
@@ -96,17 +113,44 @@ read_again() {
     trouble=$(systemctl daemon-reload 2>&1) || return
     [ -w /etc/systemd/network ] && systemctl is-active -q systemd-networkd || return 0
   fi
-  ! uses netplan || trouble=$(netplan generate 2>&1) || { trouble="netplan: $(say "${trouble%%"$NL"*}" | sed 's,/run/netplan/,/etc/netplan/,')"; return 1; }
+  ! uses netplan || trouble=$(netplan_generate 2>&1) || { trouble="netplan: $(say "${trouble%%"$NL"*}" | sed 's,/run/netplan/,/etc/netplan/,')"; return 1; }
   ! has_profiles || reapply || return
   [ "$daemon" != networkmanager ] || { until_calm; return; }
   keep_others
-  metrics=$(address_metrics; grep -s /leases/ "$R/metrics") # a renewal since the last restart has dropped them again
+  tried=$(! is_netplan_trial || daemon_files)
+  metrics=$(address_metrics; [ ! -e "$R/metrics" ] || grep /leases/ "$R/metrics") # a renewal since the last restart has dropped them again
   [ -e "$R/metrics" ] || store metrics "$metrics"
   systemctl reset-failed systemd-networkd # it may have been started often in the last seconds
   trouble=$(restart_networkd 2>&1) || { trouble="networkd failed to start: $trouble"; return 1; }
   until_calm
-  each_fact "$(say "$metrics" | sort -u)" metric_back
+  [ -z "$metrics" ] || each_fact "$(say "$metrics" | sort -u)" metric_back
 }
+# Where netplan's Python package still has its first name, the command only starts the generator, at many times its cost
+# (netplan/cli/commands/generate.py). Later versions do more.
+netplan_generate() {
+  if [ -e /usr/share/netplan/netplan/cli/commands/generate.py ] && [ -x /lib/netplan/generate ]; then /lib/netplan/generate; else netplan generate; fi
+}
+# Whether netplan reads during the trial exactly what it will read at the next boot.
+is_netplan_trial() {
+  [ "$daemon:$state" = networkd:switching ] && ! has_profiles || return
+  places=''
+  each_item is_netplan_item && list '/run/netplan/*.yaml /lib/netplan/*.yaml' || return
+  for file in $paths; do case $file in */\*.yaml) ;; *) within "$file" "$places" || return ;; esac; done
+}
+is_netplan_item() {
+  case $kind:$target in
+    check:netplan) ;;
+    file*:/etc/netplan/*/*) return 1 ;;
+    file*:/etc/netplan/*.yaml) trial_of && places=$places$NL$place ;;
+    *) return 1 ;;
+  esac
+}
+daemon_files() {
+  find -L /lib/netplan /etc/netplan /run/netplan /usr/lib/systemd/network /usr/local/lib/systemd/network /etc/systemd/network "$N" \
+    /etc/systemd/networkd.conf /etc/systemd/networkd.conf.d "${NETWORKD_CONF%/*}" -print -type f -exec sha256sum {} + 2>/dev/null
+}
+# If no file has changed since such a trial, netplan has accepted the new files and networkd runs on them already.
+is_as_tried() { [ -s "$R/tried" ] && [ "$(daemon_files)" = "$(cat "$R/tried")" ]; }
 # Older versions take the ports of a bond down at each start, even if they have joined already (networkd-setlink.c). So networkd is told
 # to leave them and the links in $hidden alone, until it next reads its files.
 restart_networkd() {
@@ -136,10 +180,10 @@ until_calm() { # daemons answer before they are done
     pause
     calm=$((calm + 1)) tries=$((tries + 1))
     case $(daemon_state) in
-      *initialized* | *' pending'*) calm=0 ;;
+      *initialized* | *' pending'*) calm=0 seen='' ;;
       *configuring*) # it may wait for ever for routers and leases; static settings reach the kernel much earlier
         present=$(view)
-        [ "$present" = "$seen" ] || calm=-5
+        [ "$present" = "$seen" ] || { sleep 0.9 2>/dev/null || sleep 1; calm=2 tries=$((tries + 5)); }
         seen=$present ;;
     esac
   done
@@ -160,9 +204,13 @@ tell_daemon() {
   each_item "$1" && read_again
   code=$?
   umask 077
-  gone=$(missing "$wanted" "$(view)")
-  [ "$code" != 0 ] || [ -z "$gone" ] || each_fact "$(missing "$gone" "$(moved "$gone")")" add_back
-  present=$(view) touched=$own
+  present=$(view)
+  if [ "$code" = 0 ] && [ "$present" != "$wanted" ]; then
+    gone=$(missing "$wanted" "$present")
+    [ -z "$gone" ] || each_fact "$(missing "$gone" "$(moved "$gone")")" add_back
+    present=$(view)
+  fi
+  touched=$own
   [ "$code" = 0 ] || return
   [ "$present" != "$wanted" ] || return 0
   gone=$(of_daemon "$(missing "$wanted" "$present")" | head -n 1) come=$(of_daemon "$(missing "$present" "$wanted")" | head -n 1)

@@ -109,6 +109,7 @@ check_files() {
       trouble=$(missing "$(failing)" "$(cat "$R/failing")")
       [ -z "$trouble" ] || { trouble="ifquery: $trouble"; return 1; } ;;
     netplan)
+      [ -z "$tried" ] || return 0
       command -v netplan >/dev/null || { unchecked="$unchecked $1"; return 0; }
       rm -rf "$R/root" && mkdir -p "$R/root/etc" && cp -pR /etc/netplan "$R/root/etc/" &&
         trouble=$(netplan generate --root-dir "$R/root" 2>&1) && rm -rf "$R/root" && return
@@ -168,7 +169,9 @@ note_edit() { unedited || edits="${edits:+$edits; }$trouble"; }
 persist() {
   [ -s "$R/persist" ] || return 0
   persisted_is failed && to_disk # first, so that a rollback after a power cut knows that files may have been written
-  if each_item put && tell_daemon drop_trial; then persisted_is yes && to_disk; return; fi
+  handover=tell_daemon
+  ! is_as_tried || handover=each_item tried=yes
+  if each_item put && "$handover" drop_trial; then persisted_is yes && to_disk; return; fi
   because=$trouble
   unpersist || because="$because; restoring the files failed: $trouble"
   trouble=$because

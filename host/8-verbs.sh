@@ -23,6 +23,7 @@ switch() {
     out=$trouble # discard warnings of the last command, such as systemctl's about a unit that changed on disk
   fi
   if [ -z "${out:-}" ]; then
+    [ -z "$tried" ] || { say "$tried" >"$R/tried"; } 2>/dev/null
     become switching switched || fail 'the rollback timer has reverted the change'
     say "switched $ID"
     return

@@ -29,7 +29,7 @@ esac
 [ -d "$S/records" ] && [ -d "$S/staged" ] && [ -d "$S/history" ] && [ -d "$S/claims" ] ||
   mkdir -p "$S/records" "$S/staged" "$S/history" "$S/claims" 2>/dev/null || [ -d "$S/records" ] || refuse "the state directory \`$S\` cannot be created"
 [ -O "$S" ] || refuse "the state directory \`$S\` is owned by another user"
-chmod 700 "$S" 2>/dev/null
+[ -n "${POINTSMAN_APART:-}" ] || chmod 700 "$S" 2>/dev/null
 heard
 case $verb in
   claim | allow)
@@ -43,8 +43,9 @@ case $verb in
     for n in $(names "$S/staged" "$ID-"); do rm -rf "$S/staged/$ID-$n"; done # sent, and never armed
     say "unclaimed $ID" ;;
   stage)
-    case $3 in forward | revert | persist | keep | guarded | file-[1-9] | file-[1-9][0-9] | file-[1-9][0-9][0-9]) ;; *) usage "expected forward, revert, persist, keep, guarded or file-N, found \`$3\`" ;; esac
+    [ "$3:$#" = all:3 ] || checked_name "$3"
     [ ! -d "$R" ] || { open_record && refuse "record $ID is $state"; }
+    [ "$3" != all ] || { stage_all; exit; }
     trouble=$({ [ -d "$S/staged/$ID" ] || mkdir -p "$S/staged/$ID" && cat >"$S/staged/$ID/$3.new" && mv -f "$S/staged/$ID/$3.new" "$S/staged/$ID/$3"; } 2>&1) ||
       { rm -f "$S/staged/$ID/$3.new" && refuse "cannot save the upload: $trouble"; }
     sum_of "$S/staged/$ID/$3"

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { parseArmed, parseStatus, whyOf } from "#apply/engine/index.js";
+import { parseArmed, parseStatus, renderUpload, whyOf } from "#apply/engine/index.js";
 import { CAN_FILL_TABLE, fillTable } from "./process-table.js";
 import { DASH, openHost, SHELLS, sha256, type TestHost, until, WIDEN } from "./test-host.js";
 
@@ -252,6 +252,22 @@ describe.each(SHELLS)("The host program under $name", (shell) => {
     expect(await host.run(["flush"])).toMatchObject({ code: 0, stdout: "flushed\n" });
     writeFileSync(join(host.dir, "broken"), "");
     expect(await host.run(["flush"])).toMatchObject({ code: 4 });
+  });
+
+  it("stages several texts byte for byte, or none if their end is missing", async () => {
+    const host = await open();
+    const texts = Object.entries({
+      forward: "\t a\\c\\n\\0101 %s $(id) *\n\n",
+      keep: "",
+      "file-1": " -n \\",
+    });
+    const upload = renderUpload(texts) ?? "";
+    const staged = join(host.dir, "state/staged");
+    expect((await host.run(["stage", "r-p1", "all"], upload.slice(0, -2))).code).toBe(3);
+    expect(readdirSync(staged)).toEqual([]);
+    expect((await host.run(["stage", "r-p1", "all"], "../claim\tx\nend\n")).code).toBe(64);
+    for (const input of ["keep\told\nend\n", upload]) await host.run(["stage", "r-p1", "all"], input);
+    expect(texts.map(([name]) => [name, readFileSync(join(staged, "r-p1", name), "utf8")])).toEqual(texts);
   });
 
   it("refuses a text that arrived incomplete", async () => {

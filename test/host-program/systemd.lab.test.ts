@@ -302,13 +302,29 @@ describe("The configuration written", () => {
     await ubu.stage("run-p1", addInNetplan(old, old.replace("10.9.0.2/24", "10.9.0.2/24, 10.9.7.2/24")));
     await must(ubu, "arm", "run-p1", "300");
     await must(ubu, "switch", "run-p1");
+    const start = "systemctl show -p InvocationID systemd-networkd";
+    const tried = await ubu.sh(start);
     expect(await must(ubu, "confirm", "run-p1")).toBe("confirmed run-p1 persisted yes\n");
+    expect(await ubu.sh(`${start}; ls /run/netplan`)).toBe(tried);
     expect(await ubu.sh("cat /run/systemd/network/10-netplan-eth0.network")).toContain("10.9.7.2/24");
     expect(await ubu.sh("ls /var/lib/pointsman/records/run-p1")).not.toMatch(/^root$/m);
     await labReboot(hosts.name, "ubu", places);
     await until(async () => (await addressesOf(ubu)).includes("10.9.7.2/24"));
     await tidy(ubu, "run-p1");
     expect(await ubu.sh(`cat ${NETPLAN}`)).toBe(old);
+  });
+
+  it("for netplan is checked again if another file has changed since the trial", async () => {
+    const ubu = hosts.host("ubu");
+    const old = await ubu.sh(`cat ${NETPLAN}`);
+    await ubu.stage("run-p1", addInNetplan(old, old.replace("10.9.0.2/24", "10.9.0.2/24, 10.9.7.2/24")));
+    await must(ubu, "arm", "run-p1", "300");
+    await must(ubu, "switch", "run-p1");
+    await ubu.sh("umask 077; echo 'network: {typo: 1}' >/etc/netplan/99-other.yaml");
+    const answer = await ubu.run(["confirm", "run-p1"]);
+    expect(await ubu.sh(`rm /etc/netplan/99-other.yaml; cat ${NETPLAN}`)).toBe(old);
+    expect(answer).toMatchObject({ code: 4, stdout: expect.stringContaining("not written to disk") });
+    await tidy(ubu, "run-p1");
   });
 
   it("for netplan, if invalid, ends the window with the error's location before anything is written", async () => {

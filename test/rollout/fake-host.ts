@@ -264,7 +264,8 @@ export class FakeHost {
   #stage(id: string, name: string, input: string): FakeAnswer {
     if (this.records.some((record) => record.id === id)) return refused(`record ${id} is armed already`);
     const texts = this.#staged.get(id) ?? new Map<string, string>();
-    this.#staged.set(id, texts.set(name, input));
+    if (name === "all" && !input.endsWith("\nend\n")) return refused("the upload is incomplete");
+    this.#staged.set(id, name === "all" ? textsIn(input) : texts.set(name, input));
     return done();
   }
 
@@ -454,6 +455,15 @@ function commandsIn(text: string): readonly (readonly string[])[] {
     .split("\n")
     .slice(0, -1)
     .map((line) => line.split("\t"));
+}
+
+function textsIn(upload: string): Map<string, string> {
+  const plain = (text: string): string => text.replaceAll(/\\./g, (pair) => JSON.parse(`"${pair}"`));
+  return new Map(
+    commandsIn(upload)
+      .slice(0, -1)
+      .map(([name = "", text = ""]) => [name, plain(text)]),
+  );
 }
 
 function filesIn(

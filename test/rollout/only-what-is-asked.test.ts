@@ -38,6 +38,16 @@ describe("Rolling back a run that began no phase tells no host anything, and lea
   });
 });
 
+it("A large fleet is claimed in five rounds, and all of it is given back if one host is taken", async () => {
+  const program = buildProgram({ hosts: 9 });
+  const fleet = new FakeFleet(program);
+  fleet.host("h7").claim = "other";
+  const outcome = await new Controller(fleet).run((ports) => runProgram(program, ports));
+  expect(outcome).toEqual({ kind: "locked", by: "other" });
+  expect([...fleet.hosts.values()].flatMap(({ claim }) => claim ?? [])).toEqual(["other"]);
+  expect(fleet.disk.filter((entry) => entry.kind === "intent" && entry.verb === "claim")).toHaveLength(5);
+});
+
 it("The status of a run names the last phase that was begun", async () => {
   const program = buildProgram();
   const fleet = new FakeFleet(program);

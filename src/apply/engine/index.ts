@@ -59,7 +59,7 @@ export type {
 } from "./ports/ports.js";
 export type { RunEvent } from "./ports/run-event.js";
 export { type Armed, parseArmed, parseStatus, whyOf } from "./protocol/parse-answers.js";
-export { renderCommands, type StagedPersist, stagePersist } from "./protocol/stage-text.js";
+export { renderCommands, renderUpload, type StagedPersist, stagePersist } from "./protocol/stage-text.js";
 export { resumeRun } from "./resume.js";
 export { rollbackRun } from "./rollback.js";
 export { servicesSeconds } from "./rounds/services.js";

@@ -53,7 +53,7 @@ export async function fitFiles(
         .map((item) => ({ host: step.host, item })),
     ),
   );
-  const found = await inParallel(files, 8, async ({ host, item }) => {
+  const found = await inParallel(files, 32, async ({ host, item }) => {
     const own = await readOwn(sessionOf, host, item);
     return { host, item, isRead: own !== null, fitted: fitFile(item, own, copies.get(item.before ?? "")) };
   });

@@ -66,6 +66,7 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
     return folder === STATE_FOLDER ? (stateFolders.get(host) ?? folder) : folder;
   };
   const hostProgram: HostProgram = { ...readHostProgram(), folderOf };
+  const installed = new Set<HostId>();
   return ok({
     reach,
     sessionOf,
@@ -74,7 +75,7 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
     statusOf: async (host) => {
       const why = failed.get(`probe ${host}`)?.why;
       return why === undefined
-        ? askStatus(new HostClient({ host, reach, hostProgram, requestTimeoutMs }))
+        ? askStatus(new HostClient({ host, reach, hostProgram, requestTimeoutMs }), installed)
         : err(why);
     },
     collect: (hosts, segments) => collectSnapshot({ sessionOf, hosts, segments }),
@@ -105,10 +106,11 @@ function trackFailures(hosts: HostReach): TrackedReach {
   return { reach: { open }, failed, leaveOut: (lost) => leftOut.push(...lost) };
 }
 
-async function askStatus(client: HostClient): Promise<Result<HostStatus, string>> {
+async function askStatus(client: HostClient, installed: Set<HostId>): Promise<Result<HostStatus, string>> {
   try {
-    const installed = await client.install();
-    if (installed.kind !== "done") return err(installed.why);
+    const laid = installed.has(client.host) ? null : await client.install();
+    if (laid !== null && laid.kind !== "done") return err(laid.why);
+    installed.add(client.host);
     const reply = await client.observe();
     return reply.kind === "done" ? ok(reply.value) : err(reply.why);
   } finally {

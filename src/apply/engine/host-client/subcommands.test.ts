@@ -18,6 +18,7 @@ const LATE: HostAnswer = { kind: "timed-out", afterMs: 1000 };
 /** A host that answers the first arm request too late. `isCutOff`: the request did not finish, and the staged data is gone. */
 class SlowHost {
   readonly asked: string[] = [];
+  isOlder = false;
   readonly #isCutOff: boolean;
   #isStaged = false;
   #isArmed = false;
@@ -32,6 +33,7 @@ class SlowHost {
     this.asked.push(subcommand === "stage" ? `stage ${words[4]}` : subcommand);
     switch (subcommand) {
       case "stage":
+        if (this.isOlder && words[4] === "all") return said(64, "");
         this.#isStaged = true;
         return said(0, "");
       case "arm":
@@ -74,9 +76,22 @@ function armOn(host: SlowHost): ReturnType<typeof arm> {
   return arm({ client, clock: new VirtualClock() }, ARMING);
 }
 
-const STAGED = ["stage forward", "stage revert", "stage persist", "stage keep"];
+const STAGED = ["stage all"];
 
 describe("arm", () => {
+  it("stages one text at a time on a host whose program is older", async () => {
+    const host = new SlowHost({ isCutOff: false });
+    host.isOlder = true;
+    expect(await armOn(host)).toMatchObject({ kind: "done" });
+    expect(host.asked.slice(1, 6)).toEqual([
+      "stage forward",
+      "stage revert",
+      "stage persist",
+      "stage keep",
+      "arm",
+    ]);
+  });
+
   it("stages again what an interrupted arming has consumed", async () => {
     const host = new SlowHost({ isCutOff: true });
     expect(await armOn(host)).toMatchObject({ kind: "done", value: { bootId: "b-1" } });

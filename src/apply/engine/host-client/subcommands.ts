@@ -1,6 +1,6 @@
 import type { Clock } from "../ports/ports.js";
 import { type FailedCheck, parseArmed, parseChecked } from "../protocol/parse-answers.js";
-import { renderCommands, stagePersist } from "../protocol/stage-text.js";
+import { renderCommands, renderUpload, stagePersist } from "../protocol/stage-text.js";
 import type { HostRecord, HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
 import type { HostStep } from "../terms/run-program.js";
@@ -206,7 +206,7 @@ function ask(
   return carryOut(client, { ...how, send, effect, onWork }, clock);
 }
 
-async function stage(to: Speaking, arming: Arming): Promise<HostReply<null>> {
+async function stage(to: Speaking, arming: Arming): Promise<HostReply<unknown>> {
   const forward = renderCommands(arming.step.forward);
   if (!forward.ok) return { kind: "refused", why: forward.error };
   const revertText = renderCommands(arming.step.revert);
@@ -219,6 +219,10 @@ async function stage(to: Speaking, arming: Arming): Promise<HostReply<null>> {
     ["persist", persist],
     ["keep", arming.keep.map((address) => `${address}\n`).join("")],
   ];
+  const upload = renderUpload(texts);
+  const together = upload === null ? null : await stageOne(to, [arming.record, "all"], upload);
+  // A resumed run may meet an earlier host program, which refuses `all`.
+  if (together !== null && together.kind !== "refused") return together;
   for (const [name, text] of texts) {
     const reply = await stageOne(to, [arming.record, name], text);
     if (reply.kind !== "done") return reply;

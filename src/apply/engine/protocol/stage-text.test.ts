@@ -1,5 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { renderCommands, stagePersist } from "./stage-text.js";
+import { renderCommands, renderUpload, stagePersist } from "./stage-text.js";
+
+it("Texts are not staged together if one is long or not plain ASCII", () => {
+  const uploads = ["a\tb\n", "a\0b", "ü", "a".repeat(20_000)].map((text) => renderUpload([["file-1", text]]));
+  expect(uploads).toEqual(["file-1\ta\\tb\\n\nend\n", null, null, null]);
+});
 
 describe("Commands for the host program", () => {
   it("are written one per line with TABs between words, whatever characters they contain", () => {

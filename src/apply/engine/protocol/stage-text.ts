@@ -77,6 +77,16 @@ export function stagePersist(items: readonly PersistItem[], guarded?: GuardedWor
   return { persist: lines.join(""), files };
 }
 
+/** A shell reads its input byte by byte, so larger texts are faster in requests of their own. */
+const LONGEST_UPLOAD = 16_384;
+
+/** Writes texts by name as the input of one `stage ID all`; null if they must be sent one by one. */
+export function renderUpload(texts: readonly (readonly [name: string, text: string])[]): string | null {
+  const upload = `${texts.map(([name, text]) => `${name}\t${scriptWord(text)}\n`).join("")}end\n`;
+  // Shells drop NUL, and use some other bytes as marks of their own.
+  return upload.length <= LONGEST_UPLOAD && /^[\t\n -~]*$/.test(upload) ? upload : null;
+}
+
 type Row = readonly (string | number)[];
 
 /** Adds the new contents to `texts`. */

@@ -9,9 +9,12 @@ import { endRun, note, type RunContext, speakTo, standingOf } from "./context.js
 import { learnRollbackTimers } from "./rollback-timers.js";
 import { askEach, failuresOf, firstFailure, goRound, type HostFailure, hostsWith } from "./round.js";
 
+/** More than one, because the first host may be each operator's own machine. */
+const CLAIMED_SINGLY = 4;
+
 /**
- * Installs the host program on these hosts and claims them one by one in sorted order, so that one of two competing runs wins. If one
- * claim fails, all hosts are unclaimed.
+ * Installs the host program on these hosts and claims them: the first few one by one in sorted order, so that one of two competing runs
+ * wins, and then the rest in one round. Runs that share none of those few may both lose. If one claim fails, all hosts are unclaimed.
  *
  * @returns null if all are claimed; otherwise the resulting outcome.
  */
@@ -20,11 +23,12 @@ export async function claimHosts(run: RunContext, hosts: readonly HostId[]): Pro
   const failed = await installOn(run, sorted);
   if (failed !== null) return failed;
   const { runId } = run.program;
-  for (const host of sorted) {
+  const singles = sorted.slice(0, CLAIMED_SINGLY).map((host) => [host]);
+  for (const batch of [...singles, sorted.slice(CLAIMED_SINGLY)]) {
     const replies = await goRound(run, {
       verb: "claim",
       record: runId,
-      hosts: [host],
+      hosts: batch,
       act: (to) => claim(to, runId),
     });
     const [failure] = failuresOf(replies);
@@ -98,8 +102,7 @@ export async function giveBackAndEnd(run: RunContext, outcome: RunOutcome): Prom
  */
 export async function clearForeignRecords(run: RunContext): Promise<string | null> {
   const finished = new Map<string, HostId[]>();
-  for (const host of run.program.hosts) {
-    const status = await speakTo(run, host).client.observe();
+  for (const [host, status] of await askEach(run, run.program.hosts, ({ client }) => client.observe())) {
     if (status.kind !== "done") return messages.notObserved(host, status);
     const foreign = status.value.records.filter(({ id }) => !id.startsWith(`${run.program.runId}-`));
     const open = foreign.find((record) => !isFinished(record));

@@ -10,7 +10,7 @@ const CLOCK_MS = 10_000;
 export const clockSkew: PreflightRule = {
   name: "clock-skew",
   look: async ({ program, sessionOf, nowMs }) => {
-    const found = await inParallel(program.hosts, 8, async (host): Promise<readonly PreflightFinding[]> => {
+    const found = await inParallel(program.hosts, 32, async (host): Promise<readonly PreflightFinding[]> => {
       const before = nowMs();
       const answer = await askHost(sessionOf, host, { script: "date +%s", words: [], timeoutMs: CLOCK_MS });
       if (!answer.ok) return [warning(say.noClock(host, answer.error.why), "")];

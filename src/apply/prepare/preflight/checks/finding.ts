@@ -75,7 +75,7 @@ export async function askAll(
   const { hosts, script, what, judge } = question;
   if (hosts === null) return [passedOver(say.noFleet)];
   if (hosts.length === 0) return [notApplicable(say.onlyOthers(question.kind))];
-  const found = await inParallel(hosts, 16, async (host) => {
+  const found = await inParallel(hosts, 32, async (host) => {
     const answer = await askHost(context.sessionOf, host, {
       script: `${TOOL_PATH}\n${script}`,
       words: [],

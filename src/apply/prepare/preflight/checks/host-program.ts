@@ -7,7 +7,7 @@ import { say } from "./messages.js";
 export const hostProgram: PreflightRule = {
   name: "host-program",
   look: async ({ program, firstStatusOf }) => {
-    const answers = await inParallel(program.hosts, 8, async (host) => ({
+    const answers = await inParallel(program.hosts, 32, async (host) => ({
       host,
       status: await firstStatusOf(host),
     }));
@@ -25,7 +25,7 @@ export const hostProgram: PreflightRule = {
 export const bootIds: PreflightRule = {
   name: "boot-id",
   look: async ({ program, firstStatusOf, statusOf }) => {
-    const found = await inParallel(program.hosts, 8, async (host): Promise<readonly PreflightFinding[]> => {
+    const found = await inParallel(program.hosts, 32, async (host): Promise<readonly PreflightFinding[]> => {
       const first = await firstStatusOf(host);
       const second = await statusOf(host);
       // A host that does not answer has failed the check of the host program already.

@@ -9,7 +9,7 @@ export const sessions: PreflightRule = {
   name: "sessions",
   look: async (context) => {
     const { hosts } = context.program;
-    const found = await inParallel(hosts, 8, (host) => inspect(context, host));
+    const found = await inParallel(hosts, 32, (host) => inspect(context, host));
     const findings = found.flat();
     return findings.length === 0 ? [fine(say.sessions(hosts.length))] : findings;
   },
