@@ -37,6 +37,47 @@ groups:
           summary: "pointsman watch is down."
           description: "The watch does not answer; see its journal."
 
+      # Service discovery forgets a deleted pod, so `up` does not show that it is gone.
+      - alert: PointsmanShardMissing
+        expr: max by (fleet) (pointsman_shards) - count by (fleet) (group by (fleet, shard) (pointsman_shards)) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Shards of {{ $labels.fleet }} that are missing: {{ $value }}"
+          description: "Their hosts are not watched. The metric `pointsman_shards` lists the shards that run."
+
+      - alert: PointsmanFleetNotWatched
+        expr: group by (fleet) (last_over_time(pointsman_shards[1d])) unless on (fleet) pointsman_shards
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No shard of {{ $labels.fleet }} is running."
+          description: "If the fleet was retired or renamed, silence this alert. It ends after a day."
+
+      - alert: PointsmanShardsDisagree
+        expr: |
+          max by (fleet) (pointsman_shards) != min by (fleet) (pointsman_shards)
+          or max by (fleet) (sum without (scope) (pointsman_shard_hosts))
+          != min by (fleet) (sum without (scope) (pointsman_shard_hosts))
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The shards of {{ $labels.fleet }} disagree on the number of shards or hosts."
+          description: "Some hosts may not be watched. Give all shards the same fleet file, and the same N in `--shard I/N`."
+
+      # Shards are scraped at different times, so a failover briefly looks like this.
+      - alert: PointsmanDuplicateAddress
+        expr: count by (fleet, address) (group by (fleet, address, node) (pointsman_floating_address)) > 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The address {{ $labels.address }} is on {{ $value }} hosts."
+          description: "The metric `pointsman_floating_address` lists them."
+
       - alert: PointsmanWatchStalled
         expr: time() - pointsman_last_round_timestamp_seconds > 3 * pointsman_round_interval_seconds + 60
         for: 1m

@@ -32,6 +32,7 @@ const PACKAGE_OF_COMMAND = new Map([
   ["curl", "curl"],
   ["jq", "jq"],
   ["chromium", "chromium"],
+  ["promtool", "prometheus"],
   ["cpio", "cpio"],
   ["depmod", "kmod"],
 ]);

@@ -60,7 +60,7 @@ export type { Lab, LabSummary } from "#hosts/lab/index.js";
 export { sudoersFor } from "#hosts/transport/index.js";
 export { type Failure, type FailureKind, InputError } from "#model/index.js";
 export type { Cause, Diagnosis, Symptom, WayOut } from "#monitor/diagnose/index.js";
-export type { Alarm, AlarmKind, Silence, WatchEvent } from "#monitor/watch/index.js";
+export type { Alarm, AlarmKind, Shard, Silence, WatchEvent } from "#monitor/watch/index.js";
 export { renderWitnessScript } from "#output/results/index.js";
 export {
   type GuardedStep,
@@ -163,5 +163,5 @@ export {
   type WatchStatus,
   watchStatus,
 } from "./watch/silence.js";
-export { type WatchPlace, type WatchRequest, watch } from "./watch/watch.js";
+export { type WatchPlace, type WatchRequest, watch, watchFleet } from "./watch/watch.js";
 export { deriveSnapshot, openNetwork, openWholeNetwork } from "./written-out.js";

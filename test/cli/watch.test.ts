@@ -17,6 +17,8 @@ describe("`pointsman watch`", () => {
   it.each([
     [["--interval", "5"], "Expected a time from `1s` to `1h` for `--interval`, found `5`."],
     [["--peers", "0"], "`--peers`, found `0`."],
+    [["--shard", "0/2"], "from 1 to N for `--shard`, found `0/2`."],
+    [["--shard", "3/2"], "from 1 to N for `--shard`, found `3/2`."],
     [["--listen", "127.0.0.1:70000"], "for `--listen`, found `127.0.0.1:70000`."],
     [["--webhook", "s3cret"], "`POINTSMAN_WEBHOOK` is invalid"],
     [["silence", "31d"], "Expected a time from `1s` to `30d` for a silence, found `31d`."],
@@ -42,6 +44,25 @@ describe("`pointsman watch`", () => {
 
     expect(stderr).toContain("ENOTDIR");
     expect(code).toBe(9);
+  });
+
+  it("accepts a snapshot for each shard, and shows the status of one", async () => {
+    const state = ["--state", "sharded"];
+    const accept = async (shard: string) => {
+      const { stdout } = await watch(
+        "accept",
+        "--snapshot",
+        "snapshots/same-mac",
+        "--shard",
+        shard,
+        ...state,
+      );
+      return Number(/state of (\d+)/.exec(stdout)?.[1]);
+    };
+
+    expect((await accept("1/2")) + (await accept("2/2"))).toBe(7);
+    expect((await watch("status", "--shard", "2/2", ...state)).code).toBe(8);
+    expect((await watch("status", "--shard", "2/3", ...state)).code).toBe(64);
   });
 
   it("accepts snapshots as the baseline, and stores silences, while no watch is running", async () => {

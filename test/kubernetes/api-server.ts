@@ -104,7 +104,8 @@ export class ApiServer {
   }
 }
 
-async function freePorts(count: number): Promise<readonly number[]> {
+/** Ports on loopback that were free a moment ago. */
+export async function freePorts(count: number): Promise<readonly number[]> {
   const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
   await Promise.all(servers.map((server) => once(server, "listening")));
   const ports = servers.map((server) => (server.address() as AddressInfo).port);

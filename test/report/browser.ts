@@ -13,7 +13,8 @@ const FLAGS = [
     "--disable-component-update",
     "--disable-sync",
     "--remote-debugging-pipe",
-    "--host-resolver-rules=MAP * ~NOTFOUND",
+    "--no-proxy-server",
+    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
   ],
   ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []),
 ];
@@ -107,7 +108,7 @@ export class Browser {
     });
     [this.requests, this.complaints] = [[], []];
     const loaded = new Promise((answer) => this.#waiting.set("Page.loadEventFired", answer));
-    await this.send("Page.navigate", { url: pathToFileURL(file).href });
+    await this.send("Page.navigate", { url: file.startsWith("http:") ? file : pathToFileURL(file).href });
     await loaded;
   }
 

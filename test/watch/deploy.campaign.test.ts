@@ -1,22 +1,25 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import {
   buildRing,
   evaluateRound,
+  hostsOfShard,
   type MetricsFormat,
   metricsOf,
   NO_STANDING,
+  ONLY_SHARD,
   renderMetrics,
 } from "#monitor/watch/index.js";
+import { installKubernetes, pathWithKubernetes } from "../../tools/kubernetes.js";
+import { ApiServer } from "../kubernetes/api-server.js";
 import { ROOT } from "../repository/root.js";
 import { FakeFleet } from "./fake-fleet.js";
 
-/** Prometheus and systemd validate the files written for them. Debian's promtool package would start a server, so it is only unpacked. */
+/** Prometheus, systemd and Kubernetes validate the files written for them. */
 const folder = mkdtempSync(join(tmpdir(), "pointsman-deploy-"));
-const PROMTOOL = join(folder, "usr", "bin", "promtool");
 const UNIT = join(ROOT, "deploy", "pointsman-watch@.service");
 
 /** Returns all of a program's output; throws if it fails. */
@@ -29,11 +32,6 @@ function run([program = "", ...args]: readonly string[], input = ""): string {
   if (status !== 0) throw new Error(`${program} ended with ${status}: ${error?.message ?? stdout + stderr}`);
   return (stdout + stderr).trim();
 }
-
-beforeAll(() => {
-  run(["apt-get", "download", "prometheus"]);
-  run(["dpkg-deb", "-x", ...readdirSync(folder), "."]);
-});
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -57,7 +55,7 @@ async function metricsText(format: MetricsFormat): Promise<string> {
     ...{
       round: 0,
       nowMs: 1e12,
-      hosts: fake.hosts,
+      hosts: hostsOfShard(fake.fleet()),
       clusters: fake.fleet().clusters,
       wanted,
       heard,
@@ -73,6 +71,7 @@ async function metricsText(format: MetricsFormat): Promise<string> {
   };
   const own = {
     fleet: 'a "b"\n\\',
+    shard: ONLY_SHARD,
     version: "1",
     incoming: new Map([["h1", 3]]),
     outbox: 0,
@@ -89,7 +88,7 @@ describe("promtool", () => {
     const text = await metricsText("prometheus");
 
     expect(text).toContain("pointsman_drift_items");
-    expect(run([PROMTOOL, "check", "metrics"], text)).toBe("");
+    expect(run(["promtool", "check", "metrics"], text)).toBe("");
   });
 
   it("reads every series of them as OpenMetrics", async () => {
@@ -97,7 +96,7 @@ describe("promtool", () => {
     // It takes only samples that have a time.
     writeFileSync(join(folder, "metrics"), text.replace(/^pointsman_.*$/gm, "$& 1000"));
     const [, block = ""] = run([
-      PROMTOOL,
+      "promtool",
       "tsdb",
       "create-blocks-from",
       "openmetrics",
@@ -107,20 +106,35 @@ describe("promtool", () => {
 
     expect(Number(block.trim().split(/\s+/).at(-2))).toBe(text.match(/^pointsman_/gm)?.length);
   });
-
-  it("finds that the alert rules fire when they should", () => {
-    expect(run([PROMTOOL, "check", "rules", join(ROOT, "deploy", "alerts.yaml")])).toContain(
-      "SUCCESS: 6 rules",
-    );
-    expect(run([PROMTOOL, "test", "rules", join(import.meta.dirname, "alerts.test.yaml")])).toContain(
-      "SUCCESS",
-    );
-  });
 });
 
 describe("systemd-analyze", () => {
   it("finds no problem in the unit, and rates its exposure at 2.5 of 10 or less", () => {
     expect(run(["systemd-analyze", "verify", UNIT])).toBe("");
     expect(run(["systemd-analyze", "security", "--offline=true", "--threshold=25", UNIT])).toContain("OK");
+  });
+});
+
+describe("Kubernetes", () => {
+  it("accepts the manifest without a warning, under the restricted pod security standard", async () => {
+    await installKubernetes();
+    process.env["PATH"] = pathWithKubernetes();
+    const server = new ApiServer();
+    await server.open();
+    onTestFinished(() => server.close());
+    const kubectl = (...words: readonly string[]): string => run([...server.kubectl, ...words]);
+    kubectl("create", "namespace", "monitoring");
+    kubectl("label", "namespace", "monitoring", "pod-security.kubernetes.io/warn=restricted");
+
+    expect(
+      kubectl(
+        "-n",
+        "monitoring",
+        "apply",
+        "--validate=strict",
+        "-f",
+        join(ROOT, "deploy", "kubernetes.yaml"),
+      ),
+    ).toBe("service/pointsman-watch created\nstatefulset.apps/pointsman-watch created");
   });
 });

@@ -10,6 +10,7 @@ import {
   type NetworkSight,
   networkSightOf,
   pairId,
+  type Shard,
   type Sight,
 } from "#monitor/watch/index.js";
 import { loadFleet } from "#workspace/index.js";
@@ -35,6 +36,8 @@ export class FakeFleet {
   /** Overrides for what a host reports besides its network. */
   readonly says = new Map<string, Partial<Sight>>();
   probes = 0;
+  /** How a lost probe waits. */
+  wait = (ms: number): Promise<unknown> => this.time.sleep(ms);
   readonly #fleet: Fleet;
   readonly #sketches = new Map<string, HostSketch>();
   readonly #sights = new Map<string, NetworkSight>();
@@ -59,7 +62,9 @@ export class FakeFleet {
     const fleet = {
       version: 1,
       name: "fake",
-      hosts: Object.fromEntries(this.hosts.map((host) => [host, { role: "node", os: "debian" }])),
+      hosts: Object.fromEntries(
+        this.hosts.map((host) => [host, { role: "node", os: "debian", ssh: this.addressOf(host) }]),
+      ),
       clusters: {
         home: { servers: members(this.hosts.slice(0, 3)), agents: members(this.hosts.slice(3)), vip: VIP },
       },
@@ -71,12 +76,20 @@ export class FakeFleet {
     for (const host of this.hosts) this.set(host, {});
   }
 
+  addressOf(host: string): string {
+    const number = Number(host.slice(1));
+    return this.hosts.length > 100 ? `10.0.${1 + (number >> 7)}.${1 + (number & 127)}` : `10.0.0.${number}`;
+  }
+
   /** Gives a host its usual state, but for these parts. */
   set(
     host: string,
     { eth0 = {}, ...rest }: HostSketch & { eth0?: NonNullable<HostSketch["links"]>[string] },
   ): void {
-    const addresses = [`10.0.0.${host.slice(1)}/24`, ...(host === "h1" ? [`${VIP}/32`] : [])];
+    const addresses = [
+      `${this.addressOf(host)}/${this.hosts.length > 100 ? 16 : 24}`,
+      ...(host === "h1" ? [`${VIP}/32`] : []),
+    ];
     const links = { eth0: { on: "lan", addresses, ...eth0 }, ...rest.links };
     this.#sketches.set(host, { routes: ["default via 10.0.0.254 dev eth0"], ...rest, links });
     this.#sights.delete(host);
@@ -133,14 +146,18 @@ export class FakeFleet {
         : { ...pair, observed: "delivered" as const, why: "" },
     );
     const loss = readings.find(({ observed }) => observed === "lost");
-    if (loss !== undefined) await this.time.sleep(loss.probe.kind === "tcp" ? 5000 : 1600);
+    if (loss !== undefined) await this.wait(loss.probe.kind === "tcp" ? 5000 : 1600);
     return readings;
   };
 
-  readonly read = async (hosts: readonly HostId[]) => {
+  readonly read = async (hosts: readonly HostId[], shard?: Shard) => {
     const awake = hosts.filter((host) => !this.down.has(host));
     const built = buildSnapshot(
-      Object.fromEntries([...this.#sketches].filter(([host]) => !this.down.has(host))),
+      Object.fromEntries(
+        [...this.#sketches].filter(([host]) =>
+          shard === undefined ? !this.down.has(host) : awake.includes(hostId(host)),
+        ),
+      ),
     );
     const states = [...built.hosts].map(
       ([id, host]) => [id, isServer(id) ? { ...host, etcdHealth: HEALTHY } : host] as const,
@@ -152,6 +169,7 @@ export class FakeFleet {
         { ...files, snapshot, fleet: this.#fleet, placeOf: (source) => source },
         awake,
         this.clock.nowMs(),
+        shard,
       ),
     );
   };

@@ -1,14 +1,17 @@
 import { type CollectReach, closeAfter } from "#hosts/collect/index.js";
-import { err, type Failure, type Fleet, InputError, loginsOf, ok, type Result } from "#model/index.js";
+import { err, type Failure, type Fleet, InputError, ok, type Result } from "#model/index.js";
 import {
   acceptReadings,
   type Baseline,
+  type BaselinePair,
   findDifferences,
+  hostsOfShard,
   mergeBaseline,
   pairId,
   sayOfWatch,
   takingHosts,
   type WatchReading,
+  withinFleet,
 } from "#monitor/watch/index.js";
 import { say as sayOfTrace } from "../trace/messages.js";
 import { attemptWatch } from "./attempt-watch.js";
@@ -42,7 +45,7 @@ export interface Accepted {
 /** Makes a state the baseline. A running watch picks it up in its next round. */
 export function acceptState(request: AcceptRequest): Promise<Result<Accepted, Failure>> {
   const { source, reach, clock = SYSTEM_CLOCK } = request;
-  return closeAfter(openFleet(source, reach, clock), (fleet) =>
+  return closeAfter(openFleet(source, reach, clock, request.shard), (fleet) =>
     attemptWatch(() => acceptFrom(fleet, request)),
   );
 }
@@ -52,23 +55,30 @@ export async function acceptFrom(
   fleet: WatchedFleet,
   request: Omit<AcceptRequest, "reach">,
 ): Promise<Result<Accepted, Failure>> {
-  const { source, snapshot, stateFolder, clock = SYSTEM_CLOCK } = request;
-  const stranger = findStranger(fleet.fleet(), request.hosts ?? []);
-  if (stranger !== null) return err(stranger);
-  const logins = loginsOf(fleet.fleet());
-  const fresh = snapshot === null ? await fleet.read(logins) : wantSnapshot(snapshot, source, clock.nowMs());
+  const { source, snapshot, stateFolder, shard, clock = SYSTEM_CLOCK } = request;
+  const folder = new WatchFolder(stateFolder, fleet.fleet().name, shard);
+  const refusal = findStranger(fleet.fleet(), request.hosts ?? []) ?? folder.checkShard();
+  if (refusal !== null) return err(refusal);
+  const part = hostsOfShard(fleet.fleet(), shard);
+  const fresh =
+    snapshot === null
+      ? await fleet.read(part.read, shard)
+      : wantSnapshot(snapshot, source, clock.nowMs(), shard);
   if (!fresh.ok) return fresh;
-  const named = logins.filter((host) => request.hosts?.includes(host) ?? true);
+  const named = [...part.own].filter((host) => request.hosts?.includes(host) ?? true);
   const hosts = named.filter((host) => fresh.value.hosts.some(({ id }) => id === host));
   if (hosts.length === 0 && named.length > 0) return err(say.noStateOf(named));
   const taking = takingHosts(request.hosts ?? fleet.fleet().hosts.map(({ id }) => id));
-  const readings = snapshot === null ? await fleet.measure(fresh.value.pairs.filter(taking.pair)) : null;
-  const taken = readings === null ? fresh.value : { ...fresh.value, pairs: acceptReadings(readings) };
-  const folder = new WatchFolder(stateFolder, fleet.fleet().name);
+  // The watch tries remote hosts a few at a time.
+  const isMeasured = (pair: BaselinePair): boolean =>
+    snapshot === null && !pair.isRemote && taking.pair(pair);
+  const readings = await fleet.measure(fresh.value.pairs.filter(isMeasured));
+  const others = fresh.value.pairs.filter((pair) => !isMeasured(pair));
+  const taken = { ...fresh.value, pairs: [...acceptReadings(readings), ...others] };
   const old = readOld(folder, request.hosts === null) ?? { ...taken, hosts: [], pairs: [] };
-  const baseline = mergeBaseline(old, taken, taking);
+  const baseline = mergeBaseline(withinFleet(old, fleet.fleet(), part), taken, taking);
   folder.writeWanted(request.hosts === null ? { ...baseline, sinceMs: taken.sinceMs } : baseline);
-  const changes = [...changedFacts(old, baseline), ...changedPairs(old, readings ?? [])];
+  const changes = [...changedFacts(old, baseline), ...changedPairs(old, readings)];
   return ok({ hosts, missing: named.filter((host) => !hosts.includes(host)), changes });
 }
 

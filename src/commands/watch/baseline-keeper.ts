@@ -1,20 +1,23 @@
-import { errorMessage, type Fleet, type HostId, loginsOf } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { errorMessage, type HostId } from "#model/index.js";
 import {
   type Baseline,
   type BaselinePair,
   buildRing,
   findUnreadIpv6,
   type Heard,
+  hostsOfShard,
   learn,
   mergeBaseline,
   type Ring,
   type RunAnnouncement,
+  type Shard,
+  type ShardHosts,
   type Taking,
   takingHosts,
   takingIpv6,
   takingRun,
   type WatchReading,
+  withinFleet,
   withKnownIpv6,
 } from "#monitor/watch/index.js";
 import { say } from "./messages.js";
@@ -24,6 +27,7 @@ import type { WatchFolder } from "./watch-folder.js";
 /** The inputs that the baseline follows. */
 export interface KeeperParts {
   readonly fleet: WatchedFleet;
+  readonly shard?: Shard | undefined;
   readonly folder: WatchFolder;
   readonly runs: RunsSince;
   readonly clock: WatchClock;
@@ -39,6 +43,8 @@ const GRACE_MS = 30_000;
 /** The limit while the run's hosts have not been read yet. Renumbered hosts need new sessions. */
 const UNREAD_MS = 120_000;
 const RETRY_MS = 30_000;
+/** Remote hosts answer a few at a time for many rounds, and each update rewrites the whole baseline. */
+const LEARN_MS = 60_000;
 
 /**
  * The baseline of a running watch. It is updated by `accept`, finished runs, hosts that answer for the first time, and what the watch
@@ -53,12 +59,22 @@ export class BaselineKeeper {
   #isStopped = false;
   #retryMs = Number.NEGATIVE_INFINITY;
   #trouble = "";
+  #learnMs = Number.NEGATIVE_INFINITY;
+  /** First replies of remote hosts that are not in the baseline yet. */
+  #replies: readonly WatchReading[] = [];
+  /** Hosts of other shards without probes. They may have joined the fleet since, so their addresses are looked up once. */
+  #joined: readonly HostId[];
 
   constructor(parts: KeeperParts, baseline: Baseline) {
     this.#parts = parts;
     this.#stamp = parts.folder.wantedStamp();
-    this.#baseline = withinFleet(baseline, parts.fleet.fleet());
+    this.#baseline = withinFleet(baseline, parts.fleet.fleet(), this.hosts);
     this.#ring = buildRing(this.#baseline.pairs.filter(parts.isAsked));
+    this.#joined = this.#findUnprobed();
+  }
+
+  get hosts(): ShardHosts {
+    return hostsOfShard(this.#parts.fleet.fleet(), this.#parts.shard);
   }
 
   get wanted(): Baseline {
@@ -87,7 +103,7 @@ export class BaselineKeeper {
     const { runs, clock } = this.#parts;
     this.#attempt(() => {
       this.#reload();
-      const learnt = learn(this.#baseline, readings, received);
+      const learnt = learn(this.#baseline, this.#takeDue(readings), received);
       if (learnt !== this.#baseline) this.#keep(learnt);
     });
     const recentMs = clock.nowMs() - GRACE_MS;
@@ -101,6 +117,23 @@ export class BaselineKeeper {
     return known.filter(silences).map(({ announcement }) => announcement);
   }
 
+  #takeDue(readings: readonly WatchReading[]): readonly WatchReading[] {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const first = readings.filter(
+      ({ expected, observed }) => expected === "open" && observed === "delivered",
+    );
+    const all = [...this.#replies, ...first];
+    const isDue = nowMs >= this.#learnMs || first.some(({ isRemote }) => !isRemote);
+    if (isDue) this.#learnMs = nowMs + LEARN_MS;
+    this.#replies = isDue ? [] : all;
+    return isDue ? all : [];
+  }
+
+  #findUnprobed(): readonly HostId[] {
+    const probed = new Set([...this.hosts.read, ...this.#baseline.pairs.map(({ target }) => target)]);
+    return this.hosts.pinged.filter((host) => !probed.has(host));
+  }
+
   #reload(): void {
     const { folder, fleet, onChange } = this.#parts;
     const stamp = folder.wantedStamp();
@@ -110,22 +143,23 @@ export class BaselineKeeper {
     if (baseline === null) return;
     fleet.reload();
     this.#use(baseline);
+    this.#replies = [];
+    this.#joined = this.#findUnprobed();
     onChange(say.accepted);
   }
 
-  /** Runs wait until all hosts that they changed answer. */
+  /** Runs wait until all hosts that they changed answer, except those of other shards that never have. */
   #beginAdopting(ended: readonly KnownRun[], received: ReadonlyMap<HostId, Heard>): void {
-    const logins = loginsOf(this.#parts.fleet.fleet());
-    const awake = logins.filter((host) => received.get(host)?.kind !== "silent");
+    const { own, read } = this.hosts;
+    const known = new Set(this.#baseline.hosts.map(({ id }) => id));
+    const awake = read.filter((host) => received.get(host)?.kind !== "silent");
     const isReady = ended.every(({ hosts }) =>
-      hosts.every((host) => awake.includes(host) || !logins.includes(host)),
+      hosts.every((host) => awake.includes(host) || !(own.has(host) || known.has(host))),
     );
     const runs = isReady ? ended : [];
-    const newcomers = awake.filter(
-      (host) => received.has(host) && !this.#baseline.hosts.some(({ id }) => id === host),
-    );
+    const newcomers = awake.filter((host) => received.has(host) && !known.has(host));
     const unread = findUnreadIpv6(this.#baseline, received);
-    if (runs.length + newcomers.length + unread.length === 0) return;
+    if (runs.length + newcomers.length + unread.length + this.#joined.length === 0) return;
     this.#isAdopting = true;
     void this.#adopt(awake, runs, newcomers, unread).finally(() => {
       this.#isAdopting = false;
@@ -138,8 +172,8 @@ export class BaselineKeeper {
     newcomers: readonly HostId[],
     unread: readonly HostId[],
   ): Promise<void> {
-    const { fleet, clock, onChange } = this.#parts;
-    const fresh = await fleet.read(awake);
+    const { fleet, shard, clock, onChange } = this.#parts;
+    const fresh = await fleet.read(awake, shard);
     if (this.#isStopped) return;
     this.#retryMs = clock.monotonicMs() + RETRY_MS;
     if (!fresh.ok) return this.#complain(say.notAdopted(fresh.error.message));
@@ -151,22 +185,21 @@ export class BaselineKeeper {
     this.#attempt(() => {
       // The operator may have accepted a state meanwhile.
       this.#reload();
+      const targets = new Set(fresh.value.pairs.map(({ target }) => target));
+      const joined = this.#joined.filter((host) => targets.has(host));
+      this.#joined = [];
+      if (runs.length + newcomers.length + unread.length + joined.length === 0) return;
       const takings = [
         ...runs.map(({ announcement }) => takingRun(announcement)),
-        takingHosts(newcomers),
+        takingHosts([...newcomers, ...joined]),
         takingIpv6(unread),
       ];
       const changed = runs.flatMap(({ announcement }) => announcement.ipv6);
       const state = withKnownIpv6(fresh.value, this.#baseline, changed);
       const merge = (baseline: Baseline, taking: Taking): Baseline => mergeBaseline(baseline, state, taking);
       const sinceMs = Math.max(this.#baseline.sinceMs, ...runs.map(({ endedMs }) => endedMs ?? 0));
-      onChange(
-        say.adopted(
-          runs.map(({ announcement }) => announcement.run),
-          newcomers,
-          unread,
-        ),
-      );
+      const names = runs.map(({ announcement }) => announcement.run);
+      onChange(say.adopted(names, newcomers, unread, joined));
       this.#keep({ ...takings.reduce(merge, this.#baseline), sinceMs });
     });
   }
@@ -178,7 +211,7 @@ export class BaselineKeeper {
   }
 
   #use(baseline: Baseline): void {
-    this.#baseline = withinFleet(baseline, this.#parts.fleet.fleet());
+    this.#baseline = withinFleet(baseline, this.#parts.fleet.fleet(), this.hosts);
     this.#ring = buildRing(this.#baseline.pairs.filter(this.#parts.isAsked));
   }
 
@@ -195,16 +228,4 @@ export class BaselineKeeper {
     if (text !== this.#trouble) this.#parts.onTrouble(text);
     this.#trouble = text;
   }
-}
-
-/** Drops anything that was removed from the fleet file. */
-function withinFleet(baseline: Baseline, fleet: Fleet): Baseline {
-  const logins = new Set(loginsOf(fleet));
-  const virtual = fleet.clusters.flatMap(({ vip }) => (vip === null ? [] : [formatIp(vip)]));
-  const targets = new Set([...fleet.hosts.map(({ id }) => id), ...virtual]);
-  return {
-    ...baseline,
-    hosts: baseline.hosts.filter(({ id }) => logins.has(id)),
-    pairs: baseline.pairs.filter(({ from, target }) => logins.has(from) && targets.has(target)),
-  };
 }

@@ -14,7 +14,7 @@ import {
   usageFailure,
 } from "#output/terminal/index.js";
 import { acceptState } from "./accept.js";
-import { readDuration, readKinds, readList, readListen, readPeers } from "./read-options.js";
+import { readDuration, readKinds, readList, readListen, readPeers, readShard } from "./read-options.js";
 import { renderAccepted, renderEvent, renderStatus } from "./render-watch.js";
 import { silenceWatch, unsilenceWatch, watchStatus } from "./silence.js";
 import { type WatchPlace, watch } from "./watch.js";
@@ -23,6 +23,7 @@ interface PlaceOptions {
   readonly fleet?: string;
   readonly tree?: string;
   readonly state?: string;
+  readonly shard?: string;
 }
 
 interface DaemonOptions extends PlaceOptions, HostOptions {
@@ -55,13 +56,18 @@ export function registerWatch(program: Command, context: CommandContext): void {
       "Runs until stopped. In each round, every host probes some of its peers, and its state is compared with the baseline. The baseline is the state at the first start; `apply` and `watch accept` update it. Changes nothing on hosts, and needs no root there.",
     );
   addHostOptions(addSelectionOptions(command).option(...TREE))
+    .addOption(shardOption("watch the I-th of N parts of the fleet, such as 1/4"))
     .option("--interval <time>", "the time between rounds", "5s")
     .option("--peers <number>", "how many peers probe each host in a round", "10")
     .option("--full-every <time>", "how often to probe all pairs", "5m")
     .option("--no-tcp", "skip the cluster's TCP ports")
     .option("--ignore <words>", "ignore drift of these interfaces, addresses and settings (comma-separated)")
-    .option("--listen <[address:]port>", "serve Prometheus metrics at this address", "127.0.0.1:19600")
-    .option("--no-listen", "do not serve metrics")
+    .option(
+      "--listen <[address:]port>",
+      "serve Prometheus metrics and a live report at this address",
+      "127.0.0.1:19600",
+    )
+    .option("--no-listen", "serve neither")
     .addOption(
       new Option(
         "--webhook <url>",
@@ -89,6 +95,7 @@ function registerParts(parent: Command, context: CommandContext): void {
       (own) => refuseOthers(parent, own),
     );
   addHostOptions(part("accept", "make the current state the baseline").option(...TREE))
+    .addOption(shardOption("the shard whose baseline is replaced"))
     .option("--snapshot <dir>", "use this snapshot instead of connecting to hosts")
     .option("--hosts <names>", "only these hosts (comma-separated)")
     .action((_, command: Command) => runAccept(command.optsWithGlobals(), context));
@@ -102,13 +109,19 @@ function registerParts(parent: Command, context: CommandContext): void {
     const ended = orFail(await unsilenceWatch(readPlace(command.optsWithGlobals())));
     await context.print(`Ended ${plural(ended.length, "silence")}.\n`);
   });
-  part("status", "show firing alerts and silences").action(async (_, command: Command) => {
-    const options = command.optsWithGlobals<DaemonOptions>();
-    const status = orFail(await watchStatus(readPlace(options)));
-    if (status.pid === null) context.exitWith(EXIT.unknown);
-    else if (status.alarms.some(({ isSilenced }) => !isSilenced)) context.exitWith(EXIT.refused);
-    await context.print(renderStatus(status));
-  });
+  part("status", "show firing alerts and silences")
+    .addOption(shardOption("the shard to show"))
+    .action(async (_, command: Command) => {
+      const options = command.optsWithGlobals<DaemonOptions>();
+      const status = orFail(await watchStatus(readPlace(options)));
+      if (status.pid === null) context.exitWith(EXIT.unknown);
+      else if (status.alarms.some(({ isSilenced }) => !isSilenced)) context.exitWith(EXIT.refused);
+      await context.print(renderStatus(status));
+    });
+}
+
+function shardOption(help: string): Option {
+  return new Option("--shard <I/N>", help).env("POINTSMAN_SHARD");
 }
 
 function refuseOthers(parent: Command, own: Command): void {
@@ -129,6 +142,7 @@ function readPlace(options: PlaceOptions): WatchPlace {
   return {
     source: { kind: "fleet", file, tree: options.tree ?? null, nix: "never" },
     stateFolder: stateFolder(options),
+    ...(options.shard !== undefined && { shard: readShard(options.shard) }),
   };
 }
 
@@ -185,6 +199,7 @@ const EXAMPLES = `
 Examples:
   pointsman watch
   pointsman watch --listen 10.0.0.5:19600 --json
+  pointsman watch --shard 2/4 --listen 19602
   pointsman watch silence 2h --hosts node-3 --why "new cable"
   pointsman watch accept --hosts node-3
 

@@ -1,6 +1,7 @@
 import { type CollectReach, collectSnapshot, openReachTo } from "#hosts/collect/index.js";
 import { askHost, measurePairs } from "#hosts/probe/index.js";
 import { err, type Failure, type Fleet, ok, type Result, roleOf } from "#model/index.js";
+import { hostsOfShard, type Shard } from "#monitor/watch/index.js";
 import { type FleetSource, loadFleet } from "#workspace/index.js";
 import { attemptWatch } from "./attempt-watch.js";
 import { say } from "./messages.js";
@@ -10,16 +11,18 @@ import { ScanReader } from "./scan-reader.js";
 import { SCAN_SCRIPT } from "./scan-script.js";
 import { Sessions } from "./sessions.js";
 
-/** The number of pairs grows quadratically, and all are kept. */
-const MOST_HOSTS = 250;
+/** The number of pairs grows quadratically, and all are kept. Shards differ in size, so the limit is above their usual one. */
+const USUAL_HOSTS = 250;
+const MOST_HOSTS = 320;
 const SCAN_MS = 15_000;
 
-/** Reads a fleet file for a watch. */
-export function loadWatchedFleet(file: string): Result<Fleet, Failure> {
+function loadWatchedFleet(file: string, shard: Shard | undefined): Result<Fleet, Failure> {
   const loaded = loadFleet(file);
   if (!loaded.ok) return loaded;
   const { fleet } = loaded.value;
-  return fleet.hosts.length > MOST_HOSTS ? err(say.tooManyHosts(fleet.hosts.length, MOST_HOSTS)) : ok(fleet);
+  const { own, total } = hostsOfShard(fleet, shard);
+  const shards = Math.max(Math.ceil(total / USUAL_HOSTS), (shard?.count ?? 1) + 1);
+  return own.size > MOST_HOSTS ? err(say.tooManyHosts(own.size, MOST_HOSTS, shards)) : ok(fleet);
 }
 
 /** Sets up the transport to a fleet's hosts without contacting any. The caller closes it. */
@@ -27,15 +30,16 @@ export function openFleet(
   source: FleetSource,
   reach: CollectReach,
   clock: WatchClock,
+  shard?: Shard,
 ): Result<WatchedFleet, Failure> {
-  const loaded = loadWatchedFleet(source.file);
+  const loaded = loadWatchedFleet(source.file, shard);
   if (!loaded.ok) return loaded;
   let fleet = loaded.value;
   let reader = new ScanReader(fleet.clusters);
   const first = openReachTo(fleet, reach);
   if (!first.ok) return first;
   const newest = (): Fleet => {
-    const again = loadWatchedFleet(source.file);
+    const again = loadWatchedFleet(source.file, shard);
     return again.ok ? again.value : fleet;
   };
   const sessions = new Sessions({ first: first.value, reach, hosts: newest, clock });
@@ -56,13 +60,15 @@ export function openFleet(
       return answer.ok ? reader.read(host, lens, answer.value.stdout) : err(answer.error.why);
     },
     measure: (pairs) => measurePairs(sessionOf, pairs),
-    read: async (hosts) => {
+    read: async (hosts, part) => {
       const nowMs = clock.nowMs();
       const collected = await collectSnapshot({ sessionOf, hosts, segments: fleet.segments });
       const [one] = collected.hosts;
+      if (part !== undefined && hostsOfShard(fleet, part).own.size === 0)
+        return ok({ sinceMs: nowMs, hosts: [], pairs: [] });
       if (collected.hosts.every(({ outcome }) => outcome === "not-reached"))
         return err(say.nobodyAnswers(one));
-      return attemptWatch(async () => wantCollected(collected, source, nowMs));
+      return attemptWatch(async () => wantCollected(collected, source, nowMs, part));
     },
     close: () => sessions.close(),
   });

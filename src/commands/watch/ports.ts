@@ -4,6 +4,7 @@ import type {
   BaselinePair,
   Lens,
   RunAnnouncement,
+  Shard,
   Sight,
   WatchReading,
 } from "#monitor/watch/index.js";
@@ -28,7 +29,7 @@ export interface WatchedFleet {
   readonly look: (host: HostId, lens: Lens) => Promise<Result<Sight, string>>;
   readonly measure: (pairs: readonly BaselinePair[]) => Promise<readonly WatchReading[]>;
   /** Builds a baseline from the current state of these hosts. */
-  readonly read: (hosts: readonly HostId[]) => Promise<Result<Baseline, Failure>>;
+  readonly read: (hosts: readonly HostId[], shard?: Shard) => Promise<Result<Baseline, Failure>>;
   readonly close: () => Promise<void>;
 }
 

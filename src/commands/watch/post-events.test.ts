@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { ALERT_KINDS, type Alarm } from "#monitor/watch/index.js";
+import { ALERT_KINDS, type Alarm, type Shard } from "#monitor/watch/index.js";
 import { FakeFleet } from "../../../test/watch/fake-fleet.js";
 import { type Post, postEvents } from "./post-events.js";
 import { Recorder } from "./recorder.js";
@@ -21,7 +21,7 @@ const ALERT: Alarm = {
 };
 
 /** Returns a function that posts, and returns the alerts that arrived. */
-async function openReceiver() {
+async function openReceiver(shard?: Shard) {
   let alerts: { labels: { alertname: string; kind: string; severity: string }; endsAt: string }[] = [];
   const server = createServer(async (request, response) => {
     alerts = JSON.parse(Buffer.concat(await request.toArray()).toString());
@@ -30,7 +30,7 @@ async function openReceiver() {
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   const url = `alertmanager+http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const post = postEvents({ url, fleet: "home", clock: { nowMs: () => 0 }, intervalMs: 5000 });
+  const post = postEvents({ url, fleet: "home", shard, clock: { nowMs: () => 0 }, intervalMs: 5000 });
   return (...given: Parameters<Post>) => post(...given).then(() => alerts.splice(0));
 }
 
@@ -49,6 +49,11 @@ describe("The alerts of a watch", () => {
       expect(rules.find((rule) => rule.startsWith(alertname))).toMatch(
         new RegExp(`["|]${kind}["|].*severity: ${severity}`, "s"),
       );
+  });
+
+  it("name their shard", async () => {
+    const post = await openReceiver({ index: 2, count: 4 });
+    expect(await post([], [ALERT])).toMatchObject([{ labels: { shard: "2" } }]);
   });
 
   it("end with the labels they began with, when cleared or silenced, unless they have fired again", async () => {

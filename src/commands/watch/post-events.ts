@@ -7,7 +7,7 @@ import {
   RENEWALS_MISSED,
 } from "#apply/webhook/index.js";
 import { few } from "#model/text/index.js";
-import type { Alarm, AlarmKind, WatchEvent } from "#monitor/watch/index.js";
+import type { Alarm, AlarmKind, Shard, WatchEvent } from "#monitor/watch/index.js";
 import type { WatchClock } from "./ports.js";
 import { renderEvent } from "./render-watch.js";
 
@@ -18,6 +18,7 @@ export type Post = (events: readonly WatchEvent[], open: readonly Alarm[]) => Pr
 export interface PostingWatch {
   readonly url: string;
   readonly fleet: string;
+  readonly shard?: Shard | undefined;
   readonly clock: Pick<WatchClock, "nowMs">;
   /** Alerts are renewed at most once a round. */
   readonly intervalMs: number;
@@ -43,10 +44,23 @@ export function postEvents(watch: PostingWatch): Post {
     ];
     const present: Notice = { json: null, lines: [], severity: "info", alerts };
     const notices = [...events.map((event) => noticeOf(event, watch.fleet)), present];
-    const { count, failed } = await postNotices(notices, watch);
+    const { count, failed } = await postNotices(
+      notices.map((notice) => withShard(notice, watch)),
+      watch,
+    );
     if (failed === null) sent = new Set(firing.map(({ key }) => key));
     return { count: Math.min(count, events.length), failed };
   };
+}
+
+/** Several shards may raise an alert with the same key, and none may resolve that of another. */
+function withShard(notice: Notice, { shard }: PostingWatch): Notice {
+  if (shard === undefined) return notice;
+  const alerts = notice.alerts.map((alert) => ({
+    ...alert,
+    labels: { ...alert.labels, shard: String(shard.index) },
+  }));
+  return { ...notice, alerts };
 }
 
 function noticeOf(event: WatchEvent, fleet: string): Notice {

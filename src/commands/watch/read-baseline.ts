@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { CollectedSnapshot } from "#hosts/collect/index.js";
-import { type Failure, loginsOf, ok, type Result } from "#model/index.js";
-import { type Baseline, buildBaseline } from "#monitor/watch/index.js";
+import { type Failure, type HostId, loginsOf, ok, type Result } from "#model/index.js";
+import { type Baseline, buildBaseline, type Shard } from "#monitor/watch/index.js";
 import { type FleetSource, loadSnapshot, openNetwork } from "#workspace/index.js";
 
 /** Builds a baseline from a snapshot directory. */
@@ -11,14 +11,15 @@ export function wantSnapshot(
   directory: string,
   fleet: FleetSource,
   nowMs: number,
+  shard?: Shard,
 ): Result<Baseline, Failure> {
-  const state = loadSnapshot(directory);
-  if (!state.ok) return state;
+  const collected = listCollected(directory);
+  if (!collected.ok) return collected;
   const network = openNetwork({ kind: "live", directory, fleet });
   if (!network.ok) return network;
   const logins = network.value.fleet === null ? [] : loginsOf(network.value.fleet);
-  const read = logins.filter((host) => (state.value.snapshot.hosts.get(host)?.addresses.length ?? 0) > 0);
-  return ok(buildBaseline(network.value, read, nowMs));
+  const read = logins.filter((host) => collected.value.includes(host));
+  return ok(buildBaseline(network.value, read, nowMs, shard));
 }
 
 /**
@@ -29,6 +30,7 @@ export function wantCollected(
   { files }: CollectedSnapshot,
   fleet: FleetSource,
   nowMs: number,
+  shard?: Shard,
 ): Result<Baseline, Failure> {
   const directory = mkdtempSync(join(tmpdir(), "pointsman-watch-"));
   try {
@@ -36,8 +38,17 @@ export function wantCollected(
       mkdirSync(dirname(join(directory, name)), { recursive: true });
       writeFileSync(join(directory, name), text);
     }
-    return wantSnapshot(directory, fleet, nowMs);
+    return wantSnapshot(directory, fleet, nowMs, shard);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
+}
+
+/** Returns only names, so that a large snapshot is not in memory twice. */
+function listCollected(directory: string): Result<readonly HostId[], Failure> {
+  const state = loadSnapshot(directory);
+  if (!state.ok) return state;
+  return ok(
+    [...state.value.snapshot.hosts].flatMap(([id, { addresses }]) => (addresses.length > 0 ? id : [])),
+  );
 }

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
-import { ALERT_KINDS, type AlarmKind } from "#monitor/watch/index.js";
+import { ALERT_KINDS, type AlarmKind, type Shard } from "#monitor/watch/index.js";
 import { usageFailure } from "#output/terminal/index.js";
-import type { ListenAddress } from "./serve-metrics.js";
+import type { ListenAddress } from "./listener.js";
 
 const UNIT_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
@@ -27,6 +27,16 @@ export function readPeers(text: string): number {
   throw usageFailure(
     `Expected a positive integer for \`--peers\`, found \`${text}\`.`,
     "Write how many peers probe each host in a round, such as `10`.",
+  );
+}
+
+/** The `I/N` of `--shard`. */
+export function readShard(text: string): Shard {
+  const [, index = 0, count = 0] = /^(\d{1,4})\/(\d{1,4})$/.exec(text)?.map(Number) ?? [];
+  if (index >= 1 && index <= count) return { index, count };
+  throw usageFailure(
+    `Expected I/N with I from 1 to N for \`--shard\`, found \`${text}\`.`,
+    "For two processes, pass `1/2` to one and `2/2` to the other.",
   );
 }
 

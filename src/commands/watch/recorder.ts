@@ -3,8 +3,10 @@ import { RENEW_MS } from "#apply/webhook/index.js";
 import { tryParseJson } from "#model/index.js";
 import {
   type Counts,
+  formatShard,
   type News,
   NO_STANDING,
+  type Shard,
   type WatchEvent,
   type WatchMemory,
   type WatchStanding,
@@ -17,6 +19,7 @@ import type { WatchFolder } from "./watch-folder.js";
 /** Where events go. */
 export interface RecorderParts {
   readonly folder: WatchFolder;
+  readonly shard?: Shard | undefined;
   readonly clock: WatchClock;
   readonly post: Post | null;
   readonly onEvent: (event: WatchEvent) => void;
@@ -69,8 +72,9 @@ export class Recorder {
     const { clock, post, onEvent } = this.#parts;
     const { seq, unwritten, outbox, standing: old } = this.#memory;
     const at = new Date(clock.nowMs()).toISOString();
+    const origin = this.#parts.shard && { shard: formatShard(this.#parts.shard) };
     const events = news.map(
-      (one, index): WatchEvent => ({ schemaVersion: 1, seq: seq + index + 1, at, ...one }),
+      (one, index): WatchEvent => ({ schemaVersion: 1, seq: seq + index + 1, at, ...origin, ...one }),
     );
     const loud = post === null ? [] : events.filter(({ silenced }) => silenced !== true);
     this.#memory = {

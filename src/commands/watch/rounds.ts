@@ -1,4 +1,4 @@
-import { groupBy, loginsOf, tryRead } from "#model/index.js";
+import { groupBy, tryRead } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import {
   type Baseline,
@@ -9,6 +9,7 @@ import {
   isThere,
   type Lens,
   mentions,
+  ONLY_SHARD,
   ROUND_BUCKETS,
   type Silence,
   type WatchView,
@@ -76,8 +77,8 @@ export class Rounds {
 
   /** Resolves soon after the signal. Later responses are dropped, because the hosts' sessions are being closed. */
   async run(signal: AbortSignal, firstState: string | null): Promise<void> {
-    const { recorder, fleet, pace } = this.#parts;
-    const summary = say.started(fleet.fleet(), pace.intervalMs);
+    const { recorder, fleet, pace, shard } = this.#parts;
+    const summary = say.started(fleet.fleet(), pace.intervalMs, shard);
     recorder.record([{ event: "start", fleet: fleet.fleet().name, summary }]);
     if (firstState !== null) recorder.record([{ event: "wanted", summary: firstState }]);
     this.#signal = signal;
@@ -104,7 +105,7 @@ export class Rounds {
 
   /** The round does not wait for a host that was silent. */
   #deal(nowMs: number): { readonly awaited: readonly Promise<void>[]; readonly isBehind: boolean } {
-    const { fleet, pace, recorder } = this.#parts;
+    const { pace, recorder } = this.#parts;
     const { heard } = this.#lanes;
     const round = this.#round;
     const isFull = nowMs - this.#fullMs >= pace.fullEveryMs;
@@ -112,7 +113,7 @@ export class Rounds {
     const red = recorder.standing.red.map(({ id }) => id);
     const chosen = choosePairs(this.#keeper.ring, { round, peers: pace.peers, isFull, red });
     const lenses = new Map(this.#keeper.wanted.hosts.map(({ id, lens }) => [id, lens]));
-    const lanes = loginsOf(fleet.fleet()).map((host) => {
+    const lanes = this.#keeper.hosts.read.map((host) => {
       const pairs = (chosen.get(host) ?? []).filter((pair) => isThere(pair, heard));
       const isSilent = heard.get(host)?.kind === "silent";
       const done = this.#lanes.begin(host, { round, lens: lenses.get(host) ?? NO_LENS, pairs });
@@ -142,7 +143,7 @@ export class Rounds {
   }
 
   #evaluator(): void {
-    const { fleet, clock, pace, recorder, version } = this.#parts;
+    const { fleet, clock, pace, recorder, version, shard = ONLY_SHARD } = this.#parts;
     const { heard, blind } = this.#lanes;
     const readings = this.#lanes.takeReadings();
     for (const { observed } of readings) this.#probes[observed] += 1;
@@ -151,9 +152,8 @@ export class Rounds {
     this.#lanes.noteOverdue(this.#round);
     const runs = this.#keeper.refresh(heard, readings);
     const { name, clusters, segments } = fleet.fleet();
-    const hosts = loginsOf(fleet.fleet());
-    this.#lanes.keepOnly(hosts);
-    const { wanted, ring } = this.#keeper;
+    const { wanted, ring, hosts } = this.#keeper;
+    this.#lanes.keepOnly(hosts.read);
     const known = { round: this.#round, nowMs: clock.nowMs(), hosts, clusters, heard, blind, readings };
     const question = {
       ...known,
@@ -169,6 +169,7 @@ export class Rounds {
     const counts: Counts = { ...this.#lengths, probes: this.#probes, failures: recorder.failures };
     this.view = {
       fleet: name,
+      shard,
       version,
       question,
       standing,

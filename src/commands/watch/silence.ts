@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { lockHolder } from "#apply/prepare/index.js";
-import { err, type Failure, ok, type Result } from "#model/index.js";
+import { err, type Failure, InputError, ok, type Result } from "#model/index.js";
 import type { Alarm, AlarmKind, Silence } from "#monitor/watch/index.js";
+import { loadFleet } from "#workspace/index.js";
 import { findStranger } from "./accept.js";
 import { attemptWatch } from "./attempt-watch.js";
 import { say } from "./messages.js";
-import { loadWatchedFleet } from "./open-fleet.js";
 import { SYSTEM_CLOCK } from "./system-clock.js";
 import type { WatchPlace } from "./watch.js";
 import { WatchFolder } from "./watch-folder.js";
@@ -31,7 +31,7 @@ export interface WatchStatus {
   readonly silences: readonly Silence[];
 }
 
-/** Silences alerts for a period, whether a watch is running now or starts later. */
+/** Silences alerts for a period, whether a watch is running now or starts later. It applies to all shards that share the state directory. */
 export function silenceWatch(request: SilenceRequest): Promise<Result<Silence, Failure>> {
   const { forMs, hosts, kinds, why } = request;
   return inFolder(request, hosts, (folder, nowMs) => {
@@ -55,28 +55,33 @@ export function unsilenceWatch(place: WatchPlace): Promise<Result<readonly Silen
 
 /** The status that a watch last saved. Contacts no host. */
 export function watchStatus(place: WatchPlace): Promise<Result<WatchStatus, Failure>> {
-  return inFolder(place, [], (folder, nowMs, fleet) => ({
-    fleet,
-    folder: folder.path,
-    pid: lockHolder(folder.lock)?.pid ?? null,
-    alarms: folder.readMemory()?.standing.alarms.open ?? [],
-    silences: folder.readSilences(nowMs),
-  }));
+  return inFolder(place, [], (folder, nowMs, fleet) => {
+    const refusal =
+      folder.checkShard() ?? (folder.wantedStamp() === null ? say.noWatch(fleet, folder.path) : null);
+    if (refusal !== null) throw new InputError(refusal);
+    return {
+      fleet,
+      folder: folder.path,
+      pid: lockHolder(folder.lock)?.pid ?? null,
+      alarms: folder.readMemory()?.standing.alarms.open ?? [],
+      silences: folder.readSilences(nowMs),
+    };
+  });
 }
 
 /** If no watch has ever run here, the state directory is the wrong one, and a silence in it would have no effect. */
 function inFolder<T>(
-  { source, stateFolder, clock = SYSTEM_CLOCK }: WatchPlace,
+  { source, stateFolder, shard, clock = SYSTEM_CLOCK }: WatchPlace,
   hosts: readonly string[],
   work: (folder: WatchFolder, nowMs: number, fleet: string) => T,
 ): Promise<Result<T, Failure>> {
   return attemptWatch(async () => {
-    const fleet = loadWatchedFleet(source.file);
+    const fleet = loadFleet(source.file);
     if (!fleet.ok) return fleet;
-    const { name } = fleet.value;
-    const folder = new WatchFolder(stateFolder, name);
-    const refusal =
-      folder.wantedStamp() === null ? say.noWatch(name, folder.path) : findStranger(fleet.value, hosts);
+    const { name } = fleet.value.fleet;
+    const folder = new WatchFolder(stateFolder, name, shard);
+    const isUnused = folder.wantedStamp() === null && folder.listShards().length === 0;
+    const refusal = isUnused ? say.noWatch(name, folder.path) : findStranger(fleet.value.fleet, hosts);
     return refusal === null ? ok(work(folder, clock.nowMs(), name)) : err(refusal);
   });
 }

@@ -1,36 +1,56 @@
 import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { lockFolderOf, makeFolder, replaceFile, unlessMissing } from "#apply/prepare/index.js";
+import { lockFolderOf, lockHolder, makeFolder, replaceFile, unlessMissing } from "#apply/prepare/index.js";
 import { type Failure, InputError } from "#model/index.js";
 import {
   type Baseline,
+  formatShard,
   parseBaseline,
   parseMemory,
   parseSilence,
   renderBaseline,
   renderMemory,
   renderSilence,
+  type Shard,
   type Silence,
   type WatchMemory,
 } from "#monitor/watch/index.js";
 import { say } from "./messages.js";
 
-/** The files of a watch: `<state>/<fleet>/watch/`. A damaged file throws an `InputError`; a disk failure throws its own error. */
+/** The files of a watch: `<state>/<fleet>/watch/`. A shard has a subdirectory, and shares only the silences. A damaged file throws an `InputError`; a disk failure throws its own error. */
 export class WatchFolder {
   readonly path: string;
   readonly events: string;
   readonly lock: string;
+  readonly #root: string;
   readonly #baseline: string;
   readonly #memory: string;
   readonly #silences: string;
 
-  constructor(stateFolder: string, fleet: string) {
-    this.path = join(dirname(lockFolderOf(stateFolder, fleet)), "watch");
+  constructor(stateFolder: string, fleet: string, shard?: Shard) {
+    this.#root = join(dirname(lockFolderOf(stateFolder, fleet)), "watch");
+    this.path = shard === undefined ? this.#root : join(this.#root, `shard-${shard.index}-of-${shard.count}`);
     this.events = join(this.path, "events.ndjson");
     this.lock = join(this.path, "lock");
     this.#baseline = join(this.path, "wanted.json");
     this.#memory = join(this.path, "memory.json");
-    this.#silences = join(this.path, "silences");
+    this.#silences = join(this.#root, "silences");
+  }
+
+  /** The shards that have used this state directory. */
+  listShards(): readonly (Shard & { readonly isRunning: boolean })[] {
+    return (unlessMissing(() => readdirSync(this.#root)) ?? []).flatMap((name) => {
+      const [, index, count] = /^shard-(\d+)-of-(\d+)$/.exec(name)?.map(Number) ?? [];
+      if (index === undefined || count === undefined) return [];
+      return { index, count, isRunning: lockHolder(join(this.#root, name, "lock")) !== null };
+    });
+  }
+
+  /** A failure if `--shard` was forgotten: shards are running, and nothing reads these files. */
+  checkShard(): Failure | null {
+    if (this.path !== this.#root || lockHolder(this.lock) !== null) return null;
+    const running = this.listShards().filter(({ isRunning }) => isRunning);
+    return running.length === 0 ? null : say.otherShards(running.map(formatShard));
   }
 
   /** A string that changes whenever the baseline is written; null if there is no baseline. */

@@ -582,7 +582,7 @@ describe("Metrics", () => {
     expect(plain).toContain('pointsman_probe_reachable_ratio{src="h4"} 0.75\n');
     expect(plain).toContain('pointsman_vip_holders{cluster="home"} 1\n');
     expect((await fetch(url, { method: "POST" })).status).toBe(405);
-    expect((await fetch(new URL("/", url))).status).toBe(404);
+    expect((await fetch(new URL("/other", url))).status).toBe(404);
     await stop();
   });
 

@@ -5,14 +5,16 @@ import {
   type HostId,
   hasRole,
   isIpv6Read,
+  loginsOf,
   type Snapshot,
   tellOwners,
 } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp, type Ip, parseIp } from "#model/ip/index.js";
 import { formatProbe, type ProbedPair } from "#model/probes/index.js";
 import { type ExpectedPair, expectIpv6, expectPairs, type VerifyScope } from "#monitor/verify/index.js";
 import { type Network, nodeAddressesIn } from "#simulate/boot/index.js";
 import { type Facts, factsOf } from "./facts.js";
+import { hostsOfShard, type Shard } from "./shard.js";
 import { type Lens, lensOf, steadyPart } from "./steady-part.js";
 import { watchedViews } from "./watched-views.js";
 
@@ -34,6 +36,8 @@ export interface BaselinePair extends ProbedPair<Ip> {
   readonly expected: "delivered" | "lost" | "open";
   /** The address belongs to the pod network, a VPN or an IPv6 router, and is not probed while its host lacks it. */
   readonly isOwned: boolean;
+  /** The target belongs to another shard, and this one has not read it. */
+  readonly isRemote?: true;
 }
 
 /** The baseline that a watch compares against. */
@@ -49,13 +53,21 @@ export interface Baseline {
 const GATEWAYS = ["pod-gateway", "pod-bridge", "mesh-vpn"] as const;
 
 /**
- * Builds the baseline from this network, in which the hosts in `read` have reported their state. Expected probe results come from the
- * simulator.
+ * Builds the baseline from this network, in which the hosts in `answered` have reported their state. Expected probe results come from the
+ * simulator. A shard keeps only its part.
  */
-export function buildBaseline(network: Network, read: readonly HostId[], sinceMs: number): Baseline {
+export function buildBaseline(
+  network: Network,
+  answered: readonly HostId[],
+  sinceMs: number,
+  shard?: Shard,
+): Baseline {
+  const { read, senders, targets, remote } = splitHosts(network, answered, shard);
   const clusters = network.fleet?.clusters ?? [];
   const snapshot = tellOwners(network.snapshot, clusters);
-  const seen = [...snapshot.hosts.values()].map((host) => ({ host, lens: lensOf(network, host) }));
+  const seen = targets
+    .flatMap((id) => snapshot.hosts.get(id) ?? [])
+    .map((host) => ({ host, lens: lensOf(network, host) }));
   const asked = new Map(
     seen.flatMap(({ host, lens }) => watchedViews(host).flatMap((view) => askedAddresses(view, lens))),
   );
@@ -65,8 +77,8 @@ export function buildBaseline(network: Network, read: readonly HostId[], sinceMs
     clusters,
     hasPorts: true,
     nodeAddressOf: (host) => (snapshot.hosts.has(host) ? (nodeAddressesIn(network, host)[0] ?? null) : null),
-    senders: read,
-    targets: [...snapshot.hosts.keys()],
+    senders,
+    targets,
   };
   const pairs = expectPairs(scope);
   return {
@@ -82,13 +94,57 @@ export function buildBaseline(network: Network, read: readonly HostId[], sinceMs
       })),
     pairs: [pairs, pairsOfIpv6(scope, pairs)]
       .flatMap((own) => withFullSize(own, snapshot))
-      .flatMap((pair) => wantPair(pair, asked, virtual)),
+      .flatMap((pair) => wantPair(pair, asked, virtual))
+      .concat(remote.flatMap((target) => pingRemote(network, senders, target))),
   };
 }
 
 /** The unique id of a pair. */
 export function pairId({ from, to, probe }: ProbedPair<Ip>): string {
   return `${from} ${formatIp(to)} ${formatProbe(probe)}`;
+}
+
+function splitHosts(
+  { fleet, snapshot }: Network,
+  answered: readonly HostId[],
+  shard: Shard | undefined,
+): Readonly<Record<"read" | "senders" | "targets" | "remote", readonly HostId[]>> {
+  const all = [...snapshot.hosts.keys()];
+  if (fleet === null) return { read: answered, senders: answered, targets: all, remote: [] };
+  const hosts = hostsOfShard(fleet, shard);
+  const read = answered.filter((id) => hosts.read.includes(id));
+  const unread = new Set(loginsOf(fleet).filter((id) => !hosts.own.has(id) && !read.includes(id)));
+  return {
+    read,
+    senders: read.filter((id) => hosts.own.has(id)),
+    targets: all.filter((id) => !unread.has(id)),
+    remote: hosts.pinged.filter((id) => unread.has(id)),
+  };
+}
+
+/** The address comes from the host's files or from its `ssh:`. That is only a hint, so nothing is expected until a ping is answered. */
+function pingRemote(network: Network, senders: readonly HostId[], target: HostId): readonly BaselinePair[] {
+  const login = network.fleet?.hosts
+    .find(({ id }) => id === target)
+    ?.ssh?.split("@")
+    .at(-1);
+  const stated = configuredAddresses(network.snapshot.hosts.get(target) ?? { addresses: [] })
+    .filter(
+      ({ scope, origin, link }) => scope === "global" && origin === undefined && !hasRole(link, ...GATEWAYS),
+    )
+    .map(({ ip }) => ip);
+  const to = nodeAddressesIn(network, target)[0] ?? stated[0] ?? parseIp(login ?? "");
+  if (to === null) return [];
+  const probe = { kind: "echo" } as const;
+  return senders.map((from) => ({
+    from,
+    to,
+    probe,
+    expected: "open",
+    target,
+    isOwned: false,
+    isRemote: true,
+  }));
 }
 
 /** Each address, and whether other software manages it. */

@@ -4,12 +4,13 @@ import { type Alarm, type Alerts, reviseAlerts } from "./alerts.js";
 import { isAnnounced, type RunAnnouncement } from "./announcement.js";
 import type { BaselinePair } from "./baseline.js";
 import type { News } from "./event.js";
-import { findInState, type StateQuestion } from "./find-in-state.js";
+import { findInState, isHolder, type StateQuestion } from "./find-in-state.js";
 import type { WatchFinding } from "./finding.js";
 import { say } from "./messages.js";
 import { findInFlows, type RedPair, reviseRed } from "./red-pairs.js";
 import type { WatchReading } from "./revise-baseline.js";
 import type { Ring } from "./ring.js";
+import type { ShardHosts } from "./shard.js";
 import type { Heard } from "./sight.js";
 import { isSilencedBy, type Silence } from "./silence.js";
 
@@ -35,8 +36,7 @@ export const NO_STANDING: WatchStanding = {
 export interface RoundQuestion extends Omit<StateQuestion, "open"> {
   readonly round: number;
   readonly nowMs: number;
-  /** The hosts that are asked. */
-  readonly hosts: readonly HostId[];
+  readonly hosts: ShardHosts;
   readonly ring: Ring;
   /** The readings since the last evaluation. */
   readonly readings: readonly WatchReading[];
@@ -62,9 +62,10 @@ export function evaluateRound(
   };
   const red = reviseRed(before.red, question.readings, pairOf);
   const open = new Set(before.alarms.open.map(({ key }) => key));
+  const flows = findInFlows(red, pairOf);
   const findings = [
-    ...findInState({ ...question, open }),
-    ...findInFlows(red, pairOf),
+    ...findInState({ ...question, open }).filter((finding) => isOfShard(finding, question, flows)),
+    ...flows,
     ...findBlind(question),
   ];
   const silences = question.silences.filter(({ untilMs }) => untilMs > nowMs);
@@ -91,6 +92,24 @@ export function isThere({ isOwned, target, to }: BaselinePair, heard: ReadonlyMa
   return last?.kind !== "seen" || last.sight.network.addresses.has(formatIp(to));
 }
 
+/** A shard reports what involves its own hosts, and what no other shard may see. */
+function isOfShard(
+  { kind, key, id, hosts: named }: WatchFinding,
+  { hosts, heard }: RoundQuestion,
+  flows: readonly WatchFinding[],
+): boolean {
+  // These name neither the host with the ARP entry, nor every node that misses CoreDNS.
+  if (kind === "arp" || (kind === "component" && id === "coredns")) return true;
+  if (!named.some((host) => hosts.own.has(host))) return false;
+  if (kind !== "vip" || hosts.read.length === hosts.total) return true;
+  // As long as the address answers, a host that is not read may have it.
+  const address = key.slice("vip:".length);
+  return (
+    flows.some(({ flow }) => flow?.address === address) ||
+    [...heard.values()].some((last) => last.kind === "seen" && isHolder(last.sight, address))
+  );
+}
+
 function findBlind({ blind, heard }: RoundQuestion): readonly WatchFinding[] {
   return [...blind].flatMap(([host, { round, why }]) => {
     if (why === null || heard.get(host)?.kind !== "seen") return [];
@@ -103,7 +122,7 @@ function findBlind({ blind, heard }: RoundQuestion): readonly WatchFinding[] {
 /** Red pairs already persist while their sender is silent. A host that has left the fleet is not waited for. */
 function lookedAt(alert: Alarm, { round, hosts, heard, blind }: RoundQuestion): number | null {
   let oldest = round;
-  for (const host of alert.kind === "flow" ? [] : hosts.filter((one) => alert.hosts.includes(one))) {
+  for (const host of alert.kind === "flow" ? [] : hosts.read.filter((one) => alert.hosts.includes(one))) {
     const last = heard.get(host);
     const asked = alert.kind === "probe" ? blind.get(host) : last;
     if (last?.kind !== "seen" || asked === undefined) return null;
@@ -140,7 +159,7 @@ function reviseBoots(
 ): { readonly boots: WatchStanding["boots"]; readonly news: readonly News[] } {
   const boots = new Map<string, string>();
   const news: News[] = [];
-  for (const host of hosts) {
+  for (const host of hosts.read.filter((one) => hosts.own.has(one))) {
     const [last, old = ""] = [heard.get(host), before.get(host)];
     const id = last?.kind === "seen" && last.sight.bootId !== "" ? last.sight.bootId : old;
     boots.set(host, id);

@@ -34,6 +34,7 @@ export const eventSchema = z
     key: z.string().exactOptional().describe("Shared by all events of one alert, or of one silence."),
     kind: z.enum(ALERT_KINDS).exactOptional(),
     fleet: z.string().exactOptional().describe("For `start`: the name of the fleet."),
+    shard: z.string().exactOptional().describe("With `--shard`: its value. Each shard has its own `seq`."),
     hosts: z.array(z.string()).exactOptional(),
     summary: z.string(),
     details: z.array(z.string()).exactOptional().describe("What is wrong, one line each; at most 50."),

@@ -1,7 +1,7 @@
 /**
  * What a watch probes in a round, and which results raise an alert.
  *
- * For: the baseline, the ring of peers, findings, alerts, silences, and the texts of events and metrics.
+ * For: the baseline, shards, the ring of peers, findings, alerts, silences, and the texts of events and metrics.
  * Not for: querying hosts, timing, files and sockets (`commands/watch`).
  * Law: an alert opens and clears only on evidence, so a silent host clears none; state managed by pods and daemons is not compared.
  */
@@ -38,7 +38,7 @@ export {
 } from "./facts.js";
 export { mentions, type WatchFinding } from "./finding.js";
 export { say as sayOfWatch } from "./messages.js";
-export { type Counts, metricsOf, ROUND_BUCKETS, type WatchView } from "./metrics.js";
+export { type Counts, countHosts, metricsOf, ROUND_BUCKETS, type WatchView } from "./metrics.js";
 export { type MetricFamily, type MetricsFormat, renderMetrics } from "./metrics-text.js";
 export { isRed } from "./red-pairs.js";
 export {
@@ -50,9 +50,11 @@ export {
   takingHosts,
   takingIpv6,
   type WatchReading,
+  withinFleet,
   withKnownIpv6,
 } from "./revise-baseline.js";
 export { buildRing, choosePairs, type Ring } from "./ring.js";
+export { formatShard, hostsOfShard, ONLY_SHARD, type Shard, type ShardHosts } from "./shard.js";
 export { type Heard, type NetworkSight, networkSightOf, type Sight } from "./sight.js";
 export type { Silence } from "./silence.js";
 export type { Lens } from "./steady-part.js";

@@ -1,10 +1,13 @@
-import { groupBy } from "#model/index.js";
+import { cached, groupBy } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import type { RoundQuestion, WatchStanding } from "./evaluate-round.js";
 import { isHolder, membersOf } from "./find-in-state.js";
-import type { WatchFinding } from "./finding.js";
+import { mentions, type WatchFinding } from "./finding.js";
 import type { MetricFamily, MetricSample } from "./metrics-text.js";
+import type { Ring } from "./ring.js";
+import type { Shard } from "./shard.js";
 import type { Sight } from "./sight.js";
+import { isSilencedBy } from "./silence.js";
 
 /** The upper bounds of the round duration buckets, in seconds. */
 export const ROUND_BUCKETS = [0.1, 0.25, 0.5, 1, 2.5, 5, 10] as const;
@@ -23,6 +26,7 @@ export interface Counts {
 /** A watch as of its last evaluation. */
 export interface WatchView {
   readonly fleet: string;
+  readonly shard: Shard;
   readonly version: string;
   readonly question: RoundQuestion;
   readonly standing: WatchStanding;
@@ -43,6 +47,7 @@ export function metricsOf(view: WatchView): readonly MetricFamily[] {
     gauge("build_info", "The version of Pointsman and the name of the fleet.", [
       [{ version: view.version, fleet: view.fleet }, 1],
     ]),
+    ...shardMetrics(view),
     ...alertMetrics(view),
     ...hostMetrics(view),
     ...clusterMetrics(view),
@@ -50,12 +55,59 @@ export function metricsOf(view: WatchView): readonly MetricFamily[] {
   ];
 }
 
+/** The hosts of the fleet, by how closely this shard watches them. */
+export function countHosts({
+  hosts,
+  wanted,
+  ring,
+}: RoundQuestion): Readonly<Record<"own" | "sampled" | "pinged" | "unprobed", number>> {
+  const own = hosts.own.size;
+  const sampled = wanted.hosts.filter(({ id }) => !hosts.own.has(id)).length;
+  const pinged = cached(
+    REMOTE,
+    ring,
+    () => new Set([...ring.remote.values()].flat().map(({ target }) => target)).size,
+  );
+  return { own, sampled, pinged, unprobed: hosts.total - own - sampled - pinged };
+}
+
+const REMOTE = new WeakMap<Ring, number>();
+
 function gauge(name: string, help: string, samples: readonly MetricSample[]): MetricFamily {
   return { name, type: "gauge", help, samples };
 }
 
 function counter(name: string, help: string, samples: readonly MetricSample[]): MetricFamily {
   return { name, type: "counter", help, samples };
+}
+
+function shardMetrics(view: WatchView): readonly MetricFamily[] {
+  const { fleet, shard, question } = view;
+  const labels = { fleet, shard: String(shard.index) };
+  return [
+    gauge("shards", "The number of shards that this one expects.", [[labels, shard.count]]),
+    gauge(
+      "shard_hosts",
+      "The hosts of the fleet, by how closely this shard watches them.",
+      Object.entries(countHosts(question)).map(([scope, count]) => [{ ...labels, scope }, count]),
+    ),
+    gauge(
+      "floating_address",
+      "Floating addresses that this shard cannot compare with all hosts.",
+      question.hosts.read.length < question.hosts.total ? listFloating(view).slice(0, MOST_SERIES) : [],
+    ),
+  ];
+}
+
+/** Only Prometheus sees the holders in all shards. */
+function listFloating({ fleet, question }: WatchView): readonly MetricSample[] {
+  return [...sightsOf(question)].flatMap(([node, { network }]) =>
+    question.silences.some((one) => isSilencedBy(one, { kind: "duplicate", hosts: [node] }))
+      ? []
+      : [...network.addresses]
+          .filter(([address, place]) => place === "moving" && !mentions(address, question.ignored))
+          .map(([address]): MetricSample => [{ fleet, address, node }, 1]),
+  );
 }
 
 function alertMetrics({ standing, findings, question }: WatchView): readonly MetricFamily[] {
@@ -103,8 +155,13 @@ function alertMetrics({ standing, findings, question }: WatchView): readonly Met
   ];
 }
 
-function sightsOf({ heard }: RoundQuestion): ReadonlyMap<string, Sight> {
-  return new Map([...heard].flatMap(([host, last]) => (last.kind === "seen" ? [[host, last.sight]] : [])));
+/** Only of its own hosts, so that the series of shards add up. */
+function sightsOf({ heard, hosts }: RoundQuestion): ReadonlyMap<string, Sight> {
+  return new Map(
+    [...heard].flatMap(([host, last]) =>
+      last.kind === "seen" && hosts.own.has(host) ? [[host, last.sight]] : [],
+    ),
+  );
 }
 
 function hostMetrics({ question, findings, incoming }: WatchView): readonly MetricFamily[] {
@@ -112,8 +169,9 @@ function hostMetrics({ question, findings, incoming }: WatchView): readonly Metr
   const asked = groupBy([...question.ring.turns.values()].flat(), ([first]) => first?.from);
   const lost = findings.flatMap(({ flow }) => (flow?.expected === "delivered" ? [flow] : []));
   const missed = groupBy(lost, ({ from }) => from);
-  const reachable = question.hosts.flatMap((src): readonly MetricSample[] => {
-    const all = asked.get(src)?.length ?? 0;
+  const reachable = question.hosts.read.flatMap((src): readonly MetricSample[] => {
+    const remote = question.ring.remote.get(src)?.filter(({ expected }) => expected === "delivered") ?? [];
+    const all = (asked.get(src)?.length ?? 0) + remote.length;
     const failing = new Set(missed.get(src)?.map(({ to }) => to)).size;
     return all === 0 || !sights.has(src) || typeof question.blind.get(src)?.why === "string"
       ? []
@@ -125,7 +183,9 @@ function hostMetrics({ question, findings, incoming }: WatchView): readonly Metr
   const pairs = [...groupBy(question.ring.byId.values(), ({ expected }) => expected)].map(
     ([expected, own]): MetricSample => [{ expected }, own.length],
   );
-  const up = [...question.heard.keys()].map((node): MetricSample => [{ node }, Number(sights.has(node))]);
+  const up = [...question.heard.keys()]
+    .filter((node) => question.hosts.own.has(node))
+    .map((node): MetricSample => [{ node }, Number(sights.has(node))]);
   return [
     gauge("host_up", "Whether the state of a host could be read.", up),
     gauge("probe_reachable_ratio", "The share of its peers that a host reaches with all probes.", reachable),
@@ -149,7 +209,9 @@ function clusterMetrics({ question }: WatchView): readonly MetricFamily[] {
   const clusters = question.clusters
     .map((cluster) => ({
       cluster: cluster.name,
-      states: membersOf(cluster, question.wanted).map((host) => stateOf(sights.get(host))),
+      states: membersOf(cluster, question.wanted)
+        .filter((host) => question.hosts.own.has(host))
+        .map((host) => stateOf(sights.get(host))),
     }))
     .filter(({ states }) => states.length > 0);
   const members = clusters.flatMap(({ cluster, states }) =>

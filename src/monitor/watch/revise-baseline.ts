@@ -1,8 +1,9 @@
-import { groupBy, type HostId } from "#model/index.js";
-import { type Ip, isIPv6 } from "#model/ip/index.js";
+import { type Fleet, groupBy, type HostId, loginsOf } from "#model/index.js";
+import { formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
 import type { MeasuredPair } from "#model/probes/index.js";
 import { type Baseline, type BaselineHost, type BaselinePair, pairId } from "./baseline.js";
 import { findAllDifferences, type WatchDifference } from "./facts.js";
+import type { ShardHosts } from "./shard.js";
 import type { Heard } from "./sight.js";
 import { hasDynamicSubnet, isOfIpv6 } from "./watched-views.js";
 
@@ -16,10 +17,11 @@ export interface Taking {
 
 /** All of these hosts, and the probes from and to them. */
 export function takingHosts(hosts: readonly string[]): Taking {
+  const names = new Set(hosts);
   return {
-    host: (host) => hosts.includes(host),
+    host: (host) => names.has(host),
     fact: () => false,
-    pair: ({ from, target }) => hosts.includes(from) || hosts.includes(target),
+    pair: ({ from, target }) => names.has(from) || names.has(target),
   };
 }
 
@@ -116,6 +118,21 @@ function mergeHost(old: BaselineHost, fresh: BaselineHost | undefined, taking: T
   if (!isIpv6Read) return { ...old, facts: Object.fromEntries(facts) };
   const stated = [...new Set([...old.lens.stated, ...fresh.lens.stated.filter((ip) => ip.includes(":"))])];
   return { ...old, facts: Object.fromEntries(facts), lens: { ...old.lens, stated }, isIpv6Read };
+}
+
+/** Drops anything that was removed from the fleet file, or is not this shard's. */
+export function withinFleet(baseline: Baseline, fleet: Fleet, { own, read, pinged }: ShardHosts): Baseline {
+  const logins = new Set(loginsOf(fleet));
+  const virtual = fleet.clusters.flatMap(({ vip }) => (vip === null ? [] : [formatIp(vip)]));
+  const devices = fleet.hosts.flatMap(({ id }) => (logins.has(id) ? [] : id));
+  const [near, remote] = [new Set([...read, ...devices, ...virtual]), new Set<string>(pinged)];
+  return {
+    ...baseline,
+    hosts: baseline.hosts.filter(({ id }) => read.includes(id)),
+    pairs: baseline.pairs.filter(
+      ({ from, target, isRemote }) => own.has(from) && (isRemote ? remote : near).has(target),
+    ),
+  };
 }
 
 /** A probe and its result. */

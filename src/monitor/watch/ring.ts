@@ -6,6 +6,8 @@ export interface Ring {
   readonly byId: ReadonlyMap<string, BaselinePair>;
   /** For each target, the probes expected to be delivered, by sender, starting with the sender after the target. */
   readonly turns: ReadonlyMap<string, readonly (readonly BaselinePair[])[]>;
+  /** For each sender, its pings to the hosts of other shards that are not read. */
+  readonly remote: ReadonlyMap<HostId, readonly BaselinePair[]>;
 }
 
 /** The parameters of a round. */
@@ -22,7 +24,7 @@ export interface RoundChoice {
 
 /** Orders the senders of each target as a ring of their names. */
 export function buildRing(pairs: readonly BaselinePair[]): Ring {
-  const working = pairs.filter(({ expected }) => expected === "delivered");
+  const working = pairs.filter(({ expected, isRemote }) => expected === "delivered" && !isRemote);
   const turns = [...groupBy(working, ({ target }) => target)].map(([target, own]) => {
     const senders = [...groupBy(own, ({ from }) => from)].sort(([a], [b]) => (a < b ? -1 : 1));
     const ordered = [
@@ -31,23 +33,31 @@ export function buildRing(pairs: readonly BaselinePair[]): Ring {
     ];
     return [target, ordered.map(([, probes]) => probes)] as const;
   });
-  return { byId: new Map(pairs.map((pair) => [pairId(pair), pair])), turns: new Map(turns) };
+  const remote = groupBy(
+    pairs.filter(({ isRemote }) => isRemote),
+    ({ from }) => from,
+  );
+  return { byId: new Map(pairs.map((pair) => [pairId(pair), pair])), turns: new Map(turns), remote };
 }
 
 /**
  * The pairs that each host probes in a round. A target with n senders is probed by min(n, peers) of them per round, and the next round
  * continues where this one ends, so any ceil(n / peers) consecutive rounds cover every pair. In a full mesh, each host also probes that
- * many targets.
+ * many targets. It pings as many remote hosts in turn, even in a full round: all at once could overflow its neighbour table.
  */
 export function choosePairs(
-  { byId, turns }: Ring,
+  { byId, turns, remote }: Ring,
   { round, peers, isFull, red }: RoundChoice,
 ): ReadonlyMap<HostId, readonly BaselinePair[]> {
-  const chosen = new Set(isFull ? byId.values() : []);
-  for (const senders of turns.values()) {
-    for (let step = 0; step < Math.min(peers, senders.length); step += 1)
-      for (const pair of senders[(round * peers + step) % senders.length] ?? []) chosen.add(pair);
-  }
+  const chosen = new Set(isFull ? [...byId.values()].filter(({ isRemote }) => !isRemote) : []);
+  const inTurn = <T>(all: readonly T[], turn: number): readonly T[] => {
+    const start = (turn * peers) % all.length;
+    const rest = all.slice(start, start + peers);
+    return [...rest, ...all.slice(0, Math.min(start, peers - rest.length))];
+  };
+  for (const senders of turns.values()) for (const pair of inTurn(senders, round).flat()) chosen.add(pair);
+  for (const pair of [...remote.values()].flatMap((pings, place) => inTurn(pings, round + place)))
+    chosen.add(pair);
   for (const id of red) {
     const pair = byId.get(id);
     if (pair !== undefined) chosen.add(pair);

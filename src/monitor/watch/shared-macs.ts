@@ -72,7 +72,9 @@ function findForeignEntries(
 
 /** The baseline also knows the addresses of hosts that the fault has cut off. */
 function findOwners({ pairs }: Baseline): ReadonlyMap<string, string> {
-  const all = pairs.flatMap(({ to, target, isOwned }) => (isOwned ? [] : [[formatIp(to), target] as const]));
+  const all = pairs.flatMap(({ to, target, isOwned, isRemote }) =>
+    isOwned || isRemote ? [] : [[formatIp(to), target] as const],
+  );
   return new Map(all.filter(([address, target]) => address !== target));
 }
 

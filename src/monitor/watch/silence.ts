@@ -13,7 +13,10 @@ export interface Silence {
 }
 
 /** Whether a silence covers this finding. A quorum involves all its hosts, so silencing one does not hide its loss. */
-export function isSilencedBy({ hosts, kinds }: Silence, finding: WatchFinding): boolean {
+export function isSilencedBy(
+  { hosts, kinds }: Silence,
+  finding: Pick<WatchFinding, "kind" | "hosts">,
+): boolean {
   if (kinds.length > 0 && !kinds.includes(finding.kind)) return false;
   const isNamed = (host: string): boolean => hosts.includes(host);
   if (hosts.length === 0) return true;

@@ -58,6 +58,7 @@ const baselineSchema = z.object({
       target: z.string(),
       expected: z.enum(["delivered", "lost", "open"]),
       isOwned: z.boolean(),
+      isRemote: z.literal(true).exactOptional(),
     }),
   ),
 });

@@ -1,5 +1,6 @@
 import { number } from "../document/words.js";
 import type { StoredDiagnosis } from "../subjects/parse-diagnosis.js";
+import type { ReportedEvent } from "../subjects/parse-watch.js";
 import type { Subjects } from "../subjects/subjects.js";
 import { badFlows, compare, type FlowSet, MEASURED, type ShownFlow } from "./flow-set.js";
 
@@ -18,14 +19,7 @@ export function findReportedFlows({ diagnosis, watch }: Subjects): readonly Flow
       .flatMap(({ event, silenced, flows }) => (event !== "clear" && !silenced ? flows : []))
       .map((flow) => [`${flow.from} ${flow.address} ${flow.probe}`, flow]),
   );
-  const lost = [...alarmed.values()].map(
-    ({ expected, ...flow }): ShownFlow => ({
-      ...flow,
-      count: 1,
-      fates: [expected, expected === "lost" ? "delivered" : "lost"],
-      tone: "bad",
-    }),
-  );
+  const lost = [...alarmed.values()].map(showAlerted);
   return [
     {
       title: "Symptoms",
@@ -38,6 +32,11 @@ export function findReportedFlows({ diagnosis, watch }: Subjects): readonly Flow
       basis: "This combines all alerts, so the flows may have failed at different times.",
     },
   ].flatMap((set) => (set.flows.length === 0 ? [] : [{ ...set, label: MEASURED }]));
+}
+
+/** A flow whose result is the opposite of what a watch expects. */
+export function showAlerted({ expected, ...flow }: ReportedEvent["flows"][number]): ShownFlow {
+  return { ...flow, count: 1, fates: [expected, expected === "lost" ? "delivered" : "lost"], tone: "bad" };
 }
 
 /** The model predicts the losses of a broken state. If there is a diagnosis, the flows among its symptoms are expected to work here too. */
