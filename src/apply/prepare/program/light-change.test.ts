@@ -1,5 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { RunPolicy, RunProgram } from "#apply/engine/index.js";
+import {
+  type RunPolicy,
+  type RunProgram,
+  renderEntry,
+  sealEntry,
+  verifyJournal,
+} from "#apply/engine/index.js";
 import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
 import { clusterOf, programOf, readyBetween } from "../../../../test/run/sketched-run.js";
 
@@ -47,6 +53,11 @@ describe("A change", () => {
   ])("of %s keeps the full waits", (_, changed) => {
     const { light, phases, policy } = build(changed);
     expect([light, phases[0]?.gate.settleSeconds, policy.logWatchSeconds]).toEqual([undefined, 5, 120]);
+  });
+
+  it("that is light can be read back from its journal", () => {
+    const entry = sealEntry(null, { kind: "begin", by: "me", program: build({ near: GATEWAY }) }, "");
+    expect(verifyJournal(renderEntry(entry))).toEqual({ ok: true, value: [entry] });
   });
 
   it("keeps a log watch that the operator has set, even to the default", () => {
