@@ -38,8 +38,11 @@ groups:
           description: "The watch does not answer; see its journal."
 
       # Service discovery forgets a deleted pod, so `up` does not show that it is gone.
+      # The second line keeps the alert while the remaining shards miss a scrape.
       - alert: PointsmanShardMissing
-        expr: max by (fleet) (pointsman_shards) - count by (fleet) (group by (fleet, shard) (pointsman_shards)) > 0
+        expr: |
+          max by (fleet) (pointsman_shards) - count by (fleet) (group by (fleet, shard) (pointsman_shards)) > 0
+          or max by (fleet) (last_over_time(pointsman_shards[2m])) unless on (fleet) pointsman_shards
         for: 1m
         labels:
           severity: critical

@@ -38,13 +38,13 @@ tests:
       - { series: 'pointsman_watch_failures_total{what="webhook"}', values: 0 1x39 }
     promql_expr_test:
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 15m, exp_samples: [] }
-  - name: a shard is missed if it vanishes, or if another runs twice instead
+  - name: a shard is missed if it vanishes, even if the other misses a scrape, or if another runs twice instead
     interval: 30s
     input_series:
       - { series: 'up{job="pointsman-watch"}', values: 1x20 }
       - { series: 'pointsman_shards{fleet="whole",shard="1"}', values: 2x20 }
       - { series: 'pointsman_shards{fleet="whole",shard="2"}', values: 2x20 }
-      - { series: 'pointsman_shards{fleet="half",shard="1"}', values: 2x20 }
+      - { series: 'pointsman_shards{fleet="half",shard="1"}', values: 2x4 stale 2x9 }
       - { series: 'pointsman_shards{fleet="half",shard="2"}', values: 2 stale }
       - { series: 'pointsman_shards{fleet="twice",shard="1",instance="a"}', values: 2x20 }
       - { series: 'pointsman_shards{fleet="twice",shard="1",instance="b"}', values: 2x20 }
