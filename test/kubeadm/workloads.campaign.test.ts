@@ -73,6 +73,23 @@ describe("On a real cluster, the gates", () => {
     expect(report).toMatch(/Service\s+.?default\/web.?\s+from\s+a\s+pod/);
   });
 
+  it("roll back a gateway that makes a pod unready half a minute later", { timeout: 400_000 }, async () => {
+    // 10.10.0.1, as the kernel prints it.
+    const readinessProbe = {
+      exec: { command: ["grep", "01000A0A", "/proc/net/route"] },
+      failureThreshold: 4,
+    };
+    const image = "localhost/lab/busybox:1";
+    const containers = [{ name: "late", image, command: ["sleep", "1000"], readinessProbe }];
+    const spec = { nodeName: "w1", hostNetwork: true, terminationGracePeriodSeconds: 1, containers };
+    await site.kubectl(`run late --image ${image} --overrides '${JSON.stringify({ spec })}'`);
+    await site.kubectl("wait --for condition=Ready pod/late --timeout 60s");
+    await plan({ hosts: "role=node", gateway: "10.10.0.2" });
+    const said = await site.sh(`${APPLY}-late --health-timeout 30 2>&1`, 4);
+    expect(said).toContain("default/late");
+    await site.kubectl("delete pod late");
+  });
+
   it("measure each kind of workload traffic in a proved run", async () => {
     await plan({ hosts: "role=node", gateway: "10.10.0.2" });
     await site.sh(APPLY);

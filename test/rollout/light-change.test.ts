@@ -47,9 +47,9 @@ describe("A light change", () => {
     [
       "after the full watch if the logs show errors",
       { logs: { kind: "unhealthy", what: ["lost leader"] } },
-      130,
+      120,
     ],
-    ["after the watch that the operator has set", { given: { logWatchSeconds: 30 } }, 40],
+    ["after the watch that the operator has set", { given: { logWatchSeconds: 30 } }, 30],
   ])("is done %s", async (_, story, least) => {
     const { kind, seconds } = await run(story);
     expect(kind).toBe("done");

@@ -64,9 +64,10 @@ export async function awaitLastingHealth(run: RunContext): Promise<string | null
   const { light } = run.program;
   const startedMs = run.ports.clock.monotonicMs();
   const isCurrent = light !== undefined && (await awaitHeartbeats(run));
+  const watchedMs = run.ports.clock.monotonicMs() - startedMs;
   const ill = await awaitHealth(run, "forward");
   if (ill !== null) return ill;
-  const hasWatched = await watchLogs(run, isCurrent && light.endsWatchEarly);
+  const hasWatched = await watchLogs(run, watchedMs, isCurrent && light.endsWatchEarly);
   if (!isCurrent) return confirmHealth(run, startedMs);
   return hasWatched ? awaitHealth(run, "forward") : null;
 }
@@ -102,15 +103,16 @@ function hasNewFailure(first: Heartbeats, now: Heartbeats): boolean {
  * Watches the service logs for the time set by the policy, unless they cannot be read. With `endsEarly`, only errors since the start of
  * the run are a reason to. Log messages prove nothing: they are noted, and the cluster and the matrix are measured afterwards.
  *
+ * @param watchedMs the part of that time that has passed already.
  * @returns whether it has waited.
  */
-async function watchLogs(run: RunContext, endsEarly: boolean): Promise<boolean> {
+async function watchLogs(run: RunContext, watchedMs: number, endsEarly: boolean): Promise<boolean> {
   const { health } = run.ports;
   if (run.program.policy.logWatchSeconds === 0) return false;
   const first = await health("logs");
   const isHopeless = first.kind === "not-measured" && first.isHopeless === true;
   const waits = endsEarly ? first.kind === "unhealthy" : !isHopeless;
-  if (waits && !(await waitForLogs(run))) return true;
+  if (waits && !(await waitForLogs(run, watchedMs))) return true;
   const logs = waits ? await health("logs") : first;
   const detail =
     logs.kind === "healthy" ? "nothing" : logs.kind === "unhealthy" ? logs.what.join("; ") : logs.why;
@@ -119,9 +121,9 @@ async function watchLogs(run: RunContext, endsEarly: boolean): Promise<boolean> 
 }
 
 /** Returns false if the operator wants everything rolled back. A stop request ends the watch early, as no gate remains to stop after. */
-async function waitForLogs(run: RunContext): Promise<boolean> {
+async function waitForLogs(run: RunContext, watchedMs: number): Promise<boolean> {
   const { clock, control } = run.ports;
-  const [startedMs, seconds] = [clock.monotonicMs(), run.program.policy.logWatchSeconds];
+  const [startedMs, seconds] = [clock.monotonicMs() - watchedMs, run.program.policy.logWatchSeconds];
   const what = { for: messages.watchingLogs(), reason: "log-watch" } as const;
   if (await waitUntil(run, startedMs + seconds * 1000, what, ["abort", "after-gate"])) return true;
   if (control.wish() === "abort") return false;

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { ACTIVATION_TOOLS, err, type HostId, ok, type Result } from "#model/index.js";
+import type { RunPolicy, RunProgram } from "../terms/run-program.js";
 import type { JournalEntry } from "./entry.js";
 import { noteData } from "./note-fields.js";
 
@@ -144,7 +145,7 @@ const policy = z.object({
   hookSeconds: z.number().exactOptional(),
   gateSeconds: z.number().exactOptional(),
   activationSeconds: z.number().exactOptional(),
-});
+} satisfies Record<keyof RunPolicy, z.ZodType>);
 
 const phasedAddresses = z.array(z.object({ phase: z.int(), address: z.string() }));
 
@@ -178,7 +179,7 @@ const program = z.object({
   light: z.object({ endsWatchEarly: z.boolean() }).exactOptional(),
   fix: z.object({ keepsQuorum: z.boolean() }).exactOptional(),
   stateFolders: z.array(z.object({ host, folder: z.string() })).exactOptional(),
-});
+} satisfies Record<keyof RunProgram, z.ZodType>);
 
 const outcome = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("done") }),
