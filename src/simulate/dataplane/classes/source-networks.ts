@@ -16,7 +16,9 @@ const NONE: readonly Prefix[] = [];
 
 function listNetworks(host: Host): readonly Prefix[] {
   const usable = host.addresses.filter(({ dad }) => dad === undefined);
-  const isOpen = borrowsSources(host, usable);
+  const isOpen =
+    usable.some((one) => usable.some(({ scope, link }) => scope === one.scope && link !== one.link)) &&
+    borrowsSources(host, usable);
   const areRivals = (one: Address, other: Address): boolean =>
     one.scope === other.scope && (isOpen || one.link === other.link);
   return usable.flatMap((one) =>

@@ -1,4 +1,4 @@
-import { type Address, cached, type Host, LOCAL_TABLE, type Route } from "#model/index.js";
+import { type Address, cached, type Host, LOCAL_TABLE, type Route, routesSince } from "#model/index.js";
 import { familyOf, type Ip, isIPv6, isLinkLocalIp, isLoopbackIp, wideBitsOf } from "#model/ip/index.js";
 import type { CompiledHost } from "./compiled-host.js";
 import { anycastRoutesOf } from "./ipv6-anycast.js";
@@ -47,7 +47,12 @@ function eachLocalAddress(stages: readonly CompiledHost[], visit: (address: Ip) 
   let last: Host | null = null;
   for (const { host } of stages) {
     if (host.addresses !== last?.addresses) for (const { ip } of host.addresses) visit(ip);
-    if (host.routes !== last?.routes) cached(ROUTED, host.routes, listRouted).forEach(visit);
+    if (host.routes !== last?.routes)
+      cached(
+        ROUTED,
+        host.routes.length > FEW_ROUTES ? routesSince(last, host) : host.routes,
+        listRouted,
+      ).forEach(visit);
     last = host;
   }
 }
@@ -57,6 +62,9 @@ function isOwnAddress({ table, type, destination }: Route): boolean {
     table === LOCAL_TABLE && type === "local" && destination.length === familyOf(destination.address).bits
   );
 }
+
+/** Up to this many, the cached result is quicker than a comparison with the last stage. */
+const FEW_ROUTES = 64;
 
 const ROUTED = new WeakMap<readonly Route[], readonly Ip[]>();
 
