@@ -6,6 +6,8 @@ import {
   type Neighbour,
   type Operation,
   type Route,
+  routesBeside,
+  soleRouteChange,
 } from "#model/index.js";
 import { formatIp, formatPrefix, networkPart } from "#model/ip/index.js";
 import { linkCommands } from "./link-commands.js";
@@ -81,7 +83,10 @@ interface Entry {
 }
 
 function entryCommands(before: Host, after: Host, names: RouterNames): readonly string[] | null {
-  const [old, now] = [entriesOf(before, names), entriesOf(after, names)];
+  const change = soleRouteChange(before.routes, after.routes);
+  const near = (host: Host): Host =>
+    change ? { ...host, routes: routesBeside(host.routes, change.route) } : host;
+  const [old, now] = [entriesOf(near(before), names), entriesOf(near(after), names)];
   const without = (all: readonly Entry[], others: readonly Entry[]): readonly Entry[] => {
     const known = new Set(others.map(({ values, slot }) => `${slot} ${values}`));
     return all.filter(({ values, slot }) => !known.has(`${slot} ${values}`));

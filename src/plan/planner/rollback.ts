@@ -1,6 +1,15 @@
 import { holdsTarget } from "#model/difference/index.js";
-import { type Address, applyOperation, everyStage, groupBy, type Host, type HostId } from "#model/index.js";
-import { formatIp, IPV6 } from "#model/ip/index.js";
+import {
+  type Address,
+  applyOperation,
+  everyStage,
+  groupBy,
+  type Host,
+  type HostId,
+  isDevice,
+  viewOf,
+} from "#model/index.js";
+import { FAMILIES, formatIp, IPV6 } from "#model/ip/index.js";
 import {
   askPhases,
   type ClaimedBatches,
@@ -224,9 +233,22 @@ function isSame(host: Host, other: Host): boolean {
       return ip === same?.ip && link === same.link && isSecondary === same.isSecondary && dad === same.dad;
     });
   if (host.isInCutover || other.isInCutover) return false;
+  if (isDevice(host) && !FAMILIES.every((family) => hasSameHops(viewOf(host, family), viewOf(other, family))))
+    return false;
   return (
     hasOrder(host.addresses, other.addresses) &&
     hasOrder(host.ipv6?.addresses, other.ipv6?.addresses) &&
     holdsTarget(host, other)
+  );
+}
+
+/** A device goes back in another order than it came, so most of its stages are new. This tells them without listing their differences. */
+function hasSameHops({ routes }: Host, { routes: others }: Host): boolean {
+  return (
+    routes.length === others.length &&
+    routes.every(
+      ({ destination, gateway }, at) =>
+        destination.address === others[at]?.destination.address && gateway === others[at].gateway,
+    )
   );
 }
