@@ -71,7 +71,8 @@ def reconcile():
         assign(service, service["metadata"]["annotations"]["kube-vip.io/loadbalancerIPs"])
     former = announced
     announced = set(map(address_of, cilium + kube_vip + (metallb if find("L2Advertisement") else [])))
-    for ip in former ^ announced:
+    # networkd resets `proxy_ndp` when it configures a link. The real programs do not depend on it.
+    for ip in former | announced:
         if ip and ":" in ip:
             subprocess.check_call(["sysctl", "-qw", "net.ipv6.conf.eth0.proxy_ndp=1", "net.ipv6.neigh.eth0.proxy_delay=0"])
             subprocess.call(["ip", "neigh", "replace" if ip in announced else "del", "proxy", ip, "dev", "eth0"])
