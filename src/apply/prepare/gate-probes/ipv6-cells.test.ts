@@ -7,6 +7,7 @@ import { buildSnapshot } from "../../../../test/fleet-builder.js";
 import { withIpv6 } from "../../../../test/ipv6-builder.js";
 import { planFiles } from "../../../../test/plan-files.js";
 import { makeScratch, writePlan } from "../../../../test/run/incident-plan.js";
+import { readyBetween } from "../../../../test/run/sketched-run.js";
 import { findOtherAddresses } from "../open-hosts.js";
 import { buildRunProgram } from "../program/build-run-program.js";
 import { type ReadyPlan, readReadyPlan } from "../program/ready-plan.js";
@@ -206,4 +207,25 @@ describe("The IPv6 addresses that hosts have and no file lists", () => {
       "b 2001:db8::1": "lost",
     });
   });
+});
+
+it("Two hosts of a large fleet ping each other's advertised addresses, although they are not sampled peers", () => {
+  const fleet = (routes: string[]) =>
+    buildSnapshot(
+      Object.fromEntries(
+        Array.from({ length: 30 }, (_, at) => [
+          `n${at + 10}`,
+          { links: { eth0: { on: "lan", addresses: [`10.0.0.${at + 10}/24`] } }, routes },
+        ]),
+      ),
+    );
+  const ready = readyBetween(fleet([]), fleet(["10.8.0.0/16 via 10.0.0.1"]));
+  const live = withIpv6(fleet([]), {
+    n15: ["addr 2001:db8::a/64 dynamic dev eth0"],
+    n26: ["addr 2001:db8::b/64 dynamic dev eth0"],
+  });
+  expect(probeIpv6(ready, programOf(ready), live)?.baseline).toMatchObject([
+    { from: "n26", to: "2001:db8::a" },
+    { from: "n15", to: "2001:db8::b" },
+  ]);
 });

@@ -112,14 +112,21 @@ function choosePairs(
   const held = groupBy(targets, ({ host }) => host);
   const places = new Map(hosts.map((host, place) => [host, place]));
   const peers = choosePeers(ready, policy);
-  return targets.flatMap((target) => {
-    const askers = [...(peers.get(target.host) ?? [])]
-      .filter(
-        (host) =>
-          places.has(host) &&
-          held.get(host)?.some(({ network }) => target.isPlanned || network === target.network),
-      )
+  const inOrder = (some: Iterable<HostId> = []): readonly HostId[] =>
+    [...new Set(some)]
+      .filter((host) => places.has(host) && held.has(host))
       .sort((a, b) => (places.get(a) ?? 0) - (places.get(b) ?? 0));
+  const neighbours = new Map(
+    [...groupBy(targets, ({ network }) => network)].map(([network, own]) => [
+      network,
+      inOrder(own.map(({ host }) => host)),
+    ]),
+  );
+  return targets.flatMap((target) => {
+    // Peers are chosen by the plan's addresses, so they may have none in an advertised network.
+    const askers = target.isPlanned
+      ? inOrder(peers.get(target.host))
+      : (neighbours.get(target.network) ?? []);
     const start = Math.max(0, askers.indexOf(target.host));
     const inTurn = [...askers.slice(start), ...askers.slice(0, start)];
     const chosen = target.isPlanned ? inTurn : inTurn.slice(1, policy.allPairs ? undefined : PEERS + 1);
