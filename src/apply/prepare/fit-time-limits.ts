@@ -57,7 +57,8 @@ function withPatienceForMany(program: RunProgram): RunProgram {
     ms > policy.requestTimeoutMs;
     ms -= 1000
   ) {
-    const longer = { ...policy, requestTimeoutMs: ms };
+    const confirmMarginSeconds = Math.max(policy.confirmMarginSeconds, ms / 1000);
+    const longer = { ...policy, requestTimeoutMs: ms, confirmMarginSeconds };
     if (deadlineBudget(phases, longer).least <= policy.deadlineSeconds) return { ...program, policy: longer };
   }
   return program;
