@@ -17,6 +17,8 @@ export interface WebhookOptions extends NoticedRun {
 }
 
 const TRIES = 2;
+/** Enough for both tries of the outcome, if the first waits for a lost DNS reply. */
+const GRACE_MS = 12_000;
 const TOO_MANY_REQUESTS = 429;
 
 /** Posts the milestones of a run, in order and in the background. Failures go to `onFailure` and stop nothing. */
@@ -47,7 +49,7 @@ export class Webhook {
 
   /** Waits briefly for the queue, and gives up the rest. If the receiver is behind, the run's outcome overtakes older notices. */
   async settle(): Promise<void> {
-    const { graceMs = 2000 } = this.#options;
+    const { graceMs = GRACE_MS } = this.#options;
     // The journal has no end, as after a full disk.
     if (this.#renewal !== undefined) this.#add(noticeOfEnd("unknown", this.#options));
     clearInterval(this.#renewal);
