@@ -43,7 +43,12 @@ describe("A light change", () => {
     ["at once without Kubernetes", { beats: () => ({ renewals: [] }) }, 0],
     ["when the last node has renewed its Lease", {}, 10],
     ["when the slowest readiness probe has run", { beats: () => ({ probeSeconds: 30 }) }, 30],
-    ["after a minute if that probe is slower", { beats: () => ({ probeSeconds: 600 }) }, 60],
+    ["after the full watch if that probe takes over a minute", { beats: () => ({ probeSeconds: 90 }) }, 120],
+    [
+      "after the full watch if a read of the logs fails",
+      { logs: { kind: "not-measured", why: "timed out" } },
+      120,
+    ],
     [
       "after the full watch if the logs show errors",
       { logs: { kind: "unhealthy", what: ["lost leader"] } },

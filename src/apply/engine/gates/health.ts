@@ -78,12 +78,13 @@ const HEARTBEATS_MS = 60_000;
 /** Between two readings, and for an event to reach the API server. */
 const HEARTBEAT_PAUSE_MS = 1000;
 
-/** Whether, from now on, every node renews its Lease and every readiness probe runs, while no probe fails. */
+/** Whether, from now on, every node renews its Lease and every probe of a pod runs, while none fails. */
 async function awaitHeartbeats(run: RunContext): Promise<boolean> {
   const { clock, heartbeats = async () => null } = run.ports;
   const first = await heartbeats();
   if (first === null) return false;
   if (first.renewals.length === 0) return true;
+  if (first.probeSeconds * 1000 >= HEARTBEATS_MS) return false;
   const endMs = clock.monotonicMs() + HEARTBEATS_MS;
   for (let waitMs = first.probeSeconds * 1000; clock.monotonicMs() < endMs; waitMs = 0) {
     const untilMs = Math.min(endMs, clock.monotonicMs() + waitMs + HEARTBEAT_PAUSE_MS);
@@ -100,8 +101,8 @@ function hasNewFailure(first: Heartbeats, now: Heartbeats): boolean {
 }
 
 /**
- * Watches the service logs for the time set by the policy, unless they cannot be read. With `endsEarly`, only errors since the start of
- * the run are a reason to. Log messages prove nothing: they are noted, and the cluster and the matrix are measured afterwards.
+ * Watches the service logs for the time set by the policy, unless they cannot be read. With `endsEarly`, clean logs since the start of
+ * the run suffice. Log messages prove nothing: they are noted, and the cluster and the matrix are measured afterwards.
  *
  * @param watchedMs the part of that time that has passed already.
  * @returns whether it has waited.
@@ -111,7 +112,7 @@ async function watchLogs(run: RunContext, watchedMs: number, endsEarly: boolean)
   if (run.program.policy.logWatchSeconds === 0) return false;
   const first = await health("logs");
   const isHopeless = first.kind === "not-measured" && first.isHopeless === true;
-  const waits = endsEarly ? first.kind === "unhealthy" : !isHopeless;
+  const waits = !isHopeless && !(endsEarly && first.kind === "healthy");
   if (waits && !(await waitForLogs(run, watchedMs))) return true;
   const logs = waits ? await health("logs") : first;
   const detail =

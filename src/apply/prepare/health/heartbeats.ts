@@ -4,13 +4,15 @@ import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
 import type { HealthBaseline } from "./baseline.js";
 
+const ofProbes = (key: string): string => `{.spec..readinessProbe.${key}} {.spec..livenessProbe.${key}}`;
+
 /** The kubelet reports every failed probe as an `Unhealthy` event (pkg/kubelet/prober/prober.go), long before the pod is unready. */
 const SCRIPT = `
 ${TOOL_PATH}
 ${ASK_KUBECTL}
 list() { fields=$1; shift; ask get "$@" -o "jsonpath={range .items[*]}$fields"'{"\\n"}{end}'; }
 list 'lease,{.metadata.name},{.spec.renewTime}' leases.coordination.k8s.io -n kube-node-lease &&
-  list 'pod,{.metadata.ownerReferences[*].kind},{.spec..readinessProbe.periodSeconds},{.spec..readinessProbe.timeoutSeconds}' pods -A &&
+  list 'pod,{.metadata.ownerReferences[*].kind},${ofProbes("periodSeconds")},${ofProbes("timeoutSeconds")}' pods -A &&
   list 'failed,{.involvedObject.uid},{.count}' events -A --field-selector reason=Unhealthy &&
   echo complete
 `;

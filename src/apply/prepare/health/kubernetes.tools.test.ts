@@ -97,6 +97,7 @@ describe("the cluster health reported by a real API server", () => {
       name: `c${index}`,
       image: "none",
       readinessProbe: { tcpSocket: { port: 80 }, ...times },
+      livenessProbe: { tcpSocket: { port: 80 }, timeoutSeconds: 3 },
     }));
     const renewTime = "2001-01-01T00:00:00.000000Z";
     const metadata = { name: "a", namespace: "kube-node-lease" };
@@ -113,7 +114,7 @@ describe("the cluster health reported by a real API server", () => {
     expect(await beats("a", "b")).toEqual({
       renewals: [renewTime],
       failedProbes: new Map([["u1", 3]]),
-      probeSeconds: 21,
+      probeSeconds: 23,
     });
     expect(await beats("a", "without-lease")).toBeNull();
     await server.write([event("throttled", "Unhealthy", 25)], false);

@@ -48,6 +48,10 @@ describe("A change", () => {
   it.each<[string, Record<string, HostSketch>]>([
     ["an agent's way to its server", { far: { routes: ["default via 10.0.1.2"] } }],
     ["a server's way to its agent", { s: GATEWAY }],
+    [
+      "a route in another table",
+      { near: { routes: ["default via 10.0.0.1", "default via 10.0.0.2 table 100"] } },
+    ],
     ["a prefix length", { near: { links: { e0: link("net0", "10.0.0.11/25") } } }],
     ["ARP settings", { near: { sysctls: { "conf.e0.proxy_arp": 1 } } }],
   ])("of %s keeps the full waits", (_, changed) => {

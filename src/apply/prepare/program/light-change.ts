@@ -1,5 +1,5 @@
 import type { RunPolicy, RunProgram } from "#apply/engine/index.js";
-import { groupBy, type Operation, viewOf } from "#model/index.js";
+import { groupBy, MAIN_TABLE, type Operation, viewOf } from "#model/index.js";
 import { familyOf, parseIp } from "#model/ip/index.js";
 import { findNodes, nodeAddressesOf, nodeAddressOf } from "#model/nodes/index.js";
 import { clustersOf } from "#plan/file/index.js";
@@ -33,9 +33,11 @@ export function shortenIfLight(program: RunProgram, ready: ReadyPlan, given: Par
   return { ...program, phases, light: { endsWatchEarly: given.logWatchSeconds === undefined } };
 }
 
+/** Other tables may serve forwarded or marked packets, which `keepsClusterPaths` does not follow. */
 function isOfRoutes(operation: Operation): boolean {
-  const { kind } = operation.kind === "ipv6" ? operation.operation : operation;
-  return kind.startsWith("route-") || kind === "neighbour-flush";
+  const own = operation.kind === "ipv6" ? operation.operation : operation;
+  if ("route" in own) return own.route.table === MAIN_TABLE;
+  return own.kind.startsWith("route-") || own.kind === "neighbour-flush";
 }
 
 /** Agents are asked only for their way to the servers, so that the work is linear in hosts. */
