@@ -7,23 +7,46 @@ import { growthOf } from "./parts/measure.js";
 
 /**
  * B11: commands end to end on inputs that grow in one dimension, each run once. The growth exponent is that of the CPU time excluding
- * start-up; 1 is linear. `INPUTS=vlans,fleet` selects inputs by name prefix.
+ * start-up; 1 is linear. `planOverCheck` divides the times of those two commands.
+ *
+ * `INPUTS=vlans,fleet` selects inputs and `COMMANDS=check,plan` commands, both by prefix. `SIZES=2000,10000` replaces the sizes.
  */
 const IS_SMOKE = process.env["BENCH_SMOKE"] !== undefined;
 
-const beginnings = process.env["INPUTS"]?.split(",") ?? [""];
 const inputs = IS_SMOKE
   ? LARGE_INPUTS.slice(0, 1).map((input) => ({ ...input, sizes: [10] }))
-  : LARGE_INPUTS.filter(({ name }) => beginnings.some((beginning) => name.startsWith(beginning)));
+  : LARGE_INPUTS.filter(({ name }) => isSelected("INPUTS", name)).map((input) => ({
+      ...input,
+      sizes: process.env["SIZES"]?.split(",").map(Number) ?? input.sizes,
+      commands: input.commands.filter((command) => isSelected("COMMANDS", command)),
+    }));
 const start = timeCommand("--version", tmpdir());
+const results = inputs.flatMap(measure);
 const document = {
   id: "B11",
   bench: "inputs",
   machine: { cpu: cpus()[0]?.model ?? "", cores: cpus().length, node: process.version },
   start,
-  results: inputs.flatMap(measure),
+  results,
+  planOverCheck: inputs.flatMap(({ name }) => divideTimes(name)),
 };
 process.stdout.write(`${JSON.stringify(document, null, 2)}\n`);
+
+function isSelected(/** @type {string} */ variable, /** @type {string} */ name) {
+  return (process.env[variable] ?? "").split(",").some((beginning) => name.startsWith(beginning));
+}
+
+/** A plan that failed has no ratio. */
+function divideTimes(/** @type {string} */ input) {
+  const runsOf = (/** @type {string} */ command) =>
+    results.find((each) => each.input === input && each.command.startsWith(command))?.runs ?? [];
+  return runsOf("plan").flatMap((plan) => {
+    const check = runsOf("check").find(({ size }) => size === plan.size);
+    if (check === undefined || plan.exit !== 0) return [];
+    const ratio = (/** @type {"ms" | "cpuMs"} */ key) => Number((plan[key] / check[key]).toFixed(2));
+    return [{ input, size: plan.size, wall: ratio("ms"), cpu: ratio("cpuMs") }];
+  });
+}
 
 /** @param {import("./fleets/large-inputs.js").LargeInput} input */
 function measure({ name, sizes, write, commands }) {

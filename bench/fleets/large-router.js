@@ -47,6 +47,7 @@ const VLANS_OF_PORT = 4094;
 export const ROUTER_FILES = {
   netplan: { path: "a.yaml", write: netplan },
   networkd: { path: "network", write: networkd },
+  networkmanager: { path: "connections", write: networkmanager },
   ifupdown: { path: "interfaces", write: ifupdown },
   uci: { path: "network", write: uci },
   nixos: { path: "a.nix", write: nixos },
@@ -79,6 +80,22 @@ function networkd(/** @type {Router} */ { vlans, ports, networks }) {
     [`network/20-${name}.network`, `[Match]\nName=${name}\n\n[Network]\nAddress=${ip}/24\n`],
   ]);
   return Object.fromEntries([...ofPorts, ...ofVlans]);
+}
+
+function networkmanager(/** @type {Router} */ { vlans, ports, networks }) {
+  const profile = (/** @type {string} */ name, /** @type {string} */ type, /** @type {string} */ rest) => [
+    `connections/${name}.nmconnection`,
+    `[connection]\nid=${name}\ntype=${type}\ninterface-name=${name}\n\n${rest}\n[ipv6]\nmethod=ignore\n`,
+  ];
+  const manual = (/** @type {string} */ ip) => `[ipv4]\nmethod=manual\naddress1=${ip}/24\n`;
+  const routes = networks.map((network, n) => `route${n + 1}=${network}/24,${GATEWAY}\n`);
+  return Object.fromEntries([
+    profile("eth0", "ethernet", manual("192.0.2.1") + routes.join("")),
+    ...ports.slice(1).map((port) => profile(port, "ethernet", "[ipv4]\nmethod=disabled\n")),
+    ...vlans.map(({ name, id, port, ip }) =>
+      profile(name, "vlan", `[vlan]\nid=${id}\nparent=${port}\n\n${manual(ip)}`),
+    ),
+  ]);
 }
 
 function ifupdown(/** @type {Router} */ { vlans, ports, networks }) {
