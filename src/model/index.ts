@@ -46,7 +46,7 @@ export {
   routesMissingFrom,
 } from "./compare/keys.js";
 export { distinctRoutes, routesBeside, routesSince, soleRouteChange } from "./compare/route-change.js";
-export { differingFields, isSameValue } from "./compare/same-value.js";
+export { differingFields, isSameButSource, isSameValue } from "./compare/same-value.js";
 export { linkOfSysctl, sysctlKeys, sysctlValue } from "./compare/sysctl-value.js";
 export { COMPONENT_NAMES, COMPONENT_STATES, componentOf, type NodeComponent } from "./components.js";
 export {

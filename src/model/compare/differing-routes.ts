@@ -37,10 +37,14 @@ export function differingRoutes(
   }
 }
 
-/** Two stages of a host share most of their routes. Counts those from these places on, without the last slot, which may go on. */
+/** Two states of a host have mostly equal routes. Counts those from these places on, without the last slot, which may go on. */
 function countShared(have: readonly Route[], from: number, want: readonly Route[], to: number): number {
   let count = 0;
-  while (from + count < have.length && have[from + count] === want[to + count]) count += 1;
+  for (; from + count < have.length; count += 1) {
+    const own = have[from + count];
+    const other = want[to + count];
+    if (own !== other && !(own && other && hasSameFields(own, other))) break;
+  }
   const last = count === 0 ? undefined : have[from + count - 1];
   while (last && count > 0 && compareRoutes(have[from + count - 1] ?? last, last) === 0) count -= 1;
   return count;

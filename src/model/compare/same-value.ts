@@ -20,14 +20,15 @@ export function differingFields(
 }
 
 /** Whether `differingFields` is empty. It allocates nothing: a host may have 250,000 routes. */
-export function hasSameFields(a: object, b: object, ignored: ReadonlySet<string> = NONE): boolean {
+export function hasSameFields<T extends object>(a: T, b: T, ignored: ReadonlySet<string> = NONE): boolean {
   if (a === b) return true;
   for (const name in a) {
-    const [one, other] = [fieldOf(a, name), fieldOf(b, name)];
+    const one = a[name];
+    const other = b[name];
     if (one !== other && !ORIGIN.has(name) && !ignored.has(name) && !isSameValue(one, other)) return false;
   }
   for (const name in b) {
-    const isMissing = fieldOf(a, name) === undefined && fieldOf(b, name) !== undefined;
+    const isMissing = a[name] === undefined && b[name] !== undefined;
     if (isMissing && !ORIGIN.has(name) && !ignored.has(name)) return false;
   }
   return true;
@@ -47,9 +48,27 @@ export function isSameValue(a: unknown, b: unknown): boolean {
 }
 
 /** Only a fact has an origin. Below it, `protocol` is a value like any other, such as that of a VLAN. */
-function isSameRecord(a: object, b: object): boolean {
-  for (const name in a) if (!isSameValue(fieldOf(a, name), fieldOf(b, name))) return false;
-  for (const name in b) if (fieldOf(a, name) === undefined && fieldOf(b, name) !== undefined) return false;
+function isSameRecord<T extends object>(a: T, b: T): boolean {
+  for (const name in a) if (!isSameValue(a[name], b[name])) return false;
+  for (const name in b) if (a[name] === undefined && b[name] !== undefined) return false;
+  return true;
+}
+
+/** Whether two values are equal at every depth, apart from where they are written. Lists, maps and sets have the same order. */
+export function isSameButSource(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
+  if (Array.isArray(a))
+    return Array.isArray(b) && a.length === b.length && a.every((item, at) => isSameButSource(item, b[at]));
+  if (a instanceof Map || a instanceof Set)
+    return (b instanceof Map || b instanceof Set) && isSameButSource([...a], [...b]);
+  return hasSameButSource(a, b);
+}
+
+function hasSameButSource<T extends object>(a: T, b: T): boolean {
+  for (const name in a)
+    if (a[name] !== b[name] && name !== "source" && !isSameButSource(a[name], b[name])) return false;
+  for (const name in b) if (!(name in a) && name !== "source" && b[name] !== undefined) return false;
   return true;
 }
 

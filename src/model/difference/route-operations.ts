@@ -80,7 +80,8 @@ function withDifferingRoutes(state: Routed, after: Routed): readonly [Routed, Ro
  * (NetworkManager and ifupdown2 do that).
  */
 function settableRoutes(host: Routed, other: Routed): readonly Route[] {
-  if (host.routes.length === 0) return [];
+  const isStated = ({ protocol, gateway }: Route): boolean => protocol !== "kernel" || gateway !== null;
+  if (host.routes.every(isStated)) return host.routes;
   const others = new Set(other.addresses.map(addressKey));
   const networks = new Set(
     host.addresses
@@ -89,8 +90,7 @@ function settableRoutes(host: Routed, other: Routed): readonly Route[] {
   );
   return host.routes.filter(
     (route) =>
-      route.protocol !== "kernel" ||
-      route.gateway !== null ||
+      isStated(route) ||
       (route.table !== LOCAL_TABLE && networks.has(`${route.link} ${formatPrefix(route.destination)}`)),
   );
 }

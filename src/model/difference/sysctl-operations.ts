@@ -7,6 +7,7 @@ const RESTRICTIVE = /\.(?:rp_filter|arp_ignore|arp_announce|arp_filter|disable_i
 
 /** The sysctls that come before the other commands of a host, or those that come after them. */
 export function changeSysctls(state: Host, after: Host, when: "loosen" | "tighten"): readonly Operation[] {
+  if (state.sysctls === after.sysctls) return [];
   const keys = sysctlKeys(state, after);
   return (state.isIpv6View ? keys.toSorted((a, b) => rankInIpv6(a) - rankInIpv6(b)) : keys).flatMap(
     (key): readonly Operation[] => {

@@ -57,21 +57,22 @@ type Outcome = Route | "error" | null;
 export function lookUpTable(draft: Draft, table: number, query: FibQuery): Outcome {
   const isMerged = (table === MAIN_TABLE || table === LOCAL_TABLE) && !hasCustomRules(draft.rules);
   const tables = isMerged ? [MAIN_TABLE, LOCAL_TABLE] : [table];
-  const routes = routesAround(draft, tables, query.address).filter(
-    (route) =>
-      tables.includes(route.table) &&
-      route.from === undefined &&
-      contains(route.destination, query.address) &&
-      scopeNumber(route.scope) >= query.scope,
-  );
-  routes.sort(
-    (a, b) => b.destination.length - a.destination.length || b.table - a.table || a.metric - b.metric,
-  );
-  for (const route of routes) {
-    if (isDiscard(route.type)) return route.type === "throw" ? null : "error";
-    if (!route.isDead && (query.link === null || query.link === route.link)) return route;
+  const fits = (route: Route): boolean =>
+    tables.includes(route.table) &&
+    route.from === undefined &&
+    contains(route.destination, query.address) &&
+    scopeNumber(route.scope) >= query.scope &&
+    (isDiscard(route.type) || (!route.isDead && (query.link === null || query.link === route.link)));
+  for (const near of routesAround(draft, tables, query.address)) {
+    const [route] = near.filter(fits).sort(byPrecedence);
+    if (route?.type === "throw") return null;
+    if (route !== undefined) return isDiscard(route.type) ? "error" : route;
   }
   return null;
+}
+
+function byPrecedence(a: Route, b: Route): number {
+  return b.destination.length - a.destination.length || b.table - a.table || a.metric - b.metric;
 }
 
 /** The answer of all rules in their order (net/ipv4/fib_rules.c, __fib_lookup), for a packet of the host's own without a source. */

@@ -16,19 +16,23 @@ export function routesTo(
   return near.filter((route) => isSameDestination(route, key));
 }
 
-/** A superset of the routes in these tables that contain the address; those of one prefix are in order. */
-export function routesAround({ routes }: Draft, tables: readonly number[], address: Ip): readonly Route[] {
-  if (!canHalve(routes, compareRoutes)) return routes.list;
-  const found: Route[] = [];
+/** A superset of the routes in these tables that contain the address, in groups with the longest prefixes first. Those of one prefix are in order. */
+export function* routesAround(
+  { routes }: Draft,
+  tables: readonly number[],
+  address: Ip,
+): Generator<readonly Route[]> {
+  if (!canHalve(routes, compareRoutes)) return yield routes.list;
   let last: Ip | null = null;
-  for (let length = 0; length <= familyOf(address).bits; length += 1) {
+  for (let length: number = familyOf(address).bits; length >= 0; length -= 1) {
     const network = networkPart(address, length);
     if (network === last) continue;
     last = network;
+    const found: Route[] = [];
     for (const table of tables)
       for (const route of startingAt(routes.list, table, network)) found.push(route);
+    if (found.length > 0) yield found;
   }
-  return found;
 }
 
 function startingAt(routes: readonly Route[], table: number, address: Ip): readonly Route[] {

@@ -3,6 +3,7 @@ import {
   type ConfigFormat,
   type ConfigurationTree,
   type FleetHost,
+  type HostConfiguration,
   hostEntries,
   placeOnHost,
   sha256Of,
@@ -34,18 +35,28 @@ export function findChangedFiles(before: Network, after: Network): readonly Chan
   const read = names.flatMap((name) => {
     const [was, is] = [old.get(name), young.get(name)];
     const file = is ?? was;
-    if (file === undefined || was?.digest === is?.digest) return [];
+    if (file === undefined || was?.text === is?.text) return [];
     const { host, dialect, path, at } = file;
-    return [{ host, dialect, path, at, before: was?.digest ?? null, after: is?.digest ?? null }];
+    return [
+      {
+        host,
+        dialect,
+        path,
+        at,
+        before: was ? sha256Of(was.text) : null,
+        after: is ? sha256Of(is.text) : null,
+      },
+    ];
   });
   const ofNix = (after.fleet?.hosts ?? [])
     .filter(({ configuration }) => configuration.some(({ dialect }) => dialect === "nixos"))
-    .filter(
-      ({ id }) =>
-        JSON.stringify(before.configurations.get(id)) !== JSON.stringify(after.configurations.get(id)),
-    )
+    .filter(({ id }) => areDifferent(before.configurations.get(id), after.configurations.get(id)))
     .flatMap((host) => findInputsOfNix(host, trees, read));
   return [...read, ...ofNix];
+}
+
+function areDifferent(one?: HostConfiguration, other?: HostConfiguration): boolean {
+  return one?.steps.length !== other?.steps.length || JSON.stringify(one) !== JSON.stringify(other);
 }
 
 /** The files that nix reads values from. */
@@ -88,7 +99,8 @@ export function fileDigest(tree: ConfigurationTree, path: string): string | null
 }
 
 interface ReadFile extends Pick<ChangedFile, "host" | "dialect" | "path" | "at"> {
-  readonly digest: string;
+  /** With its secrets. */
+  readonly text: string;
 }
 
 /**
@@ -115,10 +127,10 @@ export function listHostFiles(host: FleetHost, tree: ConfigurationTree): readonl
     const recording = recordingTree(tree);
     const { loadedFiles } = readFormat(recording, entry);
     for (const path of recording.opened) {
-      const digest = sha256Of(tree.read(path) ?? "");
+      const text = tree.read(path) ?? "";
       const at = placeOnHost(host, entry, { path, isFolder: tree.read(entry.path) === null, loadedFiles });
       if (!files.has(path) || loadedFiles?.has(path))
-        files.set(path, { host: host.id, dialect: entry.dialect, path, at, digest });
+        files.set(path, { host: host.id, dialect: entry.dialect, path, at, text });
     }
   }
   return [...files.values()];

@@ -1,5 +1,7 @@
 import {
   type Address,
+  addressesOfLink,
+  differingRoutes,
   familyOfHost,
   fixedAddresses,
   groupBy,
@@ -55,6 +57,7 @@ function listRemovals(steps: PlannedSteps): readonly Removal[] {
   const ends = listEnds(steps);
   return listMoves(steps).flatMap((moves, index) =>
     moves.flatMap(({ host, first, last }) => {
+      if (first.addresses === last.addresses && first.ipv6?.addresses === last.ipv6?.addresses) return [];
       const goes = (ip: Ip): boolean =>
         has(steps.before.hosts.get(host), ip) && !has(last, ip) && !has(ends.get(host), ip);
       const own = fixedAddresses(first).filter((address) => isOwn(first, address) && goes(address.ip));
@@ -125,7 +128,7 @@ function listFlushed({ stages, operations }: PhaseMove): readonly Address[] {
     if (next === undefined) return [];
     const isFlushed = ({ link, ip, length }: Address): boolean =>
       (operation?.kind === "address-last" && operation.address.ip === ip) ||
-      !next.addresses.some((other) => other.link === link && other.ip === ip && other.length === length) ||
+      !addressesOfLink(next, link).some((other) => other.ip === ip && other.length === length) ||
       (linkOf(stage, link)?.isUp === true && linkOf(next, link)?.isUp !== true);
     return stage.addresses.filter((address) => !address.isSecondary && isFlushed(address));
   });
@@ -156,8 +159,10 @@ function listRerouted({ first, last }: PhaseMove, fleet: readonly Ip[]): readonl
 function listOnlyIn(one: Host, other: Host): readonly Route[] {
   const keyOf = ({ destination, link, metric }: Route): string =>
     `${destination.address}/${destination.length} ${link} ${metric}`;
-  const known = new Set(other.routes.map(keyOf));
-  return listOwnRoutes(one).filter((route) => !known.has(keyOf(route)));
+  const [routes] = differingRoutes(one.routes, other.routes);
+  const starts = new Set(routes.map(({ destination }) => destination.address));
+  const known = new Set(other.routes.filter(({ destination }) => starts.has(destination.address)).map(keyOf));
+  return listOwnRoutes({ ...one, routes }).filter((route) => !known.has(keyOf(route)));
 }
 
 /** Excludes routes to pods: that traffic is not masqueraded, and their next hops are not routers. */

@@ -2,6 +2,7 @@ import {
   fixedAddresses,
   type Host,
   hostId,
+  isSameList,
   type Link,
   type LinkName,
   linkOf,
@@ -27,6 +28,7 @@ export function findNetifdGaps({ before, changes, files }: PlannedSteps): readon
     const first = stages[0] ?? before.hosts.get(hostId(host));
     if (first === undefined) return [];
     const last = stages.at(-1) ?? first;
+    if (differOnlyInRoutes(first, last)) return [];
     const isRestarted = (link: LinkName): boolean => settingsOf(first, link) !== settingsOf(last, link);
     const links = last.links.map(({ name }) => name).filter(isRestarted);
     const uplinks = links.filter((link) => gatewaysOf(last, link).length > 0);
@@ -35,6 +37,17 @@ export function findNetifdGaps({ before, changes, files }: PlannedSteps): readon
       ...(uplinks.length === 0 ? [] : [lostMasquerade(uplinks, [first, last])]),
     ];
   });
+}
+
+/** Default routes do not count as routes: they are the `gateway` of an interface. */
+function differOnlyInRoutes(first: Host, last: Host): boolean {
+  const defaultsOf = ({ routes, ipv6 }: Host) =>
+    [...routes, ...(ipv6?.routes ?? [])].filter(({ destination }) => destination.length === 0);
+  return (
+    first.links === last.links &&
+    isSameList(fixedAddresses(first), fixedAddresses(last)) &&
+    isSameList(defaultsOf(first), defaultsOf(last))
+  );
 }
 
 /** A link's settings from the `interface` and `device` sections, as one string. */

@@ -185,12 +185,14 @@ function collectMembers(
 /** The pod networks that the clusters declare, plus any others that hosts use for pods. */
 function findPodNetworks(hosts: readonly Host[]): readonly Prefix[] {
   const stated = distinctBy(new Set(hosts.flatMap(({ owners }) => owners?.podNetworks ?? [])), prefixKey);
-  const others = hosts.flatMap(({ addresses, links }) =>
-    addresses
-      .filter(({ link }) => links.some((each) => each.name === link && ownerOfLink(each) === "pod network"))
-      .filter(({ ip }) => !stated.some((network) => contains(network, ip)))
-      .map(networkOf),
-  );
+  const others = hosts.flatMap(({ addresses, links }) => {
+    const ofPods = new Set(
+      links.filter((link) => ownerOfLink(link) === "pod network").map(({ name }) => name),
+    );
+    return addresses
+      .filter(({ link, ip }) => ofPods.has(link) && !stated.some((network) => contains(network, ip)))
+      .map(networkOf);
+  });
   return [...stated, ...distinctBy(others, prefixKey)];
 }
 
