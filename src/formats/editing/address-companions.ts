@@ -11,18 +11,27 @@ export function companionSteps(
   steps: readonly BootStep[],
   addresses: readonly BootStep[],
 ): ReadonlySet<BootStep> {
+  const candidates = steps.filter(({ operation }) => COMPANIONS.has(operation.kind));
+  if (candidates.length === 0) return new Set();
   const byPlace = new Map<string, Address[]>();
   for (const step of addresses)
     if (step.operation.kind === "address-add")
       addTo(byPlace, formatSource(step.source), step.operation.address);
   if (byPlace.size === 0) return new Set();
   return new Set(
-    steps.filter(
+    candidates.filter(
       (step) =>
         byPlace.get(formatSource(step.source))?.some((address) => isCompanion(step, address)) === true,
     ),
   );
 }
+
+const COMPANIONS: ReadonlySet<string> = new Set([
+  "address-wait",
+  "route-delete",
+  "route-replace",
+  "rule-add",
+]);
 
 function isCompanion({ operation }: BootStep, { ip, length, peer }: Address): boolean {
   const network = prefix(peer ?? ip, length);

@@ -8,6 +8,7 @@ import {
   type HostConfiguration,
   type HostLists,
   isDefaultRoute,
+  isSameButSource,
   isSameValue,
   type LinkName,
   routeText,
@@ -99,18 +100,18 @@ function compareViews(
   const absent = edits.flatMap((edit) => matchEdit(matching, edit) ?? []);
   const { added, replaced } = matching;
   const plain = (steps: readonly BootStep[]) => withoutDhcpEffects(steps, all, [before, after]);
-  const wanted = plain(restOf(before, removed, replaced));
-  const found = plain(restOf(after, added, new Map([...replaced.values()].map((step) => [step, step]))));
+  const expected = plain(restOf(before, removed, replaced));
+  const read = plain(restOf(after, added, new Map([...replaced.values()].map((step) => [step, step]))));
   const resized = newMtus(after, edits);
+  // Facts are put into words only to name a difference.
+  const isSame = resized.size === 0 && areStepsSame(expected, read);
+  const [written, wanted, found] = isSame ? [[], [], []] : [writtenSteps(before), expected, read];
   const flags = edits.filter(isFlagEdit);
   const options = { hasFlagEdits: flags.length > 0 };
   const differences: readonly FactDifference[] = [
     ...absent.map((text) => ({ kind: "missing", text, about: "edit" }) as const),
     ...compareLists(wanted, found),
-    ...differ(
-      mtuFacts(before, new Map([...mtusOf(writtenSteps(before)), ...resized])),
-      mtuFacts(after, mtusOf(found)),
-    ),
+    ...differ(mtuFacts(before, new Map([...mtusOf(written), ...resized])), mtuFacts(after, mtusOf(found))),
     ...differ(flagFacts(flags.reduce(withFlag, flagsOf(before.k3s))), flagFacts(flagsOf(after.k3s))),
     ...differ(
       otherFacts({ ...withoutSwitched(before, edits), steps: wanted }, options),
@@ -118,6 +119,14 @@ function compareViews(
     ),
   ];
   return differences.length > 0 ? differences : differ(bootOrder(wanted, resized), bootOrder(found, resized));
+}
+
+function areStepsSame(wanted: readonly BootStep[], found: readonly BootStep[]): boolean {
+  const isSame = ({ operation, unit, onRefusal }: BootStep, other?: BootStep): boolean =>
+    onRefusal === other?.onRefusal &&
+    (onRefusal === "continue" || unit === other.unit) &&
+    isSameButSource(operation, other.operation);
+  return wanted.length === found.length && wanted.every((step, at) => isSame(step, found[at]));
 }
 
 /** A gateway replaces the only default route, else those of its link, and the host routes that make their gateways on-link. */
@@ -216,9 +225,9 @@ function restOf(
   inPlace: ReadonlyMap<BootStep, BootStep>,
 ): readonly BootStep[] {
   const companions = companionSteps(configuration.steps, [...edited]);
-  return writtenSteps(configuration).flatMap(
-    (step) => inPlace.get(step) ?? (edited.has(step) || companions.has(step) ? [] : step),
-  );
+  return writtenSteps(configuration)
+    .filter((step) => inPlace.has(step) || !(edited.has(step) || companions.has(step)))
+    .map((step) => inPlace.get(step) ?? step);
 }
 
 /** The kernel decides which address is secondary. */

@@ -32,6 +32,7 @@ export function withoutDhcpEffects(
   const own = edits.filter(
     ({ subject, link }) => (subject === "dhcp" || subject === "address") && leased.has(link),
   );
+  if (own.length === 0 && !edits.some(({ subject }) => subject === "dhcp")) return steps;
   return steps.flatMap((step) => {
     const { operation } = step;
     if (operation.kind === "link-up" && isSwitched(operation.link, edits)) return [];

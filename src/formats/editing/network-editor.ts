@@ -1,3 +1,4 @@
+import { readOnce } from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
   cached,
@@ -74,7 +75,8 @@ export function networkEditor<Files, Found>(configFormat: NetworkFormat<Files, F
     return configFormat.mtu(files, edit, found);
   };
   return changeEditor({
-    read: configFormat.read,
+    // A copy, so that the opened files are released with the edit.
+    read: (tree, path) => ({ ...readOnce(configFormat.read, tree, path) }),
     propose,
     proposeDhcp: (tree, path, edit) => configFormat.dhcp?.(configFormat.open(tree, path), edit) ?? [],
     mixesDhcp: configFormat.mixesDhcp === true,

@@ -1,3 +1,4 @@
+import { rememberParses } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
 import type { Template, Word } from "./document.js";
 import { say } from "./messages.js";
@@ -19,7 +20,9 @@ interface Piece {
 }
 
 /** A line break, blank line or `#` line ends nothing; a backslash at the end of a line joins the next one; interfaces(5). */
-export function readLines(
+export const readLines = rememberParses(splitText);
+
+function splitText(
   text: string,
   file: string,
 ): {

@@ -45,13 +45,25 @@ export function parseInterfacesStatements(text: string, file: string): readonly 
     const { source } = line.keyword;
     const span = [source.line, lastLineOf(physical, source.line)] as const;
     for (let at = span[0]; at <= span[1]; at += 1) covered.add(at);
+    const scope = stanza;
     statements.push({
-      ...{ scope: stanza, block: 0, key: link === null ? `${stanza} ${name}`.trim() : stanza },
-      ...{ value, source, effect: effectOf(name, value) },
-      write: (other) => {
+      scope,
+      block: 0,
+      key: link === null ? `${scope} ${name}`.trim() : scope,
+      value,
+      source,
+      effect: effectOf(name, value),
+      write: (other, extent) => {
         // A stanza's header cannot be removed alone: its options would join the stanza above.
         const rest = link === null ? other : (other ?? "inet manual");
-        return replaceLines(physical, span, rest === null ? null : `${prefix} ${rest}`);
+        const written = rest === null ? null : `${prefix} ${rest}`;
+        if (extent !== "excerpt") return replaceLines(physical, span, written);
+        const own = statements
+          .filter((each) => each.scope === scope)
+          .map(({ source: { line: at } }) =>
+            at === source.line ? written : physical.slice(at - 1, lastLineOf(physical, at)).join("\n"),
+          );
+        return [scope.replace("iface", "auto"), ...own, ""].join("\n");
       },
     });
   }

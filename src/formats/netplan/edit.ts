@@ -11,6 +11,7 @@ import {
   pairOf,
   setScalar,
 } from "#formats/editing/index.js";
+import { readOnce } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostConfiguration, LinkName } from "#model/index.js";
 import { type Cidr, canonicalIps, formatPrefix, isIPv6 } from "#model/ip/index.js";
 import { setUnaddressed } from "./edit-definition.js";
@@ -56,7 +57,7 @@ export const editNetplan: ConfigurationEditor = networkEditor({
  * that.
  */
 function readWritten(tree: ConfigurationTree, path: string): HostConfiguration {
-  const booted = readNetplan(tree, path);
+  const booted = readOnce(readNetplan, tree, path);
   return {
     ...booted,
     steps: booted.steps.filter(

@@ -1,4 +1,10 @@
-import { effectTable, OFF, parseLineStatements, type WrittenStatement } from "#formats/reading/index.js";
+import {
+  effectTable,
+  OFF,
+  parseLineStatements,
+  type TextExtent,
+  type WrittenStatement,
+} from "#formats/reading/index.js";
 import { parseYaml, type YamlTree } from "#formats/yaml/index.js";
 import type { Source } from "#model/index.js";
 import { entriesOf } from "./fields.js";
@@ -41,8 +47,12 @@ export function parseNetplanStatements(text: string, file: string): readonly Wri
     const { node, path, scope, block, source } = place;
     const [key, value] = [path.join("."), valueAt(place)];
     if (value !== null) {
-      const write = (other: string | null): string =>
-        render(tree, other === value ? null : node, other) ?? "";
+      const write = (other: string | null, extent?: TextExtent): string =>
+        render(
+          extent === "excerpt" ? excerptOf(tree, path.slice(0, 3)) : tree,
+          other === value ? null : node,
+          other,
+        ) ?? "";
       statements.push({ scope, block, key, value, source, effect: effectOf(key, value), write });
     }
     for (const below of placesBelow(place, statements.length)) visit(below);
@@ -59,21 +69,33 @@ function valueAt({ node, path }: Place): string | null {
 }
 
 function placesBelow(place: Place, count: number): readonly Place[] {
-  const { node, path } = place;
+  const { node, path, scope, block } = place;
   if (node.kind === "scalar") return [];
   // An address with options is a mapping whose only key is the address.
   if (node.kind === "map" && path.at(-1) === "addresses")
     return node.entries.map(({ value, source }) => ({ ...place, node: value, path: [...path, "*"], source }));
   if (node.kind === "map")
     return entriesOf(node).map(({ key, value, source }) => ({
-      ...place,
-      ...{ node: value, path: [...path, key], source },
+      node: value,
+      path: [...path, key],
+      scope,
+      block,
+      source,
     }));
   return node.items.map((item, index) => ({
     ...place,
     ...{ node: item, source: item.source },
     ...(item.kind === "map" ? { scope: path.join("."), block: count + index } : {}),
   }));
+}
+
+/** The definition at a path, with the settings above it, such as `renderer`. */
+function excerptOf(node: YamlTree, [name, ...rest]: readonly string[]): YamlTree {
+  if (node.kind !== "map" || name === undefined) return node;
+  const entries = entriesOf(node)
+    .filter(({ key, value }) => key === name || value.kind === "scalar")
+    .map((entry) => ({ ...entry, value: excerptOf(entry.value, rest) }));
+  return { kind: "map", entries, source: node.source };
 }
 
 /** Renders the YAML tree in flow style, with one node replaced by a scalar or removed. */

@@ -19,7 +19,7 @@ import {
   type Source,
 } from "#model/index.js";
 import type { NetdevDocument, NetworkDocument } from "./document.js";
-import { dropInsOf, findFiles, readFile } from "./files.js";
+import { dropInsOf, findFiles, readUnitFiles } from "./files.js";
 import { parseFiles } from "./parse-files.js";
 import { surroundingsOf } from "./read.js";
 import { assignFiles } from "./select.js";
@@ -43,10 +43,7 @@ export interface EditedUnits {
 export function openUnits(tree: ConfigurationTree, path: string): EditedUnits {
   const paths = findFiles(tree, path);
   const surroundings = surroundingsOf(tree, path);
-  const documents = parseFiles(
-    paths.map((each) => readFile(tree, each)),
-    surroundings,
-  );
+  const documents = parseFiles(readUnitFiles(tree, paths), surroundings);
   const assignments = assignFiles(documents, surroundings, []);
   return {
     ...{ tree, path, documents: documents.networks },
@@ -62,12 +59,23 @@ export function openUnits(tree: ConfigurationTree, path: string): EditedUnits {
 
 function openUnit(path: string, text: string): EditedUnit {
   const file = { path, text };
-  const sections = parseUnitFile(text, path).sections.map((section): Section => {
+  let sections: readonly Section[] | undefined;
+  return {
+    path,
+    text,
+    get sections() {
+      sections ??= openSections(file);
+      return sections;
+    },
+  };
+}
+
+function openSections(file: TextFile): readonly Section[] {
+  return parseUnitFile(file.text, file.path).sections.map((section): Section => {
     const entries = section.entries.map((entry) => openEntry(file, entry));
     const lastLine = entries.at(-1)?.lastLine ?? section.source.line;
     return { ...section, file, entries, lastLine, writeEntry, counting: "last" };
   });
-  return { ...file, sections };
 }
 
 function openEntry(file: TextFile, { key, value, source, pieces }: UnitEntry): SectionEntry {

@@ -7,7 +7,7 @@ import {
 } from "#model/index.js";
 import { convertNetworkd } from "./convert.js";
 import type { UnitSurroundings } from "./document.js";
-import { findFiles, readFile } from "./files.js";
+import { findFiles, readUnitFiles } from "./files.js";
 import { say } from "./messages.js";
 import { parseFiles } from "./parse-files.js";
 import type { NetworkdFile } from "./settings.js";
@@ -23,7 +23,7 @@ export function readNetworkd(tree: ConfigurationTree, path: string): HostConfigu
     const issue = say.missingFile(startOf(path), path);
     return { ...emptyConfiguration(), issues: [issue] };
   }
-  const files = paths.map((each) => readFile(tree, each));
+  const files = readUnitFiles(tree, paths);
   return readUnits(files, surroundingsOf(tree, path));
 }
 

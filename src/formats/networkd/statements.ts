@@ -39,7 +39,12 @@ export function parseNetworkdStatements(text: string, file: string): readonly Wr
       return {
         ...{ scope: `${unit} ${section.name}`, block: REPEATED.test(section.name) ? index + 1 : 0 },
         ...{ key, value: value.replace(/\s+/g, " "), source, effect: effectOf(key, value) },
-        write: (other) => replaceLines(lines, span, other === null ? null : `${name}=${other}`),
+        write: (other, extent) =>
+          replaceLines(
+            extent === "excerpt" ? lines.map(withoutVlan) : lines,
+            span,
+            other === null ? null : `${name}=${other}`,
+          ),
       };
     }),
   );
@@ -47,4 +52,8 @@ export function parseNetworkdStatements(text: string, file: string): readonly Wr
   const others = isMask ? [{ text: "", source: startOf(file) }, ...malformed] : malformed;
   const unread = { scope: unit, block: 0, key: WHOLE_LINE, effect: "open", write: () => text } as const;
   return [...assignments, ...others.map(({ text: value, source }) => ({ ...unread, value, source }))];
+}
+
+function withoutVlan(line: string): string {
+  return line.startsWith("VLAN=") ? "" : line;
 }

@@ -38,12 +38,14 @@ const GENERIC_METRIC = 950;
  */
 export function rankLinks(activations: readonly ActiveProfile[], family = IPV4): readonly Ranked[] {
   const taken = new Set<number>();
+  const lastFree = new Map<number, number>();
   const competitors = groupBy(activations.filter(mayCount), ({ profile }) => profile.type);
   return activations.map((activation) => {
     const { type, ipv6Metric } = activation.profile;
     const least = METRICS.get(type) ?? GENERIC_METRIC;
-    let metric = least;
+    let metric = lastFree.get(least) ?? least;
     while (taken.has(metric)) metric += 1;
+    lastFree.set(least, metric);
     if (isCounted(activation) || ipv6Metric === "counted") taken.add(metric);
     const most = Math.max(metric, least + (competitors.get(type)?.length ?? 0) - 1);
     return inOwnFamily({ ...activation, family, metric, metrics: { least, most } });

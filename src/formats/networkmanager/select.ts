@@ -49,12 +49,20 @@ export function chooseProfiles(all: readonly Profile[], choosing: Choosing): rea
     else take(profile, link, chosen, issues);
   }
   return [...chosen]
-    .sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }))
+    .sort(([a], [b]) => compareNames(a, b))
     .flatMap(([link, profile]) => {
       const controller = findController(profile, chosen, choosing);
       if (profile.controller !== null && controller === null) return [];
       return [{ link, profile, controller, lower: lowerOf(profile) }];
     });
+}
+
+let collator: Intl.Collator | undefined;
+
+/** `localeCompare` with options builds a collator for each call. */
+function compareNames(a: string, b: string): number {
+  collator ??= new Intl.Collator("en", { numeric: true });
+  return collator.compare(a, b);
 }
 
 /** A port brings up its controller, and a controller brings up its ports if configured to. */
@@ -64,7 +72,7 @@ function atBoot(all: readonly Profile[], issues: Issue[]): readonly Profile[] {
   }
   const wanted = new Set(all.filter(({ whyNotAtBoot, type }) => whyNotAtBoot === null && type !== "vpn"));
   for (const profile of wanted) {
-    const controllers = all.filter((one) => isPortOf(profile, one));
+    const controllers = controllersOf(profile, all);
     if (controllers[0] !== undefined && !controllers.some((one) => wanted.has(one)))
       wanted.add(controllers[0]);
     if (profile.takesPorts) for (const port of all.filter((one) => isPortOf(one, profile))) wanted.add(port);
@@ -72,6 +80,10 @@ function atBoot(all: readonly Profile[], issues: Issue[]): readonly Profile[] {
   for (const { source, id, whyNotAtBoot } of all.filter((profile) => !wanted.has(profile)))
     issues.push(say.notAtBoot(source, id, whyNotAtBoot ?? "VPNs do not start automatically"));
   return [...wanted];
+}
+
+function controllersOf(port: Profile, all: readonly Profile[]): readonly Profile[] {
+  return port.controller === null ? [] : all.filter((one) => isPortOf(port, one));
 }
 
 /** A port that has lost its NIC does not bring up its controller. */

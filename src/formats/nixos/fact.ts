@@ -22,6 +22,8 @@ interface Reader {
   readonly told: Set<string>;
   /** One entry that is read as another value, or as not set, to see whether it matters. */
   readonly replaced?: { readonly entry: Entry; readonly value: Value | null } | undefined;
+  /** For an excerpt: of a large set, only these names are read. */
+  readonly only?: readonly string[] | undefined;
 }
 
 /** The option path as an operator writes it. */
@@ -62,7 +64,12 @@ export function children(parent: NixFact | null): readonly (readonly [string, Ni
     return [];
   }
   const { entries, rest } = parent.value;
-  const found = sortedEntries(entries).flatMap(([name, entry]) => {
+  const { only } = parent.reader;
+  const wanted =
+    only && entries.size > LARGE_SET
+      ? new Map([...entries].filter(([name]) => only.includes(name)))
+      : entries;
+  const found = sortedEntries(wanted).flatMap(([name, entry]) => {
     const fact = factOf(parent, name, entry);
     return fact === null || fact.value.kind === "null" ? [] : [[name, fact] as const];
   });
@@ -72,6 +79,9 @@ export function children(parent: NixFact | null): readonly (readonly [string, Ni
   }
   return found;
 }
+
+/** A set with more names holds interfaces or units, not the options of one. */
+const LARGE_SET = 100;
 
 /** Sets of the merged configuration resolve names outside the files themselves; `unknownAt` returns what they skip. */
 function isConfigurationNode(fact: NixFact): boolean {

@@ -1,5 +1,5 @@
-import type { Issue, Result } from "#model/index.js";
-import { err, ok } from "#model/index.js";
+import { rememberParses } from "#formats/reading/index.js";
+import { err, type Issue, ok, type Result } from "#model/index.js";
 import type { Expression } from "./ast.js";
 import { tokenize } from "./lexer.js";
 import { say } from "./messages.js";
@@ -21,7 +21,9 @@ const LARGEST_FILE = 2_000_000;
  *
  * @example parseNix("{ a = 1; }", "a.nix")
  */
-export function parseNix(text: string, file: string): Result<NixFile, Issue> {
+export const parseNix = rememberParses(parseText);
+
+function parseText(text: string, file: string): Result<NixFile, Issue> {
   if (text.length > LARGEST_FILE) return err(say.tooLarge(file, text.length, LARGEST_FILE));
   const positions = buildPositions(file, text);
   const state: ParserState = { tokens: tokenize(text), parseExpression, index: 0, depth: 0, failure: null };

@@ -1,4 +1,4 @@
-import { startOf } from "#formats/reading/index.js";
+import { readOnce, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostConfiguration, Issue, Source } from "#model/index.js";
 import { emptyConfiguration } from "#model/index.js";
 import { checkOptions } from "./check-options.js";
@@ -45,6 +45,10 @@ const OF_RULES = [
  * @example readNixos(tree, "machines/nl-k8s-01/networking.nix")
  */
 export function readNixos(tree: ConfigurationTree, path: string): HostConfiguration {
+  return readOnce(evaluateEntry, tree, path);
+}
+
+function evaluateEntry(tree: ConfigurationTree, path: string): HostConfiguration {
   const file = entryFile(path, tree);
   if (file === null) return { ...emptyConfiguration(), issues: [say.missingFile(path)] };
   const { open, merged } = readModules(tree, file);

@@ -1,4 +1,11 @@
-import { effectTable, IDLE_COMMAND, plainLine, type ReadStatement, startOf } from "#formats/reading/index.js";
+import {
+  effectTable,
+  IDLE_COMMAND,
+  plainLine,
+  type ReadStatement,
+  startOf,
+  type TextExtent,
+} from "#formats/reading/index.js";
 import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
 import { buildCodeReader } from "./binding-code.js";
 import { convertConfiguration } from "./convert.js";
@@ -60,8 +67,12 @@ export function listNixosStatements(tree: ConfigurationTree, path: string): read
   const file = entryFile(path, tree);
   if (file === null) return [];
   const { open, merged } = readModules(tree, file);
-  const start = (replaced?: NixFact["reader"]["replaced"]): NixFact =>
-    rootFact(merged.root, { session: open.session, issues: [], told: new Set(), replaced }, startOf(file));
+  const start = (replaced?: NixFact["reader"]["replaced"], only?: readonly string[]): NixFact =>
+    rootFact(
+      merged.root,
+      { session: open.session, issues: [], told: new Set(), replaced, only },
+      startOf(file),
+    );
   const convert = (root: NixFact): HostConfiguration =>
     convertConfiguration(root, { texts: open.texts, host: tree.host, whole: root });
   const codeAt = buildCodeReader(open.texts);
@@ -69,8 +80,13 @@ export function listNixosStatements(tree: ConfigurationTree, path: string): read
   const statements = leaves.flatMap(({ fact, entry, scope, block }) =>
     partsOf(fact, codeAt).map(({ value, replace }): ReadStatement => {
       const key = optionOf(fact);
-      const read = (other: string | null): HostConfiguration =>
-        convert(start(other === value ? undefined : { entry, value: replace(other) }));
+      const read = (other: string | null, extent?: TextExtent): HostConfiguration =>
+        convert(
+          start(
+            other === value ? undefined : { entry, value: replace(other) },
+            extent === "excerpt" ? fact.path : undefined,
+          ),
+        );
       return { scope, block, key, value, source: fact.source, effect: effectOf(key, value), read };
     }),
   );

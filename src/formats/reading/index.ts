@@ -1,5 +1,6 @@
 /**
- * Code shared by the readers of all config formats: building issues, finding files, and values that every tool spells alike.
+ * Code shared by the readers of all config formats: building issues, finding files, remembering what was read, and values that
+ * every tool spells alike.
  *
  * For: a reader that meets a scope, a table, a mark, a netmask or a shell pattern, or has something to report.
  * Not for: the syntax of a file, or the meaning of any key.
@@ -28,6 +29,9 @@ export { baseName, filesIn } from "./files.js";
 export { isPattern, matchesGlob } from "./glob.js";
 export { cutIssues, MAX_ISSUES, printable, startOf } from "./issues.js";
 export { matchPorts, type PortMatch } from "./match-ports.js";
+export { MANY_FILES, rememberFiles } from "./remembered-files.js";
+export { LONG_TEXT, rememberParses } from "./remembered-parses.js";
+export { type KeptReading, readOnce, recallReading } from "./remembered-reads.js";
 export { findMergeConflict, watchSavedFiles, withoutMark } from "./saved-text.js";
 export {
   effectTable,
@@ -40,6 +44,7 @@ export {
   replaceLines,
   type StatementEffect,
   type StatementParser,
+  type TextExtent,
   WHOLE_LINE,
   type WrittenStatement,
 } from "./statements.js";

@@ -1,3 +1,4 @@
+import { rememberParses } from "#formats/reading/index.js";
 import { findKnown } from "./by-form.js";
 import { findInCommands } from "./in-commands.js";
 import { findInLines, findInOutput } from "./in-lines.js";
@@ -39,8 +40,10 @@ export function hasSecret(command: string): boolean {
 
 /** Where the secrets of a configuration file are. */
 export function findSecrets(path: string, text: string): readonly Span[] {
-  return chooseFinder(path, text)(text);
+  return findInFile(text, path);
 }
+
+const findInFile = rememberParses((text, path) => chooseFinder(path, text)(text));
 
 const SCRIPT_PATH = /\.(?:sh|user)$|(?:^|\/)if-[a-z-]+\.d\/[^/]+$/;
 const FIRST_STATEMENT = /^[^\S\n]*([^\s#][^\n]*)/m;

@@ -1,3 +1,4 @@
+import { rememberParses } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
 import { truncate } from "#model/text/index.js";
 import type { UciDocument, UciOption, UciValue } from "./document.js";
@@ -32,7 +33,9 @@ const MAX_COMPLAINTS = 1000;
  *
  * @example parseUci("config interface 'lan'\n\toption proto 'static'\n", "network").sections[0]?.name // "lan"
  */
-export function parseUci(text: string, file: string): UciDocument {
+export const parseUci = rememberParses(parseText);
+
+function parseText(text: string, file: string): UciDocument {
   const parser: Parser = {
     file,
     sections: [],

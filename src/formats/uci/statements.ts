@@ -29,22 +29,38 @@ export function parseUciStatements(text: string, file: string): readonly Written
   return sections.flatMap((section, block) => {
     const { type, name, options, source } = section;
     const label = name === null ? `${config}.@${type}` : `${config}.${name}`;
-    const place = { scope: `${type} ${label}`, block };
+    const scope = `${type} ${label}`;
     const head: WrittenStatement = {
-      ...{ ...place, key: label, value: "", source, effect: effectOf(type, "") },
+      scope,
+      block,
+      key: label,
+      value: "",
+      source,
+      effect: effectOf(type, ""),
       write: (other) => render(other === null ? sections.toSpliced(block, 1) : sections, null, null),
     };
     const values = options.flatMap((option) =>
       option.values.map(
         (value): WrittenStatement => ({
-          ...{ ...place, key: `${label}.${option.name}`, value: value.text, source: value.source },
+          scope,
+          block,
+          key: `${label}.${option.name}`,
+          value: value.text,
+          source: value.source,
           effect: effectOf(`${type}.${option.name}`, value.text),
-          write: (other) => render(sections, value, other),
+          write: (other, extent) =>
+            render(extent === "excerpt" ? excerptOf(sections, section) : sections, value, other),
         }),
       ),
     );
     return [head, ...values];
   });
+}
+
+/** A section with those that it names. */
+function excerptOf(sections: readonly UciSection[], own: UciSection): readonly UciSection[] {
+  const named = new Set(own.options.flatMap(({ values }) => values.map(({ text }) => text)));
+  return sections.filter((each) => each === own || (each.name !== null && named.has(each.name)));
 }
 
 function render(sections: readonly UciSection[], replaced: UciValue | null, other: string | null): string {

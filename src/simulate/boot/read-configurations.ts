@@ -1,12 +1,14 @@
 import { mentionsLink } from "#formats/editing/index.js";
 import { deviceConfiguration } from "#formats/fleet/index.js";
 import { sayOfRules } from "#formats/netfilter/index.js";
+import { type KeptReading, recallReading } from "#formats/reading/index.js";
 import { readUfw } from "#formats/ufw/index.js";
 import {
   attempt,
   bareOperation,
   type ConfigurationFile,
   type ConfigurationTree,
+  cached,
   emptyConfiguration,
   err,
   type Failure,
@@ -26,7 +28,6 @@ import {
 import { joinK3sEntries } from "./k3s-entries.js";
 import { say } from "./messages.js";
 import { readMasked } from "./read-masked.js";
-import { rememberReads } from "./remembered-reads.js";
 
 /**
  * Reads every host's configuration files from a config directory. Fails if a file or directory that the fleet names is missing, because
@@ -129,4 +130,11 @@ function isMissing(tree: ConfigurationTree, { path }: ConfigurationFile): boolea
 }
 
 /** Reads a file in any config format from its text alone. */
-export const readFormat: FileReader = rememberReads(readMasked);
+export const readFormat: FileReader = (tree, file) =>
+  recallReading(
+    cached(READINGS, file, () => []),
+    { ...tree, host: file.host },
+    (asked) => readMasked(asked, file),
+  );
+
+const READINGS = new WeakMap<ConfigurationFile, KeptReading[]>();

@@ -66,7 +66,12 @@ function planBetween(host: MarkedHost, before: Files, after: Files): PlanResult 
 
 const FLEETS = new Map<MarkedHost, ReturnType<typeof parseFleet>>();
 
-function accountBetween(host: MarkedHost, before: Files, after: Files): AccountedLines {
+function accountBetween(
+  host: MarkedHost,
+  before: Files,
+  after: Files,
+  resize = (same: Network) => same,
+): AccountedLines {
   const parsed = cached(FLEETS, host, () => parseFleet(fleetOf(host), "pointsman.yaml"));
   if (!parsed.ok) throw new Error(parsed.error[0]?.message);
   const open = (own: Files): Network => {
@@ -78,7 +83,16 @@ function accountBetween(host: MarkedHost, before: Files, after: Files): Accounte
     const tree = { read: (path: string) => files[path] ?? null, list };
     return need(wholeNetwork(networkOf(parsed.value, tree, { read: readFormat, placeOf: (same) => same })));
   };
-  return accountForLines(open(before), open(after));
+  return accountForLines(resize(open(before)), resize(open(after)));
+}
+
+/** With so many steps that changed lines are first tried in excerpts. */
+function enlarge(network: Network): Network {
+  const configurations = [...network.configurations].map(([id, own]) => {
+    const more = Array(1000).fill(own.steps.find(({ operation }) => operation.kind === "link-up"));
+    return [id, { ...own, steps: own.steps.concat(more) }] as const;
+  });
+  return { ...network, configurations: new Map(configurations) };
 }
 
 function linesOf({ files }: MarkedHost): readonly Line[] {
@@ -123,11 +137,17 @@ describe.each(Object.entries(MARKED_HOSTS))("A changed line of %s", (configForma
       does: fc.constantFrom<"other" | "none">("other", /[A-Z]/.test(at.mark) ? "none" : "other"),
       invented: fc.nat().map((number) => [`zq${number.toString(36)}`, `secret${number}`] as const),
       isReversed: fc.boolean(),
+      isLarge: fc.boolean(),
       number: fc.constantFrom(2, 9),
     });
-    const property = fc.property(mutation, ({ isReversed, number, ...edit }) => {
+    const property = fc.property(mutation, ({ isReversed, isLarge, number, ...edit }) => {
       const [start, target]: readonly Side[] = isReversed ? [{ at, ...edit }, {}] : [{}, { at, ...edit }];
-      const found = accountBetween(host, write(host, { ...start }), write(host, { ...target, number }));
+      const found = accountBetween(
+        host,
+        write(host, { ...start }),
+        write(host, { ...target, number }),
+        isLarge ? enlarge : undefined,
+      );
       // For NixOS the location is that of the option, wherever its value is written.
       const placeOf = ({ file, line }: Omit<Line, "mark">) =>
         configFormat === "nixos" ? file : `${file}:${line}`;

@@ -21,6 +21,7 @@ import {
   findChangedReadings,
   groupReadings,
   listStatements,
+  readWith,
   type TriedStatement,
 } from "./changed-readings.js";
 import { type ChangedStatement, compareStatements } from "./compare-statements.js";
@@ -152,7 +153,7 @@ function isHeld(
   return cached(accounting.verdicts, shape, () =>
     readers.some((reader) =>
       isModelled({
-        ...{ key, value, others, read: (other) => statement.read(reader[side], other) },
+        ...{ key, value, others, read: (other, extent) => readWith(reader[side], statement, other, extent) },
         hasIpv6: accounting.hasIpv6,
         planned: accounting[side].configurations.get(reader.host.id) ?? emptyConfiguration(),
       }),

@@ -1,6 +1,11 @@
 import { CONFIG_FORMATS, STATEMENT_PARSERS } from "#formats/index.js";
 import { listNixosStatements } from "#formats/nixos/index.js";
-import { type FileStatement, parseLineStatements } from "#formats/reading/index.js";
+import {
+  parseLineStatements,
+  type ReadStatement,
+  type TextExtent,
+  type WrittenStatement,
+} from "#formats/reading/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import {
   type ConfigFormat,
@@ -40,9 +45,7 @@ export interface ChangedReading {
 }
 
 /** A statement that can be re-read with a different value by any host that reads its file. */
-export interface TriedStatement extends FileStatement {
-  readonly read: (reading: FileReading, value: string | null) => HostConfiguration;
-}
+export type TriedStatement = WrittenStatement | ReadStatement;
 
 /** The readings that differ, for hosts present on both sides. k3s files are compared separately. */
 export function findChangedReadings(before: Network, after: Network): readonly ChangedReading[] {
@@ -108,22 +111,28 @@ export function groupReadings(changed: readonly ChangedReading[]): readonly Grou
 export function listStatements(changed: ChangedReading, side: "before" | "after"): readonly TriedStatement[] {
   const { dialect, paths, [side]: own } = changed;
   if (dialect === "nixos")
-    return own.entries
-      .flatMap(({ path, host }) => listNixosStatements({ ...own.tree, host }, path))
-      .map((statement) => ({ ...statement, read: (_, value) => statement.read(value) }));
+    return own.entries.flatMap(({ path, host }) => listNixosStatements({ ...own.tree, host }, path));
   return paths.flatMap((path) => {
     const text = own.texts.get(path);
     const parse = own.loaded.has(path) ? parseLineStatements : STATEMENT_PARSERS[dialect];
-    return (text === undefined ? [] : parse(text, path)).map(({ write, ...statement }) => ({
-      ...statement,
-      read: (reading: FileReading, value: string | null) => readWith(reading, path, write(value)),
-    }));
+    return text === undefined ? [] : parse(text, path);
   });
 }
 
-function readWith({ tree, entries }: FileReading, path: string, text: string): HostConfiguration {
-  const edited = overlayTree(tree, new Map([[path, text]]));
+/** A host's files with another value in one statement; null removes it. */
+export function readWith(
+  { tree, entries }: FileReading,
+  statement: TriedStatement,
+  value: string | null,
+  extent: TextExtent,
+): HostConfiguration {
+  if ("read" in statement) return statement.read(value, extent);
+  const { file } = statement.source;
+  const edited = overlayTree(tree, new Map([[file, statement.write(value, extent)]]));
   return mergeConfigurations(
-    entries.map((entry) => CONFIG_FORMATS[entry.dialect]({ ...edited, host: entry.host }, entry.path)),
+    entries.map(({ dialect, host, path }) => {
+      const isAlone = extent === "excerpt" && (dialect === "networkd" || dialect === "networkmanager");
+      return CONFIG_FORMATS[dialect]({ ...edited, host }, isAlone ? file : path);
+    }),
   );
 }

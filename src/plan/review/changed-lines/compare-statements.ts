@@ -21,8 +21,21 @@ export function compareStatements<S extends FileStatement>(
 ): readonly ChangedStatement<S>[] {
   const [old, young] = [groupBy(before, ({ scope }) => scope), groupBy(after, ({ scope }) => scope)];
   return [...new Set([...young.keys(), ...old.keys()])]
+    .filter((scope) => !areAlike(old.get(scope), young.get(scope)))
     .flatMap((scope) => pairBlocks(blocksOf(old.get(scope)), blocksOf(young.get(scope))))
     .flatMap(([was, is]) => compareBlocks(was, is));
+}
+
+/** The same lines in the same blocks. Blocks are numbered through their file, so one more shifts all that follow. */
+function areAlike(before: readonly FileStatement[] = [], after: readonly FileStatement[] = []): boolean {
+  const shift = (after[0]?.block ?? 0) - (before[0]?.block ?? 0);
+  const isAlike = (was: FileStatement, is?: FileStatement): boolean =>
+    was.key === is?.key &&
+    was.value === is.value &&
+    was.source.file === is.source.file &&
+    was.block + shift === is.block &&
+    (was.block === 0) === (is.block === 0);
+  return before.length === after.length && before.every((was, at) => isAlike(was, after[at]));
 }
 
 /** Block 0 is one block in all files. */
@@ -65,6 +78,7 @@ function compareBlocks<S extends FileStatement>(
 ): readonly ChangedStatement<S>[] {
   const [old, young] = [groupBy(before, ({ key }) => key), groupBy(after, ({ key }) => key)];
   return [...new Set([...young.keys(), ...old.keys()])].flatMap((key) => {
+    if (areAlike(old.get(key), young.get(key))) return [];
     const [gone, added] = compareValues(old.get(key) ?? [], young.get(key) ?? []);
     const [was, is] = [gone.map(({ value }) => value), added.map(({ value }) => value)];
     return [

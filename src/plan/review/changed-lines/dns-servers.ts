@@ -67,6 +67,7 @@ export function followsAddresses(
   id: HostId,
   ends: Readonly<Record<"before" | "after", Network>>,
 ): boolean {
+  if (changed.length === 0) return false;
   const settingsOf = (wanted: "before" | "after"): string =>
     changed
       .flatMap(({ side, statement: { key, value } }) =>

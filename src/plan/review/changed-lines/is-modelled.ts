@@ -1,5 +1,5 @@
-import { isFollowedSysctl, WHOLE_LINE } from "#formats/reading/index.js";
-import { type BootStep, type HostConfiguration, isOfIpv4 } from "#model/index.js";
+import { isFollowedSysctl, type TextExtent, WHOLE_LINE } from "#formats/reading/index.js";
+import { type BootStep, type HostConfiguration, isOfIpv4, isSameButSource } from "#model/index.js";
 import { IPV4, IPV6 } from "#model/ip/index.js";
 
 /** A changed statement, and a way to read its configuration again. */
@@ -8,7 +8,7 @@ export interface LineTrial {
   readonly value: string;
   /** The values that the other side has in its place. */
   readonly others: readonly string[];
-  readonly read: (value: string | null) => HostConfiguration;
+  readonly read: (value: string | null, extent: TextExtent) => HostConfiguration;
   /** The host's configuration in the plan. If nix was evaluated, it contains more than `read` returns. */
   readonly planned: HostConfiguration;
   /** Whether either side of the change uses IPv6. If not, no plan follows a line about it. */
@@ -23,17 +23,47 @@ type Answer = "differs" | "same" | "reported" | "refused";
  * differ. So no list of modelled keys is needed, and a key that no reader knows is unmodelled.
  */
 export function isModelled(trial: LineTrial): boolean {
-  const { value, others } = trial;
-  const base = modelledFacts(trial.read(value), trial);
-  const ask = (other: string | null): Answer =>
-    answerOf(base, modelledFacts(trial.read(other), trial), trial);
+  const { value, others, planned } = trial;
   const [replaced] = others.length === 1 && others[0] !== value ? others : [];
-  return isRead(value, replaced, ask) && newWordsOf(trial).every((other) => ask(other) !== "same");
+  const passes = (ask: Ask): boolean =>
+    isRead(value, replaced, ask) && newWordsOf(trial).every((other) => ask(other) !== "same");
+  return (planned.steps.length > MANY_STEPS && passes(askExcerpt(trial))) || passes(askWhole(trial));
+}
+
+type Ask = (other: string | null) => Answer;
+
+/** A smaller host is read in a moment. */
+const MANY_STEPS = 1000;
+
+/**
+ * An excerpt may mean something else than the whole. So another value counts only if it takes away steps that the host really runs, and
+ * a refusal proves nothing about the whole.
+ */
+function askExcerpt(trial: LineTrial): Ask {
+  const base = modelledFacts(trial.read(trial.value, "excerpt"), trial);
+  const isPlanned = ({ operation, source }: BootStep): boolean =>
+    trial.planned.steps.some(
+      (step) => step.source.file === source.file && isSameButSource(step.operation, operation),
+    );
+  const keyOf = ({ operation }: BootStep): string => withoutPlaces(operation);
+  return (value) => {
+    if (base.facts.steps.length > MANY_STEPS) return "same";
+    const other = modelledFacts(trial.read(value, "excerpt"), trial);
+    const kept = new Set(other.facts.steps.map(keyOf));
+    const gone = base.facts.steps.filter((step) => !kept.has(keyOf(step)));
+    if (gone.length === 0 || !gone.every(isPlanned)) return "same";
+    return other.errors > base.errors ? "reported" : "differs";
+  };
+}
+
+function askWhole(trial: LineTrial): Ask {
+  const base = modelledFacts(trial.read(trial.value, "whole"), trial);
+  return (other) => answerOf(base, modelledFacts(trial.read(other, "whole"), trial), trial);
 }
 
 function answerOf(base: ModelledFacts, other: ModelledFacts, { planned }: LineTrial): Answer {
   if (other.errors > base.errors) return "refused";
-  if (other.facts !== base.facts) return "differs";
+  if (!isSameButSource(other.facts, base.facts)) return "differs";
   if (other.codes.join() === base.codes.join()) return "same";
   // The reader needs this value and cannot compute it, but nix has computed it.
   const count = ({ codes }: ModelledFacts): number => codes.filter((code) => code === UNKNOWN_VALUE).length;
@@ -44,7 +74,7 @@ function answerOf(base: ModelledFacts, other: ModelledFacts, { planned }: LineTr
 
 const UNKNOWN_VALUE = "nixos/unknown-value";
 
-function isRead(value: string, replaced: string | undefined, ask: (other: string | null) => Answer): boolean {
+function isRead(value: string, replaced: string | undefined, ask: Ask): boolean {
   const swapped = replaced === undefined ? "refused" : ask(replaced);
   if (swapped === "differs") return true;
   // The change itself does not reach the model. That is correct only for a change of notation, such as `/24` for a netmask.
@@ -112,41 +142,37 @@ function newWordsOf({ key, value, others }: LineTrial): readonly string[] {
     .map(({ 0: word, index }) => value.slice(0, index) + alter(word) + value.slice(index + word.length));
 }
 
-/** What a reading gives to the model, as texts that can be compared. */
+/** What a reading gives to the model. */
 interface ModelledFacts {
   /** All that plans carry out, prove or check. */
-  readonly facts: string;
+  readonly facts: Pick<HostConfiguration, "steps">;
   /** The platform would refuse this reading, or a part of it. */
   readonly errors: number;
   /** The code of each issue. */
   readonly codes: readonly string[];
 }
 
-/** Omits source locations, and anything that is read but neither proved nor applied. */
+/** Omits anything that is read but neither proved nor applied. */
 function modelledFacts(configuration: HostConfiguration, { hasIpv6 }: LineTrial): ModelledFacts {
   const { steps, dynamicLinks, issues, k3s: _k3s, loadedFiles: _files, ...rest } = configuration;
   const held = {
     ...rest,
     // No step switches ARP on or off.
     noArpLinks: undefined,
-    steps: steps.filter((step) => isHeld(step, hasIpv6)).map(({ unit: _, ...step }) => step),
+    steps: steps.filter((step) => isHeld(step, hasIpv6)).map((step) => ({ ...step, unit: "" })),
     // No plan starts or stops what sends or takes router advertisements.
     dynamicLinks: dynamicLinks.filter(isOfIpv4),
     ipv6Daemons: undefined,
   };
   return {
-    facts: withoutPlaces(held),
+    facts: held,
     errors: issues.filter(({ severity }) => severity === "error").length,
     codes: issues.map(({ code }) => code),
   };
 }
 
-/** A value as JSON, without its source locations. */
 function withoutPlaces(value: unknown): string {
-  return JSON.stringify(value, (key, each: unknown) => {
-    if (key === "source") return undefined;
-    return each instanceof Map || each instanceof Set ? [...each] : each;
-  });
+  return JSON.stringify(value, (key, each: unknown) => (key === "source" ? undefined : each));
 }
 
 /** Only NetworkManager's implicit IPv6 sysctls are the whole effect of their line. */
