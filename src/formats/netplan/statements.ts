@@ -49,7 +49,7 @@ export function parseNetplanStatements(text: string, file: string): readonly Wri
     if (value !== null) {
       const write = (other: string | null, extent?: TextExtent): string =>
         render(
-          extent === "excerpt" ? excerptOf(tree, path.slice(0, 3)) : tree,
+          extent === "excerpt" ? excerptOf(tree, path.slice(0, 3), node) : tree,
           other === value ? null : node,
           other,
         ) ?? "";
@@ -89,13 +89,24 @@ function placesBelow(place: Place, count: number): readonly Place[] {
   }));
 }
 
-/** The definition at a path, with the settings above it, such as `renderer`. */
-function excerptOf(node: YamlTree, [name, ...rest]: readonly string[]): YamlTree {
-  if (node.kind !== "map" || name === undefined) return node;
+/** The definition at a path, with the settings above it, such as `renderer`. Of its routes, only the one with that value stays. */
+function excerptOf(node: YamlTree, [name, ...rest]: readonly string[], own: YamlTree): YamlTree {
+  if (node.kind !== "map" || node === own) return node;
   const entries = entriesOf(node)
-    .filter(({ key, value }) => key === name || value.kind === "scalar")
-    .map((entry) => ({ ...entry, value: excerptOf(entry.value, rest) }));
+    .filter(({ key, value }) => key === (name ?? key) || value.kind === "scalar")
+    .map((entry) => ({
+      ...entry,
+      value: entry.key === "routes" ? routeWith(entry.value, own) : excerptOf(entry.value, rest, own),
+    }));
   return { kind: "map", entries, source: node.source };
+}
+
+function routeWith(routes: YamlTree, own: YamlTree): YamlTree {
+  if (routes.kind !== "list") return routes;
+  const items = routes.items.filter(
+    (item) => item.kind === "map" && item.entries.some(({ value }) => value === own),
+  );
+  return { ...routes, items };
 }
 
 /** Renders the YAML tree in flow style, with one node replaced by a scalar or removed. */

@@ -41,7 +41,7 @@ export function parseNetworkdStatements(text: string, file: string): readonly Wr
         ...{ key, value: value.replace(/\s+/g, " "), source, effect: effectOf(key, value) },
         write: (other, extent) =>
           replaceLines(
-            extent === "excerpt" ? lines.map(withoutVlan) : lines,
+            extent === "excerpt" ? excerptOf(lines, section.source.line) : lines,
             span,
             other === null ? null : `${name}=${other}`,
           ),
@@ -54,6 +54,11 @@ export function parseNetworkdStatements(text: string, file: string): readonly Wr
   return [...assignments, ...others.map(({ text: value, source }) => ({ ...unread, value, source }))];
 }
 
-function withoutVlan(line: string): string {
-  return line.startsWith("VLAN=") ? "" : line;
+/** Blanks the lines of VLANs, and those of all routes but the section that starts in this line. */
+function excerptOf(lines: readonly string[], own: number): readonly string[] {
+  let isOtherRoute = false;
+  return lines.map((line, at) => {
+    if (line.trimStart().startsWith("[")) isOtherRoute = line.trim() === "[Route]" && at + 1 !== own;
+    return isOtherRoute || line.startsWith("VLAN=") ? "" : line;
+  });
 }

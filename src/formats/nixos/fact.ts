@@ -22,8 +22,8 @@ interface Reader {
   readonly told: Set<string>;
   /** One entry that is read as another value, or as not set, to see whether it matters. */
   readonly replaced?: { readonly entry: Entry; readonly value: Value | null } | undefined;
-  /** For an excerpt: of a large set, only these names are read. */
-  readonly only?: readonly string[] | undefined;
+  /** For an excerpt: of a large set, only the names of this path are read, and of routes only the one with this entry. */
+  readonly only?: { readonly path: readonly string[]; readonly entry: Entry } | undefined;
 }
 
 /** The option path as an operator writes it. */
@@ -67,7 +67,7 @@ export function children(parent: NixFact | null): readonly (readonly [string, Ni
   const { only } = parent.reader;
   const wanted =
     only && entries.size > LARGE_SET
-      ? new Map([...entries].filter(([name]) => only.includes(name)))
+      ? new Map([...entries].filter(([name]) => only.path.includes(name)))
       : entries;
   const found = sortedEntries(wanted).flatMap(([name, entry]) => {
     const fact = factOf(parent, name, entry);
@@ -100,9 +100,12 @@ export function items(fact: NixFact | null): readonly NixFact[] {
   }
   const { rest } = fact.value;
   if (rest !== null) report(fact, say.unknown(rest.source ?? fact.source, optionOf(fact), rest.reason));
+  const only = fact.path.at(-1) === "routes" ? fact.reader.only : undefined;
+  const isLeftOut = ({ value }: NixFact): boolean =>
+    only !== undefined && value.kind === "attributes" && ![...value.entries.values()].includes(only.entry);
   return fact.value.items.flatMap((item) => {
     const found = factOf({ ...fact, path: fact.path.slice(0, -1) }, fact.path.at(-1) ?? "", item);
-    return found === null || found.value.kind === "null" ? [] : [found];
+    return found === null || found.value.kind === "null" || isLeftOut(found) ? [] : [found];
   });
 }
 

@@ -67,7 +67,7 @@ export function listNixosStatements(tree: ConfigurationTree, path: string): read
   const file = entryFile(path, tree);
   if (file === null) return [];
   const { open, merged } = readModules(tree, file);
-  const start = (replaced?: NixFact["reader"]["replaced"], only?: readonly string[]): NixFact =>
+  const start = (replaced?: NixFact["reader"]["replaced"], only?: NixFact["reader"]["only"]): NixFact =>
     rootFact(
       merged.root,
       { session: open.session, issues: [], told: new Set(), replaced, only },
@@ -84,7 +84,7 @@ export function listNixosStatements(tree: ConfigurationTree, path: string): read
         convert(
           start(
             other === value ? undefined : { entry, value: replace(other) },
-            extent === "excerpt" ? fact.path : undefined,
+            extent === "excerpt" ? { path: fact.path, entry } : undefined,
           ),
         );
       return { scope, block, key, value, source: fact.source, effect: effectOf(key, value), read };

@@ -26,7 +26,7 @@ export type TextExtent = "whole" | "excerpt";
 
 /** A statement of a text. */
 export interface WrittenStatement extends FileStatement {
-  /** The text with this value replaced; null removes the statement. An excerpt may leave out the other interfaces. */
+  /** The text with this value replaced; null removes the statement. An excerpt may leave out the other interfaces and routes. */
   readonly write: (value: string | null, extent?: TextExtent) => string;
 }
 

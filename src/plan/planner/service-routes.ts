@@ -1,4 +1,11 @@
-import { type Cluster, type Host, type HostId, type Invariant, networksOf } from "#model/index.js";
+import {
+  type Cluster,
+  distinctRoutes,
+  type Host,
+  type HostId,
+  type Invariant,
+  networksOf,
+} from "#model/index.js";
 import {
   compareIps,
   contains,
@@ -27,11 +34,9 @@ export function serviceNetworks(clusters: readonly Cluster[]): ReadonlyMap<HostI
  */
 export function sampleServices(network: Prefix, stages: readonly Host[]): readonly Ip[] {
   if (stages[0]?.links.some(({ name }) => name === "kube-ipvs0")) return [];
-  const parts = stages
-    .flatMap(({ routes, rules }) => [
-      ...routes.map(({ destination }) => destination),
-      ...rules.flatMap(({ to }) => to ?? []),
-    ])
+  const parts = [...distinctRoutes(stages)]
+    .map(({ destination }) => destination)
+    .concat(stages.flatMap(({ rules }) => rules.flatMap(({ to }) => to ?? [])))
     .filter((part) => covers(network, part));
   const starts = parts.flatMap((part) => [part.address, offsetIp(lastIpOf(part), 1)]);
   const inside = starts.filter(

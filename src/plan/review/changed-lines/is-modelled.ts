@@ -33,7 +33,7 @@ export function isModelled(trial: LineTrial): boolean {
 type Ask = (other: string | null) => Answer;
 
 /** A smaller host is read in a moment. */
-const MANY_STEPS = 1000;
+const MANY_STEPS = 200;
 
 /**
  * An excerpt may mean something else than the whole. So another value counts only if it takes away steps that the host really runs, and
