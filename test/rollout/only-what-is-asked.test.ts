@@ -48,6 +48,32 @@ it("A large fleet is claimed in five rounds, and all of it is given back if one 
   expect(fleet.disk.filter((entry) => entry.kind === "intent" && entry.verb === "claim")).toHaveLength(5);
 });
 
+it.each([
+  { hosts: 31, afterMs: 110_000, extensions: 1 },
+  { hosts: 31, afterMs: 0, extensions: 0 },
+  { hosts: 3, afterMs: 110_000, extensions: 0 },
+])(
+  "$hosts hosts that apply in $afterMs ms get $extensions new timers",
+  async ({ hosts, afterMs, extensions }) => {
+    const program = buildProgram({
+      hosts,
+      phases: 1,
+      policy: { deadlineSeconds: 200, requestTimeoutMs: 120_000 },
+    });
+    const fleet = new FakeFleet(program);
+    const slow = fleet.host("h2");
+    const tell = slow.tell.bind(slow);
+    slow.tell = (args, input) => ({
+      ...(args[0] === "switch" && slow.switched.size === 0 && { afterMs }),
+      ...tell(args, input),
+    });
+    expect(await new Controller(fleet).run((ports) => runProgram(program, ports))).toEqual({ kind: "done" });
+    expect(fleet.disk.filter((entry) => entry.kind === "intent" && entry.verb === "extend")).toHaveLength(
+      extensions,
+    );
+  },
+);
+
 it("The status of a run names the last phase that was begun", async () => {
   const program = buildProgram();
   const fleet = new FakeFleet(program);

@@ -10,6 +10,7 @@ import { askForIt } from "../rounds/ask-by-hand.js";
 import { flushAll } from "../rounds/claims.js";
 import { append, isAborted, note, type RunContext, standingOf } from "../rounds/context.js";
 import { ABORTED, type Halt, halt, haltFor } from "../rounds/halt.js";
+import { extendInTime } from "../rounds/people.js";
 import { holdHa, holdServices, startServices, stoppedIn } from "../rounds/services.js";
 import { RunLeft } from "../rounds/stopped.js";
 import { isReadyAtSwitch } from "../rounds/switch-turn.js";
@@ -45,9 +46,18 @@ async function tryHosts(run: RunContext, trial: RoundTrial): Promise<Halt | null
   return (
     (await armAll(run, trial)) ??
     (await applyAll(run, trial)) ??
+    (await extendForMany(run, trial)) ??
     (await forgetOutage(run, trial)) ??
     (await passTrial(run, trial))
   );
+}
+
+/** The budget of the rollback timer allows for rounds of this many hosts. */
+const BUDGETED_HOSTS = 30;
+
+/** Larger rounds may use up the gate's time. All hosts have just answered, so none is cut off for longer than one timer. */
+async function extendForMany(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
+  return trial.steps.length > BUDGETED_HOSTS ? extendInTime(run, trial) : null;
 }
 
 /**
