@@ -15,7 +15,8 @@ import {
 } from "#output/terminal/index.js";
 import { acceptState } from "./accept.js";
 import { readDuration, readKinds, readList, readListen, readPeers, readShard } from "./read-options.js";
-import { renderAccepted, renderEvent, renderStatus } from "./render-watch.js";
+import { renderEvent } from "./render-event.js";
+import { renderAccepted, renderStatus } from "./render-watch.js";
 import { silenceWatch, unsilenceWatch, watchStatus } from "./silence.js";
 import { type WatchPlace, watch } from "./watch.js";
 

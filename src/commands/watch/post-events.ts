@@ -9,7 +9,7 @@ import {
 import { few } from "#model/text/index.js";
 import type { Alarm, AlarmKind, Shard, WatchEvent } from "#monitor/watch/index.js";
 import type { WatchClock } from "./ports.js";
-import { renderEvent } from "./render-watch.js";
+import { renderEvent } from "./render-event.js";
 
 /** Posts the first events to a webhook, and renews the open alerts if it needs that. Always resolves. */
 export type Post = (events: readonly WatchEvent[], open: readonly Alarm[]) => Promise<Posted>;

@@ -1,18 +1,9 @@
 import { plural, quoted } from "#model/text/index.js";
-import type { WatchEvent } from "#monitor/watch/index.js";
 import type { Accepted } from "./accept.js";
+import { indent, linesOf } from "./render-event.js";
 import type { WatchStatus } from "./silence.js";
 
 const MOST_LINES = 50;
-
-/** The summaries of all other events need no label. */
-const LABELS: Partial<Record<WatchEvent["event"], string>> = { alarm: "Alert: ", update: "Still firing: " };
-
-/** Renders an event for the operator: one line, with an alert's details below it. */
-export function renderEvent({ at, event, summary, silenced, details = [] }: WatchEvent): string {
-  const label = `${LABELS[event] ?? ""}${silenced === true ? "(silenced) " : ""}`;
-  return linesOf([`${at.replace(/\.\d+Z$/, "Z")} ${label}${summary}`, ...details.slice(1, 5).map(indent)]);
-}
 
 /** What `watch accept` prints. */
 export function renderAccepted({ hosts, missing, changes }: Accepted): string {
@@ -39,13 +30,4 @@ export function renderStatus({ fleet, pid, alarms, silences }: WatchStatus): str
     ),
     ...silences.map(({ summary }) => summary),
   ]);
-}
-
-function indent(line: string): string {
-  return `  ${line}`;
-}
-
-/** Text from a host or the operator cannot start a new line. */
-function linesOf(lines: readonly string[]): string {
-  return lines.map((line) => `${line.replace(/\p{Cc}+/gu, " ")}\n`).join("");
 }
