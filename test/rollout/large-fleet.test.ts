@@ -1,13 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type RunProgram, runProgram } from "#apply/engine/index.js";
-import { deadlineBudget } from "#apply/prepare/index.js";
+import { parseEntry, type RunProgram, runProgram } from "#apply/engine/index.js";
+import { choosePeers, deadlineBudget } from "#apply/prepare/index.js";
 import { hostId, ok } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { renderRunJson, renderRunText } from "#output/results/index.js";
 import type { PlanFile } from "#plan/file/index.js";
-import { parseEntry } from "../../src/apply/engine/journal/schema.js";
-import { choosePeers } from "../../src/apply/prepare/program/peers.js";
 import { buildSnapshot } from "../fleet-builder.js";
 import { runs } from "../property-runs.js";
 import { clusterOf, programOf, readyBetween } from "../run/sketched-run.js";

@@ -1,9 +1,8 @@
 import { join } from "node:path";
 import type { RunPolicy, RunProgram } from "#apply/engine/index.js";
+import { buildRunProgram, type ReadyPlan, readReadyPlan } from "#apply/prepare/index.js";
 import type { Snapshot } from "#model/index.js";
 import type { PlanFile } from "#plan/file/index.js";
-import { buildRunProgram } from "../../src/apply/prepare/program/build-run-program.js";
-import { type ReadyPlan, readReadyPlan } from "../../src/apply/prepare/program/ready-plan.js";
 import { withFiles } from "../plan-files.js";
 import { renderLivePlan } from "../proved-plan.js";
 

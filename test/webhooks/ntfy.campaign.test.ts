@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Notice, postNotices } from "#apply/webhook/index.js";
-import { findMirror } from "../../src/hosts/lab/root/find-mirror.js";
+import { findMirror } from "#hosts/lab/index.js";
 import { freeAddress, postRun, serve, startWatch } from "./receivers.js";
 
 /** Debian 12 has no ntfy, so Debian 13's is unpacked. */

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished } from "vitest";
 import type { JournalEntry, RunOutcome } from "#apply/engine/index.js";
-import { Webhook } from "../../src/apply/prepare/hooks/webhook.js";
-import { watchFleet } from "../../src/commands/watch/watch.js";
+import { Webhook } from "#apply/prepare/index.js";
+import { watchFleet } from "#commands/index.js";
 import { FakeFleet } from "../watch/fake-fleet.js";
 
 /** An address on loopback that was free a moment ago. */
