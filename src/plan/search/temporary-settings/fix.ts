@@ -47,7 +47,7 @@ export function fix(repair: Repair, broken: Broken, depth: number): readonly Tem
   for (let level = 1; level < depth; level += 1) {
     frontier = frontier.flatMap((attempt) =>
       tryAll(repair, broken, attempt, seen).flatMap(({ walk, ...tried }) =>
-        walk === null || isSameWalk(walk, attempt.walk) || isStillTooBig(walk, attempt.walk)
+        walk === null || isSameWalk(walk, attempt.walk) || isStillTooBig(repair, walk, attempt.walk)
           ? []
           : [{ ...tried, walk }],
       ),
@@ -180,11 +180,12 @@ function findCounterpart(change: HostChange, old: HostChange | undefined, stage:
   return at < 0 ? null : (change.stages[at + 1] ?? null);
 }
 
-/** No temporary setting changes an MTU, so another way to the link that drops a large packet is no progress. */
-function isStillTooBig(a: FlowWalk, b: FlowWalk): boolean {
-  const [own, other] = [a.hops.at(-1), b.hops.at(-1)];
-  const isSameLink = own?.host === other?.host && own?.link === other?.link;
-  return isSameLink && own?.rule === "MTU" && other?.rule === "MTU";
+/** No temporary setting changes an MTU. A router can be bypassed, but another way to a small link at either end is no progress. */
+function isStillTooBig({ around }: Repair, { hops, flow }: FlowWalk, before: FlowWalk): boolean {
+  const [own, other] = [hops.at(-1), before.hops.at(-1)];
+  if (own?.rule !== "MTU" || other?.rule !== "MTU") return false;
+  const isSameLink = own.host === other.host && own.link === other.link;
+  return isSameLink && [flow.from, ...around(familyOf(flow.to)).ownersOf(flow.to)].includes(own.host);
 }
 
 /** Whether the same hosts did the same things, ignoring the addresses in the descriptions. */
