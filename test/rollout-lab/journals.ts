@@ -34,7 +34,8 @@ export const DAMAGES: readonly Damage[] = [
   },
   {
     what: "a letter is another one",
-    done: (lines) => edited(lines, 9, (line) => line.replace("health-before", "health-behind")),
+    done: (lines) =>
+      edited(lines, 9, (line) => line.replace('"what":"health-before"', '"what":"health-behind"')),
     said: /Entry 9: expected `hash`.*The line was edited/,
     code: ALTERED,
   },
