@@ -69,15 +69,21 @@ export async function acceptFrom(
   const hosts = named.filter((host) => fresh.value.hosts.some(({ id }) => id === host));
   if (hosts.length === 0 && named.length > 0) return err(say.noStateOf(named));
   const taking = takingHosts(request.hosts ?? fleet.fleet().hosts.map(({ id }) => id));
-  // The watch tries remote hosts a few at a time.
+  const isAll = request.hosts === null;
+  const old = readOld(() => folder.readWanted(), isAll) ?? { ...fresh.value, hosts: [], pairs: [] };
+  // The watch tries remote hosts a few at a time. So what it has learnt is kept, and only failing pings are measured.
+  const learnt = new Map(old.pairs.filter(({ isRemote }) => isRemote).map((pair) => [pairId(pair), pair]));
+  const failing = new Set(readOld(() => folder.readMemory(), true)?.standing.red.map(({ id }) => id));
+  const pairs = fresh.value.pairs.map((pair) =>
+    pair.isRemote ? { ...pair, expected: learnt.get(pairId(pair))?.expected ?? pair.expected } : pair,
+  );
   const isMeasured = (pair: BaselinePair): boolean =>
-    snapshot === null && !pair.isRemote && taking.pair(pair);
-  const readings = await fleet.measure(fresh.value.pairs.filter(isMeasured));
-  const others = fresh.value.pairs.filter((pair) => !isMeasured(pair));
+    snapshot === null && (!pair.isRemote || failing.has(pairId(pair))) && taking.pair(pair);
+  const readings = await fleet.measure(pairs.filter(isMeasured));
+  const others = pairs.filter((pair) => !isMeasured(pair));
   const taken = { ...fresh.value, pairs: [...acceptReadings(readings), ...others] };
-  const old = readOld(folder, request.hosts === null) ?? { ...taken, hosts: [], pairs: [] };
   const baseline = mergeBaseline(withinFleet(old, fleet.fleet(), part), taken, taking);
-  folder.writeWanted(request.hosts === null ? { ...baseline, sinceMs: taken.sinceMs } : baseline);
+  folder.writeWanted(isAll ? { ...baseline, sinceMs: taken.sinceMs } : baseline);
   const changes = [...changedFacts(old, baseline), ...changedPairs(old, readings)];
   return ok({ hosts, missing: named.filter((host) => !hosts.includes(host)), changes });
 }
@@ -90,11 +96,11 @@ export function findStranger({ hosts }: Fleet, names: readonly string[]): Failur
 }
 
 /** Accepting all hosts is the fix for a damaged file. */
-function readOld(folder: WatchFolder, isAll: boolean): Baseline | null {
+function readOld<T>(read: () => T | null, mayBeDamaged: boolean): T | null {
   try {
-    return folder.readWanted();
+    return read();
   } catch (error) {
-    if (isAll && error instanceof InputError) return null;
+    if (mayBeDamaged && error instanceof InputError) return null;
     throw error;
   }
 }

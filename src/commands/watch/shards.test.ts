@@ -120,6 +120,21 @@ describe("A shard that does not read every host", () => {
     expect(alerts()).toEqual([`flow:to:${remote}`]);
   });
 
+  it("accepts a cut to an unread host, and still expects the other pings", async () => {
+    const { sender, remote, blocked } = build();
+    await start([shard]);
+    await fake.pass(14 * ROUND);
+    fake.lost.add(`${sender} ${fake.addressOf(blocked)} ping`);
+    await fake.pass(4 * ROUND);
+    const request = { ...place(), shard, snapshot: null, hosts: null };
+    const [accepted] = await Promise.all([acceptFrom(fake, request), fake.pass(ROUND)]);
+    fake.lost.add(`${sender} ${fake.addressOf(remote)} ping`);
+    await fake.pass(6 * ROUND);
+
+    expect(accepted.ok && accepted.value.changes).toHaveLength(1);
+    expect(openKeys(events)).toEqual([`flow:to:${remote}`]);
+  });
+
   it("pings a host that has joined another shard", async () => {
     const { remote } = build();
     const smaller = { ...fake.fleet(), hosts: fake.fleet().hosts.filter(({ id }) => id !== remote) };
