@@ -51,6 +51,7 @@ describe("promtool", () => {
 describe("Two shards that Prometheus scrapes", () => {
   it("count each host once, and raise no alert", async () => {
     await eventually(() => panel("Hosts answering")).toEqual([90]);
+    await eventually(() => panel("Peers reached by the worst host")).toEqual([1, 1]);
     await eventually(() => panel("Holders of the virtual address")).toEqual([1]);
     await eventually(() => rig.values("sum(pointsman_etcd_members)")).toEqual([3]);
     await eventually(() => rig.firing("alertname")).toEqual([]);
