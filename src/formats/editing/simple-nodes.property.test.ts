@@ -21,7 +21,7 @@ function outline(node: unknown): unknown {
   if (isPair(node)) return [outline(node.key), outline(node.value)];
   const content = isCollection(node)
     ? [node.flow === true, node.items.map(outline)]
-    : isScalar(node) && node.value;
+    : isScalar(node) && [node.value, node.type];
   return [startOf(node), endOf(node), content];
 }
 

@@ -24,11 +24,14 @@ export function buildSimpleNode(tree: YamlTree, text: string): Scalar | YAMLMap 
   return Object.defineProperty(node, "items", { get });
 }
 
+const QUOTES: Readonly<Record<string, Scalar.Type>> = { '"': "QUOTE_DOUBLE", "'": "QUOTE_SINGLE" };
+
 /** Simple YAML has no escapes, so a scalar is as long as its value and its quotes. */
 function buildScalar(value: string, source: Source, text: string): Scalar {
   const start = offsetOf(text, source) ?? 0;
-  const end = start + value.length + (text[start] === '"' || text[start] === "'" ? 2 : 0);
   const node = new Scalar(value);
+  node.type = QUOTES[text.charAt(start)] ?? "PLAIN";
+  const end = start + value.length + (node.type === "PLAIN" ? 0 : 2);
   node.range = [start, end, end];
   return node;
 }
