@@ -258,7 +258,7 @@ describe("renderPlanText", () => {
       "    ip addr add 10.9.0.1/16 dev e0",
       "  Proof: 9 flows checked in all 4 states (12 packet paths simulated)",
       "  Connectivity test: 1 of 2 host-to-address pings must succeed (1 expected to fail), 3 times in a",
-      "    row over 5 s",
+      "    row",
       "",
       "Assumptions (1):",
       "  - all ports are on one switch",
