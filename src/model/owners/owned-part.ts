@@ -1,10 +1,11 @@
 import { IPV6 } from "#model/ip/index.js";
+import { routesBeside } from "../compare/route-change.js";
 import { familyOfHost, viewOf, withWholeView } from "../family-view.js";
-import type { Host, OwnedPart } from "../host.js";
+import type { Host, OwnedPart, Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import { isSameList } from "../lists.js";
 import { cached } from "../maps.js";
-import { compareRoutes } from "../route-order.js";
+import { compareRoutes, isSameRoute } from "../route-order.js";
 import { ownerOfAddress, ownerOfLink, ownerOfRoute, ownerOfRule } from "./owner.js";
 
 /** Both parts of a host; together they are the whole. */
@@ -38,7 +39,7 @@ export function withOwnedPart(host: Host, owned: OwnedPart): Host {
       host.addresses,
       [...own.addresses, ...owned.addresses].sort((a, b) => placeOf(a.link) - placeOf(b.link)),
     ),
-    routes: reuse(host.routes, [...own.routes, ...owned.routes].sort(compareRoutes)),
+    routes: reuse(host.routes, mergeRoutes(host.routes, own.routes, owned.routes)),
     rules: reuse(
       host.rules,
       [...own.rules, ...owned.rules].sort((a, b) => a.priority - b.priority),
@@ -46,6 +47,16 @@ export function withOwnedPart(host: Host, owned: OwnedPart): Host {
     neighbours: reuse(host.neighbours, [...own.neighbours, ...owned.neighbours]),
     fdb: reuse(host.fdb, [...own.fdb, ...owned.fdb]),
   };
+}
+
+/** Of the routes with one prefix and metric, the kernel uses the first. So an owner's route keeps its place among the host's own; a new one comes last. */
+function mergeRoutes(old: readonly Route[], own: readonly Route[], owned: readonly Route[]): readonly Route[] {
+  const countOwnUpTo = (route: Route): number => {
+    const slot = routesBeside(old, route).filter(({ metric }) => metric === route.metric);
+    const end = slot.findIndex((other) => isSameRoute(other, route)) + 1 || slot.length;
+    return routesBeside(own, route).filter((other) => slot.slice(0, end).includes(other)).length;
+  };
+  return [...own, ...owned].sort((a, b) => compareRoutes(a, b) || countOwnUpTo(a) - countOwnUpTo(b));
 }
 
 /** Comparisons and caches recognise an unchanged list by its identity. */
