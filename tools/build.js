@@ -110,7 +110,9 @@ function hashOfSources() {
     "package-lock.json",
     "tsconfig.json",
     "tsconfig.build.json",
-    ...["build.js", "bundle.js", "shared-shapes.js", "strip-types.js"].map((name) => join("tools", name)),
+    ...["build.js", "bundle.js", "lazy-schemas.js", "shared-shapes.js", "strip-types.js"].map((name) =>
+      join("tools", name),
+    ),
     ...listSources().map((name) => join("src", name)),
   ]) {
     hash

@@ -3,6 +3,7 @@ import { join, relative } from "node:path";
 import { PassThrough } from "node:stream";
 import { pathToFileURL } from "node:url";
 import { rolldown } from "rolldown";
+import { lazySchemas } from "./lazy-schemas.js";
 import { withSharedShapes } from "./shared-shapes.js";
 import { ROOT } from "./spawn.js";
 
@@ -27,7 +28,11 @@ await writeCache();
 /** The function that `src/commands/cli/load-program.ts` calls. */
 async function bundleProgram() {
   const input = join(folder, "commands", "cli", "run-command-line.js");
-  const build = await rolldown({ input, platform: "node", plugins: [ofThisBuild("folderOfBuild")] });
+  const build = await rolldown({
+    input,
+    platform: "node",
+    plugins: [ofThisBuild("folderOfBuild"), lazySchemas()],
+  });
   const { output } = await build.generate({
     format: "cjs",
     codeSplitting: false,

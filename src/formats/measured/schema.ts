@@ -30,11 +30,10 @@ const to = z
   .string()
   .refine((text) => parseIPv6(text) !== null, "Expected an IPv6 address")
   .describe("The destination address.");
-const [echo, fullSize, tcp] = pair.options;
 const ipv6Pair = z.discriminatedUnion("probe", [
-  echo.extend({ to }),
-  fullSize.extend({ to }),
-  tcp.extend({ to }),
+  pair.options[0].extend({ to }),
+  pair.options[1].extend({ to }),
+  pair.options[2].extend({ to }),
 ]);
 
 /** The shape of `measured.json`, version 1. */

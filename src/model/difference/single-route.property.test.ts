@@ -34,13 +34,16 @@ const START = Array.from({ length: 140 }, (_, n) => routeTo(n % 2 === 0, 1 + (n 
   },
 );
 
-it.each([false, true])("leaves a daemon's route ahead of a static one to the same network (IPv6: %s)", (isIpv6) => {
-  const learnt = run(START, "route-append", routeTo(isIpv6, 100, 2, "bird"));
-  const before = run(learnt, "route-append", routeTo(isIpv6, 100, 3));
-  const after = [101, 102].reduce((host, n) => run(host, "route-append", routeTo(isIpv6, n, 2)), before);
-  const addition = isIpv6 ? { operation: { kind: "route-add" } } : { kind: "route-add" };
-  expect(findDifference(before, after)).toMatchObject({ operations: [addition, addition] });
-});
+it.each([false, true])(
+  "leaves a daemon's route ahead of a static one to the same network (IPv6: %s)",
+  (isIpv6) => {
+    const learnt = run(START, "route-append", routeTo(isIpv6, 100, 2, "bird"));
+    const before = run(learnt, "route-append", routeTo(isIpv6, 100, 3));
+    const after = [101, 102].reduce((host, n) => run(host, "route-append", routeTo(isIpv6, n, 2)), before);
+    const addition = isIpv6 ? { operation: { kind: "route-add" } } : { kind: "route-add" };
+    expect(findDifference(before, after)).toMatchObject({ operations: [addition, addition] });
+  },
+);
 
 it("undoes one route of a long table by the same commands as a comparison of the whole hosts", () => {
   const route = fc.tuple(

@@ -50,7 +50,11 @@ export function withOwnedPart(host: Host, owned: OwnedPart): Host {
 }
 
 /** Of the routes with one prefix and metric, the kernel uses the first. So an owner's route keeps its place among the host's own; a new one comes last. */
-function mergeRoutes(old: readonly Route[], own: readonly Route[], owned: readonly Route[]): readonly Route[] {
+function mergeRoutes(
+  old: readonly Route[],
+  own: readonly Route[],
+  owned: readonly Route[],
+): readonly Route[] {
   const countOwnUpTo = (route: Route): number => {
     const slot = routesBeside(old, route).filter(({ metric }) => metric === route.metric);
     const end = slot.findIndex((other) => isSameRoute(other, route)) + 1 || slot.length;

@@ -20,4 +20,5 @@ export {
   quotedWith,
   sentence,
   truncate,
+  withCommas,
 } from "./words.js";

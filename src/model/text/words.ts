@@ -65,6 +65,11 @@ export function oneLine(text: string): string {
     .join(" ");
 }
 
+/** "12,345". The first `toLocaleString` of a process would load ICU's tables. */
+export function withCommas(count: number | bigint): string {
+  return String(count).replace(/\B(?=(?:\d{3})+$)/g, ",");
+}
+
 /** "1 host", "2 hosts". */
 export function plural(count: number, one: string, many = `${one}s`): string {
   return `${count} ${count === 1 ? one : many}`;

@@ -1,5 +1,5 @@
 import { type Failure, grouped, type Result } from "#model/index.js";
-import { hostList, list, plural } from "#model/text/index.js";
+import { hostList, list, plural, withCommas } from "#model/text/index.js";
 import { type ChangedFile, flowsOfPhase, type PlannedText, provedFilesOf } from "#plan/file/index.js";
 import { renderGuardedText } from "./guarded-text.js";
 import { listHolderCommands, listHolderFiles } from "./holder-files.js";
@@ -126,8 +126,7 @@ function describeSwitchPart(phase: PhaseView, { phases, switchSteps = [] }: Plan
 
 /** The size of the proof of one phase. */
 export function describeProof({ states, flows, walks }: Omit<PhaseView["proof"], "classes">): string {
-  const count =
-    states.length > 12 ? `at least 10^${states.length - 1}` : `all ${Number(states).toLocaleString("en")}`;
+  const count = states.length > 12 ? `at least 10^${states.length - 1}` : `all ${withCommas(Number(states))}`;
   return `${plural(flows, "flow")} checked in ${count} states (${plural(walks, "packet path")} simulated)`;
 }
 

@@ -1,4 +1,4 @@
-import { capitalize } from "#model/text/index.js";
+import { capitalize, withCommas } from "#model/text/index.js";
 import type { Block, TableRow } from "./page.js";
 
 /** A value in a text. */
@@ -15,7 +15,7 @@ export function someOf(values: readonly string[], most = 4): string {
 
 /** 12,345. */
 export function number(count: number | bigint): string {
-  return String(count).replace(/\B(?=(?:\d{3})+$)/g, ",");
+  return withCommas(count);
 }
 
 /** `1 flow`, `1,200 flows`. */

@@ -4,8 +4,8 @@ import { eventSchema } from "#monitor/watch/index.js";
 import { say } from "./messages.js";
 import { parseJson } from "./parse-json.js";
 
-const { hosts, silenced, flows } = eventSchema.shape;
-const flow = flows.unwrap().element;
+const written = eventSchema.shape;
+const flow = written.flows.unwrap().element;
 
 /** More lenient than what a watch writes: later versions may add events, and other programs may write such lines. */
 const event = eventSchema
@@ -13,8 +13,8 @@ const event = eventSchema
   .extend({
     at: z.iso.datetime({ offset: true }),
     event: z.string(),
-    hosts: hosts.unwrap().default([]),
-    silenced: silenced.unwrap().default(false),
+    hosts: written.hosts.unwrap().default([]),
+    silenced: written.silenced.unwrap().default(false),
     flows: z.array(flow.extend({ expected: flow.shape.expected.default("delivered") })).default([]),
   })
   .transform(({ at, ...rest }) => ({ ...rest, atMs: Date.parse(at) }));

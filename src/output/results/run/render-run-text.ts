@@ -7,7 +7,7 @@ import {
   type RunReport,
   type RunStatus,
 } from "#apply/engine/index.js";
-import { sentence } from "#model/text/index.js";
+import { sentence, withCommas } from "#model/text/index.js";
 import { wrap } from "../layout.js";
 import { PLAIN, type TextStyle } from "../style-text.js";
 import { describeNote } from "./describe-note.js";
@@ -76,7 +76,7 @@ export function describeJournal({ program, entries, outcome }: Run, style: TextS
 
 function describeSample({ sample }: Run["program"]): readonly string[] {
   if (sample === undefined) return [];
-  const counts = [sample.pairs, sample.allPairs].map((count) => count.toLocaleString("en")).join(" of ");
+  const counts = [sample.pairs, sample.allPairs].map(withCommas).join(" of ");
   return [
     `Note: The connectivity tests sample ${counts} pairs of hosts: each host with its gateways, its servers and a few peers of each class. \`apply --all-pairs\` tests all.`,
   ];
