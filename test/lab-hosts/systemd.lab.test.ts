@@ -50,6 +50,12 @@ function booted(number: number): SystemdHost {
         text: "[Service]\nExecStart=/bin/sleep 100000\n",
       },
       {
+        // A host counts as booted once sshd listens, and ifupdown2's own unit does not make sshd wait.
+        path: "/etc/systemd/system/networking.service.d/order.conf",
+        mode: 0o644,
+        text: "[Unit]\nBefore=network.target\n",
+      },
+      {
         path: "/etc/systemd/system/multi-user.target.wants/networking.service",
         symlink: "/lib/systemd/system/networking.service",
       },
@@ -67,8 +73,8 @@ async function bootLab(count: number): Promise<Lab> {
   return labUp(labOf("real", [flatHost(1), ...hosts]), places);
 }
 
-function ssh(lab: Lab, host: string, script: string): Promise<ExecResult> {
-  const words = ["ssh", "-F", lab.sshConfig ?? "", "-o", "ConnectTimeout=3", host, script] as const;
+function ssh(lab: Lab, host: string, script: string, seconds = 60): Promise<ExecResult> {
+  const words = ["ssh", "-F", lab.sshConfig ?? "", "-o", `ConnectTimeout=${seconds}`, host, script] as const;
   return labExec(lab.name, "operator", words, { places });
 }
 
@@ -102,7 +108,7 @@ describe("A host with systemd", () => {
       "h2",
       "cat /etc/kept; ip -br -4 addr show dev eth0; cat /proc/sys/net/ipv4/ip_forward",
     );
-    expect(after.stdout).toMatch(/^kept\neth0@\S+ +UP +10[.]9[.]0[.]2\/16 \n0\n$/);
+    expect(after.stdout, after.stderr).toMatch(/^kept\neth0@\S+ +UP +10[.]9[.]0[.]2\/16 \n0\n$/);
     expect(await bootIdOf("h2")).not.toBe(boot);
   });
 
@@ -126,7 +132,7 @@ describe("A host with systemd", () => {
     await labKill("real", "h2", places);
     expect(processesOf(places.label)).toEqual([]);
     expect(labList(places)[0]?.running).toEqual(["h1"]);
-    expect(await ssh(lab, "h2", "true")).toMatchObject({ code: 255 });
+    expect(await ssh(lab, "h2", "true", 3)).toMatchObject({ code: 255 });
     await labStart("real", "h2", places);
     expect(await ssh(lab, "h2", "cat /etc/kept")).toMatchObject({ stdout: "kept\n" });
     expect(await bootIdOf("h2")).not.toBe(boot);
@@ -135,7 +141,7 @@ describe("A host with systemd", () => {
   it("that hangs accepts no connection until it resumes", async () => {
     const lab = await bootLab(1);
     await labFreeze("real", "h2", places);
-    expect(await ssh(lab, "h2", "true")).toMatchObject({ code: 255 });
+    expect(await ssh(lab, "h2", "true", 3)).toMatchObject({ code: 255 });
     await labThaw("real", "h2", places);
     const goesOn = async (): Promise<number> => (await ssh(lab, "h2", "true")).code;
     await expect.poll(goesOn, { timeout: 30_000 }).toBe(0);
