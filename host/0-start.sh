@@ -19,7 +19,7 @@ trap '' HUP PIPE # a lost session must not stop a change half-way
 PATH=${PATH:-/bin}:/run/current-system/sw/bin:/usr/sbin:/usr/bin:/sbin:/bin
 LC_ALL=C
 export PATH LC_ALL
-TAB=$(printf '\t')
+TAB='	'
 NL='
 '
 SPACES=" $TAB$NL"

@@ -112,10 +112,8 @@ apart() {
 }
 takes_long() {
   ! is_guarded && [ ! -e "$S/history/$ID/guarded" ] || return 0
-  long="^nixos-system$TAB"
-  ! has_systemd || long=.
-  [ -s "$S/records/$ID/persist" ] || [ -s "$S/history/$ID/persist" ] || return
-  grep -qs "$long" "$S/records/$ID/persist" "$S/history/$ID/persist" || return
+  [ -s "$R/persist" ] || [ -s "$S/history/$ID/persist" ] || return
+  has_systemd || grep -qs "^nixos-system$TAB" "$R/persist" "$S/history/$ID/persist" || return
   [ "$verb" != switch ] || { [ -e "$R/state.armed" ] && has_systemd && find_daemon; } || return
   [ "$verb" != revert ] || [ ! -e "$S/records/$ID/persisted.no" ]
 }

@@ -56,7 +56,8 @@ function without_routers(  i, own, count, rest) {
   if ($0 ~ / onlink/) sub(/metric [0-9]+/, "& onlink", rest)
   if (count == 1) $0 = "default via " own rest
 }
-/^\001/ { part = substr($1, 2); of = $2; next }
+/^\001/ { part = substr($1, 2); of = $2; mixed = part == "mixed"; next }
+mixed { part = $1 !~ /^[0-9]+:$/ ? "routes" : $3 ~ /^inet6?$/ ? "addresses" : $3 ~ /^</ ? "links" : "rules" }
 part == "keep" && /\// { pods[network_bits($0)]; next }
 part == "touched" || part == "keep" || part == "named" { set[part, part == "named" ? plain($0) : $0]; next }
 part == "asked" { asked[$0]; next }
@@ -169,16 +170,14 @@ view() { # [with_virtual]
   facts=$({
     part touched && say "$touched" && part keep && say "$keep" && part named && show "$R/words"
     part asked && show "$R/neighbours" && each_line "$R/forward" asked_neighbour && each_line "$R/revert" asked_neighbour
-    part links && ip -o link show
     if [ -n "$asks" ] || [ -s "$R/neighbours" ]; then
       part permanent && ip neigh show
       part proxy && ip neigh show proxy
     fi
-    for family in '' $families; do
-      part addresses && ip -o "${family:--4}" addr show
-      part routes "$family" && ip -o "${family:--4}" route show table all
-      { get "$R/services" && [ "$got" = yes ]; } || { part rules "$family" && ip "${family:--4}" rule show; }
-    done
+    rules=rule
+    ! { get "$R/services" && [ "$got" = yes ]; } || rules=''
+    part mixed && show_all -4 addr route $rules link
+    [ -z "$families" ] || { part mixed -6 && show_all -6 addr route $rules; }
     [ ! -e "$R/bridges" ] || say "$touched" | while IFS= read -r link; do part entries "$link" && entries "$link"; done
     part end
   } 2>/dev/null | awk -v macs="$macs" -v own_only="$own_only" -v pod_routes="$pod_routes" -v guarded="$guarded" "$FACTS") || return
@@ -188,6 +187,17 @@ view() { # [with_virtual]
     each_line "$R/revert" view_sysctl
     [ ! -e "$R/options" ] || each_line "$R/options" view_option
   } | sort -u
+}
+# show_all FAMILY OBJECT...: in one process, if `ip` has batches. After a batch that fails halfway, some lines come twice.
+show_all() {
+  family=$1 queries=''
+  shift
+  for object; do
+    case $object in route) queries="${queries}route show table all$NL" ;; *) queries="$queries$object show$NL" ;; esac
+  done
+  ip -o "$family" -batch - <<END || printf %s "$queries" | while read -r query; do ip -o "$family" $query; done
+$queries
+END
 }
 neighbours() { case $2 in proxy) ip neigh show proxy dev "$1" | grep -w proxy ;; *) ip neigh show dev "$1" | grep PERMANENT ;; esac 2>/dev/null; }
 asked_neighbour() { # the neighbour entry that a command will change

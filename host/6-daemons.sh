@@ -123,7 +123,7 @@ read_again() {
   systemctl reset-failed systemd-networkd # it may have been started often in the last seconds
   trouble=$(restart_networkd 2>&1) || { trouble="networkd failed to start: $trouble"; return 1; }
   until_calm
-  [ -z "$metrics" ] || each_fact "$(say "$metrics" | sort -u)" metric_back
+  [ -z "$metrics" ] || { at_rest='' && each_fact "$(say "$metrics" | sort -u)" metric_back; }
 }
 # Where netplan's Python package still has its first name, the command only starts the generator, at many times its cost
 # (netplan/cli/commands/generate.py). Later versions do more.
@@ -174,16 +174,16 @@ hide_ports() {
   { empty "$R/hides"; } 2>/dev/null
   (umask 022 && daemon=networkd hidden=$moving && read_again) || note 'networkd failed to restart: it may undo the change of a bond'
 }
-until_calm() { # daemons answer before they are done
+until_calm() { # daemons answer before they are done; sets at_rest to the facts, if reading them was its last step
   calm=0 tries=0 seen=''
   while [ "$calm" -lt 3 ] && [ "$tries" -lt 100 ]; do
     pause
-    calm=$((calm + 1)) tries=$((tries + 1))
+    calm=$((calm + 1)) tries=$((tries + 1)) at_rest=''
     case $(daemon_state) in
       *initialized* | *' pending'*) calm=0 seen='' ;;
       *configuring*) # it may wait for ever for routers and leases; static settings reach the kernel much earlier
         present=$(view)
-        [ "$present" = "$seen" ] || { sleep 0.9 2>/dev/null || sleep 1; calm=2 tries=$((tries + 5)); }
+        if [ "$present" = "$seen" ]; then at_rest=$present; else sleep 0.9 2>/dev/null || sleep 1; calm=2 tries=$((tries + 5)); fi
         seen=$present ;;
     esac
   done
@@ -199,12 +199,12 @@ tell_daemon() {
   # NixOS runs the old system until the next boot, so its trial files stay.
   find_daemon && case $daemon:$1:$state in netifd:lay_trial:* | nixos:drop_trial:confirmed) false ;; esac || return 0
   own=$touched touched=$(say "$touched" && daemon_links)
-  wanted=$(view)
+  wanted=$(view) at_rest=''
   umask 022 # networkd ignores files that it cannot read
   each_item "$1" && read_again
   code=$?
   umask 077
-  present=$(view)
+  present=${at_rest:-$(view)}
   if [ "$code" = 0 ] && [ "$present" != "$wanted" ]; then
     gone=$(missing "$wanted" "$present")
     [ -z "$gone" ] || each_fact "$(missing "$gone" "$(moved "$gone")")" add_back

@@ -29,7 +29,7 @@ esac
 [ -d "$S/records" ] && [ -d "$S/staged" ] && [ -d "$S/history" ] && [ -d "$S/claims" ] ||
   mkdir -p "$S/records" "$S/staged" "$S/history" "$S/claims" 2>/dev/null || [ -d "$S/records" ] || refuse "the state directory \`$S\` cannot be created"
 [ -O "$S" ] || refuse "the state directory \`$S\` is owned by another user"
-[ -n "${POINTSMAN_APART:-}" ] || chmod 700 "$S" 2>/dev/null
+case $verb in claim | stage) chmod 700 "$S" 2>/dev/null ;; esac # each run and each record begins with these
 heard
 case $verb in
   claim | allow)
