@@ -28,7 +28,7 @@ export interface MeasureOptions {
 
 type Readings = ReadonlyMap<string, PairReading>;
 
-const DEFAULT_PARALLEL = 32;
+const DEFAULT_PARALLEL = 64;
 
 /**
  * Measures cells from the hosts, with one command per sender for all its destinations. Lost probes are retried once, because one lost
@@ -51,7 +51,7 @@ export async function measureCells(
         ...(await askSwitch(sessionOf, host, pick(targets, "neighbour", "lacp"))),
         ...(await askDns(sessionOf, host, pick(targets, "dns-server", "own-dns", "names"))),
       ]);
-    return [host, await askTwice([...new Set(own.map(({ to }) => to))], ask)] as const;
+    return [host, await askTwice(own, ask)] as const;
   });
   const readings = new Map(measured);
   return cells.map((cell) => readingOf(cell, readings.get(cell.from)?.get(cell.to)));
@@ -61,12 +61,17 @@ function hasAddress(to: string): boolean {
   return parseIp(readCellTarget(to).address) !== null;
 }
 
+/** A ping that is expected to fail is sent twice at once, so that a healthy network waits for only one timeout. */
 async function askTwice(
-  targets: readonly string[],
+  cells: readonly Cell[],
   ask: (some: readonly string[]) => Promise<Readings>,
 ): Promise<Readings> {
-  const first = await ask(targets);
-  const lost = targets.filter((to) => first.get(to)?.kind === "lost");
+  const targets = [...new Set(cells.map(({ to }) => to))];
+  const doubled = new Set(
+    cells.flatMap(({ to, expected }) => (expected === "lost" && parseIp(to) !== null ? to : [])),
+  );
+  const first = await ask([...targets, ...doubled]);
+  const lost = targets.filter((to) => first.get(to)?.kind === "lost" && !doubled.has(to));
   return lost.length === 0 ? first : new Map([...first, ...(await ask(lost))]);
 }
 
@@ -84,16 +89,16 @@ function pick(
 
 async function askOnce(sessionOf: SessionOf, host: HostId, { addresses, manner }: Pings): Promise<Readings> {
   const pairs = new Map<string, string>();
-  const pings = new Map<number | null, Map<string, string>>();
+  const pings: { readonly address: string; readonly to: string; readonly bytes: number | null }[] = [];
   for (const to of addresses) {
     const { address, probe } = readCellTarget(to);
-    const bytes = probe.kind === "full-size" ? probe.bytes : null;
     if (probe.kind === "tcp") pairs.set(`${address}:${probe.port}`, to);
-    else pings.set(bytes, (pings.get(bytes) ?? new Map()).set(address, to));
+    else pings.push({ address, to, bytes: probe.kind === "full-size" ? probe.bytes : null });
   }
   const readings = new Map<string, PairReading>();
-  for (const [bytes, names] of pings) {
-    const asked = { addresses: [...names.keys()], manner: { ...manner, bytes } };
+  for (const [bytes, some] of groupBy(pings, (ping) => ping.bytes)) {
+    const names = new Map(some.map(({ address, to }) => [address, to]));
+    const asked = { addresses: some.map(({ address }) => address), manner: { ...manner, bytes } };
     for (const [address, reading] of await askPings(sessionOf, host, asked))
       readings.set(names.get(address) ?? address, reading);
   }

@@ -2,6 +2,8 @@ import { say } from "./messages.js";
 import type { PairReading } from "./pair-reading.js";
 import { NO_SIZE } from "./ping-script.js";
 
+type Entries = readonly (readonly [address: string, PairReading])[];
+
 const DELIVERED: PairReading = { kind: "delivered" };
 
 const FPING_LINE = /^([\da-f:][\da-f.:]*)\s+: (-|[\d.]+)(?:\s|$)/;
@@ -28,41 +30,40 @@ const KERNEL_SAYS = /\b(?:connect|sendto|sendmsg|local error): (.+?)(?= {2}|$)/;
 
 /**
  * Parses the output of one host's ping script, for these addresses only. Never throws. An address without its own line was not
- * measured, and a reply from a different address does not count.
+ * measured, and a reply from a different address does not count. If an address was pinged twice, one reply is enough.
  *
  * @example parsePings("by-fping\n10.0.0.1 : 0.05\n10.0.0.2 : -\n", ["10.0.0.1"]) // 10.0.0.1 delivered
  */
 export function parsePings(stdout: string, addresses: readonly string[]): ReadonlyMap<string, PairReading> {
   const [head = "", ...lines] = stdout.split("\n");
-  const said = readLines(head.trim(), lines);
+  const all = readLines(head.trim(), lines);
+  const said = new Map([...all, ...all.filter(([, { kind }]) => kind === "delivered")]);
   const otherwise: PairReading = { kind: "not-measured", why: whySilent(head.trim()) };
   return new Map(addresses.map((address) => [address, said.get(address) ?? otherwise]));
 }
 
-function readLines(head: string, lines: readonly string[]): ReadonlyMap<string, PairReading> {
+function readLines(head: string, lines: readonly string[]): Entries {
   switch (head) {
     case "by-fping":
       return readFping(lines);
     case "by-ping":
-      return new Map(lines.flatMap(readPingLine));
+      return lines.flatMap(readPingLine);
     default:
-      return new Map();
+      return [];
   }
 }
 
-function readFping(lines: readonly string[]): ReadonlyMap<string, PairReading> {
+function readFping(lines: readonly string[]): Entries {
   const reasons = new Map(lines.flatMap(readFpingReason));
-  return new Map(
-    lines.flatMap((line) => {
-      const [, address, time] = FPING_LINE.exec(line) ?? [];
-      if (address === undefined) return [];
-      return [[address, time === "-" ? (reasons.get(address) ?? lost()) : DELIVERED] as const];
-    }),
-  );
+  return lines.flatMap((line) => {
+    const [, address, time] = FPING_LINE.exec(line) ?? [];
+    if (address === undefined) return [];
+    return [[address, time === "-" ? (reasons.get(address) ?? lost()) : DELIVERED] as const];
+  });
 }
 
 /** Why an address will not reply, if the line gives a reason. */
-function readFpingReason(line: string): readonly (readonly [string, PairReading])[] {
+function readFpingReason(line: string): Entries {
   const [, words, from, to] = FPING_SAYS.exec(line) ?? [];
   if (words !== undefined && from !== undefined && to !== undefined)
     return [[to, lostWithError(from, words)]];
@@ -72,7 +73,7 @@ function readFpingReason(line: string): readonly (readonly [string, PairReading]
     : [];
 }
 
-function readPingLine(line: string): readonly (readonly [string, PairReading])[] {
+function readPingLine(line: string): Entries {
   const match = PING_LINE.exec(line);
   if (match === null) return [];
   const [, address = "", code = "", words = ""] = match;
