@@ -59,9 +59,16 @@ function destinationsOf(fleet: Fleet | null, note: StartNote | null): ReadonlyMa
   return new Map(fleet.hosts.flatMap(({ id, ssh }) => (ssh === null ? [] : [[id, ssh] as const])));
 }
 
+/** The end of a run needs its plan several times. */
+let lastRead: { readonly text: string; readonly plan: ReadPlan | null } | undefined;
+
 /** The copy of the plan that a run keeps; null where it is lost or damaged. */
 export function readPlanOfRun(folder: RunFolder): ReadPlan | null {
   const text = readRunFile(folder, "plan.json");
-  const read = text === null ? null : parsePlanFile(text, "plan.json");
-  return read?.ok === true ? read.value : null;
+  if (text === null) return null;
+  if (lastRead?.text !== text) {
+    const read = parsePlanFile(text, "plan.json");
+    lastRead = { text, plan: read.ok ? read.value : null };
+  }
+  return lastRead.plan;
 }

@@ -23,7 +23,10 @@ export interface GateAsk {
   readonly withQuorum: boolean;
   /** Whether an abort request ends it. During rollback that request is already being honoured, and the network needs time. */
   readonly endsOnAbort: boolean;
-  /** Returns what has changed on hosts that have applied, or null; such a change ends the gate at once. Omitted if no host has applied. */
+  /**
+   * Returns what has changed on hosts that have applied, or null; such a change ends the gate at once. It is asked from the first
+   * measurement on that could pass the gate. Omitted if no host has applied.
+   */
   readonly findChange?: () => Promise<string | null>;
   /** Lists the cluster's remaining problems. If omitted, only quorum is checked. */
   readonly lookAtCluster?: () => Promise<readonly string[]>;
@@ -70,10 +73,10 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
   const { clock, emit } = run.ports;
   let agreements = 0;
   let firstMs = 0;
-  for (;;) {
+  for (let count = 1; ; count += 1) {
     leaveIfWished(run);
     const startedMs = clock.monotonicMs();
-    const { disagreements, what, isChanged, gone } = await inspectOnce(run, ask);
+    const { disagreements, what, isChanged, gone } = await inspectOnce(run, ask, count);
     const nowMs = clock.monotonicMs();
     agreements = what.length === 0 ? agreements + 1 : 0;
     if (agreements === 1) firstMs = startedMs;
@@ -129,13 +132,13 @@ interface Inspection {
   readonly gone: readonly CellReading[];
 }
 
-async function inspectOnce(run: RunContext, ask: GateAsk): Promise<Inspection> {
+async function inspectOnce(run: RunContext, ask: GateAsk, count: number): Promise<Inspection> {
   const cells = findMeasurable(run, ask.cells);
   const [readings, quorum, faults = [], change] = await Promise.all([
     cells.length === 0 ? [] : run.ports.measure(cells),
     ask.withQuorum ? run.ports.health("quorum") : ({ kind: "healthy" } as const),
     ask.withQuorum ? run.ports.quorums?.findFaults(ask.phase) : [],
-    ask.findChange?.() ?? null,
+    count < ask.consecutive ? null : (ask.findChange?.() ?? null),
   ]);
   const disagreements = disagreementsOf(cells, readings);
   const gone = readings.filter(({ isGone }) => isGone);
