@@ -53,7 +53,7 @@ function booted(number: number): SystemdHost {
         // A host counts as booted once sshd listens, and ifupdown2's own unit does not make sshd wait.
         path: "/etc/systemd/system/networking.service.d/order.conf",
         mode: 0o644,
-        text: "[Unit]\nBefore=network.target\n",
+        text: "[Unit]\nBefore=ssh.service\n",
       },
       {
         path: "/etc/systemd/system/multi-user.target.wants/networking.service",
