@@ -129,7 +129,7 @@ function uci(/** @type {Router} */ { vlans, networks }) {
   return { network: sections.join("\n") };
 }
 
-function nixos(/** @type {Router} */ { vlans, networks }) {
+function nixos(/** @type {Router} */ { vlans, ports, networks }) {
   const addresses = (/** @type {string} */ ip) =>
     `ipv4.addresses = [ { address = "${ip}"; prefixLength = 24; } ];`;
   const lines = [
@@ -138,6 +138,7 @@ function nixos(/** @type {Router} */ { vlans, networks }) {
     "    interfaces.eth0.ipv4.routes = [",
     ...networks.map((network) => `      { address = "${network}"; prefixLength = 24; via = "${GATEWAY}"; }`),
     "    ];",
+    ...ports.slice(1).map((port) => `    interfaces.${port}.useDHCP = false;`),
     ...vlans.flatMap(({ name, id, port, ip }) => [
       `    vlans.${name} = { id = ${id}; interface = "${port}"; };`,
       `    interfaces.${name}.${addresses(ip)}`,
