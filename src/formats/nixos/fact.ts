@@ -22,7 +22,7 @@ interface Reader {
   readonly told: Set<string>;
   /** One entry that is read as another value, or as not set, to see whether it matters. */
   readonly replaced?: { readonly entry: Entry; readonly value: Value | null } | undefined;
-  /** For an excerpt: of a large set, only the names of this path are read, and of routes only the one with this entry. */
+  /** For an excerpt: of interfaces and units, only the names of this path are read, and of routes only the one with this entry. */
   readonly only?: { readonly path: readonly string[]; readonly entry: Entry } | undefined;
 }
 
@@ -66,7 +66,7 @@ export function children(parent: NixFact | null): readonly (readonly [string, Ni
   const { entries, rest } = parent.value;
   const { only } = parent.reader;
   const wanted =
-    only && entries.size > LARGE_SET
+    only && OF_INTERFACES.test(parent.path.join("."))
       ? new Map([...entries].filter(([name]) => only.path.includes(name)))
       : entries;
   const found = sortedEntries(wanted).flatMap(([name, entry]) => {
@@ -80,8 +80,8 @@ export function children(parent: NixFact | null): readonly (readonly [string, Ni
   return found;
 }
 
-/** A set with more names holds interfaces or units, not the options of one. */
-const LARGE_SET = 100;
+const OF_INTERFACES =
+  /^(?:networking\.(?:interfaces|vlans|bridges|bonds)|systemd\.network\.(?:networks|netdevs|links))$/;
 
 /** Sets of the merged configuration resolve names outside the files themselves; `unknownAt` returns what they skip. */
 function isConfigurationNode(fact: NixFact): boolean {

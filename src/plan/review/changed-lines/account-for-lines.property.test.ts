@@ -70,7 +70,7 @@ function accountBetween(
   host: MarkedHost,
   before: Files,
   after: Files,
-  resize = (same: Network) => same,
+  prepare = (same: Network) => same,
 ): AccountedLines {
   const parsed = cached(FLEETS, host, () => parseFleet(fleetOf(host), "pointsman.yaml"));
   if (!parsed.ok) throw new Error(parsed.error[0]?.message);
@@ -83,14 +83,14 @@ function accountBetween(
     const tree = { read: (path: string) => files[path] ?? null, list };
     return need(wholeNetwork(networkOf(parsed.value, tree, { read: readFormat, placeOf: (same) => same })));
   };
-  return accountForLines(resize(open(before)), resize(open(after)));
+  return accountForLines(prepare(open(before)), prepare(open(after)));
 }
 
-/** With so many steps that changed lines are first tried in excerpts. */
-function enlarge(network: Network): Network {
+/** No statement has steps of its own, so none is tried in an excerpt. */
+function withoutLines(network: Network): Network {
   const configurations = [...network.configurations].map(([id, own]) => {
-    const more = Array(1000).fill(own.steps.find(({ operation }) => operation.kind === "link-up"));
-    return [id, { ...own, steps: own.steps.concat(more) }] as const;
+    const steps = own.steps.map((step) => ({ ...step, source: { ...step.source, line: 0 } }));
+    return [id, { ...own, steps }] as const;
   });
   return { ...network, configurations: new Map(configurations) };
 }
@@ -137,16 +137,16 @@ describe.each(Object.entries(MARKED_HOSTS))("A changed line of %s", (configForma
       does: fc.constantFrom<"other" | "none">("other", /[A-Z]/.test(at.mark) ? "none" : "other"),
       invented: fc.nat().map((number) => [`zq${number.toString(36)}`, `secret${number}`] as const),
       isReversed: fc.boolean(),
-      isLarge: fc.boolean(),
+      isWhole: fc.boolean(),
       number: fc.constantFrom(2, 9),
     });
-    const property = fc.property(mutation, ({ isReversed, isLarge, number, ...edit }) => {
+    const property = fc.property(mutation, ({ isReversed, isWhole, number, ...edit }) => {
       const [start, target]: readonly Side[] = isReversed ? [{ at, ...edit }, {}] : [{}, { at, ...edit }];
       const found = accountBetween(
         host,
         write(host, { ...start }),
         write(host, { ...target, number }),
-        isLarge ? enlarge : undefined,
+        isWhole ? withoutLines : undefined,
       );
       // For NixOS the location is that of the option, wherever its value is written.
       const placeOf = ({ file, line }: Omit<Line, "mark">) =>

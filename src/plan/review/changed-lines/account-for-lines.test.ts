@@ -177,3 +177,29 @@ Files that differ and were not read (2):
     expect(between({}, own).file).not.toHaveProperty("unreadFiles");
   });
 });
+
+describe.each([1, 201])(
+  "On a host with %i routes, a line that only repeats another is not modelled",
+  (length) => {
+    const networks = Array.from({ length }, (_, n) => `10.9.${n}.0/24`);
+
+    it("in a stanza that no boot starts", () => {
+      const routes = networks.map((to) => `up ip route add ${to} via 10.0.0.2 dev eth0`);
+      const a = stanza(1, ...routes, "iface eth1 inet manual");
+      expect(between({ a }, { a: `${a}${routes[0]}\n` }).unmodelledLines).toMatchObject([
+        { key: "iface eth1 up" },
+      ]);
+    });
+
+    it("in a definition that an earlier one hides", () => {
+      const routes = networks.map((to) => `{ to: ${to}, via: 10.0.0.2 }`);
+      const first = netplan(`{ addresses: [10.0.0.1/24], mtu: 1400, routes: [${routes}] }`);
+      const files = (mtu: number) => ({
+        "n/10.yaml": `${first}    zz:\n      match: { name: eth0 }\n      mtu: ${mtu}\n`,
+      });
+      expect(between(files(1300), files(1400), NETPLAN).lines).toEqual([
+        "n/10.yaml:6: network.ethernets.zz.mtu (changed)",
+      ]);
+    });
+  },
+);

@@ -31,6 +31,7 @@ import { isModelled } from "./is-modelled.js";
 import { findInstalledRoutes, findRouteMetrics, findStartedStanzas, mayHaveMetrics } from "./redone-lines.js";
 import { findOwnReports, type ReportedSide, statementAt } from "./reported-lines.js";
 import { buildOverrideTest } from "./stated-sysctls.js";
+import { findWrittenSteps } from "./written-steps.js";
 
 /** The changed lines in the hosts' files that the model does not cover. All others are modelled, or have no effect on the network. */
 export interface AccountedLines {
@@ -96,7 +97,7 @@ function accountForFiles(
       isUnwritten ||
       (each.side === "after" && isOverridden(each.statement)) ||
       each.statement.effect === "stops" ||
-      (each.statement.effect === "open" && !isHeld(each, readers, accounting)),
+      (each.statement.effect === "open" && !isHeld(each, statements[each.side], readers, accounting)),
   );
   const ofDns = changed.filter(({ statement }) => statement.effect === "dns");
   const lines = linesOf(open, readers);
@@ -132,7 +133,7 @@ function findUndoneLines(
     block.filter(
       (statement) =>
         statement.effect === "open" &&
-        !isHeld({ side: "after", statement, block, others: [] }, [reader], accounting),
+        !isHeld({ side: "after", statement, block, others: [] }, statements, [reader], accounting),
     ),
   );
   return [...findRouteMetrics(statements, routes), ...lost].map((each) => lineOf(reader, each, "affected"));
@@ -140,6 +141,7 @@ function findUndoneLines(
 
 function isHeld(
   changed: ChangedStatement<TriedStatement>,
+  all: readonly FileStatement[],
   readers: Group<ChangedReading>,
   accounting: Accounting,
 ): boolean {
@@ -151,13 +153,15 @@ function isHeld(
     "\0",
   );
   return cached(accounting.verdicts, shape, () =>
-    readers.some((reader) =>
-      isModelled({
+    readers.some((reader) => {
+      const planned = accounting[side].configurations.get(reader.host.id) ?? emptyConfiguration();
+      return isModelled({
         ...{ key, value, others, read: (other, extent) => readWith(reader[side], statement, other, extent) },
         hasIpv6: accounting.hasIpv6,
-        planned: accounting[side].configurations.get(reader.host.id) ?? emptyConfiguration(),
-      }),
-    ),
+        planned,
+        steps: findWrittenSteps(planned.steps, changed, all),
+      });
+    }),
   );
 }
 

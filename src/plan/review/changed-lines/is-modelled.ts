@@ -11,6 +11,8 @@ export interface LineTrial {
   readonly read: (value: string | null, extent: TextExtent) => HostConfiguration;
   /** The host's configuration in the plan. If nix was evaluated, it contains more than `read` returns. */
   readonly planned: HostConfiguration;
+  /** The steps of `planned` that are written in this statement, or in its list item or section. */
+  readonly steps: readonly BootStep[];
   /** Whether either side of the change uses IPv6. If not, no plan follows a line about it. */
   readonly hasIpv6: boolean;
 }
@@ -23,31 +25,25 @@ type Answer = "differs" | "same" | "reported" | "refused";
  * differ. So no list of modelled keys is needed, and a key that no reader knows is unmodelled.
  */
 export function isModelled(trial: LineTrial): boolean {
-  const { value, others, planned } = trial;
+  const { value, others, steps } = trial;
   const [replaced] = others.length === 1 && others[0] !== value ? others : [];
   const passes = (ask: Ask): boolean =>
     isRead(value, replaced, ask) && newWordsOf(trial).every((other) => ask(other) !== "same");
-  return (planned.steps.length > MANY_STEPS && passes(askExcerpt(trial))) || passes(askWhole(trial));
+  return (steps.length > 0 && passes(askExcerpt(trial))) || passes(askWhole(trial));
 }
 
 type Ask = (other: string | null) => Answer;
 
-/** A smaller host is read in a moment. */
-const MANY_STEPS = 200;
-
 /**
- * An excerpt may mean something else than the whole. So another value counts only if it takes away steps that the host really runs, and
- * a refusal proves nothing about the whole.
+ * An excerpt may mean something else than the whole, where another line may repeat or override this one. So another value counts only if
+ * it takes away steps that the host runs because of this very statement, and a refusal proves nothing about the whole.
  */
 function askExcerpt(trial: LineTrial): Ask {
   const base = modelledFacts(trial.read(trial.value, "excerpt"), trial);
-  const isPlanned = ({ operation, source }: BootStep): boolean =>
-    trial.planned.steps.some(
-      (step) => step.source.file === source.file && isSameButSource(step.operation, operation),
-    );
+  const isPlanned = ({ operation }: BootStep): boolean =>
+    trial.steps.some((step) => isSameButSource(step.operation, operation));
   const keyOf = ({ operation }: BootStep): string => withoutPlaces(operation);
   return (value) => {
-    if (base.facts.steps.length > MANY_STEPS) return "same";
     const other = modelledFacts(trial.read(value, "excerpt"), trial);
     const kept = new Set(other.facts.steps.map(keyOf));
     const gone = base.facts.steps.filter((step) => !kept.has(keyOf(step)));
