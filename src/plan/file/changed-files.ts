@@ -8,7 +8,7 @@ import {
   placeOnHost,
   sha256Of,
 } from "#model/index.js";
-import { type Network, readFormat, recordingTree } from "#simulate/boot/index.js";
+import { findOpenedFiles, type Network, readFormat } from "#simulate/boot/index.js";
 import type { ChangedFile } from "./schema.js";
 
 /** A changed file of a plan, with its masked contents from a checkout: empty if there is no file, null if no text matches the digest. */
@@ -29,13 +29,13 @@ export interface PlannedText {
 export function findChangedFiles(before: Network, after: Network): readonly ChangedFile[] {
   if (before.tree === null || after.tree === null) return [];
   const trees = [originalTree(before.tree), originalTree(after.tree)] as const;
-  const old = listFiles(before, trees[0]);
-  const young = listFiles(after, trees[1]);
+  const old = listFiles(before, after);
+  const young = listFiles(after, before);
   const names = [...new Set([...old.keys(), ...young.keys()])].sort();
   const read = names.flatMap((name) => {
     const [was, is] = [old.get(name), young.get(name)];
     const file = is ?? was;
-    if (file === undefined || was?.text === is?.text) return [];
+    if (file === undefined) return [];
     const { host, dialect, path, at } = file;
     return [
       {
@@ -111,8 +111,20 @@ function isWritten(configFormat: ConfigFormat): configFormat is ChangedFile["dia
   return configFormat !== "proxmox" && configFormat !== "routeros" && configFormat !== "dnsmasq";
 }
 
-function listFiles({ fleet }: Network, tree: ConfigurationTree): ReadonlyMap<string, ReadFile> {
-  const files = (fleet?.hosts ?? []).flatMap((host) => listHostFiles(host, tree));
+/** The files of each host, without those that it also reads on the other side, with the same text. */
+function listFiles(
+  { fleet, tree }: Network,
+  { fleet: other, tree: otherTree }: Network,
+): ReadonlyMap<string, ReadFile> {
+  if (fleet === null || tree === null || otherTree === null) return new Map();
+  const entriesOf = new Map(other?.hosts.map((host) => [host.id, hostEntries(host)]));
+  const files = fleet.hosts.flatMap((host) => {
+    const entries = entriesOf.get(host.id)?.filter(({ dialect }) => isWritten(dialect)) ?? [];
+    const opened = entries.map((entry) => findOpenedFiles(otherTree, entry).paths);
+    const differs = (path: string): boolean =>
+      !opened.some((paths) => paths.has(path)) || tree.readOriginal(path) !== otherTree.readOriginal(path);
+    return listHostFiles(host, tree, differs);
+  });
   return new Map(files.map((file) => [`${file.host}\0${file.path}`, file]));
 }
 
@@ -120,15 +132,19 @@ function listFiles({ fleet }: Network, tree: ConfigurationTree): ReadonlyMap<str
  * Every file that describes a host and that `apply` can write. If two entries read a file, its location comes from the line that names
  * it, or else from the first entry.
  */
-export function listHostFiles(host: FleetHost, tree: ConfigurationTree): readonly ReadFile[] {
+export function listHostFiles(
+  host: FleetHost,
+  tree: ConfigurationTree,
+  isWanted = (_path: string): boolean => true,
+): readonly ReadFile[] {
+  const { read } = originalTree(tree);
   const files = new Map<string, ReadFile>();
   for (const entry of hostEntries(host)) {
     if (!isWritten(entry.dialect)) continue;
-    const recording = recordingTree(tree);
-    const { loadedFiles } = readFormat(recording, entry);
-    for (const path of recording.opened) {
-      const text = tree.read(path) ?? "";
-      const at = placeOnHost(host, entry, { path, isFolder: tree.read(entry.path) === null, loadedFiles });
+    const { paths, loadedFiles } = findOpenedFiles(tree, entry);
+    for (const path of [...paths].filter(isWanted)) {
+      const text = read(path) ?? "";
+      const at = placeOnHost(host, entry, { path, isFolder: read(entry.path) === null, loadedFiles });
       if (!files.has(path) || loadedFiles?.has(path))
         files.set(path, { host: host.id, dialect: entry.dialect, path, at, text });
     }

@@ -28,6 +28,7 @@ export {
   withOriginalColumns,
 } from "./network.js";
 export { noteMoves } from "./note-moves.js";
+export { findOpenedFiles } from "./opened-files.js";
 export { isHardware, operationsToReach } from "./operations-to-reach.js";
 export { findOtherHosts, keepPodSlices, type OtherHosts } from "./other-hosts.js";
 export { findFarAddresses } from "./outside-addresses.js";

@@ -22,7 +22,7 @@ import {
   overlayTree,
   withOwnMark,
 } from "#model/index.js";
-import { type Network, readFormat, recordingTree } from "#simulate/boot/index.js";
+import { findOpenedFiles, type Network } from "#simulate/boot/index.js";
 
 /** One host's files in one config format, on one side of the change. */
 export interface FileReading {
@@ -64,9 +64,9 @@ export function findChangedReadings(before: Network, after: Network): readonly C
 }
 
 /** The files that some host reads. */
-export function listOpenedFiles(network: Network): readonly string[] {
-  const readings = [...openReadings(network).values()].flatMap((ofHost) => [...ofHost.values()]);
-  return readings.flatMap(({ texts }) => [...texts.keys()]);
+export function listOpenedFiles({ fleet, tree }: Network): readonly string[] {
+  if (fleet === null || tree === null) return [];
+  return fleet.hosts.flatMap(hostEntries).flatMap((entry) => [...findOpenedFiles(tree, entry).paths]);
 }
 
 const NOTHING: FileReading = {
@@ -84,18 +84,19 @@ function openReadings({ fleet, tree }: Network): ReadonlyMap<HostId, ReadonlyMap
       const groups = [...groupBy(hostEntries(host), ({ dialect }) => dialect)];
       return [
         host.id,
-        new Map(
-          groups.map(([configFormat, entries]) => [configFormat, openReading(originalTree(tree), entries)]),
-        ),
+        new Map(groups.map(([configFormat, entries]) => [configFormat, openReading(tree, entries)])),
       ];
     }),
   );
 }
 
-function openReading(tree: ConfigurationTree, entries: readonly ConfigurationFile[]): FileReading {
-  const recording = recordingTree(tree);
-  const loaded = entries.flatMap((entry) => [...(readFormat(recording, entry).loadedFiles?.keys() ?? [])]);
-  const texts = new Map([...recording.opened].map((path) => [path, withOwnMark(tree.read(path) ?? "")]));
+function openReading(masked: ConfigurationTree, entries: readonly ConfigurationFile[]): FileReading {
+  const tree = originalTree(masked);
+  const opened = entries.map((entry) => findOpenedFiles(masked, entry));
+  const loaded = opened.flatMap(({ loadedFiles }) => [...(loadedFiles?.keys() ?? [])]);
+  const texts = new Map(
+    opened.flatMap(({ paths }) => [...paths]).map((path) => [path, withOwnMark(tree.read(path) ?? "")]),
+  );
   return { tree: overlayTree(tree, texts), entries, texts, loaded: new Set(loaded) };
 }
 

@@ -1,0 +1,27 @@
+import { originalTree } from "#formats/secrets/index.js";
+import {
+  type ConfigurationFile,
+  type ConfigurationTree,
+  cached,
+  type HostConfiguration,
+} from "#model/index.js";
+import { readFormat } from "./read-configurations.js";
+import { recordingTree } from "./recording-tree.js";
+
+/** The existing files that an entry of a host's configuration reads. */
+interface OpenedEntry {
+  readonly paths: ReadonlySet<string>;
+  readonly loadedFiles: HostConfiguration["loadedFiles"];
+}
+
+const OPENED = new WeakMap<ConfigurationTree, WeakMap<ConfigurationFile, OpenedEntry>>();
+
+/** Finds them once for each file tree, which must not change afterwards. */
+export function findOpenedFiles(tree: ConfigurationTree, entry: ConfigurationFile): OpenedEntry {
+  const known = cached(OPENED, tree, () => new WeakMap());
+  return cached(known, entry, () => {
+    const recording = recordingTree(originalTree(tree));
+    const { loadedFiles } = readFormat(recording, entry);
+    return { paths: recording.opened, loadedFiles };
+  });
+}
