@@ -34,34 +34,37 @@ export interface Sections {
 
 interface UciFile extends TextFile {
   readonly lines: readonly string[];
-  /** For each line, whether it holds one whole command and no other. */
-  readonly isAlone: readonly boolean[];
 }
 
 /** Reads the sections again, to edit them. */
 export function openSections(tree: ConfigurationTree, path: string): Sections {
   const text = tree.read(path) ?? "";
   const lines = text.split(/\r?\n/);
-  const file = { path, text, lines, isAlone: lines.map((line, index) => isAlone(line, lines[index - 1])) };
+  const file = { path, text, lines };
   const document = parseUci(text, path);
   const lastLines = findLastLines(text);
   const models = document.sections.flatMap(({ options }) => options.slice(0, 1));
-  const sections = document.sections.map(
-    (parsed): EditedSection => ({
+  const sections = document.sections.map((parsed): EditedSection => {
+    let entries: readonly SectionEntry[] | undefined;
+    return {
       file,
       parsed,
       name: parsed.type,
       source: parsed.source,
-      entries: parsed.options.flatMap((option) => openEntries(file, parsed, option)),
       counting: "first",
       lastLine: lastLines.get(parsed.source.line) ?? parsed.source.line,
-      writeEntry: writeLike(file, parsed.options[0] ?? models[0]),
-    }),
-  );
+      writeEntry: (key, text) => writeLike(file, parsed.options[0] ?? models[0])(key, text),
+      get entries() {
+        entries ??= parsed.options.flatMap((option) => openEntries(file, parsed, option));
+        return entries;
+      },
+    };
+  });
   const lastLine = [...lastLines.values()].at(-1) ?? 0;
   return { tree, document, sections, end: { file, lastLine, writeEntry: writeLike(file, models.at(-1)) } };
 }
 
+/** Whether a line holds one whole command and no other. */
 function isAlone(line: string, above = ""): boolean {
   const commands = [...lexUci(line)].filter(({ words }) => words.length > 0);
   return commands.length === 1 && !line.endsWith("\\") && !above.endsWith("\\");
@@ -99,7 +102,7 @@ function openEntries(
         valueSource: at !== -1 && at === parts.lastIndexOf(text) ? { ...source, column } : null,
         firstLine: source.line,
         lastLine: source.line,
-        isSharingLines: !file.isAlone[source.line - 1],
+        isSharingLines: !isAlone(file.lines[source.line - 1] ?? "", file.lines[source.line - 2]),
       };
     },
   );
