@@ -6,10 +6,10 @@ export const RULES: readonly CheckRule[] = Object.values(rules).sort((a, b) => c
 
 const RANK: Readonly<Record<FindingSeverity, number>> = { error: 0, warning: 1, note: 2 };
 
-/** Runs every rule. Findings are sorted by severity, host (fleet-wide ones first), location and rule; ties keep their original order. */
-export function runChecks(input: CheckInput): readonly Finding[] {
+/** Runs the rules. Findings are sorted by severity, host (fleet-wide ones first), location and rule; ties keep their original order. */
+export function runChecks(input: CheckInput, asked = RULES): readonly Finding[] {
   const { sample } = input;
-  const finding = sample === undefined ? RULES : RULES.filter((rule) => rule.check(sample).length > 0);
+  const finding = sample === undefined ? asked : asked.filter((rule) => rule.check(sample).length > 0);
   return finding.flatMap((rule) => rule.check(input)).sort(compare);
 }
 

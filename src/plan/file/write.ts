@@ -1,4 +1,4 @@
-import { renderSnapshot } from "#formats/iproute2/index.js";
+import { buildSnapshotEncoder } from "#formats/iproute2/index.js";
 import {
   changeViews,
   type Fleet,
@@ -84,6 +84,7 @@ export function buildPlanFile(
   const before = tellOwners(foldOverlays(ends.before), clusters);
   const after = tellOwners(foldOverlays(ends.after), clusters);
   const overlays = buildOverlayWriter(before, after);
+  const encoder = buildSnapshotEncoder();
   const work = isProved ? encodeWork(outcome, context.fleet, overlays) : { helpers: [], phases: [] };
   const body = {
     schemaVersion: 1,
@@ -110,7 +111,7 @@ export function buildPlanFile(
     ...work,
     files: context.files ?? [],
     ...summarizeIpv6({ before, after }, work.phases),
-    network: { before: encodeSnapshot(before), after: encodeSnapshot(after) },
+    network: { before: encodeSnapshot(before, encoder), after: encodeSnapshot(after, encoder) },
     ...overlays.stored,
     ...storeRules(before, after),
     unmodelled: { before: encodeUnmodelled(before), after: encodeUnmodelled(after) },
@@ -275,12 +276,19 @@ function encodeFilter({ issue: { code, message }, seesBridged }: UnknownFilter):
 
 const FILTER_FILES = /\/(?:ip6?tables-(?:nft|legacy)|ipset|bridge|conntrack|ipvs|bpf)6?\.txt$|\/nft6?\.json$/;
 
-function encodeSnapshot(snapshot: Snapshot): Record<string, unknown> {
+function encodeSnapshot(
+  snapshot: Snapshot,
+  encode: ReturnType<typeof buildSnapshotEncoder>,
+): Record<string, unknown> {
   const hosts = new Map(
     [...snapshot.hosts].map(([id, host]) => [id, changeViews(host, ({ overlay: _, ...view }) => view)]),
   );
   // Rules and overlays are stored separately. A host with no firewall simply has no entry for one.
-  const written = [...renderSnapshot({ ...snapshot, hosts })].filter(([path]) => !FILTER_FILES.test(path));
-  const files = written.map(([path, text]) => [path, path.endsWith(".json") ? JSON.parse(text) : text]);
-  return Object.fromEntries(files) as Record<string, unknown>;
+  const written = encode({ ...snapshot, hosts }).filter(([path]) => !FILTER_FILES.test(path));
+  return Object.fromEntries(
+    written.map(([path, own]) => [
+      path,
+      typeof own === "string" && path.endsWith(".json") ? JSON.parse(own) : own,
+    ]),
+  );
 }

@@ -1,4 +1,4 @@
-import { type Finding, isOfMeasurement } from "#checks/index.js";
+import { type Finding, isOfMeasurement, RULES } from "#checks/index.js";
 import { isSameValue } from "#model/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { evaluateNetwork } from "./evaluate-network.js";
@@ -14,11 +14,15 @@ export interface CheckedChange {
   readonly measured: readonly Finding[];
 }
 
-/** Checks the desired network, and the current one if that matters. An existing error does not block a change that leaves it as it is. */
+/**
+ * Checks the desired network, and the current one by the rules that found something. An existing error does not block a change that
+ * leaves it as it is. `identity` must tell rules apart.
+ */
 export function checkChange(before: Network, after: Network, identity = byWords): CheckedChange {
   const findings = evaluateNetwork(after, before);
-  const isTodayAsked = before.measurement !== undefined || findings.length > 0;
-  const now = isTodayAsked ? evaluateNetwork(before) : [];
+  const fired = new Set(findings.map(({ rule }) => rule));
+  const rules = RULES.filter(({ name }) => before.measurement !== undefined || fired.has(name));
+  const now = rules.length > 0 ? evaluateNetwork(before, undefined, [], rules) : [];
   const known = new Set(now.map(identity));
   const faulty = new Set(now.flatMap((finding) => partsOf(finding) ?? []));
   const newFindings = findings.filter(

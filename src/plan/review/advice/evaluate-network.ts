@@ -1,4 +1,4 @@
-import { buildCheckInput, type CheckInput, type Finding, runChecks } from "#checks/index.js";
+import { buildCheckInput, type CheckInput, type Finding, RULES, runChecks } from "#checks/index.js";
 import { buildStraightEvaluator } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
@@ -7,6 +7,7 @@ export function evaluateNetwork(
   network: Network,
   before?: Network,
   statedDns: CheckInput["statedDns"] = [],
+  rules = RULES,
 ): readonly Finding[] {
   const { snapshot, fleet, configurations, issues, placeOf, measurement, balancers, booted = null } = network;
   const measured = measurement === undefined ? {} : { measurement };
@@ -15,7 +16,7 @@ export function evaluateNetwork(
     { snapshot, fleet, configurations, issues, booted, statedDns, balancers, ...measured, ...current },
     buildStraightEvaluator,
   );
-  return runChecks(input).map((finding) => ({
+  return runChecks(input, rules).map((finding) => ({
     ...finding,
     source: finding.source === null ? null : placeOf(finding.source),
   }));

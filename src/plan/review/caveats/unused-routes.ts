@@ -1,4 +1,12 @@
-import { cached, type HostId, type Route, routeKey, routeSlot, routeText } from "#model/index.js";
+import {
+  cached,
+  differingRoutes,
+  type HostId,
+  type Route,
+  routeKey,
+  routeSlot,
+  routeText,
+} from "#model/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
@@ -7,7 +15,7 @@ import { caveat } from "./messages.js";
 export function findUnusedRoutes(before: Network, after: Network): readonly Caveat[] {
   const found = new Map<string, { readonly hosts: HostId[]; readonly pair: HiddenRoute }>();
   for (const { id, routes } of after.snapshot.hosts.values())
-    for (const pair of findHidden(before.snapshot.hosts.get(id)?.routes ?? [], routes)) {
+    for (const pair of findHidden(...differingRoutes(before.snapshot.hosts.get(id)?.routes ?? [], routes))) {
       const name = `${routeText(pair.route)}, ${routeText(pair.first)}`;
       cached(found, name, () => ({ hosts: [], pair })).hosts.push(id);
     }
@@ -22,7 +30,6 @@ interface HiddenRoute {
 }
 
 function findHidden(old: readonly Route[], routes: readonly Route[]): readonly HiddenRoute[] {
-  if (old === routes) return [];
   let known: ReadonlySet<string> | null = null;
   const firsts = new Map<string, Route>();
   return routes.flatMap((route) => {

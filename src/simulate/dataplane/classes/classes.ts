@@ -37,12 +37,12 @@ export function classifyHosts(
   segments: readonly Segment[],
   ports: readonly number[] = [],
 ): FleetClasses {
-  const homes = findHomes(hosts);
-  const rules = findRuleFacts(hosts.flatMap(everyStage), ports);
+  const rules = areAllUnlike(hosts) ? null : findRuleFacts(hosts.flatMap(everyStage), ports);
   if (rules === null) {
     const names = hosts.map((_, host) => `c${host}`);
-    return { names, twins: names, homes, named: new Set(hosts.keys()) };
+    return { names, twins: names, homes: findHomes([]), named: new Set(hosts.keys()) };
   }
+  const homes = findHomes(hosts);
   const inRules = [...rules.values()].flatMap(({ names }) => names);
   const overlays = findOverlayTables(hosts);
   const subnets = [...overlays.tables.keys()].flatMap(({ nodes }) =>
@@ -67,6 +67,11 @@ export function classifyHosts(
   for (const { mentions } of first.facts)
     for (const mention of mentions) for (const host of mention.hosts) named.add(host);
   return { names, twins, homes, named };
+}
+
+/** Hosts with different numbers of links cannot be exchanged, so none of their facts needs reading. */
+function areAllUnlike(hosts: readonly StagedHost[]): boolean {
+  return new Set(hosts.map(({ stages }) => stages[0]?.links.length)).size === hosts.length;
 }
 
 interface FleetFacts {
