@@ -183,6 +183,7 @@ export function linkTowards(
   const addresses = aim.addresses.filter((own) => isMeant(own) && !isOnEveryLink(own.ip));
   const reaching = addresses.filter((own) => isInSubnet(own, ip)).sort((a, b) => b.length - a.length);
   const nearest = namesOf(reaching.filter(({ length }) => length === reaching[0]?.length));
+  if (nearest.length === 1) return nearest[0] ?? null;
   // A lease is not in any file, but the running host may have it.
   const leased = namesOf(leasedAddresses(aim).filter((own) => isMeant(own) && isInSubnet(own, ip)));
   const ways = [ip === null ? IPV4 : familyOf(ip), ...FAMILIES].map((family) => ({
@@ -194,7 +195,7 @@ export function linkTowards(
   }));
   const { defaults = [], used } = ways.find((way) => way.used ?? way.defaults.length > 0) ?? {};
   const left = used === undefined && links !== null ? [...links] : namesOf(used ?? dynamicLinksOf(aim, IPV6));
-  const [only = null] = [nearest, leased, namesOf(defaults), left].find(({ length }) => length === 1) ?? [];
+  const [only = null] = [leased, namesOf(defaults), left].find(({ length }) => length === 1) ?? [];
   if (only === null) granting.issues.push(mistake.severalLinks(source, aim.host.id, what, left));
   return only;
 }

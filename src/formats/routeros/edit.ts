@@ -15,6 +15,7 @@ import {
   stepsOf,
   type TextFile,
 } from "#formats/editing/index.js";
+import { readOnce } from "#formats/reading/index.js";
 import {
   cached,
   err,
@@ -48,7 +49,7 @@ export const editRouteros: ConfigurationEditor = (tree, path, asked) => {
     return err({ source: null, ...say.cannotEdit(path, "IPv6 is not supported on RouterOS") });
   const edits = splitEdits(asked);
   const text = tree.read(path) ?? "";
-  const before = readRouteros(tree, path);
+  const before = readOnce(readRouteros, tree, path);
   const document = readDocument(text, path);
   const interfaces = [...findInterfaces(document, tree.host).values()];
   const file = { path, text, document, interfaces, configuration: before };
@@ -59,7 +60,7 @@ export const editRouteros: ConfigurationEditor = (tree, path, asked) => {
   if (edited === null)
     return err({ source: null, ...say.cannotEdit(path, "two edits affect the same line") });
   const files = edited === text ? [] : [{ path, text: edited }];
-  const [difference] = compareEdited(before, edits, readRouteros(overlayOf(tree, files), path));
+  const [difference] = compareEdited(before, edits, readOnce(readRouteros, overlayOf(tree, files), path));
   if (difference === undefined) return ok(files);
   const what = `the result would ${difference.kind === "missing" ? "be missing" : "also contain"} \`${difference.text}\``;
   return err({ source: null, ...say.cannotEdit(path, what) });

@@ -1,6 +1,6 @@
 import { findByName } from "./by-name.js";
 import { isPlain } from "./names.js";
-import type { Span } from "./spans.js";
+import { matchesOf, type Span } from "./spans.js";
 
 /** Secrets that are recognisable without a name. Each is the first group of its pattern, and each pattern starts only once per word. */
 const FORMS = [
@@ -35,17 +35,17 @@ export function findKnown(text: string): readonly Span[] {
 /** Finds the secrets that have a known form. */
 export function findByForm(text: string): readonly Span[] {
   const formed = FORMS.flatMap((form) =>
-    [...text.matchAll(form)].flatMap(({ 1: value = "", indices }) => {
+    matchesOf(form, text).flatMap(({ 1: value = "", indices }) => {
       const span = indices?.[1];
       return span === undefined || isPlain(value) ? [] : [span];
     }),
   );
   const hasMachineIds = /machine.?id/i.test(text);
-  const random = [...text.matchAll(RANDOM)].flatMap(({ 0: value, index }): readonly Span[] => {
+  const random = matchesOf(RANDOM, text).flatMap(({ 0: value, index }): readonly Span[] => {
     const isNamed = OPEN_NAME.test(text.slice(Math.max(0, index - 40), index));
     return isNamed || (hasMachineIds && value.length === 32) ? [] : [[index, index + value.length]];
   });
-  const inUrls = [...text.matchAll(URL)].flatMap(({ 0: url, index }) =>
+  const inUrls = matchesOf(URL, text).flatMap(({ 0: url, index }) =>
     findInUrl(url).map(([start, end]): Span => [index + start, index + end]),
   );
   return [...formed, ...random, ...inUrls];

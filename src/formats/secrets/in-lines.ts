@@ -3,7 +3,7 @@ import { findByName, findInSetting } from "./by-name.js";
 import { findInCommands, findInExec } from "./in-commands.js";
 import { findInComment } from "./in-comments.js";
 import { holdsSecrets } from "./names.js";
-import { findWithin, matchAt, type Span } from "./spans.js";
+import { findWithin, matchAt, matchesOf, type Span } from "./spans.js";
 
 const COMMENT = /^[^\S\r\n]*[#;][^\r\n]*/gm;
 /** Where lines need no `=`: before any section, and in those of Proxmox VE's firewall. */
@@ -19,7 +19,7 @@ const OPEN_QUOTE = /^\s*(?:(?:export )?[A-Z_\d]+=|(?:option|list)[ \t]+\S+[ \t]+
 /** Finds the secrets of a file with one setting on each line: ifupdown, UCI, systemd, NetworkManager, dnsmasq, RouterOS, firewall rules. */
 export function findInLines(text: string): readonly Span[] {
   let group = "";
-  const comments = [...text.matchAll(COMMENT)].flatMap(({ 0: comment, index }) =>
+  const comments = matchesOf(COMMENT, text).flatMap(({ 0: comment, index }) =>
     findWithin(text, [index + comment.search(/\S/), index + comment.length], findInComment),
   );
   const code = withoutComments(text);
@@ -56,7 +56,7 @@ export function findInOutput(text: string): readonly Span[] {
   const settings = lines.flatMap((span) =>
     findWithin(text, span, (line) => (isSentence(line) ? [] : findInStatement(line))),
   );
-  const keys = [...text.matchAll(REJECTED_KEY)].map(({ 0: key, index }): Span => [index, index + key.length]);
+  const keys = matchesOf(REJECTED_KEY, text).map(({ 0: key, index }): Span => [index, index + key.length]);
   return [...settings, ...keys, ...findByName(text), ...findByForm(text), ...findQuotedCommands(text)];
 }
 
@@ -71,7 +71,7 @@ const QUOTED_COMMAND =
   /\bcmd '([^\n]{1,500}?)' failed|\b(?:pre|post)-(?:up|down) (?!cmd )([^\n]{1,500}?) \[(?:fail|pass)\]/dg;
 
 function findQuotedCommands(text: string): readonly Span[] {
-  return [...text.matchAll(QUOTED_COMMAND)].flatMap(({ indices }) =>
+  return matchesOf(QUOTED_COMMAND, text).flatMap(({ indices }) =>
     findWithin(text, indices?.[1] ?? indices?.[2] ?? [0, 0], findInCommands),
   );
 }

@@ -18,6 +18,11 @@ export function matchAt(pattern: RegExp, text: string, at: number): string {
   return pattern.exec(text)?.[0] ?? "";
 }
 
+/** All matches of a global pattern. `matchAll` copies its pattern, which costs more than searching a short text. */
+export function matchesOf(pattern: RegExp, text: string): readonly RegExpExecArray[] {
+  return text.search(pattern) < 0 ? [] : [...text.matchAll(pattern)];
+}
+
 /** Sorts spans, and joins those that touch. */
 function merge(spans: readonly Span[]): readonly Span[] {
   const merged: [number, number][] = [];
