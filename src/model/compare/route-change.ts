@@ -17,15 +17,36 @@ interface RouteChange {
 export function soleRouteChange(before: readonly Route[], after: readonly Route[]): RouteChange | null {
   const growth = after.length - before.length;
   if (before === after || Math.abs(growth) > 1) return null;
-  let place = 0;
-  const shared = Math.min(before.length, after.length);
-  while (place < shared && before[place] === after[place]) place += 1;
+  const place = recallPlace(before, after) ?? recallPlace(after, before) ?? findPlace(before, after);
+  if (place === null) return null;
   const removed = growth > 0 ? [] : before.slice(place, place + 1);
   const added = growth < 0 ? [] : after.slice(place, place + 1);
-  for (let at = place + removed.length; at < before.length; at += 1)
-    if (before[at] !== after[at + growth]) return null;
   const route = added[0] ?? removed[0];
   return route && isSameDestination(route, removed[0] ?? route) ? { removed, added, route } : null;
+}
+
+/** A plan passes over its stages some twenty times, forward and backward. */
+const PLACES = new WeakMap<readonly Route[], { readonly after: readonly Route[]; readonly place: number }>();
+
+/** Shorter lists are compared faster than they are remembered. */
+const MANY = 64;
+
+function recallPlace(before: readonly Route[], after: readonly Route[]): number | null {
+  const known = PLACES.get(before);
+  return known?.after === after ? known.place : null;
+}
+
+/** The only place at which two lists differ; null if there are none or several. */
+function findPlace(before: readonly Route[], after: readonly Route[]): number | null {
+  const growth = after.length - before.length;
+  const shared = Math.min(before.length, after.length);
+  let place = 0;
+  while (place < shared && before[place] === after[place]) place += 1;
+  if (place === shared && growth === 0) return null;
+  for (let at = growth > 0 ? place : place + 1; at < before.length; at += 1)
+    if (before[at] !== after[at + growth]) return null;
+  if (shared >= MANY) PLACES.set(before, { after, place });
+  return place;
 }
 
 /** The routes of a list that have the same table and destination as this one. */

@@ -59,8 +59,9 @@ function sharesAllBut<T extends object>(field: keyof T, one: T, other: T): boole
 
 /** Whether two tables share all their routes but at most one, which is equal. */
 function isRestored(routes: Host["routes"], others: Host["routes"]): boolean {
+  if (isSameList(routes, others)) return true;
   const change = soleRouteChange(routes, others);
-  if (change === null) return isSameList(routes, others);
+  if (change === null) return false;
   return (
     change.added[0]?.protocol === change.removed[0]?.protocol && isSameValue(change.added, change.removed)
   );

@@ -4,6 +4,7 @@ import {
   type Operation,
   ownedPart,
   type Route,
+  routesBeside,
   soleRouteChange,
   viewOf,
 } from "#model/index.js";
@@ -19,10 +20,13 @@ export function findRouteCommand(host: Host, target: Host): Operation | null {
   if (family === null) return null;
   const [state, after] = [viewOf(host, family), viewOf(target, family)];
   const change = soleRouteChange(state.routes, after.routes);
-  const routes = change && [...change.removed, ...change.added];
-  if (!routes?.every(isStatic) || ownedPart({ ...state, routes }).routes.length > 0) return null;
-  const making = addRoutes(state, after);
-  const [only, more] = [...making, ...removeRoutes(state, after, making)];
+  if (change === null) return null;
+  const routes = [...change.removed, ...change.added];
+  if (!routes.every(isStatic) || ownedPart({ ...state, routes }).routes.length > 0) return null;
+  const near = (view: Host): Host => ({ ...view, routes: routesBeside(view.routes, change.route) });
+  const [held, desired] = [near(state), near(after)];
+  const making = addRoutes(held, desired);
+  const [only, more] = [...making, ...removeRoutes(held, desired, making)];
   return only === undefined || more !== undefined ? null : inFamily(only, family);
 }
 

@@ -4,6 +4,7 @@ import {
   attributeOf,
   attributeText,
   canSet,
+  distinctRoutes,
   type Host,
   isDevice,
   isOfPort,
@@ -55,6 +56,8 @@ export function findLostRouteOption(changes: readonly HostChange[]): string | nu
 /** Such a route mostly follows a delegated prefix, and no edit of a config file would make its change last. */
 function findChangedSourceRoute(changes: readonly HostChange[]): string | null {
   for (const { host, stages } of changes) {
+    const routes = distinctRoutes(stages.flatMap(({ ipv6 }) => ipv6 ?? []));
+    if ([...routes].every(({ from }) => from === undefined)) continue;
     const [first = [], ...later] = stages.map(
       ({ ipv6 }) => ipv6?.routes.filter(({ from }) => from !== undefined) ?? [],
     );
