@@ -1,4 +1,4 @@
-import { spawnSync } from "node:child_process";
+import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -84,16 +84,11 @@ const VIOLATIONS: readonly { readonly file: string; readonly text: string; reado
 
 const INDEXES = shippedFiles().filter((path) => path.endsWith("/index.ts"));
 
-interface Violation {
-  readonly from: string;
-  readonly rule: { readonly name: string };
-}
-
 let folder: string;
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "pointsman-arrows-"));
-  for (const name of ["package.json", "tsconfig.json", ".dependency-cruiser.cjs", ".arrows.cjs"])
+  for (const name of ["package.json", ".dependency-cruiser.cjs", ".arrows.cjs"])
     cpSync(join(ROOT, name), join(folder, name));
   symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
 });
@@ -105,20 +100,12 @@ function write(path: string, text: string): void {
   writeFileSync(join(folder, path), `${text}\n`);
 }
 
-function cruise(): readonly Violation[] {
-  const cruiser = join(ROOT, "node_modules/dependency-cruiser/bin/dependency-cruise.mjs");
-  const args = [cruiser, "--config", ".dependency-cruiser.cjs", "--output-type", "json", "src", "test"];
-  const done = spawnSync(process.execPath, args, {
-    cwd: folder,
-    encoding: "utf8",
-    maxBuffer: 64 * 1024 * 1024,
-  });
-  const result: { readonly summary: { readonly violations: readonly Violation[] } } = JSON.parse(done.stdout);
-  return result.summary.violations;
-}
-
 describe("The import arrows", () => {
-  let violations: readonly Violation[];
+  let done: SpawnSyncReturns<string>;
+  const rulesBrokenBy = (file: string) =>
+    [...done.stdout.matchAll(/^(\S+): (\S+)/gm)]
+      .filter(([, , from]) => from === file)
+      .map(([, rule]) => rule);
 
   beforeAll(() => {
     for (const index of INDEXES) write(index, "export const x = 1;\nexport type X = 1;");
@@ -135,16 +122,18 @@ describe("The import arrows", () => {
       "src/commands/cli/allowed.ts",
       'import "commander";\nimport "#commands/index.js";\nimport "node:fs";',
     );
-    write("src/model/circle.ts", 'import "./circle-back.js";');
+    write("src/model/circle.ts", 'import type { X } from "./circle-back.js";');
     write("test/fixture.ts", 'import "#model/ip/index.js";');
     for (const { file, text } of VIOLATIONS) write(file, text);
-    violations = cruise();
+    done = spawnSync(process.execPath, [join(ROOT, "tools", "arrows.js")], { cwd: folder, encoding: "utf8" });
+  });
+
+  it("fail the check if one is broken", () => {
+    expect([done.stderr, done.status]).toEqual(["", 1]);
   });
 
   it.each(VIOLATIONS)("$rule is broken by $file", ({ file, rule }) => {
-    expect(
-      violations.filter((violation) => violation.from === file).map((violation) => violation.rule.name),
-    ).toContain(rule);
+    expect(rulesBrokenBy(file)).toContain(rule);
   });
 
   it.each([
@@ -156,6 +145,6 @@ describe("The import arrows", () => {
     "src/commands/cli/allowed.ts",
     "test/fixture.ts",
   ])("nothing is broken by %s", (file) => {
-    expect(violations.filter((violation) => violation.from === file)).toEqual([]);
+    expect(rulesBrokenBy(file)).toEqual([]);
   });
 });
