@@ -47,7 +47,7 @@ export function describeReader(given: ReaderCase): void {
         fc.property(path, texts, (at, text) => {
           const configuration = readText(at, text);
           const lines = text.split("\n");
-          for (const place of placesOf(configuration)) expectPlace(place, lines);
+          expect(placesOf(configuration).filter((place) => !isInside(place, lines))).toEqual([]);
           expect(readText(at, text)).toEqual(configuration);
         }),
         { numRuns: runs(500) },
@@ -94,11 +94,9 @@ function placesOf(configuration: HostConfiguration): readonly Source[] {
   return facts.flatMap(({ source }) => (source === null ? [] : [source]));
 }
 
-function expectPlace({ line, column }: Source, lines: readonly string[]): void {
-  expect(line).toBeGreaterThanOrEqual(1);
-  expect(line).toBeLessThanOrEqual(lines.length);
-  expect(column).toBeGreaterThanOrEqual(1);
-  expect(column).toBeLessThanOrEqual((lines[line - 1] ?? "").length + 1);
+function isInside({ line, column }: Source, lines: readonly string[]): boolean {
+  const text = lines[line - 1];
+  return text !== undefined && column >= 1 && column <= text.length + 1;
 }
 
 /** A sample with some pieces cut out and others put in. */

@@ -62,7 +62,14 @@ export class KernelHost {
   /** Carries the operation out and reads the whole state back. */
   apply(operation: Operation | null): KernelAnswer {
     const command = operation === null ? "true" : renderOperation(operation);
-    const result = run(["ip", "netns", "exec", this.#name, "sh", "-c", `${command} >&2; echo $?; ${SHOW}`]);
+    // `ip netns exec` would also copy the mounts, which takes longer than the commands.
+    const result = run([
+      "nsenter",
+      `--net=${NAMESPACES}/${this.#name}`,
+      "sh",
+      "-c",
+      `${command} >&2; echo $?; ${SHOW}`,
+    ]);
     const end = result.stdout.indexOf("\n");
     const status = result.stdout.slice(0, end);
     return {

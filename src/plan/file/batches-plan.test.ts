@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Host, isRestart } from "#model/index.js";
+import { cached, type Host, isRestart } from "#model/index.js";
 import { findPlan, type PlanOutcome } from "#plan/planner/index.js";
 import type { Strategy } from "#plan/search/index.js";
 import { type Files, planFiles } from "../../../test/plan-files.js";
@@ -48,7 +48,13 @@ function overRouter(): Files {
   return { ...files, "pointsman.yaml": fleet(ports, ""), "after.yaml": fleet("", ports) };
 }
 
+const plans = new Map<string, ReadPlan>();
+
 function planOf(files: Files, strategy: Strategy = "live"): ReadPlan {
+  return cached(plans, JSON.stringify([files, strategy]), () => makePlan(files, strategy));
+}
+
+function makePlan(files: Files, strategy: Strategy): ReadPlan {
   const { file, outcome } = planFiles(files, strategy);
   const read = file === null ? null : parsePlanFile(renderPlanFile(file), "plan.json");
   if (read?.ok !== true) throw new Error(`expected a plan, found ${whyOf(outcome)}`);
