@@ -25,8 +25,11 @@ const HOSTS = [
   "verify",
 ].map((folder) => `test/${folder}/**/*.lab.test.ts`);
 
-/** Random fleets and known answers, compared with the kernel of this machine. */
-const COMPARISON = ["test/lab/campaign.lab.test.ts", "test/lab/known-answers.lab.test.ts"];
+/** The short comparison with the kernel, which tools/test.js adds to the quick tests if this machine can run it. */
+const COMPARISON =
+  process.env["POINTSMAN_COMPARISON"] === undefined
+    ? []
+    : ["test/lab/campaign.lab.test.ts", "test/lab/known-answers.lab.test.ts"];
 
 /** Tests that need a package of the system, such as another shell, or many processes. */
 const TOOLS = "{src,test}/**/*.tools.test.ts";
@@ -36,12 +39,6 @@ const BETTER_WITH_NIX = [
   "src/workspace/read-nixos-file.test.ts",
   "src/formats/nixos/read-evaluated.property.test.ts",
 ];
-
-/** Tests of the checkout itself: documentation and every command in it, examples, schemas, the package, conventions. */
-const REPOSITORY = "test/repository/**/*.test.ts";
-
-/** Tests of tools compute, and tests of the kernel often wait for it, so they run together. */
-const TOOLS_AND_KERNEL = { maxWorkers: availableParallelism() + 1, sequence: { groupOrder: 2 } };
 
 /** Files that take a minute or more. Those that keep the CPUs busy are spread among those that mostly wait. */
 const LONG = [
@@ -91,10 +88,7 @@ class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
     const long = LONG.flatMap((path) => sorted.filter(({ moduleId }) => moduleId.endsWith(path)));
-    const ordered = [...new Set([...long, ...sorted])];
-    // A worker is kept only if the next file is of its project, and a new one imports everything again.
-    const projects = ordered.map(({ project }) => project);
-    return ordered.sort((a, b) => projects.indexOf(a.project) - projects.indexOf(b.project));
+    return [...new Set([...long, ...sorted])];
   }
 }
 
@@ -122,61 +116,35 @@ export default defineConfig({
       "--no-parallel-scavenge",
       // Few tests run long enough to repay it.
       "--no-turbo-inlining",
-      "--import",
-      new URL("tools/typescript.js", import.meta.url).href,
+      // Code that one file has warmed up is needed again many files later.
+      "--no-flush-bytecode",
     ],
-    setupFiles: ["test/property-seed.ts", "test/own-environment.ts"],
+    setupFiles: ["test/set-up.mjs"],
     sequence: { sequencer: LongFirst },
     // One more than vitest's default, because its main process mostly waits.
     maxWorkers: availableParallelism(),
+    // Few, because each starts its own workers, which import and compile everything again.
     projects: [
       {
         extends: true,
         test: {
           name: "unit",
           env: WITHOUT_CERTIFICATES,
-          include: ["src/**/*.test.ts", "test/**/*.test.ts"],
-          exclude: ["test/**/*.lab.test.ts", "test/**/*.campaign.test.ts", TOOLS, REPOSITORY],
+          include: ["{src,test}/**/!(*.lab|*.tools|*.campaign).test.ts", ...COMPARISON],
         },
       },
       {
         extends: true,
         test: {
-          name: "docs",
+          // Tests of tools compute, and tests of the kernel often wait for it, so they run together.
+          name: "system",
           env: WITHOUT_CERTIFICATES,
-          include: [REPOSITORY],
-          exclude: [TOOLS],
-        },
-      },
-      {
-        extends: true,
-        test: {
-          // A few seconds of the project `kernel`, for `npm test`.
-          name: "comparison",
-          include: COMPARISON,
-          disableConsoleIntercept: true,
-          fileParallelism: false,
-          sequence: { groupOrder: 1 },
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: "tools",
-          env: WITHOUT_CERTIFICATES,
-          include: [TOOLS, ...BETTER_WITH_NIX],
-          ...TOOLS_AND_KERNEL,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: "kernel",
-          include: ["test/**/*.lab.test.ts"],
+          include: [TOOLS, ...BETTER_WITH_NIX, "test/**/*.lab.test.ts"],
           exclude: HOSTS,
           testTimeout: 600_000,
           disableConsoleIntercept: true,
-          ...TOOLS_AND_KERNEL,
+          maxWorkers: availableParallelism() + 1,
+          sequence: { groupOrder: 2 },
         },
       },
       {

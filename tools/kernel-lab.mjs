@@ -61,7 +61,7 @@ function main() {
     [
       vitest,
       "run",
-      "--project=kernel",
+      "--project=system",
       `--testTimeout=${LONGEST_RUN_MS}`,
       "test/lab/campaign",
       "test/lab/firewalls",

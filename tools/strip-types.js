@@ -1,5 +1,7 @@
 import { createRequire } from "node:module";
 
+const require = createRequire(import.meta.url);
+
 /**
  * Turns one TypeScript module into JavaScript, which Node.js 20 cannot do by itself. Throws on a syntax error.
  *
@@ -10,7 +12,7 @@ import { createRequire } from "node:module";
 export function stripTypes(file, text, options = {}) {
   // Loaded late, because `npm start` imports this module before it installs the packages.
   /** @type {typeof import("rolldown/utils")} */
-  const { transformSync } = createRequire(import.meta.url)("rolldown/utils");
+  const { transformSync } = require("rolldown/utils");
   const { code, map, errors } = transformSync(file, text, {
     ...options,
     tsconfig: false,

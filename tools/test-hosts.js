@@ -18,4 +18,4 @@ if (process.getuid?.() !== 0) {
 installNodePackages();
 installSystemPackages();
 await installKubernetes();
-process.exitCode = runTests(["tools", "kernel", "hosts"], process.argv.slice(2), SHARE);
+process.exitCode = runTests(["system", "hosts"], process.argv.slice(2), SHARE);
