@@ -13,9 +13,10 @@ import { growthOf } from "./parts/measure.js";
  * a subset. If BASELINE is the `bin/pointsman` of another build, each case is also timed there, and here as a dual-stack cluster.
  */
 const BARS = [
+  { nodes: 5, maxMs: 1_000, runs: 3 },
   { nodes: 30, maxMs: 2_000, runs: 3 },
   { nodes: 200, maxMs: 10_000, maxMiB: 512, runs: 3 },
-  { nodes: 1_000, maxMs: 20_000, runs: 1 },
+  { nodes: 1_000, maxMs: 20_000, maxMiB: 512, runs: 1 },
 ];
 /** From 200 nodes on. */
 const MAX_EXPONENT = 1.3;
