@@ -31,9 +31,9 @@ function sketch(host: number, shape: Shape = {}): HostSketch {
 }
 
 /** Host 0 is the router. */
-function fleetOf(shapesOf: (host: number) => readonly Shape[]): AlikeHosts {
+function fleetOf(shapesOf: (host: number) => readonly Shape[], nodes = NODES): AlikeHosts {
   const { hosts, segments } = buildStaged(
-    Array.from({ length: NODES + 1 }, (_, host) => shapesOf(host).map((shape) => sketch(host, shape))),
+    Array.from({ length: nodes + 1 }, (_, host) => shapesOf(host).map((shape) => sketch(host, shape))),
   );
   return buildAlikeHosts(hosts, segments, classifyHosts(hosts, segments));
 }
@@ -57,6 +57,7 @@ function expectSameProof(
   expect(sampled?.kind).toBe(full?.kind);
   if (full?.kind !== "proved" || sampled?.kind !== "proved") return 0;
   expect(sampled.flows).toEqual(full.flows);
+  if (sampled.sample === undefined) expect(sampled.effort).toEqual(full.effort);
   return hosts.length - (sampled.sample?.size ?? hosts.length);
 }
 
@@ -94,6 +95,38 @@ it("Phases that share results among bystanders have the verdicts of proofs of th
     { numRuns: runs(60) },
   );
   expect(leftOut).toBeGreaterThan(0);
+});
+
+it("Phases of a small fleet share results too, and count the same walks as without.", () => {
+  let shared = 0;
+  fc.assert(
+    fc.property(change, ({ router, node, operations, turns }) => {
+      const alike = fleetOf((host) => (host === 0 ? router : node), 4);
+      for (const phase of [1, 2, 3]) {
+        const hosts = alike.staged.map((host, at) =>
+          inPhase(host, turns[at && 1 + (at % 2)]?.slice(0, phase) ?? [], operations),
+        );
+        expect(expectSameProof(alike, hosts)).toBe(0);
+      }
+      shared += alike.crowd?.proved.size ?? 0;
+    }),
+    { numRuns: runs(30) },
+  );
+  expect(shared).toBeGreaterThan(0);
+});
+
+it("Hosts with joined routes have one role if they made the same steps, in whichever phases.", () => {
+  const alike = fleetOf(() => [{}, {}, {}]);
+  const turns = [
+    [1, 2, 2, 2],
+    [0, 1, 2, 2],
+    [0, 2, 2, 2],
+  ];
+  const hosts = alike.staged.map((host, at) => inPhase(host, turns[at % 3] ?? [], [NOTHING, NOTHING]));
+  const { crowd } = alikeInPhase(alike, { ...alike, hosts }, new Map(hosts.map(({ id }) => [id, true])));
+  const [early, late, atOnce] = crowd?.roles.slice(3) ?? [];
+  expect(early).toBe(late);
+  expect(early).not.toBe(atOnce);
 });
 
 it("A flow that was proved with a flush after a new MAC address is not taken as proved with the flush before it.", () => {

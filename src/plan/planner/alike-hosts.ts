@@ -1,17 +1,18 @@
 import { everyStage, type HostId, type Segment, type StagedHost } from "#model/index.js";
 import type { Crowd, PhaseProblem } from "#plan/proof/index.js";
-import { describeWay, type FleetClasses, findBystanders } from "#simulate/dataplane/index.js";
+import { describeSteps, describeWay, type FleetClasses, findBystanders } from "#simulate/dataplane/index.js";
 
 /** Every host with all stages of the change, and which hosts are equivalent. */
 export interface AlikeHosts {
   readonly staged: readonly StagedHost[];
   readonly segments: readonly Segment[];
   readonly classes: FleetClasses;
-  /** null if too few bystanders are equivalent to save any work. */
+  /** null if there are too few bystanders to save any work. */
   readonly crowd: Omit<Crowd, "roles"> | null;
 }
 
-const MIN_BYSTANDERS = 8;
+const MIN_BYSTANDERS = 3;
+const MANY_BYSTANDERS = 8;
 
 /** Adds the bystanders to the classes of a change. */
 export function buildAlikeHosts(
@@ -19,9 +20,13 @@ export function buildAlikeHosts(
   segments: readonly Segment[],
   classes: FleetClasses,
 ): AlikeHosts {
-  const least = Math.max(MIN_BYSTANDERS, 2 * new Set(classes.names).size);
-  const bystanders = staged.length < least ? new Set<number>() : findBystanders(staged, segments, classes);
-  const crowd = bystanders.size < least ? null : { bystanders, histories: new Map(), proved: new Map() };
+  const mayHaveCrowd = staged.length - classes.named.size >= MIN_BYSTANDERS;
+  const bystanders = mayHaveCrowd ? findBystanders(staged, segments, classes) : new Set<number>();
+  const isLarge = bystanders.size >= Math.max(MANY_BYSTANDERS, 2 * new Set(classes.names).size);
+  const crowd =
+    bystanders.size < MIN_BYSTANDERS
+      ? null
+      : { bystanders, isLarge, histories: new Map(), proved: new Map() };
   return { staged, segments, classes, crowd };
 }
 
@@ -41,9 +46,9 @@ export function alikeInPhase(
   for (const [index, host] of hosts.entries()) {
     const part = partOf(staged[index], host);
     if (part === null) return {};
-    const past = host.way && joined?.has(host.id) ? ` ${describeWay(host.way)}` : "";
-    names.push(`${classes.names[index]} ${part}${past}`);
-    roles.push(`${classes.twins[index]} ${part}${past}`);
+    const way = joined?.has(host.id) ? host.way : undefined;
+    names.push(`${classes.names[index]} ${part} ${way ? describeWay(way) : ""}`);
+    roles.push(`${classes.twins[index]} ${part} ${way ? describeSteps(way) : ""}`);
   }
   const isShared = crowd !== null && segments === whole.segments;
   return { classes: { ...classes, names }, ...(isShared && { crowd: { ...crowd, roles } }) };

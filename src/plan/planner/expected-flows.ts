@@ -6,6 +6,7 @@ import {
   type FlowKey,
   narrow,
   ownedAddresses,
+  sortVerdicts,
   type Verdict,
   type World,
 } from "#simulate/dataplane/index.js";
@@ -78,9 +79,8 @@ function expectModelled(
   }
   for (const place of open) {
     const key = keys[place];
-    const during = proof.flows[kinds[place] ?? -1]?.verdicts;
-    // The end is one of the phase's states.
-    if (during?.length === 1 && end.relation === null) ends[place] = during;
+    const known = verdictAtEnd(proof.flows[kinds[place] ?? -1]);
+    if (known !== null && end.relation === null) ends[place] = known;
     else if (key !== undefined) ends[place] = evaluateBounded(end, key, null);
   }
   // Hosts that are equivalent during the phase are also equivalent at its end, so one flow represents its kind.
@@ -91,6 +91,12 @@ function expectModelled(
       row.expected = { from: row.from, to: row.to, count: row.count, during, after };
     return row.expected;
   });
+}
+
+/** The end is one of the phase's states, and no phase ends in a cutover. null if that leaves several verdicts. */
+function verdictAtEnd(proved: ProvedPhaseProof["flows"][number] | undefined): readonly Verdict[] | null {
+  if (proved?.losesOnlyInGaps) return sortVerdicts(["delivered"]);
+  return proved?.verdicts.length === 1 ? proved.verdicts : null;
 }
 
 /** The lines of a matrix, and their representative flows at the end of a phase. */

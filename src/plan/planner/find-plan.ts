@@ -160,7 +160,7 @@ function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
     },
   };
   // A crowd keeps its proved flows, so that a draft that fails costs little.
-  const draft = rated.alike.crowd && proveDraft(asked, problem);
+  const draft = rated.alike.crowd?.isLarge && proveDraft(asked, problem);
   const outcome = draft
     ? buildProved(change, { ...draft, strategy: "live", tried: [PROVED_LIVE] })
     : conclude(change, planChange(problem), asked);

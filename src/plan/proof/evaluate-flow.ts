@@ -17,7 +17,7 @@ import { buildGrade, type Grade, gradeVerdict, isExit } from "./grade.js";
 import type { Bounds } from "./graph/bounds.js";
 import { narrowWorld } from "./graph/narrow-world.js";
 import { isShownByEnds, type OverApproximation } from "./graph/over-approximation.js";
-import type { PhaseProblem } from "./phase.js";
+import type { PhaseProblem, ProvedFlow } from "./phase.js";
 import type { Relation } from "./relation.js";
 import { isDeliveredByUnion } from "./union-graph.js";
 
@@ -28,7 +28,7 @@ export interface Related extends Pick<PhaseProblem, "mayPause" | "mayOverstate">
 }
 
 /** One flow's outcomes in all states. */
-export interface EvaluatedFlow {
+export interface EvaluatedFlow extends Pick<ProvedFlow, "losesOnlyInGaps"> {
   readonly verdicts: ReadonlySet<Verdict>;
   readonly hazard: RawCounterexample | null;
   readonly unknown: RawCounterexample | null;
@@ -134,7 +134,12 @@ function evaluateAroundGaps(given: Related, kind: FlowKind<Requirement>, budget:
     if (verdict !== "delivered") verdicts.add("lost");
     return verdict !== "delivered";
   });
-  return { ...outside, verdicts, isComplete: isComplete && outside.isComplete };
+  return {
+    ...outside,
+    verdicts,
+    losesOnlyInGaps: outside.verdicts.size === 1,
+    isComplete: isComplete && outside.isComplete,
+  };
 }
 
 function mayStop({ world, mayPause }: Related, { flow, demand }: FlowKind<Requirement>): boolean {

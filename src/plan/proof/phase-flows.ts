@@ -36,7 +36,9 @@ export function foldPhase(problem: PhaseProblem, world: HostIndex, classes: Flee
   const { demandOf, outside, isSized, connectionsOf = null, clusterFlows } = problem;
   const made = [
     ...[outside, isSized, connectionsOf, clusterFlows, problem.mayOverstate, classes.homes],
-    ...[classes.names, world.hosts.map(({ id }) => id), [...world.owners.keys()]].flat(),
+    ...classes.names,
+    ...world.hosts.map(({ id }) => id),
+    ...world.owners.keys(),
   ];
   const last = lastFolded.get(demandOf);
   if (last !== undefined && isSameList(last.made, made)) return last.flows;

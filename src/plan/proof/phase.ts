@@ -45,10 +45,17 @@ export interface PhaseProblem {
 /** The bystanders of a change, and the results that its phases share. All of them must have the same segments and `mayOverstate`. */
 export interface Crowd {
   readonly bystanders: ReadonlySet<number>;
+  /** So many of them are equivalent that a proof keeps only a few of each class. */
+  readonly isLarge: boolean;
   /** Of each host in this phase. Hosts with the same role, in any phase, are equivalent and have the same past and present stages. */
   readonly roles: readonly string[];
   readonly histories: Map<string, number>;
-  readonly proved: Map<string, { readonly verdicts: ReadonlySet<Verdict>; readonly walks: number }>;
+  readonly proved: Map<string, SharedResult>;
+}
+
+interface SharedResult extends Pick<ProvedFlow, "losesOnlyInGaps"> {
+  readonly verdicts: ReadonlySet<Verdict>;
+  readonly walks: number;
 }
 
 /** A reachable state in which an invariant breaks: the smallest set of host stages, the flow and its walk. */
@@ -72,6 +79,8 @@ export interface ProvedFlow {
   readonly flow: Flow;
   /** All verdicts over all states and all choices of the kernel, the worst last. */
   readonly verdicts: readonly Verdict[];
+  /** It is always delivered while neither end is in a cutover. */
+  readonly losesOnlyInGaps?: boolean;
   /** How many flows this one stands for. */
   readonly count: number;
 }

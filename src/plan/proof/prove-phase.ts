@@ -3,6 +3,7 @@ import {
   buildWorld,
   classifyHosts,
   describeWay,
+  type FleetClasses,
   type FlowKind,
   type HostIndex,
   indexHosts,
@@ -24,6 +25,7 @@ import type { Crowd, Effort, PhaseProblem, PhaseProof, ProvedFlow } from "./phas
 import { foldPhase, type PhaseFlows } from "./phase-flows.js";
 import { buildRelation } from "./relation.js";
 import { openSample } from "./sample.js";
+import { shareResults } from "./share-results.js";
 
 /**
  * Proves that every requirement holds in every state of the phase, or returns the smallest counterexample. A hazard takes precedence
@@ -44,10 +46,10 @@ export function provePhase(problem: PhaseProblem): PhaseProof {
   // If most hosts are equivalent, their few flows cost less than graphs of all hosts.
   const isGraphed = folded.kinds.length >= world.hosts.length;
   const { crowd } = problem;
-  const isSampled = crowd !== undefined && (!isGraphed || hasFewStates(problem.hosts, crowd));
+  const isSampled = crowd?.isLarge === true && (!isGraphed || hasFewStates(problem.hosts, crowd));
   const { hosts, bounds, evaluate } = isSampled
     ? openSample({ ...problem, crowd, classes }, folded)
-    : openFleet(problem, isGraphed);
+    : openFleet(problem, classes, isGraphed);
   settle(folded, { world, bounds }, problem.mayOverstate === true);
   const evaluated = evaluateAll(evaluate, folded, budget);
   const sample = isSampled && { sample: new Set(hosts.map(({ id }) => id)) };
@@ -89,14 +91,17 @@ function hasFewStates(hosts: readonly StagedHost[], { bystanders }: Crowd): bool
   return others.length <= FEW_HOSTS && Number(countStates(others)) * ofEnd ** 2 <= FEW_STATES;
 }
 
-function openFleet(problem: PhaseProblem, isGraphed: boolean): PhaseEvaluator {
-  const { hosts, segments } = problem;
+function openFleet(problem: PhaseProblem, classes: FleetClasses, isGraphed: boolean): PhaseEvaluator {
+  const { hosts, segments, crowd } = problem;
   const world = buildWorld(hosts, segments);
   const given = { ...problem, world, relation: buildRelation(hosts, segments) };
+  const isShared = crowd?.isLarge === false && hosts.length - crowd.bystanders.size <= FEW_HOSTS;
   return {
     hosts,
     bounds: isGraphed ? openBounds({ world, hosts }, segments) : null,
-    evaluate: (kind, budget) => evaluateFlowOverStates(given, kind, budget),
+    evaluate: isShared
+      ? shareResults({ ...problem, crowd, classes }, () => given)
+      : (kind, budget) => evaluateFlowOverStates(given, kind, budget),
   };
 }
 
@@ -130,9 +135,14 @@ function evaluateAll(
   for (const place of [...open].sort((a, b) => a - b)) {
     const kind = kinds[place];
     if (kind === undefined) continue;
-    const { hazard, verdicts } = evaluate(kind, watch.at(place));
+    const { hazard, verdicts, losesOnlyInGaps } = evaluate(kind, watch.at(place));
     if (hazard !== null) return { flows, hazard, unknown, unfinished };
-    flows[place] = { flow: kind.flow, verdicts: sortVerdicts(verdicts), count: kind.count };
+    flows[place] = {
+      flow: kind.flow,
+      verdicts: sortVerdicts(verdicts),
+      count: kind.count,
+      ...(losesOnlyInGaps && { losesOnlyInGaps }),
+    };
   }
   for (const kind of toHosts) {
     const hazard = isShown(kind, flows) ? null : evaluate(kind, null).hazard;

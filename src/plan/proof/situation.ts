@@ -1,6 +1,6 @@
 import { cached, type HostId, type Requirement } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
-import { describeWay, type FleetClasses, type FlowKey, type FlowKind } from "#simulate/dataplane/index.js";
+import { describeSteps, type FleetClasses, type FlowKey, type FlowKind } from "#simulate/dataplane/index.js";
 import type { Crowd, PhaseProblem } from "./phase.js";
 
 /** A phase of a fleet with bystanders, and the classes of its hosts in this phase. */
@@ -70,7 +70,7 @@ function buildHistories({ hosts, crowd }: CrowdedPhase): (ends: readonly number[
   const readPast = (host: number): Past => {
     const way = hosts[host]?.way;
     const starts = way?.starts ?? [];
-    const own = way && `${describeWay({ ...way, starts: [...new Set(starts)] })} ${way.isHeardAtOnce}`;
+    const own = way && `${describeSteps(way)} ${way.isHeardAtOnce}`;
     const phases = [...starts.keys()].filter((phase) => phase > 0 && starts[phase] !== starts[phase - 1]);
     return { steps: numberOf(`${crowd.roles[host]};${own}`), phases };
   };

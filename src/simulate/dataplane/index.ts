@@ -61,7 +61,7 @@ export { findBridgeLoops, findFloodedUplinks } from "./layer2/bridge-loops.js";
 export type { Domain, Layer2 } from "./layer2/layer2.js";
 export type { Leg } from "./layer2/leg.js";
 export { findStrayCables } from "./layer2/stray-cables.js";
-export { describeWay, narrow } from "./memory/ages.js";
+export { describeSteps, describeWay, narrow } from "./memory/ages.js";
 export { type ProbedSide, probeDiscovery, probeTooBig } from "./netfilter/icmpv6-probes.js";
 export { answerArp } from "./routing/arp-answer.js";
 export {

@@ -10,6 +10,11 @@ export function describeWay({ operations, starts }: StagedWay): string {
   return starts.join() + cached(FLUSHES, operations, describeFlushes);
 }
 
+/** The same without the phases in which the host waited. */
+export function describeSteps(way: StagedWay): string {
+  return describeWay({ ...way, starts: [...new Set(way.starts)] });
+}
+
 const FLUSHES = new WeakMap<StagedWay["operations"], string>();
 
 function describeFlushes(operations: StagedWay["operations"]): string {
