@@ -3,7 +3,8 @@ import type { PlanResult } from "#commands/index.js";
 import { applyAll, type Operation } from "#model/index.js";
 import { renderRunbook } from "#output/results/index.js";
 import { clustersOf } from "#plan/file/index.js";
-import { type ClaimedBatches, checkBatches } from "#plan/search/index.js";
+import { type ClaimedBatches, checkBatches, statesOf } from "#plan/search/index.js";
+import { evaluateMatrix } from "#simulate/dataplane/index.js";
 import { interfacesOf } from "./link-changes.js";
 import { type Files, planFiles } from "./plan-files.js";
 import { viewOf } from "./plan-view.js";
@@ -74,7 +75,25 @@ it.each<readonly [string, Stanzas, Stanzas]>([
   const step = planned.file?.phases.at(-1)?.steps[0];
   const begin = step?.operations.find(({ operation }) => operation.kind === "cutover-begin");
   expect(step?.revert).toContain(begin?.command);
+  expectAsReplayed(planned);
 });
+
+/** The planner reuses stages and verdicts. Here each command is run again, and each flow is walked at the end of each phase. */
+function expectAsReplayed({ outcome }: PlanResult): void {
+  const { change, phases } = outcome.kind === "proved" ? outcome : expect.unreachable();
+  for (const { operations, stages } of change.changes)
+    expect(stages.slice(1)).toEqual(stages[0] && applyAll(stages[0], operations));
+  const [, ...ends] = statesOf(
+    change.before,
+    phases,
+    new Map(change.changes.map((each) => [each.host, each])),
+  );
+  for (const [at, end] of ends.entries()) {
+    const walked = new Map(evaluateMatrix(end).map(({ from, to, verdicts }) => [`${from} ${to}`, verdicts]));
+    for (const { from, to, after } of phases[at]?.expected ?? [])
+      expect(after).toEqual(walked.get(`${from} ${to}`) ?? ["lost"]);
+  }
+}
 
 it.each<readonly [string, Stanzas, Stanzas]>([
   ["a bridge becomes VLAN-aware", BRIDGE, [`${BRIDGE}; bridge-vlan-aware yes; bridge-vids 20`]],

@@ -11,6 +11,7 @@ import {
   mayHaveRole,
   type Operation,
   ownerOfLink,
+  tryOperation,
   viewOf,
 } from "#model/index.js";
 import { familyOf } from "#model/ip/index.js";
@@ -73,11 +74,22 @@ export function withCutover<T extends Way>(way: T, alsoCut: readonly LinkName[] 
       ...(acts === undefined ? [] : [withRestartOf(operations.slice(from, to), acts)]),
       ...operations.slice(to),
     ];
-    const later = applyAll(first, marked);
+    const known = from < 0 ? [first] : keptStages(way, from, ordered);
+    const later = applyAll(known.at(-1) ?? first, marked.slice(known.length - 1));
     if (later !== null && holdsTarget(later.at(-1) ?? first, last))
-      return { ...way, operations: marked, stages: [first, ...later] };
+      return { ...way, operations: marked, stages: [...known, ...later] };
   }
   return way;
+}
+
+/** The stages of a way with this batch after stage `from`, as long as the batch keeps the way's order. */
+function keptStages({ operations, stages }: Way, from: number, batch: readonly Operation[]): readonly Host[] {
+  const moved = batch.findIndex((each, at) => each !== operations[from + at] || each.kind === "cutover-end");
+  const inBatch = stages.slice(from, from + 1 + (moved < 0 ? batch.length : moved));
+  return [
+    ...stages.slice(0, from + 1),
+    ...inBatch.map((stage) => tryOperation(stage, { kind: "cutover-begin" })),
+  ];
 }
 
 /**

@@ -1,6 +1,5 @@
 import { findWayBetween, keepSecondaries, rebindingOf, withCutover } from "#model/difference/index.js";
 import {
-  applyAll,
   applyOperation,
   cached,
   factsOfService,
@@ -21,6 +20,7 @@ import { IPV4, IPV6 } from "#model/ip/index.js";
 import { nodeViewsOf } from "#model/nodes/index.js";
 import { findRetaggedLinks } from "#model/stack/index.js";
 import { renderSteps, withoutComment } from "#plan/steps/index.js";
+import { noteStages, replay } from "./tried-stages.js";
 
 /** The rollback commands of a step; empty if the kernel model finds none. */
 export function revertCommands(stages: readonly Host[]): readonly string[] {
@@ -103,7 +103,7 @@ function remembered(way: Way): Way {
 
 const findStep = remembered((from, to) => {
   const found = findWayBetween(from, to);
-  return found.kind === "found" ? found.operations : null;
+  return found.kind === "found" ? noteStages(found) : null;
 });
 
 const PLAIN_WAYS: readonly Way[] = [findStep, findStepByPrimaries];
@@ -157,11 +157,16 @@ const CUTOVERS = new WeakMap<readonly Operation[], readonly Operation[]>();
 /** A cutover is rolled back by another one, straight to the stage before it. */
 function asCutover(from: Host, operations: readonly Operation[]): readonly Operation[] {
   return cached(CUTOVERS, operations, () => {
-    const stages = [from, ...(applyAll(from, operations) ?? [])];
+    const stages = [from];
+    for (const operation of operations) {
+      const next = replay(stages.at(-1) ?? from, operation);
+      if (next === null) return operations;
+      stages.push(next);
+    }
     const own = withCutover({ operations, stages });
-    if (own.operations !== operations) return own.operations;
+    if (own.operations !== operations) return noteStages(own);
     // A switch port may change together with a tag, which the host's own stages do not show.
-    return withCutover(own, findRetaggedLinks(stages)).operations;
+    return noteStages(withCutover(own, findRetaggedLinks(stages)));
   });
 }
 
