@@ -1,6 +1,7 @@
 import {
   cached,
   familyOfHost,
+  firstPlace,
   groupBy,
   type Host,
   hasRole,
@@ -9,7 +10,15 @@ import {
   type Route,
   routeText,
 } from "#model/index.js";
-import { contains, FAMILIES, formatIp, formatPrefix, type Ip, isOnEveryLink } from "#model/ip/index.js";
+import {
+  compareIps,
+  contains,
+  FAMILIES,
+  formatIp,
+  formatPrefix,
+  type Ip,
+  isOnEveryLink,
+} from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import { few } from "#model/text/index.js";
 import { compileHost, lookupOwnRoute } from "#simulate/dataplane/index.js";
@@ -34,8 +43,13 @@ function check({ snapshot }: CheckInput): readonly Found[] {
     isClusterLink(link) || hidden.has(ip) ? [] : ip,
   );
   const known = new Map<string, readonly Ip[]>();
-  const targetsOf = ({ destination }: Route): readonly Ip[] =>
-    cached(known, formatPrefix(destination), () => targets.filter((ip) => contains(destination, ip)));
+  const sorted = targets.toSorted(compareIps);
+  const targetsOf = ({ destination }: Route): readonly Ip[] => {
+    // Each node has a pod network of its own, and hardly any contains a target.
+    const next = sorted[firstPlace(sorted, (ip) => compareIps(ip, destination.address) >= 0)];
+    if (next === undefined || !contains(destination, next)) return [];
+    return cached(known, formatPrefix(destination), () => targets.filter((ip) => contains(destination, ip)));
+  };
   return [...snapshot.hosts.values()].flatMap((host) => {
     // A route for one address is deliberate, as when a CNI encrypts the traffic between nodes.
     const suspects = host.routes.filter(

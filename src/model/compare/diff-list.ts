@@ -45,8 +45,12 @@ function diffItems<Kind extends keyof Listed>(
     items: readonly Listed[Kind][],
     others: readonly Listed[Kind][],
   ): readonly Listed[Kind][] => {
+    // Two stages of a host share most of their items.
+    const shared = new Set(others);
+    const own = items.filter((item) => !shared.has(item));
+    if (own.length === 0) return own;
     const byKey = groupBy(others, keyOf);
-    return items.filter(
+    return own.filter(
       (item) => !byKey.get(keyOf(item))?.some((one) => fieldsOf(item, one, skipped).length === 0),
     );
   };

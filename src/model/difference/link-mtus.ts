@@ -6,12 +6,13 @@ import { changesBond, isOtherType } from "./link-operations.js";
  * bridge is above its ports; a VLAN or tunnel is above the link that carries it.
  */
 export function changeMtus(state: Host, after: Host): readonly Operation[] {
-  const depths = new Map(after.links.map((link) => [link.name, depthOf(after.links, link)]));
+  if (state.links === after.links) return [];
   const changed = after.links.flatMap((link) => {
     const old = linkOf(state, link.name);
     const isSame = old === null || isOtherType(old, link) || changesBond(state, after, link.name);
     return isSame || old.mtu === link.mtu ? [] : [{ link, isRising: link.mtu > old.mtu }];
   });
+  const depths = new Map(changed.map(({ link }) => [link.name, depthOf(after.links, link)]));
   const depth = ({ link }: { readonly link: Link }): number => depths.get(link.name) ?? 0;
   const falling = changed.filter(({ isRising }) => !isRising).sort((a, b) => depth(b) - depth(a));
   const rising = changed.filter(({ isRising }) => isRising).sort((a, b) => depth(a) - depth(b));

@@ -22,7 +22,12 @@ export function foldOutside(
   staged: readonly StagedHost[],
   named: readonly Prefix[],
 ): readonly Inside[] {
-  const said = collectSaid(staged, named);
+  // The pod networks of a cluster are all named, which tells them apart without any host's routes.
+  const byNames = keepDistinct(found, collectSaid([], named));
+  return byNames.length === found.length ? found : keepDistinct(found, collectSaid(staged, named));
+}
+
+function keepDistinct(found: readonly Inside[], said: SaidOf): readonly Inside[] {
   const table = buildLongestPrefixMatch([...said.values()]);
   const textNumbers = new Map<string, number>();
   const numbers = new Map<Said, number>();

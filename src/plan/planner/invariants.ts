@@ -28,8 +28,8 @@ export function findInvariant(
 
 /** A key for the invariants that name a host. Hosts with different keys are not equivalent. */
 export function namedBy(invariants: readonly Invariant[], host: StagedHost | undefined): string {
-  if (host === undefined) return "";
-  const addresses = host.stages.flatMap((stage) => stage.addresses.map((address) => address.ip));
+  if (host === undefined || invariants.length === 0) return "";
+  const addresses = [...new Set(host.stages.flatMap((stage) => stage.addresses.map(({ ip }) => ip)))];
   return invariants
     .map(({ from, to }) => {
       const isNamed =

@@ -1,6 +1,7 @@
 import {
   type Address,
   addressesOfLink,
+  cached,
   differingRoutes,
   familyOfHost,
   fixedAddresses,
@@ -14,7 +15,7 @@ import {
   snapshotIn,
   viewOf,
 } from "#model/index.js";
-import { contains, covers, familyOf, IPV6, type Ip, ipv4, type Prefix } from "#model/ip/index.js";
+import { contains, covers, familyOf, IPV6, type Ip, ipv4, type Prefix, prefixKey } from "#model/ip/index.js";
 import { findNodes, isClusterLink } from "#model/nodes/index.js";
 import type { Gap } from "#plan/file/index.js";
 import { routeTo } from "#plan/planner/index.js";
@@ -99,6 +100,9 @@ function findResets(
   nodes: ReadonlySet<HostId>,
 ): readonly Gap[] {
   const fleet = [...before.hosts.values()].flatMap(({ addresses }) => addresses.map(({ ip }) => ip));
+  const known = new Map<number | string, readonly Ip[]>();
+  const inside = (network: Prefix): readonly Ip[] =>
+    cached(known, prefixKey(network), () => fleet.filter((ip) => contains(network, ip)));
   const findReset = (move: PhaseMove): readonly HostAddress[] => {
     const { host, first, last } = move;
     const isHit = (address: Address): boolean =>
@@ -106,7 +110,7 @@ function findResets(
       has(before.hosts.get(host), address.ip) &&
       has(last, address.ip) &&
       masquerades(first, address.link, nodes.has(host));
-    const hit = [...listFlushed(move), ...listRerouted(move, fleet)].filter(isHit);
+    const hit = [...listFlushed(move), ...listRerouted(move, inside)].filter(isHit);
     return [...new Set(hit.map(({ ip }) => ip))].map((ip) => ({ host, ip }));
   };
   const forward = phases.map((moves) => moves.flatMap(findReset));
@@ -141,11 +145,14 @@ const INTERNET = { IPv4: ipv4(0xc6336401), IPv6: IPV6.fromBits((0x3fffn << 112n)
  * The addresses of the interfaces that lose a destination to another interface. A new connected network counts only if it currently
  * contains a host.
  */
-function listRerouted({ first, last }: PhaseMove, fleet: readonly Ip[]): readonly Address[] {
+function listRerouted(
+  { first, last }: PhaseMove,
+  inside: (network: Prefix) => readonly Ip[],
+): readonly Address[] {
   if (first.routes === last.routes) return [];
   const samples = [...listOnlyIn(first, last), ...listOnlyIn(last, first)].flatMap(
     ({ destination, gateway }) => {
-      if (gateway === null) return fleet.find((ip) => contains(destination, ip) && !has(first, ip)) ?? [];
+      if (gateway === null) return inside(destination).find((ip) => !has(first, ip)) ?? [];
       return destination.length === 0 ? INTERNET[familyOfHost(first).name] : destination.address;
     },
   );

@@ -117,14 +117,20 @@ function findWays(staging: Staging, phases: readonly Phase[]): WayOf {
     if (before === undefined && change === undefined) return {};
     return {
       way: {
-        operations: [...(before?.operations ?? []), ...(change?.operations ?? [])],
-        left: [...(before?.stages.slice(0, -1) ?? []), ...(change?.stages.slice(0, from) ?? [])],
+        operations: joinLists(before?.operations, change?.operations),
+        left: joinLists(before?.stages.slice(0, -1), change?.stages.slice(0, from)),
         starts: earlier(host, 0)
           .slice(0, -1)
           .concat(later(host, offsets.get(host) ?? 0)),
       },
     };
   };
+}
+
+/** Copies only if both have items, because what is derived from a list is cached by its identity. */
+function joinLists<T>(first: readonly T[] = [], second: readonly T[] = []): readonly T[] {
+  if (first.length === 0) return second;
+  return second.length === 0 ? first : first.concat(second);
 }
 
 /** A host's stage before each phase and after the last, counted from an offset. */

@@ -58,7 +58,8 @@ interface ChangeByStrategy {
 export function stageChange(change: ChangeByStrategy, rate: RateFlow): StagedChange {
   const { before, changes, clusters, operator, strategy } = change;
   const hosts = [...before.hosts.values()];
-  const all = [...hosts, ...changes.flatMap(({ stages }) => stages)];
+  // Addresses matter only to tell whose flows a stop exempts.
+  const all = strategy === "live" ? [] : [...hosts, ...changes.flatMap(({ stages }) => stages)];
   const views = all.flatMap((host) => (host.ipv6 === undefined ? [] : viewOf(host, IPV6)));
   const members = collectMembers(clusters, [...all, ...views], operator);
   const demands = buildRequirements(rate, strategy, members);

@@ -174,17 +174,21 @@ function collectFacts(facts: readonly Fact[]): ListFacts {
   return { own: own.sort((a, b) => a - b).join(), mentions };
 }
 
-/** Numbers the remaining fields. They often match the item at the same position in the previous list. */
+/** The stages of a host shift its items, so several have been at each position. */
+const RECENT = 6;
+
+/** Numbers the remaining fields. They mostly match a recent item at the same position. */
 function rememberRests<T>({ fields }: ListKind<T>): (words: FactWords, item: T, place: number) => number {
   const keys = restFields<T>(fields);
-  const last: { readonly item: T; readonly number: number }[] = [];
+  const last: (readonly { readonly item: T; readonly number: number }[])[] = [];
   return ({ context }, item, place) => {
-    const known = last[place];
-    if (known !== undefined && keys.every((key) => known.item[key] === item[key])) return known.number;
+    const recent = last[place] ?? [];
+    const known = recent.find((other) => keys.every((key) => other.item[key] === item[key]));
+    if (known !== undefined) return known.number;
     const number = context.numberOf(
       `${keys.join()}: ${JSON.stringify(keys.map((key) => item[key] ?? null))}`,
     );
-    last[place] = { item, number };
+    last[place] = [{ item, number }, ...recent].slice(0, RECENT);
     return number;
   };
 }

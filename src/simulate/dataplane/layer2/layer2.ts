@@ -4,6 +4,7 @@ import {
   groupBy,
   type Host,
   isIsolated,
+  isSameValue,
   type Link,
   type LinkName,
   type LinkType,
@@ -175,7 +176,8 @@ export function shareLayer2(hosts: HostStates, segments: readonly Segment[]): La
 function haveSameLinks(some: HostStates, others: HostStates): boolean {
   const isSame = ({ host }: CompiledHost, index: number): boolean => {
     const other = others[index]?.host;
-    return host.id === other?.id && host.links === other.links && host.fdb === other.fdb;
+    // The search for temporary settings repeats the commands of a host, which gives copies of its links.
+    return host.id === other?.id && isSameValue(host.links, other.links) && host.fdb === other.fdb;
   };
   return some.length === others.length && some.every(isSame);
 }
