@@ -45,7 +45,7 @@ export {
   routeSlot,
   routesMissingFrom,
 } from "./compare/keys.js";
-export { distinctRoutes, routesBeside, routesSince, soleRouteChange } from "./compare/route-change.js";
+export { distinctRoutes, routesSince, soleRouteChange } from "./compare/route-change.js";
 export { differingFields, isSameButSource, isSameValue } from "./compare/same-value.js";
 export { linkOfSysctl, sysctlKeys, sysctlValue } from "./compare/sysctl-value.js";
 export { COMPONENT_NAMES, COMPONENT_STATES, componentOf, type NodeComponent } from "./components.js";
@@ -296,7 +296,7 @@ export { isPlainPath, type RequestedFile, type RequestedWork } from "./requested
 export { IS_RESOLV_CONF_GENERATED, isDnsAddress, parseResolvConf } from "./resolv-conf.js";
 export { err, ok, type Result } from "./result.js";
 export { routeOptions, withoutRouteOptions } from "./route-options.js";
-export { compareRoutes, isSameDestination } from "./route-order.js";
+export { compareRoutes, isSameDestination, routesBeside } from "./route-order.js";
 export { defaultRouteScope, destinationText, fromText, isDefaultRoute, routeText } from "./route-text.js";
 export { joinRouterosNames, type RouterosNames } from "./routeros-names.js";
 export { familyOfRule, HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";

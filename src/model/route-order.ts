@@ -1,5 +1,6 @@
 import { compareIps, samePrefix } from "#model/ip/index.js";
 import type { Route } from "./host.js";
+import { firstPlace } from "./lists.js";
 import { cached } from "./maps.js";
 import { optionsKey } from "./route-options.js";
 
@@ -45,6 +46,17 @@ export function isSameDestination(
     samePrefix(a.destination, b.destination) &&
     (a.from && b.from ? samePrefix(a.from, b.from) : a.from === b.from)
   );
+}
+
+/** The routes of a list that have the same table and destination as this one. */
+export function routesBeside(routes: readonly Route[], route: Route): readonly Route[] {
+  const isNear = (other: Route | undefined): boolean =>
+    other !== undefined && isSameDestination(other, route);
+  if (!areRoutesOrdered(routes)) return routes.filter(isNear);
+  const start = firstPlace(routes, (other) => isNear(other) || compareRoutes(other, route) > 0);
+  let end = start;
+  while (isNear(routes[end])) end += 1;
+  return routes.slice(start, end);
 }
 
 /** Whether the two are the same route in all that the kernel compares (fib_find_info and nh_comp in net/ipv4/fib_semantics.c). */

@@ -1,6 +1,5 @@
 import type { Host, Route } from "../host.js";
-import { firstPlace } from "../lists.js";
-import { areRoutesOrdered, compareRoutes, isSameDestination } from "../route-order.js";
+import { isSameDestination } from "../route-order.js";
 
 /** One route was added, removed, or replaced by another to the same destination. */
 interface RouteChange {
@@ -47,17 +46,6 @@ function findPlace(before: readonly Route[], after: readonly Route[]): number | 
     if (before[at] !== after[at + growth]) return null;
   if (shared >= MANY) PLACES.set(before, { after, place });
   return place;
-}
-
-/** The routes of a list that have the same table and destination as this one. */
-export function routesBeside(routes: readonly Route[], route: Route): readonly Route[] {
-  const isNear = (other: Route | undefined): boolean =>
-    other !== undefined && isSameDestination(other, route);
-  if (!areRoutesOrdered(routes)) return routes.filter(isNear);
-  const start = firstPlace(routes, (other) => isNear(other) || compareRoutes(other, route) > 0);
-  let end = start;
-  while (isNear(routes[end])) end += 1;
-  return routes.slice(start, end);
 }
 
 /** The routes that any of these stages has, in the order in which they first appear. */

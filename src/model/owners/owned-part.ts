@@ -1,11 +1,10 @@
 import { IPV6 } from "#model/ip/index.js";
-import { routesBeside } from "../compare/route-change.js";
 import { familyOfHost, viewOf, withWholeView } from "../family-view.js";
 import type { Host, OwnedPart, Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import { isSameList } from "../lists.js";
 import { cached } from "../maps.js";
-import { compareRoutes, isSameRoute } from "../route-order.js";
+import { compareRoutes, isSameRoute, routesBeside } from "../route-order.js";
 import { ownerOfAddress, ownerOfLink, ownerOfRoute, ownerOfRule } from "./owner.js";
 
 /** Both parts of a host; together they are the whole. */
