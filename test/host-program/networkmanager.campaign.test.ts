@@ -226,6 +226,7 @@ describe("Hosts with NetworkManager", () => {
     await home.on("n3", "nmcli connection modify --temporary br0 ipv4.dns 10.7.0.1");
     const refused = await home.run("apply", "plan.json", "--yes", "--ssh-config", home.sshConfig);
     await home.reboot(["n3"]);
+    await home.on("n3", "nm-online -qs");
     expect(refused.stdout + refused.stderr).toContain("NetworkManager manages `br0`");
     expect(await ownNetworks()).toEqual(old);
   });
