@@ -57,7 +57,7 @@ function without_routers(  i, own, count, rest) {
   if (count == 1) $0 = "default via " own rest
 }
 /^\001/ { part = substr($1, 2); of = $2; mixed = part == "mixed"; next }
-mixed { part = $1 !~ /^[0-9]+:$/ ? "routes" : $3 ~ /^inet6?$/ ? "addresses" : $3 ~ /^</ ? "links" : "rules" }
+mixed { part = $1 !~ /^[0-9]+:$/ ? "routes" : $3 ~ /^inet6?$/ ? "addresses" : $3 ~ /^</ ? "" : "rules" }
 part == "keep" && /\// { pods[network_bits($0)]; next }
 part == "touched" || part == "keep" || part == "named" { set[part, part == "named" ? plain($0) : $0]; next }
 part == "asked" { asked[$0]; next }
@@ -176,8 +176,9 @@ view() { # [with_virtual]
     fi
     rules=rule
     ! { get "$R/services" && [ "$got" = yes ]; } || rules=''
-    part mixed && show_all -4 addr route $rules link
-    [ -z "$families" ] || { part mixed -6 && show_all -6 addr route $rules; }
+    part links && ip -o link show
+    part mixed && show_all -4 addr $rules route
+    [ -z "$families" ] || { part mixed -6 && show_all -6 addr $rules route; }
     [ ! -e "$R/bridges" ] || say "$touched" | while IFS= read -r link; do part entries "$link" && entries "$link"; done
     part end
   } 2>/dev/null | awk -v macs="$macs" -v own_only="$own_only" -v pod_routes="$pod_routes" -v guarded="$guarded" "$FACTS") || return
@@ -189,6 +190,7 @@ view() { # [with_virtual]
   } | sort -u
 }
 # show_all FAMILY OBJECT...: in one process, if `ip` has batches. After a batch that fails halfway, some lines come twice.
+# In iproute2 before 4.13, `route` ends a batch, and before 4.2, `link` changes its family.
 show_all() {
   family=$1 queries=''
   shift

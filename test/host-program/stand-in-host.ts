@@ -16,8 +16,8 @@ const PLACES = /(?<![\w}])\/(?:etc|root|run|nix|boot|efi|var\/lib|proc\/sys|proc
 /** These run in the host's root. `ip` prints the files `addresses` and `routes`; mutating commands go to `log`. */
 const PROGRAMS: Readonly<Record<string, string>> = {
   ip: `case $* in
-    '-o -'[46]' -batch -') exit 1 ;;
-    '-o link show' | '-o -4 link show') echo '2: e0: <UP> mtu 1500' ;;
+    '-o -'[46]' -batch -') while read -r query; do "$0" -o $2 $query; [ "\${query%% *}" != route ] || exit 0; done ;; # as iproute2 4.9
+    '-o link show') echo '2: e0: <UP> mtu 1500' ;;
     '-o -4 addr show') cat addresses ;;
     '-o -4 route show table all') cat routes ;;
     *show* | *-batch*) ;;
