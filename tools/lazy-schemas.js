@@ -5,7 +5,7 @@ const VARIABLE = /^var ([\w$]+) = (.*(?:\n[\t)\]}].*)*);$/gm;
 
 /**
  * A plugin that builds each constant of the modules that import zod or a `schema.ts` when it is first used, so these must have no
- * side effects. Building all schemas takes a third of start-up, and a command needs few of them.
+ * side effects. That includes some of zod's own. Building all schemas takes a third of start-up, and a command needs few of them.
  *
  * @returns {import("rolldown").Plugin}
  */
