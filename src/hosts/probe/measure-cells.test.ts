@@ -104,16 +104,24 @@ describe("Measuring cells", () => {
     ]);
   });
 
+  it("counts a cell that is expected to be lost and answers the second time as delivered", async () => {
+    const { sessionOf } = sessions((_, addresses, round) => fping(round === 0 ? [] : addresses, addresses));
+    const [reading] = await measureCells(sessionOf, [cell(A, "10.0.0.1", "lost")]);
+    expect(reading?.observed).toBe("delivered");
+  });
+
   it.each([
     ["-", "0.1", "delivered"],
     ["0.1", "-", "delivered"],
     ["-", "-", "lost"],
   ])(
-    "pings twice in one command where it expects a loss: %s and %s is %s",
+    "pings twice in one command if it expects a loss and is repeated: %s and %s is %s",
     async (first, second, observed) => {
       const stdout = `by-fping\n10.0.0.1 : ${first}\n10.0.0.1 : ${second}\n`;
       const { sessionOf, asked } = sessions(() => ({ kind: "ended", code: 0, stdout, stderr: "" }));
-      expect(await measureCells(sessionOf, [cell(A, "10.0.0.1", "lost")])).toMatchObject([{ observed }]);
+      expect(
+        await measureCells(sessionOf, [cell(A, "10.0.0.1", "lost")], { isRepeated: true }),
+      ).toMatchObject([{ observed }]);
       expect(asked.map(({ command }) => command.words.slice(8))).toEqual([["10.0.0.1", "10.0.0.1"]]);
     },
   );

@@ -24,6 +24,11 @@ export interface MeasureOptions {
   readonly replyTimeoutMs?: number;
   /** How many hosts send at the same time. */
   readonly parallel?: number;
+  /**
+   * Set if the cells must agree several times in a row. A ping that is expected to fail is then sent twice at once instead of retried,
+   * which saves a timeout. A late ARP reply shows in the next measurement.
+   */
+  readonly isRepeated?: boolean;
 }
 
 type Readings = ReadonlyMap<string, PairReading>;
@@ -51,7 +56,7 @@ export async function measureCells(
         ...(await askSwitch(sessionOf, host, pick(targets, "neighbour", "lacp"))),
         ...(await askDns(sessionOf, host, pick(targets, "dns-server", "own-dns", "names"))),
       ]);
-    return [host, await askTwice(own, ask)] as const;
+    return [host, await askTwice(own, ask, options)] as const;
   });
   const readings = new Map(measured);
   return cells.map((cell) => readingOf(cell, readings.get(cell.from)?.get(cell.to)));
@@ -61,14 +66,16 @@ function hasAddress(to: string): boolean {
   return parseIp(readCellTarget(to).address) !== null;
 }
 
-/** A ping that is expected to fail is sent twice at once, so that a healthy network waits for only one timeout. */
 async function askTwice(
   cells: readonly Cell[],
   ask: (some: readonly string[]) => Promise<Readings>,
+  { isRepeated }: MeasureOptions,
 ): Promise<Readings> {
   const targets = [...new Set(cells.map(({ to }) => to))];
   const doubled = new Set(
-    cells.flatMap(({ to, expected }) => (expected === "lost" && parseIp(to) !== null ? to : [])),
+    cells.flatMap(({ to, expected }) =>
+      isRepeated && expected === "lost" && parseIp(to) !== null ? to : [],
+    ),
   );
   const first = await ask([...targets, ...doubled]);
   const lost = targets.filter((to) => first.get(to)?.kind === "lost" && !doubled.has(to));

@@ -135,7 +135,7 @@ interface Inspection {
 async function inspectOnce(run: RunContext, ask: GateAsk, count: number): Promise<Inspection> {
   const cells = findMeasurable(run, ask.cells);
   const [readings, quorum, faults = [], change] = await Promise.all([
-    cells.length === 0 ? [] : run.ports.measure(cells),
+    cells.length === 0 ? [] : run.ports.measure(cells, { isRepeated: ask.consecutive > 1 }),
     ask.withQuorum ? run.ports.health("quorum") : ({ kind: "healthy" } as const),
     ask.withQuorum ? run.ports.quorums?.findFaults(ask.phase) : [],
     count < ask.consecutive ? null : (ask.findChange?.() ?? null),

@@ -23,7 +23,10 @@ export interface Journal {
 }
 
 /** Measures cells from the hosts' own view. A cell that could not be measured is not a disagreement: it says so. */
-export type MeasureCells = (cells: readonly Cell[]) => Promise<readonly CellReading[]>;
+export type MeasureCells = (
+  cells: readonly Cell[],
+  options?: { readonly isRepeated: boolean },
+) => Promise<readonly CellReading[]>;
 
 /**
  * The cluster's health; `not-measured` never counts as healthy. `isHopeless`: it cannot be measured later either. `lagSeconds`: how

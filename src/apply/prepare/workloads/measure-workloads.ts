@@ -1,3 +1,4 @@
+import type { MeasureCells } from "#apply/engine/index.js";
 import {
   giveUpOnSilence,
   inParallel,
@@ -8,7 +9,6 @@ import {
 } from "#hosts/probe/index.js";
 import { groupBy, type HostId } from "#model/index.js";
 import {
-  type Cell,
   type CellReading,
   type ProbePath,
   readWorkloadTarget,
@@ -38,21 +38,20 @@ const AT_ONCE = 32;
  * Measures all cells of a run, in their order. One of workloads takes the path on which it last worked. Pods and Services are looked up
  * only if that fails, so a healthy gate needs no API server.
  */
-export function buildMeasure(
-  sessions: SessionOf,
-): (cells: readonly Cell[]) => Promise<readonly CellReading[]> {
+export function buildMeasure(sessions: SessionOf): MeasureCells {
   const learnt = new Map<string, ProbePath>();
-  return async (cells) => {
+  return async (cells, options) => {
     const ofWorkloads = cells.flatMap((cell) => {
       const target = readWorkloadTarget(cell.to);
       const path = target && learnt.get(nameOfCell(cell));
       return target === null ? [] : { ...cell, target, ...(path && { path }) };
     });
-    if (ofWorkloads.length === 0) return measureCells(sessions, cells);
+    if (ofWorkloads.length === 0) return measureCells(sessions, cells, options);
     const sessionOf = giveUpOnSilence(sessions);
     const plain = await measureCells(
       sessionOf,
       cells.filter(({ to }) => readWorkloadTarget(to) === null),
+      options,
     );
     const outcomes = new Map<string, Outcome>(plain.map((reading) => [nameOfCell(reading.cell), reading]));
     const view = viewWorkloads(sessionOf, ofWorkloads);
