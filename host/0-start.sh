@@ -66,4 +66,23 @@ now() { read -r up _ </proc/uptime; up=${up%%.*}; } # sets up, which is monotoni
 list() { set +f && set -- $1 && set -f && paths=$* && { [ "$#" != 1 ] || [ -h "$1" ] || [ -e "$1" ] || paths=''; }; }
 # Prints the names in directory $1 that start with $2, without that prefix.
 names() { (cd "$1" 2>/dev/null && set +f && for n in "$2"*; do [ ! -h "$n" ] && [ ! -e "$n" ] || say "${n#"$2"}"; done); }
+# Calls $2 with the words of each line of file $1, and stops at the first failure. n is the line number, and out is its output.
+each_line() {
+  n=0
+  while IFS= read -r line <&3 || [ -n "$line" ]; do
+    n=$((n + 1))
+    [ -z "$line" ] || with_words "$2" || return
+  done 3<"$1"
+}
+with_words() { # calls $1 with the words of $line
+  step=$1
+  IFS=$TAB
+  set -- $line
+  IFS=$SPACES
+  "$step" "$@"
+}
+has_iproute2() { ip -batch /dev/null 2>/dev/null; } # and not the `ip` of busybox
+has_systemd() { [ "${POINTSMAN_TIMER:-systemd}" = systemd ] && [ -d /run/systemd/system ]; }
+is_openwrt() { command -v ubus >/dev/null; }
+is_own_network() { [ /proc/self/ns/net -ef /proc/1/ns/net ] || [ "$(readlink /proc/self/ns/net)" = "$(readlink /proc/1/ns/net)" ]; }
 

@@ -114,10 +114,10 @@ takes_long() {
   ! is_guarded && [ ! -e "$S/history/$ID/guarded" ] || return 0
   [ -s "$R/persist" ] || [ -s "$S/history/$ID/persist" ] || return
   has_systemd || grep -qs "^nixos-system$TAB" "$R/persist" "$S/history/$ID/persist" || return
-  [ "$verb" != switch ] || { [ -e "$R/state.armed" ] && has_systemd && find_daemon; } || return
+  [ "$verb" != switch ] || { [ -e "$R/state.armed" ] && has_systemd && may_restart_daemon; } || return
   [ "$verb" != revert ] || [ ! -e "$S/records/$ID/persisted.no" ]
 }
-has_systemd() { [ "${POINTSMAN_TIMER:-systemd}" = systemd ] && [ -d /run/systemd/system ]; }
+may_restart_daemon() { is_own_network && { persists "nixos-system$TAB" || uses netplan || uses networkd || uses networkmanager; }; }
 # A run has one controller at a time: the last one to claim the host. `claims/last` records it as RUN@CONTROLLER, even after the host is
 # released, so a controller that was suspended meanwhile is rejected. The check is repeated under the lock, so that no claim falls between
 # check and action. An operator at the console names no controller and is always accepted. So is any caller if no claim is recorded, as
@@ -129,26 +129,4 @@ heard() {
 }
 refuse_taken_over() { reason taken-over "$1"; refuse "taken over by $1"; }
 refuse_claimed() { reason claimed "$1"; refuse "claimed by $1"; }
-# A rollback has priority: it kills a hung holder, and continues without the lock if nothing can be written.
-lock_by_force() {
-  L=$R
-  now
-  begun=$up
-  while :; do
-    try_lock && { heard && return; }
-    [ $? = 1 ] || { unwritable=1; return; }
-    state_of
-    case $verb:$state in expire:confirmed | expire:reverted | expire:failed) exit 0 ;; esac
-    case $work:$state in switch:switching) patience=0 ;; revert:* | expire:* | *:reverting) patience=60 ;; *) patience=5 ;; esac
-    [ "$patience" != 60 ] || [ ! -e "$R/node" ] || patience=320 # it may wait for the start of a node
-    [ "$patience" -lt 60 ] || ! is_guarded || patience=$((patience + 2 * $(time_limit)))
-    now
-    [ $((up - begun)) -lt "$patience" ] || at_whole || {
-      kill_tree "$holder"
-      [ ! -e "$R/lent.$holder" ] || each_line "$R/lent.$holder" add_back
-      begun=$up
-    }
-    pause
-  done
-}
 

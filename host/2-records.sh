@@ -21,7 +21,6 @@ saved() {
   case $got in *'[detached]'* | *"proxy${TAB}proxy"*) ;; *) [ -z "$got" ] || say "$got"; return ;; esac
   sed -e "s/$TAB\[detached\]//" -e "$(has_iproute2 || say "s/proxy${TAB}proxy\$/-${TAB}proxy/")" "$R/$1"
 }
-save_view() { { view >"$R/$1.new" && { [ -s "$R/$1.new" ] || [ ! -s "$R/before" ]; } && mv -f "$R/$1.new" "$R/$1"; } 2>/dev/null; }
 open_record() { # opens record $ID, allowing for a reboot
   R=$S/records/$ID
   state_of || refuse "no record \`$ID\` on this host"
@@ -46,6 +45,21 @@ settle_boot() {
   become "$state" reverted && note "rebooted before confirmation and came up with its old config files" && beside_down || :
 }
 writes_early() { [ -e "$R/node" ] || is_guarded; } # whether the change reaches the disk, or etcd, before it is confirmed
+over() { # nothing is left to do in the record
+  persisted_of
+  case $state:$persisted in
+    reverted:* | confirmed:yes) ;;
+    confirmed:no) [ ! -s "$R/persist" ] ;;
+    *) return 1 ;;
+  esac
+}
+# Lists the records in directory $2 in arming order, for which file times are too coarse. $1: n for oldest first, nr for newest first. The
+# number comes first, because OpenWrt's sort accepts `-k` but ignores it.
+by_age() {
+  list "$2/*/serial"
+  case $paths in *' '*) serials | sort "-$1" | sed 's/.* //' ;; ?*) [ ! -s "$paths" ] || { got=${paths%/*} && say "${got##*/}"; } ;; esac
+}
+serials() { for file in $paths; do get "$file" 2>/dev/null && [ -n "$got" ] && file=${file%/*} && say "$got ${file##*/}"; done; }
 timer_lives() {
   get "$R/timer"
   timer=$got
@@ -59,18 +73,8 @@ start_timer() {
   kind=${POINTSMAN_TIMER:-loop}
   [ -n "${POINTSMAN_TIMER:-}" ] || [ ! -d /run/systemd/system ] || kind=systemd
   if [ "$kind" = systemd ]; then
-    systemctl stop "$2.timer" 2>/dev/null # left by an `arm` that was killed
-    read -r up _ </proc/uptime
-    left=$((($3 - ${up%.*}) * 1000 - (1${up#*.} - 100) * 10)) # it fires after its deadline, never before
-    [ "$left" -gt 0 ] || left=1
-    # The timer survives `isolate` and a soft reboot, and retries if no process can be started. systemd restarts `--on-active` on each
-    # `daemon-reload` and pauses it during suspend, so the time of day also triggers it, up to two seconds early. `expire` checks the
-    # deadline only against /proc/uptime.
-    systemd-run --quiet --unit="$2" --on-active="${left}ms" --on-calendar="@$(($(date +%s) + $3 - ${up%.*} - 1))" \
-      --timer-property=AccuracySec=100ms --collect --slice=-.slice \
-      --timer-property=DefaultDependencies=no --timer-property=IgnoreOnIsolate=yes -p DefaultDependencies=no -p IgnoreOnIsolate=yes \
-      -p Restart=on-failure -p RestartSec=1s -p StartLimitIntervalSec=0 -p OOMScoreAdjust=-1000 \
-      --setenv=POINTSMAN_STATE="$S" --setenv=PATH="$PATH" -- /bin/sh "$S/records/$ID/program" expire "$ID" >/dev/null || return
+    # The name is taken if an earlier `arm` was killed.
+    start_timer_unit "$2" "$3" 2>/dev/null || { systemctl stop "$2.timer" 2>/dev/null; start_timer_unit "$2" "$3"; } || return
     systemctl is-active -q "$2.timer" && say "$2" >"$1/timer.new" && mv -f "$1/timer.new" "$1/timer"
     return
   fi
@@ -91,6 +95,46 @@ start_timer() {
   while [ ! -h "$folder/loop" ] && [ "$tries" -lt 50 ]; do tries=$((tries + 1)); pause; done
   [ -h "$folder/loop" ] && say loop >"$folder/timer"
 }
+start_timer_unit() { # UNIT UPTIME
+  read -r up _ </proc/uptime
+  left=$((($2 - ${up%.*}) * 1000 - (1${up#*.} - 100) * 10)) # it fires after its deadline, never before
+  [ "$left" -gt 0 ] || left=1
+  # The timer survives `isolate` and a soft reboot, and retries if no process can be started. systemd restarts `--on-active` on each
+  # `daemon-reload` and pauses it during suspend, so the time of day also triggers it, up to two seconds early. `expire` checks the
+  # deadline only against /proc/uptime.
+  systemd-run --quiet --unit="$1" --on-active="${left}ms" --on-calendar="@$(($(date +%s) + $2 - ${up%.*} - 1))" \
+    --timer-property=AccuracySec=100ms --collect --slice=-.slice \
+    --timer-property=DefaultDependencies=no --timer-property=IgnoreOnIsolate=yes -p DefaultDependencies=no -p IgnoreOnIsolate=yes \
+    -p Restart=on-failure -p RestartSec=1s -p StartLimitIntervalSec=0 -p OOMScoreAdjust=-1000 \
+    --setenv=POINTSMAN_STATE="$S" --setenv=PATH="$PATH" -- /bin/sh "$S/records/$ID/program" expire "$ID" >/dev/null
+}
 # A loop exits by itself within a second after its record is finished.
 stop_timer() { case ${1:-loop} in loop) ;; *) systemctl stop "$1.timer" 2>/dev/null || : ;; esac; }
+
+# --- the files that a record writes
+
+is_guarded() { [ -e "$R/guarded" ]; }
+persists() { get "$R/persist" && case $NL$got$NL in *"$NL$1"*) ;; *) return 1 ;; esac; } # whether an item starts with $1
+uses() { persists "check$TAB$1$NL"; }
+# Calls $1 with each item's number, path, old SHA-256 and new content. `node-files` writes the `early` items.
+each_item() {
+  act=$1 item=0 trouble=''
+  each_line "$R/persist" one_item
+}
+one_item() {
+  item=$((item + 1)) kind=$1 target=${2:-} was=${3:--} text=$R/${4:-none} early=${5:-} new='' old=''
+  case $kind in file*) new=${target%/*}/.pointsman-$ID-$item.new old=${target%/*}/.pointsman-$ID-$item.old ;; esac
+  "$act"
+}
+each_file() { act=$1 && each_line "$R/guarded" one_file; } # like each_item
+one_file() { # file|file-delete NUMBER PATH SHA256|-|any MODE|- OWNER|- [file-N]
+  case $1 in file*) ;; *) return 0 ;; esac
+  kind=$1 item=g$2 target=$3 was=$4 mode=$5 owner=$6 text=$R/${7:-none} early=''
+  new=${target%/*}/.pointsman-$ID-$item.new old=${target%/*}/.pointsman-$ID-$item.old
+  [ ! -e "$R/was-$item" ] || read -r was <"$R/was-$item"
+  "$act"
+}
+beside_down() { each_item drop_beside && { ! is_guarded || each_file drop_beside; } && drop_directories; }
+drop_beside() { [ -z "$new" ] || rm -f "$new" "$old" 2>/dev/null || :; }
+drop_directories() { [ ! -e "$R/directories" ] || sort -r "$R/directories" | while IFS= read -r made; do rmdir "$made" 2>/dev/null || :; done; }
 

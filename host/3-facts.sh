@@ -1,22 +1,6 @@
 # --- kernel state as facts, one per line: saved in `before`, compared, and restored one by one
 
 is_cni() { case $1 in cni* | flannel* | veth* | docker* | cali* | kube-* | lo) ;; *) return 1 ;; esac; } # as in FACTS
-has_iproute2() { ip -batch /dev/null 2>/dev/null; } # and not the `ip` of busybox
-# Calls $2 with the words of each line of file $1, and stops at the first failure. n is the line number, and out is its output.
-each_line() {
-  n=0
-  while IFS= read -r line <&3 || [ -n "$line" ]; do
-    n=$((n + 1))
-    [ -z "$line" ] || with_words "$2" || return
-  done 3<"$1"
-}
-with_words() { # calls $1 with the words of $line
-  step=$1
-  IFS=$TAB
-  set -- $line
-  IFS=$SPACES
-  "$step" "$@"
-}
 # For awk: the bits of the network of ADDRESS/LENGTH, after a letter for its family. A network covers those that start with its text.
 NETWORK_BITS='
 function network_bits(text,  cidr, group, count, width, i, j, value, bits, gap) {
@@ -189,6 +173,7 @@ view() { # [with_virtual]
     [ ! -e "$R/options" ] || each_line "$R/options" view_option
   } | sort -u
 }
+save_view() { { view >"$R/$1.new" && { [ -s "$R/$1.new" ] || [ ! -s "$R/before" ]; } && mv -f "$R/$1.new" "$R/$1"; } 2>/dev/null; }
 # show_all FAMILY OBJECT...: in one process, if `ip` has batches. After a batch that fails halfway, some lines come twice.
 # In iproute2 before 4.13, `route` ends a batch, and before 4.2, `link` changes its family.
 show_all() {

@@ -21,7 +21,6 @@ boot_duties() {
     END { for (i = 1; i <= NR; i++) if (i > written[run[i]]) print duty[i] }'
 }
 lasts() { writes_early || [ -e "$R/repeats" ]; } # whether part of the change may survive a reboot without its files
-is_own_network() { [ /proc/self/ns/net -ef /proc/1/ns/net ] || [ "$(readlink /proc/self/ns/net)" = "$(readlink /proc/1/ns/net)" ]; }
 is_own_systemd() { has_systemd && is_own_network; } # and not that of the enclosing machine
 tend_boot_unit() {
   ! is_guarded || tend_restore || return

@@ -16,8 +16,6 @@ find_daemon() {
   elif has_profiles; then daemon=networkmanager
   else uses uci && is_openwrt && daemon=netifd; fi
 }
-persists() { get "$R/persist" && case $NL$got$NL in *"$NL$1"*) ;; *) return 1 ;; esac; } # whether an item starts with $1
-uses() { persists "check$TAB$1$NL"; }
 # Sets place to the path of the trial file for $target. If two files share a name, networkd prefers /etc, so the trial gets a name that
 # sorts just before it. netplan prefers /run.
 trial_of() {

@@ -1,15 +1,5 @@
 # --- files
 
-# Calls $1 with each item's number, path, old SHA-256 and new content. `node-files` writes the `early` items.
-each_item() {
-  act=$1 item=0 trouble=''
-  each_line "$R/persist" one_item
-}
-one_item() {
-  item=$((item + 1)) kind=$1 target=${2:-} was=${3:--} text=$R/${4:-none} early=${5:-} new='' old=''
-  case $kind in file*) new=${target%/*}/.pointsman-$ID-$item.new old=${target%/*}/.pointsman-$ID-$item.old ;; esac
-  "$act"
-}
 # Stores the old and new content next to the file in advance. Only a rename remains, which needs no space.
 beside_up() { # [MODE]
   case $kind in file*) ;; *) return 0 ;; esac
@@ -40,8 +30,6 @@ with_secrets() {
       printf "%s", rest }' >"$text.own" && mv -f "$text.own" "$text"
 }
 same_text() { sum_of "$1" && want=$s && sum_of "$2" && [ "$s" = "$want" ]; }
-beside_down() { each_item drop_beside && { ! is_guarded || each_file drop_beside; } && drop_directories; }
-drop_beside() { [ -z "$new" ] || rm -f "$new" "$old" 2>/dev/null || :; }
 unchanged() { # before anything of it is written
   case $kind in
     file*) [ -n "$early" ] || { sum_of "$target" && { [ "$s" = "$was" ] || trouble="\`$target\` was changed by another process"; }; } ;;

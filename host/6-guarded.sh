@@ -1,7 +1,6 @@
 
 # --- guarded changes: files and shell commands whose effect is not known in advance
 
-is_guarded() { [ -e "$R/guarded" ]; }
 time_limit() { cat "$R/activation-timeout" 2>/dev/null || sed -n "s/^guarded$TAB//p" "$R/persist"; }
 
 # --- what may be changed, and by whom
@@ -57,14 +56,6 @@ guardable() {
 
 # --- files
 
-each_file() { act=$1 && each_line "$R/guarded" one_file; } # like each_item
-one_file() { # file|file-delete NUMBER PATH SHA256|-|any MODE|- OWNER|- [file-N]
-  case $1 in file*) ;; *) return 0 ;; esac
-  kind=$1 item=g$2 target=$3 was=$4 mode=$5 owner=$6 text=$R/${7:-none} early=''
-  new=${target%/*}/.pointsman-$ID-$item.new old=${target%/*}/.pointsman-$ID-$item.old
-  [ ! -e "$R/was-$item" ] || read -r was <"$R/was-$item"
-  "$act"
-}
 prepare_file() {
   may_write || return
   if [ "$was" = any ]; then
@@ -79,7 +70,6 @@ prepare_file() {
     { trouble="\`$target\` cannot be prepared: $trouble"; return 1; }
 }
 make_directory() { [ -d "$1/" ] || { make_directory "${1%/*}" && say "$1" >>"$R/directories" && mkdir -m 755 "$1"; }; }
-drop_directories() { [ ! -e "$R/directories" ] || sort -r "$R/directories" | while IFS= read -r made; do rmdir "$made" 2>/dev/null || :; done; }
 write_file() {
   unchanged && empty "$R/written-$item" && to_disk || return
   trouble=$(if [ "$kind" = file ]; then mv -f "$new" "$target"; else rm -f "$target"; fi 2>&1) || return

@@ -6,7 +6,6 @@
 # last IPv4 address (net/ipv4/fib_frontend.c, fib_inetaddr_event). So for the time of the reload each link gets one more user and this address.
 SPARE_ADDRESS=127.0.77.1/32
 
-is_openwrt() { command -v ubus >/dev/null; }
 reload_netifd() {
   had=$(view with_virtual) static=$(static_links)
   each_static hold_link

@@ -1,25 +1,5 @@
 # --- arming
 
-checked_name() {
-  case $1 in
-    forward | revert | persist | keep | guarded | file-[1-9] | file-[1-9][0-9] | file-[1-9][0-9][0-9]) ;;
-    *) usage "expected forward, revert, persist, keep, guarded or file-N, found \`$1\`" ;;
-  esac
-}
-# Reads lines of NAME and a text for `printf %b`, up to the line `end`. Only a complete upload can be armed.
-stage_all() {
-  upload=$S/staged/$ID.$$
-  mkdir "$upload" 2>/dev/null && while IFS=$TAB read -r name text; do
-    if [ "$name" = end ]; then
-      { [ ! -e "$S/staged/$ID" ] || rm -rf "$S/staged/$ID"; } && mv "$upload" "$S/staged/$ID" && say "staged $ID all" && return
-      break
-    fi
-    checked_name "$name"
-    printf %b "$text" >"$upload/$name" || break
-  done
-  rm -rf "$upload"
-  refuse 'the upload is incomplete, or cannot be saved'
-}
 checked_line() {
   case $1:$# in
     node-cni:3) checked_cni_line "$@"; return ;;
@@ -177,13 +157,5 @@ rival() {
   settle_boot
   [ "$services" = no ] || [ ! -s "${2:-}" ] || grep -qxFf "$2" "$R/forward" || return 0
   ! over && [ "$(cat "$R/services")" = "$services" ] && say "record $ID is $state: revert or confirm it first"
-}
-over() { # nothing is left to do in the record
-  persisted_of
-  case $state:$persisted in
-    reverted:* | confirmed:yes) ;;
-    confirmed:no) [ ! -s "$R/persist" ] ;;
-    *) return 1 ;;
-  esac
 }
 

@@ -73,6 +73,28 @@ revert() {
   [ ! -e "$R/level.2" ] || level=2
   say "reverted $ID level $level"
 }
+# A rollback has priority: it kills a hung holder, and continues without the lock if nothing can be written.
+lock_by_force() {
+  L=$R
+  now
+  begun=$up
+  while :; do
+    try_lock && { heard && return; }
+    [ $? = 1 ] || { unwritable=1; return; }
+    state_of
+    case $verb:$state in expire:confirmed | expire:reverted | expire:failed) exit 0 ;; esac
+    case $work:$state in switch:switching) patience=0 ;; revert:* | expire:* | *:reverting) patience=60 ;; *) patience=5 ;; esac
+    [ "$patience" != 60 ] || [ ! -e "$R/node" ] || patience=320 # it may wait for the start of a node
+    [ "$patience" -lt 60 ] || ! is_guarded || patience=$((patience + 2 * $(time_limit)))
+    now
+    [ $((up - begun)) -lt "$patience" ] || at_whole || {
+      kill_tree "$holder"
+      [ ! -e "$R/lent.$holder" ] || each_line "$R/lent.$holder" add_back
+      begun=$up
+    }
+    pause
+  done
+}
 # A confirmed and released change can still be rolled back if nothing has changed since. The rollback of a run calls this on every host
 # first, so it finds edited files before it changes anything.
 recall() {
@@ -165,36 +187,6 @@ allow() {
   done
   say "allowed $ID"
 }
-# Claims the host for run $ID and controller $by. $*: the controllers of the same run that it replaces, or `any`.
-claim() {
-  lock "$S/claims"
-  last=$(readlink "$S/claims/last") || last=''
-  case $last in
-    "$ID@"*) case " $by $* " in '  '* | *" ${last#*@} "* | *' any '*) ;; *) refuse_taken_over "$last" ;; esac ;;
-  esac
-  # A symlink and its content are created atomically.
-  ln -s "$ID" "$S/claim" 2>/dev/null || [ "$(readlink "$S/claim")" = "$ID" ] || {
-    [ ! -h "$S/claim" ] || refuse_claimed "$(readlink "$S/claim")"
-    refuse "the state directory \`$S\` cannot be written: no space, or read-only"
-  }
-  if [ -n "$by" ]; then
-    rm -f "$S/claims/new"
-    { ln -s "$ID@$by" "$S/claims/new" && mv -f "$S/claims/new" "$S/claims/last"; } 2>/dev/null || refuse "the state directory \`$S\` cannot be written"
-  fi
-  say "claimed $ID"
-}
-release() {
-  lock "$S"
-  [ -d "$R" ] || { [ ! -d "$S/history/$ID" ] || { say "released $ID" && return; }; refuse "no record \`$ID\` on this host"; }
-  open_record
-  over || refuse "record $ID is $state, $([ "$state" = confirmed ] && say 'but not fully written to disk' || say 'and not finished'): confirm or revert it"
-  beside_down
-  rm -f "$S/gc/$ID-new" "$S/gc/$ID-old" "$R/program" # its rollback timer has ended, and routers have little space
-  rm -rf "$S/history/$ID"
-  mv "$R" "$S/history/$ID" || refuse "the state directory \`$S\` cannot be written"
-  by_age nr "$S/history" | tail -n +21 | while IFS= read -r other; do rm -rf "$S/history/$other"; done
-  say "released $ID"
-}
 # The files that keep a NixOS host on its new network until it reboots are part of that network, and stay.
 uninstall() {
   lock "$S"
@@ -214,13 +206,6 @@ uninstall() {
   say uninstalled
   ! drop_keeping || say note 'networkd was not reloaded; its next reload removes the addresses and routes of other software, unless its files set KeepConfiguration='
 }
-# Lists the records in directory $2 in arming order, for which file times are too coarse. $1: n for oldest first, nr for newest first. The
-# number comes first, because OpenWrt's sort accepts `-k` but ignores it.
-by_age() {
-  list "$2/*/serial"
-  case $paths in *' '*) serials | sort "-$1" | sed 's/.* //' ;; ?*) [ ! -s "$paths" ] || { got=${paths%/*} && say "${got##*/}"; } ;; esac
-}
-serials() { for file in $paths; do get "$file" 2>/dev/null && [ -n "$got" ] && file=${file%/*} && say "$got ${file##*/}"; done; }
 flush() {
   ip -o link show | while read -r _ link _; do
     link=${link%:}
@@ -230,34 +215,5 @@ flush() {
   done && ip route flush cache >/dev/null 2>&1 || fail 'the caches cannot be flushed'
   flush_ipv6_routes
   say flushed
-}
-status() {
-  now
-  claim=$(readlink "$S/claim" 2>/dev/null) || claim=-
-  say 'host pointsman-host 2' && say "boot $boot" && say "uptime $up" && say "claim $claim"
-  by_age n "$S/records" | while IFS= read -r ID; do
-    R=$S/records/$ID
-    state_of || continue
-    settle_boot
-    persisted_of
-    note='' left=-
-    [ ! -s "$R/note" ] || note=$(plain "$(cat "$R/note" 2>/dev/null)")
-    case $state in
-      armed | switching | switched | reverting)
-        L=$R at_work=''
-        [ "$state" != reverting ] || ! held || at_work=1 persisted=no
-        if timer_lives; then
-          deadline_of && left=$((${deadline:-0} - up))
-        elif [ -z "$at_work" ]; then
-          note="${note:+$note; }the rollback timer is not running: revert manually"
-          note="[no-timer] $note" # inside the note: earlier controllers reject any other line or field
-        fi ;;
-      confirmed)
-        L=$R
-        if held; then [ "$persisted" = yes ] || persisted=no; else over || { persisted=failed && note=${note:-'not fully written to disk: confirm again, or revert'}; }; fi ;;
-    esac
-    ! at_whole || note='the boot configuration is being written, which may take minutes'
-    say "record $ID $state rebooted $rebooted left $left persisted $persisted note${note:+ $note}"
-  done
 }
 

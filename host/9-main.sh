@@ -1,63 +1,12 @@
+# --- the subcommands that need the whole program
 
-# A sudo user limited to this program cannot kill root's processes, so `within SECONDS COMMAND...` kills itself and its children on timeout.
-if [ "$verb" = within ]; then
-  case ${2:-} in '' | *[!0-9]*) usage "expected seconds, found \`${2:-}\`" ;; esac
-  s=$2
-  shift 2
-  ! command -v timeout >/dev/null || exec timeout -s KILL "$s" /bin/sh "$0" "$@"
-  start_of $$ && born=$start
-  (end_after "$s" $$ "$born" </dev/null >/dev/null 2>&1 &) # OpenWrt has no `timeout`
-  exec /bin/sh "$0" "$@"
-fi
-case $S in
-  /*[!A-Za-z0-9/._-]* | [!/]* | */../* | *//* | */ | '') usage "POINTSMAN_STATE: expected an absolute path of letters, digits and ./_-, found \`$S\`" ;;
-esac
-read -r boot </proc/sys/kernel/random/boot_id
-ID=${2:-} by=''
-case $ID in ?*@?*) by=${ID#*@} ID=${ID%%@*} ;; esac
-R=$S/records/$ID
-case $verb:$# in
-  version:1) sum_of "$0" && printf 'pointsman-host 2 %.12s\n' "$s" && exit ;; # hashes itself, because a sudo user cannot compare the file
-  node:2 | connections:2 | holds:2) "$verb" "$2"; exit ;;
-  movable:*) shift && movable "$@"; exit ;;
-  status:1 | flush:1 | uninstall:1 | booted:1 | restore:1 | guardable:1) ;;
-  kube:[4-7] | claim:* | unclaim:2 | stage:3 | stage:4 | arm:3 | switch:2 | extend:3 | allow:[34] | check:3 | confirm:2 | revert:2 | recall:2 | release:2 | expire:2 | watch:3)
-    case $ID$by in '' | -* | *[!A-Za-z0-9-]*) usage "expected letters, digits and \`-\` as the name, found \`$2\`" ;; esac
-    [ "${#ID}" -le 100 ] && [ "${#by}" -le 100 ] || usage 'expected a name of at most 100 characters' ;;
-  *) usage 'expected version, status, node, connections, holds, flush, guardable, uninstall, claim, unclaim, stage, arm, switch, check, extend, allow, confirm, revert, recall or release, with arguments' ;;
-esac
-[ -d "$S/records" ] && [ -d "$S/staged" ] && [ -d "$S/history" ] && [ -d "$S/claims" ] ||
-  mkdir -p "$S/records" "$S/staged" "$S/history" "$S/claims" 2>/dev/null || [ -d "$S/records" ] || refuse "the state directory \`$S\` cannot be created"
-[ -O "$S" ] || refuse "the state directory \`$S\` is owned by another user"
-case $verb in claim | stage) chmod 700 "$S" 2>/dev/null ;; esac # each run and each record begins with these
-heard
 case $verb in
-  claim | allow)
-    shift 2
-    "$verb" "$@" ;;
-  unclaim)
-    lock "$S/claims"
-    claim=$(readlink "$S/claim" 2>/dev/null) || claim=$ID
-    [ "$claim" = "$ID" ] || refuse_claimed "$claim"
-    rm -f "$S/claim" || refuse "the state directory \`$S\` cannot be written"
-    for n in $(names "$S/staged" "$ID-"); do rm -rf "$S/staged/$ID-$n"; done # sent, and never armed
-    say "unclaimed $ID" ;;
-  stage)
-    [ "$3:$#" = all:3 ] || checked_name "$3"
-    [ ! -d "$R" ] || { open_record && refuse "record $ID is $state"; }
-    [ "$3" != all ] || { stage_all; exit; }
-    trouble=$({ [ -d "$S/staged/$ID" ] || mkdir -p "$S/staged/$ID" && cat >"$S/staged/$ID/$3.new" && mv -f "$S/staged/$ID/$3.new" "$S/staged/$ID/$3"; } 2>&1) ||
-      { rm -f "$S/staged/$ID/$3.new" && refuse "cannot save the upload: $trouble"; }
-    sum_of "$S/staged/$ID/$3"
-    [ "${4:-$s}" = "$s" ] || { rm -f "$S/staged/$ID/$3" && refuse "the upload is corrupt: expected SHA-256 \`$4\`, found \`$s\`"; }
-    say "staged $ID $3 $s" ;;
+  node | connections | holds | movable) shift && "$verb" "$@" ;;
+  allow) shift 2 && allow "$@" ;;
   arm | extend | check)
     case $3 in '' | 0* | *[!0-9]* | ??????*) usage "expected seconds from 1 to 99999, found \`$3\`" ;; esac
     seconds=$3
     "$verb" "$3" ;;
   kube) kube "$@" ;;
-  switch | confirm | revert)
-    apart "$2"
-    "$verb" ;;
   *) "$verb" ;;
 esac

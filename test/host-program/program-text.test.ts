@@ -21,6 +21,18 @@ describe("The text of the host program", () => {
     expect(CODE).not.toMatch(/\bip -j\b|\bjq\b|\bpython|\bflock\b|\bpkill\b|\bkillall\b|(?<!\/)\bcomm\b/);
   });
 
+  it("defines all that its short subcommands use before it runs them", () => {
+    const [above = "", below = ""] = CODE.split('apart "$2"');
+    const listed = /usage 'expected version, [^']*/.exec(above)?.[0].match(/\w+/g) ?? [];
+    const onlyNamed = [...listed, "expire", "watch", "persist"];
+    const defined = below.match(/^(?:\w+(?=\(\))|(?!PATH)[A-Z_]+(?==))/gm) ?? [];
+    const used = new Set(
+      above.replace(/'[^'\n]*'/g, "").match(/(?<![\w$/.:-])[a-z]\w*(?![\w=:])|(?<=\$\{?)[A-Z_]+/g),
+    );
+    expect(defined).toEqual(expect.arrayContaining(["view", "FACTS"]));
+    expect(defined.filter((name) => used.has(name) && !onlyNamed.includes(name))).toEqual([]);
+  });
+
   it("is understood by the shell of this machine", () => {
     execFileSync("sh", ["-n"], { input: TEXT });
   });
