@@ -94,12 +94,13 @@ nf_rules() { if ! has "$2" && has_no_nf_tables; then show '' "file $1"; else rul
 k3s=/var/lib/rancher/k3s/data/current/bin
 for ip in ip ip6; do
   tool=\${ip}tables names=/proc/net/\${ip}_tables_names
-  case $($tool-save --version 2>/dev/null) in *nf_tables*) newer=$tool-save older=$tool-legacy-save ;; *) newer=$tool-nft-save older=$tool-save ;; esac
+  newer=$tool-nft-save older=$tool-legacy-save
+  { has $newer && has $older; } || case $($tool-save --version 2>/dev/null) in *nf_tables*) newer=$tool-save ;; *) older=$tool-save ;; esac
   has $newer || newer="$k3s/aux/xtables-nft-multi $tool-save"
   has $older || older="$k3s/aux/xtables-legacy-multi $tool-save"
   if has $tool-nft-save; then newer=$tool-nft-save; fi
   if has $tool-legacy-save; then older=$tool-legacy-save; fi
-  if [ ! -e $names ] || { [ -r $names ] && [ -z "$(cat $names)" ]; }; then show '' "file $tool-legacy.txt"
+  if [ ! -e $names ] || { [ -r $names ] && ! read -r _ <$names; }; then show '' "file $tool-legacy.txt"
   else rules $tool-legacy.txt $older; fi
   nf_rules $tool-nft.txt $newer
 done
@@ -145,8 +146,8 @@ fi
 show "$(grep -sE '^(nameserver|search|domain|options|sortlist)' $resolver)" "raw resolver $kind"
 listening=$(grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 2>/dev/null)
 show "$listening" 'raw listening'
-${SET_ETCD_HOST}; metrics=http://$etcd_host:2381/metrics
 case $listening in *:094D\\ *)
+  ${SET_ETCD_HOST}; metrics=http://$etcd_host:2381/metrics
   show "$({ if has curl; then curl -fsS --noproxy '*' -m 2 "$metrics"; else http_proxy= wget -q -T 2 -O - "$metrics"; fi; } 2>/dev/null |
     grep -E '^etcd_(server_(has|is)_leader|network_active_peers)')" 'raw etcd' ;;
 esac
