@@ -7,13 +7,13 @@ for (const flag of flagsOfV8()) process.getBuiltinModule("node:v8").setFlagsFrom
 process.exitCode = await program.runCommandLine(args);
 
 function flagsOfV8(): readonly string[] {
-  // A proof or an edit takes only seconds. With inlining, a third of its CPU time goes into compilation, which even 1,000 hosts do not repay.
+  // These compute for only seconds. With inlining, a third of their CPU time goes into compilation, which even 1,000 hosts do not repay.
   const isProof = args[0] === "plan" || args[0] === "prove";
   // V8 lets its heap grow to four times what is in use: 400 MiB with a router's snapshot, and 160 MiB in a plan for 1,000 hosts.
   const hasSnapshot = args.some((word) => word.startsWith("--snapshot"));
   const growth = `--heap-growing-percent=${hasSnapshot ? 70 : 100}`;
   return [
-    ...(isProof || args[0] === "edit" ? ["--no-turbo-inlining"] : []),
+    ...(isProof || args[0] === "edit" || args[0] === "apply" ? ["--no-turbo-inlining"] : []),
     ...(isProof || hasSnapshot ? [growth] : []),
   ];
 }

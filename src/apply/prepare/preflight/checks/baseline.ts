@@ -9,7 +9,9 @@ import { say } from "./messages.js";
 export const baseline: PreflightRule = {
   name: "baseline",
   look: async ({ program, measure }) => {
-    const { disagreements, notMeasured } = compareCells(await measure(program.baseline));
+    // The run measures the same cells again once it has claimed the hosts.
+    const measured = await measure(program.baseline, { isRepeated: true });
+    const { disagreements, notMeasured } = compareCells(measured);
     const cells = program.baseline.length;
     const describe = (readings: readonly CellReading[]): string => describeReadings(readings, 1).join(" ");
     const findings = [
