@@ -1,4 +1,4 @@
-# --- subcommands that touch neither the kernel nor a daemon
+# --- subcommands that need only records and locks
 
 status() {
   now

@@ -22,7 +22,8 @@ describe("The text of the host program", () => {
   });
 
   it("defines all that its short subcommands use before it runs them", () => {
-    const [above = "", below = ""] = CODE.split('apart "$2"');
+    const end = CODE.indexOf("esac", CODE.indexOf('apart "$2"'));
+    const [above, below] = [CODE.slice(0, end), CODE.slice(end)];
     const listed = /usage 'expected version, [^']*/.exec(above)?.[0].match(/\w+/g) ?? [];
     const onlyNamed = [...listed, "expire", "watch", "persist"];
     const defined = below.match(/^(?:\w+(?=\(\))|(?!PATH)[A-Z_]+(?==))/gm) ?? [];

@@ -92,6 +92,14 @@ async function tidy(host: RemoteHost, ...ids: readonly string[]): Promise<void> 
 }
 
 describe("The rollback timer of a host with systemd", () => {
+  it("replaces the timer that a killed `arm` has left", async () => {
+    await deb.sh("systemd-run --quiet --collect --unit=pointsman-left-p1 --on-active=1h /bin/true");
+    await deb.stage("left-p1", addAddress("10.9.7.1/24"));
+    await must(deb, "arm", "left-p1", "600");
+    expect(await deb.sh("systemctl show -p ExecStart pointsman-left-p1.service")).toContain("expire left-p1");
+    await tidy(deb, "left-p1");
+  });
+
   it("is a transient timer that waits neither for the network nor for the time to be set", async () => {
     await deb.stage("run-p1", addAddress("10.9.7.1/24"));
     await must(deb, "arm", "run-p1", "90");

@@ -25,7 +25,7 @@ export interface MeasureOptions {
   /** How many hosts send at the same time. */
   readonly parallel?: number;
   /**
-   * Set if the cells must agree several times in a row. A ping that is expected to fail is then sent twice at once instead of retried,
+   * Set if the cells must also agree in a later measurement. A ping that is expected to fail is then sent twice at once instead of retried,
    * which saves a timeout. A late ARP reply shows in the next measurement.
    */
   readonly isRepeated?: boolean;
