@@ -98,7 +98,13 @@ export async function attemptRolledBack(lab: IncidentLab, by: "controller" | "de
   const old = await fleetFacts(lab);
   const { path, code } = await lab.plan("wide", "--override-check");
   const applying = lab.apply(path, [], "--deadline", String(DEADLINE_SECONDS));
-  await applying.says(PROGRESS.switched);
+  await applying.says(PROGRESS.armed);
+  // The change may cut a node off before it can reply, so only the nodes know.
+  const hasSwitched = await within(30, async () =>
+    (await Promise.all(NAMES.map((node) => lab.saysOf(node)))).every(({ records }) =>
+      records.some(({ state }) => state === "switched"),
+    ),
+  );
   const switched = performance.now();
   if (by === "dead-men") applying.kill();
   const isFooled = await within(30, async () =>
@@ -114,6 +120,7 @@ export async function attemptRolledBack(lab: IncidentLab, by: "controller" | "de
     what: `the /8 by force, taken back by the ${by}`,
     problems: [
       ...(code === 0 ? [] : [`plan --override-check ended with ${code}`]),
+      ...(hasSwitched ? [] : ["not every node applied the change"]),
       ...(isFooled ? [] : ["no node took the stranger for the router: nothing was to be noticed"]),
       ...(seconds <= DEADLINE_SECONDS + 2 ? [] : [`taken back after ${seconds.toFixed(1)} s`]),
       ...expectCode(back, 4),
