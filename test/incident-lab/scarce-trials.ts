@@ -28,7 +28,7 @@ interface Scarcity {
 }
 
 const SCARCITIES: Readonly<Record<Scarce, Scarcity>> = {
-  "full state directory": { host: "nl-k8s-01", path: "/var/lib/pointsman", options: "size=1m" },
+  "full state directory": { host: "nl-k8s-01", path: "/var/lib/pointsman", options: "size=8m" },
   "read-only store": { host: "nl-k8s-02", path: "/nix" },
   // Profiles and what the stand-in boots are symbolic links: they need no block, but an inode.
   "full profile": { host: "nl-k8s-03", path: "/nix/var/nix/profiles", options: "size=256k,nr_inodes=40" },
