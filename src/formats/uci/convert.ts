@@ -39,7 +39,7 @@ import {
 import { addStep, familyOfSection, finishDraft } from "./draft.js";
 import { addRoute, type UciInterface } from "./interface.js";
 import { bootInterfaces, carrierLink, deviceOf, interfaceLink, ownLinkName } from "./interface-links.js";
-import { convertInterface, reportStale, type UciBoot } from "./interfaces.js";
+import { addGateways, convertInterface, reportStale, type UciBoot } from "./interfaces.js";
 import { bringUp, newLinks } from "./links.js";
 import { say } from "./messages.js";
 import { reportOptions } from "./options.js";
@@ -145,6 +145,7 @@ function startInterfaces(
     assign(done);
     up.set(section.name ?? "", done);
     for (const route of inOrder(routes.get(section.name) ?? [])) addRoute(done, route, boot.links.draft);
+    addGateways(done, boot);
   }
   return up;
 }

@@ -37,7 +37,7 @@ export interface UciBoot {
   readonly defaults: Map<string, string>;
 }
 
-/** Brings one interface up: its device, its addresses, its default route. */
+/** Brings one interface up: its device and its addresses. */
 export function convertInterface(section: UciSection, link: LinkName, boot: UciBoot): UciInterface {
   const { links } = boot;
   const { draft } = links;
@@ -125,16 +125,19 @@ function addStatic(up: UciInterface, boot: UciBoot): void {
     ["ipaddr", "ip6addr", "ip6assign", "ip6prefix"].every((option) => optionValue(section, option) === null)
   )
     draft.issues.push(say.noAddress(section, addressFacts(section)));
-  for (const [family, option] of [
-    [IPV4, "gateway"],
-    [IPV6, "ip6gw"],
+}
+
+/** These come after the interface's `route` sections, one of which may lead to the gateway (interface.c, interface_proto_event_cb). */
+export function addGateways(up: UciInterface, boot: UciBoot): void {
+  const { section } = up;
+  const { draft } = boot.links;
+  if (protocolOf(section).kind !== "static") return;
+  for (const [family, option, address] of [
+    [IPV4, "gateway", "ipaddr"],
+    [IPV6, "ip6gw", "ip6addr"],
   ] as const) {
     const gateway = readIp(section, option, draft, family);
-    if (
-      gateway === null ||
-      isFalse(section, "defaultroute") ||
-      !addresses.some(({ ip }) => familyOf(ip) === family)
-    )
+    if (gateway === null || isFalse(section, "defaultroute") || optionValue(section, address) === null)
       continue;
     addGateway(up, gateway, optionValue(section, option)?.source ?? section.source, boot);
   }

@@ -1,5 +1,6 @@
 import { bootOperation, type ConfigurationDraft, habitStep, ipv6Sysctl } from "#formats/reading/index.js";
 import {
+  cached,
   DEFAULT_MTU,
   DEFAULT_PORT_VLANS,
   type Link,
@@ -11,6 +12,7 @@ import {
 } from "#model/index.js";
 import { type AddStep, addBridgeToVlans, addPortToVlans } from "./bridge-vlans.js";
 import { type Device, findDevice, type UciDevices } from "./device.js";
+import type { UciValue } from "./document.js";
 import { addStep } from "./draft.js";
 import { isLinkName } from "./interface-links.js";
 import { say } from "./messages.js";
@@ -21,6 +23,8 @@ export interface Links {
   readonly draft: ConfigurationDraft;
   /** Remembered for the VLANs above. */
   readonly mtus: Map<string, number>;
+  /** The bridge or bond of each port. The kernel refuses a second one. */
+  readonly masters: Map<string, string>;
   readonly done: Set<string>;
   /** Devices whose lower devices are being brought up right now. */
   readonly open: Set<string>;
@@ -28,7 +32,7 @@ export interface Links {
 
 /** Starts with no link but `lo`. */
 export function newLinks(devices: UciDevices, draft: ConfigurationDraft): Links {
-  return { devices, draft, mtus: new Map(), done: new Set(["lo"]), open: new Set() };
+  return { devices, draft, mtus: new Map(), masters: new Map(), done: new Set(["lo"]), open: new Set() };
 }
 
 /** The kernel nests no deeper than eight links (include/linux/netdevice.h, MAX_NEST_DEV). */
@@ -76,7 +80,7 @@ function buildLink({ mtus }: Links, { name, lower, attributes = {}, source }: De
 function addPorts(links: Links, bridge: Device, unit: string, add: AddStep): void {
   const ports = new Map(bridge.ports.map((port) => [port.text, port]));
   for (const port of ports.values()) {
-    if (!isLinkName(port.text) || links.devices.get(port.text)?.isPresent === false) continue;
+    if (!takePort(links, port, bridge.name)) continue;
     bringUp(links, port.text, unit, port.source);
     const link = linkName(port.text);
     // A port has to be down to join a bond, which sets it up again; system-linux.c, system_bonding_set_port.
@@ -91,4 +95,11 @@ function addPorts(links: Links, bridge: Device, unit: string, add: AddStep): voi
       );
     addPortToVlans(add, port, bridge.vlans ?? []);
   }
+}
+
+function takePort({ devices, masters, draft }: Links, { text, source }: UciValue, master: string): boolean {
+  if (!isLinkName(text) || devices.get(text)?.isPresent === false) return false;
+  const first = cached(masters, text, () => master);
+  if (first !== master) draft.issues.push(say.takenPort(source, text, first, master));
+  return first === master;
 }

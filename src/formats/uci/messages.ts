@@ -67,6 +67,14 @@ export const say = {
       hint: "Fix the value, or remove the option.",
     }),
   ),
+  ignoredList: warning("ignored-list", (section: UciSection, option: string) => ({
+    message: `netifd ignores \`list ${option}\` in \`${labelOf(section)}\`, because it expects one value.`,
+    hint: `Write \`option ${option}\`.`,
+  })),
+  takenPort: warning("taken-port", (port: string, first: string, second: string) => ({
+    message: `\`${port}\` does not join \`${second}\`, because it is already a port of \`${first}\`.`,
+    hint: "Remove it from one of them.",
+  })),
   unknownSection: warning.located("unknown-section", (section: UciSection) => ({
     source: section.source,
     message: `Unknown section type \`${section.type}\`. netifd ignores it.`,

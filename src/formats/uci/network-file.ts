@@ -1,4 +1,4 @@
-import { newDraft } from "#formats/reading/index.js";
+import { newDraft, wordSet } from "#formats/reading/index.js";
 import { type ConfigurationTree, type Issue, isAtLeast } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
 import { readNetwork } from "./addresses.js";
@@ -13,7 +13,8 @@ import { protocolOf } from "./protocols.js";
 export function asNetifdReads(document: UciDocument, { host }: ConfigurationTree): UciDocument {
   const issues: Issue[] = [...document.issues];
   const isOld = isAtLeast(host, "openwrt", "21.02") === false;
-  const sections = document.sections.flatMap((section) => {
+  const sections = document.sections.flatMap((written) => {
+    const section = withoutIgnored(written, issues);
     if (section.type === "alias") return asInterface(section);
     const hostBits = isOld ? findHostBits(section) : null;
     if (hostBits !== null) {
@@ -28,6 +29,28 @@ export function asNetifdReads(document: UciDocument, { host }: ConfigurationTree
     return { ...section, options: section.options.filter(({ name }) => name !== word) };
   });
   return { ...document, sections, issues };
+}
+
+const TYPED_SECTIONS = wordSet("interface alias device route route6 rule rule6 neighbor neighbor6");
+const BOOLEANS = wordSet(
+  "auto defaultroute disabled enabled invert ip6deprecated isolate onlink proxy vlan_filtering",
+);
+const SINGLE_VALUES =
+  wordSet(`action broadcast dest device gateway in interface ip4table ip6assign ip6gw ip6hint ip6table lookup mac
+  macaddr mark metric mtu name netmask out priority proto ptpaddr source src table target type vid`);
+
+/** libuci drops a list where netifd wants one value, and a boolean that it cannot read (blob.c). */
+function withoutIgnored(section: UciSection, issues: Issue[]): UciSection {
+  if (!TYPED_SECTIONS.has(section.type)) return section;
+  const options = section.options.filter(({ name, isList, values: [value], source }) => {
+    if (isList && (SINGLE_VALUES.has(name) || BOOLEANS.has(name)))
+      issues.push(say.ignoredList(source, section, name));
+    else if (BOOLEANS.has(name) && value !== undefined && !/^(?:0|1|false|true)$/.test(value.text))
+      issues.push(say.ignoredValue(section, name, value, "0 or 1"));
+    else return true;
+    return false;
+  });
+  return options.length === section.options.length ? section : { ...section, options };
 }
 
 function asInterface(section: UciSection): UciSection {
