@@ -30,20 +30,21 @@ export function convertNode(scope: ProxmoxScope, node: FirewallDocument, source:
   forward.add(source, ...states, `${ESTABLISHED} -j ACCEPT`);
   if (node.options.get("enable")?.text === "0") return;
   const nftables = node.options.get("nftables");
+  const isNft = nftables?.text === "1";
   const filtersForward =
     lines.some(({ text }) => /^forward /i.test(text)) ||
     cluster.options.get("policy_forward")?.text === "drop";
-  if (nftables?.text === "1" && filtersForward)
-    forward.add(nftables.source, unreadTarget(UNREAD_LABEL.nftForward));
+  if (isNft && filtersForward) forward.add(nftables.source, unreadTarget(UNREAD_LABEL.nftForward));
   for (const { direction, hook, link } of WAYS) {
     const name = `PVEFW-HOST-${direction.toUpperCase()}`;
     const way = { ...scope, direction, chain: openChain(draft, "filter", name, source) };
     openChain(draft, "filter", hook, source).add(source, `-j ${name}`);
     way.chain.add(source, `${link} lo -j ACCEPT`, ...states, `${ESTABLISHED} -j ACCEPT`);
     allowDiscovery(way, node, source);
-    dropBlacklist(way, source);
+    if (isNft) addNftDefaults(way, node, nftables.source);
+    else dropBlacklist(way, source);
     addRules(way, lines);
-    allowManagement(way, source);
+    if (!isNft) allowManagement(way, source);
     addPolicy(way, cluster, source);
   }
 }
@@ -93,6 +94,27 @@ function allowManagement(way: RuleDirection, source: Source): void {
       : combine(addressTests(way, "-d", "local_network"), "-p tcp --dport 22,3128,5900:5999,8006");
   const corosync = `-p udp --dport 5404:5412 ${unreadTest(UNREAD_LABEL.corosync)}`;
   way.chain.add(source, ...combine([...tests, corosync], "-j RETURN"));
+}
+
+/**
+ * The nftables firewall puts its built-in rules first, lets nothing out by itself, and has no blacklist; proxmox-firewall 1.2.3, chains
+ * `default-in` and `default-out`.
+ */
+function addNftDefaults(way: RuleDirection, { options }: FirewallDocument, source: Source): void {
+  const { chain, family } = way;
+  const errors = family === IPV4 ? ["3", "4", "11"] : ["1", "2", "3", "4"];
+  chain.add(source, ...combine(icmpTests(family, ...errors), "-j RETURN"));
+  if (family !== IPV4 && options.get("ndp")?.text === "0")
+    chain.add(source, ...combine(icmpTests(family, "135", "136"), "-j DROP"));
+  if (way.direction === "out") return;
+  chain.add(
+    source,
+    ...combine(addressTests(way, "-s", "+management"), "-p tcp --dport 22,3128,5900:5999,8006 -j RETURN"),
+    "-p udp --dport 5405:5412 -j RETURN",
+    "-p udp --dport 135,137:139,445 -j REJECT",
+    "-p tcp --dport 135,139,445 -j REJECT",
+    "-p udp --dport 1900 -j DROP",
+  );
 }
 
 function addPolicy(

@@ -52,6 +52,12 @@ describe("The firewall of Proxmox VE", () => {
       "IN ACCEPT -p tcp -dport",
       { "a r tcp 9": "unknown", "a r udp 9": "lost" },
     ],
+    [
+      "puts the built-in rules of nftables first",
+      "IN ACCEPT -p tcp -dport 445\nIN DROP\n[OPTIONS]\nnftables: 1",
+      { "a r tcp 22": "delivered", "w r tcp 22": "lost", "w r udp 5405": "delivered", "a r tcp 445": "lost" },
+    ],
+    ["opens no migration ports with nftables", "[OPTIONS]\nnftables: 1", { "a r tcp 60000": "lost" }],
     ["may be off for a node", "[OPTIONS]\nenable: 0", { "a r": "delivered" }],
     ["does not guess a section", "[RUL", { "a r": "unknown" }],
   ])("%s", (_, rules, flows) => {
