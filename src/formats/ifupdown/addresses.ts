@@ -188,7 +188,11 @@ function addGateway(
   draft: IfupdownDraft,
 ): void {
   // ifupdown passes the line to a shell, where a comment hides the rest of the command.
-  const bare = draft.flavour === "ifupdown" ? withoutRemark(option) : option;
+  const bare = withoutRemark(option);
+  if (bare !== option && draft.flavour === "ifupdown2") {
+    draft.issues.push(say.commentedGateway(option.value.source));
+    return;
+  }
   const gateway = readIpLine(bare, draft, place.family);
   const metric = readNumber(place.metric, "a number", draft) ?? 0;
   if (gateway === null) return;

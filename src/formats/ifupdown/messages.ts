@@ -135,6 +135,10 @@ export const say = {
     message: `\`${file}\` has no \`iface\` stanzas, so it configures no addresses.`,
     hint: "Copy the file from the host again, or list the correct config files in the fleet file.",
   })),
+  commentedGateway: warning("commented-gateway", () => ({
+    message: "This line adds no default route: ifupdown2 passes its comment to `ip`, which rejects it.",
+    hint: "Put comments on their own line.",
+  })),
   extraWords: tool.warning("extra-words", (words: string) => ({
     message: `The extra text \`${words}\` after the method is ignored.`,
     hint: "Put comments on their own line.",

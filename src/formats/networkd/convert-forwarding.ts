@@ -27,9 +27,7 @@ export function convertForwarding(
   const older = olderSwitches(networks, family);
   const newer = newerSwitches(networks, ofDaemon, family);
   const ignored = networks.flatMap(({ forwarding }) => forwarding[family.name].ofHost ?? [])[0];
-  // NixOS does not build with a key that its systemd lacks.
-  const isNewer =
-    hasRelease(host, RELEASE.forwarding) ?? (host?.os === "nixos" ? ignored === undefined : null);
+  const isNewer = hasRelease(host, RELEASE.forwarding) ?? inferRelease(host, ignored, issues);
   if (isNewer === false) return older;
   const isOn = ({ ofHost, ofLinks }: Switches, network: NetworkDocument): boolean =>
     // In IPv6 only the host's setting makes packets pass; Documentation/networking/ip-sysctl.rst.
@@ -46,6 +44,18 @@ export function convertForwarding(
   const source = newer.ofLinks.get(differing)?.source ?? ignored ?? newer.ofHost?.source ?? differing.source;
   issues.push(issueIn(family, { ...say.forwardingByRelease(source, family.name), concerns: "forwarding" }));
   return older.ofHost === null ? older : newer;
+}
+
+/** NixOS does not build with a key that its systemd lacks. Returns whether the release is a newer one. */
+function inferRelease(
+  host: HostFacts | undefined,
+  oldKey: Source | undefined,
+  issues: Issue[],
+): boolean | null {
+  if (host?.os !== "nixos") return null;
+  if (oldKey !== undefined && !issues.some(({ source }) => source === oldKey))
+    issues.push(say.oldNixos(oldKey));
+  return oldKey === undefined;
 }
 
 function on(source: Source | null | undefined): Placed<boolean> | null {

@@ -154,6 +154,10 @@ export const say = {
     message: "The host ignores `IPForward=`. systemd 256 replaced it with `IPv4Forwarding=`.",
     hint: "Set `IPv4Forwarding=yes` in `networkd.conf`, or in the file of each forwarding interface.",
   })),
+  oldNixos: warning("assumed-release", () => ({
+    message: "Assuming NixOS 24.05 or older, because later releases do not build with `IPForward`.",
+    hint: 'Use `IPv4Forwarding` and `IPv6Forwarding`, or set `versions: { nixos: "24.05" }` in the fleet file.',
+  })),
   forwardingByRelease: unmodelled("forwarding-by-release", (family: string) => ({
     message: `Cannot tell if the host forwards packets, because its systemd version is unknown. \`IPForward=\` only works before 256, and \`${family}Forwarding=\` only in 256 or later.`,
     hint: "Set the version in the fleet file, for example `versions: { systemd: 257 }`.",

@@ -16,6 +16,10 @@ const say = {
     message: "The file is encoded in UTF-16 and was not read.",
     hint: `Save it as UTF-8 without a byte-order mark, or convert it with \`iconv -f ${encoding} -t UTF-8\`. In Windows PowerShell, \`>\` writes UTF-16, so copy files with \`scp\` instead.`,
   })),
+  lineEnds: error("line-ends", () => ({
+    message: "A line ends in a carriage return (CR) alone, so the file was not read.",
+    hint: "Save it with LF line ends, or convert it with `mac2unix`.",
+  })),
   conflict: error("conflict", () => ({
     message: "The file contains merge conflict markers and was not read.",
     hint: "Resolve the conflict between `<<<<<<<` and `>>>>>>>`, and remove the markers.",
@@ -35,8 +39,8 @@ export function withoutMark(text: string): string {
 }
 
 /**
- * The same file tree, and an error for each file read so far that is not valid text for its config format: UTF-16, or an unfinished
- * merge.
+ * The same file tree, and an error for each file read so far that is not valid text for its config format: UTF-16, CR line ends, or an
+ * unfinished merge.
  */
 export function watchSavedFiles(
   tree: ConfigurationTree,
@@ -48,17 +52,35 @@ export function watchSavedFiles(
   const errors = new Map<string, Issue>();
   const read = (path: string): string | null => {
     const saved = tree.read(path);
-    const text = saved !== null && takesUtf16(configFormat, path) ? withOwnMark(saved) : saved;
-    const error = text === null ? null : (findUtf16(text, path) ?? findMergeConflict(text, path));
+    // netplan's libyaml and k3s's go-yaml go by the byte-order mark (yaml_parser_determine_encoding of both).
+    const text = saved !== null && isYaml(configFormat, path) ? withOwnMark(saved) : saved;
+    const error =
+      text === null
+        ? null
+        : (findUtf16(text, path) ??
+          findLoneReturn(text, path, configFormat) ??
+          findMergeConflict(text, path));
     if (error !== null) errors.set(path, error);
     return text;
   };
   return { tree: { ...tree, read }, errors };
 }
 
-/** netplan's libyaml and k3s's go-yaml go by the byte-order mark (yaml_parser_determine_encoding of both). */
-function takesUtf16(configFormat: ConfigFormat, path: string): boolean {
+function isYaml(configFormat: ConfigFormat, path: string): boolean {
   return configFormat === "netplan" || (configFormat === "k3s" && /\.ya?ml$/.test(path));
+}
+
+/** YAML and systemd end a line at any CR, but our parsers do not; that of Nix does. Elsewhere, only a file without LF is suspect. */
+function findLoneReturn(text: string, file: string, configFormat: ConfigFormat): Issue | null {
+  const at = text.search(/\r[ \t]*\S/);
+  if (at === -1 || configFormat === "nixos") return null;
+  return configFormat === "networkd" || isYaml(configFormat, file) || !text.trimEnd().includes("\n")
+    ? say.lineEnds(lineAt(text, at, file))
+    : null;
+}
+
+function lineAt(text: string, at: number, file: string): Source {
+  return { file, line: text.slice(0, at).split("\n").length, column: 1 };
 }
 
 function findUtf16(text: string, file: string): Issue | null {
@@ -70,7 +92,5 @@ function findUtf16(text: string, file: string): Issue | null {
 /** The error for the first conflict markers that git or diff3 left in a text, or null. */
 export function findMergeConflict(text: string, file: string): Issue | null {
   const at = text.includes("\n>>>>>>> ") ? text.search(/^<{7} /m) : -1;
-  if (at === -1) return null;
-  const source: Source = { file, line: text.slice(0, at).split("\n").length, column: 1 };
-  return say.conflict(source);
+  return at === -1 ? null : say.conflict(lineAt(text, at, file));
 }

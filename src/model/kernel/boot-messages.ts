@@ -19,6 +19,11 @@ export const sayOfBoot = {
     ]),
     about: [refusal.kind],
   }),
+  /** How to report a VLAN that cannot come up on such a port. */
+  outsideWiring: (port: string): { readonly hint: string; readonly severity: Severity } => ({
+    severity: "warning",
+    hint: `Make sure that \`${port}\` comes up first. It is in no segment of the fleet file, so where it leads is unknown.`,
+  }),
   skipped: (step: BootStep, refused: BootStep): Issue =>
     issue("warning", "boot/skipped-step", step.source, [
       `At boot, ${describe(step)} will be skipped: \`${step.unit}\` stops at line ${refused.source.line}, which the kernel rejects.`,

@@ -48,6 +48,8 @@ interface Boot {
   readonly stopped: Map<string, BootStep>;
   /** Links that only the configuration names: no cable leads to them. Each with the issue that says so. */
   readonly unwired: Map<LinkName, Issue>;
+  /** Links that the kernel has refused to bring up. They get no lease. */
+  readonly down: Set<LinkName>;
   readonly ipv4: Leases;
   readonly ipv6: Leases;
   /** Some IPv6 was not understood, so the real kernel may accept what this one refuses. */
@@ -74,6 +76,7 @@ export function bootHost(given: BootInput): BootResult {
     issues: [],
     stopped: new Map(),
     unwired: new Map(),
+    down: new Set(),
     ipv4: { dynamic: dynamicLinks.filter(isOfIpv4), hanging: [] },
     ipv6: { dynamic: findIpv6Clients(given.configuration), hanging: [] },
     isIpv6Open: notUnderstood.some(({ isOfIpv6, concerns }) => isOfIpv6 && concerns === undefined),
@@ -163,8 +166,11 @@ function runInStack(boot: Boot, step: BootStep, stack: Draft, { dynamic, hanging
   }
   makeMissingLinks(boot, step);
   const refusal = runOperation(boot, step.operation);
-  if (refusal !== null && route !== null && hangsOnLease(dynamic, route, refusal)) hanging.push(route);
-  else if (refusal !== null) noteRefusal(boot, step, stack, refusal);
+  if (step.operation.kind === "link-up") boot.down[refusal === null ? "delete" : "add"](step.operation.link);
+  if (refusal === null) return;
+  const working = dynamic.filter(({ link }) => !boot.down.has(link));
+  if (route !== null && hangsOnLease(working, route, refusal)) hanging.push(route);
+  else noteRefusal(boot, step, stack, refusal);
 }
 
 function noteRefusal(boot: Boot, step: BootStep, stack: Draft, refusal: Refusal): void {
@@ -172,8 +178,15 @@ function noteRefusal(boot: Boot, step: BootStep, stack: Draft, refusal: Refusal)
   if (step.habitOf !== undefined || (step.operation.kind === "ipv6" && boot.isIpv6Open)) return;
   const bare = { ...step, operation: bareOperation(step.operation) };
   const way = { severity: severityOf(refusal, bare), hint: hintFor(stack, bare, refusal) };
-  boot.issues.push(sayOfBoot.refused(bare, refusal, way));
+  const port = findUnwiredParent(boot, bare.operation);
+  boot.issues.push(sayOfBoot.refused(bare, refusal, port === null ? way : sayOfBoot.outsideWiring(port)));
   if (step.onRefusal === "stop-unit") boot.stopped.set(step.unit, step);
+}
+
+/** A VLAN on a port outside the wiring carries none of the fleet's flows. */
+function findUnwiredParent({ draft, unwired }: Boot, operation: Operation): LinkName | null {
+  const type = operation.kind === "link-up" ? findLink(draft, operation.link)?.type : undefined;
+  return type?.kind === "vlan" && unwired.has(type.lower) ? type.lower : null;
 }
 
 /** All steps work on one draft, except those that need a whole host, or may be refused halfway. */

@@ -26,6 +26,13 @@ export const say = {
     topic: "an-input-is-too-large",
     hint: "Use config files without the routes that the fleet does not need.",
   })),
+  noAddress: (host: FleetHost): Issue => ({
+    code: "fleet/no-address",
+    severity: "warning",
+    message: `The config files of \`${host.id}\` give it no address.`,
+    source: host.source,
+    hint: "List the file that sets its addresses under `configuration`.",
+  }),
   noConfiguration: (host: FleetHost): Issue => ({
     code: "fleet/no-configuration",
     severity: "unmodelled",

@@ -1,5 +1,6 @@
 import { mentionsLink } from "#formats/editing/index.js";
 import { deviceConfiguration } from "#formats/fleet/index.js";
+import { LINK_WRITERS } from "#formats/index.js";
 import { sayOfRules } from "#formats/netfilter/index.js";
 import { type KeptReading, recallReading } from "#formats/reading/index.js";
 import { readUfw } from "#formats/ufw/index.js";
@@ -46,10 +47,29 @@ export function readHosts(
       const configuration = readHost(host, tree, readFile);
       const excess = findExcess(host, configuration);
       if (excess !== null) return err(excess);
-      read.set(host.id, configuration);
+      read.set(
+        host.id,
+        lacksAddress(host, configuration)
+          ? { ...configuration, issues: [say.noAddress(host)] }
+          : configuration,
+      );
     }
     return ok(read);
   });
+}
+
+/** Whether files for the host's interfaces give it no address, and no issue explains why. A host that only bridges needs none. */
+function lacksAddress(host: FleetHost, { steps, dynamicLinks, issues }: HostConfiguration): boolean {
+  return (
+    issues.length + dynamicLinks.length === 0 &&
+    host.configuration.some(({ dialect }) => dialect in LINK_WRITERS) &&
+    !steps.some((step) => {
+      const operation = bareOperation(step.operation);
+      return operation.kind === "address-add"
+        ? operation.address.scope !== "host"
+        : operation.kind === "link-master";
+    })
+  );
 }
 
 /** Links that the files create are counted separately from those that they only bring up. */
