@@ -1,4 +1,5 @@
 import type { Host } from "./host.js";
+import type { Issue } from "./issue.js";
 
 /** The code of the issue that marks a host of the fleet whose state was not collected. */
 const NO_STATE = "live/no-state";
@@ -6,4 +7,9 @@ const NO_STATE = "live/no-state";
 /** Whether a host was not reached. Its addresses and routes are then what its files say, and nothing about its present state follows from them. */
 export function isUnread({ unmodelled }: Host): boolean {
   return unmodelled.some(({ code }) => code === NO_STATE);
+}
+
+/** Whether an issue is about a module that was not read, as opposed to a setting that was read and is not modelled. */
+export function isUnreadModule({ code }: Issue): boolean {
+  return code === "nixos/missing-import" || code === "nixos/not-a-module" || code === "nixos/host-not-found";
 }

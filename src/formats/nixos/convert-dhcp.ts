@@ -1,5 +1,5 @@
 import { matchesGlob } from "#formats/reading/index.js";
-import { type DynamicLink, type HostFacts, linkName, type Source } from "#model/index.js";
+import { type DynamicLink, type HostFacts, isUnreadModule, linkName, type Source } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
 import { addStep, type BootPlan, NETWORKD_UNIT } from "./boot-plan.js";
 import type { NixosUnits } from "./convert-networkd.js";
@@ -50,20 +50,21 @@ export function addDefaultDhcp(
   host: HostFacts | undefined,
   units: NixosUnits,
 ): void {
+  const isPartlyRead = whole.reader.session.issues.some(isUnreadModule);
   const networking = child(whole, "networking");
   const manager = child(networking, "networkmanager", "enable");
   const isManaged = readBoolean(manager) === true;
   const said = isManaged ? manager : child(networking, "useDHCP");
-  if (said !== null && readBoolean(said) !== true) return;
+  // An unread module may turn the default off, and configure any port.
+  if (isPartlyRead) raisePorts(plan, host, whole.source);
+  if (!isOn(said, !isPartlyRead)) return;
   const client = isManaged ? managerOf(networking) : clientOf(networking);
   const interfaces = interfacesOf(networking);
   const unit = readBoolean(child(networking, "useNetworkd")) === true ? NETWORKD_UNIT : CLIENT_UNIT;
   const leased = new Set<string>(
     plan.dynamicLinks.flatMap(({ link, protocol }) => (protocol === "dhcp" ? link : [])),
   );
-  const raised = new Set<string>(
-    plan.steps.flatMap(({ operation: op }) => (op.kind === "link-up" ? op.link : [])),
-  );
+  const raised = raisedLinks(plan);
   for (const name of freeLinks(whole, host, units, isManaged)) {
     const fact = interfaces.get(name);
     const lease = leased.has(name) || isSettled(fact, isManaged) ? null : client(name);
@@ -72,6 +73,20 @@ export function addDefaultDhcp(
     if (!raised.has(name)) addStep(plan, { kind: "link-up", link: linkName(name) }, source, unit);
     addLease(plan, name, lease, source);
   }
+}
+
+function isOn(option: NixFact | null, byDefault: boolean): boolean {
+  return option === null ? byDefault : readBoolean(option) === true;
+}
+
+function raisePorts(plan: BootPlan, host: HostFacts | undefined, source: Source): void {
+  const raised = raisedLinks(plan);
+  for (const { name } of host?.ports ?? [])
+    if (!raised.has(name)) addStep(plan, { kind: "link-up", link: name }, source, CLIENT_UNIT);
+}
+
+function raisedLinks({ steps }: BootPlan): ReadonlySet<string> {
+  return new Set(steps.flatMap(({ operation }) => (operation.kind === "link-up" ? operation.link : [])));
 }
 
 /** The links that a client considers: all of them for dhcpcd; physical and named links for networkd and NetworkManager. */

@@ -17,6 +17,8 @@ export const assume = {
     `systemd-networkd sets \`promote_secondaries\` on its interfaces on ${list(hosts)}, so deleting a primary address keeps the secondary ones.`,
   kernelDefaults: (): string =>
     "Sysctls that are not set in the fleet file or a config file have kernel defaults: no forwarding, `rp_filter` 0, `arp_ignore` 0, redirects sent and accepted. No package overrides them in `sysctl.d`.",
+  unreadModules: (hosts: readonly HostId[]): string =>
+    `The unread modules of ${list(hosts)} do not take or answer for an address of another host.`,
   rulesOfFiles: (): string =>
     "Hosts with a configured firewall have only those rules and their cluster's rules. Bridged frames are filtered only on cluster nodes and by the Proxmox VE firewall.",
   noPacketFilter: (): string =>

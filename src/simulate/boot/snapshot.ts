@@ -15,6 +15,7 @@ import {
   type ImplicitDefaultOwner,
   type Issue,
   inFamily,
+  isUnreadModule,
   KNOWN_DISTRIBUTIONS,
   leasesOf,
   mapHosts,
@@ -69,9 +70,11 @@ export function deriveSnapshot(
   let hosts: ReadonlyMap<HostId, Host> = new Map(booted.map(({ host }) => [host.id, host]));
   const issues = booted.flatMap((each) => [...each.issues]);
   const devices = fleet.hosts.filter(({ device }) => device !== undefined && !device.isStatedByChange);
+  const partlyRead = [...hosts.values()].filter(({ unmodelled }) => unmodelled.some(isUnreadModule));
   const assumptions = [
     ...fleet.assumptions,
     ...assumeOf(devices, assume.devices),
+    ...assumeOf(partlyRead, assume.unreadModules),
     ...assumedPlatforms(fleet),
     ...assumedImplicitDefaults(fleet, configurations),
     assume.kernelDefaults(),

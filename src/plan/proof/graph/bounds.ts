@@ -19,7 +19,8 @@ export interface Bounds {
  */
 export function openBounds(view: View, segments: readonly Segment[]): Bounds | null {
   if (view.world.hosts[0]?.stages[0]?.host.isIpv6View) return null;
-  if (view.world.proxies.length > 0 || view.world.layer2Varying.length > 0) return null;
+  const { proxies, partlyRead, layer2Varying } = view.world;
+  if (proxies.length + partlyRead.length + layer2Varying.length > 0) return null;
   const last = shared.get(segments);
   const kept: Kept =
     last?.graphs.fits(view) === true ? last : { graphs: new Graphs(view), bounds: new Map() };

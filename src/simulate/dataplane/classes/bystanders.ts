@@ -52,11 +52,12 @@ function findUsed(hosts: readonly StagedHost[]): ReadonlySet<Ip | null> {
 
 /** A bridge entry for another MAC address may be a guest's, and WireGuard finds its peers by key. */
 function keepsToItself(
-  { host, leases, mayAnswerForOthers }: CompiledHost,
+  { host, leases, mayAnswerForOthers, isPartlyRead }: CompiledHost,
   isOwn: (name: Name) => boolean,
 ): boolean {
   return (
     !mayAnswerForOthers &&
+    !isPartlyRead &&
     leases.length === 0 &&
     host.wireguard === undefined &&
     host.links.every(

@@ -242,9 +242,9 @@ export function answerIfKnown(state: CompiledHost, request: ArpRequest): ArpAnsw
   return (known === "silent" || known === "withheld") && state.isUncertain ? "unknown" : known;
 }
 
-/** Only hosts that own the address in some stage, or may answer for others, can reply. No other host is queried. */
+/** Only hosts that may own the address in some stage, or may answer for others, can reply. No other host is queried. */
 export function candidates(walk: Walk, target: Ip): Iterable<number> {
-  const owners = walk.world.owners.get(target) ?? [];
+  const owners = walk.world.owners.get(target) ?? walk.world.partlyRead;
   const others = walk.world.proxies.concat(walk.world.anycast(target));
   return others.length === 0 ? owners : new Set([...owners, ...others]);
 }

@@ -4,6 +4,7 @@ import {
   familyOfHost,
   type Host,
   type HostId,
+  isUnreadModule,
   isVrf,
   type Lease,
   type LinkName,
@@ -50,6 +51,8 @@ export interface CompiledHost {
   /** Why it is uncertain, or null. */
   readonly doubt: UnknownWay | null;
   readonly leases: readonly Lease[];
+  /** Whether a module of it was not read. It may then have any address that no other host has. */
+  readonly isPartlyRead: boolean;
   /** Whether its sysctls are not known at all, so that it may even be a proxy. */
   readonly hasUnknownSysctls: boolean;
   /** Whether it may answer ARP for addresses that are not its own: as a proxy, or for a local network. */
@@ -167,8 +170,15 @@ class LazyHost implements CompiledHost {
     return issue === undefined ? null : stopAtIssue(issue);
   }
 
+  get isPartlyRead(): boolean {
+    return this.host.unmodelled.some(isUnreadModule);
+  }
+
   get hasUnknownSysctls(): boolean {
-    return this.isUncertain && this.host.sysctls.size === 0;
+    const { sysctls, unmodelled } = this.host;
+    return (
+      sysctls.size === 0 && unmodelled.some((issue) => issue.concerns === undefined && !isUnreadModule(issue))
+    );
   }
 
   get mayAnswerForOthers(): boolean {

@@ -36,6 +36,8 @@ export interface World extends HostIndex {
   readonly anycast: (address: Ip) => readonly number[];
   /** Hosts that have local networks (an address range of type local) or may answer ARP for others in some stage. */
   readonly proxies: readonly number[];
+  /** Hosts with a module that was not read. */
+  readonly partlyRead: readonly number[];
   /** Hosts that have an unknown leased address in some stage. */
   readonly tenants: readonly number[];
   /** Hosts whose stages differ in layer 2. */
@@ -103,6 +105,9 @@ export function buildWorld(
     indexOf,
     owners,
     proxies: hosts.flatMap((host, index) => (host.stages.some(mayAnswerForOthers) ? [index] : [])),
+    partlyRead: hosts.flatMap(({ stages }, index) =>
+      stages.some((stage) => stage.isPartlyRead) ? [index] : [],
+    ),
     tenants: hosts.flatMap((host, index) =>
       host.stages.some(({ leases }) => leases.length > 0) ? [index] : [],
     ),
