@@ -84,11 +84,14 @@ module.exports = {
       },
     },
     {
-      name: "nixos-knows-networkd-alone",
-      comment: "NixOS writes files of systemd-networkd, and one reader says what those mean.",
+      name: "nixos-knows-networkd-and-k3s-alone",
+      comment: "NixOS installs files of systemd-networkd and k3s, and one reader says what each means.",
       severity: "error",
       from: { path: "^src/formats/nixos/", pathNot: TEST },
-      to: { path: "^src/formats/[^/]+/", pathNot: `^src/formats/(?:nixos|networkd|${SYNTAXES.join("|")})/` },
+      to: {
+        path: "^src/formats/[^/]+/",
+        pathNot: `^src/formats/(?:nixos|networkd|k3s|${SYNTAXES.join("|")})/`,
+      },
     },
     {
       name: "netplan-knows-networkmanager-alone",

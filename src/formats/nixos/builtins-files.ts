@@ -7,7 +7,7 @@ import { valueAt } from "./set-parts.js";
 import { pathOf } from "./text.js";
 import { attributes, boolean, entryOf, listOf, text, unknown, type Value } from "./value.js";
 
-/** The functions that access files: those in the file tree exist, all others are unknown. */
+/** The functions that access files: those in the file tree exist. Others are unknown, except that a flake has no more. */
 export function fileFunctions(session: Session): FunctionTable {
   const fetch = builtin(["value"], fetched);
   return {
@@ -21,9 +21,10 @@ export function fileFunctions(session: Session): FunctionTable {
     pathExists: builtin(["value"], (target) => {
       const path = treePathOf(target);
       if (path === null) return unknown("whether a path exists depends on the machine");
-      return session.read(path) === null && session.list(path).length === 0
-        ? unknown(`whether \`${path}\` exists depends on the machine`)
-        : boolean(true);
+      const exists = session.read(path) !== null || session.list(path).length > 0;
+      return exists || (session.isPure() && !isInSubmodule(session, path))
+        ? boolean(exists)
+        : unknown(`whether \`${path}\` exists depends on the machine`);
     }),
     readDir: builtin(["value"], (target) => withFiles(session, target, folderEntries)),
     listFilesRecursive: builtin(["value"], (target) => withFiles(session, target, pathsOf)),
@@ -36,6 +37,12 @@ export function fileFunctions(session: Session): FunctionTable {
     fetchTarball: fetch,
     fetchGit: fetch,
   };
+}
+
+/** A git submodule may not be checked out here. */
+function isInSubmodule(session: Session, path: string): boolean {
+  const found = (session.read(".gitmodules") ?? "").matchAll(/^[ \t]*path[ \t]*=(.*)/gm);
+  return [...found].some(([, folder = ""]) => `${path}/`.startsWith(`${folder.trim()}/`));
 }
 
 /** Runs `body` with the paths of all files under a directory of the file tree. */

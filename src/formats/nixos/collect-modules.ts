@@ -28,6 +28,7 @@ export interface NixModule {
 /** What modules are given: the merged configuration, and the values of `_module.args`. */
 interface ModuleArguments {
   readonly config: Entry;
+  readonly lib: Entry;
   /** A value of `_module.args`, or null where no module sets it. */
   readonly given: (name: string) => Value | null;
   /** `specialArgs` of a flake or hive. */
@@ -115,8 +116,8 @@ function callModule(value: Value, collection: Collection): Value {
   return result;
 }
 
-function argumentsFor(callee: FunctionValue, { open, given }: Collection): Entry {
-  const { lib } = open.prelude;
+function argumentsFor(callee: FunctionValue, { given }: Collection): Entry {
+  const { lib } = given;
   const pkgs = attributes([["lib", lib]], (name) =>
     unknown(`\`pkgs.${name}\` cannot be evaluated without nix`),
   );

@@ -1,11 +1,16 @@
 import { findConfigFile, type K3sFlagWord, readK3sCommand, readK3sFlags } from "#formats/commands/index.js";
+import { readK3s } from "#formats/k3s/index.js";
 import { expandVariables } from "#formats/systemd/index.js";
 import {
+  emptyConfiguration,
+  type HostConfiguration,
+  type HostFacts,
   type Issue,
   type K3sConfiguration,
   type K3sStart,
   type K3sUnread,
   k3sLists,
+  mergeConfigurations,
   unreadConfigFile,
 } from "#model/index.js";
 import {
@@ -19,22 +24,28 @@ import {
   readText,
   reportUnmodelled,
 } from "./fact.js";
+import { pathOf } from "./text.js";
 import type { Hole } from "./value.js";
 
 /** `services.k3s`: role and addresses from its options, the rest from `extraFlags`. Returns null if k3s is not set or not enabled. */
-export function convertK3s(root: NixFact, issues: Issue[]): K3sConfiguration | null {
+export function convertK3s(
+  root: NixFact,
+  issues: Issue[],
+  host: HostFacts | undefined,
+): K3sConfiguration | null {
   const fact = child(root, "services", "k3s");
   const enable = child(fact, "enable");
   if (fact === null || (enable !== null && readBoolean(enable) === false)) return null;
   if (enable !== null && enable.value.kind === "unknown") isUnknown(enable);
   const flags = oneOrMore(child(fact, "extraFlags")).flatMap(flagWords);
-  const words = [...roleWords(fact), ...configWords(fact), ...addressWords(fact), ...flags];
+  const file = readConfigFile(child(fact, "configPath"), host);
+  const words = [...roleWords(fact), ...configWords(fact, file !== null), ...addressWords(fact), ...flags];
   const read = readK3sFlags(words);
   const start = startOf(fact, words);
-  issues.push(...read.issues);
+  issues.push(...read.issues, ...(file?.issues ?? []));
   const address = child(fact, "serverAddr");
   const server = readText(address);
-  return {
+  const k3s: K3sConfiguration = {
     ...read.k3s,
     role: read.k3s.role ?? (enable === null ? null : "server"),
     ...(address === null || server === null || server === "" ? {} : { server, serverSource: address.source }),
@@ -43,6 +54,19 @@ export function convertK3s(root: NixFact, issues: Issue[]): K3sConfiguration | n
     start,
     source: fact.source,
   };
+  return file === null ? k3s : mergeConfigurations([{ ...emptyConfiguration(), k3s }, file]).k3s;
+}
+
+/** A `configPath` in the config directory; empty if its own entry reads it. Nix copies it into the store without its drop-ins. */
+function readConfigFile(given: NixFact | null, host: HostFacts | undefined): HostConfiguration | null {
+  const path = given && pathOf(given.value);
+  if (given === null || path === null || /^[/~<]/.test(path)) return null;
+  const isListed = host?.entries?.some(
+    (entry) => entry.dialect === "k3s" && `${path}/`.startsWith(`${entry.path}/`),
+  );
+  if (isListed) return emptyConfiguration();
+  const { read } = given.reader.session;
+  return read(path) === null ? null : readK3s({ read, list: () => [] }, path);
 }
 
 /** The environment file is not read: it usually contains the token, and is rarely in the config directory. */
@@ -70,13 +94,13 @@ function whyUnknown({ value }: NixFact): string | null {
 }
 
 /** Only a string names a file that can be written to: a path and a derivation end up in the store. */
-function configWords(fact: NixFact): readonly K3sFlagWord[] {
+function configWords(fact: NixFact, isRead: boolean): readonly K3sFlagWord[] {
   const given = child(fact, "configPath");
   if (given === null) return [];
   const { value, source } = given;
   if (value.kind === "string" && value.holes.length === 0)
     return [{ text: `--config=${value.text}`, source }];
-  reportUnmodelled(given, "the file is only read if the fleet file lists it as a `k3s` configuration");
+  if (!isRead) reportUnmodelled(given, "it is not a file in the config directory");
   return [
     { text: "--config=", source, unknownBecause: "`services.k3s.configPath` is a file in the Nix store" },
   ];

@@ -35,7 +35,7 @@ export function convertConfiguration(root: NixFact, { texts, host, whole }: Sett
     addDefaultDhcp(plan, whole, host, whole === root ? units : readNetworkdOptions(whole, host));
   convertUnmodelled(plan, root);
   const { steps, dynamicLinks, ipv6Daemons, dhcpRanges } = plan;
-  const k3s = convertK3s(root, issues);
+  const k3s = convertK3s(root, issues, host);
   const { rules: ofFirewall, issues: ofRules } = convertFirewall(root, texts);
   const rules = [...ofFirewall, ...(units.read.rules ?? [])];
   for (const issue of ofRules) report(root, issue);

@@ -3,11 +3,11 @@ import { pathsOf, withFiles } from "./builtins-files.js";
 import { applyValue } from "./evaluate.js";
 import { isAlias, outsideArgument, projectOf } from "./foreign-modules.js";
 import { builtin } from "./functions.js";
-import { mergeModules } from "./module-system.js";
+import { mergeModules, withEvalModules } from "./module-system.js";
 import type { OpenSession } from "./open-session.js";
 import { updateAttributes } from "./operators.js";
 import { folderOf } from "./paths.js";
-import { attributeOf, entryAt, namesOf, valueAt } from "./set-parts.js";
+import { attributeOf, entriesOf, entryAt, namesOf, valueAt } from "./set-parts.js";
 import { storePathOf } from "./text.js";
 import {
   attributes,
@@ -85,11 +85,6 @@ export function systemOf(module: Entry, special: Entry, { open, tree }: FlakeRea
   return attributes(entries, (name) => unknown(`a system's \`${name}\` cannot be evaluated without nix`));
 }
 
-/** The attributes that a value surely has. */
-export function entriesOf(value: Value): ReadonlyMap<string, Entry> {
-  return value.kind === "attributes" ? value.entries : new Map();
-}
-
 function inputOf(name: string, url: string | null, reading: FlakeReading): Value {
   const byName = /^nixpkgs|^nixos-(?:\d|unstable|stable)/.test(url ?? name) ? "nixpkgs" : name;
   const project = name === "nixpkgs" ? name : ((url === null ? null : projectOf(url)) ?? byName);
@@ -134,7 +129,9 @@ function libraryOf(reading: FlakeReading): Value {
     const module = entryOf(attributes([["imports", modules]]), modules.source);
     return systemOf(module, entryAt(given, "specialArgs") ?? entryOf(NO_ATTRIBUTES), reading);
   });
-  return extensible(updateAttributes(forced(reading.open.prelude.lib), attributesOf({ nixosSystem })));
+  return extensible(
+    updateAttributes(withEvalModules(reading.open, reading.tree), attributesOf({ nixosSystem })),
+  );
 }
 
 /** `lib.extend (final: previous: { ... })`. */

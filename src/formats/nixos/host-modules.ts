@@ -2,7 +2,6 @@ import { startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree } from "#model/index.js";
 import { applyValue } from "./evaluate.js";
 import {
-  entriesOf,
   type FlakeReading,
   flakeOutputs,
   looseInputs,
@@ -15,7 +14,7 @@ import { markOf } from "./lib-modules.js";
 import { say } from "./messages.js";
 import { entryFile, type OpenSession, openSession } from "./open-session.js";
 import { ROOT_OPTIONS } from "./option-types.js";
-import { attributeOf, entryAt, namesOf, valueAt } from "./set-parts.js";
+import { attributeOf, entriesOf, entryAt, namesOf, valueAt } from "./set-parts.js";
 import {
   attributes,
   attributesOf,

@@ -8,17 +8,22 @@ import {
   openDefinition,
   winningDefinitions,
 } from "./definitions.js";
+import { applyValue } from "./evaluate.js";
+import { builtin } from "./functions.js";
 import { markOf, OPTION_DEFAULT_PRIORITY } from "./lib-modules.js";
 import { mergeLeaf, undefinedAt } from "./merge-leaf.js";
 import type { OpenSession } from "./open-session.js";
+import { updateAttributes } from "./operators.js";
 import { holdsModules, isPrefix } from "./option-paths.js";
 import { DEEPEST_EVALUATION } from "./session.js";
-import { entryAt, namesOf } from "./set-parts.js";
+import { entriesOf, entryAt, namesOf, valueAt } from "./set-parts.js";
 import {
   type AttributesValue,
+  attributes,
   attributesOf,
   delay,
   type Entry,
+  entryOf,
   force,
   forced,
   later,
@@ -44,6 +49,8 @@ export interface MergedConfiguration {
 interface Merge {
   readonly modules: Thunk;
   readonly open: OpenSession;
+  /** Nobody reports the definitions that are skipped, so each makes its value unknown. */
+  readonly isStrict: boolean;
   readonly collected: () => readonly NixModule[];
   readonly definitions: Map<string, readonly OptionDefinition[]>;
   readonly values: Map<string, Thunk>;
@@ -56,13 +63,30 @@ export function mergeModules(
   tree: ConfigurationTree,
   special: ReadonlyMap<string, Entry> = new Map(),
 ): MergedConfiguration {
+  const merge = startMerge(root, { open, tree, special, isStrict: false });
+  return {
+    root: configurationAt(merge, []),
+    unknownAt: (path) => unknownDefinitions(merge, path),
+    declaredAt: (path) => declaredNames(merge, path),
+    hasUnknownOptions: (path) => merge.collected().some(({ options }) => isOpenAt(forced(options), path)),
+  };
+}
+
+interface MergeSetting extends Pick<Merge, "open" | "isStrict"> {
+  readonly tree: ConfigurationTree;
+  readonly special: ReadonlyMap<string, Entry>;
+}
+
+function startMerge(root: Entry, { open, tree, special, isStrict }: MergeSetting): Merge {
   let modules: readonly NixModule[] | null = null;
   const merge: Merge = {
     open,
+    isStrict,
     modules: delay(() => {
       const given = {
         config: later(() => configurationAt(merge, [])),
         given: (name: string) => moduleArgument(merge, name),
+        lib: later(() => withEvalModules(open, tree)),
         special,
       };
       modules = collectModules(root, { open, tree, given });
@@ -75,12 +99,24 @@ export function mergeModules(
     definitions: new Map(),
     values: new Map(),
   };
-  return {
-    root: configurationAt(merge, []),
-    unknownAt: (path) => unknownDefinitions(merge, path),
-    declaredAt: (path) => declaredNames(merge, path),
-    hasUnknownOptions: (path) => merge.collected().some(({ options }) => isOpenAt(forced(options), path)),
-  };
+  return merge;
+}
+
+/** `lib`, with the function that merges modules. Of its result, only `config` is known. */
+export function withEvalModules(open: OpenSession, tree: ConfigurationTree): Value {
+  const evalModules = builtin(["set"], (given) => {
+    const modules = entryAt(given, "modules");
+    if (modules === null) return unknown("`lib.evalModules` is given no `modules`");
+    const root = entryOf(attributes([["imports", modules]]), modules.source);
+    const special = entriesOf(valueAt(given, "specialArgs"));
+    const config = later(() =>
+      configurationAt(startMerge(root, { open, tree, special, isStrict: true }), []),
+    );
+    return attributes([["config", config]], (name) =>
+      unknown(`\`${name}\` of \`lib.evalModules\` cannot be evaluated without nix`),
+    );
+  });
+  return updateAttributes(forced(open.prelude.lib), attributesOf({ evalModules }));
 }
 
 function moduleArgument(merge: Merge, name: string): Value | null {
@@ -98,19 +134,34 @@ function computeValue(merge: Merge, path: readonly string[]): Value {
   const { budget } = merge.open.session;
   if (budget.depth >= DEEPEST_EVALUATION) return unknown("references between options are nested too deeply");
   budget.depth++;
-  const value = mergedValue(merge, path);
+  const merged = mergedValue(merge, path);
+  const apply = optionPart(merge, path, "apply");
+  const value = apply === null ? merged : applyValue(forced(apply), entryOf(merged));
   budget.depth--;
   return value;
 }
 
 function mergedValue(merge: Merge, path: readonly string[]): Value {
   const found = definitionsAt(merge, path);
+  const skipped = merge.isStrict ? findSkipped(merge, path) : undefined;
+  if (skipped !== undefined) return skipped;
   if (found.length === 0)
     return isDeclaredGroup(merge, path) || path.length === 0 ? node(merge, path) : undefinedAt(path);
   if (holdsModules(path))
     return attributesOf({ imports: list(winningDefinitions(found).map(({ entry }) => entry)) });
   if (found.some((definition) => isPlainSet(forced(definition.entry)))) return node(merge, path);
   return mergeLeaf(path, winningDefinitions(found), merge.open.session);
+}
+
+function findSkipped(merge: Merge, path: readonly string[]): UnknownValue | undefined {
+  const given = argumentsOf(merge);
+  const setsItself = merge.collected().some(({ options }) => {
+    const option = declaredAt(options, path, given);
+    return entryAt(option, "type", "module") !== null && groupOf(option, path, given).kind !== "attributes";
+  });
+  return setsItself
+    ? unknown(`the submodule \`${path.join(".")}\` cannot be evaluated without nix`)
+    : unknownDefinitions(merge, path)[0];
 }
 
 function isPlainSet(value: Value): boolean {
@@ -182,15 +233,15 @@ function childDefinitions(merge: Merge, path: readonly string[]): readonly Optio
       : { ...definitionOf(entry), conditions: definition.conditions };
     children.push({ ...inherited, entry });
   }
-  const fallback = optionDefault(merge, path);
+  const fallback = optionPart(merge, path, "default");
   return fallback === null ? children : [...children, definitionOf(fallback, OPTION_DEFAULT_PRIORITY)];
 }
 
-function optionDefault(merge: Merge, path: readonly string[]): Entry | null {
+function optionPart(merge: Merge, path: readonly string[], name: "default" | "apply"): Entry | null {
   const given = argumentsOf(merge);
   for (const { options } of merge.collected()) {
     const option = declaredAt(options, path, given);
-    const entry = markOf(option) === "option" ? entryAt(option, "default") : null;
+    const entry = markOf(option) === "option" ? entryAt(option, name) : null;
     if (entry !== null) return entry;
   }
   return null;

@@ -1,3 +1,4 @@
+import { baseName } from "#formats/reading/index.js";
 import { type ConfigurationTree, cached, type Issue } from "#model/index.js";
 import { buildPrelude, type Prelude } from "./builtins.js";
 import { evaluate } from "./evaluate.js";
@@ -20,6 +21,7 @@ export function openSession(tree: ConfigurationTree): OpenSession {
     evaluate,
     read: tree.read,
     list: tree.list,
+    isPure: () => baseName(files.keys().next().value ?? "") === "flake.nix",
     budget: { steps: MOST_STEPS, depth: 0, isSpent: false },
     issues,
     load: (path) => force(cached(files, path, () => delay(() => loadFile(path, tree, { session, prelude })))),

@@ -13,6 +13,8 @@ export interface Session {
   readonly read: (path: string) => string | null;
   /** The paths of the files under a directory of the file tree. */
   readonly list: (folder: string) => readonly string[];
+  /** Whether a flake is being evaluated, so that no file exists but those of the file tree. */
+  readonly isPure: () => boolean;
   readonly budget: EvaluationBudget;
   readonly issues: Issue[];
 }

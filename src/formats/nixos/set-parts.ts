@@ -67,3 +67,8 @@ export function pairsToSet({ items: pairs, rest }: ListValue): Value {
   const why = unsure;
   return attributes(entries, why === null ? null : () => why);
 }
+
+/** The attributes that a value surely has. */
+export function entriesOf(value: Value): ReadonlyMap<string, Entry> {
+  return value.kind === "attributes" ? value.entries : new Map();
+}
