@@ -102,7 +102,7 @@ describe("The Nix evaluator", () => {
     ['options.a.ip = lib.mkOption { default = "10.0.0.4"; }; config.a = other.a;', "unknown"],
     [
       'options.a = lib.mkOption { default.ip = "10.0.0.4"; type = lib.types.submodule { config.ip = lib.mkForce "10.0.0.5"; }; };',
-      "unknown",
+      "lost",
     ],
     ['options.a.ip = lib.mkOption { default = "10.0.0.4"; apply = _: "10.0.0.5"; };', "lost"],
   ])("does not take the default of `%s`", (options, verdict) => {

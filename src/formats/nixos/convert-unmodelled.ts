@@ -120,7 +120,12 @@ function reportTailscale(root: NixFact): void {
   if (readBoolean(child(tailscale, "enable")) !== true) return;
   const hasKey = child(tailscale, "authKeyFile") !== null;
   const lists = [hasKey ? child(tailscale, "extraUpFlags") : null, child(tailscale, "extraSetFlags")];
-  const words = lists.flatMap((list) => oneOrMore(list)).map((fact) => ({ fact, text: readText(fact) }));
+  const isOtherFlag = ({ value }: NixFact): boolean =>
+    value.kind === "string" && /^--(?!accept-routes)[\w-]+=/.test(value.text.slice(0, value.holes[0]?.at));
+  const words = lists
+    .flatMap((list) => oneOrMore(list))
+    .filter((fact) => !isOtherFlag(fact))
+    .map((fact) => ({ fact, text: readText(fact) }));
   const last = words.findLast(({ text }) => text === null || /^--accept-routes(?:=|$)/.test(text));
   if (last === undefined || /=(?:false|0|f)$/i.test(last.text ?? "")) return;
   reportUnmodelled(

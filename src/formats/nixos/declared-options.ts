@@ -1,8 +1,10 @@
+import { cached } from "#model/index.js";
 import { applyValue } from "./evaluate.js";
 import { outsideArgument } from "./foreign-modules.js";
 import { builtin, type FunctionTable } from "./functions.js";
 import { markOf } from "./lib-modules.js";
-import { entryAt, valueAt } from "./set-parts.js";
+import { ROOT_OPTIONS } from "./option-types.js";
+import { entryAt, namesOf, valueAt } from "./set-parts.js";
 import {
   attributes,
   attributesOf,
@@ -12,6 +14,7 @@ import {
   lazy,
   NULL,
   text,
+  unknown,
   type Value,
 } from "./value.js";
 
@@ -24,13 +27,56 @@ export const TYPE_FUNCTIONS: FunctionTable = {
 };
 
 /** The arguments of a submodule, other than its name. */
-export interface SubmoduleArguments {
+interface SubmoduleArguments {
   readonly lib: Entry;
   readonly configAt: (path: readonly string[]) => Entry;
 }
 
+/** The modules that declare options, and the declarations that were looked up so far. */
+export interface Declarations extends SubmoduleArguments {
+  readonly collected: () => readonly { readonly options: Entry }[];
+  readonly options: Map<string, readonly Value[]>;
+}
+
+/** The declarations of the option at a path. */
+export function optionsAt(from: Declarations, path: readonly string[]): readonly Value[] {
+  if (path.length === 0) return [];
+  return cached(from.options, path.join("\0"), () =>
+    from
+      .collected()
+      .map(({ options }) => declaredAt(options, path, from))
+      .filter((option) => markOf(option) === "option"),
+  );
+}
+
+/** One attribute of that option. */
+export function optionPart(
+  from: Declarations,
+  path: readonly string[],
+  name: "default" | "apply",
+): Entry | null {
+  return optionsAt(from, path).flatMap((option) => entryAt(option, name) ?? [])[0] ?? null;
+}
+
+/** Whether the modules declare an option here. Without a default, they may only be extending one of NixOS. */
+export function isOwnOption(from: Declarations, path: readonly string[]): boolean {
+  return (
+    optionsAt(from, path).length > 0 &&
+    path[0] !== "flake" &&
+    (!ROOT_OPTIONS.has(path[0] ?? "") ||
+      path.some((_, at) => optionPart(from, path.slice(0, at + 1), "default") !== null))
+  );
+}
+
+/** The names of options, and of groups of options, that the modules declare below a path. */
+export function declaredNames(from: Declarations, path: readonly string[]): readonly string[] {
+  return from
+    .collected()
+    .flatMap(({ options }) => namesOf(groupOf(declaredAt(options, path, from), path, from)));
+}
+
 /** The option or option group that a module declares at a path, including inside submodules; Nix null if there is none. */
-export function declaredAt(options: Entry, path: readonly string[], given: SubmoduleArguments): Value {
+function declaredAt(options: Entry, path: readonly string[], given: SubmoduleArguments): Value {
   let value = forced(options);
   for (const [depth, name] of path.entries()) {
     const each = markOf(value) === "option" ? entryAt(value, "type", "each") : null;
@@ -41,19 +87,32 @@ export function declaredAt(options: Entry, path: readonly string[], given: Submo
   return value;
 }
 
-/** The options directly under a group or a submodule option. A submodule that sets values itself is skipped: its defaults may not apply. */
-export function groupOf(declared: Value, path: readonly string[], given: SubmoduleArguments): Value {
-  if (markOf(declared) === null) return declared;
-  const written = valueAt(declared, "type", "module");
+/** The options directly under a group or a submodule option. */
+function groupOf(declared: Value, path: readonly string[], given: SubmoduleArguments): Value {
+  return markOf(declared) === null ? declared : valueAt(submoduleOf(declared, path, given), "options");
+}
+
+/** What the submodule of an option sets itself. */
+export function setBySubmodule(
+  option: Value,
+  path: readonly string[],
+  given: SubmoduleArguments,
+): readonly Entry[] {
+  const module = submoduleOf(option, path, given);
+  if (module.kind === "null") return [];
+  const isRead = module.kind === "attributes" && entryAt(module, "imports") === null;
+  const config = isRead
+    ? entryAt(module, "config")
+    : entryOf(unknown(`the submodule \`${path.join(".")}\` cannot be evaluated without nix`));
+  return config === null ? [] : [config];
+}
+
+function submoduleOf(option: Value, path: readonly string[], given: SubmoduleArguments): Value {
+  const written = valueAt(option, "type", "module");
+  if (written.kind !== "function") return written;
   const name = entryOf(text(path.at(-1) ?? ""));
-  const own = attributes(
-    Object.entries({ name, lib: given.lib, config: given.configAt(path) }),
-    outsideArgument,
-  );
-  const module = written.kind === "function" ? applyValue(written, entryOf(own)) : written;
-  return (entryAt(module, "config") ?? entryAt(module, "imports")) === null
-    ? valueAt(module, "options")
-    : NULL;
+  const own = Object.entries({ name, lib: given.lib, config: given.configAt(path) });
+  return applyValue(written, entryOf(attributes(own, outsideArgument)));
 }
 
 /** Whether declarations lead into something unknown before the end of a path. */

@@ -140,14 +140,12 @@ function wholeOrReport(fact: NixFact, value: StringValue): string | null {
   const [hole] = value.holes;
   if (hole === undefined) return value.text;
   const known = `${value.text.slice(0, hole.at)}...`;
-  report(
-    fact,
-    say.unknown(
-      fact.source,
-      optionOf(fact),
-      `the text after \`${known}\` is unknown (${hole.unknown.reason})`,
-    ),
+  const issue = say.unknown(
+    fact.source,
+    optionOf(fact),
+    `the text after \`${known}\` is unknown (${hole.unknown.reason})`,
   );
+  report(fact, /^[23f][\da-f]{3}:[\da-f:]*\.\.\.$/i.test(known) ? { ...issue, isOfIpv6: true } : issue);
   return null;
 }
 

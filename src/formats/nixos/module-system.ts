@@ -1,6 +1,14 @@
 import { type ConfigurationTree, cached, type Source } from "#model/index.js";
 import { collectModules, type NixModule } from "./collect-modules.js";
-import { declaredAt, groupOf, isOpenAt, type SubmoduleArguments } from "./declared-options.js";
+import {
+  type Declarations,
+  declaredNames,
+  isOpenAt,
+  isOwnOption,
+  optionPart,
+  optionsAt,
+  setBySubmodule,
+} from "./declared-options.js";
 import {
   definitionOf,
   holdingOf,
@@ -16,7 +24,7 @@ import type { OpenSession } from "./open-session.js";
 import { updateAttributes } from "./operators.js";
 import { holdsModules, isPrefix } from "./option-paths.js";
 import { DEEPEST_EVALUATION } from "./session.js";
-import { entriesOf, entryAt, namesOf, valueAt } from "./set-parts.js";
+import { entriesOf, entryAt, valueAt } from "./set-parts.js";
 import {
   type AttributesValue,
   attributes,
@@ -46,7 +54,7 @@ export interface MergedConfiguration {
   readonly hasUnknownOptions: (path: readonly string[]) => boolean;
 }
 
-interface Merge {
+interface Merge extends Declarations {
   readonly modules: Thunk;
   readonly open: OpenSession;
   /** Nobody reports the definitions that are skipped, so each makes its value unknown. */
@@ -97,6 +105,9 @@ function startMerge(root: Entry, { open, tree, special, isStrict }: MergeSetting
       return modules ?? [];
     },
     definitions: new Map(),
+    lib: open.prelude.lib,
+    configAt: (path) => later(() => configurationAt(merge, path)),
+    options: new Map(),
     values: new Map(),
   };
   return merge;
@@ -143,7 +154,7 @@ function computeValue(merge: Merge, path: readonly string[]): Value {
 
 function mergedValue(merge: Merge, path: readonly string[]): Value {
   const found = definitionsAt(merge, path);
-  const skipped = merge.isStrict ? findSkipped(merge, path) : undefined;
+  const skipped = findSkipped(merge, path);
   if (skipped !== undefined) return skipped;
   if (found.length === 0)
     return isDeclaredGroup(merge, path) || path.length === 0 ? node(merge, path) : undefinedAt(path);
@@ -153,15 +164,11 @@ function mergedValue(merge: Merge, path: readonly string[]): Value {
   return mergeLeaf(path, winningDefinitions(found), merge.open.session);
 }
 
+/** An unknown definition of an option, or of a group above it, may override what was read. Those of NixOS' options are reported instead. */
 function findSkipped(merge: Merge, path: readonly string[]): UnknownValue | undefined {
-  const given = argumentsOf(merge);
-  const setsItself = merge.collected().some(({ options }) => {
-    const option = declaredAt(options, path, given);
-    return entryAt(option, "type", "module") !== null && groupOf(option, path, given).kind !== "attributes";
-  });
-  return setsItself
-    ? unknown(`the submodule \`${path.join(".")}\` cannot be evaluated without nix`)
-    : unknownDefinitions(merge, path)[0];
+  if (merge.isStrict) return unknownDefinitions(merge, path)[0];
+  if (!isOwnOption(merge, path)) return undefined;
+  return path.flatMap((_, depth) => unknownDefinitions(merge, path.slice(0, depth + 1)))[0];
 }
 
 function isPlainSet(value: Value): boolean {
@@ -171,16 +178,28 @@ function isPlainSet(value: Value): boolean {
 /** Attributes whose names and values are merged on access. */
 function node(merge: Merge, path: readonly string[]): AttributesValue {
   let entries: ReadonlyMap<string, Entry> | null = null;
+  const isClosed =
+    isOwnOption(merge, path) &&
+    optionsAt(merge, path).every(
+      (option) => entryAt(option, "type", "each") ?? entryAt(option, "type", "module"),
+    );
+  // Of `attrsOf`, a name exists only if one of its definitions applies.
+  const exists = ([name]: readonly [string, Entry]): boolean =>
+    definitionsAt(merge, [...path, name]).length > 0;
+  const isByName = isClosed && !isDeclaredGroup(merge, path);
+  const rest = (name: string): UnknownValue => {
+    const value = configurationAt(merge, [...path, name]);
+    return value.kind === "unknown" ? value : undefinedAt([...path, name]);
+  };
   return {
     kind: "attributes",
     get entries() {
-      entries ??= childEntries(merge, path);
+      entries ??= isByName
+        ? new Map([...childEntries(merge, path)].filter(exists))
+        : childEntries(merge, path);
       return entries;
     },
-    rest: (name) => {
-      const value = configurationAt(merge, [...path, name]);
-      return value.kind === "unknown" ? value : undefinedAt([...path, name]);
-    },
+    rest: isClosed ? null : rest,
   };
 }
 
@@ -214,15 +233,26 @@ function definitionsAt(merge: Merge, path: readonly string[]): readonly OptionDe
       ? merge.collected().map((found) => definitionOf(found.config))
       : childDefinitions(merge, path);
   const opened = written.flatMap((definition) => openDefinition(definition));
-  const found = isPrefix(path) ? opened : winningDefinitions(opened);
+  const winners = isAboveOptions(merge, path) ? opened : winningDefinitions(opened);
+  // A submodule without any definition is empty, but a name of `attrsOf` is then missing.
+  const isEmpty = winners.length === 0 && isDeclaredGroup(merge, path.slice(0, -1));
+  const ofType =
+    isEmpty || winners.some(({ entry }) => isPlainSet(forced(entry)))
+      ? optionsAt(merge, path).flatMap((option) => setBySubmodule(option, path, merge))
+      : [];
+  const found = [...winners, ...ofType.flatMap((entry) => openDefinition(definitionOf(entry)))];
   merge.definitions.set(key, found);
   return found;
+}
+
+function isAboveOptions(merge: Merge, path: readonly string[]): boolean {
+  return isPrefix(path) && !isOwnOption(merge, path);
 }
 
 function childDefinitions(merge: Merge, path: readonly string[]): readonly OptionDefinition[] {
   const parent = path.slice(0, -1);
   const name = path.at(-1) ?? "";
-  const isHandedDown = isPrefix(parent);
+  const isHandedDown = isAboveOptions(merge, parent);
   const children: OptionDefinition[] = [];
   for (const definition of definitionsAt(merge, parent)) {
     const value = forced(definition.entry);
@@ -237,30 +267,8 @@ function childDefinitions(merge: Merge, path: readonly string[]): readonly Optio
   return fallback === null ? children : [...children, definitionOf(fallback, OPTION_DEFAULT_PRIORITY)];
 }
 
-function optionPart(merge: Merge, path: readonly string[], name: "default" | "apply"): Entry | null {
-  const given = argumentsOf(merge);
-  for (const { options } of merge.collected()) {
-    const option = declaredAt(options, path, given);
-    const entry = markOf(option) === "option" ? entryAt(option, name) : null;
-    if (entry !== null) return entry;
-  }
-  return null;
-}
-
 function isDeclaredGroup(merge: Merge, path: readonly string[]): boolean {
   return declaredNames(merge, path).length > 0;
-}
-
-/** The names of options, and of groups of options, that the modules declare below a path. */
-function declaredNames(merge: Merge, path: readonly string[]): readonly string[] {
-  const given = argumentsOf(merge);
-  return merge
-    .collected()
-    .flatMap(({ options }) => namesOf(groupOf(declaredAt(options, path, given), path, given)));
-}
-
-function argumentsOf(merge: Merge): SubmoduleArguments {
-  return { lib: merge.open.prelude.lib, configAt: (path) => later(() => configurationAt(merge, path)) };
 }
 
 function unknownDefinitions(merge: Merge, path: readonly string[]): readonly UnknownValue[] {

@@ -129,23 +129,20 @@ function opened(bindings: Bindings): OpenBindings {
   return bindings as OpenBindings;
 }
 
-function bind(state: ParserState, bindings: OpenBindings, name: string, bound: BoundExpression): void {
-  const existing = bindings.entries.get(name);
-  if (existing === undefined) {
-    bindings.entries.set(name, bound);
-    return;
+/** Two sets of one name are merged, at any depth; Nix, parser-state.hh, addAttr. Older releases stop at the second level. */
+function bind(state: ParserState, bindings: OpenBindings, first: string, value: BoundExpression): void {
+  const pending: (readonly [OpenBindings, string, BoundExpression])[] = [[bindings, first, value]];
+  for (const [{ entries }, name, bound] of pending) {
+    const existing = entries.get(name)?.value;
+    if (existing === undefined) entries.set(name, bound);
+    else if (existing.kind !== "attributes" || bound.value.kind !== "attributes")
+      duplicate(state, name, bound.at);
+    else {
+      const target = opened(existing.bindings);
+      for (const entry of bound.value.bindings.entries) pending.push([target, ...entry]);
+      target.dynamics.push(...bound.value.bindings.dynamics);
+    }
   }
-  if (existing.value.kind !== "attributes" || bound.value.kind !== "attributes")
-    duplicate(state, name, bound.at);
-  else joinSets(state, opened(existing.value.bindings), bound.value.bindings);
-}
-
-function joinSets(state: ParserState, target: OpenBindings, added: Bindings): void {
-  for (const [name, bound] of added.entries) {
-    if (target.entries.has(name)) duplicate(state, name, bound.at);
-    else target.entries.set(name, bound);
-  }
-  target.dynamics.push(...added.dynamics);
 }
 
 function duplicate(state: ParserState, name: string, at: number): void {

@@ -22,6 +22,8 @@ const PASSED_OVER = ["enable", "extraConfig", "description", "dns", "domains", "
 const FIRST = ["Match", "NetDev", "Link", "Network", "Address", "RoutingPolicyRule", "Route"];
 /** Dropping one value from these sections would give a different route or rule. */
 const ALL_OR_NOTHING = ["Route", "RoutingPolicyRule"];
+/** Keys whose values may stay unknown. */
+const NOT_OF_ROUTING = /^(?:Description|DNS|Domains|NTP|Endpoint|(?:Private|Public|Preshared)Key(?:File)?)$/;
 /** The placeholder key for values that the modules do not provide, until the sections are complete. */
 const GAP = "?";
 
@@ -78,7 +80,11 @@ function optionSections(option: string, given: NixFact): readonly UnitSection[] 
 }
 
 function sectionOf(name: string, set: NixFact): UnitSection {
-  const entries = children(set).flatMap(([key, value]) => entriesOf(key, value));
+  const entries = children(set).flatMap(([key, value]) =>
+    NOT_OF_ROUTING.test(key)
+      ? entriesOf(key, withoutReports(value)).filter((entry) => entry.key !== GAP)
+      : entriesOf(key, value),
+  );
   const gaps = set.value.kind === "attributes" ? [] : [entryAt(set.source, GAP, "")];
   return { name, entries: [...entries, ...gaps], source: set.source };
 }
