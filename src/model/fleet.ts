@@ -36,6 +36,8 @@ export interface Fleet {
   readonly invariants: readonly Invariant[];
   /** What the operator states and no file says, in free text; shown with each plan. */
   readonly assumptions: readonly string[];
+  /** Nix inputs and modules whose unread parts leave the network alone, as the operator states; missing if there are none. */
+  readonly noNetworkSettings?: readonly string[];
 }
 
 /** One host of the fleet. */

@@ -17,6 +17,8 @@ export interface HostFacts {
   readonly ports: readonly KnownPort[];
   /** The entries of its `configuration`, where it has several: a default of the platform holds only if none of them says otherwise. */
   readonly entries?: readonly { readonly dialect: string; readonly path: string }[];
+  /** That of the fleet. */
+  readonly noNetworkSettings?: readonly string[];
 }
 
 /** One link of a host; null means not stated. */

@@ -32,6 +32,8 @@ export interface Issue {
   readonly isOfIpv6?: true;
   /** The values that code decides by, such as an option, a flag, a path or the kind of a refusal. Not in JSON output. */
   readonly about?: readonly string[];
+  /** The input or module that was not read, as `noNetworkSettings` in the fleet file would name it. Not in JSON output. */
+  readonly unread?: string;
 }
 
 /** Writes `file:line:column`. */

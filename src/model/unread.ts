@@ -9,6 +9,11 @@ export function isUnread({ unmodelled }: Host): boolean {
   return unmodelled.some(({ code }) => code === NO_STATE);
 }
 
+/** Whether an issue is about a NixOS setting whose effect is unknown. Its host is assumed to leave its neighbours' addresses alone. */
+export function isOwnDoubt({ code, severity, concerns }: Issue): boolean {
+  return severity === "unmodelled" && concerns === undefined && code.startsWith("nixos/");
+}
+
 /** Whether an issue is about a module that was not read, as opposed to a setting that was read and is not modelled. */
 export function isUnreadModule({ code }: Issue): boolean {
   return code === "nixos/missing-import" || code === "nixos/not-a-module" || code === "nixos/host-not-found";

@@ -11,6 +11,7 @@ import {
   tellNetworks,
   tellOwners,
 } from "#model/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
 import { renderLine } from "#plan/steps/index.js";
 import {
@@ -109,7 +110,20 @@ function carryChange(
   const told = fleet === null ? snapshot : tellOwners(snapshot, fleet.clusters, servicesOf(fleet));
   const withPods = notePodMtus(snapshot, collected.snapshot, told);
   const start = { ...joined, snapshot: withPods, assumptions, liveStart: directory };
-  return ok({ before: start, after: { ...changed, issues } });
+  return ok({ before: start, after: warnOfUnread({ ...changed, issues }, start) });
+}
+
+/** The proof starts from the live state, but the changed host is rebuilt from all its modules. */
+function warnOfUnread(after: Network, { issues, configurations }: Network): Network {
+  const unsettled = new Set(issues.filter(({ unread }) => unread !== undefined));
+  const hosts = [...configurations].filter(
+    ([id, own]) =>
+      own.issues.some((issue) => unsettled.has(issue)) &&
+      !isSameValue(own.steps, after.configurations.get(id)?.steps),
+  );
+  if (hosts.length === 0) return after;
+  const caveat = `Some modules of ${fewQuoted(hosts.map(([id]) => id))} were not read, and the snapshot differs from the rest. If they set the network, they may override this change. Install \`nix\` to find out.`;
+  return { ...after, caveats: [...(after.caveats ?? []), caveat] };
 }
 
 type BootedFiles = Omit<SeededNetwork, "issues">;

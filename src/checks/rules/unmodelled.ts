@@ -1,5 +1,6 @@
-import { formatSource, type HostId, type Issue } from "#model/index.js";
+import { addTo, formatSource, type HostId, type Issue } from "#model/index.js";
 import { FAMILIES } from "#model/ip/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import { hostOf } from "../facts/refusals.js";
 import { type CheckInput, defineRule, type Found, foundOfIssue } from "../findings/rule.js";
 
@@ -15,9 +16,11 @@ export const unmodelled = defineRule({
 
 function check(input: CheckInput): readonly Found[] {
   const found = new Map<string, Found>();
+  const users = new Map<string, HostId[]>();
   const add = (issue: Issue, host: HostId | null): void => {
     const place = issue.source === null ? "" : formatSource(issue.source);
-    const key = `${issue.code} ${place} ${issue.message}`;
+    const key = `${issue.code} ${issue.unread ?? place} ${issue.message}`;
+    if (issue.unread !== undefined && host !== null) addTo(users, key, host);
     if (!found.has(key) || (issue.source === null && host !== null))
       found.set(issue.source === null ? `${key} ${host ?? ""}` : key, {
         ...foundOfIssue(issue, "note", host),
@@ -30,7 +33,12 @@ function check(input: CheckInput): readonly Found[] {
   for (const issue of input.issues) {
     if (issue.severity === "unmodelled" && !isOfHost(input, issue)) add(issue, hostOf(input, issue));
   }
-  return [...found.values()];
+  return [...found].map(([key, each]) => {
+    const others = [...new Set(users.get(key))].filter((host) => host !== each.host);
+    return others.length === 0
+      ? each
+      : { ...each, message: `${each.message} This also affects ${fewQuoted(others)}.` };
+  });
 }
 
 function isOfHost(input: CheckInput, issue: Issue): boolean {

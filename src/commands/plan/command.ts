@@ -217,7 +217,12 @@ async function printNoPlan(
     configurations: after.configurations,
     ...(outcome.kind === "refused" && { labels: outcome.labels, reloaded: outcome.reloaded }),
   };
-  const text = renderNoPlanText(none, style, { ...details, change, added: checked.newFindings });
+  const text = renderNoPlanText(none, style, {
+    ...details,
+    change,
+    network: after,
+    added: checked.newFindings,
+  });
   const next = guide === null ? `\n${wrap(`Next: ${adviseOnNoPlan(none, options)}`, style, 6)}\n` : "";
   await context.print([text, repeatVerdict(text, context), next]);
   seeEntries([topicOfNoPlan(none)], options, context);

@@ -23,6 +23,7 @@ import {
   type Zone,
 } from "#model/index.js";
 import { type Family, IPV4, IPV6, parseIp, parseMac } from "#model/ip/index.js";
+import { quoted } from "#model/text/index.js";
 import { parseClusterNetworks } from "./cluster-networks.js";
 import { findContradictions } from "./contradictions.js";
 import { convertDevice, inOrder } from "./convert-device.js";
@@ -62,7 +63,8 @@ export function convertFleet(
       const placeOf = (path: readonly PathStep[]): Source => sourceAt(tree, ["invariants", index, ...path]);
       return convertInvariant(invariant, known, placeOf, issues) ?? [];
     }),
-    assumptions: document.assumptions ?? [],
+    assumptions: [...(document.assumptions ?? []), ...assumeHarmless(document)],
+    ...(document.noNetworkSettings && { noNetworkSettings: document.noNetworkSettings }),
   };
   issues.push(
     ...sysctlIssues(document, tree),
@@ -202,6 +204,12 @@ function sysctlIssues(document: FleetDocument, tree: YamlTree): readonly Issue[]
   );
 }
 
+function assumeHarmless({ noNetworkSettings: names = [] }: FleetDocument): readonly string[] {
+  return names.length === 0
+    ? []
+    : [`What was not read of ${quoted(names, names.length)} has no network settings.`];
+}
+
 /** The hosts, with the fleet's facts about each host attached to its files. */
 function withHostFacts(
   hosts: readonly FleetHost[],
@@ -234,6 +242,7 @@ function withHostFacts(
       ...(host.configuration.length > 1
         ? { entries: host.configuration.map(({ dialect, path }) => ({ dialect, path })) }
         : {}),
+      ...(document.noNetworkSettings && { noNetworkSettings: document.noNetworkSettings }),
     };
     return { ...host, configuration: host.configuration.map((file) => ({ ...file, host: facts })) };
   });

@@ -56,6 +56,7 @@ export const EXAMPLES = {
   vip: "10.0.0.100",
   zones: "{ nodes: { prefix: 10.0.0.0/24, roles: [node] } }",
   invariants: "[{ flow: { from: n1, to: any }, expect: delivered, why: backups }]",
+  noNetworkSettings: "[dashboard, modules/backup.nix]",
   assumptions: "[The switch has no port security.]",
 } as const;
 

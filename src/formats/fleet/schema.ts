@@ -184,6 +184,12 @@ export const fleetSchema = z
       .array(z.string().min(1))
       .optional()
       .describe("Facts that no config file contains. Shown with each plan."),
+    noNetworkSettings: z
+      .array(z.string().min(1))
+      .optional()
+      .describe(
+        "Nix inputs, modules or directories (ending in /) whose unread parts do not change the network.",
+      ),
   })
   .meta({
     title: "Pointsman fleet file",

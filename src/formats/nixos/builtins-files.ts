@@ -5,6 +5,7 @@ import { folderOf, resolvePath } from "./paths.js";
 import type { Session } from "./session.js";
 import { valueAt } from "./set-parts.js";
 import { pathOf } from "./text.js";
+import { moduleAt } from "./unread-modules.js";
 import { attributes, boolean, entryOf, listOf, text, unknown, type Value } from "./value.js";
 
 /** The functions that access files: those in the file tree exist. Others are unknown, except that a flake has no more. */
@@ -90,6 +91,8 @@ function importFile(target: Value, session: Session): Value {
   const path = treePathOf(target);
   if (path !== null) return session.load(path);
   if (isSilent(target)) return SILENT_IMPORT;
+  const outside = moduleAt(target);
+  if (outside.kind === "unknown") return outside;
   return target.kind === "path"
     ? unknown(`\`${target.text}\` is not in the config directory`)
     : unknown("the imported value is not a path in the config directory");

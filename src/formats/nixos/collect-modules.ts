@@ -5,8 +5,11 @@ import { markOf } from "./lib-modules.js";
 import { say } from "./messages.js";
 import { importedFile, type OpenSession } from "./open-session.js";
 import { pathOf } from "./text.js";
+import { moduleAt, reportImport } from "./unread-modules.js";
 import {
   attributes,
+  attributesOf,
+  boolean,
   describe,
   type Entry,
   entryOf,
@@ -88,14 +91,9 @@ function readModule(entry: Entry, collection: Collection): NixModule | null {
   const called = callModule(value, collection);
   if (isSilent(called)) return null;
   if (called.kind === "attributes") return splitModule(called, source, collection);
-  if (called.kind !== "unknown") issues.push(say.notAModule(source, describe(called)));
-  else if (called.isReported !== true)
-    issues.push(
-      say.missingImport(
-        source,
-        target === null ? `here: ${called.reason}` : `\`${target}\`: ${called.reason}`,
-      ),
-    );
+  const unread = moduleAt(called);
+  if (unread.kind !== "unknown") issues.push(say.notAModule(source, describe(called)));
+  else if (unread.isReported !== true) issues.push(reportImport(source, unread, target));
   return null;
 }
 
@@ -118,13 +116,14 @@ function callModule(value: Value, collection: Collection): Value {
 
 function argumentsFor(callee: FunctionValue, { given }: Collection): Entry {
   const { lib } = given;
-  const pkgs = attributes([["lib", lib]], (name) =>
-    unknown(`\`pkgs.${name}\` cannot be evaluated without nix`),
-  );
+  const pkgs = packageSet("pkgs", [
+    ["lib", lib],
+    ["stdenv", STDENV],
+  ]);
   const entries = new Map<string, Entry>([
     ["config", given.config],
     ["lib", lib],
-    ["pkgs", entryOf(pkgs)],
+    ["pkgs", pkgs],
     ["modulesPath", entryOf(text(MODULES_PATH))],
     ["specialArgs", entryOf(attributes(given.special, outsideArgument))],
   ]);
@@ -140,6 +139,19 @@ function argumentsFor(callee: FunctionValue, { given }: Collection): Entry {
   }
   return entryOf(attributes(entries, outsideArgument));
 }
+
+function packageSet(name: string, entries: Iterable<readonly [string, Entry]>): Entry {
+  return entryOf(
+    attributes(entries, (part) => unknown(`\`${name}.${part}\` cannot be evaluated without nix`)),
+  );
+}
+
+/** Modules that are shared with macOS ask which system they are on. */
+const LINUX = attributesOf({ isLinux: boolean(true), isDarwin: boolean(false) }).entries;
+const STDENV = packageSet("pkgs.stdenv", [
+  ...LINUX,
+  ["hostPlatform", packageSet("pkgs.stdenv.hostPlatform", LINUX)],
+]);
 
 function splitModule(
   value: Extract<Value, { kind: "attributes" }>,
@@ -170,7 +182,7 @@ function queueImports(imports: Entry | undefined, { open, queue }: Collection): 
   const value = forced(imports);
   const source = imports.source ?? startOf("");
   const why = value.kind === "list" ? value.rest : value.kind === "unknown" ? value : null;
-  if (why !== null) open.session.issues.push(say.missingImport(source, `list: ${why.reason}`));
+  if (why !== null) open.session.issues.push(reportImport(source, why));
   if (value.kind === "list") queue.push(...value.items);
 }
 

@@ -6,6 +6,7 @@ import type { NixosUnits } from "./convert-networkd.js";
 import { child, children, type NixFact, readBoolean, readText, report, withoutReports } from "./fact.js";
 import { addressesOf, interfacesOf, portsOf, textsOf } from "./interface-facts.js";
 import { say } from "./messages.js";
+import { isDeclaredHarmless } from "./unread-modules.js";
 
 /** How a client applies a lease on a link; null if it ignores the link. */
 type Client = (link: string) => ClientLease | null;
@@ -50,7 +51,9 @@ export function addDefaultDhcp(
   host: HostFacts | undefined,
   units: NixosUnits,
 ): void {
-  const isPartlyRead = whole.reader.session.issues.some(isUnreadModule);
+  const isPartlyRead = whole.reader.session.issues.some(
+    (issue) => isUnreadModule(issue) && !isDeclaredHarmless(issue, host),
+  );
   const networking = child(whole, "networking");
   const manager = child(networking, "networkmanager", "enable");
   const isManaged = readBoolean(manager) === true;

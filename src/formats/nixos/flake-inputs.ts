@@ -92,6 +92,7 @@ function inputOf(name: string, url: string | null, reading: FlakeReading): Value
     ...unknown(`the input \`${name}\` cannot be read without nix`),
     // A repository or directory that is itself called `hardware` is the user's own.
     origin: ["inputs", url !== null && isAlias(project) ? url : project],
+    input: name,
   };
   const withLibrary = (lib: Value): Value =>
     attributes([["lib", entryOf(lib)]], (part) => unknownBelow(input, [part]));

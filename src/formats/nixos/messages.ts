@@ -12,6 +12,9 @@ const UNSEEN: ReadonlyMap<string, string> = new Map([
   ["\u200b", "a zero-width space (U+200B), which nix does not treat as whitespace"],
 ]);
 
+const WITH_NIX =
+  "Install `nix` to evaluate the whole system, or read the live state with `pointsman collect`.";
+
 /** The messages about NixOS modules. */
 export const say = {
   // Files that the parser could not read.
@@ -42,7 +45,12 @@ export const say = {
   /** An entry of `imports` whose module could not be read. */
   missingImport: unmodelled("missing-import", (what: string) => ({
     message: `Cannot read the import ${what}.`,
-    hint: "Its settings are unknown. If it configures the network, add its file to the config directory.",
+    hint: WITH_NIX,
+  })),
+  /** Modules of a flake input, or of another project. */
+  unreadInput: unmodelled("missing-import", (name: string) => ({
+    message: `Cannot read the imports from \`${name}\`.`,
+    hint: WITH_NIX,
   })),
   /** A module, or a part of one, that is not an attribute set. */
   notAModule: unmodelled("not-a-module", (found: string) => ({
@@ -58,7 +66,7 @@ export const say = {
   unknown: unmodelled("unknown-value", (option: string, reason: string) => ({
     about: [option],
     message: `Cannot determine \`${option}\` from the files: ${reason}.`,
-    hint: "Set the value directly in the module, or evaluate the full configuration with `nix`.",
+    hint: WITH_NIX,
   })),
   /** A value of the wrong type for its option. */
   wrongType: error("wrong-type", (option: string, expected: string, found: string) => ({
@@ -130,7 +138,7 @@ export const say = {
   /** A flake or hive in which the modules of the host are not found. */
   noHost: unmodelled("host-not-found", (what: string, host: string | null, found: string) => ({
     message: `Expected ${host === null ? "one system" : `the system \`${host}\``} in this ${what}, found ${found}.`,
-    hint: "Its configuration was not read. In the fleet file, name the host after its system, or list its module directly.",
+    hint: `Name the host after its system in the fleet file, or list its modules there. If the name is right: ${WITH_NIX}`,
   })),
   /** A system that `nix-instantiate` failed to evaluate; an error if NixOS rejects a network option. */
   systemFailed: (

@@ -1,5 +1,6 @@
 import type { BinaryOperator, Expression } from "./ast.js";
 import { compareValues, equalValues, isNumber } from "./compare.js";
+import { resolvePath } from "./paths.js";
 import { type EvaluationBudget, LARGEST_VALUE, type NixScope, spend } from "./session.js";
 import { coerceToText, concatenate } from "./text.js";
 import { updatedEntries } from "./updated-entries.js";
@@ -96,13 +97,20 @@ export function order(operator: "<" | "<=" | ">" | ">=", compared: number | Unkn
 
 /** `left ++ right`: the known items of both; an unknown side becomes the list's unknown rest. */
 export function concatenateLists(left: Value, right: Value, budget: EvaluationBudget): Value {
-  if (left.kind === "unknown" && right.kind === "unknown") return left;
+  if (left.kind === "unknown" && right.kind === "unknown") return both(left, right) ?? left;
   const first = asList(left);
   const second = asList(right);
   if (first === null || second === null) return unknown("it concatenates a list with a non-list value");
   const length = first.items.length + second.items.length;
   if (length > LARGEST_VALUE) return unknown("a list is too long");
-  return spend(budget, length >>> 3) ?? list([...first.items, ...second.items], first.rest ?? second.rest);
+  return (
+    spend(budget, length >>> 3) ?? list([...first.items, ...second.items], both(first.rest, second.rest))
+  );
+}
+
+/** Two unknown parts are reported as one, which then no longer comes from a single input. */
+function both(first: UnknownValue | null, second: UnknownValue | null): UnknownValue | null {
+  return first === null || second === null ? (first ?? second) : unknown(first.reason, first.source);
 }
 
 function asList(value: Value): ListValue | null {
@@ -148,12 +156,13 @@ function addToPath(path: string, right: Value): Value {
   if (right.kind === "path") return { kind: "path", text: path + right.text };
   if (right.kind !== "string")
     return right.kind === "unknown" ? right : unknown("it appends a non-string value to a path");
-  return right.holes[0]?.unknown ?? { kind: "path", text: (path + right.text).replaceAll(/\/{2,}/g, "/") };
+  const joined = (path + right.text).replaceAll(/\/{2,}/g, "/");
+  return right.holes[0]?.unknown ?? { kind: "path", text: resolvePath(".", joined) ?? joined };
 }
 
 /** `left // right`: attributes that the unknown side may set are unknown in the result; the rest are kept. */
 export function updateAttributes(left: Value, right: Value): Value {
-  if (left.kind === "unknown" && right.kind === "unknown") return left;
+  if (left.kind === "unknown" && right.kind === "unknown") return both(left, right) ?? left;
   const first = asAttributes(left);
   const second = asAttributes(right);
   if (first === null || second === null) return unknown("an operand of `//` is not an attribute set");

@@ -371,7 +371,7 @@ describe("readNixos with modules and imports", () => {
       message:
         "Cannot determine `networking.defaultGateway` from the files: the text after `10.0....` is unknown (`config.my` is not defined in the files read).",
       source: { file: "m.nix", line: 1, column: 20 },
-      hint: "Set the value directly in the module, or evaluate the full configuration with `nix`.",
+      hint: "Install `nix` to evaluate the whole system, or read the live state with `pointsman collect`.",
     });
   });
 });

@@ -10,6 +10,7 @@ import { type MergedConfiguration, mergeModules } from "./module-system.js";
 import { entryFile, type OpenSession, openSession } from "./open-session.js";
 import { type AllModules, buildOptionScope, type OptionScope } from "./option-scope.js";
 import { reportFacter, reportOtherWays } from "./other-ways.js";
+import { isDeclaredHarmless, ofItsFile } from "./unread-modules.js";
 import { attributesOf, entryOf, list, type Value } from "./value.js";
 
 /** Option sets whose unknown definitions are reported, because the reader inspects them. */
@@ -127,7 +128,7 @@ export function convertMerged(
   const { texts, tree } = open;
   const configuration = convertConfiguration(root, { texts, host: tree.host, whole: wholeOf(root, tree) });
   if (open.session.budget.isSpent) issues.push(say.budget(source));
-  return configuration;
+  return { ...configuration, issues: issues.filter((issue) => !isDeclaredHarmless(issue, tree.host)) };
 }
 
 /**
@@ -150,7 +151,8 @@ const OF_NO_LINKS: readonly string[] = ["k3s", "proxmox", "dnsmasq"];
 function reportUnknown(root: NixFact, merged: MergedConfiguration): void {
   for (const path of LOOKED_AT) {
     for (const { reason, source } of merged.unknownAt(path)) {
-      report(root, say.unknown(source ?? root.source, path.length === 0 ? "config" : path.join("."), reason));
+      const issue = say.unknown(source ?? root.source, path.join(".") || "config", reason);
+      report(root, path.length === 0 ? ofItsFile(issue) : issue);
     }
   }
   for (const path of OF_RULES) {

@@ -59,6 +59,8 @@ export interface UnknownValue {
   readonly isReported?: true;
   /** For an external value: the name of the argument or input, and the attributes selected from it. */
   readonly origin?: readonly string[];
+  /** The name that the flake gives that input. */
+  readonly input?: string;
   /** For the store path of a file or directory in the file tree: its path in that tree. */
   readonly treePath?: string;
 }
@@ -126,11 +128,13 @@ export function misused(type: string): UnknownValue {
 
 /** An attribute of an unknown value: unknown for the same reason, and of the same origin. */
 export function unknownBelow(
-  { reason, source, origin, isReported }: UnknownValue,
+  { reason, source, origin, input, isReported, treePath }: UnknownValue,
   names: readonly string[],
 ): UnknownValue {
   return {
     ...unknown(reason, source),
+    ...(input !== undefined && { input }),
+    ...(treePath !== undefined && names.length === 0 && { treePath }),
     ...(isReported && { isReported }),
     ...(origin === undefined ? {} : { origin: [...origin, ...names].slice(-LONGEST_ORIGIN) }),
   };

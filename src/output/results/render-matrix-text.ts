@@ -5,6 +5,7 @@ import { wrap } from "./layout.js";
 import { addFailure, describeFailures, type MatrixFailures } from "./matrix-failures.js";
 import type { FlowDestination, MatrixFlows } from "./render-flow-json.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
+import { describeUnread, type VerdictBasis } from "./unread-text.js";
 import { paintVerdict, VERDICT_TEXT } from "./verdict-text.js";
 
 /** The most columns that are still readable. Beyond that, each host gets a line of text. */
@@ -13,12 +14,17 @@ const MAX_NAMED = 5;
 const VERDICTS: readonly Verdict[] = ["delivered", "lost-reply", "lost", "loop", "unknown"];
 
 /** The totals, the failures by cause, then a grid with its legend. A large matrix has a line for each host instead of a grid. */
-export function* renderMatrixText(result: MatrixFlows, style: TextStyle = PLAIN): Generator<string, void> {
+export function* renderMatrixText(
+  result: MatrixFlows & { readonly network?: VerdictBasis },
+  style: TextStyle = PLAIN,
+): Generator<string, void> {
   const isGrid = result.targets.length <= MAX_COLUMNS;
   const tally = newTally();
   const rows: string[] = [];
+  let hasUnknown = false;
   for (const row of rowsOf(result)) {
     for (const flow of row.flows) count(tally, flow);
+    hasUnknown ||= row.flows.some(({ verdict }) => verdict === "unknown");
     rows.push(isGrid ? renderGridRow(row, result, style) : wrap(renderSummaryRow(row), style));
   }
   const blocks = [
@@ -29,6 +35,7 @@ export function* renderMatrixText(result: MatrixFlows, style: TextStyle = PLAIN)
     renderFiltered(tally),
   ];
   for (const block of blocks) if (block !== "") yield `${wrap(block, style)}\n\n`;
+  for (const block of describeUnread(result.network, hasUnknown, style)) yield `${block}\n\n`;
   if (isGrid) yield renderHeader(result);
   yield* rows;
   if (isGrid) yield `\n${renderLegend(style)}`;

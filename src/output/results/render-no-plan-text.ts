@@ -14,8 +14,10 @@ import { listDetails, type PlanDetails } from "./render-plan-text.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 import { describeHelped } from "./temporary-setting-text.js";
 import { listUnmodelledLines } from "./unaccounted-text.js";
+import { describeUnread, type VerdictBasis } from "./unread-text.js";
 
 interface RefusalDetails extends PlanDetails {
+  readonly network?: VerdictBasis;
   readonly change?: RefusedChange;
   /** All findings that the change introduces. */
   readonly added?: readonly Finding[];
@@ -38,6 +40,7 @@ export function renderNoPlanText(
     wrap(`${style.red(RESULT[none.result])} ${none.why}`, style),
     ...listUnmodelledLines(none, style),
     ...listCauses(none, style, details),
+    ...describeUnread(details.network, none.result === "unknown", style),
     ...countedList(
       hasUnknownFlows(none) ? BESIDE_FLOWS : "Changes that cannot be checked",
       caveats(false),

@@ -40,6 +40,7 @@ export function renderPlanText(plan: PlanView, style: TextStyle = PLAIN, details
   const proved = { ...plan, files: [...provedFilesOf(plan)] };
   const blocks = [
     wrap(renderPlanVerdict(plan, style), style),
+    ...countedList("Assumptions", isVerbose ? [] : (plan.fleetAssumptions ?? []), style),
     plan.phases.length > 0
       ? renderPlanChanges(
           listPlanChanges(plan, isVerbose ? Number.POSITIVE_INFINITY : undefined),
@@ -59,7 +60,7 @@ export function renderPlanText(plan: PlanView, style: TextStyle = PLAIN, details
     ...renderDiffs(proved, details, style),
     renderGuardedText(plan, style, isVerbose),
     ...listUnreadFiles(plan, style),
-    ...countedList("Assumptions", isVerbose ? plan.assumptions : (plan.fleetAssumptions ?? []), style),
+    ...countedList("Assumptions", isVerbose ? plan.assumptions : [], style),
     renderFooter(proved, style, isVerbose),
   ];
   return `${blocks.filter(Boolean).join("\n\n")}\n`;

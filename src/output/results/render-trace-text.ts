@@ -9,6 +9,7 @@ import {
 } from "#simulate/dataplane/index.js";
 import { bulletList, wrap } from "./layout.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
+import { describeUnread, type VerdictBasis } from "./unread-text.js";
 import { describeFilters, describeLoop, findFailingHop, paintVerdict, VERDICT_TEXT } from "./verdict-text.js";
 
 /** One flow for display. */
@@ -22,6 +23,7 @@ export interface TraceResult {
   readonly owners?: readonly HostId[];
   /** The address by which the user named the sending host. */
   readonly senderAddress?: string;
+  readonly network?: VerdictBasis;
 }
 
 /** One flow, hop by hop: the request, the reply, and what else the kernel may do. */
@@ -41,6 +43,7 @@ export function renderTraceText(result: TraceResult, style: TextStyle = PLAIN): 
       ].join("\n"),
       style,
     ),
+    ...describeUnread(result.network, flow.verdict === "unknown", style),
     renderLeg("Request", flow.path, request, style),
     ...(reply.length > 0 ? [renderLeg("Reply", flow.back, reply, style)] : []),
     ...(third.length > 0 ? [renderLeg("Then", null, third, style)] : []),

@@ -1,8 +1,10 @@
 import type { Issue, Snapshot, Source } from "#model/index.js";
 import { fillUnread, joinState } from "#simulate/live/index.js";
+import { assume, assumeOf } from "./assumptions.js";
 import { deriveSeeded } from "./derive-seeded.js";
 import type { Network } from "./network.js";
 import { sharePodRoutes } from "./pod-routes.js";
+import { findSettledHosts } from "./unread-modules.js";
 
 /** Joins collected state with the fleet of these files. `state` is the resulting state, if the caller needs that instead. */
 export function joinLive(live: Network, files: Network, state: Snapshot = live.snapshot): Network {
@@ -12,14 +14,17 @@ export function joinLive(live: Network, files: Network, state: Snapshot = live.s
   const booted = deriveSeeded(read.snapshot, { configurations, fleet });
   const joined = fillUnread(read, fleet, booted.snapshot);
   const collected = sourcesOf(live);
+  const settled = findSettledHosts(read.snapshot, booted.snapshot);
+  const dropped = new Set(settled.flatMap(({ unmodelled }) => unmodelled.filter(({ unread }) => unread)));
+  const ofFiles = files.issues.filter((issue) => isOfFiles(issue) && !dropped.has(issue));
   return {
     ...files,
     snapshot: sharePodRoutes(joined.snapshot, booted.snapshot),
     ...(live.measurement === undefined ? {} : { measurement: live.measurement }),
     ...(live.directory === undefined ? {} : { directory: live.directory }),
     booted: booted.whole,
-    issues: [...live.issues, ...joined.issues, ...files.issues.filter(isOfFiles), ...booted.issues],
-    assumptions: fleet.assumptions,
+    issues: [...live.issues, ...joined.issues, ...ofFiles, ...booted.issues],
+    assumptions: [...fleet.assumptions, ...assumeOf(settled, assume.settledModules)],
     damage: [],
     placeOf: (source) =>
       collected.has(source) || COLLECTED_RULES.test(source.file)

@@ -26,6 +26,10 @@ export const say = {
     topic: "an-input-is-too-large",
     hint: "Use config files without the routes that the fleet does not need.",
   })),
+  declare: (subject: string, names: readonly string[]): string => {
+    const items = names.map((name) => (/^[a-z_/<][\w./<>+-]*$/i.test(name) ? name : JSON.stringify(name)));
+    return `If ${subject} no network settings, say so in the fleet file: \`noNetworkSettings: [${items.join(", ")}]\`. Otherwise install \`nix\`, or read the live state with \`pointsman collect\`.`;
+  },
   noAddress: (host: FleetHost): Issue => ({
     code: "fleet/no-address",
     severity: "warning",

@@ -29,6 +29,7 @@ import {
 import { joinK3sEntries } from "./k3s-entries.js";
 import { say } from "./messages.js";
 import { readMasked } from "./read-masked.js";
+import { withDeclarationHint } from "./unread-modules.js";
 
 /**
  * Reads every host's configuration files from a config directory. Fails if a file or directory that the fleet names is missing, because
@@ -54,7 +55,7 @@ export function readHosts(
           : configuration,
       );
     }
-    return ok(read);
+    return ok(withDeclarationHint(fleet, read));
   });
 }
 

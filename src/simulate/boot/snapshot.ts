@@ -15,7 +15,7 @@ import {
   type ImplicitDefaultOwner,
   type Issue,
   inFamily,
-  isUnreadModule,
+  isOwnDoubt,
   KNOWN_DISTRIBUTIONS,
   leasesOf,
   mapHosts,
@@ -70,7 +70,7 @@ export function deriveSnapshot(
   let hosts: ReadonlyMap<HostId, Host> = new Map(booted.map(({ host }) => [host.id, host]));
   const issues = booted.flatMap((each) => [...each.issues]);
   const devices = fleet.hosts.filter(({ device }) => device !== undefined && !device.isStatedByChange);
-  const partlyRead = [...hosts.values()].filter(({ unmodelled }) => unmodelled.some(isUnreadModule));
+  const partlyRead = [...hosts.values()].filter(({ unmodelled }) => unmodelled.some(isOwnDoubt));
   const assumptions = [
     ...fleet.assumptions,
     ...assumeOf(devices, assume.devices),

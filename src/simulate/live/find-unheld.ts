@@ -4,6 +4,7 @@ import {
   type Host,
   isOneWay,
   isUnread,
+  linkOf,
   MAIN_TABLE,
   routeText,
   type Snapshot,
@@ -11,7 +12,7 @@ import {
   withOwnedPart,
   withoutAutomatic,
 } from "#model/index.js";
-import { FAMILIES, formatIp, IPV4 } from "#model/ip/index.js";
+import { FAMILIES, type Family, formatIp, IPV4 } from "#model/ip/index.js";
 import type { Conflict } from "./carry-over.js";
 import { isSet } from "./drift.js";
 
@@ -23,16 +24,49 @@ export function findUnheld(live: Snapshot, booted: Snapshot): readonly Conflict[
   return [...live.hosts.values()].flatMap((host) => {
     const whole = booted.hosts.get(host.id);
     if (whole === undefined || isUnread(host)) return [];
-    const reasons = [
-      ...(whole.ipv6 && host.ipv6 ? FAMILIES : [IPV4]).flatMap((family) => {
-        const [held, stated] = [viewOf(host, family), viewOf(whole, family)];
-        const files = withoutAutomatic(withOwnedPart(stated, EMPTY_PART));
-        return [...unheldAddresses(held, files), ...unheldRoutes(withoutAutomatic(held), files, stated)];
-      }),
-      ...otherMtus(host, withOwnedPart(whole, EMPTY_PART)),
-    ];
+    const reasons = listUnheld(host, whole);
     return reasons.length === 0 ? [] : [{ host: host.id, reasons }];
   });
+}
+
+/** Whether a host has all that its files set, and no other rule, MTU, address or route of its own on the interfaces that they know. */
+export function matchesFiles(host: Host, whole: Host): boolean {
+  const own = withOwnedPart(whole, EMPTY_PART);
+  const links = new Set(own.links.map(({ name }) => name));
+  const hasMore = (family: Family): boolean => {
+    const held = withoutAutomatic(withOwnedPart(viewOf(host, family), EMPTY_PART));
+    const stated = viewOf(whole, family);
+    const addresses = new Set(stated.addresses.map(addressText));
+    return (
+      held.rules.length > stated.rules.length ||
+      held.addresses.some(
+        (one) => one.scope === "global" && links.has(one.link) && !addresses.has(addressText(one)),
+      ) ||
+      held.routes.some(
+        (route) =>
+          isSet(route) &&
+          (route.link === null || links.has(route.link)) &&
+          !stated.routes.some((one) => isOneWay(one, route)),
+      )
+    );
+  };
+  return (
+    whole.addresses.every(({ link, source }) => source === null || linkOf(host, link) !== null) &&
+    own.links.every(({ name, mtu }) => name === "lo" || (linkOf(host, name)?.mtu ?? mtu) === mtu) &&
+    listUnheld(host, whole).length === 0 &&
+    !(host.ipv6 ? FAMILIES : [IPV4]).some(hasMore)
+  );
+}
+
+function listUnheld(host: Host, whole: Host): readonly string[] {
+  return [
+    ...(whole.ipv6 && host.ipv6 ? FAMILIES : [IPV4]).flatMap((family) => {
+      const [held, stated] = [viewOf(host, family), viewOf(whole, family)];
+      const files = withoutAutomatic(withOwnedPart(stated, EMPTY_PART));
+      return [...unheldAddresses(held, files), ...unheldRoutes(withoutAutomatic(held), files, stated)];
+    }),
+    ...otherMtus(host, withOwnedPart(whole, EMPTY_PART)),
+  ];
 }
 
 function unheldAddresses(host: Host, files: Host): readonly string[] {

@@ -13,7 +13,7 @@ export { carrySysctls } from "./carry-sysctls.js";
 export { type ClaimedState, claimStated } from "./claim-stated.js";
 export { isSet } from "./drift.js";
 export { fillUnread } from "./fill-unread.js";
-export { findUnheld } from "./find-unheld.js";
+export { findUnheld, matchesFiles } from "./find-unheld.js";
 export { type JoinedState, joinState } from "./join-state.js";
 export { hasLeaseSteps, seedConfigurations, withLeaseSteps } from "./seed-configuration.js";
 export { seedFleet } from "./seed-fleet.js";

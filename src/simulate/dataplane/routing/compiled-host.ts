@@ -4,7 +4,7 @@ import {
   familyOfHost,
   type Host,
   type HostId,
-  isUnreadModule,
+  isOwnDoubt,
   isVrf,
   type Lease,
   type LinkName,
@@ -171,13 +171,13 @@ class LazyHost implements CompiledHost {
   }
 
   get isPartlyRead(): boolean {
-    return this.host.unmodelled.some(isUnreadModule);
+    return this.host.unmodelled.some(isOwnDoubt);
   }
 
   get hasUnknownSysctls(): boolean {
     const { sysctls, unmodelled } = this.host;
     return (
-      sysctls.size === 0 && unmodelled.some((issue) => issue.concerns === undefined && !isUnreadModule(issue))
+      sysctls.size === 0 && unmodelled.some((issue) => issue.concerns === undefined && !isOwnDoubt(issue))
     );
   }
 

@@ -1,0 +1,150 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { check, planChange } from "#commands/index.js";
+import { renderSnapshot } from "#formats/iproute2/index.js";
+import { writeFiles } from "./cli/snapshot-files.js";
+import { planChangeFile } from "./plan-change-file.js";
+import { checkFiles, withFiles } from "./plan-files.js";
+import { evaluate, type Files, open } from "./rule-files/fleets.js";
+import { need } from "./saved-fleet.js";
+
+/** Hosts `a` (10.0.0.1) and `b` (10.0.0.2), which both import a module with these options. */
+function site(options: string, declaration = ""): Files {
+  return {
+    "pointsman.yaml": `version: 1
+name: t
+hosts:
+  a: { os: nixos, configuration: [{ nixos: flake.nix }] }
+  b: { os: nixos, configuration: [{ nixos: flake.nix }] }
+  r: { role: router, device: { links: { lan: [10.0.0.8/24, 10.0.0.9/24] } } }
+segments:
+  lan: { ports: [{ host: a, link: eth0 }, { host: b, link: eth0 }, { host: r, link: lan }] }
+${declaration}
+`,
+    "flake.nix": `{ inputs.board.url = "github:user/dashboard"; outputs = inputs@{ nixpkgs, wiki, ... }: let
+      host = address: nixpkgs.lib.nixosSystem { specialArgs = { inherit inputs; }; modules = [ ./apps/all.nix {
+        networking.defaultGateway = "10.0.0.9";
+        networking.interfaces.eth0.ipv4.addresses = [{ inherit address; prefixLength = 24; }];
+      } ]; };
+      in { nixosConfigurations = { a = host "10.0.0.1"; b = host "10.0.0.2"; }; }; }`,
+    "apps/all.nix": `{ config, inputs, lib, pkgs, modulesPath, ... }: { ${options} }`,
+    "change.yaml": "version: 1\nchanges: [{ hosts: [a, b], gateway: 10.0.0.8 }]\n",
+  };
+}
+
+const verdictOf = (files: Files, flow = "a 10.0.0.2") => evaluate(files, { [flow]: "" })[flow];
+const notesOf = (files: Files) => checkFiles(files).findings.filter(({ rule }) => rule === "unmodelled");
+const BOARD = "imports = [ inputs.board.nixosModules.default ];";
+
+describe("`noNetworkSettings`", () => {
+  it.each([
+    [BOARD, "board"],
+    ["imports = [ inputs.wiki.nixosModule (inputs.board.nixosModules.app { }) ];", "board, wiki"],
+    ["imports = builtins.attrValues inputs.board.nixosModules;", "board"],
+    ['imports = [ (inputs.board + "/module.nix") ];', "board"],
+    ['imports = [ (import (inputs.board + "/module.nix")) ];', "board"],
+    ['imports = [ (pkgs.pins.mail + "/module.nix") ];', '".../module.nix"'],
+    [
+      "imports = [ ./private.nix /etc/site.nix <mail/nixos> ];",
+      "/etc/site.nix, <mail/nixos>, apps/private.nix",
+    ],
+    ['imports = [ (modulesPath + "/misc/ids.nix") ];', "nixpkgs/nixos/modules/misc/ids.nix"],
+    ["imports = inputs.board.lib.load ./.;", "apps/all.nix"],
+    ["config = lib.importTOML ./users.toml;", "apps/all.nix"],
+  ])("is printed for `%s`, and settles it", (options, names) => {
+    const line = `noNetworkSettings: [${names}]`;
+    expect(verdictOf(site(options))).toBe("unknown");
+    expect(notesOf(site(options))[0]?.wayOut).toContain(`\`${line}\``);
+    expect(verdictOf(site(options, line))).toBe("delivered");
+    expect(notesOf(site(options, line))).toEqual([]);
+  });
+
+  it.each([
+    "imports = [ inputs.board.nixosModules.default inputs.wiki.nixosModules.default ];",
+    "imports = lib.attrValues inputs.board.nixosModules ++ lib.attrValues inputs.wiki.nixosModules;",
+    "imports = lib.attrValues (inputs.board.nixosModules // inputs.wiki.nixosModules);",
+    "imports = lib.optional inputs.board.isRouter ./router.nix;",
+    "imports = inputs.board.lib.modules ./.;",
+    "networking.interfaces.eth0.ipv4.routes = inputs.board.routes;",
+  ])("of one input does not cover `%s`", (options) => {
+    expect(verdictOf(site(options, "noNetworkSettings: [board]"))).toBe("unknown");
+  });
+
+  it("takes a directory, whose readable settings still count", () => {
+    const options = `imports = lib.find ./.; networking.localCommands = "ip route add blackhole 10.0.0.2";`;
+    expect(verdictOf(site(options, "noNetworkSettings: [./apps/]"))).toBe("lost");
+  });
+
+  it("allows a plan, which states it", () => {
+    expect(planChangeFile(site(BOARD))).toMatchObject({ outcome: { kind: "unknown" } });
+    expect(planChangeFile(site(BOARD, "noNetworkSettings: [board]"))).toMatchObject({
+      file: { result: "proved", fleetAssumptions: [expect.stringContaining("`board`")] },
+    });
+  });
+});
+
+it("An unread input is reported once for all its modules and hosts, with the names declared so far", () => {
+  const options = "imports = [ inputs.board.nixosModules.one inputs.board.nixosModules.two ];";
+  expect(notesOf(site(options, "noNetworkSettings: [wiki]"))).toMatchObject([
+    { host: "a", message: expect.stringContaining("`b`"), wayOut: expect.stringContaining("[wiki, board]") },
+  ]);
+});
+
+describe("A snapshot of hosts with an unread module", () => {
+  it.each([
+    ["nothing", "", true],
+    ["a route", "ip route add 10.7.0.0/24 via 10.0.0.8", false],
+    ["a rule", "ip rule add from 10.0.0.0/24 table 7 priority 7", false],
+    ["an address", "ip addr add 10.7.0.1/24 dev eth0", false],
+    ["an MTU", "ip link set eth0 mtu 1400", false],
+  ])("that sets %s", (_, command, isSettled) => {
+    const { snapshot } = open(site(`networking.localCommands = "${command}";`)).network;
+    withFiles(site(BOARD), (folder) => {
+      const directory = join(folder, "state");
+      writeFiles(directory, Object.fromEntries(renderSnapshot(snapshot)));
+      const fleet = { kind: "fleet", file: join(folder, "pointsman.yaml"), nix: "never" } as const;
+      const from = { kind: "live", directory, fleet } as const;
+      const { findings, assumptions } = need(check(from));
+      expect(findings.filter(({ code }) => code === "nixos/missing-import")).toHaveLength(isSettled ? 0 : 1);
+      expect(assumptions.join().includes("the snapshot matches")).toBe(isSettled);
+      const { plan } = need(planChange({ from, change: join(folder, "change.yaml") }));
+      expect(plan?.outcome.kind).toBe("proved");
+      expect(plan?.caveats.some(({ message }) => message.includes("not read"))).toBe(!isSettled);
+    });
+  });
+});
+
+describe("An option of the repository", () => {
+  const ip = 'options.ip = mkOption { default = "10.0.0.8"; };';
+  const hosts = (module: string) =>
+    `options.my = mkOption { default.x = { }; type = types.attrsOf (types.submodule { ${ip} ${module} }); };`;
+
+  it.each([
+    [
+      'options.my.x.ip = mkOption { default = "10.0.0.8"; }; config.my = mkMerge [ { } (importTOML ./a) ];',
+      "unknown",
+    ],
+    [hosts(""), "lost"],
+    [hosts('config.ip = "10.0.0.7";'), "delivered"],
+    [hosts("imports = [ ./other.nix ];"), "unknown"],
+    [`${hosts("")} config.my.y.ip = "10.0.0.7";`, "delivered"],
+    [`${hosts("")} config.my = { y = mkIf false { }; };`, "delivered"],
+    [`${hosts("")} config.my = importTOML ./a;`, "unknown"],
+  ])("is merged as by NixOS, or unknown: %s", (options, verdict) => {
+    const routes =
+      'concatMapStrings (host: "ip route add blackhole " + host.ip + "\\n") (attrValues config.my)';
+    const files = site(`imports = with lib; [ { ${options} } { networking.localCommands = ${routes}; } ];`);
+    expect(verdictOf(files, "a 10.0.0.8")).toBe(verdict);
+  });
+});
+
+it.each([
+  'imports = [ (inputs.self.outPath + "/apps/all.nix") (./.. + "/apps/all.nix") ];',
+  "services.a.b = 1; services = { a.c = 2; };",
+  "networking.useDHCP = lib.mkIf pkgs.stdenv.hostPlatform.isLinux false;",
+  'services.tailscale = { enable = true; extraSetFlags = [ ("--hostname=" + config.networking.fqdn) ]; };',
+  'networking.wireguard.interfaces.wg0.ips = [ ("fd00::" + inputs.board.id) ];',
+  'systemd.network = { enable = true; netdevs.wg = { netdevConfig = { Name = "wg0"; Kind = "wireguard"; }; wireguardConfig.PrivateKeyFile = config.age.path; }; };',
+])("IPv4 stays known with `%s`", (options) => {
+  expect(verdictOf(site(options))).toBe("delivered");
+});
