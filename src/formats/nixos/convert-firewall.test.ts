@@ -1,10 +1,47 @@
 import { describe, expect, it } from "vitest";
-import { evaluate, follow, open, withCluster, withNixos } from "../../../test/rule-files/fleets.js";
+import {
+  evaluate,
+  type Files,
+  follow,
+  open,
+  withCluster,
+  withNixos,
+} from "../../../test/rule-files/fleets.js";
+import { readNixos } from "./index.js";
+
+const SYSTEM = 'system.stateVersion = "25.05";';
+const FORWARDED =
+  'networking.nat = { enable = true; externalInterface = "eth1"; forwardPorts = [ { sourcePort = 80; destination = "10.0.0.2:8080"; loopbackIPs = [ "10.9.0.1" ]; } ]; };';
 
 describe.each([false, true])("The firewall of NixOS with nftables.enable = %s", (isNftables) => {
   it.each([
-    ["is not there where no file speaks of it", "", { "a r tcp 80": "delivered" }],
+    ["is not there in a part of a system that does not mention it", "", { "a r tcp 80": "delivered" }],
     ["is not there when switched off", "networking.firewall.enable = false;", { "a r tcp 80": "delivered" }],
+    [
+      "is on in a whole system",
+      `${SYSTEM} services.openssh.enable = true;`,
+      { "a r": "delivered", "a r tcp 22": "delivered", "a r tcp 80": "lost", "a w tcp 80": "delivered" },
+    ],
+    [
+      "is off in a whole system that says so",
+      `${SYSTEM} networking.firewall.enable = false;`,
+      { "a r tcp 80": "delivered" },
+    ],
+    [
+      "replaces its ports by those of the interface `default`",
+      "networking.firewall = { allowedTCPPorts = [ 80 ]; interfaces.default.allowedTCPPorts = [ 81 ]; };",
+      { "a r tcp 80": "lost", "a r tcp 81": "delivered", "a r tcp 22": "lost" },
+    ],
+    [
+      "reflects a port for hosts that are not internal only with nftables",
+      `${SYSTEM} ${FORWARDED}`,
+      { "b 10.9.0.1 tcp 80": isNftables ? "delivered" : "lost" },
+    ],
+    [
+      "loads tables in a whole system only with nftables",
+      `${SYSTEM} networking.nftables.ruleset = "table inet t { chain in { type filter hook input priority 0; drop; }; }";`,
+      { "a r": isNftables ? "lost" : "delivered" },
+    ],
     [
       "has its defaults once a file speaks of it",
       "networking.firewall.allowedTCPPorts = [ 80 ];",
@@ -75,6 +112,66 @@ describe.each([false, true])("The firewall of NixOS with nftables.enable = %s", 
   });
 });
 
+describe("The firewall of a NixOS host", () => {
+  const listing = (entries: string, options: string, more: Files): Files => {
+    const files = withNixos(options);
+    return {
+      ...files,
+      ...more,
+      "pointsman.yaml": files["pointsman.yaml"]?.replace("{ nixos: r.nix }", entries) ?? "",
+    };
+  };
+
+  it("is on in a flake", () => {
+    const flake =
+      "{ outputs = { nixpkgs, ... }: { nixosConfigurations.r = nixpkgs.lib.nixosSystem { modules = [ ./r.nix ]; }; }; }";
+    const flows = { "a r": "delivered", "a r tcp 80": "lost" };
+    expect(evaluate(listing("{ nixos: flake.nix }", "", { "flake.nix": flake }), flows)).toEqual(flows);
+  });
+
+  it.each([
+    [SYSTEM, "networking.firewall.enable = false;", { "a r tcp 80": "delivered" }],
+    [SYSTEM, "services.openssh.enable = true;", { "a r tcp 22": "delivered", "a r tcp 80": "lost" }],
+    [
+      "networking.firewall.allowedTCPPorts = [ 80 ];",
+      "networking.firewall.allowedTCPPorts = [ 81 ];",
+      { "a r tcp 80": "delivered", "a r tcp 81": "delivered", "a r tcp 82": "lost" },
+    ],
+  ])("is one for all its entries: %s %s", (first, second, flows) => {
+    for (const entries of ["{ nixos: r.nix }, { nixos: s.nix }", "{ nixos: s.nix }, { nixos: r.nix }"])
+      expect(evaluate(listing(entries, first, { "s.nix": `{ ${second} }` }), flows)).toEqual(flows);
+  });
+
+  it("forwards with nftables only what a forwarded port has translated", () => {
+    const options = `${FORWARDED} networking.nftables.enable = true; networking.firewall.filterForward = true;`;
+    const flows = { "w 10.9.0.1 tcp 80": "delivered", "w a tcp 8080": "lost" };
+    expect(evaluate(withNixos(options), flows)).toEqual(flows);
+    const bound = options.replace("forwardPorts", 'externalIP = "10.9.0.1"; forwardPorts');
+    expect(follow(open(withNixos(bound)), "w b tcp 80").verdicts).toEqual(["lost"]);
+  });
+
+  const read = (options: string) =>
+    readNixos(
+      { read: () => `{ networking = { nftables.enable = true; ${options} }; }`, list: () => [] },
+      "r.nix",
+    );
+
+  it("forwards IPv6 from the inside of NAT for IPv4", () => {
+    const { rules } = read(
+      'firewall.filterForward = true; nat = { enable = true; internalInterfaces = [ "lan" ]; };',
+    );
+    expect(rules?.filter(({ isIpv6, text }) => isIpv6 && text.includes("lan"))).toMatchObject([
+      { name: "forward-allow", text: "-i lan -j ACCEPT" },
+    ]);
+  });
+
+  it("cannot have commands with nftables", () => {
+    expect(read('firewall.extraCommands = "iptables -F";').issues).toContainEqual(
+      expect.objectContaining({ code: "nixos/refused" }),
+    );
+  });
+});
+
 describe("Rules that a NixOS module writes out", () => {
   it.each([
     [
@@ -106,6 +203,11 @@ describe("Rules that a NixOS module writes out", () => {
       "a table",
       'nftables.tables.own = { family = "inet"; content = "set good { type ipv4_addr; elements = { 10.0.0.2 } }\\n chain in { type filter hook input priority 0; policy drop; ct state vmap { established : accept, new : jump more }; }\\n chain more { ip saddr @good accept; }"; };',
       { "a r": "delivered", "b r": "lost", "r b": "delivered" },
+    ],
+    [
+      "a flush of the firewall",
+      'firewall.enable = true; nftables = { enable = true; ruleset = "flush ruleset"; };',
+      { "a r tcp 1": "delivered" },
     ],
     ["a table that is cut off", 'nftables.ruleset = "table inet t { chain in {";', { "a r": "unknown" }],
   ])("are modelled: %s", (_, options, flows) => {

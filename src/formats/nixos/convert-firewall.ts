@@ -15,36 +15,55 @@ import {
 } from "#formats/netfilter/index.js";
 import type { Source } from "#model/index.js";
 import { type Family, IPV4 } from "#model/ip/index.js";
-import { child, children, type NixFact, readBoolean, readText, withoutReports } from "./fact.js";
-import { type RuleReading, scriptOf, withoutPackages, wordOf } from "./firewall-facts.js";
+import { child, children, type NixFact, optionOf, readBoolean, readText, withoutReports } from "./fact.js";
+import {
+  type FirewallOptions,
+  type RuleReading,
+  scriptOf,
+  withoutPackages,
+  wordOf,
+} from "./firewall-facts.js";
 import { convertNat, NFT_TABLE } from "./firewall-nat.js";
 import { type Allow, allowEach, allowOpenings } from "./firewall-openings.js";
 import { say } from "./messages.js";
+import { attributesOf } from "./value.js";
 
-/** The rules of `networking.firewall`, `.nat`, `.nftables` and `.localCommands`. The firewall's defaults apply once a file mentions it. */
-export function convertFirewall(whole: NixFact, texts: RuleReading["texts"]): RuleDraft {
-  return forBothFamilies((family) => convertFor(family, whole, texts));
+/**
+ * The rules of `networking.firewall`, `.nat`, `.nftables` and `.localCommands`. The firewall is on by default in a whole system, and in a
+ * part of one once a file mentions it.
+ */
+export function convertFirewall(options: FirewallOptions): RuleDraft {
+  return forBothFamilies((family) => convertFor(family, options));
 }
 
-function convertFor(family: Family, whole: NixFact, texts: RuleReading["texts"]): RuleDraft {
+function convertFor(family: Family, options: FirewallOptions): RuleDraft {
   const draft: RuleDraft = { rules: [], issues: [] };
-  if (child(whole, "networking")?.value.kind !== "attributes") return draft;
-  const root = withoutReports(whole);
-  const firewall = child(root, "networking", "firewall");
-  const hasNftables = readBoolean(child(root, "networking", "nftables", "enable")) === true;
-  const backend = readText(child(firewall, "backend")) ?? (hasNftables ? "nftables" : "iptables");
-  const reading = { draft, family, root, texts, isNftables: hasNftables };
-  const enable = child(firewall, "enable");
-  const spoken = enable ?? children(firewall)[0]?.[1];
-  if (firewall === null || spoken === undefined || readBoolean(enable) === false) convertNat(reading);
-  else if (backend === "iptables") convertIptables(reading, { ...firewall, source: spoken.source });
-  else if (backend === "nftables") convertNftables(reading, { ...firewall, source: spoken.source });
-  else draft.issues.push(say.filter(spoken.source, "networking.firewall.backend"));
+  const networking = child(options.root, "networking");
+  if (networking !== null && networking.value.kind !== "attributes") return draft;
+  const root = withoutReports(options.root);
+  const isNftables = readBoolean(child(root, "networking", "nftables", "enable")) === true;
+  const reading = { ...options, draft, family, root, isNftables };
+  const firewall = findFirewall(reading);
+  const backend = readText(child(firewall, "backend")) ?? (isNftables ? "nftables" : "iptables");
+  if (firewall === null) convertNat(reading);
+  else if (backend === "iptables") convertIptables(reading, firewall);
+  else if (backend === "nftables") convertNftables(reading, firewall);
+  else draft.issues.push(say.filter(firewall.source, "networking.firewall.backend"));
   convertTables(reading);
-  convertLocalCommands(reading, whole);
+  convertLocalCommands(reading, options.root);
   for (const issue of root.reader.issues)
     draft.issues.push({ ...issue, severity: "unmodelled", concerns: "packet-filter" });
   return draft;
+}
+
+/** The options of the firewall, located where it is switched on; null if it is off. */
+function findFirewall({ root, isSystem }: RuleReading): NixFact | null {
+  const firewall = child(root, "networking", "firewall");
+  const enable = child(firewall, "enable");
+  const spoken = enable ?? children(firewall)[0]?.[1];
+  if (firewall !== null && spoken !== undefined)
+    return readBoolean(enable) === false ? null : { ...firewall, source: spoken.source };
+  return isSystem ? { ...root, path: ["networking", "firewall"], value: attributesOf({}) } : null;
 }
 
 function allowing(chain: ChainWriter, target: string): Allow {
@@ -83,7 +102,9 @@ function convertNftables(reading: RuleReading, firewall: NixFact): void {
   const { source } = firewall;
   const chain = (name: string): ChainWriter => openChain(reading.draft, NFT_TABLE, name, source);
   testReversePath(reading, firewall);
+  refuseCommands(reading, child(firewall, "extraCommands"));
   allowTrusted(reading, allowing(chain("INPUT"), "-j ACCEPT"), firewall);
+  if (reading.family !== IPV4) chain("INPUT").add(source, "-p icmpv6 --icmpv6-type 129 -j ACCEPT");
   chain("INPUT").add(source, `${INVALID} -j DROP`, "-j input-allow", refusalOf(firewall));
   allowOpenings(reading, allowing(chain("input-allow"), "-j ACCEPT"), firewall);
   addExtra(reading, chain("input-allow"), child(firewall, "extraInputRules"));
@@ -105,6 +126,13 @@ function convertNftables(reading: RuleReading, firewall: NixFact): void {
     addExtra(reading, chain("forward-allow"), child(firewall, "extraForwardRules"));
   }
   convertNat(reading);
+}
+
+function refuseCommands({ draft }: RuleReading, commands: NixFact | null): void {
+  if (commands?.value.kind === "string" && commands.value.text.trim() !== "")
+    draft.issues.push(
+      say.refused(commands.source, `\`${optionOf(commands)}\` cannot be used with nftables.`),
+    );
 }
 
 function addExtra(reading: RuleReading, chain: ChainWriter, rules: NixFact | null): void {
@@ -137,10 +165,7 @@ function isTailscaleClient(root: NixFact): boolean {
 function convertTables(reading: RuleReading): void {
   const { draft, root, family } = reading;
   const nftables = child(root, "networking", "nftables");
-  if (readBoolean(child(nftables, "enable")) === false) return;
-  const [ruleset, file] = [child(nftables, "ruleset"), child(nftables, "rulesetFile")];
-  if (ruleset !== null) readOwnTables(draft, scriptOf(reading, ruleset));
-  if (file !== null) readRulesetFile(reading, file);
+  if (!(readBoolean(child(nftables, "enable")) ?? !reading.isSystem)) return;
   for (const [name, table] of children(child(nftables, "tables"))) {
     const content = child(table, "content");
     if (content === null || readBoolean(child(table, "enable")) === false) continue;
@@ -151,10 +176,15 @@ function convertTables(reading: RuleReading): void {
       family,
     });
   }
+  const [ruleset, file] = [child(nftables, "ruleset"), child(nftables, "rulesetFile")];
+  if (ruleset !== null) readOwnTables(draft, scriptOf(reading, ruleset));
+  if (file !== null) readRulesetFile(reading, file);
 }
 
 /** Rules written into the modules' own tables join their chains in an order that these files do not determine. */
 function readOwnTables(draft: RuleDraft, script: ReturnType<typeof scriptOf>): void {
+  // nftables.nix loads the ruleset after all tables, including those of the firewall and NAT.
+  if (/^[ \t]*flush ruleset[ \t]*(?:[;#]|$)/m.test(script.text)) draft.rules.length = 0;
   const shared = /table \w+ nixos-(?:fw|nat)\b/.exec(script.text)?.[0];
   if (shared === undefined) readNftTables(draft, script);
   else

@@ -8,18 +8,19 @@ import { convertScripted } from "./convert-scripted.js";
 import { convertSysctls } from "./convert-sysctls.js";
 import { convertUnmodelled } from "./convert-unmodelled.js";
 import { child, type NixFact, readBoolean, report } from "./fact.js";
+import type { FirewallOptions } from "./firewall-facts.js";
 
 /** The context for reading the options. */
 interface Setting {
-  /** The modules that were read, by path. */
-  readonly texts: ReadonlyMap<string, string>;
+  /** null if another entry of the host supplies its rules. */
+  readonly firewall: FirewallOptions | null;
   readonly host: HostFacts | undefined;
   /** The options from all of the host's files, if this read must supply the defaults; else null. */
   readonly whole: NixFact | null;
 }
 
 /** Turns the merged options of a host into the operations of its boot, in the order of the boot. */
-export function convertConfiguration(root: NixFact, { texts, host, whole }: Setting): HostConfiguration {
+export function convertConfiguration(root: NixFact, { firewall, host, whole }: Setting): HostConfiguration {
   const plan = emptyPlan();
   const { issues } = root.reader;
   const networking = child(root, "networking");
@@ -36,7 +37,8 @@ export function convertConfiguration(root: NixFact, { texts, host, whole }: Sett
   convertUnmodelled(plan, root);
   const { steps, dynamicLinks, ipv6Daemons, dhcpRanges } = plan;
   const k3s = convertK3s(root, issues, host);
-  const { rules: ofFirewall, issues: ofRules } = convertFirewall(root, texts);
+  const { rules: ofFirewall, issues: ofRules } =
+    firewall === null ? { rules: [], issues: [] } : convertFirewall(firewall);
   const rules = [...ofFirewall, ...(units.read.rules ?? [])];
   for (const issue of ofRules) report(root, issue);
   const { dhcpReservations = [], ipv6Switches = [] } = units.read;

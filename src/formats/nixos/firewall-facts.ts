@@ -3,14 +3,20 @@ import type { Source } from "#model/index.js";
 import type { Family } from "#model/ip/index.js";
 import { type NixFact, readText } from "./fact.js";
 
-/** The context for reading a host's rules. Unknown values under `root` are reported separately, and make only the firewall unknown. */
-export interface RuleReading {
-  readonly draft: RuleDraft;
-  readonly family: Family;
+/** The options that a host's rules come from. */
+export interface FirewallOptions {
   readonly root: NixFact;
-  readonly isNftables: boolean;
   /** The modules that were read, by path. */
   readonly texts: ReadonlyMap<string, string>;
+  /** Whether they are a whole system, in which an option that no file sets has its default. */
+  readonly isSystem: boolean;
+}
+
+/** The context for reading a host's rules. Unknown values under `root` are reported separately, and make only the firewall unknown. */
+export interface RuleReading extends FirewallOptions {
+  readonly draft: RuleDraft;
+  readonly family: Family;
+  readonly isNftables: boolean;
 }
 
 /** Reads a value whose gaps the caller writes into rules; returns the location of the first gap, or null. */

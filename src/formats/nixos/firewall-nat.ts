@@ -28,11 +28,12 @@ const OPTIONS = {
 interface Nat {
   readonly options: NixFact;
   readonly family: Family;
+  readonly isNftables: boolean;
   readonly add: (hook: keyof typeof CHAINS, source: Source, ...rules: readonly string[]) => void;
   readonly inside: readonly { readonly test: string; readonly source: Source }[];
 }
 
-/** `networking.nat`; nixos/modules/services/networking/nat-iptables.nix. */
+/** `networking.nat`; nixos/modules/services/networking/nat-{iptables,nftables}.nix. */
 export function convertNat(reading: RuleReading): void {
   const { draft, root, isNftables, family } = reading;
   const options = child(root, "networking", "nat");
@@ -45,26 +46,29 @@ export function convertNat(reading: RuleReading): void {
   const nat: Nat = {
     options,
     family,
+    isNftables,
     add: (hook, at, ...rules) => openChain(draft, "nat", CHAINS[hook], at).add(at, ...rules),
     inside: [...listed("internalInterfaces", "-i"), ...listed(OPTIONS[family.name].internal, "-s")],
   };
   const forward = isNftables
     ? openChain(draft, NFT_TABLE, "forward-allow", source)
     : openChain(draft, "filter", "nixos-filter-forward", source);
-  if (family === IPV4 || readBoolean(child(options, "enableIPv6")) === true)
-    addTranslations(reading, nat, forward, source);
+  const translates = family === IPV4 || readBoolean(child(options, "enableIPv6")) === true;
+  // The nftables firewall forwards from the inside in both families, with or without translation.
+  for (const { test, source: at } of translates || isNftables ? nat.inside : [])
+    forward.add(at, ...combine(test, testOf(options, "externalInterface", "-o"), "-j ACCEPT"));
+  if (translates) addTranslations(nat, forward, source);
   finish(reading, nat, source);
 }
 
-function addTranslations({ isNftables }: RuleReading, nat: Nat, forward: ChainWriter, source: Source): void {
-  const { options, family } = nat;
+function addTranslations(nat: Nat, forward: ChainWriter, source: Source): void {
+  const { options, family, isNftables } = nat;
   const out = testOf(options, "externalInterface", "-o");
   const hide = testOf(options, OPTIONS[family.name].external, "-j SNAT --to-source") || "-j MASQUERADE";
   for (const { test, source: at } of nat.inside) {
     const isMarked = test.startsWith("-i") && !isNftables;
-    if (isMarked) nat.add("PREROUTING", at, `${test} -j MARK --or-mark 1`);
-    nat.add("POSTROUTING", at, ...combine(isMarked ? "-m mark --mark 1/1" : test, out, hide));
-    forward.add(at, ...combine(test, out, "-j ACCEPT"));
+    if (isMarked) nat.add("PREROUTING", at, `${test} -j MARK --set-mark 1`);
+    nat.add("POSTROUTING", at, ...combine(isMarked ? "-m mark --mark 1" : test, out, hide));
   }
   forward.add(source, `${ESTABLISHED} -j ACCEPT`);
   for (const port of items(child(options, "forwardPorts")))
@@ -76,8 +80,8 @@ function testOf(options: NixFact, name: string, option: string): string {
   return fact === null ? "" : `${option} ${wordOf(fact)}`;
 }
 
-/** Returns the rules that allow the forwarded traffic. */
-function forwardPort({ options, add, inside, family }: Nat, port: NixFact): readonly string[] {
+/** Returns the rules that allow the forwarded traffic. The nftables firewall needs none: it accepts all DNAT. */
+function forwardPort({ options, add, inside, family, isNftables }: Nat, port: NixFact): readonly string[] {
   const destination = child(port, "destination");
   const text = readText(destination) ?? "";
   if (destination === null || text.split(":").length > 2 === (family === IPV4)) return [];
@@ -91,14 +95,23 @@ function forwardPort({ options, add, inside, family }: Nat, port: NixFact): read
     destination.source,
     ...combine(from, testOf(options, OPTIONS[family.name].external, "-d"), translate),
   );
-  const tests = inside.map(({ test }) => test);
-  for (const loop of items(child(port, "loopbackIPs"))) {
+  const tests = isNftables ? [""] : inside.map(({ test }) => test);
+  const arrived = `-d ${ruleWord(address)} ${protocol} --dport ${ruleWord(inner?.replace("-", ":") ?? "")}`;
+  const loops = items(child(port, "loopbackIPs"));
+  for (const loop of loops) {
     add("OUTPUT", loop.source, `-d ${wordOf(loop)} ${translate}`);
     add("PREROUTING", loop.source, ...combine(tests, `-d ${wordOf(loop)} ${translate}`));
-    const arrived = `-d ${ruleWord(address)} ${protocol} --dport ${ruleWord(inner ?? "")}`;
-    add("POSTROUTING", loop.source, ...combine(tests, arrived, `-j SNAT --to-source ${wordOf(loop)}`));
+    if (!isNftables)
+      add("POSTROUTING", loop.source, ...combine(tests, arrived, `-j SNAT --to-source ${wordOf(loop)}`));
   }
-  return combine(from, asked, "-j ACCEPT");
+  if (!isNftables)
+    return combine([`${from} ${asked}`, ...(loops.length > 0 ? combine(tests, arrived) : [])], "-j ACCEPT");
+  add(
+    "POSTROUTING",
+    destination.source,
+    `${testOf(options, "externalInterface", "! -i")} ${arrived} -j MASQUERADE`,
+  );
+  return [];
 }
 
 function finish(reading: RuleReading, { options, add }: Nat, source: Source): void {

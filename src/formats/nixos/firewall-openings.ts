@@ -23,10 +23,12 @@ export function allowEach(
 
 /** The ports and the ping that `networking.firewall` and the services let in. */
 export function allowOpenings(reading: RuleReading, allow: Allow, firewall: NixFact): void {
-  allowPorts(reading, allow, firewall, "");
+  // `interfaces.default` replaces the ports for all interfaces, including those of services; firewall.nix, `allInterfaces`.
+  const isReplaced = child(firewall, "interfaces", "default") !== null;
+  if (!isReplaced) allowPorts(reading, allow, firewall, "");
   for (const [name, own] of children(child(firewall, "interfaces")))
     allowPorts(reading, allow, own, name === "default" ? "" : `-i ${ruleWord(name.replace(/\*$/, "+"))}`);
-  allowSsh(reading, allow, firewall.source);
+  if (!isReplaced) allowSsh(reading, allow, firewall.source);
   allowServices(reading, allow);
   if (reading.family === IPV4) allowPing(reading, allow, firewall);
   else

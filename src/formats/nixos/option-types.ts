@@ -76,7 +76,10 @@ const INTERFACE = set({
   ...all("boolean", "useDHCP virtual proxyARP preferTempAddress"),
   tempAddress: TEMPORARY,
   virtualType: oneOf("tun", "tap"),
-  wakeOnLan: set({ enable: "boolean", policy: listOf("string") }),
+  wakeOnLan: set({
+    enable: "boolean",
+    policy: listOf(oneOf("phy", "unicast", "multicast", "broadcast", "arp", "magic", "secureon")),
+  }),
 });
 
 const OPENINGS: Options = {
@@ -95,7 +98,7 @@ const FIREWALL = group("newer", {
   backend: oneOf("iptables", "nftables", "firewalld"),
   checkReversePath: oneOf(true, false, "strict", "loose"),
   connectionTrackingModules: listOf("string"),
-  ...all("any", "package extraPackages"),
+  ...all("any", "package extraPackages allInterfaces"),
 });
 
 const NAT = group("newer", {

@@ -4,6 +4,7 @@ import { emptyConfiguration } from "#model/index.js";
 import { checkOptions } from "./check-options.js";
 import { convertConfiguration } from "./convert.js";
 import { keyOf, type NixFact, report, rootFact } from "./fact.js";
+import type { FirewallOptions } from "./firewall-facts.js";
 import { findHostModules } from "./host-modules.js";
 import { say } from "./messages.js";
 import { type MergedConfiguration, mergeModules } from "./module-system.js";
@@ -125,10 +126,24 @@ export function convertMerged(
   if (merged !== null) checkOptions(root, merged.declaredAt([]), open.scope);
   if (merged !== null) reportOtherWays(root);
   if (merged !== null) reportFacter(root);
-  const { texts, tree } = open;
-  const configuration = convertConfiguration(root, { texts, host: tree.host, whole: wholeOf(root, tree) });
+  const { tree } = open;
+  const firewall = firewallOf(root, open);
+  const configuration = convertConfiguration(root, { firewall, host: tree.host, whole: wholeOf(root, tree) });
   if (open.session.budget.isSpent) issues.push(say.budget(source));
   return { ...configuration, issues: issues.filter((issue) => !isDeclaredHarmless(issue, tree.host)) };
+}
+
+/** A host has one firewall, so the last of several modules supplies it for all. A flake or hive, which nix may evaluate, stays apart. */
+function firewallOf(root: NixFact, { texts, tree, scope }: ReadSession): FirewallOptions | null {
+  const files = filesOf(tree);
+  if (files.length < 2) return { root, texts, isSystem: scope().isSystem };
+  const all = new Map<string, string>();
+  const open = openSession(recordingTree(tree, all));
+  const { merged, isFlakeOrHive } = mergeFiles(files, open, tree);
+  if (isFlakeOrHive) return { root, texts, isSystem: false };
+  if (files.at(-1) !== root.source.file) return null;
+  const reader = { session: open.session, issues: [], told: new Set<string>() };
+  return { root: rootFact(merged.root, reader, root.source), texts: all, isSystem: scope().isSystem };
 }
 
 /**

@@ -74,7 +74,11 @@ export function listNixosStatements(tree: ConfigurationTree, path: string): read
       startOf(file),
     );
   const convert = (root: NixFact): HostConfiguration =>
-    convertConfiguration(root, { texts: open.texts, host: tree.host, whole: root });
+    convertConfiguration(root, {
+      firewall: { root, texts: open.texts, isSystem: false },
+      host: tree.host,
+      whole: root,
+    });
   const codeAt = buildCodeReader(open.texts);
   const { leaves, isWhole } = findLeaves(start());
   const statements = leaves.flatMap(({ fact, entry, scope, block }) =>

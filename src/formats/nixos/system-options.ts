@@ -65,7 +65,7 @@ plain {
       "enable" "internalInterfaces" "internalIPs" "externalInterface" "externalIP" "forwardPorts" "dmzHost" "extraCommands"
       "enableIPv6" "internalIPv6s" "externalIPv6"
     ] networking.nat;
-    firewall = if ! networking.firewall.enable or false then null else pick [
+    firewall = if ! networking.firewall.enable or false then { enable = false; } else pick [
       "enable" "backend" "allowedTCPPorts" "allowedTCPPortRanges" "allowedUDPPorts" "allowedUDPPortRanges" "interfaces"
       "trustedInterfaces" "allowPing" "checkReversePath" "rejectPackets" "filterForward"
     ] networking.firewall
