@@ -21,9 +21,13 @@ import {
 import { FLEET_FILE } from "#workspace/index.js";
 import { addMeasureOption, keepMeasurement } from "../verify/keep-measurement.js";
 import { initFleet } from "./init.js";
+import { initFromFiles, isFleetOfFiles } from "./init-from-files.js";
+import { renderInitJson } from "./render-init.js";
 
 interface InitOptions extends HostOptions {
   readonly measure?: true;
+  readonly files?: true;
+  readonly json?: true;
   readonly sudoers?: string;
   readonly guarded?: true;
   readonly hostProgram?: true;
@@ -36,10 +40,12 @@ export function registerInit(program: Command, context: CommandContext): void {
     .command("init")
     .summary("discover the hosts and write pointsman.yaml")
     .description(
-      "Logs in over SSH and discovers the rest of the cluster and its neighbours. Writes pointsman.yaml, hosts/ (copies of the network config files, without secrets), change.example.yaml and a snapshot. Changes nothing on hosts. If you run it again, it shows what changed and keeps your edits.",
+      "Without hosts, finds them in the config files below this directory, and contacts none. With a host, logs in over SSH and discovers the rest of the cluster and its neighbours. Writes pointsman.yaml, hosts/ (copies of the network config files, without secrets), change.example.yaml and a snapshot. Changes nothing on hosts. If you run it again, it shows what changed and keeps your edits.",
     )
-    .argument("[hosts...]", "[user@]host[:port] (default: the hosts in pointsman.yaml)");
+    .argument("[hosts...]", "[user@]host[:port] (default: search the files, or refresh pointsman.yaml)");
   addMeasureOption(addHostOptions(command))
+    .option("--files", "search the config files, even if pointsman.yaml did not come from them")
+    .option("--json", "print JSON")
     .option("--sudoers <user>", "print a sudoers file that lets this user run only Pointsman's host program")
     .option("--guarded", "with --sudoers: also allow guarded changes, which is full root access")
     .option("--host-program", "print the program that Pointsman runs on hosts")
@@ -59,6 +65,11 @@ async function runInit(
   if (sudoers === undefined && program === undefined) return findFleet(hosts, options, context);
   if (sudoers !== undefined && program !== undefined)
     throw usageFailure("`--sudoers` and `--host-program` cannot be used together.", "Pass only one of them.");
+  if (options.json ?? options.files)
+    throw usageFailure(
+      "`--json` and `--files` do not work with `--sudoers` or `--host-program`.",
+      "Remove them.",
+    );
   if (hosts.length > 0)
     throw usageFailure(
       `\`${program === undefined ? "--sudoers" : "--host-program"}\` takes no hosts, but \`${hosts[0]}\` was given.`,
@@ -78,12 +89,12 @@ async function findFleet(
       "`--output` works only with `--sudoers` or `--host-program`.",
       "Remove it. `pointsman init HOST` writes several files to the current directory.",
     );
+  if (options.files ?? (hosts.length === 0 && isFleetOfFiles(".")))
+    return searchFiles(hosts, options, context);
   const reach = readHostOptions(options, context);
   const note = (text: string): void => context.note(`${text}\n`);
   const result = orFail(await initFleet({ hosts, folder: ".", reach, now: new Date(), note }));
-  // Settings saved for a deleted fleet file must not apply to the next one.
-  if (options.sshConfig !== undefined || !existsSync(FLEET_FILE))
-    keepSshConfig(options.sshConfig ?? null, context);
+  keepSettings(options, context);
   const state = new Map<string, string>();
   for (const [path, text] of result.files) {
     if (path.startsWith(`${result.snapshot}/`)) state.set(relative(result.snapshot, path), text);
@@ -95,11 +106,41 @@ async function findFleet(
   await addOutputFiles(result.snapshot, state);
   for (const path of result.removed) rmSync(path, { force: true });
   context.exitWith(result.isWhole ? EXIT.done : EXIT.notMeasured);
-  await context.print(context.isWatched ? breakLines(result.summary, context.style.columns) : result.summary);
+  const fleetText = result.files.get(FLEET_FILE) ?? "";
+  await context.print(
+    options.json ? renderInitJson({ ...result, fleetText }) : wrapped(result.summary, context),
+  );
   const topics = result.silent.map(({ login }) => topicOfSilence(login));
   seeEntries(topics, {}, context);
   if (options.measure === true)
     await keepMeasurement({ directory: result.snapshot, fleet: FLEET_FILE, reach }, context);
+}
+
+async function searchFiles(
+  hosts: readonly string[],
+  options: InitOptions,
+  context: CommandContext,
+): Promise<void> {
+  if (hosts.length > 0)
+    throw usageFailure(`\`--files\` takes no hosts, but \`${hosts[0]}\` was given.`, "Remove one of them.");
+  if (options.measure)
+    throw usageFailure(
+      "`--measure` needs hosts, but this run only searches files.",
+      "Remove it, and run `pointsman verify` afterwards.",
+    );
+  const result = orFail(initFromFiles("."));
+  keepSettings(options, context);
+  for (const [path, text] of result.files) await writeOutputFile(path, [text]);
+  await context.print(options.json ? renderInitJson(result) : wrapped(result.summary, context));
+}
+
+/** Settings saved for a deleted fleet file must not apply to the next one. */
+function keepSettings({ sshConfig }: InitOptions, context: CommandContext): void {
+  if (sshConfig !== undefined || !existsSync(FLEET_FILE)) keepSshConfig(sshConfig ?? null, context);
+}
+
+function wrapped(summary: string, { isWatched, style }: CommandContext): string {
+  return isWatched ? breakLines(summary, style.columns) : summary;
 }
 
 function sudoersText(user: string, allowsGuarded: boolean): string {

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import type { DescribedFleet } from "#hosts/discover/index.js";
+import type { DescribedFleet, SkippedFile } from "#hosts/discover/index.js";
 import { tryParseJson } from "#model/index.js";
 
 /** The findings of one run, stored with its snapshot. A later run uses them to tell what has changed and what the operator wrote. */
@@ -11,6 +11,8 @@ export interface InitFindings {
   readonly digests: Readonly<Record<string, string>>;
   /** Addresses and routes by host. */
   readonly states: Readonly<Record<string, readonly string[]>>;
+  /** Only from a search of the files. */
+  readonly skipped?: readonly SkippedFile[];
 }
 
 const FILE = "found.json";
@@ -22,6 +24,7 @@ const schema = z.object({
   }),
   digests: z.record(z.string(), z.string()),
   states: z.record(z.string(), z.array(z.string())),
+  skipped: z.array(z.looseObject({ path: z.string(), reason: z.string() })).exactOptional(),
 });
 
 /** Writes them as JSON. */
@@ -44,7 +47,8 @@ export function findLastFindings(
   return null;
 }
 
-function parseFindings(text: string): InitFindings | null {
+/** Reads what `renderFindings` wrote; null for any other text. */
+export function parseFindings(text: string): InitFindings | null {
   const parsed = schema.safeParse(tryParseJson(text));
-  return parsed.success ? { ...parsed.data, fleet: parsed.data.fleet as DescribedFleet } : null;
+  return parsed.success ? (parsed.data as InitFindings) : null;
 }

@@ -66,7 +66,8 @@ export interface InitResult {
   readonly silent: readonly SilentHost[];
 }
 
-const EXAMPLE = "change.example.yaml";
+/** The name of the example change file. */
+export const EXAMPLE = "change.example.yaml";
 
 /**
  * Discovers the fleet from its hosts. Returns the fleet file, copies of their configuration files without secrets, an example change
@@ -182,7 +183,7 @@ function asMissing(host: string): FleetChange {
 }
 
 /** The directory's name, if it is a valid fleet name. */
-function nameOf(folder: string): string {
+export function nameOf(folder: string): string {
   const name = basename(resolve(folder))
     .replaceAll(/[^A-Za-z0-9_.-]+/g, "-")
     .replace(/^[^A-Za-z0-9]+/, "");

@@ -25,6 +25,15 @@ export const say = {
     message: "No hosts were given, and no `pointsman.yaml` in this directory lists any.",
     hint: "Pass one host that you can log in to: `pointsman init root@node-1`. The other nodes are discovered from there.",
   })),
+  nothingFound: fails("usage", (skipped: readonly string[]) => ({
+    message: `No hosts were given, and none was found in the files below this directory.${skipped.length > 0 ? " Some files were skipped." : ""}`,
+    hint: "Run this in a repository with NixOS, netplan, ifupdown, UCI, networkd or NetworkManager files. Or pass one host that you can log in to: `pointsman init root@node-1`.",
+    more: skipped,
+  })),
+  tooManyFiles: fails("usage", (most: number) => ({
+    message: `This directory has more than ${plural(most, "file")}, so it was not searched.`,
+    hint: "Run `pointsman init` in the subdirectory with the hosts' config files, or pass a host.",
+  })),
   noDestination: fails("usage", (text: string) => ({
     message: `\`${text}\` is not a valid SSH destination.`,
     hint: "Write `node-1`, `root@node-1`, `root@node-1:2222` or an address. For IPv6 with a port, write `[fd00::1]:2222`.",
@@ -41,10 +50,12 @@ export const say = {
     where: path,
     hint: "Fix the file, or rename it so that `pointsman init` writes a new one. Nothing was written.",
   })),
-  wouldSpoil: fails("unreadable", (path: string, problems: readonly string[]) => ({
+  wouldSpoil: fails("unreadable", (path: string, problems: readonly string[], isFromFiles?: boolean) => ({
     message: "The fleet file would be invalid after this update. Nothing was written.",
     where: path,
-    hint: "Run `pointsman init HOST` in an empty directory, and copy the new entries from the file that it writes.",
+    hint: isFromFiles
+      ? "Rename it, run `pointsman init` again, and copy your edits to the new file."
+      : "Run `pointsman init HOST` in an empty directory, and copy the new entries from the file that it writes.",
     more: problems.map((problem) => `the updated file, line ${problem}`),
   })),
 } as const;

@@ -113,6 +113,7 @@ export const say = {
   unknownLinkName: unmodelled("unknown-link-name", (id: string, match: string, name: string) => ({
     message: `Cannot tell which interface \`${id}\` refers to, because it matches by ${match}. Using the name \`${name}\`.`,
     hint: "Add `macs` or `drivers` for this host in the fleet file, or name the interface with `set-name`.",
+    about: [name, id],
   })),
   noSuchLink: warning("no-such-link", (id: string) => ({
     message: `\`${id}\` matches no interface in the fleet file, so its definition is ignored.`,

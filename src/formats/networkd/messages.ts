@@ -97,6 +97,7 @@ export const say = {
   unknownLinkName: unmodelled("unknown-link-name", (match: string, name: string) => ({
     message: `Cannot tell which interface matches \`${match}\`. Using the name \`${name}\`.`,
     hint: "Add `macs` or `drivers` for this host in the fleet file, or match a single interface with `Name=`.",
+    about: [name],
   })),
   openMatch: unmodelled("open-match", (match: string) => ({
     message: `Cannot tell exactly which interfaces match \`${match}\`. The file may apply to more or fewer than assumed.`,

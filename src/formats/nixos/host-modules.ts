@@ -1,4 +1,4 @@
-import { startOf } from "#formats/reading/index.js";
+import { baseName, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree } from "#model/index.js";
 import { applyValue } from "./evaluate.js";
 import {
@@ -10,10 +10,12 @@ import {
   systemOf,
 } from "./flake-inputs.js";
 import { outsideArgument } from "./foreign-modules.js";
+import { findHostFolders } from "./host-folders.js";
 import { markOf } from "./lib-modules.js";
 import { say } from "./messages.js";
 import { entryFile, type OpenSession, openSession } from "./open-session.js";
 import { ROOT_OPTIONS } from "./option-types.js";
+import { folderOf } from "./paths.js";
 import { attributeOf, entriesOf, entryAt, namesOf, valueAt } from "./set-parts.js";
 import {
   attributes,
@@ -75,7 +77,25 @@ export function findHostModules(file: string, open: OpenSession, tree: Configura
       system: { nixpkgs: kind === "flake" ? [nixpkgsOf(value)] : [] },
     };
   open.session.issues.push(say.noHost(startOf(file), kind, host, foundInstead(system, systems)));
-  return { root: entryOf(NO_ATTRIBUTES), special: new Map() };
+  // A framework may add any module, so the issue stays. The host's own module still shows its addresses.
+  const own =
+    system?.kind === "unknown" ? findHostFolders(tree.list(folderOf(file))).get(host ?? "") : undefined;
+  const module =
+    own === undefined ? entryOf(NO_ATTRIBUTES) : entryOf({ kind: "path", text: own }, startOf(own));
+  return { root: module, special: new Map() };
+}
+
+/** The sets of systems in a flake or hive, and a flake's outputs; null for any other file. */
+export function systemsIn(
+  file: string,
+  reading: FlakeReading,
+): { readonly sets: readonly Value[]; readonly outputs?: Value } | null {
+  const { kind, value } = identify(file, reading);
+  if (kind !== "flake") return kind === "hive" ? { sets: [nodesOf(value, reading)] } : null;
+  const outputs = flakeOutputs(value, file, reading);
+  const hive = entryAt(outputs, "colmena") ?? entryAt(outputs, "colmenaHive");
+  const nodes = hive === null ? [] : [nodesOf(forced(hive), reading)];
+  return { sets: [attributeOf(outputs, "nixosConfigurations") ?? NO_ATTRIBUTES, ...nodes], outputs };
 }
 
 /** Without a URL the input is the registry's, which follows the unstable channel. */
@@ -106,7 +126,8 @@ function identify(file: string, reading: FlakeReading): { readonly kind: Kind; r
   const isModule = namesOf(value).some(
     (name) => name !== "meta" && (ROOT_OPTIONS.has(name) || ["imports", "config", "options"].includes(name)),
   );
-  const isHive = has("defaults") || has("meta", "nixpkgs") || (has(host) && !isModule);
+  const isHive =
+    has("defaults") || has("meta", "nixpkgs") || ((has(host) || baseName(file) === "hive.nix") && !isModule);
   return { kind: isHive ? "hive" : "module", value };
 }
 

@@ -19,9 +19,11 @@ import { type FoundSegment, findSegments } from "./find-segments.js";
 import {
   compact,
   type DescribedFleet,
+  mapTrees,
   type Tree,
   type TreeComment,
   type TreeMap,
+  unlessEmpty,
 } from "./fleet-file/described.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundFleet, FoundHost } from "./found.js";
@@ -70,14 +72,6 @@ export function describeFleet(found: FoundFleet, known: KnownFleet, name: string
       ...[...named].flatMap(([key, cluster]) => notesOfCluster(key, cluster)),
     ],
   };
-}
-
-function mapTrees<T>(entries: ReadonlyMap<string, T>, describe: (one: T) => TreeMap): TreeMap {
-  return Object.fromEntries([...entries].map(([name, one]) => [name, describe(one)]));
-}
-
-function unlessEmpty(tree: TreeMap): TreeMap | undefined {
-  return Object.keys(tree).length === 0 ? undefined : tree;
 }
 
 /** The path of the copies of a host's files, relative to the fleet file. */
@@ -235,7 +229,7 @@ interface GroupNames<T> {
  * Names segments or clusters in order. Each gets the name of the group in the file that shares a member with it, or else an unused
  * name.
  */
-function nameGroups<T>(
+export function nameGroups<T>(
   groups: readonly T[],
   membersOf: (group: T) => readonly string[],
   { known, names }: GroupNames<T>,

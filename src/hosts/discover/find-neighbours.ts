@@ -197,6 +197,7 @@ const PRIVATE: readonly Prefix[] = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/
 );
 
 /** Whether an address is in a private network, where a login may be tried on a neighbour that the operator has not listed. */
-function isPrivate(ip: Ip): boolean {
+/** Whether an address is in a range of RFC 1918 or RFC 4193. */
+export function isPrivate(ip: Ip): boolean {
   return PRIVATE.some((network) => contains(network, ip));
 }

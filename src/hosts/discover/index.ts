@@ -1,5 +1,5 @@
 /**
- * Discovery: turns what hosts report about themselves into a fleet and its file.
+ * Discovery: turns what hosts report about themselves, or the files of a repository, into a fleet and its file.
  *
  * For: `init`; its survey script, the files that configure a host, segments, clusters, users' devices, and `pointsman.yaml` with its
  * manual edits.
@@ -9,6 +9,7 @@
  * Folders:
  * - `survey`: the queries sent to a host, and its answers.
  * - `pins`: the scripts that scan for hard-coded addresses, and their output.
+ * - `repository`: finds hosts in config files alone, and guesses their wiring.
  * - `fleet-file`: updates `pointsman.yaml` in place.
  */
 
@@ -37,6 +38,13 @@ export { parsePins } from "./pins/parse-pins.js";
 export { parsePools } from "./pins/pools-script.js";
 export { CLUSTER_PINS_SCRIPT, HOST_PINS_SCRIPT } from "./pins/script.js";
 export { renderSummary } from "./render-summary.js";
+export type { Repository, SkippedFile } from "./repository/candidate.js";
+export { describeRepository } from "./repository/describe-repository.js";
+export {
+  renderGatewayChange,
+  renderRepositorySummary,
+  skippedLines,
+} from "./repository/render-repository.js";
 export { stoppedUnitOf } from "./stopped-nodes.js";
 export { ASK_KUBECTL } from "./survey/ask-kubectl.js";
 export type { HostSurvey } from "./survey/host-survey.js";

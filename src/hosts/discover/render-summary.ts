@@ -92,7 +92,8 @@ export function renderSummary(summary: Summary): string {
 
 const ASK_AGAIN = "pointsman init (to try the newly found devices), then ";
 
-function section(title: string, lines: readonly string[]): readonly string[] {
+/** Indented lines below a title, or nothing. */
+export function section(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : ["", title, ...lines.map((line) => `  ${line}`)];
 }
 
@@ -156,7 +157,8 @@ const MOST_SUBNETS = 4;
 
 const SIGNS = { added: "+", changed: "~", removed: "-", kept: "=", missing: "?" } as const;
 
-function changeLine({ kind, path, from, to }: FleetChange): string {
+/** One change of the fleet file, after its sign. */
+export function changeLine({ kind, path, from, to }: FleetChange): string {
   const place = `${SIGNS[kind]} ${path.join(".")}`;
   switch (kind) {
     case "changed":

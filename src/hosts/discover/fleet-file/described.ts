@@ -15,6 +15,8 @@ export interface TreeComment {
 export interface DescribedFleet {
   readonly tree: TreeMap;
   readonly comments: readonly TreeComment[];
+  /** They come from config files alone. No host can be silent, so what is not found is gone. */
+  readonly isFromFiles?: true;
 }
 
 /** Whether a value is a map. */
@@ -38,4 +40,14 @@ export function compact(entries: Readonly<Record<string, Tree | undefined>>): Tr
 /** The value if it is a map, otherwise an empty map. */
 export function mapOf(tree: Tree | undefined): TreeMap {
   return isTreeMap(tree) ? tree : {};
+}
+
+/** Describes each entry. */
+export function mapTrees<T>(entries: ReadonlyMap<string, T>, describe: (one: T) => TreeMap): TreeMap {
+  return Object.fromEntries([...entries].map(([name, one]) => [name, describe(one)]));
+}
+
+/** An empty map is left out of the file. */
+export function unlessEmpty(tree: TreeMap): TreeMap | undefined {
+  return Object.keys(tree).length === 0 ? undefined : tree;
 }

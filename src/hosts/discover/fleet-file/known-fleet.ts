@@ -9,6 +9,8 @@ export interface KnownHost {
   readonly isDevice: boolean;
   /** A device's addresses as written in the file: `10.0.0.1/24`. */
   readonly addresses: readonly string[];
+  /** The paths of its config files; missing if it has none. */
+  readonly paths?: readonly string[];
   /** The export that describes a router; missing for any other host. */
   readonly exported?: string;
 }
@@ -33,8 +35,13 @@ export function readKnownFleet(value: unknown): KnownFleet {
     hosts: Object.entries(fieldsOf(fleet["hosts"])).map(([name, host]) => {
       const { ssh, macs, device, configuration } = fieldsOf(host);
       const [exported] = [configuration].flat().flatMap((entry) => fieldsOf(entry)["routeros"] ?? []);
+      const paths = [configuration]
+        .flat()
+        .flatMap((entry) => Object.entries(fieldsOf(entry)))
+        .flatMap(([key, path]) => (key === "at" ? [] : String(path).replaceAll(/^\.\/|\/$/g, "")));
       return {
         name,
+        ...(paths.length > 0 && { paths }),
         ssh: typeof ssh === "string" ? ssh : null,
         macs: Object.values(fieldsOf(macs)).flatMap((mac) => parseMac(String(mac)) ?? []),
         isDevice: device !== undefined || exported !== undefined,

@@ -58,7 +58,7 @@ export interface MergedFindings {
  */
 export function mergeFindings(file: YamlFile, { last, now }: FleetFindings): MergedFindings {
   const before = last === null ? null : followNames(last, now.tree);
-  const merging = new Merging(file, now);
+  const merging = new Merging(file, now, before?.tree ?? {});
   if (isMap(file.root)) merging.mergeMap(file.root, [], { last: before?.tree, now: now.tree });
   const comments = before === null ? [] : mergeComments(file, before.comments, now);
   return { splices: [...comments, ...merging.splices], removals: merging.removals, changes: merging.changes };
@@ -80,13 +80,22 @@ class Merging {
   /** Hosts that answered this time, and those that the file had before. */
   readonly #seen: ReadonlySet<string>;
   readonly #known: ReadonlySet<string>;
+  /** Hosts that the config files no longer have, and whose entries the operator has not edited. */
+  readonly #gone: ReadonlySet<string>;
+  readonly #isFromFiles: boolean;
 
-  constructor(file: YamlFile, { tree, comments }: DescribedFleet) {
+  constructor(file: YamlFile, { tree, comments, isFromFiles }: DescribedFleet, last: TreeMap) {
     this.#file = file;
     this.#tree = readMerged(file);
     this.#comments = comments;
     this.#seen = new Set(Object.keys(mapOf(tree["hosts"])));
-    this.#known = new Set(Object.keys(mapOf(plain(pairOf(file.root, "hosts")?.value))));
+    const hosts = mapOf(plain(pairOf(file.root, "hosts")?.value));
+    this.#known = new Set(Object.keys(hosts));
+    this.#isFromFiles = isFromFiles === true;
+    const gone = Object.entries(isFromFiles ? mapOf(last["hosts"]) : {}).filter(
+      ([name, host]) => !this.#seen.has(name) && isSame(hosts[name] ?? host, host),
+    );
+    this.#gone = new Set(gone.map(([name]) => name));
   }
 
   mergeMap(map: YAMLMap, path: readonly string[], { last = {}, now }: Both<TreeMap>): void {
@@ -163,15 +172,20 @@ class Merging {
   #mergeGone(map: YAMLMap, path: readonly string[], last: Tree): void {
     const pair = pairOf(map, path.at(-1) ?? "");
     if (pair === null || path.length === 1) return;
-    if (path[0] === "segments" && path.length === 2 && isMap(pair.value)) {
-      const ports = pairOf(pair.value, "ports")?.value;
-      const before = isTreeMap(last) && isTreeList(last["ports"]) ? last["ports"] : [];
-      const isMoved =
-        isSeq(ports) && before.every((port) => this.#isKnownNow(port)) && isSame(plain(ports), before);
-      if (isMoved) this.#drop(map, path, last);
-      else if (isSeq(ports)) this.#mergeList(ports, [...path, "ports"], { last: before, now: [] });
-    } else if (path.length === 2) this.#note("missing", path, { from: "", to: "" });
-    else if (isSame(plain(pair.value), last)) this.#drop(map, path, last);
+    const isOurs = isSame(plain(pair.value), last);
+    if (path[0] === "segments" && path.length === 2 && isMap(pair.value))
+      this.#mergeGoneSegment(map, path, last);
+    else if (isOurs && (path.length > 2 || this.#isFromFiles)) this.#drop(map, path, last);
+    else if (path.length === 2) this.#note("missing", path, { from: "", to: "" });
+  }
+
+  #mergeGoneSegment(map: YAMLMap, path: readonly string[], last: Tree): void {
+    const ports = map.getIn([path.at(-1), "ports"]);
+    if (!isSeq(ports)) return;
+    const before = isTreeMap(last) && isTreeList(last["ports"]) ? last["ports"] : [];
+    const isMoved = before.every((port) => this.#isKnownNow(port)) && isSame(plain(ports), before);
+    if (isMoved) this.#drop(map, path, last);
+    else this.#mergeList(ports, [...path, "ports"], { last: before, now: [] });
   }
 
   #drop(map: YAMLMap, path: readonly string[], last: Tree): void {
@@ -221,7 +235,7 @@ class Merging {
   /** There is no new information on items of a host that did not answer this time. */
   #isKnownNow(item: Tree): boolean {
     const host = isTreeMap(item) ? item["host"] : undefined;
-    return typeof host !== "string" || this.#seen.has(host);
+    return typeof host !== "string" || this.#seen.has(host) || this.#gone.has(host);
   }
 
   #isNewHost(item: Tree): boolean {

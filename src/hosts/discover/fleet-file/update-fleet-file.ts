@@ -19,12 +19,21 @@ export interface UpdatedFleetFile {
 export interface OpenFleetFile {
   readonly known: KnownFleet;
   readonly name: string | null;
+  /** It has the line that marks a fleet as found in config files. */
+  readonly isFromFiles: boolean;
   /** `last`: the findings of the previous run; null if unknown. */
   readonly update: (found: DescribedFleet, last: DescribedFleet | null) => UpdatedFleetFile;
 }
 
 const HEAD =
   "The hosts and how they are connected. Written by `pointsman init`. You can edit this file: a later `init` keeps your edits. Comments mark the values that were guessed.";
+
+/**
+ * A directive, like that of yaml-language-server.
+ *
+ * @verbatim
+ */
+const FROM_FILES = "# pointsman-init: files";
 
 /** Opens the text of a fleet file, or a new file for null. The error explains why the text is not a fleet file. */
 export function openFleetFile(text: string | null): Result<OpenFleetFile, string> {
@@ -41,6 +50,7 @@ export function openFleetFile(text: string | null): Result<OpenFleetFile, string
   return ok({
     known: readKnownFleet(value),
     name: typeof name === "string" ? name : null,
+    isFromFiles: text.includes(FROM_FILES),
     update: (now, last) => {
       const { splices, removals, changes } = mergeFindings(file, { last, now });
       return { text: removeEntries(applySplices(text, splices) ?? text, removals), changes };
@@ -51,8 +61,13 @@ export function openFleetFile(text: string | null): Result<OpenFleetFile, string
 const NEW_FILE: OpenFleetFile = {
   known: readKnownFleet({}),
   name: null,
-  update: ({ tree, comments }) => {
-    const lines = [...renderComment(HEAD, ""), ...renderMap(tree, { path: [], indent: "", comments })];
+  isFromFiles: false,
+  update: ({ tree, comments, isFromFiles }) => {
+    const lines = [
+      ...renderComment(HEAD, ""),
+      ...(isFromFiles ? [FROM_FILES] : []),
+      ...renderMap(tree, { path: [], indent: "", comments }),
+    ];
     return { text: `${lines.join("\n")}\n`, changes: [] };
   },
 };

@@ -1,0 +1,73 @@
+import type { ConfigFormat, ConfigurationTree, OperatingSystem } from "#model/index.js";
+
+/** The files of a repository. */
+export interface Repository {
+  readonly name: string;
+  /** The files to search, sorted. */
+  readonly paths: readonly string[];
+  /** Masked. A file that cannot be read is missing. */
+  readonly tree: ConfigurationTree;
+  /** Tests a file without the cost of masking it. */
+  readonly matches: (path: string, sign: RegExp) => boolean;
+}
+
+/** Files that seem to describe one host. */
+export interface HostCandidate {
+  readonly name: string;
+  /** A flake or hive selects the system by this name, so it cannot be changed. */
+  readonly isDeclared?: true;
+  /** The file or directory that describes its interfaces. */
+  readonly path: string;
+  /** The directory that belongs to this host alone, if there is one. */
+  readonly home?: string | undefined;
+  readonly entries: readonly { readonly dialect: ConfigFormat; readonly path: string }[];
+  readonly os: OperatingSystem;
+  readonly ssh?: string | undefined;
+  /** What was guessed. */
+  readonly notes: readonly string[];
+}
+
+/** A file, or a system in it, that is not taken for a host. */
+export interface SkippedFile {
+  readonly path: string;
+  readonly system?: string;
+  readonly reason:
+    | "template"
+    | "example"
+    | "image"
+    | "alternative"
+    | "same-address"
+    | "no-address"
+    | "deleted"
+    | "unused"
+    | "unreadable"
+    | "bad-name"
+    | "not-evaluated"
+    | "too-many";
+  /** The host that was taken instead. */
+  readonly other?: string;
+  /** Its first error, with the place. */
+  readonly error?: string;
+}
+
+/** One result of a search. */
+export type Sighting = HostCandidate | SkippedFile;
+
+/** Turns a candidate down. */
+export function skip(host: HostCandidate, reason: SkippedFile["reason"], other?: string): SkippedFile {
+  return { path: host.path, ...(host.isDeclared && { system: host.name }), reason, ...(other && { other }) };
+}
+
+const EXAMPLE_FOLDER =
+  /(?:^|\/)[._]?(?:examples?|samples?|fixtures?|testdata|molecule|archived?|attic|deprecated|retired|old|(?<!(?:hosts|machines|nodes)\/)tests?)\//i;
+const EXAMPLE_FILE = /(?:^|[/._-])(?:example|sample|bak|old|orig|dist|disabled)(?:[._-][^/]*)?$|~$/i;
+
+/** Whether its path marks a file as an example, a test or an old copy. */
+export function isExample(path: string): boolean {
+  return EXAMPLE_FOLDER.test(path) || EXAMPLE_FILE.test(path.replaceAll(/example\.(?:com|org|net)/g, ""));
+}
+
+/** The directory of a path with its final slash; empty at the top. */
+export function folderOf(path: string): string {
+  return path.slice(0, path.lastIndexOf("/") + 1);
+}

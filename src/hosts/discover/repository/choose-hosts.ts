@@ -1,0 +1,105 @@
+import { baseName } from "#formats/reading/index.js";
+import { formatSource } from "#model/index.js";
+import { hostPrefix, type Ip } from "#model/ip/index.js";
+import { folderOf, type HostCandidate, type Repository, type SkippedFile, skip } from "./candidate.js";
+import { findFileHosts } from "./find-files.js";
+import { findNixosHosts } from "./find-nixos.js";
+import { homeOf, unusedName, validName } from "./name-files.js";
+import { type ReadCandidate, readCandidate } from "./read-candidate.js";
+
+/** What an earlier run, and the operator after it, have decided. */
+export interface EarlierChoice {
+  /** The hosts in the fleet file, with the paths of their config files. */
+  readonly listed: readonly { readonly name: string; readonly paths: readonly string[] }[];
+  /** null before the first run. */
+  readonly skipped: readonly SkippedFile[] | null;
+  /** The hosts that the last run wrote, and that the fleet file does not have any more. */
+  readonly deleted: readonly string[];
+}
+
+const MOST_HOSTS = 2000;
+
+/** Finds the hosts of a repository, and takes one of each set of alternatives. A host in the fleet file stays, under its name there. */
+export function chooseHosts(
+  repository: Repository,
+  earlier: EarlierChoice,
+): { readonly hosts: readonly ReadCandidate[]; readonly skipped: readonly SkippedFile[] } {
+  const sightings = [...findNixosHosts(repository), ...findFileHosts(repository)];
+  const skipped = sightings.filter((one) => "reason" in one);
+  const candidates = sightings.filter((one) => "entries" in one);
+  const read = candidates
+    .slice(0, MOST_HOSTS)
+    .map((one) => ({ ...readCandidate(repository.tree, one), listedAs: listedName(one, earlier) }))
+    .sort(
+      (a, b) => Number(b.listedAs !== undefined) - Number(a.listedAs !== undefined) || rankOf(a) - rankOf(b),
+    );
+  const hosts = new Map<string, ReadCandidate>();
+  const owners = new Map<Ip, string>();
+  for (const host of read) {
+    const name = host.listedAs ?? freeName(host, hosts);
+    const refusal = findRefusal(host, earlier, hosts, owners);
+    if (refusal !== null && host.listedAs === undefined) skipped.push(refusal);
+    else if (!hosts.has(name)) {
+      hosts.set(name, { ...host, name });
+      for (const ip of ownAddresses(host)) owners.set(ip, name);
+    }
+  }
+  return {
+    hosts: [...hosts.values()].sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
+    skipped: [...skipped, ...candidates.slice(MOST_HOSTS).map((one) => skip(one, "too-many"))],
+  };
+}
+
+function listedName(host: HostCandidate, { listed }: EarlierChoice): string | undefined {
+  const isSame = (path: string): boolean =>
+    path === host.path || folderOf(path) === `${host.path}/` || `${path}/` === folderOf(host.path);
+  return listed.find(({ name, paths }) => paths.some(isSame) && (!host.isDeclared || name === host.name))
+    ?.name;
+}
+
+/** Of two alternatives, the one with the lower rank is more likely in use. */
+function rankOf(host: ReadCandidate): number {
+  if (host.isDeclared) return host.name.length / 100;
+  const isAside = /(?:^|[/._-])(?:backups?|docs?|before|new)\b/i.test(host.path);
+  return (
+    1 + 4 * Number(ownAddresses(host).length === 0) + 2 * Number(isAside) + Number(host.home === undefined)
+  );
+}
+
+/** Hosts may share a single address, such as a virtual one, and those of bridges for their own guests. */
+function ownAddresses({ legs }: ReadCandidate): readonly Ip[] {
+  return legs
+    .filter(({ nics }) => nics.length > 0)
+    .flatMap(({ addresses }) =>
+      addresses.filter(({ ip, length }, index) => index === 0 || length < hostPrefix(ip).length),
+    )
+    .map(({ ip }) => ip);
+}
+
+function findRefusal(
+  host: ReadCandidate,
+  { skipped, deleted }: EarlierChoice,
+  hosts: ReadonlyMap<string, ReadCandidate>,
+  owners: ReadonlyMap<Ip, string>,
+): SkippedFile | null {
+  const before = skipped?.find(({ path, system = host.name }) => path === host.path && system === host.name);
+  if (before?.reason === "deleted" || deleted.includes(freeName(host, hosts))) return skip(host, "deleted");
+  const namesake = hosts.get(host.name);
+  if (namesake !== undefined && (namesake.os === "nixos" || (namesake.home ?? namesake.path) === host.home))
+    return skip(host, "alternative", host.name);
+  // In a host that arrives later, an error or a used address is a mistake for `check` to report.
+  const isOld = skipped === null || before !== undefined;
+  const [owner] = ownAddresses(host).flatMap((ip) => owners.get(ip) ?? []);
+  if (owner !== undefined && isOld) return skip(host, "same-address", owner);
+  const error = host.configuration.issues.find(({ severity }) => severity === "error");
+  if (error === undefined) return host.legs.length > 0 ? null : skip(host, "no-address");
+  const place = error.source === null ? host.path : formatSource(error.source);
+  return isOld ? { ...skip(host, "unreadable"), error: `${place}: ${error.message}` } : null;
+}
+
+/** Hosts of one name in two directories are told apart by the directory above. */
+function freeName({ name, home, path }: HostCandidate, taken: ReadonlyMap<string, unknown>): string {
+  if (!taken.has(name)) return name;
+  const above = baseName(homeOf(home?.slice(0, -1) ?? path).slice(0, -1));
+  return unusedName(validName(`${above}-${name}`), taken);
+}

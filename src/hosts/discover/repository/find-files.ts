@@ -1,0 +1,127 @@
+import { CONFIG_FORMATS } from "#formats/index.js";
+import { baseName, filesIn } from "#formats/reading/index.js";
+import { type ConfigFormat, type Group, groupBy, grouped, type OperatingSystem } from "#model/index.js";
+import { formatPrefix, prefix } from "#model/ip/index.js";
+import { folderOf, type HostCandidate, isExample, type Repository, type Sighting } from "./candidate.js";
+import { say } from "./messages.js";
+import { homeOf, nameByPath } from "./name-files.js";
+
+/** A file is opened if its path fits, and counts if its text does. */
+const SIGNS: readonly (readonly [ConfigFormat, path: RegExp, text: RegExp])[] = [
+  [
+    "netplan",
+    /\.ya?ml\b[^/]*$|netplan/i,
+    /^network:(?=[\s\S]{0,4000}?\b(?:ethernets|bonds|bridges|vlans|wifis|renderer):)/m,
+  ],
+  ["ifupdown", /interfaces|network/i, /^[ \t]*(?:iface[ \t]+\S|source(?:-directory)? \S*interfaces\.d)/m],
+  ["uci", /network[^/]*$/i, /^config[ \t]+['"]?interface\b/m],
+  ["networkd", /\.network\b[^/]*$/, /^\[Match\]/m],
+  ["networkmanager", /\.nmconnection\b[^/]*$|system-connections\//, /^\[connection\]/m],
+];
+
+/** Prose and programs, which may quote a config file. */
+const NO_CONFIG =
+  /\.(?:md|mdx|rst|adoc|org|html|tex|sh|bash|py|rb|pl|go|rs|[ch]|[jt]sx?|json|nix|tf|patch|diff|log|png|jpe?g|svg|pdf)$/i;
+const TEMPLATE_NAME = /\.(?:j2|jinja2?|erb|epp|tm?pl|tftpl|template|in)(?:\.[^/.]+)?$/;
+const TEMPLATE_TEXT =
+  /^[^#\n]*(?:\{\{|\{%|<%)|^[ \t-]*(?:address(?:es)?|gateway4?|via|option ipaddr)\b[^#\n]*[$<]/im;
+
+interface SignedFile {
+  readonly dialect: ConfigFormat;
+  readonly path: string;
+}
+
+/** Finds the hosts that netplan, ifupdown, UCI, networkd or NetworkManager files describe. */
+export function findFileHosts(repository: Repository): readonly Sighting[] {
+  const { paths, tree, matches } = repository;
+  const skipped: Sighting[] = [];
+  const files = paths.flatMap((path): readonly SignedFile[] => {
+    if (NO_CONFIG.test(path)) return [];
+    const [dialect] = SIGNS.find(([, name, sign]) => name.test(path) && matches(path, sign)) ?? [];
+    if (dialect === undefined || (dialect !== "netplan" && /\.ya?ml$/.test(path))) return [];
+    const isTemplate = TEMPLATE_NAME.test(path) || matches(path, TEMPLATE_TEXT);
+    if (!isTemplate && !isExample(path)) return [{ dialect, path }];
+    skipped.push({ path, reason: isTemplate ? "template" : "example" });
+    return [];
+  });
+  const extras = groupBy(
+    paths.filter((path) => extraFormat(path) !== null && !isExample(path)),
+    homeOf,
+  );
+  const hosts = grouped(files, ({ dialect, path }) => `${dialect} ${folderOf(path)}`).flatMap((group) => {
+    const [{ dialect }] = group;
+    const sets = splitFolder(repository, group);
+    return sets.map(([path = "", ...more]): HostCandidate => {
+      const named = nameByPath(
+        repository,
+        tree.read(path) === null ? folderOf(group[0].path) : path,
+        sets.length === 1,
+      );
+      const others = (named.home === undefined ? [] : (extras.get(named.home) ?? []))
+        .filter((one) => !matches(one, TEMPLATE_TEXT))
+        .map((one) => ({ dialect: extraFormat(one) ?? dialect, path: one }));
+      const entries = [...[path, ...more].map((one) => ({ dialect, path: one })), ...others];
+      return { ...named, path, entries, os: osOf(dialect, tree.read(path) ?? ""), notes: [say.byPath] };
+    });
+  });
+  return [...hosts, ...skipped];
+}
+
+function extraFormat(path: string): ConfigFormat | null {
+  if (/(?:(?:k3s|rke2)\/config\.yaml|\bk3s(?:-agent)?\.service)$/.test(path)) return "k3s";
+  return /(?:^|\/)(?:host|cluster)\.fw$/.test(path) ? "proxmox" : null;
+}
+
+/** The entries of each host in a directory: its files are either the parts of one host, or one host each. */
+function splitFolder({ tree }: Repository, group: Group<SignedFile>): readonly (readonly string[])[] {
+  const paths = group.map(({ path }) => path);
+  const folder = folderOf(group[0].path);
+  const whole = folder.slice(0, -1) || ".";
+  switch (group[0].dialect) {
+    case "uci":
+      return paths.map((path) => {
+        const beside = ["dhcp", "firewall"].map((kind) => path.replace(/network$/, kind));
+        return [path, ...beside.filter((one) => one !== path && tree.read(one) !== null)];
+      });
+    case "ifupdown":
+      if (baseName(whole) !== "interfaces.d") return paths.map((path) => [path]);
+      return tree.read(whole.slice(0, -".d".length)) === null ? [paths] : [];
+    case "netplan":
+      return splitNetplan(tree, group, whole);
+    default:
+      return !folder.includes("etc/") && areRivals(tree, group) ? paths.map((path) => [path]) : [[whole]];
+  }
+}
+
+function splitNetplan(
+  tree: Repository["tree"],
+  group: Group<SignedFile>,
+  folder: string,
+): readonly (readonly string[])[] {
+  const paths = group.map(({ path }) => path);
+  const merged = filesIn(tree, folder, /\.yaml$/);
+  const isPure = merged.length > 0 && merged.every((path) => paths.includes(path));
+  if (isPure && `/${folder}`.endsWith("/etc/netplan")) return [[folder]];
+  const isNumbered = paths.length > 1 && paths.every((path) => /^\d/.test(baseName(path)));
+  if (!isNumbered || areRivals(tree, group)) return paths.map((path) => [path]);
+  return [isPure ? [folder] : paths];
+}
+
+/** Whether two files give addresses to one interface, or in one subnet. */
+function areRivals(tree: Repository["tree"], files: readonly SignedFile[]): boolean {
+  const claims = files.flatMap(({ dialect, path }) => [
+    ...new Set(
+      CONFIG_FORMATS[dialect](tree, path).steps.flatMap(({ operation }) => {
+        if (operation.kind !== "address-add") return [];
+        const { link, ip, length } = operation.address;
+        return [link, formatPrefix(prefix(ip, length))];
+      }),
+    ),
+  ]);
+  return new Set(claims).size < claims.length;
+}
+
+function osOf(dialect: ConfigFormat, text: string): OperatingSystem {
+  if (dialect === "ifupdown") return /^[ \t]*iface vmbr\d/m.test(text) ? "proxmox" : "debian";
+  return dialect === "netplan" ? "ubuntu" : dialect === "uci" ? "openwrt" : "other";
+}

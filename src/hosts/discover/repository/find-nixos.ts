@@ -1,0 +1,117 @@
+import { findHostFolders, listSystems, outlineSystem, type SystemOutline } from "#formats/nixos/index.js";
+import { baseName } from "#formats/reading/index.js";
+import { destinationLike } from "../destination.js";
+import {
+  folderOf,
+  type HostCandidate,
+  isExample,
+  type Repository,
+  type Sighting,
+  skip,
+} from "./candidate.js";
+import { say } from "./messages.js";
+import { nameByPath, validName } from "./name-files.js";
+
+/** Each one is evaluated. */
+const MOST_SYSTEMS = 2000;
+const IMAGE_NAME =
+  /(?:^|[-_])(?:iso|installer|live(?:cd|usb|disk)|bootstrap|netboot|kexec|image|template|wsl)(?:$|[-_A-Z])|[a-z](?:Iso|ISO|Image)$/;
+
+/** Finds the systems of flakes and hives, and then the top modules of hosts that none of those has. */
+export function findNixosHosts(repository: Repository): readonly Sighting[] {
+  const paths = repository.paths.filter((path) => path.endsWith(".nix"));
+  const search: Search = { ...repository, paths, used: new Set(), names: new Set(), closed: [] };
+  const declared = paths
+    .filter((path) => /^(?:flake|hive|colmena)\.nix$/.test(baseName(path)))
+    .sort((a, b) => rankOf(a) - rankOf(b))
+    .flatMap((path) => findDeclared(search, path));
+  return [...declared, ...findModules(search)];
+}
+
+interface Search extends Repository {
+  /** The files and names of the systems so far. */
+  readonly used: Set<string>;
+  readonly names: Set<string>;
+  /** The directories of flakes and hives that have systems. */
+  readonly closed: string[];
+}
+
+function rankOf(path: string): number {
+  return 2 * path.split("/").length + Number(baseName(path) !== "flake.nix");
+}
+
+function isSample(path: string): boolean {
+  return isExample(path) || /(?:^|\/)_?templates?\//.test(path);
+}
+
+function findDeclared(search: Search, path: string): readonly Sighting[] {
+  const { tree, paths, used } = search;
+  const listed = used.has(path) ? null : listSystems(tree, path);
+  if (listed === null) return [];
+  const folder = folderOf(path);
+  if (/installer\/$/.test(folder)) return [{ path, reason: "image" }];
+  if (isSample(path)) return listed.names.length === 0 ? [] : [{ path, reason: "example" }];
+  const isOpen = listed.isOpen && listed.names.length === 0;
+  const below = isOpen ? paths.filter((one) => one.startsWith(folder) && !isSample(one)) : [];
+  const names = [...listed.names, ...findHostFolders(below).keys()];
+  if (names.length > 0) search.closed.push(folder);
+  const hosts = names.map((system): Sighting => {
+    if (search.names.size >= MOST_SYSTEMS) return { path, system, reason: "too-many" };
+    const twin = system.replaceAll(".", "-");
+    // Some flakes offer each system under both spellings.
+    if (twin !== system && names.includes(twin)) return { path, system, reason: "alternative", other: twin };
+    if (validName(system) !== system) return { path, system, reason: "bad-name" };
+    const outline = outlineSystem(tree, path, system);
+    const isNameless = names.length === 1 && /^(?:default|nixos)$/.test(system);
+    const name = isNameless ? validName(outline.hostName ?? nameByPath(search, folder, true).name) : system;
+    for (const file of outline.files) used.add(file);
+    search.names.add(name);
+    return candidateOf(outline, { name, path, isDeclared: true, notes: isOpen ? [say.framework(path)] : [] });
+  });
+  return isOpen && names.length === 0 ? [{ path, reason: "not-evaluated" }] : hosts;
+}
+
+/** A module that another one imports is only a part. One beside a flake's systems is not deployed. */
+function findModules(search: Search): readonly Sighting[] {
+  const { tree, paths, used, closed } = search;
+  const placed = new Map([...findHostFolders(paths)].map(([name, path]) => [path, name]));
+  const homes = [...placed].flatMap(([path, name]) =>
+    search.names.has(name) && baseName(path) !== `${name}.nix` ? folderOf(path) : [],
+  );
+  const tops = paths.filter((path) => {
+    if (
+      used.has(path) ||
+      homes.some((home) => path.startsWith(home)) ||
+      search.names.has(placed.get(path) ?? "")
+    )
+      return false;
+    if (placed.has(path) || baseName(path) === "configuration.nix") return true;
+    return closed.length === 0 && search.matches(path, /\bhostName\s*=\s*"/);
+  });
+  const outlines = tops.slice(0, MOST_SYSTEMS).map((path) => ({ path, ...outlineSystem(tree, path, "") }));
+  const parts = new Set(outlines.flatMap(({ path, files }) => files.filter((file) => file !== path)));
+  const found = outlines.flatMap((outline): readonly Sighting[] => {
+    const { path, hostName } = outline;
+    if (parts.has(path) || (hostName === null && baseName(path) !== "configuration.nix")) return [];
+    if (isSample(path)) return [{ path, reason: "example" }];
+    if (closed.some((folder) => path.startsWith(folder))) return [{ path, reason: "unused" }];
+    const stated = hostName === "nixos" ? null : hostName;
+    const name = validName(stated ?? placed.get(path) ?? nameByPath(search, path, true).name);
+    return [candidateOf(outline, { name, path, notes: [say.plainModule] })];
+  });
+  return [...found, ...tops.slice(MOST_SYSTEMS).map((path): Sighting => ({ path, reason: "too-many" }))];
+}
+
+function candidateOf(
+  { target, isImage }: SystemOutline,
+  given: Pick<HostCandidate, "name" | "path" | "isDeclared" | "notes">,
+): Sighting {
+  const { ssh } = destinationLike({ ...target, port: target.port === "22" ? "" : target.port }, target.host);
+  const host: HostCandidate = {
+    ...given,
+    entries: [{ dialect: "nixos", path: given.path }],
+    os: "nixos",
+    ssh: target.host !== "" && /^\w[!-~]*$/.test(ssh) ? ssh : undefined,
+  };
+  return isImage || (IMAGE_NAME.test(given.name) && host.ssh === undefined) ? skip(host, "image") : host;
+}

@@ -1,0 +1,37 @@
+import { list } from "#model/text/index.js";
+import type { SkippedFile } from "./candidate.js";
+
+/** The comments in a fleet file that comes from a repository. */
+export const say = {
+  byPath: "Guessed: the name, role and os, from its files.",
+  plainModule:
+    "Guessed: this module and its imports are the whole system. List any others that your deployment adds.",
+  framework: (flake: string): string =>
+    `Guessed from its directory, because only nix can list the systems of ${flake}. The host is unknown until you run \`nix flake archive\`, or list its own and all shared modules here instead.`,
+  unnamed: (nics: readonly string[]): string =>
+    `Guessed: the NIC name ${list(nics)}, which no file states. Correct it before you apply a plan.`,
+  role: "Guessed: a router, because other hosts use it as their gateway.",
+  gateway: "Guessed: hosts use this gateway, but no file has its address. Its other networks are unknown.",
+  internet: "Guessed: the gateways of public addresses reach each other, without a firewall.",
+  subnet: (subnets: readonly string[]): string => `Guessed from the addresses in ${list(subnets, 4)}.`,
+  leased: (hosts: readonly string[]): string =>
+    `Guessed without a static address, so they may be elsewhere: ${list(hosts, 8)}.`,
+  cluster: "Guessed from the server that each node joins.",
+  assumption: "the segments and gateways are as `pointsman init` guessed them from the addresses",
+} as const;
+
+/** Why files were skipped. */
+export const REASONS: Readonly<Record<SkippedFile["reason"], string>> = {
+  "same-address": "An address of another host (an alternative, another site, or a conflict to fix)",
+  alternative: "An alternative for a host",
+  unreadable: "Has errors (fix them, and run `pointsman init` again)",
+  "not-evaluated": "May have systems that only nix can list",
+  template: "A template (render it first)",
+  example: "An example, test or old copy (to use it, run `pointsman init` in its directory)",
+  image: "An installer or image",
+  unused: "Not imported by any system that was read",
+  "no-address": "Gives no interface an address",
+  deleted: "Deleted from pointsman.yaml",
+  "bad-name": "Not a valid host name",
+  "too-many": "Over the limit of hosts (run `pointsman init` in a subdirectory)",
+};

@@ -1,0 +1,74 @@
+import { CONFIG_FORMATS } from "#formats/index.js";
+import { matchesGlob } from "#formats/reading/index.js";
+import {
+  type ConfigurationTree,
+  type HostConfiguration,
+  hostId,
+  type KnownPort,
+  linkName,
+  mergeConfigurations,
+} from "#model/index.js";
+import { parseMac } from "#model/ip/index.js";
+import type { HostCandidate } from "./candidate.js";
+import { findLegs, type Leg } from "./legs.js";
+
+/** A candidate with what its files say. */
+export interface ReadCandidate extends HostCandidate {
+  readonly configuration: HostConfiguration;
+  readonly legs: readonly Leg[];
+  /** NICs that the files use without naming them. */
+  readonly unnamed: readonly KnownPort[];
+}
+
+const USUAL_NAMES = ["eth0", "eth1", "eth2", "eth3", "enp1s0", "enp2s0", "ens3", "eno1", "wlan0"];
+
+/** Reads a candidate's files. A NIC that they find by MAC address, driver or pattern gets a name that fits. */
+export function readCandidate(tree: ConfigurationTree, candidate: HostCandidate): ReadCandidate {
+  const { name, os, entries } = candidate;
+  const read = (ports: readonly KnownPort[]): HostConfiguration => {
+    const host = { id: hostId(name), os, versions: {}, ports, entries };
+    return mergeConfigurations(
+      entries.map(({ dialect, path }) => CONFIG_FORMATS[dialect]({ ...tree, host }, path)),
+    );
+  };
+  const first = read([]);
+  const legs = findLegs(first);
+  const labels = new Map(
+    first.issues.flatMap(({ code, about: [label, id] = [] }) =>
+      code.endsWith("/unknown-link-name") && label !== undefined ? [[label, id] as const] : [],
+    ),
+  );
+  const named = [...new Set(legs.flatMap(({ nics }) => nics))].filter((nic) => !labels.has(nic));
+  // A pattern that only turns DHCP on is a default for NICs that the host may not have.
+  const needed = legs.filter(
+    ({ addresses, link }) => addresses.length > 0 || !labels.has(link) || parseMac(link) !== null,
+  );
+  const used = new Set<string>((needed.length > 0 ? needed : legs.slice(0, 1)).flatMap(({ nics }) => nics));
+  const unnamed: KnownPort[] = [];
+  for (const [label, id] of labels)
+    if (used.has(label) || parseMac(label) !== null)
+      unnamed.push(portFor(label, id, [...named, ...unnamed.map((port) => port.name)]));
+  // NixOS runs DHCP on whatever NIC it has.
+  if (os === "nixos" && unnamed.length + named.length === 0) unnamed.push(portFor("*", undefined, []));
+  if (unnamed.length + labels.size === 0) return { ...candidate, configuration: first, legs, unnamed };
+  const configuration = read([...named.map((nic) => ({ name: nic, mac: null, driver: null })), ...unnamed]);
+  const found = findLegs(configuration).filter(({ ports }) => !ports.some((port) => labels.has(port)));
+  const idle = unnamed
+    .slice(0, 1)
+    .map(({ name: link }) => ({ link, ports: [link], nics: [link], addresses: [], routes: [] }));
+  const isWired = found.some(({ nics }) => nics.length > 0);
+  return { ...candidate, configuration, legs: isWired ? found : [...found, ...idle], unnamed };
+}
+
+/** `label` is how the reader describes the match, and `id` what the file calls the definition. */
+function portFor(label: string, id: string | undefined, taken: readonly string[]): KnownPort {
+  const mac = parseMac(label);
+  const isGlob = /^[^=!]*[*?[]/.test(label);
+  const isDriver = label.startsWith("Driver=") || (id !== undefined && mac === null && !isGlob);
+  const sample = label.replaceAll(/\[(\w)[^\]]*\]/g, "$1").replaceAll(/[*?]/g, "0");
+  const spare = `nic${taken.length}`;
+  const name = [id ?? "", ...(label === "Type=wlan" ? ["wlan0"] : USUAL_NAMES), sample].find(
+    (one) => /^[\w.-]{1,15}$/.test(one) && !taken.includes(one) && (!isGlob || matchesGlob(label, one)),
+  );
+  return { name: linkName(name ?? spare), mac, driver: isDriver ? sample.replace("Driver=", "") : null };
+}
