@@ -92,6 +92,11 @@ function describe(name: string, uses: readonly Use[]): GuessedGateway {
     name,
     isInternet: name === INTERNET,
     links: new Map(sides.map(({ segment, link }) => [segment, link])),
-    device: compact({ links: Object.fromEntries(sides.map(({ link, own }) => [link, own.map(({ ip, length }) => `${formatIp(ip)}/${length}`)])), routes: unlessEmpty(Object.fromEntries(sides.flatMap(({ beyond }) => beyond))) }),,
+    device: compact({
+      links: Object.fromEntries(
+        sides.map(({ link, own }) => [link, own.map(({ ip, length }) => `${formatIp(ip)}/${length}`)]),
+      ),
+      routes: unlessEmpty(Object.fromEntries(sides.flatMap(({ beyond }) => beyond))),
+    }),
   };
 }
