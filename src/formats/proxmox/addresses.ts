@@ -7,10 +7,11 @@ import {
 } from "#formats/netfilter/index.js";
 import { HOST_WORD } from "#model/index.js";
 import type { Family } from "#model/ip/index.js";
+import type { ProxmoxBackend } from "./backend.js";
 import type { FirewallDocument } from "./parse.js";
 
 /** Where the names of a rule are looked up. */
-export interface ProxmoxScope {
+export interface ProxmoxScope extends ProxmoxBackend {
   readonly draft: RuleDraft;
   readonly family: Family;
   readonly cluster: FirewallDocument;
@@ -70,13 +71,32 @@ function setTests(scope: ProxmoxScope, option: "-s" | "-d", text: string): reado
     return [unreadTest(`+${text}`), ...own];
   const set = {
     table: "ipset",
-    name: `PVEFW-${isGuests ? "guest" : "0"}-${title}-${scope.family.name.slice(2)}`,
+    name: `${scope.isNft ? "NFT" : "PVEFW"}-${isGuests ? "guest" : "0"}-${title}-${scope.family.name.slice(2)}`,
   };
   if (!scope.written.has(set.name)) {
     scope.draft.rules.push({ verb: "new-set", ...set, text: "hash:net", source: first.source });
-    for (const { value, flag, source } of members)
+    for (const { value, flag, source } of members.filter((each) => !isExcluded(scope, each, members)))
       scope.draft.rules.push({ verb: "add-member", ...set, text: ruleWord(value) + flag, source });
   }
   scope.written.add(set.name);
   return [`-m set --match-set ${set.name} ${option === "-s" ? "src" : "dst"}`, ...own];
+}
+
+interface Member {
+  readonly value: string;
+  readonly flag: string;
+}
+
+/** In an ipset the longest prefix decides, but with nftables any `!` entry does; rule.rs, handle_set. */
+function isExcluded(
+  { isNft, family }: ProxmoxScope,
+  { value, flag }: Member,
+  members: readonly Member[],
+): boolean {
+  const own = isNft && flag === "" ? parseAddressRange(value, family) : null;
+  if (own === null) return false;
+  return members.some((other) => {
+    const range = other.flag === "" ? null : parseAddressRange(other.value, family);
+    return range !== null && range.from <= own.from && own.to <= range.to;
+  });
 }

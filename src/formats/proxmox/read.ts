@@ -6,6 +6,7 @@ import {
   type Source,
 } from "#model/index.js";
 import type { Family } from "#model/ip/index.js";
+import { backendOf, findBackends, rootOf } from "./backend.js";
 import { convertGuest, convertNode } from "./convert.js";
 import { say } from "./messages.js";
 import { type FirewallDocument, parseFirewall } from "./parse.js";
@@ -26,11 +27,16 @@ function readRules(tree: ConfigurationTree, path: string, family: Family): RuleD
   const open = (file: string): FirewallDocument => parseFirewall(tree.read(file) ?? "", file);
   const [cluster, own] = [open(shared), kind === "cluster" ? parseFirewall("", path) : open(path)];
   const draft: RuleDraft = { rules: [], issues: [...cluster.issues, ...own.issues] };
-  const scope = { draft, family, cluster, guest: null, written: new Set<string>() };
+  const scope = { ...backendOf(own), draft, family, cluster, guest: null, written: new Set<string>() };
   const [forAll, forGuest] = [enabledAt(cluster), enabledAt(own)];
   if (forAll === null) return draft;
   if (!/^\d/.test(kind)) convertNode(scope, own, forAll);
-  else if (forGuest !== null) convertGuest({ ...scope, guest: own }, own, forGuest);
+  else if (forGuest !== null)
+    convertGuest({ ...scope, guest: own }, own, findBackends(tree, shared), forGuest);
+  for (const file of scope.isNft ? tree.list(`${rootOf(shared)}sdn/firewall`) : []) {
+    const source = enabledAt(open(file));
+    if (source !== null) draft.issues.push(sayOfRules.unread(source, say.noVnet, file));
+  }
   return draft;
 }
 

@@ -7,7 +7,7 @@ import type { ProxmoxLine } from "./parse.js";
 
 /** One direction of a node or guest. */
 export interface RuleDirection extends ProxmoxScope {
-  readonly direction: "in" | "out";
+  readonly direction: "in" | "out" | "forward";
   readonly chain: ChainWriter;
 }
 
@@ -29,14 +29,20 @@ export function addRules(
     else if (type === way.direction)
       way.chain.add(
         source,
-        ...combine(ofGroup ?? "", readOptions(way, options), macroTests(way, macro), targetOf(verdict)),
+        ...combine(
+          ofGroup ?? "",
+          readOptions(way, options, macro),
+          macroTests(way, macro),
+          targetOf(way, verdict),
+        ),
       );
     else if (!/^(?:in|out|forward)$/.test(type)) way.chain.add(source, unreadTarget(text));
   }
 }
 
-/** Packets that this firewall accepts still pass through the host's other rules. */
-export function targetOf(verdict: string): string {
+/** Packets that this firewall accepts still pass through the host's other rules. nftables cannot reject on the way to a guest. */
+export function targetOf({ isNft, guest, direction }: RuleDirection, verdict: string): string {
+  if (isNft && guest !== null && direction === "in" && /^reject$/i.test(verdict)) return "-j DROP";
   if (/^accept$/i.test(verdict)) return "-j RETURN";
   return /^(?:drop|reject)$/i.test(verdict) ? `-j ${verdict.toUpperCase()}` : unreadTarget(verdict);
 }
@@ -45,7 +51,7 @@ function macroTests({ family }: RuleDirection, macro: string | undefined): reado
   return macro === undefined ? [""] : expandMacro(macro, family);
 }
 
-function readOptions(way: RuleDirection, words: readonly string[]): readonly string[] {
+function readOptions(way: RuleDirection, words: readonly string[], macro = ""): readonly string[] {
   const isIcmp = (way.family === IPV4 ? ["icmp"] : ["icmpv6", "ipv6-icmp"]).some((name) =>
     words.includes(name),
   );
@@ -53,7 +59,11 @@ function readOptions(way: RuleDirection, words: readonly string[]): readonly str
   return pairs.reduce<readonly string[]>(
     (tests, [word, value]) => {
       const name = word.replace(/^--?/, "").replace("dport", isIcmp ? "icmp-type" : "dport");
-      return combine(tests, value === undefined ? unreadTest(word) : readOption(way, name, value));
+      const own = value === undefined ? unreadTest(word) : readOption(way, name, value);
+      // proxmox-firewall keeps the other family's half of `Ping`, without the address; rule.rs, handle_match.
+      const isLost =
+        way.isNft && own.length === 0 && /^ping (?:source|dest) [^+]/i.test(`${macro} ${name} ${value}`);
+      return isLost ? tests : combine(tests, own);
     },
     [""],
   );
@@ -63,7 +73,8 @@ function readOption(way: RuleDirection, name: string, value: string): string | r
   if (name === "source" || name === "dest") return addressTests(way, name === "source" ? "-s" : "-d", value);
   if (/^(?:[sd]port|icmp-type)$/.test(name)) return `--${name} ${ruleWord(value)}`;
   if (/^p(?:roto)?$/.test(name)) return `-p ${ruleWord(value)}`;
-  if (/^i(?:face)?$/.test(name)) return linkTest(way, value);
+  // A forward rule with an interface is skipped; rule.rs, handle_iface.
+  if (/^i(?:face)?$/.test(name)) return way.direction === "forward" ? [] : linkTest(way, value);
   return name === "log" ? "" : unreadTest(`-${name} ${value}`);
 }
 
