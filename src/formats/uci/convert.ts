@@ -24,7 +24,7 @@ import {
 import { FAMILIES, type Family, parseMac } from "#model/ip/index.js";
 import { readIp } from "./addresses.js";
 import { vlanIdOf } from "./bridge-vlans.js";
-import { buildDevice, type Device, partsOf, type UciDevices, withAllBelow } from "./device.js";
+import { buildDevice, type Device, findDevice, partsOf, type UciDevices, withAllBelow } from "./device.js";
 import { readDevices } from "./devices.js";
 import {
   describeOptions,
@@ -37,6 +37,7 @@ import {
   type UciValue,
 } from "./document.js";
 import { addStep, familyOfSection, finishDraft } from "./draft.js";
+import { withoutEmptyBridges } from "./empty-bridges.js";
 import { addRoute, type UciInterface } from "./interface.js";
 import { bootInterfaces, carrierLink, deviceOf, interfaceLink, ownLinkName } from "./interface-links.js";
 import { addGateways, convertInterface, reportStale, type UciBoot } from "./interfaces.js";
@@ -62,7 +63,7 @@ export function convertNetwork(document: UciDocument, tree: ConfigurationTree): 
     }),
   );
   const tables = readTables(tree, document.file);
-  const written = readDevices(document, draft);
+  const written = withoutEmptyBridges(readDevices(document, draft), document, tree, draft);
   const routes = readRoutes(document, tables, draft);
   const sections = bootInterfaces(document, draft);
   const linked = findLinks(document, sections, { devices: written, draft });
@@ -113,7 +114,7 @@ function findLinks(
     const { kind, name } = protocolOf(section);
     const [link, device] = [interfaceLink(document, section), deviceOf(section)];
     if (kind === "ipv6" || (device === null && (kind === "none" || name === "dhcpv6"))) continue;
-    if (link !== null && devices.get(link)?.isPresent !== false) linked.set(section, link);
+    if (link !== null && findDevice(devices, link, section.source).isPresent) linked.set(section, link);
     else if (link === null && device?.text.startsWith("@") === false && ownLinkName(section) === null)
       draft.issues.push(say.badDevice(section, device));
   }
@@ -142,6 +143,7 @@ function startInterfaces(
   const assign = sharePrefixes(boot.document, [...linked.keys()], boot.links.draft);
   for (const [section, link] of linked) {
     const done = convertInterface(section, link, boot);
+    if (done === null) continue;
     assign(done);
     up.set(section.name ?? "", done);
     for (const route of inOrder(routes.get(section.name) ?? [])) addRoute(done, route, boot.links.draft);
@@ -193,7 +195,7 @@ function addOwnRule(interfaces: readonly UciInterface[], family: Family, draft: 
 /** netifd makes a bridge or a VLAN only when an interface claims it (device.c, device_claim). */
 function reportUnused(devices: UciDevices, used: UciDevices, draft: ConfigurationDraft): void {
   for (const device of devices.values()) {
-    if (device.type === null || used.has(device.name)) continue;
+    if (device.type === null || !device.isPresent || used.has(device.name)) continue;
     const ports = [...new Set(device.ports.map((port) => port.text))].join(" ");
     const lower = device.lower === null ? "" : ` on \`${device.lower}\``;
     const facts = `\`${device.type.kind}\`${lower}${ports === "" ? "" : `, ports \`${ports}\``}`;

@@ -25,6 +25,8 @@ export interface Device {
   readonly hasSection: boolean;
   /** `option enabled '0'` makes netifd treat it as absent. */
   readonly isPresent: boolean;
+  /** A bridge without `bridge_empty`. */
+  readonly needsPort?: boolean;
   /** `option isolate`, which applies if it is a port of a bridge. */
   readonly isIsolated?: boolean;
   /** It is up without an interface of this file, as a built-in switch is. */
@@ -50,10 +52,11 @@ export function buildDevice(given: Pick<Device, "name" | "source"> & Partial<Dev
   return { type: null, ports: [], lower: null, ...settings, ...given };
 }
 
-/** The device of a name; a VLAN on a link that is not modelled is not modelled either. */
+/** The device of a name; a VLAN on a link that is absent or not modelled is so too. */
 export function findDevice(devices: UciDevices, name: string, source: Source): Device {
   const own = (each: string): Device => devices.get(each) ?? implicitDevice(each, source);
   const device = own(name);
+  if (device.lower !== null && !own(device.lower).isPresent) return { ...device, isPresent: false };
   const below = device.type?.kind === "vlan" ? own(device.type.lower).type : null;
   return below?.kind === "other" ? { ...device, type: below } : device;
 }

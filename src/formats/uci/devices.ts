@@ -103,6 +103,7 @@ function readBridge(section: UciSection, name: string, { document, vlans, draft 
     type: { kind: "bridge", isVlanAware },
     attributes: bridgeAttributes(section),
     ports,
+    needsPort: !isTrue(section, "bridge_empty"),
     ...(own.length > 0 && isVlanAware ? { vlans: own } : {}),
     ...readSection(section, draft),
   });

@@ -77,3 +77,8 @@ export function describeOptions(section: UciSection, names: readonly string[]): 
   });
   return described.join(", ");
 }
+
+/** The path of another file of the same router: `network` next to `dhcp`, or `gw.network` next to `gw.dhcp`. */
+export function siblingOf(path: string, name: string): string {
+  return path.replace(/\.(?:dhcp|firewall|network)$/.test(path) ? /\w+$/ : /[^/]*$/, name);
+}

@@ -1,4 +1,4 @@
-import { type ConfigurationDraft, issueIn, readIn } from "#formats/reading/index.js";
+import { type ConfigurationDraft, issueIn, newDraft, readIn } from "#formats/reading/index.js";
 import {
   type DynamicLink,
   type LinkName,
@@ -37,8 +37,8 @@ export interface UciBoot {
   readonly defaults: Map<string, string>;
 }
 
-/** Brings one interface up: its device and its addresses. */
-export function convertInterface(section: UciSection, link: LinkName, boot: UciBoot): UciInterface {
+/** Brings one interface up: its device and its addresses. Returns null if only the device comes up. */
+export function convertInterface(section: UciSection, link: LinkName, boot: UciBoot): UciInterface | null {
   const { links } = boot;
   const { draft } = links;
   const { kind } = protocolOf(section);
@@ -60,6 +60,7 @@ export function convertInterface(section: UciSection, link: LinkName, boot: UciB
   }
   reportBridgeFlag(section, draft);
   bringLinksUp(up, boot);
+  if (kind === "static" && reportInvalid(section, draft)) return null;
   if (kind === "static") addStatic(up, boot);
   else if (kind === "tunnel") addWireguard(up, boot.document, draft);
   if (kind === "lease") addLease(up, draft);
@@ -111,6 +112,15 @@ function setLink(
   };
   if (mac !== null) set("macaddr", { kind: "link-mac", link, mac });
   if (mtu !== null) set("mtu", { kind: "link-mtu", link, mtu });
+}
+
+/** One invalid address, netmask or gateway fails the whole interface (proto.c, proto_apply_static_ip_settings). */
+function reportInvalid(section: UciSection, draft: ConfigurationDraft): boolean {
+  const trial = newDraft([]);
+  if (readAddresses(section, "ipaddr", trial).length > 0) readIp(section, "gateway", trial);
+  if (readIpv6Addresses(section, "ip6addr", trial).length > 0) readIp(section, "ip6gw", trial, IPV6);
+  draft.issues.push(...trial.issues.map(say.failsInterface));
+  return trial.issues.length > 0;
 }
 
 function addStatic(up: UciInterface, boot: UciBoot): void {

@@ -98,7 +98,7 @@ function addPorts(links: Links, bridge: Device, unit: string, add: AddStep): voi
 }
 
 function takePort({ devices, masters, draft }: Links, { text, source }: UciValue, master: string): boolean {
-  if (!isLinkName(text) || devices.get(text)?.isPresent === false) return false;
+  if (!isLinkName(text) || !findDevice(devices, text, source).isPresent) return false;
   const first = cached(masters, text, () => master);
   if (first !== master) draft.issues.push(say.takenPort(source, text, first, master));
   return first === master;

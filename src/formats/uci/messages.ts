@@ -1,5 +1,5 @@
 import { startOf } from "#formats/reading/index.js";
-import { issuesOf, type Severity, type Source } from "#model/index.js";
+import { type Issue, issuesOf, type Severity, type Source } from "#model/index.js";
 import type { UciSection, UciValue } from "./document.js";
 import { labelOf } from "./document.js";
 
@@ -46,10 +46,18 @@ export const say = {
     "bad-value",
     (section: UciSection, option: string, value: UciValue, expected: string) => ({
       source: value.source,
-      message: `Expected ${expected} for \`${option}\` in \`${labelOf(section)}\`, found \`${value.text}\`. The value is ignored.`,
+      message: `Expected ${expected} for \`${option}\` in \`${labelOf(section)}\`, found \`${value.text}\`.`,
       hint: "Use a literal value. If the file is a template, render it first.",
     }),
   ),
+  failsInterface: (issue: Issue): Issue => ({
+    ...issue,
+    message: `${issue.message} netifd gives this interface no address or route.`,
+  }),
+  emptyBridge: warning("empty-bridge", (name: string, wireless: string) => ({
+    message: `netifd does not create the bridge \`${name}\`, because it has no port here or in \`${wireless}\`.`,
+    hint: "Add a port, or set `option bridge_empty '1'`.",
+  })),
   missingOption: warning.located(
     "missing-option",
     (section: UciSection, option: string, severity: Severity = "warning") => ({
@@ -234,7 +242,7 @@ export const say = {
   })),
   /** A wired link that only /etc/config/wireless places. */
   unplacedWifi: unmodelled("wifi-port", (link: string) => ({
-    message: `\`${link}\` is in the fleet file, but no interface in this file uses it. Pointsman does not read /etc/config/wireless.`,
+    message: `\`${link}\` is in the fleet file, but no interface in this file uses it. Pointsman does not take ports from /etc/config/wireless.`,
     hint: "In the fleet file, list its bridge instead, or `wifi-NAME` for an interface without a device.",
   })),
   /** A wired jack whose path to the CPU is not in the file. */

@@ -6,7 +6,7 @@ import { findAdvertisers } from "./advertisers.js";
 import { convertNetwork } from "./convert.js";
 import { convertDhcp } from "./dhcp.js";
 import type { ServerAddress } from "./dhcp-pools.js";
-import type { UciDocument } from "./document.js";
+import { siblingOf, type UciDocument } from "./document.js";
 import { convertFirewall } from "./firewall.js";
 import { say } from "./messages.js";
 import { asNetifdReads } from "./network-file.js";
@@ -58,7 +58,7 @@ function kindOf(document: UciDocument): "network" | "dhcp" | "firewall" | null {
 }
 
 function readDhcp(tree: ConfigurationTree, document: UciDocument): HostConfiguration {
-  const path = siblingOf(document.file);
+  const path = siblingOf(document.file, "network");
   const text = tree.read(path);
   if (text === null) return convertDhcp(document, null, tree.host);
   const network = asNetifdReads(parseUci(text, path), tree);
@@ -69,7 +69,7 @@ function readDhcp(tree: ConfigurationTree, document: UciDocument): HostConfigura
 }
 
 function readFirewall(tree: ConfigurationTree, document: UciDocument): HostConfiguration {
-  const path = siblingOf(document.file);
+  const path = siblingOf(document.file, "network");
   const text = tree.read(path);
   if (text !== null && document.sections.length > 0)
     return convertFirewall(document, asNetifdReads(parseUci(text, path), tree), tree);
@@ -77,12 +77,6 @@ function readFirewall(tree: ConfigurationTree, document: UciDocument): HostConfi
   const issue =
     text === null ? sayOfRules.missingFile(source, path) : sayOfRules.cutOff(source, "`config defaults`");
   return { ...emptyConfiguration(), issues: [...document.issues, issue] };
-}
-
-function siblingOf(path: string): string {
-  return /\.(?:dhcp|firewall)$/.test(path)
-    ? path.replace(/\.\w+$/, ".network")
-    : `${path.slice(0, path.lastIndexOf("/") + 1)}network`;
 }
 
 /** The first address of each interface, by the unit that its steps carry. */

@@ -249,7 +249,7 @@ config interface lan
     );
     expect(story(read)).toEqual(["sysctl ip_forward=1", "up eth0"]);
     expect(read.issues.map((issue) => issue.message)).toEqual([
-      "Expected an IPv4 address for `ipaddr` in `interface lan`, found `172.17.<n>.1`. The value is ignored.",
+      "Expected an IPv4 address for `ipaddr` in `interface lan`, found `172.17.<n>.1`. netifd gives this interface no address or route.",
     ]);
   });
 
