@@ -94,8 +94,14 @@ function openReading(masked: ConfigurationTree, entries: readonly ConfigurationF
   const tree = originalTree(masked);
   const opened = entries.map((entry) => findOpenedFiles(masked, entry));
   const loaded = opened.flatMap(({ loadedFiles }) => [...(loadedFiles?.keys() ?? [])]);
+  // A Proxmox guest opens its nodes' files only to learn which firewall runs. Their lines are the nodes'.
+  const isOwn = (file: string): boolean =>
+    !file.endsWith("host.fw") ||
+    entries.some(({ dialect, path }) => dialect !== "proxmox" || path.endsWith("host.fw"));
   const texts = new Map(
-    opened.flatMap(({ paths }) => [...paths]).map((path) => [path, withOwnMark(tree.read(path) ?? "")]),
+    opened
+      .flatMap(({ paths }) => [...paths].filter(isOwn))
+      .map((path) => [path, withOwnMark(tree.read(path) ?? "")]),
   );
   return { tree: overlayTree(tree, texts), entries, texts, loaded: new Set(loaded) };
 }
