@@ -182,7 +182,7 @@ function add_rule(section,    words) {
   if (option(section, "in") in linkOf) words = words " iif " linkOf[option(section, "in")]
   if (option(section, "mark") != "") words = words " fwmark " option(section, "mark")
   if (option(section, "suppress_prefixlength") != "") words = words " suppress_prefixlength " option(section, "suppress_prefixlength")
-  if (option(section, "action") ~ /^(blackhole|unreachable|prohibit)$/) words = words " type " option(section, "action")
+  if (option(section, "action") ~ /^(blackhole|unreachable|prohibit)$/) words = words " type " option(section, "action") " lookup 0"
   else words = words " lookup " (option(section, "lookup") == "" ? "main" : option(section, "lookup"))
   step("rules", "ip rule add " words, "ip rule del " words)
 }
