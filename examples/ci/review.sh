@@ -17,15 +17,16 @@ as_markdown() {
 list_unnamed() {
   { git -c core.quotePath=false diff --relative --name-only --diff-filter=d "$base" -- &&
     git -c core.quotePath=false ls-files --others --exclude-standard; } 2>/dev/null |
-    awk '
+    awk -v made="$made" '
       BEGIN {
+        for (n = split(made, words); n > 0; n--) named[words[n]] = 1
         while ((getline line <"pointsman.yaml") > 0) {
           sub(/(^|[ \t])#.*/, "", line)
           gsub(/[][{},"\047\r]/, " ", line)
           for (n = split(line, words); n > 0; n--) { gsub(/^\.\/|\/$/, "", words[n]); named[words[n]] = 1 }
         }
       }
-      /^(pointsman\.yaml|plan\.(json|txt)|review\.(md|html))$/ { next }
+      /^(pointsman\.yaml|\.pointsman-init\.json|plan\.(json|txt)|review\.(md|html))$/ { next }
       {
         path = $0
         do if (path in named) next; while (sub(/\/[^\/]*$/, "", path))
@@ -43,13 +44,41 @@ list_unnamed() {
 # A commit that is not there is a mistake of the job, and no fault of the base.
 is_base_unreadable() {
   git rev-parse -q --verify "$base^{commit}" >/dev/null || return 1
-  pointsman plan --from "git:$base" --to "git:$base" --own-fleets >/dev/null 2>&1
+  pointsman plan --from "git:$base" --to "git:$base" --fleet "$fleet" $own >/dev/null 2>&1
   case $? in 9 | 64) return 0 ;; *) return 1 ;; esac
 }
 
+# The hosts' names and config files in a fleet file that `init` wrote.
+hosts_of() {
+  awk '/^segments:/ { exit } /^  [^ #]/ { host = $1 } /^      - / { print host, $0 }' "$1"
+}
+
+# Guesses the fleet from the base. Guesses from the new files would take a wrong gateway or subnet for new wiring, so
+# they are used only if hosts or their files were added or removed.
+guess_fleet() {
+  scratch=$(mktemp -d) || exit
+  made="pointsman.yaml .pointsman-base.yaml"
+  for file in .pointsman-init.json change.example.yaml; do [ -e "$file" ] || made="$made $file"; done
+  trap 'rm -rf "$scratch" $made' EXIT
+  trap 'exit 130' INT TERM
+  fleet=.pointsman-base.yaml
+  mkdir "$scratch/fleet" && git archive "$base" | tar -x -C "$scratch/fleet"
+  if (cd "$scratch/fleet" && pointsman init --files >/dev/null 2>&1); then
+    cp "$scratch/fleet/pointsman.yaml" "$scratch/fleet/.pointsman-init.json" . && cp pointsman.yaml "$fleet"
+  fi
+  found=$(pointsman init --files 2>&1 | awk '/^(In pointsman|Wrote|Nothing has|Next:)/ { exit } 1')
+  if [ -f "$fleet" ] && [ "$(hosts_of "$fleet")" = "$(hosts_of pointsman.yaml)" ]; then cp "$fleet" pointsman.yaml; fi
+}
+
+fleet=pointsman.yaml own=--own-fleets found= made=
+if git rev-parse -q --verify "$base^{commit}" >/dev/null && ! git cat-file -e "$base:./pointsman.yaml" 2>/dev/null; then
+  own=
+  [ -e pointsman.yaml ] || guess_fleet
+fi
+
 # `plan` lists the files that differ and were not read, so the results are not there while it runs.
 rm -f plan.json plan.txt review.html review.md
-said=$(pointsman plan --from "git:$base" --to . --fleet pointsman.yaml --own-fleets --strict -o plan.json 2>&1)
+said=$(pointsman plan --from "git:$base" --to . --fleet "$fleet" ${own:---to-fleet pointsman.yaml} --strict -o plan.json 2>&1)
 code=$?
 printf '%s\n' "$said" >plan.txt
 if { [ "$code" = 9 ] || [ "$code" = 64 ]; } && is_base_unreadable; then
@@ -72,7 +101,9 @@ unnamed=$(list_unnamed)
   else
     as_markdown <plan.txt
   fi
+  [ -z "$found" ] || printf '\n## The guessed fleet\n\n```text\n%s\n```\n' "$found"
 } >review.md
+[ -z "$found" ] || printf '%s\n\n' "$found"
 cat plan.txt
 [ -z "$unnamed" ] || printf '%s\n' "$unnamed"
 exit "$code"

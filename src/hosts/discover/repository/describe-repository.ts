@@ -1,5 +1,5 @@
-import { distinctBy, type HostRole } from "#model/index.js";
-import { type Ip, parseIpCidr } from "#model/ip/index.js";
+import type { HostRole } from "#model/index.js";
+import { type Ip, isIPv6, parseIpCidr } from "#model/ip/index.js";
 import { nameGroups } from "../describe-fleet.js";
 import {
   compact,
@@ -15,7 +15,8 @@ import type { Repository, SkippedFile } from "./candidate.js";
 import { chooseHosts } from "./choose-hosts.js";
 import { guessClusters } from "./guess-clusters.js";
 import { type GuessedGateway, guessGateways } from "./guess-gateways.js";
-import { type GuessedSegment, guessSegments, subnetsOf } from "./guess-segments.js";
+import { type GuessedNetwork, guessNetworks } from "./guess-networks.js";
+import { type GuessedSegment, guessSegments, portKey } from "./guess-segments.js";
 import { addressesIn } from "./legs.js";
 import { say } from "./messages.js";
 import { unusedName, validName } from "./name-files.js";
@@ -31,6 +32,7 @@ export interface RepositoryFindings {
 export interface DescribedRepository extends RepositoryFindings {
   readonly hosts: readonly ReadCandidate[];
   readonly segments: ReadonlyMap<string, GuessedSegment>;
+  readonly networks: readonly GuessedNetwork[];
   readonly gateways: readonly GuessedGateway[];
 }
 
@@ -44,36 +46,22 @@ export function describeRepository(
   const written = Object.keys(mapOf(last?.fleet.tree["hosts"]));
   const deleted = written.filter((name) => !listed.some((host) => host.name === name));
   const { hosts, skipped } = chooseHosts(repository, { listed, deleted, skipped: last?.skipped ?? null });
-  const groups = guessSegments(hosts);
+  const networks = guessNetworks(hosts);
   const gateways = findGateways(
     hosts,
-    groups,
+    networks,
     known.hosts.filter(({ name }) => !written.includes(name)),
   );
-  const segments = nameGroups(groups, (segment) => portsOf(segment, []).map(keyOf), {
-    known: new Map([...known.segments].map(([name, ports]) => [name, ports.map(keyOf)])),
-    names: segmentName,
+  const segments = nameGroups(guessSegments(hosts, networks, gateways), ({ ports }) => ports.map(portKey), {
+    known: new Map([...known.segments].map(([name, ports]) => [name, ports.map(portKey)])),
+    names: ({ name }) => name,
   });
-  return {
-    fleet: describeParts({ hosts, segments, gateways }, repository.name, known),
-    skipped,
-    hosts,
-    segments,
-    gateways,
-  };
-}
-
-function keyOf({ host, link }: { readonly host: string; readonly link: string }): string {
-  return `${host} ${link}`;
-}
-
-function segmentName(segment: GuessedSegment): string {
-  const [subnet] = subnetsOf(segment);
-  return subnet === undefined ? "dhcp" : `net-${subnet.replace(/:*\/\d+$/, "").replaceAll(/[.:]+/g, "-")}`;
+  const parts = { hosts, networks, segments, gateways };
+  return { ...parts, fleet: describeParts(parts, repository.name, known), skipped };
 }
 
 function describeParts(
-  { hosts, segments, gateways }: Omit<DescribedRepository, keyof RepositoryFindings>,
+  { hosts, networks, segments, gateways }: Omit<DescribedRepository, keyof RepositoryFindings>,
   title: string,
   known: KnownFleet,
 ): DescribedFleet {
@@ -83,7 +71,11 @@ function describeParts(
   });
   const nodes = new Set([...clusters.values()].flatMap(({ servers, agents }) => [...servers, ...agents]));
   const hops = new Set(
-    [...segments.values()].flat().flatMap(({ routes }) => routes.map(({ gateway }) => gateway)),
+    networks
+      .flat()
+      .flatMap(({ routes, addresses }) =>
+        routes.map(({ gateway }) => gateway).filter((gateway) => !addresses.some(({ ip }) => ip === gateway)),
+      ),
   );
   const roles = new Map(
     hosts.map((host) => [host, nodes.has(host.name) ? "node" : roleOf(host, hops)] as const),
@@ -92,10 +84,10 @@ function describeParts(
     version: 1,
     name: title,
     hosts: Object.fromEntries([
-      ...[...roles].map(([host, role]) => [host.name, describeHost(host, role)]),
+      ...[...roles].map(([host, role]) => [host.name, describeHost(host, role, hops)]),
       ...gateways.map(({ name, device }) => [name, { role: "router", device }]),
     ]),
-    segments: mapTrees(segments, (segment) => ({ ports: portsOf(segment, gateways) })),
+    segments: mapTrees(segments, ({ ports }) => ({ ports })),
     clusters: unlessEmpty(
       mapTrees(clusters, (one) =>
         compact({ ...one, agents: one.agents.length > 0 ? one.agents : undefined }),
@@ -104,12 +96,12 @@ function describeParts(
     assumptions: [say.assumption],
   });
   const comments = [
-    ...[...roles].flatMap(([host, role]) => noteOfHost(host, role)),
-    ...gateways.map(({ name, isInternet }) => ({
+    ...[...roles].flatMap(([host, role]) => noteOfHost(host, role, hops)),
+    ...gateways.map(({ name, note }) => ({
       path: ["hosts", name],
-      text: isInternet ? say.internet : say.gateway,
+      text: note,
     })),
-    ...[...segments].map(([name, segment]) => ({ path: ["segments", name], text: noteOfSegment(segment) })),
+    ...[...segments].map(([name, segment]) => ({ path: ["segments", name], text: segment.note })),
     ...[...clusters.keys()].map((name) => ({ path: ["clusters", name], text: say.cluster })),
   ];
   return { tree, comments, isFromFiles: true };
@@ -118,7 +110,7 @@ function describeParts(
 /** `others` are the hosts and devices that the operator has added. */
 function findGateways(
   hosts: readonly ReadCandidate[],
-  segments: readonly GuessedSegment[],
+  networks: readonly GuessedNetwork[],
   others: KnownFleet["hosts"],
 ): readonly GuessedGateway[] {
   const owned = [
@@ -126,24 +118,10 @@ function findGateways(
     ...others.flatMap(({ addresses }) => addresses.flatMap((text) => parseIpCidr(text)?.address ?? [])),
   ];
   const names = new Set([...hosts, ...others].map(({ name }) => name));
-  return guessGateways(segments, new Set(owned)).map((one) => ({
+  return guessGateways(networks, new Set(owned)).map((one) => ({
     ...one,
     name: unusedName(validName(one.name), names),
   }));
-}
-
-function portsOf(
-  segment: GuessedSegment,
-  gateways: readonly GuessedGateway[],
-): readonly { readonly host: string; readonly link: string }[] {
-  const own = segment.flatMap(({ host, ports }) => ports.map((link) => ({ host, link })));
-  return [
-    ...distinctBy(own, keyOf),
-    ...gateways.flatMap(({ name, links }) => {
-      const link = links.get(segment);
-      return link === undefined ? [] : { host: name, link };
-    }),
-  ];
 }
 
 function roleOf({ os, legs }: ReadCandidate, hops: ReadonlySet<Ip>): HostRole {
@@ -152,7 +130,19 @@ function roleOf({ os, legs }: ReadCandidate, hops: ReadonlySet<Ip>): HostRole {
   return isGateway || os === "openwrt" ? "router" : "other";
 }
 
-function describeHost({ os, ssh, entries, unnamed }: ReadCandidate, role: HostRole): TreeMap {
+/** Other hosts route through it, and its sysctls are rarely in the repository. NixOS and OpenWrt have theirs in the files. */
+function forwardingOf({ os, legs }: ReadCandidate, hops: ReadonlySet<Ip>): TreeMap | undefined {
+  if (os === "nixos" || os === "openwrt") return undefined;
+  const used = legs.flatMap(({ addresses }) => addresses.filter(({ ip }) => hops.has(ip)));
+  return unlessEmpty(
+    Object.fromEntries(
+      used.map(({ ip }) => [isIPv6(ip) ? "net.ipv6.conf.all.forwarding" : "net.ipv4.ip_forward", 1]),
+    ),
+  );
+}
+
+function describeHost(host: ReadCandidate, role: HostRole, hops: ReadonlySet<Ip>): TreeMap {
+  const { os, ssh, entries, unnamed } = host;
   const ofNics = (key: "mac" | "driver"): TreeMap | undefined =>
     unlessEmpty(compact(Object.fromEntries(unnamed.map((port) => [port.name, port[key] ?? undefined]))));
   return compact({
@@ -162,23 +152,16 @@ function describeHost({ os, ssh, entries, unnamed }: ReadCandidate, role: HostRo
     configuration: entries.map(({ dialect, path }) => ({ [dialect]: path })),
     macs: ofNics("mac"),
     drivers: ofNics("driver"),
+    sysctls: forwardingOf(host, hops),
   });
 }
 
-function noteOfHost({ name, notes, unnamed, os }: ReadCandidate, role: HostRole): readonly TreeComment[] {
+function noteOfHost(host: ReadCandidate, role: HostRole, hops: ReadonlySet<Ip>): readonly TreeComment[] {
+  const { name, notes, unnamed, os } = host;
   const lines = [
     ...notes,
-    ...(role === "router" && os === "nixos" ? [say.role] : []),
+    ...((role === "router" && os === "nixos") || forwardingOf(host, hops) ? [say.role] : []),
     ...(unnamed.length > 0 ? [say.unnamed(unnamed.map((port) => port.name))] : []),
   ];
   return lines.length === 0 ? [] : [{ path: ["hosts", name], text: lines.join("\n") }];
-}
-
-function noteOfSegment(segment: GuessedSegment): string {
-  const subnets = subnetsOf(segment);
-  const leased = segment.filter(({ addresses }) => addresses.length === 0).map(({ host }) => host);
-  return [
-    ...(subnets.length > 0 ? [say.subnet(subnets)] : []),
-    ...(leased.length > 0 ? [say.leased(leased)] : []),
-  ].join("\n");
 }

@@ -11,42 +11,79 @@ import {
   prefix,
 } from "#model/ip/index.js";
 import { compact, type TreeMap, unlessEmpty } from "../fleet-file/described.js";
-import { type GuessedSegment, type HostLeg, isPublic } from "./guess-segments.js";
+import { renderInline } from "../fleet-file/render-tree.js";
+import { type GuessedNetwork, type HostLeg, isPublic } from "./guess-networks.js";
+import { joinBy } from "./join-by.js";
+import { say } from "./messages.js";
 
 /** A router that hosts use, and that no file describes. */
 export interface GuessedGateway {
   readonly name: string;
-  readonly isInternet: boolean;
-  /** Its interface on each segment. */
-  readonly links: ReadonlyMap<GuessedSegment, string>;
+  readonly note: string;
+  /** It is unknown whether it reaches the networks of the other gateways. */
+  readonly isOpen: boolean;
+  /** Its interface on each network. */
+  readonly links: ReadonlyMap<GuessedNetwork, string>;
   readonly device: TreeMap;
 }
 
-type Use = HostLeg["routes"][number] & { readonly leg: HostLeg; readonly segment: GuessedSegment };
+type Use = HostLeg["routes"][number] & { readonly leg: HostLeg; readonly network: GuessedNetwork };
 
+const UPLINK = "wan";
 const INTERNET = "internet";
 
 /**
  * Makes a device of each next hop that is not `owned`. The default gateways of public addresses reach each other, so they are one
- * device. Nothing shows that private ones do.
+ * device. So are the private ones of one site.
  */
 export function guessGateways(
-  segments: readonly GuessedSegment[],
+  networks: readonly GuessedNetwork[],
   owned: ReadonlySet<Ip>,
 ): readonly GuessedGateway[] {
   const names = new Map<Use, string>();
-  for (const segment of segments) {
-    const uses = segment
+  for (const network of networks) {
+    const uses = network
       .filter(({ addresses }) => addresses.length > 0)
-      .flatMap((leg) => leg.routes.map((route) => ({ ...route, leg, segment })));
+      .flatMap((leg) => leg.routes.map((route) => ({ ...route, leg, network })));
     for (const [gateway, same] of groupBy(uses, (use) => use.gateway)) {
       const name =
         owned.has(gateway) || !isUnicastIp(gateway) ? null : routerOf(same.find(isDefault) ?? same[0], owned);
       if (name !== null) for (const use of same) names.set(use, name);
     }
   }
-  return [...groupBy(names.keys(), (use) => names.get(use) ?? "")].map(([name, uses]) =>
-    describe(name, uses),
+  const exits = [...names.keys()].filter(isDefault);
+  const routers = joinSites(networks, exits, names);
+  return [...groupBy(names.keys(), (use) => routers.get(names.get(use)) ?? names.get(use) ?? "")].map(
+    ([name, uses]) => describe(name, uses, exits),
+  );
+}
+
+/** Networks are at one site if a host is in both, or they share a /16. That shows nothing in 192.168.0.0/16, which every home has. */
+function joinSites(
+  networks: readonly GuessedNetwork[],
+  exits: readonly Use[],
+  names: ReadonlyMap<Use, string>,
+): ReadonlyMap<string | undefined, string> {
+  const used = groupBy(
+    exits.filter(({ gateway }) => !isIPv6(gateway)),
+    ({ network }) => network,
+  );
+  const sites = joinBy(
+    networks.filter((network) => !network.some(isPublic)),
+    (network) => [
+      ...network.flatMap(({ host, addresses }) => (addresses.length > 0 ? host : [])),
+      ...(used.get(network) ?? [])
+        .map(({ gateway }) => formatPrefix(prefix(gateway, 16)))
+        .filter((block) => block !== "192.168.0.0/16"),
+    ],
+  );
+  return new Map(
+    sites.flatMap((site) => {
+      const main = site.flatMap(
+        (network) => mostFrequent((used.get(network) ?? []).map((use) => names.get(use))) ?? [],
+      );
+      return main.map((name) => [name, main[0] ?? name] as const);
+    }),
   );
 }
 
@@ -63,14 +100,60 @@ function routerOf(use: Use, owned: ReadonlySet<Ip>): string | null {
       : undefined;
   if (four !== undefined && owned.has(four.gateway) && isLinkLocalIp(gateway)) return null;
   if (isDefault(use) && isPublic(leg)) return INTERNET;
-  const ip = four?.gateway ?? gateway;
+  // A device may have an address only once, and `fe80::1` is on many networks.
+  const ip = isLinkLocalIp(gateway) ? gateway : (four?.gateway ?? gateway);
   return `gateway-${isLinkLocalIp(ip) ? `${leg.host}-${leg.link}` : formatIp(ip).replaceAll(/[.:]+/g, "-")}`;
 }
 
-function describe(name: string, uses: readonly Use[]): GuessedGateway {
-  const sides = [...groupBy(uses, ({ segment }) => segment)].map(([segment, same], index) => {
+function describe(name: string, uses: readonly Use[], exits: readonly Use[]): GuessedGateway {
+  const sides = sidesOf(uses);
+  const links = new Map(sides.map(({ network, link }) => [network, link]));
+  const beyond = exits.filter(({ network }) => !links.has(network));
+  // With a default route, flows to another site would count as lost. That is certain only from the internet to private addresses.
+  const isSure = ({ gateway }: Use): boolean =>
+    (name === INTERNET && !isIPv6(gateway)) ||
+    !beyond.some((other) => isIPv6(other.gateway) === isIPv6(gateway));
+  const defaults = uses.filter(isDefault);
+  const keyOf = ({ gateway }: Use): string => (isIPv6(gateway) ? "::/0" : "default");
+  const routes = {
+    ...Object.fromEntries(defaults.filter(isSure).map((use) => [keyOf(use), UPLINK])),
+    ...Object.fromEntries(sides.flatMap((side) => side.beyond)),
+  };
+  const isOpen = !defaults.every(isSure);
+  const whole = renderInline({
+    ...Object.fromEntries(defaults.map((use) => [keyOf(use), UPLINK])),
+    ...routes,
+  });
+  const addresses = sides.map(({ link, own }) => [
+    link,
+    own.map(({ ip, length }) => `${formatIp(ip)}/${length}`),
+  ]);
+  return {
+    name,
+    note: [name === INTERNET ? say.internet : say.gateway(sides.length), isOpen ? say.openGateway(whole) : []]
+      .flat()
+      .join("\n"),
+    isOpen,
+    links,
+    device: compact({
+      links: { ...Object.fromEntries(addresses), [UPLINK]: [] },
+      routes: unlessEmpty(routes),
+    }),
+  };
+}
+
+/** A gateway's interface on one network. */
+interface Side {
+  readonly network: GuessedNetwork;
+  readonly link: string;
+  readonly own: readonly { readonly ip: Ip; readonly length: number }[];
+  readonly beyond: readonly (readonly [subnet: string, link: string])[];
+}
+
+function sidesOf(uses: readonly Use[]): readonly Side[] {
+  return [...groupBy(uses, ({ network }) => network)].map(([network, same], index) => {
     const link = index === 0 ? "lan" : `lan${index + 1}`;
-    const held = segment.flatMap(({ addresses }) => addresses);
+    const held = network.flatMap(({ addresses }) => addresses);
     const own = distinctBy(same, ({ gateway }) => gateway).map(({ gateway: ip }) => {
       const lengths = held
         .filter((one) => contains(prefix(one.ip, one.length), ip))
@@ -85,18 +168,6 @@ function describe(name: string, uses: readonly Use[]): GuessedGateway {
       .flatMap(({ leg, gateway }) => leg.addresses.filter(({ ip }) => isIPv6(ip) === isIPv6(gateway)))
       .filter(({ ip }) => !own.some((one) => contains(prefix(one.ip, one.length), ip)))
       .map(({ ip, length }) => [formatPrefix(prefix(ip, length)), link] as const);
-    return { segment, link, own, beyond };
+    return { network, link, own, beyond };
   });
-  // With a guessed default route, flows to the fleet's other subnets would count as lost. Without, they are unknown.
-  return {
-    name,
-    isInternet: name === INTERNET,
-    links: new Map(sides.map(({ segment, link }) => [segment, link])),
-    device: compact({
-      links: Object.fromEntries(
-        sides.map(({ link, own }) => [link, own.map(({ ip, length }) => `${formatIp(ip)}/${length}`)]),
-      ),
-      routes: unlessEmpty(Object.fromEntries(sides.flatMap(({ beyond }) => beyond))),
-    }),
-  };
 }

@@ -1,120 +1,72 @@
-import { distinctBy, grouped } from "#model/index.js";
-import {
-  contains,
-  formatIp,
-  formatPrefix,
-  hostPrefix,
-  type Ip,
-  isIPv6,
-  isLinkLocalIp,
-  parseIpPrefix,
-  prefix,
-} from "#model/ip/index.js";
-import { isPrivate } from "../find-neighbours.js";
-import { type Leg, subnetOf } from "./legs.js";
+import { distinctBy, mostFrequent } from "#model/index.js";
+import type { GuessedGateway } from "./guess-gateways.js";
+import { type GuessedNetwork, subnetsOf } from "./guess-networks.js";
+import { joinBy } from "./join-by.js";
+import { findUsedNics } from "./legs.js";
+import { say } from "./messages.js";
+import { validName } from "./name-files.js";
 import type { ReadCandidate } from "./read-candidate.js";
 
-/** A leg with its host. */
-export interface HostLeg extends Leg {
-  readonly host: string;
+/** One switch with its ports. */
+export interface GuessedSegment {
+  readonly name: string;
+  readonly note: string;
+  readonly ports: readonly { readonly host: string; readonly link: string; readonly vlan?: number }[];
 }
 
-/** The legs that are taken to share a broadcast domain. */
-export type GuessedSegment = readonly HostLeg[];
+/** Networks that share a NIC are VLANs of one switch. A NIC that leads to no address gets a segment of its own. */
+export function guessSegments(
+  hosts: readonly ReadCandidate[],
+  networks: readonly GuessedNetwork[],
+  gateways: readonly GuessedGateway[],
+): readonly GuessedSegment[] {
+  const shared = joinBy(networks, (network) => portsOf(network, []).map(portKey)).map((same) => {
+    const legs = same.flat();
+    const subnets = subnetsOf(legs);
+    const leased = legs.filter(({ addresses }) => addresses.length === 0).map(({ host }) => host);
+    const all = same.flatMap((network) => portsOf(network, gateways));
+    const access = new Map(all.filter(({ vlan }) => vlan !== undefined).map((port) => [portKey(port), port]));
+    return {
+      name: subnets[0]?.replace(/^(.*?):*\/\d+$/, "net-$1").replaceAll(/[.:]+/g, "-") ?? "dhcp",
+      note: [
+        subnets.length > 0 ? say.subnet(subnets) : [],
+        leased.length > 0 ? say.leased([...new Set(leased)]) : [],
+      ]
+        .flat()
+        .join("\n"),
+      ports: distinctBy(all, portKey).map((port) => access.get(portKey(port)) ?? port),
+    };
+  });
+  const wired = new Set(shared.flatMap(({ ports }) => ports.map(portKey)));
+  const spare = hosts.flatMap(({ name: host, configuration, os, legs }) => {
+    const hidden = os === "openwrt" ? legs.flatMap(({ nics }) => nics) : [];
+    return findUsedNics(configuration)
+      .filter((nics) => !nics.some((link) => hidden.includes(link) || wired.has(portKey({ host, link }))))
+      .map((nics) => ({
+        name: validName(`${host}-${nics[0]}`),
+        note: say.spare,
+        ports: nics.map((link) => ({ host, link })),
+      }));
+  });
+  return [...shared, ...spare];
+}
 
-/** Groups the legs of all hosts by subnet and gateway, the largest group first. */
-export function guessSegments(hosts: readonly ReadCandidate[]): readonly GuessedSegment[] {
-  const legs = hosts.flatMap(({ name, legs: own }) => own.map((leg) => ({ ...leg, host: name })));
-  const stated = joinLegs(legs.filter(({ addresses }) => addresses.length > 0))
-    .map(withoutPrivateBridges)
-    .filter((segment) => segment.length > 0)
-    .sort((a, b) => b.length - a.length);
-  const wired = new Set(stated.flat().flatMap(portKeys));
-  const leased = distinctBy(
-    legs.filter(
-      (leg) =>
-        leg.addresses.length === 0 && leg.nics.length > 0 && !portKeys(leg).some((key) => wired.has(key)),
-    ),
-    (leg) => portKeys(leg)[0],
-  );
-  const lan = stated.find((segment) => !segment.some(isPublic)) ?? [];
-  const placed = new Set(lan.map(({ host }) => host));
-  const clients = distinctBy(
-    leased.filter(
-      ({ host, routes }) =>
-        !placed.has(host) &&
-        routes.every(
-          ({ gateway }) =>
-            isIPv6(gateway) ||
-            lan.some(({ addresses }) => addresses.some((one) => contains(subnetOf(one), gateway))),
-        ),
-    ),
-    ({ host }) => host,
-  );
+/** Identifies a port. */
+export function portKey({ host, link }: { readonly host: string; readonly link: string }): string {
+  return `${host} ${link}`;
+}
+
+/** If some hosts tag a network, the others are on access ports of that VLAN. */
+function portsOf(network: GuessedNetwork, gateways: readonly GuessedGateway[]): GuessedSegment["ports"] {
+  const vlan = mostFrequent(network.flatMap(({ tag }) => tag ?? []));
+  const access = vlan === null ? {} : { vlan };
   return [
-    [...lan, ...clients],
-    ...stated.filter((segment) => segment !== lan),
-    ...leased.filter((leg) => !clients.includes(leg)).map((leg) => [leg]),
-  ].filter((segment) => segment.length > 0);
-}
-
-/** Carrier-grade NAT; RFC 6598. */
-const SHARED = parseIpPrefix("100.64.0.0/10");
-
-/** Whether a leg is on the internet. A LAN has global IPv6 addresses too, so IPv4 decides where there is any. */
-export function isPublic({ addresses }: Leg): boolean {
-  const four = addresses.filter(({ ip }) => !isIPv6(ip));
-  const isGlobal = (ip: Ip): boolean =>
-    !isPrivate(ip) && !isLinkLocalIp(ip) && !(SHARED && contains(SHARED, ip));
-  return (four.length > 0 ? four : addresses).some(({ ip }) => isGlobal(ip));
-}
-
-function portKeys({ host, ports }: HostLeg): readonly string[] {
-  return ports.map((port) => `${host} ${port}`);
-}
-
-/** Two legs belong together if they share a port, a subnet or a gateway, or if each has the other in its subnet. */
-function joinLegs(legs: readonly HostLeg[]): readonly GuessedSegment[] {
-  const parents = new Map<unknown, unknown>();
-  const find = (key: unknown): unknown => {
-    let top = key;
-    while (parents.has(top)) top = parents.get(top);
-    return top;
-  };
-  const all = legs.flatMap((leg) =>
-    leg.addresses.map((address) => ({ leg, ip: address.ip, subnet: subnetOf(address) })),
-  );
-  for (const leg of legs) {
-    const gateways = leg.routes
-      .map(({ gateway }) => gateway)
-      .filter((ip) => isPublic(leg) || !isLinkLocalIp(ip));
-    const others = all.filter((one) => one.leg.host !== leg.host);
-    const near = leg.addresses.flatMap((address) => {
-      const own = subnetOf(address);
-      return others.filter(
-        ({ ip, subnet }) =>
-          contains(own, ip) &&
-          contains(subnet, address.ip) &&
-          (ip !== address.ip || address.length < hostPrefix(ip).length),
-      );
-    });
-    const peers = [...near, ...others.filter(({ ip }) => gateways.includes(ip))].map((one) => one.leg);
-    for (const key of [...portKeys(leg), ...gateways.map(formatIp), ...peers])
-      if (find(key) !== find(leg)) parents.set(find(key), find(leg));
-  }
-  return grouped(legs, find);
-}
-
-/** A bridge without a NIC leads only to its host's guests. If several hosts have one in this subnet, it is unknown whose they are. */
-function withoutPrivateBridges(segment: GuessedSegment): GuessedSegment {
-  const cabled = segment.filter(({ nics, routes }) => nics.length + routes.length > 0);
-  return cabled.length > 0 && segment.length === cabled.length + 1 ? segment : cabled;
-}
-
-/** The subnets of a segment, those of IPv4 first. */
-export function subnetsOf(segment: GuessedSegment): readonly string[] {
-  const addresses = segment
-    .flatMap((leg) => leg.addresses)
-    .sort((a, b) => Number(isIPv6(a.ip)) - Number(isIPv6(b.ip)));
-  return [...new Set(addresses.map(({ ip, length }) => formatPrefix(prefix(ip, length))))];
+    ...network.flatMap(({ host, ports, tag }) =>
+      ports.map((link) => ({ host, link, ...(tag === null && access) })),
+    ),
+    ...gateways.flatMap(({ name, links }) => {
+      const link = links.get(network);
+      return link === undefined ? [] : { host: name, link, ...access };
+    }),
+  ];
 }

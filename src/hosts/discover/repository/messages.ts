@@ -10,8 +10,12 @@ export const say = {
     `Guessed from its directory, because only nix can list the systems of ${flake}. The host is unknown until you run \`nix flake archive\`, or list its own and all shared modules here instead.`,
   unnamed: (nics: readonly string[]): string =>
     `Guessed: the NIC name ${list(nics)}, which no file states. Correct it before you apply a plan.`,
-  role: "Guessed: a router, because other hosts use it as their gateway.",
-  gateway: "Guessed: hosts use this gateway, but no file has its address. Its other networks are unknown.",
+  role: "Guessed: it forwards, because other hosts use it as their gateway.",
+  gateway: (networks: number): string =>
+    `Guessed: hosts use this gateway, but no file has its address.${networks > 1 ? " One router joins these subnets, without a firewall." : ""}`,
+  openGateway: (routes: string): string =>
+    `Flows to the other gateways' subnets are unknown. If one router has both, merge the devices. To count them as unreachable, set below \`device\`:\nroutes: ${routes}`,
+  spare: "Guessed: no address shows where this leads, so no other host is here.",
   internet: "Guessed: the gateways of public addresses reach each other, without a firewall.",
   subnet: (subnets: readonly string[]): string => `Guessed from the addresses in ${list(subnets, 4)}.`,
   leased: (hosts: readonly string[]): string =>

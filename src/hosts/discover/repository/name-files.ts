@@ -4,11 +4,11 @@ import { folderOf, type Repository } from "./candidate.js";
 /** Words in paths that say what a file is, and not whose. */
 const GENERIC = wordSet(`etc netplan network networks networking networkd networkmanager net netcfg interfaces
   interface config configs configuration configurations conf cfg files file templates system systemd connections
-  root rootfs overlay yaml yml txt uci nix nixos default cloud init installer static ip manager all custom d
+  root rootfs overlay yaml yml txt uci nix nixos default cloud init installer static ip manager all custom
   hosts machines nodes servers backup backups src`);
 
 function ownWords(name: string): string {
-  const words = name.replace(/^\d+[-_]/, "").split(/[^A-Za-z0-9]+/);
+  const words = name.replaceAll(/^\d+[-_]|\.d$/g, "").split(/[^A-Za-z0-9]+/);
   const own = words.filter((word) => word !== "" && !GENERIC.has(word.toLowerCase())).join("-");
   return /^\d+$/.test(own) ? "" : own;
 }

@@ -10,7 +10,7 @@ import {
 } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
 import type { HostCandidate } from "./candidate.js";
-import { findLegs, type Leg } from "./legs.js";
+import { findLegs, findUsedNics, isLinkName, type Leg } from "./legs.js";
 
 /** A candidate with what its files say. */
 export interface ReadCandidate extends HostCandidate {
@@ -32,13 +32,15 @@ export function readCandidate(tree: ConfigurationTree, candidate: HostCandidate)
     );
   };
   const first = read([]);
-  const legs = findLegs(first);
+  const legs = findLegs(first, os === "openwrt");
   const labels = new Map(
     first.issues.flatMap(({ code, about: [label, id] = [] }) =>
       code.endsWith("/unknown-link-name") && label !== undefined ? [[label, id] as const] : [],
     ),
   );
-  const named = [...new Set(legs.flatMap(({ nics }) => nics))].filter((nic) => !labels.has(nic));
+  const named = [...new Set([...legs.flatMap(({ nics }) => nics), ...findUsedNics(first).flat()])].filter(
+    (nic) => !labels.has(nic),
+  );
   // A pattern that only turns DHCP on is a default for NICs that the host may not have.
   const needed = legs.filter(
     ({ addresses, link }) => addresses.length > 0 || !labels.has(link) || parseMac(link) !== null,
@@ -50,12 +52,16 @@ export function readCandidate(tree: ConfigurationTree, candidate: HostCandidate)
       unnamed.push(portFor(label, id, [...named, ...unnamed.map((port) => port.name)]));
   // NixOS runs DHCP on whatever NIC it has.
   if (os === "nixos" && unnamed.length + named.length === 0) unnamed.push(portFor("*", undefined, []));
-  if (unnamed.length + labels.size === 0) return { ...candidate, configuration: first, legs, unnamed };
-  const configuration = read([...named.map((nic) => ({ name: nic, mac: null, driver: null })), ...unnamed]);
-  const found = findLegs(configuration).filter(({ ports }) => !ports.some((port) => labels.has(port)));
-  const idle = unnamed
+
+  const configuration =
+    unnamed.length + labels.size === 0
+      ? first
+      : read([...named.map((nic) => ({ name: nic, mac: null, driver: null })), ...unnamed]);
+  const found = findLegs(configuration, os === "openwrt").filter(({ ports }) => ports.every(isLinkName));
+  // Without a port, a host whose addresses were not read would count as unplugged.
+  const idle = [...unnamed.map((port) => port.name), ...(os === "nixos" ? named : [])]
     .slice(0, 1)
-    .map(({ name: link }) => ({ link, ports: [link], nics: [link], addresses: [], routes: [] }));
+    .map((link) => ({ link, tag: null, ports: [link], nics: [link], addresses: [], routes: [] }));
   const isWired = found.some(({ nics }) => nics.length > 0);
   return { ...candidate, configuration, legs: isWired ? found : [...found, ...idle], unnamed };
 }
@@ -68,7 +74,7 @@ function portFor(label: string, id: string | undefined, taken: readonly string[]
   const sample = label.replaceAll(/\[(\w)[^\]]*\]/g, "$1").replaceAll(/[*?]/g, "0");
   const spare = `nic${taken.length}`;
   const name = [id ?? "", ...(label === "Type=wlan" ? ["wlan0"] : USUAL_NAMES), sample].find(
-    (one) => /^[\w.-]{1,15}$/.test(one) && !taken.includes(one) && (!isGlob || matchesGlob(label, one)),
+    (one) => isLinkName(one) && !taken.includes(one) && (!isGlob || matchesGlob(label, one)),
   );
   return { name: linkName(name ?? spare), mac, driver: isDriver ? sample.replace("Driver=", "") : null };
 }

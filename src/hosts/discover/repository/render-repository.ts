@@ -32,6 +32,10 @@ export function renderRepositorySummary(
     `Found ${plural(hosts.length, "host")} in the config files. No host was contacted.`,
     ...table(rows),
     `Guessed ${plural(segments.size, "segment")} and ${plural(gateways.length, "gateway device")}. Comments in pointsman.yaml mark each guess.`,
+    ...section(
+      "Plans are unknown until you say how these gateways are connected (see their comments)",
+      gateways.flatMap(({ name, isOpen }) => (isOpen ? name : [])),
+    ),
     ...section("Skipped", skippedLines(skipped)),
     ...section("In pointsman.yaml", changes.map(changeLine)),
     ...section("Fix these errors in pointsman.yaml", problems),
@@ -59,8 +63,9 @@ export function skippedLines(skipped: readonly SkippedFile[]): readonly string[]
 }
 
 /** A change file that moves the users of the most common gateway to an unused address; null if no host has a static gateway. */
-export function renderGatewayChange({ hosts, segments }: DescribedRepository): string | null {
-  const legs = [...segments.values()].flat();
+export function renderGatewayChange(found: DescribedRepository): string | null {
+  const { hosts, networks } = found;
+  const legs = networks.flat();
   const taken = new Set([
     ...hosts.flatMap(({ configuration }) => addressesIn(configuration).map(({ ip }) => ip)),
     ...legs.flatMap(({ routes }) => routes.map(({ gateway }) => gateway)),
@@ -94,7 +99,25 @@ version: 1
 changes:
   - hosts: ${renderInline([...new Set(same.map(({ host }) => host))])}
     gateway: ${address}
-${next === null ? "" : `# The networks that the new gateway forwards to.\nrouters:\n  ${address}: { forwards: [default] }\n`}`;
+${next === null ? "" : `# The networks that the new gateway forwards to.\nrouters:\n  ${address}: { forwards: ${renderInline(forwardsOf(gateway, found))} }\n`}`;
+}
+
+/** If the old gateway has other subnets of the fleet, the new one must pass traffic on to it. */
+function forwardsOf(old: Ip, { hosts, gateways }: DescribedRepository): readonly string[] {
+  const addresses = [
+    ...hosts
+      .map(({ configuration }) => addressesIn(configuration))
+      .filter((own) => own.some(({ ip }) => ip === old))
+      .flat(),
+    ...gateways
+      .map(({ links }) => [...links.keys()].flat())
+      .filter((legs) => legs.some(({ routes }) => routes.some(({ gateway }) => gateway === old)))
+      .flatMap((legs) => legs.flatMap((leg) => leg.addresses)),
+  ];
+  const isRouter = addresses.some(
+    (one) => one.scope === "global" && isIPv6(one.ip) === isIPv6(old) && !contains(subnetOf(one), old),
+  );
+  return [isRouter ? `default via ${formatIp(old)}` : "default"];
 }
 
 function firstFree(addresses: Iterable<Ip>, taken: ReadonlySet<Ip>): Ip | null {

@@ -1,0 +1,316 @@
+import { execFileSync } from "node:child_process";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { Ajv2020 } from "ajv/dist/2020.js";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { isFleetOfFiles } from "../../src/commands/init/init-from-files.js";
+import { openRepository } from "../../src/commands/init/open-repository.js";
+import { ROOT } from "../repository/root.js";
+import { runHere } from "./in-process.js";
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "init-files-"));
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+const isValid = new Ajv2020().compile(
+  JSON.parse(readFileSync(join(ROOT, "schemas/init.schema.json"), "utf8")),
+);
+const run = (line: string) => runHere(folder, line.split(" "));
+const fleetText = (): string => readFileSync(join(folder, "pointsman.yaml"), "utf8");
+
+function write(files: Readonly<Record<string, string>>): void {
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  }
+}
+
+/** The fleet file after a run, with the reason for each skipped file or system. */
+async function init(files: Readonly<Record<string, string>> = {}) {
+  write(files);
+  expect(isFleetOfFiles(folder)).toBe(true);
+  const { stdout, stderr, code } = await run("init --json");
+  expect([code, stderr]).toEqual([0, ""]);
+  const result = JSON.parse(stdout);
+  expect([isValid(result), result.problems]).toEqual([true, []]);
+  const skipped = result.skipped.map((one: Record<string, string>) => [
+    one["system"] ?? one["path"],
+    one["reason"],
+  ]);
+  const fleet = parse(fleetText());
+  return {
+    ...fleet,
+    names: Object.keys(fleet.hosts),
+    skipped: Object.fromEntries(skipped),
+    written: result.written,
+  };
+}
+
+const verdict = async (flow: string): Promise<string> =>
+  JSON.parse((await run(`trace ${flow} --json --no-nix`)).stdout).verdict;
+
+async function expectSmoothPath(): Promise<void> {
+  expect((await run("check --no-nix")).stdout).toMatch(/^\d+ hosts: (?:no findings|0 errors)/);
+  expect((await run("plan --change change.example.yaml --no-nix")).stdout).toMatch(/^Proved/);
+}
+
+const netplan = (body: string, more = ""): string =>
+  `network:\n  version: 2\n  ethernets: { eth0: { ${body} } }\n${more}`;
+const fixed = (address: string, gateway = "10.0.0.1", more = ""): string =>
+  netplan(`addresses: [${address}], routes: [{ to: default, via: ${gateway} }], ${more}`);
+const stanza = (link: string, address: string, more = ""): string =>
+  `auto ${link}\niface ${link} inet static\n address ${address}\n${more}`;
+const module = (last: number, more = ""): string =>
+  `{ networking.interfaces.ens3.ipv4.addresses = [ { address = "10.0.0.${last}"; prefixLength = 24; } ]; networking.defaultGateway = "10.0.0.1"; ${more} }`;
+const system = (text: string): string => `nixpkgs.lib.nixosSystem { modules = [ (${text}) ]; }`;
+const GATEWAY = "gateway-10-0-0-1";
+const TWO = { "a/netplan.yaml": fixed("10.0.0.2/24"), "b/netplan.yaml": fixed("10.0.0.3/24") };
+
+describe("init in a repository of NixOS hosts", () => {
+  it("finds a flake in a subdirectory, with logins and the cluster, and skips its installer", async () => {
+    const k3s = (more: string): string =>
+      `networking.firewall.enable = false; services.k3s = { enable = true; ${more} };`;
+    const fleet = await init({
+      "nix/flake.nix": `{ outputs = { nixpkgs, ... }: {
+        nixosConfigurations.a = ${system(module(2, k3s("")))};
+        nixosConfigurations.b = ${system(module(3, k3s('role = "agent"; serverAddr = "https://10.0.0.2:6443";')))};
+        nixosConfigurations.stick = ${system("./stick.nix")};
+        deploy = { sshUser = "ops"; nodes.a = { hostname = "a.invalid"; sshOpts = [ "-p" "2222" ]; }; };
+        colmena.c = ${module(4, 'deployment.targetHost = "c.invalid";')};
+      }; }`,
+      "nix/stick.nix":
+        "{ imports = [ <nixpkgs/nixos/modules/installer/cd-dvd/installation-cd-minimal.nix> ]; }",
+      "nix/hosts/gone/configuration.nix": module(9),
+    });
+    expect(fleet.hosts).toMatchObject({
+      a: { role: "node", ssh: "ssh://ops@a.invalid:2222" },
+      c: { ssh: "root@c.invalid" },
+    });
+    expect(fleet.clusters.k3s).toMatchObject({ servers: ["a"], agents: ["b"] });
+    expect(fleet.skipped).toEqual({ stick: "image", "nix/hosts/gone/configuration.nix": "unused" });
+    await expectSmoothPath();
+  });
+
+  it.each([
+    [
+      "flake-parts",
+      {
+        "flake.nix": `{ outputs = inputs@{ nixpkgs, flake-parts, ... }: flake-parts.lib.mkFlake { inherit inputs; } { flake.nixosConfigurations.a = ${system(module(2))}; }; }`,
+      },
+    ],
+    ["a hive", { "hive.nix": `{ a = ${module(2)}; }` }],
+    [
+      "plain modules",
+      {
+        "a/configuration.nix": "{ imports = [ ../base/configuration.nix ]; }",
+        "base/configuration.nix": module(2),
+      },
+    ],
+  ])("finds the host of %s", async (_, files) => {
+    expect((await init(files)).names).toEqual(["a", GATEWAY]);
+    await expectSmoothPath();
+  });
+
+  it("wires the hosts of an unknown framework, but gives no verdict without their shared modules", async () => {
+    const fleet = await init({
+      "flake.nix": "{ outputs = { frame, ... }: frame.mkFlake ./.; }",
+      "systems/x86_64-linux/a/default.nix": module(2),
+      "systems/common/default.nix": "{ }",
+    });
+    expect(fleet.names).toEqual(["a", GATEWAY]);
+    expect(await verdict("a 10.0.0.1")).toBe("unknown");
+  });
+});
+
+describe("init in a repository of config files", () => {
+  it("groups and names the files of each format", async () => {
+    const fleet = await init({
+      "netplan/a.yaml": fixed("10.0.0.2/24"),
+      "netplan/b.yaml": fixed("10.0.0.3/24"),
+      "x/etc/hostname": "c.lan\n",
+      "x/etc/netplan/10-base.yaml": netplan("mtu: 1500"),
+      "x/etc/netplan/20-lan.yaml": fixed("10.0.0.4/24"),
+      "d/interfaces": "source /etc/network/interfaces.d/*\n",
+      "d/interfaces.d/lan": stanza("eth0", "10.0.0.5/24"),
+      "e/10-lan.network": "[Match]\nName=en*\n[Network]\nAddress=10.0.0.6/24\n",
+      "f/lan.nmconnection":
+        "[connection]\nid=lan\ntype=ethernet\ninterface-name=eth0\n[ipv4]\nmethod=manual\naddress1=10.0.0.7/24\n",
+      "r/etc/config/network":
+        "config device\n option name br-lan\n option type bridge\n list ports lan1\n list ports lan2\nconfig interface lan\n option device br-lan\n option proto static\n option ipaddr 10.0.0.1/24\n",
+    });
+    expect(fleet.names).toEqual([..."abcdefr"]);
+    expect(fleet.hosts.r).toMatchObject({ role: "router", os: "openwrt" });
+    expect((await run("matrix")).stdout).toMatch(/^49 flows: 49 delivered/);
+    await expectSmoothPath();
+  });
+
+  it("states the MAC addresses and drivers by which files match", async () => {
+    const fleet = await init({
+      "a/netplan.yaml": fixed("10.0.0.2/24", "10.0.0.1", 'match: { macaddress: "02:00:00:00:00:02" }'),
+      "b/lan.network": "[Match]\nMACAddress=02:00:00:00:00:03\n[Network]\nAddress=10.0.0.3/24\n",
+      "c/netplan.yaml": fixed("10.0.0.4/24", "10.0.0.1", "match: { driver: igb }"),
+      "d/netplan.yaml": fixed(
+        "10.0.0.5/24",
+        "10.0.0.1",
+        'match: { macaddress: "02:00:00:00:00:05" }, set-name: lan',
+      ),
+    });
+    expect(fleet.hosts).toMatchObject({
+      a: { macs: { eth0: "02:00:00:00:00:02" } },
+      c: { drivers: { eth0: "igb" } },
+    });
+    expect((await run("matrix")).stdout).toMatch(/^25 flows: 25 delivered/);
+    await expectSmoothPath();
+  });
+
+  it("joins trunks and access ports, and keeps the bridges of guests apart", async () => {
+    const pve = (last: number): string =>
+      [
+        "auto bond0\niface bond0 inet manual\n bond-slaves eno1 eno2\n bond-mode 802.3ad\n",
+        stanza(
+          "vmbr0",
+          `10.0.0.${last}/24`,
+          " gateway 10.0.0.1\n bridge-ports bond0 eno3\n bridge-vlan-aware yes\n bridge-vids 2-99\n",
+        ),
+        stanza("vmbr0.20", `10.0.20.${last}/24`),
+        stanza("vmbr1", "10.9.9.1/24", " bridge-ports none\n"),
+      ].join("");
+    const fleet = await init({
+      "p1/interfaces": pve(2),
+      "p2/interfaces": pve(3),
+      "a/netplan.yaml": netplan("addresses: [10.0.20.9/24]"),
+    });
+    expect(fleet.hosts.p2).toMatchObject({ role: "hypervisor", os: "proxmox" });
+    expect([await verdict("a 10.0.20.3"), await verdict("p1 10.0.0.3")]).toEqual(["delivered", "delivered"]);
+    expect((await run("check")).stdout).toContain("no findings");
+    await expectSmoothPath();
+  });
+
+  it("connects public addresses, also with gateways outside their subnets", async () => {
+    const cloud = (last: number): string =>
+      netplan(
+        `addresses: [192.0.2.${last}/32, "2001:db8:${last}::1/64"], routes: [{ to: default, via: 172.31.1.1, on-link: true }, { to: "::/0", via: "fe80::1" }]`,
+      );
+    await init({ "a.yaml": cloud(1), "b.yaml": cloud(2), "c.yaml": fixed("203.0.113.2/24", "203.0.113.1") });
+    for (const flow of ["a 192.0.2.2", "a 2001:db8:2::1", "c 192.0.2.1"])
+      expect(await verdict(flow)).toBe("delivered");
+    await expectSmoothPath();
+  });
+
+  it("routes within a site, and leaves other sites and DHCP clients unknown", async () => {
+    await init({
+      ...TWO,
+      "c/netplan.yaml": fixed("10.0.1.2/24", "10.0.1.1"),
+      "d/netplan.yaml": netplan("dhcp4: true"),
+    });
+    expect([await verdict("a 10.0.1.2"), await verdict("d 10.0.0.2")]).toEqual(["delivered", "unknown"]);
+    await expectSmoothPath();
+    await init({ "e/netplan.yaml": fixed("192.168.1.2/24", "192.168.1.1") });
+    expect([await verdict("a 192.168.1.2"), await verdict("e 10.0.0.2")]).toEqual(["unknown", "unknown"]);
+  });
+
+  it("lets a host forward that others use as their gateway", async () => {
+    await init({
+      ...TWO,
+      "r/interfaces": stanza("eth0", "10.0.0.1/24") + stanza("eth1", "10.5.0.1/24"),
+      "c/netplan.yaml": fixed("10.5.0.2/24", "10.5.0.1"),
+    });
+    expect(await verdict("a 10.5.0.2")).toBe("delivered");
+    await expectSmoothPath();
+  });
+
+  it("names what it skips, and does not search what git ignores", async () => {
+    execFileSync("git", ["init", "-q"], { cwd: folder });
+    const skipped = {
+      "roles/net/netplan.yaml.j2": [fixed("{{ address }}"), "template"],
+      "examples/x/netplan.yaml": [fixed("10.0.0.7/24"), "example"],
+      "b/netplan.yaml.bak": [fixed("10.0.0.8/24"), "example"],
+      "a/old-network/interfaces": [stanza("eth0", "10.0.0.2/24"), "same-address"],
+      "e/netplan.yaml": [netplan("adresses: []"), "unreadable"],
+    } as const;
+    const column = (index: 0 | 1) =>
+      Object.fromEntries(Object.entries(skipped).map(([path, row]) => [path, row[index]]));
+    const fleet = await init({
+      ...TWO,
+      ...column(0),
+      ".gitignore": "out\n",
+      "out/netplan.yaml": fixed("10.0.0.9/24"),
+    });
+    expect([fleet.names, fleet.skipped]).toEqual([["a", "b", GATEWAY], column(1)]);
+    expect((await init()).written).toEqual([]);
+  });
+
+  it("ends on loops of links, and refuses a tree with too many files", async () => {
+    symlinkSync(".", join(folder, "loop"));
+    symlinkSync("interfaces", join(folder, "interfaces"));
+    expect((await init(TWO)).names).toEqual(["a", "b", GATEWAY]);
+    expect(openRepository(folder, "x", 3)).toMatchObject({ ok: false, error: { kind: "usage" } });
+  });
+
+  it("writes nothing if it finds no host", async () => {
+    write({ "netplan.yaml.j2": fixed("{{ address }}") });
+    expect(await run("init --files")).toMatchObject({
+      code: 64,
+      stderr: expect.stringContaining("netplan.yaml.j2"),
+    });
+    expect(readdirSync(folder)).toHaveLength(1);
+  });
+});
+
+describe("init, run again", () => {
+  it("keeps edits and new names, and follows the files", async () => {
+    await init(TWO);
+    write({
+      "pointsman.yaml": fleetText()
+        .replace("  a:\n", "  web:\n    console: rack 1 # mine\n")
+        .replace("host: a,", "host: web,"),
+    });
+    rmSync(join(folder, "b"), { recursive: true });
+    const fleet = await init({
+      "a/netplan.yaml": fixed("10.0.0.2/24", "10.0.0.9"),
+      "c/netplan.yaml": fixed("10.0.0.4/24", "10.0.0.9"),
+    });
+    expect(fleet.names).toEqual(["web", "c", "gateway-10-0-0-9"]);
+    expect(fleetText()).toContain("console: rack 1 # mine");
+    expect(fleetText().match(/^ {2}# Guessed: /gm)).toHaveLength(3);
+    await expectSmoothPath();
+  });
+
+  it("does not bring back a deleted host or a renamed gateway", async () => {
+    await init(TWO);
+    const edited = fleetText()
+      .replace(/ {2}b:\n(?: {4}.*\n)+/, "")
+      .replace(/.*host: b,.*\n/, "")
+      .replaceAll(GATEWAY, "router");
+    await init({ "pointsman.yaml": edited });
+    expect((await init()).skipped).toEqual({ "b/netplan.yaml": "deleted" });
+    expect(fleetText()).toBe(edited);
+  });
+
+  it("adds a new host with a used address, so that `check` reports it", async () => {
+    await init(TWO);
+    await init({ "c/netplan.yaml": TWO["a/netplan.yaml"] });
+    expect((await run("check")).stdout).toContain("duplicate-address");
+  });
+
+  it("searches files in a clone that has only the fleet file, but not for any other fleet", async () => {
+    await init(TWO);
+    rmSync(join(folder, ".pointsman-init.json"));
+    expect((await init()).written).toEqual([".pointsman-init.json"]);
+    rmSync(join(folder, ".pointsman-init.json"));
+    write({ "pointsman.yaml": fleetText().replaceAll(/^#.*\n/gm, "") });
+    expect(isFleetOfFiles(folder)).toBe(false);
+  });
+});
