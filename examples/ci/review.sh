@@ -57,23 +57,23 @@ hosts_of() {
 # they are used only if hosts or their files were added or removed.
 guess_fleet() {
   scratch=$(mktemp -d) || exit
-  made="pointsman.yaml .pointsman-base.yaml"
+  made="$made pointsman.yaml"
   for file in .pointsman-init.json change.example.yaml; do [ -e "$file" ] || made="$made $file"; done
-  trap 'rm -rf "$scratch" $made' EXIT
-  trap 'exit 130' INT TERM
-  fleet=.pointsman-base.yaml
   mkdir "$scratch/fleet" && git archive "$base" | tar -x -C "$scratch/fleet"
   if (cd "$scratch/fleet" && pointsman init --files >/dev/null 2>&1); then
     cp "$scratch/fleet/pointsman.yaml" "$scratch/fleet/.pointsman-init.json" . && cp pointsman.yaml "$fleet"
   fi
   found=$(pointsman init --files 2>&1 | awk '/^(In pointsman|Wrote|Nothing has|Next:)/ { exit } 1')
+  case $made in *change.example.yaml) rm -f change.example.yaml ;; esac
   if [ -f "$fleet" ] && [ "$(hosts_of "$fleet")" = "$(hosts_of pointsman.yaml)" ]; then cp "$fleet" pointsman.yaml; fi
 }
 
 fleet=pointsman.yaml own=--own-fleets found= made=
 if git rev-parse -q --verify "$base^{commit}" >/dev/null && ! git cat-file -e "$base:./pointsman.yaml" 2>/dev/null; then
-  own=
-  [ -e pointsman.yaml ] || guess_fleet
+  fleet=.pointsman-base.yaml own= made=.pointsman-base.yaml scratch=
+  trap 'rm -rf ${scratch:+"$scratch"} $made' EXIT
+  trap 'exit 130' INT TERM
+  if [ -e pointsman.yaml ]; then cp pointsman.yaml "$fleet"; else guess_fleet; fi
 fi
 
 # `plan` lists the files that differ and were not read, so the results are not there while it runs.

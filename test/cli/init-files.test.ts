@@ -10,9 +10,9 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { Ajv2020 } from "ajv/dist/2020.js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { z } from "zod";
 import { isFleetOfFiles } from "../../src/commands/init/init-from-files.js";
 import { openRepository } from "../../src/commands/init/open-repository.js";
 import { ROOT } from "../repository/root.js";
@@ -24,9 +24,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const isValid = new Ajv2020().compile(
-  JSON.parse(readFileSync(join(ROOT, "schemas/init.schema.json"), "utf8")),
-);
+const schema = z.fromJSONSchema(JSON.parse(readFileSync(join(ROOT, "schemas/init.schema.json"), "utf8")));
 const run = (line: string) => runHere(folder, line.split(" "));
 const fleetText = (): string => readFileSync(join(folder, "pointsman.yaml"), "utf8");
 
@@ -44,7 +42,7 @@ async function init(files: Readonly<Record<string, string>> = {}) {
   const { stdout, stderr, code } = await run("init --json");
   expect([code, stderr]).toEqual([0, ""]);
   const result = JSON.parse(stdout);
-  expect([isValid(result), result.problems]).toEqual([true, []]);
+  expect([schema.safeParse(result).success, result.problems]).toEqual([true, []]);
   const skipped = result.skipped.map((one: Record<string, string>) => [
     one["system"] ?? one["path"],
     one["reason"],
@@ -63,7 +61,7 @@ const verdict = async (flow: string): Promise<string> =>
 
 async function expectSmoothPath(): Promise<void> {
   expect((await run("check --no-nix")).stdout).toMatch(/^\d+ hosts: (?:no findings|0 errors)/);
-  expect((await run("plan --change change.example.yaml --no-nix")).stdout).toMatch(/^Proved/);
+  expect((await run("plan --change change.example.yaml")).stdout).toMatch(/^Proved/);
 }
 
 const netplan = (body: string, more = ""): string =>
@@ -219,6 +217,16 @@ describe("init in a repository of config files", () => {
     await expectSmoothPath();
     await init({ "e/netplan.yaml": fixed("192.168.1.2/24", "192.168.1.1") });
     expect([await verdict("a 192.168.1.2"), await verdict("e 10.0.0.2")]).toEqual(["unknown", "unknown"]);
+  });
+
+  it("adds the k3s files in a host's directory", async () => {
+    const fleet = await init({
+      ...TWO,
+      "a/config.yaml": "cluster-init: true\n",
+      "b/etc/rancher/k3s/config.yaml": "server: https://10.0.0.2:6443\n",
+    });
+    expect(fleet.clusters.k3s).toMatchObject({ servers: ["a"], agents: ["b"] });
+    await expectSmoothPath();
   });
 
   it("lets a host forward that others use as their gateway", async () => {

@@ -66,7 +66,7 @@ export function fileOf(
       ...(guarded.length === 0 ? [] : listGuardedPaths(start, target)),
       ...files.map(({ path }) => path),
       ...listCoveredManifests({ before: start, after: target }),
-      ...ownFleets(naming, after),
+      ...[before, after].flatMap((end) => ownFleets(naming, end)),
     ]),
   });
 }

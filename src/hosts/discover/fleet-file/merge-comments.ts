@@ -8,6 +8,7 @@ import {
   startOf,
   type YamlFile,
 } from "#formats/editing/index.js";
+import { isSameList } from "#model/index.js";
 import type { DescribedFleet, TreeComment } from "./described.js";
 import { renderComment } from "./render-tree.js";
 
@@ -16,12 +17,13 @@ export function mergeComments(
   file: YamlFile,
   last: readonly TreeComment[],
   now: DescribedFleet,
+  removed: readonly (readonly string[])[],
 ): readonly Splice[] {
   return last.flatMap((comment): readonly Splice[] => {
     const { path } = comment;
     const pair = pairOf(mapAt(file, path.slice(0, -1)), path.at(-1) ?? "");
     const start = startOf(pair?.key);
-    if (start === -1 || !isSaidNow(now, path)) return [];
+    if (start === -1 || !(isSaidNow(now, path) || removed.some((one) => isSameList(one, path)))) return [];
     const line = lineCount(file.text.slice(0, start + 1));
     const indent = file.text.slice(lineAt(file.text, line)?.start ?? start, start);
     const before = renderComment(comment.text, indent);

@@ -60,7 +60,8 @@ export function mergeFindings(file: YamlFile, { last, now }: FleetFindings): Mer
   const before = last === null ? null : followNames(last, now.tree);
   const merging = new Merging(file, now, before?.tree ?? {});
   if (isMap(file.root)) merging.mergeMap(file.root, [], { last: before?.tree, now: now.tree });
-  const comments = before === null ? [] : mergeComments(file, before.comments, now);
+  const removed = merging.changes.filter(({ kind }) => kind === "removed").map(({ path }) => path);
+  const comments = before === null ? [] : mergeComments(file, before.comments, now, removed);
   return { splices: [...comments, ...merging.splices], removals: merging.removals, changes: merging.changes };
 }
 

@@ -45,7 +45,7 @@ export function findFileHosts(repository: Repository): readonly Sighting[] {
     return [];
   });
   const extras = groupBy(
-    paths.filter((path) => extraFormat(path) !== null && !isExample(path)),
+    paths.filter((path) => extraFormat(path, matches) !== null && !isExample(path)),
     homeOf,
   );
   const hosts = grouped(files, ({ dialect, path }) => `${dialect} ${folderOf(path)}`).flatMap((group) => {
@@ -59,7 +59,7 @@ export function findFileHosts(repository: Repository): readonly Sighting[] {
       );
       const others = (named.home === undefined ? [] : (extras.get(named.home) ?? []))
         .filter((one) => !matches(one, TEMPLATE_TEXT))
-        .map((one) => ({ dialect: extraFormat(one) ?? dialect, path: one }));
+        .map((one) => ({ dialect: extraFormat(one, matches) ?? dialect, path: one }));
       const entries = [...[path, ...more].map((one) => ({ dialect, path: one })), ...others];
       return { ...named, path, entries, os: osOf(dialect, tree.read(path) ?? ""), notes: [say.byPath] };
     });
@@ -67,7 +67,11 @@ export function findFileHosts(repository: Repository): readonly Sighting[] {
   return [...hosts, ...skipped];
 }
 
-function extraFormat(path: string): ConfigFormat | null {
+const K3S_KEY = /^(?:node-ip|cluster-init|flannel-[a-z]+|tls-san):|^server: *["']?https:.*:6443/m;
+
+/** The format of a file that adds to the host in whose directory it is. */
+function extraFormat(path: string, matches: Repository["matches"]): ConfigFormat | null {
+  if (baseName(path) === "config.yaml" && matches(path, K3S_KEY)) return "k3s";
   if (/(?:(?:k3s|rke2)\/config\.yaml|\bk3s(?:-agent)?\.service)$/.test(path)) return "k3s";
   return /(?:^|\/)(?:host|cluster)\.fw$/.test(path) ? "proxmox" : null;
 }

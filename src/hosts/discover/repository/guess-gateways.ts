@@ -12,7 +12,7 @@ import {
 } from "#model/ip/index.js";
 import { compact, type TreeMap, unlessEmpty } from "../fleet-file/described.js";
 import { renderInline } from "../fleet-file/render-tree.js";
-import { type GuessedNetwork, type HostLeg, isPublic } from "./guess-networks.js";
+import { type GuessedNetwork, isPublic, type PlacedLeg } from "./guess-networks.js";
 import { joinBy } from "./join-by.js";
 import { say } from "./messages.js";
 
@@ -27,7 +27,7 @@ export interface GuessedGateway {
   readonly device: TreeMap;
 }
 
-type Use = HostLeg["routes"][number] & { readonly leg: HostLeg; readonly network: GuessedNetwork };
+type Use = PlacedLeg["routes"][number] & { readonly leg: PlacedLeg; readonly network: GuessedNetwork };
 
 const UPLINK = "wan";
 const INTERNET = "internet";
@@ -87,7 +87,7 @@ function joinSites(
   );
 }
 
-function isDefault({ destination }: HostLeg["routes"][number]): boolean {
+function isDefault({ destination }: PlacedLeg["routes"][number]): boolean {
   return destination.length === 0;
 }
 

@@ -12,16 +12,16 @@ import {
 } from "#model/ip/index.js";
 import { isPrivate } from "../find-neighbours.js";
 import { joinBy } from "./join-by.js";
-import { type Leg, subnetOf } from "./legs.js";
+import { type StatedLeg, subnetOf } from "./legs.js";
 import type { ReadCandidate } from "./read-candidate.js";
 
 /** A leg with its host. */
-export interface HostLeg extends Leg {
+export interface PlacedLeg extends StatedLeg {
   readonly host: string;
 }
 
 /** The legs that are taken to share a broadcast domain. */
-export type GuessedNetwork = readonly HostLeg[];
+export type GuessedNetwork = readonly PlacedLeg[];
 
 /** Groups the legs of all hosts by subnet and gateway, the largest group first. */
 export function guessNetworks(hosts: readonly ReadCandidate[]): readonly GuessedNetwork[] {
@@ -72,19 +72,19 @@ export function guessNetworks(hosts: readonly ReadCandidate[]): readonly Guessed
 const SHARED = parseIpPrefix("100.64.0.0/10");
 
 /** Whether a leg is on the internet. A LAN has global IPv6 addresses too, so IPv4 decides where there is any. */
-export function isPublic({ addresses }: Leg): boolean {
+export function isPublic({ addresses }: StatedLeg): boolean {
   const four = addresses.filter(({ ip }) => !isIPv6(ip));
   const isGlobal = (ip: Ip): boolean =>
     !isPrivate(ip) && !isLinkLocalIp(ip) && !(SHARED && contains(SHARED, ip));
   return (four.length > 0 ? four : addresses).some(({ ip }) => isGlobal(ip));
 }
 
-function portKeys({ host, ports, tag }: HostLeg): readonly string[] {
+function portKeys({ host, ports, tag }: PlacedLeg): readonly string[] {
   return ports.map((port) => `${host} ${port} ${tag}`);
 }
 
 /** Two legs belong together if they share a port, a subnet or a gateway, or if each has the other in its subnet. */
-function joinLegs(legs: readonly HostLeg[]): readonly GuessedNetwork[] {
+function joinLegs(legs: readonly PlacedLeg[]): readonly GuessedNetwork[] {
   const all = legs.flatMap((leg) =>
     leg.addresses.map((address) => ({ leg, ip: address.ip, subnet: subnetOf(address) })),
   );

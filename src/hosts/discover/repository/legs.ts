@@ -15,7 +15,7 @@ import {
 import { contains, type Ip, isIPv6, isLinkLocalIp, type Prefix, prefix } from "#model/ip/index.js";
 
 /** An interface by which a host takes part in a network. */
-export interface Leg {
+export interface StatedLeg {
   readonly link: LinkName;
   /** The VLAN with which its frames leave the ports. */
   readonly tag: number | null;
@@ -39,7 +39,7 @@ interface Stack {
  * The Ethernet interfaces that have an address or ask for one. Tunnels have no cable, and are left out.
  * `hasSwitch`: the host has a built-in switch, and others may be on any of its ports.
  */
-export function findLegs(configuration: HostConfiguration, hasSwitch: boolean): readonly Leg[] {
+export function findLegs(configuration: HostConfiguration, hasSwitch: boolean): readonly StatedLeg[] {
   const stack = stackOf(configuration);
   const addresses = addressesIn(configuration).filter(
     ({ ip, scope }) => scope !== "host" && !(isIPv6(ip) && isLinkLocalIp(ip)),
@@ -50,7 +50,7 @@ export function findLegs(configuration: HostConfiguration, hasSwitch: boolean): 
   const linkOf = (gateway: Ip): LinkName | null | undefined =>
     addresses.find((address) => contains(subnetOf(address), gateway))?.link ??
     routes.find((route) => route.gateway === null && contains(route.destination, gateway))?.link;
-  const hopsOf = (route: Route, link: LinkName): Leg["routes"] =>
+  const hopsOf = (route: Route, link: LinkName): StatedLeg["routes"] =>
     (route.nextHops ?? [route]).flatMap(({ gateway, link: stated }) =>
       gateway !== null && (stated ?? linkOf(gateway)) === link
         ? { destination: route.destination, gateway }
@@ -111,7 +111,7 @@ function findPorts(
   link: LinkName,
   stack: Stack,
   legs: readonly LinkName[] | null,
-): Pick<Leg, "ports" | "nics" | "tag"> {
+): Pick<StatedLeg, "ports" | "nics" | "tag"> {
   const below = linksUnder(link, stack);
   const nics = below.filter((name) => isNic(name, stack));
   const last = nics.length === 0 ? link : below.findLast((name) => legs?.includes(name));
@@ -130,7 +130,7 @@ function findPorts(
 }
 
 /** Two ports of a bridge in one segment would be a loop, so the first one that carries the VLAN is taken. */
-function stepDown(link: LinkName, tag: number | null, stack: Stack): Pick<Leg, "link" | "tag"> {
+function stepDown(link: LinkName, tag: number | null, stack: Stack): Pick<StatedLeg, "link" | "tag"> {
   const type = stack.types.get(link);
   const lowers = (stack.lowers.get(link) ?? []).filter((lower) =>
     linksUnder(lower, stack).some((name) => isNic(name, stack)),

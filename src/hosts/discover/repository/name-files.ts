@@ -5,7 +5,7 @@ import { folderOf, type Repository } from "./candidate.js";
 const GENERIC = wordSet(`etc netplan network networks networking networkd networkmanager net netcfg interfaces
   interface config configs configuration configurations conf cfg files file templates system systemd connections
   root rootfs overlay yaml yml txt uci nix nixos default cloud init installer static ip manager all custom
-  hosts machines nodes servers backup backups src`);
+  hosts machines nodes servers backup backups src rancher`);
 
 function ownWords(name: string): string {
   const words = name.replaceAll(/^\d+[-_]|\.d$/g, "").split(/[^A-Za-z0-9]+/);

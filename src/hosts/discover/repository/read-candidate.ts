@@ -10,12 +10,12 @@ import {
 } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
 import type { HostCandidate } from "./candidate.js";
-import { findLegs, findUsedNics, isLinkName, type Leg } from "./legs.js";
+import { findLegs, findUsedNics, isLinkName, type StatedLeg } from "./legs.js";
 
 /** A candidate with what its files say. */
 export interface ReadCandidate extends HostCandidate {
   readonly configuration: HostConfiguration;
-  readonly legs: readonly Leg[];
+  readonly legs: readonly StatedLeg[];
   /** NICs that the files use without naming them. */
   readonly unnamed: readonly KnownPort[];
 }
