@@ -4,7 +4,7 @@ import type { HostFiles } from "./contract/link-steps.js";
 import { interfacesOf } from "./link-changes.js";
 import { planChangeFile } from "./plan-change-file.js";
 
-/** Two such hosts on one segment, without the IPv6 addresses that no plan moves under NetworkManager. */
+/** Two such hosts on one segment, without IPv6 addresses under NetworkManager. */
 function planFor({ format, path, files }: HostFiles, change: string): unknown {
   const os = format === "uci" ? "openwrt" : format === "nixos" ? "nixos" : "debian";
   const own = Object.entries(files).flatMap(([file, written]) => {

@@ -24,7 +24,7 @@ export function registerApply(program: Command, context: CommandContext): void {
     .argument("<plan>", "a plan file")
     .summary("apply a plan; roll back automatically on failure")
     .description(
-      "Starts a rollback timer on each host, applies the change and tests connectivity. Only then does it confirm the change and write it to disk. On failure it rolls back; a host that is cut off rolls back by itself. Exits 0 only if every host has the change.",
+      "Starts a rollback timer on each host, applies the change and tests connectivity. Only then does it confirm the change. On failure it rolls back; a host that is cut off rolls back by itself. Exits 0 only if every host has the change.",
     );
   addApplyOptions(addWatchOptions(addReachOptions(command)))
     .option("-y, --yes", "do not ask for confirmation")

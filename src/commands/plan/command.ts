@@ -90,7 +90,7 @@ export function registerPlan(program: Command, context: CommandContext): void {
     .option("--override-check", "plan even if a check finds an error in the desired network")
     .option(
       "--strict",
-      "also exit 3 for a new warning, a hard-coded old address, or an unknown effect on the cluster",
+      "also exit 3 for a guarded plan, a new warning, a hard-coded old address, or an unknown effect on the cluster",
     )
     .option("--detailed-exitcode", "exit 2 if the plan has changes")
     .addHelpText("after", EXAMPLES)
