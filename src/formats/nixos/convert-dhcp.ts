@@ -30,7 +30,12 @@ const ALWAYS_DENIED = ["lo", "peth*", "vif*", "tap*", "tun*", "virbr*", "vnet*",
 export function addNamedDhcp(plan: BootPlan, root: NixFact, shadowed: ReadonlySet<string>): void {
   const networking = child(root, "networking");
   const everywhere = child(networking, "useDHCP");
-  if (everywhere !== null && readBoolean(everywhere) === true)
+  // nixos-generate-config only repeats the default.
+  if (
+    everywhere !== null &&
+    readBoolean(everywhere) === true &&
+    !everywhere.source.file.endsWith("hardware-configuration.nix")
+  )
     report(everywhere, say.globalDhcp(everywhere.source));
   const client = clientOf(networking);
   const ports = new Set(portsOf(networking));

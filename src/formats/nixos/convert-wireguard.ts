@@ -57,6 +57,9 @@ function addTunnel(tunnel: Tunnel): void {
   const link = linkName(name);
   const mtu = readInteger(child(fact, "mtu")) ?? DEFAULT_MTU;
   const made = newLink(name, { kind: "other", name: "wireguard" }, { source: fact.source, mtu });
+  // The units of `networking.interfaces` wait for their link.
+  const first = plan.steps.findIndex(({ operation }) => "link" in operation && operation.link === link);
+  const waiting = first === -1 ? [] : plan.steps.splice(first);
   addStep(plan, { kind: "link-add", link: made }, fact.source, unit);
   const own: Prefix[] = [];
   for (const { text, source } of placedTexts(child(fact, isQuick ? "address" : "ips"))) {
@@ -72,6 +75,7 @@ function addTunnel(tunnel: Tunnel): void {
     addStep(plan, { kind: "address-add", address }, source, unit);
   }
   addStep(plan, { kind: "link-up", link }, fact.source, unit);
+  for (const step of waiting) plan.steps.push(step);
   addRoutes(tunnel, own);
   for (const option of UNREAD.flatMap((each) => oneOrMore(child(fact, each)))) {
     const isEmpty =

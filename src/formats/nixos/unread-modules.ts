@@ -32,7 +32,8 @@ const FILE_OF_INPUT = "(file)";
 function inputOf({ origin = [], input }: UnknownValue): string | undefined {
   const at = origin.findIndex((name) => /^nixosModules?$|^modules$/.test(name));
   const project = origin.slice(0, Math.max(at, 0)).filter((name) => name !== "outputs");
-  if (project.length === 0 || origin.includes("lib") || project.at(-1) === "self") return undefined;
+  if (project.length === 0 || origin.includes("lib") || /^(?:self|flake)$/.test(project.at(-1) ?? ""))
+    return undefined;
   return input ?? project.at(-1);
 }
 

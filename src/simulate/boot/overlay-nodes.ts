@@ -10,6 +10,7 @@ import {
   isDefaultRoute,
   isLeasedDefault,
   isMadeByVpn,
+  isOwnDoubt,
   type K3sConfiguration,
   type LinkName,
   leasesOf,
@@ -69,7 +70,8 @@ export function findOverlayNodes(
     if (found.issues.some((issue) => issue.lease !== undefined))
       leased.push({ ...host, unmodelled: [...host.unmodelled, ...found.issues] });
     // Anything that a host seems to lack may be in the unreadable file.
-    const isDamaged = configuration?.issues.some(({ severity }) => severity === "error") === true;
+    const isDamaged =
+      configuration?.issues.some((issue) => issue.severity === "error" || isOwnDoubt(issue)) === true;
     issues.push(...found.issues.filter(({ severity }) => !isDamaged || severity !== "error"));
   }
   return { nodes, issues, leased };

@@ -12,20 +12,24 @@ import { say } from "./messages.js";
 
 type Configurations = ReadonlyMap<HostId, HostConfiguration>;
 
-/** Gives all unread inputs of a fleet the one line that declares them. A module of the repository gets its own, since it may hide others. */
+/** Modules for containers, images and hypervisors often set up DHCP or bridges. */
+const OFTEN_OF_NETWORK = /nixpkgs\/.*\/(?:virtualisation|installer|profiles)\/|srvos|microvm|proxmox|network/;
+
+/** Gives all unread inputs of a fleet the one line that declares them. Each that needs a closer look gets its own, as do modules of the repository. */
 export function withDeclarationHint(fleet: Fleet, configurations: Configurations): Configurations {
   const unread = [...configurations.values()].flatMap(({ issues }) => issues.filter((issue) => issue.unread));
   if (unread.length === 0) return configurations;
   const declared = fleet.noNetworkSettings ?? [];
-  const isOwn = (issue: Issue): boolean => issue.unread === issue.source?.file;
-  const inputs = new Set(unread.flatMap((issue) => (isOwn(issue) ? [] : (issue.unread ?? []))).sort());
+  const isSuspect = (issue: Issue): boolean =>
+    issue.unread === issue.source?.file || OFTEN_OF_NETWORK.test(issue.unread ?? "");
+  const inputs = new Set(unread.flatMap((issue) => (isSuspect(issue) ? [] : (issue.unread ?? []))).sort());
   const ofInputs = say.declare("these have", [...declared, ...inputs]);
   const advise = (issue: Issue): Issue => {
     if (issue.unread === undefined) return issue;
     return {
       ...issue,
-      hint: isOwn(issue)
-        ? say.declare("that part of your own module has", [...declared, issue.unread])
+      hint: isSuspect(issue)
+        ? say.declare("you have checked that what was not read here has", [...declared, issue.unread])
         : ofInputs,
     };
   };
