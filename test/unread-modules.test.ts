@@ -90,6 +90,55 @@ it("An unread input is reported once for all its modules and hosts, with the nam
   ]);
 });
 
+describe("A host with an unread module", () => {
+  it.each([
+    ["stands by", "gateway: 10.0.0.8", "", "proved"],
+    ["becomes the gateway", "gateway: 10.0.0.2", "", "unknown"],
+    ["gets another route", "routes: { add: [10.0.0.2/32 via 10.0.0.8] }", "", "unknown"],
+    ["sees another MTU", "mtu: 1400", "", "unknown"],
+    ["is the operator's", "gateway: 10.0.0.8", "operator: b", "unknown"],
+    ["is a node", "gateway: 10.0.0.8", "clusters: { c: { servers: [a], agents: [b] } }", "unknown"],
+    [
+      "is named by an invariant",
+      "gateway: 10.0.0.8",
+      "invariants: [{ flow: { from: b, to: a }, expect: delivered, why: x }]",
+      "unknown",
+    ],
+  ])("that %s", (_, change, fleet, kind) => {
+    const result = planBeside(change, fleet, "10.0.0.9");
+    expect(result).toMatchObject({ outcome: { kind } });
+    if (kind === "proved")
+      expect(result).toMatchObject({
+        caveats: expect.arrayContaining([
+          { kind: "request", message: expect.stringContaining("`b` is not proved") },
+        ]),
+      });
+  });
+
+  it("that routes through the changed host stops the plan", () => {
+    expect(planBeside("gateway: 10.0.0.8", "", "10.0.0.1")).toMatchObject({ outcome: { kind: "unknown" } });
+  });
+
+  function planBeside(change: string, fleet: string, gatewayOfB: string) {
+    const host = (last: number, gateway: string) =>
+      `networking = { defaultGateway = "${gateway}"; interfaces.eth0.ipv4.addresses = [{ address = "10.0.0.${last}"; prefixLength = 24; }]; };`;
+    return planChangeFile({
+      "pointsman.yaml": `${site("", fleet)["pointsman.yaml"]}`
+        .replace("flake", "a")
+        .replace("flake", "b")
+        .replace("/24] }", "/24], wan: [] }, routes: { default: wan }"),
+      "a.nix": `{ ${host(1, "10.0.0.9")} }`,
+      "b.nix": `{ imports = [ ./private.nix ]; ${host(2, gatewayOfB)} }`,
+      "change.yaml": `version: 1\nchanges: [{ hosts: a, ${change} }]\n`,
+    });
+  }
+});
+
+it("`networking.interfaces` waits for a WireGuard link", () => {
+  const files = site("networking = { wireguard.interfaces.wg0.ips = [ ]; interfaces.wg0.mtu = 1300; };");
+  expect(checkFiles(files).findings.filter(({ rule }) => rule === "boot-refused")).toEqual([]);
+});
+
 describe("A snapshot of hosts with an unread module", () => {
   it.each([
     ["nothing", "", true],

@@ -11,6 +11,7 @@ import {
 import { type Family, familyOf, IPV4, IPV6, isIPv6 } from "#model/ip/index.js";
 import type { FlowRating } from "#plan/search/index.js";
 import type { Verdict } from "#simulate/dataplane/index.js";
+import { findBystanderFlows } from "./bystanders.js";
 import { indexOwners } from "./invariants.js";
 import { findTriedHosts } from "./lease-trials.js";
 import { changesIn, segmentsIn, stageIn } from "./one-family.js";
@@ -41,13 +42,23 @@ export interface MeasuredChange extends ChangeToRate {
  * is proved for it.
  */
 export function rateMeasured(change: MeasuredChange): RatedChange {
-  const ipv4 = rateFamily(changeIn(change, IPV4));
+  const ipv4 = rateIpv4(changeIn(change, IPV4));
   if (findIpv6Standing(change) !== "provable") return ipv4;
   const ipv6 = rateFamily(changeIn(change, IPV6));
   // Flows that are already unknown, as behind a delegated prefix, are left to the gates, unless an invariant names their address.
   const isOpen = (flow: Flow): boolean =>
     isUnknown(ipv6, flow, "before") && ipv6.invariantOf(flow)?.to.kind !== "prefix";
   return joinRatings(ipv4, leaveOut(ipv6, isOpen));
+}
+
+function rateIpv4(change: MeasuredChange): RatedChange {
+  const rated = rateFamily(change);
+  const isOfBystander = findBystanderFlows(change);
+  if (isOfBystander === null) return rated;
+  return leaveOut(
+    rated,
+    (flow) => isUnknown(rated, flow, "before") && rated.invariantOf(flow) === null && isOfBystander(flow),
+  );
 }
 
 /** Rates a network as it is, in IPv6 too if some host's was read. */

@@ -24,6 +24,11 @@ export function findOtherTreatment(staged: readonly StagedHost[]): (flow: Flow) 
   };
 }
 
+/** Whether a host keeps everything but its routes and prefix lengths. */
+export function changesOnlyRoutes({ id, stages }: StagedHost): boolean {
+  return followHost(id, stages)?.isOfAll !== true;
+}
+
 interface MovingHost {
   readonly id: HostId;
   readonly stages: readonly [Host, ...Host[]];
