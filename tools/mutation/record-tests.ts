@@ -15,9 +15,11 @@ writeFileSync("/mnt/begun", "");
 
 const file = relative(".", expect.getState().testPath ?? "");
 beforeAll(() => record("", false));
-afterEach(({ task }) => record(nameOf(task), task.result?.state === "fail"));
+afterEach(({ task }) =>
+  record(nameOf(task), task.result?.state === "fail", task.result?.errors?.[0]?.message),
+);
 
-function record(name: string, hasFailed: boolean): void {
+function record(name: string, hasFailed: boolean, message = ""): void {
   if (file.includes("host-program") || file.endsWith(".lab.test.ts")) {
     const marks = execFileSync("sh", ["-c", FIND_MARKS], { encoding: "utf8" });
     for (const [, number] of marks.matchAll(/\.(\d+)$/gm)) reached.add(Number(number));
@@ -26,7 +28,7 @@ function record(name: string, hasFailed: boolean): void {
   const seconds = (performance.now() - since) / 1000;
   appendFileSync(
     "/mnt/tests.jsonl",
-    `${JSON.stringify({ file, name, seconds, hasFailed, reached: [...reached] })}\n`,
+    `${JSON.stringify({ file, name, seconds, hasFailed, error: message.split("\n")[0], reached: [...reached] })}\n`,
   );
   reached.clear();
   since = performance.now();

@@ -6,11 +6,16 @@ import { listScriptMutants } from "./script-mutants.js";
 import { listShellMutants, SHELL_PROBE } from "./shell-mutants.js";
 
 /**
+ * @typedef {object} Probe Text around the source, which records where the mutant would have done something else.
+ * @property {string} before
+ * @property {string} after
+ * @property {{ readonly start: number, readonly end: number }} [comma] An operator that becomes a comma.
+ *
  * @typedef {object} Edit
  * @property {number} start
  * @property {number} end
  * @property {string} replacement
- * @property {string} probe Does what the source does, and records where the mutant would have done something else.
+ * @property {Probe} probe
  *
  * @typedef {Edit & { readonly id: string, readonly area: string, readonly file: string, readonly title: string }} Mutant
  */
@@ -42,12 +47,7 @@ const FIRST_PATHS = {
  * @returns {readonly Mutant[]}
  */
 export function drawMutants(area, { seed, each }) {
-  const files = (AREAS.get(area) ?? [])
-    .flatMap(filesBelow)
-    .filter((file) => /(?<!\.test)\.(?:ts|sh)$/.test(file));
-  const lots = files
-    .flatMap((file) => mutantsOf(area, file))
-    .map((mutant) => ({ mutant, lot: hash(seed, mutant.id) }));
+  const lots = listMutants(area).map((mutant) => ({ mutant, lot: hash(seed, mutant.id) }));
   /** @type {Mutant[]} */
   const drawn = [];
   for (const { mutant } of lots.sort((a, b) => a.lot.localeCompare(b.lot))) {
@@ -57,6 +57,19 @@ export function drawMutants(area, { seed, each }) {
     if (!overlaps && drawn.length < each) drawn.push(mutant);
   }
   return drawn;
+}
+
+/** @type {Map<string, readonly Mutant[]>} */
+const listed = new Map();
+
+/** @param {string} area */
+function listMutants(area) {
+  const files = (AREAS.get(area) ?? [])
+    .flatMap(filesBelow)
+    .filter((file) => /(?<!\.test)\.(?:ts|sh)$/.test(file));
+  const mutants = listed.get(area) ?? files.flatMap((file) => mutantsOf(area, file));
+  listed.set(area, mutants);
+  return mutants;
 }
 
 /**
@@ -95,7 +108,7 @@ export function mutate({ file, start, end, replacement }) {
 }
 
 /**
- * The files of all mutants, with each mutant replaced by a probe numbered by its index in the list.
+ * The files of all mutants, with a probe for each, numbered by its index in the list. Probes of different samples may nest.
  *
  * @param {readonly Mutant[]} mutants
  * @returns {ReadonlyMap<string, string>}
@@ -103,11 +116,18 @@ export function mutate({ file, start, end, replacement }) {
 export function withProbes(mutants) {
   const first = "host/0-start.sh";
   const texts = new Map([[first, read(first)]]);
-  for (const [number, { file, start, end, probe }] of [...mutants.entries()].sort(
-    ([, a], [, b]) => b.start - a.start,
-  )) {
-    const text = texts.get(file) ?? read(file);
-    texts.set(file, `${text.slice(0, start)}${probe.replace("MUTANT", `${number}`)}${text.slice(end)}`);
+  /** @param {Mutant} mutant */
+  const width = ({ start, end, probe }) => end - start - (probe.comma === undefined ? 0 : 0.5);
+  const innerFirst = [...mutants.entries()].sort(([, a], [, b]) => width(a) - width(b));
+  for (const file of new Set(mutants.map((mutant) => mutant.file))) {
+    const letters = read(file).split("");
+    for (const [number, { start, end, probe }] of innerFirst.filter(([, mutant]) => mutant.file === file)) {
+      if (probe.comma !== undefined)
+        letters.fill("", probe.comma.start, probe.comma.end)[probe.comma.start] = ",";
+      letters[start] = `${probe.before.replace("MUTANT", `${number}`)}${letters[start]}`;
+      letters[end - 1] += probe.after.replace("MUTANT", `${number}`);
+    }
+    texts.set(file, letters.join(""));
   }
   return texts.set(
     first,

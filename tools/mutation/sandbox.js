@@ -18,6 +18,7 @@ import { ROOT } from "../spawn.js";
  * @property {string} name Empty for the loading of the file.
  * @property {number} seconds With the time since the test before it.
  * @property {boolean} hasFailed
+ * @property {string} error The first line of its error, if it has one.
  * @property {readonly number[]} reached The mutants that would have changed something in it.
  *
  * @typedef {{ readonly end: "passed" | "failed" | "hung", readonly tests: readonly Sighting[], readonly output: string }} Outcome
@@ -71,6 +72,7 @@ async function run(words, files, limitSeconds) {
     env: {
       ...process.env,
       PATH: pathWithKubernetes(),
+      NODE_EXTRA_CA_CERTS: "",
       NO_COLOR: "1",
       POINTSMAN_LAB_FLEETS: "20",
       POINTSMAN_LAB_SECONDS: "10",

@@ -1,7 +1,7 @@
 #!/bin/sh
 # sandbox.sh DIR CHECKOUT COMMAND...: runs a command in a disposable copy of this machine.
 # A mutated host program removes files and kills processes as root, so it gets its own files, processes, network and cgroups.
-# DIR/changed is copied over the checkout, and DIR is /mnt inside. Only that and vitest's cache outlive the command.
+# DIR/changed is copied over the checkout, and DIR is /mnt inside. Only that outlives the command.
 set -eu
 folder=$1 checkout=$2
 if [ "$$" != 1 ]; then
@@ -30,9 +30,6 @@ for device in null zero full random urandom tty fd stdin stdout stderr; do cp -a
 mount -t devpts -o newinstance,ptmxmode=666 devpts "$root/dev/pts"
 ln -s pts/ptmx "$root/dev/ptmx"
 mount --bind "$folder" "$root/mnt"
-modules=$(readlink -f "$checkout/node_modules")/.cache/pointsman/mutants/modules
-mkdir -p "$modules" "$root$modules"
-mount --bind "$modules" "$root$modules"
 cp -R "$folder/changed/." "$root$checkout"
 cd "$root"
 pivot_root . .

@@ -59,7 +59,7 @@ function ofCondition(node) {
   if (!isCondition(node)) return [];
   return [true, false].map((value) => ({
     replacement: `${value}`,
-    probe: `(((value) => (value === ${value} || ${REACH}, value))(${node.getText()}))`,
+    probe: { before: `(((value) => (value === ${value} || ${REACH}, value))(`, after: "))" },
   }));
 }
 
@@ -85,7 +85,10 @@ function ofOperator(node) {
   if (other === undefined || /["`]/.test(node.getText())) return [];
   const [left, own, right] = [node.left, node.operatorToken, node.right].map((part) => part.getText());
   const compare = `(a, b) => ((a ${own} b) === (a ${other} b) || ${REACH}, a ${own} b)`;
-  return [{ replacement: `${left} ${other} ${right}`, probe: `((${compare})(${left}, ${right}))` }];
+  const comma = { start: node.operatorToken.getStart(), end: node.operatorToken.getEnd() };
+  return [
+    { replacement: `${left} ${other} ${right}`, probe: { before: `((${compare})(`, comma, after: "))" } },
+  ];
 }
 
 /**
@@ -96,8 +99,9 @@ function ofOperator(node) {
  */
 function ofOthers(node) {
   const text = node.getText();
-  const probe = `(${REACH}, ${text})`;
-  if (ts.isExpressionStatement(node)) return [{ replacement: "{}", probe: `{ ${REACH}; ${text} }` }];
+  const probe = { before: `(${REACH}, `, after: ")" };
+  if (ts.isExpressionStatement(node))
+    return [{ replacement: "{}", probe: { before: `{ ${REACH}; `, after: " }" } }];
   if (text === "true" || text === "false")
     return ts.isExpression(node) ? [{ replacement: `${text !== "true"}`, probe }] : [];
   if (ts.isStringLiteral(node) && ts.isArrayLiteralExpression(node.parent))

@@ -20,14 +20,14 @@ const QUICK_FILES_AT_ONCE = 60;
  *
  * @param {readonly Mutant[]} mutants
  * @param {Trace} known New files are added to it, and changed ones removed.
- * @param {{ readonly jobs: number, readonly save: () => void }} work
+ * @param {{ readonly jobs: number, readonly save: () => void, readonly takes: (file: string) => boolean }} work
  */
-export async function trace(mutants, known, { jobs, save }) {
+export async function trace(mutants, known, { jobs, save, takes }) {
   const all = ["src", "test"].flatMap(filesBelow).filter((file) => file.endsWith(".test.ts"));
   const chosen = all.filter((file) => LABS.test(file) || !NOT_QUICK.test(file));
   const digests = new Map(chosen.map((file) => [hash(file, read(file)), file]));
   for (const digest of Object.keys(known)) if (!digests.has(digest)) delete known[digest];
-  const missing = [...digests].flatMap(([digest, file]) => (digest in known ? [] : file));
+  const missing = [...digests].flatMap(([digest, file]) => (digest in known || !takes(file) ? [] : file));
   const quick = missing.filter((file) => !isLab(file));
   const batches = missing.filter(isLab).map((file) => [file]);
   while (quick.length > 0) batches.unshift(quick.splice(0, QUICK_FILES_AT_ONCE));

@@ -1,4 +1,4 @@
-import { mutate } from "./sample.js";
+import { hash, mutate, read } from "./sample.js";
 import { runInSandbox } from "./sandbox.js";
 import { isLab } from "./trace.js";
 
@@ -16,25 +16,48 @@ const LAB_SECONDS = 150;
 const LAB_SECONDS_OF_A_FILE = 40;
 
 /**
- * Returns the test that detects a mutant, or null. Only tests that reach it are tried, nearest first and for a limited time, so another
- * test may still detect a survivor.
+ * All mutants go through one stage before the next, so that an interrupted run has had its cheapest detections. Only tests that reach a
+ * mutant are tried, nearest first and for a limited time, so another test may still detect a survivor.
+ *
+ * @type {readonly { readonly name: string, readonly hasLabs: boolean, readonly rounds: typeof labRounds }[]}
+ */
+export const STAGES = [
+  { name: "the nearest tests", hasLabs: false, rounds: (...both) => quickRounds(...both).slice(0, 1) },
+  { name: "the quick tests", hasLabs: false, rounds: (...both) => quickRounds(...both).slice(1) },
+  { name: "the labs", hasLabs: true, rounds: labRounds },
+];
+
+/**
+ * Returns the test that detects a mutant, or null.
  *
  * @param {Mutant} mutant
- * @param {readonly (readonly TracedTest[])[]} traced The tests of each file.
+ * @param {readonly Round[]} rounds
+ * @param {string[]} passed The digests of rounds that have passed, which are not repeated. New ones are added.
  * @returns {Promise<string | null>}
  */
-export async function tryMutant(mutant, traced) {
-  for (const { files, options, seconds } of [...quickRounds(mutant, traced), ...labRounds(mutant, traced)]) {
-    const job = { files, options: ["--bail=1", ...options], limitSeconds: 90 + 4 * seconds };
-    const { end, tests } = await runInSandbox({ ...job, changed: mutate(mutant) });
-    if (end === "passed") continue;
+export async function tryMutant(mutant, rounds, passed) {
+  for (const { files, options, seconds } of rounds) {
+    const digest = hash(mutant.id, ...options, ...files.map(read));
+    if (passed.includes(digest)) continue;
+    const job = {
+      files,
+      options: ["--bail=1", ...options],
+      limitSeconds: 90 + 4 * seconds,
+      changed: mutate(mutant),
+    };
+    const { end, tests } = await runInSandbox(job);
+    if (end === "passed") {
+      passed.push(digest);
+      continue;
+    }
     // A busy machine, or a test that depends on the previous one, must not count as a detection.
-    const isDoubtful = end === "hung" || files.some(isLab);
-    if (isDoubtful && (await runInSandbox({ ...job, changed: new Map() })).end !== "passed") continue;
     const failed = tests.find(({ hasFailed }) => hasFailed);
+    const isDoubtful = failed === undefined || files.some(isLab);
+    if (isDoubtful && (await runInSandbox({ ...job, changed: new Map() })).end !== "passed") continue;
+    if (files.some(isLab) && (await runInSandbox(job)).end === "passed") continue;
     return failed === undefined
       ? `${end} in or after ${tests.at(-1)?.file ?? files[0]}`
-      : `${failed.file}: ${failed.name}`;
+      : `${failed.file}: ${failed.name}: ${failed.error}`;
   }
   return null;
 }
@@ -52,7 +75,7 @@ function quickRounds(mutant, traced) {
     .flatMap((tests) => {
       const file = tests[0]?.file;
       const hits = tests.filter(({ reached }) => reached.includes(mutant.id)).length;
-      // A host simulated in a directory has no /etc in which to find probes.
+      // Probes leave no mark in a script that the program writes.
       const mayReach = isConstant || (mutant.area === "host" && file?.startsWith("test/host-program/"));
       if (file === undefined || isLab(file) || (hits === 0 && !mayReach)) return [];
       const seconds = secondsOf(tests.slice(1)) + 0.2;

@@ -1,6 +1,7 @@
 import { relative } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import usual from "../../vitest.config.js";
 
 const FILES = (process.env["POINTSMAN_TEST_FILES"] ?? "").split(" ");
 
@@ -11,19 +12,16 @@ class AsGiven extends BaseSequencer {
   }
 }
 
-const conditions = ["source"];
-
 /** The test files of one sandbox, one after the other. */
 export default defineConfig({
-  resolve: { conditions },
-  ssr: { resolve: { conditions } },
   test: {
     include: FILES,
-    setupFiles: ["test/property-seed.ts", "tools/mutation/record-tests.ts"],
+    setupFiles: ["test/set-up.mjs", "tools/mutation/record-tests.ts"],
     sequence: { sequencer: AsGiven },
     maxWorkers: 1,
     isolate: false,
-    experimental: { fsModuleCache: true, fsModuleCachePath: "node_modules/.cache/pointsman/mutants/modules" },
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+    execArgv: usual.test?.execArgv ?? [],
     reporters: ["dot"],
     testTimeout: 600_000,
     hookTimeout: 600_000,
