@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { appendFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { relative } from "node:path";
 import { afterEach, beforeAll, expect, type RunnerTask } from "vitest";
 
@@ -9,6 +9,8 @@ Object.assign(globalThis, { reachedMutants: reached });
 
 /** The probes of shell-mutants.js write to their host's /etc: the sandbox's, or a layer in a lab's directory. */
 const FIND_MARKS = "find /etc /tmp -xdev -name 'reached-mutant.*' -newer /mnt/begun 2>/dev/null; :";
+
+const HAS_PROBES = readFileSync("host/0-start.sh", "utf8").includes("reached-mutant");
 
 let since = performance.now();
 writeFileSync("/mnt/begun", "");
@@ -20,7 +22,7 @@ afterEach(({ task }) =>
 );
 
 function record(name: string, hasFailed: boolean, message = ""): void {
-  if (file.includes("host-program") || file.endsWith(".lab.test.ts")) {
+  if (HAS_PROBES && (file.includes("host-program") || file.endsWith(".lab.test.ts"))) {
     const marks = execFileSync("sh", ["-c", FIND_MARKS], { encoding: "utf8" });
     for (const [, number] of marks.matchAll(/\.(\d+)$/gm)) reached.add(Number(number));
     writeFileSync("/mnt/begun", "");
