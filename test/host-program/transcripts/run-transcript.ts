@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readHostProgram } from "../../../src/apply/prepare/host-program.js";
+import { readHostProgram } from "#apply/prepare/index.js";
 
 /** The only real programs on the PATH. None of them reaches a network or a process. */
 const REAL =
