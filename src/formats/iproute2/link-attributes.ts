@@ -66,7 +66,9 @@ function isUnread(kind: string, own: Fields): boolean {
 function ofLink(raw: RawLink): Stated {
   const flags = { promisc: raw.flags.includes("PROMISC"), allmulticast: raw.flags.includes("ALLMULTI") };
   const hasOwnQueue = raw["qdisc"] !== "noqueue" && raw["qdisc"] !== "noop";
-  return ofScope("link", { ...flags, ...raw, qdisc: hasOwnQueue ? raw["qdisc"] : null });
+  // `ip -N` prints the default group by its number.
+  const group = raw["group"] === "0" ? null : raw["group"];
+  return ofScope("link", { ...flags, ...raw, group, qdisc: hasOwnQueue ? raw["qdisc"] : null });
 }
 
 function ofKind({ type }: Link, own: Fields): Stated {

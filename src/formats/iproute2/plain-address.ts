@@ -1,5 +1,6 @@
 import { wordSet } from "#formats/reading/index.js";
 import { say } from "./messages.js";
+import { nameLinkWord } from "./numeric-names.js";
 import { linesOf, parseNumber, type WordCursor, wordsOf } from "./plain-words.js";
 import type { FolderReading } from "./reading.js";
 import { linkSchema, type RawAddress, type RawLink } from "./schema.js";
@@ -41,7 +42,7 @@ function parseHead(groups: Readonly<Record<string, string>>): RawLink {
 function readDetail(link: RawLink, words: WordCursor): void {
   const key = words.take();
   if (key.startsWith("link/")) {
-    link.link_type = key.slice("link/".length);
+    link.link_type = nameLinkWord(key.slice("link/".length));
     link.address = words.take();
     Object.assign(link, parsePermanent(words));
   } else if (key === "bond_slave" || key === "bridge_slave") readPort(link, key, words);

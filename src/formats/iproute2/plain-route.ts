@@ -1,6 +1,7 @@
 import { wordSet } from "#formats/reading/index.js";
 import { ROUTE_TYPES } from "#model/index.js";
 import { say } from "./messages.js";
+import { nameRouteType } from "./numeric-names.js";
 import { linesOf, parseNumber, type WordCursor, wordsOf } from "./plain-words.js";
 import { isIpv6Route } from "./read-route.js";
 import type { FolderReading } from "./reading.js";
@@ -80,7 +81,7 @@ function addHop(route: Record<string, unknown>, words: WordCursor): void {
 }
 
 function parseRoute(words: WordCursor): Record<string, unknown> {
-  const type = TYPES.has(words.peek()) ? words.take() : "unicast";
+  const type = TYPES.has(nameRouteType(words.peek())) ? words.take() : "unicast";
   const dst = words.take();
   return { type, dst, ...readPairs(words) };
 }
@@ -114,6 +115,7 @@ const RULE_KEYS: ReadonlyMap<string, string> = new Map([
   ["iif", "iif"],
   ["oif", "oif"],
   ["fwmark", "fwmark"],
+  ["proto", "protocol"],
   ["lookup", "table"],
   ["table", "table"],
 ]);
@@ -121,7 +123,7 @@ const RULE_KEYS: ReadonlyMap<string, string> = new Map([
 function parseRule(words: WordCursor): Record<string, unknown> {
   const rule: Record<string, unknown> = {};
   while (words.peek() !== "") {
-    const key = words.take();
+    const key = nameRouteType(words.take());
     const kept = RULE_KEYS.get(key);
     if (key === "not") rule["not"] = null;
     else if (key === "suppress_prefixlength") rule["suppress_prefixlen"] = Number(words.take());

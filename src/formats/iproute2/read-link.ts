@@ -2,6 +2,7 @@ import type { HostId, Link, LinkType, Segment, Source } from "#model/index.js";
 import { linkName, segmentId } from "#model/index.js";
 import { parseIp, parseMac } from "#model/ip/index.js";
 import { addAttributes } from "./link-attributes.js";
+import { nameLinkWord } from "./numeric-names.js";
 import type { RawLink } from "./schema.js";
 
 /** What must be known of the other links to tell the type of one. */
@@ -114,7 +115,7 @@ function typeOfKind(raw: RawLink, kind: string): LinkType {
 
 function vlanType(raw: RawLink, kind: string): LinkType {
   const given = raw.linkinfo?.info_data;
-  const isPlain = given?.protocol === undefined || given.protocol === "802.1Q";
+  const isPlain = given?.protocol === undefined || nameLinkWord(given.protocol) === "802.1Q";
   if (given?.id === undefined || typeof raw.link !== "string" || !isPlain)
     return { kind: "other", name: kind };
   return { kind: "vlan", id: given.id, lower: linkName(raw.link) };

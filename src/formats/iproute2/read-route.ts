@@ -9,6 +9,7 @@ import {
 } from "#model/index.js";
 import { familyOf, IPV6, isMulticastIp, isOnEveryLink, parseIp, parseIpPrefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
+import { nameProtocol } from "./numeric-names.js";
 import { readIp, readScope } from "./read-address.js";
 import type { FolderReading } from "./reading.js";
 import type { RawRoute } from "./schema.js";
@@ -36,7 +37,7 @@ function readRows(reading: FolderReading, raw: RawRoute, given: Place): Route[] 
   }
   return (raw.nexthops.length === 0 ? [raw] : raw.nexthops).flatMap((hop) => {
     // Routers advertise only link-local gateways; RFC 4861, 6.1.2. Another hop is a static route that the kernel has joined to theirs.
-    const isJoined = raw.protocol === "ra" && hop !== raw && !isOnEveryLink(parseIp(hop.gateway ?? "fe80::"));
+    const isJoined = isAdvertised(raw) && hop !== raw && !isOnEveryLink(parseIp(hop.gateway ?? "fe80::"));
     const own = isJoined ? { ...raw, protocol: "static", metrics: [], pref: "medium" } : raw;
     const route = readRoute(reading, { ...own, nexthops: [hop] }, given);
     if (route === null || isMulticastIp(route.destination.address)) return [];
@@ -49,6 +50,10 @@ function readRows(reading: FolderReading, raw: RawRoute, given: Place): Route[] 
       link: isDiscard(type) ? null : link,
     };
   });
+}
+
+function isAdvertised({ protocol }: RawRoute): boolean {
+  return nameProtocol(protocol) === "ra";
 }
 
 /** `default` stands for both families: the gateway, or `pref`, which only IPv6 has, tells them apart. */
@@ -101,7 +106,7 @@ function readRoute(reading: FolderReading, raw: RawRoute, { tables, source }: Pl
 /** The number of an advertised route's nexthop object is an accident of its daemon. */
 function readOptions(raw: RawRoute): Pick<Route, "options"> {
   const { metrics, flow } = raw;
-  const nhid = raw.protocol === "ra" ? undefined : raw.nhid;
+  const nhid = isAdvertised(raw) ? undefined : raw.nhid;
   const pref = raw.pref === "medium" ? undefined : raw.pref;
   if (metrics.length === 0 && (nhid ?? flow ?? pref) === undefined) return {};
   const options = [...metrics, { nhid, realms: flow, pref }]
@@ -117,7 +122,7 @@ function readOptions(raw: RawRoute): Pick<Route, "options"> {
 /** Reports what the model omits. @returns false if the entire route must be omitted. */
 function isModelled(reading: FolderReading, raw: RawRoute, source: Source): boolean {
   if (raw.encap !== undefined) reading.unmodelled.push(say.encapsulation(source, raw.dst, raw.encap));
-  if (raw.metrics.length > 0 && raw.protocol !== "ra") reading.notes.push(say.routeMetrics(source, raw.dst));
+  if (raw.metrics.length > 0 && !isAdvertised(raw)) reading.notes.push(say.routeMetrics(source, raw.dst));
   if (raw.tos !== undefined && Number(raw.tos) !== 0) {
     reading.notes.push(say.routeTos(source, raw.dst, raw.tos));
     return false;

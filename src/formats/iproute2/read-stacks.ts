@@ -23,6 +23,7 @@ import { IPV6 } from "#model/ip/index.js";
 import { inferProtocols } from "./infer-protocols.js";
 import { type Counter, entryCounter, routeCounter } from "./limits.js";
 import { say } from "./messages.js";
+import { nameProtocols } from "./numeric-names.js";
 import { parsePlainNeighbour } from "./plain-neighbour.js";
 import { parsePlainRoutes, parsePlainRule } from "./plain-route.js";
 import { linesOf } from "./plain-words.js";
@@ -107,7 +108,8 @@ export function readStacks(
     convert: (own, batch, source) => readRoutes(own, batch, { tables, source }),
     counter: routeCounter,
   });
-  const routes = listed.ipv4 && listed.isPlain ? inferProtocols(listed.ipv4, addresses) : listed.ipv4;
+  const printed = listed.ipv4 && nameProtocols(listed.ipv4);
+  const routes = printed && listed.isPlain ? inferProtocols(printed, addresses) : printed;
   const rules = readRuleFile(reading, readings) ?? DEFAULT_RULES;
   const hasLocal = routes === null || routes.some(({ table }) => table === LOCAL_TABLE);
   if (!hasLocal) noteMissingTables(reading, folder, routes, rules);
@@ -120,7 +122,7 @@ export function readStacks(
     ...settled,
     addresses,
     routes: settled.routes.toSorted(compareRoutes),
-    ...(routes !== listed.ipv4 && { hasGuessedProtocols: true }),
+    ...(routes !== printed && { hasGuessedProtocols: true }),
     neighbours: caches.flatMap((cache) => cache.ipv4 ?? []),
     sysctls: sysctls.ipv4,
     ...readIpv6(readings, given, { listed, neighbours, sysctls: sysctls.ipv6 }),
@@ -232,7 +234,7 @@ function readIpv6(
   const addresses = readAddresses(reading, raw, source);
   const rules = readRuleFile(reading, readings);
   if (rules === null && addresses.length === 0) return {};
-  const found = listed.isPlain ? inferProtocols(listed.ipv6, addresses) : listed.ipv6;
+  const found = nameProtocols(listed.isPlain ? inferProtocols(listed.ipv6, addresses) : listed.ipv6);
   const settled = settleVrfs({ links, routes: found, rules: rules?.length ? rules : EMPTY_IPV6.rules }, true);
   const routes = settled.routes.toSorted(compareRoutes);
   const hasTables = addresses.every(({ dad }) => dad) || routes.some(({ type }) => type === "local");

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { COMPONENT_NAMES, COMPONENT_STATES, linkName } from "#model/index.js";
 import { parseIp, parseIpPrefix } from "#model/ip/index.js";
+import { nameLinkWord, nameRouteType } from "./numeric-names.js";
 import { hostSettingSchema } from "./settings-schema.js";
 
 /** `ip` prints some numbers as strings, which ones depends on its version. */
@@ -60,7 +61,7 @@ export const linkSchema = z.looseObject({
   ifname: z.string(),
   flags,
   mtu: z.number(),
-  link_type: z.string().optional(),
+  link_type: z.string().overwrite(nameLinkWord).optional(),
   address: z.string().optional(),
   permaddr: z.string().optional(),
   master: z.string().optional(),
@@ -81,7 +82,7 @@ const nextHopSchema = z.object({
 
 /** One element of `ip -j -d route show table all`. */
 export const routeSchema = nextHopSchema.extend({
-  type: z.string().default("unicast"),
+  type: z.string().overwrite(nameRouteType).default("unicast"),
   dst: z.string(),
   table: text.optional(),
   protocol: text.default("boot"),
@@ -113,7 +114,7 @@ export const ruleSchema = z.looseObject({
   fwmark: text.optional(),
   fwmask: text.optional(),
   table: text.optional(),
-  action: z.string().optional(),
+  action: z.string().overwrite(nameRouteType).optional(),
   suppress_prefixlen: z.number().optional(),
 });
 
