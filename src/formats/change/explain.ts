@@ -1,4 +1,4 @@
-import { parseNetwork, plainValue, showKeys, showValue } from "#formats/document/index.js";
+import { looksLikeIpv6, parseNetwork, plainValue, showKeys, showValue } from "#formats/document/index.js";
 import { entryOf, type YamlEntry, type YamlMap, type YamlTree } from "#formats/yaml/index.js";
 import type { Issue } from "#model/index.js";
 import { parseIp, parseIpCidr } from "#model/ip/index.js";
@@ -126,14 +126,23 @@ function explainGateway(value: YamlTree): Issue | null {
         ...(wordsIn(value).includes("onlink") ? { onlink: true } : {}),
       }),
     );
-  const hint =
-    lines.length === 0 ? `Write it like \`gateway: ${EXAMPLES.gateway}\`.` : `Write ${lines.join(" or ")}.`;
+  const example = looksLikeIpv6(plainValue(value)) ? EXAMPLES.gateway6 : EXAMPLES.gateway;
+  const hint = lines.length === 0 ? `Write it like \`gateway: ${example}\`.` : `Write ${lines.join(" or ")}.`;
   return say.wrongValue(value.source, EXPECTED.gateway, plainValue(value), hint);
 }
 
 function explainPrefix(value: YamlTree): Issue | null {
-  if (typeof plainValue(value) === "number") return null;
-  const hint = networkHint(textOf(value)) ?? "Write it like `prefix: 16` or `netmask: 255.255.0.0`.";
+  const length = plainValue(value);
+  if (typeof length === "number" && length > 128)
+    return say.wrongValue(
+      value.source,
+      "at most 128",
+      length,
+      "Write it like `prefix: 16`, or `prefix: 64` for IPv6.",
+    );
+  if (typeof length === "number") return null;
+  const example = looksLikeIpv6(textOf(value)) ? "`prefix: 64`" : "`prefix: 16` or `netmask: 255.255.0.0`";
+  const hint = networkHint(textOf(value)) ?? `Write it like ${example}.`;
   return say.wrongValue(value.source, "a prefix length or netmask", plainValue(value), hint);
 }
 

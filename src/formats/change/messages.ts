@@ -3,6 +3,7 @@ import {
   didYouMean,
   documentMessages,
   EXPECTED_VALUES,
+  looksLikeIpv6,
   showKeys,
   showValue,
 } from "#formats/document/index.js";
@@ -12,7 +13,7 @@ import { quotedAnd } from "#model/text/index.js";
 /** Expected values, worded for the sentence `Expected ..., found ...`. */
 export const EXPECTED = {
   ...EXPECTED_VALUES,
-  cidr: "an address with its prefix length such as `10.0.0.2/16`",
+  cidr: "an address with its prefix length such as `10.0.0.2/16` or `fd00::2/64`",
   addressOrCidr: "an address such as `10.0.0.2` or `fd00::2`, with or without its prefix length",
   gateway: "one address as the gateway",
   vip: "an IPv4 or IPv6 address without a prefix length",
@@ -246,6 +247,6 @@ export const say = {
   })),
   wrongRoute: error("wrong-route", (text: string, why: string) => ({
     message: `Cannot use the route ${showValue(text)}: ${why}.`,
-    hint: "Write it like `10.20.0.0/16 via 10.0.0.1`, optionally with `dev eth0`, `metric 100` or `onlink`.",
+    hint: `Write it like \`${text.split(" ").some(looksLikeIpv6) ? "fd00:20::/64 via fd00::1" : "10.20.0.0/16 via 10.0.0.1"}\`, optionally with \`dev eth0\`, \`metric 100\` or \`onlink\`.`,
   })),
 } as const;

@@ -158,7 +158,7 @@ describe("parseChange: invalid files", () => {
       "version: 1\nchanges: []\n",
       "c.yaml:2:10 Expected a list with at least one entry, found an empty list. Write it like `changes: [{ hosts: role=node, prefix: 16 }]`.",
     ],
-    ["version: 2\nchanges: [{ hosts: a, prefix: 1 }]\n", "c.yaml:1:10 Expected `1`, found `2`. Write `1`."],
+    ["version: 0\nchanges: [{ hosts: a, prefix: 1 }]\n", "c.yaml:1:10 Expected `1`, found `0`. Write `1`."],
   ])("reports what was expected for %j", (text, expected) => {
     expect(mistakes(text)).toEqual([expected]);
   });
@@ -187,7 +187,7 @@ describe("parseChange: invalid files", () => {
     ],
     [
       "- { hosts: all, prefix: 129 }",
-      "c.yaml:3:25 Expected at most 128, found `129`. Write it like `prefix: 16`.",
+      "c.yaml:3:25 Expected at most 128, found `129`. Write it like `prefix: 16`, or `prefix: 64` for IPv6.",
     ],
     [
       "- { hosts: all, gateway: 10.0.0.1/8 }",
@@ -262,5 +262,32 @@ describe("Text for a host", () => {
     expect(parse("sysctls: { kernel.printk_devkmsg: on, net.ipv4.ip_forward: on }")).toMatchObject({
       value: { entries: [{ wishes: [{ value: "on" }, { value: "1" }] }] },
     });
+  });
+});
+
+describe("A mistake in an IPv6 value", () => {
+  it.each([
+    [
+      'renumber: { from: "fd00::/129", to: "fd00:2::/64" }',
+      "like `fd00:1::/64`, with a prefix length of at most 128.",
+    ],
+    ['addresses: { add: ["fd00::2/200"] }', "like `fd00:1::2/64`"],
+    ['vlan: { id: 3 }, network: "fd00:::/64"', "like `fd00:1::/64`"],
+    ['vlan: { id: 3 }, network: "fd00:3::1/64"', "fd00:3::/64"],
+    ['gateway: "fd00::g"', "like `gateway: fe80::1`."],
+    ['prefix: "fd00::/640"', "`prefix: 64`"],
+    ["prefix: 129", "`prefix: 64`"],
+    [
+      'routes: { add: ["fd00::/200 via fd00::1"] }',
+      "from 0 to 128. Write it like `fd00:20::/64 via fd00::1`",
+    ],
+  ])("gets a hint for IPv6: %s", (entry, hint) => {
+    expect(mistakesIn(`  - { hosts: all, ${entry} }`)).toEqual([expect.stringContaining(hint)]);
+  });
+});
+
+describe("A change file in a newer format", () => {
+  it("gets one message, whatever else it has", () => {
+    expect(mistakes("version: 2\nlater: true")).toEqual([expect.stringContaining("upgrade Pointsman")]);
   });
 });

@@ -5,6 +5,7 @@
  * Not for: the meaning of a document; each has its own directory for that.
  * Law: never throws on any text; a document is returned only if it fully matches its schema.
  */
+export { looksLikeIpv6 } from "./advice.js";
 export { showKeys } from "./inline-yaml.js";
 export { keySourceAt, nodeAt, type PathStep, plainValue, sourceAt } from "./located-value.js";
 export { withLookAlikes } from "./look-alikes.js";

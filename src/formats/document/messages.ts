@@ -6,7 +6,7 @@ import { nearest } from "./nearest.js";
 export const EXPECTED_VALUES = {
   link: "an interface name of 1 to 15 characters without `/`, `:` or spaces",
   address: "an IPv4 address such as `10.0.0.1`",
-  network: "a network such as `10.0.0.0/16` with no host bits set",
+  network: "a network such as `10.0.0.0/16` or `fd00::/64` with no host bits set",
 } as const;
 
 /** Messages shared by all documents with a schema. */
@@ -60,6 +60,14 @@ function valueMessages(error: IssueEntries) {
     wrongValue: error("wrong-value", (expected: string, value: unknown, hint: string) => ({
       message: `Expected ${expected}, found ${showValue(value)}.`,
       hint,
+    })),
+    wrongIpv6: error("wrong-value", (expected: string, value: unknown, example: string) => ({
+      message: `Expected ${expected}, found ${showValue(value)}.`,
+      hint: `Write IPv6 like \`${example}\`${example.includes("/") ? ", with a prefix length of at most 128" : ""}.`,
+    })),
+    newerFormat: error("wrong-value", (version: number) => ({
+      message: `The file has format version ${version}, but this release of Pointsman reads only version 1.`,
+      hint: "If the file is for a newer release, upgrade Pointsman. Otherwise write `version: 1`.",
     })),
     wrongChoice: error("wrong-value", (choices: readonly string[], value: unknown) => ({
       message: `Expected ${choices.length === 1 ? "" : "one of "}${choiceList(choices)}, found ${showValue(value)}.`,

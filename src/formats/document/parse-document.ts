@@ -2,7 +2,7 @@ import type { z } from "zod";
 import { findMergeConflict, withoutMark } from "#formats/reading/index.js";
 import { parseYaml, resolveMergeKeys, type YamlProblem, type YamlTree } from "#formats/yaml/index.js";
 import { err, type Issue, ok, type Result } from "#model/index.js";
-import { plainValue } from "./located-value.js";
+import { nodeAt, plainValue, sourceAt } from "./located-value.js";
 import { withLookAlikes } from "./look-alikes.js";
 import type { DocumentMessages } from "./messages.js";
 import { type DocumentKind, schemaIssues } from "./schema-issues.js";
@@ -33,6 +33,8 @@ export function parseDocument<Document>(
   const conflict = findMergeConflict(text, given.file);
   if (conflict !== null) return err([conflict]);
   const written = readTree({ ...given, text }, kind.say);
+  const newer = written.ok ? findNewerFormat(written.value, kind.say) : null;
+  if (newer !== null) return err([newer]);
   const tree = written.ok ? (kind.normalize?.(written.value) ?? written) : written;
   const parsed = tree.ok ? checkShape(tree.value, schema, kind) : tree;
   return parsed.ok ? parsed : err(limitIssues(withLookAlikes(text, parsed.error, kind.say), kind.say));
@@ -61,6 +63,15 @@ function tidyTop(tree: YamlTree): YamlTree {
         : entry,
     );
   return { ...tree, entries };
+}
+
+/** Other errors in such a file would only mislead. */
+function findNewerFormat(tree: YamlTree, say: DocumentMessages): Issue | null {
+  const node = nodeAt(tree, ["version"]);
+  const version = node?.kind === "scalar" ? plainValue(node) : null;
+  return typeof version === "number" && version > 1
+    ? say.newerFormat(sourceAt(tree, ["version"]), version)
+    : null;
 }
 
 function checkShape<Document>(

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { YamlTree } from "#formats/yaml/index.js";
 import type { Issue, Result } from "#model/index.js";
 import { quotedAnd } from "#model/text/index.js";
-import { correctValue, schemasAt } from "./advice.js";
+import { correctValue, findIpv6Example, looksLikeIpv6, schemasAt } from "./advice.js";
 import { inlineYaml, showKeys } from "./inline-yaml.js";
 import { keySourceAt, nodeAt, type PathStep, plainScalar, sourceAt } from "./located-value.js";
 import type { DocumentMessages } from "./messages.js";
@@ -98,7 +98,10 @@ function unionIssues(place: Place, members: readonly (readonly SchemaIssue[])[])
 
 function wrongValue(place: Place, path: readonly PathStep[], expected: string): Issue {
   const [key, value] = [path.at(-1), valueAt(place.value, path)];
-  const corrected = correctValue(value, schemasAt(place.schema, path));
+  const schemas = schemasAt(place.schema, path);
+  const corrected = correctValue(value, schemas);
+  const ipv6 = corrected === undefined && looksLikeIpv6(value) ? findIpv6Example(value, schemas) : undefined;
+  if (ipv6 !== undefined) return place.say.wrongIpv6(sourceAt(place.tree, path), expected, value, ipv6);
   const hint =
     corrected === undefined
       ? `Write it like ${exampleAt(place, path)}.`

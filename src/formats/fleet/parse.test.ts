@@ -195,9 +195,9 @@ describe("A mistake in a fleet file", () => {
     },
     {
       name: "another version, no name and no hosts",
-      text: "version: 2\n",
+      text: "version: 0\n",
       expected: [
-        "pointsman.yaml:1:10: fleet/wrong-value: Expected `1`, found `2`. Write `1`.",
+        "pointsman.yaml:1:10: fleet/wrong-value: Expected `1`, found `0`. Write `1`.",
         "pointsman.yaml:1:1: fleet/missing-key: `name` is missing from the fleet file. Add it, for example `name: home`.",
         "pointsman.yaml:1:1: fleet/missing-key: `hosts` is missing from the fleet file. Add it, for example `hosts: { n1: { ssh: root@n1 } }`.",
       ],
@@ -251,7 +251,7 @@ describe("A mistake in a fleet file", () => {
       name: "a prefix with host bits",
       text: minimal("zones:\n  infra: { prefix: 10.10.0.1/16, roles: [node] }\n"),
       expected: [
-        "pointsman.yaml:7:20: fleet/wrong-value: Expected a network such as `10.0.0.0/16` with no host bits set, found `10.10.0.1/16`. Write `prefix: 10.10.0.0/16`.",
+        "pointsman.yaml:7:20: fleet/wrong-value: Expected a network such as `10.0.0.0/16` or `fd00::/64` with no host bits set, found `10.10.0.1/16`. Write `prefix: 10.10.0.0/16`.",
       ],
     },
     {

@@ -19,7 +19,8 @@ const program = z.object({
     .exactOptional(),
 });
 
-const schema = z.object({
+/** The stored ARP replies. */
+export const arpAnswersSchema = z.object({
   version: z.literal(1),
   heard: z.array(z.object({ observer: z.string(), address: z.string(), macs: z.array(z.string()) })),
   programs: z.array(program),
@@ -27,7 +28,7 @@ const schema = z.object({
 
 /** Writes `arp.json`. */
 export function renderArpAnswers({ heard, programs }: ArpAnswers): string {
-  const document: z.infer<typeof schema> = {
+  const document: z.infer<typeof arpAnswersSchema> = {
     version: 1,
     heard: heard.map(({ observer, ip, macs }) => ({ observer, address: formatIp(ip), macs: [...macs] })),
     programs: [...programs],
@@ -37,7 +38,7 @@ export function renderArpAnswers({ heard, programs }: ArpAnswers): string {
 
 /** Reads the text of `arp.json`; `file` is the name used in locations. */
 export function parseArpAnswers(text: string, file: string): Result<ArpAnswers, readonly Issue[]> {
-  const { data } = schema.safeParse(tryParseJson(withoutMark(text)));
+  const { data } = arpAnswersSchema.safeParse(tryParseJson(withoutMark(text)));
   const heard = (data?.heard ?? []).flatMap(({ observer, address, macs: texts }) => {
     const [ip, macs] = [parseIPv4(address), texts.flatMap((each) => parseMac(each) ?? [])];
     return ip === null || macs.length < texts.length ? [] : [{ observer: hostId(observer), ip, macs }];

@@ -39,7 +39,7 @@ describe("measured.json", () => {
       '{"version": 1, "at": "2026-11-23T03:15:00Z", "pairs": [{"from": "a", "to": "10.0.0", "probe": "echo", "observed": "lost"}]}',
       "The measurement is invalid at `pairs.0.to`: an IPv4 address such as `10.0.0.1`.",
     ],
-    ['{"version": 2, "at": "2026-11-23T03:15:00Z", "pairs": []}', "at `version`: "],
+    ['{"version": 2, "at": "2026-11-23T03:15:00Z", "pairs": []}', "has format version 2"],
   ])("says what is wrong with it: %s", (text, message) => {
     const reading = parseMeasurement(text, "state/measured.json");
     expect(reading.ok ? "" : reading.error[0]?.message).toContain(message);

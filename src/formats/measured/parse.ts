@@ -17,6 +17,8 @@ export function parseMeasurement(text: string, file: string): Result<Measurement
     const six = ipv6 && { ipv6: ipv6.map((pair) => readPair(pair, parseIPv6)) };
     return ok({ at, pairs: pairs.map((pair) => readPair(pair, parseIPv4)), ...six });
   }
+  const { version }: { readonly version?: unknown } = Object(value);
+  if (typeof version === "number" && version > 1) return err([say.newerFormat(source, version)]);
   const [problem] = parsed.error.issues;
   const where = (problem?.path ?? []).map(String).join(".");
   return err([

@@ -26,7 +26,8 @@ export function parseAddressWord(text: string): Result<Prefix, string> {
   const family = familyOfText(text);
   const address = (family === IPV6 ? parseIp : parsePadded)(slash === -1 ? text : text.slice(0, slash));
   const length = slash === -1 ? family.bits : parseLength(text.slice(slash + 1), family);
-  if (address === null || length === null) return err(notAnAddress(text));
+  if (address === null) return err(notAnAddress(text));
+  if (length === null) return err(`\`${text}\` needs a prefix length from 0 to ${family.bits}`);
   return ok({ address, length });
 }
 
