@@ -63,7 +63,7 @@ function isAbandoned() {
 
 /** @param {string} stamp */
 function compile(stamp) {
-  process.stdout.write("Building dist/ from src/.\n");
+  process.stderr.write("Building dist/ from src/.\n");
   const fresh = mkdtempSync(join(ROOT, "dist-"));
   try {
     for (const path of listSources()) {

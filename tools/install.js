@@ -43,8 +43,11 @@ const PACKAGE_OF_COMMAND = new Map([
  */
 export function installNodePackages() {
   if (hasNodePackages()) return;
-  process.stdout.write("Installing the packages of package-lock.json (npm ci).\n");
-  runOrExit("npm", ["ci", "--ignore-scripts"]);
+  process.stderr.write("Installing the packages of package-lock.json (npm ci).\n");
+  // An npm that runs this script passes its own options on in the environment.
+  const here = ["--no-global", "--location=project"];
+  const whole = ["--include=dev", "--include=optional", "--no-dry-run", "--package-lock", "--no-json"];
+  runOrExit("npm", ["ci", "--ignore-scripts", ...here, ...whole], { stdout: process.stderr });
 }
 
 /** As root, installs the Debian packages whose commands are missing. Otherwise prints what to install and exits 1. */

@@ -6,18 +6,20 @@ import { fileURLToPath } from "node:url";
 /** The directory of package.json, without a trailing slash. */
 export const ROOT = fileURLToPath(new URL("..", import.meta.url)).replace(/[/\\]$/, "");
 
+/** @typedef {{ readonly env?: Readonly<Record<string, string>>, readonly cwd?: string, readonly stdout?: NodeJS.WriteStream }} RunOptions */
+
 /**
  * Runs a command in the checkout with this terminal, and waits.
  *
  * @param {string} command
  * @param {readonly string[]} args
- * @param {{ readonly env?: Readonly<Record<string, string>>, readonly cwd?: string }} [options]
+ * @param {RunOptions} [options]
  * @returns {number} The exit code; 127 if the command cannot be started, 128 + n after signal n.
  */
 export function run(command, args, options = {}) {
   const done = spawnSync(command, args, {
     cwd: options.cwd ?? ROOT,
-    stdio: ["ignore", "inherit", "inherit"],
+    stdio: ["ignore", options.stdout ?? "inherit", "inherit"],
     env: { ...process.env, ...options.env },
   });
   if (done.error !== undefined) {
@@ -32,7 +34,7 @@ export function run(command, args, options = {}) {
  *
  * @param {string} command
  * @param {readonly string[]} args
- * @param {{ readonly env?: Readonly<Record<string, string>> }} [options]
+ * @param {RunOptions} [options]
  */
 export function runOrExit(command, args, options = {}) {
   const code = run(command, args, options);

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { buildPointsman } from "./built.js";
 import { brokenLinks, pages } from "./markdown.js";
 import { ROOT } from "./root.js";
 
@@ -16,42 +17,55 @@ function succeed(cwd: string, [program = "", ...words]: readonly string[], path 
     ...process.env,
     PATH: `${path}${process.env["PATH"]}`,
     ...(program === "npm" && {
+      NODE_ENV: "production",
       NODE_EXTRA_CA_CERTS: process.env["POINTSMAN_NPM_CA_CERTS"] ?? process.env["NODE_EXTRA_CA_CERTS"],
     }),
   };
-  const done = spawnSync(program, words, { cwd, env, encoding: "utf8" });
+  const done = spawnSync(program, words, { cwd, env, encoding: "utf8", maxBuffer: 2 ** 26 });
   expect(done.status, `${[program, ...words].join(" ")}:\n${done.stdout}${done.stderr}`).toBe(0);
   return done.stdout;
 }
 
-/** The package from `npm run release`, or a new one. */
+/** The package from `npm run release`, or from a clone without node_modules. It gets our dist/, so that only the git URL costs a build. */
 function packageFile(): string {
   const given = process.env["POINTSMAN_PACKAGE"];
   if (given !== undefined) return given;
-  const printed = succeed(folder, ["npm", "pack", "--loglevel=warn", ROOT]);
-  return join(folder, printed.trim().split("\n").at(-1) ?? "");
+  const clone = join(folder, "clone");
+  succeed(folder, ["git", "clone", "--quiet", ROOT, clone]);
+  buildPointsman();
+  cpSync(join(ROOT, "dist"), join(clone, "dist"), { recursive: true });
+  const [{ filename }] = JSON.parse(succeed(clone, ["npm", "pack", "--json", "--prefer-offline"]));
+  return join(clone, filename);
 }
 
 describe.each([
-  { from: "its file", source: packageFile },
-  { from: "a git URL", source: () => `git+${pathToFileURL(ROOT).href}` },
-])("The package, installed from $from,", ({ source }) => {
-  const home = mkdtempSync(join(folder, "home-"));
+  { how: "in a project from its file", source: packageFile, isGlobal: false },
+  { how: "globally from a git URL", source: () => `git+${pathToFileURL(ROOT).href}`, isGlobal: true },
+])("The package, installed $how,", ({ source, isGlobal }) => {
+  const prefix = mkdtempSync(join(folder, "home-"));
+  const home = isGlobal ? join(prefix, "lib") : prefix;
+  const commands = join(prefix, isGlobal ? "bin" : "node_modules/.bin");
   const installed = join(home, "node_modules", "pointsman");
   const example = join(home, "inc-0004");
-  const sh = (line: string): string =>
-    succeed(example, ["bash", "-ec", line], `${join(home, "node_modules", ".bin")}${delimiter}`);
+  const sh = (line: string): string => succeed(example, ["bash", "-ec", line], `${commands}${delimiter}`);
 
   beforeAll(() => {
-    writeFileSync(join(home, "package.json"), "{}");
-    succeed(home, ["npm", "install", "--prefer-offline", "--no-audit", "--no-fund", source()]);
+    writeFileSync(join(prefix, "package.json"), "{}");
+    // `--prefix` also moves the global npmrc, which may name the registry.
+    const npmrc = succeed(prefix, ["npm", "config", "get", "globalconfig"]).trim();
+    const place = isGlobal ? ["--global", "--prefix", prefix, "--globalconfig", npmrc] : [];
+    succeed(prefix, ["npm", "install", ...place, "--prefer-offline", "--no-audit", "--no-fund", source()]);
     cpSync(join(installed, "examples", "inc-0004"), example, { recursive: true });
   });
 
   it("brings no compiler, no source and no test", () => {
-    const packages = readdirSync(join(home, "node_modules")).filter((name) => !name.startsWith("."));
-    expect(packages).toEqual(["commander", "diff", "get-east-asian-width", "pointsman", "yaml", "zod"]);
-    const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
+    const packages = [home, installed]
+      .flatMap((each) => readdirSync(join(each, "node_modules")))
+      .filter((name) => !name.startsWith("."));
+    expect(packages).toEqual(["pointsman", "commander", "diff", "get-east-asian-width", "yaml", "zod"]);
+    const files = readdirSync(installed, { recursive: true, encoding: "utf8" }).filter(
+      (path) => !path.startsWith("node_modules/"),
+    );
     expect(files.filter((path) => /[.]test[.]|^(?:src|test|tools)\//.test(path))).toEqual([
       "tools/full-kernel.sh",
     ]);
@@ -59,6 +73,8 @@ describe.each([
 
   it("plans the incident's change, proves it again and writes its page", () => {
     sh("pointsman plan --from before --change changes/fixed.yaml -o plan.json");
+    const { tool } = JSON.parse(readFileSync(join(example, "plan.json"), "utf8"));
+    expect(sh("pointsman --version")).toBe(`${tool.version}\n`);
     expect(sh("pointsman prove plan.json")).toMatch(/^Proved/);
     sh("pointsman report --plan plan.json -o plan.html");
     expect(readFileSync(join(example, "plan.html"), "utf8")).toContain("<svg");
