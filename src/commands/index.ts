@@ -104,6 +104,7 @@ export {
   openFolderTree,
   openGitTree,
   readConfigurations,
+  readPackageVersion,
   type SourceSearch,
 } from "#workspace/index.js";
 export { apply } from "./apply/apply.js";
@@ -138,7 +139,6 @@ export {
   verify,
 } from "./library/guarded-commands.js";
 export type { Matrix, MatrixRequest } from "./matrix/matrix.js";
-export { readPackageVersion } from "./package-version.js";
 export { buildRunbook } from "./plan/build-runbook.js";
 export type { PlanChangeRequest, PlannedChange } from "./plan/plan-change.js";
 export type { PlanChoices, PlanRequest, PlanResult } from "./plan/plan-request.js";

@@ -8,7 +8,8 @@ import { openTree } from "./tree-reference.js";
 
 const APPLIED_FILE = "applied.json";
 
-const schema = z.object({
+/** The content of that file. */
+export const appliedSchema = z.object({
   /** The digests of the config files that the hosts have, by path in the checkout. */
   digests: z.record(z.string(), z.string().nullable()),
   /** The masked `text` that a run left on the hosts, while the checkout still had the text with the digest `old`. null: no file. */
@@ -18,12 +19,12 @@ const schema = z.object({
 });
 
 /** What runs have done to the hosts' config files. */
-export type AppliedFiles = z.infer<typeof schema>;
+export type AppliedFiles = z.infer<typeof appliedSchema>;
 
 /** Reads it from a snapshot; null if it is missing or damaged. */
 export function readAppliedFiles(snapshot: string): AppliedFiles | null {
   const text = tryRead(() => readFileSync(join(snapshot, APPLIED_FILE), "utf8"));
-  return schema.safeParse(tryParseJson(text ?? "")).data ?? null;
+  return appliedSchema.safeParse(tryParseJson(text ?? "")).data ?? null;
 }
 
 /** The files in a fleet file's directory that still lack what a run did to them on the hosts. */

@@ -12,10 +12,14 @@ import {
 import { findChangedFiles } from "#plan/file/index.js";
 import { alignIpv6, type Network, networkOf } from "#simulate/boot/index.js";
 import { type ChangeEnds, changeLive } from "./change-live.js";
-import { buildFileReader } from "./read-nixos-file.js";
+import { buildFileReader, type NixUse } from "./read-nixos-file.js";
 
 /** The same change, but these hosts keep their old files. So do the hosts that share a changed file with them. */
-export function holdHosts(ends: ChangeEnds, hosts: readonly HostId[]): Result<ChangeEnds, Failure> {
+export function holdHosts(
+  ends: ChangeEnds,
+  hosts: readonly HostId[],
+  nix: NixUse,
+): Result<ChangeEnds, Failure> {
   const { before, after } = ends;
   if (before.tree === null || after.tree === null || before.fleet === null || after.fleet === null)
     return ok(ends);
@@ -43,10 +47,10 @@ export function holdHosts(ends: ChangeEnds, hosts: readonly HostId[]): Result<Ch
     texts.size === byPath.size && named.every((path) => mixed.read(path) === start.read(path))
       ? start
       : mixed;
-  const target = boot(after, { ...after.fleet, hosts: fleetHosts }, tree);
+  const target = boot(after, { ...after.fleet, hosts: fleetHosts }, tree, nix);
   if (!target.ok) return target;
   if (before.liveStart === undefined) return ok(alignIpv6({ before, after: target.value }));
-  const booted = boot(before, before.fleet, start);
+  const booted = boot(before, before.fleet, start, nix);
   if (!booted.ok) return booted;
   return changeLive(before.liveStart, { before: booted.value, after: target.value });
 }
@@ -55,7 +59,8 @@ function boot(
   { placeOf, requested = new Map(), caveats = [] }: Network,
   fleet: Fleet,
   tree: ConfigurationTree,
+  nix: NixUse,
 ): Result<Network, Failure> {
-  const network = networkOf({ fleet, issues: [] }, tree, { read: buildFileReader(undefined), placeOf });
+  const network = networkOf({ fleet, issues: [] }, tree, { read: buildFileReader(nix), placeOf });
   return network.ok ? ok({ ...network.value, placeOf, requested, caveats }) : network;
 }

@@ -8,6 +8,7 @@
 
 export {
   type AppliedFiles,
+  appliedSchema,
   findUnsynced,
   inheritUnsynced,
   maskedDigest,
@@ -39,6 +40,7 @@ export {
 } from "./open-network.js";
 export { withQuorums } from "./open-quorums.js";
 export { openScans } from "./open-scans.js";
+export { readPackageVersion } from "./package-version.js";
 export { readMarkedCopies, readPlannedTexts } from "./planned-texts.js";
 export { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
 export { ARP_FILE, readArpAnswers } from "./read-arp-answers.js";

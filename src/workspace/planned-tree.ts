@@ -12,6 +12,7 @@ import {
 } from "#model/index.js";
 import { say } from "./messages.js";
 import { openEdits } from "./open-change.js";
+import type { NixUse } from "./read-nixos-file.js";
 import { openTree, placeOfTree } from "./tree-reference.js";
 
 /** How a plan names its start and target: each is a file tree, but the target may be a change file that edits the start. */
@@ -19,6 +20,7 @@ export interface PlannedTree {
   readonly fleetFile: string;
   readonly from: string;
   readonly to: string;
+  readonly nix?: NixUse;
   /** The hosts as the plan has them at its start. */
   readonly start?: Snapshot | undefined;
 }
@@ -31,14 +33,14 @@ export function isChangeFile({ fleetFile, to }: Pick<PlannedTree, "fleetFile" | 
 
 /** The target files of a plan: a file tree, or the recomputed edits of a change file. */
 export function openPlannedTree(planned: PlannedTree): Result<ConfigurationTree, Failure> {
-  const { fleetFile, from, to, start } = planned;
+  const { fleetFile, from, to, start, nix = "auto" } = planned;
   if (!isChangeFile(planned)) {
     const tree = openTree(fleetFile, to);
     return tree.ok || !/\.ya?ml$/.test(to) ? tree : err(say.noPlannedChange(to));
   }
   const change = placeOfTree(fleetFile, to);
   const live = start === undefined ? {} : { live: start };
-  const edited = openEdits({ from: { kind: "fleet", file: fleetFile, tree: from }, change, ...live });
+  const edited = openEdits({ from: { kind: "fleet", file: fleetFile, tree: from, nix }, change, ...live });
   if (!edited.ok) return edited;
   const [refused] = edited.value.refusals;
   if (refused !== undefined) {

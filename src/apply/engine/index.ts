@@ -43,7 +43,7 @@ export type {
   RunStatus,
   WorkLeft,
 } from "./journal/run-report.js";
-export { parseEntry } from "./journal/schema.js";
+export { entrySchema, parseEntry } from "./journal/schema.js";
 export { type JournalProblem, verifyJournal } from "./journal/verify.js";
 export { isRollbackAsked } from "./journal/where-it-stood.js";
 export type {

@@ -10,7 +10,8 @@ import { type RunFolder, readRunFile } from "./store/run-folder.js";
 /** Its name in the run's directory. */
 export const CHECKOUT_NOTE = "checkout.json";
 
-const schema = z.object({
+/** Its content. */
+export const checkoutSchema = z.object({
   /** The config directory. */
   directory: z.string(),
   files: z.array(
@@ -30,14 +31,14 @@ const schema = z.object({
 });
 
 /** The edits that a run's change file means for the operator's checkout. A run keeps them, because change files are reused. */
-export type CheckoutNote = z.infer<typeof schema>;
+export type CheckoutNote = z.infer<typeof checkoutSchema>;
 
 /** Finds those edits; null if the plan is not from a change file. */
 export function buildCheckoutNote(planned: PlannedTree): CheckoutNote | null {
   if (!isChangeFile(planned)) return null;
-  const { fleetFile, from, to, start } = planned;
+  const { fleetFile, from, to, start, nix = "auto" } = planned;
   const edited = openEdits({
-    from: { kind: "fleet", file: fleetFile, tree: from },
+    from: { kind: "fleet", file: fleetFile, tree: from, nix },
     change: placeOfTree(fleetFile, to),
     ...(start && { live: start }),
   });
@@ -73,5 +74,5 @@ function maskEdit({ path, before, after, status }: FileEdit): CheckoutNote["file
 
 /** The note of a run; null if it has none, or if that is damaged. */
 export function readCheckoutNote(folder: RunFolder): CheckoutNote | null {
-  return schema.safeParse(tryParseJson(readRunFile(folder, CHECKOUT_NOTE) ?? "")).data ?? null;
+  return checkoutSchema.safeParse(tryParseJson(readRunFile(folder, CHECKOUT_NOTE) ?? "")).data ?? null;
 }

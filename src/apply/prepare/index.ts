@@ -23,7 +23,13 @@ export { guardedStepsOf } from "#plan/file/index.js";
 export { attemptRun } from "./attempt-run.js";
 export { carryOut } from "./carry-out.js";
 export { checkWindow } from "./check-window.js";
-export { buildCheckoutNote, CHECKOUT_NOTE, type CheckoutNote, readCheckoutNote } from "./checkout-note.js";
+export {
+  buildCheckoutNote,
+  CHECKOUT_NOTE,
+  type CheckoutNote,
+  checkoutSchema,
+  readCheckoutNote,
+} from "./checkout-note.js";
 export { withComparedIpv6 } from "./compared-ipv6.js";
 export { excuseBaseline } from "./excuse-baseline.js";
 export { fitFiles } from "./fit-files.js";
@@ -78,7 +84,15 @@ export { findRunAtWork } from "./run-at-work.js";
 export { hostsOfRun, readPlanOfRun } from "./run-hosts.js";
 export { controllerOf, withFleetLock } from "./run-locks.js";
 export { type RecordedRun, readRun, selectRun } from "./select-run.js";
-export { HEALTH_NOTE, readHealthNote, readStartNote, renderStartNote, START_NOTE } from "./start-note.js";
+export {
+  HEALTH_NOTE,
+  healthSchema,
+  readHealthNote,
+  readStartNote,
+  renderStartNote,
+  START_NOTE,
+  startSchema,
+} from "./start-note.js";
 export { stateFoldersOf, withStateFolders } from "./state-folders.js";
 export { makeFolder, replaceFile, unlessMissing } from "./store/durable-files.js";
 export { cutTornTail } from "./store/file-journal.js";

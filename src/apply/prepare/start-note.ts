@@ -3,7 +3,8 @@ import { hostId, tryParseJson } from "#model/index.js";
 import type { HealthBaseline } from "./health/baseline.js";
 import { type RunFolder, readRunFile } from "./store/run-folder.js";
 
-const startSchema = z.strictObject({
+/** `start.json`. */
+export const startSchema = z.strictObject({
   schemaVersion: z.literal(1),
   fleetPath: z.string().nullable(),
   reach: z
@@ -19,7 +20,8 @@ const startSchema = z.strictObject({
 });
 
 const names = z.array(z.string());
-const healthSchema = z.strictObject({
+/** `health.json`. */
+export const healthSchema = z.strictObject({
   members: names,
   others: names.exactOptional(),
   clocks: z.record(z.string(), z.number()),

@@ -33,7 +33,11 @@ export function buildProgram(
   const program = new Command("pointsman");
   program
     .description("Change the network under a running Kubernetes cluster without an outage.")
-    .version(context.version, "-V, --version", "print the version")
+    .version(
+      context.version,
+      "-V, --version",
+      `print the version (${context.version}, which writes file format 1)`,
+    )
     .helpOption("-h, --help", "print this help")
     .configureOutput({
       writeOut: (text) => stdout.write(text),

@@ -5,6 +5,7 @@ import {
   EXIT,
   findFleet,
   type HostOptions,
+  noNixOption,
   orFail,
   readHostOptions,
   seeEntries,
@@ -20,6 +21,7 @@ interface CollectOptions extends HostOptions {
   readonly measure?: true;
   readonly fleet?: string;
   readonly out?: string;
+  readonly nix: boolean;
   readonly json?: true;
 }
 
@@ -34,6 +36,7 @@ export function registerCollect(program: Command, context: CommandContext): void
     .option("--fleet <file>", "the fleet file (default: ./pointsman.yaml)")
     .option("--out <dir>", "a new or empty directory for the snapshot (default: under `snapshots/`)");
   addMeasureOption(addHostOptions(command))
+    .addOption(noNixOption())
     .option("--json", "print JSON")
     .addHelpText("after", EXAMPLES)
     .action((options: CollectOptions) => runCollect(options, context));
@@ -54,7 +57,10 @@ async function runCollect(options: CollectOptions, context: CommandContext): Pro
   await context.print(text);
   seeEntries(result.hosts.flatMap(topicsOfCollected), options, context);
   if (options.measure === true && result.unreadable === null)
-    await keepMeasurement({ directory: out, fleet: fleetPath, reach }, context);
+    await keepMeasurement(
+      { directory: out, fleet: fleetPath, reach, nix: options.nix ? "auto" : "never" },
+      context,
+    );
 }
 
 const EXAMPLES = `

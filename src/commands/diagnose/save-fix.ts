@@ -5,8 +5,7 @@ import { buildFixPlan, type Diagnosis, describeFix } from "#monitor/diagnose/ind
 import { type CommandContext, type HostOptions, writeOutputFile } from "#output/terminal/index.js";
 import { type PlanFile, renderPlanFile, simulatedIn, withFix } from "#plan/file/index.js";
 import { isNodeOperation } from "#plan/steps/index.js";
-import { FLEET_FILE, type LiveSource } from "#workspace/index.js";
-import { readPackageVersion } from "../package-version.js";
+import { FLEET_FILE, type LiveSource, readPackageVersion } from "#workspace/index.js";
 import { buildNaming } from "../plan/name-inputs.js";
 import { planChange } from "../plan/plan-change.js";
 import type { Investigation } from "./diagnose.js";

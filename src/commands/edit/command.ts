@@ -10,6 +10,7 @@ import {
   type CommandContext,
   EXIT,
   findFleet,
+  noNixOption,
   orFail,
   seeEntries,
   usageFailure,
@@ -48,7 +49,7 @@ export function registerEdit(program: Command, context: CommandContext): void {
     .option("--rules-only", "only edit the firewall rules that must be loaded before the change")
     .option("--json", "print JSON")
     .option("-o, --output <dir>", "write the edited config files to a new directory, for `plan --to`")
-    .option("--no-nix", "do not run nix-instantiate to evaluate NixOS modules")
+    .addOption(noNixOption())
     .addHelpText("after", EXAMPLES)
     .action((options: EditOptions) => runEdit(options, context));
 }

@@ -13,8 +13,8 @@ export const OPTIONS = {
   trace: [...SOURCE, ...PACKETS, ...OUTPUT],
   matrix: [...SOURCE, "to", ...PACKETS, ...OUTPUT],
   edit: ["fleet", "from", "snapshot", "change", "diff", "rulesOnly", "json", "output", ...NIX],
-  plan: [...ENDS, ...CHOICES, "verbose", "json", "output", "runbook", "witnessScript"],
+  plan: [...ENDS, ...CHOICES, "verbose", "json", "output", "runbook", "witnessScript", ...NIX],
   diagnose: [...SOURCE, ...REACH, "pinArp", "fixOut", "wayOut", ...OUTPUT],
-  collect: ["fleet", ...REACH, "measure", "json"],
+  collect: ["fleet", ...REACH, "measure", "json", ...NIX],
   verify: [...SOURCE, "hosts", "tcp", "noTcp", ...REACH, ...OUTPUT],
 } as const;

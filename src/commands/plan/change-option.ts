@@ -1,7 +1,7 @@
 import type { EditResult } from "#edit/change-file/index.js";
 import { type EditView, renderEditJson, renderEditText } from "#output/results/index.js";
 import { type CommandContext, EXIT, orFail, seeEntries, usageFailure } from "#output/terminal/index.js";
-import { edit, loadSnapshot } from "#workspace/index.js";
+import { edit, loadSnapshot, type NixUse } from "#workspace/index.js";
 import { editView } from "../edit/edit-view.js";
 import type { GivenInputs } from "./name-inputs.js";
 
@@ -15,6 +15,8 @@ export interface ChangeOptions {
   readonly change?: string;
   readonly snapshot?: string;
   readonly toSnapshot?: string;
+  /** False after `--no-nix`. */
+  readonly nix?: boolean;
   readonly json?: true;
   readonly verbose?: true;
 }
@@ -40,9 +42,16 @@ export function readChange(options: ChangeOptions): EditedChange | null {
       "Pass `--fleet FILE`. If you have none, `pointsman init HOST` writes one.",
     );
   const live = snapshot === undefined ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot };
-  const result = orFail(edit({ from: { kind: "fleet", file: fleet, tree: from ?? null }, change, ...live }));
+  const result = orFail(
+    edit({ from: { kind: "fleet", file: fleet, tree: from ?? null, nix: nixOf(options) }, change, ...live }),
+  );
   const inputs = { kind: "files", fleet, from: from ?? null, to: change } as const;
   return { result, view: editView(result, { from: from ?? ".", change }), inputs };
+}
+
+/** Whether the options allow nix. */
+export function nixOf({ nix }: ChangeOptions): NixUse {
+  return nix === false ? "never" : "auto";
 }
 
 /** Says why the files cannot be edited, so that there is nothing to plan. */

@@ -12,6 +12,7 @@ import {
 import {
   type CommandContext,
   EXIT,
+  noNixOption,
   orFail,
   seeEntries,
   topicOfNoPlan,
@@ -23,7 +24,13 @@ import { settleEnds } from "#plan/planner/index.js";
 import { guideToCilium } from "#plan/review/index.js";
 import { readPlannedTexts } from "#workspace/index.js";
 import { buildRunbook } from "./build-runbook.js";
-import { type ChangeOptions, type EditedChange, printRefusedEdit, readChange } from "./change-option.js";
+import {
+  type ChangeOptions,
+  type EditedChange,
+  nixOf,
+  printRefusedEdit,
+  readChange,
+} from "./change-option.js";
 import { findDoubts } from "./find-doubts.js";
 import { plan } from "./plan.js";
 import { findStart, readEnds } from "./plan-ends.js";
@@ -60,10 +67,7 @@ export function registerPlan(program: Command, context: CommandContext): void {
       ).conflicts(["change", "toSnapshot"]),
     )
     .option("--change <file>", "a change file, instead of --to")
-    .option(
-      "--snapshot <dir>",
-      "the current network, as a snapshot directory; with --fleet the plan starts from it",
-    )
+    .option("--snapshot <dir>", "the current network, as a snapshot; with --fleet the plan starts from it")
     .option("--to-snapshot <dir>", "the desired network, as a snapshot directory")
     .addOption(
       new Option("--strategy <strategy>", "how much downtime is allowed")
@@ -78,6 +82,7 @@ export function registerPlan(program: Command, context: CommandContext): void {
         .choices(["auto", "none"])
         .default("auto"),
     )
+    .addOption(noNixOption())
     .option("--verbose", "also show the diff, rollback commands, proof details and existing findings")
     .option("--json", "print the plan file, or why there is none, as JSON")
     .option("-o, --output <file>", "write the plan file")
@@ -149,6 +154,7 @@ function findPlan(options: PlanOptions, edited: EditedChange | null, context: Co
         ...readEnds(options, edited, { ...context, note: (text) => void notes.push(text) }),
         strategy: options.strategy,
         ...(options.helpers === "none" ? { helpers: [] } : {}),
+        nix: nixOf(options),
         version: context.version,
         guarded: options.guarded === true,
         overridesChecks: options.overrideCheck === true,

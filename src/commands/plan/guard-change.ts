@@ -18,6 +18,7 @@ import {
   findTunedHosts,
 } from "#plan/review/index.js";
 import { holdHosts } from "#workspace/index.js";
+import { nixUseOf } from "./plan-request.js";
 import { type SearchedChange, searchChange } from "./search-change.js";
 import { hasFile } from "./store-plan.js";
 
@@ -78,7 +79,7 @@ function holdMoreHosts(whole: SearchedChange, suspects: readonly HostId[]): Resu
     new Set(whole.after.snapshot.hosts.keys()),
   ];
   for (const [...held] of choices.filter(({ size }, index) => size > (choices[index - 1]?.size ?? 0))) {
-    const rest = holdHosts(whole.opened, held);
+    const rest = holdHosts(whole.opened, held, nixUseOf(whole.request));
     if (!rest.ok) return err({ kind: "unguardable", obstacle: { message: rest.error.message, hint: "" } });
     const before = { ...rest.value.before, quorums: whole.before.quorums };
     const part = searchChange(whole.request, { ...rest.value, before });

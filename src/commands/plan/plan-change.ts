@@ -42,6 +42,7 @@ export function planChange(request: PlanChangeRequest): Result<PlannedChange, Fa
   const planned = plan({
     inputs: { kind: "files", fleet: fleet.file, from: fleet.tree ?? null, to: change },
     ...choices,
+    nix: fleet.nix,
     ...asSources(ends.value),
   });
   return planned.ok ? ok({ edits: edits.value, plan: planned.value }) : planned;

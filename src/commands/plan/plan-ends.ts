@@ -9,7 +9,7 @@ import {
   openNetwork,
   openWholeNetwork,
 } from "#workspace/index.js";
-import type { ChangeOptions, EditedChange } from "./change-option.js";
+import { type ChangeOptions, type EditedChange, nixOf } from "./change-option.js";
 import { asSources, type PlanRequest } from "./plan-request.js";
 import { findUncommitted } from "./uncommitted.js";
 
@@ -76,8 +76,8 @@ function readNamedEnds(options: ChangeOptions, context: CommandContext): PlanEnd
     if (isAheadOf(fleet, from, to)) context.note(describeUnrebased(`${from}`, to));
     const isInTree = options.ownFleets === true;
     return {
-      from: { kind: "fleet", file: fleet, tree: from ?? null, isInTree },
-      to: { kind: "fleet", file: toFleet ?? fleet, tree: to, isInTree },
+      from: { kind: "fleet", file: fleet, tree: from ?? null, isInTree, nix: nixOf(options) },
+      to: { kind: "fleet", file: toFleet ?? fleet, tree: to, isInTree, nix: nixOf(options) },
       inputs: { kind: "files", fleet, from: from ?? null, to, toFleet, ownFleets: isInTree },
     };
   }
@@ -99,7 +99,7 @@ function readSnapshotEnds(options: ChangeOptions, context: CommandContext): Plan
   }
   const state = (directory: string): NetworkSource => {
     if (fleet === undefined) return { kind: "snapshot", directory };
-    const files = { kind: "fleet", file: fleet, tree: from ?? null } as const;
+    const files = { kind: "fleet", file: fleet, tree: from ?? null, nix: nixOf(options) } as const;
     return openState({ kind: "live", directory, fleet: files }, context);
   };
   const inputs = { kind: "snapshots", fleet: fleet ?? null, from: snapshot, to: toSnapshot } as const;

@@ -3,7 +3,7 @@ import type { BadState, PlanOutcome } from "#plan/planner/index.js";
 import type { ChangedLine, CheckedChange } from "#plan/review/index.js";
 import type { Strategy, TemporaryKind } from "#plan/search/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import type { ChangeEnds, NetworkSource } from "#workspace/index.js";
+import type { ChangeEnds, NetworkSource, NixUse } from "#workspace/index.js";
 import type { GivenInputs } from "./name-inputs.js";
 
 /** The start and target to plan for, as the operator names them. */
@@ -12,6 +12,8 @@ export interface PlanRequest extends PlanChoices {
   readonly to: NetworkSource;
   /** The inputs from which two open networks were read. */
   readonly inputs?: GivenInputs;
+  /** How two open networks were read. */
+  readonly nix?: NixUse | undefined;
 }
 
 /** How disruptive a plan may be, and the provenance recorded in its file. */
@@ -59,4 +61,10 @@ export interface PlanResult {
 /** Wraps two open networks as the start and target of a request. */
 export function asSources({ before, after }: ChangeEnds): Pick<PlanRequest, "from" | "to"> {
   return { from: { kind: "open", network: before }, to: { kind: "open", network: after } };
+}
+
+/** How the files of a request were read, and must be read again. */
+export function nixUseOf({ nix, from }: PlanRequest): NixUse {
+  const files = from.kind === "live" ? from.fleet : from;
+  return (files.kind === "fleet" ? files.nix : nix) ?? "auto";
 }

@@ -12,10 +12,10 @@ import { findLooseFiles, listCoveredManifests } from "#plan/guarded/index.js";
 import { type PlanOutcome, planIntent } from "#plan/planner/index.js";
 import { findGaps, findUnreadFiles } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import type { NetworkSource } from "#workspace/index.js";
-import { readPackageVersion } from "../package-version.js";
+import { type NetworkSource, readPackageVersion } from "#workspace/index.js";
 import { buildNaming, type InputNaming, inputsOf } from "./name-inputs.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
+import { nixUseOf } from "./plan-request.js";
 
 /** Whether there is a proved plan, with or without steps. */
 export function hasFile(outcome: PlanOutcome): outcome is Parameters<typeof buildPlanFile>[0] {
@@ -48,6 +48,7 @@ export function fileOf(
     fleet: ends.fleet && { ...ends.fleet, assumptions: ends.fleet.assumptions.map(naming.reword) },
     version: request.version ?? readPackageVersion(),
     ...naming.names,
+    ...(nixUseOf(request) === "never" && { readWith: { ...naming.names.readWith, noNix: true } }),
     ...request.names,
     ...(request.commits === undefined ? {} : { commits: request.commits }),
     assumptions: assumptions.map(naming.reword),

@@ -17,6 +17,7 @@ import {
 import {
   type CommandContext,
   EXIT,
+  noNixOption,
   orFail,
   readDigest,
   seeEntries,
@@ -28,6 +29,7 @@ import { say } from "./messages.js";
 import { type ProveResult, prove } from "./prove.js";
 
 interface ProveOptions {
+  readonly nix: boolean;
   readonly json?: true;
   readonly fleet?: string;
   readonly digest?: string;
@@ -47,6 +49,7 @@ export function registerProve(program: Command, context: CommandContext): void {
       "also compare its networks, invariants and files with the checkout of this fleet file",
     )
     .option("--digest <sha256>", "fail unless the plan has this digest")
+    .addOption(noNixOption())
     .option("--json", "print the result as JSON")
     .action((path: string, options: ProveOptions) => runProve(path, options, context));
 }
@@ -54,7 +57,11 @@ export function registerProve(program: Command, context: CommandContext): void {
 async function runProve(path: string, options: ProveOptions, context: CommandContext): Promise<void> {
   const expected = options.digest === undefined ? null : readDigest(options.digest);
   if (expected !== null) orFail(checkDigest(path, expected));
-  const result = orFail(withProgress(context, "Proving each phase again", () => prove(path, options.fleet)));
+  const result = orFail(
+    withProgress(context, "Proving each phase again", () =>
+      prove(path, options.fleet, options.nix ? "auto" : "never"),
+    ),
+  );
   const warnings = warningsOf(result);
   const text =
     options.json === true

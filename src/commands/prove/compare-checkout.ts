@@ -179,11 +179,12 @@ function storeAgain(plan: PlanFile, ends: ChangeEnds): PlanFile {
 }
 
 /** Only the search can tell which part of a change is proved, so a guarded plan is made again. */
-function makeAgain({ guarded, strategy }: PlanFile, ends: ChangeEnds): PlanFile {
+function makeAgain({ guarded, strategy, readWith }: PlanFile, ends: ChangeEnds): PlanFile {
   if (guarded === undefined) return storeEnds(ends);
   for (const overridesChecks of [false, true]) {
     const again = planAgain({
       ...asSources(ends),
+      nix: readWith?.noNix && "never",
       guarded: true,
       strategy: strategy ?? "auto",
       overridesChecks,
@@ -202,8 +203,8 @@ function storeEnds(ends: ChangeEnds): PlanFile {
 }
 
 /** The fleet file with the plan's own networks, from which the implicit invariants are derived. */
-function storeFleet(read: ReadPlan, fleet: Fleet, { fleetFile, from }: PlannedTree): PlanFile {
-  const files = openNetwork({ kind: "fleet", file: fleetFile, tree: from });
+function storeFleet(read: ReadPlan, fleet: Fleet, { fleetFile, from, nix = "auto" }: PlannedTree): PlanFile {
+  const files = openNetwork({ kind: "fleet", file: fleetFile, tree: from, nix });
   const configurations = files.ok ? files.value.configurations : new Map();
   const rest = { tree: null, issues: [], damage: [], assumptions: [] };
   const networkOf = (snapshot: Snapshot): Network => ({
@@ -252,8 +253,13 @@ function openFiles(
   planned: PlannedTree,
   state: Snapshot | undefined,
 ): Result<ChangeEnds, Failure> {
-  const { fleetFile: file, from, to } = planned;
-  const source = { kind: "fleet", isInTree: readWith.ownFleets === true, ...(state && { state }) } as const;
+  const { fleetFile: file, from, to, nix = "auto" } = planned;
+  const source = {
+    kind: "fleet",
+    nix,
+    isInTree: readWith.ownFleets === true,
+    ...(state && { state }),
+  } as const;
   if (isChangeFile(planned)) {
     const edited = edit({ from: { ...source, file, tree: from }, change: to, ...(state && { live: state }) });
     if (!edited.ok) return edited;

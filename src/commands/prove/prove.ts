@@ -9,7 +9,7 @@ import {
   reproveRollback,
 } from "#plan/file/index.js";
 import type { Effort } from "#plan/proof/index.js";
-import { loadPlan } from "#workspace/index.js";
+import { loadPlan, type NixUse } from "#workspace/index.js";
 import { deriveCaveats, deriveGaps, findOmitted } from "../show/derive-caveats.js";
 import { compareCheckout, type FleetFit } from "./compare-checkout.js";
 
@@ -36,14 +36,17 @@ export interface ProveResult {
  * Proves a plan file again from its own text alone, so it need not come from this program. Given a fleet file, also compares the plan's
  * networks, invariants and written files with that checkout.
  */
-export function prove(path: string, fleetFile?: string): Result<ProveResult, Failure> {
+export function prove(path: string, fleetFile?: string, nix?: NixUse): Result<ProveResult, Failure> {
   const read = loadPlan(path);
   if (!read.ok) return read;
   const { plan } = read.value;
   const reproof = reprovePlan(read.value);
   if (reproof.kind !== "proved")
     return ok({ plan, reproof, wayBack: [], caveats: [], omitted: [], gaps: [], checkout: null, fit: null });
-  const checkout = fleetFile === undefined ? ok(null) : compareCheckout(read.value, fleetFile);
+  const compared: PlanFile =
+    nix === "never" ? { ...plan, readWith: { ...plan.readWith, noNix: true } } : plan;
+  const checkout =
+    fleetFile === undefined ? ok(null) : compareCheckout({ ...read.value, plan: compared }, fleetFile);
   if (!checkout.ok) return checkout;
   const caveats = deriveCaveats(read.value);
   const [wayBack, omitted] = [reproveRollback(read.value), findOmitted(plan, caveats)];

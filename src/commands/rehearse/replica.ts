@@ -65,7 +65,12 @@ export async function replicaOfBootedHosts(
   const { fleet } = loaded.value;
   if (fleet.name !== plan.fleet) return err(sayOfRuns.otherFleet(plan.fleet, fleet.name, fleetFile));
   const trees = locateEnds(plan, fleetFile, { isAnywhere: true });
-  const treeOf = (tree: string): FleetSource => ({ kind: "fleet", file: fleetFile, tree });
+  const treeOf = (tree: string): FleetSource => ({
+    kind: "fleet",
+    file: fleetFile,
+    tree,
+    nix: trees.nix ?? "auto",
+  });
   const specification = await specifyLab({
     name: place.name,
     source: treeOf(trees.from),

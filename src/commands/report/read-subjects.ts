@@ -17,6 +17,7 @@ import {
   type NetworkSource,
   openFolderTree,
   openWholeNetwork,
+  readPackageVersion,
   readPlannedTexts,
   readSavedFile,
 } from "#workspace/index.js";
@@ -127,7 +128,9 @@ function readPlan(named: string | undefined, run: RecordedRun | null): Subjects[
   const kept = run === null ? undefined : join(run.folder.path, "plan.json");
   const path = named ?? (kept !== undefined && existsSync(kept) ? kept : null);
   if (path === null) return null;
-  const read = need(parsePlanFile(need(readSavedFile(path, "plan file", MAX_SNAPSHOT_BYTES)), path));
+  const read = need(
+    parsePlanFile(need(readSavedFile(path, "plan file", MAX_SNAPSHOT_BYTES)), path, readPackageVersion()),
+  );
   if (!read.isIntact) throw new InputError(say.alteredPlan(path));
   if (run !== null && run.program.planDigest !== read.plan.digest)
     throw new InputError(say.otherPlan(path, run.program.runId));

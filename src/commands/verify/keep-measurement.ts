@@ -4,7 +4,7 @@ import { renderMeasurement } from "#formats/measured/index.js";
 import type { CollectReach } from "#hosts/collect/index.js";
 import { renderVerifyVerdict } from "#output/results/index.js";
 import { type CommandContext, orFail, writeOutputFile } from "#output/terminal/index.js";
-import { MEASURED_FILE } from "#workspace/index.js";
+import { MEASURED_FILE, type NixUse } from "#workspace/index.js";
 import { verify } from "./verify.js";
 
 /** A state that was just written, and how its hosts are reached. */
@@ -12,6 +12,7 @@ export interface StateToMeasure {
   readonly directory: string;
   readonly fleet: string;
   readonly reach: CollectReach;
+  readonly nix?: NixUse;
 }
 
 /** Adds `--measure` to commands that save the state of hosts. */
@@ -21,10 +22,10 @@ export function addMeasureOption(command: Command): Command {
 
 /** Measures every pair of a state, stores the results with it and gives a one-line summary. `verify` has the details. */
 export async function keepMeasurement(
-  { directory, fleet, reach }: StateToMeasure,
+  { directory, fleet, reach, nix = "auto" }: StateToMeasure,
   context: CommandContext,
 ): Promise<void> {
-  const files = { kind: "fleet", file: fleet, tree: null } as const;
+  const files = { kind: "fleet", file: fleet, tree: null, nix } as const;
   const source = { kind: "live", directory, fleet: files } as const;
   const result = orFail(await verify({ source, reach, hosts: null, hasPorts: true }));
   const path = join(directory, MEASURED_FILE);

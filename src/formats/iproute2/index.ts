@@ -14,5 +14,15 @@ export { readSnapshot } from "./read-snapshot.js";
 export { IPV6_LINK_KEYS } from "./read-sysctl.js";
 export { operationCommands, operationWords, renderOperation } from "./render-operation.js";
 export { buildSnapshotEncoder, renderSnapshot } from "./render-snapshot.js";
-export { wiringSchema } from "./schema.js";
+export {
+  cniSchema,
+  componentsSchema,
+  dnsSchema,
+  etcdHealthSchema,
+  etcdSchema,
+  listeningSchema,
+  ownersSchema,
+  resolverSchema,
+  wiringSchema,
+} from "./schema.js";
 export { hostSettingSchema } from "./settings-schema.js";

@@ -5,7 +5,8 @@
  * Not for: measuring (`hosts/probe`), or expected results (`monitor/verify`).
  * Law: no text makes the reader throw; a file is understood completely or not at all; parse(render(measurement)) = measurement.
  */
-export { parseArpAnswers, renderArpAnswers } from "./arp-answers.js";
+export { arpAnswersSchema, parseArpAnswers, renderArpAnswers } from "./arp-answers.js";
 export { measurementJsonSchema } from "./json-schema.js";
 export { parseMeasurement } from "./parse.js";
 export { renderMeasurement } from "./render.js";
+export { measurementSchema } from "./schema.js";

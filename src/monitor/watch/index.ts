@@ -59,11 +59,14 @@ export { type Heard, type NetworkSight, networkSightOf, type Sight } from "./sig
 export type { Silence } from "./silence.js";
 export type { Lens } from "./steady-part.js";
 export {
+  baselineSchema,
+  memorySchema,
   parseBaseline,
   parseMemory,
   parseSilence,
   renderBaseline,
   renderMemory,
   renderSilence,
+  silenceSchema,
   type WatchMemory,
 } from "./stored.js";

@@ -36,7 +36,8 @@ const probe = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("tcp"), port: z.int().min(1).max(65535) }),
 ]);
 
-const baselineSchema = z.object({
+/** `wanted.json`. */
+export const baselineSchema = z.object({
   version,
   sinceMs: z.number(),
   hosts: z.array(
@@ -74,7 +75,8 @@ const alert = z.object({
   isSilenced: z.boolean(),
 });
 
-const memorySchema = z.object({
+/** `memory.json`. */
+export const memorySchema = z.object({
   version,
   seq: z.int().min(0),
   alarms: z.array(alert),
@@ -85,7 +87,8 @@ const memorySchema = z.object({
   outbox: z.array(eventSchema),
 });
 
-const silenceSchema = z.object({
+/** A silence's file. */
+export const silenceSchema = z.object({
   version,
   id: z.string(),
   untilMs: z.number(),

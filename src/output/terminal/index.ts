@@ -39,6 +39,7 @@ export {
   addSourceOptions,
   addTreeOptions,
   findFleet,
+  noNixOption,
   openState,
   readSource,
   type SourceOptions,

@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import {
   type FleetSource,
   findSource,
@@ -35,7 +35,12 @@ export function addSourceOptions(command: Command): Command {
 export function addTreeOptions(command: Command): Command {
   return command
     .option("--tree <dir|git:rev>", "the config directory (default: that of the fleet file)")
-    .option("--no-nix", "do not run nix-instantiate to evaluate NixOS modules");
+    .addOption(noNixOption());
+}
+
+/** `--no-nix`, for every command that may evaluate NixOS modules. */
+export function noNixOption(): Option {
+  return new Option("--no-nix", "do not run nix-instantiate to evaluate NixOS modules");
 }
 
 /**

@@ -9,6 +9,11 @@ export const say = {
     where: path,
     hint: "Pass the file written by `pointsman plan -o FILE`, not a report or a change file.",
   })),
+  newerPlan: fails("altered", (path: string, writer: string, release: string) => ({
+    message: `This plan was written by Pointsman ${writer}, and version ${release} cannot read it.`,
+    where: path,
+    hint: `Upgrade to Pointsman ${writer} or later, or create a new plan with this version.`,
+  })),
   damagedPlan: fails("altered", (path: string, problem: string) => ({
     message: `The plan file is damaged: ${problem}.`,
     where: path,

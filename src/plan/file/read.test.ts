@@ -77,3 +77,36 @@ describe("A plan file with names that JavaScript reserves", () => {
     );
   });
 });
+
+describe("A plan file of another release", () => {
+  const writtenBy = (version: string, more: object) =>
+    parsePlanFile(
+      planText("a", (text) =>
+        JSON.stringify({ ...JSON.parse(text), tool: { name: "pointsman", version }, ...more }),
+      ),
+      "plan.json",
+      "0.2.0",
+    );
+
+  it.each([{ later: true }, { schemaVersion: 2 }])(
+    "asks for an upgrade if it is newer and has %j",
+    (more) => {
+      expect(writtenBy("0.10.0", more)).toMatchObject({
+        error: {
+          kind: "altered",
+          message: "This plan was written by Pointsman 0.10.0, and version 0.2.0 cannot read it.",
+        },
+      });
+    },
+  );
+
+  it.each(["0.1.0", "0.2.0"])("is damaged if it is from %s and has an unknown key", (version) => {
+    expect(writtenBy(version, { later: true })).toMatchObject({
+      error: { message: expect.stringContaining("damaged") },
+    });
+  });
+
+  it("opens if it uses nothing new", () => {
+    expect(writtenBy("0.10.0", {})).toMatchObject({ value: { isIntact: true } });
+  });
+});

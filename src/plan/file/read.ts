@@ -25,7 +25,7 @@ import { findSshPorts, type SshPorts } from "#model/nodes/index.js";
 import type { MeasuredFlow } from "#plan/planner/index.js";
 import { say } from "./messages.js";
 import { isOfEarlierVersion, withManualMoves } from "./released-plans.js";
-import { type PlanFile, planFileSchema } from "./schema.js";
+import { type PlanFile, planFileSchema, writerSchema } from "./schema.js";
 import { restoreCluster } from "./stored-clusters.js";
 import { completeMatrices } from "./stored-matrices.js";
 import { restoreOverlays } from "./stored-overlays.js";
@@ -42,11 +42,19 @@ export interface ReadPlan {
   readonly missing: readonly HostId[];
 }
 
-/** Reads a plan file. A malformed file is `altered`: nothing can be concluded from it. */
-export function parsePlanFile(text: string, path: string): Result<ReadPlan, Failure> {
+/** Reads a plan file. A malformed file is `altered`: nothing can be concluded from it. `release` is this program's version. */
+export function parsePlanFile(text: string, path: string, release?: string): Result<ReadPlan, Failure> {
   const json = parseJson(withoutMark(text));
   if (json === undefined && /^\s*[^\s{]/.test(text)) return err(say.noPlan(path));
   if (json === undefined) return err(say.damagedPlan(path, "the JSON is incomplete or invalid"));
+  const read = readPlan(json, path);
+  if (read.ok || release === undefined) return read;
+  const writer = writerSchema.safeParse(json).data?.tool.version;
+  const isNewer = writer !== undefined && writer.localeCompare(release, "en", { numeric: true }) > 0;
+  return isNewer ? err(say.newerPlan(path, writer, release)) : read;
+}
+
+function readPlan(json: unknown, path: string): Result<ReadPlan, Failure> {
   const parsed = planFileSchema.safeParse(json);
   if (!parsed.success) return err(say.damagedPlan(path, describeIssue(parsed.error.issues[0])));
   const phases = completeMatrices(parsed.data.phases);

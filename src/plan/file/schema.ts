@@ -185,6 +185,9 @@ const finding = z.strictObject({
 
 const commit = z.string().regex(/^[0-9a-f]{40,64}$/);
 
+/** What every release's plan file has. */
+export const writerSchema = z.object({ tool: z.object({ version: z.string().regex(/^\d[\w.+-]{0,40}$/) }) });
+
 /** A plan file: everything that `prove` needs to check it from scratch, and that the operator needs to apply it. */
 export const planFileSchema = z.strictObject({
   schemaVersion: z.literal(1),
@@ -202,11 +205,12 @@ export const planFileSchema = z.strictObject({
    * relative to it.
    */
   fleetFile: z.string().min(1).exactOptional(),
-  /** Missing if one fleet file describes both ends, and in older plans. `snapshots`: both ends are snapshot directories. */
+  /** The options with which the ends were read; missing in older plans. `snapshots`: both ends are snapshot directories. */
   readWith: z
     .strictObject({
       toFleet: z.string().min(1).exactOptional(),
       ownFleets: z.literal(true).exactOptional(),
+      noNix: z.literal(true).exactOptional(),
       snapshots: z.literal(true).exactOptional(),
     })
     .exactOptional(),

@@ -21,6 +21,10 @@ export const journalMessages = {
     `expected \`hash\` ${short(expected)}, found ${short(found)}. The line was edited.`,
   rewritten: (): string =>
     "the content is unchanged, but the formatting differs. The file was rewritten by another program.",
+  newer: (): string =>
+    "the line is intact, but in an unknown format. A newer release of Pointsman probably wrote it.",
+  newerHint: (): string =>
+    "Upgrade Pointsman on this machine, and run the command again. Do not edit the journal.",
   torn: (entry: number, bytes: number): string =>
     `Entry ${entry}: the line is incomplete (${plural(bytes, "byte")}, no newline). Pointsman was interrupted while writing it.`,
   tornHint: (entry: number): string =>

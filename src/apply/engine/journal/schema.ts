@@ -215,7 +215,7 @@ const place = {
 const beginning = { by: z.string(), controller: z.string().exactOptional() };
 
 /** The fields of an entry in this version. An unknown key would be dropped, and the hash would then not match. */
-const entry = z.discriminatedUnion("kind", [
+export const entrySchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("begin"), program, ...beginning, ...place }),
   z.object({ kind: z.literal("resume"), ...beginning, ...place }),
   z.object({ kind: z.literal("intent"), verb, record: z.string(), hosts: z.array(host), ...place }),
@@ -246,7 +246,7 @@ const entry = z.discriminatedUnion("kind", [
 
 /** Reads a value as an entry of a journal, or says in words what is not as expected. */
 export function parseEntry(value: unknown): Result<JournalEntry, string> {
-  const parsed = entry.safeParse(value);
+  const parsed = entrySchema.safeParse(value);
   if (parsed.success) return ok(parsed.data);
   const [first] = parsed.error.issues;
   return err(`\`${first?.path.join(".") ?? ""}\`: ${first?.message ?? "not an entry"}`);

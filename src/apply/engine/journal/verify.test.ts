@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { did, journal, programWith } from "../../../../test/run-examples.js";
-import { renderEntry } from "./chain.js";
+import { hashOf, renderEntry } from "./chain.js";
 import type { NewJournalEntry } from "./entry.js";
 import { type JournalProblem, verifyJournal } from "./verify.js";
 
@@ -123,5 +123,14 @@ describe("An altered journal is refused with the entry's number:", () => {
       const changed = text.slice(0, at) + (text[at] === "0" ? "1" : "0") + text.slice(at + 1);
       expect(verifyJournal(changed).ok, `character ${at}`).toBe(false);
     }
+  });
+});
+
+describe.each([{ later: true }, { kind: "later" }])("A journal entry with %j", (more) => {
+  const entry = { ...JSON.parse(LINES[0] ?? ""), ...more };
+
+  it("asks for an upgrade only if it matches its hash", () => {
+    expect(problemOf([renderEntry({ ...entry, hash: hashOf(entry) })]).hint).toMatch(/^Upgrade/);
+    expect(problemOf([renderEntry(entry)]).hint).toContain("cannot trust");
   });
 });

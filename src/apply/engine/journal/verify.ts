@@ -32,6 +32,7 @@ export function verifyJournal(text: string): Result<readonly JournalEntry[], Jou
   let wholeBytes = 0;
   for (const line of lines) {
     const read = readLine(line, entries);
+    if (!read.ok && isOfNewerRelease(line)) return err(newer(entries.length + 1, wholeBytes));
     if (!read.ok) return err(altered(entries.length + 1, read.error, wholeBytes));
     entries.push(read.value);
     wholeBytes += Buffer.byteLength(line) + 1;
@@ -73,6 +74,22 @@ function changed(entry: JournalEntry, line: string): string | null {
   const hash = hashOf(entry);
   if (hash !== entry.hash) return journalMessages.edited(hash, entry.hash);
   return renderEntry(entry) === `${line}\n` ? null : journalMessages.rewritten();
+}
+
+/** Whether a line matches its hash, but has keys or values that this release does not know. */
+function isOfNewerRelease(line: string): boolean {
+  const value: { readonly hash?: unknown } = Object(tryParseJson(line));
+  const known = parseEntry(value);
+  try {
+    return hashOf(value) === value.hash && !(known.ok && hashOf(known.value) === value.hash);
+  } catch {
+    // A number such as `1e999` has no canonical form.
+    return false;
+  }
+}
+
+function newer(entry: number, wholeBytes: number): JournalProblem {
+  return { ...altered(entry, journalMessages.newer(), wholeBytes), hint: journalMessages.newerHint() };
 }
 
 function torn(entry: number, bytes: number, wholeBytes: number): JournalProblem {

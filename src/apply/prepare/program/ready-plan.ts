@@ -21,7 +21,7 @@ import {
 } from "#plan/file/index.js";
 import { type HostChange, statesOf } from "#plan/search/index.js";
 import { renderLine, withoutPlaceholders } from "#plan/steps/index.js";
-import { MAX_SNAPSHOT_BYTES, readNamedFile } from "#workspace/index.js";
+import { MAX_SNAPSHOT_BYTES, readNamedFile, readPackageVersion } from "#workspace/index.js";
 import { say } from "./messages.js";
 import { findMixedManualSteps } from "./mixed-manual-steps.js";
 
@@ -66,7 +66,7 @@ export function readReadyPlan(path: string, digest?: string): Result<ReadyPlan, 
 }
 
 function parseExpected(text: string, path: string, digest: string | undefined): Result<ReadPlan, Failure> {
-  const read = parsePlanFile(text, path);
+  const read = parsePlanFile(text, path, readPackageVersion());
   if (!read.ok || digest === undefined) return read;
   const { plan, isIntact } = read.value;
   if (!isIntact) return err(say.alteredPlan(path));

@@ -1,0 +1,75 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { z } from "zod";
+import { entrySchema } from "#apply/engine/index.js";
+import { checkoutSchema, healthSchema, startSchema } from "#apply/prepare/index.js";
+import { changeJsonSchema } from "#formats/change/index.js";
+import { fleetJsonSchema } from "#formats/fleet/index.js";
+import {
+  cniSchema,
+  componentsSchema,
+  dnsSchema,
+  etcdHealthSchema,
+  etcdSchema,
+  listeningSchema,
+  ownersSchema,
+  resolverSchema,
+  wiringSchema,
+} from "#formats/iproute2/index.js";
+import { arpAnswersSchema, measurementSchema } from "#formats/measured/index.js";
+import { scanJsonSchema } from "#formats/pins/index.js";
+import { sha256OfJson } from "#model/index.js";
+import { baselineSchema, memorySchema, silenceSchema } from "#monitor/watch/index.js";
+import { planFileSchema } from "#plan/file/index.js";
+import { appliedSchema, readPackageVersion } from "#workspace/index.js";
+import { ROOT } from "./root.js";
+
+/** The formats of each version. Once a version is released, its entry never changes. */
+const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "0.2.0": {
+    plan: "68895b51e98c",
+    run: "323036ec72bb",
+    watch: "d9af436dab4e",
+    snapshot: "860cf1ba535d",
+    pins: "e71471d767f6",
+    fleet: "7411b2b0fef9",
+    change: "9df8343b9a6e",
+  },
+};
+
+const version = readPackageVersion();
+
+it("A version names one set of stored formats: to change one, raise the version in package.json and add its entry", () => {
+  expect({
+    plan: fingerprint(planFileSchema),
+    run: fingerprint(entrySchema, startSchema, healthSchema, checkoutSchema),
+    watch: fingerprint(baselineSchema, memorySchema, silenceSchema),
+    snapshot: fingerprint(
+      ...[wiringSchema, ownersSchema, etcdSchema, etcdHealthSchema, componentsSchema, cniSchema],
+      ...[dnsSchema, resolverSchema, listeningSchema, measurementSchema, arpAnswersSchema, appliedSchema],
+    ),
+    fleet: hashShape(fleetJsonSchema()),
+    change: hashShape(changeJsonSchema()),
+    pins: hashShape(scanJsonSchema()),
+  }).toEqual(FORMATS[version]);
+});
+
+it("The changelog, the lock and the Kubernetes manifest have the version of package.json", () => {
+  const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+  expect(/^## (\d\S*)/m.exec(read("CHANGELOG.md"))?.[1]).toBe(version);
+  expect(JSON.parse(read("package-lock.json")).version).toBe(version);
+  expect(read("deploy/kubernetes.yaml")).toContain(`pointsman-watch:${version}\n`);
+});
+
+function fingerprint(...schemas: readonly z.ZodType[]): string {
+  return hashShape(schemas.map((schema) => z.toJSONSchema(schema, { io: "input", unrepresentable: "any" })));
+}
+
+/** Descriptions may be reworded. */
+function hashShape(schema: unknown): string {
+  const bare = JSON.stringify(schema, (key, value) =>
+    key === "description" && typeof value === "string" ? undefined : value,
+  );
+  return sha256OfJson(JSON.parse(bare)).slice(0, 12);
+}
