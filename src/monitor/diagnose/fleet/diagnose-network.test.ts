@@ -399,6 +399,12 @@ describe("On a fleet, `diagnose`", () => {
     expect(heads(found)).toEqual(["likely cni-link-missing a1"]);
   });
 
+  it("expects no flannel link on a router that duplicates a node's address", () => {
+    const link = HEALTHY.hosts.get(hostId("gw"))?.links.find(({ name }) => name !== "lo")?.name;
+    const { causes } = diagnose({ seen: [run("gw", `address add 10.0.0.2/24 dev ${link}`)] });
+    expect(causes.map((cause) => cause.class)).toEqual(["duplicate-address"]);
+  });
+
   it("treats a route that rejects a host beyond a router as a fault, unless files say otherwise", () => {
     const snapshot = buildSnapshot({
       a: {

@@ -52,7 +52,11 @@ export const suspectPodNetwork: Suspect = (scene, { symptoms }) =>
         host.fdb.flatMap(({ link, remote }) => (link === tunnel?.name ? (remote ?? []) : [])),
       ),
     );
-    const named = [...remotes].flatMap((ip) => scene.ownersOf(ip).filter(isRead));
+    // A host that merely duplicates a node's address is no node.
+    const named = [...remotes]
+      .map((ip) => scene.ownersOf(ip))
+      .filter((owners) => !owners.some(({ id }) => scene.nodes.has(id)))
+      .flatMap((owners) => owners.filter(isRead));
     const server = nodes.find(({ host, isServer }) => isServer === true && isRead(host))?.host;
     const whole = new Set(tunnels.map(({ host }) => host));
     const without = [...new Set([...hosts, ...named])].filter((host) => !whole.has(host));
