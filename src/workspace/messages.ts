@@ -37,7 +37,8 @@ const NEXT: Readonly<Record<ExpectedFile, string>> = {
   "config directory": "Pass the directory that the fleet file's paths are relative to, or `git:REVISION`.",
   "fleet file": "Pass the path of the fleet file, usually `pointsman.yaml`.",
   "change file": "Pass the path of the change file. To write one, see docs/change.md.",
-  diagnosis: "Pass the file written by `pointsman diagnose ... --json -o FILE`.",
+  diagnosis:
+    "Pass the `diagnosis.json` in a snapshot that `diagnose` saved, or run `pointsman diagnose ... --json -o FILE`.",
   "watch events file": "Pass the events file written by `pointsman watch`.",
   "notes file": "Pass a Markdown file. For its headings, see docs/report.md.",
   "run directory":

@@ -92,13 +92,14 @@ describe("pointsman diagnose, of a snapshot", () => {
   const SOURCE = ["--fleet", "pointsman.yaml", "--snapshot", "state"];
 
   /** `s2` has booted from files that route to `s3` via a nonexistent gateway. */
-  function writeFleet(): void {
+  function writeFleet(onAgent = ""): void {
     const files = renumberedCluster({ servers: 3, agents: 1, backend: "host-gw" });
     const before = Object.entries(files).flatMap(([path, text]) =>
       path.startsWith("after/") ? [] : [[path.replace("before/", ""), text] as const],
     );
     writeFiles(folder, Object.fromEntries(before));
     writeFiles(folder, {
+      "a1.network": `${files["before/a1.network"]}${onAgent}`,
       "s2.network": `${files["before/s2.network"]}[Route]\nDestination=10.0.0.3/32\nGateway=10.0.0.77\n`,
     });
     const booted = openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null });
@@ -135,6 +136,14 @@ describe("pointsman diagnose, of a snapshot", () => {
     expect(z.fromJSONSchema(schema).parse(JSON.parse(stdout))).toMatchObject({
       plan: { result: "proved", causes: ["route-shadows"] },
     });
+  });
+
+  it("names the cause that its plan leaves", async () => {
+    writeFleet("[Route]\nDestination=10.0.0.1/32\nGateway=10.0.0.78\n");
+    const words = ["diagnose", ...SOURCE, "--fix-out", "fix.json"];
+    expect((await runHere(folder, words)).stdout).toMatch(
+      /Not fixed by the plan below: route-shadows \((a1|s2)\)\./,
+    );
   });
 
   it("gives OpenWrt a command that busybox has", async () => {

@@ -94,12 +94,16 @@ it(
     await on("a", "sh", "-c", "kill $(cat pid)");
 
     const { causes, symptoms, ipv6Symptoms }: Diagnosis = JSON.parse(
-      await pointsman(0, "diagnose", "--json", "--ssh-config", "/etc/ssh/ssh_config"),
+      await pointsman(0, "diagnose", "--json", "--out", "outage", "--ssh-config", "/etc/ssh/ssh_config"),
     );
     expect(causes).toMatchObject([{ class: "no-default-route", hosts: ["c"], sure: "certain" }]);
     expect([symptoms, causes[0]?.explains?.symptoms]).toEqual([[], ipv6Symptoms?.length]);
     for (const { host, command } of causes[0]?.wayOut?.commands ?? [])
       expect((await on(host, "sh", "-c", command)).code).toBe(0);
+
+    expect(await pointsman(0, "report", "--diagnosis", "outage/diagnosis.json")).toContain(
+      "The cause is on `c`",
+    );
 
     const { ipv6 } = JSON.parse(await pointsman(0, "verify", "--fleet", "pointsman.yaml", "--json"));
     expect(ipv6.counts).toEqual({ asExpected: 24, differs: 0, nothingExpected: 0, notMeasured: 0 });

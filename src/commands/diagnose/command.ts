@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import type { Command } from "commander";
 import type { Failure, Result } from "#model/index.js";
 import type { Diagnosis } from "#monitor/diagnose/index.js";
@@ -19,6 +20,7 @@ import {
   type SourceOptions,
   seeEntries,
   usageFailure,
+  writeOutputFile,
   writeOutputTree,
 } from "#output/terminal/index.js";
 import {
@@ -117,7 +119,11 @@ async function ofFleet(options: DiagnoseOptions, context: CommandContext): Promi
       ? investigate(await ask(filesOf(nameFleet(fleet)), options, context))
       : given(snapshot),
   );
-  return saveFix(result, options, context);
+  const diagnosis = await saveFix(result, options, context);
+  // Once the fault is fixed, it is too late to ask for this with `--json`.
+  if (snapshot === undefined)
+    await writeOutputFile(join(result.source.directory, "diagnosis.json"), [renderJson(diagnosis)]);
+  return diagnosis;
 }
 
 /** A snapshot may come from any fleet. This directory's fleet file is used only if it is readable and lists all the snapshot's hosts. */

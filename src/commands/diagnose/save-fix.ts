@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { err, ok, type Result } from "#model/index.js";
 import { shellCommand } from "#model/text/index.js";
-import { buildFixPlan, type Diagnosis, describeFix } from "#monitor/diagnose/index.js";
+import { buildFixPlan, type Cause, type Diagnosis, describeFix } from "#monitor/diagnose/index.js";
 import { type CommandContext, type HostOptions, writeOutputFile } from "#output/terminal/index.js";
-import { type PlanFile, renderPlanFile, simulatedIn, withFix } from "#plan/file/index.js";
+import { isFixedBy, type PlanFile, renderPlanFile, simulatedIn, withFix } from "#plan/file/index.js";
 import { isNodeOperation } from "#plan/steps/index.js";
 import { FLEET_FILE, type LiveSource, readPackageVersion } from "#workspace/index.js";
 import { buildNaming } from "../plan/name-inputs.js";
@@ -57,7 +57,17 @@ export async function saveFix(
     ...(fix?.stops ?? []).flatMap(({ unit }) => ["--stop-unit", unit]),
   ]);
   const causes = (fix?.causes ?? []).map((cause) => cause.class);
-  return { ...diagnosis, plan: { file, result, causes, restores: fix?.restores.length ?? 0, command } };
+  const [remaining, restores] = [findRemaining(diagnosis, plan.value), fix?.restores.length ?? 0];
+  return { ...diagnosis, plan: { file, result, causes, remaining, restores, command } };
+}
+
+function findRemaining({ causes }: Diagnosis, plan: PlanFile): readonly Pick<Cause, "class" | "hosts">[] {
+  return causes
+    .filter((cause) => cause.sure !== "possible" && !isFixedBy(plan, cause))
+    .map((cause) => ({
+      class: cause.class,
+      hosts: cause.hosts.filter((host) => !isFixedBy(plan, { ...cause, hosts: [host] })),
+    }));
 }
 
 /** `apply` reads a change file again, so it is saved next to the plan. */

@@ -16,6 +16,7 @@ export {
   type ProbedPair,
   type ProbeKind,
   parseProbe,
+  SIMULATED,
   withoutTargets,
 } from "./measurement.js";
 export { type NamedTarget, nameTarget, OVER, PUBLIC_DOMAIN, readNamedTarget } from "./named-target.js";

@@ -18,6 +18,9 @@ export function formatProbe(probe: ProbeKind): string {
   return probe.kind === "echo" ? "ping" : "full-size ping";
 }
 
+/** Starts the stored name of a probe that was not sent. @verbatim */
+export const SIMULATED = "simulated ";
+
 /** Reads a stored name of a probe; an unknown one counts as a ping. */
 export function parseProbe(name: string): ProbeKind {
   const port = /^TCP (\d+)$/.exec(name)?.[1];

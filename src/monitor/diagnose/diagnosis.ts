@@ -24,6 +24,8 @@ export interface Diagnosis {
     readonly result: string;
     /** The classes of the causes that it fixes. */
     readonly causes: readonly string[];
+    /** The certain and likely causes that it leaves. */
+    readonly remaining?: readonly Pick<Cause, "class" | "hosts">[];
     /** How many failing flows must work before it is confirmed. */
     readonly restores: number;
     /** The `apply` command. */

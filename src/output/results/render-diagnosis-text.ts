@@ -1,6 +1,6 @@
 import { grouped } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
-import { hostList, plural, table } from "#model/text/index.js";
+import { hostList, list, plural, table } from "#model/text/index.js";
 import type { Cause, Diagnosis, Symptom } from "#monitor/diagnose/index.js";
 import { bulletList, wrap } from "./layout.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
@@ -178,7 +178,13 @@ function renderNext({ plan, causes }: Diagnosis, style: TextStyle): readonly str
   }
   const promise =
     plan.restores === 0 ? "" : `, and rolls back unless it restores ${plural(plan.restores, "failing flow")}`;
+  const remaining = (plan.remaining ?? []).map(({ class: name, hosts }) =>
+    hosts.length === 0 ? name : `${name} (${list(hosts, MAX_NAMES)})`,
+  );
   return [
+    ...(remaining.length === 0
+      ? []
+      : [prose(`Not fixed by the plan below: ${remaining.join(", ")}.`, style)]),
     prose(`This ${plan.result} plan fixes ${[...new Set(plan.causes)].join(", ")}${promise}:`, style),
     `  ${plan.command}`,
   ];

@@ -13,3 +13,13 @@ export const fixSchema = z.strictObject({
 
 /** What a plan promises in order to end an outage. */
 export type PlanFix = z.infer<typeof fixSchema>;
+
+/** Whether a plan fixes a diagnosed cause on all of these hosts. */
+export function isFixedBy(
+  { fix }: { readonly fix?: PlanFix | undefined },
+  cause: { readonly class: string; readonly hosts: readonly string[] },
+): boolean {
+  return (fix?.causes ?? []).some(
+    (fixed) => fixed.class === cause.class && cause.hosts.every((host) => fixed.hosts.includes(host)),
+  );
+}

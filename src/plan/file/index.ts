@@ -9,7 +9,7 @@
 export { fileDigest, findChangedFiles, listHostFiles, type PlannedText } from "./changed-files.js";
 export { isClusterWide } from "./check-guarded.js";
 export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-ends.js";
-export type { PlanFix } from "./fix-schema.js";
+export { isFixedBy, type PlanFix } from "./fix-schema.js";
 export type { Gap } from "./gaps.js";
 export type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 export { guardedStepsOf, provedFilesOf, switchesSystem } from "./guarded-steps.js";

@@ -2,7 +2,7 @@ import type { PlacedAddress } from "#checks/index.js";
 import { cached, type HostId, type Snapshot, snapshotIn } from "#model/index.js";
 import { familyOf, formatIp, type Ip } from "#model/ip/index.js";
 import { nodeAddressOf } from "#model/nodes/index.js";
-import { formatProbe, type ProbedPair } from "#model/probes/index.js";
+import { formatProbe, type ProbedPair, SIMULATED } from "#model/probes/index.js";
 import {
   buildSnapshotWorld,
   evaluateFlow,
@@ -67,7 +67,7 @@ export function touches({ from, owners }: SceneFlow, host: HostId): boolean {
 
 /** `ping`, `full-size ping` or `TCP 2380`. */
 export function probeText({ probe, pod, isMeasured }: SceneFlow): string {
-  return `${isMeasured ? "" : "simulated "}${formatProbe(probe)}${pod === undefined ? "" : " of a pod"}`;
+  return `${isMeasured ? "" : SIMULATED}${formatProbe(probe)}${pod === undefined ? "" : " of a pod"}`;
 }
 
 /** "ping from `a` to 10.0.0.2". */
