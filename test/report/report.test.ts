@@ -5,6 +5,7 @@ import { openNetwork, type ReportRequest } from "#commands/index.js";
 import { hostId } from "#model/index.js";
 import { ipv4, parseIPv4 } from "#model/ip/index.js";
 import { writeCluster } from "../../bench/fleets/cluster.js";
+import { runHere } from "../cli/in-process.js";
 import { buildSnapshot } from "../fleet-builder.js";
 import {
   INCIDENT,
@@ -83,6 +84,32 @@ describe("The report on the incident", () => {
 
   it("is the same to the byte a second time", () => {
     expect(textOf(request)).toBe(text);
+  });
+});
+
+describe("The report on a fix", () => {
+  it("credits the plan with the failing flows that it tests", async () => {
+    const [plan, diagnosis] = [join(folder, "fix.json"), join(folder, "fixed.json")];
+    const words = "diagnose --snapshot snapshots/stale-lost --fleet pointsman.yaml --tree wide --json";
+    await runHere(INCIDENT, [...words.split(" "), "--fix-out", plan, "-o", diagnosis]);
+    const [summary] = textOf({ plan, diagnosis }).split("## Packet path");
+    // No host can probe the two flows between pods.
+    expect(summary).toContain("unless it restores 2 of 4 failing flows. It promises nothing for the others.");
+    expect(summary).toContain("Simulated: 4 flows fail");
+    expect(summary).not.toContain("**Plan**");
+  });
+
+  it("sums up each cause that explains a failing flow", () => {
+    const causes = [2, 1, 0].flatMap(
+      (symptoms) =>
+        diagnosisOf("a", [], {}, { summary: `Fault ${symptoms}.`, explains: { symptoms, of: 3 } }).causes,
+    );
+    const diagnosis = save(folder, "causes.json", [diagnosisOf("a", [], { causes })]);
+    expect(
+      textOf({ diagnosis })
+        .split("## Impact")[0]
+        ?.match(/Fault \d/g),
+    ).toEqual(["Fault 2", "Fault 1"]);
   });
 });
 

@@ -50,7 +50,7 @@ export function diagnosisOf(
   lines: readonly string[],
   rest: object = {},
   ofCause: object = {},
-): object {
+): { readonly schemaVersion: 1; readonly causes: readonly object[]; readonly missing: readonly string[] } {
   const cause = {
     ...{ class: "duplicate-address", hosts: [host], sure: "certain", summary: "Two hosts have one address." },
     evidence: lines.map((text, at) => ({ file: "-", line: at + 1, host, text })),

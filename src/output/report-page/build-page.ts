@@ -193,7 +193,10 @@ function listFacts(story: Story): readonly PageFact[] {
     [last === first ? "Time" : "First event"]: first === undefined ? "" : moment(first),
     "Last event": first === undefined || last === first ? "" : `${duration(last - first)} later`,
     Fleet: hosts.snapshot === null && run === null ? "" : many(hosts.names.length, "host"),
-    Plan: plan === null ? "" : `${value(plan.plan.from)} to ${value(plan.plan.to)}`,
+    Plan:
+      plan === null || plan.plan.from === plan.plan.to
+        ? ""
+        : `${value(plan.plan.from)} to ${value(plan.plan.to)}`,
     Run: run === null ? "" : value(run.program.runId),
   };
   return Object.entries(facts).flatMap(([label, text]) => (text === "" ? [] : [{ label, text }]));

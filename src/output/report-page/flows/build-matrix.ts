@@ -2,7 +2,7 @@ import { groupBy } from "#model/index.js";
 import { type Block, type MatrixCell, OUTCOMES, type Tone } from "../document/page.js";
 import { folded, leftOut, many, number, someOf, table, value } from "../document/words.js";
 import { badFlows, countFlows, type FlowSet, type ShownFlow } from "./flow-set.js";
-import { groupHosts, type Hosts, placesOf, standOut } from "./hosts.js";
+import { groupHosts, type HostGroup, type Hosts, placesOf, standOut } from "./hosts.js";
 import type { PacketPaths } from "./packet-paths.js";
 
 /** Columns that fit on a printed page. */
@@ -15,17 +15,7 @@ const TONES: readonly Tone[] = ["plain", "good", "open", "bad"];
 export function buildMatrix(set: FlowSet, hosts: Hosts, paths: PacketPaths): readonly Block[] {
   if (set.flows.length === 0) return [];
   const bad = badFlows(set);
-  const ends = new Set(hosts.names);
-  for (const { from, to } of set.flows) ends.add(from).add(to);
-  // A flow that represents others would attribute their count to its own two hosts.
-  const isFolded = set.flows.some(({ count }) => count > 1);
-  const notable = isFolded
-    ? []
-    : standOut(
-        bad.flatMap(({ from, to }) => [from, to]),
-        ends.size,
-      );
-  const groups = groupHosts([...ends], { notable, most: isFolded ? 0 : MAX_COLUMNS, roleOf: hosts.roleOf });
+  const groups = groupEnds(set, hosts);
   const places = placesOf(groups);
   const byCell = groupBy(set.flows, ({ from, to }) => `${places.get(from)} ${places.get(to)}`);
   const cells = groups.map((_, row) =>
@@ -50,6 +40,22 @@ export function buildMatrix(set: FlowSet, hosts: Hosts, paths: PacketPaths): rea
     ),
     ...folded(`${many(countFlows(plain), "flow")} expected to fail`, listFlows(plain, set, places)),
   ];
+}
+
+/** Targets that are not hosts, such as pods and Services, share the last column if there is no room for each. */
+function groupEnds(set: FlowSet, { names, roleOf }: Hosts): readonly HostGroup[] {
+  const hosts = new Set([...names, ...set.flows.map(({ from }) => from)]);
+  const others = [...new Set(set.flows.map(({ to }) => to))].filter((to) => !hosts.has(to));
+  // A flow that represents others would attribute their count to its own two hosts.
+  const isFolded = set.flows.some(({ count }) => count > 1);
+  const most = isFolded ? 0 : MAX_COLUMNS;
+  const targets =
+    others.length <= Math.max(1, most - hosts.size)
+      ? others.map((name) => ({ name, hosts: [name] }))
+      : [{ name: many(others.length, "other target"), hosts: others }];
+  const failing = isFolded ? [] : badFlows(set).flatMap(({ from, to }) => [from, to]);
+  const notable = standOut(failing, hosts.size + others.length);
+  return [...groupHosts([...hosts], { notable, most: most - targets.length, roleOf }), ...targets];
 }
 
 function listFlows(

@@ -1,3 +1,4 @@
+import { formatProbe, readCellTarget, SIMULATED } from "#model/probes/index.js";
 import { list } from "#model/text/index.js";
 import {
   caveatLines,
@@ -8,8 +9,8 @@ import {
 } from "#output/results/index.js";
 import { guardedStepsOf, type ReadPlan } from "#plan/file/index.js";
 import type { Answer } from "../document/page.js";
-import { many, someOf, value } from "../document/words.js";
-import { badFlows, fails, outcomeOf } from "../flows/flow-set.js";
+import { many, number, someOf, value } from "../document/words.js";
+import { badFlows, fails, outcomeOf, type ShownFlow } from "../flows/flow-set.js";
 import { warnOfCheckout } from "./files.js";
 import { ratePlan } from "./status.js";
 import type { Story } from "./story.js";
@@ -51,14 +52,19 @@ export function ofPlan(read: ReadPlan, view: PlanView, story: Story): readonly A
   ];
 }
 
-/** Whether the plan expects the failing flows to work afterwards. Applies only to flows that fail in the plan's own start state. */
+/** Whether the failing flows work after the plan: by the tests of a fix, or else by the proof, if they fail in its start state. */
 export function evaluateFix(
   { plan }: ReadPlan,
-  { trouble }: Story,
+  { trouble, run }: Story,
 ): { readonly isCured: boolean; readonly text: string } | null {
-  const failing = new Set(
-    (trouble === null ? [] : badFlows(trouble)).map(({ from, address }) => `${from} ${address}`),
-  );
+  const bad = trouble === null ? [] : badFlows(trouble);
+  const isDone = run?.outcome?.kind === "done";
+  // A run leaves out the probes of hosts that it cannot reach.
+  const passed =
+    run?.program.phases.at(-1)?.expected.filter(({ expected }) => expected === "delivered") ?? [];
+  const tested = plan.fix === undefined ? 0 : countProbed(bad, isDone ? passed : plan.fix.restores);
+  if (tested > 0) return { isCured: tested === bad.length, text: tellTested(tested, bad.length, isDone) };
+  const failing = new Set(bad.map(({ from, address }) => `${from} ${address}`));
   const isFailing = ({ from, to }: { readonly from: string; readonly to: string }): boolean =>
     failing.has(`${from} ${to}`);
   const [first, last] = [plan.phases[0], plan.phases.at(-1)].map(
@@ -76,6 +82,27 @@ export function evaluateFix(
     isCured: false,
     text: "This is not proved to fix the failing flows.",
   };
+}
+
+function countProbed(
+  flows: readonly ShownFlow[],
+  probes: readonly { readonly from: string; readonly to: string }[],
+): number {
+  const keys = new Set(
+    probes.map(({ from, to }) => {
+      const { address, probe } = readCellTarget(to);
+      return `${from} ${address} ${formatProbe(probe)}`;
+    }),
+  );
+  return flows.filter(({ from, address, probe }) =>
+    keys.has(`${from} ${address} ${probe.replace(SIMULATED, "")}`),
+  ).length;
+}
+
+function tellTested(tested: number, failing: number, isDone: boolean): string {
+  const start = isDone ? "Tests confirmed that it restored" : "It rolls back unless it restores";
+  const rest = tested < failing ? " It promises nothing for the others." : "";
+  return `${start} ${number(tested)} of ${many(failing, "failing flow")}.${rest}`;
 }
 
 /** What the proved and the guarded steps change. */

@@ -1,3 +1,5 @@
+import { SIMULATED } from "#model/probes/index.js";
+import { isFixedBy } from "#plan/file/index.js";
 import type { Answer } from "../document/page.js";
 import { duration, many, moment, number, sentence, someOf, value } from "../document/words.js";
 import { describeFlows, describeShape } from "../flows/build-matrix.js";
@@ -42,7 +44,10 @@ function tellFlows({ trouble, states }: Story): readonly string[] {
   const set = trouble ?? states[0];
   if (set === undefined) return [];
   const model = set.isSample === true ? "Simulated (a sample):" : "Simulated:";
-  return [`${set.label.length === 1 ? model : "Measured:"} ${describeFlows(set)}`];
+  const simulated = set.flows.filter(({ probe }) => probe.startsWith(SIMULATED)).length;
+  const mixed = simulated < set.flows.length ? "Measured or simulated:" : model;
+  const observed = simulated === 0 ? "Measured:" : mixed;
+  return [`${set.label.length === 1 ? model : observed} ${describeFlows(set)}`];
 }
 
 function tellAlerts({ watch, alarms }: Story): readonly string[] {
@@ -86,7 +91,7 @@ function where(story: Story): Answer {
         : [
             `Diagnosis (${cause.sure}): ${value(cause.class)}${cause.hosts.length === 0 ? "" : ` on ${someOf(cause.hosts)}`}.`,
           ];
-    return { label: "Where", tone: "bad", lines: [...own, ...found] };
+    return { label: "Where", tone: "bad", lines: [...own, ...found, ...tellOtherCauses(story)] };
   }
   if (cause === null) return { label: "Where", tone: "open", lines: narrowDown(story) };
   const isCertain = cause.sure === "certain";
@@ -96,8 +101,23 @@ function where(story: Story): Answer {
     owners.length === 0
       ? [cause.summary]
       : ["It answers ARP for other hosts, and so receives their packets.", ...owners];
-  const lines = [`The ${isCertain ? "" : `${cause.sure} `}cause is on ${place}.`, ...what];
+  const lines = [
+    `The ${isCertain ? "" : `${cause.sure} `}cause is on ${place}.`,
+    ...what,
+    ...tellOtherCauses(story),
+  ];
   return { label: "Where", tone: isCertain ? "bad" : "open", lines };
+}
+
+/** Further faults that explain failing flows. */
+function tellOtherCauses({ diagnosis }: Story): readonly string[] {
+  const others = (diagnosis?.causes ?? [])
+    .slice(1)
+    .filter(({ sure, explains }) => sure !== "possible" && (explains?.symptoms ?? 0) > 0);
+  return [
+    ...others.slice(0, 2).map(({ sure, summary }) => `Another ${sure} cause: ${summary}`),
+    ...(others.length > 2 ? [`The diagnosis has ${many(others.length - 2, "more cause")}.`] : []),
+  ];
 }
 
 function narrowDown(story: Story): readonly string[] {
@@ -133,11 +153,13 @@ function whatIsDone(story: Story): Answer {
   const ending = run === null ? null : describeOutcome(run.outcome);
   const [effect, ...effects] = view === null ? [] : tellChanges(view);
   const remains = plan === null ? null : evaluateFix(plan, story);
+  const isFixed =
+    run?.outcome?.kind === "done" && plan !== null && cause !== null && isFixedBy(plan.plan, cause);
   const lines = [
     ...(ending === null ? [] : [`${ending.text} ${ending.why}`.trim()]),
     ...(effect === undefined ? [] : [`${effect} ${remains?.text ?? ""}`.trim()]),
     ...(view === null ? [] : [[...effects, tellVerdict(view)].join(" ")]),
-    ...tellFix(cause),
+    ...(isFixed ? [] : tellFix(cause)),
     ...notesOn(story, "Resolution"),
   ];
   const label = "Remediation";
