@@ -208,3 +208,11 @@ describe("A plan", () => {
     expect(stdout).toMatch(/h2 to h99 +10.8.0.2 to 10.8.0.99\n +h100 +10.8.0.250\n +h101 to h200 /);
   });
 });
+
+describe("A warning that names a renumbered server", () => {
+  it("is not new", async () => {
+    const { stdout } = await runHere(join(ROOT, "examples/tutorial"), ["plan", "--change", "to-vlan.yaml"]);
+    expect(stdout).toMatch(/^Proved/);
+    expect(stdout).not.toContain("New warning");
+  });
+});

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { bootHost, emptyConfiguration, hostId, linkName, operation } from "#model/index.js";
-import { at, buildHost, ip } from "../../../test/fleet-builder.js";
+import { at, buildHost, buildSnapshot, ip } from "../../../test/fleet-builder.js";
 import { buildIncident } from "../../../test/incident-fleet.js";
 import { configure, lines, refusal, routeStep, runRule } from "../../../test/rule-case.js";
 import { bootRefused } from "./boot-refused.js";
@@ -73,6 +73,15 @@ describe("next-hop-not-onlink", () => {
     expect(finding?.wayOut).toBe(
       "Add `onlink` to the route via `10.0.0.1`, or give a router an address in a connected subnet and use that as the gateway.",
     );
+  });
+
+  it("does not suggest a neighbour as the gateway only because it forwards", () => {
+    const links = (address: string) => ({ e0: { on: "main", addresses: [address] } });
+    const snapshot = buildSnapshot({
+      a: { links: links("10.5.0.1/24"), routes: ["default via 10.0.0.1 dev e0"] },
+      b: { links: links("10.5.0.2/24"), sysctls: { ip_forward: 1 } },
+    });
+    expect(runRule(nextHopNotOnlink, { snapshot })[0]?.wayOut).toContain("give a router an address");
   });
 
   it("finds the same in a live table, where the route survives from a wider prefix", () => {

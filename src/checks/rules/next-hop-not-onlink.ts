@@ -68,7 +68,12 @@ function describe(input: CheckInput, { host, route, gateway, source, refusal }: 
 function fix(input: CheckInput, host: Host, gateway: Ip): string {
   const snapshot = snapshotIn(input.booted ?? input.snapshot, familyOf(gateway));
   const onlink = `Add \`onlink\` to the route via \`${formatIp(gateway)}\``;
-  const [best] = alternatives(snapshot, host, gateway);
+  // Nodes and hypervisors forward for their pods and guests, which does not make them routers.
+  const best = alternatives(snapshot, host, gateway).find(
+    ({ host: other }) =>
+      other.addresses.some(({ ip }) => ip === gateway) ||
+      input.fleet?.hosts.some(({ id, role }) => id === other.id && role === "router"),
+  );
   if (best !== undefined)
     return `${onlink}, or use a gateway in a connected subnet, such as \`${formatIp(best.address.ip)}\` (\`${best.host.id}\`).`;
   return `${onlink}, or give a router an address in a connected subnet and use that as the gateway.`;

@@ -45,6 +45,7 @@ function checkEndpoint(input: CheckInput, cluster: ClusterView, group: Group<Mem
       severity: "warning",
       message: `All other nodes in cluster \`${cluster.name}\` join through \`${endpoint}\` (\`${owner.host.id}\`), a single point of failure.`,
       host: owner.host.id,
+      parts: [`${cluster.name} ${owner.host.id}`],
       source: first.k3s?.serverSource ?? first.source ?? cluster.source,
       evidence: fewLines(
         group.map((member) => `\`${member.host.id}\`: \`--server ${member.k3s?.server ?? ""}\``),
