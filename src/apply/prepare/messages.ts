@@ -186,7 +186,7 @@ export const say = {
     message: `Run \`${run}\` has already ended (${OUTCOME_WORDS[outcome].toLowerCase()}).`,
     hint: `Run \`pointsman status ${run}\` for details${outcome === "done" || outcome === "kept" ? `, or \`pointsman rollback ${run}\` to undo it` : ""}.`,
   })),
-  nothingLeft: (): string => "The run had already ended. This command changed nothing and contacted no host.",
+  nothingLeft: (): string => "The run had already ended. No host was changed or tested again.",
   nothingWaits: fails("refused", (run: string) => ({
     message: `Run \`${run}\` is not waiting for confirmation yet: each phase is tested first. Nothing was confirmed.`,
     hint: `Follow it with \`pointsman status ${run}\`, and confirm when it is waiting.`,

@@ -462,7 +462,7 @@ describe("resume and rollback", () => {
     const again = reportOf(await stage.carryOn(rollback));
     expect([again.outcome.kind, again.notes]).toEqual([
       "rolled-back",
-      ["The run had already ended. This command changed nothing and contacted no host."],
+      ["The run had already ended. No host was changed or tested again."],
     ]);
   });
 

@@ -9,6 +9,7 @@ import {
   topicsOfRehearsal,
   usageFailure,
 } from "#output/terminal/index.js";
+import { findFleetOfPlan } from "../apply/fleet-of-plan.js";
 import { describeFault } from "./fault.js";
 import type { RehearsedRun } from "./rehearsal.js";
 import type { RehearsedRunView } from "./rehearsal-view.js";
@@ -33,8 +34,8 @@ export function registerRehearse(program: Command, context: CommandContext): voi
       "Copies the network into local network namespaces and applies the plan there: once without faults, then once for each fault. Needs root. Exits 0 only if every run ended fully applied or fully rolled back.",
     )
     .option("--faults <all|N>", "inject all faults, or N of mixed kinds (default: none)")
-    .option("--systemd", "boot the hosts from their config files, with services and etcd (needs `--fleet`)")
-    .option("--fleet <file>", "the fleet file that the plan was made for")
+    .option("--systemd", "boot the hosts from their config files, with services and etcd")
+    .option("--fleet <file>", "the fleet file for `--systemd` (default: ./pointsman.yaml)")
     .option("--no-kubernetes", "boot the hosts of a kubeadm cluster without it")
     .option("--json", "print JSON")
     .addHelpText("after", EXAMPLES)
@@ -43,7 +44,7 @@ export function registerRehearse(program: Command, context: CommandContext): voi
 
 async function runRehearse(path: string, options: RehearseOptions, context: CommandContext): Promise<void> {
   const faults = readFaults(options.faults);
-  const fleetFile = readReplica(options);
+  const fleetFile = readReplica(path, options, context);
   const enough = new AbortController();
   const unhear = context.terminal.onSignal(() => enough.abort());
   const rehearsal = orFail(
@@ -69,8 +70,17 @@ async function runRehearse(path: string, options: RehearseOptions, context: Comm
 const PROGRAM = new URL("../../../bin/pointsman", import.meta.url);
 
 /** The fleet file that the hosts boot from; null if they are plain namespaces. */
-function readReplica({ systemd, fleet }: RehearseOptions): string | null {
+function readReplica(
+  path: string,
+  { systemd, fleet }: RehearseOptions,
+  { note }: CommandContext,
+): string | null {
   if ((systemd === true) === (fleet !== undefined)) return fleet ?? null;
+  const found = systemd === true ? findFleetOfPlan(".", path) : null;
+  if (found !== null) {
+    note(`Using \`${found}\`.\n`);
+    return found;
+  }
   throw usageFailure(
     `${systemd === true ? "`--systemd` requires `--fleet`" : "`--fleet` requires `--systemd`"}.`,
     "Pass both to boot the lab hosts from their config files, or neither to build the lab copy from the plan alone.",
