@@ -40,7 +40,7 @@ describe("`noNetworkSettings`", () => {
   it.each([
     [BOARD, "board"],
     ["imports = [ inputs.wiki.nixosModule (inputs.board.nixosModules.app { }) ];", "board, wiki"],
-    ["imports = builtins.attrValues inputs.board.nixosModules;", "board"],
+    ["imports = builtins.attrValues inputs.board.nixosModules;", "apps/all.nix"],
     ['imports = [ (inputs.board + "/module.nix") ];', "board"],
     ['imports = [ (import (inputs.board + "/module.nix")) ];', "board"],
     ['imports = [ (pkgs.pins.mail + "/module.nix") ];', '".../module.nix"'],
@@ -64,6 +64,10 @@ describe("`noNetworkSettings`", () => {
     "imports = lib.attrValues inputs.board.nixosModules ++ lib.attrValues inputs.wiki.nixosModules;",
     "imports = lib.attrValues (inputs.board.nixosModules // inputs.wiki.nixosModules);",
     "imports = lib.optional inputs.board.isRouter ./router.nix;",
+    "imports = lib.concatMap (it: lib.attrValues it.nixosModules) [ inputs.board inputs.wiki ];",
+    "imports = lib.unique [ inputs.board.nixosModules.default ./router.nix ];",
+    "imports = [ (if inputs.board.nixosModules ? router then ./router.nix else { }) ];",
+    'imports = import (inputs.board + "/load.nix") ./.;',
     "imports = inputs.board.lib.modules ./.;",
     "networking.interfaces.eth0.ipv4.routes = inputs.board.routes;",
   ])("of one input does not cover `%s`", (options) => {
@@ -145,6 +149,12 @@ describe("A snapshot of hosts with an unread module", () => {
     ["a route", "ip route add 10.7.0.0/24 via 10.0.0.8", false],
     ["a rule", "ip rule add from 10.0.0.0/24 table 7 priority 7", false],
     ["an address", "ip addr add 10.7.0.1/24 dev eth0", false],
+    ["a bridge", "ip link add br7 type bridge\nip addr add 10.7.0.1/24 dev br7", false],
+    [
+      "nothing, beside Docker",
+      "ip link add docker0 type bridge\nip addr add 172.17.0.1/16 dev docker0",
+      true,
+    ],
     ["an MTU", "ip link set eth0 mtu 1400", false],
   ])("that sets %s", (_, command, isSettled) => {
     const { snapshot } = open(site(`networking.localCommands = "${command}";`)).network;
@@ -184,6 +194,23 @@ describe("An option of the repository", () => {
       'concatMapStrings (host: "ip route add blackhole " + host.ip + "\\n") (attrValues config.my)';
     const files = site(`imports = with lib; [ { ${options} } { networking.localCommands = ${routes}; } ];`);
     expect(verdictOf(files, "a 10.0.0.8")).toBe(verdict);
+  });
+
+  it.each([
+    ["attrsOf str", '{ a = mkIf pkgs.isOn "x"; }', "config.my ? a", "unknown"],
+    ["lazyAttrsOf int", "{ b = config.my.a; a = 1; c = config.my.b or 2; }", "config.my.c == 1", "lost"],
+    [`submodule { ${ip} }`, 'mkMerge [ { } (_: { ip = ""; }) ]', 'config.my.ip == ""', "unknown"],
+    ["submodule { options = pkgs.options; }", "{ }", "config.my ? a", "unknown"],
+    [
+      "submodule { options.l = mkOption { }; config.l = [ 1 ]; }",
+      "{ l = [ 2 ]; }",
+      "head config.my.l == 1",
+      "lost",
+    ],
+  ])("of the type `%s`, set to `%s`, is not misread in `%s`", (...[type, value, test, verdict]) => {
+    const files = site(`options.my = with lib; mkOption { type = with types; ${type}; };
+      config = with lib; { my = ${value}; networking.localCommands = mkIf (${test}) "ip route add blackhole 10.0.0.2"; };`);
+    expect(verdictOf(files)).toBe(verdict);
   });
 });
 

@@ -182,7 +182,8 @@ function queueImports(imports: Entry | undefined, { open, queue }: Collection): 
   const value = forced(imports);
   const source = imports.source ?? startOf("");
   const why = value.kind === "list" ? value.rest : value.kind === "unknown" ? value : null;
-  if (why !== null) open.session.issues.push(reportImport(source, why));
+  // A list that one input made unknown may hold any other module too.
+  if (why !== null) open.session.issues.push(reportImport(source, unknown(why.reason)));
   if (value.kind === "list") queue.push(...value.items);
 }
 

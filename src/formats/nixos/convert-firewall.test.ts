@@ -23,6 +23,16 @@ describe.each([false, true])("The firewall of NixOS with nftables.enable = %s", 
       { "a r": "delivered", "a r tcp 22": "delivered", "a r tcp 80": "lost", "a w tcp 80": "delivered" },
     ],
     [
+      "may have the ports of services that open them unasked",
+      `${SYSTEM} programs.mosh.enable = true; services = { kubernetes.roles = [ "node" ]; avahi.enable = false; };`,
+      { "a r udp 60001": "unknown", "a r udp 8472": "unknown", "a r udp 5353": "lost" },
+    ],
+    [
+      "may have the ports of a switch with another name",
+      `${SYSTEM} services.syncthing = { enable = true; openDefaultPorts = true; };`,
+      { "a r tcp 22000": "unknown", "a r tcp 6443": "lost" },
+    ],
+    [
       "is off in a whole system that says so",
       `${SYSTEM} networking.firewall.enable = false;`,
       { "a r tcp 80": "delivered" },

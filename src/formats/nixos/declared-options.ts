@@ -20,7 +20,7 @@ import {
 
 /** The functions of `lib.types` that lead to further options, whose defaults count. */
 export const TYPE_FUNCTIONS: FunctionTable = {
-  attrsOf: lazy((each) => attributes([["each", each]])),
+  attrsOf: lazy((each) => attributes(Object.entries({ each, strict: each }))),
   lazyAttrsOf: lazy((each) => attributes([["each", each]])),
   nullOr: lazy(forced),
   submodule: builtin(["lazy"], (module) => attributes([["module", module]])),
@@ -56,6 +56,15 @@ export function optionPart(
   name: "default" | "apply",
 ): Entry | null {
   return optionsAt(from, path).flatMap((option) => entryAt(option, name) ?? [])[0] ?? null;
+}
+
+/** Whether the modules declare an option here as a set by name (`each`), as one that is not lazy (`strict`), or as a submodule. */
+export function hasType(
+  from: Declarations,
+  path: readonly string[],
+  kind: "each" | "strict" | "module",
+): boolean {
+  return isOwnOption(from, path) && optionsAt(from, path).every((option) => entryAt(option, "type", kind));
 }
 
 /** Whether the modules declare an option here. Without a default, they may only be extending one of NixOS. */
@@ -100,7 +109,8 @@ export function setBySubmodule(
 ): readonly Entry[] {
   const module = submoduleOf(option, path, given);
   if (module.kind === "null") return [];
-  const isRead = module.kind === "attributes" && entryAt(module, "imports") === null;
+  const isRead =
+    module.kind === "attributes" && entryAt(module, "imports") === null && !isOpenAt(module, ["options", ""]);
   const config = isRead
     ? entryAt(module, "config")
     : entryOf(unknown(`the submodule \`${path.join(".")}\` cannot be evaluated without nix`));

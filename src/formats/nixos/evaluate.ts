@@ -172,7 +172,7 @@ function evaluateHas(expression: Extract<Expression, { kind: "has" }>, scope: Ni
   const last = expression.path.at(-1);
   if (last === undefined) return boolean(true);
   const found = follow(evaluate(expression.target, scope), expression.path.slice(0, -1), scope);
-  if (found.kind === "unknown") return found;
+  if (found.kind === "unknown") return unknown(found.reason, found.source);
   if (found.kind !== "attributes") return boolean(false);
   const name = nameOf(last, scope);
   if (typeof name !== "string") return name;

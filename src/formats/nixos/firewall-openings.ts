@@ -3,6 +3,7 @@ import type { Source } from "#model/index.js";
 import { IPV4 } from "#model/ip/index.js";
 import { child, children, items, type NixFact, optionOf, readBoolean, withoutReports } from "./fact.js";
 import { findGap, type RuleReading, wordOf } from "./firewall-facts.js";
+import { namesOf } from "./set-parts.js";
 
 /** Accepts packets that match one of these tests. */
 export type Allow = (source: Source, ...tests: readonly string[]) => void;
@@ -80,15 +81,33 @@ function allowSsh(reading: RuleReading, allow: Allow, otherwise: Source): void {
   if (gap !== null) allow(gap, maybe);
 }
 
+/** The UDP ports that the modules of these services open without being asked. */
+const OPENED_UNASKED: ReadonlyMap<string, string> = new Map([
+  ["avahi", "--dport 5353"],
+  ["kubernetes", "--dport 8285,8472"],
+  ["mosh", "--dport 60000:61000"],
+  ["zerotierone", "--dport 9993"],
+]);
+
 /** nixpkgs defines which ports a service opens: they may be any ports, but only the cluster's own services open cluster ports. */
 function allowServices(reading: RuleReading, allow: Allow): void {
   // A service that cannot be read says nothing of the network.
   const quiet = withoutReports(reading.root);
-  const groups = [child(quiet, "services"), child(quiet, "services", "prometheus", "exporters")];
+  const groups = [
+    child(quiet, "services"),
+    child(quiet, "programs"),
+    child(quiet, "services", "prometheus", "exporters"),
+  ];
   for (const [name, service] of groups.flatMap(children)) {
-    const opens = child(service, "openFirewall");
-    if (name === "openssh" || opens === null) continue;
-    if ([opens, child(service, "enable")].some((fact) => readBoolean(fact) === false)) continue;
+    const switches = namesOf(service.value).filter((option) => /^open\w*(?:Firewall|Ports?)$/.test(option));
+    const unasked = switches.length === 0 ? OPENED_UNASKED.get(name) : undefined;
+    const opens = switches
+      .map((option) => child(service, option))
+      .find((fact) => fact && readBoolean(fact) !== false);
+    if (name === "openssh" || !(opens || unasked) || readBoolean(child(service, "enable")) === false)
+      continue;
+    if (unasked) allow(service.source, `-p udp ${unasked} ${unreadTest(optionOf(service))}`);
+    if (!opens) continue;
     const others = /^(?:etcd|k3s|rke2|kube|flannel)/.test(name)
       ? ""
       : "! --dport 2379,2380,6443,8472,9345,10250";

@@ -3,6 +3,7 @@ import { collectModules, type NixModule } from "./collect-modules.js";
 import {
   type Declarations,
   declaredNames,
+  hasType,
   isOpenAt,
   isOwnOption,
   optionPart,
@@ -158,6 +159,11 @@ function mergedValue(merge: Merge, path: readonly string[]): Value {
   if (skipped !== undefined) return skipped;
   if (found.length === 0)
     return isDeclaredGroup(merge, path) || path.length === 0 ? node(merge, path) : undefinedAt(path);
+  if (
+    hasType(merge, path, "module") &&
+    found.some(({ entry }) => ["function", "path"].includes(forced(entry).kind))
+  )
+    return unknown(`the modules of \`${path.join(".")}\` cannot be evaluated without nix`);
   if (holdsModules(path))
     return attributesOf({ imports: list(winningDefinitions(found).map(({ entry }) => entry)) });
   if (found.some((definition) => isPlainSet(forced(definition.entry)))) return node(merge, path);
@@ -178,15 +184,7 @@ function isPlainSet(value: Value): boolean {
 /** Attributes whose names and values are merged on access. */
 function node(merge: Merge, path: readonly string[]): AttributesValue {
   let entries: ReadonlyMap<string, Entry> | null = null;
-  const isClosed =
-    isOwnOption(merge, path) &&
-    optionsAt(merge, path).every(
-      (option) => entryAt(option, "type", "each") ?? entryAt(option, "type", "module"),
-    );
-  // Of `attrsOf`, a name exists only if one of its definitions applies.
-  const exists = ([name]: readonly [string, Entry]): boolean =>
-    definitionsAt(merge, [...path, name]).length > 0;
-  const isByName = isClosed && !isDeclaredGroup(merge, path);
+  if (hasType(merge, path, "strict")) return definedNames(merge, path);
   const rest = (name: string): UnknownValue => {
     const value = configurationAt(merge, [...path, name]);
     return value.kind === "unknown" ? value : undefinedAt([...path, name]);
@@ -194,13 +192,26 @@ function node(merge: Merge, path: readonly string[]): AttributesValue {
   return {
     kind: "attributes",
     get entries() {
-      entries ??= isByName
-        ? new Map([...childEntries(merge, path)].filter(exists))
-        : childEntries(merge, path);
+      entries ??= childEntries(merge, path);
       return entries;
     },
-    rest: isClosed ? null : rest,
+    rest: hasType(merge, path, "each") || hasType(merge, path, "module") ? null : rest,
   };
+}
+
+/** Of `attrsOf`, a name exists only if one of its definitions applies. */
+function definedNames(merge: Merge, path: readonly string[]): AttributesValue {
+  const entries = new Map<string, Entry>();
+  let rest: AttributesValue["rest"] = null;
+  for (const [name, entry] of childEntries(merge, path)) {
+    const holdings = childDefinitions(merge, [...path, name]).flatMap((one) =>
+      openDefinition(one).map(holdingOf),
+    );
+    const why = holdings.find((holding) => typeof holding !== "boolean");
+    if (holdings.includes(true)) entries.set(name, entry);
+    else if (why !== undefined) rest = () => unknown(why.reason, why.source);
+  }
+  return attributes(entries, rest);
 }
 
 function childEntries(merge: Merge, path: readonly string[]): ReadonlyMap<string, Entry> {
@@ -241,6 +252,8 @@ function definitionsAt(merge: Merge, path: readonly string[]): readonly OptionDe
       ? optionsAt(merge, path).flatMap((option) => setBySubmodule(option, path, merge))
       : [];
   const found = [...winners, ...ofType.flatMap((entry) => openDefinition(definitionOf(entry)))];
+  // They are the modules of a submodule, so their order is reversed once more.
+  if (hasType(merge, path, "module")) found.reverse();
   merge.definitions.set(key, found);
   return found;
 }

@@ -97,20 +97,13 @@ export function order(operator: "<" | "<=" | ">" | ">=", compared: number | Unkn
 
 /** `left ++ right`: the known items of both; an unknown side becomes the list's unknown rest. */
 export function concatenateLists(left: Value, right: Value, budget: EvaluationBudget): Value {
-  if (left.kind === "unknown" && right.kind === "unknown") return both(left, right) ?? left;
+  if (left.kind === "unknown" && right.kind === "unknown") return left;
   const first = asList(left);
   const second = asList(right);
   if (first === null || second === null) return unknown("it concatenates a list with a non-list value");
   const length = first.items.length + second.items.length;
   if (length > LARGEST_VALUE) return unknown("a list is too long");
-  return (
-    spend(budget, length >>> 3) ?? list([...first.items, ...second.items], both(first.rest, second.rest))
-  );
-}
-
-/** Two unknown parts are reported as one, which then no longer comes from a single input. */
-function both(first: UnknownValue | null, second: UnknownValue | null): UnknownValue | null {
-  return first === null || second === null ? (first ?? second) : unknown(first.reason, first.source);
+  return spend(budget, length >>> 3) ?? list([...first.items, ...second.items], first.rest ?? second.rest);
 }
 
 function asList(value: Value): ListValue | null {
@@ -162,7 +155,7 @@ function addToPath(path: string, right: Value): Value {
 
 /** `left // right`: attributes that the unknown side may set are unknown in the result; the rest are kept. */
 export function updateAttributes(left: Value, right: Value): Value {
-  if (left.kind === "unknown" && right.kind === "unknown") return both(left, right) ?? left;
+  if (left.kind === "unknown" && right.kind === "unknown") return unknown(left.reason, left.source);
   const first = asAttributes(left);
   const second = asAttributes(right);
   if (first === null || second === null) return unknown("an operand of `//` is not an attribute set");

@@ -6,6 +6,7 @@ import {
   isUnread,
   linkOf,
   MAIN_TABLE,
+  roleOfLink,
   routeText,
   type Snapshot,
   viewOf,
@@ -29,10 +30,12 @@ export function findUnheld(live: Snapshot, booted: Snapshot): readonly Conflict[
   });
 }
 
-/** Whether a host has all that its files set, and no other rule, MTU, address or route of its own on the interfaces that they know. */
+/** Whether a host has all that its files set, and no other rule, MTU, address or route, except on the interfaces of known software. */
 export function matchesFiles(host: Host, whole: Host): boolean {
   const own = withOwnedPart(whole, EMPTY_PART);
-  const links = new Set(own.links.map(({ name }) => name));
+  const links = new Set(
+    [...own.links, ...host.links.filter(({ name }) => roleOfLink(name) === null)].map(({ name }) => name),
+  );
   const hasMore = (family: Family): boolean => {
     const held = withoutAutomatic(withOwnedPart(viewOf(host, family), EMPTY_PART));
     const stated = viewOf(whole, family);
