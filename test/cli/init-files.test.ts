@@ -108,6 +108,14 @@ describe("init in a repository of NixOS hosts", () => {
         "flake.nix": `{ outputs = inputs@{ nixpkgs, flake-parts, ... }: flake-parts.lib.mkFlake { inherit inputs; } { flake.nixosConfigurations.a = ${system(module(2))}; }; }`,
       },
     ],
+    [
+      "a hive under another name",
+      { "site.nix": `{\n  defaults = ${module(2)};\n  a.deployment.targetHost = "a.invalid"; }` },
+    ],
+    [
+      "a directory without a top module",
+      { "a/name.nix": '{ networking.hostName = "a"; }', "a/net.nix": module(2) },
+    ],
     ["a hive", { "hive.nix": `{ a = ${module(2)}; }` }],
     [
       "plain modules",
@@ -143,6 +151,7 @@ describe("init in a repository of config files", () => {
       "d/interfaces": "source /etc/network/interfaces.d/*\n",
       "d/interfaces.d/lan": stanza("eth0", "10.0.0.5/24"),
       "e/10-lan.network": "[Match]\nName=en*\n[Network]\nAddress=10.0.0.6/24\n",
+      "f/notes.txt": "no profile",
       "f/lan.nmconnection":
         "[connection]\nid=lan\ntype=ethernet\ninterface-name=eth0\n[ipv4]\nmethod=manual\naddress1=10.0.0.7/24\n",
       "r/etc/config/network":
@@ -217,6 +226,10 @@ describe("init in a repository of config files", () => {
     await expectSmoothPath();
     await init({ "e/netplan.yaml": fixed("192.168.1.2/24", "192.168.1.1") });
     expect([await verdict("a 192.168.1.2"), await verdict("e 10.0.0.2")]).toEqual(["unknown", "unknown"]);
+    await init({
+      "pointsman.yaml": fleetText().replaceAll(/^ {2}# (routes: .*\n)([\s\S]*?device:\n)/gm, "$2      $1"),
+    });
+    await expectSmoothPath();
   });
 
   it("adds the k3s files in a host's directory", async () => {
@@ -232,7 +245,9 @@ describe("init in a repository of config files", () => {
   it("lets a host forward that others use as their gateway", async () => {
     await init({
       ...TWO,
-      "r/interfaces": stanza("eth0", "10.0.0.1/24") + stanza("eth1", "10.5.0.1/24"),
+      "r/interfaces":
+        stanza("eth0", "10.0.0.1/24") +
+        stanza("eth1", "10.5.0.1/24", " up ip route add 10.6.0.0/24 via 10.5.0.9\n"),
       "c/netplan.yaml": fixed("10.5.0.2/24", "10.5.0.1"),
     });
     expect(await verdict("a 10.5.0.2")).toBe("delivered");
@@ -257,6 +272,7 @@ describe("init in a repository of config files", () => {
       "out/netplan.yaml": fixed("10.0.0.9/24"),
     });
     expect([fleet.names, fleet.skipped]).toEqual([["a", "b", GATEWAY], column(1)]);
+    expect(fleet.assumptions[1]).toContain("a/old-network/interfaces");
     expect((await init()).written).toEqual([]);
   });
 

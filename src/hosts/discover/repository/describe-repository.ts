@@ -56,12 +56,12 @@ export function describeRepository(
     known: new Map([...known.segments].map(([name, ports]) => [name, ports.map(portKey)])),
     names: ({ name }) => name,
   });
-  const parts = { hosts, networks, segments, gateways };
-  return { ...parts, fleet: describeParts(parts, repository.name, known), skipped };
+  const parts = { hosts, networks, segments, gateways, skipped };
+  return { ...parts, fleet: describeParts(parts, repository.name, known) };
 }
 
 function describeParts(
-  { hosts, networks, segments, gateways }: Omit<DescribedRepository, keyof RepositoryFindings>,
+  { hosts, networks, segments, gateways, skipped }: Omit<DescribedRepository, "fleet">,
   title: string,
   known: KnownFleet,
 ): DescribedFleet {
@@ -93,7 +93,11 @@ function describeParts(
         compact({ ...one, agents: one.agents.length > 0 ? one.agents : undefined }),
       ),
     ),
-    assumptions: [say.assumption],
+    assumptions: [
+      say.assumption,
+      ...assumeUnused(skipped),
+      ...(hosts.some(({ os, isDeclared }) => os === "nixos" && !isDeclared) ? [say.wholeModules] : []),
+    ],
   });
   const comments = [
     ...[...roles].flatMap(([host, role]) => noteOfHost(host, role, hops)),
@@ -122,6 +126,12 @@ function findGateways(
     ...one,
     name: unusedName(validName(one.name), names),
   }));
+}
+
+/** These may be real faults, so every verdict names them. */
+function assumeUnused(skipped: readonly SkippedFile[]): readonly string[] {
+  const faulty = skipped.filter(({ reason }) => reason === "same-address" || reason === "unreadable");
+  return faulty.length === 0 ? [] : [say.unused(faulty.map(({ system, path }) => system ?? path))];
 }
 
 function roleOf({ os, legs }: ReadCandidate, hops: ReadonlySet<Ip>): HostRole {

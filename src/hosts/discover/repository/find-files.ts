@@ -93,8 +93,20 @@ function splitFolder({ tree }: Repository, group: Group<SignedFile>): readonly (
     case "netplan":
       return splitNetplan(tree, group, whole);
     default:
-      return !folder.includes("etc/") && areRivals(tree, group) ? paths.map((path) => [path]) : [[whole]];
+      return splitUnits(tree, group, whole);
   }
+}
+
+function splitUnits(
+  tree: Repository["tree"],
+  group: Group<SignedFile>,
+  folder: string,
+): readonly (readonly string[])[] {
+  const paths = group.map(({ path }) => path);
+  if (!`/${folder}`.includes("/etc/") && areRivals(tree, group)) return paths.map((path) => [path]);
+  // NetworkManager takes every file of a directory for a profile.
+  const isMixed = group[0].dialect === "networkmanager" && filesIn(tree, folder, /./).length > paths.length;
+  return [isMixed ? paths : [folder]];
 }
 
 function splitNetplan(

@@ -12,6 +12,8 @@ import {
 import { say } from "./messages.js";
 import { nameByPath, validName } from "./name-files.js";
 
+/** A hive under any name. morph and NixOps share its form. */
+const HIVE = /^(?=[\s\S]*\btargetHost\b)(?=[\s\S]*\n {2}defaults =)/;
 /** Each one is evaluated. */
 const MOST_SYSTEMS = 2000;
 const IMAGE_NAME =
@@ -22,7 +24,7 @@ export function findNixosHosts(repository: Repository): readonly Sighting[] {
   const paths = repository.paths.filter((path) => path.endsWith(".nix"));
   const search: Search = { ...repository, paths, used: new Set(), names: new Set(), closed: [] };
   const declared = paths
-    .filter((path) => /^(?:flake|hive|colmena)\.nix$/.test(baseName(path)))
+    .filter((path) => /^(?:flake|hive|colmena)\.nix$/.test(baseName(path)) || search.matches(path, HIVE))
     .sort((a, b) => rankOf(a) - rankOf(b))
     .flatMap((path) => findDeclared(search, path));
   return [...declared, ...findModules(search)];
@@ -97,19 +99,31 @@ function findModules(search: Search): readonly Sighting[] {
     if (closed.some((folder) => path.startsWith(folder))) return [{ path, reason: "unused" }];
     const stated = hostName === "nixos" ? null : hostName;
     const name = validName(stated ?? placed.get(path) ?? nameByPath(search, path, true).name);
-    return [candidateOf(outline, { name, path, notes: [say.plainModule] })];
+    const beside = findBeside(search, path, name).filter((one) => !parts.has(one) && !tops.includes(one));
+    return [candidateOf(outline, { name, path, notes: [say.plainModule] }, beside)];
   });
   return [...found, ...tops.slice(MOST_SYSTEMS).map((path): Sighting => ({ path, reason: "too-many" }))];
+}
+
+/** If a host's directory has no top module, something else imports each of its files. */
+function findBeside({ paths, matches }: Repository, path: string, name: string): readonly string[] {
+  const folder = folderOf(path);
+  if (!`/${folder}`.endsWith(`/${name}/`) || /^(?:default|configuration)\.nix$/.test(baseName(path)))
+    return [];
+  return paths.filter(
+    (one) => folderOf(one) === folder && !isSample(one) && matches(one, /\b(?:network(?:ing)?|k3s|sysctl)\b/),
+  );
 }
 
 function candidateOf(
   { target, isImage }: SystemOutline,
   given: Pick<HostCandidate, "name" | "path" | "isDeclared" | "notes">,
+  beside: readonly string[] = [],
 ): Sighting {
   const { ssh } = destinationLike({ ...target, port: target.port === "22" ? "" : target.port }, target.host);
   const host: HostCandidate = {
     ...given,
-    entries: [{ dialect: "nixos", path: given.path }],
+    entries: [given.path, ...beside].map((path) => ({ dialect: "nixos", path })),
     os: "nixos",
     ssh: target.host !== "" && /^\w[!-~]*$/.test(ssh) ? ssh : undefined,
   };

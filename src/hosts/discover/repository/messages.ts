@@ -20,8 +20,11 @@ export const say = {
   subnet: (subnets: readonly string[]): string => `Guessed from the addresses in ${list(subnets, 4)}.`,
   leased: (hosts: readonly string[]): string =>
     `Guessed without a static address, so they may be elsewhere: ${list(hosts, 8)}.`,
+  wholeModules: "NixOS hosts without a flake or hive have only the listed modules and their imports.",
   cluster: "Guessed from the server that each node joins.",
-  assumption: "the segments and gateways are as `pointsman init` guessed them from the addresses",
+  assumption: "The segments and gateways are as `pointsman init` guessed them from the addresses.",
+  unused: (names: readonly string[]): string =>
+    `Skipped for errors or duplicate addresses, and not on this network: ${list(names, 8)}.`,
 } as const;
 
 /** Why files were skipped. */

@@ -1,7 +1,15 @@
 import { printable } from "#formats/reading/index.js";
 import { groupBy, grouped } from "#model/index.js";
-import { contains, formatIp, formatPrefix, hostsDownward, type Ip, isIPv6 } from "#model/ip/index.js";
-import { list, plural, table } from "#model/text/index.js";
+import {
+  contains,
+  formatIp,
+  formatPrefix,
+  hostsDownward,
+  type Ip,
+  isIPv6,
+  type Prefix,
+} from "#model/ip/index.js";
+import { list, oneLine, plural, table } from "#model/text/index.js";
 import type { FleetChange } from "../fleet-file/merge-fleet-file.js";
 import { renderInline } from "../fleet-file/render-tree.js";
 import { changeLine, section } from "../render-summary.js";
@@ -56,7 +64,7 @@ export function skippedLines(skipped: readonly SkippedFile[]): readonly string[]
       .slice(0, MOST_NAMED)
       .map(
         ({ path, system, other, error }) =>
-          `  ${printable(system ? `${path}#${system}` : path)}${other ? ` (kept: ${other})` : ""}${error ? ` (${printable(error)})` : ""}`,
+          `  ${printable(system ? `${path}#${system}` : path)}${other ? ` (kept: ${other})` : ""}${error ? ` (${oneLine(error)})` : ""}`,
       ),
     ...(same.length > MOST_NAMED ? [`  and ${same.length - MOST_NAMED} more`] : []),
   ]);
@@ -102,22 +110,23 @@ changes:
 ${next === null ? "" : `# The networks that the new gateway forwards to.\nrouters:\n  ${address}: { forwards: ${renderInline(forwardsOf(gateway, found))} }\n`}`;
 }
 
-/** If the old gateway has other subnets of the fleet, the new one must pass traffic on to it. */
+/** If the old gateway may lead to other subnets of the fleet, the new one must pass traffic on to it. */
 function forwardsOf(old: Ip, { hosts, gateways }: DescribedRepository): readonly string[] {
-  const addresses = [
-    ...hosts
-      .map(({ configuration }) => addressesIn(configuration))
-      .filter((own) => own.some(({ ip }) => ip === old))
-      .flat(),
-    ...gateways
-      .map(({ links }) => [...links.keys()].flat())
-      .filter((legs) => legs.some(({ routes }) => routes.some(({ gateway }) => gateway === old)))
-      .flatMap((legs) => legs.flatMap((leg) => leg.addresses)),
-  ];
-  const isRouter = addresses.some(
-    (one) => one.scope === "global" && isIPv6(one.ip) === isIPv6(old) && !contains(subnetOf(one), old),
+  const owner = hosts.find(({ configuration }) => addressesIn(configuration).some(({ ip }) => ip === old));
+  const served = gateways
+    .map(({ links }) => [...links.keys()].flat())
+    .find((legs) => legs.some(({ routes }) => routes.some(({ gateway }) => gateway === old)));
+  const isBeyond = (network: Prefix): boolean =>
+    isIPv6(network.address) === isIPv6(old) && !contains(network, old);
+  const addresses = owner ? addressesIn(owner.configuration) : (served ?? []).flatMap((leg) => leg.addresses);
+  const routed = (owner?.legs ?? []).flatMap(({ routes }) => routes.map(({ destination }) => destination));
+  const others = [...addresses.filter(({ scope }) => scope === "global").map(subnetOf), ...routed].filter(
+    isBeyond,
   );
-  return [isRouter ? `default via ${formatIp(old)}` : "default"];
+  if (others.length === 0 && !gateways.some(({ isOpen }) => isOpen)) return ["default"];
+  return ["default", ...new Set(routed.filter(isBeyond).map(formatPrefix))].map(
+    (network) => `${network} via ${formatIp(old)}`,
+  );
 }
 
 function firstFree(addresses: Iterable<Ip>, taken: ReadonlySet<Ip>): Ip | null {
