@@ -42,10 +42,13 @@ export function outlineSystem(files: ConfigurationTree, file: string, name: stri
   const hostName = textAt(config, "networking", "hostName");
   const imported = [...texts];
   const wsl = valueAt(config, "wsl", "enable");
-  const outputs = systemsIn(file, { open, tree })?.outputs;
+  const { outputs, sets: [, hive] = [] } = systemsIn(file, { open, tree }) ?? {};
+  // A flake may have a host both as a system and as a node, and only the node has `deployment`.
+  const deployed =
+    hive !== undefined && entryAt(hive, name) !== null ? valueAt(hive, name, "config") : config;
   return {
     hostName: hostName || null,
-    target: targetOf(valueAt(config, "deployment"), outputs ? valueAt(outputs, "deploy") : null, name),
+    target: targetOf(valueAt(deployed, "deployment"), outputs ? valueAt(outputs, "deploy") : null, name),
     isImage:
       (wsl.kind === "boolean" && wsl.value) ||
       (entryAt(config, "fileSystems", "/") === null &&
@@ -56,6 +59,7 @@ export function outlineSystem(files: ConfigurationTree, file: string, name: stri
 
 const INSTALLER = /^[^#\n]*installer\/(?:cd-dvd\/(?:installation|iso-image)|netboot\/)/m;
 
+/** zhaofengli/colmena, src/nix/hive/options.nix; serokell/deploy-rs, README, "Generic options". */
 function targetOf(colmena: Value, deploy: Value | null, name: string): SystemOutline["target"] {
   const host = deploy === null ? "" : textAt(deploy, "nodes", name, "hostname");
   if (deploy === null || host === "") {

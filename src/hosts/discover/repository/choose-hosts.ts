@@ -40,7 +40,7 @@ export function chooseHosts(
     const refusal = findRefusal(host, earlier, hosts, owners);
     if (refusal !== null && host.listedAs === undefined) skipped.push(refusal);
     else if (!hosts.has(name)) {
-      hosts.set(name, { ...host, name });
+      hosts.set(name, { ...host, name, ssh: loginOf(host, candidates) });
       for (const ip of ownAddresses(host)) owners.set(ip, name);
     }
   }
@@ -48,6 +48,15 @@ export function chooseHosts(
     hosts: [...hosts.values()].sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
     skipped: [...skipped, ...candidates.slice(MOST_HOSTS).map((one) => skip(one, "too-many"))],
   };
+}
+
+/** A hive beside a flake deploys the same systems. */
+function loginOf({ ssh, name, path }: HostCandidate, all: readonly HostCandidate[]): string | undefined {
+  return (
+    ssh ??
+    all.find((one) => one.ssh !== undefined && one.name === name && folderOf(one.path) === folderOf(path))
+      ?.ssh
+  );
 }
 
 function listedName(host: HostCandidate, { listed }: EarlierChoice): string | undefined {

@@ -54,7 +54,7 @@ export function guessGateways(
   const exits = [...names.keys()].filter(isDefault);
   const routers = joinSites(networks, exits, names);
   return [...groupBy(names.keys(), (use) => routers.get(names.get(use)) ?? names.get(use) ?? "")].map(
-    ([name, uses]) => describe(name, uses, exits),
+    ([name, uses]) => describe(name, uses, exits, owned),
   );
 }
 
@@ -105,7 +105,12 @@ function routerOf(use: Use, owned: ReadonlySet<Ip>): string | null {
   return `gateway-${isLinkLocalIp(ip) ? `${leg.host}-${leg.link}` : formatIp(ip).replaceAll(/[.:]+/g, "-")}`;
 }
 
-function describe(name: string, uses: readonly Use[], exits: readonly Use[]): GuessedGateway {
+function describe(
+  name: string,
+  uses: readonly Use[],
+  exits: readonly Use[],
+  owned: ReadonlySet<Ip>,
+): GuessedGateway {
   const sides = sidesOf(uses);
   const links = new Map(sides.map(({ network, link }) => [network, link]));
   const beyond = exits.filter(({ network }) => !links.has(network));
@@ -116,6 +121,7 @@ function describe(name: string, uses: readonly Use[], exits: readonly Use[]): Gu
   const defaults = uses.filter(isDefault);
   const keyOf = ({ gateway }: Use): string => (isIPv6(gateway) ? "::/0" : "default");
   const routes = {
+    ...(defaults.length === 0 && sideRoutes(sides, uses, owned)),
     ...Object.fromEntries(defaults.filter(isSure).map((use) => [keyOf(use), UPLINK])),
     ...Object.fromEntries(sides.flatMap((side) => side.beyond)),
   };
@@ -139,6 +145,28 @@ function describe(name: string, uses: readonly Use[], exits: readonly Use[]): Gu
       links: { ...Object.fromEntries(addresses), [UPLINK]: [] },
       routes: unlessEmpty(routes),
     }),
+  };
+}
+
+/** A next hop of static routes only is taken to have the default gateway of its neighbours. Its way to hosts of the fleet stays unknown. */
+function sideRoutes(sides: readonly Side[], uses: readonly Use[], owned: ReadonlySet<Ip>): TreeMap {
+  const beyond = distinctBy(
+    uses.map(({ destination }) => destination),
+    formatPrefix,
+  );
+  if (beyond.some((network) => [...owned].some((ip) => contains(network, ip)))) return {};
+  const gateway = mostFrequent(
+    sides.flatMap(({ network, own }) =>
+      network
+        .flatMap(({ routes }) => routes.filter(isDefault).map((route) => route.gateway))
+        .filter(
+          (hop) => !isLinkLocalIp(hop) && own.some(({ ip, length }) => contains(prefix(ip, length), hop)),
+        ),
+    ),
+  );
+  return {
+    ...Object.fromEntries(beyond.map((network) => [formatPrefix(network), UPLINK])),
+    ...(gateway !== null && { [isIPv6(gateway) ? "::/0" : "default"]: formatIp(gateway) }),
   };
 }
 

@@ -12,7 +12,7 @@ export const say = {
     `Guessed: the NIC name ${list(nics)}, which no file states. Correct it before you apply a plan.`,
   role: "Guessed: it forwards, because other hosts use it as their gateway.",
   gateway: (networks: number): string =>
-    `Guessed: hosts use this gateway, but no file has its address.${networks > 1 ? " One router joins these subnets, without a firewall." : ""}`,
+    `Guessed, with its routes: hosts use this gateway, but no file has its address.${networks > 1 ? " One router joins these subnets, without a firewall." : ""}`,
   openGateway: (routes: string): string =>
     `Flows to the other gateways' subnets are unknown. If one router has both, merge the devices. To count them as unreachable, set below \`device\`:\nroutes: ${routes}`,
   spare: "Guessed: no address shows where this leads, so no other host is here.",

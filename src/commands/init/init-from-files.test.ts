@@ -13,10 +13,10 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
-import { isFleetOfFiles } from "../../src/commands/init/init-from-files.js";
-import { openRepository } from "../../src/commands/init/open-repository.js";
-import { ROOT } from "../repository/root.js";
-import { runHere } from "./in-process.js";
+import { runHere } from "../../../test/cli/in-process.js";
+import { ROOT } from "../../../test/repository/root.js";
+import { isFleetOfFiles } from "./init-from-files.js";
+import { openRepository } from "./open-repository.js";
 
 let folder: string;
 beforeEach(() => {
@@ -86,6 +86,7 @@ describe("init in a repository of NixOS hosts", () => {
         nixosConfigurations.b = ${system(module(3, k3s('role = "agent"; serverAddr = "https://10.0.0.2:6443";')))};
         nixosConfigurations.stick = ${system("./stick.nix")};
         deploy = { sshUser = "ops"; nodes.a = { hostname = "a.invalid"; sshOpts = [ "-p" "2222" ]; }; };
+        colmena.b.deployment = { targetHost = "b.invalid"; targetUser = null; };
         colmena.c = ${module(4, 'deployment.targetHost = "c.invalid";')};
       }; }`,
       "nix/stick.nix":
@@ -94,6 +95,7 @@ describe("init in a repository of NixOS hosts", () => {
     });
     expect(fleet.hosts).toMatchObject({
       a: { role: "node", ssh: "ssh://ops@a.invalid:2222" },
+      b: { ssh: "b.invalid" },
       c: { ssh: "root@c.invalid" },
     });
     expect(fleet.clusters.k3s).toMatchObject({ servers: ["a"], agents: ["b"] });
@@ -127,6 +129,14 @@ describe("init in a repository of NixOS hosts", () => {
   ])("finds the host of %s", async (_, files) => {
     expect((await init(files)).names).toEqual(["a", GATEWAY]);
     await expectSmoothPath();
+  });
+
+  it("takes the login from a hive beside the flake", async () => {
+    const fleet = await init({
+      "flake.nix": `{ outputs = { nixpkgs, ... }: { nixosConfigurations.a = ${system(module(2))}; }; }`,
+      "hive.nix": '{ a.deployment.targetHost = "a.invalid"; }',
+    });
+    expect(fleet.hosts.a).toMatchObject({ ssh: "root@a.invalid", configuration: [{ nixos: "flake.nix" }] });
   });
 
   it("wires the hosts of an unknown framework, but gives no verdict without their shared modules", async () => {
@@ -308,7 +318,7 @@ describe("init, run again", () => {
     });
     expect(fleet.names).toEqual(["web", "c", "gateway-10-0-0-9"]);
     expect(fleetText()).toContain("console: rack 1 # mine");
-    expect(fleetText().match(/^ {2}# Guessed: /gm)).toHaveLength(3);
+    expect(fleetText().match(/^ {2}# Guessed[:,] /gm)).toHaveLength(3);
     await expectSmoothPath();
   });
 
