@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { check, planChange } from "#commands/index.js";
+import { check, planChange, prove } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
+import { renderPlanFile } from "#plan/file/index.js";
 import { writeFiles } from "./cli/snapshot-files.js";
 import { planChangeFile } from "./plan-change-file.js";
 import { checkFiles, withFiles } from "./plan-files.js";
@@ -117,6 +118,14 @@ describe("A host with an unread module", () => {
           { kind: "request", message: expect.stringContaining("`b` is not proved") },
         ]),
       });
+  });
+
+  it("is named by `prove` too", () => {
+    const result = planBeside("gateway: 10.0.0.8", "", "10.0.0.9");
+    const text = typeof result === "string" || !result.file ? "" : renderPlanFile(result.file);
+    expect(
+      withFiles({ "plan.json": text }, (folder) => need(prove(join(folder, "plan.json")))),
+    ).toMatchObject({ caveats: [{ message: expect.stringContaining("`b` is not proved") }], omitted: [] });
   });
 
   it("that routes through the changed host stops the plan", () => {

@@ -1,8 +1,6 @@
 import { findRunbookOnly } from "#apply/prepare/index.js";
 import { evaluateRules } from "#edit/firewall/index.js";
 import { findPinCaveats } from "#edit/pins/index.js";
-import { isOwnDoubt } from "#model/index.js";
-import { fewQuoted } from "#model/text/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
 import { findRemainingVips } from "#plan/guarded/index.js";
 import { findBadState, type PlanIntent, type PlanOutcome, planIntent } from "#plan/planner/index.js";
@@ -92,15 +90,7 @@ function isAbout({ kind }: PlanOutcome): (caveat: Caveat) => boolean {
 
 function stepCaveats(outcome: PlanOutcome, intent: PlanIntent): readonly Caveat[] {
   if (outcome.kind !== "proved") return [];
-  const unsure = [...outcome.change.before.hosts.values()].filter(({ unmodelled }) =>
-    unmodelled.some(isOwnDoubt),
-  );
-  const message = `The traffic of ${fewQuoted(unsure.map(({ id }) => id))} is not proved, because some settings are unknown (see \`pointsman check\`). It is assumed not to pass through the changed hosts.`;
-  return [
-    ...(unsure.length === 0 ? [] : [{ kind: "request", message } as const]),
-    ...findStepCaveats(outcome, intent),
-    ...findRunbookOnly({ ...outcome, ...outcome.change }),
-  ];
+  return [...findStepCaveats(outcome, intent), ...findRunbookOnly({ ...outcome, ...outcome.change })];
 }
 
 /**

@@ -4,6 +4,7 @@ import {
   type HostId,
   type Ipv6Stack,
   isIpv6Read,
+  isOwnDoubt,
   type Snapshot,
   snapshotIn,
 } from "#model/index.js";
@@ -101,6 +102,7 @@ export function findStepCaveats(
   const [first] = byHand;
   const tried = changes.length === 0 ? [] : findTriedHosts(before);
   return [
+    ...findPartlyRead(before),
     ...(tried.length === 0 ? [] : [caveat.leases(tried)]),
     ...findDownCaveats({ ...outcome.change, clusters: given.clusters, strategy: outcome.strategy }),
     ...findRestartStepCaveats(changes, outcome.strategy),
@@ -130,6 +132,7 @@ export function findReplayedCaveats(
 ): readonly Caveat[] {
   const [clusters, strategy] = [clustersOf(plan), plan.strategy ?? "live"];
   return [
+    ...findPartlyRead(change.before),
     ...findFilterCaveats({ snapshot: change.before }),
     ...findDownCaveats({ ...change, clusters, strategy }),
     ...findRestartStepCaveats(change.changes, strategy),
@@ -139,6 +142,11 @@ export function findReplayedCaveats(
     ...findSourceCaveats(change.changes),
     ...findFreedFlows({ change, phases: plan.phases }, { clusters, invariants: invariantsOf(plan) }),
   ];
+}
+
+function findPartlyRead({ hosts }: Snapshot): readonly Caveat[] {
+  const unsure = [...hosts.values()].flatMap(({ id, unmodelled }) => (unmodelled.some(isOwnDoubt) ? id : []));
+  return unsure.length === 0 ? [] : [caveat.partlyRead(unsure)];
 }
 
 function findBackProblems(

@@ -10,6 +10,10 @@ export const caveat = {
     kind: "distribution",
     message: `The effect on cluster \`${cluster}\` is unknown. It is not k3s, so its restarts, datastore and pod network are not checked.`,
   }),
+  partlyRead: (hosts: readonly HostId[]): Caveat => ({
+    kind: "request",
+    message: `The traffic of ${fewQuoted(hosts)} is not proved, because some settings are unknown (see \`pointsman check\`). It is assumed not to pass through the changed hosts.`,
+  }),
   podNetwork: (cluster: string, distribution: string): Caveat => ({
     kind: "distribution",
     message: `Pod traffic is measured by the gates, and proved only along static routes: cluster \`${cluster}\` runs ${distribution}, whose pod network is not modelled.`,
