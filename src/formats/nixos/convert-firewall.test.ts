@@ -33,6 +33,11 @@ describe.each([false, true])("The firewall of NixOS with nftables.enable = %s", 
       { "a r tcp 22000": "unknown", "a r tcp 6443": "lost" },
     ],
     [
+      "may have the ports of containers",
+      `${SYSTEM} virtualisation.oci-containers.containers.web.ports = [ "80:80" ];`,
+      { "a r tcp 80": "unknown", "a r tcp 6443": "lost" },
+    ],
+    [
       "is off in a whole system that says so",
       `${SYSTEM} networking.firewall.enable = false;`,
       { "a r tcp 80": "delivered" },

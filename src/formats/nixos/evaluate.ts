@@ -148,7 +148,9 @@ function nameOf(name: AttributeName, scope: NixScope): string | UnknownValue {
 
 function evaluateSelect(expression: Extract<Expression, { kind: "select" }>, scope: NixScope): Value {
   const found = follow(evaluate(expression.target, scope), expression.path, scope);
-  if (found.kind === "unknown") return unknownBelow(found, []);
+  // With a fallback, the value may come from elsewhere.
+  if (found.kind === "unknown")
+    return expression.fallback === null ? unknownBelow(found, []) : unknown(found.reason, found.source);
   if (found.kind !== "missing") return found;
   if (expression.fallback !== null) return evaluate(expression.fallback, scope);
   return unknown(`the attribute \`${found.name}\` is missing`, sourceOf(expression, scope));

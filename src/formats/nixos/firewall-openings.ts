@@ -93,10 +93,14 @@ const OPENED_UNASKED: ReadonlyMap<string, string> = new Map([
 function allowServices(reading: RuleReading, allow: Allow): void {
   // A service that cannot be read says nothing of the network.
   const quiet = withoutReports(reading.root);
+  const allowAny = (fact: NixFact, ports: string): void =>
+    allow(fact.source, ...combine(["-p tcp", "-p udp"], ports, unreadTest(optionOf(fact))));
   const groups = [
     child(quiet, "services"),
     child(quiet, "programs"),
     child(quiet, "services", "prometheus", "exporters"),
+    child(quiet, "services", "redis", "servers"),
+    child(quiet, "programs", "steam"),
   ];
   for (const [name, service] of groups.flatMap(children)) {
     const switches = namesOf(service.value).filter((option) => /^open\w*(?:Firewall|Ports?)$/.test(option));
@@ -108,9 +112,18 @@ function allowServices(reading: RuleReading, allow: Allow): void {
       continue;
     if (unasked) allow(service.source, `-p udp ${unasked} ${unreadTest(optionOf(service))}`);
     if (!opens) continue;
-    const others = /^(?:etcd|k3s|rke2|kube|flannel)/.test(name)
-      ? ""
-      : "! --dport 2379,2380,6443,8472,9345,10250";
-    allow(opens.source, ...combine(["-p tcp", "-p udp"], others, unreadTest(optionOf(opens))));
+    const others = /^(?:etcd|k3s|rke2|kube|flannel)/.test(name) ? "" : NOT_OF_CLUSTER;
+    allowAny(opens, others);
   }
+  for (const fact of findPublishers(quiet)) allowAny(fact, NOT_OF_CLUSTER);
 }
+
+/** Containers and Nebula networks each have their own ports. */
+function findPublishers(root: NixFact): readonly NixFact[] {
+  return [
+    child(root, "virtualisation", "oci-containers", "containers"),
+    child(root, "services", "nebula", "networks"),
+  ].flatMap((fact) => children(fact)[0]?.[1] ?? []);
+}
+
+const NOT_OF_CLUSTER = "! --dport 2379,2380,6443,8472,9345,10250";

@@ -1,4 +1,5 @@
 import { builtin, type FunctionTable } from "./functions.js";
+import { ROOT_OPTIONS } from "./option-types.js";
 import {
   attributes,
   boolean,
@@ -57,14 +58,16 @@ function optionFunctions(): FunctionTable {
   };
 }
 
-/** Values set under the alias are not carried over, so a module that aliases network options is unknown. */
+/** Values set under the alias are not carried over, so a module that aliases network options or the repository's own is unknown. */
 function aliasOf(from: Value, to: Value): Value {
   const paths = [from, to].map((path) =>
     (path.kind === "list" ? path.items.map(forced) : []).map((name) =>
       name.kind === "string" ? name.text : "",
     ),
   );
-  const found = paths.map((names) => names.join(".")).find((path) => OF_THE_NETWORK.test(path));
+  const [, [root = ""] = []] = paths;
+  const isOwn = !ROOT_OPTIONS.has(root) && !["home-manager", "age", "sops"].includes(root);
+  const found = paths.map((names) => names.join(".")).find((path) => isOwn || OF_THE_NETWORK.test(path));
   return found === undefined ? NO_ATTRIBUTES : unknown(`it and \`${found}\` are aliases`);
 }
 

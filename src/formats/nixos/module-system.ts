@@ -23,7 +23,7 @@ import { markOf, OPTION_DEFAULT_PRIORITY } from "./lib-modules.js";
 import { mergeLeaf, undefinedAt } from "./merge-leaf.js";
 import type { OpenSession } from "./open-session.js";
 import { updateAttributes } from "./operators.js";
-import { holdsModules, isPrefix } from "./option-paths.js";
+import { holdsModules, isOfOneLink, isPrefix } from "./option-paths.js";
 import { DEEPEST_EVALUATION } from "./session.js";
 import { entriesOf, entryAt, valueAt } from "./set-parts.js";
 import {
@@ -253,7 +253,7 @@ function definitionsAt(merge: Merge, path: readonly string[]): readonly OptionDe
       : [];
   const found = [...winners, ...ofType.flatMap((entry) => openDefinition(definitionOf(entry)))];
   // They are the modules of a submodule, so their order is reversed once more.
-  if (hasType(merge, path, "module")) found.reverse();
+  if (isOfOneLink(path) || hasType(merge, path, "module")) found.reverse();
   merge.definitions.set(key, found);
   return found;
 }

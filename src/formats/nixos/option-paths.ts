@@ -27,6 +27,13 @@ export function isPrefix(path: readonly string[]): boolean {
   return root === "networking" && second === "interfaces" && path.length === 4 && isFamily;
 }
 
+/** Whether this is one interface or unit, which NixOS declares as a submodule. */
+export function isOfOneLink(path: readonly string[]): boolean {
+  return /^(?:networking\.(?:interfaces|bonds|bridges)|systemd\.network\.(?:networks|netdevs))$/.test(
+    path.slice(0, -1).join("."),
+  );
+}
+
 const LINES: ReadonlySet<string> = new Set([
   "networking.localCommands",
   "networking.firewall.extraCommands",

@@ -271,7 +271,7 @@ describe("readNixos", () => {
 });
 
 describe("readNixos with modules and imports", () => {
-  it("follows imports of files and directories, with imported lists first", () => {
+  it("follows imports of files and directories, with the addresses of the importing module first", () => {
     const address = (last: number): string =>
       `{ networking.interfaces.a.ipv4.addresses = [ { address = "10.0.0.${last}"; prefixLength = 8; } ]; }`;
     expect(
@@ -280,9 +280,9 @@ describe("readNixos with modules and imports", () => {
         "two/default.nix": address(3),
       }).slice(1),
     ).toEqual([
-      "network-addresses-a!: addr 10.0.0.3/8 dev a",
-      "network-addresses-a!: addr 10.0.0.2/8 dev a",
       "network-addresses-a!: addr 10.0.0.1/8 dev a",
+      "network-addresses-a!: addr 10.0.0.2/8 dev a",
+      "network-addresses-a!: addr 10.0.0.3/8 dev a",
     ]);
   });
 

@@ -65,6 +65,8 @@ ${SHIM_LIBRARY}
     path == [ ] || ! elem (head path) [ "boot" "networking" "services" "systemd" ] || elem path groups
     || (head path == "services" && (length path == 2 || elemAt path 1 != "k3s"))
     || (length path == 4 && elemAt path 1 == "interfaces" && head path == "networking" && elem (elemAt path 3) [ "ipv4" "ipv6" ]);
+  isOfOneLink = path:
+    builtins.match "(networking (interfaces|bonds|bridges)|systemd network (networks|netdevs)) [^ ]+" (builtins.concatStringsSep " " path) != null;
   isLines = path:
     elem (functions.last path) [ "extraConfig" "extraCommands" "extraInputRules" "extraForwardRules" "extraReversePathFilterRules" "content" ]
     || elem path [ [ "networking" "localCommands" ] [ "networking" "nftables" "ruleset" ] ];
@@ -77,7 +79,8 @@ ${SHIM_LIBRARY}
   merge = path: written:
     let
       opened = concatMap open written;
-      found = if isPrefix path then opened else winning opened;
+      winners = if isPrefix path && optionAt path == [ ] then opened else winning opened;
+      found = if isOfOneLink path then functions.reverseList winners else winners;
       sets = filter (definition: isPlainSet definition.value) found;
       names = functions.unique (concatMap attrNames (map (definition: definition.value) sets ++ groupsAt path));
       below = name: concatMap

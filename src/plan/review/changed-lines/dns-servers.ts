@@ -49,7 +49,7 @@ export function dnsStatements(tree: ConfigurationTree, entry: ConfigurationFile)
   if (dialect === "k3s") return [];
   const all: readonly FileStatement[] =
     dialect === "nixos"
-      ? listNixosStatements({ ...tree, host }, path)
+      ? listNixosStatements({ ...tree, host }, path, "dns")
       : filesOfEntry(tree, entry).flatMap((file) => STATEMENT_PARSERS[dialect](tree.read(file) ?? "", file));
   return all.filter(({ effect }) => effect === "dns");
 }
