@@ -70,6 +70,8 @@ describe("`noNetworkSettings`", () => {
     "imports = [ (if inputs.board.nixosModules ? router then ./router.nix else { }) ];",
     'imports = import (inputs.board + "/load.nix") ./.;',
     "imports = inputs.board.lib.modules ./.;",
+    "imports = [ inputs.board.nixosModules.lan or ./lan.nix ];",
+    'imports = [ (lib.mkAliasOptionModule [ "ip" ] [ "my" "ip" ]) ];',
     "networking.interfaces.eth0.ipv4.routes = inputs.board.routes;",
   ])("of one input does not cover `%s`", (options) => {
     expect(verdictOf(site(options, "noNetworkSettings: [board]"))).toBe("unknown");
@@ -115,7 +117,7 @@ describe("A host with an unread module", () => {
     if (kind === "proved")
       expect(result).toMatchObject({
         caveats: expect.arrayContaining([
-          { kind: "request", message: expect.stringContaining("`b` is not proved") },
+          { kind: "partly-read", message: expect.stringContaining("`b` is not proved") },
         ]),
       });
   });

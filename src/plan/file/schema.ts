@@ -139,6 +139,7 @@ const caveat = z.strictObject({
     "source-address",
     "runbook-only",
     "pod-gap",
+    "partly-read",
     "policy-gap",
     "failed-starts",
     "backend",

@@ -11,7 +11,7 @@ export const caveat = {
     message: `The effect on cluster \`${cluster}\` is unknown. It is not k3s, so its restarts, datastore and pod network are not checked.`,
   }),
   partlyRead: (hosts: readonly HostId[]): Caveat => ({
-    kind: "request",
+    kind: "partly-read",
     message: `The traffic of ${fewQuoted(hosts)} is not proved, because some settings are unknown (see \`pointsman check\`). It is assumed not to pass through the changed hosts.`,
   }),
   podNetwork: (cluster: string, distribution: string): Caveat => ({
