@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { check, planChange, prove } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
+import { listNixosStatements } from "#formats/nixos/index.js";
 import { renderPlanFile } from "#plan/file/index.js";
 import { writeFiles } from "./cli/snapshot-files.js";
 import { planChangeFile } from "./plan-change-file.js";
@@ -22,7 +23,7 @@ segments:
   lan: { ports: [{ host: a, link: eth0 }, { host: b, link: eth0 }, { host: r, link: lan }] }
 ${declaration}
 `,
-    "flake.nix": `{ inputs.board.url = "github:user/dashboard"; outputs = inputs@{ nixpkgs, wiki, ... }: let
+    "flake.nix": `{ inputs.board.url = "github:user/dashboard"; outputs = inputs@{ nixpkgs, wiki, nixos-generators, ... }: let
       host = address: nixpkgs.lib.nixosSystem { specialArgs = { inherit inputs; }; modules = [ ./apps/all.nix {
         networking.defaultGateway = "10.0.0.9";
         networking.interfaces.eth0.ipv4.addresses = [{ inherit address; prefixLength = 24; }];
@@ -95,6 +96,67 @@ it("An unread input is reported once for all its modules and hosts, with the nam
   expect(notesOf(site(options, "noNetworkSettings: [wiki]"))).toMatchObject([
     { host: "a", message: expect.stringContaining("`b`"), wayOut: expect.stringContaining("[wiki, board]") },
   ]);
+});
+
+it.each([
+  ['(modulesPath + "/virtualisation/proxmox-image.nix")', "proxmox.cloudInit.enable = false"],
+  ["<nixpkgs/nixos/modules/virtualisation/proxmox-lxc.nix>", "proxmoxLXC.manageNetwork = true"],
+  ["inputs.nixos-generators.nixosModules.proxmox-lxc", "proxmoxLXC.manageNetwork = true"],
+])("A Proxmox guest that imports %s is known only with `%s`", (module, setting) => {
+  const imports = `imports = [ ${module} ];`;
+  expect(verdictOf(site(`${imports} ${setting};`))).toBe("delivered");
+  expect(verdictOf(site(imports))).toBe("unknown");
+  expect(notesOf(site(imports))).toMatchObject([
+    { message: expect.stringContaining(setting), wayOut: expect.not.stringContaining("noNetworkSettings") },
+  ]);
+});
+
+describe("A new gateway in an option of the repository", () => {
+  const isProved = (more: string): boolean => {
+    const files = site("");
+    const result = planChangeFile({
+      ...files,
+      "flake.nix": `${files["flake.nix"]}`.replace(/networking.defaultGateway.*/, ""),
+      "apps/all.nix": `{ config, lib, pkgs, ... }: let ips = config.site.ips; run = to: { script = pkgs.wrap to; }; in {
+        options.site.ips = lib.mkOption { type = lib.types.attrsOf lib.types.str; };
+        config = { site.ips = { router = "10.0.0.9"; nas = "10.0.0.7"; }; networking.defaultGateway = ips.router; ${more} };
+      }`,
+    });
+    if (typeof result === "string") throw new Error(result);
+    return result.file?.result === "proved";
+  };
+
+  it.each(["", "systemd.services.x.script = pkgs.wrap ips.nas;", "services.x.enable = ips ? nas;"])(
+    "is proved beside `%s`",
+    (more) => {
+      expect(isProved(more)).toBe(true);
+    },
+  );
+
+  it.each([
+    "{ script = ips.router; }",
+    "{ script = pkgs.wrap ips.router; }",
+    "{ script = pkgs.wrap { address = ips.router; }; }",
+    "{ script = pkgs.wrap { all = ips; }; }",
+    "{ script = pkgs.wrap config; }",
+    "{ script = pkgs.wrap config.networking.defaultGateway; }",
+    "run ips.router",
+    'run ips."router"',
+    "run config.site",
+    "run (with ips; router)",
+    "let hop = ips.router; in run hop",
+  ])("is not proved if a service may read it: %s", (service) => {
+    expect(isProved(`systemd.services.x = ${service};`)).toBe(false);
+  });
+});
+
+it("A default that only nix can evaluate is compared by its own code", () => {
+  const valuesOf = (command: string) => {
+    const text = `{ lib, pkgs, ... }: { options.job.script = lib.mkOption { default = pkgs.wrap "${command}"; }; config.job = { }; }`;
+    const tree = { read: (path: string) => (path === "a.nix" ? text : null), list: () => [] };
+    return listNixosStatements(tree, "a.nix").map(({ value }) => value);
+  };
+  expect(valuesOf("true")).not.toEqual(valuesOf("reboot"));
 });
 
 describe("A host with an unread module", () => {

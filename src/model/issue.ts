@@ -34,6 +34,8 @@ export interface Issue {
   readonly about?: readonly string[];
   /** The input or module that was not read, as `noNetworkSettings` in the fleet file would name it. Not in JSON output. */
   readonly unread?: string;
+  /** What is `unread` is known to have network settings. */
+  readonly setsNetwork?: true;
 }
 
 /** Writes `file:line:column`. */

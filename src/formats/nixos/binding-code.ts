@@ -34,12 +34,21 @@ export function buildCodeReader(
   };
 }
 
+/** The name under which a module's `config = ...` is bound. */
+const BODY = "(config)";
+
+/** A change of any other option stops a plan by itself, so only code that may read these depends on the module's body. */
+const READS_MODELLED = /^config(?!\.\w)|^config\.(?:networking|systemd|boot|services(?!\.(?!k3s)\w))/;
+
 function openModule(text: string): Module {
   const tokens = tokenize(text);
   const bindings = new Map<string, number[]>();
+  const open: Token[] = [];
   for (const [index, token] of tokens.entries()) {
+    trackOpen(open, token);
+    const isBody = token.text === "config" && open.length === 1 && isWord(open[0], "{");
     const isBound = isWord(tokens[index + 1], "=") && isWord(tokens[index - 1], "let", ";");
-    if (token.kind === "identifier" && isBound) addTo(bindings, token.text, index);
+    if (token.kind === "identifier" && isBound) addTo(bindings, isBody ? BODY : token.text, index);
   }
   return { tokens, bindings, lineStarts: [0, ...[...text.matchAll(/\n/g)].map(({ index }) => index + 1)] };
 }
@@ -57,6 +66,12 @@ function bindingAt(tokens: readonly Token[], start: number): readonly Token[] {
   return tokens.slice(start, end);
 }
 
+/** Updates a stack of the brackets and `let`s that are open. */
+export function trackOpen(open: Token[], token: Token): void {
+  if (nesting(token) > 0) open.push(token);
+  if (nesting(token) < 0) open.pop();
+}
+
 function nesting(token: Token | undefined): number {
   if (token?.kind === "interpolation-open" || isWord(token, "{", "[", "(", "${", "let")) return 1;
   return token?.kind === "interpolation-close" || isWord(token, "}", "]", ")", "in") ? -1 : 0;
@@ -64,9 +79,11 @@ function nesting(token: Token | undefined): number {
 
 /** Variable names, as opposed to attribute names. */
 function namesIn(run: readonly Token[]): readonly string[] {
-  return run.flatMap(({ kind, text }, index) =>
-    kind === "identifier" && !isWord(run[index - 1], ".") && !isWord(run[index + 1], "=") ? [text] : [],
-  );
+  return run.flatMap(({ kind, text }, index) => {
+    if (kind !== "identifier" || isWord(run[index - 1], ".") || isWord(run[index + 1], "=")) return [];
+    const selection = text === "config" ? run.slice(index, index + 5).map((token) => token.text) : [];
+    return READS_MODELLED.test(selection.join("")) ? [text, BODY] : [text];
+  });
 }
 
 function withoutOwnText(run: readonly Token[]): readonly Token[] {
@@ -77,6 +94,7 @@ function withoutOwnText(run: readonly Token[]): readonly Token[] {
   });
 }
 
-function isWord(token: Token | undefined, ...words: readonly string[]): boolean {
+/** Whether a token is one of these keywords, names or symbols. */
+export function isWord(token: Token | undefined, ...words: readonly string[]): boolean {
   return token !== undefined && token.kind !== "string-text" && words.includes(token.text);
 }

@@ -169,7 +169,7 @@ describe("An external module", () => {
     "inputs.srvos.nixosModules.server",
     "self.nixosModules.disko",
     "if inputs.disko.isNew then ./a.nix else ./b.nix",
-    'modulesPath + "/virtualisation/proxmox-lxc.nix"',
+    'modulesPath + "/virtualisation/amazon-image.nix"',
     'modulesPath + "/profiles/hardened.nix"',
     "<nixpkgs/nixos/modules/profiles/hardened.nix>",
     'modulesPath + "/profiles/bashless.nix"',

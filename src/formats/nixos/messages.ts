@@ -47,6 +47,10 @@ export const say = {
     message: `Cannot read the import ${what}.`,
     hint: WITH_NIX,
   })),
+  proxmoxGuest: unmodelled("missing-import", (file: string, setting: string) => ({
+    message: `\`${file}.nix\` lets Proxmox VE set addresses and routes, unless the host has \`${setting}\`.`,
+    hint: "Read the live state with `pointsman collect`.",
+  })),
   /** Modules of a flake input, or of another project. */
   unreadInput: unmodelled("missing-import", (name: string) => ({
     message: `Cannot read the imports from \`${name}\`.`,

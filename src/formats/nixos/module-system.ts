@@ -51,6 +51,8 @@ export interface MergedConfiguration {
   readonly unknownAt: (path: readonly string[]) => readonly UnknownValue[];
   /** The names of the options that the modules themselves declare below a path. */
   readonly declaredAt: (path: readonly string[]) => readonly string[];
+  /** Whether a path is in an option that the modules themselves declare. */
+  readonly isOwn: (path: readonly string[]) => boolean;
   /** Whether a module declares options with unknown names along a path. */
   readonly hasUnknownOptions: (path: readonly string[]) => boolean;
 }
@@ -77,6 +79,7 @@ export function mergeModules(
     root: configurationAt(merge, []),
     unknownAt: (path) => unknownDefinitions(merge, path),
     declaredAt: (path) => declaredNames(merge, path),
+    isOwn: (path) => path.some((_, at) => isOwnOption(merge, path.slice(0, at + 1))),
     hasUnknownOptions: (path) => merge.collected().some(({ options }) => isOpenAt(forced(options), path)),
   };
 }
@@ -221,7 +224,8 @@ function childEntries(merge: Merge, path: readonly string[]): ReadonlyMap<string
     if (value.kind !== "attributes") continue;
     for (const [name, entry] of value.entries) if (!sources.has(name)) sources.set(name, entry.source);
   }
-  for (const name of declaredNames(merge, path)) if (!sources.has(name)) sources.set(name, null);
+  for (const name of declaredNames(merge, path))
+    if (!sources.has(name)) sources.set(name, optionPart(merge, [...path, name], "default")?.source ?? null);
   return new Map(
     [...sources].map(([name, source]) => [
       name,

@@ -11,7 +11,7 @@ import { type MergedConfiguration, mergeModules } from "./module-system.js";
 import { entryFile, type OpenSession, openSession } from "./open-session.js";
 import { type AllModules, buildOptionScope, type OptionScope } from "./option-scope.js";
 import { reportFacter, reportOtherWays } from "./other-ways.js";
-import { isDeclaredHarmless, ofItsFile } from "./unread-modules.js";
+import { isDeclaredHarmless, ofItsFile, settleProxmoxGuest } from "./unread-modules.js";
 import { attributesOf, entryOf, list, type Value } from "./value.js";
 
 /** Option sets whose unknown definitions are reported, because the reader inspects them. */
@@ -130,7 +130,8 @@ export function convertMerged(
   const firewall = firewallOf(root, open);
   const configuration = convertConfiguration(root, { firewall, host: tree.host, whole: wholeOf(root, tree) });
   if (open.session.budget.isSpent) issues.push(say.budget(source));
-  return { ...configuration, issues: issues.filter((issue) => !isDeclaredHarmless(issue, tree.host)) };
+  const left = issues.filter((issue) => !isDeclaredHarmless(issue, tree.host));
+  return { ...configuration, issues: left.flatMap((issue) => settleProxmoxGuest(issue, root)) };
 }
 
 /** A host has one firewall, so the last of several modules supplies it for all. A flake or hive, which nix may evaluate, stays apart. */

@@ -11,6 +11,8 @@ import { buildCodeReader } from "./binding-code.js";
 import { convertConfiguration } from "./convert.js";
 import { factOf, type NixFact, optionOf, rootFact } from "./fact.js";
 import { entryFile } from "./open-session.js";
+import { ROOT_OPTIONS } from "./option-types.js";
+import { buildCopyFinder } from "./option-uses.js";
 import { readModules } from "./read.js";
 import { type Entry, type Hole, type StringValue, text, type UnknownValue, type Value } from "./value.js";
 
@@ -85,6 +87,7 @@ export function listNixosStatements(
     });
   const codeAt = buildCodeReader(open.texts);
   const { leaves, isWhole } = findLeaves(start(), wanted);
+  const isCopied = buildCopyTest(leaves, open.texts, codeAt);
   const statements = leaves.flatMap(({ fact, entry, scope, block }) =>
     partsOf(fact, codeAt).map(({ value, replace }): ReadStatement => {
       const key = optionOf(fact);
@@ -95,13 +98,51 @@ export function listNixosStatements(
             extent === "excerpt" ? { path: fact.path, entry } : undefined,
           ),
         );
-      return { scope, block, key, value, source: fact.source, effect: effectOf(key, value), read };
+      const isVariable = !ROOT_OPTIONS.has(fact.path[0] ?? "") && merged.isOwn(fact.path) && isCopied(fact);
+      const effect = isVariable ? "none" : effectOf(key, value);
+      return { scope, block, key, value, source: fact.source, effect, read };
     }),
   );
   if (isWhole && !open.session.budget.isSpent) return statements;
   const unread = { scope: "", block: 0, key: "(too large to compare)", effect: "open" } as const;
   const read = (): HostConfiguration => convert(start());
   return [...open.texts].map(([name, value]) => ({ ...unread, value, source: startOf(name), read }));
+}
+
+/**
+ * Tests whether an option is only copied to network options, whose own statements show its effect. Code that only nix can evaluate
+ * stays the same when an option changes, so it must mention neither the option nor a copy, nor pass on all of `config`.
+ */
+function buildCopyTest(
+  leaves: readonly Place[],
+  texts: ReadonlyMap<string, string>,
+  codeAt: ReturnType<typeof buildCodeReader>,
+): (fact: NixFact) => boolean {
+  const findCopies = buildCopyFinder(texts);
+  const facts = leaves.map(({ fact }) => fact);
+  const ofNetwork = facts.filter((fact) => /^(?:networking|systemd\.network)\./.test(optionOf(fact)));
+  const targets = new Set(ofNetwork.map(({ path }) => path.at(-1)));
+  let hidden: ReadonlySet<string> | undefined;
+  return ({ path, value }) => {
+    const name = path.at(-1) ?? "";
+    const copies = isKnown(value) && /^[\w'-]+$/.test(name) ? (findCopies(path) ?? []) : [];
+    if (copies.length === 0 || !copies.every((copy) => targets.has(copy))) return false;
+    hidden ??= new Set(
+      facts.flatMap((fact) =>
+        isKnown(fact.value)
+          ? []
+          : codeAt(fact.source, "holes")
+              .replaceAll(/\bconfig [.=]/g, "")
+              .split(/[ ;]/),
+      ),
+    );
+    return ![name, "config", ...copies].some((word) => hidden?.has(word));
+  };
+}
+
+function isKnown(value: Value): boolean {
+  if (value.kind === "string") return value.holes.length === 0;
+  return !["unknown", "function", "list"].includes(value.kind);
 }
 
 /** The paths that lead to DNS settings. Evaluating all other options takes several times as long as reading the network. */

@@ -1,16 +1,40 @@
 import { baseName } from "#formats/reading/index.js";
 import type { HostFacts, Issue, Source } from "#model/index.js";
+import { child, type NixFact, readBoolean, withoutReports } from "./fact.js";
 import { MODULES_PATH } from "./foreign-modules.js";
 import { say } from "./messages.js";
 import { type UnknownValue, unknown, type Value } from "./value.js";
 
 /** The issue for an import that cannot be read. `path` is its path, if it is written as one. */
 export function reportImport(source: Source, value: UnknownValue, path: string | null = null): Issue {
-  const input = inputOf(value);
+  const origin = value.origin?.slice(-3).join(".");
+  const guest = PROXMOX_GUESTS.find(({ format }) => origin === `nixos-generators.nixosModules.${format}`);
+  const input = guest?.module ?? inputOf(value);
   if (input !== undefined) return { ...say.unreadInput(source, input), unread: input };
   if (path === null) return ofItsFile(say.missingImport(source, `here: ${value.reason}`));
   const name = path.startsWith(`${MODULES_PATH}/`) ? path.slice(1) : path;
   return { ...say.missingImport(source, `\`${name}\`: ${value.reason}`), unread: name };
+}
+
+/** Modules of nixpkgs that leave the network to Proxmox VE, unless an option has this value. nixos-generators has a format for each. */
+const PROXMOX_GUESTS = [
+  { file: "proxmox-image", format: "proxmox", option: "proxmox.cloudInit.enable", value: false },
+  { file: "proxmox-lxc", format: "proxmox-lxc", option: "proxmoxLXC.manageNetwork", value: true },
+].map((guest) => ({ ...guest, module: `${MODULES_PATH.slice(1)}/virtualisation/${guest.file}.nix` }));
+
+/** Drops the issue for such a module if it sets no network. Otherwise the issue says so, and does not offer `noNetworkSettings`. */
+export function settleProxmoxGuest(issue: Issue, root: NixFact): readonly Issue[] {
+  const guest = PROXMOX_GUESTS.find(({ module }) => module === issue.unread?.replace(/^<(.*)>$/, "$1"));
+  if (guest === undefined) return [issue];
+  const { file, option, value } = guest;
+  if (readBoolean(child(withoutReports(root), ...option.split("."))) === value) return [];
+  return [
+    {
+      ...issue,
+      ...say.proxmoxGuest(issue.source ?? root.source, file, `${option} = ${value}`),
+      setsNetwork: true,
+    },
+  ];
 }
 
 /** For a path like `"${input}/module.nix"`, the module there. Any other value stays. */

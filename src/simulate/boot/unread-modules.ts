@@ -25,7 +25,7 @@ export function withDeclarationHint(fleet: Fleet, configurations: Configurations
   const inputs = new Set(unread.flatMap((issue) => (isSuspect(issue) ? [] : (issue.unread ?? []))).sort());
   const ofInputs = say.declare("these have", [...declared, ...inputs]);
   const advise = (issue: Issue): Issue => {
-    if (issue.unread === undefined) return issue;
+    if (issue.unread === undefined || issue.setsNetwork) return issue;
     return {
       ...issue,
       hint: isSuspect(issue)
