@@ -242,6 +242,42 @@ describe("init in a repository of config files", () => {
     await expectSmoothPath();
   });
 
+  it("prints the line that lets a LAN beside a public server be planned", async () => {
+    write({ ...TWO, "c/netplan.yaml": fixed("203.0.113.2/24", "203.0.113.1") });
+    const line = /`(routes: .*)`/.exec((await run("init")).stdout)?.[1];
+    const { stdout } = await run("plan --change change.example.yaml");
+    expect(stdout.replaceAll(/\s+/g, " ")).toContain(line);
+    write({ "pointsman.yaml": fleetText().replace("device:\n", `device:\n      ${line}\n`) });
+    await expectSmoothPath();
+  });
+
+  it("says where a renamed main file belongs", async () => {
+    await init({
+      "edge-interfaces": `iface lo inet loopback\n${stanza("eth0", "10.0.0.2/24", " gateway 10.0.0.1\n")}`,
+      "ap-network":
+        "config interface lan\n option device eth0\n option proto static\n option ipaddr 10.0.0.3/24\n",
+      "b/interfaces.d/lan": stanza("eth0", "10.0.0.4/24"),
+    });
+    expect(fleetText().match(/(?<= at: )\S+/g)).toEqual(["/etc/config/network", "/etc/network/interfaces"]);
+    expect((await run("plan --change change.example.yaml")).stdout).toContain("/etc/network/interfaces on");
+  });
+
+  it.each([
+    ["is no router", "", 1, ["bb", "c"]],
+    ["forwards", 'boot.kernel.sysctl."net.ipv4.ip_forward" = 1;', 1, ["bb"]],
+    ["is the only one", "", 2, []],
+  ])(
+    "skips the users of a gateway address only if it is in doubt: its owner %s",
+    async (...[, more, last, names]) => {
+      const systems = `a = ${system(module(1, more))}; bb = ${system(module(last))}; c = ${system(module(3))};`;
+      const { skipped } = await init({
+        "flake.nix": `{ outputs = { nixpkgs, ... }: { nixosConfigurations = { ${systems} }; }; }`,
+      });
+      expect(Object.keys(skipped)).toEqual(names);
+      expect((await init()).written).toEqual([]);
+    },
+  );
+
   it("adds the k3s files in a host's directory", async () => {
     const fleet = await init({
       ...TWO,

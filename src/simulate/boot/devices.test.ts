@@ -73,7 +73,7 @@ describe("A device of the fleet file", () => {
   it("says which route it lacks, and shows no placeholder link or route", () => {
     const flow = evaluateMatrix(snapshot).find(({ from, to }) => from === "nas" && to === "10.1.0.5");
     expect(flow?.reasons).toEqual([
-      "nas: this device has no known route to `10.1.0.5`: add one under its `routes:` in the fleet file",
+      "nas: this device has no known route to `10.1.0.5`: add one below its `device` in the fleet file, such as `routes: { default: wan }` if its uplink is `wan`",
     ]);
     expect(flow?.hops.map(({ link, rule }) => [link, rule])).toEqual([
       [null, "no stated route"],

@@ -20,7 +20,11 @@ export interface HostCandidate {
   readonly path: string;
   /** The directory that belongs to this host alone, if there is one. */
   readonly home?: string | undefined;
-  readonly entries: readonly { readonly dialect: ConfigFormat; readonly path: string }[];
+  readonly entries: readonly {
+    readonly dialect: ConfigFormat;
+    readonly path: string;
+    readonly at?: string;
+  }[];
   readonly os: OperatingSystem;
   readonly ssh?: string | undefined;
   /** What was guessed. */

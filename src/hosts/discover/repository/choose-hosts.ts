@@ -1,5 +1,5 @@
 import { baseName } from "#formats/reading/index.js";
-import { formatSource } from "#model/index.js";
+import { bareOperation, formatSource } from "#model/index.js";
 import { hostPrefix, type Ip } from "#model/ip/index.js";
 import { folderOf, type HostCandidate, type Repository, type SkippedFile, skip } from "./candidate.js";
 import { findFileHosts } from "./find-files.js";
@@ -44,10 +44,52 @@ export function chooseHosts(
       for (const ip of ownAddresses(host)) owners.set(ip, name);
     }
   }
+  const rivals = read.filter((host) => findSkipped(skipped, host)?.reason === "same-address");
+  for (const [host, owner] of findOtherSite([...hosts.values()], rivals)) {
+    const isOld = earlier.skipped === null || findSkipped(earlier.skipped, host) !== undefined;
+    if (!isOld || listedName(host, earlier) !== undefined) continue;
+    hosts.delete(host.name);
+    skipped.push(skip(host, "same-address", owner));
+  }
   return {
     hosts: [...hosts.values()].sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
     skipped: [...skipped, ...candidates.slice(MOST_HOSTS).map((one) => skip(one, "too-many"))],
   };
+}
+
+function findSkipped(skipped: readonly SkippedFile[] | null, host: HostCandidate): SkippedFile | undefined {
+  return skipped?.find(({ path, system = host.name }) => path === host.path && system === host.name);
+}
+
+/**
+ * If an address is used twice and the host that was kept is no router, those who have it as their gateway are at another site.
+ * Returns them with the name of that host. Only NixOS shows in its files whether it forwards.
+ */
+function findOtherSite(
+  hosts: readonly ReadCandidate[],
+  rivals: readonly ReadCandidate[],
+): readonly (readonly [ReadCandidate, string])[] {
+  const contested = new Set(rivals.flatMap(ownAddresses));
+  return hosts.flatMap((owner) => {
+    const own = ownAddresses(owner).filter((ip) => contested.has(ip));
+    if (own.length === 0 || owner.os !== "nixos" || mayForward(owner)) return [];
+    return hosts
+      .filter(
+        (host) =>
+          host !== owner &&
+          host.legs.some(({ routes }) => routes.some(({ gateway }) => own.includes(gateway))),
+      )
+      .map((host) => [host, owner.name] as const);
+  });
+}
+
+function mayForward({ configuration: { steps, issues } }: ReadCandidate): boolean {
+  return (
+    issues.some(({ code }) => code === "nixos/missing-import") ||
+    steps
+      .map((step) => bareOperation(step.operation))
+      .some((one) => one.kind === "sysctl" && one.key.includes("forward") && one.value !== 0)
+  );
 }
 
 /** A hive beside a flake deploys the same systems. */
@@ -91,7 +133,7 @@ function findRefusal(
   hosts: ReadonlyMap<string, ReadCandidate>,
   owners: ReadonlyMap<Ip, string>,
 ): SkippedFile | null {
-  const before = skipped?.find(({ path, system = host.name }) => path === host.path && system === host.name);
+  const before = findSkipped(skipped, host);
   if (before?.reason === "deleted" || deleted.includes(freeName(host, hosts))) return skip(host, "deleted");
   const namesake = hosts.get(host.name);
   if (namesake !== undefined && (namesake.os === "nixos" || (namesake.home ?? namesake.path) === host.home))

@@ -100,7 +100,7 @@ function describeParts(
     ],
   });
   const comments = [
-    ...[...roles].flatMap(([host, role]) => noteOfHost(host, role, hops)),
+    ...hosts.flatMap((host) => noteOfHost(host, hops)),
     ...gateways.map(({ name, note }) => ({
       path: ["hosts", name],
       text: note,
@@ -159,18 +159,18 @@ function describeHost(host: ReadCandidate, role: HostRole, hops: ReadonlySet<Ip>
     role,
     os,
     ssh,
-    configuration: entries.map(({ dialect, path }) => ({ [dialect]: path })),
+    configuration: entries.map(({ dialect, path, at }) => compact({ [dialect]: path, at })),
     macs: ofNics("mac"),
     drivers: ofNics("driver"),
     sysctls: forwardingOf(host, hops),
   });
 }
 
-function noteOfHost(host: ReadCandidate, role: HostRole, hops: ReadonlySet<Ip>): readonly TreeComment[] {
-  const { name, notes, unnamed, os } = host;
+function noteOfHost(host: ReadCandidate, hops: ReadonlySet<Ip>): readonly TreeComment[] {
+  const { name, notes, unnamed } = host;
   const lines = [
     ...notes,
-    ...((role === "router" && os === "nixos") || forwardingOf(host, hops) ? [say.role] : []),
+    ...(forwardingOf(host, hops) ? [say.role] : []),
     ...(unnamed.length > 0 ? [say.unnamed(unnamed.map((port) => port.name))] : []),
   ];
   return lines.length === 0 ? [] : [{ path: ["hosts", name], text: lines.join("\n") }];

@@ -60,11 +60,31 @@ export function findFileHosts(repository: Repository): readonly Sighting[] {
       const others = (named.home === undefined ? [] : (extras.get(named.home) ?? []))
         .filter((one) => !matches(one, TEMPLATE_TEXT))
         .map((one) => ({ dialect: extraFormat(one, matches) ?? dialect, path: one }));
-      const entries = [...[path, ...more].map((one) => ({ dialect, path: one })), ...others];
+      const entries = [
+        ...[path, ...more].map((one) => ({
+          dialect,
+          path: one,
+          ...placeOf({ dialect, path: one }, matches),
+        })),
+        ...others,
+      ];
       return { ...named, path, entries, os: osOf(dialect, tree.read(path) ?? ""), notes: [say.byPath] };
     });
   });
   return [...hosts, ...skipped];
+}
+
+/** A main file that was saved under another name. Without `at`, a plan would write it beside the real one. */
+function placeOf({ dialect, path }: SignedFile, matches: Repository["matches"]): { readonly at?: string } {
+  const name = baseName(path);
+  if (dialect === "uci") {
+    const kind = /(?:dhcp|firewall)$/.exec(name)?.[0] ?? "network";
+    return name === kind ? {} : { at: `/etc/config/${kind}` };
+  }
+  const isRenamed = dialect === "ifupdown" && name !== "interfaces" && !path.includes("interfaces.d/");
+  return isRenamed && matches(path, /^[ \t]*(?:iface[ \t]+lo\s|source\b)/m)
+    ? { at: "/etc/network/interfaces" }
+    : {};
 }
 
 const K3S_KEY = /^(?:node-ip|cluster-init|flannel-[a-z]+|tls-san):|^server: *["']?https:.*:6443/m;

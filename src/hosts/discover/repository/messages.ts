@@ -29,7 +29,8 @@ export const say = {
 
 /** Why files were skipped. */
 export const REASONS: Readonly<Record<SkippedFile["reason"], string>> = {
-  "same-address": "An address of another host (an alternative, another site, or a conflict to fix)",
+  "same-address":
+    "Its address or gateway is another host's (an alternative, another site, or a conflict to fix)",
   alternative: "An alternative for a host",
   unreadable: "Has errors (fix them, and run `pointsman init` again)",
   "not-evaluated": "May have systems that only nix can list",

@@ -41,8 +41,10 @@ export function renderRepositorySummary(
     ...table(rows),
     `Guessed ${plural(segments.size, "segment")} and ${plural(gateways.length, "gateway device")}. Comments in pointsman.yaml mark each guess.`,
     ...section(
-      "Plans are unknown until you say how these gateways are connected (see their comments)",
-      gateways.flatMap(({ name, isOpen }) => (isOpen ? name : [])),
+      "Plans need these gateways' routes. If no cable or VPN leads to the other sites, set below `device`",
+      gateways.flatMap(({ name, isOpen, uplinkRoutes }) =>
+        isOpen ? `${name}: \`routes: ${uplinkRoutes}\`` : [],
+      ),
     ),
     ...section("Skipped", skippedLines(skipped)),
     ...section("In pointsman.yaml", changes.map(changeLine)),

@@ -52,7 +52,7 @@ function carryInDomain(walk: Walk, egress: Egress): Carried {
 
 function sayUnmodelled({ link: { name, link }, nextHop }: Egress): string {
   if (isUnstatedWay(link))
-    return `this device has no known route to \`${formatIp(nextHop)}\`: add one under its \`routes:\` in the fleet file`;
+    return `this device has no known route to \`${formatIp(nextHop)}\`: add one below its \`device\` in the fleet file, such as \`routes: { ${isIPv6(nextHop) ? "::/0" : "default"}: wan }\` if its uplink is \`wan\``;
   return `${link.type.kind === "vrf" ? "a route into the VRF" : "interface"} \`${name}\` is not modelled`;
 }
 
