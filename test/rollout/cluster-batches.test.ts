@@ -16,7 +16,7 @@ const oldOf = (host: HostId): string => `10.10.0.${host.slice(1)}`;
 const newOf = (host: HostId): string => `10.20.0.${host.slice(1)}`;
 
 /** In phase N the server hN restarts at its new address; in phase 4 the old ones go. */
-function renumbering(): RunProgram {
+function renumbering(more: { readonly virtualAddress?: string } = {}): RunProgram {
   const program = buildProgram({ phases: 4 });
   const servers = HOSTS.map((host) => ({ host, unit: "k3s" }));
   const phases = program.phases.map((phase) => {
@@ -31,7 +31,7 @@ function renumbering(): RunProgram {
       if (moving.length === 0) return [{ ...step, released: [oldOf(step.host)] }];
       return moving.includes(step.host) ? [step] : [];
     });
-    return { ...phase, steps, expected: [], turns: [{ servers, members: HOSTS, restarts }] };
+    return { ...phase, steps, expected: [], turns: [{ servers, members: HOSTS, restarts, ...more }] };
   });
   return { ...program, baseline: [], phases };
 }
@@ -42,6 +42,9 @@ const PROGRAM = renumbering();
 class Cluster {
   readonly fleet = new FakeFleet(PROGRAM);
   readonly down = new Set<string>();
+  program = PROGRAM;
+  /** The servers that have the virtual address. */
+  holders = "";
   connections = "";
   /** The addresses at which a pod is connected to the API. */
   readonly apiClients = new Set<string>();
@@ -81,7 +84,7 @@ class Cluster {
     return new Controller(this.fleet, options).run((given) => {
       const ports: RunPorts = { ...given, health: async (_, without = []) => this.#quorum(without) };
       return verb === "apply"
-        ? runProgram(PROGRAM, ports)
+        ? runProgram(this.program, ports)
         : { resume: resumeRun, rollback: rollbackRun }[verb](disk, ports);
     });
   }
@@ -110,6 +113,7 @@ class Cluster {
     if (verb === "connections" && this.apiClients.has(oldOf(host)))
       return `connection ${oldOf(host)}:6443 10.42.0.5:40000 kube-apiserver\n`;
     if (verb === "connections") return host === "h2" ? this.connections : "";
+    if (verb === "holds") return this.holders.includes(host) ? "held\n" : "";
     if (verb !== "node") return null;
     if (this.down.has(host)) return "unit activating\n";
     const members = HOSTS.map((each) => {
@@ -150,6 +154,17 @@ describe("A run that restarts servers", () => {
     cluster.fragile = "h2";
     expect(await cluster.run("apply")).toMatchObject({ kind: "rolled-back" });
     expect([...cluster.moved, ...cluster.unprotected, ...cluster.restartedBeside]).toEqual([]);
+  });
+
+  it.each([
+    ["h2", "done"],
+    ["", "rolled-back"],
+    ["h1 h3", "rolled-back"],
+  ])("with the virtual address on `%s` ends %s", async (holders, kind) => {
+    const cluster = new Cluster();
+    cluster.program = renumbering({ virtualAddress: "10.20.0.100" });
+    cluster.holders = holders;
+    expect((await cluster.run("apply"))?.kind).toBe(kind);
   });
 
   it("does not start if a member does not see all others", async () => {

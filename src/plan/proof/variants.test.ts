@@ -64,6 +64,7 @@ const STATES = [
   ["s: route broadcast B dev e3 table local", "odd", ""],
   ["r: -P FORWARD DROP", "odd", ""],
   ["r: -A FORWARD -p udp -j DROP", "odd", ""],
+  ["s: route broadcast A dev e2 table local, route blackhole B", "odd", ""],
   ["x: -P FORWARD DROP", "delivered at b", "straight union"],
   ["x: conf.e1.proxy_arp 1", "no graphs", "union"],
   ["x: mac e1 02:00:00:00:01:01", "odd", ""],
@@ -298,6 +299,15 @@ describe("The evaluation of a flow", () => {
     ["its budget also in the union graph", MANY, "delivered", { left: 1030 }, " unfinished", 1030],
   ])("takes %s", (_, ...[text, demand, options, result, walks]) => {
     expect(evaluate(text, demand, options)).toEqual({ result, walks });
+  });
+
+  it.each([
+    ["r: route blackhole B", "r", "lost"],
+    ["r: route blackhole B", "s", "lost hazard"],
+    ["r: -P FORWARD DROP", "r", "lost hazard"],
+    ["s: route B via 10.0.2.1", "rs", "loop hazard"],
+  ])("in `%s` that must end at one of `%s` is: %s", (text, exits, expected) => {
+    expect(evaluate(text, { exits: [...exits].map(hostId) }, {}).result).toBe(expected);
   });
 
   it("proves a small ping in 4,096 states with fewer walks, by the union graph", () => {

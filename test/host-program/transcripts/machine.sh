@@ -1,4 +1,5 @@
 # The machine around the host program in a transcript. Its variables start with `_`, because those of the program are global too.
+set -f
 
 # --- other programs. A call is shown as `+ CALL`, unless a rule matches it. The last rule wins.
 

@@ -149,6 +149,18 @@ describe("The journal of a host", () => {
   });
 
   it.each([
+    "waiting for ReadIndex response took too long",
+    "timed out waiting for read index response",
+    "lost TCP streaming connection with remote peer",
+    "leader failed to send out heartbeat on time",
+    "lost leader",
+    "etcdserver: request timed out",
+    "etcdserver: no leader",
+  ])("is unhealthy with `%s`", (phrase) => {
+    expect(evaluateLogs(HOST, parseLogs(`read\n1 ${phrase}\n`)).kind).toBe("unhealthy");
+  });
+
+  it.each([
     ["no-journalctl\n", "the host has no journalctl", true],
     ["no-right\n", "permission denied; add the user to the group `systemd-journal`", true],
     ["failed\n", "journalctl failed", false],

@@ -8,6 +8,7 @@ import {
 } from "#apply/engine/index.js";
 import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
 import { clusterOf, programOf, readyBetween } from "../../../../test/run/sketched-run.js";
+import { shortenIfLight } from "./light-change.js";
 
 const link = (on: string, ...addresses: string[]) => ({ on, addresses });
 
@@ -57,6 +58,23 @@ describe("A change", () => {
   ])("of %s keeps the full waits", (_, changed) => {
     const { light, phases, policy } = build(changed);
     expect([light, phases[0]?.gate.settleSeconds, policy.logWatchSeconds]).toEqual([undefined, 5, 120]);
+  });
+
+  it("is not light in a run that does more, or moves a path to a virtual address", () => {
+    const ready = readyBetween(network(), network({ near: GATEWAY }));
+    const { light: _, ...program } = programOf(ready);
+    const handwork = { hosts: [], steps: [], undo: [], expected: [] };
+    const phases = [{ isGuarded: true as const }, { turns: [] }, { handwork }].map((more) => ({
+      phases: program.phases.flatMap((phase) => [phase, { ...phase, ...more }]),
+    }));
+    const runs: readonly Partial<RunProgram>[] = [
+      {},
+      { strategy: "full-stop" },
+      { fix: { keepsQuorum: true } },
+      { movingAddresses: ["10.0.1.99"] },
+      ...phases,
+    ];
+    expect(runs.filter((more) => shortenIfLight({ ...program, ...more }, ready, {}).light)).toEqual([{}]);
   });
 
   it("that is light can be read back from its journal", () => {

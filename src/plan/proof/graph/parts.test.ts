@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { buildSnapshotWorld, evaluateFlow, MAX_HOPS } from "#simulate/dataplane/index.js";
+import { buildSnapshotWorld, buildWorld, evaluateFlow, MAX_HOPS } from "#simulate/dataplane/index.js";
 import {
   buildSnapshot,
   flannelType,
@@ -60,6 +60,19 @@ it.each([
 ])("The router `%s` has the traits %j", (text, traits) => {
   const { isSettled, isLearner, isValidating } = new Graphs(vary(text)).routers[1] ?? {};
   expect({ isSettled, isLearner, isValidating }).toMatchObject(traits);
+});
+
+it("A link refuses a source always, sometimes or never, whichever stages were asked before", () => {
+  const { hosts, segments } = vary("s: conf.e2.rp_filter 1, route A dev e3 | -");
+  const refusals = [[0], [0, 1], [0, 0], [1]].map((numbers) => {
+    const staged = hosts.map((host) =>
+      host.id === "s" ? { ...host, stages: numbers.flatMap((at) => host.stages[at] ?? []) } : host,
+    );
+    const graphs = new Graphs({ world: buildWorld(staged, segments), hosts: [] });
+    const cells = graphs.routers.map((router) => graphs.cellAt(graphs.graphOf(ip("10.0.1.1")), router));
+    return cells[2]?.refusing?.get(linkName("e2"));
+  });
+  expect(refusals).toEqual([true, false, true, undefined]);
 });
 
 it("Graphs fit only a world with the same hosts and kinds of rules", () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { hostId } from "#model/index.js";
+import { type FdbEntry, hostId, linkName } from "#model/index.js";
+import { mac } from "#model/ip/index.js";
 import { buildSnapshot, ip, type LinkSketch, type SnapshotSketch } from "../../../../test/fleet-builder.js";
 import { evaluateFlow } from "../flows/flow.js";
 import { buildSnapshotWorld } from "../walk/world.js";
@@ -51,6 +52,23 @@ describe("In a snapshot, a guest behind a bond on ungrouped ports", () => {
     const deaf = site("balance-rr", { attributes: { "bridge_slave.learning": "off" } });
     expect(ask({ ...site(), sw }, "guest", 1).verdict).toBe("delivered");
     expect(ask(deaf, "guest", 1).verdict).toBe("unknown");
+  });
+
+  it.each<[Partial<FdbEntry>, boolean]>([
+    [{}, true],
+    [{ isSticky: true }, false],
+    [{ isSticky: true, mac: mac([2, 9, 9, 9, 9, 9]) }, true],
+  ])("with the bridge entry %j is sure to lose by the echo: %s", (more, isLost) => {
+    const entry = {
+      mac: mac([2, 0, 0, 0, 2, 1]),
+      link: linkName("t0"),
+      master: linkName("br0"),
+      vlan: null,
+      remote: null,
+      isPermanent: false,
+    };
+    const h = { ...site()["h"], fdb: [{ ...entry, ...more }] };
+    expect(ask({ ...site(), h }, "guest", 1).verdict === "lost").toBe(isLost);
   });
 
   it("races the echo to another guest, also if only a second cable leads to that bond", () => {

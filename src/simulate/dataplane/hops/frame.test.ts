@@ -83,6 +83,17 @@ describe("sendUnicast", () => {
     expect(bridged([]).send(from, MACS[to])).toBe(to);
   });
 
+  it.each([
+    [5, ""],
+    [6, "b"],
+  ])("follows a wrong entry for VLAN %i only in that VLAN", (vlan, takers) => {
+    const bridgeVlans = { pvid: 5, untagged: [5], tagged: [] };
+    const port = (on: string) => ({ on, master: "br0", bridgeVlans });
+    const br0 = { type: { kind: "bridge", isVlanAware: true }, bridgeVlans } as const;
+    const h = { links: { br0, e0: port("s"), e1: port("t") }, fdb: [entry(MACS.b, "e0", { vlan })] };
+    expect(bridged([], { h }).send("a", MACS.b)).toBe(takers);
+  });
+
   it("does not deliver it if no host has the address", () => {
     expect(bridged([]).send("a", "02:00:00:00:99:99")).toBe("");
   });

@@ -72,6 +72,10 @@ describe("A WireGuard link", () => {
     ["a firewall that admits only answers", { rules: ANSWERS }, "lost"],
     ["the same and a keepalive from behind it", { rules: ANSWERS, keepalive: "25" }, "delivered"],
     ["an endpoint behind somebody's NAT", { a: "203.0.113.9:4000\t10.8.0.0/24" }, "unknown"],
+    ["an IPv6 endpoint", { a: "[fd00::2]:51820\t10.8.0.0/24" }, "unknown"],
+    ["a keepalive that shows the endpoint", { a: "(none)\t10.8.0.0/24", keepalive: "25" }, "delivered"],
+    ["a keepalive without an endpoint", { b: "(none)\t10.8.0.1/32", keepalive: "25" }, "delivered"],
+    ["a keepalive to another host", { b: "10.0.0.2:51820\t10.8.0.1/32", keepalive: "25" }, "delivered"],
     ["peers that were not read here", { a: null }, "unknown"],
     ["peers that were not read there", { b: null }, "unknown"],
   ])("with %s", (_, given, verdict) => {

@@ -2,13 +2,15 @@ import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
 import {
   ask,
+  filtersOf,
   type RulesSketch,
   routedIpv6,
   saved,
   twoRouters,
   withRules,
 } from "../../../../test/firewall-builder.js";
-import type { HostSketch } from "../../../../test/fleet-builder.js";
+import { buildHost, type HostSketch, ip } from "../../../../test/fleet-builder.js";
+import { findCandidates } from "./candidates.js";
 
 const VERDICTS: Readonly<Record<string, string>> = {
   delivered: "-",
@@ -220,4 +222,80 @@ describe("A hook that sees frames", () => {
     const b = nft({ family: "netdev", hook: "ingress", dev }, ofIp);
     expect(ask(withRules({ a: host(1), b: host(2) }, { b }), "a 10.0.0.2").verdict).toBe(verdict);
   });
+});
+
+it.each([
+  [
+    "-t mangle -A FORWARD -j CONNMARK --set-mark 1",
+    "-t mangle -A FORWARD -m connmark ! --mark 1 -j DROP",
+    "delivered,lost",
+  ],
+  [
+    "-t raw -A PREROUTING -j CT --notrack",
+    "-t raw -A PREROUTING -m conntrack --ctstate UNTRACKED -j DROP",
+    "delivered,lost",
+  ],
+  [
+    "-t nat -A PREROUTING -j DNAT --to-destination 10.0.2.2",
+    "-t nat -A PREROUTING -j DNAT --to-destination 10.0.2.9",
+    "delivered,lost",
+  ],
+  [
+    "-A FORWARD -i e1 -j SET --add-set s src",
+    "-A FORWARD -i e1 -m set --match-set s src -j DROP",
+    "delivered,unknown",
+  ],
+])("Two backends with `%s` and `%s` run in either order", (one, other, verdicts) => {
+  for (const [first = "", second = ""] of [
+    [one, other],
+    [other, one],
+  ]) {
+    const r = {
+      "iptables-nft.txt": saved([first]),
+      "iptables-legacy.txt": saved([second]),
+      "ipset.txt": "create s hash:ip\n",
+    };
+    expect(ask(withRules(twoRouters(), { r }), "a 10.0.2.2").verdicts.join()).toBe(verdicts);
+  }
+});
+
+it.each([
+  ["-A FORWARD -j a; -A FORWARD -j DROP; -A a -j RETURN; -A a -j ACCEPT", REQUESTS],
+  ["-A FORWARD -g a; -A FORWARD -j DROP; -A a -p udp -j DROP", "- - request"],
+  ["-A FORWARD -j a; -A FORWARD -p udp -j DROP; -A a -g b; -A a -j DROP; -A b -j RETURN", "- - request"],
+  ["-A FORWARD -m conntrack --ctstatus CONFIRMED -j DROP", REPLIES],
+  ["-A FORWARD -m time --weekdays Mon -j REJECT; -A FORWARD -p udp -j DROP", "? ? request"],
+  [
+    "-A FORWARD -m time --weekdays Mon -j MARK --set-mark 1; -A FORWARD -p udp -m mark --mark 1 -j DROP",
+    "- - ?",
+  ],
+])("The chains `%s` drop: %s", (rules, expected) => expect(dropped(rules.split("; "))).toBe(expected));
+
+it("A long chain is searched without the rules for other single addresses, in its order", () => {
+  const matches = [
+    "-s 10.0.0.1",
+    "-d 10.0.0.9",
+    "! -d 10.0.0.9",
+    "-d 10.9.0.0/16",
+    "-i e0 -s 10.0.0.9",
+    "-p tcp",
+    "-d 10.0.0.2",
+  ];
+  const { firewall } = filtersOf(
+    buildHost("a", {}),
+    matches.map((match) => `-A INPUT ${match} -j DROP`),
+  );
+  const find = (from: string, to: string) =>
+    findCandidates(firewall?.tables[0]?.chain("INPUT")?.rules ?? [], {
+      protocol: 6,
+      source: ip(from),
+      destination: ip(to),
+      sourcePort: 1,
+      destinationPort: 1,
+    }).join("");
+  expect([find("10.0.0.1", "10.0.0.2"), find("10.0.0.1", "10.0.0.1"), find("10.0.0.3", "10.0.0.4")]).toEqual([
+    "02356",
+    "0235",
+    "235",
+  ]);
 });

@@ -1,0 +1,112 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import type { RunProgram } from "#apply/engine/index.js";
+import { renderSnapshot } from "#formats/iproute2/index.js";
+import { type HostId, hostId } from "#model/index.js";
+import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
+import { sessionsPrinting } from "../../../../test/run/scripted-sessions.js";
+import { programWith } from "../../../../test/run-examples.js";
+import { buildGuardedPorts, FIRST_HOST, type GuardedRun } from "./guarded-ports.js";
+import { say } from "./messages.js";
+import { readAround, saveState } from "./real-state.js";
+
+const [A, B] = [hostId("a"), hostId("b")];
+const node = (last: number): HostSketch => ({
+  links: { e0: { on: "lan", addresses: [`10.0.0.${last}/24`] } },
+  sysctls: { icmp_echo_ignore_all: 0 },
+});
+const phaseOf = (number: number, host: HostId) => ({
+  number,
+  steps: [{ host, forward: [], revert: [], persist: [] }],
+  gate: { consecutive: 1, settleSeconds: 0, timeoutSeconds: 1 },
+  expected: [{ from: A, to: "10.0.0.2", expected: "delivered" as const }],
+});
+const [FIRST, SECOND] = [phaseOf(1, A), phaseOf(2, B)];
+
+interface Given extends Partial<RunProgram> {
+  readonly skipped?: readonly string[];
+  readonly secondTool?: string;
+}
+
+/** A run that changes `a` and then `b`. Only the hosts in `live` can be read. */
+function openRun({ skipped = [], secondTool = "command", ...more }: Given = {}) {
+  const path = mkdtempSync(join(tmpdir(), "guarded-"));
+  onTestFinished(() => rmSync(path, { recursive: true }));
+  const fleet: { live: Record<string, HostSketch>; reads: number } = {
+    live: { a: node(1), b: node(2) },
+    reads: 0,
+  };
+  const collect = async (asked: readonly HostId[]) => {
+    fleet.reads += 1;
+    const hosts = asked.map((host) => ({ host, outcome: host in fleet.live ? "whole" : "unreachable" }));
+    return { hosts, files: new Map(renderSnapshot(buildSnapshot(fleet.live))) };
+  };
+  const batches = [
+    [A, "command"],
+    [B, secondTool],
+  ].map(([host, tool]) => [{ host, files: [], activations: [{ tool }] }]);
+  const run = {
+    read: {
+      plan: { guarded: { batches }, phases: [], clusters: [], invariants: [] },
+      after: buildSnapshot(fleet.live),
+    },
+    program: programWith({ hosts: [A, B], phases: [FIRST, SECOND], ...more }),
+    hosts: { collect, sessionOf: sessionsPrinting({ a: "", b: "" }), measure: async () => [] },
+    folder: { path },
+    skipped,
+  } as unknown as GuardedRun;
+  return { run, fleet, ports: buildGuardedPorts(run) };
+}
+
+const many = (length: number) => Array.from({ length }, (_, at) => hostId(`h${at}`));
+
+it.each<[string, Given, number]>([
+  ["before each phase if it is small", { hosts: many(16) }, 2],
+  ["once for equal steps if it is large", { hosts: many(17) }, 1],
+  ["again for another tool", { hosts: many(17), secondTool: "netplan" }, 2],
+  ["never in a fix", { fix: { keepsQuorum: true } }, 0],
+  ["never if the check is skipped", { skipped: [FIRST_HOST] }, 0],
+])("A fleet is read %s", async (_, given, reads) => {
+  const { fleet, ports } = openRun(given);
+  for (const phase of [FIRST, SECOND]) await ports.beforeGuarded?.(phase);
+  expect(fleet.reads).toBe(reads);
+});
+
+const DEAF = { a: { ...node(1), sysctls: { icmp_echo_ignore_all: 1 } }, b: node(2) };
+
+it.each<[string, Record<string, HostSketch>, Given, boolean, readonly unknown[]]>([
+  [
+    "finds what the same step would do to the next host",
+    DEAF,
+    {},
+    true,
+    [expect.stringContaining("10.0.0.2")],
+  ],
+  ["does not guess about another step", DEAF, { secondTool: "netplan" }, true, []],
+  ["does not look ahead after a failed gate", DEAF, {}, false, []],
+  ["takes a silent bystander as it was", { a: node(1) }, {}, true, []],
+  ["stops if the changed host cannot be read", { b: node(2) }, {}, true, [say.notRead([A])]],
+  ["adds nothing then to a failed gate", { b: node(2) }, {}, false, []],
+  ["reads nothing if the check is skipped", DEAF, { skipped: [FIRST_HOST] }, true, []],
+])("After its first host, a run %s", async (_, ...[live, given, hasPassed, expected]) => {
+  const { fleet, ports } = openRun(given);
+  await ports.beforeGuarded?.(FIRST);
+  fleet.live = live;
+  expect(await ports.learn?.(FIRST, hasPassed)).toEqual(expected);
+});
+
+it("The state after a step has no learnt neighbours, and no cable to a link that is gone", async () => {
+  const { run, fleet } = openRun();
+  expect(await readAround(run, FIRST)).toEqual({ ok: false, error: [A] });
+  await saveState(run);
+  const neighbours = ["stale", "permanent", "noarp"].map(
+    (state, at) => `10.0.0.1${at} lladdr 02:00:00:00:00:09 dev e1 nud ${state}`,
+  );
+  fleet.live = { a: { links: { e1: {} }, neighbours }, b: node(2) };
+  const states = await readAround(run, FIRST);
+  const now = states.ok ? states.value.now : null;
+  expect(now?.hosts.get(A)?.neighbours.map(({ state }) => state)).toEqual(["permanent", "noarp"]);
+  expect(now?.segments).toEqual([{ id: "lan", ports: [{ host: "b", link: "e0" }] }]);
+});
