@@ -74,6 +74,8 @@ describe("`noNetworkSettings`", () => {
     "imports = [ inputs.board.nixosModules.lan or ./lan.nix ];",
     'imports = [ (lib.mkAliasOptionModule [ "ip" ] [ "my" "ip" ]) ];',
     "networking.interfaces.eth0.ipv4.routes = inputs.board.routes;",
+    "networking.interfaces.eth0.ipv4 = inputs.board.ipv4;",
+    "networking.interfaces.eth0 = inputs.board.link;",
   ])("of one input does not cover `%s`", (options) => {
     expect(verdictOf(site(options, "noNetworkSettings: [board]"))).toBe("unknown");
   });
@@ -148,6 +150,12 @@ describe("A new gateway in an option of the repository", () => {
   ])("is not proved if a service may read it: %s", (service) => {
     expect(isProved(`systemd.services.x = ${service};`)).toBe(false);
   });
+});
+
+it("A computed name that is defined twice does not replace the first definition", () => {
+  const link = `networking.interfaces.\${"eth" + "0"}`;
+  expect(verdictOf(site(`${link}.mtu = 1500;`))).toBe("delivered");
+  expect(verdictOf(site(`${link}.mtu = 1500; ${link}.useDHCP = false;`))).toBe("unknown");
 });
 
 it("A default that only nix can evaluate is compared by its own code", () => {

@@ -45,7 +45,12 @@ function addDynamics(bindings: Bindings, entries: Map<string, Entry>, scope: Nix
     const key = scope.session.evaluate(name, scope);
     if (key.kind === "null") continue;
     if (key.kind === "string" && key.holes.length === 0) {
-      entries.set(key.text, boundEntry({ value, at }, scope));
+      const refused = (): Value =>
+        unknown(`\`${key.text}\` is defined twice, which nix refuses for a computed name`, source);
+      entries.set(
+        key.text,
+        entries.has(key.text) ? later(refused, source) : boundEntry({ value, at }, scope),
+      );
     } else {
       missing ??= whyUnknown(key, source);
     }

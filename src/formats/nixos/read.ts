@@ -11,6 +11,7 @@ import { type MergedConfiguration, mergeModules } from "./module-system.js";
 import { entryFile, type OpenSession, openSession } from "./open-session.js";
 import { type AllModules, buildOptionScope, type OptionScope } from "./option-scope.js";
 import { reportFacter, reportOtherWays } from "./other-ways.js";
+import { namesOf, valueAt } from "./set-parts.js";
 import { isDeclaredHarmless, ofItsFile, settleProxmoxGuest } from "./unread-modules.js";
 import { attributesOf, entryOf, list, type Value } from "./value.js";
 
@@ -164,8 +165,21 @@ function wholeOf(root: NixFact, tree: ConfigurationTree): NixFact | null {
 
 const OF_NO_LINKS: readonly string[] = ["k3s", "proxmox", "dnsmasq"];
 
+/** The option sets of each link. One module may define such a set readably, and another not. */
+function listLinkSets({ root }: MergedConfiguration): readonly (readonly string[])[] {
+  return LOOKED_AT.filter((path) =>
+    /^(?:interfaces|vlans|bridges|bonds|netdevs|networks)$/.test(path.at(-1) ?? ""),
+  )
+    .flatMap((path) => namesOf(valueAt(root, ...path)).map((name) => [...path, name]))
+    .flatMap((path) => [
+      path,
+      ...["ipv4", "matchConfig", "linkConfig", "networkConfig"].map((part) => [...path, part]),
+    ])
+    .filter((path) => valueAt(root, ...path).kind === "attributes");
+}
+
 function reportUnknown(root: NixFact, merged: MergedConfiguration): void {
-  for (const path of LOOKED_AT) {
+  for (const path of [...LOOKED_AT, ...listLinkSets(merged)]) {
     for (const { reason, source } of merged.unknownAt(path)) {
       const issue = say.unknown(source ?? root.source, path.join(".") || "config", reason);
       report(root, path.length === 0 ? ofItsFile(issue) : issue);
