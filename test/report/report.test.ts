@@ -221,6 +221,19 @@ describe("The report on a watch", () => {
 });
 
 describe("The report on a diagnosis", () => {
+  it("shows the fix of each cause that explains a symptom", () => {
+    const all = [2, 1, 0].map((symptoms) => {
+      const wayOut = { summary: "run", change: null, commands: [{ host: "a2", command: `fix-${symptoms}` }] };
+      const cause = { sure: "certain", explains: { symptoms, of: 3 }, wayOut };
+      return JSON.parse(JSON.stringify(diagnosisOf("a2", ["line"], {}, cause)));
+    });
+    const stored = { ...all[0], causes: all.flatMap(({ causes }) => causes) };
+    const text = textOf({ diagnosis: save(folder, "three.json", [stored]) });
+    expect(text).toContain("One cause is on");
+    expect(text).toMatch(/Suggested fix.*fix-2.*fix-1/s);
+    expect(text).not.toContain("fix-0");
+  });
+
   it("shows the symptoms and the fix from a fleet's diagnosis", () => {
     const symptoms = [
       { from: "a1", to: "a2", address: "10.0.0.2", probe: "ping", expected: "delivered", observed: "lost" },

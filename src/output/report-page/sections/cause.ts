@@ -38,7 +38,7 @@ export function describeCause(story: Story): readonly Block[] {
       paragraph(`If this is the cause, the output shows ${decide.shows}.`),
     ]),
     ...folded(
-      many(others.length, "other possible cause"),
+      many(others.length, "other finding"),
       table(["confidence", "fault type", "hosts", "description"], others),
     ),
     ...folded("Missing data", missing),
@@ -77,12 +77,24 @@ export function showEvidence(diagnosis: StoredDiagnosis | null): readonly Block[
   return table(["host", "output", "source"], rows);
 }
 
-/** The fix that a fleet diagnosis has tested. */
-export function showFix({ cause }: Story): readonly Block[] {
-  const { summary, change = null, commands = [] } = cause?.wayOut ?? {};
+/** Further faults that explain failing flows. */
+export function findOtherCauses({ diagnosis }: Story): readonly StoredCause[] {
+  return (diagnosis?.causes ?? [])
+    .slice(1)
+    .filter(({ sure, explains }) => sure !== "possible" && (explains?.symptoms ?? 0) > 0);
+}
+
+/** The fixes that a fleet diagnosis has tested, for each cause of the outage. */
+export function showFix(story: Story): readonly Block[] {
+  const others = findOtherCauses(story);
+  return [story.cause ?? [], others].flat().flatMap((cause) => showFixOf(cause, others.length > 0));
+}
+
+function showFixOf(cause: StoredCause, isNamed: boolean): readonly Block[] {
+  const { summary, change = null, commands = [] } = cause.wayOut ?? {};
   if (summary === undefined) return [];
   return [
-    paragraph(sentence(summary)),
+    paragraph(`${isNamed ? `For ${value(cause.class)}: ` : ""}${sentence(summary)}`),
     ...table(
       ["host", "command"],
       commands.map(({ host, command }) => [value(host), { verbatim: command }]),

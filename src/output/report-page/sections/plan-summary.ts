@@ -100,7 +100,7 @@ function countProbed(
 }
 
 function tellTested(tested: number, failing: number, isDone: boolean): string {
-  const start = isDone ? "Tests confirmed that it restored" : "It rolls back unless it restores";
+  const start = isDone ? "Tests confirmed that the run restored" : "It rolls back unless it restores";
   const rest = tested < failing ? " It promises nothing for the others." : "";
   return `${start} ${number(tested)} of ${many(failing, "failing flow")}.${rest}`;
 }

@@ -6,7 +6,7 @@ import { describeFlows, describeShape } from "../flows/build-matrix.js";
 import { badFlows } from "../flows/flow-set.js";
 import type { FlowWay } from "../flows/follow-flow.js";
 import { standOut } from "../flows/hosts.js";
-import { describeOwners, nameConfirmingHosts } from "./cause.js";
+import { describeOwners, findOtherCauses, nameConfirmingHosts } from "./cause.js";
 import { evaluateFix, ofPlan, tellChanges, tellVerdict } from "./plan-summary.js";
 import { describeOutcome } from "./run-outcome.js";
 import { isOutage, type Story } from "./story.js";
@@ -102,18 +102,15 @@ function where(story: Story): Answer {
       ? [cause.summary]
       : ["It answers ARP for other hosts, and so receives their packets.", ...owners];
   const lines = [
-    `The ${isCertain ? "" : `${cause.sure} `}cause is on ${place}.`,
+    `${findOtherCauses(story).length === 0 ? "The" : "One"} ${isCertain ? "" : `${cause.sure} `}cause is on ${place}.`,
     ...what,
     ...tellOtherCauses(story),
   ];
   return { label: "Where", tone: isCertain ? "bad" : "open", lines };
 }
 
-/** Further faults that explain failing flows. */
-function tellOtherCauses({ diagnosis }: Story): readonly string[] {
-  const others = (diagnosis?.causes ?? [])
-    .slice(1)
-    .filter(({ sure, explains }) => sure !== "possible" && (explains?.symptoms ?? 0) > 0);
+function tellOtherCauses(story: Story): readonly string[] {
+  const others = findOtherCauses(story);
   return [
     ...others.slice(0, 2).map(({ sure, summary }) => `Another ${sure} cause: ${summary}`),
     ...(others.length > 2 ? [`The diagnosis has ${many(others.length - 2, "more cause")}.`] : []),
