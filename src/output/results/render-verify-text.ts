@@ -32,6 +32,7 @@ export function renderVerifyText(view: VerifyView, style: TextStyle = PLAIN): st
     ...(view.ipv6 === undefined ? [] : section("Unexpectedly reachable over IPv6:", view.ipv6, "delivered")),
     ...renderDeadDns(view),
     ...renderNotMeasured(both),
+    ...renderOnlyPinged(both),
   ];
   return [
     wrap([verdict, "", ...details].join("\n"), style),
@@ -173,4 +174,25 @@ function renderNotMeasured({ pairs }: EvaluatedPairs<Ip>): readonly string[] {
       `  ${plural(same.length, "probe")} from ${hostList([...new Set(same.map(({ from }) => from))], MAX_NAMED)}: ${same[0].why}`,
   );
   return ["Could not be measured:", ...lines, ""];
+}
+
+/** Hosts that answer pings although no connection got as far as a login, as after a renumbering. */
+function renderOnlyPinged({ pairs }: EvaluatedPairs<Ip>): readonly string[] {
+  const silent = new Set<string>(
+    pairs.flatMap(({ from, noSession }) => (noSession && noSession.login === undefined ? from : [])),
+  );
+  const replies = pairs.filter(
+    (pair) => pair.probe.kind === "echo" && pair.observed === "delivered" && silent.has(ownerOf(pair)),
+  );
+  if (replies.length === 0) return [];
+  const lines = [...groupBy(replies, ownerOf)].map(
+    ([host, own]) => `  ${host} at ${named([...new Set(own.map(({ to }) => formatIp(to)))])}`,
+  );
+  return [
+    "No session, but pings are answered:",
+    ...lines.slice(0, MAX_NAMED),
+    ...(lines.length > MAX_NAMED ? [`  and ${lines.length - MAX_NAMED} more`] : []),
+    "  If SSH tried an old address, update your SSH config, DNS or `ssh:` in the fleet file.",
+    "",
+  ];
 }

@@ -31,6 +31,20 @@ function viewOf(seen: (from: string, to: string) => Given, more: readonly Given[
 
 const lost: Given = { observed: "lost", why: "no reply" };
 
+describe("A host without a session", () => {
+  const textOf = (noSession: NonNullable<Given["noSession"]>, others: Given): string =>
+    renderVerifyText(viewOf((from) => (from === "n3" ? { observed: "not-measured", noSession } : others)));
+
+  it("is shown with the address at which it answers pings", () => {
+    expect(textOf({ why: "no route" }, {})).toContain("answered:\n  n3 at 10.0.0.3\n  If SSH tried an old");
+  });
+
+  it("gets no such advice if it is down or refuses the login", () => {
+    expect(textOf({ why: "no route" }, lost)).not.toContain("old address");
+    expect(textOf({ why: "denied", login: "denied" }, {})).not.toContain("old address");
+  });
+});
+
 describe("A failed component", () => {
   it("is no all-clear, although every probe is as expected", () => {
     const components = [{ host: hostId("n2"), name: "kubelet", state: "hung" }] as const;
