@@ -105,6 +105,24 @@ describe("A change file with files", () => {
     expect(orderOf(plan)).toEqual(["a1", "a2,a3", "s1", "s2", "s3", "pve", "rt"]);
   });
 
+  it.each([
+    ["activate: nft -f /etc/x", true],
+    ["activate: load --file=/etc/x; true", true],
+    ["activate: nft -f /etc/x.main", false],
+    ["activate: nft -f /etc/x, undo: nft delete table x", false],
+  ])("warns if the rollback needs a file that it removes: %s", async (keys, isWarned) => {
+    const { run, command } = changing(`hosts: a1, files: [{ from: x, to: /etc/x }], ${keys}`);
+    const { code, stdout } = await run(command);
+    expect([code, stdout.includes("If /etc/x is new")]).toEqual([0, isWarned]);
+  });
+
+  it("is not taken for a plan that only lacks `--yes`", async () => {
+    const { code, stderr } = await changing(`hosts: a1, ${SYSCTL}`).run("apply change.yaml");
+    expect(code).toBe(64);
+    expect(stderr).toContain("not a plan file");
+    expect(stderr).not.toContain("--yes");
+  });
+
   it("shows the same work once, and serves its source to apply", async () => {
     const { run, command, folder } = changing(
       "hosts: role=node, files: [{ from: x, to: /etc/x, mode: 0600 }, { remove: /etc/y }], activate: load x, check: true",

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import {
   addReachOptions,
@@ -11,6 +12,7 @@ import {
   usageFailure,
   withKeptSshConfig,
 } from "#output/terminal/index.js";
+import { loadPlan } from "#workspace/index.js";
 import { syncAfterRun } from "../sync/command.js";
 import { apply } from "./apply.js";
 import { type ApplyOptions, addApplyOptions, readRequest } from "./apply-options.js";
@@ -34,6 +36,9 @@ export function registerApply(program: Command, context: CommandContext): void {
 
 async function runApply(path: string, options: ApplyOptions, context: CommandContext): Promise<void> {
   if (options.yes !== true && !context.terminal.isInteractive) {
+    // `--yes` would not help with a file that is no plan.
+    const read = existsSync(path) ? loadPlan(path) : null;
+    if (read?.ok === false) throw usageFailure(read.error.message, read.error.hint, read.error.where);
     throw usageFailure(
       "Cannot ask for confirmation: no terminal. Nothing was changed.",
       `Review the plan with \`pointsman show ${path}\`, then pass \`--yes\`.`,
