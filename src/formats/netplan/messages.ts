@@ -173,7 +173,7 @@ export const say = {
     hint: `Remove it from one of them. ${REFUSED}`,
   })),
   gateway4Deprecated: warning("gateway4-deprecated", (gateway: string) => ({
-    message: `\`gateway4: ${gateway}\` is deprecated.`,
+    message: "`gateway4` is deprecated.",
     hint: `Use \`routes: [{to: default, via: ${gateway}}]\`.`,
   })),
   renderer: unmodelled("renderer", (first: string, second: string) => ({

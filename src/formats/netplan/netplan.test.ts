@@ -238,7 +238,7 @@ ethernets: {e: {routes: [{to: 10.9.0.0/16, type: blackhole}, {to: 0.0.0.0/0, via
     const configuration = readOne("ethernets: {e: {gateway4: 10.0.0.1}}");
     expect(steps(configuration)).toContain("unicast 0.0.0.0/0 via 10.0.0.1 e metric 0 table 254");
     expect(configuration.issues.map(({ message, hint }) => [message, hint])).toEqual([
-      ["`gateway4: 10.0.0.1` is deprecated.", "Use `routes: [{to: default, via: 10.0.0.1}]`."],
+      ["`gateway4` is deprecated.", "Use `routes: [{to: default, via: 10.0.0.1}]`."],
     ]);
   });
 
