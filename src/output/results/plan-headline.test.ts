@@ -17,6 +17,16 @@ describe("describeStrategy", () => {
     expect(headline("by-hand")).toContain("The cluster keeps running");
   });
 
+  it.each([
+    ["distribution", "pod network is tested"],
+    ["restart", "cluster is unknown"],
+  ] as const)("names what a caveat of %s leaves open for kubeadm", (kind, text) => {
+    const hosts = [{ name: "a", service: "kubelet" }];
+    expect(
+      describeStrategy({ strategy: "live", clusters: [CLUSTER], hosts, caveats: [{ kind, message: "x" }] }),
+    ).toContain(text);
+  });
+
   it.each(["distribution", "restart", "setting", "quorum"] as const)(
     "says it is unknown with a caveat of %s",
     (kind) => {

@@ -1,14 +1,16 @@
-import { hostId } from "#model/index.js";
+import { distributionOfService, hostId } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { agentsAtOnce, wiringPartOf } from "#plan/search/index.js";
 import { fixLines } from "./fix-text.js";
 import { gapLines } from "./gap-text.js";
 import { describeGuardedSize, GUARDED_MEANS } from "./guarded-text.js";
-import type { PlanView } from "./plan-view.js";
+import type { HostView, PlanView } from "./plan-view.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 
-type Headed = Pick<PlanView, "strategy" | "clusters" | "caveats" | "gaps">;
+type Headed = Pick<PlanView, "strategy" | "clusters" | "caveats" | "gaps"> & {
+  readonly hosts?: readonly Pick<HostView, "name" | "service">[];
+};
 
 /** Caveats that leave a cluster's health unknown even if its flows work. */
 const OF_CLUSTER: ReadonlySet<Caveat["kind"]> = new Set(["distribution", "restart", "setting", "quorum"]);
@@ -113,8 +115,18 @@ export function describeStrategy(plan: Headed): string {
     ? isLive
       ? [describeRunning(plan)]
       : []
-    : ["The effect on the cluster is unknown."];
+    : [describeUnproved(plan)];
   return [...(isLive ? [] : [describeStops(plan)]), flows, ...cluster].join(" ");
+}
+
+/** Of kubeadm, only the pod network is left out. */
+function describeUnproved({ caveats = [], clusters, hosts = [] }: Headed): string {
+  const isKnown = clusters.every(({ servers }) =>
+    hosts.some(({ name, service }) => servers.includes(name) && distributionOfService(service) === "kubeadm"),
+  );
+  return isKnown && isClusterEvaluated({ caveats: caveats.filter(({ kind }) => kind !== "distribution") })
+    ? "The pod network is tested during the run, but not proved."
+    : "The effect on the cluster is unknown.";
 }
 
 function describeExceptions(plan: Headed): string {

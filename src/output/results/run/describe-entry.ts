@@ -27,7 +27,7 @@ export function describeEntry(
       return `${nameRecord(entry.record)}: ${results.join("; ")}`;
     }
     case "decision":
-      return `Phase ${entry.phase}: ${entry.decision === "confirm" ? "confirming" : "rolling back"}${entry.why && `. ${entry.why}`}`;
+      return `Phase ${entry.phase}: ${entry.decision === "confirm" ? "confirming" : "will be rolled back"}${entry.why && `. ${entry.why}`}`;
     case "gate":
       return `${entry.phase === 0 ? "Before the change" : `Phase ${entry.phase}`}: ${describeGateEntry(entry)}`;
     case "note":

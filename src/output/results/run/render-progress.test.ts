@@ -43,7 +43,7 @@ it("logs the steps of a run, and bookkeeping only if it fails", () => {
     03:15:06 Phase 1: rollback timer started on n1 to n4
     03:15:08 Phase 1: applied on n1 to n4
     03:15:09 Phase 1: connectivity test failed
-    03:15:10 Phase 1: rolling back
+    03:15:10 Phase 1: will be rolled back
     03:15:11 Phase 1: rolled back on n1; failed to roll back on n2, n3
     03:15:12 Run: could not connect to release the lock on n4"
   `);
