@@ -9,7 +9,7 @@ import { type Granting, settle } from "./granting.js";
 import { aimedText, type HostAim } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 import { renumberNetwork } from "./renumber.js";
-import { addressesInScope, linksInScope, linkTowards, passesOver, scopeText } from "./scope.js";
+import { addressesInScope, blameUnread, linksInScope, linkTowards, passesOver, scopeText } from "./scope.js";
 
 /** Applies one request to each host that the entry selects. */
 export function applyRequest(granting: Granting, request: Wish): void {
@@ -56,7 +56,10 @@ function applyPrefix(granting: Granting, request: Extract<Wish, { kind: "prefix"
     aims.every((aim) => addressesInScope(granting, aim, request.family).length === 0)
   ) {
     const has = aims.flatMap((aim) => aim.addresses.map(aimedText));
-    issues.push(mistake.noAddress(request.source, null, scopeText(granting, request.family), has));
+    issues.push(
+      blameUnread(granting.aims, request.source) ??
+        mistake.noAddress(request.source, null, scopeText(granting, request.family), has),
+    );
   }
   for (const aim of aims) setLength(granting, aim, request);
 }
@@ -70,7 +73,8 @@ function setLength(
   const candidates = addressesInScope(granting, aim, family);
   if (candidates.length === 0 && !passesOver(granting))
     issues.push(
-      mistake.noAddress(source, aim.host.id, scopeText(granting, family), aim.addresses.map(aimedText)),
+      blameUnread([aim], source) ??
+        mistake.noAddress(source, aim.host.id, scopeText(granting, family), aim.addresses.map(aimedText)),
     );
   if (candidates.length > 1 && scope.within === null) {
     issues.push(mistake.severalAddresses(source, aim.host.id, candidates.map(aimedText)));

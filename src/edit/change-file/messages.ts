@@ -4,6 +4,7 @@ import {
   destinationText,
   formatSource,
   type HostId,
+  type Issue,
   issuesOf,
   nearestNames,
   type Source,
@@ -38,6 +39,10 @@ export const mistake = {
   unread: error("no-configuration", (host: HostId) => ({
     message: `Cannot edit \`${host}\`: the fleet file lists no config files for it.`,
     hint: "List them under the host's `configuration`, or leave the host out of the change.",
+  })),
+  unreadModule: error("unread-module", (host: HostId, { message, hint, source }: Issue) => ({
+    message: `Cannot edit \`${host}\`: its configuration was not fully read${source === null ? "" : ` (${formatSource(source)})`}. ${message}`,
+    hint: hint ?? "Run `pointsman check` for the details.",
   })),
   unknownLink: error("unknown-link", (host: HostId, names: readonly string[], known: readonly string[]) => ({
     message: `\`${host}\` has no interface ${listed(names)}. It has ${listed(known)}.`,

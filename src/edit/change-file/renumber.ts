@@ -20,7 +20,7 @@ import type { EditedTexts } from "./edit-hosts.js";
 import type { Granting } from "./granting.js";
 import { aimedText, type HostAim } from "./host-aim.js";
 import { mistake } from "./messages.js";
-import { addressesInScope } from "./scope.js";
+import { addressesInScope, blameUnread } from "./scope.js";
 import { renumberVips } from "./virtual-address.js";
 
 /** Moves the addresses of the hosts from one network into another, keeping their host parts; gateways, next hops and node addresses among them follow. */
@@ -36,7 +36,10 @@ export function renumberNetwork(entry: Granting, request: Extract<Wish, { kind: 
   const isDone = granting.aims.some((aim) => aim.addresses.some(({ ip }) => contains(to, ip)));
   if (moved.size === 0 && !isDone && granting.refusals.length === 0) {
     const has = granting.aims.flatMap((aim) => aim.addresses.map(aimedText));
-    granting.issues.push(mistake.noAddress(source, null, `in \`${formatPrefix(from)}\``, has));
+    granting.issues.push(
+      blameUnread(granting.aims, source) ??
+        mistake.noAddress(source, null, `in \`${formatPrefix(from)}\``, has),
+    );
   }
   if (leavesSubnet(granting, from, moved)) {
     granting.renumbered.push({ from, to });
@@ -100,7 +103,8 @@ function planMove(granting: Granting, aim: HostAim, request: NewAddress, moved: 
   if (only === undefined) {
     const has = aim.addresses.map(aimedText);
     granting.issues.push(
-      mistake.noAddress(source, aim.host.id, isIPv6(request.ip) ? "for IPv6" : "to change", has),
+      blameUnread([aim], source) ??
+        mistake.noAddress(source, aim.host.id, isIPv6(request.ip) ? "for IPv6" : "to change", has),
     );
   } else if (candidates.length > 1)
     granting.issues.push(mistake.severalAddresses(source, aim.host.id, candidates.map(aimedText)));

@@ -2,8 +2,10 @@ import { familyOfLease } from "#formats/editing/index.js";
 import { listNicStanzas } from "#formats/ifupdown/index.js";
 import {
   type Fleet,
+  type Issue,
   isFlannelLink,
   isTransientLink,
+  isUnreadModule,
   isUnstatedWay,
   type LinkName,
   linkOf,
@@ -196,8 +198,21 @@ export function linkTowards(
   const { defaults = [], used } = ways.find((way) => way.used ?? way.defaults.length > 0) ?? {};
   const left = used === undefined && links !== null ? [...links] : namesOf(used ?? dynamicLinksOf(aim, IPV6));
   const [only = null] = [leased, namesOf(defaults), left].find(({ length }) => length === 1) ?? [];
-  if (only === null) granting.issues.push(mistake.severalLinks(source, aim.host.id, what, left));
+  if (only === null)
+    granting.issues.push(
+      (left.length === 0 ? blameUnread([aim], source) : null) ??
+        mistake.severalLinks(source, aim.host.id, what, left),
+    );
   return only;
+}
+
+/** The error for a host that may only seem to have no address, because a module was not read; otherwise null. */
+export function blameUnread(aims: readonly HostAim[], source: Source): Issue | null {
+  for (const { host, addresses, configuration } of aims) {
+    const cause = addresses.length === 0 ? configuration.issues.find(isUnreadModule) : undefined;
+    if (cause !== undefined) return mistake.unreadModule(source, host.id, cause);
+  }
+  return null;
 }
 
 function namesOf(things: readonly { readonly link: LinkName }[]): readonly LinkName[] {
