@@ -339,6 +339,52 @@ describe("init in a repository of config files", () => {
   });
 });
 
+describe("init, with hosts that are easy to mistake", () => {
+  const named = (name: string): string => module(2, `networking.hostName = "${name}";`);
+  const same = TWO["a/netplan.yaml"];
+
+  it.each([
+    ["systems of a hive", { "hive.nix": `{ a = ${named("a")}; b = ${named("b")}; }` }],
+    ["plain modules", { "a/configuration.nix": module(2), "b/configuration.nix": module(2) }],
+    ["peer directories", { "a/netplan.yaml": same, "a-2/netplan.yaml": same }],
+  ])("keeps two %s with one address, and plans beside that error", async (_, files) => {
+    expect((await init(files)).skipped).toEqual({});
+    expect((await run("check --no-nix")).stdout).toContain("duplicate-address");
+    expect((await run("plan --change change.example.yaml")).stdout).toMatch(/^Proved/);
+  });
+
+  it.each([
+    ["the same host name", { "hive.nix": `{ a = ${named("a")}; b = ${named("a")}; }` }],
+    ["a variant's name", { "a/netplan.yaml": same, "a-bonded/netplan.yaml": same }],
+    ["another gateway", { "a/netplan.yaml": same, "b/netplan.yaml": fixed("10.0.0.2/24", "10.0.0.9") }],
+    ["another site", { "east/a/netplan.yaml": same, "west/b/netplan.yaml": same }],
+  ])("skips a second owner of an address with %s", async (_, files) => {
+    expect(Object.values((await init(files)).skipped)).toEqual(["same-address"]);
+  });
+
+  it("takes neither a platform nor a module for a system, and says why an unread host cannot be edited", async () => {
+    const fleet = await init({
+      "flake.nix": "{ outputs = { frame, ... }: frame.mkFlake ./. // { nixosModules.printing = { }; }; }",
+      "hosts/x86_64-linux/default.nix": "{ }",
+      "hosts/x86_64-linux/a/default.nix": "{ networking.useDHCP = false; }",
+    });
+    expect(fleet.names).toEqual(["a"]);
+    expect((await run("check --no-nix")).stdout).not.toContain("printing");
+    for (const change of ["gateway: 10.0.0.9", "renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 }"]) {
+      write({ "c.yaml": `version: 1\nchanges: [{ hosts: a, ${change} }]` });
+      expect((await run("plan --change c.yaml --no-nix")).stderr).toContain("not fully read (flake.nix:1:1)");
+    }
+  });
+
+  it("names the containers that are on the LAN", async () => {
+    const containers =
+      'containers = { x = { privateNetwork = true; hostBridge = "br0"; }; y.macvlans = [ "ens3" ]; z.autoStart = true; };';
+    const { skipped } = await init({ "a/configuration.nix": module(2, containers) });
+    expect(skipped).toEqual({ "a/x": "container", "a/y": "container" });
+    expect((await init()).written).toEqual([]);
+  });
+});
+
 describe("init, run again", () => {
   it("keeps edits and new names, and follows the files", async () => {
     await init(TWO);

@@ -5,6 +5,9 @@ const HOST_MODULE =
 const NO_HOST =
   /^(?:_.*|default|configuration|common|shared|global|base|modules|profiles|lib|users|optional|flake.*)$/;
 
+/** A level that groups hosts. Its own module builds them. */
+const PLATFORM = /^(?:x86_64|aarch64|i686|armv\dl|riscv64)(?:-linux)?$/;
+
 /** The modules that their place marks as the top module of a host, by the host's name. */
 export function findHostFolders(paths: readonly string[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
@@ -15,7 +18,8 @@ export function findHostFolders(paths: readonly string[]): ReadonlyMap<string, s
     const [place = "", folder, file] = HOST_MODULE.exec(path) ?? [];
     const name = folder ?? file ?? "";
     const parts = path.split("/");
-    const isShared = [name, ...place.split("/").slice(0, -1)].some((part) => NO_HOST.test(part));
+    const isShared =
+      PLATFORM.test(name) || [name, ...place.split("/").slice(0, -1)].some((part) => NO_HOST.test(part));
     const isPart = folders.has(parts.slice(0, -2).join("/"));
     if (isShared || isPart || found.has(name) || /darwin|\/home\//.test(place)) continue;
     found.set(name, path);

@@ -150,7 +150,9 @@ function systemsOf(
     const system = later(() => systemOf(module, entryOf(NO_ATTRIBUTES), reading));
     return [modules.length === 1 && !isFlake ? "default" : name.replace(/^hosts?[/-]/, ""), system] as const;
   });
-  return attributes(named.filter(([name]) => !isFlake || name !== "default"));
+  const own = named.filter(([name]) => !isFlake || name !== "default");
+  // A flake's other modules are no systems to choose from.
+  return isFlake && choose(attributes(own), host) === null ? configurations : attributes(own);
 }
 
 /** Each node has `defaults` before its own modules, and the arguments `name` and `nodes`. */

@@ -13,6 +13,8 @@ export interface SystemOutline {
   readonly target: { readonly user: string; readonly host: string; readonly port: string };
   /** An installer, a netboot image or WSL, and so no machine on a network. */
   readonly isImage: boolean;
+  /** The containers that are on one of its bridges or NICs. */
+  readonly containers: readonly string[];
   /** The files that it imports, and its own. */
   readonly files: readonly string[];
 }
@@ -53,6 +55,9 @@ export function outlineSystem(files: ConfigurationTree, file: string, name: stri
       (wsl.kind === "boolean" && wsl.value) ||
       (entryAt(config, "fileSystems", "/") === null &&
         imported.some(([path, text]) => !shared.has(path) && INSTALLER.test(text))),
+    containers: namesOf(valueAt(config, "containers")).filter((one) =>
+      ["hostBridge", "macvlans", "interfaces"].some((key) => textAt(config, "containers", one, key) !== ""),
+    ),
     files: imported.map(([path]) => path),
   };
 }

@@ -27,6 +27,9 @@ export interface HostCandidate {
   }[];
   readonly os: OperatingSystem;
   readonly ssh?: string | undefined;
+  /** NixOS only: the stated host name, and the containers that have their own place on a LAN. */
+  readonly hostName?: string | null;
+  readonly containers?: readonly string[];
   /** What was guessed. */
   readonly notes: readonly string[];
 }
@@ -39,6 +42,7 @@ export interface SkippedFile {
     | "template"
     | "example"
     | "image"
+    | "container"
     | "alternative"
     | "same-address"
     | "no-address"

@@ -1,5 +1,5 @@
 import { baseName } from "#formats/reading/index.js";
-import { bareOperation, formatSource } from "#model/index.js";
+import { bareOperation, cached, formatSource } from "#model/index.js";
 import { hostPrefix, type Ip } from "#model/ip/index.js";
 import { folderOf, type HostCandidate, type Repository, type SkippedFile, skip } from "./candidate.js";
 import { findFileHosts } from "./find-files.js";
@@ -18,6 +18,7 @@ export interface EarlierChoice {
 }
 
 const MOST_HOSTS = 2000;
+const ASIDE = /(?:^|[/._-])(?:backups?|docs?|before|new)\b/i;
 
 /** Finds the hosts of a repository, and takes one of each set of alternatives. A host in the fleet file stays, under its name there. */
 export function chooseHosts(
@@ -34,14 +35,14 @@ export function chooseHosts(
       (a, b) => Number(b.listedAs !== undefined) - Number(a.listedAs !== undefined) || rankOf(a) - rankOf(b),
     );
   const hosts = new Map<string, ReadCandidate>();
-  const owners = new Map<Ip, string>();
+  const owners = new Map<Ip, ReadCandidate[]>();
   for (const host of read) {
     const name = host.listedAs ?? freeName(host, hosts);
     const refusal = findRefusal(host, earlier, hosts, owners);
     if (refusal !== null && host.listedAs === undefined) skipped.push(refusal);
     else if (!hosts.has(name)) {
       hosts.set(name, { ...host, name, ssh: loginOf(host, candidates) });
-      for (const ip of ownAddresses(host)) owners.set(ip, name);
+      for (const ip of ownAddresses(host)) cached(owners, ip, () => []).push({ ...host, name });
     }
   }
   const rivals = read.filter((host) => findSkipped(skipped, host)?.reason === "same-address");
@@ -53,8 +54,16 @@ export function chooseHosts(
   }
   return {
     hosts: [...hosts.values()].sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
-    skipped: [...skipped, ...candidates.slice(MOST_HOSTS).map((one) => skip(one, "too-many"))],
+    skipped: [
+      ...skipped,
+      ...[...hosts.values()].flatMap(skipContainers),
+      ...candidates.slice(MOST_HOSTS).map((one) => skip(one, "too-many")),
+    ],
   };
+}
+
+function skipContainers({ path, name, containers = [] }: HostCandidate): readonly SkippedFile[] {
+  return containers.map((one) => ({ path, system: `${name}/${one}`, reason: "container" }));
 }
 
 function findSkipped(skipped: readonly SkippedFile[] | null, host: HostCandidate): SkippedFile | undefined {
@@ -111,9 +120,11 @@ function listedName(host: HostCandidate, { listed }: EarlierChoice): string | un
 /** Of two alternatives, the one with the lower rank is more likely in use. */
 function rankOf(host: ReadCandidate): number {
   if (host.isDeclared) return host.name.length / 100;
-  const isAside = /(?:^|[/._-])(?:backups?|docs?|before|new)\b/i.test(host.path);
   return (
-    1 + 4 * Number(ownAddresses(host).length === 0) + 2 * Number(isAside) + Number(host.home === undefined)
+    1 +
+    4 * Number(ownAddresses(host).length === 0) +
+    2 * Number(ASIDE.test(host.path)) +
+    Number(host.home === undefined)
   );
 }
 
@@ -131,7 +142,7 @@ function findRefusal(
   host: ReadCandidate,
   { skipped, deleted }: EarlierChoice,
   hosts: ReadonlyMap<string, ReadCandidate>,
-  owners: ReadonlyMap<Ip, string>,
+  owners: ReadonlyMap<Ip, readonly ReadCandidate[]>,
 ): SkippedFile | null {
   const before = findSkipped(skipped, host);
   if (before?.reason === "deleted" || deleted.includes(freeName(host, hosts))) return skip(host, "deleted");
@@ -140,12 +151,46 @@ function findRefusal(
     return skip(host, "alternative", host.name);
   // In a host that arrives later, an error or a used address is a mistake for `check` to report.
   const isOld = skipped === null || before !== undefined;
-  const [owner] = ownAddresses(host).flatMap((ip) => owners.get(ip) ?? []);
-  if (owner !== undefined && isOld) return skip(host, "same-address", owner);
+  const owner = ownAddresses(host)
+    .flatMap((ip) => owners.get(ip) ?? [])
+    .find((one) => !areNeighbours(host, one));
+  if (owner !== undefined && isOld) return skip(host, "same-address", owner.name);
   const error = host.configuration.issues.find(({ severity }) => severity === "error");
   if (error === undefined) return host.legs.length > 0 ? null : skip(host, "no-address");
   const place = error.source === null ? host.path : formatSource(error.source);
   return isOld ? { ...skip(host, "unreadable"), error: `${place}: ${error.message}` } : null;
+}
+
+/** Two machines that are kept side by side and use one gateway. An address that both have is a fault for `check` to report. */
+function areNeighbours(a: ReadCandidate, b: ReadCandidate): boolean {
+  return (
+    groupOf(a) !== null &&
+    groupOf(a) === groupOf(b) &&
+    !mayBeOneMachine(a, b) &&
+    gatewaysOf(a).some((ip) => gatewaysOf(b).includes(ip))
+  );
+}
+
+/** The flake, hive or directory that has the host and its siblings. null for a loose file, whose name may be that of a variant. */
+function groupOf({ isDeclared, path, home, os }: HostCandidate): string | null {
+  if (isDeclared) return path;
+  const own = os === "nixos" ? folderOf(path) : home;
+  return own === undefined ? null : folderOf(own.slice(0, -1));
+}
+
+/** Without stated host names, `web-bonded` is a variant of `web`, but `web-2` is not. */
+function mayBeOneMachine(a: HostCandidate, b: HostCandidate): boolean {
+  if (a.hostName && b.hostName) return a.hostName === b.hostName;
+  const isVariant = ({ name, path }: HostCandidate, of: HostCandidate): boolean =>
+    ASIDE.test(path) || (name.startsWith(of.name) && /^(?:$|[-_.]\D)/.test(name.slice(of.name.length)));
+  return isVariant(a, b) || isVariant(b, a);
+}
+
+function gatewaysOf(host: ReadCandidate): readonly Ip[] {
+  return host.legs
+    .flatMap(({ routes }) => routes)
+    .filter(({ destination, gateway }) => destination.length === 0 && !ownAddresses(host).includes(gateway))
+    .map(({ gateway }) => gateway);
 }
 
 /** Hosts of one name in two directories are told apart by the directory above. */

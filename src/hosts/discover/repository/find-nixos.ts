@@ -116,7 +116,7 @@ function findBeside({ paths, matches }: Repository, path: string, name: string):
 }
 
 function candidateOf(
-  { target, isImage }: SystemOutline,
+  { target, isImage, hostName, containers }: SystemOutline,
   given: Pick<HostCandidate, "name" | "path" | "isDeclared" | "notes">,
   beside: readonly string[] = [],
 ): Sighting {
@@ -125,6 +125,8 @@ function candidateOf(
     ...given,
     entries: [given.path, ...beside].map((path) => ({ dialect: "nixos", path })),
     os: "nixos",
+    hostName,
+    containers,
     ssh: target.host !== "" && /^\w[!-~]*$/.test(ssh) ? ssh : undefined,
   };
   return isImage || (IMAGE_NAME.test(given.name) && host.ssh === undefined) ? skip(host, "image") : host;

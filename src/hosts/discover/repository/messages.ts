@@ -37,6 +37,7 @@ export const REASONS: Readonly<Record<SkippedFile["reason"], string>> = {
   template: "A template (render it first)",
   example: "An example, test or old copy (to use it, run `pointsman init` in its directory)",
   image: "An installer or image",
+  container: "A NixOS container on the LAN (to check its address, add it as a device)",
   unused: "Not imported by any system that was read",
   "no-address": "Gives no interface an address",
   deleted: "Deleted from pointsman.yaml",
