@@ -13,10 +13,24 @@ as_markdown() {
   '
 }
 
+# Drops the paths that were read through another file. A plan lists the unread ones, except in hidden folders and
+# packages. A refusal shows only that the files which it cites were read.
+drop_included() {
+  node -e '
+    const fs = require("fs"), read = (file) => fs.readFileSync(file, "utf8");
+    const unread = fs.existsSync("plan.json") && (JSON.parse(read("plan.json")).unreadFiles ?? { count: 0, paths: [] });
+    const cited = read("plan.txt").match(/[^\s(`]+(?=:\d+:\d+)/g) ?? [];
+    for (const path of read(0).split("\n").filter(Boolean)) {
+      const isCovered = unread && unread.count === unread.paths.length && !/(^|\/)(node_modules|\.[^/]+)\//.test(path);
+      if (isCovered ? unread.paths.includes(path.normalize()) : !cited.includes(path)) console.log(path);
+    }
+  '
+}
+
 # The changed files of which the fleet file names neither the path nor a folder above it.
 list_unnamed() {
   { git -c core.quotePath=false diff --relative --name-only --diff-filter=d "$base" -- &&
-    git -c core.quotePath=false ls-files --others --exclude-standard; } 2>/dev/null |
+    git -c core.quotePath=false ls-files --others --exclude-standard; } 2>/dev/null | drop_included |
     awk -v made="$made" '
       BEGIN {
         for (n = split(made, words); n > 0; n--) named[words[n]] = 1
