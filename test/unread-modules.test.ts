@@ -224,6 +224,16 @@ it("`networking.interfaces` waits for a WireGuard link", () => {
   expect(checkFiles(files).findings.filter(({ rule }) => rule === "boot-refused")).toEqual([]);
 });
 
+it.each([
+  ["", "packet-filter"],
+  ["; ip rule add table 5", undefined],
+  [" && ip rule add table 5", undefined],
+])("A WireGuard hook `iptables ...%s` concerns %s", (more, concerns) => {
+  const hook = `pkgs.iptables + "/bin/iptables -A FORWARD -j ACCEPT${more}"`;
+  const { configurations } = open(site(`networking.wg-quick.interfaces.wg0.postUp = ${hook};`)).network;
+  expect([...configurations.values()][0]?.issues.map((issue) => issue.concerns)).toEqual([concerns]);
+});
+
 describe("A snapshot of hosts with an unread module", () => {
   it.each([
     ["nothing", "", true],
@@ -297,6 +307,7 @@ describe("An option of the repository", () => {
 
 it.each([
   'imports = [ (inputs.self.outPath + "/apps/all.nix") (./.. + "/apps/all.nix") ];',
+  'networking.networkmanager.ensureProfiles.profiles.office.connection.type = "vpn";',
   "services.a.b = 1; services = { a.c = 2; };",
   "networking.useDHCP = lib.mkIf pkgs.stdenv.hostPlatform.isLinux false;",
   'services.tailscale = { enable = true; extraSetFlags = [ ("--hostname=" + config.networking.fqdn) ]; };',

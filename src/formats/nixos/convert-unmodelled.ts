@@ -58,10 +58,13 @@ function addRadvd(plan: BootPlan, radvd: NixFact | null): void {
   }
 }
 
-/** A Wi-Fi profile that sets no address does not affect the wired links. */
+/** A Wi-Fi profile that sets no address does not affect the wired links. A VPN starts only as a secondary; nm-settings(5). */
 function reportProfiles(networking: NixFact | null): void {
   for (const [, profile] of children(child(networking, "networkmanager", "ensureProfiles", "profiles"))) {
-    const isWifi = /^(?:wifi|802-11-wireless)$/.test(readText(child(profile, "connection", "type")) ?? "");
+    const connection = child(profile, "connection");
+    const type = readText(child(connection, "type")) ?? "";
+    if (type === "vpn" || readBoolean(child(connection, "autoconnect")) === false) continue;
+    const isWifi = /^(?:wifi|802-11-wireless)$/.test(type) && child(connection, "secondaries") === null;
     if (isWifi && (readText(child(profile, "ipv4", "method")) ?? "auto") === "auto") continue;
     reportUnmodelled(profile, "NetworkManager profiles are not read");
   }

@@ -1,3 +1,4 @@
+import { isFilterCommand } from "#formats/commands/index.js";
 import {
   familyOfText,
   issueIn,
@@ -22,6 +23,7 @@ import {
   report,
   reportUnmodelled,
 } from "./fact.js";
+import { withoutPackages } from "./firewall-facts.js";
 import { say } from "./messages.js";
 
 /** One tunnel while it is added. */
@@ -77,11 +79,19 @@ function addTunnel(tunnel: Tunnel): void {
   addStep(plan, { kind: "link-up", link }, fact.source, unit);
   for (const step of waiting) plan.steps.push(step);
   addRoutes(tunnel, own);
-  for (const option of UNREAD.flatMap((each) => oneOrMore(child(fact, each)))) {
-    const isEmpty =
-      option.value.kind === "string" && option.value.text === "" && option.value.holes.length === 0;
-    if (!isEmpty) reportUnmodelled(option, "its effect is unknown");
-  }
+  for (const option of UNREAD.flatMap((each) => oneOrMore(child(fact, each)))) reportHook(option);
+}
+
+/** Most hooks only add firewall rules, which leaves the routes known. */
+function reportHook(hook: NixFact): void {
+  const { value } = withoutPackages(hook) ?? hook;
+  const lines =
+    value.kind === "string" && value.holes.length === 0
+      ? value.text.split(/[\n;]/).filter((line) => !/^\s*(?:#|$)/.test(line))
+      : null;
+  if (lines?.every((line) => isFilterCommand(line) && !/[&|`$]/.test(line)) !== true)
+    reportUnmodelled(hook, "its effect is unknown");
+  else if (lines.length > 0) report(hook, say.filter(hook.source, optionOf(hook)));
 }
 
 /** wg-quick(8) skips destinations that the link already reaches, and puts a default route in its own table, with its own rules. */
