@@ -6,7 +6,7 @@ import { evaluateFlowOverStates } from "./evaluate-flow.js";
 import { findBadWays } from "./graph/bad-ways.js";
 import { openBounds } from "./graph/bounds.js";
 import { narrowWorld } from "./graph/narrow-world.js";
-import type { OverApproximation } from "./graph/over-approximation.js";
+import { isShownByEnds, type OverApproximation } from "./graph/over-approximation.js";
 import { buildStraightEvaluator } from "./graph/straight-flows.js";
 import { Watch } from "./graph/watch.js";
 import { isDeliveredByUnion } from "./union-graph.js";
@@ -215,6 +215,16 @@ it.each([
   ];
   const found = worlds.map((variant) => openBounds(variant, segments)?.of(A_TO_B)?.trail.isRecalled);
   expect(found).toEqual([false, isRecalled, false, isRecalled]);
+});
+
+it.each([
+  ["r: - | route blackhole B", true],
+  ["r: - | route blackhole B | -", false],
+  ["r: - | route blackhole B; s: conf.e2.arp_ignore 8", false],
+  ["r: route blackhole B | -; s: conf.e2.arp_ignore 8", false],
+])("The first and last state of `%s` are sure to show both verdicts: %s", (text, expected) => {
+  const bound = boundOf(text);
+  expect(bound && isShownByEnds(bound)).toBe(expected);
 });
 
 describe("The evaluation of a flow", () => {
