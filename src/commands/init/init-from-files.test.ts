@@ -85,6 +85,7 @@ describe("init in a repository of NixOS hosts", () => {
         nixosConfigurations.a = ${system(module(2, k3s("")))};
         nixosConfigurations.b = ${system(module(3, k3s('role = "agent"; serverAddr = "https://10.0.0.2:6443";')))};
         nixosConfigurations.stick = ${system("./stick.nix")};
+        nixosConfigurations.rescue1 = ${system('nixpkgs + "/nixos/modules/installer/netboot/netboot.nix"')};
         deploy = { sshUser = "ops"; nodes.a = { hostname = "a.invalid"; sshOpts = [ "-p" "2222" ]; }; };
         colmena.b.deployment = { targetHost = "b.invalid"; targetUser = null; };
         colmena.c = ${module(4, 'deployment.targetHost = "c.invalid";')};
@@ -99,7 +100,11 @@ describe("init in a repository of NixOS hosts", () => {
       c: { ssh: "root@c.invalid" },
     });
     expect(fleet.clusters.k3s).toMatchObject({ servers: ["a"], agents: ["b"] });
-    expect(fleet.skipped).toEqual({ stick: "image", "nix/hosts/gone/configuration.nix": "unused" });
+    expect(fleet.skipped).toEqual({
+      stick: "image",
+      rescue1: "image",
+      "nix/hosts/gone/configuration.nix": "unused",
+    });
     await expectSmoothPath();
   });
 
@@ -277,6 +282,15 @@ describe("init in a repository of config files", () => {
       expect((await init()).written).toEqual([]);
     },
   );
+
+  it("puts DHCP clients on a LAN where a host states only a global IPv6 address", async () => {
+    const { segments } = await init({
+      "a/netplan.yaml": fixed('10.0.0.2/24, "2001:db8::2/64"'),
+      "b/netplan.yaml": netplan('dhcp4: true, addresses: ["2001:db8::3/64"]'),
+      "c/netplan.yaml": netplan("dhcp4: true"),
+    });
+    expect(Object.keys(segments)).toHaveLength(1);
+  });
 
   it("adds the k3s files in a host's directory", async () => {
     const fleet = await init({

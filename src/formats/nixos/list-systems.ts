@@ -54,7 +54,10 @@ export function outlineSystem(files: ConfigurationTree, file: string, name: stri
     isImage:
       (wsl.kind === "boolean" && wsl.value) ||
       (entryAt(config, "fileSystems", "/") === null &&
-        imported.some(([path, text]) => !shared.has(path) && INSTALLER.test(text))),
+        [
+          ...imported.flatMap(([path, text]) => (shared.has(path) ? [] : text)),
+          ...open.session.issues.flatMap(({ unread }) => unread ?? []),
+        ].some((text) => INSTALLER.test(text))),
     containers: namesOf(valueAt(config, "containers")).filter((one) =>
       ["hostBridge", "macvlans", "interfaces"].some((key) => textAt(config, "containers", one, key) !== ""),
     ),

@@ -45,7 +45,8 @@ export function guessNetworks(hosts: readonly ReadCandidate[]): readonly Guessed
   const lan =
     stated.find(
       (network) =>
-        !network.some(isPublic) && network.some(({ host, routes }) => routes.length > 0 || servers.has(host)),
+        !isPublic({ addresses: network.flatMap(({ addresses }) => addresses) }) &&
+        network.some(({ host, routes }) => routes.length > 0 || servers.has(host)),
     ) ?? [];
   const placed = new Set([...lan, ...legs.filter(isPublic)].map(({ host }) => host));
   const clients = distinctBy(
@@ -72,7 +73,7 @@ export function guessNetworks(hosts: readonly ReadCandidate[]): readonly Guessed
 const SHARED = parseIpPrefix("100.64.0.0/10");
 
 /** Whether a leg is on the internet. A LAN has global IPv6 addresses too, so IPv4 decides where there is any. */
-export function isPublic({ addresses }: StatedLeg): boolean {
+export function isPublic({ addresses }: Pick<StatedLeg, "addresses">): boolean {
   const four = addresses.filter(({ ip }) => !isIPv6(ip));
   const isGlobal = (ip: Ip): boolean =>
     !isPrivate(ip) && !isLinkLocalIp(ip) && !(SHARED && contains(SHARED, ip));
