@@ -171,6 +171,22 @@ describe("A `configPath` of k3s in the repository", () => {
   );
 });
 
+it("A NixOS bridge with `virtual = true` is still a bridge", () => {
+  const bridge = 'networking.bridges.br0.interfaces = [ "eth0" ]; networking.interfaces.br0.virtual = true;';
+  expectFlows(nixModule(`${address().replace("eth0", "br0")} ${bridge}`), { "b 10.0.0.1": "delivered" });
+});
+
+it.each([
+  ["10.42.1.0/24", false],
+  ["10.50.1.0/24", true],
+])("A route for %s to a node whose CNI is not modelled is a loop: %s", (network, loops) => {
+  const files = nixModule(`${address()} networking.defaultGateway = "10.0.0.9";`);
+  const fleet = `${files["pointsman.yaml"]}clusters: { c: { servers: [a], backend: none } }\n`;
+  const routed = fleet.replace("device: {", `device: { routes: { ${network}: 10.0.0.1 },`);
+  const { findings } = checkFiles({ ...files, "pointsman.yaml": routed });
+  expect(findings.some(({ rule }) => rule === "loop")).toBe(loops);
+});
+
 describe("A NixOS router", () => {
   const UPLINK = `${address()} networking.vlans.isp = { id = 6; interface = "wan0"; }; networking.interfaces.isp.useDHCP = true;`;
   const errorsOf = (options: string): readonly string[] =>

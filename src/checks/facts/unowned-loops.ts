@@ -1,5 +1,5 @@
 import { type Host, type HostId, rowOf } from "#model/index.js";
-import { hostsDownward, type Ip, ipv4, ipv6, isIPv6, type Prefix } from "#model/ip/index.js";
+import { contains, hostsDownward, type Ip, ipv4, ipv6, isIPv6, type Prefix } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { unicastRoute } from "./flow-cause.js";
@@ -63,9 +63,18 @@ function loopsTo(input: CheckInput, to: Ip): readonly (readonly HostId[])[] {
   return loops;
 }
 
+/** Config files do not show the routes that a CNI other than flannel gives a node. */
+function isLeftToCni({ booted, configurations }: CheckInput, { id, overlay, owners }: Host, to: Ip): boolean {
+  const isFromFiles = booted === null && configurations.has(id);
+  return (
+    isFromFiles && overlay === undefined && (owners?.podNetworks ?? []).some((pods) => contains(pods, to))
+  );
+}
+
 function nextHost(input: CheckInput, host: Host, to: Ip): Host | null {
   const route = unicastRoute(input, host.id, to);
   if (route === null || route.gateway === null || route.link === null) return null;
+  if (route.destination.length === 0 && isLeftToCni(input, host, to)) return null;
   const topology = topologyOf(input.snapshot);
   const heard = topology.neighboursOf(host, route.link);
   if (heard.length === 0) return null;

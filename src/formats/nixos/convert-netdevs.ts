@@ -61,7 +61,8 @@ export function netdevsOf(networking: NixFact): ReadonlyMap<string, Netdev> {
   for (const [name, fact] of children(child(networking, "sits")))
     netdevs.set(name, { fact, kind: "sit", lower: [], hasPorts: false });
   for (const [name, fact] of interfacesOf(networking)) {
-    if (readBoolean(child(fact, "virtual")) === true)
+    // The unit of a bridge, bond or VLAN replaces that of a tap with its name.
+    if (readBoolean(child(fact, "virtual")) === true && !netdevs.has(name))
       netdevs.set(name, { fact, kind: "virtual", lower: [], hasPorts: false });
   }
   return netdevs;
