@@ -171,6 +171,14 @@ describe("A `configPath` of k3s in the repository", () => {
   );
 });
 
+it.each([
+  ['_module.args.ip = "10.0.0.5";', "b 10.0.0.5"],
+  ["", "b 10.0.0.4"],
+])("A module argument with a default follows `%s`", (options, flow) => {
+  const module = `{ ip ? "10.0.0.4", more ? [ ], ... }: { imports = more; ${address("ip")} }`;
+  expectFlows(flake(`imports = [ (${module}) ]; ${options}`), { [flow]: "delivered" });
+});
+
 it("A NixOS bridge with `virtual = true` is still a bridge", () => {
   const bridge = 'networking.bridges.br0.interfaces = [ "eth0" ]; networking.interfaces.br0.virtual = true;';
   expectFlows(nixModule(`${address().replace("eth0", "br0")} ${bridge}`), { "b 10.0.0.1": "delivered" });

@@ -17,6 +17,7 @@ import {
   forced,
   later,
   NO_ATTRIBUTES,
+  NOT_PASSED,
   text,
   unknown,
   type Value,
@@ -131,10 +132,10 @@ function argumentsFor(callee: FunctionValue, { given }: Collection): Entry {
     if (!entries.has(name) || (name === "lib" && forced(entry).kind === "attributes"))
       entries.set(name, entry);
   for (const { name, fallback } of callee.parameter?.formals ?? []) {
-    if (entries.has(name) || fallback !== null) continue;
+    if (entries.has(name)) continue;
     entries.set(
       name,
-      later(() => given.given(name) ?? outsideArgument(name)),
+      later(() => given.given(name) ?? (fallback === null ? outsideArgument(name) : NOT_PASSED)),
     );
   }
   return entryOf(attributes(entries, outsideArgument));

@@ -15,6 +15,7 @@ import {
   isTrue,
   later,
   list,
+  NOT_PASSED,
   type UnknownValue,
   unknown,
   unknownBelow,
@@ -223,7 +224,7 @@ function formalValue(formal: Formal, argument: Entry, inner: NixScope): Value {
   const given = forced(argument);
   if (given.kind === "unknown") return unknownBelow(given, [formal.name]);
   const entry = given.kind === "attributes" ? given.entries.get(formal.name) : undefined;
-  if (entry !== undefined) return forced(entry);
+  if (entry !== undefined && forced(entry) !== NOT_PASSED) return forced(entry);
   if (formal.fallback !== null) return evaluate(formal.fallback, inner);
   const rest = given.kind === "attributes" ? given.rest : null;
   const source = inner.positions.sourceAt(formal.at);

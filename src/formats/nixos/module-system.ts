@@ -97,7 +97,7 @@ function startMerge(root: Entry, { open, tree, special, isStrict }: MergeSetting
     modules: delay(() => {
       const given = {
         config: later(() => configurationAt(merge, [])),
-        given: (name: string) => moduleArgument(merge, name),
+        given: (name: string) => (modules === null ? null : moduleArgument(merge, name)),
         lib: later(() => withEvalModules(open, tree)),
         special,
       };

@@ -80,6 +80,9 @@ export interface Thunk {
 export const NULL: Value = { kind: "null" };
 export const NO_ATTRIBUTES: AttributesValue = { kind: "attributes", entries: new Map(), rest: null };
 
+/** A module argument that turns out not to be in `_module.args`, so that its default applies. */
+export const NOT_PASSED: Value = { kind: "unknown", reason: "the argument is not passed", source: null };
+
 /** Delays a computation. */
 export function delay(compute: () => Value): Thunk {
   return { value: null, compute };
