@@ -189,3 +189,11 @@ it("With nix, a hive is evaluated with the nixpkgs of the search path", () => {
     "10.0.0.5 site/hive.nix:2:57",
   ]);
 });
+
+it("With nix, a plain module's argument does not keep its default beside `_module.args`", () => {
+  const host = `{ ip ? "10.0.0.4", ... }: { _module.args = builtins.fromTOML "ip = '10.0.0.5'"; ${at("ip")}
+    networking.interfaces.eth0.mtu = (builtins.fromTOML "mtu = 1400").mtu; }`;
+  const said = told(read(treeWith({ "host.nix": host }), "a", "site/host.nix")).join();
+  expect(said).toContain("both a default and a value");
+  expect(said).not.toContain("10.0.0.4");
+});

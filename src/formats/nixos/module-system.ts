@@ -18,6 +18,7 @@ import {
   winningDefinitions,
 } from "./definitions.js";
 import { applyValue } from "./evaluate.js";
+import { outsideArgument } from "./foreign-modules.js";
 import { builtin } from "./functions.js";
 import { markOf, OPTION_DEFAULT_PRIORITY } from "./lib-modules.js";
 import { mergeLeaf, undefinedAt } from "./merge-leaf.js";
@@ -136,7 +137,8 @@ export function withEvalModules(open: OpenSession, tree: ConfigurationTree): Val
 
 function moduleArgument(merge: Merge, name: string): Value | null {
   const path = ["_module", "args", name];
-  return definitionsAt(merge, path).length === 0 ? null : configurationAt(merge, path);
+  if (definitionsAt(merge, path).length > 0) return configurationAt(merge, path);
+  return unknownDefinitions(merge, path.slice(0, -1)).length > 0 ? outsideArgument(name) : null;
 }
 
 /** The value of `config.PATH`. */

@@ -27,8 +27,8 @@ ${SHIM_LIBRARY}
   isThere = value: ! (isPath value && ! pathExists value) && ! isOutside value;
   load = key: value:
     if isPath value || isString value
-    then let target = asFile (/. + toString value); in { key = toString target; module = call (import target); }
-    else { inherit key; module = call value; };
+    then let target = asFile (/. + toString value); in { key = toString target; written = import target; module = call (import target); }
+    else { inherit key; written = value; module = call value; };
   importsOf = entry: functions.imap0 (index: load (entry.key + ":" + toString index)) (filter isThere (entry.module.imports or [ ]));
   modules = functions.reverseList (genericClosure { startSet = [ (load "root" (/. + file)) ]; operator = importsOf; });
 
@@ -105,8 +105,15 @@ ${SHIM_LIBRARY}
 
   config = merge [ ] definitions;
 
+  # An argument cannot be left out lazily, so its default would hide the value in _module.args.
+  hidesArgument = any
+    ({ written, ... }: isFunction written
+      && elem true (attrValues (builtins.intersectAttrs (config._module.args or { }) (functionArgs written))))
+    modules;
+
   plain = value:
-    if isPath value then toString value
+    if hidesArgument then throw "an argument has both a default and a value in _module.args"
+    else if isPath value then toString value
     else if isList value then map plain value
     else if isFunction value then null
     else if ! isAttrs value then value
