@@ -67,6 +67,15 @@ hosts_of() {
   awk '/^segments:/ { exit } /^  [^ #]/ { host = $1 } /^      - / { print host, $0 }' "$1"
 }
 
+# What `init --json` found and skipped. If it fails, it prints its own message.
+list_found() {
+  node -e '
+    const { hosts = [], skipped = [] } = JSON.parse(require("fs").readFileSync(0, "utf8") || "{}");
+    if (hosts.length > 0) console.log(`Guessed hosts: ${hosts.map(({ host }) => host).join(", ")}`);
+    for (const { path, system, reason } of skipped) console.log(`Skipped (${reason}): ${system ?? path}`);
+  '
+}
+
 # Guesses the fleet from the base. Guesses from the new files would take a wrong gateway or subnet for new wiring, so
 # they are used only if hosts or their files were added or removed.
 guess_fleet() {
@@ -77,7 +86,7 @@ guess_fleet() {
   if (cd "$scratch/fleet" && pointsman init --files >/dev/null 2>&1); then
     cp "$scratch/fleet/pointsman.yaml" "$scratch/fleet/.pointsman-init.json" . && cp pointsman.yaml "$fleet"
   fi
-  found=$(pointsman init --files 2>&1 | awk '/^(In pointsman|Wrote|Nothing has|Next:)/ { exit } 1')
+  found=$(pointsman init --files --json | list_found)
   case $made in *change.example.yaml) rm -f change.example.yaml ;; esac
   if [ -f "$fleet" ] && [ "$(hosts_of "$fleet")" = "$(hosts_of pointsman.yaml)" ]; then cp "$fleet" pointsman.yaml; fi
 }
