@@ -33,6 +33,7 @@ ending=$2
 save named "$1"
 save numeric "$1 -N"`;
 
+// Network namespaces need root.
 it.runIf(canBuildNamespaces()).each([
   ["-j -d", "json"],
   ["-j", "json"],

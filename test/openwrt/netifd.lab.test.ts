@@ -18,6 +18,7 @@ busybox awk -v form=file -f "$0/openwrt/uci-standin.awk" network | busybox awk -
 PATH=$PWD:$PATH sh "$0/apply-steps" boot /dev/null steps
 ip -j link; ip -o -4 addr; ip -4 route show table all; ip rule`;
 
+// The recordings are not in the repository.
 describe.skipIf(NAMES.length === 0)("The stand-in for netifd", () => {
   it.each(NAMES.filter((name) => !UNSUPPORTED.test(name)))("gives the state of %s", (name) => {
     const [links = "", ...rest] = boot(name).stdout.split("\n");

@@ -11,6 +11,7 @@ import { listRecordings, readRecorded } from "./recordings.js";
 const ID = hostId("gw");
 const NAMES = listRecordings("the comparison of the UCI reader with netifd");
 
+// The recordings are not in the repository.
 describe.skipIf(NAMES.length === 0)("The UCI reader", () => {
   it.each(NAMES)("gives the state of %s", (name) => {
     // The recorded router had no Wi-Fi.

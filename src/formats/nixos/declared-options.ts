@@ -84,6 +84,11 @@ export function declaredNames(from: Declarations, path: readonly string[]): read
     .flatMap(({ options }) => namesOf(groupOf(declaredAt(options, path, from), path, from)));
 }
 
+/** Whether the modules declare any option below a path. */
+export function isDeclaredGroup(from: Declarations, path: readonly string[]): boolean {
+  return declaredNames(from, path).length > 0;
+}
+
 /** The option or option group that a module declares at a path, including inside submodules; Nix null if there is none. */
 function declaredAt(options: Entry, path: readonly string[], given: SubmoduleArguments): Value {
   let value = forced(options);

@@ -4,6 +4,7 @@ import {
   type Declarations,
   declaredNames,
   hasType,
+  isDeclaredGroup,
   isOpenAt,
   isOwnOption,
   optionPart,
@@ -284,10 +285,6 @@ function childDefinitions(merge: Merge, path: readonly string[]): readonly Optio
   }
   const fallback = optionPart(merge, path, "default");
   return fallback === null ? children : [...children, definitionOf(fallback, OPTION_DEFAULT_PRIORITY)];
-}
-
-function isDeclaredGroup(merge: Merge, path: readonly string[]): boolean {
-  return declaredNames(merge, path).length > 0;
 }
 
 function unknownDefinitions(merge: Merge, path: readonly string[]): readonly UnknownValue[] {
