@@ -239,6 +239,7 @@ describe("A snapshot of hosts with an unread module", () => {
     ["nothing", "", true],
     ["a route", "ip route add 10.7.0.0/24 via 10.0.0.8", false],
     ["a rule", "ip rule add from 10.0.0.0/24 table 7 priority 7", false],
+    ["another rule", "ip rule del table default priority 32767\\nip rule add table 7 priority 7", false],
     ["an address", "ip addr add 10.7.0.1/24 dev eth0", false],
     ["a bridge", "ip link add br7 type bridge\nip addr add 10.7.0.1/24 dev br7", false],
     [

@@ -8,6 +8,7 @@ import {
   MAIN_TABLE,
   roleOfLink,
   routeText,
+  ruleText,
   type Snapshot,
   viewOf,
   withOwnedPart,
@@ -36,12 +37,12 @@ export function matchesFiles(host: Host, whole: Host): boolean {
   const links = new Set(
     [...own.links, ...host.links.filter(({ name }) => roleOfLink(name) === null)].map(({ name }) => name),
   );
-  const hasMore = (family: Family): boolean => {
+  const differs = (family: Family): boolean => {
     const held = withoutAutomatic(withOwnedPart(viewOf(host, family), EMPTY_PART));
     const stated = viewOf(whole, family);
     const addresses = new Set(stated.addresses.map(addressText));
     return (
-      held.rules.length > stated.rules.length ||
+      rulesOf(held) !== rulesOf(withOwnedPart(stated, EMPTY_PART)) ||
       held.addresses.some(
         (one) => one.scope === "global" && links.has(one.link) && !addresses.has(addressText(one)),
       ) ||
@@ -57,8 +58,12 @@ export function matchesFiles(host: Host, whole: Host): boolean {
     whole.addresses.every(({ link, source }) => source === null || linkOf(host, link) !== null) &&
     own.links.every(({ name, mtu }) => name === "lo" || (linkOf(host, name)?.mtu ?? mtu) === mtu) &&
     listUnheld(host, whole).length === 0 &&
-    !(host.ipv6 ? FAMILIES : [IPV4]).some(hasMore)
+    !(host.ipv6 ? FAMILIES : [IPV4]).some(differs)
   );
+}
+
+function rulesOf({ rules }: Host): string {
+  return rules.map(ruleText).join("\n");
 }
 
 function listUnheld(host: Host, whole: Host): readonly string[] {
