@@ -18,27 +18,18 @@ describe("describeStrategy", () => {
   });
 
   it.each([
-    ["distribution", "pod network is tested"],
-    ["restart", "cluster is unknown"],
-  ] as const)("names what a caveat of %s leaves open for kubeadm", (kind, text) => {
-    const hosts = [{ name: "a", service: "kubelet" }];
-    expect(
-      describeStrategy({ strategy: "live", clusters: [CLUSTER], hosts, caveats: [{ kind, message: "x" }] }),
-    ).toContain(text);
+    ["distribution", "pod network"],
+    ["restart", "next restart"],
+    ["setting", "changed settings"],
+    ["quorum", "quorum"],
+  ] as const)("names what a caveat of %s leaves open", (kind, text) => {
+    for (const strategy of ["live", "rolling-stop", "full-stop"] as const) {
+      expect(headline(kind, strategy)).toMatch(new RegExp(`Not proved for the cluster .*${text}\\.$`));
+      expect(headline(kind, strategy).includes("etcd members")).toBe(
+        strategy === "live" && kind !== "quorum",
+      );
+    }
   });
-
-  it.each(["distribution", "restart", "setting", "quorum"] as const)(
-    "says it is unknown with a caveat of %s",
-    (kind) => {
-      expect(headline(kind)).toBe(`${TRAFFIC}. The effect on the cluster is unknown.`);
-      expect(headline(kind, "rolling-stop")).toMatch(
-        /All other traffic .* The effect on the cluster is unknown\.$/,
-      );
-      expect(headline(kind, "full-stop")).toMatch(
-        /All other traffic .* The effect on the cluster is unknown\.$/,
-      );
-    },
-  );
 
   it("excludes the moment of a restart from the guarantee if pod traffic may stop", () => {
     expect(headline("pod-gap")).toContain("except for a moment at each restart");

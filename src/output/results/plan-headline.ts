@@ -1,19 +1,22 @@
-import { distributionOfService, hostId } from "#model/index.js";
+import { hostId } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { agentsAtOnce, wiringPartOf } from "#plan/search/index.js";
 import { fixLines } from "./fix-text.js";
 import { gapLines } from "./gap-text.js";
 import { describeGuardedSize, GUARDED_MEANS } from "./guarded-text.js";
-import type { HostView, PlanView } from "./plan-view.js";
+import type { PlanView } from "./plan-view.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 
-type Headed = Pick<PlanView, "strategy" | "clusters" | "caveats" | "gaps"> & {
-  readonly hosts?: readonly Pick<HostView, "name" | "service">[];
-};
+type Headed = Pick<PlanView, "strategy" | "clusters" | "caveats" | "gaps">;
 
-/** Caveats that leave a cluster's health unknown even if its flows work. */
-const OF_CLUSTER: ReadonlySet<Caveat["kind"]> = new Set(["distribution", "restart", "setting", "quorum"]);
+/** Caveats that leave a cluster's health unknown even if its flows work, with what each leaves open. */
+const OF_CLUSTER: ReadonlyMap<Caveat["kind"], string> = new Map([
+  ["quorum", "quorum"],
+  ["restart", "the next restart"],
+  ["setting", "changed settings"],
+  ["distribution", "parts that differ from k3s, such as the pod network"],
+]);
 
 /** Whether the restarts, the quorum and the flows of all members were checked, so that the guarantee can cover more than flows. */
 export function isClusterEvaluated({ caveats }: Pick<PlanView, "caveats">): boolean {
@@ -115,18 +118,15 @@ export function describeStrategy(plan: Headed): string {
     ? isLive
       ? [describeRunning(plan)]
       : []
-    : [describeUnproved(plan)];
+    : [describeUnproved(plan, isLive)];
   return [...(isLive ? [] : [describeStops(plan)]), flows, ...cluster].join(" ");
 }
 
-/** Of kubeadm, only the pod network is left out. */
-function describeUnproved({ caveats = [], clusters, hosts = [] }: Headed): string {
-  const isKnown = clusters.every(({ servers }) =>
-    hosts.some(({ name, service }) => servers.includes(name) && distributionOfService(service) === "kubeadm"),
-  );
-  return isKnown && isClusterEvaluated({ caveats: caveats.filter(({ kind }) => kind !== "distribution") })
-    ? "The pod network is tested during the run, but not proved."
-    : "The effect on the cluster is unknown.";
+function describeUnproved(plan: Headed, isLive: boolean): string {
+  const open = [...OF_CLUSTER].flatMap(([kind, what]) => (has(plan, kind) ? what : []));
+  const isConnected = isLive && !plan.gaps?.length && !has(plan, "quorum") && !has(plan, "partly-read");
+  const nodes = isConnected ? "The nodes, including etcd members, can always reach each other. " : "";
+  return `${nodes}Not proved for the cluster (see the caveats): ${open.join("; ")}.`;
 }
 
 function describeExceptions(plan: Headed): string {

@@ -143,7 +143,7 @@ describe("a proved plan", () => {
     const hosts = outcome.kind === "proved" ? [...outcome.change.before.hosts.values()] : [];
     expect(hosts.map(({ owners }) => owners?.service)).toEqual(services);
     expect(messages(result)).toEqual([
-      `distribution: Pod traffic is measured by the gates, and proved only along static routes: cluster \`c\` runs ${name}, whose pod network is not modelled.`,
+      `distribution: Pod traffic is tested by \`apply\` in each phase, and proved only along static routes: cluster \`c\` runs ${name}, whose pod network is not modelled.`,
     ]);
   });
 

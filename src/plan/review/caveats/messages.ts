@@ -16,7 +16,7 @@ export const caveat = {
   }),
   podNetwork: (cluster: string, distribution: string): Caveat => ({
     kind: "distribution",
-    message: `Pod traffic is measured by the gates, and proved only along static routes: cluster \`${cluster}\` runs ${distribution}, whose pod network is not modelled.`,
+    message: `Pod traffic is tested by \`apply\` in each phase, and proved only along static routes: cluster \`${cluster}\` runs ${distribution}, whose pod network is not modelled.`,
   }),
   restart: (cluster: string, moves: readonly string[]): Caveat => ({
     kind: "restart",
