@@ -177,10 +177,18 @@ run_line() {
       dev_of "$@"
       "$@" || return
       case $4 in *:*) ;; */*) ! holds_keep "$dev" || put_first "$dev" "$4" keep ;; esac ;;
-    ip:link:add) "$@" && keep_ipv6 "$@" ;;
+    ip:link:add) add_link "$@" && keep_ipv6 "$@" ;;
     ip:neigh*:del*) if has_iproute2; then "$@"; else shift 3 && ip neigh flush to "$@" nud all; fi ;;
     *) "$@" ;;
   esac
+}
+add_link() {
+  said=$("$@" 2>&1) && return
+  module=$* && module=${module##* type } && module=${module%% *}
+  case $module in vlan) module=8021q ;; bond) module=bonding ;; esac
+  case $said in *'Unknown device type'*) said="${said%.} (the kernel module \`$module\` is missing)" ;; esac
+  say "$said"
+  return 1
 }
 holds_keep() { [ -n "$keep" ] && addresses "$1" | while IFS=$TAB read -r _ a _; do ! within "${a%/*}" "$keep" || say yes; done | grep -q yes; }
 runs_keepalived() { (set +f && grep -qsx keepalived /proc/[0-9]*/comm); }

@@ -10,6 +10,7 @@ import { guardable } from "./checks/guardable.js";
 import { firstHost, newDns } from "./checks/guarded.js";
 import { bootIds, hostProgram } from "./checks/host-program.js";
 import { keepalived } from "./checks/keepalived.js";
+import { kernelModules } from "./checks/kernel-modules.js";
 import { leftovers } from "./checks/leftovers.js";
 import { newGateway } from "./checks/new-gateway.js";
 import { oldSystem } from "./checks/old-system.js";
@@ -33,6 +34,7 @@ export const CHECKS: readonly PreflightRule[] = [
   interfacesNew,
   uciChanges,
   ifupdown2,
+  kernelModules,
   cloudInit,
   networkManager,
   sshAddress,

@@ -74,6 +74,11 @@ export const say = {
   notMovable: (address: string) => `keepalived is not running, or has no instance for \`${address}\` alone.`,
   notMovableHint:
     "Give it an instance of its own. If kube-vip holds it, run `pointsman collect` and plan again. For any other holder, move it alone, with `vip` and `vipHolder: other`.",
+  modulesWell: "No kernel module was found missing.",
+  noModule: (kind: string, module: string): string =>
+    `The kernel cannot create ${kind} interfaces: the module \`${module}\` is missing.`,
+  noModuleHint: (module: string): string =>
+    `Install \`${module}\`, or reboot if the kernel was upgraded. For a lab, start it in the shell of \`pointsman lab kernel\`.`,
   keepalivedWell: "keepalived runs on no host that loses an address.",
   keepalived: "keepalived releases its virtual addresses when its source address or prefix length changes.",
   keepalivedHint: "Expect them to be down for one election: 4 s with `advert_int 1`.",
