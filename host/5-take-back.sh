@@ -239,7 +239,9 @@ forget_guests() {
 }
 # Rolls back from state $1 (the record is `reverting`) to `reverted` or `failed`. Only a fully applied change uses its own rollback lines.
 take_back() {
-  level=1 problem='' on_disk='' bare='' stay='' lost='' theirs='' present='' complaints=''
+  level=1 problem='' on_disk='' bare='' stay='' lost='' theirs='' present='' complaints='' first_note=''
+  [ ! -e "$R/first-note" ] || mv -f "$R/first-note" "$R/note" 2>/dev/null # drops what a failed attempt has noted
+  [ ! -s "$R/note" ] || first_note=$(cat "$R/note")
   forget_guests
   [ ! -e "$R/ipv6" ] || bare=$(say "$touched" | while IFS= read -r link; do has_ipv6 "$link" || say "$link"; done)
   persisted_of
@@ -272,6 +274,7 @@ take_back() {
   # If no process can be started, nothing was restored: fail, so that the rollback timer retries.
   [ -z "$problem" ] || [ "$verb" != expire ] || [ "$(say yes | cat | cat | cat | cat | cat | cat | cat | cat)" = yes ] || fail "$problem"
   if [ -n "$problem" ]; then
+    { printf %s "$first_note" >"$R/first-note"; } 2>/dev/null
     if is_guarded; then add_note "$problem"; else note "$problem"; fi
     become reverting failed
   else

@@ -1,5 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { type RunPhase, type RunPorts, type RunProgram, resumeRun, runProgram } from "#apply/engine/index.js";
+import {
+  type RunPhase,
+  type RunPorts,
+  type RunProgram,
+  resumeRun,
+  rollbackRun,
+  runProgram,
+} from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
 import { buildProgram, Controller, FakeFleet, type ProgramShape } from "./fake-fleet.js";
 
@@ -53,6 +60,16 @@ function stoppedBy(cause: string): object {
 }
 
 describe("A guarded run", () => {
+  it("that has finished reports what a host notes about its rollback", async () => {
+    const { fleet } = await run(() => ({}));
+    const { records, history } = fleet.host("h2");
+    for (const record of [...records, ...history]) record.note = "undo failed";
+    await new Controller(fleet).run((ports) => rollbackRun(fleet.disk, ports));
+    expect(
+      fleet.disk.filter((entry) => entry.kind === "note" && entry.what === "activation-output"),
+    ).toMatchObject([{ detail: "`h2`: undo failed" }]);
+  });
+
   it("lets slow measurements that agree outlast the gate's timeout", async () => {
     const { outcome } = await run((_, { clock, health }) => ({
       health: (aspect) => clock.sleep(3000).then(() => health(aspect)),

@@ -25,7 +25,7 @@ export function renderSync(
     ...prose([
       ...(snapshot === null ? [] : [describeSnapshot(snapshot.directory)]),
       ...fleetChanges.map((change) => describeChange(change, relative(".", request.fleetFile))),
-      ...logins.flatMap(describeLogin),
+      ...logins.flatMap((login) => describeLogin(login, request)),
     ]),
     ...(keys.length === 0
       ? []
@@ -49,7 +49,7 @@ function describeChange({ kind, path, from, to }: FleetChange, file: string): st
   return kind === "removed" ? `Removed ${key}.` : `Set ${key} to \`${to}\`${from && ` (was \`${from}\`)`}.`;
 }
 
-function describeLogin(login: MovedLogin): readonly string[] {
+function describeLogin(login: MovedLogin, { end }: SyncRequest): readonly string[] {
   const { old, now } = login;
   switch (login.kind) {
     case "ssh":
@@ -57,6 +57,8 @@ function describeLogin(login: MovedLogin): readonly string[] {
     case "name":
       return [`Next: If \`${login.name}\` resolves to ${old}, point it at ${now}.`];
     case "config":
+      if (end === "before")
+        return [`Next: In your SSH config, set \`HostName ${now}\` for \`${login.name}\` again.`];
       return [
         `Next: In your SSH config, set \`HostName ${now}\` for \`${login.name}\`. To keep its trusted key, add \`HostKeyAlias ${old}\` unless it has an alias.`,
       ];

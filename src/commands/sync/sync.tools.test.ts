@@ -107,6 +107,15 @@ it("After a renumbering, `ssh:` follows, and the trusted key is offered for the 
   expect(existsSync(join(path, "snapshots"))).toBe(false);
 });
 
+it("After a rollback, a `HostName` is to be set back only if it was changed", async () => {
+  const { sync, path } = await renumbered();
+  expect((await sync("before", "none")).text).not.toContain("HostName");
+  writeFileSync(join(path, "config"), "Host b\n  HostName 10.0.0.12\n");
+  const { text } = await sync("before", "none");
+  expect(text).toContain("set `HostName 10.0.0.2` for b");
+  expect(text).not.toContain("HostKeyAlias");
+});
+
 it.each([
   ["proved", "FD00:0::1", "fd00::11", "addresses: [10.0.0.1/24, 'fd00::11/64']"],
   ["guarded", "fd00::1", "fd00::11", "dhcp4: true, addresses: [10.0.0.11/24, 'fd00::11/64']"],

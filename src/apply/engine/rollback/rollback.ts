@@ -57,12 +57,9 @@ export async function rollBackPhase(run: RunContext, number: number, trouble: Tr
   await run.ports.hooks.after(phase, "reverted");
 }
 
-/** An activation that cut the session could not report its output, so its host has kept it. One that failed has reported it. */
+/** A host keeps the output of an undo that failed, and of an activation that cut the session. A failed activation has reported its own. */
 async function noteOutput(run: RunContext, record: RecordStanding, { silent }: Trouble): Promise<void> {
-  const hosts = hostsThat(
-    [record],
-    (words) => words.has("switch") && words.get("switch") !== "failed" && !words.has("confirm"),
-  );
+  const hosts = hostsThat([record], (words) => words.has("switch") && words.get("switch") !== "failed");
   const asked = hosts.filter((host) => !silent.has(host));
   for (const [host, status] of await askEach(run, asked, ({ client }) => client.observe())) {
     const kept = status.kind === "done" ? recordOf(status.value, record.id)?.note : undefined;
