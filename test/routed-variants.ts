@@ -1,8 +1,15 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Host, Segment, StagedHost } from "#model/index.js";
-import { buildWorld, type World } from "#simulate/dataplane/index.js";
+import { DEFAULT_RULES, type Host, linkName, type Segment, type StagedHost } from "#model/index.js";
+import { buildWorld, type CompiledHost, narrow, type World } from "#simulate/dataplane/index.js";
 import { filtersOf } from "./firewall-builder.js";
-import { buildHost, buildSnapshot, type HostSketch, ip, type LinkSketch } from "./fleet-builder.js";
+import {
+  buildHost,
+  buildSnapshot,
+  flannelType,
+  type HostSketch,
+  ip,
+  type LinkSketch,
+} from "./fleet-builder.js";
 
 /** A row `a`, `r`, `s`, `b` over the networks 10.0.1, 10.0.2 and 10.0.3. `x` is an idle router on the first. */
 const ROW: Readonly<Record<string, HostSketch>> = {
@@ -34,7 +41,9 @@ export function vary(text: string, { remembers = false } = {}): Variant {
     .split("; ");
   const hosts = [...USUAL.hosts.values()].map((usual, index) => {
     const own = changes.find((change) => change.startsWith(`${usual.id}: `))?.slice(3) ?? "-";
-    const stages = own.split(" | ").map((stage) => (stage === "-" ? usual : buildStage(usual, index, stage)));
+    const stages: Host[] = [];
+    for (const stage of own.split(" | "))
+      stages.push(stage === "-" ? usual : share(buildStage(usual, index, stage), [usual, ...stages]));
     const operations = stages
       .slice(1)
       .map(() => ({ kind: "sysctl", key: "conf.all.log_martians", value: 0 }) as const);
@@ -42,6 +51,31 @@ export function vary(text: string, { remembers = false } = {}): Variant {
   });
   const segments = [...USUAL.segments];
   return { hosts, segments, world: buildWorld(hosts, segments) };
+}
+
+/** The variant with each host in this stage, or in its last one. */
+export function inStage({ hosts: all, segments }: Variant, stage: number): Variant {
+  const hosts = all.map((host) => {
+    const own = Math.min(stage, host.stages.length - 1);
+    return narrow(host, own, own);
+  });
+  return { hosts, segments, world: buildWorld(hosts, segments) };
+}
+
+/** The stages of the first host that the text names. */
+export function stagesOf(text: string): readonly CompiledHost[] {
+  return present(vary(text).world.hosts.find(({ id }) => text.startsWith(id))).stages;
+}
+
+/** So many usual stages. */
+export function usualStages(count: number): string {
+  return new Array(count).fill("-").join(" | ");
+}
+
+/** The value, or an error if it is missing. */
+export function present<T>(value: T | null | undefined): T {
+  if (value == null) throw new Error("a value that the test needs is missing");
+  return value;
 }
 
 /** The names of hosts, sorted and joined. */
@@ -55,18 +89,49 @@ export function namesOf(hosts: Iterable<number>): string {
 function buildStage(usual: Host, index: number, text: string): Host {
   const edits = text.split(", ");
   const host = buildHost(usual.id, edits.reduce(edit, ROW[usual.id] ?? {}), index);
-  const parts = new Map(Object.entries(host));
   const rules = edits.filter((line) => line.startsWith("-"));
   return {
     ...host,
-    routes: host.routes.map((route) => usual.routes.find((old) => isDeepStrictEqual(old, route)) ?? route),
-    ...Object.fromEntries(
-      Object.entries(usual).filter(([key, part]) => isDeepStrictEqual(part, parts.get(key))),
-    ),
     ...(rules.length > 0 && filtersOf(host, rules)),
+    ...(edits.includes("filter") && { filter: { issue: ISSUE, seesBridged: false } }),
     ...(edits.includes("cutover") && { isInCutover: true }),
   };
 }
+
+function share(host: Host, earlier: readonly Host[]): Host {
+  const parts = new Map(Object.entries(host));
+  const routes = earlier.flatMap((stage) => stage.routes);
+  return {
+    ...host,
+    routes: host.routes.map((route) => routes.find((old) => isDeepStrictEqual(old, route)) ?? route),
+    ...Object.fromEntries(
+      earlier.flatMap(Object.entries).filter(([key, part]) => isDeepStrictEqual(part, parts.get(key))),
+    ),
+  };
+}
+
+const ISSUE = { code: "test", severity: "unmodelled", message: "unread", source: null, hint: "" } as const;
+
+/** Edits without arguments. */
+const TRAITS: Readonly<Record<string, HostSketch>> = {
+  unmodelled: { unmodelled: [ISSUE], sysctls: { ip_forward: 1 } },
+  "unmodelled forwarding": { unmodelled: [{ ...ISSUE, concerns: "forwarding" }] },
+  "unmodelled sizes": { unmodelled: [{ ...ISSUE, concerns: "sizes" }] },
+  lease: {
+    unmodelled: [{ ...ISSUE, concerns: "lease", lease: { link: linkName("e1"), kind: "wired", routes: [] } }],
+  },
+  "marks use table 7": {
+    rules: [
+      ...DEFAULT_RULES,
+      {
+        ...present(DEFAULT_RULES[0]),
+        priority: 7,
+        mark: { value: 1, mask: 1 },
+        action: { kind: "lookup", table: 7, suppressPrefixLength: null },
+      },
+    ],
+  },
+};
 
 function edit(sketch: HostSketch, line: string): HostSketch {
   const [what = "", ...words] = line.split(" ");
@@ -75,6 +140,12 @@ function edit(sketch: HostSketch, line: string): HostSketch {
     ...sketch,
     links: { ...sketch.links, [name]: { ...sketch.links?.[name], ...part } },
   });
+  if (line in TRAITS) return { ...sketch, ...TRAITS[line] };
+  if (what === "vxlan") return link({ type: flannelType("10.0.1.1", "e1") });
+  if (what === "tun") return link({ type: { kind: "other", name: "tun" } });
+  if (what === "vrf") return link({ type: { kind: "vrf", table: 7 } });
+  if (what === "bridge") return link({ type: { kind: "bridge", isVlanAware: false } });
+  if (what === "master") return link({ master: values.join() });
   if (what === "mtu") return link({ mtu: Number(values[0]) });
   if (what === "mac") return link({ mac: values.join() });
   if (what === "addresses") return link({ addresses: values });

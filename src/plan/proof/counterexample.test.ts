@@ -1,9 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { hostId, linkName, type Recollection } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import { type HostSketch, ip } from "../../../test/fleet-builder.js";
+import { buildWorld } from "#simulate/dataplane/index.js";
+import { buildHost, type HostSketch, ip } from "../../../test/fleet-builder.js";
 import { buildStaged } from "../../../test/random-network.js";
-import { type RawCounterexample, reduceCounterexample } from "./counterexample.js";
+import { A_TO_B, vary } from "../../../test/routed-variants.js";
+import { isAlwaysBad, type RawCounterexample, reduceCounterexample } from "./counterexample.js";
 
 function plain(last: number): readonly HostSketch[] {
   return [{ links: { e0: { on: "lan", addresses: [`10.0.0.${last}/24`] } } }];
@@ -39,4 +41,106 @@ describe("reduceCounterexample", () => {
     );
     expect(memories).toEqual([stale("10.0.0.2")]);
   });
+});
+
+const LOST: RawCounterexample = {
+  key: A_TO_B,
+  demand: "delivered",
+  isBad: ({ verdict }) => verdict === "lost",
+  verdict: "lost",
+  stages: new Map(),
+  memories: [],
+};
+
+describe("A reduced counterexample", () => {
+  function reduce(text: string, more: Partial<RawCounterexample>) {
+    const problem = { ...vary(text), demandOf: () => null, labels: new Map(), maxWalks: 0 };
+    return reduceCounterexample(problem, { ...LOST, ...more }, (host) => [host, hostId("twin")]);
+  }
+
+  it("has the stages that matter, their equivalent hosts, and the explained walk of the state that was found", () => {
+    const { hops, ...rest } = reduce("a: - | route B via 10.0.1.3; s: - | route blackhole B", {
+      stages: new Map([
+        [0, 1],
+        [2, 1],
+      ]),
+    });
+    expect(rest).toEqual({
+      stages: [{ host: "s", stage: 1 }],
+      memories: [],
+      flow: { from: "a", to: A_TO_B.to },
+      demand: "delivered",
+      verdict: "lost",
+      path: ["x", "r", "s"],
+      back: [],
+      alike: new Map([["s", ["s", "twin"]]]),
+    });
+    expect(hops).toContainEqual(expect.objectContaining({ host: "s", decision: "drop" }));
+  });
+
+  it("says that its packets are full-size", () => {
+    expect(reduce("s: mtu e2 1400", { key: { ...A_TO_B, size: "full" } }).flow).toEqual({
+      from: "a",
+      to: A_TO_B.to,
+      size: "full",
+    });
+  });
+
+  it.each([
+    ["the first bad walk", "r: - | route blackhole B | -", {}, "r"],
+    ["the last walk if none is bad", "a: - | route B via 10.0.1.3", {}, "xrsb"],
+    [
+      "the stages that it is told to",
+      "r: route blackhole B | -; s: route blackhole B",
+      { shown: new Map([[1, 1]]) },
+      "rs",
+    ],
+  ])("shows %s", (_, text, more, path) => {
+    expect(reduce(text, more).path.join("")).toBe(path);
+  });
+});
+
+describe("isAlwaysBad", () => {
+  const TWIN = "x: addresses e1 10.0.1.2/24, addresses e9 B";
+
+  it.each([
+    ["", false],
+    ["r: route blackhole B | ip_forward 0", true],
+    ["r: route blackhole B | -", false],
+    ["r: - | route blackhole B", false],
+    [`${TWIN}; r: route blackhole B`, true],
+    ["x: addresses e1 10.0.1.2/24, route blackhole B", true],
+  ])("finds that each state of `%s` has a choice that loses the flow: %s", (text, expected) => {
+    expect(isAlwaysBad(vary(text).world, LOST)).toBe(expected);
+  });
+
+  it.each([
+    [4096, true],
+    [4097, false],
+  ])("decides %i bad states: %s", (count, expected) => {
+    const host = buildHost("a", {});
+    expect(isAlwaysBad(buildWorld([{ id: host.id, stages: new Array(count).fill(host) }], []), LOST)).toBe(
+      expected,
+    );
+  });
+
+  it.each([
+    [1, LOST.isBad, true],
+    [2, () => true, false],
+  ])(
+    "skips the states before an entry was learnt in stage %i, and needs one that remains",
+    (from, isBad, expected) => {
+      const { hosts, segments } = vary("a: - | -", { remembers: true });
+      const entry = { ...stale("10.0.1.2").entry, link: linkName("e1") };
+      const memory = {
+        host: hostId("a"),
+        of: hostId("r"),
+        stage: 0,
+        learntIn: { from, to: from },
+        until: from,
+        entry,
+      };
+      expect(isAlwaysBad(buildWorld(hosts, segments, [memory]), { ...LOST, isBad })).toBe(expected);
+    },
+  );
 });

@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { hostId, type Requirement } from "#model/index.js";
+import { type Flow, hostId, type Requirement } from "#model/index.js";
+import type { FlowKey } from "#simulate/dataplane/index.js";
 import { type HostSketch, ip } from "../../../test/fleet-builder.js";
 import { buildStaged } from "../../../test/random-network.js";
+import { A_TO_B, vary } from "../../../test/routed-variants.js";
 import { foreseeHazards } from "./foresee.js";
 
 /** For each host in a row and each of its stages, where it sends packets for the host beyond the row. */
@@ -45,5 +47,65 @@ describe("foreseeHazards", () => {
     const twice: Row[number] = ["on", "nowhere", "on"];
     const row: Row = [["on"], twice, twice, twice, twice, ["on", "back"], ["on"]];
     expect(foresee(row, "free")).toHaveLength(1);
+  });
+});
+
+describe("Foreseen hazards", () => {
+  const DEAD_END = "a: - | route B via 10.0.1.3; x: - | route blackhole B";
+  const LOOP = "r: - | route blackhole B; s: - | route B via 10.0.2.1";
+
+  function list(text: string, demand: Requirement | null, key: FlowKey = A_TO_B) {
+    const kind = { flow: { from: hostId("a"), to: key.to }, key };
+    return foreseeHazards({ ...vary(text), kinds: [kind, kind], demandOf: () => demand }).map((ranges) =>
+      ranges.map(({ host, from, to }) => `${host}${from}-${to}`).join(" "),
+    );
+  }
+
+  it.each<[string, Requirement | null, string[]]>([
+    [DEAD_END, "delivered", ["a1-1 x1-1"]],
+    [DEAD_END, "free", []],
+    [DEAD_END, "lost", []],
+    [DEAD_END, null, []],
+    [DEAD_END, { exits: [hostId("b")] }, ["a1-1 x1-1"]],
+    [DEAD_END, { exits: [hostId("b"), hostId("x")] }, []],
+    [`${DEAD_END}; s: route blackhole B`, { exits: [hostId("s")] }, ["a1-1 x1-1"]],
+    [`${DEAD_END}; b: filter`, "delivered", []],
+    [`${DEAD_END}; b: conf.e3.proxy_arp 1, ip_forward 1`, "delivered", []],
+    [LOOP, "free", ["r0-0 s1-1"]],
+    [LOOP, { exits: [hostId("r")] }, ["r0-0 s1-1"]],
+    [LOOP, "any", []],
+    ["r: - | route blackhole B", "delivered", []],
+    ["a: route B via 10.0.1.3; x: - | mtu e1 1400; r: - | route blackhole B", "delivered", ["r1-1 x0-0"]],
+    // It is lost at `r` in every order.
+    ["a: - | mtu e1 1400; r: route blackhole B | route blackhole B, mtu e2 1400", "delivered", []],
+    // The walk shows that `r` refuses the returning packet.
+    [
+      "r: conf.e2.rp_filter 1 | route blackhole B; s: - | route B via 10.0.2.1 | route B via 10.0.2.1",
+      { exits: [hostId("r")] },
+      [],
+    ],
+  ])("of `%s` for a flow that must be %j are %j", (text, demand, expected) => {
+    expect(list(text, demand)).toEqual(expected);
+  });
+
+  it("leave out full-size flows", () => {
+    expect(list(DEAD_END, "delivered", { ...A_TO_B, size: "full" })).toEqual([]);
+  });
+
+  it("are searched without asking for the requirement of a flow with a single outcome", () => {
+    const asked: Flow[] = [];
+    const kinds = [ip("10.0.1.2"), A_TO_B.to].map((to) => ({
+      flow: { from: hostId("a"), to },
+      key: { host: 0, to },
+    }));
+    foreseeHazards({
+      ...vary(DEAD_END),
+      kinds,
+      demandOf: (flow) => {
+        asked.push(flow);
+        return null;
+      },
+    });
+    expect(asked).toEqual([kinds[1]?.flow]);
   });
 });

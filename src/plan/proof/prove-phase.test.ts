@@ -1,7 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { type HostId, hostId, type Requirement, type Segment, type StagedHost } from "#model/index.js";
+import {
+  type Flow,
+  type HostId,
+  hostId,
+  type Requirement,
+  type Segment,
+  type StagedHost,
+} from "#model/index.js";
+import { classifyHosts, narrow } from "#simulate/dataplane/index.js";
 import { buildSnapshot, type HostSketch, ip } from "../../../test/fleet-builder.js";
+import { A_TO_B, vary } from "../../../test/routed-variants.js";
 import { findConditions } from "./conditions.js";
+import type { PhaseProblem } from "./index.js";
 import { type PhaseProof, provePhase } from "./index.js";
 
 /** Each host with its stages: all first stages together, then all second stages, and so on. */
@@ -178,5 +188,117 @@ describe("findConditions", () => {
 
   it("names only a host that is unchanged in the phase and that the counterexample depends on", () => {
     expect(conditionsAt(0)).toEqual(["b"]);
+  });
+});
+
+describe("A proof of a routed row", () => {
+  const PING = { from: hostId("a"), to: A_TO_B.to };
+  const fromA = (demand: Requirement) => (flow: Flow) => (flow.from === "a" ? demand : null);
+  const proveRow = (text: string, more: Partial<PhaseProblem> = {}) =>
+    provePhase({ ...vary(text), demandOf: fromA("delivered"), labels: new Map(), maxWalks: 1e4, ...more });
+  const resultOf = (proof: PhaseProof) => (proof.kind === "proved" ? proof.lookup(PING) : proof.kind);
+
+  it.each([
+    ["arsb", 4],
+    ["arsbx", 0],
+  ])("uses graphs from one flow per host on: pings from `%s` take %i walks", (senders, walks) => {
+    const proof = proveRow("", {
+      demandOf: ({ from, to }) => (senders.includes(from) && to === PING.to ? "delivered" : null),
+    });
+    expect(proof.effort).toEqual({ states: "1", flows: senders.length, classes: 5, walks });
+    expect(resultOf(proof)).toStrictEqual({ flow: PING, verdicts: ["delivered"], count: 1 });
+  });
+
+  it.each([
+    [false, ["lost-reply", "lost"]],
+    [true, ["delivered", "lost-reply", "lost"]],
+  ])("that may overstate (%s) lists the verdicts %j", (mayOverstate, verdicts) => {
+    const proof = proveRow("r: route blackhole A | route blackhole B", {
+      demandOf: fromA("free"),
+      mayOverstate,
+    });
+    expect(resultOf(proof)).toEqual({ flow: PING, verdicts, count: 1 });
+  });
+
+  it("walks a flow only in the phases in which graphs do not settle it", () => {
+    const shared = {
+      segments: vary("").segments,
+      demandOf: fromA("delivered"),
+      classes: classifyHosts(vary("").hosts, vary("").segments),
+    };
+    const proofs = ["", "b: conf.e3.accept_local 1", "", "s: route blackhole B"].map((text) =>
+      proveRow(text, shared),
+    );
+    expect(proofs.map(({ kind, effort }) => `${kind} ${effort.walks}`)).toEqual([
+      "proved 0",
+      "proved 1",
+      "proved 0",
+      "hazard 2",
+    ]);
+  });
+
+  it("reports the first bad flow in the order of kinds, whatever an earlier phase left open", () => {
+    const shared = {
+      segments: vary("").segments,
+      demandOf: fromA("delivered"),
+      classes: classifyHosts(vary("").hosts, vary("").segments),
+    };
+    proveRow("s: route blackhole B", shared);
+    expect(proveRow("r: ip_forward 0", shared)).toMatchObject({ witness: { flow: { to: ip("10.0.2.2") } } });
+  });
+
+  it.each([
+    ["s: conf.e2.accept_local 1", { kind: "gave-up", flow: { to: ip("10.0.3.1") } }],
+    ["s: unmodelled", { kind: "unknown", witness: { flow: { to: ip("10.0.2.2") } } }],
+  ])("with a single walk for `%s` names the first flow that it cannot prove", (text, expected) => {
+    expect(proveRow(text, { maxWalks: 1 })).toMatchObject(expected);
+  });
+
+  it("marks a flow that is lost only in the cutover of an end", () => {
+    expect(resultOf(proveRow("b: - | down e3, cutover", { mayPause: () => true }))).toEqual({
+      flow: PING,
+      verdicts: ["delivered", "lost"],
+      count: 1,
+      losesOnlyInGaps: true,
+    });
+  });
+
+  it.each([
+    ["b: addresses e3 10.0.3.7/24 B | addresses e3 10.0.3.7/24", "proved", false],
+    ["b: - | addresses e3 10.0.3.7/24", "proved", true],
+    ["b: - | addresses e3 10.0.3.7/24; r: route blackhole 10.0.3.7/32", "hazard", true],
+  ])("finds the flow to the moving host `%s` %s, by walks of its own: %s", (text, ...expected) => {
+    const follows = { host: hostId("b"), addresses: [PING.to, ip("10.0.3.7")] };
+    const { kind, effort } = proveRow(text, {
+      mayOverstate: true,
+      demandOf: (flow) => fromA(flow.follows ? "delivered" : "free")(flow),
+      hostFlowsOf: ({ to }) => (to === PING.to ? [{ ...PING, follows }] : []),
+    });
+    expect([kind, effort.walks > 0]).toEqual(expected);
+  });
+});
+
+describe("Equivalent hosts", () => {
+  const own = (at: number, more: HostSketch = {}): HostSketch => ({
+    links: { e0: { on: "main", addresses: [`10.0.0.${at}/24`] } },
+    ...more,
+  });
+  const deaf = { sysctls: { icmp_echo_ignore_all: 1 } };
+
+  it("are named with the host of a counterexample", () => {
+    const network = stage({ a: [own(1), own(1, deaf)], b: [own(2)], c: [own(3), own(3, deaf)] });
+    expect(prove(network)).toMatchObject({ witness: { alike: new Map([["a", ["a", "c"]]]) } });
+  });
+
+  it.each([
+    ["nothing", {}, [0, 1, 1], 1],
+    ["a past stage", deaf, [0, 1, 1], 2],
+    ["the phase in which they moved", {}, [0, 0, 1], 2],
+  ])("that differ in %s are told apart by it", (_, past, starts, classes) => {
+    const network = stage({ a: [own(1), own(1)], b: [own(2, past), own(2)] });
+    const hosts = network.hosts.map((host, at) =>
+      narrow({ ...host, way: { operations: [], left: [], starts: at === 0 ? [0, 1, 1] : starts } }, 1, 1),
+    );
+    expect(prove({ ...network, hosts }).effort.classes).toBe(classes);
   });
 });

@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { type FdbEntry, linkName } from "#model/index.js";
-import { buildSnapshotWorld, evaluateFlow } from "#simulate/dataplane/index.js";
+import { type FdbEntry, linkName, viewOf } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
+import { buildSnapshotWorld, buildWorld, evaluateFlow } from "#simulate/dataplane/index.js";
+import { routedIpv6 } from "../../../test/firewall-builder.js";
 import { buildSnapshot, type HostSketch, ip, type SnapshotSketch } from "../../../test/fleet-builder.js";
+import { A_TO_B, inStage, vary } from "../../../test/routed-variants.js";
 import { isDeliveredByUnion } from "./union-graph.js";
 
 const B_MAC = "02:00:00:00:00:0b" as FdbEntry["mac"];
@@ -84,5 +87,70 @@ describe("A flow that may be lost is not certified", () => {
     };
     expect(evaluate({ a, r, b })).toEqual([true, true]);
     expect(evaluate({ a, r, b, ...changed })).toEqual([false, false]);
+  });
+});
+
+describe("The union graph", () => {
+  const QUIET = "conf.all.send_redirects 0, conf.e1.send_redirects 0";
+  const OF_R = "02:00:00:00:01:01";
+  const certifies = (text: string, left = 1e4) => isDeliveredByUnion(vary(text).world, A_TO_B, { left });
+
+  it.each([
+    ["a: - | -; r: - | -; s: - | -; b: - | -", true],
+    ["a: addresses e9 B", true],
+    ["a: - | route blackhole B", false],
+    ["a: - | route B via 10.0.1.9", false],
+    ["s: - | route blackhole B", false],
+    ["s: - | route B via 10.0.3.9", false],
+    ["r: - | route blackhole A", false],
+    ["b: - | icmp_echo_ignore_all 1", false],
+    ["r: icmp_echo_ignore_all 1", true],
+    ["s: - | addresses e9 A, conf.all.accept_local 1", false],
+    [
+      "a: - | addresses e1 10.0.1.1/24 10.0.1.7/24, route B via 10.0.1.2 src 10.0.1.7; s: route blackhole 10.0.1.7/32",
+      false,
+    ],
+    ["a: - | route B via 10.0.1.3", false],
+    [`a: - | route B via 10.0.1.3; x: ${QUIET}`, true],
+    [`r: ${QUIET} | ${QUIET}, route B via 10.0.1.3; x: ${QUIET}`, false],
+    ["x: - | route default via 10.0.1.9", false],
+    [`x: - | neighbour 10.0.1.2 lladdr ${OF_R} dev e1`, false],
+    [`x: neighbour 10.0.1.2 lladdr ${OF_R} dev e1 nud permanent`, true],
+    [`x: mac e9 ${OF_R}`, false],
+    ["x: bridge br0, mac br0 02:00:00:00:04:01", true],
+    ["x: bridge br0, master e9 br0, mac e9 02:00:00:00:04:02", true],
+    ["r: filter", false],
+    ["r: -A FORWARD -p udp -j DROP", false],
+    ["b: vrf red", true],
+    ["a: tun e1", false],
+    ["a: vxlan e9, route B dev e9", false],
+  ])("certifies `%s`: %s", (text, expected) => {
+    expect(certifies(text)).toBe(expected);
+  });
+
+  it("certifies no hop for which a host may remember an old neighbour", () => {
+    const text = "r: addresses e9 B; x: addresses e1 10.0.1.2/24, addresses e9 B | addresses e9 B";
+    const worlds = [false, true].map((remembers) => inStage(vary(text, { remembers }), 1).world);
+    expect(worlds.map((world) => isDeliveredByUnion(world, A_TO_B, { left: 1e4 }))).toEqual([true, false]);
+  });
+
+  it("certifies no IPv6 flow", () => {
+    const { hosts, segments } = routedIpv6({});
+    const staged = [...hosts.values()].map((host) => ({ id: host.id, stages: [viewOf(host, IPV6)] }));
+    expect(
+      isDeliveredByUnion(buildWorld(staged, segments), { host: 0, to: ip("fd00:1::2") }, { left: 1e4 }),
+    ).toBe(false);
+  });
+
+  it.each([
+    // One walk for the request and one for the reply.
+    ["a: addresses e9 B", 2],
+    // Two rounds of sending, receiving, replying and receiving. Each step is tried in each stage, with an empty cache and with each
+    // entry learnt so far: `r` learns one, and `a` two.
+    ["r: addresses e9 B", 8 + 10],
+    ["r: addresses e9 B | addresses e9 B", 13 + 17],
+    ["r: addresses e9 B; a: - | -", 14 + 18],
+  ])("needs for `%s` exactly %i walks", (text, walks) => {
+    expect([certifies(text, walks - 1), certifies(text, walks)]).toEqual([false, true]);
   });
 });

@@ -1,9 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { hostId, linkName } from "#model/index.js";
-import { buildSnapshotWorld, buildWorld, evaluateFlow } from "#simulate/dataplane/index.js";
-import { withRules } from "../../../../test/firewall-builder.js";
+import { hostId, linkName, viewOf } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
+import {
+  buildSnapshotWorld,
+  buildWorld,
+  evaluateFlow,
+  type FlowKey,
+  type World,
+} from "#simulate/dataplane/index.js";
+import { routedIpv6, withRules } from "../../../../test/firewall-builder.js";
 import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../../test/fleet-builder.js";
 import { buildStaged, type StagedNetwork } from "../../../../test/random-network.js";
+import { A_TO_B, present, vary } from "../../../../test/routed-variants.js";
 import { type PhaseProblem, type PhaseProof, provePhase } from "../index.js";
 import { openBounds } from "./bounds.js";
 import { cross } from "./crossing.js";
@@ -179,5 +187,42 @@ describe("A flow of one state that is read from graphs", () => {
     const [world, key] = [buildWorld(hosts, segments), { host: 0, to: FLOW.to }];
     const flows = [buildStraightEvaluator(world, segments)(key), evaluateFlow(world, key, true)];
     expect(flows.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown"]);
+  });
+});
+
+describe("openBounds", () => {
+  it.each<Partial<World>>([{ proxies: [4] }, { partlyRead: [4] }, { layer2Varying: [4] }])(
+    "opens no graphs for a world with %j",
+    (traits) => {
+      const { world, hosts, segments } = vary("");
+      expect(openBounds({ world: { ...world, ...traits }, hosts }, segments)).toBeNull();
+    },
+  );
+
+  it("opens no graphs for IPv6", () => {
+    const { hosts: all, segments } = routedIpv6({});
+    const hosts = [...all.values()].map((host) => ({ id: host.id, stages: [viewOf(host, IPV6)] }));
+    expect(openBounds({ world: buildWorld(hosts, segments), hosts }, segments)).toBeNull();
+  });
+
+  it("shares graphs between worlds that fit, and answers for each in any order", () => {
+    const { segments } = vary("");
+    const all = ["", "r: route blackhole B", "x: -P INPUT DROP"].map((text) =>
+      present(openBounds(vary(text), segments)),
+    );
+    const graphs = all.map((bounds) => bounds.enter());
+    expect(graphs.map((one) => graphs.indexOf(one))).toEqual([0, 0, 2]);
+    expect([0, 1, 2, 0].map((at) => all[at]?.of(A_TO_B)?.verdicts).join()).toBe(
+      "delivered,lost,delivered,delivered",
+    );
+  });
+
+  it.each<Partial<FlowKey>>([
+    { host: -1 },
+    { pod: ip("10.42.0.2") },
+    { size: "full", keptMtus: { from: 1400, to: 1400 } },
+  ])("has no answer for a flow with %j", (more) => {
+    const view = vary("");
+    expect(openBounds(view, view.segments)?.of({ ...A_TO_B, ...more })).toBeNull();
   });
 });
