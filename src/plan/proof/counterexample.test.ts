@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { hostId, linkName, type Recollection } from "#model/index.js";
+import { type Host, hostId, linkName, type Recollection } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
 import { buildWorld } from "#simulate/dataplane/index.js";
-import { buildHost, type HostSketch, ip } from "../../../test/fleet-builder.js";
+import { buildHost, type HostSketch, ip, net } from "../../../test/fleet-builder.js";
 import { buildStaged } from "../../../test/random-network.js";
 import { A_TO_B, vary } from "../../../test/routed-variants.js";
 import { isAlwaysBad, type RawCounterexample, reduceCounterexample } from "./counterexample.js";
@@ -143,4 +143,24 @@ describe("isAlwaysBad", () => {
       expect(isAlwaysBad(buildWorld(hosts, segments, [memory]), { ...LOST, isBad })).toBe(expected);
     },
   );
+});
+
+it("A counterexample keeps a node whose stage is bad only until its peers hear its new address", () => {
+  const { hosts: plainHosts, segments } = vary("r: - | -", { remembers: true });
+  const link = linkName("e1");
+  const nodes = [{ host: hostId("r"), subnet: net("10.0.3.0/24"), mac: null, address: ip("10.0.1.9") }];
+  const overlay = { table: { backend: "host-gw", nodes }, link, apart: [], source: null } as const;
+  const announcing = (address: string): Partial<Host> => ({
+    owners: { service: "k3s", podNetworks: [], virtualAddresses: [], announced: { link, ip: ip(address) } },
+  });
+  const parts = [[{ overlay }], ["10.0.1.9", "10.0.1.2"].map(announcing)];
+  const hosts = plainHosts.map((host, at) => ({
+    ...host,
+    stages: host.stages.map((state, stage) => ({ ...state, ...parts[at]?.[stage] })),
+  }));
+  const problem = { hosts, segments, demandOf: () => null, labels: new Map(), maxWalks: 0 };
+  expect(isAlwaysBad(buildWorld(hosts, segments), LOST)).toBe(true);
+  expect(reduceCounterexample(problem, { ...LOST, stages: new Map([[1, 1]]) }, () => []).stages).toEqual([
+    { host: "r", stage: 1 },
+  ]);
 });

@@ -86,6 +86,7 @@ it.each<[Verdict[] | null, number[], Requirement, Partial<FlowKey>, boolean]>([
 
 it.each<[string, Options, string, number]>([
   [`r: - | ${DROP} | ${DROP}`, {}, "delivered,lost; hazard r1", 3],
+  ["r: - | -", { left: 1 }, "delivered; unfinished", 1],
   [`a: - | ${DROP} | -; r: ${DROP} | -`, {}, "delivered,lost; hazard a1", 5],
   ["s: - | unmodelled | unmodelled", {}, "delivered,unknown; unknown s1", 3],
   [`s: unmodelled | ${DROP}`, {}, "unknown,lost; hazard s1; unknown s0", 2],
@@ -168,6 +169,10 @@ describe("A flow that may pause", () => {
   it.each<[string, Options, string, number]>([
     [GAP, {}, "delivered,lost; only in gaps", 2 + 1],
     [GAP, { mayOverstate: true }, "delivered", 2],
+    [`${GAP} | icmp_echo_ignore_all 1`, {}, "delivered,lost-reply; hazard b3", 3],
+    [`${GAP} | icmp_echo_ignore_all 1`, { demand: "free" }, "delivered,lost-reply,lost", 3 + 2],
+    [`${GAP}; s: route blackhole A`, { demand: "free" }, "lost-reply", 2],
+    ["s: - | down e3, cutover", {}, "delivered,lost", 2],
     [GAP, { left: 2 }, "delivered; only in gaps; unfinished", 2],
     [GAP, { demand: "lost" }, "delivered,lost; hazard b0", 3],
     ["b: - | cutover | down e3, cutover", {}, "delivered,lost; only in gaps", 1 + 2],
@@ -252,4 +257,9 @@ describe("Beyond 1,024 states", () => {
     const found = evaluate(text, options);
     expect([summary(found), found.walks]).toEqual(expected);
   });
+});
+
+it("A hazard in the first 1,024 walks needs no second pass, and leaves the other states unseen", () => {
+  const found = evaluate(`a: ${usualStages(1025)}`, { key: TO_R, demand: "lost" });
+  expect([summary(found), found.walks]).toEqual(["delivered; hazard a0; unfinished", 1024]);
 });

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import type { FlowOutcome } from "#simulate/dataplane/index.js";
 import { A_TO_B, vary } from "../../../test/routed-variants.js";
-import { buildGrade } from "./grade.js";
+import { buildGrade, gradeVerdict } from "./grade.js";
 
 it.each<[string, Partial<FlowOutcome>, string]>([
   ["s", {}, "good"],
@@ -28,3 +28,16 @@ it.each<[string, Partial<FlowOutcome>, string]>([
     }),
   ).toBe(expected);
 });
+
+it.each([
+  ["any", "good good good good good"],
+  ["free", "good good good bad good"],
+  ["delivered", "good bad bad bad unknown"],
+  ["lost", "bad good good bad unknown"],
+] as const)(
+  "The requirement `%s` grades delivered, lost-reply, lost, loop and unknown as %s",
+  (demand, grades) => {
+    const verdicts = ["delivered", "lost-reply", "lost", "loop", "unknown"] as const;
+    expect(verdicts.map((verdict) => gradeVerdict(verdict, demand)).join(" ")).toBe(grades);
+  },
+);

@@ -4,7 +4,6 @@ import { buildWorld, classifyHosts, type FlowKey } from "#simulate/dataplane/ind
 import { buildSnapshot, ip } from "../../../test/fleet-builder.js";
 import { A_TO_B, vary } from "../../../test/routed-variants.js";
 import { findConditions } from "./conditions.js";
-import { gradeVerdict } from "./grade.js";
 import { shareResults } from "./share-results.js";
 import { buildSituations, type CrowdedPhase, endsOf } from "./situation.js";
 
@@ -146,16 +145,3 @@ it.each([
   for (const sample of [undefined, new Set([..."arsb"].map(hostId))])
     expect(findConditions({ phase: vary(own).hosts, whole, segments, witness, sample })).toEqual(expected);
 });
-
-it.each([
-  ["any", "good good good good good"],
-  ["free", "good good good bad good"],
-  ["delivered", "good bad bad bad unknown"],
-  ["lost", "bad good good bad unknown"],
-] as const)(
-  "The requirement `%s` grades delivered, lost-reply, lost, loop and unknown as %s",
-  (demand, grades) => {
-    const verdicts = ["delivered", "lost-reply", "lost", "loop", "unknown"] as const;
-    expect(verdicts.map((verdict) => gradeVerdict(verdict, demand)).join(" ")).toBe(grades);
-  },
-);

@@ -1,9 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { type FdbEntry, linkName, viewOf } from "#model/index.js";
-import { IPV6 } from "#model/ip/index.js";
+import { IPV6, mac } from "#model/ip/index.js";
 import { buildSnapshotWorld, buildWorld, evaluateFlow } from "#simulate/dataplane/index.js";
 import { routedIpv6 } from "../../../test/firewall-builder.js";
-import { buildSnapshot, type HostSketch, ip, type SnapshotSketch } from "../../../test/fleet-builder.js";
+import {
+  buildSnapshot,
+  flannelType,
+  type HostSketch,
+  ip,
+  type SnapshotSketch,
+} from "../../../test/fleet-builder.js";
 import { A_TO_B, inStage, vary } from "../../../test/routed-variants.js";
 import { isDeliveredByUnion } from "./union-graph.js";
 
@@ -122,6 +128,8 @@ describe("The union graph", () => {
     ["r: filter", false],
     ["r: -A FORWARD -p udp -j DROP", false],
     ["b: vrf red", true],
+    ["b: vrf red, master e3 red", false],
+    ["b: - | vrf red, master e3 red", false],
     ["a: tun e1", false],
     ["a: vxlan e9, route B dev e9", false],
   ])("certifies `%s`: %s", (text, expected) => {
@@ -153,4 +161,47 @@ describe("The union graph", () => {
   ])("needs for `%s` exactly %i walks", (text, walks) => {
     expect([certifies(text, walks - 1), certifies(text, walks)]).toEqual([false, true]);
   });
+});
+
+it.each([
+  ["a: route blackhole B", 1],
+  ["a: route B via 10.0.1.9", 1],
+  ["a: filter", 1],
+  ["r: route blackhole B", 2],
+  ["r: route B via 10.0.2.9", 2],
+  ["r: route B via 10.0.1.3", 2],
+  [
+    "r: vrf red, master e1 red, addresses e1 10.0.1.2/24 B, route local 10.0.1.2/32 dev e1 table 7 proto kernel",
+    2,
+  ],
+])("The union graph of `%s` gives up at the first step that it cannot certify, in walk %i", (text, walks) => {
+  const budget = { left: 100 };
+  expect([isDeliveredByUnion(vary(text).world, A_TO_B, budget), 100 - budget.left]).toEqual([false, walks]);
+});
+
+it("A flow through a working VXLAN tunnel is left to walks", () => {
+  const end = (own: number, peer: number): HostSketch => ({
+    links: {
+      e0: { on: "lan", addresses: [`10.0.0.${own}/24`] },
+      vx: {
+        type: flannelType(`10.0.0.${own}`, "e0"),
+        addresses: [`10.0.3.${own}/24`],
+        mac: `02:00:00:00:09:0${own}`,
+      },
+    },
+    neighbours: [`10.0.3.${peer} lladdr 02:00:00:00:09:0${peer} dev vx nud permanent`],
+    fdb: [
+      {
+        mac: mac([2, 0, 0, 0, 9, peer]),
+        link: linkName("vx"),
+        master: null,
+        vlan: null,
+        remote: ip(`10.0.0.${peer}`),
+        isPermanent: true,
+      },
+    ],
+  });
+  const world = buildSnapshotWorld(buildSnapshot({ a: end(1, 2), b: end(2, 1) }));
+  expect(evaluateFlow(world, A_TO_B, false).verdicts).toEqual(["delivered"]);
+  expect(isDeliveredByUnion(world, A_TO_B, { left: 1e4 })).toBe(false);
 });

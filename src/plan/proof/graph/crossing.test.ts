@@ -1,6 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { buildSnapshotWorld, type Domain, type World } from "#simulate/dataplane/index.js";
+import {
+  buildSnapshotWorld,
+  buildWorld,
+  type Domain,
+  narrow,
+  type World,
+} from "#simulate/dataplane/index.js";
 import { buildSnapshot, ip, type SnapshotSketch } from "../../../../test/fleet-builder.js";
 import { namesOf, present, vary } from "../../../../test/routed-variants.js";
 import { type Crossed, cross } from "./crossing.js";
@@ -40,6 +46,7 @@ it.each([
   ["a: - | route broadcast 10.0.1.2/32 dev e1 table local", "odd"],
   ["a: route 10.0.1.2/32 dev e1", "r:e1"],
   ["a: down e1", "lost"],
+  ["a: addresses e1 10.0.1.1/24 10.0.1.2/24", "r:e1"],
   ["a: tun e1", "odd"],
   ["r: lease, addresses e1", "odd"],
   ["x: mac e1 02:00:00:00:00:01", "odd"],
@@ -112,4 +119,21 @@ describe("Among stacked links", () => {
   ])("%s", (_, sketch, expected) => {
     expect(summary(cross(buildSnapshotWorld(buildSnapshot({ a, ...sketch })), HANDING))).toBe(expected);
   });
+});
+
+it.each([
+  [{}, "r:e1 1500"],
+  [{ forks: [] }, "odd"],
+])("A hop over two ports, one of them with %j, ends: %s", (more, expected) => {
+  const port = { host: 4, link: HANDING.link, isIncoming: true, isTagged: false, isIsolated: false };
+  const world = withDomains(vary("").world, { portsBetween: () => [port, { ...port, ...more }] });
+  expect(summary(cross(world, HANDING))).toBe(expected);
+});
+
+it("A host on another segment decides a hop if the sender may remember it", () => {
+  const { hosts, segments } = vary("x: addresses e1 10.0.1.2/24 | down e1 | down e1; a: - | -", {
+    remembers: true,
+  });
+  const world = buildWorld(hosts.with(4, narrow(present(hosts[4]), 1, 2)), segments);
+  expect(summary(cross(world, HANDING))).toBe("r:e1, lost, decided by arx");
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
 import { buildWorld, narrow } from "#simulate/dataplane/index.js";
 import { ip } from "../../../../test/fleet-builder.js";
-import { A_TO_B, inStage, present, vary } from "../../../../test/routed-variants.js";
+import { A_TO_B, inStage, namesOf, present, vary } from "../../../../test/routed-variants.js";
 import { Graphs } from "./graphs.js";
 import { Reading, Trail } from "./trail.js";
 
@@ -27,6 +27,7 @@ it.each([
   ["r: conf.all.rp_filter 1 | conf.all.rp_filter 1, route B via 10.0.1.3", "request reply"],
   ["r: - | route broadcast B dev e2 table local", "request reply"],
   ["r: - | mtu e1 1400", "request reply own"],
+  ["r: - | conf.e1.accept_local 1", "request reply own"],
   ["x: - | mtu e1 1400", "elsewhere"],
   ["x: - | route blackhole B", "elsewhere"],
   ["s: - | conf.e2.arp_ignore 8", "own"],
@@ -147,4 +148,44 @@ it.each([
   expect(found).toEqual([false, isAsked, false, isAsked]);
   graphs.enter(forgetful);
   expect(sender.hasRecalled).toBe(false);
+});
+
+it.each([
+  ["", ""],
+  ["b: - | route blackhole A", "sb"],
+  ["x: - | route blackhole A", "arx"],
+  ["x: - | route blackhole A; r: conf.all.accept_redirects 0", "ax"],
+  ["r: conf.all.accept_redirects 0 | conf.all.accept_redirects 0, route blackhole A", "arsx"],
+  ["x: - | ip_forward 0; r: conf.all.accept_redirects 0", "asbx"],
+])(
+  "The move `%s` renews only the cells of hosts that moved or may have been redirected: `%s`",
+  (text, expected) => {
+    const { graphs, at, move } = open(text);
+    const graph = graphs.graphOf(B);
+    // Equal cells are one object, so only a copy shows whether a cell was computed again.
+    const copies = graphs.routers.map((router) => ({ ...graphs.cellAt(graph, router) }));
+    Object.assign(graph.cells, copies);
+    move();
+    expect(
+      namesOf([...copies.keys()].filter((host) => graphs.cellAt(graph, at(host)) !== copies[host])),
+    ).toBe(expected);
+  },
+);
+
+it("A host that has recalled a redirect forgets it with a flush, although no stage changes", () => {
+  const before = inStage(vary("r: route B via 10.0.1.3 | -; a: - | -", { remembers: true }), 1);
+  const hosts = before.hosts.map((host) => {
+    const way = present(host.way);
+    const flush = { operations: [{ kind: "route-cache-flush" }], starts: [0, 0, 1] } as const;
+    return {
+      ...host,
+      way: { ...way, starts: [0, way.left.length, way.left.length], ...(host.id === "a" && flush) },
+    };
+  });
+  const graphs = new Graphs(before);
+  const found = [before, { hosts, world: buildWorld(hosts, before.segments) }, before].map((view) => {
+    graphs.enter(view);
+    return graphs.cellAt(graphs.graphOf(B), present(graphs.routers[0])).isRecalled;
+  });
+  expect(found).toEqual([true, false, true]);
 });

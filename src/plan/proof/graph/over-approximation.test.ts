@@ -26,6 +26,8 @@ it.each([
   ],
   ["a: route B via 10.0.1.3", "delivered", "b"],
   ["x: -P INPUT DROP", "delivered", "b"],
+  ["s: mtu e2 1400", "delivered", "b"],
+  ["r: route A via 10.0.1.3; x: addresses e9 A", "lost-reply", "b"],
   ["r: route B via 10.0.1.1; x: -P INPUT DROP", undefined, "a"],
 ])("A small ping in `%s` may be %s, and its request may end at %s", (text, ...expected) => {
   const { verdicts, exits } = find(text);

@@ -70,6 +70,8 @@ it.each<[string, Partial<Sent>, string]>([
   ["r: mtu e1 1400", { bytes: 1404 }, "accepted b, read arsb"],
   ["r: mtu e1 1400", { bytes: 1405 }, "lost a, read ar"],
   ["", { bytes: 1501 }, "stays, read a"],
+  ["", { bytes: 1500 }, "accepted b, read arsb"],
+  ["r: - | mtu e2 1400; s: mtu e2 1400", { bytes: 1500 }, "lost r, too long r, read ars"],
   ["r: mtu e2 1400", { bytes: 1401 }, "too long r, read ar"],
   ["r: mtu e2 1400", { bytes: 1401, mayFragment: true }, "accepted b, read arsb"],
 ])("In `%s`, a packet with %j ends: %s", (text, more, expected) => {

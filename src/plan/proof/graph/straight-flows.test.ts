@@ -37,6 +37,11 @@ it.each([
 it.each([
   "a: addresses e9 B",
   "a: filter",
+  "a: route blackhole B | filter",
+  "a: route B via 10.0.1.9; x: mac e1 02:00:00:00:01:01",
+  "r: route blackhole B, conf.e1.accept_local 1",
+  "s: route broadcast B dev e3 table local, conf.e2.rp_filter 1, route A dev e3",
+  "r: route B via 10.0.1.3; x: route blackhole B",
   "a: filter | route blackhole B",
   "b: filter",
   "r: filter, route blackhole B",
@@ -97,4 +102,13 @@ describe("Among routers that never hand a packet back", () => {
     expect(second).toEqual({ ...first, to: "10.9.0.1" });
     expect(second.hops[0]).toBe(first.hops[0]);
   });
+});
+
+it("Pings that are lost at one port for different reasons each have their own drop", () => {
+  const { world, segments } = vary("r: route blackhole B");
+  const evaluate = buildStraightEvaluator(world, segments);
+  for (const key of [A_TO_B, { host: 0, to: ip("10.0.2.9") }])
+    expect(evaluate(key).hops).toEqual(
+      evaluateFlow(world, key, true).hops.filter(({ decision }) => decision === "drop"),
+    );
 });

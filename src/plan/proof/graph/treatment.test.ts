@@ -96,3 +96,13 @@ it.each([
 ])("`%s` competes with the default route: %s", (text, expected) => {
   expect(hasCompetingDefaults(stageOf(text))).toBe(expected);
 });
+
+it("A node of a pod network is odd, because its routes depend on its peers", () => {
+  const overlay = {
+    table: { backend: "host-gw", nodes: [] },
+    link: linkName("e1"),
+    apart: [],
+    source: null,
+  } as const;
+  expect(treat(compileHost({ ...stageOf("-").host, overlay }), "10.0.3.2")).toBe("odd");
+});
