@@ -6,7 +6,7 @@ import type { OverApproximation } from "./over-approximation.js";
 /** Maintains the over-approximations of a list of flows across worlds, recomputing only those that change. */
 export class Watch {
   readonly #keys: readonly FlowKey[];
-  #bounds: (OverApproximation | null)[] = [];
+  readonly #bounds: (OverApproximation | null)[] = [];
   #graphs: Graphs | null = null;
   /** How many of the graphs' stale readers have been processed. */
   #heard = 0;
@@ -28,10 +28,7 @@ export class Watch {
     const isSame = graphs !== null && graphs === this.#graphs;
     const stale = isSame ? graphs.spoilt.slice(this.#heard) : [];
     const changed = isSame ? stale.flatMap((trail) => this.#places.get(trail) ?? []) : [...this.#keys.keys()];
-    if (!isSame) {
-      this.#bounds = this.#keys.map(() => null);
-      this.#places.clear();
-    }
+    if (!isSame) this.#places.clear();
     for (const place of changed) {
       const key = this.#keys[place];
       const overApproximation = key === undefined ? null : (bounds?.of(key) ?? null);
