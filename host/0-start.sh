@@ -65,7 +65,7 @@ now() { read -r up _ </proc/uptime; up=${up%%.*}; } # sets up, which is monotoni
 # Sets paths to those that match pattern $1, which is in the state directory and so has no spaces.
 list() { set +f && set -- $1 && set -f && paths=$* && { [ "$#" != 1 ] || [ -h "$1" ] || [ -e "$1" ] || paths=''; }; }
 # Prints the names in directory $1 that start with $2, without that prefix.
-names() { (cd "$1" 2>/dev/null && set +f && for n in "$2"*; do [ ! -h "$n" ] && [ ! -e "$n" ] || say "${n#"$2"}"; done); }
+names() { (cd "$1" 2>/dev/null && set +f && for name in "$2"*; do [ ! -h "$name" ] && [ ! -e "$name" ] || say "${name#"$2"}"; done); }
 # Calls $2 with the words of each line of file $1, and stops at the first failure. n is the line number, and out is its output.
 each_line() {
   n=0

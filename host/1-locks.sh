@@ -32,7 +32,7 @@ end_after() { # SECONDS PID START
 held() {
   top=0
   list "$L/lock.*"
-  for n in $paths; do [ "${n##*.}" -le "$top" ] || top=${n##*.}; done
+  for lock_path in $paths; do [ "${lock_path##*.}" -le "$top" ] || top=${lock_path##*.}; done
   [ -n "$paths" ] || { holder='' && return 1; }
   holder=$(readlink "$L/lock.$top" 2>/dev/null) || return 1
   IFS=:
@@ -51,10 +51,10 @@ try_lock() { # 1: another process holds it; 2: it cannot be written
     return 1
   fi
   list "$L/lock.*"
-  for n in $paths; do # with a stale listing, we may have recreated an old number
-    [ "${n##*.}" -le "$mine" ] || { rm -f "$L/lock.$mine"; held; return 1; }
+  for lock_path in $paths; do # with a stale listing, we may have recreated an old number
+    [ "${lock_path##*.}" -le "$mine" ] || { rm -f "$L/lock.$mine"; held; return 1; }
   done
-  for n in $paths; do [ "${n##*.}" -ge "$mine" ] || rm -f "$n"; done
+  for lock_path in $paths; do [ "${lock_path##*.}" -ge "$mine" ] || rm -f "$lock_path"; done
 }
 lock() { # in directory $1, within 5 s
   L=$1

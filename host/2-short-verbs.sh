@@ -52,7 +52,7 @@ unclaim() {
   claim=$(readlink "$S/claim" 2>/dev/null) || claim=$ID
   [ "$claim" = "$ID" ] || refuse_claimed "$claim"
   rm -f "$S/claim" || refuse "the state directory \`$S\` cannot be written"
-  for n in $(names "$S/staged" "$ID-"); do rm -rf "$S/staged/$ID-$n"; done # sent, and never armed
+  for suffix in $(names "$S/staged" "$ID-"); do rm -rf "$S/staged/$ID-$suffix"; done # sent, and never armed
   say "unclaimed $ID"
 }
 stage() { # NAME [SHA256], or `all`

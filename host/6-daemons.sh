@@ -228,16 +228,16 @@ of_daemon() { missing "$1" "$(moved "$1"; unnamed "$1" | grep "^[459]$TAB" | gre
 daemon_back() {
   run=${ID%-p[0-9]*}
   phases=$(names "$S/records" "$run-p")
-  for n in $phases; do
-    [ "$run-p$n" = "$ID" ] || ! (R=$S/records/$run-p$n && state_of && case $state in armed | reverted) exit 1 ;; esac) || {
+  for phase in $phases; do
+    [ "$run-p$phase" = "$ID" ] || ! (R=$S/records/$run-p$phase && state_of && case $state in armed | reverted) exit 1 ;; esac) || {
       # Remove its trial files anyway: the phase may be retried, and a daemon restart must not apply them.
       (umask 022 && find_daemon && each_item drop_trial && { ! uses netplan || netplan generate; } && has_profiles &&
         nmcli connection reload && hand_back_early) >/dev/null 2>&1
       return 0
     }
   done
-  for n in $phases; do
-    trouble=$(ID=$run-p$n R=$S/records/$run-p$n && touched=$(cat "$R/touched") && { tell_daemon drop_trial >/dev/null || say "$trouble"; })
+  for phase in $phases; do
+    trouble=$(ID=$run-p$phase R=$S/records/$run-p$phase && touched=$(cat "$R/touched") && { tell_daemon drop_trial >/dev/null || say "$trouble"; })
     [ -z "$trouble" ] || return
   done
   # A run without files has not restarted networkd, which must get its ports back.

@@ -118,8 +118,8 @@ recall_it() {
   # A reboot during its rollback needs the copy that `release` has removed.
   ! is_guarded || { cp "$0" "$R/program" && to_disk; } || refuse "the state directory \`$S\` cannot be written"
   # Also recall the earlier steps that are replayed at boot: after this rollback, the files no longer contain them.
-  for n in $(names "$S/history" "${ID%-p[0-9]*}-p"); do
-    other=$S/history/${ID%-p[0-9]*}-p$n
+  for phase in $(names "$S/history" "${ID%-p[0-9]*}-p"); do
+    other=$S/history/${ID%-p[0-9]*}-p$phase
     [ "$other" = "$R" ] || [ ! -e "$other/repeats" ] || [ ! -e "$other/state.confirmed" ] || mv "$other" "$S/records/"
   done
   mv "$R" "$S/records/$ID" || refuse "the state directory \`$S\` cannot be written"
@@ -201,7 +201,7 @@ uninstall() {
   done
   [ -z "$(boot_duties)" ] || refuse 'an unfinished change needs its records to survive a reboot: resume it or roll it back first'
   rm -rf "$S/records" "$S/staged" "$S/history" "$S/gc" "$S/claims" "$S/pointsman-host"
-  for n in $(names "$S" lock.); do rm -f "$S/lock.$n"; done
+  for suffix in $(names "$S" lock.); do rm -f "$S/lock.$suffix"; done
   rmdir "$S" 2>/dev/null
   say uninstalled
   ! drop_keeping || say note 'networkd was not reloaded; its next reload removes the addresses and routes of other software, unless its files set KeepConfiguration='

@@ -104,7 +104,7 @@ export const TOOL_CASES: Readonly<Record<string, readonly ToolCase[]>> = {
     reroute("netplan", NETPLAN, [["routes:", "rutes:", "rutes"]]),
     {
       name: "netplan, a bridge's option",
-      setup: `echo '${BRIDGE}' >${BRIDGE_FILE}; netplan generate; networkctl reload; timeout 60 sh -c 'until ip link show br7; do sleep 1; done'`,
+      setup: `echo '${BRIDGE}' >${BRIDGE_FILE}; netplan generate; networkctl reload; timeout 60 sh -c 'until ip link show br7 && ! networkctl list eth0 | grep configuring && ip route | grep default; do sleep 1; done'`,
       edits: { [BRIDGE_FILE]: swap("priority: 7", "priority: 8") },
       isActive: "grep -x 8 /sys/class/net/br7/bridge/priority",
     },

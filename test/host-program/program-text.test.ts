@@ -17,6 +17,10 @@ describe("The text of the host program", () => {
     expect(CODE).not.toMatch(/\beval\b|\bsource\b|^\s*\. /m);
   });
 
+  it("leaves the line number to `each_line`, whose callbacks share all variables", () => {
+    expect(CODE.match(/\b(?:for|read -r) n\b|\bn=.*/g)).toEqual(["n=0", "n=$((n + 1))"]);
+  });
+
   it("asks for nothing that the busybox of OpenWrt does not have", () => {
     expect(CODE).not.toMatch(/\bip -j\b|\bjq\b|\bpython|\bflock\b|\bpkill\b|\bkillall\b|(?<!\/)\bcomm\b/);
   });
