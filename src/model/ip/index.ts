@@ -79,3 +79,4 @@ export {
   spanOf,
   wideSpanOf,
 } from "./prefix.js";
+export { isPrivateIp, isPublicIp } from "./private.js";

@@ -11,7 +11,6 @@ import {
 import { type Family, familyOf, IPV4, IPV6, isIPv6 } from "#model/ip/index.js";
 import type { FlowRating } from "#plan/search/index.js";
 import type { Verdict } from "#simulate/dataplane/index.js";
-import { findBystanderFlows } from "./bystanders.js";
 import { indexOwners } from "./invariants.js";
 import { findTriedHosts } from "./lease-trials.js";
 import { changesIn, segmentsIn, stageIn } from "./one-family.js";
@@ -25,6 +24,7 @@ import {
   stageHosts,
 } from "./rate-flows.js";
 import { findOtherTreatment } from "./same-treatment.js";
+import { findUnaffectedFlows, isPartlyKnown } from "./unaffected-flows.js";
 
 /** A measured flow that does not behave as modelled. */
 export interface MeasuredFlow extends Flow {
@@ -53,12 +53,13 @@ export function rateMeasured(change: MeasuredChange): RatedChange {
 
 function rateIpv4(change: MeasuredChange): RatedChange {
   const rated = rateFamily(change);
-  const isOfBystander = findBystanderFlows(change);
-  if (isOfBystander === null) return rated;
-  return leaveOut(
-    rated,
-    (flow) => isUnknown(rated, flow, "before") && rated.invariantOf(flow) === null && isOfBystander(flow),
-  );
+  if (![...change.before.hosts.values()].some(isPartlyKnown)) return rated;
+  let isLeftAlone: ((flow: Flow) => boolean) | undefined;
+  return leaveOut(rated, (flow) => {
+    if (!isUnknown(rated, flow, "before") || rated.invariantOf(flow) !== null) return false;
+    isLeftAlone ??= findUnaffectedFlows(change, rated.outside);
+    return isLeftAlone(flow);
+  });
 }
 
 /** Rates a network as it is, in IPv6 too if some host's was read. */

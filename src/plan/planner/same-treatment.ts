@@ -8,18 +8,21 @@ import { holdsTheSame } from "./same-host.js";
  * Finds a host that would treat a flow differently in some stage, whichever path the flow takes; null if there is none. Used for
  * working flows with no path in the model: these keep working if no host treats them differently. A host behaves the same as long as it
  * keeps its links, addresses, rules and settings, and routes to both endpoints by the same link and next hop. Prefix lengths do not
- * matter.
+ * matter. A route may also change if it always leads where that to one of the `proved` addresses does.
  */
-export function findOtherTreatment(staged: readonly StagedHost[]): (flow: Flow) => HostId | null {
+export function findOtherTreatment(
+  staged: readonly StagedHost[],
+  proved: readonly Ip[] = [],
+): (flow: Flow) => HostId | null {
   const moving = staged.flatMap(({ id, stages }) => followHost(id, stages) ?? []);
   const addresses = new Map(staged.map(({ id, stages }) => [id, stages[0]?.addresses ?? []]));
+  const isKept = (stages: MovingHost["stages"], source: Ip, to: Ip): boolean =>
+    stages.slice(1).every((stage) => leadsAlike(stages[0], stage, source, to)) ||
+    proved.some((other) => stages.every((stage) => isSameWay(source, [stage, to], [stage, other])));
   return ({ from, to }) => {
     const senders = (addresses.get(from) ?? []).filter(({ scope }) => scope !== "host").map(({ ip }) => ip);
-    const isOther = ({ stages: [now, ...later], isOfAll }: MovingHost): boolean =>
-      isOfAll ||
-      later.some((stage) =>
-        senders.some((own) => !leadsAlike(now, stage, own, to) || !leadsAlike(now, stage, to, own)),
-      );
+    const isOther = ({ stages, isOfAll }: MovingHost): boolean =>
+      isOfAll || senders.some((own) => !isKept(stages, own, to) || !isKept(stages, to, own));
     return moving.find(isOther)?.id ?? null;
   };
 }
@@ -69,13 +72,19 @@ function hasPlainRules({ rules }: Host): boolean {
 
 /** Whether two stages of a host route a packet alike, also while it has no source yet. */
 export function leadsAlike(now: Host, then: Host, source: Ip, destination: Ip): boolean {
+  return isSameWay(source, [now, destination], [then, destination]);
+}
+
+type Lookup = readonly [Host, destination: Ip];
+
+function isSameWay(source: Ip, one: Lookup, other: Lookup): boolean {
   return [familyOf(source).unspecified, source].every((from) => {
-    const way = wayOf(now, from, destination);
-    return way !== null && way === wayOf(then, from, destination);
+    const way = wayOf(from, one);
+    return way !== null && way === wayOf(from, other);
   });
 }
 
-function wayOf(host: Host, source: Ip, destination: Ip): string | null {
+function wayOf(source: Ip, [host, destination]: Lookup): string | null {
   const found = lookupRoute(compileHost(host), { source, destination, incoming: null, outgoing: null });
   switch (found.kind) {
     case "unknown":

@@ -40,6 +40,6 @@ export { recordingTree } from "./recording-tree.js";
 export { servicesOf } from "./services.js";
 export { shareNics } from "./share-nics.js";
 export { type DerivedNetwork, deriveSnapshot } from "./snapshot.js";
-export { findUnstatedFlows } from "./unstated-flows.js";
+export { findUnstatedExit, findUnstatedFlows } from "./unstated-flows.js";
 export { withoutMovedVips } from "./without-moved-vips.js";
 export { withoutUnstatedWay } from "./without-unstated-way.js";

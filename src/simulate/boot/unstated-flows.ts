@@ -1,12 +1,13 @@
 import {
   type Flow,
   type Host,
+  type HostId,
   isDescribedByFacts,
   isUnstatedWay,
   type Segment,
   type StagedHost,
 } from "#model/index.js";
-import { compileHost, lookupOwnRoute } from "#simulate/dataplane/index.js";
+import { compileHost, evaluateExits, lookupOwnRoute, type World } from "#simulate/dataplane/index.js";
 import { findFarAddresses } from "./outside-addresses.js";
 
 /**
@@ -28,6 +29,15 @@ export function findUnstatedFlows(
     const now = nowOf.get(from);
     return outside.has(to) || (now !== undefined && leavesUnstated(now, to));
   };
+}
+
+/** The device at which a request always ends, because its route from there is unstated; otherwise null. */
+export function findUnstatedExit(world: World, { from, to }: Flow): HostId | null {
+  const host = world.indexOf.get(from);
+  const [exit, other] = host === undefined ? [] : evaluateExits(world, { host, to });
+  if (exit === undefined || exit === "self" || other !== undefined) return null;
+  const last = world.hosts[world.indexOf.get(exit) ?? -1]?.stages[0]?.host;
+  return last !== undefined && leavesUnstated(last, to) ? exit : null;
 }
 
 function leavesUnstated(host: Host, to: Flow["to"]): boolean {

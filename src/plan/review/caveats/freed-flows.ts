@@ -24,7 +24,7 @@ import {
   stageIn,
 } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
-import { findUnstatedFlows } from "#simulate/boot/index.js";
+import { findUnstatedExit, findUnstatedFlows } from "#simulate/boot/index.js";
 import { evaluateFlow, ownedAddresses, type Verdict } from "#simulate/dataplane/index.js";
 import { caveat } from "./messages.js";
 
@@ -58,7 +58,25 @@ export function findFreedFlows(
   { invariants, clusters }: Pick<PlanIntent, "invariants" | "clusters">,
 ): readonly Caveat[] {
   const freed = FAMILIES.flatMap((family) => listFreed(plan, invariants, family));
-  return [...clusters.flatMap((cluster) => partedMembers(cluster, freed)), ...byInvariant(freed)];
+  return [
+    ...clusters.flatMap((cluster) => partedMembers(cluster, freed)),
+    ...byInvariant(freed),
+    ...findOtherSites(plan),
+  ];
+}
+
+/** A proved plan has unknown flows to other sites only if it left them out. */
+function findOtherSites({ change, phases }: FlowsOfPlan): readonly Caveat[] {
+  const unknown = phases[0]?.expected.filter(({ during }) => during.includes("unknown")) ?? [];
+  if (unknown.length === 0) return [];
+  const world = buildWorldIn(change.before, IPV4);
+  const devices = unknown.flatMap((flow) => {
+    const to = parseIp(flow.to);
+    return to === null || !world.owners.has(to)
+      ? []
+      : (findUnstatedExit(world, { from: hostId(flow.from), to }) ?? []);
+  });
+  return devices.length === 0 ? [] : [caveat.unstatedRoutes([...new Set(devices)])];
 }
 
 function listFreed(

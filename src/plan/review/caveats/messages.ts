@@ -14,6 +14,10 @@ export const caveat = {
     kind: "partly-read",
     message: `The traffic of ${fewQuoted(hosts)} is not proved, because some settings are unknown (see \`pointsman check\`). It is assumed not to pass through the changed hosts.`,
   }),
+  unstatedRoutes: (devices: readonly HostId[]): Caveat => ({
+    kind: "partly-read",
+    message: `Traffic to hosts behind ${fewQuoted(devices)} is proved only up to the gateway, because the fleet file has no route from there.`,
+  }),
   podNetwork: (cluster: string, distribution: string): Caveat => ({
     kind: "distribution",
     message: `Pod traffic is tested by \`apply\` in each phase, and proved only along static routes: cluster \`${cluster}\` runs ${distribution}, whose pod network is not modelled.`,

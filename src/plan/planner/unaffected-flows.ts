@@ -1,0 +1,81 @@
+import {
+  cached,
+  EMPTY_PART,
+  type Flow,
+  type Host,
+  type HostId,
+  isDescribedByFacts,
+  isOwnDoubt,
+  isSameList,
+  leasesOf,
+  readSysctl,
+  roleOf,
+  type StagedHost,
+  withOwnedPart,
+} from "#model/index.js";
+import { type Ip, isPublicIp } from "#model/ip/index.js";
+import { findUnstatedExit } from "#simulate/boot/index.js";
+import { buildSnapshotWorld, evaluateExits, type World } from "#simulate/dataplane/index.js";
+import { type ChangeToRate, stageHosts } from "./rate-flows.js";
+import { changesOnlyRoutes, findOtherTreatment } from "./same-treatment.js";
+
+/** Whether a host was read only in part, or is a device with unstated routes. */
+export function isPartlyKnown(host: Host): boolean {
+  return host.unmodelled.some(isOwnDoubt) || isDescribedByFacts(host);
+}
+
+/**
+ * Finds the unknown flows that need not stop a plan: those of a partly read host that does not change, and those that a device sends
+ * along an unstated route, as to another site. Hosts may change only the routes of their own traffic. Such a flow must keep its routes,
+ * or share them with one of the `outside` addresses, which are proved. The flows of a cluster or the operator are never among them.
+ */
+export function findUnaffectedFlows(change: ChangeToRate, outside: readonly Ip[]): (flow: Flow) => boolean {
+  const { before, after, changes, clusters, operator } = change;
+  const staged = stageHosts(before, changes).map(({ id, stages }) => ({
+    id,
+    stages: [...stages, after.hosts.get(id) ?? []].flat(),
+  }));
+  const changed = new Set(changes.map(({ host }) => host));
+  const isNode = (id: HostId): boolean => clusters.some((cluster) => roleOf(cluster, id) !== null);
+  const isUnsure = (id: HostId): boolean => before.hosts.get(id)?.unmodelled.some(isOwnDoubt) === true;
+  const needsUnsure = staged.some(
+    ({ id }) => isUnsure(id) && (changed.has(id) || id === operator || isNode(id)),
+  );
+  if (needsUnsure || !changesOnlyOwnRoutes(staged, changed)) return () => false;
+  const [now, then] = [buildSnapshotWorld(before), buildSnapshotWorld(after)];
+  const [findOther, findUnproved] = [findOtherTreatment(staged), findOtherTreatment(staged, outside)];
+  const isUnaffected = (flow: Flow): boolean => {
+    const owners = staged.filter(({ stages }) => stages[0]?.addresses.some(({ ip }) => ip === flow.to));
+    const ends = [flow.from, ...owners.map(({ id }) => id)];
+    const isNeeded = ends.filter(isNode).length > 1 || ends.some((id) => id === operator);
+    const isFar = owners.length > 0 && !isNeeded && findUnstatedExit(now, flow) !== null;
+    if (!isFar && !ends.some(isUnsure)) return false;
+    if (!ends.some((id) => changed.has(id)) || findOther(flow) === null) return true;
+    // Any default gateway leads to the internet, but only the old one is known to lead to a private network.
+    const arrives = (isFar && isPublicIp(flow.to)) || isSameList(exitsOf(now, flow), exitsOf(then, flow));
+    return arrives && findUnproved(flow) === null;
+  };
+  const known = new Map<string, boolean>();
+  return (flow) => cached(known, `${flow.from} ${flow.to}`, () => isUnaffected(flow));
+}
+
+function exitsOf(world: World, { from, to }: Flow): readonly string[] {
+  return evaluateExits(world, { host: world.indexOf.get(from) ?? 0, to });
+}
+
+function changesOnlyOwnRoutes(staged: readonly StagedHost[], changed: ReadonlySet<HostId>): boolean {
+  const own = staged.flatMap(({ stages }) => stages).map((host) => withOwnedPart(host, EMPTY_PART));
+  const nextHops = new Set(own.flatMap(({ routes }) => routes.flatMap(({ gateway }) => gateway ?? [])));
+  return (
+    staged.every(changesOnlyRoutes) && !own.some((host) => changed.has(host.id) && isRouter(host, nextHops))
+  );
+}
+
+function isRouter(host: Host, nextHops: ReadonlySet<Ip>): boolean {
+  const addresses = host.addresses.filter(({ scope }) => scope === "global");
+  const links = new Set([...addresses, ...leasesOf(host)].map(({ link }) => link));
+  return (
+    addresses.some(({ ip }) => nextHops.has(ip)) ||
+    (links.size > 1 && readSysctl(host.sysctls, "ip_forward") !== 0)
+  );
+}
