@@ -63,7 +63,8 @@ export function mtuOfLink(configuration: HostConfiguration, link: LinkName): num
 /** Whether a route is the host route that makes another route's gateway on-link. */
 export function isRouteToGateway(route: Route, { gateway, link }: Pick<Route, "gateway" | "link">): boolean {
   const isToGateway = gateway !== null && samePrefix(route.destination, hostPrefix(gateway));
-  return isToGateway && route.gateway === null && route.table === MAIN_TABLE && route.link === link;
+  const isOnItsLink = link === null || route.link === link;
+  return isToGateway && route.gateway === null && route.table === MAIN_TABLE && isOnItsLink;
 }
 
 /** The steps that set the MTU of an existing link. */
