@@ -317,3 +317,20 @@ it.each([
 ])("IPv4 stays known with `%s`", (options) => {
   expect(verdictOf(site(options))).toBe("delivered");
 });
+
+it("A gateway that is on-link by a route of its own takes that route along", () => {
+  const files = site(
+    'networking.interfaces.eth0.ipv4.routes = [{ address = "10.0.0.9"; prefixLength = 32; }];',
+  );
+  expect(planChangeFile(files)).toMatchObject({ file: { result: "proved" } });
+});
+
+it.each([
+  ["openssh.enable = true", "openssh.ports == [ 22 ]"],
+  ["openssh.ports = [ 23 ]", "openssh.ports == [ 23 ]"],
+  ["tailscale.enable = true", 'tailscale.interfaceName == "tailscale0"'],
+  ["tailscale.enable = true", "tailscale.port == 41641"],
+])("With `services.%s`, other options see `%s`", (setting, test) => {
+  const command = `lib.mkIf (config.services.${test}) "ip route add blackhole 10.0.0.2"`;
+  expect(verdictOf(site(`services.${setting}; networking.localCommands = ${command};`))).toBe("lost");
+});

@@ -5,7 +5,17 @@ import { concatenateLists } from "./operators.js";
 import { isLines } from "./option-paths.js";
 import type { Session } from "./session.js";
 import { concatenate } from "./text.js";
-import { describe, forced, isTrue, list, text, type UnknownValue, unknown, type Value } from "./value.js";
+import {
+  describe,
+  entryOf,
+  forced,
+  isTrue,
+  list,
+  text,
+  type UnknownValue,
+  unknown,
+  type Value,
+} from "./value.js";
 
 /** Merges the definitions of an option that is not an attribute set: lists and lines are concatenated, anything else must agree. */
 export function mergeLeaf(
@@ -36,7 +46,20 @@ export function mergeLeaf(
   return unknown("its definitions conflict");
 }
 
+/** The defaults that firewall settings often refer to; nixos/modules/services/networking, ssh/sshd.nix and tailscale.nix. */
+const DEFAULTS = new Map<string, Value>([
+  ["services.openssh.ports", list([entryOf({ kind: "integer", value: 22 })])],
+  ["services.tailscale.interfaceName", text("tailscale0")],
+  ["services.tailscale.port", { kind: "integer", value: 41641 }],
+]);
+
 /** The value of an option that has no definition. */
 export function undefinedAt(path: readonly string[]): UnknownValue {
-  return { ...unknown(`\`config.${path.join(".")}\` is not defined in the files read`), isUndefined: true };
+  const option = path.join(".");
+  const byDefault = DEFAULTS.get(option);
+  return {
+    ...unknown(`\`config.${option}\` is not defined in the files read`),
+    isUndefined: true,
+    ...(byDefault && { byDefault }),
+  };
 }

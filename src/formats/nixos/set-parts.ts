@@ -27,7 +27,9 @@ export function attributeOf(value: Value, name: string): Value | null {
   if (value.kind === "unknown") return unknownBelow(value, [name]);
   if (value.kind !== "attributes") return null;
   const entry = value.entries.get(name);
-  return entry === undefined ? (value.rest?.(name) ?? null) : forced(entry);
+  if (entry !== undefined) return forced(entry);
+  const other = value.rest?.(name);
+  return other?.byDefault ?? other ?? null;
 }
 
 /** The entry at a path of sets that are known, or null. */

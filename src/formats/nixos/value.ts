@@ -55,6 +55,8 @@ export interface UnknownValue {
   readonly source: Source | null;
   /** No definition of the option applies: for the option itself, that is the same as being unset. */
   readonly isUndefined?: true;
+  /** What other options then read in its place, if NixOS' default is known. */
+  readonly byDefault?: Value;
   /** It comes from a file that does not parse, which has its own issue. */
   readonly isReported?: true;
   /** For an external value: the name of the argument or input, and the attributes selected from it. */
