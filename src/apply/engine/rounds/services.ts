@@ -134,7 +134,7 @@ export async function extendServices(
     const replies = await extendTimers(run, record, hosts, secondsOf(run));
     left.push(...failuresOf(replies).map(({ host }) => host));
   }
-  return left;
+  return [...new Set(left)];
 }
 
 async function stopServices(
@@ -195,8 +195,9 @@ export async function startServices(run: RunContext, held = servicesHeld(run)): 
     await releaseRecord(run, record, hostsWith(replies, ["done"]));
   }
   if (left.length === 0) return null;
-  await note(run, "services-left", messages.servicesLeft(left));
-  return messages.servicesLeft(left);
+  const why = messages.servicesLeft([...new Set(left)]);
+  await note(run, "services-left", why);
+  return why;
 }
 
 /** Records of stopped services that are not yet rolled back, with the hosts that may hold them. */
