@@ -86,3 +86,18 @@ it("An agent needs only its unit", () => {
   expect(evaluate("unit active\n", "after", hostId("a1"))).toEqual([]);
   expect(evaluate("", "after", hostId("a1"))).toEqual(["the Kubernetes service on `a1` is unknown"]);
 });
+
+it("A server is not held to the addresses of one that moves", () => {
+  expect(evaluate(MOVED.replaceAll(NEW, "10.10.0.9"), "after", S2)).toEqual([]);
+});
+
+it("A dual-stack server may serve etcd in either family", () => {
+  const after = { address: "10.9.9.9", announced: null, second: { address: "fd00::1", announced: null } };
+  const turn = { ...RESTART_BATCH, restarts: RESTART_BATCH.restarts.map((each) => ({ ...each, after })) };
+  expect(
+    evaluateNode(S1, parseNodeReport(MOVED.replace(`${NEW}:2379`, "[fd00:0::1]:2379")), {
+      turn,
+      side: "after",
+    }),
+  ).toEqual([]);
+});

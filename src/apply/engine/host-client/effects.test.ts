@@ -99,3 +99,9 @@ describe("What a status shows about a request whose answer was lost", () => {
     expect(claims.map((one) => effectOfUnclaim(one, "run").kind)).toEqual(["done", "to-do", "done"]);
   });
 });
+
+it("A rollback timer that runs continues a rollback of files", () => {
+  expect(effectOfRevert(record("reverting", { secondsLeft: 9, persisted: "yes" }), true)).toEqual({
+    kind: "under-way",
+  });
+});

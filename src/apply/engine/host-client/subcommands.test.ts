@@ -1,8 +1,22 @@
 import { describe, expect, it } from "vitest";
 import { type HostAnswer, hostId, ok } from "#model/index.js";
+import { scenes } from "../../../../test/rollout/scene.js";
+import {
+  CLAIMED,
+  confirmed,
+  DOWN,
+  exit,
+  FAILED,
+  H1,
+  LOST,
+  REFUSED,
+  record,
+  status,
+} from "../../../../test/rollout/scene-parts.js";
 import { VirtualClock } from "../../../../test/rollout/virtual-clock.js";
+import { type RunContext, speakTo } from "../rounds/context.js";
 import { HostClient } from "./host-client.js";
-import { arm } from "./subcommands.js";
+import { type Arming, arm, findEdits, recall, release, revert, runChecks, unclaim } from "./subcommands.js";
 
 const HOST = hostId("h1");
 const ARMING = {
@@ -107,3 +121,132 @@ describe("arm", () => {
     expect(host.asked).toEqual([...STAGED, "arm", "status", ...STAGED, "arm", "status"]);
   });
 });
+
+const arming = (more: Partial<Arming["step"]>) => (run: RunContext) =>
+  arm(speakTo(run, H1), { ...ARMING, step: { ...ARMING.step, ...more } });
+const ARMED = { kind: "done", value: { earliestMs: 60_000, latestMs: 60_000, bootId: "b" } };
+const NO = { kind: "refused", why: "no" };
+const TWICE = "h1 stage p1 all, h1 stage p1 all";
+
+scenes(
+  "Arming a host",
+  arming({}),
+  {},
+  {
+    "uploads once": [{}, { result: ARMED, requests: "h1 stage p1 all, h1 arm p1 60" }],
+    "uploads again after a failed connection": [
+      { answers: { stage: [DOWN, ""] } },
+      { result: ARMED, requests: `${TWICE}, h1 arm p1 60` },
+    ],
+    "has certainly not happened if both uploads are lost": [
+      { answers: { stage: [LOST] } },
+      { result: { kind: "unreachable", why: "the reply was lost: reset" }, requests: TWICE },
+    ],
+    "stops at a refused text": [
+      { answers: { stage: [REFUSED] } },
+      { result: NO, requests: "h1 stage p1 all, h1 stage p1 forward" },
+    ],
+    "is not repeated without a new upload": [
+      { answers: { stage: ["", FAILED], arm: [LOST] } },
+      { result: { kind: "failed", why: "broken" } },
+    ],
+    "is unknown without a deadline": [
+      { answers: { arm: ["hello"] } },
+      { result: { kind: "unknown", why: expect.stringContaining("found `hello`") } },
+    ],
+  },
+);
+
+scenes(
+  "A file that is not ASCII",
+  arming({ persist: [{ kind: "file", path: "/a", before: null, text: "ü" }] }),
+  {},
+  {
+    "is uploaded by itself": [
+      {},
+      {
+        result: ARMED,
+        requests: `${["file-1", "forward", "revert", "persist", "keep"].map((name) => `h1 stage p1 ${name}`).join(", ")}, h1 arm p1 60`,
+      },
+    ],
+  },
+);
+
+for (const way of ["forward", "revert"])
+  scenes(
+    `An unknown program in \`${way}\``,
+    arming({ [way]: [["reboot"]] }),
+    {},
+    {
+      "is never sent": [
+        {},
+        { result: { kind: "refused", why: expect.stringContaining("found `reboot`") }, requests: "" },
+      ],
+    },
+  );
+
+for (const [name, send] of Object.entries({ unclaim, release }))
+  scenes(
+    `A refusal of \`${name}\``,
+    async (run) => (await send(speakTo(run, H1), "r")).kind,
+    {},
+    { "is a success if nothing is left to do": [{ answers: { [name]: [REFUSED] } }, { result: "done" }] },
+  );
+
+for (const [patience, seconds] of [
+  [1, 905],
+  [600, 1360],
+] as const)
+  scenes(
+    `A rollback with ${patience} s of patience`,
+    async (run) => (await revert(speakTo(run, H1), "r-p1", true, patience * 1000)).kind,
+    { takes: { status: 450 }, answers: { revert: [LOST], status: [status([record("r-p1", "reverting")])] } },
+    { "may work for twice that, and at least 15 minutes": [{}, { result: "unknown", seconds }] },
+  );
+
+scenes(
+  "Checks",
+  (run) => runChecks(speakTo(run, H1), "r-p1"),
+  {},
+  {
+    "have not passed without a result": [
+      { answers: { check: [""] } },
+      { result: { kind: "unknown", why: expect.stringContaining("`passed ID`") } },
+    ],
+  },
+);
+
+scenes(
+  "A record is recalled",
+  async (run) => (await recall(speakTo(run, H1), "r-p1")).kind,
+  {},
+  {
+    "only if it is missing": [{ past: confirmed(1) }, { result: "done", requests: "h1 status" }],
+    "again if the request is lost": [
+      { answers: { recall: [LOST, ""] } },
+      { result: "done", requests: "h1 status, h1 recall p1, h1 status, h1 recall p1" },
+    ],
+    "once if only the answer is lost": [
+      { answers: { recall: [LOST], status: [DOWN, status([record("r-p1", "confirmed")])] } },
+      { result: "done", requests: "h1 status, h1 recall p1, h1 status" },
+    ],
+  },
+);
+
+const WRITTEN = status([
+  record("a", "confirmed"),
+  ...[..."bcde"].map((id) => record(id, "confirmed", { persisted: "yes" })),
+]);
+
+scenes(
+  "Edited files",
+  (run) => findEdits(speakTo(run, H1), [..."abcd"]),
+  {},
+  {
+    "are sought in the given records that wrote any": [
+      { answers: { status: [WRITTEN], recall: ["", CLAIMED, exit(3, "reason edited\nwhy edited")] } },
+      { result: ["edited"], requests: "h1 status, h1 recall b, h1 recall c, h1 recall d" },
+    ],
+    "are not found on a silent host": [{ answers: { status: [DOWN] } }, { result: [] }],
+  },
+);

@@ -1,0 +1,108 @@
+import { expect } from "vitest";
+import { type Scene, scenes } from "../../../test/rollout/scene.js";
+import {
+  CLAIMED,
+  confirmed,
+  DOWN,
+  exit,
+  REFUSED,
+  record,
+  status,
+} from "../../../test/rollout/scene-parts.js";
+import { noRun } from "./resume.js";
+import { rollbackRun } from "./rollback.js";
+import type { RunOutcome } from "./terms/outcome.js";
+import { messages } from "./wording/messages.js";
+
+const ended = (outcome: RunOutcome): Scene => ({ entries: [{ kind: "end", outcome }] });
+const result = { kind: "rolled-back", why: messages.rollbackAsked() };
+const REFUSAL = { kind: "refused", why: "w", hint: "" } as const;
+const LOCKED = { kind: "locked", by: "other" } as const;
+const UNDONE = { kind: "rolled-back", why: "w" } as const;
+const EDITED = exit(3, "reason edited\nwhy edited\n");
+const GONE = { "h2 status": [status()], recall: [REFUSED] };
+const NOT_RECALLED = {
+  kind: "refused",
+  why: "`h2` cannot roll back the finished change `r-p1`: no.",
+  hint: messages.notRecalledHint(),
+};
+const REST = "take-all-back, decision 1 take-back, revert p1, flush, matrix-after-take-back, release p1";
+
+scenes(
+  "A requested rollback",
+  ({ ports }) => rollbackRun([...ports.journal.entries()], ports),
+  { past: `claim, ${confirmed(1)}, unclaim`, ...ended({ kind: "done" }) },
+  {
+    "claims the hosts from any controller": [
+      {},
+      {
+        result,
+        journal: `resume, claim h1, claim h2, ${REST}, unclaim, end rolled-back`,
+        data: [{ kind: "take-all-back", isAsked: true }],
+        requests: expect.stringContaining("h1 claim r@c1 any"),
+      },
+    ],
+    "keeps its reason after an abort": [{ wish: "abort" }, { result }],
+    "needs a run": [
+      { ports: { journal: { entries: () => [], append: async () => {} } } },
+      { result: noRun() },
+    ],
+    "leaves a refused run alone": [
+      { past: "", ...ended(REFUSAL) },
+      { result: REFUSAL, journal: "" },
+    ],
+    "leaves a locked run alone": [
+      { past: "", ...ended(LOCKED) },
+      { result: LOCKED, journal: "" },
+    ],
+    "is not repeated": [ended(UNDONE), { result: UNDONE, journal: "" }],
+    "undoes a refused run that had begun": [ended(REFUSAL), { result }],
+    "frees the hosts of a run that had not": [
+      { past: "claim", entries: [] },
+      {
+        result: { ...result, kind: "refused", hint: messages.nothingChangedHint() },
+        journal: "resume, take-all-back, unclaim, end refused",
+      },
+    ],
+    "leaves the run as it was if a host is locked": [
+      { answers: { "h2 claim": [CLAIMED] } },
+      { result: LOCKED, journal: "resume, claim h1, claim h2:refused, unclaim h1, attempt, end done" },
+    ],
+    "does not begin if a record cannot be recalled": [
+      { answers: GONE },
+      { result: NOT_RECALLED, journal: "resume, claim h1, claim h2, unclaim, attempt, end done" },
+    ],
+    "checks that for kept phases too": [
+      { answers: GONE, ...ended({ kind: "kept", phases: 1, why: "" }) },
+      { result: NOT_RECALLED },
+    ],
+    "does not check it in an interrupted run": [{ answers: GONE, entries: [] }, { result }],
+    "does not check a host that kept nothing": [
+      { answers: GONE, past: `${confirmed(1)}, revert p1 h2` },
+      { result },
+    ],
+    "names an edited file": [
+      {
+        answers: {
+          "h2 status": [status(), status([record("r-p1", "confirmed", { persisted: "yes" })])],
+          recall: [EDITED],
+        },
+      },
+      { result: { kind: "refused", why: "On `h2`, edited.", hint: messages.editedHint("r") } },
+    ],
+    "first reverts its records that the journal lacks, newest first": [
+      {
+        past: `claim, ${confirmed(1)}`,
+        entries: [],
+        answers: {
+          "h1 status": [DOWN],
+          status: [status(["x-p1", "r-p1", "r-p2", "r-p3"].map((id) => record(id, "confirmed")))],
+        },
+      },
+      {
+        result,
+        journal: `resume, revert p3 h2, revert p2 h2, ${REST}, release p3 h2, release p2 h2, unclaim, end rolled-back`,
+      },
+    ],
+  },
+);
