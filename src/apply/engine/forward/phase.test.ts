@@ -224,3 +224,15 @@ scenes(
     ],
   },
 );
+
+scenes(
+  "The gate of manual steps",
+  runPhase,
+  { phases: manual({}), past: "by-hand-done-1" },
+  {
+    "gets the time that the operator has set": [
+      { ...FAILING, operator: [false], policy: { manualSeconds: 2 } },
+      { result: NOT_DONE, seconds: 2 },
+    ],
+  },
+);

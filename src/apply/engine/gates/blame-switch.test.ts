@@ -27,3 +27,16 @@ describe("A failed test of the switch", () => {
     expect(blame(pairs, lost)).toBe(names);
   });
 });
+
+it("A test of the switch that has passed blames nothing", () => {
+  expect(
+    blameSwitch(
+      [{ fix: "fix", segment: "lan", ports, probes: [{ from: hostId("a"), to: "b", peer: "b" }] }],
+      [],
+    ),
+  ).toEqual([]);
+});
+
+it("Only the path to a router is blamed if the host reaches others", () => {
+  expect(blame("ab ar", "ar")).toBe("r");
+});

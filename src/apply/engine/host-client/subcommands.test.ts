@@ -190,7 +190,12 @@ for (const [name, send] of Object.entries({ unclaim, release }))
     `A refusal of \`${name}\``,
     async (run) => (await send(speakTo(run, H1), "r")).kind,
     {},
-    { "is a success if nothing is left to do": [{ answers: { [name]: [REFUSED] } }, { result: "done" }] },
+    {
+      "is a success if nothing is left to do": [
+        { answers: { [name]: [REFUSED] } },
+        { result: "done", requests: `h1 ${name} r, h1 status` },
+      ],
+    },
   );
 
 for (const [patience, seconds] of [

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { parseShort } from "../../../../test/rollout/short-journal.js";
 import { begun, did, journal, RUN } from "../../../../test/run-examples.js";
 import type { NewJournalEntry } from "./entry.js";
 import { openPause, openQuestion } from "./open-question.js";
@@ -41,4 +42,15 @@ describe("The question whether the next host may apply", () => {
     expect(openPause(journal(...asked, ...did("switch", `${RUN}-p1`, "n2")))).toBeNull();
     expect(openPause(journal(begun()))).toBeNull();
   });
+});
+
+it.each([
+  ["asked-if-ready-1", 2, null],
+  ["asked-if-ready-1, ready-at-switch", null, null],
+  ["asked-by-hand-back-1, pods-left", 2, null],
+  ["asked-by-hand-there-1, by-hand-done-1", null, null],
+  ["asked", null, "earlier"],
+])("After `%s`, the open question is %j and the pause is %j", (past, question, pause) => {
+  const entries = journal(begun(), ...parseShort(past));
+  expect([openQuestion(entries), openPause(entries)]).toEqual([question, pause]);
 });

@@ -134,3 +134,20 @@ describe.each([{ later: true }, { kind: "later" }])("A journal entry with %j", (
     expect(problemOf([renderEntry(entry)]).hint).toContain("cannot trust");
   });
 });
+
+it("A line that is twice in a journal names its first place", () => {
+  expect(problemOf([...LINES.slice(0, 3), LINES[1] ?? ""]).problem).toBe(
+    "Entry 4: the line is a duplicate of entry 2.",
+  );
+});
+
+it("A number without a canonical form is damage, not a newer format", () => {
+  expect(problemOf(['{"seq":1e999}\n']).hint).toContain("cannot trust");
+});
+
+it("An entry of a newer release is named by its number", () => {
+  expect(problemOf([LINES[0] ?? "", `{"hash":"${hashOf({})}"}\n`])).toMatchObject({
+    entry: 2,
+    hint: expect.stringMatching(/^Upgrade/),
+  });
+});

@@ -1,13 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
+import { scenes } from "../../../../test/rollout/scene.js";
+import { parseShort } from "../../../../test/rollout/short-journal.js";
 import { announced, answered, journal, programWith } from "../../../../test/run-examples.js";
 import { contradiction } from "../compare-with-hosts.js";
+import { standingOf } from "../rounds/context.js";
 import type { HostRecord, HostStatus } from "../terms/host-record.js";
 import type { HostSubcommand, NewJournalEntry } from "./entry.js";
 import {
   claimedHosts,
   confirmedHosts,
+  controllersIn,
   holders,
+  isRollbackAsked,
   type Said,
   type Standing,
   whereItStood,
@@ -209,3 +214,115 @@ describe("A host contradicts the journal", () => {
     else expect(problem).toMatch(expected);
   });
 });
+
+const phaseOne = (decision: string | null, why = "", hasFailedGate = false) => ({
+  result: [{ number: 1, decision, why, hasFailedGate }],
+});
+
+scenes(
+  "In the journal, a phase",
+  (run) => [...standingOf(run).phases.values()],
+  {},
+  {
+    "does not begin by services, gates or cleaning up": [
+      { past: "arm services, gate 1 failed, revert p1, by-hand-undone-1" },
+      { result: [] },
+    ],
+    "begins with its manual steps": [{ past: "by-hand-done-1" }, phaseOne(null)],
+    "remembers a failed gate": [
+      { past: "arm p1, gate 1 failed, by-hand-done-1" },
+      phaseOne(null, "earlier", true),
+    ],
+    "takes no reason from a passed gate": [{ past: "arm p1, gate 1 passed" }, phaseOne(null)],
+    "is settled by a decision": [
+      { past: "arm p1, gate 1 failed, decision 1 take-back" },
+      phaseOne("take-back", "earlier"),
+    ],
+    "stays confirmed when hosts are armed again": [
+      { past: "decision 1 confirm, arm p1-r1" },
+      phaseOne("confirm"),
+    ],
+    "begins again after a rollback": [{ past: "decision 1 take-back, arm p1-r1" }, phaseOne(null)],
+  },
+);
+
+scenes(
+  "A decision",
+  (run) => standingOf(run).records.map(({ isCovered }) => isCovered),
+  {},
+  {
+    "covers the earlier records of its phase, if it confirms": [
+      { past: "arm p1, arm p2, decision 2 take-back, decision 1 confirm, arm p1-r1" },
+      { result: [true, false, false] },
+    ],
+  },
+);
+
+scenes(
+  "A host may hold a claim and a record",
+  (run) => [claimedHosts(standingOf(run)), ...standingOf(run).records.map(holders)].map(String),
+  {},
+  {
+    "unless it certainly did not take them": [
+      {
+        past: ["claim", "arm p1"]
+          .map((verb) => `${verb} a b:unknown c:failed d:refused e:unreachable`)
+          .join(", "),
+      },
+      { result: ["a,b,c", "a,b,c"] },
+    ],
+    "until it has certainly given them up": [
+      { past: "claim, arm p1, revert p1 h1 h2:unknown h3:failed, unclaim h1 h2:unknown" },
+      { result: ["h2", "h2"] },
+    ],
+    "again after a new claim": [{ past: "claim, unclaim, claim h1" }, { result: ["h1"] }],
+  },
+);
+
+const ENDED = [
+  { kind: "end", outcome: { kind: "done" } },
+  { kind: "resume", by: "", controller: "c5" },
+] as const;
+
+scenes(
+  "The end of a run",
+  (run) => [standingOf(run).ended, ...controllersIn(run.ports.journal.entries())],
+  {},
+  {
+    "outlasts the start of another controller": [
+      { entries: ENDED },
+      { result: [{ kind: "done" }, "c0", "c5"] },
+    ],
+    "does not outlast its work": [
+      { entries: [...ENDED, ...parseShort("claim")] },
+      { result: [null, "c0", "c5"] },
+    ],
+  },
+);
+
+scenes(
+  "A rollback",
+  ({ ports }) => isRollbackAsked(ports.journal.entries()),
+  {},
+  {
+    "is a requested one if its last note says so": [
+      {
+        past: "take-all-back",
+        entries: [{ kind: "note", what: "", detail: "", data: { kind: "take-all-back", isAsked: true } }],
+      },
+      { result: true },
+    ],
+  },
+);
+
+scenes(
+  "A record of another run",
+  (run) => standingOf(run).records,
+  {},
+  {
+    "does not become this run's by its release": [
+      { entries: [announced("release", "x-p1", "h1")] },
+      { result: [] },
+    ],
+  },
+);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { record } from "../../../../test/rollout/scene-parts.js";
 import { parseArmed, parseStatus, reasonOf, whyOf } from "./parse-answers.js";
 
 const HEAD = "host pointsman-host 2\nboot 1b-2c\nuptime 120\n";
@@ -128,4 +129,30 @@ it.each([
     `${HEAD}claim -\nrecord a reverting rebooted no left - persisted no note ${text}\n`,
   );
   expect(status).toMatchObject({ value: { records: [{ note, reason: "no-timer" }] } });
+});
+
+it.each(["armed", "switching", "switched", "confirmed", "reverting", "reverted", "failed"])(
+  "A record may be `%s`",
+  (state) => {
+    expect(
+      parseStatus(`${HEAD}claim -\nrecord a ${state} rebooted no left - persisted yes note\n`),
+    ).toMatchObject({ value: { records: [{ state, persisted: "yes" }] } });
+  },
+);
+
+it("A record must differ from each earlier one", () => {
+  expect(parseStatus(`${HEAD}claim -\n${[..."aba"].map((id) => record(id, "armed")).join("")}`).ok).toBe(
+    false,
+  );
+});
+
+it("A status that ends after its first line has nothing for a boot id", () => {
+  expect(parseStatus("host pointsman-host 2")).toEqual({
+    ok: false,
+    error: expect.stringContaining("found nothing."),
+  });
+});
+
+it("An unknown reason names no holder", () => {
+  expect(reasonOf("reason new r\n")).toBeNull();
 });

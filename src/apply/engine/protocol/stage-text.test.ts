@@ -65,3 +65,53 @@ describe("What is to be persisted", () => {
     expect(persist).toBe("file-delete\t/etc/a\\nfile\\t/etc/shadow\tx\n");
   });
 });
+
+it("An upload may have 16,384 bytes", () => {
+  const frame = "a\t\nend\n".length;
+  expect([16_384, 16_385].map((size) => renderUpload([["a", "x".repeat(size - frame)]])?.length)).toEqual([
+    16_384,
+    undefined,
+  ]);
+});
+
+it("Files that a unit reads at its start are marked, and an empty path stays a word", () => {
+  expect(
+    stagePersist([
+      { kind: "file", path: "/a", before: null, text: "", isEarly: true },
+      { kind: "file-delete", path: "", before: "ab", isEarly: true },
+    ]).persist,
+  ).toBe("file\t/a\t-\tfile-1\tearly\nfile-delete\t\\\tab\tnone\tearly\n");
+});
+
+it("Guarded work lists its files and commands, and undoes in reverse", () => {
+  const staged = stagePersist([], {
+    timeoutSeconds: 1.5,
+    checks: ["a\tb"],
+    files: [
+      { path: "/a", text: null },
+      { path: "/b", text: "new", before: null, mode: "0600", owner: "root" },
+    ],
+    activations: [
+      { tool: "command", activate: "a1", undo: "u1" },
+      { tool: "netplan", save: "s2", activate: "a2", undo: "u2", confirm: "c2" },
+    ],
+  });
+  const rows = [
+    "file-delete 1 /a any - -",
+    "file 2 /b - 0600 root file-1",
+    "save 2 netplan s2",
+    "activate 1 command a1",
+    "activate 2 netplan a2",
+    "undo 2 netplan u2",
+    "undo 1 command u1",
+    "confirm 2 netplan c2",
+    "check 1 command a\\tb",
+  ];
+  expect(staged).toEqual({
+    persist: "guarded\t2\n",
+    files: new Map([
+      ["file-1", "new"],
+      ["guarded", `${rows.join("\n").replaceAll(" ", "\t")}\n`],
+    ]),
+  });
+});

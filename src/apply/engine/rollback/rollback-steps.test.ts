@@ -2,6 +2,7 @@ import { expect } from "vitest";
 import { scenes } from "../../../../test/rollout/scene.js";
 import {
   AT_SWITCH,
+  applied,
   batch,
   cell,
   confirmed,
@@ -16,6 +17,7 @@ import {
   step,
   WELL,
 } from "../../../../test/rollout/scene-parts.js";
+import type { RunEvent } from "../ports/run-event.js";
 import type { RunContext } from "../rounds/context.js";
 import { ABORTED, halt } from "../rounds/halt.js";
 import { messages } from "../wording/messages.js";
@@ -216,15 +218,6 @@ scenes(
         story: `decision 2 take-back, decision 1 take-back, revert p2, flush, hook reverted, probe m1, matrix-on-way-back-2, revert p1, flush, hook reverted, ${MEASURED}, health, release p1, release p2, end rolled-back`,
       },
     ],
-    "shows which state it measures": [
-      {},
-      {
-        result,
-        events: expect.arrayContaining(
-          [2, 1, 0].map((phase) => expect.objectContaining({ kind: "gate", phase })),
-        ),
-      },
-    ],
     "waits 10 s for the network only once, even after an abort": [
       { probes: ["lost"], wish: "abort", wishFrom: "flush" },
       {
@@ -264,6 +257,22 @@ scenes(
     "does not repeat a flush that failed": [
       { answers: { "h2 flush": [DOWN] } },
       { result, notes: [messages.notFlushed("h2", DOWN), ONCE, ONCE, ONCE] },
+    ],
+  },
+);
+
+scenes(
+  "The measurements of a rollback",
+  (run) => {
+    const phases: number[] = [];
+    const emit = (event: RunEvent) => event.kind === "gate" && phases.push(event.phase);
+    return fail({ ...run, ports: { ...run.ports, emit } }).then(() => phases);
+  },
+  { phases: [{}, {}, {}] },
+  {
+    "count down to the baseline": [
+      { past: `${applied("services")}, revert services, ${past}` },
+      { result: [2, 1, 0] },
     ],
   },
 );

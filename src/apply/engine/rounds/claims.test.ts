@@ -1,8 +1,16 @@
 import { hostId } from "#model/index.js";
 import { type Scene, scenes } from "../../../../test/rollout/scene.js";
-import { CLAIMED, DOWN, REFUSED, record, status, TAKEN } from "../../../../test/rollout/scene-parts.js";
+import {
+  CLAIMED,
+  DOWN,
+  FAILED,
+  REFUSED,
+  record,
+  status,
+  TAKEN,
+} from "../../../../test/rollout/scene-parts.js";
 import { messages } from "../wording/messages.js";
-import { claimHosts, clearForeignRecords, giveBack, takeOver } from "./claims.js";
+import { claimHosts, clearForeignRecords, flushAll, giveBack, takeOver } from "./claims.js";
 
 const hint = messages.notClaimedHint();
 
@@ -97,6 +105,18 @@ scenes(
     "must be readable": [
       { answers: { h2: [DOWN] } },
       { result: "Cannot read the state of `h2`: unreachable (down)" },
+    ],
+  },
+);
+
+scenes(
+  "Flushing the fleet",
+  flushAll,
+  {},
+  {
+    "asks all hosts, and names a failure": [
+      { answers: { h2: [FAILED] } },
+      { result: "Cannot flush the ARP and route caches on `h2`: broken", requests: "h1 flush, h2 flush" },
     ],
   },
 );

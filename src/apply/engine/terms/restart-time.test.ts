@@ -25,3 +25,11 @@ it("A phase takes as long as its slowest host, whose waits add up", () => {
 it("A limit is three times the last duration, unless that was over an hour", () => {
   expect([100, 3600, 3601].map(limitAfter)).toEqual([300, 1800, 0]);
 });
+
+it("A step at the switch adds two minutes to the usual start", () => {
+  expect(
+    patienceMsOf({
+      steps: [{ forward: [["node-system", "5"]], revert: [], atSwitch: { there: [], back: [] } }],
+    }),
+  ).toBe((180 + 60 + 120) * 1000);
+});

@@ -51,3 +51,16 @@ it("Readings share a line by result and kind, and the rest is counted", () => {
     "and 2 more probes",
   ]);
 });
+
+it("A probe from a host to a pod names the pod's node", () => {
+  expect(describeReadings([reading(POD)], 9)).toEqual([`\`a\` cannot reach ${nameTarget("to-pod", "`n`")}`]);
+});
+
+it("All that a host could not test shares one line, even from its pods", () => {
+  expect(
+    describeReadings(
+      [fromPod(POD), "10.0.0.1"].map((to) => reading(to, "not-measured")),
+      9,
+    ),
+  ).toEqual([`\`a\` could not test \`${fromPod(POD)}\`, \`10.0.0.1\``]);
+});
