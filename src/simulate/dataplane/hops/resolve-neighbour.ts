@@ -80,8 +80,7 @@ function askArp(walk: Walk, egress: Egress): Resolution {
   const { host, link, nextHop } = egress;
   const domain = domainOf(walk, host, link.name);
   const own = domain === null ? null : ownLeg(domain, host, link);
-  if (domain === null || own === null)
-    return failed(walk, egress, { why: `\`${link.name}\` is down or has no carrier` });
+  if (domain === null || own === null) return failed(walk, egress, { why: sayDeaf(link) });
   if (domain.unknown !== null) return { kind: "unknown", why: domain.unknown };
   const sender = arpSender(stateOf(walk, host), link, nextHop, egress.packetSource);
   if (sender === IPV6.unspecified)
@@ -108,6 +107,12 @@ function askArp(walk: Walk, egress: Egress): Resolution {
     return { kind: "resolved", mac: meanwhile };
   }
   return chooseAnswer(walk, egress, { answers: received.answers, domain, own, sender });
+}
+
+function sayDeaf({ name, vrf, link: { master, hasCarrier } }: CompiledLink): string {
+  return hasCarrier && master !== null && vrf === null
+    ? `\`${name}\` is a port of \`${master}\`, which takes all frames that arrive on it`
+    : `\`${name}\` is down or has no carrier`;
 }
 
 /** The link as a leg of its domain, with the link's own address. */

@@ -19,7 +19,7 @@ export function doubtIsolation(domain: Domain, from: Leg, to: Leg): UnknownWay |
   const [one, other] = listPaths(domain.portsBetween(from, to)).flatMap(
     (path) => findIsolatedPair(path) ?? [],
   );
-  if (one === undefined || other === undefined) return null;
+  if (one === undefined || other === undefined || findIsolation(domain, from, to) !== null) return null;
   return {
     kind: "unknown",
     why: `\`${one.link}\` and \`${other.link}\` are isolated, but a bond may send the frame another way`,
