@@ -37,7 +37,7 @@ import {
   type UciValue,
 } from "./document.js";
 import { addStep, familyOfSection, finishDraft } from "./draft.js";
-import { withoutEmptyBridges } from "./empty-bridges.js";
+import { withoutEmptyBridges, withoutUnusedWifi } from "./empty-bridges.js";
 import { addRoute, type UciInterface } from "./interface.js";
 import { bootInterfaces, carrierLink, deviceOf, interfaceLink, ownLinkName } from "./interface-links.js";
 import { addGateways, convertInterface, reportStale, type UciBoot } from "./interfaces.js";
@@ -65,7 +65,7 @@ export function convertNetwork(document: UciDocument, tree: ConfigurationTree): 
   const tables = readTables(tree, document.file);
   const written = withoutEmptyBridges(readDevices(document, draft), document, tree, draft);
   const routes = readRoutes(document, tables, draft);
-  const sections = bootInterfaces(document, draft);
+  const sections = withoutUnusedWifi(bootInterfaces(document, draft), document, tree, draft);
   const linked = findLinks(document, sections, { devices: written, draft });
   const tops = [...linked].flatMap(([section, link]) => linksOf(document, section, link));
   const used = withAllBelow(written, tops);

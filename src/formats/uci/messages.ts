@@ -54,6 +54,10 @@ export const say = {
     ...issue,
     message: `${issue.message} netifd gives this interface no address or route.`,
   }),
+  unusedWifi: warning("no-device", (name: string, wireless: string) => ({
+    message: `Interface \`${name}\` stays down, because it has no device here or in \`${wireless}\`.`,
+    hint: "Add a device, or remove the interface.",
+  })),
   emptyBridge: warning("empty-bridge", (name: string, wireless: string) => ({
     message: `netifd does not create the bridge \`${name}\`, because it has no port here or in \`${wireless}\`.`,
     hint: "Add a port, or set `option bridge_empty '1'`.",
