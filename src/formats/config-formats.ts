@@ -8,6 +8,7 @@ import {
   writeInterfacesLinks,
 } from "#formats/ifupdown/index.js";
 import { editK3s, readK3s } from "#formats/k3s/index.js";
+import { readSavedRules } from "#formats/netfilter/index.js";
 import {
   editNetplan,
   parseNetplanStatements,
@@ -31,7 +32,7 @@ import {
 } from "#formats/networkmanager/index.js";
 import { editNixos, readNixos, writeNixosDns, writeNixosLinks } from "#formats/nixos/index.js";
 import { parseFirewallStatements, readProxmox, refuseNetworkEdits } from "#formats/proxmox/index.js";
-import type { StatementParser } from "#formats/reading/index.js";
+import { parseLineStatements, type StatementParser } from "#formats/reading/index.js";
 import { editRouteros, parseExportStatements, readRouteros } from "#formats/routeros/index.js";
 import { parseSysctlStatements, readSysctlFiles, refuseOtherEdits } from "#formats/sysctl/index.js";
 import { editUci, parseUciStatements, readUci, writeUciDns, writeUciLinks } from "#formats/uci/index.js";
@@ -52,6 +53,7 @@ export const CONFIG_FORMATS: Readonly<Record<ConfigFormat, ConfigurationReader>>
   proxmox: readProxmox,
   routeros: readRouteros,
   dnsmasq: readDnsmasq,
+  netfilter: readSavedRules,
   sysctl: readSysctlFiles,
 };
 
@@ -67,6 +69,7 @@ export const EDITORS: Readonly<Record<ConfigFormat, ConfigurationEditor>> = {
   proxmox: refuseNetworkEdits,
   routeros: editRouteros,
   dnsmasq: editDnsmasq,
+  netfilter: refuseNetworkEdits,
   sysctl: refuseOtherEdits,
 };
 
@@ -80,6 +83,7 @@ export const STATEMENT_PARSERS: Readonly<Record<Exclude<ConfigFormat, "nixos" | 
   proxmox: parseFirewallStatements,
   routeros: parseExportStatements,
   dnsmasq: parseDnsmasqStatements,
+  netfilter: parseLineStatements,
   sysctl: parseSysctlStatements,
 };
 

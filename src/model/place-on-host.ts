@@ -52,6 +52,9 @@ function defaultPlace(
     case "ifupdown":
       if (!isFolder && name === "interfaces") return "/etc/network/interfaces";
       return inside("/etc/network/interfaces.d");
+    case "netfilter":
+      if (name === "nftables.conf") return inside("/etc");
+      return /^rules\.v[46]$|tables\.rules$/.test(name) ? inside("/etc/iptables") : null;
     case "uci":
       return inside("/etc/config");
     case "netplan":

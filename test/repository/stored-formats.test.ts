@@ -28,12 +28,12 @@ import { ROOT } from "./root.js";
 /** The formats of each version. Once a version is released, its entry never changes. */
 const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "0.2.0": {
-    plan: "f5facd5374fd",
+    plan: "23577308f5ce",
     run: "323036ec72bb",
     watch: "d9af436dab4e",
     snapshot: "860cf1ba535d",
     pins: "e71471d767f6",
-    fleet: "7411b2b0fef9",
+    fleet: "36e9a169684c",
     change: "9df8343b9a6e",
   },
 };

@@ -60,6 +60,7 @@ const configurationFile = z
     k3s: path.optional(),
     proxmox: path.optional(),
     routeros: path.optional(),
+    netfilter: path.optional(),
     dnsmasq: path.optional(),
     at: place.optional().describe("The path of the file or directory on the host, for `pointsman apply`."),
   })

@@ -14,6 +14,7 @@ export type { FirewallInput } from "./read-firewall.js";
 export { readFirewall } from "./read-firewall.js";
 export { readNftRules, readNftTables } from "./read-nft-script.js";
 export { type RuleFile, readRestore } from "./read-restore.js";
+export { readSavedRules, toolOfSavedRules } from "./read-saved-rules.js";
 export type { RuleScript } from "./read-script.js";
 export { findUnreadIpv6, isRuleScript, readRuleScript } from "./read-script.js";
 export { UNREAD_LABEL } from "./released-labels.js";

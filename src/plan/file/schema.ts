@@ -167,7 +167,17 @@ const sha256 = z.string().regex(/^[0-9a-f]{64}$/);
  */
 const changedFile = z.strictObject({
   host: z.string().min(1),
-  dialect: z.enum(["nixos", "ifupdown", "uci", "netplan", "networkd", "networkmanager", "k3s", "sysctl"]),
+  dialect: z.enum([
+    "nixos",
+    "ifupdown",
+    "uci",
+    "netplan",
+    "networkd",
+    "networkmanager",
+    "k3s",
+    "sysctl",
+    "netfilter",
+  ]),
   path: z.string().min(1),
   at: z.string().min(1).nullable(),
   before: sha256.nullable(),
