@@ -11,6 +11,7 @@ import {
   EXIT,
   type HostOptions,
   keepSshConfig,
+  noNixOption,
   orFail,
   readHostOptions,
   seeEntries,
@@ -45,6 +46,7 @@ export function registerInit(program: Command, context: CommandContext): void {
     .argument("[hosts...]", "[user@]host[:port] (default: search the files, or refresh pointsman.yaml)");
   addMeasureOption(addHostOptions(command))
     .option("--files", "search the config files, even if pointsman.yaml did not come from them")
+    .addOption(noNixOption())
     .option("--json", "print JSON")
     .option("--sudoers <user>", "print a sudoers file that lets this user run only Pointsman's host program")
     .option("--guarded", "with --sudoers: also allow guarded changes, which is full root access")

@@ -296,9 +296,11 @@ describe("init in a repository of config files", () => {
     const fleet = await init({
       ...TWO,
       "a/config.yaml": "cluster-init: true\n",
+      "c/netplan.yaml": fixed("10.0.0.4/24"),
+      "c/k3s-config.yaml": "server: https://10.0.0.2:6443\n",
       "b/etc/rancher/k3s/config.yaml": "server: https://10.0.0.2:6443\n",
     });
-    expect(fleet.clusters.k3s).toMatchObject({ servers: ["a"], agents: ["b"] });
+    expect(fleet.clusters.k3s).toMatchObject({ servers: ["a"], agents: ["b", "c"] });
     await expectSmoothPath();
   });
 
@@ -397,6 +399,107 @@ describe("init, with hosts that are easy to mistake", () => {
     expect(skipped).toEqual({ "a/x": "container", "a/y": "container" });
     expect((await init()).written).toEqual([]);
   });
+});
+
+describe("init, with firewall files", () => {
+  const DROP = "*filter\n:INPUT DROP [0:0]\nCOMMIT\n";
+  const NFT = "table inet f {\n chain i {\n type filter hook input priority 0; policy drop;\n }\n}\n";
+
+  it.each([
+    ["b/iptables", DROP, "lost", "delivered"],
+    ["b/iptables/rules.v6", DROP, "delivered", "lost"],
+    ["b/etc/nftables.conf", NFT, "lost", "lost"],
+    ["b/nftables.conf", 'flush ruleset\ninclude "/etc/more.nft"\n', "unknown", "unknown"],
+  ])("gives %s to its host", async (path, text, ...verdicts) => {
+    const dual = (last: number): string => fixed(`10.0.0.${last}/24, "fd00::${last}/64"`);
+    const { skipped } = await init({ "a/netplan.yaml": dual(2), "b/netplan.yaml": dual(3), [path]: text });
+    expect([skipped, await verdict("a 10.0.0.3"), await verdict("a fd00::3")]).toEqual([{}, ...verdicts]);
+    expect((await run("init --no-nix")).stdout).toContain(`b: ${path}`);
+  });
+
+  it("edits the network beside them, and guards a change of the rules", async () => {
+    const open = NFT.replace("policy drop;", "\n tcp dport 98 drop");
+    await init({ ...TWO, "b/nftables.conf": open });
+    write({
+      "c.yaml":
+        "version: 1\nchanges: [{ hosts: [a, b], mtu: 1400, routes: { add: [{ to: 10.8.0.0/16, via: 10.0.0.1 }] } }]",
+      "d.yaml": "version: 1\nchanges: [{ hosts: b, files: [{ from: new, to: /etc/nftables.conf }] }]",
+      new: open.replace("98", "99"),
+    });
+    expect(await run("edit --change c.yaml --diff")).toMatchObject({
+      code: 0,
+      stderr: expect.not.stringContaining("Error"),
+    });
+    expect((await run("plan --change d.yaml")).stdout).toMatch(/^Guarded[\s\S]*nft -f/);
+  });
+
+  it("names those that it cannot give to a host, until the fleet file does", async () => {
+    const loose = {
+      "shared/rules.v4": DROP,
+      "a/rules.v4": DROP,
+      "a/iptables": DROP,
+      "b/firewall.sh": "iptables -P INPUT DROP\n",
+    };
+    const { skipped, assumptions } = await init({ ...TWO, ...loose });
+    expect(skipped).toEqual(Object.fromEntries(Object.keys(loose).map((path) => [path, "firewall"])));
+    expect(assumptions.join()).toContain("shared/rules.v4");
+    const edited = fleetText().replace("configuration:\n", "$&      - { netfilter: shared/rules.v4 }\n");
+    expect((await init({ "pointsman.yaml": edited })).assumptions.join()).not.toContain("shared/");
+  });
+
+  it("does not list one that `interfaces` loads", async () => {
+    const interfaces = stanza("eth0", "10.0.0.2/24", " pre-up iptables-restore < /etc/rules.v4\n");
+    const { hosts, skipped } = await init({ "a/interfaces": interfaces, "a/rules.v4": DROP });
+    expect([hosts.a.configuration.length, skipped]).toEqual([1, {}]);
+  });
+
+  it.each(["", "etc/"])("reads `%sufw` in a repository of one host", async (etc) => {
+    await init({
+      [`${etc}netplan/50.yaml`]: fixed("10.0.0.2/24"),
+      [`${etc}ufw/ufw.conf`]: "ENABLED=yes\n",
+      [`${etc}ufw/user.rules`]:
+        "*filter\n:ufw-user-input - [0:0]\n:ufw-user-output - [0:0]\n:ufw-user-forward - [0:0]\nCOMMIT\n",
+    });
+    expect(await verdict(`${GATEWAY} 10.0.0.2 --tcp 80`)).toBe("lost");
+  });
+});
+
+describe("The example change", () => {
+  it.each([
+    [
+      "outside the subnet",
+      "addresses: [192.0.2.N/32], routes: [{ to: default, via: 172.31.1.1, on-link: true }]",
+    ],
+    ["that is link-local", "dhcp4: true, addresses: ['2001:db8:N::1/64'], gateway6: 'fe80::1'"],
+    ["in a full subnet", "addresses: [198.51.N.2/30], gateway4: 198.51.N.1"],
+  ])("replaces a gateway %s, through which servers reach each other", async (_, body) => {
+    await init({
+      "a.yaml": netplan(body.replaceAll("N", "1")),
+      "b.yaml": netplan(body.replaceAll("N", "2")),
+    });
+    await expectSmoothPath();
+  });
+
+  it("is proved beside a Wi-Fi uplink only if no radio joins that", async () => {
+    await init({
+      "r/network":
+        "config interface wan\n option device eth0\n option proto static\n option ipaddr 10.0.0.2/24\n option gateway 10.0.0.1\nconfig interface wwan\n option proto dhcp\n",
+      "r/wireless": "config wifi-iface\n option network wwan\n option disabled 1\n",
+    });
+    await expectSmoothPath();
+    write({ "r/wireless": "config wifi-iface\n option network wwan\n" });
+    expect((await run("plan --change change.example.yaml")).stdout).toMatch(/^Unknown/);
+  });
+});
+
+it("The summary names guessed NICs, files in parts, and why there is no example", async () => {
+  write({
+    "a/netplan.yaml": fixed("10.0.0.1/24", "10.0.0.1", "match: { driver: igb }"),
+    "r/etc/config/network/10-lan": "config interface lan\n",
+  });
+  expect((await run("init")).stdout).toMatch(
+    /NIC names.*\n +a: eth0[\s\S]*network\/10-lan[\s\S]*no example change/,
+  );
 });
 
 describe("init, run again", () => {

@@ -61,6 +61,11 @@ export function initFromFiles(folder: string): Result<FilesResult, Failure> {
     { path: FINDINGS, text: renderFindings({ fleet, digests, states: {}, skipped }) },
   ];
   const files = new Map(all.filter((one) => one.text !== read(one.path)).map((one) => [one.path, one.text]));
-  const summary = renderRepositorySummary(found, { changes, problems, written: [...files.keys()] });
+  const summary = renderRepositorySummary(found, {
+    changes,
+    problems,
+    written: [...files.keys()],
+    hasExample: change !== null,
+  });
   return ok({ files, fleetText: text, summary, skipped });
 }

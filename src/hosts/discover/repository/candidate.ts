@@ -48,6 +48,7 @@ export interface SkippedFile {
     | "no-address"
     | "deleted"
     | "unused"
+    | "firewall"
     | "unreadable"
     | "bad-name"
     | "not-evaluated"

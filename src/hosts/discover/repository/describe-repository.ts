@@ -13,6 +13,7 @@ import {
 import type { KnownFleet } from "../fleet-file/known-fleet.js";
 import type { Repository, SkippedFile } from "./candidate.js";
 import { chooseHosts } from "./choose-hosts.js";
+import { addRuleFiles } from "./find-rules.js";
 import { guessClusters } from "./guess-clusters.js";
 import { type GuessedGateway, guessGateways } from "./guess-gateways.js";
 import { type GuessedNetwork, guessNetworks } from "./guess-networks.js";
@@ -45,7 +46,10 @@ export function describeRepository(
   const listed = known.hosts.map(({ name, paths = [] }) => ({ name, paths }));
   const written = Object.keys(mapOf(last?.fleet.tree["hosts"]));
   const deleted = written.filter((name) => !listed.some((host) => host.name === name));
-  const { hosts, skipped } = chooseHosts(repository, { listed, deleted, skipped: last?.skipped ?? null });
+  const chosen = chooseHosts(repository, { listed, deleted, skipped: last?.skipped ?? null });
+  const { hosts, unread } = addRuleFiles(repository, chosen.hosts);
+  const isListed = ({ path }: SkippedFile): boolean => listed.some(({ paths }) => paths.includes(path));
+  const skipped = [...chosen.skipped, ...unread.filter((file) => !isListed(file))];
   const networks = guessNetworks(hosts);
   const gateways = findGateways(
     hosts,
@@ -131,7 +135,11 @@ function findGateways(
 /** These may be real faults, so every verdict names them. */
 function assumeUnused(skipped: readonly SkippedFile[]): readonly string[] {
   const faulty = skipped.filter(({ reason }) => reason === "same-address" || reason === "unreadable");
-  return faulty.length === 0 ? [] : [say.unused(faulty.map(({ system, path }) => system ?? path))];
+  const rules = skipped.flatMap(({ reason, path }) => (reason === "firewall" ? path : []));
+  return [
+    ...(faulty.length === 0 ? [] : [say.unused(faulty.map(({ system, path }) => system ?? path))]),
+    ...(rules.length === 0 ? [] : [say.unreadRules(rules)]),
+  ];
 }
 
 function roleOf({ os, legs }: ReadCandidate, hops: ReadonlySet<Ip>): HostRole {

@@ -2,7 +2,14 @@ import { CONFIG_FORMATS } from "#formats/index.js";
 import { baseName, filesIn } from "#formats/reading/index.js";
 import { type ConfigFormat, type Group, groupBy, grouped, type OperatingSystem } from "#model/index.js";
 import { formatPrefix, prefix } from "#model/ip/index.js";
-import { folderOf, type HostCandidate, isExample, type Repository, type Sighting } from "./candidate.js";
+import {
+  folderOf,
+  type HostCandidate,
+  isExample,
+  type Repository,
+  type Sighting,
+  type SkippedFile,
+} from "./candidate.js";
 import { say } from "./messages.js";
 import { homeOf, nameByPath } from "./name-files.js";
 
@@ -14,13 +21,13 @@ const SIGNS: readonly (readonly [ConfigFormat, path: RegExp, text: RegExp])[] = 
     /^network:(?=[\s\S]{0,4000}?\b(?:ethernets|bonds|bridges|vlans|wifis|renderer):)/m,
   ],
   ["ifupdown", /interfaces|network/i, /^[ \t]*(?:iface[ \t]+\S|source(?:-directory)? \S*interfaces\.d)/m],
-  ["uci", /network[^/]*$/i, /^config[ \t]+['"]?interface\b/m],
+  ["uci", /network[^/]*$|config\/network(?:\.d)?\//i, /^config[ \t]+['"]?interface\b/m],
   ["networkd", /\.network\b[^/]*$/, /^\[Match\]/m],
   ["networkmanager", /\.nmconnection\b[^/]*$|system-connections\//, /^\[connection\]/m],
 ];
 
 /** Prose and programs, which may quote a config file. */
-const NO_CONFIG =
+export const NO_CONFIG =
   /\.(?:md|mdx|rst|adoc|org|html|tex|sh|bash|py|rb|pl|go|rs|[ch]|[jt]sx?|json|nix|tf|patch|diff|log|png|jpe?g|svg|pdf)$/i;
 const TEMPLATE_NAME = /\.(?:j2|jinja2?|erb|epp|tm?pl|tftpl|template|in)(?:\.[^/.]+)?$/;
 const TEMPLATE_TEXT =
@@ -39,9 +46,9 @@ export function findFileHosts(repository: Repository): readonly Sighting[] {
     if (NO_CONFIG.test(path)) return [];
     const [dialect] = SIGNS.find(([, name, sign]) => name.test(path) && matches(path, sign)) ?? [];
     if (dialect === undefined || (dialect !== "netplan" && /\.ya?ml$/.test(path))) return [];
-    const isTemplate = TEMPLATE_NAME.test(path) || matches(path, TEMPLATE_TEXT);
-    if (!isTemplate && !isExample(path)) return [{ dialect, path }];
-    skipped.push({ path, reason: isTemplate ? "template" : "example" });
+    const reason = whySkipped({ dialect, path }, matches);
+    if (reason === null) return [{ dialect, path }];
+    skipped.push({ path, reason });
     return [];
   });
   const extras = groupBy(
@@ -59,7 +66,8 @@ export function findFileHosts(repository: Repository): readonly Sighting[] {
       );
       const others = (named.home === undefined ? [] : (extras.get(named.home) ?? []))
         .filter((one) => !matches(one, TEMPLATE_TEXT))
-        .map((one) => ({ dialect: extraFormat(one, matches) ?? dialect, path: one }));
+        .map((one) => ({ dialect: extraFormat(one, matches) ?? dialect, path: one }))
+        .map((one) => ({ ...one, ...placeOf(one, matches) }));
       const entries = [
         ...[path, ...more].map((one) => ({
           dialect,
@@ -74,9 +82,25 @@ export function findFileHosts(repository: Repository): readonly Sighting[] {
   return [...hosts, ...skipped];
 }
 
+function whySkipped(
+  { dialect, path }: SignedFile,
+  matches: Repository["matches"],
+): SkippedFile["reason"] | null {
+  // UCI has no drop-ins, so a build step must join these.
+  const isPart = dialect === "uci" && /config\/network(?:\.d)?\//i.test(path) && !/network[^/]*$/i.test(path);
+  if (isPart || isTemplate(path, matches)) return "template";
+  return isExample(path) ? "example" : null;
+}
+
+/** Whether a file must be rendered before a host can use it. */
+export function isTemplate(path: string, matches: Repository["matches"]): boolean {
+  return TEMPLATE_NAME.test(path) || matches(path, TEMPLATE_TEXT);
+}
+
 /** A main file that was saved under another name. Without `at`, a plan would write it beside the real one. */
 function placeOf({ dialect, path }: SignedFile, matches: Repository["matches"]): { readonly at?: string } {
   const name = baseName(path);
+  if (dialect === "k3s" && /^k3s.config/.test(name)) return { at: "/etc/rancher/k3s/config.yaml" };
   if (dialect === "uci") {
     const kind = /(?:dhcp|firewall)$/.exec(name)?.[0] ?? "network";
     return name === kind ? {} : { at: `/etc/config/${kind}` };
@@ -91,7 +115,7 @@ const K3S_KEY = /^(?:node-ip|cluster-init|flannel-[a-z]+|tls-san):|^server: *["'
 
 /** The format of a file that adds to the host in whose directory it is. */
 function extraFormat(path: string, matches: Repository["matches"]): ConfigFormat | null {
-  if (baseName(path) === "config.yaml" && matches(path, K3S_KEY)) return "k3s";
+  if (/^(?:k3s[-_])?config\.yaml$/.test(baseName(path)) && matches(path, K3S_KEY)) return "k3s";
   if (/(?:(?:k3s|rke2)\/config\.yaml|\bk3s(?:-agent)?\.service)$/.test(path)) return "k3s";
   return /(?:^|\/)(?:host|cluster)\.fw$/.test(path) ? "proxmox" : null;
 }

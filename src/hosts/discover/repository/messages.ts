@@ -10,6 +10,10 @@ export const say = {
     `Guessed from its directory, because only nix can list the systems of ${flake}. The host is unknown until you run \`nix flake archive\`, or list its own and all shared modules here instead.`,
   unnamed: (nics: readonly string[]): string =>
     `Guessed: the NIC name ${list(nics)}, which no file states. Correct it before you apply a plan.`,
+  rules: (paths: readonly string[]): string =>
+    `Guessed: it loads the firewall rules in ${list(paths)} at boot.`,
+  unreadRules: (paths: readonly string[]): string =>
+    `These firewall rules are not in use, unless a listed file loads them: ${list(paths, 8)}.`,
   role: "Guessed: it forwards, because other hosts use it as their gateway.",
   gateway: (networks: number): string =>
     `Guessed, with its routes: hosts use this gateway, but no file has its address.${networks > 1 ? " One router joins these subnets, without a firewall." : ""}`,
@@ -38,6 +42,8 @@ export const REASONS: Readonly<Record<SkippedFile["reason"], string>> = {
   example: "An example, test or old copy (to use it, run `pointsman init` in its directory)",
   image: "An installer or image",
   container: "A NixOS container on the LAN (to check its address, add it as a device)",
+  firewall:
+    "Firewall rules that verdicts ignore (list saved rules as `netfilter: PATH` in their host's `configuration`)",
   unused: "Not imported by any system that was read",
   "no-address": "Gives no interface an address",
   deleted: "Deleted from pointsman.yaml",

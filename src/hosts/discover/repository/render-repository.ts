@@ -4,10 +4,13 @@ import {
   contains,
   formatIp,
   formatPrefix,
+  hostPrefix,
   hostsDownward,
   type Ip,
   isIPv6,
+  isLinkLocalIp,
   type Prefix,
+  prefix,
 } from "#model/ip/index.js";
 import { list, oneLine, plural, table } from "#model/text/index.js";
 import type { FleetChange } from "../fleet-file/merge-fleet-file.js";
@@ -15,6 +18,7 @@ import { renderInline } from "../fleet-file/render-tree.js";
 import { changeLine, section } from "../render-summary.js";
 import type { SkippedFile } from "./candidate.js";
 import type { DescribedRepository } from "./describe-repository.js";
+import type { PlacedLeg } from "./guess-networks.js";
 import { addressesIn, subnetOf } from "./legs.js";
 import { REASONS } from "./messages.js";
 
@@ -23,12 +27,13 @@ interface Outcome {
   readonly changes: readonly FleetChange[];
   readonly problems: readonly string[];
   readonly written: readonly string[];
+  readonly hasExample: boolean;
 }
 
 /** Renders a summary of the hosts, the skipped files and the next step. */
 export function renderRepositorySummary(
   { hosts, segments, gateways, skipped }: DescribedRepository,
-  { changes, problems, written }: Outcome,
+  { changes, problems, written, hasExample }: Outcome,
 ): string {
   const rows = hosts.map(({ name, os, path, legs }) => {
     const addresses = legs.flatMap((leg) =>
@@ -46,11 +51,26 @@ export function renderRepositorySummary(
         isOpen ? `${name}: \`routes: ${uplinkRoutes}\`` : [],
       ),
     ),
+    ...section(
+      "Guessed NIC names, which no file states (correct them before you apply a plan)",
+      hosts.flatMap(({ name, unnamed }) =>
+        unnamed.length > 0 ? `${name}: ${list(unnamed.map((nic) => nic.name))}` : [],
+      ),
+    ),
+    ...section(
+      "Firewall rules that are taken to be loaded at boot",
+      hosts.flatMap(({ name, entries }) =>
+        entries.flatMap(({ dialect, path }) =>
+          dialect === "netfilter" ? `${name}: ${printable(path)}` : [],
+        ),
+      ),
+    ),
     ...section("Skipped", skippedLines(skipped)),
     ...section("In pointsman.yaml", changes.map(changeLine)),
     ...section("Fix these errors in pointsman.yaml", problems),
     "",
     written.length === 0 ? "Nothing has changed since the last `pointsman init`." : `Wrote ${list(written)}.`,
+    ...(hasExample ? [] : ["There is no example change, because no host has a static gateway."]),
     "Next: pointsman check",
   ];
   return `${lines.join("\n")}\n`;
@@ -68,7 +88,7 @@ export function skippedLines(skipped: readonly SkippedFile[]): readonly string[]
         ({ path, system, other, error }) =>
           `  ${printable(system ? `${path}#${system}` : path)}${other ? ` (kept: ${other})` : ""}${error ? ` (${oneLine(error)})` : ""}`,
       ),
-    ...(same.length > MOST_NAMED ? [`  and ${same.length - MOST_NAMED} more`] : []),
+    ...(same.length > MOST_NAMED ? [`  and ${same.length - MOST_NAMED} more (see \`--json\`)`] : []),
   ]);
 }
 
@@ -80,36 +100,57 @@ export function renderGatewayChange(found: DescribedRepository): string | null {
     ...hosts.flatMap(({ configuration }) => addressesIn(configuration).map(({ ip }) => ip)),
     ...legs.flatMap(({ routes }) => routes.map(({ gateway }) => gateway)),
   ]);
-  const uses = legs
-    .filter(({ addresses }) => addresses.length > 0)
-    .flatMap(({ host, routes, addresses }) =>
-      routes
-        .filter(({ destination }) => destination.length === 0)
-        .map(({ gateway }) => {
-          const subnet = addresses.map(subnetOf).find((one) => contains(one, gateway));
-          return {
-            host,
-            gateway,
-            next: subnet === undefined ? null : firstFree(hostsDownward(subnet), taken),
-          };
-        }),
-    );
-  const rank = ({ gateway, next }: (typeof uses)[number]): number =>
-    2 * Number(next === null) + Number(isIPv6(gateway));
-  const [same] = grouped(uses, ({ gateway, next }) => `${gateway} ${next}`).toSorted(
+  const uses = networks.flatMap((network, index) =>
+    network.flatMap((leg) => findMoves(leg, taken).map((move) => ({ ...move, index }))),
+  );
+  const rank = ({ gateway, next, isOutside }: GatewayMove): number =>
+    4 * Number(next === null) + 2 * Number(isOutside) + Number(isIPv6(gateway));
+  const [same] = grouped(uses, ({ index, gateway, next }) => `${index} ${gateway} ${next}`).toSorted(
     (a, b) => rank(a[0]) - rank(b[0]) || b.length - a.length,
   );
   if (same === undefined) return null;
-  const [{ gateway, next }] = same;
+  const [{ gateway, next, isOutside }] = same;
   const address = renderInline(formatIp(next ?? gateway));
+  const router =
+    next !== null && isOutside ? renderInline(`${formatIp(next)}/${around(next).length}`) : address;
   return `# An example change. Try it, or an edited copy, with
 #   pointsman plan --change change.example.yaml
 # ${next === null ? "Unedited, it sets the gateway that the hosts already have." : `It replaces the gateway ${formatIp(gateway)} by a placeholder. Do not apply it unedited.`}
 version: 1
 changes:
   - hosts: ${renderInline([...new Set(same.map(({ host }) => host))])}
-    gateway: ${address}
-${next === null ? "" : `# The networks that the new gateway forwards to.\nrouters:\n  ${address}: { forwards: ${renderInline(forwardsOf(gateway, found))} }\n`}`;
+    gateway: ${address}${isOutside ? "\n    onlink: true" : ""}
+${next === null ? "" : `# The networks that the new gateway forwards to.\nrouters:\n  ${router}: { forwards: ${renderInline(forwardsOf(gateway, found))} }\n`}`;
+}
+
+interface GatewayMove {
+  readonly host: string;
+  readonly gateway: Ip;
+  readonly next: Ip | null;
+  /** The new gateway is in no subnet of the host. */
+  readonly isOutside: boolean;
+}
+
+/** A host's own address is no gateway. One outside its subnets, or in a full one, is replaced by an address nearby. */
+function findMoves({ host, routes, addresses }: PlacedLeg, taken: ReadonlySet<Ip>): readonly GatewayMove[] {
+  if (addresses.length === 0) return [];
+  return routes
+    .filter(
+      ({ destination, gateway }) => destination.length === 0 && addresses.every(({ ip }) => ip !== gateway),
+    )
+    .map(({ gateway }) => {
+      const isLocal = isIPv6(gateway) && isLinkLocalIp(gateway);
+      const subnet = isLocal
+        ? around(gateway)
+        : addresses.map(subnetOf).find((one) => contains(one, gateway));
+      const inside = subnet === undefined ? null : firstFree(hostsDownward(subnet), taken);
+      const next = inside ?? firstFree(hostsDownward(around(gateway)), taken);
+      return { host, gateway, next, isOutside: next !== inside };
+    });
+}
+
+function around(ip: Ip): Prefix {
+  return prefix(ip, hostPrefix(ip).length - 8);
 }
 
 /** If the old gateway may lead to other subnets of the fleet, the new one must pass traffic on to it. */
