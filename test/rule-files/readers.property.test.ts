@@ -62,6 +62,8 @@ it.each<[ConfigFormat, string, Files]>([
       'networking.nftables.ruleset = "table ip t { chain c { type filter hook input priority 0; tcp dport { 1, 2 } jump c; } }";',
     ),
   ],
+  ["netfilter", "r", { r: "*filter\n:x - [0:0]\n-A INPUT -s 1.2.3.4 -j x\nCOMMIT\n" }],
+  ["netfilter", "r", { r: "table inet t { chain c { type filter hook input priority 0; drop; }\n}\n" }],
 ])("A damaged file of %s gives rules that can be read back", (configFormat, path, files) => {
   const whole = files[path] ?? "";
   fc.assert(

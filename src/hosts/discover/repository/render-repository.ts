@@ -88,7 +88,7 @@ export function skippedLines(skipped: readonly SkippedFile[]): readonly string[]
         ({ path, system, other, error }) =>
           `  ${printable(system ? `${path}#${system}` : path)}${other ? ` (kept: ${other})` : ""}${error ? ` (${oneLine(error)})` : ""}`,
       ),
-    ...(same.length > MOST_NAMED ? [`  and ${same.length - MOST_NAMED} more (see \`--json\`)`] : []),
+    ...(same.length > MOST_NAMED ? [`  and ${same.length - MOST_NAMED} more`] : []),
   ]);
 }
 
