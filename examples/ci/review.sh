@@ -76,6 +76,15 @@ list_found() {
   '
 }
 
+# The hosts and rules that `init` has left out, although they may be in use.
+warn_of_skipped() {
+  [ ! -f .pointsman-init.json ] || node -e '
+    const why = { "same-address": "shares an address or gateway with", unreadable: "has errors", firewall: "has firewall rules" };
+    for (const { path, system = path, reason, other } of require("./.pointsman-init.json").skipped ?? [])
+      if (why[reason]) console.log(`\nWarning: \`${system}\` ${why[reason]}${other ? ` \`${other}\`` : ""}, and is not checked.`);
+  '
+}
+
 # Guesses the fleet from the base. Guesses from the new files would take a wrong gateway or subnet for new wiring, so
 # they are used only if hosts or their files were added or removed.
 guess_fleet() {
@@ -111,7 +120,7 @@ if { [ "$code" = 9 ] || [ "$code" = 64 ]; } && is_base_unreadable; then
   code=$?
   printf '\nWhat is wrong with the base:\n%s\n' "$fault" >>plan.txt
 fi
-unnamed=$(list_unnamed)
+unnamed=$(list_unnamed; warn_of_skipped)
 {
   [ "$code" = 0 ] || echo "# This change does not pass"
   # What only `--strict` refuses has a plan, and so a report.
