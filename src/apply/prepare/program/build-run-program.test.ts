@@ -2,9 +2,22 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
-import { hostId, ok, sha256Of, UTF_16_MARK } from "#model/index.js";
+import {
+  type Cluster,
+  err,
+  type Failure,
+  type Fleet,
+  hostId,
+  need,
+  type Operation,
+  ok,
+  sha256Of,
+  UTF_16_MARK,
+} from "#model/index.js";
 import { renderRunbook, viewPlan } from "#output/results/index.js";
+import type { PlanFile, RunStep } from "#plan/file/index.js";
 import { loadFleet, openFolderTree } from "#workspace/index.js";
+import { ip, net } from "../../../../test/fleet-builder.js";
 import {
   INCIDENT,
   INCIDENT_FLEET,
@@ -12,7 +25,31 @@ import {
   planIncident,
   writePlan,
 } from "../../../../test/run/incident-plan.js";
+import {
+  BUILD,
+  changeBy,
+  changedFile,
+  DEVICE_LINK,
+  fleetCluster,
+  guardedBy,
+  guardedStep,
+  hostIn,
+  lanOf,
+  onLan,
+  PLAN_FIX,
+  partOf,
+  plannedPhase,
+  RESTART,
+  readyFrom,
+  readyWith,
+  runBy,
+  withFields,
+} from "../../../../test/run/run-parts.js";
+import { clusterOf } from "../../../../test/run/sketched-run.js";
+import { programWith } from "../../../../test/run-examples.js";
 import { type BuildRequest, buildRunProgram } from "./build-run-program.js";
+import { say } from "./messages.js";
+import { DEFAULT_POLICY } from "./policy.js";
 import { type ReadyPlan, readReadyPlan } from "./ready-plan.js";
 
 const scratch = makeScratch();
@@ -275,5 +312,214 @@ describe("Stopped services", () => {
       fleet: { ...fleet.value.fleet, clusters: clusters.map((each) => ({ ...each, distribution: "rke2" })) },
     });
     expect(rke2.ok ? "" : rke2.error.message).toContain("static pods");
+  });
+});
+
+describe("The run of a small cluster", () => {
+  const node = runBy("k3s", { podNetworks: [net("10.42.0.0/16")] });
+  const lan = withFields(
+    lanOf({
+      w: "10.0.0.4/24",
+      a: "10.0.0.1/24",
+      b: "10.0.0.2/24",
+      c: "10.0.0.3/24",
+      r: { links: { e0: {}, ...DEVICE_LINK } },
+    }),
+    { a: node, b: node, c: node },
+  );
+  const on = (host: string, operation: Operation | string = "link set e0 mtu 1400") =>
+    partOf(changeBy(hostIn(lan, host), operation));
+  const stated = {
+    clusters: [clusterOf(["a", "b", "c"], ["w"])],
+    files: ["a", "b", "w"].map((host) => changedFile(host, "sysctl")),
+  };
+  const fleetWith = (more: Partial<Cluster> = {}): Fleet => ({
+    name: "f",
+    hosts: [],
+    segments: [],
+    zones: [],
+    operator: null,
+    invariants: [],
+    assumptions: [],
+    clusters: [fleetCluster(["a", "b", "c"], ["w"], more)],
+  });
+  const run = (plan: Partial<PlanFile>, phases: RunStep[][], more: Partial<BuildRequest> = {}) =>
+    buildRunProgram(readyFrom(lan, { ...stated, ...plan }, ...phases), {
+      ...BUILD,
+      fleet: fleetWith(),
+      ...more,
+    });
+  const rolling = { strategy: "rolling-stop" } as const;
+
+  it("contacts the listed hosts that have a state and a login, in order", () => {
+    const hosts = ["w", "r", "gone", "a"].map((name) => ({ name, role: "", os: "", ssh: null }));
+    expect([[], hosts].map((own) => need(run({ hosts: own }, [])).hosts)).toEqual([
+      ["a", "b", "c", "w"],
+      ["a", "w"],
+    ]);
+  });
+
+  it("has no optional field that does not apply", () => {
+    const { phases, ...rest } = need(run({}, [[on("a")]]));
+    expect(Object.keys(rest).sort()).toEqual(
+      Object.keys(programWith({}))
+        .filter((key) => key !== "phases")
+        .sort(),
+    );
+    expect(Object.keys(phases[0] ?? {}).sort()).toEqual(["expected", "gate", "number", "steps"]);
+    expect([rest.movingAddresses, rest.policy]).toEqual([
+      [],
+      { ...DEFAULT_POLICY, pauses: false, awaitsConfirmation: false, deadlineSeconds: 200 },
+    ]);
+  });
+
+  it.each<[string, Parameters<typeof run>, object]>([
+    [
+      "that it is a fix",
+      [{ fix: PLAN_FIX }, []],
+      { fix: { keepsQuorum: false }, policy: { logWatchSeconds: 0 } },
+    ],
+    [
+      "the virtual address",
+      [{}, [], { fleet: fleetWith({ vip: ip("10.0.0.9") }) }],
+      { movingAddresses: ["10.0.0.9"] },
+    ],
+    [
+      "what a restart moves and risks",
+      [{}, [[on("a", RESTART)]]],
+      { podNetworks: ["10.42.0.0/16"], tightClusters: ["home"], phases: [{ turns: [{}] }] },
+    ],
+    [
+      "the nodes that start after a full stop",
+      [{ strategy: "full-stop" }, [[on("a", RESTART)]]],
+      { starts: [{ restarts: [{ host: "a" }] }] },
+    ],
+    [
+      "a trial",
+      [{ phases: [plannedPhase({ isTrial: true })] }, [[on("a")]]],
+      { phases: [{ isTrial: true }] },
+    ],
+    [
+      "the steps of a device as manual ones",
+      [{ files: [] }, [[on("r")]]],
+      { phases: [{ steps: [], handwork: { hosts: ["r"] } }] },
+    ],
+    [
+      "no step for a manual restart without files",
+      [{ files: [] }, [[on("w", RESTART)]]],
+      { phases: [{ steps: [] }] },
+    ],
+    [
+      "the files of a manual restart, and last those of other hosts",
+      [{}, [[on("w", RESTART)], [on("a")]]],
+      { phases: [{ steps: [{ host: "w" }] }, { steps: [{ host: "a" }, { host: "b" }] }] },
+    ],
+    [
+      "no step for modules that change no network",
+      [{ files: [changedFile("b", "nixos")] }, [[]]],
+      { phases: [{ steps: [] }] },
+    ],
+    [
+      "the shortest timer that lets a gate pass",
+      [{}, [[on("a")]], { policy: { deadlineSeconds: 80 } }],
+      { policy: { deadlineSeconds: 80 } },
+    ],
+    [
+      "a turn at the switch",
+      [
+        {
+          files: [changedFile("a", "sysctl")],
+          switchSteps: [
+            {
+              need: "tag-native",
+              beforePhase: 1,
+              segment: "lan",
+              ports: [{ host: "a", link: "e0" }],
+              probes: [],
+            },
+          ],
+        },
+        [[on("a")]],
+      ],
+      { phases: [{ steps: [{ atSwitch: { there: [expect.any(String)] } }] }] },
+    ],
+  ])("records %s", (_, given, expected) => {
+    expect(need(run(...given))).toMatchObject(expected);
+  });
+
+  it.each<[string, Parameters<typeof run>, boolean[]]>([
+    [
+      "a server is stopped, not an agent or a host with only new files",
+      [rolling, [[on("a")], [on("w")]]],
+      [true, false],
+    ],
+    ["any host of the phase is such a server", [rolling, [[on("a"), on("w")]]], [true]],
+    [
+      "the phase is no trial",
+      [{ ...rolling, phases: [plannedPhase({ isTrial: true })] }, [[on("a")]]],
+      [false],
+    ],
+    ["it does not restart the node", [rolling, [[on("a", RESTART)]]], [false]],
+    ["the other members run", [{ strategy: "full-stop" }, [[on("a")]]], [false]],
+  ])("hurries a gate without a spare member only if %s", (_, given, hurried) => {
+    expect(need(run(...given)).phases.map(({ gate }) => gate)).toMatchObject(
+      hurried.map((is) =>
+        is ? { consecutive: 3, settleSeconds: 1, timeoutSeconds: 30 } : { settleSeconds: 5 },
+      ),
+    );
+  });
+
+  it.each<[string, Parameters<typeof run>, Failure]>([
+    [
+      "stop static pods",
+      [rolling, [[on("a")]], { fleet: fleetWith({ distribution: "kubeadm" }) }],
+      say.staticPods("rolling-stop", "home"),
+    ],
+    [
+      "leave guarded servers half way",
+      [
+        guardedBy(guardedStep("w"), guardedStep("a", { pass: "servers" })),
+        [],
+        { policy: { onFailure: "keep-confirmed" } },
+      ],
+      say.noHalfWay(),
+    ],
+    [
+      "try a guarded step",
+      [guardedBy(guardedStep("w")), [], { policy: { persist: "never" } }],
+      say.noGuardedTrial(),
+    ],
+    [
+      "take a step without a rollback",
+      [{}, [[{ ...on("a"), lacksRollback: true }]]],
+      say.noWayBack(hostId("a"), 1),
+    ],
+  ])("refuses to %s", (_, given, error) => {
+    expect(run(...given)).toEqual(err(error));
+  });
+
+  it("may keep other guarded steps that were confirmed", () => {
+    expect(run(guardedBy(guardedStep("w")), [], { policy: { onFailure: "keep-confirmed" } }).ok).toBe(true);
+  });
+
+  it("checks the lease for a new gateway only if the change is to last", () => {
+    const leased = lanOf({ a: onLan("10.0.0.1/24", "default via 10.0.0.8") });
+    const ready = readyFrom(leased, {}, [
+      partOf(changeBy(hostIn(leased, "a"), "route replace default via 10.0.0.9 dev e0")),
+    ]);
+    expect(
+      (["on-confirm", "never"] as const).map(
+        (persist) =>
+          need(buildRunProgram(ready, { ...BUILD, policy: { persist } })).phases[0]?.steps[0]
+            ?.forward[0]?.[0],
+      ),
+    ).toEqual(["lease-gateway", "ip"]);
+  });
+
+  it("says how many pairs it samples once it has grown", () => {
+    const large = lanOf(
+      Object.fromEntries(Array.from({ length: 18 }, (_, at) => [`n${at}`, `10.0.0.${at + 1}/24`])),
+    );
+    expect(need(buildRunProgram(readyWith([large]), BUILD)).sample).toEqual({ pairs: 27, allPairs: 153 });
   });
 });

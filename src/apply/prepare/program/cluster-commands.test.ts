@@ -1,13 +1,18 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { RunPolicy, RunProgram } from "#apply/engine/index.js";
-import { type Failure, hostId, type Result } from "#model/index.js";
+import { type Failure, hostId, linkName, type Operation, type Result } from "#model/index.js";
+import type { Strategy } from "#plan/search/index.js";
+import type { Action } from "#plan/steps/index.js";
 import { loadFleet, openFolderTree } from "#workspace/index.js";
 import { writeFiles } from "../../../../test/cli/snapshot-files.js";
+import { buildHost, ip } from "../../../../test/fleet-builder.js";
 import { fleetFiles, type RenumberCase, USUAL } from "../../../../test/renumber-lab/fleet.js";
 import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";
+import { asLines, changeBy, onLan, partOf, RESTART, runBy, runStep } from "../../../../test/run/run-parts.js";
 import { need } from "../../../../test/saved-fleet.js";
 import { buildRunProgram } from "./build-run-program.js";
+import { kernelCommands, nodeCommands, settingsCommands } from "./cluster-commands.js";
 import { readReadyPlan } from "./ready-plan.js";
 import { changeTimeLimits, withTimeLimits } from "./time-limits.js";
 
@@ -197,6 +202,79 @@ describe("The run of a renumbering", () => {
     expect(restarts).toEqual([
       ["node-restart rke2-server", "node-restart rke2-server"],
       ["node-restart rke2-agent"],
+    ]);
+  });
+});
+
+describe("The host program", () => {
+  const node = { ...buildHost("a", onLan("10.0.0.1/24")), ...runBy("k3s") };
+  const e0 = linkName("e0");
+  const pods = { kind: "pod-mtu", bridge: "cni0", mtu: 1400 } as const;
+  const { routes } = buildHost("a", onLan("", "default via 10.0.0.9 dev e0 proto dhcp"));
+
+  it.each<[string[], Operation]>([
+    [["cutover-begin"], { kind: "cutover-begin" }],
+    [["cutover-end e0"], { kind: "cutover-end", links: [e0], awaitsOwner: false }],
+    [
+      ["address-wait e0 fd00::1"],
+      { kind: "ipv6", operation: { kind: "address-wait", link: e0, ip: ip("fd00::1") } },
+    ],
+    [["node-cni 1400 cni0"], { ...RESTART, settings: { from: pods, to: pods } }],
+    [
+      ["lease-renew e0 default 10.0.0.9"],
+      { ...RESTART, isLease: true, expected: { ...RESTART.expected, routes } },
+    ],
+    [[], { ...RESTART, expected: { ...RESTART.expected, routes } }],
+  ])("has its own command %j", (expected, operation) => {
+    expect(asLines(kernelCommands({ kind: "service", operation, host: node }))).toEqual(expected);
+  });
+
+  it.each([
+    [["ip a"], ["ip a"]],
+    [["ip a", "ip b"], ["ip-batch a ; b ;"]],
+    [
+      ["ip a", "ip #b"],
+      ["ip a", "ip #b"],
+    ],
+  ])("runs %j as %j", (lines, expected) => {
+    expect(
+      asLines(kernelCommands({ kind: "shell", operation: null, commands: runStep("a", lines).forward })),
+    ).toEqual(expected);
+  });
+
+  const [mtu, restart] = ["link set dev e0 mtu 1400", ["configure", "node-restart k3s"]];
+  it.each<[Strategy, (Operation | string)[], string[]]>([
+    ["live", [mtu], [`ip ${mtu}`]],
+    ["live", [RESTART, { ...RESTART }, mtu], ["etcd-hand-over k3s b", ...restart, ...restart, `ip ${mtu}`]],
+    ["rolling-stop", [RESTART, { ...RESTART }, mtu], ["etcd-hand-over k3s b", `ip ${mtu}`, ...restart]],
+    ["full-stop", [RESTART, mtu], [`ip ${mtu}`, "configure"]],
+    [
+      "live",
+      [mtu, RESTART, "link set e0 mtu 1500"],
+      ["etcd-hand-over k3s b", "configure", "node-restart k3s e0 1400 e0 1500"],
+    ],
+  ])("restarts a node as `%s` needs it (%#)", (strategy, operations, expected) => {
+    const { change, forward, toStage: target } = partOf(changeBy(node, ...operations));
+    const actions: Action[] = [...forward, { kind: "shell", operation: null, commands: [["ip", "-6"]] }];
+    expect(
+      asLines(
+        nodeCommands(actions, {
+          change,
+          unit: "k3s",
+          target,
+          configure: [["configure"]],
+          heirs: ["b"],
+          strategy,
+        }),
+      ),
+    ).toEqual(expected);
+  });
+
+  it("gives an agent its new address from its restart on", () => {
+    const change = changeBy(node, "addr add 10.1.0.1/24 dev e0", { ...RESTART, nodeIp: ip("10.1.0.1") });
+    expect([1, 2].flatMap((stage) => asLines(settingsCommands(change, "k3s", stage)))).toEqual([
+      "node-settings k3s",
+      "node-settings k3s 10.1.0.1",
     ]);
   });
 });

@@ -1,11 +1,24 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
+import type { NodeMoves } from "#model/index.js";
+import type { RunStep } from "#plan/file/index.js";
 import { openFolderTree } from "#workspace/index.js";
 import { writeFiles } from "../../../../test/cli/snapshot-files.js";
+import { buildHost, ip } from "../../../../test/fleet-builder.js";
 import { type RenumberedCluster, renumberedCluster } from "../../../../test/renumbered-cluster.js";
 import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";
+import {
+  asLines,
+  changeBy,
+  memberMove,
+  onLan,
+  partOf,
+  runBy,
+  runStep,
+} from "../../../../test/run/run-parts.js";
 import { buildRunProgram } from "./build-run-program.js";
+import { kubeadmCommands, withResetConnections } from "./kubeadm-commands.js";
 import { readReadyPlan } from "./ready-plan.js";
 
 const scratch = makeScratch();
@@ -103,4 +116,57 @@ describe("A renumbering of kubeadm", () => {
       "a1: kubeadm-move 10.0.0.4 10.0.0.31",
     ]);
   });
+});
+
+describe("One step of a kubeadm node", () => {
+  const start = buildHost("a", onLan("10.0.0.1/24"));
+  const own = { oldIp: ip("10.0.0.1"), newIp: ip("10.1.0.1") };
+  const other = { oldIp: ip("10.0.0.2"), newIp: ip("10.1.0.2") };
+  const given = {
+    moves: { own, servers: [other, own] },
+    unit: "kubelet",
+    isBack: false,
+    skipsSnapshot: false,
+    heirs: ["b"],
+  };
+  const [member, add] = [memberMove(start), "addr add 10.1.0.1/24 dev e0"];
+  const move = "kubeadm-move 10.0.0.1 10.1.0.1 10.0.0.2 10.1.0.2";
+
+  it.each<[string, RunStep, Partial<Parameters<typeof kubeadmCommands>[1]>, string[]]>([
+    [
+      "saves etcd before the first certificates",
+      partOf(member, 0, 1),
+      {},
+      ["kubeadm-snapshot", "kubeadm-certify 10.1.0.1"],
+    ],
+    ["saves no external etcd", partOf(changeBy(start, add)), {}, ["kubeadm-certify 10.1.0.1", `ip ${add}`]],
+    ["does nothing without operations", partOf(member, 0, 0), {}, []],
+    [
+      "hands over the leadership before it moves",
+      partOf(member, 2, 4),
+      {},
+      ["etcd-hand-over kubelet b", "etcd-urls kubelet 10.0.0.1 10.1.0.1", move],
+    ],
+    ["keeps it without other members", partOf(member, 3, 4), { heirs: [] }, [move]],
+    [
+      "moves a second family last",
+      partOf(member, 3, 4),
+      { moves: { own, servers: [other], second: { oldIp: ip("fd00::1"), newIp: ip("fd01::1") } } },
+      [`${move} fd00::1 fd01::1`],
+    ],
+  ])("%s", (_, step, more, expected) => {
+    expect(asLines(kubeadmCommands(step, { ...given, ...more }))).toEqual(expected);
+  });
+
+  it.each<Partial<NodeMoves>>([{ isManual: true }, { servers: [other] }, { own: other }])(
+    "resets no connections with the moves %j",
+    (more) => {
+      const step = partOf(
+        memberMove({ ...start, ...runBy("kubelet", { moves: { own, servers: [], ...more } }) }),
+        5,
+      );
+      const built = runStep("a", [], { released: ["10.0.0.1"] });
+      expect(withResetConnections(built, step)).toEqual(built);
+    },
+  );
 });

@@ -1,5 +1,6 @@
-import { expect, it } from "vitest";
-import { buildSnapshot } from "../../../../test/fleet-builder.js";
+import { describe, expect, it } from "vitest";
+import { buildHost, buildSnapshot } from "../../../../test/fleet-builder.js";
+import { asLines } from "../../../../test/run/run-parts.js";
 import { findGatewayCheck, leaseCommands } from "./lease-commands.js";
 
 function hostsWith(...routes: readonly string[]) {
@@ -28,4 +29,47 @@ it("checks a gateway against the lease only if a client's script may have set it
   expect(checkOf(old, "default via 10.1.0.1 dev e1")).toBeNull();
   for (const mark of ["onlink", "proto static"])
     expect(checkOf(`${old} ${mark}`, `${next} ${mark}`)).toBeNull();
+});
+
+describe("On a host with two interfaces", () => {
+  const routed = (...routes: string[]) =>
+    buildHost("a", {
+      links: { e0: { addresses: ["10.0.0.1/24"] }, e1: { addresses: ["10.1.0.1/24"] } },
+      routes,
+    });
+  const [old, next, other] = [
+    "default via 10.0.0.8",
+    "default via 10.0.0.9",
+    "default via 10.1.0.8 metric 9",
+  ];
+
+  it("only the changed lease is renewed, and known by its routes with gateways", () => {
+    const leased = [other, next, "10.8.0.1/32 via 10.0.0.9", "10.9.0.0/16 dev e0"].map(
+      (route) => `${route} proto dhcp`,
+    );
+    expect(
+      asLines(
+        leaseCommands(
+          routed(`${other} proto dhcp`).routes,
+          routed(...leased, "10.7.0.0/16 via 10.0.0.9").routes,
+        ),
+      ),
+    ).toEqual(["lease-renew e0 default 10.0.0.9 10.8.0.1 10.0.0.9"]);
+  });
+
+  it.each([
+    [old, next, ["lease-gateway", "e0", "10.0.0.9"]],
+    [old, old, null],
+    [old, "default dev e0", null],
+    [old, `${next} metric 5`, null],
+    [`${old} onlink`, `${next} onlink`, null],
+    [`${old} proto static`, `${next} proto static`, null],
+    ["10.7.0.0/16 via 10.0.0.8", "10.7.0.0/16 via 10.0.0.9", null],
+  ])("the change from `%s` to `%s` is checked by %j", (before, after, expected) => {
+    expect(findGatewayCheck([routed(other, before), routed(other, after)])).toEqual(expected);
+  });
+});
+
+it("A host without stages has no gateway to check", () => {
+  expect(findGatewayCheck([])).toBeNull();
 });

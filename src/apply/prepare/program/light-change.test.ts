@@ -6,8 +6,20 @@ import {
   sealEntry,
   verifyJournal,
 } from "#apply/engine/index.js";
+import type { Operation } from "#model/index.js";
 import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
+import { withIpv6 } from "../../../../test/ipv6-builder.js";
+import {
+  changeBy,
+  hostIn,
+  partOf,
+  quorumOf,
+  readyFrom,
+  runPhases,
+  USUAL_GATE,
+} from "../../../../test/run/run-parts.js";
 import { clusterOf, programOf, readyBetween } from "../../../../test/run/sketched-run.js";
+import { programWith } from "../../../../test/run-examples.js";
 import { shortenIfLight } from "./light-change.js";
 
 const link = (on: string, ...addresses: string[]) => ({ on, addresses });
@@ -84,5 +96,38 @@ describe("A change", () => {
 
   it("keeps a log watch that the operator has set, even to the default", () => {
     expect(build({ near: GATEWAY }, { logWatchSeconds: 120 }).light).toEqual({ endsWatchEarly: false });
+  });
+});
+
+describe("A change of routes", () => {
+  const lan = withIpv6(network(), { near: ["addr fd00::2/64 dev e0", "route default via fd00::1"] });
+  const gateway = "route replace default via 10.0.0.2 dev e0";
+  const program = programWith({ phases: runPhases({}, { gate: { ...USUAL_GATE, settleSeconds: 9 } }) });
+
+  it.each<[string, Operation | string, string[], boolean]>([
+    ["with a flush of neighbours", { kind: "neighbour-flush", link: null }, [], true],
+    ["with a flush of the route cache", { kind: "route-cache-flush" }, [], true],
+    ["in both families", "-6 route replace default via fd00::9 dev e0", [], true],
+    [
+      "to a virtual IPv6 address",
+      "-6 route replace default via fd00::9 dev e0",
+      ["10.0.0.99", "fd09::1"],
+      false,
+    ],
+    ["with an MTU", "link set e0 mtu 1400", [], false],
+  ])("%s is light only if nothing can fail late", (_, operation, movingAddresses, isLight) => {
+    const steps = [
+      changeBy(hostIn(lan, "near"), gateway, operation),
+      changeBy(hostIn(lan, "far"), { kind: "route-cache-flush" }),
+    ].map((each) => partOf(each));
+    const { phases } = shortenIfLight({ ...program, movingAddresses }, readyFrom(lan, {}, steps), {});
+    expect(phases.map(({ gate }) => gate.settleSeconds)).toEqual([isLight ? 1 : 5, 9]);
+  });
+
+  it("to a member of corosync is not light", () => {
+    const ready = readyFrom(lan, { quorums: [quorumOf({ far: "10.0.1.12" })] }, [
+      partOf(changeBy(hostIn(lan, "near"), gateway)),
+    ]);
+    expect(shortenIfLight(program, ready, {})).toEqual(program);
   });
 });

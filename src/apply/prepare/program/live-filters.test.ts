@@ -1,10 +1,25 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { Result } from "#model/index.js";
+import { need, type Result, type Snapshot } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { buildPlanFile, renderPlanFile } from "#plan/file/index.js";
 import { findPlan } from "#plan/planner/index.js";
-import { type RulesSketch, twoRouters, withRules } from "../../../../test/firewall-builder.js";
+import { type RulesSketch, routedIpv6, twoRouters, withRules } from "../../../../test/firewall-builder.js";
 import { withFiles } from "../../../../test/plan-files.js";
+import {
+  cellNamed,
+  changeBy,
+  hostIn,
+  lanOf,
+  onLan,
+  partOf,
+  plannedPhase,
+  readyFrom,
+  readyWith,
+  runPhases,
+  withFields,
+} from "../../../../test/run/run-parts.js";
+import { programWith } from "../../../../test/run-examples.js";
 import { expectProbed, findGateProbes } from "../gate-probes/gate-probes.js";
 import { probePorts } from "../gate-probes/port-cells.js";
 import { buildRunProgram } from "./build-run-program.js";
@@ -82,4 +97,61 @@ describe("The gates of a run", () => {
     ).toEqual([{ from: "a", to: "10.0.2.2:6443", expected: "delivered" }]);
     expect(probePorts(ready, { ...program, strategy: "full-stop" })).toBeNull();
   });
+});
+
+describe("A plan that knew of a rule against pings", () => {
+  const sketch = { a: onLan("10.0.0.1/24"), b: onLan("10.0.0.2/24") };
+  const planned = withRules(sketch, { b: ["-A INPUT -p icmp -j DROP"] });
+  const filter = {
+    issue: { code: "t/filter", severity: "unmodelled", message: "", source: null, hint: "" },
+    seesBridged: true,
+  } as const;
+
+  it.each<[string, Snapshot, Cell["expected"]]>([
+    ["drops it if the host has no firewall now", lanOf(sketch), "delivered"],
+    [
+      "keeps it if the host was not read",
+      withRules({ a: sketch.a }, { a: ["-A INPUT -p udp -j DROP"] }),
+      "lost",
+    ],
+    ["keeps it if the rules cannot be read", withFields(lanOf(sketch), { b: { filter } }), "lost"],
+  ])("%s", (_, live, expected) => {
+    const given = {
+      ready: readyWith([planned]),
+      program: programWith({ baseline: [cellNamed("a 10.0.0.2", "lost")] }),
+    };
+    expect(need(evaluateLiveFilters(given, live)).program.baseline).toEqual([
+      cellNamed("a 10.0.0.2", expected),
+    ]);
+  });
+
+  it("expects after manual steps the state before the hosts of that phase", () => {
+    const expected = [cellNamed("a 10.0.0.9", "any")];
+    const ready = readyFrom(planned, {}, [
+      partOf(changeBy(hostIn(planned, "b"), "addr add 10.0.0.9/24 dev e0")),
+    ]);
+    const program = programWith({
+      phases: runPhases({ expected, handwork: { hosts: [], steps: [], undo: [], expected } }),
+    });
+    expect(need(evaluateLiveFilters({ ready, program }, lanOf(sketch))).program.phases).toMatchObject([
+      { expected: [{ expected: "delivered" }], handwork: { expected: [{ expected: "lost" }] } },
+    ]);
+  });
+});
+
+it("A plan is not proved again if no host has or had rules", () => {
+  const lan = lanOf({ a: "10.0.0.1/24" });
+  const given = { ready: readyWith([lan]), program: programWith({}) };
+  expect(need(evaluateLiveFilters(given, lan))).toBe(given);
+});
+
+it.each([
+  [{ expectedIpv6: [] }, "lost"],
+  [{}, "any"],
+])("Live IPv6 rules count only for a plan that proves IPv6: %j", (phase, expected) => {
+  const ready = readyWith([routedIpv6({})], { phases: [plannedPhase(phase)] });
+  const program = programWith({ baseline: [cellNamed("a fd00:2::2", "any")] });
+  expect(
+    need(evaluateLiveFilters({ ready, program }, routedIpv6({ r: ["-P FORWARD DROP"] }))).program.baseline,
+  ).toMatchObject([{ expected }]);
 });

@@ -1,8 +1,29 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { HostStep } from "#apply/engine/index.js";
 import { type CommandWords, hostId } from "#model/index.js";
 import { buildHost } from "../../../../test/fleet-builder.js";
-import { findNewVipOf, withRenumberedVip } from "./new-vip.js";
+import {
+  asLines,
+  cellNamed,
+  changeBy,
+  hostIn,
+  lanOf,
+  memberMove,
+  partOf,
+  RESTART,
+  readyFrom,
+  runBy,
+  withFields,
+} from "../../../../test/run/run-parts.js";
+import { clusterOf } from "../../../../test/run/sketched-run.js";
+import {
+  endpointCommands,
+  findNewVipOf,
+  findNewVips,
+  holderIn,
+  probeNewVips,
+  withRenumberedVip,
+} from "./new-vip.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** The server `s` moves the virtual address of its cluster from OLD to NEW. */
@@ -79,4 +100,82 @@ it.each([
   expect(findNewVipOf(planWith(), buildHost(host, { links: { e0: { addresses: [address] } } }))).toBe(
     expected,
   );
+});
+
+describe("A new virtual address", () => {
+  const from = {
+    kind: "endpoint",
+    tlsSans: [],
+    earlySans: [],
+    server: "https://10.0.0.1:6443",
+    holder: null,
+  } as const;
+  const holder = {
+    program: "keepalived",
+    address: "10.0.0.9",
+    port: 6443,
+    link: "e0",
+    own: "10.0.0.1",
+    peers: [],
+    isAutomatic: true,
+  } as const;
+  const node = runBy("kubelet", { settings: from });
+  const lan = withFields(lanOf({ s: "10.0.0.1/24", a: "10.0.0.2/24" }), { s: node, a: node });
+  const clusters = [clusterOf(["s"], ["a", "b"]), clusterOf(["x"], [])];
+  const setting = (host: string, to: object) =>
+    partOf(
+      changeBy(hostIn(lan, host), "link set e0 mtu 1400", {
+        ...RESTART,
+        settings: { from, to: { ...from, ...to } },
+      }),
+    );
+  const step = setting("s", { holder });
+  const ready = readyFrom(lan, { clusters }, [step]);
+
+  it("is silent until it is up, and then answers the members that reach its first server", () => {
+    const cells = [
+      cellNamed("a 10.0.0.1"),
+      cellNamed("b 10.0.0.1", "lost"),
+      cellNamed("x 10.0.0.1"),
+      cellNamed("s 10.0.0.2"),
+    ];
+    const probe = probeNewVips(ready);
+    expect([findNewVips(ready), probe.gates]).toEqual([["10.0.0.9"], ["start", "manual", "phase"]]);
+    expect([0, 1].map((phase) => probe.expect({ kind: "phase", phase, cells }, () => true))).toEqual([
+      [...cells, cellNamed("a 10.0.0.9", "lost")],
+      [...cells, cellNamed("a 10.0.0.9")],
+    ]);
+  });
+
+  it("comes up with keepalived's file, in the step that starts its holder", () => {
+    expect(holderIn(ready, step).guarded).toMatchObject({
+      files: [{ text: expect.stringContaining("10.0.0.9") }],
+      activations: [{ tool: "keepalived" }],
+    });
+    expect(holderIn(ready, partOf(step.change, 0, 1))).toEqual({});
+  });
+
+  it("comes up in a renumbering with the server's own new address", () => {
+    const move = memberMove(hostIn(lan, "s"));
+    expect(holderIn(planWith(), partOf(move, 1, 2))).toEqual({
+      guarded: { files: [], activations: [{ tool: "keepalived" }], checks: [], timeoutSeconds: 60 },
+    });
+    expect(holderIn(planWith(), partOf(move, 2, 3))).toEqual({});
+  });
+
+  it.each([
+    ["s", { holder }, []],
+    ["s", { tlsSans: ["10.0.0.9"] }, ["kubeadm-certify 10.0.0.9"]],
+    [
+      "s",
+      { server: "https://10.0.0.9:6443" },
+      ["kubeadm-move 10.0.0.1 10.0.0.1 10.0.0.1 10.0.0.9", "kubeadm-cluster 10.0.0.1 10.0.0.9"],
+    ],
+    ["a", { server: "https://10.0.0.9:6443" }, ["kubeadm-move 10.0.0.2 10.0.0.2 10.0.0.1 10.0.0.9"]],
+  ])("reaches kubeadm on `%s` by the commands for %j", (host, to, expected) => {
+    const restart = partOf(changeBy(hostIn(lan, host), RESTART));
+    expect(asLines(endpointCommands(ready, [...setting(host, to).forward, ...restart.forward]))).toEqual(
+      expected,
+    );
+  });
 });
