@@ -1,15 +1,28 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
-import { hostId, need, ok } from "#model/index.js";
+import { hostId, need, ok, type Snapshot } from "#model/index.js";
 import { type Cell, nameTarget } from "#model/probes/index.js";
-import { buildSnapshot } from "../../../../test/fleet-builder.js";
+import type { PlanFile } from "#plan/file/index.js";
+import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
 import { withIpv6 } from "../../../../test/ipv6-builder.js";
 import { planFiles } from "../../../../test/plan-files.js";
 import { makeScratch, writePlan } from "../../../../test/run/incident-plan.js";
+import {
+  asNames,
+  cellNamed,
+  guardedBy,
+  guardedStep,
+  invariantOf,
+  lanOf,
+  plannedPhase,
+  readyWith,
+} from "../../../../test/run/run-parts.js";
 import { readyBetween } from "../../../../test/run/sketched-run.js";
+import { programWith, TEST_POLICY } from "../../../../test/run-examples.js";
 import { findOtherAddresses } from "../open-hosts.js";
 import { buildRunProgram } from "../program/build-run-program.js";
+import type { CellEnds, GateProbe } from "../program/gates.js";
 import { type ReadyPlan, readReadyPlan } from "../program/ready-plan.js";
 import { expectProbed, findGateProbes } from "./gate-probes.js";
 import { probeIpv6 } from "./ipv6-cells.js";
@@ -228,4 +241,173 @@ it("Two hosts of a large fleet ping each other's advertised addresses, although 
     { from: "n26", to: "2001:db8::a" },
     { from: "n15", to: "2001:db8::b" },
   ]);
+});
+
+describe("What `a` must see of IPv6", () => {
+  const lan = (b: string | HostSketch, a: string | HostSketch = "fd00::1/64") => lanOf({ a, b });
+  const [near, far, moved] = [
+    lan("10.0.0.2/24 10.0.0.3/24 fd00::2/64"),
+    lan("fd01::2/64"),
+    lan("fd02::2/64"),
+  ];
+  const adding = (...added: string[]) => guardedBy(guardedStep("b", { addresses: { removed: [], added } }));
+
+  interface Given {
+    readonly plan?: Partial<PlanFile>;
+    readonly run?: Partial<RunProgram>;
+    readonly gate?: Partial<Parameters<GateProbe["expect"]>[0]>;
+    readonly live?: Snapshot;
+    readonly lost?: string;
+  }
+
+  function seen(states: ReadyPlan["states"], { plan, run, gate, live, lost }: Given): string {
+    const probe = probeIpv6(readyWith(states, plan), programWith({ hosts: [hostId("a")], ...run }), live);
+    const worked = ({ to }: CellEnds) =>
+      to !== lost && probe?.baseline.some((cell) => cell.to === to) === true;
+    const cells = probe?.expect({ kind: "phase", phase: 1, cells: [], ...gate }, worked);
+    return asNames(cells?.filter(({ to }) => !/^10|::1$/.test(to)))
+      .map((name) => name.slice(2))
+      .join(", ");
+  }
+
+  const lostAt = (...addresses: string[]) => ({ cells: addresses.map((to) => cellNamed(`a ${to}`, "lost")) });
+  const reaching = (to: string) => ({ baseline: [cellNamed(`a ${to}`)] });
+
+  it.each<[string, ReadyPlan["states"], Given, string]>([
+    ["a neighbour at every gate", [near, near, near], {}, "fd00::2"],
+    [
+      "a neighbour in one of its networks",
+      [lan("fd00::2/64", "fd00::1/64 fd09::1/64"), lan("fd00::2/64", "fd00::1/64 fd09::1/64"), near],
+      {},
+      "fd00::2",
+    ],
+    ["no neighbour that was silent", [near, near], { lost: "fd00::2" }, ""],
+    [
+      "a neighbour that the model predicts",
+      [near, near],
+      { lost: "fd00::2", run: reaching("fd00::2") },
+      "fd00::2",
+    ],
+    ["no virtual address", [near, near], { run: { movingAddresses: ["fd00::2"] } }, ""],
+    [
+      "no interface whose IPv4 is exempt",
+      [near, near],
+      { plan: { invariants: [invariantOf("a", "10.0.0.2/32", "free")] } },
+      "",
+    ],
+    [
+      "no interface whose IPv4 is cut off",
+      [near, near],
+      { run: reaching("10.0.0.2"), gate: lostAt("10.0.0.2", "10.0.0.3") },
+      "",
+    ],
+    [
+      "an interface that keeps some IPv4",
+      [near, near],
+      { run: reaching("10.0.0.2"), gate: lostAt("10.0.0.2") },
+      "fd00::2",
+    ],
+    [
+      "an interface whose IPv4 never worked",
+      [near, near],
+      { run: { baseline: lostAt("10.0.0.2").cells }, gate: lostAt("10.0.0.2", "10.0.0.3") },
+      "fd00::2",
+    ],
+    ["a routed address at the start", [far, far], { gate: { phase: 0 } }, "fd01::2"],
+    ["a routed address at the end", [far, far], { plan: adding("10.0.0.9/24") }, "fd01::2"],
+    ["no routed address in between", [far, far, far], {}, ""],
+    [
+      "no routed address before guarded steps add IPv6",
+      [far, far],
+      { plan: adding("10.0.0.9/24", "fd09::2/64") },
+      "",
+    ],
+    [
+      "no routed address from an advertised one",
+      [lan("fd01::2/64", ""), lan("fd01::2/64", "")],
+      { live: far },
+      "",
+    ],
+    ["nothing in a guarded phase", [near], {}, ""],
+    ["the first address of a neighbour", [lan(""), near], {}, "fd00::2"],
+    ["the successor of a routed address", [far, moved], {}, "fd01::2 lost, fd02::2"],
+    ["that successor only at the end", [far, moved, moved], {}, "fd01::2 lost"],
+    ["no successor of a silent address", [far, moved], { lost: "fd01::2" }, "fd01::2 lost"],
+    [
+      "no successor on another interface",
+      [far, lan({ links: { e1: { ipv6: ["fd02::2/64"] } } })],
+      {},
+      "fd01::2 lost",
+    ],
+    [
+      "no routed address besides one that stays",
+      [lan("fd01::2/64 fd03::2/64"), lan("fd01::2/64 fd02::2/64")],
+      {},
+      "fd01::2, fd03::2 lost",
+    ],
+    [
+      "no routed address besides a near one",
+      [far, lan("fd00::2/64 fd02::2/64")],
+      {},
+      "fd01::2 lost, fd00::2",
+    ],
+    [
+      "anything where a router may know more than the model",
+      [near, far],
+      { gate: lostAt("fd00::2", "fd01::2") },
+      "fd00::2 lost, fd01::2 any",
+    ],
+    [
+      "a loss that an invariant demands",
+      [far, far],
+      { gate: lostAt("fd01::2"), plan: { invariants: [invariantOf("a", "b", "lost")] } },
+      "fd01::2 lost",
+    ],
+    [
+      "anything of an old address after manual steps",
+      [near, far],
+      { gate: { kind: "manual", ...lostAt("fd00::2") } },
+      "fd00::2 any",
+    ],
+  ])("is %s", (_, states, given, expected) => {
+    expect(seen(states, given)).toBe(expected);
+  });
+
+  const changing = { ipv6: [{ host: "a", before: [], after: [], commands: ["ip -6"], revert: [] }] };
+  const proved = { ...changing, phases: [plannedPhase({ expectedIpv6: [] }), plannedPhase()] };
+
+  it.each<[string, string, Partial<PlanFile>, number[]]>([
+    ["from its phase on if it is outside the fleet", "default via fd00::9", proved, [1, 2]],
+    ["at the end if a host owns it", "default via fd00::2", proved, [2]],
+    ["at the end without a proof", "default via fd00::9", changing, [2]],
+    ["at the end if guarded steps follow", "default via fd00::9", { ...proved, ...adding() }, [2]],
+    ["never if IPv6 stays", "default via fd00::9", {}, []],
+    ["never if it is advertised", "default via fd00::9 proto ra", proved, []],
+    ["never for another route", "fd09::/64 via fd00::9", proved, []],
+  ])("includes a new gateway %s", (_, route, plan, phases) => {
+    const routed = withIpv6(near, { a: [`route ${route}`] });
+    expect(
+      [0, 1, 2].filter((phase) =>
+        seen([near, routed, routed], { plan, gate: { phase } }).includes("gateway"),
+      ),
+    ).toEqual(phases);
+  });
+});
+
+it.each([
+  [{}, 10],
+  [{ allPairs: true } as const, 12],
+])("With the policy %j, the next %i neighbours ping an advertised address", (policy, length) => {
+  const live = lanOf(
+    Object.fromEntries(Array.from({ length: 13 }, (_, at) => [`n${at}`, `fd00::${at + 1}/64`])),
+  );
+  const program = programWith({
+    hosts: [...live.hosts.keys()].reverse(),
+    policy: { ...TEST_POLICY, ...policy },
+  });
+  const probe = probeIpv6(readyWith([lanOf({})]), program, live);
+  expect(probe?.gates).toEqual(["start", "manual", "phase"]);
+  expect(probe?.baseline.flatMap(({ from, to }) => (to === "fd00::3" ? from : []))).toEqual(
+    Array.from({ length }, (_, at) => `n${(14 - at) % 13}`),
+  );
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { hostId, type Snapshot } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
 import { buildSnapshot } from "../../../../test/fleet-builder.js";
+import { cellNamed, lanOf, withFields } from "../../../../test/run/run-parts.js";
 import { programWith } from "../../../../test/run-examples.js";
 import { expectProbed } from "./gate-probes.js";
 import { probeOpenCells } from "./kept-cells.js";
@@ -65,4 +66,33 @@ describe("Cells behind firewalls that were not evaluated", () => {
     const hosts = [...now.hosts].map(([id, { filter: _, ...host }]) => [id, host] as const);
     expect(probeOpenCells([{ ...now, hosts: new Map(hosts) }], program, new Set())).toBeNull();
   });
+});
+
+it.each([
+  ["a firewall", network(PLAIN), 3],
+  ["no firewall", lanOf({ n1: "10.0.0.1/24" }), 1],
+])(
+  "A flow that the change leaves alone must keep working with %s, even after the proved phases",
+  (_, now, asked) => {
+    const cells = [
+      cell("kept"),
+      cell("other"),
+      cellNamed("gone 10.0.0.2", "any"),
+      cellNamed("n1 ends", "lost"),
+    ];
+    const probe = probeOpenCells([now], programWith({ baseline: cells }), new Set(["n1 kept", "n1 ends"]));
+    expect(probe).toMatchObject({ baseline: cells.slice(0, asked), gates: ["start", "phase"] });
+    for (const phase of [0, 1])
+      expect(probe?.expect({ kind: "phase", phase, cells }, () => true)).toEqual([
+        cellNamed("n1 kept"),
+        ...cells.slice(1),
+      ]);
+  },
+);
+
+it("One firewall in the fleet is enough to measure open cells", () => {
+  const now = withFields(lanOf({ n1: "10.0.0.1/24", n2: "10.0.0.2/24" }), { n2: { filter: FILTER } });
+  expect(
+    probeOpenCells([now], programWith({ baseline: [cell("10.0.0.2")] }), new Set())?.baseline,
+  ).toHaveLength(1);
 });

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { hostId, type Snapshot } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { vary } from "../../../../test/routed-variants.js";
+import { asNames, cellNamed, lanOf, readyWith, runPhases } from "../../../../test/run/run-parts.js";
 import { programWith } from "../../../../test/run-examples.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { probeSizes } from "./size-cells.js";
@@ -43,3 +44,35 @@ it.each<[string, string, Cell["expected"], string | null]>([
     ],
   );
 });
+
+it.each([
+  ["e0", 1200, 1280, "10.0.0.2", false],
+  ["e0", 1200, 1281, "10.0.0.2", true],
+  ["e0", 9000, 1500, "10.0.0.2", false],
+  ["cni0", 1500, 9000, "10.0.0.2", false],
+  ["e0", 1500, 9000, "10.9.0.2", false],
+  ["e0", 1500, 9000, "fd00::2", true],
+])(
+  "If `%s` goes from MTU %i to %i, a large ping to %s is tried: %s",
+  (...[link, before, after, to, isTried]) => {
+    const at = (mtu: number, more = {}) =>
+      lanOf({
+        ...more,
+        a: {
+          links: { [link]: { on: "lan", mtu, addresses: ["10.0.0.1/24"], ipv6: ["fd00::1/64"] } },
+          routes: ["default via 10.0.0.2"],
+        },
+        b: {
+          links: {
+            [link]: { on: "lan", mtu, addresses: ["10.0.0.2/24", "10.9.0.2/24"], ipv6: ["fd00::2/64"] },
+          },
+        },
+      });
+    const phases = runPhases({ expected: [cellNamed(`a ${to}`), cellNamed(`gone ${to}`)] });
+    expect(
+      asNames(
+        probeSizes(readyWith([at(before), at(after, { added: {} })]), programWith({ phases }))?.baseline,
+      ),
+    ).toEqual(isTried ? [`a ${to} with 1280 bytes any`] : []);
+  },
+);

@@ -5,8 +5,9 @@ import { hostId } from "#model/index.js";
 import { type Cell, nameTarget } from "#model/probes/index.js";
 import type { SwitchStep } from "#plan/steps/index.js";
 import { buildSnapshot } from "../../../../test/fleet-builder.js";
+import { sessionsAnswering } from "../../../../test/run/scripted-sessions.js";
 import { programWith } from "../../../../test/run-examples.js";
-import { withSwitchSteps } from "./switch-gates.js";
+import { nameSwitchPorts, withSwitchSteps } from "./switch-gates.js";
 
 const cell = (to: string, expected: Cell["expected"] = "delivered", from = "a"): Cell => ({
   from: hostId(from),
@@ -88,4 +89,25 @@ it("A channel changes before other manual steps, and is no sign that those are d
     undo: ["undo", expect.any(String)],
     expected: [],
   });
+});
+
+it("LLDP names the switch ports that have no name, on hosts with a login", async () => {
+  const kept = [
+    { host: "a", link: "e1", name: "given" },
+    { host: "a", link: "quiet" },
+    { host: "r", link: "e0" },
+  ];
+  const step: SwitchStep = {
+    need: "vlan",
+    beforePhase: 1,
+    segment: "lan",
+    probes: [],
+    ports: [...kept, { host: "a", link: "e0" }],
+  };
+  const sessionOf = sessionsAnswering((_, __, nics) =>
+    nics.map((nic) => (nic === "quiet" ? "" : `sw ${nic}`)).join("\n"),
+  );
+  expect(await nameSwitchPorts([step], ["a"], sessionOf)).toEqual([
+    { ...step, ports: [...kept, { host: "a", link: "e0", name: "sw e0" }] },
+  ]);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { hostId } from "#model/index.js";
+import { hostId, linkName } from "#model/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import {
   buildHost,
@@ -7,6 +7,7 @@ import {
   type HostSketch,
   type LinkSketch,
 } from "../../../../test/fleet-builder.js";
+import { guardedStep, lanOf, onLan, withFields } from "../../../../test/run/run-parts.js";
 import { followEndpoints } from "./endpoints.js";
 
 const e0 = (more: LinkSketch = {}, others: HostSketch["links"] = {}): HostSketch => ({
@@ -84,4 +85,31 @@ it.each<[string, Change, string]>([
       .join(" "),
   );
   expect(texts.join(", ")).toBe(expected);
+});
+
+it("A static address takes the place of an unknown lease, but not of the pods' address or of IPv6", () => {
+  const lease = { link: linkName("e0"), kind: "wired", routes: [] } as const;
+  const planned = withFields(lanOf({ a: "" }), {
+    a: {
+      unmodelled: [{ code: "t/lease", severity: "unmodelled", message: "", source: null, hint: "", lease }],
+    },
+  });
+  const live = { state: buildHost("a", e0({ ipv6: ["fd00::1/64"] }, PODS)), resolver: null };
+  const follow = (...added: string[]) =>
+    followEndpoints({ states: [planned] }, hostId("a"), {
+      live,
+      step: guardedStep("a", moves([], ...added).step),
+    }).changed.map(({ address }) => address);
+  expect(follow("10.0.0.9/24")).toEqual(["10.42.0.1", "fd00::1", "10.0.0.9"]);
+  expect(follow("10.0.0.9/24", "fd00::9/64")).toEqual(["10.42.0.1", "10.0.0.9", "fd00::9"]);
+});
+
+it("Each of two replaced addresses has its own successor, also on a host that the plan lacks", () => {
+  const live = { state: buildHost("a", onLan("10.0.0.1/24 169.254.0.1/16")), resolver: null };
+  const step = guardedStep("a", moves(["10.0.0.1/24", "169.254.0.1/16"], "10.2.0.1/24", "10.3.0.1/24").step);
+  expect(
+    followEndpoints({ states: [lanOf({})] }, hostId("a"), { live, step }).changed.map(
+      ({ origin }) => origin?.address,
+    ),
+  ).toEqual(["10.0.0.1", "169.254.0.1"]);
 });

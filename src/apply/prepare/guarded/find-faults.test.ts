@@ -1,9 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Invariant, mapHosts, type Snapshot } from "#model/index.js";
 import { twoNodes, withRules } from "../../../../test/firewall-builder.js";
+import { cellNamed, lanOf, onLan } from "../../../../test/run/run-parts.js";
 import { carryRules, carrySettings } from "./carry-effect.js";
-import { findFaults } from "./find-faults.js";
+import { findFaults, type Lesson } from "./find-faults.js";
 import { readInvariants } from "./intent.js";
+import { say } from "./messages.js";
 
 const [SERVER, AGENT] = [hostId("n1"), hostId("n2")];
 
@@ -95,5 +97,68 @@ describe("What a run learns from its first host", () => {
       ),
     }));
     expect(learn(cluster(), now)).toBe("");
+  });
+});
+
+describe("The model explains", () => {
+  const lan = (...b: string[]) => withRules({ a: onLan("10.0.0.1/24"), b: onLan("10.0.0.2/24") }, { b });
+  const open = lan();
+  const faults = (given: Partial<Lesson>) =>
+    findFaults({
+      before: open,
+      now: open,
+      later: given.now ?? open,
+      failed: [],
+      ahead: [],
+      findStated: () => undefined,
+      ...given,
+    });
+  const port = cellNamed("a 10.0.0.2:80");
+  const closed = lan(closing(80));
+
+  it("a failed gate by the rule that drops its probes, once", () => {
+    expect(faults({ now: closed, failed: [port, port] })).toEqual([
+      expect.stringMatching(/^`b` drops packets by .*--dport 80/),
+    ]);
+  });
+
+  it.each<[string, Partial<Lesson>]>([
+    ["that was lost before", { before: closed, now: closed, failed: [port] }],
+    ["that need not work", { now: closed, failed: [{ ...port, expected: "any" }] }],
+    [
+      "that it delivers or cannot follow",
+      {
+        now: closed,
+        failed: ["a 10.0.0.2", "a names in lan", "gone 10.0.0.2:80"].map((name) => cellNamed(name)),
+      },
+    ],
+    ["that no rule drops", { now: lanOf({ a: "10.0.0.1/24" }), failed: [port] }],
+  ])("no probe %s", (_, given) => {
+    expect(faults(given)).toEqual([]);
+  });
+
+  it("a later loss of a port, and of nothing else", () => {
+    expect(faults({ later: closed, ahead: [port] })).toEqual([
+      expect.stringMatching(/^the same change would break.*10.0.0.2:80.*--dport 80/),
+    ]);
+    expect(
+      faults({ later: closed, ahead: [cellNamed("a 10.0.0.2"), cellNamed("a 10.0.0.2 with 1500 bytes")] }),
+    ).toEqual([]);
+  });
+
+  it("a lasting error as a fact, and a coming one as a forecast", () => {
+    const [before, now] = [cluster(), cluster({ n2: [closing(10250)] })];
+    const fact = faults({ before, now });
+    expect(fact).toEqual([expect.stringMatching(/^(?!the same).*\(cluster-port-closed: /)]);
+    expect(faults({ before, now: before, later: now })).toEqual([say.forecast(fact)]);
+    expect(faults({ before, now, later: lanOf({ a: "10.0.0.1/24", b: "10.0.0.1/24" }) })).toEqual([
+      expect.stringMatching(/^the same/),
+    ]);
+  });
+
+  it("several errors of one check in one line", () => {
+    expect(
+      faults({ before: cluster(), now: cluster({ n1: [closing(10250)], n2: [closing(10250)] }) }),
+    ).toEqual([expect.stringContaining("(cluster-port-closed, and 1 more: ")]);
   });
 });

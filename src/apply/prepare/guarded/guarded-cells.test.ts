@@ -1,12 +1,25 @@
 import { describe, expect, it } from "vitest";
+import type { RunProgram } from "#apply/engine/index.js";
 import { hostId, type Snapshot } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import type { GuardedStep, PlanFile } from "#plan/file/index.js";
 import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
 import { runIpv6 } from "../../../../test/ipv6-builder.js";
-import { programWith } from "../../../../test/run-examples.js";
+import {
+  activationBy,
+  asNames,
+  cellNamed,
+  guardedBy,
+  invariantOf,
+  lanOf,
+  onLan,
+  readyWith,
+} from "../../../../test/run/run-parts.js";
+import { clusterOf } from "../../../../test/run/sketched-run.js";
+import { programWith, TEST_POLICY } from "../../../../test/run-examples.js";
 import { findOtherAddresses } from "../open-hosts.js";
 import { nameOfCell } from "../program/gates.js";
+import type { ReadyPlan } from "../program/ready-plan.js";
 import { probeGuarded } from "./guarded-cells.js";
 
 function fleet(size: number, network = "10.0.0"): Snapshot {
@@ -165,5 +178,121 @@ describe("The gate of a guarded phase", () => {
       }).length;
     expect(count(200, 10)).toBe(count(50, 10));
     expect(count(200, 100) / count(200, 10)).toBeCloseTo(9, 0);
+  });
+});
+
+describe("A guarded step on `n1`", () => {
+  const lan = (size: number, first: HostSketch = {}) =>
+    lanOf(
+      Object.fromEntries(
+        Array.from({ length: size }, (_, at) => {
+          const { links } = onLan(`10.0.0.${at + 1}/24 fd00::${at + 1}/64`);
+          return [
+            `n${at + 1}`,
+            at === 0
+              ? { ...first, links: { ...links, ...first.links } }
+              : { links: { ...links }, routes: ["default via 10.0.0.1"] },
+          ];
+        }),
+      ),
+    );
+  const probeOf = (
+    states: ReadyPlan["states"],
+    plan: Partial<PlanFile> = {},
+    run: Partial<RunProgram> = {},
+  ) =>
+    probeGuarded(
+      readyWith(states, { ...guardedBy(step("n1"), step("n2")), ...plan }),
+      programWith({ hosts: [...states[0].hosts.keys()], ...run }),
+      new Map(),
+    );
+  const gateOf = (...given: Parameters<typeof probeOf>) =>
+    asNames(probeOf(...given)?.expect({ kind: "phase", phase: 1, cells: [] }, () => true));
+  const bridge = { type: { kind: "bridge", isVlanAware: false } } as const;
+
+  it.each<[string, Parameters<typeof probeOf>, boolean]>([
+    ["in a small fleet", [[lan(16)]], true],
+    ["in a large fleet", [[lan(17)]], false],
+    ["with all pairs", [[lan(17)], {}, { policy: { ...TEST_POLICY, allPairs: true } }], true],
+    ["as a router", [[lan(17, { sysctls: { ip_forward: 1 } })]], true],
+    [
+      "as a node with two cables",
+      [[lan(17, { sysctls: { ip_forward: 1 }, links: { cni0: bridge, e1: { on: "other" } } })]],
+      false,
+    ],
+    ["as a bridge with one cable", [[lan(17, { links: { br0: bridge } })]], false],
+    ["as a bridge with two cables", [[lan(17, { links: { br0: bridge, e1: { on: "other" } } })]], true],
+  ])("%s has other pairs tested only if that is cheap or needed", (_, given, expected) => {
+    expect(gateOf(...given).includes("n7 10.0.0.8")).toBe(expected);
+  });
+
+  it("leaves proved gates alone, and keeps what the proved phases have made to work", () => {
+    const cells = [cellNamed("n2 10.0.0.2"), cellNamed("n1 10.0.0.2", "any")];
+    const probe = probeOf([lan(2), lan(2)]);
+    expect(probe?.gates).toEqual(["start", "phase"]);
+    expect([0, 1, 2].map((phase) => probe?.expect({ kind: "phase", phase, cells }, () => false))).toEqual([
+      cells,
+      cells,
+      cells.slice(0, 1),
+    ]);
+    expect(probeOf([lan(2)])?.expect({ kind: "phase", phase: 1, cells }, () => false)).toEqual([]);
+  });
+
+  it("expects a forbidden loss only of pings that did not work", () => {
+    const probe = probeOf([lan(2)], {
+      invariants: [invariantOf("n2", "n1", "lost")],
+      clusters: [clusterOf(["n1"], ["n2"])],
+    });
+    expect(
+      asNames(
+        probe?.expect(
+          { kind: "phase", phase: 1, cells: [] },
+          ({ from, to }) => from === "n2" && to === "fd00::1",
+        ),
+      ),
+    ).toEqual(["n2 10.0.0.1 lost"]);
+  });
+
+  it("is no longer tested as a gateway once it has given up that address", () => {
+    const moving = step("n1", { addresses: { removed: ["10.0.0.1/24"], added: ["10.0.0.9/24"] } });
+    const clusters = [clusterOf([], ["n2"])];
+    const plans = [guardedBy(moving), guardedBy(step("n2"), moving), guardedBy(step("n1"))];
+    expect(
+      plans.map((plan) => gateOf([lan(2)], { ...plan, clusters }).includes("n2 10.0.0.1 from a pod")),
+    ).toEqual([false, true, true]);
+  });
+
+  it("has a new virtual address tested if the old one worked", () => {
+    const moves = (from: string, to: string) =>
+      step("n1", { movedVip: { from, to, start: activationBy("keepalived") } });
+    const given: Parameters<typeof probeOf> = [
+      [lan(1)],
+      guardedBy(moves("10.5.0.1", "10.5.0.2")),
+      { movingAddresses: ["10.5.0.1", "10.5.0.2", "10.5.0.3"] },
+    ];
+    expect(
+      asNames(probeOf(...given)?.baseline)
+        .join()
+        .match(/10\.5\.0\.\d/g),
+    ).toEqual(["10.5.0.1", "10.5.0.3"]);
+    expect(
+      gateOf(...given)
+        .join()
+        .match(/10\.5\.0\.\d/g),
+    ).toEqual(["10.5.0.2", "10.5.0.3"]);
+  });
+
+  it("has the single addresses of invariants tested", () => {
+    const invariants = ["10.5.0.1/32", "10.5.1.0/24", "n1"].map((to) => invariantOf("any", to, "delivered"));
+    expect(gateOf([lan(1)], { invariants }).filter((name) => name.includes("10.5."))).toEqual([
+      "n1 10.5.0.1",
+    ]);
+  });
+
+  it("does not need the IPv6 gateway while the plan is changing IPv6", () => {
+    const ipv6 = [{ host: "n1", before: [], after: [], commands: ["ip -6"], revert: [] }];
+    expect(
+      [{}, { ipv6 }].map((plan) => gateOf([lan(2)], plan).includes("n1 the default gateway for IPv6")),
+    ).toEqual([true, false]);
   });
 });

@@ -1,15 +1,33 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { type HostId, hostId } from "#model/index.js";
+import type { GuardedStep, PlanFile } from "#plan/file/index.js";
+import { saved } from "../../../../test/firewall-builder.js";
 import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
-import { sessionsPrinting } from "../../../../test/run/scripted-sessions.js";
+import {
+  activationBy,
+  cellNamed,
+  guardedBy,
+  guardedStep,
+  lanOf,
+  plannedPhase,
+  planWith,
+} from "../../../../test/run/run-parts.js";
+import {
+  hostsIn,
+  measuring,
+  sessionsAnswering,
+  sessionsPrinting,
+} from "../../../../test/run/scripted-sessions.js";
 import { programWith } from "../../../../test/run-examples.js";
+import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { buildGuardedPorts, FIRST_HOST, type GuardedRun } from "./guarded-ports.js";
 import { say } from "./messages.js";
+import { NEW_DNS } from "./new-dns.js";
 import { readAround, saveState } from "./real-state.js";
 
 const [A, B] = [hostId("a"), hostId("b")];
@@ -109,4 +127,82 @@ it("The state after a step has no learnt neighbours, and no cable to a link that
   const now = states.ok ? states.value.now : null;
   expect(now?.hosts.get(A)?.neighbours.map(({ state }) => state)).toEqual(["permanent", "noarp"]);
   expect(now?.segments).toEqual([{ id: "lan", ports: [{ host: "b", link: "e0" }] }]);
+});
+
+describe("After a proved phase", () => {
+  const lan = lanOf({ a: node(1), b: node(2) });
+  function portsOf(plan: Partial<PlanFile>, hosts: Partial<OpenedHosts>, given: Given = {}) {
+    const read = { after: lan, plan: planWith({ phases: [plannedPhase()], ...plan }) };
+    return buildGuardedPorts({
+      ...openRun({ phases: [FIRST, phaseOf(2, A), phaseOf(3, B)], ...given }).run,
+      read,
+      hosts: hostsIn(lan, hosts),
+    });
+  }
+  const silent = [say.dnsSilent("10.0.0.53", ["a"])];
+
+  it.each<[string, Partial<GuardedStep>, string[], string[][]]>([
+    ["before the phase and after a gate that passed", {}, [], [silent, silent]],
+    [
+      "only afterwards if the step adds an address",
+      { addresses: { removed: [], added: ["10.1.0.1/24"] } },
+      [],
+      [[], silent],
+    ],
+    [
+      "only afterwards if it starts a VPN",
+      { activations: [activationBy("ufw"), activationBy("wg-quick")] },
+      [],
+      [[], silent],
+    ],
+    ["never if the check is skipped", {}, [NEW_DNS], [[], []]],
+  ])("a silent new DNS server stops the run %s", async (_, more, skipped, expected) => {
+    const step = guardedStep(A, {
+      newDnsServers: ["10.0.0.53", "10.0.0.54"],
+      activations: [activationBy("ufw")],
+      ...more,
+    });
+    const { beforeGuarded, learn } = portsOf(
+      guardedBy(step),
+      { measure: measuring({ "a DNS server 10.0.0.53": "lost" }) },
+      { skipped: [FIRST_HOST, ...skipped] },
+    );
+    expect([
+      await beforeGuarded?.(SECOND),
+      await learn?.(SECOND, true),
+      await learn?.(SECOND, false),
+    ]).toEqual([...expected, []]);
+  });
+
+  it.each<[string, Record<string, string | number | null>, boolean, RegExp]>([
+    [
+      "are carried to a host with the same stored rules",
+      { a: "x", b: "x" },
+      true,
+      /^the same change would break/,
+    ],
+    ["are not carried to one with others", { a: "x", b: "y" }, true, /^$/],
+    ["are not carried if those cannot be read", { a: 1, b: 1 }, true, /^$/],
+    ["are not carried if the hosts do not answer", {}, true, /^$/],
+    ["explain a failed gate", {}, false, /^`a` drops packets/],
+  ])("new firewall rules %s", async (_, sums, hasPassed, expected) => {
+    let rules = "";
+    const collect: OpenedHosts["collect"] = async (asked) => {
+      const { hosts, files } = await hostsIn(lan).collect(asked, []);
+      const empty = asked.flatMap((host) =>
+        ["iptables-nft.txt", "iptables-legacy.txt", "nft.json"].map(
+          (name) => [`hosts/${host}/${name}`, ""] as const,
+        ),
+      );
+      return { hosts, files: new Map([...files, ...empty, ["hosts/a/iptables-nft.txt", rules]]) };
+    };
+    const sessionOf = sessionsAnswering((host, script) =>
+      script.includes("sha256sum") ? (sums[host] ?? null) : "",
+    );
+    const ports = portsOf(guardedBy(guardedStep(A), guardedStep(B)), { collect, sessionOf });
+    const phase = { ...phaseOf(2, A), expected: [cellNamed("b 10.0.0.1")] };
+    await ports.beforeGuarded?.(phase);
+    rules = saved(["-A INPUT -p icmp --icmp-type 8 -j DROP"]);
+    expect((await ports.learn?.(phase, hasPassed))?.join()).toMatch(expected);
+  });
 });

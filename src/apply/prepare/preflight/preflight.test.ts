@@ -10,6 +10,7 @@ import { err, type Fleet, type HostReach, hostId, ok } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
 import { programWith } from "../../../../test/run-examples.js";
 import type { PreflightContext } from "./checks/check.js";
+import { failed, fine, notApplicable, warning } from "./checks/finding.js";
 import { PREFLIGHT_CHECKS, preflight } from "./preflight.js";
 
 const H = hostId("h1");
@@ -469,4 +470,38 @@ describe("Before a run", () => {
     });
     expect(said).toEqual([expected]);
   });
+});
+
+it("A fix leaves out the checks that need a working network", async () => {
+  const made = await preflight(
+    contextWith({ program: program({ fix: { keepsQuorum: false } }), skipped: PREFLIGHT_CHECKS }),
+  );
+  expect(PREFLIGHT_CHECKS.filter((name) => made.every((check) => check.name !== name))).toEqual([
+    "etcd-members",
+    "etcd-snapshot",
+    "virtual-address",
+    "new-gateway",
+    "first-host",
+    "baseline",
+  ]);
+});
+
+it("The findings of a check are joined by outcome, worst first", async () => {
+  const ofQuorums = [
+    fine("Well."),
+    notApplicable("None."),
+    warning("Odd.", ""),
+    warning("Slow.", "Wait."),
+    ...["a", "b"].map((host) => ({ ...failed("down.", "Start it."), host: hostId(host) })),
+  ];
+  expect(
+    (await preflight(contextWith({ ofQuorums }))).filter(({ name }) => name === "quorums"),
+  ).toStrictEqual(
+    [
+      failed("On `a`, `b`: down.", "Start it."),
+      warning("Odd. Slow.", "Wait."),
+      notApplicable("None."),
+      fine("Well."),
+    ].map((finding) => ({ name: "quorums", ...finding })),
+  );
 });

@@ -1,7 +1,7 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { hostId } from "#model/index.js";
-import { sessionsPrinting } from "../../../../test/run/scripted-sessions.js";
-import { askServices, type ProbedService } from "./ask-services.js";
+import { sessionsAnswering, sessionsPrinting } from "../../../../test/run/scripted-sessions.js";
+import { askPolicies, askServices, type ProbedService } from "./ask-services.js";
 
 const ask = (text: string) => askServices(sessionsPrinting({ s2: text }), ["s1", "s2"].map(hostId));
 const USUAL = {
@@ -36,4 +36,33 @@ it.each<[string, readonly Partial<ProbedService>[]]>([
 
 it("A Service without a ready endpoint is not probed", async () => {
   expect(await ask("service|a/b|80:true: |10.43.0.9\nslice|a/b|false\n")).toEqual([]);
+});
+
+it("Web Services come first, from the first server that answers", async () => {
+  const text = [81, 443, 82]
+    .map((port) => `service|a/p${port}|${port}:a: |10.43.0.9\nslice|a/p${port}|true\n`)
+    .join("");
+  const sessionOf = sessionsAnswering((host) => (host === "s1" ? null : text));
+  expect((await askServices(sessionOf, ["s1", "s2"].map(hostId)))?.map(({ port }) => port)).toEqual([
+    443, 81, 82,
+  ]);
+  expect([await askServices(sessionOf, []), await askPolicies(sessionOf, [])]).toEqual([null, null]);
+});
+
+it("kubectl is asked for the fields in the order in which they are read", async () => {
+  const answer = vi.fn((_host: string, _script: string) => "");
+  await askServices(sessionsAnswering(answer), [hostId("s1")]);
+  const fields = [
+    "metadata.name",
+    "nodePort",
+    "clusterIPs",
+    "ingress",
+    "internalTraffic",
+    "externalTraffic",
+    "k8s-app",
+    "spec.type",
+  ];
+  expect(/service\|(.*)/.exec(answer.mock.calls[0]?.[1] ?? "")?.[1]?.split("|")).toEqual(
+    fields.map((field) => expect.stringContaining(field)),
+  );
 });

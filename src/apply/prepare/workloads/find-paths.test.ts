@@ -2,8 +2,10 @@ import { expect, it } from "vitest";
 import type { NodePods } from "#hosts/probe/index.js";
 import { err, hostId, ok } from "#model/index.js";
 import type { ProbePath, WorkloadTarget } from "#model/probes/index.js";
+import { cellNamed } from "../../../../test/run/run-parts.js";
+import { sessionsAnswering } from "../../../../test/run/scripted-sessions.js";
 import type { ProbedService } from "./ask-services.js";
-import { findPaths, type WorkloadView } from "./find-paths.js";
+import { findPaths, viewWorkloads, type WorkloadView } from "./find-paths.js";
 
 const NODES: Readonly<Record<string, Pick<NodePods, "pods" | "ipv6Pods">>> = {
   n1: {
@@ -93,3 +95,26 @@ it.each<[from: string, WorkloadTarget["kind"], subject: string, ProbePath | null
     );
   },
 );
+
+it("A node without root looks for the pods that answered on it before, and for no others", async () => {
+  const asked: string[] = [];
+  const sessionOf = sessionsAnswering((host) => {
+    asked.push(host);
+    return "1000\n7: cali0123456789a@if2: <UP> mtu 1480\n";
+  });
+  const ends = [
+    ["to-pod", "n1"],
+    ["to-pod", "n2"],
+    ["service", "n1"],
+  ] as const;
+  const view = viewWorkloads(
+    sessionOf,
+    ends.map(([kind, subject], at) => ({
+      ...cellNamed("a b"),
+      target: { kind, subject, isFromPod: false },
+      path: { address: `10.42.${at}.2` },
+    })),
+  );
+  expect(await view.podsOn(hostId("n1"))).toMatchObject({ value: { pods: [{ address: "10.42.0.2" }] } });
+  expect(new Set(asked)).toEqual(new Set(["n1"]));
+});

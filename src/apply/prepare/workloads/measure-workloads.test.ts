@@ -1,8 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { CONNECT_SCRIPT, type SessionOf } from "#hosts/probe/index.js";
 import { hostId, ok } from "#model/index.js";
-import { nameTarget } from "#model/probes/index.js";
+import { type Cell, nameTarget } from "#model/probes/index.js";
+import { cellNamed } from "../../../../test/run/run-parts.js";
+import { sessionsAnswering } from "../../../../test/run/scripted-sessions.js";
 import { buildMeasure } from "./measure-workloads.js";
+import { say } from "./messages.js";
 
 /** A node with one pod, and its cluster. */
 interface Scene {
@@ -82,5 +85,59 @@ describe("A Service that a pod has reached", () => {
     ["gone", "it now leads to MySQL", { services: WEB.replace("http", "3306") }],
   ])("is %s if %s", async (result, _, scene) => {
     expect(await measure(scene)).toMatchObject({ result });
+  });
+});
+
+describe("A probe from a node", () => {
+  const path = { address: "10.43.0.9", port: 80 };
+  const service = { ...cellNamed("n1 Service shop/web"), servers: [hostId("n1")] };
+  const pod = cellNamed("n1 the ports of a pod on n2");
+
+  /** `connects` has the output of each attempt. Later ones are lost. */
+  function open(connects: readonly string[], scene: Scene = {}) {
+    const count = { connects: 0, others: 0 };
+    const sessionOf = sessionsAnswering((_, script) => {
+      if (script.includes(CONNECT_SCRIPT)) return connects[count.connects++] ?? "by-bash\nend\n";
+      count.others += 1;
+      return answer(scene, script) ?? 1;
+    });
+    return { count, measureAll: buildMeasure(sessionOf) };
+  }
+  const works = "by-bash\n10.43.0.9:80 open\nend\n";
+
+  it.each<[string, Cell, number]>([
+    ["a new Service", service, 2],
+    ["a known Service", { ...service, path }, 3],
+    ["a new pod", pod, 2],
+    ["a known pod", { ...pod, path: { address: "10.42.0.2" } }, 2],
+  ])("to %s is lost only after several attempts", async (_, cell, attempts) => {
+    const { count, measureAll } = open([]);
+    expect(await measureAll([cell])).toEqual([{ cell, observed: "lost", why: "" }]);
+    expect(count.connects).toBe(attempts);
+  });
+
+  it("remembers its path, and then needs no API", async () => {
+    const { count, measureAll } = open([works, works]);
+    await measureAll([service]);
+    expect(await measureAll([service])).toEqual([{ cell: service, observed: "delivered", why: "", path }]);
+    expect(count).toEqual({ connects: 2, others: 1 });
+  });
+
+  it("works if any address of a load balancer answers, and keeps its place among plain cells", async () => {
+    const services = WEB.replace("||Cluster|||ClusterIP", "|10.43.0.9 10.43.0.8||||LoadBalancer");
+    const cells = [{ ...service, to: "the load balancer of shop/web" }, cellNamed("n1 10.43.0.9:80")];
+    expect(await open([works, works], { services }).measureAll(cells)).toMatchObject(
+      cells.map((cell) => ({ cell, observed: "delivered" })),
+    );
+  });
+
+  it("says why it has no result", async () => {
+    expect(await open([], { services: null }).measureAll([service])).toEqual([
+      { cell: service, observed: "not-measured", why: say.noApi },
+    ]);
+    const cell = { ...pod, path };
+    expect(await open(["", ""]).measureAll([cell])).toEqual([
+      { cell, observed: "not-measured", why: expect.stringMatching(/./) },
+    ]);
   });
 });

@@ -1,12 +1,15 @@
 import { describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
 import { hostId, type Snapshot } from "#model/index.js";
+import { nameTarget } from "#model/probes/index.js";
 import type { Gap, PlanFile } from "#plan/file/index.js";
 import { buildSnapshot } from "../../../../test/fleet-builder.js";
+import { cellNamed, readyWith, runPhases } from "../../../../test/run/run-parts.js";
 import { programWith } from "../../../../test/run-examples.js";
 import { nameOfCell } from "../program/gates.js";
+import type { WorkloadTest } from "./list-tests.js";
 import type { ClusterWorkloads } from "./survey-workloads.js";
-import { probeWorkloads } from "./workload-cells.js";
+import { noteWorkloads, probeWorkloads } from "./workload-cells.js";
 
 function cluster(size: number, isRoot = true): ClusterWorkloads {
   const numbers = Array.from({ length: size }, (_, index) => index + 1);
@@ -141,4 +144,42 @@ describe("The gates of a run on a cluster", () => {
     expect(leftOut(1, { newAddress: "10.9.0.201/24" })).toContain(BALANCER);
     expect(leftOut(2, { newAddress: "10.9.0.201/24" })).toEqual([]);
   });
+});
+
+it.each<[Partial<Gap>, RegExp]>([
+  [{ kind: "open-connections" }, /^$/],
+  [{ phase: 2 }, /^$/],
+  [{ cause: "dns-server-moves" }, /cluster DNS/],
+  [{ cause: "pool-changes" }, /load balancer/],
+  [{ cause: "pods-keep-mtu", hosts: ["n2", "gone"] }, /n2.*full-size/],
+])("The gap %j excuses %s at the first gate", (gap, excused) => {
+  expect(leftOut(1, { gap })).toEqual(cellsAt(1).filter((name) => excused.test(name)));
+});
+
+it("Load balancers are called from two hosts outside all clusters, the operator's first, and from one node", () => {
+  const program = programWith({ hosts: ["n1", "x", "y", "desk", "z"].map(hostId) });
+  const ready = readyWith([state("10.0.0.201/24")], { operator: "desk" });
+  const probe = probeWorkloads(ready, program, [cluster(1), cluster(0)]);
+  expect(probe?.baseline.flatMap(({ from, to }) => (to.includes("balancer") ? from : []))).toEqual([
+    "desk",
+    "x",
+    "n1",
+  ]);
+  expect([probe?.gates, probeWorkloads(ready, program, [])]).toEqual([["start", "phase"], null]);
+});
+
+const ALL =
+  "pods across nodes, full-size packets to pods, the API, cluster DNS, Services, node ports, load balancers";
+const MISSING = "Not covered by the gates, because no reliable probe was found: ";
+
+it.each<[WorkloadTest["kind"][], string]>([
+  [[], `${MISSING}${ALL}.`],
+  [["to-pod-port"], `The gates cover ${ALL.replace(", ", `. ${MISSING}`)}.`],
+  [
+    ["to-pod", "to-pod-full", "api", "cluster-dns", "service", "node-port", "load-balancer"],
+    `The gates cover ${ALL}.`,
+  ],
+])("The operator is told what the probes %j cover", (kinds, detail) => {
+  const phases = runPhases({ expected: kinds.map((kind) => cellNamed(`a ${nameTarget(kind, "x")}`)) });
+  expect(noteWorkloads(programWith({ phases }))).toEqual({ what: "workloads", detail });
 });
