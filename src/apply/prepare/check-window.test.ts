@@ -1,6 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { RunPhase, RunProgram } from "#apply/engine/index.js";
+import { hostId } from "#model/index.js";
 import { BEGIN } from "../../../test/contract/journal-contract.js";
+import { runPhases } from "../../../test/run/run-parts.js";
+import { programWith, TEST_POLICY } from "../../../test/run-examples.js";
 import { checkWindow, longestSeconds } from "./check-window.js";
 import { newRunId } from "./run-id.js";
 
@@ -54,4 +57,22 @@ describe("The name of a run", () => {
     expect(newRunId("2026-11-23T03:15:00.123Z")).toMatch(/^20261123T031500Z-[0-9a-f]{4}$/);
     expect(newRunId("2026-11-23T03:15:00Z")).toMatch(/^20261123T031500Z-[0-9a-f]{4}$/);
   });
+});
+
+it("The window has time for the cluster to recover after each phase that moves a node", () => {
+  const at = (address: string) => ({ address, announced: null });
+  const batch = (...addresses: string[]) => ({
+    servers: [],
+    members: [],
+    restarts: addresses.map((next) => ({
+      host: hostId("a"),
+      unit: "k3s",
+      before: at("old"),
+      after: at(next),
+    })),
+  });
+  const phases = runPhases({ turns: [batch("old"), batch("old", "new")] }, { turns: [batch("old")] }, {});
+  expect(longestSeconds(programWith({ phases, policy: { ...TEST_POLICY, logWatchSeconds: 7 } }))).toBe(
+    2 * 120 + 3 * 60 + 2 * 20 + 7,
+  );
 });

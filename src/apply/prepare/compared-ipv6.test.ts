@@ -3,6 +3,7 @@ import {
   fixedIpv6,
   IPV6_NOT_READ,
   mapHosts,
+  type Operation,
   type Snapshot,
   tryOperation,
   viewOf,
@@ -11,7 +12,17 @@ import {
 import { IPV6 } from "#model/ip/index.js";
 import { operationsToReach } from "#simulate/boot/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../test/ipv6-builder.js";
+import { ipv6Operation, withIpv6 } from "../../../test/ipv6-builder.js";
+import {
+  changeBy,
+  hostIn,
+  lanOf,
+  partOf,
+  plannedPhase,
+  RESTART,
+  readyFrom,
+} from "../../../test/run/run-parts.js";
+import { findIpv6Obstacles, withComparedIpv6 } from "./compared-ipv6.js";
 import { findMisfits } from "./live-fit.js";
 
 const OWN = ["addr fd00::2/64 dev e0", "route default via fd00::1 dev e0"];
@@ -61,4 +72,50 @@ describe("Live IPv6 compared with a plan", () => {
     expect(linesOf(networkWith("addr fd00::2/64 dev e0", "addr fd09::2/64 dev e0"), unread)).toEqual([]);
     expect(linesOf(networkWith(), unread)).toEqual(["ip -6 addr add fd00::2/64 dev e0 nodad"]);
   });
+});
+
+it.each<[string, string[], string[], RegExp]>([
+  ["a router that does not forward", [], ["sysctl conf.all.forwarding 1"], /forwarding=1/],
+  ["no host that does", ["sysctl conf.all.forwarding 1"], ["sysctl conf.all.forwarding 0"], /^$/],
+  ["no link-local address of a daemon", ["addr fe80::99/64 dev e0"], [], /^$/],
+  ["no single address that the plan has", ["addr fd00::9/128 dev e0"], ["addr fd00::9/128 dev e0"], /^$/],
+])("The comparison of IPv6 reports %s", (_, live, planned, expected) => {
+  expect(linesOf(networkWith(...OWN, ...live), networkWith(...OWN, ...planned)).join()).toMatch(expected);
+});
+
+it.each([
+  [{}, ["a"]],
+  [{ expectedIpv6: [] }, ["a", "b"]],
+])("With the proof %j, the IPv6 of %j is compared", (phase, expected) => {
+  const lan = lanOf({ a: "fd00::1/64", b: "fd00::2/64" });
+  const mtu = "link set e0 mtu 1400";
+  const ready = readyFrom(lan, { phases: [plannedPhase(phase)] }, [
+    partOf(changeBy(hostIn(lan, "a"), mtu, "-6 addr add fd01::1/64 dev e0")),
+    partOf(changeBy(hostIn(lan, "b"), mtu, RESTART)),
+  ]);
+  expect(
+    [...withComparedIpv6(ready, lan).hosts.values()].flatMap(({ id, ipv6 }) => (ipv6 ? id : [])),
+  ).toEqual(expected);
+});
+
+const adding = (words: string): Operation => ({
+  kind: "ipv6",
+  operation: ipv6Operation(`addr fd01::2/64 dev e0 ${words}`),
+});
+
+it.each<[string, Operation | string, boolean, string[]]>([
+  ["loses an unplanned subnet with its link", "link set e0 down", false, ["remove `fd09::2/64` from `e0`"]],
+  ["cannot deprecate an address with busybox", adding("deprecated"), true, ["busybox"]],
+  ["can with iproute2", adding("deprecated"), false, []],
+  ["can add one with busybox", adding(""), true, []],
+])("A host %s", (_, step, isBusybox, expected) => {
+  const planned = networkWith(...OWN);
+  const live = {
+    ...hostIn(networkWith(...OWN, "addr fd09::2/64 dev e0", "addr fd09::9/128 dev e0"), "a"),
+    ...(isBusybox && { hasGuessedProtocols: true as const }),
+  };
+  const ready = readyFrom(planned, {}, [
+    partOf(changeBy(hostIn(planned, "a"), "link set e0 mtu 1400", step)),
+  ]);
+  expect(findIpv6Obstacles(live, ready)).toEqual(expected.map((text) => expect.stringContaining(text)));
 });

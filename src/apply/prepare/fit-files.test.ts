@@ -2,12 +2,16 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { maskSecrets } from "#formats/secrets/index.js";
+import type { GuardedFile } from "#apply/engine/index.js";
+import { maskSecrets, SECRET_MARK } from "#formats/secrets/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { err, hostId, ok, sha256Of } from "#model/index.js";
 import { ROOT } from "../../../test/repository/root.js";
 import { buildProgram } from "../../../test/rollout/fake-fleet.js";
 import { makeScratch } from "../../../test/run/incident-plan.js";
+import { runPhases, runStep } from "../../../test/run/run-parts.js";
+import { sessionsAnswering } from "../../../test/run/scripted-sessions.js";
+import { programWith } from "../../../test/run-examples.js";
 import { fitFiles } from "./fit-files.js";
 
 const HERE: SessionOf = async () =>
@@ -104,5 +108,56 @@ describe("Before anything changes", () => {
     expect(await write({ ...OPEN, sessionOf: noShell })).toBe(
       "Cannot read these files, so they are compared with the plan only in the phase that writes them: `config.yaml` on `h1`.",
     );
+  });
+});
+
+describe("A file of a guarded step", () => {
+  const [real, marked] = ["token: made-up\n", `token: ${SECRET_MARK}\n`];
+  const holding = (text: string, shown = text) => `sum ${sha256Of(text)}\n${shown}`;
+  const runOf = (file: Partial<GuardedFile>) =>
+    programWith({
+      phases: runPhases({
+        steps: [
+          runStep("a", [], {
+            guarded: {
+              files: [{ path: "/etc/rancher/k3s/config.yaml", text: "new", ...file }],
+              activations: [],
+              checks: [],
+              timeoutSeconds: 1,
+            },
+          }),
+        ],
+      }),
+    });
+  const before = sha256Of(marked);
+
+  it.each<[string, Partial<GuardedFile>, string | null, Partial<GuardedFile>]>([
+    ["was not read for the plan", {}, null, {}],
+    ["is new", { before: null }, "sum -\n", {}],
+    ["has the marks itself", { before, text: marked }, holding(marked, ""), {}],
+    ["is removed with its secret", { before, text: null }, holding(real), { before: sha256Of(real) }],
+  ])("fits if it %s", async (_, file, answer, patch) => {
+    expect(
+      await fitFiles(
+        runOf(file),
+        sessionsAnswering(() => answer),
+      ),
+    ).toEqual(ok({ program: runOf({ ...file, ...patch }), checks: [] }));
+  });
+
+  it.each<[Partial<GuardedFile>, string | null, string]>([
+    [{ text: marked }, holding(real), "has no secret"],
+    [{ before: null, text: marked }, "sum -\n", "has no secret"],
+    [{ before, text: marked }, null, "not readable"],
+    [{ before }, "sum -\n", "does not exist"],
+    [{ before }, holding(`${real}more`, real), "differs"],
+    [{ before: null }, holding(real), "differs"],
+  ])("is refused otherwise, with the reason (%#)", async (file, answer, text) => {
+    expect(
+      await fitFiles(
+        runOf(file),
+        sessionsAnswering(() => answer),
+      ),
+    ).toMatchObject({ error: { more: [expect.stringContaining(text)] } });
   });
 });

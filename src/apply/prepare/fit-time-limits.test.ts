@@ -1,6 +1,9 @@
 import { expect, it } from "vitest";
-import { err } from "#model/index.js";
+import { err, hostId } from "#model/index.js";
 import { buildProgram } from "../../../test/rollout/fake-fleet.js";
+import { runPhases, runStep } from "../../../test/run/run-parts.js";
+import { sessionsAnswering, sessionsPrinting } from "../../../test/run/scripted-sessions.js";
+import { programWith, TEST_POLICY } from "../../../test/run-examples.js";
 import { fitTimeLimits } from "./fit-time-limits.js";
 import { deadlineBudget } from "./program/deadline.js";
 
@@ -22,3 +25,29 @@ it.each([
   );
   expect(fitted.policy).toEqual({ ...policy, requestTimeoutMs: row.ms, confirmMarginSeconds: row.ms / 1000 });
 });
+
+it("The slowest start that a node reports sets the limit, and a silent node keeps the default", async () => {
+  const services = ["slow", "new", "silent"].map((host) => ({ host: hostId(host), units: [] }));
+  const sessionOf = sessionsAnswering(
+    (host) => ({ slow: "took 5\ntook 100\n", new: "" })[String(host)] ?? null,
+  );
+  expect((await fitTimeLimits(programWith({ services }), {}, sessionOf)).policy.restartSeconds).toBe(300);
+});
+
+it.each([
+  [4, 60, 3000, 10],
+  [8, 42, 4000, 10],
+  [8, 41, 3000, 10],
+  [24, 99, 12_000, 12],
+])(
+  "%i hosts under a timer of %i s get %i ms and a margin of %i s",
+  async (hosts, deadlineSeconds, requestTimeoutMs, confirmMarginSeconds) => {
+    const policy = { ...TEST_POLICY, deadlineSeconds };
+    const fitted = await fitTimeLimits(
+      programWith({ policy, phases: runPhases({ steps: Array(hosts).fill(runStep("a")) }) }),
+      {},
+      sessionsPrinting({}),
+    );
+    expect(fitted.policy).toEqual({ ...policy, requestTimeoutMs, confirmMarginSeconds });
+  },
+);

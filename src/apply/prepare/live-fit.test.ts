@@ -1,8 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId, linkName, type Snapshot } from "#model/index.js";
-import { type Ip, parseIPv4 } from "#model/ip/index.js";
-import { buildHost, type HostSketch } from "../../../test/fleet-builder.js";
-import { findMisfits } from "./live-fit.js";
+import { type Ip, mac, parseIPv4 } from "#model/ip/index.js";
+import { buildHost, flannelType, type HostSketch, ip, net } from "../../../test/fleet-builder.js";
+import { runIpv6 } from "../../../test/ipv6-builder.js";
+import { changeBy, runBy } from "../../../test/run/run-parts.js";
+import { findMisfits, findUnplannedRouteOptions } from "./live-fit.js";
 
 const BASE: HostSketch = {
   links: { e0: { on: "main", addresses: ["10.0.0.1/16"] } },
@@ -231,5 +233,115 @@ describe("An interface with an address that the plan does not know", () => {
 
   it.each(["lxcbr0", "kube-lan", "dockerlan", "tap_vpn", "guest0"])("is reported if it is %s", (name) => {
     expect(misfits(withLink(name)).join()).toContain(name);
+  });
+});
+
+describe("A host differs from its plan", () => {
+  const differs = (live: Host, planned: Host, moving: string[] = []) =>
+    findMisfits(snapshot(live), snapshot(planned), new Set(moving.map(ip)));
+  const withLinks = (links: HostSketch["links"], more: HostSketch = {}) =>
+    sketched({ links: { ...BASE.links, ...links }, ...more });
+  const tuned = (host: Host): Host => ({
+    ...host,
+    routes: host.routes.map((route) => (route.gateway ? { ...route, options: { initcwnd: "20" } } : route)),
+  });
+  const tunnels = {
+    v0: { type: flannelType("10.0.0.1", "e0") },
+    v1: { type: flannelType("10.0.0.1", "e0") },
+  };
+  const pinned = (octet: number, ...entries: string[]) =>
+    withLinks(tunnels, {
+      neighbours: entries.map((entry, at) => `${entry} lladdr 52:00:00:00:0${octet}:0${at} nud permanent`),
+    });
+  const entries = ["10.5.0.1 dev v0", "10.5.0.2 dev v0", "10.5.0.1 dev v1"];
+  const forwarding = (octet: number, ...all: string[]) =>
+    withLinks(tunnels, {
+      fdb: all.map((entry, at) => {
+        const [remote = "", , link = ""] = entry.split(" ");
+        return {
+          link: linkName(link),
+          remote: ip(remote),
+          mac: mac([82, 0, 0, 0, octet, at]),
+          master: null,
+          vlan: null,
+          isPermanent: true,
+        };
+      }),
+    });
+  const two = { e0: { addresses: ["10.0.0.1/16", "10.1.0.1/16"] } };
+  const promoting = (link: string) => ({
+    sysctls: { ip_forward: 1, [`conf.${link}.promote_secondaries`]: 1 },
+  });
+
+  it.each<[string, Parameters<typeof differs>]>([
+    ["the MAC addresses of a tunnel's neighbours", [pinned(1, ...entries), pinned(2, ...entries)]],
+    ["those of its forwarding entries", [forwarding(1, ...entries), forwarding(2, ...entries)]],
+    [
+      "a planned lack of carrier",
+      [withLinks({ e1: { hasCarrier: false } }), withLinks({ e1: { hasCarrier: false } })],
+    ],
+    [
+      "the carrier of a container's link",
+      [withLinks({ veth1: { hasCarrier: false } }), withLinks({ veth1: {} })],
+    ],
+    ["the options of a route", [tuned(PLANNED), PLANNED]],
+    [
+      "the routes of its CNI",
+      [
+        sketched({ routes: ["default via 10.0.0.254", "10.42.1.0/24 via 10.0.0.2"] }),
+        { ...PLANNED, ...runBy("k3s", { podNetworks: [net("10.42.0.0/16")] }) },
+      ],
+    ],
+    ["anything, if the plan has no links for it", [PLANNED, { ...buildHost("n1", {}), links: [] }]],
+    ["IPv6 that the plan has not read", [runIpv6(PLANNED, "addr fd00::1/64 dev e0"), PLANNED]],
+    ["promotion on all links, with two subnets", [withLinks(two, promoting("all")), withLinks(two)]],
+  ])("not by %s", (_, given) => {
+    expect(differs(...given)).toEqual([]);
+  });
+
+  it.each<[string, Parameters<typeof differs>]>([
+    ["lladdr 52:00:00:00:02:00", [pinned(1, "10.0.0.9 dev e0"), pinned(2, "10.0.0.9 dev e0")]],
+    ["neigh del 10.5.0.1", [pinned(1, "10.5.0.1 dev v0"), pinned(2)]],
+    ["fdb del", [forwarding(1, "10.5.0.1 dev v0"), forwarding(2)]],
+    ["blackhole", [sketched({ routes: ["default via 10.0.0.254", "blackhole 10.9.0.0/16"] }), PLANNED]],
+    [
+      "10.9.0.9",
+      [sketched({ routes: ["default via 10.0.0.254", "10.9.0.9/32 via 10.0.0.2"] }), PLANNED, ["10.9.0.9"]],
+    ],
+    [
+      "local 10.9.0.0/24",
+      [sketched({ routes: ["default via 10.0.0.254", "local 10.9.0.0/24 dev e0"] }), PLANNED, ["10.9.0.0"]],
+    ],
+    [
+      "local 10.9.0.9",
+      [sketched({ routes: ["default via 10.0.0.254", "local 10.9.0.9/32 dev e0"] }), PLANNED],
+    ],
+    ["e0.promote_secondaries", [withLinks(two, promoting("e0")), withLinks(two)]],
+    ["ip_forward=0 # currently 1", [PLANNED, sketched({ sysctls: {} })]],
+  ])("by `%s`", (text, given) => {
+    expect(differs(...given)[0]?.lines.join()).toContain(text);
+  });
+
+  it("by the sysctls that it has, with their values", () => {
+    const live = sketched({ routes: [], sysctls: { "conf.all.rp_filter": 2 } });
+    expect(differs(live, PLANNED)[0]?.settings).toEqual(new Map([["net.ipv4.conf.all.rp_filter", 2]]));
+  });
+
+  it.each([
+    ["10.8.0.0/16 initcwnd 20", "", true],
+    ["10.8.0.0/16 initcwnd 20", " initcwnd 20", false],
+    ["10.8.0.0/16", " initcwnd 20", false],
+    ["10.7.0.0/16 initcwnd 20", "", false],
+    ["10.8.0.0/16 initcwnd 20 proto ra", "", false],
+  ])("by the options of `%s` if the plan deletes `10.8.0.0/16%s`: %s", (live, known, isLost) => {
+    const routed = (route: string) => {
+      const host = sketched({ routes: [`${route} via 10.0.0.2`] });
+      return route.includes("initcwnd") ? tuned(host) : host;
+    };
+    expect(
+      findUnplannedRouteOptions(snapshot(routed(live)), [
+        changeBy(routed(`10.8.0.0/16${known}`), "route del 10.8.0.0/16"),
+      ]),
+    ).toMatchObject(isLost ? [{ host: "n1", lines: [expect.stringContaining("drop `initcwnd 20`")] }] : []);
   });
 });

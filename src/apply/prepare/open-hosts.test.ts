@@ -2,9 +2,18 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { hostId, type Snapshot } from "#model/index.js";
+import { hostId, need, ok, type Snapshot } from "#model/index.js";
+import { buildHost } from "../../../test/fleet-builder.js";
 import { planFiles } from "../../../test/plan-files.js";
-import { findOtherAddresses, openHosts } from "./open-hosts.js";
+import { onLan, PLAN_FIX, planWith } from "../../../test/run/run-parts.js";
+import { standInFor } from "../../../test/run/scratch-run.js";
+import {
+  detoursOf,
+  findOtherAddresses,
+  type HostsRequest,
+  openHosts,
+  reachableAddresses,
+} from "./open-hosts.js";
 
 const [HERE, ELSEWHERE] = [hostId("here"), hostId("elsewhere")];
 
@@ -89,5 +98,61 @@ describe("Besides its destination, a host is contacted", () => {
     ["at both addresses if it gains one", ["10.0.0.1/24", "10.0.0.2/24"], ["10.0.0.1", "10.0.0.2"]],
   ])("%s", (_, after, expected) => {
     expect(findOtherAddresses({}, [stateWith("10.0.0.1/24"), stateWith(...after)], HERE)).toEqual(expected);
+  });
+});
+
+describe("The hosts of a run", () => {
+  const request: HostsRequest = {
+    reach: { kind: "ssh", configFile: null },
+    destinations: new Map(),
+    thisMachine: HERE,
+    addressesOf: () => [],
+    requestTimeoutMs: 1000,
+    stateFolders: new Map(),
+  };
+
+  it("are tried again after a failed login, until they are left out", async () => {
+    const log = join(
+      standInFor({
+        ssh: 'echo asked >>"$0.log"; echo "root@elsewhere: Permission denied (publickey)." >&2; exit 255',
+      }),
+      "ssh.log",
+    );
+    const hosts = need(openHosts(request));
+    onTestFinished(hosts.close);
+    const attempts = async (purpose: "probe" | "change") => {
+      await hosts.reach.open(ELSEWHERE, purpose);
+      return readFileSync(log, "utf8").length;
+    };
+    const first = await attempts("probe");
+    expect(hosts.failedLogins?.()).toEqual(["denied"]);
+    const second = await attempts("change");
+    hosts.leaveOut?.([ELSEWHERE]);
+    expect([second > first, await attempts("change")]).toEqual([true, second]);
+    expect(await hosts.pipeTo?.(HERE, ["cat"])).toEqual(ok(["cat"]));
+    expect(await hosts.pipeTo?.(ELSEWHERE, ["cat"])).not.toEqual(ok(["cat"]));
+  });
+
+  it("cannot be in a lab that does not exist", () => {
+    expect(openHosts({ ...request, reach: { kind: "lab", name: "no-such-lab" } })).toMatchObject({
+      error: { kind: "usage" },
+    });
+  });
+
+  it("are reached through neighbours only in a fix", () => {
+    expect([{}, { fix: PLAN_FIX }].map((plan) => detoursOf(planWith(plan), [], {})?.mayPin)).toEqual([
+      undefined,
+      false,
+    ]);
+  });
+
+  it("are not contacted at the addresses of containers or of the loopback", () => {
+    expect(
+      reachableAddresses([
+        buildHost("a", {
+          links: { ...onLan("10.0.0.1/24").links, docker0: { addresses: ["172.17.0.1/16"] } },
+        }),
+      ]),
+    ).toEqual(["10.0.0.1"]);
   });
 });

@@ -112,3 +112,18 @@ describe("The control of a run", () => {
     expect(await control.isDone?.({ phase: 1, way: "back", steps: [], differs: [] }, 10_000)).toBe(true);
   });
 });
+
+it("An abort ends the wait for manual steps", async () => {
+  const run = folder();
+  const clock = virtualClock(() => leaveRequest(run, { kind: "abort" }, "ops@desk"));
+  expect(
+    await received(SILENT, run, clock).isDone?.({ phase: 1, way: "there", steps: [], differs: [] }, 9000),
+  ).toBe(false);
+  expect(clock.monotonicMs()).toBe(500);
+});
+
+it("A confirmation from this terminal ends the wait", async () => {
+  const clock = virtualClock();
+  await received({ ...SILENT, isConfirmed: async () => true }, folder(), clock).isConfirmed(PHASE, 9000);
+  expect(clock.monotonicMs()).toBe(500);
+});

@@ -3,8 +3,14 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { NewJournalEntry } from "#apply/engine/index.js";
 import { runStatus } from "#commands/index.js";
+import { err } from "#model/index.js";
+import { loadFleet } from "#workspace/index.js";
+import { writeFiles } from "../../../test/cli/snapshot-files.js";
 import { BEGIN, note } from "../../../test/contract/journal-contract.js";
 import { makeScratch } from "../../../test/run/incident-plan.js";
+import { scratchWith } from "../../../test/run/scratch-run.js";
+import { say } from "./messages.js";
+import { JOURNAL } from "./open-journal.js";
 import { requestAbort, requestConfirm } from "./requests.js";
 import { readRun, selectRun } from "./select-run.js";
 import { renderStartNote, START_NOTE } from "./start-note.js";
@@ -248,3 +254,47 @@ function waiting(): NewJournalEntry {
   const { program } = BEGIN;
   return { ...BEGIN, program: { ...program, policy: { ...program.policy, awaitsConfirmation: true } } };
 }
+
+describe("The last run of a fleet", () => {
+  const two = "a: { ssh: x }, b: { ssh: y }";
+  function select(
+    hosts: string,
+    began: string | null,
+    destinations: Record<string, string>,
+    run: string | null = null,
+  ) {
+    const stateFolder = scratchWith({ own: `version: 1\nname: home\nhosts: { ${hosts} }\n`, other: "" });
+    const text = renderStartNote({
+      schemaVersion: 1,
+      fleetPath: began && join(stateFolder, began),
+      reach: null,
+      destinations,
+      thisMachine: null,
+    });
+    writeFiles(stateFolder, { [`home/runs/r/${START_NOTE}`]: text });
+    return selectRun({ stateFolder, fleetPath: join(stateFolder, "own"), run }).ok;
+  }
+
+  it.each<[string, Parameters<typeof select>, boolean]>([
+    ["may have begun without a fleet file", [two, null, {}], true],
+    ["may have begun with one that is gone", [two, "gone", {}], true],
+    ["needs only one common destination", [two, "other", { a: "x" }], true],
+    ["needs one", [two, "other", { a: "z" }], false],
+    ["needs none if it is named", [two, "other", { a: "z" }, "r"], true],
+    ["without destinations had none", ["a: {}", "other", {}], true],
+    ["without destinations is not one that had some", ["a: {}", "other", { a: "x" }], false],
+  ])("%s", (_, given, isFound) => {
+    expect(select(...given)).toBe(isFound);
+  });
+
+  it("gets no request if there is none, or if it has no journal", async () => {
+    const stateFolder = scratchWith({ own: "version: 1\nname: home\nhosts: { a: {} }\n" });
+    const selection = { stateFolder, fleetPath: join(stateFolder, "own"), run: null };
+    expect(await requestAbort(selection)).toEqual(err(say.noRuns(stateFolder)));
+    writeFiles(stateFolder, { "home/runs/r/plan.json": "" });
+    expect(await requestAbort(selection)).toEqual(
+      err(say.noJournal(join(stateFolder, "home/runs/r", JOURNAL))),
+    );
+    expect(await requestAbort({ ...selection, fleetPath: "gone.yaml" })).toEqual(loadFleet("gone.yaml"));
+  });
+});

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { sessionsPrinting } from "../../../../test/run/scripted-sessions.js";
+import { sessionsAnswering, sessionsPrinting } from "../../../../test/run/scripted-sessions.js";
 import { askHeartbeats } from "./heartbeats.js";
 
 const servers = ["s1", "s2"].map((host) => ({ host: hostId(host) }));
@@ -21,4 +21,12 @@ it.each([
   expect(await askHeartbeats(sessionsPrinting({ s2: text.replaceAll(";", "\n") }), CLUSTERS, BEFORE)).toEqual(
     expected && { renewals: ["noon"], failedProbes: new Map(), probeSeconds: 0, ...expected },
   );
+});
+
+it("Heartbeats need a baseline that lists the nodes, and any server that answers", async () => {
+  const sessionOf = sessionsAnswering((host) => (host === "s1" ? null : "lease,n1,noon\ncomplete"));
+  const found = [null, { kubernetes: { home: { nodes: [], pods: [] } } }, BEFORE].map((before) =>
+    askHeartbeats(sessionOf, CLUSTERS, before),
+  );
+  expect(await Promise.all(found)).toMatchObject([null, null, { renewals: ["noon"] }]);
 });

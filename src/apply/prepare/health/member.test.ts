@@ -54,3 +54,7 @@ describe("A host's report on its etcd member", () => {
     expect(parseMember(stdout)).toEqual(expected);
   });
 });
+
+it("A member that times out under a running k3s is not taken as absent", () => {
+  expect(parseMember("curl\ncode 28\nk3s active\n").kind).toBe("unhealthy");
+});

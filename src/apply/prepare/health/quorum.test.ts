@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type Cluster, type HostId, hostId } from "#model/index.js";
 import { ipv4, prefix } from "#model/ip/index.js";
 import type { MemberHealth } from "./member.js";
-import { evaluateQuorum } from "./quorum.js";
+import { evaluateQuorum, joinReadings } from "./quorum.js";
 
 const source = { file: "f", line: 1, column: 1 };
 
@@ -90,5 +90,21 @@ describe("The quorum of a cluster", () => {
 
   it("is required of every cluster, and cannot be lost if there is no cluster", () => {
     expect(evaluateQuorum([], new Map(), null)).toEqual({ kind: "healthy" });
+  });
+});
+
+it.each([
+  ["ss", "hs", "unhealthy"],
+  ["su", "ss", "unhealthy"],
+  ["ss", null, "unhealthy"],
+  ["haa", null, "healthy"],
+])("Members %s that were %s are %s", (now, before, expected) => {
+  expect(evaluate(now, before)).toBe(expected);
+});
+
+it("Healthy clusters together lag as long as the slowest", () => {
+  expect(joinReadings([5, 9].map((lagSeconds) => ({ kind: "healthy", lagSeconds })))).toEqual({
+    kind: "healthy",
+    lagSeconds: 9,
   });
 });

@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { isWithin, type MaintenanceWindow, parseWindow } from "./maintenance-window.js";
 
 function windowOf(text: string): MaintenanceWindow {
@@ -68,4 +68,23 @@ describe("A maintenance window", () => {
     const newYear = new Date("2027-01-01T00:30:00Z");
     expect(isWithin(windowOf("Thu 23:00-02:00 UTC"), newYear, 60)).toBe(true);
   });
+});
+
+it.each(["24:01-02:00", "01:00-24:01", "01:60-03:00", "Sat-Xyz 01:00-02:00", "Xyz-Sat 01:00-02:00"])(
+  "`%s` is no window",
+  (text) => {
+    expect(parseWindow(text).ok).toBe(false);
+  },
+);
+
+it.each([
+  ["Sat 22:00-23:30 UTC", "21T22:30", true],
+  ["Sat 22:00-23:30", "21T22:30", false],
+  ["Sun 01:00-02:00", "21T11:30", true],
+  ["Sat 23:00-02:00", "21T11:30", true],
+  ["Sat 23:00-20:00 UTC", "22T19:00", true],
+])("Fourteen hours east, `%s` is open at %s UTC: %s", (text, time, isOpen) => {
+  vi.stubEnv("TZ", "Etc/GMT-14");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(isWithin(windowOf(text), utc(time), 60)).toBe(isOpen);
 });

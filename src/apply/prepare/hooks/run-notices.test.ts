@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { NewJournalEntry } from "#apply/engine/index.js";
+import { begun, journal } from "../../../../test/run-examples.js";
 import { noticeOfEnd } from "./run-notices.js";
 
 const RESUME: NewJournalEntry = { kind: "resume", by: "me" };
@@ -25,4 +26,20 @@ describe("The end of a run", () => {
     );
     expect(signed.join(" ")).toBe(expected);
   });
+});
+
+it.each([
+  ["done", "info", "Run R1 is done."],
+  ["unknown", "critical", "Run R1 has stopped, and its outcome is unknown. See `pointsman status R1`."],
+] as const)("After a requested rollback, the outcome `%s` is %s", (outcome, severity, line) => {
+  expect(noticeOfEnd(outcome, { run: "R1", fleet: "home", entries: () => journal(ASKED) })).toMatchObject({
+    severity,
+    lines: [line],
+  });
+});
+
+it("A run that was never resumed resolves only its own activity", () => {
+  expect(
+    noticeOfEnd("done", { run: "R1", fleet: "home", entries: () => journal(begun()) }).alerts,
+  ).toHaveLength(1);
 });

@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { NewJournalEntry, RunEvent } from "#apply/engine/index.js";
 import { Webhook } from "./webhook.js";
 
@@ -168,4 +168,28 @@ describe("A webhook", () => {
     await hook.settle();
     expect(failures).toHaveLength(1);
   });
+});
+
+it("A run without an end is reported as unknown, and each notice has two tries", async () => {
+  respond = (_, response) => response.writeHead(bodies.length % 2 === 1 ? 503 : 200).end();
+  const hook = webhook(`slack+http://127.0.0.1:${port()}/`);
+  hook.tell(event({ kind: "decision", phase: 1, decision: "confirm", why: "" }));
+  await expect.poll(() => bodies.length).toBe(2);
+  await hook.settle();
+  expect(bodies).toEqual(
+    ["confirming", "confirming", "unknown", "unknown"].map((word) => ({
+      text: expect.stringContaining(word),
+    })),
+  );
+  expect(failures).toEqual([]);
+});
+
+it("An active run has one timer to renew its alert, and none is left", async () => {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const hook = webhook("no URL");
+  for (const by of ["one", "two"]) hook.tell(event({ kind: "resume", by }));
+  expect(vi.getTimerCount()).toBe(1);
+  await hook.settle();
+  expect(vi.getTimerCount()).toBe(0);
 });

@@ -1,11 +1,12 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { describeLock } from "../../../../test/contract/lock-contract.js";
 import { ROOT } from "../../../../test/repository/root.js";
 import { makeScratch } from "../../../../test/run/incident-plan.js";
+import { scratchWith } from "../../../../test/run/scratch-run.js";
 import { stripTypes } from "../../../../tools/strip-types.js";
 import { lockHolder, takeLock } from "./file-lock.js";
 import { isRunning, ownIdentity } from "./process-identity.js";
@@ -179,4 +180,22 @@ describe("The holder of a lock", () => {
     }
     expect(readdirSync(scratch.path)).toHaveLength(17);
   });
+});
+
+it.each(Object.keys({ ...ownIdentity(), run: "" }))("A lock file without `%s` names no holder", (key) => {
+  const path = scratchWith({
+    "lock.1": JSON.stringify({ ...ownIdentity(), run: "r", [key]: undefined }),
+    other: "",
+  });
+  expect([takeLock(path, "next").kind, lockHolder(path)]).toEqual(["unreadable", null]);
+});
+
+it("A lock keeps the files of sixteen earlier holders, and is released only once", () => {
+  const path = scratchWith({ "lock.3": "free\n", "lock.4": "free\n", "lock.19": "free\n" });
+  const answer = takeLock(path, "r");
+  if (answer.kind !== "held") throw new Error(answer.kind);
+  answer.lock.release();
+  rmSync(join(path, "lock.20"));
+  answer.lock.release();
+  expect(readdirSync(path).sort()).toEqual(["lock.19", "lock.4"]);
 });

@@ -1,9 +1,10 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type CommandWords, hostId, sha256Of } from "#model/index.js";
+import { standInFor } from "../../../../test/run/scratch-run.js";
 import { buildSystems } from "./build-systems.js";
 
 const H1 = hostId("h1");
@@ -158,4 +159,29 @@ describe("The new NixOS systems", () => {
       "Cannot build the new NixOS system of `h1`: there is no `flake.nix` or `hive.nix` in or above the new config directory. Nothing was changed.",
     );
   });
+});
+
+it("A derivation is realised, and marks in comments or other files do not stop it", async () => {
+  standInFor({ "nix-store": `[ "$*" = "--realise ${SYSTEM}.drv" ] && echo ${SYSTEM}` });
+  write("net/hosts/h1.nix", NEW);
+  write("net/hosts/k3s.yaml", "token: secret-not-copied\n");
+  write("net/hosts/other.nix", "{ } # secret-not-copied\n");
+  expect(await build({ to: join(folder, "net"), buildWith: ["echo", `${SYSTEM}.drv`] })).toContainEqual([
+    H1,
+    SYSTEM,
+  ]);
+});
+
+it("The copy for a change file has no history, and keeps relative links", async () => {
+  write("net/change.yaml", CHANGE);
+  write(".git/HEAD", "");
+  symlinkSync("net", join(folder, "link"));
+  const buildWith = ["sh", "-c", "{ ls -A; readlink link; } >&2; exit 1"] as const;
+  expect(await build({ from: join(folder, "net"), to: join(folder, "net/change.yaml"), buildWith })).toEqual([
+    "flake.nix",
+    "link",
+    "net",
+    "net",
+  ]);
+  expect(await build({ to: join(folder, "gone") })).toContain("director");
 });

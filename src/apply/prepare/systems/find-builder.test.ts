@@ -37,3 +37,14 @@ describe("The builder of a directory's systems", () => {
     expect(findBuilder(join(folder, "hosts"), null)).toBeNull();
   });
 });
+
+it("nix writes nothing to the flake, and colmena builds a hive beside a flake without systems", () => {
+  const line = () => findBuilder(folder, null)?.wordsFor(hostId("a")).slice(0, -1).join(" ");
+  expect(line()).toBeUndefined();
+  writeFileSync(join(folder, "flake.nix"), "{ }");
+  expect(line()).toBe(
+    "nix --extra-experimental-features nix-command flakes build --no-update-lock-file --no-link --json",
+  );
+  writeFileSync(join(folder, "hive.nix"), "{ }");
+  expect(line()).toBe("colmena eval -E");
+});
