@@ -5,6 +5,9 @@ import {
   confirmed,
   DOWN,
   exit,
+  FAILED,
+  H2,
+  LOST,
   REFUSED,
   record,
   status,
@@ -103,6 +106,36 @@ scenes(
         result,
         journal: `resume, revert p3 h2, revert p2 h2, ${REST}, release p3 h2, release p2 h2, unclaim, end rolled-back`,
       },
+    ],
+  },
+);
+
+const UNLISTED = status([record("r-p2", "confirmed")]);
+const stuck = (why: string) => ({
+  kind: "rollback-incomplete",
+  why: messages.backIncomplete(result.why, messages.notTakenBack(["h2"], why)),
+  hosts: [H2],
+});
+
+scenes(
+  "A record that the journal lacks",
+  ({ ports }) => rollbackRun([...ports.journal.entries()], ports),
+  { past: `claim, ${confirmed(1)}`, answers: { "h2 status": [UNLISTED], "revert p2": [FAILED] } },
+  {
+    "makes the rollback incomplete if it stays": [{}, { result: stuck("broken") }],
+    "does so even if the journal has no phase": [{ past: "claim" }, { result: stuck("broken") }],
+    "does so if it vanishes": [
+      { answers: { "h2 status": [UNLISTED, UNLISTED, status()], "revert p2": [REFUSED] } },
+      { result: stuck(messages.recordGone()) },
+    ],
+    "makes the outcome unknown if its host is silent": [
+      { past: "claim", answers: { "revert p2": [LOST] } },
+      { result: { kind: "unknown", why: messages.backUnknown(result.why, ["h2"]), hosts: [H2] } },
+    ],
+    "counts as a change once it is reverted": [{ past: "claim", answers: { "revert p2": [""] } }, { result }],
+    "is tried again by the next rollback": [
+      { past: `claim, ${confirmed(1)}, revert p2 h2:failed`, answers: { "revert p2": [""] } },
+      { result, journal: `resume, revert p2 h2, ${REST}, release p2 h2, unclaim, end rolled-back` },
     ],
   },
 );

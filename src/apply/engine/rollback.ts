@@ -2,9 +2,10 @@ import type { HostId } from "#model/index.js";
 import { conduct } from "./conduct.js";
 import { findEdits, recall, revert } from "./host-client/subcommands.js";
 import type { JournalEntry } from "./journal/entry.js";
-import { isKept, type Standing, whereItStood } from "./journal/where-it-stood.js";
+import { hostsThat, isKept, type Standing, whereItStood } from "./journal/where-it-stood.js";
 import type { RunPorts } from "./ports/ports.js";
 import { claimMissing, noRun, stayAsItWas } from "./resume.js";
+import { collectFailed, noTrouble, type Trouble } from "./rollback/rollback.js";
 import { rollbackSteps } from "./rollback/rollback-steps.js";
 import { giveBack, takeOver } from "./rounds/claims.js";
 import { append, type RunContext, speakTo, standingOf, whoWorks } from "./rounds/context.js";
@@ -41,8 +42,8 @@ async function rollBackAll(run: RunContext, standing: Standing): Promise<RunOutc
   await append(run, { kind: "resume", ...whoWorks(run.ports) });
   const notHad = (await takeOver(run)) ?? (await claimMissing(run)) ?? (await recallAll(run, standing));
   if (notHad !== null) return stayAsItWas(run, standing, notHad);
-  await rollBackUnknown(run);
-  return rollbackSteps(run, { why: messages.rollbackAsked(), scope: "all", isAsked: true });
+  const trouble = await rollBackUnknown(run);
+  return rollbackSteps(run, { why: messages.rollbackAsked(), scope: "all", isAsked: true }, trouble);
 }
 
 /**
@@ -71,8 +72,12 @@ async function refuse(run: RunContext, why: string, hint: string): Promise<RunOu
 }
 
 /** Rolls back records of this run that hosts hold but the truncated journal never announced. Newest first on each host. */
-async function rollBackUnknown(run: RunContext): Promise<void> {
-  const known = new Set(standingOf(run).records.map(({ id }) => id));
+async function rollBackUnknown(run: RunContext): Promise<Trouble> {
+  // An earlier try has put such a record into the journal, but not its arming.
+  const armed = standingOf(run).records.filter(
+    (record) => hostsThat([record], (words) => words.has("arm")).length > 0,
+  );
+  const known = new Set(armed.map(({ id }) => id));
   const found = new Map<string, HostId[]>();
   for (const host of run.program.hosts) {
     const status = await speakTo(run, host).client.observe();
@@ -82,7 +87,15 @@ async function rollBackUnknown(run: RunContext): Promise<void> {
       if (isOurs) found.set(id, [...(found.get(id) ?? []), host]);
     }
   }
+  const trouble = noTrouble();
   for (const [record, hosts] of found) {
-    await goRound(run, { verb: "revert", record, hosts, act: (to) => revert(to, record, true) });
+    const replies = await goRound(run, {
+      verb: "revert",
+      record,
+      hosts,
+      act: (to) => revert(to, record, true),
+    });
+    for (const host of collectFailed(replies, trouble)) trouble.silent.add(host);
   }
+  return trouble;
 }

@@ -24,19 +24,24 @@ import { noTrouble, type Trouble } from "./rollback.js";
  * Rolls back the unfinished phase, and earlier ones as the policy or the operator requires, one by one with a gate in between; then
  * measures, starts stopped services, and ends the run. An abort counts whatever else went wrong, even if it arrives meanwhile. Relies
  * on the journal, so resuming a rollback uses it too.
+ *
+ * @param trouble the hosts that the caller could not restore.
  */
-export async function rollbackSteps(run: RunContext, reason: Halt): Promise<RunOutcome> {
+export async function rollbackSteps(
+  run: RunContext,
+  reason: Halt,
+  trouble = noTrouble(),
+): Promise<RunOutcome> {
   await uncordonNext(run);
   const halted = reason.scope === "policy" && isAborted(run) ? ABORTED : reason;
   if (halted.scope === "all")
     await note(run, ROLL_BACK_ALL, halted.why, { kind: ROLL_BACK_ALL, isAsked: halted.isAsked === true });
   const standing = standingOf(run);
   const numbers = phasesToRollBack(standing);
-  const hadServices = standing.records.some(({ phase }) => phase === null);
-  if (numbers.length === 0 && !hadServices && standing.phases.size === 0)
+  if (standing.records.length === 0 && standing.phases.size === 0)
     return refuseRun(run, halted.why, messages.nothingChangedHint());
   for (const number of numbers) await decideRollback(run, number, halted.why);
-  const back = { why: halted.why, numbers, trouble: noTrouble() };
+  const back = { why: halted.why, numbers, trouble };
   const blocked = await leavePhases(run, back);
   if (blocked !== null) return stopOnTheWay(run, back, blocked);
   const evaluated = await evaluate(run, back);

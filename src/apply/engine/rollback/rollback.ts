@@ -9,7 +9,7 @@ import {
 } from "../journal/where-it-stood.js";
 import { note, type RunContext, standingOf } from "../rounds/context.js";
 import { waitForRollbackTimers } from "../rounds/rollback-timers.js";
-import { askEach, failuresOf, goRound, hostsWith } from "../rounds/round.js";
+import { askEach, failuresOf, goRound, hostsWith, type RoundReplies } from "../rounds/round.js";
 import { holdServices, startServices, stoppedIn } from "../rounds/services.js";
 import { type HearReply, withCueForSwitch } from "../rounds/switch-turn.js";
 import { patienceMsOf, startSecondsOf } from "../terms/restart-time.js";
@@ -117,6 +117,11 @@ async function askBack(
     hosts,
     act: (to, host) => hear(host, revert(to, record.id, wasConfirmed(record, host), patienceMs)),
   });
+  return collectFailed(replies, trouble);
+}
+
+/** Adds to `trouble` the hosts that report that they did not revert. Returns those that did not answer. */
+export function collectFailed(replies: RoundReplies<unknown>, trouble: Trouble): readonly HostId[] {
   for (const { host, reply } of failuresOf(replies)) {
     if (reply.kind === "failed" || reply.kind === "refused") {
       trouble.failed.set(host, messages.reply(reply));
