@@ -120,7 +120,10 @@ scenes(
     "is noted if the host has kept any": [{ answers: { "h2 status": [status()] } }, OUTPUT],
     "is not fetched where none ran": [{ past: "arm p1, switch p1 h1" }, OUTPUT],
     "is not fetched where it was reported": [{ past: "arm p1, switch p1 h1:unknown h2:failed" }, OUTPUT],
-    "is not fetched after a confirmation": [{ past: `${applied("p1")}, confirm p1 h2` }, OUTPUT],
+    "is fetched after a confirmation too, since the undo may fail": [
+      { past: `${applied("p1")}, confirm p1 h2` },
+      { notes: ["`h1`: said", "`h2`: said"] },
+    ],
     "is not fetched from a silent host": [
       { answers: { "h2 revert": [DOWN] } },
       { ...OUTPUT, result: "h2 silent" },
