@@ -15,9 +15,8 @@ import {
   isIPv6,
   isLinkLocalIp,
   isMulticastIp,
+  isPrivateIp,
   type Mac,
-  type Prefix,
-  parseIpPrefix,
   prefix,
 } from "#model/ip/index.js";
 import { inBothFamilies } from "./both-families.js";
@@ -140,7 +139,7 @@ function strangersOf(host: Seen, answered: ReadonlySet<string>): readonly Strang
         answers,
         isGateway,
         ...(subnets.length > 0 && { subnets }),
-        mayBeAsked: isPrivate(ip) && !isUplink(host, link),
+        mayBeAsked: isPrivateIp(ip) && !isUplink(host, link),
       },
     ];
   });
@@ -165,7 +164,7 @@ function join(one: Stranger | undefined, other: Stranger): Stranger {
   const isNew = other.addresses.filter(({ ip }) => !one.addresses.some((known) => known.ip === ip));
   const subnets = distinctBy([...(one.subnets ?? []), ...(other.subnets ?? [])], ({ subnet }) => subnet);
   // A login is tried at the first address.
-  const rank = (ip: Ip): number => (isIPv6(ip) ? 1 + Number(!isPrivate(ip)) + Number(needsZone(ip)) : 0);
+  const rank = (ip: Ip): number => (isIPv6(ip) ? 1 + Number(!isPrivateIp(ip)) + Number(needsZone(ip)) : 0);
   const addresses = [...one.addresses, ...isNew].sort((a, b) => rank(a.ip) - rank(b.ip));
   const hasIpv4 = (each: Stranger): boolean => each.addresses.some(({ ip }) => !isIPv6(ip));
   const deciding = [one, other].some(hasIpv4) ? [one, other].filter(hasIpv4) : [one, other];
@@ -189,15 +188,4 @@ export function isSameMachine(one: Seen, other: Seen): boolean {
       .join();
   const macs = ({ state }: Seen): string => state.links.map(({ mac }) => mac ?? "").join();
   return addresses(one) === addresses(other) && macs(one) === macs(other);
-}
-
-/** RFC 1918 and RFC 4193. Addresses in 100.64.0.0/10 belong to providers and tunnels, and all others may belong to third parties. */
-const PRIVATE: readonly Prefix[] = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"].flatMap(
-  (text) => parseIpPrefix(text) ?? [],
-);
-
-/** Whether an address is in a private network, where a login may be tried on a neighbour that the operator has not listed. */
-/** Whether an address is in a range of RFC 1918 or RFC 4193. */
-export function isPrivate(ip: Ip): boolean {
-  return PRIVATE.some((network) => contains(network, ip));
 }

@@ -1,4 +1,5 @@
-import { type Ip, isLinkLocalIp, isUnicastIp } from "./ip.js";
+import { isLinkLocalIp, isUnicastIp } from "./ip.js";
+import type { Ip } from "./ipv4.js";
 import { contains, parseIpPrefix } from "./prefix.js";
 
 const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"].flatMap(

@@ -4,13 +4,11 @@ import {
   formatIp,
   formatPrefix,
   hostPrefix,
-  type Ip,
   isIPv6,
   isLinkLocalIp,
-  parseIpPrefix,
+  isPublicIp,
   prefix,
 } from "#model/ip/index.js";
-import { isPrivate } from "../find-neighbours.js";
 import { joinBy } from "./join-by.js";
 import { type StatedLeg, subnetOf } from "./legs.js";
 import type { ReadCandidate } from "./read-candidate.js";
@@ -69,15 +67,10 @@ export function guessNetworks(hosts: readonly ReadCandidate[]): readonly Guessed
   ].filter((network) => network.length > 0);
 }
 
-/** Carrier-grade NAT; RFC 6598. */
-const SHARED = parseIpPrefix("100.64.0.0/10");
-
 /** Whether a leg is on the internet. A LAN has global IPv6 addresses too, so IPv4 decides where there is any. */
 export function isPublic({ addresses }: Pick<StatedLeg, "addresses">): boolean {
   const four = addresses.filter(({ ip }) => !isIPv6(ip));
-  const isGlobal = (ip: Ip): boolean =>
-    !isPrivate(ip) && !isLinkLocalIp(ip) && !(SHARED && contains(SHARED, ip));
-  return (four.length > 0 ? four : addresses).some(({ ip }) => isGlobal(ip));
+  return (four.length > 0 ? four : addresses).some(({ ip }) => isPublicIp(ip));
 }
 
 function portKeys({ host, ports, tag }: PlacedLeg): readonly string[] {
