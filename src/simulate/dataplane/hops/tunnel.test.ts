@@ -284,7 +284,12 @@ describe("WireGuard", () => {
   it.each<[string, End, End, string]>([
     ["w other=tun", {}, { endpoint: null }, "delivered"],
     ["t other=tun; route 10.9.0.2 dev t", {}, {}, "unknown at a t: interface `t` is not modelled"],
-    ["", null, {}, "unknown at a w: the peers of `w` were not read: `wireguard.txt` is missing"],
+    [
+      "",
+      null,
+      {},
+      "unknown at a w: the peers of `w` are known only from live state: run `pointsman collect`, which needs root and `wg` on the host",
+    ],
     ["", {}, null, "unknown at a w: `wireguard.txt` of `b` is missing"],
     ["b: w other=", {}, null, "lost at b e0: no WireGuard interface has this key and port"],
     ["b: w down", {}, {}, "lost at b e0: no WireGuard interface has this key and port"],

@@ -23,7 +23,7 @@ export function carryWireguard(
   if (own === undefined)
     return {
       kind: "unknown",
-      why: `the peers of \`${link.name}\` were not read: \`wireguard.txt\` is missing`,
+      why: `the peers of \`${link.name}\` are known only from live state: run \`pointsman collect\`, which needs root and \`wg\` on the host`,
     };
   const destination = formatIp(packet.destination);
   const peer = peerFor(own, packet.destination);
