@@ -334,3 +334,15 @@ it.each([
   const command = `lib.mkIf (config.services.${test}) "ip route add blackhole 10.0.0.2"`;
   expect(verdictOf(site(`services.${setting}; networking.localCommands = ${command};`))).toBe("lost");
 });
+
+it("A route that a WireGuard address already gives does not stop the later ones", () => {
+  const routes =
+    '[{ address = "10.7.0.0"; prefixLength = 24; } { address = "10.8.0.0"; prefixLength = 24; }]';
+  const files = site(
+    `networking = { wireguard.interfaces.wg0.ips = [ "10.7.0.1/24" ]; interfaces.wg0.ipv4.routes = ${routes}; };`,
+  );
+  const [host] = open(files).network.snapshot.hosts.values();
+  expect(host?.routes.filter(({ link, protocol }) => link === "wg0" && protocol === "static")).toHaveLength(
+    1,
+  );
+});

@@ -7,8 +7,8 @@ import {
   parseTableName,
 } from "#formats/reading/index.js";
 import { newLink, type Placed } from "#formats/systemd/index.js";
-import { linkName, MAIN_TABLE, operation, type Source } from "#model/index.js";
-import { covers, familyOf, type Prefix, prefix } from "#model/ip/index.js";
+import { bareOperation, linkName, MAIN_TABLE, type Operation, operation, type Source } from "#model/index.js";
+import { covers, familyOf, type Prefix, prefix, samePrefix } from "#model/ip/index.js";
 import { addStep, type BootPlan, scriptUnit, type Unit } from "./boot-plan.js";
 import {
   child,
@@ -77,9 +77,17 @@ function addTunnel(tunnel: Tunnel): void {
     addStep(plan, { kind: "address-add", address }, source, unit);
   }
   addStep(plan, { kind: "link-up", link }, fact.source, unit);
-  for (const step of waiting) plan.steps.push(step);
+  for (const step of waiting)
+    plan.steps.push(
+      isRouteTo(own, bareOperation(step.operation)) ? { ...step, onRefusal: "continue" } : step,
+    );
   addRoutes(tunnel, own);
   for (const option of UNREAD.flatMap((each) => oneOrMore(child(fact, each)))) reportHook(option);
+}
+
+/** The scripts ignore "File exists", as for a route to the tunnel's own network. */
+function isRouteTo(networks: readonly Prefix[], step: Operation): boolean {
+  return step.kind === "route-add" && networks.some((own) => samePrefix(own, step.route.destination));
 }
 
 /** Most hooks only add firewall rules, which leaves the routes known. */
