@@ -100,6 +100,9 @@ function ofOperator(node) {
 function ofOthers(node) {
   const text = node.getText();
   const probe = { before: `(${REACH}, `, after: ")" };
+  // Parameter properties are assigned after a `super` call, which must not be in a block for that.
+  if (ts.isExpressionStatement(node) && text.startsWith("super("))
+    return [{ replacement: "{}", probe: { before: "", after: ` ${REACH};` } }];
   if (ts.isExpressionStatement(node))
     return [{ replacement: "{}", probe: { before: `{ ${REACH}; `, after: " }" } }];
   if (text === "true" || text === "false")
