@@ -119,3 +119,10 @@ it.each<[string, Operation | string, boolean, string[]]>([
   ]);
   expect(findIpv6Obstacles(live, ready)).toEqual(expected.map((text) => expect.stringContaining(text)));
 });
+
+it("A host whose IPv6 was not read in full needs only the known addresses", () => {
+  const live = mapHosts(networkWith("addr fd00::2/64 dev e0"), (host) =>
+    withView(host, { ...viewOf(host, IPV6), unmodelled: [IPV6_NOT_READ] }),
+  );
+  expect(linesOf(live)).toEqual([]);
+});

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { type Host, hostId, linkName, type Snapshot } from "#model/index.js";
-import { type Ip, mac, parseIPv4 } from "#model/ip/index.js";
+import { type Host, hostId, linkName, type Snapshot, viewOf, withView } from "#model/index.js";
+import { IPV6, type Ip, mac, parseIPv4 } from "#model/ip/index.js";
 import { buildHost, flannelType, type HostSketch, ip, net } from "../../../test/fleet-builder.js";
 import { runIpv6 } from "../../../test/ipv6-builder.js";
-import { changeBy, runBy } from "../../../test/run/run-parts.js";
+import { changeBy, lanOf, onLan, runBy } from "../../../test/run/run-parts.js";
 import { findMisfits, findUnplannedRouteOptions } from "./live-fit.js";
 
 const BASE: HostSketch = {
@@ -344,4 +344,48 @@ describe("A host differs from its plan", () => {
       ]),
     ).toMatchObject(isLost ? [{ host: "n1", lines: [expect.stringContaining("drop `initcwnd 20`")] }] : []);
   });
+});
+
+it.each([
+  [[20], [20], false],
+  [[30], [20], true],
+  [[30], null, false],
+])("A port with the VLANs %j differs from the planned %j: %s", (live, planned, differs) => {
+  const port = (tagged: number[] | null) =>
+    lanOf({
+      a: {
+        links: {
+          br0: { type: { kind: "bridge", isVlanAware: true } },
+          e0: { master: "br0", bridgeVlans: tagged ? { pvid: 1, untagged: [1], tagged } : undefined },
+        },
+      },
+    });
+  expect(findMisfits(port(live), port(planned), new Set())).toHaveLength(Number(differs));
+});
+
+it.each([
+  ["e0", 1],
+  ["veth1", 0],
+])("A static IPv6 neighbour on `%s` counts only if the plan has that link", (link, count) => {
+  const planned = onLan("fd00::1/64");
+  const live = buildHost("a", { links: { ...planned.links, veth1: { isUp: false } } });
+  const neighbours = buildHost("a", {
+    neighbours: [`fd00::9 lladdr 52:00:00:00:00:09 dev ${link} nud permanent`],
+  }).neighbours;
+  expect(
+    findMisfits(
+      snapshot(withView(live, { ...viewOf(live, IPV6), neighbours })),
+      lanOf({ a: planned }),
+      new Set(),
+    ),
+  ).toHaveLength(count);
+});
+
+it("A virtual address that comes later does not make promotion matter", () => {
+  const live = lanOf({ a: { ...onLan("10.0.0.1/24"), sysctls: { "conf.e0.promote_secondaries": 1 } } });
+  const countWith = (...moving: string[]) =>
+    findMisfits(live, lanOf({ a: "10.0.0.1/24" }), new Set(moving.map(ip)), [
+      lanOf({ a: "10.0.0.1/24 10.0.0.9/24" }),
+    ]).length;
+  expect([countWith(), countWith("10.0.0.9")]).toEqual([1, 0]);
 });

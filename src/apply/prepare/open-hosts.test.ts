@@ -2,11 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { hostId, need, ok, type Snapshot } from "#model/index.js";
+import { err, hostId, need, ok, type Snapshot } from "#model/index.js";
 import { buildHost } from "../../../test/fleet-builder.js";
 import { planFiles } from "../../../test/plan-files.js";
 import { onLan, PLAN_FIX, planWith } from "../../../test/run/run-parts.js";
-import { standInFor } from "../../../test/run/scratch-run.js";
+import { scratchWith, standInFor } from "../../../test/run/scratch-run.js";
+import { readHostProgram } from "./host-program.js";
 import {
   detoursOf,
   findOtherAddresses,
@@ -14,6 +15,7 @@ import {
   openHosts,
   reachableAddresses,
 } from "./open-hosts.js";
+import type { OpenedHosts } from "./ports/opened-hosts.js";
 
 const [HERE, ELSEWHERE] = [hostId("here"), hostId("elsewhere")];
 
@@ -154,5 +156,42 @@ describe("The hosts of a run", () => {
         }),
       ]),
     ).toEqual(["10.0.0.1"]);
+  });
+});
+
+describe.runIf(process.getuid?.() === 0)("The status of this machine", () => {
+  function openIn(folder: string): OpenedHosts {
+    vi.stubEnv("POINTSMAN_STATE", folder);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const hosts = need(
+      openHosts({
+        reach: { kind: "ssh", configFile: null },
+        destinations: new Map(),
+        thisMachine: HERE,
+        addressesOf: () => [],
+        requestTimeoutMs: 60_000,
+        stateFolders: new Map(),
+      }),
+    );
+    onTestFinished(hosts.close);
+    return hosts;
+  }
+
+  it("comes from its host program, whose version is checked once", async () => {
+    const folder = scratchWith({
+      "pointsman-host": 'cd "$(dirname "$0")"; echo "$1" >>log; cat "$1" || { echo why broken; exit 4; }',
+      version: `pointsman-host 2 ${readHostProgram().sha256.slice(0, 12)}\n`,
+      status: "host pointsman-host 2\nboot 1b\nuptime 12\nclaim -\n",
+    });
+    const { statusOf } = openIn(folder);
+    expect(await statusOf(HERE)).toEqual(ok({ bootId: "1b", uptimeSeconds: 12, claim: null, records: [] }));
+    rmSync(join(folder, "status"));
+    expect(await statusOf(HERE)).toEqual(err("broken"));
+    expect(readFileSync(join(folder, "log"), "utf8")).toBe("version\nstatus\nstatus\n");
+  });
+
+  it("says why the host program cannot be installed", async () => {
+    const folder = join(scratchWith({ file: "" }), "file", "state");
+    expect(await openIn(folder).statusOf(HERE)).toEqual(err(`the directory ${folder} cannot be created`));
   });
 });

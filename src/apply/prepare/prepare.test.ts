@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { need } from "#model/index.js";
+import { SECRET_MARK } from "#formats/secrets/index.js";
+import { need, sha256Of } from "#model/index.js";
 import type { PlanFile } from "#plan/file/index.js";
 import { changedFile } from "../../../test/run/run-parts.js";
 import { amendPlan, commitAll, SMALL_PLAN, scratchWith, UNATTENDED } from "../../../test/run/scratch-run.js";
@@ -99,3 +100,32 @@ it("Only files from a directory need to be committed, and an older commit is poi
     await prepare(NIXOS, { configuration, tell: (what) => told.push(what) }, folder);
   expect(told).toEqual([expect.stringContaining(`from commit ${old.slice(0, 7)}`)]);
 });
+
+it.each([
+  ["on-confirm", 1],
+  ["never", 0],
+] as const)(
+  "With `--persist %s`, a change file leaves %i edits and masked copies, and nothing to commit",
+  async (persist, count) => {
+    const old = `# ${SECRET_MARK}\n[Match]\nName=e0\n[Network]\nAddress=10.0.0.1/24\n`;
+    const folder = scratchWith({
+      "pointsman.yaml":
+        "version: 1\nname: home\nhosts:\n  a: { configuration: [{ networkd: a.network }] }\nsegments: { lan: { ports: [{ host: a, link: e0 }] } }\n",
+      "before/a.network": old,
+      "change.yaml": "version: 1\nchanges:\n  - { hosts: a, prefix: 16 }\n",
+    });
+    const files = [
+      changedFile("a", "networkd", {
+        path: "a.network",
+        before: sha256Of(old),
+        after: sha256Of(old.replace("24", "16")),
+      }),
+    ];
+    const run = need(await prepare({ to: "change.yaml", files }, { policy: { persist } }, folder));
+    expect([run.checkout?.files.length ?? 0, run.markedCopies.size, run.configurationFolder]).toEqual([
+      count,
+      count,
+      null,
+    ]);
+  },
+);

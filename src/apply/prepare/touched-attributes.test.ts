@@ -44,3 +44,12 @@ it.each<[LinkSketch, number]>([
     ...findUnplannedLinks(found, found, [gone]),
   ]).toEqual([]);
 });
+
+it("A cost that is set on a deleted port is compared too", () => {
+  const [found, planned] = [{ ...PLANNED, attributes: { "bridge_slave.cost": "7" } }, PLANNED].map(
+    (link) => hostWith(link).links[1],
+  );
+  expect(found && planned && withTouchedAttributes(found, planned, [hostWith(null)]).attributes).toEqual({
+    "bridge_slave.cost": "7",
+  });
+});

@@ -296,3 +296,12 @@ describe("A guarded step on `n1`", () => {
     ).toEqual([true, false]);
   });
 });
+
+it("In a large fleet, a gate tests both directions of its own batch and the next, and nothing of other hosts", () => {
+  const cells = cellsAt(1, {
+    states: [fleet(40)],
+    batches: ["n5", "n10", "n15"].map((host) => [step(host)]),
+  });
+  const near = ["n5 10.0.0.6", "n6 10.0.0.5", "n10 10.0.0.11", "n6 names in lan"];
+  expect([...near, "n15 10.0.0.16", "n15 names in lan"].filter((name) => cells.includes(name))).toEqual(near);
+});

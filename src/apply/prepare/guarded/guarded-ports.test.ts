@@ -23,6 +23,7 @@ import {
   sessionsAnswering,
   sessionsPrinting,
 } from "../../../../test/run/scripted-sessions.js";
+import { clusterOf } from "../../../../test/run/sketched-run.js";
 import { programWith } from "../../../../test/run-examples.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { buildGuardedPorts, FIRST_HOST, type GuardedRun } from "./guarded-ports.js";
@@ -205,4 +206,29 @@ describe("After a proved phase", () => {
     rules = saved(["-A INPUT -p icmp --icmp-type 8 -j DROP"]);
     expect((await ports.learn?.(phase, hasPassed))?.join()).toMatch(expected);
   });
+});
+
+it("A large fleet is read again for a batch in which one host is the first server", async () => {
+  const { run, fleet } = openRun({ hosts: many(17) });
+  const plan = planWith({
+    clusters: [clusterOf(["s"], ["a", "b"])],
+    guarded: { batches: [[guardedStep("a")], [guardedStep("b"), guardedStep("s")]] },
+  });
+  await buildGuardedPorts({ ...run, read: { ...run.read, plan } }).beforeGuarded?.(SECOND);
+  expect(fleet.reads).toBe(1);
+});
+
+it("A fleet is not read for a phase that a silent DNS server stops", async () => {
+  const { run, fleet } = openRun();
+  const plan = planWith(guardedBy(guardedStep("a", { newDnsServers: ["10.0.0.53"] })));
+  const hosts = { ...run.hosts, measure: measuring({ "a DNS server 10.0.0.53": "lost" }) };
+  await buildGuardedPorts({ ...run, hosts, read: { ...run.read, plan } }).beforeGuarded?.(FIRST);
+  expect(fleet.reads).toBe(0);
+});
+
+it("Nothing is forecast for a probe that no later gate has", async () => {
+  const { fleet, ports } = openRun({ phases: [FIRST, { ...SECOND, expected: [] }] });
+  await ports.beforeGuarded?.(FIRST);
+  fleet.live = DEAF;
+  expect(await ports.learn?.(FIRST, true)).toEqual([]);
 });

@@ -3,7 +3,9 @@ import type { RunProgram } from "#apply/engine/index.js";
 import type { CollectedHost } from "#hosts/collect/index.js";
 import { type HostAnswer, hostId, ok } from "#model/index.js";
 import { snapshotFiles } from "../../../../test/cli/snapshot-files.js";
-import { exampleProgram } from "../../../../test/run-examples.js";
+import { lanOf, runPhases } from "../../../../test/run/run-parts.js";
+import { hostsIn } from "../../../../test/run/scripted-sessions.js";
+import { exampleProgram, programWith } from "../../../../test/run-examples.js";
 import { surveyFleet } from "./survey.js";
 
 const H1 = hostId("h1");
@@ -40,4 +42,12 @@ it("A host that cannot be read stops the run, because no gate would protect it",
 it("Neither a host without a resolver nor an outage stops it", async () => {
   expect((await survey(printing(""))).ok).toBe(true);
   expect((await survey(SILENCE, "partly", { fix: { keepsQuorum: false } })).ok).toBe(true);
+});
+
+it("A run reads its hosts only if one phase is guarded, and needs a snapshot of them", async () => {
+  const hosts = hostsIn(lanOf({}), { collect: async () => ({ hosts: [], files: new Map() }) });
+  expect(await surveyFleet(hosts, programWith({ phases: runPhases({}) }))).toEqual(ok(new Map()));
+  expect((await surveyFleet(hosts, programWith({ phases: runPhases({}, { isGuarded: true }) }))).ok).toBe(
+    false,
+  );
 });

@@ -121,3 +121,10 @@ function isRunning(pid: number): boolean {
     return false;
   }
 }
+
+it("A program that is killed refuses its phase, and a missing one after a phase leaves no note", async () => {
+  const { before, after } = hooks({ before: ["sh", "-c", "kill $$"] });
+  expect(await before(PHASE)).toEqual({ ok: false, why: "`sh` was killed by SIGTERM" });
+  await after(PHASE, "confirmed");
+  expect(notes).toHaveLength(1);
+});

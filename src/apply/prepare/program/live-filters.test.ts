@@ -155,3 +155,7 @@ it.each([
     need(evaluateLiveFilters({ ready, program }, routedIpv6({ r: ["-P FORWARD DROP"] }))).program.baseline,
   ).toMatchObject([{ expected }]);
 });
+
+it("A rule that is not understood refuses no plan, since the gates measure it", () => {
+  expect(evaluateLiveFilters(prepared(), network("r", { s: ["-A FORWARD -m geoip -j DROP"] })).ok).toBe(true);
+});

@@ -156,3 +156,7 @@ it("Of many classes, a host probes the next six, and the next host of its class 
   expect(peersOf(classed(20, 20))).toEqual([0, 1, 2, 3, 4, 5, 6, 14, 15, 16, 17, 18, 19]);
   expect(peersOf(classed(30, 31), 30)).toEqual([0, 7, 8, 9, 10, 11, 12, 24, 25, 26, 27, 28, 29, 30]);
 });
+
+it("A new default route adds its gateway", () => {
+  expect(added(readyWith([LAN, fleet((at) => plain(at, "default via 10.0.0.107"))]))).toEqual([7]);
+});

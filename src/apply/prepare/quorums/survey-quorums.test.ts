@@ -142,3 +142,12 @@ it.each<[string, Partial<Quorum>, unknown[]]>([
     expect(program.quorums?.map((each) => each.leaves)).toEqual(leaves);
   },
 );
+
+it("A silent corosync whose file the hosts have may still have HA", async () => {
+  const files = new Map([
+    ["hosts/n1/corosync.txt", corosyncConf({ 0: 8 })],
+    ["hosts/n1/ha.txt", "vm: 100"],
+  ]);
+  const { findings } = await survey({ files, lines: MTU, answers: {} });
+  expect(findings.at(-1)).toEqual(failed(say.haBeyond(["n3"]), hint.haBeyond));
+});

@@ -2,9 +2,11 @@ import { spawnSync } from "node:child_process";
 import { appendFileSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Journal } from "#apply/engine/index.js";
+import { type Journal, renderEntry } from "#apply/engine/index.js";
 import { BEGIN, describeJournal, note } from "../../../../test/contract/journal-contract.js";
 import { makeScratch } from "../../../../test/run/incident-plan.js";
+import { scratchWith } from "../../../../test/run/scratch-run.js";
+import { begun, journal } from "../../../../test/run-examples.js";
 import { continueFileJournal, createFileJournal, cutTornTail, readFileJournal } from "./file-journal.js";
 
 const now = (): string => "2026-11-23T03:15:00.000Z";
@@ -98,4 +100,8 @@ describe("The journal's file", () => {
     );
     expect(readFileSync(path)).toEqual(text);
   });
+});
+
+it("An intact journal loses nothing to a repair", () => {
+  expect(cutTornTail(join(scratchWith({ j: journal(begun()).map(renderEntry).join("") }), "j"))).toBe(0);
 });

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { RunEvent } from "#apply/engine/index.js";
 import { makeScratch } from "../../../../test/run/incident-plan.js";
+import { scratchWith } from "../../../../test/run/scratch-run.js";
 import { eventWriter } from "./event-file.js";
 import { clearRequests, isRequested, leaveRequest } from "./requests.js";
 import {
@@ -115,4 +116,8 @@ describe("The events of a run", () => {
     const write = eventWriter({ runId: "r1", fleet: "home", path: "/proc/no-such-folder" });
     expect(() => write(event)).not.toThrow();
   });
+});
+
+it("A state directory that cannot be read is not taken for an empty one", () => {
+  expect(() => listRuns(join(scratchWith(), "x".repeat(300)), null)).toThrow("ENAMETOOLONG");
 });

@@ -141,3 +141,18 @@ describe("A probe from a node", () => {
     ]);
   });
 });
+
+it("A Service that never worked and is deleted is gone, and a probe that cannot be sent is not excused", async () => {
+  const sessionOf = sessionsAnswering((_, script) =>
+    answer({ services: "", policies: "policy|shop\n" }, script),
+  );
+  const cells = [
+    cellNamed("n1 Service shop/web"),
+    { ...cellNamed("n1 the ports of a pod on n2"), path: { address: "10.42.0.7" } },
+  ];
+  const readings = await buildMeasure(sessionOf)(cells.map((cell) => ({ ...cell, servers: [cell.from] })));
+  expect(readings.map(({ observed, isGone }) => [observed, isGone])).toEqual([
+    ["not-measured", true],
+    ["not-measured", undefined],
+  ]);
+});

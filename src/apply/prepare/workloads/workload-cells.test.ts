@@ -7,6 +7,7 @@ import { buildSnapshot } from "../../../../test/fleet-builder.js";
 import { cellNamed, readyWith, runPhases } from "../../../../test/run/run-parts.js";
 import { programWith } from "../../../../test/run-examples.js";
 import { nameOfCell } from "../program/gates.js";
+import type { ReadyPlan } from "../program/ready-plan.js";
 import type { WorkloadTest } from "./list-tests.js";
 import type { ClusterWorkloads } from "./survey-workloads.js";
 import { noteWorkloads, probeWorkloads } from "./workload-cells.js";
@@ -182,4 +183,29 @@ it.each<[WorkloadTest["kind"][], string]>([
 ])("The operator is told what the probes %j cover", (kinds, detail) => {
   const phases = runPhases({ expected: kinds.map((kind) => cellNamed(`a ${nameTarget(kind, "x")}`)) });
   expect(noteWorkloads(programWith({ phases }))).toEqual({ what: "workloads", detail });
+});
+
+it("A load balancer is tested until its own gap begins, or until the phase in which its node leaves", () => {
+  const [old, next] = [state("10.0.0.201/24"), state("10.9.0.201/24")];
+  const gaps = [1, 9].map(
+    (phase): Gap => ({
+      kind: "interruption",
+      cause: "pool-changes",
+      phase,
+      seconds: null,
+      hosts: [],
+      addresses: [],
+      message: "",
+    }),
+  );
+  const gatesOf = (ready: ReadyPlan) => {
+    const probe = probeWorkloads(ready, programWith({ phases: runPhases({}, {}, {}) }), [cluster(1)]);
+    return [0, 1, 2, 3].filter(
+      (phase) =>
+        probe?.expect({ kind: "phase", phase, cells: [] }, ({ to }) => to.includes("balancer")).length,
+    );
+  };
+  expect(gatesOf(readyWith([old, old, next, next]))).toEqual([0, 1, 3]);
+  expect(gatesOf(readyWith([next, next, next, next]))).toEqual([0, 1, 2, 3]);
+  expect(gatesOf(readyWith([old, old, old, old], { gaps }))).toEqual([0, 3]);
 });
