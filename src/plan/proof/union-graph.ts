@@ -104,7 +104,7 @@ function explore(world: World, sending: Sending, exploring: Exploring): Explored
   for (let at = open.pop(); at !== undefined; at = open.pop()) {
     const { node, packet } = at;
     const isGood = eachWalk(world, node.host, exploring, (walk) => {
-      walk.stageOf[node.host] = node.stage;
+      if (node.stage >= 0 && walk.stageOf[node.host] === -1) walk.stageOf[node.host] = node.stage;
       const received = receivePacket(walk, node, packet);
       if (received.kind === "end") {
         accepted.add(node.host);

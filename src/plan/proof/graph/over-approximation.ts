@@ -2,7 +2,7 @@ import type { Ip } from "#model/ip/index.js";
 import { sortVerdicts, type Verdict } from "#simulate/dataplane/index.js";
 import type { Graphs } from "./graphs.js";
 import type { GraphPort, Router } from "./router.js";
-import { type Ends, spread } from "./spread.js";
+import { type Ends, LEAST_MTU, spread } from "./spread.js";
 import { Reading, Trail } from "./trail.js";
 
 /** An over-approximation of a flow's outcomes in all states of a world. It is exact if it has a single verdict. */
@@ -141,6 +141,7 @@ function tellSender(
   const isUnheard = ({ lost, accepted }: Ends): boolean =>
     lost.length > 0 || accepted.some((each) => each !== from);
   if (cell.mayDrop || errors.some(isUnheard)) found.verdicts.add("lost");
+  trail.isOdd ||= port.leastMtu < LEAST_MTU;
   return errors.some(({ accepted }) => accepted.includes(from))
     ? mtusOf(port).filter((mtu) => mtu < bytes)
     : [];
