@@ -12,21 +12,24 @@ import {
   type Overlay,
   type OverlayNode,
   operation,
+  type Port,
   type Snapshot,
   type StagedHost,
   tryOperation,
   type VirtualServer,
   type WireguardPeer,
 } from "#model/index.js";
-import { ipv4 } from "#model/ip/index.js";
+import { formatIp, ipv4, LIMITED_BROADCAST } from "#model/ip/index.js";
+import { filtersOf, saved } from "../../../../test/firewall-builder.js";
 import { ip, net } from "../../../../test/fleet-builder.js";
 import { changeHost, fleet, macOf, sure } from "../../../../test/fleet-text.js";
-import { compiled, stagesOf } from "../../../../test/walk-builder.js";
+import { compiled, stagesOf, statesOf, trace } from "../../../../test/walk-builder.js";
 import { findBystanders } from "./bystanders.js";
 import { classifyHosts } from "./classes.js";
 import { findFixedNetworks, narrowestAround } from "./fixed-networks.js";
 import { eachClaim, findHomes } from "./homes.js";
 import { isMacName, type Name, networkName } from "./names.js";
+import { findOverlayTables, readOverlay } from "./overlay-facts.js";
 import { findRuleFacts, type RuleFacts } from "./rule-facts.js";
 import { sourceNetworksOf } from "./source-networks.js";
 
@@ -360,6 +363,11 @@ describe("The facts of a firewall", () => {
       1,
     ],
     ["an unknown set", withSet({ kind: "unknown", what: "" }), 0],
+    [
+      "a computed address",
+      [among({ kind: "bits", operator: "&", left: field("source"), right: field("mark") }, element(1))],
+      undefined,
+    ],
     ["a wide constant", [among({ kind: "constant", value: 5n }, element(5))], 0],
     ["IPVS on another port", [IN_SET, { virtualServers: [service(9)] }], 0],
     ["IPVS on a port of the hosts", [IN_SET, { virtualServers: [service(9), service(22)] }], undefined],
@@ -385,4 +393,91 @@ describe("The facts of a firewall", () => {
   ])("compare %s by their effect", (_, given, shapes) => {
     expect(new Set(factsOf(...given)?.map(({ shape }) => shape)).size).toBe(shapes);
   });
+});
+
+it.each([
+  [everywhere("-A INPUT -s fe80::/10 -j DROP"), "abcd"],
+  [everywhere("-A INPUT -d ff02::1:ff00:1 -j DROP"), "a b c d"],
+  ["e1 fd05::1/128 fd05::2/128; b: e1 fd05::3/128; c: e1 fd05::/128; d: e1 fd06::1/128", "a b c d"],
+])("With `%s`, IPv6's discovery and source selection leave the classes `%s`", (text, expected) => {
+  expect(classesOf(fleet(SIX, text))).toEqual(expected);
+});
+
+it("A peer's network, a following switch port and a later stage's rule each tell hosts apart", () => {
+  const peer = operation.address({ link: E0, ip: ip("10.9.0.1"), peer: ip("10.0.0.0"), length: 30 });
+  expect(
+    classesOf(changeHost(fleet(FOUR), "a", ({ addresses }) => ({ addresses: [...addresses, peer] }))),
+  ).toBe("a bc d");
+  const site = fleet(FOUR, everywhere("e0 native=5"));
+  const segments = site.segments.map(({ id, ports }) => ({
+    id,
+    ports: ports.map((port): Port => (port.host === "a" ? { ...port, followsHost: true } : port)),
+  }));
+  expect(classesOf({ ...site, segments })).toBe("a bcd");
+  expect(classesOf(site, stagesOf(site, fleet(FOUR, "rule 5 to=10.0.0.2/31")))).toBe("a bc d");
+});
+
+it.each(["from", "to"])(
+  "A shared list of rules with `%s` means something else on the host that it names",
+  (side) => {
+    const { rules } = compiled(`rule 5 ${side}=10.0.0.1/32`).host;
+    expect(classesOf(mapHosts(fleet(FOUR), (host) => ({ ...host, rules })))).toBe("a bcd");
+  },
+);
+
+it.each<[string, (host: Host) => Partial<Host>]>([
+  [
+    "its scope",
+    ({ addresses }) => ({ addresses: addresses.map((address) => ({ ...address, scope: "link" })) }),
+  ],
+  [
+    "its broadcast address",
+    ({ addresses }) => ({
+      addresses: addresses.map((address) => ({ ...address, broadcast: LIMITED_BROADCAST })),
+    }),
+  ],
+  ["its sysctls", () => ({ sysctls: new Map([["ip_forward", 1]]) })],
+])("A host differs from the one before it by %s alone", (_, change) => {
+  expect(classesOf(changeHost(fleet(FOUR), "b", change))).toBe("acd b");
+});
+
+it("Hosts differ by which of their lists a later stage takes up again", () => {
+  const site = fleet(FOUR);
+  const hosts = [...site.hosts.values()].map((host, index) => {
+    const changed = { ...host, routes: [] };
+    return { id: host.id, stages: [host, changed, index === 0 ? host : changed] };
+  });
+  expect(classesOf(site, hosts)).toBe("a bcd");
+});
+
+it.each([
+  [0, "abcd"],
+  [1, "a bcd"],
+])("Long lists of blocked networks that differ in %i give the classes `%s`", (count, expected) => {
+  const blocked = (first: number) =>
+    Array.from({ length: 256 }, (_, index) => `add s ${index === 0 ? first : 8}.${index}.0.0/16`).join("\n");
+  const site = mapHosts(fleet(FOUR), (host) => ({
+    ...host,
+    ...filtersOf(host, {
+      "iptables-nft.txt": saved(["-A INPUT -m set --match-set s src -j DROP"]),
+      "ipset.txt": `create s hash:net\n${blocked(host.id === "a" ? 8 + count : 8)}\nadd s ${formatIp(sure(host.addresses[1]).ip)}\n`,
+    }),
+  }));
+  expect(classesOf(site)).toEqual(expected);
+  expect(
+    [...sure(findRuleFacts([...site.hosts.values()])).values()].map(({ names }) => names.length),
+  ).toEqual([1, 1, 1, 1]);
+});
+
+it("A mask with gaps is unknown for all hosts alike", () => {
+  const site = fleet(FOUR, everywhere("-A INPUT -s 0.0.0.1/0.0.0.1 -j DROP"));
+  expect([classesOf(site), trace(site, "b 10.0.0.4").verdict]).toEqual(["abcd", "unknown"]);
+});
+
+it("Each overlay table gets one number, and a node that is apart from none mentions none", () => {
+  const [one, other] = [overlaid({}), overlaid({ mac: null })];
+  const tables = findOverlayTables(stagesOf(one, other, fleet(FOUR)));
+  expect([...tables.tables.values()]).toEqual([0, 1]);
+  expect(readOverlay(tables, sure(statesOf(one)[0]?.host.overlay)).mentions.size).toBe(0);
+  expect(classesOf(one, stagesOf(one, fleet(FOUR)))).toBe("abcd");
 });

@@ -21,6 +21,7 @@ import {
   type FlowKey,
   type FlowResult,
   isFilteredOut,
+  sortVerdicts,
   walkFlow,
 } from "./flow.js";
 import { walkToHost } from "./host-flow.js";
@@ -270,4 +271,27 @@ describe("A question to a router's unread firewall", () => {
   ])("with `%s` at %s depends on a mark: %s", (text, hook, expected) => {
     expect(dependsOnMark(asked(text, { hook }))).toEqual(expected);
   });
+});
+
+it("A socket refuses a reply to another address of its host, which ping accepts", () => {
+  const site = fleet(
+    `${BYPASS} -j ACCEPT; -t nat -A POSTROUTING -j SNAT --to-source 10.0.1.7; a: e0 10.0.1.7/24; b: route 10.0.1.7 dev e1`,
+  );
+  expect(trace(site, "a 10.0.2.2 udp").verdict).toBe("lost-reply");
+  expect(trace(site, "a 10.0.2.2")).toMatchObject({ verdict: "delivered", findings: [] });
+});
+
+it.each(["10.0.1.2", "10.0.1.3"])("A pod's ping fails if its reply ends at the host with %s", (address) => {
+  const site = fleet(
+    `${BYPASS} -j ACCEPT; -t nat -A POSTROUTING -j SNAT --to-source ${address}`,
+    "b: route 10.0.1.3 dev e1; c: e0 on=left 10.0.1.3/24; a: cni0 bridge 10.42.0.1/24; sysctl ip_forward=1",
+  );
+  expect(trace(site, "10.42.0.5@a 10.0.2.2")).toMatchObject({
+    verdict: "lost-reply",
+    back: [address.endsWith("2") ? "a" : "c"],
+  });
+});
+
+it("Equal lists of verdicts are one value", () => {
+  expect(sortVerdicts(["lost", "delivered", "lost"])).toBe(sortVerdicts(["delivered", "lost"]));
 });

@@ -1,10 +1,11 @@
 import { expect, it } from "vitest";
 import type { Snapshot } from "#model/index.js";
+import { ip } from "../../../../test/fleet-builder.js";
 import { fleet } from "../../../../test/fleet-text.js";
 import { PAIR, PAIR6, ROUTED, ROUTED6, trace, walkIn, worldOf } from "../../../../test/walk-builder.js";
 import { aside, beginPacket } from "../hops/mtu.js";
 import type { World } from "../walk/world.js";
-import type { FlowKey } from "./flow.js";
+import { evaluateFlow, type FlowKey } from "./flow.js";
 
 /** A second router `s` behind `r`, with this MTU between them. */
 const narrowed = (
@@ -114,4 +115,17 @@ it("A small IPv6 ping starts whole, with 104 bytes", () => {
   const walk = { ...walkIn(fleet(PAIR6)), isCut: true, mayFragment: false };
   beginPacket(walk, "request");
   expect(walk).toMatchObject({ packetBytes: 104, isCut: false, mayFragment: true });
+});
+
+it.each([
+  [`${NARROW6}; s: sysctl conf.e0.mtu=1300`, "fd02::2"],
+  [`${narrowed(1400)} -t nat -A POSTROUTING -j MASQUERADE`, "10.0.2.2"],
+  [`${PAIR} route 10.0.0.2 via 10.0.0.3; r: e0 on=lan 10.0.0.3/24; sysctl ip_forward=1`, "10.0.0.2"],
+])("An untraced connection takes the same way, and records no hops or redirects (%#)", (text, to) => {
+  const [world, key] = [
+    worldOf(fleet(text)),
+    { host: 0, to: ip(to), size: "full", port: { protocol: "tcp", number: 80 } },
+  ] as const;
+  const { redirects: _, ...traced } = evaluateFlow(world, key, true);
+  expect(evaluateFlow(world, key, false)).toEqual({ ...traced, hops: [], findings: expect.any(Array) });
 });

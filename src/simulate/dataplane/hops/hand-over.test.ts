@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { linkName, type VirtualServer } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, linkLocalOf } from "#model/ip/index.js";
 import { ip, net } from "../../../../test/fleet-builder.js";
-import { changeHost, fleet, sure } from "../../../../test/fleet-text.js";
+import { changeHost, fleet, macOf, sure } from "../../../../test/fleet-text.js";
 import {
   changeFirewall,
   ending,
@@ -15,10 +15,12 @@ import {
   walkIn,
   worldOf,
 } from "../../../../test/walk-builder.js";
+import { type FlowKey, walkFlow } from "../flows/flow.js";
+import { hold, release } from "../netfilter/hold.js";
 import type { Sending } from "../walk/packet.js";
 import { cachedMac, stateOf } from "../walk/walk.js";
 import { departPacket } from "./depart.js";
-import { podBehind } from "./pods.js";
+import { podAt, podBehind } from "./pods.js";
 import { receivePacket } from "./receive.js";
 import { walkPacket } from "./walk-packet.js";
 
@@ -259,4 +261,151 @@ it("A packet on a link that its host lacks is unknown", () => {
     kind: "end",
     end: "unknown",
   });
+});
+
+it.each([
+  ["10.0.0.1", "", "prerouting input"],
+  ["10.0.0.2", "", "prerouting forward postrouting"],
+  ["10.43.0.1", dnat("10.42.0.6"), "prerouting forward postrouting"],
+  [
+    "10.43.0.1",
+    `cbr0 bridge 10.45.0.1/24; veth1 master=cbr0; ${dnat("10.45.0.6")}`,
+    "prerouting forward postrouting",
+  ],
+])("A pod's packet to %s, with `%s`, meets each hook once: %s", (to, text, expected) => {
+  const walk = walkIn(
+    fleet(
+      NODE,
+      text,
+      ...["prerouting", "input", "forward", "postrouting"].map((hook) => `chain ip ${hook} unknown`),
+    ),
+  );
+  walkPacket(walk, { host: 0, source: null, destination: ip(to), pod: ip("10.42.0.5") });
+  expect(walk.questions.map(({ reason }) => reason.split(" ").at(-1)).join(" ")).toEqual(expected);
+});
+
+it("A frame that DNAT keeps in its bridge is bridged, with its pod's MAC address and without a redirect", () => {
+  const walk = walkIn(fleet(NODE, dnat("10.42.0.6"), "unread-filter"));
+  const held = {
+    ...sure(hold(walk, 0, { source: ip("10.42.0.5"), destination: ip("10.42.0.6"), isError: false })),
+    isDiverted: true,
+    incomingPort: linkName("veth0"),
+  };
+  expect(receivePacket(walk, { host: 0, link: linkName("cni0"), held }, release(held))).toMatchObject({
+    kind: "forward",
+    isRedirecting: false,
+  });
+  expect(walk.questions.map(({ hook }) => hook)).toEqual(["bridge"]);
+  const site = fleet(
+    NODE,
+    dnat("10.42.0.6"),
+    `-A FORWARD -d 10.42.0.6 -m mac --mac-source ${macOf(9)} -j DROP`,
+  );
+  expect(trace(site, "10.42.0.5@a 10.43.0.1").verdict).toBe("unknown");
+});
+
+it.each([
+  ["", "fd42::5", "accepted"],
+  [dnat("fd42::5"), "fd43::1", "accepted"],
+  [`${dnat("fd42::6")}; sysctl conf.all.forwarding=0`, "fd43::1", "accepted"],
+  ["sysctl conf.all.forwarding=0; route fd43::/64 dev cni0; chain ip input accept", "fd43::1", "lost"],
+])("With `%s`, an IPv6 pod's packet to %s is %s", (text, to, expected) => {
+  const way = walkPacket(walkIn(fleet(NODE6, text)), {
+    host: 0,
+    source: null,
+    destination: ip(to),
+    pod: ip("fd42::5"),
+  });
+  expect([way.end, way.isLocal, way.packet?.isError ?? false]).toEqual([expected, false, false]);
+});
+
+it("A routed IPv6 pod asks for its node's link-local address", () => {
+  const site = fleet(
+    NODE6,
+    "cali0123456789a mac=7; route fd44::5/128 dev cali0123456789a",
+    dropType("INPUT", 135),
+  );
+  expect(ending(trace(site, "fd44::5@a fd00::2"))).toContain("fd44::5 > ff02::1:ff00:7");
+});
+
+it("A pod asks for the address of its node that it sends to", () => {
+  const site = fleet(NODE6, "cni0 fd42::2/64", dropType("INPUT", 135));
+  for (const last of [1, 2])
+    expect(ending(trace(site, `fd42::5@a fd42::${last}`))).toContain(`> ff02::1:ff00:${last}`);
+});
+
+it.each([
+  ["cni0 bridge 10.42.0.1/24 10.43.0.1/24", "10.43.0.5", true],
+  ["cni0 bridge 10.42.0.1/24; route default dev cni0", "10.41.0.5", false],
+  ["cilium_host 10.42.0.1/24 10.43.0.1/24", "10.43.0.5", true],
+  ["cilium_host 10.42.0.1/24", "10.42.0.1", false],
+  ["veth0; e0; route 10.42.0.5 dev e0 table 7; route default dev veth0", "10.42.0.5", false],
+  ["e0", "10.42.0.5", false],
+])("With `%s`, %s is a pod: %s", (text, address, expected) => {
+  const walk = walkIn(fleet(text));
+  expect(podAt(walk.world, stateOf(walk, 0), ip(address)) !== null).toEqual(expected);
+});
+
+it.each(["", "chain ip input accept"])(
+  "A router with `%s` undoes what its unread firewall has masqueraded",
+  (text) => {
+    const site = fleet(ROUTED, "unread-filter", text, "b: route blackhole 10.0.1.0/24");
+    const walked = (more: Partial<FlowKey>) =>
+      everyWalk(site, (walk) => walkFlow(walk, { host: 0, to: ip("10.0.2.2"), ...more }).verdict);
+    expect([walked({}), walked({ followsFilters: true })]).toEqual([
+      ["lost-reply"],
+      ["lost-reply", "delivered"],
+    ]);
+  },
+);
+
+it.each([
+  ["r", "10.0.2.2", "forward request e0 e1,forward reply e1 e0"],
+  ["r", "8.8.8.8", "in request e0 undefined"],
+  ["b", "10.0.2.2", "in request e0 undefined,out reply undefined e0"],
+])("An unread firewall on `%s` is asked about a ping to %s: %s", (host, to, expected) => {
+  const { questions } = walkFlow(walkIn(fleet(ROUTED, `${host}: unread-filter`)), { host: 0, to: ip(to) });
+  expect(
+    questions
+      .map(
+        ({ hook, carrying, incoming, outgoing }) => `${hook} ${carrying} ${incoming?.name} ${outgoing?.name}`,
+      )
+      .join(),
+  ).toEqual(expected);
+});
+
+it("A flow does not depend on the stages of a bystander, or of a bridge without rules", () => {
+  const site = `${PAIR} e0 on=tap; chain ip input accept; c: e0 on=lan; s: br0 bridge; p0 on=tap master=br0; p1 on=lan master=br0`;
+  const world = worldOf(fleet(site), fleet(site, "sysctl ip_forward=1; c: sysctl ip_forward=1"));
+  expect(
+    everyWalk(world, (walk) => [walkFlow(walk, { host: 0, to: ip("10.0.0.2") }).verdict, walk.support]),
+  ).toEqual([["delivered", []]]);
+});
+
+it("An IPv6 redirect comes from a link-local address, and makes its receiver resolve nothing", () => {
+  const router = linkLocalOf(macOf(3));
+  const walk = walkIn(
+    fleet(
+      PAIR6,
+      `route fd00::2/128 via ${router} dev e0; r: e0 on=lan mac=3 fd00::3/64; sysctl conf.all.forwarding=1`,
+    ),
+  );
+  walkPacket(walk, { host: 0, source: null, destination: ip("fd00::2") });
+  expect([walk.redirects.length, cachedMac(walk, 0, linkOn(stateOf(walk, 0)), ip("fd00::2"))]).toEqual([
+    1,
+    null,
+  ]);
+});
+
+it.each([
+  ["sysctl conf.all.rp_filter=1", "10.0.2.2"],
+  ["route 10.0.1.2 via 10.0.1.9", "10.0.1.7"],
+])("A router with `%s` forwards to %s without a redirect", (text, to) => {
+  const walk = walkIn(fleet(ROUTED, text));
+  const received = receivePacket(
+    walk,
+    { host: 2, link: linkName("e0") },
+    { source: ip("10.0.1.2"), destination: ip(to), isError: false },
+  );
+  expect([received, walk.redirects]).toMatchObject([{ isRedirecting: false }, []]);
 });

@@ -388,3 +388,81 @@ describe("A packet whose next hop is a broadcast address", () => {
     expect(sent(text)).toEqual(expected);
   });
 });
+
+it.each([
+  [
+    "v vrf=7; e0 master=v; chain ip input accept",
+    "10.0.0.2",
+    "unknown at a: firewall rules in the VRF `v` are not modelled",
+  ],
+  [
+    "v vrf=7; e0 master=v",
+    "10.0.0.1",
+    "unknown at a: traffic from a host to itself in the VRF `v` is not modelled",
+  ],
+  [
+    "b: v vrf=7; e0 master=v; chain ip input accept",
+    "10.0.0.2",
+    "unknown at b e0: firewall rules in the VRF `v` are not modelled",
+  ],
+  [
+    "b: v vrf=7; e0 master=v",
+    "10.0.0.2 tcp",
+    "unknown at b e0: it is not known whether the socket is bound to the VRF `v`",
+  ],
+  ["", "8.8.8.8 tcp", "lost at a: no route to the destination"],
+  ["b: e0 mac=1", "10.0.0.2", "lost at a e0: no ARP reply for `10.0.0.2` (requested by `10.0.0.1`)"],
+  ["b: e0 master=br0 mac=7; br0 bridge mac=2 10.0.0.3/25", "10.0.0.3", "delivered"],
+  [
+    "e0 master=br0 mac=7; br0 bridge mac=1 10.0.0.3/25; b: -A INPUT -m mac --mac-source 52:00:00:00:00:07 -j DROP",
+    "10.0.0.2",
+    "delivered",
+  ],
+])("With `%s`, a flow to %s ends as the trace says", (text, to, expected) => {
+  expect(ending(trace(fleet(PAIR, text), `a ${to}`))).toEqual(expected);
+});
+
+it("A bridge answers once, and learns as itself, whatever addresses its ports have", () => {
+  const walk = walkIn(fleet(PAIR, "e0 on= bridge; p on=lan master=e0; b: e0 master=br0; br0 bridge mac=7"));
+  expect([resolve(walk, "10.0.0.2"), [...walk.learnt.values()], walk.findings.size]).toEqual([
+    macOf(7),
+    [macOf(1), macOf(7)],
+    0,
+  ]);
+});
+
+it("A request corrects the bridges that its reply has to cross, unless their entry is sticky", () => {
+  const resolved = (words: string) =>
+    resolve(walkIn(fleet(PAIR, BRIDGED, `fdb 1 dev=p1 master=br0 ${words}`)), "10.0.0.2");
+  expect([resolved(""), resolved("sticky")]).toEqual([macOf(2), "failed"]);
+});
+
+it("A link does not answer its own request, but another link of its host may", () => {
+  const walks = ["", "e1 on=lan mac=7"].map((text) =>
+    walkIn(fleet(PAIR, "sysctl conf.all.accept_local=1", text)),
+  );
+  expect(walks.map((walk) => [resolve(walk, "10.0.0.1"), walk.learnt.size])).toEqual([
+    ["failed", 0],
+    [macOf(7), 2],
+  ]);
+});
+
+it("Each unanswered ARP request is in the trace", () => {
+  const walk = walkIn(fleet(PAIR));
+  for (const to of ["10.0.0.8", "10.0.0.9"]) resolve(walk, to);
+  expect(walk.hops?.map(({ unanswered }) => unanswered)).toEqual(["10.0.0.8", "10.0.0.9"]);
+});
+
+it("Any other owner's advertisement may override the first", () => {
+  const seen = everyWalk(
+    fleet(PAIR6, PROXY6, "b: e0 on=far; d: e0 on=lan mac=4 fd00::2/64; e: e0 on=lan mac=5 fd00::2/64"),
+    (walk) => [1, 2].map(() => resolve(walk, "fd00::2").at(-1)).join(""),
+  );
+  expect(seen).toEqual(["44", "45", "55", "54", "33", "34", "33", "35"]);
+});
+
+it.each(["fd00::1", "fe80::2"])("A marked IPv6 reply to %s finds its way again", (to) => {
+  const walk = walkIn(fleet(PAIR6, "-t mangle -A OUTPUT -j MARK --set-mark 1; b: e0 fe80::2/64"));
+  const reply = { host: 0, source: ip("fd00::1"), destination: ip(to), answering: linkName("e0") };
+  expect(walkPacket(walk, reply).end).toBe("accepted");
+});

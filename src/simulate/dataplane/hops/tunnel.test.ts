@@ -1,11 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId, linkName, mapHosts, type Snapshot, type WireguardPeer } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, ipv4 } from "#model/ip/index.js";
 import { ip, net } from "../../../../test/fleet-builder.js";
 import { changeHost, fleet, macOf, sure } from "../../../../test/fleet-text.js";
 import {
+  compiled,
   ending,
   everyWalk,
+  linkOn,
   PAIR,
   PAIR6,
   ROUTED,
@@ -14,9 +16,11 @@ import {
   walkIn,
   worldOf,
 } from "../../../../test/walk-builder.js";
+import { firstTo } from "../walk/header.js";
 import { noteTunnelMtu, passOnTooBig } from "./mtu.js";
 import { receiveGateways } from "./receive-peer.js";
 import { type SendUnderlay, sendOuter } from "./tunnel.js";
+import { doubtSocket, doubtTunnel } from "./vrf-doubts.js";
 
 const ENDS =
   "a: t vxlan=1 local=10.0.1.2 mac=11 10.9.0.1/24; b: t vxlan=1 local=10.0.2.2 mac=12 10.9.0.2/24; neigh 10.9.0.1 lladdr 11 dev t; fdb 11 dev=t dst=10.0.1.2; a:";
@@ -343,4 +347,55 @@ describe("WireGuard", () => {
     const { verdict, hops } = trace(site("", {}, endpoint("10.0.2.1")), "b 10.9.0.1");
     expect([verdict, hops[1]?.rule]).toEqual(["unknown", "wireguard peer"]);
   });
+});
+
+it("In a VRF, a tunnel and a UDP socket are unknown, even where TCP is accepted", () => {
+  const host = compiled("v vrf=7; e0 master=v; t vxlan=1 lower=e0; sysctl tcp_l3mdev_accept=1");
+  const packet = { source: ipv4(1), destination: ipv4(2), isError: false };
+  const packets = [
+    packet,
+    ...(["tcp", "udp"] as const).map((protocol) => ({
+      ...packet,
+      header: firstTo({ protocol, number: 80 }),
+    })),
+  ];
+  expect(packets.map((each) => doubtSocket(host, linkOn(host), each)?.kind)).toEqual([
+    undefined,
+    undefined,
+    "unknown",
+  ]);
+  expect(doubtTunnel(host, linkOn(host, "t"))?.why).toBe(
+    "the tunnel `t` through the VRF `v` is not modelled",
+  );
+});
+
+it.each([
+  ["", "delivered"],
+  ["b: tunl0 other=gre", "lost at b e0: `tunl0` is not up here"],
+  ["route blackhole 10.0.0.2", "lost at a: a route or rule of type blackhole matches the destination"],
+])("A ping through IPIP, with `%s`", (text, expected) => {
+  const result = trace(
+    fleet(
+      PAIR,
+      "b: tunl0 other=ipip 10.9.0.2/32; a: tunl0 other=ipip; route 10.9.0.2 via 10.0.0.2 dev tunl0 onlink",
+      text,
+    ),
+    "a 10.9.0.2",
+  );
+  expect(ending(result)).toEqual(expected);
+  expect(result.hops[1]?.rule).toBe("ipip");
+});
+
+it("A tunnel does not end at a pod", () => {
+  expect(
+    trace(
+      fleet(
+        ROUTED,
+        ENDS,
+        NEIGHBOUR,
+        "fdb 12 dev=t dst=10.42.0.5; r: route default via 10.0.2.2; b: cni0 bridge 10.42.0.1/24; sysctl ip_forward=1",
+      ),
+      "a 10.9.0.2",
+    ).verdict,
+  ).toBe("lost");
 });

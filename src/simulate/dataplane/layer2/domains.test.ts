@@ -1,12 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId, indexSockets, linkName, type Port, type Snapshot } from "#model/index.js";
 import { fleet, macOf, sure } from "../../../../test/fleet-text.js";
-import { compiled, linkOn, PAIR, statesOf } from "../../../../test/walk-builder.js";
+import { compiled, ending, linkOn, PAIR, statesOf, trace } from "../../../../test/walk-builder.js";
 import { compileHost } from "../routing/compiled-host.js";
+import { areMismatched, readBondEnd } from "./bond-ends.js";
 import { findBridgeLoops, findFloodedUplinks } from "./bridge-loops.js";
+import { DomainGraph } from "./domain-graph.js";
 import { cableIsolatedGuests, findGuests } from "./guests.js";
+import { joinBridges } from "./join-bridges.js";
 import { buildLayer2, indexBy, shareLayer2, variesInLayer2 } from "./layer2.js";
 import { groupLeaks, type Leak } from "./leaks.js";
+import type { PortOnWay } from "./port-paths.js";
 import { findStrayCables } from "./stray-cables.js";
 
 /** The other hosts that hear `a`'s link, and what is unknown about its domain. */
@@ -340,4 +344,198 @@ it.each([
       .map(({ port, good }) => `${port.name} not like ${good.name}`)
       .join(),
   ).toEqual(expected);
+});
+
+const SWITCHED = "s: br0 bridge; p0 on=x master=br0; p1 on=y master=br0; q on=lan master=br0; b: e0 on=lan";
+const TAGGED = "s: br0 aware pvid=5; p0 pvid=1 tagged=5; p1 pvid=5; q pvid=5; a: v vlan=5 lower=bond0";
+
+it.each([
+  [BACKUP, "", "bond0", "e0, p0, q"],
+  [BACKUP, "a: e0 backup", "bond0", "e0 forked, p0, q"],
+  [RR, "", "bond0", "e0 forked bridged, p0, q"],
+  [
+    RR,
+    "a: br0 bridge; bond0 master=br0; tap on=tap master=br0; g on=tap",
+    "g",
+    "tap echoed, bond0, e0 forked bridged, p0, q",
+  ],
+  [
+    "balance-alb",
+    "a: br0 bridge; bond0 master=br0; tap on=tap master=br0; g on=tap",
+    "g",
+    "tap, bond0, e0 forked, p0, q",
+  ],
+  ["balance-tlb", "", "bond0", "e0 forked main, p0, q"],
+  ["balance-tlb", "a: e0 backup", "bond0", "e0 forked, p0, q"],
+  ["balance-tlb", "s: p1 down", "bond0", "e0 sent, p0, q"],
+  [
+    "balance-tlb",
+    "a: w vlan=5 lower=e1; v vlan=5 lower=bond0; b: e0 native=5",
+    "v",
+    "e0 tagged sent, p0 tagged, q tagged",
+  ],
+  ["balance-tlb", TAGGED, "v", "e0 tagged forked main, p0 tagged, q"],
+  ["balance-tlb", `${TAGGED}; c: e0 on=y`, "v", "e0 tagged sent, p0 tagged, q"],
+  ["balance-tlb", `${TAGGED}; e0 backup; e1 active`, "v", undefined],
+  ["balance-tlb", `${TAGGED}; e0 backup`, "v", undefined],
+  ["balance-alb", TAGGED, "v", undefined],
+  [
+    RR,
+    `s: t bond=${BACKUP} master=br0; p0 master=t active; p1 master=t backup`,
+    "bond0",
+    "e0 spread, p0, t, q",
+  ],
+  [RR, `s: t bond=${RR} master=br0; p0 master=t on=y; p1 master=t on=x`, "bond0", "e0, p1, t, q"],
+])("A %s bond on a switch, with `%s`, sends from `%s` through: %s", (mode, text, link, expected) => {
+  const site = fleet(bonded(mode, "x active", "y backup"), SWITCHED, text);
+  const domain = sure(buildLayer2(statesOf(site), site.segments).domainOf(0, linkName(link)));
+  const [from, to] = [
+    sure(domain.byHost.get(0)?.find((leg) => leg.link === link)),
+    domain.byHost.get(2)?.[0],
+  ];
+  const named = (port: PortOnWay) =>
+    [port.link, port.isTagged && "tagged", port.forks && "forked", port.isMain && "main", port.doubt?.frames]
+      .filter(Boolean)
+      .join(" ");
+  expect(to && domain.portsBetween(from, to).map(named).join(", ")).toEqual(expected);
+  expect(domain.unknown).toBeNull();
+});
+
+it.each([
+  [LACP, "active", "backup", "lacp e0 all"],
+  [LACP, "active", "", "lacp e0,e1"],
+  [`${LACP} bond.all_slaves_active=1`, "active", "backup", "lacp e0,e1 all"],
+  [`${LACP} bond.min_links=2`, "", "", "lacp e0,e1"],
+  [`${LACP} bond.min_links=2`, "", "no-carrier", "lacp"],
+  ["balance-tlb", "backup", "active", "none e1,e0 e1"],
+  ["balance-tlb", "active", "active", "none e0,e1"],
+  ["balance-tlb bond.all_slaves_active=1", "backup", "active", "none e0,e1"],
+  [`${BACKUP} bond.miimon=0`, "active no-carrier", "", "none e0"],
+  [`${BACKUP} bond.miimon=100`, "active no-carrier", "", "none e1"],
+  [`${BACKUP} bond.miimon=0 bond.arp_interval=100`, "active no-carrier", "", "none e1"],
+  [`${BACKUP} bond.primary=e1`, "", "", "none e1"],
+  [`${BACKUP} bond.primary=e1 bond.primary_reselect=failure`, "", "", "none e0,e1"],
+  [`${BACKUP} bond.all_slaves_active=1`, "active", "", "none e0,e1 all"],
+  [`${BACKUP} bond.all_slaves_active=1 bond.miimon=0`, "no-carrier", "", "none e0,e1"],
+])("A bond `%s` with ports that are `%s` and `%s` uses: %s", (mode, first, second, expected) => {
+  const state = compiled(bonded(mode, `x ${first}`, `y ${second}`));
+  const { grouping, ports, main, usesAll } = readBondEnd(state.host, linkOn(state, "bond0").link);
+  expect(
+    [grouping, ports.map(({ name }) => name).join(), main?.name, usesAll && "all"].filter(Boolean).join(" "),
+  ).toEqual(expected);
+});
+
+it.each([
+  ["tap master=br0", 0],
+  ["w vlan=6 lower=e9 master=br0", 0],
+  ["tap master=br0; e0 on=lan master=br0", 2],
+  ["bond0 bond=802.3ad master=br0", 1],
+  ["tap master=br0; w vlan=6 lower=tap", 1],
+  ["tap master=br0; br0 master=up; up vrf=7", 1],
+  ["tap master=br0 pvid=1 tagged=5; br0 aware pvid=1", 1],
+])("A bridge with `%s` joins %i ports in VLAN 5", (text, count) => {
+  const site = fleet("br0 bridge; e9; v vlan=5 lower=e9", text);
+  const graph = new DomainGraph(statesOf(site), site.segments);
+  joinBridges(statesOf(site), graph);
+  expect(graph.edgesOf("bridge 0 br0 5")).toHaveLength(count);
+});
+
+it("The tags of a fleet are those of its VLAN links, PVIDs and switch ports", () => {
+  const site = fleet("e0 on=lan native=7; v vlan=5 lower=e0; e1 pvid=6 tagged=8; e2 pvid=0");
+  expect(new DomainGraph(statesOf(site), site.segments).tags).toEqual([0, 5, 6, 7]);
+});
+
+it.each([
+  ["pvid=5 untagged=9 tagged=5", ["0", "5"], ["5"]],
+  ["pvid=0 untagged=5", ["5"], ["0"]],
+])("A port with `%s` takes VLAN 5 with the tags %j, and sends it with %j", (words, taken, given) => {
+  const site = fleet(`br0 bridge aware pvid=5; e0 on=lan master=br0 ${words}`);
+  const isTwoWay = (from: string, to: string) => {
+    const graph = new DomainGraph(statesOf(site), site.segments);
+    joinBridges(statesOf(site), graph);
+    graph.leak(to, from, "the way back");
+    return graph.marks().leaking.get(from)?.(from).includes(to);
+  };
+  expect(["0", "5"].filter((tag) => isTwoWay(`segment lan ${tag}`, "bridge 0 br0 5"))).toEqual(taken);
+  expect(["0", "5"].filter((tag) => isTwoWay("bridge 0 br0 5", `segment lan ${tag}`))).toEqual(given);
+});
+
+it("A path is computed once for the packets of a flow", () => {
+  const site = fleet("e0 on=x", SWITCHED);
+  const { legs, portsBetween } = sure(buildLayer2(statesOf(site), site.segments).domainOf(0, linkName("e0")));
+  const [from, to] = [sure(legs[0]), sure(legs.at(-1))];
+  expect(portsBetween({ ...from }, to)).toEqual([]);
+  expect(portsBetween(from, to)).toHaveLength(2);
+  expect(portsBetween(from, to)).toBe(portsBetween(from, to));
+});
+
+it.each([
+  [RR, "x", "echoed"],
+  [RR, "far", undefined],
+  ["balance-alb", "x", undefined],
+])(
+  "Beside an ungrouped %s bond, a split bond with a cable on `%s` has its taps %s",
+  (mode, cable, expected) => {
+    const site = fleet(
+      bonded(BACKUP, cable, "z"),
+      "br0 bridge; bond0 master=br0; tap on=tap master=br0 mac=none; g: e0 on=tap",
+      `h: ${bonded(mode, "x", "y")}`,
+      SWITCHED,
+    );
+    const domain = sure(buildLayer2(statesOf(site), site.segments).domainOf(1, linkName("e0")));
+    expect(
+      domain
+        .portsBetween(sure(domain.byHost.get(0)?.[0]), sure(domain.byHost.get(1)?.[0]))
+        .map(({ doubt }) => doubt?.frames),
+    ).toEqual([expected]);
+  },
+);
+
+it.each([
+  [LACP, "active", "active", RR, false],
+  [LACP, "active", "backup", RR, true],
+  [LACP, "", "", RR, true],
+  [BACKUP, "active", "backup", RR, true],
+  ["balance-xor", "", "", RR, false],
+])(
+  "A %s bond with ports that are `%s` and `%s` disagrees with a running %s bond: %s",
+  (mode, first, second, ...[other, expected]) => {
+    const endOf = (text: string) => {
+      const state = compiled(text);
+      return readBondEnd(state.host, linkOn(state, "bond0").link);
+    };
+    const [own, far] = [
+      endOf(bonded(mode, `x ${first}`, `x ${second}`)),
+      endOf(bonded(other, "x active", "x active")),
+    ];
+    expect([areMismatched(own, far), areMismatched(far, own)]).toEqual([expected, expected]);
+  },
+);
+
+it("A clash of modes keeps even the active port of balance-tlb apart, and names both bonds", () => {
+  const site = fleet(bonded("balance-tlb", "x active", "x backup"), `b: ${bonded(RR, "x", "x")}`);
+  const layer2 = buildLayer2(statesOf(site), site.segments);
+  expect(layer2.domainOf(0, linkName("bond0"))?.fog).toEqual(
+    "the modes of `bond0` on `a` (balance-tlb) and `bond0` on `b` (balance-rr) do not match",
+  );
+  expect([0, 1, 2].map(layer2.isInFog)).toEqual([true, true, false]);
+});
+
+it("An ignored cable is named in the doubt", () => {
+  const site = fleet(
+    bonded(RR, "x", "y"),
+    "bond0 10.0.0.1/24",
+    `b: ${bonded(BACKUP, "x backup", "y active")}; bond0 10.0.0.2/24`,
+  );
+  expect(ending(trace(site, "a 10.0.0.2"))).toContain(
+    "sends some frames on `e0`, which the other end ignores",
+  );
+});
+
+it("A guest's subnet counts for the cables of its hypervisor, in its VLAN", () => {
+  const site = fleet(
+    bonded(BACKUP, "x", "y"),
+    "br0 bridge; bond0 master=br0; tap on=tap master=br0; g: e0 on=tap native=5 10.0.0.1/24; b: e0 on=x native=5 10.0.0.2/24; c: e0 on=y",
+  );
+  expect(findStrayCables(site)).toMatchObject([{ port: { name: "e1" }, subnet: "10.0.0.0/24", tag: 5 }]);
 });

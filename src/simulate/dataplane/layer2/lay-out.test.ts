@@ -201,3 +201,39 @@ describe("A switch port that moves from one bridge to another", () => {
     expect(readPlugs(buildLayer2(statesOf(site), site.segments), [plug]) !== null).toEqual(expected);
   });
 });
+
+it("Leaves list their legs in the order of hosts, and have no path for a link that is no leg", () => {
+  const site = fleet(PAIR, SWITCH, "c: e0 on=far");
+  const trunk = sure(
+    buildTrunk(statesOf(site), site.segments, findLeaves(worldOf(site).hosts, site.segments, [])),
+  );
+  const domain = sure(hangLeaves(trunk, () => 0).domainOf(0, E0));
+  expect(domain.legs.map(({ host }) => host)).toEqual([0, 1, 2, 3]);
+  const [stranger, far] = [{ ...sure(domain.legs[0]) }, sure(domain.legs[3])];
+  expect([domain.portsBetween(stranger, far), domain.portsBetween(far, stranger)]).toEqual([[], []]);
+});
+
+it.each([
+  ["", [], "0,1"],
+  ["", [0], ""],
+  ["tap bridge_slave.isolated=on", [], ""],
+])(
+  "With `%s` and the varying hosts %j, a hypervisor and its guest leave the leaves `%s`",
+  (text, varying, expected) => {
+    const site = fleet(PAIR, BRIDGE, "fdb 2 dev=tap master=br0; e9", text);
+    const leaves = findLeaves(worldOf(site).hosts, site.segments, varying);
+    expect([[...leaves.hosts].join(), leaves.isInner(0, linkName("e9"))]).toEqual([
+      expected,
+      expected !== "",
+    ]);
+  },
+);
+
+it("A host is a leaf only if it is one in every stage", () => {
+  const layers = ["", "e1 master=br0"].map((text) => fleet(PAIR, BRIDGE, "e1 on=far", text));
+  expect([...findLeaves(worldOf(...layers).hosts, sure(layers[0]).segments, [0]).hosts]).toEqual([1]);
+});
+
+it("A leaf that does not vary is not asked for its stage", () => {
+  expect(askedBy(fleet(PAIR, "c: e0"), fleet(PAIR, "b: e0 mac=8; c: e0 mac=9"))).toBe("|");
+});

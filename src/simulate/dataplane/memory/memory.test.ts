@@ -9,22 +9,32 @@ import {
   type Snapshot,
   type StagedWay,
 } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, linkLocalOf, UNSPECIFIED } from "#model/ip/index.js";
 import { ip, net } from "../../../../test/fleet-builder.js";
 import { changeHost, fleet, macOf, sure } from "../../../../test/fleet-text.js";
-import { everyWalk, PAIR, stagesOf, trace, walkIn, worldOf } from "../../../../test/walk-builder.js";
+import {
+  everyWalk,
+  linkOn,
+  PAIR,
+  PAIR6,
+  stagesOf,
+  trace,
+  walkIn,
+  worldOf,
+} from "../../../../test/walk-builder.js";
 import { walkFlow } from "../flows/flow.js";
 import { chooseNextHop } from "../hops/next-hop.js";
-import { domainOf, stateOf } from "../walk/walk.js";
+import { noteCached } from "../hops/resolve-neighbour.js";
+import { cachedMac, domainOf, recallNeighbour, stateOf } from "../walk/walk.js";
 import { buildWorld } from "../walk/world.js";
-import { collectAges, describeSteps, keepingOf, narrow } from "./ages.js";
+import { collectAges, describeSteps, keepingOf, mayHaveMet, narrow } from "./ages.js";
 import { type AddressClaim, buildClaims } from "./claims.js";
 import { forgets } from "./forget.js";
 import { buildPastLayer2 } from "./past-layer2.js";
 import { recallNeighbours } from "./recall-neighbours.js";
 import { recallRedirects } from "./recall-redirects.js";
 import { type Recalled, spanOf } from "./recollection.js";
-import { changingLessons } from "./redirect-lessons.js";
+import { changingLessons, lessonsOf } from "./redirect-lessons.js";
 
 const [E0, E1] = [linkName("e0"), linkName("e1")];
 const NOTHING: Operation = { kind: "sysctl", key: "conf.all.log_martians", value: 0 };
@@ -443,4 +453,117 @@ describe("A host's way", () => {
   ])("keeps an entry through %j", (step) => {
     expect(forgets(step, cache)).toBe(false);
   });
+});
+
+it("A walk numbers a host's stages after those that it has left", () => {
+  const layers = [2, 7, 8].map((last) => fleet(PAIR, `b: e0 mac=${last}`));
+  const [a, b] = stagesOf(...layers);
+  const world = buildWorld(
+    [sure(a), narrow({ ...sure(b), way: { operations: [NOTHING, NOTHING], left: [], starts: [0] } }, 1, 2)],
+    sure(layers[0]).segments,
+  );
+  expect(
+    everyWalk(world, (walk) => recallNeighbour(walk, { host: 0, link: E0, ip: ip("10.0.0.2") })?.stage),
+  ).toEqual([undefined, 0, undefined, 0, 1]);
+});
+
+it.each([
+  [0, 0, 0, true],
+  [1, 0, 0, false],
+  [0, 0, 1, true],
+  [0, 0, 2, false],
+  [1, 1, 2, true],
+  [0, 2, 0, false],
+  [2, 2, 2, false],
+])(
+  "Since phase %i, hosts that take one step in each phase may have been in the stages %i and %i: %s",
+  (since, one, other, expected) => {
+    const ages = collectAges(
+      ["a", "b"].map((name) => ({
+        id: hostId(name),
+        stages: [],
+        way: { operations: [], left: [], starts: [0, 1] },
+      })),
+    );
+    expect(
+      mayHaveMet(ages, since, [
+        { host: 0, stage: one },
+        { host: 1, stage: other },
+      ]),
+    ).toEqual(expected);
+  },
+);
+
+it.each([
+  ["10.0.0.2", "b: e0 10.0.0.9/32", ""],
+  ["127.0.0.1", "b: d dummy", ""],
+  ["10.0.0.2", "b: d dummy", "e0,e1,d"],
+  ["10.0.0.2", "b: e0 mac=9", "e0"],
+])("For %s, the change `%s` brings up the claims of `%s`", (address, change, expected) => {
+  const { claims } = remembering([fleet(PAIR, "b: e1"), fleet(PAIR, "b: e1", change)]).known;
+  expect([...new Set(claims.of(0, ip(address)).map(({ link }) => link))].join()).toEqual(expected);
+});
+
+it.each([
+  ["fd00::2", 0],
+  [linkLocalOf(macOf(2)), 1],
+])("An IPv6 gateway that is known as %s has %i lessons", (gateway, count) => {
+  const { known } = remembering([
+    fleet(
+      PAIR6,
+      `route default via ${gateway} dev e0; b: route default via fe80::9 dev e0; sysctl conf.all.forwarding=1`,
+    ),
+  ]);
+  expect(
+    lessonsOf(known, { host: 0, link: E0, gateway: ip(gateway), destination: ip("fd09::9") }),
+  ).toHaveLength(count);
+});
+
+it("Gateways that redirect in a loop teach one lesson each", () => {
+  const gateway = (other: number) => `route default via 10.0.0.${other}; sysctl ip_forward=1`;
+  const { known } = remembering([
+    fleet(
+      PAIR,
+      "route default via 10.0.0.2",
+      `b: ${gateway(3)}; c: e0 on=lan 10.0.0.3/24; ${gateway(4)}; d: e0 on=lan 10.0.0.4/24; ${gateway(3)}`,
+    ),
+  ]);
+  const lessons = lessonsOf(known, {
+    host: 0,
+    link: E0,
+    gateway: ip("10.0.0.2"),
+    destination: ip("8.8.8.8"),
+  });
+  expect(lessons.map(({ nextHop }) => formatIp(nextHop))).toEqual(["10.0.0.3", "10.0.0.4", "10.0.0.3"]);
+});
+
+it("A neighbour's entry may date from before a bridge between them was cut", () => {
+  const site = `${PAIR}; b: e0 on=far; s: br0 bridge; p0 on=lan master=br0; p1 on=far master=br0`;
+  const { world } = remembering([fleet(site), fleet(site, "p1 down")]);
+  expect(everyWalk(world, (walk) => cachedMac(walk, 0, linkOn(stateOf(walk, 0)), ip("10.0.0.2")))).toEqual([
+    null,
+    macOf(2),
+  ]);
+});
+
+it("An old entry that the flow has corrected is no longer called stale", () => {
+  const { world } = remembering([fleet(PAIR), fleet(PAIR, "b: e0 mac=7")]);
+  const rules = everyWalk(world, (walk) => {
+    noteCached(
+      walk,
+      { host: 0, link: linkOn(stateOf(walk, 0)), nextHop: ip("10.0.0.2"), packetSource: UNSPECIFIED },
+      macOf(7),
+    );
+    return walk.hops?.[0]?.rule;
+  });
+  expect(rules).toEqual(["neighbour cache", "neighbour cache"]);
+});
+
+it("A given entry is always there, also on hosts without a history", () => {
+  const site = fleet(PAIR);
+  const entry = { kind: "neighbour", link: E0, ip: ip("10.0.0.2"), mac: macOf(9) } as const;
+  const world = buildWorld(stagesOf(site), site.segments, [
+    { host: hostId("a"), learntIn: { from: 3, to: 3 }, until: 3, of: hostId("b"), stage: 3, entry },
+  ]);
+  expect(trace(world, "a 10.0.0.2").verdicts).toEqual(["lost"]);
 });

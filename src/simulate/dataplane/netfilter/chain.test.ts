@@ -1,11 +1,24 @@
 import { describe, expect, it } from "vitest";
-import type { FilterExpression, Statement, Translate } from "#model/filter/index.js";
-import type { BaseChain, FilterTable } from "#model/index.js";
+import {
+  CONNECTION_STATE,
+  type FilterExpression,
+  type Statement,
+  type Translate,
+} from "#model/filter/index.js";
+import { type BaseChain, type FilterTable, linkName } from "#model/index.js";
 import { ipv4 } from "#model/ip/index.js";
 import { ip } from "../../../../test/fleet-builder.js";
 import { fleet, sure } from "../../../../test/fleet-text.js";
-import { changeFirewall, everyWalk, linkOn, PAIR, trace, walkIn } from "../../../../test/walk-builder.js";
-import type { Station } from "../walk/held.js";
+import {
+  changeFirewall,
+  ending,
+  everyWalk,
+  linkOn,
+  PAIR,
+  trace,
+  walkIn,
+} from "../../../../test/walk-builder.js";
+import type { Held, Station, TrackedConnection } from "../walk/held.js";
 import type { Packet } from "../walk/packet.js";
 import type { Walk } from "../walk/walk.js";
 import { type Base, evaluateChain } from "./chain.js";
@@ -317,4 +330,70 @@ it.each([
     return passHook(walk, held, { ...INPUT, hook: "postrouting", outgoing: linkOn(held.state, name) });
   });
   expect(`${result} ${walk.hops?.[1]?.decision}`).toEqual(expected);
+});
+
+it("The trace lists the last 16 jumps", () => {
+  const chains = Object.fromEntries(
+    Array.from({ length: 20 }, (_, index) => [`c${index}`, [[index === 19 ? DROP : jump(`c${index + 1}`)]]]),
+  );
+  expect(passed([baseOf({ main: [[jump("c0")]], ...chains })])[0]?.walk.hops?.[0]?.why).toContain(
+    "reached via `c3`, `c4`",
+  );
+});
+
+it("A host remembers for the whole flow which sets it has written", () => {
+  const writtenBy = (statement: Statement) =>
+    sure(passed([baseOf({ main: [[statement]] })])[0]).walk.writtenSets;
+  expect([writtenBy(set("written-sets")), writtenBy(set("mark"))]).toEqual([new Map([[0, 1]]), null]);
+});
+
+it("A translation that no rule matches is settled too, and a frame's hook confirms nothing", () => {
+  expect(passed([])[0]?.held.connection?.isBound).toEqual({ source: true, destination: false });
+  const { chain, table } = baseOf({});
+  expect(
+    passed([{ chain, table: { ...table, family: "bridge" } }], { family: "bridge" })[0]?.held.connection
+      ?.status,
+  ).toBe(0);
+});
+
+it.each<[Partial<TrackedConnection>, Partial<Held>, Station["hook"], string]>([
+  [{}, {}, "output", "dropped"],
+  [{}, { isReply: true }, "output", "passed"],
+  [{}, { connection: null, tracked: CONNECTION_STATE.untracked }, "output", "passed"],
+  [{ isBalanced: true }, {}, "output", "passed"],
+  [{ isBalanced: true }, {}, "input", "dropped"],
+  [{ isBound: { source: true, destination: true }, masqueradedOn: linkName("e0") }, {}, "input", "passed"],
+  [{ masqueradedOn: linkName("e0") }, { isReply: true }, "postrouting", "passed"],
+])(
+  "With a connection %j and a packet %j, a NAT chain in %s that drops all it sees has it %s",
+  (connection, more, hook, expected) => {
+    const walk = walkIn(
+      changeFirewall(SITE, "a", {
+        tables: [baseOf({ main: [[DROP]] }, { hook, type: "nat" }).table],
+        isTracking: true,
+      }),
+    );
+    const held = sure(hold(walk, 0, PING));
+    track(walk, held);
+    expect(
+      passHook(
+        walk,
+        { ...held, connection: { ...sure(held.connection), ...connection }, ...more },
+        { ...INPUT, hook },
+      ),
+    ).toEqual(expected);
+  },
+);
+
+it("A redirected connection is not tied to a link", () => {
+  expect(trace(fleet(PAIR, "-t nat -A OUTPUT -j REDIRECT"), "a 10.0.0.2 tcp")).toMatchObject({
+    verdicts: ["delivered"],
+    endpoints: ["127.0.0.1:80"],
+  });
+});
+
+it("Masquerading drops a packet if the host has no global address", () => {
+  expect(
+    ending(trace(fleet("e0 10.0.0.1/24,link; -t nat -A POSTROUTING -j MASQUERADE"), "a 10.0.0.2")),
+  ).toContain("no address to translate to");
 });

@@ -197,3 +197,20 @@ describe("IPVS", () => {
     expect([balanced(null, link), balanced([], `${link} 10.1.0.5/32`)]).toEqual(["passed", "passed"]);
   });
 });
+
+it("An error about another packet belongs to no connection", () => {
+  const walk = walkIn(SITE);
+  tracked(walk, PACKETS.udp);
+  expect(tracked(walk, PACKETS.error).connection).toBeNull();
+});
+
+it("A reply is marked as one, and a packet that is tracked already stays as it is", () => {
+  const walk = walkIn(SITE);
+  const held = [PACKETS.syn, PACKETS.synAck, PACKETS.ack].map((packet) => tracked(walk, packet));
+  track(walk, sure(held[0]));
+  expect(held.map(({ isReply, tracked: state }) => [isReply, state])).toEqual([
+    [false, 8],
+    [true, 2],
+    [false, 2],
+  ]);
+});

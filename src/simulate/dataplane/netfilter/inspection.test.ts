@@ -1,19 +1,20 @@
 import { expect, it } from "vitest";
-import type {
-  FilterExpression,
-  FilterRule,
-  FilterValue,
-  PacketField,
-  RouteQuestion,
-  Statement,
-  Test,
+import {
+  type FilterExpression,
+  type FilterRule,
+  type FilterValue,
+  type PacketField,
+  type RouteQuestion,
+  type Statement,
+  type Test,
+  WRITTEN_IPSETS,
 } from "#model/filter/index.js";
 import type { IpSet } from "#model/index.js";
 import { ipv4 } from "#model/ip/index.js";
 import { ip } from "../../../../test/fleet-builder.js";
 import { fleet, macOf, sure } from "../../../../test/fleet-text.js";
 import { linkOn, walkIn } from "../../../../test/walk-builder.js";
-import { ECHO_REQUEST, firstTo, SOURCE_PORT } from "../walk/header.js";
+import { ECHO_REQUEST, firstTo, type Header, SOURCE_PORT } from "../walk/header.js";
 import type { Held, Inspection, Station } from "../walk/held.js";
 import { applyRule, type Ruling } from "./apply-rule.js";
 import { findCandidates } from "./candidates.js";
@@ -416,4 +417,119 @@ it.each<[Station["hook"], string, string, string]>([
   expect(
     ownAddressAt(held, { ...station, hook, nextHop, ...(hook === "prerouting" && { outgoing: null }) }),
   ).toEqual(ip(expected));
+});
+
+it.each<
+  [
+    Extract<IpSet, { kind: "elements" }>["dimensions"][number],
+    "source" | "destination",
+    Header,
+    FilterValue[],
+    boolean,
+  ]
+>([
+  ["link", "source", TCP, ["e0"], true],
+  ["link", "destination", TCP, ["e1"], true],
+  ["port", "destination", TCP, [6, 80], true],
+  ["port", "destination", ECHO_REQUEST, [1, 0x800], true],
+  ["bare-port", "destination", TCP, [80], true],
+  ["bare-port", "destination", ECHO_REQUEST, [1], false],
+])("A set of %s reads the %s of a packet (%#)", (dimension, side, header, ...[values, expected]) => {
+  const key = values.map((value) =>
+    typeof value === "string" ? { name: value, isPrefix: false } : { from: value, to: value },
+  );
+  const tested = (isWritten: boolean, writtenSets: number, sides = [side]) => {
+    const set: IpSet = {
+      kind: "elements",
+      dimensions: [dimension],
+      isWritten,
+      elements: () => [{ key, value: true }],
+    };
+    const inspection = inspect(
+      { firewall: { ...inspect().held.firewall, ipsets: new Map([["s", set]]) } },
+      undefined,
+      "",
+      header,
+    );
+    return evaluateTest(
+      { ...inspection, marks: { ...inspection.marks, writtenSets } },
+      { kind: "ipset", name: "s", sides },
+    );
+  };
+  expect([
+    tested(true, 1),
+    tested(false, WRITTEN_IPSETS),
+    tested(true, WRITTEN_IPSETS),
+    tested(false, 0, []),
+  ]).toEqual([expected, expected, UNKNOWN, false]);
+});
+
+it("A statement that concerns neighbour discovery is unknown for a solicitation", () => {
+  const rule: FilterRule = { text: "", statements: [{ kind: "unknown", what: "", isOfDiscovery: true }] };
+  expect(applyRule(inspect({ type: "neighbour-solicitation" }), rule).kind).toBe("unknown");
+});
+
+it("A link-local source is looked up on its incoming link", () => {
+  const inspection = inspect({}, "fe80::5 fd01::5");
+  const links = ["e0", "e1"].map((name) =>
+    readRouteLink(
+      {
+        ...inspection,
+        station: { ...inspection.station, incoming: linkOn(inspection.held.state, name), outgoing: null },
+      },
+      REVERSE,
+    ),
+  );
+  expect(links).toEqual(["e0", "e1"]);
+});
+
+it("Among IPv6 next hops, nft's route test takes any, and that of iptables the incoming link", () => {
+  const inspection = inspect(
+    {},
+    "fd09::5 fd01::5",
+    "route default via fd00::9 dev e0; route default via fd01::9 dev e1",
+  );
+  expect([
+    readRouteLink(inspection, REVERSE),
+    readRouteLink(inspection, { ...REVERSE, isOfIptables: true }),
+  ]).toEqual(["", "e0"]);
+});
+
+it("A rule guesses once for an unknown test, and not at all if a later test fails", () => {
+  const guessesOf = (...statements: Statement[]) => {
+    const asked: number[] = [];
+    applyRule(
+      { ...inspect(), choose: (options) => Math.sign(asked.push(options)) },
+      { text: "", statements },
+    );
+    return asked;
+  };
+  const tests = (...all: Test[]) => all.map((test): Statement => ({ kind: "test", test }));
+  expect([
+    guessesOf(...tests(MAYBE, YES), { kind: "notrack" }, { kind: "drop" }),
+    guessesOf(...tests(MAYBE, NO), { kind: "drop" }),
+    guessesOf(verdicts(OPEN)),
+  ]).toEqual([[2], [], [2]]);
+});
+
+it("A rule that acts before it tests an address is always a candidate", () => {
+  const rule: FilterRule = {
+    text: "",
+    statements: [{ kind: "notrack" }, { kind: "test", test: among({ kind: "field", field: "source" }, [9]) }],
+  };
+  expect(
+    findCandidates([rule, rule, rule, rule, rule], { ...TCP, source: ipv4(1), destination: ipv4(2) }),
+  ).toHaveLength(5);
+});
+
+it.each([
+  ["&", 2],
+  ["|", 7],
+  ["^", 5],
+  ["<<", 48],
+  [">>", 0],
+] as const)("6 %s 3 is %i", (operator, expected) => {
+  expect(readValue(inspect(), { kind: "bits", operator, left: constant(6), right: constant(3) })).toBe(
+    expected,
+  );
 });

@@ -289,3 +289,68 @@ describe("Neighbour discovery", () => {
     expect(packets.map(({ isError }) => isError)).toEqual([false, false]);
   });
 });
+
+it("An advertisement to a link-local address stays on its link despite a mark", () => {
+  const walk = walkIn(fleet(PAIR6, "-t mangle -A OUTPUT -j MARK --set-mark 1"));
+  const way = { from: { host: 0, link: linkOn(stateOf(walk, 0)) }, passes: [], to: null };
+  expect([passDiscovery(walk, buildDiscovery(ip("fe80::2"), ip("fd00::1"))[1], way), walk.questions]).toEqual(
+    [true, []],
+  );
+});
+
+it("A solicitation keeps its mark between two links of one host", () => {
+  const walk = walkIn(fleet(PAIR6, "e1; chain ip output mark; -A INPUT -m mark --mark 1 -j DROP"));
+  const end = (name: string) => ({ host: 0, link: linkOn(stateOf(walk, 0), name) });
+  expect(
+    passDiscovery(walk, buildDiscovery(ip("fd00::1"), ip("fd00::2"))[0], {
+      from: end("e0"),
+      passes: [],
+      to: end("e1"),
+    }),
+  ).toBe(false);
+});
+
+it.each([
+  ["netdev ingress unknown dev=e0", "ingress", true],
+  ["netdev egress unknown dev=e0", "egress", true],
+  ["netdev egress unknown dev=e1", "egress", false],
+  ["ip ingress unknown dev=e0", "ingress", false],
+  ["arp output drop", "egress", true],
+  ["arp input drop", "egress", false],
+] as const)("The chain `%s` may block ARP on %s: %s", (chain, hook, expected) => {
+  const walk = walkIn(fleet("e0", `chain ${chain}`));
+  passLink(walk, sure(hold(walk, 0, PING)), linkOn(stateOf(walk, 0)), hook);
+  expect(walk.questions.some(({ reason }) => reason.includes("may block ARP"))).toBe(expected);
+});
+
+it.each([
+  ["e0+>e1", {}],
+  ["e0>e1", { seesBridged: false }],
+] as const)("A frame on the way %s with %j skips PREROUTING", (way, settings) => {
+  expect(bridged("chain ip prerouting drop", way, settings).map(({ result }) => result)).toEqual(["passed"]);
+});
+
+it("A frame whose destination a bridge has translated goes up to its host", () => {
+  expect(bridged("-t nat -A PREROUTING -j DNAT --to-destination 10.0.0.9", "e0>e1")).toMatchObject([
+    { result: "local", held: { isDiverted: true } },
+  ]);
+});
+
+it("Socket programs leave a reply to a pod alone", () => {
+  const site = fleet(
+    PAIR,
+    "route default via 10.0.0.2; chain ip input accept; b: cni0 bridge 10.42.0.1/24; sysctl ip_forward=1",
+  );
+  expect(
+    trace(
+      changeFirewall(site, "a", { programmedLinks: [linkName("cilium_host")] }),
+      "10.42.0.5@b 10.0.0.1 udp",
+    ).verdict,
+  ).toBe("delivered");
+});
+
+it("A link's hook drops a packet before PREROUTING", () => {
+  expect(
+    trace(fleet(PAIR, "b: chain netdev ingress drop dev=e0"), "a 10.0.0.2").hops.at(-1)?.filter?.hook,
+  ).toBe("ingress");
+});

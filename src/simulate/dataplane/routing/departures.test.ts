@@ -1,12 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { hostId, linkName, operation } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, UNSPECIFIED } from "#model/ip/index.js";
 import { ip, net } from "../../../../test/fleet-builder.js";
 import { compiled, linkOn } from "../../../../test/walk-builder.js";
 import { type CompiledHost, compileHost } from "./compiled-host.js";
+import { routeInput } from "./input-route.js";
+import { selectIpv6Source } from "./ipv6-source.js";
 import { lookupOwnRoute, routeOutput } from "./output-route.js";
 import { findPeerRoute } from "./peer-route.js";
 import { type Lookup, type LookupKey, lookupRoute, preferLink } from "./route-lookup.js";
+import { isOnlink, selectAddress } from "./source-address.js";
 
 const [FOUR, SIX] = ["e0 10.0.0.1/24; e1 10.1.0.1/24", "e0 fd00::1/64; e1 fd01::1/64"];
 const UNNUMBERED = "e0 mac=none fe80::1/64; route default via fe80::9 dev e0";
@@ -222,4 +225,100 @@ describe("The route to an overlay peer's pods", () => {
     expect(linkTo(hostWith(""), "10.42.2.5", { hear: () => null })).toBe("none");
     expect(linkTo(hostWith("", "vxlan"), "10.42.2.5", { hear: () => null })).toBe("e0");
   });
+});
+
+it.each([
+  ["anycast", "e0"],
+  ["multicast", "e0"],
+  ["unicast", null],
+] as const)("An IPv4 route of type %s on %s carries nothing", (type, link) => {
+  const { host } = compiled(FOUR, "sysctl ip_forward=1");
+  const state = compileHost({
+    ...host,
+    routes: [operation.route({ destination: net("8.0.0.0/8"), type, link: link && linkName(link) })],
+  });
+  expect(sent(state, "8.8.8.8")).toBe("unknown");
+  expect(
+    routeInput(state, {
+      incoming: linkOn(state),
+      source: ip("10.0.0.5"),
+      destination: ip("8.8.8.8"),
+      isArp: false,
+    }),
+  ).toHaveProperty("rule", "martian destination");
+});
+
+it("IPv4 does not repeat its own lookup with a source", () => {
+  expect(lookupOwnRoute(compiled(FOUR, "rule 5 not from=0.0.0.0/32 blackhole"), ip("8.8.8.8")).kind).toBe(
+    "none",
+  );
+});
+
+it("A dead IPv6 route with the lowest metric lets the others compete regardless of theirs", () => {
+  const { host } = compiled(
+    SIX,
+    "route default dev e0 metric 1; route default dev e0 metric 2; route default dev e1 metric 3",
+  );
+  const state = compileHost({
+    ...host,
+    routes: host.routes.map((route) => ({ ...route, isDead: route.metric === 1 })),
+  });
+  expect(linkTo(state, "fd09::9", { preferred: linkOn(state, "e1") })).toBe("e1");
+});
+
+it.each([
+  ["route fd09::/64 from fd05::/64 dev e0; route fd09::/64 dev e1", "none"],
+  ["route default from fd05::/64 dev e0; route default dev e1", "e1"],
+  ["route fd09::/64 from fd05::/64 dev e0; route fd09::/64 dev e1; route fd09::/96 dev e2", "e1"],
+  [
+    "route fd09::/64 dev e0; route fd09::/64 from fd00::/16 dev e0; route fd09::/64 from fd00::/64 dev e1",
+    "e1",
+  ],
+  ["route fd09::/64 from fd00::/64 dev e2; route fd09::/64 dev e1; route default dev e0", "e1"],
+  ["route fd09::/64 dev e2 unreachable; route default dev e0", "refused"],
+  ["route fd09::/64 dev e2; sysctl conf.e2.ignore_routes_with_linkdown=0", "e2"],
+])("With `%s`, where `e2` has no carrier, a packet from fd00::1 takes: %s", (text, expected) => {
+  expect(
+    linkTo(
+      compiled(SIX, "e2 no-carrier; sysctl conf.default.ignore_routes_with_linkdown=1", text),
+      "fd09::9",
+      { source: ip("fd00::1") },
+    ),
+  ).toEqual(expected);
+});
+
+it.each([
+  ["e0 2001:db8::1/64 fec0::1/64,deprecated", "fec0::9", "fec0::1"],
+  ["e0 2001:db8::1/64 fe80::1/64,deprecated", "fe80::9", "fe80::1"],
+  ["e0 2001:db8::1/64; e1 fe80::1/64", "fe80::9", "2001:db8::1"],
+  ["e0 fe80::1/64 fec0::1/64,deprecated", "2001:db8::9", "fec0::1"],
+  ["e0 fd00::1/64 fd00::8/64", "fd00::9", "fd00::1"],
+])("With `%s`, the source for %s on `e0` is %s", (text, to, expected) => {
+  const host = compiled("e0 mac=none", text);
+  expect(selectIpv6Source(host, linkOn(host), ip(to))).toEqual(ip(expected));
+});
+
+it.each([
+  ["e0 10.0.0.1/24,link 10.0.0.2/24", "0.0.0.0"],
+  ["e0 10.0.0.1/24 0.0.0.1/8", "10.0.0.1"],
+])("With `%s`, the global source without a gateway is %s", (text, expected) => {
+  const host = compiled(text);
+  expect(selectAddress(host, linkOn(host), UNSPECIFIED, "global")).toEqual(ip(expected));
+});
+
+it.each([
+  ["10.0.0.5", null, true],
+  ["10.0.0.5", "0.0.0.0", true],
+  ["10.0.0.5", "10.0.0.200", true],
+  ["10.0.0.5", "10.5.0.5", false],
+  ["10.0.1.5", null, false],
+])("%s and %s are in one network of a link: %s", (one, other, expected) => {
+  expect(
+    isOnlink(linkOn(compiled(FOUR, "e0 10.5.0.1/24")), ip(one), other === null ? null : ip(other)),
+  ).toEqual(expected);
+});
+
+it("A host's own route wins over a lease's shorter one", () => {
+  const host = compiled(FOUR, "route blackhole 8.0.0.0/8; lease wan uplink 0.0.0.0/0");
+  expect([linkTo(host, "8.8.8.8"), linkTo(host, "10.1.0.5")]).toEqual(["refused", "e1"]);
 });
