@@ -1,7 +1,7 @@
 import { findPeer, type Host, isUnstatedWay, type OverlayNode, peersOf, VXLAN_BYTES } from "#model/index.js";
 import { BROADCAST_MAC, familyOf, formatIp, type Ip, isIPv6, type Mac } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
-import type { CompiledLink } from "../routing/compiled-host.js";
+import { type CompiledLink, neighbourKey } from "../routing/compiled-host.js";
 import { isWayOut } from "../routing/leased-route.js";
 import { isLocalAddress } from "../routing/route-lookup.js";
 import { HOP_RULE } from "../routing/stop.js";
@@ -14,7 +14,7 @@ import { doubtFrame, doubtSpread, dropsIsolated, dropsSpread, sendUnicast } from
 import { carryIpip, isOpenIpip } from "./ipip.js";
 import { dropsTooLong } from "./mtu.js";
 import { receiveAddress } from "./receive-peer.js";
-import { ownLeg, resolveNeighbour } from "./resolve-neighbour.js";
+import { ownLeg, resolveNeighbour, sayDeaf } from "./resolve-neighbour.js";
 import { type Carried, type SendUnderlay, sendOuter } from "./tunnel.js";
 import { doubtTunnel } from "./vrf-doubts.js";
 import { carryWireguard } from "./wireguard.js";
@@ -75,9 +75,10 @@ function deliverFrame(walk: Walk, egress: Egress, mac: Mac): Carried {
       why: "a unicast packet in a broadcast frame is not modelled",
     };
   const own = ownLeg(domain, egress.host, egress.link);
-  const takers = own === null ? [] : sendUnicast(walk, domain, own, mac);
+  if (own === null) return sendFromPort(walk, egress, domain);
+  const takers = sendUnicast(walk, domain, own, mac);
   const receiver = takers[walk.chooser.choose(takers.length)];
-  if (own === null || receiver === undefined) {
+  if (receiver === undefined) {
     if (domain.fog !== null) return { kind: "unknown", why: domain.fog };
     return dropped(walk, egress, "no such MAC", whyNobody(domain, mac));
   }
@@ -88,6 +89,14 @@ function deliverFrame(walk: Walk, egress: Egress, mac: Mac): Carried {
   if (unsure !== null) return unsure;
   if (dropsTooLong(walk, domain, own, receiver)) return { kind: "lost" };
   return doubtSpread(walk, domain, frame) ?? { kind: "arrived", host: receiver.host, link: receiver.link };
+}
+
+/** A port still sends. Its neighbour entries expire, since its master takes the ARP replies, but a permanent one lasts. */
+function sendFromPort(walk: Walk, egress: Egress, { fog }: Domain): Carried {
+  const { host, link, nextHop } = egress;
+  if (stateOf(walk, host).neighbours.get(neighbourKey(link.name, nextHop))?.isPermanent)
+    return { kind: "unknown", why: `sending directly from the port \`${link.name}\` is not modelled` };
+  return fog === null ? dropped(walk, egress, "no such MAC", sayDeaf(link)) : { kind: "unknown", why: fog };
 }
 
 function whyNobody(domain: Domain, mac: Mac): string {

@@ -466,3 +466,13 @@ it.each(["fd00::1", "fe80::2"])("A marked IPv6 reply to %s finds its way again",
   const reply = { host: 0, source: ip("fd00::1"), destination: ip(to), answering: linkName("e0") };
   expect(walkPacket(walk, reply).end).toBe("accepted");
 });
+
+it.each([
+  ["permanent", "unknown"],
+  ["stale", "lost"],
+  [`stale; ${MESH}`, "unknown"],
+])("A ping from an address on a bridge's port, with a %s neighbour entry, is %s", (state, expected) => {
+  expect(trace(fleet(PAIR, `e0 master=br0; br0 bridge; ${CACHED} nud ${state}`), "a 10.0.0.2").verdict).toBe(
+    expected,
+  );
+});

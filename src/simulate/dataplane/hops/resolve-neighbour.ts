@@ -109,7 +109,8 @@ function askArp(walk: Walk, egress: Egress): Resolution {
   return chooseAnswer(walk, egress, { answers: received.answers, domain, own, sender });
 }
 
-function sayDeaf({ name, vrf, link: { master, hasCarrier } }: CompiledLink): string {
+/** Why a link is no leg of any domain. */
+export function sayDeaf({ name, vrf, link: { master, hasCarrier } }: CompiledLink): string {
   return hasCarrier && master !== null && vrf === null
     ? `\`${name}\` is a port of \`${master}\`, which takes all frames that arrive on it`
     : `\`${name}\` is down or has no carrier`;
