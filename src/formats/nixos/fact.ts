@@ -20,8 +20,10 @@ interface Reader {
   readonly issues: Issue[];
   /** The issues already reported, by code, message and location. */
   readonly told: Set<string>;
-  /** One entry that is read as another value, or as not set, to see whether it matters. */
-  readonly replaced?: { readonly entry: Entry; readonly value: Value | null } | undefined;
+  /** One entry that is read as another value, or as not set, to see whether it matters. Options outside `below` may share it, and keep it. */
+  readonly replaced?:
+    | { readonly entry: Entry; readonly below: readonly string[]; readonly value: Value | null }
+    | undefined;
   /** For an excerpt: of interfaces and units, only the names of this path are read, and of routes only the one with this entry. */
   readonly only?: { readonly path: readonly string[]; readonly entry: Entry } | undefined;
 }
@@ -35,7 +37,8 @@ export function optionOf(fact: NixFact): string {
 export function factOf(parent: NixFact, name: string, entry: Entry): NixFact | null {
   const path = [...parent.path, name];
   const { replaced } = parent.reader;
-  if (replaced?.entry === entry) return replaced.value && { ...parent, path, value: replaced.value };
+  if (replaced?.entry === entry && replaced.below.every((part, at) => part === path[at]))
+    return replaced.value && { ...parent, path, value: replaced.value };
   const opened = winningDefinitions(openDefinition(definitionOf(entry)));
   const [first] = opened;
   if (first === undefined) return null;
@@ -84,7 +87,7 @@ const OF_INTERFACES =
   /^(?:networking\.(?:interfaces|vlans|bridges|bonds)|systemd\.network\.(?:networks|netdevs|links))$/;
 
 /** Sets of the merged configuration resolve names outside the files themselves; `unknownAt` returns what they skip. */
-function isConfigurationNode(fact: NixFact): boolean {
+export function isConfigurationNode(fact: NixFact): boolean {
   return (
     fact.value.kind === "attributes" &&
     Object.getOwnPropertyDescriptor(fact.value, "entries")?.get !== undefined

@@ -11,7 +11,7 @@ interface Lexer {
   at: number;
 }
 
-const SYMBOL = /\.\.\.|==|!=|<=|>=|&&|\|\||->|\/\/|\+\+|[{}()[\];:,.=<>!+*/?@-]/y;
+const SYMBOL = /\.\.\.|==|!=|<=|>=|&&|\|\||\|>|<\||->|\/\/|\+\+|[{}()[\];:,.=<>!+*/?@-]/y;
 const BLANK = /[ \t\r\n]+|#[^\n\r]*/y;
 const INDENTED_OPEN = /''(?: *\n)?/y;
 const PATH_PIECE = /[a-zA-Z0-9._+/-]+/y;

@@ -20,6 +20,8 @@ interface OperatorRule {
 
 /** Binding powers, loosest first; "Operators" in the Nix manual. `?` (11), `!` (7) and unary minus (12) are handled separately. */
 const OPERATORS: ReadonlyMap<string, OperatorRule> = new Map([
+  ["|>", { power: 0, associates: "left" }],
+  ["<|", { power: 0, associates: "right" }],
   ["->", { power: 1, associates: "right" }],
   ["||", { power: 2, associates: "left" }],
   ["&&", { power: 3, associates: "left" }],
@@ -181,6 +183,8 @@ function parseInfix(state: ParserState, left: Expression, power: number): Expres
   ) {
     return failHere(state, "parentheses around one of the comparisons");
   }
+  if (token.text === "|>") return { kind: "apply", callee: right, argument: left, at: left.at };
+  if (token.text === "<|") return { kind: "apply", callee: left, argument: right, at: left.at };
   return { kind: "binary", operator: token.text as BinaryOperator, left, right, at: left.at };
 }
 

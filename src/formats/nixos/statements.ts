@@ -9,7 +9,8 @@ import {
 import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
 import { buildCodeReader } from "./binding-code.js";
 import { convertConfiguration } from "./convert.js";
-import { factOf, type NixFact, optionOf, rootFact } from "./fact.js";
+import { factOf, isConfigurationNode, type NixFact, optionOf, rootFact } from "./fact.js";
+import type { MergedConfiguration } from "./module-system.js";
 import { entryFile } from "./open-session.js";
 import { ROOT_OPTIONS } from "./option-types.js";
 import { buildCopyFinder } from "./option-uses.js";
@@ -89,19 +90,22 @@ export function listNixosStatements(
   const { leaves, isWhole } = findLeaves(start(), wanted);
   const isCopied = buildCopyTest(leaves, open.texts, codeAt);
   const statements = leaves.flatMap(({ fact, entry, scope, block }) =>
-    partsOf(fact, codeAt).map(({ value, replace }): ReadStatement => {
-      const key = optionOf(fact);
-      const read = (other: string | null, extent?: TextExtent): HostConfiguration =>
-        convert(
-          start(
-            other === value ? undefined : { entry, value: replace(other) },
-            extent === "excerpt" ? { path: fact.path, entry } : undefined,
-          ),
-        );
-      const isVariable = !ROOT_OPTIONS.has(fact.path[0] ?? "") && merged.isOwn(fact.path) && isCopied(fact);
-      const effect = isVariable ? "none" : effectOf(key, value);
-      return { scope, block, key, value, source: fact.source, effect, read };
-    }),
+    partsOf(fact, isEmptySet(fact, merged) ? () => "{ }" : codeAt).map(
+      ({ value, replace }): ReadStatement => {
+        const key = optionOf(fact);
+        const below = merged.isOwn(fact.path) ? [] : fact.path.slice(0, 2);
+        const read = (other: string | null, extent?: TextExtent): HostConfiguration =>
+          convert(
+            start(
+              other === value ? undefined : { entry, below, value: replace(other) },
+              extent === "excerpt" ? { path: fact.path, entry } : undefined,
+            ),
+          );
+        const isVariable = !ROOT_OPTIONS.has(fact.path[0] ?? "") && merged.isOwn(fact.path) && isCopied(fact);
+        const effect = isVariable ? "none" : effectOf(key, value);
+        return { scope, block, key, value, source: fact.source, effect, read };
+      },
+    ),
   );
   if (isWhole && !open.session.budget.isSpent) return statements;
   const unread = { scope: "", block: 0, key: "(too large to compare)", effect: "open" } as const;
@@ -138,6 +142,13 @@ function buildCopyTest(
     );
     return ![name, "config", ...copies].some((word) => hidden?.has(word));
   };
+}
+
+/** Whether a leaf is a set that is known to be empty, however it is computed. */
+function isEmptySet(fact: NixFact, merged: MergedConfiguration): boolean {
+  const { value, path } = fact;
+  if (value.kind !== "attributes" || value.entries.size > 0) return false;
+  return isConfigurationNode(fact) ? merged.unknownAt(path).length === 0 : value.rest === null;
 }
 
 function isKnown(value: Value): boolean {
