@@ -309,6 +309,8 @@ describe("An option of the repository", () => {
 it.each([
   'imports = [ (inputs.self.outPath + "/apps/all.nix") (./.. + "/apps/all.nix") ];',
   'networking.networkmanager.ensureProfiles.profiles.office.connection.type = "vpn";',
+  "networking.useDHCP = 1 + 1 |> (n: n * 2) |> (n: n != 4);",
+  "networking.useDHCP = (n: n != 4) <| (n: n * 2) <| 1 + 1;",
   "services.a.b = 1; services = { a.c = 2; };",
   "networking.useDHCP = lib.mkIf pkgs.stdenv.hostPlatform.isLinux false;",
   'services.tailscale = { enable = true; extraSetFlags = [ ("--hostname=" + config.networking.fqdn) ]; };',
@@ -345,4 +347,40 @@ it("A route that a WireGuard address already gives does not stop the later ones"
   expect(host?.routes.filter(({ link, protocol }) => link === "wg0" && protocol === "static")).toHaveLength(
     1,
   );
+});
+
+it.each([
+  ["systemd.network.netdevs = lan.netdevs // { };", "proved"],
+  ["services.x.settings = lan.netdevs // pkgs.wrap lan;", "unknown"],
+  ["boot.initrd.systemd.network = lan;", "unknown"],
+])("A new gateway in a set that also feeds `%s` is %s", (more, kind) => {
+  const files = site("");
+  const result = planChangeFile({
+    ...files,
+    "flake.nix": `${files["flake.nix"]}`.replace(
+      /networking.defaultGateway.*/,
+      "networking.useNetworkd = true;",
+    ),
+    "apps/all.nix": `{ pkgs, ... }: let lan = { netdevs = { }; networks."40-eth0".gateway = [ "10.0.0.9" ]; };
+      in { systemd.network.networks = lan.networks; ${more} }`,
+  });
+  expect(typeof result !== "string" && result.file?.result === "proved").toBe(kind === "proved");
+});
+
+it.each([
+  ["a", "proved"],
+  ["b", "unknown"],
+])("With a tunnel between `b` and `c`, a new gateway for `%s` is %s", (changed, kind) => {
+  const host = (last: number) => `{ networking = { defaultGateway = "10.0.0.9";
+    interfaces.eth0.ipv4.addresses = [{ address = "10.0.0.${last}"; prefixLength = 24; }];
+    ${last === 1 ? "" : `wireguard.interfaces.wg0.ips = [ "10.7.0.${last}/24" ];`} }; }`;
+  const result = planChangeFile({
+    "pointsman.yaml": `${site("")["pointsman.yaml"]}`
+      .replace("flake", "a")
+      .replace("flake.nix }] }", "b.nix }] }\n  c: { os: nixos, configuration: [{ nixos: c.nix }] }")
+      .replace("ports: [", "ports: [{ host: c, link: eth0 }, "),
+    ...{ "a.nix": host(1), "b.nix": host(2), "c.nix": host(3) },
+    "change.yaml": `version: 1\nchanges: [{ hosts: ${changed}, gateway: 10.0.0.8 }]\n`,
+  });
+  expect(result).toMatchObject({ outcome: { kind } });
 });

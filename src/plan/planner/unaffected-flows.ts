@@ -4,7 +4,6 @@ import {
   type Flow,
   type Host,
   type HostId,
-  isDescribedByFacts,
   isOwnDoubt,
   isSameList,
   leasesOf,
@@ -19,15 +18,16 @@ import { buildSnapshotWorld, evaluateExits, type World } from "#simulate/datapla
 import { type ChangeToRate, stageHosts } from "./rate-flows.js";
 import { changesOnlyRoutes, findOtherTreatment } from "./same-treatment.js";
 
-/** Whether a host was read only in part, or is a device with unstated routes. */
+/** Whether a host was read only in part, or has a tunnel or unstated routes. */
 export function isPartlyKnown(host: Host): boolean {
-  return host.unmodelled.some(isOwnDoubt) || isDescribedByFacts(host);
+  return host.unmodelled.some(isOwnDoubt) || host.links.some(({ type }) => type.kind === "other");
 }
 
 /**
- * Finds the unknown flows that need not stop a plan: those of a partly read host that does not change, and those that a device sends
- * along an unstated route, as to another site. Hosts may change only the routes of their own traffic. Such a flow must keep its routes,
- * or share them with one of the `outside` addresses, which are proved. The flows of a cluster or the operator are never among them.
+ * Finds the unknown flows that need not stop a plan: those of a partly read host that does not change, and those that an unchanged
+ * host sends into a tunnel or along an unstated route, as to another site. Hosts may change only the routes of their own traffic. Such a
+ * flow must keep its routes, or share them with one of the `outside` addresses, which are proved. The flows of a cluster or the operator
+ * are never among them.
  */
 export function findUnaffectedFlows(change: ChangeToRate, outside: readonly Ip[]): (flow: Flow) => boolean {
   const { before, after, changes, clusters, operator } = change;
@@ -48,7 +48,8 @@ export function findUnaffectedFlows(change: ChangeToRate, outside: readonly Ip[]
     const owners = staged.filter(({ stages }) => stages[0]?.addresses.some(({ ip }) => ip === flow.to));
     const ends = [flow.from, ...owners.map(({ id }) => id)];
     const isNeeded = ends.filter(isNode).length > 1 || ends.some((id) => id === operator);
-    const isFar = owners.length > 0 && !isNeeded && findUnstatedExit(now, flow) !== null;
+    const exit = isNeeded ? null : findUnstatedExit(now, flow);
+    const isFar = exit !== null && !changed.has(exit);
     if (!isFar && !ends.some(isUnsure)) return false;
     if (!ends.some((id) => changed.has(id)) || findOther(flow) === null) return true;
     // Any default gateway leads to the internet, but only the old one is known to lead to a private network.

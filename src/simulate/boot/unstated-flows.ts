@@ -27,21 +27,21 @@ export function findUnstatedFlows(
   );
   return ({ from, to }) => {
     const now = nowOf.get(from);
-    return outside.has(to) || (now !== undefined && leavesUnstated(now, to));
+    return outside.has(to) || (now !== undefined && linksTowards(now, to).some(isUnstatedWay));
   };
 }
 
-/** The device at which a request always ends, because its route from there is unstated; otherwise null. */
+/** The host at which a request always enters an unread tunnel, or a device's unstated route; otherwise null. */
 export function findUnstatedExit(world: World, { from, to }: Flow): HostId | null {
   const host = world.indexOf.get(from);
   const [exit, other] = host === undefined ? [] : evaluateExits(world, { host, to });
-  if (exit === undefined || exit === "self" || other !== undefined) return null;
-  const last = world.hosts[world.indexOf.get(exit) ?? -1]?.stages[0]?.host;
-  return last !== undefined && leavesUnstated(last, to) ? exit : null;
+  if (exit === undefined || other !== undefined) return null;
+  const last = world.hosts[world.indexOf.get(exit === "self" ? from : exit) ?? -1]?.stages[0]?.host;
+  if (last === undefined || last.wireguard !== undefined) return null;
+  return linksTowards(last, to).some(({ type }) => type.kind === "other") ? last.id : null;
 }
 
-function leavesUnstated(host: Host, to: Flow["to"]): boolean {
+function linksTowards(host: Host, to: Flow["to"]): Host["links"] {
   const found = lookupOwnRoute(compileHost(host), to);
-  const out = found.kind === "found" ? found.route.link : null;
-  return host.links.some((link) => link.name === out && isUnstatedWay(link));
+  return host.links.filter(({ name }) => found.kind === "found" && found.route.link === name);
 }

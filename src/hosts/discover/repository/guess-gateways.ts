@@ -22,8 +22,6 @@ export interface GuessedGateway {
   readonly note: string;
   /** It is unknown whether it reaches the networks of the other gateways. */
   readonly isOpen: boolean;
-  /** Its routes if those networks are beyond its uplink, as YAML. */
-  readonly uplinkRoutes: string;
   /** Its interface on each network. */
   readonly links: ReadonlyMap<GuessedNetwork, string>;
   readonly device: TreeMap;
@@ -142,7 +140,6 @@ function describe(
       .flat()
       .join("\n"),
     isOpen,
-    uplinkRoutes: whole,
     links,
     device: compact({
       links: { ...Object.fromEntries(addresses), [UPLINK]: [] },

@@ -46,10 +46,8 @@ export function renderRepositorySummary(
     ...table(rows),
     `Guessed ${plural(segments.size, "segment")} and ${plural(gateways.length, "gateway device")}. Comments in pointsman.yaml mark each guess.`,
     ...section(
-      "Plans need these gateways' routes. If no cable or VPN leads to the other sites, set below `device`",
-      gateways.flatMap(({ name, isOpen, uplinkRoutes }) =>
-        isOpen ? `${name}: \`routes: ${uplinkRoutes}\`` : [],
-      ),
+      "Flows to other sites stay unknown until pointsman.yaml has the routes of",
+      gateways.flatMap(({ name, isOpen }) => (isOpen ? name : [])),
     ),
     ...section(
       "Guessed NIC names, which no file states (correct them before you apply a plan)",
@@ -70,7 +68,7 @@ export function renderRepositorySummary(
     ...section("Fix these errors in pointsman.yaml", problems),
     "",
     written.length === 0 ? "Nothing has changed since the last `pointsman init`." : `Wrote ${list(written)}.`,
-    ...(hasExample ? [] : ["There is no example change, because no host has a static gateway."]),
+    ...(hasExample ? [] : ["There is no example change, because no static gateway was found."]),
     "Next: pointsman check",
   ];
   return `${lines.join("\n")}\n`;

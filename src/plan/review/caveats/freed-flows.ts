@@ -70,13 +70,13 @@ function findOtherSites({ change, phases }: FlowsOfPlan): readonly Caveat[] {
   const unknown = phases[0]?.expected.filter(({ during }) => during.includes("unknown")) ?? [];
   if (unknown.length === 0) return [];
   const world = buildWorldIn(change.before, IPV4);
-  const devices = unknown.flatMap((flow) => {
-    const to = parseIp(flow.to);
-    return to === null || !world.owners.has(to)
-      ? []
-      : (findUnstatedExit(world, { from: hostId(flow.from), to }) ?? []);
+  const isUnasked = findUnstatedFlows(stageHosts(change.before, []), change.before.segments);
+  const exits = unknown.flatMap((line) => {
+    const to = parseIp(line.to);
+    const flow = to === null ? null : { from: hostId(line.from), to };
+    return flow === null || isUnasked(flow) ? [] : (findUnstatedExit(world, flow) ?? []);
   });
-  return devices.length === 0 ? [] : [caveat.unstatedRoutes([...new Set(devices)])];
+  return exits.length === 0 ? [] : [caveat.unstatedRoutes([...new Set(exits)])];
 }
 
 function listFreed(

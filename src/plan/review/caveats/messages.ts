@@ -14,9 +14,9 @@ export const caveat = {
     kind: "partly-read",
     message: `The traffic of ${fewQuoted(hosts)} is not proved, because some settings are unknown (see \`pointsman check\`). It is assumed not to pass through the changed hosts.`,
   }),
-  unstatedRoutes: (devices: readonly HostId[]): Caveat => ({
+  unstatedRoutes: (hosts: readonly HostId[]): Caveat => ({
     kind: "partly-read",
-    message: `Traffic to hosts behind ${fewQuoted(devices)} is proved only up to the gateway, because the fleet file has no route from there.`,
+    message: `Traffic beyond ${fewQuoted(hosts)} is not proved where it takes a tunnel, or a route that the fleet file does not state.`,
   }),
   podNetwork: (cluster: string, distribution: string): Caveat => ({
     kind: "distribution",
