@@ -156,12 +156,9 @@ function matchGateway(matching: Matching, { link, to }: GatewayEdit): string | n
   const route = { ...to, destination: defaultPrefix(familyOf(to.gateway)), link, metric: null };
   const matches = (wanted: RouteEdit["to"]): boolean =>
     matchItem(matching, { subject: "route", link, from: null, to: wanted });
-  const hasHostRoute = matches({
-    ...route,
-    destination: hostPrefix(to.gateway),
-    gateway: null,
-    isOnlink: false,
-  });
+  const hostRoute = { ...route, destination: hostPrefix(to.gateway), gateway: null, isOnlink: false };
+  // The files may state it although the platform adds it too.
+  const hasHostRoute = [hostRoute, hostRoute].map(matches).includes(true);
   return matches(route) || (hasHostRoute && matches({ ...route, isOnlink: false }))
     ? null
     : formatRoute(route);
