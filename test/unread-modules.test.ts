@@ -320,11 +320,28 @@ it.each([
   expect(verdictOf(site(options))).toBe("delivered");
 });
 
-it("A gateway that is on-link by a route of its own takes that route along", () => {
-  const files = site(
-    'networking.interfaces.eth0.ipv4.routes = [{ address = "10.0.0.9"; prefixLength = 32; }];',
-  );
-  expect(planChangeFile(files)).toMatchObject({ file: { result: "proved" } });
+it.each(['"10.0.0.9"', '{ address = "10.0.0.9"; interface = "eth0"; }'])(
+  "The gateway %s takes its host route along",
+  (gateway) => {
+    const files = site(
+      'networking.interfaces.eth0.ipv4.routes = [{ address = "10.0.0.9"; prefixLength = 32; }];',
+    );
+    const flake = `${files["flake.nix"]}`.replace('"10.0.0.9"', gateway);
+    expect(planChangeFile({ ...files, "flake.nix": flake })).toMatchObject({ file: { result: "proved" } });
+  },
+);
+
+it("All definitions of a `deferredModule` option are imported", () => {
+  const files = site(`imports = [ (lib.evalModules { modules = [
+    { options.host = lib.mkOption { type = lib.types.deferredModule; }; }
+    { host.networking.localCommands = "ip route add blackhole 10.0.0.2"; }
+    { host = { ... }: { networking.localCommands = "ip route add blackhole 10.0.0.8"; }; }
+  ]; }).config.host ];`);
+  expect([2, 8, 9].map((last) => verdictOf(files, `a 10.0.0.${last}`))).toEqual([
+    "lost",
+    "lost",
+    "delivered",
+  ]);
 });
 
 it.each([

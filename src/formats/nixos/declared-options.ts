@@ -21,6 +21,7 @@ import {
 /** The functions of `lib.types` that lead to further options, whose defaults count. */
 export const TYPE_FUNCTIONS: FunctionTable = {
   attrsOf: lazy((each) => attributes(Object.entries({ each, strict: each }))),
+  deferredModule: attributesOf({ deferred: NULL }),
   lazyAttrsOf: lazy((each) => attributes([["each", each]])),
   nullOr: lazy(forced),
   submodule: builtin(["lazy"], (module) => attributes([["module", module]])),
@@ -58,11 +59,11 @@ export function optionPart(
   return optionsAt(from, path).flatMap((option) => entryAt(option, name) ?? [])[0] ?? null;
 }
 
-/** Whether the modules declare an option here as a set by name (`each`), as one that is not lazy (`strict`), or as a submodule. */
+/** Whether the modules declare an option here as a set by name (`each`), as one that is not lazy (`strict`), as a submodule, or as a module for later. */
 export function hasType(
   from: Declarations,
   path: readonly string[],
-  kind: "each" | "strict" | "module",
+  kind: "each" | "strict" | "module" | "deferred",
 ): boolean {
   return isOwnOption(from, path) && optionsAt(from, path).every((option) => entryAt(option, "type", kind));
 }

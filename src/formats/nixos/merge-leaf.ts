@@ -55,7 +55,7 @@ const DEFAULTS = new Map<string, Value>([
 
 /** The value of an option that has no definition. */
 export function undefinedAt(path: readonly string[]): UnknownValue {
-  const option = path.join(".");
+  const option = path.map((name) => name || "*").join(".");
   const byDefault = DEFAULTS.get(option);
   return {
     ...unknown(`\`config.${option}\` is not defined in the files read`),

@@ -170,7 +170,7 @@ function mergedValue(merge: Merge, path: readonly string[]): Value {
     found.some(({ entry }) => ["function", "path"].includes(forced(entry).kind))
   )
     return unknown(`the modules of \`${path.join(".")}\` cannot be evaluated without nix`);
-  if (holdsModules(path))
+  if (holdsModules(path) || hasType(merge, path, "deferred"))
     return attributesOf({ imports: list(winningDefinitions(found).map(({ entry }) => entry)) });
   if (found.some((definition) => isPlainSet(forced(definition.entry)))) return node(merge, path);
   return mergeLeaf(path, winningDefinitions(found), merge.open.session);
