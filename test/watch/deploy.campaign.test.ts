@@ -13,7 +13,7 @@ import {
   ONLY_SHARD,
   renderMetrics,
 } from "#monitor/watch/index.js";
-import { installKubernetes, pathWithKubernetes } from "../../tools/kubernetes.js";
+import { pathWithKubernetes } from "../../tools/kubernetes.js";
 import { ApiServer } from "../kubernetes/api-server.js";
 import { ROOT } from "../repository/root.js";
 import { FakeFleet } from "./fake-fleet.js";
@@ -117,7 +117,6 @@ describe("systemd-analyze", () => {
 
 describe("Kubernetes", () => {
   it("accepts the manifest without a warning, under the restricted pod security standard", async () => {
-    await installKubernetes();
     process.env["PATH"] = pathWithKubernetes();
     const server = new ApiServer();
     await server.open();
