@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planChangeFile } from "./plan-change-file.js";
+import { planChangeFile, planLiveChange } from "./plan-change-file.js";
 
 const netplan = (network: string) =>
   `network: { version: 2, ethernets: { eth0: { addresses: [${network}.5/24], routes: [{ to: default, via: ${network}.1 }] } } }\n`;
@@ -66,4 +66,62 @@ describe("Unknown flows to another site", () => {
   ])("stop the plan if %s", (_, site) => {
     expect(plan(site)).toMatchObject({ outcome: { kind: "unknown" } });
   });
+});
+
+const UPLINK = "{ to: default, via: 10.0.0.1 }";
+
+/** Files that change the gateway of `a` to the Linux router `g`, or away from it if it has a route into a `tunnel`. */
+function withRouter({ far = "203.0.113", routes = UPLINK, rule = "", tunnel = "" }) {
+  const tunnels = `, tunnels: { t0: { mode: gre, local: 10.0.0.2, remote: 10.0.0.1, routes: [{ to: ${tunnel}, via: 10.99.0.1, on-link: true }] } }`;
+  return {
+    "pointsman.yaml": `version: 1
+name: t
+hosts:
+  a: { os: ubuntu, configuration: [{ netplan: a.yaml }] }
+  g: { os: ubuntu, configuration: [{ netplan: g/etc/netplan/1.yaml }${rule && ", { netfilter: rules.v4 }"}] }
+  r1: { role: router, device: { links: { lan: [10.0.0.1/24] } } }
+  r2: { role: router, device: { links: { lan: [${far}.1/24] } } }
+  far: { os: ubuntu, configuration: [{ netplan: far.yaml }] }
+segments:
+  here: { ports: [{ host: a, link: eth0 }, { host: g, link: eth0 }, { host: r1, link: lan }] }
+  there: { ports: [{ host: far, link: eth0 }, { host: r2, link: lan }] }
+`,
+    "a.yaml": netplan("10.0.0").replace("10.0.0.1", tunnel ? "10.0.0.2" : "10.0.0.1"),
+    "far.yaml": netplan(far),
+    "g/etc/netplan/1.yaml": `network: { version: 2, ethernets: { eth0: { addresses: [10.0.0.2/24], routes: [${routes}] } }${tunnel && tunnels} }\n`,
+    "g/etc/sysctl.conf": "net.ipv4.ip_forward=1\n",
+    "rules.v4": `*filter\n:FORWARD ACCEPT [0:0]\n-A FORWARD ${rule} -j DROP\nCOMMIT\n`,
+    "change.yaml": `version: 1\nchanges: [{ hosts: a, gateway: 10.0.0.${tunnel ? 1 : 2} }]\n`,
+  };
+}
+
+describe("A new path to another site", () => {
+  it.each(["203.0.113", "10.9.0"])("is proved if a plain router hands on the traffic to %s.5", (far) => {
+    expect(planChangeFile(withRouter({ far }))).toMatchObject({ outcome: { kind: "proved" } });
+  });
+
+  it.each([
+    ["its firewall drops the requests", { rule: "-d 203.0.113.5" }],
+    ["its firewall sees only one direction", { far: "10.9.0", rule: "-m conntrack --ctstate INVALID" }],
+    ["it ends in a blackhole route", { routes: `${UPLINK}, { to: 203.0.113.0/24, type: blackhole }` }],
+    ["its router has no route", { routes: "" }],
+    ["it bypasses the tunnel to a public address", { tunnel: "203.0.113.5/32" }],
+    ["it bypasses the tunnel for all outside traffic", { routes: "", tunnel: "default" }],
+  ])("is unknown if %s", (_, site) => {
+    expect(planChangeFile(withRouter(site))).toMatchObject({ outcome: { kind: "unknown" } });
+  });
+});
+
+it.each([
+  ["files", planChangeFile],
+  ["live hosts", planLiveChange],
+])("From %s, a host must keep its route to a router that tunnels all outside traffic", (_, planFrom) => {
+  const files = withRouter({ routes: "", tunnel: "default" });
+  const result = planFrom({
+    ...files,
+    "pointsman.yaml": files["pointsman.yaml"].replace(/^ {2}(r2|far|there):.*\n/gm, ""),
+    "a.yaml": files["a.yaml"].replace("default", "192.0.2.0/24"),
+    "change.yaml": "version: 1\nchanges: [{ hosts: a, routes: { remove: [192.0.2.0/24] } }]\n",
+  });
+  expect(result).toMatchObject({ outcome: { kind: expect.stringMatching(/^(unknown|refused)$/) } });
 });

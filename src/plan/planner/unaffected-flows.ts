@@ -4,6 +4,7 @@ import {
   type Flow,
   type Host,
   type HostId,
+  isDefaultRoute,
   isOwnDoubt,
   isSameList,
   leasesOf,
@@ -12,9 +13,17 @@ import {
   type StagedHost,
   withOwnedPart,
 } from "#model/index.js";
-import { type Ip, isPublicIp } from "#model/ip/index.js";
+import { contains, type Ip, isPublicIp } from "#model/ip/index.js";
 import { findUnstatedExit } from "#simulate/boot/index.js";
-import { buildSnapshotWorld, evaluateExits, type World } from "#simulate/dataplane/index.js";
+import {
+  buildSnapshotWorld,
+  evaluateExits,
+  evaluateFlow,
+  isFilteredOut,
+  lookupOwnRoute,
+  packetsOf,
+  type World,
+} from "#simulate/dataplane/index.js";
 import { type ChangeToRate, stageHosts } from "./rate-flows.js";
 import { changesOnlyRoutes, findOtherTreatment } from "./same-treatment.js";
 
@@ -44,24 +53,55 @@ export function findUnaffectedFlows(change: ChangeToRate, outside: readonly Ip[]
   if (needsUnsure || !changesOnlyOwnRoutes(staged, changed)) return () => false;
   const [now, then] = [buildSnapshotWorld(before), buildSnapshotWorld(after)];
   const [findOther, findUnproved] = [findOtherTreatment(staged), findOtherTreatment(staged, outside)];
+  const isForCluster = ({ from, to, isService }: Flow): boolean =>
+    isNode(from) && (isService === true || clusters.some(({ podCidr }) => contains(podCidr, to)));
   const isUnaffected = (flow: Flow): boolean => {
     const owners = staged.filter(({ stages }) => stages[0]?.addresses.some(({ ip }) => ip === flow.to));
     const ends = [flow.from, ...owners.map(({ id }) => id)];
-    const isNeeded = ends.filter(isNode).length > 1 || ends.some((id) => id === operator);
+    const isNeeded =
+      ends.filter(isNode).length > 1 || ends.some((id) => id === operator) || isForCluster(flow);
     const exit = isNeeded ? null : findUnstatedExit(now, flow);
     const isFar = exit !== null && !changed.has(exit);
     if (!isFar && !ends.some(isUnsure)) return false;
     if (!ends.some((id) => changed.has(id)) || findOther(flow) === null) return true;
-    // Any default gateway leads to the internet, but only the old one is known to lead to a private network.
-    const arrives = (isFar && isPublicIp(flow.to)) || isSameList(exitsOf(now, flow), exitsOf(then, flow));
-    return arrives && findUnproved(flow) === null;
+    // Other flows rely on the proof for the outside addresses.
+    if (isNeeded || outside.includes(flow.to)) return false;
+    return findUnproved(flow) === null && getsAsFar(now, then, flow, isFar && isPublicIp(flow.to));
   };
   const known = new Map<string, boolean>();
-  return (flow) => cached(known, `${flow.from} ${flow.to}`, () => isUnaffected(flow));
+  return (flow) =>
+    cached(known, `${flow.from} ${flow.to} ${flow.size} ${flow.port?.number}`, () => isUnaffected(flow));
 }
 
-function exitsOf(world: World, { from, to }: Flow): readonly string[] {
-  return evaluateExits(world, { host: world.indexOf.get(from) ?? 0, to });
+/** Whether the known part of a flow's new path is as good as that of the old one. */
+function getsAsFar(now: World, then: World, flow: Flow, isPublic: boolean): boolean {
+  const [old, next] = [follow(now, flow), follow(then, flow)];
+  // No reply is simulated, so nothing shows what a firewall does that joins the path or leaves it.
+  if (!isSameList(old.firewalls, next.firewalls) || (next.isFiltered && !old.isFiltered)) return false;
+  // Any default route leads to the internet, but only the old exit is known to lead to a private network.
+  if (isPublic && old.takesDefault && next.takesDefault) return true;
+  return isSameList(old.exits, next.exits) && (old.mayBeLost || !next.mayBeLost);
+}
+
+function follow(world: World, flow: Flow) {
+  const key = { host: world.indexOf.get(flow.from) ?? 0, to: flow.to, ...packetsOf(flow) };
+  const stateOf = (id: HostId) => world.hosts[world.indexOf.get(id) ?? -1]?.stages[0];
+  const { paths, verdicts } = evaluateFlow(world, key, false);
+  const exits = evaluateExits(world, key);
+  return {
+    exits,
+    mayBeLost: verdicts.includes("lost"),
+    isFiltered: isFilteredOut(world, key),
+    firewalls: [...new Set(paths.flat())].filter((id) => {
+      const host = stateOf(id)?.host;
+      return (host?.firewall ?? host?.filter) !== undefined;
+    }),
+    takesDefault: exits.every((exit) => {
+      const state = stateOf(exit === "self" ? flow.from : exit);
+      const found = state && lookupOwnRoute(state, flow.to);
+      return found?.kind === "found" && isDefaultRoute(found.route);
+    }),
+  };
 }
 
 function changesOnlyOwnRoutes(staged: readonly StagedHost[], changed: ReadonlySet<HostId>): boolean {
