@@ -401,3 +401,9 @@ it.each([
   });
   expect(result).toMatchObject({ outcome: { kind } });
 });
+
+it("An unknown value in a shared module names every host that it makes unknown", () => {
+  expect(notesOf(site("networking.interfaces.eth0.mtu = inputs.board.mtu;"))).toMatchObject([
+    { host: "a", message: expect.stringContaining("also affects `b`") },
+  ]);
+});

@@ -1,4 +1,4 @@
-import { addTo, formatSource, type HostId, type Issue } from "#model/index.js";
+import { addTo, formatSource, type HostId, type Issue, isOwnDoubt } from "#model/index.js";
 import { FAMILIES } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { hostOf } from "../facts/refusals.js";
@@ -20,7 +20,7 @@ function check(input: CheckInput): readonly Found[] {
   const add = (issue: Issue, host: HostId | null): void => {
     const place = issue.source === null ? "" : formatSource(issue.source);
     const key = `${issue.code} ${issue.unread ?? place} ${issue.message}`;
-    if (issue.unread !== undefined && host !== null) addTo(users, key, host);
+    if (namesAllHosts(issue) && host !== null) addTo(users, key, host);
     if (!found.has(key) || (issue.source === null && host !== null))
       found.set(issue.source === null ? `${key} ${host ?? ""}` : key, {
         ...foundOfIssue(issue, "note", host),
@@ -39,6 +39,10 @@ function check(input: CheckInput): readonly Found[] {
       ? each
       : { ...each, message: `${each.message} This also affects ${fewQuoted(others)}.` };
   });
+}
+
+function namesAllHosts(issue: Issue): boolean {
+  return issue.unread !== undefined || (isOwnDoubt(issue) && issue.source !== null);
 }
 
 function isOfHost(input: CheckInput, issue: Issue): boolean {
