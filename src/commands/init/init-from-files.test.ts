@@ -247,13 +247,10 @@ describe("init in a repository of config files", () => {
     await expectSmoothPath();
   });
 
-  it("prints the line that lets a LAN beside a public server be planned", async () => {
+  it("plans a LAN beside a public server, and says that the flows between them are not proved", async () => {
     write({ ...TWO, "c/netplan.yaml": fixed("203.0.113.2/24", "203.0.113.1") });
-    const line = /`(routes: .*)`/.exec((await run("init")).stdout)?.[1];
-    const { stdout } = await run("plan --change change.example.yaml");
-    expect(stdout.replaceAll(/\s+/g, " ")).toContain(line);
-    write({ "pointsman.yaml": fleetText().replace("device:\n", `device:\n      ${line}\n`) });
-    await expectSmoothPath();
+    expect((await run("init")).stdout).toContain("Flows to other sites stay unknown");
+    expect((await run("plan --change change.example.yaml")).stdout).toMatch(/^Proved[\s\S]*Traffic beyond/);
   });
 
   it("says where a renamed main file belongs", async () => {
@@ -480,6 +477,12 @@ describe("The example change", () => {
     await expectSmoothPath();
   });
 
+  it("names the interface of a host with two gateways", async () => {
+    const second = stanza("eth1", "10.1.0.2/24", " gateway 10.1.0.1\n metric 9\n");
+    await init({ "a/interfaces": stanza("eth0", "10.0.0.2/24", " gateway 10.0.0.1\n") + second });
+    expect((await run("plan --change change.example.yaml")).stdout).toMatch(/^Proved/);
+  });
+
   it("is proved beside a Wi-Fi uplink only if no radio joins that", async () => {
     await init({
       "r/network":
@@ -490,6 +493,16 @@ describe("The example change", () => {
     write({ "r/wireless": "config wifi-iface\n option network wwan\n" });
     expect((await run("plan --change change.example.yaml")).stdout).toMatch(/^Unknown/);
   });
+});
+
+it.each([
+  ["host", ["a", "b"]],
+  ["box", ["b", "box"]],
+])("Flakes that each call their only system `%s` are different hosts", async (system, names) => {
+  const flake = (name: string): string => `{ outputs = { nixpkgs, ... }: { nixosConfigurations.${system} =
+    nixpkgs.lib.nixosSystem { modules = [ { networking.hostName = "${name}"; } ]; }; }; }`;
+  const { hosts } = await init({ "a/flake.nix": flake("a"), "b/flake.nix": flake("b") });
+  expect(Object.keys(hosts)).toEqual(names);
 });
 
 it("The summary names guessed NICs, files in parts, and why there is no example", async () => {

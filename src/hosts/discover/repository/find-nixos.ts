@@ -22,7 +22,14 @@ const IMAGE_NAME =
 /** Finds the systems of flakes and hives, and then the top modules of hosts that none of those has. */
 export function findNixosHosts(repository: Repository): readonly Sighting[] {
   const paths = repository.paths.filter((path) => path.endsWith(".nix"));
-  const search: Search = { ...repository, paths, used: new Set(), names: new Set(), closed: [] };
+  const search: Search = {
+    ...repository,
+    paths,
+    used: new Set(),
+    names: new Set(),
+    hostNames: new Set(),
+    closed: [],
+  };
   const declared = paths
     .filter((path) => /^(?:flake|hive|colmena)\.nix$/.test(baseName(path)) || search.matches(path, HIVE))
     .sort((a, b) => rankOf(a) - rankOf(b))
@@ -34,6 +41,7 @@ interface Search extends Repository {
   /** The files and names of the systems so far. */
   readonly used: Set<string>;
   readonly names: Set<string>;
+  readonly hostNames: Set<string | null>;
   /** The directories of flakes and hives that have systems. */
   readonly closed: string[];
 }
@@ -64,13 +72,20 @@ function findDeclared(search: Search, path: string): readonly Sighting[] {
     if (twin !== system && names.includes(twin)) return { path, system, reason: "alternative", other: twin };
     if (validName(system) !== system) return { path, system, reason: "bad-name" };
     const outline = outlineSystem(tree, path, system);
-    const isNameless = names.length === 1 && /^(?:default|nixos)$/.test(system);
+    const isNameless = names.length === 1 && isGenericName(search, system, outline.hostName);
+    search.hostNames.add(outline.hostName);
     const name = isNameless ? validName(outline.hostName ?? nameByPath(search, folder, true).name) : system;
     for (const file of outline.files) used.add(file);
     search.names.add(name);
     return candidateOf(outline, { name, path, isDeclared: true, notes: isOpen ? [say.framework(path)] : [] });
   });
   return isOpen && names.length === 0 ? [{ path, reason: "not-evaluated" }] : hosts;
+}
+
+/** Whether a system's name does not identify a machine, as when each has a flake of its own. */
+function isGenericName({ names, hostNames }: Search, system: string, hostName: string | null): boolean {
+  const isTaken = names.has(system) && hostName !== null && !hostNames.has(hostName);
+  return isTaken || /^(?:default|nixos|host|system|machine)$/.test(system);
 }
 
 /** A module that another one imports is only a part. One beside a flake's systems is not deployed. */

@@ -111,18 +111,30 @@ export function renderGatewayChange(found: DescribedRepository): string | null {
   const address = renderInline(formatIp(next ?? gateway));
   const router =
     next !== null && isOutside ? renderInline(`${formatIp(next)}/${around(next).length}`) : address;
+  const hasOtherGateway = ({ host, link }: GatewayMove): boolean =>
+    uses.some(
+      (other) => other.host === host && other.link !== link && isIPv6(other.gateway) === isIPv6(gateway),
+    );
+  const entries = [...groupBy(same, (move) => (hasOtherGateway(move) ? move.link : null))].flatMap(
+    ([link, moves]) => [
+      `  - hosts: ${renderInline([...new Set(moves.map(({ host }) => host))])}`,
+      ...(link === null ? [] : [`    link: ${renderInline(link)}`]),
+      `    gateway: ${address}`,
+      ...(isOutside ? ["    onlink: true"] : []),
+    ],
+  );
   return `# An example change. Try it, or an edited copy, with
 #   pointsman plan --change change.example.yaml
 # ${next === null ? "Unedited, it sets the gateway that the hosts already have." : `It replaces the gateway ${formatIp(gateway)} by a placeholder. Do not apply it unedited.`}
 version: 1
 changes:
-  - hosts: ${renderInline([...new Set(same.map(({ host }) => host))])}
-    gateway: ${address}${isOutside ? "\n    onlink: true" : ""}
+${entries.join("\n")}
 ${next === null ? "" : `# The networks that the new gateway forwards to.\nrouters:\n  ${router}: { forwards: ${renderInline(forwardsOf(gateway, found))} }\n`}`;
 }
 
 interface GatewayMove {
   readonly host: string;
+  readonly link: string;
   readonly gateway: Ip;
   readonly next: Ip | null;
   /** The new gateway is in no subnet of the host. */
@@ -130,7 +142,10 @@ interface GatewayMove {
 }
 
 /** A host's own address is no gateway. One outside its subnets, or in a full one, is replaced by an address nearby. */
-function findMoves({ host, routes, addresses }: PlacedLeg, taken: ReadonlySet<Ip>): readonly GatewayMove[] {
+function findMoves(
+  { host, link, routes, addresses }: PlacedLeg,
+  taken: ReadonlySet<Ip>,
+): readonly GatewayMove[] {
   if (addresses.length === 0) return [];
   return routes
     .filter(
@@ -143,7 +158,7 @@ function findMoves({ host, routes, addresses }: PlacedLeg, taken: ReadonlySet<Ip
         : addresses.map(subnetOf).find((one) => contains(one, gateway));
       const inside = subnet === undefined ? null : firstFree(hostsDownward(subnet), taken);
       const next = inside ?? firstFree(hostsDownward(around(gateway)), taken);
-      return { host, gateway, next, isOutside: next !== inside };
+      return { host, link, gateway, next, isOutside: next !== inside };
     });
 }
 
