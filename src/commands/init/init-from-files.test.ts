@@ -505,6 +505,15 @@ it.each([
   expect(Object.keys(hosts)).toEqual(names);
 });
 
+it("A machine is no image because the same file defines an installer", async () => {
+  const { hosts } = await init({
+    "flake.nix": "{ outputs = { nixpkgs, ... }: { nixosConfigurations = import ./all.nix nixpkgs; }; }",
+    "all.nix": `nixpkgs: { a = nixpkgs.lib.nixosSystem { modules = [ ]; };
+      stick = nixpkgs.lib.nixosSystem { modules = [ <nixpkgs/nixos/modules/installer/cd-dvd/iso-image.nix> ]; }; }`,
+  });
+  expect(Object.keys(hosts)).toEqual(["a"]);
+});
+
 it("The summary names guessed NICs, files in parts, and why there is no example", async () => {
   write({
     "a/netplan.yaml": fixed("10.0.0.1/24", "10.0.0.1", "match: { driver: igb }"),

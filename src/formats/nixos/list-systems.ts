@@ -39,7 +39,8 @@ export function outlineSystem(files: ConfigurationTree, file: string, name: stri
   const tree = recordingTree({ ...files, host }, texts);
   const open = openSession(tree);
   const { root, special } = findHostModules(file, open, tree);
-  const shared = new Set([...texts.keys()].filter((path) => special.size > 0 || path.endsWith("flake.nix")));
+  // What was read to find a system, such as every module of flake-parts, may describe other systems.
+  const shared = new Set(special.size > 0 || file.endsWith("flake.nix") ? texts.keys() : []);
   const config = mergeModules(root, open, tree, special).root;
   const hostName = textAt(config, "networking", "hostName");
   const imported = [...texts];
