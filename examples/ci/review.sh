@@ -48,7 +48,7 @@ list_unnamed() {
         path = $0
         if ((sub(/\.d\/[^\/]*\.ya?ml$/, "", path) && path ~ /\.ya?ml$/ && path in named) ||
           (sub(/\.service\.d\/[^\/]*\.conf$/, ".service", path) && path in named)) next
-        if (!count++) print "\nChanged, but not listed in `pointsman.yaml`. Not checked, unless a listed file includes them:\n"
+        if (!count++) print "\nChanged, but not listed in `pointsman.yaml`. They are checked only if a listed file includes them:\n"
         if (count <= 20) print "- `" $0 "`"
       }
       END { if (count > 20) print "- and " count - 20 " more" }
@@ -67,11 +67,15 @@ hosts_of() {
   awk '/^segments:/ { exit } /^  [^ #]/ { host = $1 } /^      - / { print host, $0 }' "$1"
 }
 
-# What `init --json` found and skipped. If it fails, it prints its own message.
+# list_found JSON: the hosts in use, and what `init --json` skipped. If it fails, it prints its own message.
 list_found() {
-  node -e '
-    const { hosts = [], skipped = [] } = JSON.parse(require("fs").readFileSync(0, "utf8") || "{}");
-    if (hosts.length > 0) console.log(`Guessed hosts: ${hosts.map(({ host }) => host).join(", ")}`);
+  [ ! -f pointsman.yaml ] || awk -F: '
+    /^[a-z]/ { section = $1 }
+    section == "hosts" && /^  [^ #]/ { names = names (names ? "," : "") substr($1, 2) }
+    END { if (names) print "Guessed hosts:" names }
+  ' pointsman.yaml
+  printf %s "$1" | node -e '
+    const { skipped = [] } = JSON.parse(require("fs").readFileSync(0, "utf8") || "{}");
     for (const { path, system, reason } of skipped) console.log(`Skipped (${reason}): ${system ?? path}`);
   '
 }
@@ -95,9 +99,10 @@ guess_fleet() {
   if (cd "$scratch/fleet" && pointsman init --files >/dev/null 2>&1); then
     cp "$scratch/fleet/pointsman.yaml" "$scratch/fleet/.pointsman-init.json" . && cp pointsman.yaml "$fleet"
   fi
-  found=$(pointsman init --files --json | list_found)
+  guessed=$(pointsman init --files --json)
   case $made in *change.example.yaml) rm -f change.example.yaml ;; esac
   if [ -f "$fleet" ] && [ "$(hosts_of "$fleet")" = "$(hosts_of pointsman.yaml)" ]; then cp "$fleet" pointsman.yaml; fi
+  found=$(list_found "$guessed")
 }
 
 fleet=pointsman.yaml own=--own-fleets found= made=
@@ -112,7 +117,9 @@ fi
 rm -f plan.json plan.txt review.html review.md
 said=$(pointsman plan --from "git:$base" --to . --fleet "$fleet" ${own:---to-fleet pointsman.yaml} --strict -o plan.json 2>&1)
 code=$?
-printf '%s\n' "$said" >plan.txt
+# The temporary fleet file is gone before anyone could use it.
+printf '%s\n' "$said" |
+  sed 's/pointsman apply .*\.pointsman-base\.yaml.*/To apply it, run `pointsman init` on the base commit and plan again./' >plan.txt
 if { [ "$code" = 9 ] || [ "$code" = 64 ]; } && is_base_unreadable; then
   fault=$(awk '/^ *(Next|See):/ { exit } 1' plan.txt)
   echo "The base \`$base\` cannot be read, so no change is planned or proved. Only the new files are checked:" >plan.txt
