@@ -124,7 +124,7 @@ export const say = {
 const WORK: Readonly<Record<WorkLeft, string>> = {
   mtu: "running pods with their old MTU",
   backend: "leftovers of flannel's old backend",
-  pins: "hard-coded addresses",
+  pins: "checking for hard-coded addresses",
   rules: "firewall rules",
 };
 
