@@ -95,7 +95,7 @@ describe("The gate of a guarded change", () => {
     const edits = [
       "s|dhcp4: true|nameservers: { addresses: [10.7.0.2], search: [lan] }|",
       's|"fd00:7::14/64"|10.7.0.44/24, "fd00:7::44/64"|',
-      's|"::/0", via: "fd00:7::1"|& }, { to: default, via: 10.7.0.1|',
+      's|"::/0", via: "fd00:7::1"|& }\\n        - { to: default, via: 10.7.0.1|',
     ];
     await site.sh(`pointsman collect && sed -i '${edits.join("; ")}' $(git ls-files '*a1*50-lan.yaml')`);
     await site.sh("pointsman plan --guarded -o plan.json");
