@@ -86,7 +86,14 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
 
 function drawFleet(seed: number, { profile, isDualStack }: CampaignOptions): FleetSpecification {
   const fleet = randomFleet(seed, profile);
-  return isDualStack ? withRandomIpv6(seed, fleet) : fleet;
+  return isDualStack ? withStickyEntries(withRandomIpv6(seed, fleet)) : fleet;
+}
+
+/** IPv6 hosts send frames of their own at any time, which would move a bridge's entry before the flow starts. Only IPv4 tests moves. */
+function withStickyEntries(fleet: FleetSpecification): FleetSpecification {
+  const stick = (line: string): string =>
+    line.replace(/ master (?:static|dynamic)$/, " master static sticky");
+  return { ...fleet, hosts: fleet.hosts.map((host) => ({ ...host, fdb: host.fdb.map(stick) })) };
 }
 
 /** A limited sample of questions, seeded by the fleet's name. */
