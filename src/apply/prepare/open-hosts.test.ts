@@ -159,6 +159,7 @@ describe("The hosts of a run", () => {
   });
 });
 
+// Only root runs the host program directly. Any other user would need sudo.
 describe.runIf(process.getuid?.() === 0)("The status of this machine", () => {
   function openIn(folder: string): OpenedHosts {
     vi.stubEnv("POINTSMAN_STATE", folder);
