@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, readdirSync, renameSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { ROOT } from "./spawn.js";
 
@@ -11,13 +11,15 @@ const FOLDER_OF_PROGRAM = { kubectl: "usr/bin", "kube-apiserver": "var/lib/conta
 /** Links to the Kubernetes in the lab's roots. */
 export async function installKubernetes() {
   const root = await buildRoots();
-  rmSync(FOLDER, { recursive: true, force: true });
   mkdirSync(FOLDER, { recursive: true });
   for (const [program, folder] of Object.entries(FOLDER_OF_PROGRAM)) {
     const files = readdirSync(join(root, folder), { recursive: true, withFileTypes: true });
     const file = files.find(({ name }) => name === program);
     if (file === undefined) throw new Error(`\`${join(root, folder)}\` has no \`${program}\`.`);
-    symlinkSync(join(file.parentPath, program), join(FOLDER, program));
+    // Another campaign may be using the link, or making it.
+    const link = join(FOLDER, `${program}.${process.pid}`);
+    symlinkSync(join(file.parentPath, program), link);
+    renameSync(link, join(FOLDER, program));
   }
 }
 
