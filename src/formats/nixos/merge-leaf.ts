@@ -2,7 +2,7 @@ import { compareText, equalValues } from "./compare.js";
 import type { OptionDefinition } from "./definitions.js";
 import { say } from "./messages.js";
 import { concatenateLists } from "./operators.js";
-import { isLines } from "./option-paths.js";
+import { hasKnownType, isLines } from "./option-paths.js";
 import type { Session } from "./session.js";
 import { concatenate } from "./text.js";
 import {
@@ -33,17 +33,22 @@ export function mergeLeaf(
   }
   const why = values.find((value) => value.kind === "unknown");
   if (why !== undefined) return why;
-  if (isLines(path)) {
-    return concatenate(
-      values.flatMap((value, index) => (index === 0 ? [value] : [text("\n"), value])),
-      session.budget,
-    );
-  }
+  if (isLines(path)) return joinLines(values, session);
   const isSame = values.every((value) => isTrue(equalValues(first, value, session.budget)));
   if (isSame) return first;
+  // In a system that builds, differing texts are of a type that joins them. Single words are more likely a conflict.
+  const isText = (value: Value): boolean => value.kind === "string" && /\s/.test(value.text);
+  if (!hasKnownType(path) && values.some(isText)) return joinLines(values, session);
   const found = [...new Set(values.map(describe))].sort(compareText);
   session.issues.push(say.conflict(ordered.at(-1)?.entry.source ?? null, path.join("."), found));
   return unknown("its definitions conflict");
+}
+
+function joinLines(values: readonly Value[], { budget }: Session): Value {
+  return concatenate(
+    values.flatMap((value, index) => (index === 0 ? [value] : [text("\n"), value])),
+    budget,
+  );
 }
 
 /** The defaults that firewall settings often refer to; nixos/modules/services/networking, ssh/sshd.nix and tailscale.nix. */

@@ -35,14 +35,19 @@ export function isOfOneLink(path: readonly string[]): boolean {
 }
 
 const LINES: ReadonlySet<string> = new Set([
+  "networking.extraHosts",
   "networking.localCommands",
+  "networking.dhcpcd.runHook",
   "networking.firewall.extraCommands",
   "networking.firewall.extraStopCommands",
   "networking.firewall.extraInputRules",
   "networking.firewall.extraForwardRules",
   "networking.firewall.extraReversePathFilterRules",
   "networking.nat.extraCommands",
+  "networking.nat.extraStopCommands",
   "networking.nftables.ruleset",
+  "networking.nftables.preCheckRuleset",
+  "networking.nftables.extraDeletions",
 ]);
 
 /** Whether definitions of an option are joined line by line (`types.lines`). */
@@ -51,6 +56,13 @@ export function isLines(path: readonly string[]): boolean {
     LINES.has(path.join(".")) ||
     path.at(-1) === "extraConfig" ||
     (path[1] === "nftables" && path[4] === "content")
+  );
+}
+
+/** Whether `isLines` knows the type of this option. */
+export function hasKnownType(path: readonly string[]): boolean {
+  return /^(?:networking(?!\.(?:wireguard|wg-quick)\.)|systemd\.network|boot\.kernel\.sysctl|services\.k3s)\./.test(
+    path.join("."),
   );
 }
 
