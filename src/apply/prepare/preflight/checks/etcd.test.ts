@@ -3,7 +3,7 @@ import { runCheck } from "../../../../../test/run/run-check.js";
 import { fleetCluster, runStep } from "../../../../../test/run/run-parts.js";
 import { sessionsAnswering, sessionsPrinting } from "../../../../../test/run/scripted-sessions.js";
 import { etcdMembers, etcdSnapshot } from "./etcd.js";
-import { failed, fine, notApplicable, passedOver } from "./finding.js";
+import { failed, fine, notApplicable, passedOver, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 const [UP, SILENT] = ['curl\n{"health":"true"}\ncode 0\n', "curl\ncode 7\n"];
@@ -27,10 +27,17 @@ it.each([
   ).toEqual([expected]);
 });
 
-it("Members need a cluster to be checked, and snapshots several servers", async () => {
+it("Members need a cluster to be checked, and a single k3s server no snapshot", async () => {
   expect(await runCheck(etcdMembers, [])).toEqual([notApplicable(say.noClusterEtcd)]);
   expect(await runCheck(etcdSnapshot, [], { clusters: [fleetCluster(["a"])] })).toEqual([
     notApplicable(say.noClusterEtcd),
+  ]);
+});
+
+it.each(["kubeadm", "rke2"] as const)("A single %s server needs a snapshot", async (distribution) => {
+  const clusters = [{ ...fleetCluster(["a"]), distribution }];
+  expect(await runCheck(etcdSnapshot, [], { clusters, sessionOf: sessionsAnswering(() => "none") })).toEqual([
+    warning(expect.stringContaining("empty or missing"), expect.stringContaining("snapshot save")),
   ]);
 });
 

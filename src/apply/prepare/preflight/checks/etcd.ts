@@ -64,15 +64,21 @@ echo "seen $time $(date +%s) $check $newest"
 const SNAPSHOT_MS = 30_000;
 const OLD_SECONDS = 24 * 3600;
 
-/** Each cluster with several servers has a fresh snapshot of etcd on one of them. Never more than a warning: it may be kept elsewhere. */
+/** Each cluster with etcd has a fresh snapshot on one of its servers. Never more than a warning: it may be kept elsewhere. */
 export const etcdSnapshot: PreflightRule = {
   name: "etcd-snapshot",
   look: async (context) => {
-    const clusters = context.clusters.filter(({ servers }) => servers.length > 1);
+    const clusters = context.clusters.filter(usesEtcd);
     if (clusters.length === 0) return [notApplicable(say.noClusterEtcd)];
     return Promise.all(clusters.map((cluster) => inspectSnapshots(context, cluster)));
   },
 };
+
+/** A single server may use SQLite, and nothing is known of another distribution's. */
+function usesEtcd({ servers, distribution }: Cluster): boolean {
+  const { hasSqlite, units } = DISTRIBUTIONS[distribution];
+  return servers.length > (hasSqlite || units === null ? 1 : 0);
+}
 
 async function inspectSnapshots(
   { sessionOf, program }: PreflightContext,
