@@ -217,7 +217,9 @@ undo_one() {
   now
   [ "$up" -le "$commands_deadline" ] || commands_deadline=$((up + commands_seconds / 2)) # one that hangs must not cost the others their turn
   # Without an undo of its own, a broken activation fails again. Then the comparison with the saved state decides.
-  if within "activate$TAB$number${TAB}command$TAB$escaped_script" "$(cat "$R/guarded")"; then add_note "$trouble"; else complain "$trouble"; fi
+  if within "activate$TAB$number${TAB}command$TAB$escaped_script" "$(cat "$R/guarded")"; then
+    add_note "without an \`undo\`, the rollback ran \`activate\` again before restoring the saved network state. That command $how_it_ended"
+  else complain "$trouble"; fi
 }
 finish_undo() {
   leave_to_next_boot
