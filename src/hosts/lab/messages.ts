@@ -15,7 +15,7 @@ export const say = {
     "not-possible",
     (kinds: readonly string[], modules: readonly string[], options: string) => ({
       message: `The lab needs interfaces that this kernel cannot create: ${kinds.join(", ")}.`,
-      hint: `Run \`pointsman lab kernel${options}\` and repeat the command in its shell, or use a machine whose kernel has ${quoted(modules)}.`,
+      hint: `Run \`pointsman lab kernel${options}\` and repeat the command in its shell, or use a machine whose kernel has ${quoted(modules)}.${options === "" ? "" : " A cluster needs such a machine: the lab's kernel is too slow for it."}`,
     }),
   ),
   notOneSwitch: labError("usage", (host: string, links: readonly string[]) => ({
